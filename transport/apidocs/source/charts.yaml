@@ -167,7 +167,7 @@ paths:
         - Seats that are held or booked stay, with what they cost. A chart without one of them, or with an area that is too
           small for what is sold there, is refused: 409 `seats_unavailable` lists them, and nothing changes.
         - A new category has no price until `prices` gives it one, and is free until then: see `warnings`.
-        - The event gets another `epoch`, because its seats are numbered anew. Whoever follows it [live](/docs/LIVE) is sent the
+        - The event gets another `epoch`, because its seats are numbered anew. Whoever follows it [live](/docs/api/live) is sent the
           whole seat map again, and reads the chart that the event then names.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
