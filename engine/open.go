@@ -176,6 +176,8 @@ type Hook struct {
 	// News sends news that is not about one booking, too: event.changed, event.cancelled, event.ended and waitlist.offered. Its
 	// data is that of FeedItem.News.
 	News bool
+	// Imported sends booking.imported, too. Later changes of an imported booking are sent in any case.
+	Imported bool
 }
 
 // Check returns what is wrong with the hook. The error does not contain the URL's path, which may be secret.

@@ -68,8 +68,9 @@ type receiver struct {
 	host   string
 	sender *webhooks.Sender
 	gate   *webhooks.Gate // shared by the deliveries of all groups
-	news   bool           // as in webhooks.Hook
 	counts resultCounters
+
+	news, imported bool // as in webhooks.Hook
 
 	patience     time.Duration   // how long a message may be refused before it is set aside; negative: for ever
 	gone         atomic.Bool     // the receiver answered 410: send nothing more until the process restarts
@@ -90,7 +91,7 @@ func New(ctx context.Context, cfg Config, add func(...prometheus.Collector) erro
 	groups := cfg.Replicas.Groups()
 	for i, h := range cfg.Hooks {
 		r := &receiver{
-			no: i, id: h.ID(), host: h.Host(), sender: webhooks.NewSender(h, o.times.Answer), gate: webhooks.NewGate(o.times.Backoff), news: h.News,
+			no: i, id: h.ID(), host: h.Host(), sender: webhooks.NewSender(h, o.times.Answer), gate: webhooks.NewGate(o.times.Backoff), news: h.News, imported: h.Imported,
 			patience: h.SetAsideAfter, lastSeq: make([]atomic.Uint64, groups), delivers: make([]atomic.Bool, groups), reportedFull: make([]atomic.Bool, groups),
 		}
 		if r.patience == 0 {
@@ -102,7 +103,12 @@ func New(ctx context.Context, cfg Config, add func(...prometheus.Collector) erro
 }
 
 // wants reports whether the receiver is to get a change.
-func (r *receiver) wants(f *inventory.FeedEntry) bool { return r.news || !f.Kind.IsNews() }
+func (r *receiver) wants(f *inventory.FeedEntry) bool {
+	if f.Kind == inventory.ChangeImported {
+		return r.imported
+	}
+	return r.news || !f.Kind.IsNews()
+}
 
 // ReplaceSecrets makes the messages to a hook be signed with other secrets. It returns false if there is no
 // such hook.

@@ -37,6 +37,8 @@ type Hook struct {
 	SetAsideAfter time.Duration
 	// News sends news that is not about one booking, too.
 	News bool
+	// Imported sends the import of a booking, too.
+	Imported bool
 }
 
 // ID returns what identifies the hook in the log.

@@ -36,6 +36,8 @@ type PaymentFlags struct {
 	Hook                      []string      `sep:"none" placeholder:"URL" help:"URL that changes of bookings are posted to, signed (Standard Webhooks). It is https, or http on this machine. Repeatable. Give the same URLs on every node."`
 	HookSecretFile            []string      `sep:"none" placeholder:"FILE" help:"File with the secret that signs messages to a --hook, whsec_…. Give one file for each --hook in the same order, or one for all. Two lines while the secret is being replaced."`
 	HookPrivate               bool          `help:"Allow a --hook at a private address."`
+	HookNews                  bool          `help:"Also post news that is not about one booking: changes of events, and offers to waiting lists."`
+	HookImported              bool          `help:"Also post bookings when they are imported from another system."`
 	HookSetAsideAfter         time.Duration `default:"10m" placeholder:"D" help:"How long a message that the receiver refuses is retried before it is set aside (10m); 0: for ever. Later messages wait until then. See usher hooks."`
 }
 
@@ -171,8 +173,13 @@ func (f *PaymentFlags) hooks(secrets *Secrets) ([]engine.Hook, error) {
 	if n := len(files); n != len(urls) && (n != 1 || len(urls) == 0) {
 		return nil, fmt.Errorf("--hook and --hook-secret-file do not match (%d and %d): give one file for each --hook, or one for all", len(urls), n)
 	}
-	if f.HookPrivate && len(urls) == 0 {
-		return nil, errors.New("--hook-private needs --hook")
+	for _, of := range []struct {
+		flag string
+		set  bool
+	}{{"--hook-private", f.HookPrivate}, {"--hook-news", f.HookNews}, {"--hook-imported", f.HookImported}} {
+		if of.set && len(urls) == 0 {
+			return nil, fmt.Errorf("%s needs --hook", of.flag)
+		}
 	}
 	if f.HookSetAsideAfter < 0 {
 		return nil, fmt.Errorf("--hook-set-aside-after %v is negative", f.HookSetAsideAfter)
@@ -190,7 +197,7 @@ func (f *PaymentFlags) hooks(secrets *Secrets) ([]engine.Hook, error) {
 				return nil, err
 			}
 		}
-		h := engine.Hook{URL: u, Secrets: read[path], Private: f.HookPrivate, SetAsideAfter: f.HookSetAsideAfter}
+		h := engine.Hook{URL: u, Secrets: read[path], Private: f.HookPrivate, SetAsideAfter: f.HookSetAsideAfter, News: f.HookNews, Imported: f.HookImported}
 		if f.HookSetAsideAfter == 0 {
 			h.SetAsideAfter = -1
 		}
