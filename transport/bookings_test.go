@@ -227,6 +227,8 @@ func TestAllTicketsAsCSV(t *testing.T) {
 		at := time.Date(2030, 1, 3, 0, 0, 0, 0, time.UTC)
 		page.Items[1].Tickets, page.Items[1].Status, page.Items[1].CancelledAt = nil, engine.BookingCancelled, &at
 		page.Items[1].HolderID = "\tann, \"the\" first"
+		page.Items[0].Tickets[0].TicketType, page.Items[0].Tickets[0].CheckedInAt, page.Items[0].Names = "child", &at, map[string]string{"s1": "=Ann"}
+		page.Items[1].Imported, page.Items[1].OrderDetails = true, engine.OrderDetails{OrderReference: "+7", Email: "a@b.test", Metadata: map[string]any{"note": "\x1b\u009bä"}}
 		return page, err
 	}
 	a := h.want(h.call("GET", "/v1/bookings?event_id="+enginetest.EventID, "", "Accept: text/csv"), 200, "")
@@ -238,10 +240,11 @@ func TestAllTicketsAsCSV(t *testing.T) {
 		{
 			"booking_id", "event_id", "holder_id", "status", "payment_status", "payment_method", "payment_id", "booked_at", "cancelled_at",
 			"ticket_id", "seat_id", "area_id", "section", "row", "number", "category", "price", "currency", "price_text",
+			"ticket_type", "name", "order_reference", "email", "metadata", "imported", "checked_in_at",
 		},
-		{"book_0", enginetest.EventID, "ann", "booked", "captured", "sandbox", "pay_1", "2030-01-02T02:04:05.006Z", "", "tick_a", "s1", "", "'=cmd|' /C calc'!A0", "'-1", "'+1", "'@gold", "5000", "EUR", "50.00 EUR"},
-		{"book_0", enginetest.EventID, "ann", "booked", "captured", "sandbox", "pay_1", "2030-01-02T02:04:05.006Z", "", "tick_b", "", "pit", "", "", "", "", "", "", ""},
-		{"book_1", enginetest.EventID, "'\tann, \"the\" first", "cancelled", "captured", "sandbox", "pay_1", "2030-01-02T02:04:05.006Z", "2030-01-03T00:00:00Z", "", "", "", "", "", "", "", "", "", ""},
+		{"book_0", enginetest.EventID, "ann", "booked", "captured", "sandbox", "pay_1", "2030-01-02T02:04:05.006Z", "", "tick_a", "s1", "", "'=cmd|' /C calc'!A0", "'-1", "'+1", "'@gold", "5000", "EUR", "50.00 EUR", "child", "'=Ann", "", "", "", "", "2030-01-03T00:00:00Z"},
+		{"book_0", enginetest.EventID, "ann", "booked", "captured", "sandbox", "pay_1", "2030-01-02T02:04:05.006Z", "", "tick_b", "", "pit", "", "", "", "", "", "", "", "", "", "", "", "", "", ""},
+		{"book_1", enginetest.EventID, "'\tann, \"the\" first", "cancelled", "captured", "sandbox", "pay_1", "2030-01-02T02:04:05.006Z", "2030-01-03T00:00:00Z", "", "", "", "", "", "", "", "", "", "", "", "", "'+7", "a@b.test", `{"note":"\u001b\u009bä"}`, "true", ""},
 	}
 	if fmt.Sprintf("%q", rows) != fmt.Sprintf("%q", want) {
 		t.Errorf("got  %q\nwant %q", rows, want)

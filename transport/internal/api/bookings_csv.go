@@ -3,20 +3,25 @@ package api
 import (
 	"cmp"
 	"encoding/csv"
+	"encoding/json"
+	"fmt"
 	"io"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
+	"unicode"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/formula"
 )
 
-// csvColumns names the columns: first those of the booking, then those of the ticket. price is in minor units, for
+// csvColumns names the columns: of the booking, of the ticket, and of the order. price is in minor units, for
 // calculations; price_text is for people. Add new columns at the end, because some programs read columns by position.
 var csvColumns = []string{
 	"booking_id", "event_id", "holder_id", "status", "payment_status", "payment_method", "payment_id", "booked_at", "cancelled_at",
 	"ticket_id", "seat_id", "area_id", "section", "row", "number", "category", "price", "currency", "price_text",
+	"ticket_type", "name", "order_reference", "email", "metadata", "imported", "checked_in_at",
 }
 
 // csvBookings writes one line for each ticket. A booking that has no tickets left gets one line without a ticket.
@@ -60,13 +65,39 @@ func csvLine(b *engine.Booking, t *engine.Ticket) []string {
 	if t.Price != nil {
 		price, currency, priceText = strconv.FormatInt(t.Price.Amount, 10), t.Price.Currency, t.Price.String()
 	}
+	imported, checkedIn := "", ""
+	if b.Imported {
+		imported = "true"
+	}
+	if t.CheckedInAt != nil {
+		checkedIn = t.CheckedInAt.Format(time.RFC3339Nano)
+	}
 	line := []string{
 		b.BookingID, t.EventID, b.HolderID, string(b.Status), string(b.PaymentStatus), b.PaymentMethod, b.PaymentID,
 		b.BookedAt.Format(time.RFC3339Nano), cancelled,
 		t.TicketID, t.SeatID, t.AreaID, t.Section, t.Row, t.Number, t.Category, price, currency, priceText,
+		t.TicketType, b.Names[t.SeatID], b.OrderReference, b.Email, metadataCell(b.Metadata), imported, checkedIn,
 	}
 	for i := range line {
 		line[i] = formula.Harmless(line[i])
 	}
 	return line
+}
+
+// metadataCell returns a booking's free fields as JSON. They may have any characters, so it escapes those that a terminal would
+// obey, which encoding/json does only below U+0020.
+func metadataCell(fields map[string]any) string {
+	if len(fields) == 0 {
+		return ""
+	}
+	raw, _ := json.Marshal(fields) // the engine stores only texts, numbers and bools
+	var cell strings.Builder
+	for _, r := range string(raw) {
+		if unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) {
+			fmt.Fprintf(&cell, `\u%04x`, r)
+		} else {
+			cell.WriteRune(r)
+		}
+	}
+	return cell.String()
 }
