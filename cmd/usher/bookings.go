@@ -1,52 +1,245 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
-	"io"
-	"net/url"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
 
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/engine"
 )
 
-// bookingsExportCmd streams the list of GET /v1/bookings.
-type bookingsExportCmd struct {
-	Event  string `placeholder:"ID" help:"Bookings of this event."`
-	Holder string `placeholder:"ID" help:"Bookings of this holder."`
-	Status string `enum:",booked,cancelled" default:"" placeholder:"booked|cancelled" help:"Only bookings with this status."`
-	Format string `enum:"csv,ndjson" default:"csv" placeholder:"csv|ndjson" help:"csv, or ndjson with one line of JSON for each booking (csv)."`
-	client.ServerFlag
+// bookingsCmd groups the commands for what was sold.
+type bookingsCmd struct {
+	Create bookingsCreateCmd `cmd:"" help:"Book a hold, e.g. when its invoice was paid."`
+	List   bookingsListCmd   `cmd:"" help:"Find bookings by event, holder, order number, name, e-mail or free field."`
+	Show   bookingsShowCmd   `cmd:"" help:"Show a booking: order, money and tickets."`
+	Change bookingsChangeCmd `cmd:"" help:"Correct a booking's order number, names, e-mail or free fields."`
+	Move   bookingsMoveCmd   `cmd:"" help:"Give a booking other seats, and pay or refund the difference."`
+	Cancel bookingsCancelCmd `cmd:"" help:"Cancel a booking or some of its seats, and give their money back."`
+	Export bookingsExportCmd `cmd:"" help:"Write all bookings of an event or a holder, as CSV or JSON."`
+	Import bookingsImportCmd `cmd:"" help:"Store the bookings of another system, from CSV, XLSX or ODS."`
 }
 
-var exportTypes = map[string]string{"csv": "text/csv", "ndjson": "application/x-ndjson"}
+// paymentFlags say how something is paid.
+type paymentFlags struct {
+	Paid    string `xor:"payment" placeholder:"REFERENCE" help:"You have taken the money, and know it by this name, e.g. 'invoice 4711'. The server needs --payments external."`
+	Payment string `xor:"payment" placeholder:"JSON" help:"Any other payment, as in POST /v1/bookings, e.g. '{\"method\":\"sandbox\"}'."`
+}
 
-// Run copies the list to the output. It fails if the list was cut off, even when most of it was written.
-func (c *bookingsExportCmd) Run(ctx context.Context, t *term.Term) error {
-	if c.Event == "" && c.Holder == "" {
-		return fmt.Errorf("--event or --holder is needed: whose bookings?")
-	}
-	server, err := c.API()
-	if err != nil {
-		return err
-	}
-	body, err := server.Open(ctx, c.path(), exportTypes[c.Format])
-	if err != nil {
-		return err
-	}
-	defer body.Close()
-	if _, err := io.Copy(t.Out, body); err != nil {
-		return fmt.Errorf("the list is incomplete: %w", err)
+// addPayment adds the payment to the body of a request, if there is one.
+func (f *paymentFlags) addPayment(body map[string]any) error {
+	switch {
+	case f.Paid != "":
+		body["payment"] = map[string]string{"method": "external", "reference": f.Paid}
+	case f.Payment == "":
+	case !json.Valid([]byte(f.Payment)):
+		return errors.New(`--payment: want a JSON object such as {"method":"sandbox"}`)
+	default:
+		body["payment"] = json.RawMessage(f.Payment)
 	}
 	return nil
 }
 
-func (c *bookingsExportCmd) path() string {
-	q := url.Values{}
-	for name, value := range map[string]string{"event_id": c.Event, "holder_id": c.Holder, "status": c.Status} {
-		if value != "" {
-			q.Set(name, value)
+// orderFlags have what a shop stores with a booking. They have no variables, which would put one buyer on all bookings.
+type orderFlags struct {
+	Order *string  `env:"-" placeholder:"NUMBER" help:"Your own number of the order."`
+	Email *string  `env:"-" placeholder:"ADDRESS" help:"The buyer's e-mail address."`
+	Name  []string `env:"-" sep:"none" placeholder:"SEAT=NAME" help:"Who will use a seat, e.g. 'A-1=Ada Lovelace'. Repeatable."`
+	Field []string `env:"-" sep:"none" placeholder:"KEY=VALUE" help:"A free field, e.g. school=Northside. Repeatable."`
+}
+
+// order returns the flags as fields of a request. What is given as empty becomes null, which removes it.
+func (f *orderFlags) order() (map[string]any, error) {
+	orNull := func(text string) any {
+		if text == "" {
+			return nil
+		}
+		return text
+	}
+	body := map[string]any{}
+	for field, text := range map[string]*string{"order_reference": f.Order, "email": f.Email} {
+		if text != nil {
+			body[field] = orNull(*text)
 		}
 	}
-	return "/v1/bookings?" + q.Encode()
+	for _, of := range []struct {
+		field, want string
+		texts       []string
+	}{{"names", "--name SEAT=NAME, e.g. 'A-1=Ada Lovelace'", f.Name}, {"metadata", "--field KEY=VALUE, e.g. school=Northside", f.Field}} {
+		given, err := pairs(of.texts, of.want)
+		if err != nil {
+			return nil, err
+		}
+		object := map[string]any{}
+		for key, text := range given {
+			object[key], body[of.field] = orNull(text), object
+		}
+	}
+	return body, nil
+}
+
+type bookingsCreateCmd struct {
+	Hold string `arg:"" placeholder:"HOLD" help:"The hold (hold_…). See usher holds create."`
+	paymentFlags
+	orderFlags
+	writeFlags
+}
+
+// Run pays for the hold.
+func (c *bookingsCreateCmd) Run(ctx context.Context, t *term.Term) error {
+	body, err := c.order()
+	if err != nil {
+		return err
+	}
+	if err := c.addPayment(body); err != nil {
+		return err
+	}
+	if body["payment"] == nil {
+		return errors.New("--paid or --payment is needed: how is the hold paid?")
+	}
+	body["hold_id"] = c.Hold
+	var b engine.Booking
+	raw, err := ask(ctx, c, http.MethodPost, "/v1/bookings", body, &b)
+	switch {
+	case err != nil:
+		return err
+	case c.JSON:
+		return t.RawJSON(raw)
+	case b.BookingID == "": // the answer is the hold
+		say(t, "%s is not booked yet: its payment goes on", c.Hold)
+	default:
+		printBooking(t, &b)
+	}
+	return nil
+}
+
+type bookingsListCmd struct {
+	Event  string `placeholder:"ID" help:"Bookings of this event."`
+	Holder string `placeholder:"ID" help:"Bookings of this holder."`
+	Order  string `placeholder:"NUMBER" help:"Bookings with this order number."`
+	Email  string `placeholder:"ADDRESS" help:"Bookings with this e-mail address."`
+	Name   string `placeholder:"WORDS" help:"Bookings with a name that has these words."`
+	Field  string `placeholder:"KEY=VALUE" help:"Bookings with this free field."`
+	Status string `enum:",booked,cancelled" default:"" placeholder:"booked|cancelled" help:"Only bookings with this status."`
+	listFlags
+}
+
+// Run prints a page of the bookings that match all flags.
+func (c *bookingsListCmd) Run(ctx context.Context, t *term.Term) error {
+	if c.Event+c.Holder+c.Order+c.Email+c.Name+c.Field == "" {
+		return errors.New("which bookings? Give --event, --holder, --order, --email, --name or --field")
+	}
+	field := c.Field
+	if field != "" {
+		key, value, ok := strings.Cut(field, "=")
+		if !ok {
+			return fmt.Errorf("%q: want --field KEY=VALUE, e.g. school=Northside", field)
+		}
+		field = key + ":" + value
+	}
+	var page engine.BookingPage
+	raw, err := ask(ctx, c, http.MethodGet, "/v1/bookings"+c.page(map[string]string{
+		"event_id": c.Event, "holder_id": c.Holder, "order_reference": c.Order, "email": c.Email, "name": c.Name, "metadata": field, "status": c.Status,
+	}), nil, &page)
+	if err != nil {
+		return err
+	}
+	if c.JSON {
+		return t.RawJSON(raw)
+	}
+	l := client.List{Next: page.Next, None: "No booking was found.", Header: "BOOKING\tEVENT\tORDER\tHOLDER\tSTATUS\tAMOUNT\tSEATS"}
+	for i := range page.Items {
+		b := &page.Items[i]
+		l.Rows = append(l.Rows, cells(b.BookingID, b.EventID, b.OrderReference, b.HolderID, string(b.Status), moneyText(b.Amount), placesText(b.SeatIDs, b.Areas)))
+	}
+	return l.Print(t)
+}
+
+type bookingsShowCmd struct {
+	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
+	readFlags
+}
+
+// Run prints the booking as it stands.
+func (c *bookingsShowCmd) Run(ctx context.Context, t *term.Term) error {
+	return askBooking(ctx, t, c, c.JSON, http.MethodGet, bookingPath(c.Booking), nil)
+}
+
+type bookingsChangeCmd struct {
+	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…). What no flag names stays. An empty value removes: --email '', --name A-1=."`
+	orderFlags
+	writeFlags
+}
+
+// Run corrects the order.
+func (c *bookingsChangeCmd) Run(ctx context.Context, t *term.Term) error {
+	body, err := c.order()
+	if err != nil {
+		return err
+	}
+	if len(body) == 0 {
+		return errors.New("nothing to change: give --order, --email, --name or --field")
+	}
+	return askBooking(ctx, t, c, c.JSON, http.MethodPatch, bookingPath(c.Booking), body)
+}
+
+type bookingsCancelCmd struct {
+	someSeats
+	writeFlags
+}
+
+// Run cancels the seats, and prints what is left of the booking.
+func (c *bookingsCancelCmd) Run(ctx context.Context, t *term.Term) error {
+	body, err := c.body()
+	if err != nil {
+		return err
+	}
+	return askBooking(ctx, t, c, c.JSON, http.MethodPost, bookingPath(c.Booking)+"/cancel", body)
+}
+
+// askBooking makes a call whose answer is a booking, and prints that.
+func askBooking(ctx context.Context, t *term.Term, f caller, asJSON bool, method, path string, body any) error {
+	var b engine.Booking
+	raw, err := ask(ctx, f, method, path, body, &b)
+	if err != nil {
+		return err
+	}
+	if asJSON {
+		return t.RawJSON(raw)
+	}
+	printBooking(t, &b)
+	return nil
+}
+
+// printBooking prints a line for each thing that is known of a booking, and one for each ticket.
+func printBooking(t *term.Term, b *engine.Booking) {
+	say(t, "%s is %s", b.BookingID, b.Status)
+	facts := [][2]string{{"event", b.EventID}, {"holder", b.HolderID}, {"booked", timeText(b.BookedAt)}, {"order", b.OrderReference}, {"email", b.Email}}
+	for _, key := range slices.Sorted(maps.Keys(b.Metadata)) {
+		facts = append(facts, [2]string{"field", fmt.Sprintf("%s=%v", key, b.Metadata[key])})
+	}
+	facts = append(facts, [][2]string{
+		{"payment", joined(b.PaymentMethod, b.PaymentID, string(b.PaymentStatus))},
+		{"amount", moneyText(b.Amount)}, {"refunded", moneyText(b.Refunded)}, {"to return", moneyText(b.ToReturn)},
+	}...)
+	for _, ticket := range b.Tickets {
+		event, in := "", ""
+		if len(b.Items) > 1 {
+			event = ticket.EventID
+		}
+		if ticket.CheckedInAt != nil {
+			in = "came in " + timeText(*ticket.CheckedInAt)
+		}
+		place := cmp.Or(ticket.SeatID, ticket.AreaID)
+		facts = append(facts, [2]string{"ticket", joined(event, place, ticket.TicketType, moneyText(ticket.Price), b.Names[ticket.SeatID], in)})
+	}
+	printFacts(t, facts)
 }

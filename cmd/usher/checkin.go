@@ -45,12 +45,12 @@ func (c *checkinScanCmd) Run(ctx context.Context, t *term.Term) error {
 			return fmt.Errorf("--offline: %w", err)
 		}
 		defer s.Close()
-		checkIn = func(_ context.Context, text string) (*engine.Ticket, error) {
+		checkIn = func(_ context.Context, text string) (*engine.Checkin, error) {
 			g, err := s.CheckIn(text, c.Door)
 			if err != nil {
 				return nil, err
 			}
-			return &g.Ticket, nil
+			return &engine.Checkin{Ticket: g.Ticket}, nil
 		}
 	}
 	if err != nil {
@@ -62,16 +62,16 @@ func (c *checkinScanCmd) Run(ctx context.Context, t *term.Term) error {
 		if text == "" {
 			continue
 		}
-		ticket, err := checkIn(ctx, text)
+		in, err := checkIn(ctx, text)
 		var refused *scanner.RefusedError
 		var problem *client.Problem
 		switch {
 		case err == nil:
-			t.Printf("IN  %s\n", placeOf(ticket))
+			say(t, "IN  %s", withCheckin(placeOf(&in.Ticket), in.CheckinID))
 		case errors.As(err, &refused):
-			t.Printf("NO  %s\n", refused.Why)
+			say(t, "NO  %s", refused.Why)
 		case errors.As(err, &problem) && problem.Status != http.StatusUnauthorized && problem.Status != http.StatusForbidden && problem.Status < 500:
-			t.Printf("NO  %s\n", problem.Detail)
+			say(t, "NO  %s", withCheckin(problem.Detail, problem.CheckinID))
 		default:
 			return err
 		}
@@ -79,13 +79,16 @@ func (c *checkinScanCmd) Run(ctx context.Context, t *term.Term) error {
 	return lines.Err()
 }
 
+// withCheckin adds the id that usher checkin undo needs to a line, if there is one.
+func withCheckin(line, id string) string { return strings.TrimSpace(line + "  " + id) }
+
 // online returns a function that checks a ticket in at the server. A request whose answer is lost is repeated with its key.
-func (c *checkinScanCmd) online() (func(context.Context, string) (*engine.Ticket, error), error) {
+func (c *checkinScanCmd) online() (func(context.Context, string) (*engine.Checkin, error), error) {
 	server, err := c.API()
 	if err != nil {
 		return nil, err
 	}
-	return func(ctx context.Context, text string) (*engine.Ticket, error) {
+	return func(ctx context.Context, text string) (*engine.Checkin, error) {
 		return postCheckin(ctx, server.Keyed(rand.Text()), checkinBody{Ticket: text, Door: c.Door, Event: c.Event})
 	}, nil
 }
@@ -97,7 +100,7 @@ type checkinBody struct {
 	Scanned time.Time `json:"scanned_at,omitzero"`
 }
 
-func postCheckin(ctx context.Context, server *client.API, b checkinBody) (*engine.Ticket, error) {
+func postCheckin(ctx context.Context, server *client.API, b checkinBody) (*engine.Checkin, error) {
 	body, err := json.Marshal(b)
 	if err != nil {
 		return nil, err
@@ -110,21 +113,22 @@ func postCheckin(ctx context.Context, server *client.API, b checkinBody) (*engin
 	if err := json.Unmarshal(raw, &in); err != nil || in.CheckinID == "" {
 		return nil, fmt.Errorf("the answer of %s is no check-in: %s", server.Name(), client.WrongServer)
 	}
-	return &in.Ticket, nil
+	return &in, nil
 }
 
-// placeOf says where a ticket's holder sits or stands.
+// placeOf says where a ticket's holder sits or stands, and the ticket's type, for which the door may want a proof.
 func placeOf(t *engine.Ticket) string {
-	if t.SeatID == "" {
-		return t.AreaID
-	}
 	var parts []string
-	for _, p := range [][2]string{{"", t.Section}, {"row ", t.Row}, {"seat ", t.Number}} {
+	for _, p := range [][2]string{{"", t.AreaID}, {"", t.Section}, {"row ", t.Row}, {"seat ", t.Number}, {"", t.TicketType}} {
 		if p[1] != "" {
 			parts = append(parts, p[0]+p[1])
 		}
 	}
-	return term.OnScreen(strings.Join(parts, ", ")) + "  (" + term.OnScreen(t.SeatID) + ")"
+	place := strings.Join(parts, ", ")
+	if t.SeatID != "" {
+		place += "  (" + t.SeatID + ")"
+	}
+	return term.OnScreen(place)
 }
 
 type checkinSendCmd struct {
@@ -149,7 +153,7 @@ func (c *checkinSendCmd) Run(ctx context.Context, t *term.Term) error {
 		var problem *client.Problem
 		if errors.As(err, &problem) && (problem.Status == http.StatusConflict || problem.Status == http.StatusUnprocessableEntity) {
 			refused++
-			t.Printf("%s  %s\n", s.At.Local().Format(time.TimeOnly), problem.Detail)
+			say(t, "%s  %s", s.At.Local().Format(time.TimeOnly), problem.Detail)
 		} else if err != nil {
 			return err
 		}
@@ -159,7 +163,7 @@ func (c *checkinSendCmd) Run(ctx context.Context, t *term.Term) error {
 }
 
 type checkinUndoCmd struct {
-	Checkin string `arg:"" name:"checkin-id" help:"The check-in's id."`
+	Checkin string `arg:"" name:"checkin-id" help:"The check-in's id, as usher checkin scan has printed it."`
 	client.ServerFlag
 }
 
@@ -188,7 +192,7 @@ func (c *checkinCountCmd) Run(ctx context.Context, t *term.Term) error {
 	if err != nil {
 		return err
 	}
-	_, raw, err := server.Call(ctx, http.MethodGet, "/v1/events/"+url.PathEscape(c.Event)+"/checkins", "", nil, 0)
+	_, raw, err := server.Call(ctx, http.MethodGet, eventPath(c.Event)+"/checkins", "", nil, 0)
 	if err != nil {
 		return err
 	}

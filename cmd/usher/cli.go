@@ -29,15 +29,16 @@ type cli struct {
 	} `cmd:"" help:"Seat maps."`
 	Event struct {
 		Create eventCreateCmd `cmd:"" help:"Put an event on sale."`
+		List   eventListCmd   `cmd:"" help:"List events, and how much of each is sold."`
+		Show   eventShowCmd   `cmd:"" help:"Show an event: status, seats, prices, and how far its refunds are."`
 		Change eventChangeCmd `cmd:"" help:"Change an event's settings, such as prices or its date."`
+		Chart  eventChartCmd  `cmd:"" help:"Give an event another chart: add, take out or rename seats."`
 		Cancel eventCancelCmd `cmd:"" help:"Cancel an event and refund its bookings."`
 		Invite eventInviteCmd `cmd:"" help:"Add codes for invited people to an event's waiting room."`
 	} `cmd:"" help:"Events."`
-	Bookings struct {
-		Export bookingsExportCmd `cmd:"" help:"Write all bookings of an event or a holder, as CSV or JSON."`
-		Import bookingsImportCmd `cmd:"" help:"Store the bookings of another system, from CSV, XLSX or ODS."`
-		Move   bookingsMoveCmd   `cmd:"" help:"Give a booking other seats, and pay or refund the difference."`
-	} `cmd:"" help:"Bookings."`
+	Holds    holdsCmd    `cmd:"" help:"Seats that are kept for somebody, and not yet paid."`
+	Bookings bookingsCmd `cmd:"" help:"Bookings."`
+	Resale   resaleCmd   `cmd:"" help:"Tickets of buyers who cannot come."`
 	Waitlist waitlistCmd `cmd:"" help:"Handle the waiting lists of sold-out events."`
 	Tickets  ticketsCmd  `cmd:"" help:"Signed tickets, and lists of them for the doors."`
 	Checkin  checkinCmd  `cmd:"" help:"Let people in with their tickets."`

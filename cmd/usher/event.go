@@ -96,20 +96,25 @@ func (c *eventCreateCmd) spec() (*engine.EventSpec, error) {
 	if err := c.roomFlags.fill(spec.WaitingRoom); err != nil {
 		return nil, err
 	}
-	for _, text := range values.SplitPrices(c.Price) {
+	var err error
+	spec.Prices, err = parsePrices(c.Price)
+	return spec, err
+}
+
+// parsePrices reads the values of --price.
+func parsePrices(texts []string) (map[string]engine.Money, error) {
+	prices := map[string]engine.Money{}
+	for _, text := range values.SplitPrices(texts) {
 		category, price, err := values.ParsePrice(text)
 		if err != nil {
 			return nil, err
 		}
-		if _, twice := spec.Prices[category]; twice {
+		if _, twice := prices[category]; twice {
 			return nil, fmt.Errorf("--price: category %q is given twice", category)
 		}
-		if spec.Prices == nil {
-			spec.Prices = map[string]engine.Money{}
-		}
-		spec.Prices[category] = price
+		prices[category] = price
 	}
-	return spec, nil
+	return prices, nil
 }
 
 // withSettings returns the body of the request: the settings, and what flags say over them.
@@ -118,14 +123,44 @@ func (c *eventCreateCmd) withSettings(spec *engine.EventSpec) ([]byte, error) {
 	if err != nil || c.Settings == "" {
 		return flags, err
 	}
-	body := map[string]json.RawMessage{}
-	if json.Unmarshal([]byte(c.Settings), &body) != nil || body == nil {
-		return nil, errors.New(`--settings: want a JSON object such as {"keep_after_decline":true}`)
-	}
-	if err := json.Unmarshal(flags, &body); err != nil {
+	body, err := parseSettings(c.Settings)
+	if err != nil {
 		return nil, err
 	}
+	var given map[string]any
+	if err := decode(flags, &given); err != nil {
+		return nil, err
+	}
+	for name, value := range given {
+		if entries, ok := value.(map[string]any); ok {
+			for key, entry := range entries {
+				within(body, name)[key] = entry
+			}
+		} else {
+			body[name] = value
+		}
+	}
 	return json.Marshal(body)
+}
+
+// parseSettings reads the value of --settings, which may be empty.
+func parseSettings(text string) (map[string]any, error) {
+	all := map[string]any{}
+	if text != "" && (!json.Valid([]byte(text)) || decode([]byte(text), &all) != nil || all == nil) {
+		return nil, errors.New(`--settings: want a JSON object such as {"keep_after_decline":true}`)
+	}
+	return all, nil
+}
+
+// within returns the object that a setting is, and makes it if there is none. So a flag replaces one price or limit of
+// --settings, not all of them.
+func within(settings map[string]any, name string) map[string]any {
+	object, ok := settings[name].(map[string]any)
+	if !ok {
+		object = map[string]any{}
+		settings[name] = object
+	}
+	return object
 }
 
 var (

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/url"
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/client"
@@ -37,7 +36,7 @@ func (c *eventCancelCmd) Run(ctx context.Context, t *term.Term) error {
 	if err != nil {
 		return err
 	}
-	path := "/v1/events/" + url.PathEscape(c.Event)
+	path := eventPath(c.Event)
 	_, raw, err := server.Call(ctx, http.MethodPost, path+"/cancel", "application/json", bytes.NewReader(body), int64(len(body)))
 	if err != nil {
 		return err
@@ -60,9 +59,6 @@ func (c *eventCancelCmd) Run(ctx context.Context, t *term.Term) error {
 	if c.JSON {
 		return t.RawJSON(raw)
 	}
-	t.Printf("event %s is cancelled: %s\n", e.EventID, e.CancelReason)
-	if r := e.Refunds; r != nil {
-		t.Printf("refunds: %d of %d done, %d failed\n", r.Done, r.Total, r.Failed)
-	}
+	printStatus(t, &e)
 	return nil
 }

@@ -25,17 +25,22 @@ func (c *eventCreateCmd) report(t *term.Term, server *client.API, raw json.RawMe
 	t.Printf("event %s created: %d seats, starts %s, %s\n", e.EventID, e.Seats.Total, e.StartsAt.UTC().Format(time.RFC3339), saleWords(&e, time.Now()))
 	printPrices(t, e.Prices)
 	printSale(t, &e)
+	printWarnings(t, &e, c.Price)
+	t.Printf("seat map %s/?event=%s\n", server.Name(), e.EventID)
+	t.Printf("%s/v1/events/%s\n", server.Name(), e.EventID)
+	return nil
+}
+
+// printWarnings prints the probable mistakes in an event's settings, and in the values of --price.
+func printWarnings(t *term.Term, e *engine.Event, prices []string) {
 	for _, w := range e.Warnings {
 		fmt.Fprintf(t.Err, "usher: warning: %s: %s\n", term.OnScreen(w.Where), term.OnScreen(w.Problem))
 	}
-	for _, text := range values.SplitPrices(c.Price) {
+	for _, text := range values.SplitPrices(prices) {
 		if doubt := values.DoubtfulPrice(text); doubt != "" {
 			fmt.Fprintf(t.Err, "usher: warning: %s\n", term.OnScreen(doubt))
 		}
 	}
-	t.Printf("seat map %s/?event=%s\n", server.Name(), e.EventID)
-	t.Printf("%s/v1/events/%s\n", server.Name(), e.EventID)
-	return nil
 }
 
 // saleWords describes when an event is on sale.

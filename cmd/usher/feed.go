@@ -28,6 +28,7 @@ const (
 type feedCmd struct {
 	After  string `placeholder:"PLACE" help:"Where to continue, as the last run printed it. Default: the beginning."`
 	Follow bool   `help:"Wait for new changes until interrupted, even while the server is away."`
+	News   bool   `help:"Also print news that is not about one booking: changes of events, and offers to waiting lists."`
 	JSON   bool   `name:"json" help:"Print each change as one line of JSON."`
 	client.ServerFlag
 }
@@ -91,6 +92,9 @@ func (c *feedCmd) page(ctx context.Context, server *client.API, place string, li
 	if place != "" {
 		q.Set("after", place)
 	}
+	if c.News {
+		q.Set("news", "true")
+	}
 	if c.Follow {
 		q.Set("wait_seconds", strconv.Itoa(int(feedWait.Seconds())))
 	}
@@ -109,13 +113,37 @@ func (c *feedCmd) print(t *term.Term, raw json.RawMessage) error {
 	if c.JSON {
 		return t.RawJSON(raw)
 	}
-	var it engine.FeedItem
-	if err := json.Unmarshal(raw, &it); err != nil {
-		return fmt.Errorf("the server sent a change that cannot be read: %w", err)
+	var it struct {
+		Type string
+		At   time.Time `json:"timestamp"`
+		Data json.RawMessage
 	}
-	b := &it.Booking
-	t.Printf("%s  %-23s %s  %s  %s  %s\n", it.At.UTC().Format(time.RFC3339), it.Type, b.BookingID, b.EventID, b.HolderID, whatIsBooked(b))
+	if err := decode(raw, &it); err != nil {
+		return err
+	}
+	about, err := aboutChange(it.Type, it.Data)
+	if err != nil {
+		return err
+	}
+	say(t, "%s  %-23s %s", timeText(it.At), it.Type, about)
 	return nil
+}
+
+// aboutChange describes the data of a change: a booking, an event, or an entry of a waiting list.
+func aboutChange(changeType string, data json.RawMessage) (string, error) {
+	switch subject, _, _ := strings.Cut(changeType, "."); subject {
+	case "event":
+		var e engine.Event
+		err := decode(data, &e)
+		return fmt.Sprintf("%s  starts %s", e.EventID, timeText(e.StartsAt)), err
+	case "waitlist":
+		var w engine.WaitlistEntry
+		err := decode(data, &w)
+		return fmt.Sprintf("%s  %s  %s  %s", w.EntryID, w.EventID, w.HolderID, w.HoldID), err
+	}
+	var b engine.Booking
+	err := decode(data, &b)
+	return fmt.Sprintf("%s  %s  %s  %s", b.BookingID, b.EventID, b.HolderID, whatIsBooked(&b)), err
 }
 
 // whatIsBooked lists the seats and places that the booking still has.

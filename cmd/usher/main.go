@@ -17,6 +17,7 @@
 //	internal/values    reads values of the command line
 //	internal/buyers    which seats simulated buyers like
 //	internal/drawlist  repeats the draw of a waiting room
+//	internal/scanner   checks tickets at a door without a network
 //	internal/version   identifies the running build
 package main
 

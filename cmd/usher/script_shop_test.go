@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"regexp"
 	"strconv"
 	"strings"
 	"sync"
@@ -16,8 +17,10 @@ import (
 	"github.com/usherhq/usher/engine/payment/signed"
 )
 
+var typeOf = regexp.MustCompile(`"type":"[^"]*"`)
+
 // startShop starts a shop's receiver of webhooks. If the file NAME.status exists, it answers with the
-// status in that file. Otherwise it accepts messages, and writes their ids into NAME.taken. A message
+// status in that file. Otherwise it accepts messages, and writes their ids and types into NAME.taken. A message
 // that is not signed with one of the SECRETS gets a 401.
 func startShop(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 2 {
@@ -54,7 +57,7 @@ func startShop(ts *testscript.TestScript, neg bool, args []string) {
 		}
 		f, err := os.OpenFile(taken, os.O_APPEND|os.O_WRONLY, 0)
 		if err == nil {
-			_, err = fmt.Fprintln(f, id)
+			_, err = fmt.Fprintln(f, id, string(typeOf.Find(body)))
 			_ = f.Close() // the write has succeeded or failed already
 		}
 		if err != nil {

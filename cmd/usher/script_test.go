@@ -46,6 +46,7 @@ func (w moreInParallel) Run() int {
 //	[!] http METHOD URL [BODY]   the answer is in stdout; ! wants a status of 400 or more
 //	shop NAME SECRETS    start a receiver of webhooks, $NAME is its address; see startShop
 //	answers NAME FILE [FIELD…]  compare answers with those of an earlier release; see answersAsBefore
+//	keep NAME REGEXP     set $NAME to the first match in stdout
 //	seats FILE N         write a chart of N seats, as CSV
 //	truncate FILE N      cut a file off after N bytes
 //	flip FILE            flip a bit in the middle of the text "somebody" in it
@@ -65,7 +66,7 @@ func TestScripts(t *testing.T) {
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"server": startServer, "interrupt": interrupt, "kill9": kill, "http": call, "flip": flip,
-			"ended": ended, "seats": seats, "truncate": truncate, "shop": startShop, "answers": answersAsBefore,
+			"ended": ended, "seats": seats, "truncate": truncate, "shop": startShop, "keep": keep, "answers": answersAsBefore,
 		},
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
@@ -192,6 +193,14 @@ func ended(ts *testscript.TestScript, neg bool, args []string) {
 		_ = s.cmd.Process.Kill()
 		ts.Fatalf("it does not end by itself: %s", s.stderr)
 	}
+}
+
+func keep(ts *testscript.TestScript, neg bool, args []string) {
+	found := regexp.MustCompile(args[1]).FindString(ts.ReadFile("stdout"))
+	if found == "" {
+		ts.Fatalf("stdout has no match for %s", args[1])
+	}
+	ts.Setenv(args[0], found)
 }
 
 func truncate(ts *testscript.TestScript, neg bool, args []string) {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -28,4 +29,18 @@ func orDash(s string) string {
 		return "-"
 	}
 	return s
+}
+
+// printFacts prints a line for each name and value, unless the value is empty.
+func printFacts(t *term.Term, facts [][2]string) {
+	for _, f := range facts {
+		if f[1] != "" {
+			say(t, "  %-10s %s", f[0], f[1])
+		}
+	}
+}
+
+// joined joins the texts that are not empty.
+func joined(texts ...string) string {
+	return strings.Join(slices.DeleteFunc(texts, func(s string) bool { return s == "" }), ", ")
 }

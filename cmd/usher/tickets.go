@@ -36,7 +36,7 @@ func (c *ticketsShowCmd) Run(ctx context.Context, t *term.Term) error {
 	if err != nil {
 		return err
 	}
-	_, raw, err := server.Call(ctx, http.MethodGet, "/v1/bookings/"+url.PathEscape(c.Booking)+"/tickets", "", nil, 0)
+	_, raw, err := server.Call(ctx, http.MethodGet, bookingPath(c.Booking)+"/tickets", "", nil, 0)
 	if err != nil {
 		return err
 	}
@@ -108,7 +108,7 @@ func (c *ticketsListCmd) Run(ctx context.Context, t *term.Term) error {
 	return nil
 }
 
-func ticketsPath(event string) string { return "/v1/events/" + url.PathEscape(event) + "/tickets" }
+func ticketsPath(event string) string { return eventPath(event) + "/tickets" }
 
 type ticketsDownloadCmd struct {
 	Event  string `required:"" placeholder:"ID" help:"The event's id."`
@@ -122,7 +122,7 @@ func (c *ticketsDownloadCmd) Run(ctx context.Context, t *term.Term) error {
 	if err != nil {
 		return err
 	}
-	keys := "/v1/events/" + url.PathEscape(c.Event) + "/ticket-keys"
+	keys := eventPath(c.Event) + "/ticket-keys"
 	if err := save(ctx, server, keys, "application/json", filepath.Join(c.Folder, scanner.KeysFile)); err != nil {
 		return err
 	}

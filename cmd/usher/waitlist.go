@@ -1,10 +1,7 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
-	"fmt"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -26,22 +23,13 @@ type waitlistCmd struct {
 type waitlistListCmd struct {
 	Event  string `arg:"" placeholder:"ID" help:"The event."`
 	Status string `enum:",waiting,offered,booked,lapsed,left" default:"" placeholder:"waiting|offered|booked|lapsed|left" help:"Only parties with this status."`
-	Limit  int    `default:"100" placeholder:"N" help:"The longest list to print, up to 1000 (100)."`
-	After  string `placeholder:"PLACE" help:"Where to continue, as the last run printed it. Default: the beginning."`
-	JSON   bool   `name:"json" help:"Report as one line of JSON."`
-	client.ServerFlag
+	listFlags
 }
 
 // Run prints a page, in the order in which the parties came.
 func (c *waitlistListCmd) Run(ctx context.Context, t *term.Term) error {
-	q := url.Values{"limit": {strconv.Itoa(c.Limit)}}
-	for name, text := range map[string]string{"status": c.Status, "after": c.After} {
-		if text != "" {
-			q.Set(name, text)
-		}
-	}
 	var page engine.WaitlistPage
-	raw, err := ask(ctx, c.ServerFlag, http.MethodGet, "/v1/events/"+url.PathEscape(c.Event)+"/waitlist?"+q.Encode(), nil, &page)
+	raw, err := ask(ctx, c, http.MethodGet, eventPath(c.Event)+"/waitlist"+c.page(map[string]string{"status": c.Status}), nil, &page)
 	if err != nil {
 		return err
 	}
@@ -62,7 +50,7 @@ type waitlistJoinCmd struct {
 	Quantity int    `required:"" placeholder:"N" help:"How many seats, 1 to 100. The party gets all of them or none."`
 	Category string `placeholder:"NAME" help:"The category of the seats. Default: any."`
 	Apart    bool   `help:"The seats need not be side by side."`
-	client.ServerFlag
+	writeFlags
 }
 
 // Run prints the id of the party's entry.
@@ -72,8 +60,12 @@ func (c *waitlistJoinCmd) Run(ctx context.Context, t *term.Term) error {
 		body["category"] = c.Category
 	}
 	var w engine.WaitlistEntry
-	if _, err := ask(ctx, c.ServerFlag, http.MethodPost, "/v1/events/"+url.PathEscape(c.Event)+"/waitlist", body, &w); err != nil {
+	raw, err := ask(ctx, c, http.MethodPost, eventPath(c.Event)+"/waitlist", body, &w)
+	if err != nil {
 		return err
+	}
+	if c.JSON {
+		return t.RawJSON(raw)
 	}
 	printEntry(t, &w)
 	return nil
@@ -81,14 +73,13 @@ func (c *waitlistJoinCmd) Run(ctx context.Context, t *term.Term) error {
 
 type waitlistShowCmd struct {
 	Entry string `arg:"" placeholder:"ENTRY" help:"The party's entry (wait_…)."`
-	JSON  bool   `name:"json" help:"Report as one line of JSON."`
-	client.ServerFlag
+	readFlags
 }
 
 // Run prints the party's status.
 func (c *waitlistShowCmd) Run(ctx context.Context, t *term.Term) error {
 	var w engine.WaitlistEntry
-	raw, err := ask(ctx, c.ServerFlag, http.MethodGet, "/v1/waitlist/"+url.PathEscape(c.Entry), nil, &w)
+	raw, err := ask(ctx, c, http.MethodGet, "/v1/waitlist/"+url.PathEscape(c.Entry), nil, &w)
 	if err != nil {
 		return err
 	}
@@ -119,33 +110,9 @@ type waitlistLeaveCmd struct {
 
 // Run takes the party off the list. Repeating it changes nothing.
 func (c *waitlistLeaveCmd) Run(ctx context.Context, t *term.Term) error {
-	if _, err := ask(ctx, c.ServerFlag, http.MethodDelete, "/v1/waitlist/"+url.PathEscape(c.Entry), nil, nil); err != nil {
+	if _, err := ask(ctx, c, http.MethodDelete, "/v1/waitlist/"+url.PathEscape(c.Entry), nil, nil); err != nil {
 		return err
 	}
 	t.Printf("%s has left\n", term.OnScreen(c.Entry))
 	return nil
-}
-
-// ask calls a server with a body, which may be nil, and decodes the answer into answer, unless that is nil.
-func ask(ctx context.Context, f client.ServerFlag, method, path string, body, answer any) (json.RawMessage, error) {
-	server, err := f.API()
-	if err != nil {
-		return nil, err
-	}
-	var data []byte
-	mediaType := ""
-	if body != nil {
-		if data, err = json.Marshal(body); err != nil {
-			return nil, err
-		}
-		mediaType = "application/json"
-	}
-	_, raw, err := server.Call(ctx, method, path, mediaType, bytes.NewReader(data), int64(len(data)))
-	if err != nil || answer == nil {
-		return raw, err
-	}
-	if err := json.Unmarshal(raw, answer); err != nil {
-		return nil, fmt.Errorf("the server's answer: %w", err)
-	}
-	return raw, nil
 }

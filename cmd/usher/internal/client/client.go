@@ -111,6 +111,7 @@ type Problem struct {
 	Retryable bool            `json:"retryable"`
 	Outcome   string          `json:"outcome"`
 	Problems  []chart.Problem `json:"problems"`
+	CheckinID string          `json:"checkin_id"` // of already_checked_in
 }
 
 func (p *Problem) Error() string {

@@ -3,11 +3,12 @@ package settings
 import (
 	"fmt"
 	"math"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize"
+
+	"github.com/usherhq/usher/cmd/usher/internal/values"
 )
 
 // DiskFlags set how much of the disk has to stay free, and what is on the disk alone.
@@ -38,20 +39,15 @@ func (r *reserve) UnmarshalText(text []byte) error {
 // period is the value of engine.Config.ArchiveAfter: a time, or -1 for ever.
 type period time.Duration
 
-// UnmarshalText reads a time in days, or as time.ParseDuration does.
+// UnmarshalText reads a values.Period, or "off".
 func (p *period) UnmarshalText(text []byte) error {
 	s := strings.ToLower(strings.TrimSpace(string(text)))
 	if s == "off" || s == "never" {
 		*p = -1
 		return nil
 	}
-	var d time.Duration
-	days, inDays := strings.CutSuffix(s, "d")
-	n, err := strconv.ParseUint(strings.TrimSpace(days), 10, 16)
-	if d = time.Duration(n) * 24 * time.Hour; !inDays {
-		d, err = time.ParseDuration(s)
-	}
-	if err != nil || d < 0 {
+	var d values.Period
+	if d.UnmarshalText(text) != nil {
 		return fmt.Errorf("%q is no time: want e.g. 30d, 12h or off", strings.TrimSpace(string(text)))
 	}
 	*p = period(max(d, 1)) // 0 is the default in engine.Config
