@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"time"
@@ -64,7 +65,12 @@ func (c *bookingsImportCmd) Run(ctx context.Context, t *term.Term) error {
 	if err != nil {
 		return err
 	}
-	list, err := bookinglist.Read(data, bookinglist.Options{EventID: c.Event, Currency: c.Currency, Zone: zone, Dates: c.Dates})
+	server, err := c.API()
+	if err != nil {
+		return err
+	}
+	seats := func(event string) ([]bookinglist.Seat, error) { return seatsOf(ctx, server, event) }
+	list, err := bookinglist.Read(data, bookinglist.Options{EventID: c.Event, Currency: c.Currency, Zone: zone, Dates: c.Dates, Seats: seats})
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.File.Name(), err)
 	}
@@ -73,10 +79,6 @@ func (c *bookingsImportCmd) Run(ctx context.Context, t *term.Term) error {
 	}
 	for _, p := range list.Problems {
 		fmt.Fprintln(t.Err, c.File.Problem(p))
-	}
-	server, err := c.API()
-	if err != nil {
-		return err
 	}
 	counts := make(map[engine.ImportStatus]int)
 	for rest := list.Bookings; len(rest) > 0; {
@@ -93,6 +95,23 @@ func (c *bookingsImportCmd) Run(ctx context.Context, t *term.Term) error {
 		return fmt.Errorf("%s: %s refused, %s not read", c.File.Name(), term.Counted(failed, "booking"), term.Counted(len(list.Problems), "line"))
 	}
 	return nil
+}
+
+// seatsOf returns the seats of an event, or none if there is no such event: the import then refuses each of its bookings.
+func seatsOf(ctx context.Context, server *client.API, event string) ([]bookinglist.Seat, error) {
+	body, err := server.Open(ctx, eventPath(event)+"/seats", "application/json") // a stadium's are more than Call takes
+	if p := (*client.Problem)(nil); errors.As(err, &p) && p.Status == http.StatusNotFound {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer body.Close()
+	var list struct{ Seats []bookinglist.Seat }
+	if err := json.NewDecoder(body).Decode(&list); err != nil {
+		return nil, fmt.Errorf("the seats of %s: %w", event, err)
+	}
+	return list.Seats, nil
 }
 
 // send imports some of the bookings, and reports those that were refused.

@@ -1,6 +1,8 @@
 package bookinglist
 
 import (
+	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -25,15 +27,17 @@ const (
 	colLastName
 	colEmail
 	colBookedAt
-	colPrice // of the line
-	colTotal // of the whole order, on each of its lines
+	colUnitPrice // of each seat or place of the line
+	colPrice     // of the line
+	colTotal     // of the whole order, on each of its lines
 	colCurrency
 	colPayment
+	colStatus
 	columns // the number of columns above
 )
 
 // names has Usher's names of the columns, and the words that other systems use. Letter case, accents, blanks and
-// punctuation do not matter.
+// punctuation do not matter. If a file has two columns of one meaning, the one that comes first here counts.
 var names = [columns][]string{
 	colOrder: {
 		"order_reference", "order", "order id", "order no", "order number", "order code", "order ref", "booking", "booking id", "booking no", "booking number", "booking ref",
@@ -56,24 +60,51 @@ var names = [columns][]string{
 	colLastName:  {"last name", "family name", "surname", "Nachname", "Familienname", "nom", "nom de famille", "apellido", "apellidos"},
 	colEmail:     {"email", "mail", "email address", "customer email", "E-Mail-Adresse", "courriel", "adresse e-mail", "correo", "correo electrónico"},
 	colBookedAt: {
-		"booked_at", "booked", "booking date", "order date", "purchase date", "purchased", "sold", "created", "created at", "date", "Datum", "Bestelldatum", "Kaufdatum", "Buchungsdatum",
-		"date de commande", "date d'achat", "fecha", "fecha de compra",
+		"booked_at", "booked", "booking date", "order date", "purchase date", "purchased", "sold", "created", "created at", "Bestelldatum", "Kaufdatum", "Buchungsdatum",
+		"date de commande", "date d'achat", "fecha de compra", "date", "Datum", "fecha",
 	},
-	colPrice:    {"price", "ticket price", "amount", "Preis", "Einzelpreis", "Betrag", "prix", "montant", "precio", "importe"},
+	colUnitPrice: {"unit price", "price each", "ticket price", "price per ticket", "Einzelpreis", "prix unitaire", "precio unitario"},
+	// Usher's own export has price in minor units, and price_text beside it.
+	colPrice:    {"price_text", "price", "amount", "Preis", "Betrag", "prix", "montant", "precio", "importe"},
 	colTotal:    {"total", "order total", "total amount", "total price", "total paid", "paid", "Summe", "Gesamtbetrag", "Gesamtpreis", "Gesamtsumme", "montant total", "importe total"},
 	colCurrency: {"currency", "Währung", "devise", "moneda", "divisa"},
 	colPayment:  {"payment_id", "payment", "payment reference", "payment ref", "transaction", "transaction id", "Zahlungsreferenz", "Transaktion", "Transaktions-ID", "paiement", "pago"},
+	colStatus:   {"status", "order status", "booking status", "ticket status", "state", "Bestellstatus", "statut", "état", "estado"},
 }
 
-var meanings = func() map[string]column {
-	all := make(map[string]column)
+// A meaning is what a heading says. The lower its rank, the surer it is.
+type meaning struct {
+	column column
+	rank   int
+}
+
+var meanings = func() map[string]meaning {
+	all := make(map[string]meaning)
 	for c, list := range names {
-		for _, name := range list {
-			all[folded(name)] = column(c)
+		for rank, name := range slices.Backward(list) {
+			all[folded(name)] = meaning{column(c), rank}
 		}
 	}
 	return all
 }()
+
+// inBrackets matches the unit of a heading: Price (EUR).
+var inBrackets = regexp.MustCompile(` ?[(\[](.*)[)\]]$`)
+
+// meaningOf returns what a heading says, and its unit.
+func meaningOf(heading string) (m meaning, unit string, known bool) {
+	if found := inBrackets.FindStringSubmatch(heading); found != nil {
+		heading, unit = strings.TrimSuffix(heading, found[0]), found[1]
+	}
+	m, known = meanings[folded(heading)]
+	return m, unit, known
+}
+
+// notSold has the statuses of lines whose seats were given back or never paid, as folded returns them.
+var notSold = []string{
+	"cancelled", "canceled", "refunded", "expired", "void", "voided", "deleted", "failed", "returned", "storniert", "storno", "erstattet", "abgelaufen",
+	"annule", "annulee", "rembourse", "remboursee", "cancelado", "cancelada", "anulado", "anulada", "reembolsado", "reembolsada",
+}
 
 // folded returns the letters and digits of a heading, in lower case and without accents.
 func folded(s string) string {
@@ -90,8 +121,8 @@ func countNamed(cells []string) int {
 	var named [columns]bool
 	n := 0
 	for _, cell := range cells {
-		if c, ok := meanings[folded(cell)]; ok && !named[c] {
-			named[c] = true
+		if m, _, ok := meaningOf(cell); ok && !named[m.column] {
+			named[m.column] = true
 			n++
 		}
 	}

@@ -1,10 +1,12 @@
 package bookinglist
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"maps"
+	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -20,6 +22,9 @@ type Options struct {
 	Zone     *time.Location // of times without one; nil: UTC
 	// Dates is "day" or "month": what comes first in 03/04/2029. If empty, the file's other dates tell, or reading fails.
 	Dates string
+	// Seats returns the seats of an event, for lines that name section, row and number. If it is nil or returns none, a seat's id
+	// is these three, joined by hyphens. Its error ends the reading.
+	Seats func(eventID string) ([]Seat, error)
 }
 
 // Booking is a booking in a file.
@@ -50,16 +55,26 @@ func Read(data []byte, o Options) (*List, error) {
 	if o.Zone == nil {
 		o.Zone = time.UTC
 	}
-	r := reader{table: t, o: &o, list: &List{Warnings: t.Warnings}, byKey: make(map[[2]string]int), bad: make(map[int]bool), seats: make(map[[2]string]string)}
+	r := reader{
+		table: t, o: &o, list: &List{Warnings: t.Warnings},
+		byKey: make(map[[2]string]int), bad: make(map[int]bool), seats: make(map[[2]string]string), charts: make(map[string]*seatIndex), differ: make(map[string]bool),
+	}
 	if err := r.header(); err != nil {
 		return nil, err
 	}
-	for row := range t.Rows() {
-		if row.Number > t.Header.Number {
-			r.row(row)
-		}
+	if err := r.survey(); err != nil {
+		return nil, err
+	}
+	for row := range r.rows {
+		r.row(row)
 	}
 	r.dropBad()
+	if r.notSold > 0 {
+		r.warn(r.firstNotSold, fmt.Sprintf("lines with a status such as cancelled are left out: %d, from this one on", r.notSold))
+	}
+	if len(r.list.Bookings)+len(r.list.Problems)+r.notSold == 0 {
+		return nil, fmt.Errorf("%s: there are no bookings below the header", t.Place(t.Header.Number))
+	}
 	return r.list, nil
 }
 
@@ -67,50 +82,125 @@ type reader struct {
 	table *table.Table
 	o     *Options
 	list  *List
-	at    [columns]int // the index of each column; −1: it does not exist
-	free  []int        // columns that become free fields
-	dates dayOrder
-	byKey map[[2]string]int // bookings by event and order
-	bad   map[int]bool      // bookings with a problem
-	seats map[[2]string]string
+
+	at        [columns]int // the index of each column; −1: it does not exist
+	nextOrder int          // of the column for lines that have nothing in that of colOrder; −1: none
+	free      []int        // columns that become free fields
+	currency  string       // of amounts that name none
+	dates     dayOrder
+	mark      byte                  // before the decimals of amounts; 0: none of them tells
+	charts    map[string]*seatIndex // by event
+
+	byKey  map[[2]string]int    // bookings by event and order
+	bad    map[int]bool         // bookings with a problem
+	seats  map[[2]string]string // where each seat was first, by event and seat
+	differ map[string]bool      // free fields that were warned of
+
+	notSold, firstNotSold int // how many lines were left out for their status, and the number of the first
 }
 
 // header finds the meaning of each column.
 func (r *reader) header() error {
+	var ranks [columns]int
 	for i := range r.at {
 		r.at[i] = -1
 	}
-	for i, cell := range r.table.Header.Cells {
-		switch c, known := meanings[folded(cell)]; {
-		case cell == "":
-		case known && r.at[c] < 0:
-			r.at[c] = i
-		default:
+	headings := r.table.Header.Cells
+	for i, cell := range headings {
+		if m, _, known := meaningOf(cell); known && (r.at[m.column] < 0 || m.rank < ranks[m.column]) {
+			r.at[m.column], ranks[m.column] = i, m.rank
+		}
+	}
+	r.nextOrder, r.currency = -1, r.o.Currency
+	for i, cell := range headings {
+		m, unit, known := meaningOf(cell)
+		used := known && r.at[m.column] == i
+		switch {
+		case used && unit != "" && (m.column == colPrice || m.column == colUnitPrice || m.column == colTotal):
+			if code, err := currencyOf(cell, strings.ToUpper(unit), r.o.Currency); err == nil {
+				r.currency = code
+			} else if signs[unit] == nil {
+				return fmt.Errorf("%s: column %s: %w. Amounts must be in whole units, such as 42.50", r.table.Place(r.table.Header.Number), cell, err)
+			}
+		case known && !used && m.column == colOrder && r.nextOrder < 0:
+			r.nextOrder = i
+		}
+		if cell != "" && (!used || m.column == colStatus) {
 			r.free = append(r.free, i)
 		}
 	}
-	seats := r.at[colSeat] >= 0 || r.at[colNumber] >= 0 || r.at[colArea] >= 0
 	switch {
-	case !seats:
+	case r.at[colSeat] < 0 && r.at[colNumber] < 0 && r.at[colArea] < 0:
 		return fmt.Errorf("%s: no column says the seats: it may be called seat_id, or there are row and seat; area_id and quantity are for standing room", r.table.Place(r.table.Header.Number))
 	case r.at[colEvent] < 0 && r.o.EventID == "":
 		return fmt.Errorf("%s: no column says the event, and no --event is given", r.table.Place(r.table.Header.Number))
 	}
+	return nil
+}
+
+// survey finds out what no single line tells: how the file writes dates and amounts, and which seats its events have.
+func (r *reader) survey() error {
 	var dates []string
-	for row := range r.table.Rows() {
-		if text := r.cell(row, colBookedAt); row.Number > r.table.Header.Number && text != "" {
+	events := make(map[string]bool)
+	for row := range r.rows {
+		if text := r.cell(row, colBookedAt); text != "" {
 			dates = append(dates, strings.Clone(text))
+		}
+		for _, c := range []column{colUnitPrice, colPrice, colTotal} {
+			if r.mark != 0 {
+				break
+			}
+			if number, _, ok := splitAmount(r.cell(row, c)); ok {
+				r.mark = decimalMark(number)
+			}
+		}
+		if text := r.cell(row, colEvent); !events[text] {
+			events[strings.Clone(text)] = true
 		}
 	}
 	r.dates = map[string]dayOrder{"day": dayFirst, "month": monthFirst}[r.o.Dates]
 	if r.dates == dayUnknown {
 		r.dates = orderOf(dates)
 	}
+	delete(events, "")
+	named := slices.Sorted(maps.Keys(events))
+	if r.o.EventID != "" && len(named) == 1 && !eventIDForm.MatchString(named[0]) { // the event's title
+		r.free, r.at[colEvent], named = append(r.free, r.at[colEvent]), -1, nil
+	}
+	for _, event := range append(named, r.o.EventID) {
+		var seats []Seat
+		if r.o.Seats != nil && r.at[colNumber] >= 0 && eventIDForm.MatchString(event) && r.charts[event] == nil {
+			var err error
+			if seats, err = r.o.Seats(event); err != nil {
+				return err
+			}
+		}
+		if r.charts[event] == nil {
+			r.charts[event] = indexSeats(seats)
+		}
+	}
 	return nil
 }
 
-func (r *reader) cell(row table.Row, c column) string {
-	if i := r.at[c]; i >= 0 && i < len(row.Cells) {
+var (
+	eventIDForm = regexp.MustCompile(`^[^: ]+:\d{4}-\d\d-\d\d(:\d\d:\d\d)?$`)
+	// shortened matches a long number as a spreadsheet saves it, without its last digits. Many orders then have the same one.
+	shortened = regexp.MustCompile(`^\d([.,]\d+)?E\+\d+$`)
+)
+
+// rows yields the lines below the header.
+func (r *reader) rows(yield func(table.Row) bool) {
+	for row := range r.table.Rows() {
+		if row.Number > r.table.Header.Number && !yield(row) {
+			return
+		}
+	}
+}
+
+func (r *reader) cell(row table.Row, c column) string { return cellAt(row, r.at[c]) }
+
+func cellAt(row table.Row, i int) string {
+	if i >= 0 && i < len(row.Cells) {
 		return row.Cells[i]
 	}
 	return ""
@@ -122,9 +212,17 @@ func (r *reader) row(row table.Row) {
 		r.problem(-1, row.Number, row.Flaw)
 		return
 	}
-	order := strings.Clone(r.cell(row, colOrder))
-	if order == "" {
+	if slices.Contains(notSold, folded(r.cell(row, colStatus))) {
+		r.notSold, r.firstNotSold = r.notSold+1, cmp.Or(r.firstNotSold, row.Number)
+		return
+	}
+	order := strings.Clone(cmp.Or(r.cell(row, colOrder), cellAt(row, r.nextOrder)))
+	switch {
+	case order == "":
 		r.problem(-1, row.Number, "it has no order number")
+		return
+	case shortened.MatchString(order):
+		r.problem(-1, row.Number, fmt.Sprintf("a spreadsheet has shortened the order number to %s: format the column as text, and save it again", order))
 		return
 	}
 	event := r.o.EventID
@@ -139,20 +237,33 @@ func (r *reader) row(row table.Row) {
 		r.list.Bookings = append(r.list.Bookings, Booking{Where: r.table.Place(row.Number), ImportItem: engine.ImportItem{EventID: event, OrderDetails: engine.OrderDetails{OrderReference: order}}})
 	}
 	b := &r.list.Bookings[i]
-	for _, err := range []error{r.places(row, b), r.people(row, b), r.money(row, b), r.date(row, b)} {
-		if err != nil {
-			r.problem(i, row.Number, err.Error())
-			return
-		}
+	places, err := r.places(row, b)
+	if err = cmp.Or(err, r.people(row, b), r.money(row, b, places), r.date(row, b)); err != nil {
+		r.problem(i, row.Number, err.Error())
+		return
 	}
 	for _, at := range r.free {
-		if at < len(row.Cells) && row.Cells[at] != "" {
-			if b.Metadata == nil {
-				b.Metadata = make(map[string]any)
-			}
-			b.Metadata[strings.ReplaceAll(r.table.Header.Cells[at], ":", "")] = strings.Clone(row.Cells[at])
-		}
+		r.freeField(row, b, strings.TrimSpace(strings.ReplaceAll(r.table.Header.Cells[at], ":", "")), cellAt(row, at))
 	}
+}
+
+// freeField stores a cell with the booking. A booking has one value for each key, which is that of its first line.
+func (r *reader) freeField(row table.Row, b *Booking, key, text string) {
+	switch first, known := b.Metadata[key]; {
+	case text == "" || key == "":
+	case !known:
+		if b.Metadata == nil {
+			b.Metadata = make(map[string]any)
+		}
+		b.Metadata[key] = strings.Clone(text)
+	case first != text && !r.differ[key]:
+		r.differ[key] = true
+		r.warn(row.Number, fmt.Sprintf("the lines of an order differ in %s: its booking gets the first value", key))
+	}
+}
+
+func (r *reader) warn(row int, text string) {
+	r.list.Warnings = append(r.list.Warnings, chart.Problem{Where: r.table.Place(row), Problem: text})
 }
 
 func (r *reader) problem(booking, row int, text string) {
@@ -169,131 +280,4 @@ func (r *reader) dropBad() {
 		}
 	}
 	r.list.Bookings = kept
-}
-
-// places adds the line's seats, or places in an area.
-func (r *reader) places(row table.Row, b *Booking) error {
-	if area := r.cell(row, colArea); area != "" {
-		n := 1
-		if text := r.cell(row, colQuantity); text != "" {
-			var err error
-			if n, err = strconv.Atoi(text); err != nil || n < 1 {
-				return fmt.Errorf("%q is not a number of places", text)
-			}
-		}
-		at := slices.IndexFunc(b.Areas, func(a engine.AreaRequest) bool { return a.AreaID == area })
-		if at < 0 {
-			at = len(b.Areas)
-			b.Areas = append(b.Areas, engine.AreaRequest{AreaID: strings.Clone(area)})
-		}
-		b.Areas[at].Quantity += n
-		return nil
-	}
-	var seats []string
-	if text := r.cell(row, colSeat); text != "" {
-		for _, id := range strings.FieldsFunc(text, func(c rune) bool { return c == ',' || c == ';' }) {
-			seats = append(seats, strings.Clone(strings.TrimSpace(id)))
-		}
-	} else if number := r.cell(row, colNumber); number != "" {
-		seats = []string{r.seatID(row, number)}
-	}
-	if len(seats) == 0 {
-		return errors.New("it has no seat")
-	}
-	for _, id := range seats {
-		key := [2]string{b.EventID, id}
-		if other := r.seats[key]; other != "" {
-			return fmt.Errorf("seat %s is also in %s", id, other)
-		}
-		r.seats[key] = r.table.Place(row.Number)
-	}
-	b.SeatIDs = append(b.SeatIDs, seats...)
-	if name := r.name(row); name != "" {
-		if b.Names == nil {
-			b.Names = make(map[string]string)
-		}
-		for _, id := range seats {
-			b.Names[id] = name
-		}
-	}
-	return nil
-}
-
-// seatID joins section, row and number as charts do whose files name no ids.
-func (r *reader) seatID(row table.Row, number string) string {
-	var parts []string
-	for _, text := range []string{r.cell(row, colSection), r.cell(row, colRow), number} {
-		if text != "" {
-			parts = append(parts, strings.ReplaceAll(text, " ", "_"))
-		}
-	}
-	return strings.Join(parts, "-")
-}
-
-func (r *reader) name(row table.Row) string {
-	if name := r.cell(row, colName); name != "" {
-		return strings.Clone(name)
-	}
-	return strings.TrimSpace(r.cell(row, colFirstName) + " " + r.cell(row, colLastName))
-}
-
-// people adds who has bought. Lines of an order may leave out what its first line says.
-func (r *reader) people(row table.Row, b *Booking) error {
-	for _, f := range []struct {
-		column column
-		to     *string
-	}{{colHolder, &b.HolderID}, {colEmail, &b.Email}, {colPayment, &b.PaymentID}} {
-		text := r.cell(row, f.column)
-		switch {
-		case text == "" || text == *f.to:
-		case *f.to != "" && f.column != colEmail: // guests have addresses of their own; the first is the buyer's
-			return fmt.Errorf("order %s has two values in column %s: %s and %s", b.OrderReference, r.table.Header.Cells[r.at[f.column]], *f.to, text)
-		case *f.to == "":
-			*f.to = strings.Clone(text)
-		}
-	}
-	return nil
-}
-
-// money adds the line's price, or takes the order's total.
-func (r *reader) money(row table.Row, b *Booking) error {
-	whole := r.cell(row, colTotal)
-	text := whole
-	if whole == "" {
-		text = r.cell(row, colPrice)
-	}
-	if text == "" {
-		return nil
-	}
-	currency := r.cell(row, colCurrency)
-	if currency == "" {
-		currency = r.o.Currency
-	}
-	m, err := readAmount(text, currency)
-	switch {
-	case err != nil:
-		return err
-	case b.Amount == nil:
-		b.Amount = &m
-	case b.Amount.Currency != m.Currency:
-		return fmt.Errorf("order %s is paid in %s and %s", b.OrderReference, b.Amount.Currency, m.Currency)
-	case whole == "":
-		b.Amount.Amount += m.Amount
-	case *b.Amount != m:
-		return fmt.Errorf("order %s has two totals, %s and %s: call the column price if each line has its own", b.OrderReference, b.Amount, &m)
-	}
-	return nil
-}
-
-// date takes the earliest date of an order's lines.
-func (r *reader) date(row table.Row, b *Booking) error {
-	text := r.cell(row, colBookedAt)
-	if text == "" {
-		return nil
-	}
-	t, err := readDate(text, r.dates, r.o.Zone)
-	if err == nil && (b.BookedAt.IsZero() || t.Before(b.BookedAt)) {
-		b.BookedAt = t
-	}
-	return err
 }

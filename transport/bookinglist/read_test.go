@@ -1,6 +1,10 @@
 package bookinglist
 
 import (
+	"archive/zip"
+	"bytes"
+	"fmt"
+	"io"
 	"reflect"
 	"strings"
 	"testing"
@@ -77,6 +81,8 @@ func TestDates(t *testing.T) {
 	for text, want := range map[string]string{
 		"2029-11-30 18:05": "2029-11-30T18:05:00+01:00", "30.11.29": "2029-11-30T00:00:00+01:00", "47452.75": "2029-11-30T18:00:00+01:00",
 		"30 Nov 2029": "2029-11-30T00:00:00+01:00", "30/11/2029, 18:05:09": "2029-11-30T18:05:09+01:00", "2029-11-30T18:05:00Z": "2029-11-30T18:05:00Z",
+		"2029/11/30": "2029-11-30T00:00:00+01:00", "November 30, 2029 6:05 pm": "2029-11-30T18:05:00+01:00", "30-Nov-29": "2029-11-30T00:00:00+01:00",
+		"2029-11-30 18:05:00 CET": "2029-11-30T18:05:00+01:00", "2029-11-30 18:05:00.123+02": "2029-11-30T18:05:00+02:00", "2029-11-30 18:05 UTC": "2029-11-30T18:05:00Z",
 	} {
 		if got, err := readDate(text, orderOf([]string{text}), berlin); err != nil || got.Format(time.RFC3339) != want {
 			t.Errorf("%q is %v, want %s: %v", text, got, want, err)
@@ -85,6 +91,9 @@ func TestDates(t *testing.T) {
 	if _, err := readDate("03/04/2029", dayUnknown, berlin); err == nil || !strings.Contains(err.Error(), "--dates") {
 		t.Errorf("a date that can be two: %v", err)
 	}
+	if got, err := readDate("2029-11-30 18:05:00 PST", dayUnknown, berlin); err == nil || !strings.Contains(err.Error(), "--timezone") {
+		t.Errorf("a time in an unknown zone is %v: %v", got, err)
+	}
 	if got, _ := readDate("03/04/2029", monthFirst, berlin); got.Month() != time.March {
 		t.Error(got)
 	}
@@ -92,18 +101,88 @@ func TestDates(t *testing.T) {
 
 func TestAmounts(t *testing.T) {
 	for text, want := range map[string]int64{
-		"42": 4200, "42.5": 4250, "42,50 €": 4250, "€1,234.50": 123450, "1.234,50 EUR": 123450, "1 234,50 €": 123450, "1'234.50": 123450, "1,234": 123400, "0.125": 13, "1.234.567,89": 123456789, "42,-": 4200,
+		"42": 4200, "42.5": 4250, "42,50 €": 4250, "€1,234.50": 123450, "1.234,50 EUR": 123450, "1 234,50 €": 123450, "1'234.50": 123450, "42EUR": 4200, "eur42": 4200, "１２．５": 1250, "1,23,456.00": 12345600,
+		"0.125": 13, "1.234.567,89": 123456789, "42,-": 4200,
 	} {
-		if m, err := readAmount(text, "EUR"); err != nil || m.Amount != want || m.Currency != "EUR" {
+		if m, err := readAmount(text, "EUR", 0); err != nil || m.Amount != want || m.Currency != "EUR" {
 			t.Errorf("%q is %+v, want %d: %v", text, m, want, err)
 		}
 	}
-	if m, err := readAmount("¥1,234", ""); err != nil || m.Amount != 1234 || m.Currency != "JPY" {
+	if m, err := readAmount("¥1,234", "", 0); err != nil || m.Amount != 1234 || m.Currency != "JPY" {
 		t.Errorf("%+v, %v", m, err)
 	}
-	for _, text := range []string{"five", "-5", "5 EURO", "1e99", "NaN"} {
-		if m, err := readAmount(text, "EUR"); err == nil {
+	for _, text := range []string{"five", "-5", "5 EURO", "1e99", "NaN", "5-", "0x10", "$5", "£5", "1,234", "33.333", "1.2.3", "4 2"} {
+		if m, err := readAmount(text, "EUR", 0); err == nil {
 			t.Errorf("%q is %+v", text, m)
 		}
+	}
+}
+
+// hall has ids that cannot be guessed from section, row and number.
+func hall(string) ([]Seat, error) {
+	return []Seat{{"s1", "Left", "A", "1"}, {"s2", "Left", "A", "2"}, {"s3", "Right", "A", "1"}}, nil
+}
+
+// brief returns a list's first problem, or else what its bookings have.
+func brief(l *List) string {
+	if len(l.Problems) > 0 {
+		return l.Problems[0].Problem
+	}
+	var all []string
+	for _, b := range l.Bookings {
+		all = append(all, fmt.Sprint(b.OrderReference, " ", b.SeatIDs, b.Areas, b.Amount, b.Names, b.Metadata))
+	}
+	return strings.Join(all, "; ")
+}
+
+// These files can be read in a wrong way that nobody would notice.
+func TestNothingIsMisread(t *testing.T) {
+	for _, c := range []struct{ name, text, want string }{
+		{"seats as on tickets", "order,section,row,seat\n1,LEFT,a,01\n1,,A,2.0\n1,,,s3\n", "1 [s1 s2 s3]"},
+		{"a seat of two sections", "order,row,seat\n1,A,1\n", "can be s1 or s3"},
+		{"no such seat", "order,section,row,seat\n1,Left,B,1\n", `no seat "1" in row "B" of section "Left"`},
+		{"a zone with seats", "order,zone,row,seat\n1,Right,A,1\n", "1 [s3] []"},
+		{"cancelled orders", "order,seat_id,Status\n1,s1,Storniert\n2,s1,paid\n", "2 [s1] [] <nil> map[] map[Status:paid]"},
+		{"shortened numbers", "order,seat_id\n1.00123E+11,s1\n1.00123E+11,s2\n", "format the column as text"},
+		{"the price of each", "order,area,qty,unit price (€),name\n1,pit,3,10,Ann\n", "1 [] [{pit 3}] 30.00 EUR map[] map[name:Ann]"},
+		{"three decimals", "order,seat_id,price (EUR)\n1,s1,33.333\n1,s2,0.5\n", "33.83 EUR"},
+		{"thousands", "order;seat_id;price (EUR)\n1;s1;1.200\n1;s2;0,5\n", "1200.50 EUR"},
+		{"first name and name", "Bestellung;Platz-ID;Vorname;Name\n1;s1;Ann;Lee\n1;s2;Bo;Bo Lee\n", "map[s1:Ann Lee s2:Bo Lee]"},
+		{"the event's title", "order,event,seat\n1,Hamlet,s1\n", "1 [s1] [] <nil> map[] map[event:Hamlet]"},
+		{"the date of the show", "order,seat_id,date,order date\n1,s1,tonight,2029-01-02\n", "map[date:tonight]"},
+		{"Usher's export", "booking_id,seat_id,price,currency,price_text,order_reference\nbook_1,s1,2500,EUR,25.00 EUR,\n", "book_1 [s1] [] 25.00 EUR"},
+	} {
+		if got := brief(read(t, c.text, Options{EventID: "hall:2030-01-05", Seats: hall})); !strings.Contains(got, c.want) {
+			t.Errorf("%s: %s, want %s", c.name, got, c.want)
+		}
+	}
+	for text, cause := range map[string]string{"order,seat_id\n": "no bookings", "order,seat_id,price (cents)\n1,s1,2500\n": "whole units"} {
+		if _, err := Read([]byte(text), Options{EventID: "hall:2030-01-05", Currency: "EUR"}); err == nil || !strings.Contains(err.Error(), cause) {
+			t.Errorf("%q: %v", text, err)
+		}
+	}
+}
+
+func TestOpenDocumentKeepsTheTimeOfDay(t *testing.T) {
+	text := func(s string) string { return `<table:table-cell><text:p>` + s + `</text:p></table:table-cell>` }
+	var file bytes.Buffer
+	w := zip.NewWriter(&file)
+	for _, part := range [][2]string{{"mimetype", "application/vnd.oasis.opendocument.spreadsheet"}, {"content.xml", `<office:document-content><table:table table:name="Old">` +
+		`<table:table-row>` + text("order") + text("seat_id") + text("date") + `</table:table-row><table:table-row>` + text("1") + text("s1") +
+		`<table:table-cell office:value-type="date" office:date-value="2029-11-30T18:05:00"/></table:table-row></table:table></office:document-content>`}} {
+		to, err := w.CreateHeader(&zip.FileHeader{Name: part[0]})
+		if err == nil {
+			_, err = io.WriteString(to, part[1])
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := w.Close(); err != nil {
+		t.Fatal(err)
+	}
+	l := read(t, file.String(), Options{EventID: "hall:2030-01-05"})
+	if len(l.Bookings) != 1 || !l.Bookings[0].BookedAt.Equal(time.Date(2029, 11, 30, 18, 5, 0, 0, time.UTC)) {
+		t.Errorf("%+v", l)
 	}
 }

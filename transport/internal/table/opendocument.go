@@ -154,8 +154,7 @@ func (d *document) cell(x *xml.Decoder, e xml.StartElement) (string, error) {
 			return cellFormat{}.number(v, 0), nil
 		}
 	case "date":
-		date, _, _ := strings.Cut(attribute(e, "date-value"), "T")
-		return date, nil
+		return strings.Replace(strings.TrimSuffix(attribute(e, "date-value"), "T00:00:00"), "T", " ", 1), nil
 	case "boolean":
 		return attribute(e, "boolean-value"), nil
 	}

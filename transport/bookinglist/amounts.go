@@ -1,0 +1,111 @@
+package bookinglist
+
+import (
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/usherhq/usher/engine/payment"
+)
+
+// signs has the currencies that a sign can stand for. The first is taken if nothing else tells, unless it is empty.
+var signs = map[string][]string{
+	"€": {"EUR"}, "£": {"GBP", "EGP"}, "¥": {"JPY", "CNY"}, "₹": {"INR"}, "₴": {"UAH"}, "ZŁ": {"PLN"}, "KČ": {"CZK"}, "FR": {"CHF"}, "KR": {"", "SEK", "NOK", "DKK", "ISK"},
+	"$": {"", "USD", "CAD", "AUD", "NZD", "SGD", "HKD", "MXN", "ARS", "CLP", "COP", "TWD"}, "US$": {"USD"}, "R$": {"BRL"},
+}
+
+var (
+	// amountForm matches a currency, a number with its marks, and a currency. "42,-" has no cents.
+	amountForm = regexp.MustCompile(`^([\pL\p{Sc}]*)\.? ?([0-9](?:[0-9.,' ]*[0-9])?)(?:[.,][-–—]+)? ?([\pL\p{Sc}]*)\.?$`)
+	// wholeForm matches what is before the decimals, with marks between thousands, also as India sets them.
+	wholeForm = regexp.MustCompile(`^(?:[0-9]+|[0-9]{1,3}(?:[.,' ][0-9]{2,3})*[.,' ][0-9]{3})$`)
+)
+
+// splitAmount returns the number of an amount such as "1.234,50 €", and its sign or code, which may be empty.
+func splitAmount(text string) (number, unit string, ok bool) {
+	parts := amountForm.FindStringSubmatch(strings.ReplaceAll(norm.NFKC.String(text), "’", "'"))
+	if parts == nil {
+		return "", "", false
+	}
+	if unit = parts[3]; unit == "" { // of "$42 USD" the code tells more
+		unit = parts[1]
+	}
+	return parts[2], strings.ToUpper(unit), true
+}
+
+// decimalMark returns the mark before the decimals of a number, or the other one if it shows the mark between thousands. It
+// returns 0 if the number does not tell, as "42" and "1.234" do not.
+func decimalMark(number string) byte {
+	last := strings.LastIndexAny(number, ".,")
+	if last < 0 {
+		return 0
+	}
+	switch whole := number[:last]; {
+	case strings.IndexByte(whole, number[last]) >= 0:
+		return '.' + ',' - number[last]
+	case len(number)-last != 4 || len(whole) > 3 || whole[0] == '0':
+		return number[last]
+	}
+	return 0
+}
+
+// readAmount reads an amount such as "1.234,50 €", "EUR 42" or "1'234.5" to minor units. currency is that of the line or
+// file, and may be empty. mark is the decimalMark of the file's other amounts, for those that do not tell.
+func readAmount(text, currency string, mark byte) (m payment.Money, err error) {
+	notAmount := fmt.Errorf("%q is not an amount, such as 42.50", text)
+	number, unit, ok := splitAmount(text)
+	if !ok {
+		return m, notAmount
+	}
+	if m.Currency, err = currencyOf(text, unit, currency); err != nil {
+		return m, err
+	}
+	decimals := payment.Decimals(m.Currency)
+	if own := decimalMark(number); own != 0 {
+		mark = own
+	} else if mark == 0 && decimals > 0 && strings.ContainsAny(number, ".,") {
+		return m, fmt.Errorf("%q can be two amounts: write it without a mark between thousands, or with another number of decimals", text)
+	}
+	whole, rest, _ := strings.Cut(number, string(rune(mark)))
+	digits := strings.Map(func(r rune) rune {
+		if r < '0' {
+			return -1
+		}
+		return r
+	}, whole)
+	n, err := strconv.ParseFloat(digits+"."+rest, 64)
+	if err != nil || !wholeForm.MatchString(whole) || n > 1e12 {
+		return m, notAmount
+	}
+	m.Amount = int64(math.Round(n * math.Pow10(decimals)))
+	return m, nil
+}
+
+// currencyOf returns the currency of an amount from its own sign or code, and from that of its line or file.
+func currencyOf(amount, unit, given string) (string, error) {
+	given = strings.TrimSuffix(strings.ToUpper(norm.NFKC.String(given)), ".")
+	if meant := signs[given]; meant != nil {
+		given = meant[0]
+	}
+	code := given
+	switch meant := signs[unit]; {
+	case meant == nil && unit != "":
+		code = unit
+	case meant != nil && given == "":
+		code = meant[0]
+	case meant != nil && !slices.Contains(meant, given):
+		return "", fmt.Errorf("the amount %q is not in %s: write its currency's code in place of the sign", amount, given)
+	}
+	switch {
+	case code == "":
+		return "", fmt.Errorf("the amount %q has no currency: add a column currency, or --currency", amount)
+	case !payment.IsCurrency(code):
+		return "", fmt.Errorf("%q is not a currency such as EUR", code)
+	}
+	return code, nil
+}
