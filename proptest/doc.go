@@ -5,13 +5,16 @@
 //	bundles    holds over several groups, whose coordinator may crash between any two steps
 //	checkout   payments against a provider that does no more than its contract says
 //	rooms      waiting rooms against a model
+//	boxoffice  all that a box office does with an event, mixed, against a provider's money
+//	moves      bookings that move to other seats, against a model
 //	playbook   four typical sales with high demand, on a real engine
 //	cluster    nodes that are killed, paused and disconnected under load
 //	bank       the same during payments
+//	season     a theatre's season on three nodes: no cent and no seat is lost or doubled
 //	browser    the page in a real browser
 //	guides     the pages of docs/guides, followed word for word
 //
-// The first four are simulations: they start no process and wait for no clock. These packages help all of
+// The first six are simulations: they start no process and wait for no clock. These packages help all of
 // them:
 //
 //	chance     random numbers, and how long tests run

@@ -1,0 +1,112 @@
+package season
+
+import "net/http"
+
+// What is done at the counter in many acts. Each step calls Usher, and then writes the ledger.
+
+// claim asks for seats of a night.
+func (th *theatre) claim(n night, holder string, wish object) answer {
+	wish["event_id"], wish["holder_id"] = n.id(), holder
+	return th.call("POST /v1/reservations", wish)
+}
+
+// hold returns the hold that a claim must have won.
+func (a answer) hold() (h hold) {
+	a.into(http.StatusCreated, &h)
+	return h
+}
+
+// buy holds seats and pays their list price.
+func (th *theatre) buy(n night, holder string, ids ...string) *sale {
+	return th.pay(th.claim(n, holder, object{"seat_ids": ids}).hold(), atListPrice(ids...))
+}
+
+// pay books a hold, which must cost what its places cost together.
+func (th *theatre) pay(h hold, places []place) *sale { return th.payWithFee(h, places, 0) }
+
+// payWithFee is pay for an event with a fee per booking, in cents.
+func (th *theatre) payWithFee(h hold, places []place, fee int64) *sale {
+	s := &sale{eventID: h.EventID, holderID: h.HolderID, holdID: h.HoldID, places: places, paid: fee}
+	for _, p := range places {
+		s.paid += p.price
+	}
+	need(h.Amount == euros(s.paid), "the hold of %s for %+v costs %v, want %d cents", h.HolderID, places, h.Amount, s.paid)
+	var b booking
+	th.call("POST /v1/bookings", object{"hold_id": h.HoldID, "payment": goodCard, "order_reference": "web-" + h.HolderID}).into(http.StatusCreated, &b)
+	need(b.Amount == h.Amount, "%s pays %v for a hold of %v", h.HolderID, b.Amount, h.Amount)
+	s.bookingID = b.BookingID
+	return th.ledger.add(s)
+}
+
+// waitForCapture waits until the provider has taken a sale's money. A cancellation before that only releases the money, and the
+// ledger could not tell what is taken and returned.
+func (th *theatre) waitForCapture(s *sale) {
+	waitFor("the money of "+s.holderID, func() (any, bool) {
+		var b booking
+		th.read(s.path(), &b)
+		return b, b.PaymentStatus != "authorized"
+	})
+}
+
+// giveBack cancels one seat of a sale that has more.
+func (th *theatre) giveBack(s *sale, seat string) {
+	th.waitForCapture(s)
+	th.call("POST "+s.path()+"/cancel", object{"seat_ids": []string{seat}}).is(http.StatusOK)
+	s.back += s.take(seat).price
+}
+
+// cancel cancels all of a sale.
+func (th *theatre) cancel(s *sale) (b booking) {
+	th.waitForCapture(s)
+	th.call("DELETE "+s.path(), nil).into(http.StatusOK, &b)
+	s.cancel()
+	return b
+}
+
+// move gives a sale another seat for one of its own, at list prices. The buyer pays the difference, or gets it back.
+func (th *theatre) move(s *sale, from, to string) {
+	th.waitForCapture(s)
+	th.moved(s, from, to, th.call("POST "+s.path()+"/move", object{"seats": object{from: to}, "payment": goodCard}))
+}
+
+// moved writes a move into the ledger, which must have succeeded.
+func (th *theatre) moved(s *sale, from, to string, a answer) {
+	a.is(http.StatusOK)
+	p, more := s.take(from), listPrice(to)-listPrice(from)
+	s.places = append(s.places, place{id: to, price: p.price + more, cameIn: p.cameIn})
+	s.paid, s.back = s.paid+max(more, 0), s.back+max(-more, 0)
+}
+
+// change changes settings of a night.
+func (th *theatre) change(n night, settings object) (e event) {
+	th.call("PATCH "+n.path(), settings).into(http.StatusOK, &e)
+	return e
+}
+
+// waitForAllNodes waits until every node knows the present settings and status of a night. Until then a node may refuse what only
+// the new settings allow.
+func (th *theatre) waitForAllNodes(n night) {
+	var newest event
+	for i := range 2 * len(th.cluster.Nodes) { // the first round finds the newest version
+		waitFor("a node to know the settings", func() (any, bool) {
+			var e event
+			th.callAt(i, "GET "+n.path()+"?consistency=linearizable", nil).into(http.StatusOK, &e)
+			if e.SettingsVersion < newest.SettingsVersion {
+				return e, false
+			}
+			newest = e
+			return e, true
+		})
+	}
+}
+
+func (th *theatre) event(n night) (e event) {
+	th.read(n.path(), &e)
+	return e
+}
+
+func (th *theatre) tickets(s *sale) []ticket {
+	var list struct{ Items []ticket }
+	th.read(s.path()+"/tickets", &list)
+	return list.Items
+}

@@ -1,0 +1,15 @@
+// Package season plays one season of a theatre on three real nodes. It exports nothing.
+//
+// The theatre calls only the public API, at changing nodes. Its payment provider (payment/stripe/fakestripe) runs in the test's
+// process, and so survives every node. The theatre keeps a ledger by its own price list. At the end the ledger, the provider, the
+// bookings, the feed, the seat maps and the lists for the doors must agree on every cent and every seat.
+//
+//	TestSeason                    30 events, from the import of old bookings to the check-in
+//	TestAuditNoticesEveryFault    the comparison at the end notices a lost cent, a doubled seat, and more
+//
+// With a larger cancelled event:
+//
+//	USHER_PROPTEST_REFUNDS=20000 go test ./proptest/season -v -run Season
+//
+// Begin reading at season_test.go, which lists the acts. Each act has a file.
+package season

@@ -1,0 +1,171 @@
+package season
+
+import (
+	"crypto/ed25519"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+)
+
+// doors are the theatre's doors. The scanner of each calls the node with the same index.
+var doors = []string{"north", "south", "stage"}
+
+// guest is somebody with a ticket for the premiere.
+type guest struct {
+	ticket
+	place   *place // in the ledger
+	checkin checkin
+}
+
+type checkin struct {
+	CheckinID   string `json:"checkin_id"`
+	CheckedInAt string `json:"checked_in_at"`
+	Door        string
+}
+
+// openDoors lets the audience of the premiere in. Every ticket is shown at all three doors at once, and opens one of them.
+func (th *theatre) openDoors() {
+	th.together(40, func(i int) { th.buy(premiere, fmt.Sprint("guest-", i), stallsSeat(2*i), stallsSeat(2*i+1)) })
+	keys := th.ticketKeys(premiere)
+	th.turnAway(keys)
+
+	guests := th.guests(premiere)
+	guests = guests[:len(guests)-5] // some stay at home
+	scans := make([]answer, len(guests)*len(doors))
+	th.together(len(scans), func(i int) { scans[i] = th.scan(i%len(doors), guests[i/len(doors)].Signed) })
+	for i, g := range guests {
+		said, ok := keys.check(g.Signed)
+		need(ok && said == claims{g.TicketID, premiere.id(), g.SeatID, g.AreaID}, "a scanner without a network reads %+v (%v) from %+v", said, ok, g.ticket)
+		g.cameIn(scans[i*len(doors):][:len(doors)])
+	}
+
+	// Ten go out again, and five of them come back by the next door.
+	th.together(10, func(i int) {
+		g := guests[i]
+		th.call("DELETE /v1/checkins/"+g.checkin.CheckinID, nil).is(http.StatusOK)
+		next := (slices.Index(doors, g.checkin.Door) + 1) % len(doors)
+		g.place.cameIn, g.checkin = false, checkin{}
+		if i%2 == 0 {
+			g.cameIn([]answer{th.scan(next, g.Signed)})
+		}
+	})
+	th.countAtDoors(guests)
+}
+
+// turnAway shows tickets that must not open a door.
+func (th *theatre) turnAway(keys ticketKeys) {
+	s := th.buy(premiere, "changeable", "C1-1", "C1-2", "C1-3")
+	old := th.tickets(s)
+	th.giveBack(s, "C1-1")
+	th.move(s, "C1-2", "S5-1")
+	th.scan(0, old[0].Signed).refused("ticket_ended")
+	th.scan(1, old[1].Signed).refused("ticket_ended")
+
+	foreign := th.tickets(th.ledger.of(dinnerNight)[0])[0].Signed
+	th.scan(2, foreign).refused("ticket_foreign")
+	// A valid ticket's text, with the signature of another ticket.
+	forged := old[2].Signed[:strings.LastIndex(old[2].Signed, ".")] + old[0].Signed[strings.LastIndex(old[0].Signed, "."):]
+	th.scan(0, forged).refused("ticket_invalid")
+	for _, text := range []string{foreign, forged} {
+		_, ok := keys.check(text)
+		need(!ok, "a scanner without a network accepts %s", text)
+	}
+}
+
+// guests fetches the signed tickets of a night, and finds each in the ledger.
+func (th *theatre) guests(n night) (all []*guest) {
+	for _, s := range th.ledger.of(n) {
+		tickets := th.tickets(s)
+		need(len(tickets) == len(s.places), "%s has the tickets %+v for %+v", s.holderID, tickets, s.places)
+		for i := range s.places {
+			at := slices.IndexFunc(tickets, func(t ticket) bool { return t.place() == s.places[i].id })
+			need(at >= 0, "%s has no ticket for %s", s.holderID, s.places[i].id)
+			all = append(all, &guest{ticket: tickets[at], place: &s.places[i]})
+			tickets = slices.Delete(tickets, at, at+1)
+		}
+	}
+	return all
+}
+
+func (th *theatre) scan(door int, text string) answer {
+	return th.callAt(door, "POST /v1/checkins", object{"ticket": text, "door": doors[door], "event_id": premiere.id()})
+}
+
+// cameIn notes the scans of a guest's ticket. One must have succeeded, and the others must say when and where that was.
+func (g *guest) cameIn(scans []answer) {
+	first := slices.IndexFunc(scans, func(a answer) bool { return a.Status == http.StatusCreated })
+	need(first >= 0, "no door opens for %s: %+v", g.place.id, scans)
+	scans[first].into(http.StatusCreated, &g.checkin)
+	for _, a := range slices.Delete(slices.Clone(scans), first, first+1) {
+		a.refused("already_checked_in")
+		var earlier checkin
+		a.into(http.StatusConflict, &earlier)
+		need(earlier.Door == g.checkin.Door && earlier.CheckedInAt == g.checkin.CheckedInAt, "%s came in as %+v, but another door is told %s", g.place.id, g.checkin, a.Body)
+	}
+	g.place.cameIn = true
+}
+
+// countAtDoors compares Usher's count for each door with the scanners' own.
+func (th *theatre) countAtDoors(guests []*guest) {
+	want := map[string]int{}
+	for _, g := range guests {
+		if g.place.cameIn {
+			want[g.checkin.Door]++
+		}
+	}
+	// The counts are those of the node that is asked, which may be a moment behind.
+	waitFor(fmt.Sprint("the doors to count ", want), func() (any, bool) {
+		var counts struct {
+			Doors []struct {
+				Door      string
+				CheckedIn int `json:"checked_in"`
+			}
+		}
+		th.call("GET "+premiere.path()+"/checkins", nil).into(http.StatusOK, &counts)
+		got := map[string]int{}
+		for _, d := range counts.Doors {
+			if d.CheckedIn > 0 {
+				got[d.Door] = d.CheckedIn
+			}
+		}
+		return got, maps.Equal(got, want)
+	})
+	th.t.Logf("the doors let in %v", want)
+}
+
+// ticketKeys are the public keys of an event. A scanner without a network has nothing else.
+type ticketKeys []ed25519.PublicKey
+
+// claims is what a ticket's text says.
+type claims struct{ Jti, Aud, Seat, Area string }
+
+func (th *theatre) ticketKeys(n night) (keys ticketKeys) {
+	var set struct{ Keys []struct{ X string } }
+	th.call("GET "+n.path()+"/ticket-keys", nil).into(http.StatusOK, &set)
+	for _, k := range set.Keys {
+		raw, err := base64.RawURLEncoding.DecodeString(k.X)
+		need(err == nil && len(raw) == ed25519.PublicKeySize, "the key %q: %v", k.X, err)
+		keys = append(keys, raw)
+	}
+	return keys
+}
+
+// check reads a ticket as RFC 7515 says. It uses neither Usher's code nor the library that Usher signs with.
+func (keys ticketKeys) check(text string) (said claims, ok bool) {
+	parts := strings.Split(text, ".")
+	if len(parts) != 3 {
+		return said, false
+	}
+	body, err := base64.RawURLEncoding.DecodeString(parts[1])
+	if err != nil || json.Unmarshal(body, &said) != nil {
+		return said, false
+	}
+	signature, err := base64.RawURLEncoding.DecodeString(parts[2])
+	return said, err == nil && slices.ContainsFunc(keys, func(k ed25519.PublicKey) bool {
+		return ed25519.Verify(k, []byte(parts[0]+"."+parts[1]), signature)
+	})
+}

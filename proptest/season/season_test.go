@@ -1,0 +1,44 @@
+package season
+
+import (
+	"testing"
+	"time"
+
+	"github.com/usherhq/usher/proptest/chance"
+)
+
+// TestSeason plays the acts one after another. Each goes on with what the others have left.
+func TestSeason(t *testing.T) {
+	chance.SkipSlow(t)
+	th := openTheatre(t, chance.FromEnv(t, "USHER_PROPTEST_REFUNDS", 2000))
+	for _, act := range []struct {
+		name string
+		play func()
+	}{
+		{"the programme goes on sale", th.announce},
+		{"subscribers come from the old system", th.importSubscribers},
+		{"people buy for every night", th.sellEveryNight},
+		{"prices change while people buy", th.changePrices},
+		{"families pay with ticket types, fees and vouchers", th.sellToFamilies},
+		{"a night is postponed", th.postpone},
+		{"people move to better and cheaper seats", th.upgradeAndDowngrade},
+		{"a party of eight takes a table", th.sellTables},
+		{"the house gets another row", th.growChart},
+		{"the waiting list fills the last seats", th.fillLastSeats},
+		{"a buyer's seats are resold", th.resell},
+		{"the gala sells out", th.sellGala},
+		{"the gala is cancelled, and its leader dies", th.cancelGala},
+		{"three doors let the audience in", th.openDoors},
+		{"the books are closed", th.closeBooks},
+	} {
+		began := time.Now()
+		th.attempt(func() {
+			act.play()
+			th.followFeed()
+		})
+		if t.Failed() {
+			t.Fatalf("the season ends in the act %q", act.name)
+		}
+		t.Logf("%6.1f s  %s", time.Since(began).Seconds(), act.name)
+	}
+}
