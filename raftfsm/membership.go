@@ -30,7 +30,7 @@ const (
 	SaleEndsVersion    = 6 // sales that end (OpCreateUntil, OpPlaceUntil, shard's snapshotVersion 6 and 7)
 	KeysVersion        = 7 // callers' keys, and what operators did
 	InvitationsVersion = 7 // waiting rooms for invited people only
-	BoxOfficeVersion   = 8 // what package boxoffice does (OpOffice, OpTerms)
+	BoxOfficeVersion   = 8 // what package boxoffice does (OpOffice, OpTerms), and events with channels (OpCreateChannels)
 )
 
 // ClusterConfig configures a node of a cluster whose nodes may change.

@@ -43,8 +43,13 @@ func (s *State) CreateEvent(now int64, c *CreateEvent, out *Result) {
 		out.Err = err
 		return
 	}
-	out.Event = uint32(len(s.events))
-	s.addEvent(inventory.New(spec, out.Event, chart.Seats, plan, now, s.gen))
+	e := inventory.New(spec, uint32(len(s.events)), chart.Seats, plan, now, s.gen)
+	if out.Err = e.RefuseChannels(c.Channels, &out.Outcome); out.Err != nil {
+		return
+	}
+	e.ChangeChannels(c.Channels)
+	out.Event, out.Version = e.No(), e.Version()
+	s.addEvent(e)
 	s.own(out.Event)
 }
 

@@ -120,6 +120,9 @@ func everyCommand() []Command {
 		{Op: OpOffice, Office: &boxoffice.Step{Limit: 9}},
 		{Op: OpHold, Hold: shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Key: key}, Terms: reduced, FormerKey: &[16]byte{9}},
 		{Op: OpHoldFlags, Hold: shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Admitted: true}, Terms: reduced, Admission: waitroom.Pass{Room: 1, Ticket: 2}},
+		{Op: OpCreateChannels, Create: shard.CreateEvent{ID: "a", Meta: []byte("{}"), Channels: inventory.ChannelChanges{
+			{Name: "fans", Hash: [16]byte{7}, SetSeats: true, Seats: inventory.RunsOf([]uint32{3, 4, 9}), IfFree: inventory.SeatRuns{{First: 200, Count: 300}}},
+		}}},
 	}
 }
 

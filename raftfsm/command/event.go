@@ -6,6 +6,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/wire"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
 )
@@ -13,6 +14,8 @@ import (
 // CreateOp returns the oldest op that can hold all fields of c, so that older programs can read as many logs as possible.
 func CreateOp(c *shard.CreateEvent) Op {
 	switch {
+	case len(c.Channels) > 0:
+		return OpCreateChannels
 	case c.OffsaleAt != 0:
 		return OpCreateUntil
 	case hasRules(c):
@@ -66,6 +69,27 @@ var createUntil = kind{
 		r.create(&c.Create)
 		r.rules(&c.Create)
 		c.Create.OffsaleAt = r.end()
+	},
+	seats: createEvent.seats,
+}
+
+// createWithChannels is createUntil with the event's first channels. Its sale may have no end.
+var createWithChannels = kind{
+	forwardable: true,
+	fits: func(c *Command) bool {
+		return createFits(&c.Create) && len(fields.Append(nil, &c.Create.Channels)) <= inventory.MaxMetaLen/2
+	},
+	put: func(buf []byte, c *Command) []byte {
+		return wire.PutBytes(createUntil.put(buf, c), fields.Append(nil, &c.Create.Channels))
+	},
+	read: func(r *Reader, c *Command) {
+		createRuled.read(r, c)
+		c.Create.OffsaleAt = int64(r.U64())
+		if data := r.Bytes(); r.Err == nil {
+			if err := fields.Read(data, &c.Create.Channels); err != nil {
+				r.Fail("the channels of an event: %v", err)
+			}
+		}
 	},
 	seats: createEvent.seats,
 }

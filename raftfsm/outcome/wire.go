@@ -48,7 +48,8 @@ var Numbered = map[uint16]error{
 	96: context.Canceled, 97: context.DeadlineExceeded,
 	98: ErrBadBatch, 99: peer.ErrStranger, 100: peer.ErrUnknownCall,
 
-	200: boxoffice.ErrSettingsChanged, 201: boxoffice.ErrTooManySettings, 202: boxoffice.ErrVoucherUsedUp,
+	200: boxoffice.ErrSettingsChanged, 201: boxoffice.ErrTooManySettings, 202: boxoffice.ErrVoucherUsedUp, 203: inventory.ErrChannelsClash,
+	204: inventory.ErrPartOfWhole,
 	210: boxoffice.ErrEventCancelled,
 	220: boxoffice.ErrChartChanged,
 	240: boxoffice.ErrBookingChanged,

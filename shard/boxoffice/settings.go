@@ -34,6 +34,7 @@ type ChangeEvent struct {
 	Rules     inventory.Rules
 	Priced    bool // prices differ, so that the settings until now must be kept
 	Key       inventory.Key
+	Channels  inventory.ChannelChanges
 }
 
 // Number is the number of the command.
@@ -51,6 +52,7 @@ func (c *ChangeEvent) Fields(f *fields.Fields) {
 	f.Bool(&c.Rules.Gated)
 	f.Bool(&c.Priced)
 	key(f, &c.Key)
+	c.Channels.Fields(f)
 }
 
 // apply changes the settings. out.Count is their new version. The error is ErrSettingsChanged if they are not at
@@ -66,6 +68,7 @@ func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 			out.Err = inventory.ErrBadRequest
 		case c.IfVersion != 0 && c.IfVersion != r.version():
 			out.Err = ErrSettingsChanged
+		case o.refusesChannels(now, c, out):
 		case c.Priced && !r.keep(e):
 			out.Err = ErrTooManySettings
 		default:
@@ -73,6 +76,7 @@ func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 			out.Count = r.version()
 			o.settings.store(o.gen, r)
 			e.ChangeSettings(c.Meta, c.OnsaleAt, c.OffsaleAt, c.Rules)
+			e.ChangeChannels(c.Channels)
 			o.changed = append(o.changed, c.Event)
 			o.seats.TellNews(now, c.Event, inventory.NewsEventChanged, 0)
 		}

@@ -174,7 +174,7 @@ func (e *Event) Vacate(n uint32, seats []uint32) {
 		if seat >= areaBit {
 			e.movePlaces(seat, Booked, Available)
 		} else {
-			e.setSeat(seat, e.statusWhenFree(seat), p.recs[i].Hold)
+			e.freeSeat(seat, p.recs[i].Hold)
 		}
 	}
 	e.takeFromHolder(p.holder(i), seats)

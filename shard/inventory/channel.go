@@ -6,14 +6,14 @@ import "slices"
 // reseller. For everybody else its seats are blocked, also after a hold or booking of
 // them has ended.
 type channel struct {
-	hash [16]byte // of the channel's key; the key itself is not in the log
+	hash [16]byte // of the channel's key, which itself is not in the log; zero: it has ended, see channel_change.go
 	name string
 }
 
 // channelOf returns the number of the channel with that key; 0: there is none.
 func (e *Event) channelOf(hash [16]byte) uint8 {
 	for i := range e.channels {
-		if e.channels[i].hash == hash {
+		if e.channels[i].hash == hash && !e.channels[i].ended() {
 			return uint8(i + 1)
 		}
 	}
@@ -22,7 +22,7 @@ func (e *Event) channelOf(hash [16]byte) uint8 {
 
 func (e *Event) channelNamed(name string) uint8 {
 	for i := range e.channels {
-		if e.channels[i].name == name {
+		if e.channels[i].name == name && !e.channels[i].ended() {
 			return uint8(i + 1)
 		}
 	}
@@ -34,7 +34,7 @@ func (e *Event) channelNamed(name string) uint8 {
 // channel, and for a search that of the first channel with which the search finds seats. It is a read.
 func (e *Event) KeyFor(it *Item, names []string) [16]byte {
 	for _, seat := range seatsOnly(it.Seats) {
-		if seat < e.seats && slices.Contains(names, e.Channel(seat)) {
+		if seat < e.seats && slices.Contains(names, e.KeptFor(seat)) {
 			return e.channels[e.seatChannel(seat)-1].hash
 		}
 	}
@@ -80,7 +80,16 @@ func (e *Event) ChannelIn(seats []uint32) uint8 {
 	return 0
 }
 
-// Channel returns the name of the channel that a seat is allotted to; empty: none.
+// KeptFor returns the name of the channel that a seat is allotted to; empty: none.
+func (e *Event) KeptFor(seat uint32) string {
+	if no := e.seatChannel(seat); no != 0 && !e.channels[no-1].ended() {
+		return e.channels[no-1].name
+	}
+	return ""
+}
+
+// Channel returns the name of the channel whose prices a seat has: the one that it is allotted to, or was when it was taken;
+// empty: none.
 func (e *Event) Channel(seat uint32) string {
 	if no := e.seatChannel(seat); no != 0 {
 		return e.channels[no-1].name
@@ -109,13 +118,22 @@ func (e *Event) setChannel(seat uint32, no uint8) {
 
 // statusWhenFree returns the status of a seat that is neither held nor booked.
 func (e *Event) statusWhenFree(seat uint32) Status {
-	if e.seatChannel(seat) != 0 {
+	if no := e.seatChannel(seat); no != 0 && !e.channels[no-1].ended() {
 		return Blocked
 	}
 	return Available
 }
 
-// Channels returns the number of channels.
+// freeSeat takes a seat from the hold with this number, or from its booking.
+func (e *Event) freeSeat(seat, hold uint32) {
+	st := e.statusWhenFree(seat)
+	e.setSeat(seat, st, hold)
+	if st == Available && len(e.channels) > 0 {
+		e.setChannel(seat, 0) // it may be of an ended channel
+	}
+}
+
+// Channels returns the number of channels, with those that have ended.
 func (e *Event) Channels() int { return len(e.channels) }
 
 // CanAllot reports whether Allot can use this name and hash of a key. The hash must not be zero or belong to
@@ -123,21 +141,14 @@ func (e *Event) Channels() int { return len(e.channels) }
 func (e *Event) CanAllot(name []byte, hash [16]byte) bool {
 	no, other := e.channelNamed(string(name)), e.channelOf(hash)
 	return len(name) > 0 && len(name) <= MaxChannelName && hash != [16]byte{} &&
-		(other == 0 || other == no) && (no != 0 || len(e.channels) < MaxChannels)
+		(other == 0 || other == no) && (no != 0 || e.spareNumber() != 0)
 }
 
 // Allot gives seats that are neither held nor booked to the channel of that name, which it creates if needed, and
 // sets the channel's key. It returns how many of the seats were available before.
 func (e *Event) Allot(seats []uint32, name []byte, hash [16]byte, reason []byte) (blocked uint32) {
-	no := e.channelNamed(string(name))
-	if no == 0 {
-		e.channels = append(e.channels, channel{})
-		no = uint8(len(e.channels))
-	} else {
-		e.sum -= e.channels[no-1].sum(no)
-	}
-	e.channels[no-1] = channel{hash, string(name)}
-	e.sum += e.channels[no-1].sum(no)
+	no := e.numberFor(string(name))
+	e.putChannel(no, channel{hash, string(name)})
 	for _, seat := range seats {
 		if e.Status(seat) == Available {
 			e.setSeat(seat, Blocked, e.Owner(seat))

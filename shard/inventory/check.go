@@ -187,7 +187,7 @@ func (c *checker) seats() error {
 		}
 		ch := e.seatChannel(seat)
 		c.sum += channelSeatSum(seat, ch)
-		if int(ch) > len(e.channels) || ch != 0 && st == Available {
+		if int(ch) > len(e.channels) || ch != 0 && (st == Available || st == Blocked && e.channels[ch-1].ended()) {
 			return fmt.Errorf("seat %d is of channel %d, but has status %d", seat, ch, st)
 		}
 	}

@@ -23,7 +23,7 @@
 //	seat.version ≤ event.version, and no two seats have the same version, except 0
 //	a hold's number, and so its fencing token, is above that of every earlier hold
 //	for each area held + booked ≤ capacity, and both are the sums over holds and bookings
-//	a seat of a channel is never available
+//	a seat of a channel is never available, and one of an ended channel is held or booked
 //	if the event limits holders, each one's count is the sum over its holds and bookings
 //	the digest's sums equal those recomputed from scratch
 //

@@ -26,6 +26,7 @@ var (
 	ErrAdmissionRequired   = errors.New("usher: admission is required")
 	ErrLimitExceeded       = errors.New("usher: the holder would have more seats of the event than allowed")
 	ErrOrphanSeats         = errors.New("usher: single seats would be left over")
+	ErrPartOfWhole         = errors.New("usher: a table or box is sold only whole")
 	ErrUnknownChannel      = errors.New("usher: no such channel key")
 	ErrNoPlan              = errors.New("usher: the event has no seating plan")
 	ErrTokenRequired       = errors.New("usher: the fencing token is required")

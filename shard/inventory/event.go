@@ -60,6 +60,7 @@ type Spec struct {
 	Meta      []byte   // opaque settings
 	Plan      [32]byte // hash of the chart's plan; zero: none
 	Rules     Rules
+	Channels  ChannelChanges // New leaves them to the caller, because they can be refused
 }
 
 // Valid reports whether all numbers and lengths are in range.

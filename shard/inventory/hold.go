@@ -173,7 +173,7 @@ func (e *Event) Refuse(now int64, seats []uint32, t *Terms, key *Key, s *Scratch
 	if err := e.conflicts(now, seats, 0, out); err != nil {
 		return err
 	}
-	if e.rules.needWholeEvent() {
+	if e.rules.needWholeEvent() || e.hasWhole() {
 		if err := e.refuseRules(t, seats, s, out); err != nil {
 			return err
 		}

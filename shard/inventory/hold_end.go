@@ -86,7 +86,7 @@ func (e *Event) EndHold(now int64, n uint32, end HoldState) {
 		if seat >= areaBit {
 			e.movePlaces(seat, Held, Available)
 		} else {
-			e.setSeat(seat, e.statusWhenFree(seat), n)
+			e.freeSeat(seat, n)
 		}
 	}
 	e.takeFromHolder(p.holder(i), seats)

@@ -125,7 +125,7 @@ func (e *Event) readRules(f *frame.Reader, plans PlanFinder) {
 		var c channel
 		copy(c.hash[:], f.Take(16))
 		c.name = string(f.Str(MaxChannelName))
-		if f.Err == nil && (e.channelOf(c.hash) != 0 || e.channelNamed(c.name) != 0 || c.name == "" || c.hash == [16]byte{}) {
+		if f.Err == nil && (c.name == "" || !c.ended() && (e.channelOf(c.hash) != 0 || e.channelNamed(c.name) != 0)) {
 			f.Fail("event %q: channel %q", e.id, c.name)
 			return
 		}

@@ -45,6 +45,9 @@ type Scratch struct {
 // nil. The caller has ended lapsed holds, see MustSweepFirst. Without a scratch the call is a
 // read, and does not look for orphans.
 func (e *Event) refuseRules(t *Terms, seats []uint32, s *Scratch, out *Outcome) error {
+	if err := e.refusePart(seats, out); err != nil {
+		return err
+	}
 	if n := e.limitOf(t); n > 0 {
 		if has := e.holderSeats[string(t.Holder)]; has+countPeople(seats) > n {
 			out.Count = has

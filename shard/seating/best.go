@@ -62,8 +62,10 @@ func (p *Plan) FindBest(q *Best, free SeatSet, o Orphans, s *Buffers) ([]uint32,
 func (p *Plan) findBest(q *Best, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
 	f := p.search(q, free, o, s)
 	p.removeWhole(f.free, uint32(q.Quantity))
-	if !f.takeGroup(q.Quantity, q.Accessible, q.Companion) && !(q.Apart && f.takePieces()) {
-		return nil, false
+	if !f.takeGroup(q.Quantity, q.Accessible, q.Companion) {
+		if p.removeWhole(f.free, 0); !q.Apart || !f.takePieces() { // a piece is never a part of a table
+			return nil, false
+		}
 	}
 	slices.Sort(s.taken)
 	return slices.Clone(s.taken), true
