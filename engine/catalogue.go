@@ -347,9 +347,9 @@ func (c *catalogue) findCheckout(ctx context.Context, charge string) (*eventRef,
 }
 
 // channelHash returns the form of a channel's key in the log. Nobody can get the key from the log.
-func (ref *eventRef) channelHash(key string) (h [16]byte) {
+func channelHash(eventID, key string) (h [16]byte) {
 	d := sha256.New()
-	for _, s := range []string{"channel", ref.id, key} {
+	for _, s := range []string{"channel", eventID, key} {
 		hashField(d, s)
 	}
 	copy(h[:], d.Sum(nil))

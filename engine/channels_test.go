@@ -1,57 +1,142 @@
 package engine_test
 
 import (
+	"bytes"
 	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"reflect"
 	"testing"
 
 	"github.com/usherhq/usher/engine"
 )
 
-// TestChannelsByName proves that a caller who may have the seats of named channels needs no key for them: for named seats,
-// for a search, for several events and by HoldMany. Other channels stay closed.
-func TestChannelsByName(t *testing.T) {
-	t.Parallel()
-	e, ids := openHouse(t, engine.Config{Groups: 4}, engine.EventSpec{}, engine.EventSpec{}, engine.EventSpec{})
-	ctx := testContext(t)
-	for i, id := range ids {
-		for name, seats := range map[string][]string{"fans": {"B-1", "B-2", "B-3", "B-4"}, "press": {"B-5", "B-6"}} {
-			if _, err := e.Block(ctx, engine.BlockRequest{EventID: id, SeatIDs: seats, Channel: name, ChannelKey: name + "-2030-" + string(rune('a'+i))}); err != nil {
-				t.Fatal(err)
-			}
-		}
-	}
-	fans := []string{"fans"}
-	named := engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"B-1"}, HolderID: "ada", Channels: fans, IdempotencyKey: "order-1"}
-	h := claim(t, e, named)
-	for _, channels := range [][]string{nil, {"press"}, fans} { // a renewed token may name others
-		named.Channels = channels
-		if again, err := e.Hold(ctx, named); err != nil || again.HoldID != h.HoldID {
-			t.Errorf("repeated with the channels %q: %+v, %v", channels, again, err)
-		}
-	}
-	refused(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"B-2"}}, engine.ErrSeatsUnavailable)
-	refused(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"B-5"}, Channels: fans}, engine.ErrSeatsUnavailable)
-	refused(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"B-2", "B-5"}, Channels: []string{"fans", "press"}}, engine.ErrSeatsUnavailable)
-	refused(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"B-2"}, Channels: fans, ChannelKey: "another key"}, engine.ErrUnknownChannel)
-	claim(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-1", "B-5"}, Channels: []string{"no-such", "fans", "press"}})
-	claim(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-2"}, Channels: fans, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}})
-	if got := e.HoldMany(ctx, []engine.HoldRequest{{EventID: ids[0], SeatIDs: []string{"B-2"}, HolderID: "bob", Channels: fans}})[0]; got.Err != nil {
-		t.Errorf("HoldMany: %v", got.Err)
-	}
+// change changes an event's settings.
+func change(t *testing.T, e *engine.Engine, id string, how func(*engine.EventSpec)) (engine.Event, error) {
+	return e.ChangeEvent(testContext(t), engine.EventChange{EventID: id, Change: func(s *engine.EventSpec) error { how(s); return nil }})
+}
 
-	best := &engine.BestRequest{Quantity: 4, Near: "B-2"}
-	nights := engine.HoldRequest{Channels: fans, Items: []engine.ItemRequest{{EventID: ids[1], Best: best}, {EventID: ids[2], SeatIDs: []string{"B-3", "B-4"}}}}
-	both := claim(t, e, nights)
-	if got := both.Items[0].SeatIDs; len(got) != 4 || got[0] != "B-1" || got[3] != "B-4" {
-		t.Errorf("the best seats near B-2 are %q", got)
-	}
-
-	// A channel gets another key. A caller who only has its name notices nothing.
-	if _, err := e.Block(ctx, engine.BlockRequest{EventID: ids[2], SeatIDs: []string{"B-1"}, Channel: "fans", ChannelKey: "a new key"}); err != nil {
+func mustChange(t *testing.T, e *engine.Engine, id string, how func(*engine.EventSpec)) engine.Event {
+	t.Helper()
+	ev, err := change(t, e, id, how)
+	if err != nil {
 		t.Fatal(err)
 	}
-	claim(t, e, engine.HoldRequest{EventID: ids[2], SeatIDs: []string{"B-1"}, Channels: fans})
-	if _, err := e.Hold(ctx, engine.HoldRequest{EventID: ids[2], SeatIDs: []string{"B-2"}, HolderID: "ada", ChannelKey: "fans-2030-c"}); !errors.Is(err, engine.ErrUnknownChannel) {
-		t.Errorf("with the old key: %v", err)
+	return ev
+}
+
+func wantBlocks(t *testing.T, e *engine.Engine, id, want string) {
+	t.Helper()
+	if list, err := e.Blocks(testContext(t), id); err != nil || fmt.Sprint(list.Items) != want {
+		t.Errorf("blocked are %v, %v; want %s", list.Items, err, want)
+	}
+}
+
+// TestChannelsOfANewEvent: they are there from its first version on, a repeated creation gets the first answer, and no file has
+// a key.
+func TestChannelsOfANewEvent(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	e, _ := openHouse(t, engine.Config{Groups: 1, Dir: dir})
+	spec := engine.EventSpec{VenueID: "house", ChartID: "house", EventDate: "2099-01-01", IdempotencyKey: "k", Channels: map[string]engine.Channel{
+		"fans":  {Key: "open sesame", Sections: []string{houseChart().Sections[0].Name}},
+		"press": {Key: "extra extra", SeatIDs: []string{"A-2", "A-1"}},
+	}}
+	first, err := e.CreateEvent(testContext(t), spec)
+	if err != nil {
+		t.Fatal(err)
+	}
+	read, err := e.Event(testContext(t), first.EventID)
+	if err != nil || read.Version != first.Version || read.Seats != first.Seats || first.Seats.Blocked != 30 || first.Channels["fans"].Total != 28 || read.Channels != nil {
+		t.Errorf("created %+v\nread %+v, %v", first, read, err)
+	}
+	refused(t, e, engine.HoldRequest{EventID: first.EventID, SeatIDs: []string{"A-1"}, ChannelKey: "open sesame"}, engine.ErrSeatsUnavailable)
+	claim(t, e, engine.HoldRequest{EventID: first.EventID, SeatIDs: []string{"A-1"}, ChannelKey: "extra extra"})
+	if again, err := e.CreateEvent(testContext(t), spec); err != nil || !reflect.DeepEqual(again, first) {
+		t.Errorf("first %+v\nagain %+v, %v", first, again, err)
+	}
+	mustChange(t, e, first.EventID, func(s *engine.EventSpec) { s.Channels["fans"] = engine.Channel{Key: "second sesame"} })
+	named := false
+	if err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
+		if err != nil || !d.Type().IsRegular() {
+			return err
+		}
+		data, err := os.ReadFile(path)
+		if named = named || bytes.Contains(data, []byte("press")); bytes.Contains(data, []byte("sesame")) {
+			t.Errorf("%s has a key", path)
+		}
+		return err
+	}); err != nil || !named {
+		t.Errorf("a file has the name of a channel: %v, %v", named, err)
+	}
+}
+
+// TestEndedChannelKeepsItsPrices: seats that were taken through a channel cost what they did after it has ended or given them up,
+// and are on sale to everybody when they come back.
+func TestEndedChannelKeepsItsPrices(t *testing.T) {
+	t.Parallel()
+	for name, end := range map[string]func(*engine.EventSpec){
+		"ended":    func(s *engine.EventSpec) { delete(s.Channels, "fans") },
+		"given up": func(s *engine.EventSpec) { s.Channels["fans"] = engine.Channel{SeatIDs: []string{}} },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			spec := engine.EventSpec{Channels: map[string]engine.Channel{"fans": {Key: "open sesame", SeatIDs: []string{"A-1", "A-2", "A-3"}}}}
+			spec.ChannelPrices = map[string]engine.ChannelPrices{"fans": {Prices: map[string]engine.Money{"stalls": euros(600)}}}
+			e, ids := openHouse(t, engine.Config{Groups: 1}, spec)
+			ctx, id := testContext(t), ids[0]
+			paid := claim(t, e, engine.HoldRequest{EventID: id, SeatIDs: []string{"A-1"}, ChannelKey: "open sesame"})
+			left := claim(t, e, engine.HoldRequest{EventID: id, SeatIDs: []string{"A-2"}, ChannelKey: "open sesame"})
+			mustChange(t, e, id, end)
+			wantBlocks(t, e, id, "[]")
+			b := book(t, e, paid)
+			if *b.Amount != euros(600) {
+				t.Errorf("a hold of 6 euros was booked for %v", b.Amount)
+			}
+			if err := e.Release(ctx, engine.ReleaseRequest{HoldID: left.HoldID}); err != nil {
+				t.Fatal(err)
+			}
+			if _, err := e.CancelBooking(ctx, engine.CancelRequest{BookingID: b.BookingID}); err != nil {
+				t.Fatal(err)
+			}
+			if h := hold(t, e, id, "A-1", "A-2", "A-3"); h.Amount != euros(3000) {
+				t.Errorf("everybody pays %v for three seats", h.Amount)
+			}
+		})
+	}
+}
+
+// TestChannelsChangeTogether: seats and keys go from one channel to another in one change, and a refused change does nothing.
+func TestChannelsChangeTogether(t *testing.T) {
+	t.Parallel()
+	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{Channels: map[string]engine.Channel{
+		"a": {Key: "key of a", SeatIDs: []string{"A-1"}}, "b": {Key: "key of b", SeatIDs: []string{"A-2"}},
+	}})
+	id := ids[0]
+	mustChange(t, e, id, func(s *engine.EventSpec) {
+		s.Channels["a"], s.Channels["b"] = engine.Channel{Key: "key of b", SeatIDs: []string{"A-2"}}, engine.Channel{Key: "key of a", SeatIDs: []string{"A-1"}}
+	})
+	wantBlocks(t, e, id, "[{[A-1]  b} {[A-2]  a}]")
+	hold(t, e, id, "A-5")
+	_, err := change(t, e, id, func(s *engine.EventSpec) {
+		s.Name, s.Channels = "x", map[string]engine.Channel{"c": {Key: "key of c", SeatIDs: []string{"A-4", "A-5"}}}
+	})
+	var taken *engine.SeatsUnavailableError
+	if !errors.As(err, &taken) || len(taken.Conflicts) != 1 || taken.Conflicts[0].SeatID != "A-5" {
+		t.Errorf("a held seat for a channel: %v", err)
+	}
+	wantBlocks(t, e, id, "[{[A-1]  b} {[A-2]  a}]")
+
+	// A section leaves out what is sold, blocked or of another channel.
+	if _, err := e.Block(testContext(t), engine.BlockRequest{EventID: id, SeatIDs: []string{"A-6"}}); err != nil {
+		t.Fatal(err)
+	}
+	ev := mustChange(t, e, id, func(s *engine.EventSpec) {
+		s.Channels["a"] = engine.Channel{Sections: []string{houseChart().Sections[0].Name}}
+	})
+	if ev.Name != "" || ev.SettingsVersion != 3 || ev.Channels["a"].Available != 27 || ev.Channels["b"].Total != 1 {
+		t.Errorf("%+v", ev)
 	}
 }

@@ -47,10 +47,7 @@ func (e *Engine) holdOne(ctx context.Context, ref *eventRef, r *HoldRequest, mod
 	}
 	c := &claim{e: e, req: r, mode: mode, routing: routing, refs: []*eventRef{ref}}
 	it := ItemRequest{EventID: r.EventID, SeatIDs: r.SeatIDs, Areas: r.Areas, Best: r.Best, Expected: r.Expected, IfVersion: r.IfVersion, ChannelKey: r.ChannelKey, Tickets: r.Tickets, Voucher: r.Voucher}
-	if err := c.prepare(ctx, []ItemRequest{it}); err != nil {
-		return Hold{}, err
-	}
-	return c.run(ctx)
+	return c.hold(ctx, []ItemRequest{it})
 }
 
 // holdItems handles a claim on several events.
@@ -81,8 +78,24 @@ func (e *Engine) holdItems(ctx context.Context, r *HoldRequest) (Hold, error) {
 	if c.routing != nil {
 		defer e.modes.latency.startTimer()()
 	}
-	if err := c.prepare(ctx, r.Items); err != nil {
+	return c.hold(ctx, r.Items)
+}
+
+// hold claims the items.
+func (c *claim) hold(ctx context.Context, items []ItemRequest) (Hold, error) {
+	if err := c.prepare(ctx, items); err != nil {
 		return Hold{}, err
+	}
+	if err := c.makeTerms(); err != nil {
+		return c.answerFromBefore(ctx, err) // the event's settings may have changed since the first answer
+	}
+	if err := c.openChannels(ctx); err != nil {
+		return Hold{}, err
+	}
+	if c.admission.ok {
+		if err := c.e.beginSession(ctx, &c.admission); err != nil {
+			return Hold{}, err
+		}
 	}
 	return c.run(ctx)
 }
@@ -134,7 +147,7 @@ func (c *claim) pathOf(i int) string {
 	return fmt.Sprintf("items[%d].", i)
 }
 
-// prepare checks the request, resolves its names, and begins the holder's session if the claim has an admission.
+// prepare checks the request, and resolves its names.
 func (c *claim) prepare(ctx context.Context, items []ItemRequest) error {
 	r := c.req
 	if err := checkHolder(r.HolderID); err != nil {
@@ -168,9 +181,6 @@ func (c *claim) prepare(ctx context.Context, items []ItemRequest) error {
 		}
 	}
 	c.asked = items
-	if err := c.makeTerms(); err != nil {
-		return err
-	}
 	if err := c.checkOneRoom(); err != nil {
 		return err
 	}
@@ -185,13 +195,7 @@ func (c *claim) prepare(ctx context.Context, items []ItemRequest) error {
 			c.toOpen = append(c.toOpen, i)
 		}
 	}
-	if err := c.openChannels(ctx); err != nil {
-		return err
-	}
-	if !c.admission.ok {
-		return nil
-	}
-	return c.e.beginSession(ctx, &c.admission)
+	return nil
 }
 
 // openChannels adds to the items the keys of the caller's channels that they need.
@@ -212,11 +216,17 @@ func (c *claim) sameBest() bool {
 	first := c.items[0].Best
 	for i := range c.items {
 		b := c.items[i].Best
-		if b == nil || first == nil || *b != *first || c.refs[i].chart != c.refs[0].chart {
+		if b == nil || first == nil || *b != *first || !c.refs[i].numbersSeatsLike(c.refs[0]) {
 			return false
 		}
 	}
 	return true
+}
+
+// numbersSeatsLike reports whether both events have one chart, and the same numbers for its seats.
+func (ref *eventRef) numbersSeatsLike(other *eventRef) bool {
+	asDrawn := ref.chart.Shown() == ref.chart && other.chart.Shown() == other.chart
+	return ref.chartSum == other.chartSum && (asDrawn || ref.planSum == other.planSum)
 }
 
 // makeKey sets the idempotency key, whose fingerprint covers the whole request.
@@ -245,7 +255,7 @@ func (c *claim) run(ctx context.Context) (Hold, error) {
 			h, err = c.dispatch(ctx)
 		}
 	}
-	if errors.Is(err, ErrSettingsChanged) {
+	for try := 0; errors.Is(err, ErrSettingsChanged) && try < changeTries; try++ {
 		if err = c.refreshTerms(ctx); err == nil {
 			h, err = c.dispatch(ctx)
 		}
@@ -309,17 +319,7 @@ func (e *Engine) claimIn(ctx context.Context, group int, cmd *shard.Claim, terms
 // from the caller's, so that a repeated request finds its earlier result.
 func (c *claim) claimFirstPossible(ctx context.Context) (h Hold, first error) {
 	for i := range c.refs {
-		one := *c
-		one.refs, one.items, one.terms = c.refs[i:i+1], c.items[i:i+1], c.terms[i:i+1]
-		if !c.key.IsZero() {
-			one.key.Hash[15] ^= byte(i + 1)
-			if c.former != nil {
-				former := *c.former
-				former[15] ^= byte(i + 1)
-				one.former = &former
-			}
-		}
-		h, err := one.inGroup(ctx)
+		h, err := c.onlyItem(i).inGroup(ctx)
 		if err == nil || OutcomeOf(err) != OutcomeNotApplied || !bundles.IsRefusal(err) {
 			return h, err
 		}
@@ -328,6 +328,21 @@ func (c *claim) claimFirstPossible(ctx context.Context) (h Hold, first error) {
 		}
 	}
 	return Hold{}, first
+}
+
+// onlyItem returns the try of claimFirstPossible for one item.
+func (c *claim) onlyItem(i int) *claim {
+	one := *c
+	one.refs, one.items, one.terms = c.refs[i:i+1], c.items[i:i+1], c.terms[i:i+1]
+	if !c.key.IsZero() {
+		one.key.Hash[15] ^= byte(i + 1)
+		if c.former != nil {
+			former := *c.former
+			former[15] ^= byte(i + 1)
+			one.former = &former
+		}
+	}
+	return &one
 }
 
 // claimInGroups claims seats of events in several groups, all or none.
@@ -414,10 +429,18 @@ func (c *claim) sameSeats(ctx context.Context) (h Hold, err error) {
 	return h, err
 }
 
-// answerFromBefore answers a claim that found no seats: with the earlier hold if its idempotency key was
+// answerFromBefore answers a claim that cannot be proposed: with the earlier hold if its idempotency key was
 // granted one, else with the error why.
 func (c *claim) answerFromBefore(ctx context.Context, why error) (Hold, error) {
 	if c.key.IsZero() {
+		return Hold{}, why
+	}
+	if c.req.AnyOf && !c.oneGroup() {
+		for i := range c.refs {
+			if h, err := c.onlyItem(i).answerFromBefore(ctx, why); !errors.Is(err, why) {
+				return h, err
+			}
+		}
 		return Hold{}, why
 	}
 	ref, known := c.refs[0], false
@@ -432,7 +455,7 @@ func (c *claim) answerFromBefore(ctx context.Context, why error) (Hold, error) {
 	if !known || res.Err != nil {
 		return Hold{}, cmp.Or(res.Err, why)
 	}
-	return c.repeatedAnswer(ctx, ref, &res)
+	return c.answerGranted(ctx, &res)
 }
 
 func (c *claim) findSameSeats(ctx context.Context) ([]uint32, error) {

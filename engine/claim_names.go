@@ -58,7 +58,7 @@ func (b *itemBuilder) build() (it inventory.Item, people int, err error) {
 		if err := checkText(b.path+"channel_key", b.in.ChannelKey); err != nil {
 			return it, 0, err
 		}
-		it.Channel = b.ref.channelHash(b.in.ChannelKey)
+		it.Channel = channelHash(b.ref.id, b.in.ChannelKey)
 	}
 	return it, people, nil
 }
@@ -317,6 +317,8 @@ func (ref *eventRef) refusal(res *shard.Result, ids []string) error {
 		return &LimitError{EventID: ref.id, Limit: limit, Has: int(res.Count)}
 	case errors.Is(res.Err, ErrOrphanSeats):
 		return &OrphanError{EventID: ref.id, SeatIDs: ref.conflictIDs(res)}
+	case errors.Is(res.Err, ErrPartOfWhole):
+		return &PartOfWholeError{EventID: ref.id, SeatIDs: ref.conflictIDs(res)}
 	case errors.Is(res.Err, ErrSaleOver):
 		if c, err := ref.cancellation(); err == nil && c.At != 0 {
 			return &EventCancelledError{EventID: ref.id, Reason: c.Reason}

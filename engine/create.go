@@ -28,27 +28,42 @@ import (
 // CreateEvent creates an event on a chart, in three steps: the directory places it, which makes its id
 // unique; its group creates it; the directory marks it active. The next call that needs the event completes
 // an interrupted creation. Errors: *InvalidError, ErrUnknownChart, ErrEventExists, ErrIdempotencyMismatch,
-// and those of consensus. OutcomeApplied means that the event is placed.
+// and those of consensus. OutcomeApplied means that the event is placed. A repeated request gets the first answer or, if the
+// event has been changed or cancelled since, the event as it is.
 func (e *Engine) CreateEvent(ctx context.Context, spec EventSpec) (Event, error) {
 	if err := e.check(ctx); err != nil {
 		return Event{}, err
 	}
-	id, on, err := e.creator.place(ctx, &spec)
+	set, on, err := e.creator.place(ctx, &spec)
 	if err != nil {
 		return Event{}, err
 	}
-	ev, err := e.Event(ctx, id)
+	ev, err := e.eventWithChannels(ctx, set.eventID())
+	if err == nil && ev.SettingsVersion == 1 && ev.Status != EventCancelled {
+		ev.Warnings = spec.doubtfulPrices(on)
+		err = ev.undoSales(set)
+	}
 	if err != nil {
 		return Event{}, replicas.Applied(err) // the event is placed, and the next call that needs it completes it
 	}
-	// The answer leaves out later changes, so that a repeated request gets the same one.
-	ev.Warnings = spec.doubtfulPrices(on)
-	ev.Version, ev.Seats = 0, SeatCounts{Total: ev.Seats.Total, Available: ev.Seats.Total}
+	return ev, nil
+}
+
+// undoSales sets an event back to what it was when it was created with these settings, so that a repeated request gets the same
+// answer.
+func (ev *Event) undoSales(set *settings) error {
+	first, err := set.firstChannels()
+	kept := 0
+	ev.Channels, kept = asCreated(first)
+	ev.Version, ev.Seats = uint64(kept), SeatCounts{Total: ev.Seats.Total, Available: ev.Seats.Total - kept, Blocked: kept}
 	for i := range ev.Areas {
 		a := &ev.Areas[i]
 		a.Free, a.Held, a.Booked = a.Capacity, 0, 0
 	}
-	return ev, nil
+	if ev.Status == EventEnded && !hasEnded(ev.StartsAt, ev.OffsaleAt.UnixMilli(), ev.CreatedAt) {
+		ev.Status = EventOpen
+	}
+	return err
 }
 
 // eventCreator creates events with their waiting rooms.
@@ -59,45 +74,40 @@ type eventCreator struct {
 	providers map[string]payment.Provider // by method: an event's prices must be possible with one of them
 }
 
-// place checks an event's settings and places it in the directory. It returns the event's id and its chart.
-func (c *eventCreator) place(ctx context.Context, spec *EventSpec) (id string, on *chart.Chart, err error) {
+// place checks an event's settings and places it in the directory. It returns them as they are stored, and the event's chart.
+func (c *eventCreator) place(ctx context.Context, spec *EventSpec) (*settings, *chart.Chart, error) {
 	set, err := spec.normalize()
 	if err != nil {
-		return "", nil, err
+		return nil, nil, err
 	}
 	sum, err := c.catalogue.chartSum(ctx, spec.ChartID, "")
 	if err != nil {
-		return "", nil, err
+		return nil, nil, err
 	}
 	x, err := c.charts.Index(sum)
 	if err != nil {
-		return "", nil, err
+		return nil, nil, err
 	}
 	if err := set.fitPrices(x); err != nil {
-		return "", nil, err
+		return nil, nil, err
 	}
-	if err := c.checkCharges(set.pricing()); err != nil {
-		return "", nil, err
+	if err := set.setFirstChannels(spec.Channels, x); err != nil {
+		return nil, nil, err
 	}
-	if !set.PriceSettings.isEmpty() {
-		if err := c.replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "ticket types, fees and vouchers"); err != nil {
-			return "", nil, err
-		}
-	}
-	if err := c.checkRoom(ctx, &set); err != nil {
-		return "", nil, err
+	if err := c.checkPossible(ctx, &set); err != nil {
+		return nil, nil, err
 	}
 	place, err := c.newPlacement(ctx, &set, sum)
 	if err != nil {
-		return "", nil, err
+		return nil, nil, err
 	}
 	if place.Create.OffsaleAt, err = c.saleEnd(ctx, &set); err != nil {
-		return "", nil, err
+		return nil, nil, err
 	}
 	if place.Create.Plan, err = c.charts.PutPlan(ctx, x); err != nil {
-		return "", nil, err
+		return nil, nil, err
 	}
-	id = place.Create.ID
+	id := place.Create.ID
 	err = c.propose(ctx, place)
 	if caller := CallerFrom(ctx); errors.Is(err, ErrEventExists) && caller.MayRepeatKeyless && set.IdempotencyKey != "" {
 		// It may be the caller's from before its requests were taken for repetitions of those without a key.
@@ -105,9 +115,46 @@ func (c *eventCreator) place(ctx context.Context, spec *EventSpec) (id string, o
 		err = c.propose(ctx, place)
 	}
 	if errors.Is(err, ErrEventExists) {
-		err = fmt.Errorf("%w: %s. To correct its settings, change it. Another event on that day needs a different show_time", ErrEventExists, id)
+		err = c.catalogue.existsError(ctx, id)
 	}
-	return id, x.Chart(), err
+	return &set, x.Chart(), err
+}
+
+// checkPossible refuses a new event that the payment methods, some nodes or other events stand against.
+func (c *eventCreator) checkPossible(ctx context.Context, set *settings) error {
+	if err := c.checkCharges(set.pricing()); err != nil {
+		return err
+	}
+	if what := set.needsBoxOffice(); what != "" {
+		if err := c.replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, what); err != nil {
+			return err
+		}
+	}
+	if err := c.checkRoom(ctx, set); err != nil {
+		return err
+	}
+	err := c.catalogue.checkTimeIsFree(ctx, set, set.eventID())
+	if errors.Is(err, ErrEventExists) {
+		if placed, placedErr := c.isPlaced(ctx, set.eventID()); placed || placedErr != nil {
+			return placedErr // this may be a repeated creation
+		}
+	}
+	return err
+}
+
+// needsBoxOffice names a setting that nodes before raftfsm.BoxOfficeVersion would ignore; empty: there is none.
+func (s *settings) needsBoxOffice() string {
+	switch {
+	case !s.PriceSettings.isEmpty():
+		return "ticket types, fees and vouchers"
+	case s.FirstChannels != nil:
+		return "events with channels in their settings"
+	case s.Limits.limitClaims():
+		return "events with min_per_claim or max_per_claim"
+	case s.KeepAfterDecline:
+		return "events with keep_after_decline"
+	}
+	return ""
 }
 
 // propose places an event. The epoch makes this repeatable: a second placement with the same epoch finds the first one's event.
@@ -175,6 +222,14 @@ func (c *eventCreator) finish(ctx context.Context, p *directory.Placement) error
 	if err := c.charts.SendPlan(ctx, int(p.Group), p.Create.Plan); err != nil {
 		return err
 	}
+	var set settings
+	err := json.Unmarshal(p.Create.Meta, &set)
+	if err == nil {
+		create.Channels, err = set.firstChannels()
+	}
+	if err != nil {
+		return fmt.Errorf("%w: settings of event %s: %w", ErrDamaged, p.Create.ID, err)
+	}
 	r := propose.NewRequest()
 	r.Cmd.Op = command.CreateOp(&create)
 	r.Cmd.Create = create
@@ -185,7 +240,7 @@ func (c *eventCreator) finish(ctx context.Context, p *directory.Placement) error
 	if err != nil {
 		return fmt.Errorf("usher: cannot create event %s in group %d: %w", p.Create.ID, p.Group, err)
 	}
-	if err := c.finishRoom(ctx, p, res.Event); err != nil {
+	if err := c.finishRoom(ctx, p, &set, res.Event); err != nil {
 		return err
 	}
 	r = propose.NewRequest()
@@ -298,15 +353,11 @@ func sharedRoom(p *directory.Placement) ([]byte, error) {
 }
 
 // finishRoom opens the waiting room of an event that is being created.
-func (c *eventCreator) finishRoom(ctx context.Context, p *directory.Placement, event uint32) error {
-	var s settings
-	if err := json.Unmarshal(p.Create.Meta, &s); err != nil {
-		return fmt.Errorf("%w: settings of event %s: %w", ErrDamaged, p.Create.ID, err)
-	}
+func (c *eventCreator) finishRoom(ctx context.Context, p *directory.Placement, s *settings, event uint32) error {
 	if s.WaitingRoom == nil {
 		return nil
 	}
-	err := c.openRoom(ctx, int(p.Group), event, p.Create.ID, &s)
+	err := c.openRoom(ctx, int(p.Group), event, p.Create.ID, s)
 	if errors.Is(err, ErrNoWaitingRoom) {
 		return nil // the cluster still has nodes of an older version; roomOf opens the room later
 	}

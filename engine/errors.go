@@ -68,6 +68,7 @@ var (
 	ErrSeatsUnavailable = inventory.ErrSeatsUnavailable // *SeatsUnavailableError has the seats
 	ErrVersionConflict  = inventory.ErrVersionConflict  // seats have changed since the caller read them; *VersionConflictError has the versions
 	ErrLimitExceeded    = inventory.ErrLimitExceeded    // of EventSpec.Limits; *LimitError has the numbers
+	ErrPartOfWhole      = inventory.ErrPartOfWhole      // a table or box is sold only whole; *PartOfWholeError has its other seats
 	ErrOrphanSeats      = inventory.ErrOrphanSeats      // single free seats would be left over; *OrphanError has them
 	ErrNotOnSale        = inventory.ErrNotOnSale        // the sale has not begun, or is over
 	ErrSaleOver         = inventory.ErrSaleOver         // also an ErrNotOnSale; *SaleOverError has the time
@@ -338,6 +339,19 @@ func (e *OrphanError) Error() string {
 
 // Is makes errors.Is(err, ErrOrphanSeats) true.
 func (e *OrphanError) Is(target error) bool { return target == ErrOrphanSeats }
+
+// PartOfWholeError lists the seats that a claim lacks of tables or boxes that are sold only whole; no seat was taken.
+type PartOfWholeError struct {
+	EventID string
+	SeatIDs []string
+}
+
+func (e *PartOfWholeError) Error() string {
+	return fmt.Sprintf("usher: a table or box of %s is sold only whole, and these of its seats are missing: %q", e.EventID, e.SeatIDs)
+}
+
+// Is makes errors.Is(err, ErrPartOfWhole) true.
+func (e *PartOfWholeError) Is(target error) bool { return target == ErrPartOfWhole }
 
 // PaymentDeclinedError has the provider's reason.
 type PaymentDeclinedError struct {

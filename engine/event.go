@@ -8,12 +8,10 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/localtime"
-	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -49,6 +47,8 @@ type EventSpec struct {
 	// Orphans says whether claims may leave over single seats; empty means allow.
 	Orphans Orphans `json:"orphans,omitempty"`
 	Limits  *Limits `json:"limits,omitempty"`
+	// Channels are by name: 1–64 of A-Z a-z 0-9 . _ -. They are the same ones that Engine.Block makes and Engine.Blocks lists.
+	Channels map[string]Channel `json:"channels,omitempty"`
 	// WaitingRoom, if not nil, sells the event only to holders that it has admitted.
 	WaitingRoom *WaitingRoom `json:"waiting_room,omitempty"`
 	// IdempotencyKey is 1–128 printable ASCII characters, or empty. The same request with the same key
@@ -56,9 +56,12 @@ type EventSpec struct {
 	IdempotencyKey string `json:"-"`
 }
 
-// Limits restrict how much of an event one holder may have.
+// Limits restrict how many seats and places of an event one holder may have, and how many one claim may ask for. Each is 1…1000,
+// or 0 for no limit. A new event's Limits must have one.
 type Limits struct {
-	PerHolder int `json:"per_holder"` // seats and places, held plus booked: 1…1000
+	PerHolder   int `json:"per_holder,omitempty"` // held plus booked
+	MinPerClaim int `json:"min_per_claim,omitempty"`
+	MaxPerClaim int `json:"max_per_claim,omitempty"`
 }
 
 // WaitingRoom configures the queue before an event.
@@ -110,7 +113,7 @@ type Event struct {
 	Timezone         string           `json:"timezone"`
 	StartsAt         time.Time        `json:"starts_at"` // UTC; without a ShowTime, midnight of EventDate in Timezone
 	ChartID          string           `json:"chart_id"`
-	ChartSHA256      string           `json:"chart_sha256"` // hex; an event keeps the chart that it was created with
+	ChartSHA256      string           `json:"chart_sha256"` // hex; an event keeps its chart until Engine.ChangeChart
 	Name             string           `json:"name,omitempty"`
 	Series           string           `json:"series,omitempty"`
 	OnsaleAt         *time.Time       `json:"onsale_at,omitempty"`  // nil: on sale since it was created
@@ -138,8 +141,9 @@ type Event struct {
 	CancelledAt  *time.Time    `json:"cancelled_at,omitempty"`
 	CancelReason string        `json:"cancel_reason,omitempty"`
 	Refunds      *RefundCounts `json:"refunds,omitempty"`
-	// Warnings has probable mistakes in a new event, e.g. categories without a price. Only CreateEvent sets
-	// it.
+	// Channels counts the seats of each channel. Only CreateEvent and ChangeEvent set it, because everybody may see an event.
+	Channels map[string]ChannelCount `json:"channels,omitempty"`
+	// Warnings has probable mistakes, e.g. categories without a price. Only CreateEvent, ChangeEvent and ChangeChart set it.
 	Warnings []chart.Problem `json:"warnings,omitempty"`
 }
 
@@ -148,11 +152,12 @@ type Event struct {
 type EventFilter struct {
 	Series  string
 	VenueID string
-	From    string // YYYY-MM-DD, inclusive
-	To      string // YYYY-MM-DD, inclusive
-	Query   string // part of the name, venue or event id, case-insensitive
-	Limit   int    // 1…1000; 0 means 100
-	After   string // EventPage.Next of the previous page
+	From    string      // YYYY-MM-DD, inclusive
+	To      string      // YYYY-MM-DD, inclusive
+	Status  EventStatus // empty: any
+	Query   string      // part of the name, venue or event id, case-insensitive
+	Limit   int         // 1…1000; 0 means 100
+	After   string      // EventPage.Next of the previous page
 }
 
 // EventPage is one page of events; Next is empty on the last page.
@@ -165,6 +170,9 @@ type EventPage struct {
 type settings struct {
 	EventSpec
 	StartsAt time.Time `json:"starts_at"`
+	// FirstChannels are the channels of a new event, as encoded inventory.ChannelChanges. EventSpec.Channels is always nil
+	// here, because it has the keys.
+	FirstChannels []byte `json:"first_channels,omitempty"`
 }
 
 const (
@@ -194,11 +202,14 @@ func (e *Engine) describe(ref *eventRef) (Event, error) {
 		EventID: ref.id, VenueID: s.VenueID, EventDate: s.EventDate, ShowTime: s.ShowTime, Timezone: s.Timezone,
 		StartsAt: s.StartsAt, ChartID: s.ChartID, ChartSHA256: ref.chartSHA, Name: s.Name, Series: s.Series,
 		HoldSeconds: s.HoldSeconds, Prices: maps.Clone(s.Prices), Strategy: s.Strategy, Orphans: s.Orphans,
-		Limits: s.Limits, WaitingRoom: s.WaitingRoom,
+		WaitingRoom:     s.WaitingRoom,
 		SettingsVersion: ref.version, CreatedAt: unixMilli(ref.created), Epoch: ref.epoch, Stale: e.replicas.StaleFor(ref.group) > 0,
 	}
 	ev.PriceSettings, ev.KeepAfterDecline = s.PriceSettings.clone(), s.KeepAfterDecline
 	ev.Vouchers = nil
+	if s.Limits != nil {
+		ev.Limits = new(*s.Limits)
+	}
 	if s.OnsaleAt != nil {
 		t := *s.OnsaleAt // a copy for the caller, like the prices: the cache is shared
 		ev.OnsaleAt = &t
@@ -278,33 +289,60 @@ func (e *Engine) selectEvents(ctx context.Context, f EventFilter) (page []*event
 		}
 	}
 	slices.SortFunc(page, func(a, b *eventRef) int { return strings.Compare(a.listKey, b.listKey) })
-	if len(page) > f.Limit {
-		page, more = page[:f.Limit], true
-	}
-	for i, ref := range page {
-		if page[i], err = e.catalogue.event(ctx, ref.id); err != nil {
-			return nil, false, err
-		}
-	}
-	return page, more, nil
+	return e.firstWithStatus(ctx, page, f.Status, f.Limit)
 }
 
-// listed returns an event for a choice by EventFilter.match. If it has left memory, only what match needs is set.
+// firstWithStatus returns the first events of a list that have a status (empty: any), and whether more follow.
+func (e *Engine) firstWithStatus(ctx context.Context, list []*eventRef, status EventStatus, limit int) (page []*eventRef, more bool, err error) {
+	for _, ref := range list {
+		if status != "" {
+			has, err := e.statusOf(ref)
+			if err != nil {
+				return nil, false, err
+			}
+			if has != status {
+				continue
+			}
+		}
+		if len(page) == limit {
+			return page, true, nil
+		}
+		if ref, err = e.catalogue.event(ctx, ref.id); err != nil {
+			return nil, false, err
+		}
+		page = append(page, ref)
+	}
+	return page, false, nil
+}
+
+// statusOf returns an event's status. It needs no more of ref than listed sets.
+func (e *Engine) statusOf(ref *eventRef) (EventStatus, error) {
+	c, err := ref.cancellation()
+	switch {
+	case err != nil || c.At != 0:
+		return EventCancelled, err
+	case hasEnded(ref.settings.StartsAt, ref.offsale, e.cfg.Clock.Wall()):
+		return EventEnded, nil
+	}
+	return EventOpen, nil
+}
+
+// listed returns an event for a choice by EventFilter.match. If it has left memory, only what match and statusOf need is set.
 func (c *catalogue) listed(ctx context.Context, p *directory.Placement) (*eventRef, error) {
 	if ref, ok := c.events.Load(p.Create.ID); ok {
 		return ref.(*eventRef), nil
 	}
-	asCreated := false
+	ref := &eventRef{replicas: c.replicas, id: p.Create.ID, group: int(p.Group), offsale: p.Create.OffsaleAt}
+	unchanged := false
 	if err := c.replicas.Reader(int(p.Group)).ViewOffice(func(o *boxoffice.Office) {
 		no, found := o.Seats().Find(p.Create.ID)
-		asCreated = found && o.Seats().Archived(no) && o.SettingsVersion(no) == 1
+		ref.no, unchanged = no, found && o.Seats().Archived(no) && o.SettingsVersion(no) == 1
 	}); err != nil {
 		return nil, err
 	}
-	if !asCreated {
+	if !unchanged {
 		return c.event(ctx, p.Create.ID)
 	}
-	ref := &eventRef{id: p.Create.ID}
 	if err := json.Unmarshal(p.Create.Meta, &ref.settings); err != nil {
 		return nil, fmt.Errorf("%w: settings of event %s: %w", ErrDamaged, ref.id, err)
 	}
@@ -335,6 +373,9 @@ func (f *EventFilter) check() error {
 			return badID(d.name, d.v)
 		}
 	}
+	if !slices.Contains([]EventStatus{"", EventOpen, EventCancelled, EventEnded}, f.Status) {
+		return &InvalidError{"status", fmt.Sprintf("%q is not one of open, cancelled, ended", f.Status)}
+	}
 	if !printable(f.Query, maxName) {
 		return &InvalidError{"q", fmt.Sprintf("has control characters, or more than %d bytes", maxName)}
 	}
@@ -361,97 +402,3 @@ func (f *EventFilter) match(r *eventRef) bool {
 // (IANA name; empty means UTC). It refuses a local time that clocks skip or show twice. Its errors describe
 // the problem without repeating text.
 func ParseTime(text, timezone string) (time.Time, error) { return localtime.Parse(text, timezone) }
-
-// sales knows which groups have an event on sale. Their voters do not move.
-type sales struct {
-	replicas  *replicas.Set
-	catalogue *catalogue
-	opened    <-chan struct{} // closed once all nodes are open
-
-	mu     sync.Mutex
-	at     time.Time
-	groups map[int]bool
-	endOf  map[*directory.Placement]time.Time // by placement, which never changes
-}
-
-// salesCachedFor is how long the cache is valid.
-const salesCachedFor = time.Second
-
-// isSelling reports whether an event of the group is on sale. A sale begins at OnsaleAt. It ends at OffsaleAt
-// (without one, when the event begins), or earlier once no seat or place is left to sell or to pay for.
-func (s *sales) isSelling(group int) bool {
-	select {
-	case <-s.opened:
-	default:
-		return true // nodes may ask before the engine is open
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if now := time.Now(); s.groups == nil || now.Sub(s.at) > salesCachedFor {
-		groups, err := s.sellingGroups(now.UTC())
-		if err != nil {
-			return true // unknown: the group may be selling
-		}
-		s.groups, s.at = groups, now
-	}
-	return s.groups[group]
-}
-
-func (s *sales) sellingGroups(now time.Time) (map[int]bool, error) {
-	all, err := s.catalogue.placements()
-	if err != nil {
-		return nil, err
-	}
-	if s.endOf == nil {
-		s.endOf = make(map[*directory.Placement]time.Time)
-	}
-	groups := make(map[int]bool)
-	for _, p := range all {
-		g := int(p.Group)
-		if groups[g] || p.Create.OnsaleAt > now.UnixMilli() {
-			continue
-		}
-		ends, ok := s.endOf[p]
-		if !ok {
-			if ends, err = saleEnds(p); err != nil {
-				return nil, err
-			}
-			s.endOf[p] = ends
-		}
-		if !now.Before(ends) {
-			continue
-		}
-		if groups[g], err = s.hasSeatsLeft(g, p.Create.ID); err != nil {
-			return nil, err
-		}
-	}
-	return groups, nil
-}
-
-// saleEnds returns when an event's sale ends or, for a sale without an end, when the event begins.
-func saleEnds(p *directory.Placement) (time.Time, error) {
-	if at := p.Create.OffsaleAt; at != 0 {
-		return unixMilli(at), nil
-	}
-	var set settings
-	err := json.Unmarshal(p.Create.Meta, &set)
-	return set.StartsAt, err
-}
-
-// hasSeatsLeft reports whether an event has seats or places that are neither booked nor blocked.
-func (s *sales) hasSeatsLeft(group int, id string) (left bool, err error) {
-	viewErr := s.replicas.Reader(group).View(func(st *shard.State) {
-		no, ok := st.Find(id)
-		if !ok {
-			return
-		}
-		ev := st.Event(no)
-		c := ev.Counts()
-		left = c.Available+c.Held > 0
-		for i := range ev.Areas() {
-			a := ev.Area(i)
-			left = left || a.Booked < a.Capacity
-		}
-	})
-	return left, viewErr
-}

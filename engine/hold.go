@@ -17,7 +17,7 @@ import (
 
 // Hold reserves everything in the request, or nothing. When it returns, a majority of replicas has the hold
 // in its log. Errors: *InvalidError, *UnknownSeatError, *SeatsUnavailableError (with the unavailable
-// seats), *VersionConflictError, *LimitError, *OrphanError, ErrUnknownEvent, ErrUnknownArea, ErrNotOnSale,
+// seats), *VersionConflictError, *LimitError, *ClaimSizeError, *OrphanError, *PartOfWholeError, ErrUnknownEvent, ErrUnknownArea, ErrNotOnSale,
 // ErrAdmissionRequired, ErrAdmissionInvalid, ErrAdmissionForeign, ErrAdmissionExpired,
 // ErrAdmissionReplayed, ErrUnknownChannel, ErrNoPlan, those of idempotency keys, and those of consensus.
 func (e *Engine) Hold(ctx context.Context, r HoldRequest) (h Hold, err error) {
@@ -32,7 +32,7 @@ func (e *Engine) Hold(ctx context.Context, r HoldRequest) (h Hold, err error) {
 		if ref, err = e.catalogue.event(ctx, r.EventID); err != nil {
 			return h, err
 		}
-		if mode := r.mode(ref); r.plain(mode) && !ref.gated && !ref.list.billed {
+		if mode := r.mode(ref); r.plain(mode) && !ref.gated && ref.sellsPlainly(&r) {
 			if err = e.refuseLost(ctx, ref, &r, mode); err == nil {
 				err = e.holdPlain(ctx, ref, &r, mode, nil, &h)
 			}
@@ -71,6 +71,11 @@ func (r *HoldRequest) plain(mode Mode) bool {
 	return (mode == ModeDirect || mode == ModeLease) && r.exact() && len(r.Channels) == 0
 }
 
+// sellsPlainly reports whether the event's settings have nothing to add to a plain request, and nothing against it.
+func (ref *eventRef) sellsPlainly(r *HoldRequest) bool {
+	return !ref.list.billed && ref.settings.Limits.allow(len(r.SeatIDs))
+}
+
 // exact reports whether the request is for the seats that it names, without further conditions.
 func (r *HoldRequest) exact() bool {
 	return r.Best == nil && len(r.Areas) == 0 && r.Expected == nil && r.IfVersion == nil && r.Orphans == "" &&
@@ -86,7 +91,7 @@ func (e *Engine) holdRoutedOrAdmitted(ctx context.Context, ref *eventRef, r *Hol
 	if routing != nil {
 		defer e.modes.latency.startTimer()()
 	}
-	if !r.exact() || len(r.Channels) > 0 || ref.list.billed || !r.plain(mode) && mode != ModeQueue {
+	if !r.exact() || len(r.Channels) > 0 || !ref.sellsPlainly(r) || !r.plain(mode) && mode != ModeQueue {
 		return e.holdOne(ctx, ref, r, mode, routing)
 	}
 	a, err := e.admit(ctx, ref, r, mode)

@@ -165,7 +165,7 @@ func (e *Engine) plainEvent(r *HoldRequest, last *eventRef) *eventRef {
 		}
 		last = known.(*eventRef)
 	}
-	if len(r.Items) > 0 || len(r.HolderID) > shortHolder || !isASCII(r.HolderID) || last.gated || last.list.billed || !r.plain(r.mode(last)) {
+	if len(r.Items) > 0 || len(r.HolderID) > shortHolder || !isASCII(r.HolderID) || last.gated || !last.sellsPlainly(r) || !r.plain(r.mode(last)) {
 		return nil
 	}
 	return last

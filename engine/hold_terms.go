@@ -138,10 +138,13 @@ func (t *TicketRequest) areaOf(in *ItemRequest) int {
 	return slices.IndexFunc(in.Areas, func(a AreaRequest) bool { return a.AreaID == t.AreaID })
 }
 
-// makeTerms makes the terms of all items.
+// makeTerms makes the terms of all items. It refuses what the events' present settings do not allow.
 func (c *claim) makeTerms() (err error) {
 	c.terms = make([]*boxoffice.EventTerms, len(c.items))
 	for i := range c.items {
+		if err := c.refs[i].checkClaimSize(c.people[i]); err != nil {
+			return err
+		}
 		b := termsBuilder{ref: c.refs[i], in: &c.asked[i], it: &c.items[i], path: c.pathOf(i)}
 		if c.terms[i], err = b.build(c.people[i]); err != nil {
 			return err

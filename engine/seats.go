@@ -334,7 +334,7 @@ func (e *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, error)
 	if r.Channel != "" {
 		req.Cmd.Op = command.OpAllot
 		req.Cmd.Allot = &shard.Allot{
-			Event: ref.no, Seats: seats, Name: []byte(r.Channel), Hash: ref.channelHash(r.ChannelKey), Reason: []byte(r.Reason), Key: key,
+			Event: ref.no, Seats: seats, Name: []byte(r.Channel), Hash: channelHash(ref.id, r.ChannelKey), Reason: []byte(r.Reason), Key: key,
 		}
 	} else {
 		req.Cmd.Op = command.OpBlock
@@ -354,8 +354,6 @@ func (e *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, error)
 	return BlockResult{EventID: ref.id, Changed: int(res.Count), Version: res.Version}, nil
 }
 
-const minChannelKey = 8
-
 func (r *BlockRequest) checkChannel() error {
 	switch {
 	case r.Channel == "" && r.ChannelKey == "":
@@ -364,10 +362,8 @@ func (r *BlockRequest) checkChannel() error {
 		return &InvalidError{"channel", "cannot be combined with unblock: seats that are unblocked are on sale to everyone"}
 	case !chart.IsID(r.Channel):
 		return badID("channel", r.Channel)
-	case len(r.ChannelKey) < minChannelKey:
-		return &InvalidError{"channel_key", fmt.Sprintf("has %d characters, at least %d are needed", len(r.ChannelKey), minChannelKey)}
 	}
-	return checkText("channel_key", r.ChannelKey)
+	return checkChannelKey("channel_key", r.ChannelKey)
 }
 
 // BlockList lists the seats of an event that are not on general sale.
@@ -430,7 +426,7 @@ func (b *blockGroups) read(x *chart.Index, ev *inventory.Event) {
 	b.at = map[blockWhy]int{}
 	for place := range uint32(x.Shown().Len()) {
 		seat := x.Number(place)
-		channel := ev.Channel(seat)
+		channel := ev.KeptFor(seat)
 		if channel == "" && ev.Status(seat) != inventory.Blocked {
 			continue
 		}

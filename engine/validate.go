@@ -131,7 +131,7 @@ func (s *EventSpec) eventID() string {
 	return id
 }
 
-// normalize fills in defaults and refuses invalid values.
+// normalize fills in defaults and refuses invalid values. It leaves out the channels.
 func (s *EventSpec) normalize() (settings, error) {
 	if s.Timezone == "" {
 		s.Timezone = "UTC"
@@ -167,7 +167,9 @@ func (s *EventSpec) normalize() (settings, error) {
 	if err == nil {
 		err = s.checkRules()
 	}
-	return settings{EventSpec: *s, StartsAt: starts}, err
+	set := settings{EventSpec: *s, StartsAt: starts}
+	set.Channels = nil
+	return set, err
 }
 
 const (
@@ -194,8 +196,8 @@ func (s *EventSpec) checkRules() error {
 	if err := s.Orphans.check(); err != nil {
 		return err
 	}
-	if s.Limits != nil && (s.Limits.PerHolder < 1 || s.Limits.PerHolder > maxPerHolder) {
-		return &InvalidError{"limits.per_holder", fmt.Sprintf("%d is not between 1 and %d", s.Limits.PerHolder, maxPerHolder)}
+	if err := s.Limits.check(); err != nil {
+		return err
 	}
 	if s.WaitingRoom == nil {
 		return nil
@@ -208,7 +210,7 @@ func (s *EventSpec) checkRules() error {
 // rules returns the event's rules in the log's form.
 func (s *settings) rules() inventory.Rules {
 	r := inventory.Rules{Orphans: orphanPolicies[s.Orphans], Gated: s.WaitingRoom != nil || s.Strategy == ModeQueue}
-	if s.Limits != nil {
+	if s.Limits != nil && s.Limits.PerHolder > 0 {
 		r.PerHolder = uint32(s.Limits.PerHolder)
 	} else if s.WaitingRoom != nil && s.WaitingRoom.InvitedOnly {
 		r.PerHolder = inventory.CountHolders // invitations may limit the seats of their holders

@@ -125,7 +125,7 @@ func TestHoldRefusesWhatIsNotPossible(t *testing.T) {
 		{"holder_id", func(r *engine.HoldRequest) { r.HolderID = strings.Repeat("h", 129) }},
 		{"ttl_seconds", func(r *engine.HoldRequest) { r.TTL = -time.Second }},
 		{"ttl_seconds", func(r *engine.HoldRequest) { r.TTL = 999 * time.Millisecond }},
-		{"ttl_seconds", func(r *engine.HoldRequest) { r.TTL = time.Hour + time.Millisecond }},
+		{"ttl_seconds", func(r *engine.HoldRequest) { r.TTL = engine.MaxLongHold + time.Millisecond }},
 		{"ttl_seconds", func(r *engine.HoldRequest) { r.TTL = time.Second + time.Microsecond }},
 		{"seat_ids", func(r *engine.HoldRequest) { r.SeatIDs = nil }},
 		{"seat_ids", func(r *engine.HoldRequest) { r.SeatIDs = many }},

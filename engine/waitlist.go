@@ -188,7 +188,7 @@ func (ref *eventRef) wish(r *WaitRequest) (boxoffice.Wish, error) {
 	}
 	return boxoffice.Wish{
 		Quantity: uint32(best.Quantity), Category: uint32(best.Category), Accessible: uint32(best.Accessible), Companion: uint32(best.Companion), Apart: best.Apart,
-	}, nil
+	}, ref.checkClaimSize(r.Quantity)
 }
 
 // checkPossible refuses a party that no seats of the event could ever suit.

@@ -107,6 +107,12 @@ func (x *Index) Row(i uint32) string {
 	return x.chart.Sections[r.section].Rows[r.row].Name
 }
 
+// SoldWhole reports whether seat i's row is sold only whole. Like RowRange, it is for an index that is its own Shown.
+func (x *Index) SoldWhole(i uint32) bool {
+	r := x.rowOf(i)
+	return x.chart.Sections[r.section].Rows[r.row].Whole
+}
+
 // RowRange returns the seats, from ≤ s < to, of the row that contains seat i. Consecutive seats are neighbours. Like
 // SectionRange and SectionStarts, it is for an index that is its own Shown.
 func (x *Index) RowRange(i uint32) (from, to uint32) {

@@ -221,7 +221,7 @@ func (c *Coordinator) commit(ctx context.Context, r *Reservation) (shard.Result,
 func IsRefusal(err error) bool {
 	for _, refusal := range []error{
 		inventory.ErrSeatsUnavailable, inventory.ErrVersionConflict, inventory.ErrLimitExceeded, inventory.ErrOrphanSeats, inventory.ErrNotOnSale,
-		inventory.ErrUnknownChannel, inventory.ErrTooManyHolds, boxoffice.ErrSettingsChanged, boxoffice.ErrVoucherUsedUp,
+		inventory.ErrPartOfWhole, inventory.ErrUnknownChannel, inventory.ErrTooManyHolds, boxoffice.ErrSettingsChanged, boxoffice.ErrVoucherUsedUp,
 	} {
 		if errors.Is(err, refusal) {
 			return true

@@ -44,21 +44,23 @@ func Neighbours(x *chart.Index, apart []bool, free func(seat uint32) bool, wante
 func (s *neighbourSearch) run() []seatGroup {
 	for i, n := uint32(0), uint32(s.chart.Len()); i < n; {
 		from, to := s.chart.RowRange(i)
-		s.row(from, to)
+		if whole := s.chart.SoldWhole(from); !whole || to-from == s.size {
+			s.row(from, to, whole)
+		}
 		i = to
 	}
 	return s.found
 }
 
-// row searches seats from…to-1, which are one row in order.
-func (s *neighbourSearch) row(from, to uint32) {
+// row searches seats from…to-1, which are one row in order. The seats of a whole table are side by side wherever they stand.
+func (s *neighbourSearch) row(from, to uint32, whole bool) {
 	together := uint32(0)
 	for i := from; i < to; i++ {
 		if !s.free(i) || s.chart.Category(i) != s.category {
 			together = 0
 			continue
 		}
-		if s.apart[i] {
+		if s.apart[i] && !whole {
 			together = 0
 		}
 		if together++; together < s.size {

@@ -1,0 +1,100 @@
+package engine
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// An event's id has the date that it was created with, and keeps it when the event is postponed. So ids alone do not keep two
+// events from selling a venue's seats for the same time.
+
+// saleEndAfter returns when the event's sale ends once it has the settings next, in unix ms; 0: never. Without OffsaleAt it is
+// the end that the event would have had if it had been created with them.
+func (ref *eventRef) saleEndAfter(next *settings) (int64, error) {
+	if next.OffsaleAt != nil {
+		return max(next.OffsaleAt.UnixMilli(), 1), nil
+	}
+	if was := &ref.settings; was.OffsaleAt == nil && was.EventDate == next.EventDate && sameTime(was.OnsaleAt, next.OnsaleAt) {
+		return ref.offsale, nil // events of older programs have no end, and get none by the way
+	}
+	over, err := next.endOfDay()
+	if err != nil || !unixMilli(ref.created).Before(over) || next.OnsaleAt != nil && !next.OnsaleAt.Before(over) {
+		return 0, err
+	}
+	return over.UnixMilli(), nil
+}
+
+func sameTime(a, b *time.Time) bool { return a == b || a != nil && b != nil && a.Equal(*b) }
+
+// checkTimeIsFree returns ErrEventExists if an event other than own takes place at the venue, date and time of these settings.
+// Cancelled events do not count. It reads this node's replicas, so it misses a change of the same moment.
+func (c *catalogue) checkTimeIsFree(ctx context.Context, s *settings, own string) error {
+	candidates, err := c.mayBeAt(s)
+	if err != nil {
+		return err
+	}
+	for _, id := range candidates {
+		if id == own {
+			continue
+		}
+		other, err := c.event(ctx, id)
+		if err != nil {
+			return err
+		}
+		if other.settings.eventID() != s.eventID() {
+			continue
+		}
+		cancelled, err := other.cancellation()
+		if err != nil {
+			return err
+		}
+		if cancelled.At == 0 {
+			return fmt.Errorf("%w: %s takes place at that date and time. Another event on that day needs a different show_time", ErrEventExists, id)
+		}
+	}
+	return nil
+}
+
+// mayBeAt returns the ids of the events that may take place at the venue, date and time of these settings: the one that was
+// created so, and the venue's events in memory whose settings were changed.
+func (c *catalogue) mayBeAt(s *settings) (ids []string, err error) {
+	all, err := c.placements()
+	if err != nil {
+		return nil, err
+	}
+	venue, createdSo := s.VenueID+":", s.eventID()
+	byGroup := make(map[int][]*directory.Placement)
+	for _, p := range all {
+		if p.Create.ID == createdSo {
+			ids = append(ids, createdSo)
+		} else if strings.HasPrefix(p.Create.ID, venue) {
+			byGroup[int(p.Group)] = append(byGroup[int(p.Group)], p)
+		}
+	}
+	for group, placed := range byGroup {
+		if err := c.replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
+			for _, p := range placed {
+				if no, ok := o.Seats().Find(p.Create.ID); ok && !o.Seats().Archived(no) && o.SettingsVersion(no) > 1 {
+					ids = append(ids, p.Create.ID)
+				}
+			}
+		}); err != nil {
+			return nil, err
+		}
+	}
+	return ids, nil
+}
+
+// existsError returns the error for a new event whose id is taken.
+func (c *catalogue) existsError(ctx context.Context, id string) error {
+	if ref, err := c.event(ctx, id); err == nil && ref.settings.eventID() != id {
+		return fmt.Errorf("%w: %s was moved to %s and keeps its id. A new event on its old day needs a different show_time",
+			ErrEventExists, id, strings.TrimSpace(ref.settings.EventDate+" "+ref.settings.ShowTime))
+	}
+	return fmt.Errorf("%w: %s. To correct its settings, change it. Another event on that day needs a different show_time", ErrEventExists, id)
+}
