@@ -185,7 +185,7 @@ var badCalls = slices.Concat(badTerms, badRoomCalls, badBookingCalls, []badCall{
 	{"POST", "/v1/reservations", `{"event_id":"e","seat_ids":["a"],"holder_id":"h","seats":1}`, "seats"},
 	{"POST", "/v1/reservations", `{"event_id":"e","seat_ids":["a"],"holder_id":"h","Holder_id":"h"}`, "Holder_id"},
 	{"POST", "/v1/reservations", `{"event_id":"e","seat_ids":["a"],"holder_id":"h","ttl_seconds":0}`, "ttl_seconds"},
-	{"POST", "/v1/reservations", `{"event_id":"e","seat_ids":["a"],"holder_id":"h","ttl_seconds":3601}`, "ttl_seconds"},
+	{"POST", "/v1/reservations", `{"event_id":"e","seat_ids":["a"],"holder_id":"h","ttl_seconds":3888001}`, "ttl_seconds"},
 	{"POST", "/v1/reservations", `{"event_id":"e","seat_ids":["a"],"holder_id":"h","ttl_seconds":-1}`, "ttl_seconds"},
 	{"POST", "/v1/reservations", `{"event_id":"e","seat_ids":["a"],"holder_id":"h","ttl_seconds":1.5}`, "ttl_seconds"},
 	{"POST", "/v1/reservations", `{"event_id":"e","seat_ids":["a"],"holder_id":"h","ttl_seconds":1e2}`, "ttl_seconds"},

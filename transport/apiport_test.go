@@ -146,7 +146,7 @@ func TestAPIPortClaimsLikeTheMainListener(t *testing.T) {
 			}
 		}
 		sameAnswer(t, h, port, "POST", "/v1/reservations?holder_id=ann", reservation("s1"))
-		for _, method := range []string{"PUT", "GET", "DELETE", "OPTIONS", "SELL"} {
+		for _, method := range []string{"PUT", "PATCH", "DELETE", "OPTIONS", "SELL"} {
 			for _, more := range headers {
 				sameAnswer(t, h, port, method, "/v1/reservations", "", append([]string{"Access-Control-Request-Method: POST"}, more...)...)
 			}

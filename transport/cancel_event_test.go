@@ -17,11 +17,11 @@ func TestCancelledEventsAreRefunded(t *testing.T) {
 		return fmt.Sprint(a.json["hold_id"])
 	}
 	var booked []string
-	for _, seat := range []string{"A-1", "A-2"} {
+	for _, seat := range []string{"s0", "s2"} {
 		a := h.want(h.call("POST", "/v1/bookings", fmt.Sprintf(`{"hold_id":%q,"payment":{"method":"sandbox"}}`, hold(seat))), 201, "")
 		booked = append(booked, fmt.Sprint(a.json["booking_id"]))
 	}
-	held := hold("A-3")
+	held := hold("s4")
 	if a := h.want(h.call("GET", event, ""), 200, ""); a.json["status"] != "open" || a.json["refunds"] != nil {
 		t.Errorf("before: %s", a.body)
 	}
@@ -64,7 +64,7 @@ func TestCancelledEventsAreRefunded(t *testing.T) {
 		}
 	}
 
-	refused := h.want(h.call("POST", "/v1/reservations", `{"event_id":"hall:2030-05-01:20:00","seat_ids":["A-5"],"holder_id":"bob"}`), 409, "event_cancelled")
+	refused := h.want(h.call("POST", "/v1/reservations", `{"event_id":"hall:2030-05-01:20:00","seat_ids":["s8"],"holder_id":"bob"}`), 409, "event_cancelled")
 	if refused.json["reason"] != "The singer is ill" {
 		t.Errorf("%s", refused.body)
 	}

@@ -39,6 +39,8 @@ func TestEventsCanBeChanged(t *testing.T) {
 		`{"event_date":null}`:                                                      "event_date",
 		`{"onsale_at":"2030-03-01T10:00:00Z","offsale_at":"2030-02-01T10:00:00Z"}`: "offsale_at",
 		`{"nmae":"Hamlet"}`:                                                        "nmae",
+		`{"nmae":null}`:                                                            "nmae",
+		`{"prices":{"gold":{"currency":"EUR","amount":1.5}}}`:                      "prices.gold.amount",
 		`{"if_version":"1"}`:                                                       "if_version",
 	} {
 		if a := h.want(h.call("PATCH", path, body), 400, "bad_request"); a.json["field"] != field {

@@ -71,14 +71,3 @@ func TestProblemsAreBounded(t *testing.T) {
 		t.Errorf("%d problems listed, %v counted", len(listed), a.json["problems_total"])
 	}
 }
-
-// An event cannot be changed. The error says so, and what to do instead.
-func TestEventsKeepWhatTheyHave(t *testing.T) {
-	h := newTestServer(t, 4)
-	for _, method := range []string{"PATCH", "PUT", "DELETE"} {
-		a := h.want(h.call(method, "/v1/events/arena:2030-06-01", "{}"), 405, "method_not_allowed")
-		if !strings.Contains(string(a.body), "with another show_time") || a.header.Get("Allow") != "GET, HEAD" {
-			t.Errorf("%s: %v %s", method, a.header, a.body)
-		}
-	}
-}

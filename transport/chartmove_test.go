@@ -72,7 +72,7 @@ func TestEventsMoveToAnotherChart(t *testing.T) {
 			t.Errorf("%s: the client has %s, want %s", name, got, want)
 		}
 	}
-	h.want(hold(`"s12"`), 400, "unknown_seat")
+	h.want(hold(`"s12"`), 404, "unknown_seat")
 	h.want(hold(`"bs12"`), 409, "seats_unavailable")
 	h.want(hold(`"f1","f2"`), 201, "")
 	for _, c := range []*client{text, binary} {
@@ -95,5 +95,6 @@ func TestEventsMoveToAnotherChart(t *testing.T) {
 
 // changeChart asks to give an event the chart that it has.
 func (w *rightsWorld) changeChart() asked {
+	w.changed = w.drawn
 	return asked{path: "/v1/events/" + w.drawn + "/chart", body: `{"chart_id":"hall"}`}
 }

@@ -75,7 +75,7 @@ func newLevelRecorder(t *testing.T) (*testServer, *levelRecorder) {
 func TestReadsNameTheirConsistency(t *testing.T) {
 	h, l := newLevelRecorder(t)
 	for path, method := range map[string]string{
-		"/v1/events": "Events", "/v1/events/" + enginetest.EventID: "SeatVersion", testSeats: "SeatVersion",
+		"/v1/events": "Events", "/v1/events/" + enginetest.EventID: "Event", testSeats: "SeatVersion",
 		"/v1/reservations/hold_1": "HoldByID", "/v1/bookings/book_1": "BookingByID",
 	} {
 		for query, want := range map[string]engine.Consistency{

@@ -17,7 +17,7 @@ func correction(w *rightsWorld) asked {
 }
 
 func anImport(w *rightsWorld) asked {
-	return asked{path: "/v1/bookings/import", body: fmt.Sprintf(`{"dry_run":true,"items":[{"event_id":%q,"seat_ids":["nowhere"],"order_reference":"1"}]}`, w.event)}
+	return asked{path: "/v1/bookings/import", body: fmt.Sprintf(`{"items":[{"event_id":%q,"seat_ids":[%q],"order_reference":%q}]}`, w.event, w.seat(), w.holder)}
 }
 
 func TestOrdersAreKeptAndFound(t *testing.T) {

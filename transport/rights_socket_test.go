@@ -29,6 +29,12 @@ var socketRights = map[string]struct {
 		},
 		"unauthenticated unauthenticated   ok unknown_hold unknown_hold   ok ok ok ok   unknown_hold unknown_hold unknown_hold",
 	},
+	"subscribeEntry": {
+		func(w *rightsWorld) string {
+			return fmt.Sprintf(`{"id":7,"subscribe":{"entry_id":%q}}`, strings.TrimPrefix(w.waiting().path, "/v1/waitlist/"))
+		},
+		"unauthenticated unauthenticated   ok unknown_entry unknown_entry   ok ok ok ok   unknown_entry unknown_entry unknown_entry",
+	},
 	"subscribeTicket": {
 		func(w *rightsWorld) string {
 			return fmt.Sprintf(`{"id":7,"subscribe":{"ticket":%q}}`, w.joinRoom(w.queued, w.holder).Ticket)

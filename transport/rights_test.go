@@ -61,6 +61,7 @@ var rights = []right{
 	{call: "PATCH /v1/events/{event_id}", ask: (*rightsWorld).changeEvent, want: "401 401   403 403 403   403 403 200 200   403 403 404"},
 	{call: "POST /v1/events/{event_id}/cancel", ask: (*rightsWorld).cancelEvent, want: "401 401   403 403 403   403 403 202 202   403 403 404"},
 	{call: "POST /v1/events/{event_id}/seats", ask: (*rightsWorld).block, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
+	{call: "GET /v1/events/{event_id}/vouchers", ask: event("/vouchers"), want: "401 401   403 403 403   403 200 200 200   403 404 404"},
 	{call: "GET /v1/events/{event_id}/blocks", ask: event("/blocks"), want: "401 401   403 403 403   200 200 200 200   404 404 404"},
 
 	{call: "POST /v1/reservations", ask: (*rightsWorld).claim, want: "401 401   201 403 404   403 201 201 201   403 404 404"},

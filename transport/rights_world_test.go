@@ -43,6 +43,7 @@ type rightsWorld struct {
 	hold    string // the newest hold, booking and chart; "" if the request has none
 	booking string
 	chart   string
+	changed string // the event whose settings the request is about; "" if it is about none
 }
 
 // caller is one kind of caller, who is in one of rightsColumns.
@@ -66,7 +67,8 @@ func newRightsWorld(t *testing.T) *rightsWorld {
 	e := realengine.Open(t, realengine.WithConfig(engine.Config{
 		Payments: map[string]payment.Provider{"sandbox": payment.NewSandbox(0), "external": external},
 	}), realengine.WithClock(clock))
-	w := &rightsWorld{T: t, h: serveEngine(t, View(e)), e: e, clock: clock, secret: secret, made: 100}
+	quickly := func(c *Config) { c.Limits.Callers.HolderCalls, c.Limits.Callers.AddressCalls = 100_000, 100_000 } // one holder asks in many rows
+	w := &rightsWorld{T: t, h: serveEngine(t, View(e), quickly), e: e, clock: clock, secret: secret, made: 100}
 	w.port = serveAPI(t, w.h)
 	w.h.http.Config.Handler = w.h.server.Handler() // other tests compare the answers with the description, which takes most of the time
 	if _, _, err := e.PutChart(t.Context(), "hall", enginetest.RowsChart(seatsOfRights)); err != nil {
@@ -197,7 +199,11 @@ func (w *rightsWorld) state() string {
 	}
 	if w.booking != "" {
 		b, err := w.e.BookingByID(ctx, w.booking)
-		note(b.Status, err)
+		note([]any{b.Status, b.Email}, err)
+	}
+	if w.changed != "" {
+		ev, err := w.e.Event(ctx, w.changed)
+		note([]any{ev.Status, ev.SettingsVersion}, err)
 	}
 	if w.chart != "" {
 		_, info, err := w.e.Chart(ctx, w.chart, "")
@@ -230,7 +236,7 @@ func (w *rightsWorld) isAudited(action string) bool {
 
 func (w *rightsWorld) nextHolder() {
 	w.made++
-	w.holder, w.hold, w.booking, w.chart = fmt.Sprint("ann", w.made), "", "", ""
+	w.holder, w.hold, w.booking, w.chart, w.changed = fmt.Sprint("ann", w.made), "", "", "", ""
 }
 
 func (w *rightsWorld) seat() string {
@@ -327,13 +333,14 @@ func (w *rightsWorld) newEvent() asked {
 
 func (w *rightsWorld) changeEvent() asked {
 	w.made++
+	w.changed = w.event
 	return asked{path: "/v1/events/" + w.event, body: fmt.Sprintf(`{"name":"Night %d"}`, w.made)}
 }
 
 func (w *rightsWorld) cancelEvent() asked {
 	w.made++
-	id := w.create(engine.EventSpec{VenueID: "hall", ShowTime: fmt.Sprintf("%02d:%02d", w.made/60, w.made%60)})
-	return asked{path: "/v1/events/" + id + "/cancel", body: `{"reason":"storm"}`}
+	w.changed = w.create(engine.EventSpec{VenueID: "hall", ShowTime: fmt.Sprintf("%02d:%02d", w.made/60, w.made%60)})
+	return asked{path: "/v1/events/" + w.changed + "/cancel", body: `{"reason":"storm"}`}
 }
 
 func (w *rightsWorld) block() asked {

@@ -163,7 +163,8 @@ paths:
         Adds seats, rows and areas to an event, takes some out, or renames them, also while people buy. First
         [store](#store-a-chart) the chart that the event is to have, under the same id or another one.
 
-        - A seat is known by its `seat_id`, wherever it stands in the new chart. `renamed` has the new ids of those that get one.
+        - A seat is known by its `seat_id`, wherever it stands in the new chart. `renamed` has the new ids of those that get one:
+          `{"A-1":"A-101"}`.
         - Seats that are held or booked stay, with what they cost. A chart without one of them, or with an area that is too
           small for what is sold there, is refused: 409 `seats_unavailable` lists them, and nothing changes.
         - A new category has no price until `prices` gives it one, and is free until then: see `warnings`.
@@ -177,7 +178,7 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/ChartMove'}
-            example: {chart_id: hall, renamed: {A-1: A-101}, if_version: 1}
+            example: {chart_id: metalist, prices: {side: {amount: 6500, currency: EUR}}}
       responses:
         '200':
           description: The event with its new chart.
@@ -185,13 +186,13 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Event'}
               example:
-                event_id: hall:2030-05-01:19:30
-                venue_id: hall
+                event_id: metalist:2030-05-01:19:30
+                venue_id: metalist
                 event_date: '2030-05-01'
                 show_time: '19:30'
                 timezone: UTC
                 starts_at: '2030-05-01T19:30:00Z'
-                chart_id: hall
+                chart_id: metalist
                 chart_sha256: cf6efdc5be19ac1932c0059ec954197386ecf8da9467b0c10a5b53fae34e9587
                 offsale_at: '2030-05-02T00:00:00Z'
                 hold_seconds: 480
@@ -200,8 +201,8 @@ paths:
                 settings_version: 2
                 epoch: 2f4f9a8d1aecfeb8944858e4f5fbaaa1
                 version: 31
-                seats: {total: 420, available: 394, held: 4, booked: 21, blocked: 1}
-                warnings: []
+                seats: {total: 39616, available: 39590, held: 4, booked: 21, blocked: 1}
+                status: open
       x-errors: [unknown_event, unknown_chart, seats_unavailable, settings_changed, too_many_changes, idempotency_mismatch]
 components:
   schemas:

@@ -253,7 +253,6 @@ components:
         row: {type: string}
         number: {type: string}
         category: {type: string}
-        price: {$ref: '#/components/schemas/Money'}
         booking_id: {type: string}
         holder_id: {type: string}
         checked_in_at: {type: string, format: date-time, description: Absent if nobody has come in with it.}
@@ -295,7 +294,6 @@ components:
         row: {type: string}
         number: {type: string}
         category: {type: string}
-        price: {$ref: '#/components/schemas/Money'}
         checkin_id: {type: string}
         booking_id: {type: string}
         door: {type: string}

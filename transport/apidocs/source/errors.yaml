@@ -229,6 +229,20 @@ limit_exceeded:
   cause: 'The holder would have more seats than the event''s `per_holder` or the holder''s [invitation](/docs/WAITINGROOM#invitations) allows. `has` counts what is held and booked already.'
   do: 'Ask for fewer seats, or release some.'
   fields: {event_id: 'metalist:2030-05-01:19:30', limit: 6, has: 5}
+claim_size:
+  status: 409
+  title: Too few or too many seats for one claim
+  group: Seats
+  cause: 'The claim, or the party for a waiting list, is outside the event''s [`min_per_claim` and `max_per_claim`](/docs/api/events#limits). `quantity` counts its seats and places.'
+  do: 'Ask for a number between the two.'
+  fields: {event_id: 'metalist:2030-05-01:19:30', quantity: 1, min_per_claim: 2, max_per_claim: 6}
+sold_whole:
+  status: 409
+  title: A table or box is sold only whole
+  group: Seats
+  cause: 'The claim has only a part of a [table or box](/docs/CHARTS#tables-and-boxes) that is sold whole. `seat_ids` names its other seats.'
+  do: 'Ask for these too. If one of them is blocked or sold, the table cannot be had.'
+  fields: {event_id: 'metalist:2030-05-01:19:30', seat_ids: [box-1-3, box-1-4]}
 orphan_seats:
   status: 409
   title: Single seats would be left over

@@ -88,8 +88,9 @@ paths:
                 epoch: 5ec8f953102a9a69e6a7082aadc68b35
                 version: 0
                 seats: {total: 39616, available: 39616, held: 0, booked: 0, blocked: 0}
+                status: open
                 warnings: []
-      x-errors: [unknown_chart, event_exists]
+      x-errors: [unknown_chart, unknown_seat, event_exists]
     get:
       operationId: events
       tags: [Events]
@@ -101,6 +102,7 @@ paths:
       - {name: venue_id, in: query, schema: {type: string}}
       - {name: from, in: query, description: 'The first `event_date`.', schema: {type: string, format: date}, example: '2030-05-01'}
       - {name: to, in: query, description: 'The last `event_date`.', schema: {type: string, format: date}}
+      - {name: status, in: query, schema: {type: string, enum: [open, cancelled, ended]}}
       - {name: q, in: query, description: 'A part of the name or of the id, in any letter case.', schema: {type: string}}
       - {name: limit, in: query, description: How many events a page has., schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
       - {name: after, in: query, description: '`next` of the page before.', schema: {type: string}}
@@ -132,6 +134,7 @@ paths:
                   epoch: 2f4f9a8d1aecfeb8944858e4f5fbaaa1
                   version: 31
                   seats: {total: 39616, available: 39590, held: 4, booked: 21, blocked: 1}
+                  status: open
         '304':
           description: The client has this page already.
           headers:
@@ -176,6 +179,7 @@ paths:
                 epoch: 2f4f9a8d1aecfeb8944858e4f5fbaaa1
                 version: 31
                 seats: {total: 39616, available: 39590, held: 4, booked: 21, blocked: 1}
+                status: open
         '304':
           description: The event has not changed.
           headers:
@@ -189,11 +193,18 @@ paths:
       summary: Change an event
       description: |
         Changes settings, also while people buy. What the body does not name stays as it is, and `null` removes a setting or a
-        single price ([JSON Merge Patch](https://www.rfc-editor.org/rfc/rfc7396)).
+        single price ([JSON Merge Patch](https://www.rfc-editor.org/rfc/rfc7396)). The body's type may also be
+        `application/merge-patch+json`. All of a change takes effect, or none.
 
-        - **Prices** count for seats that are held from now on. Holds and bookings keep the price that they were made with.
+        - **Prices** count for seats that are held from now on. Holds and bookings keep the price that they were made with. The
+          currency cannot change while there are holds or bookings in the old one.
         - **To postpone** an event, change `event_date` or `show_time`. Its `event_id` stays. So does an `offsale_at` that was
-          given; one that was not moves to the end of the new day.
+          given; one that was not moves to the end of the new day. If another event of the venue has the new date and time, the
+          answer is 409 `event_exists`.
+        - **Limits** count for later claims. What a holder has already is counted, and stays.
+        - **[Channels](#channel)** are changed by name: `{"channels":{"fanclub":{"key":"a new secret"}}}` replaces a key, and
+          `{"channels":{"fanclub":null}}` ends a channel. Seats that a channel gives up are on sale to everybody. Those that
+          are held or booked keep their price, and are on sale to everybody if they come back.
         - `venue_id`, `chart_id`, `timezone`, `series`, `strategy` and `waiting_room` cannot be changed here. Those of the
           [waiting room](/docs/api/waiting-room#change-the-settings) have a call of their own.
       parameters:
@@ -206,8 +217,8 @@ paths:
             schema: {$ref: '#/components/schemas/EventChange'}
             example:
               prices:
-                premium: {amount: 11000, currency: EUR}
-              if_version: 1
+                side: {amount: 5900, currency: EUR}
+              limits: {max_per_claim: 8}
       responses:
         '200':
           description: The event after the change.
@@ -227,15 +238,17 @@ paths:
                 hold_seconds: 480
                 prices:
                   end: {amount: 3000, currency: EUR}
-                  premium: {amount: 11000, currency: EUR}
-                  side: {amount: 6500, currency: EUR}
+                  premium: {amount: 12000, currency: EUR}
+                  side: {amount: 5900, currency: EUR}
                 strategy: direct
+                limits: {max_per_claim: 8}
                 created_at: '2026-12-24T09:21:29.004Z'
                 settings_version: 2
                 epoch: 2f4f9a8d1aecfeb8944858e4f5fbaaa1
                 version: 31
                 seats: {total: 39616, available: 39590, held: 4, booked: 21, blocked: 1}
-      x-errors: [unknown_event, settings_changed, too_many_changes, idempotency_mismatch]
+                status: open
+      x-errors: [unknown_event, unknown_seat, settings_changed, too_many_changes, event_cancelled, event_exists, seats_unavailable, idempotency_mismatch]
   /v1/events/{event_id}/cancel:
     post:
       operationId: cancelEvent
@@ -252,7 +265,7 @@ paths:
         - A booking over several events is cancelled as a whole, with the seats of the other events.
         - Repeating the call is no error. The first `reason` stays.
       parameters:
-      - {$ref: '#/components/parameters/EventID'}
+      - {name: event_id, in: path, required: true, schema: {$ref: '#/components/schemas/EventID'}, example: 'metalist:2030-05-02:19:30'}
       requestBody:
         required: true
         content:
@@ -271,12 +284,12 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Event'}
               example:
-                event_id: metalist:2030-05-01:19:30
+                event_id: metalist:2030-05-02:19:30
                 venue_id: metalist
-                event_date: '2030-05-01'
+                event_date: '2030-05-02'
                 show_time: '19:30'
                 timezone: UTC
-                starts_at: '2030-05-01T19:30:00Z'
+                starts_at: '2030-05-02T19:30:00Z'
                 chart_id: metalist
                 chart_sha256: cf6efdc5be19ac1932c0059ec954197386ecf8da9467b0c10a5b53fae34e9587
                 offsale_at: '2026-12-24T18:00:00Z'
@@ -355,6 +368,8 @@ paths:
         For operators. Takes seats off sale, puts them back, or keeps them for a channel: buyers who know a key, such as a fan
         club. All of the seats, or none: if one is held or booked, the answer is 409 `seats_unavailable`.
 
+        A channel is the same one as in the event's [`channels`](#channel): `allot` adds seats to it, and sets its key.
+
         To everybody else the seats of a channel are blocked, also when they come back from one of its buyers. Buyers show the
         key as `channel_key` of their [reservation](/docs/api/reservations#hold-seats).
       parameters:
@@ -394,6 +409,39 @@ paths:
                 event_id: metalist:2030-05-01:19:30
                 version: 32
                 items: [{seat_ids: [west-1-1-9], reason: camera}, {seat_ids: [west-1-5-1, west-1-5-2], channel: fanclub}]
+      x-errors: [unknown_event]
+  /v1/events/{event_id}/vouchers:
+    get:
+      operationId: vouchers
+      tags: [Events]
+      x-right: run
+      summary: List the vouchers
+      description: For operators. To add, change or remove a voucher, [change the event](#change-an-event).
+      parameters:
+      - {$ref: '#/components/parameters/EventID'}
+      - {$ref: '#/components/parameters/Consistency'}
+      responses:
+        '200':
+          description: All vouchers of the event, by code.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items]
+                properties:
+                  items:
+                    type: array
+                    items:
+                      type: object
+                      required: [code, used]
+                      properties:
+                        code: {type: string, description: In capitals.}
+                        amount: {$ref: '#/components/schemas/Money'}
+                        percent: {type: number}
+                        uses: {type: integer, format: int64, description: How many holds and bookings may use it. Absent if any number may.}
+                        used: {type: integer, format: int64, description: How many use it now.}
+              example:
+                items: [{code: SUMMER, percent: 10, uses: 100, used: 31}]
       x-errors: [unknown_event]
   /v1/events/{event_id}/heat:
     get:
@@ -487,7 +535,7 @@ components:
           additionalProperties: {$ref: '#/components/schemas/Fee'}
         vouchers:
           type: object
-          description: 'Codes that make a reservation cheaper: `{"SUMMER":{"percent":10,"uses":100}}`. Capitals, and blanks around a code, do not count. No answer shows them.'
+          description: 'Codes that make a reservation cheaper: `{"SUMMER":{"percent":10,"uses":100}}`. Capitals, and blanks around a code, do not count. Only [their list](#list-the-vouchers) shows them.'
           additionalProperties: {$ref: '#/components/schemas/Voucher'}
         ticket_rules:
           type: object
@@ -504,7 +552,11 @@ components:
           enum: [allow, avoid, forbid]
           default: allow
           description: 'Whether a reservation may leave over a single free seat between others: `avoid` is only if there is no other choice.'
-        limits: {$ref: '#/components/schemas/Limits', description: 'How much one holder may have. Default: no limit.'}
+        limits: {$ref: '#/components/schemas/Limits', description: 'How much one holder may have, and one claim may ask for. Default: no limit.'}
+        channels:
+          type: object
+          description: 'Seats for buyers who know a key, by name: `{"fanclub":{"key":"open sesame","sections":["west-1"]}}`. A name has 1 to 64 of `A-Z a-z 0-9 . _ -`. At most 255. The event is never on sale without them.'
+          additionalProperties: {$ref: '#/components/schemas/Channel'}
         waiting_room: {$ref: '#/components/schemas/WaitingRoom', description: 'Lets buyers in a few at a time. Without it, everybody may buy at once.'}
     EventChange:
       type: object
@@ -548,7 +600,20 @@ components:
           - {type: 'null'}
         keep_after_decline: {oneOf: [{type: boolean}, {type: 'null'}]}
         orphans: {oneOf: [{type: string, enum: [allow, avoid, forbid]}, {type: 'null'}]}
-        limits: {oneOf: [{$ref: '#/components/schemas/Limits'}, {type: 'null'}]}
+        limits:
+          oneOf:
+          - type: object
+            additionalProperties: false
+            properties:
+              per_holder: {oneOf: [{type: integer, format: int64, minimum: 1, maximum: 1000}, {type: 'null'}]}
+              min_per_claim: {oneOf: [{type: integer, format: int64, minimum: 1, maximum: 1000}, {type: 'null'}]}
+              max_per_claim: {oneOf: [{type: integer, format: int64, minimum: 1, maximum: 1000}, {type: 'null'}]}
+          - {type: 'null'}
+        channels:
+          description: 'Only the channels that are named change.'
+          oneOf:
+          - {type: object, additionalProperties: {oneOf: [{$ref: '#/components/schemas/Channel'}, {type: 'null'}]}}
+          - {type: 'null'}
         if_version: {type: integer, format: int64, minimum: 1, description: 'The `settings_version` that the change is for. If the event has another one by now, nothing changes: 409 `settings_changed`.'}
     Prices: {type: object, description: By category., additionalProperties: {$ref: '#/components/schemas/Money'}}
     ChannelPrices:
@@ -588,11 +653,24 @@ components:
       properties:
         needs: {type: array, items: {type: string}, description: 'One of these types must be in the same reservation, for the same event. Default: a ticket of no type, or of a type without a rule.'}
         per_needed: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'How many may come with each of those. Default: any number.'}
+    Channel:
+      type: object
+      additionalProperties: false
+      description: |
+        Seats for buyers who show its key as `channel_key`. A new channel needs `key`, and `seat_ids` or `sections`. In a change,
+        what is left out stays, and `seat_ids` and `sections` together replace all its seats. [Blocked
+        seats](#list-blocked-seats) lists them.
+      properties:
+        key: {type: string, minLength: 8, maxLength: 128, description: 'In printable ASCII, and that of no other channel. Usher keeps only a hash of it.'}
+        seat_ids: {type: array, maxItems: 20000, items: {type: string}, description: 'It gets these, also if they are blocked or of another channel. If one was held or booked outside the channel, the answer is 409 `seats_unavailable`.'}
+        sections: {type: array, items: {type: string}, description: 'It gets the seats of these sections that are on sale to everybody now, and keeps those that it has there.'}
     Limits:
       type: object
-      required: [per_holder]
+      description: 'Has at least one of these. A claim outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`, and so does such a party for the waiting list.'
       properties:
         per_holder: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'How many seats and places a holder may have, held and booked together.'}
+        min_per_claim: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'The fewest seats and places of the event in one reservation.'}
+        max_per_claim: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'The most.'}
     WaitingRoom:
       type: object
       description: |
@@ -622,7 +700,7 @@ components:
     Event:
       type: object
       description: 'Settings are as [they were given](#create-an-event). Those that were not given have their default, or are absent.'
-      required: [event_id, venue_id, event_date, timezone, starts_at, chart_id, chart_sha256, hold_seconds, strategy, created_at, settings_version, epoch, version, seats]
+      required: [event_id, venue_id, event_date, timezone, starts_at, chart_id, chart_sha256, hold_seconds, strategy, created_at, settings_version, epoch, version, seats, status]
       properties:
         event_id: {$ref: '#/components/schemas/EventID'}
         venue_id: {type: string}
@@ -631,7 +709,7 @@ components:
         timezone: {type: string}
         starts_at: {type: string, format: date-time, description: 'Midnight in `timezone`, if the event has no `show_time`.'}
         chart_id: {type: string}
-        chart_sha256: {type: string, description: 'Names the chart that the event was created with: [`GET /v1/charts/{chart_id}?sha256=`](/docs/api/charts#read-a-chart).'}
+        chart_sha256: {type: string, description: 'Names the chart that the event has: [`GET /v1/charts/{chart_id}?sha256=`](/docs/api/charts#read-a-chart).'}
         name: {type: string}
         series: {type: string}
         onsale_at: {type: string, format: date-time}
@@ -686,9 +764,20 @@ components:
             total: {type: integer, format: int64}
             done: {type: integer, format: int64}
             failed: {type: integer, format: int64, description: The payment provider refuses them. Usher goes on trying.}
+        channels:
+          type: object
+          description: 'The seats of each channel, by its name. Only in the answers that create and change the event, because everybody may read an event.'
+          additionalProperties:
+            type: object
+            required: [total, available, held, booked]
+            properties:
+              total: {type: integer, format: int64}
+              available: {type: integer, format: int64, description: To buyers who know the key.}
+              held: {type: integer, format: int64}
+              booked: {type: integer, format: int64}
         warnings:
           type: array
-          description: 'Probable mistakes. Only in the answer that creates the event.'
+          description: 'Probable mistakes. Only in the answers that create the event, or change its prices or its chart.'
           items: {$ref: '#/components/schemas/Warning'}
     EventPage:
       type: object

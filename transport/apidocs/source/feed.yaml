@@ -76,7 +76,7 @@ paths:
                 next: AQEAAB7f
                 more: false
             application/x-ndjson:
-              schema: {$ref: '#/components/schemas/FeedItem'}
+              schema: {oneOf: [{$ref: '#/components/schemas/FeedItem'}, {$ref: '#/components/schemas/NewsItem'}]}
       x-errors: [forbidden, not_acceptable, feed_reset]
   /v1/webhooks/{method}:
     post:
@@ -152,7 +152,7 @@ components:
       type: object
       required: [items, next, more]
       properties:
-        items: {type: array, items: {$ref: '#/components/schemas/FeedItem'}}
+        items: {type: array, items: {oneOf: [{$ref: '#/components/schemas/FeedItem'}, {$ref: '#/components/schemas/NewsItem'}]}}
         next: {type: string, description: 'Where to go on: the next `after`. Store it together with the items. Do not take it apart.'}
         more: {type: boolean, description: 'There are more changes now, so do not wait.'}
     FeedItem:
@@ -160,9 +160,18 @@ components:
       required: [id, type, timestamp, data]
       properties:
         id: {type: string, description: 'Names the change, for everybody alike. Ids of one booking grow, compared byte by byte, until the server is restored from a backup.'}
-        type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.checked_in, booking.changed, booking.imported, event.changed, event.cancelled, event.ended], description: '[What changed last](#feed-and-webhooks).'}
+        type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.checked_in, booking.changed, booking.imported], description: '[What changed last](#feed-and-webhooks).'}
         timestamp: {type: string, format: date-time, description: When it changed.}
-        data: {$ref: '#/components/schemas/Booking', description: 'The booking as it stands now. One over several events is one item; its `items` have the parts. News about an event has the event here.'}
+        data: {$ref: '#/components/schemas/Booking', description: 'The booking as it stands now. One over several events is one item; its `items` have the parts.'}
+    NewsItem:
+      type: object
+      description: News about an event, for readers who ask for it.
+      required: [id, type, timestamp, data]
+      properties:
+        id: {type: string}
+        type: {type: string, enum: [event.changed, event.cancelled, event.ended]}
+        timestamp: {type: string, format: date-time}
+        data: {$ref: '#/components/schemas/Event', description: The event as it stands now.}
     Message:
       type: object
       description: 'A [FeedItem](#feeditem) whose `id` is in the header.'
@@ -170,7 +179,7 @@ components:
       properties:
         type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.checked_in, booking.changed, booking.imported, event.changed, event.cancelled, event.ended], description: '[What changed last](#feed-and-webhooks).'}
         timestamp: {type: string, format: date-time, description: When it changed.}
-        data: {$ref: '#/components/schemas/Booking', description: The booking as it stands now.}
+        data: {description: 'The booking, or for news the event, as it stands now.', oneOf: [{$ref: '#/components/schemas/Booking'}, {$ref: '#/components/schemas/Event'}]}
     NoticeResult:
       type: object
       required: [known, repeated]

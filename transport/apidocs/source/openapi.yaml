@@ -231,12 +231,16 @@ components:
             type: object
             required: [wanted, got]
             properties: {wanted: {type: string}, got: {type: string}}
-        seat_ids: {type: array, items: {type: string}, description: 'The seats that the chart does not have, or that would be left over.'}
+        seat_ids: {type: array, items: {type: string}, description: 'The seats that the chart does not have, that would be left over, or that are missing of a whole table.'}
         has: {type: integer, format: int64, description: 'With `limit_exceeded`: how many seats and places the holder has already.'}
+        quantity: {type: integer, format: int64, description: 'With `claim_size`: how many seats and places were asked for.'}
+        min_per_claim: {type: integer, format: int64, description: 'With `claim_size`: the fewest that one claim may have.'}
+        max_per_claim: {type: integer, format: int64, description: 'With `claim_size`: the most.'}
         entry_id: {type: string, description: "With `already_waiting`: the holder's entry of the waiting list."}
         still_held: {type: boolean, description: 'With `payment_declined`: whether the buyer still has the seats, and can try again.'}
         ticket_type: {type: string, description: 'With `tickets_missing`: the type that is only sold together with others.'}
         needs: {type: array, items: {type: string}, description: 'With `tickets_missing`: the types of which one is needed. Absent if any will do that needs no other itself.'}
+        reason: {type: string, description: 'With `event_cancelled`: why, for people.'}
         sale_over: {type: boolean, description: 'With `not_on_sale`: true once the sale is over, absent before it begins.'}
         offsale_at: {type: string, format: date-time, description: When it ended.}
         amount: {$ref: '#/components/schemas/Money', description: 'With `payment_required`: the difference.'}

@@ -195,6 +195,9 @@ paths:
       - seats_unavailable
       - version_conflict
       - limit_exceeded
+      - claim_size
+      - sold_whole
+      - event_cancelled
       - orphan_seats
       - not_on_sale
       - no_seating_plan

@@ -81,6 +81,9 @@ func UTC(t *time.Time) *time.Time {
 
 func Event(e engine.Event) engine.Event {
 	e.StartsAt, e.CreatedAt = e.StartsAt.UTC(), e.CreatedAt.UTC()
-	e.OnsaleAt, e.OffsaleAt = UTC(e.OnsaleAt), UTC(e.OffsaleAt)
+	e.OnsaleAt, e.OffsaleAt, e.CancelledAt = UTC(e.OnsaleAt), UTC(e.OffsaleAt), UTC(e.CancelledAt)
+	if e.Status == "" { // from a program's own engine, whose events neither change nor end
+		e.Status, e.SettingsVersion = engine.EventOpen, max(e.SettingsVersion, 1)
+	}
 	return e
 }

@@ -15,7 +15,10 @@ const (
 
 // readSpec reads the description of a new event.
 func readSpec(c *Call) engine.EventSpec {
-	spec := specOf(c.Body())
+	spec := specOf(c.BodyOf(request.MaxList))
+	if spec.Limits != nil && *spec.Limits == (engine.Limits{}) {
+		c.Body().Refuse("limits.per_holder", "is missing, and so are min_per_claim and max_per_claim: one of them is needed")
+	}
 	spec.IdempotencyKey = c.IdempotencyKey()
 	return spec
 }
@@ -43,6 +46,7 @@ func specOf(body *request.Fields) engine.EventSpec {
 	if body.Has("limits") {
 		spec.Limits = readLimits(body.Object("limits"))
 	}
+	spec.Channels = named(body, "channels", readChannel)
 	if body.Has("waiting_room") {
 		spec.WaitingRoom = readRoom(body.Object("waiting_room"))
 	}
@@ -50,9 +54,24 @@ func specOf(body *request.Fields) engine.EventSpec {
 }
 
 func readLimits(body *request.Fields) *engine.Limits {
-	limits := &engine.Limits{PerHolder: int(body.Integer("per_holder", 1, maxPerHolder))}
+	limits := &engine.Limits{
+		PerHolder:   int(body.OptionalInteger("per_holder", 1, maxPerHolder)),
+		MinPerClaim: int(body.OptionalInteger("min_per_claim", 1, engine.MaxSeatsPerHold)),
+		MaxPerClaim: int(body.OptionalInteger("max_per_claim", 1, engine.MaxSeatsPerHold)),
+	}
 	_ = body.Done() // the whole body's Done returns this mistake too; the same holds below
 	return limits
+}
+
+func readChannel(body *request.Fields) engine.Channel {
+	c := engine.Channel{Key: body.OptionalText("key")}
+	if body.Has("seat_ids") {
+		c.SeatIDs = body.Texts("seat_ids")
+	}
+	if body.Has("sections") {
+		c.Sections = body.Texts("sections")
+	}
+	return c
 }
 
 func readRoom(body *request.Fields) *engine.WaitingRoom {

@@ -2,11 +2,7 @@ package api
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"math"
-
-	jsonpatch "github.com/evanphx/json-patch/v5"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/answer"
@@ -35,34 +31,10 @@ func changedEvent(e engine.Event) Reply { return ok(answer.Event(e)) }
 
 // readChange reads a change of an event's settings: a JSON merge patch (RFC 7396) with if_version beside the settings.
 func readChange(c *Call) engine.EventChange {
-	r := engine.EventChange{EventID: c.Path("event_id")}
-	patch := c.Text(request.MaxBody)
-	body := c.Body()
+	body := c.BodyOf(request.MaxList)
+	r := engine.EventChange{EventID: c.Path("event_id"), IdempotencyKey: c.IdempotencyKey()}
 	r.IfVersion = uint32(body.OptionalInteger("if_version", 1, math.MaxUint32))
-	for _, name := range body.Names() {
-		body.Any(name)
-	}
-	r.IdempotencyKey, r.Fingerprint = c.IdempotencyKey(), patch
-	r.Change = func(spec *engine.EventSpec) error { return merge(spec, patch) }
+	patch := readPatch(body)
+	r.Change, r.Fingerprint = patch.apply, string(patch.text())
 	return r
-}
-
-// merge applies a merge patch to an event's settings.
-func merge(spec *engine.EventSpec, patch string) error {
-	now, err := json.Marshal(spec)
-	if err != nil {
-		return err
-	}
-	next, err := jsonpatch.MergePatch(now, []byte(patch))
-	if err != nil {
-		return fmt.Errorf("usher: the change cannot be applied to the event: %w", err)
-	}
-	body := request.ReadObject(next)
-	body.Any("if_version")
-	changed := specOf(body)
-	if err := body.Done(); err != nil {
-		return err
-	}
-	*spec = changed
-	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
@@ -24,7 +25,7 @@ func (a *API) eventRoutes() []Route {
 		e := reachableChanger{own, a.engine}
 		routes = append(routes, define("PATCH", "/v1/events/{event_id}", readChange, e.ChangeEvent, changedEvent).needs(access.Make))
 	}
-	return append(routes, a.cancelRoutes()...)
+	return slices.Concat(routes, a.cancelRoutes(), a.voucherRoutes())
 }
 
 // newEvent is the answer to a created event: the event, and warnings to read before its sale begins.
@@ -50,6 +51,7 @@ func (a *API) wantEvents(r *http.Request) (*answer.Wanted, error) {
 		VenueID: q.Text("venue_id"),
 		From:    q.Text("from"),
 		To:      q.Text("to"),
+		Status:  engine.EventStatus(q.Text("status")),
 		Query:   q.TextOrEmpty("q"),
 		Limit:   int(q.Integer("limit", 1, 1000)),
 		After:   q.TextOrEmpty("after"),
@@ -98,7 +100,7 @@ func settledName(e *engine.Event) string {
 	if e.SettingsVersion > 1 {
 		name += "." + answer.Itoa(uint64(e.SettingsVersion))
 	}
-	if e.Status != engine.EventOpen {
+	if e.Status != engine.EventOpen && e.Status != "" {
 		name += "." + string(e.Status)
 	}
 	if r := e.Refunds; r != nil {

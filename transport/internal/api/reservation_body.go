@@ -58,7 +58,9 @@ func readItem(body *request.Fields) engine.ItemRequest {
 		it.Tickets = readTicketTypes(best, "")
 		it.Best = readBest(best)
 	case body.Has("seats"):
-		body.Forbid("cannot be used with seats", "seat_ids")
+		if body.Has("seat_ids") {
+			body.Refuse("seats", "is instead of seat_ids")
+		}
 		readSeats(body, &it)
 	case body.Has("seat_ids") || !body.Has("areas"):
 		it.SeatIDs = body.Texts("seat_ids")

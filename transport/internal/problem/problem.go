@@ -73,6 +73,8 @@ var kinds = []struct {
 	{engine.ErrSeatsUnavailable, SeatsTaken},
 	{engine.ErrVersionConflict, Kind{409, "version_conflict", "The seats have changed since they were read", false}},
 	{engine.ErrLimitExceeded, Kind{409, "limit_exceeded", "The holder would exceed the limit", false}},
+	{engine.ErrClaimSize, Kind{409, "claim_size", "Too few or too many seats for one claim", false}},
+	{engine.ErrPartOfWhole, Kind{409, "sold_whole", "A table or box is sold only whole", false}},
 	{engine.ErrOrphanSeats, Kind{409, "orphan_seats", "Single seats would be left over", false}},
 	{engine.ErrUnknownVoucher, Kind{404, "unknown_voucher", "No such voucher", false}},
 	{engine.ErrVoucherUsedUp, Kind{409, "voucher_used_up", "The voucher is used up", false}},

@@ -14,6 +14,8 @@ func withExtra(p *Problem) *Problem {
 	var unknown *engine.UnknownSeatError
 	var changed *engine.VersionConflictError
 	var limit *engine.LimitError
+	var size *engine.ClaimSizeError
+	var part *engine.PartOfWholeError
 	var orphans *engine.OrphanError
 	var over *engine.SaleOverError
 	var cancelled *engine.EventCancelledError
@@ -34,6 +36,10 @@ func withExtra(p *Problem) *Problem {
 		p.Extra = map[string]any{"seat_ids": unknown.SeatIDs}
 	case errors.As(err, &limit):
 		p.Extra = map[string]any{"event_id": limit.EventID, "limit": limit.Limit, "has": limit.Has}
+	case errors.As(err, &size):
+		p.Extra = map[string]any{"event_id": size.EventID, "quantity": size.Quantity, "min_per_claim": size.Min, "max_per_claim": size.Max}
+	case errors.As(err, &part):
+		p.Extra = map[string]any{"event_id": part.EventID, "seat_ids": part.SeatIDs}
 	case errors.As(err, &orphans):
 		p.Extra = map[string]any{"event_id": orphans.EventID, "seat_ids": orphans.SeatIDs}
 	case errors.As(err, &due):

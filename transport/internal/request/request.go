@@ -46,12 +46,19 @@ func ReadJSONText(w http.ResponseWriter, r *http.Request, limit int64) (text []b
 	if key, err = IdempotencyKey(r); err != nil {
 		return nil, "", err
 	}
-	if _, err := ContentType(r, "application/json"); err != nil {
+	allowed := jsonTypes[:1]
+	if r.Method == http.MethodPatch {
+		allowed = jsonTypes
+	}
+	if _, err := ContentType(r, allowed...); err != nil {
 		return nil, "", err
 	}
 	text, err = ReadBody(w, r, limit, BodyTimeout)
 	return text, key, err
 }
+
+// jsonTypes are the content types of JSON bodies. The second is that of RFC 7396, for PATCH.
+var jsonTypes = []string{"application/json", "application/merge-patch+json"}
 
 // CurlType is the content type that curl -d gives every body.
 const CurlType = "application/x-www-form-urlencoded"
