@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -77,23 +78,6 @@ type Booking struct {
 	Imported bool   `json:"imported,omitempty"`
 	ToReturn *Money `json:"to_return,omitempty"`
 	OrderDetails
-}
-
-// Ticket admits to one seat of a booking, or to one place in an area. Shops print it.
-type Ticket struct {
-	TicketID string `json:"ticket_id"` // cannot be guessed, not even from another ticket of the booking
-	EventID  string `json:"event_id"`
-	SeatID   string `json:"seat_id,omitempty"` // empty for a place in an area
-	AreaID   string `json:"area_id,omitempty"` // empty for a seat
-	Section  string `json:"section,omitempty"` // this and the next three are as in the chart
-	Row      string `json:"row,omitempty"`
-	Number   string `json:"number,omitempty"`
-	Category string `json:"category,omitempty"`
-	// TicketType is that of the claim, such as child; empty: none.
-	TicketType string `json:"ticket_type,omitempty"`
-	Price      *Money `json:"price,omitempty"` // what was paid for it, with its fees and less its share of a discount; nil: the event has no prices
-
-	CheckedInAt *time.Time `json:"checked_in_at,omitempty"` // nil: nobody has come in with it
 }
 
 // CancelRequest cancels a booking or some of its seats. The seats become available again, and their price
@@ -207,35 +191,49 @@ func (e *Engine) bookingWith(ctx context.Context, ref *eventRef, n uint32) (Book
 }
 
 func (e *Engine) localBooking(ctx context.Context, ref *eventRef, n uint32, sold bool) (Booking, error) {
-	var info inventory.BookingInfo
+	var b Booking
 	var bundle shard.BundleInfo
-	var found bool
 	var order boxoffice.OrderInfo
-	if err := e.replicas.Reader(ref.group).ViewOffice(func(o *boxoffice.Office) {
+	if err := e.readPrice(ctx, ref, func(now *eventRef, o *boxoffice.Office) (err error) {
 		s := o.Seats()
-		info, found = s.Event(ref.no).BookingInfo(n)
-		found = found && s.PaidFor(ref.no, n) == 0
-		withExtraPayments(s, ref.no, &info)
+		info, found := s.Event(ref.no).BookingInfo(n)
 		bundle, _ = s.Bundle(info.Bundle)
-		order = o.Order(ref.no, n)
+		if !found || s.PaidFor(ref.no, n) != 0 || info.Bundle != 0 && (bundle.Home != 0 || len(bundle.Parts) == 0) {
+			return ErrUnknownBooking
+		}
+		ref, order = now, o.Order(ref.no, n)
+		paidElsewhere := moneyOf(info.Amount, info.Currency)
+		addExtraPayments(s, ref.no, &info)
+		if b = ref.booking(&info); order.Imported && b.Status == BookingCancelled {
+			b.ToReturn = paidElsewhere
+		}
+		if info.Bundle == 0 && (sold || b.Status == BookingBooked) {
+			b.Tickets, err = ref.tickets(o, n)
+		}
+		return err
 	}); err != nil {
 		return Booking{}, err
 	}
-	if !found || info.Bundle != 0 && (bundle.Home != 0 || len(bundle.Parts) == 0) {
-		return Booking{}, ErrUnknownBooking
-	}
-	b := ref.booking(&info)
-	if info.Bundle == 0 {
-		if sold || b.Status == BookingBooked {
-			b.Tickets = ref.tickets(n, info.Seats)
-		}
-		if err := e.priceTickets(ctx, ref, n, b.Tickets); err != nil {
+	if bundle.Number != 0 {
+		if err := e.addParts(ctx, ref, &bundle, &b, sold); err != nil {
 			return b, err
 		}
-	} else if err := e.addParts(ctx, ref, &bundle, &b, sold); err != nil {
-		return b, err
 	}
 	return b, e.addOrder(ctx, &b, &order)
+}
+
+// addExtraPayments adds to a booking what was paid for it at its moves.
+func addExtraPayments(s *shard.State, event uint32, info *inventory.BookingInfo) {
+	for _, n := range s.ExtraPayments(event, info.Number) {
+		paid := s.Event(event).Booking(n)
+		info.Amount, info.Refunded, info.Currency = info.Amount+paid.Amount, info.Refunded+paid.Refunded, paid.Currency
+		for _, state := range []inventory.MoneyState{inventory.MoneyReturning, inventory.MoneyReserved, inventory.MoneyTaken} {
+			if info.Money == state || paid.Money == state { // the first of these states is the state of all
+				info.Money = state
+				break
+			}
+		}
+	}
 }
 
 // booking converts the record of one event's booking.
@@ -255,9 +253,6 @@ func (ref *eventRef) booking(info *inventory.BookingInfo) Booking {
 	if info.State == inventory.BookingCancelled {
 		at := unixMilli(info.CancelledAt)
 		b.Status, b.CancelledAt = BookingCancelled, &at
-		if info.Money == inventory.MoneyElsewhere {
-			b.ToReturn = b.Amount
-		}
 	}
 	return b
 }
@@ -277,8 +272,8 @@ func (e *Engine) addParts(ctx context.Context, ref *eventRef, bundle *shard.Bund
 	for _, p := range parts {
 		b.Items = append(b.Items, p.item)
 		if (sold || b.Status == BookingBooked) && p.booking != 0 {
-			tickets := p.ref.tickets(p.booking, p.seats)
-			if err := e.priceTickets(ctx, p.ref, p.booking, tickets); err != nil {
+			tickets, err := e.ticketsOf(ctx, p.ref, p.booking)
+			if err != nil {
 				return err
 			}
 			b.Tickets = append(b.Tickets, tickets...)
@@ -296,44 +291,10 @@ func (e *Engine) addParts(ctx context.Context, ref *eventRef, bundle *shard.Bund
 	return nil
 }
 
-// tickets returns the tickets for a booking's seats and places.
-func (ref *eventRef) tickets(booking uint32, codes []uint32) []Ticket {
-	out := make([]Ticket, 0, len(codes))
-	for _, code := range codes {
-		no, n, places := inventory.SplitCode(code)
-		if !places {
-			out = append(out, ref.seatTicket(booking, code))
-			continue
-		}
-		for ordinal := uint32(1); ordinal <= n; ordinal++ {
-			out = append(out, ref.areaTicket(booking, no, ordinal))
-		}
-	}
-	ref.noteCheckins(out)
-	return out
-}
-
-func (ref *eventRef) seatTicket(booking, seat uint32) Ticket {
-	s := ref.chart.Seat(seat)
-	return Ticket{
-		TicketID: ref.ciphers.Ticket(ref.group, ref.no, booking, seat), EventID: ref.id, SeatID: s.SeatID, Section: ref.chart.Section(seat),
-		Row: ref.chart.Row(seat), Number: s.Number, Category: s.Category,
-	}
-}
-
-// areaTicket returns the ticket for one of a booking's places in an area; ordinal counts from 1.
-func (ref *eventRef) areaTicket(booking, no, ordinal uint32) Ticket {
-	a := &ref.chart.Areas()[no]
-	return Ticket{
-		TicketID: ref.ciphers.Ticket(ref.group, ref.no, booking, inventory.AreaCode(no, ordinal)), EventID: ref.id, AreaID: a.AreaID,
-		Category: a.Category,
-	}
-}
-
 // CancelBooking cancels a booking or some of its seats: the seats become available again, and their money
 // is refunded. It waits up to 10 s for the provider; PaymentStatus says whether the refund is done.
 // Cancelling a whole booking again is no error. Errors: *InvalidError (also for some of the seats of a
-// booking over several events), ErrUnknownBooking, ErrNotOfBooking, *UnknownSeatError, ErrUnknownArea. If
+// booking over several events, or of a table that is sold whole), ErrUnknownBooking, ErrNotOfBooking, *UnknownSeatError, ErrUnknownArea. If
 // the error comes after the seats were freed, its outcome is OutcomeApplied.
 func (e *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, error) {
 	if err := e.check(ctx); err != nil {
@@ -388,6 +349,9 @@ func (e *Engine) cancelRequest(ctx context.Context, ref *eventRef, n uint32, r *
 		case people > MaxSeatsPerHold:
 			return nil, &InvalidError{"seat_ids", fmt.Sprintf("%d seats and places, at most %d are possible", people, MaxSeatsPerHold)}
 		}
+		if err := e.checkWholeTables(ref, n, codes); err != nil {
+			return nil, err
+		}
 		cmd.Seats = codes
 		paid, err := e.paidPlaces(ctx, ref, n)
 		if err != nil {
@@ -421,6 +385,45 @@ func (e *Engine) checkPartial(ctx context.Context, ref *eventRef, n uint32) erro
 		err = &InvalidError{"seat_ids", "cannot be used: a booking over several events can only be cancelled as a whole"}
 	}
 	return err
+}
+
+// checkWholeTables refuses seats that a booking is to give up if it would keep the rest of a table that is sold whole. Nobody
+// could buy them.
+func (e *Engine) checkWholeTables(ref *eventRef, n uint32, codes []uint32) (err error) {
+	viewErr := e.replicas.Reader(ref.group).View(func(s *shard.State) {
+		if ev := s.Event(ref.no); n <= ev.Bookings() {
+			err = ref.refusePartOfTable("seat_ids", ev, codes, func(seat uint32) bool { return slices.Contains(ev.BookingSeats(n), seat) })
+		}
+	})
+	return cmp.Or(viewErr, err)
+}
+
+// refusePartOfTable returns an error if codes have only a part of a table that is sold whole, and another seat of it counts.
+func (ref *eventRef) refusePartOfTable(field string, ev *inventory.Event, codes []uint32, counts func(seat uint32) bool) error {
+	if ev.Plan() == nil {
+		return nil
+	}
+	seats := slices.DeleteFunc(slices.Clone(codes), func(code uint32) bool { _, _, inArea := inventory.SplitCode(code); return inArea })
+	for _, seat := range ev.Plan().RestOfWhole(seats, nil) {
+		if int(seat) < ref.chart.Len() && counts(seat) {
+			return &InvalidError{field, fmt.Sprintf("has only some seats of %s %s, which is sold whole: %s is missing", ref.chart.Section(seat), ref.chart.Row(seat), ref.chart.ID(seat))}
+		}
+	}
+	return nil
+}
+
+// awaitRefund waits until the provider has returned a booking's money, that of its moves too. A slow provider is no error.
+func (e *Engine) awaitRefund(ctx context.Context, ref *eventRef, n uint32) error {
+	var extra []uint32
+	if err := e.replicas.Reader(ref.group).View(func(s *shard.State) { extra = s.ExtraPayments(ref.no, n) }); err != nil {
+		return err
+	}
+	for _, record := range append(extra, n) {
+		if err := e.awaitRefundOf(ctx, ref, record); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // awaitRefundOf waits until the provider has returned the money of one booking record, at most for paymentWait. A slow

@@ -29,8 +29,7 @@ type BookingQuery struct {
 	Limit int    // 1…1000; 0 means 100
 }
 
-// BookingPage is one page of bookings, by event, oldest first. Those that were searched for by order are in the order in which
-// they were stored.
+// BookingPage is one page of bookings, by event, oldest first.
 type BookingPage struct {
 	Items []Booking `json:"items"`
 	Next  string    `json:"next,omitempty"` // empty on the last page
@@ -268,7 +267,7 @@ func (w *bookingWalk) open(ctx context.Context, text string) (at bookingAt, err 
 	if err != nil {
 		return at, err
 	}
-	if _, ok := publicid.OpenPosition(text, w.scope(ref)...); !ok || w.only != nil && ref != w.only && w.order.IsZero() {
+	if _, ok := publicid.OpenPosition(text, w.scope(ref)...); !ok || w.only != nil && ref.id != w.only.id && w.order.IsZero() {
 		return at, wrong
 	}
 	err = w.e.replicas.RetryAfterCatchUp(ctx, at.group, func() error {

@@ -35,8 +35,8 @@ const endsAfter = 24 * time.Hour
 
 // RefundCounts says how far the refunds of a cancelled event are. There is one for each booking with a price.
 type RefundCounts struct {
-	Total  int `json:"total"`
-	Done   int `json:"done"`
+	Total  int `json:"total"`  // without imported bookings, whose money another system must return
+	Done   int `json:"done"`   // all their money is back
 	Failed int `json:"failed"` // the provider refuses them, and somebody must act: OpenPayments says why. Usher goes on trying
 }
 
@@ -77,20 +77,8 @@ func (e *Engine) CancelEvent(ctx context.Context, r EventCancellation) (Event, e
 	if err != nil {
 		return Event{}, err
 	}
-	if err := e.replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "cancellations of events"); err != nil {
+	if _, err := e.changeInOffice(ctx, ref, "cancellations of events", &boxoffice.CancelEvent{Event: ref.no, Reason: r.Reason, Refund: !r.KeepBookings}); err != nil {
 		return Event{}, err
-	}
-	q := propose.NewRequest()
-	q.Cmd.Op, q.Cmd.Office = command.OpOffice, &boxoffice.CancelEvent{Event: ref.no, Reason: r.Reason, Refund: !r.KeepBookings}
-	res, err := e.replicas.Propose(ctx, ref.group, q, true)
-	if err == nil {
-		err = res.Err
-	}
-	if err != nil {
-		return Event{}, err
-	}
-	if err := e.replicas.AwaitWrites(ctx, ref.group); err != nil {
-		return Event{}, replicas.Applied(err)
 	}
 	ev, err := e.Event(ctx, r.EventID)
 	if err != nil {
@@ -143,7 +131,7 @@ func (e *Engine) countRefunds(ref *eventRef, at int64) (*RefundCounts, error) {
 				if next > last {
 					return
 				}
-				c.add(s, ev.Booking(next), at)
+				c.add(s, ev, next, at)
 				next++
 			}
 		}); err != nil {
@@ -164,14 +152,25 @@ func (e *Engine) countRefunds(ref *eventRef, at int64) (*RefundCounts, error) {
 // askRefunds is how long to wait for the node that refunds.
 const askRefunds = time.Second
 
-// add counts a booking, unless it had no price, or was cancelled before the event.
-func (c *RefundCounts) add(s *shard.State, b *inventory.Booking, at int64) {
-	if b.Amount == 0 || b.State == inventory.BookingCancelled && b.CancelledAt < at || b.Money == inventory.MoneyUncollected {
+// add counts a booking with the payments for its moves, unless Usher has taken no money for it, or it was cancelled before the
+// event.
+func (c *RefundCounts) add(s *shard.State, ev *inventory.Event, n uint32, at int64) {
+	b := ev.Booking(n)
+	cancelled := b.State == inventory.BookingCancelled
+	if cancelled && b.CancelledAt < at || s.PaidFor(ev.No(), n) != 0 {
+		return
+	}
+	taken, back := false, cancelled
+	for _, record := range append(s.ExtraPayments(ev.No(), n), n) {
+		if p := ev.Booking(record); p.Amount > 0 && p.Money != inventory.MoneyUncollected && p.Money != inventory.MoneyElsewhere {
+			taken, back = true, back && p.Money == inventory.MoneyReturned
+		}
+	}
+	if !taken {
 		return
 	}
 	c.Total++
-	r, _ := s.Bundle(b.Bundle)
-	if b.Money == inventory.MoneyReturned || b.State == inventory.BookingCancelled && r.Home != 0 { // another group refunds it
+	if r, _ := s.Bundle(b.Bundle); back || cancelled && r.Home != 0 { // another group refunds it
 		c.Done++
 	}
 }
@@ -242,9 +241,7 @@ func (e *Engine) endEvents(group int, old map[eventNo]uint32) {
 	if len(cmd.Events) == 0 {
 		return
 	}
-	q := propose.NewRequest()
-	q.Cmd.Op, q.Cmd.Office = command.OpOffice, cmd
-	if res, err := e.replicas.Propose(e.ctx, group, q, true); err != nil || res.Err != nil {
+	if res, err := e.runInOffice(e.ctx, group, "the end of events", cmd); err != nil || res.Err != nil {
 		e.cfg.Logger.Debug("usher: the end of events could not be stored; it is tried again", "group", group, "err", err, "refused", res.Err)
 	}
 }

@@ -98,6 +98,14 @@ func (c *catalogue) settingsChanged(group int, events []uint32) {
 	})
 }
 
+// newer returns the event of an eventRef that the caller has found to be out of date. The catalogue itself hears of changes only
+// at the end of a batch of entries.
+func (c *catalogue) newer(ctx context.Context, old *eventRef) (*eventRef, error) {
+	c.events.CompareAndDelete(old.id, old)
+	c.byNo.CompareAndDelete(eventNo{old.group, old.no}, old)
+	return c.event(ctx, old.id)
+}
+
 type eventNo struct {
 	group int
 	no    uint32

@@ -3,8 +3,6 @@ package engine
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
@@ -15,12 +13,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/replicas"
-	"github.com/usherhq/usher/engine/internal/ticketcode"
-	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/command"
-	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/shard/inventory"
 )
 
 // Errors at the door.
@@ -48,17 +41,6 @@ func (e *CheckedInError) Error() string {
 // Is makes errors.Is(err, ErrAlreadyCheckedIn) true.
 func (e *CheckedInError) Is(target error) bool { return target == ErrAlreadyCheckedIn }
 
-// SignedTicket is a ticket with the text of its code.
-type SignedTicket struct {
-	Ticket
-	// Signed is the text for the ticket's code (QR): a JWT that scanners can check with the event's TicketKeys, also without a
-	// network.
-	Signed string `json:"ticket"`
-}
-
-// TicketKey is a public key that checks signed tickets: a JWK of RFC 7517.
-type TicketKey = ticketcode.JWK
-
 // CheckinRequest asks to let somebody in.
 type CheckinRequest struct {
 	Ticket string // SignedTicket.Signed or Ticket.TicketID
@@ -81,129 +63,6 @@ type Checkin struct {
 	UndoneAt    *time.Time `json:"undone_at,omitempty"` // nil: it counts
 }
 
-// ticketKey returns the key that signs an event's tickets.
-func (e *Engine) ticketKey(ctx context.Context, eventID string) (ticketcode.Key, error) {
-	secret, known, err := e.access.EventSecret(ctx, eventID, "ticket signature")
-	if err == nil && !known {
-		err = fmt.Errorf("%w: %s", ErrUnknownEvent, eventID)
-	}
-	return ticketcode.New(secret), err
-}
-
-// TicketKeys returns the public keys that check an event's signed tickets. They never change. Errors: ErrUnknownEvent, those
-// of reads.
-func (e *Engine) TicketKeys(ctx context.Context, eventID string) ([]TicketKey, error) {
-	if err := e.check(ctx); err != nil {
-		return nil, err
-	}
-	ref, err := e.catalogue.event(ctx, eventID)
-	if err != nil {
-		return nil, err
-	}
-	key, err := e.ticketKey(ctx, ref.id)
-	return []TicketKey{key.JWK()}, err
-}
-
-// SignedTickets returns the tickets of a booking, for those seats and places that it has now. Errors: as BookingByID.
-func (e *Engine) SignedTickets(ctx context.Context, bookingID string) ([]SignedTicket, error) {
-	b, err := e.BookingByID(ctx, bookingID)
-	if err != nil {
-		return nil, err
-	}
-	return e.sign(ctx, b.Tickets)
-}
-
-func (e *Engine) sign(ctx context.Context, tickets []Ticket) ([]SignedTicket, error) {
-	out := make([]SignedTicket, len(tickets))
-	var key ticketcode.Key
-	for i, t := range tickets {
-		if i == 0 || t.EventID != tickets[i-1].EventID {
-			var err error
-			if key, err = e.ticketKey(ctx, t.EventID); err != nil {
-				return nil, err
-			}
-		}
-		text, err := key.Sign(ticketcode.Said{TicketID: t.TicketID, EventID: t.EventID, SeatID: t.SeatID, AreaID: t.AreaID})
-		if err != nil {
-			return nil, err
-		}
-		out[i] = SignedTicket{t, text}
-	}
-	return out, nil
-}
-
-// TicketByText returns the ticket that a signed text or a ticket's id names. Errors: ErrTicketInvalid, ErrTicketEnded, those of
-// reads.
-func (e *Engine) TicketByText(ctx context.Context, text string) (SignedTicket, error) {
-	if err := e.check(ctx); err != nil {
-		return SignedTicket{}, err
-	}
-	ref, t, err := e.readTicket(ctx, text)
-	if err != nil {
-		return SignedTicket{}, err
-	}
-	if err := e.replicas.AwaitFreshness(ctx, ref.group); err != nil {
-		return SignedTicket{}, err
-	}
-	stands := false
-	if err := e.replicas.Reader(ref.group).ViewOffice(func(o *boxoffice.Office) { stands = o.TicketStands(t) }); err != nil {
-		return SignedTicket{}, err
-	}
-	if !stands {
-		return SignedTicket{}, ErrTicketEnded
-	}
-	signed, err := e.sign(ctx, []Ticket{ref.ticket(t)})
-	if err != nil {
-		return SignedTicket{}, err
-	}
-	return signed[0], nil
-}
-
-// readTicket finds the event of a signed ticket or a ticket's id, and checks that Usher made it.
-func (e *Engine) readTicket(ctx context.Context, text string) (*eventRef, boxoffice.TicketRef, error) {
-	none := boxoffice.TicketRef{}
-	text = strings.TrimSpace(text) // scanners end a text as a keyboard does
-	if text == "" {
-		return nil, none, missing("ticket", ErrTicketInvalid)
-	}
-	signed, id := strings.Contains(text, "."), strings.ToLower(text) // people type ids in capitals
-	if signed {
-		var err error
-		if id, err = ticketcode.TicketID(text); err != nil {
-			return nil, none, ErrTicketInvalid
-		}
-	}
-	raw, ok := publicid.ParseTicket(id)
-	if !ok {
-		return nil, none, ErrTicketInvalid
-	}
-	ref, err := e.catalogue.eventByNumber(ctx, raw.Group, raw.Event)
-	if errors.Is(err, ErrUnknownEvent) || err == nil && !raw.MadeWith(&ref.ciphers) {
-		return nil, none, ErrTicketInvalid
-	}
-	if err != nil {
-		return nil, none, err
-	}
-	if signed {
-		key, err := e.ticketKey(ctx, ref.id)
-		if err != nil {
-			return nil, none, err
-		}
-		if key.Check(text) != nil {
-			return nil, none, ErrTicketInvalid
-		}
-	}
-	return ref, boxoffice.TicketRef{Event: ref.no, Booking: raw.Booking, Code: raw.Code}, nil
-}
-
-// ticket returns a ticket as bookings show it.
-func (ref *eventRef) ticket(t boxoffice.TicketRef) Ticket {
-	if area, ordinal, ok := inventory.SplitCode(t.Code); ok {
-		return ref.areaTicket(t.Booking, area, ordinal)
-	}
-	return ref.seatTicket(t.Booking, t.Code)
-}
-
 const maxDoorName = 64 // characters
 
 var _ [boxoffice.MaxDoor - maxDoorName*utf8.UTFMax]struct{}
@@ -216,7 +75,7 @@ func checkDoor(name string) error {
 }
 
 // CheckIn lets somebody in with a ticket. Of several requests for one ticket, also at several doors at once, one succeeds.
-// Errors: ErrTicketInvalid, ErrTicketForeign, ErrTicketEnded, *CheckedInError, *InvalidError.
+// Errors: ErrTicketInvalid, ErrTicketForeign, ErrTicketEnded, ErrEventCancelled, *CheckedInError, *InvalidError.
 func (e *Engine) CheckIn(ctx context.Context, r CheckinRequest) (Checkin, error) {
 	if err := e.check(ctx); err != nil {
 		return Checkin{}, err
@@ -232,38 +91,33 @@ func (e *Engine) CheckIn(ctx context.Context, r CheckinRequest) (Checkin, error)
 	if r.EventID != "" && r.EventID != ref.id {
 		return Checkin{}, fmt.Errorf("%w: %s", ErrTicketForeign, ref.id)
 	}
-	if err := e.awaitOffice(ctx); err != nil {
-		return Checkin{}, err
-	}
 	cmd := &boxoffice.CheckIn{Ticket: t, Door: r.Door}
 	if !r.ScannedAt.IsZero() {
 		cmd.At = r.ScannedAt.UnixMilli()
 	}
-	key, _, err := requestKey(ctx, "check-in", ref, r.IdempotencyKey)
+	key, err := officeKey(ctx, "check-in", ref, r.IdempotencyKey)
 	if err != nil {
 		return Checkin{}, err
 	}
-	if cmd.Once = key.Hash; key.IsZero() {
-		// If the answer is lost on its way from the leader, a random key tells this check-in from another one.
-		if _, err := rand.Read(cmd.Once[:]); err != nil {
-			return Checkin{}, err
-		}
-	}
-	n, refused, err := e.proposeAtDoor(ctx, ref.group, cmd)
-	if err != nil {
+	cmd.Once = key.Hash
+	res, err := e.changeInOffice(ctx, ref, "check-ins", cmd)
+	switch {
+	case errors.Is(err, ErrAlreadyCheckedIn):
+		return Checkin{}, e.checkedIn(ctx, ref, res.Number)
+	case err != nil:
 		return Checkin{}, err
 	}
-	if refused != nil && !errors.Is(refused, ErrAlreadyCheckedIn) {
-		return Checkin{}, refused
-	}
-	c, err := e.checkin(ref, n)
+	c, err := e.checkin(ctx, ref, res.Number)
+	return c, replicas.Applied(err)
+}
+
+// checkedIn returns the *CheckedInError for a check-in.
+func (e *Engine) checkedIn(ctx context.Context, ref *eventRef, n uint32) error {
+	c, err := e.checkin(ctx, ref, n)
 	if err != nil {
-		return Checkin{}, replicas.Applied(err)
+		return err
 	}
-	if refused != nil {
-		return Checkin{}, &CheckedInError{c}
-	}
-	return c, nil
+	return &CheckedInError{c}
 }
 
 const (
@@ -275,7 +129,7 @@ func (e *Engine) checkScan(at time.Time) error {
 	if at.IsZero() {
 		return nil
 	}
-	if age := time.Since(at); age > maxScanAge || age < -maxScanLead {
+	if age := e.cfg.Clock.Wall().Sub(at); age > maxScanAge || age < -maxScanLead {
 		return &InvalidError{"scanned_at", fmt.Sprintf("must be within the last %d days: %s", maxScanAge/(24*time.Hour), at.UTC().Format(time.RFC3339))}
 	}
 	return nil
@@ -290,18 +144,11 @@ func (e *Engine) UndoCheckin(ctx context.Context, checkinID string) (Checkin, er
 	if err != nil {
 		return Checkin{}, err
 	}
-	if err := e.awaitOffice(ctx); err != nil {
+	if _, err := e.changeInOffice(ctx, ref, "check-ins", &boxoffice.UndoCheckIn{Event: ref.no, Checkin: n, Booking: c.Ticket.Booking}); err != nil {
 		return Checkin{}, err
 	}
-	_, refused, err := e.proposeAtDoor(ctx, ref.group, &boxoffice.UndoCheckIn{Checkin: n, Booking: c.Ticket.Booking})
-	if err := cmp.Or(err, refused); err != nil {
-		return Checkin{}, err
-	}
-	undone, err := e.checkin(ref, n)
-	if err != nil {
-		err = replicas.Applied(err)
-	}
-	return undone, err
+	undone, err := e.checkin(ctx, ref, n)
+	return undone, replicas.Applied(err)
 }
 
 // CheckinByID returns a check-in. Errors: ErrUnknownCheckin, those of reads.
@@ -313,12 +160,15 @@ func (e *Engine) CheckinByID(ctx context.Context, checkinID string) (Checkin, er
 	if err != nil {
 		return Checkin{}, err
 	}
-	return e.checkin(ref, n)
+	return e.checkin(ctx, ref, n)
 }
 
 func (e *Engine) findCheckin(ctx context.Context, checkinID string) (ref *eventRef, n uint32, c boxoffice.Checkin, err error) {
 	id, ok := publicid.ParseCheckin(strings.TrimSpace(checkinID))
-	if !ok {
+	switch {
+	case checkinID == "":
+		return nil, 0, c, missing("checkin_id", ErrUnknownCheckin)
+	case !ok:
 		return nil, 0, c, ErrUnknownCheckin
 	}
 	ref, err = e.catalogue.eventByNumber(ctx, id.Group, id.Event)
@@ -333,10 +183,10 @@ func (e *Engine) findCheckin(ctx context.Context, checkinID string) (ref *eventR
 	}
 	err = e.replicas.RetryAfterCatchUp(ctx, id.Group, func() error {
 		known := false
-		if err := e.replicas.Reader(id.Group).ViewOffice(func(o *boxoffice.Office) { c, known = o.Checkin(id.Number) }); err != nil {
+		if err := e.replicas.Reader(id.Group).ViewOffice(func(o *boxoffice.Office) { c, known = o.Checkin(id.Event, id.Number) }); err != nil {
 			return err
 		}
-		if !known || c.Ticket.Event != id.Event || !id.Names(&ref.ciphers, c.Ticket.Booking, c.At) {
+		if !known || !id.Names(&ref.ciphers, c.Ticket.Booking, c.At) {
 			return ErrUnknownCheckin
 		}
 		return nil
@@ -344,62 +194,25 @@ func (e *Engine) findCheckin(ctx context.Context, checkinID string) (ref *eventR
 	return ref, id.Number, c, err
 }
 
-// awaitOffice waits until all nodes know the box office.
-func (e *Engine) awaitOffice(ctx context.Context) error {
-	return e.replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "check-ins")
-}
-
-// proposeAtDoor runs a repeatable command, and returns the number in its result and why it was refused. This replica then has
-// the command's effect.
-func (e *Engine) proposeAtDoor(ctx context.Context, group int, c boxoffice.Command) (number uint32, refused, err error) {
-	r := propose.NewRequest()
-	r.Cmd.Op, r.Cmd.Office = command.OpOffice, c
-	res, err := e.replicas.Propose(ctx, group, r, true)
-	if err != nil {
-		return 0, nil, err
-	}
-	if err := e.replicas.AwaitWrites(ctx, group); err != nil {
-		return 0, nil, replicas.Applied(err)
-	}
-	return res.Number, res.Err, nil
-}
-
 // checkin reads a check-in that this replica has.
-func (e *Engine) checkin(ref *eventRef, n uint32) (Checkin, error) {
-	var c boxoffice.Checkin
-	known := false
-	if err := e.replicas.Reader(ref.group).ViewOffice(func(o *boxoffice.Office) { c, known = o.Checkin(n) }); err != nil {
-		return Checkin{}, err
-	}
-	if !known {
-		return Checkin{}, ErrUnknownCheckin
-	}
-	out := Checkin{
-		CheckinID: ref.ciphers.Checkin(ref.group, ref.no, n, c.Ticket.Booking, c.At), BookingID: ref.bookingID(c.Ticket.Booking),
-		Ticket: ref.ticket(c.Ticket), Door: c.Door,
-	}
-	out.CheckedInAt = unixMilli(c.At)
-	if c.Undone != 0 {
-		undone := unixMilli(c.Undone)
-		out.UndoneAt = &undone
-	}
-	return out, nil
-}
-
-// noteCheckins adds to tickets when they were checked in.
-func (ref *eventRef) noteCheckins(tickets []Ticket) {
-	_ = ref.replicas.Reader(ref.group).ViewOffice(func(o *boxoffice.Office) {
-		if !o.AnyCheckedIn(ref.no) {
-			return
+func (e *Engine) checkin(ctx context.Context, ref *eventRef, n uint32) (out Checkin, err error) {
+	err = e.readPrice(ctx, ref, func(ref *eventRef, o *boxoffice.Office) (err error) {
+		c, known := o.Checkin(ref.no, n)
+		if !known {
+			return ErrUnknownCheckin
 		}
-		for i := range tickets {
-			id, _ := publicid.ParseTicket(tickets[i].TicketID)
-			if c, ok := o.Checkin(o.CheckinOf(boxoffice.TicketRef{Event: ref.no, Booking: id.Booking, Code: id.Code})); ok {
-				at := unixMilli(c.At)
-				tickets[i].CheckedInAt = &at
-			}
+		out = Checkin{
+			CheckinID: ref.ciphers.Checkin(ref.group, ref.no, n, c.Ticket.Booking, c.At), BookingID: ref.bookingID(c.Ticket.Booking),
+			Door: c.Door, CheckedInAt: unixMilli(c.At),
 		}
-	}) // the error of a halted replica comes with the next read
+		if c.Undone != 0 {
+			undone := unixMilli(c.Undone)
+			out.UndoneAt = &undone
+		}
+		out.Ticket, err = ref.ticketAtDoor(o, c.Ticket)
+		return err
+	})
+	return out, err
 }
 
 // CheckinCounts says how many people have come in.
@@ -435,160 +248,13 @@ func (e *Engine) Checkins(ctx context.Context, eventID string) (CheckinCounts, e
 		for i := range ev.Areas() {
 			counts.Tickets += int(ev.Area(i).Booked)
 		}
-		o.CheckedIn(ref.no, func(door string, n uint32) {
+		for door, n := range o.Doors(ref.no) {
 			counts.CheckedIn += int(n)
 			counts.Doors = append(counts.Doors, DoorCounts{door, int(n)})
-		})
+		}
 	}); err != nil {
 		return CheckinCounts{}, err
 	}
 	slices.SortFunc(counts.Doors, func(a, b DoorCounts) int { return strings.Compare(a.Door, b.Door) })
 	return counts, nil
-}
-
-// GuestQuery selects a page of an event's list for the door.
-type GuestQuery struct {
-	EventID  string
-	Sections []string // names of sections and areas; empty: all
-	After    string   // GuestPage.Next of the page before
-	Limit    int      // 1…1000; 0 means 100
-}
-
-// Guest is a valid ticket in the list for the door.
-type Guest struct {
-	Ticket
-	BookingID string `json:"booking_id"`
-	HolderID  string `json:"holder_id"`
-	Door      string `json:"door,omitempty"` // where the ticket was checked in
-}
-
-// GuestPage is one page of the list.
-type GuestPage struct {
-	Items []Guest `json:"items"`
-	Next  string  `json:"next,omitempty"` // empty on the last page
-}
-
-// Guests lists an event's valid tickets in the order of the chart, areas last. It is for scanners without a network, and for
-// paper. Errors: ErrUnknownEvent, ErrUnknownSection, *InvalidError, those of reads.
-func (e *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
-	if err := e.check(ctx); err != nil {
-		return GuestPage{}, err
-	}
-	if q.Limit = cmp.Or(q.Limit, defaultPage); q.Limit < 1 || q.Limit > maxPage {
-		return GuestPage{}, &InvalidError{"limit", fmt.Sprintf("%d is not between 1 and %d", q.Limit, maxPage)}
-	}
-	ref, err := e.catalogue.event(ctx, q.EventID)
-	if err != nil {
-		return GuestPage{}, err
-	}
-	wanted, err := ref.inSections(q.Sections)
-	if err != nil {
-		return GuestPage{}, err
-	}
-	after, err := ref.openGuest(q.After)
-	if err != nil {
-		return GuestPage{}, err
-	}
-	if err := e.replicas.AwaitFreshness(ctx, ref.group); err != nil {
-		return GuestPage{}, err
-	}
-	page := GuestPage{Items: []Guest{}}
-	err = e.replicas.Reader(ref.group).ViewOffice(func(o *boxoffice.Office) {
-		found := ticketsAfter(o.Seats().Event(ref.no), after, wanted)
-		if len(found) > q.Limit {
-			found = found[:q.Limit]
-			page.Next = ref.sealGuest(found[q.Limit-1])
-		}
-		for _, t := range found {
-			page.Items = append(page.Items, ref.guest(o, t))
-		}
-	})
-	return page, err
-}
-
-func (ref *eventRef) guest(o *boxoffice.Office, t boxoffice.TicketRef) Guest {
-	g := Guest{Ticket: ref.ticket(t), BookingID: ref.bookingID(t.Booking), HolderID: string(o.Seats().Event(t.Event).BookingHolder(t.Booking))}
-	if c, ok := o.Checkin(o.CheckinOf(t)); ok {
-		at := unixMilli(c.At)
-		g.CheckedInAt, g.Door = &at, c.Door
-	}
-	return g
-}
-
-// ticketsAfter returns the valid tickets behind a place in the list, in its order.
-func ticketsAfter(ev *inventory.Event, after boxoffice.TicketRef, wanted func(code uint32) bool) (found []boxoffice.TicketRef) {
-	add := func(booking, code uint32) {
-		if t := (boxoffice.TicketRef{Event: ev.No(), Booking: booking, Code: code}); compareTickets(t, after) > 0 {
-			found = append(found, t)
-		}
-	}
-	for n := uint32(1); n <= ev.Bookings(); n++ {
-		if ev.Booking(n).State != inventory.BookingBooked {
-			continue
-		}
-		for _, code := range ev.BookingSeats(n) {
-			area, places, inArea := inventory.SplitCode(code)
-			switch {
-			case !wanted(code):
-			case inArea:
-				for ordinal := uint32(1); ordinal <= places; ordinal++ {
-					add(n, inventory.AreaCode(area, ordinal))
-				}
-			default:
-				add(n, code)
-			}
-		}
-	}
-	slices.SortFunc(found, compareTickets)
-	return found
-}
-
-// compareTickets orders seats as in the chart, and the places of an area by booking.
-func compareTickets(a, b boxoffice.TicketRef) int {
-	areaA, _, inA := inventory.SplitCode(a.Code)
-	areaB, _, inB := inventory.SplitCode(b.Code)
-	if inA && inB && areaA == areaB {
-		return cmp.Or(cmp.Compare(a.Booking, b.Booking), cmp.Compare(a.Code, b.Code))
-	}
-	return cmp.Or(cmp.Compare(a.Code, b.Code), cmp.Compare(a.Booking, b.Booking))
-}
-
-// inSections returns a function that reports whether a seat or an area is in one of the sections.
-func (ref *eventRef) inSections(names []string) (func(code uint32) bool, error) {
-	if len(names) == 0 {
-		return func(uint32) bool { return true }, nil
-	}
-	areas := make(map[uint32]bool)
-	sections := make(map[string]bool)
-	for _, name := range names {
-		if i, ok := ref.chart.FindArea(name); ok {
-			areas[uint32(i)] = true
-		} else if _, _, ok := ref.chart.SectionRange(name); ok {
-			sections[name] = true
-		} else {
-			return nil, fmt.Errorf("%w: %s", ErrUnknownSection, name)
-		}
-	}
-	return func(code uint32) bool {
-		if area, _, ok := inventory.SplitCode(code); ok {
-			return areas[area]
-		}
-		return sections[ref.chart.Section(code)]
-	}, nil
-}
-
-func (ref *eventRef) sealGuest(t boxoffice.TicketRef) string {
-	b := binary.BigEndian.AppendUint32(nil, t.Booking)
-	return publicid.SealPosition(binary.BigEndian.AppendUint32(b, t.Code), "guests", ref.id)
-}
-
-func (ref *eventRef) openGuest(text string) (t boxoffice.TicketRef, err error) {
-	if text == "" {
-		return t, nil
-	}
-	b, ok := publicid.OpenPosition(text, "guests", ref.id)
-	if !ok || len(b) != 8 {
-		return t, &InvalidError{"after", "is not a value of next from this list"}
-	}
-	return boxoffice.TicketRef{Event: ref.no, Booking: binary.BigEndian.Uint32(b), Code: binary.BigEndian.Uint32(b[4:])}, nil
 }

@@ -14,8 +14,6 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/command"
-	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
@@ -36,8 +34,8 @@ type ChartChange struct {
 
 // ChangeChart gives an event another chart, also while people buy. Holds and bookings keep their seats and what they cost. The
 // event gets a new Epoch, because its seats are numbered anew: read the seat map again. Errors: ErrUnknownEvent,
-// ErrUnknownChart, *InvalidError, ErrSettingsChanged, ErrTooManyChanges, those of idempotency keys, and those of consensus. If
-// the chart lacks seats that are held or booked, the error is a *SeatsUnavailableError that lists them, and nothing has
+// ErrUnknownChart, *InvalidError, ErrSettingsChanged, ErrTooManyChanges, ErrEventCancelled, those of idempotency keys, and those of consensus. If
+// the chart lacks seats that are held, booked or for resale, the error is a *SeatsUnavailableError that lists them, and nothing has
 // changed. It also lists the areas that would be smaller than what is held and booked there, with how many places are left.
 func (e *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error) {
 	if err := e.check(ctx); err != nil {
@@ -70,14 +68,8 @@ func (e *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error) 
 
 // tryChart changes the chart of the event as this replica has it, once it has caught up. It returns warnings about prices.
 func (e *Engine) tryChart(ctx context.Context, r *ChartChange) ([]chart.Problem, error) {
-	ref, err := e.catalogue.event(ctx, r.EventID)
+	ref, err := e.newestEvent(ctx, r.EventID)
 	if err != nil {
-		return nil, err
-	}
-	if err := e.replicas.AwaitFreshness(WithConsistency(ctx, Leader), ref.group); err != nil {
-		return nil, err
-	}
-	if ref, err = e.catalogue.event(ctx, r.EventID); err != nil {
 		return nil, err
 	}
 	said, err := json.Marshal([]any{r.ChartID, r.Renamed, r.Prices, r.IfVersion})
@@ -85,14 +77,11 @@ func (e *Engine) tryChart(ctx context.Context, r *ChartChange) ([]chart.Problem,
 		return nil, err
 	}
 	cmd := &boxoffice.ChangeChart{Event: ref.no, IfVersion: ref.version, From: ref.planSum}
-	if cmd.Key, _, err = requestKey(ctx, "chart", ref, r.IdempotencyKey, string(said)); err != nil {
+	if cmd.Key, err = officeKey(ctx, "chart", ref, r.IdempotencyKey, string(said)); err != nil {
 		return nil, err
 	}
 	if _, err := rand.Read(cmd.Epoch[:]); err != nil {
 		return nil, err
-	}
-	if cmd.Key.IsZero() {
-		copy(cmd.Key.Hash[:], cmd.Epoch[:]) // if the answer is lost, this tells the change from another one
 	}
 	if known, err := e.wasAnswered(ref, &cmd.Key); known || err != nil {
 		return nil, err
@@ -121,14 +110,8 @@ func (e *Engine) tryChart(ctx context.Context, r *ChartChange) ([]chart.Problem,
 		return nil, &InvalidError{"prices", "the event's settings are too large"}
 	}
 	cmd.Priced = !ref.settings.samePrices(next) || !sameCategories(ref.chart, x)
-	q := propose.NewRequest()
-	q.Cmd.Op, q.Cmd.Office = command.OpOffice, cmd
-	res, err := e.replicas.Propose(ctx, ref.group, q, true)
-	switch {
-	case err != nil:
+	if _, err := e.changeInOffice(ctx, ref, "charts of events on sale", cmd); err != nil {
 		return nil, err
-	case res.Err != nil:
-		return nil, ref.refusal(&res, nil)
 	}
 	return next.doubtfulPrices(x.Shown().Chart()), nil
 }
@@ -227,8 +210,7 @@ func (e *Engine) viewEvent(ctx context.Context, ref *eventRef, read func(*eventR
 		if err != nil || same {
 			return ref, err
 		}
-		e.catalogue.settingsChanged(ref.group, []uint32{ref.no})
-		if ref, err = e.catalogue.eventByNumber(ctx, ref.group, ref.no); err != nil {
+		if ref, err = e.catalogue.newer(ctx, ref); err != nil {
 			return nil, err
 		}
 	}

@@ -128,11 +128,15 @@ func (w *holdWalk) scan(s *shard.State, now int64) (event uint32) {
 	w.buf = w.buf[:0]
 	for look := scanAtOnce; look > 0 && len(w.buf) == 0; look-- {
 		event = w.at.event
-		ev := s.Event(event)
-		if ev == nil || w.only != nil && event != w.only.no {
+		if int(event) >= s.Events() || w.only != nil && event != w.only.no {
 			w.at = bookingAt{group: w.at.group + 1}
 			return event
 		}
+		if s.Archived(event) { // it has no holds
+			w.at.event, w.at.number = event+1, 0
+			continue
+		}
+		ev := s.Event(event)
 		w.buf, w.at.number, look = ev.HoldsOf(w.q.HolderID, now, w.at.number, look, w.buf)
 		if w.at.number >= ev.LastHold() {
 			w.at.event, w.at.number = event+1, 0

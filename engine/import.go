@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,8 +11,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/command"
-	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/fields"
@@ -127,6 +126,9 @@ func (m *importer) prepare(ctx context.Context, i int, it *ImportItem) (*eventRe
 	if err != nil {
 		return nil, nil, err
 	}
+	if c, err := ref.cancellation(); err != nil || c.At != 0 {
+		return nil, nil, cmp.Or[error](err, &EventCancelledError{EventID: ref.id, Reason: c.Reason})
+	}
 	places := itemBuilder{ref: ref, in: &ItemRequest{EventID: ref.id, SeatIDs: it.SeatIDs, Areas: it.Areas}}
 	seats, people, err := places.places()
 	switch {
@@ -208,7 +210,7 @@ func (m *importer) add(ref *eventRef, i int, b *boxoffice.ImportedBooking) {
 // the group's time.
 func (m *importer) run(ctx context.Context, b *importBatch) error {
 	began := time.Now()
-	res, err := m.e.proposeOffice(ctx, b.ref.group, &boxoffice.ImportBookings{Event: b.ref.no, Items: b.items})
+	res, err := m.e.changeInOffice(ctx, b.ref, "imports", &boxoffice.ImportBookings{Event: b.ref.no, Items: b.items})
 	if err != nil {
 		return err
 	}
@@ -263,15 +265,4 @@ func (m *importer) note(b *importBatch, i int, booking uint32, what uint64, conf
 	default:
 		*r = ImportResult{Status: ImportDone, BookingID: b.ref.bookingID(booking)}
 	}
-}
-
-// proposeOffice proposes a command of the box office that may be repeated.
-func (e *Engine) proposeOffice(ctx context.Context, group int, c boxoffice.Command) (shard.Result, error) {
-	r := propose.NewRequest()
-	r.Cmd.Op, r.Cmd.Office = command.OpOffice, c
-	res, err := e.replicas.Propose(ctx, group, r, true)
-	if err == nil {
-		err = res.Err
-	}
-	return res, err
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/replicas"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -168,6 +167,11 @@ func (e *Engine) addOrder(ctx context.Context, b *Booking, o *boxoffice.OrderInf
 				b.Names = make(map[string]string)
 			}
 			b.Names[id] = n.Name
+			for i := range b.Tickets {
+				if t := &b.Tickets[i]; t.EventID == it.EventID && t.SeatID == id {
+					t.Name = n.Name
+				}
+			}
 		}
 	}
 	for _, f := range o.Free {
@@ -229,21 +233,15 @@ func (e *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking, e
 	if err != nil {
 		return Booking{}, err
 	}
-	if cmd.Key, _, err = requestKey(ctx, "change order", ref, r.IdempotencyKey, string(said)); err != nil {
+	if cmd.Key, err = officeKey(ctx, "change order", ref, r.IdempotencyKey, string(said)); err != nil {
 		return Booking{}, err
 	}
-	if err := e.replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "changes of bookings"); err != nil {
-		return Booking{}, err
-	}
-	res, err := e.proposeOffice(ctx, ref.group, cmd)
+	res, err := e.changeInOffice(ctx, ref, "changes of bookings", cmd)
 	if errors.Is(err, inventory.ErrBadRequest) {
 		err = errOrderSize
 	}
 	if err != nil {
 		return Booking{}, err
-	}
-	if err := e.replicas.AwaitWrites(ctx, ref.group); err != nil {
-		return Booking{}, replicas.Applied(err)
 	}
 	if b, err = e.readBooking(ctx, ref, n, false); err != nil {
 		return Booking{}, replicas.Applied(err)

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -174,8 +175,8 @@ func (ref *eventRef) pricesAt(hold uint32) (*priceList, error) {
 	return p, nil
 }
 
-// placesOf returns the places of a chart with these codes, which Expand has returned. o may be nil if no seat has a channel.
-func (ref *eventRef) placesOf(o *boxoffice.Office, x *chart.Index, codes []uint32) []pricing.Place {
+// placesOf returns the places of a chart with these codes, which Expand has returned. It leaves their channels empty.
+func placesOf(x *chart.Index, codes []uint32) []pricing.Place {
 	places := make([]pricing.Place, len(codes))
 	for i, code := range codes {
 		if no, _, ok := inventory.SplitCode(code); ok {
@@ -184,20 +185,32 @@ func (ref *eventRef) placesOf(o *boxoffice.Office, x *chart.Index, codes []uint3
 			continue
 		}
 		places[i] = pricing.Place{SeatID: x.ID(code), Category: x.Category(code)}
-		if o != nil {
-			places[i].Channel = o.Seats().Event(ref.no).Channel(code)
-		}
 	}
 	return places
+}
+
+// channelOf returns the channel that a place was kept for when a hold with these terms was made; empty: none.
+func (ref *eventRef) channelOf(o *boxoffice.Office, terms *boxoffice.PriceTerms, code uint32) string {
+	if _, _, inArea := inventory.SplitCode(code); inArea {
+		return ""
+	}
+	if terms.Channel == nil {
+		return o.Seats().Event(ref.no).Channel(code)
+	}
+	if _, kept := slices.BinarySearch(terms.Channel.Seats, code); kept {
+		return terms.Channel.Name
+	}
+	return ""
 }
 
 // sold is what places are sold for.
 type sold struct {
 	codes []uint32 // one for each place, as pricing.Expand returns them
+	usual []int64  // like Bill.Paid, but without the voucher
 	*pricing.Bill
 }
 
-// bill works out the price of a hold's seats. nothing costs anything: the Bill is nil.
+// bill works out the price of a hold's seats. The Bill is nil if nothing costs anything.
 func (ref *eventRef) bill(o *boxoffice.Office, seats []uint32, terms *boxoffice.PriceTerms) (sold, error) {
 	list, err := ref.pricesAt(terms.Hold)
 	if err != nil {
@@ -207,10 +220,16 @@ func (ref *eventRef) bill(o *boxoffice.Office, seats []uint32, terms *boxoffice.
 	if list.currency == "" && len(terms.Types) == 0 {
 		return s, nil
 	}
-	places := ref.placesOf(o, list.chart, s.codes)
+	places := placesOf(list.chart, s.codes)
+	for i, code := range s.codes {
+		places[i].Channel = ref.channelOf(o, terms, code)
+	}
 	pricing.Assign(places, s.codes, terms.Types)
 	s.Bill = list.Price(places, terms.Voucher)
-	if s.Bill != nil && list.chart != ref.chart { // seats may have got other ids since
+	if s.usual = s.Paid; terms.Voucher != "" {
+		s.usual = list.Price(places, "").Paid
+	}
+	if list.chart != ref.chart { // seats may have got other ids since
 		for i, code := range s.codes {
 			if no, _, ok := inventory.SplitCode(code); ok {
 				s.Places[i].AreaID = ref.chart.Areas()[no].AreaID
@@ -232,10 +251,10 @@ func (e *Engine) readPrice(ctx context.Context, ref *eventRef, read func(ref *ev
 				err = read(ref, o)
 			}
 		})
-		if err = errors.Join(viewErr, err); err != nil || version == ref.version {
+		if err = cmp.Or(viewErr, err); err != nil || version == ref.version {
 			return err
 		}
-		if ref, err = e.catalogue.eventByNumber(ctx, ref.group, ref.no); err != nil {
+		if ref, err = e.catalogue.newer(ctx, ref); err != nil {
 			return err
 		}
 	}
@@ -252,7 +271,7 @@ func (e *Engine) holdPrice(ctx context.Context, ref *eventRef, hold uint32, seat
 }
 
 // paidPlaces returns what was paid for each place of an event's booking that was not cancelled: its price and its fees, less
-// its share of the discount. Fees per booking belong to no place.
+// its share of the discount. Fees per booking belong to no place, and what another system has taken does not count.
 func (e *Engine) paidPlaces(ctx context.Context, ref *eventRef, booking uint32) (places []boxoffice.Place, err error) {
 	err = e.readPrice(ctx, ref, func(ref *eventRef, o *boxoffice.Office) error {
 		places, err = ref.paidPlaces(o, booking)
@@ -266,8 +285,8 @@ func (ref *eventRef) paidPlaces(o *boxoffice.Office, booking uint32) ([]boxoffic
 	if !ok {
 		return nil, ErrUnknownBooking
 	}
-	if moved := o.Places(ref.no, booking); moved != nil {
-		return placesLeft(moved, info.Seats), nil
+	if places, listed := o.Places(ref.no, booking); listed {
+		return places, nil
 	}
 	terms := o.PriceTerms(ref.no, info.Hold)
 	if terms.Seats == nil {
@@ -282,7 +301,10 @@ func (ref *eventRef) paidPlaces(o *boxoffice.Office, booking uint32) ([]boxoffic
 	for _, code := range left {
 		p := boxoffice.Place{Seat: code}
 		if i, ok := slices.BinarySearch(s.codes, code); ok && s.Bill != nil {
-			p.Type, p.Amount = s.Places[i].TicketType, s.Paid[i]
+			if p.Type = s.Places[i].TicketType; info.Money != inventory.MoneyElsewhere {
+				p.Amount = s.Paid[i]
+			}
+			p.Off = s.usual[i] - p.Amount
 		}
 		places = append(places, p)
 	}
@@ -304,24 +326,4 @@ func refundFor(places []boxoffice.Place, codes []uint32) (amount int64) {
 		}
 	}
 	return amount
-}
-
-// priceTickets sets the ticket types and prices of all tickets of an event's booking.
-func (e *Engine) priceTickets(ctx context.Context, ref *eventRef, booking uint32, tickets []Ticket) error {
-	if len(tickets) == 0 {
-		return nil
-	}
-	paid, err := e.paidPlaces(ctx, ref, booking)
-	if err != nil {
-		return err
-	}
-	for i := range tickets {
-		if i < len(paid) {
-			tickets[i].TicketType = paid[i].Type
-			if currency := ref.list.currency; currency != "" {
-				tickets[i].Price = &Money{Amount: paid[i].Amount, Currency: currency}
-			}
-		}
-	}
-	return nil
 }

@@ -2,7 +2,7 @@ package engine
 
 import (
 	"context"
-	"crypto/rand"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -10,6 +10,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -56,35 +57,42 @@ type Resale struct {
 }
 
 // GiveBack puts seats of a booking on sale again, all or none. They go to the event's waiting list first. What was paid for
-// a seat is refunded when somebody has bought it. Errors: *InvalidError, also for a booking over several events;
-// ErrUnknownBooking, ErrNotOfBooking, *UnknownSeatError, ErrUnknownArea, ErrSaleOver, those of idempotency keys, and those of
-// consensus.
+// a seat is refunded when somebody has bought it. Errors: *InvalidError, also for a booking over several events, and for a part of
+// a table that is sold whole; *CheckedInError if somebody has come in with one of the tickets; ErrPaymentOpen while a move of the
+// booking is being paid; ErrUnknownBooking, ErrNotOfBooking, *UnknownSeatError, ErrUnknownArea, ErrSaleOver, those of idempotency
+// keys, and those of consensus.
 func (e *Engine) GiveBack(ctx context.Context, r ResaleRequest) (Resale, error) {
 	return e.changeResale(ctx, &r, "resale", func(ref *eventRef, n uint32, codes []uint32, key inventory.Key) (boxoffice.Command, error) {
-		if err := e.checkPartial(ctx, ref, n); err != nil {
-			return nil, err
-		}
-		if len(codes) == 0 {
-			if err := e.replicas.Reader(ref.group).ViewOffice(func(o *boxoffice.Office) {
-				codes = slices.Clone(o.Seats().Event(ref.no).BookingSeats(n))
-			}); err != nil {
-				return nil, err
+		cmd := &boxoffice.GiveBack{Event: ref.no, Booking: n, Seats: codes, Key: key}
+		return cmd, e.readPrice(ctx, ref, func(ref *eventRef, o *boxoffice.Office) (err error) {
+			if cmd.Has, err = ref.paidPlaces(o, n); err != nil {
+				return err
 			}
-		}
-		if len(codes) == 0 {
-			return nil, fmt.Errorf("%w: it has no seats left", ErrNotOfBooking)
-		}
-		places, err := e.placesToGiveBack(ctx, ref, n, codes)
-		return &boxoffice.GiveBack{Event: ref.no, Booking: n, Places: places, Key: key}, err
+			ev := o.Seats().Event(ref.no)
+			has := ev.BookingSeats(n)
+			switch {
+			case ev.Booking(n).Bundle != 0:
+				return &InvalidError{"booking_id", "is a booking over several events, which cannot give tickets back. Cancel it"}
+			case len(has) == 0:
+				return fmt.Errorf("%w: it has no seats left", ErrNotOfBooking)
+			case len(codes) == 0:
+				cmd.Seats = slices.Clone(has)
+			}
+			return ref.refusePartOfTable("seat_ids", ev, cmd.Seats, func(seat uint32) bool { return slices.Contains(has, seat) })
+		})
 	})
 }
 
 // TakeBack gives seats that were given back, and that nobody has bought yet, to their booking again, all or none. It also
 // works after the sale has ended. Errors: *SeatsUnavailableError while somebody holds one of the seats; ErrNotForResale,
-// *InvalidError, ErrUnknownBooking, *UnknownSeatError, ErrUnknownArea, those of idempotency keys, and those of consensus.
+// ErrPaymentOpen, *InvalidError, ErrUnknownBooking, *UnknownSeatError, ErrUnknownArea, those of idempotency keys, and those of consensus.
 func (e *Engine) TakeBack(ctx context.Context, r ResaleRequest) (Resale, error) {
 	return e.changeResale(ctx, &r, "take-back", func(ref *eventRef, n uint32, codes []uint32, key inventory.Key) (boxoffice.Command, error) {
-		return &boxoffice.TakeBack{Event: ref.no, Booking: n, Seats: codes, Key: key}, nil
+		return &boxoffice.TakeBack{Event: ref.no, Booking: n, Seats: codes, Key: key}, e.readPrice(ctx, ref, func(ref *eventRef, o *boxoffice.Office) error {
+			return ref.refusePartOfTable("seat_ids", o.Seats().Event(ref.no), codes, func(seat uint32) bool {
+				return slices.ContainsFunc(o.Resales(ref.no, n), func(r boxoffice.Resale) bool { return r.Seat == seat && r.Status == boxoffice.ResaleOpen })
+			})
+		})
 	})
 }
 
@@ -109,65 +117,35 @@ func (e *Engine) changeResale(ctx context.Context, r *ResaleRequest, op string, 
 	for _, code := range codes {
 		fields = append(fields, strconv.FormatUint(uint64(code), 10))
 	}
-	key, _, err := requestKey(ctx, op, ref, r.IdempotencyKey, fields...)
+	key, err := officeKey(ctx, op, ref, r.IdempotencyKey, fields...)
 	if err != nil {
 		return Resale{}, err
 	}
-	if key.IsZero() { // if the answer is lost, a random key tells this request from another one
-		if _, err := rand.Read(key.Hash[:]); err != nil {
-			return Resale{}, err
+	run := func() (res shard.Result, err error) {
+		if ref, err = e.newestEvent(ctx, ref.id); err != nil {
+			return res, err
 		}
-	}
-	if known, err := e.wasAnswered(ref, &key); known || err != nil {
+		if known, err := e.wasAnswered(ref, &key); known || err != nil {
+			return res, err
+		}
+		cmd, err := command(ref, n, codes, key)
 		if err != nil {
-			return Resale{}, err
+			return res, err
 		}
-		return e.resale(ctx, ref, n)
+		return e.changeInOffice(ctx, ref, "resale", cmd)
 	}
-	cmd, err := command(ref, n, codes, key)
-	if err != nil {
-		return Resale{}, err
+	res, err := run()
+	for try := 1; try < changeTries && errors.Is(err, ErrBookingChanged); try++ {
+		res, err = run()
 	}
-	res, err := e.office(ctx, ref, cmd, true)
 	switch {
+	case errors.Is(err, ErrAlreadyCheckedIn):
+		return Resale{}, e.checkedIn(ctx, ref, res.Number)
 	case err != nil:
 		return Resale{}, err
-	case res.Err != nil:
-		return Resale{}, ref.refusal(&res, nil)
-	}
-	if err := e.replicas.AwaitWrites(ctx, ref.group); err != nil {
-		return Resale{}, replicas.Applied(err)
 	}
 	s, err := e.resale(ctx, ref, n)
 	return s, replicas.Applied(err)
-}
-
-// placesToGiveBack returns each of the places with what was paid for it. Of the places in an area the last ones are meant, as in
-// refundFor.
-func (e *Engine) placesToGiveBack(ctx context.Context, ref *eventRef, booking uint32, codes []uint32) (places []boxoffice.PaidPlace, err error) {
-	paid, err := e.paidPlaces(ctx, ref, booking)
-	if err != nil {
-		return nil, err
-	}
-	for _, code := range codes {
-		area, count, ofArea := inventory.SplitCode(code)
-		if ofArea {
-			code = inventory.AreaCode(area, 1)
-		} else {
-			count = 1
-		}
-		for i := len(paid) - 1; i >= 0 && count > 0; i-- {
-			in, _, isPlace := inventory.SplitCode(paid[i].Seat)
-			if paid[i].Seat == code && !ofArea || ofArea && isPlace && in == area {
-				places = append(places, boxoffice.PaidPlace{Seat: code, Paid: paid[i].Amount})
-				count--
-			}
-		}
-		if count > 0 {
-			return nil, ErrNotOfBooking
-		}
-	}
-	return places, nil
 }
 
 // Resale returns what a booking has given back for resale. Errors: ErrUnknownBooking, those of reads.
@@ -215,8 +193,8 @@ func (ref *eventRef) resaleItem(r *boxoffice.Resale, currency [3]byte) ResaleIte
 	} else {
 		it.SeatID = ref.chart.ID(r.Seat)
 	}
-	if r.Paid > 0 {
-		it.Amount = moneyOf(r.Paid, currency)
+	if r.Amount > 0 {
+		it.Amount = moneyOf(r.Amount, currency)
 	}
 	if r.EndedAt > 0 {
 		it.EndedAt = unixMilli(r.EndedAt)

@@ -11,10 +11,6 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/replicas"
-	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/command"
-	"github.com/usherhq/usher/raftfsm/propose"
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
@@ -35,8 +31,6 @@ const (
 	MaxWaiting = boxoffice.MaxWaiting // 100,000
 	// MaxParty is the most seats and places that a party can wait for.
 	MaxParty = boxoffice.MaxParty // 100
-	// OfferTime is how long seats are held for a party that they are offered to.
-	OfferTime = 15 * time.Minute
 )
 
 // WaitingError says which entry of the waiting list a holder has.
@@ -112,7 +106,7 @@ type WaitlistPage struct {
 }
 
 // JoinWaitlist puts a party on the waiting list of an event. When enough seats that suit the party come back, and suit
-// nobody who came before, they are held for its holder for OfferTime, at most until the sale ends. Such a hold needs no
+// nobody who came before, they are held for its holder for the event's HoldSeconds, at most until the sale ends. Such a hold needs no
 // admission. If the holder does not book it, the seats go to the next party. Errors: *InvalidError, ErrUnknownEvent,
 // ErrSeatsLeft, *WaitingError, *LimitError, ErrWaitlistFull, ErrNotOnSale, ErrNoPlan, those of idempotency keys, and those of
 // consensus.
@@ -130,44 +124,28 @@ func (e *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEntry
 	if err != nil {
 		return WaitlistEntry{}, err
 	}
-	cmd := &boxoffice.JoinWaitlist{Event: ref.no, Holder: []byte(r.HolderID), Offer: OfferTime.Milliseconds()}
+	cmd := &boxoffice.JoinWaitlist{Event: ref.no, Holder: []byte(r.HolderID), Offer: int64(ref.settings.HoldSeconds) * 1000}
 	if cmd.Wish, err = ref.wish(&r); err != nil {
 		return WaitlistEntry{}, err
 	}
 	if err := e.checkPossible(ref, &r, &cmd.Wish); err != nil {
 		return WaitlistEntry{}, err
 	}
-	if cmd.Key, _, err = requestKey(ctx, "waitlist", ref, r.IdempotencyKey, r.HolderID, fmt.Sprint(cmd.Wish)); err != nil {
+	if cmd.Key, err = officeKey(ctx, "waitlist", ref, r.IdempotencyKey, r.HolderID, fmt.Sprint(cmd.Wish)); err != nil {
 		return WaitlistEntry{}, err
 	}
-	res, err := e.office(ctx, ref, cmd, !cmd.Key.IsZero())
+	res, refused := e.changeInOffice(ctx, ref, "waiting lists", cmd)
+	if refused != nil && !errors.Is(refused, ErrAlreadyWaiting) {
+		return WaitlistEntry{}, refused
+	}
+	p, err := e.party(ctx, ref, res.Number)
 	switch {
+	case refused == nil:
+		return ref.waitlistEntry(&p), replicas.Applied(err)
 	case err != nil:
 		return WaitlistEntry{}, err
-	case errors.Is(res.Err, ErrAlreadyWaiting):
-		entry, err := e.readParty(ctx, ref, res.Number)
-		if err != nil {
-			return WaitlistEntry{}, err
-		}
-		return WaitlistEntry{}, &WaitingError{ref.id, entry.EntryID}
-	case res.Err != nil:
-		return WaitlistEntry{}, ref.refusal(&res, nil)
 	}
-	entry, err := e.readParty(ctx, ref, res.Number)
-	if err != nil {
-		return WaitlistEntry{}, replicas.Applied(err)
-	}
-	return entry, nil
-}
-
-// office runs a command of the box office.
-func (e *Engine) office(ctx context.Context, ref *eventRef, c boxoffice.Command, repeatable bool) (shard.Result, error) {
-	if err := e.replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "waiting lists and resale"); err != nil {
-		return shard.Result{}, err
-	}
-	r := propose.NewRequest()
-	r.Cmd.Op, r.Cmd.Office = command.OpOffice, c
-	return e.replicas.Propose(ctx, ref.group, r, repeatable)
+	return WaitlistEntry{}, &WaitingError{ref.id, ref.waitlistEntry(&p).EntryID}
 }
 
 // wish converts what a party wants to the log's form.
@@ -234,10 +212,7 @@ func (e *Engine) LeaveWaitlist(ctx context.Context, entryID string) error {
 	if err != nil {
 		return err
 	}
-	res, err := e.office(ctx, ref, &boxoffice.LeaveWaitlist{Event: ref.no, Party: p.Number}, true)
-	if err == nil {
-		err = res.Err
-	}
+	_, err = e.changeInOffice(ctx, ref, "waiting lists", &boxoffice.LeaveWaitlist{Event: ref.no, Party: p.Number})
 	return err
 }
 
@@ -303,23 +278,11 @@ func (s WaitStatus) check() error {
 	return &InvalidError{"status", fmt.Sprintf("%s is not one of waiting, offered, booked, lapsed, left", strconv.Quote(string(s)))}
 }
 
-// readParty returns an entry that this process has just read of in an answer.
-func (e *Engine) readParty(ctx context.Context, ref *eventRef, n uint32) (entry WaitlistEntry, err error) {
-	if err := e.replicas.AwaitWrites(ctx, ref.group); err != nil {
-		return WaitlistEntry{}, err
-	}
-	p, err := e.party(ctx, ref, n)
-	if err != nil {
-		return WaitlistEntry{}, err
-	}
-	return ref.waitlistEntry(&p), nil
-}
-
 func (e *Engine) party(ctx context.Context, ref *eventRef, n uint32) (p boxoffice.Party, err error) {
 	err = e.replicas.RetryAfterCatchUp(ctx, ref.group, func() error {
 		found := false
-		err := e.replicas.Reader(ref.group).ViewOffice(func(o *boxoffice.Office) { p, found = o.Party(n) })
-		if err == nil && (!found || p.Event != ref.no) {
+		err := e.replicas.Reader(ref.group).ViewOffice(func(o *boxoffice.Office) { p, found = o.Party(ref.no, n) })
+		if err == nil && !found {
 			err = ErrUnknownEntry
 		}
 		return err

@@ -71,10 +71,10 @@ func TestLapsedOfferGoesToTheNextParty(t *testing.T) {
 		t.Fatal(err)
 	}
 	ann = entry(t, e, ann.EntryID)
-	if ann.Status != engine.WaitOffered || !ann.ExpiresAt.Equal(clock.Now().Add(engine.OfferTime)) || entry(t, e, ben.EntryID).Status != engine.WaitWaiting {
+	if ann.Status != engine.WaitOffered || !ann.ExpiresAt.Equal(clock.Now().Add(8*time.Minute)) || entry(t, e, ben.EntryID).Status != engine.WaitWaiting {
 		t.Fatalf("two seats came back: %+v", ann)
 	}
-	clock.Advance(engine.OfferTime)
+	clock.Advance(8 * time.Minute)
 	if ann = entry(t, e, ann.EntryID); ann.Status != engine.WaitLapsed {
 		t.Errorf("ann's offer ran out: %+v", ann)
 	}

@@ -7,7 +7,6 @@ import (
 	"iter"
 	"math"
 	"slices"
-	"sync"
 
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
@@ -27,6 +26,37 @@ type Archive interface {
 // Stored is something in an Archive. It can be read for as long as somebody refers to it.
 type Stored interface {
 	Load() ([]byte, error)
+	// Parsed returns what parse makes of the data. It may return the value of an earlier call, also to several callers at once.
+	Parsed(parse func(data []byte) (any, error)) (any, error)
+}
+
+// Parsed is Stored.Parsed for a read or a command. It panics with an *ArchiveError that names the event.
+func Parsed[T any](from Stored, eventID string, parse func(data []byte) (T, error)) T {
+	v, err := from.Parsed(func(data []byte) (any, error) { return parse(data) })
+	if err != nil {
+		panic(&ArchiveError{fmt.Errorf("event %s: %w", eventID, err)})
+	}
+	return v.(T)
+}
+
+// StoreFrames stores the frames that write writes. A frame of the kind end follows them, because readers look ahead.
+func StoreFrames(to Archive, end frame.Kind, write func(*frame.Writer)) (Stored, error) {
+	var data bytes.Buffer
+	f := frame.NewWriter(&data)
+	f.Version = archiveVersion
+	write(f)
+	f.Begin(end)
+	f.End()
+	return to.Store(data.Bytes())
+}
+
+// CopyFrames writes what StoreFrames has stored about an event to a snapshot.
+func CopyFrames(f *frame.Writer, from Stored, eventID string) {
+	data, err := from.Load()
+	if err != nil && f.Err == nil {
+		f.Err = &ArchiveError{fmt.Errorf("event %s: %w", eventID, err)}
+	}
+	f.Frames(data[:max(len(data)-endBytes, 0)])
 }
 
 // ArchiveError is what a read or a command panics with if an archived event cannot be read: it has no result then.
@@ -45,13 +75,6 @@ const archiveVersion = 7
 
 // endBytes is the size of the empty frame that follows an event in an archive.
 const endBytes = 9
-
-const (
-	// loadedBytes limits the frames of the archived events that were read last, which stay in memory.
-	loadedBytes = 256 << 10
-	// restoringBytes is that limit while a state is restored, because what refers to events is then compared with them.
-	restoringBytes = 64 << 20
-)
 
 // archivedEvent is what stays in memory of an archived event. It never changes.
 type archivedEvent struct {
@@ -101,17 +124,7 @@ type archive struct {
 
 	watched map[uint32]struct{} // events for which WatchFreed was called, archived or not
 
-	mu     sync.Mutex // guards the two below, because reads may run together
-	loaded []loadedEvent
-	limit  int // of the bytes in loaded
-
 	restoring bool // set by RestoreWith
-}
-
-type loadedEvent struct {
-	from *archivedEvent
-	e    *inventory.Event
-	size int
 }
 
 func (a *archive) get(no uint32) *archivedEvent {
@@ -136,64 +149,24 @@ func (s *State) at(no uint32) *inventory.Event {
 
 // load returns archived event no for reading.
 func (s *State) load(no uint32) *inventory.Event {
-	a, from := &s.archive, s.archive.get(no)
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	for i, l := range a.loaded {
-		if l.from == from {
-			a.loaded = slices.Insert(slices.Delete(a.loaded, i, i+1), 0, l)
-			return l.e
+	from := s.archive.get(no)
+	return Parsed(from.stored, from.ID, func(data []byte) (*inventory.Event, error) {
+		f := frame.NewReader(bytes.NewReader(data), maxFrame, ErrBadSnapshot)
+		f.Version = archiveVersion
+		if f.Read() != inventory.FrameEvent {
+			f.Fail("it does not begin with an event")
 		}
-	}
-	e, size := s.readArchived(no, from)
-	a.loaded = slices.Insert(a.loaded, 0, loadedEvent{from, e, size})
-	a.shrink(max(a.limit, loadedBytes))
-	return e
-}
-
-// shrink forgets the events that were read least recently, until the others fit into limit. It keeps the newest, unless limit is 0.
-func (a *archive) shrink(limit int) {
-	sum := 0
-	for i, l := range a.loaded {
-		if sum += l.size; sum > limit && (i > 0 || limit == 0) {
-			clear(a.loaded[i:])
-			a.loaded = a.loaded[:i]
-			return
+		// Generation 0 is below that of any state, so that a command copies what it changes.
+		e, _ := inventory.Read(f, no, 0, func(sum [32]byte, _ uint32) (*seating.Plan, error) { return s.plans[sum], nil })
+		if f.Err == nil && e.Digest() != from.digest {
+			f.Fail("the digest is %016x, recomputed %016x", from.digest, e.Digest())
 		}
-	}
+		return e, f.Err
+	})
 }
 
-// ForgetLoaded frees the archived events that reads have left in memory. It is a read.
-func (s *State) ForgetLoaded() {
-	s.archive.mu.Lock()
-	defer s.archive.mu.Unlock()
-	s.archive.limit = loadedBytes
-	s.archive.shrink(0)
-}
-
-func (s *State) readArchived(no uint32, from *archivedEvent) (*inventory.Event, int) {
-	data, err := from.stored.Load()
-	if err != nil {
-		panic(&ArchiveError{fmt.Errorf("event %s: %w", from.ID, err)})
-	}
-	f := frame.NewReader(bytes.NewReader(data), maxFrame, ErrBadSnapshot)
-	f.Version = archiveVersion
-	if f.Read() != inventory.FrameEvent {
-		f.Fail("it does not begin with an event")
-	}
-	// Generation 0 is below that of any state, so that a command copies what it changes.
-	e, _ := inventory.Read(f, no, 0, func(sum [32]byte, _ uint32) (*seating.Plan, error) { return s.plans[sum], nil })
-	if f.Err == nil && e.Digest() != from.digest {
-		f.Fail("the digest is %016x, recomputed %016x", from.digest, e.Digest())
-	}
-	if f.Err != nil {
-		panic(&ArchiveError{fmt.Errorf("event %s: %w", from.ID, f.Err)})
-	}
-	return e, len(data)
-}
-
-// all returns all events for a check. Archived ones are read one after the other, and not kept. While a state is restored, they are left
-// out: they were checked when they were read.
+// all returns all events for a check. While a state is restored, archived ones are left out:
+// they were checked when they were read.
 func (s *State) all() iter.Seq2[uint32, *inventory.Event] {
 	return func(yield func(uint32, *inventory.Event) bool) {
 		for no, e := range s.events {
@@ -201,7 +174,7 @@ func (s *State) all() iter.Seq2[uint32, *inventory.Event] {
 				continue
 			}
 			if e == nil {
-				e, _ = s.readArchived(uint32(no), s.archive.events[no])
+				e = s.load(uint32(no))
 			}
 			if !yield(uint32(no), e) {
 				return
@@ -238,15 +211,6 @@ func (s *State) bringBack(no uint32) *inventory.Event {
 		slices.SortFunc(s.feed.order, func(x, y feedPlace) int { return cmp.Compare(x.seq, y.seq) })
 	}
 	return e
-}
-
-// write writes the event's frames to a snapshot.
-func (a *archivedEvent) write(f *frame.Writer) {
-	data, err := a.stored.Load()
-	if err != nil && f.Err == nil {
-		f.Err = &ArchiveError{fmt.Errorf("event %s: %w", a.ID, err)}
-	}
-	f.Frames(data[:max(len(data)-endBytes, 0)])
 }
 
 // watchFreed is Event.WatchFreed for an event that may be archived, now or later.
@@ -307,13 +271,7 @@ func mayLeave(e *inventory.Event, endedBefore int64) bool {
 
 // Store writes the event to an archive.
 func (l *Leaving) Store(to Archive) error {
-	var data bytes.Buffer
-	f := frame.NewWriter(&data)
-	f.Version = archiveVersion
-	l.was.Write(f)
-	f.Begin(frameTrailer) // inventory.Read looks for what follows an event
-	f.End()
-	stored, err := to.Store(data.Bytes())
+	stored, err := StoreFrames(to, frameTrailer, l.was.Write)
 	if err != nil {
 		return err
 	}

@@ -34,6 +34,14 @@ func (o *onShelf) Load() ([]byte, error) {
 	return o.data, nil
 }
 
+func (o *onShelf) Parsed(parse func([]byte) (any, error)) (any, error) {
+	data, err := o.Load()
+	if err != nil {
+		return nil, err
+	}
+	return parse(data)
+}
+
 // archiveEnded archives all events that may leave, and returns how many.
 func archiveEnded(tb testing.TB, s *State) int {
 	tb.Helper()

@@ -14,37 +14,18 @@ import (
 //
 // The box office's records say which payments are extra. They are therefore in no snapshot of the seats.
 
-type bookingRef struct{ event, booking uint32 }
-
+// extraPayments tells the box office of the checkouts that pay for moves.
 type extraPayments struct {
-	of       map[bookingRef][]uint32 // the extra payments of a booking, the oldest first
-	payingOf map[bookingRef]uint32   // the booking that an extra payment is for
-	followed map[uint32]bool         // checkouts that TakeFollowed tells of
-	changed  []uint32                // those of them that have changed
-}
-
-// AddExtraPayment notes that a booking record is an extra payment for another booking. It may be called repeatedly.
-func (s *State) AddExtraPayment(event, booking, extra uint32) {
-	x, k := &s.extra, bookingRef{event, extra}
-	if x.payingOf[k] != 0 {
-		return
-	}
-	if x.payingOf == nil {
-		x.of, x.payingOf = make(map[bookingRef][]uint32), make(map[bookingRef]uint32)
-	}
-	x.payingOf[k] = booking
-	k.booking = booking
-	x.of[k] = append(x.of[k], extra)
+	followed map[uint32]bool // checkouts that TakeFollowed tells of
+	changed  []uint32        // those of them that have changed
 }
 
 // PaidFor returns the booking that an extra payment is for; 0: the record is no extra payment. It is a read.
-func (s *State) PaidFor(event, booking uint32) uint32 {
-	return s.extra.payingOf[bookingRef{event, booking}]
-}
+func (s *State) PaidFor(event, booking uint32) uint32 { return s.office.PaidFor(event, booking) }
 
 // ExtraPayments returns the extra payments for the seats of a booking, the oldest first. It is a read.
 func (s *State) ExtraPayments(event, booking uint32) (paid []uint32) {
-	for _, n := range s.extra.of[bookingRef{event, booking}] {
+	for _, n := range s.office.PaymentsOf(event, booking) {
 		if len(s.at(event).BookingSeats(n)) == 0 { // otherwise the booking was not moved, or not yet
 			paid = append(paid, n)
 		}
@@ -115,7 +96,7 @@ func (s *State) EndExtraPayment(event, extra uint32) {
 
 // cancelExtraPayments cancels the extra payments of a booking that was cancelled.
 func (s *State) cancelExtraPayments(now int64, event, booking uint32) {
-	for _, n := range s.extra.of[bookingRef{event, booking}] {
+	for _, n := range s.office.PaymentsOf(event, booking) {
 		s.cancelAndRefund(now, s.own(event), n)
 	}
 }

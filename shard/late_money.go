@@ -62,6 +62,9 @@ func (s *State) grantAgain(t *step) (hold uint32, why string) {
 	if err := e.RefuseAgain(t.now, seats, &again); err != nil {
 		return 0, whyNotGranted[err]
 	}
+	if s.office.VoucherIsGone(e.No(), t.r.hold) {
+		return 0, "paid after the hold had ended, and others have used up its voucher"
+	}
 	e = s.own(e.No())
 	s.endLapsedOn(e, t.now, seats)
 	var out inventory.Outcome

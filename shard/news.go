@@ -38,6 +38,20 @@ func (s *State) TellNews(now int64, event uint32, kind inventory.ChangeKind, abo
 	s.changes.add(0)
 }
 
+// ForgetOffers takes all news about an event's waiting list out of the feed. The event has had news of its own.
+func (s *State) ForgetOffers(event uint32) {
+	w := &s.feed.news
+	kept := news{}
+	for f := range w.live(w.list) {
+		if f.Event == event && f.About != 0 {
+			s.feed.dropAside(f.Seq)
+		} else {
+			kept.add(f)
+		}
+	}
+	*w = kept
+}
+
 func (w *news) add(f inventory.FeedEntry) {
 	if w.newest == nil {
 		w.newest = make(map[subject]uint64)

@@ -5,6 +5,26 @@ import "github.com/usherhq/usher/shard/inventory"
 // The methods in this file are for package boxoffice, whose commands change events, holds and bookings in ways that a
 // sale does not need.
 
+// Office answers what a sale must know of the box office. It is replicated by the same log as the state, and locked with it.
+type Office interface {
+	// PaidFor returns the booking that a record is an extra payment for; 0: it is none.
+	PaidFor(event, record uint32) uint32
+	// PaymentsOf returns the extra payments of a booking, the oldest first.
+	PaymentsOf(event, booking uint32) []uint32
+	// VoucherIsGone reports whether an ended hold had a voucher that others have used up since.
+	VoucherIsGone(event, hold uint32) bool
+}
+
+// noOffice is the Office of a state that has none.
+type noOffice struct{}
+
+func (noOffice) PaidFor(_, _ uint32) uint32      { return 0 }
+func (noOffice) PaymentsOf(_, _ uint32) []uint32 { return nil }
+func (noOffice) VoucherIsGone(_, _ uint32) bool  { return false }
+
+// SetOffice sets whom the state asks. From then on it lists its sales for TakeSales, which must be called after each command.
+func (s *State) SetOffice(o Office) { s.office, s.watchSales = o, true }
+
 // Once runs a command about an event, unless the event already knows the answer to its idempotency key. do gets the event
 // for writing, and writes the answer to out. An answer without an error is remembered.
 func (s *State) Once(now int64, event uint32, key *inventory.Key, out *Result, do func(e *inventory.Event)) {
@@ -36,9 +56,6 @@ func (s *State) NoteChange(now int64, event, booking uint32, kind inventory.Chan
 
 // Sale is a hold that has become a booking.
 type Sale struct{ Event, Hold, Booking uint32 }
-
-// WatchSales makes the state list its sales for TakeSales, which must then be called after each command.
-func (s *State) WatchSales() { s.watchSales = true }
 
 // TakeSales returns the sales since the last call, in order. They are valid until the next sale.
 func (s *State) TakeSales() []Sale {
@@ -79,12 +96,12 @@ func (s *State) GiveBack(now int64, event, booking uint32, seats, left []uint32)
 	s.noteChange(now, e, booking, inventory.ChangeResale, nil)
 }
 
-// TakeBack undoes a GiveBack for some of its seats, which nobody must hold or have booked.
+// TakeBack undoes a GiveBack for some of its seats, which nobody must hold or have booked. The booking gets a new hold,
+// because others may have held the seats meanwhile, and fencing tokens only grow.
 func (s *State) TakeBack(now int64, event, booking uint32, seats []uint32) {
 	s.beginFeed()
 	e := s.own(event)
-	e.Reoccupy(booking, seats)
-	e.KeepSeats(booking, inventory.Union(e.BookingSeats(booking), seats))
+	e.Rebook(now, booking, inventory.Union(e.BookingSeats(booking), seats))
 	s.noteChange(now, e, booking, inventory.ChangeResale, nil)
 }
 

@@ -17,13 +17,14 @@ type State struct {
 	archive archive // events that have left memory: they are nil in events
 
 	allowances Allowances // nil: there are none
-	watchSales bool       // the box office wants to know of sales
-	sales      []Sale     // since TakeSales
-	freed      []uint32   // watched events with seats that have come back on sale since TakeFreed
+	office     Office
+	watchSales bool     // the box office wants to know of sales
+	sales      []Sale   // since TakeSales
+	freed      []uint32 // watched events with seats that have come back on sale since TakeFreed
 
 	bundles   bundles
 	checkouts checkouts
-	extra     extraPayments // derived from what the box office stores
+	extra     extraPayments
 	endings   endingTable
 	feed      feed
 	changes   changeLog                  // of this replica only: in no snapshot and no digest
@@ -37,7 +38,7 @@ type State struct {
 
 // New returns an empty state.
 func New() *State {
-	return &State{gen: 1, byID: make(map[string]uint32), bundles: newBundles(), checkouts: newCheckouts(), endings: endingTable{Due: never}}
+	return &State{gen: 1, byID: make(map[string]uint32), bundles: newBundles(), checkouts: newCheckouts(), endings: endingTable{Due: never}, office: noOffice{}}
 }
 
 // Allowances says how many seats single holders may have. It is replicated by the same log as the state, and locked with

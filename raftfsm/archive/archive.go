@@ -44,31 +44,23 @@ func unpack(packed []byte) ([]byte, error) {
 	return z.DecodeAll(packed, nil)
 }
 
-// Memory is an archive that compresses what it gets, and keeps it in memory. It is for engines without a data folder.
-type Memory struct{}
+// Archive is a shard.Archive. Its file has no name: when nobody refers to it any more, or the process ends, its space is free.
+type Archive struct {
+	dir    string // empty: there is no file, and everything stays in memory, compressed
+	recent recent
 
-type inMemory []byte
-
-// Store compresses data.
-func (Memory) Store(data []byte) (shard.Stored, error) {
-	return inMemory(pack(data)), nil
-}
-
-// Load returns the data again.
-func (m inMemory) Load() ([]byte, error) { return unpack(m) }
-
-// File is an archive in a file that has no name: when nobody refers to it any more, or the process ends, its space is free.
-type File struct {
-	dir  string
 	mu   sync.Mutex // guards the two below
 	file *os.File   // nil until something is stored; closed once it is unreachable
 	size int64
 }
 
-// In returns an empty archive in a folder.
-func In(dir string) *File { return &File{dir: dir} }
+// In returns an empty archive in a folder. Without a folder, for engines that have none, it only compresses what it gets.
+func In(dir string) *Archive { return &Archive{dir: dir, recent: recent{limit: restoringBytes}} }
 
-func (a *File) open() error {
+// ForgetParsed frees what reads have left in memory.
+func (a *Archive) ForgetParsed() { a.recent.forget() }
+
+func (a *Archive) open() error {
 	if a.file != nil {
 		return nil
 	}
@@ -84,16 +76,12 @@ func (a *File) open() error {
 	return nil
 }
 
-type inFile struct {
-	in  *os.File
-	at  int64
-	len uint32
-	sum uint32
-}
-
-// Store writes data to the file, compressed.
-func (a *File) Store(data []byte) (shard.Stored, error) {
+// Store stores data, compressed.
+func (a *Archive) Store(data []byte) (shard.Stored, error) {
 	packed := pack(data)
+	if a.dir == "" {
+		return &inMemory{a, packed}, nil
+	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if err := a.open(); err != nil {
@@ -102,19 +90,44 @@ func (a *File) Store(data []byte) (shard.Stored, error) {
 	if _, err := a.file.WriteAt(packed, a.size); err != nil {
 		return nil, err
 	}
-	s := &inFile{in: a.file, at: a.size, len: uint32(len(packed)), sum: crc32.Checksum(packed, castagnoli)}
+	s := &inFile{in: a, at: a.size, len: uint32(len(packed)), sum: crc32.Checksum(packed, castagnoli)}
 	a.size += int64(len(packed))
 	return s, nil
+}
+
+type inMemory struct {
+	in     *Archive
+	packed []byte
+}
+
+// Load returns the data again.
+func (s *inMemory) Load() ([]byte, error) { return unpack(s.packed) }
+
+// Parsed implements shard.Stored.
+func (s *inMemory) Parsed(parse func([]byte) (any, error)) (any, error) {
+	return s.in.recent.get(s, parse)
+}
+
+type inFile struct {
+	in  *Archive
+	at  int64
+	len uint32
+	sum uint32
 }
 
 // Load reads the data. The error is disk.ErrDamaged if it is not what was stored.
 func (s *inFile) Load() ([]byte, error) {
 	packed := make([]byte, s.len)
-	if _, err := s.in.ReadAt(packed, s.at); err != nil {
+	if _, err := s.in.file.ReadAt(packed, s.at); err != nil {
 		return nil, err
 	}
 	if crc32.Checksum(packed, castagnoli) != s.sum {
 		return nil, fmt.Errorf("%w: %d archived bytes at %d have changed", disk.ErrDamaged, s.len, s.at)
 	}
 	return unpack(packed)
+}
+
+// Parsed implements shard.Stored.
+func (s *inFile) Parsed(parse func([]byte) (any, error)) (any, error) {
+	return s.in.recent.get(s, parse)
 }

@@ -15,7 +15,7 @@ import (
 
 func TestWhatIsStoredIsLoaded(t *testing.T) {
 	dir := t.TempDir()
-	for name, to := range map[string]shard.Archive{"memory": Memory{}, "file": In(dir)} {
+	for name, to := range map[string]shard.Archive{"memory": In(""), "file": In(dir)} {
 		var all sync.WaitGroup
 		for i := range 50 {
 			all.Go(func() {
@@ -51,5 +51,35 @@ func TestDamageAndFullDisks(t *testing.T) {
 	}
 	if _, err := In(filepath.Join(t.TempDir(), "missing")).Store(nil); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("without a folder: %v", err)
+	}
+}
+
+func TestOnlyTheLastReadsStayInMemory(t *testing.T) {
+	a := In(t.TempDir())
+	a.ForgetParsed()
+	parses := 0
+	read := func(s shard.Stored) {
+		if _, err := s.Parsed(func(data []byte) (any, error) { parses++; return data, nil }); err != nil {
+			t.Fatal(err)
+		}
+	}
+	var all []shard.Stored
+	for range alwaysKept + 1 {
+		s, err := a.Store(make([]byte, recentBytes))
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, s)
+		read(s)
+	}
+	if read(all[1]); parses != len(all) {
+		t.Errorf("one of the last %d was parsed again", alwaysKept)
+	}
+	if read(all[0]); parses != len(all)+1 {
+		t.Error("the oldest has stayed in memory")
+	}
+	a.ForgetParsed()
+	if read(all[0]); parses != len(all)+2 {
+		t.Error("what was forgotten has stayed in memory")
 	}
 }

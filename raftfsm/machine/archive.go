@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
 )
 
 // leavingAtOnce is how many events are archived together. Commands wait only while they are chosen and removed, not while they are
@@ -22,13 +23,17 @@ type Archiving struct {
 
 // newArchive returns an empty archive, or nil if events stay.
 func (a *Archiving) newArchive() shard.Archive {
-	switch {
-	case a.After < 0:
+	if a.After < 0 {
 		return nil
-	case a.Dir == "":
-		return archive.Memory{}
 	}
 	return archive.In(a.Dir)
+}
+
+// forgetParsed frees what reads have left in memory of an archive's events.
+func forgetParsed(to shard.Archive) {
+	if a, ok := to.(*archive.Archive); ok {
+		a.ForgetParsed()
+	}
 }
 
 // endedBefore returns until when a sale must have ended at the time now, both in unix ms.
@@ -43,15 +48,18 @@ func (m *Seats) SetArchiving(a Archiving) {
 // ArchiveEnded moves the events out of memory whose sales have ended long enough ago at now, in unix ms, and what reads have left of
 // others. It returns how many it archived.
 func (f *FSM) ArchiveEnded(now int64) (done int, err error) {
-	for more := true; more && err == nil; {
-		var n int
-		n, more, err = f.archiveSome(now)
-		done += n
+	done, err = archiveAll(f, func(m *Seats) []shard.Leaving {
+		return m.State.LeavingEvents(m.archiving.endedBefore(now), leavingAtOnce)
+	}, func(m *Seats, list []shard.Leaving) int { return m.State.Leave(list) })
+	if err == nil {
+		_, err = archiveAll(f, func(m *Seats) []boxoffice.Leaving {
+			return m.Office.LeavingFiles(leavingAtOnce)
+		}, func(m *Seats, list []boxoffice.Leaving) int { return m.Office.Leave(list) })
 	}
 	var archived []uint32
 	if f.View(func(m Machine) {
 		if s, ok := m.(*Seats); ok {
-			s.State.ForgetLoaded()
+			forgetParsed(s.State.ArchiveTo())
 			archived = s.State.ArchivedEvents()
 		}
 	}) == nil && len(archived) > 0 && f.onSettingsChanged != nil {
@@ -60,32 +68,46 @@ func (f *FSM) ArchiveEnded(now int64) (done int, err error) {
 	return done, err
 }
 
-func (f *FSM) archiveSome(now int64) (done int, more bool, err error) {
-	m, to, list := f.leaving(now)
-	if len(list) == 0 {
-		return 0, false, nil
-	}
-	for i := range list {
-		if err := list[i].Store(to); err != nil {
-			return 0, false, fmt.Errorf("group %d: archiving an event: %w", f.group, err)
-		}
-	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.machine == Machine(m) && f.HaltedErr() == nil {
-		done = m.State.Leave(list)
-	}
-	return done, done == leavingAtOnce, nil
+// leaving is something that is about to leave memory.
+type leaving[L any] interface {
+	*L
+	Store(shard.Archive) error
 }
 
-func (f *FSM) leaving(now int64) (*Seats, shard.Archive, []shard.Leaving) {
+// archiveAll archives what choose returns, until that is nothing. Only choose and remove run under the FSM's lock. It returns how
+// many were removed.
+func archiveAll[L any, P leaving[L]](f *FSM, choose func(*Seats) []L, remove func(*Seats, []L) int) (done int, err error) {
+	for removed := leavingAtOnce; removed == leavingAtOnce && err == nil; done += removed {
+		var from *Seats
+		var to shard.Archive
+		var list []L
+		if err := f.changeSeats(func(m *Seats) { from, to, list = m, m.State.ArchiveTo(), choose(m) }); err != nil || len(list) == 0 {
+			return done, err
+		}
+		for i := range list {
+			if err := P(&list[i]).Store(to); err != nil {
+				return done, fmt.Errorf("group %d: archiving an event: %w", f.group, err)
+			}
+		}
+		removed = 0
+		err = f.changeSeats(func(m *Seats) {
+			if m == from && m.State.ArchiveTo() == to { // otherwise a snapshot has replaced the state
+				removed = remove(m, list)
+			}
+		})
+	}
+	return done, err
+}
+
+// changeSeats calls do under the FSM's lock, if the machine is that of a shard group and has not halted.
+func (f *FSM) changeSeats(do func(*Seats)) (err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	m, ok := f.machine.(*Seats)
-	if !ok || f.HaltedErr() != nil {
-		return nil, nil, nil
+	defer f.recoverArchive(&err)
+	if m, ok := f.machine.(*Seats); ok && f.HaltedErr() == nil {
+		do(m)
 	}
-	return m, m.State.ArchiveTo(), m.State.LeavingEvents(m.archiving.endedBefore(now), leavingAtOnce)
+	return nil
 }
 
 // recoverArchive is deferred. It halts the replica if an archived event could not be read, and sets err to the reason. A restart makes

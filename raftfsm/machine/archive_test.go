@@ -122,6 +122,8 @@ type lost struct{}
 func (lost) Store([]byte) (shard.Stored, error) { return lost{}, nil }
 func (lost) Load() ([]byte, error)              { return nil, io.ErrUnexpectedEOF }
 
+func (lost) Parsed(func([]byte) (any, error)) (any, error) { return nil, io.ErrUnexpectedEOF }
+
 // BenchmarkSnapshotOfEndedEvents writes the snapshot of a group with 1,000 ended events of 700 seats and 300 bookings each.
 func BenchmarkSnapshotOfEndedEvents(b *testing.B) {
 	for name, a := range map[string]Archiving{"in memory": {After: -1}, "archived": {Dir: b.TempDir(), After: time.Hour}} {

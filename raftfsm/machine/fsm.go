@@ -159,14 +159,14 @@ func (f *FSM) applyHolds(now int64) {
 		if len(holds) == 0 {
 			break
 		}
-		if m.Office.HasWaiting() {
-			for j := range holds {
-				m.holdBehindWaiting(now, &holds[j], f.nextResult())
-			}
-			continue
-		}
 		for j := range holds {
 			f.touched += m.State.Touch(&holds[j])
+		}
+		if m.Office.HasFiles() {
+			for j := range holds {
+				m.holdThroughOffice(now, &holds[j], f.nextResult())
+			}
+			continue
 		}
 		for j := range holds {
 			out := f.nextResult()

@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -54,37 +55,44 @@ func (m *Seats) Apply(now int64, c *command.Command, out *command.Result) bool {
 	case c.Terms != nil:
 		return m.applyWithTerms(now, c, out)
 	}
-	if c.IsClaim() && m.Office.HasWaiting() {
-		m.serveWaiting(now, c)
+	if c.IsClaim() && m.Office.HasFiles() {
+		return m.claimThroughOffice(now, c, out)
 	}
 	known := m.applyPlain(now, c, out)
 	m.Office.After(now)
 	return known
 }
 
-// holdBehindWaiting applies a plain hold after those who wait for seats have been served.
-func (m *Seats) holdBehindWaiting(now int64, c *shard.Hold, out *command.Result) {
+// claimThroughOffice applies a claim after those who wait for seats of its events have been served.
+func (m *Seats) claimThroughOffice(now int64, c *command.Command, out *command.Result) bool {
+	events := []inventory.Item{{Event: c.Hold.Event}}
+	if c.Op == command.OpClaim {
+		events = c.Claim.Items
+	}
+	for i := range events {
+		m.Office.BeforeClaim(now, events[i].Event)
+	}
+	known := m.applyPlain(now, c, out)
+	if len(events) == 1 { // otherwise out.Count may say which item was granted
+		m.Office.NoteSettings(events[0].Event, &out.Result)
+	}
+	m.Office.After(now)
+	return known
+}
+
+// holdThroughOffice is claimThroughOffice for a plain hold.
+func (m *Seats) holdThroughOffice(now int64, c *shard.Hold, out *command.Result) {
 	out.Joined = nil
 	m.Office.BeforeClaim(now, c.Event)
 	m.State.Hold(now, c, &out.Result)
+	m.Office.NoteSettings(c.Event, &out.Result)
 	m.Office.After(now)
-}
-
-// serveWaiting serves those who wait for seats of the events that a claim is about.
-func (m *Seats) serveWaiting(now int64, c *command.Command) {
-	if c.Op != command.OpClaim {
-		m.Office.BeforeClaim(now, c.Hold.Event)
-		return
-	}
-	for i := range c.Claim.Items {
-		m.Office.BeforeClaim(now, c.Claim.Items[i].Event)
-	}
 }
 
 // applyPlain applies a command that has neither a former key nor terms.
 func (m *Seats) applyPlain(now int64, c *command.Command, out *command.Result) bool {
-	if command.ApplyOffice(m.Office, now, c, &out.Result) {
-		return true
+	if c.Op == command.OpOffice {
+		return m.applyOffice(now, c, &out.Result)
 	}
 	if m.Rooms.Len() > 0 || c.Admission != (waitroom.Pass{}) {
 		return command.ApplyRooms(m.Rooms, m.State, now, c, out) || m.applyWithRooms(now, c, &out.Result)
@@ -213,7 +221,7 @@ func (m *Seats) Restore(r io.Reader) error {
 		return fmt.Errorf("%w: %w", waitroom.ErrBadSnapshot, err)
 	}
 	next.archiving = m.archiving
-	s.ForgetLoaded()
+	forgetParsed(s.ArchiveTo())
 	*m = *next
 	return nil
 }

@@ -52,33 +52,32 @@ func (c *CancelEvent) apply(o *Office, now int64, out *shard.Result) {
 	if e == nil {
 		return
 	}
-	r := o.cancelled.of(c.Event)
-	first := r == nil
-	switch {
-	case first:
-		o.seats.EndSale(now, c.Event)
-		r = &cancelledRecord{Event: c.Event, At: now, Reason: c.Reason, LastHold: e.LastHold()}
-	case !c.Refund || r.Refund:
+	r := o.read(c.Event).cover.cancellation
+	first := r.At == 0
+	if !first && (!c.Refund || r.Refund) {
 		out.Version = e.Version()
 		return
 	}
-	next := *r
-	if next.Refund = c.Refund; c.Refund {
-		next.LastBooking = e.Bookings()
-	}
-	o.cancelled.store(o.gen, next)
 	if first {
-		o.seats.TellNews(now, c.Event, inventory.NewsEventCancelled, 0)
+		r = cancellation{At: now, Reason: c.Reason, LastHold: e.LastHold()}
+	}
+	if r.Refund = c.Refund; c.Refund {
+		r.LastBooking = e.Bookings()
+	}
+	f := o.write(c.Event)
+	f.setCancellation(r)
+	if first {
+		o.seats.EndSale(now, c.Event)
+		o.tellEnd(now, c.Event, inventory.NewsEventCancelled)
 		o.changed = append(o.changed, c.Event)
 	}
-	o.endCancelled(now, cancelledAtOnce)
+	o.endCancelled(now, f, cancelledAtOnce)
 	out.Version = o.seats.Event(c.Event).Version()
 }
 
-// cancelledRecord is a cancelled event.
-type cancelledRecord struct {
-	Event  uint32
-	At     int64 // unix ms
+// cancellation says that an event was cancelled, and how far that has come.
+type cancellation struct {
+	At     int64 // unix ms; 0: it was not
 	Reason string
 	Refund bool
 	// Holds up to DoneHold of LastHold have been looked at, and with Refund bookings up to DoneBooking of LastBooking.
@@ -87,9 +86,7 @@ type cancelledRecord struct {
 	Elsewhere                []uint32 // bookings that another group must cancel, or has cancelled
 }
 
-// Fields lists the fields of the record.
-func (r *cancelledRecord) Fields(f *fields.Fields) {
-	f.U32(&r.Event)
+func (r *cancellation) list(f *fields.Fields) {
 	f.I64(&r.At)
 	f.Text(&r.Reason, MaxReason)
 	f.Bool(&r.Refund)
@@ -100,85 +97,61 @@ func (r *cancelledRecord) Fields(f *fields.Fields) {
 	f.U32s(&r.Elsewhere, maxElsewhere)
 }
 
-func (r *cancelledRecord) keptUntil() int64 { return never }
-
 // open reports whether there are holds or bookings to end.
-func (r *cancelledRecord) open() bool {
+func (r *cancellation) open() bool {
 	return r.DoneHold < r.LastHold || r.DoneBooking < r.LastBooking
 }
 
-// cancelled has the events that were cancelled.
-type cancelled struct {
-	*ledger[cancelledRecord, *cancelledRecord]
-	byEvent map[uint32]uint32   // record numbers
-	opened  map[uint32]struct{} // the numbers of the records for which open is true
-}
-
-func (c *cancelled) init() {
-	c.byEvent, c.opened = make(map[uint32]uint32), make(map[uint32]struct{})
-	c.ledger = newLedger(frameCancelled, func(n uint32, r *cancelledRecord) {
-		c.byEvent[r.Event] = n
-		delete(c.opened, n)
-		if r.open() {
-			c.opened[n] = struct{}{}
-		}
-	}, nil)
-}
-
-// of returns an event's record for reading; nil: it was not cancelled.
-func (c *cancelled) of(event uint32) *cancelledRecord { return c.get(c.byEvent[event]) }
-
-func (c *cancelled) store(gen uint64, r cancelledRecord) {
-	if n := c.byEvent[r.Event]; n != 0 {
-		c.put(gen, n, r)
-		return
+func (r *cancellation) check(e *inventory.Event) error {
+	if r.At != 0 && !e.SaleOver(r.At) {
+		return fmt.Errorf("it was cancelled at %d, and is on sale", r.At)
 	}
-	c.add(gen, r)
+	unknown := func(n uint32) bool { return !hasBooking(e, n) }
+	if r.DoneHold > e.LastHold() || r.LastHold > e.LastHold() || r.DoneBooking > r.LastBooking || r.LastBooking > e.Bookings() || slices.ContainsFunc(r.Elsewhere, unknown) {
+		return fmt.Errorf("its cancellation is %+v, but it has %d holds and %d bookings", *r, e.LastHold(), e.Bookings())
+	}
+	return nil
 }
 
-// noteSale has a booking cancelled that was made after its event was: another group had decided so.
-func (c *cancelled) noteSale(gen uint64, sale shard.Sale) {
-	if r := c.of(sale.Event); r != nil && r.Refund && sale.Booking > r.LastBooking {
-		next := *r
-		next.LastBooking = sale.Booking
-		c.store(gen, next)
+func (f *file) cancelled() bool { return f.cover.cancellation.At != 0 }
+
+func (f *file) setCancellation(r cancellation) { f.setCover(cover{f.cover.settings, r}) }
+
+// isCancelled is file.cancelled without a look into the archive.
+func (o *Office) isCancelled(event uint32) bool {
+	if a := o.shelf(event).archived; a != nil {
+		return a.cancelled
+	}
+	return o.read(event).cancelled()
+}
+
+// cancelToo has a booking cancelled that was made after its event was: its hold had not been released yet, or another group had
+// decided so.
+func (f *file) cancelToo(booking uint32) {
+	if r := f.cover.cancellation; r.Refund && booking > r.LastBooking {
+		r.LastBooking = booking
+		f.setCancellation(r)
 	}
 }
 
-// due returns 0 if there are holds or bookings to end.
-func (c *cancelled) due() int64 {
-	if len(c.opened) > 0 {
-		return 0
+// endCancelled looks at up to limit holds and bookings of a cancelled event, and ends them. It returns how many it looked at.
+func (o *Office) endCancelled(now int64, f *file, limit int) (done int) {
+	r := f.cover.cancellation
+	for ; done < limit && r.DoneHold < r.LastHold; done++ {
+		if r.DoneHold = o.seats.ReleaseNext(now, f.event, r.DoneHold); r.DoneHold == 0 {
+			r.DoneHold = r.LastHold
+		}
 	}
-	return never
-}
-
-// endCancelled ends up to limit holds and bookings of cancelled events, in the order in which these were cancelled.
-func (o *Office) endCancelled(now int64, limit int) {
-	if len(o.cancelled.opened) == 0 {
-		return
+	for ; done < limit && r.DoneBooking < r.LastBooking; done++ {
+		r.DoneBooking++
+		if !o.seats.CancelAnyBooking(now, f.event, r.DoneBooking) {
+			r.Elsewhere = append(slices.Clip(r.Elsewhere), r.DoneBooking)
+		}
 	}
-	for n, r := range o.cancelled.all() {
-		if _, open := o.cancelled.opened[n]; !open {
-			continue
-		}
-		if limit <= 0 {
-			return
-		}
-		next := *r
-		for ; limit > 0 && next.DoneHold < next.LastHold; limit-- {
-			if next.DoneHold = o.seats.ReleaseNext(now, next.Event, next.DoneHold); next.DoneHold == 0 {
-				next.DoneHold = next.LastHold
-			}
-		}
-		for ; limit > 0 && next.DoneBooking < next.LastBooking; limit-- {
-			next.DoneBooking++
-			if !o.seats.CancelAnyBooking(now, next.Event, next.DoneBooking) {
-				next.Elsewhere = append(slices.Clip(next.Elsewhere), next.DoneBooking)
-			}
-		}
-		o.cancelled.put(o.gen, n, next)
+	if done > 0 {
+		f.setCancellation(r)
 	}
+	return done
 }
 
 // Cancellation says that an event was cancelled.
@@ -191,10 +164,10 @@ type Cancellation struct {
 
 // Cancellation returns whether an event was cancelled. It is a read.
 func (o *Office) Cancellation(event uint32) Cancellation {
-	r := o.cancelled.of(event)
-	if r == nil {
+	if !o.isCancelled(event) {
 		return Cancellation{}
 	}
+	r := &o.read(event).cover.cancellation
 	return Cancellation{At: r.At, Reason: r.Reason, Refund: r.Refund, Done: !r.open()}
 }
 
@@ -202,32 +175,12 @@ func (o *Office) Cancellation(event uint32) Cancellation {
 // their bundles. Some may be cancelled already. It is a read.
 func (o *Office) CancelElsewhere() iter.Seq2[uint32, uint32] {
 	return func(yield func(uint32, uint32) bool) {
-		for _, r := range o.cancelled.all() {
-			for _, n := range r.Elsewhere {
-				if !yield(r.Event, n) {
+		for f := range o.inMemory() { // a file is archived only when all of them are cancelled
+			for _, n := range f.cover.cancellation.Elsewhere {
+				if !yield(f.event, n) {
 					return
 				}
 			}
 		}
 	}
-}
-
-func (o *Office) checkCancelled() error {
-	open := 0
-	for n, r := range o.cancelled.all() {
-		e := o.seats.Event(r.Event)
-		if e == nil || o.cancelled.byEvent[r.Event] != n || r.At == 0 || !e.SaleOver(r.At) {
-			return fmt.Errorf("cancellation %d is of event %d, at %d, and that event has cancellation %d, or is on sale", n, r.Event, r.At, o.cancelled.byEvent[r.Event])
-		}
-		if r.DoneHold > e.LastHold() || r.LastHold > e.LastHold() || r.DoneBooking > r.LastBooking || r.LastBooking > e.Bookings() {
-			return fmt.Errorf("cancelled event %d: %+v, but it has %d holds and %d bookings", r.Event, *r, e.LastHold(), e.Bookings())
-		}
-		if r.open() {
-			open++
-		}
-	}
-	if open != len(o.cancelled.opened) {
-		return fmt.Errorf("%d cancellations are open, %d are listed", open, len(o.cancelled.opened))
-	}
-	return nil
 }

@@ -44,29 +44,27 @@ func (c *ChangeChart) Fields(f *fields.Fields) {
 // the event has another plan than From, and inventory.ErrSeatsUnavailable with the conflicts if a seat cannot be taken out.
 func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
-		r := o.settings.of(c.Event)
+		f := o.read(c.Event)
+		r := f.cover.settings
 		out.Count = r.version()
-		if e.PlanSum() != c.From {
+		switch {
+		case f.cancelled():
+			out.Err = ErrEventCancelled
+		case e.PlanSum() != c.From:
 			out.Err = ErrChartChanged
-			return
-		}
-		if c.IfVersion != 0 && c.IfVersion != r.version() {
+		case c.IfVersion != 0 && c.IfVersion != r.version():
 			out.Err = ErrSettingsChanged
-			return
-		}
-		if c.Priced && !r.keep(e) {
+		case c.Priced && !r.keep(e):
 			out.Err = ErrTooManySettings
+		default:
+			to := &inventory.ChartChange{Chart: c.Chart, Epoch: c.Epoch, Sum: c.Plan}
+			out.Err = o.seats.ChangeChart(now, c.Event, to, f.resale.unsold(e), out)
+		}
+		if out.Err != nil {
 			return
 		}
-		to := &inventory.ChartChange{Chart: c.Chart, Epoch: c.Epoch, Sum: c.Plan}
-		if out.Err = o.seats.ChangeChart(now, c.Event, to, out); out.Err != nil {
-			return
-		}
-		r.Changes++
-		out.Count = r.version()
-		o.settings.store(o.gen, r)
 		e = o.seats.Own(c.Event)
 		e.ChangeSettings(c.Meta, e.OnsaleAt(), e.OffsaleAt(), e.Rules())
-		o.changed = append(o.changed, c.Event)
+		out.Count = o.noteNewSettings(now, c.Event, r)
 	})
 }

@@ -36,22 +36,23 @@ func (t *TicketRef) list(f *fields.Fields) {
 	f.U32(&t.Code)
 }
 
-// TicketStands reports whether the ticket's booking has its seat or place now. It is a read.
-func (o *Office) TicketStands(t TicketRef) bool {
-	e := o.seats.Event(t.Event)
-	if e == nil || t.Booking == 0 || t.Booking > e.Bookings() || e.Booking(t.Booking).State != inventory.BookingBooked {
+// RefuseTicket returns why nobody can come in with a ticket, even if nobody has yet; or nil. It is a read.
+func (o *Office) RefuseTicket(t TicketRef) error {
+	switch {
+	case o.isCancelled(t.Event):
+		return ErrEventCancelled
+	case !stands(o.seats.Event(t.Event), t):
+		return ErrTicketEnded
+	}
+	return nil
+}
+
+// stands reports whether a ticket's booking has its seat or place now.
+func stands(e *inventory.Event, t TicketRef) bool {
+	if e == nil || !hasBooking(e, t.Booking) || e.Booking(t.Booking).State != inventory.BookingBooked {
 		return false
 	}
-	area, ordinal, isPlace := inventory.SplitCode(t.Code)
-	for _, code := range e.BookingSeats(t.Booking) {
-		if code == t.Code {
-			return true
-		}
-		if a, places, ok := inventory.SplitCode(code); ok && isPlace && a == area {
-			return ordinal > 0 && ordinal <= places
-		}
-	}
-	return false
+	return hasPlace(e.BookingSeats(t.Booking), t.Code)
 }
 
 // Checkin is a ticket with which somebody has come in.
@@ -79,36 +80,61 @@ func (c *Checkin) keptUntil() int64 {
 	return c.Undone + inventory.Retention
 }
 
-// checkins has all check-ins.
+// checkins has an event's check-ins.
 type checkins struct {
 	*ledger[Checkin, *Checkin]
 	byTicket map[TicketRef]uint32 // those that count
 	byOnce   map[[16]byte]uint32
-	doors    map[uint32]map[string]uint32 // by event and door: how many count
+	doors    map[string]uint32 // how many count
 }
 
 func (c *checkins) init() {
-	c.byTicket, c.byOnce, c.doors = make(map[TicketRef]uint32), make(map[[16]byte]uint32), make(map[uint32]map[string]uint32)
-	c.ledger = newLedger(frameCheckins, c.note, func(n uint32, r *Checkin) { delete(c.byOnce, r.Once) })
+	c.byTicket, c.byOnce, c.doors = make(map[TicketRef]uint32), make(map[[16]byte]uint32), make(map[string]uint32)
+	c.ledger = newLedger(frameCheckins, func(n uint32, r *Checkin) {
+		if c.byOnce[r.Once] = n; r.Undone == 0 {
+			c.byTicket[r.Ticket] = n
+			c.doors[r.Door]++
+		}
+	}, func(_ uint32, r *Checkin) { delete(c.byOnce, r.Once) })
 }
 
-func (c *checkins) note(n uint32, r *Checkin) {
-	c.byOnce[r.Once] = n
-	counted := c.byTicket[r.Ticket] == n
-	switch {
-	case r.Undone == 0 && !counted:
-		c.byTicket[r.Ticket] = n
-		if c.doors[r.Ticket.Event] == nil {
-			c.doors[r.Ticket.Event] = make(map[string]uint32)
+// take returns a copy of a check-in that counts, and takes it out of the indexes until it is put again.
+func (c *checkins) take(n uint32) Checkin {
+	r := *c.get(n)
+	delete(c.byTicket, r.Ticket)
+	if c.doors[r.Door]--; c.doors[r.Door] == 0 {
+		delete(c.doors, r.Door)
+	}
+	return r
+}
+
+func (c *checkins) undo(gen uint64, now int64, n uint32) {
+	r := c.take(n)
+	r.Undone = now
+	c.put(gen, n, r)
+}
+
+// move gives the check-ins of a booking's tickets to the tickets that it gets for them, so that nobody else comes in with those.
+func (c *checkins) move(gen uint64, now int64, event, booking uint32, pairs []Pair) {
+	type moving struct {
+		n uint32
+		r Checkin
+	}
+	var all []moving
+	for _, p := range pairs {
+		if n := c.byTicket[TicketRef{event, booking, p.From}]; n != 0 {
+			m := moving{n, c.take(n)}
+			m.r.Ticket.Code = p.To
+			all = append(all, m)
 		}
-		c.doors[r.Ticket.Event][r.Door]++
-	case r.Undone != 0 && counted:
-		delete(c.byTicket, r.Ticket)
-		if doors := c.doors[r.Ticket.Event]; doors[r.Door] == 1 {
-			delete(doors, r.Door)
-		} else {
-			doors[r.Door]--
+	}
+	for _, p := range pairs {
+		if n := c.byTicket[TicketRef{event, booking, p.To}]; n != 0 {
+			c.undo(gen, now, n) // it is of an earlier time when the booking had this seat
 		}
+	}
+	for _, m := range all {
+		c.put(gen, m.n, m.r)
 	}
 }
 
@@ -137,30 +163,31 @@ func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
 		return
 	}
 	out.Event = c.Ticket.Event
-	if n := o.checkins.byOnce[c.Once]; n != 0 {
-		if out.Number, out.Replayed = n, true; o.checkins.get(n).Ticket != c.Ticket {
+	known := &o.read(c.Ticket.Event).checkins
+	if n := known.byOnce[c.Once]; n != 0 {
+		if out.Number, out.Replayed = n, true; known.get(n).Ticket != c.Ticket {
 			out.Err = inventory.ErrIdempotencyMismatch
 		}
 		return
 	}
-	if n := o.checkins.byTicket[c.Ticket]; n != 0 {
+	if n := known.byTicket[c.Ticket]; n != 0 {
 		out.Number, out.Err = n, ErrAlreadyCheckedIn
 		return
 	}
-	if !o.TicketStands(c.Ticket) {
-		out.Err = ErrTicketEnded
+	if out.Err = o.RefuseTicket(c.Ticket); out.Err != nil {
 		return
 	}
 	r := Checkin{Ticket: c.Ticket, At: now, Door: c.Door, Once: c.Once}
 	if c.At > 0 && c.At < now {
 		r.At = c.At
 	}
-	out.Number = o.checkins.add(o.gen, r)
+	out.Number = o.write(c.Ticket.Event).checkins.add(o.gen, r)
 	o.seats.NoteChange(now, c.Ticket.Event, c.Ticket.Booking, inventory.ChangeCheckedIn, nil)
 }
 
 // UndoCheckIn makes a ticket valid again that was checked in. Repeating it changes nothing.
 type UndoCheckIn struct {
+	Event   uint32
 	Checkin uint32
 	Booking uint32 // of its ticket
 }
@@ -170,83 +197,57 @@ func (*UndoCheckIn) Number() uint8 { return 46 }
 
 // Fields lists the fields of the command.
 func (c *UndoCheckIn) Fields(f *fields.Fields) {
+	f.U32(&c.Event)
 	f.U32(&c.Checkin)
 	f.U32(&c.Booking)
 }
 
 func (c *UndoCheckIn) apply(o *Office, now int64, out *shard.Result) {
-	r := o.checkins.get(c.Checkin)
-	if r == nil || r.Ticket.Booking != c.Booking {
+	r, ok := o.Checkin(c.Event, c.Checkin)
+	if !ok || r.Ticket.Booking != c.Booking {
 		out.Err = ErrUnknownCheckin
 		return
 	}
-	out.Event, out.Number = r.Ticket.Event, c.Checkin
-	if r.Undone != 0 {
-		return
+	if out.Event, out.Number = c.Event, c.Checkin; r.Undone == 0 {
+		o.write(c.Event).checkins.undo(o.gen, now, c.Checkin)
+		o.seats.NoteChange(now, c.Event, c.Booking, inventory.ChangeCheckedIn, nil)
 	}
-	undone := *r
-	undone.Undone = now
-	o.checkins.put(o.gen, c.Checkin, undone)
-	o.seats.NoteChange(now, r.Ticket.Event, r.Ticket.Booking, inventory.ChangeCheckedIn, nil)
 }
 
-// moveCheckin gives a check-in to the ticket for another seat of the same booking, so that nobody else comes in with that. It
-// must be called when a booking's seat changes.
-func (o *Office) moveCheckin(from, to TicketRef) {
-	n := o.checkins.byTicket[from]
-	if n == 0 || o.checkins.byTicket[to] != 0 {
-		return
-	}
-	delete(o.checkins.byTicket, from)
-	r := *o.checkins.get(n)
-	o.checkins.doors[from.Event][r.Door]-- // put counts it again
-	r.Ticket = to
-	o.checkins.put(o.gen, n, r)
-}
-
-// Checkin returns a check-in; ok is false if there is none. It is a read.
-func (o *Office) Checkin(n uint32) (c Checkin, ok bool) {
-	if r := o.checkins.get(n); r != nil {
+// Checkin returns one of an event's check-ins; ok is false if there is none. It is a read.
+func (o *Office) Checkin(event, n uint32) (c Checkin, ok bool) {
+	if r := o.read(event).checkins.get(n); r != nil {
 		return *r, true
 	}
 	return Checkin{}, false
 }
 
-// CheckinOf returns the number of the check-in that counts for a ticket; 0: nobody has come in with it. It is a read.
-func (o *Office) CheckinOf(t TicketRef) uint32 { return o.checkins.byTicket[t] }
-
-// AnyCheckedIn reports whether anybody has come to an event. It is a read.
-func (o *Office) AnyCheckedIn(event uint32) bool { return len(o.checkins.doors[event]) > 0 }
-
-// CheckedIn calls each for every door of an event, in no order, with the number of tickets that were checked in there. It is
-// a read.
-func (o *Office) CheckedIn(event uint32, each func(door string, tickets uint32)) {
-	for door, n := range o.checkins.doors[event] {
-		each(door, n)
-	}
+// CheckinOf returns the check-in that counts for a ticket; ok is false if nobody has come in with it. It is a read.
+func (o *Office) CheckinOf(t TicketRef) (c Checkin, ok bool) {
+	return o.Checkin(t.Event, o.read(t.Event).checkins.byTicket[t])
 }
 
-func (o *Office) checkCheckins() error {
+// Doors returns how many tickets were checked in at each door of an event. Callers must not change the map. It is a read.
+func (o *Office) Doors(event uint32) map[string]uint32 { return o.read(event).checkins.doors }
+
+func (c *checkins) check(e *inventory.Event) error {
 	counted := 0
-	for n, r := range o.checkins.all() {
-		e := o.seats.Event(r.Ticket.Event)
-		if e == nil || r.Ticket.Booking == 0 || r.Ticket.Booking > e.Bookings() || r.At <= 0 {
+	for n, r := range c.all() {
+		if r.Ticket.Event != e.No() || !hasBooking(e, r.Ticket.Booking) || r.At <= 0 {
 			return fmt.Errorf("check-in %d is of booking %d of event %d, at %d", n, r.Ticket.Booking, r.Ticket.Event, r.At)
 		}
 		if r.Undone == 0 {
-			if counted++; o.checkins.byTicket[r.Ticket] != n {
-				return fmt.Errorf("check-in %d counts, but its ticket has check-in %d", n, o.checkins.byTicket[r.Ticket])
+			if counted++; c.byTicket[r.Ticket] != n {
+				return fmt.Errorf("check-in %d counts, but its ticket has check-in %d", n, c.byTicket[r.Ticket])
 			}
 		}
 	}
 	atDoors := 0
-	for _, doors := range o.checkins.doors {
-		for _, n := range doors {
-			atDoors += int(n)
-		}
+	for _, n := range c.doors {
+		atDoors += int(n)
 	}
-	if counted != len(o.checkins.byTicket) || counted != atDoors {
-		return fmt.Errorf("%d check-ins count, those of %d tickets, and %d at the doors", counted, len(o.checkins.byTicket), atDoors)
+	if counted != len(c.byTicket) || counted != atDoors {
+		return fmt.Errorf("%d check-ins count, those of %d tickets, and %d at the doors", counted, len(c.byTicket), atDoors)
 	}
 	return nil
 }

@@ -48,8 +48,7 @@ func TestATicketIsCheckedInOnce(t *testing.T) {
 	if friend := w.checkIn(b, 4, "south", 3); friend.Err != nil || friend.Number != 2 {
 		t.Errorf("the booking's other ticket: %+v", friend)
 	}
-	doors := map[string]uint32{}
-	w.o.CheckedIn(0, func(door string, n uint32) { doors[door] = n })
+	doors := w.o.Doors(0)
 	if len(doors) != 2 || doors["north"] != 1 || doors["south"] != 1 {
 		t.Errorf("checked in: %v", doors)
 	}
@@ -99,13 +98,13 @@ func TestUndoneCheckinsAreForgotten(t *testing.T) {
 	if out := w.do(&UndoCheckIn{Checkin: 1, Booking: b + 1}); !errors.Is(out.Err, ErrUnknownCheckin) {
 		t.Errorf("of another booking: %+v", out)
 	}
-	if w.o.AnyCheckedIn(0) || w.o.NextDue() != w.now+inventory.Retention {
-		t.Errorf("somebody is in: %v; next due at %d", w.o.AnyCheckedIn(0), w.o.NextDue())
+	if len(w.o.Doors(0)) > 0 || w.o.NextDue() != w.now+inventory.Retention {
+		t.Errorf("somebody is in: %v; next due at %d", w.o.Doors(0), w.o.NextDue())
 	}
 	w.now += inventory.Retention
 	w.do(&Step{Limit: 10})
-	if _, ok := w.o.Checkin(1); ok || len(w.o.checkins.byOnce) != 0 {
-		t.Errorf("check-in 1 is there: %v, with %d keys", ok, len(w.o.checkins.byOnce))
+	if _, ok := w.o.Checkin(0, 1); ok || len(w.o.read(0).checkins.byOnce) != 0 {
+		t.Errorf("check-in 1 is there: %v, with %d keys", ok, len(w.o.read(0).checkins.byOnce))
 	}
 	if out := w.checkIn(b, 3, "north", 1); out.Err != nil || out.Number != 65 {
 		t.Errorf("%+v", out)
@@ -117,7 +116,7 @@ func TestScansWithoutANetworkKeepTheirTime(t *testing.T) {
 	b := w.sell(3, 4)
 	for seat, at := range map[uint32]int64{3: w.now - 5000, 4: w.now + 5000} {
 		out := w.do(&CheckIn{Ticket: TicketRef{Booking: b, Code: seat}, At: at, Once: [16]byte{byte(seat)}})
-		if c, _ := w.o.Checkin(out.Number); c.At != min(at, w.now) {
+		if c, _ := w.o.Checkin(0, out.Number); c.At != min(at, w.now) {
 			t.Errorf("scanned at %d, now %d: %+v", at, w.now, c)
 		}
 	}

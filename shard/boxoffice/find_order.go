@@ -1,10 +1,14 @@
 package boxoffice
 
 import (
+	"encoding/binary"
+	"fmt"
 	"iter"
 	"slices"
+	"sort"
 	"strings"
 
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/frame"
 )
 
@@ -30,32 +34,54 @@ func (q *OrderQuery) IsZero() bool {
 	return q.Reference == "" && q.Email == "" && q.Name == "" && q.Key == ""
 }
 
-// FindOrders appends the bookings that match, in the order in which they got their orders. It is a read.
+// archivedLook is how many bookings a look at the words of an archived file counts as.
+const archivedLook = 256
+
+// FindOrders appends the bookings that match, by event, oldest first. It is a read.
 func (o *Office) FindOrders(q *OrderQuery, buf []OrderAt) []OrderAt {
-	s := &o.orders
-	var shortest []uint32
-	first := true
-	for w := range q.words() {
-		if list := s.words.find(w); first || len(list) < len(shortest) {
-			shortest, first = list, false
-		}
-	}
-	from := 0
-	if n := s.byBooking[q.After]; n != 0 {
-		from, _ = slices.BinarySearch(shortest, n+1)
-	}
-	for _, n := range shortest[from:] {
-		if q.Look == 0 {
+	words := slices.Collect(q.words())
+	for ; int(q.After.Event) < len(o.shelves); q.After = (OrderAt{Event: q.After.Event + 1}) {
+		if q.Look <= 0 {
 			return buf
 		}
 		q.Look--
-		r := s.get(n)
-		if q.After = (OrderAt{r.Event, r.Booking}); q.matches(&r.Order) {
-			buf = append(buf, q.After)
+		if a := o.shelves[q.After.Event].archived; a != nil {
+			if a.words == nil {
+				continue
+			}
+			if q.Look -= archivedLook; !o.archivedWords(q.After.Event, a).hasAll(words) {
+				continue
+			}
+		}
+		var done bool
+		if buf, done = o.read(q.After.Event).orders.find(q, words, buf); !done {
+			return buf
 		}
 	}
 	q.Done = true
 	return buf
+}
+
+// find appends the matching bookings of the event that the query has come to. It looks at one at least, so that a search always
+// gets on.
+func (s *orders) find(q *OrderQuery, words []word, buf []OrderAt) (found []OrderAt, done bool) {
+	var rarest []uint32
+	for i, w := range words {
+		if list := s.words.find(w); i == 0 || len(list) < len(rarest) {
+			rarest = list
+		}
+	}
+	from, _ := slices.BinarySearch(rarest, q.After.Booking+1)
+	for i, booking := range rarest[from:] {
+		if q.Look <= 0 && i > 0 {
+			return buf, false
+		}
+		q.Look--
+		if q.After.Booking = booking; q.matches(&s.get(s.byBooking[booking]).Order) {
+			buf = append(buf, q.After)
+		}
+	}
+	return buf, true
 }
 
 func (q *OrderQuery) matches(r *Order) bool {
@@ -134,7 +160,7 @@ func (q *OrderQuery) words() iter.Seq[word] {
 	return r.words()
 }
 
-// wordIndex has, for each word, the numbers of the records that have it, ascending. Most words are in one record only, and
+// wordIndex has, for each word, the bookings whose orders have it, ascending. Most words are in one order only, and
 // such a word takes no list.
 type wordIndex struct {
 	single map[word]uint32
@@ -177,4 +203,49 @@ func (x *wordIndex) remove(w word, n uint32) {
 	} else {
 		delete(x.lists, w)
 	}
+}
+
+// wordList has the low 32 bits of all words of an event's orders. It is stored beside an archived file, so that a search need not
+// read the files that cannot match.
+type wordList []uint32
+
+func (x *wordIndex) list() wordList {
+	list := make(wordList, 0, len(x.single)+len(x.lists))
+	for w := range x.single {
+		list = append(list, uint32(w))
+	}
+	for w := range x.lists {
+		list = append(list, uint32(w))
+	}
+	return list
+}
+
+// sortedWords is a wordList as it is stored: ascending, four bytes a word.
+type sortedWords []byte
+
+func (l wordList) sorted() sortedWords {
+	slices.Sort(l)
+	data := make([]byte, 0, 4*len(l))
+	for _, w := range l {
+		data = binary.LittleEndian.AppendUint32(data, w)
+	}
+	return data
+}
+
+func (s sortedWords) hasAll(words []word) bool {
+	at := func(i int) uint32 { return binary.LittleEndian.Uint32(s[4*i:]) }
+	for _, w := range words {
+		if i := sort.Search(len(s)/4, func(i int) bool { return at(i) >= uint32(w) }); i == len(s)/4 || at(i) != uint32(w) {
+			return false
+		}
+	}
+	return true
+}
+
+func (o *Office) archivedWords(event uint32, a *archivedFile) sortedWords {
+	data, err := a.words.Load()
+	if err != nil {
+		panic(&shard.ArchiveError{Err: fmt.Errorf("event %s: %w", o.seats.Facts(event).ID, err)})
+	}
+	return data
 }

@@ -57,6 +57,10 @@ func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
 	if o.find(c.Event, out) == nil {
 		return
 	}
+	if o.isCancelled(c.Event) {
+		out.Err = ErrEventCancelled
+		return
+	}
 	for i := range c.Items {
 		if b := &c.Items[i]; b.Order.Reference == "" || !b.Order.Fits() || !b.Valid() {
 			out.Err = inventory.ErrBadRequest
@@ -82,7 +86,7 @@ func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
 			return
 		default:
 			g.Hold = n
-			o.orders.store(o.gen, orderRecord{Event: c.Event, Booking: n, Order: b.Order, Imported: true, BookedAt: b.BookedAt})
+			o.write(c.Event).orders.store(o.gen, orderRecord{Booking: n, Order: b.Order, Imported: true, BookedAt: b.BookedAt})
 		}
 	}
 	out.Granted, out.Version = granted, o.seats.Event(c.Event).Version()
@@ -97,7 +101,7 @@ func (o *Office) importedOther(booking, event uint32, b *ImportedBooking) bool {
 // Known returns the booking of an event that was imported with this item's number, 0 if there is none, and what
 // ImportBookings would say of it. It is a read.
 func (o *Office) Known(event uint32, b *ImportedBooking) (booking uint32, what uint64) {
-	if booking = o.Imported(event, b.Order.Reference); booking == 0 {
+	if booking = o.read(event).orders.imported(b.Order.Reference); booking == 0 {
 		return 0, ImportNew
 	}
 	if o.importedOther(booking, event, b) {
@@ -106,11 +110,11 @@ func (o *Office) Known(event uint32, b *ImportedBooking) (booking uint32, what u
 	return booking, ImportKnown
 }
 
-// Imported returns the booking of an event that was imported with this number, 0 if there is none. It is a read.
-func (o *Office) Imported(event uint32, reference string) uint32 {
-	for _, n := range o.orders.words.find(newWord(ofReference, joined(reference))) {
-		if r := o.orders.get(n); r.Imported && r.Event == event && r.Order.Reference == reference {
-			return r.Booking
+// imported returns the booking that was imported with this number, 0 if there is none.
+func (s *orders) imported(reference string) uint32 {
+	for _, booking := range s.words.find(newWord(ofReference, joined(reference))) {
+		if r := s.of(booking); r.Imported && r.Order.Reference == reference {
+			return booking
 		}
 	}
 	return 0

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"iter"
 	"math"
+	"slices"
 
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
@@ -95,7 +96,7 @@ type book interface {
 	// read reads the ledger, whose first frame has already been read, and returns the kind of the next frame.
 	read(f *frame.Reader, gen uint64) frame.Kind
 	frameKind() frame.Kind
-	check() error
+	verify() error
 	due() int64 // nothing can be forgotten earlier, unix ms
 	forget(now int64, limit int) (done int)
 }
@@ -141,7 +142,7 @@ func (l *ledger[R, P]) read(f *frame.Reader, gen uint64) frame.Kind {
 	})
 }
 
-func (l *ledger[R, P]) check() error {
+func (l *ledger[R, P]) verify() error {
 	for n, c := range l.table.All() {
 		if again := newCell[R, P](n, c.r); again.sum != c.sum {
 			return fmt.Errorf("record %d of kind %d has changed since it was stored", n, l.kind)
@@ -154,7 +155,7 @@ func (l *ledger[R, P]) check() error {
 }
 
 func (l *ledger[R, P]) forget(now int64, limit int) int {
-	if l.table.Due > now {
+	if l.table.Due > now || limit <= 0 {
 		return 0
 	}
 	return l.table.Forget(now, limit, func(n uint32, c *cell[R, P]) {
@@ -162,4 +163,62 @@ func (l *ledger[R, P]) forget(now int64, limit int) int {
 			l.unindex(n, &c.r)
 		}
 	})
+}
+
+// digestOf adds ledgers to the digest h.
+func digestOf(h uint64, books []book) uint64 {
+	for _, b := range books {
+		h = b.digest(h)
+	}
+	return h
+}
+
+func freezeAll(books []book) []book {
+	frozen := make([]book, 0, len(books))
+	for _, b := range books {
+		if b.last() > 0 {
+			frozen = append(frozen, b.freeze())
+		}
+	}
+	return frozen
+}
+
+// readAll reads those of the ledgers that come next in a snapshot. kind is that of the frame that has already been read, and the
+// result that of the frame after them.
+func readAll(r *frame.Reader, kind frame.Kind, books []book, gen uint64) frame.Kind {
+	for _, b := range books {
+		if r.Err == nil && b.frameKind() == kind {
+			kind = b.read(r, gen)
+		}
+	}
+	return kind
+}
+
+func checkAll(books []book) error {
+	for _, b := range books {
+		if err := b.verify(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addTo adds a number to one of the ascending lists of an index, unless it is in it.
+func addTo[K comparable](index map[K][]uint32, k K, n uint32) {
+	if i, ok := slices.BinarySearch(index[k], n); !ok {
+		index[k] = slices.Insert(index[k], i, n)
+	}
+}
+
+// removeFrom removes a number from one of the lists of an index, and a list that is then empty from the index.
+func removeFrom[K comparable](index map[K][]uint32, k K, n uint32) {
+	list := index[k]
+	i, ok := slices.BinarySearch(list, n)
+	switch {
+	case !ok:
+	case len(list) == 1:
+		delete(index, k)
+	default:
+		index[k] = slices.Delete(list, i, i+1)
+	}
 }

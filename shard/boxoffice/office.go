@@ -1,6 +1,8 @@
 package boxoffice
 
 import (
+	"iter"
+
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -10,38 +12,29 @@ import (
 type Office struct {
 	gen   uint64 // a Frozen may read pages of a lower generation
 	seats *shard.State
-	books []book // every ledger, in the order of their frames
 
-	settings  settings
-	terms     terms
-	cancelled cancelled
-	unpaid    unpaidOrders
-	orders    orders
-	moves     moves
-	moved     moved
-	waitlist  waitlist
-	resale    resale
-	checkins  checkins
+	shelves []shelf // by event; later events have no file
 
-	changed []uint32 // events whose settings changed since TakeChanged, each once
+	// These two are about payments, whose numbers are the group's. Their records are soon forgotten.
+	unpaid unpaidOrders
+	moves  moves
+
+	changed []uint32 // events whose settings changed since TakeChanged
 	scratch inventory.Scratch
+}
+
+// shelf has an event's file: in memory, in the archive, or none.
+type shelf struct {
+	file     *file
+	archived *archivedFile
 }
 
 // New returns the office of a group in which nothing was written yet.
 func New(seats *shard.State) *Office {
 	o := &Office{gen: 1, seats: seats}
-	seats.WatchSales()
-	o.settings.init()
-	o.cancelled.init()
-	o.terms.init(o)
 	o.unpaid.init()
-	o.orders.init()
-	o.waitlist.init(seats)
-	o.resale.init()
-	o.checkins.init()
 	o.moves.init(seats)
-	o.moved.init(seats)
-	o.books = []book{o.settings.ledger, &o.terms, o.cancelled.ledger, &o.unpaid, o.orders.ledger, o.moves.ledger, o.moved.ledger, o.waitlist.ledger, o.resale.ledger, o.checkins.ledger}
+	seats.SetOffice(o)
 	return o
 }
 
@@ -50,15 +43,69 @@ func (o *Office) Seats() *shard.State { return o.seats }
 
 // Empty reports whether nobody has ever used the office. It then is in no snapshot and no digest.
 func (o *Office) Empty() bool {
-	for _, b := range o.books {
-		if b.last() > 0 {
-			return false
-		}
-	}
-	return true
+	return len(o.shelves) == 0 && o.unpaid.last() == 0 && o.moves.last() == 0
 }
 
-// TakeChanged appends the events whose settings changed since the last call, each once.
+// HasFiles reports whether the office has stored anything about an event. Until then claims need not pass through it.
+func (o *Office) HasFiles() bool { return len(o.shelves) > 0 }
+
+func (o *Office) shelf(event uint32) shelf {
+	if int(event) < len(o.shelves) {
+		return o.shelves[event]
+	}
+	return shelf{}
+}
+
+// noFile is read in place of the file of an event that has none.
+var noFile = newFile(0)
+
+// read returns an event's file for reading. It is valid until the next call of write.
+func (o *Office) read(event uint32) *file {
+	switch s := o.shelf(event); {
+	case s.file != nil:
+		return s.file
+	case s.archived != nil:
+		return o.load(event, s.archived)
+	}
+	return noFile
+}
+
+// write returns an event's file for writing. It makes the file, or brings it back from the archive. The event must exist.
+func (o *Office) write(event uint32) *file {
+	if f := o.shelf(event).file; f != nil {
+		return f
+	}
+	f := o.read(event)
+	if f == noFile {
+		f = newFile(event)
+	}
+	o.shelve(f)
+	return f
+}
+
+// shelve makes a file the one of its event, in memory.
+func (o *Office) shelve(f *file) {
+	if more := int(f.event) + 1 - len(o.shelves); more > 0 {
+		o.shelves = append(o.shelves, make([]shelf, more)...)
+	}
+	o.shelves[f.event] = shelf{file: f}
+	if len(f.waitlist.lines) > 0 {
+		o.seats.WatchFreed(f.event)
+	}
+}
+
+// inMemory returns the files that are not archived, in the order of their events.
+func (o *Office) inMemory() iter.Seq[*file] {
+	return func(yield func(*file) bool) {
+		for _, s := range o.shelves {
+			if s.file != nil && !yield(s.file) {
+				return
+			}
+		}
+	}
+}
+
+// TakeChanged appends the events whose settings changed since the last call.
 func (o *Office) TakeChanged(buf []uint32) []uint32 {
 	buf = append(buf, o.changed...)
 	o.changed = o.changed[:0]
@@ -69,11 +116,20 @@ func (o *Office) TakeChanged(buf []uint32) []uint32 {
 // put some back on sale.
 func (o *Office) After(now int64) {
 	for _, sale := range o.seats.TakeSales() {
-		o.terms.noteSale(sale)
-		o.cancelled.noteSale(o.gen, sale)
-		o.noteSale(sale)
-		o.waitlist.noteSale(o.gen, sale)
-		o.noteResold(now, sale.Event, o.seats.Event(sale.Event).BookingSeats(sale.Booking))
+		o.storeOrder(sale)
+		if o.shelf(sale.Event) == (shelf{}) {
+			continue
+		}
+		f, e := o.write(sale.Event), o.seats.Event(sale.Event)
+		paidHold := sale.Hold // after late money another hold was sold in its place
+		if c, ok := o.seats.Checkout(e.Booking(sale.Booking).Checkout); ok && e.Booking(sale.Booking).Bundle == 0 && c.Hold != paidHold {
+			paidHold = c.Hold
+			o.storeTerms(now, sale.Hold, &EventTerms{Event: sale.Event, HoldTerms: o.PriceTerms(sale.Event, paidHold).HoldTerms, Instead: paidHold})
+		}
+		f.terms.noteSale(o.gen, e, sale)
+		f.waitlist.noteSale(o.gen, paidHold, sale.Booking)
+		f.cancelToo(sale.Booking)
+		o.noteResold(now, f, e.BookingSeats(sale.Booking))
 	}
 	o.followMoves(now)
 	o.serveFreed(now)
@@ -81,9 +137,9 @@ func (o *Office) After(now int64) {
 
 // NextDue returns a time, in unix ms, before which Step has nothing to do. It is a read.
 func (o *Office) NextDue() int64 {
-	due := o.cancelled.due()
-	for _, b := range o.books {
-		due = min(due, b.due())
+	due := min(o.unpaid.due(), o.moves.due())
+	for f := range o.inMemory() { // nothing is due in an archived file
+		due = min(due, f.due())
 	}
 	return due
 }
@@ -93,17 +149,24 @@ type Step struct {
 	Limit uint32 // the most records to handle
 }
 
-// apply sets out.More if there may be more to do.
+// apply sets out.More if there is more to do.
 func (c *Step) apply(o *Office, now int64, out *shard.Result) {
 	o.unpaid.empty(o.gen, now)
 	left := int(c.Limit)
-	o.endCancelled(now, min(left, cancelledAtOnce))
-	for _, b := range o.books {
-		if left > 0 {
+	left -= o.unpaid.forget(now, left)
+	left -= o.moves.forget(now, left)
+	toEnd := min(int(c.Limit), cancelledAtOnce)
+	for f := range o.inMemory() {
+		if f.due() > now {
+			continue
+		}
+		toEnd -= o.endCancelled(now, f, toEnd)
+		left -= f.terms.forgetEnded(o.gen, o.seats.Event(f.event), now, left)
+		for _, b := range f.books {
 			left -= b.forget(now, left)
 		}
 	}
-	out.More = (left <= 0 || o.cancelled.due() <= now) && o.NextDue() <= now
+	out.More = o.NextDue() <= now
 }
 
 // find returns an event, or sets out.Err.

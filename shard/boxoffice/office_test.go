@@ -21,6 +21,7 @@ type world struct {
 func newWorld(t *testing.T) *world {
 	w := &world{T: t, s: shard.New(), now: 1_000_000}
 	w.o = New(w.s)
+	w.s.Advance(w.now)
 	chart := shard.ChartChunk{Sum: [32]byte{1}, Blob: [32]byte{}, Seats: 10, Size: 1, Data: []byte("x")}
 	chart.Blob = sha(chart.Data)
 	if err := w.s.PutChart(&chart); err != nil {
@@ -37,7 +38,7 @@ func newWorld(t *testing.T) *world {
 // do applies a command of the office.
 func (w *world) do(c Command) shard.Result {
 	w.Helper()
-	out := shard.Result{Outcome: inventory.Outcome{Now: w.now}}
+	out := shard.Result{Outcome: inventory.Outcome{Now: w.s.Advance(w.now)}}
 	w.o.Apply(w.now, c, &out)
 	w.o.After(w.now)
 	w.check()
@@ -71,17 +72,36 @@ func (w *world) check() {
 	if w.o.Empty() {
 		return
 	}
+	if _, again := w.restore(nil); again.Digest() != w.o.Digest() || again.Digest() == 0 {
+		w.Fatalf("the digest is %x, and %x after a restore", w.o.Digest(), again.Digest())
+	}
+}
+
+// snapshot returns the snapshots of the seats and of the office, one behind the other.
+func (w *world) snapshot() []byte {
+	w.Helper()
 	var b bytes.Buffer
-	if _, err := w.o.Freeze().WriteTo(&b); err != nil {
+	_, seatsErr := w.s.Freeze().WriteTo(&b)
+	_, officeErr := w.o.Freeze().WriteTo(&b)
+	if err := errors.Join(seatsErr, officeErr); err != nil {
 		w.Fatal(err)
 	}
-	again, err := Restore(&b, w.s)
+	return b.Bytes()
+}
+
+// restore returns what a snapshot has. With an archive, events whose sales are over go there.
+func (w *world) restore(to shard.Archive) (*shard.State, *Office) {
+	w.Helper()
+	r := bytes.NewReader(w.snapshot())
+	s, err := shard.RestoreWith(r, to, 0)
 	if err != nil {
 		w.Fatal(err)
 	}
-	if again.Digest() != w.o.Digest() || again.Digest() == 0 {
-		w.Fatalf("the digest is %x, and %x after a restore", w.o.Digest(), again.Digest())
+	o, err := Restore(r, s)
+	if err != nil {
+		w.Fatal(err)
 	}
+	return s, o
 }
 
 func TestHoldsKeepTheSettingsTheyWereMadeWith(t *testing.T) {

@@ -2,10 +2,10 @@ package boxoffice
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
-	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -41,7 +41,7 @@ func (c *PayOrder) apply(o *Office, now int64, out *shard.Result) {
 		return
 	}
 	if o.seats.Pay(now, &c.Pay, out); out.Err == nil && !out.Replayed && !c.Order.IsZero() {
-		o.unpaid.add(o.gen, unpaidOrder{Event: c.Pay.Event, Checkout: out.Number, Until: endOfDay(now + unpaidKept), Order: c.Order})
+		o.unpaid.add(o.gen, unpaidOrder{Checkout: out.Number, Until: endOfDay(now + unpaidKept), Order: c.Order})
 	}
 }
 
@@ -71,103 +71,24 @@ func (c *ChangeOrder) apply(o *Office, now int64, out *shard.Result) {
 			out.Err = inventory.ErrUnknownBooking
 			return
 		}
-		r := o.orders.of(c.Event, c.Booking)
+		r := o.read(c.Event).orders.of(c.Booking)
 		next := r
 		if next.Order = c.Change.of(r.Order); !next.Order.Fits() {
 			out.Err = inventory.ErrBadRequest
 			return
 		}
 		if !next.Order.equal(&r.Order) {
-			o.orders.store(o.gen, next)
+			o.write(c.Event).orders.store(o.gen, next)
 			o.seats.NoteChange(now, c.Event, c.Booking, inventory.ChangeDetails, nil)
 		}
 		out.Number = c.Booking
 	})
 }
 
-// Kinds of frames. Numbers are in snapshots: they never change.
-const (
-	frameUnpaidOrders frame.Kind = 8
-	frameOrders       frame.Kind = 9
-)
-
-const (
-	day = 24 * 3_600_000 // ms
-	// unpaidKept is how long the order of a checkout that has made no booking is kept, because its money may come late.
-	unpaidKept = 30 * day
-)
-
-// endOfDay returns the next multiple of a day, so that many records are due together.
-func endOfDay(at int64) int64 { return (at/day + 1) * day }
-
-// unpaidOrder is the order of a checkout that has made no booking yet. The zero value has made one, or was given up.
-type unpaidOrder struct {
-	Event    uint32
-	Checkout uint32
-	Until    int64 // when it is removed, unix ms
-	Order    Order
-}
-
-// Fields lists the fields of the record.
-func (r *unpaidOrder) Fields(f *fields.Fields) {
-	f.U32(&r.Event)
-	f.U32(&r.Checkout)
-	f.I64(&r.Until)
-	r.Order.list(f)
-}
-
-func (r *unpaidOrder) keptUntil() int64 { return r.Until }
-
-// unpaidOrders has the orders of checkouts that have made no booking yet. Records are forgotten by the page, and a page may
-// take long to fill. So this ledger empties its records as soon as they are due: they have people's names.
-type unpaidOrders struct {
-	*ledger[unpaidOrder, *unpaidOrder]
-	byCheckout map[uint32]uint32 // record numbers
-	next       int64             // no record has to be emptied earlier, unix ms
-}
-
-func (u *unpaidOrders) init() {
-	u.byCheckout, u.next = make(map[uint32]uint32), never
-	u.ledger = newLedger(frameUnpaidOrders, func(n uint32, r *unpaidOrder) {
-		if r.Checkout != 0 {
-			u.byCheckout[r.Checkout], u.next = n, min(u.next, r.Until)
-		}
-	}, nil)
-}
-
-// take returns the order of a checkout, and empties its record.
-func (u *unpaidOrders) take(gen uint64, checkout uint32) (r unpaidOrder, ok bool) {
-	n := u.byCheckout[checkout]
-	if n == 0 || checkout == 0 {
-		return r, false
-	}
-	r = *u.get(n)
-	u.put(gen, n, unpaidOrder{})
-	delete(u.byCheckout, checkout)
-	return r, true
-}
-
-func (u *unpaidOrders) due() int64 { return min(u.next, u.ledger.due()) }
-
-// empty empties all records that are due.
-func (u *unpaidOrders) empty(gen uint64, now int64) {
-	if u.next > now {
-		return
-	}
-	u.next = never
-	for checkout, n := range u.byCheckout {
-		if until := u.get(n).Until; until > now {
-			u.next = min(u.next, until)
-		} else {
-			u.take(gen, checkout)
-		}
-	}
-}
-
 // orderRecord is the order of a booking.
 type orderRecord struct {
-	Event, Booking uint32
-	Order          Order
+	Booking uint32
+	Order   Order
 	// Of an imported booking:
 	Imported bool
 	BookedAt int64 // in the other system, unix ms
@@ -175,7 +96,6 @@ type orderRecord struct {
 
 // Fields lists the fields of the record.
 func (r *orderRecord) Fields(f *fields.Fields) {
-	f.U32(&r.Event)
 	f.U32(&r.Booking)
 	r.Order.list(f)
 	f.Bool(&r.Imported)
@@ -184,51 +104,71 @@ func (r *orderRecord) Fields(f *fields.Fields) {
 
 func (r *orderRecord) keptUntil() int64 { return never }
 
-// orders has the orders of bookings.
+// orders has the orders of an event's bookings.
 type orders struct {
 	*ledger[orderRecord, *orderRecord]
-	byBooking map[OrderAt]uint32 // record numbers
+	byBooking map[uint32]uint32 // record numbers
 	words     wordIndex
 }
 
 func (s *orders) init() {
-	s.byBooking, s.words = make(map[OrderAt]uint32), newWordIndex()
+	s.byBooking, s.words = make(map[uint32]uint32), newWordIndex()
 	s.ledger = newLedger(frameOrders, func(n uint32, r *orderRecord) {
-		s.byBooking[OrderAt{r.Event, r.Booking}] = n
+		s.byBooking[r.Booking] = n
 		for w := range r.Order.words() {
-			s.words.add(w, n)
+			s.words.add(w, r.Booking)
 		}
 	}, nil)
 }
 
 // of returns a copy of a booking's record, which may be new.
-func (s *orders) of(event, booking uint32) orderRecord {
-	if r := s.get(s.byBooking[OrderAt{event, booking}]); r != nil {
+func (s *orders) of(booking uint32) orderRecord {
+	if r := s.get(s.byBooking[booking]); r != nil {
 		return *r
 	}
-	return orderRecord{Event: event, Booking: booking}
+	return orderRecord{Booking: booking}
 }
 
 func (s *orders) store(gen uint64, r orderRecord) {
-	n := s.byBooking[OrderAt{r.Event, r.Booking}]
+	n := s.byBooking[r.Booking]
 	if n == 0 {
 		s.add(gen, r)
 		return
 	}
 	for w := range s.get(n).Order.words() {
-		s.words.remove(w, n)
+		s.words.remove(w, r.Booking)
 	}
 	s.put(gen, n, r)
 }
 
-// noteSale gives a booking the order that its checkout had. After late money the checkout's hold is another one than the
+// moveNames gives the names on a booking's seats to the seats that it gets for them. Places in areas have no names.
+func (s *orders) moveNames(gen uint64, booking uint32, pairs []Pair) {
+	r := s.of(booking)
+	var names []SeatName
+	for _, n := range r.Order.Names {
+		if i := slices.IndexFunc(pairs, func(p Pair) bool { return p.From == n.Seat }); i >= 0 {
+			n.Seat = pairs[i].To
+		} else if slices.ContainsFunc(pairs, func(p Pair) bool { return p.To == n.Seat }) {
+			continue // the name is of an earlier time when the booking had this seat
+		}
+		if _, _, inArea := inventory.SplitCode(n.Seat); !inArea {
+			names = append(names, n)
+		}
+	}
+	if slices.SortFunc(names, CompareSeats); !slices.Equal(names, r.Order.Names) {
+		r.Order.Names = names
+		s.store(gen, r)
+	}
+}
+
+// storeOrder gives a booking the order that its checkout had. After late money the checkout's hold is another one than the
 // hold that was sold, so only the checkout's number tells.
-func (o *Office) noteSale(sale shard.Sale) {
+func (o *Office) storeOrder(sale shard.Sale) {
 	if len(o.unpaid.byCheckout) == 0 || !o.seats.BookingIsShown(sale.Event, sale.Booking) {
 		return
 	}
 	if r, ok := o.unpaid.take(o.gen, o.seats.Event(sale.Event).Booking(sale.Booking).Checkout); ok {
-		o.orders.store(o.gen, orderRecord{Event: sale.Event, Booking: sale.Booking, Order: r.Order})
+		o.write(sale.Event).orders.store(o.gen, orderRecord{Booking: sale.Booking, Order: r.Order})
 	}
 }
 
@@ -241,19 +181,29 @@ type OrderInfo struct {
 
 // Order returns the order of a booking; the zero value: it has none. Callers must not change its lists. It is a read.
 func (o *Office) Order(event, booking uint32) OrderInfo {
-	r := o.orders.of(event, booking)
+	r := o.read(event).orders.of(booking)
 	return OrderInfo{r.Order, r.Imported, r.BookedAt}
 }
 
-func (o *Office) checkOrders() error {
-	for n, r := range o.orders.all() {
-		if !o.seats.BookingIsShown(r.Event, r.Booking) || o.orders.byBooking[OrderAt{r.Event, r.Booking}] != n || !r.Order.Fits() {
-			return fmt.Errorf("order %d is of booking %d of event %d", n, r.Booking, r.Event)
-		}
+// NameOn returns the name of who will use a ticket; empty: it has none. A booking over several events has its names with the first
+// event, so they are not found if that is in another group. It is a read.
+func (o *Office) NameOn(t TicketRef) string {
+	lead, part := OrderAt{t.Event, t.Booking}, 0
+	if b, ok := o.seats.Bundle(o.seats.Event(t.Event).Booking(t.Booking).Bundle); ok && b.Home == 0 {
+		lead = OrderAt{b.Parts[0].Event, b.Parts[0].Booking}
+		part = slices.IndexFunc(b.Parts, func(p shard.Part) bool { return p.Event == t.Event && p.Booking == t.Booking })
 	}
-	for n, r := range o.unpaid.all() {
-		if r.Checkout != 0 && (o.unpaid.byCheckout[r.Checkout] != n || r.Until < o.unpaid.next) {
-			return fmt.Errorf("unpaid order %d is of checkout %d until %d, and the next one ends at %d", n, r.Checkout, r.Until, o.unpaid.next)
+	names := o.Order(lead.Event, lead.Booking).Names
+	if i, ok := slices.BinarySearchFunc(names, SeatName{Part: uint32(part), Seat: t.Code}, CompareSeats); ok {
+		return names[i].Name
+	}
+	return ""
+}
+
+func (s *orders) check(e *inventory.Event) error {
+	for n, r := range s.all() {
+		if !hasBooking(e, r.Booking) || s.byBooking[r.Booking] != n || !r.Order.Fits() {
+			return fmt.Errorf("order %d is of booking %d", n, r.Booking)
 		}
 	}
 	return nil

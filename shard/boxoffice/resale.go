@@ -3,6 +3,7 @@ package boxoffice
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/usherhq/usher/shard"
@@ -24,14 +25,9 @@ var ErrNotForResale = errors.New("usher: the seat is not for resale by this book
 type GiveBack struct {
 	Event   uint32
 	Booking uint32
-	Places  []PaidPlace // 1…seating.MaxSeatsPerHold, ascending by Seat
+	Seats   []uint32 // as in shard.Hold
+	Has     []Place  // all that the booking has, by the terms of its hold; not used if the office has a list of its own
 	Key     inventory.Key
-}
-
-// PaidPlace is a seat or a place that a buyer gives back.
-type PaidPlace struct {
-	Seat uint32 // or inventory.AreaCode(area, 1)
-	Paid int64  // what goes back once it is sold, minor units
 }
 
 // Number is the number of the command.
@@ -41,61 +37,68 @@ func (*GiveBack) Number() uint8 { return 37 }
 func (c *GiveBack) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
-	fields.List(f, &c.Places, seating.MaxSeatsPerHold, func(f *fields.Fields, p *PaidPlace) {
-		f.U32(&p.Seat)
-		f.I64(&p.Paid)
-	})
+	f.U32s(&c.Seats, seating.MaxSeatsPerHold)
+	listPlaces(f, &c.Has)
 	key(f, &c.Key)
 }
 
-// seats returns the places as a booking lists them, with the places of an area in one code.
-func (c *GiveBack) seats() (codes []uint32, ok bool) {
-	for _, p := range c.Places {
-		no, n, places := inventory.SplitCode(p.Seat)
-		if p.Paid < 0 || places && n != 1 {
-			return nil, false
-		}
-		if last := len(codes) - 1; places && last >= 0 {
-			if before, count, area := inventory.SplitCode(codes[last]); area && before == no {
-				codes[last] = inventory.AreaCode(no, count+1)
-				continue
-			}
-		}
-		codes = append(codes, p.Seat)
-	}
-	return codes, true
-}
-
-// apply puts all of the places on sale, or none. out.Number is the booking.
+// apply puts all of the seats on sale, or none. out.Number is the booking. The error is ErrBookingChanged if the booking has
+// other places than c.Has, and ErrAlreadyCheckedIn, with the check-in as out.Number, if somebody has come in with a ticket.
 func (c *GiveBack) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
-		codes, ok := c.seats()
-		var left []uint32
-		switch {
-		case !ok:
-			out.Err = inventory.ErrBadRequest
-		case !o.seats.BookingIsShown(c.Event, c.Booking):
-			out.Err = inventory.ErrUnknownBooking
-		case e.Booking(c.Booking).Bundle != 0:
-			out.Err = inventory.ErrBadRequest
-		case e.SaleOver(now):
-			out.Err = inventory.ErrSaleOver
-		default:
-			out.Err = e.CheckSeats(codes, seating.MaxSeatsPerHold)
-		}
-		if out.Err != nil {
+		if out.Err = c.refuse(o, now, e); out.Err != nil {
 			return
 		}
-		if left, ok = inventory.Without(e.BookingSeats(c.Booking), codes); !ok || e.Booking(c.Booking).State != inventory.BookingBooked {
-			out.Err = inventory.ErrNotOfBooking
+		has, listed := o.Places(c.Event, c.Booking)
+		if !listed {
+			has = c.Has
+		}
+		if !slices.Equal(seatsOf(has), e.BookingSeats(c.Booking)) {
+			out.Err = ErrBookingChanged
 			return
 		}
-		for _, p := range c.Places {
-			o.resale.add(o.gen, resaleRecord{Event: c.Event, Booking: c.Booking, Seat: p.Seat, Paid: p.Paid, GivenAt: now, Status: ResaleOpen})
+		left, _ := inventory.Without(e.BookingSeats(c.Booking), c.Seats)
+		var kept, given []Place
+		for _, p := range has {
+			if hasPlace(left, p.Seat) {
+				kept = append(kept, p)
+				continue
+			}
+			if n := o.read(c.Event).checkins.byTicket[TicketRef{c.Event, c.Booking, p.Seat}]; n != 0 {
+				out.Number, out.Err = n, ErrAlreadyCheckedIn
+				return
+			}
+			p.Seat = onePlace(p.Seat)
+			given = append(given, p)
 		}
-		o.seats.GiveBack(now, c.Event, c.Booking, codes, left)
+		f := o.write(c.Event)
+		for _, p := range given {
+			f.resale.add(o.gen, Resale{Booking: c.Booking, Place: p, GivenAt: now, Status: ResaleOpen})
+		}
+		f.paid.setPlaces(o.gen, c.Booking, kept)
+		o.seats.GiveBack(now, c.Event, c.Booking, c.Seats, left)
 		out.Number = c.Booking
 	})
+}
+
+func (c *GiveBack) refuse(o *Office, now int64, e *inventory.Event) error {
+	switch {
+	case !o.seats.BookingIsShown(c.Event, c.Booking):
+		return inventory.ErrUnknownBooking
+	case e.Booking(c.Booking).Bundle != 0, slices.ContainsFunc(c.Has, func(p Place) bool { return p.Amount < 0 }):
+		return inventory.ErrBadRequest
+	case e.SaleOver(now):
+		return inventory.ErrSaleOver
+	case o.moves.open[bookingRef{c.Event, c.Booking}] != 0:
+		return shard.ErrPaymentOpen
+	}
+	if err := e.CheckSeats(c.Seats, seating.MaxSeatsPerHold); err != nil {
+		return err
+	}
+	if _, ok := inventory.Without(e.BookingSeats(c.Booking), c.Seats); !ok || e.Booking(c.Booking).State != inventory.BookingBooked {
+		return inventory.ErrNotOfBooking
+	}
+	return nil
 }
 
 // TakeBack gives seats that were given back, and are not sold yet, to their booking again.
@@ -125,10 +128,11 @@ func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
 			out.Err = inventory.ErrUnknownBooking
 			return
 		}
-		open := o.openResales(c.Event, c.Booking)
+		open := o.read(c.Event).resale.openOf(c.Booking)
+		unsold := o.read(c.Event).resale.seatsOf(open)
 		seats := c.Seats
 		if len(seats) == 0 {
-			seats = o.codesOf(open)
+			seats = unsold
 		}
 		if len(seats) == 0 {
 			return // all of them are sold, or were taken back before
@@ -136,86 +140,65 @@ func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
 		if out.Err = e.CheckSeats(seats, seating.MaxSeatsPerHold); out.Err != nil {
 			return
 		}
-		if _, ok := inventory.Without(o.codesOf(open), seats); !ok || e.Booking(c.Booking).State != inventory.BookingBooked {
+		if _, ok := inventory.Without(unsold, seats); !ok || e.Booking(c.Booking).State != inventory.BookingBooked {
 			out.Err = ErrNotForResale
 			return
 		}
+		if out.Err = o.refuseNewHold(e, c.Booking); out.Err != nil {
+			return
+		}
 		o.seats.EndLapsed(now, c.Event)
-		e = o.seats.Own(c.Event)
-		if out.Conflicts = e.HeldOf(seats, out.Conflicts); len(out.Conflicts) > 0 {
+		if out.Conflicts = o.seats.Event(c.Event).HeldOf(seats, out.Conflicts); len(out.Conflicts) > 0 {
 			out.Err = inventory.ErrSeatsUnavailable
 			return
 		}
+		f := o.write(c.Event)
+		has, _ := o.Places(c.Event, c.Booking)
 		for _, seat := range seats {
-			o.endResales(now, open, seat)
+			for _, p := range f.resale.takeBack(o.gen, now, open, seat) {
+				has, _ = WithPlace(has, p)
+			}
 		}
+		f.paid.setPlaces(o.gen, c.Booking, has)
 		o.seats.TakeBack(now, c.Event, c.Booking, seats)
 		out.Number = c.Booking
 	})
 }
 
-// endResales marks a seat, or so many places in an area, as taken back.
-func (o *Office) endResales(now int64, open []uint32, seat uint32) {
-	one, count := seat, uint32(1)
-	if no, n, places := inventory.SplitCode(seat); places {
-		one, count = inventory.AreaCode(no, 1), n
-	}
-	for _, n := range slices.Backward(open) { // the last place that was given back has the worst chance to be sold
-		if r := *o.resale.get(n); r.Seat == one && count > 0 {
-			r.Status, r.EndedAt = ResaleTakenBack, now
-			o.resale.put(o.gen, n, r)
-			count--
-		}
-	}
-}
-
-// codesOf returns the seats of records as a booking lists them.
-func (o *Office) codesOf(records []uint32) (codes []uint32) {
-	for _, n := range records {
-		codes = inventory.Union(codes, []uint32{o.resale.get(n).Seat})
-	}
-	return codes
-}
-
-// openResales returns the records of what a booking has given back and nobody has bought, in the order in which it was given.
-func (o *Office) openResales(event, booking uint32) (open []uint32) {
-	for _, n := range o.resale.byBooking[bookingRef{event, booking}] {
-		if o.resale.get(n).Status == ResaleOpen {
-			open = append(open, n)
-		}
-	}
-	return open
-}
-
 // noteResold refunds the money for seats that were given back, when a booking takes them.
-func (o *Office) noteResold(now int64, event uint32, seats []uint32) {
+func (o *Office) noteResold(now int64, f *file, seats []uint32) {
+	if len(f.resale.open) == 0 {
+		return
+	}
+	e := o.seats.Event(f.event)
 	for _, seat := range seats {
-		no, _, places := inventory.SplitCode(seat)
-		if !places {
-			if open := o.resale.open[seatRef{event, seat}]; len(open) > 0 {
-				o.resell(now, open[0])
+		var unsold []uint32
+		for _, n := range slices.Clone(f.resale.open[onePlace(seat)]) {
+			if e.Booking(f.resale.get(n).Booking).State == inventory.BookingBooked {
+				unsold = append(unsold, n)
+			} else {
+				o.resell(now, f, n) // the place is the organizer's again
 			}
-			continue
 		}
-		place := seatRef{event, inventory.AreaCode(no, 1)}
-		for open := o.resale.open[place]; len(open) > 0; open = o.resale.open[place] {
-			a := o.seats.Event(event).Area(int(no))
-			if r := o.resale.get(open[0]); uint32(len(open)) <= a.Capacity-a.Booked && o.seats.Event(event).Booking(r.Booking).State == inventory.BookingBooked {
-				break
-			}
-			o.resell(now, open[0])
+		left := 0
+		if no, _, inArea := inventory.SplitCode(seat); inArea {
+			a := e.Area(int(no))
+			left = int(a.Capacity - a.Booked)
+		}
+		for _, n := range unsold[:max(len(unsold)-left, 0)] {
+			o.resell(now, f, n)
 		}
 	}
 }
 
 // resell ends a resale because its seat is sold. A booking that was cancelled meanwhile has all its money already.
-func (o *Office) resell(now int64, n uint32) {
-	r := *o.resale.get(n)
+func (o *Office) resell(now int64, f *file, n uint32) {
+	r := *f.resale.get(n)
 	r.Status, r.EndedAt = ResaleSold, now
-	if o.seats.Event(r.Event).Booking(r.Booking).State == inventory.BookingBooked {
-		r.Refunded = o.seats.RefundResold(now, r.Event, r.Booking, r.Paid)
+	if o.seats.Event(f.event).Booking(r.Booking).State == inventory.BookingBooked {
+		r.Refunded = o.seats.RefundResold(now, f.event, r.Booking, r.Amount)
 	}
-	o.resale.put(o.gen, n, r)
+	f.resale.put(o.gen, n, r)
 }
 
 // ResaleStatus says what has become of a seat that was given back for resale.
@@ -230,109 +213,108 @@ const (
 
 // Resale is a seat, or a place in an area, that was given back for resale.
 type Resale struct {
-	Seat     uint32 // or inventory.AreaCode(area, 1)
-	Paid     int64  // what goes back once it is sold, minor units
-	Refunded int64  // what has gone back, or is on its way
-	Status   ResaleStatus
+	Booking  uint32
+	Place          // its Amount goes back once it is sold; a place in an area has the ordinal 1
+	Refunded int64 // what has gone back, or is on its way
 	GivenAt  int64 // unix ms
 	EndedAt  int64 // unix ms; 0: it is on sale
-}
-
-// Resales returns what a booking has given back for resale, in the order in which it was given. It is a read.
-func (o *Office) Resales(event, booking uint32) (all []Resale) {
-	for _, n := range o.resale.byBooking[bookingRef{event, booking}] {
-		r := o.resale.get(n)
-		all = append(all, Resale{Seat: r.Seat, Paid: r.Paid, Refunded: r.Refunded, Status: r.Status, GivenAt: r.GivenAt, EndedAt: r.EndedAt})
-	}
-	return all
-}
-
-// IsForResale reports whether a free seat still belongs to a buyer who has given it back. It is a read.
-func (o *Office) IsForResale(event, seat uint32) bool {
-	return len(o.resale.open[seatRef{event, seat}]) > 0
-}
-
-// resaleRecord is one seat or place that was given back.
-type resaleRecord struct {
-	Event, Booking uint32
-	Seat           uint32 // or inventory.AreaCode(area, 1)
-	Paid           int64
-	Refunded       int64
-	GivenAt        int64 // unix ms
-	EndedAt        int64 // unix ms; 0: it is on sale
-	Status         ResaleStatus
+	Status   ResaleStatus
 }
 
 // Fields lists the fields of the record.
-func (r *resaleRecord) Fields(f *fields.Fields) {
-	f.U32(&r.Event)
+func (r *Resale) Fields(f *fields.Fields) {
 	f.U32(&r.Booking)
-	f.U32(&r.Seat)
-	for _, v := range [...]*int64{&r.Paid, &r.Refunded, &r.GivenAt, &r.EndedAt} {
-		f.I64(v)
-	}
+	r.Place.list(f)
+	f.I64(&r.Refunded)
+	f.I64(&r.GivenAt)
+	f.I64(&r.EndedAt)
 	fields.Enum(f, &r.Status, ResaleTakenBack)
 }
 
-func (r *resaleRecord) keptUntil() int64 {
+func (r *Resale) keptUntil() int64 {
 	if r.Status == ResaleTakenBack {
 		return r.EndedAt + inventory.Retention
 	}
 	return never
 }
 
-type bookingRef struct{ event, booking uint32 }
+// Resales returns what a booking has given back for resale, in the order in which it was given. It is a read.
+func (o *Office) Resales(event, booking uint32) (all []Resale) {
+	t := &o.read(event).resale
+	for _, n := range t.byBooking[booking] {
+		all = append(all, *t.get(n))
+	}
+	return all
+}
 
-type seatRef struct{ event, seat uint32 }
-
-// resale has the seats that were given back.
+// resale has the seats of an event that were given back.
 type resale struct {
-	*ledger[resaleRecord, *resaleRecord]
-	byBooking map[bookingRef][]uint32 // ascending, like the lists of open
-	open      map[seatRef][]uint32    // on sale; a seat has at most one, a place in an area any number
+	*ledger[Resale, *Resale]
+	byBooking map[uint32][]uint32 // record numbers, ascending
+	open      map[uint32][]uint32 // likewise those on sale, by Place.Seat: a seat has at most one, an area any number
 }
 
 func (t *resale) init() {
-	t.byBooking, t.open = make(map[bookingRef][]uint32), make(map[seatRef][]uint32)
-	t.ledger = newLedger(frameResale, func(n uint32, r *resaleRecord) {
-		addTo(t.byBooking, bookingRef{r.Event, r.Booking}, n)
+	t.byBooking, t.open = make(map[uint32][]uint32), make(map[uint32][]uint32)
+	t.ledger = newLedger(frameResale, func(n uint32, r *Resale) {
+		addTo(t.byBooking, r.Booking, n)
 		if r.Status == ResaleOpen {
-			addTo(t.open, seatRef{r.Event, r.Seat}, n)
+			addTo(t.open, r.Seat, n)
 		} else {
-			removeFrom(t.open, seatRef{r.Event, r.Seat}, n)
+			removeFrom(t.open, r.Seat, n)
 		}
-	}, func(n uint32, r *resaleRecord) { removeFrom(t.byBooking, bookingRef{r.Event, r.Booking}, n) })
+	}, func(n uint32, r *Resale) { removeFrom(t.byBooking, r.Booking, n) })
 }
 
-// addTo adds a number to one of the ascending lists of an index, unless it is in it.
-func addTo[K comparable](index map[K][]uint32, k K, n uint32) {
-	if i, ok := slices.BinarySearch(index[k], n); !ok {
-		index[k] = slices.Insert(index[k], i, n)
+// openOf returns the records of what a booking has given back and nobody has bought, in the order in which it was given.
+func (t *resale) openOf(booking uint32) []uint32 {
+	return slices.DeleteFunc(slices.Clone(t.byBooking[booking]), func(n uint32) bool { return t.get(n).Status != ResaleOpen })
+}
+
+// seatsOf returns the seats of records as a booking lists them.
+func (t *resale) seatsOf(records []uint32) (codes []uint32) {
+	for _, n := range records {
+		codes = inventory.Union(codes, []uint32{t.get(n).Seat})
 	}
+	return codes
 }
 
-// removeFrom removes a number from one of the lists of an index, and a list that is then empty from the index.
-func removeFrom[K comparable](index map[K][]uint32, k K, n uint32) {
-	list := index[k]
-	i, ok := slices.BinarySearch(list, n)
-	switch {
-	case !ok:
-	case len(list) == 1:
-		delete(index, k)
-	default:
-		index[k] = slices.Delete(list, i, i+1)
+// unsold returns all seats and places that their buyers can still take back, as in shard.Hold.
+func (t *resale) unsold(e *inventory.Event) (codes []uint32) {
+	for _, one := range slices.Sorted(maps.Keys(t.open)) {
+		codes = append(codes, t.seatsOf(slices.DeleteFunc(slices.Clone(t.open[one]), func(n uint32) bool {
+			return e.Booking(t.get(n).Booking).State != inventory.BookingBooked
+		}))...)
 	}
+	return codes
 }
 
-// checkResale verifies that what is for resale was not sold, and belongs to a booking.
-func (o *Office) checkResale() error {
-	for n, r := range o.resale.all() {
-		e := o.seats.Event(r.Event)
-		if e == nil || r.Booking == 0 || r.Booking > e.Bookings() || r.Status == 0 || r.Refunded > r.Paid || (r.EndedAt == 0) != (r.Status == ResaleOpen) {
-			return fmt.Errorf("resale %d is of booking %d of event %d, in state %d", n, r.Booking, r.Event, r.Status)
+// takeBack marks a seat, or so many places in an area, as taken back, and returns them. open has their records, among others.
+func (t *resale) takeBack(gen uint64, now int64, open []uint32, seat uint32) (taken []Place) {
+	count := int(inventory.People([]uint32{seat}))
+	for _, n := range slices.Backward(open) { // the last place that was given back has the worst chance to be sold
+		if r := *t.get(n); r.Seat == onePlace(seat) && len(taken) < count {
+			r.Status, r.EndedAt = ResaleTakenBack, now
+			t.put(gen, n, r)
+			taken = append(taken, r.Place)
 		}
-		if _, _, places := inventory.SplitCode(r.Seat); !places && r.Status == ResaleOpen && (e.Status(r.Seat) == inventory.Booked || o.resale.open[seatRef{r.Event, r.Seat}][0] != n) {
-			return fmt.Errorf("seat %d of event %d is for resale by booking %d, but is sold", r.Seat, r.Event, r.Booking)
+	}
+	slices.Reverse(taken) // so that places which were given back together get their tickets again
+	return taken
+}
+
+// check verifies that what is for resale was not sold, and belongs to a booking.
+func (t *resale) check(e *inventory.Event) error {
+	for n, r := range t.all() {
+		if !hasBooking(e, r.Booking) || r.Status == 0 || r.Refunded > r.Amount || (r.EndedAt == 0) != (r.Status == ResaleOpen) {
+			return fmt.Errorf("resale %d is of booking %d, in state %d", n, r.Booking, r.Status)
+		}
+		no, _, inArea := inventory.SplitCode(r.Seat)
+		if inArea && int(no) >= e.Areas() || !inArea && r.Seat >= e.Seats() {
+			return fmt.Errorf("resale %d is of the unknown seat %d", n, r.Seat)
+		}
+		if !inArea && r.Status == ResaleOpen && (e.Status(r.Seat) == inventory.Booked || t.open[r.Seat][0] != n) {
+			return fmt.Errorf("seat %d is for resale by booking %d, but is sold", r.Seat, r.Booking)
 		}
 	}
 	return nil

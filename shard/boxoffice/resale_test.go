@@ -1,7 +1,6 @@
 package boxoffice
 
 import (
-	"bytes"
 	"errors"
 	"slices"
 	"testing"
@@ -15,7 +14,12 @@ func (w *world) giveBack(booking uint32, seats ...uint32) shard.Result {
 	w.Helper()
 	c := GiveBack{Event: 1, Booking: booking}
 	for _, seat := range seats {
-		c.Places = append(c.Places, PaidPlace{seat, 1000})
+		c.Seats = inventory.Union(c.Seats, []uint32{seat})
+	}
+	for _, code := range w.s.Event(1).BookingSeats(booking) {
+		for range inventory.People([]uint32{code}) {
+			c.Has, _ = WithPlace(c.Has, Place{Seat: code, Amount: 1000})
+		}
 	}
 	return w.do(&c)
 }
@@ -56,24 +60,10 @@ func TestMoneyGoesBackWhenTheSeatIsSold(t *testing.T) {
 	}
 }
 
-// restored returns the seats that a snapshot of the present ones has.
-func (w *world) restored() *shard.State {
-	w.Helper()
-	var b bytes.Buffer
-	if _, err := w.s.Freeze().WriteTo(&b); err != nil {
-		w.Fatal(err)
-	}
-	s, err := shard.Restore(&b)
-	if err != nil {
-		w.Fatal(err)
-	}
-	return s
-}
-
 func TestBookingWithoutSeatsIsInSnapshots(t *testing.T) {
 	w := newHall(t, inventory.Rules{})
 	w.giveBack(1, 0)
-	s := w.restored()
+	s, _ := w.restore(nil)
 	if s.Digest() != w.s.Digest() || len(s.Event(1).BookingSeats(1)) != 0 || s.Event(1).Booking(1).State != inventory.BookingBooked {
 		t.Errorf("restored as %+v", s.Event(1).Booking(1))
 	}
@@ -131,7 +121,7 @@ func TestSeatsForResaleGoToTheWaitingListFirst(t *testing.T) {
 	ann := w.join("ann", Wish{Quantity: 1, Category: 1})
 	w.giveBack(1, 0)
 	w.want("a seat was given back", map[uint32]PartyStatus{ann: PartyOffered})
-	p, _ := w.o.Party(ann)
+	p, _ := w.o.Party(1, ann)
 	w.book(p.Hold)
 	if w.refunds(1) != 1000 {
 		t.Errorf("%d goes back, want 1000", w.refunds(1))

@@ -2,6 +2,7 @@ package boxoffice
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
@@ -59,10 +60,10 @@ func (c *ChangeEvent) Fields(f *fields.Fields) {
 // IfVersion; out.Count is then their version. Settings of a cancelled event stay as they are.
 func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
-		r := o.settings.of(c.Event)
+		r := o.read(c.Event).cover.settings
 		out.Count = r.version()
 		switch {
-		case o.cancelled.of(c.Event) != nil:
+		case o.isCancelled(c.Event):
 			out.Err = ErrEventCancelled
 		case !c.Rules.Valid() || c.Rules.Gated != e.Rules().Gated || c.OffsaleAt < 0:
 			out.Err = inventory.ErrBadRequest
@@ -72,20 +73,26 @@ func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 		case c.Priced && !r.keep(e):
 			out.Err = ErrTooManySettings
 		default:
-			r.Changes++
-			out.Count = r.version()
-			o.settings.store(o.gen, r)
 			e.ChangeSettings(c.Meta, c.OnsaleAt, c.OffsaleAt, c.Rules)
 			e.ChangeChannels(c.Channels)
-			o.changed = append(o.changed, c.Event)
-			o.seats.TellNews(now, c.Event, inventory.NewsEventChanged, 0)
+			out.Count = o.noteNewSettings(now, c.Event, r)
 		}
 	})
 }
 
-// settingsRecord is what the office keeps about the settings of an event that were changed.
-type settingsRecord struct {
-	Event   uint32
+// noteNewSettings counts a change of an event's settings, tells everybody of it, and returns the new version.
+func (o *Office) noteNewSettings(now int64, event uint32, r settings) uint32 {
+	f := o.write(event)
+	r.Changes++
+	f.setCover(cover{r, f.cover.cancellation})
+	o.changed = append(o.changed, event)
+	o.seats.TellNews(now, event, inventory.NewsEventChanged, 0)
+	o.seats.Own(event).NoteFreed() // free seats may suit a waiting party now, under other limits or in a sale that goes on again
+	return r.version()
+}
+
+// settings is what the office keeps about the changes of an event's settings.
+type settings struct {
 	Changes uint32 // how often they were changed
 	Past    []PastSettings
 }
@@ -98,9 +105,7 @@ type PastSettings struct {
 	Plan     [32]byte
 }
 
-// Fields lists the fields of the record.
-func (r *settingsRecord) Fields(f *fields.Fields) {
-	f.U32(&r.Event)
+func (r *settings) list(f *fields.Fields) {
 	f.U32(&r.Changes)
 	fields.List(f, &r.Past, MaxPastSettings, func(f *fields.Fields, p *PastSettings) {
 		f.U32(&p.LastHold)
@@ -110,14 +115,12 @@ func (r *settingsRecord) Fields(f *fields.Fields) {
 	})
 }
 
-func (r *settingsRecord) keptUntil() int64 { return never }
-
 // version is 1 for the settings that an event was created with.
-func (r *settingsRecord) version() uint32 { return r.Changes + 1 }
+func (r *settings) version() uint32 { return r.Changes + 1 }
 
 // keep adds the event's present settings to the past ones, unless no hold was made with them. It returns false if there is
 // no room.
-func (r *settingsRecord) keep(e *inventory.Event) bool {
+func (r *settings) keep(e *inventory.Event) bool {
 	before := uint32(0)
 	if n := len(r.Past); n > 0 {
 		before = r.Past[n-1].LastHold
@@ -136,39 +139,34 @@ func (r *settingsRecord) keep(e *inventory.Event) bool {
 	return true
 }
 
-// settings has the settings of all events that were changed.
-type settings struct {
-	*ledger[settingsRecord, *settingsRecord]
-	byEvent map[uint32]uint32 // record numbers
-}
-
-func (s *settings) init() {
-	s.byEvent = make(map[uint32]uint32)
-	s.ledger = newLedger(frameSettings, func(n uint32, r *settingsRecord) { s.byEvent[r.Event] = n }, nil)
-}
-
-// of returns a copy of an event's record, which may be new.
-func (s *settings) of(event uint32) settingsRecord {
-	if r := s.get(s.byEvent[event]); r != nil {
-		return *r
+func (r *settings) check(e *inventory.Event) error {
+	for i := range r.Past {
+		if last := r.Past[i].LastHold; last > e.LastHold() || i > 0 && last <= r.Past[i-1].LastHold {
+			return fmt.Errorf("past settings %d end with hold %d", i, last)
+		}
 	}
-	return settingsRecord{Event: event}
-}
-
-func (s *settings) store(gen uint64, r settingsRecord) {
-	if n := s.byEvent[r.Event]; n != 0 {
-		s.put(gen, n, r)
-		return
-	}
-	s.add(gen, r)
+	return nil
 }
 
 // SettingsVersion returns the version of an event's settings. It begins at 1, and grows with each change. It is a read.
 func (o *Office) SettingsVersion(event uint32) uint32 {
-	r := o.settings.of(event)
-	return r.version()
+	switch s := o.shelf(event); {
+	case s.file != nil:
+		return s.file.cover.settings.version()
+	case s.archived != nil:
+		return s.archived.version
+	}
+	return 1
+}
+
+// NoteSettings adds to the result of a claim how often the settings of its event had been changed when it was granted, as
+// out.Count. The caller then knows the hold's price without another read. It is a read.
+func (o *Office) NoteSettings(event uint32, out *shard.Result) {
+	if out.Err == nil && !out.Replayed {
+		out.Count = o.SettingsVersion(event) - 1
+	}
 }
 
 // PastSettings returns the settings that an event had before and that holds were made with, the oldest first. Callers must
 // not change them. It is a read.
-func (o *Office) PastSettings(event uint32) []PastSettings { return o.settings.of(event).Past }
+func (o *Office) PastSettings(event uint32) []PastSettings { return o.read(event).cover.settings.Past }

@@ -2,26 +2,25 @@ package boxoffice
 
 import (
 	"errors"
-	"fmt"
 	"io"
-	"slices"
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// Kinds of frames. Numbers are in snapshots: they never change.
+// Kinds of frames, in the order in which a snapshot has them. The numbers never change.
 const (
-	frameHeader    frame.Kind = 1
-	frameTrailer   frame.Kind = 2
-	frameSettings  frame.Kind = 3
-	frameTerms     frame.Kind = 4
-	frameCancelled frame.Kind = 5
-	frameMoves     frame.Kind = 10
-	frameMoved     frame.Kind = 11
-	frameWaitlist  frame.Kind = 12
-	frameResale    frame.Kind = 13
-	frameCheckins  frame.Kind = 15
+	frameHeader       frame.Kind = 1
+	frameUnpaidOrders frame.Kind = 2
+	frameMoves        frame.Kind = 3
+	frameFile         frame.Kind = 4 // for each event with a file; its ledgers follow
+	frameTerms        frame.Kind = 5
+	frameOrders       frame.Kind = 6
+	framePaid         frame.Kind = 7
+	frameWaitlist     frame.Kind = 8
+	frameResale       frame.Kind = 9
+	frameCheckins     frame.Kind = 10
+	frameTrailer      frame.Kind = 255
 )
 
 // Magic is how an office's snapshot begins.
@@ -35,99 +34,132 @@ const maxFrame = 1 << 30
 // ErrBadSnapshot is wrapped by the errors of Restore, which say what is wrong and where.
 var ErrBadSnapshot = errors.New("usher: damaged snapshot of the box office")
 
-// Frozen is an office at one moment. One goroutine may read it and write it out while the original changes.
-type Frozen struct{ books []book }
-
-// Freeze copies only pointers: the data is shared, and copied before its next change.
-func (o *Office) Freeze() *Frozen {
-	o.gen++
-	z := &Frozen{}
-	for _, b := range o.books {
-		z.books = append(z.books, b.freeze())
-	}
-	return z
-}
+// ofGroup returns the ledgers that are in no file.
+func (o *Office) ofGroup() []book { return []book{o.unpaid.ledger, o.moves.ledger} }
 
 // Digest returns a hash that is equal for equal offices; 0 for an empty one.
-func (o *Office) Digest() uint64 { return digest(o.books) }
-
-func digest(books []book) (h uint64) {
-	for _, b := range books {
-		h = b.digest(h)
+func (o *Office) Digest() uint64 {
+	h := digestOf(0, o.ofGroup())
+	for _, s := range o.shelves {
+		switch {
+		case s.file != nil:
+			h = frame.Mix(h, s.file.digest())
+		case s.archived != nil:
+			h = frame.Mix(h, s.archived.digest)
+		}
 	}
 	return h
 }
 
-// WriteTo writes the snapshot. Equal offices produce the same bytes.
-func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
-	f := frame.NewWriter(w)
-	f.Begin(frameHeader)
-	f.Raw([]byte(Magic))
-	f.U16(snapshotVersion)
-	f.End()
-	for _, b := range z.books {
-		b.write(f)
-	}
-	f.Begin(frameTrailer)
-	f.U64(digest(z.books))
-	f.End()
-	return f.Written(), f.Err
+// Frozen is an office at one moment. One goroutine may read it and write it out while the original changes.
+type Frozen struct {
+	books  []book
+	files  []func(*frame.Writer) // each writes one
+	digest uint64
 }
 
-// Restore reads the office of a group with these seats. It reads nothing behind the snapshot.
-func Restore(r io.Reader, seats *shard.State) (*Office, error) {
-	f := frame.NewReader(r, maxFrame, ErrBadSnapshot)
-	if f.Read() != frameHeader || string(f.Take(len(Magic))) != Magic {
-		f.Fail("it does not begin with %s", Magic)
+// Freeze copies only pointers: the data is shared, and copied before its next change.
+func (o *Office) Freeze() *Frozen {
+	o.gen++
+	z := &Frozen{books: freezeAll(o.ofGroup()), digest: o.Digest()}
+	for event, s := range o.shelves {
+		switch {
+		case s.file != nil:
+			z.files = append(z.files, s.file.freeze().write)
+		case s.archived != nil:
+			id := o.seats.Facts(uint32(event)).ID
+			z.files = append(z.files, func(w *frame.Writer) { shard.CopyFrames(w, s.archived.stored, id) })
+		}
 	}
-	if v := f.U16(); f.Err == nil && v != snapshotVersion {
-		f.Fail("version %d, this program reads %d", v, snapshotVersion)
+	return z
+}
+
+// WriteTo writes the snapshot. Equal offices produce the same bytes.
+func (z *Frozen) WriteTo(to io.Writer) (int64, error) {
+	w := frame.NewWriter(to)
+	w.Begin(frameHeader)
+	w.Raw([]byte(Magic))
+	w.U16(snapshotVersion)
+	w.End()
+	for _, b := range z.books {
+		b.write(w)
 	}
-	f.Done()
+	for _, write := range z.files {
+		write(w)
+	}
+	w.Begin(frameTrailer)
+	w.U64(z.digest)
+	w.End()
+	return w.Written(), w.Err
+}
+
+// Restore reads the office of a group with these seats. It reads nothing behind the snapshot. The files of archived events go to
+// the archive one after the other, so that they are never in memory together.
+func Restore(from io.Reader, seats *shard.State) (*Office, error) {
+	r := frame.NewReader(from, maxFrame, ErrBadSnapshot)
+	if r.Read() != frameHeader || string(r.Take(len(Magic))) != Magic {
+		r.Fail("it does not begin with %s", Magic)
+	}
+	if v := r.U16(); r.Err == nil && v != snapshotVersion {
+		r.Fail("version %d, this program reads %d", v, snapshotVersion)
+	}
+	r.Done()
 	o := New(seats)
-	kind := f.Read()
-	for at := 0; f.Err == nil && kind != frameTrailer; {
-		next := slices.IndexFunc(o.books[at:], func(b book) bool { return b.frameKind() == kind })
-		if next < 0 {
-			f.Fail("a frame of kind %d out of order", kind)
-			break
-		}
-		at += next + 1
-		kind = o.books[at-1].read(f, o.gen)
+	kind := readAll(r, r.Read(), o.ofGroup(), o.gen)
+	for r.Err == nil && kind == frameFile {
+		kind = o.restoreFile(r)
 	}
-	want := f.U64()
-	f.Done()
-	if f.Err == nil && o.Digest() != want {
-		f.Fail("the digest is %016x, recomputed %016x", want, o.Digest())
+	if r.Err == nil && kind != frameTrailer {
+		r.Fail("a frame of kind %d out of order", kind)
 	}
-	if f.Err == nil {
-		if err := o.Check(); err != nil {
-			f.Fail("%v", err)
+	want := r.U64()
+	r.Done()
+	if r.Err == nil && o.Digest() != want {
+		r.Fail("the digest is %016x, recomputed %016x", want, o.Digest())
+	}
+	if r.Err == nil {
+		if err := o.checkGroup(); err != nil {
+			r.Fail("%v", err)
 		}
 	}
-	return o, f.Err
+	return o, r.Err
+}
+
+// restoreFile reads and checks a file whose first frame has already been read, and returns the kind of the next frame.
+func (o *Office) restoreFile(r *frame.Reader) frame.Kind {
+	f, next := readFile(r, o.gen)
+	if r.Err != nil {
+		return 0
+	}
+	if int(f.event) < len(o.shelves) {
+		r.Fail("the file of event %d comes after that of event %d", f.event, len(o.shelves)-1)
+		return 0
+	}
+	if err := o.checkFile(f); err != nil {
+		r.Fail("%v", err)
+		return 0
+	}
+	if o.shelve(f); o.mayLeave(f) {
+		if l := leaving(f); l.Store(o.seats.ArchiveTo()) == nil { // otherwise it stays in memory
+			o.Leave([]Leaving{l})
+		}
+	}
+	return next
 }
 
 // Check verifies every invariant and returns the first violation. It reads everything.
 func (o *Office) Check() error {
-	for _, b := range o.books {
-		if err := b.check(); err != nil {
+	for event, s := range o.shelves {
+		if s == (shelf{}) {
+			continue
+		}
+		if err := o.checkFile(o.read(uint32(event))); err != nil {
 			return err
 		}
 	}
-	return errors.Join(o.checkSettings(), o.checkTerms(), o.checkOrders(), o.checkCancelled(), o.checkMoves(), o.checkMoved(), o.checkWaitlist(), o.checkResale(), o.checkCheckins())
+	return o.checkGroup()
 }
 
-func (o *Office) checkSettings() error {
-	for n, r := range o.settings.all() {
-		if o.seats.Event(r.Event) == nil || o.settings.byEvent[r.Event] != n || r.Changes == 0 {
-			return fmt.Errorf("settings %d are of event %d, changed %d times, and that event has settings %d", n, r.Event, r.Changes, o.settings.byEvent[r.Event])
-		}
-		for i := range r.Past {
-			if last := r.Past[i].LastHold; last > o.seats.Event(r.Event).LastHold() || i > 0 && last <= r.Past[i-1].LastHold {
-				return fmt.Errorf("event %d: its past settings %d end with hold %d", r.Event, i, last)
-			}
-		}
-	}
-	return nil
+func (o *Office) checkGroup() error {
+	return errors.Join(checkAll(o.ofGroup()), o.unpaid.check(), o.checkMoves())
 }

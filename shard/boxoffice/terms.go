@@ -78,11 +78,20 @@ func (o *Office) Refuse(t *Terms) error {
 			return shard.ErrUnknownEvent
 		case e.Settings != 0 && e.Settings != o.SettingsVersion(e.Event):
 			return ErrSettingsChanged
-		case e.VoucherUses > 0 && o.terms.isUsedUp(e.Event, e.Voucher, e.VoucherUses):
+		case e.VoucherUses > 0 && o.read(e.Event).terms.isUsedUp(o.seats.Event(e.Event), e.Voucher, e.VoucherUses):
+			return ErrVoucherUsedUp
+		case o.VoucherIsGone(e.Event, e.Instead):
 			return ErrVoucherUsedUp
 		}
 	}
 	return nil
+}
+
+// VoucherIsGone implements shard.Office.
+func (o *Office) VoucherIsGone(event, hold uint32) bool {
+	kept := &o.read(event).terms
+	r := kept.of(hold)
+	return r != nil && r.VoucherUses > 0 && kept.isUsedUp(o.seats.Event(event), r.Voucher, r.VoucherUses)
 }
 
 // NoteTerms stores the terms of the holds that a claim was granted.
@@ -94,53 +103,67 @@ func (o *Office) NoteTerms(t *Terms, out *shard.Result) {
 	for _, g := range granted {
 		for i := range t.Events {
 			if e := &t.Events[i]; e.Event == g.Event {
-				o.terms.add(o.gen, termsRecord{Event: g.Event, Hold: g.Hold, HoldTerms: e.HoldTerms, Look: out.Now + lookAgain, Instead: e.Instead})
+				o.storeTerms(out.Now, g.Hold, e)
 			}
 		}
 	}
 }
 
-// Place is what was paid for one place of a booking.
-type Place struct {
-	Seat   uint32 // code of the seat, or of a place in an area (inventory.AreaCode with its ordinal, from 1, as quantity)
-	Type   string // of ticket; empty: none
-	Amount int64  // minor units
+func (o *Office) storeTerms(now int64, hold uint32, t *EventTerms) {
+	kept := &o.write(t.Event).terms
+	r := termsRecord{Hold: hold, HoldTerms: t.HoldTerms, Look: now + lookAgain, Instead: t.Instead, VoucherUses: t.VoucherUses}
+	if ended := kept.of(t.Instead); ended != nil {
+		r.Channel = ended.Channel
+	} else {
+		r.Channel = channelOf(o.seats.Event(t.Event), hold)
+	}
+	kept.add(o.gen, r)
+}
+
+// ChannelSeats are those seats of a hold that were kept for a channel when it was made. A hold keeps them with its terms, because
+// a channel can have prices of its own, and can end.
+type ChannelSeats struct {
+	Name  string
+	Seats []uint32 // ascending
+}
+
+// channelOf returns the seats of a hold that are kept for a channel now. A claim has the key of one channel at most.
+func channelOf(e *inventory.Event, hold uint32) (c ChannelSeats) {
+	if e.Channels() == 0 {
+		return c
+	}
+	h, _ := e.Hold(hold)
+	for _, seat := range h.Seats() {
+		if _, _, inArea := inventory.SplitCode(seat); !inArea && e.Channel(seat) != "" {
+			c.Name, c.Seats = e.Channel(seat), append(c.Seats, seat)
+		}
+	}
+	return c
 }
 
 // PriceTerms are what the price of a hold, or of the booking that it became, is worked out from.
 type PriceTerms struct {
 	HoldTerms
-	Hold  uint32   // the price is what it was when this hold was made
-	Seats []uint32 // all that were sold, also those that were cancelled since; nil: see the hold or booking
+	Hold    uint32        // the price is what it was when this hold was made
+	Seats   []uint32      // all that were sold, also those that were cancelled since; nil: see the hold or booking
+	Channel *ChannelSeats // nil: the hold is new, and its seats still have their channel
 }
 
 // PriceTerms returns what the price of a hold and of its booking is worked out from. Callers must not change it. It is a read.
 func (o *Office) PriceTerms(event, hold uint32) PriceTerms {
-	r := o.terms.get(o.terms.byHold[holdRef{event, hold}])
+	r := o.read(event).terms.of(hold)
 	switch {
 	case r == nil:
-		return PriceTerms{Hold: hold}
+		return PriceTerms{Hold: hold, Channel: &noChannel}
 	case r.Instead != 0:
 		hold = r.Instead
 	}
-	return PriceTerms{r.HoldTerms, hold, r.Seats}
+	return PriceTerms{r.HoldTerms, hold, r.Seats, &r.Channel}
 }
 
-// Terms returns the terms of a hold; the zero value: it has none. Callers must not change them. It is a read.
-func (o *Office) Terms(event, hold uint32) HoldTerms {
-	if r := o.terms.get(o.terms.byHold[holdRef{event, hold}]); r != nil {
-		return r.HoldTerms
-	}
-	return HoldTerms{}
-}
+var noChannel ChannelSeats
 
 // VoucherUses returns how many holds and bookings of an event use a voucher now. It is a read.
-func (o *Office) VoucherUses(event uint32, code string) uint32 { return o.terms.uses(event, code) }
-
-// ForgetTerms forgets the terms of all holds and bookings of an event.
-func (o *Office) ForgetTerms(event uint32) {
-	for _, n := range o.terms.byEvent[event] {
-		o.terms.drop(n)
-	}
-	delete(o.terms.byEvent, event)
+func (o *Office) VoucherUses(event uint32, code string) uint32 {
+	return o.read(event).terms.uses(o.seats.Event(event), code)
 }

@@ -17,23 +17,27 @@ const lookAgain = inventory.Retention + inventory.MaxTTL
 
 // termsRecord has the terms of a hold, and then of its booking. It is empty once they are forgotten.
 type termsRecord struct {
-	Event, Hold uint32
-	Booking     uint32 // that the hold became; 0: none yet
+	Hold    uint32
+	Booking uint32 // that the hold became; 0: none yet
 	HoldTerms
-	Look    int64    // when to look whether they are still needed, unix ms; 0: they are, for good
-	Seats   []uint32 // of the booking, when it was made
-	Instead uint32   // as in EventTerms
+	Look        int64    // when to look whether they are still needed, unix ms; 0: they are, for good
+	Seats       []uint32 // of the booking, when it was made
+	Instead     uint32   // as in EventTerms, like the next one
+	VoucherUses uint32
+	Channel     ChannelSeats
 }
 
 // Fields lists the fields of the record.
 func (r *termsRecord) Fields(f *fields.Fields) {
-	f.U32(&r.Event)
 	f.U32(&r.Hold)
 	f.U32(&r.Booking)
 	r.HoldTerms.list(f)
 	f.I64(&r.Look)
 	fields.List(f, &r.Seats, seating.MaxSeatsPerHold, (*fields.Fields).U32)
 	f.U32(&r.Instead)
+	f.U32(&r.VoucherUses)
+	f.Text(&r.Channel.Name, inventory.MaxChannelName)
+	f.U32s(&r.Channel.Seats, seating.MaxSeatsPerHold)
 }
 
 // keptUntil lets a page of records be dropped as soon as all are empty.
@@ -44,25 +48,16 @@ func (r *termsRecord) keptUntil() int64 {
 	return never
 }
 
-type holdRef struct{ event, hold uint32 }
-
-type voucherRef struct {
-	event uint32
-	code  string
-}
-
-// terms has the terms of holds and bookings.
+// terms has the terms of an event's holds and bookings.
 type terms struct {
 	*ledger[termsRecord, *termsRecord]
-	office    *Office
-	byHold    map[holdRef]uint32
-	byEvent   map[uint32][]uint32
-	byVoucher map[voucherRef][]uint32
+	byHold    map[uint32]uint32   // record numbers
+	byVoucher map[string][]uint32 // likewise, ascending
 	looks     looks
 }
 
-func (t *terms) init(o *Office) {
-	t.office, t.byHold, t.byEvent, t.byVoucher = o, make(map[holdRef]uint32), make(map[uint32][]uint32), make(map[voucherRef][]uint32)
+func (t *terms) init() {
+	t.byHold, t.byVoucher = make(map[uint32]uint32), make(map[string][]uint32)
 	t.ledger = newLedger(frameTerms, t.note, nil)
 }
 
@@ -74,57 +69,29 @@ func (t *terms) note(n uint32, r *termsRecord) {
 	if r.Look != 0 {
 		heap.Push(&t.looks, look{r.Look, n})
 	}
-	k := holdRef{r.Event, r.Hold}
-	if _, known := t.byHold[k]; known {
-		return
-	}
-	t.byHold[k] = n
-	t.byEvent[r.Event] = append(t.byEvent[r.Event], n)
-	if r.Voucher != "" {
-		v := voucherRef{r.Event, r.Voucher}
-		t.byVoucher[v] = append(t.byVoucher[v], n)
+	if t.byHold[r.Hold] = n; r.Voucher != "" {
+		addTo(t.byVoucher, r.Voucher, n)
 	}
 }
 
-// drop empties a record.
-func (t *terms) drop(n uint32) {
-	r := t.get(n)
-	if r == nil || r.Hold == 0 {
-		return
-	}
-	delete(t.byHold, holdRef{r.Event, r.Hold})
-	if v := (voucherRef{r.Event, r.Voucher}); r.Voucher != "" {
-		if t.byVoucher[v] = without(t.byVoucher[v], n); len(t.byVoucher[v]) == 0 {
-			delete(t.byVoucher, v)
-		}
-	}
-	t.put(t.office.gen, n, termsRecord{})
-}
-
-// without removes a number from an ascending list.
-func without(list []uint32, n uint32) []uint32 {
-	if i, ok := slices.BinarySearch(list, n); ok {
-		return slices.Delete(list, i, i+1)
-	}
-	return list
-}
+// of returns the terms of a hold; nil: it has none.
+func (t *terms) of(hold uint32) *termsRecord { return t.get(t.byHold[hold]) }
 
 // noteSale stores which booking a hold with terms has become, because the hold is forgotten before the booking.
-func (t *terms) noteSale(sale shard.Sale) {
-	n := t.byHold[holdRef{sale.Event, sale.Hold}]
+func (t *terms) noteSale(gen uint64, e *inventory.Event, sale shard.Sale) {
+	n := t.byHold[sale.Hold]
 	if n == 0 {
 		return
 	}
 	r := *t.get(n)
-	h, _ := t.office.seats.Event(sale.Event).Hold(sale.Hold)
+	h, _ := e.Hold(sale.Hold)
 	r.Booking, r.Look, r.Seats = sale.Booking, 0, slices.Clone(h.Seats())
-	t.put(t.office.gen, n, r)
+	t.put(gen, n, r)
 }
 
 // uses counts the holds and bookings that use a voucher.
-func (t *terms) uses(event uint32, code string) (uses uint32) {
-	e := t.office.seats.Event(event)
-	for _, n := range t.byVoucher[voucherRef{event, code}] {
+func (t *terms) uses(e *inventory.Event, code string) (uses uint32) {
+	for _, n := range t.byVoucher[code] {
 		r := t.get(n)
 		if r.Booking != 0 {
 			if e.Booking(r.Booking).State == inventory.BookingBooked {
@@ -138,8 +105,8 @@ func (t *terms) uses(event uint32, code string) (uses uint32) {
 }
 
 // isUsedUp reports whether a voucher has been used as often as it may be. It counts only if that is possible.
-func (t *terms) isUsedUp(event uint32, code string, most uint32) bool {
-	return len(t.byVoucher[voucherRef{event, code}]) >= int(most) && t.uses(event, code) >= most
+func (t *terms) isUsedUp(e *inventory.Event, code string, most uint32) bool {
+	return len(t.byVoucher[code]) >= int(most) && t.uses(e, code) >= most
 }
 
 // look is a time at which to look at a record.
@@ -161,45 +128,41 @@ func (l *looks) Pop() any {
 	return last
 }
 
-// due implements book.
-func (t *terms) due() int64 {
-	at := t.ledger.due()
-	if len(t.looks) > 0 {
-		at = min(at, t.looks[0].at)
+// nextLook returns a time, in unix ms, before which forgetEnded has nothing to do.
+func (t *terms) nextLook() int64 {
+	if len(t.looks) == 0 {
+		return never
 	}
-	return at
+	return t.looks[0].at
 }
 
-// forget implements book: it forgets the terms of holds that have ended without a booking and are forgotten themselves.
-func (t *terms) forget(now int64, limit int) (done int) {
-	for len(t.looks) > 0 && t.looks[0].at <= now && done < limit {
+// forgetEnded empties the records of holds that have ended without a booking and are forgotten themselves. It looks at up to
+// limit records, and returns at how many.
+func (t *terms) forgetEnded(gen uint64, e *inventory.Event, now int64, limit int) (done int) {
+	for t.nextLook() <= now && done < limit {
 		next := heap.Pop(&t.looks).(look)
 		r := t.get(next.n)
 		if r == nil || r.Hold == 0 || r.Look != next.at {
 			continue
 		}
 		done++
-		h, there := t.office.seats.Event(r.Event).Hold(r.Hold)
-		if !there || h.State() != inventory.HoldHeld && h.Expires()+inventory.Retention <= now {
-			t.byEvent[r.Event] = without(t.byEvent[r.Event], next.n)
-			t.drop(next.n)
+		if h, there := e.Hold(r.Hold); there && (h.State() == inventory.HoldHeld || h.Expires()+inventory.Retention > now) {
+			again := *r
+			again.Look = now + inventory.MaxTTL
+			t.put(gen, next.n, again)
 			continue
 		}
-		again := *r
-		again.Look = now + inventory.MaxTTL
-		t.put(t.office.gen, next.n, again)
+		delete(t.byHold, r.Hold)
+		removeFrom(t.byVoucher, r.Voucher, next.n)
+		t.put(gen, next.n, termsRecord{})
 	}
-	return done + t.ledger.forget(now, limit-done)
+	return done
 }
 
-func (o *Office) checkTerms() error {
-	for n, r := range o.terms.all() {
-		if r.Hold == 0 {
-			continue
-		}
-		e := o.seats.Event(r.Event)
-		if e == nil || r.Hold > e.LastHold() || r.Booking > e.Bookings() || o.terms.byHold[holdRef{r.Event, r.Hold}] != n {
-			return fmt.Errorf("terms %d are of hold %d of event %d", n, r.Hold, r.Event)
+func (t *terms) check(e *inventory.Event) error {
+	for n, r := range t.all() {
+		if r.Hold != 0 && (r.Hold > e.LastHold() || r.Booking > e.Bookings() || t.byHold[r.Hold] != n) {
+			return fmt.Errorf("terms %d are of hold %d and booking %d", n, r.Hold, r.Booking)
 		}
 	}
 	return nil

@@ -27,7 +27,7 @@ func TestTermsAreForgotten(t *testing.T) {
 	var out shard.Result
 	w.s.Book(w.now, &shard.Book{Hold: n}, &out)
 	w.o.After(w.now)
-	if got := w.o.Terms(0, 1); len(got.Types) != 1 {
+	if got := w.o.PriceTerms(0, 1); len(got.Types) != 1 {
 		t.Errorf("a hold that has just ended has the terms %+v", got)
 	}
 	for range 60 {
@@ -39,11 +39,11 @@ func TestTermsAreForgotten(t *testing.T) {
 			}
 		}
 	}
-	if n := len(w.o.terms.byHold); n != 1 {
+	if n := len(w.o.read(0).terms.byHold); n != 1 {
 		t.Errorf("%d holds have terms after 60 hours, want that of the booking", n)
 	}
 	records := 0
-	for range w.o.terms.all() {
+	for range w.o.read(0).terms.all() {
 		records++
 	}
 	if records > 64 {
@@ -52,10 +52,5 @@ func TestTermsAreForgotten(t *testing.T) {
 	sold := w.o.PriceTerms(0, n)
 	if sold.Hold != n || !slices.Equal(sold.Seats, []uint32{1, 2}) || sold.Voucher != "SUMMER" {
 		t.Errorf("the booking was sold for %+v", sold)
-	}
-	w.o.ForgetTerms(0)
-	w.check()
-	if uses := w.o.VoucherUses(0, "SUMMER"); uses != 0 || len(w.o.terms.byHold) != 0 {
-		t.Errorf("%d uses after all was forgotten", uses)
 	}
 }

@@ -90,7 +90,7 @@ func (w *waitingWorld) check(claimed []uint32) {
 	f.add(claimed)
 	offered := make(map[uint32][]uint32)
 	for _, p := range w.waiting {
-		if now, _ := w.o.Party(p.Number); now.Hold != 0 {
+		if now, _ := w.o.Party(0, p.Number); now.Hold != 0 {
 			h, _ := w.s.Event(0).HoldInfo(now.Hold)
 			offered[p.Number] = h.Seats
 			f.add(h.Seats)
@@ -99,7 +99,7 @@ func (w *waitingWorld) check(claimed []uint32) {
 	for served := true; served; {
 		served = false
 		for i, p := range w.waiting {
-			if now, _ := w.o.Party(p.Number); now.Status == PartyLeft || !f.suits(p.Wish) {
+			if now, _ := w.o.Party(0, p.Number); now.Status == PartyLeft || !f.suits(p.Wish) {
 				continue
 			}
 			got := offered[p.Number]

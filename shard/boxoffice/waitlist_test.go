@@ -104,7 +104,7 @@ func (w *world) join(holder string, wish Wish) uint32 {
 func (w *world) want(what string, states map[uint32]PartyStatus) {
 	w.Helper()
 	for n, want := range states {
-		if p, ok := w.o.Party(n); !ok || p.Status != want {
+		if p, ok := w.o.Party(1, n); !ok || p.Status != want {
 			w.Errorf("%s: party %d is in state %d, want %d", what, n, p.Status, want)
 		}
 	}
@@ -117,7 +117,7 @@ func TestSeatsGoToTheFirstPartyTheySuit(t *testing.T) {
 	later := w.join("lou", Wish{Quantity: 1, Category: 1})
 	w.cancel(3) // seat 2
 	w.want("one seat is free", map[uint32]PartyStatus{pair: PartyWaiting, single: PartyOffered, later: PartyWaiting})
-	if p, _ := w.o.Party(later); p.Ahead != 1 {
+	if p, _ := w.o.Party(1, later); p.Ahead != 1 {
 		t.Errorf("%d parties are ahead of lou, want pam's", p.Ahead)
 	}
 	w.cancel(5)
@@ -125,13 +125,13 @@ func TestSeatsGoToTheFirstPartyTheySuit(t *testing.T) {
 	w.want("lou has seat 4", map[uint32]PartyStatus{pair: PartyWaiting, later: PartyOffered})
 	w.cancel(7)
 	w.want("seats 5 and 6 are free", map[uint32]PartyStatus{pair: PartyOffered})
-	p, _ := w.o.Party(pair)
+	p, _ := w.o.Party(1, pair)
 	h, _ := w.s.Event(1).HoldInfo(p.Hold)
 	if !slices.Equal(h.Seats, []uint32{5, 6}) || h.Holder != "pam" || p.Expires != w.now+900_000 || h.Expires != p.Expires {
 		t.Errorf("pam was offered %+v", h)
 	}
 	b := w.book(p.Hold)
-	if p, _ := w.o.Party(pair); p.Status != PartyBooked || p.Booking != b {
+	if p, _ := w.o.Party(1, pair); p.Status != PartyBooked || p.Booking != b {
 		t.Errorf("after the booking: %+v", p)
 	}
 }
@@ -203,7 +203,7 @@ func TestOffersEndWithTheSale(t *testing.T) {
 	ann, ben := w.join("ann", Wish{Quantity: 1, Category: 1}), w.join("ben", Wish{Quantity: 1, Category: 1})
 	w.do(&ChangeEvent{Event: 1, OffsaleAt: w.now + 60_000})
 	w.cancel(1)
-	if p, _ := w.o.Party(ann); p.Status != PartyOffered || p.Expires != w.now+60_000 {
+	if p, _ := w.o.Party(1, ann); p.Status != PartyOffered || p.Expires != w.now+60_000 {
 		t.Errorf("ann's offer lasts longer than the sale: %+v", p)
 	}
 	w.now += 60_000

@@ -14,19 +14,6 @@ func (e *Event) NoteFreed() {
 	}
 }
 
-// Reoccupy gives seats and places back to a booking that Vacate has taken from it. They must be free, or blocked.
-func (e *Event) Reoccupy(n uint32, seats []uint32) {
-	p, i := e.booking(n)
-	for _, seat := range seats {
-		if seat >= areaBit {
-			e.movePlaces(seat, Available, Booked)
-		} else {
-			e.setSeat(seat, Booked, p.recs[i].Hold)
-		}
-	}
-	e.addToHolder(p.holder(i), seats)
-}
-
 // HeldOf appends those of the seats that are held or booked, and the areas that have fewer free places than seats lists.
 func (e *Event) HeldOf(seats []uint32, conflicts []Conflict) []Conflict {
 	for _, seat := range seats {

@@ -55,6 +55,7 @@ type Said struct {
 	EventID  string `json:"aud"`
 	SeatID   string `json:"seat,omitempty"`
 	AreaID   string `json:"area,omitempty"`
+	Type     string `json:"type,omitempty"` // of ticket
 }
 
 type header struct {

@@ -1,0 +1,111 @@
+package boxoffice
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// The file of an event that has left memory follows it to the archive, in the same way: reads get it from there, and the first
+// command that changes it brings it back. So no result, digest or snapshot depends on what is archived.
+
+// archivedFile is what stays in memory of an archived file: enough for the questions that are asked about all events. It never
+// changes.
+type archivedFile struct {
+	stored    shard.Stored
+	words     shard.Stored // of its orders, see wordList; nil: it has none
+	digest    uint64
+	version   uint32 // of the settings
+	cancelled bool
+	hasExtras bool // some of the event's booking records are extra payments
+}
+
+// load returns an archived file for reading.
+func (o *Office) load(event uint32, a *archivedFile) *file {
+	return shard.Parsed(a.stored, o.seats.Facts(event).ID, func(data []byte) (*file, error) {
+		r := frame.NewReader(bytes.NewReader(data), maxFrame, ErrBadSnapshot)
+		if r.Read() != frameFile {
+			r.Fail("it does not begin with a file")
+		}
+		f, _ := readFile(r, 0) // generation 0 is below that of any office, so that a command copies what it changes
+		if r.Err == nil && f.digest() != a.digest {
+			r.Fail("the digest is %016x, recomputed %016x", a.digest, f.digest())
+		}
+		return f, r.Err
+	})
+}
+
+// mayLeave reports whether a file's event has left memory, and nothing will happen to the file by itself.
+func (o *Office) mayLeave(f *file) bool {
+	if !o.seats.Archived(f.event) || f.due() != never {
+		return false
+	}
+	e := o.seats.Event(f.event)
+	for _, n := range f.cover.cancellation.Elsewhere {
+		if e.Booking(n).State == inventory.BookingBooked {
+			return false
+		}
+	}
+	return len(f.waitlist.lines) == 0 || e.SaleOver(o.seats.Now()) // the replica's clock may be ahead of the log
+}
+
+// Leaving is a file that may be archived, as it was when LeavingFiles returned it.
+type Leaving struct {
+	was   *frozenFile
+	words wordList
+	into  archivedFile
+}
+
+// LeavingFiles returns up to limit files that can follow their events to the archive. It counts as a write. Store them, which may
+// take place beside commands, and then call Leave.
+func (o *Office) LeavingFiles(limit int) (list []Leaving) {
+	for f := range o.inMemory() {
+		if len(list) == limit {
+			break
+		}
+		if o.mayLeave(f) {
+			list = append(list, leaving(f))
+		}
+	}
+	if len(list) > 0 {
+		o.gen++ // so that commands copy what they change of these files
+	}
+	return list
+}
+
+func leaving(f *file) Leaving {
+	return Leaving{was: f.freeze(), words: f.orders.words.list(), into: archivedFile{
+		digest: f.digest(), version: f.cover.settings.version(), cancelled: f.cancelled(), hasExtras: len(f.paid.byPayment) > 0,
+	}}
+}
+
+// Store writes the file to an archive.
+func (l *Leaving) Store(to shard.Archive) error {
+	var wordsErr error
+	if len(l.words) > 0 {
+		l.into.words, wordsErr = to.Store(l.words.sorted())
+	}
+	stored, err := shard.StoreFrames(to, frameTrailer, l.was.write)
+	if err = errors.Join(wordsErr, err); err != nil {
+		return fmt.Errorf("the file of event %d: %w", l.was.event, err)
+	}
+	l.into.stored = stored
+	return nil
+}
+
+// Leave removes stored files from memory, except for those that have changed since LeavingFiles returned them. It returns how many
+// it removed.
+func (o *Office) Leave(list []Leaving) (done int) {
+	for _, l := range list {
+		if f := o.shelf(l.was.event).file; f != nil && l.into.stored != nil && f.digest() == l.into.digest && o.seats.Archived(f.event) {
+			into := l.into // a copy, which does not keep the frozen file in memory
+			o.shelves[f.event] = shelf{archived: &into}
+			done++
+		}
+	}
+	return done
+}

@@ -1,0 +1,170 @@
+package boxoffice
+
+import (
+	"fmt"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// beginPayment holds the new seats of a move, and begins the checkout that pays the difference. followMoves does the rest.
+func (c *MoveBooking) beginPayment(o *Office, now int64, out *shard.Result) {
+	holder := o.seats.Event(c.Event).BookingHolder(c.Booking)
+	_, take := c.Seats()
+	o.seats.HoldAndPay(now, &shard.Pay{
+		Event: c.Event, Amount: c.Pay, Currency: c.Currency, Method: c.Method, Options: c.Options, Grace: c.Grace,
+	}, take, holder, c.TTL, out)
+	if out.Err != nil {
+		return
+	}
+	n := o.moves.add(o.gen, moveRecord{Event: c.Event, Booking: c.Booking, Checkout: out.Number, State: MovePaying, Exchange: c.Exchange})
+	e := o.seats.Event(c.Event)
+	e.AnswerBooking(c.Booking, &out.Outcome)
+	out.Count = n
+}
+
+// MoveState is the state of a move that has to be paid.
+type MoveState uint8
+
+// The states of a move. The numbers are in snapshots and never change.
+const (
+	MovePaying    MoveState = 1
+	MoveDone      MoveState = 2
+	MoveUnpaid    MoveState = 3 // the payment has failed; money that still comes goes back
+	MoveNotNeeded MoveState = 4 // the booking was changed before the money was captured; the money goes back
+)
+
+// MoveInfo describes a move that has to be paid.
+type MoveInfo struct {
+	Event, Booking uint32
+	Checkout       uint32
+	State          MoveState
+}
+
+// Move returns a move; false: there is none, or it was forgotten. It is a read.
+func (o *Office) Move(n uint32) (MoveInfo, bool) {
+	r := o.moves.get(n)
+	if r == nil {
+		return MoveInfo{}, false
+	}
+	return MoveInfo{r.Event, r.Booking, r.Checkout, r.State}, true
+}
+
+type moveRecord struct {
+	Event, Booking uint32
+	Checkout       uint32 // that the buyer pays with
+	State          MoveState
+	EndedAt        int64 // unix ms; 0: it goes on
+	Exchange
+}
+
+// Fields lists the fields of the record.
+func (r *moveRecord) Fields(f *fields.Fields) {
+	f.U32(&r.Event)
+	f.U32(&r.Booking)
+	f.U32(&r.Checkout)
+	fields.Enum(f, &r.State, MoveNotNeeded)
+	f.I64(&r.EndedAt)
+	r.Exchange.list(f)
+}
+
+// keptUntil is later than that of the checkout, which late money could still revive.
+func (r *moveRecord) keptUntil() int64 {
+	if r.EndedAt == 0 {
+		return never
+	}
+	return r.EndedAt + 2*inventory.Retention
+}
+
+type bookingRef struct{ event, booking uint32 }
+
+// moves has the moves that have to be paid.
+type moves struct {
+	*ledger[moveRecord, *moveRecord]
+	byCheckout map[uint32]uint32
+	open       map[bookingRef]uint32 // the move of a booking that is being paid
+}
+
+func (m *moves) init(seats *shard.State) {
+	m.byCheckout, m.open = make(map[uint32]uint32), make(map[bookingRef]uint32)
+	m.ledger = newLedger(frameMoves, func(n uint32, r *moveRecord) {
+		seats.FollowCheckout(r.Checkout, true)
+		m.byCheckout[r.Checkout] = n
+		k := bookingRef{r.Event, r.Booking}
+		if r.State == MovePaying {
+			m.open[k] = n
+		} else if m.open[k] == n {
+			delete(m.open, k)
+		}
+	}, func(_ uint32, r *moveRecord) {
+		seats.FollowCheckout(r.Checkout, false)
+		delete(m.byCheckout, r.Checkout)
+	})
+}
+
+// followMoves continues the moves whose payments have changed.
+func (o *Office) followMoves(now int64) {
+	for {
+		checkout, ok := o.seats.TakeFollowed()
+		if !ok {
+			return
+		}
+		n := o.moves.byCheckout[checkout]
+		paid, known := o.seats.Checkout(checkout)
+		if n != 0 && known {
+			o.followMove(now, n, &paid)
+		}
+	}
+}
+
+func (o *Office) followMove(now int64, n uint32, paid *shard.CheckoutInfo) {
+	r := *o.moves.get(n)
+	if paid.Booking != 0 {
+		o.write(r.Event).paid.addPayment(o.gen, r.Booking, paid.Booking)
+	}
+	if r.State == MoveDone {
+		return // only refunds follow
+	}
+	switch paid.State {
+	case shard.CheckoutPaying, shard.CheckoutLapsed: // a lapsed payment can still come late
+		return
+	case shard.CheckoutBooked, shard.CheckoutCaptured:
+		o.completeMove(now, &r, paid)
+	default:
+		if r.EndedAt = now; r.State == MovePaying {
+			r.State = MoveUnpaid
+		}
+	}
+	o.moves.put(o.gen, n, r)
+}
+
+// completeMove gives the booking its new seats once their money is captured. If the booking cannot be moved any more, the
+// money goes back.
+func (o *Office) completeMove(now int64, r *moveRecord, paid *shard.CheckoutInfo) {
+	e := o.seats.Event(r.Event)
+	switch {
+	case r.State != MovePaying || e.Booking(r.Booking).State != inventory.BookingBooked || e.HoldsUsedUp() ||
+		!r.fits(e.BookingSeats(r.Booking)): // some of its seats were cancelled, for example
+		r.State, r.EndedAt = MoveNotNeeded, now
+		o.seats.CancelRecord(now, r.Event, paid.Booking)
+	case paid.State == shard.CheckoutCaptured:
+		r.State, r.EndedAt = MoveDone, now
+		o.seats.EndExtraPayment(r.Event, paid.Booking)
+		o.rebook(now, r.Event, r.Booking, &r.Exchange)
+	}
+}
+
+func (o *Office) checkMoves() error {
+	for n, r := range o.moves.all() {
+		e := o.seats.Event(r.Event)
+		if e == nil || !hasBooking(e, r.Booking) || r.Checkout == 0 || r.Checkout > o.seats.Checkouts() || (r.EndedAt == 0) != (r.State == MovePaying) {
+			return fmt.Errorf("move %d is of booking %d of event %d, paid with checkout %d, in state %d", n, r.Booking, r.Event, r.Checkout, r.State)
+		}
+		paid, known := o.seats.Checkout(r.Checkout)
+		if r.State == MovePaying && !(known && (paid.State == shard.CheckoutPaying || paid.State == shard.CheckoutLapsed || paid.State == shard.CheckoutBooked)) {
+			return fmt.Errorf("move %d is being paid, but its checkout is in state %d", n, paid.State)
+		}
+	}
+	return nil
+}

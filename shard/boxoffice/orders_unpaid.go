@@ -1,0 +1,87 @@
+package boxoffice
+
+import (
+	"fmt"
+
+	"github.com/usherhq/usher/shard/fields"
+)
+
+const (
+	day = 24 * 3_600_000 // ms
+	// unpaidKept is how long the order of a checkout that has made no booking is kept, because its money may come late.
+	unpaidKept = 30 * day
+)
+
+// endOfDay returns the next multiple of a day, so that many records are due together.
+func endOfDay(at int64) int64 { return (at/day + 1) * day }
+
+// unpaidOrder is the order of a checkout that has made no booking yet. The zero value has made one, or was given up.
+type unpaidOrder struct {
+	Checkout uint32
+	Until    int64 // when it is removed, unix ms
+	Order    Order
+}
+
+// Fields lists the fields of the record.
+func (r *unpaidOrder) Fields(f *fields.Fields) {
+	f.U32(&r.Checkout)
+	f.I64(&r.Until)
+	r.Order.list(f)
+}
+
+func (r *unpaidOrder) keptUntil() int64 { return r.Until }
+
+// unpaidOrders has the orders of checkouts that have made no booking yet. Records are forgotten by the page, and a page may
+// take long to fill. So this ledger empties its records as soon as they are due: they have people's names.
+type unpaidOrders struct {
+	*ledger[unpaidOrder, *unpaidOrder]
+	byCheckout map[uint32]uint32 // record numbers
+	next       int64             // no record has to be emptied earlier, unix ms
+}
+
+func (u *unpaidOrders) init() {
+	u.byCheckout, u.next = make(map[uint32]uint32), never
+	u.ledger = newLedger(frameUnpaidOrders, func(n uint32, r *unpaidOrder) {
+		if r.Checkout != 0 {
+			u.byCheckout[r.Checkout], u.next = n, min(u.next, r.Until)
+		}
+	}, nil)
+}
+
+// take returns the order of a checkout, and empties its record.
+func (u *unpaidOrders) take(gen uint64, checkout uint32) (r unpaidOrder, ok bool) {
+	n := u.byCheckout[checkout]
+	if n == 0 || checkout == 0 {
+		return r, false
+	}
+	r = *u.get(n)
+	u.put(gen, n, unpaidOrder{})
+	delete(u.byCheckout, checkout)
+	return r, true
+}
+
+func (u *unpaidOrders) due() int64 { return min(u.next, u.ledger.due()) }
+
+// empty empties all records that are due.
+func (u *unpaidOrders) empty(gen uint64, now int64) {
+	if u.next > now {
+		return
+	}
+	u.next = never
+	for checkout, n := range u.byCheckout {
+		if until := u.get(n).Until; until > now {
+			u.next = min(u.next, until)
+		} else {
+			u.take(gen, checkout)
+		}
+	}
+}
+
+func (u *unpaidOrders) check() error {
+	for n, r := range u.all() {
+		if r.Checkout != 0 && (u.byCheckout[r.Checkout] != n || r.Until < u.next) {
+			return fmt.Errorf("unpaid order %d is of checkout %d until %d, and the next one ends at %d", n, r.Checkout, r.Until, u.next)
+		}
+	}
+	return nil
+}
