@@ -1,5 +1,5 @@
-// Command gate is built by the mutation gate, after a bug was planted in the source of a shard, waiting rooms
-// or checkouts. It runs the property tests from seeds, and exits with 1 as soon as one of them fails, or
+// Command gate is built by the mutation gate, after a bug was planted in the source of a shard, its box office,
+// waiting rooms or checkouts. It runs the property tests from seeds, and exits with 1 as soon as one of them fails, or
 // with 0 if none of them notices the bug.
 package main
 
@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 
+	"github.com/usherhq/usher/proptest/boxoffice"
 	"github.com/usherhq/usher/proptest/bundles"
 	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/proptest/checkout"
@@ -19,9 +20,10 @@ func main() {
 	seeds := flag.Uint64("seeds", 40, "runs of each kind")
 	room := flag.Bool("rooms", false, "waiting rooms, and not seats")
 	sagas := flag.Bool("sagas", false, "checkouts, and not seats")
+	office := flag.Bool("office", false, "the box office, and not seats")
 	flag.Parse()
 	for seed := range *seeds {
-		if err := play(seed, *room, *sagas); err != nil {
+		if err := play(seed, *room, *sagas, *office); err != nil {
 			fmt.Printf("seed %d: %.400v\n", seed, err)
 			os.Exit(1)
 		}
@@ -29,7 +31,7 @@ func main() {
 }
 
 // play runs one test of each kind. A panic of the state machine counts as a failure.
-func play(seed uint64, room, sagas bool) (err error) {
+func play(seed uint64, room, sagas, office bool) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("panic: %v", p)
@@ -37,6 +39,10 @@ func play(seed uint64, room, sagas bool) (err error) {
 	}()
 	if sagas {
 		_, err := checkout.Play(chance.Seeded(seed), checkout.Steps)
+		return err
+	}
+	if office {
+		_, err := boxoffice.Play(chance.Seeded(seed), 200)
 		return err
 	}
 	if room {
