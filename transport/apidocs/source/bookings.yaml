@@ -213,7 +213,7 @@ paths:
         booking_id, event_id, holder_id, status, payment_status,
         payment_method, payment_id, booked_at, cancelled_at,
         ticket_id, seat_id, area_id, section, row, number, category,
-        price, currency, price_text
+        price, currency, price_text, ticket_type, name, order_reference, email, metadata, imported, checked_in_at
         ```
 
         `price` is in minor units, `price_text` is for people (`45.00 EUR`). A spreadsheet could run some texts as formulas. So a
@@ -287,7 +287,7 @@ paths:
         as it is: after an error, send the same again. `usher bookings import` reads them from a spreadsheet.
 
         An import takes its time, so that claims and current bookings do not wait. The [feed](/docs/api/feed) has imported bookings as
-        `booking.imported`, with `imported`; webhooks leave these out.
+        `booking.imported`, with `imported`; webhooks leave these out, unless the server has `--hook-imported`.
 
         Usher did not take their money, so it cannot return it: their `payment_status` is `elsewhere`. If you cancel one, its seats are on
         sale again, and `to_return` is what the buyer is to get back from where it was paid.
@@ -452,8 +452,11 @@ paths:
         Gives the booking other seats, in place of some or all that it has. It gets all of them, or nothing changes. The old
         seats stay until that has succeeded. Then they are on sale again, and the new ones have [new tickets](#ticket).
 
-        The prices are those with which the booking was made. So a seat of the same price costs nothing more, whatever has become
-        of the prices since. If the new seats cost less, the difference goes back by itself. If they cost more, `payment` pays the difference:
+        Ticket types, names and check-ins go with their seats, and the booking gets a new `hold_id`.
+
+        A new seat costs what it costs today, less what a voucher took off the old one. If both seats have the same price today, no
+        money changes hands, whatever was paid. If the new seats cost less than was paid for the old ones, the difference goes back by
+        itself. If they cost more, `payment` pays the difference:
 
         | answer | |
         |---|---|
@@ -464,7 +467,8 @@ paths:
         | 409 [`seats_unavailable`](/docs/api/errors#seats_unavailable) | One of the seats is taken. Nothing was changed. |
 
         `seats` can also name areas: `{"A-1": "pit"}` moves from a seat to a place in the area `pit`. Limits for holders, rules
-        about single seats, and the times of the sale do not count. A booking over several events cannot be moved.
+        about single seats, and the times of the sale do not count. A table that is sold whole is given and taken whole. A
+        booking over several events cannot be moved.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/OfHolder'}
@@ -511,6 +515,7 @@ paths:
       - payment_in_progress
       - seats_unavailable
       - booking_changed
+      - event_cancelled
       - unknown_booking
       - unknown_seat
       - unknown_area
@@ -674,7 +679,8 @@ components:
         number: {type: string}
         category: {type: string}
         ticket_type: {type: string, description: 'Such as `child`. Absent if it has none.'}
-        price: {$ref: '#/components/schemas/Money', description: 'What was paid for it: with its fees, and less its share of a discount. It comes back if this ticket is given back. Absent if the event has no prices.'}
+        name: {type: string, description: "Of who will use the seat, from the booking's `names`."}
+        price: {$ref: '#/components/schemas/Money', description: 'What was paid for it: with its fees, and less its share of a discount. It comes back if this ticket is given back. Absent if the event has no prices, and if the booking was imported.'}
         checked_in_at: {type: string, format: date-time, description: 'When somebody [came in](/docs/api/door) with it.'}
     BookingPage:
       type: object

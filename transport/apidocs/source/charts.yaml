@@ -165,7 +165,7 @@ paths:
 
         - A seat is known by its `seat_id`, wherever it stands in the new chart. `renamed` has the new ids of those that get one:
           `{"A-1":"A-101"}`.
-        - Seats that are held or booked stay, with what they cost. A chart without one of them, or with an area that is too
+        - Seats that are held, booked or for resale stay, with what they cost. A chart without one of them, or with an area that is too
           small for what is sold there, is refused: 409 `seats_unavailable` lists them, and nothing changes.
         - A new category has no price until `prices` gives it one, and is free until then: see `warnings`.
         - The event gets another `epoch`, because its seats are numbered anew. Whoever follows it [live](/docs/api/live) is sent the

@@ -13,6 +13,9 @@ tags:
     So that a lost answer is no second scan, give each scan an `Idempotency-Key`, and repeat the request with it. The answer is then
     the first check-in again.
 
+    A check-in follows a [move](/docs/api/bookings#move-a-booking-to-other-seats): the ticket for the new seat is checked in, too.
+    The tickets of a cancelled event let nobody in.
+
     ## Without a network
 
     The text is a [JWT](https://www.rfc-editor.org/rfc/rfc7519) with an Ed25519 signature (`EdDSA`). Before the doors open, each
@@ -23,10 +26,11 @@ tags:
     | `jti` | the `ticket_id` |
     | `aud` | the `event_id` |
     | `seat`, `area` | the seat, or the standing area |
+    | `type` | the `ticket_type`, if it has one |
 
     | a scanner without a network | |
     |---|---|
-    | knows from the signature | that Usher made the ticket, and for which event and seat |
+    | knows from the signature | that Usher made the ticket, and for which event, seat and ticket type |
     | knows from the list | whether the ticket was valid when the list was made |
     | cannot know | what was cancelled, moved, given back or sold since, and who came in at another door |
 
@@ -45,7 +49,7 @@ paths:
       tags: [At the door]
       x-right: read-own
       summary: Get the tickets of a booking
-      description: The tickets for the seats and places that the booking has now. A ticket's text never changes.
+      description: The tickets for the seats and places that the booking has now. A ticket's text stays the same, unless its seat gets another id.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/OfHolder'}
@@ -81,7 +85,7 @@ paths:
           content:
             image/svg+xml: {schema: {type: string}}
             image/png: {schema: {type: string, format: binary}}
-      x-errors: [ticket_invalid, ticket_ended, not_acceptable]
+      x-errors: [ticket_invalid, ticket_ended, event_cancelled, not_acceptable]
   /v1/events/{event_id}/ticket-keys:
     get:
       operationId: ticketKeys
@@ -181,7 +185,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Checkin'}
               example: {checkin_id: chk_2m9d, booking_id: book_9x2m, ticket_id: tkt_4h8w, event_id: 'metalist:2030-05-01:19:30', seat_id: west-1-1-1, section: west-1, row: '1', number: '1', category: premium, door: north, checked_in_at: '2030-05-01T18:40:11Z'}
-      x-errors: [already_checked_in, ticket_ended, ticket_foreign, ticket_invalid, idempotency_mismatch]
+      x-errors: [already_checked_in, ticket_ended, event_cancelled, ticket_foreign, ticket_invalid, idempotency_mismatch]
   /v1/checkins/{checkin_id}:
     get:
       operationId: checkin
@@ -227,6 +231,8 @@ components:
         row: {type: string}
         number: {type: string}
         category: {type: string}
+        ticket_type: {type: string, description: 'Such as `child`. Absent if it has none.'}
+        name: {type: string, description: "Of who will use the seat, from the booking's `names`."}
         price: {$ref: '#/components/schemas/Money'}
         checked_in_at: {type: string, format: date-time, description: Absent if nobody has come in with it.}
         ticket: {type: string, description: 'The [signed text](#without-a-network) for the code.'}
@@ -253,8 +259,11 @@ components:
         row: {type: string}
         number: {type: string}
         category: {type: string}
+        ticket_type: {type: string, description: 'Such as `child`. Absent if it has none.'}
+        name: {type: string, description: "Of who will use the seat, from the booking's `names`."}
         booking_id: {type: string}
         holder_id: {type: string}
+        order_reference: {type: string, description: "The shop's own number."}
         checked_in_at: {type: string, format: date-time, description: Absent if nobody has come in with it.}
         door: {type: string, description: Where that was.}
     CheckinCounts:
@@ -294,6 +303,8 @@ components:
         row: {type: string}
         number: {type: string}
         category: {type: string}
+        ticket_type: {type: string, description: 'Such as `child`. Absent if it has none.'}
+        name: {type: string, description: "Of who will use the seat, from the booking's `names`."}
         checkin_id: {type: string}
         booking_id: {type: string}
         door: {type: string}

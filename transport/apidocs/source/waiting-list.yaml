@@ -11,7 +11,7 @@ tags:
     ## Take an offer
 
     An offer is a [hold](/docs/api/reservations#read-a-hold) in the name of the party's `holder_id`. It needs no admission from a
-    waiting room, and is [paid](/docs/api/bookings#pay-for-a-hold) like any other. It lasts 15 minutes, at most until the sale
+    waiting room, and is [paid](/docs/api/bookings#pay-for-a-hold) like any other. It lasts for the event's `hold_seconds`, at most until the sale
     ends. If the party does not pay in time, or releases the hold, the seats go to the next party, and the entry has `lapsed`.
     The holder can then join again, at the end.
 
@@ -130,7 +130,10 @@ paths:
       summary: Give tickets back
       description: |
         Puts seats and places of a booking [on sale again](#resale), all or none. Without `seat_ids` and `areas` that is all of them. A
-        booking without seats stays `booked` until its money has gone back. Bookings over several events cannot be resold.
+        booking without seats stays `booked`, and keeps its fees per booking, until it is cancelled.
+
+        These cannot be given back: a ticket with which somebody has come in, a part of a table that is sold whole, and the tickets of
+        a booking over several events.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/OfHolder'}
@@ -149,7 +152,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Resale'}
               example: {booking_id: book_9x2m, items: [{seat_id: west-1-1-2, status: on_sale, amount: {amount: 12000, currency: EUR}, given_at: '2030-04-03T18:00:00Z'}]}
-      x-errors: [unknown_booking, unknown_seat, unknown_area, not_on_sale, idempotency_mismatch]
+      x-errors: [unknown_booking, unknown_seat, unknown_area, not_on_sale, event_cancelled, already_checked_in, payment_in_progress, idempotency_mismatch]
     get:
       operationId: resale
       tags: [Waiting list]
@@ -176,7 +179,8 @@ paths:
       summary: Take tickets back
       description: |
         Gives a seat or a place that nobody has bought to the booking again, or all of them. While somebody holds one of them, the
-        answer is 409 [`seats_unavailable`](/docs/api/errors#seats_unavailable), and nothing changes.
+        answer is 409 [`seats_unavailable`](/docs/api/errors#seats_unavailable), and nothing changes. The booking gets a new `hold_id`;
+        its tickets are the same as before.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {name: seat_id, in: query, description: The only seat to take back., schema: {type: string}}
@@ -191,7 +195,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Resale'}
               example: {booking_id: book_9x2m, items: [{seat_id: west-1-1-2, status: taken_back, amount: {amount: 12000, currency: EUR}, given_at: '2030-04-03T18:00:00Z', ended_at: '2030-04-03T18:05:00Z'}]}
-      x-errors: [unknown_booking, unknown_seat, unknown_area, seats_unavailable, not_for_resale, idempotency_mismatch]
+      x-errors: [unknown_booking, unknown_seat, unknown_area, seats_unavailable, not_for_resale, payment_in_progress, idempotency_mismatch]
 components:
   parameters:
     EntryID:
