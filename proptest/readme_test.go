@@ -125,6 +125,7 @@ func runClientExamples(t *testing.T, dir, addr string) {
 		{`^west-1-1-3 is booked`},
 		{`^held: .*north-`},
 		{`^admitted`},
+		{`^costs .*16200`, `^came in at north`},
 		{`^still held: .*north-`},
 	}
 	examples := blocks(t, "docs/BROWSER.md", "js")

@@ -15,6 +15,7 @@ import { SeatList } from './page/list.js';
 import { SeatMap } from './page/map.js';
 import { isOver } from './page/sale.js';
 import { Seats } from './page/seats.js';
+import { Settings, fateWords } from './page/settings.js';
 import { Status } from './page/status.js';
 import { Visitor, takeToken } from './page/visitor.js';
 import { Tooltip } from './page/tooltip.js';
@@ -92,7 +93,7 @@ function say(title, text = '') {
 function showHead(event, others) {
   $('event-name').textContent = event.name || event.event_id;
   const over = Date.parse(event.starts_at) + DAY < Date.now();
-  $('event-when').textContent = whenWords(event) + (over ? ' · this event is over' : '');
+  $('event-when').textContent = [whenWords(event), fateWords(event), over && 'this event is over'].filter(Boolean).join(' · ');
   document.title = `${event.name || event.event_id} · Usher`;
   if (others.length < 2) return;
   const list = others.some((e) => e.event_id === event.event_id) ? others : [event, ...others];
@@ -114,8 +115,9 @@ async function open(event, others) {
   const room = event.waiting_room && visitor.mayBuy
     ? new WaitingRoom({ begins: visitor.state === 'free', host: $('queue'), usher, live, event, others, holderId: holder, store, clock, returnUrl: parameter('return_url'), go: (url) => location.assign(url), announce, onChange: () => paint() })
     : null;
-  const checkout = new Checkout({ usher, live, event, chart, seats, clock, holderId: holder, session, store, announce, admission: room, visitor, onChange: () => paint() });
-  const list = new SeatList($('list'), chart, seats, { toggle: (i) => checkout.choosing.toggle(i), focus: (i) => focusSeat(i), show: (s) => map.showSection(s), price: (i) => checkout.prices.seat(i) });
+  const settings = new Settings({ usher, event, onChange: (before) => eventChanged(before) });
+  const checkout = new Checkout({ usher, live, event, chart, seats, clock, holderId: holder, session, store, announce, admission: room, visitor, onChange: () => paint(), onDoubt: () => settings.ask() });
+  const list = new SeatList($('list'), chart, seats, { toggle: (i) => checkout.choosing.toggle(i), focus: (i) => focusSeat(i), show: (s) => map.showSection(s), price: (i) => checkout.priceOf(i) });
   const focus = new Focus({ chart, send: (at) => live.focus(event.event_id, at) });
   const tooltip = new Tooltip($('stage'), chart, seats, checkout, focus);
   const heat = new HeatLayer(chart);
@@ -131,10 +133,16 @@ async function open(event, others) {
     basket.render();
     areas.render();
     const outside = !checkout.isOpen();
-    $('basket').hidden = outside && checkout.phase === 'choosing' && checkout.tickets.length === 0;
-    $('areas').hidden = outside || !visitor.mayBuy || chart.areas.length === 0;
+    $('basket').hidden = outside && event.status !== 'cancelled' && checkout.phase === 'choosing' && checkout.tickets.length === 0;
+    $('areas').hidden = outside || event.status === 'cancelled' || !visitor.mayBuy || chart.areas.length === 0;
     tooltip.refresh();
     focus.chose(checkout.choice.selection);
+  }
+  function eventChanged(before) {
+    showHead(event, others.map((e) => (e.event_id === event.event_id ? event : e)));
+    legend($('legend'), chart, event);
+    list.update([...list.buttons.keys()]);
+    checkout.eventChanged(before);
   }
   function point(target) {
     tooltip.show(target);
@@ -163,6 +171,9 @@ async function open(event, others) {
   const fold = () => ($('legend').open = wide.matches);
   wide.addEventListener('change', fold);
   fold();
+  const looked = () => document.visibilityState === 'visible' && checkout.isOpen(); // not the crowd in a queue
+  settings.follow(looked);
+  document.addEventListener('visibilitychange', () => looked() && settings.ask());
   wireButtons(map);
   wireHeat({ live, event, map, heat, focus, tooltip, list });
   paint();

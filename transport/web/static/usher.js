@@ -9,7 +9,7 @@
  *
  * docs/BROWSER.md describes all of it.
  */
-import { ADMISSION, BOOKING_ID, CHART, CHART_ID, CLIENT, EVENT_ID, HOLD, HOLD_ID, HOLDER, OBJECT, OPTIONS, ORDER, SEAT_IDS, SECONDS, TEXT, TICKET, TOKEN, check, maybe } from './client/check.js';
+import { ADMISSION, BOOKING_ID, CHART, CHART_ID, CHECKIN_ID, CLIENT, ENTRY_ID, EVENT_ID, HOLD, HOLD_ID, HOLDER, OBJECT, OPTIONS, ORDER, PARTY, SCAN, SEAT_IDS, SECONDS, TEXT, TICKET, TOKEN, check, maybe } from './client/check.js';
 import { expandChart } from './client/chart.js';
 import { Http, noAddress } from './client/http.js';
 import { Live } from './client/live.js';
@@ -37,23 +37,34 @@ export { newKey } from './client/backoff.js';
  * @typedef {Api['ChartReport']} ChartReport
  * @typedef {Api['Event']} EventInfo
  * @typedef {Api['EventSpec']} EventRequest
+ * @typedef {Api['EventChange']} EventChange
  * @typedef {NonNullable<Operations['events']['parameters']['query']>} EventsQuery
  * @typedef {Api['SeatList']} SeatList
  * @typedef {Api['BlockResult']} SeatsChanged
  * @typedef {Api['BlockList']} BlockList
  * @typedef {Api['HeatReport']} Heat
- * @typedef {Api['FeedPage']} Feed
+ * @typedef {Omit<Api['FeedPage'], 'items'> & {items: FeedItem[]}} Feed
  * @typedef {Api['FeedItem']} FeedItem
  * @typedef {Api['HoldRequest']} HoldRequest
  * @typedef {Api['ItemRequest']} Wanted  seats and places of one of several events
  * @typedef {Api['Hold']} Hold
  * @typedef {Api['HoldItem']} HoldItem
  * @typedef {Api['HoldPayment']} HoldPayment
+ * @typedef {NonNullable<Operations['holds']['parameters']['query']>} HoldsQuery
  * @typedef {Api['Fence']} Fence
  * @typedef {Api['BookRequest']} BookRequest
  * @typedef {Api['Booking']} Booking
  * @typedef {Api['Ticket']} Ticket
  * @typedef {Omit<NonNullable<Operations['bookings']['parameters']['query']>, 'format'>} BookingsQuery
+ * @typedef {Api['OrderChange']} OrderChange
+ * @typedef {Api['MoveRequest']} MoveRequest
+ * @typedef {Api['Resale']} Resale
+ * @typedef {Api['WaitRequest']} WaitRequest
+ * @typedef {Api['WaitlistEntry']} WaitlistEntry
+ * @typedef {Api['SignedTicket']} SignedTicket
+ * @typedef {Api['TicketKey']} TicketKey
+ * @typedef {Api['CheckinRequest']} CheckinRequest
+ * @typedef {Api['Checkin']} Checkin
  * @typedef {Api['JoinRequest']} JoinRequest
  * @typedef {Api['VerifyRequest']} VerifyRequest
  * @typedef {Api['VerifiedAdmission']} VerifiedAdmission
@@ -105,8 +116,9 @@ export { newKey } from './client/backoff.js';
  */
 
 const PACKED = 'application/vnd.usher.seats';
-/** Errors that the API calls retryable, but that `book` does not retry: only the buyer may decide to pay again. */
+/** Errors that the API calls retryable, but that `book` and `move` do not retry: only the buyer may decide to pay again. */
 const NOT_RETRIED_BY_BOOK = new Set(['payment_failed', 'payment_in_progress']);
+const mayPayAgain = (/** @type {UsherError} */ error) => !NOT_RETRIED_BY_BOOK.has(error.code);
 /** Encodes a path segment. The colons of an event_id stay: a path may have them, and logs are easier to read. */
 const segment = (/** @type {string} */ id) => encodeURIComponent(id).replaceAll('%3A', ':');
 
@@ -235,6 +247,34 @@ export class Usher {
   }
 
   /**
+   * Changes an event's settings, also while people buy. What is not named stays, and `null` removes. For operators.
+   *
+   *     await usher.changeEvent(event_id, { event_date: '2030-05-08', channels: { fanclub: null } });
+   *
+   * @param {string} eventId
+   * @param {EventChange} change
+   * @param {WriteOptions} [o]
+   * @returns {Promise<EventInfo>}
+   */
+  async changeEvent(eventId, change, o = {}) {
+    check('changeEvent(eventId, change, o)', [eventId, EVENT_ID], [change, OBJECT], [o, OPTIONS]);
+    return this.#http.json('PATCH', `/v1/events/${segment(eventId)}`, { ...o, body: change });
+  }
+
+  /**
+   * Cancels an event for good, and gives all money back unless `refund` is false. For operators.
+   *
+   * @param {string} eventId
+   * @param {{reason: string, refund?: boolean}} why
+   * @param {WriteOptions} [o]
+   * @returns {Promise<EventInfo>} its `refunds` go on: `event` shows how far they are
+   */
+  async cancelEvent(eventId, why, o = {}) {
+    check('cancelEvent(eventId, why, o)', [eventId, EVENT_ID], [why, OBJECT], [o, OPTIONS]);
+    return this.#http.json('POST', `/v1/events/${segment(eventId)}/cancel`, { ...o, body: why });
+  }
+
+  /**
    * Returns the states of all seats, two bits each. `PackedMap` reads them. `watchEvent` does the same, and tells every change.
    *
    * @param {string} eventId
@@ -349,6 +389,7 @@ export class Usher {
    *     await usher.reserve({ event_id, seat_ids: ['west-1-1-1', 'west-1-1-2'], holder_id });   // these
    *     await usher.reserve({ event_id, best: { quantity: 4, category: 'premium' }, holder_id }); // the best that are free
    *     await usher.reserve({ items: [{ event_id: friday, best }, { event_id: saturday, best }], holder_id }); // both nights, or none
+   *     await usher.reserve({ event_id, best: { quantity: 2, ticket_types: { child: 1 } }, voucher: 'SUMMER', holder_id }); // `amount` is what it costs
    *
    * If seats are gone it rejects with the code `seats_unavailable`: `error.conflicts` says which, and `error.alternatives` has others.
    *
@@ -377,6 +418,18 @@ export class Usher {
   }
 
   /**
+   * Lists the holds that a holder has now, so that a buyer finds them again on another device.
+   *
+   * @param {HoldsQuery} [query]  with `holder_id`, unless the client's token or `holderId` names the holder
+   * @param {ReadOptions} [o]
+   * @returns {Promise<{items: Hold[], next?: string}>} `next` is the next page's `after`
+   */
+  async holds(query = {}, o = {}) {
+    check('holds(query, o)', [query, OBJECT], [o, OPTIONS]);
+    return this.#http.json('GET', '/v1/reservations', { ...o, query });
+  }
+
+  /**
    * Checks that the holder still has the seats, for another system that acts for them, such as a door or a printer. If not, it rejects with the code
    * `stale_fencing_token` or `hold_expired`.
    *
@@ -394,7 +447,7 @@ export class Usher {
    * Makes a hold last `ttlSeconds` from now.
    *
    * @param {HeldBy} hold  as `reserve` answered it
-   * @param {number} ttlSeconds  at most 3,600
+   * @param {number} ttlSeconds  at most 3,600; for who runs sales 45 days
    * @param {WriteOptions} [o]
    * @returns {Promise<Hold>}
    */
@@ -430,20 +483,17 @@ export class Usher {
    * If the provider takes long, or the buyer has to do something first, the answer is the hold, with `status: "paying"` and perhaps `payment.next`.
    *
    * A failed payment (`payment_failed`) is not tried again: no money was taken, the hold stands, and the buyer decides whether to pay again. After
-   * `payment_declined` the seats are on sale again.
+   * `payment_declined` the seats are on sale again, unless the error has `still_held`.
    *
-   * @param {BookRequest} order  with the hold's `fencing_token` if its `mode` is `lease`
+   * @param {BookRequest} order  with the hold's `fencing_token` if its `mode` is `lease`. It can have the shop's `order_reference`, `names`, `email` and `metadata`
    * @param {WriteOptions} [o]
    * @returns {Promise<Booking|PendingHold>}
    */
   async book(order, o = {}) {
     check('book(order, o)', [order, ORDER], [o, OPTIONS]);
-    const again = (/** @type {UsherError} */ error) => !NOT_RETRIED_BY_BOOK.has(error.code);
-    const response = await this.#http.send('POST', '/v1/bookings', { ...o, body: order, again });
+    const response = await this.#http.send('POST', '/v1/bookings', { ...o, body: order, again: mayPayAgain });
     if (response.status === 202) return { ...(await response.json().catch(() => ({}))), status: 'paying', hold_id: order.hold_id };
-    return response.json().catch((cause) => {
-      throw new UsherError({ code: 'bad_answer', status: response.status, outcome: 'applied', detail: 'the answer was not JSON', cause });
-    });
+    return bookingIn(response);
   }
 
   /**
@@ -473,8 +523,40 @@ export class Usher {
     const path = `/v1/bookings/${segment(bookingId)}`;
     const query = { holder_id: holderId };
     if (!seatIds?.length && !areas?.length) return this.#http.json('DELETE', path, { ...rest, query });
-    const body = { ...(seatIds?.length ? { seat_ids: seatIds } : {}), ...(areas?.length ? { areas } : {}) };
-    return this.#http.json('POST', `${path}/cancel`, { ...rest, query, body });
+    return this.#http.json('POST', `${path}/cancel`, { ...rest, query, body: partOf(seatIds, areas) });
+  }
+
+  /**
+   * Corrects what the shop has said of an order. What is not named stays, and `null` removes. For operators.
+   *
+   * @param {string} bookingId
+   * @param {OrderChange} change
+   * @param {WriteOptions} [o]
+   * @returns {Promise<Booking>}
+   */
+  async changeOrder(bookingId, change, o = {}) {
+    check('changeOrder(bookingId, change, o)', [bookingId, BOOKING_ID], [change, OBJECT], [o, OPTIONS]);
+    return this.#http.json('PATCH', `/v1/bookings/${segment(bookingId)}`, { ...o, body: change });
+  }
+
+  /**
+   * Gives a booking other seats, all or none. For operators.
+   *
+   *     await usher.move(booking_id, { seats: { 'A-1': 'C-7' }, payment: { method: 'sandbox' } });
+   *
+   * If they cost more and there is no `payment`, it rejects with the code `payment_required`, and `error.amount` is the difference. If they cost
+   * less, the difference goes back.
+   *
+   * @param {string} bookingId
+   * @param {MoveRequest} to
+   * @param {WriteOptions} [o]
+   * @returns {Promise<Booking & {pending?: true}>} with `pending` the payment goes on, and the booking still has its old seats
+   */
+  async move(bookingId, to, o = {}) {
+    check('move(bookingId, to, o)', [bookingId, BOOKING_ID], [to, OBJECT], [o, OPTIONS]);
+    const response = await this.#http.send('POST', `/v1/bookings/${segment(bookingId)}/move`, { ...o, body: to, again: mayPayAgain });
+    const booking = await bookingIn(response);
+    return response.status === 202 ? { ...booking, pending: true } : booking;
   }
 
   /**
@@ -500,6 +582,143 @@ export class Usher {
   async feed(query = {}, o = {}) {
     check('feed(query, o)', [query, OBJECT], [o, OPTIONS]);
     return this.#http.json('GET', '/v1/feed', { ...o, query });
+  }
+
+  // ---- the waiting list, and resale
+
+  /**
+   * Puts a party on the waiting list of an event that has no seats for it. When some come back, they are held for the party.
+   *
+   *     const entry = await usher.joinWaitlist(event_id, { quantity: 2, holder_id });
+   *     usher.live().watchEntry(entry.entry_id, ({ status, hold_id }) => status === 'offered' && offer(hold_id));
+   *
+   * If there are seats that suit, it rejects with the code `seats_left`.
+   *
+   * @param {string} eventId
+   * @param {WaitRequest} party
+   * @param {WriteOptions} [o]
+   * @returns {Promise<WaitlistEntry>}
+   */
+  async joinWaitlist(eventId, party, o = {}) {
+    check('joinWaitlist(eventId, party, o)', [eventId, EVENT_ID], [party, PARTY], [o, OPTIONS]);
+    return this.#http.json('POST', `/v1/events/${segment(eventId)}/waitlist`, { ...o, body: party });
+  }
+
+  /**
+   * Returns a party's entry of a waiting list.
+   *
+   * @param {string} entryId
+   * @param {ReadOptions & {holderId?: string}} [o]  `holderId`: only if it is theirs
+   * @returns {Promise<WaitlistEntry>}
+   */
+  async waitlistEntry(entryId, o = {}) {
+    check('waitlistEntry(entryId, o)', [entryId, ENTRY_ID], [o, OPTIONS]);
+    const { holderId, ...rest } = o;
+    return this.#http.json('GET', `/v1/waitlist/${segment(entryId)}`, { ...rest, query: { holder_id: holderId } });
+  }
+
+  /**
+   * Takes a party off the waiting list. Seats that it was offered go to the next one.
+   *
+   * @param {string} entryId
+   * @param {WriteOptions & {holderId?: string}} [o]  `holderId`: only if it is theirs
+   * @returns {Promise<null>}
+   */
+  async leaveWaitlist(entryId, o = {}) {
+    check('leaveWaitlist(entryId, o)', [entryId, ENTRY_ID], [o, OPTIONS]);
+    const { holderId, ...rest } = o;
+    return this.#http.json('DELETE', `/v1/waitlist/${segment(entryId)}`, { ...rest, query: { holder_id: holderId } });
+  }
+
+  /**
+   * Gives the tickets of a booking back for resale. The money for a seat goes back when somebody else has bought it.
+   *
+   * @param {string} bookingId
+   * @param {WriteOptions & {seatIds?: string[], areas?: {area_id: string, quantity: number}[], holderId?: string}} [o]  as for `cancel`
+   * @returns {Promise<Resale>}
+   */
+  async giveBack(bookingId, o = {}) {
+    check('giveBack(bookingId, o)', [bookingId, BOOKING_ID], [o, OPTIONS]);
+    const { seatIds, areas, holderId, ...rest } = o;
+    return this.#http.json('POST', `/v1/bookings/${segment(bookingId)}/resale`, { ...rest, query: { holder_id: holderId }, body: partOf(seatIds, areas) });
+  }
+
+  /**
+   * Returns what was given back of a booking, and what has become of it.
+   *
+   * @param {string} bookingId
+   * @param {ReadOptions & {holderId?: string}} [o]  `holderId`: only if it is theirs
+   * @returns {Promise<Resale>}
+   */
+  async resale(bookingId, o = {}) {
+    check('resale(bookingId, o)', [bookingId, BOOKING_ID], [o, OPTIONS]);
+    const { holderId, ...rest } = o;
+    return this.#http.json('GET', `/v1/bookings/${segment(bookingId)}/resale`, { ...rest, query: { holder_id: holderId } });
+  }
+
+  /**
+   * Takes back what was given back for resale, as long as nobody holds it.
+   *
+   * @param {string} bookingId
+   * @param {WriteOptions & {seatId?: string, areaId?: string, holderId?: string}} [o]  `seatId`, `areaId`: only this seat, or one place there
+   * @returns {Promise<Resale>}
+   */
+  async takeBack(bookingId, o = {}) {
+    check('takeBack(bookingId, o)', [bookingId, BOOKING_ID], [o, OPTIONS]);
+    const { seatId, areaId, holderId, ...rest } = o;
+    return this.#http.json('DELETE', `/v1/bookings/${segment(bookingId)}/resale`, { ...rest, query: { seat_id: seatId, area_id: areaId, holder_id: holderId } });
+  }
+
+  // ---- the door
+
+  /**
+   * Returns the tickets of a booking. `ticket` is the signed text for the code: `/v1/tickets/{ticket}/code` is its picture.
+   *
+   * @param {string} bookingId
+   * @param {ReadOptions & {holderId?: string}} [o]  `holderId`: only if it is theirs
+   * @returns {Promise<{items: SignedTicket[]}>}
+   */
+  async tickets(bookingId, o = {}) {
+    check('tickets(bookingId, o)', [bookingId, BOOKING_ID], [o, OPTIONS]);
+    const { holderId, ...rest } = o;
+    return this.#http.json('GET', `/v1/bookings/${segment(bookingId)}/tickets`, { ...rest, query: { holder_id: holderId } });
+  }
+
+  /**
+   * Returns the public keys with which a scanner checks an event's tickets without a network.
+   *
+   * @param {string} eventId
+   * @param {ReadOptions} [o]
+   * @returns {Promise<{keys: TicketKey[]}>}
+   */
+  async ticketKeys(eventId, o = {}) {
+    check('ticketKeys(eventId, o)', [eventId, EVENT_ID], [o, OPTIONS]);
+    return this.#http.json('GET', `/v1/events/${segment(eventId)}/ticket-keys`, o);
+  }
+
+  /**
+   * Lets somebody in with a ticket. For the door. A second time it rejects with the code `already_checked_in`: `error.checked_in_at` and
+   * `error.door` say when and where.
+   *
+   * @param {CheckinRequest} scan
+   * @param {WriteOptions} [o]
+   * @returns {Promise<Checkin>}
+   */
+  async checkIn(scan, o = {}) {
+    check('checkIn(scan, o)', [scan, SCAN], [o, OPTIONS]);
+    return this.#http.json('POST', '/v1/checkins', { ...o, body: scan });
+  }
+
+  /**
+   * Undoes a check-in, so that its ticket can be used again. For the door.
+   *
+   * @param {string} checkinId
+   * @param {WriteOptions} [o]
+   * @returns {Promise<Checkin>}
+   */
+  async undoCheckIn(checkinId, o = {}) {
+    check('undoCheckIn(checkinId, o)', [checkinId, CHECKIN_ID], [o, OPTIONS]);
+    return this.#http.json('DELETE', `/v1/checkins/${segment(checkinId)}`, o);
   }
 
   // ---- the waiting room
@@ -641,6 +860,18 @@ function addressOf(url) {
   } catch (cause) {
     throw noAddress(url, cause);
   }
+}
+
+/** @param {Pick<Response, 'json'|'status'>} response  to a write that has succeeded @returns {Promise<Booking>} */
+function bookingIn(response) {
+  return response.json().catch((cause) => {
+    throw new UsherError({ code: 'bad_answer', status: response.status, outcome: 'applied', detail: 'the answer was not JSON', cause });
+  });
+}
+
+/** Returns the body that names a part of a booking; an empty one names all of it. @param {string[]} [seatIds] @param {{area_id: string, quantity: number}[]} [areas] */
+function partOf(seatIds, areas) {
+  return { ...(seatIds?.length ? { seat_ids: seatIds } : {}), ...(areas?.length ? { areas } : {}) };
 }
 
 /** Returns the fields that prove the hold is the caller's: one token for each event if the hold covers several, else a single one. @param {HeldBy} hold */

@@ -203,3 +203,36 @@ test('headers for the server go to no other listener', async () => {
   await usher.event('v:2030-01-01');
   assert.equal(new URL(calls[1]).host, 'x');
 });
+
+test('the calls of the box office', async () => {
+  const holderId = 'ann';
+  for (const [call, want, body] of [
+    [(u) => u.changeEvent('v:1', { name: null }), 'PATCH /v1/events/v:1', { name: null }],
+    [(u) => u.cancelEvent('v:1', { reason: 'ill' }), 'POST /v1/events/v:1/cancel', { reason: 'ill' }],
+    [(u) => u.holds({ holder_id: holderId }), 'GET /v1/reservations?holder_id=ann'],
+    [(u) => u.changeOrder('b', { email: null }), 'PATCH /v1/bookings/b', { email: null }],
+    [(u) => u.move('b', { seats: { a: 'c' } }), 'POST /v1/bookings/b/move', { seats: { a: 'c' } }],
+    [(u) => u.joinWaitlist('v:1', { quantity: 2 }), 'POST /v1/events/v:1/waitlist', { quantity: 2 }],
+    [(u) => u.waitlistEntry('w', { holderId }), 'GET /v1/waitlist/w?holder_id=ann'],
+    [(u) => u.leaveWaitlist('w'), 'DELETE /v1/waitlist/w'],
+    [(u) => u.giveBack('b', { seatIds: ['a'], holderId }), 'POST /v1/bookings/b/resale?holder_id=ann', { seat_ids: ['a'] }],
+    [(u) => u.giveBack('b'), 'POST /v1/bookings/b/resale', {}],
+    [(u) => u.resale('b'), 'GET /v1/bookings/b/resale'],
+    [(u) => u.takeBack('b', { seatId: 'a' }), 'DELETE /v1/bookings/b/resale?seat_id=a'],
+    [(u) => u.tickets('b'), 'GET /v1/bookings/b/tickets'],
+    [(u) => u.ticketKeys('v:1'), 'GET /v1/events/v:1/ticket-keys'],
+    [(u) => u.checkIn({ ticket: 't', door: 'north' }), 'POST /v1/checkins', { ticket: 't', door: 'north' }],
+    [(u) => u.undoCheckIn('c'), 'DELETE /v1/checkins/c'],
+  ]) {
+    const { calls, usher } = scripted(json(200, {}));
+    await call(usher);
+    assert.deepEqual([`${calls[0].method} ${calls[0].url.replace('http://x', '')}`, calls[0].body && JSON.parse(calls[0].body)], [want, body]);
+  }
+});
+
+test('a move says when its payment goes on, and never pays again by itself', async () => {
+  const { calls, usher } = scripted(json(202, { booking_id: 'b' }), problem(409, { code: 'payment_in_progress', retryable: true }));
+  assert.deepEqual(await usher.move('b', {}), { booking_id: 'b', pending: true });
+  await assert.rejects(usher.move('b', {}), { code: 'payment_in_progress' });
+  assert.equal(calls.length, 2);
+});

@@ -279,3 +279,15 @@ test('one watcher’s exception does not end the stream for the others', (t) => 
   assert.deepEqual(thrown, ['mine']);
   live.close();
 });
+
+test('a party on a waiting list hears of its offer', () => {
+  const { live } = setup();
+  const heard = [];
+  live.watchEntry('wait_1', ({ status, hold_id }) => heard.push([status, hold_id]));
+  newest().open();
+  assert.deepEqual(newest().sent, [{ id: 1, subscribe: { entry_id: 'wait_1' } }]);
+  newest().say({ id: 1, waitlist: { entry_id: 'wait_1', status: 'waiting' } });
+  newest().say({ waitlist: { entry_id: 'wait_2', status: 'left' } });
+  newest().say({ waitlist: { entry_id: 'wait_1', status: 'offered', hold_id: 'hold_1' } });
+  assert.deepEqual(heard, [['waiting', undefined], ['offered', 'hold_1']]);
+});

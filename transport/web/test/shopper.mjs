@@ -39,8 +39,8 @@ afterEach(() => {
 });
 
 /** Returns a shopper. `answers` has a function for each method of the server; `calls` has the calls with their idempotency keys. */
-export function shopper(answers = {}, { session = new Store(), store = new Store(), areas = [] } = {}) {
-  const chart = readChart({ areas, categories: [{ name: 'Gold' }], sections: [{ name: 'S', rows: [{ name: '1', seats: Array.from({ length: 12 }, (_, k) => ({ seat_id: `s${k}`, number: String(k), category: 'Gold', x: k * 10, y: 0 })) }] }] });
+export function shopper(answers = {}, { session = new Store(), store = new Store(), areas = [], event = EVENT, row = {} } = {}) {
+  const chart = readChart({ areas, categories: [{ name: 'Gold' }], sections: [{ name: 'S', rows: [{ name: '1', ...row, seats: Array.from({ length: 12 }, (_, k) => ({ seat_id: `s${k}`, number: String(k), category: 'Gold', x: k * 10, y: 0 })) }] }] });
   const seats = new Seats(chart);
   seats.replace(new PackedMap(chart.n), 1);
   const calls = [];
@@ -48,7 +48,7 @@ export function shopper(answers = {}, { session = new Store(), store = new Store
   const watches = [];
   const live = { watchHold: (id, fn) => { watches.push(fn); return { close: () => {} }; } };
   const said = [];
-  const c = new Checkout({ usher, live, event: EVENT, chart, seats, clock: new ServerClock(), holderId: 'me', session, store, onChange: () => {}, announce: (t) => said.push(t) });
+  const c = new Checkout({ usher, live, event, chart, seats, clock: new ServerClock(), holderId: 'me', session, store, onChange: () => {}, announce: (t) => said.push(t) });
   made.push(c);
   return { c, seats, calls, watches, said, session, store };
 }

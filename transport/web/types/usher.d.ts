@@ -174,18 +174,42 @@ export interface components {
 				wanted: string;
 				got: string;
 			}[];
-			/** The seats that the chart does not have, or that would be left over. */
+			/** The seats that the chart does not have, that would be left over, or that are missing of a whole table. */
 			seat_ids?: string[];
 			/** With `limit_exceeded`: how many seats and places the holder has already. */
 			has?: number;
+			/** With `claim_size`: how many seats and places were asked for. */
+			quantity?: number;
+			/** With `claim_size`: the fewest that one claim may have. */
+			min_per_claim?: number;
+			/** With `claim_size`: the most. */
+			max_per_claim?: number;
+			/** With `already_waiting`: the holder's entry of the waiting list. */
+			entry_id?: string;
+			/** With `payment_declined`: whether the buyer still has the seats, and can try again. */
+			still_held?: boolean;
+			/** With `tickets_missing`: the type that is only sold together with others. */
+			ticket_type?: string;
+			/** With `tickets_missing`: the types of which one is needed. Absent if any will do that needs no other itself. */
+			needs?: string[];
+			/** With `event_cancelled`: why, for people. */
+			reason?: string;
 			/** With `not_on_sale`: true once the sale is over, absent before it begins. */
 			sale_over?: boolean;
 			/** When it ended. */
 			offsale_at?: string;
+			/** With `payment_required`: the difference. */
+			amount?: components["schemas"]["Money"];
 			/** With `amount_mismatch`: what the payment is over. */
 			paid?: components["schemas"]["Money"];
 			/** What the seats cost. */
 			due?: components["schemas"]["Money"];
+			/** With `already_checked_in`: the check-in that the ticket has. */
+			checkin_id?: string;
+			/** When that was. */
+			checked_in_at?: string;
+			/** Where that was. */
+			door?: string;
 			/** With `bad_chart`: the mistakes, at most 10,000. */
 			problems?: {
 				/** A line, a cell or a field. */
@@ -213,6 +237,20 @@ export interface components {
 			verifier?: string;
 			/** What the widget needs. */
 			site_key?: string;
+		};
+		ChartMove: {
+			/** The chart that the event is to have, as it is stored now. */
+			chart_id: string;
+			/** New ids of seats and areas, by the ids that they had. */
+			renamed?: {
+				[key: string]: string;
+			};
+			/** Prices of categories of the new chart. All others keep theirs. */
+			prices?: {
+				[key: string]: components["schemas"]["Money"];
+			};
+			/** The `settings_version` that the change is for. If the event has another one by now, nothing changes: 409 `settings_changed`. */
+			if_version?: number;
 		};
 		/**
 		 * Usher's own form. A chart has at least one seat or area, and at most 1,000,000 seats. The order of sections, rows and
@@ -249,6 +287,8 @@ export interface components {
 			rows: {
 				/** Unique in the section. It may be empty. */
 				name: string;
+				/** The seats are sold only together: a table, or a box of at most 1,000 seats. Absent when false. */
+				whole?: boolean;
 				/** From one end of the row to the other. */
 				seats: components["schemas"]["ChartSeat"][];
 			}[];
@@ -303,6 +343,8 @@ export interface components {
 		};
 		CompactRow: {
 			name: string;
+			/** Its seats are sold only together. */
+			whole?: boolean;
 			/** How many seats it has. */
 			n: number;
 			/** The first seat's number, if the others count on from it. Otherwise all numbers. */
@@ -410,6 +452,35 @@ export interface components {
 			prices?: {
 				[key: string]: components["schemas"]["Money"];
 			};
+			/** Prices by ticket type, then by category: `{"child":{"Stalls":{"amount":1200,"currency":"EUR"}}}`. A category without a price there costs what `prices` says, so `{"member":{}}` is a type at the usual prices. */
+			ticket_types?: {
+				[key: string]: components["schemas"]["Prices"];
+			};
+			/** Prices for the seats of a channel, by its name. What they leave out is as for all other seats. */
+			channel_prices?: {
+				[key: string]: components["schemas"]["ChannelPrices"];
+			};
+			/** Prices of single seats, by seat id, in place of those of their category. */
+			seat_prices?: {
+				[key: string]: components["schemas"]["SeatPrice"];
+			};
+			/** What is charged besides the prices, by name: `{"service":{"per":"ticket","amount":{"amount":150,"currency":"EUR"}}}`. At most 20. */
+			fees?: {
+				[key: string]: components["schemas"]["Fee"];
+			};
+			/** Codes that make a reservation cheaper: `{"SUMMER":{"percent":10,"uses":100}}`. Capitals, and blanks around a code, do not count. Only their list shows them. */
+			vouchers?: {
+				[key: string]: components["schemas"]["Voucher"];
+			};
+			/** Which ticket types are only sold together with others, by type: `{"child":{"needs":["adult"],"per_needed":3}}`. */
+			ticket_rules?: {
+				[key: string]: components["schemas"]["TicketRule"];
+			};
+			/**
+			 * Leaves the seats with the buyer until the hold expires after a card was declined, for a second try. Otherwise a decline releases them.
+			 * @default false
+			 */
+			keep_after_decline?: boolean;
 			/**
 			 * The `mode` of reservations that name none.
 			 * @default direct
@@ -420,8 +491,12 @@ export interface components {
 			 * @default allow
 			 */
 			orphans?: "allow" | "avoid" | "forbid";
-			/** How much one holder may have. Default: no limit. */
+			/** How much one holder may have, and one claim may ask for. Default: no limit. */
 			limits?: components["schemas"]["Limits"];
+			/** Seats for buyers who know a key, by name: `{"fanclub":{"key":"open sesame","sections":["west-1"]}}`. A name has 1 to 64 of `A-Z a-z 0-9 . _ -`. At most 255. The event is never on sale without them. */
+			channels?: {
+				[key: string]: components["schemas"]["Channel"];
+			};
 			/** Lets buyers in a few at a time. Without it, everybody may buy at once. */
 			waiting_room?: components["schemas"]["WaitingRoom"];
 		};
@@ -438,14 +513,101 @@ export interface components {
 			prices?: {
 				[key: string]: components["schemas"]["Money"] | null;
 			} | null;
+			ticket_types?: {
+				[key: string]: Record<string, never> | null;
+			} | null;
+			channel_prices?: {
+				[key: string]: Record<string, never> | null;
+			} | null;
+			seat_prices?: {
+				[key: string]: Record<string, never> | null;
+			} | null;
+			fees?: {
+				[key: string]: Record<string, never> | null;
+			} | null;
+			vouchers?: {
+				[key: string]: Record<string, never> | null;
+			} | null;
+			ticket_rules?: {
+				[key: string]: Record<string, never> | null;
+			} | null;
+			keep_after_decline?: boolean | null;
 			orphans?: ("allow" | "avoid" | "forbid") | null;
-			limits?: components["schemas"]["Limits"] | null;
+			limits?: {
+				per_holder?: number | null;
+				min_per_claim?: number | null;
+				max_per_claim?: number | null;
+			} | null;
+			/** Only the channels that are named change. */
+			channels?: {
+				[key: string]: components["schemas"]["Channel"] | null;
+			} | null;
 			/** The `settings_version` that the change is for. If the event has another one by now, nothing changes: 409 `settings_changed`. */
 			if_version?: number;
 		};
+		/** By category. */
+		Prices: {
+			[key: string]: components["schemas"]["Money"];
+		};
+		ChannelPrices: {
+			prices?: components["schemas"]["Prices"];
+			/** By ticket type, then by category. */
+			ticket_types?: {
+				[key: string]: components["schemas"]["Prices"];
+			};
+		};
+		SeatPrice: {
+			amount: number;
+			currency: string;
+			/** For types that cost something else on this seat. */
+			ticket_types?: {
+				[key: string]: components["schemas"]["Money"];
+			};
+		};
+		/** Has either `amount` or `percent`. */
+		Fee: {
+			/**
+			 * A fee per `ticket` is given back with it, one per `booking` with the last place. A reservation of several events has the fees of each.
+			 */
+			per: "ticket" | "booking";
+			amount?: components["schemas"]["Money"];
+			/** Of what the places cost after the discount. At most two decimals. */
+			percent?: number;
+		};
+		/** Has either `amount` or `percent`. It takes off at most what the places cost, and nothing from fees. */
+		Voucher: {
+			amount?: components["schemas"]["Money"];
+			percent?: number;
+			/** How many holds and bookings may use it at a time. One that ends frees its use. Default: any number. */
+			uses?: number;
+		};
+		TicketRule: {
+			/** One of these types must be in the same reservation, for the same event. Default: a ticket of no type, or of a type without a rule. */
+			needs?: string[];
+			/** How many may come with each of those. Default: any number. */
+			per_needed?: number;
+		};
+		/**
+		 * Seats for buyers who show its key as `channel_key`. A new channel needs `key`, and `seat_ids` or `sections`. In a change,
+		 * what is left out stays, and `seat_ids` and `sections` together replace all its seats. Blocked
+		 * seats lists them.
+		 */
+		Channel: {
+			/** In printable ASCII, and that of no other channel. Usher keeps only a hash of it. */
+			key?: string;
+			/** It gets these, also if they are blocked or of another channel. If one was held or booked outside the channel, the answer is 409 `seats_unavailable`. */
+			seat_ids?: string[];
+			/** It gets the seats of these sections that are on sale to everybody now, and keeps those that it has there. */
+			sections?: string[];
+		};
+		/** Has at least one of these. A claim outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`, and so does such a party for the waiting list. */
 		Limits: {
 			/** How many seats and places a holder may have, held and booked together. */
-			per_holder: number;
+			per_holder?: number;
+			/** The fewest seats and places of the event in one reservation. */
+			min_per_claim?: number;
+			/** The most. */
+			max_per_claim?: number;
 		};
 		/**
 		 * Lets buyers in a few at a time: how it works. It opens at the event's `onsale_at`, or at once if
@@ -504,7 +666,7 @@ export interface components {
 			/** Midnight in `timezone`, if the event has no `show_time`. */
 			starts_at: string;
 			chart_id: string;
-			/** Names the chart that the event was created with: `GET /v1/charts/{chart_id}?sha256=`. */
+			/** Names the chart that the event has: `GET /v1/charts/{chart_id}?sha256=`. */
 			chart_sha256: string;
 			name?: string;
 			series?: string;
@@ -516,6 +678,22 @@ export interface components {
 			prices?: {
 				[key: string]: components["schemas"]["Money"];
 			};
+			ticket_types?: {
+				[key: string]: components["schemas"]["Prices"];
+			};
+			channel_prices?: {
+				[key: string]: components["schemas"]["ChannelPrices"];
+			};
+			seat_prices?: {
+				[key: string]: components["schemas"]["SeatPrice"];
+			};
+			fees?: {
+				[key: string]: components["schemas"]["Fee"];
+			};
+			ticket_rules?: {
+				[key: string]: components["schemas"]["TicketRule"];
+			};
+			keep_after_decline?: boolean;
 			strategy: "direct" | "skip_locked" | "optimistic" | "lease" | "queue" | "auto";
 			orphans?: "allow" | "avoid" | "forbid";
 			limits?: components["schemas"]["Limits"];
@@ -545,7 +723,30 @@ export interface components {
 			}[];
 			/** True while the node has no leader, absent otherwise. */
 			stale?: boolean;
-			/** Probable mistakes. Only in the answer that creates the event. */
+			/**
+			 * `ended`: it began at least 24 h ago, and its sale is over.
+			 */
+			status: "open" | "cancelled" | "ended";
+			cancelled_at?: string;
+			cancel_reason?: string;
+			/** How far the refunds of a cancelled event are, one for each booking with a price. Absent if no money goes back. */
+			refunds?: {
+				total: number;
+				done: number;
+				/** The payment provider refuses them. Usher goes on trying. */
+				failed: number;
+			};
+			/** The seats of each channel, by its name. Only in the answers that create and change the event, because everybody may read an event. */
+			channels?: {
+				[key: string]: {
+					total: number;
+					/** To buyers who know the key. */
+					available: number;
+					held: number;
+					booked: number;
+				};
+			};
+			/** Probable mistakes. Only in the answers that create the event, or change its prices or its chart. */
 			warnings?: components["schemas"]["Warning"][];
 		};
 		EventPage: {
@@ -642,17 +843,28 @@ export interface components {
 				chance: number;
 			}[];
 		};
+		HoldPage: {
+			items: components["schemas"]["Hold"][];
+			/** Send it as `after` to get the next page. Absent on the last one. */
+			next?: string;
+		};
 		HoldRequest: {
 			event_id?: components["schemas"]["EventID"];
 			/** These seats, each once. Seats and places are at most 1,000 together. */
 			seat_ids?: string[];
+			/** In place of `seat_ids`, if some are of a ticket type. */
+			seats?: components["schemas"]["SeatRequest"][];
+			/** The same as in `best` or, without that, in the only one of `areas`. */
+			ticket_types?: components["schemas"]["TicketCounts"];
+			/** The code of a voucher of the event. */
+			voucher?: string;
 			/** The best free seats. */
 			best?: components["schemas"]["BestRequest"];
 			/** Places in standing areas, each area once. */
 			areas?: components["schemas"]["AreaRequest"][];
 			/** Whom the seats are for, as the shop names them. Only a request whose token or header names the holder can leave it out. */
 			holder_id?: string;
-			/** How long the hold lasts. Default: the event's `hold_seconds`; for a lease 30. */
+			/** How long the hold lasts. Default: the event's `hold_seconds`; for a lease 30. More than 3,600 is for who runs sales, such as for an order that is paid by invoice. */
 			ttl_seconds?: number;
 			/**
 			 * The way to ask; `direct` is for exactly these seats. Default: the event's `strategy`.
@@ -691,15 +903,28 @@ export interface components {
 		ItemRequest: {
 			event_id: components["schemas"]["EventID"];
 			seat_ids?: string[];
+			seats?: components["schemas"]["SeatRequest"][];
+			ticket_types?: components["schemas"]["TicketCounts"];
+			voucher?: string;
 			best?: components["schemas"]["BestRequest"];
 			areas?: components["schemas"]["AreaRequest"][];
 			expected?: components["schemas"]["SeatVersion"][];
 			if_version?: number;
 			channel_key?: string;
 		};
+		SeatRequest: {
+			seat_id: string;
+			/** One of the event's `ticket_types`. */
+			ticket_type?: string;
+		};
+		/** How many of the places are of which ticket type: `{"child":1}`. The others are of no type. */
+		TicketCounts: {
+			[key: string]: number;
+		};
 		BestRequest: {
 			/** How many seats. */
 			quantity: number;
+			ticket_types?: components["schemas"]["TicketCounts"];
 			/** Only its seats: a price level. */
 			category?: string;
 			/** Only its seats. */
@@ -735,13 +960,37 @@ export interface components {
 		AreaRequest: {
 			area_id: string;
 			quantity: number;
+			/** Only in a request. */
+			ticket_types?: components["schemas"]["TicketCounts"];
 		};
 		SeatVersion: {
 			seat_id: string;
 			/** The event's version at the last change of the seat, 0 if it never changed. */
 			version: number;
 		};
+		/** How `amount` is made up: all places and fees, less the discounts. `event_id` is there if there are several events. */
+		Price: {
+			/** One for each seat, and for each place in an area. */
+			places: {
+				event_id?: components["schemas"]["EventID"];
+				seat_id?: string;
+				area_id?: string;
+				ticket_type?: string;
+				price: components["schemas"]["Money"];
+			}[];
+			fees?: {
+				event_id?: components["schemas"]["EventID"];
+				name: string;
+				amount: components["schemas"]["Money"];
+			}[];
+			discounts?: {
+				event_id?: components["schemas"]["EventID"];
+				voucher: string;
+				amount: components["schemas"]["Money"];
+			}[];
+		};
 		ExtendRequest: {
+			/** More than 3 */
 			ttl_seconds: number;
 			/** That of the hold; of several events, that of the first. This or `fencing_tokens` is needed. */
 			fencing_token?: number;
@@ -768,6 +1017,9 @@ export interface components {
 			expires_at?: string;
 			/** Run countdowns from here to `expires_at`. */
 			server_time: string;
+			/** What booking it costs, in all events. Absent if none of them has prices. */
+			amount?: components["schemas"]["Money"];
+			price?: components["schemas"]["Price"];
 			/** The event's, after this change. */
 			version: number;
 			/**
@@ -829,6 +1081,75 @@ export interface components {
 			fencing_token?: number;
 			fencing_tokens?: components["schemas"]["FencingTokens"];
 			payment: components["schemas"]["PaymentRequest"];
+			/** Your shop's own number. Several bookings may have the same. */
+			order_reference?: string;
+			names?: components["schemas"]["SeatNames"];
+			email?: string;
+			metadata?: components["schemas"]["Metadata"];
+		};
+		/** Who will use the seats, by `seat_id`: up to 128 bytes each. */
+		SeatNames: {
+			[key: string]: string;
+		};
+		/** Up to 50 free fields. A key has up to 64 bytes and no colon. A value is a text of up to 512 bytes, a number, `true` or `false`. With the names they have up to 32 KB. */
+		Metadata: {
+			[key: string]: unknown;
+		};
+		OrderChange: {
+			order_reference?: string | null;
+			names?: {
+				[key: string]: string | null;
+			} | null;
+			email?: string | null;
+			metadata?: {
+				[key: string]: unknown;
+			} | null;
+		};
+		ImportRequest: {
+			items: components["schemas"]["ImportItem"][];
+			/**
+			 * Only check the items. Those that could be imported are `valid`.
+			 * @default false
+			 */
+			dry_run?: boolean;
+		};
+		/** All seats of an order for one event. It has `seat_ids`, `areas` or both. */
+		ImportItem: {
+			event_id: components["schemas"]["EventID"];
+			seat_ids?: string[];
+			areas?: components["schemas"]["AreaRequest"][];
+			/** Default: the `email` or, without one, the `order_reference`. */
+			holder_id?: string;
+			/** When it was sold. Default: now. */
+			booked_at?: string;
+			/** What was paid for all of it. */
+			amount?: components["schemas"]["Money"];
+			/** The payment's id where it was made. */
+			payment_id?: string;
+			/** The order's number in the other system. */
+			order_reference: string;
+			names?: components["schemas"]["SeatNames"];
+			email?: string;
+			metadata?: components["schemas"]["Metadata"];
+		};
+		Imported: {
+			items: components["schemas"]["ImportedItem"][];
+		};
+		ImportedItem: {
+			order_reference: string;
+			/**
+			 * It `exists` if it was imported before.
+			 */
+			status: "imported" | "exists" | "valid" | "failed";
+			/** Of a booking that was imported now or before. */
+			booking_id?: string;
+			/** Why it failed. */
+			error?: {
+				/** One of these. */
+				code: string;
+				/** For people. */
+				detail: string;
+			};
 		};
 		/** How to pay. It has at most 2,048 bytes. Fields of another method are refused. */
 		PaymentRequest: {
@@ -878,6 +1199,7 @@ export interface components {
 		/** Of several events, the fields about one event are those of the first. */
 		Booking: {
 			booking_id: string;
+			/** The hold that has become the booking. A move gives the booking a new one. */
 			hold_id: string;
 			event_id: components["schemas"]["EventID"];
 			/** Without those that were cancelled. If all were, it has the last ones. */
@@ -892,13 +1214,15 @@ export interface components {
 			/** As in the request. */
 			payment_method?: string;
 			/**
-			 * The money is reserved, and is being taken (`authorized`); was taken (`captured`); goes back; has all gone back; could not be taken after all, and the booking was cancelled (`uncollected`).
+			 * The money is reserved, and is being taken (`authorized`); was taken (`captured`); goes back; has all gone back; could not be taken after all, and the booking was cancelled (`uncollected`). Another system took it, and must return it (`elsewhere`).
 			 */
-			payment_status?: "authorized" | "captured" | "refunding" | "refunded" | "uncollected";
-			/** What was sold, also after some of it was cancelled. Absent if no seat has a price. */
+			payment_status?: "authorized" | "captured" | "refunding" | "refunded" | "uncollected" | "elsewhere";
+			/** What was paid in all, also after some of it was cancelled, and with what was paid for moves. Absent if no seat has a price. */
 			amount?: components["schemas"]["Money"];
 			/** What of it has gone back. Absent while nothing has. */
 			refunded?: components["schemas"]["Money"];
+			/** Only in the 202 of a move: the payment of the difference, while it goes on. */
+			payment?: components["schemas"]["HoldPayment"];
 			/** One for each seat and place that is left. Absent once all of it was cancelled. */
 			tickets?: components["schemas"]["Ticket"][];
 			status: "booked" | "cancelled";
@@ -907,6 +1231,15 @@ export interface components {
 			cancelled_at?: string;
 			/** The event's, after this change. Absent when read. */
 			version?: number;
+			/** Another system has made it: import. */
+			imported?: boolean;
+			/** Of a cancelled booking that was imported: what the buyer is to get back from where it was paid. Usher cannot return it. */
+			to_return?: components["schemas"]["Money"];
+			/** Your shop's own number. */
+			order_reference?: string;
+			names?: components["schemas"]["SeatNames"];
+			email?: string;
+			metadata?: components["schemas"]["Metadata"];
 		};
 		/** The right to one seat or place. */
 		Ticket: {
@@ -922,13 +1255,32 @@ export interface components {
 			row?: string;
 			number?: string;
 			category?: string;
-			/** Absent if it was free. */
+			/** Such as `child`. Absent if it has none. */
+			ticket_type?: string;
+			/** What was paid for it: with its fees, and less its share of a discount. It comes back if this ticket is given back. Absent if the event has no prices. */
 			price?: components["schemas"]["Money"];
+			/** When somebody came in with it. */
+			checked_in_at?: string;
 		};
 		BookingPage: {
 			items: components["schemas"]["Booking"][];
 			/** Send it as `after` to get the next page. Absent on the last one. */
 			next?: string;
+		};
+		MoveRequest: {
+			/** By each seat that the booking gives back, the one that it gets for that. In place of either can stand an area, for one place there. */
+			seats?: {
+				[key: string]: string;
+			};
+			/** Any number of places, from area to area. */
+			areas?: components["schemas"]["AreaMove"][];
+			/** For the difference. It is not used if there is nothing to pay. */
+			payment?: components["schemas"]["PaymentRequest"];
+		};
+		AreaMove: {
+			area_id: string;
+			to_area_id: string;
+			quantity: number;
 		};
 		CancelRequest: {
 			/** Seats of this booking. */
@@ -937,6 +1289,154 @@ export interface components {
 			areas?: components["schemas"]["AreaRequest"][];
 			/** Can stand here in place of the query. */
 			holder_id?: string;
+		};
+		/** A ticket with the text of its code. */
+		SignedTicket: {
+			ticket_id: string;
+			event_id: components["schemas"]["EventID"];
+			/** Of a seat. */
+			seat_id?: string;
+			/** Of a place in a standing area. */
+			area_id?: string;
+			section?: string;
+			row?: string;
+			number?: string;
+			category?: string;
+			price?: components["schemas"]["Money"];
+			/** Absent if nobody has come in with it. */
+			checked_in_at?: string;
+			/** The signed text for the code. */
+			ticket: string;
+		};
+		TicketKey: {
+			/** @constant */
+			kty: "OKP";
+			/** @constant */
+			crv: "Ed25519";
+			/** The key in base64url. */
+			x: string;
+			/** As in the header of the tickets. */
+			kid: string;
+			/** @constant */
+			alg: "EdDSA";
+			/** @constant */
+			use: "sig";
+		};
+		/** A valid ticket in the list for the door. */
+		Guest: {
+			ticket_id: string;
+			event_id: components["schemas"]["EventID"];
+			/** Of a seat. */
+			seat_id?: string;
+			/** Of a place in a standing area. */
+			area_id?: string;
+			section?: string;
+			row?: string;
+			number?: string;
+			category?: string;
+			booking_id: string;
+			holder_id: string;
+			/** Absent if nobody has come in with it. */
+			checked_in_at?: string;
+			/** Where that was. */
+			door?: string;
+		};
+		CheckinCounts: {
+			event_id: components["schemas"]["EventID"];
+			/** How many are valid now. */
+			tickets: number;
+			/** How many people came in, also with tickets that were cancelled since. */
+			checked_in: number;
+			doors: {
+				/** Empty for check-ins that named none. */
+				door: string;
+				checked_in: number;
+			}[];
+		};
+		CheckinRequest: {
+			/** What the scanner has read, or a `ticket_id` that somebody has typed. */
+			ticket: string;
+			/** Which door it is. */
+			door?: string;
+			/** The event that the door is for. Tickets for others are refused. Default: any event. */
+			event_id?: string;
+			/** When the ticket was scanned, if that was earlier, without a network: at most 7 days ago. */
+			scanned_at?: string;
+		};
+		/** A ticket with which somebody has come in. */
+		Checkin: {
+			ticket_id: string;
+			event_id: components["schemas"]["EventID"];
+			/** Of a seat. */
+			seat_id?: string;
+			/** Of a place in a standing area. */
+			area_id?: string;
+			section?: string;
+			row?: string;
+			number?: string;
+			category?: string;
+			checkin_id: string;
+			booking_id: string;
+			door?: string;
+			checked_in_at: string;
+			/** Absent while it counts. */
+			undone_at?: string;
+		};
+		WaitStatus: "waiting" | "offered" | "booked" | "lapsed" | "left";
+		WaitRequest: {
+			/** Whom the seats are for, as the shop names them. Only a request whose token or header names the holder can leave it out. */
+			holder_id?: string;
+			/** How many seats or places. The party gets all of them or none. */
+			quantity: number;
+			/** A category of the chart. Without one, any seats suit, and places in any area. */
+			category?: string;
+			/**
+			 * With `false`, seats suit that are not side by side.
+			 * @default true
+			 */
+			adjacent?: boolean;
+			/** How many of the seats must be accessible ones. */
+			accessible?: number;
+			/** How many of the seats must be companion seats. */
+			companion?: number;
+		};
+		WaitlistEntry: {
+			entry_id: string;
+			event_id: components["schemas"]["EventID"];
+			holder_id: string;
+			quantity: number;
+			category?: string;
+			/** Seats suit that are not side by side. */
+			apart?: boolean;
+			accessible?: number;
+			companion?: number;
+			status: components["schemas"]["WaitStatus"];
+			joined_at: string;
+			/** How many waiting parties came before. Some of them may want other seats. */
+			ahead?: number;
+			/** The hold that was offered. */
+			hold_id?: string;
+			offer_expires_at?: string;
+			booking_id?: string;
+		};
+		WaitlistPage: {
+			items: components["schemas"]["WaitlistEntry"][];
+			/** Where the next page begins. The last page has none. */
+			next?: string;
+		};
+		Resale: {
+			booking_id: string;
+			items: components["schemas"]["ResaleItem"][];
+		};
+		ResaleItem: {
+			seat_id?: string;
+			/** For one place in this area. */
+			area_id?: string;
+			status: "on_sale" | "sold" | "taken_back";
+			amount?: components["schemas"]["Money"];
+			given_at: string;
+			/** When it was sold or taken back. */
+			ended_at?: string;
 		};
 		JoinRequest: {
 			/** Whom the place is for, as the shop names them. Only a request whose token or header names the holder can leave it out. Seats must be held in the same name. */
@@ -1167,7 +1667,7 @@ export interface components {
 			at?: string;
 		};
 		FeedPage: {
-			items: components["schemas"]["FeedItem"][];
+			items: (components["schemas"]["FeedItem"] | components["schemas"]["NewsItem"])[];
 			/** Where to go on: the next `after`. Store it together with the items. Do not take it apart. */
 			next: string;
 			/** There are more changes now, so do not wait. */
@@ -1179,22 +1679,30 @@ export interface components {
 			/**
 			 * What changed last.
 			 */
-			type: "booking.created" | "booking.captured" | "booking.seats_cancelled" | "booking.cancelled" | "booking.refunded" | "booking.uncollected";
+			type: "booking.created" | "booking.captured" | "booking.seats_cancelled" | "booking.moved" | "booking.cancelled" | "booking.refunded" | "booking.uncollected" | "booking.checked_in" | "booking.changed" | "booking.imported";
 			/** When it changed. */
 			timestamp: string;
 			/** The booking as it stands now. One over several events is one item; its `items` have the parts. */
 			data: components["schemas"]["Booking"];
+		};
+		/** News about an event, for readers who ask for it. */
+		NewsItem: {
+			id: string;
+			type: "event.changed" | "event.cancelled" | "event.ended";
+			timestamp: string;
+			/** The event as it stands now. */
+			data: components["schemas"]["Event"];
 		};
 		/** A FeedItem whose `id` is in the header. */
 		Message: {
 			/**
 			 * What changed last.
 			 */
-			type: "booking.created" | "booking.captured" | "booking.seats_cancelled" | "booking.cancelled" | "booking.refunded" | "booking.uncollected";
+			type: "booking.created" | "booking.captured" | "booking.seats_cancelled" | "booking.moved" | "booking.cancelled" | "booking.refunded" | "booking.uncollected" | "booking.checked_in" | "booking.changed" | "booking.imported" | "event.changed" | "event.cancelled" | "event.ended";
 			/** When it changed. */
 			timestamp: string;
-			/** The booking as it stands now. */
-			data: components["schemas"]["Booking"];
+			/** The booking, or for news the event, as it stands now. */
+			data: components["schemas"]["Booking"] | components["schemas"]["Event"];
 		};
 		NoticeResult: {
 			/** The payment is one of this server's. */
@@ -1243,7 +1751,7 @@ export interface components {
 		KeyRequest: {
 			/** Who gets the key. A key that replaces another has the same name. */
 			name: string;
-			/** `viewer`, `box-office`, `shop` or `admin`. */
+			/** `door`, `viewer`, `box-office`, `shop` or `admin`. */
 			role: string;
 			/** The `venue_id`s for which alone the key is good. Default: all. */
 			venues?: string[];
@@ -1253,7 +1761,7 @@ export interface components {
 		Key: {
 			key_id: string;
 			name: string;
-			role: "viewer" | "box-office" | "shop" | "admin";
+			role: "door" | "viewer" | "box-office" | "shop" | "admin";
 			/** Empty for all. */
 			venues: string[];
 			status: "active" | "expired" | "revoked";
@@ -1267,7 +1775,7 @@ export interface components {
 		NewKey: {
 			key_id: string;
 			name: string;
-			role: "viewer" | "box-office" | "shop" | "admin";
+			role: "door" | "viewer" | "box-office" | "shop" | "admin";
 			/** Empty for all. */
 			venues: string[];
 			status: "active";
@@ -1306,7 +1814,7 @@ export interface components {
 			/**
 			 * Absent for callers without a key.
 			 */
-			role?: "buyer" | "viewer" | "box-office" | "shop" | "admin";
+			role?: "buyer" | "door" | "viewer" | "box-office" | "shop" | "admin";
 			key_id?: string;
 			/** The key's. */
 			name?: string;
@@ -1661,6 +2169,8 @@ export interface components {
 		BookingID: string;
 		/** Only this holder's bookings: whose booking. */
 		OfHolder: string;
+		CheckinID: string;
+		EntryID: string;
 		/** The event, or any event of a series that shares the waiting room. */
 		RoomEventID: components["schemas"]["EventID"];
 		QueueTicket: string;
@@ -1744,6 +2254,21 @@ export interface operations {
 		requestBody?: never;
 		responses: never;
 	};
+	moveToChart: {
+		parameters: {
+			query?: never;
+			header?: {
+				/** Makes it safe to repeat the call. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path: {
+				event_id: components["parameters"]["EventID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
 	events: {
 		parameters: {
 			query?: {
@@ -1753,6 +2278,7 @@ export interface operations {
 				from?: string;
 				/** The last `event_date`. */
 				to?: string;
+				status?: "open" | "cancelled" | "ended";
 				/** A part of the name or of the id, in any letter case. */
 				q?: string;
 				/** How many events a page has. */
@@ -1818,6 +2344,18 @@ export interface operations {
 		requestBody?: never;
 		responses: never;
 	};
+	cancelEvent: {
+		parameters: {
+			query?: never;
+			header?: never;
+			path: {
+				event_id: components["schemas"]["EventID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
 	seatList: {
 		parameters: {
 			query?: {
@@ -1871,6 +2409,21 @@ export interface operations {
 		requestBody?: never;
 		responses: never;
 	};
+	vouchers: {
+		parameters: {
+			query?: {
+				/** How new the answer must be. */
+				consistency?: components["parameters"]["Consistency"];
+			};
+			header?: never;
+			path: {
+				event_id: components["parameters"]["EventID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
 	heat: {
 		parameters: {
 			query?: {
@@ -1881,6 +2434,28 @@ export interface operations {
 			path: {
 				event_id: components["parameters"]["EventID"];
 			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	holds: {
+		parameters: {
+			query?: {
+				/** Needed, unless the header `Usher-Holder` or a token names the holder. */
+				holder_id?: string;
+				event_id?: components["schemas"]["EventID"];
+				limit?: number;
+				/** `next` of the page before. */
+				after?: string;
+				/** How new the answer must be. */
+				consistency?: components["parameters"]["Consistency"];
+			};
+			header?: {
+				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				"Usher-Holder"?: components["parameters"]["Holder"];
+			};
+			path?: never;
 			cookie?: never;
 		};
 		requestBody?: never;
@@ -1976,6 +2551,12 @@ export interface operations {
 				event_id?: components["schemas"]["EventID"];
 				/** Only this holder's bookings: whose booking. */
 				holder_id?: components["parameters"]["OfHolder"];
+				order_reference?: string;
+				email?: string;
+				/** Some words of one of the `names`, in any order. */
+				name?: string;
+				/** A key, a colon, and the value. */
+				metadata?: string;
 				status?: "booked" | "cancelled";
 				/** The length of a page of JSON. */
 				limit?: number;
@@ -1997,6 +2578,19 @@ export interface operations {
 		responses: never;
 	};
 	book: {
+		parameters: {
+			query?: never;
+			header?: {
+				/** Makes it safe to repeat the call. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path?: never;
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	importBookings: {
 		parameters: {
 			query?: never;
 			header?: {
@@ -2049,9 +2643,314 @@ export interface operations {
 		requestBody?: never;
 		responses: never;
 	};
+	correctOrder: {
+		parameters: {
+			query?: never;
+			header?: {
+				/** Makes it safe to repeat the call. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path: {
+				booking_id: components["parameters"]["BookingID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
 	cancel: {
 		parameters: {
 			query?: {
+				/** Only this holder's bookings: whose booking. */
+				holder_id?: components["parameters"]["OfHolder"];
+			};
+			header?: {
+				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				"Usher-Holder"?: components["parameters"]["Holder"];
+				/** Makes it safe to repeat the call. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path: {
+				booking_id: components["parameters"]["BookingID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	moveBooking: {
+		parameters: {
+			query?: {
+				/** Only this holder's bookings: whose booking. */
+				holder_id?: components["parameters"]["OfHolder"];
+			};
+			header?: {
+				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				"Usher-Holder"?: components["parameters"]["Holder"];
+				/** Makes it safe to repeat the call. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path: {
+				booking_id: components["parameters"]["BookingID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	tickets: {
+		parameters: {
+			query?: {
+				/** Only this holder's bookings: whose booking. */
+				holder_id?: components["parameters"]["OfHolder"];
+				/** How new the answer must be. */
+				consistency?: components["parameters"]["Consistency"];
+			};
+			header?: {
+				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				"Usher-Holder"?: components["parameters"]["Holder"];
+			};
+			path: {
+				booking_id: components["parameters"]["BookingID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	ticketCode: {
+		parameters: {
+			query?: {
+				/** Says the same as the header `Accept`. */
+				format?: "svg" | "png";
+				/** The most pixels a side of a PNG. */
+				size?: number;
+			};
+			header?: never;
+			path: {
+				/** The `ticket_id`, or the signed text. */
+				ticket: string;
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	ticketKeys: {
+		parameters: {
+			query?: never;
+			header?: never;
+			path: {
+				event_id: components["parameters"]["EventID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	guests: {
+		parameters: {
+			query?: {
+				/** Only tickets for these sections and areas, with commas between them: those that a door is for. */
+				sections?: string;
+				/** The length of a page of JSON. */
+				limit?: number;
+				/** `next` of the page before. */
+				after?: string;
+				/** Says the same as the header `Accept`. */
+				format?: "json" | "ndjson" | "csv" | "html";
+				/** How new the answer must be. */
+				consistency?: components["parameters"]["Consistency"];
+			};
+			header?: never;
+			path: {
+				event_id: components["parameters"]["EventID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	checkins: {
+		parameters: {
+			query?: never;
+			header?: never;
+			path: {
+				event_id: components["parameters"]["EventID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	checkIn: {
+		parameters: {
+			query?: never;
+			header?: {
+				/** Makes it safe to repeat the call. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path?: never;
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	checkin: {
+		parameters: {
+			query?: {
+				/** How new the answer must be. */
+				consistency?: components["parameters"]["Consistency"];
+			};
+			header?: never;
+			path: {
+				checkin_id: components["parameters"]["CheckinID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	undoCheckin: {
+		parameters: {
+			query?: {
+				/** How new the answer must be. */
+				consistency?: components["parameters"]["Consistency"];
+			};
+			header?: never;
+			path: {
+				checkin_id: components["parameters"]["CheckinID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	waitlist: {
+		parameters: {
+			query?: {
+				/** Only entries with this status. */
+				status?: components["schemas"]["WaitStatus"];
+				/** The length of a page. */
+				limit?: number;
+				/** `next` of the page before. */
+				after?: string;
+				/** How new the answer must be. */
+				consistency?: components["parameters"]["Consistency"];
+			};
+			header?: never;
+			path: {
+				event_id: components["parameters"]["EventID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	joinWaitlist: {
+		parameters: {
+			query?: never;
+			header?: {
+				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				"Usher-Holder"?: components["parameters"]["Holder"];
+				/** Makes it safe to repeat the call. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path: {
+				event_id: components["parameters"]["EventID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	waitlistEntry: {
+		parameters: {
+			query?: {
+				/** Only this holder's bookings: whose booking. */
+				holder_id?: components["parameters"]["OfHolder"];
+				/** How new the answer must be. */
+				consistency?: components["parameters"]["Consistency"];
+			};
+			header?: {
+				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				"Usher-Holder"?: components["parameters"]["Holder"];
+			};
+			path: {
+				entry_id: components["parameters"]["EntryID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	leaveWaitlist: {
+		parameters: {
+			query?: {
+				/** Only this holder's bookings: whose booking. */
+				holder_id?: components["parameters"]["OfHolder"];
+			};
+			header?: {
+				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				"Usher-Holder"?: components["parameters"]["Holder"];
+				/** Makes it safe to repeat the call. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path: {
+				entry_id: components["parameters"]["EntryID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	resale: {
+		parameters: {
+			query?: {
+				/** Only this holder's bookings: whose booking. */
+				holder_id?: components["parameters"]["OfHolder"];
+				/** How new the answer must be. */
+				consistency?: components["parameters"]["Consistency"];
+			};
+			header?: {
+				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				"Usher-Holder"?: components["parameters"]["Holder"];
+			};
+			path: {
+				booking_id: components["parameters"]["BookingID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	giveBack: {
+		parameters: {
+			query?: {
+				/** Only this holder's bookings: whose booking. */
+				holder_id?: components["parameters"]["OfHolder"];
+			};
+			header?: {
+				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				"Usher-Holder"?: components["parameters"]["Holder"];
+				/** Makes it safe to repeat the call. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path: {
+				booking_id: components["parameters"]["BookingID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	takeBack: {
+		parameters: {
+			query?: {
+				/** The only seat to take back. */
+				seat_id?: string;
+				/** The area of the only place to take back. */
+				area_id?: string;
 				/** Only this holder's bookings: whose booking. */
 				holder_id?: components["parameters"]["OfHolder"];
 			};
@@ -2259,6 +3158,8 @@ export interface operations {
 				after?: string;
 				/** How many changes the answer has at most. */
 				limit?: number;
+				/** Also list news that is not about one booking. */
+				news?: boolean;
 				/** How long to wait if nothing has changed yet. 1,000 callers can wait at one time; others get 503 `overloaded`. */
 				wait_seconds?: number;
 			};
@@ -3039,6 +3940,15 @@ export declare class Live {
 	 */
 	watchHold(holdId: string, onHold: (hold: HoldNews) => void, onError?: (error: Refusal$1) => void): Watch;
 	/**
+	 * Follows a party on a waiting list. When its `status` is `offered`, `hold_id` names the seats that are held for it.
+	 *
+	 * @param {string} entryId
+	 * @param {(entry: import('../usher.js').WaitlistEntry) => void} onEntry  called at once, and whenever `status` changes
+	 * @param {(error: Refusal) => void} [onError]  there is no such entry
+	 * @returns {Watch}
+	 */
+	watchEntry(entryId: string, onEntry: (entry: WaitlistEntry) => void, onError?: (error: Refusal$1) => void): Watch;
+	/**
 	 * Follows a place in a queue until the buyer is admitted, and their session until its end. `Queue` does more: it also keeps the place for
 	 * the next visit, and asks over HTTP while there is no websocket.
 	 *
@@ -3190,23 +4100,36 @@ export type Chart = Api["Chart"];
 export type ChartReport = Api["ChartReport"];
 export type EventInfo = Api["Event"];
 export type EventRequest = Api["EventSpec"];
+export type EventChange = Api["EventChange"];
 export type EventsQuery = NonNullable<Operations["events"]["parameters"]["query"]>;
 export type SeatList = Api["SeatList"];
 export type SeatsChanged = Api["BlockResult"];
 export type BlockList = Api["BlockList"];
 export type Heat = Api["HeatReport"];
-export type Feed = Api["FeedPage"];
+export type Feed = Omit<Api["FeedPage"], "items"> & {
+	items: FeedItem[];
+};
 export type FeedItem = Api["FeedItem"];
 export type HoldRequest = Api["HoldRequest"];
 export type Wanted = Api["ItemRequest"];
 export type Hold = Api["Hold"];
 export type HoldItem = Api["HoldItem"];
 export type HoldPayment = Api["HoldPayment"];
+export type HoldsQuery = NonNullable<Operations["holds"]["parameters"]["query"]>;
 export type Fence = Api["Fence"];
 export type BookRequest = Api["BookRequest"];
 export type Booking = Api["Booking"];
 export type Ticket = Api["Ticket"];
 export type BookingsQuery = Omit<NonNullable<Operations["bookings"]["parameters"]["query"]>, "format">;
+export type OrderChange = Api["OrderChange"];
+export type MoveRequest = Api["MoveRequest"];
+export type Resale = Api["Resale"];
+export type WaitRequest = Api["WaitRequest"];
+export type WaitlistEntry = Api["WaitlistEntry"];
+export type SignedTicket = Api["SignedTicket"];
+export type TicketKey = Api["TicketKey"];
+export type CheckinRequest = Api["CheckinRequest"];
+export type Checkin = Api["Checkin"];
 export type JoinRequest = Api["JoinRequest"];
 export type VerifyRequest = Api["VerifyRequest"];
 export type VerifiedAdmission = Api["VerifiedAdmission"];
@@ -3399,6 +4322,29 @@ export declare class Usher {
 	 */
 	createEvent(event: EventRequest, o?: WriteOptions): Promise<EventInfo>;
 	/**
+	 * Changes an event's settings, also while people buy. What is not named stays, and `null` removes. For operators.
+	 *
+	 *     await usher.changeEvent(event_id, { event_date: '2030-05-08', channels: { fanclub: null } });
+	 *
+	 * @param {string} eventId
+	 * @param {EventChange} change
+	 * @param {WriteOptions} [o]
+	 * @returns {Promise<EventInfo>}
+	 */
+	changeEvent(eventId: string, change: EventChange, o?: WriteOptions): Promise<EventInfo>;
+	/**
+	 * Cancels an event for good, and gives all money back unless `refund` is false. For operators.
+	 *
+	 * @param {string} eventId
+	 * @param {{reason: string, refund?: boolean}} why
+	 * @param {WriteOptions} [o]
+	 * @returns {Promise<EventInfo>} its `refunds` go on: `event` shows how far they are
+	 */
+	cancelEvent(eventId: string, why: {
+		reason: string;
+		refund?: boolean;
+	}, o?: WriteOptions): Promise<EventInfo>;
+	/**
 	 * Returns the states of all seats, two bits each. `PackedMap` reads them. `watchEvent` does the same, and tells every change.
 	 *
 	 * @param {string} eventId
@@ -3482,6 +4428,7 @@ export declare class Usher {
 	 *     await usher.reserve({ event_id, seat_ids: ['west-1-1-1', 'west-1-1-2'], holder_id });   // these
 	 *     await usher.reserve({ event_id, best: { quantity: 4, category: 'premium' }, holder_id }); // the best that are free
 	 *     await usher.reserve({ items: [{ event_id: friday, best }, { event_id: saturday, best }], holder_id }); // both nights, or none
+	 *     await usher.reserve({ event_id, best: { quantity: 2, ticket_types: { child: 1 } }, voucher: 'SUMMER', holder_id }); // `amount` is what it costs
 	 *
 	 * If seats are gone it rejects with the code `seats_unavailable`: `error.conflicts` says which, and `error.alternatives` has others.
 	 *
@@ -3499,6 +4446,17 @@ export declare class Usher {
 	 */
 	reservation(holdId: string, o?: ReadOptions): Promise<Hold>;
 	/**
+	 * Lists the holds that a holder has now, so that a buyer finds them again on another device.
+	 *
+	 * @param {HoldsQuery} [query]  with `holder_id`, unless the client's token or `holderId` names the holder
+	 * @param {ReadOptions} [o]
+	 * @returns {Promise<{items: Hold[], next?: string}>} `next` is the next page's `after`
+	 */
+	holds(query?: HoldsQuery, o?: ReadOptions): Promise<{
+		items: Hold[];
+		next?: string;
+	}>;
+	/**
 	 * Checks that the holder still has the seats, for another system that acts for them, such as a door or a printer. If not, it rejects with the code
 	 * `stale_fencing_token` or `hold_expired`.
 	 *
@@ -3512,7 +4470,7 @@ export declare class Usher {
 	 * Makes a hold last `ttlSeconds` from now.
 	 *
 	 * @param {HeldBy} hold  as `reserve` answered it
-	 * @param {number} ttlSeconds  at most 3,600
+	 * @param {number} ttlSeconds  at most 3,600; for who runs sales 45 days
 	 * @param {WriteOptions} [o]
 	 * @returns {Promise<Hold>}
 	 */
@@ -3535,9 +4493,9 @@ export declare class Usher {
 	 * If the provider takes long, or the buyer has to do something first, the answer is the hold, with `status: "paying"` and perhaps `payment.next`.
 	 *
 	 * A failed payment (`payment_failed`) is not tried again: no money was taken, the hold stands, and the buyer decides whether to pay again. After
-	 * `payment_declined` the seats are on sale again.
+	 * `payment_declined` the seats are on sale again, unless the error has `still_held`.
 	 *
-	 * @param {BookRequest} order  with the hold's `fencing_token` if its `mode` is `lease`
+	 * @param {BookRequest} order  with the hold's `fencing_token` if its `mode` is `lease`. It can have the shop's `order_reference`, `names`, `email` and `metadata`
 	 * @param {WriteOptions} [o]
 	 * @returns {Promise<Booking|PendingHold>}
 	 */
@@ -3569,6 +4527,31 @@ export declare class Usher {
 		holderId?: string;
 	}): Promise<Booking>;
 	/**
+	 * Corrects what the shop has said of an order. What is not named stays, and `null` removes. For operators.
+	 *
+	 * @param {string} bookingId
+	 * @param {OrderChange} change
+	 * @param {WriteOptions} [o]
+	 * @returns {Promise<Booking>}
+	 */
+	changeOrder(bookingId: string, change: OrderChange, o?: WriteOptions): Promise<Booking>;
+	/**
+	 * Gives a booking other seats, all or none. For operators.
+	 *
+	 *     await usher.move(booking_id, { seats: { 'A-1': 'C-7' }, payment: { method: 'sandbox' } });
+	 *
+	 * If they cost more and there is no `payment`, it rejects with the code `payment_required`, and `error.amount` is the difference. If they cost
+	 * less, the difference goes back.
+	 *
+	 * @param {string} bookingId
+	 * @param {MoveRequest} to
+	 * @param {WriteOptions} [o]
+	 * @returns {Promise<Booking & {pending?: true}>} with `pending` the payment goes on, and the booking still has its old seats
+	 */
+	move(bookingId: string, to: MoveRequest, o?: WriteOptions): Promise<Booking & {
+		pending?: true;
+	}>;
+	/**
 	 * Lists the bookings of an event or of a holder.
 	 *
 	 * @param {BookingsQuery} query  with `event_id` or `holder_id`
@@ -3592,6 +4575,116 @@ export declare class Usher {
 		limit?: number;
 		wait_seconds?: number;
 	}, o?: ReadOptions): Promise<Feed>;
+	/**
+	 * Puts a party on the waiting list of an event that has no seats for it. When some come back, they are held for the party.
+	 *
+	 *     const entry = await usher.joinWaitlist(event_id, { quantity: 2, holder_id });
+	 *     usher.live().watchEntry(entry.entry_id, ({ status, hold_id }) => status === 'offered' && offer(hold_id));
+	 *
+	 * If there are seats that suit, it rejects with the code `seats_left`.
+	 *
+	 * @param {string} eventId
+	 * @param {WaitRequest} party
+	 * @param {WriteOptions} [o]
+	 * @returns {Promise<WaitlistEntry>}
+	 */
+	joinWaitlist(eventId: string, party: WaitRequest, o?: WriteOptions): Promise<WaitlistEntry>;
+	/**
+	 * Returns a party's entry of a waiting list.
+	 *
+	 * @param {string} entryId
+	 * @param {ReadOptions & {holderId?: string}} [o]  `holderId`: only if it is theirs
+	 * @returns {Promise<WaitlistEntry>}
+	 */
+	waitlistEntry(entryId: string, o?: ReadOptions & {
+		holderId?: string;
+	}): Promise<WaitlistEntry>;
+	/**
+	 * Takes a party off the waiting list. Seats that it was offered go to the next one.
+	 *
+	 * @param {string} entryId
+	 * @param {WriteOptions & {holderId?: string}} [o]  `holderId`: only if it is theirs
+	 * @returns {Promise<null>}
+	 */
+	leaveWaitlist(entryId: string, o?: WriteOptions & {
+		holderId?: string;
+	}): Promise<null>;
+	/**
+	 * Gives the tickets of a booking back for resale. The money for a seat goes back when somebody else has bought it.
+	 *
+	 * @param {string} bookingId
+	 * @param {WriteOptions & {seatIds?: string[], areas?: {area_id: string, quantity: number}[], holderId?: string}} [o]  as for `cancel`
+	 * @returns {Promise<Resale>}
+	 */
+	giveBack(bookingId: string, o?: WriteOptions & {
+		seatIds?: string[];
+		areas?: {
+			area_id: string;
+			quantity: number;
+		}[];
+		holderId?: string;
+	}): Promise<Resale>;
+	/**
+	 * Returns what was given back of a booking, and what has become of it.
+	 *
+	 * @param {string} bookingId
+	 * @param {ReadOptions & {holderId?: string}} [o]  `holderId`: only if it is theirs
+	 * @returns {Promise<Resale>}
+	 */
+	resale(bookingId: string, o?: ReadOptions & {
+		holderId?: string;
+	}): Promise<Resale>;
+	/**
+	 * Takes back what was given back for resale, as long as nobody holds it.
+	 *
+	 * @param {string} bookingId
+	 * @param {WriteOptions & {seatId?: string, areaId?: string, holderId?: string}} [o]  `seatId`, `areaId`: only this seat, or one place there
+	 * @returns {Promise<Resale>}
+	 */
+	takeBack(bookingId: string, o?: WriteOptions & {
+		seatId?: string;
+		areaId?: string;
+		holderId?: string;
+	}): Promise<Resale>;
+	/**
+	 * Returns the tickets of a booking. `ticket` is the signed text for the code: `/v1/tickets/{ticket}/code` is its picture.
+	 *
+	 * @param {string} bookingId
+	 * @param {ReadOptions & {holderId?: string}} [o]  `holderId`: only if it is theirs
+	 * @returns {Promise<{items: SignedTicket[]}>}
+	 */
+	tickets(bookingId: string, o?: ReadOptions & {
+		holderId?: string;
+	}): Promise<{
+		items: SignedTicket[];
+	}>;
+	/**
+	 * Returns the public keys with which a scanner checks an event's tickets without a network.
+	 *
+	 * @param {string} eventId
+	 * @param {ReadOptions} [o]
+	 * @returns {Promise<{keys: TicketKey[]}>}
+	 */
+	ticketKeys(eventId: string, o?: ReadOptions): Promise<{
+		keys: TicketKey[];
+	}>;
+	/**
+	 * Lets somebody in with a ticket. For the door. A second time it rejects with the code `already_checked_in`: `error.checked_in_at` and
+	 * `error.door` say when and where.
+	 *
+	 * @param {CheckinRequest} scan
+	 * @param {WriteOptions} [o]
+	 * @returns {Promise<Checkin>}
+	 */
+	checkIn(scan: CheckinRequest, o?: WriteOptions): Promise<Checkin>;
+	/**
+	 * Undoes a check-in, so that its ticket can be used again. For the door.
+	 *
+	 * @param {string} checkinId
+	 * @param {WriteOptions} [o]
+	 * @returns {Promise<Checkin>}
+	 */
+	undoCheckIn(checkinId: string, o?: WriteOptions): Promise<Checkin>;
 	/**
 	 * Takes a place in the queue of a waiting room. Whoever has a place already gets the same one again.
 	 *

@@ -5,6 +5,7 @@
  *
  * @typedef {object} CompactRow
  * @property {string} name
+ * @property {boolean} [whole]              its seats are sold only together
  * @property {number} n                     seats
  * @property {number|string[]} numbers      the first seat's number if the numbers count up by one, else all numbers
  * @property {string|string[]} ids          the part of each seat_id before the number, or all seat_ids
@@ -18,7 +19,7 @@ const MARKS = ['accessible', 'companion', 'restricted_view'];
 
 /** Returns a compact chart in Usher's full format. A chart that is in the full format already stays as it is. @param {any} chart @returns {any} */
 export function expandChart(chart) {
-  const rowOf = (/** @type {any} */ row) => (row.seats ? row : { name: row.name, seats: seatsOf(row, chart.categories) });
+  const rowOf = (/** @type {any} */ row) => (row.seats ? row : { name: row.name, ...(row.whole && { whole: true }), seats: seatsOf(row, chart.categories) });
   const sections = chart?.sections?.map((/** @type {any} */ section) => ({ ...section, rows: section.rows?.map(rowOf) }));
   return sections ? { ...chart, sections } : chart;
 }

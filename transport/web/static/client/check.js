@@ -21,6 +21,8 @@ export const CHART_ID = text('a chart_id: a string');
 export const EVENT_ID = text('an event_id: a string such as "wembley:2030-08-16:19:30"');
 export const HOLD_ID = text('a hold_id: a string such as "hold_…"');
 export const BOOKING_ID = text('a booking_id: a string such as "book_…"');
+export const ENTRY_ID = text('an entry_id: a string such as "wait_…"');
+export const CHECKIN_ID = text('a checkin_id: a string such as "chk_…"');
 export const TICKET = text('the ticket of a place in a queue: a string such as "tick_…"');
 export const TEXT = { wants: 'a string', is: (/** @type {unknown} */ v) => typeof v === 'string' };
 export const FUNCTION = { wants: 'a function', is: isFunction };
@@ -33,6 +35,8 @@ export const HOLD = { wants: 'the hold, as reserve() answered it: an object with
 export const ORDER = { wants: 'an object with hold_id, fencing_token and payment', is: (/** @type {unknown} */ v) => HOLD.is(v) && isObject(/** @type {any} */ (v).payment) };
 export const HOLDER = { wants: 'an object with holder_id', is: (/** @type {unknown} */ v) => isObject(v) && isText(v.holder_id) };
 export const ADMISSION = { wants: 'an object with event_id and admission_token', is: (/** @type {unknown} */ v) => isObject(v) && isText(v.event_id) && isText(v.admission_token) };
+export const PARTY = { wants: 'an object with quantity', is: (/** @type {unknown} */ v) => isObject(v) && Number.isInteger(v.quantity) };
+export const SCAN = { wants: 'an object with ticket', is: (/** @type {unknown} */ v) => isObject(v) && isText(v.ticket) };
 export const HANDLERS = {
   wants: 'an object of handlers, such as { onSnapshot, onDelta }: functions',
   is: (/** @type {unknown} */ v) => isObject(v) && Object.entries(v).every(([name, fn]) => !name.startsWith('on') || maybe(FUNCTION).is(fn)),

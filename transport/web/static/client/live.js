@@ -1,6 +1,6 @@
 import { jitter } from './backoff.js';
 import { Calls } from './calls.js';
-import { EVENT_ID, FUNCTION, HANDLERS, HOLD_ID, OBJECT, TICKET, check, maybe } from './check.js';
+import { ENTRY_ID, EVENT_ID, FUNCTION, HANDLERS, HOLD_ID, OBJECT, TICKET, check, maybe } from './check.js';
 import { decodeFrame } from './frames.js';
 import { PackedMap } from './packed.js';
 import { UsherError } from './errors.js';
@@ -191,6 +191,20 @@ export class Live {
     check('watchHold(holdId, onHold, onError)', [holdId, HOLD_ID], [onHold, FUNCTION], [onError, maybe(FUNCTION)]);
     const topic = this.#topic(`hold ${holdId}`, () => new Topic('hold_id', holdId));
     return this.#watch(topic, { onMessage: onHold, onError });
+  }
+
+  /**
+   * Follows a party on a waiting list. When its `status` is `offered`, `hold_id` names the seats that are held for it.
+   *
+   * @param {string} entryId
+   * @param {(entry: import('../usher.js').WaitlistEntry) => void} onEntry  called at once, and whenever `status` changes
+   * @param {(error: Refusal) => void} [onError]  there is no such entry
+   * @returns {Watch}
+   */
+  watchEntry(entryId, onEntry, onError) {
+    check('watchEntry(entryId, onEntry, onError)', [entryId, ENTRY_ID], [onEntry, FUNCTION], [onError, maybe(FUNCTION)]);
+    const topic = this.#topic(`entry ${entryId}`, () => new Topic('entry_id', entryId));
+    return this.#watch(topic, { onMessage: onEntry, onError });
   }
 
   /**
@@ -464,13 +478,14 @@ export class Live {
   /** @param {any} message */
   #text(message) {
     if (this.calls.take(message)) return;
-    const { id, snapshot, recovered, delta, areas, heat, hold, queue, stale, fresh, error, ok, auth } = message;
+    const { id, snapshot, recovered, delta, areas, heat, hold, waitlist, queue, stale, fresh, error, ok, auth } = message;
     if (snapshot) this.#event(id, snapshot)?.resetFrom(snapshot);
     else if (recovered) this.#event(id, recovered)?.resume(recovered);
     else if (delta) this.#delta(this.#event(id, delta), delta);
     else if (areas) this.#areas(this.#event(id, areas), areas);
     else if (heat) this.#heat(this.#event(id, heat), heat);
     else if (hold) (this.byId.get(id) ?? this.topics.get(`hold ${hold.hold_id}`))?.handle(hold);
+    else if (waitlist) (this.byId.get(id) ?? this.topics.get(`entry ${waitlist.entry_id}`))?.handle(waitlist);
     else if (queue) for (const topic of this.#tickets(id, queue)) topic.handle(queue);
     else if (stale) this.#event(id, stale)?.lag(true, stale.seconds);
     else if (fresh) this.#event(id, fresh)?.lag(false);

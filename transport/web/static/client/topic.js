@@ -10,7 +10,7 @@ import { PackedMap } from './packed.js';
 
 /** One subscription, with its watchers. */
 export class Topic {
-  /** @param {"event_id"|"hold_id"|"ticket"} field @param {string} value */
+  /** @param {"event_id"|"hold_id"|"entry_id"|"ticket"} field @param {string} value */
   constructor(field, value) {
     this.field = field;
     this.value = value;

@@ -27,8 +27,9 @@ export class AreaList {
     const wanted = h('output', { 'aria-label': `Places in ${area.name}`, 'aria-live': 'polite' }, '0');
     const button = (sign, by, what) => h('button.step', { type: 'button', 'aria-label': `${what} in ${area.name}`, onclick: () => this.checkout.choosing.addPlaces(k, by) }, sign);
     const [fewer, more] = [button('−', -1, 'One place fewer'), button('+', 1, 'One place more')];
-    const item = h('li.area', {}, swatch, h('span.where', {}, h('strong', {}, area.name), left), h('span.price', {}, show(this.checkout.prices.area(k))), h('span.steps', {}, fewer, wanted, more));
-    return { item, left, wanted, fewer, more };
+    const price = h('span.price');
+    const item = h('li.area', {}, swatch, h('span.where', {}, h('strong', {}, area.name), left), price, h('span.steps', {}, fewer, wanted, more));
+    return { item, left, price, wanted, fewer, more };
   }
 
   render() {
@@ -37,6 +38,7 @@ export class AreaList {
       const left = standing.left(k);
       const n = standing.chosen.get(k) ?? 0;
       line.left.textContent = left ? `${this.count.format(left)} left` : 'sold out';
+      line.price.textContent = show(this.checkout.prices.area(k));
       line.wanted.textContent = String(n);
       line.item.classList.toggle('none-left', left === 0);
       line.fewer.disabled = busy || phase !== 'choosing' || n === 0;

@@ -51,7 +51,7 @@ export class Basket {
 
   #title() {
     const { checkout: c } = this;
-    if (c.phase === 'choosing' && !c.isOpen()) return h('h2', { id: 'basket-title' }, 'Your tickets');
+    if (c.phase === 'choosing' && !c.isOpen() && c.sale.state !== 'cancelled') return h('h2', { id: 'basket-title' }, 'Your tickets');
     const text = { choosing: c.choice.total ? `Your choice: ${countWord(c.choice.selection.size, c.choice.standing.total)}` : c.sale.title(), holding: 'Holding your seats…', held: `Held for you: ${c.held.word()}`, paying: c.busy ? 'Paying…' : 'Waiting for your payment', late: c.held.stage === 'returning' ? 'Your money is on its way back' : 'Looking for your payment', booked: 'You are going!' }[c.phase];
     return h('h2', { id: 'basket-title' }, text);
   }
@@ -92,7 +92,7 @@ export class Basket {
 
   #tick() {
     const { checkout: c } = this;
-    if (c.sale.over && this.saleState && this.saleState !== 'over') return this.saleChanged();
+    if (c.sale.over && this.saleState && this.saleState !== c.sale.state) return this.saleChanged();
     if (this.opens) {
       if (c.sale.opensIn === 0) return this.saleChanged();
       this.opens.textContent = countdown(c.sale.opensIn);
@@ -140,9 +140,15 @@ export class Basket {
     if (c.phase === 'booked') return this.#confirmation();
     const [seats, standing] = c.choice.total ? [[...c.choice.selection], c.choice.standing.chosen] : [c.held.seats, c.held.places];
     if (seats.length === 0 && standing.size === 0) {
-      return c.phase === 'choosing' && c.isOpen() && c.choice.lost.size === 0 && !c.choice.again.length && h('p.hint', {}, c.sale.hint() || `Pick a section to come closer, then ${c.most === 1 ? 'your seat' : `up to ${c.most} seats`}. Prefer a list? It is just below.`);
+      return c.phase === 'choosing' && (c.isOpen() || c.sale.state === 'cancelled') && c.choice.lost.size === 0 && !c.choice.again.length && h('p.hint', {}, c.sale.hint() || `Pick a section to come closer, then ${this.#howMany()}. Prefer a list? It is just below.`);
     }
     return h('ul.chosen', {}, ...seats.map((i) => this.#line(i, c.choice.selection.has(i))), ...this.#places(standing, c.choice.total > 0));
+  }
+
+  #howMany() {
+    const { least, most } = this.checkout;
+    if (least === most) return most === 1 ? 'your seat' : `${most} seats`;
+    return `${least > 1 ? least : 'up'} to ${most} seats`;
   }
 
   /** @param {Map<number, number>} standing */
@@ -152,7 +158,7 @@ export class Basket {
       const { name, category } = c.chart.areas[k];
       const swatch = h('span.swatch', { 'aria-hidden': 'true' });
       swatch.style.backgroundColor = c.chart.categories[category].color;
-      const price = c.prices.area(k);
+      const price = c.priceIn(k);
       return h('li', {},
         swatch,
         h('span.where', {}, h('strong', {}, name), h('small', {}, `standing, ${countWord(0, n)}`)),
@@ -173,7 +179,7 @@ export class Basket {
     return h('li', {},
       swatch,
       h('button.where', { type: 'button', 'data-key': `show-${i}`, title: 'Show on the map', onclick: () => this.onShow(i) }, h('strong', {}, where), h('small', {}, details)),
-      h('span.price', {}, show(c.prices.seat(i))),
+      h('span.price', {}, show(c.priceOf(i))),
       removable && h('button.remove', { type: 'button', 'data-key': `remove-${i}`, 'aria-label': `Remove ${where}`, disabled: c.busy, onclick: () => c.choosing.toggle(i) }, '×'),
     );
   }
@@ -197,7 +203,7 @@ export class Basket {
 
   #again() {
     const { checkout: c } = this;
-    if (c.phase !== 'choosing' || c.choice.again.length === 0 || c.choice.total > 0) return null;
+    if (c.phase !== 'choosing' || c.choice.again.length === 0 || c.choice.total > 0 || c.sale.over) return null;
     return this.#button('again', 'Choose the same seats again', () => c.choosing.choose(c.choice.again), 'quiet');
   }
 
@@ -205,8 +211,17 @@ export class Basket {
     const { checkout: c } = this;
     const [seats, standing] = c.choice.total ? [[...c.choice.selection], c.choice.standing.chosen] : c.phase === 'booked' ? [[], new Map()] : [c.held.seats, c.held.places];
     if (seats.length === 0 && standing.size === 0) return null;
+    const { amount, price } = (!c.choice.total && c.held.hold) || {};
+    const part = (name, text) => h('p.part', {}, h('span', {}, name), h('span', {}, text));
+    if (amount) {
+      return h('div', {},
+        ...(price?.fees ?? []).map((fee) => part(fee.name, show(fee.amount))),
+        ...(price?.discounts ?? []).map((off) => part(`Voucher ${off.voucher}`, `− ${show(off.amount)}`)),
+        h('p.total', {}, h('span', {}, 'Total'), h('strong', {}, show(amount))),
+      );
+    }
     const total = sum([...seats.map((i) => c.prices.seat(i)), ...[...standing].flatMap(([k, n]) => Array(n).fill(c.prices.area(k)))]);
-    return total && h('p.total', {}, h('span', {}, 'Total'), h('strong', {}, total.map(show).join(' + ')));
+    return total && h('p.total', {}, h('span', {}, c.event.fees ? 'Total before fees' : 'Total'), h('strong', {}, total.map(show).join(' + ')));
   }
 
   #payment() {
@@ -258,7 +273,7 @@ export class Basket {
     const { checkout: c } = this;
     const shown = c.phase === 'booked' ? c.booking?.booking_id : '';
     const others = c.tickets.filter((t) => !t.booking_id || t.booking_id !== shown);
-    if (others.length === 0) return null;
+    if (others.length === 0 || c.event.refunds) return null; // all bookings of such an event are cancelled
     const standing = (t) => (t.areas ?? []).map((a) => `${a.area_id} × ${a.quantity}`);
     const line = (t) => h('li', {}, h('span', {}, [...t.seats, ...standing(t)].join(', ')), t.booking_id && this.cancelling.of(t));
     return h('details.tickets', { open: this.ticketsOpen, ontoggle: (e) => (this.ticketsOpen = e.target.open) }, h('summary', {}, `Your ${shown ? 'other ' : ''}tickets for this event (${others.reduce((n, t) => n + t.seats.length + countPlaces(placesOf(c.chart, t.areas)), 0)})`), h('ul', {}, ...others.map(line)));

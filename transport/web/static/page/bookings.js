@@ -1,4 +1,4 @@
-import { leftOf } from './refund.js';
+import { leftOf, paidOf } from './refund.js';
 
 /** What the shopper has bought here: the stored tickets, and the last booking while it is shown. */
 export class Bookings {
@@ -44,6 +44,7 @@ export class Bookings {
 }
 
 /** @param {import('../usher.js').Booking} booking @returns {import('./refund.js').Ticket} */
-function ticketOf({ booking_id = '', seat_ids, amount, areas }) {
-  return { booking_id, seats: seat_ids, amount: amount ?? null, ...(areas ? { areas } : {}) };
+function ticketOf(booking) {
+  const { booking_id = '', seat_ids, amount, areas } = booking;
+  return { booking_id, seats: seat_ids, amount: amount ?? null, ...paidOf(booking), ...(areas ? { areas } : {}) };
 }

@@ -16,7 +16,7 @@ import { rescale, ROW_PITCH, SEAT_PITCH, unitOf } from './units.js';
  * @property {string[]} ids
  * @property {string[]} numbers
  * @property {{name: string, rows: number[], seats: number, category: number, x: number, y: number, box: Box, room: {w: number, h: number}}[]} sections
- * @property {{name: string, section: number, first: number, count: number}[]} rows  a row's seats are first … first+count−1
+ * @property {{name: string, section: number, first: number, count: number, whole: boolean}[]} rows  a row's seats are first … first+count−1; `whole`: sold only together
  * @property {{name: string, color: string}[]} categories
  * @property {{id: string, name: string, capacity: number, category: number, box: Box}[]} areas
  * @property {{x: number, y: number}[]} focalPoints
@@ -45,7 +45,7 @@ export function readChart(json) {
   for (const section of json.sections ?? []) {
     const s = addSection(chart, section);
     for (const row of section.rows ?? []) {
-      const r = chart.rows.push({ name: text(row.name), section: s, first: i, count: row.seats.length }) - 1;
+      const r = chart.rows.push({ name: text(row.name), section: s, first: i, count: row.seats.length, whole: row.whole === true }) - 1;
       chart.sections[s].rows.push(r);
       chart.sections[s].seats += row.seats.length;
       for (const seat of row.seats) {

@@ -9,18 +9,21 @@ import { Paying } from './paying.js';
 import { Prices } from './prices.js';
 import { Recovery } from './recovery.js';
 import { Sale } from './sale.js';
+import { changeWords } from './settings.js';
 import { Visitor } from './visitor.js';
 import { wholeOf } from './refund.js';
 import { explain } from './errorwords.js';
 import { countWord } from './words.js';
 
-/** The most seats in one order, unless the event allows fewer. */
+/** The most seats in one order, unless the event allows fewer, or its smallest claim or a whole table has more. */
 const MOST = 8;
 /** The longest time that a hold can be extended to, seconds. */
 const LONGEST = 3600;
 
 /** Errors after which the hold does not exist any more. */
 const OVER = new Set(['hold_expired', 'unknown_hold', 'stale_fencing_token', 'payment_declined']);
+/** Errors that the page could have foreseen, if it had the event's present settings. */
+const BY_SETTINGS = new Set(['event_cancelled', 'not_on_sale', 'claim_size', 'limit_exceeded']);
 
 /**
  * One shopper's purchase, from choosing seats to the booking. Draws nothing.
@@ -50,6 +53,7 @@ export class Checkout {
    * @param {Storage} o.session  storage of this tab
    * @param {Storage} o.store    storage of all tabs, which outlasts them
    * @param {() => void} o.onChange
+   * @param {() => void} [o.onDoubt]  called after something that a change of the event would explain
    * @param {(text: string, urgent?: boolean) => void} o.announce
    * @param {{isOpen: () => boolean, showWhyClosed: () => void, token: () => string, refused: () => void}|null} [o.admission]  only for an event with a waiting room
    */
@@ -62,12 +66,12 @@ export class Checkout {
     this.clock = o.clock;
     this.holderId = o.holderId;
     this.onChange = o.onChange;
+    this.onDoubt = o.onDoubt ?? (() => {});
     this.announce = o.announce;
     this.admission = o.admission ?? null;
     /** @type {"choosing"|"holding"|"held"|"paying"|"late"|"booked"} */
     this.phase = 'choosing';
     this.busy = false;
-    this.most = Math.min(MOST, o.event.limits?.per_holder ?? MOST);
     this.recovery = new Recovery(this);
     this.memory = new Memory({ usher: o.usher, event: o.event, session: o.session, store: o.store, onHolds: () => this.recovery.look(), onTickets: () => this.#ticketsChanged() });
     this.choice = new Choice(o.chart, o.seats, this.most);
@@ -81,6 +85,46 @@ export class Checkout {
     this.visitor = o.visitor ?? new Visitor();
     this.visitor.onEnd = () => this.#leftAlone();
     this.sale = new Sale({ ...o, visitor: this.visitor });
+  }
+
+  /** The fewest seats and places in one order. */
+  get least() {
+    return this.event.limits?.min_per_claim ?? 1;
+  }
+
+  /** The most. */
+  get most() {
+    const { per_holder = Infinity, max_per_claim = Infinity } = this.event.limits ?? {};
+    return Math.min(per_holder, max_per_claim, this.chart.rows.reduce((n, row) => Math.max(n, row.whole ? row.count : 0), Math.max(MOST, this.least)));
+  }
+
+  /** Returns what a seat costs this shopper: as in their hold or booking, if it is there. @param {number} i @returns {import('./money.js').Money|undefined} */
+  priceOf(i) {
+    return this.#ownPrices().find((p) => p.seat_id === this.chart.ids[i])?.price ?? this.prices.seat(i);
+  }
+
+  /** The same for a place in an area. @param {number} k */
+  priceIn(k) {
+    return this.#ownPrices().find((p) => p.area_id === this.chart.areas[k].id)?.price ?? this.prices.area(k);
+  }
+
+  /** @returns {{seat_id?: string, area_id?: string, price?: import('./money.js').Money}[]} */
+  #ownPrices() {
+    return (this.phase === 'booked' ? this.booking?.tickets : this.held.hold?.price?.places) ?? [];
+  }
+
+  /** Tells the shopper what has changed about the event. @param {import('../usher.js').EventInfo} before */
+  eventChanged(before) {
+    this.choice.most = this.most;
+    if (this.sale.state === 'cancelled') {
+      this.choice.empty();
+      this.notice = null;
+      if (this.phase === 'booked') this.phase = 'choosing';
+      return this.changed(`${this.sale.title()}. ${this.sale.hint()}`, true);
+    }
+    const text = changeWords(before, this.event, Boolean(this.held.hold));
+    if (text) this.say(text, 'info');
+    else this.onChange();
   }
 
   get tickets() {
@@ -166,6 +210,8 @@ export class Checkout {
     this.notice = null;
     this.phase = 'held';
     this.held.follow(hold);
+    const listed = (p) => (p.seat_id ? this.prices.seat(this.chart.indexOf(p.seat_id)) : this.prices.area(this.chart.areas.findIndex((a) => a.id === p.area_id)));
+    if (hold.price?.places.some((p) => p.price.amount !== (listed(p)?.amount ?? 0))) this.onDoubt();
   }
 
   /** Handles news of the hold, from the live connection or from ask(). Ignored during a request: only its answer counts then. */
@@ -200,6 +246,7 @@ export class Checkout {
     this.dropHold();
     this.#backToChoosing();
     this.say(text, 'warn', true);
+    this.onDoubt();
   }
 
   /** Forgets the hold and stops polling its payment. */
@@ -318,7 +365,8 @@ export class Checkout {
   #failed(error, paying) {
     if (this.visitor.state === 'ended') return this.#leftAlone();
     const text = explain(error, paying);
-    const over = OVER.has(error.code);
+    const over = OVER.has(error.code) && !error.still_held;
+    if (BY_SETTINGS.has(error.code)) this.onDoubt();
     if (error.code.startsWith('admission_')) this.admission?.refused();
     if (over && this.held.hold) return this.ended(text);
     if (error.code === 'payment_in_progress' && this.held.hold) return this.paying.wait(); // by another tab, or by this one before a reload

@@ -10,24 +10,28 @@ export class Choosing {
     this.choice = checkout.choice;
   }
 
-  /** @param {number} i @returns {boolean} whether it is selected now */
+  /** Chooses a seat or removes it, with the rest of its table if that is sold whole. @param {number} i @returns {boolean} whether it is selected now */
   toggle(i) {
     if (!this.#may()) return false;
     const { checkout: c, chart } = this;
     const { selection, standing, lost } = this.choice;
-    lost.delete(i);
-    if (selection.delete(i)) {
-      c.changed(`${place(chart, i)} removed.`);
+    const row = chart.rows[chart.row[i]];
+    const seats = row.whole ? Array.from({ length: row.count }, (_, k) => row.first + k) : [i];
+    const name = row.whole ? `Section ${chart.sections[row.section].name}, all of row ${row.name}` : place(chart, i);
+    for (const seat of seats) lost.delete(seat);
+    if (selection.has(i)) {
+      for (const seat of seats) selection.delete(seat);
+      c.changed(`${name} removed.`);
       return false;
     }
-    if (c.seats.state[i] !== AVAILABLE) {
-      c.say(`${place(chart, i)} is not available.`, 'info');
+    if (seats.some((seat) => c.seats.state[seat] !== AVAILABLE)) {
+      c.say(`${name} is not available.`, 'info');
       return false;
     }
-    if (!this.#hasRoom()) return false;
-    c.notice = null;
-    selection.add(i);
-    c.changed(`${place(chart, i)} chosen. ${countWord(selection.size, standing.total)} in your basket.`);
+    if (!this.#hasRoom(seats.length)) return false;
+    c.notice = row.whole ? { kind: 'info', text: `These ${row.count} seats are sold only together.` } : null;
+    for (const seat of seats) selection.add(seat);
+    c.changed(`${name} chosen. ${countWord(selection.size, standing.total)} in your basket.`);
     return true;
   }
 
@@ -35,7 +39,7 @@ export class Choosing {
     const { checkout: c } = this;
     if (c.phase === 'booked') c.phase = 'choosing';
     if (c.phase === 'choosing' && c.sale.over) {
-      c.say('Sales for this event have ended.', 'info');
+      c.say(c.sale.state === 'cancelled' ? 'This event is cancelled.' : 'Sales for this event have ended.', 'info');
       return false;
     }
     if (c.phase === 'choosing' && !c.visitor.mayBuy) {
@@ -50,8 +54,8 @@ export class Choosing {
     return false;
   }
 
-  #hasRoom() {
-    if (this.choice.total < this.choice.most) return true;
+  #hasRoom(more = 1) {
+    if (this.choice.total + more <= this.choice.most) return true;
     this.checkout.say(`You can choose ${seatsWord(this.choice.most)} at most.`, 'info');
     return false;
   }

@@ -15,13 +15,19 @@ const NOT_CHARGED = 'You have not been charged.';
 /**
  * A sentence for every error code of the API, and for those of the client itself.
  *
- * @type {Record<string, string|((error: UsherError & {limit?: number, has?: number, field?: string, sale_over?: boolean}) => string)>}
+ * @type {Record<string, string|((error: UsherError & {limit?: number, has?: number, field?: string, sale_over?: boolean, still_held?: boolean}) => string)>}
  */
 export const SENTENCES = {
   // seats and places
   seats_unavailable: 'Someone else was faster.',
   limit_exceeded: ({ limit, has }) => (limit ? `One person may have ${limit} at this event${has ? `, and you have ${has} already` : ''}.` : 'That is more than one person may have at this event.'),
   orphan_seats: 'That would leave a single free seat, which hardly anyone could use. Please choose seats next to each other or to the aisle.',
+  claim_size: ({ quantity = 0, min_per_claim: least = 0, max_per_claim: most }) => (quantity < least ? `Please choose at least ${least}: this event is not sold in smaller numbers.` : `Please choose ${most ? `at most ${most}` : 'fewer'} at a time.`),
+  sold_whole: 'This table or box is sold only whole. Please choose all its seats, or others.',
+  event_cancelled: 'This event is cancelled.',
+  unknown_voucher: 'This voucher is not known here. Please check how it is written.',
+  voucher_used_up: 'This voucher has been used up.',
+  tickets_missing: 'Some of these tickets are only sold together with others.',
   no_seating_plan: 'The best seats cannot be found at this event. Please choose on the map.',
   not_on_sale: ({ sale_over }) => (sale_over ? 'Sales for this event have ended.' : 'This event is not on sale yet.'),
   holds_exhausted: `Too many seats are being held just now. ${SHORTLY}`,
@@ -40,13 +46,27 @@ export const SENTENCES = {
   already_booked: 'These seats are booked already.',
 
   // money and bookings
-  payment_declined: `The payment was declined, and your seats have gone back on sale. ${NOT_CHARGED}`,
+  payment_declined: ({ still_held }) => `The payment was declined, ${still_held ? 'but your seats are still held for you: please pay in another way' : 'and your seats have gone back on sale'}. ${NOT_CHARGED}`,
   payment_failed: 'The payment could not be made. Nothing was taken, and your seats are still held for you: please pay in another way.',
   amount_mismatch: 'The payment does not match the price of your seats, so it does not count. Your seats are still held for you: please pay again.',
   payment_in_progress: 'A payment for these seats is under way already.',
   refund_too_high: 'The refund would be more than is left of your payment.',
   money_wanted: 'This payment may still pay for seats, so it cannot be refunded now.',
   unknown_booking: 'This booking is not known here, or is not yours.',
+  payment_required: 'The new seats cost more. Please pay the difference.',
+  booking_changed: 'This booking has changed meanwhile. Please look at it again.',
+
+  // the waiting list, resale and the door
+  seats_left: 'There are seats for you: please choose them.',
+  already_waiting: 'You are on the waiting list already.',
+  waitlist_full: 'The waiting list is full.',
+  unknown_entry: 'You are not on the waiting list any more.',
+  not_for_resale: 'These tickets cannot be given back, or taken back, any more.',
+  ticket_invalid: 'This is not a ticket.',
+  ticket_ended: 'This ticket is no longer valid.',
+  ticket_foreign: 'This ticket is for another event.',
+  already_checked_in: 'Somebody has come in with this ticket already.',
+  unknown_checkin: FAULT,
 
   // the waiting room
   admission_required: 'This event has a waiting room: seats can be held once it is your turn.',
@@ -96,6 +116,8 @@ export const SENTENCES = {
   too_many_keys: FAULT,
   unauthenticated: 'This page may not do that for you. Please open it from the shop again. Seats that you hold stay yours until their time is up.',
   event_exists: FAULT,
+  settings_changed: `The event has just changed. ${SHORTLY}`,
+  too_many_changes: FAULT,
   bad_chart: FAULT,
   bad_notice: FAULT,
   cluster_refused: FAULT,
@@ -110,7 +132,7 @@ export const SENTENCES = {
 };
 
 /** Errors that are a normal part of buying, and are not logged. */
-const ORDINARY = new Set(['seats_unavailable', 'limit_exceeded', 'orphan_seats', 'not_on_sale', 'hold_expired', 'payment_declined', 'payment_failed', 'amount_mismatch', 'payment_in_progress', 'network', 'timeout', 'room_full', 'room_closed', 'invitation_required', 'invitation_invalid', 'invitation_used']);
+const ORDINARY = new Set(['seats_unavailable', 'limit_exceeded', 'claim_size', 'sold_whole', 'event_cancelled', 'orphan_seats', 'not_on_sale', 'hold_expired', 'payment_declined', 'payment_failed', 'amount_mismatch', 'payment_in_progress', 'network', 'timeout', 'room_full', 'room_closed', 'invitation_required', 'invitation_invalid', 'invitation_used']);
 
 /** @type {WeakSet<UsherError>} */
 const logged = new WeakSet();

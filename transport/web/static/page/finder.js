@@ -21,7 +21,8 @@ export class Finder {
   /** @returns {HTMLElement} */
   form() {
     const { checkout: c } = this;
-    const numbers = Array.from({ length: c.most }, (_, k) => k + 1);
+    this.quantity = Math.min(Math.max(this.quantity, c.least), c.most);
+    const numbers = Array.from({ length: c.most - c.least + 1 }, (_, k) => k + c.least);
     const quantity = this.#select('best-quantity', numbers.map((n) => [String(n), n === 1 ? '1 seat' : `${n} seats`]), String(this.quantity), (v) => (this.quantity = Number(v)));
     const priced = (name) => [name, show(c.event.prices?.[name])].filter(Boolean).join(' · ');
     const category = this.categories.length > 1 && this.#select('best-category', [['', 'Any price'], ...this.categories.map(({ name }) => [name, priced(name)])], this.category, (v) => (this.category = v));

@@ -37,7 +37,7 @@ export class Paying {
     const { checkout: c } = this;
     const stage = stageOf(hold);
     const words = stageWords(stage, hold.payment);
-    if (stage === 'held' || stage === 'failed') this.#none(words);
+    if (stage === 'held' || stage === 'failed' || stage === 'refused') this.#none(words);
     else if (stage === 'paying') this.wait();
     else if (stage === 'booked') this.#bookedBy(c.held.hold, words);
     else if (stage === 'late' || stage === 'returning') this.#late(stage, words);

@@ -10,7 +10,7 @@ const WORDS = {
 };
 
 /** Stages that have the same text as an error of the API. */
-const ERRORS = { declined: 'payment_declined', failed: 'payment_failed', expired: 'hold_expired' };
+const ERRORS = { declined: 'payment_declined', refused: 'payment_declined', failed: 'payment_failed', expired: 'hold_expired' };
 
 /**
  * Returns the text for a stage.
@@ -21,8 +21,8 @@ const ERRORS = { declined: 'payment_declined', failed: 'payment_failed', expired
  */
 export function stageWords(stage, payment) {
   if (stage === 'booked') return payment?.late ? { kind: 'info', text: 'Your payment came late, but your seats were still free: they are booked.' } : null;
-  const text = ERRORS[stage] ? explain(new UsherError({ code: ERRORS[stage] }), false) : WORDS[stage];
+  const text = ERRORS[stage] ? explain(new UsherError({ code: ERRORS[stage], still_held: stage === 'refused' }), false) : WORDS[stage];
   if (!text) return null;
-  const reason = (stage === 'declined' || stage === 'failed') && payment?.reason ? ` The reason given: ${payment.reason}` : '';
+  const reason = ['declined', 'refused', 'failed'].includes(stage) && payment?.reason ? ` The reason given: ${payment.reason}` : '';
   return { kind: stage === 'paying' || stage === 'late' || stage === 'returning' ? 'info' : 'warn', text: text + reason };
 }

@@ -1,4 +1,4 @@
-/** What seats and places of an event cost. */
+/** What seats and places of an event cost now, before fees. Holds and bookings have their own prices. */
 export class Prices {
   /** @param {import('../usher.js').EventInfo} event @param {import('./chart.js').Chart} chart */
   constructor(event, chart) {
@@ -8,7 +8,8 @@ export class Prices {
 
   /** @param {number} i a seat @returns {import('./money.js').Money|undefined} */
   seat(i) {
-    return this.#of(this.chart.category[i]);
+    const own = this.event.seat_prices?.[this.chart.ids[i]];
+    return own ? { amount: own.amount, currency: own.currency } : this.#of(this.chart.category[i]);
   }
 
   /** @param {number} k an area @returns {import('./money.js').Money|undefined} a place there */

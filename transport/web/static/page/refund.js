@@ -4,8 +4,9 @@ import { countWord } from './words.js';
 /**
  * The part of a booking that is cancelled, and the refund for it.
  *
- * @typedef {{booking_id: string, seats: string[], areas?: {area_id: string, quantity: number}[], amount: import('./money.js').Money|null}} Ticket
+ * @typedef {{booking_id: string, seats: string[], areas?: {area_id: string, quantity: number}[], amount: import('./money.js').Money|null, paid?: Paid[]}} Ticket
  *   a booking as the browser stores it, without what was cancelled
+ * @typedef {{seat_id?: string, area_id?: string, price?: import('./money.js').Money}} Paid  for one seat or place
  * @typedef {{seatIds: string[], areas: {area_id: string, quantity: number}[]}} Part
  */
 
@@ -34,7 +35,7 @@ export function sizeOf(part) {
 }
 
 /**
- * Returns the refund: for all that is left the amount that was paid for it, for a part the sum of its prices.
+ * Returns the refund: for all that is left the amount that was paid for it, for a part what was paid for its seats and places.
  *
  * @param {import('./prices.js').Prices} prices
  * @param {Ticket} ticket
@@ -43,18 +44,28 @@ export function sizeOf(part) {
  */
 export function refundOf(prices, ticket, part) {
   if (isAll(ticket, part)) return ticket.amount ?? null;
-  const { chart } = prices;
+  const { chart, event } = prices;
+  if (ticket.paid) {
+    const last = ({ area_id, quantity }) => ticket.paid.filter((p) => p.area_id === area_id).slice(-quantity);
+    return sum([...ticket.paid.filter((p) => part.seatIds.includes(p.seat_id)), ...part.areas.flatMap(last)].map((p) => p.price))?.[0] ?? null;
+  }
+  if (event.settings_version > 1) return null; // today's prices may not be those that were paid
   const seats = part.seatIds.map((id) => prices.seat(chart.indexOf(id)));
   const places = part.areas.flatMap(({ area_id, quantity }) => Array(quantity).fill(prices.area(chart.areas.findIndex((a) => a.id === area_id))));
   const total = sum([...seats, ...places]);
   return total?.length === 1 ? total[0] : null;
 }
 
+/** Returns the field `paid` of a booking's ticket; nothing if the booking does not say. @param {import('../usher.js').Booking} booking @returns {{paid?: Paid[]}} */
+export function paidOf({ tickets = [] }) {
+  return tickets.some((t) => t.price) ? { paid: tickets.map(({ seat_id, area_id, price }) => ({ seat_id, area_id, price })) } : {};
+}
+
 /** Returns what is left of a ticket after the server has cancelled a part of it. @param {Ticket} ticket @param {import('../usher.js').Booking} booking @param {import('./money.js').Money|null} back */
 export function leftOf(ticket, booking, back) {
   const amount = ticket.amount && back ? { ...ticket.amount, amount: ticket.amount.amount - back.amount } : ticket.amount;
-  const { areas, ...rest } = ticket;
-  return { ...rest, seats: booking.seat_ids ?? [], amount, ...(booking.areas?.length ? { areas: booking.areas } : {}) };
+  const { areas, paid, ...rest } = ticket;
+  return { ...rest, seats: booking.seat_ids ?? [], amount, ...paidOf(booking), ...(booking.areas?.length ? { areas: booking.areas } : {}) };
 }
 
 /** @param {Part} part @param {import('./money.js').Money|null} back @param {import('../usher.js').Booking} booking after the cancellation */

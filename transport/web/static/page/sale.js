@@ -3,7 +3,7 @@ import { Visitor } from './visitor.js';
 
 /** @param {import('../usher.js').EventInfo} event @param {number} now milliseconds @returns {boolean} whether its sale has ended */
 export function isOver(event, now) {
-  return event.offsale_at !== undefined && Date.parse(event.offsale_at) <= now;
+  return event.status === 'cancelled' || (event.offsale_at !== undefined && Date.parse(event.offsale_at) <= now);
 }
 
 /**
@@ -14,6 +14,7 @@ export function isOver(event, now) {
  *     out      all of it is sold or held: seats come back when holds expire
  *     nothing  nothing has been put on sale, or it was taken off
  *     over     sales have ended
+ *     cancelled  the event does not take place
  *     guest    only the shop sells: the visitor has no token
  *     ended    the visitor's token has ended
  */
@@ -34,8 +35,9 @@ export class Sale {
     this.clock = clock;
   }
 
-  /** @returns {"before"|"open"|"out"|"nothing"|"over"|"guest"|"ended"} */
+  /** @returns {"before"|"open"|"out"|"nothing"|"over"|"cancelled"|"guest"|"ended"} */
   get state() {
+    if (this.event.status === 'cancelled') return 'cancelled';
     if (this.over) return 'over';
     if (this.visitor.state === 'guest' || this.visitor.state === 'ended') return this.visitor.state;
     if (this.opensIn > 0) return 'before';
@@ -61,7 +63,7 @@ export class Sale {
 
   /** @returns {string} the heading while nothing is chosen */
   title() {
-    return { before: 'Sales have not opened yet', open: 'Choose your seats', out: 'Sold out', nothing: 'Nothing is on sale', over: 'Sales have ended', guest: 'Tickets are sold in the shop', ended: 'Your visit from the shop has ended' }[this.state];
+    return { before: 'Sales have not opened yet', open: 'Choose your seats', out: 'Sold out', nothing: 'Nothing is on sale', over: 'Sales have ended', cancelled: 'This event is cancelled', guest: 'Tickets are sold in the shop', ended: 'Your visit from the shop has ended' }[this.state];
   }
 
   /** @returns {string} what the buyer can do or wait for; '' if there is something to choose */
@@ -74,6 +76,7 @@ export class Sale {
         : `Seats come back when buyers run out of time or cancel. ${open}`;
       case 'nothing': return `No seats are on sale here at the moment. They may be later. ${open}`;
       case 'over': return 'Tickets for this event are not sold here any more. Seats that you hold can still be booked.';
+      case 'cancelled': return `${this.event.cancel_reason?.replace(/[^.!?]$/, '$&.') ?? ''} ${this.event.refunds ? 'If you have paid for tickets, your money goes back by itself.' : 'If you have tickets, please ask the box office.'}`;
       case 'guest': return 'Here you can look at the seats. To buy some, start in the shop where you heard of this event: its link brings you back here.';
       case 'ended': return 'To choose seats, open this page from the shop again.';
       default: return '';

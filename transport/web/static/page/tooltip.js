@@ -40,12 +40,12 @@ export class Tooltip {
     const { chart, seats, checkout } = this;
     const category = chart.categories[chart.category[i]];
     const state = SAID[checkout.marks().get(i)] ?? STATES[seats.state[i]];
-    const extra = flagWords(chart.flags[i]);
+    const extra = [...flagWords(chart.flags[i]), ...(chart.rows[chart.row[i]].whole ? ['sold only whole'] : [])];
     const contested = lookWords(this.focus.at(i));
     return [
       h('strong', {}, `Section ${chart.sections[chart.section[i]].name}`),
       h('span', {}, `Row ${chart.rows[chart.row[i]].name} · Seat ${chart.numbers[i]}`),
-      h('span', {}, [category.name, show(checkout.prices.seat(i))].filter(Boolean).join(' · ')),
+      h('span', {}, [category.name, show(checkout.priceOf(i))].filter(Boolean).join(' · ')),
       h('em', {}, [state, ...extra].join(' · ')),
       contested && h('span.contested', {}, contested),
     ];
