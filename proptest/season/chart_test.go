@@ -9,8 +9,7 @@ import (
 
 // sellTables sells two tables of eight only whole, and a third one by seat.
 func (th *theatre) sellTables() {
-	a := th.claim(dinnerNight, "five", object{"seat_ids": seats("T1", 1, 5)})
-	need(a.Status/100 == 4, "five get a part of a table that is sold whole: %d %.200s", a.Status, a.Body)
+	th.claim(dinnerNight, "five", object{"seat_ids": seats("T1", 1, 5)}).refused("sold_whole")
 	th.buy(dinnerNight, "three", seats("T3", 1, 3)...)
 	th.claim(dinnerNight, "six", object{"best": object{"quantity": 6, "category": "table"}}).refused("seats_unavailable")
 	th.buy(dinnerNight, "eight", seats("T1", 1, 8)...)

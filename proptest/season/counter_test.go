@@ -63,18 +63,36 @@ func (th *theatre) cancel(s *sale) (b booking) {
 	return b
 }
 
-// move gives a sale another seat for one of its own, at list prices. The buyer pays the difference, or gets it back.
+// move gives a sale another seat for one of its own. The buyer pays the difference, or gets it back.
 func (th *theatre) move(s *sale, from, to string) {
 	th.waitForCapture(s)
 	th.moved(s, from, to, th.call("POST "+s.path()+"/move", object{"seats": object{from: to}, "payment": goodCard}))
 }
 
-// moved writes a move into the ledger, which must have succeeded.
+// moved writes a move into the ledger, which must have succeeded. The new seat costs its price of today, unless the old one
+// has the same price today.
 func (th *theatre) moved(s *sale, from, to string, a answer) {
 	a.is(http.StatusOK)
-	p, more := s.take(from), listPrice(to)-listPrice(from)
+	p, more := s.take(from), int64(0)
+	if today := th.priceToday(s.eventID, to); today != th.priceToday(s.eventID, from) {
+		more = today - p.price
+	}
 	s.places = append(s.places, place{id: to, price: p.price + more, cameIn: p.cameIn})
 	s.paid, s.back = s.paid+max(more, 0), s.back+max(-more, 0)
+}
+
+// priceToday returns what a seat of an event costs now, in cents.
+func (th *theatre) priceToday(eventID, seat string) int64 {
+	if raised, ok := th.stalls[eventID]; ok && categories[seat[0]] == "stalls" {
+		return raised
+	}
+	return listPrice(seat)
+}
+
+// raiseStalls changes the price of a night's stalls, while nobody buys.
+func (th *theatre) raiseStalls(n night, cents int64) {
+	th.change(n, object{"prices": object{"stalls": euros(cents)}})
+	th.stalls[n.id()] = cents
 }
 
 // change changes settings of a night.

@@ -5,8 +5,8 @@ import (
 	"net/http"
 )
 
-// subscriberPrice is what the old system took for a seat, in cents.
-const subscriberPrice = 2900
+// subscription is what the old system took for two seats, in cents. Nobody knows the price of each.
+const subscription = 4000
 
 // importSubscribers brings ten subscribers of the old system into the last row of the circle, for all nights in the house.
 func (th *theatre) importSubscribers() {
@@ -15,10 +15,10 @@ func (th *theatre) importSubscribers() {
 	for n := range soldOutNight {
 		for i := range 10 {
 			ids, holder := seats("C4", 1+2*i, 2), fmt.Sprint("subscriber-", i)
-			places := []place{{id: ids[0], price: subscriberPrice}, {id: ids[1], price: subscriberPrice}}
-			sales = append(sales, &sale{eventID: n.id(), holderID: holder, places: places, paid: 2 * subscriberPrice, imported: true})
+			places := []place{{id: ids[0]}, {id: ids[1]}}
+			sales = append(sales, &sale{eventID: n.id(), holderID: holder, places: places, paid: subscription, imported: true})
 			items = append(items, object{
-				"event_id": n.id(), "seat_ids": ids, "holder_id": holder, "amount": euros(2 * subscriberPrice),
+				"event_id": n.id(), "seat_ids": ids, "holder_id": holder, "amount": euros(subscription),
 				"order_reference": fmt.Sprintf("old-%d-%d", n, i), "booked_at": "2020-06-01T10:00:00Z",
 			})
 		}
@@ -36,7 +36,7 @@ func (th *theatre) importSubscribers() {
 	found := readPages[booking](th, "/v1/bookings?order_reference=old-0-3")
 	need(len(found) == 1 && found[0].BookingID == sales[3].bookingID, "the order old-0-3 is %+v, want %s", found, sales[3].bookingID)
 	b := th.cancel(sales[3])
-	need(b.ToReturn == euros(2*subscriberPrice), "the old system is to return %v for a cancelled booking of %d cents", b.ToReturn, sales[3].paid)
+	need(b.ToReturn == euros(subscription), "the old system is to return %v for a cancelled booking of %d cents", b.ToReturn, sales[3].paid)
 }
 
 // importAll imports bookings, and returns their ids.

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 )
 
-// upgradeAndDowngrade moves bookings between the circle and the stalls, at the prices that they were made with.
+// upgradeAndDowngrade moves bookings between the circle and the stalls, after the stalls have become dearer.
 func (th *theatre) upgradeAndDowngrade() {
 	const couples = 10
 	circle, stalls := make([]*sale, couples), make([]*sale, couples)
@@ -14,7 +14,7 @@ func (th *theatre) upgradeAndDowngrade() {
 		circle[i] = th.buy(moveNight, fmt.Sprint("up-", i), seats("C1", 1+2*i, 2)...)
 		stalls[i] = th.buy(moveNight, fmt.Sprint("down-", i), seats("S1", 1+2*i, 2)...)
 	})
-	th.change(moveNight, object{"prices": object{"stalls": euros(9900)}})
+	th.raiseStalls(moveNight, 5500)
 
 	// None of these changes anything.
 	route := "POST " + circle[0].path() + "/move"
@@ -22,7 +22,7 @@ func (th *theatre) upgradeAndDowngrade() {
 	a := th.call(route, object{"seats": object{"C1-1": "S2-1"}})
 	a.refused("payment_required")
 	a.into(http.StatusPaymentRequired, &due)
-	need(due.Amount == euros(listPrice("S2-1")-listPrice("C1-1")), "an upgrade is to cost %v", due.Amount)
+	need(due.Amount == euros(5500-listPrice("C1-1")), "an upgrade is to cost %v", due.Amount)
 	th.call(route, object{"seats": object{"C1-1": "S2-1"}, "payment": declinedCard}).refused("payment_declined")
 	th.call(route, object{"seats": object{"C1-1": "S2-1", "C1-2": "S1-1"}, "payment": goodCard}).refused("seats_unavailable")
 
@@ -40,6 +40,8 @@ func (th *theatre) upgradeAndDowngrade() {
 			th.move(circle[i], seat("S2"), seat("C3"))
 		case 3:
 			th.move(stalls[i], seat("C2"), seat("S1"))
+		case 4: // within the stalls, which costs nothing
+			th.move(stalls[i], fmt.Sprintf("S1-%d", 2+2*i), seat("S4"))
 		}
 	})
 

@@ -20,6 +20,7 @@ type theatre struct {
 	cluster  *process.Cluster
 	provider *provider
 	ledger   ledger
+	stalls   map[string]int64 // by event: the price of the stalls, in cents, after raiseStalls
 	feed     feedReader
 	gala     int // how many bookings the gala has when it is cancelled
 
@@ -27,7 +28,7 @@ type theatre struct {
 }
 
 func openTheatre(t *testing.T, gala int) *theatre {
-	th := &theatre{t: t, gala: gala, provider: newProvider(t), feed: feedReader{bookings: map[string]booking{}}}
+	th := &theatre{t: t, gala: gala, stalls: map[string]int64{}, provider: newProvider(t), feed: feedReader{bookings: map[string]booking{}}}
 	th.cluster = &process.Cluster{T: t, Shards: process.Groups, Extra: th.provider.flags}
 	th.cluster.Found()
 	return th

@@ -84,7 +84,7 @@ func (th *theatre) fillLastSeats() {
 func (th *theatre) resell() {
 	const n, higher = resaleNight, 6000
 	couples := th.sellOut(n)
-	th.change(n, object{"prices": object{"stalls": euros(higher)}})
+	th.raiseStalls(n, higher)
 	waiting := th.join(n, "waiting", 2)
 
 	th.waitForPayments()
