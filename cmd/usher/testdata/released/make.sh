@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # make.sh USHER NAME: has the program USHER, of a release, sell all kinds of things, and keeps in the folder
 # NAME what it stored and what it then answered. TestScripts/released opens that with today's program.
-# Wants curl and python3.
+# Wants curl and python3. Folders of earlier releases lack what those could not do yet, such as keys.
 set -euo pipefail
 usher=$(realpath "$1") to=$(realpath "$(dirname "$0")")/$2
 work=$(mktemp -d)
@@ -25,13 +25,13 @@ start() { # start FOLDER METHODS [FLAG…]
     folder=$1 methods=$2
     shift 2
     : >said # what the one before it said is no news
-    "$usher" serve --data "$folder" --groups 2 --listen 127.0.0.1:0 --admin-listen 127.0.0.1:0 --payments "$methods" "$@" >said 2>log &
+    "$usher" serve --data "$folder" --groups 2 --listen 127.0.0.1:0 --admin-listen 127.0.0.1:0 --payments "$methods" --trust-callers "$@" >said 2>log &
     server=$!
     until grep -q operations said; do
         kill -0 $server || { cat log; exit 1; }
         sleep 0.1
     done
-    api=$(grep -o 'http://[0-9.:]*' said | head -1) ops=$(grep -o 'http://[0-9.:]*' said | tail -1)
+    api=$(grep -o 'http://[0-9.:]*' said | head -1) ops=$(grep operations said | grep -o 'http://[0-9.:]*' | tail -1)
     export USHER_SERVER=$api USHER_ADMIN=$ops
 }
 has() { grep "$1" >/dev/null; } # reads to the end, or who writes would fail
@@ -63,6 +63,10 @@ first=hall:2099-05-01:20:00 second=hall:2099-05-02 third=hall:2099-05-03
 event --event-date 2099-05-01 --show-time 20:00 --name 'First night' --series spring
 event --event-date 2099-05-02 --per-holder 4 --orphans avoid --series spring
 event --event-date 2099-05-03 --onsale-at 2099-01-01T10:00:00Z --waiting-room 10,60 --room-tier gold=3:1
+invited=hall:2099-05-04 over=hall:2099-05-05
+event --event-date 2099-05-04 --waiting-room 10,60 --room-invited-only --onsale-at 2099-01-01T10:00:00Z
+event --event-date 2099-05-05 --offsale-at "$(date -u -d '10 seconds' +%FT%TZ)"
+buy '{"event_id":"'$over'","seat_ids":["A-1"],"holder_id":"lea"}' '{"method":"sandbox"}'
 
 ann=$(buy '{"event_id":"'$first'","seat_ids":["A-1","A-2"],"areas":[{"area_id":"pit","quantity":3}],"holder_id":"ann"}' '{"method":"sandbox"}')
 bob=$(buy '{"event_id":"'$first'","seat_ids":["A-3"],"holder_id":"bob"}' '{"method":"sandbox"}')
@@ -80,6 +84,14 @@ post "/v1/events/$first/seats" '{"action":"block","seat_ids":["A-8"],"reason":"c
 post "/v1/events/$first/seats" '{"action":"allot","seat_ids":["A-9"],"channel":"press","channel_key":"press-key-1"}'
 ida=$(post "/v1/events/$third/queue" '{"holder_id":"ida"}' | field ticket)
 jan=$(post "/v1/events/$third/queue" '{"holder_id":"jan","tier":"gold"}' | field ticket)
+post "/v1/events/$invited/room/invitations" '[{"code":"SEASON-1","seats":2},{"code":"SEASON-2"},{"code":"SEASON-3"}]'
+max=$(post "/v1/events/$invited/queue" '{"holder_id":"max","invitation":"SEASON-1"}' | field ticket)
+curl -sSf -X DELETE "$api/v1/events/$invited/room/invitations/SEASON-3"
+"$usher" key create --name ops --role admin --out admin.key
+export USHER_KEY_FILE=$work/admin.key
+"$usher" key create --name web-shop --role shop --venue hall --out shop.key
+"$usher" key revoke "$("$usher" key create --name former --role viewer --out revoked.key --json | field key_id)"
+until curl -sS "$api/v1/reservations" -d '{"event_id":"'$over'","seat_ids":["A-1"],"holder_id":"ned"}' | has not_on_sale; do sleep 0.5; done
 stop
 
 # A refund that nobody can make any more, and that people end.
@@ -96,7 +108,7 @@ stop
 answers() { # answers FILE: a line an answer, with its address
     for path in /v1/charts/hall /v1/events "/v1/events/$first" "/v1/events/$second" "/v1/events/$third" "/v1/events/$first/seats?versions=1" "/v1/events/$second/seats?versions=1" \
         "/v1/events/$first/blocks" "/v1/bookings?event_id=$first" "/v1/bookings?event_id=$second" "/v1/bookings?holder_id=fay" "/v1/bookings/$cyd" "/v1/bookings/$eve" \
-        "/v1/queue/$ida" "/v1/queue/$jan" /v1/feed; do
+        "/v1/queue/$ida" "/v1/queue/$jan" "/v1/queue/$max" "/v1/events/$invited/room/invitations" "/v1/bookings?event_id=$over" /v1/feed; do
         printf 'api %s %s\n' "$path" "$(curl -sSf "$api$path")"
     done >"$1"
     printf 'ops %s %s\n' /payments/ended "$(curl -sSf "$ops/payments/ended")" >>"$1"
@@ -107,6 +119,8 @@ start data external,sandbox
 answers "$to/data.answers"
 "$usher" backup --out "$to/backup"
 stop
+"$usher" check --data data --json | grep -o '"digest":"[0-9a-f]*"' >"$to/data.digests"
+cp admin.key shop.key revoked.key "$to"
 tar -C data --owner 0 --group 0 --numeric-owner -cz --exclude LOCK . >"$to/data.tar.gz"
 
 # The same with snapshots, and a log after them.
