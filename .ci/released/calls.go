@@ -68,6 +68,24 @@ var script = []call{
 	{method: "GET", path: "/v1/events/{gated}/room/entrants"},
 	{method: "DELETE", path: "/v1/queue/{ticket}"},
 
+	{method: "POST", path: "/v1/events", body: `{"venue_id":"hall","chart_id":"hall","event_date":"2099-05-03","offsale_at":"2099-05-03 18:00","limits":{"per_holder":4},"waiting_room":{"max_active":10,"new_per_minute":60,"invited_only":true}}`, keep: map[string]string{"event_id": "invited"}},
+	{method: "POST", path: "/v1/events/{invited}/room/invitations", body: `[{"code":"SEASON-1","seats":2},{"code":"SEASON-2"}]`},
+	{method: "POST", path: "/v1/events/{invited}/queue", body: `{"holder_id":"fay"}`}, // not invited
+	{method: "POST", path: "/v1/events/{invited}/queue", body: `{"holder_id":"fay","invitation":"SEASON-1"}`, keep: map[string]string{"ticket": "ticket"}},
+	{method: "GET", path: "/v1/queue/{ticket}", until: `"admitted"`},
+	{method: "DELETE", path: "/v1/events/{invited}/room/invitations/{code}"},
+	{method: "GET", path: "/v1/events/{invited}/room/invitations"},
+
+	{method: "POST", path: "/v1/batch", body: `{"calls":[{"id":1,"call":"POST /v1/reservations","body":{"event_id":"{event_id}","seat_ids":["A-6"],"holder_id":"gil"}}]}`},
+	{method: "GET", path: "/v1/charts/{chart_id}", query: "?format=compact"},
+	{method: "GET", path: "/v1/caller"},
+	{method: "POST", path: "/v1/keys", body: `{"name":"web-shop","role":"shop","venues":["hall"]}`, keep: map[string]string{"key_id": "key_id", "secret": "secret"}},
+	{method: "GET", path: "/v1/caller", header: map[string]string{"Authorization": "Bearer {secret}"}},
+	{method: "GET", path: "/v1/keys", header: map[string]string{"Authorization": "Bearer {secret}"}}, // not for a shop
+	{method: "DELETE", path: "/v1/keys/{key_id}"},
+	{method: "GET", path: "/v1/keys"},
+	{method: "GET", path: "/v1/audit"},
+
 	{method: "GET", path: "/livez", operators: true},
 	{method: "GET", path: "/readyz", query: "?verbose", operators: true},
 	{method: "GET", path: "/cluster", operators: true},
@@ -75,6 +93,11 @@ var script = []call{
 	{method: "POST", path: "/cluster/nodes/{node_id}/drain", operators: true},
 	{method: "POST", path: "/cluster/nodes/{node_id}/remove", operators: true},
 	{method: "POST", path: "/cluster/transfer", query: "?group=0", operators: true},
+	{method: "POST", path: "/cluster/spread", operators: true},
+	{method: "GET", path: "/doctor", operators: true},
+	{method: "GET", path: "/hooks/failed", operators: true},
+	{method: "POST", path: "/hooks/retry", body: `{"all":true}`, operators: true},
+	{method: "POST", path: "/hooks/drop", body: `{"all":true}`, operators: true},
 	{method: "GET", path: "/payments/open", operators: true},
 	{method: "GET", path: "/payments/ended", operators: true},
 	{method: "POST", path: "/payments/end", body: `{"checkout_id":"hold_x","by":"ann","reason":"in cash"}`, operators: true},
@@ -96,7 +119,7 @@ func (p *pair) missing(format string, args ...any) {
 // calls makes all calls of the script.
 func (p *pair) calls() error {
 	for _, s := range []*server{p.old, p.now} {
-		s.kept["chart_id"], s.kept["method"], s.kept["node_id"] = "hall", "sandbox", "x"
+		s.kept["chart_id"], s.kept["method"], s.kept["node_id"], s.kept["code"] = "hall", "sandbox", "x", "SEASON-2"
 	}
 	for i := range script {
 		c := &script[i]
@@ -212,7 +235,7 @@ func lostFields(at string, old, now any) (lost []string) {
 
 var (
 	placeholder = regexp.MustCompile(`\{[a-z_]+\}`)
-	routeText   = regexp.MustCompile(`"((?:[A-Z]+ )?)(/(?:v1|livez|readyz|backup|cluster|payments|rooms|hooks)\b[^" ?]*)"`)
+	routeText   = regexp.MustCompile(`"((?:[A-Z]+ )?)(/(?:v1|livez|readyz|backup|doctor|cluster|payments|rooms|hooks)\b[^" ?\\]*)"`)
 	methodText  = regexp.MustCompile(`"(GET|POST|PUT|PATCH|DELETE)"[:,]`)
 )
 
@@ -228,10 +251,11 @@ func (p *pair) allRoutes(source string) error {
 		}
 		text, err := os.ReadFile(file)
 		for line := range strings.Lines(string(text)) {
-			m := routeText.FindStringSubmatch(line)
-			if m == nil {
-				continue
+			all := routeText.FindAllStringSubmatch(line, -1)
+			if len(all) != 1 {
+				continue // a line with several lists routes that are defined elsewhere
 			}
+			m := all[0]
 			if m[1] != "" {
 				routes[m[1]+route(m[2])] = true
 			}

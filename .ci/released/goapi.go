@@ -13,6 +13,13 @@ import (
 	"strings"
 )
 
+// nowOptional lists fields that JSON leaves out when they are empty. They were never empty in the released program, so all that it
+// could do gives the same JSON.
+var nowOptional = []string{
+	"engine.FailedMessage.BookingID string booking_id", // empty for news
+	"engine.Limits.PerHolder int per_holder",           // 0 if there are only limits for claims
+}
+
 // lostOfGoAPI compares what the packages under engine and transport export, except internal ones.
 func lostOfGoAPI(old, now string) (lost []string, err error) {
 	before, err := exportsOf(old, nil)
@@ -24,7 +31,7 @@ func lostOfGoAPI(old, now string) (lost []string, err error) {
 		return nil, err
 	}
 	for line := range before.lines {
-		if !after.lines[line] {
+		if !after.lines[line] && !(slices.Contains(nowOptional, line) && after.lines[line+",omitempty"]) {
 			lost = append(lost, "Go: "+line)
 		}
 	}

@@ -31,7 +31,7 @@ func startServer(binary string) (*server, error) {
 		return nil, err
 	}
 	s := &server{dir: dir, kept: map[string]string{}}
-	s.process = exec.Command(binary, "serve", "--data", dir+"/data", "--groups", "1", "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--log-level", "error")
+	s.process = exec.Command(binary, "serve", "--data", dir+"/data", "--groups", "1", "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--log-level", "error", "--trust-callers")
 	s.process.Stderr = os.Stderr
 	s.process.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	out, err := s.process.StdoutPipe()

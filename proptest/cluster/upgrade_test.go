@@ -4,6 +4,7 @@ package cluster
 
 import (
 	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -11,15 +12,27 @@ import (
 	"github.com/usherhq/usher/proptest/process"
 )
 
-// TestClusterRollingUpgrade founds a cluster with a released program, and replaces that by this source's program,
-// node by node, under load. Clients notice nothing, and everything that was sold stays sold.
-// .ci/released/run builds the released program, and sets USHER_PROPTEST_RELEASED to its path.
-func TestClusterRollingUpgrade(t *testing.T) {
-	chance.SkipSlow(t)
-	released := os.Getenv("USHER_PROPTEST_RELEASED")
-	if released == "" {
+// releasedPrograms returns the paths of released programs, the newest last. .ci/released/run builds them, and lists them
+// in USHER_PROPTEST_RELEASED as in PATH.
+func releasedPrograms(t *testing.T) []string {
+	all := filepath.SplitList(os.Getenv("USHER_PROPTEST_RELEASED"))
+	if len(all) == 0 {
 		t.Fatal("USHER_PROPTEST_RELEASED names no released program")
 	}
+	return all
+}
+
+// TestClusterRollingUpgrade founds a cluster with a released program, and replaces that by this source's program,
+// node by node, under load. Clients notice nothing, and everything that was sold stays sold.
+func TestClusterRollingUpgrade(t *testing.T) {
+	chance.SkipSlow(t)
+	t.Parallel()
+	for _, released := range releasedPrograms(t) {
+		t.Run(filepath.Base(filepath.Dir(released)), func(t *testing.T) { upgradeFrom(t, released) })
+	}
+}
+
+func upgradeFrom(t *testing.T, released string) {
 	t.Parallel()
 	c := &cluster{&process.Cluster{T: t, Shards: process.Groups, Binary: released}}
 	c.Found()

@@ -35,6 +35,9 @@ func Main(m *testing.M) int {
 
 // build builds the binary, once for all tests of a package.
 var build = sync.OnceValues(func() (string, error) {
+	if built := os.Getenv("USHER_PROPTEST_BINARY"); built != "" {
+		return built, nil
+	}
 	path := filepath.Join(scratch, "usher")
 	args := []string{"build", "-o", path}
 	if os.Getenv("USHER_PROPTEST_RACE") != "" {
@@ -48,6 +51,7 @@ var build = sync.OnceValues(func() (string, error) {
 })
 
 // Binary returns the path of the real binary. If USHER_PROPTEST_RACE is set, the binary has the race detector.
+// USHER_PROPTEST_BINARY names one that was built from this source before, so that packages need not link one each.
 func Binary(t *testing.T) string {
 	t.Helper()
 	path, err := build()

@@ -1,0 +1,239 @@
+//go:build released
+
+package cluster
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/usherhq/usher/proptest/chance"
+	"github.com/usherhq/usher/proptest/process"
+)
+
+// TestClusterHalfUpgraded has one node of this source lead two of the newest release. What those do not know is refused
+// without effect. All else works at any node, and both programs make the same state of the log. Once all nodes are
+// upgraded, the refused calls work.
+func TestClusterHalfUpgraded(t *testing.T) {
+	chance.SkipSlow(t)
+	t.Parallel()
+	all := releasedPrograms(t)
+	released := all[len(all)-1]
+	c := &cluster{&process.Cluster{T: t, Shards: process.Groups, Binary: released}}
+	c.Found()
+	upgraded, old := c.Nodes[0], c.Nodes[1]
+	c.must(old, process.Hall(nil)[0])
+	for day := 1; day <= 3; day++ {
+		c.must(old, post("/v1/events", newEvent(day, "")))
+	}
+	booking := c.sellAtBoth(0, old, old)
+	upgraded.Stop(t)
+	upgraded.Binary = process.Binary(t)
+	upgraded.Start(t)
+	c.WaitReady(upgraded)
+	c.makeLeader(upgraded)
+
+	c.sellAtBoth(1, old, upgraded)
+	c.sellAtBoth(2, upgraded, old)
+	calls := c.newCalls(upgraded, booking)
+	var waiting sync.WaitGroup // each call waits some seconds for the other nodes
+	for _, w := range calls {
+		waiting.Go(func() {
+			a, err := c.at(upgraded).Do(w)
+			if err != nil || a.Status != http.StatusServiceUnavailable || !strings.Contains(a.Body, "not updated") || !strings.Contains(a.Body, `"outcome":"not_applied"`) {
+				t.Errorf("%s %s %s beside released nodes: %d %.300s, %v", w.Method, w.Path, w.Body, a.Status, a.Body, err)
+			}
+		})
+	}
+	waiting.Wait()
+	// These look new, but the log needs nothing new for them.
+	c.must(upgraded, post("/v1/reservations", claimOf(process.Events[0], `"seats":[{"seat_id":"9-0"}]`)))
+	c.must(upgraded, post("/v1/reservations", claimOf(process.Events[0], `"best":{"quantity":1,"ticket_types":{}}`)))
+
+	// A backup has snapshots, as a released node gets them when it is far behind.
+	backup := filepath.Join(t.TempDir(), "backup")
+	run(t, upgraded.Binary, "backup", "--admin", upgraded.Ops, "--out", backup)
+	run(t, released, "restore", "--file", backup, "--data", filepath.Join(t.TempDir(), "data"))
+	c.AwaitApplied(c.Nodes)
+	for _, n := range c.Nodes {
+		n.Stop(t)
+	}
+	if before, now := digests(t, released, upgraded.Dir), digests(t, upgraded.Binary, upgraded.Dir); len(now) != c.Shards+1 || !slices.Equal(before, now) {
+		t.Errorf("one log has the digests %v in the released program, and %v in this one", before, now)
+	}
+
+	for _, n := range c.Nodes {
+		n.Binary = upgraded.Binary
+		n.Start(t)
+	}
+	c.WaitReady(c.Nodes...)
+	for _, w := range calls {
+		c.must(old, w)
+	}
+	c.AwaitApplied(c.Nodes)
+	for _, n := range c.Nodes {
+		n.Stop(t)
+	}
+	c.Inspect(c.Nodes)
+}
+
+// newCalls returns requests that need more than the newest release can read. They can succeed in this order.
+func (c *cluster) newCalls(n *process.Node, booking string) []process.Request {
+	event, other := "/v1/events/"+process.Events[0], "/v1/events/"+process.Events[2]
+	var tickets struct{ Items []struct{ Ticket string } }
+	if err := c.Get(n.API+booking+"/tickets", &tickets); err != nil {
+		c.T.Fatal(err)
+	}
+	hold := field(c.must(n, post("/v1/reservations", claimOf(process.Events[0], `"seat_ids":["8-0"],"ttl_seconds":3600`))), "hold_id")
+	long := c.must(n, post("/v1/reservations", claimOf(process.Events[0], `"seat_ids":["8-1"],"ttl_seconds":3600`)))
+	return []process.Request{
+		post("/v1/events", newEvent(4, `,"ticket_types":{"child":{}}`)),
+		post("/v1/events", newEvent(5, `,"keep_after_decline":true`)),
+		post("/v1/events", newEvent(6, `,"limits":{"max_per_claim":4}`)),
+		post("/v1/events", newEvent(7, `,"channels":{"press":{"key":"press-key-1","seat_ids":["0-0"]}}`)),
+		{Method: http.MethodPut, Path: "/v1/charts/tables", MediaType: "text/csv", Body: "seat_id,section,row,number,category,whole\nT-1,main,T,1,seat,yes\nT-2,main,T,2,seat,yes\n"},
+		{Method: http.MethodPatch, Path: event, Body: `{"name":"First night"}`},
+		post(other+"/chart", `{"chart_id":"hall","renamed":{}}`),
+		post("/v1/reservations", claimOf(process.Events[0], `"seat_ids":["8-2"],"ttl_seconds":86400`)),
+		post("/v1/reservations", `{"holder_id":"ada","ttl_seconds":86400,"items":[{"event_id":"`+process.Events[0]+`","seat_ids":["8-3"]},{"event_id":"`+process.Events[1]+`","seat_ids":["8-3"]}]}`),
+		post("/v1/reservations/"+field(long, "hold_id")+"/extend", `{"ttl_seconds":86400,"fencing_token":`+field(long, "fencing_token")+`}`),
+		post("/v1/bookings", `{"hold_id":"`+hold+`","payment":{"method":"sandbox"},"order_reference":"W-1"}`),
+		post("/v1/bookings/import", `{"items":[{"event_id":"`+process.Events[0]+`","seat_ids":["8-4"],"order_reference":"old-1"}]}`),
+		{Method: http.MethodPatch, Path: booking, Body: `{"email":"ada@example.org"}`},
+		post("/v1/checkins", `{"ticket":"`+tickets.Items[0].Ticket+`"}`),
+		post(booking+"/move", `{"seats":{"0-2":"8-5"}}`),
+		post(booking+"/resale", `{"seat_ids":["0-3"]}`),
+		post(c.soldOut(n)+"/waitlist", `{"holder_id":"ada","quantity":2}`),
+		post(other+"/cancel", `{"reason":"storm"}`),
+	}
+}
+
+// soldOut returns the path of a new event that has no seats left.
+func (c *cluster) soldOut(n *process.Node) string {
+	event := "/v1/events/" + field(c.must(n, post("/v1/events", newEvent(9, ""))), "event_id")
+	var ids []string
+	for i := range process.Rows * process.Seats {
+		ids = append(ids, process.Seat(i/process.Seats, i%process.Seats))
+	}
+	c.must(n, post(event+"/seats", `{"action":"block","seat_ids":["`+strings.Join(ids, `","`)+`"]}`))
+	return event
+}
+
+// sellAtBoth sells seats of a row in several ways. It makes each call at one node, and repeats it at the other, which must
+// know its idempotency key. It returns the path of a booking of the seats 1 to 3.
+func (c *cluster) sellAtBoth(row int, first, second *process.Node) string {
+	calls := 0
+	twice := func(status int, w process.Request) process.Answer {
+		calls++
+		w.Key = fmt.Sprintf("%d-%d", row, calls)
+		a, b := c.answered(first, w), c.answered(second, w)
+		if a.Status != status || b.Status != status || field(a, "hold_id") != field(b, "hold_id") || field(a, "booking_id") != field(b, "booking_id") {
+			c.T.Fatalf("%s %s, want %d twice:\n%s: %+v\n%s: %+v", w.Path, w.Body, status, first.ID, a, second.ID, b)
+		}
+		return a
+	}
+	pay := func(status int, claim, outcome string) string {
+		hold := field(twice(http.StatusCreated, post("/v1/reservations", claim)), "hold_id")
+		return "/v1/bookings/" + field(twice(status, post("/v1/bookings", `{"hold_id":"`+hold+`","payment":{"method":"sandbox"`+outcome+`}}`)), "booking_id")
+	}
+	seats := func(numbers ...int) string {
+		var ids []string
+		for _, n := range numbers {
+			ids = append(ids, process.Seat(row, n))
+		}
+		return `"seat_ids":["` + strings.Join(ids, `","`) + `"]`
+	}
+	twice(http.StatusCreated, post("/v1/events", newEvent(10+row, `,"limits":{"per_holder":4}`)))
+	booking := pay(http.StatusCreated, claimOf(process.Events[0], seats(0, 1, 2, 3)), "")
+	twice(http.StatusOK, post(booking+"/cancel", "{"+seats(0)+"}"))
+	pay(http.StatusPaymentRequired, claimOf(process.Events[0], seats(4)), `,"outcome":"decline"`)
+	pay(http.StatusCreated, claimOf(process.Events[1], `"best":{"quantity":3}`), "")
+	stay := fmt.Sprintf(`{"holder_id":"ada","items":[{"event_id":%q,%s},{"event_id":%q,%[2]s}]}`, process.Events[0], seats(5), process.Events[2])
+	twice(http.StatusOK, process.Request{Method: http.MethodDelete, Path: pay(http.StatusCreated, stay, "")})
+	twice(http.StatusOK, post("/v1/events/"+process.Events[0]+"/seats", `{"action":"allot","channel":"press","channel_key":"press-key-1",`+seats(6)+"}"))
+	pay(http.StatusCreated, claimOf(process.Events[0], `"channel_key":"press-key-1",`+seats(6)), "")
+	return booking
+}
+
+func post(path, body string) process.Request {
+	return process.Request{Method: http.MethodPost, Path: path, Body: body}
+}
+
+// newEvent returns the body that creates an event on a day of the month of process.Events. more begins with a comma.
+func newEvent(day int, more string) string {
+	return fmt.Sprintf(`{"venue_id":"hall","event_date":"2031-01-%02d","show_time":"19:30","chart_id":"hall","prices":{"seat":{"amount":2500,"currency":"EUR"}}%s}`, day, more)
+}
+
+func claimOf(event, wish string) string {
+	return fmt.Sprintf(`{"event_id":%q,"holder_id":"ada",%s}`, event, wish)
+}
+
+// field returns a text or a number of an answer; empty if it has no such field.
+func field(a process.Answer, name string) string {
+	var fields map[string]json.RawMessage
+	_ = json.Unmarshal([]byte(a.Body), &fields) // what is no JSON has no fields
+	return strings.Trim(string(fields[name]), `"`)
+}
+
+func (c *cluster) at(n *process.Node) *process.API {
+	return &process.API{Base: n.API, Client: c.Client}
+}
+
+// answered repeats a request until the node gives its result.
+func (c *cluster) answered(n *process.Node, w process.Request) (a process.Answer) {
+	c.T.Helper()
+	c.Eventually(process.Patience, func() (err error) {
+		if a, err = c.at(n).Do(w); err == nil && a.Status == http.StatusServiceUnavailable {
+			err = fmt.Errorf("%s %s: %s", w.Method, w.Path, a.Body)
+		}
+		return err
+	})
+	return a
+}
+
+// must makes a request that has to succeed.
+func (c *cluster) must(n *process.Node, w process.Request) process.Answer {
+	c.T.Helper()
+	w.Key = fmt.Sprintf("%x", sha256.Sum256([]byte(w.Path+w.Body)))
+	a := c.answered(n, w)
+	if a.Status >= http.StatusBadRequest {
+		c.T.Fatalf("%s %s %.200s at node %s: %d %s", w.Method, w.Path, w.Body, n.ID, a.Status, a.Body)
+	}
+	return a
+}
+
+// makeLeader makes a node the leader of all groups.
+func (c *cluster) makeLeader(n *process.Node) {
+	for group := range c.Shards + 1 {
+		c.Eventually(process.Patience, func() error {
+			if c.Leader(group) == n {
+				return nil
+			}
+			_, err := c.Usher("cluster", "transfer", "--admin", n.Ops, "--group", fmt.Sprint(group), "--to", n.ID)
+			return fmt.Errorf("node %s does not lead group %d: %v", n.ID, group, err)
+		})
+	}
+}
+
+// run runs a program that has to succeed, and returns what it prints.
+func run(t *testing.T, program string, args ...string) string {
+	t.Helper()
+	out, err := exec.Command(program, args...).CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s %v: %v: %s", program, args, err, out)
+	}
+	return string(out)
+}
+
+// digests returns the digests that a program gets from the logs in a data folder.
+func digests(t *testing.T, program, dir string) []string {
+	return regexp.MustCompile(`"digest":"\w+"`).FindAllString(run(t, program, "check", "--data", dir, "--json"), -1)
+}
