@@ -6,7 +6,6 @@
 //	checkout   payments against a provider that does no more than its contract says
 //	rooms      waiting rooms against a model
 //	boxoffice  all that a box office does with an event, mixed, against a provider's money
-//	moves      bookings that move to other seats, against a model
 //	playbook   four typical sales with high demand, on a real engine
 //	cluster    nodes that are killed, paused and disconnected under load
 //	bank       the same during payments
@@ -14,12 +13,12 @@
 //	browser    the page in a real browser
 //	guides     the pages of docs/guides, followed word for word
 //
-// The first six are simulations: they start no process and wait for no clock. These packages help all of
+// The first five are simulations: they start no process and wait for no clock. These packages help all of
 // them:
 //
 //	chance     random numbers, and how long tests run
 //	plant      puts bugs into source code, to see whether a test notices them
-//	gate       the program that runs the tests of the first four with such a bug
+//	gate       the program that runs the tests of the first five with such a bug
 //	process    starts the real binary as nodes, kills and disconnects them, and sends requests
 //
 // This directory itself tests the imports between packages, and that the documents are true.
