@@ -28,6 +28,9 @@ var (
 
 // splitAmount returns the number of an amount such as "1.234,50 €", and its sign or code, which may be empty.
 func splitAmount(text string) (number, unit string, ok bool) {
+	if n, err := strconv.ParseFloat(text, 64); err == nil && n >= 0 && strings.ContainsAny(text, "Ee") { // a cell in the scientific format
+		text = strconv.FormatFloat(n, 'f', 4, 64)
+	}
 	parts := amountForm.FindStringSubmatch(strings.ReplaceAll(norm.NFKC.String(text), "’", "'"))
 	if parts == nil {
 		return "", "", false
