@@ -116,10 +116,10 @@ func postCheckin(ctx context.Context, server *client.API, b checkinBody) (*engin
 	return &in, nil
 }
 
-// placeOf says where a ticket's holder sits or stands, and the ticket's type, for which the door may want a proof.
+// placeOf says where a ticket's holder sits or stands. It adds the ticket's type and name, for which the door may want a proof.
 func placeOf(t *engine.Ticket) string {
 	var parts []string
-	for _, p := range [][2]string{{"", t.AreaID}, {"", t.Section}, {"row ", t.Row}, {"seat ", t.Number}, {"", t.TicketType}} {
+	for _, p := range [][2]string{{"", t.AreaID}, {"", t.Section}, {"row ", t.Row}, {"seat ", t.Number}, {"", t.TicketType}, {"", t.Name}} {
 		if p[1] != "" {
 			parts = append(parts, p[0]+p[1])
 		}

@@ -35,7 +35,10 @@ func New(media string, to io.Writer, eventID string) (Writer, error) {
 }
 
 // columns of the CSV. New ones come at the end, because some programs read columns by position.
-var columns = []string{"ticket_id", "section", "row", "number", "seat_id", "area_id", "category", "holder_id", "booking_id", "checked_in_at", "door"}
+var columns = []string{
+	"ticket_id", "section", "row", "number", "seat_id", "area_id", "category", "holder_id", "booking_id", "checked_in_at", "door",
+	"ticket_type", "name", "order_reference",
+}
 
 type lines struct{ to *csv.Writer }
 
@@ -46,7 +49,7 @@ func (l lines) Write(guests []engine.Guest) error {
 		if g.CheckedInAt != nil {
 			at = g.CheckedInAt.UTC().Format(time.RFC3339)
 		}
-		line := []string{g.TicketID, g.Section, g.Row, g.Number, g.SeatID, g.AreaID, g.Category, g.HolderID, g.BookingID, at, g.Door}
+		line := []string{g.TicketID, g.Section, g.Row, g.Number, g.SeatID, g.AreaID, g.Category, g.HolderID, g.BookingID, at, g.Door, g.TicketType, g.Name, g.OrderReference}
 		for i := range line {
 			line[i] = formula.Harmless(line[i])
 		}
@@ -93,10 +96,10 @@ tr { break-inside: avoid }
 @page { margin: 1cm }
 </style>
 <h1>{{.}}</h1>
-<table><thead><tr><th>In<th>Section<th>Row<th>Seat<th>Holder<th>Ticket</thead>
+<table><thead><tr><th>In<th>Section<th>Row<th>Seat<th>Type<th>Name<th>Order<th>Holder<th>Ticket</thead>
 `))
 
-var rows = template.Must(template.New("rows").Parse(`{{range .}}<tr{{if .CheckedInAt}} class="in"{{end}}><td>{{if .CheckedInAt}}☑{{else}}☐{{end}}<td>{{or .Section .AreaID}}<td>{{.Row}}<td>{{.Number}}<td>{{.HolderID}}<td>…{{.Tail}}
+var rows = template.Must(template.New("rows").Parse(`{{range .}}<tr{{if .CheckedInAt}} class="in"{{end}}><td>{{if .CheckedInAt}}☑{{else}}☐{{end}}<td>{{or .Section .AreaID}}<td>{{.Row}}<td>{{.Number}}<td>{{.TicketType}}<td>{{.Name}}<td>{{.OrderReference}}<td>{{.HolderID}}<td>…{{.Tail}}
 {{end}}`))
 
 type row struct{ *engine.Guest }
