@@ -239,7 +239,7 @@ func printBooking(t *term.Term, b *engine.Booking) {
 			in = "came in " + timeText(*ticket.CheckedInAt)
 		}
 		place := cmp.Or(ticket.SeatID, ticket.AreaID)
-		facts = append(facts, [2]string{"ticket", joined(event, place, ticket.TicketType, moneyText(ticket.Price), b.Names[ticket.SeatID], in)})
+		facts = append(facts, [2]string{"ticket", joined(event, place, ticket.TicketType, moneyText(ticket.Price), ticket.Name, in)})
 	}
 	printFacts(t, facts)
 }

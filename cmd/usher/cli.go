@@ -28,13 +28,14 @@ type cli struct {
 		Import chartImportCmd `cmd:"" help:"Store a seat map on a server."`
 	} `cmd:"" help:"Seat maps."`
 	Event struct {
-		Create eventCreateCmd `cmd:"" help:"Put an event on sale."`
-		List   eventListCmd   `cmd:"" help:"List events, and how much of each is sold."`
-		Show   eventShowCmd   `cmd:"" help:"Show an event: status, seats, prices, and how far its refunds are."`
-		Change eventChangeCmd `cmd:"" help:"Change an event's settings, such as prices or its date."`
-		Chart  eventChartCmd  `cmd:"" help:"Give an event another chart: add, take out or rename seats."`
-		Cancel eventCancelCmd `cmd:"" help:"Cancel an event and refund its bookings."`
-		Invite eventInviteCmd `cmd:"" help:"Add codes for invited people to an event's waiting room."`
+		Create   eventCreateCmd   `cmd:"" help:"Put an event on sale."`
+		List     eventListCmd     `cmd:"" help:"List events, and how much of each is sold."`
+		Show     eventShowCmd     `cmd:"" help:"Show an event: status, seats, prices, and how far its refunds are."`
+		Change   eventChangeCmd   `cmd:"" help:"Change an event's settings, such as prices or its date."`
+		Chart    eventChartCmd    `cmd:"" help:"Give an event another chart: add, take out or rename seats."`
+		Vouchers eventVouchersCmd `cmd:"" help:"List an event's vouchers, and how often each is used."`
+		Cancel   eventCancelCmd   `cmd:"" help:"Cancel an event and refund its bookings."`
+		Invite   eventInviteCmd   `cmd:"" help:"Add codes for invited people to an event's waiting room."`
 	} `cmd:"" help:"Events."`
 	Holds    holdsCmd    `cmd:"" help:"Seats that are kept for somebody, and not yet paid."`
 	Bookings bookingsCmd `cmd:"" help:"Bookings."`

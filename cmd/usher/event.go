@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"regexp"
@@ -12,7 +11,6 @@ import (
 
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
-	"github.com/usherhq/usher/cmd/usher/internal/values"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -32,8 +30,9 @@ type eventCreateCmd struct {
 	Strategy    string   `placeholder:"NAME" help:"Allocation pattern for claims that do not name one: direct, skip_locked, optimistic, lease, queue or auto (direct)."`
 	Orphans     string   `placeholder:"POLICY" help:"Whether a claim may leave a single free seat between others: allow, avoid or forbid (allow)."`
 	PerHolder   int      `placeholder:"N" help:"How many seats and places a holder may have, 1 to 1000. Default: any number."`
-	Settings    string   `placeholder:"JSON" help:"More settings, as in the body of POST /v1/events, e.g. ticket_types, fees or vouchers. Flags win over them."`
-	WaitingRoom string   `placeholder:"MAX,PER-MINUTE" help:"Put a waiting room before the sale. It admits at most MAX people at once, and PER-MINUTE new ones a minute, e.g. 5000,1200."`
+	accessFlags
+	Settings    string `placeholder:"JSON" help:"More settings, as in the body of POST /v1/events, e.g. ticket_types, fees or vouchers. Flags win over them."`
+	WaitingRoom string `placeholder:"MAX,PER-MINUTE" help:"Put a waiting room before the sale. It admits at most MAX people at once, and PER-MINUTE new ones a minute, e.g. 5000,1200."`
 	roomFlags   `embed:"" prefix:"room-"`
 	JSON        bool `name:"json" help:"Report as one line of JSON."`
 	client.ServerChange
@@ -101,27 +100,11 @@ func (c *eventCreateCmd) spec() (*engine.EventSpec, error) {
 	return spec, err
 }
 
-// parsePrices reads the values of --price.
-func parsePrices(texts []string) (map[string]engine.Money, error) {
-	prices := map[string]engine.Money{}
-	for _, text := range values.SplitPrices(texts) {
-		category, price, err := values.ParsePrice(text)
-		if err != nil {
-			return nil, err
-		}
-		if _, twice := prices[category]; twice {
-			return nil, fmt.Errorf("--price: category %q is given twice", category)
-		}
-		prices[category] = price
-	}
-	return prices, nil
-}
-
 // withSettings returns the body of the request: the settings, and what flags say over them.
 func (c *eventCreateCmd) withSettings(spec *engine.EventSpec) ([]byte, error) {
 	flags, err := json.Marshal(spec)
-	if err != nil || c.Settings == "" {
-		return flags, err
+	if err != nil {
+		return nil, err
 	}
 	body, err := parseSettings(c.Settings)
 	if err != nil {
@@ -140,27 +123,10 @@ func (c *eventCreateCmd) withSettings(spec *engine.EventSpec) ([]byte, error) {
 			body[name] = value
 		}
 	}
+	if err := c.addAccess(body); err != nil {
+		return nil, err
+	}
 	return json.Marshal(body)
-}
-
-// parseSettings reads the value of --settings, which may be empty.
-func parseSettings(text string) (map[string]any, error) {
-	all := map[string]any{}
-	if text != "" && (!json.Valid([]byte(text)) || decode([]byte(text), &all) != nil || all == nil) {
-		return nil, errors.New(`--settings: want a JSON object such as {"keep_after_decline":true}`)
-	}
-	return all, nil
-}
-
-// within returns the object that a setting is, and makes it if there is none. So a flag replaces one price or limit of
-// --settings, not all of them.
-func within(settings map[string]any, name string) map[string]any {
-	object, ok := settings[name].(map[string]any)
-	if !ok {
-		object = map[string]any{}
-		settings[name] = object
-	}
-	return object
 }
 
 var (

@@ -22,9 +22,10 @@ type eventChangeCmd struct {
 	Price       []string `sep:"none" placeholder:"CATEGORY=AMOUNT" help:"New price of a category, e.g. 'Stalls=25.00 EUR'. Repeatable. Other categories keep theirs."`
 	Orphans     string   `placeholder:"POLICY" help:"Whether a claim may leave a single free seat between others: allow, avoid or forbid."`
 	PerHolder   int      `placeholder:"N" help:"How many seats and places a holder may have, 1 to 1000."`
-	Remove      []string `sep:"none" placeholder:"SETTING" help:"Remove a setting, e.g. onsale_at, or one entry of it: vouchers.SUMMER. Repeatable."`
-	Settings    string   `placeholder:"JSON" help:"Any settings, as in the body of PATCH /v1/events/{event_id}. Flags win over them."`
-	IfVersion   uint32   `placeholder:"N" help:"Change nothing unless the event's settings_version is N."`
+	accessFlags
+	Remove    []string `sep:"none" placeholder:"SETTING" help:"Remove a setting, e.g. onsale_at, or one entry of it: vouchers.SUMMER. Repeatable."`
+	Settings  string   `placeholder:"JSON" help:"Any settings, as in the body of PATCH /v1/events/{event_id}. Flags win over them."`
+	IfVersion uint32   `placeholder:"N" help:"Change nothing unless the event's settings_version is N."`
 	writeFlags
 }
 
@@ -44,6 +45,7 @@ func (c *eventChangeCmd) Run(ctx context.Context, t *term.Term) error {
 	}
 	t.Printf("event %s changed: settings_version %d\n", e.EventID, e.SettingsVersion)
 	printPrices(t, e.Prices)
+	printChannels(t, &e)
 	printSale(t, &e)
 	printWarnings(t, &e, c.Price)
 	return nil
@@ -75,6 +77,9 @@ func (c *eventChangeCmd) change() (map[string]any, error) {
 	}
 	if c.PerHolder != 0 {
 		within(change, "limits")["per_holder"] = c.PerHolder
+	}
+	if err := c.addAccess(change); err != nil {
+		return nil, err
 	}
 	if c.IfVersion != 0 {
 		change["if_version"] = c.IfVersion

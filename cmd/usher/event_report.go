@@ -24,6 +24,7 @@ func (c *eventCreateCmd) report(t *term.Term, server *client.API, raw json.RawMe
 	}
 	t.Printf("event %s created: %d seats, starts %s, %s\n", e.EventID, e.Seats.Total, e.StartsAt.UTC().Format(time.RFC3339), saleWords(&e, time.Now()))
 	printPrices(t, e.Prices)
+	printChannels(t, &e)
 	printSale(t, &e)
 	printWarnings(t, &e, c.Price)
 	t.Printf("seat map %s/?event=%s\n", server.Name(), e.EventID)

@@ -21,13 +21,14 @@ type eventListCmd struct {
 	Series  string `placeholder:"ID" help:"Only events of this series."`
 	From    string `placeholder:"YYYY-MM-DD" help:"The first date."`
 	To      string `placeholder:"YYYY-MM-DD" help:"The last date."`
+	Status  string `enum:",open,cancelled,ended" default:"" placeholder:"open|cancelled|ended" help:"Only events with this status."`
 	listFlags
 }
 
 // Run prints the events by date. Places in areas count like seats.
 func (c *eventListCmd) Run(ctx context.Context, t *term.Term) error {
 	var page engine.EventPage
-	filters := map[string]string{"q": c.Words, "venue_id": c.VenueID, "series": c.Series, "from": c.From, "to": c.To}
+	filters := map[string]string{"q": c.Words, "venue_id": c.VenueID, "series": c.Series, "from": c.From, "to": c.To, "status": c.Status}
 	raw, err := ask(ctx, c, http.MethodGet, "/v1/events"+c.page(filters), nil, &page)
 	if err != nil {
 		return err
@@ -90,13 +91,17 @@ func priceFacts(e *engine.Event) (facts [][2]string) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(e.Fees)) {
 		fee := e.Fees[name]
-		amount := moneyText(fee.Amount)
-		if amount == "" {
-			amount = fmt.Sprint(float64(fee.Percent)/100, " %")
-		}
-		facts = append(facts, [2]string{"fee", fmt.Sprintf("%s: %s per %s", name, amount, fee.Per)})
+		facts = append(facts, [2]string{"fee", fmt.Sprintf("%s: %s per %s", name, amountOrPercent(fee.Amount, fee.Percent), fee.Per)})
 	}
 	return facts
+}
+
+// amountOrPercent describes a fee or a voucher, which has one of the two.
+func amountOrPercent(amount *engine.Money, hundredths engine.Percent) string {
+	if amount != nil {
+		return amount.String()
+	}
+	return fmt.Sprint(float64(hundredths)/100, " %")
 }
 
 // localStart returns when an event begins at its venue. Its id has the first date, also after it was postponed.
