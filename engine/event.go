@@ -59,9 +59,9 @@ type EventSpec struct {
 // Limits restrict how many seats and places of an event one holder may have, and how many one claim may ask for. Each is 1…1000,
 // or 0 for no limit. A new event's Limits must have one.
 type Limits struct {
-	PerHolder   int `json:"per_holder,omitempty"` // held plus booked
-	MinPerClaim int `json:"min_per_claim,omitempty"`
-	MaxPerClaim int `json:"max_per_claim,omitempty"`
+	PerHolder   int `json:"per_holder,omitempty"`    // held plus booked
+	MinPerClaim int `json:"min_per_claim,omitempty"` // also of a party on the waiting list
+	MaxPerClaim int `json:"max_per_claim,omitempty"` // likewise
 }
 
 // WaitingRoom configures the queue before an event.

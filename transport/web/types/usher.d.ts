@@ -1257,7 +1257,9 @@ export interface components {
 			category?: string;
 			/** Such as `child`. Absent if it has none. */
 			ticket_type?: string;
-			/** What was paid for it: with its fees, and less its share of a discount. It comes back if this ticket is given back. Absent if the event has no prices. */
+			/** Of who will use the seat, from the booking's `names`. */
+			name?: string;
+			/** What was paid for it: with its fees, and less its share of a discount. It comes back if this ticket is given back. Absent if the event has no prices, and if the booking was imported. */
 			price?: components["schemas"]["Money"];
 			/** When somebody came in with it. */
 			checked_in_at?: string;
@@ -1302,6 +1304,10 @@ export interface components {
 			row?: string;
 			number?: string;
 			category?: string;
+			/** Such as `child`. Absent if it has none. */
+			ticket_type?: string;
+			/** Of who will use the seat, from the booking's `names`. */
+			name?: string;
 			price?: components["schemas"]["Money"];
 			/** Absent if nobody has come in with it. */
 			checked_in_at?: string;
@@ -1334,8 +1340,14 @@ export interface components {
 			row?: string;
 			number?: string;
 			category?: string;
+			/** Such as `child`. Absent if it has none. */
+			ticket_type?: string;
+			/** Of who will use the seat, from the booking's `names`. */
+			name?: string;
 			booking_id: string;
 			holder_id: string;
+			/** The shop's own number. */
+			order_reference?: string;
 			/** Absent if nobody has come in with it. */
 			checked_in_at?: string;
 			/** Where that was. */
@@ -1375,6 +1387,10 @@ export interface components {
 			row?: string;
 			number?: string;
 			category?: string;
+			/** Such as `child`. Absent if it has none. */
+			ticket_type?: string;
+			/** Of who will use the seat, from the booking's `names`. */
+			name?: string;
 			checkin_id: string;
 			booking_id: string;
 			door?: string;

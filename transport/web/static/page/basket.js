@@ -235,7 +235,8 @@ export class Basket {
     const { checkout: c } = this;
     if (!c.visitor.mayBuy) return null;
     const box = (...buttons) => h('div.actions', {}, ...buttons);
-    if (c.phase === 'held') return box(this.#button('book', 'Book now', () => c.book(this.#method()), 'primary'), this.#button('release', 'Release', () => c.release(), 'quiet'));
+    // In a long basket the total is out of sight, and with fees it is not the sum of the prices.
+    if (c.phase === 'held') return box(this.#button('book', c.held.hold.price?.fees ? `Book for ${show(c.held.hold.amount)}` : 'Book now', () => c.book(this.#method()), 'primary'), this.#button('release', 'Release', () => c.release(), 'quiet'));
     if (c.phase === 'choosing' && c.choice.total) return box(this.#button('hold', `Hold ${countWord(c.choice.selection.size, c.choice.standing.total)}`, () => c.holdSeats(), 'primary'), this.#button('clear', 'Clear', () => c.choosing.clear(), 'quiet'));
     if (c.phase === 'paying' && !c.busy) return box(h('button.primary', { type: 'button', disabled: true }, 'Paying…'), this.#button('release', 'Stop and release', () => c.release(), 'quiet'));
     if (c.phase === 'late') return c.held.stage === 'returning' && box(this.#button('leave', 'Choose other seats', () => c.leave(), 'primary'));

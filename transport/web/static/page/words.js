@@ -44,7 +44,7 @@ export function whenWords(event) {
 
 /** Returns an event's name and date, for a list of events. @param {import('../usher.js').EventInfo} event */
 export function eventWords(event) {
-  return [event.name, whenWords(event)].filter(Boolean).join(' · ');
+  return [event.name, whenWords(event), event.status === 'cancelled' && 'cancelled'].filter(Boolean).join(' · ');
 }
 
 const PEOPLE = new Intl.NumberFormat();
