@@ -96,10 +96,10 @@ tr { break-inside: avoid }
 @page { margin: 1cm }
 </style>
 <h1>{{.}}</h1>
-<table><thead><tr><th>In<th>Section<th>Row<th>Seat<th>Type<th>Name<th>Order<th>Holder<th>Ticket</thead>
+<table><thead><tr><th>In<th>Section<th>Row<th>Seat<th>Holder<th>Type<th>Name<th>Order<th>Ticket</thead>
 `))
 
-var rows = template.Must(template.New("rows").Parse(`{{range .}}<tr{{if .CheckedInAt}} class="in"{{end}}><td>{{if .CheckedInAt}}☑{{else}}☐{{end}}<td>{{or .Section .AreaID}}<td>{{.Row}}<td>{{.Number}}<td>{{.TicketType}}<td>{{.Name}}<td>{{.OrderReference}}<td>{{.HolderID}}<td>…{{.Tail}}
+var rows = template.Must(template.New("rows").Parse(`{{range .}}<tr{{if .CheckedInAt}} class="in"{{end}}><td>{{if .CheckedInAt}}☑{{else}}☐{{end}}<td>{{or .Section .AreaID}}<td>{{.Row}}<td>{{.Number}}<td>{{.HolderID}}<td>{{.TicketType}}<td>{{.Name}}<td>{{.OrderReference}}<td>…{{.Tail}}
 {{end}}`))
 
 type row struct{ *engine.Guest }
