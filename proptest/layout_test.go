@@ -148,10 +148,10 @@ func TestGeneratorsAreKeyed(t *testing.T) {
 }
 
 // TestNoGoroutines checks that the packages which .ci/run tests without the race detector use no
-// goroutines: the state machines, the readers of charts, and all packages below them.
+// goroutines: the state machines, the readers of charts and bookings, and all packages below them.
 func TestNoGoroutines(t *testing.T) {
 	files := 0
-	for _, dir := range []string{"shard", "waitroom", "engine/chart", "transport/charts"} {
+	for _, dir := range []string{"shard", "waitroom", "engine/chart", "transport/charts", "transport/bookinglist"} {
 		err := filepath.WalkDir(filepath.Join("..", dir), func(file string, _ fs.DirEntry, err error) error {
 			if err != nil || !strings.HasSuffix(file, ".go") || strings.HasSuffix(file, "_test.go") {
 				return err
