@@ -184,10 +184,12 @@ const (
 )
 
 // watchEvents does what the log cannot do by itself for the groups that this process leads: it tells the feed of events that
-// have ended, and has other groups cancel the bookings of cancelled events that they decide about.
+// have ended, and has other groups cancel the bookings of cancelled events that they decide about. In all groups it forgets
+// the waiting rooms that have left memory.
 func (e *Engine) watchEvents() {
 	old := make(map[eventNo]uint32)
 	e.replicas.Every(e.ctx, endEvery, func() {
+		e.queues.ForgetArchived()
 		if version, err := e.replicas.Version(e.ctx, raftfsm.BoxOfficeVersion); err != nil || version < raftfsm.BoxOfficeVersion {
 			return
 		}

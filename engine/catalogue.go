@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"sync"
@@ -55,7 +54,6 @@ type eventRef struct {
 	pastCharts []*chart.Index // likewise, by number
 	routing    eventRouting
 	room       atomic.Pointer[eventRoom] // see roomOf
-	listKey    string                    // sorts events by date, show time and id: '!' sorts before all characters in dates and ids
 }
 
 // catalogue finds events by their ids and by those of their holds, bookings and checkouts. It caches the
@@ -69,12 +67,15 @@ type catalogue struct {
 
 	events sync.Map // event id → *eventRef
 	byNo   sync.Map // eventNo → *eventRef
+
+	changedDates changedDates
 }
 
 // forget clears all caches.
 func (c *catalogue) forget() {
 	c.events.Clear()
 	c.byNo.Clear()
+	c.changedDates.forget()
 	c.charts.Forget()
 }
 
@@ -149,9 +150,9 @@ func (c *catalogue) placement(ctx context.Context, id string) (p *directory.Plac
 	return p, err
 }
 
-// placements returns all events in the directory, also those not yet completely created.
-func (c *catalogue) placements() (all []*directory.Placement, err error) {
-	viewErr := c.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { all = d.Placements() })
+// all returns all events in the directory, also those not yet completely created.
+func (c *catalogue) all() (all []*directory.Listed, err error) {
+	viewErr := c.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { all = d.Events() })
 	return all, viewErr
 }
 
@@ -231,7 +232,6 @@ func (c *catalogue) loadOnce(ctx context.Context, p *directory.Placement) (*even
 			return nil, err
 		}
 	}
-	ref.listKey = ref.settings.EventDate + "!" + ref.settings.ShowTime + "!" + ref.id
 	actual, _ := c.events.LoadOrStore(ref.id, ref)
 	ref = actual.(*eventRef)
 	c.byNo.Store(eventNo{ref.group, ref.no}, ref)
@@ -263,11 +263,9 @@ func (ref *eventRef) fromGroup(set *replicas.Set, secret *[32]byte, eras *[]inve
 			return fmt.Errorf("%w: %s", replicas.ErrNotHere, ref.id)
 		}
 		ref.epoch, ref.chartSHA = hex.EncodeToString(ref.rawEpoch[:]), hex.EncodeToString(ref.chartSum[:])
-		ref.settings = settings{}
-		if err := json.Unmarshal(meta, &ref.settings); err != nil {
-			return fmt.Errorf("%w: settings of event %s: %w", ErrDamaged, ref.id, err)
-		}
-		return nil
+		var err error
+		ref.settings, err = readSettings(ref.id, meta)
+		return err
 	}
 }
 

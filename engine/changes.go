@@ -513,13 +513,16 @@ const notSelected = math.MaxUint64
 // present. The first delta of any other event has every seat that ever changed, and From 0. So has the first of
 // an event whose cursor is of another epoch: replace what you know of it. The caller must close the watcher.
 //
-// Errors: *InvalidError, for a filter with Limit or After, too.
+// Errors: *InvalidError, for a filter with Limit, After or Status, too.
 func (e *Engine) WatchAll(ctx context.Context, filter EventFilter, from map[string]Cursor) (*AllWatcher, error) {
 	if err := e.check(ctx); err != nil {
 		return nil, err
 	}
 	if filter.Limit != 0 || filter.After != "" {
 		return nil, &InvalidError{"limit", "and after select a page, but a watcher has none"}
+	}
+	if filter.Status != "" {
+		return nil, &InvalidError{"status", "changes with time, and a watcher selects its events once"}
 	}
 	if err := filter.check(); err != nil {
 		return nil, err
@@ -569,7 +572,7 @@ func (w *AllWatcher) Next(ctx context.Context) (EventDelta, error) {
 func (w *AllWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, error) {
 	var version uint64
 	var epoch [16]byte
-	err := w.e.replicas.Reader(ev.Group).View(func(s *shard.State) { version, epoch = s.Event(ev.No).Version(), s.Event(ev.No).Epoch() })
+	err := w.e.replicas.Reader(ev.Group).View(func(s *shard.State) { version, epoch = s.Facts(ev.No).Version, s.Facts(ev.No).Epoch })
 	at, known := w.at[ev]
 	moved := known && at != notSelected && epoch != w.epochs[ev] // to another chart
 	if err != nil || version <= at && !moved {
@@ -603,7 +606,7 @@ func (w *AllWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, err
 
 // begin returns the version from which on an event is told.
 func (w *AllWatcher) begin(ref *eventRef) uint64 {
-	if !w.filter.match(ref) {
+	if !w.filter.selects(ref) {
 		return notSelected
 	}
 	c := w.from[ref.id]

@@ -223,7 +223,7 @@ func (c *eventCreator) finish(ctx context.Context, p *directory.Placement) error
 		return err
 	}
 	var set settings
-	err := json.Unmarshal(p.Create.Meta, &set)
+	err := json.Unmarshal(create.Meta, &set)
 	if err == nil {
 		create.Channels, err = set.firstChannels()
 	}
@@ -311,7 +311,7 @@ func (c *eventCreator) checkRoom(ctx context.Context, set *settings) error {
 	if err := c.replicas.AwaitWrites(ctx, 0); err != nil {
 		return err
 	}
-	all, err := c.catalogue.placements()
+	all, err := c.catalogue.all()
 	if err != nil {
 		return err
 	}
@@ -321,7 +321,7 @@ func (c *eventCreator) checkRoom(ctx context.Context, set *settings) error {
 	}
 	nights := 0
 	for _, p := range all {
-		if p.Series != set.Series || p.Create.ID == set.eventID() {
+		if p.Series != set.Series || p.ID == set.eventID() {
 			continue
 		}
 		shared, err := sharedRoom(p)
@@ -331,7 +331,7 @@ func (c *eventCreator) checkRoom(ctx context.Context, set *settings) error {
 		case shared == nil:
 			continue
 		case !bytes.Equal(shared, own):
-			return &InvalidError{"waiting_room", fmt.Sprintf("differs from that of %s: the events of series %s share one", p.Create.ID, set.Series)}
+			return &InvalidError{"waiting_room", fmt.Sprintf("differs from that of %s: the events of series %s share one", p.ID, set.Series)}
 		}
 		if nights++; nights >= waitroom.MaxNights {
 			return &InvalidError{"waiting_room.scope", fmt.Sprintf("series %s already has %d events that share a waiting room, the most possible", set.Series, nights)}
@@ -341,13 +341,10 @@ func (c *eventCreator) checkRoom(ctx context.Context, set *settings) error {
 }
 
 // sharedRoom returns the settings of the series' waiting room as a placed event has them, or nil.
-func sharedRoom(p *directory.Placement) ([]byte, error) {
-	var s settings
-	if err := json.Unmarshal(p.Create.Meta, &s); err != nil {
-		return nil, fmt.Errorf("%w: settings of event %s: %w", ErrDamaged, p.Create.ID, err)
-	}
-	if s.WaitingRoom == nil || s.WaitingRoom.Scope != ScopeSeries {
-		return nil, nil
+func sharedRoom(p *directory.Listed) ([]byte, error) {
+	s, err := firstSettings(p)
+	if err != nil || s.WaitingRoom == nil || s.WaitingRoom.Scope != ScopeSeries {
+		return nil, err
 	}
 	return json.Marshal(s.WaitingRoom)
 }

@@ -1,8 +1,14 @@
 package engine_test
 
 import (
+	"bytes"
 	"context"
+	"errors"
+	"flag"
 	"fmt"
+	"os"
+	"path/filepath"
+	"reflect"
 	"runtime"
 	"testing"
 	"time"
@@ -24,97 +30,184 @@ func heapInUse() int64 {
 	return int64(m.HeapAlloc)
 }
 
-// sellOne books seat n of row A.
-func sellOne(ctx context.Context, e *engine.Engine, eventID string, n int) (engine.Booking, error) {
-	hold, err := e.Hold(ctx, engine.HoldRequest{EventID: eventID, SeatIDs: []string{fmt.Sprint("A-", n)}, HolderID: "ann"})
-	if err != nil {
-		return engine.Booking{}, err
-	}
-	return e.Book(ctx, engine.BookRequest{HoldID: hold.HoldID, PaymentMethod: "external", PaymentOptions: []byte(`{"method":"external","reference":"receipt"}`)})
+// years is a node with a data folder, and a clock that a test moves by weeks.
+type years struct {
+	*engine.Engine
+	t     *testing.T
+	clock *enginetest.Clock
 }
 
-// A node needs at most 1 KB for each event that has ended, everything counted. Bookings are read, listed and cancelled as before.
+var firstNight = time.Date(2030, 1, 1, 12, 0, 0, 0, time.UTC)
+
+func openYears(t *testing.T, dir string, clock *enginetest.Clock) *years {
+	shop := got(payment.NewExternal())(t)
+	// Heat forgets a quiet event by itself, but by the real clock.
+	e := got(engine.Open(t.Context(), engine.Config{Dir: dir, Clock: clock, HeatOff: true, Payments: map[string]payment.Provider{"external": shop}}))(t)
+	y := &years{e, t, clock}
+	t.Cleanup(y.close)
+	return y
+}
+
+// close closes the engine, and lets its memory be freed. It may be called twice.
+func (y *years) close() {
+	if y.Engine != nil {
+		if err := y.Close(); err != nil {
+			y.t.Error(err)
+		}
+		y.Engine = nil
+	}
+}
+
+// endAll lets all events end, and then the time pass after which they leave memory.
+func (y *years) endAll() {
+	for _, days := range []time.Duration{5, 32} {
+		y.clock.Advance(days * 24 * time.Hour)
+		y.CatchUp(y.t)
+	}
+	// A group archives nothing before its log has come to the end of the sales, and has told so.
+	y.CatchUp(y.t)
+}
+
+// playNight creates event i, and uses most of the box office on it. It returns the booking. Every tenth event has a waiting room.
+func (y *years) playNight(ctx context.Context, i int) (b engine.Booking, err error) {
+	spec := engine.EventSpec{
+		VenueID: fmt.Sprint("hall-", i/100), EventDate: "2030-01-02", ShowTime: fmt.Sprintf("%02d:%02d", 13+i%10, i/10%10), ChartID: "hall",
+		Name: fmt.Sprint("A play, night ", i), Prices: map[string]engine.Money{"seated": euros(6000), "standing": euros(3000)},
+	}
+	spec.TicketTypes = map[string]map[string]engine.Money{"child": {"seated": euros(2000), "standing": euros(1000)}, "member": {"seated": euros(5000)}}
+	spec.Fees = map[string]engine.Fee{"service": {Per: engine.PerTicket, Percent: 5_00}}
+	if i%10 == 9 {
+		spec.WaitingRoom = &engine.WaitingRoom{MaxActive: 10, NewPerMinute: 60}
+	}
+	ev, err := y.CreateEvent(ctx, spec)
+	if err != nil {
+		return b, err
+	}
+	claim := engine.HoldRequest{EventID: ev.EventID, SeatIDs: []string{"A-1", "A-2"}, HolderID: "ann", Tickets: []engine.TicketRequest{{Type: "child", SeatID: "A-2"}}}
+	if spec.WaitingRoom != nil {
+		place, err := y.Join(ctx, engine.JoinRequest{EventID: ev.EventID, HolderID: "ann"})
+		if claim.AdmissionToken = place.AdmissionToken; err != nil {
+			return b, err
+		}
+	}
+	hold, err := y.Hold(ctx, claim)
+	if err != nil {
+		return b, err
+	}
+	if b, err = y.Book(ctx, engine.BookRequest{
+		HoldID: hold.HoldID, PaymentMethod: "external", PaymentOptions: []byte(`{"method":"external","reference":"receipt"}`),
+		OrderDetails: engine.OrderDetails{OrderReference: fmt.Sprint("R-", i), Email: fmt.Sprintf("ann%d@example.org", i), Names: map[string]string{"A-1": "Ann Lee"}},
+	}); err != nil {
+		return b, err
+	}
+	_, changed := y.ChangeEvent(ctx, engine.EventChange{EventID: ev.EventID, Change: func(s *engine.EventSpec) error {
+		s.Prices["seated"] = euros(7000)
+		return nil
+	}})
+	_, moved := y.MoveBooking(ctx, engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-2": "B-2"}})
+	_, checkedIn := y.CheckIn(ctx, engine.CheckinRequest{Ticket: b.Tickets[0].TicketID, Door: "north"})
+	return b, errors.Join(changed, moved, checkedIn)
+}
+
+// A node needs at most 1,000 bytes for each event that has ended, everything counted, while it runs and after a restart.
 func TestEndedEventsLeaveMemory(t *testing.T) {
-	events := 10_000
-	if testing.Short() {
-		events = 1_000
+	if os.Getenv("USHER_PROOFS") != "all" && flag.Lookup("test.run").Value.String() == "" {
+		t.Skip("takes long: USHER_PROOFS=all runs it")
 	}
-	begin := time.Date(2030, 1, 1, 12, 0, 0, 0, time.UTC)
-	clock := enginetest.NewClock(begin)
-	dir := t.TempDir()
-	start := func() *engine.Engine {
-		shop, err := payment.NewExternal()
-		if err != nil {
-			t.Fatal(err)
-		}
-		e, err := engine.Open(t.Context(), engine.Config{Dir: dir, Clock: clock, Payments: map[string]payment.Provider{"external": shop}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		return e
-	}
-	e := start()
-	enginetest.Hall(t, e)
+	const events = 10_000
+	dir, clock := t.TempDir(), enginetest.NewClock(firstNight)
+	nothing := heapInUse()
+	y := openYears(t, dir, clock)
+	enginetest.Hall(t, y.Engine)
 	before := heapInUse()
 
-	var bookings [50]string
 	var all errgroup.Group
 	all.SetLimit(128)
 	for i := range events {
 		all.Go(func() error {
-			ev, err := e.CreateEvent(t.Context(), engine.EventSpec{
-				VenueID: "hall", EventDate: begin.AddDate(0, 0, i/100).Format(time.DateOnly), ShowTime: fmt.Sprintf("%02d:%02d", 13+i%10, i/10%10),
-				ChartID: "hall", Name: fmt.Sprint("A play, night ", i), Prices: map[string]engine.Money{"seated": {Amount: 6000, Currency: "EUR"}, "standing": {Amount: 3000, Currency: "EUR"}},
-			})
-			if err != nil {
-				return err
-			}
-			b, err := sellOne(t.Context(), e, ev.EventID, 1+i%10)
-			if i%(events/len(bookings)) == 0 {
-				bookings[i*len(bookings)/events] = b.BookingID
-			}
+			_, err := y.playNight(t.Context(), i)
 			return err
 		})
 	}
 	if err := all.Wait(); err != nil {
 		t.Fatal(err)
 	}
-	t.Logf("%d events take %d bytes each while they are on sale", events, (heapInUse()-before)/int64(events))
-	clock.Advance(time.Duration(events/100)*24*time.Hour + 33*24*time.Hour)
-	time.Sleep(2 * time.Second) // holds and idempotency keys are forgotten
-	if err := e.Close(); err != nil {
-		t.Fatal(err)
-	}
-	e = start()
-	defer func() {
-		if err := e.Close(); err != nil {
-			t.Error(err)
+	t.Logf("an empty node takes %d bytes, and each of %d events %d while it is on sale", before-nothing, events, (heapInUse()-before)/events)
+	want := func(when string) {
+		t.Helper()
+		y.CatchUp(t)
+		each := (heapInUse() - before) / events
+		if t.Logf("%s: %d bytes each", when, each); each > 1000 {
+			t.Errorf("%s: each of %d ended events takes %d bytes of memory", when, events, each)
 		}
-	}()
-	limit := int64(events) * 1024
-	left := heapInUse() - before
-	for end := time.Now().Add(2 * time.Minute); left > limit && time.Now().Before(end); left = heapInUse() - before {
-		time.Sleep(time.Second)
 	}
-	if t.Logf("%d bytes each once they have ended", left/int64(events)); left > limit {
-		t.Errorf("%d ended events take %d bytes of memory, at most 1 KB each is allowed", events, left)
+	y.endAll()
+	want("after their end")
+	y.close()
+	y = openYears(t, dir, clock)
+	want("after a restart")
+
+	begun := time.Now()
+	if found := got(y.Bookings(t.Context(), engine.BookingQuery{OrderReference: "r-777"}))(t); len(found.Items) != 1 || found.Items[0].Email != "ann777@example.org" {
+		t.Errorf("an order is found in %+v", found)
+	}
+	t.Logf("an order is found in %v", time.Since(begun))
+	for _, which := range []string{"first", "second"} {
+		begun = time.Now()
+		if page := got(y.Events(t.Context(), engine.EventFilter{Limit: 100}))(t); len(page.Items) != 100 || page.Items[5].Seats.Booked != 2 {
+			t.Fatalf("%d events are listed", len(page.Items))
+		}
+		t.Logf("the %s list of 100 events takes %v", which, time.Since(begun))
+	}
+	want("after these reads")
+}
+
+// What has left memory is read and changed as before, also after a restore from a backup.
+func TestEndedEventsAreAsBefore(t *testing.T) {
+	t.Parallel()
+	ctx, clock := t.Context(), enginetest.NewClock(firstNight)
+	y := openYears(t, t.TempDir(), clock)
+	enginetest.Hall(t, y.Engine)
+	b := got(y.playNight(ctx, 9))(t)
+	awaitMoney(t, y.Engine, b.BookingID, engine.PaymentCaptured)
+	read := func(e *engine.Engine) []any {
+		t.Helper()
+		return []any{
+			got(e.BookingByID(ctx, b.BookingID))(t), got(e.SignedTickets(ctx, b.BookingID))(t), got(e.TicketKeys(ctx, b.EventID))(t),
+			got(e.Bookings(ctx, engine.BookingQuery{Name: "lee"}))(t), got(e.Guests(ctx, engine.GuestQuery{EventID: b.EventID}))(t),
+			got(e.Checkins(ctx, b.EventID))(t), len(got(e.Events(ctx, engine.EventFilter{Query: "NIGHT 9"}))(t).Items),
+		}
+	}
+	onSale := read(y.Engine)
+	y.endAll()
+	if !y.IsArchived(b.EventID) {
+		t.Fatal("the event is in memory")
+	}
+	if ended := read(y.Engine); !reflect.DeepEqual(ended, onSale) {
+		t.Errorf("on sale %+v\nended   %+v", onSale, ended)
+	}
+	if list := got(y.Events(ctx, engine.EventFilter{Status: engine.EventEnded}))(t); len(list.Items) != 1 {
+		t.Errorf("these have ended: %+v", list)
 	}
 
-	for i, id := range bookings {
-		if b, err := e.BookingByID(t.Context(), id); err != nil || b.HolderID != "ann" || len(b.SeatIDs) != 1 {
-			t.Fatalf("booking %d: %+v, %v", i, b, err)
-		}
+	var backup bytes.Buffer
+	if err := y.Backup(ctx, &backup); err != nil {
+		t.Fatal(err)
 	}
-	begun := time.Now()
-	page, err := e.Events(t.Context(), engine.EventFilter{Limit: 100})
-	if err != nil || len(page.Items) != 100 || page.Items[5].Seats.Booked != 1 {
-		t.Fatalf("%d events are listed, %v", len(page.Items), err)
+	dir := filepath.Join(t.TempDir(), "restored")
+	got(engine.Restore(ctx, bytes.NewReader(backup.Bytes()), dir, engine.RestoreOptions{}))(t)
+	if restored := read(openYears(t, dir, clock).Engine); !reflect.DeepEqual(restored, onSale) {
+		t.Errorf("on sale  %+v\nrestored %+v", onSale, restored)
 	}
-	t.Logf("100 of them are listed in %v", time.Since(begun))
-	if _, err := e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: bookings[7]}); err != nil {
-		t.Errorf("a booking of an ended event is not cancelled: %v", err)
+
+	// The event is put off, and sells again through its waiting room.
+	got(y.ChangeEvent(ctx, engine.EventChange{EventID: b.EventID, Change: func(s *engine.EventSpec) error { s.EventDate = "2031-01-02"; return nil }}))(t)
+	if list := got(y.Events(ctx, engine.EventFilter{From: "2031-01-01", To: "2031-12-31", Status: engine.EventOpen}))(t); len(list.Items) != 1 {
+		t.Errorf("these are next year: %+v", list)
 	}
-	if b, err := e.BookingByID(t.Context(), bookings[7]); err != nil || b.Status != engine.BookingCancelled {
-		t.Errorf("the cancelled booking is %+v, %v", b, err)
+	place := got(y.Join(ctx, engine.JoinRequest{EventID: b.EventID, HolderID: "bob"}))(t)
+	got(y.Hold(ctx, engine.HoldRequest{EventID: b.EventID, SeatIDs: []string{"C-1"}, HolderID: "bob", AdmissionToken: place.AdmissionToken}))(t)
+	if b = got(y.CancelBooking(ctx, engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"B-2"}}))(t); kept(b) != 6300 {
+		t.Errorf("%d are kept for an adult at the old price", kept(b))
 	}
 }

@@ -2,19 +2,15 @@ package engine
 
 import (
 	"context"
-	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"maps"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/localtime"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/boxoffice"
 )
 
 // EventSpec describes a new event: a venue, a date and, if the venue has several events a day, a time. The
@@ -147,25 +143,6 @@ type Event struct {
 	Warnings []chart.Problem `json:"warnings,omitempty"`
 }
 
-// EventFilter selects events; the zero value selects all. Results are sorted by date, then by show time
-// (events without one first), then by event id.
-type EventFilter struct {
-	Series  string
-	VenueID string
-	From    string      // YYYY-MM-DD, inclusive
-	To      string      // YYYY-MM-DD, inclusive
-	Status  EventStatus // empty: any
-	Query   string      // part of the name, venue or event id, case-insensitive
-	Limit   int         // 1…1000; 0 means 100
-	After   string      // EventPage.Next of the previous page
-}
-
-// EventPage is one page of events; Next is empty on the last page.
-type EventPage struct {
-	Items []Event `json:"items"`
-	Next  string  `json:"next,omitempty"`
-}
-
 // settings are an event's settings in the log, with the defaults filled in.
 type settings struct {
 	EventSpec
@@ -175,10 +152,22 @@ type settings struct {
 	FirstChannels []byte `json:"first_channels,omitempty"`
 }
 
-const (
-	defaultPage = 100
-	maxPage     = 1000
-)
+// readSettings reads the Meta of an event.
+func readSettings(eventID string, meta []byte) (s settings, err error) {
+	if err := json.Unmarshal(meta, &s); err != nil {
+		return s, fmt.Errorf("%w: settings of event %s: %w", ErrDamaged, eventID, err)
+	}
+	return s, nil
+}
+
+// firstSettings returns the settings that an event was created with.
+func firstSettings(l *directory.Listed) (settings, error) {
+	p, err := l.Placement()
+	if err != nil {
+		return settings{}, fmt.Errorf("%w: %w", ErrDamaged, err)
+	}
+	return readSettings(l.ID, p.Create.Meta)
+}
 
 // Event returns an event, read from the local replica. Errors: ErrUnknownEvent, those of reads.
 func (e *Engine) Event(ctx context.Context, eventID string) (Event, error) {
@@ -229,173 +218,6 @@ func (e *Engine) describe(ref *eventRef) (Event, error) {
 		err = e.addStatus(ref, &ev)
 	}
 	return ev, err
-}
-
-// Events lists events by date, then by show time, then by id. Errors: *InvalidError, those of reads.
-func (e *Engine) Events(ctx context.Context, f EventFilter) (EventPage, error) {
-	if err := e.check(ctx); err != nil {
-		return EventPage{}, err
-	}
-	refs, more, err := e.selectEvents(ctx, f)
-	if err != nil {
-		return EventPage{}, err
-	}
-	page := EventPage{Items: []Event{}}
-	settled := make(map[int]bool)
-	for _, ref := range refs {
-		if !settled[ref.group] {
-			if err := e.replicas.AwaitFreshness(ctx, ref.group); err != nil {
-				return EventPage{}, err
-			}
-			settled[ref.group] = true
-		}
-		ev, err := e.describe(ref)
-		if err != nil {
-			return EventPage{}, err
-		}
-		page.Items = append(page.Items, ev)
-	}
-	if more {
-		page.Next = base64.RawURLEncoding.EncodeToString([]byte(refs[len(refs)-1].listKey))
-	}
-	return page, nil
-}
-
-// selectEvents returns the page's events in order, and whether more follow.
-func (e *Engine) selectEvents(ctx context.Context, f EventFilter) (page []*eventRef, more bool, err error) {
-	if err := f.check(); err != nil {
-		return nil, false, err
-	}
-	if err := e.Ready(); err != nil {
-		return nil, false, err
-	}
-	if err := e.replicas.AwaitFreshness(ctx, 0); err != nil {
-		return nil, false, err
-	}
-	all, err := e.catalogue.placements()
-	if err != nil {
-		return nil, false, err
-	}
-	for _, p := range all {
-		ref, err := e.catalogue.listed(ctx, p)
-		if err != nil && !p.Active {
-			continue // its creation is not complete, and cannot be completed now
-		}
-		if err != nil {
-			return nil, false, err
-		}
-		if f.match(ref) {
-			page = append(page, ref)
-		}
-	}
-	slices.SortFunc(page, func(a, b *eventRef) int { return strings.Compare(a.listKey, b.listKey) })
-	return e.firstWithStatus(ctx, page, f.Status, f.Limit)
-}
-
-// firstWithStatus returns the first events of a list that have a status (empty: any), and whether more follow.
-func (e *Engine) firstWithStatus(ctx context.Context, list []*eventRef, status EventStatus, limit int) (page []*eventRef, more bool, err error) {
-	for _, ref := range list {
-		if status != "" {
-			has, err := e.statusOf(ref)
-			if err != nil {
-				return nil, false, err
-			}
-			if has != status {
-				continue
-			}
-		}
-		if len(page) == limit {
-			return page, true, nil
-		}
-		if ref, err = e.catalogue.event(ctx, ref.id); err != nil {
-			return nil, false, err
-		}
-		page = append(page, ref)
-	}
-	return page, false, nil
-}
-
-// statusOf returns an event's status. It needs no more of ref than listed sets.
-func (e *Engine) statusOf(ref *eventRef) (EventStatus, error) {
-	c, err := ref.cancellation()
-	switch {
-	case err != nil || c.At != 0:
-		return EventCancelled, err
-	case hasEnded(ref.settings.StartsAt, ref.offsale, e.cfg.Clock.Wall()):
-		return EventEnded, nil
-	}
-	return EventOpen, nil
-}
-
-// listed returns an event for a choice by EventFilter.match. If it has left memory, only what match and statusOf need is set.
-func (c *catalogue) listed(ctx context.Context, p *directory.Placement) (*eventRef, error) {
-	if ref, ok := c.events.Load(p.Create.ID); ok {
-		return ref.(*eventRef), nil
-	}
-	ref := &eventRef{replicas: c.replicas, id: p.Create.ID, group: int(p.Group), offsale: p.Create.OffsaleAt}
-	unchanged := false
-	if err := c.replicas.Reader(int(p.Group)).ViewOffice(func(o *boxoffice.Office) {
-		no, found := o.Seats().Find(p.Create.ID)
-		ref.no, unchanged = no, found && o.Seats().Archived(no) && o.SettingsVersion(no) == 1
-	}); err != nil {
-		return nil, err
-	}
-	if !unchanged {
-		return c.event(ctx, p.Create.ID)
-	}
-	if err := json.Unmarshal(p.Create.Meta, &ref.settings); err != nil {
-		return nil, fmt.Errorf("%w: settings of event %s: %w", ErrDamaged, ref.id, err)
-	}
-	ref.listKey = ref.settings.listKey(ref.id)
-	return ref, nil
-}
-
-// listKey sorts events by date, show time and id: '!' sorts before all characters in dates and ids.
-func (s *settings) listKey(id string) string { return s.EventDate + "!" + s.ShowTime + "!" + id }
-
-func (f *EventFilter) check() error {
-	if f.Limit == 0 {
-		f.Limit = defaultPage
-	}
-	if f.Limit < 1 || f.Limit > maxPage {
-		return &InvalidError{"limit", fmt.Sprintf("%d is not between 1 and %d", f.Limit, maxPage)}
-	}
-	for _, d := range []struct{ name, v string }{{"from", f.From}, {"to", f.To}} {
-		if d.v == "" {
-			continue
-		}
-		if _, err := parseDate(d.name, d.v); err != nil {
-			return err
-		}
-	}
-	for _, d := range []struct{ name, v string }{{"series", f.Series}, {"venue_id", f.VenueID}} {
-		if d.v != "" && !chart.IsID(d.v) {
-			return badID(d.name, d.v)
-		}
-	}
-	if !slices.Contains([]EventStatus{"", EventOpen, EventCancelled, EventEnded}, f.Status) {
-		return &InvalidError{"status", fmt.Sprintf("%q is not one of open, cancelled, ended", f.Status)}
-	}
-	if !printable(f.Query, maxName) {
-		return &InvalidError{"q", fmt.Sprintf("has control characters, or more than %d bytes", maxName)}
-	}
-	after, err := base64.RawURLEncoding.DecodeString(f.After)
-	if err != nil || f.After != "" && strings.Count(string(after), "!") != 2 {
-		return &InvalidError{"after", "is not a value of next from this list"}
-	}
-	f.After = string(after)
-	return nil
-}
-
-func (f *EventFilter) match(r *eventRef) bool {
-	s := &r.settings
-	q := strings.ToLower(f.Query)
-	return (f.Series == "" || s.Series == f.Series) &&
-		(f.VenueID == "" || s.VenueID == f.VenueID) &&
-		(f.From == "" || s.EventDate >= f.From) &&
-		(f.To == "" || s.EventDate <= f.To) &&
-		(f.After == "" || r.listKey > f.After) &&
-		(q == "" || strings.Contains(strings.ToLower(s.Name), q) || strings.Contains(strings.ToLower(r.id), q))
 }
 
 // ParseTime parses a time with an offset, as in RFC 3339, or without one as local time in the time zone

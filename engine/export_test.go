@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"errors"
+	"testing"
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/floorplan"
@@ -29,6 +30,26 @@ func (e *Engine) Halt(ctx context.Context, group int) error {
 	r.Cmd.Op = command.OpActivateEvent
 	_, err := e.replicas.Propose(ctx, group, r, false)
 	return err
+}
+
+// CatchUp does at once what an engine with one node does by itself as time passes.
+func (e *Engine) CatchUp(t testing.TB) {
+	t.Helper()
+	for group := 1; group < e.replicas.Groups(); group++ {
+		e.endEvents(group, make(map[eventNo]uint32))
+	}
+	if _, err := e.replicas.Nodes()[0].CatchUp(); err != nil {
+		t.Fatal(err)
+	}
+	e.queues.ForgetArchived()
+}
+
+// IsArchived reports whether an event has left memory.
+func (e *Engine) IsArchived(eventID string) (archived bool) {
+	if ref, err := e.catalogue.event(context.Background(), eventID); err == nil {
+		_ = e.replicas.Reader(ref.group).View(func(s *shard.State) { archived = s.Archived(ref.no) })
+	}
+	return archived
 }
 
 // Resting returns how many of a group's checkouts wait on this node for their next request to the provider.

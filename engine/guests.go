@@ -59,7 +59,7 @@ func (e *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
 	page := GuestPage{Items: []Guest{}}
 	err = e.readPrice(ctx, ref, func(ref *eventRef, o *boxoffice.Office) (err error) {
 		wanted, err := ref.inSections(q.Sections)
-		if err != nil || o.Cancellation(ref.no).At != 0 {
+		if err != nil || o.IsCancelled(ref.no) {
 			return err
 		}
 		found := ref.ticketsAfter(o.Seats(), after, wanted)

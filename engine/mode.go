@@ -163,28 +163,15 @@ func (m *modeRouter) readSignals(ref *eventRef) (router.Inputs, error) {
 }
 
 // showsAround counts the events of the same series in the seven days around an event, itself included. A
-// claim waits for it, so it does not complete interrupted creations, and skips events that this replica
-// cannot read yet.
+// claim waits for it, so it does not complete interrupted creations.
 func (m *modeRouter) showsAround(ref *eventRef) (int, error) {
 	day, err := time.Parse(time.DateOnly, ref.settings.EventDate)
 	if err != nil {
 		return 0, err
 	}
-	all, err := m.catalogue.placements()
-	if err != nil {
-		return 0, err
-	}
 	week := EventFilter{Series: ref.settings.Series, From: day.AddDate(0, 0, -3).Format(time.DateOnly), To: day.AddDate(0, 0, 3).Format(time.DateOnly)}
-	shows := 0
-	for _, p := range all {
-		if !p.Active {
-			continue
-		}
-		if other, err := m.catalogue.listed(m.ctx, p); err == nil && week.match(other) {
-			shows++
-		}
-	}
-	return shows, nil
+	list, err := m.catalogue.list(&week)
+	return len(slices.DeleteFunc(list, func(l listing) bool { return !l.Active })), err
 }
 
 const latencyKept = 256

@@ -16,7 +16,7 @@ func (ref *eventRef) planMove(o *boxoffice.Office, r *MoveRequest, cmd *boxoffic
 	switch {
 	case !ok || !o.Seats().BookingIsShown(ref.no, cmd.Booking):
 		return ErrUnknownBooking
-	case o.Cancellation(ref.no).At != 0:
+	case o.IsCancelled(ref.no):
 		return &EventCancelledError{EventID: ref.id, Reason: o.Cancellation(ref.no).Reason}
 	case info.Bundle != 0:
 		return &InvalidError{"seats", "cannot be moved: the booking is over several events. Cancel it, and book again"}

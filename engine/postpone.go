@@ -63,24 +63,24 @@ func (c *catalogue) checkTimeIsFree(ctx context.Context, s *settings, own string
 // mayBeAt returns the ids of the events that may take place at the venue, date and time of these settings: the one that was
 // created so, and the venue's events in memory whose settings were changed.
 func (c *catalogue) mayBeAt(s *settings) (ids []string, err error) {
-	all, err := c.placements()
+	all, err := c.all()
 	if err != nil {
 		return nil, err
 	}
 	venue, createdSo := s.VenueID+":", s.eventID()
-	byGroup := make(map[int][]*directory.Placement)
+	byGroup := make(map[int][]*directory.Listed)
 	for _, p := range all {
-		if p.Create.ID == createdSo {
+		if p.ID == createdSo {
 			ids = append(ids, createdSo)
-		} else if strings.HasPrefix(p.Create.ID, venue) {
+		} else if strings.HasPrefix(p.ID, venue) {
 			byGroup[int(p.Group)] = append(byGroup[int(p.Group)], p)
 		}
 	}
 	for group, placed := range byGroup {
 		if err := c.replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
 			for _, p := range placed {
-				if no, ok := o.Seats().Find(p.Create.ID); ok && !o.Seats().Archived(no) && o.SettingsVersion(no) > 1 {
-					ids = append(ids, p.Create.ID)
+				if no, ok := o.Seats().Find(p.ID); ok && !o.Seats().Archived(no) && o.SettingsVersion(no) > 1 {
+					ids = append(ids, p.ID)
 				}
 			}
 		}); err != nil {

@@ -1,8 +1,6 @@
 package engine
 
 import (
-	"encoding/json"
-	"errors"
 	"sync"
 	"time"
 
@@ -21,7 +19,7 @@ type sales struct {
 	mu     sync.Mutex
 	at     time.Time
 	groups map[int]bool
-	starts map[*directory.Placement]time.Time // of events whose sale has no end, by placement, which never changes
+	starts map[string]time.Time // of events whose sale has no end, by id
 }
 
 // salesCachedFor is how long the cache is valid.
@@ -48,7 +46,7 @@ func (s *sales) isSelling(group int) bool {
 }
 
 func (s *sales) sellingGroups(now time.Time) (map[int]bool, error) {
-	all, err := s.catalogue.placements()
+	all, err := s.catalogue.all()
 	if err != nil {
 		return nil, err
 	}
@@ -64,10 +62,10 @@ func (s *sales) sellingGroups(now time.Time) (map[int]bool, error) {
 }
 
 // sells reports whether an event is on sale. Its group has the times of the sale, because they can change.
-func (s *sales) sells(p *directory.Placement, now time.Time) (selling bool, err error) {
+func (s *sales) sells(p *directory.Listed, now time.Time) (selling bool, err error) {
 	endless := false
 	if err := s.replicas.Reader(int(p.Group)).View(func(st *shard.State) {
-		if no, ok := st.Find(p.Create.ID); ok && !st.Archived(no) {
+		if no, ok := st.Find(p.ID); ok && !st.Archived(no) {
 			ev := st.Event(no)
 			selling = ev.OnsaleAt() <= now.UnixMilli() && !ev.SaleOver(now.UnixMilli()) && hasSeatsLeft(ev)
 			endless = ev.OffsaleAt() == 0
@@ -75,16 +73,16 @@ func (s *sales) sells(p *directory.Placement, now time.Time) (selling bool, err 
 	}); err != nil || !selling || !endless {
 		return selling, err
 	}
-	starts, ok := s.starts[p]
+	starts, ok := s.starts[p.ID]
 	if !ok {
-		var set settings
-		if err := json.Unmarshal(p.Create.Meta, &set); err != nil {
-			return false, errors.Join(ErrDamaged, err)
+		set, err := firstSettings(p)
+		if err != nil {
+			return false, err
 		}
 		if s.starts == nil {
-			s.starts = make(map[*directory.Placement]time.Time)
+			s.starts = make(map[string]time.Time)
 		}
-		starts, s.starts[p] = set.StartsAt, set.StartsAt
+		starts, s.starts[p.ID] = set.StartsAt, set.StartsAt
 	}
 	return now.Before(starts), nil
 }

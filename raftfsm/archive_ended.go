@@ -16,18 +16,16 @@ const (
 // newMachine returns the group's machine, whose archive is in dir.
 func (g *Group) newMachine(dir string) machine.Machine {
 	m := machine.New(g.no, g.node.cfg.Groups)
-	if seats, ok := m.(*machine.Seats); ok {
-		if g.node.cfg.InMemory {
-			dir = ""
-		}
-		seats.SetArchiving(machine.Archiving{Dir: dir, After: g.node.cfg.ArchiveAfter})
+	if g.node.cfg.InMemory {
+		dir = ""
 	}
+	m.SetArchiving(machine.Archiving{Dir: dir, After: g.node.cfg.ArchiveAfter})
 	return m
 }
 
 // archiveEnded moves ended events out of memory, until the group closes. Every replica does so by itself.
 func (g *Group) archiveEnded() {
-	if g.no == 0 || g.node.cfg.ArchiveAfter < 0 {
+	if g.node.cfg.ArchiveAfter < 0 {
 		return
 	}
 	for !g.ready.Load() { // the log is being applied

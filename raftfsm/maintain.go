@@ -174,6 +174,9 @@ func (g *Group) stepOffice() (more bool) {
 // next is when it has to be called again so that everything happens in its time: never earlier than maintain would
 // look. It is for a clock that a test moves, on a node that is alone.
 func (n *Node) CatchUp() (next time.Time, err error) {
+	if _, err := n.groups[0].fsm.ArchiveEnded(n.groups[0].clock.Now()); err != nil {
+		return time.Time{}, err
+	}
 	due := int64(math.MaxInt64)
 	for _, g := range n.groups[1:] {
 		for more := true; more; {

@@ -64,7 +64,7 @@ type view struct {
 func (n *Node) viewCluster(ctx context.Context) (*view, error) {
 	v := &view{groups: n.Groups()}
 	err := n.Group(0).ViewDirectory(func(d *directory.Directory) {
-		v.members, v.voters, v.votersPerGroup, v.version, v.events = d.Members(), d.Membership().Voters, d.VotersWanted(), d.ClusterVersion(), len(d.Placements())
+		v.members, v.voters, v.votersPerGroup, v.version, v.events = d.Members(), d.Membership().Voters, d.VotersWanted(), d.ClusterVersion(), len(d.Events())
 	})
 	if err != nil {
 		return nil, err

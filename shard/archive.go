@@ -3,7 +3,6 @@ package shard
 import (
 	"bytes"
 	"cmp"
-	"fmt"
 	"iter"
 	"math"
 	"slices"
@@ -17,81 +16,30 @@ import (
 // hundred bytes stays. Reads get the event from there, and the first command that changes it brings it back. So no result, digest
 // or snapshot depends on what is archived, and each replica decides for itself.
 
-// Archive stores events outside of memory. Its methods may run at the same time.
-type Archive interface {
-	// Store stores a copy of data.
-	Store(data []byte) (Stored, error)
-}
-
-// Stored is something in an Archive. It can be read for as long as somebody refers to it.
-type Stored interface {
-	Load() ([]byte, error)
-	// Parsed returns what parse makes of the data. It may return the value of an earlier call, also to several callers at once.
-	Parsed(parse func(data []byte) (any, error)) (any, error)
-}
-
-// Parsed is Stored.Parsed for a read or a command. It panics with an *ArchiveError that names the event.
-func Parsed[T any](from Stored, eventID string, parse func(data []byte) (T, error)) T {
-	v, err := from.Parsed(func(data []byte) (any, error) { return parse(data) })
-	if err != nil {
-		panic(&ArchiveError{fmt.Errorf("event %s: %w", eventID, err)})
-	}
-	return v.(T)
-}
-
-// StoreFrames stores the frames that write writes. A frame of the kind end follows them, because readers look ahead.
-func StoreFrames(to Archive, end frame.Kind, write func(*frame.Writer)) (Stored, error) {
-	var data bytes.Buffer
-	f := frame.NewWriter(&data)
-	f.Version = archiveVersion
-	write(f)
-	f.Begin(end)
-	f.End()
-	return to.Store(data.Bytes())
-}
-
-// CopyFrames writes what StoreFrames has stored about an event to a snapshot.
-func CopyFrames(f *frame.Writer, from Stored, eventID string) {
-	data, err := from.Load()
-	if err != nil && f.Err == nil {
-		f.Err = &ArchiveError{fmt.Errorf("event %s: %w", eventID, err)}
-	}
-	f.Frames(data[:max(len(data)-endBytes, 0)])
-}
-
-// ArchiveError is what a read or a command panics with if an archived event cannot be read: it has no result then.
-type ArchiveError struct{ Err error }
-
-func (e *ArchiveError) Error() string {
-	return "usher: an archived event cannot be read: " + e.Err.Error()
-}
-
-// Unwrap returns the cause.
-func (e *ArchiveError) Unwrap() error { return e.Err }
-
 // archiveVersion is the version of the frames in an archive. A state with archived events is written in it, too: its feed has
 // begun, and some of its sales have an end.
 const archiveVersion = 7
-
-// endBytes is the size of the empty frame that follows an event in an archive.
-const endBytes = 9
 
 // archivedEvent is what stays in memory of an archived event. It never changes.
 type archivedEvent struct {
 	EventFacts
 	digest      uint64
-	stored      Stored
-	first, last uint64 // the first and the last place of its bookings in the feed; 0: it has none
+	stored      frame.Stored
+	meta        frame.Stored // its Meta once more, for lists of events
+	first, last uint64       // the first and the last place of its bookings in the feed; 0: it has none
 }
 
 // EventFacts are in memory for all events.
 type EventFacts struct {
-	ID      string
-	Epoch   [16]byte
-	Version uint64
+	ID        string
+	Epoch     [16]byte
+	Version   uint64
+	OffsaleAt int64 // unix ms; 0: its sale has no end
 }
 
-func factsOf(e *inventory.Event) EventFacts { return EventFacts{e.ID(), e.Epoch(), e.Version()} }
+func factsOf(e *inventory.Event) EventFacts {
+	return EventFacts{e.ID(), e.Epoch(), e.Version(), e.OffsaleAt()}
+}
 
 // Facts returns what is known of event no, which must exist, without a look into the archive.
 func (s *State) Facts(no uint32) EventFacts {
@@ -99,6 +47,14 @@ func (s *State) Facts(no uint32) EventFacts {
 		return a.EventFacts
 	}
 	return factsOf(s.events[no])
+}
+
+// Meta returns the Meta of event no, which must exist. It does not read the rest of an archived event.
+func (s *State) Meta(no uint32) []byte {
+	if a := s.archive.get(no); a != nil {
+		return frame.Load(a.meta, a.ID)
+	}
+	return s.events[no].Meta()
 }
 
 // Archived reports whether event no is archived. Then its sale is over, it has no holds, and nothing will happen to it by itself.
@@ -117,7 +73,7 @@ func (s *State) ArchivedEvents() []uint32 {
 
 // archive is a state's part that is not in memory.
 type archive struct {
-	to     Archive
+	to     frame.Archive
 	events []*archivedEvent // by number; nil for those in memory; it may be shorter than State.events
 	count  int
 	last   uint64 // no archived booking has a later place in the feed
@@ -150,7 +106,7 @@ func (s *State) at(no uint32) *inventory.Event {
 // load returns archived event no for reading.
 func (s *State) load(no uint32) *inventory.Event {
 	from := s.archive.get(no)
-	return Parsed(from.stored, from.ID, func(data []byte) (*inventory.Event, error) {
+	return frame.Parsed(from.stored, from.ID, func(data []byte) (*inventory.Event, error) {
 		f := frame.NewReader(bytes.NewReader(data), maxFrame, ErrBadSnapshot)
 		f.Version = archiveVersion
 		if f.Read() != inventory.FrameEvent {
@@ -225,10 +181,10 @@ func (s *State) watchFreed(no uint32) {
 }
 
 // SetArchive sets where events go. It must be called before anything is archived; without an archive, all events stay in memory.
-func (s *State) SetArchive(to Archive) { s.archive.to = to }
+func (s *State) SetArchive(to frame.Archive) { s.archive.to = to }
 
 // ArchiveTo returns what SetArchive has set.
-func (s *State) ArchiveTo() Archive { return s.archive.to }
+func (s *State) ArchiveTo() frame.Archive { return s.archive.to }
 
 // Leaving is an event that may be archived, as it was when LeavingEvents returned it.
 type Leaving struct {
@@ -242,6 +198,7 @@ func (s *State) LeavingEvents(endedBefore int64, limit int) (list []Leaving) {
 	if s.archive.to == nil || !s.feed.begun {
 		return nil
 	}
+	endedBefore = min(endedBefore, s.now) // commands must find the sale over, and the replica's clock may be ahead of the log
 	for _, e := range s.events {
 		if len(list) == limit {
 			break
@@ -270,12 +227,19 @@ func mayLeave(e *inventory.Event, endedBefore int64) bool {
 }
 
 // Store writes the event to an archive.
-func (l *Leaving) Store(to Archive) error {
-	stored, err := StoreFrames(to, frameTrailer, l.was.Write)
+func (l *Leaving) Store(to frame.Archive) error {
+	stored, err := frame.StoreFrames(to, frameTrailer, func(f *frame.Writer) {
+		f.Version = archiveVersion
+		l.was.Write(f)
+	})
 	if err != nil {
 		return err
 	}
-	l.into = &archivedEvent{EventFacts: factsOf(l.was), digest: l.was.Digest(), stored: stored}
+	meta, err := to.Store(l.was.Meta())
+	if err != nil {
+		return err
+	}
+	l.into = &archivedEvent{EventFacts: factsOf(l.was), digest: l.was.Digest(), stored: stored, meta: meta}
 	for n := uint32(1); n <= l.was.Bookings(); n++ {
 		seq := l.was.Booking(n).Seq
 		l.into.last = max(l.into.last, seq)
@@ -299,6 +263,7 @@ func (s *State) Leave(list []Leaving) (done int) {
 		}
 	}
 	if done > 0 {
+		s.feed.news.list = slices.Clone(slices.Collect(s.feed.news.live(s.feed.news.list))) // without room to spare
 		s.feed.order = slices.Clone(slices.DeleteFunc(s.feed.order, func(p feedPlace) bool { return s.events[p.event] == nil }))
 	}
 	return done

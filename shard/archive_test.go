@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -20,7 +21,7 @@ type onShelf struct {
 
 var errShelf = errors.New("the shelf has fallen")
 
-func (s *shelf) Store(data []byte) (Stored, error) {
+func (s *shelf) Store(data []byte) (frame.Stored, error) {
 	if s.fails {
 		return nil, errShelf
 	}
@@ -155,7 +156,7 @@ func TestArchiveThatCannotBeRead(t *testing.T) {
 		t.Errorf("the snapshot: %v", err)
 	}
 	defer func() {
-		if err, _ := recover().(*ArchiveError); !errors.Is(err, errShelf) {
+		if err, _ := recover().(*frame.ArchiveError); !errors.Is(err, errShelf) {
 			t.Errorf("the read ended with %v", err)
 		}
 	}()

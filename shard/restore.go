@@ -16,7 +16,7 @@ func Restore(r io.Reader) (*State, error) { return RestoreWith(r, nil, never) }
 // RestoreWith is Restore for a state with an archive. It archives events like LeavingEvents, one after the other, so that
 // they are never in memory together: those whose sales ended this long before the state's time, in ms. An archive of nil keeps all
 // events in memory.
-func RestoreWith(r io.Reader, to Archive, endedFor int64) (*State, error) {
+func RestoreWith(r io.Reader, to frame.Archive, endedFor int64) (*State, error) {
 	f := frame.NewReader(r, maxFrame, ErrBadSnapshot)
 	if f.Read() != frameHeader || string(f.Take(8)) != "USHERSNP" {
 		f.Fail("this is not a snapshot")

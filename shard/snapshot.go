@@ -68,7 +68,7 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 	}
 	for no, e := range z.events {
 		if e == nil {
-			CopyFrames(f, z.archived[no].stored, z.archived[no].ID)
+			frame.CopyFrames(f, z.archived[no].stored, z.archived[no].ID)
 			continue
 		}
 		e.Write(f)

@@ -13,10 +13,11 @@ func (rs *Rooms) Check() error {
 		return fmt.Errorf("%d ids of %d rooms", len(rs.byID), len(rs.list))
 	}
 	events := 0
-	for no, r := range rs.list {
+	for no := range uint32(len(rs.list)) {
+		r := rs.Room(no)
 		events += len(r.events)
 		for _, e := range r.events {
-			if at, ok := rs.byEvent[e]; !ok || at != uint32(no) {
+			if at, ok := rs.byEvent[e]; !ok || at != no {
 				return fmt.Errorf("event %d is not found in room %s", e, r.id)
 			}
 		}

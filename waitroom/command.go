@@ -74,7 +74,7 @@ type Set struct {
 type Inventory interface {
 	// Left reports whether a claim of the event could get anything at now.
 	Left(event uint32, now int64) bool
-	// Over reports whether the event's sale has ended. Then nothing will ever be left of it.
+	// Over reports whether the event's sale has ended. Then nothing is left of it, unless its settings are changed.
 	Over(event uint32, now int64) bool
 	// Held reports whether the hold is neither booked nor ended.
 	Held(event, hold uint32) bool

@@ -192,10 +192,10 @@ func (r *Room) joinInvited(g *Guest, all, onSale uint16) Joined {
 // has used; 0: they set no limit. It is a read.
 func (rs *Rooms) SeatsAllowed(event uint32, holder []byte) uint32 {
 	no, ok := rs.byEvent[event]
-	if !ok || !rs.list[no].cfg.Invited {
+	if !ok || !rs.Room(no).cfg.Invited {
 		return 0
 	}
-	a := rs.list[no].guests.byHolder[string(holder)]
+	a := rs.Room(no).guests.byHolder[string(holder)]
 	if a.unlimited > 0 {
 		return 0
 	}

@@ -7,7 +7,7 @@ func (rs *Rooms) MoveOpening(now int64, event uint32, opensAt int64) {
 	if !ok {
 		return
 	}
-	r := rs.list[no]
+	r := rs.own(no)
 	if r.openIfDue(now); r.phase == Before && r.cfg.OpensAt != opensAt {
 		r.cfg.OpensAt = opensAt
 		r.version++
@@ -17,7 +17,7 @@ func (rs *Rooms) MoveOpening(now int64, event uint32, opensAt int64) {
 // EventsWith returns the events that share the room of an event; nil: it has no room. Callers must not change them.
 func (rs *Rooms) EventsWith(event uint32) []uint32 {
 	if no, ok := rs.ForEvent(event); ok {
-		return rs.list[no].events
+		return rs.Room(no).events
 	}
 	return nil
 }

@@ -9,9 +9,15 @@ import (
 )
 
 // Restore reads a snapshot, and nothing behind it. It verifies every frame's checksum and order, every
-// number's range and the digest, and runs Check. It returns either the rooms that were frozen or an
+// number's range and the digest, and every invariant. It returns either the rooms that were frozen or an
 // error that wraps ErrBadSnapshot and says where.
 func Restore(in io.Reader, inv Inventory) (*Rooms, error) {
+	return RestoreWith(in, inv, nil, func(uint32) bool { return false })
+}
+
+// RestoreWith is Restore for a group with an archive, and with the events for which archived is true in it. Their rooms go there one
+// after the other, so that they are never in memory together.
+func RestoreWith(in io.Reader, inv Inventory, to frame.Archive, archived func(event uint32) bool) (*Rooms, error) {
 	f := frame.NewReader(in, maxFrame, ErrBadSnapshot)
 	if f.Read() != frameHeader || string(f.Take(8)) != "USHERRMS" {
 		f.Fail("this is not a snapshot of waiting rooms")
@@ -23,7 +29,16 @@ func Restore(in io.Reader, inv Inventory) (*Rooms, error) {
 	count := f.U32()
 	f.Done()
 	kind := f.Read()
-	for ; f.Err == nil && kind == frameRoom; kind = rs.read(f) {
+	for f.Err == nil && kind == frameRoom {
+		var r *Room
+		if r, kind = rs.read(f, uint32(len(rs.list))); f.Err == nil {
+			rs.addRestored(f, r)
+		}
+		if f.Err == nil && r.mayLeave(archived) {
+			if l := r.leaving(); l.Store(to) == nil { // otherwise it stays in memory
+				rs.PutAway([]Leaving{l}, archived)
+			}
+		}
 	}
 	if f.Err == nil && kind != frameTrailer {
 		f.Fail("a frame of kind %d where a room or the end was expected", kind)
@@ -36,31 +51,25 @@ func Restore(in io.Reader, inv Inventory) (*Rooms, error) {
 	if f.Err == nil && rs.Digest() != want {
 		f.Fail("the digest is %016x, recomputed %016x", want, rs.Digest())
 	}
-	if f.Err == nil {
-		if err := rs.Check(); err != nil {
-			f.Fail("%v", err)
-		}
-	}
 	if f.Err != nil {
 		return nil, f.Err
 	}
 	return rs, nil
 }
 
-// read reads a room whose first frame was just taken, and returns the kind of the frame after the room.
-func (rs *Rooms) read(f *frame.Reader) frame.Kind {
+// read reads room no, whose first frame was just taken, and returns it with the kind of the frame after it.
+func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
 	r := &Room{rooms: rs}
-	r.no = uint32(len(rs.list))
+	r.no = no
 	r.head.read(f)
 	if f.Err != nil {
-		return 0
+		return nil, 0
 	}
 	r.init()
 	for i := range r.lanes {
 		r.lanes[i].schedule = schedule{f.U64(), f.U64()}
 	}
 	f.Done()
-	rs.wantNew(f, r)
 	f.Restart(frameRoom)
 	kind := f.Read()
 	for ; f.Err == nil && (kind == frameTickets || kind == frameActive || kind == frameGuests); kind = f.Read() {
@@ -80,11 +89,19 @@ func (rs *Rooms) read(f *frame.Reader) frame.Kind {
 	if f.Err == nil {
 		r.finishRestore(f)
 	}
-	if f.Err != nil {
-		return 0
+	return r, kind
+}
+
+// addRestored checks a room that was read, and adds it.
+func (rs *Rooms) addRestored(f *frame.Reader, r *Room) {
+	if rs.wantNew(f, r); f.Err != nil {
+		return
+	}
+	if err := r.check(); err != nil {
+		f.Fail("room %s: %v", r.id, err)
+		return
 	}
 	rs.add(r)
-	return kind
 }
 
 // wantNew fails if the room exists already, or one of its events has another room.
@@ -261,8 +278,8 @@ var ErrNoEras = errors.New("usher: the waiting room was restored too often")
 // tickets that were given after the backup. New tickets get the same numbers, but other ids, and all
 // tokens from before become invalid. seed is random, and the same for the whole restore.
 func (rs *Rooms) BeginEra(seed [32]byte) error {
-	for _, r := range rs.list {
-		if len(r.eras) >= maxEras {
+	for no := range uint32(len(rs.list)) {
+		if r := rs.own(no); len(r.eras) >= maxEras {
 			return ErrNoEras
 		}
 	}

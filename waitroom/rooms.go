@@ -5,11 +5,12 @@ import "math"
 // Rooms are the waiting rooms of one group. Len, Find, ForEvent, Room, Due, Check and Digest are reads.
 // All other methods are commands: they run one at a time, and no read may run meanwhile.
 type Rooms struct {
-	inv     Inventory
-	gen     uint64 // a Frozen may read pages of a lower generation: copy them before writing
-	list    []*Room
-	byID    map[string]uint32
-	byEvent map[uint32]uint32 // event → room
+	inv      Inventory
+	gen      uint64          // a Frozen may read pages of a lower generation: copy them before writing
+	list     []*Room         // nil: it is in archived
+	archived []*archivedRoom // like list
+	byID     map[string]uint32
+	byEvent  map[uint32]uint32 // event → room
 }
 
 // New returns an empty set of rooms, which ask inv about seats.
@@ -37,13 +38,16 @@ func (rs *Rooms) Room(no uint32) *Room {
 	if int(no) >= len(rs.list) {
 		return nil
 	}
-	return rs.list[no]
+	if r := rs.list[no]; r != nil {
+		return r
+	}
+	return rs.load(no)
 }
 
 // room is Room for commands: it returns ErrUnknownRoom if there is no such room.
 func (rs *Rooms) room(no uint32) (*Room, error) {
-	if r := rs.Room(no); r != nil {
-		return r, nil
+	if int(no) < len(rs.list) {
+		return rs.own(no), nil
 	}
 	return nil, ErrUnknownRoom
 }
@@ -51,13 +55,13 @@ func (rs *Rooms) room(no uint32) (*Room, error) {
 // Open makes a room, or adds an event to one. Errors: ErrBadRequest, ErrTooManyNights.
 func (rs *Rooms) Open(now int64, c *OpenRoom) (no uint32, err error) {
 	if at, ok := rs.byEvent[c.Event]; ok {
-		if rs.list[at].id != c.ID {
+		if rs.Room(at).id != c.ID {
 			return 0, ErrBadRequest
 		}
 		return at, nil
 	}
 	if no, ok := rs.byID[c.ID]; ok {
-		r := rs.list[no]
+		r := rs.own(no)
 		if len(r.events) >= MaxNights {
 			return 0, ErrTooManyNights
 		}
@@ -75,7 +79,7 @@ func (rs *Rooms) Open(now int64, c *OpenRoom) (no uint32, err error) {
 }
 
 func (rs *Rooms) add(r *Room) {
-	rs.list = append(rs.list, r)
+	rs.list, rs.archived = append(rs.list, r), append(rs.archived, nil)
 	rs.byID[r.id] = r.no
 	for _, e := range r.events {
 		rs.byEvent[e] = r.no
@@ -84,7 +88,7 @@ func (rs *Rooms) add(r *Room) {
 
 // Due reports whether Step would change anything at now. It is a read.
 func (rs *Rooms) Due(now int64) bool {
-	for _, r := range rs.list {
+	for r := range rs.inMemory() {
 		if r.due(now) {
 			return true
 		}
@@ -96,7 +100,7 @@ func (rs *Rooms) Due(now int64) bool {
 // tickets bit by bit, that is now. It is a read.
 func (rs *Rooms) NextDue(now int64) int64 {
 	next := int64(math.MaxInt64)
-	for _, r := range rs.list {
+	for r := range rs.inMemory() {
 		next = min(next, r.nextDue(now))
 	}
 	return next
@@ -106,7 +110,7 @@ func (rs *Rooms) NextDue(now int64) int64 {
 // piece, and admits tickets. In each room it ends at most limit sessions and admits at most limit
 // tickets. more reports whether there is more to do at once.
 func (rs *Rooms) Step(now int64, limit int) (admitted uint32, more bool) {
-	for _, r := range rs.list {
+	for r := range rs.inMemory() {
 		if !r.due(now) {
 			continue
 		}

@@ -46,8 +46,8 @@ func (r *Room) startSession(now int64, n uint32) {
 
 // NoteHold notes a hold that was granted to a session. A hold that another session has stays there.
 func (rs *Rooms) NoteHold(pass Pass, event, hold uint32) {
-	r := rs.Room(pass.Room)
-	if r == nil {
+	r, err := rs.room(pass.Room)
+	if err != nil {
 		return
 	}
 	a := r.active.get(pass.Ticket)
@@ -67,7 +67,7 @@ func (rs *Rooms) NoteHold(pass Pass, event, hold uint32) {
 // NoteBooking notes that a hold was booked. Its session is finished if it has no other hold that is still held.
 func (rs *Rooms) NoteBooking(now int64, event, hold uint32) {
 	no, ok := rs.byEvent[event]
-	if !ok {
+	if !ok || rs.list[no] == nil { // nobody is inside an archived room
 		return
 	}
 	r := rs.list[no]

@@ -30,7 +30,10 @@ const activeInFrame = 1024
 
 // Frozen is the rooms at one moment. One goroutine may read it and write it out while commands
 // change the rooms.
-type Frozen struct{ rooms []frozenRoom }
+type Frozen struct {
+	rooms    []*frozenRoom // nil: it is in archived
+	archived []*archivedRoom
+}
 
 type frozenRoom struct {
 	head
@@ -40,13 +43,17 @@ type frozenRoom struct {
 	guests []*invitationPage
 }
 
+func (r *Room) freeze() frozenRoom {
+	return frozenRoom{head: r.head, sched: r.schedules(), pages: slices.Clone(r.pages), active: slices.Clone(r.active.pages), guests: slices.Clone(r.guests.pages)}
+}
+
 // Freeze returns the rooms as they are. It copies one pointer for each thousand tickets. After it,
 // commands copy older pages before they write to them.
 func (rs *Rooms) Freeze() *Frozen {
 	rs.gen++
-	z := &Frozen{rooms: make([]frozenRoom, len(rs.list))}
-	for i, r := range rs.list {
-		z.rooms[i] = frozenRoom{head: r.head, sched: r.schedules(), pages: slices.Clone(r.pages), active: slices.Clone(r.active.pages), guests: slices.Clone(r.guests.pages)}
+	z := &Frozen{rooms: make([]*frozenRoom, len(rs.list)), archived: slices.Clone(rs.archived)}
+	for r := range rs.inMemory() {
+		z.rooms[r.no] = new(r.freeze())
 	}
 	return z
 }
@@ -69,8 +76,13 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 	f.U32(uint32(len(z.rooms)))
 	f.End()
 	sum := uint64(0)
-	for i := range z.rooms {
-		sum += z.rooms[i].write(f)
+	for no, r := range z.rooms {
+		if a := z.archived[no]; a != nil {
+			frame.CopyFrames(f, a.stored, a.id)
+			sum += a.digest
+		} else {
+			sum += r.write(f)
+		}
 	}
 	f.Begin(frameTrailer)
 	f.U64(sum)
@@ -252,11 +264,18 @@ func (z *frozenRoom) writeGuests(f *frame.Writer) (sum uint64) {
 // Digest returns the same number for equal rooms; 0: there are none. Commands keep the digests of
 // tickets and admissions up to date; those of the rooms' heads are computed here.
 func (rs *Rooms) Digest() (sum uint64) {
-	for _, r := range rs.list {
-		sum += r.sum + r.head.headSum(r.schedules())
+	for no, r := range rs.list {
+		if r == nil {
+			sum += rs.archived[no].digest
+		} else {
+			sum += r.digestOfAll()
+		}
 	}
 	return sum
 }
+
+// digestOfAll returns the room's share of the digest.
+func (r *Room) digestOfAll() uint64 { return r.sum + r.head.headSum(r.schedules()) }
 
 // headSum returns the digest of a room's head and schedules.
 func (h *head) headSum(sched []schedule) uint64 {

@@ -8,12 +8,12 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// EventSecret returns a secret that all nodes have for an event and a purpose, also after a restart. It differs for each purpose,
+// EventSecret returns a secret that all nodes have for an event and a purpose, also after a restore. It differs for each purpose,
 // and tells nothing of the others. known is false if there is no such event. Errors: those of reads.
 func (a *Access) EventSecret(ctx context.Context, eventID, purpose string) (secret [32]byte, known bool, err error) {
 	look := func(d *directory.Directory) {
 		if p := d.Placement(eventID); p != nil {
-			own := d.CreationOf(p).Secret
+			own := p.Create.Secret // the same after a restore, so that printed tickets stay valid
 			h := hmac.New(sha256.New, own[:])
 			_, _ = h.Write([]byte(purpose)) // a hash never returns an error
 			h.Sum(secret[:0])

@@ -12,7 +12,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/usherhq/usher/raftfsm/disk"
-	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/frame"
 )
 
 // fileName is the name of a new archive's file for the moment before it has none.
@@ -44,7 +44,7 @@ func unpack(packed []byte) ([]byte, error) {
 	return z.DecodeAll(packed, nil)
 }
 
-// Archive is a shard.Archive. Its file has no name: when nobody refers to it any more, or the process ends, its space is free.
+// Archive is a frame.Archive. Its file has no name: when nobody refers to it any more, or the process ends, its space is free.
 type Archive struct {
 	dir    string // empty: there is no file, and everything stays in memory, compressed
 	recent recent
@@ -77,7 +77,7 @@ func (a *Archive) open() error {
 }
 
 // Store stores data, compressed.
-func (a *Archive) Store(data []byte) (shard.Stored, error) {
+func (a *Archive) Store(data []byte) (frame.Stored, error) {
 	packed := pack(data)
 	if a.dir == "" {
 		return &inMemory{a, packed}, nil
@@ -103,7 +103,7 @@ type inMemory struct {
 // Load returns the data again.
 func (s *inMemory) Load() ([]byte, error) { return unpack(s.packed) }
 
-// Parsed implements shard.Stored.
+// Parsed implements frame.Stored.
 func (s *inMemory) Parsed(parse func([]byte) (any, error)) (any, error) {
 	return s.in.recent.get(s, parse)
 }
@@ -127,7 +127,7 @@ func (s *inFile) Load() ([]byte, error) {
 	return unpack(packed)
 }
 
-// Parsed implements shard.Stored.
+// Parsed implements frame.Stored.
 func (s *inFile) Parsed(parse func([]byte) (any, error)) (any, error) {
 	return s.in.recent.get(s, parse)
 }

@@ -10,12 +10,12 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/raftfsm/disk"
-	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/frame"
 )
 
 func TestWhatIsStoredIsLoaded(t *testing.T) {
 	dir := t.TempDir()
-	for name, to := range map[string]shard.Archive{"memory": In(""), "file": In(dir)} {
+	for name, to := range map[string]frame.Archive{"memory": In(""), "file": In(dir)} {
 		var all sync.WaitGroup
 		for i := range 50 {
 			all.Go(func() {
@@ -58,12 +58,12 @@ func TestOnlyTheLastReadsStayInMemory(t *testing.T) {
 	a := In(t.TempDir())
 	a.ForgetParsed()
 	parses := 0
-	read := func(s shard.Stored) {
+	read := func(s frame.Stored) {
 		if _, err := s.Parsed(func(data []byte) (any, error) { parses++; return data, nil }); err != nil {
 			t.Fatal(err)
 		}
 	}
-	var all []shard.Stored
+	var all []frame.Stored
 	for range alwaysKept + 1 {
 		s, err := a.Store(make([]byte, recentBytes))
 		if err != nil {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/frame"
 )
 
 const (
@@ -25,12 +25,12 @@ type recent struct {
 }
 
 type parsed struct {
-	from  shard.Stored
+	from  frame.Stored
 	value any
 	size  int // of the data, in bytes
 }
 
-func (r *recent) get(from shard.Stored, parse func([]byte) (any, error)) (any, error) {
+func (r *recent) get(from frame.Stored, parse func([]byte) (any, error)) (any, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if i := slices.IndexFunc(r.list, func(p parsed) bool { return p.from == from }); i >= 0 {

@@ -3,6 +3,7 @@ package directory
 import (
 	"bytes"
 	"errors"
+	"slices"
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
@@ -51,7 +52,7 @@ type Directory struct {
 	charts shard.Charts
 	names  []ChartVersion   // in order of naming; the last of an id counts
 	byName map[string][]int // positions in names
-	events []*Placement     // in order of creation
+	events []*Listed        // in order of creation
 	byID   map[string]int
 	load   []int // events in each group; [0] stays 0
 	series map[string]uint16
@@ -97,13 +98,13 @@ func (d *Directory) ChartVersions(chartID string) [][32]byte {
 // Placement returns an event's entry, or nil.
 func (d *Directory) Placement(eventID string) *Placement {
 	if i, ok := d.byID[eventID]; ok {
-		return d.events[i]
+		return d.events[i].mustPlacement()
 	}
 	return nil
 }
 
-// Placements returns all events in order of creation. The slice must not be written to.
-func (d *Directory) Placements() []*Placement { return d.events[:len(d.events):len(d.events)] }
+// Events returns all events in order of creation. The slice must not be written to.
+func (d *Directory) Events() []*Listed { return d.events[:len(d.events):len(d.events)] }
 
 // NameChart gives a chart an id. It sets out.Count to 1, unless the chart had the id already.
 func (d *Directory) NameChart(c *NameChart, out *shard.Result) {
@@ -170,7 +171,7 @@ func (d *Directory) groupFor(series string) uint16 {
 
 func (d *Directory) addPlacement(p *Placement) {
 	d.byID[p.Create.ID] = len(d.events)
-	d.events = append(d.events, p)
+	d.events = append(d.events, listed(p))
 	d.load[p.Group]++
 	if p.Series != "" {
 		d.series[p.Series] = p.Group
@@ -184,13 +185,16 @@ func (d *Directory) Activate(c *ActivateEvent, out *shard.Result) {
 		out.Err = shard.ErrUnknownEvent
 		return
 	}
-	if p := d.events[i]; !p.Active {
-		next := *p
-		next.Active = true
-		// A frozen directory may still read the slice.
-		d.events = append([]*Placement(nil), d.events...)
-		d.events[i] = &next
+	if !d.events[i].Active {
+		d.setActive(i, true)
 	}
+}
+
+func (d *Directory) setActive(i int, active bool) {
+	next := *d.events[i].mustPlacement()
+	next.Active = active
+	d.events = slices.Clone(d.events) // a frozen directory may still read the slice
+	d.events[i] = listed(&next)
 }
 
 // Now returns the time of the last entry, in unix milliseconds of log time.
@@ -217,9 +221,6 @@ func (d *Directory) Empty() bool { return len(d.names) == 0 && len(d.events) == 
 // Deactivate notes that the event does not exist in its group any more.
 func (d *Directory) Deactivate(eventID string) {
 	if i, ok := d.byID[eventID]; ok {
-		next := *d.events[i]
-		next.Active = false
-		d.events = append([]*Placement(nil), d.events...)
-		d.events[i] = &next
+		d.setActive(i, false)
 	}
 }

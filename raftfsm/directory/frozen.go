@@ -14,7 +14,7 @@ type Frozen struct {
 	Time   int64 // unix milliseconds of the log
 	Charts []*shard.Chart
 	Names  []ChartVersion // in order of naming
-	Events []*Placement   // in order of creation
+	Events []*Listed      // in order of creation
 	Nodes  Membership
 	Era    Era
 	Keys   []*Key // in order of creation
@@ -55,11 +55,11 @@ func (d *Directory) Check() error {
 	}
 	load := make([]int, d.groups+1)
 	for i, p := range d.events {
-		if d.byID[p.Create.ID] != i {
-			return fmt.Errorf("event %s is placement %d, its id leads to %d", p.Create.ID, i, d.byID[p.Create.ID])
+		if d.byID[p.ID] != i {
+			return fmt.Errorf("event %s is placement %d, its id leads to %d", p.ID, i, d.byID[p.ID])
 		}
 		if p.Series != "" && d.series[p.Series] != p.Group {
-			return fmt.Errorf("event %s of series %s is in group %d, the series in %d", p.Create.ID, p.Series, p.Group, d.series[p.Series])
+			return fmt.Errorf("event %s of series %s is in group %d, the series in %d", p.ID, p.Series, p.Group, d.series[p.Series])
 		}
 		load[p.Group]++
 	}

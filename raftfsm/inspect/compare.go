@@ -123,7 +123,8 @@ func (in *inspection) checkPlacements() {
 		if !ok {
 			continue
 		}
-		for _, p := range d.Dir.Placements() {
+		for _, l := range d.Dir.Events() {
+			p := d.Dir.Placement(l.ID)
 			if p.Active && in.isMissing(d.Dir, p) {
 				in.problem("%sgroup 0: event %s is active, but group %d does not have it", r.label, p.Create.ID, p.Group)
 			}

@@ -55,7 +55,8 @@ func (r *Folder) DropMissingEvents() (warnings []string) {
 	if !ok {
 		return nil
 	}
-	for _, p := range m.Dir.Placements() {
+	for _, l := range m.Dir.Events() {
+		p := m.Dir.Placement(l.ID)
 		if p.Active && r.in.isMissing(m.Dir, p) {
 			m.Dir.Deactivate(p.Create.ID)
 			warnings = append(warnings, fmt.Sprintf("event %s belongs to group %d, which does not have it: the event starts again with all seats free, and its sales are lost", p.Create.ID, p.Group))

@@ -1,14 +1,18 @@
 package machine
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
 	"github.com/usherhq/usher/raftfsm/archive"
+	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/waitroom"
 )
 
 // leavingAtOnce is how many events are archived together. Commands wait only while they are chosen and removed, not while they are
@@ -22,7 +26,7 @@ type Archiving struct {
 }
 
 // newArchive returns an empty archive, or nil if events stay.
-func (a *Archiving) newArchive() shard.Archive {
+func (a *Archiving) newArchive() frame.Archive {
 	if a.After < 0 {
 		return nil
 	}
@@ -30,7 +34,7 @@ func (a *Archiving) newArchive() shard.Archive {
 }
 
 // forgetParsed frees what reads have left in memory of an archive's events.
-func forgetParsed(to shard.Archive) {
+func forgetParsed(to frame.Archive) {
 	if a, ok := to.(*archive.Archive); ok {
 		a.ForgetParsed()
 	}
@@ -39,49 +43,66 @@ func forgetParsed(to shard.Archive) {
 // endedBefore returns until when a sale must have ended at the time now, both in unix ms.
 func (a *Archiving) endedBefore(now int64) int64 { return now - a.After.Milliseconds() }
 
-// SetArchiving lets ended events leave memory from now on. It must be called before the machine is used.
+// SetArchiving implements Machine.
 func (m *Seats) SetArchiving(a Archiving) {
 	m.archiving = a
 	m.State.SetArchive(a.newArchive())
 }
 
-// ArchiveEnded moves the events out of memory whose sales have ended long enough ago at now, in unix ms, and what reads have left of
-// others. It returns how many it archived.
+// SetArchiving implements Machine.
+func (m *Directory) SetArchiving(a Archiving) { m.archiving, m.archive = a, a.newArchive() }
+
+// ArchiveEnded moves the events out of memory whose sales have ended long enough ago at now, in unix ms, with all that belongs to them.
+// It also frees what reads have left in memory. It returns how many events it archived.
 func (f *FSM) ArchiveEnded(now int64) (done int, err error) {
-	done, err = archiveAll(f, func(m *Seats) []shard.Leaving {
+	if f.group == 0 {
+		_, err = archiveAll(f, func(m *Directory) []directory.Leaving {
+			return m.Dir.LeavingPlacements(m.archiving.endedBefore(now), leavingAtOnce)
+		}, func(m *Directory, list []directory.Leaving) int { return m.Dir.Leave(list) })
+		return 0, err
+	}
+	done, eventsErr := archiveAll(f, func(m *Seats) []shard.Leaving {
 		return m.State.LeavingEvents(m.archiving.endedBefore(now), leavingAtOnce)
 	}, func(m *Seats, list []shard.Leaving) int { return m.State.Leave(list) })
-	if err == nil {
-		_, err = archiveAll(f, func(m *Seats) []boxoffice.Leaving {
-			return m.Office.LeavingFiles(leavingAtOnce)
-		}, func(m *Seats, list []boxoffice.Leaving) int { return m.Office.Leave(list) })
-	}
+	_, filesErr := archiveAll(f, func(m *Seats) []boxoffice.Leaving {
+		return m.Office.LeavingFiles(leavingAtOnce)
+	}, func(m *Seats, list []boxoffice.Leaving) int { return m.Office.Leave(list) })
+	_, roomsErr := archiveAll(f, func(m *Seats) []waitroom.Leaving {
+		return m.Rooms.LeavingRooms(m.State.Archived, leavingAtOnce)
+	}, func(m *Seats, list []waitroom.Leaving) int { return m.Rooms.PutAway(list, m.State.Archived) })
+
 	var archived []uint32
-	if f.View(func(m Machine) {
+	viewErr := f.View(func(m Machine) {
 		if s, ok := m.(*Seats); ok {
-			forgetParsed(s.State.ArchiveTo())
 			archived = s.State.ArchivedEvents()
 		}
-	}) == nil && len(archived) > 0 && f.onSettingsChanged != nil {
+	})
+	if len(archived) > 0 && f.onSettingsChanged != nil {
 		f.onSettingsChanged(archived) // the engine keeps nothing either of events that nobody asks for
 	}
-	return done, err
+	return done, cmp.Or(eventsErr, filesErr, roomsErr, viewErr)
 }
+
+// archiver is a machine with an archive, which may be nil. A restore may give it another one.
+type archiver interface{ archiveTo() frame.Archive }
+
+func (m *Seats) archiveTo() frame.Archive     { return m.State.ArchiveTo() }
+func (m *Directory) archiveTo() frame.Archive { return m.archive }
 
 // leaving is something that is about to leave memory.
 type leaving[L any] interface {
 	*L
-	Store(shard.Archive) error
+	Store(frame.Archive) error
 }
 
 // archiveAll archives what choose returns, until that is nothing. Only choose and remove run under the FSM's lock. It returns how
 // many were removed.
-func archiveAll[L any, P leaving[L]](f *FSM, choose func(*Seats) []L, remove func(*Seats, []L) int) (done int, err error) {
+func archiveAll[M archiver, L any, P leaving[L]](f *FSM, choose func(M) []L, remove func(M, []L) int) (done int, err error) {
+	var to frame.Archive
+	defer func() { forgetParsed(to) }()
 	for removed := leavingAtOnce; removed == leavingAtOnce && err == nil; done += removed {
-		var from *Seats
-		var to shard.Archive
 		var list []L
-		if err := f.changeSeats(func(m *Seats) { from, to, list = m, m.State.ArchiveTo(), choose(m) }); err != nil || len(list) == 0 {
+		if err := changeArchived(f, func(m M) { to, list = m.archiveTo(), choose(m) }); err != nil || len(list) == 0 {
 			return done, err
 		}
 		for i := range list {
@@ -90,8 +111,8 @@ func archiveAll[L any, P leaving[L]](f *FSM, choose func(*Seats) []L, remove fun
 			}
 		}
 		removed = 0
-		err = f.changeSeats(func(m *Seats) {
-			if m == from && m.State.ArchiveTo() == to { // otherwise a snapshot has replaced the state
+		err = changeArchived(f, func(m M) {
+			if m.archiveTo() == to { // otherwise a snapshot has replaced the state
 				removed = remove(m, list)
 			}
 		})
@@ -99,12 +120,12 @@ func archiveAll[L any, P leaving[L]](f *FSM, choose func(*Seats) []L, remove fun
 	return done, err
 }
 
-// changeSeats calls do under the FSM's lock, if the machine is that of a shard group and has not halted.
-func (f *FSM) changeSeats(do func(*Seats)) (err error) {
+// changeArchived calls do under the FSM's lock, if the machine has an archive and has not halted.
+func changeArchived[M archiver](f *FSM, do func(M)) (err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	defer f.recoverArchive(&err)
-	if m, ok := f.machine.(*Seats); ok && f.HaltedErr() == nil {
+	if m, ok := f.machine.(M); ok && m.archiveTo() != nil && f.HaltedErr() == nil {
 		do(m)
 	}
 	return nil
@@ -115,7 +136,7 @@ func (f *FSM) changeSeats(do func(*Seats)) (err error) {
 func (f *FSM) recoverArchive(err *error) {
 	switch p := recover().(type) {
 	case nil:
-	case *shard.ArchiveError:
+	case *frame.ArchiveError:
 		f.haltForArchive(p)
 		*err = f.HaltedErr()
 	default:

@@ -14,6 +14,7 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -119,7 +120,7 @@ func TestReplicaHaltsWithoutItsArchive(t *testing.T) {
 // lost is an archive that loses what it stores.
 type lost struct{}
 
-func (lost) Store([]byte) (shard.Stored, error) { return lost{}, nil }
+func (lost) Store([]byte) (frame.Stored, error) { return lost{}, nil }
 func (lost) Load() ([]byte, error)              { return nil, io.ErrUnexpectedEOF }
 
 func (lost) Parsed(func([]byte) (any, error)) (any, error) { return nil, io.ErrUnexpectedEOF }

@@ -27,7 +27,9 @@ const (
 func (m *Directory) Digest() uint64 {
 	h := xxhash.New()
 	w := &entryWriter{w: h}
-	writeDirectory(m.Dir.Freeze(), w)
+	if writeDirectory(m.Dir.Freeze(), w); w.err != nil {
+		panic(w.err) // a *frame.ArchiveError, since a hash takes everything
+	}
 	return h.Sum64()
 }
 
@@ -66,7 +68,12 @@ func writeDirectory(z *directory.Frozen, e *entryWriter) {
 	for i := range z.Names {
 		e.entry(z.Time, 0, command.Command{Op: command.OpNameChart, Name: directory.NameChart(z.Names[i])})
 	}
-	for _, p := range z.Events {
+	for _, l := range z.Events {
+		p, err := l.Placement()
+		if err != nil {
+			e.err = err
+			return
+		}
 		// The origin field holds the event's group, which was chosen by the load at that time and cannot be recomputed.
 		e.entry(p.PlacedAt, uint64(p.Group), command.Command{Op: command.PlaceOp(&p.PlaceEvent), Place: p.PlaceEvent})
 		if p.Active {
@@ -122,7 +129,7 @@ func restoreDirectory(r io.Reader, groups int) (*directory.Directory, error) {
 	if n := in.u32(); in.err == nil && int(n) != groups {
 		return nil, in.bad(fmt.Errorf("it is from a node with %d groups, this node has %d", n, groups))
 	}
-	m := &Directory{directory.New(groups)}
+	m := &Directory{Dir: directory.New(groups)}
 	if magic == directoryMagicEra {
 		m.Dir.SetEra(readEra(in))
 	}

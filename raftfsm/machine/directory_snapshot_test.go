@@ -14,7 +14,7 @@ import (
 
 // fullDirectory returns a directory with charts (one of several chunks, one incomplete), names, events and nodes.
 func fullDirectory(t testing.TB, large int) *Directory {
-	m := &Directory{directory.New(4)}
+	m := &Directory{Dir: directory.New(4)}
 	do := func(c command.Command) command.Result {
 		t.Helper()
 		var out command.Result
@@ -81,7 +81,7 @@ func TestDirectorySnapshot(t *testing.T) {
 	}
 	raw := directoryBytes(t, m)
 	frozen := m.Freeze()
-	back := &Directory{directory.New(4)}
+	back := &Directory{Dir: directory.New(4)}
 	if err := back.Restore(bytes.NewReader(raw)); err != nil {
 		t.Fatal(err)
 	}
@@ -99,7 +99,7 @@ func TestDirectorySnapshot(t *testing.T) {
 	if _, err := frozen.WriteTo(&b); err != nil || !bytes.Equal(b.Bytes(), raw) {
 		t.Error("a frozen directory changed")
 	}
-	if err := (&Directory{directory.New(5)}).Restore(bytes.NewReader(raw)); !errors.Is(err, shard.ErrBadSnapshot) {
+	if err := (&Directory{Dir: directory.New(5)}).Restore(bytes.NewReader(raw)); !errors.Is(err, shard.ErrBadSnapshot) {
 		t.Errorf("into another number of groups: %v", err)
 	}
 	if err := back.Restore(bytes.NewReader(append(bytes.Clone(raw), 0))); !errors.Is(err, shard.ErrBadSnapshot) {
@@ -112,7 +112,7 @@ func TestDirectorySnapshot(t *testing.T) {
 func TestDirectorySnapshotDamage(t *testing.T) {
 	t.Parallel()
 	raw := directoryBytes(t, fullDirectory(t, 30))
-	m := &Directory{directory.New(4)}
+	m := &Directory{Dir: directory.New(4)}
 	empty := m.Digest()
 	for i := range raw {
 		for _, flip := range []byte{1, 0x80, 0xff} {
@@ -132,11 +132,11 @@ func TestDirectorySnapshotDamage(t *testing.T) {
 }
 
 func FuzzDirectorySnapshot(f *testing.F) {
-	m := &Directory{directory.New(4)}
+	m := &Directory{Dir: directory.New(4)}
 	f.Add(directoryBytes(f, m))
 	f.Add(directoryBytes(f, fullDirectory(f, 30)))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		m := &Directory{directory.New(4)}
+		m := &Directory{Dir: directory.New(4)}
 		if m.Restore(bytes.NewReader(data)) == nil {
 			if err := m.Check(); err != nil {
 				t.Fatal(err)

@@ -36,7 +36,7 @@ func TestDirectoryEra(t *testing.T) {
 		seen[got.Epoch], base = true, got.TokenBase
 	}
 	raw := directoryBytes(t, m)
-	back := &Directory{directory.New(4)}
+	back := &Directory{Dir: directory.New(4)}
 	if err := back.Restore(bytes.NewReader(raw)); err != nil {
 		t.Fatal(err)
 	}
@@ -78,7 +78,7 @@ func keepsGroup(t *testing.T, create shard.CreateEvent) {
 	if !m.Dir.PutPlacement(&p) {
 		t.Fatal("it is there already")
 	}
-	back := &Directory{directory.New(4)}
+	back := &Directory{Dir: directory.New(4)}
 	if err := back.Restore(bytes.NewReader(directoryBytes(t, m))); err != nil {
 		t.Fatal(err)
 	}

@@ -45,9 +45,10 @@ func compress(w io.Writer, state io.WriterTo) error {
 }
 
 // FreezeAt returns the present state. If the last applied entry is not the one at index, the error wraps outcome.ErrPauseEnded.
-func (f *FSM) FreezeAt(index uint64) (*Frozen, error) {
+func (f *FSM) FreezeAt(index uint64) (z *Frozen, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	defer f.recoverArchive(&err)
 	if err := f.HaltedErr(); err != nil {
 		return nil, err
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/wire"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/frame"
 )
 
 // FSMConfig is what an FSM needs.
@@ -250,13 +251,15 @@ func (f *FSM) Change(do func(Machine)) {
 func (f *FSM) Digest() (index, digest uint64) {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
+	defer f.recoverArchive(new(error)) // the replica halts, and has no digest
 	return f.applied.Load(), f.machine.Digest()
 }
 
 // Check verifies every invariant of the machine.
-func (f *FSM) Check() error {
+func (f *FSM) Check() (err error) {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
+	defer f.recoverArchive(&err)
 	return f.machine.Check()
 }
 
@@ -379,7 +382,7 @@ func Persist(sink raft.SnapshotSink, m Machine) error {
 func (s *fsmSnapshot) Persist(sink raft.SnapshotSink) error {
 	begin, out := time.Now(), &countedWriter{Writer: sink}
 	if err := compress(out, s.frozen); err != nil {
-		if damage := (*shard.ArchiveError)(nil); errors.As(err, &damage) && s.onDamage != nil {
+		if damage := (*frame.ArchiveError)(nil); errors.As(err, &damage) && s.onDamage != nil {
 			s.onDamage(damage)
 		}
 		_ = sink.Cancel() // the first error shows the cause

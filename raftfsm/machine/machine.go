@@ -5,6 +5,7 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard/frame"
 )
 
 // Machine is the state machine of a group. The FSM holds its lock during every call.
@@ -21,6 +22,8 @@ type Machine interface {
 	BeginEra(seed [32]byte, at int64) error
 	Digest() uint64
 	Check() error
+	// SetArchiving lets what belongs to ended events leave memory from now on. It must be called before the machine is used.
+	SetArchiving(Archiving)
 	// takeDirty appends to buf the numbers of the events that changed since the last call.
 	takeDirty(buf []uint32) []uint32
 	// takeChanged appends to buf the numbers of the events whose settings changed since the last call.
@@ -32,13 +35,18 @@ type Machine interface {
 // New returns the empty machine of a group: the directory for group 0, else a shard group's. groups is the number of shard groups.
 func New(group, groups int) Machine {
 	if group == 0 {
-		return &Directory{directory.New(groups)}
+		return &Directory{Dir: directory.New(groups)}
 	}
 	return NewSeats()
 }
 
 // Directory is the machine of group 0.
-type Directory struct{ Dir *directory.Directory }
+type Directory struct {
+	Dir *directory.Directory
+
+	archiving Archiving
+	archive   frame.Archive // nil: everything stays in memory
+}
 
 func (m *Directory) Advance(stamp int64) int64 {
 	return m.Dir.Advance(stamp)
@@ -62,6 +70,9 @@ func (m *Directory) Restore(r io.Reader) error {
 	d, err := restoreDirectory(r, m.Dir.Groups())
 	if err == nil {
 		m.Dir = d
+		if m.archive != nil {
+			m.archive = m.archiving.newArchive() // the old one has nothing of this state
+		}
 	}
 	return err
 }

@@ -12,7 +12,7 @@ import (
 // roster returns a directory with a cluster of three first nodes, and a function that applies a command to it.
 func roster(t *testing.T) (*Directory, func(command.Command) error) {
 	t.Helper()
-	m := &Directory{directory.New(4)}
+	m := &Directory{Dir: directory.New(4)}
 	do := func(c command.Command) error {
 		var out command.Result
 		if !m.Apply(m.Advance(m.Now()+1000), &c, &out) {

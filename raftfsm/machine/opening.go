@@ -9,12 +9,13 @@ import (
 )
 
 // applyOffice applies a command of the box office. A waiting room opens when the sale of the first of its events begins, so it
-// follows if that changes.
+// follows if that changes. It admits again if a sale goes on that had ended.
 func (m *Seats) applyOffice(now int64, c *command.Command, out *shard.Result) bool {
 	change, ok := c.Office.(*boxoffice.ChangeEvent)
 	if !ok || m.State.Event(change.Event) == nil {
 		return command.ApplyOffice(m.Office, now, c, out)
 	}
+	m.Rooms.BringBack(change.Event)
 	before := m.State.Event(change.Event).OnsaleAt()
 	known := command.ApplyOffice(m.Office, now, c, out)
 	if m.State.Event(change.Event).OnsaleAt() != before {

@@ -153,9 +153,12 @@ func (m *Seats) Check() error {
 // checkEvents returns an error if a room belongs to an event that the group does not have.
 func (m *Seats) checkEvents() error {
 	for no := range uint32(m.Rooms.Len()) {
+		if _, archived := m.Rooms.Archived(no); archived {
+			continue // its events are in the archive, too
+		}
 		info := m.Rooms.Room(no).Info(m.Now())
 		for _, e := range info.Events {
-			if m.State.Event(e) == nil {
+			if int(e) >= m.State.Events() {
 				return fmt.Errorf("%w: waiting room %q belongs to event %d, but the number of events is %d", disk.ErrDamaged, info.ID, e, m.State.Events())
 			}
 		}
@@ -232,7 +235,7 @@ func restoreRooms(rest *bufio.Reader, s *shard.State) (*waitroom.Rooms, error) {
 	if none = none || atOffice(rest); none || err != nil {
 		return waitroom.New(seatsView{s}), err
 	}
-	rooms, err := waitroom.Restore(rest, seatsView{s})
+	rooms, err := waitroom.RestoreWith(rest, seatsView{s}, s.ArchiveTo(), s.Archived)
 	if err == nil && rooms.Len() == 0 {
 		err = fmt.Errorf("%w: it has no waiting rooms", waitroom.ErrBadSnapshot)
 	}

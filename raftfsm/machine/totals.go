@@ -31,7 +31,7 @@ type Totals struct {
 func TotalsOf(m Machine) Totals {
 	switch m := m.(type) {
 	case *Directory:
-		return Totals{Charts: m.Dir.Charts(), Events: len(m.Dir.Placements())}
+		return Totals{Charts: m.Dir.Charts(), Events: len(m.Dir.Events())}
 	case *Seats:
 		t := shardTotals(m.State)
 		t.addRooms(m)
@@ -83,6 +83,10 @@ type RoomTotals struct {
 func TotalsOfRooms(rs *waitroom.Rooms, now int64) RoomTotals {
 	t := RoomTotals{Rooms: rs.Len()}
 	for no := range uint32(t.Rooms) {
+		if left, archived := rs.Archived(no); archived {
+			t.Joined, t.Waiting = t.Joined+uint64(left.Joined), t.Waiting+uint64(left.Waiting)
+			continue
+		}
 		info := rs.Room(no).Info(now)
 		t.Joined += uint64(info.Joined)
 		t.Lobby += uint64(info.InLobby)

@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"slices"
 
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -16,8 +16,8 @@ import (
 // archivedFile is what stays in memory of an archived file: enough for the questions that are asked about all events. It never
 // changes.
 type archivedFile struct {
-	stored    shard.Stored
-	words     shard.Stored // of its orders, see wordList; nil: it has none
+	stored    frame.Stored
+	words     frame.Stored // of its orders, see wordList; nil: it has none
 	digest    uint64
 	version   uint32 // of the settings
 	cancelled bool
@@ -26,7 +26,7 @@ type archivedFile struct {
 
 // load returns an archived file for reading.
 func (o *Office) load(event uint32, a *archivedFile) *file {
-	return shard.Parsed(a.stored, o.seats.Facts(event).ID, func(data []byte) (*file, error) {
+	return frame.Parsed(a.stored, o.seats.Facts(event).ID, func(data []byte) (*file, error) {
 		r := frame.NewReader(bytes.NewReader(data), maxFrame, ErrBadSnapshot)
 		if r.Read() != frameFile {
 			r.Fail("it does not begin with a file")
@@ -44,13 +44,9 @@ func (o *Office) mayLeave(f *file) bool {
 	if !o.seats.Archived(f.event) || f.due() != never {
 		return false
 	}
-	e := o.seats.Event(f.event)
-	for _, n := range f.cover.cancellation.Elsewhere {
-		if e.Booking(n).State == inventory.BookingBooked {
-			return false
-		}
-	}
-	return len(f.waitlist.lines) == 0 || e.SaleOver(o.seats.Now()) // the replica's clock may be ahead of the log
+	return !slices.ContainsFunc(f.cover.cancellation.Elsewhere, func(n uint32) bool {
+		return o.seats.Event(f.event).Booking(n).State == inventory.BookingBooked
+	})
 }
 
 // Leaving is a file that may be archived, as it was when LeavingFiles returned it.
@@ -84,12 +80,12 @@ func leaving(f *file) Leaving {
 }
 
 // Store writes the file to an archive.
-func (l *Leaving) Store(to shard.Archive) error {
+func (l *Leaving) Store(to frame.Archive) error {
 	var wordsErr error
 	if len(l.words) > 0 {
 		l.into.words, wordsErr = to.Store(l.words.sorted())
 	}
-	stored, err := shard.StoreFrames(to, frameTrailer, l.was.write)
+	stored, err := frame.StoreFrames(to, frameTrailer, l.was.write)
 	if err = errors.Join(wordsErr, err); err != nil {
 		return fmt.Errorf("the file of event %d: %w", l.was.event, err)
 	}

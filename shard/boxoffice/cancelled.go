@@ -117,8 +117,8 @@ func (f *file) cancelled() bool { return f.cover.cancellation.At != 0 }
 
 func (f *file) setCancellation(r cancellation) { f.setCover(cover{f.cover.settings, r}) }
 
-// isCancelled is file.cancelled without a look into the archive.
-func (o *Office) isCancelled(event uint32) bool {
+// IsCancelled reports whether an event was cancelled, without a look into the archive. It is a read.
+func (o *Office) IsCancelled(event uint32) bool {
 	if a := o.shelf(event).archived; a != nil {
 		return a.cancelled
 	}
@@ -164,7 +164,7 @@ type Cancellation struct {
 
 // Cancellation returns whether an event was cancelled. It is a read.
 func (o *Office) Cancellation(event uint32) Cancellation {
-	if !o.isCancelled(event) {
+	if !o.IsCancelled(event) {
 		return Cancellation{}
 	}
 	r := &o.read(event).cover.cancellation

@@ -39,7 +39,7 @@ func (t *TicketRef) list(f *fields.Fields) {
 // RefuseTicket returns why nobody can come in with a ticket, even if nobody has yet; or nil. It is a read.
 func (o *Office) RefuseTicket(t TicketRef) error {
 	switch {
-	case o.isCancelled(t.Event):
+	case o.IsCancelled(t.Event):
 		return ErrEventCancelled
 	case !stands(o.seats.Event(t.Event), t):
 		return ErrTicketEnded

@@ -2,13 +2,11 @@ package boxoffice
 
 import (
 	"encoding/binary"
-	"fmt"
 	"iter"
 	"slices"
 	"sort"
 	"strings"
 
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/frame"
 )
 
@@ -49,7 +47,7 @@ func (o *Office) FindOrders(q *OrderQuery, buf []OrderAt) []OrderAt {
 			if a.words == nil {
 				continue
 			}
-			if q.Look -= archivedLook; !o.archivedWords(q.After.Event, a).hasAll(words) {
+			if q.Look -= archivedLook; !sortedWords(frame.Load(a.words, o.seats.Facts(q.After.Event).ID)).hasAll(words) {
 				continue
 			}
 		}
@@ -240,12 +238,4 @@ func (s sortedWords) hasAll(words []word) bool {
 		}
 	}
 	return true
-}
-
-func (o *Office) archivedWords(event uint32, a *archivedFile) sortedWords {
-	data, err := a.words.Load()
-	if err != nil {
-		panic(&shard.ArchiveError{Err: fmt.Errorf("event %s: %w", o.seats.Facts(event).ID, err)})
-	}
-	return data
 }

@@ -57,7 +57,7 @@ func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
 	if o.find(c.Event, out) == nil {
 		return
 	}
-	if o.isCancelled(c.Event) {
+	if o.IsCancelled(c.Event) {
 		out.Err = ErrEventCancelled
 		return
 	}

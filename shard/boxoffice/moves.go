@@ -135,7 +135,7 @@ func (o *Office) RefuseMove(now int64, c *MoveBooking, out *shard.Result) error 
 	switch {
 	case !o.seats.BookingIsShown(c.Event, c.Booking):
 		return inventory.ErrUnknownBooking
-	case o.isCancelled(c.Event):
+	case o.IsCancelled(c.Event):
 		return ErrEventCancelled
 	case e.Booking(c.Booking).Bundle != 0, c.Refund < 0, c.Pay < 0, c.Refund > 0 && c.Pay > 0:
 		return inventory.ErrBadRequest

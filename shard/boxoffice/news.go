@@ -43,7 +43,7 @@ func (o *Office) tellEnd(now int64, event uint32, kind inventory.ChangeKind) {
 // LacksEnd reports whether an event's sale is over, and the feed does not say yet that the event has ended or was cancelled. It
 // is a read.
 func (o *Office) LacksEnd(now int64, event uint32) bool {
-	if o.isCancelled(event) || o.seats.NewestNews(event).Kind == inventory.NewsEventEnded {
+	if o.IsCancelled(event) || o.seats.NewestNews(event).Kind == inventory.NewsEventEnded {
 		return false // asked first, because the event itself may have to be read from the disk
 	}
 	e := o.seats.Event(event)

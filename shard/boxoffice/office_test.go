@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -90,7 +91,7 @@ func (w *world) snapshot() []byte {
 }
 
 // restore returns what a snapshot has. With an archive, events whose sales are over go there.
-func (w *world) restore(to shard.Archive) (*shard.State, *Office) {
+func (w *world) restore(to frame.Archive) (*shard.State, *Office) {
 	w.Helper()
 	r := bytes.NewReader(w.snapshot())
 	s, err := shard.RestoreWith(r, to, 0)

@@ -63,7 +63,7 @@ func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 		r := o.read(c.Event).cover.settings
 		out.Count = r.version()
 		switch {
-		case o.isCancelled(c.Event):
+		case o.IsCancelled(c.Event):
 			out.Err = ErrEventCancelled
 		case !c.Rules.Valid() || c.Rules.Gated != e.Rules().Gated || c.OffsaleAt < 0:
 			out.Err = inventory.ErrBadRequest

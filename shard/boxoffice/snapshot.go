@@ -68,7 +68,7 @@ func (o *Office) Freeze() *Frozen {
 			z.files = append(z.files, s.file.freeze().write)
 		case s.archived != nil:
 			id := o.seats.Facts(uint32(event)).ID
-			z.files = append(z.files, func(w *frame.Writer) { shard.CopyFrames(w, s.archived.stored, id) })
+			z.files = append(z.files, func(w *frame.Writer) { frame.CopyFrames(w, s.archived.stored, id) })
 		}
 	}
 	return z

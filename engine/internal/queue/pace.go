@@ -62,6 +62,9 @@ func pacesToChange(g *raftfsm.Group, p99 time.Duration) (due []waitroom.Set) {
 	now := g.Now()
 	err := g.ViewRooms(func(rs *waitroom.Rooms) {
 		for no := range uint32(rs.Len()) {
+			if _, archived := rs.Archived(no); archived {
+				continue
+			}
 			info := rs.Room(no).Info(now)
 			if !info.Config.Auto || info.Phase == waitroom.Before || info.State == waitroom.Paused || info.State == waitroom.Closed {
 				continue

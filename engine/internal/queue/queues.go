@@ -51,6 +51,18 @@ func (q *Queues) AwaitEnd() { q.joins.close() }
 // Forget clears the known rooms. They are read again when needed.
 func (q *Queues) Forget() { q.rooms.Clear() }
 
+// ForgetArchived clears the known rooms that have left memory.
+func (q *Queues) ForgetArchived() {
+	for key := range q.rooms.Range {
+		at := key.(place)
+		_ = q.Replicas.Reader(at.group).ViewRooms(func(rs *waitroom.Rooms) { // a replica that has halted needs no memory
+			if _, archived := rs.Archived(at.no); archived {
+				q.rooms.Delete(key)
+			}
+		})
+	}
+}
+
 // RoomOfEvent returns an event's room, and the event's index among the room's events. ErrNotHere: the
 // event has no room yet.
 func (q *Queues) RoomOfEvent(ctx context.Context, group int, event uint32) (room *Room, night int, err error) {

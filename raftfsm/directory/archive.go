@@ -1,0 +1,103 @@
+package directory
+
+import (
+	"bytes"
+	"encoding/gob"
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/shard/frame"
+)
+
+// The placement of an event is seldom needed once the event exists, and its settings can take kilobytes. So those of old events go
+// to an archive, like the events themselves. No result, digest or snapshot depends on that.
+
+// Listed is what is in memory of every event. It is replaced, never changed.
+type Listed struct {
+	ID     string
+	Series string
+	Group  uint16
+	Active bool
+
+	index     uint8        // of its placement in stored
+	placement *Placement   // nil: it is in stored
+	stored    frame.Stored // has several placements, because they are much alike
+}
+
+func listed(p *Placement) *Listed {
+	return &Listed{ID: p.Create.ID, Series: p.Series, Group: p.Group, Active: p.Active, placement: p}
+}
+
+// Placement returns the event's placement, which may have to be read from the archive. The error is a *frame.ArchiveError.
+func (l *Listed) Placement() (*Placement, error) {
+	if l.placement != nil {
+		return l.placement, nil
+	}
+	all, err := l.stored.Parsed(func(data []byte) (any, error) {
+		var all []*Placement
+		err := gob.NewDecoder(bytes.NewReader(data)).Decode(&all)
+		return all, err
+	})
+	if err != nil {
+		return nil, &frame.ArchiveError{Err: fmt.Errorf("%s: %w", l.ID, err)}
+	}
+	return all.([]*Placement)[l.index], nil
+}
+
+// mustPlacement is Placement for a command or a read of the directory. It panics with the error.
+func (l *Listed) mustPlacement() *Placement {
+	p, err := l.Placement()
+	if err != nil {
+		panic(err)
+	}
+	return p
+}
+
+// Leaving has placements that may be archived, as they were when LeavingPlacements returned them.
+type Leaving struct {
+	was    []*Placement
+	stored frame.Stored
+}
+
+// leavingTogether is how many placements are stored together.
+const leavingTogether = 32
+
+// LeavingPlacements returns up to limit batches of events that were created before a time, in unix ms. It is a read. Store them,
+// which may take place beside commands, and then call Leave.
+func (d *Directory) LeavingPlacements(createdBefore int64, limit int) (list []Leaving) {
+	var old []*Placement
+	for _, l := range d.events {
+		if p := l.placement; p != nil && p.Active && p.PlacedAt < createdBefore && len(old) < limit*leavingTogether {
+			old = append(old, p)
+		}
+	}
+	for batch := range slices.Chunk(old, leavingTogether) {
+		list = append(list, Leaving{was: batch})
+	}
+	return list
+}
+
+// Store writes the placements to an archive. Only this process reads them again, so their encoding is no format to keep.
+func (l *Leaving) Store(to frame.Archive) (err error) {
+	var data bytes.Buffer
+	if err = gob.NewEncoder(&data).Encode(l.was); err == nil {
+		l.stored, err = to.Store(data.Bytes())
+	}
+	return err
+}
+
+// Leave removes stored placements from memory, except for those that were replaced meanwhile. It returns how many batches it has
+// handled.
+func (d *Directory) Leave(list []Leaving) int {
+	d.events = slices.Clone(d.events) // a frozen directory may still read the slice
+	for _, l := range list {
+		for i, p := range l.was {
+			if at, ok := d.byID[p.Create.ID]; ok && d.events[at].placement == p {
+				next := *d.events[at]
+				next.placement, next.stored, next.index = nil, l.stored, uint8(i)
+				d.events[at] = &next
+			}
+		}
+	}
+	return len(list)
+}

@@ -1,0 +1,69 @@
+package frame
+
+import (
+	"bytes"
+	"fmt"
+)
+
+// Archive stores what belongs to ended events outside of memory. Its methods may run at the same time.
+type Archive interface {
+	// Store stores a copy of data.
+	Store(data []byte) (Stored, error)
+}
+
+// Stored is something in an Archive. It can be read for as long as somebody refers to it.
+type Stored interface {
+	Load() ([]byte, error)
+	// Parsed returns what parse makes of the data. It may return the value of an earlier call, also to several callers at once.
+	Parsed(parse func(data []byte) (any, error)) (any, error)
+}
+
+// Load is Stored.Load for a read or a command. It panics with an *ArchiveError that says whose data it is.
+func Load(from Stored, of string) []byte {
+	data, err := from.Load()
+	if err != nil {
+		panic(&ArchiveError{fmt.Errorf("%s: %w", of, err)})
+	}
+	return data
+}
+
+// Parsed is Stored.Parsed in the manner of Load.
+func Parsed[T any](from Stored, of string, parse func(data []byte) (T, error)) T {
+	v, err := from.Parsed(func(data []byte) (any, error) { return parse(data) })
+	if err != nil {
+		panic(&ArchiveError{fmt.Errorf("%s: %w", of, err)})
+	}
+	return v.(T)
+}
+
+// StoreFrames stores the frames that write writes. A frame of the kind end follows them, because readers look ahead.
+func StoreFrames(to Archive, end Kind, write func(*Writer)) (Stored, error) {
+	var data bytes.Buffer
+	f := NewWriter(&data)
+	write(f)
+	f.Begin(end)
+	f.End()
+	return to.Store(data.Bytes())
+}
+
+// CopyFrames writes what StoreFrames has stored to a snapshot.
+func CopyFrames(f *Writer, from Stored, of string) {
+	data, err := from.Load()
+	if err != nil && f.Err == nil {
+		f.Err = &ArchiveError{fmt.Errorf("%s: %w", of, err)}
+	}
+	f.Frames(data[:max(len(data)-endBytes, 0)])
+}
+
+// ArchiveError is what a read or a command panics with if something archived cannot be read: it has no result then.
+type ArchiveError struct{ Err error }
+
+func (e *ArchiveError) Error() string {
+	return "usher: an archived event cannot be read: " + e.Err.Error()
+}
+
+// Unwrap returns the cause.
+func (e *ArchiveError) Unwrap() error { return e.Err }
+
+// endBytes is the size of the empty frame that StoreFrames adds.
+const endBytes = 9

@@ -1,0 +1,119 @@
+package waitroom
+
+import (
+	"bytes"
+	"iter"
+	"slices"
+
+	"github.com/usherhq/usher/shard/frame"
+)
+
+// A room whose events have all left memory follows them to the archive. Reads get it from there, and the first command that
+// changes it brings it back. So no result, digest or snapshot depends on what is archived.
+
+// archivedRoom is what stays in memory of an archived room. It never changes.
+type archivedRoom struct {
+	id     string
+	stored frame.Stored
+	digest uint64
+	left   Left
+}
+
+// Left counts the tickets of an archived room.
+type Left struct{ Joined, Waiting uint32 }
+
+// Archived reports whether room no is archived, and counts its tickets. Such a room admits nobody, and nobody is inside.
+func (rs *Rooms) Archived(no uint32) (Left, bool) {
+	if int(no) < len(rs.archived) && rs.archived[no] != nil {
+		return rs.archived[no].left, true
+	}
+	return Left{}, false
+}
+
+// load returns archived room no for reading.
+func (rs *Rooms) load(no uint32) *Room {
+	a := rs.archived[no]
+	return frame.Parsed(a.stored, a.id, func(data []byte) (*Room, error) {
+		f := frame.NewReader(bytes.NewReader(data), maxFrame, ErrBadSnapshot)
+		if f.Version = snapshotVersion; f.Read() != frameRoom {
+			f.Fail("it does not begin with a room")
+		}
+		r, _ := rs.read(f, no)
+		if f.Err == nil && r.digestOfAll() != a.digest {
+			f.Fail("the digest is %016x, recomputed %016x", a.digest, r.digestOfAll())
+		}
+		return r, f.Err
+	})
+}
+
+// own returns a room that exists, for a command. It brings the room back from the archive.
+func (rs *Rooms) own(no uint32) *Room {
+	if rs.list[no] == nil {
+		rs.list[no], rs.archived[no] = rs.load(no), nil
+	}
+	return rs.list[no]
+}
+
+// BringBack brings an event's room back from the archive. It must be called when the event's sale may go on again.
+func (rs *Rooms) BringBack(event uint32) {
+	if no, ok := rs.byEvent[event]; ok {
+		rs.own(no)
+	}
+}
+
+// inMemory returns the rooms that are not archived. Nothing is ever due in the others.
+func (rs *Rooms) inMemory() iter.Seq[*Room] {
+	return func(yield func(*Room) bool) {
+		for _, r := range rs.list {
+			if r != nil && !yield(r) {
+				return
+			}
+		}
+	}
+}
+
+// Leaving is a room that may be archived, as it was when LeavingRooms returned it.
+type Leaving struct {
+	was  frozenRoom
+	into archivedRoom
+}
+
+// LeavingRooms returns up to limit rooms that can follow their events to the archive. archived says which events are there; their
+// sales are over. It counts as a command. Store the rooms, which may take place beside commands, and then call PutAway.
+func (rs *Rooms) LeavingRooms(archived func(event uint32) bool, limit int) (list []Leaving) {
+	for r := range rs.inMemory() {
+		if len(list) < limit && r.mayLeave(archived) {
+			list = append(list, r.leaving())
+		}
+	}
+	if len(list) > 0 {
+		rs.gen++ // so that commands copy what they change of these rooms
+	}
+	return list
+}
+
+func (r *Room) mayLeave(archived func(event uint32) bool) bool {
+	return r.phase == Line && r.countInside() == 0 && !slices.ContainsFunc(r.events, func(e uint32) bool { return !archived(e) })
+}
+
+func (r *Room) leaving() Leaving {
+	return Leaving{r.freeze(), archivedRoom{id: r.id, digest: r.digestOfAll(), left: Left{r.tickets, r.states[Waiting]}}}
+}
+
+// Store writes the room to an archive.
+func (l *Leaving) Store(to frame.Archive) (err error) {
+	l.into.stored, err = frame.StoreFrames(to, frameTrailer, func(f *frame.Writer) { l.was.write(f) })
+	return err
+}
+
+// PutAway removes stored rooms from memory, except for those that have changed since LeavingRooms returned them. It returns how many
+// it removed.
+func (rs *Rooms) PutAway(list []Leaving, archived func(event uint32) bool) (done int) {
+	for _, l := range list {
+		if r := rs.list[l.was.no]; r != nil && l.into.stored != nil && r.digestOfAll() == l.into.digest && r.mayLeave(archived) {
+			rs.list[r.no], rs.archived[r.no] = nil, new(l.into)
+			done++
+		}
+	}
+	return done
+}
