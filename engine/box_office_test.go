@@ -154,6 +154,32 @@ func TestSeatThatIsTakenBackAfterAMoveKeepsItsPrice(t *testing.T) {
 	}
 }
 
+func TestLastSeatIsCancelledWhileOthersAreForResale(t *testing.T) {
+	c := newCounter(t)
+	b := c.sellSeats("A-1", "A-2")
+	got(c.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID, SeatIDs: []string{"A-2"}}))(t)
+	b = got(c.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1"}}))(t)
+	if b.Status != engine.BookingBooked || kept(b) != 6000 {
+		t.Errorf("nobody has bought A-2, and the booking is %+v", b)
+	}
+	b = got(c.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}))(t)
+	if r := got(c.e.Resale(t.Context(), b.BookingID))(t); kept(b) != 0 || r.Items[0].Status != engine.ResaleCancelled {
+		t.Errorf("the whole booking was cancelled: %+v, %+v", b, r)
+	}
+}
+
+func TestHoldKeepsThePriceOfItsChannel(t *testing.T) {
+	c := newCounter(t, func(s *engine.EventSpec) {
+		s.ChannelPrices = map[string]engine.ChannelPrices{"club": {Prices: map[string]engine.Money{"seated": euros(1000)}}}
+	})
+	got(c.e.Block(t.Context(), engine.BlockRequest{EventID: c.event, SeatIDs: []string{"A-1", "A-2"}, Channel: "club", ChannelKey: "open sesame"}))(t)
+	b := c.sell(engine.HoldRequest{SeatIDs: []string{"A-1", "A-2", "A-3"}, ChannelKey: "open sesame"}, engine.OrderDetails{})
+	c.change(func(s *engine.EventSpec) { delete(s.Channels, "club") })
+	if b = got(c.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"A-2"}}))(t); kept(b) != 7000 {
+		t.Errorf("%d are kept for one seat of the club and another", kept(b))
+	}
+}
+
 func TestCancelledEventCountsEachBookingOnce(t *testing.T) {
 	c := newCounter(t)
 	upgraded := c.sell(engine.HoldRequest{Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}}, engine.OrderDetails{})

@@ -34,6 +34,7 @@ const (
 	ResaleOnSale    ResaleStatus = "on_sale"
 	ResaleSold      ResaleStatus = "sold" // its money goes back
 	ResaleTakenBack ResaleStatus = "taken_back"
+	ResaleCancelled ResaleStatus = "cancelled" // with its booking, before it was sold; all of the booking's money goes back
 )
 
 var resaleStatus = map[boxoffice.ResaleStatus]ResaleStatus{
@@ -47,7 +48,7 @@ type ResaleItem struct {
 	Status  ResaleStatus `json:"status"`
 	Amount  *Money       `json:"amount,omitempty"` // what goes back when it is sold; nil: nothing was paid
 	GivenAt time.Time    `json:"given_at"`
-	EndedAt time.Time    `json:"ended_at,omitzero"` // when it was sold or taken back
+	EndedAt time.Time    `json:"ended_at,omitzero"` // when it was sold, taken back or cancelled
 }
 
 // Resale has what a booking has given back for resale, in the order in which it was given.
@@ -171,9 +172,9 @@ func (e *Engine) resale(ctx context.Context, ref *eventRef, n uint32) (Resale, e
 			if known = o.Seats().BookingIsShown(ref.no, n); !known {
 				return
 			}
-			currency := o.Seats().Event(ref.no).Booking(n).Currency
+			b := o.Seats().Event(ref.no).Booking(n)
 			for _, r := range o.Resales(ref.no, n) {
-				s.Items = append(s.Items, ref.resaleItem(&r, currency))
+				s.Items = append(s.Items, ref.resaleItem(&r, b))
 			}
 		}); err != nil {
 			return err
@@ -186,15 +187,18 @@ func (e *Engine) resale(ctx context.Context, ref *eventRef, n uint32) (Resale, e
 	return s, err
 }
 
-func (ref *eventRef) resaleItem(r *boxoffice.Resale, currency [3]byte) ResaleItem {
+func (ref *eventRef) resaleItem(r *boxoffice.Resale, b *inventory.Booking) ResaleItem {
 	it := ResaleItem{Status: resaleStatus[r.Status], GivenAt: unixMilli(r.GivenAt)}
+	if b.State == inventory.BookingCancelled && (r.Status == boxoffice.ResaleOpen || r.Status == boxoffice.ResaleCancelled) {
+		it.Status, r.EndedAt = ResaleCancelled, b.CancelledAt
+	}
 	if no, _, area := inventory.SplitCode(r.Seat); area {
 		it.AreaID = ref.chart.Areas()[no].AreaID
 	} else {
 		it.SeatID = ref.chart.ID(r.Seat)
 	}
 	if r.Amount > 0 {
-		it.Amount = moneyOf(r.Amount, currency)
+		it.Amount = moneyOf(r.Amount, b.Currency)
 	}
 	if r.EndedAt > 0 {
 		it.EndedAt = unixMilli(r.EndedAt)

@@ -37,10 +37,11 @@ func (s *State) CancelSeats(now int64, c *CancelSeats, out *Result) {
 	}
 }
 
-// cancelSeats cancels a booking, or reduces it to the seats in left if there are any.
+// cancelSeats cancels a booking, or reduces it to the seats in left if there are any. A booking with seats for resale
+// outlasts its last seat, because their money goes back only when they are sold.
 func (s *State) cancelSeats(now int64, c *CancelSeats, left []uint32) {
 	e := s.own(c.Event)
-	if len(left) == 0 {
+	if len(left) == 0 && (len(c.Seats) == 0 || !s.office.Resells(c.Event, c.Booking)) {
 		s.cancelAndRefund(now, e, c.Booking)
 		return
 	}

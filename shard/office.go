@@ -11,6 +11,8 @@ type Office interface {
 	PaidFor(event, record uint32) uint32
 	// PaymentsOf returns the extra payments of a booking, the oldest first.
 	PaymentsOf(event, booking uint32) []uint32
+	// Resells reports whether a booking has seats for resale that nobody has bought.
+	Resells(event, booking uint32) bool
 	// VoucherIsGone reports whether an ended hold had a voucher that others have used up since.
 	VoucherIsGone(event, hold uint32) bool
 }
@@ -20,6 +22,7 @@ type noOffice struct{}
 
 func (noOffice) PaidFor(_, _ uint32) uint32      { return 0 }
 func (noOffice) PaymentsOf(_, _ uint32) []uint32 { return nil }
+func (noOffice) Resells(_, _ uint32) bool        { return false }
 func (noOffice) VoucherIsGone(_, _ uint32) bool  { return false }
 
 // SetOffice sets whom the state asks. From then on it lists its sales for TakeSales, which must be called after each command.

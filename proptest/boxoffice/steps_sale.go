@@ -209,12 +209,12 @@ func (h *House) cancel() error {
 	}
 	c := &shard.CancelSeats{Booking: n, Key: h.newKey()}
 	var staying []ticket
-	if len(b.tickets) > 1 && !chance.OneIn(h.Dice, 3) {
+	if len(b.tickets) > 0 && !chance.OneIn(h.Dice, 3) {
 		var going []ticket
 		going, staying = h.split(b.tickets)
 		c.Seats, c.Refund = codes(going), total(going)
 	}
-	if b.tickets = staying; len(staying) == 0 {
+	if b.tickets = staying; len(staying) == 0 && (len(c.Seats) == 0 || len(h.givenBack(n)) == 0) {
 		h.end(n)
 	} else {
 		h.Seen["some tickets cancelled"]++

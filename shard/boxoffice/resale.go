@@ -194,9 +194,9 @@ func (o *Office) noteResold(now int64, f *file, seats []uint32) {
 // resell ends a resale because its seat is sold. A booking that was cancelled meanwhile has all its money already.
 func (o *Office) resell(now int64, f *file, n uint32) {
 	r := *f.resale.get(n)
-	r.Status, r.EndedAt = ResaleSold, now
+	r.Status, r.EndedAt = ResaleCancelled, now
 	if o.seats.Event(f.event).Booking(r.Booking).State == inventory.BookingBooked {
-		r.Refunded = o.seats.RefundResold(now, f.event, r.Booking, r.Amount)
+		r.Status, r.Refunded = ResaleSold, o.seats.RefundResold(now, f.event, r.Booking, r.Amount)
 	}
 	f.resale.put(o.gen, n, r)
 }
@@ -209,6 +209,8 @@ const (
 	ResaleOpen      ResaleStatus = 1 // on sale
 	ResaleSold      ResaleStatus = 2
 	ResaleTakenBack ResaleStatus = 3
+	// ResaleCancelled is set at the next sale of the seat. Until then that of a cancelled booking stays open.
+	ResaleCancelled ResaleStatus = 4
 )
 
 // Resale is a seat, or a place in an area, that was given back for resale.
@@ -228,7 +230,7 @@ func (r *Resale) Fields(f *fields.Fields) {
 	f.I64(&r.Refunded)
 	f.I64(&r.GivenAt)
 	f.I64(&r.EndedAt)
-	fields.Enum(f, &r.Status, ResaleTakenBack)
+	fields.Enum(f, &r.Status, ResaleCancelled)
 }
 
 func (r *Resale) keptUntil() int64 {
@@ -245,6 +247,11 @@ func (o *Office) Resales(event, booking uint32) (all []Resale) {
 		all = append(all, *t.get(n))
 	}
 	return all
+}
+
+// Resells implements shard.Office.
+func (o *Office) Resells(event, booking uint32) bool {
+	return len(o.read(event).resale.openOf(booking)) > 0
 }
 
 // resale has the seats of an event that were given back.

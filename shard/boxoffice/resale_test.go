@@ -111,7 +111,7 @@ func TestCancelledBookingGetsItsMoneyOnce(t *testing.T) {
 	w.after()
 	w.book(w.claim("eve", 0))
 	c, _ := w.s.Checkout(w.s.Event(1).Booking(1).Checkout)
-	if r := w.o.Resales(1, 1); c.Refunding != 1000 || len(r) != 1 || r[0].Refunded != 0 || r[0].Status != ResaleSold {
+	if r := w.o.Resales(1, 1); c.Refunding != 1000 || len(r) != 1 || r[0].Refunded != 0 || r[0].Status != ResaleCancelled {
 		t.Errorf("the checkout returns %d, and the resale is %+v", c.Refunding, r)
 	}
 }
