@@ -259,7 +259,7 @@ components:
       properties:
         seat_id: {type: string}
         area_id: {type: string, description: 'For one place in this area.'}
-        status: {type: string, enum: [on_sale, sold, taken_back]}
+        status: {type: string, enum: [on_sale, sold, taken_back, cancelled], description: "`cancelled`: the booking was cancelled before the ticket was sold."}
         amount: {$ref: '#/components/schemas/Money'}
         given_at: {type: string, format: date-time}
         ended_at: {type: string, format: date-time, description: When it was sold or taken back.}
