@@ -27,6 +27,11 @@
 //   - Show seats: [Engine.SeatMap], and [Engine.Watch] for each change since; [Engine.WatchAll] follows all events.
 //   - Sell: [Engine.Hold], or [Engine.HoldMany] for many claims at once; [Engine.Extend], [Engine.Release], [Engine.Book],
 //     [Engine.CancelBooking]. [Config.Payments] has the payment providers; pass their webhooks to [Engine.PaymentNotice].
+//   - Change what is on sale: [Engine.ChangeEvent], [Engine.ChangeChart], [Engine.CancelEvent]. Package pricing has ticket
+//     types, fees and vouchers.
+//   - Serve buyers: [Engine.MoveBooking], [Engine.ChangeBooking], [Engine.ImportBookings], [Engine.JoinWaitlist],
+//     [Engine.GiveBack].
+//   - Let them in: [Engine.SignedTickets], [Engine.CheckIn], [Engine.Guests].
 //   - Follow what was sold: [Engine.Bookings] and [Engine.Feed], or [Config.Hooks], which sends each change to a shop.
 //   - Let a crowd wait: with [EventSpec.WaitingRoom], an event sells only to holders that it has admitted. [Engine.Join]
 //     gives a place in the queue, and [Engine.QueuePlace] the token that a claim must carry.
@@ -98,6 +103,7 @@ import (
 //	datadir     the identity of a data folder
 //	inmemory    lets enginetest open an engine without one
 //	publicid    the ids that people see
+//	ticketcode  the signed text of a ticket
 //	localtime   times as people write them
 //	suggest     what a user probably meant
 //	watch       wakes those who follow the seats of events
@@ -106,6 +112,7 @@ import (
 // The packages beside internal do not import this one, so each can be read alone:
 //
 //	chart     seat maps
+//	pricing   what places cost
 //	payment   payment providers; saga decides what to ask them, turns how often
 //	heat      measures contention; router picks an allocation pattern by it
 //	guard     runs the embedder's code, and catches its panics

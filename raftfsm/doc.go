@@ -11,6 +11,7 @@
 //	command    every command: its number, limits and encoding, and how it is applied
 //	directory  the state of group 0: charts, which event is in which group, the nodes
 //	machine    the state machine of each kind of group, and its adapter to raft
+//	archive    a file for the events that have left memory
 //	outcome    whether a failed write was applied, and errors sent between nodes
 //	propose    many callers, one log entry; claims that are refused without the log
 //	forward    commands forwarded to the leader, in one hop
