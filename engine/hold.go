@@ -316,6 +316,9 @@ func (e *Engine) localHold(ctx context.Context, ref *eventRef, n uint32) (Hold, 
 		if paid, pays = s.CheckoutOf(ref.no, n); !pays && info.State == inventory.HoldBooked {
 			paid, pays = s.CheckoutOfBooking(ref.no, info.Booking), true
 		}
+		if moved := s.PaidFor(ref.no, paid.Booking); moved != 0 { // the hold has paid for a move, and its provider names it
+			info.Booking, paid.Booking = moved, moved
+		}
 		h.FencingToken, h.Version = ev.Token(n), ev.Version()
 	})
 	if err != nil {

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/usherhq/usher/engine/internal/pricing"
 	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/usherhq/usher/engine/internal/pricing"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )

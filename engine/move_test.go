@@ -77,12 +77,20 @@ func TestMoveToCheaperPlacesRefunds(t *testing.T) {
 		t.Fatalf("without a payment: %v", err)
 	}
 	back.PaymentMethod, back.PaymentOptions = "sandbox", json.RawMessage(`{"method":"sandbox"}`)
+	var charged string
+	p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
+		charged = c.Reference
+		return p.Sandbox.Authorize(ctx, c)
+	}
 	moved, err = e.MoveBooking(testContext(t), back)
 	if err != nil || places(moved) != "[A-1 A-2]" || moved.Amount.Amount != 15000 || moved.Refunded.Amount != 3000 || moved.PaymentStatus != engine.PaymentCaptured {
 		t.Fatalf("%+v, %v", moved, err)
 	}
 	if again, err := e.MoveBooking(testContext(t), back); err != nil || places(again) != places(moved) || p.count("authorize") != 2 {
 		t.Errorf("repeated: %+v, %v; provider was told %v", again, err, p.callList())
+	}
+	if difference, err := e.HoldByID(testContext(t), charged); err != nil || difference.BookingID != b.BookingID || difference.Payment.BookingID != b.BookingID {
+		t.Errorf("the provider knows the difference by the hold %+v, %v", difference, err)
 	}
 	all, err := e.Bookings(testContext(t), engine.BookingQuery{EventID: id})
 	if err != nil || len(all.Items) != 1 {

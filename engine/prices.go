@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/internal/pricing"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -175,7 +175,7 @@ func (ref *eventRef) pricesAt(hold uint32) (*priceList, error) {
 	return p, nil
 }
 
-// placesOf returns the places of a chart with these codes, which Expand has returned. It leaves their channels empty.
+// placesOf returns the places of a chart with these codes, which eachPlace has returned. It leaves their channels empty.
 func placesOf(x *chart.Index, codes []uint32) []pricing.Place {
 	places := make([]pricing.Place, len(codes))
 	for i, code := range codes {
@@ -203,9 +203,53 @@ func (ref *eventRef) channelOf(o *boxoffice.Office, terms *boxoffice.PriceTerms,
 	return ""
 }
 
+// assignTypes sets the ticket types of places whose codes in the log are codes: one for each place, in ascending order, with an
+// ordinal as the quantity of an area's code. Types that are not for a certain place go to the last ones that have none: seats
+// first. So do those for seats that the claim did not get, because it accepted others.
+func assignTypes(places []pricing.Place, codes []uint32, types []boxoffice.TicketType) {
+	var rest []boxoffice.TicketType
+	for _, t := range types {
+		i, ok := slices.BinarySearch(codes, t.Seat)
+		if t.OfSeat && ok {
+			places[i].Type = t.Name
+			continue
+		}
+		rest = append(rest, t)
+	}
+	for _, t := range rest {
+		area, _, ofArea := inventory.SplitCode(t.Seat)
+		left := t.Count
+		for _, areas := range []bool{false, true} {
+			for i := len(places) - 1; i >= 0 && left > 0; i-- {
+				in, _, isPlace := inventory.SplitCode(codes[i])
+				if places[i].Type == "" && isPlace == areas && (!t.OfSeat || !ofArea || isPlace && in == area) {
+					places[i].Type = t.Name
+					left--
+				}
+			}
+		}
+	}
+}
+
+// eachPlace returns one code for each place: an area's code of a quantity becomes that many, with ordinals from 1.
+func eachPlace(codes []uint32) []uint32 {
+	out := make([]uint32, 0, len(codes))
+	for _, code := range codes {
+		area, n, ok := inventory.SplitCode(code)
+		if !ok {
+			out = append(out, code)
+			continue
+		}
+		for ordinal := uint32(1); ordinal <= n; ordinal++ {
+			out = append(out, inventory.AreaCode(area, ordinal))
+		}
+	}
+	return out
+}
+
 // sold is what places are sold for.
 type sold struct {
-	codes []uint32 // one for each place, as pricing.Expand returns them
+	codes []uint32 // one for each place, as eachPlace returns them
 	usual []int64  // like Bill.Paid, but without the voucher
 	*pricing.Bill
 }
@@ -216,7 +260,7 @@ func (ref *eventRef) bill(o *boxoffice.Office, seats []uint32, terms *boxoffice.
 	if err != nil {
 		return sold{}, err
 	}
-	s := sold{codes: pricing.Expand(seats)}
+	s := sold{codes: eachPlace(seats)}
 	if list.currency == "" && len(terms.Types) == 0 {
 		return s, nil
 	}
@@ -224,7 +268,7 @@ func (ref *eventRef) bill(o *boxoffice.Office, seats []uint32, terms *boxoffice.
 	for i, code := range s.codes {
 		places[i].Channel = ref.channelOf(o, terms, code)
 	}
-	pricing.Assign(places, s.codes, terms.Types)
+	assignTypes(places, s.codes, terms.Types)
 	s.Bill = list.Price(places, terms.Voucher)
 	if s.usual = s.Paid; terms.Voucher != "" {
 		s.usual = list.Price(places, "").Paid
@@ -296,7 +340,7 @@ func (ref *eventRef) paidPlaces(o *boxoffice.Office, booking uint32) ([]boxoffic
 	if err != nil {
 		return nil, err
 	}
-	left := pricing.Expand(info.Seats)
+	left := eachPlace(info.Seats)
 	places := make([]boxoffice.Place, 0, len(left))
 	for _, code := range left {
 		p := boxoffice.Place{Seat: code}

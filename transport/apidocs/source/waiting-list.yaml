@@ -11,8 +11,9 @@ tags:
     ## Take an offer
 
     An offer is a [hold](/docs/api/reservations#read-a-hold) in the name of the party's `holder_id`. It needs no admission from a
-    waiting room, and is [paid](/docs/api/bookings#pay-for-a-hold) like any other. It lasts for the event's `hold_seconds`, at most until the sale
-    ends. If the party does not pay in time, or releases the hold, the seats go to the next party, and the entry has `lapsed`.
+    waiting room, and is [paid](/docs/api/bookings#pay-for-a-hold) like any other. It lasts for the `hold_seconds` that the event
+    had when the party joined, at most until the sale ends. To give a party more time, [extend](/docs/api/reservations#extend-a-hold)
+    it. If the party does not pay in time, or releases the hold, the seats go to the next party, and the entry has `lapsed`.
     The holder can then join again, at the end.
 
     | `status` | means |

@@ -35,7 +35,7 @@ func bad(field, format string, args ...any) error {
 // Venue is what the settings must fit.
 type Venue struct {
 	Categories []string
-	HasSeat    func(id string) bool
+	HasSeat    func(id string) bool // whether the chart has a seat with this id
 }
 
 // Check returns the first problem of the settings, as a *Problem.
