@@ -140,6 +140,18 @@ func TestMovesCostTodaysPrice(t *testing.T) {
 	}
 }
 
+func TestMoveBetweenSeatsAndPlacesAtOnce(t *testing.T) {
+	c := newCounter(t)
+	b := c.sell(engine.HoldRequest{
+		SeatIDs: []string{"A-1"}, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 2}}, Tickets: []engine.TicketRequest{{Type: "child", SeatID: "A-1"}},
+	}, engine.OrderDetails{})
+	got(c.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: b.Tickets[2].TicketID}))(t)
+	b = got(c.move(b, map[string]string{"A-1": "pit", "pit": "B-1"}))(t) // the child for 30.00, the adult who is inside for 60.00
+	if places(b) != "[B-1] pit 2" || kept(b) != 12000 || b.Tickets[0].CheckedInAt == nil || b.Tickets[2].TicketType != "child" || b.Tickets[2].CheckedInAt != nil {
+		t.Errorf("%+v", b)
+	}
+}
+
 func TestSeatThatIsTakenBackAfterAMoveKeepsItsPrice(t *testing.T) {
 	c := newCounter(t)
 	b := c.sell(engine.HoldRequest{SeatIDs: []string{"A-1", "A-2"}, Tickets: []engine.TicketRequest{{Type: "child", SeatID: "A-1"}}}, engine.OrderDetails{})

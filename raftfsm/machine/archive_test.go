@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"reflect"
 	"testing"
 	"time"
 
@@ -174,4 +175,33 @@ func manyEnded(b *testing.B, a Archiving, events int) *FSM {
 		b.Fatalf("%d events are archived, %v", n, err)
 	}
 	return f
+}
+
+func TestNobodySeesThatPlacementsAreArchived(t *testing.T) {
+	kept, m := fullDirectory(t, 100), fullDirectory(t, 100)
+	m.SetArchiving(Archiving{Dir: t.TempDir(), After: time.Hour})
+	var halted error
+	f := NewFSM(FSMConfig{Machine: m, OnHalt: func(err error) { halted = err }})
+	const id = "hall:2026-01-01"
+	inMemory := m.Dir.Placement(id)
+	if _, err := f.ArchiveEnded(m.Now() + 2*time.Hour.Milliseconds()); err != nil {
+		t.Fatal(err)
+	}
+	if p := m.Dir.Placement(id); p == inMemory || !reflect.DeepEqual(p, inMemory) || m.Digest() != kept.Digest() || m.Check() != nil {
+		t.Errorf("the placement was %+v, and is %+v; Check: %v", inMemory, p, m.Check())
+	}
+	again, out := inMemory.PlaceEvent, shard.Result{}
+	if m.Dir.Place(m.Now(), &again, &out); out.Err != nil || !out.Replayed {
+		t.Errorf("its creation is repeated: %+v", out)
+	}
+
+	m = fullDirectory(t, 100)
+	m.archive = lost{}
+	f = NewFSM(FSMConfig{Machine: m, OnHalt: func(err error) { halted = err }})
+	if _, err := f.ArchiveEnded(m.Now() + 1); err != nil {
+		t.Fatal(err)
+	}
+	if f.Digest(); !errors.Is(halted, disk.ErrDamaged) {
+		t.Errorf("without its archive the replica has ended with %v", halted)
+	}
 }

@@ -1,0 +1,87 @@
+package waitroom
+
+import (
+	"bytes"
+	"testing"
+
+	"github.com/usherhq/usher/shard/frame"
+)
+
+// shelf is an archive in memory.
+type shelf struct{}
+
+type onShelf []byte
+
+func (shelf) Store(data []byte) (frame.Stored, error) { return onShelf(bytes.Clone(data)), nil }
+func (s onShelf) Load() ([]byte, error)               { return s, nil }
+
+func (s onShelf) Parsed(parse func([]byte) (any, error)) (any, error) { return parse(s) }
+
+// Two replicas get the same commands, and one of them archives its room. Nobody can tell them apart.
+func TestNobodySeesThatARoomIsArchived(t *testing.T) {
+	const later = 100 * opens
+	all := func(uint32) bool { return true }
+	inv := newStock()
+	kept := thaw(t, freeze(t, walk(t, 1, 300)), inv)
+	if err := kept.Set(later/2, &Set{Fields: SetState | SetMaxActive, State: Open, MaxActive: 2}); err != nil {
+		t.Fatal(err)
+	}
+	var crowd []Entrant
+	for n := range uint64(20) {
+		crowd = append(crowd, Entrant{ID: ident(1000 + n)})
+	}
+	if _, err := kept.Join(later/2, &Join{0, crowd}); err != nil {
+		t.Fatal(err)
+	}
+	if kept.Step(later/2, 1000); kept.Room(0).countInside() == 0 || len(kept.LeavingRooms(all, 1)) != 0 {
+		t.Fatal("nobody is inside, or the room may leave all the same")
+	}
+	inv.ends = map[uint32]int64{0: 1, 1: 1, 2: 1}
+	kept.Step(later, 1000)
+	if len(kept.LeavingRooms(func(event uint32) bool { return event != 2 }, 1)) != 0 {
+		t.Fatal("the room may leave while one of its events is in memory")
+	}
+	swapped, err := RestoreWith(bytes.NewReader(freeze(t, kept)), inv, shelf{}, all)
+	if err != nil {
+		t.Fatal(err)
+	}
+	compare := func(when string, wantArchived bool) {
+		t.Helper()
+		if left, archived := swapped.Archived(0); archived != wantArchived || archived && left.Joined != kept.Room(0).tickets {
+			t.Errorf("%s: archived %v, with %+v", when, archived, left)
+		}
+		if swapped.Digest() != kept.Digest() || !bytes.Equal(freeze(t, swapped), freeze(t, kept)) || swapped.Check() != nil {
+			t.Fatalf("%s: the replicas differ; Check: %v", when, swapped.Check())
+		}
+	}
+	compare("restored", true)
+
+	change := func() {
+		for _, rs := range []*Rooms{kept, swapped} {
+			if err := rs.Set(later, &Set{Fields: SetState | SetNewKey, State: Open}); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	change()
+	compare("changed", false)
+	for _, changed := range []bool{true, false} {
+		list := swapped.LeavingRooms(all, 1)
+		if changed {
+			change()
+		}
+		if err := list[0].Store(shelf{}); err != nil {
+			t.Fatal(err)
+		}
+		swapped.PutAway(list, all)
+		compare("stored", !changed)
+	}
+
+	clear(inv.ends) // the sales go on
+	swapped.BringBack(1)
+	want, _ := kept.Step(2*later, 1000)
+	if got, _ := swapped.Step(2*later, 1000); got != want || want == 0 {
+		t.Errorf("%d are admitted, and %d by the replica that kept the room", got, want)
+	}
+	compare("on sale again", false)
+}
