@@ -243,7 +243,7 @@ func (e *Engine) endEvents(group int, old map[eventNo]uint32) {
 	if len(cmd.Events) == 0 {
 		return
 	}
-	if res, err := e.runInOffice(e.ctx, group, "the end of events", cmd); err != nil || res.Err != nil {
+	if res, err := e.proposeInOffice(e.ctx, group, "the end of events", cmd); err != nil || res.Err != nil {
 		e.cfg.Logger.Debug("usher: the end of events could not be stored; it is tried again", "group", group, "err", err, "refused", res.Err)
 	}
 }

@@ -210,8 +210,8 @@ func (m *importer) add(ref *eventRef, i int, b *boxoffice.ImportedBooking) {
 // the group's time.
 func (m *importer) run(ctx context.Context, b *importBatch) error {
 	began := time.Now()
-	res, err := m.e.changeInOffice(ctx, b.ref, "imports", &boxoffice.ImportBookings{Event: b.ref.no, Items: b.items})
-	if err != nil {
+	res, err := m.e.proposeInOffice(ctx, b.ref.group, "imports", &boxoffice.ImportBookings{Event: b.ref.no, Items: b.items})
+	if err = cmp.Or(err, res.Err); err != nil {
 		return err
 	}
 	for i, g := range res.Granted {

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 
@@ -13,31 +14,28 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// runInOffice runs a command of the box office that is safe to repeat. The error is that of consensus; a refusal is in the result.
-// This replica has the command's effect afterwards. what names the feature for a cluster that does not know it yet.
-func (e *Engine) runInOffice(ctx context.Context, group int, what string, c boxoffice.Command) (shard.Result, error) {
+// proposeInOffice runs a command of the box office that is safe to repeat. The error is that of consensus; a refusal is in the
+// result. what names the feature for a cluster that does not know it yet.
+func (e *Engine) proposeInOffice(ctx context.Context, group int, what string, c boxoffice.Command) (shard.Result, error) {
 	if err := e.replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, what); err != nil {
 		return shard.Result{}, err
 	}
 	r := propose.NewRequest()
 	r.Cmd.Op, r.Cmd.Office = command.OpOffice, c
-	res, err := e.replicas.Propose(ctx, group, r, true)
+	return e.replicas.Propose(ctx, group, r, true)
+}
+
+// changeInOffice is proposeInOffice for a command about one event. It returns a refusal as the error, and waits until this
+// replica can be read for what the command has found or done.
+func (e *Engine) changeInOffice(ctx context.Context, ref *eventRef, what string, c boxoffice.Command) (shard.Result, error) {
+	res, err := e.proposeInOffice(ctx, ref.group, what, c)
 	if err != nil {
 		return res, err
 	}
-	if err = e.replicas.AwaitWrites(ctx, group); err != nil && res.Err == nil {
-		err = replicas.Applied(err)
+	if err = e.replicas.AwaitWrites(ctx, ref.group); res.Err != nil {
+		return res, cmp.Or(err, ref.refusal(&res, nil))
 	}
-	return res, err
-}
-
-// changeInOffice is runInOffice for a command about one event. It returns a refusal as the error.
-func (e *Engine) changeInOffice(ctx context.Context, ref *eventRef, what string, c boxoffice.Command) (shard.Result, error) {
-	res, err := e.runInOffice(ctx, ref.group, what, c)
-	if err == nil && res.Err != nil {
-		err = ref.refusal(&res, nil)
-	}
-	return res, err
+	return res, replicas.Applied(err)
 }
 
 // officeKey is requestKey for a command of the box office. A request without an idempotency key gets a random one, so that the
