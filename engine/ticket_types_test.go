@@ -3,11 +3,13 @@ package engine_test
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // parts writes a price as people would.
@@ -149,7 +151,13 @@ func TestHoldsKeepTheirPrice(t *testing.T) {
 // TestSecondTry: after a declined payment the seats stay with the buyer if the event says so.
 func TestSecondTry(t *testing.T) {
 	t.Parallel()
-	e, _ := open(t, engine.Config{Groups: 1})
+	said := &testkit.Text{}
+	e, _ := open(t, engine.Config{Groups: 1, Logger: slog.New(slog.NewTextHandler(said, nil))})
+	t.Cleanup(func() {
+		if strings.Contains(said.String(), "could not be made") {
+			t.Errorf("operators are warned of a declined card: %s", said)
+		}
+	})
 	ev := family(t, e, func(s *engine.EventSpec) { s.KeepAfterDecline = true })
 	h := hold(t, e, ev.EventID, "A-1")
 	_, err := e.Book(testContext(t), bookRequest(h, `{"method":"sandbox","outcome":"decline"}`))

@@ -263,20 +263,22 @@ func (d *driver) record(info *shard.CheckoutInfo, word *shard.Settle) {
 	case res.Err != nil:
 		d.alarm(info, "the log refuses the provider's answer", res.Err)
 	case res.Checkout != info.State:
-		d.afterStep(ctx, info, &res)
+		d.afterStep(ctx, info, word, &res)
 	}
 }
 
 // afterStep reports a checkout's new state in metrics and the log, and to the other groups of its
 // bundle.
-func (d *driver) afterStep(ctx context.Context, info *shard.CheckoutInfo, res *shard.Result) {
+func (d *driver) afterStep(ctx context.Context, info *shard.CheckoutInfo, report *shard.Settle, res *shard.Result) {
 	s := d.w.s
 	s.CountStep(res.Checkout)
 	switch res.Checkout {
 	case shard.CheckoutUncollected:
 		d.alarm(info, "a booking was cancelled because its payment could not be captured", d.whyRefused())
 	case shard.CheckoutFailed:
-		s.Logger.Warn("usher: checkout: the payment could not be made", logAttrs(d.names, info, d.whyRefused())...)
+		if !saga.KeptHold(&shard.CheckoutInfo{State: res.Checkout, Reason: string(report.Reason)}) { // a declined card is no fault
+			s.Logger.Warn("usher: checkout: the payment could not be made", logAttrs(d.names, info, d.whyRefused())...)
+		}
 	}
 	switch {
 	case len(info.Parts) == 0 || s.ctx.Err() != nil:
