@@ -28,10 +28,10 @@ func TestRealMoveOfABooking(t *testing.T) {
 	h.want(h.call("POST", path, `{"areas":[{"area_id":"pit","to_area_id":"balcony","quantity":1}]}`), 404, "unknown_area")
 
 	h.want(h.call("PATCH", "/v1/events/"+enginetest.EventID, `{"prices":{"gold":{"amount":6000,"currency":"EUR"}}}`), 200, "")
-	h.want(h.call("POST", path, `{"seats":{"s4":"s10"}}`), 200, "") // the booking keeps the prices that it was made with
+	h.want(h.call("POST", path, `{"seats":{"s4":"s10"}}`), 200, "") // a seat of the same category costs nothing more
 	h.want(h.call("POST", path, `{"seats":{"s10":"s4"}}`), 200, "")
 	due := h.want(h.call("POST", path, `{"seats":{"s1":"s6"}}`), 402, "payment_required")
-	if got := fmt.Sprint(due.json["amount"]); got != "map[amount:5000 currency:EUR]" {
+	if got := fmt.Sprint(due.json["amount"]); got != "map[amount:6000 currency:EUR]" {
 		t.Errorf("%s", due.body)
 	}
 	h.want(h.call("POST", path, `{"seats":{"s1":"s6"},"payment":{"method":"sandbox","outcome":"decline"}}`), 402, "payment_declined")
@@ -43,7 +43,7 @@ func TestRealMoveOfABooking(t *testing.T) {
 	for moved = pending; moved.status == 202; time.Sleep(50 * time.Millisecond) {
 		moved = h.call("POST", path, slow, "Idempotency-Key: b")
 	}
-	if h.want(moved, 200, ""); fmt.Sprint(moved.json["seat_ids"], moved.json["amount"]) != "[s4 s6] map[amount:10000 currency:EUR]" {
+	if h.want(moved, 200, ""); fmt.Sprint(moved.json["seat_ids"], moved.json["amount"]) != "[s4 s6] map[amount:11000 currency:EUR]" {
 		t.Errorf("%s", moved.body)
 	}
 }

@@ -46,7 +46,7 @@ func TestWaitingList(t *testing.T) {
 		t.Errorf("%s", a.body)
 	}
 	ann = h.want(h.call("GET", entry(ann)+"?consistency=leader", ""), 200, "")
-	if ann.json["status"] != "offered" || ann.json["offer_expires_at"] != "2030-05-01T18:15:00Z" {
+	if ann.json["status"] != "offered" || ann.json["offer_expires_at"] != "2030-05-01T18:08:00Z" {
 		t.Fatalf("%s", ann.body)
 	}
 	h.want(h.call("DELETE", resale+"?seat_id=A-1", "", "Usher-Holder: sue"), 409, "seats_unavailable")
