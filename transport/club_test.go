@@ -90,6 +90,20 @@ func TestPlacesInAreasFromHoldToDoor(t *testing.T) {
 	h.has(h.call("GET", "/v1/bookings?order_reference=old-1", ""), `{"area_id":"pit","quantity":3}`, `"W1":"Bob"`, `"till":"2"`)
 }
 
+// TestTheDoorSeesWhoComes: the name and the ticket type are on the ticket, in the list for the door, and in the answer to a scan.
+func TestTheDoorSeesWhoComes(t *testing.T) {
+	t.Parallel()
+	h := newClub(t)
+	h.want(h.call("PATCH", club, `{"ticket_types":{"child":{}}}`), 200, "")
+	held := h.want(h.claim(clubID, "ada", `"seats":[{"seat_id":"W2","ticket_type":"child"}]`), 201, "")
+	booking := h.want(h.call("POST", "/v1/bookings", fmt.Sprintf(`{"hold_id":%q,"payment":{"method":"sandbox"},"order_reference":"W-1","names":{"W2":"Byron"}}`, held.json["hold_id"])), 201, "")
+	const name, kind = `"name":"Byron"`, `"ticket_type":"child"`
+	tickets := h.want(h.call("GET", fmt.Sprintf("/v1/bookings/%v/tickets", booking.json["booking_id"]), ""), 200, "")
+	h.has(tickets, name, kind)
+	h.has(h.call("GET", club+"/tickets", ""), name, kind, `"order_reference":"W-1"`)
+	h.has(h.call("POST", "/v1/checkins", fmt.Sprintf(`{"ticket":%q}`, tickets.json["items"].([]any)[0].(map[string]any)["ticket"])), name, kind)
+}
+
 func TestPartyWithAWheelchairWaits(t *testing.T) {
 	t.Parallel()
 	h := newClub(t)
