@@ -1448,7 +1448,10 @@ export interface components {
 			seat_id?: string;
 			/** For one place in this area. */
 			area_id?: string;
-			status: "on_sale" | "sold" | "taken_back";
+			/**
+			 * `cancelled`: the booking was cancelled before the ticket was sold.
+			 */
+			status: "on_sale" | "sold" | "taken_back" | "cancelled";
 			amount?: components["schemas"]["Money"];
 			given_at: string;
 			/** When it was sold or taken back. */
