@@ -50,35 +50,36 @@ func (e *Engine) holdOne(ctx context.Context, ref *eventRef, r *HoldRequest, mod
 	return c.hold(ctx, []ItemRequest{it})
 }
 
-// holdItems handles a claim on several events.
-func (e *Engine) holdItems(ctx context.Context, r *HoldRequest) (Hold, error) {
+// holdItems handles a claim on several events. It also returns the events as it knew them.
+func (e *Engine) holdItems(ctx context.Context, r *HoldRequest) (Hold, []*eventRef, error) {
 	if err := r.checkItems(); err != nil {
-		return Hold{}, err
+		return Hold{}, nil, err
 	}
 	c := &claim{e: e, req: r}
 	for i := range r.Items {
 		ref, err := e.catalogue.event(ctx, r.Items[i].EventID)
 		if err != nil {
-			return Hold{}, err
+			return Hold{}, nil, err
 		}
 		for j, other := range c.refs {
 			if other == ref {
-				return Hold{}, &InvalidError{fmt.Sprintf("items[%d].event_id", i), fmt.Sprintf("is that of items[%d] as well", j)}
+				return Hold{}, nil, &InvalidError{fmt.Sprintf("items[%d].event_id", i), fmt.Sprintf("is that of items[%d] as well", j)}
 			}
 		}
 		c.refs = append(c.refs, ref)
 	}
 	if err := c.oneCurrency(); err != nil {
-		return Hold{}, err
+		return Hold{}, nil, err
 	}
 	var err error
 	if c.mode, c.routing, err = e.modes.mode(c.refs, r); err != nil {
-		return Hold{}, err
+		return Hold{}, nil, err
 	}
 	if c.routing != nil {
 		defer e.modes.latency.startTimer()()
 	}
-	return c.hold(ctx, r.Items)
+	h, err := c.hold(ctx, r.Items)
+	return h, c.refs, err
 }
 
 // hold claims the items.

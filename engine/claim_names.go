@@ -320,12 +320,28 @@ func (ref *eventRef) refusal(res *shard.Result, ids []string) error {
 	case errors.Is(res.Err, ErrPartOfWhole):
 		return &PartOfWholeError{EventID: ref.id, SeatIDs: ref.conflictIDs(res)}
 	case errors.Is(res.Err, ErrSaleOver):
-		if c, err := ref.cancellation(); err == nil && c.At != 0 {
-			return &EventCancelledError{EventID: ref.id, Reason: c.Reason}
-		}
-		return &SaleOverError{EventID: ref.id, OffsaleAt: unixMilli(ref.offsale)}
+		return ref.saleOver(res.Now)
 	}
 	return queue.AdmissionError(res.Err)
+}
+
+// saleOver says why the log found the sale over at now, in unix ms.
+func (ref *eventRef) saleOver(now int64) error {
+	c, err := ref.cancellation()
+	if unexplained := c.At == 0 && (ref.offsale == 0 || ref.offsale > now); err == nil && unexplained { // this replica is behind
+		ctx, cancel := context.WithTimeout(context.Background(), replicas.StaleWait)
+		defer cancel()
+		if ref.from.changedAtLeader(ctx, []*eventRef{ref}) {
+			if newer, err := ref.from.event(ctx, ref.id); err == nil {
+				ref = newer
+			}
+		}
+		c, err = ref.cancellation()
+	}
+	if err == nil && c.At != 0 {
+		return &EventCancelledError{EventID: ref.id, Reason: c.Reason}
+	}
+	return &SaleOverError{EventID: ref.id, OffsaleAt: unixMilli(ref.offsale)}
 }
 
 // oneUnavailable is the error for a single seat, in one piece of memory.

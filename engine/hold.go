@@ -36,7 +36,9 @@ func (e *Engine) Hold(ctx context.Context, r HoldRequest) (h Hold, err error) {
 			if err = e.refuseLost(ctx, ref, &r, mode); err == nil {
 				err = e.holdPlain(ctx, ref, &r, mode, nil, &h)
 			}
-			return h, err
+			if _, unknown := err.(*UnknownSeatError); !unknown { // holdOther asks whether the chart has grown
+				return h, err
+			}
 		}
 	}
 	other := r // the copy escapes to the heap, so that r stays on the stack
@@ -50,9 +52,16 @@ func (e *Engine) holdOther(ctx context.Context, ref *eventRef, r *HoldRequest, h
 		return err
 	}
 	if ref == nil {
-		*h, err = e.holdItems(ctx, r)
-	} else {
-		*h, err = e.holdRoutedOrAdmitted(ctx, ref, r)
+		var refs []*eventRef
+		if *h, refs, err = e.holdItems(ctx, r); err != nil && changeMayAllow(err) && e.catalogue.changedAtLeader(ctx, refs) {
+			*h, _, err = e.holdItems(ctx, r)
+		}
+		return err
+	}
+	if *h, err = e.holdRoutedOrAdmitted(ctx, ref, r); err != nil && changeMayAllow(err) && e.catalogue.changedAtLeader(ctx, []*eventRef{ref}) {
+		if ref, err = e.catalogue.event(ctx, r.EventID); err == nil {
+			*h, err = e.holdRoutedOrAdmitted(ctx, ref, r)
+		}
 	}
 	return err
 }

@@ -49,7 +49,6 @@ func (th *theatre) growChart() {
 		th.buy(grownNight, fmt.Sprint("meanwhile-", i), stallsSeat(i))
 	})
 	renamed.places[0].id = "C1-1a"
-	th.waitForAllNodes(grownNight)
 
 	after := th.event(grownNight).Seats.Total
 	need(after == before+12-rowLength, "the night had %d seats, and has %d", before, after)

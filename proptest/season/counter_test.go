@@ -101,23 +101,6 @@ func (th *theatre) change(n night, settings object) (e event) {
 	return e
 }
 
-// waitForAllNodes waits until every node knows the present settings and status of a night. Until then a node may refuse what only
-// the new settings allow.
-func (th *theatre) waitForAllNodes(n night) {
-	var newest event
-	for i := range 2 * len(th.cluster.Nodes) { // the first round finds the newest version
-		waitFor("a node to know the settings", func() (any, bool) {
-			var e event
-			th.callAt(i, "GET "+n.path()+"?consistency=linearizable", nil).into(http.StatusOK, &e)
-			if e.SettingsVersion < newest.SettingsVersion {
-				return e, false
-			}
-			newest = e
-			return e, true
-		})
-	}
-}
-
 func (th *theatre) event(n night) (e event) {
 	th.read(n.path(), &e)
 	return e

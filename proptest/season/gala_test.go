@@ -28,7 +28,6 @@ func (th *theatre) cancelGala() {
 	for _, s := range sales {
 		s.cancel()
 	}
-	th.waitForAllNodes(galaNight)
 	th.claim(galaNight, "unaware", object{"seat_ids": []string{"C1-11"}}).refused("event_cancelled")
 
 	var e event

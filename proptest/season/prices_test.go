@@ -52,7 +52,6 @@ func (th *theatre) sellToFamilies() {
 		"vouchers":           object{"FAMILY": object{"percent": 10, "uses": uses}},
 		"keep_after_decline": true,
 	})
-	th.waitForAllNodes(familyNight)
 	th.claim(familyNight, "alone", object{"seats": []object{{"seat_id": "S1-1", "ticket_type": "child"}}}).refused("tickets_missing")
 
 	var discounted atomic.Int64
