@@ -100,6 +100,7 @@ func (o *Office) BeforeClaim(now int64, event uint32) {
 func (o *Office) serveFreed(now int64) {
 	for event, ok := o.seats.TakeFreed(); ok; event, ok = o.seats.TakeFreed() {
 		if o.isAwaited(now, event) {
+			o.seats.EndLapsed(now, event) // or the search for one party would free seats for the next
 			o.serve(now, o.write(event))
 		}
 	}

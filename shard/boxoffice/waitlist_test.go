@@ -136,6 +136,18 @@ func TestSeatsGoToTheFirstPartyTheySuit(t *testing.T) {
 	}
 }
 
+// The search for the first party ends lapsed holds. What that frees is the first party's too.
+func TestPlacesOfALapsedHoldGoToTheFirstParty(t *testing.T) {
+	w := newHall(t, inventory.Rules{})
+	w.claim("eve", inventory.AreaCode(0, 3))
+	w.cancel(1)
+	first, second := w.join("ann", Wish{Quantity: 2}), w.join("ben", Wish{Quantity: 2, Category: 2})
+	w.now += 60_000
+	w.s.Advance(w.now)
+	w.cancel(3) // two seats are free, but not side by side
+	w.want("the area has room for one party", map[uint32]PartyStatus{first: PartyOffered, second: PartyWaiting})
+}
+
 func TestLapsedOfferGoesToTheNextPartyBeforeAnyClaim(t *testing.T) {
 	w := newHall(t, inventory.Rules{})
 	first, second := w.join("ann", Wish{Quantity: 1, Category: 1}), w.join("ben", Wish{Quantity: 1, Category: 1})
