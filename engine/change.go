@@ -2,7 +2,6 @@ package engine
 
 import (
 	"context"
-	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -78,24 +77,13 @@ func (e *Engine) ChangeEvent(ctx context.Context, r EventChange) (Event, error) 
 
 // tryChange changes the settings that this replica has, once it has caught up. It returns warnings about new prices.
 func (e *Engine) tryChange(ctx context.Context, r *EventChange) ([]chart.Problem, error) {
-	ref, err := e.catalogue.event(ctx, r.EventID)
+	ref, err := e.newestEvent(ctx, r.EventID)
 	if err != nil {
 		return nil, err
 	}
-	if err := e.replicas.AwaitFreshness(WithConsistency(ctx, Leader), ref.group); err != nil {
-		return nil, err
-	}
-	if ref, err = e.catalogue.event(ctx, r.EventID); err != nil {
-		return nil, err
-	}
 	cmd := &boxoffice.ChangeEvent{Event: ref.no, IfVersion: ref.version}
-	if cmd.Key, _, err = requestKey(ctx, "change", ref, r.IdempotencyKey, r.Fingerprint, fmt.Sprint(r.IfVersion)); err != nil {
+	if cmd.Key, err = officeKey(ctx, "change", ref, r.IdempotencyKey, r.Fingerprint, fmt.Sprint(r.IfVersion)); err != nil {
 		return nil, err
-	}
-	if cmd.Key.IsZero() { // if the answer is lost, a random key tells this change from another one
-		if _, err := rand.Read(cmd.Key.Hash[:]); err != nil {
-			return nil, err
-		}
 	}
 	if known, err := e.wasAnswered(ref, &cmd.Key); known || err != nil {
 		return nil, err
