@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -14,6 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
@@ -304,16 +306,11 @@ func (e *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, e
 	if err != nil {
 		return Booking{}, err
 	}
-	req, err := e.cancelRequest(ctx, ref, n, &r)
-	if err != nil {
-		return Booking{}, err
-	}
-	if err := e.replicas.AwaitCheckouts(ctx); err != nil {
-		return Booking{}, err
-	}
-	res, err := e.replicas.Propose(ctx, ref.group, req, true)
-	if err == nil {
-		err = res.Err
+	res, err := e.proposeCancel(ctx, ref, n, &r)
+	for try := 1; try < MaxSeatsPerHold && errors.Is(err, ErrBookingChanged); try++ { // another caller was first, and took the last place
+		if err = e.replicas.AwaitWrites(ctx, ref.group); err == nil {
+			res, err = e.proposeCancel(ctx, ref, n, &r)
+		}
 	}
 	if err != nil {
 		return Booking{}, err
@@ -333,10 +330,24 @@ func (e *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, e
 	return b, nil
 }
 
+// proposeCancel has the log decide a cancellation. It returns a refusal as the error.
+func (e *Engine) proposeCancel(ctx context.Context, ref *eventRef, n uint32, r *CancelRequest) (shard.Result, error) {
+	req, err := e.cancelRequest(ctx, ref, n, r)
+	if err != nil {
+		return shard.Result{}, err
+	}
+	if err := e.replicas.AwaitCheckouts(ctx); err != nil {
+		return shard.Result{}, err
+	}
+	res, err := e.replicas.Propose(ctx, ref.group, req, true)
+	return res, cmp.Or(err, res.Err)
+}
+
 // cancelRequest returns the request for the log, with the amount to refund.
 func (e *Engine) cancelRequest(ctx context.Context, ref *eventRef, n uint32, r *CancelRequest) (*propose.Request, error) {
 	cmd := &shard.CancelSeats{Event: ref.no, Booking: n}
 	fields := []string{r.BookingID}
+	var paid []boxoffice.Place
 	if len(r.SeatIDs)+len(r.Areas) > 0 {
 		if err := e.checkPartial(ctx, ref, n); err != nil {
 			return nil, err
@@ -353,8 +364,7 @@ func (e *Engine) cancelRequest(ctx context.Context, ref *eventRef, n uint32, r *
 			return nil, err
 		}
 		cmd.Seats = codes
-		paid, err := e.paidPlaces(ctx, ref, n)
-		if err != nil {
+		if paid, err = e.paidPlaces(ctx, ref, n); err != nil {
 			return nil, err
 		}
 		cmd.Refund = refundFor(paid, codes)
@@ -374,8 +384,22 @@ func (e *Engine) cancelRequest(ctx context.Context, ref *eventRef, n uint32, r *
 		}
 	}
 	req := propose.NewRequest()
+	if len(r.Areas) > 0 && differInAnArea(paid) {
+		req.Cmd.Op, req.Cmd.Office = command.OpOffice, &boxoffice.CancelPlaces{Cancel: *cmd, Has: boxoffice.SeatsOf(paid)}
+		return req, e.replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "places with different prices")
+	}
 	req.Cmd.Op, req.Cmd.CancelSeats, req.Cmd.FormerKey = command.OpCancelSeats, cmd, former
 	return req, nil
+}
+
+// differInAnArea reports whether two places of one area have cost different amounts.
+func differInAnArea(places []boxoffice.Place) bool {
+	for i := 1; i < len(places); i++ {
+		if _, ordinal, inArea := inventory.SplitCode(places[i].Seat); inArea && ordinal > 1 && places[i].Amount != places[i-1].Amount {
+			return true
+		}
+	}
+	return false
 }
 
 // checkPartial refuses to cancel only some seats of a booking over several events.

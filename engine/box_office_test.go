@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
@@ -267,5 +269,44 @@ func TestSeatForResaleStaysInTheChart(t *testing.T) {
 	var needed *engine.SeatsUnavailableError
 	if err := c.withTables("C-10"); !errors.As(err, &needed) || needed.Conflicts[0].SeatID != "C-10" {
 		t.Errorf("a chart without it: %v", err)
+	}
+}
+
+// A booking gives up the last place of an area first. Callers who cancel at the same time must not all take it for theirs.
+func TestPlacesCancelledAtOnceRefundWhatEachCost(t *testing.T) {
+	t.Parallel()
+	e, id, _ := hall(t)
+	if _, err := change(t, e, id, func(s *engine.EventSpec) {
+		s.TicketTypes = map[string]map[string]engine.Money{"child": {"standing": euros(100)}, "member": {"standing": euros(1000)}}
+	}); err != nil {
+		t.Fatal(err)
+	}
+	for range 10 {
+		h, err := e.Hold(testContext(t), engine.HoldRequest{
+			EventID: id, HolderID: "ann", Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 3}},
+			Tickets: []engine.TicketRequest{{Type: "child"}, {Type: "member"}},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		b := book(t, e, h)
+		awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
+		var callers errgroup.Group
+		for range 2 {
+			callers.Go(func() error {
+				_, err := e.CancelBooking(testContext(t), engine.CancelRequest{BookingID: b.BookingID, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}})
+				return err
+			})
+		}
+		if err := callers.Wait(); err != nil {
+			t.Fatal(err)
+		}
+		b = awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
+		if kept := b.Amount.Amount - b.Refunded.Amount; len(b.Tickets) != 1 || kept != b.Tickets[0].Price.Amount {
+			t.Fatalf("%d cents stay paid for the tickets %+v", kept, b.Tickets)
+		}
+		if _, err := e.CancelBooking(testContext(t), engine.CancelRequest{BookingID: b.BookingID}); err != nil {
+			t.Fatal(err)
+		}
 	}
 }

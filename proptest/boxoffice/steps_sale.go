@@ -214,12 +214,19 @@ func (h *House) cancel() error {
 		going, staying = h.split(b.tickets)
 		c.Seats, c.Refund = codes(going), total(going)
 	}
+	cmd := command.Command{Op: command.OpCancelSeats, CancelSeats: c}
+	if len(c.Seats) > 0 && chance.OneIn(h.Dice, 2) {
+		if _, _, err := h.expect(boxoffice.ErrBookingChanged, &boxoffice.CancelPlaces{Cancel: *c, Has: codes(staying)}); err != nil {
+			return err
+		}
+		cmd = command.Command{Op: command.OpOffice, Office: &boxoffice.CancelPlaces{Cancel: *c, Has: codes(b.tickets)}}
+	}
 	if b.tickets = staying; len(staying) == 0 && (len(c.Seats) == 0 || len(h.givenBack(n)) == 0) {
 		h.end(n)
 	} else {
 		h.Seen["some tickets cancelled"]++
 	}
-	if _, err := h.must(command.Command{Op: command.OpCancelSeats, CancelSeats: c}); err != nil {
+	if _, err := h.must(cmd); err != nil {
 		return err
 	}
 	return h.follow()

@@ -27,6 +27,7 @@ var commands = []func() Command{
 	func() Command { return new(EndEvents) },
 	func() Command { return new(ChangeChart) },
 	func() Command { return new(MoveBooking) },
+	func() Command { return new(CancelPlaces) },
 	func() Command { return new(PayOrder) },
 	func() Command { return new(ChangeOrder) },
 	func() Command { return new(ImportBookings) },

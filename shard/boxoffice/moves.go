@@ -61,7 +61,7 @@ func (x *Exchange) Seats() (free, take []uint32) {
 func (x *Exchange) fits(has []uint32) bool {
 	free, take := x.Seats()
 	kept, ok := inventory.Without(has, free)
-	return ok && slices.Equal(inventory.Union(kept, take), seatsOf(x.Places))
+	return ok && slices.Equal(inventory.Union(kept, take), SeatsOf(x.Places))
 }
 
 // MoveBooking gives a booking other seats in place of some or all that it has.
@@ -177,7 +177,7 @@ func (o *Office) refuseNewHold(e *inventory.Event, booking uint32) error {
 
 // rebook makes an exchange that fits the booking. The seats to take must be available.
 func (o *Office) rebook(now int64, event, booking uint32, x *Exchange) {
-	o.seats.Own(event).Rebook(now, booking, seatsOf(x.Places))
+	o.seats.Own(event).Rebook(now, booking, SeatsOf(x.Places))
 	f := o.write(event)
 	f.paid.setPlaces(o.gen, booking, x.Places)
 	f.orders.moveNames(o.gen, booking, x.Pairs)

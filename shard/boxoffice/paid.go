@@ -70,8 +70,8 @@ func inArea(code uint32) bool {
 	return is
 }
 
-// seatsOf returns places in the form of a list of seats; nil if places of an area are not numbered from 1.
-func seatsOf(places []Place) (codes []uint32) {
+// SeatsOf returns places in the form of a list of seats; nil if places of an area are not numbered from 1.
+func SeatsOf(places []Place) (codes []uint32) {
 	for _, p := range places {
 		area, ordinal, ok := inventory.SplitCode(p.Seat)
 		switch last := len(codes) - 1; {
@@ -194,7 +194,7 @@ func (m *paid) check(e *inventory.Event) error {
 				return fmt.Errorf("booking %d has the extra payment %d, which is for booking %d", r.Booking, extra, m.byPayment[extra])
 			}
 		}
-		if _, all := inventory.Without(seatsOf(r.Places), e.BookingSeats(r.Booking)); r.Listed && !all {
+		if _, all := inventory.Without(SeatsOf(r.Places), e.BookingSeats(r.Booking)); r.Listed && !all {
 			return fmt.Errorf("booking %d has the seats %v, and has paid for %v", r.Booking, e.BookingSeats(r.Booking), r.Places)
 		}
 	}

@@ -53,7 +53,7 @@ func (c *GiveBack) apply(o *Office, now int64, out *shard.Result) {
 		if !listed {
 			has = c.Has
 		}
-		if !slices.Equal(seatsOf(has), e.BookingSeats(c.Booking)) {
+		if !slices.Equal(SeatsOf(has), e.BookingSeats(c.Booking)) {
 			out.Err = ErrBookingChanged
 			return
 		}
@@ -129,7 +129,7 @@ func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 		open := o.read(c.Event).resale.openOf(c.Booking)
-		unsold := o.read(c.Event).resale.seatsOf(open)
+		unsold := o.read(c.Event).resale.SeatsOf(open)
 		seats := c.Seats
 		if len(seats) == 0 {
 			seats = unsold
@@ -278,8 +278,8 @@ func (t *resale) openOf(booking uint32) []uint32 {
 	return slices.DeleteFunc(slices.Clone(t.byBooking[booking]), func(n uint32) bool { return t.get(n).Status != ResaleOpen })
 }
 
-// seatsOf returns the seats of records as a booking lists them.
-func (t *resale) seatsOf(records []uint32) (codes []uint32) {
+// SeatsOf returns the seats of records as a booking lists them.
+func (t *resale) SeatsOf(records []uint32) (codes []uint32) {
 	for _, n := range records {
 		codes = inventory.Union(codes, []uint32{t.get(n).Seat})
 	}
@@ -289,7 +289,7 @@ func (t *resale) seatsOf(records []uint32) (codes []uint32) {
 // unsold returns all seats and places that their buyers can still take back, as in shard.Hold.
 func (t *resale) unsold(e *inventory.Event) (codes []uint32) {
 	for _, one := range slices.Sorted(maps.Keys(t.open)) {
-		codes = append(codes, t.seatsOf(slices.DeleteFunc(slices.Clone(t.open[one]), func(n uint32) bool {
+		codes = append(codes, t.SeatsOf(slices.DeleteFunc(slices.Clone(t.open[one]), func(n uint32) bool {
 			return e.Booking(t.get(n).Booking).State != inventory.BookingBooked
 		}))...)
 	}
