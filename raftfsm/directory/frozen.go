@@ -14,7 +14,8 @@ type Frozen struct {
 	Time   int64 // unix milliseconds of the log
 	Charts []*shard.Chart
 	Names  []ChartVersion // in order of naming
-	Events []*Listed      // in order of creation
+	Listed []*Listed      // all events, in order of creation
+	Events []*Placement   // as in Listed; nil after FreezeListed
 	Nodes  Membership
 	Era    Era
 	Keys   []*Key // in order of creation
@@ -25,9 +26,16 @@ type Frozen struct {
 
 // Freeze returns the directory's present state. Later changes do not affect it.
 func (d *Directory) Freeze() *Frozen {
+	z := d.FreezeListed()
+	z.Events = d.Placements()
+	return z
+}
+
+// FreezeListed is Freeze without a look into the archive, so that it takes no time: it leaves Frozen.Events empty.
+func (d *Directory) FreezeListed() *Frozen {
 	return &Frozen{
 		Groups: d.groups, Time: d.time, Charts: d.charts.Freeze(),
-		Names: slices.Clip(d.names), Events: slices.Clip(d.events), Nodes: d.nodes, Era: d.era,
+		Names: slices.Clip(d.names), Listed: slices.Clip(d.events), Nodes: d.nodes, Era: d.era,
 		Keys: slices.Clip(d.ring.keys), Audit: d.audit.freeze(), Keyless: d.ring.keyless,
 	}
 }

@@ -27,7 +27,7 @@ const (
 func (m *Directory) Digest() uint64 {
 	h := xxhash.New()
 	w := &entryWriter{w: h}
-	if writeDirectory(m.Dir.Freeze(), w); w.err != nil {
+	if writeDirectory(m.Dir.FreezeListed(), w); w.err != nil {
 		panic(w.err) // a *frame.ArchiveError, since a hash takes everything
 	}
 	return h.Sum64()
@@ -35,7 +35,7 @@ func (m *Directory) Digest() uint64 {
 
 func (m *Directory) Check() error { return m.Dir.Check() }
 
-func (m *Directory) Freeze() io.WriterTo { return frozenDirectory{m.Dir.Freeze()} }
+func (m *Directory) Freeze() io.WriterTo { return frozenDirectory{m.Dir.FreezeListed()} }
 
 // frozenDirectory is a directory's state that can be written as a snapshot.
 type frozenDirectory struct{ *directory.Frozen }
@@ -68,7 +68,7 @@ func writeDirectory(z *directory.Frozen, e *entryWriter) {
 	for i := range z.Names {
 		e.entry(z.Time, 0, command.Command{Op: command.OpNameChart, Name: directory.NameChart(z.Names[i])})
 	}
-	for _, l := range z.Events {
+	for _, l := range z.Listed {
 		p, err := l.Placement()
 		if err != nil {
 			e.err = err
