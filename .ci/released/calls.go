@@ -84,6 +84,7 @@ var script = []call{
 	{method: "GET", path: "/v1/keys", header: map[string]string{"Authorization": "Bearer {secret}"}}, // not for a shop
 	{method: "DELETE", path: "/v1/keys/{key_id}"},
 	{method: "GET", path: "/v1/keys"},
+	{method: "GET", path: "/v1/audit", query: "?limit=1", until: `"status"`}, // an entry gets its status after the answer
 	{method: "GET", path: "/v1/audit"},
 
 	{method: "GET", path: "/livez", operators: true},
