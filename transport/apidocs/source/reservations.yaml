@@ -499,7 +499,7 @@ components:
       additionalProperties: false
       required: [ttl_seconds]
       properties:
-        ttl_seconds: {type: integer, format: int64, minimum: 1, maximum: 3888000, description: More than 3,600 is for who runs sales.}
+        ttl_seconds: {type: integer, format: int64, minimum: 1, maximum: 3888000, description: "More than 3,600 is for who runs sales."}
         fencing_token: {type: integer, format: int64, minimum: 1, description: 'That of the hold; of several events, that of the first. This or `fencing_tokens` is needed.'}
         fencing_tokens: {$ref: '#/components/schemas/FencingTokens'}
     FencingTokens:

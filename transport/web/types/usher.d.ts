@@ -990,7 +990,7 @@ export interface components {
 			}[];
 		};
 		ExtendRequest: {
-			/** More than 3 */
+			/** More than 3,600 is for who runs sales. */
 			ttl_seconds: number;
 			/** That of the hold; of several events, that of the first. This or `fencing_tokens` is needed. */
 			fencing_token?: number;
