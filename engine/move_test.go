@@ -33,6 +33,7 @@ func TestMoveToSeatsOfTheSamePrice(t *testing.T) {
 	t.Parallel()
 	e, id, p := hall(t)
 	b := book(t, e, hold(t, e, id, "A-1", "A-2"))
+	awaitMoney(t, e, b.BookingID, engine.PaymentCaptured) // or the capture could be the newest change in the feed
 	r := engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-1": "A-2", "A-2": "A-3"}, IdempotencyKey: "one"}
 	moved, err := e.MoveBooking(testContext(t), r)
 	if err != nil || places(moved) != "[A-2 A-3]" || moved.BookingID != b.BookingID || moved.Amount.Amount != 12000 || len(moved.Tickets) != 2 {

@@ -52,6 +52,7 @@ func TestBookingsKeepTheShopsOrder(t *testing.T) {
 		}
 	}
 
+	awaitMoney(t, e, b.BookingID, engine.PaymentCaptured) // or the capture could be the newest change in the feed
 	empty, next := "", "W-5000"
 	changed, err := e.ChangeBooking(testContext(t), engine.BookingChange{
 		BookingID: b.BookingID, OrderReference: &next, Email: &empty, Names: map[string]string{"A-1": "", "A-3": "Kim"}, Metadata: map[string]any{"vip": nil, "row": 13},
