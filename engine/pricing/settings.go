@@ -68,6 +68,9 @@ func (s *Settings) OnlyByPlace() bool {
 
 // Currency returns the currency of the event's money; empty: nothing costs anything.
 func (s *Settings) Currency() string {
+	for _, m := range s.Prices { // an event has one currency, so any price tells it, and nothing need be sorted
+		return m.Currency
+	}
 	for m := range s.money() {
 		return m.Currency
 	}
