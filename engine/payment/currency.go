@@ -8,7 +8,7 @@ import (
 
 // decimals maps each current currency to its number of decimal places, as in ISO 4217's list
 // published on 17 September 2026. CLDR's numbers (golang.org/x/text has them) follow how people
-// write amounts: no decimals for rupiah or Iraqi dinar. transport/web/static/page/money.js has the
+// write amounts: no decimals for rupiah or Iraqi dinar. transport/web/static/event/money.js has the
 // same table.
 var decimals = func() map[string]int {
 	all := make(map[string]int, 165)

@@ -15,7 +15,7 @@ import (
 // currency.
 func TestPageCountsMoneyAsTheEngine(t *testing.T) {
 	t.Parallel()
-	source, err := fs.ReadFile(tree, "static/page/money.js")
+	source, err := fs.ReadFile(tree, "static/event/money.js")
 	if err != nil {
 		t.Fatal(err)
 	}

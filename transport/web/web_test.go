@@ -47,7 +47,7 @@ func TestTypes(t *testing.T) {
 		"/usher.js":       "text/javascript; charset=utf-8",
 		"/usher.d.ts":     "text/plain; charset=utf-8",
 		"/client/live.js": "text/javascript; charset=utf-8",
-		"/page/map.js":    "text/javascript; charset=utf-8",
+		"/map/map.js":     "text/javascript; charset=utf-8",
 		"/style.css":      "text/css; charset=utf-8",
 		"/icon.svg":       "image/svg+xml",
 	} {
@@ -62,7 +62,7 @@ func TestTypes(t *testing.T) {
 }
 
 func TestUnknownAndMethods(t *testing.T) {
-	for _, url := range []string{"/nothing", "/static/index.html", "/../web.go", "/page", "/page/"} {
+	for _, url := range []string{"/nothing", "/static/index.html", "/../web.go", "/map", "/map/"} {
 		if r := get(t, "GET", "http://x"+url); r.StatusCode != 404 {
 			t.Errorf("%s: %d, want 404", url, r.StatusCode)
 		}

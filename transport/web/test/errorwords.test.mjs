@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import test from 'node:test';
 import { UsherError } from '../static/client/errors.js';
-import { SENTENCES, explain } from '../static/page/errorwords.js';
+import { SENTENCES, explain } from '../static/texts/errorwords.js';
 
 const transport = new URL('../../', import.meta.url);
 
@@ -22,7 +22,7 @@ function codes() {
 test('every code of the API has a sentence for buyers', () => {
   const all = codes();
   assert.ok(all.size > 50, `only ${all.size} codes found: is the pattern right?`);
-  for (const code of all) assert.ok(SENTENCES[code], `transport has the code ${code}: say in page/errorwords.js what a buyer is to read`);
+  for (const code of all) assert.ok(SENTENCES[code], `transport has the code ${code}: say in texts/errorwords.js what a buyer is to read`);
 });
 
 test('buyers read sentences, whatever the developers are told', () => {

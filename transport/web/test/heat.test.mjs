@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { HeatMap } from '../static/client/heat.js';
 import { Live } from '../static/client/live.js';
-import { Focus } from '../static/page/focus.js';
-import { HeatLayer } from '../static/page/heatlayer.js';
-import { lookWords } from '../static/page/words.js';
+import { Focus } from '../static/map/focus.js';
+import { HeatLayer } from '../static/map/heatlayer.js';
+import { lookWords } from '../static/texts/words.js';
 import { Socket, later, snapshotFrame, until } from './encode.mjs';
 
 const EPOCH = new Array(16).fill(0xab);

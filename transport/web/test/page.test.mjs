@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { PackedMap } from '../static/client/packed.js';
-import { ACCESSIBLE, readChart } from '../static/page/chart.js';
-import { ServerClock, minutes, timeWords } from '../static/page/clock.js';
-import { contrast, inkOn, mix, parse } from '../static/page/colour.js';
-import { Grid } from '../static/page/grid.js';
-import { show, sum } from '../static/page/money.js';
-import { Seats } from '../static/page/seats.js';
-import { hull, outline } from '../static/page/shapes.js';
-import { Viewport } from '../static/page/viewport.js';
-import { eventWords, together, whenWords } from '../static/page/words.js';
+import { ACCESSIBLE, readChart } from '../static/event/chart.js';
+import { ServerClock, minutes, timeWords } from '../static/event/clock.js';
+import { contrast, inkOn, mix, parse } from '../static/map/colour.js';
+import { Grid } from '../static/map/grid.js';
+import { show, sum } from '../static/event/money.js';
+import { Seats } from '../static/event/seats.js';
+import { hull, outline } from '../static/map/shapes.js';
+import { Viewport } from '../static/map/viewport.js';
+import { eventWords, together, whenWords } from '../static/texts/words.js';
 import { random } from './encode.mjs';
 
 /** Returns a chart with two sections side by side, each with rows × seats. Seats are 10 apart. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { UsherError } from '../static/client/errors.js';
 import { OPEN, stageOf } from '../static/client/stage.js';
-import { stageWords } from '../static/page/payment.js';
+import { stageWords } from '../static/checkout/payment.js';
 import { until } from './encode.mjs';
 import { Store, fails, hold, shopper } from './shopper.mjs';
 

@@ -3,8 +3,8 @@ import test from 'node:test';
 import { UsherError } from '../static/client/errors.js';
 import { Live } from '../static/client/live.js';
 import { Queue } from '../static/client/queue.js';
-import { countdown, endWords, milestoneWords, spoken, wait } from '../static/page/queuewords.js';
-import { nightsOf } from '../static/page/waiting.js';
+import { countdown, endWords, milestoneWords, spoken, wait } from '../static/queue/queuewords.js';
+import { nightsOf } from '../static/queue/waiting.js';
 import { Socket, later, until } from './encode.mjs';
 
 class Store extends Map {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { UsherError } from '../static/client/errors.js';
-import { ServerClock } from '../static/page/clock.js';
-import { explain } from '../static/page/errorwords.js';
-import { spoken, titleWords } from '../static/page/queuewords.js';
-import { Sale, isOver } from '../static/page/sale.js';
+import { ServerClock } from '../static/event/clock.js';
+import { explain } from '../static/texts/errorwords.js';
+import { spoken, titleWords } from '../static/queue/queuewords.js';
+import { Sale, isOver } from '../static/event/sale.js';
 
 const at = (ms) => new Date(ms).toISOString();
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { expandChart } from '../static/client/chart.js';
 import { stageOf } from '../static/client/stage.js';
-import { refundOf } from '../static/page/refund.js';
-import { Settings, fateWords } from '../static/page/settings.js';
+import { refundOf } from '../static/checkout/refund.js';
+import { Settings, fateWords } from '../static/event/settings.js';
 import { EVENT, fails, hold, shopper } from './shopper.mjs';
 
 const EUR = (amount) => ({ amount, currency: 'EUR' });

@@ -1,10 +1,10 @@
 import { afterEach } from 'node:test';
 import { UsherError } from '../static/client/errors.js';
 import { PackedMap } from '../static/client/packed.js';
-import { readChart } from '../static/page/chart.js';
-import { Checkout } from '../static/page/checkout.js';
-import { ServerClock } from '../static/page/clock.js';
-import { Seats } from '../static/page/seats.js';
+import { readChart } from '../static/event/chart.js';
+import { Checkout } from '../static/checkout/checkout.js';
+import { ServerClock } from '../static/event/clock.js';
+import { Seats } from '../static/event/seats.js';
 
 export const EVENT = { event_id: 'v:2030-01-01', hold_seconds: 480, prices: { Gold: { amount: 100, currency: 'EUR' } } };
 

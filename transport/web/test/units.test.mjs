@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { readChart } from '../static/page/chart.js';
+import { readChart } from '../static/event/chart.js';
 
 /** Returns a chart with two rows of ten seats at the given distance, a standing area and a focal point. */
 function hall(distance) {

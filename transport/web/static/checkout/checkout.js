@@ -1,0 +1,398 @@
+import { UsherError } from '../client/errors.js';
+import { Bookings } from './bookings.js';
+import { Cancelling } from './cancelling.js';
+import { Choice } from './choice.js';
+import { Choosing } from './choosing.js';
+import { Held } from './held.js';
+import { Memory } from './memory.js';
+import { Paying } from './paying.js';
+import { Prices } from '../event/prices.js';
+import { Recovery } from './recovery.js';
+import { Sale } from '../event/sale.js';
+import { changeWords } from '../event/settings.js';
+import { Visitor } from '../event/visitor.js';
+import { wholeOf } from './refund.js';
+import { explain } from '../texts/errorwords.js';
+import { countWord } from '../texts/words.js';
+
+/** The most seats in one order, unless the event allows fewer, or its smallest claim or a whole table has more. */
+const MOST = 8;
+/** The longest time that a hold can be extended to, seconds. */
+const LONGEST = 3600;
+
+/** Errors after which the hold does not exist any more. */
+const OVER = new Set(['hold_expired', 'unknown_hold', 'stale_fencing_token', 'payment_declined']);
+/** Errors that the page could have foreseen, if it had the event's present settings. */
+const BY_SETTINGS = new Set(['event_cancelled', 'not_on_sale', 'claim_size', 'limit_exceeded']);
+
+/**
+ * One shopper's purchase, from choosing seats to the booking. Draws nothing.
+ *
+ *     choosing → holding → held ⇄ paying → booked      (⇄ the payment failed)
+ *        ↑___________________|_______|        ↑          (released, expired, declined)
+ *        ↑__________________________late______|          (the hold ran out before the payment was decided; or the money goes back)
+ *
+ * Reservations, payments and cancellations are stored in the browser with their idempotency key before they are sent. If an answer is
+ * lost, the next try sends the same key; after a reload, the page repeats the request by itself. So nothing is done twice, and no hold
+ * is lost. All tabs show the same hold.
+ *
+ * `choice` has what the shopper wants (`choosing` changes it), `held` has the hold, `paying` pays for it, and `cancelling`
+ * cancels what was booked. Invariant: nothing is chosen in the phases held, paying, late and booked.
+ */
+export class Checkout {
+  /**
+   * @param {object} o
+   * @param {import('../usher.js').Usher} o.usher
+   * @param {import('../client/live.js').Live} o.live
+   * @param {import('../usher.js').EventInfo} o.event
+   * @param {import('../event/chart.js').Chart} o.chart
+   * @param {import('../event/seats.js').Seats} o.seats
+   * @param {import('../event/clock.js').ServerClock} o.clock
+   * @param {string} o.holderId
+   * @param {Visitor} [o.visitor]  default: one who may do everything
+   * @param {Storage} o.session  storage of this tab
+   * @param {Storage} o.store    storage of all tabs, which outlasts them
+   * @param {() => void} o.onChange
+   * @param {() => void} [o.onDoubt]  called after something that a change of the event would explain
+   * @param {(text: string, urgent?: boolean) => void} o.announce
+   * @param {{isOpen: () => boolean, showWhyClosed: () => void, token: () => string, refused: () => void}|null} [o.admission]  only for an event with a waiting room
+   */
+  constructor(o) {
+    this.usher = o.usher;
+    this.live = o.live;
+    this.event = o.event;
+    this.chart = o.chart;
+    this.seats = o.seats;
+    this.clock = o.clock;
+    this.holderId = o.holderId;
+    this.onChange = o.onChange;
+    this.onDoubt = o.onDoubt ?? (() => {});
+    this.announce = o.announce;
+    this.admission = o.admission ?? null;
+    /** @type {"choosing"|"holding"|"held"|"paying"|"late"|"booked"} */
+    this.phase = 'choosing';
+    this.busy = false;
+    this.recovery = new Recovery(this);
+    this.memory = new Memory({ usher: o.usher, event: o.event, session: o.session, store: o.store, onHolds: () => this.recovery.look(), onTickets: () => this.#ticketsChanged() });
+    this.choice = new Choice(o.chart, o.seats, this.most);
+    this.choosing = new Choosing(this);
+    this.held = new Held({ chart: o.chart, clock: o.clock, live: o.live, memory: this.memory, onTold: (hold) => this.#applyHold(hold) });
+    this.notice = null;
+    this.paying = new Paying(this);
+    this.bookings = new Bookings(this.memory);
+    this.prices = new Prices(o.event, o.chart);
+    this.cancelling = new Cancelling(this);
+    this.visitor = o.visitor ?? new Visitor();
+    this.visitor.onEnd = () => this.#leftAlone();
+    this.sale = new Sale({ ...o, visitor: this.visitor });
+  }
+
+  /** The fewest seats and places in one order. */
+  get least() {
+    return this.event.limits?.min_per_claim ?? 1;
+  }
+
+  /** The most. */
+  get most() {
+    const { per_holder = Infinity, max_per_claim = Infinity } = this.event.limits ?? {};
+    return Math.min(per_holder, max_per_claim, this.chart.rows.reduce((n, row) => Math.max(n, row.whole ? row.count : 0), Math.max(MOST, this.least)));
+  }
+
+  /** Returns what a seat costs this shopper: as in their hold or booking, if it is there. @param {number} i @returns {import('../event/money.js').Money|undefined} */
+  priceOf(i) {
+    return this.#ownPrices().find((p) => p.seat_id === this.chart.ids[i])?.price ?? this.prices.seat(i);
+  }
+
+  /** The same for a place in an area. @param {number} k */
+  priceIn(k) {
+    return this.#ownPrices().find((p) => p.area_id === this.chart.areas[k].id)?.price ?? this.prices.area(k);
+  }
+
+  /** @returns {{seat_id?: string, area_id?: string, price?: import('../event/money.js').Money}[]} */
+  #ownPrices() {
+    return (this.phase === 'booked' ? this.booking?.tickets : this.held.hold?.price?.places) ?? [];
+  }
+
+  /** Tells the shopper what has changed about the event. @param {import('../usher.js').EventInfo} before */
+  eventChanged(before) {
+    this.choice.most = this.most;
+    if (this.sale.state === 'cancelled') {
+      this.choice.empty();
+      this.notice = null;
+      if (this.phase === 'booked') this.phase = 'choosing';
+      return this.changed(`${this.sale.title()}. ${this.sale.hint()}`, true);
+    }
+    const text = changeWords(before, this.event, Boolean(this.held.hold));
+    if (text) this.say(text, 'info');
+    else this.onChange();
+  }
+
+  get tickets() {
+    return this.bookings.tickets;
+  }
+
+  /** The booking to confirm, in the phase booked. */
+  get booking() {
+    return this.bookings.last;
+  }
+
+  /** Reports whether this shopper may hold seats now. */
+  isOpen() {
+    return this.admission === null || this.admission.isOpen();
+  }
+
+  /** @param {number} i @returns {boolean} whether changes of this seat come from this shopper */
+  isOwn(i) {
+    return this.held.seats.includes(i) || (this.phase === 'holding' && this.choice.selection.has(i)) || this.tickets.some((t) => t.seats.includes(this.chart.ids[i]));
+  }
+
+  /** @returns {Map<number, "selected"|"mine"|"booked"|"lost">} */
+  marks() {
+    const marks = new Map();
+    for (const t of this.tickets) for (const id of t.seats) marks.set(this.chart.indexOf(id), 'booked');
+    for (const i of this.choice.lost.keys()) marks.set(i, 'lost');
+    for (const i of this.choice.selection) marks.set(i, 'selected');
+    if (this.phase === 'held' || this.phase === 'paying') for (const i of this.held.seats) marks.set(i, 'mine');
+    marks.delete(-1);
+    return marks;
+  }
+
+  // ---- holding
+
+  async holdSeats() {
+    if (this.phase !== 'choosing' || this.choice.total === 0 || this.busy) return;
+    await this.#claim(this.choice.request());
+  }
+
+  /** @param {{quantity: number, category?: string, adjacent?: boolean}} best */
+  async holdBest(best) {
+    if (this.phase !== 'choosing' || this.busy) return;
+    await this.#claim({ best });
+  }
+
+  async #claim(wanted) {
+    this.choice.forget();
+    await this.#reserve(this.memory.record('reserve', { event_id: this.event.event_id, holder_id: this.holderId, ...wanted }));
+  }
+
+  async #reserve(pending) {
+    this.phase = 'holding';
+    await this.act(pending, async () => {
+      this.#take(await this.usher.reserve(pending.body, { idempotencyKey: pending.key, admissionToken: this.admission?.token() }));
+      this.announce([`Held: ${this.held.word()}.`, ...this.held.instead(), this.held.minutes()].join(' '));
+    });
+    if (this.phase === 'holding') this.#backToChoosing();
+    this.onChange();
+  }
+
+  /** Goes back to choosing. This tab has no hold any more, but another tab may have one. */
+  #backToChoosing() {
+    this.phase = 'choosing';
+    this.recovery.look();
+  }
+
+  /** Shows a hold that this browser had already. @param {import('../usher.js').Hold} hold @param {boolean} open  whether the hold or its payment can still change */
+  adopt(hold, open) {
+    if (open) this.#take(hold);
+    else this.held.show(hold);
+    if (hold.status === 'held' && !hold.payment) this.announce(`Held for you: ${this.held.word()}. ${this.held.minutes()}`);
+    else this.#applyHold(hold);
+    this.onChange();
+  }
+
+  #ticketsChanged() {
+    this.bookings.reload();
+    this.onChange();
+  }
+
+  #take(hold) {
+    this.choice.empty();
+    this.notice = null;
+    this.phase = 'held';
+    this.held.follow(hold);
+    const listed = (p) => (p.seat_id ? this.prices.seat(this.chart.indexOf(p.seat_id)) : this.prices.area(this.chart.areas.findIndex((a) => a.id === p.area_id)));
+    if (hold.price?.places.some((p) => p.price.amount !== (listed(p)?.amount ?? 0))) this.onDoubt();
+  }
+
+  /** Handles news of the hold, from the live connection or from ask(). Ignored during a request: only its answer counts then. */
+  #applyHold(hold) {
+    if (hold.hold_id !== this.held.hold?.hold_id || this.busy) return;
+    this.held.renew(hold);
+    this.paying.handleHold(hold);
+    this.onChange();
+  }
+
+  /** Called when the countdown reaches zero on this device. Asks the server, because its clock counts. */
+  async ranOut() {
+    if ((this.phase !== 'held' && this.phase !== 'paying') || this.busy) return;
+    await this.ask();
+  }
+
+  /** Fetches the state of the hold from the server. */
+  async ask() {
+    const id = this.held.hold?.hold_id;
+    if (!id) return;
+    try {
+      const hold = await this.usher.reservation(id);
+      if (this.held.hold?.hold_id === id) this.#applyHold(hold);
+    } catch (error) {
+      if (error.status === 404 && this.held.hold?.hold_id === id) this.ended(explain(new UsherError({ code: 'hold_expired' }), false));
+    }
+  }
+
+  /** Ends a hold without a booking. Its seats can be chosen again if they are still free. */
+  ended(text) {
+    this.choice.again = this.held.seats;
+    this.dropHold();
+    this.#backToChoosing();
+    this.say(text, 'warn', true);
+    this.onDoubt();
+  }
+
+  /** Forgets the hold and stops polling its payment. */
+  dropHold() {
+    this.paying.stop();
+    this.held.drop();
+  }
+
+  async extend() {
+    if (this.phase !== 'held') return; // the hold may have ended while the button was pressed; other methods check this too
+    await this.act(null, async () => {
+      const hold = await this.usher.extend(this.held.hold, Math.min(LONGEST, this.event.hold_seconds ?? 480));
+      this.held.renew(hold);
+      this.announce(`More time. ${this.held.minutes()}`);
+    });
+  }
+
+  /** Releases the hold. If a payment is under way, asks what becomes of the money. */
+  async release() {
+    const paying = this.phase === 'paying';
+    if (!paying && this.phase !== 'held') return;
+    const done = await this.act(null, async () => {
+      await this.usher.release(this.held.hold);
+      if (paying) return;
+      const what = this.held.word();
+      this.dropHold();
+      this.phase = 'choosing';
+      this.say(`Released: ${what}.`, 'info');
+    });
+    if (done && paying) await this.ask();
+    else this.recovery.look();
+  }
+
+  // ---- booking
+
+  /** @param {{method: string, outcome?: string}} payment */
+  async book(payment) {
+    if (this.phase !== 'held' || this.busy) return;
+    const { hold_id, fencing_token } = this.held.hold;
+    await this.paying.pay(this.memory.record('book', { hold_id, fencing_token, payment }));
+  }
+
+  /** Leaves a purchase whose money is being refunded, to choose other seats. */
+  leave() {
+    if (this.phase !== 'late') return;
+    this.choice.again = this.held.seats;
+    this.dropHold();
+    this.notice = null;
+    this.#backToChoosing();
+    this.onChange();
+  }
+
+  /** Goes from a booking back to choosing. */
+  chooseMore() {
+    this.#backToChoosing();
+    this.choosing.clear();
+  }
+
+  /** Cancels a part of a booking. @param {import('./refund.js').Ticket} ticket @param {import('./refund.js').Part} [part]  all of it if absent @returns {Promise<boolean>} whether the server has cancelled it */
+  cancel(ticket, part = wholeOf(ticket)) {
+    return this.cancelling.cancel(ticket, part);
+  }
+
+  // ---- after a reload
+
+  restore() {
+    return this.recovery.restore();
+  }
+
+  /** @param {import('./memory.js').Pending} pending */
+  async replay(pending) {
+    this.choice.restore(pending.body);
+    await this.#reserve(pending);
+  }
+
+  /**
+   * Runs a write. Does nothing if another one is running.
+   *
+   * @param {import('./memory.js').Pending|null} pending  its stored request
+   * @param {() => Promise<void>} fn
+   * @param {boolean} [paying]  whether the write is a payment
+   * @returns {Promise<boolean>} whether the write succeeded
+   */
+  async act(pending, fn, paying = false) {
+    if (this.busy) return false;
+    this.busy = true;
+    this.notice = null;
+    this.onChange();
+    try {
+      await fn();
+      if (pending) this.memory.deleteRequest(pending);
+      return true;
+    } catch (error) {
+      if (!(error instanceof UsherError)) throw error;
+      if (pending && error.outcome !== 'unknown') this.memory.deleteRequest(pending);
+      this.#failed(error, paying);
+      return false;
+    } finally {
+      this.busy = false;
+      this.onChange();
+    }
+  }
+
+  /** The shopper's token has ended: says what becomes of what they have. */
+  #leftAlone() {
+    const kept = {
+      held: 'Your seats stay yours until their time is up. To pay for them, open this page from the shop again.',
+      paying: 'Your payment goes on. To see how it ends, open this page from the shop again.',
+      late: 'Your payment goes on. To see how it ends, open this page from the shop again.',
+    }[this.phase] ?? (this.choice.total > 0 && this.sale.hint());
+    this.paying.stop();
+    if (kept) this.say(`Your visit from the shop has ended. ${kept}`, 'warn', true);
+    else this.changed(`${this.sale.title()}. ${this.sale.hint()}`, true);
+  }
+
+  #failed(error, paying) {
+    if (this.visitor.state === 'ended') return this.#leftAlone();
+    const text = explain(error, paying);
+    const over = OVER.has(error.code) && !error.still_held;
+    if (BY_SETTINGS.has(error.code)) this.onDoubt();
+    if (error.code.startsWith('admission_')) this.admission?.refused();
+    if (over && this.held.hold) return this.ended(text);
+    if (error.code === 'payment_in_progress' && this.held.hold) return this.paying.wait(); // by another tab, or by this one before a reload
+    if (error.code === 'seats_unavailable') return this.#conflict(error, text);
+    this.say(text, 'warn', true);
+  }
+
+  #conflict(error, text) {
+    this.choice.refused(error);
+    const gone = error.conflicts.length || error.areas.length ? text : 'There are no such seats together any more.';
+    const { total, selection, standing } = this.choice;
+    const kept = total ? ` ${countWord(selection.size, standing.total)} of your choice can still be had.` : '';
+    this.say(gone + kept, 'warn', true);
+  }
+
+  // ---- announcements
+
+  /** Announces a text and shows it in the basket. @param {string} text @param {"info"|"warn"} kind @param {boolean} [urgent] */
+  say(text, kind, urgent = false) {
+    this.notice = { kind, text };
+    this.changed(text, urgent);
+  }
+
+  /** @param {string} text @param {boolean} [urgent] */
+  changed(text, urgent) {
+    this.announce(text, urgent);
+    this.onChange();
+  }
+}

@@ -1,0 +1,86 @@
+import { stageOf } from '../client/stage.js';
+import { timeWords } from '../event/clock.js';
+import { countPlaces, placesOf } from './standing.js';
+import { countWord, together } from '../texts/words.js';
+
+/**
+ * The shopper's hold, if any: stores it, follows it and describes it.
+ * Invariant: without a hold there are no seats, no places and no watch.
+ */
+export class Held {
+  /**
+   * @param {object} o
+   * @param {import('../event/chart.js').Chart} o.chart
+   * @param {import('../event/clock.js').ServerClock} o.clock
+   * @param {import('../client/live.js').Live} o.live
+   * @param {import('./memory.js').Memory} o.memory
+   * @param {(hold: object) => void} o.onTold  called when the live connection reports the hold
+   */
+  constructor(o) {
+    this.chart = o.chart;
+    this.clock = o.clock;
+    this.live = o.live;
+    this.memory = o.memory;
+    this.onTold = o.onTold;
+    this.#none();
+  }
+
+  #none() {
+    /** @type {import('../usher.js').Hold|null} */
+    this.hold = null;
+    /** @type {number[]} */
+    this.seats = [];
+    /** @type {Map<number, number>} by area */
+    this.places = new Map();
+    this.watch = null;
+    /** @type {string|undefined} why the last payment failed, in words */
+    this.failure = undefined;
+  }
+
+  /** @param {import('../usher.js').Hold} hold */
+  follow(hold) {
+    this.show(hold);
+    this.memory.holds.add(hold);
+    this.watch ??= this.live.watchHold(hold.hold_id, this.onTold);
+  }
+
+  /** Shows a hold without following it. It may be over. @param {import('../usher.js').Hold} hold */
+  show(hold) {
+    this.renew(hold);
+    this.seats = this.chart.seatsOf(hold.seat_ids ?? []);
+    this.places = placesOf(this.chart, hold.areas);
+  }
+
+  /** Updates the fields of the same hold. @param {Partial<import('../usher.js').Hold>} hold */
+  renew(hold) {
+    this.clock.sync(hold.server_time);
+    this.hold = { ...this.hold, ...hold };
+  }
+
+  /** The stage of its payment, by the newest data from the server. */
+  get stage() {
+    return this.hold ? stageOf(this.hold) : null;
+  }
+
+  drop() {
+    this.watch?.close();
+    if (this.hold) this.memory.holds.remove(this.hold.hold_id);
+    this.#none();
+  }
+
+  /** @returns {string} e.g. `2 seats and one place` */
+  word() {
+    return countWord(this.seats.length, countPlaces(this.places));
+  }
+
+  /** @returns {string} the time left to book, as a sentence */
+  minutes() {
+    return `You have ${timeWords(this.clock.left(this.hold.expires_at))} to book.`;
+  }
+
+  /** Returns a sentence for each seat that replaced a wanted one. @returns {string[]} */
+  instead() {
+    const name = (id) => together(this.chart, this.chart.seatsOf([id])) || id;
+    return (this.hold?.substituted ?? []).map(({ wanted, got }) => `You got ${name(got)} instead of ${name(wanted)}.`);
+  }
+}

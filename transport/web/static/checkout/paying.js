@@ -1,0 +1,111 @@
+import { UsherError } from '../client/errors.js';
+import { stageOf } from '../client/stage.js';
+import { stageWords } from './payment.js';
+import { countPlaces, placesOf } from './standing.js';
+import { countWord } from '../texts/words.js';
+
+/** How often an unfinished payment is requested, besides the live messages, milliseconds. */
+const PAYING_EVERY = 2000;
+
+/** Pays for the hold, and follows the payment until its outcome is known. Invariant: the server is polled only in paying and late. */
+export class Paying {
+  /** @param {import('./checkout.js').Checkout} checkout */
+  constructor(checkout) {
+    this.checkout = checkout;
+    this.timer = null;
+    /** @type {"late"|"returning"|null} the stage that was announced last */
+    this.lateStage = null;
+  }
+
+  /** @param {import('./memory.js').Pending} pending */
+  async pay(pending) {
+    const { checkout: c } = this;
+    this.stop();
+    c.phase = 'paying';
+    const answered = await c.act(pending, async () => {
+      const booking = await c.usher.book(pending.body, { idempotencyKey: pending.key });
+      if (booking.status !== 'paying') return this.#booked(booking);
+      c.held.renew(booking);
+      this.wait();
+    }, true);
+    if (!answered && c.held.hold && c.phase === 'paying' && !this.timer) c.phase = 'held';
+    c.onChange();
+  }
+
+  /** Handles news of the hold. @param {{status: string, payment?: import('../usher.js').HoldPayment}} hold */
+  handleHold(hold) {
+    const { checkout: c } = this;
+    const stage = stageOf(hold);
+    const words = stageWords(stage, hold.payment);
+    if (stage === 'held' || stage === 'failed' || stage === 'refused') this.#none(words);
+    else if (stage === 'paying') this.wait();
+    else if (stage === 'booked') this.#bookedBy(c.held.hold, words);
+    else if (stage === 'late' || stage === 'returning') this.#late(stage, words);
+    else c.ended(words.text);
+  }
+
+  /** The seats are still held, and no payment is under way. */
+  #none(words) {
+    const { checkout: c } = this;
+    this.stop();
+    const news = c.phase !== 'held' || c.held.failure !== words?.text;
+    c.phase = 'held';
+    c.held.failure = words?.text;
+    if (words && news) c.say(words.text, words.kind, true);
+  }
+
+  /** The provider has not finished the payment. The seats stay held meanwhile. */
+  wait() {
+    this.#follow('paying', stageWords('paying'));
+  }
+
+  /** The hold is over, and its payment is not finished. @param {"late"|"returning"} stage */
+  #late(stage, words) {
+    const { checkout: c } = this;
+    if (c.phase !== 'late' || this.lateStage !== stage) c.announce(words.text, true);
+    this.lateStage = stage;
+    this.#follow('late', words);
+  }
+
+  /** Polls the hold, besides the live messages. */
+  #follow(phase, words) {
+    const { checkout: c } = this;
+    c.phase = phase;
+    c.notice = words;
+    this.stop();
+    this.timer = setTimeout(async () => {
+      await c.ask();
+      if (c.phase === phase && c.held.hold) this.#follow(phase, c.notice);
+    }, PAYING_EVERY);
+  }
+
+  /** Stops polling. */
+  stop() {
+    clearTimeout(this.timer);
+    this.timer = null;
+  }
+
+  /** Shows the booking of a hold, then fetches its other fields, which the hold does not have. */
+  async #bookedBy(hold, words) {
+    const { checkout: c } = this;
+    const { seat_ids = [], areas, payment } = hold;
+    const id = hold.booking_id ?? payment?.booking_id ?? '';
+    this.#booked({ booking_id: id, seat_ids, areas, amount: payment?.amount }, words);
+    if (!id) return;
+    try {
+      c.bookings.update(await c.usher.booking(id, { holderId: c.holderId }));
+      c.onChange();
+    } catch (error) {
+      if (!(error instanceof UsherError)) throw error; // what is shown is correct, but incomplete
+    }
+  }
+
+  #booked(booking, words = null) {
+    const { checkout: c } = this;
+    c.bookings.add(booking);
+    c.dropHold();
+    c.phase = 'booked';
+    c.notice = words;
+    c.announce([`Booked: ${countWord(booking.seat_ids.length, countPlaces(placesOf(c.chart, booking.areas)))}.`, words?.text ?? 'Enjoy the show.'].join(' '));
+  }
+}

@@ -1,0 +1,81 @@
+import { UsherError } from '../client/errors.js';
+import { OPEN, stageOf } from '../client/stage.js';
+import { explain } from '../texts/errorwords.js';
+
+/** A hold that ended longer ago than this is not mentioned any more, milliseconds. */
+const OLD_NEWS = 10 * 60_000;
+/** The wait before the server is asked again after an error, milliseconds. */
+const AGAIN = 3000;
+
+/** Finds what this buyer has already: after a reload, or in another tab. */
+export class Recovery {
+  /** @param {import('./checkout.js').Checkout} checkout */
+  constructor(checkout) {
+    this.checkout = checkout;
+    this.looking = false;
+  }
+
+  /** When the page opens: restores the hold, then repeats the newest reservation or payment that had no answer, and the cancellations. */
+  async restore() {
+    const { checkout: c } = this;
+    await this.look();
+    const { unanswered } = c.memory;
+    for (const pending of unanswered) if (c.busy || await this.#repeat(pending)) break;
+    for (const pending of unanswered) if (pending.kind === 'cancel') await c.cancelling.recover(pending);
+    c.onChange();
+  }
+
+  /** @param {import('./memory.js').Pending} pending @returns {Promise<boolean>} whether it was sent again */
+  async #repeat(pending) {
+    const { checkout: c } = this;
+    const { hold, stage } = c.held;
+    if (pending.kind === 'reserve' && !hold && !pending.replaced) {
+      await c.replay(pending);
+      return true;
+    }
+    // Only the tab in which the buyer pressed Book repeats the payment, and not after it failed. Other tabs show the button.
+    if (pending.kind !== 'book' || pending.body.hold_id !== hold?.hold_id || !c.memory.isOwn(pending)) return false;
+    if (c.phase === 'held' && stage === 'held') {
+      await c.paying.pay(pending);
+      return true;
+    }
+    c.memory.deleteRequest(pending); // the server had it: another attempt is a new payment
+    return false;
+  }
+
+  /** Looks for stored holds: when another tab has taken or ended one, and whenever this tab has none any more. */
+  async look() {
+    const { checkout: c } = this;
+    const { hold } = c.held;
+    const kept = c.memory.holds.list();
+    if (c.busy || this.looking) return;
+    if (hold) return kept.some((k) => k.hold_id === hold.hold_id) ? undefined : c.ask();
+    this.looking = true;
+    try {
+      for (const each of kept) {
+        if (c.phase !== 'choosing' || c.busy || c.held.hold) return;
+        await this.#find(each);
+      }
+    } catch (error) {
+      if (!(error instanceof UsherError)) throw error;
+      c.say(explain(error, false), 'warn');
+      if (error.retryable) setTimeout(() => this.look(), AGAIN);
+    } finally {
+      this.looking = false;
+    }
+  }
+
+  /** @param {import('../client/kept.js').KeptHold} kept */
+  async #find(kept) {
+    const { checkout: c } = this;
+    const hold = await c.usher.reservation(kept.hold_id).catch((error) => {
+      if (error.status === 404) return null;
+      throw error;
+    });
+    if (hold && (c.phase !== 'choosing' || c.busy)) return; // the buyer did something else meanwhile
+    const over = hold ? Date.parse(hold.server_time) - Date.parse(hold.expires_at) : Infinity;
+    const stage = hold && stageOf(hold);
+    if (!stage || (over > OLD_NEWS && (stage === 'expired' || stage === 'released'))) return c.memory.holds.remove(kept.hold_id);
+    c.adopt({ ...kept, ...hold }, OPEN.has(stage));
+  }
+}

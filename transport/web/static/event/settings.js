@@ -1,0 +1,55 @@
+import { whenWords } from '../texts/words.js';
+
+/** The page asks for the event's settings after 1 to 2 times this many milliseconds, at random, so that pages do not ask all at once. */
+const ASK_EVERY = 30_000;
+
+/** Keeps the page's event up to date: its date, prices and rules can change, and it can be cancelled. The live connection has only its seats. */
+export class Settings {
+  /**
+   * @param {object} o
+   * @param {import('../usher.js').Usher} o.usher
+   * @param {import('../usher.js').EventInfo} o.event  is changed in place, because all parts of the page have it
+   * @param {(before: import('../usher.js').EventInfo) => void} o.onChange
+   */
+  constructor({ usher, event, onChange }) {
+    this.usher = usher;
+    this.event = event;
+    this.onChange = onChange;
+  }
+
+  /** Asks from time to time. @param {() => boolean} wanted  whether somebody looks at the answer now */
+  follow(wanted) {
+    setTimeout(async () => {
+      if (wanted()) await this.ask();
+      this.follow(wanted);
+    }, ASK_EVERY * (1 + Math.random()));
+  }
+
+  /** Asks now. Without an answer the page goes on with what it has: the server decides about every purchase anyway. */
+  async ask() {
+    const { event } = this;
+    const now = await this.usher.event(event.event_id, { attempts: 1 }).catch(() => null);
+    const cancelled = now?.status === 'cancelled' && event.status !== 'cancelled';
+    if (!now || now.epoch !== event.epoch || !(cancelled || now.settings_version > event.settings_version)) return; // another epoch reloads the page
+    const before = { ...event };
+    for (const name of Object.keys(event)) delete event[name];
+    Object.assign(event, now);
+    this.onChange(before);
+  }
+}
+
+/** Returns what a buyer must know about a change; '' if nothing. @param {import('../usher.js').EventInfo} before @param {import('../usher.js').EventInfo} now @param {boolean} holds  whether the buyer holds seats */
+export function changeWords(before, now, holds) {
+  const differ = (...names) => names.some((name) => JSON.stringify(before[name]) !== JSON.stringify(now[name]));
+  const moved = differ('starts_at') && `This event has been moved to ${whenWords(now)}. Tickets stay valid.`;
+  const priced = differ('prices', 'seat_prices', 'fees') && `Prices have changed.${holds ? ' The seats that you hold cost what they did.' : ''}`;
+  return [moved, priced].filter(Boolean).join(' ');
+}
+
+/** Returns what follows an event's date in the page's head; '' if all is as planned. @param {import('../usher.js').EventInfo} event */
+export function fateWords(event) {
+  if (event.status === 'cancelled') return 'cancelled';
+  const [, date, ...time] = event.event_id.split(':'); // the id keeps the date that the event was created with
+  if (!event.event_date || (date === event.event_date && time.join(':') === (event.show_time ?? ''))) return '';
+  return `moved from ${whenWords({ ...event, starts_at: `${date}T${time.join(':') || '00:00'}Z`, show_time: time.join(':'), timezone: 'UTC' })}`;
+}

@@ -1,0 +1,48 @@
+import { h } from '../elements/dom.js';
+import { show } from '../event/money.js';
+
+/** The standing areas as a list: how many places are left, and buttons to choose some. Hidden if the event has none. */
+export class AreaList {
+  /**
+   * @param {HTMLElement} host
+   * @param {import('../event/chart.js').Chart} chart
+   * @param {import('../checkout/checkout.js').Checkout} checkout
+   */
+  constructor(host, chart, checkout) {
+    this.host = host;
+    this.chart = chart;
+    this.checkout = checkout;
+    this.count = new Intl.NumberFormat();
+    this.lines = chart.areas.map((_, k) => this.#line(k));
+    host.hidden = this.lines.length === 0;
+    host.replaceChildren(h('h2', { id: 'areas-title' }, 'Standing'), h('ul', {}, ...this.lines.map((l) => l.item)));
+    this.render();
+  }
+
+  #line(k) {
+    const area = this.chart.areas[k];
+    const swatch = h('span.swatch', { 'aria-hidden': 'true' });
+    swatch.style.backgroundColor = this.chart.categories[area.category]?.color ?? '';
+    const left = h('small');
+    const wanted = h('output', { 'aria-label': `Places in ${area.name}`, 'aria-live': 'polite' }, '0');
+    const button = (sign, by, what) => h('button.step', { type: 'button', 'aria-label': `${what} in ${area.name}`, onclick: () => this.checkout.choosing.addPlaces(k, by) }, sign);
+    const [fewer, more] = [button('−', -1, 'One place fewer'), button('+', 1, 'One place more')];
+    const price = h('span.price');
+    const item = h('li.area', {}, swatch, h('span.where', {}, h('strong', {}, area.name), left), price, h('span.steps', {}, fewer, wanted, more));
+    return { item, left, price, wanted, fewer, more };
+  }
+
+  render() {
+    const { choice: { standing }, phase, busy } = this.checkout;
+    this.lines.forEach((line, k) => {
+      const left = standing.left(k);
+      const n = standing.chosen.get(k) ?? 0;
+      line.left.textContent = left ? `${this.count.format(left)} left` : 'sold out';
+      line.price.textContent = show(this.checkout.prices.area(k));
+      line.wanted.textContent = String(n);
+      line.item.classList.toggle('none-left', left === 0);
+      line.fewer.disabled = busy || phase !== 'choosing' || n === 0;
+      line.more.disabled = busy || phase !== 'choosing' || n >= left;
+    });
+  }
+}

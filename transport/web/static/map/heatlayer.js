@@ -1,0 +1,54 @@
+import { mix } from './colour.js';
+
+/** The part of a category's colour that is left under the heat: enough to see the sections, too little to be mistaken for heat. */
+const FADED = 0.22;
+/** The part of the heat's colour in the fill of a seat that is not free. */
+const TAKEN = 0.6;
+
+/**
+ * How contested seats and sections are, and how that is drawn. A free seat has the colour of its class. Other seats have a shade of
+ * it under their usual mark. From afar, sections are filled with the colour of their class. Quiet ones fade.
+ */
+export class HeatLayer {
+  /** @param {import('../event/chart.js').Chart} chart */
+  constructor(chart) {
+    this.on = false;
+    this.classes = new Uint8Array(chart.n);
+    this.sections = new Uint8Array(chart.sections.length);
+  }
+
+  /** Stores new classes. @param {{classes: Uint8Array, sections: Uint8Array, changed: {seats: number[]}|null}} h @returns {number[]|null} seats that look different now; null: all may */
+  update({ classes, sections, changed }) {
+    const { length } = this.classes;
+    this.classes.set(classes.subarray(0, length));
+    this.sections.set(sections.subarray(0, this.sections.length));
+    return changed && changed.seats.filter((i) => i < length);
+  }
+
+  /** @param {number} i a seat @returns {number} its class; 0 while the heat is hidden */
+  of(i) {
+    return this.on ? this.classes[i] : 0;
+  }
+
+  /** @param {number} s a section */
+  ofSection(s) {
+    return this.on ? this.sections[s] : 0;
+  }
+
+  /** Returns the categories' colours, faded while the heat is shown. @param {import('./theme.js').Theme} theme @param {number[]} categories */
+  categories(theme, categories) {
+    return this.on ? categories.map((c) => mix(theme.ground, c, FADED)) : categories;
+  }
+
+  /** Returns the sprites' looks: for each state one a class. None while the heat is hidden. @param {import('./theme.js').Theme} theme */
+  looks(theme) {
+    if (!this.on) return [];
+    const taken = (fill, mark, shape) => theme.heat.map((colour) => ({ fill: mix(fill, colour, TAKEN), mark, shape }));
+    return [
+      ...theme.heat.map((fill) => ({ fill, shape: 'plain' })),
+      ...taken(theme.held, theme.heldInk, 'ring'),
+      ...taken(theme.booked, theme.ink, 'cross'),
+      ...taken(theme.blocked, theme.blockedInk, 'bar'),
+    ];
+  }
+}

@@ -1,0 +1,49 @@
+import { h } from '../elements/dom.js';
+
+const KEPT = 'usher.heat';
+
+/** The button that shows the heat, and the key to its colours. While it is off, the server sends no heat. */
+export class HeatSwitch {
+  /**
+   * @param {HTMLElement} host
+   * @param {object} o
+   * @param {(on: boolean) => void} o.onSwitch
+   * @param {Storage} [o.store]
+   */
+  constructor(host, { onSwitch, store }) {
+    this.onSwitch = onSwitch;
+    this.store = store;
+    this.count = new Intl.NumberFormat();
+    this.button = h('button', { type: 'button', id: 'heat', 'aria-pressed': 'false', title: 'Show where others try and look', onclick: () => this.set(!this.on) }, 'Heat');
+    this.viewers = h('span.viewers');
+    const steps = Array.from({ length: 7 }, (_, k) => h(`i.heat-${k + 1}`));
+    this.scale = h('div.heat-scale', { hidden: true }, h('span.heat-steps', { 'aria-hidden': 'true' }, ...steps), h('span', {}, 'quiet'), h('span', {}, 'contested'), this.viewers);
+    host.replaceChildren(this.button, this.scale);
+    this.on = false;
+  }
+
+  /** Restores the last setting. */
+  restore() {
+    let kept = null;
+    try {
+      kept = this.store?.getItem(KEPT);
+    } catch { /* storage is forbidden */ }
+    if (kept === 'on') this.set(true);
+  }
+
+  set(on) {
+    this.on = on;
+    this.button.setAttribute('aria-pressed', String(on));
+    this.scale.hidden = !on;
+    this.show(0);
+    try {
+      this.store?.setItem(KEPT, on ? 'on' : 'off');
+    } catch { /* storage is forbidden */ }
+    this.onSwitch(on);
+  }
+
+  /** @param {number} viewers */
+  show(viewers) {
+    this.viewers.textContent = viewers > 0 ? `${this.count.format(viewers)} looking` : '';
+  }
+}

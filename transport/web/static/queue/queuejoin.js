@@ -1,0 +1,74 @@
+import { focusAgain, h } from '../elements/dom.js';
+
+/**
+ * Returns the code in an address such as `…#invitation=CODE`; '' without one. Browsers send this part of an address to no server.
+ *
+ * @param {string} hash  of the page's address
+ */
+export function invitationIn(hash) {
+  return new URLSearchParams(hash.slice(1)).get('invitation')?.trim() ?? '';
+}
+
+/**
+ * The form before a shopper joins a queue: the code of the invitation, if only invited people may join, a tier, if the event has some, and the wanted nights of a series in order of preference. It
+ * is built once, and so keeps the shopper's input.
+ */
+export class QueueJoin {
+  /** @param {{tiers: string[], nights: {event_id: string, label: string}[], eventId: string, invited?: boolean, code?: string}} o  `code`: of the invitation, as far as it is known */
+  constructor({ tiers, nights, eventId, invited = false, code = '' }) {
+    this.tiers = tiers;
+    this.tier = '';
+    // The event of this page comes first.
+    this.nights = [...nights].sort((a, b) => Number(b.event_id === eventId) - Number(a.event_id === eventId)).map((night) => ({ ...night, wanted: true }));
+    this.code = invited && h('input', { id: 'queue-invitation', type: 'text', value: code, autocomplete: 'off', autocapitalize: 'characters', spellcheck: false, maxlength: 80 });
+    this.list = h('ol.nights');
+    this.#order();
+    this.element = h('div.wish-list', {}, this.code && this.#invitation(), this.tiers.length > 0 && this.#tierSelect(), this.nights.length > 1 && this.#nightList());
+  }
+
+  /** @returns {{tier?: string, nights?: string[], invitation?: string}} for Queue.join() */
+  wish() {
+    const nights = this.nights.filter((n) => n.wanted).map((n) => n.event_id);
+    return { ...(this.code ? { invitation: this.code.value.trim() } : {}), ...(this.tier ? { tier: this.tier } : {}), ...(this.nights.length > 1 ? { nights } : {}) };
+  }
+
+  #invitation() {
+    return h('p.pay', {}, h('label', { for: this.code.id }, 'Code of your invitation'), this.code);
+  }
+
+  #tierSelect() {
+    const option = (value, text) => h('option', { value }, text);
+    const select = h('select', { id: 'queue-tier', onchange: () => (this.tier = select.value) }, option('', 'General'), ...this.tiers.map((t) => option(t, t)));
+    return h('p.pay', {}, h('label', { for: 'queue-tier' }, 'Queue as'), select);
+  }
+
+  #nightList() {
+    return h('fieldset', {}, h('legend', {}, 'Which nights, the one you want most first'), this.list);
+  }
+
+  #order() {
+    this.list.replaceChildren(...this.nights.map((night, k) => this.#night(night, k)));
+  }
+
+  #night(night, k) {
+    const id = `night-${k}`;
+    const box = h('input', { type: 'checkbox', id, checked: night.wanted, onchange: () => this.#want(night, box) });
+    const up = h('button.step', { type: 'button', 'data-key': `up-${night.event_id}`, 'aria-label': `${night.label}: one earlier`, disabled: k === 0, onclick: () => this.#move(k) }, '↑');
+    return h('li', {}, box, h('label', { for: id }, night.label), up);
+  }
+
+  /** Keeps at least one night wanted. */
+  #want(night, box) {
+    night.wanted = box.checked || this.nights.every((n) => n === night || !n.wanted);
+    box.checked = night.wanted;
+  }
+
+  #move(k) {
+    const [night] = this.nights.splice(k, 1);
+    this.nights.splice(k - 1, 0, night);
+    this.#order();
+    // The arrow of the first night is disabled and cannot have the focus, so the checkbox gets it.
+    if (k === 1) this.list.querySelector('input')?.focus();
+    else focusAgain(this.list, `up-${night.event_id}`);
+  }
+}
