@@ -397,6 +397,11 @@ func (e *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart) (
 			return info, false, err
 		}
 	}
+	if len(c.Views) > 0 || len(c.Floors()) > 0 { // an older node refuses fields that it does not know, and could not sell the chart
+		if err := e.replicas.AwaitVersion(ctx, raftfsm.FloorsVersion, "charts with floors or views"); err != nil {
+			return info, false, err
+		}
+	}
 	if err := e.charts.Send(ctx, 0, chartstore.Pack(sum, uint32(c.Seats()), canonical)); err != nil {
 		return info, false, err
 	}

@@ -1,11 +1,13 @@
 package engine_test
 
 import (
+	"errors"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/raftfsm"
 )
 
@@ -88,6 +90,34 @@ func TestRefusedChangeTouchesNothing(t *testing.T) {
 	if ev, err = e.Event(testContext(t), ev.EventID); err != nil || ev.TicketTypes["child"]["stalls"] != euros(2000) {
 		t.Errorf("%+v, %v", ev, err)
 	}
+}
+
+// TestFloorsAndViewsWaitForNewNodes: an older node could not read such a chart.
+func TestFloorsAndViewsWaitForNewNodes(t *testing.T) {
+	t.Parallel()
+	cfg := newMembers(t, "a").config("a", 1, "a")
+	cfg.Groups = 1
+	cfg.Cluster.Reads(raftfsm.FloorsVersion - 1)
+	e, _ := open(t, cfg)
+	floored, viewed := smallChart(3), smallChart(3)
+	for i := range floored.Sections {
+		floored.Sections[i].Floor = "Ground"
+	}
+	for i := range floored.Areas {
+		floored.Areas[i].Floor = "Ground"
+	}
+	viewed.Sections[0].Rows[0].Seats[1].View = viewed.AddView("/a.jpg")
+	var all sync.WaitGroup
+	for name, c := range map[string]*chart.Chart{"floors": floored, "views": viewed} {
+		all.Go(func() {
+			_, _, err := e.PutChart(testContext(t), name, c)
+			wantErr(t, name, err, engine.ErrStarting, engine.OutcomeNotApplied)
+			if _, err := e.FindChart(testContext(t), name, ""); !errors.Is(err, engine.ErrUnknownChart) {
+				t.Errorf("%s: the chart was stored: %v", name, err)
+			}
+		})
+	}
+	all.Wait()
 }
 
 // TestNewSettingsWaitForNewNodes: an older node would sell an event as if it did not have them.

@@ -17,7 +17,7 @@ import (
 // ClusterVersion is the newest cluster version whose log entries and snapshots this program can read. The
 // directory's leader raises the cluster's own version by a log entry once all nodes can read the next one. Until
 // then no node writes what that version introduces.
-const ClusterVersion = 8
+const ClusterVersion = 9
 
 // The cluster versions that introduced something that earlier programs cannot read. Version 1 has everything up to
 // holds over several groups, version 2 membership and checksums.
@@ -31,6 +31,7 @@ const (
 	KeysVersion        = 7 // callers' keys, and what operators did
 	InvitationsVersion = 7 // waiting rooms for invited people only
 	BoxOfficeVersion   = 8 // what package boxoffice does (OpOffice, OpTerms), and events with channels (OpCreateChannels)
+	FloorsVersion      = 9 // charts with floors or views
 )
 
 // ClusterConfig configures a node of a cluster whose nodes may change.

@@ -35,6 +35,19 @@ func TestCompactChart(t *testing.T) {
 	}
 }
 
+// The client's tests read these two files, too.
+func TestCompactChartWithFloorsAndViews(t *testing.T) {
+	h := newTestServer(t, 1)
+	if a := h.call("PUT", "/v1/charts/house", readFile(t, "web/test/testdata/floors.json")); a.status != 201 || !strings.Contains(string(a.body), `"warnings":[]`) {
+		t.Fatalf("%d %s", a.status, a.body)
+	}
+	for format, file := range map[string]string{"usher": "floors.json", "compact": "floors-compact.json"} {
+		if a := h.call("GET", "/v1/charts/house?format="+format, ""); string(a.body) != readFile(t, "web/test/testdata/"+file) {
+			t.Errorf("it differs from %s:\n%s", file, a.body)
+		}
+	}
+}
+
 func TestCompactStadiumIsSmall(t *testing.T) {
 	t.Parallel()
 	h := newTestServer(t, 1)

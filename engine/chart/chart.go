@@ -19,7 +19,8 @@ type Chart struct {
 	Categories  []Category
 	Sections    []Section
 	Areas       []Area
-	FocalPoints []Point // where people look: the pitch or the stage; the best seats are near the first one
+	FocalPoints []Point  // where people look: the pitch or the stage; the best seats are near the first one
+	Views       []string // the addresses of pictures: see View
 }
 
 // Category is a price level: the seats that share a price.
@@ -30,15 +31,18 @@ type Category struct {
 
 // Section is a block of seats. X and Y are the position of its label; Layout sets them to the middle of the seats if they are nil.
 type Section struct {
-	Name string // unique in the chart
-	X, Y *float64
-	Rows []Row
+	Name  string // unique in the chart
+	X, Y  *float64
+	Rows  []Row
+	Floor string // all sections and areas of a chart name a floor, or none does
+	View  View
 }
 
 // Row is one row of a section. Its seats are in order from one end to the other.
 type Row struct {
 	Name  string // unique in its section
 	Whole bool   // all its seats are sold together: a table or a box
+	View  View
 	Seats []Seat
 }
 
@@ -51,6 +55,7 @@ type Seat struct {
 	Accessible     bool // for wheelchair users
 	Companion      bool // beside an accessible seat, for a wheelchair user's companion
 	RestrictedView bool
+	View           View
 }
 
 // Area is standing room, sold as a number of places. X and Y are its middle.
@@ -60,6 +65,7 @@ type Area struct {
 	Capacity int // people, 1…MaxCapacity
 	Category string
 	X, Y     *float64
+	Floor    string // as a section's
 }
 
 // Point is a position on the chart: X grows to the right, Y down.

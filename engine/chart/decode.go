@@ -22,6 +22,8 @@ var (
 	}
 	sectionFields = []jsonread.Field[Section]{
 		jsonread.Need("name", func(r *jsonread.Reader, s *Section) { s.Name = r.Name() }),
+		jsonread.May("floor", func(r *jsonread.Reader, s *Section) { s.Floor = r.Name() }),
+		jsonread.May("view", func(r *jsonread.Reader, s *Section) { s.View = View(r.Numbered()) }),
 		jsonread.May("x", func(r *jsonread.Reader, s *Section) { s.X = r.Number() }),
 		jsonread.May("y", func(r *jsonread.Reader, s *Section) { s.Y = r.Number() }),
 		jsonread.Need("rows", func(r *jsonread.Reader, s *Section) { s.Rows = jsonread.List(r, readRow) }),
@@ -29,6 +31,7 @@ var (
 	rowFields = []jsonread.Field[Row]{
 		jsonread.Need("name", func(r *jsonread.Reader, w *Row) { w.Name = r.Name() }),
 		jsonread.May("whole", func(r *jsonread.Reader, w *Row) { w.Whole = r.Bool() }),
+		jsonread.May("view", func(r *jsonread.Reader, w *Row) { w.View = View(r.Numbered()) }),
 		jsonread.Need("seats", func(r *jsonread.Reader, w *Row) { w.Seats = jsonread.List(r, readSeat) }),
 	}
 	seatFields = []jsonread.Field[Seat]{
@@ -40,12 +43,14 @@ var (
 		jsonread.May("accessible", func(r *jsonread.Reader, s *Seat) { s.Accessible = r.Bool() }),
 		jsonread.May("companion", func(r *jsonread.Reader, s *Seat) { s.Companion = r.Bool() }),
 		jsonread.May("restricted_view", func(r *jsonread.Reader, s *Seat) { s.RestrictedView = r.Bool() }),
+		jsonread.May("view", func(r *jsonread.Reader, s *Seat) { s.View = View(r.Numbered()) }),
 	}
 	areaFields = []jsonread.Field[Area]{
 		jsonread.Need("area_id", func(r *jsonread.Reader, a *Area) { a.AreaID = r.Text() }),
 		jsonread.Need("name", func(r *jsonread.Reader, a *Area) { a.Name = r.Text() }),
 		jsonread.Need("capacity", func(r *jsonread.Reader, a *Area) { a.Capacity = r.Whole() }),
 		jsonread.Need("category", func(r *jsonread.Reader, a *Area) { a.Category = r.Text() }),
+		jsonread.May("floor", func(r *jsonread.Reader, a *Area) { a.Floor = r.Name() }),
 		jsonread.May("x", func(r *jsonread.Reader, a *Area) { a.X = r.Number() }),
 		jsonread.May("y", func(r *jsonread.Reader, a *Area) { a.Y = r.Number() }),
 	}
@@ -80,6 +85,7 @@ func Decode(data []byte) (*Chart, error) {
 	}
 	c := new(Chart)
 	jsonread.Object(r, chartFields, c)
+	c.Views = r.Texts()
 	form := Problems(r.Problems())
 	if len(form) > 0 {
 		return nil, bad(append(form, c.ValidateBeyond(form, Place.String)...))

@@ -16,7 +16,7 @@
 //
 // A coordinate is a number without a unit. x grows to the right and y grows down, as on a screen. Imported charts keep their coordinates. Layout puts
 // neighbouring seats 10 apart and rows 16 apart, which in a stadium is about 0.5 m and 0.8 m, and the top left corner at the origin. The canonical
-// form rounds coordinates to two decimals.
+// form rounds coordinates to two decimals. Floors may lie over each other, in the same coordinates.
 //
 // The package depends on nothing but the standard library and keeps no state. A *Chart must not change while other goroutines read it. An Index is read-only.
 package chart

@@ -8,7 +8,7 @@ import (
 )
 
 // Encode returns the chart in its canonical form: usher's JSON without white space, with fields in a fixed order and coordinates rounded to two
-// decimals. Absent coordinates, false flags and an empty list of focal points are left out. Equal charts give equal bytes on every machine, and
+// decimals. Absent coordinates, floors and views, false flags and an empty list of focal points are left out. Equal charts give equal bytes on every machine, and
 // Decode(Encode(c)) encodes to the same bytes again, so the Sum of the bytes identifies the chart. The chart should be valid: a coordinate that is
 // not finite is left out, and invalid UTF-8 becomes U+FFFD.
 func (c *Chart) Encode() []byte {
@@ -16,7 +16,7 @@ func (c *Chart) Encode() []byte {
 	e.open('{')
 	e.text("name", c.Name)
 	e.list("categories", len(c.Categories), func(i int) { e.category(&c.Categories[i]) })
-	e.list("sections", len(c.Sections), func(i int) { e.section(&c.Sections[i]) })
+	e.list("sections", len(c.Sections), func(i int) { e.section(c, &c.Sections[i]) })
 	e.list("areas", len(c.Areas), func(i int) { e.area(&c.Areas[i]) })
 	if len(c.FocalPoints) > 0 {
 		e.list("focal_points", len(c.FocalPoints), func(i int) {
@@ -43,19 +43,22 @@ func (e *encoder) category(c *Category) {
 	e.text("color", c.Color)
 }
 
-func (e *encoder) section(s *Section) {
+func (e *encoder) section(c *Chart, s *Section) {
 	e.text("name", s.Name)
+	e.optional("floor", s.Floor)
+	e.optional("view", c.Address(s.View))
 	e.coordinate("x", s.X)
 	e.coordinate("y", s.Y)
 	e.list("rows", len(s.Rows), func(i int) {
 		row := &s.Rows[i]
 		e.text("name", row.Name)
 		e.mark("whole", row.Whole)
-		e.list("seats", len(row.Seats), func(k int) { e.seat(&row.Seats[k]) })
+		e.optional("view", c.Address(row.View))
+		e.list("seats", len(row.Seats), func(k int) { e.seat(c, &row.Seats[k]) })
 	})
 }
 
-func (e *encoder) seat(s *Seat) {
+func (e *encoder) seat(c *Chart, s *Seat) {
 	e.text("seat_id", s.SeatID)
 	e.text("number", s.Number)
 	e.text("category", s.Category)
@@ -64,6 +67,7 @@ func (e *encoder) seat(s *Seat) {
 	e.mark("accessible", s.Accessible)
 	e.mark("companion", s.Companion)
 	e.mark("restricted_view", s.RestrictedView)
+	e.optional("view", c.Address(s.View))
 }
 
 func (e *encoder) area(a *Area) {
@@ -72,6 +76,7 @@ func (e *encoder) area(a *Area) {
 	e.key("capacity")
 	*e = strconv.AppendInt(*e, int64(a.Capacity), 10)
 	e.text("category", a.Category)
+	e.optional("floor", a.Floor)
 	e.coordinate("x", a.X)
 	e.coordinate("y", a.Y)
 }
@@ -92,6 +97,12 @@ func (e *encoder) list(key string, n int, object func(i int)) {
 func (e *encoder) text(key, value string) {
 	e.key(key)
 	e.quote(value)
+}
+
+func (e *encoder) optional(key, value string) {
+	if value != "" {
+		e.text(key, value)
+	}
 }
 
 func (e *encoder) mark(key string, on bool) {

@@ -13,13 +13,15 @@ const (
 //
 //   - A chart without any coordinates is drawn as a stadium if the names or the number of its sections suggest one (see sides), with the rows facing a
 //     pitch in the middle. Otherwise it is drawn as a hall with the stage at the top. A missing number within a row leaves an empty place.
-//   - Sections without coordinates, in a chart where others have them, are drawn as a hall below the rest. A section in which only some seats have
+//   - Sections without coordinates, in a chart where others have them, are drawn as a hall below the rest of their floor. A section in which only some seats have
 //     coordinates is not valid and stays as it is.
-//   - Areas without coordinates stand on the pitch, or below everything else.
+//   - Areas without coordinates stand on the pitch, or below everything else on their floor.
+//   - In a hall each floor stands behind the one before it, as a balcony does, so that the distance from the stage still tells the better seat.
 //   - A section's own x and y become the middle of its seats. A chart without a focal point gets one: the middle of the pitch, the stage, or, if the
 //     seats already had coordinates, the middle of everything.
 //
-// Seats are SeatPitch apart and rows RowPitch. Sections never overlap, and no two seats that Layout places share a position. All new coordinates have two decimals.
+// Seats are SeatPitch apart and rows RowPitch. Sections of a floor never overlap, and no two seats that Layout places there share a position.
+// All new coordinates have two decimals.
 func (c *Chart) Layout() {
 	var bare []*Section
 	drawn := emptyBox()
@@ -35,9 +37,12 @@ func (c *Chart) Layout() {
 	case len(bare) > 0 && drawn.empty():
 		c.layoutAfresh(bare)
 	case len(bare) > 0:
-		p := drawHall(bare)
-		p.move(0, drawn.bottom+2*Aisle)
-		p.writePositions()
+		boundsOf := c.floorBounds()
+		for _, floor := range byFloor(bare) {
+			p := drawHall(floor)
+			p.move(0, boundsOf(floor[0].Floor).bottom+2*Aisle)
+			p.writePositions()
+		}
 	}
 	c.placeAreas()
 	c.placeLabels()
@@ -87,18 +92,22 @@ func (c *Chart) placeOnPitch(pitch box) {
 	}
 }
 
-// placeAreas puts the areas that still have no coordinates in a line below everything else.
+// placeAreas puts the areas that still have no coordinates in a line below everything else on their floor.
 func (c *Chart) placeAreas() {
 	const step = 200.0
-	all := c.bounds()
-	if all.empty() {
-		all = box{}
-	}
-	x := all.left
+	boundsOf, next := c.floorBounds(), map[string]float64{}
 	for i := range c.Areas {
 		if a := &c.Areas[i]; a.X == nil && a.Y == nil {
+			all := boundsOf(a.Floor)
+			if all.empty() {
+				all = box{}
+			}
+			x, begun := next[a.Floor]
+			if !begun {
+				x = all.left
+			}
 			a.X, a.Y = coordinates(x+step/2, all.bottom+step/2)
-			x += step
+			next[a.Floor] = x + step
 		}
 	}
 }

@@ -11,7 +11,11 @@ import (
 // such groups, the names no longer count, and the sections fill lines of similar width. The focus is the middle of the stage's edge.
 func drawHall(sections []*Section) *plan {
 	p, y := newPlan(), 0.0
-	for _, shelf := range groupSideBySide(sections) {
+	var shelves [][]*block
+	for _, floor := range byFloor(sections) {
+		shelves = append(shelves, groupSideBySide(floor)...)
+	}
+	for _, shelf := range shelves {
 		align(shelf)
 		x, deepest := -(runLength(shelf)-Aisle)/2, 0
 		for _, b := range shelf {

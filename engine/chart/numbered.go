@@ -29,7 +29,7 @@ func (g *Grown) Index() *Index {
 		x.seats[s.Number] = &Seat{SeatID: s.SeatID, Number: s.Label, Category: s.Category}
 	}
 	x.chart = &Chart{
-		Name: c.Name, FocalPoints: c.FocalPoints,
+		Name: c.Name, FocalPoints: c.FocalPoints, Views: c.Views,
 		Categories: make([]Category, len(g.Categories)), Sections: make([]Section, len(g.Sections)), Areas: make([]Area, g.Areas),
 	}
 	for n, name := range g.Categories {

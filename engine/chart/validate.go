@@ -10,7 +10,9 @@ import (
 )
 
 // Validate checks what the JSON form alone cannot ensure: ids and names are well formed and unique, every category exists, sizes are within the
-// limits, and a seat has both coordinates or none. The error is a *BadChart with one problem for each wrong seat or field, in chart order. It lists
+// limits, a seat has both coordinates or none, floors are named everywhere or nowhere, and views are addresses.
+//
+// The error is a *BadChart with one problem for each wrong seat or field, in chart order. It lists
 // the first 100,000 and counts the rest. Places are paths in usher's JSON form.
 func (c *Chart) Validate() error { return bad(c.check(Place.String, true)) }
 
@@ -25,6 +27,8 @@ func (c *Chart) check(name func(Place) string, known bool) []Problem {
 		ids:              make(map[string]Place, c.Seats()+len(c.Areas)),
 		categories:       make(map[string]Place, len(c.Categories)),
 		sections:         make(map[string]Place, len(c.Sections)),
+		views:            c.Views,
+		viewChecked:      make([]bool, len(c.Views)),
 	}
 	v.text(Place{Field: "name"}, c.Name)
 	for i := range c.Categories {
@@ -39,6 +43,7 @@ func (c *Chart) check(name func(Place) string, known bool) []Problem {
 	for i := range c.FocalPoints {
 		v.position(Place{Kind: AFocalPoint, I: i}, &c.FocalPoints[i].X, &c.FocalPoints[i].Y)
 	}
+	v.floors(c)
 	v.whole(c)
 	if v.unlisted > 0 {
 		more := fmt.Sprintf("has %d more problems, not listed", v.unlisted)
@@ -55,6 +60,8 @@ type checker struct {
 	categoriesUnread          bool // the categories could not be read
 	ids, categories, sections map[string]Place
 	hints                     map[string]string // for unknown categories: see suggestCategory
+	views                     []string
+	viewChecked               []bool
 }
 
 func (v *checker) whole(c *Chart) {
@@ -77,6 +84,7 @@ func (v *checker) category(p Place, c *Category) {
 func (v *checker) section(p Place, s *Section) {
 	v.text(p.of("name"), s.Name)
 	v.unique(p.of("name"), "section", s.Name, v.sections)
+	v.view(p, s.View)
 	v.position(p, s.X, s.Y)
 	rows, drawn := make(map[string]Place, len(s.Rows)), s.hasPositions()
 	for j := range s.Rows {
@@ -91,6 +99,7 @@ func (v *checker) section(p Place, s *Section) {
 // row checks a row's name. It may be empty, because a section's only row often has no name.
 func (v *checker) row(p Place, r *Row, rows map[string]Place) {
 	v.text(p.of("name"), r.Name)
+	v.view(p, r.View)
 	if r.Whole && len(r.Seats) > MaxWhole {
 		v.note(p.of("whole"), "has %d seats; at most %d can be sold together", len(r.Seats), MaxWhole)
 	}
@@ -106,6 +115,7 @@ func (v *checker) seat(p Place, s *Seat, drawn bool) {
 	v.id(p.of("seat_id"), s.SeatID)
 	v.text(p.of("number"), s.Number)
 	v.known(p.of("category"), s.Category)
+	v.view(p, s.View)
 	v.position(p, s.X, s.Y)
 	if drawn && s.X == nil && s.Y == nil {
 		v.note(p.of("x"), "x and y are missing: other seats of the section have them")

@@ -36,11 +36,14 @@ type compactArea struct {
 	Name     string `json:"name"`
 	Capacity int    `json:"capacity"`
 	Category string `json:"category"`
+	Floor    string `json:"floor,omitempty"`
 	compactPoint
 }
 
 type compactSection struct {
-	Name string `json:"name"`
+	Name  string `json:"name"`
+	Floor string `json:"floor,omitempty"`
+	View  string `json:"view,omitempty"`
 	compactPoint
 	Rows []compactRow `json:"rows"`
 }
@@ -48,6 +51,7 @@ type compactSection struct {
 type compactRow struct {
 	Name  string `json:"name"`
 	Whole bool   `json:"whole,omitempty"` // its seats are sold together
+	View  string `json:"view,omitempty"`
 	Count int    `json:"n"`
 	// Numbers is the first seat's number if the numbers go up by one, otherwise a list of all.
 	Numbers any `json:"numbers"`
@@ -61,11 +65,13 @@ type compactRow struct {
 	Marked map[string]int `json:"marked,omitempty"`
 	X      []int64        `json:"x,omitempty"`
 	Y      []int64        `json:"y,omitempty"`
+	// Views has the view of each seat that has one of its own, by its index in the row.
+	Views map[string]string `json:"views,omitempty"`
 }
 
 // Compact returns a chart in the compact form that the web page reads. canonical must be the chart's canonical bytes;
-// Compact panics if they are not a valid chart. The form never changes, because browsers keep it for a year and other
-// programs read it. Another form needs another name in ?format=.
+// Compact panics if they are not a valid chart. A chart's compact bytes never change, because browsers keep them for a year
+// and other programs read them. Another form needs another name in ?format=.
 func Compact(canonical []byte) []byte {
 	c, err := chart.Decode(canonical)
 	if err != nil {
@@ -78,14 +84,14 @@ func Compact(canonical []byte) []byte {
 		out.Categories = append(out.Categories, compactCategory(cat))
 	}
 	for _, s := range c.Sections {
-		section := compactSection{Name: s.Name, compactPoint: compactPoint{s.X, s.Y}, Rows: []compactRow{}}
+		section := compactSection{Name: s.Name, Floor: s.Floor, View: c.Address(s.View), compactPoint: compactPoint{s.X, s.Y}, Rows: []compactRow{}}
 		for i := range s.Rows {
-			section.Rows = append(section.Rows, compactRowOf(&s.Rows[i], places))
+			section.Rows = append(section.Rows, compactRowOf(c, &s.Rows[i], places))
 		}
 		out.Sections = append(out.Sections, section)
 	}
 	for _, a := range c.Areas {
-		out.Areas = append(out.Areas, compactArea{a.AreaID, a.Name, a.Capacity, a.Category, compactPoint{a.X, a.Y}})
+		out.Areas = append(out.Areas, compactArea{a.AreaID, a.Name, a.Capacity, a.Category, a.Floor, compactPoint{a.X, a.Y}})
 	}
 	for _, p := range c.FocalPoints {
 		out.FocalPoints = append(out.FocalPoints, compactPoint{&p.X, &p.Y})
@@ -97,8 +103,8 @@ func Compact(canonical []byte) []byte {
 	return text
 }
 
-func compactRowOf(r *chart.Row, places map[string]int) compactRow {
-	row := compactRow{Name: r.Name, Whole: r.Whole, Count: len(r.Seats)}
+func compactRowOf(c *chart.Chart, r *chart.Row, places map[string]int) compactRow {
+	row := compactRow{Name: r.Name, Whole: r.Whole, View: c.Address(r.View), Count: len(r.Seats)}
 	var numbers, ids []string
 	var categories []int
 	for i, s := range r.Seats {
@@ -108,6 +114,12 @@ func compactRowOf(r *chart.Row, places map[string]int) compactRow {
 				row.Marked = map[string]int{}
 			}
 			row.Marked[strconv.Itoa(i)] = mark
+		}
+		if s.View != 0 {
+			if row.Views == nil {
+				row.Views = map[string]string{}
+			}
+			row.Views[strconv.Itoa(i)] = c.Address(s.View)
 		}
 	}
 	row.Numbers, row.IDs, row.Category = consecutive(numbers), prefix(ids, numbers), shared(categories)

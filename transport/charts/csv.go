@@ -31,6 +31,7 @@ func readTable(data []byte, charset string) (*draft, error) {
 	in := &sheetReader{
 		table: t, chart: new(chart.Chart), warnings: t.Warnings,
 		made: map[string]int{}, numbersSeen: map[string]string{}, categories: map[string]string{}, folded: map[string]string{}, sections: map[string]int{},
+		floorAt: -1, viewAt: -1, floors: map[string]string{}, views: map[string]chart.View{},
 	}
 	if in.header() {
 		in.read()
@@ -42,6 +43,8 @@ func readTable(data []byte, charset string) (*draft, error) {
 		return nil, &chart.BadChart{Problems: in.problems}
 	}
 	in.order()
+	in.settleFloors()
+	shareViews(in.chart)
 	in.warnOfRepeated()
 	d := &draft{chart: in.chart, name: in.name, problems: in.problems, warnings: in.warnings, lines: true}
 	if in.at[colSeatID] < 0 {
@@ -56,12 +59,13 @@ type sheetReader struct {
 	chart *chart.Chart
 
 	// From the header:
-	at           [columns]int // the index of each column in a row; −1 if it does not exist
-	sectionAt    []int        // all columns that name the section
-	marksAt      []markColumn
-	width        int
-	underHeading bool // no column names the sections; headings do
-	rowInNumber  bool // no column names the rows; seat numbers include them, such as A12
+	at              [columns]int // the index of each column in a row; −1 if it does not exist
+	sectionAt       []int        // all columns that name the section
+	floorAt, viewAt int          // −1 if there is no such column
+	marksAt         []markColumn
+	width           int
+	underHeading    bool // no column names the sections; headings do
+	rowInNumber     bool // no column names the rows; seat numbers include them, such as A12
 
 	numbersSeen   map[string]string // the seats' numbers, each kept in memory only once
 	categories    map[string]string // the chart's names by the cells' texts; seats share their memory
@@ -81,6 +85,10 @@ type sheetReader struct {
 	headings      []heading         // lines without a seat since the last line with one
 	plain         [columns]string   // the last label of each column that needed no correction
 	guesses       guesses
+	floors        map[string]string     // the chart's names by their text in lower case
+	floor         string                // of the last line
+	floorless     int                   // the first line without a floor
+	views         map[string]chart.View // by their addresses
 
 	problems  []chart.Problem
 	unlisted  int // problems beyond jsonread.MaxProblems
@@ -92,6 +100,7 @@ type sheetReader struct {
 	spelled   repeated // categories that differ in letter case
 	totals    repeated // lines with totals
 	skipped   repeated // headings and remarks
+	viewless  repeated // views that are no addresses
 }
 
 type markColumn struct {
@@ -133,7 +142,7 @@ func (in *sheetReader) read() {
 
 // warnOfRepeated adds each repeated warning once.
 func (in *sheetReader) warnOfRepeated() {
-	for _, w := range []repeated{in.filled, in.unplaced, in.unnamed, in.unordered, in.spelled, in.totals, in.skipped} {
+	for _, w := range []repeated{in.filled, in.unplaced, in.unnamed, in.unordered, in.spelled, in.totals, in.skipped, in.viewless} {
 		if w.count > 1 {
 			w.text += fmt.Sprintf("; %d more like it", w.count-1)
 		}
@@ -144,8 +153,11 @@ func (in *sheetReader) warnOfRepeated() {
 }
 
 // cell returns a cell of the row, "" if the row is too short.
-func (in *sheetReader) cell(row table.Row, c column) string {
-	if at := in.at[c]; at >= 0 && at < len(row.Cells) {
+func (in *sheetReader) cell(row table.Row, c column) string { return cellAt(row, in.at[c]) }
+
+// cellAt returns the cell with this index, "" if the index is −1 or the row is too short.
+func cellAt(row table.Row, at int) string {
+	if at >= 0 && at < len(row.Cells) {
 		return row.Cells[at]
 	}
 	return ""
@@ -159,9 +171,9 @@ func (in *sheetReader) line(row table.Row) bool {
 		in.addProblem(row.Number, "is seat %d; at most %d can be sold", in.seats, chart.MaxSeats)
 		return false
 	}
-	in.enterSection(section)
+	in.enterSection(section, in.floorOf(row))
 	in.enterRow(name)
-	seat := chart.Seat{SeatID: strings.Clone(in.label(row.Number, colSeatID, in.cell(row, colSeatID))), Number: in.intern(number), Category: in.category(row)}
+	seat := chart.Seat{SeatID: strings.Clone(in.label(row.Number, colSeatID, in.cell(row, colSeatID))), Number: in.intern(number), Category: in.category(row), View: in.viewOf(row)}
 	in.mark(row, &seat)
 	if numbers == nil {
 		seat.X, seat.Y = in.coordinate(row, colX), in.coordinate(row, colY)

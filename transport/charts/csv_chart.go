@@ -42,7 +42,7 @@ func (in *sheetReader) area(row table.Row) bool {
 		return false
 	}
 	name := strings.Clone(in.sectionOf(row))
-	area := chart.Area{AreaID: strings.Clone(in.cell(row, colSeatID)), Name: name, Capacity: count, Category: in.category(row)}
+	area := chart.Area{AreaID: strings.Clone(in.cell(row, colSeatID)), Name: name, Capacity: count, Category: in.category(row), Floor: in.floorOf(row)}
 	if in.at[colSeatID] < 0 {
 		area.AreaID = in.makeID(row.Number, name)
 	}
@@ -63,7 +63,7 @@ func (in *sheetReader) intern(number string) string {
 }
 
 // enterSection makes the named section the current one, and adds it if it is new.
-func (in *sheetReader) enterSection(name string) {
+func (in *sheetReader) enterSection(name, floor string) {
 	if len(in.lines) > 0 && in.chart.Sections[in.section].Name == name {
 		return
 	}
@@ -72,7 +72,7 @@ func (in *sheetReader) enterSection(name string) {
 		name = strings.Clone(name)
 		at = len(in.chart.Sections)
 		in.sections[name] = at
-		in.chart.Sections = append(in.chart.Sections, chart.Section{Name: name})
+		in.chart.Sections = append(in.chart.Sections, chart.Section{Name: name, Floor: floor})
 		in.lines, in.rows, in.rowsApart = append(in.lines, nil), append(in.rows, map[string]int{}), append(in.rowsApart, nil)
 	}
 	in.sectionsApart = in.sectionsApart || known

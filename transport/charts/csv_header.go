@@ -31,6 +31,8 @@ func (in *sheetReader) header() bool {
 			weak = append(weak, i)
 		case known:
 			in.setMeaning(m.column, i)
+		case in.viewAt < 0 && isOneOf(viewWords, cell):
+			in.viewAt = i
 		case cell != "":
 			unread = append(unread, quote(cell))
 		}
@@ -53,6 +55,7 @@ func (in *sheetReader) header() bool {
 	if len(unread) > 0 {
 		in.warn(h.Number, "columns that Usher has no use for were not read: %s", table.List(unread))
 	}
+	in.findFloor()
 	in.checkColumns()
 	return len(in.problems) == 0
 }

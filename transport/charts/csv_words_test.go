@@ -16,7 +16,7 @@ func TestManualListsTheWords(t *testing.T) {
 	_, table, _ := strings.Cut(string(page), "| column | words in the header |")
 	table, _, _ = strings.Cut(table, "\n\n")
 	rows := regexp.MustCompile(`(?m)^\| ([^|]+) \| ([^|]+) \|$`).FindAllStringSubmatch(table, -1)
-	if len(rows) != 13 {
+	if len(rows) != 15 {
 		t.Fatalf("%d rows in the table", len(rows))
 	}
 	names := map[string]column{
@@ -24,7 +24,16 @@ func TestManualListsTheWords(t *testing.T) {
 		"last seat, of a range": colLast, "number of seats, of a range": colCount, "seat type": colKind,
 		"x and y (both or none)": colX, "accessible": colAccessible, "companion": colCompanion, "restricted view": colRestricted, "sold whole": colWhole,
 	}
+	others := map[string]map[string]bool{"[floor](#floors-and-views), beside a section": floorWords, "[view](#floors-and-views)": viewWords}
 	for _, row := range rows {
+		if words := others[row[1]]; words != nil {
+			for _, w := range regexp.MustCompile(`[,;] `).Split(row[2], -1) {
+				if !words[word(w)] {
+					t.Errorf("%s: %q is not understood", row[1], w)
+				}
+			}
+			continue
+		}
 		want, known := names[row[1]]
 		if !known {
 			t.Errorf("a column %q", row[1])

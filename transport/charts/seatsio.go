@@ -19,6 +19,7 @@ type (
 	// sioSub is the content of a floor or section. Its coordinates are relative to the section's top left corner.
 	sioSub struct {
 		path                  string
+		name, shown           string // of a floor
 		height                float64
 		rows, tables, singles []sioRow // singles: booths, each as a row of one
 		areas                 []sioArea
@@ -29,6 +30,7 @@ type (
 		path            string
 		label, category string
 		shown, entrance string
+		pictured        bool // it has a viewFromYourSeatImage
 		topLeft         position
 		sub             sioSub
 	}
@@ -48,7 +50,7 @@ type (
 		x, y                            *float64
 		accessible, companion, obscured bool
 		entrance                        string
-		marks                           []string // other marks that are set, by their names in the document
+		marks                           []string // other marks that are set, and its picture, by their names in the document
 	}
 	sioArea struct {
 		path            string
@@ -60,6 +62,10 @@ type (
 		center          position
 	}
 )
+
+// sioView is the field with the picture of a section or seat. It is null in the charts of those tests, so
+// Usher does not know how to read an address from it.
+const sioView = "viewFromYourSeatImage"
 
 var (
 	sioChartFields = []jsonread.Field[sioChart]{
@@ -106,6 +112,7 @@ var (
 		jsonread.May("companionSeat", func(r *jsonread.Reader, s *sioSeat) { s.companion = r.Bool() }),
 		jsonread.May("restrictedView", func(r *jsonread.Reader, s *sioSeat) { s.obscured = r.Bool() }),
 		jsonread.May("entrance", func(r *jsonread.Reader, s *sioSeat) { s.entrance = readText(r) }),
+		jsonread.May(sioView, func(r *jsonread.Reader, s *sioSeat) { r.Skip(); s.marks = append(s.marks, sioView) }),
 	}, sioMarks("semiAmbulatorySeat", "liftUpArmrests", "hearingImpaired", "signLanguageInterpretation", "plusSize")...)
 	sioAreaFields = []jsonread.Field[sioArea]{
 		jsonread.Need("label", func(r *jsonread.Reader, a *sioArea) { a.label = readText(r) }),
@@ -156,6 +163,8 @@ func readInner[T any](r *jsonread.Reader, one func(*jsonread.Reader, *T)) (list 
 func readSioSub(r *jsonread.Reader, s *sioSub) {
 	s.path = r.Where()
 	jsonread.Object(r, []jsonread.Field[sioSub]{
+		jsonread.May("floorName", func(r *jsonread.Reader, s *sioSub) { s.name = readText(r) }),
+		jsonread.May("floorDisplayName", func(r *jsonread.Reader, s *sioSub) { s.shown = readText(r) }),
 		jsonread.May("height", func(r *jsonread.Reader, s *sioSub) { s.height = orZero(r.Number()) }),
 		jsonread.May("rows", func(r *jsonread.Reader, s *sioSub) { s.rows = jsonread.List(r, readSioRow) }),
 		jsonread.May("tables", func(r *jsonread.Reader, s *sioSub) { s.tables = jsonread.List(r, readSioRow) }),
@@ -174,6 +183,7 @@ func readSioSection(r *jsonread.Reader, s *sioSection) {
 		jsonread.May("entrance", func(r *jsonread.Reader, s *sioSection) { s.entrance = readText(r) }),
 		jsonread.May("categoryKey", func(r *jsonread.Reader, s *sioSection) { s.category = readText(r) }),
 		jsonread.May("topLeft", func(r *jsonread.Reader, s *sioSection) { s.topLeft = readPosition(r) }),
+		jsonread.May(sioView, func(r *jsonread.Reader, s *sioSection) { r.Skip(); s.pictured = true }),
 		jsonread.May("subChart", func(r *jsonread.Reader, s *sioSection) { readSioSub(r, &s.sub) }),
 	}, s)
 }

@@ -2,6 +2,7 @@ package charts
 
 import (
 	"cmp"
+	"strconv"
 	"unicode/utf8"
 
 	"github.com/usherhq/usher/engine/chart"
@@ -12,8 +13,8 @@ import (
 //
 // Sections keep their labels. A section within another is called "outer-inner". Rows outside all sections go to the
 // section that they name themselves, otherwise to one called "Main". A table becomes a row of its chairs, and a booth a
-// row of one seat. The coordinates of a section's content are moved by its top left corner. Several floors are drawn
-// one below the other. A seat has its own category, otherwise its row's, otherwise its section's. A seat is accessible
+// row of one seat. The coordinates of a section's content are moved by its top left corner. Several floors keep
+// their names, and lie one below the other. A seat has its own category, otherwise its row's, otherwise its section's. A seat is accessible
 // if it or its category is.
 //
 // seat_id is the name by which seats.io knows the object: the labels of section (if any), row and seat, as seatID joins
@@ -30,8 +31,13 @@ func readSeatsio(data []byte) (*draft, error) {
 	b := newSioBuilder(&doc)
 	y := 0.0
 	const betweenFloors = 100.0
+	names := rowNames{}
 	for i := range doc.floors {
-		b.sub(&doc.floors[i], sioPlace{y: y})
+		at := sioPlace{y: y}
+		if f := &doc.floors[i]; len(doc.floors) > 1 {
+			at.floor = names.makeUnique(cmp.Or(f.shown, f.name, strconv.Itoa(i+1)))
+		}
+		b.sub(&doc.floors[i], at)
 		y += doc.floors[i].height + betweenFloors
 	}
 	for _, z := range doc.zones {
@@ -49,17 +55,18 @@ type sioBuilder struct {
 	chart      *chart.Chart
 	from       *origin
 	categories map[string]sioCategory // by key
-	sections   map[string]int         // by path and label, so that two sections with the same label stay two
+	sections   map[string]int         // by floor, path and label, so that two sections with the same label stay two
 	labels     []string               // of the sections
 	rows       rowCollectors
 	left       leftOut
 	problems   []chart.Problem
 }
 
-// sioPlace is where a sub-chart belongs: the label of its section ("" for none), the text shown for it, its path and
+// sioPlace is where a sub-chart belongs: the label of its section ("" for none), the text shown for it, its floor, path and
 // category, and the offset of its coordinates.
 type sioPlace struct {
 	section, shown string
+	floor          string
 	path, category string
 	x, y           float64
 }
@@ -107,7 +114,7 @@ func (b *sioBuilder) sub(s *sioSub, at sioPlace) {
 func (b *sioBuilder) section(s *sioSection, at sioPlace) {
 	inner := sioPlace{
 		section: s.label, shown: cmp.Or(s.shown, s.label), path: s.path, category: cmp.Or(s.category, at.category),
-		x: at.x + s.topLeft.x, y: at.y + s.topLeft.y,
+		floor: at.floor, x: at.x + s.topLeft.x, y: at.y + s.topLeft.y,
 	}
 	if at.section != "" {
 		inner.section, inner.shown = within(at.section, inner.section), within(at.shown, inner.shown)
@@ -115,9 +122,14 @@ func (b *sioBuilder) section(s *sioSection, at sioPlace) {
 	if s.entrance != "" {
 		b.left.note("entrance", s.path, noPlace)
 	}
+	if s.pictured {
+		b.left.note(sioView, s.path, noView)
+	}
 	s.sub.focus = position{} // only the focal point of the floor itself counts
 	b.sub(&s.sub, inner)
 }
+
+const noView = `is left out: Usher does not read seats.io's pictures. In Usher's own JSON, "view" takes the address of one`
 
 // within returns the name of a section inside another. An outer name that is already too long, and will be refused, is
 // returned unchanged.
@@ -145,7 +157,11 @@ func (b *sioBuilder) row(w *sioRow, at sioPlace) {
 			Accessible: s.accessible || category.accessible && !s.companion, Companion: s.companion, RestrictedView: s.obscured,
 		}
 		for _, mark := range s.marks {
-			b.left.note(mark, element(w.path+".seats", k), noPlace)
+			problem := noPlace
+			if mark == sioView {
+				problem = noView
+			}
+			b.left.note(mark, element(w.path+".seats", k), problem)
 		}
 		if s.entrance != "" {
 			b.left.note("entrance", element(w.path+".seats", k), noPlace)
@@ -178,11 +194,12 @@ func (at sioPlace) ofRow(w *sioRow) sioPlace {
 
 func (b *sioBuilder) addRow(at sioPlace, row chart.Row, from rowPart) {
 	label := cmp.Or(at.section, "Main")
-	i, known := b.sections[at.path+"\x00"+label]
+	key := at.floor + "\x00" + at.path + "\x00" + label
+	i, known := b.sections[key]
 	if !known {
 		i = len(b.chart.Sections)
-		b.sections[at.path+"\x00"+label] = i
-		b.chart.Sections = append(b.chart.Sections, chart.Section{Name: cmp.Or(at.shown, label)})
+		b.sections[key] = i
+		b.chart.Sections = append(b.chart.Sections, chart.Section{Name: cmp.Or(at.shown, label), Floor: at.floor})
 		b.labels = append(b.labels, label)
 		b.from.sections = append(b.from.sections, originSection{path: cmp.Or(at.path, from.path)}) // the row's path is for a section that only its rows name
 		b.rows = append(b.rows, rowCollector{})
@@ -190,15 +207,21 @@ func (b *sioBuilder) addRow(at sioPlace, row chart.Row, from rowPart) {
 	b.rows[i].add(&b.chart.Sections[i], &b.from.sections[i], row, from)
 }
 
-// tellSectionsApart adds the label to the name of each section that is displayed like another.
+// tellSectionsApart adds the label to the name of each section that is displayed like another, and then the floor if
+// that is not enough: each floor may have a section "Main".
 func (b *sioBuilder) tellSectionsApart() {
+	b.addToEqualNames(func(i int) string { return b.labels[i] })
+	b.addToEqualNames(func(i int) string { return b.chart.Sections[i].Floor })
+}
+
+func (b *sioBuilder) addToEqualNames(textOf func(section int) string) {
 	times := map[string]int{}
 	for _, s := range b.chart.Sections {
 		times[s.Name]++
 	}
 	for i := range b.chart.Sections {
-		if s := &b.chart.Sections[i]; times[s.Name] > 1 && s.Name != b.labels[i] {
-			s.Name += " (" + b.labels[i] + ")"
+		if s, text := &b.chart.Sections[i], textOf(i); times[s.Name] > 1 && text != "" && text != s.Name {
+			s.Name += " (" + text + ")"
 		}
 	}
 }
@@ -211,7 +234,7 @@ func (b *sioBuilder) area(a *sioArea, at sioPlace) {
 	if a.accessible || category.accessible {
 		b.left.note("accessible", a.path, noPlace)
 	}
-	area := chart.Area{AreaID: seatID(at.section, a.label), Name: cmp.Or(a.shown, a.label), Capacity: a.capacity, Category: category.label}
+	area := chart.Area{AreaID: seatID(at.section, a.label), Name: cmp.Or(a.shown, a.label), Capacity: a.capacity, Category: category.label, Floor: at.floor}
 	if a.center.given {
 		area.X, area.Y = pointers(a.center.x+at.x, a.center.y+at.y)
 	}

@@ -41,6 +41,7 @@ func (d *draft) allWarnings() []chart.Problem {
 	}
 	w.categories(d.chart)
 	w.sections(d.chart)
+	w.floors(d.chart)
 	for i := range d.chart.Sections {
 		w.rows(i, &d.chart.Sections[i])
 	}
@@ -74,6 +75,16 @@ func (w *warner) sections(c *chart.Chart) {
 	}
 }
 
+// floors warns of floors that are probably one, written in two ways.
+func (w *warner) floors(c *chart.Chart) {
+	first, floors := sameText{}, c.Floors()
+	for i, name := range floors {
+		if j, ok := first.addText(name, i); ok {
+			w.warn(chart.Place{}, "floor %q differs from %q in white space, letter case or punctuation only: the seat map shows them apart", name, floors[j])
+		}
+	}
+}
+
 // rows warns of rows and seats that tickets cannot distinguish.
 func (w *warner) rows(i int, s *chart.Section) {
 	rows, numbers := sameText{}, sameText{}
@@ -101,10 +112,15 @@ func (w *warner) rows(i int, s *chart.Section) {
 	}
 }
 
-// positions warns of seats that hide each other in the picture.
+// positions warns of seats that hide each other in the picture. Seats on different floors do not.
 func (w *warner) positions(c *chart.Chart) {
-	at := map[chart.Point]chart.Place{}
+	floors := map[string]map[chart.Point]chart.Place{}
 	for i := range c.Sections {
+		at := floors[c.Sections[i].Floor]
+		if at == nil {
+			at = map[chart.Point]chart.Place{}
+			floors[c.Sections[i].Floor] = at
+		}
 		for j := range c.Sections[i].Rows {
 			for k, s := range c.Sections[i].Rows[j].Seats {
 				if s.X == nil {

@@ -28,7 +28,9 @@ type Reader struct {
 	elements int
 	problems []Problem
 	unlisted int
-	lastText string // the last result of Shared
+	lastText string            // the last result of Shared
+	texts    []string          // those of Numbered
+	numbers  map[string]uint32 // of each of texts
 	lenient  bool
 }
 

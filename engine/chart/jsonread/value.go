@@ -41,6 +41,22 @@ func plain(s string) bool {
 	return true
 }
 
+// Numbered reads a string and returns its number in Texts, counted from 1. Equal strings have the same number. The empty one has 0.
+func (r *Reader) Numbered() uint32 {
+	text := r.Text()
+	if text != "" && r.numbers[text] == 0 {
+		if r.numbers == nil {
+			r.numbers = map[string]uint32{}
+		}
+		r.texts = append(r.texts, text)
+		r.numbers[text] = uint32(len(r.texts))
+	}
+	return r.numbers[text]
+}
+
+// Texts returns the strings that Numbered has read, in the order of their numbers.
+func (r *Reader) Texts() []string { return r.texts }
+
 // Label is Name for values that often repeat the one before, like Shared.
 func (r *Reader) Label() string {
 	if r.next() == '"' {

@@ -16,20 +16,34 @@ type neighbourSearch struct {
 	size     uint32
 	max      int
 	category string
+	floor    string
 	x, y     float64     // centre of the wanted seats
 	found    []seatGroup // nearest first, at most max
 }
 
 type seatGroup struct {
-	first    uint32
-	distance float64 // squared distance between its centre and that of the wanted seats
+	first      uint32
+	distance   float64 // squared distance between its centre and that of the wanted seats
+	otherFloor bool
+}
+
+// compare orders groups from near to far. Another floor is farther than any seat of the wanted one, although it may lie right above.
+func (g seatGroup) compare(h seatGroup) int {
+	switch {
+	case g.otherFloor == h.otherFloor:
+		return cmp.Compare(g.distance, h.distance)
+	case g.otherFloor:
+		return 1
+	}
+	return -1
 }
 
 // Neighbours returns the first seats of up to max groups, each of as many free seats as are wanted: side by side in one row,
-// and of the category of the first wanted seat. The nearest groups come first. apart says of each seat whether it is not
+// and of the category of the first wanted seat. The nearest groups come first, and those of other floors last.
+// apart says of each seat whether it is not
 // adjacent to the one before it.
 func Neighbours(x *chart.Index, apart []bool, free func(seat uint32) bool, wanted []uint32, max int) (first []uint32) {
-	s := &neighbourSearch{chart: x, free: free, apart: apart, size: uint32(len(wanted)), max: max, category: x.Category(wanted[0])}
+	s := &neighbourSearch{chart: x, free: free, apart: apart, size: uint32(len(wanted)), max: max, category: x.Category(wanted[0]), floor: x.Floor(wanted[0])}
 	for _, i := range wanted {
 		x, y := place(s.chart, i)
 		s.x, s.y = s.x+x/float64(len(wanted)), s.y+y/float64(len(wanted))
@@ -54,7 +68,7 @@ func (s *neighbourSearch) run() []seatGroup {
 
 // row searches seats from…to-1, which are one row in order. The seats of a whole table are side by side wherever they stand.
 func (s *neighbourSearch) row(from, to uint32, whole bool) {
-	together := uint32(0)
+	together, otherFloor := uint32(0), s.chart.Floor(from) != s.floor
 	for i := from; i < to; i++ {
 		if !s.free(i) || s.chart.Category(i) != s.category {
 			together = 0
@@ -66,19 +80,19 @@ func (s *neighbourSearch) row(from, to uint32, whole bool) {
 		if together++; together < s.size {
 			continue
 		}
-		g := s.group(i + 1 - s.size)
-		if len(s.found) == s.max && g.distance >= s.found[s.max-1].distance {
+		g := s.group(i+1-s.size, otherFloor)
+		if len(s.found) == s.max && g.compare(s.found[s.max-1]) >= 0 {
 			continue
 		}
 		s.keep(g)
 	}
 }
 
-func (s *neighbourSearch) group(first uint32) seatGroup {
+func (s *neighbourSearch) group(first uint32, otherFloor bool) seatGroup {
 	ax, ay := place(s.chart, first)
 	bx, by := place(s.chart, first+s.size-1)
 	dx, dy := (ax+bx)/2-s.x, (ay+by)/2-s.y
-	return seatGroup{first, dx*dx + dy*dy}
+	return seatGroup{first, dx*dx + dy*dy, otherFloor}
 }
 
 // keep adds a group, unless it overlaps one that is at least as near, and drops the farther groups that it
@@ -92,7 +106,7 @@ func (s *neighbourSearch) keep(g seatGroup) {
 	}
 	s.found = append(slices.DeleteFunc(s.found, overlaps), g)
 	slices.SortFunc(s.found, func(a, b seatGroup) int {
-		return cmp.Or(cmp.Compare(a.distance, b.distance), cmp.Compare(a.first, b.first))
+		return cmp.Or(a.compare(b), cmp.Compare(a.first, b.first))
 	})
 	s.found = s.found[:min(len(s.found), s.max)]
 }

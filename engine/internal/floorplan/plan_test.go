@@ -128,3 +128,17 @@ func TestPlanOfTheRealStadium(t *testing.T) {
 		t.Errorf("%d bytes", len(doc))
 	}
 }
+
+func TestNeighboursOfTheSameFloorComeFirst(t *testing.T) {
+	row := func(seats ...chart.Seat) []chart.Row { return []chart.Row{{Seats: seats}} }
+	x := chart.NewIndex(&chart.Chart{Sections: []chart.Section{
+		{Name: "above", Floor: "2", Rows: row(seatAt("over", "c", 0, 0))},
+		{Name: "below", Floor: "1", Rows: row(seatAt("wanted", "c", 0, 0), seatAt("far", "c", 500, 0))},
+	}})
+	free := func(seat uint32) bool { return seat != 1 }
+	for most, want := range map[int][]uint32{1: {2}, 2: {2, 0}} {
+		if got := Neighbours(x, x.Apart(), free, []uint32{1}, most); !slices.Equal(got, want) {
+			t.Errorf("seats %v, want %v", got, want)
+		}
+	}
+}

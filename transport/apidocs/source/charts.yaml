@@ -230,6 +230,8 @@ components:
 
         Names have at most 128 characters. When a chart is stored, names of sections, rows and seats may also be numbers: 14
         becomes `"14"`.
+
+        A chart can have [floors, and views from its seats](/docs/CHARTS#floors-and-views).
       properties:
         name: {type: string}
         categories:
@@ -264,6 +266,8 @@ components:
       required: [name, rows]
       properties:
         name: {type: string, description: Unique in the chart.}
+        floor: {type: string, description: 'The name of its floor. All sections and areas of a chart have one, or none has. Floors may lie over each other.'}
+        view: {type: string, description: 'The address of a picture of what people see from here: `https://…`, `http://…`, or a path on the origin of the page, `/…`. At most 512 bytes. Usher never fetches it.'}
         x: {type: number, description: "Where its name stands. Default: the middle of its seats."}
         y: {type: number}
         rows:
@@ -275,6 +279,7 @@ components:
             properties:
               name: {type: string, description: Unique in the section. It may be empty.}
               whole: {type: boolean, description: 'The seats are sold only together: a table, or a box of at most 1,000 seats. Absent when false.'}
+              view: {type: string, description: "In place of its section's."}
               seats:
                 type: array
                 description: From one end of the row to the other.
@@ -292,6 +297,7 @@ components:
         accessible: {type: boolean, description: For a wheelchair. These marks are absent when false.}
         companion: {type: boolean, description: Beside an accessible seat.}
         restricted_view: {type: boolean}
+        view: {type: string, description: "In place of its row's and its section's."}
     ChartArea:
       type: object
       additionalProperties: false
@@ -301,13 +307,14 @@ components:
         name: {type: string}
         category: {type: string, description: One of `categories`.}
         capacity: {type: integer, format: int64, minimum: 1, maximum: 1000000, description: People.}
+        floor: {type: string, description: "As a section's."}
         x: {type: number, description: Its middle.}
         y: {type: number}
     CompactChart:
       type: object
       description: |
         A chart in which the values that the seats of a row share stand once. `expandChart` in `/client/chart.js` of a
-        running server makes it a [Chart](/docs/api/charts#chart). This form will not change, so caches may keep it, too.
+        running server makes it a [Chart](/docs/api/charts#chart). A chart's bytes in this form will not change, so caches may keep it, too.
       required: [name, categories, sections, areas]
       properties:
         name: {type: string}
@@ -320,6 +327,8 @@ components:
             required: [name, rows]
             properties:
               name: {type: string}
+              floor: {type: string}
+              view: {type: string}
               x: {type: number}
               y: {type: number}
               rows: {type: array, items: {$ref: '#/components/schemas/CompactRow'}}
@@ -335,6 +344,7 @@ components:
       properties:
         name: {type: string}
         whole: {type: boolean, description: Its seats are sold only together.}
+        view: {type: string}
         n: {type: integer, format: int64, description: How many seats it has.}
         numbers:
           description: "The first seat's number, if the others count on from it. Otherwise all numbers."
@@ -363,6 +373,10 @@ components:
           type: array
           description: Likewise.
           items: {type: integer, format: int64}
+        views:
+          type: object
+          description: The views of seats that have their own, by their index in the row.
+          additionalProperties: {type: string}
     ChartReport:
       type: object
       description: What was understood of a chart.

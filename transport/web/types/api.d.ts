@@ -1166,6 +1166,8 @@ export interface components {
          *
          * Names have at most 128 characters. When a chart is stored, names of sections, rows and seats may also be numbers: 14
          * becomes `"14"`.
+         *
+         * A chart can have floors, and views from its seats.
          */
         Chart: {
             name?: string;
@@ -1189,6 +1191,10 @@ export interface components {
         ChartSection: {
             /** Unique in the chart. */
             name: string;
+            /** The name of its floor. All sections and areas of a chart have one, or none has. Floors may lie over each other. */
+            floor?: string;
+            /** The address of a picture of what people see from here: `https://…`, `http://…`, or a path on the origin of the page, `/…`. At most 512 bytes. Usher never fetches it. */
+            view?: string;
             /** Where its name stands. Default: the middle of its seats. */
             x?: number;
             y?: number;
@@ -1197,6 +1203,8 @@ export interface components {
                 name: string;
                 /** The seats are sold only together: a table, or a box of at most 1,000 seats. Absent when false. */
                 whole?: boolean;
+                /** In place of its section's. */
+                view?: string;
                 /** From one end of the row to the other. */
                 seats: components["schemas"]["ChartSeat"][];
             }[];
@@ -1217,6 +1225,8 @@ export interface components {
             /** Beside an accessible seat. */
             companion?: boolean;
             restricted_view?: boolean;
+            /** In place of its row's and its section's. */
+            view?: string;
         };
         ChartArea: {
             /** As a `seat_id`. */
@@ -1226,19 +1236,23 @@ export interface components {
             category: string;
             /** People. */
             capacity: number;
+            /** As a section's. */
+            floor?: string;
             /** Its middle. */
             x?: number;
             y?: number;
         };
         /**
          * A chart in which the values that the seats of a row share stand once. `expandChart` in `/client/chart.js` of a
-         * running server makes it a Chart. This form will not change, so caches may keep it, too.
+         * running server makes it a Chart. A chart's bytes in this form will not change, so caches may keep it, too.
          */
         CompactChart: {
             name: string;
             categories: components["schemas"]["ChartCategory"][];
             sections: {
                 name: string;
+                floor?: string;
+                view?: string;
                 x?: number;
                 y?: number;
                 rows: components["schemas"]["CompactRow"][];
@@ -1253,6 +1267,7 @@ export interface components {
             name: string;
             /** Its seats are sold only together. */
             whole?: boolean;
+            view?: string;
             /** How many seats it has. */
             n: number;
             /** The first seat's number, if the others count on from it. Otherwise all numbers. */
@@ -1269,6 +1284,10 @@ export interface components {
             x?: number[];
             /** Likewise. */
             y?: number[];
+            /** The views of seats that have their own, by their index in the row. */
+            views?: {
+                [key: string]: string;
+            };
         };
         /** What was understood of a chart. */
         ChartReport: {

@@ -6,6 +6,7 @@
  * @typedef {object} CompactRow
  * @property {string} name
  * @property {boolean} [whole]              its seats are sold only together
+ * @property {string} [view]                the address of a picture of what its seats see
  * @property {number} n                     seats
  * @property {number|string[]} numbers      the first seat's number if the numbers count up by one, else all numbers
  * @property {string|string[]} ids          the part of each seat_id before the number, or all seat_ids
@@ -13,19 +14,20 @@
  * @property {Record<string, number>} [marked]  by index in the row, the sum of: accessible 1, companion 2, restricted view 4
  * @property {number[]} [x]
  * @property {number[]} [y]
+ * @property {Record<string, string>} [views]   by index in the row, the views of seats that have their own
  */
 
 const MARKS = ['accessible', 'companion', 'restricted_view'];
 
 /** Returns a compact chart in Usher's full format. A chart that is in the full format already stays as it is. @param {any} chart @returns {any} */
 export function expandChart(chart) {
-  const rowOf = (/** @type {any} */ row) => (row.seats ? row : { name: row.name, ...(row.whole && { whole: true }), seats: seatsOf(row, chart.categories) });
+  const rowOf = (/** @type {any} */ row) => (row.seats ? row : { name: row.name, ...(row.whole && { whole: true }), ...(row.view && { view: row.view }), seats: seatsOf(row, chart.categories) });
   const sections = chart?.sections?.map((/** @type {any} */ section) => ({ ...section, rows: section.rows?.map(rowOf) }));
   return sections ? { ...chart, sections } : chart;
 }
 
 /** @param {CompactRow} row @param {{name: string}[]} categories */
-function seatsOf({ n, numbers, ids, category, marked = {}, x, y }, categories) {
+function seatsOf({ n, numbers, ids, category, marked = {}, x, y, views }, categories) {
   const [xs, ys] = [x && straighten(x), y && straighten(y)];
   const seats = new Array(n);
   for (let i = 0; i < n; i++) {
@@ -35,6 +37,7 @@ function seatsOf({ n, numbers, ids, category, marked = {}, x, y }, categories) {
     if (xs) seat.x = xs[i];
     if (ys) seat.y = ys[i];
     if (marked[i]) MARKS.forEach((name, bit) => marked[i] & (1 << bit) && (seat[name] = true));
+    if (views?.[i]) seat.view = views[i];
     seats[i] = seat;
   }
   return seats;

@@ -1,0 +1,73 @@
+package chart
+
+// Floors returns the names of the chart's floors, in the order in which its sections and then its areas first name them. It returns nil for a chart
+// without floors. Floors may lie over each other: positions on different floors may be the same.
+func (c *Chart) Floors() (floors []string) {
+	seen := map[string]bool{"": true}
+	c.eachFloor(func(_ Place, floor string) {
+		if !seen[floor] {
+			seen[floor], floors = true, append(floors, floor)
+		}
+	})
+	return floors
+}
+
+// eachFloor calls visit for each section and then for each area.
+func (c *Chart) eachFloor(visit func(p Place, floor string)) {
+	for i := range c.Sections {
+		visit(Place{Kind: ASection, I: i, Field: "floor"}, c.Sections[i].Floor)
+	}
+	for i := range c.Areas {
+		visit(Place{Kind: AnArea, I: i, Field: "floor"}, c.Areas[i].Floor)
+	}
+}
+
+// Floor returns the name of seat i's floor, or "" in a chart without floors. Like RowRange, it is for an index that is its own Shown.
+func (x *Index) Floor(i uint32) string { return x.chart.Sections[x.rowOf(i).section].Floor }
+
+// floors checks that all sections and areas name a floor, or none does. Buyers choose a floor by its name.
+func (v *checker) floors(c *Chart) {
+	named := len(c.Floors()) > 0
+	c.eachFloor(func(p Place, floor string) {
+		v.text(p, floor)
+		if named && joined(floor) == "" {
+			v.note(p, "floor is missing: other sections or areas of the chart name one")
+		}
+	})
+}
+
+// byFloor groups sections by their floors, in the order in which these first appear.
+func byFloor(sections []*Section) (floors [][]*Section) {
+	at := map[string]int{}
+	for _, s := range sections {
+		i, known := at[s.Floor]
+		if !known {
+			i, at[s.Floor] = len(floors), len(floors)
+			floors = append(floors, nil)
+		}
+		floors[i] = append(floors[i], s)
+	}
+	return floors
+}
+
+// floorBounds returns a function that gives the box around all that has a position on a floor. For a floor on which nothing has one, that is the box
+// around the whole chart.
+func (c *Chart) floorBounds() func(floor string) box {
+	all, boxes := c.bounds(), map[string]*box{}
+	c.eachFloor(func(p Place, floor string) {
+		if boxes[floor] == nil {
+			boxes[floor] = new(emptyBox())
+		}
+		if p.Kind == ASection {
+			boxes[floor].section(&c.Sections[p.I])
+		} else {
+			boxes[floor].areas(c.Areas[p.I : p.I+1])
+		}
+	})
+	return func(floor string) box {
+		if b := boxes[floor]; !b.empty() {
+			return *b
+		}
+		return all
+	}
+}

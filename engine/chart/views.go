@@ -1,0 +1,68 @@
+package chart
+
+import (
+	"errors"
+	"fmt"
+	"net/url"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// MaxView is the largest number of bytes in the address of a view.
+const MaxView = 512
+
+// A View is a picture of what people see from a section, a row or a seat: 1 is the first address in the chart's Views, and 0 is no picture. A
+// seat's own view counts before its row's, and that before its section's.
+//
+// It is a number because that fits into the padding of Seat and Row, so a chart without views needs no memory for them.
+type View uint32
+
+// AddView adds the address of a picture to c.Views, and returns its number. Any number of sections, rows and seats can share it.
+func (c *Chart) AddView(address string) View {
+	c.Views = append(c.Views, address)
+	return View(len(c.Views))
+}
+
+// Address returns the address of a view, or "" if the chart has no such view.
+func (c *Chart) Address(v View) string {
+	if v == 0 || int(v) > len(c.Views) {
+		return ""
+	}
+	return c.Views[v-1]
+}
+
+// CheckView returns an error that says why a text cannot be the address of a view, or nil. An address begins with https:// or http://, or is a path on
+// the origin of the page that shows the chart. Only browsers fetch it.
+func CheckView(address string) error {
+	if len(address) > MaxView {
+		return fmt.Errorf("has %d bytes; at most %d are allowed", len(address), MaxView)
+	}
+	// Browsers read a backslash as a slash and skip tabs, so "/\host" would be no path for them.
+	plain := utf8.ValidString(address) && !strings.ContainsFunc(address, func(r rune) bool { return r == '\\' || unicode.IsControl(r) })
+	if u, err := url.Parse(address); plain && err == nil {
+		switch {
+		case u.User != nil:
+			return errors.New("has a user's name or a password, which every buyer could read")
+		case (u.Scheme == "https" || u.Scheme == "http") && u.Hostname() != "":
+			return nil
+		case strings.HasPrefix(address, "/") && !strings.HasPrefix(address, "//"):
+			return nil
+		}
+	}
+	return fmt.Errorf("%s is not the address of a picture: write it as https://example.com/stalls.jpg or /stalls.jpg", quoteShort(address))
+}
+
+// view checks a view where it is first used. Thousands of seats may share it.
+func (v *checker) view(p Place, n View) {
+	switch {
+	case n == 0:
+	case int(n) > len(v.views):
+		v.note(p.of("view"), "view %d is not one of the chart's %d", n, len(v.views))
+	case !v.viewChecked[n-1]:
+		v.viewChecked[n-1] = true
+		if err := CheckView(v.views[n-1]); err != nil {
+			v.note(p.of("view"), "view %v", err)
+		}
+	}
+}

@@ -1,0 +1,95 @@
+package charts
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/usherhq/usher/engine/chart"
+)
+
+// floorsAndViews reads a file, and lists "id|section|floor|view" of each seat, and "id|floor" of each area.
+func floorsAndViews(t *testing.T, data string) (c *chart.Chart, list []string, warnings string) {
+	t.Helper()
+	r, err := Read([]byte(data), "", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, s := range r.Chart.Sections {
+		for _, row := range s.Rows {
+			for _, seat := range row.Seats {
+				list = append(list, strings.Join([]string{seat.SeatID, s.Name, s.Floor, r.Chart.Address(cmp.Or(seat.View, row.View, s.View))}, "|"))
+			}
+		}
+	}
+	for _, a := range r.Chart.Areas {
+		list = append(list, a.AreaID+"|"+a.Floor)
+	}
+	for _, w := range r.Warnings {
+		warnings += w.String() + "\n"
+	}
+	return r.Chart, list, warnings
+}
+
+func TestFloorsAndViewsOfFiles(t *testing.T) {
+	sioFloor := func(row, more string) string {
+		return `{"height":50,` + more + `"rows":[{"label":"` + row + `","categoryKey":1,"seats":[{"label":"1","x":1,"y":2,"viewFromYourSeatImage":null}]}]}`
+	}
+	for name, c := range map[string]struct {
+		data, warning string
+		want          []string
+	}{
+		"beside a section": {
+			"Floor,Section,Row,Seat,Category,Capacity\nGround,Left,A,1,c,\nBalcony,Left,A,1,c,\nBALCONY,Bar,,,c,20\n", `column "Floor" names the floors`,
+			[]string{"Ground_Left-A-1|Ground Left|Ground|", "Balcony_Left-A-1|Balcony Left|Balcony|", "BALCONY_Bar|Balcony"},
+		},
+		"in German, with merged cells": {
+			"Block;Etage / Floor;Reihe;Platz;PK\r\nA;EG;1;1;c\r\nB;;1;1;c\r\nC;OG;1;1;c\r\n", "names the floors",
+			[]string{"A_EG-1-1|A EG|EG|", "B-1-1|B|EG|", "C_OG-1-1|C OG|OG|"},
+		},
+		"in place of a section": {"Level,Row,Seat,Category\n1,A,1,c\n2,A,1,c\n", "", []string{"1-A-1|1||", "2-A-1|2||"}},
+		"one floor":             {"Level,Block,Row,Seat,Category\n1,L,A,1,c\n1,R,A,1,c\n", "together", []string{"1_L-A-1|1 L||", "1_R-A-1|1 R||"}},
+		"called area":           {"Area,Block,Row,Seat,Category\n1,L,A,1,c\n2,L,A,1,c\n", "together", []string{"1_L-A-1|1 L||", "2_L-A-1|2 L||"}},
+		"not in each line": {
+			"Block,Level,Row,Seat,Category\nL,,A,1,c\nL,1,A,1,c\nL,2,A,1,c\n", "line 2: the floor is empty",
+			[]string{"L-A-1|L||", "L_1-A-1|L 1||", "L_2-A-1|L 2||"},
+		},
+		"views": {
+			"Section,Row,Seat,Category,Foto\nL,A,1-2,c,/a.jpg\nL,B,1,c,https://example.com/b.jpg\nL,B,2,c,\n", "",
+			[]string{"L-A-1|L||/a.jpg", "L-A-2|L||/a.jpg", "L-B-1|L||https://example.com/b.jpg", "L-B-2|L||"},
+		},
+		"remarks on the view": {
+			"Section,Row,Seat,Category,View\nL,A,1,c,good\n", `line 2: view "good" is not the address of a picture`, []string{"L-A-1|L||"},
+		},
+		"seats.io": {
+			`{` + sioCategories + `,"subChartFloors":[` + sioFloor("A", `"floorName":"1","floorDisplayName":"Stalls",`) + `,` + sioFloor("B", `"floorName":"OG",`) + `,` + sioFloor("C", "") + `]}`, "",
+			[]string{"A-1|Main (Stalls)|Stalls|", "B-1|Main (OG)|OG|", "C-1|Main (3)|3|"},
+		},
+		"seats.io, one floor with a picture": {
+			`{` + sioCategories + `,"subChartFloors":[` + strings.Replace(sioFloor("A", `"floorName":"1",`), "null", `{"a":1}`, 1) + `]}`, "viewFromYourSeatImage: is left out",
+			[]string{"A-1|Main||"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			_, got, warnings := floorsAndViews(t, c.data)
+			if !slices.Equal(got, c.want) || !strings.Contains(warnings, c.warning) || c.warning == "" && warnings != "" {
+				t.Errorf("got %q\nwant %q\nwarnings: %s", got, c.want, warnings)
+			}
+		})
+	}
+}
+
+func TestSeatsOfTwoFloorsDoNotHideEachOther(t *testing.T) {
+	_, _, warnings := floorsAndViews(t, "Floor,Section,Row,Seat,Category,x,y\n1,L,A,1,c,0,0\n2,L,A,1,c,0,0\n2,R,A,1,c,0,0\n")
+	if strings.Count(warnings, "hides") != 1 || !strings.Contains(warnings, "line 4: stands where line 3 stands") {
+		t.Error(warnings)
+	}
+}
+
+func TestSharedViewsAreWrittenOnce(t *testing.T) {
+	c, _, _ := floorsAndViews(t, "Section,Row,Seat,Category,View\nL,A,1-9,c,/l.jpg\nL,B,1-9,c,/l.jpg\nR,A,1-9,c,/a.jpg\nR,B,1-9,c,/b.jpg\n")
+	if n := strings.Count(string(c.Encode()), `"view"`); n != 3 {
+		t.Errorf("%d views: %s", n, c.Encode())
+	}
+}
