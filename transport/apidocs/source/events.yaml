@@ -576,27 +576,27 @@ components:
           - {type: 'null'}
         ticket_types:
           oneOf:
-          - {type: object, additionalProperties: {oneOf: [{type: object}, {type: 'null'}]}}
+          - {type: object, additionalProperties: {oneOf: [{type: object, additionalProperties: true}, {type: 'null'}]}}
           - {type: 'null'}
         channel_prices:
           oneOf:
-          - {type: object, additionalProperties: {oneOf: [{type: object}, {type: 'null'}]}}
+          - {type: object, additionalProperties: {oneOf: [{type: object, additionalProperties: true}, {type: 'null'}]}}
           - {type: 'null'}
         seat_prices:
           oneOf:
-          - {type: object, additionalProperties: {oneOf: [{type: object}, {type: 'null'}]}}
+          - {type: object, additionalProperties: {oneOf: [{type: object, additionalProperties: true}, {type: 'null'}]}}
           - {type: 'null'}
         fees:
           oneOf:
-          - {type: object, additionalProperties: {oneOf: [{type: object}, {type: 'null'}]}}
+          - {type: object, additionalProperties: {oneOf: [{type: object, additionalProperties: true}, {type: 'null'}]}}
           - {type: 'null'}
         vouchers:
           oneOf:
-          - {type: object, additionalProperties: {oneOf: [{type: object}, {type: 'null'}]}}
+          - {type: object, additionalProperties: {oneOf: [{type: object, additionalProperties: true}, {type: 'null'}]}}
           - {type: 'null'}
         ticket_rules:
           oneOf:
-          - {type: object, additionalProperties: {oneOf: [{type: object}, {type: 'null'}]}}
+          - {type: object, additionalProperties: {oneOf: [{type: object, additionalProperties: true}, {type: 'null'}]}}
           - {type: 'null'}
         keep_after_decline: {oneOf: [{type: boolean}, {type: 'null'}]}
         orphans: {oneOf: [{type: string, enum: [allow, avoid, forbid]}, {type: 'null'}]}

@@ -1441,22 +1441,34 @@ export interface components {
                 [key: string]: components["schemas"]["Money"] | null;
             } | null;
             ticket_types?: {
-                [key: string]: Record<string, never> | null;
+                [key: string]: {
+                    [key: string]: unknown;
+                } | null;
             } | null;
             channel_prices?: {
-                [key: string]: Record<string, never> | null;
+                [key: string]: {
+                    [key: string]: unknown;
+                } | null;
             } | null;
             seat_prices?: {
-                [key: string]: Record<string, never> | null;
+                [key: string]: {
+                    [key: string]: unknown;
+                } | null;
             } | null;
             fees?: {
-                [key: string]: Record<string, never> | null;
+                [key: string]: {
+                    [key: string]: unknown;
+                } | null;
             } | null;
             vouchers?: {
-                [key: string]: Record<string, never> | null;
+                [key: string]: {
+                    [key: string]: unknown;
+                } | null;
             } | null;
             ticket_rules?: {
-                [key: string]: Record<string, never> | null;
+                [key: string]: {
+                    [key: string]: unknown;
+                } | null;
             } | null;
             keep_after_decline?: boolean | null;
             orphans?: ("allow" | "avoid" | "forbid") | null;
