@@ -533,22 +533,34 @@ export interface components {
 				[key: string]: components["schemas"]["Money"] | null;
 			} | null;
 			ticket_types?: {
-				[key: string]: Record<string, never> | null;
+				[key: string]: {
+					[key: string]: unknown;
+				} | null;
 			} | null;
 			channel_prices?: {
-				[key: string]: Record<string, never> | null;
+				[key: string]: {
+					[key: string]: unknown;
+				} | null;
 			} | null;
 			seat_prices?: {
-				[key: string]: Record<string, never> | null;
+				[key: string]: {
+					[key: string]: unknown;
+				} | null;
 			} | null;
 			fees?: {
-				[key: string]: Record<string, never> | null;
+				[key: string]: {
+					[key: string]: unknown;
+				} | null;
 			} | null;
 			vouchers?: {
-				[key: string]: Record<string, never> | null;
+				[key: string]: {
+					[key: string]: unknown;
+				} | null;
 			} | null;
 			ticket_rules?: {
-				[key: string]: Record<string, never> | null;
+				[key: string]: {
+					[key: string]: unknown;
+				} | null;
 			} | null;
 			keep_after_decline?: boolean | null;
 			orphans?: ("allow" | "avoid" | "forbid") | null;
@@ -3666,6 +3678,70 @@ export declare class UsherError extends ApiError {
 	/** @param {ErrorFields} p */
 	constructor(p: ErrorFields);
 }
+export type KeptHold = {
+	hold_id: string;
+	fencing_token?: number;
+	/**
+	 * instead, if the hold covers several events
+	 */
+	fencing_tokens?: Record<string, number>;
+	/**
+	 * when this entry can be deleted, unix milliseconds of this device's clock
+	 */
+	until: number;
+};
+/**
+ * What the browser stores of a hold: enough to extend, book or release it, and nothing about the buyer.
+ *
+ * @typedef {object} KeptHold
+ * @property {string} hold_id
+ * @property {number} [fencing_token]
+ * @property {Record<string, number>} [fencing_tokens]  instead, if the hold covers several events
+ * @property {number} until  when this entry can be deleted, unix milliseconds of this device's clock
+ */
+/**
+ * A buyer's holds at one event, stored in the browser. All tabs share them, and they outlast a closed tab:
+ *
+ *     const kept = new KeptHolds({ usher, eventId, onChange: showBasket });
+ *     kept.add(await usher.reserve({ event_id: eventId, seat_ids, holder_id }));
+ *     const hold = await kept.find(); // from any tab; null once it is booked, released or expired
+ *
+ * Each hold is an entry of its own, so two tabs never overwrite each other's holds.
+ */
+export declare class KeptHolds {
+	#private;
+	/**
+	 * @param {object} o
+	 * @param {Pick<import('../usher.js').Usher, "base"|"reservation">} o.usher
+	 * @param {string} o.eventId
+	 * @param {Store} [o.store]         default: the browser's localStorage
+	 * @param {() => void} [o.onChange]   called when another tab has added or removed a hold
+	 */
+	constructor({ usher, eventId, store, onChange }: {
+		usher: Pick<Usher, "base" | "reservation">;
+		eventId: string;
+		store?: Store;
+		onChange?: () => void;
+	});
+	/** Remembers a hold, in all tabs. @param {import('../usher.js').Hold} hold  as `reserve` or `extend` returned it */
+	add(hold: Hold): void;
+	/** Forgets a hold in all tabs. @param {string} holdId */
+	remove(holdId: string): void;
+	/** Returns what is stored. @returns {KeptHold[]} the hold that lasts longest first */
+	list(): KeptHold[];
+	/**
+	 * Returns the stored hold that lasts longest and is not over, as the server describes it, with its fencing token; null if there is
+	 * none. Deletes the entries of holds that are booked, released or expired.
+	 *
+	 * @returns {Promise<(KeptHold & import('../usher.js').Hold)|null>}
+	 */
+	find(): Promise<(KeptHold & Hold) | null>;
+	/** Stops listening to other tabs. The stored holds stay. */
+	close(): void;
+}
+export type Store = typeof globalThis extends {
+	localStorage: infer S;
+} ? S : unknown;
 export type Place = components["schemas"]["Place"] & {
 	milestone?: "next_1000" | "next_100" | "next_10" | "next";
 };
@@ -3705,7 +3781,7 @@ export declare class Queue {
 	 * @param {string} o.eventId
 	 * @param {string} [o.holderId]   whose place it is; absent if the client has a buyer's token, which names them
 	 * @param {string} [o.room]       the key under which the place is stored, the same for all events of a series; default: `eventId`
-	 * @param {Storage} [o.store]     default: `localStorage`
+	 * @param {import('./kept.js').Store} [o.store]     default: `localStorage`
 	 * @param {string} [o.returnUrl]  where an admitted buyer is sent, if the event's `return_urls` allow it
 	 * @param {() => void} o.onChange called after every change of what this object has
 	 * @param {number} [o.pollEvery]  how often the place is asked for while there is no websocket, milliseconds; 5,000
@@ -3716,7 +3792,7 @@ export declare class Queue {
 		eventId: string;
 		holderId?: string;
 		room?: string;
-		store?: Storage;
+		store?: Store;
 		returnUrl?: string;
 		onChange: () => void;
 		pollEvery?: number;
@@ -4009,67 +4085,6 @@ export declare class Live {
 	 */
 	onState(fn: (state: LiveState) => void): () => void;
 	/** Closes the connection for good. Nothing that was watched is told any more. `usher.live()` makes another one. */
-	close(): void;
-}
-export type KeptHold = {
-	hold_id: string;
-	fencing_token?: number;
-	/**
-	 * instead, if the hold covers several events
-	 */
-	fencing_tokens?: Record<string, number>;
-	/**
-	 * when this entry can be deleted, unix milliseconds of this device's clock
-	 */
-	until: number;
-};
-/**
- * What the browser stores of a hold: enough to extend, book or release it, and nothing about the buyer.
- *
- * @typedef {object} KeptHold
- * @property {string} hold_id
- * @property {number} [fencing_token]
- * @property {Record<string, number>} [fencing_tokens]  instead, if the hold covers several events
- * @property {number} until  when this entry can be deleted, unix milliseconds of this device's clock
- */
-/**
- * A buyer's holds at one event, stored in the browser. All tabs share them, and they outlast a closed tab:
- *
- *     const kept = new KeptHolds({ usher, eventId, onChange: showBasket });
- *     kept.add(await usher.reserve({ event_id: eventId, seat_ids, holder_id }));
- *     const hold = await kept.find(); // from any tab; null once it is booked, released or expired
- *
- * Each hold is an entry of its own, so two tabs never overwrite each other's holds.
- */
-export declare class KeptHolds {
-	#private;
-	/**
-	 * @param {object} o
-	 * @param {Pick<import('../usher.js').Usher, "base"|"reservation">} o.usher
-	 * @param {string} o.eventId
-	 * @param {Storage} [o.store]         default: the browser's localStorage
-	 * @param {() => void} [o.onChange]   called when another tab has added or removed a hold
-	 */
-	constructor({ usher, eventId, store, onChange }: {
-		usher: Pick<Usher, "base" | "reservation">;
-		eventId: string;
-		store?: Storage;
-		onChange?: () => void;
-	});
-	/** Remembers a hold, in all tabs. @param {import('../usher.js').Hold} hold  as `reserve` or `extend` returned it */
-	add(hold: Hold): void;
-	/** Forgets a hold in all tabs. @param {string} holdId */
-	remove(holdId: string): void;
-	/** Returns what is stored. @returns {KeptHold[]} the hold that lasts longest first */
-	list(): KeptHold[];
-	/**
-	 * Returns the stored hold that lasts longest and is not over, as the server describes it, with its fencing token; null if there is
-	 * none. Deletes the entries of holds that are booked, released or expired.
-	 *
-	 * @returns {Promise<(KeptHold & import('../usher.js').Hold)|null>}
-	 */
-	find(): Promise<(KeptHold & Hold) | null>;
-	/** Stops listening to other tabs. The stored holds stay. */
 	close(): void;
 }
 /**

@@ -30,7 +30,7 @@ export class KeptHolds {
    * @param {object} o
    * @param {Pick<import('../usher.js').Usher, "base"|"reservation">} o.usher
    * @param {string} o.eventId
-   * @param {Storage} [o.store]         default: the browser's localStorage
+   * @param {Store} [o.store]         default: the browser's localStorage
    * @param {() => void} [o.onChange]   called when another tab has added or removed a hold
    */
   constructor({ usher, eventId, store = browserStorage('localStorage'), onChange = () => {} }) {
@@ -107,7 +107,7 @@ export class KeptHolds {
 /**
  * Returns the entries whose keys begin with the prefix and whose values are JSON objects.
  *
- * @param {Storage} store @param {string} prefix @returns {[string, any][]}
+ * @param {Store} store @param {string} prefix @returns {[string, any][]}
  */
 export function entries(store, prefix) {
   /** @type {[string, any][]} */
@@ -137,7 +137,7 @@ function parsed(text) {
  * Returns the browser's storage, or a replacement in memory that lasts as long as the page. Private windows and browsers that forbid
  * cookies may have no storage, and then even reading the property throws.
  *
- * @param {"localStorage"|"sessionStorage"} name @returns {Storage}
+ * @param {"localStorage"|"sessionStorage"} name @returns {Store}
  */
 export function browserStorage(name) {
   try {
@@ -162,3 +162,9 @@ export function browserStorage(name) {
     clear: () => all.clear(),
   };
 }
+
+/**
+ * The browser's `Storage`, written so that programs for Node, which do not know that type, can be checked too.
+ *
+ * @typedef {typeof globalThis extends {localStorage: infer S} ? S : unknown} Store
+ */

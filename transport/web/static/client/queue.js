@@ -35,7 +35,7 @@ export class Queue {
    * @param {string} o.eventId
    * @param {string} [o.holderId]   whose place it is; absent if the client has a buyer's token, which names them
    * @param {string} [o.room]       the key under which the place is stored, the same for all events of a series; default: `eventId`
-   * @param {Storage} [o.store]     default: `localStorage`
+   * @param {import('./kept.js').Store} [o.store]     default: `localStorage`
    * @param {string} [o.returnUrl]  where an admitted buyer is sent, if the event's `return_urls` allow it
    * @param {() => void} o.onChange called after every change of what this object has
    * @param {number} [o.pollEvery]  how often the place is asked for while there is no websocket, milliseconds; 5,000
