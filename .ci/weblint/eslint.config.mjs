@@ -2,7 +2,7 @@ import js from '@eslint/js';
 import globals from 'globals';
 
 export default [
-  { ignores: ['transport/web/dist/**'] }, // generated from the files that are checked here
+  { ignores: ['transport/web/dist/**', 'transport/web/backend/calls.js'] }, // generated
   js.configs.recommended,
   {
     files: ['transport/**/*.{js,mjs}'],

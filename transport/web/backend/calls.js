@@ -1,0 +1,66 @@
+// Made by `.ci/run clientcode`. Do not edit.
+
+import { Connection, segment } from './connection.js';
+
+export class Backend extends Connection {
+  async putChart(chart_id, body, o) { return this.call('PUT', `/v1/charts/${segment('chart_id', chart_id)}`, o, { body, keyed: true, fileType: 'application/octet-stream' }); }
+  async chart(chart_id, o) { return this.call('GET', `/v1/charts/${segment('chart_id', chart_id)}`, o); }
+  async moveToChart(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/chart`, o, { body, keyed: true }); }
+  async createEvent(body, o) { return this.call('POST', '/v1/events', o, { body, keyed: true }); }
+  async events(o) { return this.call('GET', '/v1/events', o); }
+  async event(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}`, o); }
+  async changeEvent(event_id, body, o) { return this.call('PATCH', `/v1/events/${segment('event_id', event_id)}`, o, { body, keyed: true }); }
+  async cancelEvent(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/cancel`, o, { body }); }
+  async seatList(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/seats`, o); }
+  async block(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/seats`, o, { body, keyed: true }); }
+  async blocks(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/blocks`, o); }
+  async vouchers(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/vouchers`, o); }
+  async heat(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/heat`, o); }
+  async reserve(body, o) { return this.call('POST', '/v1/reservations', o, { body, keyed: true }); }
+  async holds(o) { return this.call('GET', '/v1/reservations', o); }
+  async reservation(hold_id, o) { return this.call('GET', `/v1/reservations/${segment('hold_id', hold_id)}`, o); }
+  async release(hold_id, o) { return this.call('DELETE', `/v1/reservations/${segment('hold_id', hold_id)}`, o, { keyed: true }); }
+  async extend(hold_id, body, o) { return this.call('POST', `/v1/reservations/${segment('hold_id', hold_id)}/extend`, o, { body, keyed: true }); }
+  async fence(hold_id, o) { return this.call('GET', `/v1/reservations/${segment('hold_id', hold_id)}/fence`, o); }
+  async book(body, o) { return this.call('POST', '/v1/bookings', o, { body, keyed: true }); }
+  async bookings(o) { return this.call('GET', '/v1/bookings', o); }
+  async importBookings(body, o) { return this.call('POST', '/v1/bookings/import', o, { body, keyed: true }); }
+  async booking(booking_id, o) { return this.call('GET', `/v1/bookings/${segment('booking_id', booking_id)}`, o); }
+  async correctOrder(booking_id, body, o) { return this.call('PATCH', `/v1/bookings/${segment('booking_id', booking_id)}`, o, { body, keyed: true }); }
+  async cancelAll(booking_id, o) { return this.call('DELETE', `/v1/bookings/${segment('booking_id', booking_id)}`, o, { keyed: true }); }
+  async cancel(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/cancel`, o, { body, keyed: true }); }
+  async moveBooking(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/move`, o, { body, keyed: true }); }
+  async tickets(booking_id, o) { return this.call('GET', `/v1/bookings/${segment('booking_id', booking_id)}/tickets`, o); }
+  async ticketCode(ticket, o) { return this.download(`/v1/tickets/${segment('ticket', ticket)}/code`, o); }
+  async ticketKeys(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/ticket-keys`, o); }
+  async guests(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/tickets`, o); }
+  async checkins(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/checkins`, o); }
+  async checkIn(body, o) { return this.call('POST', '/v1/checkins', o, { body, keyed: true }); }
+  async checkin(checkin_id, o) { return this.call('GET', `/v1/checkins/${segment('checkin_id', checkin_id)}`, o); }
+  async undoCheckin(checkin_id, o) { return this.call('DELETE', `/v1/checkins/${segment('checkin_id', checkin_id)}`, o); }
+  async joinWaitlist(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/waitlist`, o, { body, keyed: true }); }
+  async waitlist(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/waitlist`, o); }
+  async waitlistEntry(entry_id, o) { return this.call('GET', `/v1/waitlist/${segment('entry_id', entry_id)}`, o); }
+  async leaveWaitlist(entry_id, o) { return this.call('DELETE', `/v1/waitlist/${segment('entry_id', entry_id)}`, o, { keyed: true }); }
+  async giveBack(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/resale`, o, { body, keyed: true }); }
+  async resale(booking_id, o) { return this.call('GET', `/v1/bookings/${segment('booking_id', booking_id)}/resale`, o); }
+  async takeBack(booking_id, o) { return this.call('DELETE', `/v1/bookings/${segment('booking_id', booking_id)}/resale`, o, { keyed: true }); }
+  async joinQueue(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/queue`, o, { body, keyed: true }); }
+  async queue(ticket, o) { return this.call('GET', `/v1/queue/${segment('ticket', ticket)}`, o); }
+  async leaveQueue(ticket, o) { return this.call('DELETE', `/v1/queue/${segment('ticket', ticket)}`, o, { keyed: true }); }
+  async verifyAdmission(body, o) { return this.call('POST', '/v1/admissions', o, { body, keyed: true }); }
+  async room(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/room`, o); }
+  async setRoom(event_id, body, o) { return this.call('PATCH', `/v1/events/${segment('event_id', event_id)}/room`, o, { body, keyed: true }); }
+  async invite(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/room/invitations`, o, { body, keyed: true, fileType: 'text/csv' }); }
+  async invitations(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/room/invitations`, o); }
+  async withdrawInvitation(event_id, code, o) { return this.call('DELETE', `/v1/events/${segment('event_id', event_id)}/room/invitations/${segment('code', code)}`, o, { keyed: true }); }
+  async draw(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/room/draw`, o); }
+  async entrants(event_id, o) { return this.download(`/v1/events/${segment('event_id', event_id)}/room/entrants`, o); }
+  async feed(o) { return this.call('GET', '/v1/feed', o); }
+  async batch(body, o) { return this.call('POST', '/v1/batch', o, { body }); }
+  async keys(o) { return this.call('GET', '/v1/keys', o); }
+  async createKey(body, o) { return this.call('POST', '/v1/keys', o, { body }); }
+  async revokeKey(key_id, o) { return this.call('DELETE', `/v1/keys/${segment('key_id', key_id)}`, o); }
+  async audit(o) { return this.call('GET', '/v1/audit', o); }
+  async caller(o) { return this.call('GET', '/v1/caller', o); }
+}

@@ -1,0 +1,188 @@
+import { Buffer } from 'node:buffer';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { UsherError, newKey } from '@usherhq/usher';
+
+/**
+ * @typedef {object} BackendOptions
+ * @property {string} base      where the server is, such as `https://tickets.example.com`
+ * @property {string} [key]     the `secret` of a key. A server without keys needs none
+ * @property {number} [attempts]  how often a call is tried, the first time included; 5
+ * @property {number} [timeout]   milliseconds for each try, on top of a call's `wait_seconds`; 20,000
+ * @property {typeof fetch} [fetch]  instead of the runtime's own
+ */
+
+/**
+ * @typedef {object} CallOptions
+ * @property {AbortSignal} [signal]  aborts the call, which then rejects with the signal's reason. A write may have taken effect
+ * @property {number} [attempts]     instead of the client's
+ * @property {number} [timeout]      instead of the client's
+ * @property {Record<string, string>} [headers]  such as `Admission-Token`, `Usher-Holder` or `Usher-Reason`
+ */
+
+/** @typedef {CallOptions & {idempotencyKey?: string}} WriteOptions  `idempotencyKey` repeats the write that had this key; default: a new one */
+
+/** Only the buyer may decide to pay again after these errors. */
+const NOT_RETRIED = new Set(['payment_failed', 'payment_in_progress']);
+
+/** If the server asks for a longer wait than this, in milliseconds, the caller gets the error instead. */
+const LONGEST_WAIT = 30_000;
+
+/** What all calls share: the address, the key, and the rules for trying again. */
+export class Connection {
+  #options;
+
+  /** @param {BackendOptions} options */
+  constructor({ base, key, attempts = 5, timeout = 20_000, fetch = (...a) => globalThis.fetch(...a), ...unknown }) {
+    const [stray] = Object.keys(unknown);
+    if (stray) throw new TypeError(`usher: there is no option ${stray}; the server's address is base, and the key is key`);
+    if (!/^https?:\/\/[^/]/i.test(base) || !URL.canParse(base)) throw new TypeError('usher: base must be the address of the server, such as "https://tickets.example.com"');
+    if (key && !(typeof key === 'string' && /^[!-~]+$/.test(key.trim()))) throw new TypeError('usher: key must be the secret of a key: one word, such as "usk_…"');
+    this.#options = { base: base.trim().replace(/\/+$/, ''), key: key?.trim(), attempts, timeout, fetch };
+  }
+
+  /**
+   * Reads an answer that is no JSON, or whose headers you need: `download('/v1/bookings', { event_id, format: 'csv' })`.
+   * The timeout ends when the answer begins.
+   *
+   * @param {string} path
+   * @param {CallOptions & Record<string, unknown>} [options]  with the parameters of the query
+   * @returns {Promise<Response>} with a status of 2xx, or 304 after `If-None-Match`
+   */
+  async download(path, options = {}) {
+    return this.#send('GET', path, { ...options, headers: { Accept: '*/*', ...options.headers } }, {}, async (response) => response);
+  }
+
+  /**
+   * Makes a call whose answer is JSON or empty.
+   *
+   * @internal
+   * @param {string} method
+   * @param {string} path
+   * @param {WriteOptions & Record<string, unknown>} [options]
+   * @param {{body?: unknown, keyed?: boolean, fileType?: string}} [call]  `keyed`: it takes an Idempotency-Key; `fileType`: that of a body of text or bytes
+   */
+  async call(method, path, options = {}, call = {}) {
+    return this.#send(method, path, options, call, async (response) => (response.status === 204 || response.status === 304 ? undefined : response.json()));
+  }
+
+  /**
+   * @template T
+   * @param {string} method
+   * @param {string} path
+   * @param {WriteOptions & Record<string, unknown>} options
+   * @param {{body?: unknown, keyed?: boolean, fileType?: string}} call
+   * @param {(response: Response) => Promise<T>} receive  is part of a try, so an answer that breaks off counts as lost
+   */
+  async #send(method, path, { signal, attempts = this.#options.attempts, timeout = this.#options.timeout, headers, idempotencyKey, ...query }, call, receive) {
+    if (!path.startsWith('/')) throw new TypeError('usher: a path begins with a slash, such as "/v1/bookings"');
+    if (idempotencyKey !== undefined && !call.keyed) throw new TypeError(`usher: ${method} ${path} takes no idempotencyKey`);
+    const url = this.#options.base + path + queryString(query);
+    const request = this.#request(method, headers, idempotencyKey, call);
+    const limit = timeout + 1000 * (Number(query.wait_seconds) || 0);
+    let inDoubt = false;
+    for (let tries = 1; ; tries++) {
+      const result = await this.#try(url, request, limit, signal, receive);
+      if (!(result instanceof UsherError)) return result;
+      const error = result;
+      error.idempotencyKey = request.headers.get('Idempotency-Key') ?? '';
+      // A try that was turned away at the door says nothing about an earlier one whose answer was lost.
+      if (inDoubt && error.outcome === 'not_applied' && (error.retryable || error.status === 401)) error.outcome = 'unknown';
+      if (method === 'GET') error.outcome = null;
+      inDoubt = error.outcome === 'unknown';
+      const safe = method === 'GET' || call.keyed || error.outcome === 'not_applied';
+      const helps = (error.retryable || (inDoubt && error.status !== 401)) && !NOT_RETRIED.has(error.code) && error.retryAfter <= LONGEST_WAIT;
+      if (!(safe && helps && tries < attempts)) throw error;
+      // At random, so that backends do not all come back at the same moment.
+      await sleep(Math.max(error.retryAfter, Math.random() * Math.min(8000, 125 * 2 ** tries)), undefined, { signal }).catch(() => signal?.throwIfAborted());
+    }
+  }
+
+  /**
+   * @param {string} method
+   * @param {Record<string, string>|undefined} given  the caller's headers
+   * @param {string|undefined} idempotencyKey
+   * @param {{body?: unknown, keyed?: boolean, fileType?: string}} call
+   */
+  #request(method, given, idempotencyKey, { body, keyed, fileType }) {
+    const isFile = fileType && (typeof body === 'string' || body instanceof Uint8Array);
+    const headers = new Headers({ Accept: 'application/json' });
+    if (this.#options.key) headers.set('Authorization', `Bearer ${this.#options.key}`);
+    if (body !== undefined) headers.set('Content-Type', isFile ? fileType : 'application/json');
+    if (keyed) headers.set('Idempotency-Key', idempotencyKey ?? newKey());
+    for (const [name, value] of Object.entries(given ?? {})) headers.set(name, /^usher-(holder|reason)$/i.test(name) ? headerText(value) : value);
+    return { method, headers, body: isFile ? /** @type {BodyInit} */ (body) : JSON.stringify(body) };
+  }
+
+  /**
+   * @template T
+   * @param {string} url
+   * @param {RequestInit} request
+   * @param {number} limit  milliseconds
+   * @param {AbortSignal|undefined} signal
+   * @param {(response: Response) => Promise<T>} receive
+   * @returns {Promise<T|UsherError>}
+   */
+  async #try(url, request, limit, signal, receive) {
+    signal?.throwIfAborted();
+    const { fetch } = this.#options;
+    const stop = new AbortController();
+    const abort = () => stop.abort();
+    const timer = setTimeout(abort, limit);
+    signal?.addEventListener('abort', abort);
+    try {
+      const response = await fetch(url, { ...request, signal: stop.signal, redirect: 'manual' }); // following would turn a POST into a GET
+      return response.ok || response.status === 304 ? await receive(response) : await errorOf(response, this.#options.base);
+    } catch (cause) {
+      signal?.throwIfAborted();
+      if (cause instanceof SyntaxError) return new UsherError({ code: 'bad_answer', outcome: 'unknown', detail: 'the answer was not JSON: is base the address of Usher?', cause });
+      const [code, detail] = stop.signal.aborted ? ['timeout', 'the server did not answer in time'] : ['network', 'the server could not be reached'];
+      return new UsherError({ code, detail, retryable: true, outcome: 'unknown', cause });
+    } finally {
+      clearTimeout(timer);
+      signal?.removeEventListener('abort', abort);
+    }
+  }
+}
+
+/** A proxy may have answered instead of Usher. Then the status alone must do. @param {Response} response @param {string} base */
+async function errorOf(response, base) {
+  const { status } = response;
+  const body = await response.json().catch(() => null);
+  const problem = typeof body?.code === 'string' ? body : { code: `http_${status}`, retryable: [429, 502, 503, 504].includes(status) };
+  return new UsherError({
+    outcome: status < 500 ? 'not_applied' : 'unknown',
+    ...problem,
+    status,
+    help: problem.help?.startsWith('/') ? base + problem.help : problem.help,
+    retryAfter: 1000 * (Number(response.headers.get('Retry-After')) || 0),
+  });
+}
+
+/**
+ * Encodes an id as one segment of a path.
+ *
+ * @internal
+ * @param {string} name @param {unknown} id
+ */
+export function segment(name, id) {
+  if (typeof id !== 'string' || /^\.{0,2}$/.test(id)) throw new TypeError(`usher: ${name} must be an id, not ${JSON.stringify(id)}`);
+  return encodeURIComponent(id).replaceAll('%3A', ':');
+}
+
+/** Headers are ASCII, so other text is written by RFC 8187. @param {string} text */
+function headerText(text) {
+  if (/^([!-~]([ -~]*[!-~])?)?$/.test(text) && !/^utf-8'/i.test(text)) return text;
+  return `UTF-8''${Buffer.from(text).toString('hex').replace(/../g, '%$&')}`;
+}
+
+/** An empty text is sent, and refused: left out, an empty `holder_id` would mean everybody. @param {Record<string, unknown>} query */
+function queryString(query) {
+  const pairs = new URLSearchParams();
+  for (const [name, value] of Object.entries(query)) {
+    if (value === undefined) continue;
+    if (value instanceof Date) pairs.append(name, value.toISOString());
+    else if (value && typeof value === 'object') for (const [key, each] of Object.entries(value)) pairs.append(`${name}[${key}]`, each);
+    else pairs.append(name, String(value ?? ''));
+  }
+  return pairs.size > 0 ? `?${pairs}` : '';
+}

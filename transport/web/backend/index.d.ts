@@ -1,0 +1,322 @@
+// Made by `.ci/run clientcode`. Do not edit.
+
+import type { Api, Operations } from "@usherhq/usher";
+
+export { UsherError } from "@usherhq/usher";
+
+/** What all calls share: the address, the key, and the rules for trying again. */
+declare class Connection {
+    /** @param {BackendOptions} options */
+    constructor({ base, key, attempts, timeout, fetch, ...unknown }: BackendOptions);
+    /**
+     * Reads an answer that is no JSON, or whose headers you need: `download('/v1/bookings', { event_id, format: 'csv' })`.
+     * The timeout ends when the answer begins.
+     *
+     * @param {string} path
+     * @param {CallOptions & Record<string, unknown>} [options]  with the parameters of the query
+     * @returns {Promise<Response>} with a status of 2xx, or 304 after `If-None-Match`
+     */
+    download(path: string, options?: CallOptions & Record<string, unknown>): Promise<Response>;
+}
+export type BackendOptions = {
+    /** where the server is, such as `https://tickets.example.com` */
+    base: string;
+    /** the `secret` of a key. A server without keys needs none */
+    key?: string | undefined;
+    /** how often a call is tried, the first time included; 5 */
+    attempts?: number | undefined;
+    /** milliseconds for each try, on top of a call's `wait_seconds`; 20,000 */
+    timeout?: number | undefined;
+    /** instead of the runtime's own */
+    fetch?: typeof fetch | undefined;
+};
+export type CallOptions = {
+    /** aborts the call, which then rejects with the signal's reason. A write may have taken effect */
+    signal?: AbortSignal | undefined;
+    /** instead of the client's */
+    attempts?: number | undefined;
+    /** instead of the client's */
+    timeout?: number | undefined;
+    /** such as `Admission-Token`, `Usher-Holder` or `Usher-Reason` */
+    headers?: Record<string, string> | undefined;
+};
+/** `idempotencyKey` repeats the write that had this key; default: a new one */
+export type WriteOptions = CallOptions & {
+    idempotencyKey?: string;
+};
+
+/**
+ * Signs a token with which a buyer's browser calls Usher. It asks no server.
+ *
+ * @param {{key_id: string, signing_key?: string}} key  one with the role `shop`
+ * @param {Buyer} buyer
+ * @returns {string}
+ */
+export function buyerToken({ key_id, signing_key }: {
+    key_id: string;
+    signing_key?: string;
+}, { holder_id, events, venues, tier, channels, origin, seconds, ...unknown }: Buyer): string;
+export type Buyer = {
+    /** whoever the buyer is in your shop */
+    holder_id: string;
+    /** the events for which the token is good. This or `venues` is needed; with both, both must fit */
+    events?: string[] | undefined;
+    /** the venues for which it is good */
+    venues?: string[] | undefined;
+    /** the tier of the waiting room that the buyer may join */
+    tier?: string | undefined;
+    /** the channels whose seats the buyer may have */
+    channels?: string[] | undefined;
+    /** the website whose pages alone may send the token, such as `https://shop.example` */
+    origin?: string | undefined;
+    /** for how long the token is good: 3,600 by default, 86,400 at most */
+    seconds?: number | undefined;
+};
+
+/**
+ * Returns the change that a webhook tells of, as the feed has it. It throws an `UsherError` with the code `bad_webhook` unless Usher has
+ * signed the message within 5 minutes of now. The same change can come again, with the same `id`.
+ *
+ * @param {string} secret  `whsec_…`, as in the server's `--hook-secret-file`. Of several lines any one will do
+ * @param {Headers|Record<string, string|string[]|undefined>} headers  of the request
+ * @param {string|Uint8Array|ArrayBuffer} body  as it came, not parsed
+ * @returns {import('@usherhq/usher').Api['FeedItem'|'NewsItem']}
+ */
+export function verifyWebhook(secret: string, headers: Headers | Record<string, string | string[] | undefined>, body: string | Uint8Array | ArrayBuffer): import("@usherhq/usher").Api["FeedItem" | "NewsItem"];
+
+type Query<Call extends keyof Operations> = NonNullable<Operations[Call]["parameters"]["query"]>;
+
+/**
+ * The calls of the API. Each takes the ids of its path, its body, and `o`: the parameters of its query, and options.
+ * A call that fails rejects with an `UsherError`. Before that it was tried again, if that could help and was safe.
+ */
+export class Backend extends Connection {
+    /** Store a chart: `PUT /v1/charts/{chart_id}` */
+    putChart(chart_id: string, body: Chart | Record<string, unknown> | Record<string, unknown> | string | Uint8Array, o?: WriteOptions & Query<"putChart">): Promise<ChartReport>;
+    /** Read a chart: `GET /v1/charts/{chart_id}` */
+    chart(chart_id: string, o?: CallOptions & Query<"chart">): Promise<Chart | CompactChart>;
+    /** Move an event to another chart: `POST /v1/events/{event_id}/chart` */
+    moveToChart(event_id: string, body: ChartMove, o?: WriteOptions): Promise<Event>;
+    /** Create an event: `POST /v1/events` */
+    createEvent(body: EventSpec, o?: WriteOptions): Promise<Event>;
+    /** List events: `GET /v1/events` */
+    events(o?: CallOptions & Query<"events">): Promise<EventPage>;
+    /** Read an event: `GET /v1/events/{event_id}` */
+    event(event_id: string, o?: CallOptions & Query<"event">): Promise<Event>;
+    /** Change an event: `PATCH /v1/events/{event_id}` */
+    changeEvent(event_id: string, body: EventChange, o?: WriteOptions): Promise<Event>;
+    /** Cancel an event: `POST /v1/events/{event_id}/cancel` */
+    cancelEvent(event_id: string, body: { reason: string; refund?: boolean; }, o?: CallOptions): Promise<Event>;
+    /** Read the seats: `GET /v1/events/{event_id}/seats` */
+    seatList(event_id: string, o?: CallOptions & Omit<Query<"seatList">, "format">): Promise<SeatList>;
+    /** Block seats: `POST /v1/events/{event_id}/seats` */
+    block(event_id: string, body: BlockRequest, o?: WriteOptions): Promise<BlockResult>;
+    /** List blocked seats: `GET /v1/events/{event_id}/blocks` */
+    blocks(event_id: string, o?: CallOptions): Promise<BlockList>;
+    /** List the vouchers: `GET /v1/events/{event_id}/vouchers` */
+    vouchers(event_id: string, o?: CallOptions & Query<"vouchers">): Promise<{ items: { code: string; amount?: Money; percent?: number; uses?: number; used: number; }[]; }>;
+    /** Read the heat: `GET /v1/events/{event_id}/heat` */
+    heat(event_id: string, o?: CallOptions & Query<"heat">): Promise<HeatReport>;
+    /** Hold seats: `POST /v1/reservations` */
+    reserve(body: HoldRequest, o?: WriteOptions): Promise<Hold>;
+    /** List a holder's holds: `GET /v1/reservations` */
+    holds(o?: CallOptions & Query<"holds">): Promise<HoldPage>;
+    /** Read a hold: `GET /v1/reservations/{hold_id}` */
+    reservation(hold_id: string, o?: CallOptions & Query<"reservation">): Promise<Hold>;
+    /** Release a hold: `DELETE /v1/reservations/{hold_id}` */
+    release(hold_id: string, o?: WriteOptions & Query<"release">): Promise<void>;
+    /** Extend a hold: `POST /v1/reservations/{hold_id}/extend` */
+    extend(hold_id: string, body: ExtendRequest, o?: WriteOptions): Promise<Hold>;
+    /** Check a fencing token: `GET /v1/reservations/{hold_id}/fence` */
+    fence(hold_id: string, o: CallOptions & Query<"fence">): Promise<Fence>;
+    /** Pay for a hold: `POST /v1/bookings` */
+    book(body: BookRequest, o?: WriteOptions): Promise<Booking | Hold>;
+    /** List bookings: `GET /v1/bookings` */
+    bookings(o?: CallOptions & Omit<Query<"bookings">, "format">): Promise<BookingPage>;
+    /** Import bookings: `POST /v1/bookings/import` */
+    importBookings(body: ImportRequest, o?: WriteOptions): Promise<Imported>;
+    /** Read a booking: `GET /v1/bookings/{booking_id}` */
+    booking(booking_id: string, o?: CallOptions & Query<"booking">): Promise<Booking>;
+    /** Correct an order: `PATCH /v1/bookings/{booking_id}` */
+    correctOrder(booking_id: string, body: OrderChange, o?: WriteOptions): Promise<Booking>;
+    /** Cancel a booking: `DELETE /v1/bookings/{booking_id}` */
+    cancelAll(booking_id: string, o?: WriteOptions & Query<"cancelAll">): Promise<Booking>;
+    /** Cancel some seats: `POST /v1/bookings/{booking_id}/cancel` */
+    cancel(booking_id: string, body: CancelRequest, o?: WriteOptions & Query<"cancel">): Promise<Booking>;
+    /** Move a booking to other seats: `POST /v1/bookings/{booking_id}/move` */
+    moveBooking(booking_id: string, body: MoveRequest, o?: WriteOptions & Query<"moveBooking">): Promise<Booking>;
+    /** Get the tickets of a booking: `GET /v1/bookings/{booking_id}/tickets` */
+    tickets(booking_id: string, o?: CallOptions & Query<"tickets">): Promise<{ items: SignedTicket[]; }>;
+    /** Draw the code of a ticket: `GET /v1/tickets/{ticket}/code` */
+    ticketCode(ticket: string, o?: CallOptions & Query<"ticketCode">): Promise<Response>;
+    /** Read the keys of tickets: `GET /v1/events/{event_id}/ticket-keys` */
+    ticketKeys(event_id: string, o?: CallOptions): Promise<{ keys: TicketKey[]; }>;
+    /** List the tickets of an event: `GET /v1/events/{event_id}/tickets` */
+    guests(event_id: string, o?: CallOptions & Omit<Query<"guests">, "format">): Promise<{ items: Guest[]; next?: string; }>;
+    /** Count who came in: `GET /v1/events/{event_id}/checkins` */
+    checkins(event_id: string, o?: CallOptions): Promise<CheckinCounts>;
+    /** Check a ticket in: `POST /v1/checkins` */
+    checkIn(body: CheckinRequest, o?: WriteOptions): Promise<Checkin>;
+    /** Read a check-in: `GET /v1/checkins/{checkin_id}` */
+    checkin(checkin_id: string, o?: CallOptions & Query<"checkin">): Promise<Checkin>;
+    /** Undo a check-in: `DELETE /v1/checkins/{checkin_id}` */
+    undoCheckin(checkin_id: string, o?: CallOptions & Query<"undoCheckin">): Promise<Checkin>;
+    /** Join the waiting list: `POST /v1/events/{event_id}/waitlist` */
+    joinWaitlist(event_id: string, body: WaitRequest, o?: WriteOptions): Promise<WaitlistEntry>;
+    /** List who waits: `GET /v1/events/{event_id}/waitlist` */
+    waitlist(event_id: string, o?: CallOptions & Query<"waitlist">): Promise<WaitlistPage>;
+    /** Read an entry: `GET /v1/waitlist/{entry_id}` */
+    waitlistEntry(entry_id: string, o?: CallOptions & Query<"waitlistEntry">): Promise<WaitlistEntry>;
+    /** Leave the waiting list: `DELETE /v1/waitlist/{entry_id}` */
+    leaveWaitlist(entry_id: string, o?: WriteOptions & Query<"leaveWaitlist">): Promise<void>;
+    /** Give tickets back: `POST /v1/bookings/{booking_id}/resale` */
+    giveBack(booking_id: string, body: CancelRequest, o?: WriteOptions & Query<"giveBack">): Promise<Resale>;
+    /** See what is for resale: `GET /v1/bookings/{booking_id}/resale` */
+    resale(booking_id: string, o?: CallOptions & Query<"resale">): Promise<Resale>;
+    /** Take tickets back: `DELETE /v1/bookings/{booking_id}/resale` */
+    takeBack(booking_id: string, o?: WriteOptions & Query<"takeBack">): Promise<Resale>;
+    /** Join the queue: `POST /v1/events/{event_id}/queue` */
+    joinQueue(event_id: string, body: JoinRequest, o?: WriteOptions): Promise<Place>;
+    /** Read a place: `GET /v1/queue/{ticket}` */
+    queue(ticket: string, o?: CallOptions & Query<"queue">): Promise<Place>;
+    /** Leave the queue: `DELETE /v1/queue/{ticket}` */
+    leaveQueue(ticket: string, o?: WriteOptions): Promise<void>;
+    /** Verify an admission: `POST /v1/admissions` */
+    verifyAdmission(body: VerifyRequest, o?: WriteOptions): Promise<VerifiedAdmission>;
+    /** Read the figures: `GET /v1/events/{event_id}/room` */
+    room(event_id: string, o?: CallOptions & Query<"room">): Promise<Room>;
+    /** Change the settings: `PATCH /v1/events/{event_id}/room` */
+    setRoom(event_id: string, body: RoomChange, o?: WriteOptions): Promise<Room>;
+    /** Add invitations: `POST /v1/events/{event_id}/room/invitations` */
+    invite(event_id: string, body: NewInvitation[] | NewCodes | string | Uint8Array, o?: WriteOptions & Query<"invite">): Promise<Invited>;
+    /** List the invitations: `GET /v1/events/{event_id}/room/invitations` */
+    invitations(event_id: string, o?: CallOptions & Omit<Query<"invitations">, "format">): Promise<InvitationPage>;
+    /** Withdraw an invitation: `DELETE /v1/events/{event_id}/room/invitations/{code}` */
+    withdrawInvitation(event_id: string, code: string, o?: WriteOptions): Promise<void>;
+    /** Read the draw: `GET /v1/events/{event_id}/room/draw` */
+    draw(event_id: string, o?: CallOptions & Query<"draw">): Promise<Draw>;
+    /** List the entrants of the draw: `GET /v1/events/{event_id}/room/entrants` */
+    entrants(event_id: string, o?: CallOptions): Promise<Response>;
+    /** Follow the feed: `GET /v1/feed` */
+    feed(o?: CallOptions & Query<"feed">): Promise<FeedPage>;
+    /** Make many calls: `POST /v1/batch` */
+    batch(body: Batch, o?: CallOptions): Promise<BatchAnswer>;
+    /** List the keys: `GET /v1/keys` */
+    keys(o?: CallOptions): Promise<{ items: Key[]; }>;
+    /** Make a key: `POST /v1/keys` */
+    createKey(body: KeyRequest, o?: CallOptions): Promise<NewKey>;
+    /** Revoke a key: `DELETE /v1/keys/{key_id}` */
+    revokeKey(key_id: string, o?: CallOptions): Promise<void>;
+    /** Read what operators did: `GET /v1/audit` */
+    audit(o?: CallOptions & Query<"audit">): Promise<AuditPage>;
+    /** Ask who one is: `GET /v1/caller` */
+    caller(o?: CallOptions): Promise<Caller>;
+}
+
+export type Answer = Api["Answer"];
+export type Area = Api["Area"];
+export type AreaMove = Api["AreaMove"];
+export type AreaRequest = Api["AreaRequest"];
+export type AuditPage = Api["AuditPage"];
+export type Batch = Api["Batch"];
+export type BatchAnswer = Api["BatchAnswer"];
+export type BestRequest = Api["BestRequest"];
+export type BlockList = Api["BlockList"];
+export type BlockRequest = Api["BlockRequest"];
+export type BlockResult = Api["BlockResult"];
+export type BookRequest = Api["BookRequest"];
+export type Booking = Api["Booking"];
+export type BookingPage = Api["BookingPage"];
+export type Call = Api["Call"];
+export type Caller = Api["Caller"];
+export type CancelRequest = Api["CancelRequest"];
+export type Channel = Api["Channel"];
+export type ChannelPrices = Api["ChannelPrices"];
+export type Chart = Api["Chart"];
+export type ChartArea = Api["ChartArea"];
+export type ChartCategory = Api["ChartCategory"];
+export type ChartContents = Api["ChartContents"];
+export type ChartMove = Api["ChartMove"];
+export type ChartReport = Api["ChartReport"];
+export type ChartSeat = Api["ChartSeat"];
+export type ChartSection = Api["ChartSection"];
+export type Check = Api["Check"];
+export type Checkin = Api["Checkin"];
+export type CheckinCounts = Api["CheckinCounts"];
+export type CheckinRequest = Api["CheckinRequest"];
+export type CompactChart = Api["CompactChart"];
+export type CompactRow = Api["CompactRow"];
+export type Draw = Api["Draw"];
+export type Event = Api["Event"];
+export type EventChange = Api["EventChange"];
+export type EventID = Api["EventID"];
+export type EventPage = Api["EventPage"];
+export type EventSpec = Api["EventSpec"];
+export type ExtendRequest = Api["ExtendRequest"];
+export type Fee = Api["Fee"];
+export type FeedItem = Api["FeedItem"];
+export type FeedPage = Api["FeedPage"];
+export type Fence = Api["Fence"];
+export type FencingTokens = Api["FencingTokens"];
+export type Guest = Api["Guest"];
+export type HeatReport = Api["HeatReport"];
+export type Hold = Api["Hold"];
+export type HoldItem = Api["HoldItem"];
+export type HoldPage = Api["HoldPage"];
+export type HoldPayment = Api["HoldPayment"];
+export type HoldRequest = Api["HoldRequest"];
+export type ImportItem = Api["ImportItem"];
+export type ImportRequest = Api["ImportRequest"];
+export type Imported = Api["Imported"];
+export type ImportedItem = Api["ImportedItem"];
+export type Invitation = Api["Invitation"];
+export type InvitationPage = Api["InvitationPage"];
+export type Invited = Api["Invited"];
+export type ItemRequest = Api["ItemRequest"];
+export type JoinRequest = Api["JoinRequest"];
+export type Key = Api["Key"];
+export type KeyRequest = Api["KeyRequest"];
+export type Limits = Api["Limits"];
+export type Metadata = Api["Metadata"];
+export type Money = Api["Money"];
+export type MoveRequest = Api["MoveRequest"];
+export type NewCodes = Api["NewCodes"];
+export type NewInvitation = Api["NewInvitation"];
+export type NewKey = Api["NewKey"];
+export type NewsItem = Api["NewsItem"];
+export type NextStep = Api["NextStep"];
+export type OrderChange = Api["OrderChange"];
+export type PaymentRequest = Api["PaymentRequest"];
+export type Place = Api["Place"];
+export type Point = Api["Point"];
+export type Price = Api["Price"];
+export type Prices = Api["Prices"];
+export type Problem = Api["Problem"];
+export type Resale = Api["Resale"];
+export type ResaleItem = Api["ResaleItem"];
+export type Room = Api["Room"];
+export type RoomChange = Api["RoomChange"];
+export type Routing = Api["Routing"];
+export type Seat = Api["Seat"];
+export type SeatList = Api["SeatList"];
+export type SeatNames = Api["SeatNames"];
+export type SeatPrice = Api["SeatPrice"];
+export type SeatRequest = Api["SeatRequest"];
+export type SeatVersion = Api["SeatVersion"];
+export type SignedTicket = Api["SignedTicket"];
+export type Substitution = Api["Substitution"];
+export type Ticket = Api["Ticket"];
+export type TicketCounts = Api["TicketCounts"];
+export type TicketKey = Api["TicketKey"];
+export type TicketRule = Api["TicketRule"];
+export type VerifiedAdmission = Api["VerifiedAdmission"];
+export type VerifyRequest = Api["VerifyRequest"];
+export type Voucher = Api["Voucher"];
+export type WaitRequest = Api["WaitRequest"];
+export type WaitStatus = Api["WaitStatus"];
+export type WaitingRoom = Api["WaitingRoom"];
+export type WaitlistEntry = Api["WaitlistEntry"];
+export type WaitlistPage = Api["WaitlistPage"];
+export type Warning = Api["Warning"];
+
+export {};

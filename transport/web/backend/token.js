@@ -1,0 +1,42 @@
+import { Buffer } from 'node:buffer';
+import { createHmac } from 'node:crypto';
+
+/**
+ * @typedef {object} Buyer
+ * @property {string} holder_id   whoever the buyer is in your shop
+ * @property {string[]} [events]  the events for which the token is good. This or `venues` is needed; with both, both must fit
+ * @property {string[]} [venues]  the venues for which it is good
+ * @property {string} [tier]      the tier of the waiting room that the buyer may join
+ * @property {string[]} [channels]  the channels whose seats the buyer may have
+ * @property {string} [origin]    the website whose pages alone may send the token, such as `https://shop.example`
+ * @property {number} [seconds]   for how long the token is good: 3,600 by default, 86,400 at most
+ */
+
+const LONGEST = 86_400;
+
+/**
+ * Signs a token with which a buyer's browser calls Usher. It asks no server.
+ *
+ * @param {{key_id: string, signing_key?: string}} key  one with the role `shop`
+ * @param {Buyer} buyer
+ * @returns {string}
+ */
+export function buyerToken({ key_id, signing_key }, { holder_id, events, venues, tier, channels, origin, seconds = 3600, ...unknown }) {
+  const [stray] = Object.keys(unknown);
+  need(!stray, `a buyer has no field ${stray}`);
+  need(key_id?.trim().startsWith('key_'), 'key_id must be the id of a key: "key_…"');
+  need(signing_key?.trim().startsWith('usig_'), 'signing_key must be that of a key with the role shop: "usig_…"');
+  need(typeof holder_id === 'string' && holder_id, 'holder_id must be a string that is not empty');
+  for (const [name, list] of Object.entries({ events, venues, channels })) need(list === undefined || Array.isArray(list), `${name} must be an array`);
+  need(events?.length || venues?.length, 'events or venues must say what the token is good for');
+  need(seconds >= 1 && seconds <= LONGEST, `seconds must be from 1 to ${LONGEST}`);
+
+  const claims = { sub: holder_id, exp: Math.floor(Date.now() / 1000 + Number(seconds)), events, venues, tier, channels, origin };
+  const signed = [{ alg: 'HS256', typ: 'JWT', kid: key_id.trim() }, claims].map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.');
+  return `${signed}.${createHmac('sha256', String(signing_key).trim()).update(signed).digest('base64url')}`;
+}
+
+/** @param {unknown} holds @param {string} rule */
+function need(holds, rule) {
+  if (!holds) throw new TypeError(`usher: buyerToken: ${rule}`);
+}
