@@ -163,7 +163,7 @@ func paysSlowlyAndIsDeclined(p *browserPage, b *slowProvider) {
 	p.awaitServerStatus(first, "held")
 	b.setAnswer(answerDeclines)
 	p.phase("choosing")
-	p.notice("Insufficient funds.")
+	p.notice("The payment was declined")
 	p.shot("checkout-declined")
 	p.awaitServerStatus(first, "available")
 }

@@ -20,8 +20,7 @@ import { Status } from './map/status.js';
 import { Visitor, takeToken } from './event/visitor.js';
 import { Tooltip } from './map/tooltip.js';
 import { WaitingRoom } from './queue/waiting.js';
-import { explain } from './texts/errorwords.js';
-import { eventWords, lookWords, whenWords } from './texts/words.js';
+import { Words } from './texts/words.js';
 
 /** How long the page waits before it looks again, if there is no event yet or the server does not answer, milliseconds. */
 const LOOK_AGAIN = 3000;
@@ -35,6 +34,7 @@ const DAY = 86_400_000;
 const $ = (id) => document.getElementById(id);
 const announce = announcer($('polite'), $('urgent'));
 const [store, session] = [browserStorage('localStorage'), browserStorage('sessionStorage')];
+const words = new Words();
 const visitor = new Visitor();
 const token = takeToken(session);
 const usher = new Usher(token ? { token, onTokenEnd: () => visitor.end() } : {});
@@ -93,11 +93,11 @@ function say(title, text = '') {
 function showHead(event, others) {
   $('event-name').textContent = event.name || event.event_id;
   const over = Date.parse(event.starts_at) + DAY < Date.now();
-  $('event-when').textContent = [whenWords(event), fateWords(event), over && 'this event is over'].filter(Boolean).join(' · ');
+  $('event-when').textContent = [words.when(event), fateWords(words, event), over && 'this event is over'].filter(Boolean).join(' · ');
   document.title = `${event.name || event.event_id} · Usher`;
   if (others.length < 2) return;
   const list = others.some((e) => e.event_id === event.event_id) ? others : [event, ...others];
-  const picker = h('select', { id: 'picker', onchange: () => (location.search = `?event=${encodeURIComponent(picker.value)}`) }, ...list.map((e) => h('option', { value: e.event_id, selected: e.event_id === event.event_id }, eventWords(e))));
+  const picker = h('select', { id: 'picker', onchange: () => (location.search = `?event=${encodeURIComponent(picker.value)}`) }, ...list.map((e) => h('option', { value: e.event_id, selected: e.event_id === event.event_id }, words.event(e))));
   $('pick').replaceChildren(h('label.visually-hidden', { for: 'picker' }, 'Another event'), picker);
 }
 
@@ -109,19 +109,19 @@ async function open(event, others) {
   const seats = new Seats(chart);
   const live = usher.live();
   const clock = new ServerClock();
-  const status = new Status($('status'), seats);
+  const status = new Status($('status'), seats, words);
   await visitor.learn(usher, event.event_id);
   const holder = holderId();
   const room = event.waiting_room && visitor.mayBuy
-    ? new WaitingRoom({ begins: visitor.state === 'free', host: $('queue'), usher, live, event, others, holderId: holder, store, clock, returnUrl: parameter('return_url'), go: (url) => location.assign(url), announce, onChange: () => paint() })
+    ? new WaitingRoom({ words, begins: visitor.state === 'free', host: $('queue'), usher, live, event, others, holderId: holder, store, clock, returnUrl: parameter('return_url'), go: (url) => location.assign(url), announce, onChange: () => paint() })
     : null;
   const settings = new Settings({ usher, event, onChange: (before) => eventChanged(before) });
-  const checkout = new Checkout({ usher, live, event, chart, seats, clock, holderId: holder, session, store, announce, admission: room, visitor, onChange: () => paint(), onDoubt: () => settings.ask() });
-  const list = new SeatList($('list'), chart, seats, { toggle: (i) => checkout.choosing.toggle(i), focus: (i) => focusSeat(i), show: (s) => map.showSection(s), price: (i) => checkout.priceOf(i) });
+  const checkout = new Checkout({ words, usher, live, event, chart, seats, clock, holderId: holder, session, store, announce, admission: room, visitor, onChange: () => paint(), onDoubt: () => settings.ask() });
+  const list = new SeatList($('list'), chart, seats, { toggle: (i) => checkout.choosing.toggle(i), focus: (i) => focusSeat(i), show: (s) => map.showSection(s), price: (i) => checkout.priceOf(i) }, words);
   const focus = new Focus({ chart, send: (at) => live.focus(event.event_id, at) });
   const tooltip = new Tooltip($('stage'), chart, seats, checkout, focus);
   const heat = new HeatLayer(chart);
-  const map = new SeatMap($('map'), chart, seats, { onSeat: (i) => checkout.choosing.toggle(i), onArea: (k) => checkout.choosing.addPlaces(k, 1), onHover: (target) => point(target) }, heat);
+  const map = new SeatMap($('map'), chart, seats, { onSeat: (i) => checkout.choosing.toggle(i), onArea: (k) => checkout.choosing.addPlaces(k, 1), onHover: (target) => point(target) }, heat, words);
   const basket = new Basket($('basket'), checkout, (i) => map.showSeat(i));
   const areas = new AreaList($('areas'), chart, checkout);
   $('map').seatMap = map; // for browser tests and for measuring: $('map').seatMap.measure()
@@ -140,7 +140,7 @@ async function open(event, others) {
   }
   function eventChanged(before) {
     showHead(event, others.map((e) => (e.event_id === event.event_id ? event : e)));
-    legend($('legend'), chart, event);
+    legend($('legend'), chart, event, words);
     list.update([...list.buttons.keys()]);
     checkout.eventChanged(before);
   }
@@ -156,7 +156,6 @@ async function open(event, others) {
   function changed(indexes, first) {
     checkout.choosing.seatsChanged(indexes);
     const others = indexes.filter((i) => !checkout.isOwn(i));
-    if (!first) status.moved(indexes.length);
     map.patch(indexes);
     if (!first) map.flash(others);
     list.update(indexes);
@@ -166,7 +165,7 @@ async function open(event, others) {
     document.body.dataset.version = String(seats.version);
   }
 
-  legend($('legend'), chart, event);
+  legend($('legend'), chart, event, words);
   const wide = matchMedia('(min-width: 821px)'); // as in style.css: always open where there is room, folded on phones
   const fold = () => ($('legend').open = wide.matches);
   wide.addEventListener('change', fold);
@@ -202,7 +201,7 @@ async function open(event, others) {
       status.set(state);
       document.body.dataset.live = state;
     },
-    onError: ({ code, message }) => !seats.known && say('This event cannot be shown.', explain(new UsherError({ code, detail: message }), false)),
+    onError: ({ code, message }) => !seats.known && say('This event cannot be shown.', words.explain(new UsherError({ code, detail: message }))),
   });
   await room?.start(); // before the hold: the request for it may need the admission
   await checkout.restore();
@@ -222,9 +221,10 @@ function wireHeat({ live, event, map, heat, focus, tooltip, list }) {
     toggle.show(h.viewers);
     focus.told(h.focus);
     tooltip.refresh();
-    if (focus.sent.seat >= 0) list.describe(focus.sent.seat, lookWords(h.focus));
+    if (focus.sent.seat >= 0) list.describe(focus.sent.seat, words.look(h.focus));
   };
   const toggle = new HeatSwitch($('heat-box'), {
+    words,
     store,
     onSwitch: (on) => {
       map.showHeat(on);
@@ -248,7 +248,7 @@ async function start() {
         say('This page has a fault.', 'Please reload it. If that does not help, tell the box office.');
         throw error; // so that the console shows it
       }
-      say(error.retryable ? 'The box office does not answer.' : 'This event cannot be shown.', explain(error, false));
+      say(error.retryable ? 'The box office does not answer.' : 'This event cannot be shown.', words.explain(error));
       if (!error.retryable) return;
       await new Promise((resolve) => setTimeout(resolve, LOOK_AGAIN));
     }

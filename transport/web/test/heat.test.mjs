@@ -4,7 +4,7 @@ import { HeatMap } from '../static/client/heat.js';
 import { Live } from '../static/client/live.js';
 import { Focus } from '../static/map/focus.js';
 import { HeatLayer } from '../static/map/heatlayer.js';
-import { lookWords } from '../static/texts/words.js';
+import { Words } from '../static/texts/words.js';
 import { Socket, later, snapshotFrame, until } from './encode.mjs';
 
 const EPOCH = new Array(16).fill(0xab);
@@ -131,11 +131,12 @@ test('the layer says what looks different', () => {
 });
 
 test('what is said of a seat', () => {
-  assert.equal(lookWords({ viewers: 1842, chance: 0.000543 }), '1,842 people look at this seat, chance 0.05 %');
-  assert.equal(lookWords({ viewers: 2, chance: 0.5 }), '2 people look at this seat, chance 50 %');
-  assert.equal(lookWords({ viewers: 60, chance: 0.0166 }), '60 people look at this seat, chance 1.7 %');
-  assert.equal(lookWords({ viewers: 1, chance: 0.875 }), 'Only you look at this seat, chance 88 %');
-  assert.equal(lookWords({ viewers: 3, chance: 0 }), '3 people look at this seat');
-  assert.equal(lookWords({ viewers: 0, chance: 1 }), ''); // nobody counted
-  assert.equal(lookWords(null), '');
+  const words = new Words();
+  assert.equal(words.look({ viewers: 1842, chance: 0.000543 }), '1,842 people look at this seat, chance 0.05 %');
+  assert.equal(words.look({ viewers: 2, chance: 0.5 }), '2 people look at this seat, chance 50 %');
+  assert.equal(words.look({ viewers: 60, chance: 0.0166 }), '60 people look at this seat, chance 1.7 %');
+  assert.equal(words.look({ viewers: 1, chance: 0.875 }), 'Only you look at this seat, chance 88 %');
+  assert.equal(words.look({ viewers: 3, chance: 0 }), '3 people look at this seat');
+  assert.equal(words.look({ viewers: 0, chance: 1 }), ''); // nobody counted
+  assert.equal(words.look(null), '');
 });

@@ -2,15 +2,17 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { PackedMap } from '../static/client/packed.js';
 import { ACCESSIBLE, readChart } from '../static/event/chart.js';
-import { ServerClock, minutes, timeWords } from '../static/event/clock.js';
+import { ServerClock } from '../static/event/clock.js';
 import { contrast, inkOn, mix, parse } from '../static/map/colour.js';
 import { Grid } from '../static/map/grid.js';
-import { show, sum } from '../static/event/money.js';
+import { sum } from '../static/event/money.js';
 import { Seats } from '../static/event/seats.js';
 import { hull, outline } from '../static/map/shapes.js';
 import { Viewport } from '../static/map/viewport.js';
-import { eventWords, together, whenWords } from '../static/texts/words.js';
+import { Words } from '../static/texts/words.js';
 import { random } from './encode.mjs';
+
+const words = new Words();
 
 /** Returns a chart with two sections side by side, each with rows × seats. Seats are 10 apart. */
 function house(rows = 3, seats = 4, placed = true) {
@@ -179,25 +181,25 @@ test('outlines follow steps, turn rows the same way, and survive odd rows', () =
 
 test('an event without a time has none', () => {
   const night = { event_id: 'h:2030-04-01', starts_at: '2030-03-31T22:00:00Z', timezone: 'Europe/Berlin' };
-  assert.match(whenWords(night), /1/);
-  assert.doesNotMatch(whenWords(night), /:|31/);
-  assert.match(whenWords({ ...night, starts_at: '2030-04-01T17:30:00Z', show_time: '19:30' }), /7:30|19:30/);
-  assert.equal(whenWords({ event_id: 'x' }), 'x');
+  assert.match(words.when(night), /1/);
+  assert.doesNotMatch(words.when(night), /:|31/);
+  assert.match(words.when({ ...night, starts_at: '2030-04-01T17:30:00Z', show_time: '19:30' }), /7:30|19:30/);
+  assert.equal(words.when({ event_id: 'x' }), 'x');
 });
 
 test('events in a list have their names and times', () => {
   const event = { event_id: 'hall:2026-12-30:19:30', name: 'Final', starts_at: '2026-12-30T19:30:00Z', show_time: '19:30' };
-  assert.match(eventWords(event), /^Final · .*\b(7|19):30/);
-  assert.doesNotMatch(eventWords({ ...event, name: '' }), / · /);
+  assert.match(words.event(event), /^Final · .*\b(7|19):30/);
+  assert.doesNotMatch(words.event({ ...event, name: '' }), / · /);
 });
 
 test('money in minor units, as the currency has them', () => {
-  assert.match(show({ amount: 12_345, currency: 'EUR' }), /123[.,]45/);
-  assert.match(show({ amount: 12_345, currency: 'JPY' }), /12.?345/);
-  assert.match(show({ amount: 12_345, currency: 'KWD' }), /12[.,]345/);
-  assert.match(show({ amount: 900_000, currency: 'HUF' }), /9.?000[.,]00/); // Intl would write no decimals
-  assert.equal(show(undefined), '');
-  assert.equal(show({ amount: 5, currency: 'credits' }), '5 credits');
+  assert.match(words.money({ amount: 12_345, currency: 'EUR' }), /123[.,]45/);
+  assert.match(words.money({ amount: 12_345, currency: 'JPY' }), /12.?345/);
+  assert.match(words.money({ amount: 12_345, currency: 'KWD' }), /12[.,]345/);
+  assert.match(words.money({ amount: 900_000, currency: 'HUF' }), /9.?000[.,]00/); // Intl would write no decimals
+  assert.equal(words.money(undefined), '');
+  assert.equal(words.money({ amount: 5, currency: 'credits' }), '5 credits');
   assert.deepEqual(sum([{ amount: 1, currency: 'EUR' }, { amount: 2, currency: 'EUR' }]), [{ amount: 3, currency: 'EUR' }]);
   assert.equal(sum([{ amount: 1, currency: 'EUR' }, undefined]), null);
 });
@@ -208,12 +210,12 @@ test('the countdown goes by the server’s clock, not the device’s', () => {
   clock.sync('2030-01-01T00:00:00Z');
   assert.equal(clock.left('2030-01-01T00:08:00Z'), 480_000);
   t += 479_500;
-  assert.equal(minutes(clock.left('2030-01-01T00:08:00Z')), '0:01');
+  assert.equal(words.minutes(clock.left('2030-01-01T00:08:00Z')), '0:01');
   t += 10_000;
-  assert.equal(minutes(clock.left('2030-01-01T00:08:00Z')), '0:00');
+  assert.equal(words.minutes(clock.left('2030-01-01T00:08:00Z')), '0:00');
   clock.sync(undefined);
   clock.sync('nonsense');
-  assert.equal(minutes(480_000), '8:00');
+  assert.equal(words.minutes(480_000), '8:00');
 });
 
 test('colours', () => {
@@ -225,11 +227,11 @@ test('colours', () => {
 });
 
 test('seats are named together', () => {
-  assert.equal(together(readChart(house()), [0, 1, 5]), 'A, row 1: 1, 2; A, row 2: 2');
+  assert.equal(words.together(readChart(house()), [0, 1, 5]), 'A, row 1: 1, 2; A, row 2: 2');
 });
 
 test('the last minute is told in seconds', () => {
-  for (const [ms, words] of [[479_800, '8 minutes'], [24_300, '24 seconds'], [1500, 'one second'], [89_000, '89 seconds'], [100_000, 'one minute'], [0, '0 seconds'], [3_600_000, '60 minutes']]) {
-    assert.equal(timeWords(ms), words);
+  for (const [ms, time] of [[479_800, '8 minutes'], [24_300, '24 seconds'], [1500, 'one second'], [89_000, '89 seconds'], [100_000, 'one minute'], [0, '0 seconds'], [3_600_000, '60 minutes']]) {
+    assert.equal(words.timeToBook(ms), `You have ${time} to book.`);
   }
 });

@@ -3,6 +3,7 @@ import test from 'node:test';
 import { UsherError } from '../static/client/errors.js';
 import { OPEN, stageOf } from '../static/client/stage.js';
 import { stageWords } from '../static/checkout/payment.js';
+import { Words } from '../static/texts/words.js';
 import { until } from './encode.mjs';
 import { Store, fails, hold, shopper } from './shopper.mjs';
 
@@ -11,13 +12,13 @@ const told = (status, payment, extra = {}) => ({ hold_id: 'hold_1', status, serv
 
 for (const [status, payment, stage, kind, words] of [
   ['held', undefined, 'held', null],
-  ['held', { status: 'failed', reason: 'No such card.' }, 'failed', 'warn', /Nothing was taken.*another way.*No such card/],
+  ['held', { status: 'failed', reason: 'No such card.' }, 'failed', 'warn', /Nothing was taken.*another way\.$/],
   ['paying', { status: 'pending' }, 'paying', 'info', /stay yours/],
   ['paying', undefined, 'paying', 'info', /stay yours/], // an answer without `payment`
   ['booked', { status: 'succeeded', booking_id: 'book_1' }, 'booked', null],
   ['booked', undefined, 'booked', null],
   ['expired', { status: 'succeeded', late: true, booking_id: 'book_1' }, 'booked', 'info', /came late.*are booked/],
-  ['released', { status: 'declined', reason: 'Insufficient funds.' }, 'declined', 'warn', /declined.*back on sale.*not been charged.*Insufficient/],
+  ['released', { status: 'declined', reason: 'Insufficient funds.' }, 'declined', 'warn', /declined.*back on sale.*not been charged\.$/],
   ['expired', { status: 'declined' }, 'declined', 'warn', /not been charged/],
   ['expired', { status: 'late' }, 'late', 'info', /checking the payment/],
   ['expired', { status: 'pending' }, 'late', 'info', /checking the payment/],
@@ -32,7 +33,7 @@ for (const [status, payment, stage, kind, words] of [
 ]) {
   test(`${status}, payment ${payment?.status ?? 'none'}${payment?.late ? ', late' : ''}: ${stage}`, () => {
     assert.equal(stageOf({ status, payment }), stage);
-    const said = stageWords(stage, payment);
+    const said = stageWords(new Words(), stage, payment);
     assert.equal(said?.kind ?? null, kind);
     if (words) assert.match(said.text, words);
     assert.equal(OPEN.has(stage), ['held', 'failed', 'paying', 'late', 'returning'].includes(stage));
@@ -55,7 +56,7 @@ test('a declined payment gives the seats back and offers the map', async () => {
   const { c, watches, said, store } = await paying();
   watches[0](told('released', { status: 'declined', reason: 'Insufficient funds.' }));
   assert.deepEqual([c.phase, c.held.hold, c.choice.again, store.size], ['choosing', null, [0], 0]);
-  assert.match(c.notice.text, /declined.*Insufficient funds/);
+  assert.match(c.notice.text, /declined.*not been charged\.$/);
   assert.match(said.at(-1), /declined/);
 });
 
@@ -64,7 +65,7 @@ test('a failed payment leaves the hold, and can be tried again', async () => {
   const { c, watches, calls } = await paying();
   watches[0](told('held', { status: 'failed', reason: 'No such card.' }, { expires_at: new Date(Date.now() + 60_000).toISOString() }));
   assert.equal(c.phase, 'held');
-  assert.match(c.notice.text, /another way.*No such card/);
+  assert.match(c.notice.text, /another way\.$/);
   await c.book({ method: 'sandbox' });
   for (const [method, , key] of calls) if (method === 'book') keys.push(key);
   assert.equal(new Set(keys).size, 2); // a new attempt has a new key

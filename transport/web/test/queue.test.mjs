@@ -3,8 +3,9 @@ import test from 'node:test';
 import { UsherError } from '../static/client/errors.js';
 import { Live } from '../static/client/live.js';
 import { Queue } from '../static/client/queue.js';
-import { countdown, endWords, milestoneWords, spoken, wait } from '../static/queue/queuewords.js';
+import { endWords, milestoneWords, spoken } from '../static/queue/queuewords.js';
 import { nightsOf } from '../static/queue/waiting.js';
+import { Words } from '../static/texts/words.js';
 import { Socket, later, until } from './encode.mjs';
 
 class Store extends Map {
@@ -167,21 +168,22 @@ test('one connection, several tickets: each hears its own, and the lobby’s fac
 });
 
 test('waits and countdowns as people say them', () => {
-  assert.equal(wait(undefined), '');
-  assert.equal(wait({ low: 5, high: 40 }), 'less than a minute');
-  assert.equal(wait({ low: 250, high: 300 }), 'about 4 to 5 minutes');
-  assert.equal(wait({ low: 40, high: 90 }), 'about 1 to 2 minutes');
-  assert.equal(wait({ low: 120, high: 120 }), 'about 2 minutes');
-  assert.equal(wait({ low: 7200, high: 10_800 }), 'about 2 to 3 hours');
-  assert.equal(countdown(65_000), '1:05');
-  assert.equal(countdown(3_600_000), '1:00:00');
-  assert.equal(countdown(90_061_000), 'one day 1:01:01');
-  assert.equal(milestoneWords('next'), 'You are next.');
-  assert.equal(milestoneWords('other'), '');
-  assert.match(endWords({ reason: 'not_used' }), /went to the next/);
-  assert.match(endWords({ reason: 'unknown' }), /no longer/);
-  assert.match(spoken({ state: 'waiting', place: { position: 1200, paused: true, paused_reason: 'Rain.' } }), /^Position 1,?200\. The queue is paused\. Rain\.$/);
-  assert.match(spoken({ state: 'waiting', place: { position: 9, milestone: 'next_10', eta_seconds: { low: 1, high: 9 } } }), /^You are among the next 10.*Position 9\. Wait: less than a minute\.$/);
+  const words = new Words();
+  assert.equal(words.wait(undefined), '');
+  assert.equal(words.wait({ low: 5, high: 40 }), 'Your wait: less than a minute.');
+  assert.equal(words.wait({ low: 250, high: 300 }), 'Your wait: about 4 to 5 minutes.');
+  assert.equal(words.wait({ low: 40, high: 90 }), 'Your wait: about 1 to 2 minutes.');
+  assert.equal(words.wait({ low: 120, high: 120 }), 'Your wait: about 2 minutes.');
+  assert.equal(words.wait({ low: 7200, high: 10_800 }), 'Your wait: about 2 to 3 hours.');
+  assert.equal(words.countdown(65_000), '1:05');
+  assert.equal(words.countdown(3_600_000), '1:00:00');
+  assert.equal(words.countdown(90_061_000), 'one day 1:01:01');
+  assert.equal(milestoneWords(words, 'next'), 'You are next.');
+  assert.equal(milestoneWords(words, 'other'), '');
+  assert.match(endWords(words, { reason: 'not_used' }), /went to the next/);
+  assert.match(endWords(words, { reason: 'unknown' }), /no longer/);
+  assert.match(spoken(words, { state: 'waiting', place: { position: 1200, paused: true, paused_reason: 'Rain.' } }), /^Position 1,?200\. The queue is paused\. Rain\.$/);
+  assert.match(spoken(words, { state: 'waiting', place: { position: 9, milestone: 'next_10', eta_seconds: { low: 1, high: 9 } } }), /^You are among the next 10.*Position 9\. Your wait: less than a minute\.$/);
 });
 
 test('the nights of a series are those that share its queue', () => {

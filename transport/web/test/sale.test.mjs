@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { UsherError } from '../static/client/errors.js';
 import { ServerClock } from '../static/event/clock.js';
-import { explain } from '../static/texts/errorwords.js';
+import { Words } from '../static/texts/words.js';
 import { spoken, titleWords } from '../static/queue/queuewords.js';
 import { Sale, isOver } from '../static/event/sale.js';
 
+const words = new Words();
 const at = (ms) => new Date(ms).toISOString();
 
 /** Returns a sale of two seats, and a function that sets its clock (milliseconds). */
@@ -13,7 +14,7 @@ function sale(event, total = [2, 0, 0, 0]) {
   let now = 0;
   const clock = new ServerClock(() => now);
   clock.sync(at(0));
-  return { sale: new Sale({ event, clock, chart: { areas: [] }, seats: { known: true, free: [], total } }), to: (ms) => { now = ms; } };
+  return { sale: new Sale({ words, event, clock, chart: { areas: [] }, seats: { known: true, free: [], total } }), to: (ms) => { now = ms; } };
 }
 
 test('a sale opens, and ends', () => {
@@ -35,12 +36,12 @@ test('what is sold out is over too, in the end; an event without an end never is
 });
 
 test('buyers are told which it is: too early or too late', () => {
-  assert.equal(explain(new UsherError({ code: 'not_on_sale', status: 409 }), false), 'This event is not on sale yet.');
-  assert.equal(explain(new UsherError({ code: 'not_on_sale', status: 409, extra: { sale_over: true } }), false), 'Sales for this event have ended.');
+  assert.equal(words.explain(new UsherError({ code: 'not_on_sale', status: 409 }), false), 'This event is not on sale yet.');
+  assert.equal(words.explain(new UsherError({ code: 'not_on_sale', status: 409, extra: { sale_over: true } }), false), 'Sales for this event have ended.');
 });
 
 test('who waits when sales end is told that nobody else will be let in', () => {
   const queue = { state: 'waiting', place: { position: 7, eta_seconds: null, paused: true, sale_over: true } };
-  assert.equal(titleWords(queue), 'Sales have ended');
-  assert.match(spoken(queue), /Nobody else will be let in/);
+  assert.equal(titleWords(words, queue), 'Sales have ended');
+  assert.match(spoken(words, queue), /Nobody else will be let in/);
 });

@@ -38,10 +38,10 @@ test('a refund is what was paid for the seat', async () => {
 
 test('a postponed event says from when, and an old answer changes nothing', async () => {
   const { c, event, change } = visit();
-  assert.equal(fateWords(event), '');
+  assert.equal(fateWords(c.words, event), '');
   await change({ event_date: '2030-02-02', starts_at: '2030-02-02T00:00:00Z' });
   assert.match(c.notice.text, /moved to .*2030.*stay valid/);
-  assert.match(fateWords(event), /^moved from .*Jan/);
+  assert.match(fateWords(c.words, event), /^moved from .*Jan/);
   await change({ settings_version: 1 });
   assert.equal(event.event_date, '2030-02-02');
 });
@@ -50,7 +50,7 @@ test('a cancelled event sells nothing, and says why', async () => {
   const { c, event, change } = visit();
   c.choosing.toggle(0);
   await change({ settings_version: 1, status: 'cancelled', cancel_reason: 'The singer is ill', refunds: { total: 0, done: 0, failed: 0 } });
-  assert.deepEqual([c.sale.state, c.choice.total, fateWords(event), c.choosing.toggle(1)], ['cancelled', 0, 'cancelled', false]);
+  assert.deepEqual([c.sale.state, c.choice.total, fateWords(c.words, event), c.choosing.toggle(1)], ['cancelled', 0, 'cancelled', false]);
   assert.match(c.sale.hint(), /The singer is ill\. .*goes back/);
 });
 

@@ -5,6 +5,7 @@ import { readChart } from '../static/event/chart.js';
 import { Checkout } from '../static/checkout/checkout.js';
 import { ServerClock } from '../static/event/clock.js';
 import { Seats } from '../static/event/seats.js';
+import { Words } from '../static/texts/words.js';
 
 export const EVENT = { event_id: 'v:2030-01-01', hold_seconds: 480, prices: { Gold: { amount: 100, currency: 'EUR' } } };
 
@@ -48,7 +49,7 @@ export function shopper(answers = {}, { session = new Store(), store = new Store
   const watches = [];
   const live = { watchHold: (id, fn) => { watches.push(fn); return { close: () => {} }; } };
   const said = [];
-  const c = new Checkout({ usher, live, event, chart, seats, clock: new ServerClock(), holderId: 'me', session, store, onChange: () => {}, announce: (t) => said.push(t) });
+  const c = new Checkout({ words: new Words(), usher, live, event, chart, seats, clock: new ServerClock(), holderId: 'me', session, store, onChange: () => {}, announce: (t) => said.push(t) });
   made.push(c);
   return { c, seats, calls, watches, said, session, store };
 }

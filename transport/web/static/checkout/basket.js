@@ -1,11 +1,8 @@
 import { focusAgain, focusedKey, h } from '../elements/dom.js';
-import { minutes } from '../event/clock.js';
 import { CancelForm } from './cancelform.js';
 import { Finder } from './finder.js';
-import { show, sum } from '../event/money.js';
+import { sum } from '../event/money.js';
 import { countPlaces, placesOf } from './standing.js';
-import { countdown } from '../queue/queuewords.js';
-import { countWord, flagWords, together } from '../texts/words.js';
 
 /** A countdown with less time left than this is highlighted, milliseconds. */
 const HURRY = 60_000;
@@ -23,6 +20,7 @@ export class Basket {
   constructor(host, checkout, onShow) {
     this.host = host;
     this.checkout = checkout;
+    this.words = checkout.words;
     this.onShow = onShow;
     this.payment = 'succeed';
     this.finder = new Finder(checkout);
@@ -43,17 +41,28 @@ export class Basket {
     this.host.dataset.phase = c.phase;
     this.host.setAttribute('aria-busy', String(c.busy));
     this.host.replaceChildren(
-      ...[this.#title(), this.#counts() && this.#countdown(), this.#opening(), this.#notice(), this.#instead(), this.#seats(), this.#lost(), this.#alternatives(), this.#again(), this.#total(), this.#payment(), this.#actions(), this.#routing(), this.#finder(), this.#tickets()].filter(Boolean),
+      ...[this.#title(), this.#counts() && this.#countdown(), this.#opening(), this.#notice(), this.#instead(), this.#seats(), this.#lost(), this.#alternatives(), this.#again(), this.#total(), this.#payment(), this.#actions(), this.#finder(), this.#tickets()].filter(Boolean),
     );
     focusAgain(this.host, focused);
     this.#tick();
   }
 
   #title() {
-    const { checkout: c } = this;
-    if (c.phase === 'choosing' && !c.isOpen() && c.sale.state !== 'cancelled') return h('h2', { id: 'basket-title' }, 'Your tickets');
-    const text = { choosing: c.choice.total ? `Your choice: ${countWord(c.choice.selection.size, c.choice.standing.total)}` : c.sale.title(), holding: 'Holding your seats…', held: `Held for you: ${c.held.word()}`, paying: c.busy ? 'Paying…' : 'Waiting for your payment', late: c.held.stage === 'returning' ? 'Your money is on its way back' : 'Looking for your payment', booked: 'You are going!' }[c.phase];
-    return h('h2', { id: 'basket-title' }, text);
+    return h('h2', { id: 'basket-title' }, this.#titleText());
+  }
+
+  #titleText() {
+    const { checkout: c, words } = this;
+    switch (c.phase) {
+      case 'holding': return words.text('basket.title.holding');
+      case 'held': return words.text('basket.title.held', { what: c.held.word() });
+      case 'paying': return words.text(c.busy ? 'basket.paying' : 'basket.title.waiting');
+      case 'late': return words.text(c.held.stage === 'returning' ? 'basket.title.returning' : 'basket.title.late');
+      case 'booked': return words.text('basket.title.booked');
+      default:
+        if (!c.isOpen() && c.sale.state !== 'cancelled') return words.text('basket.title.tickets');
+        return c.choice.total ? words.text('basket.title.choice', { what: c.choosing.word() }) : c.sale.title();
+    }
   }
 
   /** Updates the panel if the state of the sale has changed, and announces the new state if nothing is chosen yet. */
@@ -61,7 +70,7 @@ export class Basket {
     const { checkout: c } = this;
     const now = c.sale.state;
     if (this.saleShown === now + c.sale.hint()) return;
-    if (c.phase === 'choosing' && c.choice.total === 0 && this.saleState !== now && this.saleState) c.announce(now === 'open' ? 'There are seats to choose from.' : `${c.sale.title()}.`);
+    if (c.phase === 'choosing' && c.choice.total === 0 && this.saleState !== now && this.saleState) c.announce(now === 'open' ? this.words.text('sale.opened') : this.words.sentences(c.sale.title()));
     this.render();
   }
 
@@ -72,8 +81,8 @@ export class Basket {
     this.saleShown = this.saleState + c.sale.hint();
     this.opens = null;
     if (c.phase !== 'choosing' || !c.isOpen() || this.saleState !== 'before') return null;
-    this.opens = h('span.timer', { role: 'timer', 'aria-label': 'Until sales open' });
-    return h('p.countdown.opening', {}, this.opens, h('span', {}, 'until sales open'));
+    this.opens = h('span.timer', { role: 'timer', 'aria-label': this.words.text('sale.timer_label') });
+    return h('p.countdown.opening', {}, this.opens, h('span', {}, this.words.text('sale.timer')));
   }
 
   /** Reports whether a countdown runs: the time left to book, or for the payment. */
@@ -84,10 +93,10 @@ export class Basket {
 
   #countdown() {
     const paying = this.checkout.phase === 'paying';
-    this.timer = h('span.timer', { role: 'timer', 'aria-label': paying ? 'Time left for your payment' : 'Time left to book' });
+    this.timer = h('span.timer', { role: 'timer', 'aria-label': this.words.text(paying ? 'payment.timer_label' : 'hold.timer_label') });
     this.fill = h('span');
-    const extend = !paying && this.checkout.visitor.mayBuy && this.#button('extend', 'More time', () => this.checkout.extend(), 'quiet');
-    return h('div.countdown', {}, this.timer, h('span', {}, paying ? 'left for your payment' : 'left to book'), extend, h('span.meter', { 'aria-hidden': 'true' }, this.fill));
+    const extend = !paying && this.checkout.visitor.mayBuy && this.#button('extend', this.words.text('hold.extend'), () => this.checkout.extend(), 'quiet');
+    return h('div.countdown', {}, this.timer, h('span', {}, this.words.text(paying ? 'payment.timer' : 'hold.timer')), extend, h('span.meter', { 'aria-hidden': 'true' }, this.fill));
   }
 
   #tick() {
@@ -95,16 +104,16 @@ export class Basket {
     if (c.sale.over && this.saleState && this.saleState !== c.sale.state) return this.saleChanged();
     if (this.opens) {
       if (c.sale.opensIn === 0) return this.saleChanged();
-      this.opens.textContent = countdown(c.sale.opensIn);
+      this.opens.textContent = this.words.countdown(c.sale.opensIn);
     }
     if (!this.#counts() || !this.timer) return;
     const left = c.clock.left(c.held.hold.expires_at);
-    this.timer.textContent = minutes(left);
+    this.timer.textContent = this.words.minutes(left);
     this.timer.classList.toggle('hurry', left < HURRY);
     this.fill.style.width = `${Math.min(100, (100 * left) / ((c.event.hold_seconds ?? 480) * 1000))}%`;
     if (c.phase === 'held' && left < HURRY && this.warned !== c.held.hold.expires_at) {
       this.warned = c.held.hold.expires_at;
-      if (left > 0) c.announce('Less than a minute left to book your seats.', true);
+      if (left > 0) c.announce(this.words.text('hold.last_minute'), true);
     }
     // The server should report the end first, over the live connection: so wait half a second.
     if (left === 0 && this.asked !== c.held.hold.expires_at) {
@@ -124,12 +133,6 @@ export class Basket {
     return lines.length > 0 && h('div.notice.info.instead', {}, ...lines.map((text) => h('p', {}, text)));
   }
 
-  /** Shows the allocation pattern that the server's router chose, and the reason. */
-  #routing() {
-    const { held: { hold }, phase } = this.checkout;
-    return phase === 'held' && hold.routing && h('p.routing', {}, `${hold.routing.pattern.replaceAll('_', ' ')}: ${hold.routing.because}`);
-  }
-
   #finder() {
     const { checkout: c } = this;
     return c.phase === 'choosing' && c.isOpen() && c.choice.total === 0 && c.sale.state === 'open' && this.finder.categories.length > 0 && this.finder.form();
@@ -140,20 +143,20 @@ export class Basket {
     if (c.phase === 'booked') return this.#confirmation();
     const [seats, standing] = c.choice.total ? [[...c.choice.selection], c.choice.standing.chosen] : [c.held.seats, c.held.places];
     if (seats.length === 0 && standing.size === 0) {
-      return c.phase === 'choosing' && (c.isOpen() || c.sale.state === 'cancelled') && c.choice.lost.size === 0 && !c.choice.again.length && h('p.hint', {}, c.sale.hint() || `Pick a section to come closer, then ${this.#howMany()}. Prefer a list? It is just below.`);
+      return c.phase === 'choosing' && (c.isOpen() || c.sale.state === 'cancelled') && c.choice.lost.size === 0 && !c.choice.again.length && h('p.hint', {}, c.sale.hint() || this.#howToChoose());
     }
     return h('ul.chosen', {}, ...seats.map((i) => this.#line(i, c.choice.selection.has(i))), ...this.#places(standing, c.choice.total > 0));
   }
 
-  #howMany() {
-    const { least, most } = this.checkout;
-    if (least === most) return most === 1 ? 'your seat' : `${most} seats`;
-    return `${least > 1 ? least : 'up'} to ${most} seats`;
+  #howToChoose() {
+    const { words, checkout: { least, most } } = this;
+    const key = least === most ? 'basket.hint.exactly' : least > 1 ? 'basket.hint.between' : 'basket.hint.up_to';
+    return words.sentences(words.text(key, { least, count: most }), words.text('basket.hint.list'));
   }
 
   /** @param {Map<number, number>} standing */
   #places(standing, removable) {
-    const { checkout: c } = this;
+    const { checkout: c, words } = this;
     return [...standing].map(([k, n]) => {
       const { name, category } = c.chart.areas[k];
       const swatch = h('span.swatch', { 'aria-hidden': 'true' });
@@ -161,87 +164,88 @@ export class Basket {
       const price = c.priceIn(k);
       return h('li', {},
         swatch,
-        h('span.where', {}, h('strong', {}, name), h('small', {}, `standing, ${countWord(0, n)}`)),
-        h('span.price', {}, show(price && { ...price, amount: price.amount * n })),
-        removable && h('button.remove', { type: 'button', 'data-key': `fewer-${k}`, 'aria-label': `One place fewer in ${name}`, disabled: c.busy, onclick: () => c.choosing.addPlaces(k, -1) }, '−'),
+        h('span.where', {}, h('strong', {}, name), h('small', {}, words.text('area.standing', { what: words.count(0, n) }))),
+        h('span.price', {}, words.money(price && { ...price, amount: price.amount * n })),
+        removable && h('button.remove', { type: 'button', 'data-key': `fewer-${k}`, 'aria-label': words.text('area.fewer', { area: name }), disabled: c.busy, onclick: () => c.choosing.addPlaces(k, -1) }, '−'),
       );
     });
   }
 
   #line(i, removable) {
-    const { checkout: c } = this;
+    const { checkout: c, words } = this;
     const { chart } = c;
     const category = chart.categories[chart.category[i]];
     const swatch = h('span.swatch', { 'aria-hidden': 'true' });
     swatch.style.backgroundColor = category.color;
-    const where = `${chart.sections[chart.section[i]].name} · row ${chart.rows[chart.row[i]].name} · seat ${chart.numbers[i]}`;
-    const details = [category.name, ...flagWords(chart.flags[i])].join(', ');
+    const where = words.shortPlace(chart, i);
+    const details = words.list([category.name, ...words.flags(chart.flags[i])]);
     return h('li', {},
       swatch,
-      h('button.where', { type: 'button', 'data-key': `show-${i}`, title: 'Show on the map', onclick: () => this.onShow(i) }, h('strong', {}, where), h('small', {}, details)),
-      h('span.price', {}, show(c.priceOf(i))),
-      removable && h('button.remove', { type: 'button', 'data-key': `remove-${i}`, 'aria-label': `Remove ${where}`, disabled: c.busy, onclick: () => c.choosing.toggle(i) }, '×'),
+      h('button.where', { type: 'button', 'data-key': `show-${i}`, title: words.text('basket.show'), onclick: () => this.onShow(i) }, h('strong', {}, where), h('small', {}, details)),
+      h('span.price', {}, words.money(c.priceOf(i))),
+      removable && h('button.remove', { type: 'button', 'data-key': `remove-${i}`, 'aria-label': words.text('basket.remove', { seat: where }), disabled: c.busy, onclick: () => c.choosing.toggle(i) }, '×'),
     );
   }
 
   #lost() {
-    const { checkout: c } = this;
+    const { checkout: c, words } = this;
     if (c.choice.lost.size === 0) return null;
     const { chart } = c;
-    const line = (i) => h('li', {}, h('s', {}, `${chart.sections[chart.section[i]].name} · row ${chart.rows[chart.row[i]].name} · seat ${chart.numbers[i]}`), ' ', h('small', {}, 'taken by someone else'));
-    return h('div.lost', {}, h('h3', {}, 'No longer available'), h('ul', {}, ...[...c.choice.lost.keys()].map(line)));
+    const line = (i) => h('li', {}, h('s', {}, words.shortPlace(chart, i)), ' ', h('small', {}, words.text('seat.mark.lost')));
+    return h('div.lost', {}, h('h3', {}, words.text('basket.lost')), h('ul', {}, ...[...c.choice.lost.keys()].map(line)));
   }
 
   #alternatives() {
-    const { checkout: c } = this;
+    const { checkout: c, words } = this;
     const offers = c.choice.alternatives.filter((a) => a.length > 0);
     if (offers.length === 0 && c.choice.suggested.length === 0) return null;
-    const name = (ids) => together(c.chart, c.chart.seatsOf(ids));
-    const instead = c.choice.suggested.length > 0 && this.#button('suggested', `Take ${name(c.choice.suggested.map((s) => s.got))} instead of ${name(c.choice.suggested.map((s) => s.wanted))}`, () => c.choosing.takeSuggested(), 'quiet');
-    return h('div.offers', {}, h('h3', {}, 'Free seats nearby'), instead, ...offers.map((ids, k) => this.#button(`offer-${k}`, `Take ${name(ids)}`, () => c.choosing.takeAlternative(ids), 'quiet')));
+    const name = (ids) => words.together(c.chart, c.chart.seatsOf(ids));
+    const instead = c.choice.suggested.length > 0 && this.#button('suggested', words.text('basket.take_instead', { seats: name(c.choice.suggested.map((s) => s.got)), wanted: name(c.choice.suggested.map((s) => s.wanted)) }), () => c.choosing.takeSuggested(), 'quiet');
+    return h('div.offers', {}, h('h3', {}, words.text('basket.offers')), instead, ...offers.map((ids, k) => this.#button(`offer-${k}`, words.text('basket.take', { seats: name(ids) }), () => c.choosing.takeAlternative(ids), 'quiet')));
   }
 
   #again() {
     const { checkout: c } = this;
     if (c.phase !== 'choosing' || c.choice.again.length === 0 || c.choice.total > 0 || c.sale.over) return null;
-    return this.#button('again', 'Choose the same seats again', () => c.choosing.choose(c.choice.again), 'quiet');
+    return this.#button('again', this.words.text('basket.again'), () => c.choosing.choose(c.choice.again), 'quiet');
   }
 
   #total() {
-    const { checkout: c } = this;
+    const { checkout: c, words } = this;
     const [seats, standing] = c.choice.total ? [[...c.choice.selection], c.choice.standing.chosen] : c.phase === 'booked' ? [[], new Map()] : [c.held.seats, c.held.places];
     if (seats.length === 0 && standing.size === 0) return null;
     const { amount, price } = (!c.choice.total && c.held.hold) || {};
     const part = (name, text) => h('p.part', {}, h('span', {}, name), h('span', {}, text));
     if (amount) {
       return h('div', {},
-        ...(price?.fees ?? []).map((fee) => part(fee.name, show(fee.amount))),
-        ...(price?.discounts ?? []).map((off) => part(`Voucher ${off.voucher}`, `− ${show(off.amount)}`)),
-        h('p.total', {}, h('span', {}, 'Total'), h('strong', {}, show(amount))),
+        ...(price?.fees ?? []).map((fee) => part(fee.name, words.money(fee.amount))),
+        ...(price?.discounts ?? []).map((off) => part(words.text('basket.voucher', { code: off.voucher }), words.money({ ...off.amount, amount: -off.amount.amount }))),
+        h('p.total', {}, h('span', {}, words.text('basket.total')), h('strong', {}, words.money(amount))),
       );
     }
     const total = sum([...seats.map((i) => c.prices.seat(i)), ...[...standing].flatMap(([k, n]) => Array(n).fill(c.prices.area(k)))]);
-    return total && h('p.total', {}, h('span', {}, c.event.fees ? 'Total before fees' : 'Total'), h('strong', {}, total.map(show).join(' + ')));
+    return total && h('p.total', {}, h('span', {}, words.text(c.event.fees ? 'basket.total_before_fees' : 'basket.total')), h('strong', {}, total.map((money) => words.money(money)).join(' + ')));
   }
 
   #payment() {
     if (this.checkout.phase !== 'held' || !this.checkout.visitor.mayBuy) return null;
-    const option = (value, text) => h('option', { value, selected: this.payment === value }, text);
-    const select = h('select', { id: 'payment', 'data-key': 'payment', onchange: () => (this.payment = select.value) }, option('succeed', 'Test card that works'), option('decline', 'Test card that is declined'), option('late', 'Test card that takes its time'));
-    return h('div.pay', {}, h('label', { for: 'payment' }, 'Pay with'), select, h('small', {}, 'No real money moves here.'));
+    const { words } = this;
+    const option = (value) => h('option', { value, selected: this.payment === value }, words.text(`sandbox.card.${value}`));
+    const select = h('select', { id: 'payment', 'data-key': 'payment', onchange: () => (this.payment = select.value) }, ...['succeed', 'decline', 'late'].map(option));
+    return h('div.pay', {}, h('label', { for: 'payment' }, words.text('sandbox.label')), select, h('small', {}, words.text('sandbox.hint')));
   }
 
   #actions() {
-    const { checkout: c } = this;
+    const { checkout: c, words } = this;
     if (!c.visitor.mayBuy) return null;
     const box = (...buttons) => h('div.actions', {}, ...buttons);
     // In a long basket the total is out of sight, and with fees it is not the sum of the prices.
-    if (c.phase === 'held') return box(this.#button('book', c.held.hold.price?.fees ? `Book for ${show(c.held.hold.amount)}` : 'Book now', () => c.book(this.#method()), 'primary'), this.#button('release', 'Release', () => c.release(), 'quiet'));
-    if (c.phase === 'choosing' && c.choice.total) return box(this.#button('hold', `Hold ${countWord(c.choice.selection.size, c.choice.standing.total)}`, () => c.holdSeats(), 'primary'), this.#button('clear', 'Clear', () => c.choosing.clear(), 'quiet'));
-    if (c.phase === 'paying' && !c.busy) return box(h('button.primary', { type: 'button', disabled: true }, 'Paying…'), this.#button('release', 'Stop and release', () => c.release(), 'quiet'));
-    if (c.phase === 'late') return c.held.stage === 'returning' && box(this.#button('leave', 'Choose other seats', () => c.leave(), 'primary'));
-    if (c.phase === 'holding' || c.phase === 'paying') return box(h('button.primary', { type: 'button', disabled: true }, c.phase === 'paying' ? 'Paying…' : 'Holding…'));
-    if (c.phase === 'booked' && c.isOpen() && !this.cancelling.id) return box(this.#button('more', 'Choose more seats', () => c.chooseMore(), 'quiet'));
+    if (c.phase === 'held') return box(this.#button('book', c.held.hold.price?.fees ? words.text('basket.book_for', { amount: words.money(c.held.hold.amount) }) : words.text('basket.book'), () => c.book(this.#method()), 'primary'), this.#button('release', words.text('basket.release'), () => c.release(), 'quiet'));
+    if (c.phase === 'choosing' && c.choice.total) return box(this.#button('hold', words.text('basket.hold', { what: c.choosing.word() }), () => c.holdSeats(), 'primary'), this.#button('clear', words.text('basket.clear'), () => c.choosing.clear(), 'quiet'));
+    if (c.phase === 'paying' && !c.busy) return box(h('button.primary', { type: 'button', disabled: true }, words.text('basket.paying')), this.#button('release', words.text('basket.stop'), () => c.release(), 'quiet'));
+    if (c.phase === 'late') return c.held.stage === 'returning' && box(this.#button('leave', words.text('basket.choose_other'), () => c.leave(), 'primary'));
+    if (c.phase === 'holding' || c.phase === 'paying') return box(h('button.primary', { type: 'button', disabled: true }, words.text(c.phase === 'paying' ? 'basket.paying' : 'basket.holding')));
+    if (c.phase === 'booked' && c.isOpen() && !this.cancelling.id) return box(this.#button('more', words.text('basket.choose_more'), () => c.chooseMore(), 'quiet'));
     return null;
   }
 
@@ -250,14 +254,14 @@ export class Basket {
   }
 
   #confirmation() {
-    const { booking, chart, tickets } = this.checkout;
+    const { booking, chart, tickets, words } = this.checkout;
     const seats = chart.seatsOf(booking.seat_ids);
     const ticket = tickets.find((t) => t.booking_id && t.booking_id === booking.booking_id);
     return h('div.confirmation', {},
       h('ul.chosen', {}, ...seats.map((i) => this.#line(i, false)), ...this.#places(placesOf(chart, booking.areas), false)),
-      booking.amount && h('p.total', {}, h('span', {}, 'Paid'), h('strong', {}, show(booking.amount))),
-      booking.refunded && h('p.total.back', {}, h('span', {}, 'Refunded'), h('strong', {}, show(booking.refunded))),
-      booking.booking_id && h('p.reference', {}, 'Booking ', h('code', {}, booking.booking_id)),
+      booking.amount && h('p.total', {}, h('span', {}, words.text('booking.paid')), h('strong', {}, words.money(booking.amount))),
+      booking.refunded && h('p.total.back', {}, h('span', {}, words.text('booking.refunded')), h('strong', {}, words.money(booking.refunded))),
+      booking.booking_id && h('p.reference', {}, ...words.marked('booking.reference', { id: booking.booking_id }, (id) => h('code', {}, id))),
       this.#numbers(booking.tickets ?? []),
       ticket && this.cancelling.of(ticket),
     );
@@ -265,19 +269,29 @@ export class Basket {
 
   /** Lists the numbers that are printed on the tickets. */
   #numbers(tickets) {
-    const { chart } = this.checkout;
-    const where = (t) => (t.seat_id ? together(chart, chart.seatsOf([t.seat_id])) || t.seat_id : chart.areas.find((a) => a.id === t.area_id)?.name ?? t.area_id);
-    return tickets.length > 0 && h('details.numbers', { open: this.numbersOpen, ontoggle: (e) => (this.numbersOpen = e.target.open) }, h('summary', {}, tickets.length === 1 ? 'One ticket' : `${tickets.length} tickets`), h('ul', {}, ...tickets.map((t) => h('li', {}, h('span', {}, where(t)), ' ', h('code', {}, t.ticket_id)))));
+    const where = (t) => (t.seat_id ? this.#seatNames([t.seat_id]) : this.#areaName(t.area_id));
+    return tickets.length > 0 && h('details.numbers', { open: this.numbersOpen, ontoggle: (e) => (this.numbersOpen = e.target.open) }, h('summary', {}, this.words.text('booking.tickets', { count: tickets.length })), h('ul', {}, ...tickets.map((t) => h('li', {}, h('span', {}, where(t)), ' ', h('code', {}, t.ticket_id)))));
+  }
+
+  /** Names seats by their ids. Only a seat that the chart has no longer is shown as its id. @param {string[]} ids */
+  #seatNames(ids) {
+    const { chart, words } = this.checkout;
+    return words.groups([words.together(chart, chart.seatsOf(ids)), ...ids.filter((id) => chart.indexOf(id) < 0)]);
+  }
+
+  #areaName(id) {
+    return this.checkout.chart.areas.find((a) => a.id === id)?.name ?? id;
   }
 
   #tickets() {
-    const { checkout: c } = this;
+    const { checkout: c, words } = this;
     const shown = c.phase === 'booked' ? c.booking?.booking_id : '';
     const others = c.tickets.filter((t) => !t.booking_id || t.booking_id !== shown);
     if (others.length === 0 || c.event.refunds) return null; // all bookings of such an event are cancelled
-    const standing = (t) => (t.areas ?? []).map((a) => `${a.area_id} × ${a.quantity}`);
-    const line = (t) => h('li', {}, h('span', {}, [...t.seats, ...standing(t)].join(', ')), t.booking_id && this.cancelling.of(t));
-    return h('details.tickets', { open: this.ticketsOpen, ontoggle: (e) => (this.ticketsOpen = e.target.open) }, h('summary', {}, `Your ${shown ? 'other ' : ''}tickets for this event (${others.reduce((n, t) => n + t.seats.length + countPlaces(placesOf(c.chart, t.areas)), 0)})`), h('ul', {}, ...others.map(line)));
+    const standing = (t) => (t.areas ?? []).map((a) => words.text('area.places', { area: this.#areaName(a.area_id), what: words.count(0, a.quantity) }));
+    const line = (t) => h('li', {}, h('span', {}, words.groups([this.#seatNames(t.seats), ...standing(t)])), t.booking_id && this.cancelling.of(t));
+    const count = others.reduce((n, t) => n + t.seats.length + countPlaces(placesOf(c.chart, t.areas)), 0);
+    return h('details.tickets', { open: this.ticketsOpen, ontoggle: (e) => (this.ticketsOpen = e.target.open) }, h('summary', {}, words.text(shown ? 'booking.other_tickets' : 'booking.all_tickets', { count })), h('ul', {}, ...others.map(line)));
   }
 
   #button(key, text, onclick, kind) {

@@ -1,13 +1,12 @@
 import { h } from '../elements/dom.js';
-import { show } from '../event/money.js';
 import { refundOf, sizeOf } from './refund.js';
-import { countWord, place } from '../texts/words.js';
 
 /** The form to cancel seats of one booking: which ones, and the refund. Its input is kept when the basket is rebuilt. */
 export class CancelForm {
   /** @param {import('./checkout.js').Checkout} checkout @param {() => void} onChange */
   constructor(checkout, onChange) {
     this.checkout = checkout;
+    this.words = checkout.words;
     this.onChange = onChange;
     this.#close();
   }
@@ -23,7 +22,7 @@ export class CancelForm {
   /** Returns the form if it is open for this ticket, else the button that opens it; null if the shopper may not cancel. @param {import('./refund.js').Ticket} ticket @returns {HTMLElement|null} */
   of(ticket) {
     if (!this.checkout.visitor.mayCancel) return null;
-    return this.id === ticket.booking_id ? this.#form(ticket) : this.#button(`cancel-${ticket.booking_id}`, 'Cancel seats…', 'link', () => this.#open(ticket));
+    return this.id === ticket.booking_id ? this.#form(ticket) : this.#button(`cancel-${ticket.booking_id}`, this.words.text('cancel.open'), 'link', () => this.#open(ticket));
   }
 
   #open(ticket) {
@@ -42,31 +41,31 @@ export class CancelForm {
   }
 
   #form(ticket) {
-    const { checkout: c } = this;
+    const { checkout: c, words } = this;
     const part = this.part(ticket);
     const { seats, places } = sizeOf(part);
-    const back = show(refundOf(c.prices, ticket, part));
-    const text = seats + places ? `Cancel ${countWord(seats, places)}${back ? `, ${back} back` : ''}` : 'Cancel';
-    const all = ticket.seats.length + (ticket.areas?.length ?? 0) > 1 && this.#button('cancel-all', 'All of them', 'link', () => this.#all(ticket));
-    return h('form.cancel-form', { id: 'cancel-form', 'aria-label': 'Cancel seats', onsubmit: (e) => this.#submit(e, ticket) },
-      h('fieldset', {}, h('legend', {}, 'Which do you want to cancel?'), ...ticket.seats.map((id) => this.#seat(id)), ...(ticket.areas ?? []).map((a) => this.#area(a)), all),
-      h('div.actions', {}, h('button.primary', { type: 'submit', 'data-key': 'cancel-now', disabled: c.busy || seats + places === 0 }, text), this.#button('cancel-not', 'Keep them', 'quiet', () => this.#leave())),
+    const amount = words.money(refundOf(c.prices, ticket, part));
+    const text = seats + places ? words.text(amount ? 'cancel.submit_refund' : 'cancel.submit_some', { what: words.count(seats, places), amount }) : words.text('cancel.submit');
+    const all = ticket.seats.length + (ticket.areas?.length ?? 0) > 1 && this.#button('cancel-all', words.text('cancel.all'), 'link', () => this.#all(ticket));
+    return h('form.cancel-form', { id: 'cancel-form', 'aria-label': words.text('cancel.title'), onsubmit: (e) => this.#submit(e, ticket) },
+      h('fieldset', {}, h('legend', {}, words.text('cancel.which')), ...ticket.seats.map((id) => this.#seat(id)), ...(ticket.areas ?? []).map((a) => this.#area(a)), all),
+      h('div.actions', {}, h('button.primary', { type: 'submit', 'data-key': 'cancel-now', disabled: c.busy || seats + places === 0 }, text), this.#button('cancel-not', words.text('cancel.keep'), 'quiet', () => this.#leave())),
     );
   }
 
   #seat(id) {
-    const { chart } = this.checkout;
+    const { chart, words } = this.checkout;
     const i = chart.indexOf(id);
     const box = h('input', { type: 'checkbox', 'data-key': `cancel-seat-${id}`, checked: this.seats.has(id), onchange: () => this.#tick(id, box.checked) });
-    return h('label', {}, box, ' ', i < 0 ? id : place(chart, i), i >= 0 && h('span.price', {}, show(this.checkout.prices.seat(i))));
+    return h('label', {}, box, ' ', i < 0 ? id : words.place(chart, i), i >= 0 && h('span.price', {}, words.money(this.checkout.prices.seat(i))));
   }
 
   #area({ area_id, quantity }) {
-    const { chart } = this.checkout;
+    const { chart, words } = this.checkout;
     const name = chart.areas.find((a) => a.id === area_id)?.name ?? area_id;
-    const options = Array.from({ length: quantity + 1 }, (_, n) => h('option', { value: String(n), selected: n === (this.places.get(area_id) ?? 0) }, n === 0 ? 'none' : String(n)));
+    const options = Array.from({ length: quantity + 1 }, (_, n) => h('option', { value: String(n), selected: n === (this.places.get(area_id) ?? 0) }, n === 0 ? words.text('cancel.no_places') : words.number(n)));
     const select = h('select', { 'data-key': `cancel-area-${area_id}`, onchange: () => { this.places.set(area_id, Number(select.value)); this.onChange(); } }, ...options);
-    return h('label', {}, `${name}: `, select);
+    return h('label', {}, h('bdi', {}, name), ' ', select);
   }
 
   #tick(id, on) {

@@ -44,7 +44,7 @@ export class Cancelling {
     return c.act(pending, async () => {
       const booking = await c.usher.cancel(booking_id, { ...some, holderId: c.holderId, idempotencyKey: pending.key });
       this.#apply(ticket, booking, back);
-      c.say(cancelWords(part, back, booking), 'info');
+      c.say(cancelWords(c.words, part, back, booking), 'info');
     });
   }
 

@@ -12,8 +12,6 @@ import { Sale } from '../event/sale.js';
 import { changeWords } from '../event/settings.js';
 import { Visitor } from '../event/visitor.js';
 import { wholeOf } from './refund.js';
-import { explain } from '../texts/errorwords.js';
-import { countWord } from '../texts/words.js';
 
 /** The most seats in one order, unless the event allows fewer, or its smallest claim or a whole table has more. */
 const MOST = 8;
@@ -48,6 +46,7 @@ export class Checkout {
    * @param {import('../event/chart.js').Chart} o.chart
    * @param {import('../event/seats.js').Seats} o.seats
    * @param {import('../event/clock.js').ServerClock} o.clock
+   * @param {import('../texts/words.js').Words} o.words
    * @param {string} o.holderId
    * @param {Visitor} [o.visitor]  default: one who may do everything
    * @param {Storage} o.session  storage of this tab
@@ -64,6 +63,7 @@ export class Checkout {
     this.chart = o.chart;
     this.seats = o.seats;
     this.clock = o.clock;
+    this.words = o.words;
     this.holderId = o.holderId;
     this.onChange = o.onChange;
     this.onDoubt = o.onDoubt ?? (() => {});
@@ -76,7 +76,7 @@ export class Checkout {
     this.memory = new Memory({ usher: o.usher, event: o.event, session: o.session, store: o.store, onHolds: () => this.recovery.look(), onTickets: () => this.#ticketsChanged() });
     this.choice = new Choice(o.chart, o.seats, this.most);
     this.choosing = new Choosing(this);
-    this.held = new Held({ chart: o.chart, clock: o.clock, live: o.live, memory: this.memory, onTold: (hold) => this.#applyHold(hold) });
+    this.held = new Held({ chart: o.chart, clock: o.clock, live: o.live, memory: this.memory, words: o.words, onTold: (hold) => this.#applyHold(hold) });
     this.notice = null;
     this.paying = new Paying(this);
     this.bookings = new Bookings(this.memory);
@@ -120,9 +120,9 @@ export class Checkout {
       this.choice.empty();
       this.notice = null;
       if (this.phase === 'booked') this.phase = 'choosing';
-      return this.changed(`${this.sale.title()}. ${this.sale.hint()}`, true);
+      return this.changed(this.words.sentences(this.sale.title(), this.sale.hint()), true);
     }
-    const text = changeWords(before, this.event, Boolean(this.held.hold));
+    const text = changeWords(this.words, before, this.event, Boolean(this.held.hold));
     if (text) this.say(text, 'info');
     else this.onChange();
   }
@@ -179,7 +179,7 @@ export class Checkout {
     this.phase = 'holding';
     await this.act(pending, async () => {
       this.#take(await this.usher.reserve(pending.body, { idempotencyKey: pending.key, admissionToken: this.admission?.token() }));
-      this.announce([`Held: ${this.held.word()}.`, ...this.held.instead(), this.held.minutes()].join(' '));
+      this.announce(this.words.sentences(this.words.text('hold.held', { what: this.held.word() }), ...this.held.instead(), this.held.minutes()));
     });
     if (this.phase === 'holding') this.#backToChoosing();
     this.onChange();
@@ -195,7 +195,7 @@ export class Checkout {
   adopt(hold, open) {
     if (open) this.#take(hold);
     else this.held.show(hold);
-    if (hold.status === 'held' && !hold.payment) this.announce(`Held for you: ${this.held.word()}. ${this.held.minutes()}`);
+    if (hold.status === 'held' && !hold.payment) this.announce(this.words.sentences(this.words.text('basket.title.held', { what: this.held.word() }), this.held.minutes()));
     else this.#applyHold(hold);
     this.onChange();
   }
@@ -236,7 +236,7 @@ export class Checkout {
       const hold = await this.usher.reservation(id);
       if (this.held.hold?.hold_id === id) this.#applyHold(hold);
     } catch (error) {
-      if (error.status === 404 && this.held.hold?.hold_id === id) this.ended(explain(new UsherError({ code: 'hold_expired' }), false));
+      if (error.status === 404 && this.held.hold?.hold_id === id) this.ended(this.words.text('error.hold_expired'));
     }
   }
 
@@ -260,7 +260,7 @@ export class Checkout {
     await this.act(null, async () => {
       const hold = await this.usher.extend(this.held.hold, Math.min(LONGEST, this.event.hold_seconds ?? 480));
       this.held.renew(hold);
-      this.announce(`More time. ${this.held.minutes()}`);
+      this.announce(this.words.sentences(this.words.text('hold.extended'), this.held.minutes()));
     });
   }
 
@@ -274,7 +274,7 @@ export class Checkout {
       const what = this.held.word();
       this.dropHold();
       this.phase = 'choosing';
-      this.say(`Released: ${what}.`, 'info');
+      this.say(this.words.text('hold.released', { what }), 'info');
     });
     if (done && paying) await this.ask();
     else this.recovery.look();
@@ -352,19 +352,17 @@ export class Checkout {
 
   /** The shopper's token has ended: says what becomes of what they have. */
   #leftAlone() {
-    const kept = {
-      held: 'Your seats stay yours until their time is up. To pay for them, open this page from the shop again.',
-      paying: 'Your payment goes on. To see how it ends, open this page from the shop again.',
-      late: 'Your payment goes on. To see how it ends, open this page from the shop again.',
-    }[this.phase] ?? (this.choice.total > 0 && this.sale.hint());
+    const { words } = this;
+    const key = { held: 'sale.ended_held', paying: 'sale.ended_paying', late: 'sale.ended_paying' }[this.phase];
+    const kept = key ? words.text(key) : this.choice.total > 0 && this.sale.hint();
     this.paying.stop();
-    if (kept) this.say(`Your visit from the shop has ended. ${kept}`, 'warn', true);
-    else this.changed(`${this.sale.title()}. ${this.sale.hint()}`, true);
+    if (kept) this.say(words.sentences(words.text('sale.title.ended'), kept), 'warn', true);
+    else this.changed(words.sentences(this.sale.title(), this.sale.hint()), true);
   }
 
   #failed(error, paying) {
     if (this.visitor.state === 'ended') return this.#leftAlone();
-    const text = explain(error, paying);
+    const text = this.words.explain(error, paying);
     const over = OVER.has(error.code) && !error.still_held;
     if (BY_SETTINGS.has(error.code)) this.onDoubt();
     if (error.code.startsWith('admission_')) this.admission?.refused();
@@ -376,10 +374,10 @@ export class Checkout {
 
   #conflict(error, text) {
     this.choice.refused(error);
-    const gone = error.conflicts.length || error.areas.length ? text : 'There are no such seats together any more.';
-    const { total, selection, standing } = this.choice;
-    const kept = total ? ` ${countWord(selection.size, standing.total)} of your choice can still be had.` : '';
-    this.say(gone + kept, 'warn', true);
+    const { words } = this;
+    const gone = error.conflicts.length || error.areas.length ? text : words.text('choice.none_together');
+    const kept = this.choice.total > 0 && words.text('choice.rest', { what: this.choosing.word() });
+    this.say(words.sentences(gone, kept), 'warn', true);
   }
 
   // ---- announcements

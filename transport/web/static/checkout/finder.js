@@ -1,5 +1,4 @@
 import { h } from '../elements/dom.js';
-import { show } from '../event/money.js';
 
 /** The form "Best available": how many seats, at which price, together or not. Keeps its input when the basket is rebuilt. */
 export class Finder {
@@ -21,16 +20,17 @@ export class Finder {
   /** @returns {HTMLElement} */
   form() {
     const { checkout: c } = this;
+    const { words } = c;
     this.quantity = Math.min(Math.max(this.quantity, c.least), c.most);
     const numbers = Array.from({ length: c.most - c.least + 1 }, (_, k) => k + c.least);
-    const quantity = this.#select('best-quantity', numbers.map((n) => [String(n), n === 1 ? '1 seat' : `${n} seats`]), String(this.quantity), (v) => (this.quantity = Number(v)));
-    const priced = (name) => [name, show(c.event.prices?.[name])].filter(Boolean).join(' · ');
-    const category = this.categories.length > 1 && this.#select('best-category', [['', 'Any price'], ...this.categories.map(({ name }) => [name, priced(name)])], this.category, (v) => (this.category = v));
+    const quantity = this.#select('best-quantity', numbers.map((n) => [String(n), words.text('best.seats', { count: n })]), String(this.quantity), (v) => (this.quantity = Number(v)));
+    const priced = (name) => words.facts([name, words.money(c.event.prices?.[name])]);
+    const category = this.categories.length > 1 && this.#select('best-category', [['', words.text('best.any_category')], ...this.categories.map(({ name }) => [name, priced(name)])], this.category, (v) => (this.category = v));
     const together = h('input', { type: 'checkbox', id: 'best-together', 'data-key': 'best-together', checked: this.together, onchange: () => (this.together = together.checked) });
-    return h('form.finder', { 'aria-label': 'Best available', onsubmit: (e) => this.#submit(e) },
-      h('h3', {}, 'Best available'),
-      h('div.wish', {}, this.#labelled('best-quantity', 'How many', quantity), category && this.#labelled('best-category', 'Which price', category), h('label', { for: 'best-together' }, together, ' side by side')),
-      h('button.quiet', { type: 'submit', 'data-key': 'best', disabled: c.busy }, 'Find the best'),
+    return h('form.finder', { 'aria-label': words.text('best.title'), onsubmit: (e) => this.#submit(e) },
+      h('h3', {}, words.text('best.title')),
+      h('div.wish', {}, this.#labelled('best-quantity', words.text('best.quantity'), quantity), category && this.#labelled('best-category', words.text('best.category'), category), h('label', { for: 'best-together' }, together, ' ', words.text('best.together'))),
+      h('button.quiet', { type: 'submit', 'data-key': 'best', disabled: c.busy }, words.text('best.find')),
     );
   }
 

@@ -1,7 +1,5 @@
 import { stageOf } from '../client/stage.js';
-import { timeWords } from '../event/clock.js';
 import { countPlaces, placesOf } from './standing.js';
-import { countWord, together } from '../texts/words.js';
 
 /**
  * The shopper's hold, if any: stores it, follows it and describes it.
@@ -14,6 +12,7 @@ export class Held {
    * @param {import('../event/clock.js').ServerClock} o.clock
    * @param {import('../client/live.js').Live} o.live
    * @param {import('./memory.js').Memory} o.memory
+   * @param {import('../texts/words.js').Words} o.words
    * @param {(hold: object) => void} o.onTold  called when the live connection reports the hold
    */
   constructor(o) {
@@ -21,6 +20,7 @@ export class Held {
     this.clock = o.clock;
     this.live = o.live;
     this.memory = o.memory;
+    this.words = o.words;
     this.onTold = o.onTold;
     this.#none();
   }
@@ -70,17 +70,17 @@ export class Held {
 
   /** @returns {string} e.g. `2 seats and one place` */
   word() {
-    return countWord(this.seats.length, countPlaces(this.places));
+    return this.words.count(this.seats.length, countPlaces(this.places));
   }
 
   /** @returns {string} the time left to book, as a sentence */
   minutes() {
-    return `You have ${timeWords(this.clock.left(this.hold.expires_at))} to book.`;
+    return this.words.timeToBook(this.clock.left(this.hold.expires_at));
   }
 
   /** Returns a sentence for each seat that replaced a wanted one. @returns {string[]} */
   instead() {
-    const name = (id) => together(this.chart, this.chart.seatsOf([id])) || id;
-    return (this.hold?.substituted ?? []).map(({ wanted, got }) => `You got ${name(got)} instead of ${name(wanted)}.`);
+    const name = (id) => this.words.together(this.chart, this.chart.seatsOf([id])) || id;
+    return (this.hold?.substituted ?? []).map(({ wanted, got }) => this.words.text('hold.instead', { seat: name(got), wanted: name(wanted) }));
   }
 }

@@ -2,7 +2,6 @@ import { UsherError } from '../client/errors.js';
 import { stageOf } from '../client/stage.js';
 import { stageWords } from './payment.js';
 import { countPlaces, placesOf } from './standing.js';
-import { countWord } from '../texts/words.js';
 
 /** How often an unfinished payment is requested, besides the live messages, milliseconds. */
 const PAYING_EVERY = 2000;
@@ -36,42 +35,42 @@ export class Paying {
   handleHold(hold) {
     const { checkout: c } = this;
     const stage = stageOf(hold);
-    const words = stageWords(stage, hold.payment);
-    if (stage === 'held' || stage === 'failed' || stage === 'refused') this.#none(words);
+    const notice = stageWords(c.words, stage, hold.payment);
+    if (stage === 'held' || stage === 'failed' || stage === 'refused') this.#none(notice);
     else if (stage === 'paying') this.wait();
-    else if (stage === 'booked') this.#bookedBy(c.held.hold, words);
-    else if (stage === 'late' || stage === 'returning') this.#late(stage, words);
-    else c.ended(words.text);
+    else if (stage === 'booked') this.#bookedBy(c.held.hold, notice);
+    else if (stage === 'late' || stage === 'returning') this.#late(stage, notice);
+    else c.ended(notice.text);
   }
 
   /** The seats are still held, and no payment is under way. */
-  #none(words) {
+  #none(notice) {
     const { checkout: c } = this;
     this.stop();
-    const news = c.phase !== 'held' || c.held.failure !== words?.text;
+    const news = c.phase !== 'held' || c.held.failure !== notice?.text;
     c.phase = 'held';
-    c.held.failure = words?.text;
-    if (words && news) c.say(words.text, words.kind, true);
+    c.held.failure = notice?.text;
+    if (notice && news) c.say(notice.text, notice.kind, true);
   }
 
   /** The provider has not finished the payment. The seats stay held meanwhile. */
   wait() {
-    this.#follow('paying', stageWords('paying'));
+    this.#follow('paying', stageWords(this.checkout.words, 'paying'));
   }
 
   /** The hold is over, and its payment is not finished. @param {"late"|"returning"} stage */
-  #late(stage, words) {
+  #late(stage, notice) {
     const { checkout: c } = this;
-    if (c.phase !== 'late' || this.lateStage !== stage) c.announce(words.text, true);
+    if (c.phase !== 'late' || this.lateStage !== stage) c.announce(notice.text, true);
     this.lateStage = stage;
-    this.#follow('late', words);
+    this.#follow('late', notice);
   }
 
   /** Polls the hold, besides the live messages. */
-  #follow(phase, words) {
+  #follow(phase, notice) {
     const { checkout: c } = this;
     c.phase = phase;
-    c.notice = words;
+    c.notice = notice;
     this.stop();
     this.timer = setTimeout(async () => {
       await c.ask();
@@ -86,11 +85,11 @@ export class Paying {
   }
 
   /** Shows the booking of a hold, then fetches its other fields, which the hold does not have. */
-  async #bookedBy(hold, words) {
+  async #bookedBy(hold, notice) {
     const { checkout: c } = this;
     const { seat_ids = [], areas, payment } = hold;
     const id = hold.booking_id ?? payment?.booking_id ?? '';
-    this.#booked({ booking_id: id, seat_ids, areas, amount: payment?.amount }, words);
+    this.#booked({ booking_id: id, seat_ids, areas, amount: payment?.amount }, notice);
     if (!id) return;
     try {
       c.bookings.update(await c.usher.booking(id, { holderId: c.holderId }));
@@ -100,12 +99,14 @@ export class Paying {
     }
   }
 
-  #booked(booking, words = null) {
+  #booked(booking, notice = null) {
     const { checkout: c } = this;
     c.bookings.add(booking);
     c.dropHold();
     c.phase = 'booked';
-    c.notice = words;
-    c.announce([`Booked: ${countWord(booking.seat_ids.length, countPlaces(placesOf(c.chart, booking.areas)))}.`, words?.text ?? 'Enjoy the show.'].join(' '));
+    c.notice = notice;
+    const { words } = c;
+    const what = words.count(booking.seat_ids.length, countPlaces(placesOf(c.chart, booking.areas)));
+    c.announce(words.sentences(words.text('booking.booked', { what }), notice?.text ?? words.text('booking.enjoy')));
   }
 }

@@ -1,6 +1,5 @@
 import { UsherError } from '../client/errors.js';
 import { OPEN, stageOf } from '../client/stage.js';
-import { explain } from '../texts/errorwords.js';
 
 /** A hold that ended longer ago than this is not mentioned any more, milliseconds. */
 const OLD_NEWS = 10 * 60_000;
@@ -58,7 +57,7 @@ export class Recovery {
       }
     } catch (error) {
       if (!(error instanceof UsherError)) throw error;
-      c.say(explain(error, false), 'warn');
+      c.say(c.words.explain(error), 'warn');
       if (error.retryable) setTimeout(() => this.look(), AGAIN);
     } finally {
       this.looking = false;

@@ -1,5 +1,4 @@
-import { show, sum } from '../event/money.js';
-import { countWord } from '../texts/words.js';
+import { sum } from '../event/money.js';
 
 /**
  * The part of a booking that is cancelled, and the refund for it.
@@ -68,10 +67,9 @@ export function leftOf(ticket, booking, back) {
   return { ...rest, seats: booking.seat_ids ?? [], amount, ...paidOf(booking), ...(booking.areas?.length ? { areas: booking.areas } : {}) };
 }
 
-/** @param {Part} part @param {import('../event/money.js').Money|null} back @param {import('../usher.js').Booking} booking after the cancellation */
-export function cancelWords(part, back, booking) {
+/** @param {import('../texts/words.js').Words} words @param {Part} part @param {import('../event/money.js').Money|null} back @param {import('../usher.js').Booking} booking after the cancellation */
+export function cancelWords(words, part, back, booking) {
   const { seats, places } = sizeOf(part);
-  const what = `Cancelled: ${countWord(seats, places)}.`;
-  if (!back?.amount) return what;
-  return `${what} ${show(back)} ${booking?.payment_status === 'refunded' ? 'has gone back to you.' : 'is on its way back to you.'}`;
+  const refund = back?.amount > 0 && words.text(booking?.payment_status === 'refunded' ? 'cancel.refunded' : 'cancel.refunding', { amount: words.money(back) });
+  return words.sentences(words.text('cancel.done', { what: words.count(seats, places) }), refund);
 }

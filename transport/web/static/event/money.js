@@ -10,27 +10,9 @@ const decimals = { CLF: 4, UYW: 4 };
 for (const c of 'BHD IQD JOD KWD LYD OMR TND'.split(' ')) decimals[c] = 3;
 for (const c of 'BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX UYI VND VUV XAF XOF XPF'.split(' ')) decimals[c] = 0;
 
-const formats = new Map();
-
-function format(currency) {
-  let f = formats.get(currency);
-  if (!f) {
-    const digits = decimals[currency] ?? 2;
-    f = new Intl.NumberFormat(undefined, { style: 'currency', currency, minimumFractionDigits: digits, maximumFractionDigits: digits });
-    formats.set(currency, f);
-  }
-  return f;
-}
-
-/** @param {Money|undefined|null} money @returns {string} '' when there is no price */
-export function show(money) {
-  if (!money) return '';
-  try {
-    const f = format(money.currency);
-    return f.format(money.amount / 10 ** f.resolvedOptions().maximumFractionDigits);
-  } catch {
-    return `${money.amount} ${money.currency}`; // not an ISO 4217 code: shown in minor units
-  }
+/** Returns how many decimals a currency's minor unit is. @param {string} currency @returns {number} */
+export function decimalsOf(currency) {
+  return decimals[currency] ?? 2;
 }
 
 /** @param {(Money|undefined)[]} list @returns {Money[]|null} one sum for each currency; null if a price is missing, because the sum would be wrong */

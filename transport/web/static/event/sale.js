@@ -25,9 +25,11 @@ export class Sale {
    * @param {import('./chart.js').Chart} o.chart
    * @param {import('./seats.js').Seats} o.seats
    * @param {import('./clock.js').ServerClock} o.clock
+   * @param {import('../texts/words.js').Words} o.words
    * @param {Visitor} [o.visitor]  default: one who may do everything
    */
-  constructor({ event, chart, seats, clock, visitor = new Visitor() }) {
+  constructor({ event, chart, seats, clock, words, visitor = new Visitor() }) {
+    this.words = words;
     this.visitor = visitor;
     this.event = event;
     this.chart = chart;
@@ -63,23 +65,14 @@ export class Sale {
 
   /** @returns {string} the heading while nothing is chosen */
   title() {
-    return { before: 'Sales have not opened yet', open: 'Choose your seats', out: 'Sold out', nothing: 'Nothing is on sale', over: 'Sales have ended', cancelled: 'This event is cancelled', guest: 'Tickets are sold in the shop', ended: 'Your visit from the shop has ended' }[this.state];
+    return this.words.text(`sale.title.${this.state}`);
   }
 
   /** @returns {string} what the buyer can do or wait for; '' if there is something to choose */
   hint() {
-    const open = 'You can leave this page open: it shows them at once.';
-    switch (this.state) {
-      case 'before': return 'You can already look at the seats. When sales open, you can choose your seats here.';
-      case 'out': return this.seats.total[HELD] > 0
-        ? `Some seats are held by buyers who have not paid yet. Those that they do not buy come back within minutes. ${open}`
-        : `Seats come back when buyers run out of time or cancel. ${open}`;
-      case 'nothing': return `No seats are on sale here at the moment. They may be later. ${open}`;
-      case 'over': return 'Tickets for this event are not sold here any more. Seats that you hold can still be booked.';
-      case 'cancelled': return `${this.event.cancel_reason?.replace(/[^.!?]$/, '$&.') ?? ''} ${this.event.refunds ? 'If you have paid for tickets, your money goes back by itself.' : 'If you have tickets, please ask the box office.'}`;
-      case 'guest': return 'Here you can look at the seats. To buy some, start in the shop where you heard of this event: its link brings you back here.';
-      case 'ended': return 'To choose seats, open this page from the shop again.';
-      default: return '';
-    }
+    const { words, event, state } = this;
+    if (state === 'open') return '';
+    if (state === 'cancelled') return words.sentences(event.cancel_reason, words.text(event.refunds ? 'sale.hint.refunds' : 'sale.hint.cancelled'));
+    return words.text(state === 'out' && this.seats.total[HELD] > 0 ? 'sale.hint.held' : `sale.hint.${state}`);
   }
 }

@@ -1,5 +1,3 @@
-import { whenWords } from '../texts/words.js';
-
 /** The page asks for the event's settings after 1 to 2 times this many milliseconds, at random, so that pages do not ask all at once. */
 const ASK_EVERY = 30_000;
 
@@ -38,18 +36,17 @@ export class Settings {
   }
 }
 
-/** Returns what a buyer must know about a change; '' if nothing. @param {import('../usher.js').EventInfo} before @param {import('../usher.js').EventInfo} now @param {boolean} holds  whether the buyer holds seats */
-export function changeWords(before, now, holds) {
+/** Returns what a buyer must know about a change; '' if nothing. @param {import('../texts/words.js').Words} words @param {import('../usher.js').EventInfo} before @param {import('../usher.js').EventInfo} now @param {boolean} holds  whether the buyer holds seats */
+export function changeWords(words, before, now, holds) {
   const differ = (...names) => names.some((name) => JSON.stringify(before[name]) !== JSON.stringify(now[name]));
-  const moved = differ('starts_at') && `This event has been moved to ${whenWords(now)}. Tickets stay valid.`;
-  const priced = differ('prices', 'seat_prices', 'fees') && `Prices have changed.${holds ? ' The seats that you hold cost what they did.' : ''}`;
-  return [moved, priced].filter(Boolean).join(' ');
+  const priced = differ('prices', 'seat_prices', 'fees');
+  return words.sentences(differ('starts_at') && words.text('event.moved', { date: words.when(now) }), priced && words.text('event.new_prices'), priced && holds && words.text('event.held_prices'));
 }
 
-/** Returns what follows an event's date in the page's head; '' if all is as planned. @param {import('../usher.js').EventInfo} event */
-export function fateWords(event) {
-  if (event.status === 'cancelled') return 'cancelled';
+/** Returns what follows an event's date in the page's head; '' if all is as planned. @param {import('../texts/words.js').Words} words @param {import('../usher.js').EventInfo} event */
+export function fateWords(words, event) {
+  if (event.status === 'cancelled') return words.text('event.cancelled');
   const [, date, ...time] = event.event_id.split(':'); // the id keeps the date that the event was created with
   if (!event.event_date || (date === event.event_date && time.join(':') === (event.show_time ?? ''))) return '';
-  return `moved from ${whenWords({ ...event, starts_at: `${date}T${time.join(':') || '00:00'}Z`, show_time: time.join(':'), timezone: 'UTC' })}`;
+  return words.text('event.moved_from', { date: words.when({ ...event, starts_at: `${date}T${time.join(':') || '00:00'}Z`, show_time: time.join(':'), timezone: 'UTC' }) });
 }

@@ -1,5 +1,4 @@
 import { h } from '../elements/dom.js';
-import { show } from '../event/money.js';
 
 /** The standing areas as a list: how many places are left, and buttons to choose some. Hidden if the event has none. */
 export class AreaList {
@@ -12,10 +11,10 @@ export class AreaList {
     this.host = host;
     this.chart = chart;
     this.checkout = checkout;
-    this.count = new Intl.NumberFormat();
+    this.words = checkout.words;
     this.lines = chart.areas.map((_, k) => this.#line(k));
     host.hidden = this.lines.length === 0;
-    host.replaceChildren(h('h2', { id: 'areas-title' }, 'Standing'), h('ul', {}, ...this.lines.map((l) => l.item)));
+    host.replaceChildren(h('h2', { id: 'areas-title' }, this.words.text('area.title')), h('ul', {}, ...this.lines.map((l) => l.item)));
     this.render();
   }
 
@@ -24,9 +23,9 @@ export class AreaList {
     const swatch = h('span.swatch', { 'aria-hidden': 'true' });
     swatch.style.backgroundColor = this.chart.categories[area.category]?.color ?? '';
     const left = h('small');
-    const wanted = h('output', { 'aria-label': `Places in ${area.name}`, 'aria-live': 'polite' }, '0');
-    const button = (sign, by, what) => h('button.step', { type: 'button', 'aria-label': `${what} in ${area.name}`, onclick: () => this.checkout.choosing.addPlaces(k, by) }, sign);
-    const [fewer, more] = [button('−', -1, 'One place fewer'), button('+', 1, 'One place more')];
+    const wanted = h('output', { 'aria-label': this.words.text('area.chosen', { area: area.name }), 'aria-live': 'polite' });
+    const button = (sign, by, key) => h('button.step', { type: 'button', 'aria-label': this.words.text(key, { area: area.name }), onclick: () => this.checkout.choosing.addPlaces(k, by) }, sign);
+    const [fewer, more] = [button('−', -1, 'area.fewer'), button('+', 1, 'area.more')];
     const price = h('span.price');
     const item = h('li.area', {}, swatch, h('span.where', {}, h('strong', {}, area.name), left), price, h('span.steps', {}, fewer, wanted, more));
     return { item, left, price, wanted, fewer, more };
@@ -37,9 +36,9 @@ export class AreaList {
     this.lines.forEach((line, k) => {
       const left = standing.left(k);
       const n = standing.chosen.get(k) ?? 0;
-      line.left.textContent = left ? `${this.count.format(left)} left` : 'sold out';
-      line.price.textContent = show(this.checkout.prices.area(k));
-      line.wanted.textContent = String(n);
+      line.left.textContent = this.words.left(left);
+      line.price.textContent = this.words.money(this.checkout.prices.area(k));
+      line.wanted.textContent = this.words.number(n);
       line.item.classList.toggle('none-left', left === 0);
       line.fewer.disabled = busy || phase !== 'choosing' || n === 0;
       line.more.disabled = busy || phase !== 'choosing' || n >= left;

@@ -111,7 +111,7 @@ const STAGE_FILL = 0.86;
  * Returns the stage or playing field: as large as the seats around the focal point allow, so that it fits both halls and stadiums.
  * In front of the seats it is a wide and shallow stage, with seats all around it a field. Null if there is no room for it.
  *
- * @returns {{x: number, y: number, w: number, h: number, word: string}|null} half sizes
+ * @returns {{x: number, y: number, w: number, h: number, labelled: boolean}|null} half sizes
  */
 function stage({ x, y }, chart, seats, grid) {
   const around = x > seats.left && x < seats.right && y > seats.top && y < seats.bottom;
@@ -120,11 +120,11 @@ function stage({ x, y }, chart, seats, grid) {
   const clear = (w, h) => isClear({ left: x - w, top: y - h, right: x + w, bottom: y + h }, chart, grid);
   const side = largest(limit, (w) => clear(w, w * shape));
   if (side < 12) return null;
-  if (!around) return { x, y, w: side * STAGE_FILL, h: side * shape * STAGE_FILL, word: 'STAGE' };
+  if (!around) return { x, y, w: side * STAGE_FILL, h: side * shape * STAGE_FILL, labelled: true };
   const h = Math.max(side * shape, largest(limit, (v) => clear(side, v)));
   const w = Math.max(side, largest(limit, (v) => clear(v, h)));
   if (2 * w < FIELD * (seats.right - seats.left) || 2 * h < FIELD * (seats.bottom - seats.top)) return null;
-  return { x, y, w: w * STAGE_FILL, h: h * STAGE_FILL, word: '' };
+  return { x, y, w: w * STAGE_FILL, h: h * STAGE_FILL, labelled: false };
 }
 
 /** Shrinks an area that covers seats until it covers none. */

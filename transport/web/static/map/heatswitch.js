@@ -7,17 +7,18 @@ export class HeatSwitch {
   /**
    * @param {HTMLElement} host
    * @param {object} o
+   * @param {import('../texts/words.js').Words} o.words
    * @param {(on: boolean) => void} o.onSwitch
    * @param {Storage} [o.store]
    */
-  constructor(host, { onSwitch, store }) {
+  constructor(host, { words, onSwitch, store }) {
     this.onSwitch = onSwitch;
     this.store = store;
-    this.count = new Intl.NumberFormat();
-    this.button = h('button', { type: 'button', id: 'heat', 'aria-pressed': 'false', title: 'Show where others try and look', onclick: () => this.set(!this.on) }, 'Heat');
+    this.words = words;
+    this.button = h('button', { type: 'button', id: 'heat', 'aria-pressed': 'false', title: words.text('heat.help'), onclick: () => this.set(!this.on) }, words.text('heat.button'));
     this.viewers = h('span.viewers');
     const steps = Array.from({ length: 7 }, (_, k) => h(`i.heat-${k + 1}`));
-    this.scale = h('div.heat-scale', { hidden: true }, h('span.heat-steps', { 'aria-hidden': 'true' }, ...steps), h('span', {}, 'quiet'), h('span', {}, 'contested'), this.viewers);
+    this.scale = h('div.heat-scale', { hidden: true }, h('span.heat-steps', { 'aria-hidden': 'true' }, ...steps), h('span', {}, words.text('heat.quiet')), h('span', {}, words.text('heat.contested')), this.viewers);
     host.replaceChildren(this.button, this.scale);
     this.on = false;
   }
@@ -44,6 +45,6 @@ export class HeatSwitch {
 
   /** @param {number} viewers */
   show(viewers) {
-    this.viewers.textContent = viewers > 0 ? `${this.count.format(viewers)} looking` : '';
+    this.viewers.textContent = viewers > 0 ? this.words.text('heat.viewers', { count: viewers }) : '';
   }
 }

@@ -10,15 +10,15 @@ const ROWS_FROM = 14;
 
 /** The texts on the map: from afar the sections and how much is left of them, close up row names and seat numbers. */
 export class Labels {
-  /** @param {HTMLCanvasElement} canvas @param {import('./ground.js').Ground} ground */
-  constructor(canvas, chart, seats, grid, ground) {
+  /** @param {HTMLCanvasElement} canvas @param {import('./ground.js').Ground} ground @param {import('../texts/words.js').Words} words */
+  constructor(canvas, chart, seats, grid, ground, words) {
     this.g = canvas.getContext('2d');
     this.canvas = canvas;
     this.chart = chart;
     this.seats = seats;
     this.grid = grid;
     this.ground = ground;
-    this.count = new Intl.NumberFormat();
+    this.words = words;
   }
 
   draw(view, dpr, solid, look) {
@@ -26,6 +26,7 @@ export class Labels {
     g.setTransform(1, 0, 0, 1, 0, 0);
     g.clearRect(0, 0, this.canvas.width, this.canvas.height);
     g.setTransform(dpr, 0, 0, dpr, 0, 0);
+    g.direction = this.words.dir;
     g.textAlign = 'center';
     g.textBaseline = 'middle';
     this.taken = [];
@@ -39,10 +40,10 @@ export class Labels {
   #stage(s, view, theme) {
     const p = view.toScreen(s.x, s.y);
     const size = Math.min(22, s.w * view.scale * 0.3);
-    if (size < 9 || !s.word) return;
+    if (size < 9 || !s.labelled) return;
     this.g.font = `600 ${size}px ${FONT}`;
     this.g.fillStyle = css(theme.muted);
-    this.g.fillText(s.word, p.x, p.y);
+    this.g.fillText(this.words.text('map.stage'), p.x, p.y);
     this.taken.push({ left: p.x - size * 2, right: p.x + size * 2, top: p.y - size, bottom: p.y + size });
   }
 
@@ -55,8 +56,8 @@ export class Labels {
     this.g.font = `600 ${size}px ${FONT}`;
     this.g.fillText(area.name, p.x, p.y - size * 0.6);
     this.g.font = `${size * 0.8}px ${FONT}`;
-    const left = free === null ? this.count.format(area.capacity) : free ? `${this.count.format(free)} left` : 'sold out';
-    this.g.fillText(`standing, ${left}`, p.x, p.y + size * 0.6);
+    const left = free === null ? this.words.number(area.capacity) : this.words.left(free);
+    this.g.fillText(this.words.text('area.standing', { what: left }), p.x, p.y + size * 0.6);
   }
 
   /** Draws the names of large sections first. Where two labels would overlap, the second is left out. */
@@ -103,15 +104,15 @@ export class Labels {
     if (this.taken.some((t) => overlap(t, place))) return;
     this.taken.push(place);
     const under = solid > 0.5 ? this.ground.fill(s, theme, categories) : null;
-    this.#words(name, p.x, two ? p.y - size * 0.5 : p.y, under, theme);
+    this.#write(name, p.x, two ? p.y - size * 0.5 : p.y, under, theme);
     const left = this.seats.left(s);
-    const count = left ? this.count.format(left) : 'sold out';
+    const count = left ? this.words.number(left) : this.words.text('map.sold_out');
     g.font = `450 ${Math.max(8.5, size * 0.82)}px ${FONT}`;
-    if (two && g.measureText(count).width <= wide) this.#words(count, p.x, p.y + size * 0.6, under, theme);
+    if (two && g.measureText(count).width <= wide) this.#write(count, p.x, p.y + size * 0.6, under, theme);
   }
 
   /** Draws a text. On a fill its colour is chosen for contrast; over seats it has an outline in the background's colour. */
-  #words(text, x, y, under, theme) {
+  #write(text, x, y, under, theme) {
     const { g } = this;
     if (under === null) {
       g.lineJoin = 'round';

@@ -1,27 +1,26 @@
 import { ACCESSIBLE, COMPANION, RESTRICTED } from '../event/chart.js';
 import { h } from '../elements/dom.js';
-import { show } from '../event/money.js';
 
-/** Shows what colours and shapes mean, with prices. Lists only what this chart and event have. */
-export function legend(host, chart, event) {
+/** Shows what colours and shapes mean, with prices. Lists only what this chart and event have. @param {import('../texts/words.js').Words} words */
+export function legend(host, chart, event, words) {
   const used = new Uint8Array(chart.categories.length);
   let flags = 0;
   for (let i = 0; i < chart.n; i++) {
     used[chart.category[i]] = 1;
     flags |= chart.flags[i];
   }
-  const categories = chart.categories.map((c, k) => used[k] && category(c, event.prices?.[c.name])).filter(Boolean);
-  const state = (name, text) => h('li', {}, h(`span.mark.${name}`, { 'aria-hidden': 'true' }), text);
+  const categories = chart.categories.map((c, k) => used[k] && category(c, words.money(event.prices?.[c.name]))).filter(Boolean);
+  const state = (name) => h('li', {}, h(`span.mark.${name}`, { 'aria-hidden': 'true' }), words.text(`legend.${name}`));
   host.replaceChildren(
-    h('summary', {}, 'Key'),
+    h('summary', {}, words.text('legend.title')),
     h('ul', {}, ...categories,
-      state('held', 'Held by someone'), state('booked', 'Sold'), state('blocked', 'Not on sale'), state('selected', 'Your choice'),
-      flags & ACCESSIBLE && state('accessible', 'Wheelchair'), flags & COMPANION && state('companion', 'Companion'), flags & RESTRICTED && state('restricted', 'Restricted view')),
+      state('held'), state('booked'), state('blocked'), state('selected'),
+      flags & ACCESSIBLE && state('accessible'), flags & COMPANION && state('companion'), flags & RESTRICTED && state('restricted')),
   );
 }
 
 function category({ name, color }, price) {
   const swatch = h('span.mark', { 'aria-hidden': 'true' });
   swatch.style.backgroundColor = color;
-  return h('li', {}, swatch, h('span', {}, name), price && h('b', {}, show(price)));
+  return h('li', {}, swatch, h('span', {}, name), price && h('b', {}, price));
 }

@@ -1,7 +1,5 @@
 import { AVAILABLE, STATES } from '../client/packed.js';
 import { h, throttled } from '../elements/dom.js';
-import { show } from '../event/money.js';
-import { flagWords } from '../texts/words.js';
 
 /**
  * The seats as a list of sections, rows and seats. The content of a section or row is made when it is opened and removed when it is
@@ -17,8 +15,9 @@ export class SeatList {
    * @param {(seat: number) => void} on.focus   −1 when the focus leaves
    * @param {(section: number) => void} on.show
    * @param {(seat: number) => import('../event/money.js').Money|undefined} on.price
+   * @param {import('../texts/words.js').Words} words
    */
-  constructor(host, chart, seats, on) {
+  constructor(host, chart, seats, on, words) {
     this.host = host;
     this.chart = chart;
     this.seats = seats;
@@ -28,7 +27,7 @@ export class SeatList {
     this.marks = new Map();
     this.stale = new Set();
     this.rowSummaries = new Map();
-    this.count = new Intl.NumberFormat();
+    this.words = words;
     this.refresh = throttled(() => this.#refreshCounts(), 400);
     this.sections = chart.sections.map((_, s) => this.#section(s));
     this.#head();
@@ -36,9 +35,9 @@ export class SeatList {
   }
 
   #head() {
-    const filter = h('input', { type: 'search', id: 'find', placeholder: 'Find a section', autocomplete: 'off', oninput: () => this.#filter(filter.value) });
-    this.none = h('p.hint', { hidden: true }, 'No section of that name.');
-    this.host.replaceChildren(h('label.visually-hidden', { for: 'find' }, 'Find a section by name'), filter, this.none, ...this.sections.map((s) => s.details));
+    const filter = h('input', { type: 'search', id: 'find', placeholder: this.words.text('list.find'), autocomplete: 'off', oninput: () => this.#filter(filter.value) });
+    this.none = h('p.hint', { hidden: true }, this.words.text('list.none_found'));
+    this.host.replaceChildren(h('label.visually-hidden', { for: 'find' }, this.words.text('list.find_label')), filter, this.none, ...this.sections.map((s) => s.details));
   }
 
   #filter(text) {
@@ -70,7 +69,7 @@ export class SeatList {
   #count(s, { left, fill, details }) {
     const n = this.seats.left(s);
     const total = this.chart.sections[s].seats;
-    left.textContent = n ? `${this.count.format(n)} left` : 'sold out';
+    left.textContent = this.words.left(n);
     fill.style.width = `${total ? (100 * n) / total : 0}%`;
     details.classList.toggle('none-left', n === 0);
   }
@@ -79,7 +78,7 @@ export class SeatList {
     if (!open) return this.#empty(body);
     if (body.hasChildNodes()) return;
     const section = this.chart.sections[s];
-    body.append(h('button.link', { type: 'button', onclick: () => this.on.show(s) }, `Show section ${section.name} on the map`));
+    body.append(h('button.link', { type: 'button', onclick: () => this.on.show(s) }, this.words.text('list.show_section', { section: section.name })));
     for (const r of section.rows) body.append(this.#row(r));
     if (section.rows.length === 1) body.querySelector('details').open = true;
   }
@@ -87,9 +86,10 @@ export class SeatList {
   // ---- rows
 
   #row(r) {
+    const name = this.words.text('seat.row', { row: this.chart.rows[r].name });
     const left = h('span.left');
-    const body = h('div.seats', { role: 'group', 'aria-label': `Row ${this.chart.rows[r].name}`, onkeydown: (e) => this.#keys(e, body) });
-    const details = h('details.row', {}, h('summary', {}, `Row ${this.chart.rows[r].name}`, left), body);
+    const body = h('div.seats', { role: 'group', 'aria-label': name, onkeydown: (e) => this.#keys(e, body) });
+    const details = h('details.row', {}, h('summary', {}, name, left), body);
     details.addEventListener('toggle', () => this.#openRow(r, details.open, body));
     this.rowSummaries.set(r, left);
     this.#countRow(r, left);
@@ -100,7 +100,7 @@ export class SeatList {
     const { first, count } = this.chart.rows[r];
     let free = 0;
     for (let i = first; i < first + count; i++) if (this.seats.state[i] === AVAILABLE) free++;
-    left.textContent = free ? `${free} of ${count} left` : 'sold out';
+    left.textContent = this.words.text(free ? 'map.left_of' : 'map.sold_out', { count: free, total: count });
   }
 
   #openRow(r, open, body) {
@@ -145,10 +145,11 @@ export class SeatList {
   }
 
   #describe(i, mark, state) {
-    const said = { selected: 'chosen', mine: 'held for you', booked: 'booked by you', lost: 'taken by someone else' }[mark] ?? state;
-    const price = show(this.on.price(i));
+    const { words } = this;
+    const said = words.text(mark ? `seat.mark.${mark}` : `seat.state.${state}`);
+    const price = words.money(this.on.price(i));
     const category = this.chart.categories[this.chart.category[i]].name;
-    return [`Seat ${this.chart.numbers[i]}`, said, category, price, ...flagWords(this.chart.flags[i])].filter(Boolean).join(', ');
+    return words.list([words.text('seat.number', { number: this.chart.numbers[i] }), said, category, price, ...words.flags(this.chart.flags[i])]);
   }
 
   /** Sets an additional description of a seat, for screen readers. @param {number} i @param {string} text */

@@ -39,8 +39,9 @@ export class SeatMap {
    * @param {import('../event/seats.js').Seats} seats
    * @param {MapEvents} events
    * @param {import('./heatlayer.js').HeatLayer} heat
+   * @param {import('../texts/words.js').Words} words
    */
-  constructor(host, chart, seats, events, heat) {
+  constructor(host, chart, seats, events, heat, words) {
     this.host = host;
     this.chart = chart;
     this.seats = seats;
@@ -52,7 +53,7 @@ export class SeatMap {
     this.ground = new Ground(ground, chart, seats, this.grid, heat);
     this.view = new Viewport(this.ground.box);
     this.seatLayer = new SeatLayer(seat, chart, seats, this.grid, heat);
-    this.labels = new Labels(label, chart, seats, this.grid, this.ground);
+    this.labels = new Labels(label, chart, seats, this.grid, this.ground, words);
     this.marks = new Marks(mark, chart, seats);
     /** How long the last draws took (milliseconds), and how many seats they drew. For browser tests and measurements. */
     this.timing = { full: 0, patch: 0, drawn: 0, patched: 0 };

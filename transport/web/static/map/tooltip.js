@@ -1,9 +1,5 @@
 import { STATES } from '../client/packed.js';
 import { h } from '../elements/dom.js';
-import { show } from '../event/money.js';
-import { flagWords, lookWords } from '../texts/words.js';
-
-const SAID = { selected: 'In your basket', mine: 'Held for you', booked: 'Your ticket', lost: 'Taken by someone else' };
 
 /** Describes what is under the pointer. The seat list describes the same for people without a pointer. */
 export class Tooltip {
@@ -38,23 +34,25 @@ export class Tooltip {
 
   #seat(i) {
     const { chart, seats, checkout } = this;
+    const { words } = checkout;
     const category = chart.categories[chart.category[i]];
-    const state = SAID[checkout.marks().get(i)] ?? STATES[seats.state[i]];
-    const extra = [...flagWords(chart.flags[i]), ...(chart.rows[chart.row[i]].whole ? ['sold only whole'] : [])];
-    const contested = lookWords(this.focus.at(i));
+    const mark = checkout.marks().get(i);
+    const state = words.text(mark ? `tooltip.${mark}` : `seat.state.${STATES[seats.state[i]]}`);
+    const extra = [...words.flags(chart.flags[i]), chart.rows[chart.row[i]].whole && words.text('seat.whole')];
+    const contested = words.look(this.focus.at(i));
     return [
-      h('strong', {}, `Section ${chart.sections[chart.section[i]].name}`),
-      h('span', {}, `Row ${chart.rows[chart.row[i]].name} · Seat ${chart.numbers[i]}`),
-      h('span', {}, [category.name, show(checkout.priceOf(i))].filter(Boolean).join(' · ')),
-      h('em', {}, [state, ...extra].join(' · ')),
+      h('strong', {}, words.text('seat.section', { section: chart.sections[chart.section[i]].name })),
+      h('span', {}, words.facts([words.text('seat.row', { row: chart.rows[chart.row[i]].name }), words.text('seat.number', { number: chart.numbers[i] })])),
+      h('span', {}, words.facts([category.name, words.money(checkout.priceOf(i))])),
+      h('em', {}, words.facts([state, ...extra])),
       contested && h('span.contested', {}, contested),
     ];
   }
 
   #section(s) {
-    const { chart, seats } = this;
+    const { chart, seats, checkout: { words } } = this;
     const section = chart.sections[s];
-    const left = new Intl.NumberFormat().format(seats.left(s));
-    return [h('strong', {}, `Section ${section.name}`), h('span', {}, `${left} of ${new Intl.NumberFormat().format(section.seats)} left`), h('em', {}, chart.categories[section.category]?.name ?? '')];
+    const left = words.text('map.left_of', { count: seats.left(s), total: section.seats });
+    return [h('strong', {}, words.text('seat.section', { section: section.name })), h('span', {}, left), h('em', {}, chart.categories[section.category]?.name ?? '')];
   }
 }

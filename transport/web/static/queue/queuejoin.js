@@ -14,8 +14,9 @@ export function invitationIn(hash) {
  * is built once, and so keeps the shopper's input.
  */
 export class QueueJoin {
-  /** @param {{tiers: string[], nights: {event_id: string, label: string}[], eventId: string, invited?: boolean, code?: string}} o  `code`: of the invitation, as far as it is known */
-  constructor({ tiers, nights, eventId, invited = false, code = '' }) {
+  /** @param {{words: import('../texts/words.js').Words, tiers: string[], nights: {event_id: string, label: string}[], eventId: string, invited?: boolean, code?: string}} o  `code`: of the invitation, as far as it is known */
+  constructor({ words, tiers, nights, eventId, invited = false, code = '' }) {
+    this.words = words;
     this.tiers = tiers;
     this.tier = '';
     // The event of this page comes first.
@@ -33,17 +34,17 @@ export class QueueJoin {
   }
 
   #invitation() {
-    return h('p.pay', {}, h('label', { for: this.code.id }, 'Code of your invitation'), this.code);
+    return h('p.pay', {}, h('label', { for: this.code.id }, this.words.text('queue.invitation')), this.code);
   }
 
   #tierSelect() {
     const option = (value, text) => h('option', { value }, text);
-    const select = h('select', { id: 'queue-tier', onchange: () => (this.tier = select.value) }, option('', 'General'), ...this.tiers.map((t) => option(t, t)));
-    return h('p.pay', {}, h('label', { for: 'queue-tier' }, 'Queue as'), select);
+    const select = h('select', { id: 'queue-tier', onchange: () => (this.tier = select.value) }, option('', this.words.text('queue.general_tier')), ...this.tiers.map((t) => option(t, t)));
+    return h('p.pay', {}, h('label', { for: 'queue-tier' }, this.words.text('queue.tier')), select);
   }
 
   #nightList() {
-    return h('fieldset', {}, h('legend', {}, 'Which nights, the one you want most first'), this.list);
+    return h('fieldset', {}, h('legend', {}, this.words.text('queue.nights')), this.list);
   }
 
   #order() {
@@ -53,7 +54,7 @@ export class QueueJoin {
   #night(night, k) {
     const id = `night-${k}`;
     const box = h('input', { type: 'checkbox', id, checked: night.wanted, onchange: () => this.#want(night, box) });
-    const up = h('button.step', { type: 'button', 'data-key': `up-${night.event_id}`, 'aria-label': `${night.label}: one earlier`, disabled: k === 0, onclick: () => this.#move(k) }, '↑');
+    const up = h('button.step', { type: 'button', 'data-key': `up-${night.event_id}`, 'aria-label': this.words.text('queue.night_up', { night: night.label }), disabled: k === 0, onclick: () => this.#move(k) }, '↑');
     return h('li', {}, box, h('label', { for: id }, night.label), up);
   }
 

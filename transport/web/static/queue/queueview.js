@@ -1,7 +1,5 @@
 import { focusAgain, focusedKey, h } from '../elements/dom.js';
-import { minutes } from '../event/clock.js';
-import { explain } from '../texts/errorwords.js';
-import { SALE_OVER, countdown, endWords, milestoneWords, number, people, spoken, titleWords, wait } from './queuewords.js';
+import { endWords, milestoneWords, spoken, titleWords } from './queuewords.js';
 
 /** A new position is announced at most this often, milliseconds. */
 const SPEAK_EVERY = 15_000;
@@ -16,6 +14,7 @@ export class QueueView {
   /**
    * @param {HTMLElement} host
    * @param {object} o
+   * @param {import('../texts/words.js').Words} o.words
    * @param {import('../client/queue.js').Queue} o.queue
    * @param {import('../event/clock.js').ServerClock} o.clock
    * @param {import('./queuejoin.js').QueueJoin} o.wish
@@ -27,6 +26,7 @@ export class QueueView {
    */
   constructor(host, o) {
     this.host = host;
+    this.words = o.words;
     this.queue = o.queue;
     this.clock = o.clock;
     this.wish = o.wish;
@@ -56,7 +56,7 @@ export class QueueView {
     this.host.setAttribute('aria-busy', String(queue.busy));
     if (queue.place?.server_time) this.clock.sync(queue.place.server_time);
     if (this.#canJoin()) this.leaving = false;
-    this.title.textContent = queue.state === 'none' && this.over() ? 'Sales have ended' : titleWords(queue);
+    this.title.textContent = queue.state === 'none' && this.over() ? this.words.text('sale.title.over') : titleWords(this.words, queue);
     this.form.hidden = !this.#canJoin() || this.over();
     this.proof.hidden = queue.state !== 'none' && !queue.waits;
     this.#part('facts', this.facts, this.#factsKey(), () => this.#facts());
@@ -96,83 +96,77 @@ export class QueueView {
   #facts() {
     const { queue } = this;
     this.timer = this.bar = null;
-    const error = queue.error && h('p.notice.warn', {}, explain(queue.error, false));
+    const error = queue.error && h('p.notice.warn', {}, this.words.explain(queue.error));
     switch (queue.state) {
       case 'lobby': return [...this.#lobby(), error];
       case 'waiting': return [...this.#line(), error];
       case 'admitted': return [...this.#session(), error];
       case 'none': return [...this.#outside(), error];
-      default: return [h('p.notice.info', {}, endWords(queue.place)), error];
+      default: return [h('p.notice.info', {}, endWords(this.words, queue.place)), error];
     }
   }
 
   #outside() {
-    if (this.over()) return [h('p.notice.info', {}, SALE_OVER)];
+    if (this.over()) return [h('p.notice.info', {}, this.words.text('queue.sale_over'))];
     const opens = this.opensAt && this.clock.left(this.opensAt) > 0;
-    const text = opens
-      ? 'Sales have not opened yet. Until then everybody in the lobby has the same chance: the order is drawn by lot when they open.'
-      : 'Shoppers are let in one after the other. Join the queue, and you can choose your seats when it is your turn.';
-    return [opens && this.#opening(), h('p.hint', {}, text), h('p.hint', {}, 'Your place is kept in this browser: you may close the page and come back.')];
+    return [opens && this.#opening(), this.#hint(opens ? 'queue.hint.before' : 'queue.hint.open'), this.#hint('queue.hint.kept')];
+  }
+
+  #hint(key) {
+    return h('p.hint', {}, this.words.text(key));
   }
 
   /** Returns a countdown, which #tick updates. */
   #opening() {
-    this.timer = h('span.timer', { role: 'timer', 'aria-label': 'Until sales open' });
+    this.timer = h('span.timer', { role: 'timer', 'aria-label': this.words.text('sale.timer_label') });
     this.until = this.queue.place?.opens_at ?? this.opensAt;
-    return h('p.countdown', {}, this.timer, h('span', {}, 'until sales open'));
+    return h('p.countdown', {}, this.timer, h('span', {}, this.words.text('sale.timer')));
   }
 
   #lobby() {
     const { place } = this.queue;
-    const waiting = place.in_lobby > 0 && h('p', {}, h('strong', {}, people(place.in_lobby)), place.in_lobby === 1 ? ' waits here: you.' : ' wait here.');
-    if (place.phase === 'drawing') return [h('p.hint', {}, 'Sales have opened. The order of the lobby is being drawn; your position shows in a moment.'), waiting];
-    return [
-      this.#opening(),
-      waiting,
-      h('p.hint', {}, 'Everybody in the lobby has the same chance, whenever they came: when sales open, the order is drawn by lot. You need not do anything, and may close the page and come back.'),
-    ];
+    const waiting = place.in_lobby > 0 && h('p', {}, ...this.words.marked(place.in_lobby === 1 ? 'queue.alone' : 'queue.in_lobby', { count: place.in_lobby }, (n) => h('strong', {}, n)));
+    if (place.phase === 'drawing') return [this.#hint('queue.hint.drawing'), waiting];
+    return [this.#opening(), waiting, this.#hint('queue.hint.lobby')];
   }
 
   #line() {
-    const { queue } = this;
+    const { queue, words } = this;
     const { place } = queue;
-    if (place.sale_over) return [h('p.notice.info', {}, SALE_OVER)];
-    const eta = wait(place.eta_seconds);
-    this.bar = h('progress.queue-bar', { max: 1, value: queue.progress, 'aria-label': 'How far you have come' });
-    const rate = !place.paused && place.rate_per_minute > 0 && `${people(place.rate_per_minute)} a minute are let in.`;
-    const milestone = milestoneWords(queue.milestone);
+    if (place.sale_over) return [h('p.notice.info', {}, words.text('queue.sale_over'))];
+    this.bar = h('progress.queue-bar', { max: 1, value: queue.progress, 'aria-label': words.text('queue.progress') });
+    const rate = !place.paused && place.rate_per_minute > 0 && words.text('queue.rate', { count: place.rate_per_minute });
+    const milestone = milestoneWords(words, queue.milestone);
     return [
-      place.position && h('p.position', {}, h('small', {}, 'Your position'), h('strong', {}, number(place.position))),
+      place.position && h('p.position', {}, h('small', {}, words.text('queue.position')), h('strong', {}, words.number(place.position))),
       this.bar,
-      h('p', {}, place.ahead > 0 ? `${people(place.ahead)} ahead of you.` : 'Nobody is ahead of you.', eta ? ` Your wait: ${eta}.` : ''),
+      h('p', {}, words.sentences(words.text(place.ahead > 0 ? 'queue.ahead' : 'queue.nobody_ahead', { count: place.ahead }), words.wait(place.eta_seconds))),
       milestone && h('p.notice.info.milestone', {}, milestone),
-      place.paused && h('p.notice.warn', {}, `The queue is paused${place.paused_reason ? `: ${place.paused_reason}` : '.'} Your place is kept.`),
-      place.nothing_left && h('p.notice.warn', {}, 'There is nothing left at the moment. If seats come back, the queue goes on, and your place is kept.'),
+      place.paused && h('p.notice.warn', {}, words.sentences(words.text('queue.title.paused'), place.paused_reason, words.text('queue.place_kept'))),
+      place.nothing_left && h('p.notice.warn', {}, words.text('queue.nothing_left')),
       rate && h('p.hint', {}, rate),
     ];
   }
 
   #session() {
     const { place } = this.queue;
-    this.timer = h('span.timer', { role: 'timer', 'aria-label': place.session_started ? 'Time left to shop' : 'Time left to begin' });
+    this.timer = h('span.timer', { role: 'timer', 'aria-label': this.words.text(place.session_started ? 'queue.shop_timer_label' : 'queue.begin_timer_label') });
     this.until = place.expires_at;
-    return [place.expires_at && h('p.countdown', {}, this.timer, h('span', {}, place.session_started ? 'left to shop' : 'left to begin'))];
+    return [place.expires_at && h('p.countdown', {}, this.timer, h('span', {}, this.words.text(place.session_started ? 'queue.shop_timer' : 'queue.begin_timer')))];
   }
 
   /** Returns what anyone needs to check the draw; null if there was none. */
   #proof() {
-    const { draw, queue: { place } } = this;
+    const { draw, words, queue: { place } } = this;
     if (!draw?.commitment || (draw.done && !draw.entrants)) return null;
-    const line = (name, value) => value && h('p', {}, `${name}: `, h('code', {}, String(value)));
-    return h('details.proof', {}, h('summary', {}, 'How the draw can be checked'),
-      h('p', {}, draw.seed
-        ? 'The order of the lobby follows from the seed and from who was in it. The seed had been fixed before anybody came: its SHA-256 is the commitment.'
-        : 'The number that decides the draw is fixed already and still secret; this is its SHA-256. It is published after the draw, with the list of all who took part, so that anyone can repeat it.'),
-      line('Commitment', draw.commitment),
-      line('Seed', draw.seed),
-      line('You are', place?.entrant),
-      line('Your place in the draw', draw.seed && place?.drawn_place),
-      draw.seed && h('p', {}, h('a', { href: this.entrantsUrl, download: '' }, `The list of all ${people(draw.entrants ?? 0)}`)),
+    const line = (key, value) => value && h('p', {}, ...words.marked(key, { value: String(value) }, (text) => h('code', {}, text)));
+    return h('details.proof', {}, h('summary', {}, words.text('draw.title')),
+      h('p', {}, words.text(draw.seed ? 'draw.after' : 'draw.before')),
+      line('draw.commitment', draw.commitment),
+      line('draw.seed', draw.seed),
+      line('draw.entrant', place?.entrant),
+      line('draw.place', draw.seed && place?.drawn_place),
+      draw.seed && h('p', {}, h('a', { href: this.entrantsUrl, download: '' }, words.text('draw.entrants', { count: draw.entrants ?? 0 }))),
     );
   }
 
@@ -180,11 +174,11 @@ export class QueueView {
     const { queue } = this;
     if (this.#canJoin() && this.over()) return [];
     if (this.#canJoin()) {
-      const text = queue.state === 'none' ? (this.opensAt && this.clock.left(this.opensAt) > 0 ? 'Enter the lobby' : 'Join the queue') : 'Queue again';
-      return [this.#button('join', text, () => queue.join(this.wish.wish()), 'primary')];
+      const textKey = queue.state === 'none' ? (this.opensAt && this.clock.left(this.opensAt) > 0 ? 'queue.enter_lobby' : 'queue.join') : 'queue.join_again';
+      return [this.#button('join', textKey, () => queue.join(this.wish.wish()), 'primary')];
     }
-    if (!this.leaving) return [this.#button('leave', queue.state === 'admitted' ? 'End my turn' : 'Leave the queue', () => this.#ask(true), 'quiet')];
-    return [this.#button('stay', 'Stay', () => this.#ask(false), 'primary'), this.#button('leave-now', 'Leave and lose my place', () => this.#leave(), 'quiet')];
+    if (!this.leaving) return [this.#button('leave', queue.state === 'admitted' ? 'queue.end_turn' : 'queue.leave', () => this.#ask(true), 'quiet')];
+    return [this.#button('stay', 'queue.stay', () => this.#ask(false), 'primary'), this.#button('leave-now', 'queue.leave_now', () => this.#leave(), 'quiet')];
   }
 
   /** Shows or hides the question before leaving: one wrong click must not lose a place that took an hour to reach. */
@@ -196,11 +190,11 @@ export class QueueView {
   async #leave() {
     this.leaving = false;
     await this.queue.leave();
-    if (!this.queue.error) this.announce('You have left the queue.');
+    if (!this.queue.error) this.announce(this.words.text('queue.end.left'));
   }
 
-  #button(key, text, onclick, kind) {
-    return h(`button.${kind}`, { type: 'button', 'data-key': key, disabled: this.queue.busy, onclick }, text);
+  #button(key, textKey, onclick, kind) {
+    return h(`button.${kind}`, { type: 'button', 'data-key': key, disabled: this.queue.busy, onclick }, this.words.text(textKey));
   }
 
   #tick() {
@@ -211,11 +205,11 @@ export class QueueView {
     if (!this.timer || !this.until) return;
     const left = this.clock.left(this.until);
     const inShop = this.queue.state === 'admitted';
-    this.timer.textContent = inShop ? minutes(left) : countdown(left);
+    this.timer.textContent = inShop ? this.words.minutes(left) : this.words.countdown(left);
     this.timer.classList.toggle('hurry', inShop && left < HURRY);
     if (!inShop || left > HURRY || left === 0 || this.warned === this.until) return;
     this.warned = this.until;
-    this.announce('Less than a minute left of your turn.', true);
+    this.announce(this.words.text('queue.last_minute'), true);
   }
 
   /** Announces changes of state and milestones at once, and positions now and then. */
@@ -228,7 +222,7 @@ export class QueueView {
     }
     const now = performance.now();
     if (state === this.spokenState && (queue.state !== 'waiting' || now - this.spokenAt < SPEAK_EVERY)) return;
-    const text = spoken(queue);
+    const text = spoken(this.words, queue);
     this.spokenAt = now;
     if (state === this.spokenState && text === this.spokenText) return;
     this.spokenState = state;

@@ -3,7 +3,6 @@ import { UsherError } from '../client/errors.js';
 import { QueueJoin, invitationIn } from './queuejoin.js';
 import { QueueView } from './queueview.js';
 import { isOver } from '../event/sale.js';
-import { eventWords } from '../texts/words.js';
 
 /**
  * Returns the events that share the queue: those of the series. None if the event has a queue of its own. Events without `scope`
@@ -28,6 +27,7 @@ export class WaitingRoom {
    * @param {import('../client/live.js').Live} o.live
    * @param {import('../usher.js').EventInfo} o.event
    * @param {import('../usher.js').EventInfo[]} o.others
+   * @param {import('../texts/words.js').Words} o.words
    * @param {string} o.holderId
    * @param {Storage} o.store
    * @param {import('../event/clock.js').ServerClock} o.clock
@@ -55,10 +55,10 @@ export class WaitingRoom {
     this.shared = nights.length > 0;
     this.queue = new Queue({ ...o, eventId: o.event.event_id, room: this.shared ? `series/${o.event.series}` : `event/${o.event.event_id}`, onChange: () => this.#changed() });
     const tiers = Object.keys(o.event.waiting_room.tiers ?? {}).sort();
-    const wish = new QueueJoin({ tiers, nights: nights.map((e) => ({ event_id: e.event_id, label: eventWords(e) })), eventId: o.event.event_id, invited: Boolean(o.event.waiting_room.invited_only), code: invitationIn(location.hash) });
+    const wish = new QueueJoin({ words: o.words, tiers, nights: nights.map((e) => ({ event_id: e.event_id, label: o.words.event(e) })), eventId: o.event.event_id, invited: Boolean(o.event.waiting_room.invited_only), code: invitationIn(location.hash) });
     const over = () => (nights.length > 0 ? nights : [o.event]).every((e) => isOver(e, o.clock.now()));
     const entrantsUrl = `${o.usher.base}/v1/events/${encodeURIComponent(o.event.event_id)}/room/entrants`;
-    this.view = new QueueView(o.host, { queue: this.queue, clock: o.clock, wish, draw: null, entrantsUrl, opensAt: o.event.onsale_at, over, announce: o.announce });
+    this.view = new QueueView(o.host, { words: o.words, queue: this.queue, clock: o.clock, wish, draw: null, entrantsUrl, opensAt: o.event.onsale_at, over, announce: o.announce });
     this.host.hidden = false;
     document.addEventListener('visibilitychange', () => this.#enter());
   }

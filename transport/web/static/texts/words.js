@@ -1,64 +1,286 @@
 import { ACCESSIBLE, COMPANION, RESTRICTED } from '../event/chart.js';
+import { decimalsOf } from '../event/money.js';
+import ENGLISH from './en.js';
+import { explain } from './errorwords.js';
 
-/** @param {import('../event/chart.js').Chart} chart @param {number} i @returns {string} e.g. `Section 127, row 12, seat 14` */
-export function place(chart, i) {
-  return `Section ${chart.sections[chart.section[i]].name}, row ${chart.rows[chart.row[i]].name}, seat ${chart.numbers[i]}`;
+/**
+ * @typedef {string|(Partial<Record<Intl.LDMLPluralRule, string>> & {other: string})} Text  a string with `{values}`, or its plural forms
+ * @typedef {Record<string, Text>} Texts  by key
+ * @typedef {Record<string, string|number|undefined>} Values  `count` chooses the plural form
+ * @typedef {string|false|null|undefined} Part  of a list; one that is empty or no string is left out
+ * @typedef {import('../event/chart.js').Chart} Chart
+ */
+
+/** The catalogues besides English. The paths are literal, so that bundlers find them. @type {Map<string, () => Promise<{default: Texts}>>} */
+const CATALOGUES = new Map();
+
+/** The scripts that are written from right to left, by their codes in ISO 15924. */
+const RIGHT_TO_LEFT = ['Adlm', 'Arab', 'Hebr', 'Nkoo', 'Rohg', 'Syrc', 'Thaa'];
+
+const VALUE = /\{(\w+)\}/;
+const ENGLISH_PLURALS = new Intl.PluralRules('en');
+
+/** The texts of one language, and its way to write numbers, money and dates. Immutable. */
+export class Words {
+  /** @type {Texts} */
+  #texts;
+  #locales;
+  #plurals;
+  #numbers;
+  #twoDigits;
+  /** @type {Map<string, Intl.NumberFormat>} by currency */
+  #currencies = new Map();
+
+  /** @param {string} [lang]  a well-formed language tag; loadWords takes any @param {Texts} [texts]  those that are missing are English */
+  constructor(lang = 'en', texts = {}) {
+    /** The language with its region, for the attribute `lang`. @readonly */
+    this.lang = lang;
+    /** @readonly @type {'ltr'|'rtl'} */
+    this.dir = RIGHT_TO_LEFT.includes(new Intl.Locale(lang).maximize().script) ? 'rtl' : 'ltr';
+    this.#texts = { ...texts };
+    this.#locales = [lang, 'en']; // else Intl takes the device's language for one that it does not know
+    this.#plurals = new Intl.PluralRules(this.#locales);
+    this.#numbers = new Intl.NumberFormat(this.#locales, { maximumFractionDigits: 6 });
+    this.#twoDigits = new Intl.NumberFormat(this.#locales, { minimumIntegerDigits: 2 });
+    Object.freeze(this);
+  }
+
+  // ---- texts
+
+  /** Reports whether there is a text with this key. @param {string} key */
+  has(key) {
+    return Object.hasOwn(ENGLISH, key);
+  }
+
+  /** Returns a text with its values filled in; the key itself if there is no such text. @param {string} key @param {Values} [values] @returns {string} */
+  text(key, values) {
+    return this.marked(key, values, (value) => this.#isolate(value)).join('');
+  }
+
+  /**
+   * Returns a text in pieces, so that its values can be elements: `h('p', {}, ...words.marked(key, { id }, (id) => h('code', {}, id)))`.
+   *
+   * @template T
+   * @param {string} key
+   * @param {Values|undefined} values
+   * @param {(value: string) => T} mark
+   * @returns {(string|T)[]}
+   */
+  marked(key, values, mark) {
+    const own = this.#texts[key];
+    const text = own ?? ENGLISH[key] ?? key;
+    // An English text needs English rules: in Russian, 21 has the form `one`.
+    const form = typeof text === 'string' ? text : text[(own ? this.#plurals : ENGLISH_PLURALS).select(Number(values?.count))] ?? text.other;
+    return form.split(VALUE).map((piece, k) => {
+      if (k % 2 === 0) return piece;
+      const value = values?.[piece] ?? `{${piece}}`;
+      return mark(typeof value === 'number' ? this.number(value) : value);
+    });
+  }
+
+  /** Keeps a name or an amount in one piece within text from right to left, where `A-12` would else be reordered with its neighbours. */
+  #isolate(text) {
+    return this.dir === 'rtl' ? `\u2068${text}\u2069` : text;
+  }
+
+  /** @param {string} separator @param {Part[]} parts */
+  #join(separator, parts) {
+    const given = parts.filter((part) => typeof part === 'string' && part !== '');
+    if (given.length < 2) return given.join('');
+    // The mark gives the list its direction when it is a value of another text.
+    return (this.dir === 'rtl' ? '\u200f' : '') + given.map((part) => this.#isolate(part)).join(separator);
+  }
+
+  /** @param {Part[]} parts @returns {string} e.g. `Gold, restricted view` */
+  list(parts) {
+    return this.#join(this.text('join.list'), parts);
+  }
+
+  /** Joins parts that have commas in them. @param {Part[]} parts */
+  groups(parts) {
+    return this.#join(this.text('join.groups'), parts);
+  }
+
+  /** @param {Part[]} parts @returns {string} e.g. `Gold · €45.00` */
+  facts(parts) {
+    return this.#join(this.text('join.facts'), parts);
+  }
+
+  /** Joins sentences. A heading or an operator's text gets the full stop that it lacks. @param {...Part} parts */
+  sentences(...parts) {
+    return this.#join(' ', parts.map((part) => part && (/[\p{Sentence_Terminal}…][\s\u2069]*$/u.test(part) ? part : part + this.text('join.full_stop'))));
+  }
+
+  /** Returns an error in plain words, and logs it for developers. @param {import('../client/errors.js').UsherError} error @param {boolean} [paying]  whether a payment failed */
+  explain(error, paying = false) {
+    return explain(this, error, paying);
+  }
+
+  // ---- numbers, money and time
+
+  /** @param {number} n */
+  number(n) {
+    return this.#numbers.format(n);
+  }
+
+  /** @param {import('../event/money.js').Money|undefined|null} money @returns {string} '' when there is no price */
+  money(money) {
+    if (!money) return '';
+    const { amount, currency } = money;
+    const digits = decimalsOf(currency);
+    try {
+      if (!this.#currencies.has(currency)) this.#currencies.set(currency, new Intl.NumberFormat(this.#locales, { style: 'currency', currency, minimumFractionDigits: digits, maximumFractionDigits: digits }));
+      return this.#currencies.get(currency).format(amount / 10 ** digits);
+    } catch {
+      return `${this.number(amount)} ${currency}`; // not an ISO 4217 code: shown in minor units
+    }
+  }
+
+  /** Writes the time left of a hold or a session. @param {number} ms @returns {string} m:ss, rounded up so that 0:00 means over */
+  minutes(ms) {
+    const s = Math.ceil(ms / 1000);
+    return `${this.number(Math.floor(s / 60))}:${this.#twoDigits.format(s % 60)}`;
+  }
+
+  /** Writes a time that may be long. @param {number} ms @returns {string} e.g. `2 days 3:04:05`, `12:05` */
+  countdown(ms) {
+    const s = Math.ceil(ms / 1000);
+    if (s < 3600) return this.minutes(ms);
+    const days = Math.floor(s / 86_400);
+    const time = [this.number(Math.floor(s / 3600) % 24), this.#twoDigits.format(Math.floor(s / 60) % 60), this.#twoDigits.format(s % 60)].join(':');
+    return days ? this.text('time.days', { count: days, time }) : time;
+  }
+
+  /** Returns the time left to book as a sentence: below 90 seconds in seconds, else in minutes. Rounds down. @param {number} ms */
+  timeToBook(ms) {
+    const s = Math.floor(ms / 1000);
+    if (s < 90) return this.text('hold.seconds_left', { count: s });
+    return this.text('hold.minutes_left', { count: Math.floor((s + 1) / 60) }); // +1: a hold of 8 minutes has a little less left when its answer arrives
+  }
+
+  /** Returns the wait in a queue as a sentence: in whole minutes, from two hours on in hours. @param {{low: number, high: number}|undefined} eta  seconds @returns {string} '' if it is not known */
+  wait(eta) {
+    if (!eta) return '';
+    if (eta.high <= 60) return this.text('queue.wait.short');
+    const [unit, about, between] = eta.low >= 7200 ? [3600, 'queue.wait.hours', 'queue.wait.hours_between'] : [60, 'queue.wait.minutes', 'queue.wait.minutes_between'];
+    const least = Math.max(1, Math.floor(eta.low / unit));
+    const count = Math.max(least, Math.ceil(eta.high / unit));
+    return this.text(least === count ? about : between, { least, count });
+  }
+
+  // ---- events
+
+  /** Returns an event's date in its own time zone, with its time if it has one: a hotel night has none. @param {import('../usher.js').EventInfo} event */
+  when(event) {
+    const starts = new Date(event.starts_at ?? NaN);
+    if (Number.isNaN(starts.getTime())) return event.event_id;
+    /** @type {Intl.DateTimeFormatOptions} */
+    const time = event.show_time ? { hour: 'numeric', minute: '2-digit' } : {};
+    return new Intl.DateTimeFormat(this.#locales, { weekday: 'short', day: 'numeric', month: 'short', year: 'numeric', ...time, timeZone: event.timezone || 'UTC' }).format(starts);
+  }
+
+  /** Returns an event's name and date, for a list of events. @param {import('../usher.js').EventInfo} event */
+  event(event) {
+    return this.facts([event.name, this.when(event), event.status === 'cancelled' && this.text('event.cancelled')]);
+  }
+
+  // ---- seats
+
+  /** @param {Chart} chart @param {number} i @returns {string} e.g. `Section 127, row 12, seat 14` */
+  place(chart, i) {
+    return this.text('seat.place', namesOf(chart, i));
+  }
+
+  /** @param {Chart} chart @param {number} i @returns {string} e.g. `127 · row 12 · seat 14` */
+  shortPlace(chart, i) {
+    return this.text('seat.short', namesOf(chart, i));
+  }
+
+  /** Names several seats, row by row: `west-1, row 3: 4, 5, 6`. @param {Chart} chart @param {number[]} seats */
+  together(chart, seats) {
+    const rows = new Map();
+    for (const i of seats) rows.set(chart.row[i], [...(rows.get(chart.row[i]) ?? []), i]);
+    return this.groups([...rows.values()].map((row) => this.text('seat.in_row', { ...namesOf(chart, row[0]), numbers: this.list(row.map((i) => chart.numbers[i])) })));
+  }
+
+  /** Returns e.g. `2 seats and 3 places`. Places in standing areas have no numbers. @param {number} seats @param {number} [places] */
+  count(seats, places = 0) {
+    const both = { seats: this.text('count.seats', { count: seats }), places: this.text('count.places', { count: places }) };
+    if (!places) return both.seats;
+    return seats ? this.text('count.both', both) : both.places;
+  }
+
+  /** @param {number} count  of free seats or places @returns {string} e.g. `5 left`, `sold out` */
+  left(count) {
+    return this.text(count ? 'map.left' : 'map.sold_out', { count });
+  }
+
+  /** @param {number} flags  of a seat @returns {string[]} */
+  flags(flags) {
+    return [flags & ACCESSIBLE && 'seat.accessible', flags & COMPANION && 'seat.companion', flags & RESTRICTED && 'seat.restricted'].filter(Boolean).map((key) => this.text(key));
+  }
+
+  /** @param {{viewers: number, chance: number}|null} look @returns {string} e.g. `1,842 people look at this seat, chance 0.05 %` */
+  look(look) {
+    if (!look || look.viewers < 1) return '';
+    const p = look.chance * 100;
+    const percent = Number(p >= 10 ? p.toFixed(0) : p >= 1 ? p.toFixed(1) : p.toPrecision(1)); // below 1 % only the size matters
+    return this.list([this.text(look.viewers === 1 ? 'heat.only_you' : 'heat.people', { count: look.viewers }), p > 0 && this.text('heat.chance', { percent })]);
+  }
 }
 
-/** Names several seats, row by row: `west-1, row 3: 4, 5, 6`. @param {import('../event/chart.js').Chart} chart @param {number[]} seats */
-export function together(chart, seats) {
-  const rows = new Map();
-  for (const i of seats) rows.set(chart.row[i], [...(rows.get(chart.row[i]) ?? []), chart.numbers[i]]);
-  return [...rows].map(([r, numbers]) => `${chart.sections[chart.rows[r].section].name}, row ${chart.rows[r].name}: ${numbers.join(', ')}`).join('; ');
+/** @param {Chart} chart @param {number} i */
+function namesOf(chart, i) {
+  return { section: chart.sections[chart.section[i]].name, row: chart.rows[chart.row[i]].name, number: chart.numbers[i] };
 }
 
-/** @param {number} flags @returns {string[]} */
-export function flagWords(flags) {
-  const words = [];
-  if (flags & ACCESSIBLE) words.push('wheelchair accessible');
-  if (flags & COMPANION) words.push('companion seat');
-  if (flags & RESTRICTED) words.push('restricted view');
-  return words;
+/**
+ * Returns the words of a language, with a shop's own texts. Never rejects: they are English if the language is malformed, if its
+ * catalogue cannot be loaded, or if it has neither a catalogue nor texts in `replaced`.
+ *
+ * @param {string|null|undefined} lang  such as `de`, `de-CH` or `de_AT`
+ * @param {Texts|null} [replaced]  a mistake in it is a warning in the console
+ * @returns {Promise<Words>}
+ */
+export async function loadWords(lang, replaced = {}) {
+  const locale = localeOf(lang);
+  const own = Object.fromEntries(Object.entries(replaced ?? {}).filter(([key, text]) => isUsable(key, text)));
+  const load = CATALOGUES.get(locale.language);
+  try {
+    if (load) return new Words(String(locale), { ...(await load()).default, ...own });
+    if (locale.language === 'en' || Object.keys(own).length > 0) return new Words(String(locale), own);
+  } catch (error) {
+    console.warn(`usher: the texts of "${locale.language}" cannot be loaded, so they are English: ${error.message}`);
+  }
+  return new Words(locale.region ? `en-${locale.region}` : 'en', own);
 }
 
-/** Returns e.g. `one seat` or `3 seats`. */
-export function seatsWord(n) {
-  return n === 1 ? 'one seat' : `${n} seats`;
+/** Reads a language as pages and servers write it: also `DE`, `de_AT.UTF-8` and `de-AT,de;q=0.9`. What is malformed at its end is left out. */
+function localeOf(lang) {
+  const subtags = String(lang ?? '').trim().split(/[^\w-]/)[0].split(/[_-]/);
+  for (; subtags.length > 0; subtags.pop()) {
+    try {
+      return new Intl.Locale(subtags.join('-'));
+    } catch {
+      // Malformed: a shorter tag may do.
+    }
+  }
+  return new Intl.Locale('en');
 }
 
-/** Returns e.g. `2 seats and 3 places`. Places in standing areas have no numbers. */
-export function countWord(seats, places) {
-  const standing = places === 1 ? 'one place' : `${places} places`;
-  if (!places) return seatsWord(seats);
-  return seats ? `${seatsWord(seats)} and ${standing}` : standing;
+/** Reports whether a shop's text can be shown, and warns if not. */
+function isUsable(key, text) {
+  const mistake = mistakeIn(key, text);
+  if (mistake) console.warn(`usher: texts: "${key}" is ignored: ${mistake}`);
+  return !mistake;
 }
 
-/** Returns an event's date in its own time zone, with its time if it has one: a hotel night has none. @param {import('../usher.js').EventInfo} event */
-export function whenWords(event) {
-  const starts = new Date(event.starts_at ?? NaN);
-  if (Number.isNaN(starts.getTime())) return event.event_id;
-  /** @type {Intl.DateTimeFormatOptions} */
-  const time = event.show_time ? { hour: 'numeric', minute: '2-digit' } : {};
-  return new Intl.DateTimeFormat(undefined, { weekday: 'short', day: 'numeric', month: 'short', year: 'numeric', ...time, timeZone: event.timezone || 'UTC' }).format(starts);
-}
-
-/** Returns an event's name and date, for a list of events. @param {import('../usher.js').EventInfo} event */
-export function eventWords(event) {
-  return [event.name, whenWords(event), event.status === 'cancelled' && 'cancelled'].filter(Boolean).join(' · ');
-}
-
-const PEOPLE = new Intl.NumberFormat();
-const PERCENT = new Intl.NumberFormat(undefined, { maximumFractionDigits: 6 });
-
-/** @param {{viewers: number, chance: number}|null} look @returns {string} e.g. `1,842 people look at this seat, chance 0.05 %` */
-export function lookWords(look) {
-  if (!look || look.viewers < 1) return '';
-  const who = look.viewers === 1 ? 'Only you look' : `${PEOPLE.format(look.viewers)} people look`;
-  return `${who} at this seat${look.chance > 0 ? `, chance ${percent(look.chance)}` : ''}`;
-}
-
-/** Writes a share in percent. Below 1 % it has one significant digit: only its size matters. */
-function percent(share) {
-  const p = share * 100;
-  return `${PERCENT.format(Number(p >= 10 ? p.toFixed(0) : p >= 1 ? p.toFixed(1) : p.toPrecision(1)))} %`;
+/** @returns {string} '' if there is none */
+function mistakeIn(key, text) {
+  if (!Object.hasOwn(ENGLISH, key)) return 'there is no text with this key';
+  const forms = (t) => (typeof t === 'string' ? [t] : Object.values(t));
+  if (typeof text !== 'string' && !(typeof text?.other === 'string' && forms(text).every((form) => typeof form === 'string'))) return 'it must be a string, or plural forms with "other"';
+  const names = (t) => forms(t).flatMap((form) => form.split(VALUE).filter((_, k) => k % 2 === 1));
+  const unknown = names(text).find((name) => !names(ENGLISH[key]).includes(name));
+  return unknown ? `it has no value {${unknown}}` : '';
 }
