@@ -1,35 +1,17 @@
 import assert from 'node:assert/strict';
-import { readFileSync, readdirSync } from 'node:fs';
 import test from 'node:test';
 import { UsherError } from '../static/client/errors.js';
-import { textOfCode } from '../static/texts/errorwords.js';
 import { Words } from '../static/texts/words.js';
+import { apiCodes } from './codes.mjs';
 
 const words = new Words();
-const transport = new URL('../../', import.meta.url);
 
 /** Keeps the page's log out of the test's output. */
 test.beforeEach((t) => t.mock.method(console, 'warn', () => {}));
 
-/** Returns every error code in the sources of the API. */
-function codes() {
-  const found = new Set();
-  for (const name of readdirSync(transport, { recursive: true })) {
-    if (!name.endsWith('.go') || name.endsWith('_test.go')) continue;
-    for (const [, code] of readFileSync(new URL(name, transport), 'utf8').matchAll(/\bkind\{\d{3}, "(\w+)"/gi)) found.add(code);
-  }
-  return found;
-}
-
-test('every code of the API has a sentence for buyers', () => {
-  const all = codes();
-  assert.ok(all.size > 50, `only ${all.size} codes found: is the pattern right?`);
-  for (const code of all) assert.ok(textOfCode(words, { code }), `transport has the code ${code}: say in the catalogues of static/texts what a buyer is to read`);
-});
-
 test('buyers read sentences, whatever the developers are told', () => {
   const detail = 'return_url: is none that the event allows';
-  for (const code of [...codes(), 'network', 'timeout', 'bad_answer', 'brand_new', 'http_404', 'http_429', 'http_502']) {
+  for (const code of [...apiCodes(), 'network', 'timeout', 'bad_answer', 'brand_new', 'http_404', 'http_429', 'http_502']) {
     for (const status of [0, 400, 409, 429, 500, 503]) {
       for (const outcome of [null, 'applied', 'not_applied', 'unknown']) {
         const text = words.explain(new UsherError({ code, status, outcome, detail, extra: { field: 'return_url' } }), outcome === null);

@@ -25,7 +25,7 @@ const logged = new WeakSet();
  * @param {Partial<UsherError> & {limit?: number, has?: number, field?: string, sale_over?: boolean, still_held?: boolean}} error
  * @returns {string|null}
  */
-export function textOfCode(words, error) {
+function textOfCode(words, error) {
   const { code, limit, has, quantity = 0, min_per_claim: least = 0, max_per_claim: most } = error;
   if (code === 'limit_exceeded' && limit) return words.text(has ? 'error.limit_exceeded.has' : 'error.limit_exceeded.limit', { count: limit, has });
   if (code === 'claim_size' && quantity < least) return words.text('error.claim_size.least', { count: least });

@@ -11,13 +11,19 @@ import { explain } from './errorwords.js';
  * @typedef {import('../event/chart.js').Chart} Chart
  */
 
-/** The catalogues besides English. The paths are literal, so that bundlers find them. @type {Map<string, () => Promise<{default: Texts}>>} */
-const CATALOGUES = new Map();
+/** The catalogues besides English. The paths are literal, so that bundlers find them. @type {Record<string, () => Promise<{default: Texts}>>} */
+const CATALOGUES = {
+  ar: () => import('./ar.js'),
+  de: () => import('./de.js'),
+  es: () => import('./es.js'),
+  fr: () => import('./fr.js'),
+};
 
 /** The scripts that are written from right to left, by their codes in ISO 15924. */
 const RIGHT_TO_LEFT = ['Adlm', 'Arab', 'Hebr', 'Nkoo', 'Rohg', 'Syrc', 'Thaa'];
 
 const VALUE = /\{(\w+)\}/;
+const FORMS = ['zero', 'one', 'two', 'few', 'many', 'other'];
 const ENGLISH_PLURALS = new Intl.PluralRules('en');
 
 /** The texts of one language, and its way to write numbers, money and dates. Immutable. */
@@ -108,7 +114,7 @@ export class Words {
 
   /** Joins sentences. A heading or an operator's text gets the full stop that it lacks. @param {...Part} parts */
   sentences(...parts) {
-    return this.#join(' ', parts.map((part) => part && (/[\p{Sentence_Terminal}…][\s\u2069]*$/u.test(part) ? part : part + this.text('join.full_stop'))));
+    return this.#join(' ', parts.map((part) => part && (/[\p{Sentence_Terminal}…][\s\p{Quotation_Mark})\u2069]*$/u.test(part) ? part : part + this.text('join.full_stop'))));
   }
 
   /** Returns an error in plain words, and logs it for developers. @param {import('../client/errors.js').UsherError} error @param {boolean} [paying]  whether a payment failed */
@@ -245,7 +251,7 @@ function namesOf(chart, i) {
 export async function loadWords(lang, replaced = {}) {
   const locale = localeOf(lang);
   const own = Object.fromEntries(Object.entries(replaced ?? {}).filter(([key, text]) => isUsable(key, text)));
-  const load = CATALOGUES.get(locale.language);
+  const load = CATALOGUES[locale.language];
   try {
     if (load) return new Words(String(locale), { ...(await load()).default, ...own });
     if (locale.language === 'en' || Object.keys(own).length > 0) return new Words(String(locale), own);
@@ -278,8 +284,9 @@ function isUsable(key, text) {
 /** @returns {string} '' if there is none */
 function mistakeIn(key, text) {
   if (!Object.hasOwn(ENGLISH, key)) return 'there is no text with this key';
+  const isPlural = () => typeof text?.other === 'string' && Object.entries(text).every(([name, form]) => FORMS.includes(name) && typeof form === 'string');
+  if (typeof text !== 'string' && !isPlural()) return `it must be a string, or plural forms (${FORMS.join(', ')}) that include "other"`;
   const forms = (t) => (typeof t === 'string' ? [t] : Object.values(t));
-  if (typeof text !== 'string' && !(typeof text?.other === 'string' && forms(text).every((form) => typeof form === 'string'))) return 'it must be a string, or plural forms with "other"';
   const names = (t) => forms(t).flatMap((form) => form.split(VALUE).filter((_, k) => k % 2 === 1));
   const unknown = names(text).find((name) => !names(ENGLISH[key]).includes(name));
   return unknown ? `it has no value {${unknown}}` : '';
