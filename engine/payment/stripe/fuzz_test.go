@@ -66,10 +66,14 @@ func foreignOptions(t *testing.T, raw []byte) {
 		}
 		return
 	}
-	if !strings.HasPrefix(o.paymentMethod, "pm_") || len(o.paymentMethod) > maxPaymentMethod || strings.ContainsAny(o.paymentMethod, "/?#%. \n") || len(o.returnURL) > maxReturnURL {
+	field, id, prefix := "payment_method", o.paymentMethod, "pm_"
+	if id == "" {
+		field, id, prefix = "confirmation_token", o.confirmationToken, "ctoken_"
+	}
+	if !strings.HasPrefix(id, prefix) || len(id) > maxPaymentMethod || strings.ContainsAny(id, "/?#%. \n") || len(o.returnURL) > maxReturnURL {
 		t.Fatalf("%q is %+v", raw, o)
 	}
-	members := map[string]string{"payment_method": o.paymentMethod}
+	members := map[string]string{field: id}
 	if o.returnURL != "" {
 		members["return_url"] = o.returnURL
 	}

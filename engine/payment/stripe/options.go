@@ -16,10 +16,12 @@ const (
 )
 
 // options is Stripe's payment object:
-// {"method":"stripe","payment_method":"pm_…","return_url"?:"https://…"}.
+// {"method":"stripe","payment_method":"pm_…","return_url"?:"https://…"}, or the same with
+// "confirmation_token":"ctoken_…" in place of the payment method.
 type options struct {
-	paymentMethod string
-	returnURL     string // where the bank sends the buyer afterwards; empty: the page handles that with Stripe.js
+	paymentMethod     string
+	confirmationToken string // of Stripe's Payment Element
+	returnURL         string // where the bank sends the buyer afterwards; empty: the page handles that with Stripe.js
 }
 
 func parseOptions(raw json.RawMessage) (o options, err error) {
@@ -39,6 +41,11 @@ func parseOptions(raw json.RawMessage) (o options, err error) {
 				return o, badOption(name, `must be the id of a payment method, "pm_…"`)
 			}
 			o.paymentMethod = text
+		case "confirmation_token":
+			if !ok || !strings.HasPrefix(text, "ctoken_") || !isID(text) {
+				return o, badOption(name, `must be the id of a confirmation token, "ctoken_…"`)
+			}
+			o.confirmationToken = text
 		case "return_url":
 			if !ok || !isAddress(text) {
 				return o, badOption(name, fmt.Sprintf("must be an https or http address of at most %d characters", maxReturnURL))
@@ -48,8 +55,11 @@ func parseOptions(raw json.RawMessage) (o options, err error) {
 			return o, badOption(name, "is not a field of a stripe payment")
 		}
 	}
-	if o.paymentMethod == "" {
-		return o, badOption("payment_method", "is needed")
+	if o.paymentMethod == "" && o.confirmationToken == "" {
+		return o, badOption("payment_method", "is needed, or confirmation_token")
+	}
+	if o.paymentMethod != "" && o.confirmationToken != "" {
+		return o, badOption("confirmation_token", "cannot be given together with payment_method")
 	}
 	return o, nil
 }

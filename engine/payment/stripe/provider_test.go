@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -37,6 +38,7 @@ func TestOptionsAreReadStrictly(t *testing.T) {
 	p, _ := start(t, fakestripe.Config{})
 	for _, good := range []string{
 		`{"payment_method":"pm_1"}`,
+		`{"confirmation_token":"ctoken_1"}`,
 		`{"method":"stripe","payment_method":"pm_card_visa","return_url":"https://shop.example/back?a=b"}`,
 	} {
 		if err := p.Check(json.RawMessage(good)); err != nil {
@@ -44,15 +46,17 @@ func TestOptionsAreReadStrictly(t *testing.T) {
 		}
 	}
 	for text, names := range map[string]string{
-		``:                                    "object",
-		`{"payment_method":"pm_1"}{}`:         "after the object",
-		`{"method":"sandbox"}`:                "payment.method",
-		`{"method":null}`:                     "payment.method",
-		`{"method":"stripe"}`:                 "payment.payment_method",
-		`{"payment_method":"tok_1"}`:          "payment.payment_method",
-		`{"payment_method":"pm_1/../x"}`:      "payment.payment_method",
-		`{"payment_method":7}`:                "payment.payment_method",
-		`{"payment_method":"pm_1","cvc":"1"}`: "payment.cvc",
+		``:                               "object",
+		`{"payment_method":"pm_1"}{}`:    "after the object",
+		`{"method":"sandbox"}`:           "payment.method",
+		`{"method":null}`:                "payment.method",
+		`{"method":"stripe"}`:            "payment.payment_method",
+		`{"payment_method":"tok_1"}`:     "payment.payment_method",
+		`{"payment_method":"pm_1/../x"}`: "payment.payment_method",
+		`{"confirmation_token":"pm_1"}`:  "payment.confirmation_token",
+		`{"confirmation_token":"ctoken_1","payment_method":"pm_1"}`: "together",
+		`{"payment_method":7}`:                                         "payment.payment_method",
+		`{"payment_method":"pm_1","cvc":"1"}`:                          "payment.cvc",
 		`{"payment_method":"pm_1","return_url":"javascript:alert(1)"}`: "payment.return_url",
 		`{"payment_method":"pm_1","return_url":"/back"}`:               "payment.return_url",
 		`{"payment_method":"pm_` + strings.Repeat("1", 300) + `"}`:     "payment.payment_method",
@@ -131,15 +135,16 @@ func TestWhatCannotBeMadeWasNotMade(t *testing.T) {
 
 func TestTheBankAsksTheBuyer(t *testing.T) {
 	p, fake := start(t, fakestripe.Config{})
-	for _, c := range []struct {
+	for i, c := range []struct {
 		options, kind string
 		ok            bool
 		want          payment.Status
 	}{
+		{`{"confirmation_token":"ctoken_card_authenticationRequired"}`, "use_stripe_sdk", true, payment.Authorized},
 		{`{"payment_method":"pm_card_authenticationRequired"}`, "use_stripe_sdk", true, payment.Authorized},
 		{`{"payment_method":"pm_card_authenticationRequired","return_url":"https://shop.example/"}`, "redirect_to_url", false, payment.Declined},
 	} {
-		ask := charge("hold_"+c.kind, "")
+		ask := charge("hold_"+strconv.Itoa(i), "")
 		ask.Options = json.RawMessage(c.options)
 		for range 2 {
 			now, err := p.Authorize(t.Context(), ask)

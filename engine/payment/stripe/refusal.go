@@ -41,7 +41,7 @@ func buyerText(e *stripego.Error) string {
 		return "the sum is too large to be charged at once"
 	case e.Param == "currency":
 		return "this currency is not accepted"
-	case strings.HasPrefix(e.Param, "payment_method"):
+	case strings.HasPrefix(e.Param, "payment_method"), e.Param == "confirmation_token":
 		return "this card cannot be used: enter it again, or use another card"
 	}
 	return ""

@@ -75,7 +75,12 @@ func (p *Provider) createIntent(ctx context.Context, key string, m payment.Money
 
 func (p *Provider) confirm(ctx context.Context, id, key string, o options) (*stripego.PaymentIntent, error) {
 	return withFreshKeys(key+":confirm", func(key string) (*stripego.PaymentIntent, error) {
-		c := &stripego.PaymentIntentConfirmParams{Params: params(key), PaymentMethod: &o.paymentMethod, Expand: withCharge}
+		c := &stripego.PaymentIntentConfirmParams{Params: params(key), Expand: withCharge}
+		if o.confirmationToken != "" {
+			c.ConfirmationToken = &o.confirmationToken
+		} else {
+			c.PaymentMethod = &o.paymentMethod
+		}
 		if o.returnURL != "" {
 			c.ReturnURL = &o.returnURL
 		} else {

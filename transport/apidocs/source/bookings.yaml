@@ -62,6 +62,16 @@ tags:
                  "return_url": "https://shop.example/tickets"}}
     ```
 
+    Stripe's Payment Element gives a confirmation token instead. [`<usher-checkout>`](/docs/components#stripe) uses that:
+
+    ```http
+    POST /v1/bookings
+    Idempotency-Key: order-5
+
+    {"hold_id": "hold_7f3k",
+     "payment": {"method": "stripe", "confirmation_token": "ctoken_1Qx7Tk2e"}}
+    ```
+
     ## Follow a payment
 
     After a 202 the payment goes on by itself, even if nobody asks. To learn how it ends, [read the
@@ -611,7 +621,8 @@ components:
         delay_ms: {type: integer, format: int64, minimum: 0, maximum: 60000, description: 'Of `sandbox`: how long that takes. Default: 12,000 for `late`, 3,000 for `pending`, else 0.'}
         reference: {type: string, minLength: 1, maxLength: 64, description: "Of `external`, and needed: the shop's own name of the payment, in printable ASCII."}
         amount: {$ref: '#/components/schemas/Money', description: 'Of `external`: what was taken. It must then be what the seats cost, of all events together.'}
-        payment_method: {type: string, maxLength: 255, description: 'Of `stripe`, and needed: the id that Stripe.js gave, `pm_…`.'}
+        payment_method: {type: string, maxLength: 255, description: 'Of `stripe`: the id that Stripe.js gave, `pm_…`. Either this or the next is needed.'}
+        confirmation_token: {type: string, maxLength: 255, description: 'Of `stripe`: the id that `stripe.createConfirmationToken` gave, `ctoken_…`. Give the elements `captureMethod: "manual"` and `paymentMethodTypes: ["card"]`.'}
         return_url: {type: string, format: uri, maxLength: 1024, description: 'Of `stripe`: where the bank sends the buyer back to.'}
     HoldPayment:
       type: object

@@ -16,4 +16,6 @@
 //	pm_card_createDispute                its refunds are refused
 //	pm_missing…                          no such payment method
 //	any other "pm_…"                     authorized
+//
+// The confirmation token ctoken_X stands for the payment method pm_X.
 package fakestripe

@@ -93,6 +93,9 @@ func (s *Server) create(form url.Values) answer {
 
 func (s *Server) confirm(pi *intent, form url.Values) answer {
 	method := form.Get("payment_method")
+	if name, ok := strings.CutPrefix(form.Get("confirmation_token"), "ctoken_"); ok {
+		method = "pm_" + name
+	}
 	switch {
 	case pi.status != requiresMethod:
 		return pi.unexpected("confirm")

@@ -162,6 +162,7 @@ func TestAuthorize(t *testing.T) {
 	m := newMock(t, "requires_capture")
 	for _, options := range []string{
 		`{"method":"stripe","payment_method":"pm_card_visa"}`,
+		`{"method":"stripe","confirmation_token":"ctoken_1"}`,
 		`{"method":"stripe","payment_method":"pm_card_visa","return_url":"https://shop.example/back"}`,
 	} {
 		p, err := m.provider(t).Authorize(t.Context(), charge(options))
