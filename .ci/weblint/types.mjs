@@ -2,13 +2,16 @@
 //
 //   api.d.ts     of the API, from its description. The client's JSDoc refers to them
 //   usher.d.ts   of the client, in one file for programs in TypeScript. Servers have it at /usher.d.ts
+//   texts.d.ts   of a catalogue of texts: the keys that a shop can replace
+//
+// elements.d.ts and react.d.ts there are written by hand.
 //
 //   node types.mjs FOLDER   from the project's folder
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { generateDtsBundle } from 'dts-bundle-generator';
 import openapiTS, { astToString } from 'openapi-typescript';
 import ts from 'typescript';
@@ -62,8 +65,22 @@ function withoutInternals(text) {
   return members.reduceRight((rest, member) => rest.slice(0, member.getFullStart()) + rest.slice(member.end), text);
 }
 
+/** Returns the type of a catalogue. */
+async function textTypes() {
+  const { default: english } = await import(pathToFileURL('transport/web/static/texts/en.js').href);
+  return `import type { Text } from './elements.js';
+
+export type TextKey =
+${Object.keys(english).map((key) => `  | '${key}'`).join('\n')};
+
+declare const texts: Record<TextKey, Text>;
+export default texts;
+`;
+}
+
 const [folder = 'transport/web/types'] = process.argv.slice(2);
 const api = HEAD + (await apiTypes(readFileSync('transport/apidocs/openapi.json', 'utf8')));
 mkdirSync(folder, { recursive: true });
 writeFileSync(join(folder, 'api.d.ts'), api);
 writeFileSync(join(folder, 'usher.d.ts'), HEAD + clientTypes(api));
+writeFileSync(join(folder, 'texts.d.ts'), HEAD + (await textTypes()));

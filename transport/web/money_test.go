@@ -1,8 +1,8 @@
 package web
 
 import (
-	"io/fs"
 	"maps"
+	"os"
 	"regexp"
 	"strconv"
 	"strings"
@@ -15,7 +15,7 @@ import (
 // currency.
 func TestPageCountsMoneyAsTheEngine(t *testing.T) {
 	t.Parallel()
-	source, err := fs.ReadFile(tree, "static/event/money.js")
+	source, err := os.ReadFile("static/event/money.js")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,16 +1,19 @@
-// Package web has the page that shoppers see, and the JavaScript client that other pages import. Both are built into
-// the binary.
+// Package web has the page that buyers see, and the JavaScript client and the web components that other pages import.
+// All are built into the binary. The folder is also the npm package @usherhq/usher.
 //
-// The sources are plain ES modules in static. Browsers load the files in dist, which are the same modules bundled into
-// a few small files. `go generate` makes them, and they are checked in, so that a build needs only Go. So are the types
-// in types, for programs in TypeScript, which `.ci/run webtypes` makes.
+// The sources are ES modules in static. Browsers load the files in dist, which are the same modules bundled into a few
+// small files. `go generate` makes them, and they are checked in, so that a build needs only Go. So are the types in
+// types, for programs in TypeScript, which `.ci/run webtypes` makes.
 package web
 
 import (
+	"bytes"
 	"embed"
+	"errors"
 	"io/fs"
+	"maps"
 	"net/http"
-	"path"
+	"regexp"
 	"strings"
 	"sync"
 
@@ -20,15 +23,51 @@ import (
 
 //go:generate go run -C bundle .
 
-//go:embed static dist types/usher.d.ts
+//go:embed static/index.html static/altcha/LICENSE.txt dist/*.js dist/*.css dist/client dist/texts types/usher.d.ts
 var tree embed.FS
 
 var pageFiles = sync.OnceValue(func() map[string]*files.File { return load(tree) })
 
-// page has all files by their path.
-type page map[string]*files.File
+// policy also allows the views from seats, which are pictures on the venue's own servers.
+var policy = strings.Replace(files.Policy, "img-src 'self'", "img-src 'self' https:", 1)
 
-// First returns the URLs that app.js requests first when it opens an event. They must be spelled exactly as in app.js.
+// stripePolicy also allows what Stripe's elements need (https://docs.stripe.com/security/guide#content-security-policy).
+// Stripe's script adds scripts and frames by their addresses, which trusted types would forbid.
+var stripePolicy = strings.NewReplacer(
+	"script-src 'self'", "script-src 'self' https://js.stripe.com https://*.js.stripe.com",
+	"connect-src 'self'", "connect-src 'self' https://api.stripe.com",
+	"require-trusted-types-for 'script'", "frame-src https://js.stripe.com https://*.js.stripe.com https://hooks.stripe.com",
+).Replace(policy)
+
+type page struct {
+	files  map[string]*files.File // by their path
+	policy string
+}
+
+// Handler serves the page at /, the client at /usher.js with its modules under /client/ and its types at /usher.d.ts, the
+// web components at /elements.js with their languages under /texts/, the page's other files, and the documentation as
+// [apidocs.Handler] does. Unknown paths get a 404, methods other than GET and HEAD a 405. Buyers pay in the sandbox.
+func Handler() http.Handler {
+	return page{pageFiles(), policy}
+}
+
+var publishableKey = regexp.MustCompile(`^pk_\w+$`)
+
+// HandlerWithStripe is like [Handler], but buyers pay by card at Stripe. Everybody can read the key, so any other than a
+// publishable one is an error.
+func HandlerWithStripe(key string) (http.Handler, error) {
+	if !publishableKey.MatchString(key) {
+		return nil, errors.New(`the key is not a publishable one of Stripe, which begins with "pk_"`)
+	}
+	all := maps.Clone(pageFiles())
+	index := bytes.Replace(all["/"].Plain, []byte(`payment="sandbox"`), []byte(`payment="stripe" stripe-key="`+key+`"`), 1)
+	all["/index.html"] = files.New("index.html", index)
+	all["/"] = all["/index.html"]
+	return page{all, stripePolicy}, nil
+}
+
+// First returns the URLs that the page requests first when it opens an event. They must be spelled exactly as in app.js
+// and elements/visit.js.
 func (page) First(eventID, chartID, chartSHA256 string) []string {
 	event := "/v1/events/" + eventID
 	return []string{
@@ -39,22 +78,12 @@ func (page) First(eventID, chartID, chartSHA256 string) []string {
 
 // ReadingFrom returns the page, which may then also read from another origin.
 func (p page) ReadingFrom(origin string) http.Handler {
-	also := strings.Replace(files.Policy, "connect-src 'self'", "connect-src 'self' "+origin, 1)
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { p.serve(w, r, also) })
+	return page{p.files, strings.Replace(p.policy, "connect-src 'self'", "connect-src 'self' "+origin, 1)}
 }
 
-// Handler serves the page at /, the client module at /usher.js with the modules that it imports under /client/, its types
-// at /usher.d.ts, the page's other files, and the documentation as [apidocs.Handler] does. Unknown paths get a 404,
-// methods other than GET and HEAD a 405.
-func Handler() http.Handler {
-	return page(pageFiles())
-}
-
-func (p page) ServeHTTP(w http.ResponseWriter, r *http.Request) { p.serve(w, r, files.Policy) }
-
-func (p page) serve(w http.ResponseWriter, r *http.Request, policy string) {
-	files.Secure(w.Header(), policy)
-	f, ok := p[r.URL.Path]
+func (p page) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	files.Secure(w.Header(), p.policy)
+	f, ok := p.files[r.URL.Path]
 	if !ok {
 		apidocs.Handler().ServeHTTP(w, r)
 		return
@@ -62,13 +91,16 @@ func (p page) serve(w http.ResponseWriter, r *http.Request, policy string) {
 	f.ServeHTTP(w, r)
 }
 
-// load reads the sources and then the bundles, which replace the sources of the same name. It can fail only if the
-// build is broken. It then panics, because a binary without its page must not start serving.
+// shared matches the files that pages of other origins may load.
+var shared = regexp.MustCompile(`^/(usher\.js|usher\.d\.ts|elements\.js|client/.+|texts/.+)$`)
+
+// load reads the files. It can fail only if the build is broken. It then panics, because a binary without its page must
+// not start serving.
 func load(tree fs.FS) map[string]*files.File {
 	all := map[string]*files.File{"/icon.svg": files.New("icon.svg", files.Icon)}
 	for _, root := range []string{"static", "dist", "types"} {
 		err := fs.WalkDir(tree, root, func(name string, entry fs.DirEntry, err error) error {
-			if err != nil || entry.IsDir() || path.Ext(name) == ".sum" {
+			if err != nil || entry.IsDir() {
 				return err
 			}
 			content, err := fs.ReadFile(tree, name)
@@ -76,9 +108,8 @@ func load(tree fs.FS) map[string]*files.File {
 				return err
 			}
 			url := strings.TrimPrefix(name, root)
-			f := files.New(name, content)
-			f.Shared = url == "/usher.js" || url == "/usher.d.ts" || strings.HasPrefix(url, "/client/")
-			all[url] = f
+			all[url] = files.New(name, content)
+			all[url].Shared = shared.MatchString(url)
 			return nil
 		})
 		if err != nil {

@@ -11,6 +11,7 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"path"
 	"regexp"
 	"slices"
@@ -47,7 +48,8 @@ func TestTypes(t *testing.T) {
 		"/usher.js":       "text/javascript; charset=utf-8",
 		"/usher.d.ts":     "text/plain; charset=utf-8",
 		"/client/live.js": "text/javascript; charset=utf-8",
-		"/map/map.js":     "text/javascript; charset=utf-8",
+		"/elements.js":    "text/javascript; charset=utf-8",
+		"/texts/de.js":    "text/javascript; charset=utf-8",
 		"/style.css":      "text/css; charset=utf-8",
 		"/icon.svg":       "image/svg+xml",
 	} {
@@ -62,7 +64,7 @@ func TestTypes(t *testing.T) {
 }
 
 func TestUnknownAndMethods(t *testing.T) {
-	for _, url := range []string{"/nothing", "/static/index.html", "/../web.go", "/map", "/map/"} {
+	for _, url := range []string{"/nothing", "/static/index.html", "/../web.go", "/client", "/client/"} {
 		if r := get(t, "GET", "http://x"+url); r.StatusCode != 404 {
 			t.Errorf("%s: %d, want 404", url, r.StatusCode)
 		}
@@ -94,11 +96,11 @@ func TestSecurityHeadersOnEveryAnswer(t *testing.T) {
 	}
 }
 
-// Pages of other origins may import the client, so they must be able to load its imports too. The page's own files need
+// Pages of other origins may import the client and the elements, so they must be able to load its imports too. The page's own files need
 // not be open to them.
 func TestClientIsShared(t *testing.T) {
 	imports := regexp.MustCompile(`from ?['"](\.[^'"]+)['"]`)
-	open := []string{"/usher.js"}
+	open := []string{"/usher.js", "/elements.js", "/texts/ar.js"}
 	for url := range pageFiles() {
 		if strings.HasPrefix(url, "/client/") {
 			open = append(open, url)
@@ -202,15 +204,13 @@ func TestFilesKeepTheirPolicy(t *testing.T) {
 func sources(t *testing.T) map[string][]byte {
 	t.Helper()
 	all := map[string][]byte{}
-	static, err := fs.Sub(tree, "static")
-	if err == nil {
-		err = fs.WalkDir(static, ".", func(name string, entry fs.DirEntry, err error) error {
-			if err == nil && (path.Ext(name) == ".js" || path.Ext(name) == ".css") {
-				all[name], err = fs.ReadFile(static, name)
-			}
-			return err
-		})
-	}
+	static := os.DirFS("static")
+	err := fs.WalkDir(static, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err == nil && (path.Ext(name) == ".js" || path.Ext(name) == ".css") {
+			all[name], err = fs.ReadFile(static, name)
+		}
+		return err
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -227,7 +227,7 @@ func TestBundlesAreOfToday(t *testing.T) {
 	}) {
 		fmt.Fprintf(sum, "%s %d\n%s", name, len(all[name]), all[name])
 	}
-	want, err := fs.ReadFile(tree, "dist/sources.sum")
+	want, err := os.ReadFile("dist/sources.sum")
 	if err != nil || strings.TrimSpace(string(want)) != hex.EncodeToString(sum.Sum(nil)) {
 		t.Errorf("transport/web/static has changed since its bundles were made: run `go generate ./transport/web` (%v)", err)
 	}
@@ -252,12 +252,12 @@ func TestPageNamesVersions(t *testing.T) {
 
 // Every module that a file imports must exist. Otherwise a typing error would be noticed only in a browser.
 func TestImportsResolve(t *testing.T) {
-	imports := regexp.MustCompile(`(?:from|import)\s*['"](\.[^'"]+)['"]`)
+	imports := regexp.MustCompile(`(?:from|import)\s*\(?['"](\.[^'"]+)['"]`)
 	links := regexp.MustCompile(`(?:src|href)="(/[^"?]*)`)
 	served := pageFiles()
 	for url, f := range served {
 		for _, m := range imports.FindAllSubmatch(f.Plain, -1) {
-			if target := path.Join(path.Dir(url), string(m[1])); served[target] == nil {
+			if target := path.Join(path.Dir(url), string(m[1])); served[target] == nil && path.Ext(url) == ".js" {
 				t.Errorf("%s imports %s, which is not there", url, target)
 			}
 		}
@@ -271,12 +271,37 @@ func TestImportsResolve(t *testing.T) {
 	}
 }
 
+func TestPageWithStripe(t *testing.T) {
+	for _, key := range []string{"", "sk_test_1", `pk_test_1"><script>`} {
+		if _, err := HandlerWithStripe(key); err == nil || key != "" && strings.Contains(err.Error(), key) {
+			t.Errorf("the key %q: %v; want an error that does not repeat it", key, err)
+		}
+	}
+	h, err := HandlerWithStripe("pk_test_1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	w := httptest.NewRecorder()
+	h.(page).ReadingFrom("https://reads.example").ServeHTTP(w, httptest.NewRequest("GET", "/", nil))
+	if !strings.Contains(w.Body.String(), `<usher-checkout payment="stripe" stripe-key="pk_test_1">`) {
+		t.Errorf("the page does not pay at Stripe: %s", w.Body)
+	}
+	for _, part := range []string{"script-src 'self' https://js.stripe.com", "connect-src 'self' https://reads.example https://api.stripe.com", "frame-src https://js.stripe.com", "frame-ancestors 'none'"} {
+		if got := w.Header().Get("Content-Security-Policy"); !strings.Contains(got, part) {
+			t.Errorf("the policy lacks %s: %s", part, got)
+		}
+	}
+	if r := get(t, "GET", "/"); strings.Contains(body(t, r)+r.Header.Get("Content-Security-Policy"), "stripe") {
+		t.Error("the page without a key names Stripe now")
+	}
+}
+
 func TestSmallFilesAreNotPacked(t *testing.T) {
 	files := load(fstest.MapFS{"static/index.html": {Data: []byte("x")}, "static/a.bin": {Data: []byte("z")}, "dist/a.bin": {Data: []byte("y")}, "types/a.d.ts": {}})
 	r := httptest.NewRequest("GET", "/a.bin", nil)
 	r.Header.Set("Accept-Encoding", "gzip")
 	w := httptest.NewRecorder()
-	page(files).ServeHTTP(w, r)
+	page{files: files}.ServeHTTP(w, r)
 	if w.Body.String() != "y" || w.Header().Get("Vary") != "" || w.Header().Get("Content-Encoding") != "" {
 		t.Errorf("%q %v", w.Body.String(), w.Header())
 	}

@@ -2,6 +2,9 @@
 // `go generate ./transport/web` runs it. It is a Go module of its own, so that programs that embed Usher do not need esbuild.
 //
 //	app.js       the page with everything that it imports
+//	elements.js  the web components with everything that they import, for a <script>
+//	package/*.js the web components and those for React, for a shop's bundler. They import the client, so it has only one
+//	texts/*.js   the languages. All but English are loaded when they are wanted
 //	usher.js     the client with everything that it imports
 //	client/*.js  the client's modules at the URLs that they had before there were bundles. They re-export what
 //	             usher.js has, so that a class is the same one whichever address it was imported from
@@ -36,7 +39,7 @@ func run(sources, out string) error {
 	if err := os.RemoveAll(out); err != nil {
 		return err
 	}
-	page, err := build(api.BuildOptions{EntryPoints: []string{sources + "/app.js", sources + "/style.css"}})
+	files, err := components(sources)
 	if err != nil {
 		return err
 	}
@@ -51,10 +54,7 @@ func run(sources, out string) error {
 	if err != nil {
 		return err
 	}
-	files := map[string][]byte{"usher.js": client[0].Contents}
-	for _, f := range page {
-		files[filepath.Base(f.Path)] = f.Contents
-	}
+	files["usher.js"] = client[0].Contents
 	for module, names := range exports {
 		files["client/"+module+".js"] = []byte(handedOn(module, names))
 	}

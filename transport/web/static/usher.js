@@ -84,6 +84,7 @@ export { newKey } from './client/backoff.js';
  *   again before the old one ends, and after a refusal. The holder is then the one that the token names
  * @property {(error: UsherError) => void} [onTokenEnd]  is called when the token has ended and `token` gives no fresh one
  * @property {() => Record<string, string>} [headers]  returns headers for every call, such as `Authorization`. All calls then go over HTTP
+ * @property {string} [reads]      where charts, events and seats are read: the origin of `--api-listen`, or of a cache before it; default: `base`
  * @property {number} [attempts]   how often a call is tried, the first time included; 5
  * @property {number} [timeout]    milliseconds for each try; 20,000 (a payment may take 10,000)
  * @property {{base?: number, cap?: number, random?: () => number}} [backoff]  waits between tries, in milliseconds: at random up to `base` (250),
@@ -149,6 +150,7 @@ export class Usher {
     this.#http = new Http({
       token: this.#token,
       base: this.base,
+      reads: o.reads?.replace(/\/+$/, ''),
       fetch: o.fetch ?? ((...a) => globalThis.fetch(...a)),
       attempts: o.attempts ?? 5,
       timeout: o.timeout ?? 20_000,
@@ -158,6 +160,11 @@ export class Usher {
       // A proxy that wants headers of the program's own, such as Authorization, does not see calls on the websocket.
       calls: () => (o.headers ? undefined : this.#live?.calls),
     });
+  }
+
+  /** Where this client reads: the option `reads`, or what the server has told its own page; '' if that is `base`. */
+  get reads() {
+    return this.#http.reads;
   }
 
   // ---- charts

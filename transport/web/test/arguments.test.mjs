@@ -57,7 +57,7 @@ const WRONG = {
   draw: [[undefined, /eventId/]],
 };
 
-const methodsOf = (type) => Object.getOwnPropertyNames(type.prototype).filter((name) => name !== 'constructor' && name !== 'live');
+const methodsOf = (type) => Object.getOwnPropertyNames(type.prototype).filter((name) => name !== 'constructor' && name !== 'reads' && name !== 'live');
 
 test('every method names the argument that is wrong, and sends nothing', async () => {
   assert.deepEqual(Object.keys(WRONG).sort(), methodsOf(Usher).sort());

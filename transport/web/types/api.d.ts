@@ -2104,8 +2104,10 @@ export interface components {
             reference?: string;
             /** Of `external`: what was taken. It must then be what the seats cost, of all events together. */
             amount?: components["schemas"]["Money"];
-            /** Of `stripe`, and needed: the id that Stripe.js gave, `pm_…`. */
+            /** Of `stripe`: the id that Stripe.js gave, `pm_…`. Either this or the next is needed. */
             payment_method?: string;
+            /** Of `stripe`: the id that `stripe.createConfirmationToken` gave, `ctoken_…`. Give the elements `captureMethod: "manual"` and `paymentMethodTypes: ["card"]`. */
+            confirmation_token?: string;
             /** Of `stripe`: where the bank sends the buyer back to. */
             return_url?: string;
         };

@@ -1196,8 +1196,10 @@ export interface components {
 			reference?: string;
 			/** Of `external`: what was taken. It must then be what the seats cost, of all events together. */
 			amount?: components["schemas"]["Money"];
-			/** Of `stripe`, and needed: the id that Stripe.js gave, `pm_…`. */
+			/** Of `stripe`: the id that Stripe.js gave, `pm_…`. Either this or the next is needed. */
 			payment_method?: string;
+			/** Of `stripe`: the id that `stripe.createConfirmationToken` gave, `ctoken_…`. Give the elements `captureMethod: "manual"` and `paymentMethodTypes: ["card"]`. */
+			confirmation_token?: string;
 			/** Of `stripe`: where the bank sends the buyer back to. */
 			return_url?: string;
 		};
@@ -4213,6 +4215,10 @@ export type ClientOptions = {
 	 */
 	headers?: () => Record<string, string>;
 	/**
+	 * where charts, events and seats are read: the origin of `--api-listen`, or of a cache before it; default: `base`
+	 */
+	reads?: string;
+	/**
 	 * how often a call is tried, the first time included; 5
 	 */
 	attempts?: number;
@@ -4314,6 +4320,8 @@ export declare class Usher {
 	base: string;
 	/** @param {ClientOptions} [o] */
 	constructor(o?: ClientOptions);
+	/** Where this client reads: the option `reads`, or what the server has told its own page; '' if that is `base`. */
+	get reads(): string;
 	/**
 	 * Returns a chart: the seat map of a venue, with its sections, rows, seats and standing areas.
 	 *

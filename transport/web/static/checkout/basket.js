@@ -1,7 +1,7 @@
-import { focusAgain, focusedKey, h } from '../elements/dom.js';
+import { every, focusAgain, focusedKey, h } from '../elements/dom.js';
 import { CancelForm } from './cancelform.js';
 import { Finder } from './finder.js';
-import { sum } from '../event/money.js';
+import { Lines } from './lines.js';
 import { countPlaces, placesOf } from './standing.js';
 
 /** A countdown with less time left than this is highlighted, milliseconds. */
@@ -15,21 +15,30 @@ export class Basket {
   /**
    * @param {HTMLElement} host
    * @param {import('./checkout.js').Checkout} checkout
-   * @param {(seat: number) => void} onShow
+   * @param {object} o
+   * @param {HTMLElement} o.payment  the form of the payment. It is never rebuilt: a frame in it would lose the buyer's card
+   * @param {() => void} o.book
+   * @param {(seat: number) => void} o.show  shows a seat on the map
+   * @param {AbortSignal} o.signal
    */
-  constructor(host, checkout, onShow) {
+  constructor(host, checkout, { payment, book, show, signal }) {
     this.host = host;
     this.checkout = checkout;
     this.words = checkout.words;
-    this.onShow = onShow;
-    this.payment = 'succeed';
+    this.book = book;
+    this.lines = new Lines(checkout, show);
     this.finder = new Finder(checkout);
     this.cancelling = new CancelForm(checkout, () => this.render());
+    /** @type {HTMLElement|undefined} */
+    this.voucherField = undefined;
+    this.above = h('div.piece');
+    this.below = h('div.piece');
+    host.replaceChildren(this.above, payment, this.below);
     this.due = false; // something changed while a button was pressed
-    setInterval(() => {
+    every(() => {
       if (this.due) this.render();
       this.#tick();
-    }, 250);
+    }, 250, signal);
   }
 
   render() {
@@ -38,11 +47,11 @@ export class Basket {
     this.due = this.host.querySelector(':is(button, input, summary):active') !== null;
     if (this.due) return;
     const focused = focusedKey(this.host);
+    const fill = (piece, ...parts) => piece.replaceChildren(...parts.filter(Boolean));
     this.host.dataset.phase = c.phase;
     this.host.setAttribute('aria-busy', String(c.busy));
-    this.host.replaceChildren(
-      ...[this.#title(), this.#counts() && this.#countdown(), this.#opening(), this.#notice(), this.#instead(), this.#seats(), this.#lost(), this.#alternatives(), this.#again(), this.#total(), this.#payment(), this.#actions(), this.#finder(), this.#tickets()].filter(Boolean),
-    );
+    fill(this.above, this.#title(), this.#counts() && this.#countdown(), this.#opening(), this.#notice(), this.#instead(), this.#seats(), this.#lost(), this.#alternatives(), this.#again(), this.lines.total(), this.#voucher());
+    fill(this.below, this.#actions(), this.#finder(), this.#tickets());
     focusAgain(this.host, focused);
     this.#tick();
   }
@@ -145,46 +154,13 @@ export class Basket {
     if (seats.length === 0 && standing.size === 0) {
       return c.phase === 'choosing' && (c.isOpen() || c.sale.state === 'cancelled') && c.choice.lost.size === 0 && !c.choice.again.length && h('p.hint', {}, c.sale.hint() || this.#howToChoose());
     }
-    return h('ul.chosen', {}, ...seats.map((i) => this.#line(i, c.choice.selection.has(i))), ...this.#places(standing, c.choice.total > 0));
+    return this.lines.list(seats, standing, c.choice.total > 0);
   }
 
   #howToChoose() {
     const { words, checkout: { least, most } } = this;
     const key = least === most ? 'basket.hint.exactly' : least > 1 ? 'basket.hint.between' : 'basket.hint.up_to';
     return words.sentences(words.text(key, { least, count: most }), words.text('basket.hint.list'));
-  }
-
-  /** @param {Map<number, number>} standing */
-  #places(standing, removable) {
-    const { checkout: c, words } = this;
-    return [...standing].map(([k, n]) => {
-      const { name, category } = c.chart.areas[k];
-      const swatch = h('span.swatch', { 'aria-hidden': 'true' });
-      swatch.style.backgroundColor = c.chart.categories[category].color;
-      const price = c.priceIn(k);
-      return h('li', {},
-        swatch,
-        h('span.where', {}, h('strong', {}, name), h('small', {}, words.text('area.standing', { what: words.count(0, n) }))),
-        h('span.price', {}, words.money(price && { ...price, amount: price.amount * n })),
-        removable && h('button.remove', { type: 'button', 'data-key': `fewer-${k}`, 'aria-label': words.text('area.fewer', { area: name }), disabled: c.busy, onclick: () => c.choosing.addPlaces(k, -1) }, '−'),
-      );
-    });
-  }
-
-  #line(i, removable) {
-    const { checkout: c, words } = this;
-    const { chart } = c;
-    const category = chart.categories[chart.category[i]];
-    const swatch = h('span.swatch', { 'aria-hidden': 'true' });
-    swatch.style.backgroundColor = category.color;
-    const where = words.shortPlace(chart, i);
-    const details = words.list([category.name, ...words.flags(chart.flags[i])]);
-    return h('li', {},
-      swatch,
-      h('button.where', { type: 'button', 'data-key': `show-${i}`, title: words.text('basket.show'), onclick: () => this.onShow(i) }, h('strong', {}, where), h('small', {}, details)),
-      h('span.price', {}, words.money(c.priceOf(i))),
-      removable && h('button.remove', { type: 'button', 'data-key': `remove-${i}`, 'aria-label': words.text('basket.remove', { seat: where }), disabled: c.busy, onclick: () => c.choosing.toggle(i) }, '×'),
-    );
   }
 
   #lost() {
@@ -210,29 +186,16 @@ export class Basket {
     return this.#button('again', this.words.text('basket.again'), () => c.choosing.choose(c.choice.again), 'quiet');
   }
 
-  #total() {
+  /** The field for a voucher is built once, and so keeps what is being typed. */
+  #voucher() {
     const { checkout: c, words } = this;
-    const [seats, standing] = c.choice.total ? [[...c.choice.selection], c.choice.standing.chosen] : c.phase === 'booked' ? [[], new Map()] : [c.held.seats, c.held.places];
-    if (seats.length === 0 && standing.size === 0) return null;
-    const { amount, price } = (!c.choice.total && c.held.hold) || {};
-    const part = (name, text) => h('p.part', {}, h('span', {}, name), h('span', {}, text));
-    if (amount) {
-      return h('div', {},
-        ...(price?.fees ?? []).map((fee) => part(fee.name, words.money(fee.amount))),
-        ...(price?.discounts ?? []).map((off) => part(words.text('basket.voucher', { code: off.voucher }), words.money({ ...off.amount, amount: -off.amount.amount }))),
-        h('p.total', {}, h('span', {}, words.text('basket.total')), h('strong', {}, words.money(amount))),
-      );
-    }
-    const total = sum([...seats.map((i) => c.prices.seat(i)), ...[...standing].flatMap(([k, n]) => Array(n).fill(c.prices.area(k)))]);
-    return total && h('p.total', {}, h('span', {}, words.text(c.event.fees ? 'basket.total_before_fees' : 'basket.total')), h('strong', {}, total.map((money) => words.money(money)).join(' + ')));
-  }
-
-  #payment() {
-    if (this.checkout.phase !== 'held' || !this.checkout.visitor.mayBuy) return null;
-    const { words } = this;
-    const option = (value) => h('option', { value, selected: this.payment === value }, words.text(`sandbox.card.${value}`));
-    const select = h('select', { id: 'payment', 'data-key': 'payment', onchange: () => (this.payment = select.value) }, ...['succeed', 'decline', 'late'].map(option));
-    return h('div.pay', {}, h('label', { for: 'payment' }, words.text('sandbox.label')), select, h('small', {}, words.text('sandbox.hint')));
+    if (c.phase !== 'choosing' || !c.isOpen() || !c.event.prices || (c.choice.total === 0 && c.sale.state !== 'open')) return null;
+    this.voucherField ??= h('details.voucher', {},
+      h('summary', { 'data-key': 'voucher-open' }, words.text('basket.have_voucher')),
+      h('input', { type: 'text', 'data-key': 'voucher', 'aria-label': words.text('basket.voucher_code'), autocomplete: 'off', spellcheck: false, maxLength: 128, oninput: (e) => (c.choice.voucher = e.target.value) }),
+      h('small', {}, words.text('basket.voucher_hint')));
+    this.voucherField.querySelector('input').value = c.choice.voucher;
+    return this.voucherField;
   }
 
   #actions() {
@@ -240,7 +203,7 @@ export class Basket {
     if (!c.visitor.mayBuy) return null;
     const box = (...buttons) => h('div.actions', {}, ...buttons);
     // In a long basket the total is out of sight, and with fees it is not the sum of the prices.
-    if (c.phase === 'held') return box(this.#button('book', c.held.hold.price?.fees ? words.text('basket.book_for', { amount: words.money(c.held.hold.amount) }) : words.text('basket.book'), () => c.book(this.#method()), 'primary'), this.#button('release', words.text('basket.release'), () => c.release(), 'quiet'));
+    if (c.phase === 'held') return box(this.#button('book', c.held.hold.price?.fees ? words.text('basket.book_for', { amount: words.money(c.held.hold.amount) }) : words.text('basket.book'), () => this.book(), 'primary'), this.#button('release', words.text('basket.release'), () => c.release(), 'quiet'));
     if (c.phase === 'choosing' && c.choice.total) return box(this.#button('hold', words.text('basket.hold', { what: c.choosing.word() }), () => c.holdSeats(), 'primary'), this.#button('clear', words.text('basket.clear'), () => c.choosing.clear(), 'quiet'));
     if (c.phase === 'paying' && !c.busy) return box(h('button.primary', { type: 'button', disabled: true }, words.text('basket.paying')), this.#button('release', words.text('basket.stop'), () => c.release(), 'quiet'));
     if (c.phase === 'late') return c.held.stage === 'returning' && box(this.#button('leave', words.text('basket.choose_other'), () => c.leave(), 'primary'));
@@ -249,16 +212,12 @@ export class Basket {
     return null;
   }
 
-  #method() {
-    return this.payment === 'succeed' ? { method: 'sandbox' } : { method: 'sandbox', outcome: this.payment, ...(this.payment === 'late' ? { delay_ms: 12_000 } : {}) };
-  }
-
   #confirmation() {
     const { booking, chart, tickets, words } = this.checkout;
     const seats = chart.seatsOf(booking.seat_ids);
     const ticket = tickets.find((t) => t.booking_id && t.booking_id === booking.booking_id);
     return h('div.confirmation', {},
-      h('ul.chosen', {}, ...seats.map((i) => this.#line(i, false)), ...this.#places(placesOf(chart, booking.areas), false)),
+      this.lines.list(seats, placesOf(chart, booking.areas), false),
       booking.amount && h('p.total', {}, h('span', {}, words.text('booking.paid')), h('strong', {}, words.money(booking.amount))),
       booking.refunded && h('p.total.back', {}, h('span', {}, words.text('booking.refunded')), h('strong', {}, words.money(booking.refunded))),
       booking.booking_id && h('p.reference', {}, ...words.marked('booking.reference', { id: booking.booking_id }, (id) => h('code', {}, id))),

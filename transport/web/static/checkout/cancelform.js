@@ -31,7 +31,7 @@ export class CancelForm {
     this.id = ticket.booking_id;
     if (ticket.seats.length === 1 && !ticket.areas) this.seats.add(ticket.seats[0]); // nothing to choose
     this.onChange();
-    document.getElementById('cancel-form')?.querySelector('input')?.focus();
+    this.form?.querySelector('input')?.focus();
   }
 
   /** @returns {import('./refund.js').Part} */
@@ -47,10 +47,11 @@ export class CancelForm {
     const amount = words.money(refundOf(c.prices, ticket, part));
     const text = seats + places ? words.text(amount ? 'cancel.submit_refund' : 'cancel.submit_some', { what: words.count(seats, places), amount }) : words.text('cancel.submit');
     const all = ticket.seats.length + (ticket.areas?.length ?? 0) > 1 && this.#button('cancel-all', words.text('cancel.all'), 'link', () => this.#all(ticket));
-    return h('form.cancel-form', { id: 'cancel-form', 'aria-label': words.text('cancel.title'), onsubmit: (e) => this.#submit(e, ticket) },
+    this.form = h('form.cancel-form', { id: 'cancel-form', 'aria-label': words.text('cancel.title'), onsubmit: (e) => this.#submit(e, ticket) },
       h('fieldset', {}, h('legend', {}, words.text('cancel.which')), ...ticket.seats.map((id) => this.#seat(id)), ...(ticket.areas ?? []).map((a) => this.#area(a)), all),
       h('div.actions', {}, h('button.primary', { type: 'submit', 'data-key': 'cancel-now', disabled: c.busy || seats + places === 0 }, text), this.#button('cancel-not', words.text('cancel.keep'), 'quiet', () => this.#leave())),
     );
+    return this.form;
   }
 
   #seat(id) {

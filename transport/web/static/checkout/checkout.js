@@ -52,6 +52,8 @@ export class Checkout {
    * @param {Storage} o.session  storage of this tab
    * @param {Storage} o.store    storage of all tabs, which outlasts them
    * @param {() => void} o.onChange
+   * @param {(name: string, detail: unknown, identity?: string) => void} [o.report]  tells the shop's page: see Group
+   * @param {AbortSignal} [o.signal]  ends all timers and listeners
    * @param {() => void} [o.onDoubt]  called after something that a change of the event would explain
    * @param {(text: string, urgent?: boolean) => void} o.announce
    * @param {{isOpen: () => boolean, showWhyClosed: () => void, token: () => string, refused: () => void}|null} [o.admission]  only for an event with a waiting room
@@ -67,13 +69,15 @@ export class Checkout {
     this.holderId = o.holderId;
     this.onChange = o.onChange;
     this.onDoubt = o.onDoubt ?? (() => {});
+    this.report = o.report ?? (() => {});
+    this.signal = o.signal;
     this.announce = o.announce;
     this.admission = o.admission ?? null;
     /** @type {"choosing"|"holding"|"held"|"paying"|"late"|"booked"} */
     this.phase = 'choosing';
     this.busy = false;
     this.recovery = new Recovery(this);
-    this.memory = new Memory({ usher: o.usher, event: o.event, session: o.session, store: o.store, onHolds: () => this.recovery.look(), onTickets: () => this.#ticketsChanged() });
+    this.memory = new Memory({ usher: o.usher, event: o.event, session: o.session, store: o.store, signal: o.signal, onHolds: () => this.recovery.look(), onTickets: () => this.#ticketsChanged() });
     this.choice = new Choice(o.chart, o.seats, this.most);
     this.choosing = new Choosing(this);
     this.held = new Held({ chart: o.chart, clock: o.clock, live: o.live, memory: this.memory, words: o.words, onTold: (hold) => this.#applyHold(hold) });
@@ -98,24 +102,21 @@ export class Checkout {
     return Math.min(per_holder, max_per_claim, this.chart.rows.reduce((n, row) => Math.max(n, row.whole ? row.count : 0), Math.max(MOST, this.least)));
   }
 
-  /** Returns what a seat costs this shopper: as in their hold or booking, if it is there. @param {number} i @returns {import('../event/money.js').Money|undefined} */
+  /** Returns what a seat costs this shopper: as in their hold or booking, or with the ticket type that they chose. @param {number} i @returns {import('../event/money.js').Money|undefined} */
   priceOf(i) {
-    return this.#ownPrices().find((p) => p.seat_id === this.chart.ids[i])?.price ?? this.prices.seat(i);
+    const own = this.ownPlaces().find((p) => p.seat_id === this.chart.ids[i]);
+    return own?.price ?? this.prices.seat(i, this.choice.selection.has(i) ? this.choice.types.get(i) : undefined);
   }
 
-  /** The same for a place in an area. @param {number} k */
-  priceIn(k) {
-    return this.#ownPrices().find((p) => p.area_id === this.chart.areas[k].id)?.price ?? this.prices.area(k);
-  }
-
-  /** @returns {{seat_id?: string, area_id?: string, price?: import('../event/money.js').Money}[]} */
-  #ownPrices() {
+  /** Returns the seats and places of the hold or the booking that is shown. @returns {{seat_id?: string, area_id?: string, ticket_type?: string, price?: import('../event/money.js').Money}[]} */
+  ownPlaces() {
     return (this.phase === 'booked' ? this.booking?.tickets : this.held.hold?.price?.places) ?? [];
   }
 
   /** Tells the shopper what has changed about the event. @param {import('../usher.js').EventInfo} before */
   eventChanged(before) {
     this.choice.most = this.most;
+    this.choice.keepTypes(this.prices.types);
     if (this.sale.state === 'cancelled') {
       this.choice.empty();
       this.notice = null;
@@ -134,6 +135,18 @@ export class Checkout {
   /** The booking to confirm, in the phase booked. */
   get booking() {
     return this.bookings.last;
+  }
+
+  /** The same; null in other phases. */
+  get booked() {
+    return this.phase === 'booked' ? this.booking : null;
+  }
+
+  /** Goes on where the page was before it changed its language. @param {import('../usher.js').HoldRequest} choice @param {import('../usher.js').Booking|null} booking */
+  resume(choice, booking) {
+    this.choice.restore(choice);
+    this.bookings.last = booking;
+    if (booking) this.phase = 'booked';
   }
 
   /** Reports whether this shopper may hold seats now. */
@@ -164,7 +177,7 @@ export class Checkout {
     await this.#claim(this.choice.request());
   }
 
-  /** @param {{quantity: number, category?: string, adjacent?: boolean}} best */
+  /** @param {import('../usher.js').HoldRequest['best']} best */
   async holdBest(best) {
     if (this.phase !== 'choosing' || this.busy) return;
     await this.#claim({ best });
@@ -172,7 +185,8 @@ export class Checkout {
 
   async #claim(wanted) {
     this.choice.forget();
-    await this.#reserve(this.memory.record('reserve', { event_id: this.event.event_id, holder_id: this.holderId, ...wanted }));
+    const voucher = this.choice.voucher.trim();
+    await this.#reserve(this.memory.record('reserve', { event_id: this.event.event_id, holder_id: this.holderId, ...wanted, ...(voucher && { voucher }) }));
   }
 
   async #reserve(pending) {
@@ -210,14 +224,21 @@ export class Checkout {
     this.notice = null;
     this.phase = 'held';
     this.held.follow(hold);
-    const listed = (p) => (p.seat_id ? this.prices.seat(this.chart.indexOf(p.seat_id)) : this.prices.area(this.chart.areas.findIndex((a) => a.id === p.area_id)));
+    this.#reportHold();
+    const listed = (p) => (p.seat_id ? this.prices.seat(this.chart.indexOf(p.seat_id), p.ticket_type) : this.prices.area(this.chart.areas.findIndex((a) => a.id === p.area_id), p.ticket_type));
     if (hold.price?.places.some((p) => p.price.amount !== (listed(p)?.amount ?? 0))) this.onDoubt();
+  }
+
+  #reportHold() {
+    const { hold } = this.held;
+    if (hold.status === 'held') this.report('hold', hold, `${hold.hold_id} ${Date.parse(hold.expires_at)}`);
   }
 
   /** Handles news of the hold, from the live connection or from ask(). Ignored during a request: only its answer counts then. */
   #applyHold(hold) {
     if (hold.hold_id !== this.held.hold?.hold_id || this.busy) return;
     this.held.renew(hold);
+    this.#reportHold();
     this.paying.handleHold(hold);
     this.onChange();
   }
@@ -240,13 +261,20 @@ export class Checkout {
     }
   }
 
-  /** Ends a hold without a booking. Its seats can be chosen again if they are still free. */
-  ended(text) {
-    this.choice.again = this.held.seats;
-    this.dropHold();
+  /** Ends a hold without a booking. Its seats can be chosen again if they are still free. @param {string} text @param {boolean} [released]  whether it ended before its time */
+  ended(text, released) {
+    this.#giveUp(released);
     this.#backToChoosing();
     this.say(text, 'warn', true);
     this.onDoubt();
+  }
+
+  /** Forgets a hold that has ended without a booking, and tells the page. */
+  #giveUp(released = this.held.hold.status === 'released') {
+    const { hold, seats } = this.held;
+    this.report(released ? 'release' : 'expire', { ...hold, status: released ? 'released' : 'expired' }, hold.hold_id);
+    this.choice.again = seats;
+    this.dropHold();
   }
 
   /** Forgets the hold and stops polling its payment. */
@@ -260,6 +288,7 @@ export class Checkout {
     await this.act(null, async () => {
       const hold = await this.usher.extend(this.held.hold, Math.min(LONGEST, this.event.hold_seconds ?? 480));
       this.held.renew(hold);
+      this.#reportHold();
       this.announce(this.words.sentences(this.words.text('hold.extended'), this.held.minutes()));
     });
   }
@@ -272,7 +301,7 @@ export class Checkout {
       await this.usher.release(this.held.hold);
       if (paying) return;
       const what = this.held.word();
-      this.dropHold();
+      this.#giveUp(true);
       this.phase = 'choosing';
       this.say(this.words.text('hold.released', { what }), 'info');
     });
@@ -282,7 +311,7 @@ export class Checkout {
 
   // ---- booking
 
-  /** @param {{method: string, outcome?: string}} payment */
+  /** @param {import('../usher.js').BookRequest['payment']} payment */
   async book(payment) {
     if (this.phase !== 'held' || this.busy) return;
     const { hold_id, fencing_token } = this.held.hold;
@@ -292,8 +321,7 @@ export class Checkout {
   /** Leaves a purchase whose money is being refunded, to choose other seats. */
   leave() {
     if (this.phase !== 'late') return;
-    this.choice.again = this.held.seats;
-    this.dropHold();
+    this.#giveUp();
     this.notice = null;
     this.#backToChoosing();
     this.onChange();
@@ -361,12 +389,13 @@ export class Checkout {
   }
 
   #failed(error, paying) {
+    this.report('error', error);
     if (this.visitor.state === 'ended') return this.#leftAlone();
     const text = this.words.explain(error, paying);
     const over = OVER.has(error.code) && !error.still_held;
     if (BY_SETTINGS.has(error.code)) this.onDoubt();
     if (error.code.startsWith('admission_')) this.admission?.refused();
-    if (over && this.held.hold) return this.ended(text);
+    if (over && this.held.hold) return this.ended(text, error.code === 'payment_declined');
     if (error.code === 'payment_in_progress' && this.held.hold) return this.paying.wait(); // by another tab, or by this one before a reload
     if (error.code === 'seats_unavailable') return this.#conflict(error, text);
     this.say(text, 'warn', true);

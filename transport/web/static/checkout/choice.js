@@ -1,5 +1,5 @@
 import { AVAILABLE } from '../client/packed.js';
-import { Standing, placesOf } from './standing.js';
+import { Standing } from './standing.js';
 
 /**
  * What a shopper has chosen and does not hold yet: seats and places, those that others took, and the server's offers instead.
@@ -13,6 +13,10 @@ export class Choice {
     this.most = most;
     /** @type {Set<number>} */
     this.selection = new Set();
+    /** @type {Map<number, string>} ticket types by seat. They stay when a hold ends, for choosing the same seats again */
+    this.types = new Map();
+    /** The code that the shopper has typed. */
+    this.voucher = '';
     this.standing = new Standing(chart, seats);
     /** @type {Map<number, number>} chosen seats that others took, with their state at that time */
     this.lost = new Map();
@@ -29,22 +33,34 @@ export class Choice {
     return this.selection.size + this.standing.total;
   }
 
-  /** Returns the choice as fields of a reservation. @returns {{seat_ids?: string[], areas?: {area_id: string, quantity: number}[]}} */
+  /** Returns the choice as fields of a reservation. @returns {import('../usher.js').HoldRequest} */
   request() {
     const wanted = {};
-    if (this.selection.size) wanted.seat_ids = [...this.selection].map((i) => this.chart.ids[i]);
+    const seats = [...this.selection].map((i) => ({ seat_id: this.chart.ids[i], ...(this.types.get(i) && { ticket_type: this.types.get(i) }) }));
+    if (seats.some((seat) => seat.ticket_type)) wanted.seats = seats;
+    else if (seats.length > 0) wanted.seat_ids = seats.map((seat) => seat.seat_id);
     if (this.standing.total) wanted.areas = this.standing.request();
     return wanted;
   }
 
-  /** Chooses what an earlier reservation asked for. @param {{seat_ids?: string[], areas?: {area_id: string, quantity: number}[]}} request */
-  restore({ seat_ids, areas }) {
-    this.selection = new Set(this.chart.seatsOf(seat_ids ?? []));
-    this.standing.chosen = placesOf(this.chart, areas);
+  /** Chooses what an earlier reservation asked for. @param {import('../usher.js').HoldRequest} request */
+  restore({ seat_ids = [], seats = [], areas }) {
+    this.selection = new Set(this.chart.seatsOf([...seat_ids, ...seats.map((seat) => seat.seat_id)]));
+    this.types = new Map(seats.map((seat) => [this.chart.indexOf(seat.seat_id), seat.ticket_type]));
+    this.standing.restore(areas);
+  }
+
+  /** Forgets the ticket types that the event no longer has. @param {string[]} offered */
+  keepTypes(offered) {
+    for (const [i, type] of this.types) if (!offered.includes(type)) this.types.delete(i);
+    for (const [k, types] of this.standing.types) this.standing.types.set(k, types.map((type) => (offered.includes(type) ? type : '')));
   }
 
   /** Chooses these seats and no others. @param {number[]} wanted @returns {boolean} whether all of them are free */
   replace(wanted) {
+    // Seats that replace others take over their ticket types: the child is still a child.
+    const passedOn = [...this.selection, ...this.lost.keys()].filter((i) => !wanted.includes(i)).map((i) => this.types.get(i));
+    for (const i of wanted) if (!this.selection.has(i) && passedOn.length > 0) this.types.set(i, passedOn.shift());
     this.selection = new Set(wanted.filter((i) => i >= 0 && this.seats.state[i] === AVAILABLE).slice(0, this.most));
     this.forget();
     this.again = [];

@@ -35,7 +35,10 @@ export class Choosing {
     }
     if (!this.#hasRoom(seats.length)) return false;
     c.notice = row.whole ? { kind: 'info', text: words.text('choice.whole', { count: row.count }) } : null;
-    for (const seat of seats) selection.add(seat);
+    for (const seat of seats) {
+      selection.add(seat);
+      this.choice.types.delete(seat);
+    }
     c.changed(words.text('choice.added', { seat: name, what: this.word() }));
     return true;
   }
@@ -76,6 +79,19 @@ export class Choosing {
     if (by > 0 && standing.set(k, had + by) === had) return c.say(words.text('choice.area_full', { area: name }), 'info');
     if (by < 0) standing.set(k, had + by);
     c.changed(words.text('choice.places', { area: name, count: standing.chosen.get(k) ?? 0 }));
+  }
+
+  /** Gives a chosen seat a ticket type. @param {number} i @param {string} type  '' for none */
+  setType(i, type) {
+    this.choice.types.set(i, type);
+    this.checkout.onChange();
+  }
+
+  /** The same for a place in an area. @param {number} k @param {number} place  from 0 @param {string} type */
+  setPlaceType(k, place, type) {
+    const { standing } = this.choice;
+    standing.types.set(k, standing.typesIn(k).with(place, type));
+    this.checkout.onChange();
   }
 
   /** Chooses these seats and no others. @param {number[]} wanted */

@@ -41,7 +41,7 @@ export class Held {
   follow(hold) {
     this.show(hold);
     this.memory.holds.add(hold);
-    this.watch ??= this.live.watchHold(hold.hold_id, this.onTold);
+    if (this.live.state !== 'closed') this.watch ??= this.live.watchHold(hold.hold_id, this.onTold); // closed: the elements were removed meanwhile
   }
 
   /** Shows a hold without following it. It may be over. @param {import('../usher.js').Hold} hold */

@@ -29,17 +29,19 @@ export class Memory {
    * @param {import('../usher.js').EventInfo} o.event
    * @param {Storage} o.session  storage of this tab
    * @param {Storage} o.store    storage of all tabs, which outlasts them
+   * @param {AbortSignal} [o.signal]    ends the listening to other tabs
    * @param {() => void} [o.onHolds]    called when another tab has taken or ended a hold
    * @param {() => void} [o.onTickets]  called when another tab has bought or cancelled tickets
    */
-  constructor({ usher, event, session, store, onHolds = () => {}, onTickets = () => {} }) {
+  constructor({ usher, event, session, store, signal, onHolds = () => {}, onTickets = () => {} }) {
     this.event = event;
     this.session = session;
     this.store = store;
     /** @type {Map<string, Pending>} requests for which the storage had no room, by their keys */
     this.unstored = new Map();
     this.holds = new KeptHolds({ usher, eventId: event.event_id, store, onChange: onHolds });
-    globalThis.addEventListener?.('storage', (e) => e.key === this.#key('tickets') && onTickets());
+    globalThis.addEventListener?.('storage', (e) => e.key === this.#key('tickets') && onTickets(), { signal });
+    signal?.addEventListener('abort', () => this.holds.close());
     this.#dropOld();
   }
 

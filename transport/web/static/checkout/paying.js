@@ -1,5 +1,6 @@
 import { UsherError } from '../client/errors.js';
 import { stageOf } from '../client/stage.js';
+import { later } from '../elements/dom.js';
 import { stageWords } from './payment.js';
 import { countPlaces, placesOf } from './standing.js';
 
@@ -16,6 +17,28 @@ export class Paying {
     this.lateStage = null;
   }
 
+  /** Asks the form how the buyer pays, and books that way. @param {import('../pay/forms.js').PayForm} form */
+  async collect(form) {
+    const { checkout: c } = this;
+    if (c.phase !== 'held' || c.busy) return undefined;
+    let payment;
+    let mistake = '';
+    await c.act(null, async () => {
+      try {
+        payment = await form.collect(c.held.hold);
+      } catch (error) {
+        mistake = error.message;
+      }
+    });
+    if (mistake) c.say(mistake, 'warn', true);
+    if (!payment) return c.ask(); // the shop has booked the hold, perhaps in spite of a mistake; or it has ended meanwhile
+    await c.book(payment);
+    const next = c.held.stage === 'paying' && c.held.hold.payment?.next;
+    if (!next || !form.next) return undefined;
+    await form.next(next).catch(reportError);
+    return c.ask();
+  }
+
   /** @param {import('./memory.js').Pending} pending */
   async pay(pending) {
     const { checkout: c } = this;
@@ -23,9 +46,13 @@ export class Paying {
     c.phase = 'paying';
     const answered = await c.act(pending, async () => {
       const booking = await c.usher.book(pending.body, { idempotencyKey: pending.key });
-      if (booking.status !== 'paying') return this.#booked(booking);
-      c.held.renew(booking);
-      this.wait();
+      if (booking.status === 'paying') {
+        c.held.renew(booking);
+        this.wait();
+      } else {
+        this.#booked(booking);
+        c.report('book', booking, booking.booking_id);
+      }
     }, true);
     if (!answered && c.held.hold && c.phase === 'paying' && !this.timer) c.phase = 'held';
     c.onChange();
@@ -72,10 +99,10 @@ export class Paying {
     c.phase = phase;
     c.notice = notice;
     this.stop();
-    this.timer = setTimeout(async () => {
+    this.timer = later(async () => {
       await c.ask();
       if (c.phase === phase && c.held.hold) this.#follow(phase, c.notice);
-    }, PAYING_EVERY);
+    }, PAYING_EVERY, c.signal);
   }
 
   /** Stops polling. */
@@ -91,12 +118,16 @@ export class Paying {
     const id = hold.booking_id ?? payment?.booking_id ?? '';
     this.#booked({ booking_id: id, seat_ids, areas, amount: payment?.amount }, notice);
     if (!id) return;
+    /** @type {import('../usher.js').Booking} */
+    let booking = { ...c.booking, hold_id: hold.hold_id, event_id: hold.event_id, status: 'booked' };
     try {
-      c.bookings.update(await c.usher.booking(id, { holderId: c.holderId }));
+      booking = await c.usher.booking(id, { holderId: c.holderId });
+      c.bookings.update(booking);
       c.onChange();
     } catch (error) {
       if (!(error instanceof UsherError)) throw error; // what is shown is correct, but incomplete
     }
+    c.report('book', booking, id);
   }
 
   #booked(booking, notice = null) {

@@ -1,5 +1,6 @@
 import { UsherError } from '../client/errors.js';
 import { OPEN, stageOf } from '../client/stage.js';
+import { later } from '../elements/dom.js';
 
 /** A hold that ended longer ago than this is not mentioned any more, milliseconds. */
 const OLD_NEWS = 10 * 60_000;
@@ -58,7 +59,7 @@ export class Recovery {
     } catch (error) {
       if (!(error instanceof UsherError)) throw error;
       c.say(c.words.explain(error), 'warn');
-      if (error.retryable) setTimeout(() => this.look(), AGAIN);
+      if (error.retryable) later(() => this.look(), AGAIN, c.signal);
     } finally {
       this.looking = false;
     }

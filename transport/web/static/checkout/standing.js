@@ -8,6 +8,8 @@ export class Standing {
     this.seats = seats;
     /** @type {Map<number, number>} area → places, at least one */
     this.chosen = new Map();
+    /** @type {Map<number, string[]>} area → the ticket types of its first places; '' is none */
+    this.types = new Map();
   }
 
   get total() {
@@ -24,6 +26,7 @@ export class Standing {
     const to = Math.max(0, Math.min(n, this.left(k)));
     if (to > 0) this.chosen.set(k, to);
     else this.chosen.delete(k);
+    this.types.set(k, this.typesIn(k));
     return to;
   }
 
@@ -34,12 +37,31 @@ export class Standing {
 
   clear() {
     this.chosen.clear();
+    this.types.clear();
   }
 
-  /** Returns the choice as the `areas` of a reservation. @returns {{area_id: string, quantity: number}[]} */
-  request() {
-    return [...this.chosen].map(([k, quantity]) => ({ area_id: this.chart.areas[k].id, quantity }));
+  /** @param {number} k @returns {string[]} the ticket type of each chosen place */
+  typesIn(k) {
+    return Array.from({ length: this.chosen.get(k) ?? 0 }, (_, place) => this.types.get(k)?.[place] ?? '');
   }
+
+  /** Chooses what a reservation asked for. @param {import('../usher.js').HoldRequest['areas']} areas */
+  restore(areas = []) {
+    this.chosen = placesOf(this.chart, areas);
+    const types = ({ ticket_types = {} }) => Object.entries(ticket_types).flatMap(([type, n]) => Array(n).fill(type));
+    this.types = new Map(areas.map((area) => [this.chart.areas.findIndex((a) => a.id === area.area_id), types(area)]));
+  }
+
+  /** Returns the choice as the `areas` of a reservation. @returns {import('../usher.js').HoldRequest['areas']} */
+  request() {
+    return [...this.chosen].map(([k, quantity]) => ({ area_id: this.chart.areas[k].id, quantity, ...countTypes(this.typesIn(k)) }));
+  }
+}
+
+/** Returns the field `ticket_types` of a request; nothing if no ticket has a type. @param {string[]} types */
+export function countTypes(types) {
+  const named = types.filter(Boolean);
+  return named.length > 0 ? { ticket_types: Object.fromEntries(named.map((type) => [type, named.filter((t) => t === type).length])) } : {};
 }
 
 /** Converts a list of areas from the API to a map from area index to places. @param {import('../event/chart.js').Chart} chart @param {{area_id: string, quantity: number}[]} [areas] @returns {Map<number, number>} */

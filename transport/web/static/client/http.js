@@ -32,6 +32,7 @@ export class Http {
   /**
    * @param {object} o
    * @param {string} o.base               origin and path prefix, without trailing slash; '' is the page's own origin
+   * @param {string} [o.reads]            the first value of `reads`
    * @param {typeof fetch} o.fetch
    * @param {number} o.attempts
    * @param {number} o.timeout            milliseconds for one attempt
@@ -45,7 +46,7 @@ export class Http {
     this.o = o;
     this.checks = new Checks(o.check);
     /** The origin of the server's listener for the API alone, as its answers to its own page name it; '' if there is none. */
-    this.reads = '';
+    this.reads = o.reads ?? '';
     this.readsFailed = false;
   }
 

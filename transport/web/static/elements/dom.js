@@ -9,6 +9,9 @@
  * @typedef {N extends keyof HTMLElementTagNameMap ? HTMLElementTagNameMap[N] : HTMLElement} ElementNamed
  */
 
+/** The classes that are also parts, which a page can style with ::part(). docs/COMPONENTS.md lists them. */
+const PARTS = new Set('frame hint notice countdown actions primary quiet tools legend pane stage zoom heat-box status queue position basket chosen total voucher finder payment confirmation'.split(' '));
+
 /**
  * Makes an element. Strings are added as text, never as HTML, because names of sections and events are foreign input.
  *
@@ -22,6 +25,8 @@ export function h(tag, props = {}, ...children) {
   const [name, ...classes] = tag.split('.');
   const element = document.createElement(name);
   if (classes.length) element.className = classes.join(' ');
+  const part = name === 'h2' ? 'title' : classes.find((c) => PARTS.has(c));
+  if (part) element.part.add(part);
   for (const [key, value] of Object.entries(props)) {
     if (value === undefined || value === null) continue;
     if (key.startsWith('on')) element.addEventListener(key.slice(2), /** @type {EventListener} */ (value));
@@ -32,17 +37,38 @@ export function h(tag, props = {}, ...children) {
   return /** @type {any} */ (element);
 }
 
+/** Returns the element that has the keyboard's focus, in the same shadow root as `node`. @param {Node} node */
+export function focusedBeside(node) {
+  return /** @type {ShadowRoot} */ (node.getRootNode()).activeElement;
+}
+
 /** Returns the data-key of the element in `host` that has the keyboard's focus, if there is one. @param {HTMLElement} host @returns {string|undefined} */
 export function focusedKey(host) {
-  const at = document.activeElement;
-  return at instanceof HTMLElement && host.contains(at) ? at.dataset.key : undefined;
+  const at = focusedBeside(host);
+  if (!(at instanceof HTMLElement)) return undefined;
+  return host.contains(at) ? at.dataset.key ?? at.dataset.standsFor : undefined;
 }
 
 /** Restores the focus after `host` was rebuilt. Otherwise the next Tab would start at the top of the page. @param {HTMLElement} host @param {string|undefined} key */
 export function focusAgain(host, key) {
   if (!key) return;
-  const same = host.querySelector(`[data-key="${CSS.escape(key)}"]`) ?? host.querySelector('button');
-  if (same instanceof HTMLElement) same.focus();
+  const same = host.querySelector(`[data-key="${CSS.escape(key)}"]:not(:disabled)`);
+  const next = same ?? host.closest('section')?.querySelector('h2');
+  if (!(next instanceof HTMLElement)) return;
+  // The heading stands in for a control that is gone, or disabled for now. It takes the key, so that the control gets the focus back.
+  if (!same) Object.assign(next, { tabIndex: -1 }).dataset.standsFor = key;
+  next.focus({ preventScroll: true });
+}
+
+/** Calls `fn` after `ms`, unless `signal` is aborted by then. @param {Function} fn @param {number} ms @param {AbortSignal} [signal] */
+export function later(fn, ms, signal) {
+  return setTimeout(() => signal?.aborted || fn(), ms);
+}
+
+/** Calls `fn` every `ms` until `signal` is aborted. @param {() => void} fn @param {number} ms @param {AbortSignal} signal */
+export function every(fn, ms, signal) {
+  const timer = setInterval(fn, ms);
+  signal.addEventListener('abort', () => clearInterval(timer));
 }
 
 /** Returns a function that announces a text to screen readers, in one of two live regions: `urgent` interrupts, `polite` does not. @param {HTMLElement} polite @param {HTMLElement} urgent */

@@ -1,3 +1,7 @@
+import { later } from '../elements/dom.js';
+
+/** @typedef {"live"|"connecting"|"reconnecting"|"polling"|"stale"|"closed"} Link  how the seats are kept current */
+
 /** How often the map is fetched while there is no live connection, milliseconds. The requests are conditional and cacheable. */
 const POLL_EVERY = 2500;
 /** How long to wait for a new live connection before the map is fetched, milliseconds. */
@@ -11,12 +15,14 @@ const PATIENCE = 1500;
  * @param {import('../usher.js').Usher} o.usher
  * @param {import('../client/live.js').Live} o.live
  * @param {import('../usher.js').EventInfo} o.event
+ * @param {AbortSignal} o.signal  ends the polling
+ * @param {Promise<import('../usher.js').PackedSeats|null>} o.first  the seats over HTTP, which are here before a live connection can be
  * @param {(packed: Uint8Array, version: number) => void} o.onMap
  * @param {() => void} o.onEpoch  the event has another epoch than `o.event`, and perhaps another chart: nothing more is reported
  * @param {(changes: [number, number][], version: number) => void} o.onDelta
  * @param {(left: number[]) => void} o.onAreas  places left in each standing area
  * @param {(delayed: boolean) => void} o.onDelayed  whether the server has no contact with the cluster's leader
- * @param {(state: "live"|"connecting"|"reconnecting"|"polling"|"stale"|"closed") => void} o.onState
+ * @param {(state: Link) => void} o.onState
  * @param {(error: {code: string, message?: string}) => void} o.onError
  */
 export function feed(o) {
@@ -35,7 +41,7 @@ export function feed(o) {
   const notLive = (state) => {
     current = false;
     o.onState(state);
-    timer ??= setTimeout(poll, PATIENCE);
+    timer ??= later(poll, PATIENCE, o.signal);
   };
   const poll = async () => {
     try {
@@ -51,14 +57,9 @@ export function feed(o) {
     } catch {
       if (!current) o.onState('stale');
     }
-    if (!current) timer = setTimeout(poll, POLL_EVERY);
+    if (!current) timer = later(poll, POLL_EVERY, o.signal);
   };
 
-  // The page preloads this URL, so the answer is here before a live connection can be.
-  const begin = async () => {
-    const seats = await o.usher.seats(o.event.event_id, { format: 'packed', attempts: 1 }).catch(() => null);
-    if (seats && !known) show(seats);
-  };
   const show = ({ packed, version, epoch }) => {
     if (over) return;
     if (epoch && epoch !== o.event.epoch) {
@@ -72,7 +73,7 @@ export function feed(o) {
 
   if (o.event.areas?.length) o.onAreas(o.event.areas.map((a) => a.free));
   notLive('connecting');
-  begin();
+  o.first.then((seats) => seats && !known && show(seats));
   o.live.watchEvent(o.event.event_id, {
     onSnapshot: (s) => show({ packed: s.map.bytes, version: s.version, epoch: s.epoch }),
     onDelta: (d) => over || o.onDelta(d.seats, d.to),

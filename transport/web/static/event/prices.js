@@ -6,18 +6,30 @@ export class Prices {
     this.chart = chart;
   }
 
-  /** @param {number} i a seat @returns {import('./money.js').Money|undefined} */
-  seat(i) {
+  /** The names of the event's ticket types. @returns {string[]} */
+  get types() {
+    return Object.keys(this.event.ticket_types ?? {});
+  }
+
+  /** @param {number} i a seat @param {string} [type] of the ticket @returns {import('./money.js').Money|undefined} */
+  seat(i, type) {
     const own = this.event.seat_prices?.[this.chart.ids[i]];
-    return own ? { amount: own.amount, currency: own.currency } : this.#of(this.chart.category[i]);
+    if (!own) return this.#of(this.chart.category[i], type);
+    return entry(own.ticket_types, type) ?? { amount: own.amount, currency: own.currency };
   }
 
-  /** @param {number} k an area @returns {import('./money.js').Money|undefined} a place there */
-  area(k) {
-    return this.#of(this.chart.areas[k]?.category);
+  /** @param {number} k an area @param {string} [type] @returns {import('./money.js').Money|undefined} a place there */
+  area(k, type) {
+    return this.#of(this.chart.areas[k]?.category, type);
   }
 
-  #of(category) {
-    return this.event.prices?.[this.chart.categories[category]?.name];
+  #of(category, type) {
+    const name = this.chart.categories[category]?.name;
+    return entry(entry(this.event.ticket_types, type), name) ?? entry(this.event.prices, name);
   }
+}
+
+/** Looks a name up that an operator has chosen, which may be `constructor`. */
+function entry(map, name) {
+  return map && Object.hasOwn(map, name) ? map[name] : undefined;
 }

@@ -1,3 +1,5 @@
+import { later } from '../elements/dom.js';
+
 /** The page asks for the event's settings after 1 to 2 times this many milliseconds, at random, so that pages do not ask all at once. */
 const ASK_EVERY = 30_000;
 
@@ -15,12 +17,12 @@ export class Settings {
     this.onChange = onChange;
   }
 
-  /** Asks from time to time. @param {() => boolean} wanted  whether somebody looks at the answer now */
-  follow(wanted) {
-    setTimeout(async () => {
+  /** Asks from time to time. @param {() => boolean} wanted  whether somebody looks at the answer now @param {AbortSignal} signal */
+  follow(wanted, signal) {
+    later(async () => {
       if (wanted()) await this.ask();
-      this.follow(wanted);
-    }, ASK_EVERY * (1 + Math.random()));
+      this.follow(wanted, signal);
+    }, ASK_EVERY * (1 + Math.random()), signal);
   }
 
   /** Asks now. Without an answer the page goes on with what it has: the server decides about every purchase anyway. */
@@ -28,7 +30,7 @@ export class Settings {
     const { event } = this;
     const now = await this.usher.event(event.event_id, { attempts: 1 }).catch(() => null);
     const cancelled = now?.status === 'cancelled' && event.status !== 'cancelled';
-    if (!now || now.epoch !== event.epoch || !(cancelled || now.settings_version > event.settings_version)) return; // another epoch reloads the page
+    if (!now || now.epoch !== event.epoch || !(cancelled || now.settings_version > event.settings_version)) return; // another epoch begins a new visit
     const before = { ...event };
     for (const name of Object.keys(event)) delete event[name];
     Object.assign(event, now);
@@ -39,7 +41,7 @@ export class Settings {
 /** Returns what a buyer must know about a change; '' if nothing. @param {import('../texts/words.js').Words} words @param {import('../usher.js').EventInfo} before @param {import('../usher.js').EventInfo} now @param {boolean} holds  whether the buyer holds seats */
 export function changeWords(words, before, now, holds) {
   const differ = (...names) => names.some((name) => JSON.stringify(before[name]) !== JSON.stringify(now[name]));
-  const priced = differ('prices', 'seat_prices', 'fees');
+  const priced = differ('prices', 'seat_prices', 'ticket_types', 'fees');
   return words.sentences(differ('starts_at') && words.text('event.moved', { date: words.when(now) }), priced && words.text('event.new_prices'), priced && holds && words.text('event.held_prices'));
 }
 

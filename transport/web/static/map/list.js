@@ -1,5 +1,5 @@
 import { AVAILABLE, STATES } from '../client/packed.js';
-import { h, throttled } from '../elements/dom.js';
+import { focusedBeside, h, throttled } from '../elements/dom.js';
 
 /**
  * The seats as a list of sections, rows and seats. The content of a section or row is made when it is opened and removed when it is
@@ -164,7 +164,7 @@ export class SeatList {
 
   #keys(event, body) {
     const buttons = [...body.children];
-    const at = buttons.indexOf(document.activeElement);
+    const at = buttons.indexOf(focusedBeside(body));
     const to = { ArrowRight: at + 1, ArrowDown: at + 1, ArrowLeft: at - 1, ArrowUp: at - 1, Home: 0, End: buttons.length - 1 }[event.key];
     if (to === undefined || at < 0) return;
     event.preventDefault();

@@ -5,7 +5,7 @@ import { Ground } from './ground.js';
 import { Labels } from './labels.js';
 import { Marks } from './marks.js';
 import { SEAT_RADIUS, SeatLayer } from './seatlayer.js';
-import { apartFrom, onSchemeChange, readTheme, reducedMotion } from './theme.js';
+import { apartFrom, readTheme, reducedMotion } from './theme.js';
 import { Viewport } from './viewport.js';
 
 /** Seat distance (CSS pixels) below which sections are drawn, and above which seats are. They cross-fade in between. */
@@ -61,8 +61,7 @@ export class SeatMap {
     this.changed = [];
     this.groundAt = 0;
     this.hoverSection = -1;
-    this.#dress();
-    onSchemeChange(() => this.#dress());
+    this.dress();
     new ResizeObserver(() => this.#resize()).observe(host);
     this.#resize();
     gestures(host, this.#gestures());
@@ -77,9 +76,10 @@ export class SeatMap {
   }
 
   /** Reads the colours and the person's system settings. */
-  #dress() {
+  dress() {
     const categories = this.chart.categories.map((c) => parse(c.color));
-    const theme = apartFrom(readTheme(), categories);
+    const box = this.host.closest('section'); // the key and the list are in it too
+    const theme = apartFrom(readTheme(box), categories, box);
     const shown = this.heat.categories(theme, categories);
     this.look = { theme, categories: shown, heat: this.heat, still: reducedMotion(), hover: -1 };
     this.seatLayer.reset(theme, shown);
@@ -103,7 +103,7 @@ export class SeatMap {
   /** Shows or hides the heat. @param {boolean} on */
   showHeat(on) {
     this.heat.on = on;
-    this.#dress();
+    this.dress();
   }
 
   /** Redraws seats that have changed. @param {number[]} changed */

@@ -3,8 +3,8 @@ import { h } from '../elements/dom.js';
 
 /** The status line under the map: the connection, and the number of seats in each state. */
 export class Status {
-  /** @param {HTMLElement} host @param {import('../event/seats.js').Seats} seats @param {import('../texts/words.js').Words} words */
-  constructor(host, seats, words) {
+  /** @param {HTMLElement} host @param {import('../event/seats.js').Seats} seats @param {import('../texts/words.js').Words} words @param {AbortSignal} signal */
+  constructor(host, seats, words, signal) {
     this.host = host;
     this.seats = seats;
     this.words = words;
@@ -13,10 +13,10 @@ export class Status {
     host.replaceChildren(this.light, ...STATES.map((name, state) => h(`span.count.is-${name}`, {}, h('span.key', { 'aria-hidden': 'true' }), this.counts[state])));
     this.set('connecting');
     this.show();
-    for (const change of ['online', 'offline']) addEventListener(change, () => this.set(this.state));
+    for (const change of ['online', 'offline']) addEventListener(change, () => this.set(this.state), { signal });
   }
 
-  /** @param {"live"|"connecting"|"reconnecting"|"polling"|"stale"|"closed"} state */
+  /** @param {import('../event/feed.js').Link} state */
   set(state) {
     this.state = state;
     this.host.dataset.state = state;

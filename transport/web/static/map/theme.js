@@ -1,17 +1,30 @@
-import { css, distance, parse } from './colour.js';
+import { css, distance } from './colour.js';
 
+/** @type {CanvasRenderingContext2D|undefined} */
+let pixel;
+
+/** Returns the colour of a variable. The browser works it out, because a shop may write it in any way that CSS has. @param {HTMLElement} element @param {string} name */
+function colourOf(element, name) {
+  element.style.outlineColor = `var(--_map-${name})`;
+  pixel ??= document.createElement('canvas').getContext('2d', { willReadFrequently: true });
+  pixel.clearRect(0, 0, 1, 1);
+  pixel.fillStyle = getComputedStyle(element).outlineColor;
+  pixel.fillRect(0, 0, 1, 1);
+  const [red, green, blue] = pixel.getImageData(0, 0, 1, 1).data;
+  return (red << 16) | (green << 8) | blue;
+}
 
 /**
  * Reads the canvas's colours from the stylesheet, so that light, dark and forced schemes are decided in one place.
  *
  * @typedef {{ground: number, ink: number, muted: number, line: number, held: number, heldInk: number, booked: number, bookedInk: number,
  *            blocked: number, blockedInk: number, sold: number, mine: number, selected: number, selectedInk: number, focus: number, heat: number[]}} Theme
+ * @param {HTMLElement} element
  * @returns {Theme}
  */
-export function readTheme(element = document.documentElement) {
-  for (const name of ['held', 'held-ink', 'mine']) element.style.removeProperty(`--map-${name}`); // apartFrom may have set these for the other scheme
-  const style = getComputedStyle(element);
-  const colour = (name) => parse(style.getPropertyValue(`--map-${name}`));
+export function readTheme(element) {
+  for (const name of ['held', 'held-ink', 'mine']) element.style.removeProperty(`--_map-${name}`); // apartFrom may have set these for the other scheme
+  const colour = (name) => colourOf(element, name);
   return {
     ground: colour('ground'),
     ink: colour('ink'),
@@ -42,27 +55,21 @@ const MINE = { names: ['mine', 'mine-2', 'selected'], apart: 160 };
  *
  * @param {Theme} theme
  * @param {number[]} categories
+ * @param {HTMLElement} element  gets them as variables
  * @returns {Theme}
  */
-export function apartFrom(theme, categories, element = document.documentElement) {
-  const style = getComputedStyle(element);
-  const colour = (name) => parse(style.getPropertyValue(`--map-${name}`));
+export function apartFrom(theme, categories, element) {
+  const colour = (name) => colourOf(element, name);
   const near = (name) => Math.min(...categories.map((c) => distance(c, colour(name))), Infinity);
   const pick = ({ names, apart }) => names.find((n) => near(n) >= apart) ?? [...names].sort((a, b) => near(b) - near(a))[0];
   const [held, mine] = [pick(HELD), pick(MINE)];
   const changed = { ...theme, held: colour(held), heldInk: colour(`${held}-ink`), mine: colour(mine) };
   if (held !== 'held') {
-    element.style.setProperty('--map-held', css(changed.held));
-    element.style.setProperty('--map-held-ink', css(changed.heldInk));
+    element.style.setProperty('--_map-held', css(changed.held));
+    element.style.setProperty('--_map-held-ink', css(changed.heldInk));
   }
-  if (mine !== 'mine') element.style.setProperty('--map-mine', css(changed.mine));
+  if (mine !== 'mine') element.style.setProperty('--_map-mine', css(changed.mine));
   return changed;
-}
-
-/** @param {(dark: boolean) => void} fn */
-export function onSchemeChange(fn) {
-  const dark = matchMedia('(prefers-color-scheme: dark)');
-  dark.addEventListener('change', () => fn(dark.matches));
 }
 
 export function reducedMotion() {

@@ -1,4 +1,4 @@
-import { focusAgain, focusedKey, h } from '../elements/dom.js';
+import { every, focusAgain, focusedKey, h } from '../elements/dom.js';
 import { endWords, milestoneWords, spoken, titleWords } from './queuewords.js';
 
 /** A new position is announced at most this often, milliseconds. */
@@ -18,7 +18,7 @@ export class QueueView {
    * @param {import('../client/queue.js').Queue} o.queue
    * @param {import('../event/clock.js').ServerClock} o.clock
    * @param {import('./queuejoin.js').QueueJoin} o.wish
-   * @param {{commitment?: string, seed?: string, entrants?: number, done?: boolean}|null} o.draw
+   * @param {AbortSignal} o.signal
    * @param {string} o.entrantsUrl  URL of the list of all who were in the draw
    * @param {string|undefined} o.opensAt
    * @param {() => boolean} o.over  whether the sale of all events of the queue has ended
@@ -30,7 +30,8 @@ export class QueueView {
     this.queue = o.queue;
     this.clock = o.clock;
     this.wish = o.wish;
-    this.draw = o.draw;
+    /** @type {import('../usher.js').Draw|null} */
+    this.draw = null;
     this.entrantsUrl = o.entrantsUrl;
     this.opensAt = o.opensAt;
     this.over = o.over;
@@ -46,7 +47,7 @@ export class QueueView {
     this.spokenAt = -Infinity;
     this.spokenState = '';
     host.replaceChildren(this.title, this.facts, this.form, this.actions, this.proof);
-    setInterval(() => this.#tick(), 500);
+    every(() => this.#tick(), 500, o.signal);
   }
 
   render() {
@@ -79,7 +80,7 @@ export class QueueView {
     const key = JSON.stringify(says);
     if (this.shown[name] === key) return;
     this.shown[name] = key;
-    const focused = focusedKey(host);
+    const focused = focusedKey(host === this.actions ? this.host : host); // the heading may stand in for a button
     host.replaceChildren(...build().filter(Boolean));
     focusAgain(host, focused);
   }

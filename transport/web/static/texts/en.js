@@ -41,11 +41,18 @@ export default {
   'area.title': 'Standing',
   'area.standing': 'standing, {what}',
   'area.places': '{area}: {what}',
+  'area.place': '{area}, place {number}',
   'area.chosen': 'Places in {area}',
   'area.fewer': 'One place fewer in {area}',
   'area.more': 'One place more in {area}',
 
   // the map and what is around it
+  'map.title': 'Seat map',
+  'map.label': 'Map of the venue',
+  'map.help': 'Arrow keys move the map, plus and minus zoom, 0 shows all of it. The button “List” before the map opens the same seats as a list, where each can be chosen with the keyboard.',
+  'map.zoom_in': 'Zoom in',
+  'map.zoom_out': 'Zoom out',
+  'map.show_all': 'Show the whole map',
   'map.stage': 'STAGE',
   'map.left': '{count} left',
   'map.left_of': '{count} of {total} left',
@@ -65,6 +72,8 @@ export default {
   'legend.companion': 'Companion',
   'legend.restricted': 'Restricted view',
 
+  'list.button': 'List',
+  'list.title': 'Sections and rows',
   'list.find': 'Find a section',
   'list.find_label': 'Find a section by name',
   'list.none_found': 'No section of that name.',
@@ -85,11 +94,23 @@ export default {
   'status.connection.polling': 'Live connection lost, refreshing',
   'status.connection.stale': 'Out of date, trying again',
   'status.connection.closed': 'Disconnected',
+  'status.delayed': 'Live data is delayed',
+  'status.delayed_spoken': 'Live data is delayed. Seats may be gone that are shown as free.',
+  'status.current': 'Live data is current again.',
   'status.offline': 'You are offline',
   'status.seats.available': '{count} free',
   'status.seats.held': '{count} held',
   'status.seats.booked': '{count} sold',
   'status.seats.blocked': '{count} not on sale',
+
+  'load.loading': 'Loading the seat map…',
+  'load.no_answer': 'The box office does not answer.',
+  'load.failed': 'This event cannot be shown.',
+
+  // only on Usher's own page
+  'page.no_event': 'No event is on sale yet. This page looks again by itself.',
+  'page.other_event': 'Another event',
+  'page.over': 'this event is over',
 
   // the event and its sale
   'event.cancelled': 'cancelled',
@@ -144,6 +165,7 @@ export default {
   'best.seats': { one: '{count} seat', other: '{count} seats' },
   'best.category': 'Which price',
   'best.any_category': 'Any price',
+  'best.of_type': 'of these, {type}:',
   'best.together': 'side by side',
   'best.find': 'Find the best',
 
@@ -167,6 +189,11 @@ export default {
   'basket.take': 'Take {seats}',
   'basket.take_instead': 'Take {seats} instead of {wanted}',
   'basket.again': 'Choose the same seats again',
+  'basket.no_type': 'Standard',
+  'basket.type_of': 'Ticket type for {seat}',
+  'basket.have_voucher': 'Do you have a voucher?',
+  'basket.voucher_code': 'Code of your voucher',
+  'basket.voucher_hint': 'It is taken off when you hold your seats.',
   'basket.voucher': 'Voucher {code}',
   'basket.total': 'Total',
   'basket.total_before_fees': 'Total before fees',
@@ -200,6 +227,9 @@ export default {
   'payment.stage.returning': 'You have no booking. Any money that was reserved or taken is on its way back to you.',
   'payment.stage.returned': 'You have no booking, and you have paid nothing: any money that was reserved or taken has been returned.',
   'payment.stage.released': 'Your seats have been released.',
+  'payment.not_loaded': 'The form for your card could not be loaded. Press Book to try again.',
+  'payment.unavailable': 'Payments are not possible just now. Your seats are still held for you: please try again in a moment.',
+  'payment.unsure': 'We do not know whether the payment went through. If it did, your booking shows here in a moment. Otherwise please try again.',
   'payment.booked_late': 'Your payment came late, but your seats were still free: they are booked.',
 
   'sandbox.label': 'Pay with',
@@ -232,6 +262,7 @@ export default {
   'cancel.refunded': '{amount} has gone back to you.',
 
   // the waiting room
+  'queue.sign_in': 'To join the queue, sign in to the shop or start your purchase there.',
   'queue.title.none': 'There is a queue for this event',
   'queue.title.lobby': 'You are in the lobby',
   'queue.title.drawing': 'The draw is under way',

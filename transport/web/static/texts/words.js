@@ -58,6 +58,11 @@ export class Words {
     return Object.hasOwn(ENGLISH, key);
   }
 
+  /** Returns what a shop calls a ticket type or a fee in this language; else the name that the event has for it. @param {"type"|"fee"} kind @param {string} name */
+  name(kind, name) {
+    return this.#texts[`${kind}.${name}`] ? this.text(`${kind}.${name}`) : name;
+  }
+
   /** Returns a text with its values filled in; the key itself if there is no such text. @param {string} key @param {Values} [values] @returns {string} */
   text(key, values) {
     return this.marked(key, values, (value) => this.#isolate(value)).join('');
@@ -261,6 +266,11 @@ export async function loadWords(lang, replaced = {}) {
   return new Words(locale.region ? `en-${locale.region}` : 'en', own);
 }
 
+/** Returns the first of a browser's languages that there are texts for. @param {readonly string[]} wanted */
+export function chooseLanguage(wanted) {
+  return wanted.find((lang) => ['en', ...Object.keys(CATALOGUES)].includes(localeOf(lang).language)) ?? wanted[0];
+}
+
 /** Reads a language as pages and servers write it: also `DE`, `de_AT.UTF-8` and `de-AT,de;q=0.9`. What is malformed at its end is left out. */
 function localeOf(lang) {
   const subtags = String(lang ?? '').trim().split(/[^\w-]/)[0].split(/[_-]/);
@@ -283,6 +293,7 @@ function isUsable(key, text) {
 
 /** @returns {string} '' if there is none */
 function mistakeIn(key, text) {
+  if (/^(type|fee)\./.test(key)) return typeof text === 'string' ? '' : 'it must be a string';
   if (!Object.hasOwn(ENGLISH, key)) return 'there is no text with this key';
   const isPlural = () => typeof text?.other === 'string' && Object.entries(text).every(([name, form]) => FORMS.includes(name) && typeof form === 'string');
   if (typeof text !== 'string' && !isPlural()) return `it must be a string, or plural forms (${FORMS.join(', ')}) that include "other"`;

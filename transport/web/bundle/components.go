@@ -1,0 +1,98 @@
+package main
+
+import (
+	"encoding/json"
+	"path/filepath"
+	"strings"
+
+	"github.com/evanw/esbuild/pkg/api"
+)
+
+const elementsBanner = `/* Usher's web components. docs/COMPONENTS.md of Usher's source describes them. */`
+
+// components returns the files of the page, the web components and their languages, by their names in dist.
+func components(sources string) (map[string][]byte, error) {
+	sources, err := filepath.Abs(sources)
+	if err != nil {
+		return nil, err
+	}
+	languages, err := filepath.Glob(sources + "/texts/??.js")
+	if err != nil {
+		return nil, err
+	}
+	type bundle struct {
+		name, source, banner string
+		plugins              []api.Plugin
+	}
+	whole := []api.Plugin{stylesAsText, languagesFrom("./texts/")}
+	bundles := []bundle{
+		{"style.css", "style.css", "", nil},
+		{"app.js", "app.js", "", whole},
+		{"elements.js", "elements.js", elementsBanner, whole},
+		{"package/elements.js", "elements.js", elementsBanner, []api.Plugin{stylesAsText, languagesFrom("../texts/"), clientApart(sources)}},
+		{"package/react.js", "react.js", `"use client";`, []api.Plugin{importsApart}},
+	}
+	for _, path := range languages {
+		name := "texts/" + filepath.Base(path)
+		bundles = append(bundles, bundle{name: name, source: name})
+	}
+	files := map[string][]byte{}
+	for _, b := range bundles {
+		made, err := build(api.BuildOptions{EntryPoints: []string{sources + "/" + b.source}, Plugins: b.plugins, Banner: map[string]string{"js": b.banner}})
+		if err != nil {
+			return nil, err
+		}
+		files[b.name] = made[0].Contents
+	}
+	return files, nil
+}
+
+// stylesAsText lets a module import a stylesheet as minified text, for its shadow root.
+var stylesAsText = api.Plugin{Name: "styles as text", Setup: func(b api.PluginBuild) {
+	b.OnLoad(api.OnLoadOptions{Filter: `\.css$`}, func(file api.OnLoadArgs) (api.OnLoadResult, error) {
+		made, err := build(api.BuildOptions{EntryPoints: []string{file.Path}})
+		if err != nil {
+			return api.OnLoadResult{}, err
+		}
+		text, err := json.Marshal(strings.TrimSpace(string(made[0].Contents)))
+		module := "export default " + string(text)
+		return api.OnLoadResult{Contents: &module, Loader: api.LoaderJS}, err
+	})
+}}
+
+// languagesFrom leaves out what is imported on demand, which is the languages, and loads it from this folder.
+func languagesFrom(folder string) api.Plugin {
+	return apart(func(i api.OnResolveArgs) string {
+		if i.Kind != api.ResolveJSDynamicImport {
+			return ""
+		}
+		return folder + filepath.Base(i.Path)
+	})
+}
+
+// clientApart leaves the client out of a bundle in dist/package.
+func clientApart(sources string) api.Plugin {
+	return apart(func(i api.OnResolveArgs) string {
+		module := strings.TrimPrefix(filepath.ToSlash(filepath.Join(i.ResolveDir, i.Path)), filepath.ToSlash(sources)+"/")
+		if module != "usher.js" && !strings.HasPrefix(module, "client/") {
+			return ""
+		}
+		return "../" + module
+	})
+}
+
+// importsApart bundles nothing.
+var importsApart = apart(func(i api.OnResolveArgs) string { return i.Path })
+
+// apart returns a plugin that keeps an import as an import of the path that pathOf returns. With "" the module is bundled.
+func apart(pathOf func(api.OnResolveArgs) string) api.Plugin {
+	return api.Plugin{Name: "apart", Setup: func(b api.PluginBuild) {
+		b.OnResolve(api.OnResolveOptions{Filter: "."}, func(i api.OnResolveArgs) (api.OnResolveResult, error) {
+			if i.Kind == api.ResolveEntryPoint {
+				return api.OnResolveResult{}, nil
+			}
+			path := pathOf(i)
+			return api.OnResolveResult{Path: path, External: path != ""}, nil
+		})
+	}}
+}

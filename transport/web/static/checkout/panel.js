@@ -1,0 +1,60 @@
+import { h } from '../elements/dom.js';
+import { payForm, payFormName } from '../pay/forms.js';
+import { Basket } from './basket.js';
+
+/** The inside of <usher-checkout>: the basket, and in it the form of the payment. */
+export class CheckoutPanel {
+  /** @param {import('../elements.js').UsherCheckout} element @param {HTMLElement} frame @param {import('../elements/visit.js').Visit} visit @param {AbortSignal} signal */
+  constructor(element, frame, visit, signal) {
+    this.element = element;
+    this.visit = visit;
+    this.box = frame.appendChild(h('section.basket', { id: 'basket', 'aria-labelledby': 'basket-title' }));
+    this.payment = h('div.payment');
+    /** @type {import('../pay/forms.js').PayForm|undefined} */
+    this.form = undefined;
+    visit.on('link', () => this.#showTrouble(), signal);
+    this.#showTrouble();
+    signal.addEventListener('abort', () => {
+      this.form?.show?.(null);
+      delete element.dataset.phase;
+    });
+    visit.openSale().then((open) => open && !signal.aborted && this.#open(signal));
+  }
+
+  /** Says why there is no basket, unless the map does. */
+  #showTrouble() {
+    if (this.basket) return;
+    const trouble = !this.visit.has('map') && this.visit.trouble;
+    this.element.toggleAttribute('data-empty', !trouble);
+    if (trouble) this.box.replaceChildren(h('h2', { id: 'basket-title' }, trouble.title), h('p.hint', {}, trouble.text));
+  }
+
+  #open(signal) {
+    const { visit } = this;
+    this.basket = new Basket(this.box, visit.checkout, { payment: this.payment, signal, book: () => visit.checkout.paying.collect(this.form), show: (i) => visit.tell('show', i) });
+    visit.on('change', () => this.#render(), signal);
+    for (const topic of ['seats', 'areas']) visit.on(topic, () => this.basket.saleChanged(), signal);
+    this.choosePayForm();
+  }
+
+  /** Takes up the element's `payment`, `stripe-key` and `pay`. */
+  choosePayForm() {
+    const name = payFormName(this.element);
+    if (!this.basket || name === this.formName) return;
+    this.formName = name;
+    this.form?.show?.(null);
+    this.form = payForm(this.element, this.visit.words);
+    this.payment.replaceChildren(this.form.element);
+    this.#render();
+  }
+
+  #render() {
+    const { checkout: c } = this.visit;
+    const payable = (c.phase === 'held' || c.phase === 'paying') && c.visitor.mayBuy;
+    this.element.dataset.phase = c.phase;
+    this.element.toggleAttribute('data-empty', !c.isOpen() && c.sale.state !== 'cancelled' && c.phase === 'choosing' && c.tickets.length === 0); // still in the queue
+    this.payment.hidden = !payable || (c.phase === 'paying' && !c.busy);
+    this.form.show?.(payable ? c.held.hold : null); // it stays while a payment goes on, for another try
+    this.basket.render();
+  }
+}

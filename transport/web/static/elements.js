@@ -1,0 +1,96 @@
+/**
+ * Defines Usher's web components. docs/COMPONENTS.md describes them.
+ *
+ *     <script type="module" src="https://tickets.example.com/elements.js"></script>
+ *     <usher-seat-map server="https://tickets.example.com" event="metalist:2030-05-01:19:30"></usher-seat-map>
+ */
+import checkoutStyle from './checkout/checkout.css';
+import { CheckoutPanel } from './checkout/panel.js';
+import { UsherElement } from './elements/element.js';
+import mapStyle from './map/map.css';
+import { MapPanel } from './map/panel.js';
+import queueStyle from './queue/queue.css';
+import { queuePanel } from './queue/panel.js';
+
+/** @typedef {import('./elements/visit.js').Visit} Visit */
+
+export class UsherSeatMap extends UsherElement {
+  constructor() {
+    super('map', mapStyle);
+  }
+
+  /** @param {HTMLElement} frame @param {Visit} visit @param {AbortSignal} signal */
+  build(frame, visit, signal) {
+    new MapPanel(this, frame, visit, signal);
+  }
+}
+
+export class UsherQueue extends UsherElement {
+  constructor() {
+    super('queue', queueStyle);
+  }
+
+  /** @param {HTMLElement} frame @param {Visit} visit @param {AbortSignal} signal */
+  build(frame, visit, signal) {
+    queuePanel(this, frame, visit, signal);
+  }
+}
+
+export class UsherCheckout extends UsherElement {
+  static observedAttributes = [...UsherElement.observedAttributes, 'payment', 'stripe-key'];
+
+  /** @type {import('./pay/forms.js').Pay|undefined} */
+  #pay;
+  /** @type {CheckoutPanel|undefined} */
+  #panel;
+
+  constructor() {
+    super('checkout', checkoutStyle);
+  }
+
+  get payment() {
+    return this.getAttribute('payment') ?? '';
+  }
+
+  set payment(name) {
+    this.reflect('payment', name);
+  }
+
+  get stripeKey() {
+    return this.getAttribute('stripe-key') ?? '';
+  }
+
+  set stripeKey(key) {
+    this.reflect('stripe-key', key);
+  }
+
+  get pay() {
+    return this.#pay;
+  }
+
+  set pay(fn) {
+    this.#pay = fn;
+    this.#panel?.choosePayForm();
+  }
+
+  connectedCallback() {
+    this.upgrade('payment', 'stripeKey', 'pay');
+    super.connectedCallback();
+  }
+
+  attributeChangedCallback() {
+    super.attributeChangedCallback();
+    queueMicrotask(() => this.#panel?.choosePayForm()); // payment and stripe-key often change together
+  }
+
+  /** @param {HTMLElement} frame @param {Visit} visit @param {AbortSignal} signal */
+  build(frame, visit, signal) {
+    this.#panel = new CheckoutPanel(this, frame, visit, signal);
+    signal.addEventListener('abort', () => (this.#panel = undefined));
+  }
+}
+
+// A server that renders pages has no registry, and a page may load this module twice.
+for (const [tag, type] of Object.entries({ 'usher-seat-map': UsherSeatMap, 'usher-queue': UsherQueue, 'usher-checkout': UsherCheckout })) {
+  if (globalThis.customElements && !customElements.get(tag)) customElements.define(tag, type);
+}

@@ -1,0 +1,49 @@
+import { newKey } from '../client/backoff.js';
+
+/** @typedef {string|(() => string|Promise<string>)} TokenSource */
+
+/** Returns the holder whom a token names; the token itself if it is no JWT. The server checks the signature. @param {string} token */
+export function holderIn(token) {
+  try {
+    return JSON.parse(atob(token.split('.')[1].replaceAll('-', '+').replaceAll('_', '/'))).sub ?? token;
+  } catch {
+    return token;
+  }
+}
+
+/** Returns a random name that the browser keeps, so that without keys everyone who uses this browser is one buyer. @param {Storage} store */
+export function browserHolder(store) {
+  const kept = store.getItem('usher.holder');
+  if (kept) return kept;
+  const made = `web-${newKey()}`;
+  write(store, 'usher.holder', made);
+  return made;
+}
+
+/**
+ * Forgets holds, tickets, requests and places in queues when another buyer has logged in: they are not theirs to see.
+ *
+ * @param {Storage} store @param {string} base  the server @param {string} holderId  as the token names them
+ */
+export function forgetOtherBuyer(store, base, holderId) {
+  const key = `usher.buyer.${base}`;
+  const [before, now] = [store.getItem(key), digest(holderId)];
+  if (before && before !== now) {
+    const keys = Array.from({ length: store.length }, (_, i) => store.key(i));
+    for (const name of keys) if (/^usher\.(hold|tickets|pending|queue)\./.test(name)) store.removeItem(name);
+  }
+  write(store, key, now);
+}
+
+/** Returns the 32 bits of FNV-1a. The holder may be an e-mail address, which is not to stay in the browser. @param {string} text */
+function digest(text) {
+  return String([...text].reduce((hash, letter) => Math.imul(hash ^ letter.codePointAt(0), 0x01000193), 0x811c9dc5) >>> 0);
+}
+
+function write(store, key, value) {
+  try {
+    store.setItem(key, value);
+  } catch {
+    // Storage is full: the value lasts as long as the page.
+  }
+}

@@ -1,0 +1,172 @@
+import { announcer, h } from './dom.js';
+import { Group } from './group.js';
+import { Looks } from './looks.js';
+
+/** A server that renders pages has no HTMLElement, and must be able to import this module. */
+const Base = globalThis.HTMLElement ?? /** @type {typeof HTMLElement} */ (/** @type {unknown} */ (class {}));
+
+/** What all three elements have: their settings, their shadow root, and their place in a Group. */
+export class UsherElement extends Base {
+  static observedAttributes = ['server', 'event', 'token', 'lang', 'theme', 'return-url'];
+
+  /** @type {Group|undefined} */
+  #group;
+  /** @type {import('./buyer.js').TokenSource|undefined} */
+  #token;
+  /** @type {import('../../types/elements').Texts|undefined} */
+  #texts;
+  /** @type {import('../../types/elements').Options|undefined} */
+  #options;
+  /** Ends all that the present panel does. @type {AbortController|undefined} */
+  #shown;
+  /** The live regions. @type {HTMLElement[]} */
+  #spoken;
+  #frame = h('div.frame');
+
+  /** @param {"map"|"queue"|"checkout"} kind @param {string} style */
+  constructor(kind, style) {
+    super();
+    this.kind = kind;
+    const [polite, urgent] = [h('div.visually-hidden', { id: 'polite', role: 'status' }), h('div.visually-hidden', { id: 'urgent', role: 'alert' })];
+    this.#spoken = [polite, urgent];
+    this.attachShadow({ mode: 'open' }).append(this.#frame, polite, urgent);
+    this.announce = announcer(polite, urgent);
+    this.looks = new Looks(this, style);
+  }
+
+  // ---- settings
+
+  get server() {
+    return this.getAttribute('server') ?? '';
+  }
+
+  set server(url) {
+    this.reflect('server', url);
+  }
+
+  get event() {
+    return this.getAttribute('event') ?? '';
+  }
+
+  set event(id) {
+    this.reflect('event', id);
+  }
+
+  get theme() {
+    return this.getAttribute('theme') ?? '';
+  }
+
+  set theme(name) {
+    this.reflect('theme', name);
+  }
+
+  /** The property is not written to the attribute, where tools that record pages would see it. */
+  get token() {
+    return this.#token ?? this.getAttribute('token') ?? undefined;
+  }
+
+  set token(token) {
+    this.#token = token || undefined;
+    this.#group?.update();
+  }
+
+  get texts() {
+    return this.#texts;
+  }
+
+  set texts(texts) {
+    this.#texts = texts;
+    this.#group?.update();
+  }
+
+  get options() {
+    return this.#options;
+  }
+
+  set options(options) {
+    this.#options = options;
+    this.#group?.update();
+  }
+
+  /** @param {string} name @param {string|undefined} value */
+  reflect(name, value) {
+    if (value) this.setAttribute(name, value);
+    else this.removeAttribute(name);
+  }
+
+  /** Takes over properties that the page has set before this element was defined: they would hide the accessors. @param {string[]} names */
+  upgrade(...names) {
+    for (const name of names.filter((n) => Object.hasOwn(this, n))) {
+      const value = this[name];
+      delete this[name];
+      this[name] = value;
+    }
+  }
+
+  // ---- life
+
+  connectedCallback() {
+    this.upgrade('server', 'event', 'theme', 'token', 'texts', 'options');
+    this.#regroup();
+  }
+
+  disconnectedCallback() {
+    this.#regroup();
+  }
+
+  attributeChangedCallback() {
+    this.#regroup();
+  }
+
+  /** Waits until the page's script is done: frameworks set attributes one by one, and move an element by removing it first. */
+  #regroup() {
+    queueMicrotask(() => {
+      const group = this.isConnected && this.event.trim() ? Group.of(this.server, this.event) : undefined;
+      if (group === this.#group) return group?.update();
+      this.#group?.remove(this);
+      this.#group = group;
+      return group?.add(this);
+    });
+  }
+
+  /** Shows a visit, or nothing. @param {import('./visit.js').Visit|null} visit */
+  async show(visit) {
+    this.#shown?.abort();
+    this.#frame.replaceChildren();
+    if (!visit) return;
+    const { signal } = (this.#shown = new AbortController());
+    const { lang, dir } = await visit.whenWorded;
+    if (signal.aborted) return;
+    for (const part of [this.#frame, ...this.#spoken]) Object.assign(part, { lang, dir });
+    this.looks.follow(this.#frame, signal);
+    this.build(this.#frame, visit, signal);
+  }
+
+  /** Fills the frame. Each element has its own. @param {HTMLElement} _frame @param {import('./visit.js').Visit} _visit @param {AbortSignal} _signal  is aborted when the content is removed */
+  build(_frame, _visit, _signal) {}
+
+  // ---- for the page's own buttons
+
+  async hold() {
+    const checkout = await this.#checkout();
+    await checkout?.holdSeats();
+    return checkout?.held.hold ?? null;
+  }
+
+  async release() {
+    await (await this.#checkout())?.release();
+  }
+
+  /** @param {import('../usher.js').BookRequest['payment']} payment */
+  async book(payment) {
+    const checkout = await this.#checkout();
+    if (checkout?.phase !== 'held') return null;
+    await checkout.book(payment);
+    return checkout.booked;
+  }
+
+  async #checkout() {
+    const visit = this.#group?.visit;
+    return visit && (await visit.openSale()) ? visit.checkout : undefined;
+  }
+}

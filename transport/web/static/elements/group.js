@@ -1,0 +1,139 @@
+import { holderIn } from './buyer.js';
+import { Visit } from './visit.js';
+
+/** @typedef {import('./element.js').UsherElement} UsherElement */
+
+/** @type {Map<string, Group>} by server and event */
+const groups = new Map();
+
+/** The element from which an event bubbles, if the page has it. Other events bubble from the checkout. */
+const SOURCE = { select: 'map', admit: 'queue' };
+
+/**
+ * The elements of a page that have the same server and event. They share one Visit, which begins anew when a setting changes that it was
+ * made with. Invariant: a group without elements has no visit, and so no connection and no timer.
+ */
+export class Group {
+  /** @param {string} server @param {string} eventId */
+  static of(server, eventId) {
+    const [base, event] = [server.trim().replace(/\/+$/, ''), eventId.trim()];
+    const key = `${base} ${event}`;
+    if (!groups.has(key)) groups.set(key, new Group(key, base, event));
+    return groups.get(key);
+  }
+
+  /** @param {string} key @param {string} base @param {string} eventId */
+  constructor(key, base, eventId) {
+    this.key = key;
+    this.base = base;
+    this.eventId = eventId;
+    /** @type {UsherElement[]} */
+    this.elements = [];
+    /** @type {Visit|null} */
+    this.visit = null;
+    /** The settings that the visit was made with, as text. */
+    this.madeWith = '';
+    /** What the page has heard last, by the event's name. A new visit finds the same hold, and must not report it again. @type {Record<string, string>} */
+    this.reported = { select: JSON.stringify({ event_id: eventId }) };
+    this.pageLanguage = new MutationObserver(() => this.update());
+    this.pageLanguage.observe(document.documentElement, { attributeFilter: ['lang'] });
+  }
+
+  /** @param {UsherElement} element */
+  add(element) {
+    this.elements.push(element);
+    if (this.visit) element.show(this.visit);
+    this.update();
+  }
+
+  /** @param {UsherElement} element */
+  remove(element) {
+    this.elements = this.elements.filter((e) => e !== element);
+    element.show(null);
+    this.update();
+  }
+
+  /** Applies the elements' settings, once all of them have been set. */
+  update() {
+    if (this.due) return;
+    this.due = true;
+    queueMicrotask(() => {
+      this.due = false;
+      this.#apply();
+    });
+  }
+
+  /** Begins a new visit. @param {Visit} visit  the one that is out of date */
+  #renew(visit) {
+    if (visit !== this.visit) return;
+    this.madeWith = '';
+    this.update();
+  }
+
+  #apply() {
+    if (this.elements.length === 0) return this.#end();
+    for (const element of this.elements) element.looks.use(this.#setting((e) => e.theme));
+    const token = this.#setting((e) => e.token);
+    const settings = {
+      lang: this.#setting((e) => e.lang) || this.elements[0].closest('[lang]')?.getAttribute('lang') || document.documentElement.lang || navigator.language,
+      texts: this.#setting((e) => e.texts),
+      returnUrl: this.#setting((e) => e.getAttribute('return-url')),
+    };
+    // A fresh token of the same buyer is taken up without a new visit, unless the old one has ended already.
+    const buyer = typeof token === 'string' ? holderIn(token) : typeof token;
+    const madeWith = JSON.stringify([settings, buyer]);
+    const revived = this.visit?.visitor.state === 'ended' && typeof token === 'string' && token !== this.token;
+    if (this.visit?.checkout?.busy && madeWith !== this.madeWith) return void setTimeout(() => this.update(), 100); // the answer comes first
+    this.token = token;
+    if (madeWith === this.madeWith && !revived) return;
+    this.madeWith = madeWith;
+    this.#begin(settings);
+  }
+
+  /** @template T @param {(element: UsherElement) => T} read @returns {T|undefined} of the first element that has it */
+  #setting(read) {
+    return this.elements.map(read).find(Boolean);
+  }
+
+  #begin(settings) {
+    const before = this.visit?.progress();
+    this.visit?.close();
+    const visit = new Visit({
+      ...settings, base: this.base, eventId: this.eventId, before,
+      options: this.#setting((e) => e.options),
+      token: this.token && (() => (typeof this.token === 'function' ? this.token() : this.token)),
+      announce: (text, urgent) => (this.elements.find((e) => e.offsetHeight > 0) ?? this.elements[0])?.announce(text, urgent),
+      report: (name, detail, identity) => this.#report(name, detail, identity),
+      has: (kind) => this.elements.some((e) => e.kind === kind),
+      renew: () => this.#renew(visit),
+      openEvent: (id) => this.elements.forEach((e) => (e.event = id)),
+    });
+    this.visit = visit;
+    for (const element of this.elements) element.show(visit);
+  }
+
+  #end() {
+    this.visit?.close();
+    this.visit = null;
+    this.pageLanguage.disconnect();
+    groups.delete(this.key);
+  }
+
+  /**
+   * Sends an event to every element. It bubbles from one of them only, so that a listener above them hears it once.
+   *
+   * @param {string} name  without `usher-`
+   * @param {unknown} detail
+   * @param {string} [identity]  the event is not sent if the last one of its name had the same
+   */
+  #report(name, detail, identity) {
+    if (identity !== undefined && identity === this.reported[name]) return;
+    this.reported[name] = identity;
+    const copy = detail instanceof Error ? detail : structuredClone(detail); // listeners may keep or change it
+    // Later: a listener may call hold() or book(), and must find the change complete.
+    queueMicrotask(() => {
+      const source = this.elements.find((e) => e.kind === (SOURCE[name] ?? 'checkout')) ?? this.elements[0];
+      for (const e of this.elements) e.dispatchEvent(new CustomEvent(`usher-${name}`, { detail: copy, bubbles: e === source, composed: e === source }));
+    });
+  }
+}

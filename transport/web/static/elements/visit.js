@@ -1,0 +1,250 @@
+import { Checkout } from '../checkout/checkout.js';
+import { browserStorage } from '../client/kept.js';
+import { readChart } from '../event/chart.js';
+import { ServerClock } from '../event/clock.js';
+import { feed } from '../event/feed.js';
+import { Seats } from '../event/seats.js';
+import { Settings } from '../event/settings.js';
+import { Visitor } from '../event/visitor.js';
+import { WaitingRoom } from '../queue/waiting.js';
+import { loadWords } from '../texts/words.js';
+import { PackedMap, Usher, UsherError } from '../usher.js';
+import { browserHolder, forgetOtherBuyer } from './buyer.js';
+import { later } from './dom.js';
+
+/** @typedef {{holderId: string, choice: import('../usher.js').HoldRequest, booking: import('../usher.js').Booking|null}} Progress */
+
+/** The wait before a server that does not answer is asked again, milliseconds. */
+const ASK_AGAIN = 3000;
+/** Within how many milliseconds all pages load anew when an event gets another chart, so that they do not ask all at once. */
+const LOAD_ANEW = 3000;
+
+/**
+ * One buyer's visit to one event: the connection, the event, the waiting room and the sale. It draws nothing; the elements listen to it.
+ * A page that has only the queue loads no chart and follows no seats.
+ *
+ * | topic   | when                                                              |
+ * |---------|-------------------------------------------------------------------|
+ * | change  | the checkout or the place in the queue has changed                |
+ * | seats   | seats have another state: their indexes, and whether first seen   |
+ * | areas   | standing areas have more or fewer places                          |
+ * | event   | the event's settings have changed                                 |
+ * | link    | `link`, `delayed` or `trouble` has changed                        |
+ * | show    | the buyer wants to see this seat on the map                       |
+ * | waiting | the buyer has tried something that has to wait for their turn     |
+ */
+export class Visit {
+  #ending = new AbortController();
+  /** @type {Map<string, Set<Function>>} */
+  #listeners = new Map();
+  /** @type {Promise<boolean>|undefined} */
+  #sale;
+
+  /**
+   * @param {object} o
+   * @param {string} o.base
+   * @param {string} o.eventId
+   * @param {string} o.lang
+   * @param {import('../../types/elements').Texts} [o.texts]
+   * @param {import('../../types/elements').Options} [o.options]
+   * @param {() => string|Promise<string>} [o.token]
+   * @param {string} [o.returnUrl]
+   * @param {Progress} [o.before]  of the visit that this one replaces
+   * @param {(text: string, urgent?: boolean) => void} o.announce
+   * @param {(name: string, detail: unknown, identity?: string) => void} o.report  tells the page
+   * @param {(kind: string) => boolean} o.has  whether the page has such an element
+   * @param {() => void} o.renew  replaces this visit with a new one
+   * @param {(eventId: string) => void} o.openEvent  shows another event instead
+   */
+  constructor(o) {
+    this.o = o;
+    this.announce = o.announce;
+    this.has = o.has;
+    this.signal = this.#ending.signal;
+    this.store = browserStorage('localStorage');
+    this.clock = new ServerClock();
+    this.visitor = new Visitor();
+    this.usher = new Usher({ ...o.options, base: o.base, token: o.token, onTokenEnd: () => this.visitor.end() });
+    /** @type {import('../event/feed.js').Link} */
+    this.link = 'connecting';
+    /** Whether the server has no contact with the cluster's leader. */
+    this.delayed = false;
+    /** Why nothing can be shown; `final` if it is not tried again. @type {{title: string, text: string, final: boolean}|null} */
+    this.trouble = null;
+    // All that can be asked at once is, because on a phone each round trip takes half a second.
+    this.whenWorded = loadWords(o.lang, o.texts).then((words) => (this.words = words));
+    this.whenLoaded = this.#insist(() => this.usher.event(o.eventId, { signal: this.signal }));
+    /** Resolves with true once `event`, `holderId` and `room` are there, and with false if they cannot be had. */
+    this.whenOpen = this.#guard(() => this.#open());
+  }
+
+  /** @param {string} topic @param {Function} fn @param {AbortSignal} signal  ends the listening */
+  on(topic, fn, signal) {
+    const listeners = this.#listeners.get(topic) ?? new Set();
+    this.#listeners.set(topic, listeners.add(fn));
+    signal.addEventListener('abort', () => listeners.delete(fn));
+  }
+
+  /** @param {string} topic @param {unknown[]} values */
+  tell(topic, ...values) {
+    for (const fn of this.#listeners.get(topic) ?? []) fn(...values);
+  }
+
+  /** Loads the chart and follows the seats. @returns {Promise<boolean>} whether `chart`, `seats` and `checkout` are there */
+  openSale() {
+    return (this.#sale ??= this.#guard(() => this.#openSale()));
+  }
+
+  /** Returns what the browser does not store, for the visit that replaces this one. @returns {Progress|undefined} */
+  progress() {
+    const { checkout: c } = this;
+    return c ? { holderId: this.holderId, choice: c.choice.request(), booking: c.booked } : this.o.before;
+  }
+
+  /** Ends the connection and all timers. The buyer keeps holds and the place in the queue. */
+  close() {
+    this.#ending.abort();
+    this.live?.close();
+  }
+
+  async #open() {
+    const { usher, visitor, store, o, signal } = this;
+    const [event] = await Promise.all([this.whenLoaded, this.#insist(() => visitor.learn(usher, o.eventId)), this.whenWorded]);
+    const series = event.waiting_room?.scope === 'series' && event.series;
+    const others = series ? (await this.#insist(() => usher.events({ series, limit: 100 }, { signal }))).items : [];
+    signal.throwIfAborted();
+    this.event = event;
+    this.live = usher.live();
+    if (visitor.holderId) forgetOtherBuyer(store, o.base, visitor.holderId);
+    this.holderId = visitor.holderId || browserHolder(store);
+    this.#reportEvent();
+    this.room = event.waiting_room && visitor.mayBuy
+      ? new WaitingRoom({ ...this.#shared(), others, begins: visitor.state === 'free', returnUrl: o.returnUrl, openEvent: o.openEvent, onRefused: () => this.tell('waiting') })
+      : null;
+    this.roomStarted = this.room?.start();
+    return true;
+  }
+
+  async #openSale() {
+    const { usher, signal, o } = this;
+    const first = usher.seats(o.eventId, { format: 'packed', attempts: 1, signal }).catch(() => null); // here before a live connection can be
+    const { chart_id, chart_sha256 } = await this.whenLoaded;
+    this.chart = readChart(await this.#insist(() => usher.chart(chart_id, { sha256: chart_sha256, signal })));
+    if (!(await this.whenOpen)) return false;
+    signal.throwIfAborted();
+    this.seats = new Seats(this.chart);
+    const settings = new Settings({ usher, event: this.event, onChange: (before) => this.#eventChanged(before) });
+    this.checkout = new Checkout({ ...this.#shared(), chart: this.chart, seats: this.seats, session: browserStorage('sessionStorage'), admission: this.room, visitor: this.visitor, onDoubt: () => settings.ask() });
+    if (o.before?.holderId === this.holderId) this.checkout.resume(o.before.choice, o.before.booking);
+    const looked = () => document.visibilityState === 'visible' && this.checkout.isOpen(); // not the crowd in a queue
+    settings.follow(looked, signal);
+    document.addEventListener('visibilitychange', () => looked() && settings.ask(), { signal });
+    this.#followSeats(first);
+    this.#changed();
+    Promise.resolve(this.roomStarted).then(() => (signal.aborted ? undefined : this.checkout.restore())); // the request for a hold may need the admission
+    return true;
+  }
+
+  /** What the waiting room and the checkout both need. */
+  #shared() {
+    const { usher, live, event, words, holderId, store, clock, signal, o: { announce, report } } = this;
+    return { usher, live, event, words, holderId, store, clock, signal, announce, report, onChange: () => this.#changed() };
+  }
+
+  #changed() {
+    if (this.checkout && !this.signal.aborted) {
+      const { seat_ids, ...chosen } = this.checkout.choice.request();
+      const request = { event_id: this.o.eventId, ...(seat_ids && { seats: seat_ids.map((seat_id) => ({ seat_id })) }), ...chosen };
+      this.o.report('select', request, JSON.stringify(request));
+    }
+    this.tell('change');
+  }
+
+  /** @param {import('../usher.js').EventInfo} before */
+  #eventChanged(before) {
+    this.#reportEvent();
+    this.tell('event');
+    this.checkout.eventChanged(before);
+  }
+
+  #reportEvent() {
+    const { event } = this;
+    this.o.report('event', event, [event.epoch, event.settings_version, event.status].join());
+  }
+
+  #followSeats(first) {
+    const { usher, live, event, signal, chart, seats, checkout: { choosing } } = this;
+    const changed = (indexes, isFirst) => {
+      choosing.seatsChanged(indexes);
+      this.tell('seats', indexes, isFirst);
+    };
+    feed({
+      usher, live, event, signal, first,
+      onMap: (packed, version) => {
+        const isFirst = !seats.known;
+        const moved = seats.replace(new PackedMap(chart.n, packed.slice(0, Math.ceil(chart.n / 4))), version);
+        changed(isFirst ? Array.from(seats.state.keys()) : moved, isFirst);
+      },
+      onEpoch: () => later(this.o.renew, Math.random() * LOAD_ANEW, signal),
+      onDelta: (changes, version) => changed(seats.apply(changes, version), false),
+      onAreas: (left) => {
+        choosing.areasChanged(left);
+        this.tell('areas');
+      },
+      onDelayed: (delayed) => {
+        if (delayed === this.delayed) return;
+        this.delayed = delayed;
+        this.announce(this.words.text(delayed ? 'status.delayed_spoken' : 'status.current'));
+        this.tell('link');
+      },
+      onState: (link) => {
+        this.link = link;
+        this.tell('link');
+      },
+      onError: ({ code, message }) => seats.known || this.#troubled(new UsherError({ code, detail: message })),
+    });
+  }
+
+  /** Repeats a call for as long as another try can help, and says so meanwhile. @template T @param {() => Promise<T>} call @returns {Promise<T>} */
+  async #insist(call) {
+    for (;;) {
+      try {
+        const answer = await call();
+        if (!this.trouble?.final) this.#setTrouble(null);
+        return answer;
+      } catch (error) {
+        if (!error.retryable || this.signal.aborted) throw error;
+        await this.#troubled(error);
+        await new Promise((resolve) => later(resolve, ASK_AGAIN, this.signal));
+      }
+    }
+  }
+
+  /** Runs a step of loading, and shows why it failed. @param {() => Promise<boolean>} step */
+  async #guard(step) {
+    try {
+      return await step();
+    } catch (error) {
+      if (!this.signal.aborted) await this.#troubled(error);
+      return false;
+    }
+  }
+
+  async #troubled(error) {
+    const words = await this.whenWorded;
+    if (this.trouble?.final) return;
+    if (!(error instanceof UsherError)) {
+      reportError(error);
+      return this.#setTrouble({ title: words.text('load.failed'), text: words.text('failure.page'), final: true });
+    }
+    // To a script, a refusal by CORS looks like a network that is down.
+    if (error.code === 'network' && !this.trouble && this.o.base) console.warn(`usher: ${this.o.base} cannot be reached. If it runs, it needs --allowed-origin ${location.origin}`);
+    this.o.report('error', error);
+    return this.#setTrouble({ title: words.text(error.retryable ? 'load.no_answer' : 'load.failed'), text: words.explain(error), final: !error.retryable });
+  }
+
+  #setTrouble(trouble) {
+    this.trouble = trouble;
+    this.tell('link');
+  }
+}

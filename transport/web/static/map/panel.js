@@ -1,0 +1,209 @@
+import { h } from '../elements/dom.js';
+import { AreaList } from './arealist.js';
+import { Focus } from './focus.js';
+import { HeatLayer } from './heatlayer.js';
+import { HeatSwitch } from './heatswitch.js';
+import { legend } from './legend.js';
+import { SeatList } from './list.js';
+import { SeatMap } from './map.js';
+import { Status } from './status.js';
+import { Tooltip } from './tooltip.js';
+
+/** The width from which the list has room beside the map, and the key needs no folding, CSS pixels. map.css has the same. */
+const WIDE = 640;
+/** What a press on + or − changes the size by. */
+const ZOOM_STEP = 1.7;
+
+/** The inside of <usher-seat-map>: builds its parts, and connects them with each other and with the visit. */
+export class MapPanel {
+  /** @param {import('../elements/element.js').UsherElement} element @param {HTMLElement} frame @param {import('../elements/visit.js').Visit} visit @param {AbortSignal} signal */
+  constructor(element, frame, visit, signal) {
+    this.element = element;
+    this.frame = frame;
+    this.visit = visit;
+    this.words = visit.words;
+    this.signal = signal;
+    frame.append(this.#layOut());
+    visit.on('link', () => this.#showLink(), signal);
+    this.#showLink();
+    visit.openSale().then((open) => open && !signal.aborted && this.#open());
+  }
+
+  #layOut() {
+    const { words } = this;
+    const zoom = (id, label, sign, onclick) => h('button', { type: 'button', id, 'aria-label': words.text(label), onclick }, sign);
+    this.listButton = h('button.quiet', { type: 'button', 'data-key': 'list', 'aria-expanded': 'false', 'aria-controls': 'pane', onclick: () => this.#toggleList() }, words.text('list.button'));
+    this.key = h('details.legend', { id: 'legend' });
+    this.areaBox = h('div.areas', { id: 'areas', hidden: true });
+    this.listBox = h('div.list', { id: 'list', role: 'group', 'aria-label': words.text('list.title') });
+    this.pane = h('div.pane', { id: 'pane', hidden: true }, this.areaBox, this.listBox);
+    this.canvas = h('div.map', { id: 'map', tabIndex: 0, dir: 'ltr', role: 'application', 'aria-roledescription': words.text('map.title'), 'aria-label': words.text('map.label'), 'aria-describedby': 'map-help' });
+    this.heatBox = h('div.heat-box');
+    this.delayed = h('p.delayed', { id: 'delayed', hidden: true }, words.text('status.delayed'));
+    this.stage = h('div.stage', {},
+      this.canvas,
+      h('p.visually-hidden', { id: 'map-help' }, words.text('map.help')),
+      h('div.zoom', {},
+        zoom('zoom-in', 'map.zoom_in', '+', () => this.map.zoom(ZOOM_STEP)),
+        zoom('zoom-out', 'map.zoom_out', '−', () => this.map.zoom(1 / ZOOM_STEP)),
+        zoom('zoom-all', 'map.show_all', h('span.corners'), () => this.map.showAll())),
+      this.heatBox,
+      this.delayed);
+    this.statusBox = h('div.status', { id: 'status' });
+    this.controls = [h('div.tools', {}, this.listButton, this.key), this.pane, this.stage];
+    this.curtain = h('div.curtain', { id: 'curtain' });
+    return h('section.hall', { 'aria-label': words.text('map.title') }, ...this.controls, this.statusBox, this.curtain);
+  }
+
+  #open() {
+    const { visit, words, signal } = this;
+    const { chart, seats, checkout, live, event } = visit;
+    const toggle = (i) => checkout.choosing.toggle(i);
+    this.focus = new Focus({ chart, send: (at) => visit.signal.aborted || live.focus(event.event_id, at) });
+    this.heat = new HeatLayer(chart);
+    this.map = new SeatMap(this.canvas, chart, seats, { onSeat: toggle, onArea: (k) => checkout.choosing.addPlaces(k, 1), onHover: (target) => this.#point(target) }, this.heat, words);
+    Object.assign(this.canvas, { seatMap: this.map }); // for tests and measurements
+    this.list = new SeatList(this.listBox, chart, seats, { toggle, focus: (i) => this.#focusSeat(i), show: (s) => this.#showSection(s), price: (i) => checkout.priceOf(i) }, words);
+    this.areas = new AreaList(this.areaBox, chart, checkout);
+    this.tooltip = new Tooltip(this.stage, chart, seats, checkout, this.focus);
+    this.status = new Status(this.statusBox, seats, words, signal);
+    legend(this.key, chart, event, words);
+
+    visit.on('change', () => this.#paint(), signal);
+    visit.on('seats', (indexes, first) => this.#seatsChanged(indexes, first), signal);
+    visit.on('areas', () => this.#areasChanged(), signal);
+    visit.on('event', () => this.#eventChanged(), signal);
+    visit.on('show', (i) => this.#showSeat(i), signal);
+    this.element.looks.addEventListener('change', () => this.map.dress(), { signal });
+    this.#followWidth();
+    this.#connectHeat();
+    this.#showList(chart.areas.length > 0 && (this.wide || chart.n === 0)); // places are counted in the list
+    this.#paint();
+    this.#showLink();
+  }
+
+  #followWidth() {
+    const fit = () => {
+      const wide = this.frame.clientWidth >= WIDE;
+      if (wide !== this.wide) this.key.open = wide;
+      this.wide = wide;
+    };
+    const observer = new ResizeObserver(fit);
+    observer.observe(this.frame);
+    this.signal.addEventListener('abort', () => observer.disconnect());
+    fit();
+  }
+
+  /** The heat is subscribed to only while it is shown. */
+  #connectHeat() {
+    const { visit, words, map, focus, signal } = this;
+    let watch = null;
+    const onHeat = (news) => {
+      map.warm(this.heat.update(news));
+      toggle.show(news.viewers);
+      focus.told(news.focus);
+      this.tooltip.refresh();
+      if (focus.sent.seat >= 0) this.list.describe(focus.sent.seat, words.look(news.focus));
+    };
+    const toggle = new HeatSwitch(this.heatBox, {
+      words,
+      store: visit.store,
+      onSwitch: (on) => {
+        map.showHeat(on);
+        watch?.close();
+        watch = on ? visit.live.watchEvent(visit.event.event_id, { heat: true, onHeat }) : null;
+        if (!on) focus.told(null);
+      },
+    });
+    // A buyer who has turned to another tab does not count as a viewer.
+    document.addEventListener('visibilitychange', () => focus.away(document.visibilityState === 'hidden'), { signal });
+    signal.addEventListener('abort', () => {
+      watch?.close();
+      focus.away(true);
+    });
+    toggle.restore();
+  }
+
+  // ---- what the buyer does
+
+  #toggleList() {
+    this.#showList(this.pane.hidden);
+    // Not by a finger, because the keyboard would cover the list.
+    if (!this.pane.hidden && this.areaBox.hidden && this.listButton.matches(':focus-visible')) this.listBox.querySelector('input').focus();
+  }
+
+  #showList(open) {
+    this.pane.hidden = !open;
+    this.listButton.ariaExpanded = String(open);
+  }
+
+  #showSection(s) {
+    if (!this.wide) {
+      this.#showList(false);
+      this.canvas.focus();
+    }
+    this.map.showSection(s);
+  }
+
+  #showSeat(i) {
+    if (!this.wide) this.#showList(false);
+    this.map.showSeat(i);
+    this.stage.scrollIntoView({ block: 'nearest' });
+  }
+
+  #point(target) {
+    this.tooltip.show(target);
+    this.focus.hover(target);
+  }
+
+  #focusSeat(i) {
+    this.focus.hover(i < 0 ? null : { seat: i, section: this.visit.chart.section[i] });
+    this.map.point(i);
+    if (i >= 0) this.map.showSeat(i);
+  }
+
+  // ---- what the visit tells
+
+  #paint() {
+    const { checkout, event, visitor, chart } = this.visit;
+    const marks = checkout.marks();
+    this.map.mark(marks);
+    this.list.mark(marks);
+    this.areas.render();
+    this.areaBox.hidden = !checkout.isOpen() || event.status === 'cancelled' || !visitor.mayBuy || chart.areas.length === 0;
+    this.tooltip.refresh();
+    this.focus.chose(checkout.choice.selection);
+  }
+
+  /** @param {number[]} indexes @param {boolean} first  whether these are the first states that the page has */
+  #seatsChanged(indexes, first) {
+    this.map.patch(indexes);
+    if (!first) this.map.flash(indexes.filter((i) => !this.visit.checkout.isOwn(i)));
+    this.list.update(indexes);
+    this.tooltip.refresh();
+    this.status.show();
+    if (first) this.#showLink();
+  }
+
+  #areasChanged() {
+    this.areas.render();
+    this.map.areas();
+  }
+
+  #eventChanged() {
+    legend(this.key, this.visit.chart, this.visit.event, this.words);
+    this.list.update([...this.list.buttons.keys()]);
+  }
+
+  /** Shows the state of the connection, and a curtain until there are seats. */
+  #showLink() {
+    const { link, delayed, trouble, seats } = this.visit;
+    const ready = Boolean(this.map && seats.known);
+    Object.assign(this.element.dataset, { state: ready ? 'ready' : trouble?.final ? 'failed' : 'loading', live: link });
+    this.status?.set(link);
+    this.delayed.hidden = !delayed;
+    this.curtain.hidden = ready;
+    for (const part of this.controls) part.inert = !ready;
+    if (!ready) this.curtain.replaceChildren(h('strong', {}, trouble?.title ?? this.words.text('load.loading')), h('span', {}, trouble?.text));
+  }
+}

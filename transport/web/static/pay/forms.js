@@ -1,0 +1,77 @@
+import { h } from '../elements/dom.js';
+import { StripeForm } from './stripe.js';
+
+/** @typedef {import('../../types/elements').Pay} Pay */
+/** @typedef {import('../../types/elements').Payment} Payment */
+/** @typedef {import('../usher.js').Hold} Hold */
+
+/**
+ * The part of the checkout in which a buyer says how to pay.
+ *
+ * @typedef {object} PayForm
+ * @property {HTMLElement} element
+ * @property {(hold: Hold) => Payment|void|Promise<Payment|void>} collect  is called when Book is pressed. It returns nothing if the shop has booked
+ *   the hold. The buyer reads the message of an Error that it throws
+ * @property {(hold: Hold|null) => void} [show]  is called at each change, with the hold that can be paid
+ * @property {(next: NonNullable<import('../usher.js').HoldPayment['next']>) => Promise<unknown>} [next]  lets the buyer do what the provider asks for
+ */
+
+/** How long the sandbox's slow card takes, milliseconds. */
+const SLOW_CARD = 12_000;
+
+/**
+ * Returns a text that differs when an element needs another form.
+ *
+ * @param {import('../elements.js').UsherCheckout} element
+ */
+export function payFormName(element) {
+  return element.pay ? 'own' : `${methodOf(element)} ${element.stripeKey}`;
+}
+
+const methodOf = (element) => element.payment.trim().toLowerCase() || (element.stripeKey ? 'stripe' : 'sandbox');
+
+/** @param {import('../elements.js').UsherCheckout} element @param {import('../texts/words.js').Words} words @returns {PayForm} */
+export function payForm(element, words) {
+  if (element.pay) return ownForm(element, words);
+  const method = methodOf(element);
+  if (method === 'sandbox') return sandboxForm(words);
+  if (method === 'stripe' && element.stripeKey.trim().startsWith('pk_')) return new StripeForm(element, words);
+  return brokenForm(words, method === 'stripe' ? 'payment="stripe" needs stripe-key with the publishable key, pk_…' : `payment="${element.payment}" is neither sandbox nor stripe. For a payment of your own, set the property pay`);
+}
+
+/** @returns {PayForm} */
+function sandboxForm(words) {
+  const select = h('select', { id: 'payment' }, ...['succeed', 'decline', 'late'].map((value) => h('option', { value }, words.text(`sandbox.card.${value}`))));
+  return {
+    element: h('div.pay', {}, h('label', { for: 'payment' }, words.text('sandbox.label')), select, h('small', {}, words.text('sandbox.hint'))),
+    collect: () => /** @type {Payment} */ ({ method: 'sandbox', ...(select.value !== 'succeed' && { outcome: select.value }), ...(select.value === 'late' && { delay_ms: SLOW_CARD }) }),
+  };
+}
+
+/** The shop's own form and function. @returns {PayForm} */
+function ownForm(element, words) {
+  return {
+    element: h('slot', { name: 'payment' }),
+    async collect(hold) {
+      try {
+        return await element.pay(structuredClone(hold));
+      } catch (error) {
+        // Only a plain Error was written for buyers: not a TypeError of fetch, nor a SyntaxError of a broken answer.
+        if (error?.name === 'Error' && error.message) throw error;
+        reportError(error);
+        throw new Error(error?.name === 'UsherError' ? words.explain(error, true) : words.text('payment.unsure'), { cause: error });
+      }
+    },
+  };
+}
+
+/** Stands in for a form that the page has set up wrongly. @param {string} mistake  for the developer @returns {PayForm} */
+function brokenForm(words, mistake) {
+  console.error(`usher-checkout: ${mistake}`);
+  return {
+    element: h('div'),
+    collect() {
+      throw new Error(words.text('payment.unavailable'));
+    },
+  };
+}

@@ -1,0 +1,114 @@
+import { h } from '../elements/dom.js';
+
+/** Stripe allows its script to be loaded only from here. */
+const SCRIPT = 'https://js.stripe.com/v3/';
+
+/** What an amount is multiplied by where Stripe does not count in the minor units of ISO 4217. engine/payment/stripe/units.go does the same. */
+const UNITS = { ISK: 100, UGX: 100, MGA: 0.01 };
+
+/** Errors whose messages Stripe writes for buyers, in their language. */
+const FOR_BUYERS = ['card_error', 'validation_error'];
+
+/** @type {Promise<void>|undefined} */
+let loading;
+
+/** Returns Stripe's function: the page's own, or that of the script, which is loaded when it is first needed. */
+async function loadStripe() {
+  const page = /** @type {any} */ (globalThis);
+  if (page.Stripe) return page.Stripe;
+  loading ??= new Promise((resolve, reject) => {
+    const script = h('script', { src: SCRIPT, onload: () => resolve(), onerror: () => {
+      script.remove();
+      loading = undefined;
+      reject(new Error(`${SCRIPT} cannot be loaded`));
+    } });
+    document.head.append(script);
+  });
+  await loading;
+  return page.Stripe;
+}
+
+/**
+ * Stripe's Payment Element. The card goes from its frame to Stripe, and Usher gets a confirmation token. Stripe's script cannot work in a
+ * shadow root, so the form is a child of the element, and is shown in a slot.
+ */
+export class StripeForm {
+  /** @param {import('../elements.js').UsherCheckout} host @param {import('../texts/words.js').Words} words */
+  constructor(host, words) {
+    this.host = host;
+    this.words = words;
+    this.key = host.stripeKey.trim();
+    /** What Stripe's script returns for the key. @type {any} */
+    this.stripe = undefined;
+    this.trouble = h('p.notice.warn', { hidden: true }, words.text('payment.not_loaded'));
+    this.element = h('div', {}, this.trouble, h('slot', { name: 'stripe' }));
+    /** The form of one hold. @type {{holdId: string, place: HTMLElement, mounted?: Promise<void>, elements?: any, card?: any, failed?: boolean}|null} */
+    this.form = null;
+  }
+
+  /** @param {import('../usher.js').Hold|null} hold */
+  show(hold) {
+    const due = hold?.amount?.amount > 0 ? hold : null;
+    if (due?.hold_id === this.form?.holdId) return;
+    this.form?.card?.destroy();
+    this.form?.place.remove();
+    this.trouble.hidden = true;
+    this.form = due && { holdId: due.hold_id, place: this.host.appendChild(h('div', { slot: 'stripe' })) };
+    if (due) this.form.mounted = this.#mount(this.form, due.amount);
+  }
+
+  async #mount(form, { amount, currency }) {
+    const fail = (error) => {
+      console.error('usher-checkout: Stripe:', error?.message);
+      form.failed = true;
+      this.trouble.hidden = form !== this.form;
+    };
+    try {
+      const Stripe = await loadStripe();
+      if (form !== this.form) return;
+      this.stripe ??= Stripe(this.key, { locale: this.words.lang.split('-')[0] });
+      // The way of capturing and the types must be those of the payment that Usher makes.
+      form.elements = this.stripe.elements({
+        mode: 'payment', amount: Math.round(amount * (UNITS[currency] ?? 1)), currency: currency.toLowerCase(), captureMethod: 'manual', paymentMethodTypes: ['card'],
+        appearance: { theme: this.host.looks.dark ? 'night' : 'stripe' },
+      });
+      form.card = form.elements.create('payment');
+      form.card.on('loaderror', ({ error }) => fail(error));
+      form.card.mount(form.place);
+    } catch (error) {
+      fail(error);
+    }
+  }
+
+  /** @param {import('../usher.js').Hold} hold @returns {Promise<import('./forms.js').Payment>} */
+  async collect(hold) {
+    if (!(hold.amount?.amount > 0)) return { method: 'stripe', payment_method: 'pm_none' }; // Usher does not ask Stripe for what is free
+    if (this.form?.failed) this.show(null); // another try
+    this.show(hold);
+    const { form } = this;
+    if (!form.card) await form.mounted; // else no waiting: wallets open only directly upon a click
+    if (form.failed) throw new Error(this.words.text('payment.unavailable'));
+    await this.#answer(() => form.elements.submit());
+    const { confirmationToken } = await this.#answer(() => this.stripe.createConfirmationToken({ elements: form.elements }));
+    return { method: 'stripe', confirmation_token: confirmationToken.id };
+  }
+
+  /** Returns what Stripe answers, or throws an Error for the buyer. @param {() => Promise<any>} call */
+  async #answer(call) {
+    let answer;
+    try {
+      answer = await call();
+    } catch (error) {
+      answer = { error };
+    }
+    if (!answer.error) return answer;
+    if (FOR_BUYERS.includes(answer.error.type)) throw new Error(answer.error.message);
+    console.error('usher-checkout: Stripe:', answer.error.message);
+    throw new Error(this.words.text('payment.unavailable'));
+  }
+
+  /** Shows the bank's question. Its outcome comes from Usher. @param {{client_secret?: string}} next */
+  async next({ client_secret }) {
+    if (client_secret) await this.stripe?.handleNextAction({ clientSecret: client_secret });
+  }
+}

@@ -1,0 +1,42 @@
+import { h } from '../elements/dom.js';
+import { QueueJoin, invitationIn } from './queuejoin.js';
+import { QueueView } from './queueview.js';
+
+/**
+ * Builds the inside of <usher-queue>. It stays empty if the event has no waiting room. Why a visitor cannot join is said here only if no
+ * other element says it.
+ *
+ * @param {HTMLElement} element @param {HTMLElement} frame @param {import('../elements/visit.js').Visit} visit @param {AbortSignal} signal
+ */
+export async function queuePanel(element, frame, visit, signal) {
+  const { words } = visit;
+  const box = frame.appendChild(h('section.queue', { 'aria-labelledby': 'queue-title', id: 'queue' }));
+  const say = (message) => {
+    box.replaceChildren(...(message ? [h('h2', { id: 'queue-title' }, message.title), h('p.hint', {}, message.text)] : []));
+    if (message) element.dataset.queue = 'none';
+    else delete element.dataset.queue;
+  };
+  const showTrouble = () => visit.room || say(!visit.has('map') && !visit.has('checkout') && visit.trouble);
+  signal.addEventListener('abort', () => say(null));
+  visit.on('link', showTrouble, signal);
+  showTrouble();
+  if (!(await visit.whenOpen) || signal.aborted || !visit.event.waiting_room) return;
+
+  const { room, event, visitor, clock } = visit;
+  if (!room) return say(!visit.has('checkout') && { title: words.text(`sale.title.${visitor.state}`), text: words.text('queue.sign_in') });
+  const { tiers = {}, invited_only } = event.waiting_room;
+  const nights = room.nights.map((e) => ({ event_id: e.event_id, label: words.event(e) }));
+  const view = new QueueView(box, {
+    words, clock, signal, queue: room.queue, opensAt: event.onsale_at, announce: visit.announce, over: () => room.isOver(),
+    wish: new QueueJoin({ words, nights, tiers: Object.keys(tiers).sort(), eventId: event.event_id, invited: Boolean(invited_only), code: invitationIn(location.hash) }),
+    entrantsUrl: `${visit.usher.base}/v1/events/${encodeURIComponent(event.event_id)}/room/entrants`,
+  });
+  const render = () => {
+    element.dataset.queue = room.queue.state;
+    view.draw = room.draw;
+    view.render();
+  };
+  visit.on('change', render, signal);
+  visit.on('waiting', () => view.highlight(), signal);
+  render();
+}

@@ -1,0 +1,29 @@
+// The types of @usherhq/usher/react. docs/COMPONENTS.md describes the components.
+import type { ForwardRefExoticComponent, HTMLAttributes, RefAttributes } from 'react';
+import type { Details, UsherCheckout, UsherElement, UsherQueue, UsherSeatMap } from './elements.js';
+
+/** A handler gets the event's `detail`: `onHold` gets that of `usher-hold`. */
+export type Handlers = {
+  [Name in keyof Details as Name extends `usher-${infer What}` ? `on${Capitalize<What>}` : never]?: (detail: Details[Name]) => void;
+};
+
+export interface UsherProps extends Omit<HTMLAttributes<HTMLElement>, keyof Handlers>, Handlers, Partial<Pick<UsherElement, 'server' | 'token' | 'theme' | 'texts' | 'options'>> {
+  /** The `event_id`. */
+  event: string;
+}
+
+export interface SeatMapProps extends UsherProps {
+  /** The wheel and one finger always move the map, and never the page. */
+  greedy?: boolean;
+}
+
+export interface QueueProps extends UsherProps {
+  /** Where an admitted buyer is sent, if the event's `return_urls` allow it. */
+  returnUrl?: string;
+}
+
+export interface CheckoutProps extends UsherProps, Partial<Pick<UsherCheckout, 'payment' | 'stripeKey' | 'pay'>> {}
+
+export declare const SeatMap: ForwardRefExoticComponent<SeatMapProps & RefAttributes<UsherSeatMap>>;
+export declare const Queue: ForwardRefExoticComponent<QueueProps & RefAttributes<UsherQueue>>;
+export declare const Checkout: ForwardRefExoticComponent<CheckoutProps & RefAttributes<UsherCheckout>>;
