@@ -64,7 +64,7 @@ func TestBrowser(t *testing.T) {
 }
 
 func showsTheHouse(t *testing.T, p *browserPage) {
-	p.until(`document.body.dataset.live === 'live' && document.getElementById('curtain').hidden`)
+	p.until(`$('usher-seat-map').dataset.live === 'live' && $('#curtain').hidden`)
 	if n := evaluate[int](p, `seatMap.chart.n`); n != stadiumSeats {
 		t.Errorf("the map must show every seat of the stadium, but has %d seats", n)
 	}
@@ -74,7 +74,7 @@ func showsTheHouse(t *testing.T, p *browserPage) {
 	if got := p.text("h1"); !strings.Contains(got, "metalist") {
 		t.Errorf("the page must show the event of metalist, but its heading is %q", got)
 	}
-	if ink := evaluate[int](p, `(() => { const c = document.querySelector('.layer-ground');
+	if ink := evaluate[int](p, `(() => { const c = $('.layer-ground');
 		return c.getContext('2d').getImageData(0, 0, c.width, c.height).data.reduce((n, v, i) => n + (i % 4 === 3 && v > 0), 0) })()`); ink < 10_000 {
 		t.Errorf("the map is almost empty: only %d pixels are drawn", ink)
 	}
@@ -85,12 +85,12 @@ func holdsFromTheMap(t *testing.T, p *browserPage) {
 	first := p.seat("north-14", 3)
 	p.clickSeat(first)
 	p.clickSeat(first + 1)
-	p.until(`document.querySelectorAll('.chosen li').length === 2`)
+	p.until(`$$('.chosen li').length === 2`)
 	p.press("hold")
 	p.phase("held")
-	p.until(`/^[0-7]:[0-5]\d$/.test(document.querySelector('.timer')?.textContent)`)
+	p.until(`/^[0-7]:[0-5]\d$/.test($('.timer')?.textContent)`)
 	before := p.text(".timer")
-	p.until(fmt.Sprintf(`document.querySelector('.timer').textContent !== %q`, before))
+	p.until(fmt.Sprintf(`$('.timer').textContent !== %q`, before))
 	for i := range 2 {
 		p.awaitServerStatus(first+i, "held")
 	}
@@ -107,7 +107,7 @@ func followsOthers(t *testing.T, p *browserPage) {
 		}
 		version := p.rivalTakes(seats...)
 		since := time.Now()
-		p.until(fmt.Sprintf(`Number(document.body.dataset.version) >= %d`, version))
+		p.until(fmt.Sprintf(`seatMap.seats.version >= %d`, version))
 		took := time.Since(since)
 		p.matches(version)
 		if took <= pageFresh {
@@ -136,16 +136,18 @@ func booksTheHold(t *testing.T, p *browserPage) {
 
 func releasesFromTheList(t *testing.T, p *browserPage) {
 	i := p.seat("west-6", 0)
-	evaluate[bool](p, `document.getElementById('find').focus() ?? true`)
-	p.keys("west-6", kb.Tab, kb.Enter)
-	p.until(`document.querySelector('.section[open] .row') !== null`)
-	p.keys(kb.Tab, kb.Tab) // past the link that shows the section on the map
-	p.until(`document.activeElement.matches('.row > summary')`)
+	evaluate[bool](p, `$('[data-key=list]').focus() ?? true`)
 	p.keys(kb.Enter)
-	p.until(`document.querySelector('.row[open] .seat') !== null`)
+	p.until(`focused.id === 'find'`)
+	p.keys("west-6", kb.Tab, kb.Enter)
+	p.until(`$('.section[open] .row') !== null`)
+	p.keys(kb.Tab, kb.Tab) // past the link that shows the section on the map
+	p.until(`focused.matches('.row > summary')`)
+	p.keys(kb.Enter)
+	p.until(`$('.row[open] .seat') !== null`)
 	p.keys(kb.Tab, " ")
-	p.until(`document.querySelectorAll('.chosen li').length === 1`)
-	if !evaluate[bool](p, fmt.Sprintf(`seatMap.marks.marked.get(%d) === 'selected' && document.activeElement.getAttribute('aria-pressed') === 'true'`, i)) {
+	p.until(`$$('.chosen li').length === 1`)
+	if !evaluate[bool](p, fmt.Sprintf(`seatMap.marks.marked.get(%d) === 'selected' && focused.getAttribute('aria-pressed') === 'true'`, i)) {
 		t.Error("the first seat of the list is not the one that is chosen on the map")
 	}
 	p.press("hold")
@@ -161,11 +163,11 @@ func losesASeat(t *testing.T, p *browserPage) {
 	first := p.seat("north-14", 5)
 	p.clickSeat(first)
 	p.clickSeat(first + 1)
-	p.until(`document.querySelectorAll('.chosen li').length === 2`)
+	p.until(`$$('.chosen li').length === 2`)
 	lost := p.id(first + 1)
 	p.before(func() { p.rivalTakes(lost) })
 	p.press("hold")
-	p.until(`document.querySelectorAll('.lost li').length === 1`)
+	p.until(`$$('.lost li').length === 1`)
 	p.phase("choosing")
 	if state := evaluate[string](p, fmt.Sprintf(`seatMap.marks.marked.get(%d) ?? ''`, first+1)); state != "lost" {
 		t.Errorf("on the map the lost seat is %q", state)
@@ -173,7 +175,7 @@ func losesASeat(t *testing.T, p *browserPage) {
 	if got := p.text(".notice.warn"); got == "" {
 		t.Error("nothing is said about it")
 	}
-	if evaluate[int](p, `document.querySelectorAll('.offers button').length`) == 0 {
+	if evaluate[int](p, `$$('.offers button').length`) == 0 {
 		t.Error("nothing is offered instead")
 	}
 	p.awaitServerStatus(first, "available") // a claim gets all its seats or none
@@ -181,14 +183,14 @@ func losesASeat(t *testing.T, p *browserPage) {
 
 func reloadsDuringAHold(t *testing.T, p *browserPage) {
 	p.press("offer-0")
-	p.until(`document.querySelectorAll('.chosen li').length === 2`)
+	p.until(`$$('.chosen li').length === 2`)
 	p.press("hold")
 	p.phase("held")
 	hold := evaluate[string](p, heldSeats)
 	if err := chromedp.Do(p.ctx, chromedp.Reload()); err != nil {
 		t.Fatal(err)
 	}
-	p.until(`document.body.dataset.live === 'live'`)
+	p.until(`$('usher-seat-map').dataset.live === 'live'`)
 	p.phase("held")
 	if got := evaluate[string](p, heldSeats); got != hold {
 		t.Errorf("after the reload %s are held, before it %s", got, hold)
@@ -300,12 +302,15 @@ func (p *browserPage) navigate(path string) {
 }
 
 // listen records the browser's warnings and errors, from before the first page on. It also
-// gives the map of each page the name seatMap.
+// gives each page seatMap, its map; $ and $$, which search the shadow roots too; and focused, the element with the focus.
 func (p *browserPage) listen() {
 	p.t.Helper()
 	const script = `window.violations = [];
 		addEventListener('securitypolicyviolation', (e) => violations.push(e.violatedDirective + ' ' + e.blockedURI));
-		Object.defineProperty(window, 'seatMap', { get: () => document.getElementById('map').seatMap });`
+		window.$$ = (selector) => [document, ...[...document.querySelectorAll('*')].map((e) => e.shadowRoot)].flatMap((root) => [...root?.querySelectorAll(selector) ?? []]);
+		window.$ = (selector) => $$(selector)[0] ?? null;
+		Object.defineProperty(window, 'focused', { get: () => document.activeElement.shadowRoot?.activeElement ?? document.activeElement });
+		Object.defineProperty(window, 'seatMap', { get: () => $('#map').seatMap });`
 	if _, err := chromedp.Call(p.ctx, cdppage.AddScriptToEvaluateOnNewDocument, cdppage.AddScriptToEvaluateOnNewDocumentParams{Source: script}); err != nil {
 		p.t.Fatalf("the browser: %v", err)
 	}
@@ -358,7 +363,7 @@ func (p *browserPage) until(condition string) {
 			return
 		}
 		if time.Now().After(end) {
-			said := evaluate[string](p, `document.body.innerText.slice(0, 600)`)
+			said := evaluate[string](p, `[document.body, ...$$('.frame').reverse()].map((e) => e.innerText.slice(0, 600)).join('\n')`)
 			p.t.Fatalf("in %v it never came to %s; the page says:\n%s", pagePatience, condition, said)
 		}
 	}
@@ -366,12 +371,12 @@ func (p *browserPage) until(condition string) {
 
 func (p *browserPage) phase(want string) {
 	p.t.Helper()
-	p.until(fmt.Sprintf(`document.getElementById('basket').dataset.phase === %q && document.getElementById('basket').ariaBusy === 'false'`, want))
+	p.until(fmt.Sprintf(`$('#basket').dataset.phase === %q && $('#basket').ariaBusy === 'false'`, want))
 }
 
 func (p *browserPage) text(selector string) string {
 	p.t.Helper()
-	return evaluate[string](p, fmt.Sprintf(`document.querySelector(%q)?.textContent.trim() ?? ''`, selector))
+	return evaluate[string](p, fmt.Sprintf(`$(%q)?.textContent.trim() ?? ''`, selector))
 }
 
 func (p *browserPage) keys(all ...string) {
@@ -414,7 +419,7 @@ func (p *browserPage) pressSlowly(key string, meanwhile func()) {
 // button returns the position of one of the basket's buttons, once it is enabled.
 func (p *browserPage) button(key string) [2]float64 {
 	p.t.Helper()
-	button := fmt.Sprintf(`document.querySelector('#basket [data-key=%q]:enabled')`, key)
+	button := fmt.Sprintf(`$('#basket [data-key=%q]:enabled')`, key)
 	p.until(button + ` !== null`)
 	return evaluate[[2]float64](p, fmt.Sprintf(`(() => { const b = %s; b.scrollIntoView({ block: 'nearest' });
 		const r = b.getBoundingClientRect(); return [r.x + r.width / 2, r.y + r.height / 2] })()`, button))
@@ -431,7 +436,7 @@ func (p *browserPage) extendElsewhere() {
 		p.t.Fatal(err)
 	}
 	p.s.must("POST", "/v1/reservations/"+hold.ID+"/extend", "application/json", fmt.Appendf(nil, `{"fencing_token":%d,"ttl_seconds":3000}`, hold.Token), http.StatusOK)
-	p.until(`/^(50:00|49:\d\d)$/.test(document.querySelector('.timer').textContent)`)
+	p.until(`/^(50:00|49:\d\d)$/.test($('.timer').textContent)`)
 }
 
 // seat returns the index of the first seat in a section's n-th row.
@@ -486,7 +491,7 @@ func (p *browserPage) matches(version uint64) {
 	if err != nil || res.StatusCode != http.StatusOK {
 		p.t.Fatalf("the packed map: %d %v", res.StatusCode, err)
 	}
-	p.until(fmt.Sprintf(`Number(document.body.dataset.version) >= %s`, res.Header.Get("Usher-Version")))
+	p.until(fmt.Sprintf(`seatMap.seats.version >= %s`, res.Header.Get("Usher-Version")))
 	packed := evaluate[string](p, `(() => { const s = seatMap.seats.state, out = new Uint8Array(Math.ceil(s.length / 4));
 		for (let i = 0; i < s.length; i++) out[i >> 2] |= s[i] << (2 * (i & 3));
 		let text = ''; for (const b of out) text += String.fromCharCode(b); return btoa(text) })()`)

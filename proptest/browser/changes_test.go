@@ -24,7 +24,7 @@ func TestBrowserFollowsAnEventsLife(t *testing.T) {
 	const event = "/v1/events/club:2030-05-01:20:00"
 	p := newPage(t, browser, s)
 	p.navigate("/?event=club:2030-05-01:20:00")
-	p.until(`document.body.dataset.live === 'live' && document.getElementById('curtain').hidden`)
+	p.until(`$('usher-seat-map').dataset.live === 'live' && $('#curtain').hidden`)
 	says := func(selector string, parts ...string) {
 		t.Helper()
 		for _, part := range parts {
@@ -38,21 +38,21 @@ func TestBrowserFollowsAnEventsLife(t *testing.T) {
 	says("#basket", "Your choice: 3 seats", "Total before fees", "120.00")
 	p.press("hold")
 	p.phase("held")
-	evaluate[bool](p, `(document.getElementById('payment').value = 'decline') && document.getElementById('payment').dispatchEvent(new Event('change'))`)
+	evaluate[bool](p, `($('#payment').value = 'decline') && $('#payment').dispatchEvent(new Event('change'))`)
 	p.press("book")
-	p.until(`document.querySelector('#basket .notice').textContent.includes('still held')`)
+	p.until(`$('#basket .notice').textContent.includes('still held')`)
 	p.phase("held")
 
 	send("PATCH", event, `{"event_date":"2030-06-01","prices":{"Table":{"amount":9900}}}`, http.StatusOK)
 	evaluate[bool](p, `document.dispatchEvent(new Event('visibilitychange'))`)
-	p.until(`document.getElementById('event-when').textContent.includes('moved from')`)
+	p.until(`$('#event-when').textContent.includes('moved from')`)
 	says("#basket", "Prices have changed", "40.00", "service", "126.00")
 	says(`[data-key="book"]`, "126.00")
 	says("#legend", "99.00")
 	p.shot("postponed")
 
 	send("POST", event+"/cancel", `{"reason":"The singer is ill"}`, http.StatusAccepted)
-	p.until(`document.getElementById('basket-title').textContent === 'This event is cancelled'`)
+	p.until(`$('#basket-title').textContent === 'This event is cancelled'`)
 	says("#basket", "The singer is ill.")
 	says("#event-when", "cancelled")
 	p.shot("cancelled")

@@ -27,7 +27,7 @@ func TestBrowserCheckout(t *testing.T) {
 	s := openStadium(t, engine.Config{Payments: map[string]payment.Provider{"sandbox": bank}, PaymentGrace: 2 * time.Second, Clock: bank.clock})
 	s.sellEarlierNight()
 	p := openPage(t, path, s)
-	p.until(`document.body.dataset.live === 'live' && document.getElementById('curtain').hidden`)
+	p.until(`$('usher-seat-map').dataset.live === 'live' && $('#curtain').hidden`)
 	for _, step := range []struct {
 		name string
 		do   func(p *browserPage, b *slowProvider)
@@ -136,7 +136,7 @@ func (p *browserPage) holdTwo(row int) int {
 	first := p.seat("north-14", row)
 	p.clickSeat(first)
 	p.clickSeat(first + 1)
-	p.until(`document.querySelectorAll('.chosen li').length === 2`)
+	p.until(`$$('.chosen li').length === 2`)
 	p.press("hold")
 	p.phase("held")
 	return first
@@ -144,7 +144,7 @@ func (p *browserPage) holdTwo(row int) int {
 
 func (p *browserPage) notice(want string) {
 	p.t.Helper()
-	p.until(fmt.Sprintf(`document.querySelector('#basket .notice')?.textContent.includes(%q)`, want))
+	p.until(fmt.Sprintf(`$('#basket .notice')?.textContent.includes(%q)`, want))
 }
 
 func paysSlowlyAndIsDeclined(p *browserPage, b *slowProvider) {
@@ -152,13 +152,13 @@ func paysSlowlyAndIsDeclined(p *browserPage, b *slowProvider) {
 	p.shot("checkout-held")
 	p.press("book")
 	p.phase("paying")
-	p.until(`/^\d+:[0-5]\d$/.test(document.querySelector('.timer')?.textContent)`)
+	p.until(`/^\d+:[0-5]\d$/.test($('.timer')?.textContent)`)
 	p.notice("has not been confirmed yet")
 	p.shot("checkout-paying")
 	if err := chromedp.Do(p.ctx, chromedp.Reload()); err != nil {
 		p.t.Fatal(err)
 	}
-	p.until(`document.body.dataset.live === 'live'`)
+	p.until(`$('usher-seat-map').dataset.live === 'live'`)
 	p.phase("paying")
 	p.awaitServerStatus(first, "held")
 	b.setAnswer(answerDeclines)
@@ -171,7 +171,7 @@ func paysSlowlyAndIsDeclined(p *browserPage, b *slowProvider) {
 func failsToPay(p *browserPage, b *slowProvider) {
 	b.setAnswer(answerFails)
 	p.press("again") // the same seats
-	p.until(`document.querySelectorAll('.chosen li').length === 2`)
+	p.until(`$$('.chosen li').length === 2`)
 	p.press("hold")
 	p.phase("held")
 	p.press("book")
@@ -194,7 +194,7 @@ func paysTooLate(p *browserPage, b *slowProvider) {
 	b.setAnswer(answerPays)
 	p.phase("booked")
 	p.notice("came late")
-	p.until(`document.querySelectorAll('.numbers li code').length === 2 && document.querySelector('.total strong').textContent === '€90.00'`)
+	p.until(`$$('.numbers li code').length === 2 && $('.total strong').textContent === '€90.00'`)
 	p.shot("checkout-late-booked")
 	p.awaitServerStatus(first, "booked")
 }
@@ -203,13 +203,13 @@ func cancelsSomeThenAll(p *browserPage, _ *slowProvider) {
 	first := p.seat("north-14", 3)
 	id := p.text(".reference code")
 	p.press("cancel-" + id)
-	p.until(`document.activeElement.matches('.cancel-form input')`)
+	p.until(`focused.matches('.cancel-form input')`)
 	p.keys(" ") // the first seat
-	p.until(`document.querySelector('[data-key=cancel-now]').textContent === 'Cancel one seat, €45.00 back'`)
+	p.until(`$('[data-key=cancel-now]').textContent === 'Cancel one seat, €45.00 back'`)
 	p.shot("checkout-cancel")
 	p.keys(kb.Enter)
 	p.notice("€45.00")
-	p.until(`document.querySelectorAll('.chosen li').length === 1`)
+	p.until(`$$('.chosen li').length === 1`)
 	p.shot("checkout-cancelled")
 	p.awaitServerStatus(first, "available")
 	p.awaitServerStatus(first+1, "booked")

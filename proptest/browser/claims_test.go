@@ -38,28 +38,28 @@ func TestBrowserClaims(t *testing.T) {
 	chance.SkipSlow(t)
 	path := findBrowser(t)
 	p := openPage(t, path, openField(t))
-	p.until(`document.body.dataset.live === 'live' && document.getElementById('curtain').hidden`)
+	p.until(`$('usher-seat-map').dataset.live === 'live' && $('#curtain').hidden`)
 
-	p.until(`document.querySelector('.areas small').textContent === '5 left'`)
+	p.until(`$('.areas small').textContent === '5 left'`)
 	p.s.must("POST", "/v1/reservations", "application/json", fmt.Appendf(nil, `{"event_id":%q,"holder_id":"rival","areas":[{"area_id":"pit","quantity":2}]}`, p.s.event), 201)
-	p.until(`document.querySelector('.areas small').textContent === '3 left'`)
+	p.until(`$('.areas small').textContent === '3 left'`)
 	for range 3 {
 		p.clickOn(`.areas [aria-label^="One place more"]`)
 	}
-	p.until(`document.querySelector('.areas output').textContent === '3' && document.querySelector('.areas [aria-label^="One place more"]').disabled`)
+	p.until(`$('.areas output').textContent === '3' && $('.areas [aria-label^="One place more"]').disabled`)
 	p.shot("claims-area")
 	p.clickOn(`[data-key=hold]`)
 	p.phase("held")
-	p.until(`document.querySelector('#basket-title').textContent === 'Held for you: 3 places' && document.querySelector('.total strong').textContent.includes('75')`)
-	p.until(`document.querySelector('.areas small').textContent === 'sold out'`)
+	p.until(`$('#basket-title').textContent === 'Held for you: 3 places' && $('.total strong').textContent.includes('75')`)
+	p.until(`$('.areas small').textContent === 'sold out'`)
 	p.clickOn(`[data-key=book]`)
 	p.phase("booked")
-	p.until(`document.querySelector('.confirmation').textContent.includes('3 places')`)
+	p.until(`$('.confirmation').textContent.includes('3 places')`)
 	p.clickOn(`[data-key=more]`)
 
 	p.clickOn(`[data-key=best]`) // two, side by side
 	p.phase("held")
-	best := evaluate[[]int](p, `[...document.querySelectorAll('[data-key^=show-]')].map((b) => Number(b.dataset.key.slice(5)))`)
+	best := evaluate[[]int](p, `[...$$('[data-key^=show-]')].map((b) => Number(b.dataset.key.slice(5)))`)
 	if len(best) != 2 || best[1] != best[0]+1 {
 		t.Errorf("the best two seats must be neighbours, but are %v", best)
 	}
@@ -71,7 +71,7 @@ func TestBrowserClaims(t *testing.T) {
 	p.clickSeat(wanted)
 	p.clickOn(`[data-key=hold]`)
 	p.phase("held")
-	p.until(`/^You got A, row \d+: \d+ instead of A, row 3: 1\.$/.test(document.querySelector('.instead')?.textContent)`)
+	p.until(`/^You got A, row \d+: \d+ instead of A, row 3: 1\.$/.test($('.instead')?.textContent)`)
 	p.shot("claims-instead")
 
 	p.mu.Lock()

@@ -21,30 +21,30 @@ func TestBrowserHeat(t *testing.T) {
 	chance.SkipSlow(t)
 	path := findBrowser(t)
 	p := openPage(t, path, openStadium(t, engine.Config{}))
-	p.until(`document.body.dataset.live === 'live' && document.getElementById('curtain').hidden`)
+	p.until(`$('usher-seat-map').dataset.live === 'live' && $('#curtain').hidden`)
 	seat := p.seat("north-14", 3)
 	others := p.viewersLookAt(9, p.id(seat))
 	for i := range 30 {
 		p.rivalLoses(p.id(seat+2), i)
 	}
 	p.clickOn("#heat")
-	p.until(`document.querySelector('#heat').ariaPressed === 'true' && document.querySelector('.viewers').textContent.includes('9 looking')`)
+	p.until(`$('#heat').ariaPressed === 'true' && $('.viewers').textContent.includes('9 looking')`)
 	p.until(fmt.Sprintf(`seatMap.heat.classes[%d] === 2 && seatMap.heat.classes[%d] === 3`, seat, seat+2))
 	p.shot("heat-house")
 
 	at := p.point(seat)
 	p.moveTo(at)
-	p.until(`document.querySelector('.tip .contested')?.textContent === '10 people look at this seat, chance 10 %'`)
+	p.until(`$('.tip .contested')?.textContent === '10 people look at this seat, chance 10 %'`)
 	p.drawnAs(seat, `seatMap.look.theme.heat[1]`)
 	p.shot("heat-seats")
 	for _, c := range others[:8] {
 		_ = c.Close()
 	}
-	p.until(`/^2 people look at this seat, chance \d+ %$/.test(document.querySelector('.tip .contested')?.textContent)`)
+	p.until(`/^2 people look at this seat, chance \d+ %$/.test($('.tip .contested')?.textContent)`)
 	p.until(fmt.Sprintf(`seatMap.heat.classes[%d] === 1`, seat))
 
 	p.clickOn("#heat") // off: the seats have their old colours
-	p.until(`document.querySelector('#heat').ariaPressed === 'false'`)
+	p.until(`$('#heat').ariaPressed === 'false'`)
 	p.drawnAs(seat, `seatMap.look.categories[seatMap.chart.category[`+fmt.Sprint(seat)+`]]`)
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -84,7 +84,7 @@ func (p *browserPage) rivalLoses(seat string, i int) {
 
 func (p *browserPage) clickOn(selector string) {
 	p.t.Helper()
-	p.click(evaluate[[2]float64](p, fmt.Sprintf(`(() => { const r = document.querySelector(%q).getBoundingClientRect(); return [r.x + r.width / 2, r.y + r.height / 2] })()`, selector)))
+	p.click(evaluate[[2]float64](p, fmt.Sprintf(`(() => { const r = $(%q).getBoundingClientRect(); return [r.x + r.width / 2, r.y + r.height / 2] })()`, selector)))
 }
 
 // point returns the position of a seat on the page, once the map has stopped moving.
@@ -106,7 +106,7 @@ func (p *browserPage) moveTo(at [2]float64) {
 // drawnAs checks the colour in the middle of a seat.
 func (p *browserPage) drawnAs(i int, colour string) {
 	p.t.Helper()
-	p.until(fmt.Sprintf(`(() => { const at = seatMap.view.toScreen(seatMap.chart.x[%[1]d], seatMap.chart.y[%[1]d]), c = document.querySelector('.layer-seats');
+	p.until(fmt.Sprintf(`(() => { const at = seatMap.view.toScreen(seatMap.chart.x[%[1]d], seatMap.chart.y[%[1]d]), c = $('.layer-seats');
 		const [r, g, b] = c.getContext('2d').getImageData(Math.round(at.x * seatMap.dpr), Math.round(at.y * seatMap.dpr), 1, 1).data;
 		return (r << 16 | g << 8 | b) === %[2]s })()`, i, colour))
 }

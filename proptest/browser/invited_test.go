@@ -15,7 +15,7 @@ func TestBrowserInvitation(t *testing.T) {
 	path := findBrowser(t)
 	s := openFieldWith(t, engine.Config{})
 	q := &browserQueue{browserPage: openPage(t, path, s)}
-	q.until(`document.getElementById('curtain').hidden`)
+	q.until(`$('#curtain').hidden`)
 	a := s.must("POST", "/v1/events", "application/json", []byte(`{"venue_id":"field","event_date":"2030-03-01","chart_id":"field",`+
 		`"waiting_room":{"max_active":5,"new_per_minute":6000,"invited_only":true}}`), http.StatusCreated)
 	s.event = a["event_id"].(string)
@@ -23,18 +23,18 @@ func TestBrowserInvitation(t *testing.T) {
 	s.must("POST", "/v1/events/"+s.event+"/queue", "application/json", []byte(`{"holder_id":"bob","invitation":"BOB-2030"}`), http.StatusCreated)
 
 	q.goTo("?event=" + s.event + "#invitation=ada%202030")
-	q.until(`document.getElementById('queue-invitation')?.value === 'ada 2030'`)
+	q.until(`$('#queue-invitation')?.value === 'ada 2030'`)
 	for _, try := range []struct{ code, shot, says string }{
 		{"", "missing", "This queue is for invited people only"},
 		{"ADA-2031", "unknown", "This code is not on the list"},
 		{"bob 2030", "used", "Somebody else has used this invitation"},
 	} {
-		evaluate[string](q.browserPage, `document.getElementById('queue-invitation').value = `+"`"+try.code+"`")
+		evaluate[string](q.browserPage, `$('#queue-invitation').value = `+"`"+try.code+"`")
 		q.clickOn(`[data-key=join]`)
-		q.until(`document.querySelector('#queue .notice.warn')?.textContent.startsWith(` + "`" + try.says + "`)")
+		q.until(`$('#queue .notice.warn')?.textContent.startsWith(` + "`" + try.says + "`)")
 		q.shot("invitation-" + try.shot)
 	}
-	evaluate[string](q.browserPage, `document.getElementById('queue-invitation').value = 'ada 2030'`)
+	evaluate[string](q.browserPage, `$('#queue-invitation').value = 'ada 2030'`)
 	q.clickOn(`[data-key=join]`)
 	q.state("admitted")
 	q.shot("invitation-accepted")

@@ -55,7 +55,7 @@ func TestBrowserOnAPhone(t *testing.T) {
 		p.emulatePhone(slower)
 		start := time.Now()
 		p.navigate("/")
-		p.until(`document.getElementById('curtain').hidden`)
+		p.until(`$('#curtain').hidden`)
 		took := time.Since(start)
 		f.mu.Lock()
 		total := 0.0

@@ -26,7 +26,7 @@ func TestBrowserQueue(t *testing.T) {
 	clock := newPageClock()
 	s := openFieldWith(t, engine.Config{Clock: clock})
 	q := &browserQueue{browserPage: openPage(t, path, s)}
-	q.until(`document.getElementById('curtain').hidden`)
+	q.until(`$('#curtain').hidden`)
 	opens := clock.Wall().Add(9 * time.Minute)
 	a := s.must("POST", "/v1/events", "application/json", fmt.Appendf(nil, `{"venue_id":"field","event_date":"2030-03-01","chart_id":"field","onsale_at":%q,`+
 		`"waiting_room":{"max_active":1,"new_per_minute":6000,"tiers":{"gold":"1:1"}}}`, opens.Format(time.RFC3339Nano)), http.StatusCreated)
@@ -81,7 +81,7 @@ type browserQueue struct {
 // state waits until the panel shows a state.
 func (q *browserQueue) state(want string) {
 	q.t.Helper()
-	q.until(fmt.Sprintf(`document.getElementById('queue').dataset.state === %q && document.getElementById('queue').ariaBusy === 'false'`, want))
+	q.until(fmt.Sprintf(`$('#queue').dataset.state === %q && $('#queue').ariaBusy === 'false'`, want))
 }
 
 func (q *browserQueue) room(change string) {
@@ -106,12 +106,12 @@ func (q *browserQueue) leave(ticket string) {
 
 func (q *browserQueue) waitsInTheLobby() {
 	q.t.Helper()
-	q.until(fmt.Sprintf(`document.getElementById('event-name').textContent === %q`, q.s.event))
+	q.until(fmt.Sprintf(`$('#event-name').textContent === %q`, q.s.event))
 	q.state("none")
-	if !evaluate[bool](q.browserPage, `document.getElementById('basket').hidden && document.getElementById('queue-tier').options.length === 2`) {
+	if !evaluate[bool](q.browserPage, `$('#basket').hidden && $('#queue-tier').options.length === 2`) {
 		q.t.Error("before the buyer was admitted, the page must hide the basket and offer 2 tiers, but it does not")
 	}
-	q.until(`document.getElementById('curtain').hidden`)
+	q.until(`$('#curtain').hidden`)
 	q.shot("queue-outside")
 	q.clickOn(`[data-key=join]`)
 	q.state("lobby")
@@ -119,10 +119,10 @@ func (q *browserQueue) waitsInTheLobby() {
 		a := q.s.must("POST", "/v1/events/"+q.s.event+"/queue", "application/json", fmt.Appendf(nil, `{"holder_id":"rival-%d"}`, i), http.StatusCreated)
 		q.rivals = append(q.rivals, a["ticket"].(string))
 	}
-	q.until(fmt.Sprintf(`document.querySelector('.queue-facts').textContent.includes('%d people wait here')`, browserRivals+1))
-	q.until(`/^\d:\d\d$/.test(document.querySelector('#queue .timer').textContent)`)
+	q.until(fmt.Sprintf(`$('.queue-facts').textContent.includes('%d people wait here')`, browserRivals+1))
+	q.until(`/^\d:\d\d$/.test($('#queue .timer').textContent)`)
 	draw := q.s.must("GET", "/v1/events/"+q.s.event+"/room/draw", "", nil, http.StatusOK)
-	q.until(fmt.Sprintf(`document.querySelector('.proof code').textContent === %q`, draw["commitment"]))
+	q.until(fmt.Sprintf(`$('.proof code').textContent === %q`, draw["commitment"]))
 	q.shot("queue-lobby")
 	if got := q.place(); got["state"] != "lobby" {
 		q.t.Errorf("the buyer must still be in the lobby, but the server says %v: the test was too slow", got)
@@ -132,15 +132,15 @@ func (q *browserQueue) waitsInTheLobby() {
 func (q *browserQueue) isDrawn() {
 	q.t.Helper()
 	q.state("waiting")
-	q.until(`document.querySelector('.position strong').textContent !== ''`)
-	q.until(`document.querySelector('.notice.warn').textContent.includes('The doors stay shut for a moment.')`)
+	q.until(`$('.position strong').textContent !== ''`)
+	q.until(`$('.notice.warn').textContent.includes('The doors stay shut for a moment.')`)
 	if got, want := q.text(".position strong"), fmt.Sprint(q.place()["position"]); got != want {
 		q.t.Errorf("the page shows position %s, the server %s", got, want)
 	}
-	evaluate[bool](q.browserPage, `document.querySelector('.proof').open = true`)
-	q.until(`document.querySelector('.proof a') !== null && document.querySelector('.proof').textContent.includes('31 people')`)
+	evaluate[bool](q.browserPage, `$('.proof').open = true`)
+	q.until(`$('.proof a') !== null && $('.proof').textContent.includes('31 people')`)
 	q.shot("queue-paused")
-	q.until(`document.getElementById('polite').textContent.includes('paused')`)
+	q.until(`$('#polite').textContent.includes('paused')`)
 }
 
 // queuesAgain leaves the queue, and joins it again at the end of the line.
@@ -151,18 +151,18 @@ func (q *browserQueue) queuesAgain() {
 	q.state("none")
 	q.clickOn(`[data-key=join]`)
 	q.state("waiting")
-	q.until(fmt.Sprintf(`document.querySelector('.position strong').textContent === '%d'`, browserRivals+1))
+	q.until(fmt.Sprintf(`$('.position strong').textContent === '%d'`, browserRivals+1))
 	if err := chromedp.Do(q.ctx, chromedp.Reload()); err != nil { // the place is kept
 		q.t.Fatal(err)
 	}
-	q.until(fmt.Sprintf(`document.querySelector('.position strong').textContent === '%d'`, browserRivals+1))
+	q.until(fmt.Sprintf(`$('.position strong').textContent === '%d'`, browserRivals+1))
 }
 
 // comesNearer watches the position improve: one rival is admitted, and all others leave.
 func (q *browserQueue) comesNearer() {
 	q.t.Helper()
-	q.until(fmt.Sprintf(`document.querySelector('.position strong').textContent === '%d'`, browserRivals))
-	q.until(`!document.querySelector('#queue .notice.warn')`)
+	q.until(fmt.Sprintf(`$('.position strong').textContent === '%d'`, browserRivals))
+	q.until(`!$('#queue .notice.warn')`)
 	q.shot("queue-line")
 	first := ""
 	for _, ticket := range q.rivals {
@@ -173,8 +173,8 @@ func (q *browserQueue) comesNearer() {
 		q.leave(ticket)
 	}
 	q.rivals = []string{first}
-	q.until(`document.querySelector('.position strong').textContent === '1' && document.querySelector('.milestone').textContent === 'You are next.'`)
-	q.until(`document.querySelector('.queue-bar').value > 0.9`)
+	q.until(`$('.position strong').textContent === '1' && $('.milestone').textContent === 'You are next.'`)
+	q.until(`$('.queue-bar').value > 0.9`)
 	q.shot("queue-next")
 }
 
@@ -182,8 +182,8 @@ func (q *browserQueue) isAdmitted() {
 	q.t.Helper()
 	q.leave(q.rivals[0])
 	q.state("admitted")
-	q.until(`!document.getElementById('basket').hidden && document.querySelector('#queue .countdown').textContent.includes('left to shop')`)
-	q.until(`/^(10:00|9:\d\d)$/.test(document.querySelector('#queue .timer').textContent)`)
+	q.until(`!$('#basket').hidden && $('#queue .countdown').textContent.includes('left to shop')`)
+	q.until(`/^(10:00|9:\d\d)$/.test($('#queue .timer').textContent)`)
 	if got := q.place(); got["session_started"] != true {
 		q.t.Errorf("an admitted buyer who sees the shop must have started a session, but the server says %v", got)
 	}
@@ -218,13 +218,13 @@ func TestBrowserRedirect(t *testing.T) {
 	chance.SkipSlow(t)
 	path := findBrowser(t)
 	p := openPage(t, path, openField(t))
-	p.until(`document.getElementById('curtain').hidden`)
+	p.until(`$('#curtain').hidden`)
 	shop := evaluate[string](p, `location.origin + '/v1/events'`)
 	a := p.s.must("POST", "/v1/events", "application/json", fmt.Appendf(nil, `{"venue_id":"field","event_date":"2030-03-02","chart_id":"field",`+
 		`"waiting_room":{"max_active":1,"new_per_minute":6000,"return_urls":[%q]}}`, shop), http.StatusCreated)
 	p.s.event = a["event_id"].(string)
 	p.goTo("?event=" + p.s.event + "&return_url=" + url.QueryEscape(shop+"?limit=2"))
-	p.until(fmt.Sprintf(`document.getElementById('event-name').textContent === %q && document.querySelector('[data-key=join]')`, p.s.event))
+	p.until(fmt.Sprintf(`$('#event-name').textContent === %q && $('[data-key=join]')`, p.s.event))
 	p.clickOn(`[data-key=join]`)
 	p.awaitAddress(`location.pathname === '/v1/events' && new URLSearchParams(location.search).get('limit') === '2'`)
 	token := evaluate[string](p, `new URLSearchParams(location.search).get('usher_token')`)

@@ -96,21 +96,21 @@ func TestShopOfAnotherOrigin(t *testing.T) {
 	p := newPage(t, path, s, chromedp.Flag("ignore-certificate-errors-spki-list", base64.StdEncoding.EncodeToString(sum[:])))
 	p.url = shop.URL
 	p.navigate("/")
-	p.until(`document.getElementById('said').textContent === '39616 seats are free'`)
-	evaluate[bool](p, `document.querySelector('button').click() ?? true`)
-	p.until(`document.getElementById('said').textContent.startsWith('ada has ')`)
+	p.until(`$('#said').textContent === '39616 seats are free'`)
+	evaluate[bool](p, `$('button').click() ?? true`)
+	p.until(`$('#said').textContent.startsWith('ada has ')`)
 	p.shot("shop")
 
 	// Usher's own page sells nothing to those whom no shop has sent.
 	p.url = usher
 	p.navigate("/")
-	p.until(`document.body.dataset.live === 'live' && document.getElementById('curtain').hidden`)
+	p.until(`$('usher-seat-map').dataset.live === 'live' && $('#curtain').hidden`)
 	if got := p.text("#basket"); !strings.Contains(got, "Tickets are sold in the shop") || strings.Contains(got, "Best available") {
 		t.Errorf("without a token the basket says %q", got)
 	}
 	p.shot("shop-guest")
 	p.navigate("/?event=" + s.event + "#token=" + token("bob", 40*time.Second))
-	p.until(`document.body.dataset.live === 'live' && document.getElementById('curtain').hidden`)
+	p.until(`$('usher-seat-map').dataset.live === 'live' && $('#curtain').hidden`)
 	if got := evaluate[string](p, `location.hash`); got != "" {
 		t.Errorf("the address still has %q", got)
 	}
@@ -128,8 +128,8 @@ func TestShopOfAnotherOrigin(t *testing.T) {
 			p.phase("choosing")
 		}
 	}
-	p.until(`document.querySelector('.notice')?.textContent.includes('Your seats stay yours')`) // the token has ended
-	if got := evaluate[int](p, `document.querySelectorAll('#basket .actions button').length`); got != 0 {
+	p.until(`$('.notice')?.textContent.includes('Your seats stay yours')`) // the token has ended
+	if got := evaluate[int](p, `$$('#basket .actions button').length`); got != 0 {
 		t.Errorf("%d buttons are left that the server would refuse", got)
 	}
 	p.shot("shop-ended")
