@@ -54,6 +54,10 @@ func (c *serveCmd) Run(ctx context.Context, t *term.Term) error {
 	if err := c.PaymentFlags.Fill(&cfg, secrets); err != nil {
 		return err
 	}
+	page, err := c.Page()
+	if err != nil {
+		return err
+	}
 	certificates, err := c.Certificates(c.Data, log)
 	if err != nil {
 		return err
@@ -74,7 +78,7 @@ func (c *serveCmd) Run(ctx context.Context, t *term.Term) error {
 	if err != nil {
 		return err
 	}
-	s.NoCalls, s.ReadURL = c.NoCalls, originOf(c.ReadURL)
+	s.Page, s.NoCalls, s.ReadURL = page, c.NoCalls, originOf(c.ReadURL)
 	for _, given := range c.AllowedOrigin {
 		s.Origins = append(s.Origins, originOf(given))
 	}

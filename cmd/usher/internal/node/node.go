@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/http"
 	"net/netip"
 	"strings"
 	"sync"
@@ -32,10 +33,11 @@ type Node struct {
 	API               net.Listener // a faster one for the API alone; nil: none; closed likewise
 	Operators         net.Listener // nil: none; closed likewise
 	monitor           *monitor
-	Origins           []string // whose pages may call the API, besides the server's own
-	ReadURL           string   // where browsers reach API; "" if they come directly
-	NoCalls           bool     // as in transport.Config
-	TrustCallers      bool     // as in transport.Config, like the next one
+	Page              http.Handler // for buyers; nil: one on which they pay in the sandbox
+	Origins           []string     // whose pages may call the API, besides the server's own
+	ReadURL           string       // where browsers reach API; "" if they come directly
+	NoCalls           bool         // as in transport.Config
+	TrustCallers      bool         // as in transport.Config, like the next one
 	ClosedWithoutKeys bool
 	Limits            transport.CallerLimits
 	People            transport.PeopleCheck
@@ -88,8 +90,11 @@ func (n *Node) Open(ctx context.Context, cfg engine.Config) error {
 		n.closeListeners()
 		return errors.Join(err, n.monitor.close())
 	}
+	if n.Page == nil {
+		n.Page = web.Handler()
+	}
 	n.server, err = transport.New(transport.Config{
-		Engine: transport.View(n.Engine), Page: web.Handler(), Logger: n.Log, AllowedOrigins: n.Origins, ReadURL: n.ReadURL, NoCalls: n.NoCalls,
+		Engine: transport.View(n.Engine), Page: n.Page, Logger: n.Log, AllowedOrigins: n.Origins, ReadURL: n.ReadURL, NoCalls: n.NoCalls,
 		TLS: n.tls(), TrustedProxies: n.TrustedProxies, TrustCallers: n.TrustCallers, ClosedWithoutKeys: n.ClosedWithoutKeys, Checkup: n.Checkup,
 		Limits: transport.Limits{Callers: n.Limits}, People: n.People, Registerer: n.Registry, Gatherer: n.Registry,
 	})

@@ -3,6 +3,7 @@ package settings
 import (
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/signed"
 	"github.com/usherhq/usher/engine/payment/stripe"
+	"github.com/usherhq/usher/transport/web"
 )
 
 const (
@@ -28,6 +30,7 @@ type PaymentFlags struct {
 	Payments                  []string      `placeholder:"NAME" help:"Payment methods, separated by commas: sandbox (takes no money), external (the shop takes it), stripe. Default: sandbox. If you name others, name sandbox too to keep it."`
 	PaymentGrace              time.Duration `default:"30s" placeholder:"D" help:"How long a hold is kept after its end while its payment is in progress (30s), at most 1h; 0: not at all."`
 	StripeKeyFile             string        `placeholder:"FILE" help:"File with Stripe's secret key, sk_… or rk_…. It is read again when it changes, like all files of secrets."`
+	StripePublishableKey      string        `placeholder:"KEY" help:"Stripe's publishable key, pk_…. With it, buyers pay by card on Usher's own page; without, in the sandbox."`
 	StripeWebhookSecretFile   string        `placeholder:"FILE" help:"File with Stripe's signing secret for the endpoint /v1/webhooks/stripe, whsec_…. Two lines while the secret is being replaced."`
 	StripeRate                int           `placeholder:"N" help:"How many requests a second all nodes together send to Stripe, at most 10000. Give the same number on every node. Default: 80, or 20 with a test key."`
 	StripeURL                 string        `name:"stripe-url" hidden:"" help:"Address of Stripe's API; for tests."`
@@ -57,6 +60,18 @@ func (f *PaymentFlags) Fill(cfg *engine.Config, secrets *Secrets) (err error) {
 	return err
 }
 
+// Page returns the page for buyers, which takes cards if Stripe's publishable key is given.
+func (f *PaymentFlags) Page() (http.Handler, error) {
+	if f.StripePublishableKey == "" {
+		return web.Handler(), nil
+	}
+	page, err := web.HandlerWithStripe(strings.TrimSpace(f.StripePublishableKey))
+	if err != nil {
+		return nil, fmt.Errorf("--stripe-publishable-key: %w", err)
+	}
+	return page, nil
+}
+
 // providers returns the payment methods. A flag for a method that is not in use is an error.
 func (f *PaymentFlags) providers(secrets *Secrets) (map[string]payment.Provider, error) {
 	names := f.Payments
@@ -70,6 +85,7 @@ func (f *PaymentFlags) providers(secrets *Secrets) (map[string]payment.Provider,
 	for _, of := range []struct{ flag, value, method string }{
 		{"--stripe-key-file", f.StripeKeyFile, methodStripe},
 		{"--stripe-webhook-secret-file", f.StripeWebhookSecretFile, methodStripe},
+		{"--stripe-publishable-key", f.StripePublishableKey, methodStripe},
 		{"--stripe-rate", rate, methodStripe},
 		{"--stripe-url", f.StripeURL, methodStripe},
 		{"--external-webhook-secret-file", f.ExternalWebhookSecretFile, methodExternal},
