@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { UsherError } from '../static/client/errors.js';
 import { STATES } from '../static/client/packed.js';
 import english from '../static/texts/en.js';
-import { Words, loadWords } from '../static/texts/words.js';
+import { Words, chooseLanguage, loadWords } from '../static/texts/words.js';
 import { apiCodes } from './codes.mjs';
 
 const LANGUAGES = ['en', 'de', 'fr', 'es', 'ar'];
@@ -169,6 +169,19 @@ test('a shop brings a language of its own, and what it leaves out is English', a
   assert.deepEqual([hebrew.lang, hebrew.dir, hebrew.count(2), hebrew.text('basket.total')], ['he-IL', 'rtl', 'שני מושבים', 'Total']);
   const russian = await loadWords('ru', { 'count.seats': { one: '{count} место', few: '{count} места', other: '{count} мест' } });
   assert.deepEqual([russian.dir, russian.count(21), russian.count(5), russian.count(0, 21)], ['ltr', '21 место', '5 мест', '21 places']);
+});
+
+test('a shop names its ticket types and fees, which alone makes no language', async () => {
+  const names = { 'type.child': 'Kind', 'fee.service': 'Gebühr' };
+  const words = await loadWords('de', names);
+  assert.deepEqual([words.name('type', 'child'), words.name('fee', 'service'), words.name('fee', 'child')], ['Kind', 'Gebühr', 'child']);
+  const hebrew = await loadWords('he', names);
+  assert.deepEqual([hebrew.lang, hebrew.dir, hebrew.name('type', 'child')], ['en', 'ltr', 'Kind']);
+  assert.deepEqual(warnings(), []);
+});
+
+test('of a browser’s languages, the first with texts is taken', () => {
+  assert.deepEqual([['it', 'fr-CH', 'en'], ['en-GB', 'de'], ['it', 'pl']].map(chooseLanguage), ['fr-CH', 'en-GB', 'it']);
 });
 
 test('sentences get the full stop that they lack', () => {

@@ -65,7 +65,7 @@ export default {
   'legend.restricted': 'Visibilité réduite',
 
   'list.button': 'Liste',
-  'list.title': 'Sections et rangs',
+  'list.title': 'Blocs et rangs',
   'list.find': 'Rechercher un bloc',
   'list.find_label': 'Rechercher un bloc par son nom',
   'list.none_found': 'Aucun bloc ne porte ce nom.',

@@ -259,7 +259,7 @@ export async function loadWords(lang, replaced = {}) {
   const load = CATALOGUES[locale.language];
   try {
     if (load) return new Words(String(locale), { ...(await load()).default, ...own });
-    if (locale.language === 'en' || Object.keys(own).length > 0) return new Words(String(locale), own);
+    if (locale.language === 'en' || Object.keys(own).some((key) => Object.hasOwn(ENGLISH, key))) return new Words(String(locale), own);
   } catch (error) {
     console.warn(`usher: the texts of "${locale.language}" cannot be loaded, so they are English: ${error.message}`);
   }
