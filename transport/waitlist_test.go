@@ -49,6 +49,9 @@ func TestWaitingList(t *testing.T) {
 	if ann.json["status"] != "offered" || ann.json["offer_expires_at"] != "2030-05-01T18:08:00Z" {
 		t.Fatalf("%s", ann.body)
 	}
+	if a := h.want(h.call("GET", "/v1/feed?news=true", ""), 200, ""); !strings.Contains(string(a.body), `"type":"waitlist.offered"`) {
+		t.Errorf("the feed with news: %s", a.body)
+	}
 	h.want(h.call("DELETE", resale+"?seat_id=A-1", "", "Usher-Holder: sue"), 409, "seats_unavailable")
 	h.want(h.call("DELETE", resale+"?seat_id=C-1", ""), 409, "not_for_resale")
 	h.want(h.call("DELETE", resale+"?seat_id=B-1&holder_id=sue", "", "Idempotency-Key: c"), 200, "")

@@ -16,6 +16,7 @@ tags:
     | `booking.uncollected` | the money could not be taken after all, and the booking is cancelled |
     | `booking.changed` | its [order](/docs/api/bookings#your-own-order) was corrected |
     | `booking.imported` | it came from [another system](/docs/api/bookings#import-bookings). Webhooks leave this out |
+    | `booking.resale` | tickets were [given back for resale](/docs/api/waiting-list#give-tickets-back), or taken back |
     | `booking.checked_in` | somebody came in with one of its [tickets](/docs/api/door), or that was undone; `checked_in_at` of the tickets says which |
 
     News that is not about one booking comes only to those who ask for it: with `?news=true`, or `--hook-news` for webhooks.
@@ -25,6 +26,7 @@ tags:
     | `event.changed` | the [event](/docs/api/events#event), whose settings were changed |
     | `event.cancelled` | the event; its bookings follow, one by one |
     | `event.ended` | the event, a day after it began |
+    | `waitlist.offered` | the [entry](/docs/api/waiting-list#waitlistentry) of a party that was offered seats |
 
     Payment providers report to Usher in a similar way: with [notices](#report-a-payment).
 paths:
@@ -76,7 +78,7 @@ paths:
                 next: AQEAAB7f
                 more: false
             application/x-ndjson:
-              schema: {oneOf: [{$ref: '#/components/schemas/FeedItem'}, {$ref: '#/components/schemas/NewsItem'}]}
+              schema: {oneOf: [{$ref: '#/components/schemas/FeedItem'}, {$ref: '#/components/schemas/NewsItem'}, {$ref: '#/components/schemas/OfferItem'}]}
       x-errors: [forbidden, not_acceptable, feed_reset]
   /v1/webhooks/{method}:
     post:
@@ -152,7 +154,7 @@ components:
       type: object
       required: [items, next, more]
       properties:
-        items: {type: array, items: {oneOf: [{$ref: '#/components/schemas/FeedItem'}, {$ref: '#/components/schemas/NewsItem'}]}}
+        items: {type: array, items: {oneOf: [{$ref: '#/components/schemas/FeedItem'}, {$ref: '#/components/schemas/NewsItem'}, {$ref: '#/components/schemas/OfferItem'}]}}
         next: {type: string, description: 'Where to go on: the next `after`. Store it together with the items. Do not take it apart.'}
         more: {type: boolean, description: 'There are more changes now, so do not wait.'}
     FeedItem:
@@ -160,7 +162,7 @@ components:
       required: [id, type, timestamp, data]
       properties:
         id: {type: string, description: 'Names the change, for everybody alike. Ids of one booking grow, compared byte by byte, until the server is restored from a backup.'}
-        type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.checked_in, booking.changed, booking.imported], description: '[What changed last](#feed-and-webhooks).'}
+        type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.checked_in, booking.changed, booking.imported, booking.resale], description: '[What changed last](#feed-and-webhooks).'}
         timestamp: {type: string, format: date-time, description: When it changed.}
         data: {$ref: '#/components/schemas/Booking', description: 'The booking as it stands now. One over several events is one item; its `items` have the parts.'}
     NewsItem:
@@ -172,14 +174,23 @@ components:
         type: {type: string, enum: [event.changed, event.cancelled, event.ended]}
         timestamp: {type: string, format: date-time}
         data: {$ref: '#/components/schemas/Event', description: The event as it stands now.}
+    OfferItem:
+      type: object
+      description: News that a party of a waiting list was offered seats, for readers who ask for news.
+      required: [id, type, timestamp, data]
+      properties:
+        id: {type: string}
+        type: {type: string, enum: [waitlist.offered]}
+        timestamp: {type: string, format: date-time}
+        data: {$ref: '#/components/schemas/WaitlistEntry', description: The party's entry as it stands now.}
     Message:
       type: object
       description: 'A [FeedItem](#feeditem) whose `id` is in the header.'
       required: [type, timestamp, data]
       properties:
-        type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.checked_in, booking.changed, booking.imported, event.changed, event.cancelled, event.ended], description: '[What changed last](#feed-and-webhooks).'}
+        type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.checked_in, booking.changed, booking.imported, booking.resale, event.changed, event.cancelled, event.ended, waitlist.offered], description: '[What changed last](#feed-and-webhooks).'}
         timestamp: {type: string, format: date-time, description: When it changed.}
-        data: {description: 'The booking, or for news the event, as it stands now.', oneOf: [{$ref: '#/components/schemas/Booking'}, {$ref: '#/components/schemas/Event'}]}
+        data: {description: 'The booking, or for news the event or the entry of a waiting list, as it stands now.', oneOf: [{$ref: '#/components/schemas/Booking'}, {$ref: '#/components/schemas/Event'}, {$ref: '#/components/schemas/WaitlistEntry'}]}
     NoticeResult:
       type: object
       required: [known, repeated]

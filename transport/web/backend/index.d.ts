@@ -80,9 +80,9 @@ export type Buyer = {
  * @param {string} secret  `whsec_…`, as in the server's `--hook-secret-file`. Of several lines any one will do
  * @param {Headers|Record<string, string|string[]|undefined>} headers  of the request
  * @param {string|Uint8Array|ArrayBuffer} body  as it came, not parsed
- * @returns {import('@usherhq/usher').Api['FeedItem'|'NewsItem']}
+ * @returns {import('@usherhq/usher').Api['FeedItem'|'NewsItem'|'OfferItem']}
  */
-export function verifyWebhook(secret: string, headers: Headers | Record<string, string | string[] | undefined>, body: string | Uint8Array | ArrayBuffer): import("@usherhq/usher").Api["FeedItem" | "NewsItem"];
+export function verifyWebhook(secret: string, headers: Headers | Record<string, string | string[] | undefined>, body: string | Uint8Array | ArrayBuffer): import("@usherhq/usher").Api["FeedItem" | "NewsItem" | "OfferItem"];
 
 type Query<Call extends keyof Operations> = NonNullable<Operations[Call]["parameters"]["query"]>;
 
@@ -285,6 +285,7 @@ export type NewInvitation = Api["NewInvitation"];
 export type NewKey = Api["NewKey"];
 export type NewsItem = Api["NewsItem"];
 export type NextStep = Api["NextStep"];
+export type OfferItem = Api["OfferItem"];
 export type OrderChange = Api["OrderChange"];
 export type PaymentRequest = Api["PaymentRequest"];
 export type Place = Api["Place"];

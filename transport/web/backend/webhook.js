@@ -12,7 +12,7 @@ const TOLERANCE = 300;
  * @param {string} secret  `whsec_…`, as in the server's `--hook-secret-file`. Of several lines any one will do
  * @param {Headers|Record<string, string|string[]|undefined>} headers  of the request
  * @param {string|Uint8Array|ArrayBuffer} body  as it came, not parsed
- * @returns {import('@usherhq/usher').Api['FeedItem'|'NewsItem']}
+ * @returns {import('@usherhq/usher').Api['FeedItem'|'NewsItem'|'OfferItem']}
  */
 export function verifyWebhook(secret, headers, body) {
   const keys = keysOf(secret);

@@ -1719,7 +1719,7 @@ export interface components {
 			at?: string;
 		};
 		FeedPage: {
-			items: (components["schemas"]["FeedItem"] | components["schemas"]["NewsItem"])[];
+			items: (components["schemas"]["FeedItem"] | components["schemas"]["NewsItem"] | components["schemas"]["OfferItem"])[];
 			/** Where to go on: the next `after`. Store it together with the items. Do not take it apart. */
 			next: string;
 			/** There are more changes now, so do not wait. */
@@ -1731,7 +1731,7 @@ export interface components {
 			/**
 			 * What changed last.
 			 */
-			type: "booking.created" | "booking.captured" | "booking.seats_cancelled" | "booking.moved" | "booking.cancelled" | "booking.refunded" | "booking.uncollected" | "booking.checked_in" | "booking.changed" | "booking.imported";
+			type: "booking.created" | "booking.captured" | "booking.seats_cancelled" | "booking.moved" | "booking.cancelled" | "booking.refunded" | "booking.uncollected" | "booking.checked_in" | "booking.changed" | "booking.imported" | "booking.resale";
 			/** When it changed. */
 			timestamp: string;
 			/** The booking as it stands now. One over several events is one item; its `items` have the parts. */
@@ -1745,16 +1745,24 @@ export interface components {
 			/** The event as it stands now. */
 			data: components["schemas"]["Event"];
 		};
+		/** News that a party of a waiting list was offered seats, for readers who ask for news. */
+		OfferItem: {
+			id: string;
+			type: "waitlist.offered";
+			timestamp: string;
+			/** The party's entry as it stands now. */
+			data: components["schemas"]["WaitlistEntry"];
+		};
 		/** A FeedItem whose `id` is in the header. */
 		Message: {
 			/**
 			 * What changed last.
 			 */
-			type: "booking.created" | "booking.captured" | "booking.seats_cancelled" | "booking.moved" | "booking.cancelled" | "booking.refunded" | "booking.uncollected" | "booking.checked_in" | "booking.changed" | "booking.imported" | "event.changed" | "event.cancelled" | "event.ended";
+			type: "booking.created" | "booking.captured" | "booking.seats_cancelled" | "booking.moved" | "booking.cancelled" | "booking.refunded" | "booking.uncollected" | "booking.checked_in" | "booking.changed" | "booking.imported" | "booking.resale" | "event.changed" | "event.cancelled" | "event.ended" | "waitlist.offered";
 			/** When it changed. */
 			timestamp: string;
-			/** The booking, or for news the event, as it stands now. */
-			data: components["schemas"]["Booking"] | components["schemas"]["Event"];
+			/** The booking, or for news the event or the entry of a waiting list, as it stands now. */
+			data: components["schemas"]["Booking"] | components["schemas"]["Event"] | components["schemas"]["WaitlistEntry"];
 		};
 		NoticeResult: {
 			/** The payment is one of this server's. */
