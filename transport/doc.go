@@ -12,7 +12,8 @@
 // Stop in this order: end the context of Serve and wait until it returns, or call [Server.Close]; then close the engine.
 // No goroutine is left.
 //
-// Package charts reads seat maps from files, and package web has the page.
+// Package charts reads seat maps from files, and package web has the page. Package client, a module of its own, calls a
+// server from another program.
 package transport
 
 // For developers of this package: it has the listeners and their routes (server, routes, apiport), the steps that every

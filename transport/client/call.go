@@ -1,0 +1,140 @@
+package client
+
+import (
+	"bytes"
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+)
+
+const keyHeader = "Idempotency-Key"
+
+// Option changes one call. Options are [IdempotencyKey], [Header], and the parameters of the call's query, such as [FeedParams].
+type Option interface {
+	apply(*call) error
+}
+
+// IdempotencyKey repeats the write that had this key, such as the number of your order. Without it each call gets a new key.
+func IdempotencyKey(key string) Option { return Header(keyHeader, key) }
+
+// Header adds a header, such as Admission-Token, Usher-Holder or Usher-Reason. The last two may be in any language.
+func Header(name, value string) Option { return header{http.CanonicalHeaderKey(name), value} }
+
+type header struct{ name, value string }
+
+func (h header) apply(k *call) error {
+	plain := isPrintable(h.value) && h.value == strings.TrimSpace(h.value) && !strings.HasPrefix(strings.ToUpper(h.value), "UTF-8'")
+	switch {
+	case h.name == keyHeader && !k.keyed:
+		return fmt.Errorf("usher: %s %s takes no idempotency key", k.method, k.path)
+	case !plain && (h.name == "Usher-Holder" || h.name == "Usher-Reason"):
+		h.value = "UTF-8''" + strings.ReplaceAll(url.QueryEscape(h.value), "+", "%20") // RFC 8187
+	case !isPrintable(h.value):
+		return fmt.Errorf("usher: the header %s must be printable ASCII", h.name)
+	}
+	k.header.Set(h.name, h.value)
+	return nil
+}
+
+func isPrintable(text string) bool {
+	return !strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r > '~' })
+}
+
+// call is one call of the API, with all its tries.
+type call struct {
+	method, path string
+	ids          []string // one for each {name} in path
+	keyed        bool     // it takes an Idempotency-Key
+	streamed     bool     // the caller reads the answer
+	body         any      // is sent as JSON, unless there is a fileType
+	file         []byte
+	fileType     string
+	query        url.Values
+	header       http.Header
+}
+
+// addQuery adds the fields of a struct that are set, under their names in JSON.
+func (k *call) addQuery(params any) error {
+	text, err := json.Marshal(params)
+	if err != nil {
+		return err
+	}
+	var fields map[string]any
+	d := json.NewDecoder(bytes.NewReader(text))
+	d.UseNumber()
+	if err := d.Decode(&fields); err != nil {
+		return err
+	}
+	for name, value := range fields {
+		inner, isMap := value.(map[string]any)
+		if !isMap {
+			k.query.Set(name, fmt.Sprint(value))
+		}
+		for key, each := range inner {
+			k.query.Set(name+"["+key+"]", fmt.Sprint(each))
+		}
+	}
+	return nil
+}
+
+// wait returns how long the call asks the server to wait for a change.
+func (k *call) wait() time.Duration {
+	seconds, _ := strconv.Atoi(k.query.Get("wait_seconds")) // 0 without it
+	return time.Duration(seconds) * time.Second
+}
+
+var placeholder = regexp.MustCompile(`\{\w+\}`)
+
+// request returns what each try sends.
+func (k *call) request(config Config, options []Option) (*http.Request, error) {
+	path := k.path
+	for _, id := range k.ids {
+		name := placeholder.FindString(path)
+		if id == "" || id == "." || id == ".." { // these would name another call
+			return nil, fmt.Errorf("usher: %s must be an id, not %q", strings.Trim(name, "{}"), id)
+		}
+		path = strings.Replace(path, name, url.PathEscape(id), 1)
+	}
+	if k.query == nil {
+		k.query = url.Values{}
+	}
+	k.header = http.Header{}
+	if !k.streamed {
+		k.header.Set("Accept", "application/json")
+	}
+	if config.Key != "" {
+		k.header.Set("Authorization", "Bearer "+config.Key)
+	}
+	if k.keyed {
+		k.header.Set(keyHeader, rand.Text())
+	}
+	body := k.file
+	if k.fileType != "" {
+		k.header.Set("Content-Type", k.fileType)
+	} else if k.body != nil {
+		var err error
+		if body, err = json.Marshal(k.body); err != nil {
+			return nil, fmt.Errorf("usher: %w", err)
+		}
+		k.header.Set("Content-Type", "application/json")
+	}
+	for _, option := range options {
+		if err := option.apply(k); err != nil {
+			return nil, err
+		}
+	}
+	request, err := http.NewRequest(k.method, config.Server+path, bytes.NewReader(body))
+	if err != nil {
+		return nil, fmt.Errorf("usher: %w", err)
+	}
+	request.URL.RawQuery = k.query.Encode()
+	maps.Copy(request.Header, k.header)
+	return request, nil
+}

@@ -1,0 +1,181 @@
+package client
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+)
+
+// Config says where the server is, and who calls it.
+type Config struct {
+	Server string // such as https://tickets.example.com
+	Key    string // the secret of a key. A server without keys needs none
+
+	Attempts int           // how often a call is tried, the first time included; 5 if 0
+	Timeout  time.Duration // for each try, on top of a call's WaitSeconds; 20 s if 0
+
+	Transport http.RoundTripper // http.DefaultTransport if nil
+}
+
+// Client makes the calls of the API. Many goroutines may use it at once.
+type Client struct {
+	config Config
+	http   *http.Client
+}
+
+// New returns a client. It does not call the server.
+func New(config Config) (*Client, error) {
+	config.Server, config.Key = strings.TrimRight(strings.TrimSpace(config.Server), "/"), strings.TrimSpace(config.Key)
+	if u, err := url.Parse(config.Server); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+		return nil, errors.New("usher: Server must be the address of the server, such as https://tickets.example.com")
+	}
+	if !isPrintable(config.Key) {
+		return nil, errors.New("usher: Key must be the secret of a key: one word, such as usk_…")
+	}
+	config.Attempts, config.Timeout = cmp.Or(config.Attempts, 5), cmp.Or(config.Timeout, 20*time.Second)
+	// Following a redirect would turn a POST into a GET.
+	stay := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+	return &Client{config, &http.Client{Transport: config.Transport, CheckRedirect: stay}}, nil
+}
+
+// Download reads an answer that is no JSON, or whose headers you need. An example of target is
+// "/v1/bookings?event_id=hall:2030-05-01&format=csv". The timeout ends when the answer begins. The caller closes the body.
+func (c *Client) Download(ctx context.Context, target string, options ...Option) (*http.Response, error) {
+	u, err := url.Parse(target)
+	if err != nil || !strings.HasPrefix(target, "/") {
+		return nil, fmt.Errorf("usher: %q is no path such as /v1/bookings", target)
+	}
+	query, err := url.ParseQuery(u.RawQuery)
+	if err != nil {
+		return nil, fmt.Errorf("usher: the query of %q: %w", target, err)
+	}
+	return download(ctx, c, call{method: http.MethodGet, path: u.EscapedPath(), query: query}, options)
+}
+
+func download(ctx context.Context, c *Client, k call, options []Option) (*http.Response, error) {
+	k.streamed = true
+	return c.send(ctx, &k, options)
+}
+
+func noAnswer(ctx context.Context, c *Client, k call, options []Option) error {
+	_, err := c.send(ctx, &k, options)
+	return err
+}
+
+func answer[T any](ctx context.Context, c *Client, k call, options []Option) (*T, error) {
+	response, err := c.send(ctx, &k, options)
+	if err != nil {
+		return nil, err
+	}
+	return decode[T](&k, response)
+}
+
+func doneOrPending[Done, Pending any](ctx context.Context, c *Client, k call, options []Option) (done *Done, pending *Pending, err error) {
+	response, err := c.send(ctx, &k, options)
+	switch {
+	case err != nil:
+	case response.StatusCode == http.StatusAccepted:
+		pending, err = decode[Pending](&k, response)
+	default:
+		done, err = decode[Done](&k, response)
+	}
+	return done, pending, err
+}
+
+func decode[T any](k *call, response *http.Response) (*T, error) {
+	v := new(T)
+	if err := json.NewDecoder(response.Body).Decode(v); err != nil {
+		problem := Problem{Code: "bad_answer", Status: response.StatusCode, Detail: "the answer is not that of Usher", Outcome: ProblemOutcomeUnknown}
+		return nil, (&Error{Problem: problem, Err: err}).of(k)
+	}
+	return v, nil
+}
+
+// longestWait is the longest Retry-After that the client waits for. After a longer one the caller gets the error.
+const longestWait = 30 * time.Second
+
+// send tries a call until it has an answer without an error, or another try cannot help.
+func (c *Client) send(ctx context.Context, k *call, options []Option) (*http.Response, error) {
+	request, err := k.request(c.config, options)
+	if err != nil {
+		return nil, err
+	}
+	inDoubt := false
+	for tries := 1; ; tries++ {
+		response, e := c.try(ctx, k, request)
+		if e == nil {
+			return response, nil
+		}
+		e = e.of(k)
+		// A try that was turned away at the door says nothing about an earlier one whose answer was lost.
+		if inDoubt && e.Outcome == ProblemOutcomeNotApplied && (e.Retryable || e.Status == http.StatusUnauthorized) {
+			e.Outcome = ProblemOutcomeUnknown
+		}
+		inDoubt = e.Outcome == ProblemOutcomeUnknown
+		safe := k.method == http.MethodGet || k.keyed || e.Outcome == ProblemOutcomeNotApplied
+		helps := e.Retryable || inDoubt && e.Status != http.StatusUnauthorized
+		buyerDecides := e.Code == "payment_failed" || e.Code == "payment_in_progress"
+		if !safe || !helps || buyerDecides || e.RetryAfter > longestWait || tries >= c.config.Attempts {
+			return nil, e
+		}
+		// At random, so that backends do not all come back at the same moment.
+		wait := max(e.RetryAfter, rand.N(125*time.Millisecond<<min(tries, 6)))
+		select {
+		case <-time.After(wait):
+		case <-ctx.Done():
+			e.Err = ctx.Err()
+			return nil, e
+		}
+	}
+}
+
+// try sends the request once. Unless the call is streamed, it reads all of the answer, so that one that breaks off counts as lost.
+func (c *Client) try(ctx context.Context, k *call, request *http.Request) (*http.Response, *Error) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	timer := time.AfterFunc(c.config.Timeout+k.wait(), func() { cancel(context.DeadlineExceeded) })
+	defer timer.Stop()
+
+	request = request.Clone(ctx)
+	request.Body, _ = request.GetBody() // cannot fail: the bytes are in memory
+	response, err := c.http.Do(request)
+	good := err == nil && (response.StatusCode/100 == 2 || k.streamed && response.StatusCode == http.StatusNotModified)
+	if good && k.streamed {
+		response.Body = closesContext{response.Body, cancel}
+		return response, nil
+	}
+	defer cancel(nil)
+	if err != nil {
+		return nil, noAnswerError(ctx, err)
+	}
+	defer response.Body.Close()
+	body, err := io.ReadAll(response.Body)
+	switch {
+	case !good:
+		return nil, errorOf(response, body, c.config.Server)
+	case err != nil:
+		return nil, noAnswerError(ctx, err)
+	}
+	whole := *response
+	whole.Body = io.NopCloser(bytes.NewReader(body))
+	return &whole, nil
+}
+
+// closesContext is a body that ends the context of its request when it is closed.
+type closesContext struct {
+	io.ReadCloser
+	cancel context.CancelCauseFunc
+}
+
+func (b closesContext) Close() error {
+	defer b.cancel(nil)
+	return b.ReadCloser.Close()
+}

@@ -1,0 +1,5 @@
+module github.com/usherhq/usher/transport/client
+
+go 1.24.0
+
+require github.com/oapi-codegen/nullable v1.2.0
