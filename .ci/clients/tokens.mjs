@@ -1,4 +1,4 @@
-// Signs tokens of buyers with the two usual JWT libraries, and sends good and bad ones. It makes keys, so it comes last.
+// Signs tokens of buyers with the two usual JWT libraries, and sends good and bad ones.
 import assert from 'node:assert/strict';
 import jsonwebtoken from 'jsonwebtoken';
 import { SignJWT } from 'jose';
@@ -13,9 +13,8 @@ async function ask(path, body, token) {
   return { status: answer.status, body: await answer.json() };
 }
 
-const { body: admin } = await ask('/v1/keys', { name: 'ops', role: 'admin' });
-const { body: key } = await ask('/v1/keys', { name: 'web-shop', role: 'shop' }, admin.secret);
-const { body: other } = await ask('/v1/keys', { name: 'other-shop', role: 'shop' }, admin.secret);
+const { body: key } = await ask('/v1/keys', { name: 'web-shop', role: 'shop' }, process.env.ADMIN_KEY);
+const { body: other } = await ask('/v1/keys', { name: 'other-shop', role: 'shop' }, process.env.ADMIN_KEY);
 
 const good = await new SignJWT({ venues: ['metalist'] }).setProtectedHeader({ alg: 'HS256', kid: key.key_id })
   .setSubject('eve').setExpirationTime('1h').sign(new TextEncoder().encode(key.signing_key));

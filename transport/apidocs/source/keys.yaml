@@ -28,7 +28,7 @@ tags:
     | `channels` | names of [channels](/docs/api/events#block-seats) whose seats the buyer may have without their key. Optional |
     | `origin` | the website whose pages alone may send the token, such as `https://shop.example`. Optional |
 
-    A token never allows more than its key, and ends with it.
+    A token never allows more than its key, and ends with it. The [clients for backends](/docs/CLIENTS) sign tokens in one call.
 paths:
   /v1/keys:
     get:

@@ -13,8 +13,8 @@ info:
 
     A running server shows this reference at `/docs`, where the examples can be changed and sent. They are about the event
     that [the first guide](/docs/guides/first-seat) puts on sale. There is a client [for
-    JavaScript](/docs/BROWSER#the-client). For most other languages one can be made from the description in [OpenAPI
-    3.1](/openapi.json).
+    browsers](/docs/BROWSER#the-client). [Clients for backends](/docs/CLIENTS), in TypeScript, Go and other languages, are made
+    from the description in [OpenAPI 3.1](/openapi.json).
 
     ## Conventions
 

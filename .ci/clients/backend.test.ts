@@ -1,0 +1,139 @@
+// Tests @usherhq/usher/backend, as it is packed, against a real server. tsc checks the package's types with this file.
+import assert from 'node:assert/strict';
+import { createHmac } from 'node:crypto';
+import { test } from 'node:test';
+import { UsherError as PageError } from '@usherhq/usher';
+import { Backend, UsherError, buyerToken, verifyWebhook, type Booking, type Buyer } from '@usherhq/usher/backend';
+
+const { USHER_SERVER: base = '', ADMIN_KEY: key } = process.env;
+const event_id = 'metalist:2030-05-01:19:30';
+const usher = new Backend({ base, key });
+
+let seats = 0;
+const wish = () => ({ event_id, seat_ids: [`west-1-5-${++seats}`], holder_id: `Åsa ${seats}` });
+
+/** Returns a client whose first answers are replaced after the server has given them, and the idempotency keys that it sends. */
+function unlucky(...instead: (() => Response)[]) {
+  const keys: (string | null)[] = [];
+  const client = new Backend({
+    base, key, attempts: 3,
+    async fetch(url, request) {
+      keys.push(new Headers(request?.headers).get('Idempotency-Key'));
+      const answer = await fetch(url, request);
+      return instead.shift()?.() ?? answer;
+    },
+  });
+  return { client, keys };
+}
+const lost = () => { throw new TypeError('fetch failed'); };
+const brokenOff = () => new Response(new ReadableStream({ start: (body) => body.error(new TypeError('terminated')) }), { status: 201 });
+const proxy = (status: number, headers = {}) => () => new Response('<html>', { status, headers });
+
+async function sold(): Promise<Booking> {
+  const { hold_id } = await usher.reserve(wish());
+  const paid = await usher.book({ hold_id, payment: { method: 'sandbox' } });
+  assert('booked_at' in paid);
+  return paid;
+}
+
+test('a refusal has its code and its fields, and is not tried again', async () => {
+  const wanted = wish();
+  await usher.reserve(wanted);
+  const { client, keys } = unlucky();
+  const error = await client.reserve({ ...wanted, holder_id: 'bob' }).catch((e) => e);
+  assert(error instanceof UsherError && error instanceof PageError);
+  assert.deepEqual([error.code, error.status, error.outcome, error.conflicts[0].seat_id, keys.length], ['seats_unavailable', 409, 'not_applied', wanted.seat_ids[0], 1]);
+  assert(error.help.startsWith(base));
+});
+
+test('a write whose answers are lost takes effect once', async () => {
+  for (const bad of [lost, brokenOff, proxy(502)]) {
+    const { client, keys } = unlucky(bad, bad);
+    const wanted = wish();
+    const hold = await client.reserve(wanted);
+    assert.deepEqual(keys, Array(3).fill(keys[0]));
+    assert.deepEqual((await usher.holds({ holder_id: wanted.holder_id })).items.map((h) => h.hold_id), [hold.hold_id]);
+  }
+});
+
+test('a write stays in doubt when later tries are turned away, and its key gets the answer', async () => {
+  const wanted = wish();
+  const error = await unlucky(lost, proxy(429), proxy(429)).client.reserve(wanted).catch((e) => e);
+  assert.deepEqual([error.code, error.outcome], ['http_429', 'unknown']);
+  assert.equal((await usher.reserve(wanted, { idempotencyKey: error.idempotencyKey })).status, 'held');
+});
+
+test('a write without an idempotency key is not repeated in doubt', async () => {
+  const { client, keys } = unlucky(lost);
+  await assert.rejects(client.createKey({ name: 'gate', role: 'door' }), { code: 'network', outcome: 'unknown' });
+  assert.deepEqual(keys, [null]);
+  assert.equal((await usher.batch({ calls: [{ call: 'GET /v1/caller' }] })).answers[0].status, 200);
+});
+
+test('waits end: by a long Retry-After, a signal, and the timeout', async () => {
+  await assert.rejects(unlucky(proxy(429, { 'Retry-After': '600' })).client.events(), { retryAfter: 600_000, outcome: null });
+  await assert.rejects(unlucky(proxy(429, { 'Retry-After': '20' })).client.events({ signal: AbortSignal.timeout(100) }), { name: 'TimeoutError' });
+  const silent: typeof fetch = (_, request) => new Promise((_, fail) => request?.signal?.addEventListener('abort', fail));
+  await assert.rejects(new Backend({ base, fetch: silent, timeout: 10, attempts: 1 }).events(), { code: 'timeout' });
+});
+
+test('ids, queries and headers arrive as they were given', async () => {
+  const { booking_id, holder_id } = await sold();
+  assert.equal((await usher.booking(booking_id, { headers: { 'Usher-Holder': holder_id } })).booking_id, booking_id);
+  await assert.rejects(usher.booking(booking_id, { holder_id: 'bob' }), { code: 'unknown_booking' });
+  await assert.rejects(usher.booking(booking_id, { holder_id: '' }), { code: 'bad_request', field: 'holder_id' });
+  await assert.rejects(usher.booking(`${booking_id}?`), { code: 'unknown_booking' });
+  await assert.rejects(usher.booking('..'), TypeError);
+  // @ts-expect-error the types know the parameters
+  await assert.rejects(usher.events({ event: event_id }), { code: 'bad_request', field: 'event' });
+  // @ts-expect-error and the fields
+  await assert.rejects(usher.reserve({ event_id, seat_ids: 'west-1-1-1' }), { code: 'bad_request' });
+
+  const nights = ['2030-06-01', '2030-06-02'];
+  for (const event_date of nights) await usher.createEvent({ chart_id: 'metalist', venue_id: 'node', event_date });
+  const stay = await usher.reserve({ holder_id: 'ada', items: nights.map((night) => ({ event_id: `node:${night}`, seat_ids: ['west-1-1-1'] })) });
+  const fencing_tokens = Object.fromEntries((stay.items ?? []).map((item) => [item.event_id, item.fencing_token]));
+  assert.equal(await usher.release(stay.hold_id, { fencing_tokens }), undefined);
+  const changed = await usher.changeEvent('node:2030-06-01', { fees: { service: { per: 'ticket', amount: { amount: 100, currency: 'EUR' } } } });
+  assert.equal(changed.fees?.service.amount?.amount, 100);
+});
+
+test('files go in and out', async () => {
+  const csv = 'section,row,number\nStühle,A,1\n';
+  for (const file of [csv, Buffer.from(csv)]) assert.equal((await usher.putChart('small', file, { dry_run: true })).seats, 1);
+  const { booking_id } = await sold();
+  assert.match(await (await usher.download('/v1/bookings', { event_id, format: 'csv' })).text(), new RegExp(`\n${booking_id},`));
+  const { items: [{ ticket }] } = await usher.tickets(booking_id);
+  assert.equal((await usher.ticketCode(ticket, { format: 'png' })).headers.get('Content-Type'), 'image/png');
+});
+
+test('the server reads all that a token says', async () => {
+  const shop = await usher.createKey({ name: 'node-shop', role: 'shop' });
+  const buyer = { holder_id: 'Åsa', events: [event_id], venues: ['metalist'], tier: 'fans' };
+  const asBuyer = (more: Partial<Buyer>) => new Backend({ base, key: buyerToken({ ...shop, signing_key: `${shop.signing_key}\r\n` }, { ...buyer, ...more }) });
+  const { holder_id, events, venues, tier, expires_at = '' } = await asBuyer({ seconds: 86_400 }).caller();
+  assert.deepEqual({ holder_id, events, venues, tier }, buyer);
+  assert(Math.abs(Date.parse(expires_at) - Date.now() - 86_400_000) < 60_000);
+  await assert.rejects(asBuyer({ origin: 'https://shop.example' }).caller({ headers: { Origin: base } }), /is for pages of https:..shop.example/);
+  assert.throws(() => asBuyer({ events: [], venues: undefined }), /events or venues/);
+  assert.throws(() => asBuyer({ seconds: 86_401 }), /seconds/);
+  assert.throws(() => buyerToken({ ...shop, signing_key: shop.secret }, buyer), /signing_key/);
+});
+
+test('a webhook is taken only with a fresh signature of the secret', () => {
+  const secret = (fill: string) => `whsec_${Buffer.alloc(32, fill).toString('base64')}`;
+  const body = '{"type":"booking.created","data":{"holder_id":"Åsa"}}';
+  const signed = (fills: string, age = 0) => {
+    const at = String(Math.floor(Date.now() / 1000) - age);
+    const signatures = [...fills].map((fill) => `v1,${createHmac('sha256', Buffer.alloc(32, fill)).update(`msg_1.${at}.${body}`).digest('base64')}`);
+    return { 'Webhook-Id': 'msg_1', 'Webhook-Timestamp': at, 'Webhook-Signature': signatures.join(' ') };
+  };
+  assert.equal(verifyWebhook(secret('a'), signed('ba'), body).id, 'msg_1');
+  assert.equal(verifyWebhook(`\uFEFF${secret('b')}\r\n${secret('a')}\r\n`, new Headers(signed('a')), new TextEncoder().encode(body)).type, 'booking.created');
+  for (const headers of [signed('b'), signed('a', 310), signed('a', -310), signed(''), { ...signed('a'), 'Webhook-Id': 'msg_2' }, {}]) {
+    assert.throws(() => verifyWebhook(secret('a'), headers, body), { code: 'bad_webhook' });
+  }
+  assert.throws(() => verifyWebhook(secret('a'), signed('a'), `${body} `), { code: 'bad_webhook' });
+  assert.throws(() => verifyWebhook(secret('a'), signed('a'), JSON.parse(body)), /Parsed JSON/);
+  assert.throws(() => verifyWebhook('', signed('a'), body), /secret must be/);
+});
