@@ -1940,6 +1940,9 @@ type PaymentRequest struct {
 	// Amount Of `external`: what was taken. It must then be what the seats cost, of all events together.
 	Amount *Money `json:"amount,omitempty"`
 
+	// ConfirmationToken Of `stripe`: the id that `stripe.createConfirmationToken` gave, `ctoken_…`. Give the elements `captureMethod: "manual"` and `paymentMethodTypes: ["card"]`.
+	ConfirmationToken string `json:"confirmation_token,omitzero"`
+
 	// DelayMs Of `sandbox`: how long that takes. Default: 12,000 for `late`, 3,000 for `pending`, else 0.
 	DelayMs *int64 `json:"delay_ms,omitempty"`
 
@@ -1949,7 +1952,7 @@ type PaymentRequest struct {
 	// Outcome Of `sandbox`: what is to go wrong. `decline` refuses the money, `timeout` never answers, `late` takes it at once and answers after the delay, `twice` is charged two times under one key, `pending` waits for the delay as if for the buyer, `capture_fail` cannot take what it reserved.
 	Outcome PaymentRequestOutcome `json:"outcome,omitzero"`
 
-	// PaymentMethod Of `stripe`, and needed: the id that Stripe.js gave, `pm_…`.
+	// PaymentMethod Of `stripe`: the id that Stripe.js gave, `pm_…`. Either this or the next is needed.
 	PaymentMethod string `json:"payment_method,omitzero"`
 
 	// Reference Of `external`, and needed: the shop's own name of the payment, in printable ASCII.
