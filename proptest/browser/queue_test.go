@@ -108,7 +108,7 @@ func (q *browserQueue) waitsInTheLobby() {
 	q.t.Helper()
 	q.until(fmt.Sprintf(`$('#event-name').textContent === %q`, q.s.event))
 	q.state("none")
-	if !evaluate[bool](q.browserPage, `$('#basket').hidden && $('#queue-tier').options.length === 2`) {
+	if !evaluate[bool](q.browserPage, `!$('#basket').checkVisibility() && $('#queue-tier').options.length === 2`) {
 		q.t.Error("before the buyer was admitted, the page must hide the basket and offer 2 tiers, but it does not")
 	}
 	q.until(`$('#curtain').hidden`)
@@ -182,7 +182,7 @@ func (q *browserQueue) isAdmitted() {
 	q.t.Helper()
 	q.leave(q.rivals[0])
 	q.state("admitted")
-	q.until(`!$('#basket').hidden && $('#queue .countdown').textContent.includes('left to shop')`)
+	q.until(`$('#basket').checkVisibility() && $('#queue .countdown').textContent.includes('left to shop')`)
 	q.until(`/^(10:00|9:\d\d)$/.test($('#queue .timer').textContent)`)
 	if got := q.place(); got["session_started"] != true {
 		q.t.Errorf("an admitted buyer who sees the shop must have started a session, but the server says %v", got)

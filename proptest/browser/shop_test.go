@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"github.com/chromedp/chromedp"
-	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
@@ -50,15 +49,7 @@ func TestShopOfAnotherOrigin(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	token := func(holder string, lasts time.Duration) string {
-		j := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{"sub": holder, "exp": time.Now().Add(lasts).Unix(), "venues": []string{"metalist"}})
-		j.Header["kid"] = key.KeyID
-		text, err := j.SignedString([]byte(key.SigningKey))
-		if err != nil {
-			t.Error(err)
-		}
-		return text
-	}
+	token := func(holder string, lasts time.Duration) string { return buyerToken(t, key, "metalist", holder, lasts) }
 
 	pair := httptest.NewTLSServer(http.NotFoundHandler()) // has a certificate for 127.0.0.1
 	pair.Close()
