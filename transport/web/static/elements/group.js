@@ -35,6 +35,7 @@ export class Group {
     this.madeWith = '';
     /** What the page has heard last, by the event's name. A new visit finds the same hold, and must not report it again. @type {Record<string, string>} */
     this.reported = { select: JSON.stringify({ event_id: eventId }) };
+    if (!/^(https?:\/\/|\/|$)/i.test(base)) console.error(`usher: server="${base}" must begin with https:// or http://`);
     this.pageLanguage = new MutationObserver(() => this.update());
     this.pageLanguage.observe(document.documentElement, { attributeFilter: ['lang'] });
   }
