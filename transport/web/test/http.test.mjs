@@ -31,6 +31,24 @@ test('a write carries one key through all its repetitions', async () => {
   assert.equal(calls[0].url, 'http://x/v1/reservations');
 });
 
+test('a write whose answer was lost stays unknown when later tries are turned away', async () => {
+  const busy = () => problem(429, { code: 'rate_limited', retryable: true, outcome: 'not_applied' });
+  const outcome = (...answers) => scripted(...answers).usher.reserve(ORDER, { attempts: 2 }).catch((error) => error.outcome);
+  assert.equal(await outcome(new TypeError('reset'), busy), 'unknown');
+  assert.equal(await outcome(new TypeError('reset'), problem(401, { code: 'unauthenticated', outcome: 'not_applied' })), 'unknown');
+  assert.equal(await outcome(new TypeError('reset'), problem(403, { code: 'check_required', outcome: 'not_applied' })), 'unknown');
+  assert.equal(await outcome(new TypeError('reset'), problem(409, { code: 'seats_unavailable', outcome: 'not_applied' })), 'not_applied'); // the answer to this key
+  assert.equal(await outcome(busy, busy), 'not_applied');
+});
+
+test('the option reads names where shared answers are read', async () => {
+  const urls = [];
+  const usher = new Usher({ base: 'http://x', reads: 'http://reads/', fetch: async (url) => (urls.push(url), json(200, {})) });
+  await usher.event('v:2030-01-01');
+  await usher.reserve(ORDER);
+  assert.deepEqual([usher.reads, ...urls], ['http://reads', 'http://reads/v1/events/v:2030-01-01', 'http://x/v1/reservations']);
+});
+
 test('two writes have two keys, and a given key is kept', async () => {
   const { calls, usher } = scripted(json(201, {}), json(201, {}), json(201, {}));
   await usher.reserve(ORDER);

@@ -20,6 +20,9 @@ import { Checks } from './solve.js';
 /** How many checks a call answers: a second one if the first proof was for another event, and a third if a service was out of reach. */
 const MAX_CHECKS = 3;
 
+/** Refusals that come before the server looks at the idempotency key, and that another try does not help against. */
+const UNHEARD = new Set(['unauthenticated', 'check_required']);
+
 /** How long the listener for the API alone may take to answer before the server itself is asked, milliseconds. */
 const READS_TIMEOUT = 5000;
 
@@ -64,6 +67,7 @@ export class Http {
     const attempts = call.attempts ?? this.o.attempts;
     let renewed = false;
     let checks = 0;
+    let lost = false; // whether a try may have been executed
     for (let attempt = 0; ; attempt++) {
       const token = call.shared ? '' : await this.#prove(request);
       Object.assign(request.headers, this.checks.headers(method, path));
@@ -72,6 +76,10 @@ export class Http {
       const elsewhere = call.shared && !calls ? this.#readsFor(request) : '';
       const error = await this.#attempt((elsewhere || this.o.base) + target, target, request, calls, isWrite, key, call.signal, elsewhere ? READS_TIMEOUT : this.o.timeout);
       if (error instanceof Response) return error;
+      const mayRepeat = call.again?.(error) ?? true;
+      // A try that is turned away at the door says nothing of an earlier one.
+      if (lost && ((error.retryable && mayRepeat) || UNHEARD.has(error.code))) error.outcome = 'unknown';
+      lost ||= error.outcome === 'unknown';
       if (error.code === 'unauthenticated' && !call.shared) {
         if (renewed || !(await this.o.token?.renew(token, error))) throw error;
         renewed = true;
@@ -87,7 +95,7 @@ export class Http {
         continue;
       }
       // A write whose outcome is unknown is retried too: with the same key the server returns the first answer.
-      const again = (error.retryable || (isWrite && error.outcome === 'unknown')) && (call.again?.(error) ?? true);
+      const again = (error.retryable || (error.outcome === 'unknown' && !UNHEARD.has(error.code))) && mayRepeat;
       if (!again || attempt + 1 >= attempts) throw error;
       await sleep(Math.max(error.retryAfter, jitter(attempt, this.o.backoff)), call.signal);
     }
