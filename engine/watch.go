@@ -1,0 +1,296 @@
+package engine
+
+import (
+	"context"
+	"encoding/hex"
+	"iter"
+	"maps"
+	"math"
+	"sync"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/watch"
+	"github.com/usherhq/usher/shard"
+)
+
+// Watcher follows the seats of one event on the local replica. It has no queue: a slow reader gets one
+// larger delta. It must not be used concurrently, except for Close.
+type Watcher struct {
+	e       *Engine
+	ref     *eventRef
+	at      uint64
+	changed *watch.One
+	closed  chan struct{}
+	once    sync.Once
+}
+
+// Watch follows an event's seats from a version on. With the zero Cursor, the first delta has every seat
+// that ever changed. The error for a cursor of another epoch is ErrEpochChanged. The caller must close the
+// watcher.
+func (e *Engine) Watch(ctx context.Context, eventID string, from Cursor) (*Watcher, error) {
+	ctx = orBackground(ctx)
+	if err := e.check(ctx); err != nil {
+		return nil, err
+	}
+	ref, err := e.catalogue.event(ctx, eventID)
+	if err != nil {
+		return nil, err
+	}
+	if from.Epoch != "" && from.Epoch != ref.epoch {
+		return nil, ErrEpochChanged
+	}
+	return e.watch(ref, from.Version), nil
+}
+
+func (e *Engine) watch(ref *eventRef, at uint64) *Watcher {
+	return &Watcher{e: e, ref: ref, at: at, changed: e.watchers.Follow(watch.Event{Group: ref.group, No: ref.no}), closed: make(chan struct{})}
+}
+
+// Next waits until the event has changed since the last delta, and returns the net change. It returns an
+// error if ctx ends, the watcher is closed (ErrClosed), or the engine ends. The error is ErrEpochChanged if the event
+// has moved to another chart: read its SeatMap, and watch it from there.
+func (w *Watcher) Next(ctx context.Context) (Delta, error) {
+	for {
+		now, err := w.e.cursor(w.ref)
+		if err != nil {
+			return Delta{}, err
+		}
+		if now.Epoch != w.ref.epoch {
+			return Delta{}, ErrEpochChanged
+		}
+		if now.Version > w.at {
+			c, err := w.e.changes(ctx, w.ref, []uint64{w.at})
+			if err == nil && c.Epoch != w.ref.epoch {
+				err = ErrEpochChanged
+			}
+			if err != nil {
+				return Delta{}, err
+			}
+			w.at = c.Version
+			return c.Deltas[0], nil
+		}
+		if err := w.wait(ctx); err != nil {
+			return Delta{}, err
+		}
+	}
+}
+
+// wait blocks until the event may have changed.
+func (w *Watcher) wait(ctx context.Context) error {
+	return w.e.awaitChange(ctx, w.changed.Signal, w.closed)
+}
+
+// awaitChange waits for the signal of a watcher. closed is closed with the watcher.
+func (e *Engine) awaitChange(ctx context.Context, signal, closed <-chan struct{}) error {
+	select {
+	case <-signal:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-closed:
+		return ErrClosed
+	case <-e.done:
+		return e.Err()
+	}
+}
+
+// Signal is for callers that read the event themselves. The channel gets one value for one or more changes
+// of seats or holds, and one when the engine is closed.
+func (w *Watcher) Signal() <-chan struct{} { return w.changed.Signal }
+
+// Close stops the watcher.
+func (w *Watcher) Close() {
+	w.once.Do(func() {
+		close(w.closed)
+		w.e.watchers.Drop(w.changed)
+	})
+}
+
+// EventDelta is the net change of one of the events that an AllWatcher follows.
+type EventDelta struct {
+	EventID string
+	Cursor  Cursor // after this change. Keep it by EventID for a later WatchAll
+	Delta
+	Chart *chart.Index // the event's chart; shared, read only
+}
+
+// SeatsByID yields the seat_id of each seat in Seats, with its status after the change.
+func (d *EventDelta) SeatsByID() iter.Seq2[string, SeatStatus] {
+	return func(yield func(string, SeatStatus) bool) {
+		for _, c := range d.Seats {
+			if !yield(d.Chart.ID(c.Seat), c.Status) {
+				return
+			}
+		}
+	}
+}
+
+// AreasByID yields the area_id of each area in Areas, with the number of its free places.
+func (d *EventDelta) AreasByID() iter.Seq2[string, int] {
+	return func(yield func(string, int) bool) {
+		for _, a := range d.Areas {
+			if !yield(d.Chart.Areas()[a.Index].AreaID, a.Free) {
+				return
+			}
+		}
+	}
+}
+
+// AllWatcher follows the seats of many events on the local replica. Like a Watcher it has no queue of changes:
+// a slow reader gets fewer and larger deltas. It must not be used concurrently, except for Close.
+type AllWatcher struct {
+	e       *Engine
+	filter  EventFilter
+	from    map[string]Cursor        // by event id; only of events that are not in at
+	at      map[watch.Event]uint64   // the version up to which the caller knows an event
+	epochs  map[watch.Event][16]byte // the epoch of that version
+	changed *watch.All
+	closed  chan struct{}
+	once    sync.Once
+}
+
+// notSelected is the version in AllWatcher.at of an event that the filter leaves out.
+const notSelected = math.MaxUint64
+
+// WatchAll follows the seats of all events that the filter selects, also of those created later. from has the
+// cursors up to which the caller knows the events, by event id: from EventDelta.Cursor, or from Cursors for the
+// present. The first delta of any other event has every seat that ever changed, and From 0. So has the first of
+// an event whose cursor is of another epoch: replace what you know of it. The caller must close the watcher.
+//
+// Errors: *InvalidError, for a filter with Limit, After or Status, too.
+func (e *Engine) WatchAll(ctx context.Context, filter EventFilter, from map[string]Cursor) (*AllWatcher, error) {
+	if err := e.check(ctx); err != nil {
+		return nil, err
+	}
+	if filter.Limit != 0 || filter.After != "" {
+		return nil, &InvalidError{"limit", "and after select a page, but a watcher has none"}
+	}
+	if filter.Status != "" {
+		return nil, &InvalidError{"status", "changes with time, and a watcher selects its events once"}
+	}
+	if err := filter.check(); err != nil {
+		return nil, err
+	}
+	if err := e.Ready(); err != nil {
+		return nil, err
+	}
+	return &AllWatcher{
+		e: e, filter: filter, from: maps.Clone(from), at: make(map[watch.Event]uint64), epochs: make(map[watch.Event][16]byte), closed: make(chan struct{}),
+		changed: e.watchers.FollowAll(e.replicas.Groups()-1, e.countEvents),
+	}, nil
+}
+
+// countEvents returns how many events a group has.
+func (e *Engine) countEvents(group int) (n uint32) {
+	_ = e.replicas.Reader(group).View(func(s *shard.State) { n = uint32(s.Events()) }) // a group that has halted has none to tell of
+	return n
+}
+
+// Next waits until one of the events has changed since its last delta, and returns its net change. The event that
+// has waited longest comes first. After an error no change is lost: call Next again. It returns an error if ctx
+// ends, the watcher is closed (ErrClosed), or the engine ends.
+func (w *AllWatcher) Next(ctx context.Context) (EventDelta, error) {
+	if err := w.e.check(ctx); err != nil {
+		return EventDelta{}, err
+	}
+	for {
+		ev, ok := w.changed.Take()
+		if !ok {
+			if err := w.e.awaitChange(ctx, w.changed.Signal, w.closed); err != nil {
+				return EventDelta{}, err
+			}
+			continue
+		}
+		d, err := w.read(ctx, ev)
+		if err != nil {
+			w.changed.Return(ev)
+			return EventDelta{}, err
+		}
+		if d != nil {
+			return *d, nil
+		}
+	}
+}
+
+// read returns what has changed in an event, or nil if the caller knows it or does not want it.
+func (w *AllWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, error) {
+	var version uint64
+	var epoch [16]byte
+	err := w.e.replicas.Reader(ev.Group).View(func(s *shard.State) { version, epoch = s.Facts(ev.No).Version, s.Facts(ev.No).Epoch })
+	at, known := w.at[ev]
+	moved := known && at != notSelected && epoch != w.epochs[ev] // to another chart
+	if err != nil || version <= at && !moved {
+		return nil, err
+	}
+	ref, err := w.e.catalogue.eventByNumber(ctx, ev.Group, ev.No)
+	if err != nil {
+		return nil, err
+	}
+	if moved {
+		at = 0
+	}
+	if !known {
+		if at = w.begin(ref); version <= at {
+			w.at[ev], w.epochs[ev] = at, epoch
+			return nil, nil
+		}
+	}
+	var c Changes
+	if ref, c, err = w.e.changesIn(ctx, ref, []uint64{at}); err != nil {
+		return nil, err
+	}
+	if !moved && known && ref.rawEpoch != w.epochs[ev] { // the event moved after the look at its epoch
+		if ref, c, err = w.e.changesIn(ctx, ref, []uint64{0}); err != nil {
+			return nil, err
+		}
+	}
+	w.at[ev], w.epochs[ev] = c.Version, ref.rawEpoch
+	return &EventDelta{EventID: ref.id, Cursor: Cursor{Epoch: ref.epoch, Version: c.Version}, Delta: c.Deltas[0], Chart: ref.chart.Shown()}, nil
+}
+
+// begin returns the version from which on an event is told.
+func (w *AllWatcher) begin(ref *eventRef) uint64 {
+	if !w.filter.selects(ref) {
+		return notSelected
+	}
+	c := w.from[ref.id]
+	if c.Epoch != "" && c.Epoch != ref.epoch {
+		return 0
+	}
+	return c.Version
+}
+
+// Close stops the watcher.
+func (w *AllWatcher) Close() {
+	w.once.Do(func() {
+		close(w.closed)
+		w.e.watchers.DropAll(w.changed)
+	})
+}
+
+// Cursors returns the cursors of all events at present, by event id. Give them to WatchAll to be told only of what
+// changes from now on.
+func (e *Engine) Cursors(ctx context.Context) (map[string]Cursor, error) {
+	if err := e.check(ctx); err != nil {
+		return nil, err
+	}
+	if err := e.Ready(); err != nil {
+		return nil, err
+	}
+	all := make(map[string]Cursor)
+	for group := 1; group < e.replicas.Groups(); group++ {
+		if err := e.replicas.AwaitFreshness(ctx, group); err != nil {
+			return nil, err
+		}
+		err := e.replicas.Reader(group).View(func(s *shard.State) {
+			for no := range s.Events() {
+				ev := s.Facts(uint32(no))
+				all[ev.ID] = Cursor{Epoch: hex.EncodeToString(ev.Epoch[:]), Version: ev.Version}
+			}
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
