@@ -35,7 +35,7 @@ package transport
 //	internal/answer    writes answers: JSON, cached, compressed, streamed
 //	internal/problem   the status and code of every error
 //	charts             importers of seat maps
-//	web                the page
+//	web                the page, the web components and the npm package
 //
 // Tests use the fake engine of internal/enginetest.
 //

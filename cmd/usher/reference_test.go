@@ -136,7 +136,7 @@ func TestManualNamesFlags(t *testing.T) {
 					}
 				}
 			}
-			if aloneFlag.MatchString(span) {
+			if aloneFlag.MatchString(span) && !strings.HasPrefix(span, "`--usher-") { // those are variables of CSS
 				alone++
 				for _, f := range flagNamed.FindAllStringSubmatch(span, -1) {
 					if !any(f[1], f[2] != "") {

@@ -62,7 +62,7 @@ tags:
                  "return_url": "https://shop.example/tickets"}}
     ```
 
-    Stripe's Payment Element gives a confirmation token instead. [`<usher-checkout>`](/docs/components#stripe) uses that:
+    Stripe's Payment Element gives a confirmation token instead. [`<usher-checkout>`](/docs/COMPONENTS#stripe) uses that:
 
     ```http
     POST /v1/bookings
