@@ -66,7 +66,7 @@ tags:
 
     ```http
     POST /v1/bookings
-    Idempotency-Key: order-5
+    Idempotency-Key: order-4b
 
     {"hold_id": "hold_7f3k",
      "payment": {"method": "stripe", "confirmation_token": "ctoken_1Qx7Tk2e"}}
