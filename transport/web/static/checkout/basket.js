@@ -48,11 +48,15 @@ export class Basket {
     if (this.due) return;
     const focused = focusedKey(this.host);
     const fill = (piece, ...parts) => piece.replaceChildren(...parts.filter(Boolean));
+    const nextStep = this.host.dataset.phase !== c.phase && c.phase !== 'paying';
     this.host.dataset.phase = c.phase;
     this.host.setAttribute('aria-busy', String(c.busy));
     fill(this.above, this.#title(), this.#counts() && this.#countdown(), this.#opening(), this.#notice(), this.#instead(), this.#seats(), this.#lost(), this.#alternatives(), this.#again(), this.lines.total(), this.#voucher());
     fill(this.below, this.#actions(), this.#finder(), this.#tickets());
-    focusAgain(this.host, focused);
+    focusAgain(this.host, focused, !nextStep);
+    // On a phone, the answer to a button at the bottom would be out of sight.
+    if (focused && c.notice !== this.noticeShown) this.host.querySelector('.notice.warn')?.scrollIntoView({ block: 'nearest' });
+    this.noticeShown = c.notice;
     this.#tick();
   }
 

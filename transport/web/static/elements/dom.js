@@ -49,15 +49,16 @@ export function focusedKey(host) {
   return host.contains(at) ? at.dataset.key ?? at.dataset.standsFor : undefined;
 }
 
-/** Restores the focus after `host` was rebuilt. Otherwise the next Tab would start at the top of the page. @param {HTMLElement} host @param {string|undefined} key */
-export function focusAgain(host, key) {
+/** Restores the focus after `host` was rebuilt. Otherwise the next Tab would start at the top of the page. @param {HTMLElement} host @param {string|undefined} key @param {boolean} [stays]  whether the buyer's view must not move */
+export function focusAgain(host, key, stays = true) {
   if (!key) return;
-  const same = host.querySelector(`[data-key="${CSS.escape(key)}"]:not(:disabled)`);
+  const control = host.querySelector(`[data-key="${CSS.escape(key)}"]`);
+  const same = control?.matches(':disabled') ? null : control;
   const next = same ?? host.closest('section')?.querySelector('h2');
   if (!(next instanceof HTMLElement)) return;
   // The heading stands in for a control that is gone, or disabled for now. It takes the key, so that the control gets the focus back.
   if (!same) Object.assign(next, { tabIndex: -1 }).dataset.standsFor = key;
-  next.focus({ preventScroll: true });
+  next.focus({ preventScroll: control !== null || stays });
 }
 
 /** Calls `fn` after `ms`, unless `signal` is aborted by then. @param {Function} fn @param {number} ms @param {AbortSignal} [signal] */
