@@ -1,0 +1,88 @@
+// The pages of docs/guides/shop.md in Chromium, served by the guide's backend. proptest/guides follows the guide's commands.
+import assert from 'node:assert/strict';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { Buyer, startBrowser } from './support/browser.js';
+import { GUIDES_SERVER, guideCode } from './support/guide.js';
+import { CONCERT, DERBY, Program, freePort, newFolder, startShop, until } from './support/programs.js';
+
+const origin = `http://127.0.0.1:${await freePort()}`;
+// The sample shop only provides Usher, a key, and an event with a waiting room.
+const [sample, browser] = await Promise.all([startShop({ usherFlags: ['--allowed-origin', origin] }), startBrowser()]);
+const here = (code) => code.replaceAll(GUIDES_SERVER, sample.server).replaceAll('http://127.0.0.1:3000', origin).replaceAll(DERBY, CONCERT);
+
+const folder = newFolder();
+copyFileSync(join(sample.data, 'key.json'), join(folder, 'key.json'));
+writeFileSync(join(folder, 'shop.mjs'), here(guideCode('3. Write the backend', 'js')));
+const backend = new Program(process.execPath, ['shop.mjs'], { cwd: folder });
+await backend.prints(/shop: ready/);
+after(() => Promise.all([sample.stop(), browser.close(), backend.interrupt()]));
+
+const PAGE = guideCode('4. Write the page', 'html');
+
+/** Opens a page as shop.html. The guide's backend has no other files, so those of the bundler come from here. */
+async function open(t, markup) {
+  writeFileSync(join(folder, 'shop.html'), here(markup));
+  const buyer = await Buyer.arrive(t, browser);
+  await buyer.page.route(`${origin}/built/**`, (route) => route.fulfill({ contentType: 'text/javascript', body: here(readFileSync(`.${new URL(route.request().url()).pathname}`, 'utf8')) }));
+  await buyer.page.goto(origin);
+  await buyer.mapIsReady();
+  return buyer;
+}
+
+async function buy(buyer, seat) {
+  await buyer.hold(seat);
+  const { booking_id } = await buyer.book();
+  const { holder_id, seat_ids } = await sample.usher.booking(booking_id);
+  assert.deepEqual([holder_id, seat_ids], ['ada', [seat]]);
+  return booking_id;
+}
+
+test('the page with a plain <script> sells a seat', async (t) => {
+  const ada = await open(t, PAGE);
+  await ada.passQueue();
+  await ada.inspect('guide');
+  await buy(ada, 'west-1-1-1');
+  await ada.page.getByRole('heading', { name: 'Thank you, ada' }).waitFor();
+});
+
+test('so does the page with a bundler', async (t) => {
+  const ada = await open(t, `${PAGE.replace(/<script.*?<\/script>/gs, '')}<script type="module" src="/built/pages/bundled.js"></script>`);
+  await ada.passQueue();
+  await buy(ada, 'west-1-1-2');
+});
+
+test('looks, language and texts change as the guide says', async (t) => {
+  const changed = PAGE.replace('</style>', `${guideCode('Change the looks', 'css')}</style>`).replace(/<\/script>\s*$/, `${guideCode('Change the language', 'js')}</script>`);
+  const ada = await open(t, changed);
+  const looks = await ada.page.locator('[data-key=join]').evaluate((button) => {
+    const { backgroundColor, color, borderRadius } = getComputedStyle(button);
+    return [button.closest('[lang]').lang, backgroundColor, color, borderRadius];
+  });
+  assert.deepEqual(looks, ['de', 'rgb(255, 215, 0)', 'rgb(0, 0, 0)', '0px']);
+  await ada.passQueue();
+  await ada.page.getByRole('heading', { name: 'Wo möchten Sie sitzen?' }).waitFor();
+  await ada.inspect('guide-looks');
+});
+
+test('React in StrictMode has one connection while it is mounted, none after, and sells a seat', async (t) => {
+  const ada = await open(t, '<!doctype html><html lang="en"><title>React</title><div id="root"></div><script type="module" src="/built/pages/page.js"></script>');
+  const { page, sockets } = ada;
+  await ada.passQueue();
+  await ada.hold('west-1-1-3');
+  assert.equal(sockets.length, 1);
+
+  await Promise.all([sockets[0].waitForEvent('close'), page.getByRole('button', { name: 'Hide the seats' }).click()]);
+  const requests = [];
+  page.on('request', (request) => requests.push(request.url()));
+  await page.waitForTimeout(2000); // a visit without a websocket would poll by now
+  assert.deepEqual([requests, sockets.length], [[], 1]);
+
+  await page.getByRole('button', { name: 'Show the seats' }).click();
+  await ada.reaches('held');
+  const { booking_id } = await ada.book();
+  assert.deepEqual((await sample.usher.booking(booking_id)).seat_ids, ['west-1-1-3']);
+  assert.equal(await until('onBook', () => page.locator('main > output').innerText()), booking_id);
+  assert.deepEqual(sockets.map((socket) => socket.isClosed()), [true, false]);
+});

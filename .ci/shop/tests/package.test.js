@@ -1,0 +1,43 @@
+// The package in plain Node, as a server uses it that renders pages.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { createElement } from 'react';
+import { renderToString } from 'react-dom/server';
+import { newFolder } from './support/programs.js';
+
+/** A name that each entry exports. */
+const ENTRIES = { '': 'Usher', '/elements': 'UsherSeatMap', '/backend': 'Backend', '/react': 'SeatMap' };
+
+function importAll(project, entries) {
+  const program = entries.map((entry) => `import { ${ENTRIES[entry]} } from '@usherhq/usher${entry}';`).join('');
+  execFileSync(process.execPath, ['--input-type=module', '-e', program], { cwd: project, timeout: 20_000 });
+}
+
+/** Installs the repository's folder into an empty project. That is below this one, and so finds React. */
+function installFolder(...flags) {
+  const project = newFolder();
+  writeFileSync(join(project, 'package.json'), '{}');
+  execFileSync('npm', ['install', '--offline', ...flags, join(process.env.USHER_REPOSITORY, 'transport/web')], { cwd: project });
+  const { packages } = JSON.parse(readFileSync(join(project, 'package-lock.json'), 'utf8'));
+  assert.deepEqual(Object.keys(packages).filter((path) => path.startsWith('node_modules/')), ['node_modules/@usherhq/usher'], 'it has no dependencies');
+  return project;
+}
+
+test('Node imports every entry of the packed package', () => importAll('.', Object.keys(ENTRIES)));
+
+test('the folder installs as a copy', () => importAll(installFolder('--install-links'), Object.keys(ENTRIES)));
+
+// Node looks for React from the place that a link leads to, so that entry needs a copy.
+test('the folder installs as a link', () => importAll(installFolder(), ['', '/elements', '/backend']));
+
+test('a server renders the React components, without the token', async () => {
+  const { SeatMap, Queue, Checkout } = await import('@usherhq/usher/react');
+  for (const [tag, component] of Object.entries({ 'usher-seat-map': SeatMap, 'usher-queue': Queue, 'usher-checkout': Checkout })) {
+    const markup = renderToString(createElement(component, { server: 'https://tickets.example.com', event: 'hall:2030-05-01', token: 'secret' }));
+    assert.ok(markup.startsWith(`<${tag}`), markup);
+    assert.doesNotMatch(markup, /secret/);
+  }
+});

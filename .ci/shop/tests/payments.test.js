@@ -1,0 +1,102 @@
+// Cards and invoices in the sample shop. Stripe is faked on both sides: its script in the page, and its API for Usher.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { Buyer, startBrowser } from './support/browser.js';
+import { DERBY, Program, startShop } from './support/programs.js';
+
+const STRIPE = 'https://js.stripe.com';
+const CARDS = { works: '4242 4242 4242 4242', declined: '4000 0000 0000 0002', asksTheBank: '4000 0027 6000 3184' };
+
+const stripe = new Program('./stripe-api', []);
+const [, api] = await stripe.prints(/serving (\S+)/);
+const env = { STRIPE_SECRET_KEY: 'sk_test_shop', STRIPE_PUBLISHABLE_KEY: 'pk_test_shop' };
+const [shop, browser] = await Promise.all([startShop({ env, usherFlags: ['--stripe-url', api] }), startBrowser()]);
+after(() => Promise.all([shop.stop(), browser.close(), stripe.interrupt()]));
+
+/** Returns a buyer who holds a seat for 120.00 EUR, and has chosen how to pay. */
+async function atTheTill(t, name, seat, method) {
+  const buyer = await Buyer.arrive(t, browser);
+  buyer.faked.push(STRIPE);
+  await buyer.page.route(`${STRIPE}/**`, async (route) => {
+    const { pathname } = new URL(route.request().url());
+    if (pathname.startsWith('/test/')) return route.fulfill({ status: (await fetch(api + pathname, { method: 'POST' })).status });
+    return route.fulfill({ path: `stripe${pathname === '/v3/' ? '/script.js' : pathname}` });
+  });
+  await buyer.visit(shop, name, DERBY);
+  await buyer.hold(seat);
+  await buyer.page.getByRole('radio', { name: method }).check();
+  return buyer;
+}
+
+async function payByCard(buyer, number) {
+  await buyer.page.frameLocator('usher-checkout iframe').getByLabel('Card number').fill(number);
+  await buyer.press('book');
+}
+
+const atTheBank = (buyer, name) => buyer.page.frameLocator('iframe[title="Your bank"]').getByRole('button', { name }).click();
+
+const reads = (buyer, text) => buyer.page.locator('usher-checkout :not(.visually-hidden)').getByText(text).first().waitFor();
+
+/** Checks that the buyer has one booking, and that Stripe has taken its price once. */
+async function paidByCard(buyer, holder) {
+  const { booking_id, hold_id } = await buyer.hears('book');
+  await buyer.reaches('booked');
+  const [booking, ...others] = await shop.bookingsOf(holder);
+  assert.deepEqual([booking.booking_id, booking.payment_method, others], [booking_id, 'stripe', []]);
+  await shop.orderOf(booking);
+  const taken = (await (await fetch(`${api}/test/payments`)).json()).filter((p) => p.Hold === hold_id && p.Captures > 0);
+  assert.deepEqual(taken.map((p) => [p.ID, p.Amount, p.Captures]), [[booking.payment_id, 12000, 1]]);
+  assert.deepEqual(await buyer.page.evaluate(() => window.stripeWasAskedFor), { amount: 12000, currency: 'eur' });
+}
+
+test('a card that works, after a number that is too short', async (t) => {
+  const ada = await atTheTill(t, 'Ada', 'west-1-2-1', 'Card');
+  await payByCard(ada, '4242');
+  await reads(ada, 'Your card number is incomplete.');
+  await ada.inspect('payment-stripe');
+  await payByCard(ada, CARDS.works);
+  await paidByCard(ada, 'ada');
+});
+
+test('a card that is declined leaves the seat for another card', async (t) => {
+  const bob = await atTheTill(t, 'Bob', 'west-1-2-2', 'Card');
+  await payByCard(bob, CARDS.declined);
+  await reads(bob, /declined/);
+  await bob.reaches('held');
+  await bob.inspect('payment-declined');
+  assert.deepEqual(await shop.bookingsOf('bob'), []);
+  await payByCard(bob, CARDS.works);
+  await paidByCard(bob, 'bob');
+});
+
+test('a card whose bank asks the buyer, who approves', async (t) => {
+  const eve = await atTheTill(t, 'Eve', 'west-1-2-3', 'Card');
+  await payByCard(eve, CARDS.asksTheBank);
+  await eve.finds('iframe[title="Your bank"]');
+  assert.deepEqual(await shop.bookingsOf('eve'), []);
+  await atTheBank(eve, 'Approve');
+  await paidByCard(eve, 'eve');
+});
+
+test('a buyer who refuses at the bank can pay with another card', async (t) => {
+  const sue = await atTheTill(t, 'Sue', 'west-1-2-4', 'Card');
+  await payByCard(sue, CARDS.asksTheBank);
+  await atTheBank(sue, 'Refuse');
+  await sue.reaches('held');
+  assert.deepEqual(await shop.bookingsOf('sue'), []);
+  await payByCard(sue, CARDS.works);
+  await paidByCard(sue, 'sue');
+});
+
+test('the shop’s own payment: an invoice, which its backend books', async (t) => {
+  const kim = await atTheTill(t, 'Kim', 'west-1-2-5', 'Invoice');
+  kim.expected.push(/422.*\/invoice/);
+  await kim.press('book');
+  await reads(kim, 'Please enter your e-mail address.');
+  await kim.inspect('payment-invoice');
+  await kim.page.getByLabel('E-mail address for the invoice').fill(' kim@example.org');
+  const { booking_id, hold_id } = await kim.book();
+  const booking = (await shop.bookingsOf('kim'))[0];
+  assert.deepEqual([booking.booking_id, booking.payment_method, booking.payment_id, booking.email], [booking_id, 'external', `invoice-${hold_id}`, 'kim@example.org']);
+  await shop.orderOf(booking);
+});

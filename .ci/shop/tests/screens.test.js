@@ -1,0 +1,118 @@
+// How the pages look in other colours, languages and states, and how soon they are there. The shop runs without a bundler here.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { buyerToken } from '@usherhq/usher/backend';
+import { Buyer, DESKTOP, PHONE, startBrowser } from './support/browser.js';
+import { CONCERT, DERBY, startShop } from './support/programs.js';
+
+const browser = await startBrowser();
+let shop = await startShop({ bundled: false });
+after(() => Promise.all([shop.stop(), browser.close()]));
+
+/** Returns how bright an element's text is, from 0 to 255. */
+const brightness = (locator) => locator.evaluate((element) => Number(/\d+/.exec(getComputedStyle(element).color)[0]));
+
+async function pick(buyer, menu, choice) {
+  await buyer.use(buyer.page.locator('summary', { hasText: menu }));
+  await Promise.all([buyer.page.waitForEvent('load'), buyer.use(buyer.page.getByRole('link', { name: choice }))]);
+  await buyer.mapIsReady();
+}
+
+test('dark, by the shop’s switch', async (t) => {
+  const ada = await Buyer.arrive(t, browser);
+  const heading = ada.page.locator('usher-checkout h2');
+  await ada.visit(shop, 'Ada', DERBY);
+  assert.ok((await brightness(heading)) < 100);
+  await pick(ada, 'Colours', 'Dark');
+  assert.ok((await brightness(heading)) > 200);
+  await ada.inspect('dark');
+  await ada.hold('west-1-3-3');
+  await ada.inspect('dark-payment');
+});
+
+test('right-to-left, by the shop’s switch', async (t) => {
+  const leila = await Buyer.arrive(t, browser);
+  const { page } = leila;
+  await leila.visit(shop, 'leila', DERBY);
+  await pick(leila, 'English', 'العربية');
+  await leila.choose('west-1-4-3');
+  for (const text of [page.locator('usher-checkout h2'), page.locator('[data-key=list]'), page.locator('footer').last()]) {
+    assert.match(await text.innerText(), /\p{Script=Arabic}/u);
+    assert.equal(await text.evaluate((element) => getComputedStyle(element).direction), 'rtl');
+  }
+  await leila.inspect('right-to-left');
+  await leila.press('hold');
+  await leila.book();
+  await leila.inspect('right-to-left-booked');
+});
+
+test('the queue, in German', async (t) => {
+  const bob = await Buyer.arrive(t, browser, { ...DESKTOP, locale: 'de-AT' });
+  await shop.usher.setRoom(CONCERT, { state: 'paused' });
+  for (let i = 0; i < 11; i++) await shop.usher.joinQueue(CONCERT, { holder_id: `other-${i}` });
+  await bob.visit(shop, 'Bob', CONCERT);
+  await bob.press('join');
+  await bob.finds('usher-queue[data-queue=waiting] [part=frame][lang=de]');
+  await bob.inspect('queue');
+});
+
+test('sold out, while the buyer looks', async (t) => {
+  const { usher } = shop;
+  await usher.putChart('metalist.club', `row,seats,category\n${[...'ABCDEFGH'].map((row) => `${row},1-16,Club\n`).join('')}`);
+  const { event_id } = await usher.createEvent({ venue_id: 'metalist', event_date: '2030-07-01', chart_id: 'metalist.club', name: 'An evening in the club', prices: { Club: { amount: 2500, currency: 'EUR' } } });
+  const eve = await Buyer.arrive(t, browser, { ...DESKTOP, reducedMotion: 'reduce' }); // no rings around the seats that go
+  await eve.visit(shop, 'Eve', event_id);
+  for (const row of 'ABCDEFGH') {
+    const { hold_id } = await usher.reserve({ event_id, seat_ids: Array.from({ length: 16 }, (_, i) => `${row}-${i + 1}`), holder_id: 'others' });
+    await usher.book({ hold_id, payment: { method: 'sandbox' } });
+  }
+  await eve.page.getByRole('heading', { name: 'Sold out' }).waitFor();
+  await eve.page.getByText('128 sold').waitFor();
+  await eve.inspect('sold-out');
+});
+
+for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: { ...PHONE, colorScheme: 'dark' } })) {
+  test(`Usher’s own page, with a buyer’s token: ${name}`, async (t) => {
+    const buyer = await Buyer.arrive(t, browser, device);
+    const token = buyerToken(shop.key, { holder_id: name, events: [DERBY] });
+    await buyer.page.goto(`${shop.server}/?event=${DERBY}#token=${token}`);
+    await buyer.mapIsReady();
+    await buyer.inspect(`usher-${name}`);
+    await buyer.hold(name === 'phone' ? 'west-3-4-4' : 'west-3-4-5');
+    await buyer.inspect(`usher-${name}-payment`);
+  });
+}
+
+test('the time until a seat can be chosen on a slow phone’s network', async (t) => {
+  const buyer = await Buyer.arrive(t, browser, PHONE);
+  const { page } = buyer;
+  await buyer.logIn(shop, 'Sue');
+  await page.addInitScript(() => new MutationObserver(() => {
+    if (document.querySelector('usher-seat-map[data-state=ready]')) window.readyAt ??= performance.now();
+  }).observe(document, { subtree: true, attributeFilter: ['data-state'] }));
+  const network = await page.context().newCDPSession(page);
+  await network.send('Network.enable');
+  await network.send('Network.emulateNetworkConditions', { offline: false, latency: 560, downloadThroughput: 1_400_000 / 8, uploadThroughput: 675_000 / 8 });
+  let [files, bytes] = [0, 0];
+  network.on('Network.loadingFinished', ({ encodedDataLength }) => ([files, bytes] = [files + 1, bytes + encodedDataLength]));
+  await page.goto(`${shop.origin}/event?id=${DERBY}`);
+  await buyer.finds('usher-seat-map[data-state=ready]');
+  // It depends on how busy the machine is, so it is only shown.
+  t.diagnostic(`a seat can be chosen after ${((await page.evaluate(() => window.readyAt)) / 1000).toFixed(1)} s, with ${files} requests and ${Math.round(bytes / 1000)} KB (1.4 Mbit/s, 560 ms, empty cache)`);
+  await buyer.choose('west-3-4-6');
+});
+
+test('a lost connection is shown, and the buyer goes on when Usher is back', async (t) => {
+  const kim = await Buyer.arrive(t, browser);
+  kim.expected.push(/net::ERR_CONNECTION_(REFUSED|RESET)|WebSocket connection|status of 503/);
+  await kim.visit(shop, 'Kim', DERBY);
+  await kim.choose('west-1-8-1');
+  await shop.stop();
+  await kim.finds('usher-seat-map[data-live=stale]');
+  await kim.inspect('lost-connection');
+
+  shop = await startShop({ bundled: false, data: shop.data, port: new URL(shop.origin).port, usherPort: new URL(shop.server).port });
+  await kim.mapIsReady();
+  await kim.press('hold');
+  assert.deepEqual((await kim.book()).seat_ids, ['west-1-8-1']);
+});

@@ -1,0 +1,25 @@
+// The code of docs/guides/shop.md, so that what is tried here is what people read.
+import assert from 'node:assert/strict';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+
+const page = readFileSync(`${process.env.USHER_REPOSITORY}/docs/guides/shop.md`, 'utf8');
+
+/** The address that the guide gives Usher. */
+export const GUIDES_SERVER = 'http://127.0.0.1:8080';
+
+/** Returns the first block in a language below a heading. */
+export function guideCode(heading, language) {
+  const section = page.split(/^## /m).find((text) => text.startsWith(heading));
+  const code = section?.match(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\``, 'ms'))?.[1];
+  assert.ok(code, `the guide has no block of ${language} below "${heading}"`);
+  return code;
+}
+
+/** Saves what needs TypeScript and a bundler. */
+export function saveGuideCode() {
+  mkdirSync('guide', { recursive: true });
+  const script = guideCode('With npm and a bundler', 'ts');
+  writeFileSync('guide/bundled.ts', script);
+  writeFileSync('guide/settings.ts', script + guideCode('Change the language', 'js') + guideCode('Take cards with Stripe', 'js'));
+  writeFileSync('guide/Tickets.tsx', guideCode('With React', 'tsx'));
+}
