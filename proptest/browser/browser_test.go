@@ -74,8 +74,7 @@ func showsTheHouse(t *testing.T, p *browserPage) {
 	if got := p.text("h1"); !strings.Contains(got, "metalist") {
 		t.Errorf("the page must show the event of metalist, but its heading is %q", got)
 	}
-	if ink := evaluate[int](p, `(() => { const c = $('.layer-ground');
-		return c.getContext('2d').getImageData(0, 0, c.width, c.height).data.reduce((n, v, i) => n + (i % 4 === 3 && v > 0), 0) })()`); ink < 10_000 {
+	if ink := p.ink(); ink < 10_000 {
 		t.Errorf("the map is almost empty: only %d pixels are drawn", ink)
 	}
 	p.matches(0)

@@ -103,12 +103,10 @@ func (p *browserPage) moveTo(at [2]float64) {
 	}
 }
 
-// drawnAs checks the colour in the middle of a seat.
+// drawnAs checks the colour of a seat.
 func (p *browserPage) drawnAs(i int, colour string) {
 	p.t.Helper()
-	p.until(fmt.Sprintf(`(() => { const at = seatMap.view.toScreen(seatMap.chart.x[%[1]d], seatMap.chart.y[%[1]d]), c = $('.layer-seats');
-		const [r, g, b] = c.getContext('2d').getImageData(Math.round(at.x * seatMap.dpr), Math.round(at.y * seatMap.dpr), 1, 1).data;
-		return (r << 16 | g << 8 | b) === %[2]s })()`, i, colour))
+	p.until(colourAt(i) + ` === ` + colour)
 }
 
 func (p *browserPage) shot(name string) {

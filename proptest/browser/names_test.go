@@ -8,14 +8,13 @@ import (
 
 // labelsOverSeats draws the labels again, and returns the names of rows that cover the row's own first or last seat.
 const labelsOverSeats = `(() => {
-	const { labels, view, chart, look } = seatMap, { g } = labels, over = [];
+	const { floor: { labels }, view, chart, look } = seatMap, g = new OffscreenCanvas(1, 1).getContext('2d'), over = [];
 	const seats = chart.rows.flatMap((r) => [r.first, r.first + r.count - 1]).map((i) => view.toScreen(chart.x[i], chart.y[i]));
 	g.fillText = (text, x, y) => {
 		const half = g.measureText(text).width / 2;
 		if (/^Box/.test(text) && seats.some((s) => Math.abs(s.y - y) < 2 && Math.abs(s.x - x) < half)) over.push(text);
 	};
-	labels.draw(view, 1, 0, look);
-	delete g.fillText;
+	labels.draw(g, view, 1, 0, look);
 	return over.join('; ');
 })()`
 

@@ -34,7 +34,7 @@ test('a chart as arrays in chart order', () => {
   assert.deepEqual([c.ids[0], c.ids[23], c.indexOf('B-1-1'), c.indexOf('no')], ['A-1-1', 'B-3-4', 12, -1]);
   assert.equal(c.flags[1], ACCESSIBLE);
   assert.equal(c.categories[1].name, 'Late'); // a category that is missing in the chart's list
-  assert.ok(c.box.top <= -80);
+  assert.ok(c.floors[0].box.top <= -80);
 });
 
 test('a chart without places gets some, no two the same', () => {
@@ -54,7 +54,7 @@ test('areas are placed and kept apart', () => {
 test('an empty chart is a chart', () => {
   const c = readChart({ sections: [] });
   assert.equal(c.n, 0);
-  assert.ok(c.box.right > c.box.left);
+  assert.ok(c.floors[0].box.right > c.floors[0].box.left);
 });
 
 test('section counts follow every change', () => {
@@ -90,7 +90,7 @@ test('the nearest seat, against looking at all', () => {
   const n = 2000;
   const x = Float32Array.from({ length: n }, () => next() * 900);
   const y = Float32Array.from({ length: n }, () => next() * 500);
-  const grid = new Grid(x, y, { left: 0, top: 0, right: 900, bottom: 500 });
+  const grid = new Grid(x, y, { left: 0, top: 0, right: 900, bottom: 500 }, [...x.keys()]);
   for (let k = 0; k < 500; k++) {
     const [px, py, reach] = [next() * 1000 - 50, next() * 600 - 50, next() * 60];
     let best = -1;
@@ -107,14 +107,14 @@ test('the nearest seat, against looking at all', () => {
 
 test('runs cover every seat of a box', () => {
   const c = readChart(house(20, 30));
-  const grid = new Grid(c.x, c.y, c.box);
+  const grid = new Grid(c.x, c.y, c.floors[0].box, [...c.x.keys()]);
   const seen = new Set();
   grid.runs({ left: -1e6, top: -1e6, right: 1e6, bottom: 1e6 }, (items, from, to) => { for (let k = from; k < to; k++) seen.add(items[k]); });
   assert.equal(seen.size, c.n);
 });
 
 test('one far-off seat does not make a million cells', () => {
-  const grid = new Grid(Float32Array.of(0, 5e6), Float32Array.of(0, 5e6), { left: 0, top: 0, right: 5e6, bottom: 5e6 });
+  const grid = new Grid(Float32Array.of(0, 5e6), Float32Array.of(0, 5e6), { left: 0, top: 0, right: 5e6, bottom: 5e6 }, [0, 1]);
   assert.ok(grid.start.length < 1.1e6);
   assert.equal(grid.nearest(5e6, 5e6, 5), 1);
 });

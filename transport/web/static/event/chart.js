@@ -15,14 +15,28 @@ import { rescale, ROW_PITCH, SEAT_PITCH, unitOf } from './units.js';
  * @property {Uint8Array} flags     seat → ACCESSIBLE | COMPANION | RESTRICTED
  * @property {string[]} ids
  * @property {string[]} numbers
- * @property {{name: string, rows: number[], seats: number, category: number, x: number, y: number, box: Box, room: {w: number, h: number}}[]} sections
- * @property {{name: string, section: number, first: number, count: number, whole: boolean}[]} rows  a row's seats are first … first+count−1; `whole`: sold only together
+ * @property {Section[]} sections
+ * @property {{name: string, section: number, first: number, count: number, whole: boolean, view?: string}[]} rows  a row's seats are first … first+count−1; `whole`: sold only together
  * @property {{name: string, color: string}[]} categories
- * @property {{id: string, name: string, capacity: number, category: number, box: Box}[]} areas
+ * @property {{id: string, name: string, capacity: number, category: number, floor: number, box: Box}[]} areas
  * @property {{x: number, y: number}[]} focalPoints
- * @property {Box} box              everything drawn
+ * @property {{name: string, box: Box, focalPoints: {x: number, y: number}[]}[]} floors  at least one; `box` has all that is drawn on it
+ * @property {(seat: number) => string} viewOf  the address of a picture of what people see there, or ''
  * @property {(seatId: string) => number} indexOf  −1 if there is no such seat
  * @property {(seatIds: string[]) => number[]} seatsOf  unknown seats are left out
+ *
+ * @typedef {object} Section
+ * @property {string} label  its name in the chart and in the API
+ * @property {string} name   its name for buyers, which tells the floor too: `Left (Balcony)`
+ * @property {number} floor  index in floors
+ * @property {string} [view]
+ * @property {number[]} rows
+ * @property {number} seats
+ * @property {number} category  of most of its seats
+ * @property {number} x  where its label stands
+ * @property {number} y
+ * @property {Box} box
+ * @property {{w: number, h: number}} room  for its label
  *
  * @typedef {{left: number, top: number, right: number, bottom: number}} Box
  */
@@ -38,14 +52,16 @@ const PALETTE = ['#2f6fdb', '#0c8f7e', '#a8479f', '#15508f', '#5fa83a', '#6d5bd0
 
 /** @param {any} json a chart in Usher's format @returns {Chart} */
 export function readChart(json) {
-  const chart = allocate(json);
+  /** @type {Map<number, string>} by seat, of those that have a view of their own */
+  const views = new Map();
+  const chart = allocate(json, views);
   const seen = new Map(chart.categories.map((c, i) => [c.name, i]));
   let placed = true;
   let i = 0;
   for (const section of json.sections ?? []) {
     const s = addSection(chart, section);
     for (const row of section.rows ?? []) {
-      const r = chart.rows.push({ name: text(row.name), section: s, first: i, count: row.seats.length, whole: row.whole === true }) - 1;
+      const r = chart.rows.push({ name: text(row.name), section: s, first: i, count: row.seats.length, whole: row.whole === true, view: row.view }) - 1;
       chart.sections[s].rows.push(r);
       chart.sections[s].seats += row.seats.length;
       for (const seat of row.seats) {
@@ -58,6 +74,7 @@ export function readChart(json) {
         chart.flags[i] = (seat.accessible ? ACCESSIBLE : 0) | (seat.companion ? COMPANION : 0) | (seat.restricted_view ? RESTRICTED : 0);
         chart.ids[i] = seat.seat_id;
         chart.numbers[i] = text(seat.number);
+        if (seat.view) views.set(i, seat.view);
         i++;
       }
     }
@@ -73,12 +90,13 @@ function text(value) {
   return value === undefined || value === null ? '' : String(value);
 }
 
-/** @param {any} json @returns {Chart} */
-function allocate(json) {
+/** @param {any} json @param {Map<number, string>} views @returns {Chart} */
+function allocate(json, views) {
   let n = 0;
   for (const section of json.sections ?? []) for (const row of section.rows ?? []) n += row.seats.length;
   /** @type {Map<string, number>|null} made at the first look-up: many pages never need its 90,000 entries */
   let byId = null;
+  const floors = new Set([...json.sections ?? [], ...json.areas ?? []].map((part) => text(part.floor)));
   /** @type {Chart} */
   const chart = {
     name: text(json.name),
@@ -96,7 +114,8 @@ function allocate(json) {
     categories: (json.categories ?? []).map((c, i) => ({ name: c.name, color: c.color || PALETTE[i % PALETTE.length] })),
     areas: [],
     focalPoints: (json.focal_points ?? []).filter((p) => Number.isFinite(p.x) && Number.isFinite(p.y)).map((p) => ({ ...p })),
-    box: { left: 0, top: 0, right: 0, bottom: 0 },
+    floors: (floors.size ? [...floors] : ['']).map((name) => ({ name, box: null, focalPoints: [] })),
+    viewOf: (i) => views.get(i) || chart.rows[chart.row[i]].view || chart.sections[chart.section[i]].view || '',
     indexOf: (id) => {
       byId ??= new Map(chart.ids.map((seatId, i) => [seatId, i]));
       return byId.get(id) ?? -1;
@@ -108,10 +127,21 @@ function allocate(json) {
 
 /** Adds a section. Sections with the same name become one. */
 function addSection(chart, section) {
-  const name = text(section.name);
-  const known = chart.sections.findIndex((s) => s.name === name);
+  const label = text(section.name);
+  const known = chart.sections.findIndex((s) => s.label === label);
   if (known >= 0) return known;
-  return chart.sections.push({ name, rows: [], seats: 0, category: 0, x: Number(section.x ?? NaN), y: Number(section.y ?? NaN), box: null }) - 1;
+  const floor = floorOf(chart, section);
+  return chart.sections.push({ label, name: withFloor(chart, label, floor), floor, view: section.view, rows: [], seats: 0, category: 0, x: Number(section.x ?? NaN), y: Number(section.y ?? NaN), box: null }) - 1;
+}
+
+function floorOf(chart, part) {
+  return chart.floors.findIndex(({ name }) => name === text(part.floor));
+}
+
+/** Adds the floor to the name of a section or area, unless the chart has only one or the name has it already, as those from spreadsheets do. */
+function withFloor({ floors }, name, floor) {
+  const inWords = (s) => ` ${s.replace(/[()]/g, '').toLowerCase()} `;
+  return floors.length < 2 || inWords(name).includes(inWords(floors[floor].name)) ? name : `${name} (${floors[floor].name})`;
 }
 
 function categoryOf(chart, seen, name) {
@@ -157,15 +187,33 @@ function measure(chart, json, seen, placed, unit) {
     section.box = sectionBox(chart, section);
     if (!section.box) continue;
     all = union(all, section.box);
+    grow(chart.floors[section.floor], section.box);
     section.category = commonCategory(chart, section);
     anchor(chart, section, placed);
     section.room = room(chart, section);
   }
   chart.areas = areas(json.areas ?? [], unit, chart, seen, all);
-  for (const area of chart.areas) all = union(all, area.box);
-  if (placed) for (const p of chart.focalPoints) all = union(all, { left: p.x - 40, top: p.y - 25, right: p.x + 40, bottom: p.y + 25 });
-  else chart.focalPoints = [];
-  chart.box = all ?? { left: 0, top: 0, right: 100, bottom: 100 };
+  for (const area of chart.areas) grow(chart.floors[area.floor], area.box);
+  if (!placed) chart.focalPoints = [];
+  for (const floor of chart.floors) {
+    floor.box ??= { left: 0, top: 0, right: 100, bottom: 100 };
+    floor.focalPoints = chart.floors.length > 1 ? focusOf(floor.box, chart.focalPoints) : chart.focalPoints;
+    for (const p of floor.focalPoints) grow(floor, { left: p.x - 40, top: p.y - 25, right: p.x + 40, bottom: p.y + 25 });
+  }
+}
+
+function grow(floor, box) {
+  floor.box = union(floor.box, box);
+}
+
+/** The stage is drawn at most this far from a floor, chart units. It then shows the direction, and leaves the room to the seats. */
+const STAGE_AT_MOST = 90;
+
+/** Returns the focal point that is nearest to a floor, as a list. @param {Box} box @param {{x: number, y: number}[]} points */
+function focusOf({ left, top, right, bottom }, points) {
+  const near = ({ x, y }, rim) => ({ x: Math.min(right + rim, Math.max(left - rim, x)), y: Math.min(bottom + rim, Math.max(top - rim, y)) });
+  const away = (p) => Math.hypot(p.x - near(p, 0).x, p.y - near(p, 0).y);
+  return [...points].sort((p, q) => away(p) - away(q)).slice(0, 1).map((p) => near(p, STAGE_AT_MOST));
 }
 
 /** @returns {Box|null} null without seats */
@@ -191,6 +239,11 @@ export function union(a, b) {
   a.right = Math.max(a.right, b.right);
   a.bottom = Math.max(a.bottom, b.bottom);
   return a;
+}
+
+/** @param {Box} a @param {Box} b */
+export function overlaps(a, b) {
+  return a.left <= b.right && a.right >= b.left && a.top <= b.bottom && a.bottom >= b.top;
 }
 
 /** Returns the category of most of a section's seats. It gives the section its colour from afar. */
@@ -253,7 +306,7 @@ function room(chart, { rows, x, y }) {
 /** The height of an area's block, divided by its width. */
 const AREA_SHAPE = 0.6;
 
-/** Returns the areas with their blocks: at the given point or else below the seats, sized by capacity, and clear of each other. */
+/** Returns the areas with their blocks: at the given point or else below the seats, sized by capacity, and clear of the others on their floor. */
 function areas(list, unit, chart, seen, all) {
   let left = all?.left ?? 0;
   const below = (all?.bottom ?? 0) + 100;
@@ -263,12 +316,13 @@ function areas(list, unit, chart, seen, all) {
     return { area, cx: left - 100, cy: below };
   });
   return placed.map(({ area, cx, cy }, k) => {
-    const nearest = Math.min(...placed.map((p, j) => (j === k ? Infinity : Math.max(Math.abs(p.cx - cx), Math.abs(p.cy - cy) / AREA_SHAPE))));
+    const nearest = Math.min(...placed.map((p, j) => (j === k || p.area.floor !== area.floor ? Infinity : Math.max(Math.abs(p.cx - cx), Math.abs(p.cy - cy) / AREA_SHAPE))));
     const width = Math.min(Math.max(60, Math.sqrt(area.capacity ?? 0) * 11), nearest * 0.9);
     const height = width * AREA_SHAPE;
     return {
       id: area.area_id,
-      name: text(area.name || area.area_id),
+      name: withFloor(chart, text(area.name || area.area_id), floorOf(chart, area)),
+      floor: floorOf(chart, area),
       capacity: area.capacity ?? 0,
       category: categoryOf(chart, seen, area.category),
       box: { left: cx - width / 2, top: cy - height / 2, right: cx + width / 2, bottom: cy + height / 2 },

@@ -6,8 +6,10 @@ export class AreaList {
    * @param {HTMLElement} host
    * @param {import('../event/chart.js').Chart} chart
    * @param {import('../checkout/checkout.js').Checkout} checkout
+   * @param {import('./pricerange.js').PriceRange} range
    */
-  constructor(host, chart, checkout) {
+  constructor(host, chart, checkout, range) {
+    this.range = range;
     this.host = host;
     this.chart = chart;
     this.checkout = checkout;
@@ -36,10 +38,10 @@ export class AreaList {
     this.lines.forEach((line, k) => {
       const left = standing.left(k);
       const n = standing.chosen.get(k) ?? 0;
-      line.left.textContent = this.words.left(left);
+      line.left.textContent = this.words.facts([this.words.left(left), !this.range.hasArea(k) && this.words.text('filter.outside')]);
       line.price.textContent = this.words.money(this.checkout.prices.area(k));
       line.wanted.textContent = this.words.number(n);
-      line.item.classList.toggle('none-left', left === 0);
+      line.item.classList.toggle('none-left', left === 0 || !this.range.hasArea(k));
       line.fewer.disabled = busy || phase !== 'choosing' || n === 0;
       line.more.disabled = busy || phase !== 'choosing' || n >= left;
     });

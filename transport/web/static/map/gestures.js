@@ -3,7 +3,8 @@ const SLOP = 6;
 const PAN_STEP = 80;
 
 /**
- * Turns mouse, touch, pen and keyboard events on the map into a few actions.
+ * Turns mouse, touch, pen and keyboard events on the map into a few actions. Unless the map is greedy, it leaves to the page what scrolls
+ * that: the wheel without Ctrl or ⌘, and one finger that moves up or down (`touch-action` in map.css).
  *
  * @param {HTMLElement} element
  * @param {object} on
@@ -14,6 +15,8 @@ const PAN_STEP = 80;
  * @param {(x: number, y: number) => void} on.hover
  * @param {() => void} on.leave
  * @param {() => void} on.all
+ * @param {() => boolean} on.greedy
+ * @param {(by: 'wheel'|'finger') => void} on.scrolled  the page has scrolled, where the buyer may have meant the map
  */
 export function gestures(element, on) {
   pointers(element, on);
@@ -69,7 +72,10 @@ function pointers(element, on) {
     down.delete(event.pointerId);
     element.classList.remove('dragging');
     if (event.type === 'pointerup' && moved <= SLOP && !many) on.tap(here.x, here.y, event.pointerType === 'touch');
+    if (event.type === 'pointercancel' && event.pointerType === 'touch' && !on.greedy()) on.scrolled('finger');
   };
+  // Otherwise two fingers that move up or down together would scroll the page too.
+  element.addEventListener('touchmove', (event) => event.targetTouches.length > 1 && event.cancelable && event.preventDefault(), { passive: false });
   element.addEventListener('pointerup', up);
   element.addEventListener('pointercancel', up);
   element.addEventListener('pointerleave', () => on.leave());
@@ -88,12 +94,13 @@ function wheel(element, on) {
   element.addEventListener(
     'wheel',
     (event) => {
+      if (!event.ctrlKey && !event.metaKey && !on.greedy()) return on.scrolled('wheel');
       event.preventDefault();
       // Some mice report lines or pages instead of pixels. A trackpad's pinch arrives as small steps with ctrlKey set.
       const pixels = event.deltaY * (event.deltaMode === 1 ? 16 : event.deltaMode === 2 ? 400 : 1);
       const step = Math.max(-240, Math.min(240, pixels));
       const { x, y } = local(element, event);
-      on.zoom(x, y, Math.exp(-step * (event.ctrlKey ? 0.01 : 0.0022)), false);
+      on.zoom(x, y, Math.exp(-step * (event.ctrlKey && Math.abs(step) < 40 ? 0.01 : 0.0022)), false);
     },
     { passive: false },
   );

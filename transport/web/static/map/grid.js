@@ -3,8 +3,8 @@
  * because seats are spread evenly and never move.
  */
 export class Grid {
-  /** @param {Float32Array} x @param {Float32Array} y @param {import('../event/chart.js').Box} box @param {number} [cell] units */
-  constructor(x, y, box, cell = 60) {
+  /** @param {Float32Array} x @param {Float32Array} y @param {import('../event/chart.js').Box} box @param {number[]} seats  those to find @param {number} [cell] units */
+  constructor(x, y, box, seats, cell = 60) {
     this.x = x;
     this.y = y;
     this.left = box.left;
@@ -13,18 +13,18 @@ export class Grid {
     this.cell = Math.max(cell, (box.right - box.left) / 1000, (box.bottom - box.top) / 1000);
     this.columns = Math.floor((box.right - box.left) / this.cell) + 1;
     this.lines = Math.floor((box.bottom - box.top) / this.cell) + 1;
-    this.#fill();
+    this.#fill(seats);
   }
 
   /** Sorts the seats by cell (counting sort): items[start[c]] … items[start[c+1]−1] are the seats of cell c. */
-  #fill() {
+  #fill(seats) {
     const { x, y } = this;
     const start = new Int32Array(this.columns * this.lines + 1);
-    for (let i = 0; i < x.length; i++) start[this.#cellOf(x[i], y[i]) + 1]++;
+    for (const i of seats) start[this.#cellOf(x[i], y[i]) + 1]++;
     for (let c = 1; c < start.length; c++) start[c] += start[c - 1];
     const next = start.slice();
-    const items = new Int32Array(x.length);
-    for (let i = 0; i < x.length; i++) items[next[this.#cellOf(x[i], y[i])]++] = i;
+    const items = new Int32Array(seats.length);
+    for (const i of seats) items[next[this.#cellOf(x[i], y[i])]++] = i;
     this.start = start;
     this.items = items;
   }

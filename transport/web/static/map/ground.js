@@ -1,104 +1,85 @@
-import { union } from '../event/chart.js';
+import { overlaps, ROW_PITCH, union } from '../event/chart.js';
 import { css, mix } from './colour.js';
 import { outline, toPath } from './shapes.js';
 
 /** Width of the stroke around a section's outline, chart units. It covers the outermost seats. */
-const RIM = 9;
+export const RIM = 9;
 
 /**
  * What is drawn under the seats: the stage, the standing areas, and the sections as fills. From afar a fill shows how many seats are
- * left: the category's colour fades to grey. Close up it is only a tint that groups the seats.
+ * left: the category's colour fades to grey. One whose free seats all have other prices than the buyer wants is hollow. Close up a fill is
+ * only a tint that groups the seats.
  */
 export class Ground {
-  /** @param {HTMLCanvasElement} canvas */
-  constructor(canvas, chart, seats, grid, heat) {
-    this.heat = heat;
-    this.g = canvas.getContext('2d');
-    this.canvas = canvas;
-    this.chart = chart;
-    this.seats = seats;
-    this.paths = chart.sections.map((s) => toPath(outline(chart, s)));
-    this.areas = chart.areas.map((a) => ({ ...a, box: shrunk(a.box, chart, grid) }));
-    const all = chart.sections.reduce((box, s) => (s.box ? union(box, s.box) : box), null);
-    this.stages = all ? chart.focalPoints.map((p) => stage(p, chart, all, grid)).filter((s) => s && !this.areas.some((a) => overlaps(a.box, { left: s.x - s.w, top: s.y - s.h, right: s.x + s.w, bottom: s.y + s.h }))) : [];
+  /** @param {import('./floor.js').Sale} sale @param {number} floor @param {import('./grid.js').Grid} grid  has the floor's seats */
+  constructor(sale, floor, grid) {
+    const { chart } = sale;
+    this.sale = sale;
+    /** The floor's sections that have seats, each with its outline. @type {Map<number, Path2D>} */
+    this.paths = new Map(chart.sections.flatMap((section, s) => (section.box && section.floor === floor ? [[s, toPath(outline(chart, section))]] : [])));
+    this.areas = chart.areas.flatMap((area, k) => (area.floor === floor ? [{ ...area, k, box: shrunk(area.box, chart, grid) }] : []));
+    const all = [...this.paths.keys()].map((s) => chart.sections[s].box).reduce(union, null);
+    const boxOf = ({ x, y, w, h }) => ({ left: x - w, top: y - h, right: x + w, bottom: y + h });
+    this.stages = all ? chart.floors[floor].focalPoints.map((p) => stage(p, chart, all, grid)).filter((s) => s && !this.areas.some((a) => overlaps(a.box, boxOf(s)))) : [];
     /** @type {import('../event/chart.js').Box} all that is drawn, the stages included */
-    this.box = this.stages.reduce((box, s) => union(box, { left: s.x - s.w, top: s.y - s.h, right: s.x + s.w, bottom: s.y + s.h }), { ...chart.box });
+    this.box = this.stages.reduce((box, s) => union(box, boxOf(s)), { ...chart.floors[floor].box });
   }
 
   /**
+   * @param {OffscreenCanvasRenderingContext2D} g
    * @param {import('./viewport.js').Viewport} view
    * @param {number} dpr
    * @param {number} solid  1 from afar, 0 close up
-   * @param {{theme: import('./theme.js').Theme, categories: number[], hover: number}} look
+   * @param {import('./floor.js').Look} look
    */
-  draw(view, dpr, solid, { theme, categories, hover }) {
-    const { g } = this;
-    g.setTransform(1, 0, 0, 1, 0, 0);
-    g.clearRect(0, 0, this.canvas.width, this.canvas.height);
+  draw(g, view, dpr, solid, look) {
+    const { theme, categories } = look;
+    const { chart, range } = this.sale;
     g.setTransform(view.scale * dpr, 0, 0, view.scale * dpr, view.tx * dpr, view.ty * dpr);
     g.lineJoin = 'round';
     g.lineCap = 'round';
-    for (const s of this.stages) this.#stage(s, theme);
-    for (const a of this.areas) this.#area(a, theme, categories);
-    const seen = view.visible();
-    this.chart.sections.forEach((section, s) => {
-      if (section.box && overlaps(section.box, seen)) this.#section(s, solid, theme, categories, hover === s, view.scale);
-    });
+    for (const { x, y, w, h } of this.stages) block(g, [x - w, y - h, 2 * w, 2 * h], Math.min(w, h) * 0.18, mix(theme.ground, theme.muted, 0.14), mix(theme.ground, theme.muted, 0.3));
+    for (const { box, category, k } of this.areas) {
+      const [colour, tint] = range.hasArea(k) ? [categories[category] ?? theme.muted, 0.22] : [theme.muted, 0];
+      block(g, [box.left, box.top, box.right - box.left, box.bottom - box.top], 10, mix(theme.ground, colour, tint), mix(theme.ground, colour, 0.6));
+    }
+    const seen = view.visible(RIM + 2 / view.scale);
+    for (const [s, path] of this.paths) {
+      if (!overlaps(chart.sections[s].box, seen)) continue;
+      if (solid > 0 && range.excludes(s)) {
+        g.strokeStyle = css(mix(theme.ground, theme.muted, 0.6 * solid));
+        g.lineWidth = RIM + 2 / view.scale;
+        g.stroke(path);
+      }
+      g.strokeStyle = g.fillStyle = css(mix(mix(theme.ground, categories[chart.sections[s].category], 0.07), this.fill(s, look), solid));
+      g.lineWidth = RIM + (solid < 0.5 ? 4 : 0);
+      g.stroke(path);
+      g.fill(path);
+    }
   }
 
-  /** @returns {number} the colour a section has from afar */
-  fill(s, theme, categories) {
-    const hot = this.heat.ofSection(s);
+  /** @param {number} s @param {import('./floor.js').Look} look @returns {number} the colour a section has from afar */
+  fill(s, { theme, categories }) {
+    const { chart, heat, range } = this.sale;
+    if (range.excludes(s)) return theme.ground;
+    const hot = heat.ofSection(s);
     if (hot) return theme.heat[hot - 1];
-    const section = this.chart.sections[s];
-    const share = section.seats ? this.seats.left(s) / section.seats : 0;
+    const section = chart.sections[s];
+    const share = range.left(s) / section.seats;
     // While a single seat is left, a section is never as pale as a sold-out one.
     return share === 0 ? theme.sold : mix(theme.sold, categories[section.category], 0.25 + 0.75 * share);
   }
-
-  #section(s, solid, theme, categories, hovered, scale) {
-    const { g } = this;
-    const far = this.fill(s, theme, categories);
-    const near = mix(theme.ground, categories[this.chart.sections[s].category], 0.07);
-    const colour = css(mix(near, far, solid));
-    const path = this.paths[s];
-    if (hovered && solid > 0.3) {
-      g.strokeStyle = css(theme.ink);
-      g.lineWidth = RIM + 5 / scale;
-      g.stroke(path);
-    }
-    g.strokeStyle = g.fillStyle = colour;
-    g.lineWidth = RIM + (solid < 0.5 ? 4 : 0);
-    g.stroke(path);
-    g.fill(path);
-  }
-
-  #area({ box, category }, theme, categories) {
-    const { g } = this;
-    const colour = categories[category] ?? theme.muted;
-    g.beginPath();
-    g.roundRect(box.left, box.top, box.right - box.left, box.bottom - box.top, 10);
-    g.fillStyle = css(mix(theme.ground, colour, 0.22));
-    g.fill();
-    g.strokeStyle = css(mix(theme.ground, colour, 0.6));
-    g.lineWidth = 1.5;
-    g.stroke();
-  }
-
-  #stage({ x, y, w, h }, theme) {
-    const { g } = this;
-    g.beginPath();
-    g.roundRect(x - w, y - h, 2 * w, 2 * h, Math.min(w, h) * 0.18);
-    g.fillStyle = css(mix(theme.ground, theme.muted, 0.14));
-    g.fill();
-    g.strokeStyle = css(mix(theme.ground, theme.muted, 0.3));
-    g.lineWidth = 1.5;
-    g.stroke();
-  }
 }
 
-function overlaps(a, b) {
-  return a.left <= b.right && a.right >= b.left && a.top <= b.bottom && a.bottom >= b.top;
+/** Draws a rectangle with round corners. */
+function block(g, rectangle, radius, fill, line) {
+  g.beginPath();
+  g.roundRect(...rectangle, radius);
+  g.fillStyle = css(fill);
+  g.fill();
+  g.strokeStyle = css(line);
+  g.lineWidth = 1.5;
+  g.stroke();
 }
 
 /** A field between the seats takes at least this share of their width and height. A smaller gap is an aisle, or the middle of a hall. */
@@ -123,7 +104,7 @@ function stage({ x, y }, chart, seats, grid) {
   if (!around) return { x, y, w: side * STAGE_FILL, h: side * shape * STAGE_FILL, labelled: true };
   const h = Math.max(side * shape, largest(limit, (v) => clear(side, v)));
   const w = Math.max(side, largest(limit, (v) => clear(v, h)));
-  if (2 * w < FIELD * (seats.right - seats.left) || 2 * h < FIELD * (seats.bottom - seats.top)) return null;
+  if (h < 2 * ROW_PITCH || 2 * w < FIELD * (seats.right - seats.left) || 2 * h < FIELD * (seats.bottom - seats.top)) return null;
   return { x, y, w: w * STAGE_FILL, h: h * STAGE_FILL, labelled: false };
 }
 

@@ -1,37 +1,44 @@
-import { ACCESSIBLE, RESTRICTED } from '../event/chart.js';
+import { ACCESSIBLE, overlaps, RESTRICTED, SEAT_PITCH } from '../event/chart.js';
 import { css, inkOn, mix } from './colour.js';
 import { SEAT_RADIUS } from './seatlayer.js';
 
 const FONT = 'system-ui, -apple-system, "Segoe UI", Roboto, "Helvetica Neue", sans-serif';
 
 /** Seat distances, in CSS pixels, from which there is room for seat numbers and for row names. */
-const NUMBERS_FROM = 21;
+export const NUMBERS_FROM = 21;
 const ROWS_FROM = 14;
+
+/** How far a row's name reaches from its seat, CSS pixels. */
+const ROW_NAME_ROOM = 150;
+/** So many sections, spread over the floor, decide between full names and short ones. */
+const SAMPLE = 40;
 
 /** The texts on the map: from afar the sections and how much is left of them, close up row names and seat numbers. */
 export class Labels {
-  /** @param {HTMLCanvasElement} canvas @param {import('./ground.js').Ground} ground @param {import('../texts/words.js').Words} words */
-  constructor(canvas, chart, seats, grid, ground, words) {
-    this.g = canvas.getContext('2d');
-    this.canvas = canvas;
-    this.chart = chart;
-    this.seats = seats;
+  /** Where the sections' labels stand at one scale. Each is decided once, so that all tiles agree on it. */
+  #plan = { scale: 0, full: true, /** @type {Map<number, {name: string, size: number, two: boolean}|null>} */ labels: new Map() };
+  /** The boxes of the sections' labels, chart units. @type {import('../event/chart.js').Box[]} */
+  taken = [];
+
+  /** @param {import('./floor.js').Sale} sale @param {import('./grid.js').Grid} grid @param {import('./ground.js').Ground} ground */
+  constructor(sale, grid, ground) {
+    this.sale = sale;
+    this.chart = sale.chart;
+    this.words = sale.words;
     this.grid = grid;
     this.ground = ground;
-    this.words = words;
+    this.largestFirst = [...ground.paths.keys()].sort((a, b) => sale.chart.sections[b].seats - sale.chart.sections[a].seats || a - b);
   }
 
-  draw(view, dpr, solid, look) {
-    const { g } = this;
-    g.setTransform(1, 0, 0, 1, 0, 0);
-    g.clearRect(0, 0, this.canvas.width, this.canvas.height);
+  /** @param {OffscreenCanvasRenderingContext2D} g @param {import('./viewport.js').Viewport} view @param {number} dpr @param {number} solid @param {import('./floor.js').Look} look */
+  draw(g, view, dpr, solid, look) {
+    this.g = g;
     g.setTransform(dpr, 0, 0, dpr, 0, 0);
     g.direction = this.words.dir;
     g.textAlign = 'center';
     g.textBaseline = 'middle';
-    this.taken = [];
     for (const s of this.ground.stages) this.#stage(s, view, look.theme);
-    this.ground.areas.forEach((a, k) => this.#area(a, this.seats.free[k], view, look.theme));
+    for (const area of this.ground.areas) this.#area(area, view, look.theme);
     if (view.pitch >= ROWS_FROM) this.#rows(view, look.theme);
     if (view.pitch >= NUMBERS_FROM) this.#numbers(view, look);
     else this.#sections(view, solid, look);
@@ -39,76 +46,75 @@ export class Labels {
 
   #stage(s, view, theme) {
     const p = view.toScreen(s.x, s.y);
-    const size = Math.min(22, s.w * view.scale * 0.3);
+    const size = fontSize(Math.min(22, s.w * view.scale * 0.3));
     if (size < 9 || !s.labelled) return;
     this.g.font = `600 ${size}px ${FONT}`;
     this.g.fillStyle = css(theme.muted);
     this.g.fillText(this.words.text('map.stage'), p.x, p.y);
-    this.taken.push({ left: p.x - size * 2, right: p.x + size * 2, top: p.y - size, bottom: p.y + size });
   }
 
-  #area(area, free, view, theme) {
-    const { box } = area;
+  #area(area, view, theme) {
+    const { box, k } = area;
+    const free = this.sale.seats.free[k];
     const p = view.toScreen((box.left + box.right) / 2, (box.top + box.bottom) / 2);
-    const size = Math.min(16, ((box.bottom - box.top) * view.scale) / 4);
-    if (size < 7) return;
+    const size = fontSize(Math.min(16, ((box.bottom - box.top) * view.scale) / 4));
+    if (size < 7 || !view.touches(box, 400 / view.scale)) return;
     this.g.fillStyle = css(theme.ink);
     this.g.font = `600 ${size}px ${FONT}`;
     this.g.fillText(area.name, p.x, p.y - size * 0.6);
-    this.g.font = `${size * 0.8}px ${FONT}`;
+    this.g.font = `${fontSize(size * 0.8)}px ${FONT}`;
     const left = free === null ? this.words.number(area.capacity) : this.words.left(free);
-    this.g.fillText(this.words.text('area.standing', { what: left }), p.x, p.y + size * 0.6);
+    this.g.fillText(this.words.text('area.standing', { what: this.sale.range.hasArea(k) ? left : this.words.text('filter.outside') }), p.x, p.y + size * 0.6);
   }
 
-  /** Draws the names of large sections first. Where two labels would overlap, the second is left out. */
   #sections(view, solid, look) {
-    const inView = this.chart.sections.map((_, s) => s).filter((s) => this.#inView(s, view));
-    inView.sort((a, b) => this.chart.sections[b].seats - this.chart.sections[a].seats || a - b);
-    // Either all full names or all short ones: a mixture would look like two kinds of sections.
-    const full = inView.filter((s) => this.#fits(this.chart.sections[s].name, s, view));
-    const names = full.length * 5 >= inView.length * 4 ? (s) => this.chart.sections[s].name : (s) => shortName(this.chart.sections[s].name);
-    for (const s of inView) this.#section(s, names(s), view, solid, look);
+    const { g, chart: { sections }, largestFirst: all } = this;
+    if (this.#plan.scale !== view.scale) {
+      // Either all full names or all short ones: a mixture would look like two kinds of sections.
+      const sample = all.filter((_, k) => k % Math.ceil(all.length / SAMPLE) === 0);
+      const full = sample.filter((s) => this.#size(sections[s].label, s, view.scale)).length * 5 >= sample.length * 4;
+      this.#plan = { scale: view.scale, full, labels: new Map() };
+      this.taken = [];
+    }
+    const { labels } = this.#plan;
+    for (const s of all) {
+      if (!view.touches(sections[s].box, 2 * SEAT_PITCH + 16 / view.scale)) continue;
+      if (!labels.has(s)) labels.set(s, this.#place(s, view.scale));
+      if (!labels.get(s)) continue;
+      const { name, size, two } = labels.get(s);
+      const p = view.toScreen(sections[s].x, sections[s].y);
+      const under = solid > 0.5 ? this.ground.fill(s, look) : null;
+      g.font = `650 ${size}px ${FONT}`;
+      this.#write(name, p.x, two ? p.y - size * 0.5 : p.y, under, look.theme);
+      if (!two) continue;
+      const left = this.sale.range.left(s);
+      const count = left ? this.words.number(left) : this.words.text(this.sale.range.excludes(s) ? 'filter.outside' : 'map.sold_out');
+      g.font = `450 ${Math.max(9, fontSize(size * 0.82))}px ${FONT}`;
+      if (g.measureText(count).width <= sections[s].room.w * view.scale) this.#write(count, p.x, p.y + size * 0.6, under, look.theme);
+    }
   }
 
-  #inView(s, view) {
-    const section = this.chart.sections[s];
-    if (!section.box) return false;
-    const p = view.toScreen(section.x, section.y);
-    return p.x > -60 && p.y > -30 && p.x < view.width + 60 && p.y < view.height + 30;
-  }
-
-  /** Sets the font for the section's label. @returns {number} its size */
-  #size(s, view) {
+  /** Sets the font for a section's label. @returns {number} its size; 0 if the name does not fit */
+  #size(name, s, scale) {
     const { w, h } = this.chart.sections[s].room;
-    const size = Math.max(9.5, Math.min(15, h * view.scale * 0.34, w * view.scale * 0.3));
+    const size = fontSize(Math.max(9, Math.min(15, h * scale * 0.34, w * scale * 0.3)));
+    if (h * scale < size * 0.9) return 0;
     this.g.font = `650 ${size}px ${FONT}`;
-    return size;
+    return this.g.measureText(name).width <= w * scale * 1.02 ? size : 0;
   }
 
-  #fits(name, s, view) {
-    const { w, h } = this.chart.sections[s].room;
-    const size = this.#size(s, view);
-    return h * view.scale >= size * 0.9 && this.g.measureText(name).width <= w * view.scale * 1.02;
-  }
-
-  #section(s, name, view, solid, { theme, categories }) {
-    if (!this.#fits(name, s, view)) return;
-    const { g } = this;
-    const section = this.chart.sections[s];
-    const size = this.#size(s, view);
-    const p = view.toScreen(section.x, section.y);
-    const wide = section.room.w * view.scale;
-    const two = section.room.h * view.scale > size * 2.4;
-    const half = { w: g.measureText(name).width / 2, h: size * (two ? 1.1 : 0.6) };
-    const place = { left: p.x - half.w, right: p.x + half.w, top: p.y - half.h, bottom: p.y + half.h };
-    if (this.taken.some((t) => overlap(t, place))) return;
-    this.taken.push(place);
-    const under = solid > 0.5 ? this.ground.fill(s, theme, categories) : null;
-    this.#write(name, p.x, two ? p.y - size * 0.5 : p.y, under, theme);
-    const left = this.seats.left(s);
-    const count = left ? this.words.number(left) : this.words.text('map.sold_out');
-    g.font = `450 ${Math.max(8.5, size * 0.82)}px ${FONT}`;
-    if (two && g.measureText(count).width <= wide) this.#write(count, p.x, p.y + size * 0.6, under, theme);
+  /** Finds room for a section's label. Where two would overlap, the second is left out. */
+  #place(s, scale) {
+    const { label, x, y, room } = this.chart.sections[s];
+    const name = this.#plan.full ? label : shortName(label);
+    const size = this.#size(name, s, scale);
+    if (!size) return null;
+    const two = room.h * scale > size * 2.4;
+    const [w, h] = [this.g.measureText(name).width / 2 / scale, (size * (two ? 1.1 : 0.6)) / scale];
+    const box = { left: x - w, right: x + w, top: y - h, bottom: y + h };
+    if (this.taken.some((t) => overlaps(t, box))) return null;
+    this.taken.push(box);
+    return { name, size, two };
   }
 
   /** Draws a text. On a fill its colour is chosen for contrast; over seats it has an outline in the background's colour. */
@@ -127,11 +133,11 @@ export class Labels {
   /** Draws each row's name before its first and after its last seat, in line with the row. */
   #rows(view, theme) {
     const { chart, g } = this;
-    const size = Math.min(13, view.pitch * 0.5);
+    const size = fontSize(Math.min(13, view.pitch * 0.5));
     g.font = `600 ${size}px ${FONT}`;
     g.fillStyle = css(theme.muted);
     const rows = new Set();
-    this.grid.runs(view.visible(30), (items, from, to) => {
+    this.grid.runs(view.visible(SEAT_PITCH + ROW_NAME_ROOM / view.scale), (items, from, to) => {
       for (let k = from; k < to; k++) rows.add(chart.row[items[k]]);
     });
     for (const r of rows) {
@@ -144,16 +150,17 @@ export class Labels {
       const [ux, uy] = row.count > 1 ? [dx / length, dy / length] : [1, 0];
       const name = cut(row.name);
       const further = name.length > 2 ? ux * Math.max(0, g.measureText(name).width / 2 - size * 0.6) : 0;
+      const rim = size + name.length * size;
       for (const [i, sign] of [[row.first, -1], [last, 1]]) {
         const p = view.toScreen(chart.x[i] + sign * ux * off, chart.y[i] + sign * uy * off);
-        if (p.x > -20 && p.y > -20 && p.x < view.width + 20 && p.y < view.height + 20) g.fillText(name, p.x + sign * further, p.y);
+        if (p.x > -rim && p.y > -size && p.x < view.width + rim && p.y < view.height + size) g.fillText(name, p.x + sign * further, p.y);
       }
     }
   }
 
-  #numbers(view, { theme, categories, heat }) {
-    const { chart, g, seats } = this;
-    const size = Math.min(14, view.pitch * 0.36);
+  #numbers(view, { theme, categories }) {
+    const { g, sale: { chart, seats, heat, range } } = this;
+    const size = fontSize(Math.min(14, view.pitch * 0.36));
     const inks = categories.map((c) => css(inkOn(c)));
     const heldInk = css(inkOn(theme.held));
     const hotInks = hotFills(heat.looks(theme), theme.heat.length).map((fills) => fills.map((fill) => css(inkOn(fill))));
@@ -165,6 +172,7 @@ export class Labels {
         const state = seats.state[i];
         const x = chart.x[i] * view.scale + view.tx;
         const y = chart.y[i] * view.scale + view.ty;
+        if (range.outside[i] || x < -2 * frame || y < -2 * frame || x > view.width + 2 * frame || y > view.height + 2 * frame) continue;
         if (chart.flags[i]) this.#flag(chart.flags[i], x, y, frame, theme);
         if (state > 1) continue; // booked and blocked seats have their own mark where the number would be
         const hot = heat.of(i);
@@ -208,6 +216,7 @@ function shortName(name) {
   return /[^\s_-]*\d[^\s_-]*$/.exec(name)?.[0] ?? name;
 }
 
-function overlap(a, b) {
-  return a.left < b.right && a.right > b.left && a.top < b.bottom && a.bottom > b.top;
+/** Rounds the size of a font to whole pixels. Each new size costs the browser milliseconds, and a zoom would need hundreds. */
+function fontSize(pixels) {
+  return Math.round(pixels);
 }

@@ -8,19 +8,19 @@ import { focusedBeside, h, throttled } from '../elements/dom.js';
 export class SeatList {
   /**
    * @param {HTMLElement} host
-   * @param {import('../event/chart.js').Chart} chart
-   * @param {import('../event/seats.js').Seats} seats
+   * @param {import('./floor.js').Sale} sale
    * @param {object} on
    * @param {(seat: number) => void} on.toggle
    * @param {(seat: number) => void} on.focus   −1 when the focus leaves
    * @param {(section: number) => void} on.show
    * @param {(seat: number) => import('../event/money.js').Money|undefined} on.price
-   * @param {import('../texts/words.js').Words} words
+   * @param {(seat: number) => void} on.view  shows the view from a seat
    */
-  constructor(host, chart, seats, on, words) {
+  constructor(host, { chart, seats, range, words }, on) {
     this.host = host;
     this.chart = chart;
     this.seats = seats;
+    this.range = range;
     this.on = on;
     /** @type {Map<number, HTMLButtonElement>} by seat, for the seats that are shown */
     this.buttons = new Map();
@@ -37,7 +37,10 @@ export class SeatList {
   #head() {
     const filter = h('input', { type: 'search', id: 'find', placeholder: this.words.text('list.find'), autocomplete: 'off', oninput: () => this.#filter(filter.value) });
     this.none = h('p.hint', { hidden: true }, this.words.text('list.none_found'));
-    this.host.replaceChildren(h('label.visually-hidden', { for: 'find' }, this.words.text('list.find_label')), filter, this.none, ...this.sections.map((s) => s.details));
+    const { floors, sections } = this.chart;
+    this.floors = floors.map(({ name }, f) => h('div', {}, floors.length > 1 && h('h2.floor', {}, name), ...this.sections.filter((_, s) => sections[s].floor === f).map((s) => s.details)));
+    this.#filter('');
+    this.host.replaceChildren(h('label.visually-hidden', { for: 'find' }, this.words.text('list.find_label')), filter, this.none, ...this.floors);
   }
 
   #filter(text) {
@@ -47,7 +50,8 @@ export class SeatList {
       details.hidden = !this.chart.sections[s].name.toLowerCase().includes(wanted);
       any ||= !details.hidden;
     });
-    this.none.hidden = any;
+    for (const floor of this.floors) floor.hidden = !floor.querySelector('.section:not([hidden])');
+    this.none.hidden = any || !wanted;
   }
 
   // ---- sections
@@ -59,7 +63,7 @@ export class SeatList {
     const swatch = h('span.swatch', { 'aria-hidden': 'true' });
     swatch.style.backgroundColor = this.chart.categories[section.category]?.color ?? '';
     const body = h('div.rows');
-    const details = h('details.section', {}, h('summary', {}, swatch, h('span.name', {}, section.name), left, bar), body);
+    const details = h('details.section', {}, h('summary', {}, swatch, h('span.name', {}, section.label), left, bar), body);
     details.addEventListener('toggle', () => this.#openSection(s, details.open, body));
     const entry = { details, left, fill: bar.firstChild };
     this.#count(s, entry);
@@ -67,9 +71,9 @@ export class SeatList {
   }
 
   #count(s, { left, fill, details }) {
-    const n = this.seats.left(s);
+    const n = this.range.left(s);
     const total = this.chart.sections[s].seats;
-    left.textContent = this.words.left(n);
+    left.textContent = this.range.excludes(s) ? this.words.text('filter.outside') : this.words.left(n);
     fill.style.width = `${total ? (100 * n) / total : 0}%`;
     details.classList.toggle('none-left', n === 0);
   }
@@ -89,7 +93,7 @@ export class SeatList {
     const name = this.words.text('seat.row', { row: this.chart.rows[r].name });
     const left = h('span.left');
     const body = h('div.seats', { role: 'group', 'aria-label': name, onkeydown: (e) => this.#keys(e, body) });
-    const details = h('details.row', {}, h('summary', {}, name, left), body);
+    const details = h('details.row', {}, h('summary', {}, name, left), body, h('button.link', { type: 'button', 'data-key': 'row-view', hidden: true }));
     details.addEventListener('toggle', () => this.#openRow(r, details.open, body));
     this.rowSummaries.set(r, left);
     this.#countRow(r, left);
@@ -98,9 +102,9 @@ export class SeatList {
 
   #countRow(r, left) {
     const { first, count } = this.chart.rows[r];
-    let free = 0;
-    for (let i = first; i < first + count; i++) if (this.seats.state[i] === AVAILABLE) free++;
-    left.textContent = this.words.text(free ? 'map.left_of' : 'map.sold_out', { count: free, total: count });
+    const free = this.range.leftInRow(r);
+    const others = this.seats.state.subarray(first, first + count).includes(AVAILABLE);
+    left.textContent = this.words.text(free ? 'map.left_of' : others ? 'filter.outside' : 'map.sold_out', { count: free, total: count });
   }
 
   #openRow(r, open, body) {
@@ -108,8 +112,8 @@ export class SeatList {
     if (body.hasChildNodes()) return;
     const { first, count } = this.chart.rows[r];
     for (let i = first; i < first + count; i++) body.append(this.#seat(i));
-    const entry = body.querySelector('[aria-disabled=false]') ?? body.firstChild;
-    if (entry) entry.tabIndex = 0;
+    const entry = body.querySelector('[aria-disabled=false]:not(.outside)') ?? body.querySelector('[aria-disabled=false]') ?? body.firstChild;
+    if (entry) this.#enter(entry, first + [...body.children].indexOf(entry));
   }
 
   /** Removes the content of a closed section or row, and forgets its elements. */
@@ -125,7 +129,10 @@ export class SeatList {
     const button = h('button.seat', {
       type: 'button',
       tabIndex: -1,
-      onclick: () => this.on.toggle(i),
+      onclick: () => {
+        this.#enter(button, i); // Safari does not focus a button that is clicked
+        this.on.toggle(i);
+      },
       onfocus: () => this.#focused(button, i),
       onblur: () => this.on.focus(-1),
     }, this.chart.numbers[i]);
@@ -139,6 +146,7 @@ export class SeatList {
     const state = this.seats.state[i];
     const own = mark === 'selected' || mark === 'mine' || mark === 'booked';
     button.className = `seat is-${mark ?? STATES[state]}`;
+    button.classList.toggle('outside', this.range.outside[i] === 1 && !own);
     button.setAttribute('aria-pressed', String(own));
     button.setAttribute('aria-disabled', String(state !== AVAILABLE && !own));
     button.setAttribute('aria-label', this.#describe(i, mark, STATES[state]));
@@ -149,7 +157,7 @@ export class SeatList {
     const said = words.text(mark ? `seat.mark.${mark}` : `seat.state.${state}`);
     const price = words.money(this.on.price(i));
     const category = this.chart.categories[this.chart.category[i]].name;
-    return words.list([words.text('seat.number', { number: this.chart.numbers[i] }), said, category, price, ...words.flags(this.chart.flags[i])]);
+    return words.list([words.text('seat.number', { number: this.chart.numbers[i] }), said, category, price, this.range.outside[i] === 1 && words.text('filter.outside'), ...words.flags(this.chart.flags[i])]);
   }
 
   /** Sets an additional description of a seat, for screen readers. @param {number} i @param {string} text */
@@ -158,14 +166,22 @@ export class SeatList {
   }
 
   #focused(button, i) {
-    for (const sibling of button.parentElement.children) sibling.tabIndex = sibling === button ? 0 : -1;
+    this.#enter(button, i);
     this.on.focus(i);
+  }
+
+  /** Makes a seat the one of its row that Tab reaches. The next stop after it is the button for its view. */
+  #enter(button, i) {
+    const row = button.parentElement;
+    for (const sibling of row.children) sibling.tabIndex = sibling === button ? 0 : -1;
+    Object.assign(row.nextSibling, { hidden: !this.chart.viewOf(i), textContent: this.words.text('view.button', { number: this.chart.numbers[i] }), onclick: () => this.on.view(i) });
   }
 
   #keys(event, body) {
     const buttons = [...body.children];
     const at = buttons.indexOf(focusedBeside(body));
-    const to = { ArrowRight: at + 1, ArrowDown: at + 1, ArrowLeft: at - 1, ArrowUp: at - 1, Home: 0, End: buttons.length - 1 }[event.key];
+    const right = this.words.dir === 'rtl' ? -1 : 1;
+    const to = { ArrowRight: at + right, ArrowDown: at + 1, ArrowLeft: at - right, ArrowUp: at - 1, Home: 0, End: buttons.length - 1 }[event.key];
     if (to === undefined || at < 0) return;
     event.preventDefault();
     buttons[Math.max(0, Math.min(buttons.length - 1, to))].focus();
@@ -181,6 +197,13 @@ export class SeatList {
       this.stale.add(this.chart.section[i]);
     }
     if (changed.length) this.refresh();
+  }
+
+  /** Shows other prices, or another range of them. */
+  reprice() {
+    for (const [i, button] of this.buttons) this.#paint(i, button);
+    this.sections.forEach((_, s) => this.stale.add(s));
+    this.#refreshCounts();
   }
 
   /** @param {Map<number, string>} marks */

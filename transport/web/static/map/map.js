@@ -1,78 +1,66 @@
+import { h } from '../elements/dom.js';
 import { parse } from './colour.js';
+import { Floor, SEATS_ABOVE } from './floor.js';
 import { gestures } from './gestures.js';
-import { Grid } from './grid.js';
-import { Ground } from './ground.js';
-import { Labels } from './labels.js';
+import { NUMBERS_FROM } from './labels.js';
 import { Marks } from './marks.js';
-import { SEAT_RADIUS, SeatLayer } from './seatlayer.js';
+import { SEAT_RADIUS } from './seatlayer.js';
 import { apartFrom, readTheme, reducedMotion } from './theme.js';
+import { Tiles } from './tiles.js';
 import { Viewport } from './viewport.js';
 
-/** Seat distance (CSS pixels) below which sections are drawn, and above which seats are. They cross-fade in between. */
-const SECTIONS_BELOW = 2.6;
-const SEATS_ABOVE = 4.2;
 /** Seat distance from which a mouse, or a finger, can hit a single seat. */
 const CLICKABLE = 7;
 const TOUCHABLE = 13;
 /** Seat distance after a zoom to a section or to a seat of the list. */
 const COMFORTABLE = 26;
-/** Section fills and counts are redrawn at most this often, milliseconds. */
-const GROUND_EVERY = 200;
 const MOVE_MS = 420;
 /** More than two device pixels for each CSS pixel cannot be seen, and cost time. */
 const MAX_DPR = 2;
+/** For how long a frame may begin to paint tiles, milliseconds. The last tile, the marks and the browser need the rest of the 16. */
+const PAINT_MS = 3;
+/** A zoom by wheel or fingers counts as over after this pause, milliseconds. */
+const ZOOM_PAUSE = 150;
+/** With more changes than this, it is cheaper to paint all tiles again than to find those that have one. */
+const MANY = 300;
 
 /**
- * The seat map: four canvases on top of each other (ground, seats, labels, marks). Each is redrawn only when its content has
- * changed, and all in one animation frame.
+ * The seat map: one floor of the chart in tiles, and a canvas with the marks on top. It follows the buyer's gestures, and paints what has
+ * changed in the next animation frames.
  *
  * @typedef {object} MapEvents
  * @property {(seat: number) => void} onSeat
- * @property {(section: number) => void} [onSection]
- * @property {(area: number) => void} [onArea]
- * @property {(target: {seat: number, section: number, x: number, y: number}|null) => void} [onHover]
+ * @property {(area: number) => void} onArea
+ * @property {(target: {seat: number, section: number, x: number, y: number}|null) => void} onHover
+ * @property {(floor: number) => void} onFloor  another floor is shown
+ * @property {() => boolean} greedy  see gestures.js
+ * @property {(by: 'wheel'|'finger') => void} onScrolled
  */
 export class SeatMap {
-  /**
-   * @param {HTMLElement} host  focusable, positioned; gets the canvases
-   * @param {import('../event/chart.js').Chart} chart
-   * @param {import('../event/seats.js').Seats} seats
-   * @param {MapEvents} events
-   * @param {import('./heatlayer.js').HeatLayer} heat
-   * @param {import('../texts/words.js').Words} words
-   */
-  constructor(host, chart, seats, events, heat, words) {
+  /** Made when they are first shown. @type {Floor[]} */
+  #floors = [];
+  #zoomedAt = -Infinity;
+  /** Seat distances that are painted once in advance. The first time takes ten times as long: fonts are loaded, and code is compiled. */
+  #rehearsals = [COMFORTABLE, TOUCHABLE, SEATS_ABOVE];
+  /** `view`: the map is not yet painted sharp where it now is. */
+  dirty = { view: true, marks: true };
+
+  /** @param {HTMLElement} host  focusable, positioned; gets the canvases @param {import('./floor.js').Sale} sale @param {MapEvents} events */
+  constructor(host, sale, events) {
     this.host = host;
-    this.chart = chart;
-    this.seats = seats;
+    this.sale = sale;
+    this.chart = sale.chart;
+    this.seats = sale.seats;
+    this.heat = sale.heat;
     this.events = events;
-    this.heat = heat;
-    this.grid = new Grid(chart.x, chart.y, chart.box);
-    const [ground, seat, label, mark] = ['ground', 'seats', 'labels', 'marks'].map((name) => this.#canvas(name));
-    this.canvases = [ground, seat, label, mark];
-    this.ground = new Ground(ground, chart, seats, this.grid, heat);
-    this.view = new Viewport(this.ground.box);
-    this.seatLayer = new SeatLayer(seat, chart, seats, this.grid, heat);
-    this.labels = new Labels(label, chart, seats, this.grid, this.ground, words);
-    this.marks = new Marks(mark, chart, seats);
-    /** How long the last draws took (milliseconds), and how many seats they drew. For browser tests and measurements. */
-    this.timing = { full: 0, patch: 0, drawn: 0, patched: 0 };
-    this.dirty = { view: true, ground: false, marks: true };
-    this.changed = [];
-    this.groundAt = 0;
-    this.hoverSection = -1;
+    this.floor = this.#floors[0] = new Floor(sale, 0);
+    this.view = new Viewport(this.floor.ground.box);
+    this.tiles = new Tiles(host, (g, view, dpr) => this.floor.paint(g, view, dpr, this.look));
+    this.marks = new Marks(host.appendChild(h('canvas.marks', { 'aria-hidden': 'true' })), sale.chart, sale.seats);
     this.dress();
     new ResizeObserver(() => this.#resize()).observe(host);
     this.#resize();
     gestures(host, this.#gestures());
-  }
-
-  #canvas(name) {
-    const canvas = document.createElement('canvas');
-    canvas.className = `layer layer-${name}`;
-    canvas.setAttribute('aria-hidden', 'true');
-    this.host.append(canvas);
-    return canvas;
   }
 
   /** Reads the colours and the person's system settings. */
@@ -80,25 +68,28 @@ export class SeatMap {
     const categories = this.chart.categories.map((c) => parse(c.color));
     const box = this.host.closest('section'); // the key and the list are in it too
     const theme = apartFrom(readTheme(box), categories, box);
-    const shown = this.heat.categories(theme, categories);
-    this.look = { theme, categories: shown, heat: this.heat, still: reducedMotion(), hover: -1 };
-    this.seatLayer.reset(theme, shown);
-    this.#invalidate();
+    /** @type {import('./floor.js').Look} */
+    this.look = { theme, categories: this.heat.categories(theme, categories), still: reducedMotion() };
+    this.repaint();
   }
 
   #resize() {
-    const { clientWidth: w, clientHeight: h } = this.host;
-    if (w === 0 || h === 0) return;
+    const { clientWidth: width, clientHeight: height } = this.host;
+    if (width === 0 || height === 0) return;
     this.dpr = Math.min(MAX_DPR, window.devicePixelRatio || 1);
-    for (const canvas of this.canvases) {
-      canvas.width = Math.round(w * this.dpr);
-      canvas.height = Math.round(h * this.dpr);
-    }
-    this.view.resize(w, h);
+    if (this.move) this.view.set(this.move.goal); // its middle is that of the former size
+    this.move = null;
+    this.view.resize(width, height);
     this.#invalidate();
   }
 
   // ---- updates
+
+  /** Paints all of the map again. */
+  repaint() {
+    this.tiles.spoil();
+    this.#invalidate();
+  }
 
   /** Shows or hides the heat. @param {boolean} on */
   showHeat(on) {
@@ -106,20 +97,19 @@ export class SeatMap {
     this.dress();
   }
 
-  /** Redraws seats that have changed. @param {number[]} changed */
+  /** Paints seats again that have changed, and their sections if these show how many are left. @param {number[]} changed */
   patch(changed) {
-    if (changed.length === 0) return;
-    for (const i of changed) this.changed.push(i);
-    this.dirty.ground = true;
+    const { x, y, section, sections } = this.chart;
+    if (changed.length > MANY) this.tiles.spoil(this.floor.ground.box);
+    else if (this.view.pitch >= NUMBERS_FROM) for (const i of changed) this.tiles.spoil({ left: x[i], top: y[i], right: x[i], bottom: y[i] });
+    else for (const s of new Set(changed.map((i) => section[i]))) this.tiles.spoil(sections[s].box);
     this.#schedule();
   }
 
-  /** Redraws seats whose heat has changed, and the sections. @param {number[]|null} changed  null: all may have changed */
+  /** Paints seats again whose heat has changed. @param {number[]|null} changed  null: all may have changed */
   warm(changed) {
-    if (!changed) return this.#invalidate();
-    for (const i of changed) this.changed.push(i);
-    this.dirty.ground = true; // a section's class may change without that of a seat
-    this.#schedule();
+    if (!changed || this.view.pitch < SEATS_ABOVE) this.repaint(); // a section's class may change without that of a seat
+    else this.patch(changed);
   }
 
   /** Draws rings around seats that others just took or gave back. @param {number[]} changed */
@@ -132,7 +122,7 @@ export class SeatMap {
 
   /** Redraws the counts of the standing areas. */
   areas() {
-    this.dirty.ground = true;
+    for (const { box } of this.floor.ground.areas) this.tiles.spoil(box);
     this.#schedule();
   }
 
@@ -150,21 +140,36 @@ export class SeatMap {
     this.#schedule();
   }
 
+  /** Shows all of a floor, unless that floor is shown already. @param {number} index */
+  showFloor(index) {
+    if (index === this.floor.index) return;
+    this.floor = this.#floors[index] ??= new Floor(this.sale, index);
+    this.move = null;
+    this.view.box = this.floor.ground.box;
+    this.view.set(this.view.fitted(this.view.box));
+    this.tiles.clear();
+    this.#hover(NaN, NaN);
+    this.#invalidate();
+    this.events.onFloor(index);
+  }
+
   showAll() {
-    this.#moveTo(this.view.fitted(this.ground.box));
+    this.#moveTo(this.view.fitted(this.view.box));
   }
 
   showSection(s) {
-    const { box } = this.chart.sections[s];
+    const { box, floor } = this.chart.sections[s];
     if (!box) return;
+    this.showFloor(floor);
     const target = this.view.fitted(box, 40);
     const enough = COMFORTABLE / 10;
     if (target.scale >= enough / 2.2) this.#moveTo(target);
     else this.#moveTo(this.view.around(this.chart.sections[s].x, this.chart.sections[s].y, enough / 2.2));
   }
 
-  /** Zooms in until single seats can be told apart. Does nothing if the seat can be seen that well already. */
+  /** Goes to a seat's floor, and zooms in until single seats can be told apart. Does nothing if the seat can be seen that well already. */
   showSeat(i) {
+    this.showFloor(this.chart.sections[this.chart.section[i]].floor);
     const p = this.view.toScreen(this.chart.x[i], this.chart.y[i]);
     const inside = p.x > 30 && p.y > 30 && p.x < this.view.width - 30 && p.y < this.view.height - 30;
     if (inside && this.view.pitch >= TOUCHABLE) return;
@@ -182,14 +187,15 @@ export class SeatMap {
       pan: (dx, dy) => {
         this.move = null;
         this.view.panBy(dx, dy);
-        this.#invalidate();
+        this.#moved();
       },
       zoom: (x, y, factor, smooth) => {
         const target = this.view.zoomed(x, y, factor);
         if (smooth) return this.#moveTo(target);
         this.move = null;
+        this.#zoomedAt = performance.now();
         this.view.set(target);
-        this.#invalidate();
+        this.#moved();
       },
       tap: (x, y, touch) => this.#tap(x, y, touch),
       twice: (x, y) => {
@@ -198,13 +204,15 @@ export class SeatMap {
       hover: (x, y) => this.#hover(x, y),
       leave: () => this.#hover(NaN, NaN),
       all: () => this.showAll(),
+      greedy: this.events.greedy,
+      scrolled: this.events.onScrolled,
     };
   }
 
   /** @returns {{seat: number, section: number}} −1 where there is none */
   #hit(x, y, touch = false) {
     const w = this.view.toWorld(x, y);
-    const near = this.grid.nearest(w.x, w.y, Math.max(14, 8 / this.view.scale));
+    const near = this.floor.grid.nearest(w.x, w.y, Math.max(14, 8 / this.view.scale));
     if (near < 0) return { seat: -1, section: -1 };
     const distance = Math.hypot(this.chart.x[near] - w.x, this.chart.y[near] - w.y);
     const reach = Math.max(SEAT_RADIUS, (touch ? 12 : 5) / this.view.scale);
@@ -216,7 +224,6 @@ export class SeatMap {
     const { seat, section } = this.#hit(x, y, touch);
     if (seat >= 0) return this.events.onSeat(seat);
     if (section < 0) return this.#tapArea(x, y);
-    this.events.onSection?.(section);
     if (this.view.pitch < SEATS_ABOVE) return this.showSection(section);
     if (this.view.pitch >= COMFORTABLE * 0.8) return;
     const w = this.view.toWorld(x, y);
@@ -226,26 +233,21 @@ export class SeatMap {
   #tapArea(x, y) {
     const w = this.view.toWorld(x, y);
     const inside = ({ box }) => w.x >= box.left && w.x <= box.right && w.y >= box.top && w.y <= box.bottom;
-    const area = this.ground.areas.findIndex(inside);
-    if (area >= 0) this.events.onArea?.(area);
+    const area = this.floor.ground.areas.find(inside);
+    if (area) this.events.onArea(area.k);
   }
 
   #hover(x, y) {
     const hit = Number.isNaN(x) ? { seat: -1, section: -1 } : this.#hit(x, y);
-    const far = this.view.pitch < CLICKABLE;
-    if (hit.seat !== this.marks.hover) {
-      this.marks.hover = hit.seat;
+    const section = this.view.pitch < CLICKABLE ? hit.section : -1;
+    const over = hit.seat >= 0 || section >= 0;
+    if (hit.seat !== this.marks.hover || section !== this.marks.hoverSection) {
+      Object.assign(this.marks, { hover: hit.seat, hoverSection: section });
       this.dirty.marks = true;
+      this.#schedule();
     }
-    const section = far ? hit.section : -1;
-    if (section !== this.look.hover) {
-      this.look.hover = section;
-      this.dirty.ground = true;
-      this.groundAt = 0;
-    }
-    this.host.classList.toggle('over', hit.seat >= 0 || section >= 0);
-    this.events.onHover?.(hit.seat >= 0 || section >= 0 ? { ...hit, x, y } : null);
-    this.#schedule();
+    this.host.classList.toggle('over', over);
+    this.events.onHover(over ? { ...hit, x, y } : null);
   }
 
   // ---- drawing
@@ -253,18 +255,21 @@ export class SeatMap {
   #moveTo(target) {
     const { view } = this;
     this.#hover(NaN, NaN); // what was under the pointer moves away
-    const goal = { ...target };
-    const from = { scale: view.scale, tx: view.tx, ty: view.ty };
-    view.set(goal); // clamps
-    Object.assign(goal, { scale: view.scale, tx: view.tx, ty: view.ty });
-    if (reducedMotion()) return this.#invalidate();
-    view.set(from);
-    this.move = { from, goal, start: performance.now() };
+    const goal = view.copy();
+    goal.set(target);
+    if (reducedMotion()) view.set(goal);
+    else this.move = { from: view.copy(), goal, start: performance.now() };
+    this.#invalidate();
+  }
+
+  #moved() {
+    this.#rehearsals.length = 0;
+    this.marks.flashes.length = 0; // they spread over all of the map, and the tiles need the time
     this.#invalidate();
   }
 
   #invalidate() {
-    this.dirty.view = true;
+    this.dirty.view = this.dirty.marks = true;
     this.#schedule();
   }
 
@@ -277,75 +282,29 @@ export class SeatMap {
 
   #draw(now) {
     if (!this.dpr) return; // not laid out yet: the observer will call again
+    const { view, dpr, dirty } = this;
+    const start = performance.now();
     if (this.move) this.#step(now);
-    if (this.dirty.view) this.#drawAll();
-    else if (this.changed.length) this.#drawChanges();
-    const late = this.dirty.ground && now - this.groundAt >= GROUND_EVERY;
-    if (this.dirty.view || late) this.#drawGround(now);
-    if (this.dirty.view || this.dirty.marks) this.dirty.marks = this.marks.draw(this.view, this.dpr, this.look, performance.now(), this.labels.taken);
-    this.dirty.view = false;
-    this.changed.length = 0;
-    if (this.move) this.dirty.view = true;
-    if (this.move || this.dirty.marks || this.dirty.ground) this.#schedule();
+    // A flight to another scale paints where it will end. One at the same scale paints what it passes.
+    const goal = this.move && this.move.goal.scale !== view.scale ? this.move.goal : view;
+    const { sharp, more } = this.tiles.show({ view, goal, dpr, zooming: !this.move && start - this.#zoomedAt < ZOOM_PAUSE, until: start + PAINT_MS });
+    if (dirty.marks) dirty.marks = this.marks.draw(view, dpr, this.look, this.floor);
+    dirty.view = !sharp;
+    if (this.move || more || dirty.marks) this.#schedule();
+    else if (this.#rehearsals.length > 0) this.#rehearse();
+  }
+
+  #rehearse() {
+    const [view, { x, y, n }] = [this.view.copy(), this.chart];
+    this.tiles.rehearse(Object.assign(view, view.around(x[n >> 1] ?? 0, y[n >> 1] ?? 0, this.#rehearsals.pop() / 10)));
+    this.#schedule();
   }
 
   #step(now) {
     const { from, goal, start } = this.move;
     const t = Math.min(1, (now - start) / MOVE_MS);
     this.view.set(t >= 1 ? goal : this.view.between(from, goal, Math.max(0, t)));
+    this.#moved();
     if (t >= 1) this.move = null;
-  }
-
-  #drawAll() {
-    const start = performance.now();
-    const fade = 1 - this.#solid();
-    this.canvases[1].style.opacity = String(fade);
-    this.timing.drawn = fade > 0 ? this.seatLayer.draw(this.view, this.dpr) : 0;
-    this.seatsDrawn = fade > 0;
-    this.timing.full = performance.now() - start;
-  }
-
-  #drawChanges() {
-    if (!this.seatsDrawn) return; // from afar, sections are drawn instead of seats
-    const start = performance.now();
-    this.seatLayer.patch(this.changed);
-    this.timing.patch = performance.now() - start;
-    this.timing.patched = this.changed.length;
-  }
-
-  #drawGround(now) {
-    const solid = this.#solid();
-    this.ground.draw(this.view, this.dpr, solid, this.look);
-    this.labels.draw(this.view, this.dpr, solid, this.look);
-    this.dirty.ground = false;
-    this.groundAt = now;
-  }
-
-  /** Returns 1 while sections are drawn instead of seats, 0 when only seats are, and a value between in the cross-fade. */
-  #solid() {
-    const t = (this.view.pitch - SECTIONS_BELOW) / (SEATS_ABOVE - SECTIONS_BELOW);
-    return 1 - Math.min(1, Math.max(0, t));
-  }
-
-  /** Measures how long it takes on average to draw all seats, a patch of some, and a whole frame. For measurements only. @returns {{full: number, patch: number, frame: number}} milliseconds */
-  measure(times = 20, patched = 100) {
-    const seats = Array.from({ length: patched }, (_, k) => Math.floor((k * 7919) % Math.max(1, this.chart.n)));
-    const time = (fn) => {
-      const start = performance.now();
-      for (let k = 0; k < times; k++) fn();
-      return (performance.now() - start) / times;
-    };
-    this.seatLayer.draw(this.view, this.dpr);
-    const result = {
-      full: time(() => this.seatLayer.draw(this.view, this.dpr)),
-      patch: time(() => this.seatLayer.patch(seats)),
-      frame: time(() => {
-        this.seatLayer.draw(this.view, this.dpr);
-        this.#drawGround(performance.now());
-        this.marks.draw(this.view, this.dpr, this.look, performance.now(), this.labels.taken);
-      }),
-    };
-    this.#invalidate();
-    return result;
   }
 }

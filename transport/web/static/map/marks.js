@@ -1,4 +1,6 @@
+import { union } from '../event/chart.js';
 import { css, inkOn, mix } from './colour.js';
+import { RIM } from './ground.js';
 import { SEAT_RADIUS } from './seatlayer.js';
 
 const FLASH_MS = 900;
@@ -6,8 +8,12 @@ const FLASH_MS = 900;
 const MAX_FLASHES = 500;
 const MAX_FAR = 80;
 const FAR_PITCH = 4;
+/** How far a mark reaches from the middle of its seat, CSS pixels. */
+const REACH = 44;
+/** The canvas grows and shrinks in steps of so many device pixels. */
+const SIZE_STEP = 128;
 
-/** What changes often: the shopper's seats, the seat under the pointer, and rings around seats that others just took or gave back. */
+/** What changes often: the shopper's seats, what is under the pointer, and rings around seats that others just took or gave back. */
 export class Marks {
   /** @param {HTMLCanvasElement} canvas */
   constructor(canvas, chart, seats) {
@@ -18,6 +24,7 @@ export class Marks {
     /** @type {Map<number, "selected"|"mine"|"booked"|"lost">} */
     this.marked = new Map();
     this.hover = -1;
+    this.hoverSection = -1;
     this.focus = -1;
     /** @type {{i: number, from: number, state: number}[]} oldest first */
     this.flashes = [];
@@ -31,33 +38,76 @@ export class Marks {
   }
 
   /**
-   * @param {import('../event/chart.js').Box[]} words  the labels' boxes on the screen; from afar no ring is drawn there
+   * @param {import('./viewport.js').Viewport} view
+   * @param {number} dpr
+   * @param {import('./floor.js').Look} look
+   * @param {import('./floor.js').Floor} floor  the one that is shown
    * @returns {boolean} whether it needs another frame
    */
-  draw(view, dpr, { theme, categories, still }, now, words = []) {
-    const { g } = this;
-    g.setTransform(1, 0, 0, 1, 0, 0);
-    g.clearRect(0, 0, this.canvas.width, this.canvas.height);
-    g.setTransform(dpr, 0, 0, dpr, 0, 0);
+  draw(view, dpr, { theme, categories, still }, floor) {
+    const { g, chart } = this;
+    const now = performance.now();
     while (this.flashes.length && now - this.flashes[0].from > FLASH_MS) this.flashes.shift();
+    const seen = view.visible(REACH / view.scale);
+    const shown = (i) => i >= 0 && chart.sections[chart.section[i]].floor === floor.index && this.#near(i, seen, 0);
     const far = view.pitch < FAR_PITCH;
-    for (const f of far ? this.flashes.slice(-MAX_FAR) : this.flashes) {
-      if (!far || !this.#covers(f.i, view, words)) this.#flash(f, view, theme, categories, now, still);
+    const clear = (i) => !floor.labels.taken.some((label) => this.#near(i, label, 3 / view.scale));
+    const flashes = (far ? this.flashes.slice(-MAX_FAR) : this.flashes).filter(({ i }) => shown(i) && (!far || clear(i)));
+    const marked = [...this.marked].filter(([i]) => shown(i));
+    const outline = floor.ground.paths.get(this.hoverSection);
+    const pointed = [this.hover, this.focus].filter(shown);
+    const seats = [...pointed, ...marked.map(([i]) => i), ...flashes.map(({ i }) => i)];
+    const box = seats.reduce((all, i) => union(all, { left: chart.x[i], top: chart.y[i], right: chart.x[i], bottom: chart.y[i] }), outline && { ...chart.sections[this.hoverSection].box });
+    this.canvas.hidden = !box;
+    if (box) {
+      const part = this.#cover(box, view, dpr);
+      if (outline) this.#outline(outline, part, dpr, theme);
+      g.setTransform(dpr, 0, 0, dpr, 0, 0);
+      for (const f of flashes) this.#flash(f, part, theme, categories, now, still);
+      const r = Math.max(4.5, SEAT_RADIUS * view.scale);
+      for (const [i, kind] of marked) this.#seat(i, kind, part, r, theme);
+      if (shown(this.hover)) this.#ring(this.hover, part, r + 2, theme.ink, 2);
+      if (shown(this.focus)) this.#ring(this.focus, part, r + 4, theme.focus, 3);
     }
-    const r = Math.max(4.5, SEAT_RADIUS * view.scale);
-    for (const [i, kind] of this.marked) this.#seat(i, kind, view, r, theme);
-    if (this.hover >= 0) this.#ring(this.hover, view, r + 2, theme.ink, 2);
-    if (this.focus >= 0) this.#ring(this.focus, view, r + 4, theme.focus, 3);
     return this.flashes.length > 0;
   }
 
-  #at(i, view) {
-    return { x: this.chart.x[i] * view.scale + view.tx, y: this.chart.y[i] * view.scale + view.ty };
+  /** Clears the canvas, and lays it over a box of the chart: one as large as the map would cost milliseconds a frame. Returns the view within it. */
+  #cover(box, view, dpr) {
+    const { canvas, g } = this;
+    const [from, to] = [view.toScreen(box.left, box.top), view.toScreen(box.right, box.bottom)];
+    const [left, top] = [from.x, from.y].map((at) => Math.floor(Math.max(0, at - REACH) * dpr) / dpr);
+    const [width, height] = [Math.min(view.width, to.x + REACH) - left, Math.min(view.height, to.y + REACH) - top].map((side) => Math.max(1, Math.ceil((side * dpr) / SIZE_STEP)) * SIZE_STEP);
+    if (canvas.width !== width || canvas.height !== height) Object.assign(canvas, { width, height });
+    Object.assign(canvas.style, { width: `${width / dpr}px`, height: `${height / dpr}px`, transform: `translate(${left}px, ${top}px)` });
+    g.resetTransform();
+    g.clearRect(0, 0, width, height);
+    return Object.assign(view.copy(), { tx: view.tx - left, ty: view.ty - top });
   }
 
-  #covers(i, view, words) {
-    const { x, y } = this.#at(i, view);
-    return words.some((w) => x > w.left - 3 && x < w.right + 3 && y > w.top - 3 && y < w.bottom + 3);
+  #at(i, view) {
+    return view.toScreen(this.chart.x[i], this.chart.y[i]);
+  }
+
+  /** Reports whether a seat is in a box, or within `rim` of it. */
+  #near(i, { left, top, right, bottom }, rim) {
+    const { x, y } = this.chart;
+    return x[i] > left - rim && x[i] < right + rim && y[i] > top - rim && y[i] < bottom + rim;
+  }
+
+  /** Draws a line around a section: a wide stroke, of which the section itself is cut out. */
+  #outline(path, view, dpr, theme) {
+    const { g } = this;
+    g.setTransform(view.scale * dpr, 0, 0, view.scale * dpr, view.tx * dpr, view.ty * dpr);
+    g.lineJoin = g.lineCap = 'round';
+    g.strokeStyle = g.fillStyle = css(theme.ink);
+    g.lineWidth = RIM + 5 / view.scale;
+    g.stroke(path);
+    g.globalCompositeOperation = 'destination-out';
+    g.lineWidth = RIM;
+    g.stroke(path);
+    g.fill(path);
+    g.globalCompositeOperation = 'source-over';
   }
 
   #ring(i, view, r, colour, width) {
@@ -72,7 +122,6 @@ export class Marks {
   #flash({ i, from, state }, view, theme, categories, now, still) {
     const t = (now - from) / FLASH_MS;
     const { x, y } = this.#at(i, view);
-    if (x < -30 || y < -30 || x > view.width + 30 || y > view.height + 30) return;
     const seat = SEAT_RADIUS * view.scale;
     const { g } = this;
     const colour = state === 0 ? categories[this.chart.category[i]] : state === 1 ? theme.held : theme.ink;
@@ -89,7 +138,6 @@ export class Marks {
   #seat(i, kind, view, r, theme) {
     const { g } = this;
     const { x, y } = this.#at(i, view);
-    if (x < -40 || y < -40 || x > view.width + 40 || y > view.height + 40) return;
     if (kind === 'lost') {
       this.#ring(i, view, r, theme.ink, 1.5);
       g.beginPath();

@@ -6,6 +6,9 @@ import { HeatSwitch } from './heatswitch.js';
 import { legend } from './legend.js';
 import { SeatList } from './list.js';
 import { SeatMap } from './map.js';
+import { PriceFilter } from './pricefilter.js';
+import { PriceRange } from './pricerange.js';
+import { SeatView } from './seatview.js';
 import { Status } from './status.js';
 import { Tooltip } from './tooltip.js';
 
@@ -13,6 +16,8 @@ import { Tooltip } from './tooltip.js';
 const WIDE = 640;
 /** What a press on + or − changes the size by. */
 const ZOOM_STEP = 1.7;
+/** For how long the map says how it is moved, after the page has scrolled in its place, milliseconds. */
+const ADVICE_MS = 1500;
 
 /** The inside of <usher-seat-map>: builds its parts, and connects them with each other and with the visit. */
 export class MapPanel {
@@ -34,23 +39,29 @@ export class MapPanel {
     const zoom = (id, label, sign, onclick) => h('button', { type: 'button', id, 'aria-label': words.text(label), onclick }, sign);
     this.listButton = h('button.quiet', { type: 'button', 'data-key': 'list', 'aria-expanded': 'false', 'aria-controls': 'pane', onclick: () => this.#toggleList() }, words.text('list.button'));
     this.key = h('details.legend', { id: 'legend' });
+    this.filterBox = h('details.filter', { id: 'filter', hidden: true });
     this.areaBox = h('div.areas', { id: 'areas', hidden: true });
     this.listBox = h('div.list', { id: 'list', role: 'group', 'aria-label': words.text('list.title') });
     this.pane = h('div.pane', { id: 'pane', hidden: true }, this.areaBox, this.listBox);
     this.canvas = h('div.map', { id: 'map', tabIndex: 0, dir: 'ltr', role: 'application', 'aria-roledescription': words.text('map.title'), 'aria-label': words.text('map.label'), 'aria-describedby': 'map-help' });
     this.heatBox = h('div.heat-box');
+    this.floors = h('select.floors', { id: 'floors', hidden: true, 'aria-label': words.text('map.floor'), onchange: () => this.map.showFloor(this.floors.selectedIndex) });
+    this.viewButton = h('button.view-button.quiet', { type: 'button', 'data-key': 'view', hidden: true, onclick: () => this.view.open(this.viewed) });
+    this.advice = h('p.advice', { hidden: true, 'aria-hidden': 'true' });
     this.delayed = h('p.delayed', { id: 'delayed', hidden: true }, words.text('status.delayed'));
     this.stage = h('div.stage', {},
       this.canvas,
       h('p.visually-hidden', { id: 'map-help' }, words.text('map.help')),
+      h('div.over-map', {}, this.floors, this.viewButton),
       h('div.zoom', {},
         zoom('zoom-in', 'map.zoom_in', '+', () => this.map.zoom(ZOOM_STEP)),
         zoom('zoom-out', 'map.zoom_out', '−', () => this.map.zoom(1 / ZOOM_STEP)),
         zoom('zoom-all', 'map.show_all', h('span.corners'), () => this.map.showAll())),
       this.heatBox,
+      this.advice,
       this.delayed);
     this.statusBox = h('div.status', { id: 'status' });
-    this.controls = [h('div.tools', {}, this.listButton, this.key), this.pane, this.stage];
+    this.controls = [h('div.tools', {}, this.listButton, this.filterBox, this.key), this.pane, this.stage];
     this.curtain = h('div.curtain', { id: 'curtain' });
     return h('section.hall', { 'aria-label': words.text('map.title') }, ...this.controls, this.statusBox, this.curtain);
   }
@@ -61,11 +72,27 @@ export class MapPanel {
     const toggle = (i) => checkout.choosing.toggle(i);
     this.focus = new Focus({ chart, send: (at) => visit.signal.aborted || live.focus(event.event_id, at) });
     this.heat = new HeatLayer(chart);
-    this.map = new SeatMap(this.canvas, chart, seats, { onSeat: toggle, onArea: (k) => checkout.choosing.addPlaces(k, 1), onHover: (target) => this.#point(target) }, this.heat, words);
+    this.range = new PriceRange(chart, seats, checkout.prices);
+    const sale = { chart, seats, words, heat: this.heat, range: this.range };
+    this.map = new SeatMap(this.canvas, sale, {
+      onSeat: (i) => {
+        this.#offerView(i);
+        toggle(i);
+      },
+      onArea: (k) => checkout.choosing.addPlaces(k, 1),
+      onHover: (target) => this.#point(target),
+      onFloor: (floor) => this.#floorChanged(floor),
+      onScrolled: (by) => this.#advise(by),
+      greedy: () => this.element.hasAttribute('greedy'),
+    });
     Object.assign(this.canvas, { seatMap: this.map }); // for tests and measurements
-    this.list = new SeatList(this.listBox, chart, seats, { toggle, focus: (i) => this.#focusSeat(i), show: (s) => this.#showSection(s), price: (i) => checkout.priceOf(i) }, words);
-    this.areas = new AreaList(this.areaBox, chart, checkout);
-    this.tooltip = new Tooltip(this.stage, chart, seats, checkout, this.focus);
+    this.list = new SeatList(this.listBox, sale, { toggle, focus: (i) => this.#focusSeat(i), show: (s) => this.#showSection(s), view: (i) => this.view.open(i), price: (i) => checkout.priceOf(i) });
+    this.areas = new AreaList(this.areaBox, chart, checkout, this.range);
+    this.tooltip = new Tooltip(this.stage, sale, checkout, this.focus);
+    this.view = new SeatView(this.frame, sale);
+    this.filter = new PriceFilter(this.filterBox, sale, () => this.#reprice());
+    this.floors.append(...chart.floors.map(({ name }) => h('option', {}, /^-?\d+$/.test(name) ? words.text('map.floor_number', { number: name }) : name)));
+    this.floors.hidden = chart.floors.length < 2;
     this.status = new Status(this.statusBox, seats, words, signal);
     legend(this.key, chart, event, words);
 
@@ -76,6 +103,7 @@ export class MapPanel {
     visit.on('show', (i) => this.#showSeat(i), signal);
     this.element.looks.addEventListener('change', () => this.map.dress(), { signal });
     this.#followWidth();
+    this.#foldWhenLeft();
     this.#connectHeat();
     this.#showList(chart.areas.length > 0 && (this.wide || chart.n === 0)); // places are counted in the list
     this.#paint();
@@ -92,6 +120,20 @@ export class MapPanel {
     observer.observe(this.frame);
     this.signal.addEventListener('abort', () => observer.disconnect());
     fit();
+  }
+
+  /** The filter and the key cover the map, so they fold at Escape and when the buyer turns to something else. */
+  #foldWhenLeft() {
+    const unfolded = () => [this.filterBox, !this.wide && this.key].filter((box) => box && box.open);
+    const leave = (event) => unfolded().forEach((box) => (box.open = event.composedPath().includes(box)));
+    for (const type of ['pointerdown', 'focusin']) this.frame.addEventListener(type, leave, { signal: this.signal });
+    this.frame.addEventListener('keydown', (event) => {
+      for (const box of event.key === 'Escape' ? unfolded() : []) {
+        event.preventDefault(); // a dialog of the page's stays open
+        box.open = false;
+        box.querySelector('summary').focus();
+      }
+    }, { signal: this.signal });
   }
 
   /** The heat is subscribed to only while it is shown. */
@@ -148,6 +190,7 @@ export class MapPanel {
   #showSeat(i) {
     if (!this.wide) this.#showList(false);
     this.map.showSeat(i);
+    this.#offerView(i);
     this.stage.scrollIntoView({ block: 'nearest' });
   }
 
@@ -159,7 +202,36 @@ export class MapPanel {
   #focusSeat(i) {
     this.focus.hover(i < 0 ? null : { seat: i, section: this.visit.chart.section[i] });
     this.map.point(i);
-    if (i >= 0) this.map.showSeat(i);
+    if (i < 0) return;
+    this.map.showSeat(i);
+    this.#offerView(i);
+  }
+
+  #floorChanged(floor) {
+    this.floors.selectedIndex = floor;
+    this.#offerView(-1);
+  }
+
+  /** Shows the button for the view from the seat that the buyer has turned to, if there is one. @param {number} i  −1: no seat */
+  #offerView(i) {
+    const { chart } = this.visit;
+    this.viewed = i;
+    this.viewButton.hidden = i < 0 || !chart.viewOf(i);
+    if (i >= 0) this.viewButton.textContent = this.words.text('view.button', { number: chart.numbers[i] });
+  }
+
+  /** @param {'wheel'|'finger'} by */
+  #advise(by) {
+    this.advice.textContent = this.words.text(by === 'finger' ? 'map.two_fingers' : /Mac|iP/.test(navigator.platform) ? 'map.wheel_mac' : 'map.wheel');
+    this.advice.hidden = false;
+    clearTimeout(this.adviceTimer);
+    this.adviceTimer = setTimeout(() => (this.advice.hidden = true), ADVICE_MS);
+  }
+
+  #reprice() {
+    this.map.repaint();
+    this.list.reprice();
+    this.areas.render();
   }
 
   // ---- what the visit tells
@@ -167,6 +239,9 @@ export class MapPanel {
   #paint() {
     const { checkout, event, visitor, chart } = this.visit;
     const marks = checkout.marks();
+    // The server may have chosen the best seats on another floor.
+    const added = [...marks.keys()].filter((i) => !this.map.marks.marked.has(i));
+    if (added.length > 0 && !added.some((i) => chart.sections[chart.section[i]].floor === this.map.floor.index)) this.map.showSeat(added[0]);
     this.map.mark(marks);
     this.list.mark(marks);
     this.areas.render();
@@ -192,7 +267,9 @@ export class MapPanel {
 
   #eventChanged() {
     legend(this.key, this.visit.chart, this.visit.event, this.words);
-    this.list.update([...this.list.buttons.keys()]);
+    this.range.readPrices();
+    this.filter.render();
+    this.#reprice();
   }
 
   /** Shows the state of the connection, and a curtain until there are seats. */

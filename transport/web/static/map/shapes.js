@@ -1,5 +1,8 @@
 import { ROW_PITCH } from '../event/chart.js';
 
+/** A point that is nearer than this to a line is on it, chart units. */
+const STRAIGHT = 0.2;
+
 /**
  * Returns a section's outline: along its first row, the rows' right ends, the last row and the left ends. Unlike a convex hull it follows
  * curves and steps, so that neighbouring sections stay apart. A thick rounded stroke around it covers the outermost seats.
@@ -75,10 +78,21 @@ function turn(a, b, c) {
   return (b[0] - a[0]) * (c[1] - a[1]) - (b[1] - a[1]) * (c[0] - a[0]);
 }
 
+/** Leaves out the points of straight lines, such as most seats of a row. Each would cost a round joint. @param {[number, number][]} points */
+function corners(points) {
+  const kept = [];
+  points.forEach((p, k) => {
+    const [before, after] = [kept.at(-1), points[k + 1]];
+    const between = before && after && (p[0] - before[0]) * (after[0] - p[0]) + (p[1] - before[1]) * (after[1] - p[1]) > 0;
+    if (!between || Math.abs(turn(before, p, after)) > STRAIGHT * Math.hypot(after[0] - before[0], after[1] - before[1])) kept.push(p);
+  });
+  return kept;
+}
+
 /** @returns {Path2D} in world units */
 export function toPath(points) {
   const path = new Path2D();
-  points.forEach(([x, y], k) => (k ? path.lineTo(x, y) : path.moveTo(x, y)));
+  corners(points).forEach(([x, y], k) => (k ? path.lineTo(x, y) : path.moveTo(x, y)));
   if (points.length === 1) path.lineTo(points[0][0] + 0.01, points[0][1]); // a round cap needs a line
   if (points.length > 2) path.closePath();
   return path;

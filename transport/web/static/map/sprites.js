@@ -8,12 +8,9 @@ const LARGE = 6;
 const RINGED = 3.4;
 
 /** Looks that are the same for every category. A free seat's look is FIRST_CATEGORY + its category. */
-export const LOOK = Object.freeze({ HELD: 0, BOOKED: 1, BLOCKED: 2, FIRST_CATEGORY: 3 });
+export const LOOK = Object.freeze({ HELD: 0, BOOKED: 1, BLOCKED: 2, OTHER_PRICE: 3, FIRST_CATEGORY: 4 });
 
-/**
- * The pixels of every look at one size: for each look, offsets into the frame buffer and the values to write there.
- * All looks cover the same disc, so a changed seat is drawn over the old one. Shapes are drawn within the disc.
- */
+/** The pixels of every look at one size: for each look, offsets into the frame buffer and the values to write there. */
 export class Sprites {
   /**
    * @param {import('./theme.js').Theme} theme
@@ -30,6 +27,7 @@ export class Sprites {
       { fill: theme.held, mark: theme.heldInk, shape: 'ring' },
       { fill: theme.booked, mark: theme.bookedInk, shape: 'cross' },
       { fill: theme.blocked, mark: theme.blockedInk, shape: 'bar' },
+      { fill: mix(theme.ground, theme.muted, 0.7), shape: 'dot' },
       ...categories.map((fill) => ({ fill, shape: 'plain' })),
       ...more,
     ];
@@ -39,9 +37,7 @@ export class Sprites {
   #render(looks, stride) {
     const { size, phases } = this;
     const perLook = phases * phases;
-    const canvas = document.createElement('canvas');
-    canvas.width = size * perLook;
-    canvas.height = size * looks.length;
+    const canvas = new OffscreenCanvas(size * perLook, size * looks.length);
     const g = canvas.getContext('2d', { willReadFrequently: true });
     looks.forEach((look, l) => {
       for (let p = 0; p < perLook; p++) {
@@ -59,19 +55,16 @@ export class Sprites {
     this.perLook = perLook;
   }
 
-  /**
-   * Stores the pixels that are not empty. All looks get the opacity of the first one. If their edges differed slightly, a seat
-   * that changes would keep some pixels of its old look.
-   */
+  /** Stores the pixels that are not empty. */
   #cut(pixels, width, left, top, stride) {
     const offsets = [];
     const values = [];
     for (let y = 0; y < this.size; y++) {
       for (let x = 0; x < this.size; x++) {
-        const alpha = pixels[y * width + left + x] >>> 24;
-        if (alpha === 0) continue;
+        const value = pixels[(top + y) * width + left + x];
+        if (value >>> 24 === 0) continue;
         offsets.push(y * stride + x);
-        values.push(((pixels[(top + y) * width + left + x] & 0xffffff) | (alpha << 24)) >>> 0);
+        values.push(value);
       }
     }
     this.offsets.push(Int32Array.from(offsets));
@@ -82,9 +75,9 @@ export class Sprites {
 function drawSeat(g, x, y, r, { fill, mark, shape }) {
   g.fillStyle = css(fill);
   g.beginPath();
-  g.arc(x, y, r, 0, Math.PI * 2);
+  g.arc(x, y, shape === 'dot' ? r * 0.35 : r, 0, Math.PI * 2);
   g.fill();
-  if (shape === 'plain' || r < (shape === 'ring' ? RINGED : LARGE)) return;
+  if (shape === 'plain' || shape === 'dot' || r < (shape === 'ring' ? RINGED : LARGE)) return;
   g.globalCompositeOperation = 'source-atop'; // only within the disc: its edge stays soft
   g.strokeStyle = css(mark);
   g.lineCap = 'round';

@@ -3,8 +3,9 @@ import { h } from '../elements/dom.js';
 
 /** Describes what is under the pointer. The seat list describes the same for people without a pointer. */
 export class Tooltip {
-  /** @param {HTMLElement} host positioned; the tip is placed within it */
-  constructor(host, chart, seats, checkout, focus) {
+  /** @param {HTMLElement} host positioned; the tip is placed within it @param {import('./floor.js').Sale} sale */
+  constructor(host, { chart, seats, range }, checkout, focus) {
+    this.range = range;
     this.host = host;
     this.chart = chart;
     this.seats = seats;
@@ -25,7 +26,7 @@ export class Tooltip {
     const { target } = this;
     this.tip.hidden = !target;
     if (!target) return;
-    this.tip.replaceChildren(...(target.seat >= 0 ? this.#seat(target.seat) : this.#section(target.section)));
+    this.tip.replaceChildren(...(target.seat >= 0 ? this.#seat(target.seat) : this.#section(target.section)).filter(Boolean));
     const { offsetWidth: w, offsetHeight: h } = this.tip;
     const x = Math.max(6, Math.min(this.host.clientWidth - w - 6, target.x - w / 2));
     const above = target.y - h - 18;
@@ -50,9 +51,9 @@ export class Tooltip {
   }
 
   #section(s) {
-    const { chart, seats, checkout: { words } } = this;
+    const { chart, range, checkout: { words } } = this;
     const section = chart.sections[s];
-    const left = words.text('map.left_of', { count: seats.left(s), total: section.seats });
+    const left = words.text(range.excludes(s) ? 'filter.outside' : 'map.left_of', { count: range.left(s), total: section.seats });
     return [h('strong', {}, words.text('seat.section', { section: section.name })), h('span', {}, left), h('em', {}, chart.categories[section.category]?.name ?? '')];
   }
 }

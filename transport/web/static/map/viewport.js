@@ -1,4 +1,4 @@
-import { SEAT_PITCH } from '../event/chart.js';
+import { overlaps, SEAT_PITCH } from '../event/chart.js';
 
 /** The distance of two seats on the screen at the closest zoom, CSS pixels. */
 const CLOSEST_PITCH = 46;
@@ -18,6 +18,11 @@ export class Viewport {
     this.scale = 1;
     this.tx = 0;
     this.ty = 0;
+  }
+
+  /** @returns {Viewport} */
+  copy() {
+    return Object.assign(new Viewport(this.box), this);
   }
 
   /** Sets the window's size. What was in the middle stays there, and a view of the whole chart stays one. */
@@ -102,6 +107,11 @@ export class Viewport {
     const a = this.toWorld(0, 0);
     const b = this.toWorld(this.width, this.height);
     return { left: a.x - rim, top: a.y - rim, right: b.x + rim, bottom: b.y + rim };
+  }
+
+  /** Reports whether a box of the chart is in view, or nearer to it than `rim` units. @param {import('../event/chart.js').Box} box */
+  touches(box, rim = SEAT_PITCH) {
+    return overlaps(box, this.visible(rim));
   }
 
   /** Returns the view at time t (0…1) of a move. The scale changes geometrically; the middle moves so that the target grows steadily. */

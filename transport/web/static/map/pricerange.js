@@ -1,0 +1,83 @@
+import { AVAILABLE } from '../client/packed.js';
+
+/** The largest number of prices to choose from. An event that prices each seat has thousands. */
+const MOST_STEPS = 24;
+
+/**
+ * The prices that the buyer looks for, from `low` to `high` in minor units, and the seats that have others. These only recede: they can
+ * still be chosen. What has no price counts as free of charge.
+ */
+export class PriceRange {
+  low = -Infinity;
+  high = Infinity;
+
+  /**
+   * @param {import('../event/chart.js').Chart} chart
+   * @param {import('../event/seats.js').Seats} seats
+   * @param {import('../event/prices.js').Prices} prices
+   */
+  constructor(chart, seats, prices) {
+    this.chart = chart;
+    this.seats = seats;
+    this.prices = prices;
+    this.amounts = new Float64Array(chart.n);
+    /** By seat: 1 if its price is outside the range. */
+    this.outside = new Uint8Array(chart.n);
+    this.readPrices();
+  }
+
+  get active() {
+    return this.low > -Infinity || this.high < Infinity;
+  }
+
+  /** Reads the event's prices again. The range stays, because it is what the buyer can spend. */
+  readPrices() {
+    const { chart, prices, amounts } = this;
+    const all = new Set();
+    const note = (price) => {
+      this.currency = price?.currency ?? this.currency;
+      all.add(price?.amount ?? 0);
+      return price?.amount ?? 0;
+    };
+    for (let i = 0; i < chart.n; i++) amounts[i] = note(prices.seat(i));
+    chart.areas.forEach((_, k) => note(prices.area(k)));
+    const sorted = [...all].sort((a, b) => a - b);
+    const count = Math.min(MOST_STEPS, sorted.length);
+    /** The amounts to choose from, ascending, with the lowest and the highest. @type {number[]} */
+    this.steps = Array.from({ length: count }, (_, k) => sorted[k && Math.round((k * (sorted.length - 1)) / (count - 1))]);
+    this.set(this.low, this.high);
+  }
+
+  /** @param {number} low @param {number} high */
+  set(low, high) {
+    [this.low, this.high] = [low, high];
+    for (let i = 0; i < this.chart.n; i++) this.outside[i] = this.#has(this.amounts[i]) ? 0 : 1;
+  }
+
+  #has(amount) {
+    return amount >= this.low && amount <= this.high;
+  }
+
+  /** @param {number} k an area */
+  hasArea(k) {
+    return this.#has(this.prices.area(k)?.amount ?? 0);
+  }
+
+  /** @param {number} r a row @returns {number} its free seats in the range */
+  leftInRow(r) {
+    const { first, count } = this.chart.rows[r];
+    let left = 0;
+    for (let i = first; i < first + count; i++) if (this.seats.state[i] === AVAILABLE && !this.outside[i]) left++;
+    return left;
+  }
+
+  /** @param {number} s a section @returns {number} its free seats in the range */
+  left(s) {
+    return this.active ? this.chart.sections[s].rows.reduce((n, r) => n + this.leftInRow(r), 0) : this.seats.left(s);
+  }
+
+  /** Reports whether a section has free seats, but none in the range. It is not sold out then. @param {number} s */
+  excludes(s) {
+    return this.left(s) === 0 && this.seats.left(s) > 0;
+  }
+}

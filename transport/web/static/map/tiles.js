@@ -1,0 +1,175 @@
+import { h } from '../elements/dom.js';
+import { SEAT_PITCH } from '../event/chart.js';
+import { Viewport } from './viewport.js';
+
+/** The side of a tile, device pixels. The fullest one takes about 2 ms to paint. */
+const TILE = 384;
+/** A tile reaches this far over its neighbours, device pixels. Otherwise a sheet that is scaled shows seams. */
+const OVERLAP = 2;
+/** The most tiles in one frame. The browser needs up to a millisecond to take each over, which the clock here does not see. */
+const MOST_TILES = 3;
+/** How far beyond the window tiles are painted in advance, device pixels. */
+const AHEAD = TILE / 2;
+/** How far beyond the chart's box there may be names of rows, CSS pixels. */
+const BEYOND = 160;
+/** A tile that is out of date is painted again at most this often, milliseconds. */
+const REPAINT_EVERY = 200;
+/** During a zoom, a sheet serves until the scale differs by this factor. One that is not finished by the square of it is given up. */
+const STRETCH = 1.3;
+
+/**
+ * @typedef {import('../event/chart.js').Box} Box
+ * @typedef {{canvas: HTMLCanvasElement, view: Viewport, stale: boolean, paintedAt: number}} Tile
+ * @typedef {{scale: number, dpr: number, element: HTMLElement, tiles: Map<string, Tile>, whole: boolean}} Sheet  the tiles of one scale
+ */
+
+/**
+ * Shows a picture as square canvases, so that no frame has to paint all of it. The browser moves and scales them, which costs the main
+ * thread nothing. A pan paints only the tiles that come into view. A zoom paints a new sheet of tiles, a few in each frame, while the
+ * sheets before it fill the gaps.
+ */
+export class Tiles {
+  /** The oldest first. @type {Sheet[]} */
+  #sheets = [];
+  /** Canvases for reuse: new ones would keep the garbage collector busy. @type {HTMLCanvasElement[]} */
+  #spare = [];
+  /**
+   * Tiles are painted here, and handed over as bitmaps: Chromium without a GPU copies each 2D canvas of the page in every frame, changed or
+   * not. willReadFrequently keeps the work on this thread, where the clock sees it.
+   */
+  #easel = new OffscreenCanvas(TILE + OVERLAP, TILE + OVERLAP).getContext('2d', { willReadFrequently: true });
+
+  /** @param {HTMLElement} host @param {(g: OffscreenCanvasRenderingContext2D, view: Viewport, dpr: number) => void} paint  fills a tile; `view` is its part of the chart */
+  constructor(host, paint) {
+    this.element = h('div.tiles', { 'aria-hidden': 'true' });
+    this.paint = paint;
+    host.append(this.element);
+  }
+
+  /** Removes all tiles. */
+  clear() {
+    this.#keep([]);
+  }
+
+  /** Has the tiles painted again that touch a box; without one, all. @param {Box} [box] */
+  spoil(box) {
+    for (const tile of this.#sheets.at(-1)?.tiles.values() ?? []) {
+      tile.stale ||= !box || tile.view.touches(box, SEAT_PITCH + 16 / tile.view.scale); // a label may be a little larger than its section
+    }
+  }
+
+  /**
+   * Moves the tiles to a view, and paints some of those that are missing or out of date, at least one.
+   *
+   * @param {object} o
+   * @param {Viewport} o.view
+   * @param {Viewport} o.goal  what to paint: where a flight will end, else `view`
+   * @param {boolean} o.zooming  whether the buyer is still changing the scale
+   * @param {number} o.dpr
+   * @param {number} o.until  no tile is begun after this time of performance.now()
+   * @returns {{sharp: boolean, more: boolean}} whether all of `goal` is painted at its scale, and whether another frame is needed
+   */
+  show({ view, goal, zooming, dpr, until }) {
+    const sheet = this.#sheetFor(goal.scale, zooming, dpr);
+    const wanted = tilesOf(sheet, goal);
+    // Missing tiles come first, then the oldest: during a busy sale all are out of date all the time.
+    const paintedAt = ({ key }) => sheet.tiles.get(key)?.paintedAt ?? -REPAINT_EVERY;
+    const unpainted = ({ key }) => sheet.tiles.get(key)?.stale ?? true;
+    const due = wanted.filter((t) => unpainted(t) && performance.now() - paintedAt(t) >= REPAINT_EVERY).sort((a, b) => paintedAt(a) - paintedAt(b));
+    for (const { key, column, line } of due.slice(0, MOST_TILES)) {
+      this.#paint(sheet.tiles.get(key) ?? this.#add(sheet, key, column, line), sheet.dpr);
+      if (performance.now() > until) break;
+    }
+    sheet.whole = wanted.every(({ key, ahead }) => ahead || sheet.tiles.has(key));
+    if (goal === view) {
+      if (sheet.whole) this.#keep([sheet]);
+      const near = new Set(wanted.map(({ key }) => key));
+      for (const key of sheet.tiles.keys()) if (!near.has(key)) this.#remove(sheet, key);
+    }
+    for (const each of this.#sheets) place(each, view);
+    const sharp = sheet.whole && sheet.scale === goal.scale && sheet.dpr === dpr;
+    return { sharp, more: !sharp || wanted.some(unpainted) };
+  }
+
+  /** Paints a tile that nobody sees. @param {Viewport} view  its middle is that of the tile */
+  rehearse(view) {
+    this.paint(this.#easel, Object.assign(view.copy(), { tx: view.tx + (TILE - view.width) / 2, ty: view.ty + (TILE - view.height) / 2, width: TILE, height: TILE }), 1);
+    this.#easel.canvas.transferToImageBitmap().close();
+  }
+
+  /** Returns the sheet to paint on. During a zoom a new one is coarse, which is up to four times as quick. */
+  #sheetFor(scale, zooming, dpr) {
+    const last = this.#sheets.at(-1);
+    if (last) {
+      const stretch = Math.max(scale / last.scale, last.scale / scale);
+      if (zooming ? stretch < (last.whole ? STRETCH : STRETCH ** 2) : stretch === 1 && last.dpr === dpr) return last;
+      this.#keep([this.#sheets[0], last]);
+    }
+    const sheet = { scale, dpr: zooming ? Math.min(1, dpr) : dpr, element: h('div.sheet'), tiles: new Map(), whole: false };
+    sheet.element.style.zIndex = String(Math.round(100 * Math.log(scale * sheet.dpr))); // the finest on top
+    this.element.append(sheet.element);
+    this.#sheets.push(sheet);
+    return sheet;
+  }
+
+  /** @param {Sheet} sheet @returns {Tile} */
+  #add(sheet, key, column, line) {
+    const side = TILE + OVERLAP;
+    const canvas = this.#spare.pop() ?? h('canvas', { width: side, height: side });
+    const [left, top, size] = [column * TILE, line * TILE, side].map((pixels) => pixels / sheet.dpr);
+    Object.assign(canvas.style, { left: `${left}px`, top: `${top}px`, width: `${size}px`, height: `${size}px` });
+    sheet.element.append(canvas);
+    const tile = { canvas, view: Object.assign(new Viewport(null), { scale: sheet.scale, tx: -left, ty: -top, width: size, height: size }), stale: true, paintedAt: 0 };
+    sheet.tiles.set(key, tile);
+    return tile;
+  }
+
+  /** @param {Tile} tile */
+  #paint(tile, dpr) {
+    this.paint(this.#easel, tile.view, dpr);
+    tile.canvas.getContext('bitmaprenderer').transferFromImageBitmap(this.#easel.canvas.transferToImageBitmap());
+    tile.stale = false;
+    tile.paintedAt = performance.now();
+  }
+
+  /** @param {Sheet} sheet */
+  #remove(sheet, key) {
+    const { canvas } = sheet.tiles.get(key);
+    canvas.remove();
+    canvas.getContext('bitmaprenderer').transferFromImageBitmap(null); // frees its pixels
+    this.#spare.push(canvas);
+    sheet.tiles.delete(key);
+  }
+
+  /** Removes all sheets but these. @param {Sheet[]} kept */
+  #keep(kept) {
+    for (const sheet of this.#sheets.filter((s) => !kept.includes(s))) {
+      for (const key of sheet.tiles.keys()) this.#remove(sheet, key);
+      sheet.element.remove();
+    }
+    this.#sheets = [...new Set(kept)];
+  }
+}
+
+/** Lists the tiles of a sheet that a view shows, from its middle outwards, and then those `ahead`. Empty ones around the chart are left out. @param {Sheet} sheet @param {Viewport} view */
+function tilesOf(sheet, view) {
+  const perUnit = (sheet.scale * sheet.dpr) / TILE;
+  const inTiles = ({ left, top, right, bottom }, rim) => [left * perUnit - rim, top * perUnit - rim, right * perUnit + rim, bottom * perUnit + rim];
+  const [x0, y0, x1, y1] = inTiles(view.visible(0), 0);
+  const [left, top, right, bottom] = inTiles(view.box, (BEYOND * sheet.dpr) / TILE);
+  const rim = AHEAD / TILE;
+  const list = [];
+  for (let line = Math.floor(Math.max(top, y0 - rim)); line < Math.min(bottom, y1 + rim); line++) {
+    for (let column = Math.floor(Math.max(left, x0 - rim)); column < Math.min(right, x1 + rim); column++) {
+      const ahead = column + 1 <= x0 || column >= x1 || line + 1 <= y0 || line >= y1;
+      list.push({ key: `${column} ${line}`, column, line, ahead, away: Math.hypot(2 * column + 1 - x0 - x1, 2 * line + 1 - y0 - y1) });
+    }
+  }
+  return list.sort((a, b) => Number(a.ahead) - Number(b.ahead) || a.away - b.away);
+}
+
+/** Puts a sheet where the view has the chart, on whole pixels so that it is not blurred. @param {Sheet} sheet @param {Viewport} view */
+function place({ element, scale }, view) {
+  const whole = (css) => Math.round(css * devicePixelRatio) / devicePixelRatio;
+  element.style.transform = `translate(${whole(view.tx)}px, ${whole(view.ty)}px) scale(${view.scale / scale})`;
+}
