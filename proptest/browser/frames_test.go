@@ -52,8 +52,7 @@ func TestBrowserFrames(t *testing.T) {
 			p := newPage(t, path, s)
 			p.emulate(sc)
 			p.navigate("/")
-			p.until(`seatMap.seats.known`)
-			p.awaitStillMap()
+			p.until(`seatMap.seats.known && !seatMap.frame`) // the map has finished loading
 			trace := p.startTrace()
 			var gestures []string
 			measure := func(name string, gesture func()) {

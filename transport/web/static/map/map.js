@@ -18,7 +18,7 @@ const MOVE_MS = 420;
 /** More than two device pixels for each CSS pixel cannot be seen, and cost time. */
 const MAX_DPR = 2;
 /** For how long a frame may begin to paint tiles, milliseconds. The last tile, the marks and the browser need the rest of the 16. */
-const PAINT_MS = 3;
+const PAINT_MS = 2.5;
 /** A zoom by wheel or fingers counts as over after this pause, milliseconds. */
 const ZOOM_PAUSE = 150;
 /** With more changes than this, it is cheaper to paint all tiles again than to find those that have one. */
@@ -291,7 +291,7 @@ export class SeatMap {
     if (dirty.marks) dirty.marks = this.marks.draw(view, dpr, this.look, this.floor);
     dirty.view = !sharp;
     if (this.move || more || dirty.marks) this.#schedule();
-    else if (this.#rehearsals.length > 0) this.#rehearse();
+    if (sharp && this.#rehearsals.length > 0) this.#rehearse();
   }
 
   #rehearse() {

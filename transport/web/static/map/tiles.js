@@ -8,6 +8,8 @@ const TILE = 384;
 const OVERLAP = 2;
 /** The most tiles in one frame. The browser needs up to a millisecond to take each over, which the clock here does not see. */
 const MOST_TILES = 3;
+/** The most canvases that are kept for reuse. Each keeps its 0.6 MB, because to empty it takes as long as to paint it. */
+const MOST_SPARE = 48;
 /** How far beyond the window tiles are painted in advance, device pixels. */
 const AHEAD = TILE / 2;
 /** How far beyond the chart's box there may be names of rows, CSS pixels. */
@@ -136,8 +138,7 @@ export class Tiles {
   #remove(sheet, key) {
     const { canvas } = sheet.tiles.get(key);
     canvas.remove();
-    canvas.getContext('bitmaprenderer').transferFromImageBitmap(null); // frees its pixels
-    this.#spare.push(canvas);
+    if (this.#spare.length < MOST_SPARE) this.#spare.push(canvas);
     sheet.tiles.delete(key);
   }
 
