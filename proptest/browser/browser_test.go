@@ -149,6 +149,8 @@ func releasesFromTheList(t *testing.T, p *browserPage) {
 	if !evaluate[bool](p, fmt.Sprintf(`seatMap.marks.marked.get(%d) === 'selected' && focused.getAttribute('aria-pressed') === 'true'`, i)) {
 		t.Error("the first seat of the list is not the one that is chosen on the map")
 	}
+	p.keys(kb.Escape)
+	p.until(`$('#pane').hidden && focused.dataset.key === 'list'`)
 	p.press("hold")
 	p.phase("held")
 	p.awaitServerStatus(i, "held")

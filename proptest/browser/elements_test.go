@@ -125,6 +125,8 @@ func sellsFromTheMapAlone(p *ownPage) {
 	p.clickSeat(1)
 	call(`hold()`)
 	p.want(`answer.seat_ids`, `["A-2"]`)
+	p.run(`seatMap.events.onSeat(2)`)
+	p.want(`$('#banner').innerText`, `"Book or release the seats you hold first."`)
 	call(`book({ method: 'sandbox' })`)
 	p.want(`[answer.status, details('book').length]`, `["booked",1]`)
 }

@@ -101,6 +101,7 @@ export type TextKey =
   | 'status.connection.closed'
   | 'status.delayed'
   | 'status.delayed_spoken'
+  | 'status.lost'
   | 'status.current'
   | 'status.offline'
   | 'status.seats.available'

@@ -90,6 +90,11 @@ export class Visit {
     for (const fn of this.#listeners.get(topic) ?? []) fn(...values);
   }
 
+  /** Whether the seats come neither over the websocket nor by polling. */
+  get lost() {
+    return this.link === 'stale';
+  }
+
   /** Loads the chart and follows the seats. @returns {Promise<boolean>} whether `chart`, `seats` and `checkout` are there */
   openSale() {
     return (this.#sale ??= this.#guard(() => this.#openSale()));
@@ -198,7 +203,9 @@ export class Visit {
         this.tell('link');
       },
       onState: (link) => {
+        const wasLost = this.lost;
         this.link = link;
+        if (this.lost !== wasLost) this.announce(this.words.text(this.lost ? 'status.lost' : 'status.current'));
         this.tell('link');
       },
       onError: ({ code, message }) => seats.known || this.#troubled(new UsherError({ code, detail: message })),

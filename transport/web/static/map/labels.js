@@ -117,15 +117,13 @@ export class Labels {
     return { name, size, two };
   }
 
-  /** Draws a text. On a fill its colour is chosen for contrast; over seats it has an outline in the background's colour. */
+  /** Draws a text. Its outline has the colour of the fill, or over seats that of the background, so it can be read where it runs over an edge. */
   #write(text, x, y, under, theme) {
     const { g } = this;
-    if (under === null) {
-      g.lineJoin = 'round';
-      g.lineWidth = 4;
-      g.strokeStyle = css(theme.ground);
-      g.strokeText(text, x, y);
-    }
+    g.lineJoin = 'round';
+    g.lineWidth = under === null ? 4 : 2.5;
+    g.strokeStyle = css(under ?? theme.ground);
+    g.strokeText(text, x, y);
     g.fillStyle = under === null ? css(theme.ink) : css(inkOn(under));
     g.fillText(text, x, y);
   }

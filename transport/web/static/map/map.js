@@ -157,14 +157,15 @@ export class SeatMap {
     this.#moveTo(this.view.fitted(this.view.box));
   }
 
-  showSection(s) {
+  /** @param {number} s @param {{x: number, y: number}} [middle]  the point of the chart to go to if the section is too large to be shown whole */
+  showSection(s, middle = this.chart.sections[s]) {
     const { box, floor } = this.chart.sections[s];
     if (!box) return;
     this.showFloor(floor);
     const target = this.view.fitted(box, 40);
     const enough = COMFORTABLE / 10;
     if (target.scale >= enough / 2.2) this.#moveTo(target);
-    else this.#moveTo(this.view.around(this.chart.sections[s].x, this.chart.sections[s].y, enough / 2.2));
+    else this.#moveTo(this.view.around(middle.x, middle.y, enough / 2.2));
   }
 
   /** Goes to a seat's floor, and zooms in until single seats can be told apart. Does nothing if the seat can be seen that well already. */
@@ -224,9 +225,9 @@ export class SeatMap {
     const { seat, section } = this.#hit(x, y, touch);
     if (seat >= 0) return this.events.onSeat(seat);
     if (section < 0) return this.#tapArea(x, y);
-    if (this.view.pitch < SEATS_ABOVE) return this.showSection(section);
-    if (this.view.pitch >= COMFORTABLE * 0.8) return;
     const w = this.view.toWorld(x, y);
+    if (this.view.pitch < SEATS_ABOVE) return this.showSection(section, w);
+    if (this.view.pitch >= COMFORTABLE * 0.8) return;
     this.#moveTo(this.view.around(w.x, w.y, COMFORTABLE / 10));
   }
 

@@ -42,13 +42,13 @@ export class MapPanel {
     this.filterBox = h('details.filter', { id: 'filter', hidden: true });
     this.areaBox = h('div.areas', { id: 'areas', hidden: true });
     this.listBox = h('div.list', { id: 'list', role: 'group', 'aria-label': words.text('list.title') });
-    this.pane = h('div.pane', { id: 'pane', hidden: true }, this.areaBox, this.listBox);
+    this.pane = h('div.pane', { id: 'pane', hidden: true, onkeydown: (e) => e.key === 'Escape' && this.#leaveList(e) }, this.areaBox, this.listBox);
     this.canvas = h('div.map', { id: 'map', tabIndex: 0, dir: 'ltr', role: 'application', 'aria-roledescription': words.text('map.title'), 'aria-label': words.text('map.label'), 'aria-describedby': 'map-help' });
     this.heatBox = h('div.heat-box');
     this.floors = h('select.floors', { id: 'floors', hidden: true, 'aria-label': words.text('map.floor'), onchange: () => this.map.showFloor(this.floors.selectedIndex) });
     this.viewButton = h('button.view-button.quiet', { type: 'button', 'data-key': 'view', hidden: true, onclick: () => this.view.open(this.viewed) });
     this.advice = h('p.advice', { hidden: true, 'aria-hidden': 'true' });
-    this.delayed = h('p.delayed', { id: 'delayed', hidden: true }, words.text('status.delayed'));
+    this.banner = h('p.banner', { id: 'banner', hidden: true });
     this.stage = h('div.stage', {},
       this.canvas,
       h('p.visually-hidden', { id: 'map-help' }, words.text('map.help')),
@@ -59,7 +59,7 @@ export class MapPanel {
         zoom('zoom-all', 'map.show_all', h('span.corners'), () => this.map.showAll())),
       this.heatBox,
       this.advice,
-      this.delayed);
+      this.banner);
     this.statusBox = h('div.status', { id: 'status' });
     this.controls = [h('div.tools', {}, this.listButton, this.filterBox, this.key), this.pane, this.stage];
     this.curtain = h('div.curtain', { id: 'curtain' });
@@ -174,6 +174,13 @@ export class MapPanel {
     if (!this.pane.hidden && this.areaBox.hidden && this.listButton.matches(':focus-visible')) this.listBox.querySelector('input').focus();
   }
 
+  /** Without this, the way to the checkout would lead through all further rows and sections. @param {KeyboardEvent} event */
+  #leaveList(event) {
+    event.preventDefault(); // a dialog of the page's stays open
+    this.#showList(false);
+    this.listButton.focus();
+  }
+
   #showList(open) {
     this.pane.hidden = !open;
     this.listButton.ariaExpanded = String(open);
@@ -248,6 +255,7 @@ export class MapPanel {
     this.areaBox.hidden = !checkout.isOpen() || event.status === 'cancelled' || !visitor.mayBuy || chart.areas.length === 0;
     this.tooltip.refresh();
     this.focus.chose(checkout.choice.selection);
+    this.#showBanner();
   }
 
   /** @param {number[]} indexes @param {boolean} first  whether these are the first states that the page has */
@@ -272,13 +280,21 @@ export class MapPanel {
     this.#reprice();
   }
 
+  /** Says over the map that it is out of date. In a page without a checkout it also says why a click has done nothing. */
+  #showBanner() {
+    const { visit, words } = this;
+    const outdated = visit.lost ? words.text('status.lost') : visit.delayed && words.text('status.delayed');
+    this.banner.textContent = outdated || (!visit.has('checkout') && visit.checkout?.notice?.text) || '';
+    this.banner.hidden = !this.banner.textContent;
+  }
+
   /** Shows the state of the connection, and a curtain until there are seats. */
   #showLink() {
-    const { link, delayed, trouble, seats } = this.visit;
+    const { link, trouble, seats } = this.visit;
     const ready = Boolean(this.map && seats.known);
     Object.assign(this.element.dataset, { state: ready ? 'ready' : trouble?.final ? 'failed' : 'loading', live: link });
     this.status?.set(link);
-    this.delayed.hidden = !delayed;
+    this.#showBanner();
     this.curtain.hidden = ready;
     for (const part of this.controls) part.inert = !ready;
     if (!ready) this.curtain.replaceChildren(h('strong', {}, trouble?.title ?? this.words.text('load.loading')), h('span', {}, trouble?.text));

@@ -41,7 +41,7 @@ export default {
 
   'map.title': 'Saalplan',
   'map.label': 'Plan der Spielstätte',
-  'map.help': 'Die Pfeiltasten verschieben den Plan, Plus und Minus zoomen, 0 zeigt ihn ganz. Die Schaltfläche „Liste“ vor dem Plan öffnet dieselben Plätze als Liste, in der Sie jeden mit der Tastatur wählen können.',
+  'map.help': 'Die Pfeiltasten verschieben den Plan, Plus und Minus zoomen, 0 zeigt ihn ganz. Die Schaltfläche „Liste“ vor dem Plan öffnet dieselben Plätze als Liste, in der Sie jeden mit der Tastatur wählen können. Escape schließt die Liste.',
   'map.zoom_in': 'Vergrößern',
   'map.zoom_out': 'Verkleinern',
   'map.show_all': 'Ganzen Plan zeigen',
@@ -110,6 +110,7 @@ export default {
   'status.connection.closed': 'Verbindung getrennt',
   'status.delayed': 'Live-Daten sind verzögert',
   'status.delayed_spoken': 'Live-Daten sind verzögert. Plätze, die als frei erscheinen, können schon vergeben sein.',
+  'status.lost': 'Die Verbindung ist unterbrochen. Plätze, die als frei erscheinen, können schon vergeben sein. Diese Seite versucht es weiter.',
   'status.current': 'Die Live-Daten sind wieder aktuell.',
   'status.offline': 'Sie sind offline',
   'status.seats.available': '{count} frei',

@@ -49,7 +49,7 @@ export default {
   // the map and what is around it
   'map.title': 'Seat map',
   'map.label': 'Map of the venue',
-  'map.help': 'Arrow keys move the map, plus and minus zoom, 0 shows all of it. The button “List” before the map opens the same seats as a list, where each can be chosen with the keyboard.',
+  'map.help': 'Arrow keys move the map, plus and minus zoom, 0 shows all of it. The button “List” before the map opens the same seats as a list, where each can be chosen with the keyboard. Escape closes the list.',
   'map.zoom_in': 'Zoom in',
   'map.zoom_out': 'Zoom out',
   'map.show_all': 'Show the whole map',
@@ -118,6 +118,7 @@ export default {
   'status.connection.closed': 'Disconnected',
   'status.delayed': 'Live data is delayed',
   'status.delayed_spoken': 'Live data is delayed. Seats may be gone that are shown as free.',
+  'status.lost': 'The connection is lost, so seats may be gone that are shown as free. This page keeps trying.',
   'status.current': 'Live data is current again.',
   'status.offline': 'You are offline',
   'status.seats.available': '{count} free',

@@ -41,7 +41,7 @@ export default {
 
   'map.title': 'Plano de asientos',
   'map.label': 'Plano del recinto',
-  'map.help': 'Las flechas mueven el plano, más y menos cambian el zoom, y 0 lo muestra entero. El botón «Lista», antes del plano, abre los mismos asientos en una lista, donde puede elegir cada uno con el teclado.',
+  'map.help': 'Las flechas mueven el plano, más y menos cambian el zoom, y 0 lo muestra entero. El botón «Lista», antes del plano, abre los mismos asientos en una lista, donde puede elegir cada uno con el teclado. Escape cierra la lista.',
   'map.zoom_in': 'Acercar',
   'map.zoom_out': 'Alejar',
   'map.show_all': 'Mostrar todo el plano',
@@ -110,6 +110,7 @@ export default {
   'status.connection.closed': 'Desconectado',
   'status.delayed': 'Los datos en directo llegan con retraso',
   'status.delayed_spoken': 'Los datos en directo llegan con retraso. Puede que algunos asientos que aparecen libres ya estén ocupados.',
+  'status.lost': 'Se ha perdido la conexión. Puede que algunos asientos que aparecen libres ya estén ocupados. Esta página sigue intentándolo.',
   'status.current': 'Los datos en directo vuelven a estar al día.',
   'status.offline': 'No tiene conexión',
   'status.seats.available': { one: '{count} libre', other: '{count} libres' },

@@ -41,7 +41,7 @@ export default {
 
   'map.title': 'Plan de salle',
   'map.label': 'Plan du lieu',
-  'map.help': 'Les flèches déplacent le plan, plus et moins zooment, 0 l’affiche en entier. Le bouton «\u00a0Liste\u00a0» avant le plan ouvre les mêmes places sous forme de liste, où chacune peut être choisie au clavier.',
+  'map.help': 'Les flèches déplacent le plan, plus et moins zooment, 0 l’affiche en entier. Le bouton «\u00a0Liste\u00a0» avant le plan ouvre les mêmes places sous forme de liste, où chacune peut être choisie au clavier. Échap ferme la liste.',
   'map.zoom_in': 'Agrandir',
   'map.zoom_out': 'Réduire',
   'map.show_all': 'Afficher tout le plan',
@@ -110,6 +110,7 @@ export default {
   'status.connection.closed': 'Connexion coupée',
   'status.delayed': 'Les données en direct sont en retard',
   'status.delayed_spoken': 'Les données en direct sont en retard. Des places affichées comme libres sont peut-être déjà prises.',
+  'status.lost': 'La connexion est perdue. Des places affichées comme libres sont peut-être déjà prises. Cette page réessaie toute seule.',
   'status.current': 'Les données en direct sont de nouveau à jour.',
   'status.offline': 'Vous êtes hors ligne',
   'status.seats.available': { one: '{count} libre', other: '{count} libres' },
