@@ -80,15 +80,15 @@ test('by keyboard alone: log in, the queue, a seat from the list, and its ticket
   const { page, page: { keyboard } } = kim;
 
   /** Presses Tab until the focus is there, and can be seen. */
-  async function tabTo(target, key = 'Tab') {
+  async function tabTo(target) {
     await target.waitFor();
     for (let presses = 0; !(await target.evaluate((element) => element.matches(':focus-visible'))); presses++) {
-      assert.ok(presses < 30, `30 presses of ${key} do not reach ${target}`);
-      await keyboard.press(key);
+      assert.ok(presses < 30, `30 presses of Tab do not reach ${target}`);
+      await keyboard.press('Tab');
     }
   }
-  async function enter(target, key) {
-    await tabTo(target, key);
+  async function enter(target) {
+    await tabTo(target);
     await keyboard.press('Enter');
   }
   const button = (key) => page.locator(`[data-key=${key}]`);
@@ -112,7 +112,7 @@ test('by keyboard alone: log in, the queue, a seat from the list, and its ticket
   await keyboard.press('Space');
   await kim.hears('select');
   await kim.inspect('keyboard');
-  await enter(button('list'), 'Shift+Tab');
+  await keyboard.press('Escape'); // closes the list
   await enter(button('hold'));
   await enter(button('book'));
   await sold(await kim.hears('book'), 'kim', ['west-2-1-2'], 15000);
@@ -139,7 +139,7 @@ test('on a phone, by touch: wait in the queue, then buy', async (t) => {
   await eve.choose('west-3-4-5');
   await eve.inspect('phone');
   await eve.press('hold');
-  await eve.reaches('held');
+  await eve.seesWithoutScrolling('book');
   await eve.inspect('phone-payment');
   await sold(await eve.book(), 'eve', ['west-3-4-5'], 15000);
   await eve.use(eve.page.getByRole('link', { name: 'Show my tickets' }));

@@ -79,6 +79,7 @@ for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: { ...PHON
     await buyer.mapIsReady();
     await buyer.inspect(`usher-${name}`);
     await buyer.hold(name === 'phone' ? 'west-3-4-4' : 'west-3-4-5');
+    await buyer.seesWithoutScrolling('book');
     await buyer.inspect(`usher-${name}-payment`);
   });
 }

@@ -87,6 +87,11 @@ export class Buyer {
     return this.use(this.page.locator(`[data-key=${key}]`));
   }
 
+  async seesWithoutScrolling(key) {
+    const { y, height } = await this.page.locator(`[data-key=${key}]`).boundingBox();
+    assert.ok(y >= 0 && y + height <= this.page.viewportSize().height, `the button ${key} is out of sight`);
+  }
+
   /** Points at a seat until it is chosen: the first times, the map comes closer. The script only reads where the seat is drawn. */
   async choose(seatId) {
     const map = this.page.locator('usher-seat-map #map');

@@ -35,6 +35,7 @@ export class Basket {
     this.below = h('div.piece');
     host.replaceChildren(this.above, payment, this.below);
     this.due = false; // something changed while a button was pressed
+    this.askedToHold = false; // a hold that is found again after a reload must not scroll the page
     every(() => {
       if (this.due) this.render();
       this.#tick();
@@ -43,6 +44,7 @@ export class Basket {
 
   render() {
     const { checkout: c } = this;
+    this.askedToHold ||= c.phase === 'holding';
     // A button that is replaced while it is pressed gets no click.
     this.due = this.host.querySelector(':is(button, input, summary):active') !== null;
     if (this.due) return;
@@ -57,6 +59,8 @@ export class Basket {
     // On a phone, the answer to a button at the bottom would be out of sight.
     if (focused && c.notice !== this.noticeShown) this.host.querySelector('.notice.warn')?.scrollIntoView({ block: 'nearest' });
     this.noticeShown = c.notice;
+    if (this.askedToHold && c.phase === 'held') this.below.querySelector('.actions')?.scrollIntoView({ block: 'nearest' });
+    if (c.phase !== 'holding') this.askedToHold = false;
     this.#tick();
   }
 
