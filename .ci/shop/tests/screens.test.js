@@ -60,7 +60,7 @@ test('sold out, while the buyer looks', async (t) => {
   const { usher } = shop;
   await usher.putChart('metalist.club', `row,seats,category\n${[...'ABCDEFGH'].map((row) => `${row},1-16,Club\n`).join('')}`);
   const { event_id } = await usher.createEvent({ venue_id: 'metalist', event_date: '2030-07-01', chart_id: 'metalist.club', name: 'An evening in the club', prices: { Club: { amount: 2500, currency: 'EUR' } } });
-  const eve = await Buyer.arrive(t, browser, { ...DESKTOP, reducedMotion: 'reduce' }); // no rings around the seats that go
+  const eve = await Buyer.arrive(t, browser);
   await eve.visit(shop, 'Eve', event_id);
   for (const row of 'ABCDEFGH') {
     const { hold_id } = await usher.reserve({ event_id, seat_ids: Array.from({ length: 16 }, (_, i) => `${row}-${i + 1}`), holder_id: 'others' });
@@ -68,6 +68,7 @@ test('sold out, while the buyer looks', async (t) => {
   }
   await eve.page.getByRole('heading', { name: 'Sold out' }).waitFor();
   await eve.page.getByText('128 sold').waitFor();
+  await eve.page.waitForTimeout(1000); // until the rings around the sold seats are gone
   await eve.inspect('sold-out');
 });
 
