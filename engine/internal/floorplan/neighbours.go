@@ -68,7 +68,7 @@ func (s *neighbourSearch) run() []seatGroup {
 
 // row searches seats from…to-1, which are one row in order. The seats of a whole table are side by side wherever they stand.
 func (s *neighbourSearch) row(from, to uint32, whole bool) {
-	together, otherFloor := uint32(0), s.chart.Floor(from) != s.floor
+	together, otherFloor := uint32(0), s.floor != "" && s.chart.Floor(from) != s.floor // a search, which charts without floors are spared
 	for i := from; i < to; i++ {
 		if !s.free(i) || s.chart.Category(i) != s.category {
 			together = 0
