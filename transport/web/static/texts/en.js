@@ -296,7 +296,7 @@ export default {
   'queue.title.booked': 'All done',
   'queue.title.left': 'You are not in the queue',
   'queue.hint.before': 'Sales have not opened yet. Until then everybody in the lobby has the same chance: the order is drawn by lot when they open.',
-  'queue.hint.open': 'Shoppers are let in one after the other. Join the queue, and you can choose your seats when it is your turn.',
+  'queue.hint.open': 'Buyers are let in one after the other. Join the queue, and you can choose your seats when it is your turn.',
   'queue.hint.kept': 'Your place is kept in this browser: you may close the page and come back.',
   'queue.hint.lobby': 'Everybody in the lobby has the same chance, whenever they came: when sales open, the order is drawn by lot. You need not do anything, and may close the page and come back.',
   'queue.hint.drawing': 'Sales have opened. The order of the lobby is being drawn; your position shows in a moment.',
