@@ -21,18 +21,21 @@ export function browserHolder(store) {
 }
 
 /**
- * Forgets holds, tickets, requests and places in queues when another buyer has logged in: they are not theirs to see.
+ * Forgets an event's holds, tickets, requests and place in the queue when another buyer has logged in: they are not theirs to see. Other
+ * events are left alone, because a shop may give one person another holder for each.
  *
- * @param {Storage} store @param {string} base  the server @param {string} holderId  as the token names them
+ * @param {Storage} store @param {import('../usher.js').EventInfo} event @param {string} holderId  as the token names them
  */
-export function forgetOtherBuyer(store, base, holderId) {
-  const key = `usher.buyer.${base}`;
-  const [before, now] = [store.getItem(key), digest(holderId)];
-  if (before && before !== now) {
-    const keys = Array.from({ length: store.length }, (_, i) => store.key(i));
-    for (const name of keys) if (/^usher\.(hold|tickets|pending|queue)\./.test(name)) store.removeItem(name);
+export function forgetOtherBuyer(store, event, holderId) {
+  const now = digest(holderId);
+  for (const name of [event.event_id, event.series && `series/${event.series}`].filter(Boolean)) {
+    const before = store.getItem(`usher.buyer.${name}`);
+    if (before && before !== now) {
+      const keys = Array.from({ length: store.length }, (_, i) => store.key(i));
+      for (const key of keys) if (key.startsWith('usher.') && (key.endsWith(name) || key.includes(`${name}/`) || key.includes(`${name}.`))) store.removeItem(key);
+    }
+    write(store, `usher.buyer.${name}`, now);
   }
-  write(store, key, now);
 }
 
 /** Returns the 32 bits of FNV-1a. The holder may be an e-mail address, which is not to stay in the browser. @param {string} text */

@@ -120,7 +120,7 @@ export class Visit {
     signal.throwIfAborted();
     this.event = event;
     this.live = usher.live();
-    if (visitor.holderId) forgetOtherBuyer(store, o.base, visitor.holderId);
+    if (visitor.holderId) forgetOtherBuyer(store, event, visitor.holderId);
     this.holderId = visitor.holderId || browserHolder(store);
     this.#reportEvent();
     this.room = event.waiting_room && visitor.mayBuy
