@@ -253,3 +253,14 @@ test('a cancellation that was pressed during another request is neither sent nor
   assert.equal(await c.cancel(c.tickets[0], { seatIds: ['s1'], areas: [] }), false);
   assert.deepEqual([calls.filter(([m]) => m === 'cancel').length, c.memory.unanswered.length], [1, 1]);
 });
+
+test('a decline is told once, also when the live connection reports it after the answer', async () => {
+  const { c, watches } = shopper({ reserve: hold, book: fails({ code: 'payment_declined', status: 402, outcome: 'not_applied', still_held: true }) });
+  c.choosing.toggle(0);
+  await c.holdSeats();
+  await c.book({ method: 'sandbox', outcome: 'decline' });
+  assert.match(c.notice.text, /declined/);
+  c.say('Newer news.', 'info');
+  watches[0]({ hold_id: 'hold_1', status: 'held', payment: { status: 'declined' } });
+  assert.equal(c.notice.text, 'Newer news.');
+});

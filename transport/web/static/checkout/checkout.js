@@ -398,6 +398,7 @@ export class Checkout {
     if (over && this.held.hold) return this.ended(text, error.code === 'payment_declined');
     if (error.code === 'payment_in_progress' && this.held.hold) return this.paying.wait(); // by another tab, or by this one before a reload
     if (error.code === 'seats_unavailable') return this.#conflict(error, text);
+    if (paying) this.held.failure = text; // the live connection tells the same later, and must not replace newer news
     this.say(text, 'warn', true);
   }
 
