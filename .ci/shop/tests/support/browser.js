@@ -88,7 +88,9 @@ export class Buyer {
   }
 
   async seesWithoutScrolling(key) {
-    const { y, height } = await this.page.locator(`[data-key=${key}]`).boundingBox();
+    let box = null; // null while the basket is being rebuilt
+    for (let tries = 0; !box && tries < 50; tries++) box = await this.page.locator(`[data-key=${key}]`).boundingBox();
+    const { y, height } = box;
     assert.ok(y >= 0 && y + height <= this.page.viewportSize().height, `the button ${key} is out of sight`);
   }
 

@@ -26,9 +26,14 @@ export async function until(what, ask, patience = PATIENCE) {
 export const newFolder = () => mkdtempSync(resolve('data-'));
 
 export async function freePort() {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address();
+  const port = 20_000 + Math.floor(Math.random() * 10_000); // below those that the system gives to connections meanwhile
+  const server = createServer().listen(port, '127.0.0.1');
+  try {
+    await once(server, 'listening');
+  } catch (error) {
+    if (error.code === 'EADDRINUSE') return freePort();
+    throw error;
+  }
   await once(server.close(), 'close');
   return port;
 }
