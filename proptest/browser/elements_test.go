@@ -241,5 +241,5 @@ func followsTokens(p *ownPage) {
 
 	logIn("bob", time.Hour)
 	titled("Choose your seats")
-	p.want(`[$('.tickets'), JSON.stringify(localStorage).includes('book_')]`, `[null,false]`)
+	p.want(`[$('.tickets'), JSON.stringify(localStorage).includes(details('book')[0].booking_id)]`, `[null,false]`)
 }
