@@ -38,11 +38,10 @@ const tokenInURL = "us3r-in-a-url"
 
 // rudeProvider is a mock of Stripe that answers each request wrongly, in the next way.
 func rudeProvider(t *testing.T) string {
-	n := 0
+	var asked atomic.Int64
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		key := r.Header.Get("Authorization")
-		n++
-		switch n % 5 {
+		switch asked.Add(1) % 5 {
 		case 0:
 			w.WriteHeader(http.StatusUnauthorized)
 			_, _ = fmt.Fprintf(w, `{"error":{"type":"invalid_request_error","message":"Invalid API Key provided: %s"}}`, key)
