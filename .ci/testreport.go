@@ -36,6 +36,8 @@ type pkg struct {
 	ended            string              // pass, fail, skip; "" while it runs
 	elapsed          float64
 	ran              map[string]int // rounds of proofs: by test and measure, as in .ci/proofs
+	race             string         // the race detector's first report
+	raceEnded        bool
 }
 
 type report struct {
@@ -98,6 +100,7 @@ func (r *report) take(e event) {
 	case "output":
 		p.output[e.Test] = append(p.output[e.Test], e.Output)
 		p.noteRounds(e)
+		p.noteRace(e.Output)
 	case "pass", "fail", "skip":
 		if e.Test == "" {
 			p.ended, p.elapsed = e.Action, e.Elapsed
@@ -119,6 +122,14 @@ func (p *pkg) noteRounds(e event) {
 	test, _, _ := strings.Cut(e.Test, "/")
 	n, _ := strconv.Atoi(m[2] + m[4])
 	p.ran[test+" "+m[1]+m[3]] = n
+}
+
+// noteRace keeps the race detector's first report. Go files it under the test that wrote last, which may be one that passes.
+func (p *pkg) noteRace(line string) {
+	if !p.raceEnded && (p.race != "" || strings.Contains(line, "WARNING: DATA RACE")) {
+		p.race += line
+		p.raceEnded = strings.Contains(line, "==================")
+	}
 }
 
 // compare reports the proofs that ran fewer rounds than their line in the file demands. A line has the package's folder
@@ -211,6 +222,10 @@ func (r *report) judge(name string, p *pkg) {
 	for _, test := range p.failed {
 		r.complain("%s.%s failed:\n%s", name, test, p.outputOf(test))
 		fmt.Fprintf(&r.notes, "%s.%s failed\n%s", name, test, p.ownOutput(test, 5))
+	}
+	if p.race != "" {
+		r.complain("%s has a data race:\n%s", name, p.race)
+		fmt.Fprintf(&r.notes, "%s has a data race\n%.1500s\n", name, p.race)
 	}
 	for test := range p.running {
 		r.complain("%s.%s never ended:\n%s", name, test, p.outputOf(test))
