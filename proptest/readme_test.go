@@ -90,7 +90,7 @@ func writeText(t *testing.T, path, text string) {
 	}
 }
 
-// TestReadmeNode follows the README, and runs its script and other examples of the manual against the same node: those of
+// TestReadmeNode follows the README, and runs examples of the manual against the same node: those of
 // the JavaScript client, and websocket frames.
 func TestReadmeNode(t *testing.T) {
 	t.Parallel()
@@ -109,9 +109,10 @@ func TestReadmeNode(t *testing.T) {
 	runProgram(t, dir, nil, "./usher", "event", "create", "--server", addr, "--chart-id", "metalist", "--venue-id", "metalist",
 		"--event-date", "2030-06-01", "--waiting-room", "500,3000")
 
-	// Deltas may arrive together with the snapshot. The second script must find the seat that the first one
-	// bought taken.
-	runScript(t, dir, addr, blocks(t, "README.md", "js")[0], `\d+ seats are free`, `^booked$`)
+	// Deltas may arrive together with the snapshot. The example's second run, below, must find the seat taken that this
+	// one buys.
+	client := blocks(t, "docs/BROWSER.md", "js")
+	runScript(t, dir, addr, client[0]+client[1], `\d+ seats are free`, `^booked$`)
 	speakFrames(t, "ws://"+addr+"/v1/live", blocks(t, "docs/api/live.md", "text")[0])
 	runClientExamples(t, dir, addr)
 }
