@@ -41,7 +41,7 @@ func TestAllowsReturn(t *testing.T) {
 		}
 	}
 	if (*engine.WaitingRoom)(nil).AllowsReturn("https://shop.example/buy") {
-		t.Error("an event without a waiting room sends shoppers away")
+		t.Error("an event without a waiting room sends buyers away")
 	}
 }
 

@@ -34,7 +34,7 @@ func (h *testServer) held(eventID, holder, token, seat string) reply {
 	return h.call("POST", "/v1/reservations", fmt.Sprintf(`{"event_id":%q,"seat_ids":[%q],"holder_id":%q}`, eventID, seat, holder), "Admission-Token: "+token)
 }
 
-// TestRealRoom follows three shoppers, of whom only one at a time may be in the shop, through lobby, draw, line,
+// TestRealRoom follows three buyers, of whom only one at a time may be in the shop, through lobby, draw, line,
 // admission, hold and booking.
 func TestRealRoom(t *testing.T) {
 	t.Parallel()

@@ -12,7 +12,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// door is a simple waiting room of the test's own. A limited number of shoppers is inside at
+// door is a simple waiting room of the test's own. A limited number of buyers is inside at
 // once, the others wait in line, and each one who leaves makes room. A token is a MAC over
 // event and holder, which is valid as long as the holder is inside.
 type door struct {

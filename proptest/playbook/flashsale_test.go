@@ -29,7 +29,7 @@ func TestPlaybookFlashSale(t *testing.T) {
 	crashers := s.letBuy(buyers{name: "crasher", count: 2000, wants: seatsOf(final, front, engine.AcceptExact)})
 	crashers.checkServed(0, engine.ErrAdmissionRequired)
 
-	// The queue admits forty shoppers at a time. All want the front, so most of them lose, and
+	// The queue admits forty buyers at a time. All want the front, so most of them lose, and
 	// the router sees a flood.
 	rush := s.letBuy(buyers{name: "rush", count: 4000, door: door, wants: seatsOf(final, front, engine.AcceptExact)})
 	rush.checkServed(100, engine.ErrSeatsUnavailable).checkRouted(engine.ModeDirect, "of attempts lost", "below 15 %")
@@ -50,7 +50,7 @@ func TestPlaybookFlashSale(t *testing.T) {
 	s.closeBooks()
 	s.checkTokensRefused(door, final, front)
 	if door.most > door.room {
-		t.Errorf("%d shoppers were inside at once, %d are allowed", door.most, door.room)
+		t.Errorf("%d buyers were inside at once, %d are allowed", door.most, door.room)
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 const (
 	maxHoldSeconds = 3600
 	maxPerHolder   = 1000       // seats
-	maxRoom        = 10_000_000 // shoppers in a waiting room
+	maxRoom        = 10_000_000 // buyers in a waiting room
 	maxSession     = 86_400     // seconds
 	maxFirstUse    = 300        // seconds
 )

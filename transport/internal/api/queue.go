@@ -148,7 +148,7 @@ func (a *API) checkReturn(ctx context.Context, eventID, returnURL string) error 
 	return nil
 }
 
-// The query parameters that an admitted shopper's browser takes to a shop's own page.
+// The query parameters that an admitted buyer's browser takes to a shop's own page.
 const (
 	tokenParam  = "usher_token"
 	ticketParam = "usher_ticket"

@@ -23,7 +23,7 @@ func (a *API) reservationRoutes() []Route {
 }
 
 const (
-	admissionHeader = "Admission-Token" // the token that the waiting room gave the shopper
+	admissionHeader = "Admission-Token" // the token that the waiting room gave the buyer
 	maxAdmission    = 1024              // characters
 )
 

@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	maxShoppers = 4096 // in the shop at once
+	maxBuyers = 4096 // in the shop at once
 	// Buyers come in waves: every waveEvery, waveHeight times as many come for waveFor.
 	waveEvery  = 25 * time.Second
 	waveFor    = 3 * time.Second
@@ -40,7 +40,7 @@ type crowd struct {
 	rate   float64       // a second, on average
 	limit  *rate.Limiter // limits all writes of the crowd
 	pace   atomic.Uint64 // float64 bits, 0…1: see cpuUse
-	busy   chan struct{} // one place for each shopper
+	busy   chan struct{} // one place for each buyer
 	wg     sync.WaitGroup
 
 	mu       sync.Mutex
@@ -69,7 +69,7 @@ type crowdCounts struct {
 func newCrowd(e *engine.Engine, shows []*show, perSecond float64) *crowd {
 	c := &crowd{
 		engine: e, shows: shows, rate: perSecond, limit: rate.NewLimiter(rate.Limit(6*perSecond+5), int(6*perSecond)+10),
-		busy: make(chan struct{}, maxShoppers), bookings: make([][]string, len(shows)), tastes: make([]*buyers.Taste, len(shows)),
+		busy: make(chan struct{}, maxBuyers), bookings: make([][]string, len(shows)), tastes: make([]*buyers.Taste, len(shows)),
 	}
 	c.setPace(1)
 	return c
@@ -135,7 +135,7 @@ func (c *crowd) shop(ctx context.Context) {
 	no := c.pickShow(rng)
 	c.add(func(t *crowdCounts) { t.Buyers++ })
 	c.maybeReturn(ctx, rng, no)
-	b := &shopper{crowd: c, show: c.shows[no], no: no, rng: rng, name: fmt.Sprintf("buyer-%x", rng.Uint32())}
+	b := &buyer{crowd: c, show: c.shows[no], no: no, rng: rng, name: fmt.Sprintf("buyer-%x", rng.Uint32())}
 	b.visit(ctx)
 }
 

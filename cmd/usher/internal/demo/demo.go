@@ -1,5 +1,5 @@
 // Package demo is usher demo: a stadium on sale in this process, a crowd of simulated buyers, and messages about both.
-// Begin with [Cmd.Run]; crowd.go lets buyers in, shopper.go has one buyer's visit.
+// Begin with [Cmd.Run]; crowd.go lets buyers in, buyer.go has one buyer's visit.
 package demo
 
 import (

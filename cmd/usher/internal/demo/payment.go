@@ -43,7 +43,7 @@ func drawCard(rng *rand.Rand) card {
 }
 
 // book pays for a hold.
-func (b *shopper) book(ctx context.Context, h engine.Hold, pay card) {
+func (b *buyer) book(ctx context.Context, h engine.Hold, pay card) {
 	if pay.slow {
 		b.crowd.add(func(t *crowdCounts) { t.Slow++ })
 	}

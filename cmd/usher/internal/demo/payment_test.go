@@ -56,7 +56,7 @@ func TestDemoDecline(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := newCrowd(e, []*show{{id: ev.EventID}}, 1)
-	b := &shopper{crowd: c, show: c.shows[0], name: "buyer"}
+	b := &buyer{crowd: c, show: c.shows[0], name: "buyer"}
 	for seat, options := range map[string]json.RawMessage{"A-1": demoDecline, "A-2": demoPayment} {
 		h, err := e.Hold(t.Context(), engine.HoldRequest{EventID: ev.EventID, SeatIDs: []string{seat}, HolderID: b.name})
 		if err != nil {

@@ -127,7 +127,7 @@ func (l *demoLine) shop(ctx context.Context, n uint32, name string) {
 		return // the admission has expired, as the machine was too busy
 	}
 	l.crowd.add(func(t *crowdCounts) { t.Buyers++ })
-	b := &shopper{crowd: l.crowd, show: l.crowd.shows[l.no], no: l.no, rng: rng, name: name, token: p.AdmissionToken}
+	b := &buyer{crowd: l.crowd, show: l.crowd.shows[l.no], no: l.no, rng: rng, name: name, token: p.AdmissionToken}
 	b.visit(ctx)
 	if ctx.Err() == nil {
 		// A person who has booked has left already, and this changes nothing.

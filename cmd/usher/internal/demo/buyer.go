@@ -24,8 +24,8 @@ const (
 // partySizes: most come in pairs.
 var partySizes = []int{1, 1, 2, 2, 2, 2, 2, 3, 3, 4, 4, 4, 5, 6}
 
-// shopper is one buyer.
-type shopper struct {
+// buyer is one simulated person.
+type buyer struct {
 	crowd *crowd
 	show  *show
 	no    int
@@ -35,7 +35,7 @@ type shopper struct {
 }
 
 // visit takes the buyer through the shop: choose, hold, think, and book or not.
-func (b *shopper) visit(ctx context.Context) {
+func (b *buyer) visit(ctx context.Context) {
 	party := partySizes[b.rng.IntN(len(partySizes))]
 	mood := b.rng.Float64()
 	ttl := shopTTL
@@ -61,13 +61,13 @@ func (b *shopper) visit(ctx context.Context) {
 }
 
 // think returns a log-normal time: most buyers decide soon, some take longer.
-func (b *shopper) think() time.Duration {
+func (b *buyer) think() time.Duration {
 	d := time.Duration(thinkMean * math.Exp(0.6*b.rng.NormFloat64()) * float64(time.Second))
 	return min(d, maxThink)
 }
 
 // hold tries to get seats. If another buyer was quicker, it looks again.
-func (b *shopper) hold(ctx context.Context, party int, ttl time.Duration) (engine.Hold, bool) {
+func (b *buyer) hold(ctx context.Context, party int, ttl time.Duration) (engine.Hold, bool) {
 	for range tries {
 		m, err := b.show.look(ctx)
 		if err != nil {
@@ -101,7 +101,7 @@ func (b *shopper) hold(ctx context.Context, party int, ttl time.Duration) (engin
 	return engine.Hold{}, false
 }
 
-func (b *shopper) release(ctx context.Context, h engine.Hold) {
+func (b *buyer) release(ctx context.Context, h engine.Hold) {
 	if err := b.crowd.engine.Release(ctx, engine.ReleaseRequest{HoldID: h.HoldID, FencingToken: h.FencingToken}); err != nil {
 		b.crowd.failed(ctx, err)
 		return
