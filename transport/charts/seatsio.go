@@ -30,7 +30,7 @@ type (
 		path            string
 		label, category string
 		shown, entrance string
-		pictured        bool // it has a viewFromYourSeatImage
+		pictured        bool // it has a sioView
 		topLeft         position
 		sub             sioSub
 	}
@@ -42,7 +42,7 @@ type (
 		category        string
 		accessible      bool // only for booths
 		seats           []sioSeat
-		whole           bool
+		whole, pictured bool
 		center, topLeft position
 	}
 	sioSeat struct {
@@ -50,7 +50,8 @@ type (
 		x, y                            *float64
 		accessible, companion, obscured bool
 		entrance                        string
-		marks                           []string // other marks that are set, and its picture, by their names in the document
+		pictured                        bool
+		marks                           []string // other marks that are set, by their names in the document
 	}
 	sioArea struct {
 		path            string
@@ -58,14 +59,22 @@ type (
 		shown           string
 		capacity        int
 		accessible      bool
-		whole           bool
+		whole, pictured bool
 		center          position
 	}
 )
 
-// sioView is the field with the picture of a section or seat. It is null in the charts of those tests, so
-// Usher does not know how to read an address from it.
+// sioView is the field with the picture of what people see. No public chart or document shows a value other than null,
+// so Usher cannot know how it names an address.
 const sioView = "viewFromYourSeatImage"
+
+// sioPicture returns the field sioView of a T. It only sets the flag that pictured points to.
+func sioPicture[T any](pictured func(*T) *bool) jsonread.Field[T] {
+	return jsonread.May(sioView, func(r *jsonread.Reader, v *T) {
+		r.Skip()
+		*pictured(v) = true
+	})
+}
 
 var (
 	sioChartFields = []jsonread.Field[sioChart]{
@@ -101,6 +110,7 @@ var (
 		jsonread.May("center", func(r *jsonread.Reader, w *sioRow) { w.center = readPosition(r) }),
 		jsonread.May("topLeft", func(r *jsonread.Reader, w *sioRow) { w.topLeft = readPosition(r) }),
 		jsonread.May("seats", func(r *jsonread.Reader, w *sioRow) { w.seats = jsonread.List(r, readSioSeat) }),
+		sioPicture(func(w *sioRow) *bool { return &w.pictured }),
 	}
 	sioSeatFields = append([]jsonread.Field[sioSeat]{
 		jsonread.Need("label", func(r *jsonread.Reader, s *sioSeat) { s.label = readText(r) }),
@@ -112,7 +122,7 @@ var (
 		jsonread.May("companionSeat", func(r *jsonread.Reader, s *sioSeat) { s.companion = r.Bool() }),
 		jsonread.May("restrictedView", func(r *jsonread.Reader, s *sioSeat) { s.obscured = r.Bool() }),
 		jsonread.May("entrance", func(r *jsonread.Reader, s *sioSeat) { s.entrance = readText(r) }),
-		jsonread.May(sioView, func(r *jsonread.Reader, s *sioSeat) { r.Skip(); s.marks = append(s.marks, sioView) }),
+		sioPicture(func(s *sioSeat) *bool { return &s.pictured }),
 	}, sioMarks("semiAmbulatorySeat", "liftUpArmrests", "hearingImpaired", "signLanguageInterpretation", "plusSize")...)
 	sioAreaFields = []jsonread.Field[sioArea]{
 		jsonread.Need("label", func(r *jsonread.Reader, a *sioArea) { a.label = readText(r) }),
@@ -122,6 +132,7 @@ var (
 		jsonread.May("accessible", func(r *jsonread.Reader, a *sioArea) { a.accessible = r.Bool() }),
 		jsonread.May("bookAsAWhole", func(r *jsonread.Reader, a *sioArea) { a.whole = r.Bool() }),
 		jsonread.May("center", func(r *jsonread.Reader, a *sioArea) { a.center = readPosition(r) }),
+		sioPicture(func(a *sioArea) *bool { return &a.pictured }),
 	}
 )
 
@@ -183,7 +194,7 @@ func readSioSection(r *jsonread.Reader, s *sioSection) {
 		jsonread.May("entrance", func(r *jsonread.Reader, s *sioSection) { s.entrance = readText(r) }),
 		jsonread.May("categoryKey", func(r *jsonread.Reader, s *sioSection) { s.category = readText(r) }),
 		jsonread.May("topLeft", func(r *jsonread.Reader, s *sioSection) { s.topLeft = readPosition(r) }),
-		jsonread.May(sioView, func(r *jsonread.Reader, s *sioSection) { r.Skip(); s.pictured = true }),
+		sioPicture(func(s *sioSection) *bool { return &s.pictured }),
 		jsonread.May("subChart", func(r *jsonread.Reader, s *sioSection) { readSioSub(r, &s.sub) }),
 	}, s)
 }

@@ -14,8 +14,8 @@ import (
 // Sections keep their labels. A section within another is called "outer-inner". Rows outside all sections go to the
 // section that they name themselves, otherwise to one called "Main". A table becomes a row of its chairs, and a booth a
 // row of one seat. The coordinates of a section's content are moved by its top left corner. Several floors keep
-// their names, and lie one below the other. A seat has its own category, otherwise its row's, otherwise its section's. A seat is accessible
-// if it or its category is.
+// their names, and lie one below the other. A seat has its own category, otherwise its row's, otherwise its section's.
+// A seat is accessible if it or its category is.
 //
 // seat_id is the name by which seats.io knows the object: the labels of section (if any), row and seat, as seatID joins
 // them. People see the label that seats.io displays instead, if there is one. Tables and areas with bookAsAWhole are
@@ -122,14 +122,18 @@ func (b *sioBuilder) section(s *sioSection, at sioPlace) {
 	if s.entrance != "" {
 		b.left.note("entrance", s.path, noPlace)
 	}
-	if s.pictured {
-		b.left.note(sioView, s.path, noView)
-	}
+	b.notePicture(s.pictured, s.path)
 	s.sub.focus = position{} // only the focal point of the floor itself counts
 	b.sub(&s.sub, inner)
 }
 
 const noView = `is left out: Usher does not read seats.io's pictures. In Usher's own JSON, "view" takes the address of one`
+
+func (b *sioBuilder) notePicture(pictured bool, path string) {
+	if pictured {
+		b.left.note(sioView, path, noView)
+	}
+}
 
 // within returns the name of a section inside another. An outer name that is already too long, and will be refused, is
 // returned unchanged.
@@ -146,6 +150,7 @@ func (b *sioBuilder) row(w *sioRow, at sioPlace) {
 		return
 	}
 	at = at.ofRow(w)
+	b.notePicture(w.pictured, w.path)
 	seats := make([]chart.Seat, len(w.seats))
 	for k := range w.seats {
 		s := &w.seats[k]
@@ -157,11 +162,10 @@ func (b *sioBuilder) row(w *sioRow, at sioPlace) {
 			Accessible: s.accessible || category.accessible && !s.companion, Companion: s.companion, RestrictedView: s.obscured,
 		}
 		for _, mark := range s.marks {
-			problem := noPlace
-			if mark == sioView {
-				problem = noView
-			}
-			b.left.note(mark, element(w.path+".seats", k), problem)
+			b.left.note(mark, element(w.path+".seats", k), noPlace)
+		}
+		if s.pictured {
+			b.left.note(sioView, element(w.path+".seats", k), noView)
 		}
 		if s.entrance != "" {
 			b.left.note("entrance", element(w.path+".seats", k), noPlace)
@@ -172,6 +176,7 @@ func (b *sioBuilder) row(w *sioRow, at sioPlace) {
 
 // booth adds a booth: one seat in a row, both named by the booth's own label.
 func (b *sioBuilder) booth(w *sioRow, at sioPlace) {
+	b.notePicture(w.pictured, w.path)
 	name, category := cmp.Or(w.shown, w.label), b.category(w.category, at.category)
 	seat := chart.Seat{SeatID: seatID(at.section, w.label), Number: name, Category: category.label, Accessible: w.accessible || category.accessible}
 	for _, p := range []position{w.center, w.topLeft} {
@@ -234,6 +239,7 @@ func (b *sioBuilder) area(a *sioArea, at sioPlace) {
 	if a.accessible || category.accessible {
 		b.left.note("accessible", a.path, noPlace)
 	}
+	b.notePicture(a.pictured, a.path)
 	area := chart.Area{AreaID: seatID(at.section, a.label), Name: cmp.Or(a.shown, a.label), Capacity: a.capacity, Category: category.label, Floor: at.floor}
 	if a.center.given {
 		area.X, area.Y = pointers(a.center.x+at.x, a.center.y+at.y)
