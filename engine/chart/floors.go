@@ -22,7 +22,7 @@ func (c *Chart) eachFloor(visit func(p Place, floor string)) {
 	}
 }
 
-// Floor returns the name of seat i's floor, or "" in a chart without floors. Like RowRange, it is for an index that is its own Shown.
+// Floor returns the name of seat i's floor, or "" in a chart without floors. Like RowRange, it needs the index that Shown returns.
 func (x *Index) Floor(i uint32) string { return x.chart.Sections[x.rowOf(i).section].Floor }
 
 // floors checks that all sections and areas name a floor, or none does. Buyers choose a floor by its name.

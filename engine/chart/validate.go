@@ -12,8 +12,8 @@ import (
 // Validate checks what the JSON form alone cannot ensure: ids and names are well formed and unique, every category exists, sizes are within the
 // limits, a seat has both coordinates or none, floors are named everywhere or nowhere, and views are addresses.
 //
-// The error is a *BadChart with one problem for each wrong seat or field, in chart order. It lists
-// the first 100,000 and counts the rest. Places are paths in usher's JSON form.
+// The error is a *BadChart with one problem for each wrong seat or field, in chart order. It lists the first 100,000 and counts the rest. Places
+// are paths in usher's JSON form.
 func (c *Chart) Validate() error { return bad(c.check(Place.String, true)) }
 
 // ValidateNaming is Validate for a chart read from another format. name returns the place in that document from which a part of the chart came.

@@ -40,8 +40,7 @@ func (g seatGroup) compare(h seatGroup) int {
 
 // Neighbours returns the first seats of up to max groups, each of as many free seats as are wanted: side by side in one row,
 // and of the category of the first wanted seat. The nearest groups come first, and those of other floors last.
-// apart says of each seat whether it is not
-// adjacent to the one before it.
+// apart says of each seat whether it is not adjacent to the one before it.
 func Neighbours(x *chart.Index, apart []bool, free func(seat uint32) bool, wanted []uint32, max int) (first []uint32) {
 	s := &neighbourSearch{chart: x, free: free, apart: apart, size: uint32(len(wanted)), max: max, category: x.Category(wanted[0]), floor: x.Floor(wanted[0])}
 	for _, i := range wanted {
@@ -68,7 +67,8 @@ func (s *neighbourSearch) run() []seatGroup {
 
 // row searches seats from…to-1, which are one row in order. The seats of a whole table are side by side wherever they stand.
 func (s *neighbourSearch) row(from, to uint32, whole bool) {
-	together, otherFloor := uint32(0), s.floor != "" && s.chart.Floor(from) != s.floor // a search, which charts without floors are spared
+	together := uint32(0)
+	otherFloor := s.floor != "" && s.chart.Floor(from) != s.floor // Floor has to search, so it is only called if there are floors
 	for i := from; i < to; i++ {
 		if !s.free(i) || s.chart.Category(i) != s.category {
 			together = 0
