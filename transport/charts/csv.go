@@ -31,7 +31,7 @@ func readTable(data []byte, charset string) (*draft, error) {
 	in := &sheetReader{
 		table: t, chart: new(chart.Chart), warnings: t.Warnings,
 		made: map[string]int{}, numbersSeen: map[string]string{}, categories: map[string]string{}, folded: map[string]string{}, sections: map[string]int{},
-		floorAt: -1, viewAt: -1, floors: map[string]string{}, views: map[string]chart.View{},
+		floors: sheetFloors{names: map[string]string{}}, views: map[string]chart.View{},
 	}
 	if in.header() {
 		in.read()
@@ -59,13 +59,13 @@ type sheetReader struct {
 	chart *chart.Chart
 
 	// From the header:
-	at              [columns]int // the index of each column in a row; −1 if it does not exist
-	sectionAt       []int        // all columns that name the section
-	floorAt, viewAt int          // −1 if there is no such column
-	marksAt         []markColumn
-	width           int
-	underHeading    bool // no column names the sections; headings do
-	rowInNumber     bool // no column names the rows; seat numbers include them, such as A12
+	at           [columns]int // the index of each column in a row; −1 if it does not exist
+	sectionAt    []int        // all columns that name the section
+	viewAt       int          // the column with the views; −1 if there is none
+	marksAt      []markColumn
+	width        int
+	underHeading bool // no column names the sections; headings do
+	rowInNumber  bool // no column names the rows; seat numbers include them, such as A12
 
 	numbersSeen   map[string]string // the seats' numbers, each kept in memory only once
 	categories    map[string]string // the chart's names by the cells' texts; seats share their memory
@@ -85,9 +85,8 @@ type sheetReader struct {
 	headings      []heading         // lines without a seat since the last line with one
 	plain         [columns]string   // the last label of each column that needed no correction
 	guesses       guesses
-	floors        map[string]string     // the chart's names by their text in lower case
-	floor         string                // of the last line
-	floorless     int                   // the first line without a floor
+	partlyNamed   bool // of the columns that name the current section, one was empty
+	floors        sheetFloors
 	views         map[string]chart.View // by their addresses
 
 	problems  []chart.Problem
@@ -100,7 +99,7 @@ type sheetReader struct {
 	spelled   repeated // categories that differ in letter case
 	totals    repeated // lines with totals
 	skipped   repeated // headings and remarks
-	viewless  repeated // views that are no addresses
+	viewless  repeated // views that were left out
 }
 
 type markColumn struct {
@@ -142,7 +141,7 @@ func (in *sheetReader) read() {
 
 // warnOfRepeated adds each repeated warning once.
 func (in *sheetReader) warnOfRepeated() {
-	for _, w := range []repeated{in.filled, in.unplaced, in.unnamed, in.unordered, in.spelled, in.totals, in.skipped, in.viewless} {
+	for _, w := range []repeated{in.filled, in.unplaced, in.unnamed, in.unordered, in.spelled, in.totals, in.skipped, in.viewless, in.floors.fromAbove} {
 		if w.count > 1 {
 			w.text += fmt.Sprintf("; %d more like it", w.count-1)
 		}
@@ -171,7 +170,9 @@ func (in *sheetReader) line(row table.Row) bool {
 		in.addProblem(row.Number, "is seat %d; at most %d can be sold", in.seats, chart.MaxSeats)
 		return false
 	}
-	in.enterSection(section, in.floorOf(row))
+	floor := in.floorOf(row, section)
+	in.enterSection(section, floor)
+	in.checkFloor(row.Number, floor)
 	in.enterRow(name)
 	seat := chart.Seat{SeatID: strings.Clone(in.label(row.Number, colSeatID, in.cell(row, colSeatID))), Number: in.intern(number), Category: in.category(row), View: in.viewOf(row)}
 	in.mark(row, &seat)
@@ -216,7 +217,7 @@ func (in *sheetReader) place(row table.Row) (section, name, number string) {
 	return section, name, number
 }
 
-// sectionOf joins the values of all columns that name the section, without repeating any.
+// sectionOf joins the values of all columns that name the section, without repeating any. It sets partlyNamed.
 func (in *sheetReader) sectionOf(row table.Row) string {
 	if len(in.sectionAt) == 0 {
 		return in.current
@@ -226,6 +227,9 @@ func (in *sheetReader) sectionOf(row table.Row) string {
 		if at < len(row.Cells) && row.Cells[at] != "" && row.Cells[at] != section {
 			section = strings.TrimSpace(section + " " + row.Cells[at])
 		}
+	}
+	if section != "" {
+		in.partlyNamed = slices.ContainsFunc(in.sectionAt, func(at int) bool { return cellAt(row, at) == "" })
 	}
 	return section
 }

@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/table"
 )
 
+// mergedCells is the usual cause of an empty cell.
+const mergedCells = "merged cells are empty in CSV, but not in .xlsx"
+
 // seat adds a seat to the end of the current row.
 func (in *sheetReader) seat(line int, seat chart.Seat) {
 	section := &in.chart.Sections[in.section]
@@ -27,7 +30,11 @@ func (in *sheetReader) seat(line int, seat chart.Seat) {
 func (in *sheetReader) makeID(line int, labels ...string) string {
 	id := seatID(labels...)
 	if before, twice := in.made[id]; twice {
-		in.addProblem(line, "is seat %s again, as at %s: one of them has a wrong section, row or number", quote(id), in.table.Place(before))
+		cause := "one of them has a wrong section, row or number"
+		if in.partlyNamed {
+			cause += ". If a part of the section's name is missing, write it into each line (" + mergedCells + ")"
+		}
+		in.addProblem(line, "is seat %s again, as at %s: %s", quote(id), in.table.Place(before), cause)
 		return fmt.Sprintf("%s-%d", id, line) // lets the rest of the table be checked
 	}
 	in.made[id] = line
@@ -42,7 +49,10 @@ func (in *sheetReader) area(row table.Row) bool {
 		return false
 	}
 	name := strings.Clone(in.sectionOf(row))
-	area := chart.Area{AreaID: strings.Clone(in.cell(row, colSeatID)), Name: name, Capacity: count, Category: in.category(row), Floor: in.floorOf(row)}
+	area := chart.Area{AreaID: strings.Clone(in.cell(row, colSeatID)), Name: name, Capacity: count, Category: in.category(row), Floor: in.floorOf(row, name)}
+	if cellAt(row, in.viewAt) != "" {
+		in.viewless.add(row.Number, "standing room cannot have a view; it was not read")
+	}
 	if in.at[colSeatID] < 0 {
 		area.AreaID = in.makeID(row.Number, name)
 	}
@@ -108,7 +118,7 @@ func (in *sheetReader) category(row table.Row) string {
 	if in.at[colCategory] < 0 {
 		cell = onlyCategory
 	} else if cell == "" {
-		in.noteCell(line, in.at[colCategory], "the category is empty: write it into each line (merged cells are empty in CSV, but not in .xlsx), and leave out seats that are never sold")
+		in.noteCell(line, in.at[colCategory], "the category is empty: write it into each line (%s), and leave out seats that are never sold", mergedCells)
 		cell = "?" // avoids a second problem for the same seat
 	}
 	if known, ok := in.categories[cell]; ok {

@@ -5,56 +5,72 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/internal/table"
 )
 
-var (
-	// floorWords are those of the section's words that name the floor, too, if another column names the section. The floor stays a part of the
-	// section's name, so that the ids of seats do not depend on it.
-	floorWords = wordSet("floor, level, Etage, Ebene, étage, nivel, planta")
-	// viewWords name the column with the address of a picture. They are not among columnWords: many tables have a column "View" with remarks,
-	// which must not make a line a header, nor the table wrong.
-	viewWords = wordSet("view, seat view, view from seat, view from the seat, view URL, picture, photo, image, Sicht, Ansicht, Blick, Bild, Foto, vue, vista, imagen")
-)
+// floorWords name the floor if another column names the section. They are words for a section too, so the floor is also a part of the
+// section's name. That way a table's seats have the same ids with floors and without.
+var floorWords = wordSet("floor, level, Etage, Ebene, étage, nivel, planta")
 
-// isOneOf reports whether a column's name, which may be in several languages, is one of these words.
-func isOneOf(words map[string]bool, name string) bool {
-	return slices.ContainsFunc(strings.Split(name, "/"), func(part string) bool { return words[word(part)] })
+// sheetFloors is what a sheetReader knows about floors.
+type sheetFloors struct {
+	at        int               // the column; −1 if there is none
+	names     map[string]string // the chart's names by their text in lower case
+	current   string            // that of the last line
+	fromAbove repeated          // lines whose section lacks the floor in its name
+	dropped   repeated          // lines that keep the chart from having floors
 }
 
-// findFloor finds the column that names the floor.
-func (in *sheetReader) findFloor() {
+// findFloor returns the column that names the floor, or −1.
+func (in *sheetReader) findFloor() int {
 	isFloor := func(at int) bool { return isOneOf(floorWords, in.table.Header.Cells[at]) }
 	i := slices.IndexFunc(in.sectionAt, isFloor)
 	if i >= 0 && slices.ContainsFunc(in.sectionAt, func(at int) bool { return !isFloor(at) }) {
-		in.floorAt = in.sectionAt[i]
+		return in.sectionAt[i]
 	}
+	return -1
 }
 
-// floorOf returns the floor of a line. An empty cell takes the value above it, as merged cells need.
-func (in *sheetReader) floorOf(row table.Row) string {
-	if cell := cellAt(row, in.floorAt); cell != "" && cell != in.floor {
-		folded := strings.ToLower(cell)
-		if in.floors[folded] == "" {
-			in.floors[strings.Clone(folded)] = strings.Clone(cell)
+// floorOf returns the floor of a line whose section or area has this name. An empty cell takes the value above it, as merged cells need.
+func (in *sheetReader) floorOf(row table.Row, section string) string {
+	f := &in.floors
+	if f.at < 0 {
+		return ""
+	}
+	switch cell := cellAt(row, f.at); {
+	case cell != "":
+		if whole, ok := withoutZeroDecimals(cell); ok {
+			cell = whole
 		}
-		in.floor = in.floors[folded]
+		folded := strings.ToLower(cell)
+		if f.names[folded] == "" {
+			f.names[strings.Clone(folded)] = strings.Clone(cell)
+		}
+		f.current = f.names[folded]
+	case f.current == "":
+		f.dropped.add(row.Number, "the floor is empty, so the chart has no floors: write it into each line")
+	case in.partlyNamed:
+		f.fromAbove.add(row.Number, fmt.Sprintf("the floor is empty: %s was taken from above, but section %s lacks it in its name. Write it into each line (%s)",
+			quote(f.current), quote(section), mergedCells))
 	}
-	if in.floor == "" && in.floorless == 0 {
-		in.floorless = row.Number
-	}
-	return in.floor
+	return f.current
 }
 
-// settleFloors takes the floors out of the chart again, unless there are several and all seats have one.
+// checkFloor notes a line that continues the current section on another floor. The seat map would show its seats on the wrong one.
+func (in *sheetReader) checkFloor(line int, floor string) {
+	if s := &in.chart.Sections[in.section]; s.Floor != floor && s.Floor != "" {
+		in.floors.dropped.add(line, fmt.Sprintf("section %s is on two floors, so the chart has no floors: write the floor into each line (%s)", quote(s.Name), mergedCells))
+	}
+}
+
+// settleFloors takes the floors out of the chart again, unless there are several and each section is on exactly one.
 func (in *sheetReader) settleFloors() {
-	switch {
-	case len(in.chart.Floors()) < 2:
-	case in.floorless > 0:
-		in.warn(in.floorless, "the floor is empty, so the chart has no floors: write it into each line")
+	switch f := &in.floors; {
+	case len(f.names) < 2:
+	case f.dropped.count > 0:
+		in.warn(f.dropped.line, "%s", f.dropped.text)
 	default:
-		in.warn(in.table.Header.Number, "column %s names the floors, of which the seat map shows one at a time: if it is to show all, call the column \"area\"", quote(in.table.Header.Cells[in.floorAt]))
+		in.warn(in.table.Header.Number, "column %s names the floors, and the seat map shows one floor at a time. To show all at once, call the column \"area\"", quote(in.table.Header.Cells[f.at]))
 		return
 	}
 	for i := range in.chart.Sections {
@@ -63,45 +79,4 @@ func (in *sheetReader) settleFloors() {
 	for i := range in.chart.Areas {
 		in.chart.Areas[i].Floor = ""
 	}
-}
-
-// viewOf returns the view of a line's seats. A cell that is no address is left out with a warning.
-func (in *sheetReader) viewOf(row table.Row) chart.View {
-	cell := cellAt(row, in.viewAt)
-	if view, known := in.views[cell]; known || cell == "" {
-		return view
-	}
-	if err := chart.CheckView(cell); err != nil {
-		in.viewless.add(row.Number, fmt.Sprintf("view %v; it was not read", err))
-		return 0
-	}
-	cell = strings.Clone(cell)
-	in.views[cell] = in.chart.AddView(cell)
-	return in.views[cell]
-}
-
-// shareViews gives a row the view that all its seats have, and a section the one that all its rows have. That keeps the chart short.
-func shareViews(c *chart.Chart) {
-	for i := range c.Sections {
-		s := &c.Sections[i]
-		for j := range s.Rows {
-			s.Rows[j].View = takeShared(s.Rows[j].Seats, func(seat *chart.Seat) *chart.View { return &seat.View })
-		}
-		s.View = takeShared(s.Rows, func(row *chart.Row) *chart.View { return &row.View })
-	}
-}
-
-// takeShared returns the view that all parts have, and takes it from them. It returns 0 if they differ.
-func takeShared[T any](parts []T, of func(*T) *chart.View) (shared chart.View) {
-	for i := range parts {
-		view := *of(&parts[i])
-		if view == 0 || i > 0 && view != shared {
-			return 0
-		}
-		shared = view
-	}
-	for i := range parts {
-		*of(&parts[i]) = 0
-	}
-	return shared
 }

@@ -20,6 +20,7 @@ func (in *sheetReader) header() bool {
 	}
 	in.width = len(h.Cells)
 	filled := in.filledColumns()
+	in.viewAt = in.findView(filled)
 	var unread []string
 	var weak, empty []int
 	for i, cell := range h.Cells {
@@ -31,9 +32,7 @@ func (in *sheetReader) header() bool {
 			weak = append(weak, i)
 		case known:
 			in.setMeaning(m.column, i)
-		case in.viewAt < 0 && isOneOf(viewWords, cell):
-			in.viewAt = i
-		case cell != "":
+		case cell != "" && i != in.viewAt:
 			unread = append(unread, quote(cell))
 		}
 	}
@@ -55,7 +54,7 @@ func (in *sheetReader) header() bool {
 	if len(unread) > 0 {
 		in.warn(h.Number, "columns that Usher has no use for were not read: %s", table.List(unread))
 	}
-	in.findFloor()
+	in.floors.at = in.findFloor()
 	in.checkColumns()
 	return len(in.problems) == 0
 }

@@ -17,8 +17,8 @@ func (in *sheetReader) label(line int, c column, cell string) string {
 		in.plain[c] = cell
 		return cell
 	}
-	if whole, zeros, found := cutAny(cell, ".,"); found && isDigits(whole) && strings.Trim(zeros, "0") == "" && zeros != "" && !in.hasDecimals(c) {
-		return whole // 1.0
+	if whole, ok := withoutZeroDecimals(cell); ok && !in.hasDecimals(c) {
+		return whole
 	}
 	if digits := norm.NFKC.String(cell); isDigits(digits) {
 		return digits // the digits were full-width
@@ -35,6 +35,12 @@ func (in *sheetReader) label(line int, c column, cell string) string {
 		in.noteCell(line, in.at[c], "%s %s is what programs write for an error or a missing value, not a label", columnNames[c], quote(cell))
 	}
 	return cell
+}
+
+// withoutZeroDecimals returns 1 for 1.0 and for 1,00. It returns false for text of any other form.
+func withoutZeroDecimals(cell string) (string, bool) {
+	whole, zeros, _ := cutAny(cell, ".,")
+	return whole, isDigits(whole) && zeros != "" && strings.Trim(zeros, "0") == ""
 }
 
 var noValue = map[string]bool{"#N/A": true, "#NV": true, "N/A": true, "n/a": true, "NaN": true, "nan": true, "NULL": true}

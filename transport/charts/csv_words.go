@@ -1,6 +1,7 @@
 package charts
 
 import (
+	"slices"
 	"strings"
 	"unicode"
 
@@ -92,6 +93,11 @@ func meaningOf(name string) (m meaning, known bool) {
 		}
 	}
 	return m, known
+}
+
+// isOneOf reports whether a column's name, which may be in several languages, is one of these words.
+func isOneOf(words map[string]bool, name string) bool {
+	return slices.ContainsFunc(strings.Split(name, "/"), func(part string) bool { return words[word(part)] })
 }
 
 // word returns the form in which words are compared: letters and digits only, without accents, in lower case. Text in

@@ -45,8 +45,16 @@ func TestFloorsAndViewsOfFiles(t *testing.T) {
 			[]string{"Ground_Left-A-1|Ground Left|Ground|", "Balcony_Left-A-1|Balcony Left|Balcony|", "BALCONY_Bar|Balcony"},
 		},
 		"in German, with merged cells": {
-			"Block;Etage / Floor;Reihe;Platz;PK\r\nA;EG;1;1;c\r\nB;;1;1;c\r\nC;OG;1;1;c\r\n", "names the floors",
+			"Block;Etage / Floor;Reihe;Platz;PK\r\nA;EG;1;1;c\r\nB;;1;1;c\r\nC;OG;1;1;c\r\n", `line 3: the floor is empty: "EG" was taken from above, but section "B" lacks it in its name`,
 			[]string{"A_EG-1-1|A EG|EG|", "B-1-1|B|EG|", "C_OG-1-1|C OG|OG|"},
+		},
+		"merged cells that put a section on two floors": {
+			"Floor,Section,Row,Seat,Category\n1,L,A,1,c\n,R,A,1,c\n2,L,B,1,c\n,R,B,1,c\n", `line 5: section "R" is on two floors, so the chart has no floors`,
+			[]string{"1_L-A-1|1 L||", "2_L-B-1|2 L||", "R-A-1|R||", "R-B-1|R||"},
+		},
+		"numbers with a point": {
+			"Level,Block,Row,Seat,Category\n1.0,L,A,1,c\n1,R,A,1,c\n2.0,L,A,1,c\n", "names the floors",
+			[]string{"1_L-A-1|1 L|1|", "1_R-A-1|1 R|1|", "2_L-A-1|2 L|2|"},
 		},
 		"in place of a section": {"Level,Row,Seat,Category\n1,A,1,c\n2,A,1,c\n", "", []string{"1-A-1|1||", "2-A-1|2||"}},
 		"one floor":             {"Level,Block,Row,Seat,Category\n1,L,A,1,c\n1,R,A,1,c\n", "together", []string{"1_L-A-1|1 L||", "1_R-A-1|1 R||"}},
@@ -62,6 +70,12 @@ func TestFloorsAndViewsOfFiles(t *testing.T) {
 		"remarks on the view": {
 			"Section,Row,Seat,Category,View\nL,A,1,c,good\n", `line 2: view "good" is not the address of a picture`, []string{"L-A-1|L||"},
 		},
+		"remarks beside pictures": {
+			"Section,Row,Seat,Category,View,Photo\nL,A,1,c,good,\nL,A,2,c,,/a.jpg\n", `were not read: "View"`, []string{"L-A-1|L||", "L-A-2|L||/a.jpg"},
+		},
+		"a view of standing room": {
+			"Section,Row,Seat,Category,Capacity,View\nPit,,,c,20,/a.jpg\n", "line 2: standing room cannot have a view", []string{"Pit|"},
+		},
 		"seats.io": {
 			`{` + sioCategories + `,"subChartFloors":[` + sioFloor("A", `"floorName":"1","floorDisplayName":"Stalls",`) + `,` + sioFloor("B", `"floorName":"OG",`) + `,` + sioFloor("C", "") + `]}`, "",
 			[]string{"A-1|Main (Stalls)|Stalls|", "B-1|Main (OG)|OG|", "C-1|Main (3)|3|"},
@@ -70,6 +84,14 @@ func TestFloorsAndViewsOfFiles(t *testing.T) {
 			`{` + sioCategories + `,"subChartFloors":[` + strings.Replace(sioFloor("A", `"floorName":"1",`), "null", `{"a":1}`, 1) + `]}`, "viewFromYourSeatImage: is left out",
 			[]string{"A-1|Main||"},
 		},
+		"seats.io, a table with a picture": {
+			`{` + sioCategories + `,"subChart":{"tables":[{"label":"T","categoryKey":1,"viewFromYourSeatImage":{"a":1},"seats":[{"label":"1"}]}]}}`, "viewFromYourSeatImage: is left out",
+			[]string{"T-1|Main||"},
+		},
+		"seats.io, an area with a picture": {
+			`{` + sioCategories + `,"subChart":{"generalAdmissionAreas":[{"label":"Pit","capacity":9,"categoryKey":1,"viewFromYourSeatImage":{"a":1}}]}}`, "viewFromYourSeatImage: is left out",
+			[]string{"Pit|"},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, got, warnings := floorsAndViews(t, c.data)
@@ -77,6 +99,18 @@ func TestFloorsAndViewsOfFiles(t *testing.T) {
 				t.Errorf("got %q\nwant %q\nwarnings: %s", got, c.want, warnings)
 			}
 		})
+	}
+}
+
+func TestMergedCellsAreNamedAsTheCauseOfEqualSeats(t *testing.T) {
+	for name, lines := range map[string]string{
+		"floors":   "1,L,A,1,c\n,R,A,1,c\n2,L,A,1,c\n,R,A,1,c\n",
+		"sections": "1,L,A,1,c\n1,,B,1,c\n1,R,A,1,c\n1,,B,1,c\n",
+		"both":     "1,L,A,1,c\n,R,A,1,c\n,,B,1,c\n2,L,A,1,c\n,R,C,1,c\n,,B,1,c\n",
+	} {
+		if _, err := Read([]byte("Floor,Section,Row,Seat,Category\n"+lines), "", ""); err == nil || !strings.Contains(err.Error(), mergedCells) {
+			t.Errorf("%s: %v", name, err)
+		}
 	}
 }
 

@@ -1,0 +1,78 @@
+package charts
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/internal/table"
+)
+
+// viewWords name the column with the address of a picture. They are not among columnWords: many tables have a column "View" with remarks,
+// which must not make a line a header, nor the table wrong.
+var viewWords = wordSet("view, seat view, view from seat, view from the seat, view URL, picture, photo, image, Sicht, Ansicht, Blick, Bild, Foto, vue, vista, imagen")
+
+// findView returns the column with the views, or −1. Of several with such a name it takes the one that first has an address, because
+// remarks below "View" may stand beside addresses below "Photo".
+func (in *sheetReader) findView(filled []bool) int {
+	var named []int
+	for at, name := range in.table.Header.Cells {
+		if _, known := meaningOf(name); filled[at] && !known && isOneOf(viewWords, name) {
+			named = append(named, at)
+		}
+	}
+	if len(named) == 0 {
+		return -1
+	}
+	if len(named) > 1 {
+		for row := range in.table.Rows() {
+			hasAddress := func(at int) bool { return cellAt(row, at) != "" && chart.CheckView(cellAt(row, at)) == nil }
+			if i := slices.IndexFunc(named, hasAddress); i >= 0 {
+				return named[i]
+			}
+		}
+	}
+	return named[0]
+}
+
+// viewOf returns the view of a line's seats. A cell that is no address is left out with a warning.
+func (in *sheetReader) viewOf(row table.Row) chart.View {
+	cell := cellAt(row, in.viewAt)
+	if view, known := in.views[cell]; known || cell == "" {
+		return view
+	}
+	if err := chart.CheckView(cell); err != nil {
+		in.viewless.add(row.Number, fmt.Sprintf("view %v; it was not read", err))
+		return 0
+	}
+	cell = strings.Clone(cell)
+	in.views[cell] = in.chart.AddView(cell)
+	return in.views[cell]
+}
+
+// shareViews gives a row the view that all its seats have, and a section the one that all its rows have. That keeps the chart short.
+func shareViews(c *chart.Chart) {
+	for i := range c.Sections {
+		s := &c.Sections[i]
+		for j := range s.Rows {
+			s.Rows[j].View = takeShared(s.Rows[j].Seats, func(seat *chart.Seat) *chart.View { return &seat.View })
+		}
+		s.View = takeShared(s.Rows, func(row *chart.Row) *chart.View { return &row.View })
+	}
+}
+
+// takeShared returns the view that all parts have, and takes it from them. It returns 0 if they differ.
+func takeShared[T any](parts []T, of func(*T) *chart.View) (shared chart.View) {
+	for i := range parts {
+		view := *of(&parts[i])
+		if view == 0 || i > 0 && view != shared {
+			return 0
+		}
+		shared = view
+	}
+	for i := range parts {
+		*of(&parts[i]) = 0
+	}
+	return shared
+}
