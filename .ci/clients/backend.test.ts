@@ -57,10 +57,12 @@ test('a write whose answers are lost takes effect once', async () => {
 });
 
 test('a write stays in doubt when later tries are turned away, and its key gets the answer', async () => {
-  const wanted = wish();
-  const error = await unlucky(lost, proxy(429), proxy(429)).client.reserve(wanted).catch((e) => e);
-  assert.deepEqual([error.code, error.outcome], ['http_429', 'unknown']);
-  assert.equal((await usher.reserve(wanted, { idempotencyKey: error.idempotencyKey })).status, 'held');
+  for (const status of [429, 404]) { // a proxy says 404 while it knows no server
+    const wanted = wish();
+    const error = await unlucky(lost, proxy(status), proxy(status)).client.reserve(wanted).catch((e) => e);
+    assert.deepEqual([error.code, error.outcome], [`http_${status}`, 'unknown']);
+    assert.equal((await usher.reserve(wanted, { idempotencyKey: error.idempotencyKey })).status, 'held');
+  }
 });
 
 test('a write without an idempotency key is not repeated in doubt', async () => {
@@ -75,6 +77,15 @@ test('waits end: by a long Retry-After, a signal, and the timeout', async () => 
   await assert.rejects(unlucky(proxy(429, { 'Retry-After': '20' })).client.events({ signal: AbortSignal.timeout(100) }), { name: 'TimeoutError' });
   const silent: typeof fetch = (_, request) => new Promise((_, fail) => request?.signal?.addEventListener('abort', fail));
   await assert.rejects(new Backend({ base, fetch: silent, timeout: 10, attempts: 1 }).events(), { code: 'timeout' });
+  for (const timeout of [0, Infinity]) await assert.rejects(usher.events({ timeout }), /timeout must be/);
+});
+
+test('a signal also ends a download that has begun', async () => {
+  const stop = new AbortController();
+  const endless = () => new Response(new ReadableStream());
+  const text = (await unlucky(endless).client.download('/v1/events', { signal: stop.signal })).text();
+  stop.abort();
+  await assert.rejects(text, { name: 'AbortError' });
 });
 
 test('ids, queries and headers arrive as they were given', async () => {
@@ -103,6 +114,7 @@ test('files go in and out', async () => {
   for (const file of [csv, Buffer.from(csv)]) assert.equal((await usher.putChart('small', file, { dry_run: true })).seats, 1);
   const { booking_id } = await sold();
   assert.match(await (await usher.download('/v1/bookings', { event_id, format: 'csv' })).text(), new RegExp(`\n${booking_id},`));
+  assert.match(await (await usher.download('/v1/bookings?format=csv', { event_id })).text(), /^.?booking_id,/);
   const { items: [{ ticket }] } = await usher.tickets(booking_id);
   assert.equal((await usher.ticketCode(ticket, { format: 'png' })).headers.get('Content-Type'), 'image/png');
 });

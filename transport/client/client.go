@@ -103,7 +103,7 @@ func decode[T any](k *call, response *http.Response) (*T, error) {
 // longestWait is the longest Retry-After that the client waits for. After a longer one the caller gets the error.
 const longestWait = 30 * time.Second
 
-// send tries a call until it has an answer without an error, or another try cannot help.
+// send tries a call until it succeeds, or until another try would be unsafe or cannot help.
 func (c *Client) send(ctx context.Context, k *call, options []Option) (*http.Response, error) {
 	request, err := k.request(c.config, options)
 	if err != nil {
@@ -116,8 +116,7 @@ func (c *Client) send(ctx context.Context, k *call, options []Option) (*http.Res
 			return response, nil
 		}
 		e = e.of(k)
-		// A try that was turned away at the door says nothing about an earlier one whose answer was lost.
-		if inDoubt && e.Outcome == ProblemOutcomeNotApplied && (e.Retryable || e.Status == http.StatusUnauthorized) {
+		if inDoubt && e.Outcome == ProblemOutcomeNotApplied && e.turnedAway() {
 			e.Outcome = ProblemOutcomeUnknown
 		}
 		inDoubt = e.Outcome == ProblemOutcomeUnknown

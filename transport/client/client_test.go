@@ -109,12 +109,14 @@ func TestWriteWithLostAnswersTakesEffectOnce(t *testing.T) {
 }
 
 func TestWriteStaysInDoubt(t *testing.T) {
-	c, _ := unlucky(lost, proxy(429, ""), proxy(429, ""))
-	wanted := wish()
-	_, err := c.Reserve(t.Context(), wanted)
-	e := wantError(t, err, "http_429", "unknown")
-	if hold := must(usher.Reserve(t.Context(), wanted, client.IdempotencyKey(e.IdempotencyKey))); hold.Status != client.HoldStatusHeld {
-		t.Errorf("its key gives %+v", hold)
+	for _, status := range []int{429, 404} { // a proxy says 404 while it knows no server
+		c, _ := unlucky(lost, proxy(status, ""), proxy(status, ""))
+		wanted := wish()
+		_, err := c.Reserve(t.Context(), wanted)
+		e := wantError(t, err, fmt.Sprint("http_", status), "unknown")
+		if hold := must(usher.Reserve(t.Context(), wanted, client.IdempotencyKey(e.IdempotencyKey))); hold.Status != client.HoldStatusHeld {
+			t.Errorf("its key gives %+v", hold)
+		}
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 // Error says why a call failed. Programs decide by Code: one of the API, such as "seats_unavailable", or one of the client's own.
 // Those are "network", "timeout", "bad_answer", and "http_502" or the like if something else than Usher answered.
 //
-// After a failed write, read Outcome. If it is [ProblemOutcomeUnknown], repeat the call with its [IdempotencyKey].
+// After a failed write, read Outcome. If it is [ProblemOutcomeUnknown], repeat the call with its [IdempotencyKey] within 24 hours.
 type Error struct {
 	Problem                      // Status is 0 if no answer came
 	IdempotencyKey string        // of the write; "" if it had none
@@ -48,7 +48,16 @@ func (e *Error) of(k *call) *Error {
 	return e
 }
 
-// noAnswerError returns the error of a try with this context whose answer did not arrive.
+// turnedAway reports whether a try was refused before Usher looked at its idempotency key, or by a proxy. Such an answer says nothing
+// about an earlier try whose answer was lost.
+func (e *Error) turnedAway() bool {
+	return e.Retryable || e.Status == http.StatusUnauthorized || strings.HasPrefix(e.Code, proxyPrefix)
+}
+
+// proxyPrefix and the status make the code of an answer that is not Usher's.
+const proxyPrefix = "http_"
+
+// noAnswerError returns the error of a try whose answer did not arrive. ctx is that of the try.
 func noAnswerError(ctx context.Context, err error) *Error {
 	p := Problem{Code: "network", Detail: "no answer came", Retryable: true, Outcome: ProblemOutcomeUnknown}
 	if errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
@@ -63,7 +72,7 @@ func errorOf(response *http.Response, body []byte, server string) *Error {
 	var p Problem
 	if json.Unmarshal(body, &p) != nil || p.Code == "" {
 		busy := status == http.StatusTooManyRequests || status >= http.StatusBadGateway && status <= http.StatusGatewayTimeout
-		p = Problem{Code: fmt.Sprint("http_", status), Detail: http.StatusText(status), Retryable: busy}
+		p = Problem{Code: fmt.Sprint(proxyPrefix, status), Detail: http.StatusText(status), Retryable: busy}
 	}
 	p.Status = status
 	if p.Outcome == "" && status < 500 {

@@ -27,6 +27,9 @@ const NOT_RETRIED = new Set(['payment_failed', 'payment_in_progress']);
 /** If the server asks for a longer wait than this, in milliseconds, the caller gets the error instead. */
 const LONGEST_WAIT = 30_000;
 
+/** A day, in milliseconds. A timer for Infinity would fire at once. */
+const LONGEST_TIMEOUT = 86_400_000;
+
 /** What all calls share: the address, the key, and the rules for trying again. */
 export class Connection {
   #options;
@@ -49,7 +52,7 @@ export class Connection {
    * @returns {Promise<Response>} with a status of 2xx, or 304 after `If-None-Match`
    */
   async download(path, options = {}) {
-    return this.#send('GET', path, { ...options, headers: { Accept: '*/*', ...options.headers } }, {}, async (response) => response);
+    return this.#send('GET', path, { ...options, headers: { Accept: '*/*', ...options.headers } }, {}, async (response) => abortable(response, options.signal));
   }
 
   /**
@@ -76,17 +79,17 @@ export class Connection {
   async #send(method, path, { signal, attempts = this.#options.attempts, timeout = this.#options.timeout, headers, idempotencyKey, ...query }, call, receive) {
     if (!path.startsWith('/')) throw new TypeError('usher: a path begins with a slash, such as "/v1/bookings"');
     if (idempotencyKey !== undefined && !call.keyed) throw new TypeError(`usher: ${method} ${path} takes no idempotencyKey`);
-    const url = this.#options.base + path + queryString(query);
+    if (!(timeout >= 1 && timeout <= LONGEST_TIMEOUT)) throw new TypeError(`usher: timeout must be from 1 to ${LONGEST_TIMEOUT} milliseconds`);
+    const url = this.#options.base + withQuery(path, query);
     const request = this.#request(method, headers, idempotencyKey, call);
-    const limit = timeout + 1000 * (Number(query.wait_seconds) || 0);
+    const limit = Number(timeout) + 1000 * (Number(query.wait_seconds) || 0);
     let inDoubt = false;
     for (let tries = 1; ; tries++) {
       const result = await this.#try(url, request, limit, signal, receive);
       if (!(result instanceof UsherError)) return result;
       const error = result;
       error.idempotencyKey = request.headers.get('Idempotency-Key') ?? '';
-      // A try that was turned away at the door says nothing about an earlier one whose answer was lost.
-      if (inDoubt && error.outcome === 'not_applied' && (error.retryable || error.status === 401)) error.outcome = 'unknown';
+      if (inDoubt && error.outcome === 'not_applied' && turnedAway(error)) error.outcome = 'unknown';
       if (method === 'GET') error.outcome = null;
       inDoubt = error.outcome === 'unknown';
       const safe = method === 'GET' || call.keyed || error.outcome === 'not_applied';
@@ -144,6 +147,19 @@ export class Connection {
   }
 }
 
+/**
+ * Tells whether a try was refused before Usher looked at its idempotency key, or by a proxy. Such an answer says nothing about an
+ * earlier try whose answer was lost.
+ *
+ * @param {UsherError} error
+ */
+const turnedAway = (error) => error.retryable || error.status === 401 || error.code.startsWith('http_');
+
+/** Returns an answer whose body fails when the signal aborts. @param {Response} response @param {AbortSignal|undefined} signal */
+function abortable(response, signal) {
+  return signal && response.body ? new Response(response.body.pipeThrough(new TransformStream(), { signal }), response) : response;
+}
+
 /** A proxy may have answered instead of Usher. Then the status alone must do. @param {Response} response @param {string} base */
 async function errorOf(response, base) {
   const { status } = response;
@@ -175,8 +191,13 @@ function headerText(text) {
   return `UTF-8''${Buffer.from(text).toString('hex').replace(/../g, '%$&')}`;
 }
 
-/** An empty text is sent, and refused: left out, an empty `holder_id` would mean everybody. @param {Record<string, unknown>} query */
-function queryString(query) {
+/**
+ * Adds parameters to a path, which may have some already. An empty one is sent, and the server refuses it. If an empty `holder_id` were
+ * left out, the call would be about all holders.
+ *
+ * @param {string} path @param {Record<string, unknown>} query
+ */
+function withQuery(path, query) {
   const pairs = new URLSearchParams();
   for (const [name, value] of Object.entries(query)) {
     if (value === undefined) continue;
@@ -184,5 +205,5 @@ function queryString(query) {
     else if (value && typeof value === 'object') for (const [key, each] of Object.entries(value)) pairs.append(`${name}[${key}]`, each);
     else pairs.append(name, String(value ?? ''));
   }
-  return pairs.size > 0 ? `?${pairs}` : '';
+  return pairs.size > 0 ? `${path}${path.includes('?') ? '&' : '?'}${pairs}` : path;
 }
