@@ -43,7 +43,7 @@ test('the language is the one that was chosen, or else that of the browser', asy
 });
 
 test('what is not there is 404', async () => {
-  for (const path of ['/event', '/event?id=metalist:2031-01-01', '/event?id=nonsense', '/start.js', '/key.json']) assert.equal((await ask(path)).status, 404, path);
+  for (const path of ['/event', '/event?id=metalist:2031-01-01', '/event?id=nonsense', '/event?id=..', '/start.js', '/key.json']) assert.equal((await ask(path)).status, 404, path);
 });
 
 test('an invoice books only a hold of the buyer, and books it once', async () => {
@@ -51,6 +51,10 @@ test('an invoice books only a hold of the buyer, and books it once', async () =>
   const form = { hold_id, email: 'ada@example.org' };
   assert.equal((await ask('/invoice', {}, form)).status, 401);
   assert.equal((await ask('/invoice', await logIn('Bob'), form)).status, 404);
+  assert.equal((await ask('/invoice', await logIn('Ada'), { ...form, hold_id: '.' })).status, 404);
+  for (const email of ['ada', `${'ä'.repeat(130)}@example.org`, 'ada\b@example.org']) {
+    assert.equal(await (await ask('/invoice', await logIn('Ada'), { ...form, email })).text(), 'Please enter your e-mail address.', email);
+  }
   assert.deepEqual(await shop.bookingsOf('ada'), []);
   for (const press of ['first', 'second']) assert.equal((await ask('/invoice', await logIn('Ada'), form)).status, 200, press);
   assert.equal((await shop.bookingsOf('ada')).length, 1);

@@ -64,7 +64,7 @@ function policy({ server, stripeKey }, importMap) {
     `script-src 'self' 'sha256-${createHash('sha256').update(importMap).digest('base64')}' ${server} ${stripe('https://js.stripe.com https://*.js.stripe.com')}`,
     `connect-src 'self' ${server} ${server.replace(/^http/, 'ws')} ${stripe('https://api.stripe.com')}`,
     `frame-src 'self' ${stripe('https://js.stripe.com https://*.js.stripe.com https://hooks.stripe.com')}`,
-    `img-src 'self' ${server}`,
+    `img-src 'self' ${server}`, // add the server of your pictures if a chart has views from seats
     "frame-ancestors 'none'",
   ].join('; ');
 }

@@ -59,7 +59,7 @@ export function createShop(config) {
 /** @param {Call} call */
 function route(call) {
   const { request: { method, headers }, url, config } = call;
-  // Usher allows one origin, and localhost is another one than 127.0.0.1.
+  // Usher accepts only the shop's origin, and for browsers localhost is not 127.0.0.1.
   if (headers.host?.startsWith('localhost')) return redirect(call, url.href);
   if (method === 'POST' && headers.origin && headers.origin !== config.origin) throw new Refusal(403); // a form of another website
   return (ROUTES[`${method === 'HEAD' ? 'GET' : method} ${url.pathname}`] ?? sendFile)(call);
@@ -72,12 +72,16 @@ async function events(call) {
 
 /** @param {Call} call */
 async function event(call) {
-  const id = call.url.searchParams.get('id');
-  if (!id) throw new Refusal(404);
-  eventPage(call, await call.usher.event(id));
+  eventPage(call, await call.usher.event(checkedId(call.url.searchParams.get('id'))));
 }
 
-/** Tells the page who the buyer is, in a form that Usher believes. The elements ask again before a token ends. @param {Call} call */
+/** The client takes a missing id, or one such as "..", for a mistake in the program. @param {string|null} text  from a visitor */
+function checkedId(text) {
+  if (!text || /^\.+$/.test(text)) throw new Refusal(404);
+  return text;
+}
+
+/** Signs a token for the buyer who has logged in. The elements ask again before it ends. @param {Call} call */
 function token(call) {
   const { visitor: { holderId }, config: { key, origin } } = call;
   if (!holderId) throw new Refusal(401);
@@ -85,7 +89,8 @@ function token(call) {
 }
 
 /**
- * The shop's own payment: it books the hold, and sends an invoice later. Usher believes `external`, so buyers' tokens cannot name that method.
+ * The shop's own payment: it books the hold, and sends an invoice later. Usher takes no money for the method `external`, so only
+ * the shop's key may use it, and a buyer's token may not.
  *
  * @param {Call} call
  */
@@ -93,9 +98,8 @@ async function invoice(call) {
   const { usher, visitor, request } = call;
   if (!visitor.holderId) throw new Refusal(401);
   const form = new URLSearchParams(String(await readBody(request)));
-  const [holdId, email] = [form.get('hold_id'), form.get('email')?.trim()];
-  if (!holdId) throw new Refusal(400);
-  if (!email || !/^[^@\s]+@[^@\s]+$/.test(email) || email.length > 254) return send(call, 422, 'text/plain', visitor.words.badEmail);
+  const [holdId, email] = [checkedId(form.get('hold_id')), form.get('email')?.trim()];
+  if (!email || !/^[^@\s]+@[^@\s]+$/.test(email)) return send(call, 422, 'text/plain', visitor.words.badEmail);
 
   // Only the id comes from the page. Whose hold it is and what it costs comes from Usher.
   const hold = await usher.reservation(holdId, { consistency: 'leader' });
@@ -105,6 +109,7 @@ async function invoice(call) {
     await usher.book({ hold_id: holdId, payment, email });
   } catch (error) {
     if (!(error instanceof UsherError) || error.outcome !== 'not_applied') throw error;
+    if (error.field === 'email') return send(call, 422, 'text/plain', visitor.words.badEmail);
     // A buyer whose answer was lost presses the button again.
     if (error.code !== 'already_booked') return send(call, 422, 'text/plain', visitor.words.notBooked);
   }
