@@ -1,7 +1,9 @@
 // The command that starts the sample shop.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { DERBY, Program, newFolder, startShop } from './support/programs.js';
 
@@ -20,6 +22,21 @@ test('one command in the repository builds and starts both, and Ctrl-C ends both
   assert.equal(await start.interrupt(), 0, start.printed);
   assert.doesNotMatch(start.printed, /has ended/);
   await Promise.all([isGone(server), isGone(origin)]);
+});
+
+// A second signal ends Usher at once, in the middle of its work.
+test('after Ctrl-C Usher gets no second signal', async (t) => {
+  const usher = join(newFolder(), 'slow-to-stop.cjs');
+  writeFileSync(usher, `#!/usr/bin/env node
+    process.on('SIGTERM', () => console.error('got SIGTERM'));
+    process.on('SIGINT', () => setTimeout(process.exit, 300));
+    setInterval(() => {}, 1000);
+    console.error('is listening');`, { mode: 0o700 });
+  const start = new Program(process.execPath, ['examples/shop/start.js', ...ANY_PORTS, '--data', newFolder(), '--usher', usher]);
+  t.after(start.kill);
+  await start.prints(/is listening/);
+  assert.equal(await start.interrupt(), 0);
+  assert.equal(start.printed, 'is listening\n');
 });
 
 test('a second start has the bookings and the orders of the first', async (t) => {
@@ -52,6 +69,7 @@ test('what keeps it from starting is said in one line', async (t) => {
     [[...built, '--port', used], {}, `port ${used} is in use. Choose another one with --port`],
     [[...built, '--usher-port', used], {}, `port ${used} is in use. Choose another one with --usher-port`],
     [['--port', 'http'], {}, '--port must be a number from 0 to 65535, not "http"'],
+    [['--data', process.execPath], {}, `the folder ${process.execPath} cannot be made (EEXIST). Choose another one with --data`],
     [['--usher', './nothing'], {}, 'there is no program ./nothing'],
     [built, { STRIPE_SECRET_KEY: 'sk_live_1', STRIPE_PUBLISHABLE_KEY: 'pk_live_1' }, 'STRIPE_SECRET_KEY must be a test key of Stripe: sk_test_…'],
     [built, { STRIPE_SECRET_KEY: 'sk_test_1' }, 'STRIPE_PUBLISHABLE_KEY must be a test key of Stripe: pk_test_…'],
@@ -59,7 +77,7 @@ test('what keeps it from starting is said in one line', async (t) => {
     const start = new Program(process.execPath, ['examples/shop/start.js', ...ANY_PORTS, '--data', newFolder(), ...flags], { env });
     t.after(start.kill);
     await start.prints(/shop: (?!building)/);
-    assert.equal(start.printed.replace(/shop: building.*\n/, ''), `shop: ${message}\n`);
     assert.equal(await start.ended, 1);
+    assert.equal(start.printed.replace(/shop: building.*\n/, ''), `shop: ${message}\n`);
   }
 });

@@ -1,21 +1,24 @@
 #!/usr/bin/env node
 // Starts Usher and the sample shop beside it, and ends both. A real shop has no such file: its operators run Usher.
 import { once } from 'node:events';
-import { mkdirSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { Mistake, readOptions } from './launch/options.js';
 import { buildUsher, installPackage, stopPrograms } from './launch/programs.js';
 import { hookSecret, runUsher, shopKey } from './launch/usher.js';
 
+/** A terminal sends Ctrl-C to Usher too, and a second signal would end it at once. So it gets this long to stop, milliseconds. */
+const AFTER_CTRL_C = 10_000;
+
 const server = createServer();
 let stopping = false;
 
-/** @param {number} status */
-async function stop(status) {
+/** @param {number} status @param {number} patience  see stopPrograms */
+async function stop(status, patience = 0) {
   if (stopping) return;
   stopping = true;
-  await stopPrograms(); // Usher first: it may be sending a webhook
+  await stopPrograms(patience); // Usher first: it may be sending a webhook
   process.exit(status);
 }
 
@@ -40,7 +43,9 @@ async function start() {
   server.on('request', (request, response) => answer(request, response));
   const origin = await listen(options.port);
 
-  mkdirSync(options.data, { recursive: true, mode: 0o700 });
+  await mkdir(options.data, { recursive: true, mode: 0o700 }).catch((error) => {
+    throw new Mistake(`the folder ${options.data} cannot be made (${error.code}). Choose another one with --data`);
+  });
   await installPackage();
   const program = options.usher ?? (await buildUsher(join(options.data, 'usher')));
   const usher = await runUsher(program, origin, options, fail);
@@ -58,5 +63,5 @@ async function start() {
   console.log(`shop: open ${origin}/ (Ctrl-C ends both)`);
 }
 
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => stop(0));
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => stop(0, signal === 'SIGINT' ? AFTER_CTRL_C : 0));
 start().catch(fail);

@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createRequire } from 'node:module';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Mistake } from './options.js';
 
@@ -10,6 +11,7 @@ const REPOSITORY = fileURLToPath(new URL('../../../..', import.meta.url));
 
 /** @type {Set<import('node:child_process').ChildProcess>} */
 const running = new Set();
+process.on('exit', () => running.forEach((child) => child.kill())); // also after a crash
 
 /**
  * @param {string} program
@@ -20,10 +22,10 @@ export async function launch(program, args, { cwd, missing = `there is no progra
   // Usher reads its flags from USHER_… too, and those in the user's shell are meant for another server.
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('USHER_')));
   const child = spawn(program, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
+  if (child.pid) running.add(child.on('exit', () => running.delete(child)));
   await once(child, 'spawn').catch((error) => {
     throw new Mistake(error.code === 'ENOENT' ? missing : `${program} cannot be run (${error.code})`);
   });
-  running.add(child.on('exit', () => running.delete(child)));
   return child;
 }
 
@@ -38,8 +40,13 @@ export async function run(...call) {
   return printed;
 }
 
-export async function stopPrograms() {
-  await Promise.all([...running].map((child) => child.kill() && once(child, 'exit')));
+/** Ends all programs, and waits for that. @param {number} patience  how long they may take to end by themselves, milliseconds */
+export async function stopPrograms(patience) {
+  await Promise.all([...running].map(async (child) => {
+    const ended = once(child, 'exit');
+    await Promise.race([ended, sleep(patience).then(() => child.kill())]);
+    await ended;
+  }));
 }
 
 export async function installPackage() {
