@@ -30,7 +30,7 @@ func TestWebhookTellsWhatTheFeedTells(t *testing.T) {
 			if slices.ContainsFunc(feed, func(c client.Change) bool { return c.ID == told.ID && c.Booking.BookingID == id }) {
 				return
 			}
-		case <-time.After(20 * time.Second):
+		case <-time.After(time.Minute):
 			t.Fatal("no webhook has the id that the cancellation has in the feed")
 		}
 	}

@@ -95,6 +95,7 @@ test('by keyboard alone: log in, the queue, a seat from the list, and its ticket
 
   await page.goto(shop.origin);
   await enter(page.getByRole('link', { name: 'The Night Owls' }));
+  await kim.mapIsReady(); // a page that is left while it loads may complain of its requests
   await tabTo(page.getByLabel('Your name'));
   await keyboard.type('Kim\n');
   await enter(button('join'));

@@ -3,10 +3,11 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { buyerToken } from '@usherhq/usher/backend';
 import { Buyer, DESKTOP, PHONE, startBrowser } from './support/browser.js';
-import { CONCERT, DERBY, startShop } from './support/programs.js';
+import { CONCERT, DERBY, freePort, startShop } from './support/programs.js';
 
 const browser = await startBrowser();
-let shop = await startShop({ bundled: false });
+// The last test starts it again at the same ports. The system could give away ports of its own choice in between.
+let shop = await startShop({ bundled: false, port: await freePort(), usherPort: await freePort() });
 after(() => Promise.all([shop.stop(), browser.close()]));
 
 /** Returns how bright an element's text is, from 0 to 255. */

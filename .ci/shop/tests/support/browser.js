@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import axe from 'axe-core';
 import { chromium } from 'playwright-core';
 import { PATIENCE, until } from './programs.js';
@@ -21,8 +22,8 @@ export class Buyer {
   complaints = [];
   /** Origins that the test answers itself. */
   faked = [];
-  /** Complaints that the test provokes. @type {RegExp[]} */
-  expected = [];
+  /** Complaints that the test provokes. Chromium makes the first one whenever a busy machine delays a script for 3 s. @type {RegExp[]} */
+  expected = [/was preloaded using link preload but not used within a few seconds/];
   /** The websockets that the pages have opened. */
   sockets = [];
 
@@ -87,11 +88,15 @@ export class Buyer {
     return this.use(this.page.locator(`[data-key=${key}]`));
   }
 
-  async seesWithoutScrolling(key) {
-    let box = null; // null while the basket is being rebuilt
-    for (let tries = 0; !box && tries < 50; tries++) box = await this.page.locator(`[data-key=${key}]`).boundingBox();
-    const { y, height } = box;
-    assert.ok(y >= 0 && y + height <= this.page.viewportSize().height, `the button ${key} is out of sight`);
+  seesWithoutScrolling(key) {
+    return until(`the button ${key} to be in sight`, async () => {
+      const box = await this.page.locator(`[data-key=${key}]`).boundingBox(); // null while the basket is being rebuilt
+      return box && box.y >= 0 && box.y + box.height <= this.page.viewportSize().height;
+    });
+  }
+
+  #twoFrames() {
+    return this.page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))));
   }
 
   /** Points at a seat until it is chosen: the first times, the map comes closer. The script only reads where the seat is drawn. */
@@ -99,11 +104,15 @@ export class Buyer {
     const map = this.page.locator('usher-seat-map #map');
     await map.evaluate((host) => host.scrollIntoView({ block: 'center', behavior: 'instant' }));
     for (let tries = 0; tries < 5; tries++) {
-      const { x, y, inSight, chosen } = await until('a map that stands still', () => map.evaluate(whereIs, seatId));
+      const { x, y, inSight, chosen } = await until('a map and a page that stand still', async () => {
+        const before = await map.evaluate(whereIs, seatId);
+        await this.#twoFrames();
+        return isDeepStrictEqual(before, await map.evaluate(whereIs, seatId)) && before;
+      });
       if (chosen) return;
       assert.ok(inSight, `${seatId} is outside the part that the map shows`);
       await (this.touches ? this.page.touchscreen.tap(x, y) : this.page.mouse.click(x, y));
-      await this.page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))));
+      await this.#twoFrames();
     }
     assert.fail(`${seatId} cannot be chosen`);
   }

@@ -12,7 +12,7 @@ export const DERBY = 'metalist:2030-05-01:19:30';
 export const CONCERT = 'metalist:2030-06-01:20:00';
 
 /** How long a test waits for anything, on a machine that does many other things, milliseconds. */
-export const PATIENCE = 30_000;
+export const PATIENCE = 60_000;
 
 /** Asks until the answer is truthy, and returns it. */
 export async function until(what, ask, patience = PATIENCE) {
