@@ -135,7 +135,7 @@ func (in *sheetReader) read() {
 	in.checkNumbers()
 	in.checkRows()
 	for _, h := range in.headings {
-		in.skipped.add(h.line, h.text+" stands below the seats and was not read")
+		in.skipped.add(h.line, h.text+" stands below the seats and was not read"+h.hint)
 	}
 }
 

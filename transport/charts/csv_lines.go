@@ -15,6 +15,7 @@ const maxHeadings = 100
 type heading struct {
 	line int
 	text string
+	hint string // ends the warning that the line was not read
 }
 
 // checkRows warns of seats without a row in sections where other rows have names.
@@ -101,7 +102,11 @@ func (in *sheetReader) isNoSeat(row table.Row) bool {
 		if in.underHeading && in.isHeading(row) {
 			in.current = sectionIn(row)
 		} else if len(in.headings) < maxHeadings {
-			in.headings = append(in.headings, heading{row.Number, table.List(filled)})
+			h := heading{line: row.Number, text: table.List(filled)}
+			if in.cell(row, colCount) != "" && in.cell(row, colRow) == "" { // or it is a sum, which must not be sold
+				h.hint = ". If it is standing room, give it a category"
+			}
+			in.headings = append(in.headings, h)
 		}
 		return true
 	}
@@ -114,7 +119,7 @@ func (in *sheetReader) isNoSeat(row table.Row) bool {
 func (in *sheetReader) underHeadings(row table.Row) {
 	for _, h := range in.headings {
 		if in.cell(row, colSection) != "" {
-			in.skipped.add(h.line, h.text+" is not a seat and was not read")
+			in.skipped.add(h.line, h.text+" is not a seat and was not read"+h.hint)
 		} else {
 			in.addProblem(h.line, "%s is not a seat. If it is the section of the seats below, write it into a column \"section\" in each line", h.text)
 		}

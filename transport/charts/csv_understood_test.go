@@ -198,3 +198,13 @@ func TestMarksInAnyWords(t *testing.T) {
 		t.Errorf("%v, want %v", got, want)
 	}
 }
+
+// Without a category, such a line may as well be the sum of a section's seats.
+func TestStandingRoomWithoutCategoryIsExplained(t *testing.T) {
+	for _, lines := range []string{"A,1,1,\nPit,,,2\n", "Pit,,,2\nA,1,1,\n"} {
+		_, got, warnings := floorsAndViews(t, "section,row,number,capacity\n"+lines)
+		if len(got) != 1 || !strings.Contains(warnings, "If it is standing room, give it a category") {
+			t.Errorf("%q gives %q and the warnings\n%s", lines, got, warnings)
+		}
+	}
+}
