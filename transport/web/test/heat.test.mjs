@@ -5,7 +5,7 @@ import { Live } from '../static/client/live.js';
 import { Focus } from '../static/map/focus.js';
 import { HeatLayer } from '../static/map/heatlayer.js';
 import { Words } from '../static/texts/words.js';
-import { Socket, later, snapshotFrame, until } from './encode.mjs';
+import { Socket, snapshotFrame, until } from './encode.mjs';
 
 const EPOCH = new Array(16).fill(0xab);
 const EPOCH_TEXT = 'ab'.repeat(16);
@@ -92,32 +92,38 @@ test('a focus is answered, and only then told of; it outlives a break', async ()
 
 const chart = { n: 4, ids: ['a', 'b', 'c', 'd'], sections: [{ label: 'S' }, { label: 'T' }] };
 
-test('the page sends its focus when the pointer rests, four times a second at most', async () => {
+test('the page sends its focus when the pointer rests, four times a second at most', (t) => {
+  let now = 0;
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  t.mock.method(performance, 'now', () => now);
+  const pass = (ms) => {
+    for (const end = now + ms; now < end; t.mock.timers.tick(1)) now++;
+  };
   const sent = [];
   const times = [];
-  const focus = new Focus({ chart, send: (at) => { sent.push(at); times.push(performance.now()); } });
+  const focus = new Focus({ chart, send: (at) => { sent.push(at); times.push(now); } });
   for (let k = 0; k < 30; k++) {
     focus.hover({ seat: k % 3, section: 0 });
-    await later(2);
+    pass(100);
   }
   focus.hover({ seat: 3, section: 1 });
-  await until(() => sent.length === 1);
+  pass(150);
   assert.deepEqual(sent, [{ seat_ids: ['d'] }]); // seats that the pointer only passed are not sent
   focus.told({ viewers: 2, chance: 0.5 });
   assert.deepEqual([focus.at(3), focus.at(1)], [{ viewers: 2, chance: 0.5 }, null]);
   focus.hover({ seat: -1, section: 1 });
-  await until(() => sent.length === 2);
+  pass(250);
   assert.deepEqual(sent[1], { section: 'T' });
   assert.equal(focus.at(3), null);
   focus.chose([0, 2]);
   focus.hover(null);
-  await until(() => sent.length === 3);
+  pass(250);
   assert.deepEqual(sent[2], { seat_ids: ['a', 'c'] });
   focus.hover(null); // nothing new
   focus.chose([]);
-  await until(() => sent.length === 4);
+  pass(250);
   assert.equal(sent[3], null);
-  for (let k = 1; k < 4; k++) assert.ok(times[k] - times[k - 1] > 240, `${times[k] - times[k - 1]} ms apart`);
+  assert.deepEqual(times, [3150, 3400, 3650, 3900]);
 });
 
 test('the layer says what looks different', () => {
