@@ -1,4 +1,4 @@
-import { h } from '../elements/dom.js';
+import { focusedBeside, h } from '../elements/dom.js';
 
 /** The standing areas as a list: how many places are left, and buttons to choose some. Hidden if the event has none. */
 export class AreaList {
@@ -25,7 +25,7 @@ export class AreaList {
     const swatch = h('span.swatch', { 'aria-hidden': 'true' });
     swatch.style.backgroundColor = this.chart.categories[area.category]?.color ?? '';
     const left = h('small');
-    const wanted = h('output', { 'aria-label': this.words.text('area.chosen', { area: area.name }), 'aria-live': 'polite' });
+    const wanted = h('output', { 'aria-label': this.words.text('area.chosen', { area: area.name }), 'aria-live': 'polite', tabIndex: -1 });
     const button = (sign, by, key) => h('button.step', { type: 'button', 'aria-label': this.words.text(key, { area: area.name }), onclick: () => this.checkout.choosing.addPlaces(k, by) }, sign);
     const [fewer, more] = [button('−', -1, 'area.fewer'), button('+', 1, 'area.more')];
     const price = h('span.price');
@@ -40,10 +40,13 @@ export class AreaList {
       const n = standing.chosen.get(k) ?? 0;
       line.left.textContent = this.words.facts([this.words.left(left), !this.range.hasArea(k) && this.words.text('filter.outside')]);
       line.price.textContent = this.words.money(this.checkout.prices.area(k));
-      line.wanted.textContent = this.words.number(n);
+      const count = this.words.number(n);
+      if (line.wanted.textContent !== count) line.wanted.textContent = count; // screen readers say whatever is written there
       line.item.classList.toggle('none-left', left === 0 || !this.range.hasArea(k));
+      const focused = [line.fewer, line.more].find((button) => button === focusedBeside(button));
       line.fewer.disabled = busy || phase !== 'choosing' || n === 0;
       line.more.disabled = busy || phase !== 'choosing' || n >= left;
+      if (focused?.disabled) line.wanted.focus({ preventScroll: true }); // a disabled button would lose the focus to the page
     });
   }
 }
