@@ -1,6 +1,16 @@
 import { AVAILABLE, STATES } from '../client/packed.js';
 import { focusedBeside, h, throttled } from '../elements/dom.js';
 
+/** Returns what buyers call a floor: a bare number gets a word. @param {{name: string}} floor @param {import('../texts/words.js').Words} words */
+export function floorName({ name }, words) {
+  return /^-?\d+$/.test(name) ? words.text('map.floor_number', { number: name }) : name;
+}
+
+/** Returns a name without what people type in different ways: case, accents, spaces and punctuation. Capitals, because ß is SS there. */
+function searchable(name) {
+  return name.normalize('NFKD').toUpperCase().replace(/[\p{M}\p{P}\s]/gu, '');
+}
+
 /**
  * The seats as a list of sections, rows and seats. The content of a section or row is made when it is opened and removed when it is
  * closed, so that 90,000 seats are never 90,000 elements. Within a row the arrow keys move the focus, and Tab reaches one seat.
@@ -30,24 +40,24 @@ export class SeatList {
     this.words = words;
     this.refresh = throttled(() => this.#refreshCounts(), 400);
     this.sections = chart.sections.map((_, s) => this.#section(s));
-    this.#head();
+    this.#layOut();
     if (this.sections.length === 1) this.sections[0].details.open = true;
   }
 
-  #head() {
+  #layOut() {
     const filter = h('input', { type: 'search', id: 'find', placeholder: this.words.text('list.find'), autocomplete: 'off', oninput: () => this.#filter(filter.value) });
     this.none = h('p.hint', { hidden: true }, this.words.text('list.none_found'));
     const { floors, sections } = this.chart;
-    this.floors = floors.map(({ name }, f) => h('div', {}, floors.length > 1 && h('h2.floor', {}, name), ...this.sections.filter((_, s) => sections[s].floor === f).map((s) => s.details)));
+    this.floors = floors.map((floor, f) => h('div', {}, floors.length > 1 && h('h2.floor', {}, floorName(floor, this.words)), ...this.sections.filter((_, s) => sections[s].floor === f).map((s) => s.details)));
     this.#filter('');
     this.host.replaceChildren(h('label.visually-hidden', { for: 'find' }, this.words.text('list.find_label')), filter, this.none, ...this.floors);
   }
 
   #filter(text) {
-    const wanted = text.trim().toLowerCase();
+    const wanted = searchable(text);
     let any = false;
     this.sections.forEach(({ details }, s) => {
-      details.hidden = !this.chart.sections[s].name.toLowerCase().includes(wanted);
+      details.hidden = wanted !== '' && !searchable(this.chart.sections[s].name).includes(wanted);
       any ||= !details.hidden;
     });
     for (const floor of this.floors) floor.hidden = !floor.querySelector('.section:not([hidden])');
@@ -63,7 +73,7 @@ export class SeatList {
     const swatch = h('span.swatch', { 'aria-hidden': 'true' });
     swatch.style.backgroundColor = this.chart.categories[section.category]?.color ?? '';
     const body = h('div.rows');
-    const details = h('details.section', {}, h('summary', {}, swatch, h('span.name', {}, section.label), left, bar), body);
+    const details = h('details.section', {}, h('summary', {}, swatch, h('span.name', {}, h('bdi', {}, section.label)), left, bar), body);
     details.addEventListener('toggle', () => this.#openSection(s, details.open, body));
     const entry = { details, left, fill: bar.firstChild };
     this.#count(s, entry);
