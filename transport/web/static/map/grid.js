@@ -20,11 +20,12 @@ export class Grid {
   #fill(seats) {
     const { x, y } = this;
     const start = new Int32Array(this.columns * this.lines + 1);
-    for (const i of seats) start[this.#cellOf(x[i], y[i]) + 1]++;
+    const cells = seats.map((i) => this.#cellOf(x[i], y[i]));
+    for (let k = 0; k < cells.length; k++) start[cells[k] + 1]++;
     for (let c = 1; c < start.length; c++) start[c] += start[c - 1];
     const next = start.slice();
     const items = new Int32Array(seats.length);
-    for (const i of seats) items[next[this.#cellOf(x[i], y[i])]++] = i;
+    for (let k = 0; k < cells.length; k++) items[next[cells[k]]++] = seats[k];
     this.start = start;
     this.items = items;
   }

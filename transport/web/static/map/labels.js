@@ -10,6 +10,8 @@ const ROWS_FROM = 14;
 
 /** How far a row's name reaches from its seat, CSS pixels. */
 const ROW_NAME_ROOM = 150;
+/** The largest font for a section's name, CSS pixels. */
+const LARGEST_NAME = 15;
 /** So many sections, spread over the floor, decide between full names and short ones. */
 const SAMPLE = 40;
 
@@ -17,6 +19,8 @@ const SAMPLE = 40;
 export class Labels {
   /** Where the sections' labels stand at one scale. Each is decided once, so that all tiles agree on it. */
   #plan = { scale: 0, full: true, /** @type {Map<number, {name: string, size: number, two: boolean}|null>} */ labels: new Map() };
+  /** Of the sections' names in the largest font, CSS pixels. @type {Map<string, number>} */
+  #widths = new Map();
   /** The boxes of the sections' labels, chart units. @type {import('../event/chart.js').Box[]} */
   taken = [];
 
@@ -94,13 +98,20 @@ export class Labels {
     }
   }
 
-  /** Sets the font for a section's label. @returns {number} its size; 0 if the name does not fit */
+  /** @returns {number} the size of the font for a section's label; 0 if the name does not fit */
   #size(name, s, scale) {
     const { w, h } = this.chart.sections[s].room;
-    const size = fontSize(Math.max(9, Math.min(15, h * scale * 0.34, w * scale * 0.3)));
-    if (h * scale < size * 0.9) return 0;
-    this.g.font = `650 ${size}px ${FONT}`;
-    return this.g.measureText(name).width <= w * scale * 1.02 ? size : 0;
+    const size = fontSize(Math.max(9, Math.min(LARGEST_NAME, h * scale * 0.34, w * scale * 0.3)));
+    return h * scale >= size * 0.9 && this.#width(name, size) <= w * scale * 1.02 ? size : 0;
+  }
+
+  /** Returns the width of a section's name. It is measured only once, because a zoom would do that for all names at each scale. */
+  #width(name, size) {
+    if (!this.#widths.has(name)) {
+      this.g.font = `650 ${LARGEST_NAME}px ${FONT}`;
+      this.#widths.set(name, this.g.measureText(name).width);
+    }
+    return (this.#widths.get(name) * size) / LARGEST_NAME;
   }
 
   /** Finds room for a section's label. Where two would overlap, the second is left out. */
@@ -110,7 +121,7 @@ export class Labels {
     const size = this.#size(name, s, scale);
     if (!size) return null;
     const two = room.h * scale > size * 2.4;
-    const [w, h] = [this.g.measureText(name).width / 2 / scale, (size * (two ? 1.1 : 0.6)) / scale];
+    const [w, h] = [this.#width(name, size) / 2 / scale, (size * (two ? 1.1 : 0.6)) / scale];
     const box = { left: x - w, right: x + w, top: y - h, bottom: y + h };
     if (this.taken.some((t) => overlaps(t, box))) return null;
     this.taken.push(box);

@@ -39,7 +39,9 @@ export class PriceRange {
       all.add(price?.amount ?? 0);
       return price?.amount ?? 0;
     };
-    for (let i = 0; i < chart.n; i++) amounts[i] = note(prices.seat(i));
+    const byCategory = [];
+    const single = Boolean(prices.event.seat_prices); // else one seat tells the price of its category
+    for (let i = 0; i < chart.n; i++) amounts[i] = single ? note(prices.seat(i)) : (byCategory[chart.category[i]] ??= note(prices.seat(i)));
     chart.areas.forEach((_, k) => note(prices.area(k)));
     const sorted = [...all].sort((a, b) => a - b);
     const count = Math.min(MOST_STEPS, sorted.length);

@@ -1,5 +1,8 @@
 import { STATES } from '../client/packed.js';
-import { h } from '../elements/dom.js';
+import { h, throttled } from '../elements/dom.js';
+
+/** The counts are written at most this often, milliseconds. Each time the browser lays the line out anew. */
+const COUNT_EVERY = 500;
 
 /** The status line under the map: the connection, and the number of seats in each state. */
 export class Status {
@@ -12,7 +15,9 @@ export class Status {
     this.counts = STATES.map(() => h('span'));
     host.replaceChildren(this.light, ...STATES.map((name, state) => h(`span.count.is-${name}`, {}, h('span.key', { 'aria-hidden': 'true' }), this.counts[state])));
     this.set('connecting');
-    this.show();
+    this.#count();
+    /** Shows the present counts, at once or soon. */
+    this.show = throttled(() => this.#count(), COUNT_EVERY);
     for (const change of ['online', 'offline']) addEventListener(change, () => this.set(this.state), { signal });
   }
 
@@ -23,7 +28,7 @@ export class Status {
     this.light.lastChild.textContent = this.words.text(state !== 'live' && navigator.onLine === false ? 'status.offline' : `status.connection.${state}`);
   }
 
-  show() {
+  #count() {
     const { seats, words } = this;
     this.counts.forEach((span, state) => span.replaceChildren(...words.marked(`status.seats.${STATES[state]}`, { count: seats.known ? seats.total[state] : '–' }, (n) => h('b', {}, n))));
   }
