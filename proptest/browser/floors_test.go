@@ -89,6 +89,18 @@ func TestBrowserInATheatre(t *testing.T) {
 		{"seats of other prices recede", filtersByPrice},
 		{"the list runs from right to left", runsFromRightToLeft},
 		{"the page around the map scrolls", letsThePageScroll},
+		{"the map follows the screen's density", followsTheDensity},
+		{"the map follows the page's colours", followsTheColours},
+		{"the map can be read with forced colours", keepsItsColoursWhenForced},
+		{"a scaled map is hit where it is seen", isHitWhenScaled},
+		{"the buyer's marks are drawn", drawsTheBuyersMarks},
+		{"a ring shows where another has taken a seat", flashesTakenSeats},
+		{"a seat that is taken during a flight is counted", countsSeatsTakenInFlight},
+		{"what was pointed at is dropped when the map moves", dropsTheTipAtAMove},
+		{"no button covers the house on a small screen", keepsButtonsOffTheHouse},
+		{"sections are found as people type them", findsSectionsAsTyped},
+		{"places are counted by keyboard", countsPlacesByKeyboard},
+		{"a map that began hidden is whole when it is shown", beginsHidden},
 	} {
 		if !t.Run(step.name, func(t *testing.T) { p.t, s.t = t, t; step.do(t, p) }) {
 			break
@@ -99,7 +111,12 @@ func TestBrowserInATheatre(t *testing.T) {
 
 func (p *browserPage) enterTheatre(query string) {
 	p.t.Helper()
-	p.navigate("/?event=" + theatreID + query)
+	p.enterEvent(theatreID + query)
+}
+
+func (p *browserPage) enterEvent(id string) {
+	p.t.Helper()
+	p.navigate("/?event=" + id)
 	p.until(`$('usher-seat-map').dataset.live === 'live' && $('#curtain').hidden`)
 	p.awaitStillMap()
 }
@@ -143,11 +160,9 @@ func showsOneFloor(t *testing.T, p *browserPage) {
 	p.click(at)
 	p.until(fmt.Sprintf(`[...seatMap.marks.marked.keys()].join() === '%d'`, circle))
 	p.until(`$('.chosen li').textContent.includes('Balcony Circle')`)
-	p.moveTo([2]float64{1, 1})
-	p.until(`!$('.marks').hidden`)
+	p.wantSeatDrawn(circle, false)
 	p.typeAt("#floors", kb.ArrowUp)
-	p.until(`$('.marks').hidden`)
-	p.wantSeatDrawn(stalls, true)
+	p.wantSeatDrawn(stalls, true) // without the mark of the seat above it
 }
 
 func followsSeatsToTheirFloors(t *testing.T, p *browserPage) {

@@ -2,6 +2,7 @@ package browser
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -41,12 +42,21 @@ var pitches = []float64{0.1, 3.4, 6, 15, 22, 46}
 // moves is the number of frames in a gesture.
 const moves = 16
 
-// TestBrowserFrames drags and zooms the stadium's map with real input, and logs how much work Chromium's main thread has in each
-// frame, until the map is sharp again. The times depend on the machine, so they are only logged.
+// ownSeat is the seat of the stands that the buyer chooses and looks at. It is the first of a pair, which the rivals leave alone.
+const ownSeat = 20_000
+
+// frameBudget is the main thread's time for a frame at 60 frames a second, milliseconds.
+const frameBudget = 16
+
+// TestBrowserFrames drags and zooms the stadium's map with real input while others buy, and logs how much work Chromium's main thread
+// has in each frame, until the map is sharp again. The times depend on the machine, so they are only logged.
+// USHER_FRAMES_CLAIMS is the number of the others' claims in a second.
 func TestBrowserFrames(t *testing.T) {
 	chance.SkipSlow(t)
 	path := findBrowser(t)
+	claims := chance.FromEnv(t, "USHER_FRAMES_CLAIMS", 50)
 	s := openStadium(t, engine.Config{})
+	others := &rivals{s: s, seats: s.seats().Seats}
 	for _, sc := range []screen{desktopScreen, laptopScreen, phoneScreen} {
 		t.Run(sc.name, func(t *testing.T) {
 			p := newPage(t, path, s)
@@ -54,6 +64,7 @@ func TestBrowserFrames(t *testing.T) {
 			p.navigate("/")
 			p.until(`seatMap.seats.known && !seatMap.frame`) // the map has finished loading
 			trace := p.startTrace()
+			stopBuying := others.buy(t, claims)
 			var gestures []string
 			measure := func(name string, gesture func()) {
 				gestures = append(gestures, name)
@@ -62,8 +73,8 @@ func TestBrowserFrames(t *testing.T) {
 				p.awaitStillMap()
 				evaluate[bool](p, `console.timeStamp('') ?? true`)
 			}
-			measure("first flight to a seat", func() { evaluate[bool](p, `seatMap.showSeat(20000) ?? true`) })
-			p.clickSeat(20000) // its mark is drawn in every frame
+			measure("first flight to a seat", func() { evaluate[bool](p, fmt.Sprintf(`seatMap.showSeat(%d) ?? true`, ownSeat)) })
+			p.clickSeat(ownSeat) // its mark is drawn in every frame
 			for _, pitch := range pitches {
 				p.lookAtSeats(pitch)
 				measure(fmt.Sprintf("drag, seats %.1f px apart", evaluate[float64](p, `seatMap.view.pitch`)), func() { p.dragMap(sc) })
@@ -71,6 +82,9 @@ func TestBrowserFrames(t *testing.T) {
 			measure("zoom out, all the way", func() { p.zoomMap(sc, -1, `seatMap.view.scale <= seatMap.view.minScale`) })
 			p.lookAtSeats(2)
 			measure("zoom in, all the way", func() { p.zoomMap(sc, 1, `seatMap.view.scale >= seatMap.view.maxScale`) })
+			stopBuying()
+			p.until(fmt.Sprintf(`seatMap.seats.total[1] > 0 === %v`, claims > 0))
+			t.Logf("others hold %d seats by now", evaluate[int](p, `seatMap.seats.total[1]`))
 
 			frames := trace.frames(p)
 			var all []float64
@@ -89,7 +103,35 @@ func TestBrowserFrames(t *testing.T) {
 func summary(ms []float64) string {
 	slices.Sort(ms)
 	at := func(share float64) float64 { return ms[int(math.Ceil(share*float64(len(ms))))-1] }
-	return fmt.Sprintf("%4d frames: median %5.1f ms, p95 %5.1f ms, max %5.1f ms", len(ms), at(0.5), at(0.95), at(1))
+	within, _ := slices.BinarySearch(ms, frameBudget)
+	return fmt.Sprintf("%4d frames: median %5.1f ms, p95 %5.1f ms, max %5.1f ms, %d over %d ms", len(ms), at(0.5), at(0.95), at(1), len(ms)-within, frameBudget)
+}
+
+// rivals are the other buyers. They hold pairs of seats all over the stadium, each pair once.
+type rivals struct {
+	s      *stadium
+	seats  []seatRow
+	claims int // made so far
+}
+
+// buy makes so many claims a second, until the returned function is called or all seats are taken.
+func (r *rivals) buy(t *testing.T, perSecond int) (stop func()) {
+	const stride = 7919 // a prime, so that it comes to every pair
+	ctx, cancel := context.WithCancel(t.Context())
+	var buying sync.WaitGroup
+	buying.Go(func() {
+		for ; perSecond > 0 && r.claims < len(r.seats)/2 && ctx.Err() == nil; r.claims++ {
+			next := time.After(time.Second / time.Duration(perSecond))
+			if i := 2 * (r.claims * stride % (len(r.seats) / 2)); i != ownSeat {
+				body := reservationBody(r.s.event, fmt.Sprint("rival-", i), r.seats[i].SeatID, r.seats[i+1].SeatID)
+				_, _, _ = r.s.call("POST", "/v1/reservations", "application/json", body) // a busy machine may refuse one; the test logs how many seats are held
+			}
+			<-next
+		}
+	})
+	stop = func() { cancel(); buying.Wait() }
+	t.Cleanup(stop)
+	return stop
 }
 
 // command sends a command of Chromium's protocol.
@@ -110,9 +152,9 @@ func (p *browserPage) emulate(sc screen) {
 func (p *browserPage) lookAtSeats(pitch float64) {
 	p.t.Helper()
 	evaluate[bool](p, fmt.Sprintf(`(({ view, chart } = seatMap) => {
-		view.set(view.around(chart.x[20000], chart.y[20000], Math.max(view.fitScale(), %v / 10)));
-		seatMap.warm(null);
-	})() ?? true`, pitch))
+		view.set(view.around(chart.x[%[1]d], chart.y[%[1]d], Math.max(view.fitScale(), %[2]v / 10)));
+		seatMap.repaint();
+	})() ?? true`, ownSeat, pitch))
 	p.awaitStillMap()
 }
 

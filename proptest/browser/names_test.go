@@ -29,6 +29,9 @@ func keepsLongNamesInPlace(t *testing.T, p *browserPage) {
 	p.s.must("POST", "/v1/events", "application/json", []byte(`{"venue_id":"long","event_date":"2030-05-01","chart_id":"long"}`), 201)
 	p.navigate("/?event=long:2030-05-01")
 	p.until(`$('usher-seat-map').dataset.live === 'live' && $('#best-category') && $('#curtain').hidden`)
+	p.clickOn("[data-key=list]")
+	p.until(`$('.section')`)
+	p.awaitStillMap()
 	if got := evaluate[string](p, `[...$$('.hall, .legend, .side, .basket, .list')].filter((e) => e.scrollWidth > e.clientWidth).map((e) => e.className).join(' ')`); got != "" {
 		t.Errorf("these parts of the page are wider than their space: %s", got)
 	}

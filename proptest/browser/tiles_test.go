@@ -34,3 +34,16 @@ func (p *browserPage) ink() int {
 	p.awaitStillMap()
 	return evaluate[int](p, `(({ ground }) => $$('.sheet canvas').reduce((n, tile) => n + `+pixelsOf+`(tile).filter((c) => c !== ground).length, 0))(seatMap.look.theme)`)
 }
+
+// wantFreshTiles checks that no tile is out of date: painting all of them again changes nothing.
+func (p *browserPage) wantFreshTiles() {
+	p.t.Helper()
+	const sums = `$$('.sheet canvas').map((tile) => ` + pixelsOf + `(tile).reduce((sum, c) => Math.imul(sum, 31) + c | 0)).join()`
+	p.until(`!seatMap.frame`)
+	before := evaluate[string](p, sums)
+	evaluate[bool](p, `seatMap.repaint() ?? true`)
+	p.until(`!seatMap.frame`)
+	if after := evaluate[string](p, sums); after != before {
+		p.t.Errorf("a tile was out of date: the sums of the tiles were %s, and are %s", before, after)
+	}
+}

@@ -6,7 +6,7 @@ const GAP = 250;
 const MOST = 64;
 
 /**
- * Tells the server what the shopper looks at, for the event's heat: the seat or section under the pointer or with the keyboard's
+ * Tells the server what the buyer looks at, for the event's heat: the seat or section under the pointer or with the keyboard's
  * focus, otherwise the chosen seats.
  */
 export class Focus {

@@ -24,9 +24,11 @@ export function gestures(element, on) {
   keys(element, on);
 }
 
+/** Returns where an event is on the element, in the element's own pixels: a page may have scaled it. */
 function local(element, event) {
   const box = element.getBoundingClientRect();
-  return { x: event.clientX - box.left, y: event.clientY - box.top };
+  const scale = box.width / element.offsetWidth;
+  return { x: (event.clientX - box.left) / scale, y: (event.clientY - box.top) / scale };
 }
 
 function pointers(element, on) {
@@ -55,7 +57,6 @@ function pointers(element, on) {
     if (before) return pinch(before, spread(down));
     moved += Math.hypot(here.x - was.x, here.y - was.y);
     if (moved > SLOP) {
-      on.leave();
       element.classList.add('dragging');
       on.pan(here.x - was.x, here.y - was.y);
     }

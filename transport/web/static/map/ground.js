@@ -38,7 +38,7 @@ export class Ground {
     g.setTransform(view.scale * dpr, 0, 0, view.scale * dpr, view.tx * dpr, view.ty * dpr);
     g.lineJoin = 'round';
     g.lineCap = 'round';
-    for (const { x, y, w, h } of this.stages) block(g, [x - w, y - h, 2 * w, 2 * h], Math.min(w, h) * 0.18, mix(theme.ground, theme.muted, 0.14), mix(theme.ground, theme.muted, 0.3));
+    for (const { x, y, w, h } of this.stages) block(g, [x - w, y - h, 2 * w, 2 * h], Math.min(w, h) * 0.18, mix(theme.ground, theme.muted, 0.14), theme.line);
     for (const { box, category, k } of this.areas) {
       const [colour, tint] = range.hasArea(k) ? [categories[category] ?? theme.muted, 0.22] : [theme.muted, 0];
       block(g, [box.left, box.top, box.right - box.left, box.bottom - box.top], 10, mix(theme.ground, colour, tint), mix(theme.ground, colour, 0.6));

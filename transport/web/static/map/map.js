@@ -1,32 +1,36 @@
-import { h } from '../elements/dom.js';
+import { SEAT_PITCH } from '../event/chart.js';
 import { parse } from './colour.js';
+import { Flashes } from './flashes.js';
 import { Floor, SEATS_ABOVE } from './floor.js';
 import { gestures } from './gestures.js';
-import { NUMBERS_FROM } from './labels.js';
 import { Marks } from './marks.js';
+import { Pointed } from './pointed.js';
 import { SEAT_RADIUS } from './seatlayer.js';
-import { apartFrom, readTheme, reducedMotion } from './theme.js';
+import { readTheme, reducedMotion } from './theme.js';
 import { Tiles } from './tiles.js';
 import { Viewport } from './viewport.js';
 
-/** Seat distance from which a mouse, or a finger, can hit a single seat. */
+/** Seat distances from which a mouse, and a finger, can hit a single seat, CSS pixels. */
 const CLICKABLE = 7;
 const TOUCHABLE = 13;
-/** Seat distance after a zoom to a section or to a seat of the list. */
+/** Seat distance after a zoom to a seat, and the least one after a zoom to a section. */
 const COMFORTABLE = 26;
+const SECTION_PITCH = COMFORTABLE / 2.2;
 const MOVE_MS = 420;
 /** More than two device pixels for each CSS pixel cannot be seen, and cost time. */
 const MAX_DPR = 2;
-/** For how long a frame may begin to paint tiles, milliseconds. The last tile, the marks and the browser need the rest of the 16. */
+/** For how long a frame may begin to paint tiles, milliseconds. The last tile and the browser need the rest of the 16. */
 const PAINT_MS = 2.5;
 /** A zoom by wheel or fingers counts as over after this pause, milliseconds. */
 const ZOOM_PAUSE = 150;
+/** The map counts as moving for this long after the buyer has moved it, milliseconds. */
+const MOVE_PAUSE = 500;
 /** With more changes than this, it is cheaper to paint all tiles again than to find those that have one. */
 const MANY = 300;
 
 /**
- * The seat map: one floor of the chart in tiles, and a canvas with the marks on top. It follows the buyer's gestures, and paints what has
- * changed in the next animation frames.
+ * The seat map: one floor of the chart in tiles, with rings on top. It follows the buyer's gestures, and paints what has changed in the
+ * next animation frames.
  *
  * @typedef {object} MapEvents
  * @property {(seat: number) => void} onSeat
@@ -40,13 +44,20 @@ export class SeatMap {
   /** Made when they are first shown. @type {Floor[]} */
   #floors = [];
   #zoomedAt = -Infinity;
+  #movedAt = -Infinity;
   /** Seat distances that are painted once in advance. The first time takes ten times as long: fonts are loaded, and code is compiled. */
   #rehearsals = [COMFORTABLE, TOUCHABLE, SEATS_ABOVE];
-  /** `view`: the map is not yet painted sharp where it now is. */
-  dirty = { view: true, marks: true };
+  /** `view`: the map is not yet painted sharp where it now is. `pointed`: its rings are out of date. */
+  dirty = { view: true, pointed: true };
 
-  /** @param {HTMLElement} host  focusable, positioned; gets the canvases @param {import('./floor.js').Sale} sale @param {MapEvents} events */
-  constructor(host, sale, events) {
+  /**
+   * @param {HTMLElement} host  focusable, positioned; gets the canvases. Its padding stays free when all of a floor is shown
+   * @param {import('./floor.js').Sale} sale
+   * @param {MapEvents} events
+   * @param {AbortSignal} signal  ends the painting
+   */
+  constructor(host, sale, events, signal) {
+    this.signal = signal;
     this.host = host;
     this.sale = sale;
     this.chart = sale.chart;
@@ -55,31 +66,46 @@ export class SeatMap {
     this.events = events;
     this.floor = this.#floors[0] = new Floor(sale, 0);
     this.view = new Viewport(this.floor.ground.box);
-    this.tiles = new Tiles(host, (g, view, dpr) => this.floor.paint(g, view, dpr, this.look));
-    this.marks = new Marks(host.appendChild(h('canvas.marks', { 'aria-hidden': 'true' })), sale.chart, sale.seats);
-    this.dress();
-    new ResizeObserver(() => this.#resize()).observe(host);
+    this.marks = new Marks(sale.chart);
+    this.tiles = new Tiles(host, (g, view, dpr) => {
+      this.floor.paint(g, view, dpr, this.look);
+      this.marks.draw(g, view, dpr, this.look.theme, this.floor);
+    });
+    this.flashes = new Flashes(host, sale);
+    this.pointed = new Pointed(host, sale.chart);
+    this.readLook();
+    const observer = new ResizeObserver(() => this.#resize());
+    observer.observe(host);
+    signal.addEventListener('abort', () => observer.disconnect());
     this.#resize();
+    this.#followDensity();
     gestures(host, this.#gestures());
   }
 
-  /** Reads the colours and the person's system settings. */
-  dress() {
+  /** Reads the colours, and paints with them. */
+  readLook() {
     const categories = this.chart.categories.map((c) => parse(c.color));
-    const box = this.host.closest('section'); // the key and the list are in it too
-    const theme = apartFrom(readTheme(box), categories, box);
+    const theme = readTheme(this.host, categories);
     /** @type {import('./floor.js').Look} */
-    this.look = { theme, categories: this.heat.categories(theme, categories), still: reducedMotion() };
+    this.look = { theme, categories: this.heat.categories(theme, categories) };
     this.repaint();
   }
 
   #resize() {
     const { clientWidth: width, clientHeight: height } = this.host;
-    if (width === 0 || height === 0) return;
-    this.dpr = Math.min(MAX_DPR, window.devicePixelRatio || 1);
+    this.hidden = width === 0 || height === 0;
+    if (this.hidden) return;
     if (this.move) this.view.set(this.move.goal); // its middle is that of the former size
     this.move = null;
-    this.view.resize(width, height);
+    const { paddingTop, paddingLeft, paddingBottom } = getComputedStyle(this.host);
+    this.view.resize(width, height, { top: parseFloat(paddingTop), side: parseFloat(paddingLeft), bottom: parseFloat(paddingBottom) });
+    this.#invalidate();
+  }
+
+  /** A window that is dragged to another monitor keeps its size, but may get another density. */
+  #followDensity() {
+    this.dpr = Math.min(MAX_DPR, devicePixelRatio);
+    matchMedia(`(resolution: ${devicePixelRatio}dppx)`).addEventListener('change', () => this.#followDensity(), { once: true, signal: this.signal });
     this.#invalidate();
   }
 
@@ -87,56 +113,46 @@ export class SeatMap {
 
   /** Paints all of the map again. */
   repaint() {
-    this.tiles.spoil();
+    this.tiles.spoil(null, true);
     this.#invalidate();
   }
 
   /** Shows or hides the heat. @param {boolean} on */
   showHeat(on) {
     this.heat.on = on;
-    this.dress();
+    this.readLook();
   }
 
-  /** Paints seats again that have changed, and their sections if these show how many are left. @param {number[]} changed */
-  patch(changed) {
-    const { x, y, section, sections } = this.chart;
-    if (changed.length > MANY) this.tiles.spoil(this.floor.ground.box);
-    else if (this.view.pitch >= NUMBERS_FROM) for (const i of changed) this.tiles.spoil({ left: x[i], top: y[i], right: x[i], bottom: y[i] });
-    else for (const s of new Set(changed.map((i) => section[i]))) this.tiles.spoil(sections[s].box);
-    this.#schedule();
+  /** Paints again what shows the state of these seats. @param {number[]} changed */
+  showStates(changed) {
+    this.#spoil(changed.length > MANY ? null : this.floor.changedBy(changed, this.tiles.pitch));
   }
 
   /** Paints seats again whose heat has changed. @param {number[]|null} changed  null: all may have changed */
-  warm(changed) {
-    if (!changed || this.view.pitch < SEATS_ABOVE) this.repaint(); // a section's class may change without that of a seat
-    else this.patch(changed);
+  showHeatOf(changed) {
+    if (!changed || this.tiles.pitch < SEATS_ABOVE) this.#spoil(null); // a section's class may change without that of a seat
+    else this.showStates(changed);
   }
 
-  /** Draws rings around seats that others just took or gave back. @param {number[]} changed */
+  /** Paints the counts of the standing areas again. A count may be wider than its area. */
+  showPlaces() {
+    this.#spoil(this.floor.ground.areas.map(({ box }) => ({ ...box, left: -Infinity, right: Infinity })));
+  }
+
+  /** Draws rings around seats that others just took or gave back. A map that moves has none, because its tiles need the time. @param {number[]} changed */
   flash(changed) {
-    if (changed.length === 0) return;
-    this.marks.flash(changed, performance.now());
-    this.dirty.marks = true;
-    this.#schedule();
+    if (!this.#moving && !this.hidden && !document.hidden) this.flashes.add(changed, this.view, this.look, this.floor);
   }
 
-  /** Redraws the counts of the standing areas. */
-  areas() {
-    for (const { box } of this.floor.ground.areas) this.tiles.spoil(box);
-    this.#schedule();
-  }
-
-  /** @param {Map<number, "selected"|"mine"|"booked"|"lost">} marked */
+  /** Shows the buyer's own seats. @param {Map<number, import('./marks.js').Mark>} marked */
   mark(marked) {
-    this.marks.marked = marked;
-    this.dirty.marks = true;
-    this.#schedule();
+    this.#spoil(this.marks.replace(marked).map((i) => this.floor.boxOf(i)), true);
   }
 
-  /** Marks the seat that has the keyboard's focus in the list. */
-  point(seat) {
-    this.marks.focus = seat;
-    this.dirty.marks = true;
+  /** Shows which seat has the keyboard's focus in the list. @param {number} seat  −1: none */
+  showFocus(seat) {
+    this.pointed.focused = seat;
+    this.dirty.pointed = true;
     this.#schedule();
   }
 
@@ -148,7 +164,7 @@ export class SeatMap {
     this.view.box = this.floor.ground.box;
     this.view.set(this.view.fitted(this.view.box));
     this.tiles.clear();
-    this.#hover(NaN, NaN);
+    this.#point(null);
     this.#invalidate();
     this.events.onFloor(index);
   }
@@ -162,19 +178,18 @@ export class SeatMap {
     const { box, floor } = this.chart.sections[s];
     if (!box) return;
     this.showFloor(floor);
-    const target = this.view.fitted(box, 40);
-    const enough = COMFORTABLE / 10;
-    if (target.scale >= enough / 2.2) this.#moveTo(target);
-    else this.#moveTo(this.view.around(middle.x, middle.y, enough / 2.2));
+    const whole = this.view.fitted(box);
+    this.#moveTo(whole.scale * SEAT_PITCH >= SECTION_PITCH ? whole : this.view.around(middle.x, middle.y, SECTION_PITCH / SEAT_PITCH));
   }
 
   /** Goes to a seat's floor, and zooms in until single seats can be told apart. Does nothing if the seat can be seen that well already. */
   showSeat(i) {
     this.showFloor(this.chart.sections[this.chart.section[i]].floor);
     const p = this.view.toScreen(this.chart.x[i], this.chart.y[i]);
-    const inside = p.x > 30 && p.y > 30 && p.x < this.view.width - 30 && p.y < this.view.height - 30;
+    const { width, height, margins: { top, side, bottom } } = this.view;
+    const inside = p.x > side && p.y > top && p.x < width - side && p.y < height - bottom;
     if (inside && this.view.pitch >= TOUCHABLE) return;
-    this.#moveTo(this.view.around(this.chart.x[i], this.chart.y[i], Math.max(this.view.scale, COMFORTABLE / 10)));
+    this.#moveTo(this.view.around(this.chart.x[i], this.chart.y[i], Math.max(this.view.scale, COMFORTABLE / SEAT_PITCH)));
   }
 
   zoom(factor) {
@@ -203,7 +218,7 @@ export class SeatMap {
         if (this.#hit(x, y).seat < 0) this.#moveTo(this.view.zoomed(x, y, 2));
       },
       hover: (x, y) => this.#hover(x, y),
-      leave: () => this.#hover(NaN, NaN),
+      leave: () => this.#point(null),
       all: () => this.showAll(),
       greedy: this.events.greedy,
       scrolled: this.events.onScrolled,
@@ -228,7 +243,7 @@ export class SeatMap {
     const w = this.view.toWorld(x, y);
     if (this.view.pitch < SEATS_ABOVE) return this.showSection(section, w);
     if (this.view.pitch >= COMFORTABLE * 0.8) return;
-    this.#moveTo(this.view.around(w.x, w.y, COMFORTABLE / 10));
+    this.#moveTo(this.view.around(w.x, w.y, COMFORTABLE / SEAT_PITCH));
   }
 
   #tapArea(x, y) {
@@ -239,38 +254,57 @@ export class SeatMap {
   }
 
   #hover(x, y) {
-    const hit = Number.isNaN(x) ? { seat: -1, section: -1 } : this.#hit(x, y);
-    const section = this.view.pitch < CLICKABLE ? hit.section : -1;
-    const over = hit.seat >= 0 || section >= 0;
-    if (hit.seat !== this.marks.hover || section !== this.marks.hoverSection) {
-      Object.assign(this.marks, { hover: hit.seat, hoverSection: section });
-      this.dirty.marks = true;
+    if (this.move) return;
+    const hit = this.#hit(x, y);
+    this.#point(hit.seat >= 0 || (hit.section >= 0 && this.view.pitch < CLICKABLE) ? { ...hit, x, y } : null);
+  }
+
+  /** @param {{seat: number, section: number, x: number, y: number}|null} target  what is under the pointer */
+  #point(target) {
+    const { pointed } = this;
+    const [seat, section] = [target?.seat ?? -1, target?.seat === -1 ? target.section : -1];
+    const changed = seat !== pointed.seat || section !== pointed.section;
+    if (changed) {
+      Object.assign(pointed, { seat, section });
+      this.host.classList.toggle('over', target !== null);
+      this.dirty.pointed = true;
       this.#schedule();
     }
-    this.host.classList.toggle('over', over);
-    this.events.onHover(over ? { ...hit, x, y } : null);
+    if (changed || target) this.events.onHover(target);
   }
 
   // ---- drawing
 
   #moveTo(target) {
     const { view } = this;
-    this.#hover(NaN, NaN); // what was under the pointer moves away
     const goal = view.copy();
     goal.set(target);
     if (reducedMotion()) view.set(goal);
     else this.move = { from: view.copy(), goal, start: performance.now() };
-    this.#invalidate();
+    this.#moved();
   }
 
   #moved() {
-    this.#rehearsals.length = 0;
-    this.marks.flashes.length = 0; // they spread over all of the map, and the tiles need the time
+    this.#rehearsals.length = 0; // too late
+    this.#point(null); // what was under the pointer moves away
+    this.#movedAt = performance.now();
     this.#invalidate();
   }
 
+  get #moving() {
+    return performance.now() - this.#movedAt < MOVE_PAUSE;
+  }
+
+  /** See Tiles.spoil. @param {import('../event/chart.js').Box[]|null} boxes */
+  #spoil(boxes, urgent = false) {
+    if (boxes?.length === 0) return;
+    this.tiles.spoil(boxes, urgent);
+    this.#schedule();
+  }
+
   #invalidate() {
-    this.dirty.view = this.dirty.marks = true;
+    this.flashes.clear();
+    this.dirty.view = this.dirty.pointed = true;
     this.#schedule();
   }
 
@@ -282,22 +316,25 @@ export class SeatMap {
   }
 
   #draw(now) {
-    if (!this.dpr) return; // not laid out yet: the observer will call again
+    // A map is painted when it is shown again, and when the first states come.
+    if (this.hidden || !this.seats.known || this.signal.aborted) return;
     const { view, dpr, dirty } = this;
     const start = performance.now();
     if (this.move) this.#step(now);
     // A flight to another scale paints where it will end. One at the same scale paints what it passes.
     const goal = this.move && this.move.goal.scale !== view.scale ? this.move.goal : view;
-    const { sharp, more } = this.tiles.show({ view, goal, dpr, zooming: !this.move && start - this.#zoomedAt < ZOOM_PAUSE, until: start + PAINT_MS });
-    if (dirty.marks) dirty.marks = this.marks.draw(view, dpr, this.look, this.floor);
-    dirty.view = !sharp;
-    if (this.move || more || dirty.marks) this.#schedule();
+    const zooming = !this.move && start - this.#zoomedAt < ZOOM_PAUSE;
+    const { sharp, more } = this.tiles.show({ view, goal, dpr, moving: this.#moving, zooming, until: start + PAINT_MS });
+    if (dirty.pointed) this.pointed.draw(view, dpr, this.look.theme, this.floor);
+    Object.assign(dirty, { view: !sharp, pointed: false });
+    if (this.move || more) this.#schedule();
     if (sharp && this.#rehearsals.length > 0) this.#rehearse();
   }
 
   #rehearse() {
-    const [view, { x, y, n }] = [this.view.copy(), this.chart];
-    this.tiles.rehearse(Object.assign(view, view.around(x[n >> 1] ?? 0, y[n >> 1] ?? 0, this.#rehearsals.pop() / 10)));
+    const { x, y, n } = this.chart;
+    const scale = this.#rehearsals.pop() / SEAT_PITCH;
+    this.tiles.rehearse(this.dpr, (g, view) => this.floor.rehearse(g, Object.assign(view, view.around(x[n >> 1] ?? 0, y[n >> 1] ?? 0, scale)), this.dpr, this.look));
     this.#schedule();
   }
 

@@ -4,7 +4,7 @@ import { Focus } from './focus.js';
 import { HeatLayer } from './heatlayer.js';
 import { HeatSwitch } from './heatswitch.js';
 import { legend } from './legend.js';
-import { SeatList } from './list.js';
+import { floorName, SeatList } from './list.js';
 import { SeatMap } from './map.js';
 import { PriceFilter } from './pricefilter.js';
 import { PriceRange } from './pricerange.js';
@@ -21,6 +21,9 @@ const ADVICE_MS = 1500;
 
 /** The inside of <usher-seat-map>: builds its parts, and connects them with each other and with the visit. */
 export class MapPanel {
+  /** It is made when it is first opened, so that the map is there sooner. @type {SeatList|undefined} */
+  list;
+
   /** @param {import('../elements/element.js').UsherElement} element @param {HTMLElement} frame @param {import('../elements/visit.js').Visit} visit @param {AbortSignal} signal */
   constructor(element, frame, visit, signal) {
     this.element = element;
@@ -43,14 +46,14 @@ export class MapPanel {
     this.areaBox = h('div.areas', { id: 'areas', hidden: true });
     this.listBox = h('div.list', { id: 'list', role: 'group', 'aria-label': words.text('list.title') });
     this.pane = h('div.pane', { id: 'pane', hidden: true, onkeydown: (e) => e.key === 'Escape' && this.#leaveList(e) }, this.areaBox, this.listBox);
-    this.canvas = h('div.map', { id: 'map', tabIndex: 0, dir: 'ltr', role: 'application', 'aria-roledescription': words.text('map.title'), 'aria-label': words.text('map.label'), 'aria-describedby': 'map-help' });
+    this.mapBox = h('div.map', { id: 'map', tabIndex: 0, dir: 'ltr', role: 'application', 'aria-roledescription': words.text('map.title'), 'aria-label': words.text('map.label'), 'aria-describedby': 'map-help' });
     this.heatBox = h('div.heat-box');
     this.floors = h('select.floors', { id: 'floors', hidden: true, 'aria-label': words.text('map.floor'), onchange: () => this.map.showFloor(this.floors.selectedIndex) });
     this.viewButton = h('button.view-button.quiet', { type: 'button', 'data-key': 'view', hidden: true, onclick: () => this.view.open(this.viewed) });
     this.advice = h('p.advice', { hidden: true, 'aria-hidden': 'true' });
     this.banner = h('p.banner', { id: 'banner', hidden: true });
     this.stage = h('div.stage', {},
-      this.canvas,
+      this.mapBox,
       h('p.visually-hidden', { id: 'map-help' }, words.text('map.help')),
       h('div.over-map', {}, this.floors, this.viewButton),
       h('div.zoom', {},
@@ -69,50 +72,51 @@ export class MapPanel {
   #open() {
     const { visit, words, signal } = this;
     const { chart, seats, checkout, live, event } = visit;
-    const toggle = (i) => checkout.choosing.toggle(i);
     this.focus = new Focus({ chart, send: (at) => visit.signal.aborted || live.focus(event.event_id, at) });
     this.heat = new HeatLayer(chart);
     this.range = new PriceRange(chart, seats, checkout.prices);
-    const sale = { chart, seats, words, heat: this.heat, range: this.range };
-    this.map = new SeatMap(this.canvas, sale, {
+    const sale = (this.sale = { chart, seats, words, heat: this.heat, range: this.range });
+    this.mapBox.classList.toggle('with-floors', chart.floors.length > 1);
+    this.map = new SeatMap(this.mapBox, sale, {
       onSeat: (i) => {
         this.#offerView(i);
-        toggle(i);
+        checkout.choosing.toggle(i);
       },
       onArea: (k) => checkout.choosing.addPlaces(k, 1),
       onHover: (target) => this.#point(target),
       onFloor: (floor) => this.#floorChanged(floor),
       onScrolled: (by) => this.#advise(by),
       greedy: () => this.element.hasAttribute('greedy'),
-    });
-    Object.assign(this.canvas, { seatMap: this.map }); // for tests and measurements
-    this.list = new SeatList(this.listBox, sale, { toggle, focus: (i) => this.#focusSeat(i), show: (s) => this.#showSection(s), view: (i) => this.view.open(i), price: (i) => checkout.priceOf(i) });
+    }, signal);
+    Object.assign(this.mapBox, { seatMap: this.map }); // for tests and measurements
     this.areas = new AreaList(this.areaBox, chart, checkout, this.range);
     this.tooltip = new Tooltip(this.stage, sale, checkout, this.focus);
     this.view = new SeatView(this.frame, sale);
     this.filter = new PriceFilter(this.filterBox, sale, () => this.#reprice());
-    this.floors.append(...chart.floors.map(({ name }) => h('option', {}, /^-?\d+$/.test(name) ? words.text('map.floor_number', { number: name }) : name)));
+    this.floors.append(...chart.floors.map((floor) => h('option', {}, floorName(floor, words))));
     this.floors.hidden = chart.floors.length < 2;
     this.status = new Status(this.statusBox, seats, words, signal);
     legend(this.key, chart, event, words);
 
-    visit.on('change', () => this.#paint(), signal);
+    visit.on('change', () => this.#showChoice(), signal);
     visit.on('seats', (indexes, first) => this.#seatsChanged(indexes, first), signal);
     visit.on('areas', () => this.#areasChanged(), signal);
     visit.on('event', () => this.#eventChanged(), signal);
     visit.on('show', (i) => this.#showSeat(i), signal);
-    this.element.looks.addEventListener('change', () => this.map.dress(), { signal });
+    this.element.looks.addEventListener('change', () => this.map.readLook(), { signal });
     this.#followWidth();
     this.#foldWhenLeft();
     this.#connectHeat();
-    this.#showList(chart.areas.length > 0 && (this.wide || chart.n === 0)); // places are counted in the list
-    this.#paint();
+    this.#showChoice();
     this.#showLink();
   }
 
   #followWidth() {
     const fit = () => {
+      const { chart } = this.visit;
+      if (this.frame.clientWidth === 0) return; // hidden, as in a dialog that is not open yet
       const wide = this.frame.clientWidth >= WIDE;
+      if (this.wide === undefined) this.#showList(chart.areas.length > 0 && (wide || chart.n === 0)); // places are counted in the list
       if (wide !== this.wide) this.key.open = wide;
       this.wide = wide;
     };
@@ -141,11 +145,11 @@ export class MapPanel {
     const { visit, words, map, focus, signal } = this;
     let watch = null;
     const onHeat = (news) => {
-      map.warm(this.heat.update(news));
+      map.showHeatOf(this.heat.update(news));
       toggle.show(news.viewers);
       focus.told(news.focus);
       this.tooltip.refresh();
-      if (focus.sent.seat >= 0) this.list.describe(focus.sent.seat, words.look(news.focus));
+      if (focus.sent.seat >= 0) this.list?.describe(focus.sent.seat, words.look(news.focus));
     };
     const toggle = new HeatSwitch(this.heatBox, {
       words,
@@ -182,14 +186,28 @@ export class MapPanel {
   }
 
   #showList(open) {
+    if (open) this.list ??= this.#newList();
     this.pane.hidden = !open;
     this.listButton.ariaExpanded = String(open);
+  }
+
+  #newList() {
+    const { checkout } = this.visit;
+    const list = new SeatList(this.listBox, this.sale, {
+      toggle: (i) => checkout.choosing.toggle(i),
+      focus: (i) => this.#focusSeat(i),
+      show: (s) => this.#showSection(s),
+      view: (i) => this.view.open(i),
+      price: (i) => checkout.priceOf(i),
+    });
+    list.mark(checkout.marks());
+    return list;
   }
 
   #showSection(s) {
     if (!this.wide) {
       this.#showList(false);
-      this.canvas.focus();
+      this.mapBox.focus();
     }
     this.map.showSection(s);
   }
@@ -208,7 +226,7 @@ export class MapPanel {
 
   #focusSeat(i) {
     this.focus.hover(i < 0 ? null : { seat: i, section: this.visit.chart.section[i] });
-    this.map.point(i);
+    this.map.showFocus(i);
     if (i < 0) return;
     this.map.showSeat(i);
     this.#offerView(i);
@@ -237,20 +255,20 @@ export class MapPanel {
 
   #reprice() {
     this.map.repaint();
-    this.list.reprice();
+    this.list?.reprice();
     this.areas.render();
   }
 
   // ---- what the visit tells
 
-  #paint() {
+  #showChoice() {
     const { checkout, event, visitor, chart } = this.visit;
     const marks = checkout.marks();
     // The server may have chosen the best seats on another floor.
     const added = [...marks.keys()].filter((i) => !this.map.marks.marked.has(i));
-    if (added.length > 0 && !added.some((i) => chart.sections[chart.section[i]].floor === this.map.floor.index)) this.map.showSeat(added[0]);
+    if (added.length > 0 && !added.some((i) => this.map.floor.has(i))) this.map.showSeat(added[0]);
     this.map.mark(marks);
-    this.list.mark(marks);
+    this.list?.mark(marks);
     this.areas.render();
     this.areaBox.hidden = !checkout.isOpen() || event.status === 'cancelled' || !visitor.mayBuy || chart.areas.length === 0;
     this.tooltip.refresh();
@@ -260,9 +278,13 @@ export class MapPanel {
 
   /** @param {number[]} indexes @param {boolean} first  whether these are the first states that the page has */
   #seatsChanged(indexes, first) {
-    this.map.patch(indexes);
-    if (!first) this.map.flash(indexes.filter((i) => !this.visit.checkout.isOwn(i)));
-    this.list.update(indexes);
+    if (first) {
+      this.map.repaint();
+    } else {
+      this.map.showStates(indexes);
+      this.map.flash(indexes.filter((i) => !this.visit.checkout.isOwn(i)));
+    }
+    this.list?.update(indexes);
     this.tooltip.refresh();
     this.status.show();
     if (first) this.#showLink();
@@ -270,7 +292,7 @@ export class MapPanel {
 
   #areasChanged() {
     this.areas.render();
-    this.map.areas();
+    this.map.showPlaces();
   }
 
   #eventChanged() {

@@ -1,27 +1,28 @@
 import { h } from '../elements/dom.js';
-import { SEAT_PITCH } from '../event/chart.js';
+import { overlaps, SEAT_PITCH } from '../event/chart.js';
 import { Viewport } from './viewport.js';
 
 /** The side of a tile, device pixels. The fullest one takes about 2 ms to paint. */
 const TILE = 384;
 /** A tile reaches this far over its neighbours, device pixels. Otherwise a sheet that is scaled shows seams. */
 const OVERLAP = 2;
-/** The most tiles in one frame. The browser needs up to a millisecond to take each over, which the clock here does not see. */
-const MOST_TILES = 3;
+/** The most tiles in one frame. The browser needs about a millisecond to take each over, which the clock here does not see. */
+const MOST_TILES = 2;
 /** The most canvases that are kept for reuse. Each keeps its 0.6 MB, because to empty it takes as long as to paint it. */
 const MOST_SPARE = 48;
 /** How far beyond the window tiles are painted in advance, device pixels. */
 const AHEAD = TILE / 2;
 /** How far beyond the chart's box there may be names of rows, CSS pixels. */
 const BEYOND = 160;
-/** A tile that is out of date is painted again at most this often, milliseconds. */
-const REPAINT_EVERY = 200;
+/** A tile is painted again for other buyers' changes at most this often, milliseconds: while the map rests, and while it moves. */
+const REPAINT_AT_REST = 200;
+const REPAINT_IN_MOTION = 1000;
 /** During a zoom, a sheet serves until the scale differs by this factor. One that is not finished by the square of it is given up. */
 const STRETCH = 1.3;
 
 /**
  * @typedef {import('../event/chart.js').Box} Box
- * @typedef {{canvas: HTMLCanvasElement, view: Viewport, stale: boolean, paintedAt: number}} Tile
+ * @typedef {{canvas: HTMLCanvasElement, view: Viewport, stale: boolean, paintedAt: number}} Tile  `paintedAt` is 0 if it must not wait
  * @typedef {{scale: number, dpr: number, element: HTMLElement, tiles: Map<string, Tile>, whole: boolean}} Sheet  the tiles of one scale
  */
 
@@ -53,10 +54,23 @@ export class Tiles {
     this.#keep([]);
   }
 
-  /** Has the tiles painted again that touch a box; without one, all. @param {Box} [box] */
-  spoil(box) {
+  /** The seat distance on the tiles that are being painted, CSS pixels. During a flight it is that of its end. */
+  get pitch() {
+    return (this.#sheets.at(-1)?.scale ?? 0) * SEAT_PITCH;
+  }
+
+  /**
+   * Has tiles painted again.
+   *
+   * @param {Box[]|null} boxes  what has changed; null: all
+   * @param {boolean} [urgent]  the buyer has caused the change, and waits for it
+   */
+  spoil(boxes, urgent = false) {
     for (const tile of this.#sheets.at(-1)?.tiles.values() ?? []) {
-      tile.stale ||= !box || tile.view.touches(box, SEAT_PITCH + 16 / tile.view.scale); // a label may be a little larger than its section
+      const seen = tile.view.visible(SEAT_PITCH + 16 / tile.view.scale); // a label may be a little larger than its section
+      if (boxes && !boxes.some((box) => overlaps(box, seen))) continue;
+      tile.stale = true;
+      if (urgent) tile.paintedAt = 0;
     }
   }
 
@@ -66,18 +80,20 @@ export class Tiles {
    * @param {object} o
    * @param {Viewport} o.view
    * @param {Viewport} o.goal  what to paint: where a flight will end, else `view`
+   * @param {boolean} o.moving  whether the map moves, or has just moved
    * @param {boolean} o.zooming  whether the buyer is still changing the scale
    * @param {number} o.dpr
    * @param {number} o.until  no tile is begun after this time of performance.now()
    * @returns {{sharp: boolean, more: boolean}} whether all of `goal` is painted at its scale, and whether another frame is needed
    */
-  show({ view, goal, zooming, dpr, until }) {
+  show({ view, goal, moving, zooming, dpr, until }) {
     const sheet = this.#sheetFor(goal.scale, zooming, dpr);
     const wanted = tilesOf(sheet, goal);
     // Missing tiles come first, then the oldest: during a busy sale all are out of date all the time.
-    const paintedAt = ({ key }) => sheet.tiles.get(key)?.paintedAt ?? -REPAINT_EVERY;
+    const paintedAt = ({ key }) => sheet.tiles.get(key)?.paintedAt ?? -1;
     const unpainted = ({ key }) => sheet.tiles.get(key)?.stale ?? true;
-    const due = wanted.filter((t) => unpainted(t) && performance.now() - paintedAt(t) >= REPAINT_EVERY).sort((a, b) => paintedAt(a) - paintedAt(b));
+    const oldEnough = Math.max(0, performance.now() - (moving ? REPAINT_IN_MOTION : REPAINT_AT_REST));
+    const due = wanted.filter((t) => unpainted(t) && paintedAt(t) <= oldEnough).sort((a, b) => paintedAt(a) - paintedAt(b));
     for (const { key, column, line } of due.slice(0, MOST_TILES)) {
       this.#paint(sheet.tiles.get(key) ?? this.#add(sheet, key, column, line), sheet.dpr);
       if (performance.now() > until) break;
@@ -93,9 +109,9 @@ export class Tiles {
     return { sharp, more: !sharp || wanted.some(unpainted) };
   }
 
-  /** Paints a tile that nobody sees. @param {Viewport} view  its middle is that of the tile */
-  rehearse(view) {
-    this.paint(this.#easel, Object.assign(view.copy(), { tx: view.tx + (TILE - view.width) / 2, ty: view.ty + (TILE - view.height) / 2, width: TILE, height: TILE }), 1);
+  /** Paints a tile that nobody sees. @param {number} dpr @param {(g: OffscreenCanvasRenderingContext2D, view: Viewport) => void} paint  gets a view of the tile's size */
+  rehearse(dpr, paint) {
+    paint(this.#easel, Object.assign(new Viewport(null), { width: TILE / dpr, height: TILE / dpr }));
     this.#easel.canvas.transferToImageBitmap().close();
   }
 

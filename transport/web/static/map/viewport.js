@@ -2,8 +2,6 @@ import { overlaps, SEAT_PITCH } from '../event/chart.js';
 
 /** The distance of two seats on the screen at the closest zoom, CSS pixels. */
 const CLOSEST_PITCH = 46;
-/** The space around the chart when all of it is shown, CSS pixels. */
-const MARGIN = 28;
 
 /**
  * The part of the chart that is visible: screen = world · scale + (tx, ty), in CSS pixels.
@@ -18,6 +16,8 @@ export class Viewport {
     this.scale = 1;
     this.tx = 0;
     this.ty = 0;
+    /** The space around what is shown whole, CSS pixels. Buttons may lie there. */
+    this.margins = { top: 0, side: 0, bottom: 0 };
   }
 
   /** @returns {Viewport} */
@@ -26,21 +26,24 @@ export class Viewport {
   }
 
   /** Sets the window's size. What was in the middle stays there, and a view of the whole chart stays one. */
-  resize(width, height) {
+  resize(width, height, margins = this.margins) {
     const first = this.width === 1;
     const wasFit = first || Math.abs(this.scale - this.fitScale()) < 1e-6;
     const middle = this.toWorld(this.width / 2, this.height / 2);
     this.width = Math.max(2, width);
     this.height = Math.max(2, height);
+    this.margins = margins;
     if (wasFit) this.set(this.fitted(this.box));
     else this.set(this.around(middle.x, middle.y, this.scale));
   }
 
-  fitScale(box = this.box, margin = MARGIN) {
-    const w = Math.max(SEAT_PITCH, box.right - box.left);
-    const h = Math.max(SEAT_PITCH, box.bottom - box.top);
-    const room = (side) => Math.max(side * 0.5, side - 2 * margin);
-    return Math.min(room(this.width) / w, room(this.height) / h, CLOSEST_PITCH / SEAT_PITCH);
+  /** Returns the scale at which a box is shown whole. The margins leave it at least a third of the window. */
+  fitScale(box = this.box) {
+    const { top, side, bottom } = this.margins;
+    const w = box.right - box.left + 2 * SEAT_PITCH; // a box has only the middles of seats, and names of rows stand beside them
+    const h = box.bottom - box.top + SEAT_PITCH;
+    const room = (length, margins) => Math.max(length / 3, length - margins);
+    return Math.min(room(this.width, 2 * side) / w, room(this.height, top + bottom) / h, CLOSEST_PITCH / SEAT_PITCH);
   }
 
   get minScale() {
@@ -57,8 +60,9 @@ export class Viewport {
   }
 
   /** @returns {{scale: number, tx: number, ty: number}} the view that shows the box */
-  fitted(box, margin = MARGIN) {
-    return this.around((box.left + box.right) / 2, (box.top + box.bottom) / 2, this.fitScale(box, margin));
+  fitted(box) {
+    const view = this.around((box.left + box.right) / 2, (box.top + box.bottom) / 2, this.fitScale(box));
+    return { ...view, ty: view.ty + (this.margins.top - this.margins.bottom) / 2 };
   }
 
   /** Returns the view with a point of the chart in the middle. */

@@ -1,0 +1,41 @@
+import { AVAILABLE, HELD } from '../client/packed.js';
+import { h } from '../elements/dom.js';
+import { css } from './colour.js';
+import { SEAT_RADIUS } from './seatlayer.js';
+
+/** The most rings at once. More are a blur, and each is a layer for the browser. */
+const MOST = 60;
+/** The seat distance below which the map is seen from afar, CSS pixels. Rings then keep off the labels. */
+const FAR_PITCH = 4;
+
+/**
+ * Rings that grow and fade around seats that others just took or gave back. They are elements that the browser animates (map.css): a canvas
+ * over all of the map would take more than 10 ms in each frame. They do not follow the map, so clear them when it moves.
+ */
+export class Flashes {
+  /** @param {HTMLElement} host @param {import('./floor.js').Sale} sale */
+  constructor(host, { chart, seats }) {
+    this.element = host.appendChild(h('div.flashes', { 'aria-hidden': 'true', onanimationend: ({ target }) => target.remove() }));
+    this.chart = chart;
+    this.seats = seats;
+  }
+
+  /** @param {number[]} changed @param {import('./viewport.js').Viewport} view @param {import('./floor.js').Look} look @param {import('./floor.js').Floor} floor */
+  add(changed, view, { theme, categories }, floor) {
+    const { chart, element } = this;
+    const far = view.pitch < FAR_PITCH;
+    const seat = SEAT_RADIUS * view.scale;
+    const radius = seat + 1 + (far ? 4 : Math.max(8, seat * 0.9)); // at its end
+    const seen = view.visible();
+    const shown = changed.filter((i) => floor.hasSeatIn(i, seen) && !(far && floor.labels.taken.some((label) => floor.hasSeatIn(i, label, 3 / view.scale))));
+    for (const i of shown.slice(0, MOST - element.childElementCount)) {
+      const { x, y } = view.toScreen(chart.x[i], chart.y[i]);
+      const colour = { [AVAILABLE]: categories[chart.category[i]], [HELD]: theme.held }[this.seats.state[i]] ?? theme.ink;
+      Object.assign(element.appendChild(h('i')).style, { left: `${x - radius}px`, top: `${y - radius}px`, width: `${2 * radius}px`, color: css(colour) });
+    }
+  }
+
+  clear() {
+    this.element.replaceChildren();
+  }
+}
