@@ -69,8 +69,34 @@ test('sold out, while the buyer looks', async (t) => {
   }
   await eve.page.getByRole('heading', { name: 'Sold out' }).waitFor();
   await eve.page.getByText('128 sold').waitFor();
-  await eve.page.waitForTimeout(1000); // until the rings around the sold seats are gone
+  await eve.page.locator('.flashes:empty').waitFor({ state: 'attached' }); // the rings around the sold seats are gone
   await eve.inspect('sold-out');
+});
+
+test('floors, the price filter, and the view from a seat', async (t) => {
+  const { usher } = shop;
+  const view = 'https://pictures.test/stalls.svg';
+  const rows = (floor, section, category, picture) => [...'ABCD'].map((row) => `${floor},${section},${row},1-12,${category},${picture}\n`).join('');
+  await usher.putChart('metalist.theatre', `floor,section,row,seats,category,view\n${rows('Ground', 'Stalls', 'Front', view)}${rows('Balcony', 'Circle', 'Rear', '')}`);
+  const prices = { Front: { amount: 8000, currency: 'EUR' }, Rear: { amount: 2000, currency: 'EUR' } };
+  const { event_id } = await usher.createEvent({ venue_id: 'metalist', event_date: '2030-07-02', chart_id: 'metalist.theatre', name: 'An evening at the theatre', prices });
+  const ada = await Buyer.arrive(t, browser);
+  const { page } = ada;
+  ada.faked.push(new URL(view).origin);
+  await page.route(view, (route) => route.fulfill({ contentType: 'image/svg+xml', body: '<svg xmlns="http://www.w3.org/2000/svg" width="600" height="340"><rect width="600" height="340" fill="teal"/></svg>' }));
+  await page.goto(`${shop.server}/?event=${event_id}#token=${buyerToken(shop.key, { holder_id: 'ada', events: [event_id] })}`);
+  await ada.mapIsReady();
+  await ada.press('list');
+  await ada.use(page.locator('.section > summary').first());
+  await ada.use(page.locator('.row > summary').first());
+  await ada.use(page.locator('.seat').first());
+  await ada.press('prices');
+  await page.getByLabel('Highest price').selectOption('2000');
+  await ada.finds('#floors:not([hidden])');
+  await ada.inspect('floors-and-filter');
+  await ada.press('view');
+  await page.locator('dialog.view img').waitFor();
+  await ada.inspect('view');
 });
 
 for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: { ...PHONE, colorScheme: 'dark' } })) {
