@@ -212,7 +212,7 @@ func (q *browserQueue) buys() {
 	}
 }
 
-// TestBrowserRedirect: an admitted shopper is redirected to the shop's return URL, with the
+// TestBrowserRedirect: an admitted buyer is redirected to the shop's return URL, with the
 // admission in the address. The shop is a page of the same host here.
 func TestBrowserRedirect(t *testing.T) {
 	chance.SkipSlow(t)

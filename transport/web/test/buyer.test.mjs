@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { forgetOtherBuyer, holderIn } from '../static/elements/buyer.js';
-import { EVENT, Store, hold, shopper } from './shopper.mjs';
+import { EVENT, Store, hold, newBuyer } from './purchase.mjs';
 
 test('another buyer finds nothing of the one before, and other events keep theirs', async () => {
   const store = new Store([['usher.queue.series/tour', '{}'], ['cart', 'the shop’s own']]);
   const [night, matinee] = [{ ...EVENT, series: 'tour', created_at: '2029-01-01T00:00:00Z' }, { ...EVENT, event_id: `${EVENT.event_id}:15:00` }];
   for (const [event, holder] of [[night, 'ada@example.org'], [matinee, 'guest-7']]) {
     forgetOtherBuyer(store, event, holder);
-    const { c } = shopper({ reserve: hold }, { event, store });
+    const { c } = newBuyer({ reserve: hold }, { event, store });
     c.bookings.add({ booking_id: 'book_1', seat_ids: ['s5'] });
     c.choosing.toggle(0);
     await c.holdSeats();
   }
   const kept = (event) => {
-    const { memory } = shopper({}, { event, store }).c;
+    const { memory } = newBuyer({}, { event, store }).c;
     return [memory.holds.list().length, memory.tickets.length];
   };
   forgetOtherBuyer(store, night, 'ada@example.org');

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { UsherError } from '../static/client/errors.js';
 import { until } from './encode.mjs';
-import { EVENT, Store, fails, hold, shopper } from './shopper.mjs';
+import { EVENT, Store, fails, hold, newBuyer } from './purchase.mjs';
 
 test('choose, hold, extend, book', async () => {
-  const { c, calls, store, session } = shopper({
+  const { c, calls, store, session } = newBuyer({
     reserve: hold,
     extend: () => hold({ seat_ids: ['s0', 's1'] }),
     book: () => ({ booking_id: 'book_1', seat_ids: ['s0', 's1'], status: 'booked' }),
@@ -30,7 +30,7 @@ test('with a waiting room, seats are chosen in one’s turn, and the admission i
   let turn = false;
   let refused = 0;
   let explained = 0;
-  const { c } = shopper({ reserve: (body, o) => { shown.push(o.admissionToken); if (!turn) throw new UsherError({ code: 'admission_replayed', status: 403, outcome: 'not_applied' }); return hold(body); } });
+  const { c } = newBuyer({ reserve: (body, o) => { shown.push(o.admissionToken); if (!turn) throw new UsherError({ code: 'admission_replayed', status: 403, outcome: 'not_applied' }); return hold(body); } });
   c.admission = { isOpen: () => turn, showWhyClosed: () => explained++, token: () => (turn ? 'ua1.t' : ''), refused: () => refused++ };
   assert.equal(c.choosing.toggle(0), false);
   assert.deepEqual([c.choice.total, explained, c.notice], [0, 1, null]);
@@ -46,7 +46,7 @@ test('with a waiting room, seats are chosen in one’s turn, and the admission i
 });
 
 test('no more than eight, and nothing that is taken', () => {
-  const { c, seats } = shopper();
+  const { c, seats } = newBuyer();
   seats.apply([[11, 2]], 2);
   assert.equal(c.choosing.toggle(11), false);
   for (let i = 0; i < 10; i++) c.choosing.toggle(i);
@@ -56,7 +56,7 @@ test('no more than eight, and nothing that is taken', () => {
 });
 
 test('a chosen seat that others take is lost at once, and said so', () => {
-  const { c, seats, said } = shopper();
+  const { c, seats, said } = newBuyer();
   c.choosing.toggle(3);
   c.choosing.toggle(4);
   c.choosing.seatsChanged(seats.apply([[3, 1]], 2));
@@ -66,7 +66,7 @@ test('a chosen seat that others take is lost at once, and said so', () => {
 
 test('a refusal keeps what can still be had and shows what is offered', async () => {
   const refused = { code: 'seats_unavailable', status: 409, outcome: 'not_applied', conflicts: [{ seat_id: 's0', status: 'held' }], alternatives: [['s5', 's6'], ['s7']] };
-  const { c } = shopper({ reserve: fails(refused) });
+  const { c } = newBuyer({ reserve: fails(refused) });
   c.choosing.toggle(0);
   c.choosing.toggle(1);
   await c.holdSeats();
@@ -77,7 +77,7 @@ test('a refusal keeps what can still be had and shows what is offered', async ()
 });
 
 test('an offer for the whole order replaces it', async () => {
-  const { c } = shopper({ reserve: fails({ code: 'seats_unavailable', outcome: 'not_applied', conflicts: [{ seat_id: 's0' }], alternatives: [['s5', 's6']] }) });
+  const { c } = newBuyer({ reserve: fails({ code: 'seats_unavailable', outcome: 'not_applied', conflicts: [{ seat_id: 's0' }], alternatives: [['s5', 's6']] }) });
   c.choosing.toggle(0);
   c.choosing.toggle(1);
   await c.holdSeats();
@@ -87,7 +87,7 @@ test('an offer for the whole order replaces it', async () => {
 
 test('an unknown outcome is repeated with the same key, a known one with another', async () => {
   let answer = fails({ code: 'no_quorum', outcome: 'unknown' });
-  const { c, calls } = shopper({ reserve: (b) => answer(b) });
+  const { c, calls } = newBuyer({ reserve: (b) => answer(b) });
   c.choosing.toggle(0);
   await c.holdSeats();
   assert.match(c.notice.text, /do not know/);
@@ -104,10 +104,10 @@ test('an unknown outcome is repeated with the same key, a known one with another
 
 test('a reload in the middle of a hold request finds the hold', async () => {
   const stores = { session: new Store(), store: new Store() };
-  const first = shopper({ reserve: () => new Promise(() => {}) }, stores);
+  const first = newBuyer({ reserve: () => new Promise(() => {}) }, stores);
   first.c.choosing.toggle(0);
   first.c.holdSeats(); // never answered: the page is closed
-  const second = shopper({ reserve: hold }, stores);
+  const second = newBuyer({ reserve: hold }, stores);
   await second.c.restore();
   assert.equal(second.c.phase, 'held');
   assert.equal(second.calls[0][2], first.calls[0][2]);
@@ -116,14 +116,14 @@ test('a reload in the middle of a hold request finds the hold', async () => {
 
 test('a reload while held, and one while paying', async () => {
   const stores = { session: new Store(), store: new Store() };
-  const first = shopper({ reserve: hold, book: () => new Promise(() => {}) }, stores);
+  const first = newBuyer({ reserve: hold, book: () => new Promise(() => {}) }, stores);
   first.c.choosing.toggle(2);
   await first.c.holdSeats();
-  const second = shopper({ reservation: () => hold({ seat_ids: ['s2'] }), book: () => new Promise(() => {}) }, stores);
+  const second = newBuyer({ reservation: () => hold({ seat_ids: ['s2'] }), book: () => new Promise(() => {}) }, stores);
   await second.c.restore();
   assert.deepEqual([second.c.phase, second.c.held.seats], ['held', [2]]);
   second.c.book({ method: 'sandbox' });
-  const third = shopper({ reservation: () => hold({ seat_ids: ['s2'] }), book: () => ({ booking_id: 'book_9', seat_ids: ['s2'] }) }, stores);
+  const third = newBuyer({ reservation: () => hold({ seat_ids: ['s2'] }), book: () => ({ booking_id: 'book_9', seat_ids: ['s2'] }) }, stores);
   await third.c.restore();
   assert.equal(third.c.phase, 'booked');
   assert.equal(third.calls.find(([m]) => m === 'book')[2], second.calls.find(([m]) => m === 'book')[2]);
@@ -131,7 +131,7 @@ test('a reload while held, and one while paying', async () => {
 
 for (const code of ['payment_declined', 'hold_expired', 'stale_fencing_token']) {
   test(`${code} ends the hold and offers the same seats again`, async () => {
-    const { c } = shopper({ reserve: hold, book: fails({ code, outcome: 'applied' }) });
+    const { c } = newBuyer({ reserve: hold, book: fails({ code, outcome: 'applied' }) });
     c.choosing.toggle(0);
     await c.holdSeats();
     await c.book({ method: 'sandbox' });
@@ -141,7 +141,7 @@ for (const code of ['payment_declined', 'hold_expired', 'stale_fencing_token']) 
 }
 
 test('a hold that runs out is told by the server', async () => {
-  const { c, watches } = shopper({ reserve: hold });
+  const { c, watches } = newBuyer({ reserve: hold });
   c.choosing.toggle(0);
   await c.holdSeats();
   watches[0]({ hold_id: 'hold_other', status: 'expired' });
@@ -151,7 +151,7 @@ test('a hold that runs out is told by the server', async () => {
 });
 
 test('a button that is pressed while the hold ends does nothing any more', async () => {
-  const { c, calls, watches } = shopper({ reserve: hold });
+  const { c, calls, watches } = newBuyer({ reserve: hold });
   c.choosing.toggle(0);
   await c.holdSeats();
   watches[0]({ hold_id: 'hold_1', status: 'expired' });
@@ -162,7 +162,7 @@ test('a button that is pressed while the hold ends does nothing any more', async
 });
 
 test('the countdown’s end asks; the server may know better', async () => {
-  const { c } = shopper({ reserve: hold, reservation: () => hold({ seat_ids: ['s0'] }) });
+  const { c } = newBuyer({ reserve: hold, reservation: () => hold({ seat_ids: ['s0'] }) });
   c.choosing.toggle(0);
   await c.holdSeats();
   await c.ranOut();
@@ -170,7 +170,7 @@ test('the countdown’s end asks; the server may know better', async () => {
 });
 
 test('a slow payment is waited for', async () => {
-  const { c, watches } = shopper({ reserve: hold, book: () => ({ status: 'paying', hold_id: 'hold_1' }) });
+  const { c, watches } = newBuyer({ reserve: hold, book: () => ({ status: 'paying', hold_id: 'hold_1' }) });
   c.choosing.toggle(0);
   await c.holdSeats();
   await c.book({ method: 'sandbox', outcome: 'late' });
@@ -181,7 +181,7 @@ test('a slow payment is waited for', async () => {
 });
 
 test('released seats go, and nothing is left behind', async () => {
-  const { c, session, store } = shopper({ reserve: hold, release: () => null });
+  const { c, session, store } = newBuyer({ reserve: hold, release: () => null });
   c.choosing.toggle(0);
   await c.holdSeats();
   await c.release();
@@ -190,7 +190,7 @@ test('released seats go, and nothing is left behind', async () => {
 
 test('a storage that is forbidden costs nothing but the memory', async () => {
   const forbidden = { getItem: () => { throw new Error('no'); }, setItem: () => { throw new Error('no'); }, removeItem: () => { throw new Error('no'); } };
-  const { c } = shopper({ reserve: hold }, { session: forbidden, store: forbidden });
+  const { c } = newBuyer({ reserve: hold }, { session: forbidden, store: forbidden });
   c.choosing.toggle(0);
   await c.holdSeats();
   assert.equal(c.phase, 'held');
@@ -199,7 +199,7 @@ test('a storage that is forbidden costs nothing but the memory', async () => {
 const AREAS = [{ area_id: 'pit', name: 'Pit', capacity: 100, category: 'Gold' }, { area_id: 'hill', name: 'Hill', capacity: 3, category: 'Gold' }];
 
 test('places in standing areas, with seats and without', async () => {
-  const { c, calls, store } = shopper({ reserve: (b) => hold({ seat_ids: b.seat_ids ?? [] }, { areas: b.areas }), release: () => null, book: () => ({ booking_id: 'book_1', seat_ids: [], areas: [{ area_id: 'hill', quantity: 3 }], status: 'booked' }) }, { areas: AREAS });
+  const { c, calls, store } = newBuyer({ reserve: (b) => hold({ seat_ids: b.seat_ids ?? [] }, { areas: b.areas }), release: () => null, book: () => ({ booking_id: 'book_1', seat_ids: [], areas: [{ area_id: 'hill', quantity: 3 }], status: 'booked' }) }, { areas: AREAS });
   c.choosing.toggle(0);
   for (let k = 0; k < 5; k++) c.choosing.addPlaces(1, 1);
   assert.deepEqual([...c.choice.standing.chosen], [[1, 3]]); // the area is full
@@ -221,7 +221,7 @@ test('places in standing areas, with seats and without', async () => {
 });
 
 test('an area that others fill leaves fewer chosen, and says so', async () => {
-  const { c, said } = shopper({ reserve: fails({ code: 'seats_unavailable', status: 409, outcome: 'not_applied', areas: [{ area_id: 'hill', left: 1 }] }) }, { areas: AREAS });
+  const { c, said } = newBuyer({ reserve: fails({ code: 'seats_unavailable', status: 409, outcome: 'not_applied', areas: [{ area_id: 'hill', left: 1 }] }) }, { areas: AREAS });
   c.choosing.addPlaces(1, 1);
   c.choosing.addPlaces(1, 1);
   c.choosing.addPlaces(1, 1);
@@ -235,7 +235,7 @@ test('an area that others fill leaves fewer chosen, and says so', async () => {
 
 test('an area without a count keeps the one that it had', async () => {
   const answers = [[{ area_id: 'hill' }], [{ area_id: 'hill', left: 1 }]];
-  const { c, seats } = shopper({ reserve: () => fails({ code: 'seats_unavailable', status: 409, outcome: 'not_applied', areas: answers.shift() })() }, { areas: AREAS });
+  const { c, seats } = newBuyer({ reserve: () => fails({ code: 'seats_unavailable', status: 409, outcome: 'not_applied', areas: answers.shift() })() }, { areas: AREAS });
   c.choosing.addPlaces(1, 1);
   await c.holdSeats();
   assert.deepEqual(seats.free, [null, null]); // null: the map and the list both show the capacity
@@ -248,7 +248,7 @@ test('an area without a count keeps the one that it had', async () => {
 });
 
 test('the best there are, and what was got instead', async () => {
-  const { c, calls, said } = shopper({ reserve: () => hold({ seat_ids: ['s5', 's6'] }, { substituted: [{ wanted: 's1', got: 's6' }], routing: { pattern: 'skip_locked', because: 'hot' } }) });
+  const { c, calls, said } = newBuyer({ reserve: () => hold({ seat_ids: ['s5', 's6'] }, { substituted: [{ wanted: 's1', got: 's6' }], routing: { pattern: 'skip_locked', because: 'hot' } }) });
   await c.holdBest({ quantity: 2, adjacent: false });
   assert.deepEqual(calls[0][1], { event_id: EVENT.event_id, holder_id: 'me', best: { quantity: 2, adjacent: false } });
   assert.deepEqual([c.phase, c.held.seats, c.held.hold.routing.pattern], ['held', [5, 6], 'skip_locked']);
@@ -257,7 +257,7 @@ test('the best there are, and what was got instead', async () => {
 });
 
 test('what the server suggests can be taken', async () => {
-  const { c } = shopper({ reserve: fails({ code: 'seats_unavailable', outcome: 'not_applied', conflicts: [{ seat_id: 's0' }], suggested: [{ wanted: 's0', got: 's7' }] }) });
+  const { c } = newBuyer({ reserve: fails({ code: 'seats_unavailable', outcome: 'not_applied', conflicts: [{ seat_id: 's0' }], suggested: [{ wanted: 's0', got: 's7' }] }) });
   c.choosing.toggle(0);
   c.choosing.toggle(1);
   await c.holdSeats();
@@ -267,7 +267,7 @@ test('what the server suggests can be taken', async () => {
 });
 
 test('no best seats left is said as such', async () => {
-  const { c } = shopper({ reserve: fails({ code: 'seats_unavailable', outcome: 'not_applied', conflicts: [] }) });
+  const { c } = newBuyer({ reserve: fails({ code: 'seats_unavailable', outcome: 'not_applied', conflicts: [] }) });
   await c.holdBest({ quantity: 8 });
   assert.deepEqual([c.phase, c.notice.kind], ['choosing', 'warn']);
   assert.match(c.notice.text, /no such seats/);

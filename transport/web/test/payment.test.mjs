@@ -5,7 +5,7 @@ import { OPEN, stageOf } from '../static/client/stage.js';
 import { stageWords } from '../static/checkout/payment.js';
 import { Words } from '../static/texts/words.js';
 import { until } from './encode.mjs';
-import { Store, fails, hold, shopper } from './shopper.mjs';
+import { Store, fails, hold, newBuyer } from './purchase.mjs';
 
 const EUR = (amount) => ({ amount, currency: 'EUR' });
 const told = (status, payment, extra = {}) => ({ hold_id: 'hold_1', status, server_time: new Date().toISOString(), ...(payment ? { payment: { method: 'sandbox', ...payment } } : {}), ...extra });
@@ -42,9 +42,9 @@ for (const [status, payment, stage, kind, words] of [
 
 const slow = { reserve: hold, book: () => ({ status: 'paying', hold_id: 'hold_1', expires_at: new Date(Date.now() + 30_000).toISOString() }) };
 
-/** Returns a shopper whose payment for seat 0 is not finished. */
+/** Returns a buyer whose payment for seat 0 is not finished. */
 async function paying(answers = {}, stores = {}) {
-  const s = shopper({ ...slow, ...answers }, stores);
+  const s = newBuyer({ ...slow, ...answers }, stores);
   s.c.choosing.toggle(0);
   await s.c.holdSeats();
   await s.c.book({ method: 'sandbox', outcome: 'late' });
@@ -83,7 +83,7 @@ test('a failed payment that is answered at once is not stuck, also after a slow 
 });
 
 test('a payment that another tab makes is waited for', async () => {
-  const { c } = shopper({ reserve: hold, book: fails({ code: 'payment_in_progress', status: 409, retryable: true, outcome: 'not_applied' }) });
+  const { c } = newBuyer({ reserve: hold, book: fails({ code: 'payment_in_progress', status: 409, retryable: true, outcome: 'not_applied' }) });
   c.choosing.toggle(0);
   await c.holdSeats();
   await c.book({ method: 'sandbox' });
@@ -126,7 +126,7 @@ for (const [status, payment, phase] of [['paying', 'pending', 'paying'], ['expir
     const stores = { session: new Store(), store: new Store() };
     const first = await paying({}, stores);
     first.c.leave(); // does nothing: the payment is not late
-    const second = shopper({ reservation: () => hold({ seat_ids: ['s0'] }, told(status, { status: payment, booking_id: 'book_3' })), booking: (id) => ({ booking_id: id, seat_ids: ['s0'] }) }, stores);
+    const second = newBuyer({ reservation: () => hold({ seat_ids: ['s0'] }, told(status, { status: payment, booking_id: 'book_3' })), booking: (id) => ({ booking_id: id, seat_ids: ['s0'] }) }, stores);
     await second.c.restore();
     assert.equal(second.c.phase, phase);
     assert.deepEqual(second.calls.filter(([m]) => m === 'book'), []); // nobody pays twice
@@ -137,11 +137,11 @@ for (const [status, payment, phase] of [['paying', 'pending', 'paying'], ['expir
 
 test('a payment of unknown end that failed is not made again by a reload', async () => {
   const stores = { session: new Store(), store: new Store() };
-  const first = shopper({ reserve: hold, book: () => new Promise(() => {}) }, stores);
+  const first = newBuyer({ reserve: hold, book: () => new Promise(() => {}) }, stores);
   first.c.choosing.toggle(0);
   await first.c.holdSeats();
   first.c.book({ method: 'sandbox' }); // never answered: the page is closed
-  const second = shopper({ reservation: () => hold({ seat_ids: ['s0'] }, told('held', { status: 'failed' })) }, stores);
+  const second = newBuyer({ reservation: () => hold({ seat_ids: ['s0'] }, told('held', { status: 'failed' })) }, stores);
   await second.c.restore();
   assert.deepEqual([second.c.phase, second.calls.map(([m]) => m)], ['held', ['reservation']]);
 });
@@ -160,9 +160,9 @@ test('the end of the time for a payment asks the server', async () => {
 
 const AREAS = [{ area_id: 'pit', name: 'Pit', capacity: 100, category: 'Gold' }];
 
-/** Returns a shopper with a booking of seats 0 and 1 and three places, for 500. */
+/** Returns a buyer with a booking of seats 0 and 1 and three places, for 500. */
 async function booked(cancel, stores = { areas: AREAS }) {
-  const s = shopper({ reserve: (b) => hold(b, { areas: b.areas }), book: () => ({ booking_id: 'book_1', seat_ids: ['s0', 's1'], areas: [{ area_id: 'pit', quantity: 3 }], amount: EUR(500), status: 'booked' }), cancel }, stores);
+  const s = newBuyer({ reserve: (b) => hold(b, { areas: b.areas }), book: () => ({ booking_id: 'book_1', seat_ids: ['s0', 's1'], areas: [{ area_id: 'pit', quantity: 3 }], amount: EUR(500), status: 'booked' }), cancel }, stores);
   s.c.choosing.toggle(0);
   await s.c.holdSeats();
   await s.c.book({ method: 'sandbox' });
@@ -197,7 +197,7 @@ test('a cancellation of unknown end is repeated with its key', async () => {
   assert.equal(keys[0], keys[1]);
 });
 
-/** Returns a shopper who has cancelled seat 0 and two places, without an answer, and the storage. */
+/** Returns a buyer who has cancelled seat 0 and two places, without an answer, and the storage. */
 async function cancelling() {
   const stores = { session: new Store(), store: new Store(), areas: AREAS };
   const s = await booked(() => new Promise(() => {}), stores);
@@ -209,7 +209,7 @@ const KEPT = [{ booking_id: 'book_1', seats: ['s1'], amount: EUR(200), areas: [{
 
 test('a reload repeats a cancellation whose answer was lost', async () => {
   const { stores, key } = await cancelling();
-  const { c, calls } = shopper({ cancel: () => LEFT }, stores);
+  const { c, calls } = newBuyer({ cancel: () => LEFT }, stores);
   await c.restore();
   assert.deepEqual(calls.map(([m, , k]) => [m, k]), [['cancel', key]]);
   assert.deepEqual(c.tickets, KEPT);
@@ -220,12 +220,12 @@ test('a reload repeats a cancellation whose answer was lost', async () => {
 test('another tab only asks what a cancellation has left', async () => {
   const { stores, key } = await cancelling();
   const before = { ...LEFT, seat_ids: ['s0', 's1'], areas: [{ area_id: 'pit', quantity: 3 }] };
-  const second = shopper({ booking: () => before, cancel: () => new Promise(() => {}) }, { ...stores, session: new Store() });
+  const second = newBuyer({ booking: () => before, cancel: () => new Promise(() => {}) }, { ...stores, session: new Store() });
   await second.c.restore();
   assert.deepEqual([second.calls.map(([m]) => m), second.c.tickets[0].seats.length], [['booking'], 2]); // the server has not had it, or not yet
   second.c.cancel(second.c.tickets[0], { seatIds: ['s0'], areas: [{ area_id: 'pit', quantity: 2 }] });
   assert.equal(second.calls[1][2], key); // pressed again, it is the same request
-  const third = shopper({ booking: () => LEFT }, { ...stores, session: new Store() });
+  const third = newBuyer({ booking: () => LEFT }, { ...stores, session: new Store() });
   await third.c.restore();
   assert.deepEqual([third.c.tickets, third.c.notice, third.c.memory.unanswered], [KEPT, null, []]);
 });
@@ -234,7 +234,7 @@ for (const [what, booking, left] of [['gone', { ...LEFT, status: 'cancelled' }, 
   test(`a cancellation of long ago is not made by itself: the booking is ${what}`, async (t) => {
     const { stores } = await cancelling();
     t.mock.timers.enable({ apis: ['Date'], now: Date.now() + 48 * 3_600_000 });
-    const { c, calls } = shopper({ booking: () => booking }, stores);
+    const { c, calls } = newBuyer({ booking: () => booking }, stores);
     await c.restore();
     assert.deepEqual([calls.map(([m]) => m), c.tickets.length, c.memory.unanswered], [['booking'], left, []]);
   });
@@ -242,7 +242,7 @@ for (const [what, booking, left] of [['gone', { ...LEFT, status: 'cancelled' }, 
 
 test('a cancellation that nobody can be asked about stays for the next time', async () => {
   const { stores } = await cancelling();
-  const { c } = shopper({ booking: fails({ code: 'network', retryable: true }) }, { ...stores, session: new Store() });
+  const { c } = newBuyer({ booking: fails({ code: 'network', retryable: true }) }, { ...stores, session: new Store() });
   await c.restore();
   assert.deepEqual([c.tickets[0].seats.length, c.memory.unanswered.length], [2, 1]);
 });
@@ -255,7 +255,7 @@ test('a cancellation that was pressed during another request is neither sent nor
 });
 
 test('a decline is told once, also when the live connection reports it after the answer', async () => {
-  const { c, watches } = shopper({ reserve: hold, book: fails({ code: 'payment_declined', status: 402, outcome: 'not_applied', still_held: true }) });
+  const { c, watches } = newBuyer({ reserve: hold, book: fails({ code: 'payment_declined', status: 402, outcome: 'not_applied', still_held: true }) });
   c.choosing.toggle(0);
   await c.holdSeats();
   await c.book({ method: 'sandbox', outcome: 'decline' });

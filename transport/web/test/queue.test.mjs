@@ -26,8 +26,8 @@ const place = (change = {}) => ({ ticket: 'tick_1', event_id: 'e', state: 'waiti
 const made = [];
 test.afterEach(() => made.splice(0).forEach((queue) => queue.close()));
 
-/** Returns a shopper's queue. `answers` has the server's answer for each method, and `say` sends a live message. */
-function shopper(answers = {}, { store = new Store(), ...o } = {}) {
+/** Returns a buyer's queue. `answers` has the server's answer for each method, and `say` sends a live message. */
+function newBuyer(answers = {}, { store = new Store(), ...o } = {}) {
   const calls = [];
   const usher = new Proxy({}, { get: (_, method) => async (...args) => { calls.push([method, ...args]); return answers[method](...args); } });
   const watches = new Map();
@@ -39,7 +39,7 @@ function shopper(answers = {}, { store = new Store(), ...o } = {}) {
 const fails = (p) => () => { throw new UsherError(p); };
 
 test('join, wait, be admitted, begin', async () => {
-  const { queue, calls, say, store } = shopper({ joinQueue: () => place(), verifyAdmission: () => ({ valid: true, expires_at: '2030-01-01T00:10:00Z' }) });
+  const { queue, calls, say, store } = newBuyer({ joinQueue: () => place(), verifyAdmission: () => ({ valid: true, expires_at: '2030-01-01T00:10:00Z' }) });
   await queue.join({ tier: 'gold', nights: ['e2', 'e'] });
   assert.deepEqual(calls[0].slice(0, 3), ['joinQueue', 'e', { holder_id: 'me', tier: 'gold', nights: ['e2', 'e'], return_url: undefined }]);
   assert.deepEqual([queue.state, queue.waits, queue.token, queue.progress], ['waiting', true, '', 0]);
@@ -59,21 +59,21 @@ test('join, wait, be admitted, begin', async () => {
 
 test('the place outlasts the tab, and its progress too', async () => {
   const store = new Store();
-  const first = shopper({ joinQueue: () => place({ position: 1000 }) }, { store });
+  const first = newBuyer({ joinQueue: () => place({ position: 1000 }) }, { store });
   await first.queue.join();
   first.queue.close();
   assert.equal(first.watches.size, 0);
-  const { queue, calls, watches } = shopper({ queue: () => place({ position: 250 }) }, { store });
+  const { queue, calls, watches } = newBuyer({ queue: () => place({ position: 250 }) }, { store });
   await queue.restore();
   assert.deepEqual([calls[0][1], queue.state, queue.progress, watches.size], ['tick_1', 'waiting', 0.75, 1]);
 });
 
 test('a ticket that is no longer known is forgotten', async () => {
   const store = new Store([['usher.queue.e', '{"ticket":"tick_0","first":9}']]);
-  const { queue } = shopper({ queue: fails({ code: 'unknown_ticket', status: 404 }) }, { store });
+  const { queue } = newBuyer({ queue: fails({ code: 'unknown_ticket', status: 404 }) }, { store });
   await queue.restore();
   assert.deepEqual([queue.state, store.size], ['none', 0]);
-  const broken = shopper({}, { store: new Store([['usher.queue.e', '{{']]) });
+  const broken = newBuyer({}, { store: new Store([['usher.queue.e', '{{']]) });
   await broken.queue.restore();
   assert.equal(broken.calls.length, 0);
 });
@@ -81,7 +81,7 @@ test('a ticket that is no longer known is forgotten', async () => {
 test('a place that cannot be asked for now is kept, and asked for again', async () => {
   const store = new Store([['usher.queue.e', '{"ticket":"tick_1","first":9}']]);
   let down = true;
-  const { queue } = shopper({ queue: () => (down ? fails({ code: 'no_quorum', status: 503, retryable: true })() : place()) }, { store, pollEvery: 5 });
+  const { queue } = newBuyer({ queue: () => (down ? fails({ code: 'no_quorum', status: 503, retryable: true })() : place()) }, { store, pollEvery: 5 });
   await queue.restore();
   assert.deepEqual([queue.state, queue.error.code, store.size], ['none', 'no_quorum', 1]);
   down = false;
@@ -89,7 +89,7 @@ test('a place that cannot be asked for now is kept, and asked for again', async 
 });
 
 test('what all in the lobby hear keeps what is the ticket’s own', async () => {
-  const { queue, say } = shopper({ joinQueue: () => place({ state: 'lobby', phase: 'before', position: undefined, in_lobby: 1, entrant: 'ab', tier: 'gold' }) });
+  const { queue, say } = newBuyer({ joinQueue: () => place({ state: 'lobby', phase: 'before', position: undefined, in_lobby: 1, entrant: 'ab', tier: 'gold' }) });
   await queue.join();
   const { ticket, position, ahead, ...shared } = place({ state: 'lobby', phase: 'before', in_lobby: 7 });
   say(shared);
@@ -99,7 +99,7 @@ test('what all in the lobby hear keeps what is the ticket’s own', async () => 
 });
 
 test('older news does not replace newer', async () => {
-  const { queue, say } = shopper({ joinQueue: () => place() });
+  const { queue, say } = newBuyer({ joinQueue: () => place() });
   const old = place({ position: 499 });
   await queue.join();
   say(old);
@@ -108,7 +108,7 @@ test('older news does not replace newer', async () => {
 
 test('leaving, and queueing again', async () => {
   let n = 0;
-  const { queue, say, watches, store } = shopper({ joinQueue: () => place({ ticket: `tick_${++n}` }), leaveQueue: () => null });
+  const { queue, say, watches, store } = newBuyer({ joinQueue: () => place({ ticket: `tick_${++n}` }), leaveQueue: () => null });
   await queue.join();
   await queue.leave();
   assert.deepEqual([queue.state, watches.size, store.size], ['none', 0, 0]);
@@ -120,7 +120,7 @@ test('leaving, and queueing again', async () => {
 });
 
 test('a refused beginning is asked about', async () => {
-  const { queue, say } = shopper({ joinQueue: () => place(), verifyAdmission: fails({ code: 'admission_expired', status: 403, outcome: 'not_applied' }), queue: () => place({ state: 'expired', reason: 'not_used' }) });
+  const { queue, say } = newBuyer({ joinQueue: () => place(), verifyAdmission: fails({ code: 'admission_expired', status: 403, outcome: 'not_applied' }), queue: () => place({ state: 'expired', reason: 'not_used' }) });
   await queue.join();
   say(place({ state: 'admitted', admission_token: 't' }));
   await queue.begin();
@@ -129,7 +129,7 @@ test('a refused beginning is asked about', async () => {
 
 test('without a live connection the place is asked for', async () => {
   let position = 9;
-  const { queue, live } = shopper({ joinQueue: () => place({ position }), queue: () => place({ position: --position }) }, { pollEvery: 5 });
+  const { queue, live } = newBuyer({ joinQueue: () => place({ position }), queue: () => place({ position: --position }) }, { pollEvery: 5 });
   await queue.join();
   await later(20);
   assert.equal(queue.place.position, 9);
@@ -139,7 +139,7 @@ test('without a live connection the place is asked for', async () => {
 
 test('another tab’s place is this one’s', async () => {
   const store = new Store();
-  const { queue } = shopper({ joinQueue: () => place(), queue: (t) => place({ ticket: t, position: 4 }) }, { store });
+  const { queue } = newBuyer({ joinQueue: () => place(), queue: (t) => place({ ticket: t, position: 4 }) }, { store });
   await queue.join();
   store.setItem('usher.queue.e', '{"ticket":"tick_9","first":8}');
   queue.onStorage({ key: 'usher.queue.e' });

@@ -4,15 +4,15 @@ import { expandChart } from '../static/client/chart.js';
 import { stageOf } from '../static/client/stage.js';
 import { refundOf } from '../static/checkout/refund.js';
 import { Settings, fateWords } from '../static/event/settings.js';
-import { EVENT, fails, hold, shopper } from './shopper.mjs';
+import { EVENT, fails, hold, newBuyer } from './purchase.mjs';
 
 const EUR = (amount) => ({ amount, currency: 'EUR' });
 const FIRST = { ...EVENT, epoch: 'a', settings_version: 1, status: 'open', event_date: '2030-01-01', starts_at: '2030-01-01T00:00:00Z' };
 
-/** Returns a shopper, and a function that changes the event at the server and lets the page ask for it. */
+/** Returns a buyer, and a function that changes the event at the server and lets the page ask for it. */
 function visit(answers = {}, first = FIRST, row = {}) {
   const event = { ...first };
-  const s = shopper(answers, { event, row });
+  const s = newBuyer(answers, { event, row });
   const change = (to) => new Settings({ usher: { event: async () => ({ ...first, settings_version: 2, ...to }) }, event, onChange: (before) => s.c.eventChanged(before) }).ask();
   return { ...s, event, change };
 }

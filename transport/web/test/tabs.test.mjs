@@ -3,7 +3,7 @@ import test from 'node:test';
 import { UsherError } from '../static/client/errors.js';
 import { KeptHolds, browserStorage } from '../static/client/kept.js';
 import { later, until } from './encode.mjs';
-import { EVENT, Store, fails, hold, shopper } from './shopper.mjs';
+import { EVENT, Store, fails, hold, newBuyer } from './purchase.mjs';
 
 const gone = fails({ code: 'unknown_hold', status: 404 });
 
@@ -18,7 +18,7 @@ const hears = ({ c }) => {
 function browser(answers = {}) {
   const server = { state: {}, reserve: (b) => (server.state = hold(b)), reservation: () => server.state, release: () => (server.state = { ...server.state, status: 'released' }), ...answers };
   const store = new Store();
-  return { server, store, tab: () => shopper(server, { store }) };
+  return { server, store, tab: () => newBuyer(server, { store }) };
 }
 
 test('a closed tab loses nothing: the next one has the hold', async () => {
@@ -137,7 +137,7 @@ test('a retry keeps its key, whatever the same tab sends meanwhile', async () =>
 test('a retry keeps its key when the storage is full', async () => {
   const store = new Store();
   store.setItem = () => { throw new Error('QuotaExceededError'); };
-  const t = shopper({ reserve: lost }, { store });
+  const t = newBuyer({ reserve: lost }, { store });
   t.c.choosing.toggle(1);
   await t.c.holdSeats();
   await t.c.holdSeats();
@@ -147,12 +147,12 @@ test('a retry keeps its key when the storage is full', async () => {
 
 test('a reload repeats the last choice, not one that the buyer gave up', async () => {
   const stores = { session: new Store(), store: new Store() };
-  const first = shopper({ reserve: lost }, stores);
+  const first = newBuyer({ reserve: lost }, stores);
   for (const i of [1, 2]) {
     first.c.choosing.toggle(i);
     await first.c.holdSeats();
   }
-  const second = shopper({ reserve: fails({ code: 'not_on_sale', outcome: 'not_applied' }) }, stores);
+  const second = newBuyer({ reserve: fails({ code: 'not_on_sale', outcome: 'not_applied' }) }, stores);
   await second.c.restore();
   assert.deepEqual(second.calls.map(([m, body]) => [m, body.seat_ids]), [['reserve', ['s1', 's2']]]);
 });
@@ -160,7 +160,7 @@ test('a reload repeats the last choice, not one that the buyer gave up', async (
 test('old requests go, of all events, but cancellations stay', () => {
   const at = Date.now() - 48 * 3_600_000;
   const store = new Store(['reserve', 'book', 'cancel'].map((kind) => [`usher.pending.e/${kind}`, JSON.stringify({ kind, at, key: kind })]));
-  shopper({}, { store });
+  newBuyer({}, { store });
   assert.deepEqual([...store.keys()], ['usher.pending.e/cancel']);
 });
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { HELD } from '../static/client/packed.js';
-import { EVENT, fails, hold, shopper } from './shopper.mjs';
+import { EVENT, fails, hold, newBuyer } from './purchase.mjs';
 
 const eur = (amount) => ({ amount, currency: 'EUR' });
 const typed = () => ({
@@ -12,13 +12,13 @@ const typed = () => ({
 const PIT = [{ area_id: 'pit', capacity: 9, category: 'Gold' }];
 
 test('a ticket costs the most exact price that fits, as in the engine', () => {
-  const { prices } = shopper({}, { event: typed() }).c;
+  const { prices } = newBuyer({}, { event: typed() }).c;
   const amounts = [[0], [0, 'child'], [0, 'member'], [0, 'constructor'], [10, 'child'], [11], [11, 'child']].map(([i, type]) => prices.seat(i, type).amount);
   assert.deepEqual(amounts, [100, 40, 100, 100, 500, 500, 250]);
 });
 
 test('types and the voucher are sent again after a reload', async () => {
-  const first = shopper({ reserve: fails({ code: 'network', outcome: 'unknown' }) }, { event: typed(), areas: PIT });
+  const first = newBuyer({ reserve: fails({ code: 'network', outcome: 'unknown' }) }, { event: typed(), areas: PIT });
   for (const i of [0, 1]) first.c.choosing.toggle(i);
   for (let n = 0; n < 3; n++) first.c.choosing.addPlaces(0, 1);
   first.c.choosing.setType(1, 'child');
@@ -28,14 +28,14 @@ test('types and the voucher are sent again after a reload', async () => {
   const wanted = { seats: [{ seat_id: 's0' }, { seat_id: 's1', ticket_type: 'child' }], areas: [{ area_id: 'pit', quantity: 3, ticket_types: { member: 1 } }] };
   assert.deepEqual(first.calls[0][1], { event_id: EVENT.event_id, holder_id: 'me', ...wanted, voucher: 'TEN' });
 
-  const second = shopper({ reserve: fails({ code: 'voucher_used_up', status: 409, outcome: 'not_applied' }) }, { event: typed(), areas: PIT, store: first.store, session: first.session });
+  const second = newBuyer({ reserve: fails({ code: 'voucher_used_up', status: 409, outcome: 'not_applied' }) }, { event: typed(), areas: PIT, store: first.store, session: first.session });
   await second.c.restore();
   assert.deepEqual(second.calls, first.calls);
   assert.deepEqual(second.c.choice.request(), wanted);
 });
 
 test('a seat that replaces a lost one has its type', () => {
-  const { c, seats } = shopper({}, { event: typed() });
+  const { c, seats } = newBuyer({}, { event: typed() });
   for (const i of [0, 1]) c.choosing.toggle(i);
   c.choosing.setType(1, 'child');
   c.choosing.seatsChanged(seats.apply([[1, HELD]], 2));
@@ -44,7 +44,7 @@ test('a seat that replaces a lost one has its type', () => {
 });
 
 test('a type goes with its place, its seat, or its removal from the event', () => {
-  const { c } = shopper({}, { event: typed(), areas: PIT });
+  const { c } = newBuyer({}, { event: typed(), areas: PIT });
   c.choosing.addPlaces(0, 1);
   c.choosing.setPlaceType(0, 0, 'child');
   c.choosing.addPlaces(0, -1);
@@ -61,7 +61,7 @@ test('a type goes with its place, its seat, or its removal from the event', () =
 });
 
 test('released seats can be chosen again with their types', async () => {
-  const { c } = shopper({ reserve: () => hold({ seat_ids: ['s0'] }), release: () => null }, { event: typed() });
+  const { c } = newBuyer({ reserve: () => hold({ seat_ids: ['s0'] }), release: () => null }, { event: typed() });
   c.choosing.toggle(0);
   c.choosing.setType(0, 'child');
   await c.holdSeats();

@@ -1,6 +1,6 @@
 import { leftOf, paidOf } from './refund.js';
 
-/** What the shopper has bought here: the stored tickets, and the last booking while it is shown. */
+/** What the buyer has bought here: the stored tickets, and the last booking while it is shown. */
 export class Bookings {
   /** @param {import('./memory.js').Memory} memory */
   constructor(memory) {

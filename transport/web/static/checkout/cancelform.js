@@ -19,7 +19,7 @@ export class CancelForm {
     this.places = new Map();
   }
 
-  /** Returns the form if it is open for this ticket, else the button that opens it; null if the shopper may not cancel. @param {import('./refund.js').Ticket} ticket @returns {HTMLElement|null} */
+  /** Returns the form if it is open for this ticket, else the button that opens it; null if the buyer may not cancel. @param {import('./refund.js').Ticket} ticket @returns {HTMLElement|null} */
   of(ticket) {
     if (!this.checkout.visitor.mayCancel) return null;
     return this.id === ticket.booking_id ? this.#form(ticket) : this.#button(`cancel-${ticket.booking_id}`, this.words.text('cancel.open'), 'link', () => this.#open(ticket));

@@ -24,7 +24,7 @@ const OVER = new Set(['hold_expired', 'unknown_hold', 'stale_fencing_token', 'pa
 const BY_SETTINGS = new Set(['event_cancelled', 'not_on_sale', 'claim_size', 'limit_exceeded']);
 
 /**
- * One shopper's purchase, from choosing seats to the booking. Draws nothing.
+ * One buyer's purchase, from choosing seats to the booking. Draws nothing.
  *
  *     choosing → holding → held ⇄ paying → booked      (⇄ the payment failed)
  *        ↑___________________|_______|        ↑          (released, expired, declined)
@@ -34,7 +34,7 @@ const BY_SETTINGS = new Set(['event_cancelled', 'not_on_sale', 'claim_size', 'li
  * lost, the next try sends the same key; after a reload, the page repeats the request by itself. So nothing is done twice, and no hold
  * is lost. All tabs show the same hold.
  *
- * `choice` has what the shopper wants (`choosing` changes it), `held` has the hold, `paying` pays for it, and `cancelling`
+ * `choice` has what the buyer wants (`choosing` changes it), `held` has the hold, `paying` pays for it, and `cancelling`
  * cancels what was booked. Invariant: nothing is chosen in the phases held, paying, late and booked.
  */
 export class Checkout {
@@ -102,7 +102,7 @@ export class Checkout {
     return Math.min(per_holder, max_per_claim, this.chart.rows.reduce((n, row) => Math.max(n, row.whole ? row.count : 0), Math.max(MOST, this.least)));
   }
 
-  /** Returns what a seat costs this shopper: as in their hold or booking, or with the ticket type that they chose. @param {number} i @returns {import('../event/money.js').Money|undefined} */
+  /** Returns what a seat costs this buyer: as in their hold or booking, or with the ticket type that they chose. @param {number} i @returns {import('../event/money.js').Money|undefined} */
   priceOf(i) {
     const own = this.ownPlaces().find((p) => p.seat_id === this.chart.ids[i]);
     return own?.price ?? this.prices.seat(i, this.choice.selection.has(i) ? this.choice.types.get(i) : undefined);
@@ -113,7 +113,7 @@ export class Checkout {
     return (this.phase === 'booked' ? this.booking?.tickets : this.held.hold?.price?.places) ?? [];
   }
 
-  /** Tells the shopper what has changed about the event. @param {import('../usher.js').EventInfo} before */
+  /** Tells the buyer what has changed about the event. @param {import('../usher.js').EventInfo} before */
   eventChanged(before) {
     this.choice.most = this.most;
     this.choice.keepTypes(this.prices.types);
@@ -149,12 +149,12 @@ export class Checkout {
     if (booking) this.phase = 'booked';
   }
 
-  /** Reports whether this shopper may hold seats now. */
+  /** Reports whether this buyer may hold seats now. */
   isOpen() {
     return this.admission === null || this.admission.isOpen();
   }
 
-  /** @param {number} i @returns {boolean} whether changes of this seat come from this shopper */
+  /** @param {number} i @returns {boolean} whether changes of this seat come from this buyer */
   isOwn(i) {
     return this.held.seats.includes(i) || (this.phase === 'holding' && this.choice.selection.has(i)) || this.tickets.some((t) => t.seats.includes(this.chart.ids[i]));
   }
@@ -378,7 +378,7 @@ export class Checkout {
     }
   }
 
-  /** The shopper's token has ended: says what becomes of what they have. */
+  /** The buyer's token has ended: says what becomes of what they have. */
   #leftAlone() {
     const { words } = this;
     const key = { held: 'sale.ended_held', paying: 'sale.ended_paying', late: 'sale.ended_paying' }[this.phase];

@@ -2,7 +2,7 @@ import { AVAILABLE } from '../client/packed.js';
 import { Standing } from './standing.js';
 
 /**
- * What a shopper has chosen and does not hold yet: seats and places, those that others took, and the server's offers instead.
+ * What a buyer has chosen and does not hold yet: seats and places, those that others took, and the server's offers instead.
  * Invariant: no seat is both selected and lost.
  */
 export class Choice {
@@ -15,7 +15,7 @@ export class Choice {
     this.selection = new Set();
     /** @type {Map<number, string>} ticket types by seat. They stay when a hold ends, for choosing the same seats again */
     this.types = new Map();
-    /** The code that the shopper has typed. */
+    /** The code that the buyer has typed. */
     this.voucher = '';
     this.standing = new Standing(chart, seats);
     /** @type {Map<number, number>} chosen seats that others took, with their state at that time */

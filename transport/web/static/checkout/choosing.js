@@ -1,6 +1,6 @@
 import { AVAILABLE } from '../client/packed.js';
 
-/** Changes a shopper's choice, by the shopper's clicks or because others took seats, and announces each change. */
+/** Changes a buyer's choice, by the buyer's clicks or because others took seats, and announces each change. */
 export class Choosing {
   /** @param {import('./checkout.js').Checkout} checkout */
   constructor(checkout) {

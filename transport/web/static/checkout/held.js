@@ -2,7 +2,7 @@ import { stageOf } from '../client/stage.js';
 import { countPlaces, placesOf } from './standing.js';
 
 /**
- * The shopper's hold, if any: stores it, follows it and describes it.
+ * The buyer's hold, if any: stores it, follows it and describes it.
  * Invariant: without a hold there are no seats, no places and no watch.
  */
 export class Held {

@@ -67,7 +67,7 @@ export class QueueView {
     this.#tick();
   }
 
-  /** Draws attention to the panel, when the shopper tries to do something that has to wait. */
+  /** Draws attention to the panel, when the buyer tries to do something that has to wait. */
   highlight() {
     this.host.scrollIntoView({ block: 'nearest' });
     this.host.classList.add('highlighted');

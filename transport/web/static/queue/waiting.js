@@ -14,7 +14,7 @@ export function nightsOf(event, others) {
 }
 
 /**
- * The waiting room of an event: the shopper's place in it, and its effect on the rest of the page. It draws nothing. Until it is the shopper's turn, seats can only be
+ * The waiting room of an event: the buyer's place in it, and its effect on the rest of the page. It draws nothing. Until it is the buyer's turn, seats can only be
  * looked at.
  */
 export class WaitingRoom {
@@ -28,11 +28,11 @@ export class WaitingRoom {
    * @param {Storage} o.store
    * @param {import('../event/clock.js').ServerClock} o.clock
    * @param {string} [o.returnUrl]
-   * @param {boolean} o.begins  whether the page may begin an admitted shopper's session; else the first hold does.
+   * @param {boolean} o.begins  whether the page may begin an admitted buyer's session; else the first hold does.
    * @param {AbortSignal} o.signal
    * @param {(name: string, detail: unknown, identity?: string) => void} o.report  tells the shop's page
    * @param {(eventId: string) => void} o.openEvent  shows another night of the series instead
-   * @param {() => void} o.onRefused  the shopper has tried something that has to wait for their turn
+   * @param {() => void} o.onRefused  the buyer has tried something that has to wait for their turn
    * @param {() => void} o.onChange
    */
   constructor(o) {
@@ -92,7 +92,7 @@ export class WaitingRoom {
     return this.#enter();
   }
 
-  /** Takes an admitted shopper to the shop, but only while the tab is visible: otherwise the session would run with nobody there. */
+  /** Takes an admitted buyer to the shop, but only while the tab is visible: otherwise the session would run with nobody there. */
   #enter() {
     const { queue, event } = this;
     const { place } = queue;
@@ -108,7 +108,7 @@ export class WaitingRoom {
     queue.begin();
   }
 
-  /** Sends the shopper back to the shop. The server makes the URL with the token, because it knows which URLs are allowed. */
+  /** Sends the buyer back to the shop. The server makes the URL with the token, because it knows which URLs are allowed. */
   #handOver() {
     const { place } = this.queue;
     if (place.redirect_url) {

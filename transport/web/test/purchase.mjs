@@ -39,8 +39,8 @@ afterEach(() => {
   }
 });
 
-/** Returns a shopper. `answers` has a function for each method of the server; `calls` has the calls with their idempotency keys. */
-export function shopper(answers = {}, { session = new Store(), store = new Store(), areas = [], event = EVENT, row = {} } = {}) {
+/** Returns a buyer. `answers` has a function for each method of the server; `calls` has the calls with their idempotency keys. */
+export function newBuyer(answers = {}, { session = new Store(), store = new Store(), areas = [], event = EVENT, row = {} } = {}) {
   const chart = readChart({ areas, categories: [{ name: 'Gold' }], sections: [{ name: 'S', rows: [{ name: '1', ...row, seats: Array.from({ length: 12 }, (_, k) => ({ seat_id: `s${k}`, number: String(k), category: 'Gold', x: k * 10, y: 0 })) }] }] });
   const seats = new Seats(chart);
   seats.replace(new PackedMap(chart.n), 1);
