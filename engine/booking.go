@@ -115,6 +115,8 @@ type HoldPayment struct {
 	Late      bool              `json:"late,omitempty"`
 	BookingID string            `json:"booking_id,omitempty"`
 	Next      json.RawMessage   `json:"next,omitempty"` // while pending: what the provider wants the buyer's page to do; only POST /v1/bookings returns it
+	// DeclineCode is Reason for programs, if the buyer can act on it: see payment.DeclineCode.
+	DeclineCode string `json:"decline_code,omitempty"`
 }
 
 // Money is an Amount in minor units, such as cents, of a Currency by its ISO 4217 code.

@@ -353,7 +353,7 @@ func (e *PartOfWholeError) Error() string {
 // Is makes errors.Is(err, ErrPartOfWhole) true.
 func (e *PartOfWholeError) Is(target error) bool { return target == ErrPartOfWhole }
 
-// PaymentDeclinedError has the provider's reason.
+// PaymentDeclinedError has the provider's reason. payment.DeclineCode tells the common ones apart.
 type PaymentDeclinedError struct {
 	Reason string
 	// StillHeld means that the hold stays held until it expires, so that the holder can try again; see

@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
@@ -347,6 +348,9 @@ func (h *Hold) addPayment(ref *eventRef, c *shard.CheckoutInfo) {
 		h.Status = HoldPaying
 	}
 	p := &HoldPayment{Status: holdPaymentStatus(c), Method: c.Method, Reason: saga.Reason(c), Late: c.Late, Amount: moneyOf(c.Amount, c.Currency)}
+	if p.Status == HoldPaymentDeclined {
+		p.DeclineCode = payment.DeclineCode(p.Reason)
+	}
 	if c.Booking != 0 {
 		p.BookingID = ref.bookingID(c.Booking)
 	}

@@ -55,7 +55,7 @@ type Payment struct {
 	Status   Status
 	Amount   Money
 	Refunded int64           // the part of Amount that has gone back
-	Reason   string          // why it was declined, or refused with ErrRejected, in words for buyers; may be empty
+	Reason   string          // why it was declined, or refused with ErrRejected, in words for buyers; may be empty. See DeclineCode
 	Next     json.RawMessage // for Pending: a JSON object with what the buyer's page needs to continue
 	// Charge is the Key of the payment's Charge, if the provider knows it. With it, a Lookup by id
 	// alone finds the hold that was paid.

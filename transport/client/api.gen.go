@@ -1559,6 +1559,9 @@ type HoldPayment struct {
 	// BookingID Once it has succeeded.
 	BookingID string `json:"booking_id,omitzero"`
 
+	// DeclineCode Why it was `declined`, if the buyer can act on that.
+	DeclineCode string `json:"decline_code,omitzero"`
+
 	// Late It succeeded after the hold had ended.
 	Late   bool   `json:"late,omitzero"`
 	Method string `json:"method"`
@@ -2131,6 +2134,9 @@ type Problem struct {
 
 	// Conflicts The seats that are in the way.
 	Conflicts []ProblemConflicts `json:"conflicts,omitzero"`
+
+	// DeclineCode With `payment_declined`: why, if the buyer can act on that.
+	DeclineCode string `json:"decline_code,omitzero"`
 
 	// Detail What happened, for people.
 	Detail string `json:"detail"`

@@ -4,7 +4,7 @@
   const ORIGIN = 'https://js.stripe.com';
 
   /** Stripe's test cards, and the tokens that package fakestripe knows them by. */
-  const CARDS = { 4242424242424242: 'ctoken_card_visa', 4000000000000002: 'ctoken_card_chargeDeclined', 4000002760003184: 'ctoken_card_authenticationRequired' };
+  const CARDS = { 4242424242424242: 'ctoken_card_visa', 4000000000009995: 'ctoken_card_chargeDeclinedInsufficientFunds', 4000002760003184: 'ctoken_card_authenticationRequired' };
 
   function need(holds, rule) {
     if (holds) return;

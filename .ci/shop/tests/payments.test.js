@@ -5,7 +5,7 @@ import { Buyer, startBrowser } from './support/browser.js';
 import { DERBY, Program, startShop } from './support/programs.js';
 
 const STRIPE = 'https://js.stripe.com';
-const CARDS = { works: '4242 4242 4242 4242', declined: '4000 0000 0000 0002', asksTheBank: '4000 0027 6000 3184' };
+const CARDS = { works: '4242 4242 4242 4242', declined: '4000 0000 0000 9995', asksTheBank: '4000 0027 6000 3184' };
 
 const stripe = new Program('./stripe-api', []);
 const [, api] = await stripe.prints(/serving (\S+)/);
@@ -61,7 +61,7 @@ test('a card that works, after a number that is too short', async (t) => {
 test('a card that is declined leaves the seat for another card', async (t) => {
   const bob = await atTheTill(t, 'Bob', 'west-1-2-2', 'Card');
   await payByCard(bob, CARDS.declined);
-  await reads(bob, /declined/);
+  await reads(bob, /Your card does not cover this amount. The payment was declined/);
   await bob.reaches('held');
   await bob.inspect('payment-declined');
   assert.deepEqual(await shop.bookingsOf('bob'), []);

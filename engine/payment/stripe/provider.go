@@ -149,17 +149,6 @@ func asPayment(pi *stripego.PaymentIntent) (payment.Payment, error) {
 	return out, nil
 }
 
-// maxReason bounds the reason of a decline, in bytes, because it is stored in the Raft log.
-const maxReason = 200
-
-func reason(e *stripego.Error) string {
-	text := withoutSecrets(e.Msg)
-	if text == "" {
-		text = "the card was declined"
-	}
-	return strings.ToValidUTF8(text[:min(len(text), maxReason)], "")
-}
-
 // buyerAction returns what the buyer's page needs for the bank's authentication.
 func buyerAction(pi *stripego.PaymentIntent) json.RawMessage {
 	n := struct {

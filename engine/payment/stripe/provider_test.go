@@ -163,7 +163,7 @@ func TestTheBankAsksTheBuyer(t *testing.T) {
 		if err := fake.Authenticate(now.ID, c.ok); err != nil {
 			t.Fatal(err)
 		}
-		if now, err = p.Authorize(t.Context(), ask); err != nil || now.Status != c.want || c.ok != (now.Reason == "") {
+		if now, err = p.Authorize(t.Context(), ask); err != nil || now.Status != c.want || c.ok != (now.Reason == "") || c.ok == (now.Reason == payment.ReasonAuthenticationFailed) {
 			t.Errorf("after that: %+v, %v", now, err)
 		}
 	}

@@ -82,7 +82,7 @@ tags:
     |---|---|---|
     | `paying` | `pending` | the provider has not answered, or waits for the buyer. `expires_at` is put off by [`--payment-grace`](/docs/PAYMENTS#choose-who-takes-the-money) (30 s) at most |
     | `booked` | `succeeded` | `booking_id` is the booking |
-    | `released` | `declined` | `reason` says why, for people. The seats are on sale again |
+    | `released` | `declined` | `reason` says why, for people, and `decline_code` for programs. The seats are on sale again |
     | `held` | `failed` | `reason` says why, for people. Nothing was taken. Pay again, with the same `Idempotency-Key` or another |
     | `expired`, `released` | `late` | the hold ended first. Usher finds out what became of the money, or whether the seats of several events can be had again |
     | `expired`, `released` | `succeeded`, with `"late":true` | the money came, all seats were still free, and they are booked: `booking_id` |
@@ -633,6 +633,7 @@ components:
         method: {type: string}
         amount: {$ref: '#/components/schemas/Money', description: What the seats cost. Absent if none has a price.}
         reason: {type: string, description: 'Why it did not succeed, for people.'}
+        decline_code: {type: string, description: 'Why it was `declined`, if [the buyer can act on that](/docs/PAYMENTS#why-a-card-was-declined).'}
         late: {type: boolean, description: It succeeded after the hold had ended.}
         booking_id: {type: string, description: Once it has succeeded.}
         next: {$ref: '#/components/schemas/NextStep', description: "What the buyer's page has to do for the provider. Only in the 202."}

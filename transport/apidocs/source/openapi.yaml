@@ -238,6 +238,7 @@ components:
         max_per_claim: {type: integer, format: int64, description: 'With `claim_size`: the most.'}
         entry_id: {type: string, description: "With `already_waiting`: the holder's entry of the waiting list."}
         still_held: {type: boolean, description: 'With `payment_declined`: whether the buyer still has the seats, and can try again.'}
+        decline_code: {type: string, description: 'With `payment_declined`: why, if [the buyer can act on that](/docs/PAYMENTS#why-a-card-was-declined).'}
         ticket_type: {type: string, description: 'With `tickets_missing`: the type that is only sold together with others.'}
         needs: {type: array, items: {type: string}, description: 'With `tickets_missing`: the types of which one is needed. Absent if any will do that needs no other itself.'}
         reason: {type: string, description: 'With `event_cancelled`: why, for people.'}

@@ -55,6 +55,9 @@ func withExtra(p *Problem) *Problem {
 		p.Extra = map[string]any{"sale_over": true, "event_id": cancelled.EventID, "reason": cancelled.Reason}
 	case errors.As(err, &declined):
 		p.Extra = map[string]any{"still_held": declined.StillHeld}
+		if code := payment.DeclineCode(declined.Reason); code != "" {
+			p.Extra["decline_code"] = code
+		}
 	case errors.As(err, &missing):
 		p.Extra = map[string]any{"event_id": missing.EventID, "ticket_type": missing.TicketType}
 		if len(missing.Rule.Needs) > 0 {

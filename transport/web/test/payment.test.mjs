@@ -264,3 +264,18 @@ test('a decline is told once, also when the live connection reports it after the
   watches[0]({ hold_id: 'hold_1', status: 'held', payment: { status: 'declined' } });
   assert.equal(c.notice.text, 'Newer news.');
 });
+
+for (const [code, words] of Object.entries({
+  insufficient_funds: /^Your card does not cover/, expired_card: /^Your card has expired/, incorrect_number: /^The card’s number/,
+  incorrect_expiry: /^The card’s expiry date/, incorrect_cvc: /^The card’s security code/, authentication_failed: /^Your bank could not/,
+  of_a_newer_server: /^The payment was declined/, [undefined]: /^The payment was declined/,
+})) {
+  test(`a decline with the code ${code} is told alike by the answer and by the hold`, () => {
+    for (const [stage, still_held] of [['declined', false], ['refused', true]]) {
+      const text = new Words().explain(new UsherError({ code: 'payment_declined', decline_code: code, still_held, detail: 'Stolen card.' }), true);
+      assert.match(text, words);
+      assert.match(text, /not been charged\.$/);
+      assert.equal(stageWords(new Words(), stage, { status: 'declined', decline_code: code, reason: 'Stolen card.' }).text, text);
+    }
+  });
+}

@@ -188,6 +188,8 @@ export interface components {
 			entry_id?: string;
 			/** With `payment_declined`: whether the buyer still has the seats, and can try again. */
 			still_held?: boolean;
+			/** With `payment_declined`: why, if the buyer can act on that. */
+			decline_code?: string;
 			/** With `tickets_missing`: the type that is only sold together with others. */
 			ticket_type?: string;
 			/** With `tickets_missing`: the types of which one is needed. Absent if any will do that needs no other itself. */
@@ -1211,6 +1213,8 @@ export interface components {
 			amount?: components["schemas"]["Money"];
 			/** Why it did not succeed, for people. */
 			reason?: string;
+			/** Why it was `declined`, if the buyer can act on that. */
+			decline_code?: string;
 			/** It succeeded after the hold had ended. */
 			late?: boolean;
 			/** Once it has succeeded. */

@@ -14,6 +14,6 @@ const ERRORS = { declined: 'payment_declined', refused: 'payment_declined', fail
 export function stageWords(words, stage, payment) {
   if (stage === 'held') return null;
   if (stage === 'booked') return payment?.late ? { kind: 'info', text: words.text('payment.booked_late') } : null;
-  const text = ERRORS[stage] ? words.explain(new UsherError({ code: ERRORS[stage], still_held: stage === 'refused' })) : words.text(`payment.stage.${stage}`);
+  const text = ERRORS[stage] ? words.explain(new UsherError({ code: ERRORS[stage], still_held: stage === 'refused', decline_code: payment?.decline_code })) : words.text(`payment.stage.${stage}`);
   return { kind: stage === 'paying' || stage === 'late' || stage === 'returning' ? 'info' : 'warn', text };
 }

@@ -240,6 +240,13 @@ export default {
   'payment.unsure': 'لا نعرف ما إذا تمّ الدفع. إن تمّ فسيظهر حجزك هنا بعد قليل، وإلا فيُرجى المحاولة مرة أخرى.',
   'payment.booked_late': 'وصل الدفع متأخرًا، لكن مقاعدك كانت لا تزال متاحة وتم تأكيد حجزها.',
 
+  'decline.insufficient_funds': 'رصيد بطاقتك غير كافٍ.',
+  'decline.expired_card': 'انتهت صلاحية بطاقتك.',
+  'decline.incorrect_number': 'رقم البطاقة غير صحيح.',
+  'decline.incorrect_expiry': 'تاريخ انتهاء صلاحية البطاقة غير صحيح.',
+  'decline.incorrect_cvc': 'رمز أمان البطاقة غير صحيح.',
+  'decline.authentication_failed': 'تعذّر على مصرفك التحقق من هويتك.',
+
   'sandbox.label': 'الدفع بواسطة',
   'sandbox.card.succeed': 'بطاقة تجريبية مقبولة',
   'sandbox.card.decline': 'بطاقة تجريبية مرفوضة',

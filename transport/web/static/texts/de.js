@@ -240,6 +240,13 @@ export default {
   'payment.unsure': 'Wir wissen nicht, ob die Zahlung erfolgt ist. Falls ja, erscheint Ihre Buchung gleich hier. Sonst versuchen Sie es bitte noch einmal.',
   'payment.booked_late': 'Ihre Zahlung kam verspätet an, aber Ihre Plätze waren noch frei: Sie sind gebucht.',
 
+  'decline.insufficient_funds': 'Ihre Karte ist für diesen Betrag nicht gedeckt.',
+  'decline.expired_card': 'Ihre Karte ist abgelaufen.',
+  'decline.incorrect_number': 'Die Kartennummer stimmt nicht.',
+  'decline.incorrect_expiry': 'Das Ablaufdatum der Karte stimmt nicht.',
+  'decline.incorrect_cvc': 'Die Prüfnummer der Karte stimmt nicht.',
+  'decline.authentication_failed': 'Ihre Bank konnte nicht bestätigen, dass Sie es sind.',
+
   'sandbox.label': 'Bezahlen mit',
   'sandbox.card.succeed': 'Testkarte, die funktioniert',
   'sandbox.card.decline': 'Testkarte, die abgelehnt wird',

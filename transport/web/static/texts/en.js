@@ -255,6 +255,14 @@ export default {
   'payment.unsure': 'We do not know whether the payment went through. If it did, your booking shows here in a moment. Otherwise please try again.',
   'payment.booked_late': 'Your payment came late, but your seats were still free: they are booked.',
 
+  // why a card was declined, by the API's decline_code
+  'decline.insufficient_funds': 'Your card does not cover this amount.',
+  'decline.expired_card': 'Your card has expired.',
+  'decline.incorrect_number': 'The card’s number is not right.',
+  'decline.incorrect_expiry': 'The card’s expiry date is not right.',
+  'decline.incorrect_cvc': 'The card’s security code is not right.',
+  'decline.authentication_failed': 'Your bank could not confirm that it is you.',
+
   'sandbox.label': 'Pay with',
   'sandbox.card.succeed': 'Test card that works',
   'sandbox.card.decline': 'Test card that is declined',

@@ -31,13 +31,19 @@ function textOfCode(words, error) {
   if (code === 'claim_size' && quantity < least) return words.text('error.claim_size.least', { count: least });
   if (code === 'claim_size' && most) return words.text('error.claim_size.most', { count: most });
   if (code === 'not_on_sale' && error.sale_over) return words.text('error.not_on_sale.over');
-  if (code === 'payment_declined' && error.still_held) return words.text('error.payment_declined.still_held');
+  if (code === 'payment_declined') return declineText(words, error);
   if (code === 'bad_request' && error.field === 'return_url') return words.text('error.bad_request.return_url');
   if (code === 'bad_answer' && error.outcome === 'applied') return words.text('error.bad_answer.applied');
   if (code === 'idempotency_full') return words.text('error.overloaded');
   if (code === 'halted') return words.text('error.internal');
   if (FAULTS.has(code)) return words.text('failure.page');
   return words.has(`error.${code}`) ? words.text(`error.${code}`) : null;
+}
+
+/** Returns why a card was declined, if the buyer can act on that, and what has become of the seats. @param {Words} words @param {Partial<UsherError>} error */
+function declineText(words, { decline_code, still_held }) {
+  const why = `decline.${decline_code}`;
+  return words.sentences(words.has(why) && words.text(why), words.text(still_held ? 'error.payment_declined.still_held' : 'error.payment_declined'));
 }
 
 /**

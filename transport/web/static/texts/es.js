@@ -240,6 +240,13 @@ export default {
   'payment.unsure': 'No sabemos si se ha realizado el pago. Si es así, su compra aparecerá aquí en un momento. Si no, inténtelo de nuevo.',
   'payment.booked_late': 'Su pago llegó tarde, pero sus asientos seguían libres: ya son suyos.',
 
+  'decline.insufficient_funds': 'Su tarjeta no tiene fondos suficientes.',
+  'decline.expired_card': 'Su tarjeta ha caducado.',
+  'decline.incorrect_number': 'El número de la tarjeta no es correcto.',
+  'decline.incorrect_expiry': 'La fecha de caducidad de la tarjeta no es correcta.',
+  'decline.incorrect_cvc': 'El código de seguridad de la tarjeta no es correcto.',
+  'decline.authentication_failed': 'Su banco no ha podido confirmar su identidad.',
+
   'sandbox.label': 'Pagar con',
   'sandbox.card.succeed': 'Tarjeta de prueba aceptada',
   'sandbox.card.decline': 'Tarjeta de prueba rechazada',

@@ -240,6 +240,13 @@ export default {
   'payment.unsure': 'Nous ne savons pas si le paiement a abouti. Si c’est le cas, votre achat s’affichera ici dans un instant. Sinon, veuillez réessayer.',
   'payment.booked_late': 'Votre paiement est arrivé en retard, mais vos places étaient encore libres\u00a0: elles sont à vous.',
 
+  'decline.insufficient_funds': 'Le solde de votre carte est insuffisant.',
+  'decline.expired_card': 'Votre carte a expiré.',
+  'decline.incorrect_number': 'Le numéro de la carte est incorrect.',
+  'decline.incorrect_expiry': 'La date d’expiration de la carte est incorrecte.',
+  'decline.incorrect_cvc': 'Le code de sécurité de la carte est incorrect.',
+  'decline.authentication_failed': 'Votre banque n’a pas pu confirmer votre identité.',
+
   'sandbox.label': 'Payer avec',
   'sandbox.card.succeed': 'Carte de test acceptée',
   'sandbox.card.decline': 'Carte de test refusée',
