@@ -279,3 +279,26 @@ for (const [code, words] of Object.entries({
     }
   });
 }
+
+/** Returns a buyer who holds seat 0. The server says that it is booked. */
+async function bookedElsewhere(answers) {
+  const s = newBuyer({ reserve: hold, reservation: () => hold({ seat_ids: ['s0'] }, told('booked', { status: 'succeeded', booking_id: 'book_3' })), booking: (id) => ({ booking_id: id, seat_ids: ['s0'] }), ...answers });
+  s.c.choosing.toggle(0);
+  await s.c.holdSeats();
+  return s;
+}
+
+test('news of the hold that came during a request is not lost', async () => {
+  const { c, watches } = await bookedElsewhere({ extend: (held) => (watches[0](told('booked')), held) });
+  await c.extend();
+  await until(() => c.phase === 'booked');
+});
+
+for (const error of [{ code: 'already_booked', status: 409, outcome: 'not_applied' }, { code: 'timeout', outcome: 'unknown' }]) {
+  test(`after ${error.code} the booking is found without a live connection`, async (t) => {
+    t.mock.method(console, 'warn', () => {});
+    const { c } = await bookedElsewhere({ book: fails(error) });
+    await c.book({ method: 'sandbox' });
+    await until(() => c.phase === 'booked');
+  });
+}

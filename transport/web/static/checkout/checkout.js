@@ -38,6 +38,9 @@ const BY_SETTINGS = new Set(['event_cancelled', 'not_on_sale', 'claim_size', 'li
  * cancels what was booked. Invariant: nothing is chosen in the phases held, paying, late and booked.
  */
 export class Checkout {
+  /** Whether the hold may have changed during the present request, so that the server must be asked afterwards. */
+  #holdInDoubt = false;
+
   /**
    * @param {object} o
    * @param {import('../usher.js').Usher} o.usher
@@ -234,9 +237,11 @@ export class Checkout {
     if (hold.status === 'held') this.report('hold', hold, `${hold.hold_id} ${Date.parse(hold.expires_at)}`);
   }
 
-  /** Handles news of the hold, from the live connection or from ask(). Ignored during a request: only its answer counts then. */
+  /** Handles news of the hold, from the live connection or from ask(). During a request it is not known to be newer than the answer, and is put off. */
   #applyHold(hold) {
-    if (hold.hold_id !== this.held.hold?.hold_id || this.busy) return;
+    if (hold.hold_id !== this.held.hold?.hold_id) return;
+    this.#holdInDoubt = this.busy;
+    if (this.busy) return;
     this.held.renew(hold);
     this.#reportHold();
     this.paying.handleHold(hold);
@@ -374,6 +379,8 @@ export class Checkout {
       return false;
     } finally {
       this.busy = false;
+      if (this.#holdInDoubt) this.ask();
+      this.#holdInDoubt = false;
       this.onChange();
     }
   }
@@ -393,6 +400,7 @@ export class Checkout {
     if (this.visitor.state === 'ended') return this.#leftAlone();
     const text = this.words.explain(error, paying);
     const over = OVER.has(error.code) && !error.still_held;
+    if (error.code === 'already_booked' || error.outcome === 'unknown') this.#holdInDoubt = true;
     if (BY_SETTINGS.has(error.code)) this.onDoubt();
     if (error.code.startsWith('admission_')) this.admission?.refused();
     if (over && this.held.hold) return this.ended(text, error.code === 'payment_declined');
