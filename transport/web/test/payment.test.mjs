@@ -302,3 +302,15 @@ for (const error of [{ code: 'already_booked', status: 409, outcome: 'not_applie
     await until(() => c.phase === 'booked');
   });
 }
+
+test('a shop’s pay may return what its fetch returned', async () => {
+  const { c, calls } = await bookedElsewhere({});
+  await c.paying.collect({ collect: () => new Response() });
+  assert.deepEqual([c.phase, calls.filter(([method]) => method === 'book')], ['booked', []]);
+});
+
+test('a wrong argument of book leaves the hold as it was', async () => {
+  const { c } = await bookedElsewhere({ book: () => Promise.reject(new TypeError('wants a payment')) });
+  await assert.rejects(c.book(undefined), TypeError);
+  assert.deepEqual([c.phase, c.memory.unanswered], ['held', []]);
+});

@@ -373,8 +373,8 @@ export class Checkout {
       if (pending) this.memory.deleteRequest(pending);
       return true;
     } catch (error) {
-      if (!(error instanceof UsherError)) throw error;
       if (pending && error.outcome !== 'unknown') this.memory.deleteRequest(pending);
+      if (!(error instanceof UsherError)) throw error;
       this.#failed(error, paying);
       return false;
     } finally {

@@ -31,7 +31,7 @@ export class Paying {
       }
     });
     if (mistake) c.say(mistake, 'warn', true);
-    if (!payment) return c.ask(); // the shop has booked the hold, perhaps in spite of a mistake; or it has ended meanwhile
+    if (!payment?.method) return c.ask(); // the shop has booked the hold, perhaps in spite of a mistake; or it has ended meanwhile
     await c.book(payment);
     const next = c.held.stage === 'paying' && c.held.hold.payment?.next;
     if (!next || !form.next) return undefined;
@@ -44,18 +44,25 @@ export class Paying {
     const { checkout: c } = this;
     this.stop();
     c.phase = 'paying';
-    const answered = await c.act(pending, async () => {
-      const booking = await c.usher.book(pending.body, { idempotencyKey: pending.key });
-      if (booking.status === 'paying') {
-        c.held.renew(booking);
-        this.wait();
-      } else {
-        this.#booked(booking);
-        c.report('book', booking, booking.booking_id);
-      }
-    }, true);
-    if (!answered && c.held.hold && c.phase === 'paying' && !this.timer) c.phase = 'held';
-    c.onChange();
+    try {
+      await c.act(pending, () => this.#send(pending), true);
+    } finally {
+      if (c.phase === 'paying' && c.held.hold && !this.timer) c.phase = 'held'; // no payment is followed
+      c.onChange();
+    }
+  }
+
+  /** @param {import('./memory.js').Pending} pending */
+  async #send(pending) {
+    const { checkout: c } = this;
+    const booking = await c.usher.book(pending.body, { idempotencyKey: pending.key });
+    if (booking.status === 'paying') {
+      c.held.renew(booking);
+      this.wait();
+    } else {
+      this.#booked(booking);
+      c.report('book', booking, booking.booking_id);
+    }
   }
 
   /** Handles news of the hold. @param {{status: string, payment?: import('../usher.js').HoldPayment}} hold */
