@@ -69,11 +69,12 @@ test('a card that is declined leaves the seat for another card', async (t) => {
   await paidByCard(bob, 'bob');
 });
 
-test('a card whose bank asks the buyer, who approves', async (t) => {
+test('a card whose bank asks the buyer, who reloads the page and approves', async (t) => {
   const eve = await atTheTill(t, 'Eve', 'west-1-2-3', 'Card');
   await payByCard(eve, CARDS.asksTheBank);
   await eve.finds('iframe[title="Your bank"]');
   assert.deepEqual(await shop.bookingsOf('eve'), []);
+  await eve.page.reload();
   await atTheBank(eve, 'Approve');
   await paidByCard(eve, 'eve');
 });

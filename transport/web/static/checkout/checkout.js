@@ -285,6 +285,7 @@ export class Checkout {
   /** Forgets the hold and stops polling its payment. */
   dropHold() {
     this.paying.stop();
+    this.paying.question.forget(this.held.hold?.hold_id);
     this.held.drop();
   }
 
@@ -370,7 +371,7 @@ export class Checkout {
     this.onChange();
     try {
       await fn();
-      if (pending) this.memory.deleteRequest(pending);
+      if (pending && !pending.goesOn) this.memory.deleteRequest(pending);
       return true;
     } catch (error) {
       if (pending && error.outcome !== 'unknown') this.memory.deleteRequest(pending);

@@ -16,6 +16,7 @@ export class CheckoutPanel {
     this.#showTrouble();
     signal.addEventListener('abort', () => {
       this.form?.show?.(null);
+      if (this.form && visit.checkout.paying.question.form === this.form) visit.checkout.paying.question.form = undefined;
       delete element.dataset.phase;
     });
     visit.openSale().then((open) => open && !signal.aborted && this.#open(signal));
@@ -44,6 +45,7 @@ export class CheckoutPanel {
     this.formName = name;
     this.form?.show?.(null);
     this.form = payForm(this.element, this.visit.words);
+    this.visit.checkout.paying.question.form = this.form;
     this.payment.replaceChildren(this.form.element);
     this.#render();
   }

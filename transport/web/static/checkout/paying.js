@@ -2,6 +2,7 @@ import { UsherError } from '../client/errors.js';
 import { stageOf } from '../client/stage.js';
 import { later } from '../elements/dom.js';
 import { stageWords } from './payment.js';
+import { Question, mayAskBuyer } from './question.js';
 import { countPlaces, placesOf } from './standing.js';
 
 /** How often an unfinished payment is requested, besides the live messages, milliseconds. */
@@ -12,6 +13,7 @@ export class Paying {
   /** @param {import('./checkout.js').Checkout} checkout */
   constructor(checkout) {
     this.checkout = checkout;
+    this.question = new Question(checkout);
     this.timer = null;
     /** @type {"late"|"returning"|null} the stage that was announced last */
     this.lateStage = null;
@@ -32,17 +34,14 @@ export class Paying {
     });
     if (mistake) c.say(mistake, 'warn', true);
     if (!payment?.method) return c.ask(); // the shop has booked the hold, perhaps in spite of a mistake; or it has ended meanwhile
-    await c.book(payment);
-    const next = c.held.stage === 'paying' && c.held.hold.payment?.next;
-    if (!next || !form.next) return undefined;
-    await form.next(next).catch(reportError);
-    return c.ask();
+    return c.book(payment);
   }
 
   /** @param {import('./memory.js').Pending} pending */
   async pay(pending) {
     const { checkout: c } = this;
     this.stop();
+    this.question.next = undefined;
     c.phase = 'paying';
     try {
       await c.act(pending, () => this.#send(pending), true);
@@ -50,6 +49,7 @@ export class Paying {
       if (c.phase === 'paying' && c.held.hold && !this.timer) c.phase = 'held'; // no payment is followed
       c.onChange();
     }
+    this.question.put();
   }
 
   /** @param {import('./memory.js').Pending} pending */
@@ -58,6 +58,8 @@ export class Paying {
     const booking = await c.usher.book(pending.body, { idempotencyKey: pending.key });
     if (booking.status === 'paying') {
       c.held.renew(booking);
+      this.question.next = booking.payment?.next;
+      pending.goesOn = mayAskBuyer(pending);
       this.wait();
     } else {
       this.#booked(booking);
@@ -90,6 +92,7 @@ export class Paying {
   /** The provider has not finished the payment. The seats stay held meanwhile. */
   wait() {
     this.#follow('paying', stageWords(this.checkout.words, 'paying'));
+    this.question.put();
   }
 
   /** The hold is over, and its payment is not finished. @param {"late"|"returning"} stage */

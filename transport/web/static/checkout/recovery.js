@@ -1,6 +1,7 @@
 import { UsherError } from '../client/errors.js';
 import { OPEN, stageOf } from '../client/stage.js';
 import { later } from '../elements/dom.js';
+import { mayAskBuyer } from './question.js';
 
 /** A hold that ended longer ago than this is not mentioned any more, milliseconds. */
 const OLD_NEWS = 10 * 60_000;
@@ -39,6 +40,7 @@ export class Recovery {
       await c.paying.pay(pending);
       return true;
     }
+    if (stage === 'paying' && mayAskBuyer(pending)) return false; // Question needs it
     c.memory.deleteRequest(pending); // the server had it: another attempt is a new payment
     return false;
   }

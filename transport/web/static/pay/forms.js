@@ -13,7 +13,8 @@ import { StripeForm } from './stripe.js';
  * @property {(hold: Hold) => Payment|void|Promise<Payment|void>} collect  is called when Book is pressed. It returns nothing if the shop has booked
  *   the hold. The buyer reads the message of an Error that it throws
  * @property {(hold: Hold|null) => void} [show]  is called at each change, with the hold that can be paid
- * @property {(next: NonNullable<import('../usher.js').HoldPayment['next']>) => Promise<unknown>} [next]  lets the buyer do what the provider asks for
+ * @property {(next: NonNullable<import('../usher.js').HoldPayment['next']>) => Promise<boolean>} [next]  lets the buyer do what the provider asks for. It
+ *   resolves with false if that could not be shown, and is to be tried again
  */
 
 /** How long the sandbox's slow card takes, milliseconds. */

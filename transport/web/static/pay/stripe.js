@@ -57,6 +57,11 @@ export class StripeForm {
     if (due) this.form.mounted = this.#mount(this.form, due.amount);
   }
 
+  async #load() {
+    const Stripe = await loadStripe();
+    this.stripe ??= Stripe(this.key, { locale: this.words.lang.split('-')[0] });
+  }
+
   async #mount(form, { amount, currency }) {
     const fail = (error) => {
       console.error('usher-checkout: Stripe:', error?.message);
@@ -64,9 +69,8 @@ export class StripeForm {
       this.trouble.hidden = form !== this.form;
     };
     try {
-      const Stripe = await loadStripe();
+      await this.#load();
       if (form !== this.form) return;
-      this.stripe ??= Stripe(this.key, { locale: this.words.lang.split('-')[0] });
       // The way of capturing and the types must be those of the payment that Usher makes.
       form.elements = this.stripe.elements({
         mode: 'payment', amount: Math.round(amount * (UNITS[currency] ?? 1)), currency: currency.toLowerCase(), captureMethod: 'manual', paymentMethodTypes: ['card'],
@@ -109,6 +113,12 @@ export class StripeForm {
 
   /** Shows the bank's question. Its outcome comes from Usher. @param {{client_secret?: string}} next */
   async next({ client_secret }) {
-    if (client_secret) await this.stripe?.handleNextAction({ clientSecret: client_secret });
+    try {
+      await this.#load(); // after a reload the script may not be here yet
+      if (client_secret) await this.stripe.handleNextAction({ clientSecret: client_secret });
+    } catch (error) {
+      console.error('usher-checkout: Stripe:', error?.message);
+    }
+    return Boolean(this.stripe);
   }
 }

@@ -1,0 +1,71 @@
+import { UsherError } from '../client/errors.js';
+
+/** The holds whose question is being fetched or shown. All visits share it, because a question stays open when the language changes. @type {Set<string>} */
+const open = new Set();
+
+/** Reports whether a request is a payment during which a bank may ask the buyer. @param {import('./memory.js').Pending} pending */
+export function mayAskBuyer({ kind, body }) {
+  return kind === 'book' && body.payment?.method === 'stripe';
+}
+
+/**
+ * The bank's question during a payment by card.
+ *
+ * Only the answer to the payment's request has the question, and its secret is never stored. So the request stays stored until the buyer
+ * has answered. After a reload or a lost answer it is repeated with its idempotency key, which joins the running payment. Invariant: it is
+ * repeated only by the tab that made it, and only when the server has just said that the payment goes on.
+ */
+export class Question {
+  /** @param {import('./checkout.js').Checkout} checkout */
+  constructor(checkout) {
+    this.checkout = checkout;
+    /** Shows the question; absent while the page has no <usher-checkout>. @type {import('../pay/forms.js').PayForm|undefined} */
+    this.form = undefined;
+    /** The question, if an answer has brought it. @type {import('../usher.js').HoldPayment['next']} */
+    this.next = undefined;
+  }
+
+  /** Shows the question of the running payment, unless there is none or it is open already. */
+  async put() {
+    const { checkout: c } = this;
+    const holdId = c.held.hold?.hold_id;
+    if (c.phase !== 'paying' || c.busy || !this.form?.next || open.has(holdId)) return;
+    open.add(holdId);
+    try {
+      const next = this.next ?? (await this.#fetch(holdId));
+      if (!next || c.phase !== 'paying' || c.held.hold.hold_id !== holdId || !(await this.form?.next?.(next))) return;
+      this.forget(holdId);
+    } finally {
+      open.delete(holdId);
+    }
+    await c.ask();
+  }
+
+  /** Forgets the question and the requests that would bring it again. @param {string} holdId */
+  forget(holdId) {
+    this.next = undefined;
+    for (const pending of this.#requests(holdId)) this.checkout.memory.deleteRequest(pending);
+  }
+
+  /** Repeats the payment's request. How the payment ends is learnt from the hold. @param {string} holdId */
+  async #fetch(holdId) {
+    const { usher, memory } = this.checkout;
+    const [pending] = this.#requests(holdId);
+    if (!pending) return undefined;
+    try {
+      const answer = await usher.book(pending.body, { idempotencyKey: pending.key, attempts: 1 });
+      if (answer.status === 'paying') return answer.payment?.next;
+    } catch (error) {
+      if (!(error instanceof UsherError)) throw error;
+      if (error.outcome === 'unknown' || error.status === 429 || error.status >= 500) return undefined; // the next poll tries again
+    }
+    memory.deleteRequest(pending);
+    return undefined;
+  }
+
+  /** Returns this tab's payments by card for a hold, the newest first. @param {string} holdId */
+  #requests(holdId) {
+    const { memory } = this.checkout;
+    return memory.unanswered.filter((p) => mayAskBuyer(p) && p.body.hold_id === holdId && memory.isOwn(p));
+  }
+}
