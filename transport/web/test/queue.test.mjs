@@ -195,3 +195,15 @@ test('the nights of a series are those that share its queue', () => {
   assert.deepEqual(nightsOf(old, all), [], 'made before series had queues: it has one of its own');
   assert.deepEqual(nightsOf(alone, all), []);
 });
+
+test('a lost connection is complained of only until the place is heard of again', async () => {
+  const { queue, say } = newBuyer({ joinQueue: () => place(), queue: fails({ code: 'network', retryable: true }), leaveQueue: fails({ code: 'no_quorum' }) });
+  await queue.join();
+  await queue.ask();
+  assert.equal(queue.error.code, 'network');
+  say(place({ position: 400 }));
+  assert.equal(queue.error, null);
+  await queue.leave();
+  say(place({ position: 300 }));
+  assert.equal(queue.error.code, 'no_quorum'); // the buyer must learn that they have not left
+});

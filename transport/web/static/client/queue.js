@@ -182,6 +182,7 @@ export class Queue {
     const own = same ? Object.fromEntries(Object.entries(place).filter(([name]) => OWN.includes(name))) : {};
     const now = /** @type {Place} */ ({ ...own, ...news });
     this.place = now;
+    if (this.error === this.#askError) this.error = null;
     if (news.milestone) this.milestone = news.milestone;
     if (this.state !== 'waiting') this.milestone = '';
     this.first = Math.max(this.first, now.position ?? 0);
@@ -206,6 +207,9 @@ export class Queue {
 
   #followed = '';
 
+  /** Why `ask` failed last. News of the place settles that, but not the error of something that the buyer did. @type {UsherError|null} */
+  #askError = null;
+
   #drop() {
     this.#followed = '';
     clearTimeout(this.timer);
@@ -215,7 +219,7 @@ export class Queue {
 
   /** Keeps the error and, if it is retryable, asks again later. A ticket that is followed already has a poll for that. @param {UsherError} error @param {string} ticket */
   #failed(error, ticket) {
-    this.error = error;
+    this.error = this.#askError = error;
     if (this.#followed || !error.retryable) return;
     clearTimeout(this.timer);
     this.timer = setTimeout(() => this.ask(ticket), this.pollEvery);
