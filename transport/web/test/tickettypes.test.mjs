@@ -69,3 +69,11 @@ test('released seats can be chosen again with their types', async () => {
   c.choosing.choose(c.choice.again);
   assert.deepEqual(c.choice.request().seats, [{ seat_id: 's0', ticket_type: 'child' }]);
 });
+
+test('a voucher outlasts a change of language', () => {
+  const [before, after] = [newBuyer().c, newBuyer().c];
+  before.choosing.toggle(0);
+  before.choice.voucher = 'summer';
+  after.resume(before.choice.withVoucher(before.choice.request()), null);
+  assert.deepEqual([[...after.choice.selection], after.choice.voucher], [[0], 'summer']);
+});

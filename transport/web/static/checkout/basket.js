@@ -198,7 +198,7 @@ export class Basket {
   #voucher() {
     const { checkout: c, words } = this;
     if (c.phase !== 'choosing' || !c.isOpen() || !c.event.prices || (c.choice.total === 0 && c.sale.state !== 'open')) return null;
-    this.voucherField ??= h('details.voucher', {},
+    this.voucherField ??= h('details.voucher', { open: c.choice.voucher !== '' },
       h('summary', { 'data-key': 'voucher-open' }, words.text('basket.have_voucher')),
       h('input', { type: 'text', 'data-key': 'voucher', 'aria-label': words.text('basket.voucher_code'), autocomplete: 'off', spellcheck: false, maxLength: 128, oninput: (e) => (c.choice.voucher = e.target.value) }),
       h('small', {}, words.text('basket.voucher_hint')));

@@ -188,8 +188,7 @@ export class Checkout {
 
   async #claim(wanted) {
     this.choice.forget();
-    const voucher = this.choice.voucher.trim();
-    await this.#reserve(this.memory.record('reserve', { event_id: this.event.event_id, holder_id: this.holderId, ...wanted, ...(voucher && { voucher }) }));
+    await this.#reserve(this.memory.record('reserve', { event_id: this.event.event_id, holder_id: this.holderId, ...this.choice.withVoucher(wanted) }));
   }
 
   async #reserve(pending) {

@@ -43,8 +43,15 @@ export class Choice {
     return wanted;
   }
 
+  /** @param {import('../usher.js').HoldRequest} request @returns {import('../usher.js').HoldRequest} */
+  withVoucher(request) {
+    const voucher = this.voucher.trim();
+    return { ...request, ...(voucher && { voucher }) };
+  }
+
   /** Chooses what an earlier reservation asked for. @param {import('../usher.js').HoldRequest} request */
-  restore({ seat_ids = [], seats = [], areas }) {
+  restore({ seat_ids = [], seats = [], areas, voucher = '' }) {
+    this.voucher = voucher;
     this.selection = new Set(this.chart.seatsOf([...seat_ids, ...seats.map((seat) => seat.seat_id)]));
     this.types = new Map(seats.map((seat) => [this.chart.indexOf(seat.seat_id), seat.ticket_type]));
     this.standing.restore(areas);

@@ -103,7 +103,7 @@ export class Visit {
   /** Returns what the browser does not store, for the visit that replaces this one. @returns {Progress|undefined} */
   progress() {
     const { checkout: c } = this;
-    return c ? { holderId: this.holderId, choice: c.choice.request(), booking: c.booked } : this.o.before;
+    return c ? { holderId: this.holderId, choice: c.choice.withVoucher(c.choice.request()), booking: c.booked } : this.o.before;
   }
 
   /** Ends the connection and all timers. The buyer keeps holds and the place in the queue. */
