@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { forgetOtherBuyer, holderIn } from '../static/elements/buyer.js';
+import { followBuyer, forgetOtherBuyer, holderIn } from '../static/elements/buyer.js';
 import { EVENT, Store, hold, newBuyer } from './purchase.mjs';
+
+const token = (claims) => `head.${Buffer.from(JSON.stringify(claims)).toString('base64url')}.signature`;
 
 test('another buyer finds nothing of the one before, and other events keep theirs', async () => {
   const store = new Store([['usher.queue.series/tour', '{}'], ['cart', 'the shop’s own']]);
@@ -26,8 +28,30 @@ test('another buyer finds nothing of the one before, and other events keep their
 });
 
 test('tokens of one holder are the same buyer', () => {
-  const token = (claims) => `head.${Buffer.from(JSON.stringify(claims)).toString('base64url')}.signature`;
   assert.equal(holderIn(token({ sub: 'Zoë??>', exp: 1 })), holderIn(token({ sub: 'Zoë??>', exp: 22 })));
   assert.notEqual(holderIn(token({ sub: 'ada' })), holderIn(token({ sub: 'bob' })));
   assert.equal(holderIn('no token'), 'no token');
+});
+
+test('an event whose name ends like another one’s keeps its holds', () => {
+  const store = new Store([['usher.hold.townhall:2030-01-01/hold_1', '{}'], ['usher.queue.event/townhall:2030-01-01', '{}']]);
+  for (const holder of ['ada', 'bob']) forgetOtherBuyer(store, { event_id: 'hall:2030-01-01' }, holder);
+  assert.equal([...store.keys()].filter((key) => key.includes('townhall')).length, 2);
+});
+
+test('a function that gives another buyer’s token is noticed', async () => {
+  const given = [token({ sub: 'ada', exp: 1 }), token({ sub: 'ada', exp: 2 }), 'Please log in.', token({ sub: 'bob' })];
+  let others = 0;
+  const ask = followBuyer(() => given.shift(), () => others++);
+  for (const want of [0, 0, 0, 1]) assert.deepEqual([typeof (await ask()), others], ['string', want]);
+});
+
+test('a function that could not reach the shop is asked again', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  let source = () => Promise.reject(new TypeError('Failed to fetch'));
+  const found = new Promise((resolve) => assert.rejects(followBuyer(() => source(), () => resolve('ada'))(), TypeError).then(() => {
+    source = () => token({ sub: 'ada' });
+    t.mock.timers.tick(3000);
+  }));
+  assert.equal(await found, 'ada');
 });

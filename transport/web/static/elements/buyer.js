@@ -1,4 +1,5 @@
 import { newKey } from '../client/backoff.js';
+import { later } from './dom.js';
 
 /** @typedef {string|(() => string|Promise<string>)} TokenSource */
 
@@ -9,6 +10,39 @@ export function holderIn(token) {
   } catch {
     return token;
   }
+}
+
+/** The first wait before a function that could not reach the shop is asked again, milliseconds. It doubles each time. */
+const ASK_AGAIN = 3000;
+
+/**
+ * Returns a function that gives the tokens of `source`, and calls `onOther` if one names another holder than the first answer did. A
+ * source that fails as `fetch` does before its first token is asked again: else one lost request would make a buyer a guest.
+ *
+ * @param {() => string|Promise<string>} source @param {() => void} onOther @param {AbortSignal} [signal]  ends the asking
+ * @returns {() => Promise<string>}
+ */
+export function followBuyer(source, onOther, signal) {
+  /** '' if the first answer named nobody. @type {string|undefined} */
+  let first;
+  let wait = ASK_AGAIN;
+  const ask = async () => {
+    try {
+      const token = await source();
+      const holder = holderIn(token) === token ? '' : holderIn(token);
+      first ??= holder;
+      if (holder && holder !== first) onOther();
+      return token;
+    } catch (error) {
+      first ??= '';
+      if (!first && error instanceof TypeError) {
+        later(() => ask().catch(() => {}), wait, signal);
+        wait *= 2;
+      }
+      throw error;
+    }
+  };
+  return ask;
 }
 
 /** Returns a random name that the browser keeps, so that without keys everyone who uses this browser is one buyer. @param {Storage} store */
@@ -32,10 +66,16 @@ export function forgetOtherBuyer(store, event, holderId) {
     const before = store.getItem(`usher.buyer.${name}`);
     if (before && before !== now) {
       const keys = Array.from({ length: store.length }, (_, i) => store.key(i));
-      for (const key of keys) if (key.startsWith('usher.') && (key.endsWith(name) || key.includes(`${name}/`) || key.includes(`${name}.`))) store.removeItem(key);
+      for (const key of keys) if (key.startsWith('usher.') && isPartOf(key, name)) store.removeItem(key);
     }
     write(store, `usher.buyer.${name}`, now);
   }
+}
+
+/** Reports whether a storage key has the whole name between its dots and slashes. @param {string} key @param {string} name */
+function isPartOf(key, name) {
+  const dotted = (text) => `.${text.replaceAll('/', '.')}.`;
+  return dotted(key).includes(dotted(name));
 }
 
 /** Returns the 32 bits of FNV-1a. The holder may be an e-mail address, which is not to stay in the browser. @param {string} text */

@@ -9,7 +9,7 @@ import { Visitor } from '../event/visitor.js';
 import { WaitingRoom } from '../queue/waiting.js';
 import { loadWords } from '../texts/words.js';
 import { PackedMap, Usher, UsherError } from '../usher.js';
-import { browserHolder, forgetOtherBuyer } from './buyer.js';
+import { browserHolder, followBuyer, forgetOtherBuyer } from './buyer.js';
 import { later } from './dom.js';
 
 /** @typedef {{holderId: string, choice: import('../usher.js').HoldRequest, booking: import('../usher.js').Booking|null}} Progress */
@@ -64,7 +64,8 @@ export class Visit {
     this.store = browserStorage('localStorage');
     this.clock = new ServerClock();
     this.visitor = new Visitor();
-    this.usher = new Usher({ ...o.options, base: o.base, token: o.token, onTokenEnd: () => this.visitor.end() });
+    const token = o.token && followBuyer(o.token, () => this.#buyerChanged(), this.signal);
+    this.usher = new Usher({ ...o.options, base: o.base, token, onTokenEnd: () => this.visitor.end() });
     /** @type {import('../event/feed.js').Link} */
     this.link = 'connecting';
     /** Whether the server has no contact with the cluster's leader. */
@@ -110,6 +111,11 @@ export class Visit {
   close() {
     this.#ending.abort();
     this.live?.close();
+  }
+
+  /** Begins anew for the other buyer. Not if the server refuses the tokens: a function that makes up holders would never stop. */
+  async #buyerChanged() {
+    if ((await this.whenOpen) && this.visitor.state !== 'ended') this.o.renew();
   }
 
   async #open() {
