@@ -7,6 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/cdproto/input"
+	"github.com/chromedp/chromedp"
+
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 )
@@ -21,6 +24,9 @@ func TestElements(t *testing.T) {
 	}{
 		{"ticket types and a voucher are paid, and each event comes once", sellsTicketTypes},
 		{"another language keeps the choice", changesLanguage},
+		{"without storage, another language keeps the hold", keepsTheHoldWithoutStorage},
+		{"a change of the basket does not set countdowns back", keepsCountingDown},
+		{"a double click on Hold does not book", ignoresTheSecondClick},
 		{"the page's colours reach the canvas", followsThePagesColours},
 		{"a map alone sells with the page's own buttons", sellsFromTheMapAlone},
 		{"removed elements leave nothing running", endsWithItsElements},
@@ -93,6 +99,40 @@ func changesLanguage(p *ownPage) {
 	p.until(`$$('.frame').every((frame) => frame.dir === 'rtl') && $('#basket').dataset.phase === 'held'`)
 	p.ready()
 	p.want(`[openSockets(), details('event').length, details('hold').map((hold) => hold.seat_ids)]`, `[1,1,[["A-3"]]]`)
+}
+
+func keepsTheHoldWithoutStorage(p *ownPage) {
+	p.navigate("/")
+	p.run(`for (const name of ['localStorage', 'sessionStorage']) Object.defineProperty(window, name, { get() { throw new DOMException('', 'SecurityError'); } })`)
+	p.run(fmt.Sprintf(`put(%q, 'checkout')`, p.newEvent("")))
+	p.press("best")
+	p.phase("held")
+	p.run(`$('usher-checkout').lang = 'de'`)
+	p.until(`$('.frame').lang === 'de' && $('#basket').dataset.phase === 'held'`)
+}
+
+func keepsCountingDown(p *ownPage) {
+	p.show(p.newEvent(`,"waiting_room":{"max_active":5,"new_per_minute":6000}`), "queue", "checkout")
+	p.until(`$('[data-key=join]')`)
+	p.run(`$('[data-key=join]').click()`)
+	p.until(`$('#queue .countdown').textContent.includes('left to shop') && $('#best-quantity')`)
+	// Five of the session's ten minutes pass. All is one script, so that no message of the server comes in between.
+	p.run(`const later = performance.now() + 300000; performance.now = () => later;
+		$('#best-quantity').dispatchEvent(new Event('change')); window.left = $('#queue .timer').textContent`)
+	p.want(`parseInt(left) <= 5 || left`, `true`)
+}
+
+func ignoresTheSecondClick(p *ownPage) {
+	p.show(p.newEvent(""), "checkout")
+	p.press("best")
+	p.phase("held")
+	at := p.button("book") // on a phone it is where Hold was
+	for _, event := range []input.DispatchMouseEventType{chromedp.MousePressed, chromedp.MouseReleased} {
+		if err := chromedp.Do(p.ctx, chromedp.MouseEvent(event, at[0], at[1], chromedp.ButtonType(input.MouseButtonLeft), chromedp.ClickCount(2))); err != nil {
+			p.t.Fatal(err)
+		}
+	}
+	p.want(`[$('#basket').dataset.phase, $('#basket').ariaBusy]`, `["held","false"]`)
 }
 
 func followsThePagesColours(p *ownPage) {
@@ -242,4 +282,11 @@ func followsTokens(p *ownPage) {
 	logIn("bob", time.Hour)
 	titled("Choose your seats")
 	p.want(`[$('.tickets'), JSON.stringify(localStorage).includes(details('book')[0].booking_id)]`, `[null,false]`)
+
+	p.run(`$('usher-seat-map').token = null`) // the attribute has set it
+	titled("Tickets are sold in the shop")
+	p.run(fmt.Sprintf(`$('usher-seat-map').token = %q`, buyerToken(p.t, key, "hall", "bob", time.Hour)))
+	titled("Choose your seats")
+	logIn("eve", -time.Hour) // the property has set it
+	titled("Your visit has timed out")
 }

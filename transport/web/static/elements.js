@@ -78,8 +78,9 @@ export class UsherCheckout extends UsherElement {
     super.connectedCallback();
   }
 
-  attributeChangedCallback() {
-    super.attributeChangedCallback();
+  /** @param {string} name */
+  attributeChangedCallback(name) {
+    super.attributeChangedCallback(name);
     queueMicrotask(() => this.#panel?.choosePayForm()); // payment and stripe-key often change together
   }
 

@@ -5,6 +5,14 @@ import { Looks } from './looks.js';
 /** A server that renders pages has no HTMLElement, and must be able to import this module. */
 const Base = globalThis.HTMLElement ?? /** @type {typeof HTMLElement} */ (/** @type {unknown} */ (class {}));
 
+/** A double click on Hold must not press Book, which has taken its place by the second click. @param {MouseEvent} click */
+function ignoreSecondClick(click) {
+  const button = /** @type {Element} */ (click.target).closest('.primary, .quiet');
+  if (click.detail < 2 || button?.getRootNode() !== /** @type {Element} */ (click.currentTarget).getRootNode()) return; // not the shop's own, in a slot
+  click.preventDefault();
+  click.stopPropagation();
+}
+
 /** What all three elements have: their settings, their shadow root, and their place in a Group. */
 export class UsherElement extends Base {
   static observedAttributes = ['server', 'event', 'token', 'lang', 'theme', 'return-url'];
@@ -30,6 +38,7 @@ export class UsherElement extends Base {
     const [polite, urgent] = [h('div.visually-hidden', { id: 'polite', role: 'status' }), h('div.visually-hidden', { id: 'urgent', role: 'alert' })];
     this.#spoken = [polite, urgent];
     this.attachShadow({ mode: 'open' }).append(this.#frame, polite, urgent);
+    if (kind !== 'map') this.#frame.addEventListener('click', ignoreSecondClick, { capture: true });
     this.announce = announcer(polite, urgent);
     this.looks = new Looks(this, style);
   }
@@ -60,12 +69,13 @@ export class UsherElement extends Base {
     this.reflect('theme', name);
   }
 
-  /** The property is not written to the attribute, where tools that record pages would see it. */
+  /** The property is not written to the attribute, where tools that record pages would see it. Of the two, the one that was set last counts. */
   get token() {
-    return this.#token ?? this.getAttribute('token') ?? undefined;
+    return this.#token;
   }
 
   set token(token) {
+    this.removeAttribute('token');
     this.#token = token || undefined;
     this.#group?.update();
   }
@@ -114,7 +124,9 @@ export class UsherElement extends Base {
     this.#regroup();
   }
 
-  attributeChangedCallback() {
+  /** @param {string} name */
+  attributeChangedCallback(name) {
+    if (name === 'token') this.#token = this.getAttribute('token') || undefined;
     this.#regroup();
   }
 

@@ -1,4 +1,5 @@
 import { holderIn } from './buyer.js';
+import { later } from './dom.js';
 import { Visit } from './visit.js';
 
 /** @typedef {import('./element.js').UsherElement} UsherElement */
@@ -84,7 +85,7 @@ export class Group {
     const buyer = typeof token === 'string' ? holderIn(token) : typeof token;
     const madeWith = JSON.stringify([settings, buyer]);
     const revived = this.visit?.visitor.state === 'ended' && typeof token === 'string' && token !== this.token;
-    if (this.visit?.checkout?.busy && madeWith !== this.madeWith) return void setTimeout(() => this.update(), 100); // the answer comes first
+    if (this.visit?.checkout?.busy && madeWith !== this.madeWith) return void later(() => this.update(), 100, this.visit.signal); // the answer comes first
     this.token = token;
     if (madeWith === this.madeWith && !revived) return;
     this.madeWith = madeWith;

@@ -19,6 +19,12 @@ const ASK_AGAIN = 3000;
 /** Within how many milliseconds all pages load anew when an event gets another chart, so that they do not ask all at once. */
 const LOAD_ANEW = 3000;
 
+/** @type {Partial<Record<"localStorage"|"sessionStorage", Storage>>} */
+const storages = {};
+
+/** Where the browser forbids storage, all visits share one replacement: else a new visit would lose the hold. @param {keyof typeof storages} name */
+const pageStorage = (name) => (storages[name] ??= browserStorage(name));
+
 /**
  * One buyer's visit to one event: the connection, the event, the waiting room and the sale. It draws nothing; the elements listen to it.
  * A page that has only the queue loads no chart and follows no seats.
@@ -61,7 +67,7 @@ export class Visit {
     this.announce = o.announce;
     this.has = o.has;
     this.signal = this.#ending.signal;
-    this.store = browserStorage('localStorage');
+    this.store = pageStorage('localStorage');
     this.clock = new ServerClock();
     this.visitor = new Visitor();
     const token = o.token && followBuyer(o.token, () => this.#buyerChanged(), this.signal);
@@ -145,7 +151,7 @@ export class Visit {
     signal.throwIfAborted();
     this.seats = new Seats(this.chart);
     const settings = new Settings({ usher, event: this.event, onChange: (before) => this.#eventChanged(before) });
-    this.checkout = new Checkout({ ...this.#shared(), chart: this.chart, seats: this.seats, session: browserStorage('sessionStorage'), admission: this.room, visitor: this.visitor, onDoubt: () => settings.ask() });
+    this.checkout = new Checkout({ ...this.#shared(), chart: this.chart, seats: this.seats, session: pageStorage('sessionStorage'), admission: this.room, visitor: this.visitor, onDoubt: () => settings.ask() });
     if (o.before?.holderId === this.holderId) this.checkout.resume(o.before.choice, o.before.booking);
     const looked = () => document.visibilityState === 'visible' && this.checkout.isOpen(); // not the crowd in a queue
     settings.follow(looked, signal);

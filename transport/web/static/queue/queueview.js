@@ -55,7 +55,6 @@ export class QueueView {
     this.host.dataset.state = queue.state;
     this.host.dataset.phase = queue.place?.phase ?? '';
     this.host.setAttribute('aria-busy', String(queue.busy));
-    if (queue.place?.server_time) this.clock.sync(queue.place.server_time);
     if (this.#canJoin()) this.leaving = false;
     this.title.textContent = queue.state === 'none' && this.over() ? this.words.text('sale.title.over') : titleWords(this.words, queue);
     this.form.hidden = !this.#canJoin() || this.over();

@@ -83,6 +83,7 @@ export class WaitingRoom {
 
   #changed() {
     if (this.signal.aborted) return this.queue.close(); // an answer came late, and would be followed
+    this.#syncClock();
     if (this.queue.token) this.report('admit', this.queue.place, this.queue.place.ticket);
     if (this.queue.place && this.queue.place.phase !== this.phase) {
       this.phase = this.queue.place.phase;
@@ -90,6 +91,13 @@ export class WaitingRoom {
     }
     this.onChange();
     return this.#enter();
+  }
+
+  /** Sets the clock by each of the server's times only once: later, that time would set all countdowns back. */
+  #syncClock() {
+    const time = this.queue.place?.server_time;
+    if (time !== this.syncedTo) this.clock.sync(time);
+    this.syncedTo = time;
   }
 
   /** Takes an admitted buyer to the shop, but only while the tab is visible: otherwise the session would run with nobody there. */
