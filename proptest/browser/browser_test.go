@@ -55,6 +55,7 @@ func TestBrowser(t *testing.T) {
 		{"a hold survives a reload", reloadsDuringAHold},
 		{"nothing was complained of", complainsOfNothing},
 		{"long names stay in their places", keepsLongNamesInPlace},
+		{"a small phone shows the countdown beside Book", showsCountdownAndBook},
 	} {
 		if !t.Run(step.name, func(t *testing.T) { p.t, p.s.t = t, t; step.do(t, p) }) {
 			break // the steps build on each other
