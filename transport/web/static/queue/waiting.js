@@ -111,6 +111,7 @@ export class WaitingRoom {
       this.gone = true;
       return this.openEvent(place.event_id);
     }
+    if (queue.busy) return; // an answer to Join may admit at once, and begin() would be ignored. Its end is another change
     if (!this.begins || this.begun === place.ticket) return; // the request is under way or answered; an error is shown
     this.begun = place.ticket;
     queue.begin();
