@@ -8,6 +8,7 @@ test('the bundle exports what its source does', () => {
   const own = Object.keys(bundle).filter((name) => !name.startsWith('$')); // names with $ are for dist/client/*.js
   assert.deepEqual(own.sort(), Object.keys(source).sort());
   assert.equal(new bundle.PackedMap(8).counts().available, 8);
+  assert.equal(bundle.UsherError.name, 'UsherError');
 });
 
 test('a module under its old address exports the same things as the bundle', async () => {

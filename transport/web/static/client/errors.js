@@ -78,6 +78,9 @@ export class UsherError extends ApiError {
   }
 }
 
+// The bundler shortens the class's name, and Node prints it with each error.
+Object.defineProperty(UsherError, 'name', { value: 'UsherError' });
+
 /**
  * Makes an error of a response. A proxy may have answered with HTML or without a body, so every field of the body is
  * optional. Missing fields are derived from the status, cautiously: a write's 5xx is `unknown`.
