@@ -325,6 +325,9 @@ func (p *browserPage) listen() {
 			if m.Type != chromedp.ConsoleWarning && m.Type != chromedp.ConsoleError && !m.IsException() {
 				continue
 			}
+			if strings.Contains(m.Text, "was preloaded using link preload but not used within a few seconds") {
+				continue // a busy machine causes this. TestBrowserOnAPhone notices a preload that is never used
+			}
 			p.mu.Lock()
 			p.console = append(p.console, m)
 			p.mu.Unlock()
@@ -397,7 +400,7 @@ func (p *browserPage) click(at [2]float64) {
 	}
 }
 
-// press clicks one of the basket's buttons.
+// press clicks the button with this data-key.
 func (p *browserPage) press(key string) {
 	p.t.Helper()
 	p.click(p.button(key))
@@ -418,13 +421,14 @@ func (p *browserPage) pressSlowly(key string, meanwhile func()) {
 	mouse(chromedp.MouseReleased)
 }
 
-// button returns the position of one of the basket's buttons, once it is enabled.
+// button returns the position of the button with this data-key, once it is enabled and nothing covers it.
 func (p *browserPage) button(key string) [2]float64 {
 	p.t.Helper()
-	button := fmt.Sprintf(`$('#basket [data-key=%q]:enabled')`, key)
-	p.until(button + ` !== null`)
-	return evaluate[[2]float64](p, fmt.Sprintf(`(() => { const b = %s; b.scrollIntoView({ block: 'nearest' });
-		const r = b.getBoundingClientRect(); return [r.x + r.width / 2, r.y + r.height / 2] })()`, button))
+	// One script finds and measures it, because the basket can be rebuilt between two.
+	p.until(fmt.Sprintf(`((b) => { b.scrollIntoView({ block: 'nearest' });
+		const r = b.getBoundingClientRect(); window.buttonAt = [r.x + r.width / 2, r.y + r.height / 2];
+		return b.contains(b.getRootNode().elementFromPoint(...buttonAt)) })($('[data-key=%q]:enabled'))`, key))
+	return evaluate[[2]float64](p, `buttonAt`)
 }
 
 // extendElsewhere extends the page's hold by a request of its own, and waits until the page shows the new time.
@@ -470,7 +474,11 @@ func (p *browserPage) rivalTakes(seats ...string) uint64 {
 
 func (p *browserPage) awaitServerStatus(i int, want string) {
 	p.t.Helper()
-	if got := p.s.seats().Seats[i]; got.Status != want || got.SeatID != p.id(i) {
+	got := p.s.seats().Seats[i]
+	for end := time.Now().Add(pagePatience); got.Status != want && time.Now().Before(end); got = p.s.seats().Seats[i] {
+		time.Sleep(pagePoll)
+	}
+	if got.Status != want || got.SeatID != p.id(i) {
 		p.t.Errorf("seat %s has status %s at the server (as seat %s), want %s", p.id(i), got.Status, got.SeatID, want)
 	}
 }

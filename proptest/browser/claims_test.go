@@ -48,28 +48,28 @@ func TestBrowserClaims(t *testing.T) {
 	}
 	p.until(`$('.areas output').textContent === '3' && $('.areas [aria-label^="One place more"]').disabled`)
 	p.shot("claims-area")
-	p.clickOn(`[data-key=hold]`)
+	p.press("hold")
 	p.phase("held")
 	p.until(`$('#basket-title').textContent === 'Held for you: 3 places' && $('.total strong').textContent.includes('75')`)
 	p.until(`$('.areas small').textContent === 'sold out'`)
-	p.clickOn(`[data-key=book]`)
+	p.press("book")
 	p.phase("booked")
 	p.until(`$('.confirmation').textContent.includes('3 places')`)
-	p.clickOn(`[data-key=more]`)
+	p.press("more")
 
-	p.clickOn(`[data-key=best]`) // two, side by side
+	p.press("best") // two, side by side
 	p.phase("held")
 	best := evaluate[[]int](p, `[...$$('[data-key^=show-]')].map((b) => Number(b.dataset.key.slice(5)))`)
 	if len(best) != 2 || best[1] != best[0]+1 {
 		t.Errorf("the best two seats must be neighbours, but are %v", best)
 	}
-	p.clickOn(`[data-key=release]`)
+	p.press("release")
 	p.phase("choosing")
 
 	wanted := p.seat("A", 2)
 	p.before(func() { p.rivalTakes(p.id(wanted)) }) // while the claim is on its way
 	p.clickSeat(wanted)
-	p.clickOn(`[data-key=hold]`)
+	p.press("hold")
 	p.phase("held")
 	p.until(`/^You got A, row \d+: \d+ instead of A, row 3: 1\.$/.test($('.instead')?.textContent)`)
 	p.shot("claims-instead")

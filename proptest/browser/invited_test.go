@@ -30,12 +30,12 @@ func TestBrowserInvitation(t *testing.T) {
 		{"bob 2030", "used", "Somebody else has used this invitation"},
 	} {
 		evaluate[string](q.browserPage, `$('#queue-invitation').value = `+"`"+try.code+"`")
-		q.clickOn(`[data-key=join]`)
+		q.press("join")
 		q.until(`$('#queue .notice.warn')?.textContent.startsWith(` + "`" + try.says + "`)")
 		q.shot("invitation-" + try.shot)
 	}
 	evaluate[string](q.browserPage, `$('#queue-invitation').value = 'ada 2030'`)
-	q.clickOn(`[data-key=join]`)
+	q.press("join")
 	q.state("admitted")
 	q.shot("invitation-accepted")
 }

@@ -113,7 +113,7 @@ func (q *browserQueue) waitsInTheLobby() {
 	}
 	q.until(`$('#curtain').hidden`)
 	q.shot("queue-outside")
-	q.clickOn(`[data-key=join]`)
+	q.press("join")
 	q.state("lobby")
 	for i := range browserRivals {
 		a := q.s.must("POST", "/v1/events/"+q.s.event+"/queue", "application/json", fmt.Appendf(nil, `{"holder_id":"rival-%d"}`, i), http.StatusCreated)
@@ -146,10 +146,10 @@ func (q *browserQueue) isDrawn() {
 // queuesAgain leaves the queue, and joins it again at the end of the line.
 func (q *browserQueue) queuesAgain() {
 	q.t.Helper()
-	q.clickOn(`[data-key=leave]`)
-	q.clickOn(`[data-key=leave-now]`)
+	q.press("leave")
+	q.press("leave-now")
 	q.state("none")
-	q.clickOn(`[data-key=join]`)
+	q.press("join")
 	q.state("waiting")
 	q.until(fmt.Sprintf(`$('.position strong').textContent === '%d'`, browserRivals+1))
 	if err := chromedp.Do(q.ctx, chromedp.Reload()); err != nil { // the place is kept
@@ -193,10 +193,10 @@ func (q *browserQueue) isAdmitted() {
 func (q *browserQueue) buys() {
 	q.t.Helper()
 	q.clickSeat(q.seat("A", 2))
-	q.clickOn(`[data-key=hold]`)
+	q.press("hold")
 	q.phase("held")
 	q.shot("queue-held")
-	q.clickOn(`[data-key=book]`)
+	q.press("book")
 	q.phase("booked")
 	q.state("left")
 	if got := q.text("#queue"); !strings.Contains(got, "You have your tickets") {
@@ -225,7 +225,7 @@ func TestBrowserRedirect(t *testing.T) {
 	p.s.event = a["event_id"].(string)
 	p.goTo("?event=" + p.s.event + "&return_url=" + url.QueryEscape(shop+"?limit=2"))
 	p.until(fmt.Sprintf(`$('#event-name').textContent === %q && $('[data-key=join]')`, p.s.event))
-	p.clickOn(`[data-key=join]`)
+	p.press("join")
 	p.awaitAddress(`location.pathname === '/v1/events' && new URLSearchParams(location.search).get('limit') === '2'`)
 	token := evaluate[string](p, `new URLSearchParams(location.search).get('usher_token')`)
 	v := p.s.must("POST", "/v1/admissions", "application/json", fmt.Appendf(nil, `{"event_id":%q,"admission_token":%q,"start":true}`, p.s.event, token), http.StatusOK)

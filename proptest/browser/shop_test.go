@@ -100,7 +100,7 @@ func TestShopOfAnotherOrigin(t *testing.T) {
 		t.Errorf("without a token the basket says %q", got)
 	}
 	p.shot("shop-guest")
-	p.navigate("/?event=" + s.event + "#token=" + token("bob", 40*time.Second))
+	p.navigate("/?event=" + s.event + "#token=" + token("bob", time.Hour))
 	p.until(`$('usher-seat-map').dataset.live === 'live' && $('#curtain').hidden`)
 	if got := evaluate[string](p, `location.hash`); got != "" {
 		t.Errorf("the address still has %q", got)
@@ -119,7 +119,10 @@ func TestShopOfAnotherOrigin(t *testing.T) {
 			p.phase("choosing")
 		}
 	}
-	p.until(`$('.notice')?.textContent.includes('Your seats stay yours')`) // the token has ended
+	if _, err := s.engine.Access().Revoke(t.Context(), key.KeyID); err != nil { // ends the token, however long the buyer has taken
+		t.Fatal(err)
+	}
+	p.until(`$('.notice')?.textContent.includes('Your seats stay yours')`)
 	if got := evaluate[int](p, `$$('#basket .actions button').length`); got != 0 {
 		t.Errorf("%d buttons are left that the server would refuse", got)
 	}

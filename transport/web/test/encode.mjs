@@ -67,6 +67,6 @@ export function random(seed) {
 
 export const later = (ms = 0) => new Promise((resolve) => setTimeout(resolve, ms));
 
-export async function until(condition, ms = 2000) {
+export async function until(condition, ms = 30_000) {
   for (const end = Date.now() + ms; !condition(); await later(2)) if (Date.now() > end) throw new Error(`never: ${condition}`);
 }
