@@ -30,6 +30,7 @@ async function atTheTill(t, name, seat, method) {
 
 async function payByCard(buyer, number) {
   await buyer.page.frameLocator('usher-checkout iframe').getByLabel('Card number').fill(number);
+  assert.deepEqual(await buyer.page.evaluate(() => window.stripeWasAskedFor), { amount: 12000, currency: 'eur' });
   await buyer.press('book');
 }
 
@@ -46,7 +47,6 @@ async function paidByCard(buyer, holder) {
   await shop.orderOf(booking);
   const taken = (await (await fetch(`${api}/test/payments`)).json()).filter((p) => p.Hold === hold_id && p.Captures > 0);
   assert.deepEqual(taken.map((p) => [p.ID, p.Amount, p.Captures]), [[booking.payment_id, 12000, 1]]);
-  assert.deepEqual(await buyer.page.evaluate(() => window.stripeWasAskedFor), { amount: 12000, currency: 'eur' });
 }
 
 test('a card that works, after a number that is too short', async (t) => {
@@ -74,7 +74,7 @@ test('a card whose bank asks the buyer, who reloads the page and approves', asyn
   await payByCard(eve, CARDS.asksTheBank);
   await eve.finds('iframe[title="Your bank"]');
   assert.deepEqual(await shop.bookingsOf('eve'), []);
-  await eve.page.reload();
+  await eve.page.reload(); // the shop then has its first way to pay again, which is not the card
   await atTheBank(eve, 'Approve');
   await paidByCard(eve, 'eve');
 });

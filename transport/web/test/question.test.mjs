@@ -30,7 +30,6 @@ async function pay(t, answers, payment = CARD) {
 /** Ends a page while its question is open, and returns its storage. */
 async function close({ c, answer, session, store }) {
   c.paying.stop();
-  c.paying.question.form = undefined;
   answer?.(false);
   await settled();
   return { session, store };

@@ -51,7 +51,7 @@ export interface UsherElement extends HTMLElement {
   /** The `event_id`. */
   event: string;
   /** The buyer's token, or a function that returns a fresh one. */
-  token: ClientOptions['token'];
+  token: ClientOptions['token'] | null;
   /** Default: the page's `color-scheme`. `auto` follows the device. */
   theme: 'light' | 'dark' | 'auto' | '';
   texts: Texts | undefined;

@@ -1,5 +1,5 @@
 import { h } from '../elements/dom.js';
-import { payForm, payFormName } from '../pay/forms.js';
+import { payForm, payFormName, questionForm } from '../pay/forms.js';
 import { Basket } from './basket.js';
 
 /** The inside of <usher-checkout>: the basket, and in it the form of the payment. */
@@ -16,7 +16,6 @@ export class CheckoutPanel {
     this.#showTrouble();
     signal.addEventListener('abort', () => {
       this.form?.show?.(null);
-      if (this.form && visit.checkout.paying.question.form === this.form) visit.checkout.paying.question.form = undefined;
       delete element.dataset.phase;
     });
     visit.openSale().then((open) => open && !signal.aborted && this.#open(signal));
@@ -45,7 +44,7 @@ export class CheckoutPanel {
     this.formName = name;
     this.form?.show?.(null);
     this.form = payForm(this.element, this.visit.words);
-    this.visit.checkout.paying.question.form = this.form;
+    this.visit.checkout.paying.question.form = questionForm(this.element, this.visit.words, this.form);
     this.payment.replaceChildren(this.form.element);
     this.#render();
   }

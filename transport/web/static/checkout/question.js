@@ -19,7 +19,7 @@ export class Question {
   /** @param {import('./checkout.js').Checkout} checkout */
   constructor(checkout) {
     this.checkout = checkout;
-    /** Shows the question; absent while the page has no <usher-checkout>. @type {import('../pay/forms.js').PayForm|undefined} */
+    /** Shows the question; absent until the page has an <usher-checkout>. @type {import('../pay/forms.js').PayForm|undefined} */
     this.form = undefined;
     /** The question, if an answer has brought it. @type {import('../usher.js').HoldPayment['next']} */
     this.next = undefined;
@@ -29,11 +29,11 @@ export class Question {
   async put() {
     const { checkout: c } = this;
     const holdId = c.held.hold?.hold_id;
-    if (c.phase !== 'paying' || c.busy || !this.form?.next || open.has(holdId)) return;
+    if (c.phase !== 'paying' || c.busy || c.signal?.aborted || !this.form?.next || open.has(holdId)) return;
     open.add(holdId);
     try {
       const next = this.next ?? (await this.#fetch(holdId));
-      if (!next || c.phase !== 'paying' || c.held.hold.hold_id !== holdId || !(await this.form?.next?.(next))) return;
+      if (!next || c.signal?.aborted || c.phase !== 'paying' || c.held.hold.hold_id !== holdId || !(await this.form.next?.(next))) return;
       this.forget(holdId);
     } finally {
       open.delete(holdId);

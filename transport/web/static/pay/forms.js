@@ -26,9 +26,10 @@ const SLOW_CARD = 12_000;
  * @param {import('../elements.js').UsherCheckout} element
  */
 export function payFormName(element) {
-  return element.pay ? 'own' : `${methodOf(element)} ${element.stripeKey}`;
+  return `${element.pay ? 'own' : methodOf(element)} ${element.stripeKey}`;
 }
 
+const hasStripeKey = (element) => element.stripeKey.trim().startsWith('pk_');
 const methodOf = (element) => element.payment.trim().toLowerCase() || (element.stripeKey ? 'stripe' : 'sandbox');
 
 /** @param {import('../elements.js').UsherCheckout} element @param {import('../texts/words.js').Words} words @returns {PayForm} */
@@ -36,8 +37,17 @@ export function payForm(element, words) {
   if (element.pay) return ownForm(element, words);
   const method = methodOf(element);
   if (method === 'sandbox') return sandboxForm(words);
-  if (method === 'stripe' && element.stripeKey.trim().startsWith('pk_')) return new StripeForm(element, words);
+  if (method === 'stripe' && hasStripeKey(element)) return new StripeForm(element, words);
   return brokenForm(words, method === 'stripe' ? 'payment="stripe" needs stripe-key with the publishable key, pk_…' : `payment="${element.payment}" is neither sandbox nor stripe. For a payment of your own, set the property pay`);
+}
+
+/**
+ * Returns the form that shows the bank's question, whichever is chosen: a page with several ways to pay may have another one after a reload.
+ *
+ * @param {import('../elements.js').UsherCheckout} element @param {import('../texts/words.js').Words} words @param {PayForm} chosen @returns {PayForm}
+ */
+export function questionForm(element, words, chosen) {
+  return !chosen.next && hasStripeKey(element) ? new StripeForm(element, words) : chosen;
 }
 
 /** @returns {PayForm} */
