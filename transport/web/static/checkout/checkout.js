@@ -90,7 +90,7 @@ export class Checkout {
     this.prices = new Prices(o.event, o.chart);
     this.cancelling = new Cancelling(this);
     this.visitor = o.visitor ?? new Visitor();
-    this.visitor.onEnd = () => this.#leftAlone();
+    this.visitor.onEnd = () => this.#tokenEnded();
     this.sale = new Sale({ ...o, visitor: this.visitor });
   }
 
@@ -145,7 +145,7 @@ export class Checkout {
     return this.phase === 'booked' ? this.booking : null;
   }
 
-  /** Goes on where the page was before it changed its language. @param {import('../usher.js').HoldRequest} choice @param {import('../usher.js').Booking|null} booking */
+  /** Takes over the choice and the booking of the visit before, as after a change of language. @param {import('../usher.js').HoldRequest} choice @param {import('../usher.js').Booking|null} booking */
   resume(choice, booking) {
     this.choice.restore(choice);
     this.bookings.last = booking;
@@ -236,7 +236,7 @@ export class Checkout {
     if (hold.status === 'held') this.report('hold', hold, `${hold.hold_id} ${Date.parse(hold.expires_at)}`);
   }
 
-  /** Handles news of the hold, from the live connection or from ask(). During a request it is not known to be newer than the answer, and is put off. */
+  /** Handles news of the hold, from the live connection or from ask(). News during a request may be older than its answer, so act() asks again afterwards. */
   #applyHold(hold) {
     if (hold.hold_id !== this.held.hold?.hold_id) return;
     this.#holdInDoubt = this.busy;
@@ -386,7 +386,7 @@ export class Checkout {
   }
 
   /** The buyer's token has ended: says what becomes of what they have. */
-  #leftAlone() {
+  #tokenEnded() {
     const { words } = this;
     const key = { held: 'sale.ended_held', paying: 'sale.ended_paying', late: 'sale.ended_paying' }[this.phase];
     const kept = key ? words.text(key) : this.choice.total > 0 && this.sale.hint();
@@ -397,7 +397,7 @@ export class Checkout {
 
   #failed(error, paying) {
     this.report('error', error);
-    if (this.visitor.state === 'ended') return this.#leftAlone();
+    if (this.visitor.state === 'ended') return this.#tokenEnded();
     const text = this.words.explain(error, paying);
     const over = OVER.has(error.code) && !error.still_held;
     if (error.code === 'already_booked' || error.outcome === 'unknown') this.#holdInDoubt = true;

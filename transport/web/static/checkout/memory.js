@@ -46,7 +46,7 @@ export class Memory {
     this.#dropOld();
   }
 
-  /** @returns {Pending[]} the unanswered requests of all tabs, the newest first; only cancellations that are older than a hold lasts */
+  /** @returns {Pending[]} the unanswered requests of all tabs, the newest first. Those older than a hold lasts are left out, except cancellations */
   get unanswered() {
     const stored = entries(this.store, this.#pendingKey('')).map(([, pending]) => pending);
     return [...stored, ...this.unstored.values()].filter((p) => p.kind === 'cancel' || this.isRecent(p)).sort((a, b) => b.at - a.at);

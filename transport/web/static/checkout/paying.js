@@ -33,7 +33,7 @@ export class Paying {
       }
     });
     if (mistake) c.say(mistake, 'warn', true);
-    if (!payment?.method) return c.ask(); // the shop has booked the hold, perhaps in spite of a mistake; or it has ended meanwhile
+    if (!payment?.method) return c.ask(); // the shop may have booked the hold, even if its function threw
     return c.book(payment);
   }
 
@@ -72,7 +72,7 @@ export class Paying {
     const { checkout: c } = this;
     const stage = stageOf(hold);
     const notice = stageWords(c.words, stage, hold.payment);
-    if (stage === 'held' || stage === 'failed' || stage === 'refused') this.#none(notice);
+    if (stage === 'held' || stage === 'failed' || stage === 'refused') this.#stillHeld(notice);
     else if (stage === 'paying') this.wait();
     else if (stage === 'booked') this.#bookedBy(c.held.hold, notice);
     else if (stage === 'late' || stage === 'returning') this.#late(stage, notice);
@@ -80,7 +80,7 @@ export class Paying {
   }
 
   /** The seats are still held, and no payment is under way. */
-  #none(notice) {
+  #stillHeld(notice) {
     const { checkout: c } = this;
     this.stop();
     const news = c.phase !== 'held' || c.held.failure !== notice?.text;

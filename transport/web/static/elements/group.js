@@ -11,8 +11,8 @@ const groups = new Map();
 const SOURCE = { select: 'map', admit: 'queue' };
 
 /**
- * The elements of a page that have the same server and event. They share one Visit, which begins anew when a setting changes that it was
- * made with. Invariant: a group without elements has no visit, and so no connection and no timer.
+ * The elements of a page that have the same server and event. They share one Visit. Another buyer, language, text or return URL
+ * begins a new one. Invariant: a group without elements has no visit, and so no connection and no timer.
  */
 export class Group {
   /** @param {string} server @param {string} eventId */
@@ -55,7 +55,7 @@ export class Group {
     this.update();
   }
 
-  /** Applies the elements' settings, once all of them have been set. */
+  /** Applies the elements' settings when the page's script is done, because it may set several. */
   update() {
     if (this.due) return;
     this.due = true;
@@ -84,10 +84,10 @@ export class Group {
     // A fresh token of the same buyer is taken up without a new visit, unless the old one has ended already.
     const buyer = typeof token === 'string' ? holderIn(token) : typeof token;
     const madeWith = JSON.stringify([settings, buyer]);
-    const revived = this.visit?.visitor.state === 'ended' && typeof token === 'string' && token !== this.token;
-    if (this.visit?.checkout?.busy && madeWith !== this.madeWith) return void later(() => this.update(), 100, this.visit.signal); // the answer comes first
+    const replacesEnded = this.visit?.visitor.state === 'ended' && typeof token === 'string' && token !== this.token;
+    if (this.visit?.checkout?.busy && madeWith !== this.madeWith) return void later(() => this.update(), 100, this.visit.signal); // a request is under way, and its answer must be shown
     this.token = token;
-    if (madeWith === this.madeWith && !revived) return;
+    if (madeWith === this.madeWith && !replacesEnded) return;
     this.madeWith = madeWith;
     this.#begin(settings);
   }

@@ -80,9 +80,9 @@ export class Visit {
     this.trouble = null;
     // All that can be asked at once is, because on a phone each round trip takes half a second.
     this.whenWorded = loadWords(o.lang, o.texts).then((words) => (this.words = words));
-    this.whenLoaded = this.#insist(() => this.usher.event(o.eventId, { signal: this.signal }));
+    this.whenLoaded = this.#retry(() => this.usher.event(o.eventId, { signal: this.signal }));
     /** Resolves with true once `event`, `holderId` and `room` are there, and with false if they cannot be had. */
-    this.whenOpen = this.#guard(() => this.#open());
+    this.whenOpen = this.#loadStep(() => this.#open());
   }
 
   /** @param {string} topic @param {Function} fn @param {AbortSignal} signal  ends the listening */
@@ -104,7 +104,7 @@ export class Visit {
 
   /** Loads the chart and follows the seats. @returns {Promise<boolean>} whether `chart`, `seats` and `checkout` are there */
   openSale() {
-    return (this.#sale ??= this.#guard(() => this.#openSale()));
+    return (this.#sale ??= this.#loadStep(() => this.#openSale()));
   }
 
   /** Returns what the browser does not store, for the visit that replaces this one. @returns {Progress|undefined} */
@@ -126,9 +126,9 @@ export class Visit {
 
   async #open() {
     const { usher, visitor, store, o, signal } = this;
-    const [event] = await Promise.all([this.whenLoaded, this.#insist(() => visitor.learn(usher, o.eventId)), this.whenWorded]);
+    const [event] = await Promise.all([this.whenLoaded, this.#retry(() => visitor.learn(usher, o.eventId)), this.whenWorded]);
     const series = event.waiting_room?.scope === 'series' && event.series;
-    const others = series ? (await this.#insist(() => usher.events({ series, limit: 100 }, { signal }))).items : [];
+    const others = series ? (await this.#retry(() => usher.events({ series, limit: 100 }, { signal }))).items : [];
     signal.throwIfAborted();
     this.event = event;
     this.live = usher.live();
@@ -146,7 +146,7 @@ export class Visit {
     const { usher, signal, o } = this;
     const first = usher.seats(o.eventId, { format: 'packed', attempts: 1, signal }).catch(() => null); // here before a live connection can be
     const { chart_id, chart_sha256 } = await this.whenLoaded;
-    this.chart = readChart(await this.#insist(() => usher.chart(chart_id, { sha256: chart_sha256, signal })));
+    this.chart = readChart(await this.#retry(() => usher.chart(chart_id, { sha256: chart_sha256, signal })));
     if (!(await this.whenOpen)) return false;
     signal.throwIfAborted();
     this.seats = new Seats(this.chart);
@@ -220,12 +220,12 @@ export class Visit {
         if (this.lost !== wasLost) this.announce(this.words.text(this.lost ? 'status.lost' : 'status.current'));
         this.tell('link');
       },
-      onError: ({ code, message }) => seats.known || this.#troubled(new UsherError({ code, detail: message })),
+      onError: ({ code, message }) => seats.known || this.#showError(new UsherError({ code, detail: message })),
     });
   }
 
   /** Repeats a call for as long as another try can help, and says so meanwhile. @template T @param {() => Promise<T>} call @returns {Promise<T>} */
-  async #insist(call) {
+  async #retry(call) {
     for (;;) {
       try {
         const answer = await call();
@@ -233,23 +233,23 @@ export class Visit {
         return answer;
       } catch (error) {
         if (!error.retryable || this.signal.aborted) throw error;
-        await this.#troubled(error);
+        await this.#showError(error);
         await new Promise((resolve) => later(resolve, ASK_AGAIN, this.signal));
       }
     }
   }
 
   /** Runs a step of loading, and shows why it failed. @param {() => Promise<boolean>} step */
-  async #guard(step) {
+  async #loadStep(step) {
     try {
       return await step();
     } catch (error) {
-      if (!this.signal.aborted) await this.#troubled(error);
+      if (!this.signal.aborted) await this.#showError(error);
       return false;
     }
   }
 
-  async #troubled(error) {
+  async #showError(error) {
     const words = await this.whenWorded;
     if (this.trouble?.final) return;
     if (!(error instanceof UsherError)) {

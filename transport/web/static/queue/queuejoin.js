@@ -10,8 +10,8 @@ export function invitationIn(hash) {
 }
 
 /**
- * The form before a buyer joins a queue: the code of the invitation, if only invited people may join, a tier, if the event has some, and the wanted nights of a series in order of preference. It
- * is built once, and so keeps the buyer's input.
+ * The form that a buyer fills in before joining a queue. It asks for what the event needs: an invitation, a tier, and the wanted nights of
+ * a series. It is built once, and so keeps the buyer's input.
  */
 export class QueueJoin {
   /** @param {{words: import('../texts/words.js').Words, tiers: string[], nights: {event_id: string, label: string}[], eventId: string, invited?: boolean, code?: string}} o  `code`: of the invitation, as far as it is known */

@@ -14,8 +14,7 @@ export function nightsOf(event, others) {
 }
 
 /**
- * The waiting room of an event: the buyer's place in it, and its effect on the rest of the page. It draws nothing. Until it is the buyer's turn, seats can only be
- * looked at.
+ * The buyer's place in an event's waiting room. It draws nothing. Until it is the buyer's turn, seats can only be looked at.
  */
 export class WaitingRoom {
   /**
@@ -111,7 +110,7 @@ export class WaitingRoom {
       this.gone = true;
       return this.openEvent(place.event_id);
     }
-    if (queue.busy) return; // an answer to Join may admit at once, and begin() would be ignored. Its end is another change
+    if (queue.busy) return; // begin() would be ignored. The end of the request leads here again
     if (!this.begins || this.begun === place.ticket) return; // the request is under way or answered; an error is shown
     this.begun = place.ticket;
     queue.begin();
