@@ -84,6 +84,7 @@ func (p *browserPage) rivalLoses(seat string, i int) {
 
 func (p *browserPage) clickOn(selector string) {
 	p.t.Helper()
+	p.until(fmt.Sprintf(`$(%q).getBoundingClientRect().width > 0`, selector))
 	p.click(evaluate[[2]float64](p, fmt.Sprintf(`(() => { const r = $(%q).getBoundingClientRect(); return [r.x + r.width / 2, r.y + r.height / 2] })()`, selector)))
 }
 
