@@ -20,7 +20,8 @@ const EVENTS = [
   {
     ...stadium, name: 'The Night Owls, live', event_date: '2030-06-01', show_time: '20:00',
     prices: { premium: eur(150), side: eur(90), end: eur(55) },
-    waiting_room: { max_active: 100, new_per_minute: 60 },
+    // A buyer with a token has to hold seats within first_use_seconds of the admission.
+    waiting_room: { max_active: 100, new_per_minute: 60, first_use_seconds: 300 },
   },
 ];
 
