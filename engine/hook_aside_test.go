@@ -65,6 +65,15 @@ func is(b engine.Booking) func(*engine.Booking) bool {
 	return func(o *engine.Booking) bool { return o.BookingID == b.BookingID }
 }
 
+// bookAndSettle books a seat and waits until its money is captured. Captures run in parallel, so without the wait the
+// message of a later booking may come first.
+func bookAndSettle(t testing.TB, e *engine.Engine, holder, event, seat string) engine.Booking {
+	t.Helper()
+	b := bookFor(t, e, holder, event, seat)
+	settled(t, e, []string{event})
+	return b
+}
+
 // TestHookSetsAside: a message that is always refused is set aside, and later ones are still sent. When an
 // operator asks for it, the message is sent again with the same id.
 func TestHookSetsAside(t *testing.T) {
@@ -75,8 +84,7 @@ func TestHookSetsAside(t *testing.T) {
 		cfg := hookConfig(r.hookWithPatience(50 * time.Millisecond))
 		cfg.Groups = 1
 		e, id := open(t, cfg)
-		bad := bookFor(t, e, "ada", id, "A-1")
-		settled(t, e, []string{id})
+		bad := bookAndSettle(t, e, "ada", id, "A-1")
 		r.refuses(status, is(bad))
 		later := bookFor(t, e, "bob", id, "A-3")
 		until(t, "a later message", func() bool { return r.taken(later) })
@@ -125,8 +133,7 @@ func TestHookSendsAllAgain(t *testing.T) {
 	cfg := hookConfig(r.hookWithPatience(time.Millisecond))
 	cfg.Groups = 1
 	e, id := open(t, cfg)
-	bad, good := bookFor(t, e, "ada", id, "A-1"), bookFor(t, e, "bob", id, "A-3")
-	settled(t, e, []string{id})
+	bad, good := bookAndSettle(t, e, "ada", id, "A-1"), bookAndSettle(t, e, "bob", id, "A-3")
 	until(t, "both set aside", func() bool { return len(failedMessages(t, e)) == 2 })
 	r.refuses(http.StatusInternalServerError, is(bad))
 	if n, err := e.RetryMessages(testContext(t), engine.FailedMessageChoice{All: true}); n != 2 || err != nil {
@@ -292,9 +299,8 @@ func TestNothingIsSetAsideBesideOldNodes(t *testing.T) {
 		return cfg
 	}
 	e, id := open(t, config(4))
-	bookFor(t, e, "bad", id, "A-1")
-	later := bookFor(t, e, "ada", id, "A-3")
-	settled(t, e, []string{id})
+	bookAndSettle(t, e, "bad", id, "A-1")
+	later := bookAndSettle(t, e, "ada", id, "A-3")
 	before := r.requests()
 	until(t, "many tries", func() bool { return r.requests() > before+20 })
 	if all := failedMessages(t, e); len(all) != 0 || r.taken(later) {
@@ -421,8 +427,7 @@ func TestFailedMessagesAreKept(t *testing.T) {
 	cfg := hookConfig(r.hookWithPatience(time.Millisecond))
 	cfg.Dir = t.TempDir()
 	e, id := open(t, cfg)
-	b := bookFor(t, e, "ada", id, "A-1")
-	settled(t, e, []string{id})
+	b := bookAndSettle(t, e, "ada", id, "A-1")
 	until(t, "one set aside", func() bool { return len(failedMessages(t, e)) == 1 })
 	was := failedMessages(t, e)[0]
 	raw := backupOf(t, e)
