@@ -187,11 +187,15 @@ func (p *pair) compare(what string, before, after []byte) {
 	}
 }
 
-// word matches a text that programs compare with, such as a state. Ids and times have digits, and texts for people have
-// spaces.
-var word = regexp.MustCompile(`^[a-z]+(_[a-z]+)*$`)
+var (
+	letters   = regexp.MustCompile(`^[a-z]+(_[a-z]+)*$`)
+	randomID  = regexp.MustCompile(`^(key_[a-z]{12}|[a-f]{8,})$`) // about 8 % of the ids of keys have no digit
+	fieldName = regexp.MustCompile(`^[a-z][a-z0-9_]*$`)
+)
 
-var fieldName = regexp.MustCompile(`^[a-z][a-z0-9_]*$`)
+// isWord reports whether programs compare with a text, as they do with a state. Times and most ids have digits, and texts
+// for people have spaces.
+func isWord(text string) bool { return letters.MatchString(text) && !randomID.MatchString(text) }
 
 // lostFields lists the fields that an old value has and a new one lacks, and the fields whose type has changed. Numbers and
 // ids may differ, words may not.
@@ -223,7 +227,7 @@ func lostFields(at string, old, now any) (lost []string) {
 		}
 		return lost
 	case string:
-		if text, ok := now.(string); !ok || word.MatchString(old) && text != old {
+		if text, ok := now.(string); !ok || isWord(old) && text != old {
 			return []string{fmt.Sprintf("%s is %v, was %q", at, now, old)}
 		}
 	default:
