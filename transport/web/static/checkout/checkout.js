@@ -370,7 +370,7 @@ export class Checkout {
     this.onChange();
     try {
       await fn();
-      if (pending && !pending.goesOn) this.memory.deleteRequest(pending);
+      if (pending && !pending.keptForQuestion) this.memory.deleteRequest(pending);
       return true;
     } catch (error) {
       if (pending && error.outcome !== 'unknown') this.memory.deleteRequest(pending);

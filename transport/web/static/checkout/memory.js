@@ -10,7 +10,7 @@ import { KeptHolds, entries } from '../client/kept.js';
  * @property {string} key  its idempotency key
  * @property {number} at   when it was first sent, unix milliseconds
  * @property {boolean} [replaced]  whether the buyer has made another choice since: then only the buyer repeats it
- * @property {boolean} [goesOn]  whether it stays stored in spite of its answer: see Question
+ * @property {boolean} [keptForQuestion]  whether it stays stored in spite of its answer: see Question
  */
 
 /** Reservations and payments are deleted after this time: no hold lasts so long. Milliseconds. */

@@ -49,7 +49,7 @@ export class Paying {
       if (c.phase === 'paying' && c.held.hold && !this.timer) c.phase = 'held'; // no payment is followed
       c.onChange();
     }
-    this.question.put();
+    this.question.show();
   }
 
   /** @param {import('./memory.js').Pending} pending */
@@ -59,7 +59,7 @@ export class Paying {
     if (booking.status === 'paying') {
       c.held.renew(booking);
       this.question.next = booking.payment?.next;
-      pending.goesOn = mayAskBuyer(pending);
+      pending.keptForQuestion = mayAskBuyer(pending);
       this.wait();
     } else {
       this.#booked(booking);
@@ -92,7 +92,7 @@ export class Paying {
   /** The provider has not finished the payment. The seats stay held meanwhile. */
   wait() {
     this.#follow('paying', stageWords(this.checkout.words, 'paying'));
-    this.question.put();
+    this.question.show();
   }
 
   /** The hold is over, and its payment is not finished. @param {"late"|"returning"} stage */

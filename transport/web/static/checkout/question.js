@@ -26,7 +26,7 @@ export class Question {
   }
 
   /** Shows the question of the running payment, unless there is none or it is open already. */
-  async put() {
+  async show() {
     const { checkout: c } = this;
     const holdId = c.held.hold?.hold_id;
     if (c.phase !== 'paying' || c.busy || c.signal?.aborted || !this.form?.next || open.has(holdId)) return;

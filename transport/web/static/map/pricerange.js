@@ -40,8 +40,8 @@ export class PriceRange {
       return price?.amount ?? 0;
     };
     const byCategory = [];
-    const single = Boolean(prices.event.seat_prices); // else one seat tells the price of its category
-    for (let i = 0; i < chart.n; i++) amounts[i] = single ? note(prices.seat(i)) : (byCategory[chart.category[i]] ??= note(prices.seat(i)));
+    const hasSeatPrices = Boolean(prices.event.seat_prices); // else one seat tells the price of its category
+    for (let i = 0; i < chart.n; i++) amounts[i] = hasSeatPrices ? note(prices.seat(i)) : (byCategory[chart.category[i]] ??= note(prices.seat(i)));
     chart.areas.forEach((_, k) => note(prices.area(k)));
     const sorted = [...all].sort((a, b) => a - b);
     const count = Math.min(MOST_STEPS, sorted.length);

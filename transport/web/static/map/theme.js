@@ -23,8 +23,8 @@ let pixel;
 export function readTheme(map, categories) {
   const { style } = map.closest('section'); // around the map, the key and the list
   for (const name of ['held', 'held-ink', 'mine']) style.removeProperty(`--_map-${name}`);
-  const ground = ['Canvas', 'var(--_surface)', 'var(--_map-ground)'].reduce((under, colour) => seen(map, colour, under), 0xffffff);
-  const colour = (name) => seen(map, `var(--_map-${name})`, ground);
+  const ground = ['Canvas', 'var(--_surface)', 'var(--_map-ground)'].reduce((under, colour) => colourOver(map, colour, under), 0xffffff);
+  const colour = (name) => colourOver(map, `var(--_map-${name})`, ground);
   const [held, mine] = [HELD, MINE].map((choice) => apartFrom(categories, choice, colour));
   const theme = {
     ground,
@@ -58,7 +58,7 @@ export function readTheme(map, categories) {
  *
  * @param {HTMLElement} element @param {string} colour  CSS @param {number} under
  */
-function seen(element, colour, under) {
+function colourOver(element, colour, under) {
   element.style.outlineColor = colour;
   pixel ??= document.createElement('canvas').getContext('2d', { willReadFrequently: true });
   for (const fill of [css(under), getComputedStyle(element).outlineColor]) {
