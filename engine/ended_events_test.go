@@ -137,6 +137,11 @@ func TestEndedEventsLeaveMemory(t *testing.T) {
 		t.Helper()
 		y.CatchUp(t)
 		each := (heapInUse() - before) / events
+		// The node may be writing a snapshot just now. That takes megabytes, but only for a moment.
+		for end := time.Now().Add(10 * time.Second); each > 1000 && time.Now().Before(end); {
+			time.Sleep(100 * time.Millisecond)
+			each = (heapInUse() - before) / events
+		}
 		if t.Logf("%s: %d bytes each", when, each); each > 1000 {
 			t.Errorf("%s: each of %d ended events takes %d bytes of memory", when, events, each)
 		}

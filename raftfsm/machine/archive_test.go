@@ -8,6 +8,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"reflect"
+	"sync"
 	"testing"
 	"time"
 
@@ -99,6 +100,33 @@ func TestReplicaArchivesWhatHasEnded(t *testing.T) {
 	}
 }
 
+// A node archives by itself while CatchUp does so too. Neither may return while the other is still at work.
+func TestArchivingTwiceAtOnce(t *testing.T) {
+	const events = 3 * leavingAtOnce
+	f, now := manyEnded(t, Archiving{After: time.Hour}, events, 1)
+	f.Change(func(m Machine) { m.(*Seats).State.SetArchive(slowArchive{}) })
+	var both sync.WaitGroup
+	for range 2 {
+		both.Go(func() {
+			_, err := f.ArchiveEnded(now)
+			var archived int
+			f.Change(func(m Machine) { archived = len(m.(*Seats).State.ArchivedEvents()) })
+			if archived != events || err != nil {
+				t.Errorf("it returned when %d of %d events were archived, %v", archived, events, err)
+			}
+		})
+	}
+	both.Wait()
+}
+
+// slowArchive takes so long to store that two callers overlap.
+type slowArchive struct{}
+
+func (slowArchive) Store([]byte) (frame.Stored, error) {
+	time.Sleep(100 * time.Microsecond)
+	return lost{}, nil
+}
+
 // A replica that cannot read its archive halts. It answers nothing from then on, because it would be wrong.
 func TestReplicaHaltsWithoutItsArchive(t *testing.T) {
 	f, halted, now := endedNight(t, Archiving{After: time.Hour})
@@ -130,7 +158,11 @@ func (lost) Parsed(func([]byte) (any, error)) (any, error) { return nil, io.ErrU
 func BenchmarkSnapshotOfEndedEvents(b *testing.B) {
 	for name, a := range map[string]Archiving{"in memory": {After: -1}, "archived": {Dir: b.TempDir(), After: time.Hour}} {
 		b.Run(name, func(b *testing.B) {
-			f := manyEnded(b, a, 1_000)
+			const events = 1_000
+			f, now := manyEnded(b, a, events, 300)
+			if n, err := f.ArchiveEnded(now); err != nil || a.After > 0 && n != events {
+				b.Fatalf("%d events are archived, %v", n, err)
+			}
 			var size countedWriter
 			for b.Loop() {
 				z, err := f.Snapshot()
@@ -142,39 +174,37 @@ func BenchmarkSnapshotOfEndedEvents(b *testing.B) {
 					b.Fatal(err)
 				}
 			}
-			b.ReportMetric(float64(size.n)/1_000, "B/event")
+			b.ReportMetric(float64(size.n)/events, "B/event")
 		})
 	}
 }
 
-func manyEnded(b *testing.B, a Archiving, events int) *FSM {
+// manyEnded returns the replica of a group whose events have all ended at now, each with that many bookings. None is archived yet.
+func manyEnded(t testing.TB, a Archiving, events int, bookings uint32) (f *FSM, now int64) {
 	m := NewSeats()
 	m.SetArchiving(a)
-	f := NewFSM(FSMConfig{Group: 1, Machine: m, OnHalt: func(err error) { b.Error(err) }})
-	now := m.Advance(1_900_000_000_000)
+	f = NewFSM(FSMConfig{Group: 1, Machine: m, OnHalt: func(err error) { t.Error(err) }})
+	now = m.Advance(1_900_000_000_000)
 	var out shard.Result
 	hall := []byte("hall")
 	if err := m.State.PutChart(&shard.ChartChunk{Sum: [32]byte{1}, Blob: sha256.Sum256(hall), Seats: 700, Size: 4, Data: hall}); err != nil {
-		b.Fatal(err)
+		t.Fatal(err)
 	}
 	m.State.Deliver(now, &shard.Deliver{Subscriber: [16]byte{1}}, &out) // begins the feed
 	for i := range events {
 		m.State.CreateEvent(now, &shard.CreateEvent{ID: fmt.Sprint("opera:", i), Chart: [32]byte{1}, OffsaleAt: now + 1000, Secret: sha256.Sum256(fmt.Append(nil, i))}, &out)
 		event := out.Event
-		for n := range uint32(300) {
+		for n := range bookings {
 			m.State.Hold(now, &shard.Hold{Event: event, Seats: []uint32{2 * n, 2*n + 1}, TTL: 10_000, Holder: fmt.Appendf(nil, "holder-%08x", rand.Uint32())}, &out)
 			if m.State.Book(now, &shard.Book{Event: event, Hold: out.Number, Amount: 120_00, Currency: [3]byte{'E', 'U', 'R'}, Payment: fmt.Appendf(nil, "pi_%016x", rand.Uint64())}, &out); out.Err != nil {
-				b.Fatal(out.Err)
+				t.Fatal(out.Err)
 			}
 		}
 	}
 	m.takeDirty(nil)
 	now = m.Advance(now + 2*inventory.Retention)
 	m.State.Expire(now, &shard.Expire{Limit: 1 << 30}, &out)
-	if n, err := f.ArchiveEnded(now); err != nil || a.After > 0 && n != events {
-		b.Fatalf("%d events are archived, %v", n, err)
-	}
-	return f
+	return f, now
 }
 
 func TestNobodySeesThatPlacementsAreArchived(t *testing.T) {
