@@ -204,6 +204,10 @@ func (c *conn) writeAnswers() (n, size int, err error) {
 		answers, c.calls.answers = c.calls.answers, nil // an idle connection keeps no array
 	}
 	c.mu.Unlock()
+	if len(answers) == 0 {
+		return 0, 0, nil
+	}
+	c.server.metrics.frames["answer"].Add(float64(len(answers))) // as all frames: before the client can have them
 	for _, answer := range answers {
 		if len(answer) > len(buffer{}) {
 			// A long answer has more time: so much that 64 KiB a second are enough.
@@ -222,7 +226,6 @@ func (c *conn) answersSent(n, size int) {
 	if n == 0 {
 		return
 	}
-	c.server.metrics.frames["answer"].Add(float64(n))
 	c.server.metrics.sentBytes.Add(float64(size))
 	c.mu.Lock()
 	defer c.mu.Unlock()
