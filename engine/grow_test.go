@@ -234,11 +234,12 @@ func TestChartGrowsWhilePeopleBuy(t *testing.T) {
 		}
 		changes, refused := 0, 0
 		r := rand.New(rand.NewPCG(8, uint64(replicas)))
-		for range 25 {
+		for round := range 25 {
 			c := grownChart()
 			for i := range c.Sections[0].Rows {
 				row := &c.Sections[0].Rows[i]
-				for range r.IntN(2) {
+				// Every fifth chart lacks no seat. Quick buyers can get all others refused.
+				if r.IntN(2) == 1 && round%5 != 4 {
 					row.Seats = slices.Delete(row.Seats, 0, 1)
 				}
 				if r.IntN(2) == 0 {
@@ -257,10 +258,15 @@ func TestChartGrowsWhilePeopleBuy(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+		until(t, "a booking", func() bool {
+			mu.Lock()
+			defer mu.Unlock()
+			return len(booked) > 0
+		})
 		end()
 		buyers.Wait()
-		if changes == 0 || len(booked) == 0 {
-			t.Errorf("%d changes, %d refused, %d bookings", changes, refused, len(booked))
+		if changes < 5 {
+			t.Errorf("only %d changes were accepted", changes)
 		}
 		t.Logf("%d changes, %d refused, %d bookings", changes, refused, len(booked))
 		for range 2 {
