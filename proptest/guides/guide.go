@@ -35,8 +35,8 @@ const (
 	Operations = "127.0.0.1:9090"
 )
 
-// patience is how long a block may take, on a machine that does many other things.
-const patience = 40 * time.Second
+// patience is how long a block may take, on a machine that does many other things. Some blocks compile Usher.
+const patience = 3 * time.Minute
 
 // Guide is a page that is being followed.
 type Guide struct {
