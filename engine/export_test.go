@@ -44,6 +44,19 @@ func (e *Engine) CatchUp(t testing.TB) {
 	e.queues.ForgetArchived()
 }
 
+// AwaitReplicas waits until all replicas of this process have what their leaders have applied. A write waits only for a majority.
+func (e *Engine) AwaitReplicas(ctx context.Context) error {
+	for group := range e.replicas.Groups() {
+		index := e.replicas.Leader(group).Applied()
+		for _, n := range e.replicas.Nodes() {
+			if err := n.Group(group).WaitApplied(ctx, index); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
 // IsArchived reports whether an event has left memory.
 func (e *Engine) IsArchived(eventID string) (archived bool) {
 	if ref, err := e.catalogue.event(context.Background(), eventID); err == nil {

@@ -325,7 +325,7 @@ func TestRecover(t *testing.T) {
 	held, sold := hold(t, e, id, "A-1"), hold(t, e, id, "A-2")
 	booking := book(t, e, sold)
 	was := seatMap(t, e, id)
-	if err := e.Close(); err != nil {
+	if err := errors.Join(e.AwaitReplicas(ctx), e.Close()); err != nil {
 		t.Fatal(err)
 	}
 	one := filepath.Join(cfg.Dir, "replica-1")
