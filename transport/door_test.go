@@ -7,7 +7,6 @@ import (
 	"net/url"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
@@ -22,11 +21,7 @@ func (h *testServer) tickets(holder string, seats ...string) (booking string, si
 	a := h.want(h.claim(enginetest.EventID, holder, fmt.Sprintf(`"seat_ids":["%s"]`, strings.Join(seats, `","`))), 201, "")
 	a = h.want(h.call("POST", "/v1/bookings", fmt.Sprintf(`{"hold_id":%q,"payment":{"method":"sandbox"}}`, a.json["hold_id"])), 201, "")
 	booking = fmt.Sprint("/v1/bookings/", a.json["booking_id"])
-	for deadline := time.Now().Add(time.Minute); h.call("GET", booking, "").json["payment_status"] != "captured"; time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) { // the feed has only a booking's last change, which is not to be the capture
-			h.Fatal("the payment was not captured")
-		}
-	}
+	h.awaitCapture(booking) // the feed has only a booking's last change, which is not to be the capture
 	a = h.want(h.call("GET", booking+"/tickets", "", "Usher-Holder: "+holder), 200, "")
 	for _, item := range a.json["items"].([]any) {
 		signed = append(signed, item.(map[string]any))

@@ -19,6 +19,16 @@ func (refusesRefunds) Refund(context.Context, payment.Call) (payment.Payment, er
 	return payment.Payment{}, fmt.Errorf("%w: the card is closed", payment.ErrRejected)
 }
 
+// awaitCapture waits until the money of the booking at a path is captured. That happens a moment after the booking is answered.
+func (h *testServer) awaitCapture(booking string) {
+	h.Helper()
+	for deadline := time.Now().Add(time.Minute); h.call("GET", booking, "").json["payment_status"] != "captured"; time.Sleep(time.Millisecond) {
+		if time.Now().After(deadline) {
+			h.Fatal("the payment was not captured")
+		}
+	}
+}
+
 // TestOperatorsEndPayments checks that operators see open payments, can end them, and see who ended them. A page in
 // their browser cannot. A malformed request gets an error that names its field.
 func TestOperatorsEndPayments(t *testing.T) {
@@ -30,6 +40,7 @@ func TestOperatorsEndPayments(t *testing.T) {
 	}
 	hold := h.want(h.call("POST", "/v1/reservations", reservation("s0")), 201, "").json["hold_id"].(string)
 	booking := h.want(h.call("POST", "/v1/bookings", fmt.Sprintf(`{"hold_id":%q,"payment":{"method":"sandbox"}}`, hold)), 201, "").json["booking_id"].(string)
+	h.awaitCapture("/v1/bookings/" + booking) // before, a cancellation needs no refund
 	cancelled := make(chan reply, 1)
 	go func() { cancelled <- h.call("DELETE", "/v1/bookings/"+booking, "") }() // waits for the refund
 
