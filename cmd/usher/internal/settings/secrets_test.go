@@ -124,19 +124,23 @@ func TestUnusableFileKeepsTheOldSecret(t *testing.T) {
 		"is a folder":         func() error { _ = os.Remove(s.path); return os.Mkdir(s.path, 0o700) },
 		"more than 4096 byte": func() error { return os.WriteFile(s.path, []byte(strings.Repeat(nextSecret, 200)), 0o600) },
 	} {
+		// Earlier lines do not count: while the file was replaced, it may have been seen missing or empty.
+		earlier := len(s.log.String())
+		lines := func() int { return strings.Count(s.log.String()[earlier:], cause) }
 		must(t, spoil())
 		s.await("a warning about "+cause, func() bool {
 			w := s.engine.Warnings()
-			return len(w) == 1 && strings.Contains(w[0], cause) && strings.Contains(w[0], s.path)
+			return len(w) == 1 && strings.Contains(w[0], cause) && strings.Contains(w[0], s.path) && lines() > 0
 		})
+		time.Sleep(20 * time.Millisecond) // the file is read a few more times
+		if n := lines(); n != 1 {
+			t.Errorf("%s: %d lines in the log:\n%s", cause, n, s.log)
+		}
 		if !s.takes(oldSecret) || s.takes(nextSecret) {
 			t.Errorf("%s: the old secret is not in use any more", cause)
 		}
 		must(t, os.RemoveAll(s.path), os.WriteFile(s.path, []byte(oldSecret), 0o600))
 		s.await("the warning's end", func() bool { return len(s.engine.Warnings()) == 0 })
-		if n := strings.Count(s.log.String(), cause); n != 1 {
-			t.Errorf("%s: %d lines in the log:\n%s", cause, n, s.log)
-		}
 	}
 	for _, secret := range []string{oldSecret, nextSecret, "hunter2"} {
 		if strings.Contains(s.log.String(), secret) {
