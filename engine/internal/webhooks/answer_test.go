@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -112,9 +113,10 @@ func TestUnreachable(t *testing.T) {
 func TestSendsOverAConnectionThatWasClosed(t *testing.T) {
 	t.Parallel()
 	var taken atomic.Int32
+	var hungUp atomic.Bool
+	var connections sync.Map
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Header.Get("Webhook-Id") == "msg_2" && taken.Load() == 1 {
-			taken.Add(1)
+		if _, used := connections.LoadOrStore(r.RemoteAddr, true); used && hungUp.CompareAndSwap(false, true) {
 			panic(http.ErrAbortHandler) // hangs up without an answer
 		}
 		if r.Header.Values("Idempotency-Key") != nil {
@@ -125,13 +127,15 @@ func TestSendsOverAConnectionThatWasClosed(t *testing.T) {
 	defer s.Close()
 	sender := NewSender(Hook{URL: s.URL, Secrets: []signed.Secret{secret(t, "a")}}, time.Minute)
 	defer sender.Close()
-	for _, id := range []string{"msg_1", "msg_2"} {
-		if err := sender.Send(t.Context(), id, time.Now(), []byte(`{}`)); err != nil {
-			t.Errorf("%s: %v", id, err)
+	// As a rule the second message uses the first one's connection. On a busy machine net/http may open another.
+	var sent int32
+	for ; !hungUp.Load() && sent < 20; sent++ {
+		if err := sender.Send(t.Context(), fmt.Sprint("msg_", sent), time.Now(), []byte(`{}`)); err != nil {
+			t.Fatalf("message %d: %v", sent, err)
 		}
 	}
-	if n := taken.Load(); n != 3 {
-		t.Errorf("%d requests came, want one again", n)
+	if !hungUp.Load() || taken.Load() != sent {
+		t.Errorf("%d of %d messages were taken; the receiver hung up: %v", taken.Load(), sent, hungUp.Load())
 	}
 }
 
