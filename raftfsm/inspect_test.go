@@ -47,7 +47,9 @@ func closed(t *testing.T, nodes int, store store.Kind, snapshot bool) (c *testCl
 	c = newTestCluster(t, nodes, 2, store)
 	sellSome(t, c, snapshot)
 	if nodes > 1 {
-		c.sameEverywhere(1)
+		for group := range c.nodes[0].Groups() {
+			c.sameEverywhere(group)
+		}
 	}
 	for i := range c.nodes {
 		dirs = append(dirs, c.cfgs[i].Dir)
