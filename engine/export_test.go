@@ -44,12 +44,15 @@ func (e *Engine) CatchUp(t testing.TB) {
 	e.queues.ForgetArchived()
 }
 
-// AwaitReplicas waits until all replicas of this process have what their leaders have applied. A write waits only for a majority.
+// AwaitReplicas waits until all replicas of this process have what any of them has applied. A write waits only for a majority.
 func (e *Engine) AwaitReplicas(ctx context.Context) error {
 	for group := range e.replicas.Groups() {
-		index := e.replicas.Leader(group).Applied()
+		var newest uint64
 		for _, n := range e.replicas.Nodes() {
-			if err := n.Group(group).WaitApplied(ctx, index); err != nil {
+			newest = max(newest, n.Group(group).Applied())
+		}
+		for _, n := range e.replicas.Nodes() {
+			if err := n.Group(group).WaitApplied(ctx, newest); err != nil {
 				return err
 			}
 		}

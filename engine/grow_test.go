@@ -238,7 +238,7 @@ func TestChartGrowsWhilePeopleBuy(t *testing.T) {
 			c := grownChart()
 			for i := range c.Sections[0].Rows {
 				row := &c.Sections[0].Rows[i]
-				// Every fifth chart lacks no seat. Quick buyers can get all others refused.
+				// A chart that lacks a taken seat is refused. Every fifth chart keeps all seats, so that some are accepted.
 				if r.IntN(2) == 1 && round%5 != 4 {
 					row.Seats = slices.Delete(row.Seats, 0, 1)
 				}

@@ -40,7 +40,7 @@ func TestOperatorsEndPayments(t *testing.T) {
 	}
 	hold := h.want(h.call("POST", "/v1/reservations", reservation("s0")), 201, "").json["hold_id"].(string)
 	booking := h.want(h.call("POST", "/v1/bookings", fmt.Sprintf(`{"hold_id":%q,"payment":{"method":"sandbox"}}`, hold)), 201, "").json["booking_id"].(string)
-	h.awaitCapture("/v1/bookings/" + booking) // before, a cancellation needs no refund
+	h.awaitCapture("/v1/bookings/" + booking) // a booking that is cancelled earlier needs no refund
 	cancelled := make(chan reply, 1)
 	go func() { cancelled <- h.call("DELETE", "/v1/bookings/"+booking, "") }() // waits for the refund
 

@@ -56,8 +56,8 @@ func (m *Directory) SetArchiving(a Archiving) { m.archiving, m.archive = a, a.ne
 // It also frees what reads have left in memory. It returns how many events it archived.
 func (f *FSM) ArchiveEnded(now int64) (done int, err error) {
 	// Two calls at once would store the same events, and the slower would return while events are left.
-	f.archiving.Lock()
-	defer f.archiving.Unlock()
+	f.archiveMu.Lock()
+	defer f.archiveMu.Unlock()
 	if f.group == 0 {
 		_, err = archiveAll(f, func(m *Directory) []directory.Leaving {
 			return m.Dir.LeavingPlacements(m.archiving.endedBefore(now), leavingAtOnce)

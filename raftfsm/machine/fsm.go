@@ -62,7 +62,7 @@ type FSM struct {
 	signal             appliedSignal         // raised when applied grows
 	bytes              atomic.Int64          // size of the entries applied since the last snapshot
 	Notes              DigestNotes
-	archiving          sync.Mutex // held during ArchiveEnded; taken before mu
+	archiveMu          sync.Mutex // held during ArchiveEnded; taken before mu
 
 	mu          sync.RWMutex // guards machine and its state
 	machine     Machine

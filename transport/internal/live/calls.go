@@ -207,7 +207,7 @@ func (c *conn) writeAnswers() (n, size int, err error) {
 	if len(answers) == 0 {
 		return 0, 0, nil
 	}
-	c.server.metrics.frames["answer"].Add(float64(len(answers))) // as all frames: before the client can have them
+	c.server.metrics.frames["answer"].Add(float64(len(answers))) // before the write, so that no client is ahead of the metric
 	for _, answer := range answers {
 		if len(answer) > len(buffer{}) {
 			// A long answer has more time: so much that 64 KiB a second are enough.
