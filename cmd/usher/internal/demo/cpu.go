@@ -3,7 +3,7 @@ package demo
 import (
 	"time"
 
-	"golang.org/x/sys/unix"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
 )
 
 // The demo leaves the machine usable: fewer buyers come when the process, with all its
@@ -24,13 +24,13 @@ type cpuUse struct {
 }
 
 func (b *cpuUse) start() {
-	b.begun, b.used, b.pace = time.Now(), processCPU(), 1
+	b.begun, b.used, b.pace = time.Now(), term.CPUTime(), 1
 	b.last, b.lastCPU = b.begun, b.used
 }
 
 // measure returns the pace for the next second. Call it about once a second.
 func (b *cpuUse) measure() float64 {
-	now, cpu := time.Now(), processCPU()
+	now, cpu := time.Now(), term.CPUTime()
 	cores := (cpu - b.lastCPU).Seconds() / now.Sub(b.last).Seconds()
 	b.last, b.lastCPU = now, cpu
 	b.cores += 0.3 * (cores - b.cores)
@@ -48,14 +48,5 @@ func (b *cpuUse) total() (seconds, cores float64) {
 		return 0, 0
 	}
 	seconds = time.Since(b.begun).Seconds()
-	return seconds, (processCPU() - b.used).Seconds() / seconds
-}
-
-// processCPU returns the process's user and system time.
-func processCPU() time.Duration {
-	var u unix.Rusage
-	if unix.Getrusage(unix.RUSAGE_SELF, &u) != nil {
-		return 0 // never fails for the process itself
-	}
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+	return seconds, (term.CPUTime() - b.used).Seconds() / seconds
 }

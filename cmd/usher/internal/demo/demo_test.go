@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/buyers"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/charts"
@@ -107,7 +108,7 @@ func TestPaceFollowsCPU(t *testing.T) {
 	}
 	for range 200 {
 		b.cores = 0
-		b.last, b.lastCPU = time.Now().Add(-time.Second), processCPU()
+		b.last, b.lastCPU = time.Now().Add(-time.Second), term.CPUTime()
 		slow = b.measure()
 	}
 	if slow != 1 {

@@ -4,6 +4,9 @@ import (
 	"errors"
 	"os"
 	"runtime/pprof"
+	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 // StartProfile writes a CPU profile until stop is called. An empty path means no profile.
@@ -22,4 +25,13 @@ func StartProfile(path string) (stop func() error, err error) {
 		pprof.StopCPUProfile()
 		return f.Close()
 	}, nil
+}
+
+// CPUTime returns the user and system time that the process has used.
+func CPUTime() time.Duration {
+	var u unix.Rusage
+	if unix.Getrusage(unix.RUSAGE_SELF, &u) != nil {
+		return 0 // never fails for the process itself
+	}
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
