@@ -17,7 +17,7 @@ const seatsInRow = 100
 // stage has the events of a run and a ledger of what clients were granted.
 type stage struct {
 	engine *engine.Engine
-	prices map[string]engine.Money
+	spec   engine.EventSpec
 	series int      // events on sale at a time, each of another series
 	ids    []string // of seats, in chart order
 	stride int      // step from one claimed seat to the next, see coprime
@@ -33,33 +33,48 @@ func newStage(ctx context.Context, e *engine.Engine, seats, n int) (*stage, erro
 // newPricedStage is newStage with prices, and with so many series, to which the events belong in turns. The chart has one
 // category, "seat".
 func newPricedStage(ctx context.Context, e *engine.Engine, seats, n, series int, prices map[string]engine.Money) (*stage, error) {
-	c := Chart(seats)
+	s, err := newEmptyStage(ctx, e, Chart(seats), series, engine.EventSpec{Prices: prices})
+	if err != nil {
+		return nil, err
+	}
+	return s, s.open(ctx, n)
+}
+
+// newEmptyStage stores the chart. spec has the settings of the events that open creates.
+func newEmptyStage(ctx context.Context, e *engine.Engine, c *chart.Chart, series int, spec engine.EventSpec) (*stage, error) {
 	if _, _, err := e.PutChart(ctx, "bench", c); err != nil {
 		return nil, err
 	}
-	s := &stage{engine: e, prices: prices, series: series, events: make([]string, n), taken: make([]Ledger, n), stride: coprime(seats)}
 	index := chart.NewIndex(c)
+	s := &stage{engine: e, spec: spec, series: series, stride: coprime(index.Len())}
 	for i := range uint32(index.Len()) {
 		s.ids = append(s.ids, index.ID(i))
 	}
-	for i := range series { // the first event of a series decides its group
-		if err := s.create(ctx, i); err != nil {
-			return nil, err
+	return s, nil
+}
+
+// open creates n more events, with all seats free. n is a multiple of s.series.
+func (s *stage) open(ctx context.Context, n int) error {
+	next := len(s.events)
+	s.events, s.taken = append(s.events, make([]string, n)...), append(s.taken, make([]Ledger, n)...)
+	for ; next < s.series; next++ { // the first event of a series decides its group
+		if err := s.create(ctx, next); err != nil {
+			return err
 		}
 	}
 	var wg errgroup.Group
 	wg.SetLimit(64)
-	for i := series; i < n; i++ {
+	for i := next; i < len(s.events); i++ {
 		wg.Go(func() error { return s.create(ctx, i) })
 	}
-	return s, wg.Wait()
+	return wg.Wait()
 }
 
 func (s *stage) create(ctx context.Context, i int) error {
 	day := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC).AddDate(0, 0, i)
-	ev, err := s.engine.CreateEvent(ctx, engine.EventSpec{
-		VenueID: venue, EventDate: day.Format(time.DateOnly), ChartID: "bench", Series: s.seriesOf(i), Prices: s.prices,
-	})
+	spec := s.spec
+	spec.VenueID, spec.EventDate, spec.ChartID, spec.Series = venue, day.Format(time.DateOnly), "bench", s.seriesOf(i)
+	ev, err := s.engine.CreateEvent(ctx, spec)
 	if err != nil {
 		return fmt.Errorf("event %d: %w", i, err)
 	}

@@ -1,0 +1,183 @@
+package bench
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/pricing"
+)
+
+const (
+	// childTicket is the ticket type of one seat of each real claim.
+	childTicket = "child"
+	// admissionTime is how long an admitted buyer has for the first claim: the longest that a waiting room allows.
+	admissionTime = 300 * time.Second
+
+	stadiumRow     = 30 // seats; even, so that pairs leave no orphan
+	stadiumSection = 50 // rows
+)
+
+// realStage has events that are set up like a real on-sale: each has its own waiting room, prices, a fee, a ticket type, a
+// per-holder limit and the orphan rule. Call open, then pairs, then admit; each buyer can then make one claim.
+type realStage struct {
+	*stage
+	index  *chart.Index
+	buyers int // so far; numbers the holders
+}
+
+// buyer has what one real claim needs. The claim is the first use of the buyer's admission.
+type buyer struct {
+	event     int    // index in stage.events
+	holder    string // unique on the stage, as is key
+	key       string // idempotency key
+	admission string // set by admit
+	seats     []string
+	best      *engine.BestRequest    // instead of seats
+	tickets   []engine.TicketRequest // one childTicket: the first of seats, or one of the best
+}
+
+// newRealStage stores the chart. It creates no event yet. series is the number of events that are on sale at a time.
+func newRealStage(ctx context.Context, e *engine.Engine, c *chart.Chart, series int) (*realStage, error) {
+	s, err := newEmptyStage(ctx, e, c, series, realSpec(c))
+	return &realStage{stage: s, index: chart.NewIndex(c)}, err
+}
+
+func realSpec(c *chart.Chart) engine.EventSpec {
+	euros := func(cents int64) engine.Money { return engine.Money{Amount: cents, Currency: "EUR"} }
+	full, reduced := map[string]engine.Money{}, map[string]engine.Money{}
+	for _, category := range c.Categories {
+		full[category.Name], reduced[category.Name] = euros(8000), euros(4000)
+	}
+	spec := engine.EventSpec{
+		Prices: full, Limits: &engine.Limits{PerHolder: 6}, Orphans: engine.OrphansAvoid,
+		WaitingRoom: &engine.WaitingRoom{
+			Scope: "event", MaxActive: 10_000_000, NewPerMinute: 10_000_000, FirstUseSeconds: int(admissionTime.Seconds()), SessionSeconds: int(HoldTTL.Seconds()),
+		},
+	}
+	spec.Fees = map[string]pricing.Fee{"service": {Per: pricing.PerTicket, Amount: new(euros(250))}}
+	spec.TicketTypes = map[string]map[string]engine.Money{childTicket: reduced}
+	return spec
+}
+
+// stadium returns a chart with coordinates and one category. Its sections stand in lines of ten.
+func stadium(seats int) *chart.Chart {
+	c := &chart.Chart{Name: "Stadium", Categories: []chart.Category{{Name: "seat"}}}
+	for i := range seats {
+		s, r, n := i/(stadiumRow*stadiumSection), i/stadiumRow%stadiumSection, i%stadiumRow
+		if r == 0 && n == 0 {
+			c.Sections = append(c.Sections, chart.Section{Name: fmt.Sprint("s", s)})
+		}
+		section := &c.Sections[s]
+		if n == 0 {
+			section.Rows = append(section.Rows, chart.Row{Name: fmt.Sprint(r + 1)})
+		}
+		section.Rows[r].Seats = append(section.Rows[r].Seats, chart.Seat{
+			SeatID: fmt.Sprintf("s%d-%d-%d", s, r+1, n+1), Number: fmt.Sprint(n + 1), Category: "seat",
+			X: new(float64(s%10*(stadiumRow+4) + n)), Y: new(float64(s/10*(stadiumSection+4) + r)),
+		})
+	}
+	return c
+}
+
+// pairsPerEvent is how many buyers of a pair an event gets: enough for four fifths of its seats, so that every claim can win.
+func (s *realStage) pairsPerEvent() int { return len(s.ids) / 2 * 4 / 5 }
+
+// pairs returns the buyers of the events from number first on, in the order in which they claim. The chart must be a stadium.
+// Each buyer wants two seats: the best available, or a pair that nobody else wants, far from that of the buyer before.
+func (s *realStage) pairs(first int, best bool) []buyer {
+	each, stride := s.pairsPerEvent(), coprime(len(s.ids)/2)
+	buyers := make([]buyer, each*(len(s.events)-first))
+	for i := range buyers {
+		event := first + i/(s.series*each)*s.series + i%s.series // buyers take the events on sale in turns
+		if best {
+			buyers[i] = s.party(event, 2, "")
+			continue
+		}
+		seat := 2 * (i / s.series % each * stride % (len(s.ids) / 2))
+		b := s.newBuyer(event)
+		b.seats, b.tickets[0].SeatID = s.ids[seat:seat+2], s.ids[seat]
+		buyers[i] = b
+	}
+	return buyers
+}
+
+// party returns a buyer who wants the best available seats of a category; "" means any.
+func (s *realStage) party(event, size int, category string) buyer {
+	b := s.newBuyer(event)
+	b.best = &engine.BestRequest{Quantity: size, Category: category}
+	return b
+}
+
+func (s *realStage) newBuyer(event int) buyer {
+	s.buyers++
+	n := strconv.Itoa(s.buyers)
+	return buyer{event: event, holder: "buyer-" + n, key: "order-" + n, tickets: []engine.TicketRequest{{Type: childTicket}}}
+}
+
+// admit lets the buyers join their events' waiting rooms, and waits until each has an admission token. They must claim
+// within admissionTime.
+func (s *realStage) admit(ctx context.Context, buyers []buyer) error {
+	ctx, cancel := context.WithTimeout(ctx, admissionTime/2)
+	defer cancel()
+	byEvent := map[int][]*buyer{}
+	for i := range buyers {
+		byEvent[buyers[i].event] = append(byEvent[buyers[i].event], &buyers[i])
+	}
+	rooms, ctx := errgroup.WithContext(ctx)
+	for event, waiting := range byEvent {
+		rooms.Go(func() error { return s.admitTo(ctx, s.events[event], waiting) })
+	}
+	if err := rooms.Wait(); err != nil {
+		return fmt.Errorf("admitting buyers: %w", err)
+	}
+	return nil
+}
+
+func (s *realStage) admitTo(ctx context.Context, eventID string, buyers []*buyer) error {
+	joins := make([]engine.JoinRequest, len(buyers))
+	for i, b := range buyers {
+		joins[i].HolderID = b.holder
+	}
+	joined, err := s.engine.JoinMany(ctx, eventID, joins)
+	if err != nil {
+		return err
+	}
+	for i := 0; i < len(buyers); {
+		place, err := s.engine.QueuePlace(ctx, joined[i].Ticket)
+		switch {
+		case err != nil:
+			return err
+		case place.AdmissionToken == "":
+			time.Sleep(10 * time.Millisecond)
+		default:
+			buyers[i].admission = place.AdmissionToken
+			i++
+		}
+	}
+	return nil
+}
+
+// request returns the buyer's claim.
+func (s *realStage) request(b *buyer) engine.HoldRequest {
+	return engine.HoldRequest{
+		EventID: s.events[b.event], HolderID: b.holder, SeatIDs: b.seats, Best: b.best, Tickets: b.tickets,
+		AdmissionToken: b.admission, IdempotencyKey: b.key, TTL: HoldTTL,
+	}
+}
+
+// grant records in the ledger the seats that a buyer got, and returns how many of them somebody else has. A seat that is not
+// on the chart counts as such.
+func (s *realStage) grant(event int, seatIDs []string) (doubles int64) {
+	for _, id := range seatIDs {
+		if seat, ok := s.index.Find(id); !ok || !s.taken[event].Grant(int(seat)) {
+			doubles++
+		}
+	}
+	return doubles
+}
