@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
 )
 
 // SetHeatOff turns counting on or off between the rounds of a benchmark: two separate engines would differ
@@ -196,4 +197,15 @@ func (e *Engine) LooksForLost(event string) bool {
 	}
 	l.free()
 	return true
+}
+
+// KnowsKey reports whether an event stores a response under the key's hash, and whether it has the key's fingerprint.
+func (e *Engine) KnowsKey(event string, key inventory.Key) (known, same bool) {
+	ref, err := e.catalogue.event(context.Background(), event)
+	if err != nil {
+		return false, false
+	}
+	g := e.replicas.Reader(ref.group)
+	_ = g.View(func(s *shard.State) { known, same = s.Event(ref.no).Answered(g.Now(), &key) })
+	return known, same
 }

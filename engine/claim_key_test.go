@@ -1,0 +1,101 @@
+package engine_test
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"testing"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// goldenSum is the SHA-256 of fields, each preceded by its length.
+func goldenSum(fields ...string) [32]byte {
+	var b []byte
+	for _, f := range fields {
+		b = append(binary.LittleEndian.AppendUint32(b, uint32(len(f))), f...)
+	}
+	return sha256.Sum256(b)
+}
+
+// TestClaimFingerprints pins what the fingerprints of claims cover. They stay in the log for 24 hours, so a retry across an upgrade
+// would fail with ErrIdempotencyMismatch if one changed. Never edit a value here.
+func TestClaimFingerprints(t *testing.T) {
+	t.Parallel()
+	eur := func(amount int64) *engine.Money { return &engine.Money{Amount: amount, Currency: "EUR"} }
+	priced := engine.PriceSettings{
+		TicketTypes: map[string]map[string]engine.Money{"child": {"stalls": *eur(500)}},
+		Vouchers:    map[string]engine.Voucher{"SPRING": {Amount: eur(100)}},
+		Fees:        map[string]engine.Fee{"service": {Per: engine.PerTicket, Amount: eur(50)}},
+	}
+	e, ids := openHouse(t, engine.Config{Groups: 1},
+		engine.EventSpec{}, engine.EventSpec{PriceSettings: priced}, engine.EventSpec{WaitingRoom: waitingRoom(nil)})
+	plain, billed, gated := ids[0], ids[1], ids[2]
+	token := admittedTo(t, e, gated, "ada").AdmissionToken
+	version := uint64(1000)
+	const (
+		nothingMore = `"Expected":null,"IfVersion":null,"ChannelKey":""`
+		onlySeats   = `"Areas":null,"Best":null,` + nothingMore
+		usualEnd    = `}],false,false,"","","",0,"ada"]`
+	)
+	for name, c := range map[string]struct {
+		r    engine.HoldRequest
+		want []string
+	}{
+		"named seats":   {engine.HoldRequest{EventID: plain, SeatIDs: []string{"A-2", "A-1"}}, []string{"ada", "0", "A-2", "A-1"}},
+		"a lease":       {engine.HoldRequest{EventID: plain, SeatIDs: []string{"A-3"}, Mode: engine.ModeLease, TTL: time.Minute}, []string{"ada", "60000000000", "A-3", "lease"}},
+		"with a fee":    {engine.HoldRequest{EventID: billed, SeatIDs: []string{"A-1"}, Accept: engine.AcceptExact}, []string{"ada", "0", "A-1"}},
+		"with channels": {engine.HoldRequest{EventID: plain, SeatIDs: []string{"A-4"}, Channels: []string{"press"}}, []string{"ada", "0", "A-4"}},
+		"admitted":      {engine.HoldRequest{EventID: gated, SeatIDs: []string{"A-1"}, AdmissionToken: token, Mode: engine.ModeQueue}, []string{"ada", "0", "A-1"}},
+		"substitutes": {
+			engine.HoldRequest{EventID: plain, SeatIDs: []string{"A-5"}, Mode: engine.ModeSkipLocked, Accept: engine.AcceptSubstitute, Orphans: engine.OrphansAllow, TTL: time.Second * 90},
+			[]string{`[[{"EventID":"house:2099-06-01","SeatIDs":["A-5"],` + onlySeats + `}],false,false,"skip_locked","substitute","allow",90000000000,"ada"]`},
+		},
+		"tickets and a voucher": {
+			engine.HoldRequest{
+				EventID: billed, SeatIDs: []string{"A-3", "A-2"}, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 3}}, Voucher: " spring",
+				Tickets: []engine.TicketRequest{{Type: "child", SeatID: "A-2"}, {Type: "child ", AreaID: "pit", Count: 2}},
+			},
+			[]string{`[[{"EventID":"house:2099-06-02","SeatIDs":["A-3","A-2"],"Areas":[{"area_id":"pit","quantity":3}],"Best":null,` + nothingMore +
+				`,"Tickets":[{"Type":"child","SeatID":"A-2","AreaID":"","Count":0},{"Type":"child ","SeatID":"","AreaID":"pit","Count":2}],"Voucher":" spring"` + usualEnd},
+		},
+		"empty lists": {
+			engine.HoldRequest{EventID: plain, SeatIDs: []string{}, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}, Tickets: []engine.TicketRequest{}},
+			[]string{`[[{"EventID":"house:2099-06-01","SeatIDs":[],"Areas":[{"area_id":"pit","quantity":1}],"Best":null,` + nothingMore + usualEnd},
+		},
+		"best available": {
+			engine.HoldRequest{EventID: gated, AdmissionToken: token, Best: &engine.BestRequest{Quantity: 2, Category: "stalls", Near: "C-9", Accessible: 1, Companion: 1}},
+			[]string{`[[{"EventID":"house:2099-06-03","SeatIDs":null,"Areas":null,"Best":{"Quantity":2,"Category":"stalls","Section":"","Near":"C-9",` +
+				`"NearPoint":null,"Apart":false,"AcrossAisle":false,"Accessible":1,"Companion":1},` + nothingMore + usualEnd},
+		},
+		"near a point, and text that JSON escapes": {
+			engine.HoldRequest{EventID: gated, AdmissionToken: admittedTo(t, e, gated, `<"Zoë" & \>`).AdmissionToken, HolderID: `<"Zoë" & \>`,
+				Best: &engine.BestRequest{Quantity: 1, NearPoint: &engine.Point{X: 1.5, Y: -1e-7}, Apart: true, AcrossAisle: true}},
+			[]string{`[[{"EventID":"house:2099-06-03","SeatIDs":null,"Areas":null,"Best":{"Quantity":1,"Category":"","Section":"","Near":"",` +
+				`"NearPoint":{"X":1.5,"Y":-1e-7},"Apart":true,"AcrossAisle":true,"Accessible":0,"Companion":0},` + nothingMore +
+				`}],false,false,"","","",0,"\u003c\"Zoë\" \u0026 \\\u003e"]`},
+		},
+		"versions": {
+			engine.HoldRequest{EventID: plain, SeatIDs: []string{"B-1"}, Expected: []engine.SeatVersion{{SeatID: "B-1"}}, IfVersion: &version},
+			[]string{`[[{"EventID":"house:2099-06-01","SeatIDs":["B-1"],"Areas":null,"Best":null,"Expected":[{"seat_id":"B-1","version":0}],"IfVersion":1000,"ChannelKey":""` + usualEnd},
+		},
+		"one of two events": {
+			engine.HoldRequest{Items: items(ids[:2], "B-5"), AnyOf: true},
+			[]string{`[[{"EventID":"house:2099-06-01","SeatIDs":["B-5"],` + onlySeats + `},{"EventID":"house:2099-06-02","SeatIDs":["B-5"],` + onlySeats + `}],true,false,"","","",0,"ada"]`},
+		},
+	} {
+		c.r.IdempotencyKey = name
+		if c.r.HolderID == "" {
+			c.r.HolderID = "ada"
+		}
+		h, err := e.Hold(engine.WithCaller(testContext(t), engine.Caller{Name: "shop"}), c.r)
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		hash := goldenSum("shop", "hold", h.EventID, name)
+		if known, same := e.KnowsKey(h.EventID, inventory.Key{Hash: [16]byte(hash[:]), Print: goldenSum(c.want...)}); !known || !same {
+			t.Errorf("%s: the key's hash is the same: %v; its fingerprint: %v", name, known, same)
+		}
+	}
+}
