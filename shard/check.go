@@ -27,6 +27,9 @@ func (s *State) Check() error {
 			return fmt.Errorf("event %s: its plan is not the one that other events share with it", e.ID())
 		}
 	}
+	if err := s.scratch.Check(s.events); err != nil {
+		return err
+	}
 	if err := s.checkBundles(); err != nil {
 		return err
 	}

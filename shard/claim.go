@@ -57,7 +57,8 @@ func (s *State) Claim(now int64, c *Claim, out *Result) {
 	s.own(home.No()).Remember(now, &c.Key, &out.Outcome)
 }
 
-// RefuseClaim is RefuseHold for a Claim. It returns false for claims that need a search for seats.
+// RefuseClaim is RefuseHold for a Claim. It never searches for seats: a claim for the best ones is refused only if too few are
+// available, or if the same search has failed on this replica and no seat has become free since.
 func (s *State) RefuseClaim(now int64, c *Claim, out *Result) bool {
 	out.reset(now)
 	if out.Err = s.checkClaim(c); out.Err != nil {
@@ -80,7 +81,7 @@ func (s *State) RefuseClaim(now int64, c *Claim, out *Result) bool {
 		e, it := s.at(c.Items[i].Event), &c.Items[i]
 		t, from := c.terms(it), len(out.Conflicts)
 		t.MaxSeats = s.allowed(e, c.Holder)
-		if err := e.RefuseItem(now, it, &t, &out.Outcome); err != nil {
+		if err := e.RefuseItem(now, it, &t, &s.scratch, &out.Outcome); err != nil {
 			out.Err, out.Event, out.Version = err, e.No(), e.Version()
 			markItem(out.Conflicts[from:], i)
 			s.markUndecided(c, out)

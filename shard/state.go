@@ -29,10 +29,10 @@ type State struct {
 	feed      feed
 	changes   changeLog                  // of this replica only: in no snapshot and no digest
 	plans     map[[32]byte]*seating.Plan // decoded plans by their checksums; derived
-	search    seating.Buffers
-	scratch   inventory.Scratch // used only while a command runs, like the fields below
-	freeOnOne seating.SeatSet   // seats that are free on one event
-	freeOnAll seating.SeatSet   // seats that are free on all events of a claim with Same
+	scratch   inventory.Scratch          // what searches keep for the next ones; derived
+	search    seating.Buffers            // used only while a command runs, like the fields below
+	freeOnOne seating.SeatSet            // seats that are free on one event
+	freeOnAll seating.SeatSet            // seats that are free on all events of a claim with Same
 	picks     []pick
 }
 

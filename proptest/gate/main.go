@@ -51,6 +51,10 @@ func play(seed uint64, room, sagas, office bool) (err error) {
 	if err := seats.Play(chance.Seeded(seed), seats.NewReal(), 250); err != nil {
 		return err
 	}
+	d := chance.Seeded(seed)
+	if _, err := seats.PlaySearches(d, seats.DrawHall(d, 400), 500, 5); err != nil {
+		return fmt.Errorf("searches: %w", err)
+	}
 	if _, err := bundles.Play(chance.Seeded(seed), 250); err != nil {
 		return fmt.Errorf("groups: %w", err)
 	}

@@ -24,5 +24,8 @@
 // written while commands run, crashes, replays from old snapshots, and snapshots sent to other replicas. It
 // compares digests at every index and all bytes at the end. TestReplicas repeats a run from its seed.
 //
+// A [SearchRun] sells charts that are too large for the model, random and real ones. It compares the searches that
+// keep rankings with those that start from nothing.
+//
 // Begin with run.go. Files named model* are the model; gen* and actions* create the commands.
 package seats

@@ -112,7 +112,7 @@ func (e *Event) setChannel(seat uint32, no uint8) {
 	if *list == [seatsInPage]uint8{} {
 		list = nil
 	}
-	p.channel = list
+	p.channel, e.history = list, new(history)
 	e.sum += channelSeatSum(seat, no) - channelSeatSum(seat, old)
 }
 

@@ -75,8 +75,8 @@ func (e *Event) MayRefuseLater(it *Item) bool {
 }
 
 // RefuseItem returns why an item cannot be granted, as far as that is known without a search, or
-// nil. It is a read.
-func (e *Event) RefuseItem(now int64, it *Item, t *Terms, out *Outcome) error {
+// nil. It consults what earlier searches have left in the scratch. Read-only.
+func (e *Event) RefuseItem(now int64, it *Item, t *Terms, s *Scratch, out *Outcome) error {
 	err := e.CheckItem(now, it, t)
 	switch {
 	case err != nil:
@@ -84,12 +84,15 @@ func (e *Event) RefuseItem(now int64, it *Item, t *Terms, out *Outcome) error {
 		err = e.refuseWanted(now, it, t, nil, out)
 	case t.Channel == 0 && e.counts.Available < it.chosen():
 		err = e.refuseSoldOut(now, it, out)
+	case it.Best != nil && e.exhausted(it, t.Channel, s):
+		err = e.refuseUnavailable(now, it.Seats, t.Channel, out)
 	}
 	return err
 }
 
 // ChooseItem returns the seats that an item gets, or why it gets none. The caller has ended lapsed holds, see
-// MustSweepFirstFor. together, if not nil, are seats that the caller has already found.
+// MustSweepFirstFor. together, if not nil, are seats that the caller has already found. The result is valid until the
+// scratch is next used for this event.
 func (e *Event) ChooseItem(now int64, it *Item, t *Terms, together []uint32, s *Scratch, out *Outcome) (seats []uint32, err error) {
 	if err := e.CheckItem(now, it, t); err != nil {
 		return nil, err
@@ -185,7 +188,9 @@ func (e *Event) versionOf(code uint32) (uint64, Status) {
 
 // findBest finds the best seats, and appends the wanted places in areas.
 func (e *Event) findBest(now int64, it *Item, t *Terms, s *Scratch, out *Outcome) ([]uint32, error) {
-	found, ok := e.plan.FindBest(it.Best, e.freeSeats(s, t.Channel), max(e.rules.Orphans, it.Orphans), &s.search)
+	f := e.finder(s, t.Channel)
+	found, ok := f.FindBest(it.Best, max(e.rules.Orphans, it.Orphans), &s.search)
+	s.account(f)
 	if !ok {
 		return nil, e.refuseUnavailable(now, it.Seats, t.Channel, out)
 	}
@@ -194,19 +199,15 @@ func (e *Event) findBest(now int64, it *Item, t *Terms, s *Scratch, out *Outcome
 	return seats, e.refuseExactly(now, seats, t, s, out)
 }
 
-// freeSeats is FreeFor with the memory of the scratch. A search works on a copy of the result.
-func (e *Event) freeSeats(s *Scratch, channel uint8) seating.SeatSet {
-	s.free = e.FreeFor(s.free, channel)
-	return s.free
-}
-
 // substitute returns the wanted seats, with others in place of those that are gone.
 func (e *Event) substitute(now int64, it *Item, t *Terms, s *Scratch, out *Outcome) ([]uint32, error) {
 	if err := e.refuseChanged(it, out); err != nil {
 		return nil, err
 	}
 	wanted := seatsOnly(it.Seats)
-	got, ok := e.plan.Substitute(wanted, e.freeSeats(s, t.Channel), max(e.rules.Orphans, it.Orphans), &s.search)
+	f := e.finder(s, t.Channel)
+	got, ok := f.Substitute(wanted, max(e.rules.Orphans, it.Orphans), &s.search)
+	s.account(f)
 	if !ok {
 		return nil, e.refuseUnavailable(now, it.Seats, t.Channel, out)
 	}

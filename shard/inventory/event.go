@@ -42,6 +42,7 @@ type Event struct {
 	reasons      map[uint32]string // why seats are blocked; clone copies it
 	ring         []uint32          // the seat that version v changed is at v % len(ring); derived, see recordChange
 	ringFrom     uint64            // the ring holds versions above this one
+	history      *history          // derived; tells finders whether the ring has all changes of the free seats
 	holderSeats  map[string]uint32 // seats and places of each holder; derived, empty without Rules.PerHolder
 	ended        endedHolds        // ended holds that the group has yet to handle; empty between commands
 	freed        *[]uint32         // where to note that seats have come back on sale; nil: nowhere
@@ -75,7 +76,7 @@ func New(c *Spec, no, seats uint32, plan *seating.Plan, now int64, gen uint64) *
 	e := &Event{
 		gen: gen, no: no, id: c.ID, chart: c.Chart, epoch: c.Epoch, secret: c.Secret,
 		seats: seats, era: Era{Base: c.TokenBase}, created: now, onsale: c.OnsaleAt, offsale: orNever(c.OffsaleAt), maxKeys: c.MaxKeys,
-		meta: append([]byte(nil), c.Meta...), due: never, planSum: c.Plan, plan: plan, rules: c.Rules,
+		meta: append([]byte(nil), c.Meta...), due: never, planSum: c.Plan, plan: plan, rules: c.Rules, history: new(history),
 	}
 	e.areas = newAreas(plan)
 	if e.maxKeys == 0 {

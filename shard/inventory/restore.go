@@ -14,7 +14,7 @@ type PlanFinder func(sum [32]byte, seats uint32) (*seating.Plan, error)
 // Read reads event number no for writing in generation gen. The caller has already taken the event's first frame.
 // Read returns the kind of the frame after the event. After an error, which is in f.Err, it returns no event.
 func Read(f *frame.Reader, no uint32, gen uint64, plans PlanFinder) (*Event, frame.Kind) {
-	e := &Event{gen: gen, no: no, due: never}
+	e := &Event{gen: gen, no: no, due: never, history: new(history)}
 	e.readHeader(f, plans)
 	if f.Err != nil {
 		return nil, 0

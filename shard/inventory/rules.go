@@ -33,14 +33,6 @@ func (e *Event) MustSweepFirst(seats []uint32) bool {
 	return e.rules.needWholeEvent() || len(seats) > 0 && seats[len(seats)-1] >= areaBit
 }
 
-// Scratch is memory for checking claims. It is kept from one claim to the next, and two claims must not use it at
-// once. The zero value is ready.
-type Scratch struct {
-	free    seating.SeatSet // seats that the claim may have
-	orphans []uint32        // seats that the claim would leave over
-	search  seating.Buffers
-}
-
 // refuseRules returns why the rules forbid a claim of exactly these seats, which are free, or
 // nil. The caller has ended lapsed holds, see MustSweepFirst. Without a scratch the call is a
 // read, and does not look for orphans.
@@ -65,7 +57,7 @@ func (e *Event) refuseRules(t *Terms, seats []uint32, s *Scratch, out *Outcome) 
 	if e.plan == nil {
 		return ErrNoPlan
 	}
-	s.orphans = e.plan.NewOrphans(e.freeSeats(s, t.Channel), seats, policy, s.orphans)
+	s.orphans = e.plan.NewOrphans(func(seat uint32) bool { return e.isFreeFor(seat, t.Channel) }, seats, policy, s.orphans)
 	for _, seat := range s.orphans {
 		out.Conflicts = append(out.Conflicts, Conflict{Seat: seat, Status: Available})
 	}
@@ -81,6 +73,12 @@ func (e *Event) limitOf(t *Terms) uint32 {
 		return min(t.MaxSeats, e.rules.PerHolder)
 	}
 	return e.rules.PerHolder
+}
+
+// isFreeFor reports whether a claim with this channel (0: none) may have a seat.
+func (e *Event) isFreeFor(seat uint32, channel uint8) bool {
+	st := e.Status(seat)
+	return st == Available || st == Blocked && channel != 0 && e.seatChannel(seat) == channel
 }
 
 // FreeFor returns the set of seats that a claim with this channel (0: none) may have, in buf if buf is large

@@ -169,6 +169,11 @@ func (e *Event) recordChange(seat uint32) {
 	e.ring[e.version%ringSize] = seat
 }
 
+// ringHas reports whether the ring has all changes after a version.
+func (e *Event) ringHas(version uint64) bool {
+	return e.ring != nil && version >= e.ringFrom && e.version-version <= ringSize
+}
+
 // ChangedSince appends the seats that changed after a version, each once, ascending,
 // with their present status. It is a read. The list is exact for any version, because
 // each seat has the version of its last change. For recent versions the cost is the
@@ -177,7 +182,7 @@ func (e *Event) ChangedSince(version uint64, buf []Change) []Change {
 	if version >= e.version {
 		return buf
 	}
-	if e.ring == nil || version < e.ringFrom || e.version-version > ringSize {
+	if !e.ringHas(version) {
 		return e.scanSince(version, buf)
 	}
 	start := len(buf)

@@ -52,10 +52,7 @@ func (p *Plan) FindBest(q *Best, free SeatSet, o Orphans, s *Buffers) ([]uint32,
 	if s == nil {
 		s = &Buffers{}
 	}
-	if p.numbers != nil {
-		return p.findBestByNumber(q, free, o, s)
-	}
-	return p.findBest(q, free, o, s)
+	return p.findBestInPlaces(q, p.placeSet(free), o, s)
 }
 
 // findBest is FindBest for a request that fits.

@@ -5,8 +5,11 @@
 // [DecodePlan] reads it.
 //
 // [Plan.FindBest] finds the best seats for a party. [Plan.Substitute] replaces wanted seats that are no
-// longer free. [Plan.NewOrphans] finds the single seats that a claim would leave free. All three get the free
-// seats as a [SeatSet]. They do not depend on events, and equal input always gives the same result.
+// longer free. [Plan.NewOrphans] finds the single seats that a claim would leave free. None of them depends on
+// an event, and equal input always gives the same result.
+//
+// FindBest starts from nothing, and reads the whole plan. A [Finder] gives the same results for a sale, in which few seats
+// change between searches: it keeps a ranking of the groups for each frequent request.
 //
 // Start reading at [Best], which defines "best".
 package seating

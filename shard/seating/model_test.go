@@ -370,7 +370,7 @@ func TestStrandedIsAsItsModel(t *testing.T) {
 			taken := someSeats(r, p.Seats(), 1+r.IntN(8))
 			taken = slices.DeleteFunc(taken, func(seat uint32) bool { return !free.Has(seat) })
 			for o := OrphansAllow; o <= OrphansForbid; o++ {
-				buf = p.NewOrphans(free, taken, o, buf)
+				buf = p.NewOrphans(free.Has, taken, o, buf)
 				want := slow(s, free).stranded(ints(taken), o)
 				if !same(buf, want) {
 					t.Fatalf("%v, policy %d: got %v, want %v", taken, o, buf, want)

@@ -47,6 +47,7 @@ func (n *Numbers) Seats() (seats []uint32) {
 type numbering struct {
 	*Numbers
 	byNumber []placedRun // ascending
+	byPlace  []placedRun // likewise
 }
 
 type placedRun struct {
@@ -58,9 +59,10 @@ type placedRun struct {
 func newNumbering(n *Numbers) (*numbering, bool) {
 	m, place := &numbering{Numbers: n}, uint32(0)
 	for _, r := range n.Runs {
-		m.byNumber = append(m.byNumber, placedRun{r, place})
+		m.byPlace = append(m.byPlace, placedRun{r, place})
 		place += r.Seats
 	}
+	m.byNumber = slices.Clone(m.byPlace)
 	slices.SortFunc(m.byNumber, func(a, b placedRun) int { return cmp.Compare(a.First, b.First) })
 	next := uint32(0)
 	for _, r := range m.byNumber {
@@ -102,16 +104,16 @@ func (m *numbering) places(numbers []uint32) ([]uint32, bool) {
 	return places, true
 }
 
+// numberOf returns the number of the seat at a place.
+func (m *numbering) numberOf(place uint32) uint32 {
+	r := m.byPlace[sort.Search(len(m.byPlace), func(i int) bool { return m.byPlace[i].place > place })-1]
+	return r.First + place - r.place
+}
+
 // toNumbers replaces places by their numbers, and sorts these.
 func (m *numbering) toNumbers(places []uint32) {
-	slices.Sort(places)
-	i, from := 0, uint32(0) // the run that has the place, and its first place
-	for k, place := range places {
-		for place >= from+m.Runs[i].Seats {
-			from += m.Runs[i].Seats
-			i++
-		}
-		places[k] = m.Runs[i].First + place - from
+	for i, place := range places {
+		places[i] = m.numberOf(place)
 	}
 	slices.Sort(places)
 }
@@ -166,38 +168,68 @@ func (p *Plan) Has(number uint32) bool {
 	return ok
 }
 
-// findBestByNumber is FindBest for a plan with Numbers.
-func (p *Plan) findBestByNumber(q *Best, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
+// placeOf returns the place of a seat; false: the number is unused.
+func (p *Plan) placeOf(number uint32) (uint32, bool) {
+	if p.numbers == nil {
+		return number, true
+	}
+	return p.numbers.placeOf(number)
+}
+
+// placeSet converts a set of numbers to one of places. The result may be the same memory.
+func (p *Plan) placeSet(numbers SeatSet) SeatSet {
+	if p.numbers == nil {
+		return numbers
+	}
+	return p.numbers.placeSet(numbers, p.Seats())
+}
+
+// toNumbers replaces ascending places by their numbers, ascending.
+func (p *Plan) toNumbers(places []uint32) {
+	if p.numbers != nil {
+		p.numbers.toNumbers(places)
+	}
+}
+
+// placed returns the request with the place of its NearSeat.
+func (p *Plan) placed(q *Best) Best {
 	placed := *q
 	if q.NearSeat > 0 {
-		near, ok := p.numbers.placeOf(q.NearSeat - 1)
+		near, ok := p.placeOf(q.NearSeat - 1)
 		if placed.NearSeat = near + 1; !ok {
 			placed.NearSeat = 0 // it was taken out a moment ago
 		}
 	}
-	seats, ok := p.findBest(&placed, p.numbers.placeSet(free, p.Seats()), o, s)
-	p.numbers.toNumbers(seats)
+	return placed
+}
+
+// findBestInPlaces is FindBest for a set of free places.
+func (p *Plan) findBestInPlaces(q *Best, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
+	placed := p.placed(q)
+	seats, ok := p.findBest(&placed, free, o, s)
+	p.toNumbers(seats)
 	return seats, ok
 }
 
-// substituteByNumber is Substitute for a plan with Numbers.
-func (p *Plan) substituteByNumber(wanted []uint32, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
-	places, ok := p.numbers.places(wanted)
-	if !ok {
-		return nil, false
+// substituteInPlaces is Substitute for a set of free places.
+func (p *Plan) substituteInPlaces(wanted []uint32, free SeatSet, o Orphans, s *Buffers) (seats []uint32, ok bool) {
+	if p.numbers != nil {
+		if wanted, ok = p.numbers.places(wanted); !ok {
+			return nil, false
+		}
 	}
-	seats, ok := p.substitute(places, p.numbers.placeSet(free, p.Seats()), o, s)
-	p.numbers.toNumbers(seats)
+	seats, ok = p.substitute(wanted, free, o, s)
+	p.toNumbers(seats)
 	return seats, ok
 }
 
 // newOrphansByNumber is NewOrphans for a plan with Numbers.
-func (p *Plan) newOrphansByNumber(free SeatSet, taken []uint32, o Orphans, buf []uint32) []uint32 {
+func (p *Plan) newOrphansByNumber(free func(seat uint32) bool, taken []uint32, o Orphans, buf []uint32) []uint32 {
 	places, ok := p.numbers.places(taken)
-	if !ok || o == OrphansAllow {
+	if !ok {
 		return buf[:0]
 	}
-	buf = p.newOrphans(p.numbers.placeSet(free, p.Seats()), places, o, buf)
+	buf = p.newOrphans(func(place uint32) bool { return free(p.numbers.numberOf(place)) }, places, o, buf)
 	p.numbers.toNumbers(buf)
 	return buf
 }

@@ -93,8 +93,8 @@ func TestNumberedPlanFindsTheSameSeats(t *testing.T) {
 			t.Fatalf("in place of %v: %v %v, want %v %v", wanted, got, ok, named(want), found)
 		}
 		taken := all[:min(len(all), r.IntN(6))]
-		want = plain.NewOrphans(free, taken, o, nil)
-		if got = p.NewOrphans(byNumber, named(taken), o, nil); !slices.Equal(got, named(want)) {
+		want = plain.NewOrphans(free.Has, taken, o, nil)
+		if got = p.NewOrphans(byNumber.Has, named(taken), o, nil); !slices.Equal(got, named(want)) {
 			t.Fatalf("orphans: %v, want %v", got, named(want))
 		}
 	}

@@ -14,25 +14,21 @@ const (
 // NewOrphans returns, in the memory of buf, the orphans that a claim of exactly these seats would leave
 // against the policy; none if the claim is allowed. taken must be ascending, and all its seats free. With
 // OrphansAvoid, an orphan is unavoidable if the claim takes all other seats of a run of free seats within a
-// stretch. Every other orphan is avoidable.
-func (p *Plan) NewOrphans(free SeatSet, taken []uint32, o Orphans, buf []uint32) []uint32 {
+// stretch. Every other orphan is avoidable. free is asked only about seats near the taken ones.
+func (p *Plan) NewOrphans(free func(seat uint32) bool, taken []uint32, o Orphans, buf []uint32) []uint32 {
 	if p.numbers != nil {
 		return p.newOrphansByNumber(free, taken, o, buf)
 	}
 	return p.newOrphans(free, taken, o, buf)
 }
 
-func (p *Plan) newOrphans(free SeatSet, taken []uint32, o Orphans, buf []uint32) []uint32 {
+func (p *Plan) newOrphans(free func(place uint32) bool, taken []uint32, o Orphans, buf []uint32) []uint32 {
 	buf = buf[:0]
 	if o == OrphansAllow {
 		return buf
 	}
 	for len(taken) > 0 {
-		from, to := p.freeRun(free, taken[0])
-		n := 0
-		for n < len(taken) && taken[n] < to {
-			n++
-		}
+		from, to, n := p.freeRun(free, taken)
 		if left := int(to-from) - n; o == OrphansForbid || left != 1 {
 			buf = appendOrphans(from, to, taken[:n], buf)
 		}
@@ -41,15 +37,18 @@ func (p *Plan) newOrphans(free SeatSet, taken []uint32, o Orphans, buf []uint32)
 	return buf
 }
 
-// freeRun returns the run of free neighbours, from ≤ s < to, that a free seat belongs to.
-func (p *Plan) freeRun(free SeatSet, seat uint32) (from, to uint32) {
-	for from = seat; p.besidePrevious(from) && free.Has(from-1); {
+// freeRun returns the run of free neighbours, from ≤ s < to, that the first taken seat belongs to, and how many taken seats it
+// has. It cuts the run behind two seats that stay free: they are no orphans, and make every orphan of the run avoidable.
+func (p *Plan) freeRun(free func(place uint32) bool, taken []uint32) (from, to uint32, n int) {
+	for from = taken[0]; taken[0]-from < 2 && p.besidePrevious(from) && free(from-1); {
 		from--
 	}
-	for to = seat + 1; p.besidePrevious(to) && free.Has(to); {
-		to++
+	for to, n = taken[0]+1, 1; to-taken[n-1] <= 2 && p.besidePrevious(to) && free(to); to++ {
+		if n < len(taken) && taken[n] == to {
+			n++
+		}
 	}
-	return from, to
+	return from, to, n
 }
 
 // appendOrphans appends the seats of from ≤ s < to that are not taken and have no free neighbour in this range.

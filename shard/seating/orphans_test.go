@@ -26,7 +26,7 @@ func TestStranded(t *testing.T) {
 	} {
 		h := draw(t, c.house)
 		for o, want := range map[Orphans]string{OrphansAllow: "", OrphansAvoid: c.avoid, OrphansForbid: c.forbid} {
-			got := h.shown(h.plan.NewOrphans(h.free, h.at(c.taken), o, nil))
+			got := h.shown(h.plan.NewOrphans(h.free.Has, h.at(c.taken), o, nil))
 			if got != h.shown(h.at(want)) {
 				t.Errorf("%s with %s taken, policy %d: got %s, want %s", c.house, c.taken, o, got, want)
 			}
@@ -36,7 +36,7 @@ func TestStranded(t *testing.T) {
 
 func TestStrandedOfTwoRows(t *testing.T) {
 	h := draw(t, "...", "...")
-	got := h.shown(h.plan.NewOrphans(h.free, h.at("..#", "#.."), OrphansForbid, nil))
+	got := h.shown(h.plan.NewOrphans(h.free.Has, h.at("..#", "#.."), OrphansForbid, nil))
 	if strings.Contains(got, "#") {
 		t.Errorf("the end of a row is no neighbour of the next: %s", got)
 	}

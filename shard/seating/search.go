@@ -20,23 +20,26 @@ type search struct {
 }
 
 func (p *Plan) search(q *Best, free SeatSet, o Orphans, s *Buffers) search {
-	f := search{Buffers: s, plan: p, request: q, orphans: o, spans: &p.stretches}
+	f := search{Buffers: s, plan: p, request: q, orphans: o, spans: &p.stretches, near: p.reference(q).doubled()}
 	if q.AcrossAisle {
 		f.spans = &p.rows
-	}
-	switch {
-	case q.NearSeat > 0:
-		f.near = p.positions[q.NearSeat-1].doubled()
-	case q.NearPoint:
-		f.near = point{q.X, q.Y}.doubled()
-	default:
-		f.near = p.focal.doubled()
 	}
 	words := wordsOf(p.Seats())
 	s.free = append(s.free[:0], free...)
 	s.fit, s.groups, s.clean, s.spare = s.fit.Sized(words), s.groups.Sized(words), s.clean.Sized(words), s.spare.Sized(words)
 	s.taken = s.taken[:0]
 	return f
+}
+
+// reference returns the point that the best seats are near to.
+func (p *Plan) reference(q *Best) point {
+	switch {
+	case q.NearSeat > 0:
+		return p.positions[q.NearSeat-1]
+	case q.NearPoint:
+		return point{q.X, q.Y}
+	}
+	return p.focal
 }
 
 // takeGroup takes the best group of this size, if there is one.

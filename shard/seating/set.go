@@ -21,6 +21,15 @@ func (m SeatSet) Sized(words int) SeatSet {
 	return slices.Grow(m[:0], words)[:words]
 }
 
+// fullSet returns the set of all seats, in the memory of buf if that is large enough.
+func fullSet(buf SeatSet, seats uint32) SeatSet {
+	m := buf.Sized(wordsOf(seats))
+	for w := range m {
+		m[w] = 1<<min(64, seats-uint32(w)<<6) - 1
+	}
+	return m
+}
+
 // Has reports whether a seat is in the set. The set must have room for the seat.
 func (m SeatSet) Has(seat uint32) bool { return m[seat>>6]>>(seat&63)&1 != 0 }
 

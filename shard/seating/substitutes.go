@@ -15,10 +15,7 @@ import "slices"
 // must be of one category, and none an accessible or companion seat. The result is ascending and belongs to
 // the caller; false: there is none.
 func (p *Plan) Substitute(wanted []uint32, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
-	if p.numbers != nil {
-		return p.substituteByNumber(wanted, free, o, s)
-	}
-	return p.substitute(wanted, free, o, s)
+	return p.substituteInPlaces(wanted, p.placeSet(free), o, s)
 }
 
 func (p *Plan) substitute(wanted []uint32, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
@@ -60,7 +57,7 @@ func (p *Plan) replaceTaken(wanted []uint32, free SeatSet, o Orphans, s *Buffers
 		}
 	}
 	slices.Sort(s.taken)
-	if s.border = p.newOrphans(free, s.taken, o, s.border); len(s.border) > 0 {
+	if s.border = p.newOrphans(free.Has, s.taken, o, s.border); len(s.border) > 0 {
 		return nil, false
 	}
 	return slices.Clone(s.taken), true

@@ -1,0 +1,178 @@
+package seats
+
+import (
+	"encoding/binary"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"strconv"
+	"testing"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/proptest/chance"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
+	"github.com/usherhq/usher/transport/charts"
+	"github.com/usherhq/usher/transport/charts/sample"
+)
+
+func TestSearchesOfRandomCharts(t *testing.T) {
+	t.Parallel()
+	reached := make(map[string]int)
+	for seed := range uint64(chance.FromEnv(t, "USHER_PROPTEST_SEEDS", 60)) {
+		d := chance.Seeded(seed)
+		x, err := PlaySearches(d, DrawHall(d, chance.Pick(d, 100, 600, 3000)), 1500, 10)
+		if err != nil {
+			t.Fatalf("seed %d: %v", seed, err)
+		}
+		for what, n := range x.Reached {
+			reached[what] += n
+		}
+	}
+	t.Log(reached)
+	for _, what := range []string{
+		"found", "found in pieces", "found for a channel", "found in a changed chart", "nothing found", "rejected early although seats are left",
+	} {
+		if reached[what] == 0 {
+			t.Errorf("no run reached %q", what)
+		}
+	}
+}
+
+func TestSearchesOfRealCharts(t *testing.T) {
+	t.Parallel()
+	seatsio, err := os.ReadFile("../../transport/charts/testdata/seatsio-sampleChart.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, spec := range map[string]*seating.PlanSpec{"metalist": planOf(t, sample.Metalist, "csv"), "seats.io": planOf(t, seatsio, "seatsio")} {
+		for seed := range uint64(3) {
+			if _, err := PlaySearches(chance.Seeded(seed), spec, 4000, 500); err != nil {
+				t.Fatalf("%s, seed %d: %v", name, seed, err)
+			}
+		}
+	}
+}
+
+// Random runs never fill a stadium, so this one compares the searches of a whole sale, down to the last scraps.
+func TestSearchesUntilAStadiumIsSoldOut(t *testing.T) {
+	t.Parallel()
+	spec := planOf(t, sample.Metalist, "csv")
+	s := newStadium(t, spec)
+	var out shard.Result
+	var buffers seating.Buffers
+	for i, c := range mixedClaims(spec, false) {
+		e := s.Event(0)
+		want, ok := e.Plan().FindBest(c.Items[0].Best, e.FreeFor(nil, 0), seating.OrphansAvoid, &buffers)
+		if s.Claim(runStart, &c, &out); ok != (out.Err == nil) || ok && !slices.Equal(out.Granted[0].Seats, want) {
+			t.Fatalf("claim %d, %+v: got %+v, %v, want %v", i, c.Items[0].Best, out.Granted, out.Err, want)
+		}
+	}
+	if left := s.Event(0).Counts().Available; left > 0 {
+		t.Errorf("%d seats are left", left)
+	}
+	if err := s.Check(); err != nil {
+		t.Error(err)
+	}
+}
+
+// planOf returns the plan of a chart's document.
+func planOf(tb testing.TB, doc []byte, format string) *seating.PlanSpec {
+	c, err := charts.Import(doc, format, "")
+	if err != nil {
+		tb.Fatal(err)
+	}
+	c.Layout()
+	x := chart.NewIndex(c)
+	at := func(v float64) int32 { return seating.MaxCoordinate/2 + int32(16*v) }
+	s := &seating.PlanSpec{Categories: uint16(len(c.Categories)), Sections: uint16(len(c.Sections))}
+	if len(c.FocalPoints) > 0 {
+		s.FocalX, s.FocalY = at(c.FocalPoints[0].X), at(c.FocalPoints[0].Y)
+	}
+	for i, apart := range x.Apart() {
+		seat := x.Seat(uint32(i))
+		first, _ := x.RowRange(uint32(i))
+		s.Seats = append(s.Seats, seating.PlanSeat{
+			Category: uint16(slices.IndexFunc(c.Categories, func(k chart.Category) bool { return k.Name == seat.Category })),
+			Section:  uint16(slices.IndexFunc(c.Sections, func(k chart.Section) bool { return k.Name == x.Section(uint32(i)) })),
+			Row:      int(first) == i, Aisle: apart, X: at(*seat.X), Y: at(*seat.Y),
+		})
+	}
+	return s
+}
+
+// gridStadium returns 90,000 seats in 60 sections of 50 rows.
+func gridStadium() *seating.PlanSpec {
+	s := &seating.PlanSpec{Categories: 1, Sections: 60, FocalX: 167_500, FocalY: 159_500}
+	for i := range int32(90_000) {
+		section, row, n := i/1500, i/30%50, i%30
+		s.Seats = append(s.Seats, seating.PlanSeat{Section: uint16(section), Row: n == 0, X: 1000 * (section%10*34 + n), Y: 1000 * (section/10*54 + row)})
+	}
+	return s
+}
+
+// newStadium returns a state with one event that limits holders and avoids orphans.
+func newStadium(tb testing.TB, spec *seating.PlanSpec) *shard.State {
+	x := SearchRun{Real: *NewReal()}
+	chart, plan, err := x.putPlan(spec)
+	var out shard.Result
+	rules := inventory.Rules{PerHolder: 6, Orphans: seating.OrphansAvoid}
+	if x.S.CreateEvent(x.Advance(runStart), &shard.CreateEvent{ID: "final", Chart: chart, Plan: plan, Rules: rules}, &out); err != nil || out.Err != nil {
+		tb.Fatal(err, out.Err)
+	}
+	return x.S
+}
+
+// realClaims returns n claims, each with its own holder and idempotency key.
+func realClaims(n int, item func(i int, r *rand.Rand) inventory.Item) []shard.Claim {
+	r, claims := rand.New(rand.NewPCG(1, 2)), make([]shard.Claim, n)
+	for i := range claims {
+		claims[i] = shard.Claim{Items: []inventory.Item{item(i, r)}, TTL: inventory.MaxTTL, Holder: []byte("buyer-" + strconv.Itoa(i))}
+		binary.LittleEndian.PutUint64(claims[i].Key.Hash[:], r.Uint64())
+	}
+	return claims
+}
+
+// mixedClaims returns enough claims for the best 1 to 6 seats, of any category or a certain one, to sell all seats.
+func mixedClaims(spec *seating.PlanSpec, apart bool) []shard.Claim {
+	return realClaims(len(spec.Seats)/2, func(_ int, r *rand.Rand) inventory.Item {
+		return inventory.Item{Best: &seating.Best{Quantity: uint16(1 + r.IntN(6)), Category: uint16(r.IntN(int(spec.Categories) + 1)), Apart: apart}}
+	})
+}
+
+// BenchmarkSellOut sells a whole stadium. Each claim has an idempotency key, a per-holder limit and the orphan rule.
+func BenchmarkSellOut(b *testing.B) {
+	grid, metalist := gridStadium(), planOf(b, sample.Metalist, "csv")
+	for _, c := range []struct {
+		name   string
+		spec   *seating.PlanSpec
+		claims []shard.Claim
+	}{
+		{"named/pairs", grid, realClaims(45_000, func(i int, _ *rand.Rand) inventory.Item { return inventory.Item{Seats: seatsFrom(2*i, 2)} })},
+		{"best/pairs", grid, realClaims(45_000, func(int, *rand.Rand) inventory.Item { return inventory.Item{Best: &seating.Best{Quantity: 2}} })},
+		{"best/mixed", grid, mixedClaims(grid, false)},
+		{"best/metalist", metalist, mixedClaims(metalist, false)},
+		{"apart/metalist", metalist, mixedClaims(metalist, true)},
+	} {
+		b.Run(c.name, func(b *testing.B) {
+			b.ReportAllocs()
+			var out shard.Result
+			won := 0
+			for b.Loop() {
+				b.StopTimer()
+				s := newStadium(b, c.spec)
+				b.StartTimer()
+				for i := range c.claims {
+					s.Claim(runStart, &c.claims[i], &out)
+				}
+				if left := s.Event(0).Counts().Available; left > 0 {
+					b.Fatalf("%d seats are left", left)
+				}
+				won += int(s.Event(0).LastHold())
+			}
+			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(won), "ns/winner")
+			b.ReportMetric(float64(won)/float64(b.N*len(c.claims)), "winners/claim")
+		})
+	}
+}

@@ -1,0 +1,127 @@
+package inventory
+
+import (
+	"fmt"
+
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// maxFinderBytes limits the memory of all finders in a Scratch.
+const maxFinderBytes = 8 << 20
+
+// Scratch is memory for checking claims, kept from one claim to the next. Besides buffers it has a finder for each event and channel
+// that claims have searched. Finders are a cache: they are in no snapshot or digest, and no result depends on them.
+//
+// Commands write a Scratch, one at a time. Reads may share it between commands. The zero value is ready.
+type Scratch struct {
+	free    seating.SeatSet // seats that the claim may have
+	orphans []uint32        // seats that the claim would leave over
+	search  seating.Buffers
+
+	finders map[finderKey]*finder
+	bytes   int // sum of finder.bytes
+}
+
+type finderKey struct {
+	event   uint32
+	channel uint8
+}
+
+// finder has the seats that were free for a channel at one version of an event. It catches up from the event's ring of changes
+// when it is next used, so commands that do not search pay nothing for it.
+type finder struct {
+	*seating.Finder
+	history *history
+	version uint64
+	bytes   int // Bytes after the last search
+}
+
+// history identifies, by its address, a period in which an event's free seats change only together with its version. An event begins
+// a new one when it is created or read, and when a seat changes its channel. Copies for later generations continue it.
+type history struct{ _ byte }
+
+// canCatchUp reports whether the ring has all changes that the finder lacks.
+func (e *Event) canCatchUp(f *finder) bool {
+	return f.Plan() == e.plan && f.history == e.history && (f.version == e.version || e.ringHas(f.version))
+}
+
+// finder returns an up-to-date finder for the seats that a claim with this channel (0: none) may have. The event must have a plan.
+// The caller passes the finder to s.account after the search.
+func (e *Event) finder(s *Scratch, channel uint8) *finder {
+	key := finderKey{e.no, channel}
+	f := s.finders[key]
+	if f == nil {
+		if s.finders == nil {
+			s.finders = make(map[finderKey]*finder)
+		}
+		f = &finder{Finder: e.plan.NewFinder()}
+		s.finders[key] = f
+	}
+	if e.canCatchUp(f) {
+		for v := f.version + 1; v <= e.version; v++ {
+			if seat := e.ring[v%ringSize]; seat < areaBit {
+				f.Set(seat, e.isFreeFor(seat, channel))
+			}
+		}
+	} else {
+		if f.Plan() != e.plan {
+			f.Finder = e.plan.NewFinder()
+		}
+		s.free = e.FreeFor(s.free, channel)
+		f.SetAll(s.free)
+	}
+	f.history, f.version = e.history, e.version
+	return f
+}
+
+// account updates the memory of the finders after a search, and drops all others if there is too much.
+func (s *Scratch) account(f *finder) {
+	now := f.Bytes()
+	s.bytes, f.bytes = s.bytes+now-f.bytes, now
+	if s.bytes <= maxFinderBytes {
+		return
+	}
+	for key, other := range s.finders {
+		if other != f {
+			delete(s.finders, key)
+		}
+	}
+	s.bytes = now
+}
+
+// maxReadAhead is how many changes a read inspects that a finder has not seen yet.
+const maxReadAhead = 64
+
+// exhausted reports whether earlier searches show that there are no seats for an item with Best. False promises nothing.
+// Read-only.
+func (e *Event) exhausted(it *Item, channel uint8, s *Scratch) bool {
+	f := s.finders[finderKey{e.no, channel}]
+	if f == nil || !e.canCatchUp(f) || e.version-f.version > maxReadAhead || !f.Exhausted(it.Best, max(e.rules.Orphans, it.Orphans)) {
+		return false
+	}
+	for v := f.version + 1; v <= e.version; v++ {
+		if seat := e.ring[v%ringSize]; seat < areaBit && e.isFreeFor(seat, channel) {
+			return false
+		}
+	}
+	return true
+}
+
+// Check verifies the finders that searches would continue from. events are by number, and nil if they are not in
+// memory. Read-only.
+func (s *Scratch) Check(events []*Event) error {
+	for key, f := range s.finders {
+		e := events[key.event]
+		if e == nil || !e.canCatchUp(f) {
+			continue
+		}
+		pending := seating.NewSeatSet(e.seats)
+		for _, c := range e.ChangedSince(f.version, nil) {
+			pending.Add(c.Seat)
+		}
+		if err := f.Check(e.FreeFor(nil, key.channel), pending); err != nil {
+			return fmt.Errorf("event %d, finder for channel %d: %w", key.event, key.channel, err)
+		}
+	}
+	return nil
+}

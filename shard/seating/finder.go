@@ -1,0 +1,242 @@
+package seating
+
+import (
+	"cmp"
+	"fmt"
+	"math/bits"
+	"slices"
+)
+
+// Limits of a Finder. They decide what a search costs, never what it finds.
+const (
+	maxRankings     = 128
+	maxRankingBytes = 4 << 20 // of all rankings together
+	maxCounted      = 512     // criteria whose searches are counted
+
+	// maxRankedApart is the largest party that may be split up with the help of rankings. It needs one for each size of a piece,
+	// and all of them must fit into maxRankingBytes, even for MaxSeats.
+	maxRankedApart = 12
+
+	// Building a ranking costs several plain searches, which does not pay for a request that comes only once or twice, such
+	// as one near a certain seat. In a plan of up to smallPlan seats either takes only microseconds.
+	searchesBeforeRanking = 3
+	smallPlan             = 1024
+)
+
+// Finder searches a set of free seats that changes little from one search to the next. Its results are exactly those of
+// [Plan.FindBest] and [Plan.Substitute]. It keeps a ranking for each kind of request that comes often, so a search costs as much
+// as the changes since the last one of its kind, whatever the size of the plan.
+//
+// Seats are named by their numbers. Only the methods that are marked read-only may run concurrently, with each other.
+type Finder struct {
+	plan *Plan
+	free SeatSet // by place
+
+	// Changes are passed on to the rankings a word at a time. These are the ones that have not been passed on yet.
+	changedWord int
+	changed     uint64
+
+	rankings   []*ranking
+	byCriteria map[criteria]*ranking
+	bytes      int                // of the rankings
+	counted    map[criteria]uint8 // plain searches so far, for criteria without a ranking
+	searches   uint64             // the clock for ranking.used
+	freed      uint64             // 1 + how often seats have become free
+	taken      []uint32           // the result
+}
+
+// NewFinder returns a finder in which no seat is free.
+func (p *Plan) NewFinder() *Finder {
+	return &Finder{
+		plan: p, free: NewSeatSet(p.Seats()), freed: 1,
+		byCriteria: make(map[criteria]*ranking), counted: make(map[criteria]uint8),
+	}
+}
+
+// Plan returns the finder's plan. Read-only.
+func (f *Finder) Plan() *Plan { return f.plan }
+
+// Bytes estimates the finder's memory. Read-only.
+func (f *Finder) Bytes() int { return 512 + 8*len(f.free) + 64*len(f.counted) + f.bytes }
+
+// Set says whether a seat is free.
+func (f *Finder) Set(seat uint32, free bool) {
+	if place, ok := f.plan.placeOf(seat); ok && f.free.Has(place) != free {
+		f.flip(place)
+		if free {
+			f.freed++
+		}
+	}
+}
+
+// SetAll replaces the free seats. Rankings remain valid where nothing has changed.
+func (f *Finder) SetAll(free SeatSet) {
+	for w, now := range f.plan.placeSet(free) {
+		if now&^f.free[w] != 0 {
+			f.freed++
+		}
+		if now != f.free[w] {
+			f.flipInWord(w, now^f.free[w])
+		}
+	}
+}
+
+func (f *Finder) flip(place uint32) { f.flipInWord(int(place>>6), 1<<(place&63)) }
+
+func (f *Finder) flipInWord(w int, places uint64) {
+	if w != f.changedWord {
+		f.passOnChanges()
+	}
+	f.free[w] ^= places
+	f.changedWord, f.changed = w, f.changed|places
+}
+
+func (f *Finder) passOnChanges() {
+	if f.changed == 0 {
+		return
+	}
+	first, last := f.changedWord<<6+bits.TrailingZeros64(f.changed), f.changedWord<<6+bits.Len64(f.changed)-1
+	for _, r := range f.rankings {
+		r.invalidate(first, last)
+	}
+	f.changed = 0
+}
+
+// Substitute is [Plan.Substitute] for the finder's free seats.
+func (f *Finder) Substitute(wanted []uint32, o Orphans, s *Buffers) ([]uint32, bool) {
+	return f.plan.substituteInPlaces(wanted, f.free, o, s)
+}
+
+// FindBest is [Plan.FindBest] for the finder's free seats, which it leaves as they are. The result is valid until the finder's next
+// search.
+func (f *Finder) FindBest(q *Best, o Orphans, s *Buffers) ([]uint32, bool) {
+	if !q.Fits(f.plan) {
+		return nil, false
+	}
+	c := f.plan.criteriaOf(q, o)
+	if !f.worthRanking(c, q.Apart) {
+		return f.plan.findBestInPlaces(q, f.free, o, s)
+	}
+	f.taken = f.taken[:0]
+	if !f.takeGroup(c, s) && (!q.Apart || !f.takePieces(c, s)) {
+		return nil, false
+	}
+	f.plan.toNumbers(f.taken)
+	return f.taken, true
+}
+
+// Exhausted reports whether earlier searches show that FindBest would fail, and will go on failing until a seat becomes free.
+// False promises nothing. The request must fit the plan. Read-only.
+func (f *Finder) Exhausted(q *Best, o Orphans) bool {
+	c := f.plan.criteriaOf(q, o)
+	return f.exhausted(c) && (!q.Apart || c.size > c.accessible+c.companion && f.exhausted(f.plan.piece(c, 1, 0, 0)))
+}
+
+func (f *Finder) exhausted(c criteria) bool {
+	r := f.byCriteria[c]
+	return r != nil && r.exhaustedAt == f.freed
+}
+
+// takeGroup appends the best group to f.taken, if there is one.
+func (f *Finder) takeGroup(c criteria, s *Buffers) bool {
+	f.passOnChanges()
+	r := f.ranking(c, s)
+	first, ok := r.best(f.plan, f.free)
+	if !ok {
+		if len(f.taken) == 0 && r.tree[0] == noGroup {
+			r.exhaustedAt = f.freed
+		}
+		return false
+	}
+	for place := first; place < first+uint32(c.size); place++ {
+		f.taken = append(f.taken, place)
+	}
+	return true
+}
+
+// takePieces seats a party in several pieces, as [Best] describes.
+func (f *Finder) takePieces(c criteria, s *Buffers) bool {
+	removed := 0 // earlier pieces are out of f.free while later ones are searched
+	take := func(size, accessible, companion uint16) bool {
+		for ; removed < len(f.taken); removed++ {
+			f.flip(f.taken[removed])
+		}
+		return f.takeGroup(f.plan.piece(c, size, accessible, companion), s)
+	}
+	special := c.accessible + c.companion
+	ok := special == 0 || take(special, c.accessible, c.companion)
+	for ok && len(f.taken) < int(c.size) {
+		size := c.size - uint16(len(f.taken))
+		for size > 0 && !take(size, 0, 0) {
+			size--
+		}
+		ok = size > 0
+	}
+	for _, place := range f.taken[:removed] {
+		f.flip(place)
+	}
+	slices.Sort(f.taken)
+	return ok
+}
+
+// worthRanking counts a search, and reports whether it should use a ranking.
+func (f *Finder) worthRanking(c criteria, apart bool) bool {
+	switch {
+	case c.size > maxRankedSize || apart && c.size > maxRankedApart:
+		return false
+	case f.plan.Seats() <= smallPlan || f.byCriteria[c] != nil:
+		return true
+	case f.counted[c] == searchesBeforeRanking:
+		delete(f.counted, c)
+		return true
+	case len(f.counted) == maxCounted:
+		clear(f.counted)
+	}
+	f.counted[c]++
+	return false
+}
+
+// ranking returns the ranking for the criteria. To make room for a new one it evicts the least recently used.
+func (f *Finder) ranking(c criteria, s *Buffers) *ranking {
+	r := f.byCriteria[c]
+	if r == nil {
+		r = newRanking(f.plan, c, s)
+		for f.bytes += r.bytes(); len(f.rankings) == maxRankings || f.bytes > maxRankingBytes; {
+			f.evict(slices.MinFunc(f.rankings, func(a, b *ranking) int { return cmp.Compare(a.used, b.used) }))
+		}
+		f.rankings, f.byCriteria[c] = append(f.rankings, r), r
+	}
+	f.searches++
+	r.used = f.searches
+	return r
+}
+
+func (f *Finder) evict(r *ranking) {
+	f.rankings = slices.DeleteFunc(f.rankings, func(other *ranking) bool { return other == r })
+	delete(f.byCriteria, r.criteria)
+	f.bytes -= r.bytes()
+}
+
+// Check verifies the rankings, and that the finder agrees with free. Seats in pending are left out of the comparison: the
+// caller has yet to Set them. Read-only.
+func (f *Finder) Check(free, pending SeatSet) error {
+	skip := f.plan.placeSet(pending)
+	for w, want := range f.plan.placeSet(free) {
+		if (want^f.free[w])&^skip[w] != 0 {
+			return fmt.Errorf("the free seats from place %d on are %016x, the finder has %016x", w<<6, want, f.free[w])
+		}
+	}
+	passedOn := Finder{changedWord: f.changedWord, changed: f.changed}
+	for _, r := range f.rankings {
+		c := *r
+		c.stale = slices.Clone(r.stale)
+		passedOn.rankings = append(passedOn.rankings, &c)
+	}
+	passedOn.passOnChanges()
+	for _, r := range passedOn.rankings {
+		if err := r.check(f.plan, f.free, r.exhaustedAt == f.freed); err != nil {
+			return fmt.Errorf("ranking for %+v: %w", r.criteria, err)
+		}
+	}
+	return nil
+}

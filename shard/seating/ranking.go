@@ -1,0 +1,198 @@
+package seating
+
+import (
+	"fmt"
+	"math"
+	"math/bits"
+	"slices"
+)
+
+// maxRankedSize is the size of the largest group that is ranked. A group and the two seats behind it must end in the word
+// after the one in which it begins.
+const maxRankedSize = 62
+
+// criteria are what decides the order of groups.
+type criteria struct {
+	near                        point
+	size, accessible, companion uint16
+	category, section           uint16
+	orphans                     Orphans
+	acrossAisle                 bool
+	noWhole                     bool // rows that are sold whole are left out
+}
+
+func (p *Plan) criteriaOf(q *Best, o Orphans) criteria {
+	placed := p.placed(q)
+	return criteria{
+		near: p.reference(&placed), size: q.Quantity, accessible: q.Accessible, companion: q.Companion,
+		category: q.Category, section: q.Section, orphans: o, acrossAisle: q.AcrossAisle,
+	}
+}
+
+// piece returns the criteria for one piece of a party.
+func (p *Plan) piece(c criteria, size, accessible, companion uint16) criteria {
+	c.size, c.accessible, c.companion, c.noWhole = size, accessible, companion, p.HasWhole()
+	return c
+}
+
+// rank orders groups as [Best] does, the best one lowest: those that leave no orphan first, then by distance, then by first seat.
+// It is distance·MaxSeats + first seat, which is below leavesOrphan because a squared distance is at most 2^43.
+type rank uint64
+
+const (
+	leavesOrphan rank = 1 << 63
+	noGroup      rank = math.MaxUint64
+)
+
+// fanOut is the number of children of a node in a ranking's tree: one cache line of ranks.
+const fanOut = 8
+
+// ranking knows the best group for some criteria. It is a tournament tree with a leaf for each word of 64 seats, which has the
+// rank of the best group that begins there. A change of seats only marks leaves as stale, and the next search recomputes them.
+// It takes 17 bytes for each word from the first to the last one in which a group can begin.
+type ranking struct {
+	criteria
+	from     int     // the word of leaf 0
+	stale    SeatSet // a bit for each leaf
+	possible SeatSet // for each leaf, the first seats of groups if all seats were free
+	tree     []rank  // node i has the lowest rank of nodes fanOut·i+1 … fanOut·i+fanOut
+	inner    int     // number of nodes before leaf 0
+
+	used        uint64 // Finder.searches at the last search
+	exhaustedAt uint64 // Finder.freed when a search last found no group at all; 0: none did
+}
+
+// newRanking returns a ranking whose leaves are all stale.
+func newRanking(p *Plan, c criteria, s *Buffers) *ranking {
+	r := &ranking{criteria: c}
+	groups := p.possibleGroups(c, s)
+	for len(groups) > 0 && groups[0] == 0 {
+		groups, r.from = groups[1:], r.from+1
+	}
+	for len(groups) > 0 && groups[len(groups)-1] == 0 {
+		groups = groups[:len(groups)-1]
+	}
+	r.possible, r.stale = slices.Clone(groups), fullSet(nil, uint32(len(groups)))
+	r.inner = (len(groups) + fanOut - 3) / (fanOut - 1)
+	r.tree = slices.Repeat([]rank{noGroup}, r.inner*fanOut+1)
+	return r
+}
+
+// possibleGroups returns, in the memory of s, the first seats of all groups in a plan whose seats are all free.
+func (p *Plan) possibleGroups(c criteria, s *Buffers) SeatSet {
+	s.free = fullSet(s.free, p.Seats())
+	f := p.search(&Best{Category: c.category, Section: c.section, AcrossAisle: c.acrossAisle}, s.free, c.orphans, s)
+	n := uint32(c.size)
+	if c.noWhole {
+		p.removeWhole(f.free, 0)
+	} else {
+		p.removeWhole(f.free, n)
+	}
+	f.qualify(c.accessible, c.companion)
+	f.findGroups(n, f.wholePlan())
+	f.keepExact(n, c.accessible, c.companion)
+	return f.groups
+}
+
+func (r *ranking) bytes() int { return 256 + 8*(len(r.stale)+len(r.possible)+len(r.tree)) }
+
+// invalidate marks the leaves that depend on seats first…last. A group depends on its own seats and, because of orphans, on two
+// more at each end.
+func (r *ranking) invalidate(first, last int) {
+	from, to := (first-int(r.size)-1)>>6-r.from, (last+2)>>6-r.from
+	for leaf := max(from, 0); leaf <= min(to, len(r.possible)-1); leaf++ {
+		r.stale.Add(uint32(leaf))
+	}
+}
+
+// best returns the first seat of the best group that the orphan policy allows.
+func (r *ranking) best(p *Plan, free SeatSet) (first uint32, ok bool) {
+	for i, stale := range r.stale {
+		for ; stale != 0; stale &= stale - 1 {
+			leaf := i<<6 + bits.TrailingZeros64(stale)
+			r.put(leaf, r.bestInLeaf(p, free, leaf))
+		}
+		r.stale[i] = 0
+	}
+	top := r.tree[0]
+	if top == noGroup || top >= leavesOrphan && r.orphans == OrphansForbid {
+		return 0, false
+	}
+	return uint32(top &^ leavesOrphan % MaxSeats), true
+}
+
+// put sets a leaf, and the nodes above it.
+func (r *ranking) put(leaf int, to rank) {
+	for i := r.inner + leaf; r.tree[i] != to; {
+		was := r.tree[i]
+		if r.tree[i] = to; i == 0 {
+			return
+		}
+		switch i = (i - 1) / fanOut; {
+		case to < r.tree[i]:
+		case was == r.tree[i]:
+			to = r.lowestChild(i)
+		default:
+			return
+		}
+	}
+}
+
+func (r *ranking) lowestChild(node int) rank {
+	c := (*[fanOut]rank)(r.tree[node*fanOut+1:])
+	return min(c[0], c[1], c[2], c[3], c[4], c[5], c[6], c[7])
+}
+
+// bestInLeaf computes a leaf.
+func (r *ranking) bestInLeaf(p *Plan, free SeatSet, leaf int) rank {
+	w, n := r.from+leaf, uint32(r.size)
+	groups := r.possible[leaf] & free[w]
+	for i := uint32(1); i < n && groups != 0; i++ {
+		groups &= free.ahead(w, i)
+	}
+	if groups == 0 {
+		return noGroup
+	}
+	best, class := noGroup, rank(0)
+	if r.orphans != OrphansAllow {
+		if clean := groups &^ p.leaveOrphan(free, w, n); clean != 0 {
+			groups = clean
+		} else {
+			class = leavesOrphan
+		}
+	}
+	near, at := r.near.doubled(), p.positions
+	for ; groups != 0; groups &= groups - 1 {
+		i := w<<6 + bits.TrailingZeros64(groups)
+		best = min(best, rank(at[i].middle(at[i+int(n)-1]).distance(near)*MaxSeats+int64(i)))
+	}
+	return class | best
+}
+
+// leaveOrphan returns the seats of word w at which a group of n would leave a new orphan: the seat before it or the seat after it
+// is free, and has no other free neighbour.
+func (p *Plan) leaveOrphan(free SeatSet, w int, n uint32) uint64 {
+	starts := p.stretches.starts
+	before := free.back(w, 1) &^ starts[w] &^ (free.back(w, 2) &^ starts.back(w, 1))
+	after := free.ahead(w, n) &^ starts.ahead(w, n) &^ (free.ahead(w, n+1) &^ starts.ahead(w, n+1))
+	return before | after
+}
+
+// check verifies all nodes except stale leaves. If exhausted, there must be no group at all.
+func (r *ranking) check(p *Plan, free SeatSet, exhausted bool) error {
+	for leaf := range r.possible {
+		has, want := r.tree[r.inner+leaf], r.bestInLeaf(p, free, leaf)
+		if has != want && !r.stale.Has(uint32(leaf)) {
+			return fmt.Errorf("leaf %d has rank %d, recomputed %d", leaf, has, want)
+		}
+		if exhausted && want != noGroup {
+			return fmt.Errorf("it is marked as exhausted, but leaf %d has a group", leaf)
+		}
+	}
+	for node := range r.inner {
+		if has, want := r.tree[node], r.lowestChild(node); has != want {
+			return fmt.Errorf("node %d has rank %d, its lowest child %d", node, has, want)
+		}
+	}
+	return nil
+}
