@@ -22,13 +22,14 @@ type CheckoutCmd struct {
 	Seats    int           `default:"90000" placeholder:"N" help:"Seats of an event. When one event is sold out, the next goes on sale."`
 	Duration time.Duration `default:"10s" placeholder:"D" help:"How long to measure, up to 10m. It ends earlier if all seats are sold."`
 	Delay    time.Duration `default:"0s" placeholder:"D" help:"How long the payment provider takes for each call, up to 5s."`
+	NoOrder  bool          `help:"Book without an order: no name on the ticket, and no e-mail address."`
 }
 
 // Help says what is measured, and how to read it.
 func (*CheckoutCmd) Help() string {
-	return `Each caller holds a seat and pays for it, with the engine's Hold and Book. The whole checkout goes through the log: the checkout is written, the payment authorized, the seat booked, the money captured, the capture written. The payment provider is a sandbox in this process, which answers at once unless --delay says otherwise. All events are in one series, so in one group and one log.
+	return `Each caller holds a seat and pays for it, with the engine's Hold and Book. Each booking has an order with a name for the seat and an e-mail address of its own, unless --no-order is given. The whole checkout goes through the log: the checkout is written, the payment authorized, the seat booked, the money captured, the capture written. The payment provider is a sandbox in this process, which answers at once unless --delay says otherwise. All events are in one series, so in one group and one log.
 
-A booking counts once Book has returned it. p50, p99 and max are the latencies of Book alone. "captured" counts the checkouts whose capture is in the log; its time includes the wait for the last of them, at most 60 s. log_entries_per_booking counts all entries of the log, also those of holds. It can be below 1, as many commands share an entry.
+A booking counts once Book has returned it. p50, p99 and max are the latencies of Book alone. "captured" counts the checkouts whose capture is in the log; its time includes the wait for the last of them, at most 60 s. cpu_us_per_sale is the CPU time of the whole process for each captured sale, so it includes all replicas, the callers and the provider. log_entries_per_booking counts all entries of the log, also those of holds. It can be below 1, as many commands share an entry.
 
 The command fails if a sale failed, if a seat was sold twice, or if the callers' own ledger differs from the seats booked in the engine's map. It also fails unless the provider took the amount of every booking exactly once, and no other money.
 
@@ -38,7 +39,7 @@ The command fails if a sale failed, if a seat was sold twice, or if the callers'
 }
 
 const (
-	maxCheckoutRate = 40_000 // bookings a second; events for this rate are created before the clock starts
+	maxCheckoutRate = 120_000 // bookings a second; events for this rate are created before the clock starts
 	checkoutPrice   = 2500
 	maxDelay        = 5 * time.Second // so that authorize ends within the timeout of Book
 )
@@ -48,6 +49,7 @@ type checkoutReport struct {
 	Bench             string  `json:"bench"`
 	BookingsPerSecond float64 `json:"bookings_per_second"`
 	CapturedPerSecond float64 `json:"captured_per_second"`
+	CPU               float64 `json:"cpu_us_per_sale"`
 	P50               float64 `json:"p50_ms"` // of Book
 	P99               float64 `json:"p99_ms"`
 	Max               float64 `json:"max_ms"`
@@ -68,6 +70,7 @@ type checkoutReport struct {
 	Seats             int     `json:"seats"`
 	Events            int     `json:"events"`
 	LogStore          string  `json:"log_store"`
+	Orders            bool    `json:"orders"`
 	Delay             float64 `json:"delay_ms"`
 	Duration          float64 `json:"duration_s"`
 	SoldOut           bool    `json:"sold_out"` // before the time was up
@@ -118,7 +121,7 @@ func (c *CheckoutCmd) measure(ctx context.Context, e *engine.Engine, provider *p
 	if err != nil {
 		return nil, err
 	}
-	load := &checkoutLoad{claimLoad: claimLoad{stage: stage, clients: c.Callers, shards: NewFigures(newClaimShard)}, reg: reg}
+	load := &checkoutLoad{claimLoad: claimLoad{stage: stage, clients: c.Callers, shards: NewFigures(newClaimShard)}, reg: reg, orders: !c.NoOrder}
 	var rep *checkoutReport
 	err = c.Profiled(func() (err error) {
 		rep, err = load.measure(ctx, c.Duration)
@@ -174,6 +177,7 @@ func (r *checkoutReport) print(t *term.Term) {
 	t.Printf("%d callers, %s, log store %s, %.2f s, the provider takes %g ms a call\n", r.Callers, term.Counted(r.Nodes, "node"), r.LogStore, r.Duration, r.Delay)
 	t.Printf("  bookings  %12.0f /s  (%d; failed %d)\n", r.BookingsPerSecond, r.Bookings, r.Errors)
 	t.Printf("  captured  %12.0f /s  (%d, in the log)\n", r.CapturedPerSecond, r.Captured)
+	t.Printf("  CPU       %12.1f µs a sale\n", r.CPU)
 	t.Printf("  booking   p50 %.3f ms, p99 %.3f ms, max %.3f ms\n", r.P50, r.P99, r.Max)
 	t.Printf("  log       %.4f entries a booking\n", r.Entries)
 	t.Printf("  money     booked %v, taken %v, not matching %d; captured again %d\n", inEuros(r.Booked), inEuros(r.Taken), r.WrongMoney, r.CapturedTwice)

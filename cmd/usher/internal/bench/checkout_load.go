@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"strconv"
 	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sys/unix"
 
 	"github.com/usherhq/usher/engine"
 )
@@ -16,17 +18,19 @@ import (
 // checkoutLoad simulates many callers, each with one sale at a time.
 type checkoutLoad struct {
 	claimLoad
-	reg prometheus.Gatherer
+	reg    prometheus.Gatherer
+	orders bool // bookings have a name and an e-mail address
 }
 
 // measure lets the callers buy until the time is up, then waits until all payments are captured.
 func (l *checkoutLoad) measure(ctx context.Context, d time.Duration) (*checkoutReport, error) {
 	before := entries(l.engine)
-	start := time.Now()
+	start, used := time.Now(), saleCPU()
 	l.buyAll(ctx, d)
 	r := l.report(time.Since(start))
 	captured, err := awaitCaptures(ctx, l.reg, r.Bookings)
 	r.CapturedPerSecond = math.Round(float64(captured) / time.Since(start).Seconds())
+	r.CPU = math.Round(10*float64((saleCPU()-used).Microseconds())/float64(max(captured, 1))) / 10
 	r.Entries = math.Round(1e4*float64(entries(l.engine)-before)/float64(max(r.Bookings, 1))) / 1e4
 	return r, err
 }
@@ -55,7 +59,7 @@ func (l *checkoutLoad) caller(ctx context.Context, i int) {
 		double := err == nil && !l.taken[event].Grant(seat)
 		start := time.Now()
 		if err == nil {
-			err = l.pay(ctx, h)
+			err = l.pay(ctx, h, event*len(l.ids)+seat)
 		}
 		if l.note(shard, time.Since(start), err == nil, double, err) {
 			return
@@ -63,12 +67,41 @@ func (l *checkoutLoad) caller(ctx context.Context, i int) {
 	}
 }
 
-func (l *checkoutLoad) pay(ctx context.Context, h engine.Hold) error {
-	b, err := l.engine.Book(ctx, engine.BookRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, PaymentMethod: "sandbox"})
-	if err == nil && (b.HoldID != h.HoldID || b.Status != engine.BookingBooked) {
-		err = errors.New("the answer to Book is no booking of this hold")
+// pay books a hold for the buyer with this number.
+func (l *checkoutLoad) pay(ctx context.Context, h engine.Hold, buyer int) error {
+	r := engine.BookRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, PaymentMethod: "sandbox"}
+	seat := h.SeatIDs[0]
+	if l.orders {
+		r.OrderDetails = orderOf(buyer, seat)
 	}
-	return err
+	b, err := l.engine.Book(ctx, r)
+	switch {
+	case err != nil:
+		return err
+	case b.HoldID != h.HoldID || b.Status != engine.BookingBooked:
+		return errors.New("the answer to Book is no booking of this hold")
+	case b.Email != r.Email || b.Names[seat] != r.Names[seat]:
+		return errors.New("the booking has another order than the one that was sent")
+	}
+	return nil
+}
+
+var firstNames = [...]string{"Ann", "Ben", "Chloé", "David", "Emma", "Farid", "Grace", "Hiro", "Ines", "Jörg", "Kate", "Luis", "Mia"}
+
+// orderOf returns the order of a buyer. Orders are indexed by their words, so these repeat as real ones do: first names
+// often, surnames rarely, and addresses never.
+func orderOf(buyer int, seat string) engine.OrderDetails {
+	name := firstNames[buyer%len(firstNames)] + " Miller" + strconv.Itoa(buyer%20_000)
+	return engine.OrderDetails{Email: "buyer" + strconv.Itoa(buyer) + "@example.org", Names: map[string]string{seat: name}}
+}
+
+// saleCPU returns the process's user and system time.
+func saleCPU() time.Duration {
+	var u unix.Rusage
+	if unix.Getrusage(unix.RUSAGE_SELF, &u) != nil {
+		return 0 // never fails for the process itself
+	}
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
 // entries returns the number of entries in the log of the events, which are all in one group.
@@ -85,7 +118,7 @@ func entries(e *engine.Engine) (n uint64) {
 func (l *checkoutLoad) report(elapsed time.Duration) *checkoutReport {
 	c := l.claimLoad.report(elapsed)
 	return &checkoutReport{
-		Bench: "checkout", Callers: l.clients, Duration: c.Duration, BookingsPerSecond: c.WinsPerSecond,
+		Bench: "checkout", Callers: l.clients, Orders: l.orders, Duration: c.Duration, BookingsPerSecond: c.WinsPerSecond,
 		P50: c.P50, P99: c.P99, Max: c.Max, Bookings: c.Wins, DoubleAllocations: c.DoubleAllocations,
 		Errors: c.Errors + c.Refused, FirstError: c.FirstError, Events: c.Events, SoldOut: c.SoldOut,
 	}
