@@ -20,32 +20,29 @@ import (
 	"github.com/usherhq/usher/transport/internal/sender"
 )
 
-// answer answers a request. Nearly all of a rush are plain claims, and GETs like earlier ones: these have a short way.
+// answer answers a request. Nearly all of a rush are claims, and GETs like earlier ones: these have a short way.
 func (s *apiPort) answer(c *fasthttp.RequestCtx) {
 	if !s.claim(c) && !s.again(c) {
 		s.ask(c)
 	}
 }
 
-// claim answers a plain claim as its route does. It returns false, and has done nothing, if the route must answer.
+// claim answers a claim as its route does. It returns false, and has done nothing, if the route must answer.
 func (s *apiPort) claim(c *fasthttp.RequestCtx) bool {
 	head := &c.Request.Header
-	if !head.IsPost() || string(head.RequestURI()) != api.ClaimPath || s.callers.check != nil { // the route asks an embedder's check
+	if !head.IsPost() || string(head.RequestURI()) != api.ClaimPath || api.NeedsRoute(fastHeader{head}, len(c.Request.Body())) ||
+		s.callers.check != nil { // the route asks an embedder's check
 		return false
 	}
-	start := time.Now()
-	r, authorization, ok := api.ReadClaim(string(c.Request.Body()), head.All())
-	if !ok {
-		return false
-	}
-	s.beginAnswer(c, "")
+	start, origin := time.Now(), string(head.Peek("Origin"))
+	s.beginAnswer(c, origin)
 	out, status := &c.Response.Header, http.StatusCreated
-	if h, err := s.decide(c, r, authorization); err == nil {
+	if h, err := s.decide(c, origin); err == nil {
 		out.Set("Content-Type", "application/json")
 		out.Set("Cache-Control", "no-store")
 		out.Set("Location", api.ClaimPath+"/"+h.HoldID)
 		c.SetStatusCode(status)
-		c.Response.SetBodyRaw(append(api.AppendGranted(make([]byte, 0, 512), &h), '\n'))
+		c.SetBody(append(api.AppendGranted(make([]byte, 0, api.UsualResponse), &h), '\n'))
 	} else {
 		w := newRecorder()
 		s.answerProblem(w, &http.Request{Method: http.MethodPost, URL: &url.URL{Path: api.ClaimPath}}, err)
@@ -56,13 +53,13 @@ func (s *apiPort) claim(c *fasthttp.RequestCtx) bool {
 	return true
 }
 
-func (s *apiPort) decide(c *fasthttp.RequestCtx, r engine.HoldRequest, authorization string) (h engine.Hold, err error) {
+func (s *apiPort) decide(c *fasthttp.RequestCtx, origin string) (h engine.Hold, err error) {
 	defer func() {
 		if v := recover(); v != nil {
 			err = problem.OfPanic(v)
 		}
 	}()
-	caller, refused, err := s.counted(c, authorization, "")
+	caller, refused, err := s.counted(c, origin)
 	if err = cmp.Or(err, refused); err != nil {
 		return h, err
 	}
@@ -70,13 +67,27 @@ func (s *apiPort) decide(c *fasthttp.RequestCtx, r engine.HoldRequest, authoriza
 	if err := mayCall(ctx, access.Buy); err != nil {
 		return h, err
 	}
+	r, err := api.ReadClaim(ctx, fastHeader{&c.Request.Header}, string(c.Request.Body()))
+	if err != nil {
+		return h, err
+	}
 	return s.answers.Hold(ctx, r)
+}
+
+// fastHeader is a request's header as package api reads it.
+type fastHeader struct{ *fasthttp.RequestHeader }
+
+func (h fastHeader) Values(name string) (values []string) {
+	for _, value := range h.PeekAll(name) {
+		values = append(values, string(value))
+	}
+	return values
 }
 
 // counted returns who sends a request, and counts it. refused is why the caller was not recognised, and err why it may call no
 // more for now.
-func (s *apiPort) counted(c *fasthttp.RequestCtx, authorization, origin string) (caller engine.Caller, refused, err error) {
-	caller, refused = s.callers.with(context.Background(), authorization, origin)
+func (s *apiPort) counted(c *fasthttp.RequestCtx, origin string) (caller engine.Caller, refused, err error) {
+	caller, refused = s.callers.with(context.Background(), string(c.Request.Header.Peek("Authorization")), origin)
 	if refused == nil && !s.limiter.Limits(caller) {
 		return caller, nil, nil
 	}
@@ -144,7 +155,7 @@ func (s *apiPort) again(c *fasthttp.RequestCtx) (done bool) {
 		return false
 	}
 	s.beginAnswer(c, origin)
-	if _, _, err := s.counted(c, string(h.Peek("Authorization")), origin); err != nil { // everybody may see the answer
+	if _, _, err := s.counted(c, origin); err != nil { // everybody may see the answer
 		w := newRecorder()
 		s.answerProblem(w, &http.Request{Method: string(h.Method()), URL: &url.URL{Path: key.Path}}, err)
 		w.writeTo(c)

@@ -2,7 +2,6 @@ package transport
 
 import (
 	"fmt"
-	"net/http"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
@@ -56,14 +55,4 @@ func (s *Server) count(caller engine.Caller, refused error) error {
 		caller.Identity = &access.Identity{Role: access.Nobody}
 	}
 	return s.limiter.Call(caller)
-}
-
-// countedHere answers with h, and counts the call for the caller of the websocket or the batch.
-func (s *Server) countedHere(h handler) handler {
-	return func(w http.ResponseWriter, r *http.Request) error {
-		if err := s.limiter.Call(engine.CallerFrom(r.Context())); err != nil {
-			return err
-		}
-		return h(w, r.WithContext(s.people.With(r.Context(), w, r)))
-	}
 }

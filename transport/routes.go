@@ -92,7 +92,7 @@ func (s *Server) callRoutes(routes []api.Route) http.Handler {
 		"/v1/batch": {"POST": onlyHTTP("a batch is sent over HTTP, and has no other batch in it: send its calls")},
 	}
 	for _, call := range routes {
-		h := s.countedHere(s.mayCallHere(call))
+		h := s.mayCallHere(call)
 		if call.Long {
 			h = onlyHTTP("what it sends or gets is too long for a frame: make this call over HTTP")
 		}

@@ -108,8 +108,10 @@ func New(cfg Config) (*Server, error) {
 		StillCaller:  onSockets.still,
 	}, cfg.Logger, s.stopping)
 	if !cfg.NoCalls {
-		s.calls = &calls.Server{Routes: s.callRoutes(s.answers.Routes()), API: s.answers, Problem: s.answerProblem, Measure: s.metrics.claims()}
-		s.calls.MayClaim = func(ctx context.Context) error { return onSockets.May(ctx, access.Buy) }
+		s.calls = &calls.Server{
+			Routes: s.callRoutes(s.answers.Routes()), API: s.answers, Problem: s.answerProblem, Measure: s.metrics.claims(),
+			MayClaim: func(ctx context.Context) error { return onSockets.mayCallNow(ctx, access.Buy) },
+		}
 	}
 	if err := register(func() (err error) {
 		s.live, err = live.New(forLive{cfg.Engine}, s.calls, onSockets, live.Limits{

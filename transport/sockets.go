@@ -98,12 +98,20 @@ func (c socketCallers) May(ctx context.Context, needs access.Right) error {
 	return err
 }
 
+// mayCallNow counts a call over a websocket or in a batch, and is May for it.
+func (c socketCallers) mayCallNow(ctx context.Context, needs access.Right) error {
+	if err := c.limiter.Call(engine.CallerFrom(ctx)); err != nil {
+		return err
+	}
+	return c.May(ctx, needs)
+}
+
 // mayCallHere answers with a route, for a caller whom the request's context has already: that of the websocket or the batch.
 func (s *Server) mayCallHere(t api.Route) handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
-		if err := (socketCallers{s.callers, s.limiter}).May(r.Context(), t.Needs); err != nil {
+		if err := (socketCallers{s.callers, s.limiter}).mayCallNow(r.Context(), t.Needs); err != nil {
 			return err
 		}
-		return t.Serve(w, r)
+		return t.Serve(w, r.WithContext(s.people.With(r.Context(), w, r)))
 	}
 }

@@ -65,7 +65,7 @@ func (a *API) Audit(r *http.Request, reason string) (ended func(status int), err
 
 // readReason reads the header, which can have any letters as RFC 8187 text.
 func readReason(r *http.Request) (string, error) {
-	text, err := request.HeaderText(r, ReasonHeader, 3*maxReason+len("UTF-8''"))
+	text, err := request.HeaderText(r.Header, ReasonHeader, 3*maxReason+len("UTF-8''"))
 	if err != nil {
 		return "", err
 	}

@@ -18,8 +18,7 @@ type Call struct {
 	r     *http.Request
 	ctx   context.Context // for the engine's methods: has the consistency level and the caller
 	query request.Query
-	text  []byte          // of the body; nil until it is read
-	body  *request.Fields // nil until Body, BodyOf or Text is called
+	body  *request.Fields // nil until Body or BodyOf is called
 	key   string
 	err   error // the first mistake in the headers or in the holder
 
@@ -43,42 +42,27 @@ func (c *Call) Body() *request.Fields { return c.BodyOf(request.MaxBody) }
 
 // BodyOf is like Body, but for a body of at most limit bytes.
 func (c *Call) BodyOf(limit int64) *request.Fields {
-	c.Text(limit)
-	if c.text != nil {
-		c.body, c.text = request.ReadObject(c.text), nil
-	}
-	return c.body
-}
-
-// Text returns the body, of at most limit bytes, for a caller that can read its usual form faster than Fields. Any other
-// form must be read with Body. Text returns "" after a mistake.
-func (c *Call) Text(limit int64) string {
 	if c.body != nil {
-		return ""
+		return c.body
 	}
 	err := c.query.Done()
 	if err == nil {
-		c.text, c.key, err = request.ReadJSONText(c.w, c.r, limit)
+		c.body, c.key, err = request.ReadJSONBody(c.w, c.r, limit)
 	}
-	c.body = request.Unreadable(err)
-	return string(c.text)
+	if err != nil {
+		c.body = request.Unreadable(err)
+	}
+	return c.body
 }
 
 // IdempotencyKey returns the key that makes it safe to repeat a write, "" if the request has none.
 func (c *Call) IdempotencyKey() string {
 	if c.body == nil {
-		key, err := request.IdempotencyKey(c.r)
+		key, err := request.IdempotencyKey(c.r.Header)
 		c.note(err)
 		return key
 	}
 	return c.key
-}
-
-// header returns the value of a header, 1 to max printable characters, or "" if the request does not have the header.
-func (c *Call) header(name string, max int) string {
-	text, err := request.HeaderText(c.r, name, max)
-	c.note(err)
-	return text
 }
 
 // Consistency makes the engine read with the level that ?consistency= names.
@@ -86,17 +70,14 @@ func (c *Call) Consistency() { c.ctx, _ = c.query.Consistency(c.ctx) }
 
 // knownHolder returns the holder that the request's header or the buyer's token names, "" if there is neither.
 func (c *Call) knownHolder() string {
-	if holder := engine.CallerFrom(c.ctx).Holder; holder != "" {
-		return holder
-	}
-	holder, err := headerHolder(c.r)
+	holder, err := knownHolder(engine.CallerFrom(c.ctx).Holder, c.r.Header)
 	c.note(err)
 	return holder
 }
 
 // ClaimFor checks that the request may claim for the holder that its body names.
 func (c *Call) ClaimFor(named string) {
-	if engine.CallerFrom(c.ctx).Holder != "" || len(c.r.Header[holderHeader]) > 0 {
+	if c.knownHolder() != "" {
 		c.ActFor(named)
 	}
 }

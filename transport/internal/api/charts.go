@@ -71,7 +71,7 @@ func (a *API) putChart(w http.ResponseWriter, r *http.Request) error {
 	if err := q.Done(); err != nil {
 		return err
 	}
-	if _, err := request.IdempotencyKey(r); err != nil { // checked, but not used: sending the same chart again changes nothing
+	if _, err := request.IdempotencyKey(r.Header); err != nil { // checked, but not used: sending the same chart again changes nothing
 		return err
 	}
 	select {

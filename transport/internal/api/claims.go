@@ -1,30 +1,61 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
-	"iter"
-	"net/http"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/people"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// In a rush nearly all calls are plain claims: for seats by their ids, with no further wishes. When many of them come
-// together, over a websocket or in a batch, this file answers them for a fraction of what a request costs: it reads
-// only their usual form, lets the engine decide all of them at once, and writes answers without reflection. What it
-// does not know goes the way of all other calls. Both ways give the same answers: FuzzFrame in package calls compares
-// them.
+// In a rush nearly all calls are claims. However one arrives, readClaim reads it, admit in taking.go checks it, and
+// AppendGranted writes its response. The route does these steps for net/http. Batches, websockets and the API-only listener do
+// them without building an http.Request, and the first two pass the engine many claims at once.
 
-// The route of a claim.
+// ClaimPath is where claims are posted.
+const ClaimPath = "/v1/reservations"
+
 const (
-	ClaimPath  = "/v1/reservations"
-	ClaimRoute = http.MethodPost + " " + ClaimPath
+	admissionHeader = "Admission-Token" // the token that the waiting room gave the buyer
+	maxAdmission    = 1024              // characters
 )
+
+// readClaim reads a claim. own is the holder that the caller's token names; holder is the one that the token or the header names.
+func readClaim(own string, h request.Header, body *request.Fields) (r engine.HoldRequest, holder string, err error) {
+	body.Share()
+	holder, err = knownHolder(own, h)
+	r = readReservation(body, holder)
+	if holder != "" {
+		_, err = actingHolder(own, h, r.HolderID)
+	}
+	var badKey, badAdmission error
+	r.IdempotencyKey, badKey = request.IdempotencyKey(h)
+	r.AdmissionToken, badAdmission = request.HeaderText(h, admissionHeader, maxAdmission)
+	return r, holder, cmp.Or(badKey, body.Done(), err, badAdmission)
+}
+
+// NeedsRoute reports whether a claim with these headers and a body of this many bytes must go to its route: because the body
+// may be in a form that is refused, or because the answer to a bot check may have to be sent to a service.
+func NeedsRoute(h request.Header, size int) bool {
+	kind := h.Values("Content-Type")
+	return size > request.MaxBody || len(kind) == 0 || kind[0] != "application/json" ||
+		len(h.Values("Content-Encoding")) > 0 || len(h.Values(people.Header)) > 0
+}
+
+// ReadClaim reads a claim that does not need its route, for the caller in ctx. The errors are those of the route.
+func ReadClaim(ctx context.Context, h request.Header, body string) (engine.HoldRequest, error) {
+	fields := request.ReadObject(body)
+	defer fields.Free()
+	r, _, err := readClaim(engine.CallerFrom(ctx).Holder, h, fields)
+	return r, err
+}
 
 // manyHolder is an engine that decides many claims at once; see [engine.Engine.HoldAsync].
 type manyHolder interface {
@@ -37,136 +68,136 @@ func (a *API) HoldsMany() bool {
 	return ok
 }
 
-// HoldAsync lets the engine decide claims that ReadPlainClaim has read; see [engine.Engine.HoldAsync].
-func (a *API) HoldAsync(ctx context.Context, rs []engine.HoldRequest, answer func(i int, r engine.HoldResult)) {
-	a.engine.holdAsync(ctx, a.engine.Engine.(manyHolder), rs, answer)
-}
-
-// ReadPlainClaim reads the body of a plain claim. Its strings share the memory of the text. If the body is any other,
-// right or wrong, p stops.
-func ReadPlainClaim(p *request.Plain) (r engine.HoldRequest) {
-	p.Open('{')
-	for p.More('}') {
-		switch name := p.Name(); {
-		case name == "event_id" && r.EventID == "":
-			r.EventID = p.Text()
-		case name == "holder_id" && r.HolderID == "":
-			r.HolderID = p.Text()
-		case name == "seat_ids" && r.SeatIDs == nil:
-			r.SeatIDs = make([]string, 0, 4)
-			for p.Open('['); p.More(']'); {
-				r.SeatIDs = append(r.SeatIDs, p.Text())
-			}
-		case name == "ttl_seconds" && r.TTL == 0:
-			r.TTL = time.Duration(p.Integer(1, maxTTLSeconds)) * time.Second
-		case name == "mode" && r.Mode == "":
-			if r.Mode = engine.Mode(p.Text()); r.Mode != engine.ModeDirect && r.Mode != engine.ModeLease {
-				p.Stop()
-			}
-		default:
-			p.Stop()
+// HoldAsync is Hold for many claims, without waiting; see [engine.Engine.HoldAsync]. It overwrites rs, so answer gets each
+// request besides its original index. Errors have yet to pass Refusal.
+func (a *API) HoldAsync(ctx context.Context, rs []engine.HoldRequest, answer func(i int, r *engine.HoldRequest, res engine.HoldResult)) {
+	type admitted struct {
+		index   int
+		decided func(holdID string)
+	}
+	all := make([]admitted, 0, len(rs))
+	for i := range rs {
+		decided, err := a.engine.admit(ctx, &rs[i])
+		if err != nil {
+			answer(i, &rs[i], engine.HoldResult{Err: err})
+			continue
 		}
-	}
-	if r.EventID == "" || r.HolderID == "" || r.SeatIDs == nil {
-		p.Stop()
-	}
-	return r
-}
-
-// ReadClaim reads a POST to ClaimPath that is a plain claim. It returns false for all others, right or wrong: those with
-// another body, and those with a header that could matter and is not listed here. authorization is that header.
-func ReadClaim(body string, headers iter.Seq2[[]byte, []byte]) (r engine.HoldRequest, authorization string, ok bool) {
-	if len(body) > request.MaxBody {
-		return r, "", false
-	}
-	p := request.ReadPlain(body)
-	if r = ReadPlainClaim(&p); !p.Done() {
-		return r, "", false
-	}
-	for name, value := range headers {
-		switch string(name) {
-		case "Host", "Content-Length", "Connection", "User-Agent", "Accept", "Accept-Encoding", "Accept-Language",
-			"Via", "Forwarded", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-Ip", "X-Request-Id", "Traceparent", "Tracestate":
-			ok = true
-		case "Content-Type":
-			ok = string(value) == "application/json"
-		case "Idempotency-Key":
-			ok = readOnce(&r.IdempotencyKey, value, request.MaxKey)
-		case "Authorization":
-			ok = readOnce(&authorization, value, MaxAuthorization)
-		case admissionHeader:
-			ok = readOnce(&r.AdmissionToken, value, maxAdmission)
-		default:
-			ok = false
+		if len(all) < i {
+			rs[len(all)] = rs[i]
 		}
-		if !ok {
-			return r, "", false
+		all = append(all, admitted{i, decided})
+	}
+	a.engine.Engine.(manyHolder).HoldAsync(ctx, rs[:len(all)], func(k int, res engine.HoldResult) {
+		holdID := ""
+		if res.Err == nil {
+			holdID = res.Hold.HoldID
+			asRequested(&rs[k], res.Hold)
 		}
-	}
-	return r, authorization, true
+		all[k].decided(holdID)
+		answer(all[k].index, &rs[k], res)
+	})
 }
 
-// MaxAuthorization is how many characters the header may have that proves who calls.
-const MaxAuthorization = access.MaxToken + len("Bearer ")
+// UsualResponse is how many bytes are enough for the response to a claim of a few seats, with ticket types and fees.
+const UsualResponse = 1024
 
-// readOnce reads a header as request.HeaderText does. It returns false for a mistake.
-func readOnce(to *string, value []byte, max int) bool {
-	if *to != "" || len(value) < 1 || len(value) > max {
-		return false
-	}
-	*to = string(value)
-	return request.Printable(*to)
-}
+// AppendGranted appends the response to a granted claim. If it holds seats of several events, the fields about one event describe
+// the first item. FuzzGranted compares it with encoding/json, and fails for a field of Hold or Price that is forgotten here.
+func AppendGranted(to []byte, h *engine.Hold) []byte { return appendGranted(to, h, h.Price()) }
 
-// AppendGranted appends the JSON that answers a granted claim, the same as that of [granted].
-func AppendGranted(to []byte, h *engine.Hold) []byte {
-	if len(h.Areas) > 0 || len(h.Items) > 0 || len(h.Substituted) > 0 || h.Routing != nil || h.SeatIDs == nil || h.Amount.Currency != "" && !h.HasUsualPrice() {
-		data, _ := json.Marshal(grantedOf(*h)) // cannot fail: it has only strings, numbers and times
-		return append(to, data...)
-	}
+func appendGranted(to []byte, h *engine.Hold, price *engine.Price) []byte {
 	to = appendText(append(to, `{"hold_id":`...), h.HoldID)
 	to = appendText(append(to, `,"event_id":`...), h.EventID)
 	to = append(to, `,"seat_ids":[`...)
-	for i, id := range h.SeatIDs {
-		if i > 0 {
-			to = append(to, ',')
-		}
-		to = appendText(to, id)
+	for _, id := range h.SeatIDs {
+		to = append(appendText(to, id), ',')
 	}
-	to = appendText(append(to, `],"holder_id":`...), h.HolderID)
+	to = closeList(to)
+	if len(h.Areas) > 0 {
+		to = append(to, `,"areas":[`...)
+		for _, a := range h.Areas {
+			to = appendText(append(to, `{"area_id":`...), a.AreaID)
+			to = append(strconv.AppendInt(append(to, `,"quantity":`...), int64(a.Quantity), 10), "},"...)
+		}
+		to = closeList(to)
+	}
+	to = appendText(append(to, `,"holder_id":`...), h.HolderID)
 	to = appendText(append(to, `,"status":`...), string(h.Status))
 	to = strconv.AppendUint(append(to, `,"fencing_token":`...), h.FencingToken, 10)
 	to = appendTime(append(to, `,"expires_at":`...), h.ExpiresAt)
 	to = appendTime(append(to, `,"server_time":`...), h.ServerTime)
 	to = strconv.AppendUint(append(to, `,"version":`...), h.Version, 10)
-	if h.Amount.Currency != "" {
+	if h.Amount != (engine.Money{}) {
 		to = appendMoney(append(to, `,"amount":`...), h.Amount)
-		to = appendPrice(to, h)
+	}
+	if price != nil {
+		to = appendPrice(append(to, `,"price":`...), price)
 	}
 	if h.Mode != "" {
 		to = appendText(append(to, `,"mode":`...), string(h.Mode))
 	}
+	if len(h.Items) > 0 {
+		to = appendJSON(append(to, `,"items":`...), answer.Hold(*h).Items)
+	}
+	if len(h.Substituted) > 0 {
+		to = appendJSON(append(to, `,"substituted":`...), h.Substituted)
+	}
+	if r := h.Routing; r != nil {
+		to = appendText(append(to, `,"routing":{"pattern":`...), string(r.Pattern))
+		to = append(appendText(append(to, `,"because":`...), r.Because), '}')
+	}
 	return append(to, '}')
 }
 
-// appendPrice appends the field price of a hold without areas, whose seats cost what the event's price list says.
-func appendPrice(to []byte, h *engine.Hold) []byte {
-	to = append(to, `,"price":{"places":[`...)
-	if len(h.SeatIDs) == 1 {
-		return append(appendSeatPrice(to, h.SeatIDs[0], h.Amount), "]}"...)
+func appendPrice(to []byte, price *engine.Price) []byte {
+	if price.Places == nil {
+		return appendJSON(to, price)
 	}
-	for i, p := range h.Price().Places {
-		if i > 0 {
-			to = append(to, ',')
-		}
-		to = appendSeatPrice(to, p.SeatID, p.Price)
+	to = append(to, `{"places":[`...)
+	for i := range price.Places {
+		p := &price.Places[i]
+		to = appendOptional(append(to, '{'), `"event_id":`, p.EventID)
+		to = appendOptional(to, `"seat_id":`, p.SeatID)
+		to = appendOptional(to, `"area_id":`, p.AreaID)
+		to = appendOptional(to, `"ticket_type":`, p.TicketType)
+		to = append(appendMoney(append(to, `"price":`...), p.Price), "},"...)
 	}
-	return append(to, "]}"...)
+	if len(price.Fees) > 0 {
+		to = append(closeList(to), `,"fees":[`...)
+	}
+	for _, f := range price.Fees {
+		to = appendAmount(to, f.EventID, `"name":`, f.Name, f.Amount)
+	}
+	if len(price.Discounts) > 0 {
+		to = append(closeList(to), `,"discounts":[`...)
+	}
+	for _, d := range price.Discounts {
+		to = appendAmount(to, d.EventID, `"voucher":`, d.Voucher, d.Amount)
+	}
+	return append(closeList(to), '}')
 }
 
-func appendSeatPrice(to []byte, seatID string, price engine.Money) []byte {
-	to = appendText(append(to, `{"seat_id":`...), seatID)
-	return append(appendMoney(append(to, `,"price":`...), price), '}')
+// appendAmount appends a fee or a discount, and a comma.
+func appendAmount(to []byte, eventID, field, name string, amount engine.Money) []byte {
+	to = appendOptional(append(to, '{'), `"event_id":`, eventID)
+	to = appendText(append(to, field...), name)
+	return append(appendMoney(append(to, `,"amount":`...), amount), "},"...)
+}
+
+// appendOptional appends a field and a comma, unless the value is empty.
+func appendOptional(to []byte, field, value string) []byte {
+	if value == "" {
+		return to
+	}
+	return append(appendText(append(to, field...), value), ',')
+}
+
+// closeList ends a list, each of whose elements is followed by a comma.
+func closeList(to []byte) []byte {
+	if to[len(to)-1] == ',' {
+		to = to[:len(to)-1]
+	}
+	return append(to, ']')
 }
 
 func appendMoney(to []byte, m engine.Money) []byte {
@@ -183,14 +214,11 @@ func AppendTaken(to []byte, err error) ([]byte, bool) {
 		return to, false
 	}
 	to = append(to, `{"alternatives":[],"code":"seats_unavailable","conflicts":[`...)
-	for i, c := range taken.Conflicts {
-		if i > 0 {
-			to = append(to, ',')
-		}
+	for _, c := range taken.Conflicts {
 		to = appendText(append(to, `{"seat_id":`...), c.SeatID)
-		to = append(appendText(append(to, `,"status":`...), c.Status.String()), '}')
+		to = append(appendText(append(to, `,"status":`...), c.Status.String()), "},"...)
 	}
-	to = appendText(append(to, `],"detail":`...), problem.Trimmed(taken))
+	to = appendText(append(closeList(to), `,"detail":`...), problem.Trimmed(taken))
 	to = appendText(append(to, `,"event_id":`...), taken.EventID)
 	to = strconv.AppendBool(append(to, `,"help":"`+problem.Help+`seats_unavailable","outcome":"not_applied","retryable":`...), taken.Undecided)
 	to = append(to, `,"status":409,"title":"Seats are not available","type":"about:blank","version":`...)
@@ -202,12 +230,24 @@ func appendTime(to []byte, t time.Time) []byte {
 	return append(to, '"')
 }
 
+func appendJSON(to []byte, v any) []byte {
+	data, _ := json.Marshal(v) // cannot fail: there are only strings and numbers
+	return append(to, data...)
+}
+
+// verbatim has the ASCII characters that encoding/json does not escape.
+var verbatim = func() (is [256]bool) {
+	for c := ' '; c <= '~'; c++ {
+		is[c] = !strings.ContainsRune(`"\<>&`, c)
+	}
+	return is
+}()
+
 // appendText appends a string as encoding/json writes it.
 func appendText(to []byte, s string) []byte {
 	for i := range len(s) {
-		if c := s[i]; c < ' ' || c > '~' || c == '"' || c == '\\' || c == '<' || c == '>' || c == '&' {
-			data, _ := json.Marshal(s) // cannot fail
-			return append(to, data...)
+		if !verbatim[s[i]] {
+			return appendJSON(to, s)
 		}
 	}
 	return append(append(append(to, '"'), s...), '"')

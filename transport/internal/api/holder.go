@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -23,33 +24,44 @@ const holderHeader = "Usher-Holder"
 // if it has none. It is an error if the header names another holder than named.
 func actingFor(r *http.Request, named string) (context.Context, error) {
 	caller := engine.CallerFrom(r.Context())
-	header, err := headerHolder(r)
+	var err error
+	if caller.Holder, err = actingHolder(caller.Holder, r.Header, named); err != nil {
+		return nil, err
+	}
+	return engine.WithCaller(r.Context(), caller), nil
+}
+
+// actingHolder returns the holder of actingFor. own is the holder that the caller's token names, "" if there is none.
+func actingHolder(own string, h request.Header, named string) (string, error) {
+	header, err := headerHolder(h)
 	if err == nil && named != "" {
 		named, err = holderID("holder_id", named)
 	}
-	known := caller.Holder
 	switch {
 	case err != nil:
-		return nil, err
-	case known != "" && (header != "" && header != known || named != "" && named != known):
-		return nil, &problem.Problem{Kind: problem.Forbidden, Detail: "the token is for another holder"}
-	case known != "":
+		return "", err
+	case own != "" && (header != "" && header != own || named != "" && named != own):
+		return "", &problem.Problem{Kind: problem.Forbidden, Detail: "the token is for another holder"}
 	case header != "" && named != "" && header != named:
-		return nil, problem.BadField("holder_id", "is not the holder that "+holderHeader+" names")
-	case header != "":
-		caller.Holder = header
-	default:
-		caller.Holder = named
+		return "", problem.BadField("holder_id", "is not the holder that "+holderHeader+" names")
 	}
-	return engine.WithCaller(r.Context(), caller), nil
+	return cmp.Or(own, header, named), nil
+}
+
+// knownHolder returns the holder that the caller's token or the header names, "" if there is neither.
+func knownHolder(own string, h request.Header) (string, error) {
+	if own != "" {
+		return own, nil
+	}
+	return headerHolder(h)
 }
 
 // headerHolder returns the holder that the header names, "" if there is no header. Headers contain only ASCII, so a
 // name with other letters, or with blanks at its ends, is sent as RFC 8187 text:
 //
 //	UTF-8''%C3%85sa
-func headerHolder(r *http.Request) (string, error) {
-	given := r.Header.Values(holderHeader)
+func headerHolder(h request.Header) (string, error) {
+	given := h.Values(holderHeader)
 	if len(given) == 0 {
 		return "", nil
 	}

@@ -52,7 +52,7 @@ func (a *API) invite(e reachableInviter, w http.ResponseWriter, r *http.Request)
 	if err := q.Done(); err != nil {
 		return err
 	}
-	key, err := request.IdempotencyKey(r)
+	key, err := request.IdempotencyKey(r.Header)
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/usherhq/usher/engine"
@@ -92,14 +93,15 @@ func readTicketRule(body *request.Fields) engine.TicketRule {
 
 // readSeats reads seats with their ticket types.
 func readSeats(body *request.Fields, it *engine.ItemRequest) {
-	it.SeatIDs = []string{}
-	for _, s := range request.Objects(body, "seats", func(seat *request.Fields) engine.TicketRequest {
+	seats := request.Objects(body, "seats", func(seat *request.Fields) engine.TicketRequest {
 		return engine.TicketRequest{SeatID: seat.Text("seat_id"), Type: seat.OptionalText("ticket_type")}
-	}) {
-		it.SeatIDs = append(it.SeatIDs, s.SeatID)
-		if s.Type != "" {
-			it.Tickets = append(it.Tickets, s)
-		}
+	})
+	it.SeatIDs = make([]string, len(seats))
+	for i := range seats {
+		it.SeatIDs[i] = seats[i].SeatID
+	}
+	if seats = slices.DeleteFunc(seats, func(s engine.TicketRequest) bool { return s.Type == "" }); len(seats) > 0 {
+		it.Tickets = seats
 	}
 }
 

@@ -5,9 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"os"
-	"reflect"
 	"testing"
-	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/problem"
@@ -16,7 +14,7 @@ import (
 
 // FuzzReservation starts with the bodies in testdata/reservations.txt, one for each possible mistake. Each body must
 // give a reservation, or a 400 that names a field. An accepted reservation is for one event or for several, and asks
-// for something. What is read as a plain claim must mean the same.
+// for something.
 func FuzzReservation(f *testing.F) {
 	bodies, err := os.ReadFile("testdata/reservations.txt")
 	if err != nil {
@@ -28,10 +26,6 @@ func FuzzReservation(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		body := request.ReadObject(data)
 		req := readReservation(body, "")
-		text := request.ReadPlain(string(data))
-		if plain := ReadPlainClaim(&text); text.Done() && (body.Done() != nil || !reflect.DeepEqual(plain, req)) {
-			t.Fatalf("as a plain claim it is %+v, otherwise %+v, %v", plain, req, body.Done())
-		}
 		if err := body.Done(); err != nil {
 			var p *problem.Problem
 			if !errors.As(err, &p) || p.Status != 400 || p.Extra["field"] == nil {
@@ -52,19 +46,4 @@ func FuzzReservation(f *testing.F) {
 			}
 		}
 	})
-}
-
-// The answer to a claim is written without reflection, and must be what encoding/json would write.
-func TestGrantedIsWrittenAsJSON(t *testing.T) {
-	at := time.Date(2030, 5, 1, 20, 0, 0, 120e6, time.FixedZone("", 7200))
-	for _, h := range []engine.Hold{
-		{HoldID: "hold_1", EventID: "e", SeatIDs: []string{"a", "b"}, HolderID: "ann", Status: "held", FencingToken: 7, Version: 31, ExpiresAt: at, ServerTime: at},
-		{HolderID: `Åsa "<&> \u2028`, SeatIDs: []string{}, Mode: engine.ModeLease},
-		{HolderID: "ann", Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 2}}},
-	} {
-		want, err := json.Marshal(grantedOf(h))
-		if got := AppendGranted(nil, &h); err != nil || string(got) != string(want) {
-			t.Errorf("got  %s\nwant %s, %v", got, want, err)
-		}
-	}
 }

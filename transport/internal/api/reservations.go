@@ -22,52 +22,13 @@ func (a *API) reservationRoutes() []Route {
 	}
 }
 
-const (
-	admissionHeader = "Admission-Token" // the token that the waiting room gave the buyer
-	maxAdmission    = 1024              // characters
-)
-
 func readHold(c *Call) engine.HoldRequest {
-	text := c.Text(request.MaxBody)
-	plain := request.ReadPlain(text)
-	r := ReadPlainClaim(&plain)
-	if !plain.Done() {
-		r = readReservation(c.Body(), c.knownHolder())
+	r, holder, err := readClaim(engine.CallerFrom(c.ctx).Holder, c.r.Header, c.Body())
+	c.note(err)
+	if err == nil && holder != engine.CallerFrom(c.ctx).Holder {
+		c.ActFor(holder)
 	}
-	c.ClaimFor(r.HolderID)
-	r.IdempotencyKey = c.IdempotencyKey()
-	r.AdmissionToken = c.header(admissionHeader, maxAdmission)
 	return r
-}
-
-// granted is the answer to a reservation. If it holds seats of several events, the fields about one event describe the
-// first item.
-type granted struct {
-	HoldID       string                `json:"hold_id"`
-	EventID      string                `json:"event_id"`
-	SeatIDs      []string              `json:"seat_ids"`
-	Areas        []engine.AreaRequest  `json:"areas,omitempty"`
-	HolderID     string                `json:"holder_id"`
-	Status       engine.HoldStatus     `json:"status"`
-	FencingToken uint64                `json:"fencing_token"`
-	ExpiresAt    time.Time             `json:"expires_at"`
-	ServerTime   time.Time             `json:"server_time"`
-	Version      uint64                `json:"version"`
-	Amount       engine.Money          `json:"amount,omitzero"`
-	Price        *engine.Price         `json:"price,omitempty"`
-	Mode         engine.Mode           `json:"mode,omitempty"`
-	Items        []engine.HoldItem     `json:"items,omitempty"`
-	Substituted  []engine.Substitution `json:"substituted,omitempty"`
-	Routing      *engine.Routing       `json:"routing,omitempty"`
-}
-
-func grantedOf(h engine.Hold) granted {
-	h = answer.Hold(h)
-	return granted{
-		HoldID: h.HoldID, EventID: h.EventID, SeatIDs: h.SeatIDs, Areas: h.Areas, HolderID: h.HolderID, Status: h.Status,
-		FencingToken: h.FencingToken, ExpiresAt: h.ExpiresAt, ServerTime: h.ServerTime, Version: h.Version,
-		Amount: h.Amount, Price: h.Price(), Mode: h.Mode, Items: h.Items, Substituted: h.Substituted, Routing: h.Routing,
-	}
 }
 
 // Hold makes a hold of everything that was asked for, or of nothing.
@@ -76,14 +37,19 @@ func (a *API) Hold(ctx context.Context, r engine.HoldRequest) (engine.Hold, erro
 	if err != nil {
 		return h, a.Refusal(ctx, r, err, a.MaySearch(r, err))
 	}
-	if len(r.Items) > 0 && !r.AnyOf {
-		h.Items = inItems(h)
-	}
+	asRequested(&r, &h)
 	return h, nil
 }
 
+// asRequested gives a new hold items if its request has them.
+func asRequested(r *engine.HoldRequest, h *engine.Hold) {
+	if len(r.Items) > 0 && !r.AnyOf {
+		h.Items = inItems(*h)
+	}
+}
+
 func holdCreated(h engine.Hold) Reply {
-	return created(ClaimPath+"/"+h.HoldID, answer.Text(AppendGranted(make([]byte, 0, 512), &h)))
+	return created(ClaimPath+"/"+h.HoldID, answer.Text(AppendGranted(make([]byte, 0, UsualResponse), &h)))
 }
 
 // inItems returns the hold's items, for callers whose request has items. For a hold of a single event the engine

@@ -18,7 +18,7 @@ const (
 	maxBatch       = 1000    // calls
 	maxBatchBytes  = 8 << 20 // of the request
 	maxAnswerBytes = 64 << 20
-	batchAtOnce    = 64               // calls that are under way; plain claims are not counted
+	batchAtOnce    = 64               // calls that are under way; claims that are decided together are not counted
 	batchTime      = 20 * time.Second // within which a call must begin: the whole answer may take a minute
 )
 
@@ -41,8 +41,8 @@ func (s *Server) Batch(w http.ResponseWriter, r *http.Request) error {
 	if err := body.Done(); err != nil {
 		return err
 	}
-	b := batch{server: s, begun: time.Now(), opened: r.Header, answers: make([][]byte, len(texts))}
-	b.run(r.Context(), texts)
+	b := batch{server: s, begun: time.Now(), answers: make([][]byte, len(texts))}
+	b.run(r.Context(), r.Header, texts)
 	return b.write(w)
 }
 
@@ -50,27 +50,24 @@ func (s *Server) Batch(w http.ResponseWriter, r *http.Request) error {
 type batch struct {
 	server  *Server
 	begun   time.Time
-	opened  http.Header
 	answers [][]byte // in the order of the calls
 	bytes   atomic.Int64
 }
 
 // run makes all calls, and returns when they are answered.
-func (b *batch) run(ctx context.Context, texts [][]byte) {
-	claims, places := b.server.NewClaims(ctx, len(texts)), make([]int, 0, len(texts))
-	others := make([]int, 0)
-	many := b.server.API.HoldsMany() && Inherited(b.opened) == nil // the holder of each claim must be the batch's
+func (b *batch) run(ctx context.Context, opened http.Header, texts []string) {
+	calls, claims := make([]*Call, len(texts)), make([]*Call, 0, len(texts))
+	places, others := make([]int, 0, len(texts)), []int(nil)
 	for i, text := range texts {
-		if id, claim, ok := ReadClaim(text); ok && many {
-			claims.Add(id, claim)
-			places = append(places, i)
+		if calls[i] = ReadCall(request.ReadObject(text), opened); b.server.IsClaim(calls[i]) {
+			claims, places = append(claims, calls[i]), append(places, i)
 		} else {
 			others = append(others, i)
 		}
 	}
 	var open sync.WaitGroup
-	open.Add(claims.Len())
-	claims.Decide(func(_ ID, i int, answer []byte) {
+	open.Add(len(claims))
+	b.server.Decide(ctx, claims, func(i int, answer []byte) {
 		b.answers[places[i]] = answer
 		open.Done()
 	})
@@ -79,7 +76,7 @@ func (b *batch) run(ctx context.Context, texts [][]byte) {
 		open.Go(func() {
 			for n := next.Add(1); n <= int64(len(others)); n = next.Add(1) {
 				i := others[n-1]
-				b.answers[i] = b.do(ctx, ReadCall(request.ReadObject(texts[i])))
+				b.answers[i] = b.do(ctx, calls[i])
 				b.bytes.Add(int64(len(b.answers[i])))
 			}
 		})
@@ -94,7 +91,7 @@ func (b *batch) do(ctx context.Context, c *Call) []byte {
 	case b.bytes.Load() > maxAnswerBytes:
 		return b.server.Refuse(c, &problem.Problem{Kind: problem.Overloaded, Detail: "the answers before this one are too long: send it again, with fewer others"})
 	}
-	return b.server.Do(ctx, b.opened, c)
+	return b.server.Do(ctx, c)
 }
 
 func (b *batch) write(w http.ResponseWriter) error {

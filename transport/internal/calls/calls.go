@@ -4,20 +4,20 @@
 //	calls   the server, which hands each call to the routes of the API, as if it had come as an HTTP request
 //	frame   reads the JSON of a call
 //	reply   writes the JSON of an answer: an [http.ResponseWriter] in memory
-//	claims  lets the engine decide plain claims together, which are nearly all calls in a rush
+//	claims  lets the engine decide claims together, which are nearly all calls in a rush
 //	batch   POST /v1/batch
 //
 // Package live has the websockets. It decides how many calls may be under way there.
 package calls
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"io"
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/usherhq/usher/transport/internal/api"
@@ -28,11 +28,12 @@ import (
 type Server struct {
 	// Routes answers a call as an HTTP request. It has the rules, errors and metrics of the API, and catches panics.
 	Routes http.Handler
-	// API decides plain claims together, if its engine can.
+	// API decides claims together, if its engine can.
 	API *api.API
 	// Problem answers a request with an error.
 	Problem func(w http.ResponseWriter, r *http.Request, err error)
-	// MayClaim returns an error if the caller in the context may not hold seats. Claims that do not go through Routes ask it.
+	// MayClaim counts a call, and returns an error if the caller in the context may not hold seats now. Each claim that does not
+	// go through Routes asks it.
 	MayClaim func(context.Context) error
 	// Measure counts a claim that did not go through Routes.
 	Measure func(status int, took time.Duration)
@@ -41,13 +42,8 @@ type Server struct {
 // holderHeader names the holder that a call acts for.
 const holderHeader = "Usher-Holder"
 
-// Do answers a call, which takes as long as the same HTTP request. opened is the header of the request that opened the
-// websocket, or that brought the batch. If it names a holder, as a proxy does that knows its callers, all calls act for
-// that holder.
-func (s *Server) Do(ctx context.Context, opened http.Header, c *Call) []byte {
-	if c.err == nil {
-		c.err = c.inherit(opened)
-	}
+// Do answers a call, which takes as long as the same HTTP request.
+func (s *Server) Do(ctx context.Context, c *Call) []byte {
 	r, err := c.request(ctx)
 	w := newReply(c.ID, c.Method)
 	if err == nil {
@@ -77,10 +73,10 @@ func (s *Server) route(w *reply, r *http.Request) (err error) {
 // Refuse answers a call with an error instead of making it. If the call itself has a mistake, the answer names that.
 func (s *Server) Refuse(c *Call, err error) []byte {
 	c.err = cmp.Or(c.err, err)
-	return s.Do(context.Background(), nil, c)
+	return s.Do(context.Background(), c)
 }
 
-// Inherited returns the part of an opening request's header that Do needs, nil if there is none.
+// Inherited returns the part of an opening request's header that ReadCall needs, nil if there is none.
 func Inherited(opened http.Header) http.Header {
 	if named := opened.Values(holderHeader); len(named) > 0 {
 		return http.Header{holderHeader: slices.Clone(named)}
@@ -89,35 +85,40 @@ func Inherited(opened http.Header) http.Header {
 }
 
 // inherit makes the call act for the holder that the opening request names.
-func (c *Call) inherit(opened http.Header) error {
-	named := opened.Values(holderHeader)
+func (c *Call) inherit(named []string) error {
 	if len(named) == 0 {
 		return nil
 	}
-	own := c.Header.Values(holderHeader)
+	own := c.Values(holderHeader)
 	if len(own) > 0 && (len(own) > 1 || own[0] != named[0]) {
 		return problem.BadField(holderHeader, "is not the holder that this connection or batch acts for")
 	}
-	c.Header[holderHeader] = named
+	for _, holder := range named[len(own):] {
+		c.add(holderHeader, holder)
+	}
 	return nil
 }
 
-// request makes an HTTP request of the call. It also returns one with an error, for the answer to that.
+// request makes an HTTP request of the call. It also returns one with an error, for the answer to that. Routes
+// may keep its strings, so these are copies.
 func (c *Call) request(ctx context.Context) (*http.Request, error) {
 	r := &http.Request{
-		Method: c.Method, URL: &url.URL{Path: "/"}, RequestURI: c.target, Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
-		Header: c.Header, Body: http.NoBody, ContentLength: int64(len(c.Body)),
+		Method: strings.Clone(c.Method), URL: &url.URL{Path: "/"}, RequestURI: strings.Clone(c.target), Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
+		Header: http.Header{}, Body: http.NoBody, ContentLength: int64(len(c.body)),
+	}
+	for _, h := range c.headers {
+		r.Header.Add(h.name, strings.Clone(h.value[0]))
 	}
 	if c.err != nil {
 		return r, c.err
 	}
-	target, err := url.ParseRequestURI(c.target)
+	target, err := url.ParseRequestURI(r.RequestURI)
 	if err != nil || target.Host != "" || c.target[0] != '/' {
 		return r, problem.BadField("call", "must be a method and a path, such as \"GET /v1/events\"")
 	}
 	r.URL = target
-	if c.Body != nil {
-		r.Body = io.NopCloser(bytes.NewReader(c.Body))
+	if c.body != "" {
+		r.Body = io.NopCloser(strings.NewReader(c.body))
 	}
 	return r.WithContext(ctx), nil
 }

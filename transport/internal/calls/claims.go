@@ -1,8 +1,8 @@
 package calls
 
 import (
+	"bytes"
 	"context"
-	"errors"
 	"net/http"
 	"net/url"
 	"sync/atomic"
@@ -13,106 +13,89 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// Claims are plain claims that came together. The engine decides them at once, and each gets its answer as soon as it is
-// decided.
-type Claims struct {
-	server *Server
-	ctx    context.Context
-	begun  time.Time
-	ids    []ID
-	rs     []engine.HoldRequest
-	texts  []byte        // memory for the answers, answerRoom bytes each
-	done   []atomic.Bool // after a panic the engine may still decide some
+// IsClaim reports whether a call is for Decide. All others are for Do.
+func (s *Server) IsClaim(c *Call) bool {
+	return c.err == nil && c.Method == http.MethodPost && c.target == api.ClaimPath && !api.NeedsRoute(c, len(c.body)) && s.API.HoldsMany()
 }
 
-// answerRoom is enough for the answer to a claim of a few seats. A longer one gets memory of its own.
-const answerRoom = 448
-
-// NewClaims returns an empty list with room for n claims. ctx has the caller, and ends the claims that are not decided.
-func (s *Server) NewClaims(ctx context.Context, n int) *Claims {
-	return &Claims{server: s, ctx: ctx, begun: time.Now(), ids: make([]ID, 0, n), rs: make([]engine.HoldRequest, 0, n)}
+// claims are claims that came together. The engine decides them at once, and each gets its answer as soon as it is decided.
+type claims struct {
+	*Server
+	ctx      context.Context
+	begun    time.Time
+	calls    []*Call
+	done     []atomic.Bool // after a panic the engine may still decide some
+	answered func(i int, answer []byte)
 }
 
-// Add adds a claim that ReadClaim has read.
-func (c *Claims) Add(id ID, r engine.HoldRequest) {
-	c.ids, c.rs = append(c.ids, id), append(c.rs, r)
-}
-
-// Len returns how many claims there are.
-func (c *Claims) Len() int { return len(c.rs) }
-
-// Decide gives the claims to the engine, and does not wait. It calls answered once for each claim, from any goroutine.
-// answered must not block.
-func (c *Claims) Decide(answered func(id ID, i int, answer []byte)) {
-	c.texts, c.done = make([]byte, len(c.rs)*answerRoom), make([]atomic.Bool, len(c.rs))
-	refuse := func(i int, err error) {
-		if !c.done[i].Swap(true) {
-			answered(c.ids[i], i, c.refusal(i, err))
-		}
+// Decide gives claims to the engine, and does not wait. ctx has the caller, and ends the claims that are not decided. Decide calls
+// answered once for each claim, from any goroutine. answered must not block.
+func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int, answer []byte)) {
+	if len(calls) == 0 {
+		return
 	}
+	c := &claims{s, ctx, time.Now(), calls, make([]atomic.Bool, len(calls)), answered}
 	defer func() {
 		if v := recover(); v != nil {
 			err := problem.OfPanic(v)
-			for i := range c.rs {
-				refuse(i, err)
+			for i := range calls {
+				c.refuse(i, err)
 			}
 		}
 	}()
-	if err := c.server.MayClaim(c.ctx); err != nil {
-		for i := range c.rs {
-			refuse(i, err)
+	rs, places := make([]engine.HoldRequest, len(calls)), make([]int, 0, len(calls))
+	for i, call := range calls {
+		err := s.MayClaim(ctx)
+		if err == nil {
+			rs[len(places)], err = api.ReadClaim(ctx, call, call.body)
 		}
+		if err != nil {
+			c.refuse(i, err)
+		} else {
+			places = append(places, i)
+		}
+	}
+	s.API.HoldAsync(ctx, rs[:len(places)], func(k int, r *engine.HoldRequest, res engine.HoldResult) { c.answer(places[k], r, res) })
+}
+
+// answer answers claim i, which has been decided.
+func (c *claims) answer(i int, r *engine.HoldRequest, res engine.HoldResult) {
+	if res.Err != nil && c.API.MaySearch(*r, res.Err) {
+		go c.refuseWithSeats(i, *r, res.Err) // at most a few each second
 		return
 	}
-	c.server.API.HoldAsync(c.ctx, c.rs, func(i int, r engine.HoldResult) {
-		err := r.Err
-		switch {
-		case err == nil:
-			if !c.done[i].Swap(true) {
-				answered(c.ids[i], i, c.granted(i, r.Hold))
-			}
-		case c.server.API.MaySearch(c.rs[i], err):
-			go func() { refuse(i, c.withSeats(i, err)) }() // at most a few each second
-		default:
-			refuse(i, err)
-		}
-	})
+	to, status := appendHead(make([]byte, 0, api.UsualResponse), c.calls[i].ID), http.StatusCreated
+	if res.Err == nil {
+		to = append(append(to, `201,"headers":{"Location":"`+api.ClaimPath+`/`...), res.Hold.HoldID...)
+		to = api.AppendGranted(append(to, `"},"body":`...), res.Hold)
+	} else if taken, ok := api.AppendTaken(append(to, `409,"body":`...), res.Err); ok {
+		to, status = taken, http.StatusConflict
+	} else {
+		c.refuse(i, c.API.Refusal(c.ctx, *r, res.Err, false))
+		return
+	}
+	if !c.done[i].Swap(true) {
+		c.Measure(status, time.Since(c.begun))
+		c.answered(i, bytes.Clone(append(to, '}'))) // so that the buffer stays on the stack
+	}
 }
 
-// withSeats adds to the refusal of claim i the seats that could be had instead.
-func (c *Claims) withSeats(i int, refused error) (err error) {
+// refuseWithSeats refuses claim i, and names the seats that could be had instead.
+func (c *claims) refuseWithSeats(i int, r engine.HoldRequest, err error) {
 	defer func() {
 		if v := recover(); v != nil {
-			err = problem.OfPanic(v)
+			c.refuse(i, problem.OfPanic(v))
 		}
 	}()
-	return c.server.API.Refusal(c.ctx, c.rs[i], refused, true)
+	c.refuse(i, c.API.Refusal(c.ctx, r, err, true))
 }
 
-// refusal returns the answer to claim i, which was refused.
-func (c *Claims) refusal(i int, err error) []byte {
-	if text, ok := api.AppendTaken(append(appendHead(c.room(i), c.ids[i]), `409,"body":`...), err); ok {
-		c.server.Measure(http.StatusConflict, time.Since(c.begun))
-		return append(text, '}')
+func (c *claims) refuse(i int, err error) {
+	if c.done[i].Swap(true) {
+		return
 	}
-	if p := (*problem.Problem)(nil); !errors.As(err, &p) {
-		err = c.server.API.Refusal(c.ctx, c.rs[i], err, false)
-	}
-	w := newReply(c.ids[i], http.MethodPost)
-	c.server.Problem(w, &http.Request{Method: http.MethodPost, URL: &url.URL{Path: api.ClaimPath}}, err)
-	c.server.Measure(w.status, time.Since(c.begun))
-	return w.done()
-}
-
-// room returns the memory for the answer to claim i.
-func (c *Claims) room(i int) []byte { return c.texts[i*answerRoom : i*answerRoom : (i+1)*answerRoom] }
-
-// granted returns the answer to claim i, which has got h.
-func (c *Claims) granted(i int, h *engine.Hold) []byte {
-	c.server.Measure(http.StatusCreated, time.Since(c.begun))
-	to := appendHead(c.room(i), c.ids[i])
-	to = append(to, `201,"headers":{"Location":"`+api.ClaimPath+`/`...)
-	to = append(to, h.HoldID...)
-	to = append(to, `"},"body":`...)
-	return append(api.AppendGranted(to, h), '}')
+	w := newReply(c.calls[i].ID, http.MethodPost)
+	c.Problem(w, &http.Request{Method: http.MethodPost, URL: &url.URL{Path: api.ClaimPath}}, err)
+	c.Measure(w.status, time.Since(c.begun))
+	c.answered(i, w.done())
 }

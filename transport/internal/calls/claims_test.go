@@ -8,6 +8,7 @@ import (
 	"hash/crc32"
 	"log/slog"
 	"net/http"
+	"strings"
 	"testing"
 	"time"
 
@@ -30,7 +31,8 @@ var refusals = []error{
 }
 
 func (oracle) Hold(_ context.Context, r engine.HoldRequest) (engine.Hold, error) {
-	sum := crc32.ChecksumIEEE(fmt.Append(nil, r))
+	asked, _ := json.Marshal(r)
+	sum := crc32.ChecksumIEEE(asked)
 	at := time.UnixMilli(int64(sum)).In(time.FixedZone("", 3600))
 	h := engine.Hold{
 		HoldID: fmt.Sprintf("hold_%x", sum), EventID: r.EventID, SeatIDs: r.SeatIDs, HolderID: r.HolderID, Status: engine.HoldHeld,
@@ -75,8 +77,7 @@ func newOracle() *Server {
 	return s
 }
 
-// FuzzFrame checks that a plain claim is answered as any other call is: what ReadClaim accepts, ReadCall reads the same,
-// and both answers have the same bytes. All other frames get an answer, too.
+// FuzzFrame checks that Decide answers a claim with the same bytes as its route. All other frames get an answer, too.
 func FuzzFrame(f *testing.F) {
 	for _, text := range []string{
 		`{"id":7,"call":"POST /v1/reservations","body":{"event_id":"hall:2027-05-01","seat_ids":["A-11","A-12"],"holder_id":"ann"},"idempotency_key":"order-1"}`,
@@ -86,6 +87,11 @@ func FuzzFrame(f *testing.F) {
 		`{"id":1,"call":"POST /v1/reservations","body":{"event_id":"e","seat_ids":["s"],"holder_id":"b","mode":"auto"}}`,
 		`{"id":01,"call":"POST /v1/reservations","body":{"event_id":"e","seat_ids":["s",],"holder_id":"b","ttl_seconds":3601}}`,
 		`{"id":9007199254740992,"call":"POST /v1/reservations","body":{"event_id":"e","event_id":"e","seat_ids":["s"],"holder_id":"b","ttl_seconds":1.5}}`,
+		realFrame, strings.Replace(realFrame, `"headers":{`, `"headers":{"usher-holder":"bob",`, 1),
+		strings.Replace(realFrame, `"headers":{`, `"headers":{"Idempotency-Key":"twice","admission-token":"",`, 1),
+		strings.Replace(realFrame, `"headers":{`, `"headers":{"Content-Encoding":"gzip","Origin":"https://shop.example",`, 1),
+		`{"id":1,"call":"POST /v1/reservations","headers":{"Usher-Holder":"UTF-8''%C3%85sa"},"body":{"items":[{"event_id":"e","best":{"quantity":2}}]}}`,
+		`{"id":1,"call":"POST /v1/reservations","headers":{"Content-Type":"application/json"}}`, `{"id":1,"call":"POST /v1/reservations","body":[]}`,
 		`{"id":2,"call":"GET /v1/reservations/hold_1?consistency=leader","headers":{"Admission-Token":"t","Usher-Holder":"ann"}}`,
 		`{"call":"DELETE","headers":{"a b":"c"}}`, `{"id":3,"call":"GET http://x/"}`, `{"id":3,"call":"GET //x/%zz"}`, `[]`, `{`,
 	} {
@@ -93,45 +99,44 @@ func FuzzFrame(f *testing.F) {
 	}
 	s := newOracle()
 	f.Fuzz(func(t *testing.T, data []byte) {
-		call := ReadCall(request.ReadObject(data))
-		wrong := call.err
-		id, r, plain := ReadClaim(data)
-		general := string(s.Do(t.Context(), nil, call)) // the oracle panics in all other calls, which is an answer too
+		call := ReadCall(request.ReadObject(data), nil)
+		general := string(s.Do(t.Context(), call)) // the oracle panics in all other calls, which is an answer too
 		if !json.Valid([]byte(general)) {
 			t.Fatalf("%s\nanswered with %s", data, general)
 		}
-		if !plain {
+		if !s.IsClaim(call) {
 			return
 		}
-		claims := s.NewClaims(t.Context(), 1)
-		claims.Add(id, r)
 		answer := make(chan string, 1)
-		claims.Decide(func(_ ID, _ int, text []byte) { answer <- string(text) })
-		if got := <-answer; wrong != nil || got != general {
-			t.Fatalf("%s\nas a claim %s\nas a call  %s (%v)", data, got, general, wrong)
+		s.Decide(t.Context(), []*Call{call}, func(_ int, text []byte) { answer <- string(text) })
+		if got := <-answer; got != general {
+			t.Fatalf("%s\nas a claim %s\nas a call  %s", data, got, general)
 		}
 	})
 }
 
-// BenchmarkClaims measures everything but the engine and the socket: reading frames of plain claims, and writing their
-// answers.
+const plainFrame = `{"id":7,"call":"POST /v1/reservations","body":{"event_id":"hall:2027-05-01","seat_ids":["A-11","A-12"],"holder_id":"ann"},"idempotency_key":"order-1"}`
+
+var realFrame = `{"id":7,"call":"POST /v1/reservations","idempotency_key":"order-1","headers":{"Admission-Token":"` + strings.Repeat("t", 200) +
+	`"},"body":{"event_id":"hall:2027-05-01","seats":[{"seat_id":"A-11"},{"seat_id":"A-12","ticket_type":"child"}],"holder_id":"ann"}}`
+
+// BenchmarkClaims measures everything but the engine and the socket: reading frames of claims, and writing their answers.
 func BenchmarkClaims(b *testing.B) {
 	for _, x := range []struct {
-		name string
-		err  error
-	}{{"granted", nil}, {"taken", refusals[6]}} {
+		name, frame string
+		err         error
+	}{{"granted", plainFrame, nil}, {"taken", plainFrame, refusals[6]}, {"real", realFrame, nil}} {
 		b.Run(x.name, func(b *testing.B) {
 			s := newOracle()
 			s.API = api.New(decided{err: x.err}, nil, api.Limits{CacheBytes: 1 << 20}, slog.New(slog.DiscardHandler), nil)
-			frame := []byte(`{"id":7,"call":"POST /v1/reservations","body":{"event_id":"hall:2027-05-01","seat_ids":["A-11","A-12"],"holder_id":"ann"},"idempotency_key":"order-1"}`)
+			frame := []byte(x.frame)
 			b.ReportAllocs()
 			for n := 0; n < b.N; n += 256 {
-				claims := s.NewClaims(b.Context(), 256)
-				for range 256 {
-					id, r, _ := ReadClaim(frame)
-					claims.Add(id, r)
+				claims := make([]*Call, 256)
+				for i := range claims {
+					claims[i] = ReadCall(request.ReadObject(frame), nil)
 				}
-				claims.Decide(func(ID, int, []byte) {})
+				s.Decide(b.Context(), claims, func(int, []byte) {})
 			}
 		})
 	}

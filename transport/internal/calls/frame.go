@@ -5,8 +5,6 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -22,32 +20,61 @@ type ID struct {
 type Call struct {
 	ID     ID
 	Method string
-	Header http.Header
-	Body   []byte // JSON; nil if there is none
 
-	target string // path and query
-	err    error  // a mistake in the frame itself
+	target  string // path and query
+	headers []header
+	body    string // JSON; "" if there is none
+	err     error  // a mistake in the frame itself
+
+	room [3]header // for the usual headers
 }
 
-// ReadCall reads a call. A mistake becomes its answer.
-func ReadCall(f *request.Fields) *Call {
-	c := &Call{Method: http.MethodPost, Header: http.Header{}}
+// header is one line of a call's header. A list of a few is much cheaper than an [http.Header].
+type header struct {
+	name  string // in canonical form
+	value [1]string
+}
+
+func (c *Call) add(name, value string) { c.headers = append(c.headers, header{name, [1]string{value}}) }
+
+// Values returns the values of a header, whose name must be in canonical form.
+func (c *Call) Values(name string) (values []string) {
+	for i := range c.headers {
+		switch h := &c.headers[i]; {
+		case h.name != name:
+		case values == nil:
+			values = h.value[:]
+		default:
+			values = append(values, h.value[0])
+		}
+	}
+	return values
+}
+
+// ReadCall reads a call, and frees f. A mistake becomes its answer. opened is the header of the request that opened the
+// websocket, or that brought the batch. If it names a holder, as a proxy does that knows its callers, the call acts for that holder.
+func ReadCall(f *request.Fields, opened http.Header) *Call {
+	defer f.Free()
+	f.Share()
+	c := &Call{Method: http.MethodPost}
+	c.headers = c.room[:0]
 	if f.Has("id") {
 		n := f.Integer("id", 0, request.MaxExact)
 		c.ID = ID{uint64(n), f.Failed() == nil}
 	}
 	c.readRoute(f)
-	c.Body = f.Any("body")
-	if c.Body != nil {
-		c.Header.Set("Content-Type", "application/json")
+	if c.body = f.AnyText("body"); c.body != "" {
+		c.add("Content-Type", "application/json")
 	}
 	if f.Has("idempotency_key") {
-		c.Header.Set("Idempotency-Key", f.TextOrEmpty("idempotency_key"))
+		c.add("Idempotency-Key", f.TextOrEmpty("idempotency_key"))
 	}
 	if f.Has("headers") {
 		c.readHeaders(f.Object("headers"))
 	}
-	c.err = f.Done()
+	if c.err = f.Done(); c.err == nil {
+		c.err = c.inherit(opened[holderHeader])
+	}
 	return c
 }
 
@@ -71,49 +98,14 @@ func (c *Call) readHeaders(f *request.Fields) {
 	for _, name := range f.Names() {
 		value := f.TextOrEmpty(name)
 		switch {
-		case !isToken(name) || strings.ContainsFunc(value, unicode.IsControl):
+		case !isToken(name) || !request.Printable(value) && strings.ContainsFunc(value, unicode.IsControl):
 			f.Refuse(name, "is not a header")
 		case !strings.EqualFold(name, "Accept-Encoding"):
-			c.Header.Add(name, strings.TrimSpace(value))
+			c.add(http.CanonicalHeaderKey(name), strings.TrimSpace(value))
 		}
 	}
 	_ = f.Done() // the call's Done returns this mistake too
 }
-
-// ReadClaim reads a call that is a plain claim. It returns false for all other frames; ReadCall reads those that are
-// calls.
-func ReadClaim(data []byte) (id ID, r engine.HoldRequest, ok bool) {
-	if len(data) > maxPlain {
-		return ID{}, r, false
-	}
-	p := request.ReadPlain(string(data)) // one copy for all strings of the claim
-	route := ""
-	p.Open('{')
-	for p.More('}') {
-		switch name := p.Name(); {
-		case name == "id" && !id.Given:
-			id = ID{uint64(p.Integer(0, request.MaxExact)), true}
-		case name == "call" && route == "":
-			if route = p.Text(); route != api.ClaimRoute {
-				return ID{}, r, false
-			}
-		case name == "body" && r.EventID == "":
-			key := r.IdempotencyKey
-			r = api.ReadPlainClaim(&p)
-			r.IdempotencyKey = key
-		case name == "idempotency_key" && r.IdempotencyKey == "":
-			if r.IdempotencyKey = p.Text(); len(r.IdempotencyKey) > request.MaxKey {
-				p.Stop()
-			}
-		default:
-			p.Stop()
-		}
-	}
-	return id, r, p.Done() && route != "" && r.EventID != ""
-}
-
-// maxPlain is how many bytes a plain claim may have: enough for a hundred seats.
-const maxPlain = 4 << 10
 
 // isToken reports whether HTTP allows s as a method or as a header's name.
 func isToken(s string) bool {

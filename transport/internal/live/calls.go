@@ -1,6 +1,7 @@
 package live
 
 import (
+	"context"
 	"fmt"
 	"time"
 
@@ -16,15 +17,15 @@ import (
 const (
 	callsAtOnce    = 1024    // calls under way; also answers that are not sent
 	callBytes      = 4 << 20 // of these calls; also of these answers
-	claimsTogether = 256     // plain claims that the engine gets at once
+	claimsTogether = 256     // claims that the engine gets at once
 )
 
 // connCalls has the calls of one connection. When too many are under way, the reader waits. If none of them ends within
 // Timing.Calls, it refuses further ones until one does: so pings and subscriptions never wait for long.
 type connCalls struct {
-	claims *calls.Claims // used only by the reader: claims that were read, and not given to the engine yet
-	usual  int           // used only by the reader: how many the engine got last
-	room   chan struct{} // capacity 1: wakes the reader when a call ends, or answers are sent
+	claims []*calls.Call   // used only by the reader: claims that were read, and not given to the engine yet
+	caller context.Context // used only by the reader: who made these claims
+	room   chan struct{}   // capacity 1: wakes the reader when a call ends, or answers are sent
 
 	// Guarded by conn.mu.
 	underWay map[uint64]int // the bytes of each call, by id
@@ -49,51 +50,35 @@ func (c *conn) callsOf() *connCalls {
 	return c.calls
 }
 
-// takeClaim takes a frame that is a plain claim. It returns false for all others.
-func (c *conn) takeClaim(data []byte) bool {
-	if c.server.calls == nil || !c.server.calls.API.HoldsMany() || c.opened != nil { // the claim's holder must be the connection's
-		return false
-	}
-	id, r, ok := calls.ReadClaim(data)
-	if !ok || !id.Given {
-		return false
-	}
-	q := c.callsOf()
-	if err := c.begin(&id, len(data)); err != nil {
-		c.refuseCall(&calls.Call{ID: id}, err)
-		return true
-	}
-	if q.claims == nil {
-		q.claims = c.server.calls.NewClaims(c.asNow(), max(q.usual, 1))
-	}
-	q.claims.Add(id, r)
-	if q.claims.Len() == claimsTogether {
+// takeCall takes a call. Claims gather until the reader has nothing more to read; any other call has a goroutine of its own.
+func (c *conn) takeCall(body *request.Fields, size int) {
+	q, call := c.callsOf(), calls.ReadCall(body, c.opened)
+	isClaim := c.server.calls.IsClaim(call)
+	if !isClaim {
 		c.decideClaims()
 	}
-	return true
-}
-
-// decideClaims gives the engine the claims that were read.
-func (c *conn) decideClaims() {
-	if c.calls == nil || c.calls.claims == nil {
-		return
-	}
-	claims := c.calls.claims
-	c.calls.claims, c.calls.usual = nil, claims.Len()
-	claims.Decide(func(id calls.ID, _ int, answer []byte) { c.answered(id.N, answer) })
-}
-
-// takeCall takes any other call, which has a goroutine of its own.
-func (c *conn) takeCall(body *request.Fields, size int) {
-	call, ctx := calls.ReadCall(body), c.asNow()
-	c.callsOf()
 	if err := c.begin(&call.ID, size); err != nil {
 		c.refuseCall(call, err)
 		return
 	}
-	c.server.running.Go(func() {
-		c.answered(call.ID.N, c.server.calls.Do(ctx, c.opened, call))
-	})
+	if len(q.claims) == 0 {
+		q.caller = c.asNow()
+	}
+	if ctx := q.caller; !isClaim {
+		c.server.running.Go(func() { c.answered(call.ID.N, c.server.calls.Do(ctx, call)) })
+	} else if q.claims = append(q.claims, call); len(q.claims) == claimsTogether {
+		c.decideClaims()
+	}
+}
+
+// decideClaims gives the engine the claims that were read.
+func (c *conn) decideClaims() {
+	if c.calls == nil || len(c.calls.claims) == 0 {
+		return
+	}
+	claims := c.calls.claims
+	c.calls.claims = nil
+	c.server.calls.Decide(c.calls.caller, claims, func(i int, answer []byte) { c.answered(claims[i].ID.N, answer) })
 }
 
 // refuseCall answers a call with an error.

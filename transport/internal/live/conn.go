@@ -137,12 +137,8 @@ func (c *conn) read() {
 		case c.ended(): // read on until the client answers the close frame
 		case kind != websocket.TextMessage:
 			c.close(CloseMisuse, "requests must be text frames")
-		case c.takeClaim(frame.Bytes()):
-		default:
-			c.decideClaims() // what follows may take a while
-			if !c.takeFrame(bytes.Clone(frame.Bytes())) && pace.Wait(c.ctx) != nil {
-				return
-			}
+		case !c.takeFrame(frame.Bytes()) && pace.Wait(c.ctx) != nil:
+			return
 		}
 		if frame.Cap() <= keptFrame {
 			frames.Put(frame)

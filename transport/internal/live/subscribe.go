@@ -117,6 +117,7 @@ func (c *conn) handle(data []byte) (isCall bool) {
 		c.takeCall(body, len(data))
 		return true
 	}
+	c.decideClaims() // what follows may take a while
 	c.handleRequest(body)
 	return false
 }

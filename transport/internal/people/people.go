@@ -88,7 +88,8 @@ type exchange struct {
 
 type exchangeKey struct{}
 
-// With returns a context that has the request's answer to a check. A call in a batch does not have that of the batch.
+// With returns a context that has the request's answer to a check. In a batch, only claims without an answer of their
+// own have the batch's.
 func (c *Checker) With(ctx context.Context, w http.ResponseWriter, r *http.Request) context.Context {
 	if c == nil || len(r.Header[Header]) == 0 && ctx.Value(exchangeKey{}) == nil {
 		return ctx

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"strings"
+	"sync"
 	"time"
 	"unicode/utf8"
 
@@ -19,29 +21,80 @@ import (
 // value, so a request can be read in one go and checked once. encoding/json alone would accept a field given twice or
 // in another case, and could not say which element is wrong.
 type Fields struct {
-	path    string // ends with a dot; "" for the body itself
+	doc     *document
 	members []member
-	err     *error // shared by the objects of one body
+
+	// The object is in the field name of parent, at index if that is a list. The body itself has no parent.
+	parent *Fields
+	name   string
+	index  int
 }
+
+// noIndex is the index of a value that is not in a list.
+const noIndex = -1
 
 type member struct {
 	name string
-	raw  []byte // one JSON value, trimmed; nil once it has been read
+	raw  string // one JSON value, trimmed; "" once it has been read
 }
 
+// document is what the objects of one body share.
+type document struct {
+	err     error
+	size    int  // of the text
+	shared  bool // see Share
+	objects []Fields
+	members []member
+}
+
+var documents = sync.Pool{New: func() any { return new(document) }}
+
 // ReadObject reads text as one JSON object. If text is not one, Done says why.
-func ReadObject(text []byte) *Fields {
-	f := &Fields{err: new(error)}
-	if err := wellFormed(text); err != nil {
-		*f.err = err
-		return f
+func ReadObject[T string | []byte](text T) *Fields {
+	s, d := string(text), documents.Get().(*document)
+	d.size = len(s)
+	f := d.object(nil, "body", noIndex)
+	if end := f.split(s, skipSpace(s, 0)); skipSpace(s, end) != len(s) || !utf8.ValidString(s) {
+		if err := wellFormed([]byte(s)); err != nil {
+			d.err, f.members = err, nil
+		}
 	}
-	f.split("body", text)
 	return f
 }
 
+func (d *document) object(parent *Fields, name string, index int) *Fields {
+	d.objects = append(d.objects, Fields{doc: d, parent: parent, name: name, index: index})
+	return &d.objects[len(d.objects)-1]
+}
+
 // Unreadable returns the Fields of a body that could not be read. Done returns err.
-func Unreadable(err error) *Fields { return &Fields{err: &err} }
+func Unreadable(err error) *Fields { return &Fields{doc: &document{err: err}} }
+
+// maxShared is the size up to which a body's strings may share its memory, and its own memory is reused.
+const maxShared = 4 << 10
+
+// Share lets the strings that are read from a short body point into its text. That saves an allocation for each, but each
+// keeps the whole text alive: it is for strings that end with the request.
+func (f *Fields) Share() { f.doc.shared = f.doc.size <= maxShared }
+
+// Free lets another body reuse the memory. It is optional. The body's objects must not be used afterwards; the values that were
+// read stay valid.
+func (f *Fields) Free() {
+	if d := f.doc; d.size <= maxShared {
+		clear(d.objects)
+		clear(d.members)
+		*d = document{objects: d.objects[:0], members: d.members[:0]}
+		documents.Put(d)
+	}
+}
+
+// keep returns a part of the text for the caller to keep.
+func (f *Fields) keep(part string) string {
+	if f.doc.shared {
+		return part
+	}
+	return strings.Clone(part)
+}
 
 func wellFormed(text []byte) error {
 	if !utf8.Valid(text) {
@@ -59,134 +112,150 @@ func wellFormed(text []byte) error {
 	return problem.BadField("body", "is not valid JSON")
 }
 
-// split finds the members of the object in text, which must be well-formed JSON.
-func (f *Fields) split(name string, text []byte) {
-	s := scanner{text: text}
-	if s.next() != '{' {
-		f.fail(name, "must be an object, not "+s.kind())
-		return
+// split finds the members of the object that begins at text[at]. It returns the position after the object, or malformed if it
+// has not read that far.
+func (f *Fields) split(text string, at int) int {
+	if c := byteAt(text, at); c != '{' {
+		f.fail(f.path(), "must be an object, not "+jsonread.Kind(c))
+		return malformed
 	}
-	for s.at++; s.more('}'); {
-		key := unquote(s.value())
-		s.next() // the colon
-		s.at++
-		for i := range f.members {
-			if f.members[i].name == key {
-				f.Refuse(key, "is given twice")
-			}
+	d, first := f.doc, len(f.doc.members)
+	at, more := firstElement(text, at, '}')
+	for more {
+		nameEnd := skipString(text, at)
+		value := skipColon(text, nameEnd)
+		end := skipValue(text, value)
+		if end == malformed {
+			return malformed
 		}
-		f.members = append(f.members, member{key, s.value()})
-		if len(f.members) > maxMembers {
-			f.fail(name, fmt.Sprintf("has more than %d fields", maxMembers))
-			return
+		name := unquote(text[at:nameEnd])
+		if f.Has(name) {
+			f.Refuse(name, "is given twice")
 		}
+		d.members = append(d.members, member{name, text[value:end]})
+		if f.members = d.members[first:]; len(f.members) > maxMembers {
+			f.fail(f.path(), fmt.Sprintf("has more than %d fields", maxMembers))
+			return malformed
+		}
+		at, more = nextElement(text, end, '}')
 	}
+	return at
 }
 
 // maxMembers bounds the search for fields given twice, whose time is quadratic.
 const maxMembers = 1000
 
-func unquote(literal []byte) string {
-	if body := literal[1 : len(literal)-1]; !containsBackslash(body) {
-		return string(body)
+func unquote(literal string) string {
+	if body := literal[1 : len(literal)-1]; strings.IndexByte(body, '\\') < 0 {
+		return body
 	}
 	var s string
-	_ = json.Unmarshal(literal, &s) // cannot fail: literal is well formed
+	_ = json.Unmarshal([]byte(literal), &s) // cannot fail: literal is well formed
 	return s
 }
 
-func containsBackslash(b []byte) bool {
-	for _, c := range b {
-		if c == '\\' {
-			return true
-		}
+// path returns how errors name the object.
+func (f *Fields) path() string {
+	if f.parent == nil {
+		return f.name
 	}
-	return false
+	return f.parent.pathOf(f.name, f.index)
+}
+
+// pathOf returns how errors name a field of the object, or an element of that field.
+func (f *Fields) pathOf(name string, index int) string {
+	if index != noIndex {
+		name += "[" + strconv.Itoa(index) + "]"
+	}
+	if f.parent == nil {
+		return name
+	}
+	return f.path() + "." + name
 }
 
 func (f *Fields) fail(field, what string) {
-	if *f.err == nil {
-		*f.err = problem.BadField(field, what)
+	if f.doc.err == nil {
+		f.doc.err = problem.BadField(field, what)
 	}
 }
 
 // Refuse records a mistake in a field of this object.
-func (f *Fields) Refuse(name, what string) { f.fail(f.path+name, what) }
+func (f *Fields) Refuse(name, what string) { f.fail(f.pathOf(name, noIndex), what) }
 
 // find returns the member of that name if it has not been read, otherwise nil.
 func (f *Fields) find(name string) *member {
 	for i := range f.members {
-		if f.members[i].name == name && f.members[i].raw != nil {
+		if f.members[i].name == name && f.members[i].raw != "" {
 			return &f.members[i]
 		}
 	}
 	return nil
 }
 
-// take returns a member's value, once. It returns nil if there is no such member, or after a mistake.
-func (f *Fields) take(name string, required bool) []byte {
-	if *f.err != nil {
-		return nil
+// take returns a member's value, once. It returns "" if there is no such member, or after a mistake.
+func (f *Fields) take(name string, required bool) string {
+	if f.doc.err != nil {
+		return ""
 	}
 	if m := f.find(name); m != nil {
 		raw := m.raw
-		m.raw = nil
+		m.raw = ""
 		return raw
 	}
 	if required {
 		f.Refuse(name, "is missing")
 	}
-	return nil
+	return ""
 }
 
 // Names returns the names of all fields in the sender's order. It is for objects whose field names the sender chooses.
 func (f *Fields) Names() []string {
 	names := make([]string, len(f.members))
 	for i := range f.members {
-		names[i] = f.members[i].name
+		names[i] = f.keep(f.members[i].name)
 	}
 	return names
 }
 
 // Failed returns the first mistake so far, nil if there is none.
-func (f *Fields) Failed() error { return *f.err }
+func (f *Fields) Failed() error { return f.doc.err }
 
 // Has reports whether a field is given and has not been read.
 func (f *Fields) Has(name string) bool { return f.find(name) != nil }
 
 // Text returns a string field that must be given and not be empty.
-func (f *Fields) Text(name string) string { return f.string(name, f.take(name, true), false) }
+func (f *Fields) Text(name string) string { return f.string(name, noIndex, f.take(name, true), false) }
 
 // OptionalText returns a string field, "" if it is not given. If given, it must not be empty.
 func (f *Fields) OptionalText(name string) string {
-	return f.string(name, f.take(name, false), false)
+	return f.string(name, noIndex, f.take(name, false), false)
 }
 
 // TextOrEmpty returns a string field that may be empty or absent, for text that people read.
-func (f *Fields) TextOrEmpty(name string) string { return f.string(name, f.take(name, false), true) }
+func (f *Fields) TextOrEmpty(name string) string {
+	return f.string(name, noIndex, f.take(name, false), true)
+}
 
-func (f *Fields) string(name string, raw []byte, empty bool) string {
-	if raw == nil {
-		return ""
-	}
-	if raw[0] != '"' {
-		f.Refuse(name, "must be a string, not "+jsonread.Kind(raw[0]))
-		return ""
-	}
-	s := unquote(raw)
-	if s == "" && !empty {
+func (f *Fields) string(name string, index int, raw string, empty bool) string {
+	switch {
+	case raw == "":
+	case raw[0] != '"':
+		f.fail(f.pathOf(name, index), "must be a string, not "+jsonread.Kind(raw[0]))
+	case raw == `""` && !empty:
 		f.Refuse(name, "must not be empty")
+	default:
+		return f.keep(unquote(raw))
 	}
-	return s
+	return ""
 }
 
 // Texts returns a list of strings that must be given. The list may be empty, and so may the strings.
 func (f *Fields) Texts(name string) []string {
-	list := []string{}
+	list := make([]string, 0, usualList)
 	for i, raw := range f.list(name, "strings") {
-		list = append(list, f.string(element(name, i), raw, true))
+		list = append(list, f.string(name, i, raw, true))
 	}
-	if *f.err != nil {
+	if f.doc.err != nil {
 		return nil
 	}
 	return list
@@ -202,15 +271,15 @@ func (f *Fields) OptionalInteger(name string, min, max int64) int64 {
 	return f.integer(name, f.take(name, false), min, max)
 }
 
-func (f *Fields) integer(name string, raw []byte, min, max int64) int64 {
-	if raw == nil {
+func (f *Fields) integer(name string, raw string, min, max int64) int64 {
+	if raw == "" {
 		return 0
 	}
 	if c := raw[0]; c != '-' && (c < '0' || c > '9') {
 		f.Refuse(name, "must be a whole number, not "+jsonread.Kind(raw[0]))
 		return 0
 	}
-	n, err := strconv.ParseInt(string(raw), 10, 64)
+	n, err := strconv.ParseInt(raw, 10, 64)
 	if err != nil || n < min || n > max {
 		f.Refuse(name, fmt.Sprintf("must be a whole number from %d to %d", min, max))
 		return 0
@@ -234,20 +303,22 @@ func (f *Fields) TimeIn(name, timezone string) *time.Time {
 }
 
 // Object returns an object that must be given.
-func (f *Fields) Object(name string) *Fields { return f.Inner(name, f.take(name, true)) }
+func (f *Fields) Object(name string) *Fields { return f.inner(name, noIndex, f.take(name, true)) }
 
-// Inner reads raw as the object in field name of f. If raw is nil, the object is empty.
-func (f *Fields) Inner(name string, raw []byte) *Fields {
-	inner := &Fields{path: f.path + name + ".", err: f.err}
-	if raw != nil {
-		inner.split(f.path+name, raw)
+// Inner reads raw, which Raw or Any has returned, as the object in field name of f. If raw is nil, the object is empty.
+func (f *Fields) Inner(name string, raw []byte) *Fields { return f.inner(name, noIndex, string(raw)) }
+
+func (f *Fields) inner(name string, index int, raw string) *Fields {
+	inner := f.doc.object(f, name, index)
+	if raw != "" {
+		inner.split(raw, 0)
 	}
 	return inner
 }
 
 // Raw returns the JSON text of an object that must be given.
 func (f *Fields) Raw(name string) []byte {
-	raw := f.take(name, true)
+	raw := append([]byte(nil), f.take(name, true)...)
 	if raw != nil && raw[0] != '{' {
 		f.Refuse(name, "must be an object, not "+jsonread.Kind(raw[0]))
 		return nil
@@ -257,12 +328,12 @@ func (f *Fields) Raw(name string) []byte {
 
 // Done returns the first mistake, nil if there is none. A field that nothing has read is a mistake.
 func (f *Fields) Done() error {
-	if *f.err == nil {
+	if f.doc.err == nil {
 		for i := range f.members {
-			if f.members[i].raw != nil {
+			if f.members[i].raw != "" {
 				f.Refuse(cmp.Or(f.members[i].name, `""`), "is not a known field")
 			}
 		}
 	}
-	return *f.err
+	return f.doc.err
 }

@@ -3,7 +3,9 @@ package request
 import (
 	"encoding/json"
 	"errors"
+	"strings"
 	"testing"
+	"unicode/utf8"
 
 	"github.com/usherhq/usher/transport/internal/problem"
 )
@@ -49,6 +51,38 @@ func FuzzBody(f *testing.F) {
 		}
 		if !same {
 			t.Fatalf("read %q %q %q %d, encoding/json %+v", eventID, seats, holder, ttl, want)
+		}
+	})
+}
+
+// FuzzSyntax checks that the scanner and encoding/json agree on what is well formed, and on the members of an object.
+func FuzzSyntax(f *testing.F) {
+	for _, value := range []string{
+		`0`, `-0.5e+7`, `01`, `-`, `1.`, `1e`, `.5`, `+1`, `true`, `tru`, `nulll`, `""`, `"\u00e9\/"`, `"\u00g9"`, `"\u12"`, `"\x"`, "\"\t\"", `"\`,
+		`"a long text with ü, \" and \\ in it"`, "\"eight by\x1f\"", "\"\xa2\xdc\x9f\x80 eight\"", `[]`, `[ ]`, `[1,]`, `[,1]`, `[1 2]`, `[}`, `{]`, "1\x00",
+		`{ "b" : [ { } , { "c" : null } ] }`, `{"b"}`, `{"b":}`, `{"b":1,}`, `{b:1}`, `1,"a":2`, `1} {"b":2`,
+		strings.Repeat("[", maxDepth) + strings.Repeat("]", maxDepth), strings.Repeat("[", maxDepth+1) + strings.Repeat("]", maxDepth+1),
+	} {
+		f.Add(`{"a":` + value + `}`)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		body := ReadObject(text)
+		defer body.Free()
+		var want map[string]json.RawMessage
+		wrong := json.Unmarshal([]byte(text), &want) != nil || want == nil || !utf8.ValidString(text)
+		if err := body.Failed(); err != nil || wrong {
+			if err == nil || !wrong && !strings.Contains(err.Error(), "is given twice") && len(want) <= maxMembers {
+				t.Fatalf("error %v, but encoding/json finds it wrong: %v", err, wrong)
+			}
+			return
+		}
+		for name, value := range want {
+			if got := body.AnyText(name); got != string(value) {
+				t.Fatalf("%q is %s, want %s", name, got, value)
+			}
+		}
+		if err := body.Done(); err != nil {
+			t.Fatal(err)
 		}
 	})
 }

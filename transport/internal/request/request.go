@@ -34,16 +34,7 @@ func ReadBodyNoQuery(w http.ResponseWriter, r *http.Request) (body *Fields, key 
 
 // ReadJSONBody is like ReadBodyNoQuery, but the body may have limit bytes, and the caller reads the query.
 func ReadJSONBody(w http.ResponseWriter, r *http.Request, limit int64) (body *Fields, key string, err error) {
-	text, key, err := ReadJSONText(w, r, limit)
-	if err != nil {
-		return nil, "", err
-	}
-	return ReadObject(text), key, nil
-}
-
-// ReadJSONText is like ReadJSONBody, but does not look into the body.
-func ReadJSONText(w http.ResponseWriter, r *http.Request, limit int64) (text []byte, key string, err error) {
-	if key, err = IdempotencyKey(r); err != nil {
+	if key, err = IdempotencyKey(r.Header); err != nil {
 		return nil, "", err
 	}
 	allowed := jsonTypes[:1]
@@ -53,8 +44,11 @@ func ReadJSONText(w http.ResponseWriter, r *http.Request, limit int64) (text []b
 	if _, err := ContentType(r, allowed...); err != nil {
 		return nil, "", err
 	}
-	text, err = ReadBody(w, r, limit, BodyTimeout)
-	return text, key, err
+	text, err := ReadBody(w, r, limit, BodyTimeout)
+	if err != nil {
+		return nil, "", err
+	}
+	return ReadObject(text), key, nil
 }
 
 // jsonTypes are the content types of JSON bodies. The second is that of RFC 7396, for PATCH.
@@ -121,14 +115,19 @@ const (
 	MaxKey            = 128 // characters
 )
 
+// Header has the headers of a request, however it came. An [http.Header] is one.
+type Header interface {
+	Values(name string) []string
+}
+
 // IdempotencyKey returns the request's idempotency key, "" if it has none.
-func IdempotencyKey(r *http.Request) (string, error) {
-	return HeaderText(r, idempotencyHeader, MaxKey)
+func IdempotencyKey(h Header) (string, error) {
+	return HeaderText(h, idempotencyHeader, MaxKey)
 }
 
 // HeaderText returns the value of a header, 1 to max printable characters, or "" if the header is absent.
-func HeaderText(r *http.Request, name string, max int) (string, error) {
-	given := r.Header.Values(name)
+func HeaderText(h Header, name string, max int) (string, error) {
+	given := h.Values(name)
 	if len(given) == 0 {
 		return "", nil
 	}

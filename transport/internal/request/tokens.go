@@ -21,7 +21,7 @@ func (f *Fields) FencingTokens(required bool) (uint64, map[string]uint64) {
 	}
 	tokens := make(map[string]uint64, len(inner.members))
 	for _, m := range inner.members {
-		tokens[m.name] = uint64(inner.Integer(m.name, 1, MaxExact))
+		tokens[f.keep(m.name)] = uint64(inner.Integer(m.name, 1, MaxExact))
 	}
 	return 0, tokens
 }

@@ -13,36 +13,40 @@ import (
 // MaxExact is the largest integer that is exact in every JSON reader.
 const MaxExact = 1<<53 - 1
 
-func element(name string, i int) string { return name + "[" + strconv.Itoa(i) + "]" }
+// usualList is the capacity with which lists begin: most claims are for one seat or two.
+const usualList = 2
 
 // list iterates over a list that must be given. of names the elements in the error if the field is not a list.
-func (f *Fields) list(name, of string) iter.Seq2[int, []byte] {
-	return func(yield func(int, []byte) bool) {
+func (f *Fields) list(name, of string) iter.Seq2[int, string] {
+	return func(yield func(int, string) bool) {
 		raw := f.take(name, true)
-		if raw == nil {
+		if raw == "" {
 			return
 		}
-		s := scanner{text: raw}
-		if s.next() != '[' {
-			f.Refuse(name, "must be a list of "+of+", not "+s.kind())
+		if raw[0] != '[' {
+			f.Refuse(name, "must be a list of "+of+", not "+jsonread.Kind(raw[0]))
 			return
 		}
-		s.at++
-		for i := 0; s.more(']'); i++ {
-			if !yield(i, s.value()) {
+		at, more := firstElement(raw, 0, ']')
+		for i := 0; more; i++ {
+			end := skipValue(raw, at)
+			if !yield(i, raw[at:end]) {
 				return
 			}
+			at, more = nextElement(raw, end, ']')
 		}
 	}
 }
 
 // Objects reads a list of at least one object, each of them with read.
 func Objects[T any](f *Fields, name string, read func(*Fields) T) []T {
-	list := []T{}
+	list := make([]T, 0, usualList)
 	for i, raw := range f.list(name, "objects") {
-		inner := f.Inner(element(name, i), raw)
+		inner := f.inner(name, i, raw)
 		list = append(list, read(inner))
-		_ = inner.Done() // f's Done returns this mistake too
+		if inner.Done() != nil { // f's Done returns this mistake too
+			break
+		}
 	}
 	if len(list) == 0 {
 		f.Refuse(name, "must not be empty")
@@ -79,7 +83,7 @@ func Joined[T ~string](list []T) string {
 func (f *Fields) Flag(name string, fallback bool) bool {
 	raw := f.take(name, false)
 	switch {
-	case raw == nil:
+	case raw == "":
 		return fallback
 	case raw[0] != 't' && raw[0] != 'f':
 		f.Refuse(name, "must be true or false, not "+jsonread.Kind(raw[0]))
@@ -99,14 +103,14 @@ func (f *Fields) OptionalVersion(name string) *uint64 {
 // Number returns a number that must be given.
 func (f *Fields) Number(name string) float64 {
 	raw := f.take(name, true)
-	if raw == nil {
+	if raw == "" {
 		return 0
 	}
 	if c := raw[0]; c != '-' && (c < '0' || c > '9') {
 		f.Refuse(name, "must be a number, not "+jsonread.Kind(c))
 		return 0
 	}
-	n, err := strconv.ParseFloat(string(raw), 64)
+	n, err := strconv.ParseFloat(raw, 64)
 	if err != nil {
 		f.Refuse(name, "is out of range")
 	}
@@ -138,12 +142,15 @@ func (f *Fields) OptionalCount(name string, max int64) *int {
 }
 
 // Any returns the JSON text of a field of any kind, nil if it is not given.
-func (f *Fields) Any(name string) []byte { return f.take(name, false) }
+func (f *Fields) Any(name string) []byte { return append([]byte(nil), f.take(name, false)...) }
+
+// AnyText is like Any, but returns a string.
+func (f *Fields) AnyText(name string) string { return f.keep(f.take(name, false)) }
 
 // Elements returns the JSON text of each element of a list that must be given.
-func (f *Fields) Elements(name string) (all [][]byte) {
+func (f *Fields) Elements(name string) (all []string) {
 	for _, raw := range f.list(name, "objects") {
-		all = append(all, raw)
+		all = append(all, f.keep(raw))
 	}
 	return all
 }
