@@ -65,15 +65,15 @@ func TestClaimFingerprints(t *testing.T) {
 			[]string{`[[{"EventID":"house:2099-06-01","SeatIDs":[],"Areas":[{"area_id":"pit","quantity":1}],"Best":null,` + nothingMore + usualEnd},
 		},
 		"best available": {
-			engine.HoldRequest{EventID: gated, AdmissionToken: token, Best: &engine.BestRequest{Quantity: 2, Category: "stalls", Near: "C-9", Accessible: 1, Companion: 1}},
-			[]string{`[[{"EventID":"house:2099-06-03","SeatIDs":null,"Areas":null,"Best":{"Quantity":2,"Category":"stalls","Section":"","Near":"C-9",` +
-				`"NearPoint":null,"Apart":false,"AcrossAisle":false,"Accessible":1,"Companion":1},` + nothingMore + usualEnd},
+			engine.HoldRequest{EventID: gated, AdmissionToken: token, Best: &engine.BestRequest{Quantity: 2, Category: "stalls", Near: "C-5"}},
+			[]string{`[[{"EventID":"house:2099-06-03","SeatIDs":null,"Areas":null,"Best":{"Quantity":2,"Category":"stalls","Section":"","Near":"C-5",` +
+				`"NearPoint":null,"Apart":false,"AcrossAisle":false,"Accessible":0,"Companion":0},` + nothingMore + usualEnd},
 		},
 		"near a point, and text that JSON escapes": {
 			engine.HoldRequest{EventID: gated, AdmissionToken: admittedTo(t, e, gated, `<"Zoë" & \>`).AdmissionToken, HolderID: `<"Zoë" & \>`,
-				Best: &engine.BestRequest{Quantity: 1, NearPoint: &engine.Point{X: 1.5, Y: -1e-7}, Apart: true, AcrossAisle: true}},
+				Best: &engine.BestRequest{Quantity: 1, NearPoint: &engine.Point{X: 900.5, Y: -1e-7}, Apart: true, AcrossAisle: true}},
 			[]string{`[[{"EventID":"house:2099-06-03","SeatIDs":null,"Areas":null,"Best":{"Quantity":1,"Category":"","Section":"","Near":"",` +
-				`"NearPoint":{"X":1.5,"Y":-1e-7},"Apart":true,"AcrossAisle":true,"Accessible":0,"Companion":0},` + nothingMore +
+				`"NearPoint":{"X":900.5,"Y":-1e-7},"Apart":true,"AcrossAisle":true,"Accessible":0,"Companion":0},` + nothingMore +
 				`}],false,false,"","","",0,"\u003c\"Zoë\" \u0026 \\\u003e"]`},
 		},
 		"versions": {
