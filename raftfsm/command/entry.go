@@ -71,6 +71,7 @@ type Reader struct {
 
 	claimBuffer shard.Claim
 	joinBuffer  waitroom.Join
+	termsReader termsReader
 	seats       []uint32 // of the holds that Holds returned
 }
 

@@ -1,6 +1,9 @@
 package command
 
 import (
+	"bytes"
+	"encoding/binary"
+
 	"github.com/usherhq/usher/raftfsm/wire"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -38,23 +41,36 @@ func putTerms(buf []byte, t *boxoffice.Terms) []byte {
 	if t == nil {
 		return buf
 	}
-	return wire.PutBytes(append(buf, byte(OpTerms)), fields.Append(nil, t))
+	buf = wire.PutU32(append(buf, byte(OpTerms)), 0)
+	at := len(buf)
+	buf = fields.Append(buf, t)
+	binary.LittleEndian.PutUint32(buf[at-4:], uint32(len(buf)-at))
+	return buf
+}
+
+// termsReader decodes terms. Most claims of an on-sale have the same terms as the one before, and then share them.
+type termsReader struct {
+	fields fields.Fields
+	last   *boxoffice.Terms // never changed
+	bytes  []byte           // of last
 }
 
 // terms reads what putTerms wrote, and the op of the claim that follows.
 func (r *Reader) terms(c *Command) {
-	c.Terms = new(boxoffice.Terms)
-	if data := r.Bytes(); r.Err == nil {
-		if err := fields.Read(data, c.Terms); err != nil {
+	t := &r.termsReader
+	if data := r.Bytes(); t.last == nil || !bytes.Equal(data, t.bytes) {
+		t.last, t.bytes = new(boxoffice.Terms), append(t.bytes[:0], data...)
+		if err := t.fields.Read(data, t.last); err != nil {
+			t.last = nil
 			r.Fail("the terms of a claim: %v", err)
 		}
 	}
-	if c.Op = Op(r.U8()); r.Err == nil && !c.IsClaim() && c.Op != OpAdmission {
+	if c.Terms, c.Op = t.last, Op(r.U8()); r.Err == nil && !c.IsClaim() && c.Op != OpAdmission {
 		r.Fail("command %d cannot have terms", c.Op)
 	}
 }
 
 // termsFit reports whether the command may have its terms: only claims may have some.
 func (c *Command) termsFit() bool {
-	return c.Terms == nil || c.IsClaim() && len(fields.Append(nil, c.Terms)) <= maxTerms
+	return c.Terms == nil || c.IsClaim() && (c.Terms.MaxSize() <= maxTerms || len(fields.Append(nil, c.Terms)) <= maxTerms)
 }

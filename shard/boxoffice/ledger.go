@@ -30,6 +30,7 @@ type ledger[R any, P record[R]] struct {
 	table   table.Table[cell[R, P], *cell[R, P]]
 	index   func(n uint32, r *R) // for each record that is put or read; it may be called repeatedly for one
 	unindex func(n uint32, r *R) // for each record that is forgotten; nil: nothing to do
+	summer  summer[R, P]
 }
 
 func newLedger[R any, P record[R]](kind frame.Kind, index, unindex func(n uint32, r *R)) *ledger[R, P] {
@@ -42,8 +43,24 @@ type cell[R any, P record[R]] struct {
 	sum uint64 // 0: there is no record
 }
 
-func newCell[R any, P record[R]](n uint32, r R) cell[R, P] {
-	return cell[R, P]{r, frame.MixBytes(uint64(n)^frame.K3, fields.Append(nil, P(&r)))}
+// summer makes cells. It keeps the memory that computing a record's share of the digest needs. The zero value is ready.
+type summer[R any, P record[R]] struct {
+	record R
+	fields fields.Fields
+	buf    []byte
+}
+
+// maxSummerBytes is the largest buffer that a summer keeps: every event has several.
+const maxSummerBytes = 1 << 10
+
+func (s *summer[R, P]) cell(n uint32, r R) cell[R, P] {
+	s.record = r
+	s.buf = s.fields.Append(s.buf[:0], P(&s.record))
+	sum := frame.MixBytes(uint64(n)^frame.K3, s.buf)
+	if cap(s.buf) > maxSummerBytes {
+		*s = summer[R, P]{}
+	}
+	return cell[R, P]{r, sum}
 }
 
 // Sum returns the record's share of the digest.
@@ -72,7 +89,7 @@ func (l *ledger[R, P]) add(gen uint64, r R) uint32 {
 
 // put replaces record n.
 func (l *ledger[R, P]) put(gen uint64, n uint32, r R) {
-	c := l.table.Put(n, newCell[R, P](n, r), gen)
+	c := l.table.Put(n, l.summer.cell(n, r), gen)
 	l.index(n, &c.r)
 }
 
@@ -137,14 +154,15 @@ func (l *ledger[R, P]) read(f *frame.Reader, gen uint64) frame.Kind {
 			f.Fail("record %d of kind %d: %v", n, l.kind, err)
 			return
 		}
-		*c = newCell[R, P](n, r)
+		*c = l.summer.cell(n, r)
 		l.index(n, &c.r)
 	})
 }
 
 func (l *ledger[R, P]) verify() error {
+	var s summer[R, P] // not the ledger's: verify only reads
 	for n, c := range l.table.All() {
-		if again := newCell[R, P](n, c.r); again.sum != c.sum {
+		if again := s.cell(n, c.r); again.sum != c.sum {
 			return fmt.Errorf("record %d of kind %d has changed since it was stored", n, l.kind)
 		}
 	}

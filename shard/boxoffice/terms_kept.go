@@ -67,7 +67,8 @@ func (t *terms) note(n uint32, r *termsRecord) {
 		return
 	}
 	if r.Look != 0 {
-		heap.Push(&t.looks, look{r.Look, n})
+		t.looks = append(t.looks, look{r.Look, n}) // heap.Push would allocate
+		heap.Fix(&t.looks, len(t.looks)-1)
 	}
 	if t.byHold[r.Hold] = n; r.Voucher != "" {
 		addTo(t.byVoucher, r.Voucher, n)

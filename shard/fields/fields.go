@@ -26,10 +26,13 @@ type Fields struct {
 	err  error
 }
 
-// Append appends the fields of v to buf.
-func Append(buf []byte, v Value) []byte {
-	f := Fields{buf: buf}
-	v.Fields(&f)
+// Append appends the fields of v to buf. It only reads v.
+func Append(buf []byte, v Value) []byte { return new(Fields).Append(buf, v) }
+
+// Append is the function Append for callers that keep a Fields, to save its allocation.
+func (f *Fields) Append(buf []byte, v Value) []byte {
+	*f = Fields{buf: buf}
+	v.Fields(f)
 	end := len(f.buf)
 	for end > len(buf) && f.buf[end-1] == 0 {
 		end--
@@ -38,9 +41,12 @@ func Append(buf []byte, v Value) []byte {
 }
 
 // Read sets the fields of v, which must be zero, from what Append wrote. The value shares no memory with data.
-func Read(data []byte, v Value) error {
-	f := Fields{buf: data, read: true}
-	v.Fields(&f)
+func Read(data []byte, v Value) error { return new(Fields).Read(data, v) }
+
+// Read is the function Read for callers that keep a Fields.
+func (f *Fields) Read(data []byte, v Value) error {
+	*f = Fields{buf: data, read: true}
+	v.Fields(f)
 	if f.err == nil && len(f.buf) > 0 {
 		f.Fail("%d bytes are left over", len(f.buf))
 	}
@@ -75,8 +81,17 @@ func (f *Fields) number(v, most uint64) uint64 {
 	return v
 }
 
+// unsigned writes or reads a number. Writing must not store to v, because snapshots and the state share records.
+func unsigned[T ~uint8 | uint32 | uint64](f *Fields, v *T, most T) {
+	if f.read {
+		*v = T(f.number(0, uint64(most)))
+	} else {
+		f.buf = binary.AppendUvarint(f.buf, uint64(*v))
+	}
+}
+
 // Enum is a small number, such as a state. Higher values than most are an error.
-func Enum[T ~uint8](f *Fields, v *T, most T) { *v = T(f.number(uint64(*v), uint64(most))) }
+func Enum[T ~uint8](f *Fields, v *T, most T) { unsigned(f, v, most) }
 
 // Bool is a yes or no.
 func (f *Fields) Bool(v *bool) {
@@ -84,19 +99,22 @@ func (f *Fields) Bool(v *bool) {
 	if *v {
 		n = 1
 	}
-	*v = f.number(n, 1) == 1
+	if n = f.number(n, 1); f.read {
+		*v = n == 1
+	}
 }
 
 // U32 is a number of up to 32 bits.
-func (f *Fields) U32(v *uint32) { *v = uint32(f.number(uint64(*v), math.MaxUint32)) }
+func (f *Fields) U32(v *uint32) { unsigned(f, v, math.MaxUint32) }
 
 // U64 is a number of up to 64 bits.
-func (f *Fields) U64(v *uint64) { *v = f.number(*v, math.MaxUint64) }
+func (f *Fields) U64(v *uint64) { unsigned(f, v, math.MaxUint64) }
 
 // I64 is a number that may be negative, such as a time or an amount of money.
 func (f *Fields) I64(v *int64) {
-	n := f.number(uint64(*v)<<1^uint64(*v>>63), math.MaxUint64)
-	*v = int64(n>>1) ^ -int64(n&1)
+	if n := f.number(uint64(*v)<<1^uint64(*v>>63), math.MaxUint64); f.read {
+		*v = int64(n>>1) ^ -int64(n&1)
+	}
 }
 
 // Bytes are up to most bytes.
@@ -111,10 +129,12 @@ func (f *Fields) Bytes(v *[]byte, most int) {
 
 // Text is a text of up to most bytes.
 func (f *Fields) Text(v *string, most int) {
-	b := []byte(*v)
-	if f.Bytes(&b, most); f.read {
-		*v = string(b)
+	if !f.read {
+		f.number(uint64(len(*v)), math.MaxUint64)
+		f.buf = append(f.buf, *v...)
+		return
 	}
+	*v = string(f.take(int(f.number(0, uint64(most)))))
 }
 
 // Raw is an array of fixed length, given as a slice of it.
