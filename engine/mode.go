@@ -294,8 +294,8 @@ func (e *Engine) readAdmission(ctx context.Context, ref *eventRef, r *HoldReques
 	if err != nil {
 		return claimAdmission{}, err
 	}
-	s, n, err := room.Read(ctx, ref.id, r.HolderID, r.AdmissionToken)
-	a := claimAdmission{ok: true, room: room.Room, ticket: n, event: ref.no, begun: s.InSession()}
+	s, err := room.Read(ctx, ref.id, r.HolderID, r.AdmissionToken)
+	a := claimAdmission{ok: true, room: room.Room, ticket: s.Ticket, event: ref.no, begun: s.InSession()}
 	over := errors.Is(err, ErrAdmissionExpired) || errors.Is(err, ErrAdmissionReplayed)
 	switch {
 	case over && r.IdempotencyKey != "":

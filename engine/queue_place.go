@@ -395,14 +395,14 @@ func (e *Engine) verifyAdmission(ctx context.Context, r *VerifyRequest) (v Verif
 	if err := e.replicas.AwaitFreshness(ctx, room.Group); err != nil {
 		return v, err
 	}
-	s, n, err := room.Read(ctx, ref.id, r.HolderID, r.Token)
+	s, err := room.Read(ctx, ref.id, r.HolderID, r.Token)
 	if err != nil {
 		return v, err
 	}
-	until, started := s.Ticket.Deadline, s.Ticket.State == waitroom.InShop
+	until, started := s.Deadline, s.State == waitroom.InShop
 	switch {
 	case r.Start && !s.InSession():
-		if until, err = room.Enter(ctx, n, ref.no); err != nil {
+		if until, err = room.Enter(ctx, s.Ticket, ref.no); err != nil {
 			return v, err
 		}
 		started = true
@@ -412,7 +412,7 @@ func (e *Engine) verifyAdmission(ctx context.Context, r *VerifyRequest) (v Verif
 		return v, ErrAdmissionExpired
 	}
 	return VerifiedAdmission{
-		Ticket: room.TicketID(n), EventID: ref.id, Entrant: hex.EncodeToString(s.Ticket.Entrant[:]), Tier: room.Tier(s.Ticket.Lane),
+		Ticket: room.TicketID(s.Ticket), EventID: ref.id, Entrant: hex.EncodeToString(s.Entrant[:]), Tier: room.Tier(s.Lane),
 		SessionStarted: started, ExpiresAt: unixMilli(until), ServerTime: unixMilli(s.Now),
 	}, nil
 }

@@ -154,6 +154,10 @@ func (a *deadlines) Pop() any {
 	return x
 }
 
-func (a *deadlines) add(at int64, ticket uint32) { heap.Push(a, deadline{at, ticket}) }
+// add does not call heap.Push, which would allocate for each deadline.
+func (a *deadlines) add(at int64, ticket uint32) {
+	*a = append(*a, deadline{at, ticket})
+	heap.Fix(a, len(*a)-1)
+}
 
 func (a *deadlines) popFirst() deadline { return heap.Pop(a).(deadline) }

@@ -36,6 +36,42 @@ func (rs *Rooms) Enter(now int64, pass Pass, event uint32) (int64, error) {
 	return r.active.get(n).deadline, nil
 }
 
+// InSession reports whether Enter would succeed at now without changing anything: the session has begun, and has not ended.
+// Read-only.
+func (rs *Rooms) InSession(now int64, pass Pass, event uint32) bool {
+	r := rs.Room(pass.Room)
+	if r == nil || !slices.Contains(r.events, event) {
+		return false
+	}
+	a, _ := r.Admission(pass.Ticket)
+	return a.InSession(now)
+}
+
+// Admission is what a claim needs to know of a queue ticket.
+type Admission struct {
+	Entrant  [16]byte
+	Deadline int64  // as in TicketInfo
+	KeyNo    uint32 // as in RoomInfo
+	State    TicketState
+	Lane     uint8
+}
+
+// InSession reports whether the session has begun, and has not ended at now.
+func (a *Admission) InSession(now int64) bool { return a.State == InShop && a.Deadline > now }
+
+// Admission returns the admission of ticket n; false if there is no such ticket. It costs less than Ticket.
+func (r *Room) Admission(n uint32) (Admission, bool) {
+	if !r.hasTicket(n) {
+		return Admission{}, false
+	}
+	t := r.ticket(n)
+	info := Admission{Entrant: t.id, KeyNo: r.keyNo, State: t.current(), Lane: t.lane}
+	if a := r.active.get(n); a != nil {
+		info.Deadline = a.deadline
+	}
+	return info, true
+}
+
 func (r *Room) startSession(now int64, n uint32) {
 	r.setTicketState(n, InShop)
 	end := now + r.cfg.Session

@@ -17,7 +17,8 @@ type Counts struct {
 	routes []prometheus.Counter // likewise, the patterns that the router chose
 
 	fresh, known, refused, failed prometheus.Counter // joins
-	admissions                    map[string]prometheus.Counter
+	admitted                      prometheus.Counter
+	admissions                    map[string]prometheus.Counter // the other results
 }
 
 // Claims counts the claims of one pattern by result.
@@ -55,7 +56,7 @@ func NewCounts(reg *Registry, patterns []string) (*Counts, error) {
 	c := &Counts{
 		fresh: joins.WithLabelValues("new"), known: joins.WithLabelValues("known"),
 		refused: joins.WithLabelValues("refused"), failed: joins.WithLabelValues("failed"),
-		admissions: map[string]prometheus.Counter{"granted": shown.WithLabelValues("granted"), "failed": shown.WithLabelValues("failed")},
+		admitted: shown.WithLabelValues("granted"), admissions: map[string]prometheus.Counter{"failed": shown.WithLabelValues("failed")},
 	}
 	for _, r := range admissionResults {
 		c.admissions[r.name] = shown.WithLabelValues(r.name)
@@ -114,10 +115,11 @@ func (c *Counts) Joins(n, fresh int, err error) {
 
 // Admission counts the result of an admission check.
 func (c *Counts) Admission(err error) {
-	result := "granted"
-	if err != nil {
-		result = "failed"
+	if err == nil {
+		c.admitted.Inc()
+		return
 	}
+	result := "failed"
 	for _, r := range admissionResults {
 		if errors.Is(err, r.err) {
 			result = r.name

@@ -2,7 +2,6 @@ package queue
 
 import (
 	"context"
-	"encoding/hex"
 	"errors"
 	"fmt"
 
@@ -18,76 +17,87 @@ var ErrInvalid = errors.New("usher: the admission token is not valid")
 
 var errForged = fmt.Errorf("%w: its signature is wrong", ErrInvalid)
 
-// InSession reports whether the session continues, as far as this replica knows. Another replica
-// may know that it has ended.
-func (s *TicketView) InSession() bool {
-	return s.Ticket.State == waitroom.InShop && s.Ticket.Deadline > s.Now
+// Admission is the state of an admission at one moment, as far as this replica knows it.
+type Admission struct {
+	waitroom.Admission
+	Ticket uint32
+	Now    int64 // the group's log time, unix ms
 }
 
-// Read verifies a token for an event of the room, and returns the present state of its queue
-// ticket. An empty holder accepts any holder. event is the event's name, for errors. Read returns
-// ErrInvalid, waitroom.ErrOtherEvent, ErrLapsed or ErrSessionOver, or an error of the read.
-func (r *Room) Read(ctx context.Context, event, holder, token string) (s TicketView, n uint32, err error) {
-	t, ok := parseToken(token)
-	if !ok {
-		return s, 0, fmt.Errorf("%w: it is malformed", ErrInvalid)
-	}
-	if t.Group != r.Group || t.No != r.No {
-		// Check only rooms that are known here: a forged token must not cost a request to a leader.
-		if other := r.q.cachedRoom(t.Group, t.No); other != nil && t.signedBy(other) {
-			return s, 0, fmt.Errorf("%w: it is for %s, not for %s", waitroom.ErrOtherEvent, other.ID, event)
-		}
-		return s, 0, errForged
-	}
-	if !t.signedBy(r) {
-		return s, 0, errForged
-	}
-	if s, err = r.ticketOfToken(ctx, &t); err != nil {
-		return s, 0, err
-	}
-	return s, t.ticket.Number, r.check(&s, &t, holder)
-}
+// InSession reports whether the session continues. Another replica may know that it has ended.
+func (a *Admission) InSession() bool { return a.Admission.InSession(a.Now) }
 
-// ticketOfToken returns the queue ticket of a token that the room has signed. If this replica is behind
-// the one that signed it, ticketOfToken catches up first.
-func (r *Room) ticketOfToken(ctx context.Context, t *unverifiedToken) (s TicketView, err error) {
-	if s, err = r.ReadTicket(ctx, t.ticket.Number); err != nil {
-		return s, unknownTicketAsInvalid(err)
-	}
-	if t.Key <= s.Room.KeyNo && s.Ticket.State >= waitroom.Admitted {
-		return s, nil
+// Read verifies a token for an event of the room, and returns the present state of its admission. An empty holder accepts any
+// holder. event is the event's name, for errors. Read returns ErrInvalid, waitroom.ErrOtherEvent, ErrLapsed or ErrSessionOver, or
+// an error of the read. If this replica is behind the one that signed the token, Read catches up first.
+func (r *Room) Read(ctx context.Context, event, holder, token string) (Admission, error) {
+	a, err := r.ReadLocal(event, holder, token)
+	if !errors.Is(err, replicas.ErrNotHere) {
+		return a, err
 	}
 	if err := r.q.Replicas.CatchUp(ctx, r.Group, replicas.Leader); err != nil {
-		return s, err
+		return a, err
 	}
-	s, err = r.ReadTicket(ctx, t.ticket.Number)
-	return s, unknownTicketAsInvalid(err)
+	if a, err = r.ReadLocal(event, holder, token); err == errBehind {
+		err = fmt.Errorf("%w: its ticket or its key is unknown", ErrInvalid)
+	}
+	return a, err
 }
 
-func unknownTicketAsInvalid(err error) error {
-	if errors.Is(err, waitroom.ErrUnknownTicket) {
-		return fmt.Errorf("%w: its ticket is unknown", ErrInvalid)
-	}
-	return err
-}
+var errBehind = fmt.Errorf("%w: an admission is missing", replicas.ErrNotHere)
 
-// check refuses a token for reasons that are final, so that no leader needs to be asked.
-func (r *Room) check(s *TicketView, t *unverifiedToken, holder string) error {
+// ReadLocal is Read without waiting. It returns replicas.ErrNotHere if this replica may be behind.
+func (r *Room) ReadLocal(event, holder, token string) (Admission, error) {
+	t, err := r.verify(event, token)
+	if err != nil {
+		return Admission{}, err
+	}
+	a, err := r.AdmissionOf(t.ticket.Number)
 	switch {
-	case t.Key > s.Room.KeyNo || t.Key+1 < s.Room.KeyNo:
-		return fmt.Errorf("%w: its key %d has been replaced", ErrInvalid, t.Key)
-	case t.Entrant != hex.EncodeToString(s.Ticket.Entrant[:]):
-		return errForged
-	case holder != "" && r.EntrantID(holder) != s.Ticket.Entrant:
-		return fmt.Errorf("%w: it belongs to another holder", waitroom.ErrOtherEvent)
+	case err != nil:
+	case t.key > a.KeyNo || a.State < waitroom.Admitted:
+		err = errBehind
+	case t.key+1 < a.KeyNo:
+		err = fmt.Errorf("%w: its key %d has been replaced", ErrInvalid, t.key)
+	case t.entrant != a.Entrant:
+		err = errForged
+	case holder != "" && r.EntrantID(holder) != a.Entrant:
+		err = fmt.Errorf("%w: it belongs to another holder", waitroom.ErrOtherEvent)
+	case a.State == waitroom.Lapsed:
+		err = waitroom.ErrLapsed
+	case a.State > waitroom.InShop:
+		err = waitroom.ErrSessionOver
 	}
-	switch s.Ticket.State {
-	case waitroom.Lapsed:
-		return waitroom.ErrLapsed
-	case waitroom.TimedOut, waitroom.GaveUp, waitroom.Finished:
-		return waitroom.ErrSessionOver
+	return a, err
+}
+
+// verify returns what a token says, if the room has signed it.
+func (r *Room) verify(event, text string) (token, error) {
+	c := codecs.Get().(*codec)
+	defer codecs.Put(c)
+	t, ok := c.parse(text)
+	switch {
+	case !ok:
+		return t, fmt.Errorf("%w: it is malformed", ErrInvalid)
+	case t.ticket.Group != r.Group || t.ticket.Event != r.No:
+		// Check only rooms that are known here: a forged token must not cost a request to a leader.
+		if other := r.q.cachedRoom(t.ticket.Group, t.ticket.Event); other != nil && c.signedBy(other, &t) {
+			return t, fmt.Errorf("%w: it is for %s, not for %s", waitroom.ErrOtherEvent, other.ID, event)
+		}
+	case c.signedBy(r, &t):
+		return t, nil
 	}
-	return nil
+	return t, errForged
+}
+
+// AdmissionOf returns the admission of a queue ticket. That of an unknown ticket is empty.
+func (r *Room) AdmissionOf(ticket uint32) (Admission, error) {
+	a := Admission{Ticket: ticket}
+	err := r.View(func(room *waitroom.Room, now int64) {
+		a.Admission, _ = room.Admission(ticket)
+		a.Now = now
+	})
+	return a, err
 }
 
 // Pass returns the proof of admission that a claim carries into the log.

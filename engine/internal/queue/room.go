@@ -3,6 +3,7 @@ package queue
 import (
 	"context"
 	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"strings"
 
@@ -23,7 +24,7 @@ type Room struct {
 	Invited bool     // as in waitroom.Config
 
 	q        *Queues
-	epoch    [16]byte
+	inTokens string // the part of a token's payload between the key and the ticket
 	secret   [32]byte
 	tickets  publicid.Ciphers
 	entrants [32]byte // key for the hashes of holders
@@ -31,7 +32,9 @@ type Room struct {
 }
 
 func newRoom(q *Queues, group int, info *waitroom.RoomInfo) (*Room, error) {
-	r := &Room{q: q, ID: info.ID, Group: group, No: info.No, Invited: info.Config.Invited, epoch: info.Epoch, secret: info.Secret}
+	r := &Room{q: q, ID: info.ID, Group: group, No: info.No, Invited: info.Config.Invited, secret: info.Secret}
+	id, _ := json.Marshal(r.ID) // a string always can be
+	r.inTokens = fmt.Sprintf(`,"g":%d,"r":%d,"epoch":"%x","room":%s,"t":"`, group, r.No, info.Epoch, id)
 	for _, t := range info.Config.Tiers {
 		r.Tiers = append(r.Tiers, t.Name)
 	}

@@ -1,55 +1,46 @@
 package queue
 
 import (
+	"bytes"
 	"crypto/hmac"
 	"crypto/sha256"
-	"crypto/subtle"
 	"encoding/base64"
 	"encoding/binary"
 	"encoding/hex"
-	"encoding/json"
+	"hash"
+	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/usherhq/usher/engine/internal/publicid"
 )
 
+// An admission token is "ua1.", its payload and its HMAC-SHA256, as docs/WAITINGROOM.md describes. The payload is JSON that
+// is always spelled the same way, so that it can be read without a JSON decoder:
+//
+//	{"v":1,"k":KEY,"g":GROUP,"r":ROOM,"epoch":"HEX","room":"ID","t":"TICKET","e":"ENTRANT","exp":SECONDS}
+//
+// The entrant is a hash of the holder, so requests must name the holder too. exp is for shops that verify tokens themselves:
+// Usher asks the waiting room.
 const (
-	tokenVersion = 1
-	tokenPrefix  = "ua1."
-	maxTokenLen  = 1024 // characters
+	tokenPrefix = "ua1."
+	maxTokenLen = 1024 // characters
 )
 
 // tokenEncoding accepts only one spelling of the same bytes.
 var tokenEncoding = base64.RawURLEncoding.Strict()
 
-// tokenPayload is the content of an admission token. It contains only a hash of the holder, so
-// requests must name the holder too.
-type tokenPayload struct {
-	V     int    `json:"v"`
-	Key   uint32 `json:"k"` // number of the key that signed it
-	Group int    `json:"g"`
-	No    uint32 `json:"r"`     // the room's number in its group
-	Epoch string `json:"epoch"` // hex; changes after a restore from a backup
-	Room  string `json:"room"`
-	// Ticket and Entrant (hex) identify who was admitted.
-	Ticket  string `json:"t"`
-	Entrant string `json:"e"`
-	Exp     int64  `json:"exp"` // unix seconds: the end of the session or, before it has begun, the latest time to begin it
-}
-
 // Token returns the admission token of a queue ticket, valid until a time in unix ms. Tokens do not
 // name an algorithm; it is always HMAC-SHA256.
 func (r *Room) Token(keyNo, n uint32, entrant [16]byte, until int64) string {
-	payload, err := json.Marshal(tokenPayload{
-		V: tokenVersion, Key: keyNo, Group: r.Group, No: r.No, Epoch: hex.EncodeToString(r.epoch[:]), Room: r.ID,
-		Ticket: r.TicketID(n), Entrant: hex.EncodeToString(entrant[:]), Exp: until / 1000,
-	})
-	if err != nil {
-		return "" // unreachable: the payload has only numbers and strings
-	}
-	text := tokenPrefix + tokenEncoding.EncodeToString(payload)
-	mac := r.sign(keyNo, text)
-	return text + "." + tokenEncoding.EncodeToString(mac[:])
+	c := codecs.Get().(*codec)
+	defer codecs.Put(c)
+	p := strconv.AppendUint(append(c.payload[:0], `{"v":1,"k":`...), uint64(keyNo), 10)
+	p = append(append(p, r.inTokens...), r.TicketID(n)...)
+	p = hex.AppendEncode(append(p, `","e":"`...), entrant[:])
+	c.payload = append(strconv.AppendInt(append(p, `","exp":`...), until/1000, 10), '}')
+	c.signed = tokenEncoding.AppendEncode(append(c.signed[:0], tokenPrefix...), c.payload)
+	return string(c.signed) + "." + tokenEncoding.EncodeToString(c.sign(r, keyNo))
 }
 
 // Key returns the room's signing key with a number, from 1.
@@ -59,51 +50,75 @@ func (r *Room) Key(no uint32) []byte {
 	return h.Sum(nil)
 }
 
-func (r *Room) sign(keyNo uint32, text string) (mac [sha256.Size]byte) {
-	h := hmac.New(sha256.New, r.Key(keyNo))
-	_, _ = h.Write([]byte(text))
-	h.Sum(mac[:0])
-	return mac
+// token is what an admission token says.
+type token struct {
+	key     uint32 // number of the key that signed it
+	ticket  publicid.ID
+	entrant [16]byte
 }
 
-// unverifiedToken is a token that is not verified yet.
-type unverifiedToken struct {
-	tokenPayload
-	ticket publicid.ID
-	signed string
-	mac    [sha256.Size]byte
+// codec has the memory for making or reading one token, and HMACs whose keys are already set up, which would take longer than to
+// sign. With them a token costs as little at its first use as at later ones, so tokens need no cache.
+type codec struct {
+	signed  []byte // the token up to its last dot
+	payload []byte
+	room    []byte // the part of the payload that is the same in all tokens of a room
+	mac     []byte // that the token shows
+	sum     [sha256.Size]byte
+	signers [8]signer // by room and key
 }
 
-// parseToken reads a token. ok is false if it is malformed.
-func parseToken(text string) (t unverifiedToken, ok bool) {
-	// The decoder would ignore line breaks.
-	if len(text) > maxTokenLen || !strings.HasPrefix(text, tokenPrefix) || strings.ContainsAny(text, "\r\n") {
-		return t, false
+type signer struct {
+	hash.Hash
+	secret [32]byte // of the room
+	key    uint32
+}
+
+var codecs = sync.Pool{New: func() any { return new(codec) }}
+
+// sign returns the HMAC of c.signed. It is valid until the next call.
+func (c *codec) sign(r *Room, keyNo uint32) []byte {
+	s := &c.signers[(uint32(r.secret[0])+keyNo)%uint32(len(c.signers))]
+	if s.Hash == nil || s.key != keyNo || s.secret != r.secret {
+		*s = signer{hmac.New(sha256.New, r.Key(keyNo)), r.secret, keyNo}
 	}
+	s.Reset()
+	_, _ = s.Write(c.signed)
+	return s.Sum(c.sum[:0])
+}
+
+// parse reads a token without verifying it. ok is false if it is malformed.
+func (c *codec) parse(text string) (t token, ok bool) {
 	dot := strings.LastIndexByte(text, '.')
-	if dot < len(tokenPrefix) {
+	// The decoder would ignore line breaks. In the payload they change what is signed; after it, the length.
+	if len(text) > maxTokenLen || !strings.HasPrefix(text, tokenPrefix) || dot < len(tokenPrefix) || len(text)-dot-1 != tokenEncoding.EncodedLen(sha256.Size) {
 		return t, false
 	}
-	t.signed = text[:dot]
-	payload, err := tokenEncoding.DecodeString(t.signed[len(tokenPrefix):])
-	if err != nil {
+	all := append(c.signed[:0], text...)
+	c.signed = all[:dot]
+	var err error
+	if c.mac, err = tokenEncoding.AppendDecode(c.mac[:0], all[dot+1:]); err != nil {
 		return t, false
 	}
-	mac, err := tokenEncoding.DecodeString(text[dot+1:])
-	if err != nil || copy(t.mac[:], mac) != len(t.mac) || len(mac) != len(t.mac) {
+	if c.payload, err = tokenEncoding.AppendDecode(c.payload[:0], c.signed[len(tokenPrefix):]); err != nil {
 		return t, false
 	}
-	if json.Unmarshal(payload, &t.tokenPayload) != nil || t.V != tokenVersion {
+	rest, ok := bytes.CutPrefix(c.payload, []byte(`{"v":1,"k":`))
+	keyEnd, entrantEnd := bytes.IndexByte(rest, ','), bytes.LastIndexByte(rest, ',')-1
+	entrant := entrantEnd - hex.EncodedLen(len(t.entrant))
+	ticket := entrant - len(`","e":"`) - publicid.Len
+	if !ok || keyEnd < 0 || ticket < keyEnd {
 		return t, false
 	}
-	t.ticket, ok = publicid.Parse(publicid.QueueTicket, t.Ticket)
-	return t, ok
+	key, keyErr := strconv.ParseUint(string(rest[:keyEnd]), 10, 32)
+	_, err = hex.Decode(t.entrant[:], rest[entrant:entrantEnd])
+	t.key, c.room = uint32(key), rest[keyEnd:ticket]
+	t.ticket, ok = publicid.Parse(publicid.QueueTicket, string(rest[ticket:][:publicid.Len]))
+	return t, ok && keyErr == nil && err == nil
 }
 
-// signedBy reports whether one of the room's keys has signed the token.
-func (t *unverifiedToken) signedBy(r *Room) bool {
-	want := r.sign(t.Key, t.signed)
-	return subtle.ConstantTimeCompare(want[:], t.mac[:]) == 1 &&
-		t.Group == r.Group && t.No == r.No && t.Room == r.ID && t.Epoch == hex.EncodeToString(r.epoch[:]) &&
+// signedBy reports whether one of the room's keys has signed the token that parse has just returned.
+func (c *codec) signedBy(r *Room, t *token) bool {
+	return hmac.Equal(c.sign(r, t.key), c.mac) && string(c.room) == r.inTokens &&
 		t.ticket.Group == r.Group && t.ticket.Event == r.No && t.ticket.MadeWith(&r.tickets)
 }

@@ -1,6 +1,10 @@
 package queue
 
 import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/json"
 	"strings"
 	"testing"
 
@@ -22,23 +26,53 @@ func testRoom(t testing.TB, no uint32, secret byte) *Room {
 }
 
 func genuine(r *Room, text string) bool {
-	t, ok := parseToken(text)
-	return ok && t.signedBy(r)
+	c := codecs.Get().(*codec)
+	defer codecs.Put(c)
+	t, ok := c.parse(text)
+	return ok && c.signedBy(r, &t)
 }
 
-func TestTokenSaysWhatItWasMadeOf(t *testing.T) {
-	r := testRoom(t, 2, 1)
-	text := r.Token(7, 42, [16]byte{0xab}, 1_700_000_000_999)
-	got, ok := parseToken(text)
-	if !ok || !got.signedBy(r) {
-		t.Fatalf("%s is not genuine", text)
+// TestTokenFormat compares tokens with the documented format, made with encoding/json: shops verify them themselves, and nodes
+// of other releases must accept them.
+func TestTokenFormat(t *testing.T) {
+	for _, id := range []string{"event/hall:2027-05-01", `series/Zoë's "<tour>", 2027`} {
+		r, err := newRoom(nil, 3, &waitroom.RoomInfo{No: 2, ID: id, Secret: [32]byte{1}, Epoch: [16]byte{9}, Eras: []waitroom.Era{{}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, key := range []uint32{1, 9, 1 << 31, 1} { // 1 and 9 share a signer
+			payload, _ := json.Marshal(struct {
+				V       int    `json:"v"`
+				Key     uint32 `json:"k"`
+				Group   int    `json:"g"`
+				No      uint32 `json:"r"`
+				Epoch   string `json:"epoch"`
+				Room    string `json:"room"`
+				Ticket  string `json:"t"`
+				Entrant string `json:"e"`
+				Exp     int64  `json:"exp"`
+			}{1, key, 3, 2, "09" + strings.Repeat("0", 30), id, r.TicketID(42), "ab" + strings.Repeat("0", 30), 1_700_000_000})
+			want := "ua1." + base64.RawURLEncoding.EncodeToString(payload)
+			mac := hmac.New(sha256.New, r.Key(key))
+			mac.Write([]byte(want))
+			want += "." + base64.RawURLEncoding.EncodeToString(mac.Sum(nil))
+			if got := r.Token(key, 42, [16]byte{0xab}, 1_700_000_000_999); got != want {
+				t.Errorf("the token is %s, want %s", got, want)
+			}
+			if got, err := r.verify("", want); err != nil || got.key != key || got.ticket.Number != 42 || got.entrant != [16]byte{0xab} {
+				t.Errorf("%s reads as %+v, %v", payload, got, err)
+			}
+		}
 	}
-	want := tokenPayload{
-		V: 1, Key: 7, Group: 3, No: 2, Epoch: "09" + strings.Repeat("0", 30), Room: "event/hall:2027-05-01",
-		Ticket: r.TicketID(42), Entrant: "ab" + strings.Repeat("0", 30), Exp: 1_700_000_000,
-	}
-	if got.tokenPayload != want || got.ticket.Number != 42 || len(text) > maxTokenLen {
-		t.Errorf("%+v, want %+v", got.tokenPayload, want)
+}
+
+func BenchmarkVerifyToken(b *testing.B) {
+	r := testRoom(b, 2, 1)
+	text := r.Token(1, 42, [16]byte{0xab}, 1_700_000_000_000)
+	for b.Loop() {
+		if _, err := r.verify("", text); err != nil {
+			b.Fatal(err)
+		}
 	}
 }
 
@@ -101,7 +135,7 @@ func FuzzToken(f *testing.F) {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		if got, ok := parseToken(text); ok && got.signedBy(r) && text != good {
+		if genuine(r, text) && text != good {
 			t.Fatalf("%q is taken for genuine", text)
 		}
 	})
