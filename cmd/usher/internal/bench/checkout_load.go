@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"golang.org/x/sys/unix"
 
+	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -25,12 +25,12 @@ type checkoutLoad struct {
 // measure lets the callers buy until the time is up, then waits until all payments are captured.
 func (l *checkoutLoad) measure(ctx context.Context, d time.Duration) (*checkoutReport, error) {
 	before := entries(l.engine)
-	start, used := time.Now(), saleCPU()
+	start, used := time.Now(), term.CPUTime()
 	l.buyAll(ctx, d)
 	r := l.report(time.Since(start))
 	captured, err := awaitCaptures(ctx, l.reg, r.Bookings)
 	r.CapturedPerSecond = math.Round(float64(captured) / time.Since(start).Seconds())
-	r.CPU = math.Round(10*float64((saleCPU()-used).Microseconds())/float64(max(captured, 1))) / 10
+	r.CPU = math.Round(10*float64((term.CPUTime()-used).Microseconds())/float64(max(captured, 1))) / 10
 	r.Entries = math.Round(1e4*float64(entries(l.engine)-before)/float64(max(r.Bookings, 1))) / 1e4
 	return r, err
 }
@@ -93,15 +93,6 @@ var firstNames = [...]string{"Ann", "Ben", "Chloé", "David", "Emma", "Farid", "
 func orderOf(buyer int, seat string) engine.OrderDetails {
 	name := firstNames[buyer%len(firstNames)] + " Miller" + strconv.Itoa(buyer%20_000)
 	return engine.OrderDetails{Email: "buyer" + strconv.Itoa(buyer) + "@example.org", Names: map[string]string{seat: name}}
-}
-
-// saleCPU returns the process's user and system time.
-func saleCPU() time.Duration {
-	var u unix.Rusage
-	if unix.Getrusage(unix.RUSAGE_SELF, &u) != nil {
-		return 0 // never fails for the process itself
-	}
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
 // entries returns the number of entries in the log of the events, which are all in one group.
