@@ -1,9 +1,7 @@
 package cluster
 
 import (
-	"encoding/json"
-	"fmt"
-	"net/http"
+	"errors"
 	"slices"
 
 	"github.com/usherhq/usher/proptest/process"
@@ -44,45 +42,14 @@ func (c *clusterClient) holdMany() (last *clusterCall) {
 
 // tryTogether sends the calls as one batch, and returns the answer to each.
 func (c *clusterClient) tryTogether(calls []*clusterCall, n *process.Node) []process.Answer {
-	type batchCall struct {
-		Call string          `json:"call"`
-		Body json.RawMessage `json:"body"`
-		Key  string          `json:"idempotency_key"`
-	}
-	var batch struct {
-		Calls []batchCall `json:"calls"`
-	}
-	for _, call := range calls {
-		w := &call.write
-		batch.Calls = append(batch.Calls, batchCall{w.Method + " " + w.Path, json.RawMessage(w.Body), w.Key})
-	}
-	body, err := json.Marshal(&batch)
-	if err != nil {
-		panic(err) // never fails for what was marshaled before
+	requests := make([]process.Request, len(calls))
+	for i, call := range calls {
+		requests[i] = call.write
 	}
 	start := c.load.history.now()
-	whole, err := (&process.API{Base: n.API, Client: c.load.client}).Do(process.Request{Method: http.MethodPost, Path: "/v1/batch", Body: string(body)})
-	var answered struct {
-		Answers []struct {
-			Status int             `json:"status"`
-			Body   json.RawMessage `json:"body"`
-		} `json:"answers"`
-	}
-	answers := make([]process.Answer, len(calls))
-	for i := range answers {
-		answers[i] = whole // if the batch was refused as a whole
-	}
-	if err == nil && whole.Status == http.StatusOK {
-		err = json.Unmarshal([]byte(whole.Body), &answered)
-		if err == nil && len(answered.Answers) != len(calls) {
-			err = fmt.Errorf("%d answers to %d calls", len(answered.Answers), len(calls))
-		}
-		if err != nil {
-			c.load.t.Errorf("the answer to a batch: %v: %.300s", err, whole.Body)
-		}
-		for i, a := range answered.Answers {
-			answers[i] = process.Answer{Status: a.Status, Body: string(a.Body)}
-		}
+	answers, err := (&process.API{Base: n.API, Client: c.load.client}).Batch(requests)
+	if errors.Is(err, process.ErrBadBatch) {
+		c.load.t.Error(err)
 	}
 	for i, call := range calls {
 		c.tried(call, n, start, answers[i], err)

@@ -2,6 +2,7 @@ package process
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -21,7 +22,23 @@ type API struct {
 }
 
 // Request is a request to the API. It can be repeated if it has a key. Secret is that of the caller's key; empty: none.
-type Request struct{ Method, Path, MediaType, Body, Key, Secret string }
+// Admission is the token from a waiting room.
+type Request struct{ Method, Path, MediaType, Body, Key, Secret, Admission string }
+
+// call returns the request as a call of a batch or a websocket.
+func (w *Request) call() map[string]any {
+	call := map[string]any{"call": w.Method + " " + w.Path}
+	if w.Body != "" {
+		call["body"] = json.RawMessage(w.Body)
+	}
+	if w.Key != "" {
+		call["idempotency_key"] = w.Key
+	}
+	if w.Admission != "" {
+		call["headers"] = map[string]string{"Admission-Token": w.Admission}
+	}
+	return call
+}
 
 // Answer is the server's answer, whatever its status.
 type Answer struct {
@@ -53,6 +70,9 @@ func (a *API) Do(w Request) (Answer, error) {
 	if w.Secret != "" {
 		req.Header.Set("Authorization", "Bearer "+w.Secret)
 	}
+	if w.Admission != "" {
+		req.Header.Set("Admission-Token", w.Admission)
+	}
 	res, err := a.Client.Do(req)
 	if err != nil {
 		return Answer{}, err
@@ -60,6 +80,38 @@ func (a *API) Do(w Request) (Answer, error) {
 	defer res.Body.Close()
 	raw, err := io.ReadAll(res.Body)
 	return Answer{res.StatusCode, string(raw)}, err
+}
+
+// ErrBadBatch means that a server accepted a batch, but its response does not have one answer for each call.
+var ErrBadBatch = errors.New("the response to a batch is malformed")
+
+// Batch sends requests as one batch. It always returns one answer for each: that of the batch, if it was refused as a whole.
+func (a *API) Batch(requests []Request) ([]Answer, error) {
+	calls, answers := make([]map[string]any, len(requests)), make([]Answer, len(requests))
+	for i := range requests {
+		calls[i] = requests[i].call()
+	}
+	body, err := json.Marshal(map[string]any{"calls": calls})
+	if err != nil {
+		return answers, err
+	}
+	whole, err := a.Do(Request{Method: http.MethodPost, Path: "/v1/batch", Body: string(body)})
+	if err != nil || whole.Status != http.StatusOK {
+		return slices.Repeat([]Answer{whole}, len(requests)), err
+	}
+	var batch struct {
+		Answers []struct {
+			Status int
+			Body   json.RawMessage
+		}
+	}
+	if json.Unmarshal([]byte(whole.Body), &batch) != nil || len(batch.Answers) != len(requests) {
+		return answers, fmt.Errorf("%w: %.300s", ErrBadBatch, whole.Body)
+	}
+	for i, one := range batch.Answers {
+		answers[i] = Answer{one.Status, string(one.Body)}
+	}
+	return answers, nil
 }
 
 // Identity returns the part of an answer that has to be the same each time; server_time and

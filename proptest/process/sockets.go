@@ -36,14 +36,7 @@ func (s *Sockets) do(base string, w Request) (Answer, error) {
 	if err != nil {
 		return Answer{}, &net.OpError{Op: "dial", Net: "websocket", Err: err}
 	}
-	frame := map[string]any{"call": w.Method + " " + w.Path}
-	if w.Body != "" {
-		frame["body"] = json.RawMessage(w.Body)
-	}
-	if w.Key != "" {
-		frame["idempotency_key"] = w.Key
-	}
-	answer, err := to.send(frame)
+	answer, err := to.send(w.call())
 	if err != nil {
 		return Answer{}, err
 	}
