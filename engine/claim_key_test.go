@@ -3,6 +3,7 @@ package engine_test
 import (
 	"crypto/sha256"
 	"encoding/binary"
+	"strconv"
 	"testing"
 	"time"
 
@@ -95,6 +96,46 @@ func TestClaimFingerprints(t *testing.T) {
 		}
 		hash := goldenSum("shop", "hold", h.EventID, name)
 		if known, same := e.KnowsKey(h.EventID, inventory.Key{Hash: [16]byte(hash[:]), Print: goldenSum(c.want...)}); !known || !same {
+			t.Errorf("%s: the key's hash is the same: %v; its fingerprint: %v", name, known, same)
+		}
+	}
+}
+
+// TestBookFingerprints does the same for Book. Never edit a value here.
+func TestBookFingerprints(t *testing.T) {
+	t.Parallel()
+	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{}, engine.EventSpec{})
+	for name, c := range map[string]struct {
+		hold  engine.HoldRequest
+		order engine.OrderDetails
+		want  []string
+	}{
+		"no order":   {engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-1"}}, engine.OrderDetails{}, nil},
+		"an address": {engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-2"}}, engine.OrderDetails{Email: " ada@example.org"}, []string{"{ ada@example.org [] []}"}},
+		"all fields": {
+			engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-3", "A-4", "A-5"}},
+			engine.OrderDetails{
+				OrderReference: "No.  7", Email: "zoe@example.org", Names: map[string]string{"A-5": "Zoe\u0308\u00a0 Ng ", "A-3": "Al", "A-4": ""},
+				Metadata: map[string]any{"vip": true, "crm": 4711, "note": "a  b", "old": nil},
+			},
+			[]string{"{No. 7 zoe@example.org [{0 2 Al} {0 3 } {0 4 Zo\u00eb Ng}] [{crm 2 4711} {note 1 a  b} {old 0 } {vip 2 true}]}"},
+		},
+		"two events": {
+			engine.HoldRequest{Items: items(ids, "A-6")}, engine.OrderDetails{Names: map[string]string{"A-6": "Al"}},
+			[]string{"{  [{0 5 Al} {1 5 Al}] []}"},
+		},
+	} {
+		c.hold.HolderID = "ada"
+		h := claim(t, e, c.hold)
+		const options = `{"method":"sandbox"}`
+		_, err := e.Book(engine.WithCaller(testContext(t), engine.Caller{Name: "shop"}), engine.BookRequest{
+			HoldID: h.HoldID, FencingToken: h.FencingToken, PaymentMethod: "sandbox", PaymentOptions: []byte(options), IdempotencyKey: name, OrderDetails: c.order,
+		})
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		hash, want := goldenSum("shop", "book", h.EventID, name), append([]string{h.HoldID, strconv.FormatUint(h.FencingToken, 10), "sandbox", options}, c.want...)
+		if known, same := e.KnowsKey(h.EventID, inventory.Key{Hash: [16]byte(hash[:]), Print: goldenSum(want...)}); !known || !same {
 			t.Errorf("%s: the key's hash is the same: %v; its fingerprint: %v", name, known, same)
 		}
 	}
