@@ -288,9 +288,6 @@ func (s checkoutShop) CheckoutNames(ctx context.Context, group int, event, hold 
 
 // ReserveAgain implements checkout.Shop.
 func (s checkoutShop) ReserveAgain(ctx context.Context, group int, c *shard.CheckoutInfo, word *shard.Settle) error {
-	if c.State != shard.CheckoutLapsed {
-		return nil
-	}
 	ref, err := s.e.catalogue.eventByNumber(ctx, group, c.Event)
 	if err != nil {
 		return err

@@ -8,6 +8,9 @@
 // again. On every node, the worker also sends the results to callers that wait for a checkout
 // (Wait).
 //
+// Drivers have no goroutines of their own. A few runners make the calls, more while calls block, and
+// the recorder writes the responses of many drivers to the log in one batch.
+//
 // The package knows groups, events and holds only by number. Shop supplies the ids that providers
 // and people see. Start reading at worker.go, then driver.go.
 package checkout

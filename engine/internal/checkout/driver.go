@@ -16,17 +16,18 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// driver makes the provider calls for one checkout, as package saga decides. It has a goroutine
-// while there is a call to make. Otherwise it is in its worker's resting heap.
+// driver makes the provider calls for one checkout, as package saga decides. At any time it is in one
+// place: its provider's queue, its worker's runners, the recorder, or the resting heap.
 type driver struct {
 	w      *worker
 	number uint32
 	method string
 	began  int64
 
-	// The driver's goroutine owns these fields while it runs, and the worker's mu guards them
-	// otherwise.
+	// The runner or the recorder that has the driver owns these fields. The worker's mu guards them
+	// while it rests.
 	mem    saga.Memory
+	report *report         // nil: there is no response to record
 	names  Names           // empty until findNames has succeeded
 	alarms map[string]bool // texts that alarm has already reported
 	paying bool            // a buyer waits for the seats; constant while the driver is queued, because it sorts the queue
@@ -46,21 +47,27 @@ type driver struct {
 	onItsWay bool // the refund was made, and has not arrived
 }
 
-// run works until there is nothing more to do for now.
+// run works until there is a response to record, or nothing more to do for now. The driver keeps its place among those at
+// work while its response is recorded.
 func (d *driver) run() {
-	defer d.w.s.finished(d)
-	for {
-		info, ok := d.read()
-		if !ok {
-			if d.end() {
-				return
-			}
+	if d.report != nil {
+		d.afterRecord()
+	}
+	for stopped := false; !stopped; {
+		info, busy := d.read()
+		if !busy {
+			stopped = d.end()
 			continue
 		}
-		if !d.step(&info) && d.rest() {
+		var more bool
+		d.w.runners.mayBlock(func() { more = d.step(&info) })
+		if d.report != nil {
+			d.w.recorder.add(d)
 			return
 		}
+		stopped = !more && d.rest()
 	}
+	d.w.s.finished(d)
 }
 
 // read returns the present state of the checkout. busy is false if this process has nothing to do
@@ -115,7 +122,7 @@ func (d *driver) rest() bool {
 }
 
 // step makes the next call, or waits for its turn. It returns false if there is nothing to do
-// before mem.At.
+// before mem.At. It sets report if the response must be recorded.
 func (d *driver) step(info *shard.CheckoutInfo) bool {
 	if !d.findNames(info) {
 		d.mem.Later(d.now())
@@ -145,7 +152,7 @@ func (d *driver) step(info *shard.CheckoutInfo) bool {
 		if d.names.KeepsHold {
 			saga.KeepHold(&v.Settle)
 		}
-		d.record(info, &v.Settle)
+		d.prepare(&report{before: *info, settle: v.Settle})
 	}
 	return true
 }
@@ -199,11 +206,9 @@ func (d *driver) ask(info *shard.CheckoutInfo, step saga.Step) (a saga.Answer, a
 	d.noteCall(info.State, cancel)
 	a.Payment, a.Err = s.Ask(ctx, p, step)
 	d.noteCall(0, nil)
-	var crash *guard.Panic
-	switch {
-	case errors.As(a.Err, &crash): // the guard has already raised the alarm
+	if crash, ok := errors.AsType[*guard.Panic](a.Err); ok { // the guard has already raised the alarm
 		d.w.noteProblem(info.Number, crash.Error(), nil)
-	case a.Err != nil && !errors.Is(ctx.Err(), context.Canceled):
+	} else if a.Err != nil && !errors.Is(ctx.Err(), context.Canceled) {
 		s.logFailedCall(info.Method, step.Ask, a.Err)
 	}
 	return a, true
@@ -244,49 +249,64 @@ func (s *Service) Ask(ctx context.Context, p payment.Provider, step saga.Step) (
 	return got, fmt.Errorf("usher: payment providers have no call %q", step.Ask)
 }
 
-// record writes the provider's answer to the log, even while the engine is being closed. If it
-// fails, the provider is asked again.
-func (d *driver) record(info *shard.CheckoutInfo, word *shard.Settle) {
-	s := d.w.s
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(s.ctx), replicas.ElectionWait)
-	defer cancel()
-	if err := s.Shop.ReserveAgain(ctx, d.w.group, info, word); err != nil {
-		s.Logger.Debug("usher: checkout: a payment came late, and it is not known yet whether its seats are still free", logAttrs(d.names, info, err)...)
-		return
+// prepare makes r the report to record. Without a report in the log, the provider is asked again.
+func (d *driver) prepare(r *report) {
+	if s := d.w.s; r.before.State == shard.CheckoutLapsed {
+		ctx, cancel := s.writeContext()
+		defer cancel()
+		if err := s.Shop.ReserveAgain(ctx, d.w.group, &r.before, &r.settle); err != nil {
+			s.Logger.Debug("usher: checkout: a payment came late, and it is not known yet whether its seats are still free", logAttrs(d.names, &r.before, err)...)
+			return
+		}
 	}
-	res, err := s.Record(ctx, d.w.group, word)
+	d.report = r
+}
+
+// writeContext returns the context for a write that follows from a provider's response. Closing the engine does not cancel it.
+func (s *Service) writeContext() (context.Context, context.CancelFunc) {
+	return context.WithTimeout(context.WithoutCancel(s.ctx), replicas.ElectionWait)
+}
+
+// afterRecord handles the log's result for the report.
+func (d *driver) afterRecord() {
+	r := d.report
+	d.report = nil
 	switch {
-	case err != nil:
-		return
-	case errors.Is(res.Err, shard.ErrOtherPayment):
-		d.alarm(info, OtherPayment, fmt.Errorf("it reports %q", word.Payment))
-	case res.Err != nil:
-		d.alarm(info, "the log refuses the provider's answer", res.Err)
-	case res.Checkout != info.State:
-		d.afterStep(ctx, info, word, &res)
+	case r.err != nil:
+	case errors.Is(r.res.Err, shard.ErrOtherPayment):
+		d.alarm(&r.before, OtherPayment, fmt.Errorf("it reports %q", r.settle.Payment))
+	case r.res.Err != nil:
+		d.alarm(&r.before, "the log refuses the provider's answer", r.res.Err)
+	case r.res.Checkout != r.before.State:
+		d.afterStep(&r.before, &r.settle, &r.res)
 	}
 }
 
 // afterStep reports a checkout's new state in metrics and the log, and to the other groups of its
 // bundle.
-func (d *driver) afterStep(ctx context.Context, info *shard.CheckoutInfo, report *shard.Settle, res *shard.Result) {
+func (d *driver) afterStep(info *shard.CheckoutInfo, settle *shard.Settle, res *shard.Result) {
 	s := d.w.s
 	s.CountStep(res.Checkout)
 	switch res.Checkout {
 	case shard.CheckoutUncollected:
 		d.alarm(info, "a booking was cancelled because its payment could not be captured", d.whyRefused())
 	case shard.CheckoutFailed:
-		if !saga.KeptHold(&shard.CheckoutInfo{State: res.Checkout, Reason: string(report.Reason)}) { // a declined card is no fault
+		if !saga.KeptHold(&shard.CheckoutInfo{State: res.Checkout, Reason: string(settle.Reason)}) { // a declined card is no fault
 			s.Logger.Warn("usher: checkout: the payment could not be made", logAttrs(d.names, info, d.whyRefused())...)
 		}
 	}
-	switch {
-	case len(info.Parts) == 0 || s.ctx.Err() != nil:
-	case res.Number != 0: // a booking; a late payment may have booked another hold than the one that was paid
-		s.Bundles.TellOfBooking(ctx, d.w.group, info.Event, res.Number)
-	default:
-		s.Bundles.TellOfHold(ctx, d.w.group, info.Event, info.Hold)
+	if len(info.Parts) == 0 || s.ctx.Err() != nil {
+		return
 	}
+	d.w.runners.mayBlock(func() {
+		ctx, cancel := s.writeContext()
+		defer cancel()
+		if res.Number != 0 { // a booking; a late payment may have booked another hold than the one that was paid
+			s.Bundles.TellOfBooking(ctx, d.w.group, info.Event, res.Number)
+		} else {
+			s.Bundles.TellOfHold(ctx, d.w.group, info.Event, info.Hold)
+		}
+	})
 }
 
 // whyRefused returns why the provider refused the last call. The text is technical, and only for

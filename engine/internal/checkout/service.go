@@ -14,8 +14,6 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/engine/turns"
-	"github.com/usherhq/usher/raftfsm/command"
-	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -41,7 +39,7 @@ type Shop interface {
 	// CheckoutNames returns the ids of an event and one of its holds. After an error the caller
 	// tries again later.
 	CheckoutNames(ctx context.Context, group int, event, hold uint32) (Names, error)
-	// ReserveAgain handles a payment for several events that came after their holds had expired. It
+	// ReserveAgain handles a response for a checkout that has lapsed. If it is a payment for several events, it
 	// reserves the seats again and stores the result in word. An error means that the result is not
 	// known yet.
 	ReserveAgain(ctx context.Context, group int, c *shard.CheckoutInfo, word *shard.Settle) error
@@ -171,7 +169,7 @@ func (s *Service) beginNext(q *providerQueue) {
 		}
 		heap.Pop(&q.queue)
 		q.atWork++
-		s.wg.Go(next.run)
+		next.w.runners.add(next)
 	}
 }
 
@@ -195,18 +193,6 @@ func (s *Service) share() float64 {
 // answer. waited reports whether the call had to wait.
 func (s *Service) AwaitTurn(ctx context.Context, method string, ask saga.Ask, buyer bool) (waited bool, err error) {
 	return s.turns[method].Wait(ctx, ask.String(), buyer)
-}
-
-// Record writes a provider's answer to the log, and waits until this process shows the result.
-// Repeating it changes nothing.
-func (s *Service) Record(ctx context.Context, group int, word *shard.Settle) (shard.Result, error) {
-	r := propose.NewRequest()
-	r.Cmd.Op, r.Cmd.Settle = command.OpSettle, word
-	res, err := s.Replicas.Propose(ctx, group, r, true)
-	if err == nil {
-		err = s.Replicas.AwaitWrites(ctx, group)
-	}
-	return res, err
 }
 
 // Alarm tells operators that money and seats may not agree. It writes to the log and counts in a

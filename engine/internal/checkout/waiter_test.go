@@ -13,7 +13,7 @@ import (
 // is pending.
 func TestUpdateIsNotOverwritten(t *testing.T) {
 	t.Parallel()
-	w := newWorker(nil, 1)
+	w := newWorker(new(Service), 1)
 	a := w.wait(7)
 	defer a.Leave()
 	d := &driver{w: w, number: 7, mem: saga.Memory{Buyer: json.RawMessage(`{}`)}}

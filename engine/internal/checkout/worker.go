@@ -29,6 +29,9 @@ type worker struct {
 	group  int
 	signal chan struct{} // look soon: there is a new waiter, or a driver rests
 
+	runners  runners
+	recorder recorder
+
 	mu       sync.Mutex
 	drivers  map[uint32]*driver   // by checkout, of those that this process drives
 	resting  restingDrivers       // those drivers that wait for the time of their next call
@@ -62,11 +65,13 @@ type found struct {
 }
 
 func newWorker(s *Service, group int) *worker {
-	return &worker{
+	w := &worker{
 		s: s, group: group, signal: make(chan struct{}, 1),
 		drivers: make(map[uint32]*driver), waiting: make(map[uint32][]*Waiter),
 		look: lastLook{seen: make(map[*raftfsm.Group]uint64)},
 	}
+	w.runners.wg, w.recorder.w = &s.wg, w
+	return w
 }
 
 // run works until the engine is closed.
