@@ -150,24 +150,39 @@ func (s *State) grantAll(now int64, c *Claim, out *Result) {
 	} else if len(s.picks) > 1 {
 		link = s.newBundle(bundle{state: BundleHeld})
 	}
-	parts := make([]Part, len(s.picks))
-	out.Granted = make([]inventory.Granted, len(s.picks))
+	out.Granted = s.grants.take(len(s.picks))
 	for i := range s.picks {
 		k := &s.picks[i]
 		e := s.own(c.Items[k.item].Event)
 		s.endLapsedOn(e, now, k.seats)
 		var one inventory.Outcome
 		e.Grant(now, k.seats, &t, link, &one)
-		parts[i] = Part{Event: e.No(), Hold: one.Number}
-		out.Granted[i] = inventory.Granted{Event: e.No(), Hold: one.Number, Token: one.Token, Version: one.Version, Seats: append([]uint32(nil), k.seats...)}
+		out.Granted[i] = inventory.Granted{Event: e.No(), Hold: one.Number, Token: one.Token, Version: one.Version, Seats: s.grantedSeats.take(len(k.seats))}
+		copy(out.Granted[i].Seats, k.seats)
 		if i == 0 {
 			out.Event, out.Number, out.Token, out.Version, out.Expires = e.No(), one.Number, one.Token, one.Version, one.Expires
 		}
 	}
 	out.Count = uint32(s.picks[0].item)
 	if link != 0 {
+		parts := make([]Part, len(out.Granted))
+		for i, g := range out.Granted {
+			parts[i] = Part{Event: g.Event, Hold: g.Hold}
+		}
 		s.addParts(link, parts)
 	}
+}
+
+// slab allocates the short slices of many results at once. It never reuses memory, so the caller of a command owns its result.
+type slab[T any] []T
+
+func (s *slab[T]) take(n int) []T {
+	if len(*s) < n {
+		*s = make([]T, max(n, 128))
+	}
+	taken := (*s)[:n:n]
+	*s = (*s)[n:]
+	return taken
 }
 
 // chooseSeats finds the seats for the claim's items and stores them in s.picks, or sets out.Err.

@@ -34,6 +34,9 @@ type State struct {
 	freeOnOne seating.SeatSet            // seats that are free on one event
 	freeOnAll seating.SeatSet            // seats that are free on all events of a claim with Same
 	picks     []pick
+
+	grants       slab[inventory.Granted]
+	grantedSeats slab[uint32]
 }
 
 // New returns an empty state.

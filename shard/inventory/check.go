@@ -230,7 +230,7 @@ func (c *checker) keys() error {
 	if t.head > t.next || t.base != t.head/keysInPage || t.next-t.head > c.e.maxAnswers() {
 		return fmt.Errorf("idempotency table: head %d, next %d, base %d", t.head, t.next, t.base)
 	}
-	kept := make(map[[16]byte]uint64, len(t.index))
+	kept := make(map[[16]byte]uint64, t.index.len())
 	for seq := t.head; seq < t.next; seq++ {
 		a := t.at(seq)
 		c.sum += a.sum(seq)
@@ -239,11 +239,11 @@ func (c *checker) keys() error {
 			return fmt.Errorf("idempotent answer %d is older than the one before it", seq)
 		}
 	}
-	if len(kept) != len(t.index) {
-		return fmt.Errorf("idempotency index has %d keys for %d", len(t.index), len(kept))
+	if len(kept) != t.index.len() {
+		return fmt.Errorf("idempotency index has %d keys for %d", t.index.len(), len(kept))
 	}
 	for h, seq := range kept {
-		if at, ok := t.index[h]; !ok || at != seq {
+		if at, ok := t.newest(&h); !ok || at != seq {
 			return fmt.Errorf("idempotency key %x is answer %d, but indexed as %d", h, seq, at)
 		}
 	}
@@ -268,13 +268,19 @@ func (c *checker) rules() error {
 	for i := range c.e.channels {
 		c.sum += c.e.channels[i].sum(uint8(i + 1))
 	}
-	want := c.e.countHolders()
-	if len(want) != len(c.e.holderSeats) {
-		return fmt.Errorf("%d holders are counted, %d have something", len(c.e.holderSeats), len(want))
+	has, want := c.e.holders, c.e.countHolders()
+	if (has == nil) != (want == nil) {
+		return errors.New("holders must be counted if, and only if, there is a limit")
 	}
-	for holder, n := range want {
-		if c.e.holderSeats[holder] != n {
-			return fmt.Errorf("holder %q is counted with %d, has %d", holder, c.e.holderSeats[holder], n)
+	if want == nil {
+		return nil
+	}
+	if len(has.list) != len(want.list) || has.index.len() != len(want.list) {
+		return fmt.Errorf("%d holders are counted, %d are indexed, %d have something", len(has.list), has.index.len(), len(want.list))
+	}
+	for _, w := range want.list {
+		if n := has.of([]byte(w.holder)); n != w.seats {
+			return fmt.Errorf("holder %q is counted with %d, has %d", w.holder, n, w.seats)
 		}
 	}
 	return nil

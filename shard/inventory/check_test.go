@@ -59,9 +59,9 @@ var planted = map[string]struct {
 	"booking's state":           {func(e *Event) { e.bookingPages[0].recs[0].State = 7 }, "state 7"},
 	"booking's seats":           {func(e *Event) { e.bookingPages[0].seats[1] = 5 }, "booking 1"},
 	"hold of no booking":        {func(e *Event) { e.pageOf(1).expires[0] = 5 }, "booking 5"},
-	"key not indexed":           {func(e *Event) { delete(e.keys.index, [16]byte{1}) }, "key"},
-	"key indexed elsewhere":     {func(e *Event) { e.keys.index[[16]byte{1}]++ }, "key"},
-	"key too many":              {func(e *Event) { e.keys.index[[16]byte{2}] = 0 }, "index"},
+	"key not indexed":           {func(e *Event) { *e.keys.index = hashIndex{} }, "key"},
+	"key indexed elsewhere":     {func(e *Event) { e.keys.reindex(&[16]byte{1}, 1) }, "key"},
+	"key too many":              {func(e *Event) { e.keys.reindex(&[16]byte{2}, 0) }, "index"},
 	"key's answer":              {func(e *Event) { e.keys.at(0).token++ }, "digest"},
 	"key's time":                {func(e *Event) { e.keys.at(0).at -= Retention }, "due"},
 	"key's page":                {func(e *Event) { e.keys.base++ }, "base"},
@@ -69,8 +69,13 @@ var planted = map[string]struct {
 		e.keys.next++
 		*e.keys.at(1) = *e.keys.at(0)
 		e.keys.at(1).at--
-		e.keys.index[[16]byte{1}] = 1
+		e.keys.reindex(&[16]byte{1}, 1)
 	}, "older"},
+	"holders not counted": {func(e *Event) { e.rules.PerHolder = 9 }, "holders"},
+	"holder's count": {func(e *Event) {
+		e.ChangeSettings(nil, 0, 0, Rules{PerHolder: 9})
+		e.holders.list[0].seats++
+	}, "counted with 5"},
 	"first era's hold": {func(e *Event) { e.era.Hold = 1 }, "first era"},
 	"era with a low base": {func(e *Event) {
 		e.pastEras = e.Eras()

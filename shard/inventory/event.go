@@ -43,7 +43,7 @@ type Event struct {
 	ring         []uint32          // the seat that version v changed is at v % len(ring); derived, see recordChange
 	ringFrom     uint64            // the ring holds versions above this one
 	history      *history          // derived; tells finders whether the ring has all changes of the free seats
-	holderSeats  map[string]uint32 // seats and places of each holder; derived, empty without Rules.PerHolder
+	holders      *holderCounts     // derived; nil without Rules.PerHolder
 	ended        endedHolds        // ended holds that the group has yet to handle; empty between commands
 	freed        *[]uint32         // where to note that seats have come back on sale; nil: nowhere
 }
@@ -78,7 +78,7 @@ func New(c *Spec, no, seats uint32, plan *seating.Plan, now int64, gen uint64) *
 		seats: seats, era: Era{Base: c.TokenBase}, created: now, onsale: c.OnsaleAt, offsale: orNever(c.OffsaleAt), maxKeys: c.MaxKeys,
 		meta: append([]byte(nil), c.Meta...), due: never, planSum: c.Plan, plan: plan, rules: c.Rules, history: new(history),
 	}
-	e.areas = newAreas(plan)
+	e.areas, e.holders = newAreas(plan), e.countHolders()
 	if e.maxKeys == 0 {
 		e.maxKeys = DefaultMaxKeys
 	}
@@ -197,6 +197,6 @@ func (e *Event) ChangeSettings(meta []byte, onsaleAt, offsaleAt int64, rules Rul
 	counted := e.rules.PerHolder > 0
 	e.rules = rules
 	if counted != (rules.PerHolder > 0) {
-		e.holderSeats = e.countHolders()
+		e.holders = e.countHolders()
 	}
 }

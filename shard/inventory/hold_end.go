@@ -36,7 +36,7 @@ func (e *Event) RefuseAgain(now int64, seats []uint32, t *Terms) error {
 		return ErrTooManyHolds
 	case e.conflicts(now, seats, t.Channel, &out) != nil:
 		return ErrSeatsUnavailable
-	case e.rules.PerHolder > 0 && e.holderSeats[string(t.Holder)]+countPeople(seats) > e.limitOf(t):
+	case e.rules.PerHolder > 0 && e.holders.of(t.Holder)+countPeople(seats) > e.limitOf(t):
 		return ErrLimitExceeded
 	}
 	return nil

@@ -47,8 +47,8 @@ func TestOldKeysAreDropped(t *testing.T) {
 	d.now += Retention - n + 100 // the first 101 are old enough
 	for _, step := range []struct{ limit, keys, pages int }{{70, n - 70, 3}, {1000, n - 101, 3}} {
 		d.e.Sweep(d.now, step.limit, &Outcome{})
-		if d.e.Keys() != step.keys || len(d.e.keys.index) != step.keys || len(d.e.keys.pages) != step.pages {
-			t.Fatalf("%d keys, %d indexed, in %d pages, want %+v", d.e.Keys(), len(d.e.keys.index), len(d.e.keys.pages), step)
+		if d.e.Keys() != step.keys || d.e.keys.index.len() != step.keys || len(d.e.keys.pages) != step.pages {
+			t.Fatalf("%d keys, %d indexed, in %d pages, want %+v", d.e.Keys(), d.e.keys.index.len(), len(d.e.keys.pages), step)
 		}
 	}
 }

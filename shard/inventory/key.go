@@ -35,14 +35,32 @@ type keyPage struct {
 // in pages[seq/64 − base].
 type keyTable struct {
 	pages []*keyPage
-	base  uint64              // number of pages already dropped
-	head  uint64              // number of the oldest answer
-	next  uint64              // number of the next answer
-	index map[[16]byte]uint64 // derived: number of the newest answer by the key's hash
+	base  uint64     // number of pages already dropped
+	head  uint64     // number of the oldest answer
+	next  uint64     // number of the next answer
+	index *hashIndex // derived: the lower half of the number of each key's newest answer; nil: there never was one
 }
 
 func (t *keyTable) at(seq uint64) *answer {
 	return &t.pages[seq/keysInPage-t.base].recs[seq%keysInPage]
+}
+
+// number returns the number of the answer that the index calls record.
+func (t *keyTable) number(record uint32) uint64 { return t.head + uint64(record-uint32(t.head)) }
+
+func (t *keyTable) find(key *[16]byte, hash uint32) *indexSlot {
+	return t.index.find(hash, func(record uint32) bool {
+		seq := t.number(record)
+		return seq < t.next && t.at(seq).key.Hash == *key
+	})
+}
+
+// newest returns the number of the newest answer under a Key.Hash.
+func (t *keyTable) newest(key *[16]byte) (seq uint64, ok bool) {
+	if s := t.find(key, hashKey(key[:])); s != nil {
+		return t.number(s.record), true
+	}
+	return 0, false
 }
 
 // KeysFull reports whether there is no room to remember the answer to a command with this key.
@@ -71,7 +89,7 @@ func (e *Event) Replay(now int64, k *Key, out *Outcome) bool {
 	if k.IsZero() {
 		return false
 	}
-	seq, ok := e.keys.index[k.Hash]
+	seq, ok := e.keys.newest(&k.Hash)
 	if !ok {
 		return false
 	}
@@ -107,7 +125,7 @@ func (a *answer) target() (hash [16]byte) {
 
 // answerTo returns the answer under this hash, or nil. It follows no links.
 func (e *Event) answerTo(now int64, hash [16]byte) *answer {
-	seq, ok := e.keys.index[hash]
+	seq, ok := e.keys.newest(&hash)
 	if !ok {
 		return nil
 	}
@@ -128,7 +146,7 @@ func (e *Event) Answered(now int64, k *Key) (known, same bool) {
 // commands with that hash are not concerned. Nothing happens if the hash is in use, or if the table is half full: the rest
 // is for answers.
 func (e *Event) LinkKey(now int64, from [16]byte, k *Key) {
-	if seq, ok := e.keys.index[from]; ok && e.keys.at(seq).at+Retention > now || e.keys.next-e.keys.head >= uint64(e.maxKeys)/2 {
+	if seq, ok := e.keys.newest(&from); ok && e.keys.at(seq).at+Retention > now || e.keys.next-e.keys.head >= uint64(e.maxKeys)/2 {
 		return
 	}
 	e.Remember(now, &Key{from, k.Print}, &Outcome{
@@ -138,7 +156,7 @@ func (e *Event) LinkKey(now int64, from [16]byte, k *Key) {
 
 // FollowLink returns the key under which the answer to a command is or will be stored: k, or the one that it is linked to.
 func (e *Event) FollowLink(now int64, k Key) Key {
-	if seq, ok := e.keys.index[k.Hash]; ok {
+	if seq, ok := e.keys.newest(&k.Hash); ok {
 		if a := e.keys.at(seq); a.count == isLink && a.at+Retention > now && a.key.Print == k.Print {
 			k.Hash = a.target()
 		}
@@ -166,15 +184,20 @@ func (e *Event) Remember(now int64, k *Key, out *Outcome) {
 	a := t.at(seq)
 	*a = answer{key: *k, at: now, token: out.Token, version: out.Version, expires: out.Expires, number: out.Number, count: out.Count}
 	e.sum += a.sum(seq)
-	t.reindex(k.Hash, seq)
+	t.reindex(&a.key.Hash, seq)
 	e.due = min(e.due, t.due())
 }
 
-func (t *keyTable) reindex(h [16]byte, seq uint64) {
+func (t *keyTable) reindex(key *[16]byte, seq uint64) {
 	if t.index == nil {
-		t.index = make(map[[16]byte]uint64)
+		t.index = new(hashIndex)
 	}
-	t.index[h] = seq
+	hash := hashKey(key[:])
+	if s := t.find(key, hash); s != nil {
+		s.record = uint32(seq)
+	} else {
+		t.index.add(hash, uint32(seq))
+	}
 }
 
 // forgetKeys drops up to limit answers that are older than Retention, and returns their number.
@@ -187,9 +210,7 @@ func (e *Event) forgetKeys(now int64, limit int) int {
 			break
 		}
 		e.sum -= a.sum(t.head)
-		if t.index[a.key.Hash] == t.head {
-			delete(t.index, a.key.Hash)
-		}
+		t.index.remove(hashKey(a.key.Hash[:]), uint32(t.head)) // unless the key has a newer answer
 		t.head++
 		done++
 		if t.head%keysInPage == 0 {

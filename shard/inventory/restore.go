@@ -327,7 +327,7 @@ func (e *Event) readKeys(f *frame.Reader) {
 		a.at, a.token, a.version, a.expires = f.I64(), f.U64(), f.U64(), f.I64()
 		a.number, a.count = f.U32(), f.U32()
 		e.sum += a.sum(seq)
-		t.reindex(a.key.Hash, seq)
+		t.reindex(&a.key.Hash, seq)
 	}
 }
 
@@ -352,7 +352,7 @@ func (e *Event) finishRestore(f *frame.Reader) {
 			}
 		}
 	}
-	e.holderSeats = e.countHolders()
+	e.holders = e.countHolders()
 	e.due = min(e.due, t.due())
 }
 

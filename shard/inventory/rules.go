@@ -41,7 +41,7 @@ func (e *Event) refuseRules(t *Terms, seats []uint32, s *Scratch, out *Outcome) 
 		return err
 	}
 	if n := e.limitOf(t); n > 0 {
-		if has := e.holderSeats[string(t.Holder)]; has+countPeople(seats) > n {
+		if has := e.holders.of(t.Holder); has+countPeople(seats) > n {
 			out.Count = has
 			if n < e.rules.PerHolder {
 				out.Number = n
@@ -102,59 +102,4 @@ func (e *Event) FreeFor(buf seating.SeatSet, channel uint8) seating.SeatSet {
 // have: seat s is bit s%64 of word s/64. It is a read. The caller owns the result.
 func (e *Event) FreeForKey(channel [16]byte) []uint64 {
 	return e.FreeFor(nil, e.channelOf(channel))
-}
-
-// The seats and places of each holder, held plus booked, are counted only if there is a limit. The
-// counts follow from holds and bookings, so they are in no snapshot.
-
-func (e *Event) addToHolder(holder []byte, seats []uint32) {
-	if e.rules.PerHolder == 0 {
-		return
-	}
-	if e.holderSeats == nil {
-		e.holderSeats = make(map[string]uint32)
-	}
-	e.holderSeats[string(holder)] += countPeople(seats)
-}
-
-// takeFromHolder is called for all seats that a holder gives back, so it also notes that they are on sale again.
-func (e *Event) takeFromHolder(holder []byte, seats []uint32) {
-	e.NoteFreed()
-	if e.rules.PerHolder == 0 {
-		return
-	}
-	left := e.holderSeats[string(holder)] - countPeople(seats)
-	if left == 0 {
-		delete(e.holderSeats, string(holder))
-		return
-	}
-	e.holderSeats[string(holder)] = left
-}
-
-// HolderSeats returns how many seats and places a holder has, held plus booked; 0 if there is no limit.
-func (e *Event) HolderSeats(holder string) uint32 { return e.holderSeats[holder] }
-
-// countHolders recounts the seats and places of each holder from the holds and bookings.
-func (e *Event) countHolders() map[string]uint32 {
-	if e.rules.PerHolder == 0 {
-		return nil
-	}
-	has := make(map[string]uint32)
-	for _, p := range e.holdPages() {
-		for i := range p.used {
-			if p.state[i] == HoldHeld {
-				has[string(p.holder(i))] += countPeople(p.seatsOf(i))
-			}
-		}
-	}
-	for n := uint32(1); n <= e.lastBooking; n++ {
-		p, i := e.booking(n)
-		if p.recs[i].State == BookingBooked {
-			has[string(p.holder(i))] += countPeople(p.seatsOf(i))
-		}
-	}
-	if len(has) == 0 {
-		return nil
-	}
-	return has
 }

@@ -1,0 +1,94 @@
+package inventory
+
+// holderCounts has the seats and places of each holder, held plus booked. They are counted only if there is a limit. The counts
+// follow from holds and bookings, so they are in no snapshot.
+type holderCounts struct {
+	list  []holderCount // those who have something, in no order
+	index hashIndex     // of list
+}
+
+type holderCount struct {
+	holder string
+	seats  uint32
+	hash   uint32 // of holder
+}
+
+func (h *holderCounts) find(holder []byte, hash uint32) *indexSlot {
+	return h.index.find(hash, func(i uint32) bool { return h.list[i].holder == string(holder) })
+}
+
+// of returns a holder's count. h may be nil.
+func (h *holderCounts) of(holder []byte) uint32 {
+	if h == nil {
+		return 0
+	}
+	if s := h.find(holder, hashKey(holder)); s != nil {
+		return h.list[s.record].seats
+	}
+	return 0
+}
+
+// add adds n, which may be negative, to a holder's count.
+func (h *holderCounts) add(holder []byte, n int) {
+	if n == 0 {
+		return
+	}
+	hash := hashKey(holder)
+	s := h.find(holder, hash)
+	if s == nil {
+		h.index.add(hash, uint32(len(h.list)))
+		h.list = append(h.list, holderCount{string(holder), uint32(n), hash})
+	} else if h.list[s.record].seats += uint32(n); h.list[s.record].seats == 0 {
+		h.remove(s.record)
+	}
+}
+
+// remove replaces entry i of the list by the last one.
+func (h *holderCounts) remove(i uint32) {
+	last := uint32(len(h.list) - 1)
+	h.index.remove(h.list[i].hash, i)
+	if i != last {
+		h.index.find(h.list[last].hash, func(record uint32) bool { return record == last }).record = i
+	}
+	h.list[i], h.list[last] = h.list[last], holderCount{}
+	h.list = h.list[:last]
+}
+
+func (e *Event) addToHolder(holder []byte, seats []uint32) {
+	if e.holders != nil {
+		e.holders.add(holder, int(countPeople(seats)))
+	}
+}
+
+// takeFromHolder is called for all seats that a holder gives back, so it also notes that they are on sale again.
+func (e *Event) takeFromHolder(holder []byte, seats []uint32) {
+	e.NoteFreed()
+	if e.holders != nil {
+		e.holders.add(holder, -int(countPeople(seats)))
+	}
+}
+
+// HolderSeats returns how many seats and places a holder has, held plus booked; 0 if there is no limit.
+func (e *Event) HolderSeats(holder string) uint32 { return e.holders.of([]byte(holder)) }
+
+// countHolders recounts the seats and places of each holder from the holds and bookings; nil if there is no limit.
+func (e *Event) countHolders() *holderCounts {
+	if e.rules.PerHolder == 0 {
+		return nil
+	}
+	has := new(holderCounts)
+	for _, p := range e.holdPages() {
+		for i := range p.used {
+			if p.state[i] == HoldHeld {
+				has.add(p.holder(i), int(countPeople(p.seatsOf(i))))
+			}
+		}
+	}
+	for n := uint32(1); n <= e.lastBooking; n++ {
+		p, i := e.booking(n)
+		if p.recs[i].State == BookingBooked {
+			has.add(p.holder(i), int(countPeople(p.seatsOf(i))))
+		}
+	}
+	return has
+}
