@@ -135,3 +135,16 @@ func BenchmarkOpenCheckouts(b *testing.B) {
 		}
 	}
 }
+
+// BenchmarkRefuseBest measures the refusal of a claim for the best pair when only single seats are left.
+func BenchmarkRefuseBest(b *testing.B) {
+	w := theatre(b, inventory.Rules{PerHolder: 6}, 1, ".x.x.x.")
+	c := &Claim{Items: []inventory.Item{bestOf(0, 2)}, TTL: inventory.MaxTTL, Holder: []byte("holder"), Key: key(1, 1)}
+	out := w.claim(*c)
+	b.ReportAllocs()
+	for b.Loop() {
+		if !w.s.RefuseClaim(w.now, c, &out) {
+			b.Fatal("not refused")
+		}
+	}
+}

@@ -276,3 +276,31 @@ func TestClaimSettledWithACascade(t *testing.T) {
 		t.Errorf("it tells of version %d, the event is at %d", out.Version, w.event().Version())
 	}
 }
+
+func TestSearchThatHasFailedIsRefusedUntilASeatIsFree(t *testing.T) {
+	w := theatre(t, inventory.Rules{}, 1, "..x.x.x.")
+	pair := Claim{Items: []inventory.Item{bestOf(0, 2)}, TTL: 10_000, Holder: []byte("ann")}
+	wantRefused := func(want bool, when string) {
+		t.Helper()
+		if got := w.s.RefuseClaim(w.now, &pair, &Result{}); got != want {
+			t.Errorf("%s: refused without the log: %v", when, got)
+		}
+	}
+	first := w.ok(w.claim(pair))
+	w.wantError(inventory.ErrSeatsUnavailable, w.claim(pair))
+	wantRefused(true, "after a search has failed")
+	w.ok(w.hold(3))
+	wantRefused(true, "after another seat was taken")
+	w.ok(w.release(first.Number, 0))
+	wantRefused(false, "after a release")
+	w.wantGranted(w.claim(pair), []uint32{0, 1})
+}
+
+func TestResultsOfClaimsShareNoMemory(t *testing.T) {
+	w := theatre(t, inventory.Rules{}, 1, "......")
+	a, b := w.claim(items(night(0, 0, 1))), w.claim(items(bestOf(0, 2)))
+	w.claim(items(bestOf(0, 2)))
+	a.Granted[0].Seats = append(a.Granted[0].Seats, 9)
+	a.Granted = append(a.Granted, inventory.Granted{})
+	w.wantGranted(b, []uint32{2, 3})
+}

@@ -44,7 +44,7 @@ func heap() uint64 {
 	return m.HeapAlloc
 }
 
-// BenchmarkFreeSeats finds the free seats among 90,000, as every search does first.
+// BenchmarkFreeSeats finds the free seats among 90,000, as a finder does when it cannot catch up.
 func BenchmarkFreeSeats(b *testing.B) {
 	e := newEvent(90_000)
 	var free seating.SeatSet

@@ -13,6 +13,9 @@
 // generation before it writes to it. So a snapshot copies one slice of pointers, and a claim copies only the
 // pages that it changes.
 //
+// Searches for seats keep their rankings in the group's [Scratch], outside the event. They follow the event's ring of changes,
+// so a command that changes seats knows nothing of them.
+//
 // # Invariants
 //
 // [Event.Check] verifies all of them:

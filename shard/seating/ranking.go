@@ -153,7 +153,7 @@ func (r *ranking) bestInLeaf(p *Plan, free SeatSet, leaf int) rank {
 	if groups == 0 {
 		return noGroup
 	}
-	best, class := noGroup, rank(0)
+	class := rank(0)
 	if r.orphans != OrphansAllow {
 		if clean := groups &^ p.leaveOrphan(free, w, n); clean != 0 {
 			groups = clean
@@ -161,12 +161,22 @@ func (r *ranking) bestInLeaf(p *Plan, free SeatSet, leaf int) rank {
 			class = leavesOrphan
 		}
 	}
-	near, at := r.near.doubled(), p.positions
+	distance, i := nearestInWord(groups, p.positions[w<<6:], p.positions[w<<6+int(n)-1:], r.near.doubled())
+	return class | rank(distance*MaxSeats+uint64(w<<6+i))
+}
+
+// nearestInWord returns the nearest of up to 64 groups, and its distance. Group i reaches from firsts[i] to lasts[i]. A sale by
+// best available spends most of its time here. Inlined, the loop would not keep its variables in registers.
+//
+//go:noinline
+func nearestInWord(groups uint64, firsts, lasts []point, near centre) (distance uint64, i int) {
+	firsts = firsts[:len(lasts)]
+	best := uint64(math.MaxUint64)
 	for ; groups != 0; groups &= groups - 1 {
-		i := w<<6 + bits.TrailingZeros64(groups)
-		best = min(best, rank(at[i].middle(at[i+int(n)-1]).distance(near)*MaxSeats+int64(i)))
+		i := bits.TrailingZeros64(groups)
+		best = min(best, uint64(firsts[i].middle(lasts[i]).distance(near))<<6|uint64(i))
 	}
-	return class | best
+	return best >> 6, int(best & 63)
 }
 
 // leaveOrphan returns the seats of word w at which a group of n would leave a new orphan: the seat before it or the seat after it
