@@ -12,6 +12,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
+	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -24,7 +25,10 @@ type claimLoad struct {
 	shards  []*claimShard
 	limit   *diskLimit // measured in turns with the claims of a single client; nil: it is not
 
-	next  atomic.Int64 // number of the next free seat, counted over all events
+	elapsed time.Duration // measured so far
+	cpu     time.Duration // of the whole process in that time
+
+	next  atomic.Int64 // number of the next free seat, counted over all events; for real claims, of the wave's next buyer
 	stop  atomic.Bool
 	first atomic.Pointer[error]
 }
@@ -41,29 +45,25 @@ type claimShard struct {
 
 func newClaimShard() *claimShard { return &claimShard{latency: NewLatency()} }
 
-// run lets the clients claim for d, or until all seats are sold. It returns the time it
-// took.
-func (l *claimLoad) run(ctx context.Context, d time.Duration) time.Duration {
+// run calls client for each client, and asks them to stop after d. It adds the time that they took to l.elapsed and l.cpu.
+func (l *claimLoad) run(ctx context.Context, d time.Duration, client func(ctx context.Context, i int)) {
 	ctx, cancel := context.WithTimeout(ctx, d+AnswerTime)
 	defer cancel()
+	l.stop.Store(false)
 	begun := make(chan struct{})
 	var clients sync.WaitGroup
 	for i := range l.clients {
 		clients.Go(func() {
 			<-begun
-			if l.batch > 0 {
-				l.batchClient(ctx, i)
-			} else {
-				l.client(ctx, i)
-			}
+			client(ctx, i)
 		})
 	}
-	start := time.Now()
+	start, used := time.Now(), term.CPUTime()
 	close(begun)
 	timer := time.AfterFunc(d, func() { l.stop.Store(true) })
 	defer timer.Stop()
 	clients.Wait()
-	return time.Since(start)
+	l.elapsed, l.cpu = l.elapsed+time.Since(start), l.cpu+term.CPUTime()-used
 }
 
 // client claims until the time is up. It stops at the first error, so that it does not repeat the error in a loop.
@@ -73,7 +73,9 @@ func (l *claimLoad) client(ctx context.Context, i int) {
 	holder := fmt.Sprintf("client-%d", i)
 	for n := 0; !l.stop.Load() && ctx.Err() == nil; n++ {
 		if l.limit != nil && n%limitTurn == 0 {
+			used := term.CPUTime()
 			l.limit.measure()
+			l.cpu -= term.CPUTime() - used // there is only one client
 		}
 		event, seat, ok := l.pick(rng)
 		if !ok {
@@ -229,10 +231,10 @@ func (l *claimLoad) report(elapsed time.Duration) *claimsReport {
 	r.AttemptsPerSecond = math.Round(float64(r.Attempts) / r.Duration)
 	r.WinsPerSecond = math.Round(float64(r.Wins) / r.Duration)
 	r.P50, r.P99, r.Max = Quantile(all, 50), Quantile(all, 99), float64(all.Max())/1000
-	if l.limit != nil {
-		r.LimitP50 = Quantile(l.limit.latency, 50)
-	}
 	r.SoldOut = l.hot == 0 && l.next.Load() > int64(len(l.events)*len(l.ids))
+	if r.Wins > 0 {
+		r.CPUPerWin = math.Round(float64(l.cpu)/float64(r.Wins)/10) / 100
+	}
 	if p := l.first.Load(); p != nil {
 		r.FirstError = (*p).Error()
 	}

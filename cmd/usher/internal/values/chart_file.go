@@ -1,6 +1,7 @@
 package values
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/charts"
 )
 
 // ChartFile is the path of a seat map, or - for standard input.
@@ -69,4 +71,25 @@ func (f ChartFile) Read(t *term.Term) ([]byte, error) {
 		err = fmt.Errorf("%s is larger than %d MiB, the limit for a seat map", f.Name(), maxChart>>20)
 	}
 	return data, err
+}
+
+// Parse reads the file as a chart, in any format. Of several problems the error names the first.
+func (f ChartFile) Parse(t *term.Term) (*chart.Chart, error) {
+	data, err := f.Read(t)
+	if err != nil {
+		return nil, err
+	}
+	c, err := charts.Import(data, "", "")
+	var bad *chart.BadChart
+	if errors.As(err, &bad) {
+		first := f.Problem(bad.Problems[0])
+		if more := len(bad.Problems) - 1; more > 0 {
+			first += fmt.Sprintf(" (and %d more: usher chart import %s --dry-run)", more, term.ShellQuoted(string(f)))
+		}
+		return nil, errors.New(first)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", f.Name(), err)
+	}
+	return c, nil
 }
