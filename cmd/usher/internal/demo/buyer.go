@@ -3,6 +3,7 @@ package demo
 import (
 	"context"
 	"errors"
+	"fmt"
 	"math"
 	"math/rand/v2"
 	"time"
@@ -14,6 +15,8 @@ import (
 const (
 	books     = 0.74 // share of those who hold seats
 	releases  = 0.14 // release them; the others leave, and their holds expire
+	asksBest  = 0.25 // of all buyers: ask for the best available seats of a section, instead of choosing them
+	family    = 3    // people; a party of this size or more has a child
 	tries     = 3    // attempts to get seats
 	thinkMean = 6    // seconds, of those who book
 	maxThink  = 50 * time.Second
@@ -79,26 +82,58 @@ func (b *buyer) hold(ctx context.Context, party int, ttl time.Duration) (engine.
 			b.crowd.add(func(t *crowdCounts) { t.NoSeats++ })
 			return engine.Hold{}, false
 		}
-		ids := make([]string, len(seats))
-		for i, n := range seats {
-			ids[i] = m.Chart.ID(uint32(n))
-		}
+		r := b.request(m, closeGap(m, seats), ttl)
 		// Between looking and clicking, another buyer may take the seats.
 		if !pause(ctx, time.Duration(b.rng.IntN(900))*time.Millisecond) || b.crowd.limit.Wait(ctx) != nil {
 			return engine.Hold{}, false
 		}
-		h, err := b.crowd.engine.Hold(ctx, engine.HoldRequest{EventID: b.show.id, SeatIDs: ids, HolderID: b.name, TTL: ttl, AdmissionToken: b.token})
+		h, err := b.crowd.engine.Hold(ctx, r)
 		switch {
 		case err == nil:
 			b.crowd.add(func(t *crowdCounts) { t.Held++ })
 			return h, true
-		case !errors.Is(err, engine.ErrSeatsUnavailable):
+		case !errors.Is(err, engine.ErrSeatsUnavailable) && !errors.Is(err, engine.ErrOrphanSeats):
 			b.crowd.failed(ctx, err)
 			return engine.Hold{}, false
 		}
 		b.crowd.add(func(t *crowdCounts) { t.TooLate++ })
 	}
 	return engine.Hold{}, false
+}
+
+// request returns the claim that a shop would make for the chosen seats.
+func (b *buyer) request(m *engine.SeatMap, seats []int, ttl time.Duration) engine.HoldRequest {
+	r := engine.HoldRequest{
+		EventID: b.show.id, HolderID: b.name, TTL: ttl, AdmissionToken: b.token, Orphans: engine.OrphansAvoid,
+		IdempotencyKey: fmt.Sprintf("%s-%x", b.name, b.rng.Uint64()),
+	}
+	child := engine.TicketRequest{Type: childTicket}
+	// The last section has the spare seats, which a search would not leave alone.
+	if section := m.Chart.Section(uint32(seats[0])); b.rng.Float64() < asksBest && section != m.Chart.Section(uint32(m.Seats-1)) {
+		r.Best = &engine.BestRequest{Quantity: len(seats), Section: section}
+	} else {
+		for _, n := range seats {
+			r.SeatIDs = append(r.SeatIDs, m.Chart.ID(uint32(n)))
+		}
+		child.SeatID = r.SeatIDs[0]
+	}
+	if b.show.child && len(seats) >= family {
+		r.Tickets = []engine.TicketRequest{child}
+	}
+	return r
+}
+
+// closeGap moves the seats by one if they would leave a single free seat beside them, as the orphan rule asks.
+func closeGap(m *engine.SeatMap, seats []int) []int {
+	from, to := m.Chart.RowRange(uint32(seats[0]))
+	free := func(i int) bool { return i >= int(from) && i < int(to) && m.Status(i) == engine.SeatAvailable }
+	switch before, after := seats[0]-1, seats[len(seats)-1]+1; {
+	case free(before) && !free(before-1):
+		return append([]int{before}, seats[:len(seats)-1]...)
+	case free(after) && !free(after+1):
+		return append(seats[1:], after)
+	}
+	return seats
 }
 
 func (b *buyer) release(ctx context.Context, h engine.Hold) {

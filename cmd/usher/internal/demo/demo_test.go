@@ -1,6 +1,7 @@
 package demo
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -59,6 +60,45 @@ func TestTaste(t *testing.T) {
 	}
 	if share := float64(sold) / float64(m.Seats); share < 0.6 || soldShare(m) != share {
 		t.Errorf("%.2f of the stadium was sold, soldShare says %.2f: the demo would stand still before", share, soldShare(m))
+	}
+}
+
+// The engine grants what the buyers of an up-to-date map ask for, at the price with the fee and the child's discount.
+func TestBuyersMakeRealClaims(t *testing.T) {
+	ctx := t.Context()
+	e, err := engine.Open(ctx, engine.Config{Dir: t.TempDir(), Groups: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer e.Close()
+	hall, err := sampleStadium()
+	if err != nil {
+		t.Fatal(err)
+	}
+	shows, err := openShows(ctx, e, hall)
+	if err != nil {
+		t.Fatal(err)
+	}
+	rng, best := rand.New(rand.NewPCG(1, 2)), 0
+	for i := range 40 {
+		m, err := e.SeatMap(ctx, shows[0].id, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		// One seat away from the start of a row.
+		first := int(m.Chart.SectionStarts()[i]) + 1
+		b := &buyer{show: shows[0], rng: rng, name: fmt.Sprint("buyer-", i)}
+		r := b.request(m, closeGap(m, []int{first, first + 1, first + 2}), time.Minute)
+		h, err := e.Hold(ctx, r)
+		if price := hall.prices[m.Chart.Category(uint32(first))].Amount; err != nil || h.Amount.Amount != 2*price+price/2+3*250 || r.IdempotencyKey == "" {
+			t.Fatalf("%+v: got %+v, %v", r, h, err)
+		}
+		if r.Best != nil {
+			best++
+		}
+	}
+	if best == 0 || best == 40 {
+		t.Errorf("%d of 40 buyers asked for the best available seats", best)
 	}
 }
 

@@ -1,12 +1,12 @@
 package demo
 
 import (
-	"errors"
 	"fmt"
 
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/transport/charts"
 	"github.com/usherhq/usher/transport/charts/sample"
 )
@@ -28,37 +28,39 @@ func (c *Cmd) hall(t *term.Term) (*demoHall, error) {
 	if c.Chart == "" {
 		return sampleStadium()
 	}
-	data, err := c.Chart.Read(t)
+	own, err := c.Chart.Parse(t)
 	if err != nil {
 		return nil, err
 	}
-	read, err := charts.Read(data, "", "")
-	var bad *chart.BadChart
-	if errors.As(err, &bad) {
-		first := c.Chart.Problem(bad.Problems[0])
-		if more := len(bad.Problems) - 1; more > 0 {
-			first += fmt.Sprintf(" (and %d more: usher chart import %s --dry-run)", more, term.ShellQuoted(string(c.Chart)))
-		}
-		return nil, errors.New(first)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", c.Chart.Name(), err)
-	}
-	if n := read.Chart.Seats(); n < minDemoSeats {
+	if n := own.Seats(); n < minDemoSeats {
 		return nil, fmt.Errorf("%s has %s: the demo's buyers need %d at least", c.Chart.Name(), term.Counted(n, "seat"), minDemoSeats)
 	}
 	h := &demoHall{
-		what: "Your hall", venue: c.Chart.ID(), zone: "UTC", chart: read.Chart, prices: map[string]engine.Money{},
+		what: "Your hall", venue: c.Chart.ID(), zone: "UTC", chart: own, prices: map[string]engine.Money{},
 		billing: []billed{
 			{name: "First night", days: 7, time: "19:30", share: 0.8},
 			{name: "Second night", days: 8, time: "19:30", share: 0.2},
 			{name: "Gala, with a waiting room", days: 21, time: "20:00", gated: true},
 		},
 	}
-	for i, category := range read.Chart.Categories {
+	for i, category := range own.Categories {
 		h.prices[category.Name] = engine.Money{Amount: int64(max(10, 80-10*i)) * 100, Currency: "EUR"}
 	}
 	return h, nil
+}
+
+const childTicket = "child"
+
+// priceSettings returns a service fee, and a ticket type at half the price.
+func (h *demoHall) priceSettings() engine.PriceSettings {
+	half := map[string]engine.Money{}
+	for category, price := range h.prices {
+		half[category] = engine.Money{Amount: price.Amount / 2, Currency: price.Currency}
+	}
+	return engine.PriceSettings{
+		Fees:        map[string]pricing.Fee{"service": {Per: pricing.PerTicket, Amount: &engine.Money{Amount: 250, Currency: "EUR"}}},
+		TicketTypes: map[string]map[string]engine.Money{childTicket: half},
+	}
 }
 
 func sampleStadium() (*demoHall, error) {

@@ -25,7 +25,8 @@ var welcome = template.Must(template.New("").Parse(`
 {{.Hall}} of {{.Seats}} seats is on sale. Three replicas in this process agree on every claim through Raft.
 {{- if .Buyers}}
 Simulated buyers come: first a rush, then {{.Buyers}} a second, in waves. Their payments are simulated too:
-{{.Declined}} % are declined, and {{.Slow}} % take some seconds.
+{{.Declined}} % are declined, and {{.Slow}} % take some seconds. Their claims are those of a real shop, with a fee,
+ticket types, an idempotency key, a per-holder limit and the orphan rule; some ask for the best available seats.
 {{- end}}
 
   Open     {{.URL}}
@@ -57,7 +58,7 @@ Try these commands in another terminal:
   curl -s {{.URL}}v1/bookings -H 'Content-Type: application/json' -d '{"hold_id":"'$HOLD'","payment":{"method":"sandbox","outcome":"decline"}}'
 
   # How many claims a second can this machine decide? Stop the demo first for a good figure.
-  {{.Usher}} bench claims
+  {{.Usher}} bench claims --real
 {{if .Kept}}
   # Kill the demo, and start it again with --data {{.Dir}}: all sold seats are still sold.
   kill -9 {{.PID}}

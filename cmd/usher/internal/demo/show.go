@@ -16,6 +16,7 @@ const (
 	// seats, because this run does not cancel the bookings of earlier ones.
 	freeShare = 0.4
 	maxNights = 200
+	perHolder = 10 // seats of one show
 	mapAge    = 300 * time.Millisecond
 )
 
@@ -35,6 +36,7 @@ type show struct {
 	name   string
 	share  float64
 	gated  bool
+	child  bool      // it has the childTicket; a show from the data of an earlier release may not
 	opens  time.Time // if it has a waiting room
 	spare  [2]string // two seats that buyers leave alone, for the examples
 
@@ -54,7 +56,7 @@ func openShows(ctx context.Context, e *engine.Engine, h *demoHall) ([]*show, err
 		if err != nil {
 			return nil, err
 		}
-		s := &show{engine: e, id: ev.EventID, name: b.name, share: b.share, gated: b.gated}
+		s := &show{engine: e, id: ev.EventID, name: b.name, share: b.share, gated: b.gated, child: ev.TicketTypes[childTicket] != nil}
 		if ev.OnsaleAt != nil {
 			s.opens = *ev.OnsaleAt
 		}
@@ -75,12 +77,14 @@ func (h *demoHall) openNight(ctx context.Context, e *engine.Engine, b *billed) (
 		spec := engine.EventSpec{
 			VenueID: h.venue, EventDate: first.AddDate(0, 0, i).Format(time.DateOnly), ShowTime: b.time,
 			Timezone: h.zone, ChartID: h.venue, Name: b.name, HoldSeconds: 120, Prices: h.prices,
+			PriceSettings: h.priceSettings(), Limits: &engine.Limits{PerHolder: perHolder},
 		}
 		end := first.AddDate(1, 0, 0) // a demo may be left running beyond its nights
 		spec.OffsaleAt = &end
 		if b.gated {
 			opens := time.Now().Add(roomOpensIn).Truncate(time.Second)
 			spec.OnsaleAt, spec.WaitingRoom = &opens, demoWaitingRoom()
+			spec.Orphans = engine.OrphansAvoid // at the other shows a visitor may click any seats
 		}
 		ev, err := e.CreateEvent(ctx, spec)
 		if errors.Is(err, engine.ErrEventExists) {
