@@ -1,6 +1,7 @@
 package access_test
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -17,17 +18,22 @@ func BenchmarkRecognise(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	token := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{"sub": "ann", "exp": time.Now().Add(time.Hour).Unix(), "venues": "hall"})
-	token.Header["kid"] = k.KeyID
-	buyer, err := token.SignedString([]byte(k.SigningKey))
-	if err != nil {
-		b.Fatal(err)
+	// More tokens than are remembered, so that each is as good as new.
+	tokens := make([]string, 40_000)
+	for i := range tokens {
+		token := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{
+			"sub": fmt.Sprint("buyer-", i), "iat": time.Now().Unix(), "exp": time.Now().Add(time.Hour).Unix(), "events": []string{"hall:2030-05-01:19:30"},
+		})
+		token.Header["kid"] = k.KeyID
+		if tokens[i], err = token.SignedString([]byte(k.SigningKey)); err != nil {
+			b.Fatal(err)
+		}
 	}
-	for name, sent := range map[string]string{"secret": k.Secret, "token": buyer} {
+	for name, sent := range map[string][]string{"secret": {k.Secret}, "same token": tokens[1:2], "new tokens": tokens} {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()
-			for b.Loop() {
-				if _, err := a.Recognise(b.Context(), sent); err != nil {
+			for i := 0; b.Loop(); i++ {
+				if _, err := a.Recognise(b.Context(), sent[i%len(sent)]); err != nil {
 					b.Fatal(err)
 				}
 			}

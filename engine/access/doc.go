@@ -7,6 +7,7 @@
 //	recognise     finds out by a key or a token who calls
 //	identity      a caller that has been recognised
 //	token         the tokens of buyers
+//	token_fast    verifies the usual tokens without the JWT library
 //	ring          the keys in memory, which are read for each call
 //	keyless       calls without a key, while a shop moves over to keys
 //	event_secret  secrets that all nodes share

@@ -33,9 +33,10 @@ type Access struct {
 	ready    func(context.Context) error // nil while the engine works
 	now      func() time.Time
 
-	ring   atomic.Pointer[ring]
-	used   sync.Map // of *atomic.Int64: when callers last used a key on this node, in unix seconds, by key id
-	tokens tokens
+	ring    atomic.Pointer[ring]
+	used    sync.Map // of *atomic.Int64: when callers last used a key on this node, in unix seconds, by key id
+	tokens  tokens
+	signers signers
 
 	catching sync.Mutex   // held while the replica catches up for callers whose key it does not know
 	caught   time.Time    // the last such catch-up is also for callers who came before this time; guarded by catching

@@ -46,8 +46,8 @@ func (t *texts) UnmarshalJSON(data []byte) error {
 	return json.Unmarshal(data, (*[]string)(t))
 }
 
-// tokens remembers tokens that were verified, since buyers send theirs with each request. Of the oldest half it forgets
-// all at once.
+// tokens remembers secrets, and tokens that the library has verified: those of verifyFast cost less to verify again than to
+// keep. Of the oldest half it forgets all at once.
 type tokens struct {
 	mu       sync.RWMutex
 	now, old map[string]*Identity
@@ -75,7 +75,10 @@ func (t *tokens) put(token string, i *Identity) {
 
 // buyer recognises the buyer for whom a shop has signed a token.
 func (a *Access) buyer(ctx context.Context, token string) (*Identity, error) {
-	i := a.tokens.get(token)
+	i := a.verifyFast(token)
+	if i == nil {
+		i = a.tokens.get(token)
+	}
 	if i == nil {
 		var err error
 		if i, err = a.verify(ctx, token); err != nil {
@@ -121,6 +124,7 @@ func (a *Access) verify(ctx context.Context, token string) (*Identity, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnauthenticated, err)
 	}
+	a.signers.learn(token, k)
 	return identity, nil
 }
 

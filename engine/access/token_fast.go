@@ -1,0 +1,226 @@
+package access
+
+import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/base64"
+	"hash"
+	"maps"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+	"unicode/utf8"
+
+	"github.com/golang-jwt/jwt/v5"
+
+	"github.com/usherhq/usher/raftfsm/directory"
+)
+
+// In an on-sale most tokens are seen once or twice, so a cache does not help, and the JWT library takes longer than the claim
+// itself. This file verifies valid tokens of the usual form without it. It never rejects a token: whatever it does not accept
+// goes to the library, which decides and words the error. FuzzFastPath checks that the library accepts all that is accepted here.
+
+// signer is a JWT header with which the library has verified a token. All tokens of a shop have the same header, byte for byte.
+type signer struct {
+	keyID, signing string
+	verifiers      sync.Pool // of *verifier
+}
+
+// verifier is an HMAC that has its key already, with memory for one token.
+type verifier struct {
+	mac       hash.Hash
+	token     [MaxToken]byte
+	payload   [MaxToken]byte
+	sum       [sha256.Size]byte
+	signature [(sha256.Size*8 + 5) / 6]byte // sum in base64
+}
+
+// signers has signers by their encoded header. It is copied for each change, so that readers need no lock.
+type signers struct {
+	byHeader atomic.Pointer[map[string]*signer]
+}
+
+// signersKept bounds the memory for a shop that gives each token another header. Beyond it, all are forgotten and learned again.
+const signersKept = 256
+
+func (s *signers) get(header string) *signer {
+	if all := s.byHeader.Load(); all != nil {
+		return (*all)[header]
+	}
+	return nil
+}
+
+// learn notes the header of a token that the library has verified with k. Of two concurrent calls one may be lost, until the
+// next token with that header.
+func (s *signers) learn(token string, k *directory.Key) {
+	header, _, _ := strings.Cut(token, ".")
+	if known := s.get(header); known != nil && known.signing == k.Signing {
+		return
+	}
+	all := map[string]*signer{}
+	if old := s.byHeader.Load(); old != nil && len(*old) < signersKept {
+		all = maps.Clone(*old)
+	}
+	n := &signer{keyID: k.ID, signing: k.Signing}
+	n.verifiers.New = func() any { return &verifier{mac: hmac.New(sha256.New, []byte(n.signing))} }
+	all[strings.Clone(header)] = n
+	s.byHeader.Store(&all)
+}
+
+// verifyFast returns what verify returns for a valid token. It returns nil if verify must decide.
+func (a *Access) verifyFast(token string) *Identity {
+	header, _, _ := strings.Cut(token, ".")
+	s := a.signers.get(header)
+	if s == nil || len(token) > MaxToken {
+		return nil
+	}
+	r, _ := a.present() // without keys, verify returns the error
+	k := r.byID[s.keyID]
+	if k == nil || k.Signing != s.signing {
+		return nil
+	}
+	var said claims
+	p := payload{text: s.signedPayload(token, len(header))}
+	exp, nbf, ok := p.read(&said)
+	now := a.now()
+	if !ok || !now.Before(exp.Add(clockSkew)) || now.Before(nbf.Add(-clockSkew)) {
+		return nil
+	}
+	said.ExpiresAt = &jwt.NumericDate{Time: exp}
+	i, _ := said.identity(k, now) // verify returns the error
+	return i
+}
+
+// signedPayload returns the decoded payload of a token whose header has this length, "" unless the signature is right.
+func (s *signer) signedPayload(token string, header int) string {
+	v := s.verifiers.Get().(*verifier)
+	defer s.verifiers.Put(v)
+	text, dot := append(v.token[:0], token...), len(token)-len(v.signature)-1
+	if dot <= header || text[dot] != '.' {
+		return ""
+	}
+	v.mac.Reset()
+	_, _ = v.mac.Write(text[:dot]) // a hash never returns an error
+	base64.RawURLEncoding.Encode(v.signature[:], v.mac.Sum(v.sum[:0]))
+	if !hmac.Equal(v.signature[:], text[dot+1:]) {
+		return ""
+	}
+	n, err := base64.RawURLEncoding.Decode(v.payload[:], text[header+1:dot])
+	if err != nil {
+		return ""
+	}
+	return string(v.payload[:n])
+}
+
+// payload reads the JSON that JWT libraries write for a buyer: a flat object of strings without escapes, lists of them, whole
+// numbers and booleans. After anything else, text is empty and all further steps fail.
+type payload struct{ text string }
+
+// read fills in all claims that identity uses, but for the times. nbf is zero if there is none.
+func (p *payload) read(c *claims) (exp, nbf time.Time, ok bool) {
+	if !utf8.ValidString(p.text) || !p.skip("{") {
+		return exp, nbf, false
+	}
+	for more := true; more; more = p.skip(",") {
+		name := p.string()
+		p.need(":")
+		switch name { // of a claim given twice the last one counts, as for encoding/json
+		case "sub":
+			c.Subject = p.string()
+		case "events":
+			c.Events = p.texts()
+		case "venues":
+			c.Venues = p.texts()
+		case "channels":
+			c.Channels = p.texts()
+		case "tier":
+			c.Tier = p.string()
+		case "origin":
+			c.Origin = p.string()
+		case "exp":
+			exp = p.time()
+		case "nbf":
+			nbf = p.time()
+		case "iat":
+			p.time()
+		case "iss", "jti":
+			p.string()
+		case "aud":
+			p.texts()
+		default:
+			p.skipUnknown(name)
+		}
+	}
+	return exp, nbf, p.skip("}") && p.text == "" && !exp.IsZero()
+}
+
+// skipUnknown skips the value of a claim that Usher does not use.
+func (p *payload) skipUnknown(name string) {
+	switch {
+	case strings.ContainsFunc(name, func(c rune) bool { return c >= 'A' && c <= 'Z' || c >= utf8.RuneSelf }):
+		p.text = "" // encoding/json ignores case, so it may take this for a known claim
+	case p.skip("true") || p.skip("false") || p.skip("null"):
+	case p.text != "" && p.text[0] >= '0' && p.text[0] <= '9':
+		p.time()
+	default:
+		p.texts()
+	}
+}
+
+// skip steps past spaces, and past a token if that comes next.
+func (p *payload) skip(token string) (found bool) {
+	for p.text != "" && p.text[0] == ' ' {
+		p.text = p.text[1:]
+	}
+	p.text, found = strings.CutPrefix(p.text, token)
+	return found
+}
+
+func (p *payload) need(token string) {
+	if !p.skip(token) {
+		p.text = ""
+	}
+}
+
+func (p *payload) string() string {
+	p.need(`"`)
+	end := 0
+	for end < len(p.text) && p.text[end] >= ' ' && p.text[end] != '"' && p.text[end] != '\\' {
+		end++
+	}
+	s := p.text[:end]
+	p.text = p.text[end:]
+	p.need(`"`)
+	return s
+}
+
+func (p *payload) texts() texts {
+	if !p.skip("[") {
+		return texts{p.string()}
+	}
+	list := texts{}
+	if p.skip("]") {
+		return list
+	}
+	for more := true; more; more = p.skip(",") {
+		list = append(list, p.string())
+	}
+	p.need("]")
+	return list
+}
+
+// time reads whole seconds since 1970, of so few digits that the library's float64 has them exactly.
+func (p *payload) time() time.Time {
+	p.skip("")
+	var seconds int64
+	digits := 0
+	for ; digits < min(len(p.text), 15) && p.text[digits]-'0' <= 9; digits++ {
+		seconds = 10*seconds + int64(p.text[digits]-'0')
+	}
+	if digits == 0 || digits > 1 && p.text[0] == '0' {
+		digits = len(p.text)
+	}
+	p.text = p.text[digits:]
+	return time.Unix(seconds, 0).Truncate(jwt.TimePrecision)
+}

@@ -1,0 +1,114 @@
+package access_test
+
+import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/base64"
+	"fmt"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/enginetest"
+)
+
+// shop signs tokens with any payload. Its first token has been verified, so its header is known.
+type shop struct {
+	*access.Access
+	key   access.Created
+	clock *enginetest.Clock
+}
+
+func newShop(t testing.TB) shop {
+	s := shop{clock: enginetest.NewClock(today)}
+	s.Access = enginetest.Open(t, enginetest.WithClock(s.clock)).Access()
+	var err error
+	if s.key, err = s.Create(t.Context(), access.NewKey{Name: "web", Role: access.Shop, Venues: []string{"hall"}}); err == nil {
+		_, err = s.Recognise(t.Context(), s.sign(payloadWith(`"jti":"first"`)))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func (s shop) sign(payload string) string {
+	encode := base64.RawURLEncoding.EncodeToString
+	signed := encode([]byte(`{"alg":"HS256","kid":"`+s.key.KeyID+`"}`)) + "." + encode([]byte(payload))
+	mac := hmac.New(sha256.New, []byte(s.key.SigningKey))
+	mac.Write([]byte(signed))
+	return signed + "." + encode(mac.Sum(nil))
+}
+
+// payloadWith returns a valid payload that ends with further claims.
+func payloadWith(more string) string {
+	return fmt.Sprintf(`{"sub":"ann","exp":%d,"venues":"hall",%s}`, today.Add(time.Hour).Unix(), more)
+}
+
+func at(claim string, fromToday time.Duration) string {
+	return fmt.Sprintf(`"%s":%d`, claim, today.Add(fromToday).Unix())
+}
+
+// usualClaims must not need the library.
+var usualClaims = []string{
+	at("iat", 0), at("nbf", time.Minute), at("exp", -59*time.Second), `"sub":"Åsa"`, "\"sub\":\"A\u030asa\"", `"events":["hall:2030-06-01","hall:2030-06-02"]`,
+	`"tier":"gold","channels":["club"],"origin":"https://shop.example/"`, `"iss":"shop","aud":["usher"],"jti":"7"`, `"events":[]`, `"venues":["o2","hall"]`,
+	` "email": "ann@shop.example", "email_verified": true, "user_id": 7, "roles": [ "a" , "b" ], "plan": null `,
+}
+
+// FuzzFastPath signs a payload, and may then overwrite a part of the token. What the fast path accepts, the library must accept as
+// the same buyer. All other tokens go to the library anyway.
+func FuzzFastPath(f *testing.F) {
+	for _, more := range append([]string{
+		at("nbf", 61*time.Second), at("exp", -time.Minute), at("exp", 24*time.Hour+61*time.Second), at("EXP", -time.Hour), at("exp", time.Hour) + ".5",
+		`"exp":0`, `"exp":null`, `"exp":"1"`, `"exp":1e10`, `"iat":01`, `"iat":-1`, `"iat":"x"`, `"iat":`, `"nbf":99999999999999999999`, `"sub":""`, `"sub":7`,
+		`"Sub":"bob"`, `"ſub":"bob"`, `"\u0073ub":"bob"`, `"sub":"a\nb"`, "\"sub\":\"a\tb\"", "\"sub\":\"\xff\"", `"iss":1`, `"aud":[1]`, `"aud":null`, `"events":null`,
+		`"events":["a",]`, `"events":["a","b"],"events":["c"]`, `"events":["a"],"events":[]`, `"venues":"o2"`, `"venues":[]`, `"x":{"sub":"bob"}`, `"x":truefalse`, ``, `"x":1}`,
+		`"events":["a"` + strings.Repeat(`,"a"`, 100) + `]`, `"x":"` + strings.Repeat("x", access.MaxToken) + `"`,
+	}, usualClaims...) {
+		f.Add(payloadWith(more), uint(0), "")
+	}
+	f.Add(`{"sub":"ann","venues":"hall"}`, uint(0), "")
+	for back := range uint(200) {
+		f.Add(payloadWith(`"jti":"1"`), back, "A.\n="[back%4:][:1])
+	}
+	s := newShop(f)
+	f.Fuzz(func(t *testing.T, payload string, back uint, over string) {
+		token := s.sign(payload)
+		from := len(token) - int(back%uint(len(token)))
+		token = token[:from] + over + token[min(from+len(over), len(token)):]
+		if got := access.VerifyFast(s.Access, token); got != nil {
+			if want, err := access.VerifyLibrary(s.Access, t.Context(), token); !reflect.DeepEqual(got, want) {
+				t.Fatalf("%s\nis accepted as %+v\nthe library says %+v, %v", payload, got, want, err)
+			}
+		}
+	})
+}
+
+func TestUsualTokensTakeTheFastPath(t *testing.T) {
+	s := newShop(t)
+	for _, more := range usualClaims {
+		if access.VerifyFast(s.Access, s.sign(payloadWith(more))) == nil {
+			t.Errorf("a token with %s needs the library", more)
+		}
+	}
+}
+
+func TestFastPathSeesExpiryAndRevocation(t *testing.T) {
+	s := newShop(t)
+	short, long := s.sign(payloadWith(at("exp", time.Minute))), s.sign(payloadWith(`"jti":"long"`))
+	for _, token := range []string{short, long} {
+		if _, err := s.Recognise(t.Context(), token); err != nil {
+			t.Fatal(err)
+		}
+	}
+	s.clock.Advance(time.Minute)
+	refused(t, s.Access, short, "its time was up")
+	if _, err := s.Revoke(t.Context(), s.key.KeyID); err != nil {
+		t.Fatal(err)
+	}
+	refused(t, s.Access, long, "is revoked")
+	refused(t, s.Access, s.sign(payloadWith(`"jti":"new"`)), "is revoked")
+}
