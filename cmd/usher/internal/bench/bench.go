@@ -1,6 +1,7 @@
 // Package bench measures an engine: usher bench claims, api, checkout, lease and queue. Each benchmark has a file, with its load
 // beside it. Each opens [Replicas] of its own, and at the end compares what clients were granted (a [Ledger]) with the
-// engine's seat map: an engine that sells a seat twice has no valid figures. Larger simulations are in the folders below.
+// engine's seat map: an engine that sells a seat twice has no valid figures. real.go has the events and buyers of a real on-sale.
+// Larger simulations are in the folders below.
 package bench
 
 import (
