@@ -1,14 +1,14 @@
 // Command compare measures Usher beside Redis, PostgreSQL, etcd and nginx, in turns on the same machine, and writes tables and
 // pictures. It is a module of its own, so that programs that embed the engine inherit none of its libraries. From a checkout:
 //
-//	go -C cmd/compare run .                      # everything, three rounds, in about ten minutes
+//	go -C cmd/compare run .                      # everything, three rounds, in about twelve minutes
 //	go -C cmd/compare run . --quick              # one short round
-//	go -C cmd/compare run . --only claims,map    # two rows
+//	go -C cmd/compare run . --only real,map      # two rows
 //
 // The other programs must be installed. Without them it says how to get them.
 //
-// plan.go lists what is measured. Package load has a file for each system, process starts and ends programs, report makes
-// tables and pictures.
+// plan.go lists what is measured. Package load has a file for each system, and in real.lua and real.sql the real claim
+// for Redis and PostgreSQL. Package process starts and ends programs, report makes tables and pictures.
 package main
 
 import (

@@ -23,6 +23,8 @@ type row struct {
 	usher  *load.Load
 	value  value
 	rivals []rival
+	// headline rows are measured for longer.
+	headline bool
 	// maxBytes is the most memory that a queue ticket may take. 0: not a queue.
 	maxBytes float64
 }
@@ -103,6 +105,10 @@ func newPlan(size size) *plan {
 	http := usherAPI("http", "Usher, HTTP, 64 connections, 1 replica")
 	return &plan{
 		rows: []row{
+			realRow("real", "real claims of 4,096 callers", false, false, 0),
+			realRow("real-many", "many real claims in one call", false, true, 3),
+			realRow("best", "real claims for best available, 4,096 callers", true, false, 0),
+			realRow("best-many", "many real claims for best available in one call", true, true, 0),
 			{
 				id: "claims", work: "claims of 4,096 callers", usher: usherCallers(4096, 3),
 				rivals: []rival{{name: "Redis, pipelined by 128", load: redis, goal: 2}},
@@ -228,14 +234,18 @@ func (p *plan) loads(size size) (all []timedLoad) {
 			all = append(all, timedLoad{l, d})
 		}
 	}
-	forRow, forPicture := 3*time.Second, time.Second
+	forHeadline, forRow, forPicture := 3*time.Second, 2*time.Second, time.Second
 	if size == quick {
-		forRow, forPicture = time.Second, 500*time.Millisecond
+		forHeadline, forRow, forPicture = time.Second, time.Second, 500*time.Millisecond
 	}
 	for _, r := range p.rows {
-		add(r.usher, forRow)
+		d := forRow
+		if r.headline {
+			d = forHeadline
+		}
+		add(r.usher, d)
 		for _, o := range r.rivals {
-			add(o.load, forRow)
+			add(o.load, d)
 		}
 	}
 	for _, p := range p.pictures {
@@ -254,6 +264,33 @@ func series(name string, system int, at func(int) *load.Load, xs ...int) line {
 		l.points = append(l.points, point{x, at(x)})
 	}
 	return l
+}
+
+// realRow compares the claims of a real on-sale, of which only those that win are counted. Redis pipelines in every row,
+// because callers can share a pipeline. They cannot share a transaction, so PostgreSQL has batches only where Usher has.
+func realRow(id, work string, best, batches bool, goal float64) row {
+	what, args := "real claims", []string{"claims", "--real"}
+	if best {
+		what, args = "real claims, best available", append(args, "--best")
+	}
+	redis := load.Real{Seats: seats, Best: best, Connections: 32, Batch: 128}
+	postgres := load.Real{Seats: seats, Best: best, Connections: 64, Batch: 1}
+	ours, theirs := "callers: 4096", "64 clients"
+	if batches {
+		args, postgres.Connections, postgres.Batch = append(args, "--batch", "256"), 4, 256
+		ours, theirs = "in a call: 256", "256 in a transaction"
+		if best {
+			postgres.Connections = 2 // each search steps over the rows that the other open transactions have sold
+		}
+	}
+	return row{
+		id: id, work: work, headline: true,
+		usher: load.UsherBench{Args: args, Timed: true, Rate: "wins_per_second"}.Load("Usher, " + what + ", " + ours),
+		rivals: []rival{
+			{name: "Redis, pipelined by 128", load: redis.Redis("Redis, " + what), goal: goal},
+			{name: "PostgreSQL, " + theirs, load: postgres.Postgres("PostgreSQL, " + what + ", " + theirs)},
+		},
+	}
 }
 
 func usherClaims(name string, args ...string) *load.Load {

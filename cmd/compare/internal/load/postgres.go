@@ -36,25 +36,39 @@ func PostgresClaims(name string, clients int) *Load {
 	}
 }
 
-func postgres(ctx context.Context, lab *process.Lab, clients int, d time.Duration) (Figures, error) {
+// startPostgres starts a server with an empty database. Each setting is name=value.
+func startPostgres(ctx context.Context, lab *process.Lab, settings ...string) (server *process.Server, port int, err error) {
 	dir, err := lab.Folder("postgres")
 	if err != nil {
-		return Figures{}, err
+		return nil, 0, err
 	}
-	port, err := process.Port()
-	if err != nil {
-		return Figures{}, err
+	if port, err = process.Port(); err != nil {
+		return nil, 0, err
 	}
 	if _, err := lab.OutputUnprivileged(ctx, "initdb", "--no-sync", "--auth", "trust", "--username", "postgres", "--pgdata", dir); err != nil {
-		return Figures{}, err
+		return nil, 0, err
 	}
-	to := []string{"-h", "127.0.0.1", "-p", strconv.Itoa(port), "-U", "postgres"}
 	ready := func(ctx context.Context) error {
-		_, err := lab.Output(ctx, "pg_isready", to...)
+		_, err := lab.Output(ctx, "pg_isready", postgresFlags(port)...)
 		return err
 	}
+	args := []string{"-D", dir, "-h", "127.0.0.1", "-p", strconv.Itoa(port), "-k", ""}
+	for _, setting := range settings {
+		args = append(args, "-c", setting)
+	}
 	// SIGINT ends it at once, without waiting for clients.
-	server, err := lab.Start(ctx, syscall.SIGINT, ready, "postgres", "-D", dir, "-h", "127.0.0.1", "-p", strconv.Itoa(port), "-k", "")
+	server, err = lab.Start(ctx, syscall.SIGINT, ready, "postgres", args...)
+	return server, port, err
+}
+
+// postgresFlags tell PostgreSQL's clients where to connect.
+func postgresFlags(port int) []string {
+	return []string{"-h", "127.0.0.1", "-p", strconv.Itoa(port), "-U", "postgres"}
+}
+
+func postgres(ctx context.Context, lab *process.Lab, clients int, d time.Duration) (Figures, error) {
+	server, port, err := startPostgres(ctx, lab)
+	to := postgresFlags(port)
 	return with(server, err, func() (Figures, error) {
 		create := fmt.Sprintf(`CREATE TABLE seats (seat int, holder int, until timestamptz);
 			INSERT INTO seats SELECT generate_series(1, %d);

@@ -37,17 +37,22 @@ func (r RedisLease) Load(name string) *Load {
 	return &Load{Name: name, Programs: []string{"redis-server", "redis-cli", "redis-benchmark"}, Measure: r.measure}
 }
 
-func (r RedisLease) measure(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
+// startRedis starts a server that has every write on disk before it responds.
+func startRedis(ctx context.Context, lab *process.Lab, flags ...string) (server *process.Server, port int, err error) {
 	dir, err := lab.Folder("redis")
 	if err != nil {
-		return Figures{}, err
+		return nil, 0, err
 	}
-	port, err := process.Port()
-	if err != nil {
-		return Figures{}, err
+	if port, err = process.Port(); err != nil {
+		return nil, 0, err
 	}
-	server, err := lab.Start(ctx, syscall.SIGTERM, process.Answers(port), "redis-server", "--port", strconv.Itoa(port),
-		"--bind", "127.0.0.1", "--dir", dir, "--save", "", "--appendonly", "yes", "--appendfsync", "always")
+	args := []string{"--port", strconv.Itoa(port), "--bind", "127.0.0.1", "--dir", dir, "--save", "", "--appendonly", "yes", "--appendfsync", "always"}
+	server, err = lab.Start(ctx, syscall.SIGTERM, process.Answers(port), "redis-server", append(args, flags...)...)
+	return server, port, err
+}
+
+func (r RedisLease) measure(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
+	server, port, err := startRedis(ctx, lab)
 	return with(server, err, func() (Figures, error) {
 		out, err := lab.Output(ctx, "redis-cli", "-p", strconv.Itoa(port), "script", "load", lease)
 		if err != nil {

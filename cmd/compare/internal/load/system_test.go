@@ -3,7 +3,6 @@ package load
 import (
 	"context"
 	"errors"
-	"os"
 	"os/exec"
 	"testing"
 	"time"
@@ -11,17 +10,26 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/process"
 )
 
+func newLab(t *testing.T) *process.Lab {
+	lab, remove, err := process.NewLab("/var/tmp") // other users may not enter t.TempDir, and it may be in memory
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = remove() })
+	return lab
+}
+
 // TestSystems runs each other system for a moment. That of Usher is tested by the whole command.
 func TestSystems(t *testing.T) {
-	lab, remove, err := process.NewLab(os.TempDir()) // other users may not enter t.TempDir
-	if err != nil {
-		t.Skip(err) // the temporary folder is in memory
-	}
-	defer remove()
+	lab := newLab(t)
 	for _, l := range []*Load{
 		RedisLease{Callers: 64, Pipeline: 16, Seats: ManySeats, TTL: time.Minute}.Load("Redis"),
 		RedisLease{Callers: 4, Pipeline: 1, Seats: 5, TTL: time.Millisecond}.Load("Redis, hot"),
 		PostgresClaims("PostgreSQL", 4),
+		Real{Seats: 600, Connections: 4, Batch: 16}.Redis("Redis, real"),
+		Real{Seats: 600, Connections: 4, Batch: 16, Best: true}.Redis("Redis, best"),
+		Real{Seats: 600, Connections: 4, Batch: 16}.Postgres("PostgreSQL, real"),
+		Real{Seats: 600, Connections: 4, Batch: 1, Best: true}.Postgres("PostgreSQL, best"),
 		EtcdClaims("etcd", 1, 4),
 		EtcdClaims("three of etcd", 3, 20),
 		NginxFile("nginx", 90_000),

@@ -1,0 +1,200 @@
+package load
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/cmd/compare/internal/process"
+)
+
+// The settings of a real on-sale, as in usher bench claims --real. real.lua and real.sql repeat those that they need.
+const (
+	rowSeats      = 30 // seats are numbered from 0, row by row, the best row first
+	perHolder     = 6
+	admissionTime = 5 * time.Minute // to make the first claim
+	holdTime      = time.Hour       // of a hold, and of the session that the first claim begins
+)
+
+// Real is the load of usher bench claims --real for another system. Each claim comes from a new buyer, wants a pair of seats,
+// and is checked for its idempotency key, its admission and the per-holder limit. Creating events and admitting buyers is
+// not measured. The load fails unless every claim wins and the seats that buyers got are exactly those that the system has sold.
+type Real struct {
+	// Seats is the size of an event. It gets buyers for four fifths of them; then the next one goes on sale.
+	Seats int
+	// Best asks for the best available seats instead of naming them.
+	Best bool
+	// Connections each send Batch claims at once, and wait for the responses.
+	Connections, Batch int
+}
+
+// claim is one buyer's request.
+type claim struct {
+	event                  int
+	holder, admission, key string
+	quantity               int
+	seats                  []int // nil: the best available
+}
+
+// request identifies what the claim asks for. An idempotency key is valid only for one request.
+func (c *claim) request() string {
+	b := append(strconv.AppendInt(nil, int64(c.event), 10), '/')
+	b = strconv.AppendInt(append(append(b, c.holder...), '/'), int64(c.quantity), 10)
+	for _, seat := range c.seats {
+		b = strconv.AppendInt(append(b, '/'), int64(seat), 10)
+	}
+	return string(b)
+}
+
+// response is a hold, or the reason why there is none.
+type response struct {
+	refused string // one of the constants below, or ""
+	hold    int64  // grows, so it is also the fencing token
+	expires int64  // Unix milliseconds
+	seats   []int
+}
+
+// Reasons for a refusal, as the Lua script and the SQL function return them.
+const (
+	keyReused   = "key_reused"
+	notAdmitted = "not_admitted"
+	overLimit   = "over_limit"
+	unavailable = "unavailable"
+)
+
+// inventory is a system that decides real claims. Its events are sold either by named seats or by best available.
+type inventory interface {
+	// open creates an event with all seats free.
+	open(ctx context.Context, event int) error
+	// admit stores the admissions of the claims' holders, which are valid until the given time.
+	admit(ctx context.Context, claims []claim, until time.Time) error
+	// claim sends the claims at once over a connection that no other call uses. They are on disk when it returns.
+	claim(ctx context.Context, connection int, claims []claim) ([]response, error)
+	// free returns the event's free seats, in any order.
+	free(ctx context.Context, event int) ([]int, error)
+}
+
+// system starts a server with empty data, calls use, and stops the server.
+type system func(ctx context.Context, lab *process.Lab, r Real, use func(inventory) (Figures, error)) (Figures, error)
+
+func (r Real) load(name string, start system, programs ...string) *Load {
+	return &Load{Name: name, Programs: programs, Measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
+		return start(ctx, lab, r, func(inv inventory) (Figures, error) { return r.sell(ctx, inv, d) })
+	}}
+}
+
+// sell sells one event after the other, until the claims have taken d.
+func (r Real) sell(ctx context.Context, inv inventory, d time.Duration) (Figures, error) {
+	var elapsed time.Duration
+	var latencies []time.Duration
+	for event := 0; elapsed < d; event++ {
+		claims := r.claims(event)
+		if err := inv.open(ctx, event); err != nil {
+			return Figures{}, err
+		}
+		if err := inv.admit(ctx, claims, time.Now().Add(admissionTime)); err != nil {
+			return Figures{}, err
+		}
+		start := time.Now()
+		responses, took, err := r.send(ctx, inv, claims, start.Add(d-elapsed))
+		if err != nil {
+			return Figures{}, err
+		}
+		elapsed, latencies = elapsed+time.Since(start), append(latencies, took...)
+		free, err := inv.free(ctx, event)
+		if err != nil {
+			return Figures{}, err
+		}
+		if err := r.audit(claims, responses, free); err != nil {
+			return Figures{}, err
+		}
+	}
+	f := Figures{PerSecond: float64(len(latencies)) / elapsed.Seconds()}
+	f.latencies(latencies)
+	return f, nil
+}
+
+// claims returns the claims of an event's buyers. Named pairs do not overlap, and each is far from the one before.
+func (r Real) claims(event int) []claim {
+	const stride = 1_000_003 // a prime above any number of pairs, so no pair comes twice
+	pairs := r.Seats / 2
+	claims := make([]claim, pairs*4/5)
+	for i := range claims {
+		n := event*len(claims) + i
+		claims[i] = claim{
+			event: event, quantity: 2, holder: fmt.Sprint("buyer-", n), key: fmt.Sprint("order-", n),
+			admission: fmt.Sprintf("%032x", uint64(n)*0x9e3779b97f4a7c15),
+		}
+		if seat := 2 * (i * stride % pairs); !r.Best {
+			claims[i].seats = []int{seat, seat + 1}
+		}
+	}
+	return claims
+}
+
+// send makes the claims in their order, and begins none after the deadline. It returns the response and the latency of each
+// claim that was made.
+func (r Real) send(ctx context.Context, inv inventory, claims []claim, deadline time.Time) ([]response, []time.Duration, error) {
+	responses, took := make([]response, len(claims)), make([]time.Duration, len(claims))
+	errs := make([]error, r.Connections)
+	var next atomic.Int64
+	var wg sync.WaitGroup
+	for c := range r.Connections {
+		wg.Go(func() {
+			for start := time.Now(); start.Before(deadline) && errs[c] == nil; start = time.Now() {
+				from := int(next.Add(int64(r.Batch))) - r.Batch
+				if from >= len(claims) {
+					return
+				}
+				var got []response
+				got, errs[c] = inv.claim(ctx, c, claims[from:min(from+r.Batch, len(claims))])
+				latency := time.Since(start)
+				for i := range got {
+					responses[from+i], took[from+i] = got[i], latency
+				}
+			}
+		})
+	}
+	wg.Wait()
+	n := min(int(next.Load()), len(claims))
+	return responses[:n], took[:n], errors.Join(errs...)
+}
+
+// audit checks that each claim got what it asked for, and that each seat is either free or in exactly one response.
+func (r Real) audit(claims []claim, responses []response, free []int) error {
+	seen := slices.Clone(free)
+	for i, got := range responses {
+		c := &claims[i]
+		switch {
+		case got.refused != "":
+			return fmt.Errorf("the claim of %s was refused: %s", c.holder, got.refused)
+		case len(got.seats) != c.quantity, !sideBySide(got.seats), c.seats != nil && !slices.Equal(c.seats, got.seats):
+			return fmt.Errorf("%s got the wrong seats: %v", c.holder, got.seats)
+		}
+		seen = append(seen, got.seats...)
+	}
+	slices.Sort(seen)
+	for i := 1; i < len(seen); i++ {
+		if seen[i] == seen[i-1] {
+			return fmt.Errorf("seat %d was sold twice, or is sold and still free", seen[i])
+		}
+	}
+	if len(seen) != r.Seats {
+		return fmt.Errorf("%d of %d seats are free or have a holder", len(seen), r.Seats)
+	}
+	return nil
+}
+
+func sideBySide(seats []int) bool {
+	for i, seat := range seats {
+		if seat != seats[0]+i || seat/rowSeats != seats[0]/rowSeats {
+			return false
+		}
+	}
+	return true
+}

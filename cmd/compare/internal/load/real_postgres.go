@@ -1,0 +1,94 @@
+package load
+
+import (
+	"context"
+	_ "embed"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/usherhq/usher/cmd/compare/internal/process"
+)
+
+//go:embed real.sql
+var realSQL string
+
+// Postgres returns the measurement of one PL/pgSQL function, called by a prepared statement. A batch is a pipeline and one
+// transaction. There may be 90 connections.
+func (r Real) Postgres(name string) *Load {
+	return r.load(name, realPostgres, "initdb", "postgres", "pg_isready")
+}
+
+type postgresInventory struct {
+	Real
+	conns []*pgx.Conn
+}
+
+func realPostgres(ctx context.Context, lab *process.Lab, r Real, use func(inventory) (Figures, error)) (Figures, error) {
+	// All data stays in memory, no checkpoint falls into a run, and each statement is planned once, for its index.
+	server, port, err := startPostgres(ctx, lab, "shared_buffers=512MB", "max_wal_size=8GB", "checkpoint_timeout=30min", "jit=off",
+		"plan_cache_mode=force_generic_plan", "random_page_cost=1.1", "enable_seqscan=off", "enable_bitmapscan=off")
+	return with(server, err, func() (Figures, error) {
+		inv := &postgresInventory{Real: r}
+		for range r.Connections {
+			conn, err := pgx.Connect(ctx, fmt.Sprintf("host=127.0.0.1 port=%d user=postgres dbname=postgres sslmode=disable", port))
+			if err != nil {
+				return Figures{}, err
+			}
+			defer conn.Close(ctx)
+			inv.conns = append(inv.conns, conn)
+		}
+		if _, err := inv.conns[0].Exec(ctx, realSQL); err != nil {
+			return Figures{}, err
+		}
+		for c := range inv.conns { // a refused claim, so that each connection has compiled the function
+			if _, err := inv.claim(ctx, c, []claim{{}}); err != nil {
+				return Figures{}, err
+			}
+		}
+		return use(inv)
+	})
+}
+
+func (p *postgresInventory) open(ctx context.Context, event int) (err error) {
+	if p.Best {
+		_, err = p.conns[0].Exec(ctx, `INSERT INTO runs SELECT $1, least(s + $3, $2), least($3, $2 - s) FROM generate_series(0, $2::int - 1, $3::int) s`, event, p.Seats, rowSeats)
+	} else {
+		_, err = p.conns[0].Exec(ctx, `INSERT INTO seats SELECT $1, generate_series(0, $2::int - 1)`, event, p.Seats)
+	}
+	return err
+}
+
+func (p *postgresInventory) admit(ctx context.Context, claims []claim, until time.Time) error {
+	rows := pgx.CopyFromSlice(len(claims), func(i int) ([]any, error) {
+		return []any{claims[i].event, claims[i].holder, claims[i].admission, until}, nil
+	})
+	if _, err := p.conns[0].CopyFrom(ctx, pgx.Identifier{"buyers"}, []string{"event", "holder", "admission", "valid_until"}, rows); err != nil {
+		return err
+	}
+	_, err := p.conns[0].Exec(ctx, "VACUUM ANALYZE buyers, seats, runs")
+	return err
+}
+
+func (p *postgresInventory) claim(ctx context.Context, connection int, claims []claim) ([]response, error) {
+	responses := make([]response, len(claims))
+	var batch pgx.Batch
+	for i := range claims {
+		c, r := &claims[i], &responses[i]
+		query := batch.Queue("SELECT * FROM claim($1, $2, $3, $4, $5, $6, $7)", c.event, c.holder, c.admission, c.key, c.request(), c.quantity, c.seats)
+		query.QueryRow(func(row pgx.Row) error {
+			var expires time.Time
+			err := row.Scan(&r.refused, &r.hold, &expires, &r.seats)
+			r.expires = expires.UnixMilli()
+			return err
+		})
+	}
+	return responses, p.conns[connection].SendBatch(ctx, &batch).Close()
+}
+
+func (p *postgresInventory) free(ctx context.Context, event int) ([]int, error) {
+	rows, _ := p.conns[0].Query(ctx, `SELECT seat FROM seats WHERE event = $1 AND hold IS NULL
+		UNION ALL SELECT generate_series(stop - free, stop - 1) FROM runs WHERE event = $1`, event)
+	return pgx.CollectRows(rows, pgx.RowTo[int]) // also returns the error of Query
+}

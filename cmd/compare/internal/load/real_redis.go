@@ -1,0 +1,147 @@
+package load
+
+import (
+	"context"
+	_ "embed"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/redis/rueidis"
+
+	"github.com/usherhq/usher/cmd/compare/internal/process"
+)
+
+//go:embed real.lua
+var realLua string
+
+// Redis returns the measurement of one Lua script, with an fsync before each response. A batch is a pipeline.
+func (r Real) Redis(name string) *Load { return r.load(name, realRedis, "redis-server") }
+
+type redisInventory struct {
+	Real
+	clients []rueidis.Client // one connection each
+	script  string           // its SHA-1
+}
+
+func realRedis(ctx context.Context, lab *process.Lab, r Real, use func(inventory) (Figures, error)) (Figures, error) {
+	// Without rewrites of the AOF, which a team would put off until after the on-sale.
+	server, port, err := startRedis(ctx, lab, "--auto-aof-rewrite-percentage", "0", "--latency-tracking", "no")
+	return with(server, err, func() (f Figures, err error) {
+		inv := &redisInventory{Real: r}
+		for range r.Connections {
+			c, err := rueidis.NewClient(rueidis.ClientOption{
+				InitAddress: []string{fmt.Sprintf("127.0.0.1:%d", port)}, ForceSingleClient: true, PipelineMultiplex: -1,
+				DisableCache: true, DisableRetry: true, DisableAutoPipelining: true, BlockingPoolSize: 1,
+			})
+			if err != nil {
+				return Figures{}, err
+			}
+			defer c.Close()
+			inv.clients = append(inv.clients, c)
+		}
+		c := inv.clients[0]
+		if inv.script, err = c.Do(ctx, c.B().ScriptLoad().Script(realLua).Build()).ToString(); err != nil {
+			return Figures{}, err
+		}
+		return use(inv)
+	})
+}
+
+func freeKey(event int) string       { return "free:" + strconv.Itoa(event) }
+func seatKey(event, seat int) string { return "s:" + strconv.Itoa(event) + ":" + strconv.Itoa(seat) }
+func buyerKey(c *claim) string       { return "b:" + strconv.Itoa(c.event) + ":" + c.holder }
+func millis(t time.Time) string      { return strconv.FormatInt(t.UnixMilli(), 10) }
+
+func (r *redisInventory) open(ctx context.Context, event int) error {
+	if !r.Best {
+		return nil // a seat without a key is free
+	}
+	c := r.clients[0]
+	add := c.B().Zadd().Key(freeKey(event)).ScoreMember()
+	for seat := range r.Seats {
+		add = add.ScoreMember(float64(seat), strconv.Itoa(seat))
+	}
+	return c.Do(ctx, add.Build()).Error()
+}
+
+func (r *redisInventory) admit(ctx context.Context, claims []claim, until time.Time) error {
+	c := r.clients[0]
+	commands := make([]rueidis.Completed, len(claims))
+	for i := range claims {
+		commands[i] = c.B().Hset().Key(buyerKey(&claims[i])).FieldValue().FieldValue("a", claims[i].admission).FieldValue("u", millis(until)).Build()
+	}
+	for _, result := range c.DoMulti(ctx, commands...) {
+		if err := result.Error(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *redisInventory) claim(ctx context.Context, connection int, claims []claim) ([]response, error) {
+	client := r.clients[connection]
+	now, expires := millis(time.Now()), millis(time.Now().Add(holdTime))
+	commands := make([]rueidis.Completed, len(claims))
+	for i := range claims {
+		c := &claims[i]
+		keys := append(make([]string, 0, 4+c.quantity), "k:"+c.key, buyerKey(c), "hold", "holds")
+		if c.seats == nil {
+			keys = append(keys, freeKey(c.event))
+		}
+		seats := make([]string, len(c.seats))
+		for k, seat := range c.seats {
+			keys, seats[k] = append(keys, seatKey(c.event, seat)), strconv.Itoa(seat)
+		}
+		commands[i] = client.B().Evalsha().Sha1(r.script).Numkeys(int64(len(keys))).Key(keys...).
+			Arg(c.request(), c.admission, now, expires, strconv.Itoa(c.quantity), strings.Join(seats, " ")).Build()
+	}
+	responses := make([]response, len(claims))
+	for i, result := range client.DoMulti(ctx, commands...) {
+		text, err := result.ToString()
+		if err != nil {
+			return nil, fmt.Errorf("the Lua script: %w", err)
+		}
+		responses[i] = parseResponse(text)
+	}
+	return responses, nil
+}
+
+// parseResponse reads what the script returns. Anything but a hold is a refusal.
+func parseResponse(text string) response {
+	var numbers []int
+	for field := range strings.FieldsSeq(text) {
+		n, err := strconv.Atoi(field)
+		if err != nil {
+			break
+		}
+		numbers = append(numbers, n)
+	}
+	if len(numbers) < 3 {
+		return response{refused: text}
+	}
+	return response{hold: int64(numbers[0]), expires: int64(numbers[1]), seats: numbers[2:]}
+}
+
+func (r *redisInventory) free(ctx context.Context, event int) (free []int, err error) {
+	c := r.clients[0]
+	if r.Best {
+		seats, err := c.Do(ctx, c.B().Zrange().Key(freeKey(event)).Min("0").Max("-1").Build()).AsIntSlice()
+		for _, seat := range seats {
+			free = append(free, int(seat))
+		}
+		return free, err
+	}
+	keys := make([]string, r.Seats)
+	for seat := range keys {
+		keys[seat] = seatKey(event, seat)
+	}
+	holders, err := c.Do(ctx, c.B().Mget().Key(keys...).Build()).ToArray()
+	for seat := range holders {
+		if holders[seat].IsNil() {
+			free = append(free, seat)
+		}
+	}
+	return free, err
+}
