@@ -14,7 +14,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/bundles"
 	"github.com/usherhq/usher/raftfsm/backup"
 	"github.com/usherhq/usher/raftfsm/inspect"
-	"github.com/usherhq/usher/shard/inventory"
 )
 
 // TestBackupCutsNoReservation makes backups while holds over three groups are made, extended, booked,
@@ -151,10 +150,7 @@ func (s *stay) step(ctx context.Context) {
 // crash plays a coordinator that crashes after a random step.
 func (s *stay) crash(ctx context.Context) {
 	seat := s.seat()
-	c := &claim{e: s.e, req: &HoldRequest{HolderID: "bob"}, mode: ModeDirect, refs: s.refs, ttl: time.Minute}
-	for _, ref := range s.refs {
-		c.items = append(c.items, inventory.Item{Event: ref.no, Seats: []uint32{seat}})
-	}
+	c := s.e.claimOfSeats("bob", time.Minute, s.refs, seat)
 	steps := reservationSteps(s.e.bundles, c.reservation())
 	for _, step := range steps[:s.rng.IntN(len(steps)+1)] {
 		if step.do(ctx) != nil {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/waitroom"
 )
 
 // TestListAroundALostBooking: after a recovery from one node, a booking's second night can exist although
@@ -23,7 +22,7 @@ func TestListAroundALostBooking(t *testing.T) {
 		txn := shard.Txn{Home: uint16(home.group), Bundle: bundle}
 		res, err := e.claimIn(t.Context(), night.group, &shard.Claim{
 			Items: []inventory.Item{{Event: night.no, Seats: []uint32{seat}}}, Txn: txn, TTL: time.Minute.Milliseconds(), Holder: []byte("bob"),
-		}, nil, waitroom.Pass{}, nil)
+		})
 		if err != nil || res.Err != nil || !e.bundles.TellGroup(t.Context(), night.group, &shard.Resolve{Txn: txn, State: shard.BundleBooked}) {
 			t.Fatal(err, res.Err)
 		}

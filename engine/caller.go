@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"hash"
 	"net/netip"
 	"time"
 	"unicode"
@@ -59,8 +58,7 @@ func CallerFrom(ctx context.Context) Caller {
 }
 
 // requestKey turns an idempotency key into its form in the log. Hash covers the caller's name, the
-// operation, the event and the key. Print, the fingerprint, covers the request's fields, each with its
-// length, so that different requests cannot have equal bytes. An empty key gives the zero Key.
+// operation, the event and the key. Print, the fingerprint, covers the request's fields. An empty key gives the zero Key.
 //
 // former is the hash of a caller without a name, if the request may have been made under that one before
 // (Caller.MayRepeatKeyless); else nil.
@@ -68,44 +66,47 @@ func requestKey(ctx context.Context, op string, ref *eventRef, key string, field
 	if key == "" {
 		return k, nil, nil
 	}
-	if err := checkOptionalText("Idempotency-Key", key); err != nil {
-		return k, nil, err
+	if k.Hash, former, err = keyHash(ctx, op, ref, key); err == nil {
+		k.Print = sumFields(fields...)
 	}
-	h := sha256.New()
+	return k, former, err
+}
+
+// keyHash returns the hashes of requestKey.
+func keyHash(ctx context.Context, op string, ref *eventRef, key string) (hash [16]byte, former *[16]byte, err error) {
+	if err := checkOptionalText("Idempotency-Key", key); err != nil {
+		return hash, nil, err
+	}
 	caller := CallerFrom(ctx)
-	k.Hash = keyHash(h, caller.Name, op, ref.id, key)
 	if caller.MayRepeatKeyless && caller.Name != "" {
 		known, err := ref.replicas.KnowFormerKeys(ctx)
 		if err != nil {
-			return k, nil, err
+			return hash, nil, err
 		}
 		if known {
-			hash := keyHash(h, "", op, ref.id, key)
-			former = &hash
+			former = new(halfSum("", op, ref.id, key))
 		}
 	}
-	h.Reset()
-	for _, s := range fields {
-		hashField(h, s)
-	}
-	h.Sum(k.Print[:0])
-	return k, former, nil
+	return halfSum(caller.Name, op, ref.id, key), former, nil
 }
 
-func keyHash(h hash.Hash, fields ...string) (sum [16]byte) {
-	h.Reset()
-	for _, s := range fields {
-		hashField(h, s)
-	}
-	copy(sum[:], h.Sum(nil))
-	return sum
+// sumFields returns the SHA-256 of appendFields.
+func sumFields(fields ...string) [32]byte {
+	return sha256.Sum256(appendFields(make([]byte, 0, 256), fields...))
 }
 
-func hashField(h hash.Hash, s string) {
-	var n [4]byte
-	binary.LittleEndian.PutUint32(n[:], uint32(len(s)))
-	_, _ = h.Write(n[:]) // a hash never returns an error
-	_, _ = h.Write([]byte(s))
+// halfSum returns the first half of sumFields.
+func halfSum(fields ...string) [16]byte {
+	sum := sumFields(fields...)
+	return [16]byte(sum[:])
+}
+
+// appendFields appends each field after its length, so that different lists cannot have equal bytes.
+func appendFields(b []byte, fields ...string) []byte {
+	for _, s := range fields {
+		b = append(binary.LittleEndian.AppendUint32(b, uint32(len(s))), s...)
+	}
+	return b
 }
 
 // Consistency sets how recent the data of a read must be.

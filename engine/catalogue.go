@@ -2,7 +2,6 @@ package engine
 
 import (
 	"context"
-	"crypto/sha256"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -112,10 +111,17 @@ type eventNo struct {
 	no    uint32
 }
 
+// cached returns an event if it is in the cache, and otherwise nil.
+func (c *catalogue) cached(id string) *eventRef {
+	known, _ := c.events.Load(id)
+	ref, _ := known.(*eventRef)
+	return ref
+}
+
 // event finds an event by its id. If the event's creation was interrupted, event completes it.
 func (c *catalogue) event(ctx context.Context, id string) (*eventRef, error) {
-	if ref, ok := c.events.Load(id); ok {
-		return ref.(*eventRef), nil
+	if ref := c.cached(id); ref != nil {
+		return ref, nil
 	}
 	if id == "" {
 		return nil, missing("event_id", ErrUnknownEvent)
@@ -353,14 +359,7 @@ func (c *catalogue) findCheckout(ctx context.Context, charge string) (*eventRef,
 }
 
 // channelHash returns the form of a channel's key in the log. Nobody can get the key from the log.
-func channelHash(eventID, key string) (h [16]byte) {
-	d := sha256.New()
-	for _, s := range []string{"channel", eventID, key} {
-		hashField(d, s)
-	}
-	copy(h[:], d.Sum(nil))
-	return h
-}
+func channelHash(eventID, key string) [16]byte { return halfSum("channel", eventID, key) }
 
 // chartSum returns the SHA-256 of a chart, found by its id and, if given, its hash in hex.
 func (c *catalogue) chartSum(ctx context.Context, chartID, hexSum string) (sum [32]byte, err error) {

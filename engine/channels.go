@@ -138,7 +138,7 @@ func (d *channelEditor) namedSeats(name string, ids []string) (inventory.SeatRun
 	if len(ids) == 0 {
 		return nil, nil
 	}
-	seats, err := (&eventRef{chart: d.chart}).resolve(ids, inventory.MaxBlockSeats, newSeats)
+	seats, err := (&eventRef{chart: d.chart}).resolve(ids, inventory.MaxBlockSeats)
 	if err != nil {
 		return nil, err
 	}

@@ -93,6 +93,7 @@ import (
 // The internal packages:
 //
 //	replicas    finds the replica that answers a request, and takes commands to the leader
+//	claims      gets the results of claims, alone or in batches: from the leader's memory, or from the log
 //	bundles     reservations over several groups
 //	checkout    the calls to payment providers
 //	queue       the waiting rooms

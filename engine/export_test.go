@@ -185,18 +185,14 @@ func (e *Engine) GroupOf(ctx context.Context, event string) int {
 	return ref.group
 }
 
-// LooksForLost reports whether claims of an event are checked before they become requests.
+// LooksForLost reports whether claims of an event are checked before they are queued.
 func (e *Engine) LooksForLost(event string) bool {
 	ref, err := e.catalogue.event(context.Background(), event)
-	if err != nil {
+	if err != nil || e.replicas.Leader(ref.group) == nil {
 		return false
 	}
-	l := e.lookForLost(context.Background(), ref.group)
-	if l == nil {
-		return false
-	}
-	l.free()
-	return true
+	_, ok := e.replicas.Leader(ref.group).EarlyCheck()
+	return ok
 }
 
 // KnowsKey reports whether an event stores a response under the key's hash, and whether it has the key's fingerprint.
@@ -208,4 +204,20 @@ func (e *Engine) KnowsKey(event string, key inventory.Key) (known, same bool) {
 	g := e.replicas.Reader(ref.group)
 	_ = g.View(func(s *shard.State) { known, same = s.Event(ref.no).Answered(g.Now(), &key) })
 	return known, same
+}
+
+// claimOfSeats returns a prepared claim for the same seats of several events.
+func (e *Engine) claimOfSeats(holder string, ttl time.Duration, refs []*eventRef, seats ...uint32) *claim {
+	c := &claim{e: e, req: &HoldRequest{}, holder: holder, mode: ModeDirect, ttl: ttl, mem: claimMemory{holder: []byte(holder)}}
+	for _, ref := range refs {
+		c.parts = append(c.parts, claimPart{ref: ref, item: inventory.Item{Event: ref.no, Seats: seats}})
+	}
+	return c
+}
+
+// claimIn proposes a claim as it is.
+func (e *Engine) claimIn(ctx context.Context, group int, cmd *shard.Claim) (shard.Result, error) {
+	r := propose.NewRequest()
+	r.Cmd.Op, r.Cmd.Claim = command.OpClaim, cmd
+	return e.replicas.Propose(ctx, group, r, false)
 }

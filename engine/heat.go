@@ -3,7 +3,6 @@ package engine
 import (
 	"context"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -23,73 +22,31 @@ func newHeat() *heat.Heat {
 	return h
 }
 
-// countAttempts counts a claim as won, or as lost at the seats that were taken. Other errors say nothing
-// about contention. A repeated answer was counted the first time.
-func (e *Engine) countAttempts(ref *eventRef, seats []uint32, res *shard.Result, err error) {
-	switch {
-	case e.cfg.HeatOff || res.Replayed:
-	case err == nil:
-		ref.attempts.Attempt(ref.chart.Places(seats), true)
-	case errors.Is(res.Err, ErrSeatsUnavailable):
-		ref.countLost(res)
-	}
-}
-
-// countLost counts a claim as lost at the seats that were taken.
-func (ref *eventRef) countLost(res *shard.Result) {
-	var room [8]uint32
-	lost := room[:0]
-	for _, c := range res.Conflicts {
-		lost = append(lost, c.Seat)
-	}
-	ref.attempts.Attempt(ref.chart.Places(lost), false)
-}
-
-// manyAttempts counts claims of HoldMany that had the same outcome, those of one event together.
-type manyAttempts struct {
-	heatOff, won bool
-	ref          *eventRef
-	claims       int
-	seats        []uint32 // of all claims
-	room         [32]uint32
-}
-
-// add adds a claim. The caller then appends its seats, of which there are n.
-func (a *manyAttempts) add(ref *eventRef, n int) {
-	if a.ref != ref || len(a.seats)+n > len(a.room) {
-		a.count()
-		a.ref, a.claims, a.seats = ref, 0, a.room[:0]
-	}
-	a.claims++
-}
-
-func (a *manyAttempts) count() {
-	if a.claims > 0 && !a.heatOff {
-		a.ref.attempts.Attempts(a.claims, a.ref.chart.Places(a.seats), a.won)
-	}
-}
-
-// countAttempts counts the attempts for the items of one group. A wanted seat counts as lost if it was
-// taken, and also if it has changed since the caller read it, because another claim was first.
-func (c *claim) countAttempts(group int, res *shard.Result) {
+// countAttempts counts the attempts for the parts of one group. A wanted seat counts as lost if it was taken, and also if it has
+// changed since the caller read it, because another claim was first. Other errors say nothing about contention. A replayed
+// response was counted the first time.
+func (c *claim) countAttempts(group int, res *shard.Result, granted []inventory.Granted) {
 	switch {
 	case c.e.cfg.HeatOff || res.Replayed:
 	case res.Err == nil:
-		for _, g := range res.Granted {
-			ref, i := c.refOf(group, g.Event)
-			ref.attempts.Attempt(ref.chart.Places(seatsOf(g.Seats)), true)
-			if gone := seatsWithout(c.items[i].Seats, g.Seats); len(gone) > 0 {
-				ref.attempts.Attempt(ref.chart.Places(gone), false)
+		for i := range granted {
+			p, seats := c.partOf(group, granted[i].Event), granted[i].Seats
+			p.ref.attempts.Attempt(p.ref.chart.Places(seatsOf(seats)), true)
+			if p.item.IfGone != inventory.GoneReplace {
+				continue
+			}
+			if gone := seatsWithout(p.item.Seats, seats); len(gone) > 0 {
+				p.ref.attempts.Attempt(p.ref.chart.Places(gone), false)
 			}
 		}
-	case errors.Is(res.Err, ErrSeatsUnavailable) || errors.Is(res.Err, ErrVersionConflict):
-		lost := make([]uint32, 0, len(res.Conflicts))
+	case res.Err == ErrSeatsUnavailable || res.Err == ErrVersionConflict:
+		lost := make([]uint32, 0, 8)
 		for _, k := range res.Conflicts {
 			if _, _, area := inventory.SplitCode(k.Seat); !area {
 				lost = append(lost, k.Seat)
 			}
 		}
-		ref, _ := c.refOf(group, res.Event)
+		ref := c.partOf(group, res.Event).ref
 		ref.attempts.Attempt(ref.chart.Places(lost), false)
 	}
 }
@@ -192,7 +149,7 @@ func (ref *eventRef) focus(at Sight) (HeatFocus, error) {
 		}
 		return ref.shape.OnSection(i)
 	case at.SeatIDs != nil:
-		seats, err := ref.resolve(at.SeatIDs, MaxFocus, newSeats)
+		seats, err := ref.resolve(at.SeatIDs, MaxFocus)
 		if err != nil {
 			return HeatFocus{}, err
 		}

@@ -2,7 +2,6 @@ package engine
 
 import (
 	"context"
-	"errors"
 
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/pricing"
@@ -40,26 +39,6 @@ func (h *Hold) Price() *Price {
 // HasUsualPrice reports whether each seat of the hold costs what the event's price list says, so that the price of a single one is
 // the hold's Amount.
 func (h *Hold) HasUsualPrice() bool { return h.parts.usual != nil }
-
-// setUsualPrice sets the amount of a new hold whose seats cost what the price list says. It returns false if that is not
-// certain, and the caller must ask priceHold.
-func (h *Hold) setUsualPrice(ref *eventRef, res *shard.Result, seats []uint32) bool {
-	if res.Replayed || res.Count+1 != ref.version {
-		return false // it was made with other settings
-	}
-	list := ref.list
-	if list.seats == nil {
-		return !list.billed
-	}
-	for _, seat := range seats {
-		if seat >= uint32(len(list.seats)) {
-			return false // places in an area
-		}
-		h.Amount.Amount += list.seats[seat]
-	}
-	h.Amount.Currency, h.parts.usual = list.currency, ref
-	return true
-}
 
 // priceHold sets the price of a hold from what the log has.
 func (e *Engine) priceHold(ctx context.Context, ref *eventRef, hold uint32, seats []uint32, h *Hold) error {
@@ -118,59 +97,38 @@ func addPrice(total Money, price *Price, eventID string, b *pricing.Bill) (Money
 	return total, price
 }
 
-// priceNew sets the price of a new hold. The holder has it, even if this returns an error.
-func (e *Engine) priceNew(ctx context.Context, ref *eventRef, res *shard.Result, seats []uint32, h *Hold) error {
-	if h.setUsualPrice(ref, res, seats) {
+// setPrice sets the price of a new hold on one event. The holder has the hold, even if this returns an error.
+func (c *claim) setPrice(ctx context.Context, p *claimPart, res *shard.Result, g *inventory.Granted, h *Hold) error {
+	// Without terms, only the result of a claim on one event tells which settings the log had: see Office.NoteSettings.
+	usual := p.terms == nil && len(c.parts) == 1 && res.Count+1 == p.ref.version
+	if list := p.ref.list; usual && list.seats != nil && len(h.Areas) == 0 {
+		for _, seat := range g.Seats {
+			h.Amount.Amount += list.seats[seat]
+		}
+		h.Amount.Currency, h.parts.usual = list.currency, p.ref
+		return nil
+	} else if usual && list.currency == "" {
 		return nil
 	}
-	err := e.replicas.AwaitWrites(ctx, ref.group)
-	if err == nil {
-		err = e.priceHold(ctx, ref, res.Number, seats, h)
+	s, err := c.bill(ctx, p, usual, g)
+	if s.Bill != nil {
+		h.Amount, h.parts.known = s.Amount, &s.Price
 	}
-	if err != nil {
-		return replicas.Applied(err)
-	}
-	return nil
+	return err
 }
 
-// setPrice sets the price of the hold that the claim was granted.
-func (c *claim) setPrice(ctx context.Context, h *Hold, res *shard.Result, granted []inventory.Granted) error {
-	if len(granted) == 1 && len(c.refs) == 1 && c.terms[0] == nil {
-		return c.e.priceNew(ctx, c.refs[0], res, granted[0].Seats, h)
-	}
-	for k := range granted {
-		g, i := &granted[k], k
-		if len(granted) != len(c.refs) {
-			_, i = c.refOf(c.refs[0].group, g.Event)
-		}
-		s, err := c.partPrice(ctx, i, g)
-		switch {
-		case err != nil:
-			return replicas.Applied(err)
-		case s.Bill == nil:
-		case len(granted) == 1:
-			h.Amount, h.parts.known = s.Amount, &s.Price
-		default:
-			h.Amount, h.parts.known = addPrice(h.Amount, h.parts.known, c.refs[i].id, s.Bill)
+// bill returns the price of what a part was granted. It reads the log's state only if the claim does not tell the price. usual
+// means that the part has no terms, and was granted with its event's present settings.
+func (c *claim) bill(ctx context.Context, p *claimPart, usual bool, g *inventory.Granted) (s sold, err error) {
+	switch {
+	case usual:
+		s, err = p.ref.bill(g.Seats, &boxoffice.PriceTerms{Hold: g.Hold})
+	case p.terms != nil && p.terms.Settings != 0 && p.item.Channel == [16]byte{}: // the log has checked the settings
+		s, err = p.ref.bill(g.Seats, &boxoffice.PriceTerms{Hold: g.Hold, HoldTerms: p.terms.HoldTerms})
+	default:
+		if err = c.e.replicas.AwaitWrites(ctx, p.ref.group); err == nil {
+			s, err = c.e.holdPrice(ctx, p.ref, g.Hold, g.Seats)
 		}
 	}
-	return nil
-}
-
-// partPrice returns the price of what was granted for an item.
-func (c *claim) partPrice(ctx context.Context, i int, g *inventory.Granted) (s sold, err error) {
-	ref := c.refs[i]
-	if c.terms[i] == nil {
-		if err := c.e.replicas.AwaitWrites(ctx, ref.group); err != nil {
-			return s, err
-		}
-		return c.e.holdPrice(ctx, ref, g.Hold, g.Seats)
-	}
-	// The log has granted the seats with these very settings.
-	terms := boxoffice.PriceTerms{Hold: g.Hold, HoldTerms: c.terms[i].HoldTerms}
-	if c.terms[i].Instead != 0 {
-		terms.Hold = c.terms[i].Instead
-	}
-	viewErr := c.e.replicas.Reader(ref.group).ViewOffice(func(o *boxoffice.Office) { s, err = ref.bill(o, g.Seats, &terms) })
-	return s, errors.Join(viewErr, err)
+	return s, replicas.Applied(err)
 }

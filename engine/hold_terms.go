@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -48,82 +47,83 @@ func (e *TicketsMissingError) Is(target error) bool { return target == ErrTicket
 type termsBuilder struct {
 	ref   *eventRef
 	in    *ItemRequest
-	it    *inventory.Item
 	path  string // of the item in the request, with a final dot
-	types []boxoffice.TicketType
-	typed map[string]int // places that have a type, by the field that they are asked for in
+	terms *boxoffice.EventTerms
 }
 
-// build returns the terms; nil if the item needs none.
-func (b *termsBuilder) build(people int) (*boxoffice.EventTerms, error) {
-	list := b.ref.list
-	if !list.billed && len(b.in.Tickets) == 0 && b.in.Voucher == "" {
-		return nil, nil
-	}
-	t := &boxoffice.EventTerms{Event: b.ref.no, Settings: b.ref.version}
-	b.typed = make(map[string]int)
-	count := map[string]int{"": people}
+// build sets the ticket types and the voucher of empty terms.
+func (b *termsBuilder) build(people int) error {
+	list, t := b.ref.list, b.terms
 	for _, ticket := range b.in.Tickets {
-		ticket.Type = strings.TrimSpace(ticket.Type)
-		ticket.Count = max(ticket.Count, 1)
+		ticket.Type, ticket.Count = strings.TrimSpace(ticket.Type), max(ticket.Count, 1)
 		if err := b.add(&ticket); err != nil {
-			return nil, err
+			return err
 		}
-		count[ticket.Type] += ticket.Count
-		count[""] -= ticket.Count
 	}
-	if missing := list.Company(count); missing != nil {
-		return nil, &TicketsMissingError{b.ref.id, missing.Type, missing.Rule}
+	if len(list.TicketRules) > 0 {
+		count := map[string]int{"": people}
+		for _, typed := range t.Types {
+			count[typed.Name] += int(typed.Count)
+			count[""] -= int(typed.Count)
+		}
+		if missing := list.Company(count); missing != nil {
+			return &TicketsMissingError{b.ref.id, missing.Type, missing.Rule}
+		}
 	}
-	t.Types = b.types
 	if b.in.Voucher != "" {
 		t.Voucher = pricing.Code(b.in.Voucher)
 		v, ok := list.Vouchers[t.Voucher]
 		if !ok {
-			return nil, ErrUnknownVoucher
+			return ErrUnknownVoucher
 		}
 		t.VoucherUses = uint32(v.Uses)
 	}
-	return t, nil
+	return nil
 }
 
 // add checks a ticket request, and adds it to the types.
 func (b *termsBuilder) add(t *TicketRequest) error {
 	in := b.in
 	out := boxoffice.TicketType{Name: t.Type, Count: uint32(t.Count)}
-	of, field, room := "best", "best.ticket_types."+t.Type, 0
-	switch area := t.areaOf(in); {
+	seat, area, places := -1, t.areaOf(in), 1
+	switch {
 	case t.SeatID != "":
-		i := slices.Index(in.SeatIDs, t.SeatID)
-		if i < 0 {
+		if seat = slices.Index(in.SeatIDs, t.SeatID); seat < 0 {
 			return b.bad("seats", "seat %s has a ticket type, and is not asked for", t.SeatID)
 		}
-		of, field, room = "seats["+fmt.Sprint(i)+"]", fmt.Sprintf("seats[%d].ticket_type", i), 1
 		out.OfSeat = true
 		out.Seat, _ = b.ref.chart.Find(t.SeatID)
 	case area >= 0:
-		a := &in.Areas[area]
-		of = fmt.Sprintf("areas[%d]", area)
-		field, room = of+".ticket_types."+t.Type, a.Quantity
-		no, _ := b.ref.chart.FindArea(a.AreaID)
-		out.OfSeat, out.Seat = true, inventory.AreaCode(uint32(no), 0)
+		no, _ := b.ref.chart.FindArea(in.Areas[area].AreaID)
+		out.OfSeat, out.Seat, places = true, inventory.AreaCode(uint32(no), 0), in.Areas[area].Quantity
 	case t.AreaID != "":
 		return b.bad("areas", "area %s has a ticket type, and is not asked for", t.AreaID)
 	case in.Best != nil:
-		room = in.Best.Quantity
+		places = in.Best.Quantity
 	default:
 		return b.bad("ticket_types", "say for which seat or area")
 	}
-	if err := b.ref.list.CheckType(b.path+field, t.Type); err != nil {
-		var p *pricing.Problem
-		errors.As(err, &p)
-		return &InvalidError{p.Field, p.What}
+	left := places
+	for _, other := range b.terms.Types {
+		if other.OfSeat == out.OfSeat && other.Seat == out.Seat {
+			left -= int(other.Count)
+		}
 	}
-	if b.typed[of] += t.Count; b.typed[of] > room {
-		return b.bad(field, "more tickets have a type than there are places: %d", room)
+	unknown := b.ref.list.CheckType("", t.Type)
+	if unknown == nil && t.Count <= left {
+		b.terms.Types = append(b.terms.Types, out)
+		return nil
 	}
-	b.types = append(b.types, out)
-	return nil
+	field := "best.ticket_types." + t.Type
+	if seat >= 0 {
+		field = fmt.Sprintf("seats[%d].ticket_type", seat)
+	} else if area >= 0 {
+		field = fmt.Sprintf("areas[%d].ticket_types.%s", area, t.Type)
+	}
+	if p, ok := errors.AsType[*pricing.Problem](unknown); ok {
+		return b.bad(field, "%s", p.What)
+	}
+	return b.bad(field, "more tickets have a type than there are places: %d", places)
 }
 
 func (b *termsBuilder) bad(field, format string, args ...any) error {
@@ -138,50 +138,30 @@ func (t *TicketRequest) areaOf(in *ItemRequest) int {
 	return slices.IndexFunc(in.Areas, func(a AreaRequest) bool { return a.AreaID == t.AreaID })
 }
 
-// makeTerms makes the terms of all items. It refuses what the events' present settings do not allow.
-func (c *claim) makeTerms() (err error) {
-	c.terms = make([]*boxoffice.EventTerms, len(c.items))
-	for i := range c.items {
-		if err := c.refs[i].checkClaimSize(c.people[i]); err != nil {
-			return err
-		}
-		b := termsBuilder{ref: c.refs[i], in: &c.asked[i], it: &c.items[i], path: c.pathOf(i)}
-		if c.terms[i], err = b.build(c.people[i]); err != nil {
-			return err
-		}
+// makeTerms makes the terms of part i, if it needs any. It refuses what the event's present settings do not allow.
+func (c *claim) makeTerms(i int, in *ItemRequest) error {
+	p := &c.parts[i]
+	if err := p.ref.checkClaimSize(p.people); err != nil || !p.ref.list.billed && len(in.Tickets) == 0 && in.Voucher == "" {
+		return err
 	}
-	return nil
+	if p.terms = &c.mem.terms; i > 0 {
+		p.terms = new(boxoffice.EventTerms)
+	}
+	*p.terms = boxoffice.EventTerms{Event: p.ref.no, Settings: p.ref.version, HoldTerms: boxoffice.HoldTerms{Types: p.terms.Types[:0]}}
+	b := termsBuilder{ref: p.ref, in: in, path: c.pathOf(i), terms: p.terms}
+	return b.build(p.people)
 }
 
-// refreshTerms makes the terms anew, after an event's settings have changed.
-func (c *claim) refreshTerms(ctx context.Context) error {
-	for i, ref := range c.refs {
-		if c.terms[i] == nil {
-			continue
+// termsIn returns the terms for a group; nil: there are none. They are valid until the next call.
+func (c *claim) termsIn(group int) (t *boxoffice.Terms) {
+	for i := range c.parts {
+		if p := &c.parts[i]; p.terms != nil && p.ref.group == group {
+			if t == nil {
+				t = &c.mem.allTerms
+				t.Events = t.Events[:0]
+			}
+			t.Events = append(t.Events, *p.terms)
 		}
-		if err := c.e.replicas.AwaitFreshness(WithConsistency(ctx, Leader), ref.group); err != nil {
-			return err
-		}
-		now, err := c.e.catalogue.event(ctx, ref.id)
-		if err != nil {
-			return err
-		}
-		c.refs[i] = now
-	}
-	return c.makeTerms()
-}
-
-// termsIn returns the terms for a group; nil: there are none.
-func (c *claim) termsIn(group int) *boxoffice.Terms {
-	var t *boxoffice.Terms
-	for i, terms := range c.terms {
-		if terms == nil || c.refs[i].group != group {
-			continue
-		}
-		if t == nil {
-			t = new(boxoffice.Terms)
-		}
-		t.Events = append(t.Events, *terms)
 	}
 	return t
 }

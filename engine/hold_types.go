@@ -68,7 +68,7 @@ type ItemRequest struct {
 	Expected   []SeatVersion
 	IfVersion  *uint64
 	ChannelKey string
-	Tickets    []TicketRequest `json:",omitempty"` // left out as long as they are empty, because the fingerprints of earlier requests have no such fields
+	Tickets    []TicketRequest `json:",omitempty"`
 	Voucher    string          `json:",omitempty"`
 }
 

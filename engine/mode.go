@@ -1,8 +1,8 @@
 package engine
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -10,12 +10,10 @@ import (
 
 	"github.com/usherhq/usher/engine/heat"
 	"github.com/usherhq/usher/engine/internal/metrics"
-	"github.com/usherhq/usher/engine/internal/queue"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/router"
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/waitroom"
 )
 
 // readSignalsEvery is how often an event's signals are read for the router.
@@ -40,11 +38,11 @@ type modeRouter struct {
 
 // mode returns the mode of a claim: the request's or else that of its first event, or the router's choice
 // for ModeAuto.
-func (m *modeRouter) mode(refs []*eventRef, r *HoldRequest) (Mode, *Routing, error) {
-	mode := r.mode(refs[0])
+func (m *modeRouter) mode(parts []claimPart, r *HoldRequest) (Mode, *Routing, error) {
+	mode := cmp.Or(r.Mode, parts[0].ref.settings.Strategy)
 	switch {
 	case mode == ModeAuto:
-		return m.choose(refs, r)
+		return m.choose(parts, r)
 	case !mode.known():
 		return "", nil, &InvalidError{"mode", fmt.Sprintf("%q is not one of %s", mode, modeNames)}
 	}
@@ -62,11 +60,13 @@ type eventRouting struct {
 }
 
 // choose lets the router choose the mode. With several events, the most contested one counts.
-func (m *modeRouter) choose(refs []*eventRef, r *HoldRequest) (Mode, *Routing, error) {
+func (m *modeRouter) choose(parts []claimPart, r *HoldRequest) (Mode, *Routing, error) {
 	var in router.Inputs
 	var state router.State
-	for i, ref := range refs {
-		x, s, err := m.recentSignals(ref)
+	gated := false
+	for i := range parts {
+		gated = gated || parts[i].ref.gated
+		x, s, err := m.recentSignals(parts[i].ref)
 		if err != nil {
 			return "", nil, err
 		}
@@ -79,9 +79,7 @@ func (m *modeRouter) choose(refs []*eventRef, r *HoldRequest) (Mode, *Routing, e
 		in.Accept = string(AcceptExact)
 	}
 	in.Nights, in.Party, in.NamedSeats = r.shape()
-	for _, ref := range refs {
-		in.WaitingRoom = in.WaitingRoom || ref.gated
-	}
+	in.WaitingRoom = in.WaitingRoom || gated
 	d := router.Choose(&in, state, m.table)
 	mode := Mode(d.Pattern)
 	m.metrics.Route(mode.number())
@@ -184,12 +182,6 @@ type latencies struct {
 	n    int
 }
 
-// startTimer starts timing a claim. The function that it returns stops the timer.
-func (l *latencies) startTimer() func() {
-	start := time.Now()
-	return func() { l.add(time.Since(start)) }
-}
-
 func (l *latencies) add(d time.Duration) {
 	l.mu.Lock()
 	l.kept[l.n%latencyKept] = d
@@ -207,103 +199,4 @@ func (l *latencies) p99() time.Duration {
 	}
 	slices.Sort(list)
 	return list[(len(list)*99+99)/100-1]
-}
-
-// Admission decides in place of the waiting rooms whether a holder is admitted to an event. It is called
-// concurrently, before the claim enters the log.
-type Admission interface {
-	// Admitted returns nil if the token admits the holder to the event now. The holder sees errors that
-	// wrap ErrAdmissionInvalid, ErrAdmissionRequired, ErrAdmissionForeign, ErrAdmissionExpired or
-	// ErrAdmissionReplayed.
-	Admitted(ctx context.Context, eventID, holderID, token string) error
-}
-
-// claimAdmission is the admission that a claim has, with the waiting room that gave it.
-type claimAdmission struct {
-	ok     bool
-	room   *queue.Room // nil: the event has no waiting room, or Config.Admission decided
-	ticket uint32
-	event  uint32 // the number of one of the room's events
-	begun  bool   // the session has begun, as far as this replica knows
-}
-
-// passFor returns the proof of admission that a claim sends to a group; empty for groups other than the
-// waiting room's.
-func (a *claimAdmission) passFor(group int) waitroom.Pass {
-	if a.room == nil || a.room.Group != group {
-		return waitroom.Pass{}
-	}
-	return a.room.Pass(a.ticket)
-}
-
-// admit checks the claim's admission token. Neither the event nor the mode may need one; then the result is
-// empty. admit does not begin the session: see beginSession.
-func (e *Engine) admit(ctx context.Context, ref *eventRef, r *HoldRequest, mode Mode) (claimAdmission, error) {
-	if !ref.gated && mode != ModeQueue {
-		return claimAdmission{}, nil
-	}
-	a, err := e.checkAdmission(ctx, ref, r)
-	if err != nil {
-		e.metrics.Admission(err)
-	}
-	return a, err
-}
-
-func (e *Engine) checkAdmission(ctx context.Context, ref *eventRef, r *HoldRequest) (claimAdmission, error) {
-	switch {
-	case r.AdmissionToken == "":
-		return claimAdmission{}, fmt.Errorf("%w: %s", ErrAdmissionRequired, ref.id)
-	case e.cfg.Admission != nil:
-		err := e.cfg.Admission.Admitted(ctx, ref.id, r.HolderID, r.AdmissionToken)
-		return claimAdmission{ok: err == nil}, err
-	case ref.settings.WaitingRoom == nil:
-		return claimAdmission{}, fmt.Errorf("%w: %s has no waiting room", ErrAdmissionInvalid, ref.id)
-	}
-	return e.readAdmission(ctx, ref, r)
-}
-
-// beginSession begins the holder's session once the claim is valid. The log does so too when it grants the
-// claim, but a claim that finds its seats taken must also count as the token's first use.
-func (e *Engine) beginSession(ctx context.Context, a *claimAdmission) (err error) {
-	if a.room != nil && !a.begun {
-		_, err = a.room.Enter(ctx, a.ticket, a.event)
-	}
-	e.metrics.Admission(err)
-	return err
-}
-
-// checkOneRoom refuses items that are in the waiting room's group but belong to another room: a claim can
-// carry only one admission for a group.
-func (c *claim) checkOneRoom() error {
-	room := c.admission.room
-	if room == nil {
-		return nil
-	}
-	for _, ref := range c.refs {
-		if of := ref.room.Load(); ref.group == room.Group && (of == nil || of.Room != room) {
-			return fmt.Errorf("%w: %s does not belong to %s, and a claim can have only one admission", ErrAdmissionForeign, ref.id, room.ID)
-		}
-	}
-	return nil
-}
-
-// readAdmission checks a token of the event's own waiting room. The log checks the ticket again when it
-// decides the claim.
-func (e *Engine) readAdmission(ctx context.Context, ref *eventRef, r *HoldRequest) (claimAdmission, error) {
-	room, err := e.roomOf(ctx, ref)
-	if err != nil {
-		return claimAdmission{}, err
-	}
-	s, err := room.Read(ctx, ref.id, r.HolderID, r.AdmissionToken)
-	a := claimAdmission{ok: true, room: room.Room, ticket: s.Ticket, event: ref.no, begun: s.InSession()}
-	over := errors.Is(err, ErrAdmissionExpired) || errors.Is(err, ErrAdmissionReplayed)
-	switch {
-	case over && r.IdempotencyKey != "":
-		// This may repeat a claim that was granted in time. The log knows that, and refuses all other
-		// claims.
-		a.begun = true
-	case err != nil:
-		return claimAdmission{}, err
-	}
-	return a, nil
 }

@@ -124,7 +124,7 @@ func (ref *eventRef) exchange(x *boxoffice.Exchange) (difference int64, err erro
 func (ref *eventRef) placeInstead(old boxoffice.Place, to uint32) boxoffice.Place {
 	next := old
 	next.Seat = to
-	places := placesOf(ref.chart, []uint32{old.Seat, to})
+	places := appendPlaces(nil, ref.chart, []uint32{old.Seat, to})
 	places[0].Type, places[1].Type = old.Type, old.Type
 	if today := ref.list.Price(places, "").Paid; today[0] != today[1] {
 		next.Amount = max(today[1]-old.Off, 0)

@@ -2,7 +2,6 @@ package engine
 
 import (
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"net/http"
@@ -182,11 +181,7 @@ func (e *Engine) isExpected(ctx context.Context, ref *eventRef, c *shard.Checkou
 
 // noticeKey returns the key under which the log remembers a notice.
 func noticeKey(method string, n *payment.Notice) (k inventory.Key) {
-	h := sha256.New()
-	for _, field := range []string{"payment notice", method, n.ID} {
-		hashField(h, field)
-	}
-	h.Sum(k.Print[:0])
+	k.Print = sumFields("payment notice", method, n.ID)
 	copy(k.Hash[:], k.Print[:])
 	return k
 }
@@ -319,7 +314,8 @@ func (e *Engine) reserveAgain(ctx context.Context, ref *eventRef, c *shard.Check
 		if again.key, _, err = requestKey(nobody, "late money", ref, strconv.Itoa(int(c.Number))+"."+strconv.Itoa(n), ""); err != nil {
 			return err
 		}
-		h, err := again.run(ctx)
+		var h Hold
+		err := again.count(again.run(ctx, &h))
 		switch {
 		case bundles.IsRefusal(err) && !undecided(err), errors.Is(err, ErrIdempotencyFull): // a full store of idempotency keys may stay full for a day
 			s.Gone = true
@@ -367,7 +363,8 @@ func (e *Engine) claimAgain(ctx context.Context, ref *eventRef, hold uint32) (*c
 	if err != nil {
 		return nil, err
 	}
-	c := &claim{e: e, req: &HoldRequest{HolderID: info.Holder}, mode: ModeDirect, ttl: lateTTL, admission: claimAdmission{ok: true}}
+	c := &claim{e: e, req: &HoldRequest{}, holder: info.Holder, mode: ModeDirect, ttl: lateTTL, admission: claimAdmission{ok: true}}
+	c.mem.holder = []byte(c.holder)
 	if info.Lease {
 		c.mode = ModeLease
 	}
@@ -379,9 +376,7 @@ func (e *Engine) claimAgain(ctx context.Context, ref *eventRef, hold uint32) (*c
 		if err != nil {
 			return nil, err
 		}
-		c.terms = append(c.terms, terms)
-		c.refs = append(c.refs, p.ref)
-		c.items = append(c.items, inventory.Item{Event: p.ref.no, Seats: p.seats})
+		c.parts = append(c.parts, claimPart{ref: p.ref, item: inventory.Item{Event: p.ref.no, Seats: p.seats}, terms: terms})
 	}
 	return c, nil
 }

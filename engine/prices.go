@@ -175,39 +175,24 @@ func (ref *eventRef) pricesAt(hold uint32) (*priceList, error) {
 	return p, nil
 }
 
-// placesOf returns the places of a chart with these codes, which eachPlace has returned. It leaves their channels empty.
-func placesOf(x *chart.Index, codes []uint32) []pricing.Place {
-	places := make([]pricing.Place, len(codes))
-	for i, code := range codes {
+// appendPlaces appends the places of a chart with these codes, which eachPlace has returned. It leaves their channels empty.
+func appendPlaces(places []pricing.Place, x *chart.Index, codes []uint32) []pricing.Place {
+	for _, code := range codes {
 		if no, _, ok := inventory.SplitCode(code); ok {
 			a := &x.Areas()[no]
-			places[i] = pricing.Place{AreaID: a.AreaID, Category: a.Category}
+			places = append(places, pricing.Place{AreaID: a.AreaID, Category: a.Category})
 			continue
 		}
-		places[i] = pricing.Place{SeatID: x.ID(code), Category: x.Category(code)}
+		places = append(places, pricing.Place{SeatID: x.ID(code), Category: x.Category(code)})
 	}
 	return places
-}
-
-// channelOf returns the channel that a place was kept for when a hold with these terms was made; empty: none.
-func (ref *eventRef) channelOf(o *boxoffice.Office, terms *boxoffice.PriceTerms, code uint32) string {
-	if _, _, inArea := inventory.SplitCode(code); inArea {
-		return ""
-	}
-	if terms.Channel == nil {
-		return o.Seats().Event(ref.no).Channel(code)
-	}
-	if _, kept := slices.BinarySearch(terms.Channel.Seats, code); kept {
-		return terms.Channel.Name
-	}
-	return ""
 }
 
 // assignTypes sets the ticket types of places whose codes in the log are codes: one for each place, in ascending order, with an
 // ordinal as the quantity of an area's code. Types that are not for a certain place go to the last ones that have none: seats
 // first. So do those for seats that the claim did not get, because it accepted others.
 func assignTypes(places []pricing.Place, codes []uint32, types []boxoffice.TicketType) {
-	var rest []boxoffice.TicketType
+	rest := make([]boxoffice.TicketType, 0, 4)
 	for _, t := range types {
 		i, ok := slices.BinarySearch(codes, t.Seat)
 		if t.OfSeat && ok {
@@ -232,7 +217,11 @@ func assignTypes(places []pricing.Place, codes []uint32, types []boxoffice.Ticke
 }
 
 // eachPlace returns one code for each place: an area's code of a quantity becomes that many, with ordinals from 1.
+// Without areas it returns codes itself.
 func eachPlace(codes []uint32) []uint32 {
+	if len(seatsOf(codes)) == len(codes) {
+		return codes
+	}
 	out := make([]uint32, 0, len(codes))
 	for _, code := range codes {
 		area, n, ok := inventory.SplitCode(code)
@@ -255,7 +244,7 @@ type sold struct {
 }
 
 // bill works out the price of a hold's seats. The Bill is nil if nothing costs anything.
-func (ref *eventRef) bill(o *boxoffice.Office, seats []uint32, terms *boxoffice.PriceTerms) (sold, error) {
+func (ref *eventRef) bill(seats []uint32, terms *boxoffice.PriceTerms) (sold, error) {
 	list, err := ref.pricesAt(terms.Hold)
 	if err != nil {
 		return sold{}, err
@@ -264,9 +253,11 @@ func (ref *eventRef) bill(o *boxoffice.Office, seats []uint32, terms *boxoffice.
 	if list.currency == "" && len(terms.Types) == 0 {
 		return s, nil
 	}
-	places := placesOf(list.chart, s.codes)
+	places := appendPlaces(make([]pricing.Place, 0, 6), list.chart, s.codes)
 	for i, code := range s.codes {
-		places[i].Channel = ref.channelOf(o, terms, code)
+		if _, kept := slices.BinarySearch(terms.Channel.Seats, code); kept {
+			places[i].Channel = terms.Channel.Name
+		}
 	}
 	assignTypes(places, s.codes, terms.Types)
 	s.Bill = list.Price(places, terms.Voucher)
@@ -308,7 +299,7 @@ func (e *Engine) readPrice(ctx context.Context, ref *eventRef, read func(ref *ev
 func (e *Engine) holdPrice(ctx context.Context, ref *eventRef, hold uint32, seats []uint32) (s sold, err error) {
 	err = e.readPrice(ctx, ref, func(ref *eventRef, o *boxoffice.Office) (err error) {
 		terms := o.PriceTerms(ref.no, hold)
-		s, err = ref.bill(o, seats, &terms)
+		s, err = ref.bill(seats, &terms)
 		return err
 	})
 	return s, err
@@ -336,7 +327,7 @@ func (ref *eventRef) paidPlaces(o *boxoffice.Office, booking uint32) ([]boxoffic
 	if terms.Seats == nil {
 		terms.Seats = info.Seats
 	}
-	s, err := ref.bill(o, terms.Seats, &terms)
+	s, err := ref.bill(terms.Seats, &terms)
 	if err != nil {
 		return nil, err
 	}

@@ -15,7 +15,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/waitroom"
 )
 
 // aheadClock is the system's clock plus the time that a test adds.
@@ -65,10 +64,7 @@ func TestCoordinatorDiesBetweenSteps(t *testing.T) {
 			clock := newAheadClock()
 			cfg := Config{Dir: t.TempDir(), Groups: 3, Clock: clock}
 			e, refs := openNights(t, cfg)
-			c := &claim{e: e, req: &HoldRequest{HolderID: "ada"}, mode: ModeDirect, refs: refs, ttl: 10 * time.Minute}
-			for _, ref := range refs {
-				c.items = append(c.items, inventory.Item{Event: ref.no, Seats: []uint32{1, 2}})
-			}
+			c := e.claimOfSeats("ada", 10*time.Minute, refs, 1, 2)
 			steps := reservationSteps(e.bundles, c.reservation())
 			for i := 0; i < stop && i < len(steps); i++ {
 				if err := steps[i].do(t.Context()); err != nil {
@@ -113,7 +109,7 @@ func TestPrepareComesLate(t *testing.T) {
 	late, err := e.claimIn(t.Context(), other.group, &shard.Claim{
 		Items: []inventory.Item{{Event: other.no, Seats: []uint32{1}}}, TTL: 60_000, Holder: []byte("ada"),
 		Txn: shard.Txn{Home: uint16(home.group), Bundle: res.Number},
-	}, nil, waitroom.Pass{}, nil)
+	})
 	if err != nil || late.Err != nil {
 		t.Fatal(err, late.Err)
 	}

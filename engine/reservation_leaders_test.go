@@ -191,16 +191,15 @@ func TestLeadersChangeBeforeEachStep(t *testing.T) {
 
 func stayOf(t *testing.T, e *Engine, refs []*eventRef, seat uint32) *bundles.Reservation {
 	t.Helper()
-	c := &claim{e: e, req: &HoldRequest{HolderID: "ada"}, mode: ModeDirect, ttl: 50 * time.Minute}
+	var nights []*eventRef
 	for _, ref := range refs {
 		own, err := e.catalogue.event(t.Context(), ref.id)
 		if err != nil {
 			t.Fatal(err)
 		}
-		c.refs = append(c.refs, own)
-		c.items = append(c.items, inventory.Item{Event: own.no, Seats: []uint32{seat}})
+		nights = append(nights, own)
 	}
-	return c.reservation()
+	return e.claimOfSeats("ada", 50*time.Minute, nights, seat).reservation()
 }
 
 func awaitSeat(t *testing.T, e *Engine, ref *eventRef, seat uint32, held bool) {

@@ -278,7 +278,7 @@ func (e *Engine) Alternatives(ctx context.Context, eventID string, seatIDs []str
 	if max < 1 || max > MaxAlternatives {
 		return nil, &InvalidError{"max", fmt.Sprintf("%d is not between 1 and %d", max, MaxAlternatives)}
 	}
-	wanted, err := ref.resolve(seatIDs, MaxSeatsPerHold, newSeats)
+	wanted, err := ref.resolve(seatIDs, MaxSeatsPerHold)
 	if err != nil {
 		return nil, err
 	}
@@ -325,7 +325,7 @@ func (e *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, error)
 	if err != nil {
 		return BlockResult{}, err
 	}
-	seats, err := ref.resolve(r.SeatIDs, inventory.MaxBlockSeats, newSeats)
+	seats, err := ref.resolve(r.SeatIDs, inventory.MaxBlockSeats)
 	if err != nil {
 		return BlockResult{}, err
 	}

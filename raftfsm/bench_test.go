@@ -50,7 +50,7 @@ func benchCrowd(b *testing.B, c *testCluster, callers int, of func(caller int) f
 				}
 				r := propose.NewRequest()
 				r.Cmd.Op = command.OpHold
-				r.Cmd.Hold = shard.Hold{Event: events[n/seats], Seats: append(r.Seats(1)[:0], uint32(n%seats)), TTL: inventory.MaxTTL, Holder: r.Holder("holder-12")}
+				r.Cmd.Hold = shard.Hold{Event: events[n/seats], Seats: append(r.Seats(1)[:0], uint32(n%seats)), TTL: inventory.MaxTTL, Holder: []byte("holder-12")}
 				if err := ask(context.Background(), r); err != nil {
 					b.Error(err)
 					return

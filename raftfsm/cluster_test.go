@@ -259,7 +259,7 @@ func TestCrowd(t *testing.T) {
 		wg.Go(func() {
 			for seat := range uint32(500) {
 				r := propose.NewRequest()
-				r.Cmd = command.Command{Op: command.OpHold, Hold: shard.Hold{Event: ev, Seats: append(r.Seats(1)[:0], (seat+uint32(caller))%500), TTL: 600_000, Holder: r.Holder("h")}}
+				r.Cmd = command.Command{Op: command.OpHold, Hold: shard.Hold{Event: ev, Seats: append(r.Seats(1)[:0], (seat+uint32(caller))%500), TTL: 600_000, Holder: []byte("h")}}
 				if err := c.leader(1).Propose(context.Background(), r); err != nil {
 					t.Error(err)
 					return

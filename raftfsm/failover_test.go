@@ -77,7 +77,7 @@ func TestLeaderDiesUnderLoad(t *testing.T) {
 					continue
 				}
 				r := propose.NewRequest()
-				r.Cmd = command.Command{Op: command.OpHold, Hold: shard.Hold{Event: ev, Seats: append(r.Seats(1)[:0], seat), TTL: inventory.MaxTTL, Holder: r.Holder("h")}}
+				r.Cmd = command.Command{Op: command.OpHold, Hold: shard.Hold{Event: ev, Seats: append(r.Seats(1)[:0], seat), TTL: inventory.MaxTTL, Holder: []byte("h")}}
 				err := g.Propose(ctx, r)
 				if err != nil && outcome.Of(err) == outcome.NotApplied {
 					time.Sleep(time.Millisecond)

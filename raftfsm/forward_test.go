@@ -175,7 +175,7 @@ func TestForwardCallersLeave(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Duration(i%40)*100*time.Microsecond)
 			defer cancel()
 			r := propose.NewRequest()
-			r.Cmd = command.Command{Op: command.OpHold, Hold: shard.Hold{Event: ev, Seats: append(r.Seats(1)[:0], i), TTL: inventory.MaxTTL, Holder: r.Holder(fmt.Sprint("h", i))}}
+			r.Cmd = command.Command{Op: command.OpHold, Hold: shard.Hold{Event: ev, Seats: append(r.Seats(1)[:0], i), TTL: inventory.MaxTTL, Holder: []byte(fmt.Sprint("h", i))}}
 			err := n.Propose(ctx, 1, r)
 			switch {
 			case err == nil && r.Result.Err == nil:
@@ -242,7 +242,7 @@ func TestForwardCrowd(t *testing.T) {
 					n = nodes[(caller+1)%3]
 				}
 				r := propose.NewRequest()
-				r.Cmd = command.Command{Op: command.OpHold, Hold: shard.Hold{Event: ev, Seats: append(r.Seats(1)[:0], seat), TTL: inventory.MaxTTL, Holder: r.Holder("h")}}
+				r.Cmd = command.Command{Op: command.OpHold, Hold: shard.Hold{Event: ev, Seats: append(r.Seats(1)[:0], seat), TTL: inventory.MaxTTL, Holder: []byte("h")}}
 				err := n.Propose(ctx, 1, r)
 				if err != nil && outcome.Of(err) == outcome.NotApplied {
 					time.Sleep(time.Millisecond)

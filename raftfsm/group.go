@@ -367,8 +367,8 @@ func (g *Group) FailHolds(b *propose.Batch, err error) {
 	b.Fail(b.Requests, err)
 }
 
-// Look begins a look at the claims that have lost already; false: the caller must propose all claims.
-func (g *Group) Look() (propose.Look, bool) { return g.proposer.Look() }
+// EarlyCheck returns the check for claims that have lost already; false: the caller must propose all claims.
+func (g *Group) EarlyCheck() (propose.EarlyCheck, bool) { return g.proposer.EarlyCheck() }
 
 // View calls f with the state of a shard group, for reading. f must not keep the state and must not block: no
 // entry is applied meanwhile.

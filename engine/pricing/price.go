@@ -1,7 +1,6 @@
 package pricing
 
 import (
-	"maps"
 	"slices"
 )
 
@@ -55,7 +54,12 @@ type Bill struct {
 func (s *Settings) Price(places []Place, voucher string) *Bill {
 	currency := s.Currency()
 	money := func(amount int64) Money { return Money{Amount: amount, Currency: currency} }
-	b := &Bill{Price: Price{Places: make([]PlacePrice, len(places))}, Paid: make([]int64, len(places))}
+	memory := new(struct { // every claim with a fee needs a bill, and most are for a few places
+		Bill
+		paid [6]int64
+	})
+	b := &memory.Bill
+	b.Places, b.Paid = make([]PlacePrice, len(places)), slices.Grow(memory.paid[:0], len(places))[:len(places)]
 	sum := int64(0)
 	for i := range places {
 		p := &places[i]
@@ -70,8 +74,13 @@ func (s *Settings) Price(places []Place, voucher string) *Bill {
 		sum -= off
 	}
 	total := sum
-	prices := slices.Clone(b.Paid) // of which fees take their percentages
-	for _, name := range slices.Sorted(maps.Keys(s.Fees)) {
+	prices := append(make([]int64, 0, 8), b.Paid...) // of which fees take their percentages
+	names := make([]string, 0, 8)
+	for name := range s.Fees {
+		names = append(names, name)
+	}
+	slices.Sort(names)
+	for _, name := range names {
 		fee, charged := s.Fees[name], int64(0)
 		if fee.Per == PerBooking {
 			charged = fee.on(sum)

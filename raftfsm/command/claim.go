@@ -208,6 +208,22 @@ func (c *Command) ClaimedEvent(i int) uint32 {
 	return c.Hold.Event
 }
 
+// NeededSeats returns the seats without which a claim's item i is rejected. There are none if the claim can do with other seats, or
+// without the item.
+func (c *Command) NeededSeats(i int) []uint32 {
+	seats := c.Hold.Seats
+	if c.Op == OpClaim {
+		if c.Claim.Any || c.Claim.Items[i].IfGone != inventory.GoneRefuse {
+			return nil
+		}
+		seats = c.Claim.Items[i].Seats
+	}
+	for len(seats) > 0 && seats[len(seats)-1] >= seating.MaxSeats { // places in areas come last
+		seats = seats[:len(seats)-1]
+	}
+	return seats
+}
+
 // ClaimedBefore reports whether an item before i is of this event.
 func (c *Command) ClaimedBefore(i int, event uint32) bool {
 	for i--; i >= 0; i-- {

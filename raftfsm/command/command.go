@@ -104,8 +104,9 @@ const (
 // pointers, which keeps a Command small. Those of the most frequent ones are first and together, so
 // that few cache lines have all of a hold.
 type Command struct {
-	Op   Op
-	Hold shard.Hold
+	Op    Op
+	Hold  shard.Hold
+	Claim *shard.Claim
 	// Admission is the one that a claim (OpHoldFlags, OpClaim) presents. The zero value means none.
 	Admission waitroom.Pass
 	// FormerKey is the hash of the idempotency key under which the same request may have been made before. It then gets its
@@ -125,7 +126,6 @@ type Command struct {
 	Name        directory.NameChart
 	Place       directory.PlaceEvent
 	Activate    directory.ActivateEvent
-	Claim       *shard.Claim
 	Begin       *shard.Begin
 	Decide      *shard.Decide
 	Resolve     *shard.Resolve

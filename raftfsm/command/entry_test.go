@@ -333,9 +333,6 @@ func TestFormerKeyIsOneCommands(t *testing.T) {
 	key := inventory.Key{Hash: [16]byte{1}, Print: [32]byte{2}}
 	repeated := Command{Op: OpHold, FormerKey: &[16]byte{9}, Hold: shard.Hold{Seats: []uint32{2}, Holder: []byte("ann"), Key: key}}
 	plain := Command{Op: OpHold, Hold: repeated.Hold}
-	if a, b := AppendCommand(nil, &repeated), AppendHold(nil, &repeated.Hold, repeated.FormerKey); !bytes.Equal(a, b) {
-		t.Errorf("%x and %x", a, b)
-	}
 	var r Reader
 	var c Command
 	if err := r.Open(entryOf(repeated, plain, repeated, Command{Op: OpTick})); err != nil {

@@ -58,12 +58,6 @@ func putHold(buf []byte, h *shard.Hold, flags bool) []byte {
 	return wire.PutKey(buf, &h.Key)
 }
 
-// AppendHold is AppendCommand for a hold without an admission. It needs no Command, which is large.
-func AppendHold(buf []byte, h *shard.Hold, former *[16]byte) []byte {
-	op := HoldOp(h)
-	return putHold(append(putFormerKey(buf, former), byte(op)), h, op == OpHoldFlags)
-}
-
 func (r *Reader) hold(c *shard.Hold) {
 	*c = shard.Hold{Event: r.U32(), TTL: int64(r.U32()), Holder: r.Holder(), Seats: r.U32s()}
 }

@@ -211,7 +211,7 @@ func (f *FSM) HaltQuietly(err error) bool { return f.halted.CompareAndSwap(nil, 
 // LockSeats read-locks the seats until UnlockSeats, and returns them with the index of the last applied entry. Claims may be refused
 // from this state. LockSeats returns nil, and locks nothing, in three cases: for the directory; after the replica has halted, because
 // its last entry may be half applied; and, if wait is false, while an entry is being applied.
-func (f *FSM) LockSeats(wait bool) (s *shard.State, applied uint64) {
+func (f *FSM) LockSeats(wait bool) (m *Seats, applied uint64) {
 	if wait {
 		f.mu.RLock()
 	} else if !f.mu.TryRLock() {
@@ -222,7 +222,7 @@ func (f *FSM) LockSeats(wait bool) (s *shard.State, applied uint64) {
 		f.mu.RUnlock()
 		return nil, 0
 	}
-	return m.State, f.applied.Load()
+	return m, f.applied.Load()
 }
 
 // UnlockSeats ends a LockSeats that returned a state.

@@ -1,8 +1,9 @@
 package propose
 
 import (
+	"slices"
+
 	"github.com/usherhq/usher/raftfsm/command"
-	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
 )
 
@@ -37,46 +38,20 @@ func (c *claims) clear(seat uint32) {
 	c.marks--
 }
 
-// isClaimed reports whether a claim has probably lost, because an undecided entry claims one of
-// its seats. It returns false for claims that can still succeed: those that accept other seats,
-// the best available ones, or any one of several items.
+// isClaimed reports whether a claim has probably lost, because an undecided entry claims a seat that it needs.
 func (p *Proposer) isClaimed(c *command.Command) bool {
-	if c.Op != command.OpClaim {
-		return p.anyClaimed(c.Hold.Event, c.Hold.Seats)
-	}
-	if c.Claim.Any {
-		return false
-	}
-	for i := range c.Claim.Items {
-		if it := &c.Claim.Items[i]; it.IfGone == inventory.GoneRefuse && p.anyClaimed(it.Event, it.Seats) {
+	for i := range c.ClaimedItems() {
+		if marks := p.claimed[c.ClaimedEvent(i)]; marks != nil && slices.ContainsFunc(c.NeededSeats(i), marks.has) {
 			return true
 		}
 	}
 	return false
 }
 
-func (p *Proposer) anyClaimed(event uint32, seats []uint32) bool {
-	c := p.claimed[event]
-	if c == nil {
-		return false
-	}
-	for _, seat := range seats {
-		if c.has(seat) {
-			return true
-		}
-	}
-	return false
-}
-
-// claim marks a claim's seats until raft has answered its entry. It does not mark invalid seat
-// numbers, places in areas, or seats that the state machine will choose.
+// claim marks the seats that a claim needs, until raft has answered its entry.
 func (p *Proposer) claim(e *entry, c *command.Command) {
-	if c.Op != command.OpClaim {
-		p.mark(e, c.Hold.Event, c.Hold.Seats)
-		return
-	}
-	for i := range c.Claim.Items {
-		p.mark(e, c.Claim.Items[i].Event, c.Claim.Items[i].Seats)
+	for i := range c.ClaimedItems() {
+		p.mark(e, c.ClaimedEvent(i), c.NeededSeats(i))
 	}
 }
 

@@ -1,8 +1,8 @@
 // Package propose writes the commands of many callers to the log of one group, on the group's leader.
 //
 // A Proposer packs all pending commands into one log entry. A claim that has already lost is refused from committed state, without
-// the log: on its caller's goroutine (early.go), or when the next entry is made (Proposer.refuseLost). evidence.go explains why such an
-// answer is as reliable as one from the log.
+// the log: on its caller's goroutine (EarlyCheck), or when the next entry is made (Proposer.refuseLost). Both ask machine.Seats.Decided
+// under the leader lease. evidence.go has the lease check, and explains why such a result is as reliable as one from the log.
 //
 // Begin reading at Request and at Proposer.Propose.
 package propose

@@ -15,6 +15,16 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+func runCheck(check EarlyCheck, rs ...*Request) bool {
+	return check.Run(len(rs), func(i int) (*command.Command, *shard.Result) { return &rs[i].Cmd, &rs[i].Result.Result })
+}
+
+// refuseEarly reports whether the early check decides a claim.
+func (b *bench) refuseEarly(r *Request) bool {
+	check, ok := b.EarlyCheck()
+	return ok && runCheck(check, r) && IsDecision(&r.Result.Result)
+}
+
 // TestDoor proves that a claim is refused on its caller's goroutine only while the evidence is
 // fresh.
 func TestDoor(t *testing.T) {
@@ -47,11 +57,6 @@ func TestDoor(t *testing.T) {
 	if !b.refuseEarly(claimOf(1)) || b.refuseEarly(claimOf(2)) {
 		t.Error("with new evidence the taken seat is refused, and no other")
 	}
-	release := NewRequest()
-	release.Cmd.Op = command.OpRelease
-	if b.refuseEarly(release) {
-		t.Error("a release was refused at the door")
-	}
 }
 
 // TestEarlyCheckSkipped proves that claims are queued when the early check would have to wait, or must not use the state.
@@ -70,49 +75,6 @@ func TestEarlyCheckSkipped(t *testing.T) {
 		}
 		if shut(b); b.refuseEarly(claimOf(1)) {
 			t.Errorf("%s: refused", name)
-		}
-	}
-}
-
-// TestEarlyTogether proves that claims of a batch are refused exactly when each alone would be, and that the others keep
-// their order.
-func TestEarlyTogether(t *testing.T) {
-	all := func() (rs []*Request) {
-		for i := range 2 * earlyTogether {
-			if i%7 == 0 {
-				rs = append(rs, NewRequest())
-				rs[i].Cmd.Op = command.OpRelease
-			} else {
-				rs = append(rs, claimOf(uint32(i%5), uint32(5+i%11)))
-			}
-		}
-		return rs
-	}
-	for name, shut := range map[string]func(*bench){
-		"open": func(*bench) {}, "applying": applying, "deposed": func(b *bench) { b.leads = false },
-		"old evidence": func(b *bench) { b.boot += time.Minute }, "behind": func(b *bench) { b.ahead = 1 },
-		"transfer": func(b *bench) { b.evidence.suspend() }, "halted": func(b *bench) { b.fsm.HaltQuietly(errors.New("damaged")) },
-	} {
-		b := newBench(t)
-		b.commit(b.fly(claimOf(1, 3), claimOf(9)))
-		shut(b)
-		rs := all()
-		rest := b.refuseManyEarly(slices.Clone(rs))
-		refused := 0
-		for i, r := range all() {
-			if b.refuseEarly(r) {
-				refused++
-				if !answered(rs[i]) || rs[i].err != nil || !errors.Is(rs[i].Result.Err, r.Result.Err) || !slices.Equal(rs[i].Result.Conflicts, r.Result.Conflicts) {
-					t.Fatalf("%s: request %d alone is told %v %v, and in a batch %v %v", name, i, r.Result.Err, r.Result.Conflicts, rs[i].Result.Err, rs[i].Result.Conflicts)
-				}
-			} else if len(rest) == 0 || rest[0] != rs[i] || answered(rs[i]) {
-				t.Fatalf("%s: request %d is not refused alone, but in a batch", name, i)
-			} else {
-				rest = rest[1:]
-			}
-		}
-		if len(rest) > 0 || (refused > 0) != (name == "open") {
-			t.Errorf("%s: %d refused, %d too many left over", name, refused, len(rest))
 		}
 	}
 }
@@ -144,8 +106,14 @@ func applying(b *bench) {
 	<-locked
 }
 
-// TestCompare proves that a caller learns of a lost claim only if this replica may refuse it now.
-func TestCompare(t *testing.T) {
+// TestEarlyTogether proves that claims are decided together exactly when each alone would be.
+func TestEarlyTogether(t *testing.T) {
+	all := func() (rs []*Request) {
+		for i := range 64 {
+			rs = append(rs, claimOf(uint32(i%5), uint32(5+i%11)))
+		}
+		return append(rs, claimOf())
+	}
 	for name, shut := range map[string]func(*bench){
 		"open": func(*bench) {}, "deposed": func(b *bench) { b.leads = false },
 		"old evidence": func(b *bench) { b.boot += time.Minute }, "behind": func(b *bench) { b.ahead = 1 },
@@ -153,79 +121,60 @@ func TestCompare(t *testing.T) {
 		"halted": func(b *bench) { b.fsm.HaltQuietly(errors.New("damaged")) }, "no entry in this term": func(b *bench) { b.term++ },
 	} {
 		b := newBench(t)
-		b.commit(b.fly(claimOf(1, 3)))
+		b.commit(b.fly(claimOf(1, 3), claimOf(9)))
 		shut(b)
-		claims, out := []shard.Hold{claimOf(2).Cmd.Hold, claimOf(2, 3).Cmd.Hold, {}}, make([]shard.Result, 3)
-		look, ok := b.Look()
-		if !ok {
-			t.Fatalf("%s: no look", name)
+		rs := all()
+		check, _ := b.EarlyCheck()
+		if checked := runCheck(check, rs...); checked != (name == "open") {
+			t.Errorf("%s: checked %v", name, checked)
 		}
-		if known := look.Compare(claims, out); known != (name == "open") {
-			t.Errorf("%s: known %v", name, known)
-		} else if !known {
-			continue
+		for i, alone := range all() {
+			got := &rs[i].Result
+			if b.refuseEarly(alone) != IsDecision(&got.Result) || got.Err != alone.Result.Err || !slices.Equal(got.Conflicts, alone.Result.Conflicts) {
+				t.Fatalf("%s: claim %d alone is told %v %v, and with others %v %v", name, i, alone.Result.Err, alone.Result.Conflicts, got.Err, got.Conflicts)
+			}
 		}
-		if out[0].Err != nil || !errors.Is(out[1].Err, inventory.ErrSeatsUnavailable) || !errors.Is(out[2].Err, inventory.ErrBadRequest) {
-			t.Errorf("%v, %v, %v", out[0].Err, out[1].Err, out[2].Err)
-		}
-		if len(out[1].Conflicts) != 1 || out[1].Conflicts[0].Seat != 3 {
-			t.Errorf("the loser is told %+v", out[1].Conflicts)
+		if name == "open" && (rs[0].Result.Err != nil || rs[1].Result.Err != inventory.ErrSeatsUnavailable || rs[64].Result.Err != inventory.ErrBadRequest) {
+			t.Errorf("%v, %v, %v", rs[0].Result.Err, rs[1].Result.Err, rs[64].Result.Err)
 		}
 	}
 }
 
-// TestCompareLater proves that a claim may wait for an entry and be compared again, but not after another term.
-func TestCompareLater(t *testing.T) {
+// TestCheckLater proves that a claim may wait for an entry and be checked again, but not after another term.
+func TestCheckLater(t *testing.T) {
 	b := newBench(t)
 	b.commit(b.fly(claimOf(1)))
-	e := b.fly(claimOf(2))
-	look, _ := b.Look()
-	claims, out := []shard.Hold{claimOf(2).Cmd.Hold}, make([]shard.Result, 1)
-	if !look.Compare(claims, out) || out[0].Err != nil {
-		t.Errorf("refused because of an entry that may fail: %v", out[0].Err)
+	e, r := b.fly(claimOf(2)), claimOf(2)
+	check, _ := b.EarlyCheck()
+	if !runCheck(check, r) || r.Result.Err != nil {
+		t.Errorf("refused because of an entry that may fail: %v", r.Result.Err)
 	}
 	b.commit(e)
-	if !look.Compare(claims, out) || !errors.Is(out[0].Err, inventory.ErrSeatsUnavailable) {
-		t.Errorf("after the entry: %v", out[0].Err)
+	if !runCheck(check, r) || !errors.Is(r.Result.Err, inventory.ErrSeatsUnavailable) {
+		t.Errorf("after the entry: %v", r.Result.Err)
 	}
 	b.term++
 	b.fsm.ApplyBatch([]*raft.Log{{Index: b.sequence + 1, Term: b.term, Type: raft.LogNoop}})
-	if look.Compare(claims, out) {
-		t.Error("compared in another term")
-	}
-}
-
-// TestCompareWhileApplying proves that a single claim does not wait for an entry that is being applied.
-func TestCompareWhileApplying(t *testing.T) {
-	b := newBench(t)
-	b.commit(b.fly(claimOf(1)))
-	applying(b)
-	look, _ := b.Look()
-	if look.Compare([]shard.Hold{claimOf(1).Cmd.Hold}, make([]shard.Result, 1)) {
-		t.Error("compared with state that changes")
-	}
-	b.earlyCredit.Store(0)
-	if _, ok := b.Look(); ok {
-		t.Error("a look while no claims lose")
+	if runCheck(check, r) {
+		t.Error("checked in another term")
 	}
 }
 
 // TestMark proves that only one caller at a time marks a seat, and that a claim marks all of its seats or none.
 func TestMark(t *testing.T) {
-	b := newBench(t)
-	one, _ := b.Look()
-	other, _ := b.Look()
-	mark := func(l *Look, want bool, event uint32, seats ...uint32) {
+	check, _ := newBench(t).EarlyCheck()
+	var one, other Marks
+	mark := func(m *Marks, want bool, event uint32, seats ...uint32) {
 		t.Helper()
-		if l.Mark(event, seats) != want {
+		if check.Mark(m, &command.Command{Op: command.OpHold, Hold: shard.Hold{Event: event, Seats: seats}}) != want {
 			t.Errorf("seats %v of event %d: want %v", seats, event, want)
 		}
 	}
-	mark(&one, true, 0, 1, 65, 999)
+	mark(&one, true, 0, 1, 65, 999, inventory.AreaCode(0, 2))
 	mark(&other, false, 0, 2, 65)
-	mark(&other, true, 0, 2, 66)
+	mark(&other, true, 0, 2, 66, inventory.AreaCode(0, 2))
 	mark(&other, true, 1, 65)
-	one.Unmark(0, []uint32{1, 65, 999})
+	one.Clear()
 	mark(&other, true, 0, 65, 999)
 	mark(&one, false, 0, 2)
 	mark(&one, true, 0)
@@ -236,11 +185,6 @@ func TestMark(t *testing.T) {
 func TestRefusalsOfAGoroutineThatStoodStill(t *testing.T) {
 	refuse := map[string]func(b *bench) bool{
 		"early": func(b *bench) bool { return b.refuseEarly(claimOf(1)) },
-		"found": func(b *bench) bool {
-			look, _ := b.Look()
-			out := make([]shard.Result, 1)
-			return look.Compare([]shard.Hold{claimOf(1).Cmd.Hold}, out) && out[0].Err != nil
-		},
 		"by the proposer": func(b *bench) bool {
 			r := claimOf(1)
 			b.refuseLost([]*Request{r})

@@ -3,6 +3,8 @@ package propose
 import (
 	"sync/atomic"
 	"time"
+
+	"github.com/usherhq/usher/raftfsm/machine"
 )
 
 // evidence proves that a leader may refuse a claim from memory, without the log.
@@ -25,7 +27,7 @@ import (
 //   - this replica has led without a break: a leader that steps down knows no leader and
 //     votes at once. So raft's term is read before the state. Afterwards the replica must
 //     lead in the same term, and have applied an entry of it;
-//   - evidence is checked after the state was read, or while it is locked to be read, and
+//   - evidence is checked while the state is locked to be read, and
 //     leadership after that. A goroutine may stand still between any two of these steps;
 //   - the state includes all entries that were committed when the claim came. A follower may
 //     apply an entry earlier than this replica, and a buyer may have seen it there.
@@ -81,4 +83,30 @@ func (e *evidence) fresh(now time.Duration) bool { return e.isWithin(now, e.span
 func (e *evidence) isWithin(now, span time.Duration) bool {
 	at := time.Duration(e.provedAt.Load())
 	return at != 0 && e.suspensions.Load() == 0 && now < at+span
+}
+
+// leasedState is committed state that the leader lease covers: no other replica has committed anything that it lacks.
+type leasedState struct {
+	*machine.Seats
+	now     int64         // the group's time, unix ms
+	boot    time.Duration // of the check
+	applied uint64        // a claim may be answered only if no later entry was committed when it came
+	fresh   bool          // false: an entry should renew the lease
+}
+
+// lockLeased is the leader lease check. It read-locks the state until FSM.UnlockSeats, if this replica has valid evidence and has
+// led since raft had the term. The check is made while the state is locked, so all that is read of it was true at that moment.
+// wait is as for FSM.LockSeats.
+func (p *Proposer) lockLeased(term uint64, wait bool) (leasedState, bool) {
+	m, applied := p.fsm.LockSeats(wait)
+	if m == nil {
+		return leasedState{}, false
+	}
+	boot := p.bootNow()
+	valid, fresh := p.evidence.valid(boot), p.evidence.fresh(boot)
+	if !valid || !p.leads() || p.term() != term || p.fsm.AppliedTerm() != term {
+		p.fsm.UnlockSeats()
+		return leasedState{}, false
+	}
+	return leasedState{m, max(p.clock.Now(), m.Now()), boot, applied, fresh}, true
 }

@@ -4,51 +4,40 @@ import (
 	"context"
 
 	"github.com/usherhq/usher/raftfsm/command"
-	"github.com/usherhq/usher/shard"
 )
 
-const (
-	maxHolds     = 256
-	maxHoldBytes = 32 << 10 // must be far below command.MaxCommand
-)
-
-// Holds are up to some hundred holds that are proposed as one request. They are in one entry of the log, so either all have a
+// Holds are claims that are proposed as one request. They are in one entry of the log, so either all have a
 // result or all have the same error. Each consists of its bytes in the log and its result. A Request for each takes
 // so much memory that a crowd's requests do not fit into the processor's cache.
 //
 // Holds are not compared with committed state or with entries in flight: the state machine refuses those that have lost. That
-// pays while few lose. Else Look finds most of them before.
+// pays while few lose. Else an EarlyCheck finds most of them before.
 type Holds struct {
-	Results []command.Result // one for each hold, in order; valid when Await has returned nil
+	Results []command.Result // one for each claim, in order; valid when Await has returned nil
 
 	commands []byte // encoded
+	work     int    // as in entry
 	p        *Proposer
 	request  *Request
 }
 
-// Add adds a hold and copies all that it refers to. former is its command.Command.FormerKey.
-func (h *Holds) Add(c *shard.Hold, former *[16]byte) {
-	h.commands = command.AppendHold(h.commands, c, former)
+// Add adds a claim and copies all that it refers to. It returns false, and adds nothing, if the claim must be proposed as a Request:
+// there is no room for it, or it does not fit the log.
+func (h *Holds) Add(c *command.Command) bool {
+	if !c.Fits() || h.work >= commandsInEntry {
+		return false
+	}
+	more := command.AppendCommand(h.commands, c)
+	if len(more) > command.MaxCommand {
+		return false
+	}
+	h.commands, h.work = more, h.work+c.Work()
 	if n := len(h.Results); n < cap(h.Results) {
 		h.Results = h.Results[:n+1] // the slices of an old result are used again
 	} else {
 		h.Results = append(h.Results, command.Result{})
 	}
-}
-
-// IsFull reports whether no more holds should be added.
-func (h *Holds) IsFull() bool { return len(h.Results) >= maxHolds || len(h.commands) >= maxHoldBytes }
-
-// Requests returns a Request for each of the holds, for a caller who must treat them one by one. They refer to the memory of h.
-func (h *Holds) Requests() []*Request {
-	rd := command.NewReader(h.commands, uint32(len(h.Results)))
-	rs := make([]*Request, len(h.Results))
-	for i := range rs {
-		rs[i] = NewRequest()
-		rd.Next(&rs[i].Cmd)
-		rs[i].Detach()
-	}
-	return rs
+	return true
 }
 
 // ProposeHolds proposes holds, and does not wait for their results. The caller must call Await. It returns false if they cannot be
@@ -66,6 +55,7 @@ func (p *Proposer) ProposeHolds(h *Holds) bool {
 	}
 	p.underway.Add(-n)
 	h.request.Free()
+	h.p = nil
 	return false
 }
 
@@ -78,16 +68,18 @@ func (h *Holds) Await(ctx context.Context) error {
 	return err
 }
 
-// Reset removes all holds, so that others can be added. lost is how many were refused because their seats were taken: if there are many, Look
-// begins to find them.
-func (h *Holds) Reset(lost int) {
-	if lost > 0 {
-		h.p.addCredit(lost)
-		for i := range h.Results {
-			if r := &h.Results[i]; cap(r.Conflicts) > conflictsKept {
+// Reset removes all claims, so that others can be added. If many were rejected, the EarlyCheck begins to find such claims.
+func (h *Holds) Reset() {
+	lost := 0
+	for i := 0; h.p != nil && i < len(h.Results); i++ {
+		if r := &h.Results[i]; r.Err != nil {
+			if lost++; cap(r.Conflicts) > conflictsKept {
 				r.Conflicts = nil
 			}
 		}
 	}
-	h.Results, h.commands, h.p, h.request = h.Results[:0], h.commands[:0], nil, nil
+	if lost > 0 {
+		h.p.addCredit(lost)
+	}
+	*h = Holds{Results: h.Results[:0], commands: h.commands[:0]}
 }

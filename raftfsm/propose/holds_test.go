@@ -10,15 +10,15 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/outcome"
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
 )
 
 // holdsOf returns a hold for each seat.
 func holdsOf(seats ...uint32) *Holds {
 	h := new(Holds)
 	for _, s := range seats {
-		h.Add(&shard.Hold{Seats: []uint32{s}, TTL: 60_000, Holder: []byte("ann"), Lease: s%2 == 0}, nil)
+		h.Add(&claimOf(s).Cmd)
 	}
 	return h
 }
@@ -64,12 +64,12 @@ func TestHoldsShareAnEntry(t *testing.T) {
 		t.Errorf("%d holds are still under way", b.underway.Load())
 	}
 	b.earlyCredit.Store(0)
-	if second.Reset(1); b.earlyCredit.Load() != creditPerRefusal || len(second.Results) != 0 {
+	if second.Reset(); b.earlyCredit.Load() != creditPerRefusal || len(second.Results) != 0 {
 		t.Errorf("credit %d, %d results", b.earlyCredit.Load(), len(second.Results))
 	}
 }
 
-// TestHoldsFail proves that holds without a result have the outcome of a request, and that each can go on alone.
+// TestHoldsFail proves that holds without a result have the outcome of a request.
 func TestHoldsFail(t *testing.T) {
 	over, cancel := context.WithCancel(context.Background())
 	cancel()
@@ -99,13 +99,6 @@ func TestHoldsFail(t *testing.T) {
 		if name == "withdrawn in the queue" && b.fly(b.pending...) != nil {
 			t.Errorf("%s: they went into an entry", name)
 		}
-		rs := h.Requests()
-		for i, r := range rs {
-			want := shard.Hold{Seats: []uint32{uint32(i + 1)}, TTL: 60_000, Holder: []byte("ann"), Lease: i == 1}
-			if got := r.Cmd.Hold; r.Cmd.Op != command.HoldOp(&want) || !slices.Equal(got.Seats, want.Seats) || string(got.Holder) != "ann" || got.TTL != want.TTL || got.Lease != want.Lease {
-				t.Errorf("%s: request %d is %+v", name, i, got)
-			}
-		}
 	}
 }
 
@@ -123,5 +116,19 @@ func TestHoldsNotQueued(t *testing.T) {
 		if b.ProposeHolds(holdsOf(1, 2)) || b.underway.Load() != was || len(b.pending) != 0 {
 			t.Errorf("%s: %d under way, %d pending", name, b.underway.Load(), len(b.pending))
 		}
+	}
+}
+
+// TestHoldsFitAnEntry proves that claims are not packed beyond the room that an entry keeps for one request.
+func TestHoldsFitAnEntry(t *testing.T) {
+	var h Holds
+	large := claimOf(make([]uint32, seating.MaxSeatsPerHold)...)
+	for h.Add(&large.Cmd) {
+	}
+	if size := len(h.commands); size > command.MaxCommand || size < command.MaxCommand/2 || size != len(h.Results)*len(command.AppendCommand(nil, &large.Cmd)) {
+		t.Errorf("%d claims in %d bytes", len(h.Results), size)
+	}
+	if tooLarge := claimOf(make([]uint32, seating.MaxSeatsPerHold+1)...); new(Holds).Add(&tooLarge.Cmd) {
+		t.Error("a claim that does not fit the log was packed")
 	}
 }

@@ -140,7 +140,7 @@ func (p *Proposer) ProposeMany(b *Batch) {
 		r.finishUnqueued(nil)
 		return true
 	})
-	if queue = p.refuseManyEarly(queue); len(queue) == 0 {
+	if len(queue) == 0 {
 		return
 	}
 	now := p.bootNow()

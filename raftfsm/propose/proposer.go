@@ -15,7 +15,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/outcome"
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -83,8 +82,8 @@ type Proposer struct {
 	wake          chan struct{} // capacity 1
 	paused        atomic.Pointer[Pause]
 	underway      atomic.Int64  // callers inside Propose: pending, parked or in flight
-	earlyRefusals atomic.Uint32 // claims refused by refuseEarly
-	earlyCredit   atomic.Int64  // while positive, refuseEarly checks claims; see creditPerRefusal
+	earlyRefusals atomic.Uint32 // claims that an EarlyCheck has decided
+	earlyCredit   atomic.Int64  // while positive, there is an EarlyCheck; see creditPerRefusal
 	sought        sought
 
 	submitted  chan *entry // entries given to raft, in order; capacity entriesInFlight
@@ -130,9 +129,6 @@ func (p *Proposer) Propose(ctx context.Context, r *Request) error {
 	}
 	if err := ctx.Err(); err != nil {
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: err}
-	}
-	if p.refuseEarly(r) {
-		return nil
 	}
 	defer p.underway.Add(-1)
 	n := p.underway.Add(1)
@@ -255,80 +251,55 @@ func (p *Proposer) buildEntry(batch []*Request) *entry {
 	return e
 }
 
-// refuseLost answers the claims that committed state already refuses, and sets their places in the
-// batch to nil. This replica may do so only while its evidence is valid. The order matters: the
-// state is read first, the evidence is checked after. A claim is parked if the state lacks entries
-// that were committed when the claim came, because its caller may have seen them on a follower.
+// refuseLost answers the claims that committed state has already decided, and sets their places in the batch to nil. It finds
+// those that came from other nodes, were parked, or were not checked early. A claim is parked if the state lacks entries that were
+// committed when the claim came, because its caller may have seen them on a follower.
 func (p *Proposer) refuseLost(batch []*Request) {
-	now, term, committed := p.clock.Now(), p.term(), p.committed()
-	p.refused = p.refused[:0]
-	if s, applied := p.fsm.LockSeats(true); s != nil {
-		for i, r := range batch {
-			if !r.Cmd.IsClaim() {
-				continue
-			}
-			r.commitIndex = cmp.Or(r.commitIndex, committed)
-			switch {
-			case p.isClaimed(&r.Cmd):
-				continue // its seat was free a moment ago, and pack parks it
-			case !stateRefuses(s, max(now, s.Now()), &r.Cmd, &r.Result.Result):
-				continue
-			case r.commitIndex <= applied:
-				p.refused = append(p.refused, r)
-			case len(p.inFlight) > 0:
-				p.inFlight[0].parked = append(p.inFlight[0].parked, r)
-			default:
-				continue // the log decides
-			}
-			batch[i] = nil
-		}
-		p.fsm.UnlockSeats()
+	if !slices.ContainsFunc(batch, func(r *Request) bool { return r.Cmd.IsClaim() }) {
+		return
 	}
+	term, committed := p.term(), p.committed()
+	s, ok := p.lockLeased(term, true)
+	if !ok {
+		return
+	}
+	renew := !s.fresh
+	for i, r := range batch {
+		if !r.Cmd.IsClaim() {
+			continue
+		}
+		r.commitIndex = cmp.Or(r.commitIndex, committed)
+		switch {
+		case p.isClaimed(&r.Cmd):
+			continue // its seat was free a moment ago, and pack parks it
+		case !s.Decided(s.now, &r.Cmd, &r.Result.Result):
+			continue
+		case renew:
+			renew = false
+			continue // one claim goes through the log, which renews the evidence before it expires
+		case r.commitIndex <= s.applied:
+			p.refused = append(p.refused, r)
+		case len(p.inFlight) > 0:
+			p.inFlight[0].parked = append(p.inFlight[0].parked, r)
+		default:
+			continue // the log decides
+		}
+		batch[i] = nil
+	}
+	p.fsm.UnlockSeats()
 	if len(p.refused) == 0 {
 		return
 	}
-	boot := p.bootNow()
-	switch {
-	case !p.evidence.valid(boot) || !p.ledSince(term):
-		p.putBack(batch, len(p.refused))
-	case !p.evidence.fresh(boot):
-		// One claim goes through the log, which renews the evidence before it expires.
-		p.putBack(batch, 1)
-	}
 	for _, r := range p.refused {
 		if r.Take() {
-			p.latency.record(r.arrivedAt, boot)
+			p.latency.record(r.arrivedAt, s.boot)
 			r.Finish(nil)
 		}
 	}
 	p.observer.Refused(len(p.refused))
 	p.addCredit(len(p.refused))
 	clear(p.refused)
-}
-
-// stateRefuses reports whether the state s refuses a claim, and if so writes the result to out.
-func stateRefuses(s *shard.State, now int64, c *command.Command, out *shard.Result) bool {
-	if c.FormerKey != nil {
-		c = c.WithKnownKey(s, now)
-	}
-	if c.Op == command.OpClaim {
-		return s.RefuseClaim(now, c.Claim, out)
-	}
-	return s.RefuseHold(now, &c.Hold, out)
-}
-
-// putBack moves the last n refused requests back into free places of the batch.
-func (p *Proposer) putBack(batch []*Request, n int) {
-	for i := range batch {
-		if n == 0 {
-			return
-		}
-		if batch[i] == nil {
-			last := len(p.refused) - 1
-			batch[i], p.refused = p.refused[last], p.refused[:last]
-			n--
-		}
-	}
+	p.refused = p.refused[:0]
 }
 
 // pack adds a request to the entry. A claim is parked instead if one of its seats is already
@@ -346,7 +317,7 @@ func (p *Proposer) pack(e *entry, r *Request) {
 		return // its caller has left
 	}
 	if r.holds != nil {
-		e.work += len(r.holds.Results)
+		e.work += r.holds.work
 		e.holdBytes += len(r.holds.commands)
 		e.holds = append(e.holds, r)
 		return
@@ -472,11 +443,6 @@ func (p *Proposer) requeue(rs []*Request) {
 	p.lastSpare, p.pending = p.pending[:0], queue
 	p.mu.Unlock()
 	p.signal()
-}
-
-// ledSince reports whether this replica has led since raft's term was read, without a break, and has applied an entry of that term.
-func (p *Proposer) ledSince(term uint64) bool {
-	return p.leads() && p.term() == term && p.fsm.AppliedTerm() == term
 }
 
 // Current reports whether this replica certainly leads the group. What a caller reads afterwards has everything that was decided

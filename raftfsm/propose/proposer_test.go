@@ -83,7 +83,7 @@ func newBenchOf(t *testing.T, m machine.Machine, s *shard.State) *bench {
 func claimOf(seats ...uint32) *Request {
 	r := NewRequest()
 	r.Cmd.Op = command.OpHold
-	r.Cmd.Hold = shard.Hold{Seats: append(r.Seats(len(seats))[:0], seats...), TTL: 60_000, Holder: r.Holder("ann")}
+	r.Cmd.Hold = shard.Hold{Seats: append(r.Seats(len(seats))[:0], seats...), TTL: 60_000, Holder: []byte("ann")}
 	return r
 }
 

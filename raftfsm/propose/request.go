@@ -26,9 +26,7 @@ type Request struct {
 	arrivedAt   time.Duration // arrival of a claim that is timed, boot clock; else 0
 	commitIndex uint64        // raft's commit index when refuseLost first saw this claim; 0: it has not
 	seats       []uint32      // reusable memory for Cmd.Hold.Seats, at first fewSeats
-	holder      []byte        // likewise for Cmd.Hold.Holder, at first shortHolder
 	fewSeats    [4]uint32
-	shortHolder [24]byte
 
 	Result command.Result // valid when Propose returned nil
 	// Cmd is last, because claims use only its first fields.
@@ -45,7 +43,7 @@ const (
 
 var requests = Pool{sync.Pool{New: func() any {
 	r := &Request{done: make(chan struct{}, 1)}
-	r.seats, r.holder = r.fewSeats[:0], r.shortHolder[:0]
+	r.seats = r.fewSeats[:0]
 	return r
 }}}
 
@@ -95,12 +93,6 @@ func (r *Request) Seats(n int) []uint32 {
 	return r.seats[:n]
 }
 
-// Holder returns a copy of s that is valid until Free.
-func (r *Request) Holder(s string) []byte {
-	r.holder = append(r.holder[:0], s...)
-	return r.holder
-}
-
 // Free returns the request to the pool. The caller must not use it afterwards. A request whose caller
 // stopped waiting before the answer does not go to the pool, because the proposer may still use it.
 func (r *Request) Free() {
@@ -115,8 +107,8 @@ func (r *Request) Free() {
 	if cap(r.seats) > conflictsKept {
 		r.seats = nil
 	}
-	if r.Cmd.Terms == nil && (r.Cmd.Op == command.OpHold || r.Cmd.Op == command.OpHoldFlags) {
-		r.Cmd.Op, r.Cmd.Hold, r.Cmd.Admission, r.Cmd.FormerKey = command.OpNone, shard.Hold{}, waitroom.Pass{}, nil // the most frequent commands: clearing all fields is slow
+	if c := &r.Cmd; c.IsClaim() { // the most frequent commands: clearing all fields is slow
+		c.Op, c.Hold, c.Claim, c.Admission, c.FormerKey, c.Terms = command.OpNone, shard.Hold{}, nil, waitroom.Pass{}, nil, nil
 	} else {
 		r.Cmd = command.Command{}
 	}

@@ -1,31 +1,49 @@
 package propose
 
-import "sync/atomic"
+import (
+	"sync/atomic"
 
-// sought marks seats that callers of Look claim at the moment, so that the others of a crowd need not propose claims of the same
+	"github.com/usherhq/usher/raftfsm/command"
+)
+
+// sought marks seats that callers of an EarlyCheck claim at the moment, so that the others of a crowd need not propose claims of the same
 // seats. It is a hint and decides nothing: seats of different events may share a mark, and a mark may be removed too early.
 type sought [1 << 10]atomic.Uint64
 
-// bit returns the place of a seat's mark. The seats of one event have different marks, if they are less than 65,536.
-func (m *sought) bit(event, seat uint32) (word *atomic.Uint64, bit uint64) {
-	n := seat + event*0x9E3779B1 // spreads the events
-	return &m[n>>6%uint32(len(m))], 1 << (n & 63)
+// Marks are the marks that one caller has set. The zero value has none.
+type Marks struct {
+	in   *sought
+	bits []uint32
 }
 
-// add marks seats. If one is marked already, add marks none and returns false.
-func (m *sought) add(event uint32, seats []uint32) bool {
-	for i, seat := range seats {
-		if word, bit := m.bit(event, seat); word.Load()&bit != 0 || word.Or(bit)&bit != 0 {
-			m.remove(event, seats[:i])
-			return false
+// Mark marks the seats of a claim that the caller is about to propose. If one has a mark already, Mark sets none and returns false:
+// another claim is probably first, and is decided soon. The caller must clear the marks after its claim has been decided.
+func (c EarlyCheck) Mark(m *Marks, cmd *command.Command) bool {
+	before := len(m.bits)
+	m.in = &c.p.sought
+	for i := range cmd.ClaimedItems() {
+		for _, seat := range cmd.NeededSeats(i) {
+			// The factor spreads the events. The seats of one event have different marks, if they are less than 65,536.
+			n := (seat + cmd.ClaimedEvent(i)*0x9E3779B1) % (64 * uint32(len(m.in)))
+			if word, bit := &m.in[n/64], uint64(1)<<(n%64); word.Load()&bit != 0 || word.Or(bit)&bit != 0 {
+				m.clearFrom(before)
+				return false
+			}
+			m.bits = append(m.bits, n)
 		}
 	}
 	return true
 }
 
-func (m *sought) remove(event uint32, seats []uint32) {
-	for _, seat := range seats {
-		word, bit := m.bit(event, seat)
-		word.And(^bit)
+// Clear removes the marks.
+func (m *Marks) Clear() {
+	m.clearFrom(0)
+	m.in = nil
+}
+
+func (m *Marks) clearFrom(first int) {
+	for _, n := range m.bits[first:] {
+		m.in[n/64].And(^(1 << (n % 64)))
 	}
+	m.bits = m.bits[:first]
 }

@@ -157,9 +157,9 @@ func channelOf(e *inventory.Event, hold uint32) (c ChannelSeats) {
 // PriceTerms are what the price of a hold, or of the booking that it became, is worked out from.
 type PriceTerms struct {
 	HoldTerms
-	Hold    uint32        // the price is what it was when this hold was made
-	Seats   []uint32      // all that were sold, also those that were cancelled since; nil: see the hold or booking
-	Channel *ChannelSeats // nil: the hold is new, and its seats still have their channel
+	Hold    uint32   // the price is what it was when this hold was made
+	Seats   []uint32 // all that were sold, also those that were cancelled since; nil: see the hold or booking
+	Channel ChannelSeats
 }
 
 // PriceTerms returns what the price of a hold and of its booking is worked out from. Callers must not change it. It is a read.
@@ -167,14 +167,12 @@ func (o *Office) PriceTerms(event, hold uint32) PriceTerms {
 	r := o.read(event).terms.of(hold)
 	switch {
 	case r == nil:
-		return PriceTerms{Hold: hold, Channel: &noChannel}
+		return PriceTerms{Hold: hold}
 	case r.Instead != 0:
 		hold = r.Instead
 	}
-	return PriceTerms{r.HoldTerms, hold, r.Seats, &r.Channel}
+	return PriceTerms{r.HoldTerms, hold, r.Seats, r.Channel}
 }
-
-var noChannel ChannelSeats
 
 // VoucherUses returns how many holds and bookings of an event use a voucher now. It is a read.
 func (o *Office) VoucherUses(event uint32, code string) uint32 {

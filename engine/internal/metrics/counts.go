@@ -2,6 +2,7 @@ package metrics
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -24,11 +25,13 @@ type Counts struct {
 // Claims counts the claims of one pattern by result.
 type Claims struct{ Granted, Unavailable, Refused, Failed prometheus.Counter }
 
-// admissionResults are the names of the refusals. The other results are granted and failed.
-var admissionResults = []struct {
+type admissionResult struct {
 	name string
 	err  error
-}{
+}
+
+// admissionResults are the names of the refusals. The other results are granted and failed.
+var admissionResults = []admissionResult{
 	{"required", inventory.ErrAdmissionRequired}, {"invalid", queue.ErrInvalid}, {"foreign", waitroom.ErrOtherEvent},
 	{"expired", waitroom.ErrLapsed}, {"replayed", waitroom.ErrSessionOver},
 }
@@ -111,6 +114,14 @@ func (c *Counts) Joins(n, fresh int, err error) {
 	default:
 		c.refused.Add(float64(n))
 	}
+}
+
+// AdmissionOfClaim counts the admission of a claim that ended with err: granted, unless the log has refused the admission itself.
+func (c *Counts) AdmissionOfClaim(err error) {
+	if err != nil && !slices.ContainsFunc(admissionResults, func(r admissionResult) bool { return errors.Is(err, r.err) }) {
+		err = nil
+	}
+	c.Admission(err)
 }
 
 // Admission counts the result of an admission check.

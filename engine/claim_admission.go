@@ -1,0 +1,120 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/usherhq/usher/engine/internal/queue"
+	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// Admission decides in place of the waiting rooms whether a holder is admitted to an event. It is called
+// concurrently, before the claim enters the log.
+type Admission interface {
+	// Admitted returns nil if the token admits the holder to the event now. The holder sees errors that
+	// wrap ErrAdmissionInvalid, ErrAdmissionRequired, ErrAdmissionForeign, ErrAdmissionExpired or
+	// ErrAdmissionReplayed.
+	Admitted(ctx context.Context, eventID, holderID, token string) error
+}
+
+// claimAdmission is the admission that a claim has, with the waiting room that gave it.
+type claimAdmission struct {
+	ok     bool
+	room   *queue.Room // nil: the event has no waiting room, or Config.Admission decided
+	ticket uint32
+	event  uint32 // the number of one of the room's events
+	begun  bool   // the session has begun, as far as this replica knows
+}
+
+// passFor returns the proof of admission that a claim sends to a group; empty for groups other than the
+// waiting room's.
+func (a *claimAdmission) passFor(group int) waitroom.Pass {
+	if a.room == nil || a.room.Group != group {
+		return waitroom.Pass{}
+	}
+	return a.room.Pass(a.ticket)
+}
+
+// admit checks the claim's admission token for an event, if the event or the mode needs one. It does not begin the session: the
+// log does, when it decides the claim.
+func (c *claim) admit(ctx context.Context, ref *eventRef) (err error) {
+	if !ref.gated && c.mode != ModeQueue {
+		return nil
+	}
+	a, token := claimAdmission{ok: true}, c.req.AdmissionToken
+	switch {
+	case token == "":
+		err = fmt.Errorf("%w: %s", ErrAdmissionRequired, ref.id)
+	case c.call != nil && (c.e.cfg.Admission != nil || ref.room.Load() == nil):
+		err = errMustWait
+	case c.e.cfg.Admission != nil:
+		err = c.e.cfg.Admission.Admitted(ctx, ref.id, c.holder, token)
+	case ref.settings.WaitingRoom == nil:
+		err = fmt.Errorf("%w: %s has no waiting room", ErrAdmissionInvalid, ref.id)
+	default:
+		a, err = c.readAdmission(ctx, ref)
+	}
+	if err == nil && c.admission.room == nil {
+		c.admission = a
+	} else if err != nil && err != errMustWait {
+		c.e.metrics.Admission(err)
+	}
+	return err
+}
+
+// readAdmission checks a token of the event's own waiting room. The log checks the ticket again when it decides the claim.
+func (c *claim) readAdmission(ctx context.Context, ref *eventRef) (claimAdmission, error) {
+	room, err := c.e.roomOf(ctx, ref)
+	if err != nil {
+		return claimAdmission{}, err
+	}
+	var s queue.Admission
+	if c.call == nil {
+		s, err = room.Read(ctx, ref.id, c.holder, c.req.AdmissionToken)
+	} else if s, err = room.ReadLocal(ref.id, c.holder, c.req.AdmissionToken); err != nil && errors.Is(err, replicas.ErrNotHere) {
+		err = errMustWait
+	}
+	a := claimAdmission{ok: true, room: room.Room, ticket: s.Ticket, event: ref.no, begun: s.InSession()}
+	if (err == ErrAdmissionExpired || err == ErrAdmissionReplayed) && c.req.IdempotencyKey != "" {
+		// This may be the retry of a claim that was granted in time. The log knows that, and refuses all other claims.
+		a.begun, err = true, nil
+	}
+	return a, err
+}
+
+// mayBeginSession reports whether the claim may be the first use of its admission.
+func (a *claimAdmission) mayBeginSession() bool { return a.room != nil && !a.begun }
+
+// beginSession makes sure that the holder's session has begun, because a claim that loses counts as the token's first use too.
+// Mostly the log has begun it with the claim. But the log checks the voucher and the idempotency key first, and leaders of earlier
+// releases refuse lost claims from memory whatever their session.
+func (c *claim) beginSession(ctx context.Context) error {
+	a := &c.admission
+	if !a.mayBeginSession() {
+		return nil
+	}
+	now, err := a.room.AdmissionOf(a.ticket)
+	if err != nil || !now.InSession() {
+		_, err = a.room.Enter(ctx, a.ticket, a.event)
+	}
+	a.begun = err == nil
+	return err
+}
+
+// checkOneRoom refuses items that are in the waiting room's group but belong to another room: a claim can
+// carry only one admission for a group.
+func (c *claim) checkOneRoom() error {
+	room := c.admission.room
+	if room == nil || len(c.parts) == 1 {
+		return nil
+	}
+	for i := range c.parts {
+		ref := c.parts[i].ref
+		if of := ref.room.Load(); ref.group == room.Group && (of == nil || of.Room != room) {
+			return fmt.Errorf("%w: %s does not belong to %s, and a claim can have only one admission", ErrAdmissionForeign, ref.id, room.ID)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,227 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/bundles"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// This file has what only claims with several items need. If their events are in several groups, no single entry can decide them.
+
+// checkItems refuses fields that belong in the items.
+func (r *HoldRequest) checkItems() error {
+	for _, f := range []struct {
+		name  string
+		given bool
+	}{
+		{"event_id", r.EventID != ""}, {"seat_ids", r.SeatIDs != nil}, {"areas", r.Areas != nil}, {"best", r.Best != nil},
+		{"expected", r.Expected != nil}, {"if_version", r.IfVersion != nil}, {"channel_key", r.ChannelKey != ""},
+		{"ticket_types", r.Tickets != nil}, {"voucher", r.Voucher != ""},
+	} {
+		if f.given {
+			return &InvalidError{f.name, "belongs into the items, where there are items"}
+		}
+	}
+	switch {
+	case len(r.Items) > MaxItems:
+		return &InvalidError{"items", fmt.Sprintf("%d events, at most %d are possible", len(r.Items), MaxItems)}
+	case r.AnyOf && r.SameSeats:
+		return &InvalidError{"same_seats", "cannot be combined with any_of"}
+	}
+	return nil
+}
+
+// oneCurrency refuses items in different currencies that would be paid together.
+func (c *claim) oneCurrency() error {
+	currency := ""
+	for i := range c.parts {
+		ref := c.parts[i].ref
+		own := ref.list.currency
+		if own == "" || c.req.AnyOf {
+			continue
+		}
+		if currency != "" && own != currency {
+			return &InvalidError{fmt.Sprintf("items[%d].event_id", i), fmt.Sprintf("%s costs %s, another item %s", ref.id, own, currency)}
+		}
+		currency = own
+	}
+	return nil
+}
+
+func (c *claim) sameBest() bool {
+	first := &c.parts[0]
+	return first.item.Best != nil && !slices.ContainsFunc(c.parts, func(p claimPart) bool {
+		return p.item.Best == nil || *p.item.Best != *first.item.Best || !p.ref.numbersSeatsLike(first.ref)
+	})
+}
+
+// numbersSeatsLike reports whether both events have one chart, and the same numbers for its seats.
+func (ref *eventRef) numbersSeatsLike(other *eventRef) bool {
+	asDrawn := ref.chart.Shown() == ref.chart && other.chart.Shown() == other.chart
+	return ref.chartSum == other.chartSum && (asDrawn || ref.planSum == other.planSum)
+}
+
+// runItems is run for a claim with items. It chooses how the claim is decided.
+func (c *claim) runItems(ctx context.Context, h *Hold) error {
+	c.shared = true // copies of the claim, and package bundles, use its memory
+	searchHere := c.req.SameSeats && !c.haveOnePlan()
+	if c.oneGroup() && !searchHere {
+		return c.runInGroup(ctx, h)
+	}
+	// The claim may be rejected before the waiting room's group has seen it.
+	if err := c.beginSession(ctx); err != nil {
+		return err
+	}
+	switch {
+	case searchHere:
+		return c.sameSeats(ctx, h)
+	case c.req.AnyOf:
+		return c.claimFirstPossible(ctx, h)
+	}
+	return c.claimInGroups(ctx, h)
+}
+
+func (c *claim) oneGroup() bool {
+	return !slices.ContainsFunc(c.parts, func(p claimPart) bool { return p.ref.group != c.group() })
+}
+
+// claimFirstPossible tries items in several groups one after the other. Each try has its own key, derived
+// from the caller's, so that a retry finds its earlier result.
+func (c *claim) claimFirstPossible(ctx context.Context, h *Hold) (first error) {
+	for i := range c.parts {
+		err := c.onlyItem(i).runInGroup(ctx, h)
+		if err == nil || OutcomeOf(err) != OutcomeNotApplied || !bundles.IsRefusal(err) {
+			return err
+		}
+		first = cmp.Or(first, err)
+	}
+	return first
+}
+
+// onlyItem returns the try of claimFirstPossible for one item.
+func (c *claim) onlyItem(i int) *claim {
+	one := *c
+	one.parts = c.parts[i : i+1]
+	if !c.key.IsZero() {
+		one.key.Hash[15] ^= byte(i + 1)
+		if c.former != nil {
+			former := *c.former
+			former[15] ^= byte(i + 1)
+			one.former = &former
+		}
+	}
+	return &one
+}
+
+// claimInGroups claims seats of events in several groups, all or none.
+func (c *claim) claimInGroups(ctx context.Context, h *Hold) error {
+	r := c.reservation()
+	res, known, err := c.e.bundles.Reserve(ctx, r)
+	switch {
+	case err != nil:
+		return err
+	case known:
+		return c.replay(ctx, &c.parts[0], &res, h)
+	}
+	return c.grant(ctx, &res, r.Granted, h)
+}
+
+func (c *claim) reservation() *bundles.Reservation {
+	r := &bundles.Reservation{
+		TTL: c.ttl, Key: c.key, FormerKey: c.former, Command: c.claimOf, Terms: c.termsIn, Pass: c.admission.passFor,
+		OnAnswer: func(group int, res *shard.Result) error {
+			c.countAttempts(group, res, res.Granted)
+			return c.refusal(group, res)
+		},
+	}
+	for i := range c.parts {
+		r.Items = append(r.Items, bundles.Item{Group: c.parts[i].ref.group, Item: c.parts[i].item})
+	}
+	return r
+}
+
+// sameTries is how often sameSeats searches again after other claims have taken the seats that it found.
+const sameTries = 3
+
+// haveOnePlan reports whether all events are in one group and share one seating plan there. The group
+// itself can then find seats that are free at all events. Events of one chart can have two plans if an
+// older program created some of them.
+func (c *claim) haveOnePlan() bool {
+	if !c.oneGroup() {
+		return false
+	}
+	one := true
+	// If this replica does not know an event yet, the group decides.
+	_ = c.e.replicas.Reader(c.group()).View(func(s *shard.State) {
+		var plan *seating.Plan
+		for i := range c.parts {
+			if ev := s.Event(c.parts[i].ref.no); ev != nil {
+				one = one && (plan == nil || ev.Plan() == plan)
+				plan = ev.Plan()
+			}
+		}
+	})
+	return one
+}
+
+// sameSeats reads the free seats from each group, finds the best ones that are free at all events, and
+// claims exactly these.
+func (c *claim) sameSeats(ctx context.Context, h *Hold) (err error) {
+	for range sameTries {
+		var seats []uint32
+		if seats, err = c.findSameSeats(ctx); err != nil {
+			return c.replayOr(ctx, err, h)
+		}
+		named, request := *c, *c.req
+		request.SameSeats = false
+		named.req, named.parts = &request, slices.Clone(c.parts)
+		for i := range named.parts {
+			it := &named.parts[i].item
+			it.Best, it.Seats = nil, slices.Concat(seats, it.Seats)
+		}
+		if err = named.run(ctx, h); !errors.Is(err, ErrSeatsUnavailable) {
+			return err
+		}
+	}
+	return err
+}
+
+func (c *claim) findSameSeats(ctx context.Context) ([]uint32, error) {
+	var all []uint64
+	var plan *seating.Plan
+	policy := seating.OrphansAllow
+	for i := range c.parts {
+		ref, it := c.parts[i].ref, &c.parts[i].item
+		if err := c.e.replicas.AwaitFreshness(ctx, ref.group); err != nil {
+			return nil, err
+		}
+		if err := c.e.replicas.Reader(ref.group).View(func(s *shard.State) {
+			ev := s.Event(ref.no)
+			free := ev.FreeForKey(it.Channel)
+			policy = max(policy, ev.Rules().Orphans, it.Orphans)
+			plan = ev.Plan()
+			if i == 0 {
+				all = free
+			}
+			for w := range all {
+				all[w] &= free[w]
+			}
+		}); err != nil {
+			return nil, err
+		}
+	}
+	if plan == nil {
+		return nil, ErrNoPlan
+	}
+	seats, ok := plan.FindBest(c.parts[0].item.Best, all, policy, nil)
+	if !ok {
+		return nil, &SeatsUnavailableError{EventID: c.parts[0].ref.id}
+	}
+	return seats, nil
+}

@@ -1,0 +1,39 @@
+// Package claims gets the result of each claim from its group: from the leader's memory if the claim has lost already, and
+// otherwise from the log. It knows commands and results, and nothing of requests and responses.
+//
+// Decide is for a caller who waits for one claim, Batch for many claims of one call.
+package claims
+
+import (
+	"context"
+
+	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/propose"
+	"github.com/usherhq/usher/shard"
+)
+
+// Decide returns the request that has the result of a claim, as replicas.Set.Decide does.
+func Decide(ctx context.Context, set *replicas.Set, group int, r *propose.Request) (*propose.Request, error) {
+	one := func(int) (*command.Command, *shard.Result) { return &r.Cmd, &r.Result.Result }
+	if check, ok := earlyCheck(ctx, set, group); ok && check.Run(1, one) && propose.IsDecision(&r.Result.Result) {
+		return r, nil
+	}
+	return set.Decide(ctx, group, r, hasKey(r))
+}
+
+// earlyCheck returns false if another node leads the group, or if few claims lose now.
+func earlyCheck(ctx context.Context, set *replicas.Set, group int) (propose.EarlyCheck, bool) {
+	g := set.Leader(group)
+	if g == nil {
+		return propose.EarlyCheck{}, false
+	}
+	check, ok := g.EarlyCheck()
+	return check, ok && ctx.Err() == nil
+}
+
+// hasKey reports whether a claim may be retried after its outcome was unknown.
+func hasKey(r *propose.Request) bool {
+	_, key := r.Cmd.RequestKey()
+	return key != nil && !key.IsZero()
+}
