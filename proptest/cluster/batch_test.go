@@ -12,7 +12,7 @@ import (
 func (c *clusterClient) holdMany() (last *clusterCall) {
 	calls := make([]*clusterCall, 2+c.rng.IntN(5))
 	for i := range calls {
-		call, w := c.claim(c.anySeats())
+		call, w := c.anyClaim()
 		c.prepare(call, w)
 		calls[i] = call
 	}

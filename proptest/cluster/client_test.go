@@ -19,6 +19,8 @@ type clusterClient struct {
 	first *process.Node // where each call begins; nil: at any node
 	held  []*stake
 	paid  []*stake
+
+	admission string // to the on-sale
 }
 
 // stake is a granted hold and its later states. It belongs to its client, and after the load
@@ -28,6 +30,7 @@ type stake struct {
 	token                        uint64
 	seats                        []string
 	nights                       []process.Night // of a stay: seats and token for each event
+	order                        *order          // of a hold of the on-sale
 	acks                         []stakeAck
 	late                         bool   // granted after the checked backup was requested
 	soldAnew                     bool   // booked after that: the backup may have the checkout open, and then book it anew
@@ -79,8 +82,21 @@ func (c *clusterClient) hold() *clusterCall {
 	if c.load.sockets != nil && c.rng.IntN(4) == 0 {
 		return c.holdMany()
 	}
+	call, w := c.anyClaim()
+	c.claimed(call, c.call(call, w))
+	return call
+}
+
+// anyClaim returns a claim at any event. While the client waits for its admission to the on-sale, it claims at the hot event.
+func (c *clusterClient) anyClaim() (*clusterCall, process.Request) {
 	event, seats := c.anySeats()
-	return c.holdOf(event, seats...)
+	switch {
+	case c.load.sale == nil || event != c.load.sale.event:
+		return c.claim(event, seats)
+	case c.admitted():
+		return c.realClaim(seats)
+	}
+	return c.claim(c.load.events[0], seats)
 }
 
 // anySeats returns one to three neighbouring seats of an event. Others may have them.
@@ -119,7 +135,13 @@ func (c *clusterClient) claimed(call *clusterCall, a process.Answer) {
 		var h process.Hold
 		c.read(call, a, &h)
 		call.hold, call.token = h.HoldID, h.Token
-		c.recordGrant(call, &stake{hold: h.HoldID, event: call.event, holder: c.holder(), token: h.Token, seats: call.seats})
+		if call.seats == nil {
+			call.seats = h.SeatIDs
+		}
+		c.recordGrant(call, &stake{hold: h.HoldID, event: call.event, holder: c.holder(), token: h.Token, seats: call.seats, order: call.order})
+		if call.order != nil {
+			c.checkOrder(call, a)
+		}
 	case wasRefused:
 		c.conflicts(call, a)
 	}
@@ -142,6 +164,9 @@ func (c *clusterClient) conflicts(call *clusterCall, a process.Answer) {
 		} `json:"conflicts"`
 	}
 	c.read(call, a, &p)
+	if call.order != nil && c.refusedByRule(call.order, p.Code) {
+		return
+	}
 	if p.Code != "seats_unavailable" || len(p.Conflicts) == 0 {
 		c.load.t.Errorf("a hold was refused, but the answer names no taken seat: %v", call)
 	}
@@ -161,6 +186,7 @@ func (c *clusterClient) extend(s *stake) *clusterCall {
 
 func (c *clusterClient) release(s *stake) *clusterCall {
 	call := s.call(c.no, doRelease)
+	c.mayEnd(s)
 	c.call(call, process.Request{Method: http.MethodDelete, Path: fmt.Sprintf("/v1/reservations/%s?fencing_token=%d", s.hold, s.token)})
 	c.granted(call, s, "released")
 	return call
@@ -183,6 +209,7 @@ func (c *clusterClient) book(s *stake) *clusterCall {
 
 func (c *clusterClient) cancel(s *stake) *clusterCall {
 	call := s.call(c.no, doCancel)
+	c.mayEnd(s)
 	c.call(call, process.Request{Method: http.MethodDelete, Path: "/v1/bookings/" + s.booking})
 	c.granted(call, s, "cancelled")
 	return call

@@ -9,6 +9,10 @@
 // booking, all nodes have to show the same seats, `usher check` verifies each folder, and all folders are compared at an
 // entry that all of them have.
 //
+// In the first five tests, and in the upgrade from a release that has the box office, one event is a real on-sale (onsale_test.go).
+// Its claims show an admission, have ticket types, a fee and a voucher, and name seats or ask for the best ones. Each hold must
+// have the right price, and no holder's limit and no voucher's uses may be exceeded at any time.
+//
 //	TestClusterLeaderKilled      SIGKILL of the hot event's leader, repeatedly
 //	TestClusterLeaderPaused      SIGSTOP, and writes that wait until the leader continues
 //	TestClusterOneWay            one direction is cut, then the other; proxies between the nodes

@@ -18,7 +18,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 	chance.SkipSlow(t)
 	t.Parallel()
 	c := newCluster(t, nil)
-	l := c.newLoad()
+	l := c.newRealLoad()
 	l.start()
 	l.hotGroup(c)
 	for _, id := range []string{"n4", "n5"} {

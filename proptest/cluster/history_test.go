@@ -38,8 +38,8 @@ type attempt struct {
 	said       string // the answer, or the error
 }
 
-// clusterCall is one operation of a client, with its requests: two at most, with the same
-// idempotency key.
+// clusterCall is one operation of a client, with its requests: two at most during the load, with the
+// same idempotency key.
 type clusterCall struct {
 	client int
 	verb   verb
@@ -48,6 +48,7 @@ type clusterCall struct {
 	hold   string          // hold_id; for doHold, once the hold is granted
 	token  uint64          // fencing token, likewise
 	nights []process.Night // of a stay; event and seats are those of the first night
+	order  *order          // of a claim at the on-sale; for the best seats, seats is nil until they are granted
 	write  process.Request // as it was sent
 	single bool            // the client does not try a second time
 	tries  []attempt

@@ -17,9 +17,12 @@ func TestClusterLeaderKilled(t *testing.T) {
 	chance.SkipSlow(t)
 	t.Parallel()
 	c := newCluster(t, nil)
-	l := c.newLoad()
+	l := c.newRealLoad()
 	l.start()
 	hot := l.hotGroup(c)
+	if group := l.group(c, l.sale.event); group != hot {
+		t.Fatalf("the on-sale is in group %d, and the hot event in group %d", group, hot)
+	}
 	var took []time.Duration
 	for range chance.FromEnv(t, "USHER_PROPTEST_KILLS", 3) {
 		time.Sleep(time.Second + rand.N(time.Second))

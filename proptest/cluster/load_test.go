@@ -22,6 +22,7 @@ type load struct {
 	client  *http.Client
 	sockets *process.Sockets // for every other client; nil: nodes may be too old for these and for batches
 	events  []string         // the first is the hot one
+	sale    *onSale          // the last of the events; nil: there is none
 	history *history
 	pause   time.Duration                     // of a client between two calls, on average
 	want    func(*clusterClient) *clusterCall // how a client claims seats

@@ -16,7 +16,7 @@ func TestClusterOneWay(t *testing.T) {
 	chance.SkipSlow(t)
 	t.Parallel()
 	c := newCluster(t, process.NewWires())
-	l := c.newLoad()
+	l := c.newRealLoad()
 	l.start()
 	hot := l.hotGroup(c)
 	cut := time.Duration(chance.FromEnv(t, "USHER_PROPTEST_CUT", 7)) * time.Second

@@ -21,7 +21,7 @@ func TestClusterLeaderPaused(t *testing.T) {
 	chance.SkipSlow(t)
 	t.Parallel()
 	c := newCluster(t, nil)
-	l := c.newLoad()
+	l := c.newRealLoad()
 	l.start()
 	hot := l.hotGroup(c)
 	owner := l.visitor(0, nil)

@@ -16,7 +16,7 @@ func TestClusterRollingRestart(t *testing.T) {
 	chance.SkipSlow(t)
 	t.Parallel()
 	c := newCluster(t, nil)
-	l := c.newLoad()
+	l := c.newRealLoad()
 	l.start()
 	l.hotGroup(c)
 	rolls := chance.FromEnv(t, "USHER_PROPTEST_ROLLS", 1)

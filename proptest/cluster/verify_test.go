@@ -12,6 +12,7 @@ import (
 func (c *cluster) verify(l *load) {
 	c.T.Helper()
 	l.end()
+	c.resolveSearches(l)
 	nodes := c.Running()
 	c.AwaitApplied(nodes)
 	final := c.awaitSameMaps(l, nodes)
@@ -110,6 +111,11 @@ func (l *load) checkNoDoubles() {
 // checkVolume checks that each kind of call has occurred several times: a test without load proves nothing.
 func (l *load) checkVolume() {
 	l.t.Helper()
+	if l.sale != nil {
+		if err := l.soldBothWays("", 0); err != nil {
+			l.t.Error(err)
+		}
+	}
 	counts := map[string]int{}
 	for _, c := range l.history.all() {
 		counts[string(c.verb)+" "+string(c.verdict())]++
