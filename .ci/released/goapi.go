@@ -20,6 +20,10 @@ var nowOptional = []string{
 	"engine.Limits.PerHolder int per_holder",           // 0 if there are only limits for claims
 }
 
+// onlyForEngine lists functions that are exported for package engine. No other program can call them, because an argument needs
+// types of internal packages. Their signatures lead into raftfsm and shard, which may change at any time.
+var onlyForEngine = []string{"engine/access.New"}
+
 // lostOfGoAPI compares what the packages under engine and transport export, except internal ones.
 func lostOfGoAPI(old, now string) (lost []string, err error) {
 	before, err := exportsOf(old, nil)
@@ -109,8 +113,9 @@ func golist(tree string, args ...string) (string, error) {
 func (e *exports) each(packages []*types.Package, do func(name string, o types.Object)) {
 	for _, p := range packages {
 		for _, name := range p.Scope().Names() {
-			if o := p.Scope().Lookup(name); o.Exported() {
-				do(strings.TrimPrefix(p.Path(), e.module)+"."+name, o)
+			o, full := p.Scope().Lookup(name), strings.TrimPrefix(p.Path(), e.module)+"."+name
+			if o.Exported() && !slices.Contains(onlyForEngine, full) {
+				do(full, o)
 			}
 		}
 	}
