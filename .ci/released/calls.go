@@ -17,7 +17,7 @@ type call struct {
 	query, body  string
 	header       map[string]string
 	operators    bool              // to the operations listener
-	keep         map[string]string // field of the answer → name for later calls
+	keep         map[string]string // field of the answer → name for later calls; items.x is x of the first item
 	until        string            // the call is repeated until the answer has this text
 }
 
@@ -26,6 +26,14 @@ const chart = `{"name":"Hall","categories":[{"name":"stalls"},{"name":"pit"}],"s
 {"seat_id":"A-4","number":"4","category":"stalls"},{"seat_id":"A-5","number":"5","category":"stalls"},{"seat_id":"A-6","number":"6","category":"stalls"},
 {"seat_id":"A-7","number":"7","category":"stalls"},{"seat_id":"A-8","number":"8","category":"stalls"}]}]}],
 "areas":[{"area_id":"pit","name":"Pit","capacity":10,"category":"pit"}]}`
+
+// onSale is an event with all that a real on-sale uses.
+const onSale = `{"venue_id":"hall","chart_id":"hall","event_date":"2099-05-04","orphans":"avoid","limits":{"per_holder":6},
+"prices":{"stalls":{"amount":5000,"currency":"EUR"}},"ticket_types":{"child":{"stalls":{"amount":2500,"currency":"EUR"}}},
+"fees":{"service":{"per":"ticket","amount":{"amount":250,"currency":"EUR"}}},"vouchers":{"FRIEND":{"percent":10,"uses":1}},
+"waiting_room":{"max_active":10,"new_per_minute":60}}`
+
+var admitted = map[string]string{"Admission-Token": "{admission}"}
 
 // script calls every route at least once. allRoutes checks that.
 var script = []call{
@@ -75,6 +83,42 @@ var script = []call{
 	{method: "GET", path: "/v1/queue/{ticket}", until: `"admitted"`},
 	{method: "DELETE", path: "/v1/events/{invited}/room/invitations/{code}"},
 	{method: "GET", path: "/v1/events/{invited}/room/invitations"},
+
+	{method: "POST", path: "/v1/events", body: onSale, keep: map[string]string{"event_id": "real"}},
+	{method: "POST", path: "/v1/events/{real}/queue", body: `{"holder_id":"hal"}`, keep: map[string]string{"ticket": "ticket"}},
+	{method: "GET", path: "/v1/queue/{ticket}", until: `"admitted"`, keep: map[string]string{"admission_token": "admission"}},
+	{method: "POST", path: "/v1/reservations", body: `{"event_id":"{real}","seat_ids":["A-2"],"holder_id":"hal"}`, header: admitted}, // an orphan
+	{method: "POST", path: "/v1/reservations", body: `{"event_id":"{real}","seats":[{"seat_id":"A-1"},{"seat_id":"A-2","ticket_type":"child"}],"voucher":"friend","holder_id":"hal"}`, header: admitted, keep: map[string]string{"hold_id": "hold_id"}},
+	{method: "POST", path: "/v1/reservations", body: `{"event_id":"{real}","best":{"quantity":2,"ticket_types":{"child":1}},"holder_id":"hal"}`, header: admitted},
+	{method: "POST", path: "/v1/reservations", body: `{"event_id":"{real}","areas":[{"area_id":"pit","quantity":1}],"voucher":"friend","holder_id":"hal"}`, header: admitted}, // used up
+	{method: "POST", path: "/v1/reservations", body: `{"event_id":"{real}","areas":[{"area_id":"pit","quantity":3}],"holder_id":"hal"}`, header: admitted},                    // over the limit
+	{method: "GET", path: "/v1/reservations", query: "?holder_id=hal&event_id={real}"},
+	{method: "GET", path: "/v1/events/{real}/vouchers"},
+	{method: "POST", path: "/v1/bookings", body: `{"hold_id":"{hold_id}","payment":{"method":"sandbox"},"order_reference":"W-1","email":"hal@example.org","names":{"A-1":"Hal"}}`, keep: map[string]string{"booking_id": "booking_id"}},
+	{method: "GET", path: "/v1/bookings/{booking_id}", until: `"captured"`},
+	{method: "PATCH", path: "/v1/bookings/{booking_id}", body: `{"email":"hal@example.com"}`},
+	{method: "POST", path: "/v1/bookings/{booking_id}/move", body: `{"seats":{"A-1":"A-8"}}`},
+	{method: "GET", path: "/v1/bookings/{booking_id}/tickets", keep: map[string]string{"items.ticket": "signed", "items.ticket_id": "ticket"}},
+	{method: "GET", path: "/v1/tickets/{ticket}/code"},
+	{method: "GET", path: "/v1/events/{real}/ticket-keys"},
+	{method: "GET", path: "/v1/events/{real}/tickets"},
+	{method: "POST", path: "/v1/checkins", body: `{"ticket":"{signed}","door":"north"}`, keep: map[string]string{"checkin_id": "checkin_id"}},
+	{method: "GET", path: "/v1/checkins/{checkin_id}"},
+	{method: "GET", path: "/v1/events/{real}/checkins"},
+	{method: "DELETE", path: "/v1/checkins/{checkin_id}"},
+	{method: "POST", path: "/v1/bookings/{booking_id}/resale", body: `{"seat_ids":["A-8"]}`},
+	{method: "GET", path: "/v1/bookings/{booking_id}/resale"},
+	{method: "DELETE", path: "/v1/bookings/{booking_id}/resale"},
+
+	{method: "POST", path: "/v1/events", body: `{"venue_id":"hall","chart_id":"hall","event_date":"2099-05-05"}`, keep: map[string]string{"event_id": "full"}},
+	{method: "PATCH", path: "/v1/events/{full}", body: `{"name":"Last night"}`},
+	{method: "POST", path: "/v1/events/{full}/chart", body: `{"chart_id":"hall"}`},
+	{method: "POST", path: "/v1/bookings/import", body: `{"items":[{"event_id":"{full}","seat_ids":["A-1","A-2","A-3","A-4","A-5","A-6","A-7","A-8"],"areas":[{"area_id":"pit","quantity":10}],"order_reference":"old-1"}]}`},
+	{method: "POST", path: "/v1/events/{full}/waitlist", body: `{"holder_id":"ida","quantity":2}`, keep: map[string]string{"entry_id": "entry_id"}},
+	{method: "GET", path: "/v1/events/{full}/waitlist"},
+	{method: "GET", path: "/v1/waitlist/{entry_id}"},
+	{method: "DELETE", path: "/v1/waitlist/{entry_id}"},
+	{method: "POST", path: "/v1/events/{full}/cancel", body: `{"reason":"storm"}`},
 
 	{method: "POST", path: "/v1/batch", body: `{"calls":[{"id":1,"call":"POST /v1/reservations","body":{"event_id":"{event_id}","seat_ids":["A-6"],"holder_id":"gil"}}]}`},
 	{method: "GET", path: "/v1/charts/{chart_id}", query: "?format=compact"},
@@ -161,6 +205,12 @@ func (s *server) askUntil(c *call) (a answer, err error) {
 	var fields map[string]any
 	if len(c.keep) > 0 {
 		err = json.Unmarshal(a.body, &fields)
+	}
+	if items, _ := fields["items"].([]any); len(items) > 0 {
+		first, _ := items[0].(map[string]any)
+		for field, value := range first {
+			fields["items."+field] = value
+		}
 	}
 	for field, name := range c.keep {
 		if fields[field] == nil {

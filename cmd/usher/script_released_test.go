@@ -1,7 +1,9 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"reflect"
@@ -39,6 +41,39 @@ func answersAsBefore(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	if asked == 0 {
 		ts.Fatalf("%s has no answers", args[1])
+	}
+}
+
+// retriesAsBefore retries the claims in a file of testdata/released with their idempotency keys. Each must get the response that
+// the earlier release gave. The server has to be ready.
+func retriesAsBefore(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 2 {
+		ts.Fatalf("usage: retries NAME FILE")
+	}
+	claims := ts.ReadFile(args[1])
+	if claims == "" {
+		ts.Fatalf("%s has no claims", args[1])
+	}
+	for line := range strings.Lines(claims) {
+		var first struct {
+			Key, Admission string
+			Request        json.RawMessage
+			Response       any
+		}
+		ts.Check(json.Unmarshal([]byte(line), &first))
+		req, err := http.NewRequest(http.MethodPost, ts.Getenv(args[0])+"/v1/reservations", bytes.NewReader(first.Request))
+		ts.Check(err)
+		req.Header = http.Header{"Content-Type": {"application/json"}, "Idempotency-Key": {first.Key}}
+		if first.Admission != "" {
+			req.Header.Set("Admission-Token", first.Admission)
+		}
+		res, err := http.DefaultClient.Do(req)
+		ts.Check(err)
+		var got any
+		ts.Check(errors.Join(json.NewDecoder(res.Body).Decode(&got), res.Body.Close()))
+		if lost := firstLost(first.Response, got, nil); lost != "" {
+			ts.Fatalf("the retry of %s: response%s\n%v", first.Request, lost, got)
+		}
 	}
 }
 

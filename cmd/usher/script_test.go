@@ -46,6 +46,7 @@ func (w moreInParallel) Run() int {
 //	[!] http METHOD URL [BODY]   the answer is in stdout; ! wants a status of 400 or more
 //	shop NAME SECRETS    start a receiver of webhooks, $NAME is its address; see startShop
 //	answers NAME FILE [FIELD…]  compare answers with those of an earlier release; see answersAsBefore
+//	retries NAME FILE    retry the claims that an earlier release has granted; see retriesAsBefore
 //	keep NAME REGEXP     set $NAME to the first match in stdout
 //	seats FILE N         write a chart of N seats, as CSV
 //	truncate FILE N      cut a file off after N bytes
@@ -67,6 +68,7 @@ func TestScripts(t *testing.T) {
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"server": startServer, "interrupt": interrupt, "kill9": kill, "http": call, "flip": flip,
 			"ended": ended, "seats": seats, "truncate": truncate, "shop": startShop, "keep": keep, "answers": answersAsBefore,
+			"retries": retriesAsBefore,
 		},
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,

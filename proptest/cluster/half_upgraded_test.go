@@ -19,14 +19,14 @@ import (
 	"github.com/usherhq/usher/proptest/process"
 )
 
-// TestClusterHalfUpgraded has one node of this source lead two of the newest release. What those do not know is refused
-// without effect. All else works at any node, and both programs make the same state of the log. Once all nodes are
+// TestClusterHalfUpgraded has one node of this source lead two of the last release before the box office. What those do
+// not know is refused without effect. All else works at any node, and both programs make the same state of the log. Once all nodes are
 // upgraded, the refused calls work.
 func TestClusterHalfUpgraded(t *testing.T) {
 	chance.SkipSlow(t)
 	t.Parallel()
 	all := releasedPrograms(t)
-	released := all[len(all)-1]
+	released := all[slices.IndexFunc(all, func(p string) bool { return release(p) == beforeBoxOffice[len(beforeBoxOffice)-1] })]
 	c := &cluster{&process.Cluster{T: t, Shards: process.Groups, Binary: released}}
 	c.Found()
 	upgraded, old := c.Nodes[0], c.Nodes[1]
@@ -66,9 +66,7 @@ func TestClusterHalfUpgraded(t *testing.T) {
 	for _, n := range c.Nodes {
 		n.Stop(t)
 	}
-	if before, now := digests(t, released, upgraded.Dir), digests(t, upgraded.Binary, upgraded.Dir); len(now) != c.Shards+1 || !slices.Equal(before, now) {
-		t.Errorf("one log has the digests %v in the released program, and %v in this one", before, now)
-	}
+	c.compareDigests(released, upgraded)
 
 	for _, n := range c.Nodes {
 		n.Binary = upgraded.Binary
@@ -85,7 +83,7 @@ func TestClusterHalfUpgraded(t *testing.T) {
 	c.Inspect(c.Nodes)
 }
 
-// newCalls returns requests that need more than the newest release can read. They can succeed in this order.
+// newCalls returns requests that need more than that release can read. They can succeed in this order.
 func (c *cluster) newCalls(n *process.Node, booking string) []process.Request {
 	event, other := "/v1/events/"+process.Events[0], "/v1/events/"+process.Events[2]
 	var tickets struct{ Items []struct{ Ticket string } }

@@ -5,8 +5,8 @@ package cluster
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
-	"time"
 
 	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/proptest/process"
@@ -22,13 +22,20 @@ func releasedPrograms(t *testing.T) []string {
 	return all
 }
 
+// release returns the commit that a released program was built from.
+func release(program string) string { return filepath.Base(filepath.Dir(program)) }
+
+// beforeBoxOffice are the releases that cannot run an on-sale with fees, ticket types and vouchers.
+var beforeBoxOffice = []string{"b147a3a", "ee687e90"}
+
 // TestClusterRollingUpgrade founds a cluster with a released program, and replaces that by this source's program,
-// node by node, under load. Clients notice nothing, and everything that was sold stays sold.
+// node by node, under load. Clients notice nothing, and everything that was sold stays sold. Since the box office, old
+// and new nodes also sell a real on-sale side by side, and both programs must get the same digests from each node's log.
 func TestClusterRollingUpgrade(t *testing.T) {
 	chance.SkipSlow(t)
 	t.Parallel()
 	for _, released := range releasedPrograms(t) {
-		t.Run(filepath.Base(filepath.Dir(released)), func(t *testing.T) { upgradeFrom(t, released) })
+		t.Run(release(released), func(t *testing.T) { upgradeFrom(t, released) })
 	}
 }
 
@@ -36,12 +43,17 @@ func upgradeFrom(t *testing.T, released string) {
 	t.Parallel()
 	c := &cluster{&process.Cluster{T: t, Shards: process.Groups, Binary: released}}
 	c.Found()
-	l := c.newLoad()
-	l.sockets = nil
+	var l *load
+	if slices.Contains(beforeBoxOffice, release(released)) {
+		l = c.newLoad()
+		l.sockets = nil
+	} else {
+		l = c.newRealLoad()
+	}
 	l.start()
 	l.hotGroup(c)
 	for _, n := range c.Nodes {
-		time.Sleep(time.Second) // time in which both programs are at work
+		c.sellAtAllNodes(l)
 		at := l.history.now()
 		n.Stop(t)
 		n.Binary = process.Binary(t)
@@ -49,6 +61,7 @@ func upgradeFrom(t *testing.T, released string) {
 		c.WaitReady(n)
 		l.waitAccepted(c, n.ID, at, process.Patience)
 	}
+	c.sellAtAllNodes(l)
 	c.spread()
 	l.stop()
 	for i, call := range l.history.failures(0) {
@@ -57,4 +70,28 @@ func upgradeFrom(t *testing.T, released string) {
 		}
 	}
 	c.verify(l)
+	if l.sale == nil {
+		return
+	}
+	for _, n := range c.Nodes {
+		c.compareDigests(released, n)
+	}
+}
+
+// sellAtAllNodes waits until each node has sold with the program that it has now.
+func (c *cluster) sellAtAllNodes(l *load) {
+	at := l.history.now()
+	for _, n := range c.Nodes {
+		l.waitAccepted(c, n.ID, at, process.Patience)
+		if l.sale != nil {
+			c.Eventually(process.Patience, func() error { return l.soldBothWays(n.ID, at) })
+		}
+	}
+}
+
+// compareDigests has a released program and a stopped node's own apply the node's logs.
+func (c *cluster) compareDigests(released string, n *process.Node) {
+	if before, now := digests(c.T, released, n.Dir), digests(c.T, n.Binary, n.Dir); len(now) != c.Shards+1 || !slices.Equal(before, now) {
+		c.T.Errorf("the logs of node %s have the digests %v in the released program, and %v in this one", n.ID, before, now)
+	}
 }

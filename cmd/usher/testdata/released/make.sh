@@ -87,6 +87,37 @@ jan=$(post "/v1/events/$third/queue" '{"holder_id":"jan","tier":"gold"}' | field
 post "/v1/events/$invited/room/invitations" '[{"code":"SEASON-1","seats":2},{"code":"SEASON-2"},{"code":"SEASON-3"}]'
 max=$(post "/v1/events/$invited/queue" '{"holder_id":"max","invitation":"SEASON-1"}' | field ticket)
 curl -sSf -X DELETE "$api/v1/events/$invited/room/invitations/SEASON-3"
+
+# An on-sale with all that real ones use, and an event like it without a waiting room. Each claim has an idempotency key.
+real=hall:2099-05-06 open=hall:2099-05-07
+extras='{"fees":{"service":{"per":"ticket","amount":{"amount":250,"currency":"EUR"}},"booking":{"per":"booking","percent":2.5}},
+ "ticket_types":{"child":{"stalls":{"amount":2500,"currency":"EUR"},"pit":{"amount":1500,"currency":"EUR"}}},"vouchers":{"FRIEND":{"percent":10,"uses":2}}}'
+event --event-date 2099-05-06 --per-holder 6 --orphans avoid --settings "$extras" --waiting-room 10,600 --room-session 3600
+event --event-date 2099-05-07 --per-holder 6 --orphans avoid --settings "$extras"
+admit() { # admit HOLDER: prints the token
+    ticket=$(post "/v1/events/$real/queue" '{"holder_id":"'$1'"}' | field ticket)
+    until curl -sSf "$api/v1/queue/$ticket" | field admission_token 2>/dev/null; do sleep 0.1; done
+}
+claim() { # claim KEY EVENT HOLDER TOKEN FIELDS: notes the request and its response in the file retries, and prints the hold's id
+    body='{"event_id":"'$2'","holder_id":"'$3'","ttl_seconds":3600,'$5'}'
+    response=$(curl -sSf "$api/v1/reservations" -H 'Content-Type: application/json' -H "Idempotency-Key: $1" -H "Admission-Token: $4" -d "$body")
+    printf '{"key":"%s","admission":"%s","request":%s,"response":%s}\n' "$1" "$4" "$body" "$response" >>retries
+    field hold_id <<<"$response"
+}
+claims() { # claims EVENT TOKEN TOKEN: Quy books, which ends her session, and Ray gets seats that she had held before
+    curl -sSf -X DELETE "$api/v1/reservations/$(claim released "$1" quy "$2" '"seat_ids":["A-11","A-12"]')"
+    named=$(claim named "$1" quy "$2" '"seats":[{"seat_id":"A-1"},{"seat_id":"A-2","ticket_type":"child"}],"voucher":"friend"')
+    post /v1/bookings '{"hold_id":"'$named'","payment":{"method":"sandbox"},"order_reference":"W-'$1'","email":"quy@example.org","names":{"A-1":"Quy"}}'
+    claim best "$1" ray "$3" '"best":{"quantity":3,"near":"A-12","ticket_types":{"child":1}},"voucher":"FRIEND"'
+    claim standing "$1" ray "$3" '"areas":[{"area_id":"pit","quantity":2,"ticket_types":{"child":1}}]'
+    "$usher" event change "$1" --price stalls=60.00EUR
+}
+quy=$(admit quy) ray=$(admit ray)
+claims $real "$quy" "$ray"
+claims $open '' ''
+claim plain $second sam '' '"seat_ids":["A-2","A-3","A-4"]'
+settled
+
 "$usher" key create --name ops --role admin --out admin.key
 export USHER_KEY_FILE=$work/admin.key
 "$usher" key create --name web-shop --role shop --venue hall --out shop.key
@@ -108,7 +139,8 @@ stop
 answers() { # answers FILE: a line an answer, with its address
     for path in /v1/charts/hall /v1/events "/v1/events/$first" "/v1/events/$second" "/v1/events/$third" "/v1/events/$first/seats?versions=1" "/v1/events/$second/seats?versions=1" \
         "/v1/events/$first/blocks" "/v1/bookings?event_id=$first" "/v1/bookings?event_id=$second" "/v1/bookings?holder_id=fay" "/v1/bookings/$cyd" "/v1/bookings/$eve" \
-        "/v1/queue/$ida" "/v1/queue/$jan" "/v1/queue/$max" "/v1/events/$invited/room/invitations" "/v1/bookings?event_id=$over" /v1/feed; do
+        "/v1/queue/$ida" "/v1/queue/$jan" "/v1/queue/$max" "/v1/events/$invited/room/invitations" "/v1/bookings?event_id=$over" /v1/feed \
+        /v1/events/{$real,$open}{,/seats?versions=1,/vouchers} /v1/bookings?event_id={$real,$open} /v1/reservations?holder_id=ray\&event_id={$real,$open}; do
         printf 'api %s %s\n' "$path" "$(curl -sSf "$api$path")"
     done >"$1"
     printf 'ops %s %s\n' /payments/ended "$(curl -sSf "$ops/payments/ended")" >>"$1"
@@ -121,17 +153,22 @@ answers "$to/data.answers"
 stop
 "$usher" check --data data --json | grep -o '"digest":"[0-9a-f]*"' >"$to/data.digests"
 cp admin.key shop.key revoked.key "$to"
+cp retries "$to/data.retries"
 tar -C data --owner 0 --group 0 --numeric-owner -cz --exclude LOCK . >"$to/data.tar.gz"
 
 # The same with snapshots, and a log after them.
 "$usher" restore --file "$to/backup" --data again
 start again external,sandbox
+sed -i "s/$quy/$(admit quy)/; s/$ray/$(admit ray)/" retries # a restore voids the tokens of admissions
+claim later $real tom "$(admit tom)" '"best":{"quantity":2,"ticket_types":{"child":1}}'
+cp retries "$to/again.retries"
 buy '{"event_id":"'$second'","seat_ids":["A-5"],"holder_id":"kim"}' '{"method":"sandbox"}'
 settled
 stop
 start again external,sandbox
 answers "$to/again.answers"
 stop
+"$usher" check --data again --json | grep -o '"digest":"[0-9a-f]*"' >"$to/again.digests"
 tar -C again --owner 0 --group 0 --numeric-owner -cz --exclude LOCK . >"$to/again.tar.gz"
 chmod 644 "$to"/*
 ls -l "$to"
