@@ -25,6 +25,15 @@ type APICmd struct {
 	Seats    int           `default:"90000" placeholder:"N" help:"Seats of an event. When one event is sold out, the next goes on sale."`
 	Duration time.Duration `default:"5s" placeholder:"D" help:"How long to measure each, up to 1m."`
 	WithKey  bool          `name:"with-key" help:"Call as a shop with a key. To see what keys cost, run with and without it in turns."`
+	Real     bool          `help:"Claim pairs of seats as in a real on-sale: with an admission, a fee, a ticket type, an idempotency key, a per-holder limit and the orphan rule."`
+	TLS      string        `name:"tls" enum:"off,kept,new,resumed" default:"off" placeholder:"HOW" help:"Use HTTPS: kept (connections are reused), new (each claim over http and api-port has a new connection and a full handshake), resumed (the same with session resumption). Default: off."`
+}
+
+// Help is the detailed help.
+func (*APICmd) Help() string {
+	return `With --real, each claim comes from a new buyer. Over http and api-port the buyer sends its own JWT; batches and the websocket come from a shop with a key. Buyers are admitted one event at a time, with the clock stopped.
+
+The CPU time per claim is that of the whole process, including the clients and their half of each TLS handshake. In a CPU profile, pprof's -tagignore 'phase=admit|client' leaves the server's share.`
 }
 
 // apiReport has the figures of a run.
@@ -45,6 +54,8 @@ type apiReport struct {
 	Seats             int       `json:"seats"`
 	LogStore          string    `json:"log_store"`
 	WithKey           bool      `json:"with_key,omitempty"`
+	Real              bool      `json:"real,omitempty"`
+	TLS               string    `json:"tls"`
 	SoldOut           bool      `json:"sold_out"` // before the time was up
 }
 
@@ -54,9 +65,10 @@ type apiSpeed struct {
 	P50             float64 `json:"p50_ms"`
 	P99             float64 `json:"p99_ms"`
 	Max             float64 `json:"max_ms"`
+	CPUPerClaim     float64 `json:"cpu_us_per_claim"` // of the whole process
 	Claims          int64   `json:"claims"`
 	Duration        float64 `json:"duration_s"`
-	// Limit is how many requests a second the same clients make of an empty handler of net/http, for HTTP only.
+	// Limit is how many requests a second the same clients make of an empty handler of net/http, for plain claims over HTTP only.
 	Limit float64 `json:"limit_per_second,omitempty"`
 }
 
@@ -86,6 +98,8 @@ func (c *APICmd) validate() error {
 		return fmt.Errorf("--in-flight %d: want 1 to 1000", c.InFlight)
 	case c.Seats < 1 || c.Seats > 1_000_000:
 		return fmt.Errorf("--seats %d: want 1 to 1000000", c.Seats)
+	case c.Real && c.Seats < stadiumRow:
+		return fmt.Errorf("--seats %d: want at least %d with --real", c.Seats, stadiumRow)
 	case c.Duration <= 0 || c.Duration > time.Minute:
 		return fmt.Errorf("--duration %v: want at most 1m", c.Duration)
 	}
@@ -98,13 +112,39 @@ func (c *APICmd) events() int {
 	return int(min(n, maxBenchEvents, math.Ceil(maxBenchSeats/float64(c.Seats))))
 }
 
+// newLoad creates the events and the key that the claims need.
+func (c *APICmd) newLoad(ctx context.Context, e *engine.Engine) (l *apiLoad, err error) {
+	l = &apiLoad{resume: c.TLS == "resumed"}
+	var shop access.Created
+	if c.WithKey || c.Real {
+		if shop, err = e.Access().Create(ctx, access.NewKey{Name: "bench", Role: access.Shop}); err != nil {
+			return nil, err
+		}
+		l.headers = "Authorization: Bearer " + shop.Secret + "\r\n"
+	}
+	if !c.Real {
+		l.stage, err = newStage(ctx, e, c.Seats, c.events())
+		return l, err
+	}
+	sale, err := newRealStage(ctx, e, stadium(c.Seats&^1), 1)
+	l.stage, l.sale = sale.stage, &apiSale{sale, shop}
+	return l, err
+}
+
 // measure serves the engine on a port of this machine, and lets clients claim seats in each way.
 func (c *APICmd) measure(ctx context.Context, e *engine.Engine) (rep *apiReport, err error) {
-	stage, err := newStage(ctx, e, c.Seats, c.events())
+	load, err := c.newLoad(ctx, e)
 	if err != nil {
 		return nil, err
 	}
-	server, err := transport.New(transport.Config{Engine: transport.View(e)})
+	cfg := transport.Config{Engine: transport.View(e)}
+	cfg.Limits.Callers = transport.CallerLimits{AddressCalls: maxAPIRate, AddressHolds: maxRealSeats} // all buyers have one address
+	if c.TLS != "off" {
+		if cfg.TLS, load.tls, err = loopbackTLS(); err != nil {
+			return nil, err
+		}
+	}
+	server, err := transport.New(cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -123,33 +163,32 @@ func (c *APICmd) measure(ctx context.Context, e *engine.Engine) (rep *apiReport,
 		stop()
 		err = errors.Join(err, <-served, <-served)
 	}()
-	rep = &apiReport{Bench: "api", Nodes: c.Nodes, Clients: c.Clients, InFlight: c.InFlight, Seats: c.Seats, LogStore: c.LogStore}
-	load := &apiLoad{stage: stage}
-	if c.WithKey {
-		key, err := e.Access().Create(ctx, access.NewKey{Name: "bench", Role: access.Shop})
-		if err != nil {
-			return nil, err
-		}
-		rep.WithKey, load.headers = true, "Authorization: Bearer "+key.Secret+"\r\n"
+	rep = &apiReport{
+		Bench: "api", Nodes: c.Nodes, Clients: c.Clients, InFlight: c.InFlight, Seats: len(load.ids), LogStore: c.LogStore,
+		WithKey: c.WithKey, Real: c.Real, TLS: c.TLS,
 	}
-	err = c.Profiled(func() error {
+	single := httpCaller{once: c.TLS == "new" || c.TLS == "resumed"}
+	err = c.Profiled(func() (err error) {
 		for _, way := range c.Over {
 			load.address = listeners[0].Addr().String()
 			switch way {
 			case "http":
-				rep.HTTP = load.run(ctx, c.Duration, c.Clients, httpCaller{})
+				rep.HTTP, err = load.run(ctx, c.Duration, c.Clients, single)
 			case "api-port":
 				load.address = listeners[1].Addr().String()
-				rep.APIPort = load.run(ctx, c.Duration, c.Clients, httpCaller{})
+				rep.APIPort, err = load.run(ctx, c.Duration, c.Clients, single)
 			case "batch":
-				rep.Batch = load.run(ctx, c.Duration, 2, batchCaller{c.InFlight})
+				rep.Batch, err = load.run(ctx, c.Duration, 2, batchCaller{c.InFlight})
 			case "websocket":
-				rep.Websocket = load.run(ctx, c.Duration, 1, socketCaller{c.InFlight})
+				rep.Websocket, err = load.run(ctx, c.Duration, 1, socketCaller{c.InFlight})
+			}
+			if err != nil {
+				return err
 			}
 		}
 		return nil
 	})
-	if rep.HTTP != nil && err == nil {
+	if rep.HTTP != nil && err == nil && !c.Real && load.tls == nil {
 		rep.HTTP.Limit, err = load.httpLimit(ctx, min(c.Duration, time.Second), c.Clients)
 	}
 	if err := errors.Join(err, e.Err(), ctx.Err()); err != nil {
@@ -164,7 +203,7 @@ func (c *APICmd) measure(ctx context.Context, e *engine.Engine) (rep *apiReport,
 	if p := load.first.Load(); p != nil {
 		rep.FirstError = (*p).Error()
 	}
-	rep.LostGrants, err = stage.countDiffering(ctx, unavailable)
+	rep.LostGrants, err = load.countDiffering(ctx, unavailable)
 	return rep, err
 }
 
@@ -184,11 +223,17 @@ func (c *APICmd) report(t *term.Term, r *apiReport) error {
 }
 
 func (r *apiReport) print(t *term.Term) {
-	as := ""
-	if r.WithKey {
-		as = ", with a key"
+	what := "Claims of one seat each"
+	switch {
+	case r.Real:
+		what = "Real claims of a pair of seats each"
+	case r.WithKey:
+		what += ", with a key"
 	}
-	t.Printf("Claims of one seat each%s, %s, log store %s\n", as, term.Counted(r.Nodes, "node"), r.LogStore)
+	if r.TLS != "off" {
+		what += ", " + r.TLS + " TLS connections"
+	}
+	t.Printf("%s, %s, log store %s\n", what, term.Counted(r.Nodes, "node"), r.LogStore)
 	for _, way := range []struct {
 		name  string
 		speed *apiSpeed
@@ -199,7 +244,7 @@ func (r *apiReport) print(t *term.Term) {
 		{fmt.Sprintf("1 websocket, %d under way", r.InFlight), r.Websocket},
 	} {
 		if s := way.speed; s != nil {
-			t.Printf("  %-28s %9.0f /s   p50 %.2f ms, p99 %.2f ms, max %.2f ms\n", way.name, s.ClaimsPerSecond, s.P50, s.P99, s.Max)
+			t.Printf("  %-28s %9.0f /s   p50 %.2f ms, p99 %.2f ms, max %.2f ms, CPU %.1f µs\n", way.name, s.ClaimsPerSecond, s.P50, s.P99, s.Max, s.CPUPerClaim)
 			if s.Limit > 0 {
 				t.Printf("  %-28s %9.0f /s\n", "an empty net/http handler", s.Limit)
 			}

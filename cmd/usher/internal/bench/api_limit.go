@@ -36,11 +36,12 @@ func (l *apiLoad) httpLimit(ctx context.Context, d time.Duration, clients int) (
 		free.taken[i] = NewLedger(len(free.ids))
 	}
 	alone := &apiLoad{stage: &free, address: listener.Addr().String()}
-	speed := alone.run(ctx, d, clients, httpCaller{})
+	total := newAPITotal()
+	alone.add(ctx, total, d, clients, httpCaller{})
 	err = server.Close()
 	<-served
 	if first := alone.first.Load(); first != nil {
 		err = *first
 	}
-	return speed.ClaimsPerSecond, err
+	return total.speed().ClaimsPerSecond, err
 }

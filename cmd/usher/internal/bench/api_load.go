@@ -4,16 +4,20 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"crypto/tls"
 	"encoding/binary"
 	"fmt"
 	"io"
 	"net"
+	"runtime/pprof"
 	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
+
+	"github.com/usherhq/usher/cmd/usher/internal/term"
 )
 
 // apiLoad simulates clients of the API. They cost as little as possible: requests are put together from prepared text,
@@ -21,9 +25,14 @@ import (
 type apiLoad struct {
 	*stage
 	address string
-	headers string // of each HTTP request, with their line ends
+	headers string      // of each HTTP request that is not a buyer's own, with their line ends
+	tls     *tls.Config // nil: plain HTTP
+	resume  bool        // clients resume their TLS sessions
 
-	next    atomic.Int64 // number of the next free seat, counted over all events
+	sale *apiSale   // nil unless claims are real
+	wave []apiBuyer // who claims next
+
+	next    atomic.Int64 // number of the next free seat, counted over all events; or of the next buyer in wave
 	stop    atomic.Bool  // also when all seats are sold
 	soldOut atomic.Bool
 	doubles atomic.Int64
@@ -36,50 +45,93 @@ type apiCaller interface {
 	call(l *apiLoad, c net.Conn, latency *hdrhistogram.Histogram) error
 }
 
+// apiTotal adds up the measured times of one way.
+type apiTotal struct {
+	latency   *hdrhistogram.Histogram
+	took, cpu time.Duration
+}
+
+func newAPITotal() *apiTotal { return &apiTotal{latency: NewLatency()} }
+
+func (t *apiTotal) speed() *apiSpeed {
+	claims, took := t.latency.TotalCount(), max(t.took, 1).Seconds()
+	return &apiSpeed{
+		ClaimsPerSecond: float64(int64(float64(claims) / took)), Claims: claims, Duration: took,
+		CPUPerClaim: float64(t.cpu.Nanoseconds()/max(claims, 1)) / 1000,
+		P50:         Quantile(t.latency, 50), P99: Quantile(t.latency, 99), Max: float64(t.latency.Max()) / 1000,
+	}
+}
+
 // run lets the clients claim for d.
-func (l *apiLoad) run(ctx context.Context, d time.Duration, clients int, way apiCaller) *apiSpeed {
+func (l *apiLoad) run(ctx context.Context, d time.Duration, clients int, way apiCaller) (*apiSpeed, error) {
+	if l.sale != nil {
+		return l.sale.sell(ctx, l, d, clients, way)
+	}
+	total := newAPITotal()
+	l.add(ctx, total, d, clients, way)
+	return total.speed(), nil
+}
+
+// add lets the clients claim for d, or until nothing is left to claim, and adds that to total.
+func (l *apiLoad) add(ctx context.Context, total *apiTotal, d time.Duration, clients int, way apiCaller) {
 	l.stop.Store(false)
-	all, mu := NewLatency(), sync.Mutex{}
+	latencies := make([]*hdrhistogram.Histogram, clients)
+	for i := range latencies {
+		latencies[i] = NewLatency()
+	}
 	var running sync.WaitGroup
-	start := time.Now()
+	start, cpu := time.Now(), term.CPUTime()
 	timer := time.AfterFunc(d, func() { l.stop.Store(true) })
 	defer timer.Stop()
-	for range clients {
+	for _, latency := range latencies {
 		running.Go(func() {
-			latency := NewLatency()
+			pprof.SetGoroutineLabels(pprof.WithLabels(ctx, pprof.Labels("phase", "client")))
 			if err := l.client(ctx, d, way, latency); err != nil {
 				l.errors.Add(1)
 				l.first.CompareAndSwap(nil, &err)
 			}
-			mu.Lock()
-			defer mu.Unlock()
-			all.Merge(latency)
 		})
 	}
 	running.Wait()
-	took := time.Since(start).Seconds()
-	return &apiSpeed{
-		ClaimsPerSecond: float64(int64(float64(all.TotalCount()) / took)), Claims: all.TotalCount(), Duration: took,
-		P50: Quantile(all, 50), P99: Quantile(all, 99), Max: float64(all.Max()) / 1000,
+	total.took, total.cpu = total.took+time.Since(start), total.cpu+term.CPUTime()-cpu
+	for _, latency := range latencies {
+		total.latency.Merge(latency)
 	}
 }
 
-func (l *apiLoad) client(ctx context.Context, d time.Duration, way apiCaller, latency *hdrhistogram.Histogram) error {
+// client opens one connection after the other, until nothing is left to claim. Most ways need only one.
+func (l *apiLoad) client(ctx context.Context, d time.Duration, way apiCaller, latency *hdrhistogram.Histogram) (err error) {
+	secure := l.tls.Clone()
+	if l.resume {
+		secure.ClientSessionCache = tls.NewLRUClientSessionCache(1)
+	}
+	for first := true; err == nil && (first || !l.stop.Load()); first = false {
+		err = l.connect(ctx, d, secure, func(c net.Conn) error { return way.call(l, c, latency) })
+	}
+	return err
+}
+
+// connect opens a connection for use. The TLS handshake is part of its first write, and so of that claim's latency.
+func (l *apiLoad) connect(ctx context.Context, d time.Duration, secure *tls.Config, use func(net.Conn) error) error {
 	c, err := (&net.Dialer{}).DialContext(ctx, "tcp", l.address)
 	if err != nil {
 		return err
+	}
+	if secure != nil {
+		c = tls.Client(c, secure)
 	}
 	defer c.Close()
 	defer context.AfterFunc(ctx, func() { c.Close() })()
 	if err := c.SetDeadline(time.Now().Add(d + AnswerTime)); err != nil {
 		return err
 	}
-	return way.call(l, c, latency)
+	return use(c)
 }
 
 // apiClaim is a claim under way.
 type apiClaim struct {
 	event, seat int
+	buyer       *apiBuyer // of a real claim, instead of event and seat
 	begun       time.Time
 }
 
@@ -90,6 +142,13 @@ func (l *apiLoad) claim(to []byte) ([]byte, apiClaim, bool) {
 		return to, apiClaim{}, false
 	}
 	n := int(l.next.Add(1) - 1)
+	if l.sale != nil {
+		if n >= len(l.wave) {
+			l.stop.Store(true)
+			return to, apiClaim{}, false
+		}
+		return append(to, l.wave[n].body...), apiClaim{buyer: &l.wave[n], begun: time.Now()}, true
+	}
 	event := n / len(l.ids)
 	if event >= len(l.events) {
 		l.soldOut.Store(true)
@@ -100,7 +159,7 @@ func (l *apiLoad) claim(to []byte) ([]byte, apiClaim, bool) {
 	to = append(append(to, `{"event_id":"`...), l.events[event]...)
 	to = append(append(to, `","seat_ids":["`...), l.ids[seat]...)
 	to = append(to, `"],"holder_id":"client","ttl_seconds":3600}`...)
-	return to, apiClaim{event, seat, time.Now()}, true
+	return to, apiClaim{event: event, seat: seat, begun: time.Now()}, true
 }
 
 // granted notes the answer to a claim.
@@ -109,16 +168,20 @@ func (l *apiLoad) granted(c apiClaim, status int, answer []byte, latency *hdrhis
 		return fmt.Errorf("%d: %.300s", status, answer)
 	}
 	Record(latency, time.Since(c.begun))
-	if !l.taken[c.event].Grant(c.seat) {
+	if b := c.buyer; b != nil {
+		l.doubles.Add(l.sale.grant(b.event, b.seats))
+	} else if !l.taken[c.event].Grant(c.seat) {
 		l.doubles.Add(1)
 	}
 	return nil
 }
 
 // httpCaller sends each claim as a request, and waits for its answer.
-type httpCaller struct{}
+type httpCaller struct {
+	once bool // each claim has a new connection
+}
 
-func (httpCaller) call(l *apiLoad, c net.Conn, latency *hdrhistogram.Histogram) error {
+func (h httpCaller) call(l *apiLoad, c net.Conn, latency *hdrhistogram.Histogram) error {
 	in := bufio.NewReaderSize(c, 4<<10)
 	var out, body []byte
 	for {
@@ -127,7 +190,11 @@ func (httpCaller) call(l *apiLoad, c net.Conn, latency *hdrhistogram.Histogram) 
 		if body, claim, ok = l.claim(body[:0]); !ok {
 			return nil
 		}
-		out = l.appendPost(out[:0], "/v1/reservations", body)
+		headers := l.headers
+		if claim.buyer != nil {
+			headers = claim.buyer.headers
+		}
+		out = appendPost(out[:0], "/v1/reservations", headers, body)
 		if _, err := c.Write(out); err != nil {
 			return err
 		}
@@ -135,15 +202,15 @@ func (httpCaller) call(l *apiLoad, c net.Conn, latency *hdrhistogram.Histogram) 
 		if err != nil {
 			return err
 		}
-		if err := l.granted(claim, status, answer, latency); err != nil {
+		if err := l.granted(claim, status, answer, latency); err != nil || h.once {
 			return err
 		}
 	}
 }
 
-func (l *apiLoad) appendPost(to []byte, path string, body []byte) []byte {
+func appendPost(to []byte, path, headers string, body []byte) []byte {
 	to = append(append(to, "POST "...), path...)
-	to = append(append(to, " HTTP/1.1\r\nHost: usher\r\n"...), l.headers...)
+	to = append(append(to, " HTTP/1.1\r\nHost: usher\r\n"...), headers...)
 	to = append(to, "Content-Type: application/json\r\nContent-Length: "...)
 	to = strconv.AppendInt(to, int64(len(body)), 10)
 	return append(append(to, "\r\n\r\n"...), body...)
@@ -176,6 +243,9 @@ func readHTTP(in *bufio.Reader) (status int, body []byte, err error) {
 func (l *apiLoad) appendCall(to []byte, id int) ([]byte, apiClaim, bool) {
 	to = strconv.AppendInt(append(to, `{"id":`...), int64(id), 10)
 	to, claim, ok := l.claim(append(to, `,"call":"POST /v1/reservations","body":`...))
+	if claim.buyer != nil {
+		to = append(to, claim.buyer.fields...)
+	}
 	return append(to, '}'), claim, ok
 }
 
@@ -208,15 +278,18 @@ func (b batchCaller) call(l *apiLoad, c net.Conn, latency *hdrhistogram.Histogra
 	var out, body []byte
 	for {
 		body = append(body[:0], `{"calls":[`...)
-		for i := range claims {
-			var ok bool
-			if body, claims[i], ok = l.appendCall(body, i); !ok {
-				return nil // nobody asks for the seats of an unfinished batch
+		for claims = claims[:0]; len(claims) < b.size; {
+			longer, claim, ok := l.appendCall(body, len(claims))
+			if !ok {
+				break
 			}
-			body = append(body, ',')
+			body, claims = append(longer, ','), append(claims, claim)
+		}
+		if len(claims) == 0 {
+			return nil
 		}
 		body = append(body[:len(body)-1], "]}"...)
-		out = l.appendPost(out[:0], "/v1/batch", body)
+		out = appendPost(out[:0], "/v1/batch", l.headers, body)
 		if _, err := c.Write(out); err != nil {
 			return err
 		}

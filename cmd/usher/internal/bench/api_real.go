@@ -1,0 +1,110 @@
+package bench
+
+import (
+	"context"
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"runtime/pprof"
+	"time"
+
+	"github.com/golang-jwt/jwt/v5"
+
+	"github.com/usherhq/usher/engine/access"
+)
+
+// apiSale has the buyers of real claims through the API.
+type apiSale struct {
+	*realStage
+	shop access.Created // signs the buyers' tokens, and sends batches and frames for them
+}
+
+// apiBuyer is a buyer whose claim is ready to be sent.
+type apiBuyer struct {
+	buyer
+	body    string
+	headers string // of its own HTTP request, with their line ends
+	fields  string // what a call in a batch or a frame has in their place, each with its comma
+}
+
+// sell measures for d. It admits the buyers of one event after the other, with the clock stopped.
+func (s *apiSale) sell(ctx context.Context, l *apiLoad, d time.Duration, clients int, way apiCaller) (*apiSpeed, error) {
+	total := newAPITotal()
+	for total.took < d && l.first.Load() == nil && ctx.Err() == nil {
+		if len(s.events) >= maxBenchEvents || len(s.events)*len(s.ids) >= maxRealSeats {
+			l.soldOut.Store(true)
+			break
+		}
+		var err error
+		_, signed := way.(httpCaller)
+		pprof.Do(ctx, pprof.Labels("phase", "admit"), func(ctx context.Context) { l.wave, err = s.nextWave(ctx, signed) })
+		if err != nil {
+			return nil, err
+		}
+		l.next.Store(0)
+		l.add(ctx, total, d-total.took, clients, way)
+	}
+	return total.speed(), nil
+}
+
+// nextWave opens an event, and returns its admitted buyers. If signed is true, each has a token of its own.
+func (s *apiSale) nextWave(ctx context.Context, signed bool) ([]apiBuyer, error) {
+	event := len(s.events)
+	if err := s.open(ctx, 1); err != nil {
+		return nil, err
+	}
+	buyers := s.pairs(event, false)
+	if err := s.admit(ctx, buyers); err != nil {
+		return nil, err
+	}
+	wave := make([]apiBuyer, len(buyers))
+	for i, b := range buyers {
+		wave[i] = apiBuyer{buyer: b, body: fmt.Sprintf(
+			`{"event_id":"%s","seats":[{"seat_id":"%s","ticket_type":"%s"},{"seat_id":"%s"}],"holder_id":"%s","ttl_seconds":%d}`,
+			s.events[event], b.seats[0], childTicket, b.seats[1], b.holder, int(HoldTTL.Seconds()))}
+		if !signed {
+			wave[i].fields = `,"idempotency_key":"` + b.key + `","headers":{"Admission-Token":"` + b.admission + `"}`
+			continue
+		}
+		token, err := s.sign(&b)
+		if err != nil {
+			return nil, err
+		}
+		wave[i].headers = "Authorization: Bearer " + token + "\r\nIdempotency-Key: " + b.key + "\r\nAdmission-Token: " + b.admission + "\r\n"
+	}
+	return wave, nil
+}
+
+func (s *apiSale) sign(b *buyer) (string, error) {
+	now := time.Now()
+	token := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{
+		"sub": b.holder, "events": []string{s.events[b.event]}, "iat": now.Unix(), "exp": now.Add(time.Hour).Unix(),
+	})
+	token.Header["kid"] = s.shop.KeyID
+	return token.SignedString([]byte(s.shop.SigningKey))
+}
+
+// loopbackTLS returns the configurations of a server and of clients that trust it. The key is of the type that usher cert and
+// --acme-domain use.
+func loopbackTLS() (server, client *tls.Config, err error) {
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	if err != nil {
+		return nil, nil, err
+	}
+	template := &x509.Certificate{DNSNames: []string{"usher"}, NotAfter: time.Now().Add(24 * time.Hour)}
+	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
+	if err != nil {
+		return nil, nil, err
+	}
+	leaf, err := x509.ParseCertificate(der)
+	if err != nil {
+		return nil, nil, err
+	}
+	roots := x509.NewCertPool()
+	roots.AddCert(leaf)
+	server = &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key, Leaf: leaf}}}
+	return server, &tls.Config{RootCAs: roots, ServerName: "usher"}, nil
+}
