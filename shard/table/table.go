@@ -92,9 +92,24 @@ func (t *Table[R, P]) Put(n uint32, r R, gen uint64) P {
 	t.Sum -= p.Sum(n)
 	*p = r
 	t.Sum += p.Sum(n)
-	page.Due = t.droppableAt(page)
+	page.Due = t.droppableAfterPut(page, n)
 	t.Due = min(t.Due, page.Due)
 	return p
+}
+
+// droppableAfterPut is droppableAt for a page in which only record n has changed. No other record is kept longer than the
+// page was due, so the scan ends at the first that is kept as long. It begins behind n, because records mostly change in order.
+func (t *Table[R, P]) droppableAfterPut(p *recordPage[R], n uint32) int64 {
+	if p.used < RecordsInPage {
+		return forever
+	}
+	at := int64(0)
+	for i := range uint32(RecordsInPage) {
+		if at = max(at, P(&p.Recs[(n-1+i)%RecordsInPage]).KeptUntil()); at >= p.Due {
+			break
+		}
+	}
+	return at
 }
 
 // droppableAt returns when a page may be dropped: once it is full and all its records may be forgotten.

@@ -3,6 +3,7 @@ package table
 import (
 	"bytes"
 	"errors"
+	"math/rand/v2"
 	"testing"
 
 	"github.com/usherhq/usher/shard/frame"
@@ -57,5 +58,24 @@ func TestOnlyFullPagesAreForgotten(t *testing.T) {
 	next := again.Read(r, 1, 1, func(_ uint32, n *note) { *n = note(r.I64()) })
 	if err := errors.Join(r.Err, again.Check()); err != nil || next != 2 || again.Sum != table.Sum || again.Get(1) != nil {
 		t.Errorf("read again: %v, with the sum %d of %d", err, again.Sum, table.Sum)
+	}
+}
+
+// Check computes each page's due time from all its records.
+func TestDueFollowsEveryPut(t *testing.T) {
+	table, rng := notes(), rand.New(rand.NewPCG(1, 2))
+	for i := range 5000 {
+		until := note(1 + rng.IntN(1+i%200))
+		if rng.IntN(100) == 0 {
+			until = forever
+		}
+		n := 1 + rng.Uint32N(table.Last)
+		if i%100 == 0 {
+			n = table.Add(1)
+		}
+		table.Put(n, until, 1)
+		if err := table.Check(); err != nil {
+			t.Fatalf("put %d: %v", i, err)
+		}
 	}
 }
