@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 	"strings"
+	"unicode"
 
 	"github.com/usherhq/usher/shard/frame"
 )
@@ -104,7 +105,10 @@ func (q *OrderQuery) matches(r *Order) bool {
 
 // joined returns a text in the form in which texts are compared.
 func joined(text string) string {
-	return strings.Join(strings.Fields(strings.ToLower(text)), "")
+	if text = strings.ToLower(text); strings.ContainsFunc(text, unicode.IsSpace) {
+		return strings.Join(strings.Fields(text), "")
+	}
+	return text
 }
 
 // What a word in the index is of.
@@ -125,23 +129,21 @@ func freeWord(key, value string) word {
 }
 
 // words yields the words by which the order can be found. Some may come twice.
-func (r *Order) words() iter.Seq[word] {
-	return func(yield func(word) bool) {
-		if r.Reference != "" && !yield(newWord(ofReference, joined(r.Reference))) ||
-			r.Email != "" && !yield(newWord(ofEmail, joined(r.Email))) {
-			return
-		}
-		for _, n := range r.Names {
-			for w := range strings.FieldsSeq(strings.ToLower(n.Name)) {
-				if !yield(newWord(ofName, w)) {
-					return
-				}
-			}
-		}
-		for _, d := range r.Free {
-			if !yield(freeWord(d.Key, d.Value)) {
+func (r *Order) words(yield func(word) bool) {
+	if r.Reference != "" && !yield(newWord(ofReference, joined(r.Reference))) ||
+		r.Email != "" && !yield(newWord(ofEmail, joined(r.Email))) {
+		return
+	}
+	for _, n := range r.Names {
+		for w := range strings.FieldsSeq(strings.ToLower(n.Name)) {
+			if !yield(newWord(ofName, w)) {
 				return
 			}
+		}
+	}
+	for _, d := range r.Free {
+		if !yield(freeWord(d.Key, d.Value)) {
+			return
 		}
 	}
 }
@@ -155,7 +157,7 @@ func (q *OrderQuery) words() iter.Seq[word] {
 	if q.Key != "" {
 		r.Free = []OrderField{{Key: q.Key, Value: q.Value}}
 	}
-	return r.words()
+	return r.words
 }
 
 // wordIndex has, for each word, the bookings whose orders have it, ascending. Most words are in one order only, and
@@ -177,15 +179,20 @@ func (x *wordIndex) find(w word) []uint32 {
 }
 
 func (x *wordIndex) add(w word, n uint32) {
-	list := x.find(w)
-	at, known := slices.BinarySearch(list, n)
-	switch {
-	case known:
-	case len(list) == 0:
+	if list := x.lists[w]; list != nil {
+		if list[len(list)-1] < n { // the newest booking: no need to search a long list
+			x.lists[w] = append(list, n)
+		} else {
+			addTo(x.lists, w, n)
+		}
+		return
+	}
+	switch other, known := x.single[w]; {
+	case !known:
 		x.single[w] = n
-	default:
+	case other != n:
 		delete(x.single, w)
-		x.lists[w] = slices.Insert(list, at, n)
+		x.lists[w] = []uint32{min(n, other), max(n, other)}
 	}
 }
 

@@ -115,7 +115,7 @@ func (s *orders) init() {
 	s.byBooking, s.words = make(map[uint32]uint32), newWordIndex()
 	s.ledger = newLedger(frameOrders, func(n uint32, r *orderRecord) {
 		s.byBooking[r.Booking] = n
-		for w := range r.Order.words() {
+		for w := range r.Order.words {
 			s.words.add(w, r.Booking)
 		}
 	}, nil)
@@ -135,7 +135,7 @@ func (s *orders) store(gen uint64, r orderRecord) {
 		s.add(gen, r)
 		return
 	}
-	for w := range s.get(n).Order.words() {
+	for w := range s.get(n).Order.words {
 		s.words.remove(w, r.Booking)
 	}
 	s.put(gen, n, r)
