@@ -72,6 +72,7 @@ func (s *Sandbox) Authorize(ctx context.Context, c Charge) (Payment, error) {
 	if err != nil {
 		return Payment{}, err
 	}
+	id := sandboxID(c.Key)
 	switch options.Outcome {
 	case OutcomeTimeout:
 		if p, err := s.Lookup(ctx, Charge{Key: c.Key}); err == nil {
@@ -83,13 +84,13 @@ func (s *Sandbox) Authorize(ctx context.Context, c Charge) (Payment, error) {
 	default:
 		// The delay comes before the payment: a caller that gives up earlier has made none. With
 		// OutcomeLate the payment is made first, and only the answer is delayed.
-		if err := sleep(ctx, s.remainingDelay(sandboxID(c.Key), options.Delay)); err != nil {
+		if err := sleep(ctx, s.remainingDelay(id, options.Delay)); err != nil {
 			return Payment{}, err
 		}
 	}
-	p, answerAt, err := s.process(c, options)
+	p, answerAt, err := s.process(id, c.Amount, options)
 	if err == nil && options.Outcome == OutcomeTwice {
-		p, answerAt, err = s.process(c, options)
+		p, answerAt, err = s.process(id, c.Amount, options)
 	}
 	if err != nil {
 		return Payment{}, err
@@ -99,20 +100,20 @@ func (s *Sandbox) Authorize(ctx context.Context, c Charge) (Payment, error) {
 
 // process makes the payment of a charge, or finds the one made under the same key. It also returns
 // when Authorize may answer.
-func (s *Sandbox) process(c Charge, options Options) (Payment, time.Time, error) {
+func (s *Sandbox) process(id string, amount Money, options Options) (Payment, time.Time, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := time.Now()
-	if r := s.find(sandboxID(c.Key), now); r != nil {
+	if r := s.find(id, now); r != nil {
 		if r.voidedFirst { // voided before it was authorized: the amount is known only now
-			r.voidedFirst, r.payment.Amount = false, c.Amount
+			r.voidedFirst, r.payment.Amount = false, amount
 		}
-		if r.payment.Amount != c.Amount {
-			return Payment{}, time.Time{}, fmt.Errorf("%w: %v before, now %v", ErrKeyReused, r.payment.Amount, c.Amount)
+		if r.payment.Amount != amount {
+			return Payment{}, time.Time{}, fmt.Errorf("%w: %v before, now %v", ErrKeyReused, r.payment.Amount, amount)
 		}
 		return r.payment, r.answerAt, nil
 	}
-	r := &record{made: now, payment: Payment{ID: sandboxID(c.Key), Status: Authorized, Amount: c.Amount}}
+	r := &record{made: now, payment: Payment{ID: id, Status: Authorized, Amount: amount}}
 	switch options.Outcome {
 	case OutcomeLate:
 		r.answerAt = now.Add(options.Delay)

@@ -116,12 +116,11 @@ func (s *Sandbox) settle(r *record, to Status) {
 
 // sandboxID derives a payment's id from its charge's key, so that it is the same after a restart.
 func sandboxID(key string) string {
-	sum := sha256.Sum256([]byte("usher sandbox payment\x00" + key))
-	return sandboxPrefix + hex.EncodeToString(sum[:16])
+	sum := sha256.Sum256(append(append(make([]byte, 0, 64), "usher sandbox payment\x00"...), key...))
+	return string(hex.AppendEncode(append(make([]byte, 0, 64), sandboxPrefix...), sum[:16]))
 }
 
 func isSandboxID(id string) bool {
 	sum, ok := strings.CutPrefix(id, sandboxPrefix)
-	raw, err := hex.DecodeString(sum)
-	return ok && err == nil && len(raw) == 16
+	return ok && len(sum) == 32 && strings.Trim(sum, "0123456789abcdefABCDEF") == ""
 }
