@@ -20,6 +20,7 @@ type checkouts struct {
 	keys  map[[16]byte]uint32      // checkouts that are paying or have lapsed, by the hash of their key; derived
 	index map[holdRef]uint32       // the newest stored checkout of each hold; derived
 	tries map[uint32]adjacentTries // only checkouts of holds with several; derived
+	step  step                     // scratch memory of applyReport
 }
 
 type checkoutTable = table.Table[checkout, *checkout]

@@ -95,10 +95,12 @@ func (s *State) applyReport(now int64, c *Settle) {
 		e.EndHold(now, r.hold, inventory.HoldExpired)
 		s.endDependents(now, e)
 	}
-	t := step{now: now, n: c.Checkout, r: *s.checkouts.Get(c.Checkout), settle: c}
+	t := &s.checkouts.step
+	*t = step{now: now, n: c.Checkout, r: *s.checkouts.Get(c.Checkout), settle: c}
 	if do := effects[t.r.state][c.Word]; do != nil {
-		do(s, &t)
+		do(s, t)
 	}
+	*t = step{} // the report points into its log entry
 }
 
 func (s *State) answerSettle(n uint32, out *Result) {

@@ -34,14 +34,16 @@ func JudgeAnswer(c *shard.CheckoutInfo, m *Memory, s Step, a Answer, now Times) 
 		return Verdict{Alarm: "the provider's answer is not valid"}
 	}
 	h := judge{c: c, m: m, p: &a.Payment, err: a.Err, now: now}
-	var nothing *payment.NotDoneError
-	var lost *payment.RefundFailedError
-	var busy *payment.BusyError
 	switch {
 	case a.Err == nil && s.Ask == Lookup:
 		return h.afterLookup()
 	case a.Err == nil:
 		return h.afterCall(s.Ask)
+	}
+	var nothing *payment.NotDoneError
+	var lost *payment.RefundFailedError
+	var busy *payment.BusyError
+	switch {
 	case errors.As(a.Err, &nothing):
 		m.putOff(now, nothing.After)
 		return Verdict{}

@@ -10,14 +10,17 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
+// usualOfficeBytes is enough for the most frequent command of the box office: a payment with an order.
+const usualOfficeBytes = 192
+
 // officeCommand is a command of the box office. Package boxoffice lists its fields.
 var officeCommand = kind{
 	forwardable: true,
 	fits: func(c *Command) bool {
-		return c.Office != nil && len(fields.Append(nil, c.Office)) <= boxoffice.MaxCommand
+		return c.Office != nil && len(fields.Append(make([]byte, 0, usualOfficeBytes), c.Office)) <= boxoffice.MaxCommand
 	},
 	put: func(buf []byte, c *Command) []byte {
-		return wire.PutBytes(append(buf, c.Office.Number()), fields.Append(nil, c.Office))
+		return putFields(append(buf, c.Office.Number()), c.Office)
 	},
 	read: func(r *Reader, c *Command) {
 		number := r.U8()
@@ -41,9 +44,14 @@ func putTerms(buf []byte, t *boxoffice.Terms) []byte {
 	if t == nil {
 		return buf
 	}
-	buf = wire.PutU32(append(buf, byte(OpTerms)), 0)
+	return putFields(append(buf, byte(OpTerms)), t)
+}
+
+// putFields appends the fields of v, as wire.PutBytes would append their bytes.
+func putFields(buf []byte, v fields.Value) []byte {
+	buf = wire.PutU32(buf, 0)
 	at := len(buf)
-	buf = fields.Append(buf, t)
+	buf = fields.Append(buf, v)
 	binary.LittleEndian.PutUint32(buf[at-4:], uint32(len(buf)-at))
 	return buf
 }
