@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"bytes"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -97,28 +98,54 @@ func (e *Engine) newAttempt(ctx context.Context, ref *eventRef, hold uint32, r *
 	if err := e.checkPayment(ctx, r.PaymentMethod, r.PaymentOptions); err != nil {
 		return nil, err
 	}
-	fields := []string{r.HoldID, strconv.FormatUint(r.FencingToken, 10), r.PaymentMethod, string(r.PaymentOptions)}
 	order, err := e.orderOfHold(ctx, ref, hold, &r.OrderDetails)
 	if err != nil {
 		return nil, err
 	}
-	if !order.IsZero() {
-		fields = append(fields, fmt.Sprint(order))
-	}
-	key, former, err := requestKey(ctx, "book", ref, r.IdempotencyKey, fields...)
+	key, former, err := bookKey(ctx, ref, r, &order)
 	if err != nil {
 		return nil, err
-	}
-	if key.IsZero() {
-		// A random key identifies this checkout if the answer is lost.
-		if _, err := rand.Read(key.Hash[:]); err != nil {
-			return nil, err
-		}
 	}
 	return &attempt{e: e, ref: ref, hold: hold, former: former, order: order, cmd: shard.Pay{
 		Event: ref.no, Hold: hold, Token: r.FencingToken, Method: []byte(r.PaymentMethod),
 		Options: r.PaymentOptions, Grace: e.cfg.PaymentGrace.Milliseconds(), Key: key,
 	}}, nil
+}
+
+// bookKey returns the key of a request in the log. A request without an idempotency key gets a random one, which identifies
+// its checkout if the response is lost.
+func bookKey(ctx context.Context, ref *eventRef, r *BookRequest, order *boxoffice.Order) (key inventory.Key, former *[16]byte, err error) {
+	if r.IdempotencyKey == "" {
+		_, err = rand.Read(key.Hash[:])
+		return key, nil, err
+	}
+	fields := append(make([]string, 0, 5), r.HoldID, strconv.FormatUint(r.FencingToken, 10), r.PaymentMethod, string(r.PaymentOptions))
+	if !order.IsZero() {
+		fields = append(fields, orderFingerprint(order))
+	}
+	return requestKey(ctx, "book", ref, r.IdempotencyKey, fields...)
+}
+
+// orderFingerprint returns the text that stands for an order in a fingerprint. Fingerprints are in the log, so it never changes.
+func orderFingerprint(o *boxoffice.Order) string {
+	b := make([]byte, 0, 256)
+	add := func(texts ...string) {
+		for _, s := range texts {
+			b = append(b, s...)
+		}
+	}
+	add("{", o.Reference, " ", o.Email, " [")
+	for _, n := range o.Names {
+		add("{", strconv.FormatUint(uint64(n.Part), 10), " ", strconv.FormatUint(uint64(n.Seat), 10), " ", n.Name, "} ")
+	}
+	b = bytes.TrimSuffix(b, []byte(" "))
+	add("] [")
+	for _, f := range o.Free {
+		add("{", f.Key, " ", strconv.Itoa(int(f.Kind)), " ", f.Value, "} ")
+	}
+	b = bytes.TrimSuffix(b, []byte(" "))
+	add("]}")
+	return string(b)
 }
 
 // checkPayment refuses a payment method that the caller cannot use, and options that its provider does not understand.
@@ -245,11 +272,11 @@ func (a *attempt) awaitVersion(ctx context.Context) error {
 // propose writes the checkout to the log. The key makes repeated proposals one checkout.
 func (a *attempt) propose(ctx context.Context) (shard.Result, error) {
 	r := propose.NewRequest()
-	cmd := a.cmd
 	if a.order.IsZero() {
+		cmd := a.cmd
 		r.Cmd.Op, r.Cmd.Pay, r.Cmd.FormerKey = command.OpPay, &cmd, a.former
 	} else { // without a former key: callers had keys before orders
-		r.Cmd.Op, r.Cmd.Office = command.OpOffice, &boxoffice.PayOrder{Pay: cmd, Order: a.order}
+		r.Cmd.Op, r.Cmd.Office = command.OpOffice, &boxoffice.PayOrder{Pay: a.cmd, Order: a.order}
 	}
 	res, err := a.e.replicas.Propose(ctx, a.ref.group, r, true)
 	if err == nil {

@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -72,15 +74,30 @@ var errOrderSize = &InvalidError{"metadata", fmt.Sprintf("the booking would have
 
 // orderText returns a text as it is stored.
 func orderText(field, v string, limit int) (string, error) {
-	v = strings.Join(strings.Fields(normalFormC(v)), " ")
+	if v = normalFormC(v); hasOddSpace(v) {
+		v = strings.Join(strings.Fields(v), " ")
+	}
 	if !printable(v, limit) {
 		return "", &InvalidError{field, fmt.Sprintf("is longer than %d bytes, or has characters that cannot be printed", limit)}
 	}
 	return v, nil
 }
 
+// hasOddSpace reports whether a text has any white space other than single spaces between words.
+func hasOddSpace(v string) bool {
+	last := ' '
+	for _, r := range v {
+		if unicode.IsSpace(r) && (r != ' ' || last == ' ') {
+			return true
+		}
+		last = r
+	}
+	return last == ' ' && v != ""
+}
+
 // seatNames finds the seats that are named. Seats of several events can have the same id, and then the same name.
 func (e *Engine) seatNames(ctx context.Context, names map[string]string, seats orderSeats) (list []boxoffice.SeatName, err error) {
+	list = slices.Grow(list, len(names))
 	for _, id := range sortedKeys(names) {
 		name, err := orderText("names."+id, names[id], boxoffice.MaxOrderName)
 		if err != nil {
@@ -139,11 +156,26 @@ func (e *Engine) orderOfHold(ctx context.Context, ref *eventRef, n uint32, d *Or
 	if d.isZero() {
 		return boxoffice.Order{}, nil
 	}
-	h, _, err := e.readHold(ctx, ref, n)
+	seats, err := e.seatsOfHold(ctx, ref, n)
 	if err != nil {
 		return boxoffice.Order{}, err
 	}
-	return e.order(ctx, d, seatsToName(h.EventID, h.SeatIDs, h.Items))
+	return e.order(ctx, d, seats)
+}
+
+// seatsOfHold returns the seats that a hold's order can name. They never change, so any replica that has the hold will do.
+func (e *Engine) seatsOfHold(ctx context.Context, ref *eventRef, n uint32) (orderSeats, error) {
+	var info inventory.HoldInfo
+	var found bool
+	if err := e.replicas.Reader(ref.group).View(func(s *shard.State) { info, found = s.Event(ref.no).HoldInfo(n) }); err != nil {
+		return nil, err
+	}
+	if found && info.Bundle == 0 {
+		ids, _ := ref.places(info.Seats)
+		return seatsToName(ref.id, ids, nil), nil
+	}
+	h, _, err := e.readHold(ctx, ref, n)
+	return seatsToName(h.EventID, h.SeatIDs, h.Items), err
 }
 
 // addOrder adds to a booking what its shop has stored with it. Names of seats that the booking no longer has are left out.

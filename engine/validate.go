@@ -218,7 +218,12 @@ func (s *settings) rules() inventory.Rules {
 	return r
 }
 
-func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
+func sortedKeys[V any](m map[string]V) []string {
+	var keys []string
+	keys = slices.AppendSeq(slices.Grow(keys, len(m)), maps.Keys(m))
+	slices.Sort(keys)
+	return keys
+}
 
 // printable reports whether s is valid UTF-8 of at most limit bytes without control characters.
 func printable(s string, limit int) bool {
