@@ -85,7 +85,8 @@ func putSettle(buf []byte, s *shard.Settle) []byte {
 }
 
 func (r *Reader) settle() *shard.Settle {
-	s := &shard.Settle{Checkout: r.U32(), Word: shard.Report(r.U8()), Payment: r.Bytes8(), Amount: r.I64()}
+	s := &r.settleBuffer
+	*s = shard.Settle{Checkout: r.U32(), Word: shard.Report(r.U8()), Payment: r.Bytes8(), Amount: r.I64()}
 	copy(s.Currency[:], r.Take(3))
 	s.Step, s.Reason, s.Anew, s.Gone, s.Key = r.I64(), r.Bytes8(), r.U32(), r.Bool(), r.Key()
 	return s

@@ -8,6 +8,7 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/wire"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -69,10 +70,12 @@ type Reader struct {
 	wire.Reader
 	Head Head
 
-	claimBuffer shard.Claim
-	joinBuffer  waitroom.Join
-	termsReader termsReader
-	seats       []uint32 // of the holds that Holds returned
+	claimBuffer  shard.Claim
+	joinBuffer   waitroom.Join
+	settleBuffer shard.Settle
+	payBuffer    boxoffice.PayOrder
+	termsReader  termsReader
+	seats        []uint32 // of the holds that Holds returned
 }
 
 // NewReader returns a Reader for commands that are encoded in buf without an entry around them.
@@ -165,6 +168,12 @@ func (c *Command) Detach(seats []uint32) {
 		claim := *c.Claim // the lists of its items are not scratch memory, see Reader.item
 		claim.Items = slices.Clone(claim.Items)
 		c.Claim = &claim
+	}
+	if c.Settle != nil {
+		c.Settle = new(*c.Settle)
+	}
+	if p, ok := c.Office.(*boxoffice.PayOrder); ok {
+		c.Office = new(*p)
 	}
 	if c.Join != nil {
 		c.Join = &waitroom.Join{Room: c.Join.Room, Entrants: slices.Clone(c.Join.Entrants)}

@@ -29,7 +29,13 @@ var officeCommand = kind{
 			return
 		}
 		var err error
-		if c.Office, err = boxoffice.Read(number, data); err != nil {
+		if p := &r.payBuffer; number == p.Number() { // one for each sale
+			*p = boxoffice.PayOrder{}
+			c.Office, err = p, fields.Read(data, p)
+		} else {
+			c.Office, err = boxoffice.Read(number, data)
+		}
+		if err != nil {
 			r.Fail("%v", err)
 		}
 	},
