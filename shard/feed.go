@@ -65,6 +65,10 @@ func (s *State) noteChange(now int64, e *inventory.Event, n uint32, kind invento
 
 // noteChangeAll is noteChange for a booking and the others of its bundle in this group.
 func (s *State) noteChangeAll(now int64, e *inventory.Event, n uint32, kind inventory.ChangeKind, change func(*inventory.Booking)) {
+	if e.Booking(n).Bundle == 0 { // the usual case needs no list
+		s.noteChange(now, s.own(e.No()), n, kind, change)
+		return
+	}
 	for _, p := range s.bookedTogether(e, n) {
 		s.noteChange(now, s.own(p.Event), p.Booking, kind, change)
 	}

@@ -20,7 +20,7 @@ func (s *State) sellPaid(t *step) {
 func (s *State) bookPaid(t *step, hold uint32) {
 	r := &t.r
 	t.notePayment()
-	b := r.book(hold)
+	b := r.book(hold, append(append(append(make([]byte, 0, 96), r.method...), ':'), r.payment...))
 	key := r.pending.answerKey()
 	e := s.own(r.event)
 	r.booking = s.sell(t.now, e, hold, b.sale())
@@ -48,8 +48,8 @@ func (p *pendingPayment) answerKey() inventory.Key {
 }
 
 // book returns the Book command for the sale. With parts, Amount is the first part, which is the home's.
-func (r *checkout) book(hold uint32) *Book {
-	b := &Book{Event: r.event, Hold: hold, Amount: r.amount, Currency: r.currency, Payment: []byte(r.method + ":" + r.payment)}
+func (r *checkout) book(hold uint32, payment []byte) *Book {
+	b := &Book{Event: r.event, Hold: hold, Amount: r.amount, Currency: r.currency, Payment: payment}
 	if r.pending != nil && len(r.pending.parts) > 0 {
 		b.Parts, b.Amount = r.pending.parts, r.pending.parts[0]
 	}

@@ -76,7 +76,7 @@ func (s *orders) find(q *OrderQuery, words []word, buf []OrderAt) (found []Order
 			return buf, false
 		}
 		q.Look--
-		if q.After.Booking = booking; q.matches(&s.get(s.byBooking[booking]).Order) {
+		if q.After.Booking = booking; q.matches(&s.get(s.byBooking.get(booking)).Order) {
 			buf = append(buf, q.After)
 		}
 	}

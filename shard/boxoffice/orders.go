@@ -107,14 +107,36 @@ func (r *orderRecord) keptUntil() int64 { return never }
 // orders has the orders of an event's bookings.
 type orders struct {
 	*ledger[orderRecord, *orderRecord]
-	byBooking map[uint32]uint32 // record numbers
+	byBooking recordNumbers
 	words     wordIndex
 }
 
+// recordNumbers has the numbers of records by booking; 0: there is none. Bookings are numbered in order, so pages take less
+// memory than an entry for each, and the newest page stays in the CPU's cache.
+type recordNumbers map[uint32]*[numbersInPage]uint32
+
+const numbersInPage = 32
+
+func (x recordNumbers) get(booking uint32) uint32 {
+	if page := x[booking/numbersInPage]; page != nil {
+		return page[booking%numbersInPage]
+	}
+	return 0
+}
+
+func (x recordNumbers) set(booking, n uint32) {
+	page := x[booking/numbersInPage]
+	if page == nil {
+		page = new([numbersInPage]uint32)
+		x[booking/numbersInPage] = page
+	}
+	page[booking%numbersInPage] = n
+}
+
 func (s *orders) init() {
-	s.byBooking, s.words = make(map[uint32]uint32), newWordIndex()
+	s.byBooking, s.words = make(recordNumbers), newWordIndex()
 	s.ledger = newLedger(frameOrders, func(n uint32, r *orderRecord) {
-		s.byBooking[r.Booking] = n
+		s.byBooking.set(r.Booking, n)
 		for w := range r.Order.words {
 			s.words.add(w, r.Booking)
 		}
@@ -123,14 +145,14 @@ func (s *orders) init() {
 
 // of returns a copy of a booking's record, which may be new.
 func (s *orders) of(booking uint32) orderRecord {
-	if r := s.get(s.byBooking[booking]); r != nil {
+	if r := s.get(s.byBooking.get(booking)); r != nil {
 		return *r
 	}
 	return orderRecord{Booking: booking}
 }
 
 func (s *orders) store(gen uint64, r orderRecord) {
-	n := s.byBooking[r.Booking]
+	n := s.byBooking.get(r.Booking)
 	if n == 0 {
 		s.add(gen, r)
 		return
@@ -202,7 +224,7 @@ func (o *Office) NameOn(t TicketRef) string {
 
 func (s *orders) check(e *inventory.Event) error {
 	for n, r := range s.all() {
-		if !hasBooking(e, r.Booking) || s.byBooking[r.Booking] != n || !r.Order.Fits() {
+		if !hasBooking(e, r.Booking) || s.byBooking.get(r.Booking) != n || !r.Order.Fits() {
 			return fmt.Errorf("order %d is of booking %d", n, r.Booking)
 		}
 	}

@@ -201,7 +201,7 @@ func (e *Event) Amend(n uint32, change func(*Booking)) {
 func (e *Event) ownBooking(n uint32) (*bookingPage, uint32) {
 	pg, i := (n-1)/bookingsInPage, (n-1)%bookingsInPage
 	if int(pg) == len(e.bookingPages) {
-		e.bookingPages = append(e.bookingPages, &bookingPage{gen: e.gen})
+		e.bookingPages = append(e.bookingPages, e.newBookingPage())
 	}
 	p := e.bookingPages[pg]
 	if p.gen != e.gen {
@@ -211,6 +211,16 @@ func (e *Event) ownBooking(n uint32) (*bookingPage, uint32) {
 		e.bookingPages[pg] = p
 	}
 	return p, i
+}
+
+// newBookingPage returns an empty page with a little more room than the last one has used, so that its lists rarely grow.
+func (e *Event) newBookingPage() *bookingPage {
+	p := &bookingPage{gen: e.gen}
+	if n := len(e.bookingPages); n > 0 {
+		last := e.bookingPages[n-1]
+		p.text, p.seats = make([]byte, 0, len(last.text)*17/16), make([]uint32, 0, len(last.seats))
+	}
+	return p
 }
 
 func (p *bookingPage) seatsOf(i uint32) []uint32 {
