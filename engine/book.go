@@ -91,6 +91,7 @@ type attempt struct {
 	former *[16]byte    // see requestKey
 	stored shard.Result // Replayed is set if the log has answered this request before
 	order  boxoffice.Order
+	keyed  bool // the caller gave an idempotency key, so the log may know the request
 	bundle bool
 }
 
@@ -106,7 +107,7 @@ func (e *Engine) newAttempt(ctx context.Context, ref *eventRef, hold uint32, r *
 	if err != nil {
 		return nil, err
 	}
-	return &attempt{e: e, ref: ref, hold: hold, former: former, order: order, cmd: shard.Pay{
+	return &attempt{e: e, ref: ref, hold: hold, former: former, order: order, keyed: r.IdempotencyKey != "", cmd: shard.Pay{
 		Event: ref.no, Hold: hold, Token: r.FencingToken, Method: []byte(r.PaymentMethod),
 		Options: r.PaymentOptions, Grace: e.cfg.PaymentGrace.Milliseconds(), Key: key,
 	}}, nil
@@ -199,7 +200,7 @@ func (a *attempt) checkHoldHere(ctx context.Context) error {
 	viewErr := g.View(func(s *shard.State) {
 		ev, now := s.Event(a.ref.no), g.Now()
 		a.stored = shard.Result{}
-		if a.stored.Replayed = a.replay(s, now, &a.stored); a.stored.Replayed {
+		if a.stored.Replayed = a.keyed && a.replay(s, now, &a.stored); a.stored.Replayed {
 			return
 		}
 		if err = s.CheckUsable(now, a.ref.no, a.hold, a.cmd.Token); err != nil {
@@ -289,14 +290,12 @@ func (a *attempt) propose(ctx context.Context) (shard.Result, error) {
 func (a *attempt) awaitOutcome(ctx context.Context, number uint32) (Booking, error) {
 	w := a.e.checkouts.Wait(a.ref.group, number)
 	defer w.Leave()
-	began := time.Now()
-	timer := time.NewTimer(buyerWait)
-	defer timer.Stop()
+	began, ask := time.Now(), w.After(buyerWait)
 	for {
 		select {
 		case u := <-w.Updates():
 			return a.answerFor(ctx, &u)
-		case <-timer.C:
+		case <-ask:
 			if time.Since(began) >= paymentWait {
 				return Booking{}, pendingError(nil, nil)
 			}
@@ -304,7 +303,7 @@ func (a *attempt) awaitOutcome(ctx context.Context, number uint32) (Booking, err
 				return Booking{}, pendingError(next, nil)
 			}
 			waited := time.Since(began)
-			timer.Reset(min(waited, paymentWait-waited))
+			ask = w.After(min(waited, paymentWait-waited))
 		case <-ctx.Done():
 			return Booking{}, pendingError(nil, ctx.Err())
 		case <-a.e.done:

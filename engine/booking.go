@@ -464,15 +464,14 @@ func (e *Engine) awaitRefundOf(ctx context.Context, ref *eventRef, n uint32) err
 	}
 	w := e.checkouts.Wait(ref.group, info.Checkout)
 	defer w.Leave()
-	patience := time.NewTimer(paymentWait)
-	defer patience.Stop()
+	timeout := w.After(paymentWait)
 	for {
 		select {
 		case u := <-w.Updates():
 			if u.Gone || !u.Info.Busy() {
 				return nil
 			}
-		case <-patience.C:
+		case <-timeout:
 			return nil
 		case <-ctx.Done():
 			return ctx.Err()

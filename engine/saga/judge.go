@@ -178,7 +178,7 @@ func (h *judge) wrongAmount(known Verdict) Verdict {
 	if h.m.OtherSeen {
 		return known
 	}
-	h.m.Other, h.m.OtherSeen, h.m.Doubt, h.m.Spoken = h.p, true, false, false
+	h.m.Other, h.m.OtherSeen, h.m.Doubt, h.m.Spoken = new(*h.p), true, false, false
 	h.m.Words = amountWords(h.c, h.p.Amount)
 	h.noteLeft()
 	return Verdict{}

@@ -27,7 +27,7 @@ type driver struct {
 	// The runner or the recorder that has the driver owns these fields. The worker's mu guards them
 	// while it rests.
 	mem    saga.Memory
-	report *report         // nil: there is no response to record
+	report *report         // reused for each call; nil while the driver rests, as very many may
 	names  Names           // empty until findNames has succeeded
 	alarms map[string]bool // texts that alarm has already reported
 	paying bool            // a buyer waits for the seats; constant while the driver is queued, because it sorts the queue
@@ -54,25 +54,30 @@ func (d *driver) run() {
 		d.afterRecord()
 	}
 	for stopped := false; !stopped; {
-		info, busy := d.read()
-		if !busy {
+		if d.report == nil {
+			d.report = new(report)
+		}
+		if !d.read(&d.report.before) {
 			stopped = d.end()
 			continue
 		}
 		var more bool
-		d.w.runners.mayBlock(func() { more = d.step(&info) })
-		if d.report != nil {
+		d.w.runners.mayBlock(func() { more = d.step(&d.report.before) })
+		switch {
+		case d.report.due:
 			d.w.recorder.add(d)
 			return
+		case !more:
+			d.report = nil
+			stopped = d.rest()
 		}
-		stopped = !more && d.rest()
 	}
 	d.w.s.finished(d)
 }
 
-// read returns the present state of the checkout. busy is false if this process has nothing to do
+// read writes the present state of the checkout to info. busy is false if this process has nothing to do
 // for it.
-func (d *driver) read() (info shard.CheckoutInfo, busy bool) {
+func (d *driver) read(info *shard.CheckoutInfo) (busy bool) {
 	w := d.w
 	w.mu.Lock()
 	d.changed = false
@@ -81,11 +86,11 @@ func (d *driver) read() (info shard.CheckoutInfo, busy bool) {
 	}
 	w.mu.Unlock()
 	if !d.mayWork() {
-		return info, false
+		return false
 	}
-	err := w.s.Replicas.Reader(w.group).View(func(s *shard.State) { info, busy = s.Checkout(d.number) })
+	err := w.s.Replicas.Reader(w.group).View(func(s *shard.State) { *info, busy = s.Checkout(d.number) })
 	d.paying = info.State == shard.CheckoutPaying
-	return info, err == nil && busy && info.Busy()
+	return err == nil && busy && info.Busy()
 }
 
 // mayWork reports whether this process leads the group and the engine is not being closed.
@@ -122,7 +127,7 @@ func (d *driver) rest() bool {
 }
 
 // step makes the next call, or waits for its turn. It returns false if there is nothing to do
-// before mem.At. It sets report if the response must be recorded.
+// before mem.At. It sets report.due if the response must be recorded.
 func (d *driver) step(info *shard.CheckoutInfo) bool {
 	if !d.findNames(info) {
 		d.mem.Later(d.now())
@@ -152,7 +157,8 @@ func (d *driver) step(info *shard.CheckoutInfo) bool {
 		if d.names.KeepsHold {
 			saga.KeepHold(&v.Settle)
 		}
-		d.prepare(&report{before: *info, settle: v.Settle})
+		d.report.settle = v.Settle
+		d.report.due = d.reserveIfLate(info, &d.report.settle)
 	}
 	return true
 }
@@ -249,17 +255,20 @@ func (s *Service) Ask(ctx context.Context, p payment.Provider, step saga.Step) (
 	return got, fmt.Errorf("usher: payment providers have no call %q", step.Ask)
 }
 
-// prepare makes r the report to record. Without a report in the log, the provider is asked again.
-func (d *driver) prepare(r *report) {
-	if s := d.w.s; r.before.State == shard.CheckoutLapsed {
-		ctx, cancel := s.writeContext()
-		defer cancel()
-		if err := s.Shop.ReserveAgain(ctx, d.w.group, &r.before, &r.settle); err != nil {
-			s.Logger.Debug("usher: checkout: a payment came late, and it is not known yet whether its seats are still free", logAttrs(d.names, &r.before, err)...)
-			return
-		}
+// reserveIfLate completes the report of a checkout that has lapsed. It returns false if the report cannot be recorded yet. The
+// provider is then asked again.
+func (d *driver) reserveIfLate(info *shard.CheckoutInfo, settle *shard.Settle) bool {
+	if info.State != shard.CheckoutLapsed {
+		return true
 	}
-	d.report = r
+	s := d.w.s
+	ctx, cancel := s.writeContext()
+	defer cancel()
+	err := s.Shop.ReserveAgain(ctx, d.w.group, info, settle)
+	if err != nil {
+		s.Logger.Debug("usher: checkout: a payment came late, and it is not known yet whether its seats are still free", logAttrs(d.names, info, err)...)
+	}
+	return err == nil
 }
 
 // writeContext returns the context for a write that follows from a provider's response. Closing the engine does not cancel it.
@@ -270,9 +279,10 @@ func (s *Service) writeContext() (context.Context, context.CancelFunc) {
 // afterRecord handles the log's result for the report.
 func (d *driver) afterRecord() {
 	r := d.report
-	d.report = nil
+	r.due = false
 	switch {
 	case r.err != nil:
+		d.report = nil // the proposer may still read it
 	case errors.Is(r.res.Err, shard.ErrOtherPayment):
 		d.alarm(&r.before, OtherPayment, fmt.Errorf("it reports %q", r.settle.Payment))
 	case r.res.Err != nil:

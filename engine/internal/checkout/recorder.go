@@ -14,10 +14,11 @@ import (
 // batchesInFlight limits a recorder's batches. Reports that arrive meanwhile share the next one.
 const batchesInFlight = 3
 
-// report is a provider's response on its way to the log.
+// report is a call's checkout, and the provider's response on its way to the log.
 type report struct {
 	before shard.CheckoutInfo // as it was when the provider was called
 	settle shard.Settle
+	due    bool // settle must be recorded, or its result handled
 
 	res shard.Result
 	err error // not nil: the report may not be in the log

@@ -3,6 +3,8 @@ package checkout
 import (
 	"encoding/json"
 	"slices"
+	"sync"
+	"time"
 
 	"github.com/usherhq/usher/shard"
 )
@@ -12,7 +14,14 @@ type Waiter struct {
 	w      *worker
 	number uint32
 	ch     chan Update // has room for one: the newest
+	timer  *time.Timer // see After
 }
+
+var waiters = sync.Pool{New: func() any {
+	a := &Waiter{ch: make(chan Update, 1), timer: time.NewTimer(time.Hour)}
+	a.timer.Stop()
+	return a
+}}
 
 // Update is the present state of a checkout.
 type Update struct {
@@ -28,8 +37,14 @@ func (s *Service) Wait(group int, number uint32) *Waiter { return s.workers[grou
 // Updates returns a channel with the newest update that a call can answer with.
 func (a *Waiter) Updates() <-chan Update { return a.ch }
 
+// After is time.After without a new timer for each wait. It cancels the one before.
+func (a *Waiter) After(d time.Duration) <-chan time.Time {
+	a.timer.Reset(d)
+	return a.timer.C
+}
+
 // put replaces an update that was not read yet. An update that no call can answer with only removes
-// it. The caller holds the worker's mu.
+// it. The caller holds the worker's mu, or has removed the waiter.
 func (a *Waiter) put(u Update) {
 	select {
 	case <-a.ch:
@@ -50,7 +65,8 @@ func (u *Update) answers() bool {
 }
 
 func (w *worker) wait(number uint32) *Waiter {
-	a := &Waiter{w: w, number: number, ch: make(chan Update, 1)}
+	a := waiters.Get().(*Waiter)
+	a.w, a.number = w, number
 	w.mu.Lock()
 	w.waiting[number] = append(w.waiting[number], a)
 	w.toInform = append(w.toInform, number)
@@ -59,9 +75,16 @@ func (w *worker) wait(number uint32) *Waiter {
 	return a
 }
 
-// Leave ends the wait.
+// Leave ends the wait. The waiter must not be used afterwards.
 func (a *Waiter) Leave() {
-	w := a.w
+	a.w.remove(a)
+	a.timer.Stop()
+	a.put(Update{})
+	a.w = nil
+	waiters.Put(a)
+}
+
+func (w *worker) remove(a *Waiter) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	all := w.waiting[a.number]
