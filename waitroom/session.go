@@ -36,15 +36,21 @@ func (rs *Rooms) Enter(now int64, pass Pass, event uint32) (int64, error) {
 	return r.active.get(n).deadline, nil
 }
 
-// InSession reports whether Enter would succeed at now without changing anything: the session has begun, and has not ended.
-// Read-only.
-func (rs *Rooms) InSession(now int64, pass Pass, event uint32) bool {
+// Settled reports whether Enter would change nothing at now, because the session continues or the admission has ended. err is
+// then the error of Enter. Read-only.
+func (rs *Rooms) Settled(now int64, pass Pass, event uint32) (settled bool, err error) {
 	r := rs.Room(pass.Room)
 	if r == nil || !slices.Contains(r.events, event) {
-		return false
+		return false, nil
 	}
-	a, _ := r.Admission(pass.Ticket)
-	return a.InSession(now)
+	switch a, _ := r.Admission(pass.Ticket); {
+	case a.State == Lapsed:
+		return true, ErrLapsed
+	case !a.State.live():
+		return true, ErrSessionOver
+	default:
+		return a.InSession(now), nil
+	}
 }
 
 // Admission is what a claim needs to know of a queue ticket.

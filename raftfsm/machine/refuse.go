@@ -17,12 +17,20 @@ func (m *Seats) Decided(now int64, c *command.Command, out *shard.Result) bool {
 	}
 	if c.Terms != nil || c.Admission != (waitroom.Pass{}) {
 		*out = shard.Result{Outcome: inventory.Outcome{Now: now, Conflicts: out.Conflicts[:0]}}
-		if !m.wasDecided(now, c, out) {
-			if c.Terms != nil {
-				out.Err = m.Office.Refuse(c.Terms)
+		if m.wasDecided(now, c, out) {
+			return true
+		}
+		if c.Terms != nil {
+			if out.Err = m.Office.Refuse(c.Terms); out.Err != nil {
+				return true
 			}
-			if out.Err != nil || !m.inSession(now, c) {
-				return out.Err != nil
+		}
+		for i := 0; c.Admission != (waitroom.Pass{}) && i < c.ClaimedItems(); i++ {
+			// The first claim of a session begins it, even if that claim loses, so it must go through the log.
+			out.Event = c.ClaimedEvent(i)
+			settled, err := m.Rooms.Settled(now, c.Admission, out.Event)
+			if out.Err = err; err != nil || !settled {
+				return settled
 			}
 		}
 	}
@@ -30,15 +38,4 @@ func (m *Seats) Decided(now int64, c *command.Command, out *shard.Result) bool {
 		return m.State.RefuseClaim(now, c.Claim, out)
 	}
 	return m.State.RefuseHold(now, &c.Hold, out)
-}
-
-// inSession reports whether a claim's admission, if it has one, needs no change of the waiting room. The first claim of a session
-// begins it, even if that claim loses.
-func (m *Seats) inSession(now int64, c *command.Command) bool {
-	for i := range c.ClaimedItems() {
-		if c.Admission != (waitroom.Pass{}) && !m.Rooms.InSession(now, c.Admission, c.ClaimedEvent(i)) {
-			return false
-		}
-	}
-	return true
 }
