@@ -5,12 +5,18 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net/http"
+	"os"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/usherhq/usher/raftfsm/clock"
 )
 
 // ofTheMoment are fields whose value depends on the time of the request.
@@ -73,6 +79,28 @@ func retriesAsBefore(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Check(errors.Join(json.NewDecoder(res.Body).Decode(&got), res.Body.Close()))
 		if lost := firstLost(first.Response, got, nil); lost != "" {
 			ts.Fatalf("the retry of %s: response%s\n%v", first.Request, lost, got)
+		}
+	}
+}
+
+// noDowntime changes the time files of data directories as if they had been written just now, on another machine.
+func noDowntime(ts *testscript.TestScript, neg bool, args []string) {
+	for _, dir := range args {
+		files := 0
+		ts.Check(filepath.WalkDir(ts.MkAbs(dir), func(path string, d fs.DirEntry, err error) error {
+			if err != nil || d.Name() != clock.FileName {
+				return err
+			}
+			f, err := clock.ReadFile(path)
+			ts.Check(err)
+			f.BootID, f.Wall = "", time.Now().UnixMilli()
+			raw, err := f.Encode()
+			ts.Check(err)
+			files++
+			return os.WriteFile(path, raw, 0o600)
+		}))
+		if files == 0 {
+			ts.Fatalf("%s has no %s", dir, clock.FileName)
 		}
 	}
 }

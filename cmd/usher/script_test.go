@@ -47,6 +47,7 @@ func (w moreInParallel) Run() int {
 //	shop NAME SECRETS    start a receiver of webhooks, $NAME is its address; see startShop
 //	answers NAME FILE [FIELD…]  compare answers with those of an earlier release; see answersAsBefore
 //	retries NAME FILE    retry the claims that an earlier release has granted; see retriesAsBefore
+//	nodowntime DIR…      let the groups of data directories go on from the time at which they were stopped
 //	keep NAME REGEXP     set $NAME to the first match in stdout
 //	seats FILE N         write a chart of N seats, as CSV
 //	truncate FILE N      cut a file off after N bytes
@@ -68,7 +69,7 @@ func TestScripts(t *testing.T) {
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"server": startServer, "interrupt": interrupt, "kill9": kill, "http": call, "flip": flip,
 			"ended": ended, "seats": seats, "truncate": truncate, "shop": startShop, "keep": keep, "answers": answersAsBefore,
-			"retries": retriesAsBefore,
+			"retries": retriesAsBefore, "nodowntime": noDowntime,
 		},
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
