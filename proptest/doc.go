@@ -37,7 +37,7 @@
 //
 // # Planted bugs
 //
-// A test that cannot fail proves nothing. So seats, bundles, checkout and rooms plant bugs, and fail unless
+// A test that cannot fail proves nothing. So seats, bundles, checkout, rooms and claims plant bugs, and fail unless
 // each one is noticed. Some bugs are in the input of the state machines, e.g. a lost grant, or a sweep that
 // one replica skips. Others are in the source code: testdata/bugs.diff lists them in the format of package
 // plant, and each run builds another one. TestBugsCanBePlanted finds and compiles all of them within
@@ -59,7 +59,8 @@
 //	USHER_PROPTEST_SEEDS=5000 go test ./proptest/... -run 'Replicas|FromSeeds'
 //	USHER_PROPTEST_SEED=N go test ./proptest/seats -run TestReplicas  repeats a failure
 //	USHER_PROPTEST_SEED=100000 USHER_PROPTEST_SEEDS=50000 go test ./proptest/checkout -run SagasFromSeeds   starts at that seed
-//	USHER_PROPTEST_MUTANTS=999 go test ./proptest/... -run 'SourceBugs|RoomBugs|SagaBugs'
+//	USHER_PROPTEST_MUTANTS=999 go test ./proptest/... -run 'SourceBugs|RoomBugs|SagaBugs|ClaimBugs'
+//	USHER_PROPTEST_SALES=1000 go test ./proptest/claims -run ClaimsAgainstModel
 //	go test ./proptest/checkout -run SagasEveryDeath -v     prints the table
 //	USHER_PROPTEST_DEPTH=6 USHER_PROPTEST_MERGED_DEPTH=20 USHER_PROPTEST_TILL_DEPTH=12 go test ./proptest/seats -run Tiny
 //	go test ./proptest/seats -run XXX -fuzz FuzzShard -fuzzminimizetime 1x

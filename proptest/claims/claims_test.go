@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/proptest/chance"
+	"github.com/usherhq/usher/proptest/plant"
 )
 
 func TestClaimsAgainstModel(t *testing.T) {
@@ -66,6 +67,16 @@ func (x *sale) count(o outcome, v *verdict) {
 		note(o.got.Code, true)
 		note("a lost claim begins its session", v.begins && o.shown.state == unused && o.got.Code == "seats_unavailable")
 	}
+}
+
+func TestClaimBugsAreNoticed(t *testing.T) {
+	t.Parallel()
+	plant.MustFailTests(t, "^Test(ClaimsAgainstModel|LostClaimsStayOutOfTheLog)$")
+}
+
+func TestBugsCanBePlanted(t *testing.T) {
+	t.Parallel()
+	plant.MustCompile(t)
 }
 
 // TestClaimsOnThreeNodes sends each call to any node of a cluster, so that most are forwarded. In the middle of each sale, the

@@ -29,7 +29,7 @@ func TestLostClaimsStayOutOfTheLog(t *testing.T) {
 					if e.children {
 						c.Tickets, c.Voucher = []engine.TicketRequest{{Type: "child", SeatID: "A-2"}}, tenth
 					}
-					if claims[i] = c; i%2 == 0 && (e.room != "" || e.fee > 0) {
+					if claims[i] = c; i%2 == 0 {
 						x.giveKey(c)
 					}
 					x.show(c, x.admissionOf(e, holder))

@@ -315,6 +315,12 @@ func (e *event) quote(c *claim, chosen []int) response {
 		}
 		r.Price.Places, sum = append(r.Price.Places, p), sum+p.Price.Amount
 	}
+	if c.Best == nil && c.Areas == nil && c.Tickets == nil && c.Voucher == "" && e.fee == 0 && !e.children {
+		chosen = nil // plain seats at their usual prices are listed as they were asked for
+		for _, id := range c.SeatIDs {
+			chosen = append(chosen, seatNumber(id))
+		}
+	}
 	for i, n := range chosen {
 		r.SeatIDs = append(r.SeatIDs, seatID(n))
 		add(pricing.PlacePrice{SeatID: seatID(n)}, category(n), c.children(seatID(n), "") > 0 || i >= len(chosen)-c.children("", ""))

@@ -176,7 +176,8 @@ func (x *sale) accept(o outcome) {
 	v, e := decide(o.claim), o.event
 	x.note("%s: %s%s %s", o, o.got.Code, o.got.Details, o.got.SeatIDs)
 	x.count(o, &v)
-	if v.begins && o.shown.state == unused {
+	// A retry takes no seats. It is not promised whether it counts as the first use of a new admission.
+	if v.begins && o.shown.state == unused && (v.replay == nil || x.place(o.shown).SessionStarted) {
 		o.shown.state, o.shown.deadline = inSession, x.now().Add(sessionSeconds*time.Second)
 	}
 	if !v.grants() {
@@ -203,11 +204,15 @@ func (x *sale) compare(e *event) {
 	}
 }
 
+func (x *sale) place(a *admission) engine.Place {
+	ctx := engine.WithConsistency(x.t.Context(), engine.Leader)
+	return must(x, func(n *node) (engine.Place, error) { return n.QueuePlace(ctx, a.ticket) })
+}
+
 // compareSession checks what the waiting room says about an admission.
 func (x *sale) compareSession(a *admission) {
 	x.t.Helper()
-	ctx := engine.WithConsistency(x.t.Context(), engine.Leader)
-	p, got := must(x, func(n *node) (engine.Place, error) { return n.QueuePlace(ctx, a.ticket) }), over
+	p, got := x.place(a), over
 	switch {
 	case p.State == engine.QueueAdmitted && p.SessionStarted:
 		got = inSession

@@ -41,8 +41,11 @@ func (x *sale) play(steps int) bool {
 
 // someClaims returns one claim, or several: mostly of one event, so that they compete, and some of them twice.
 func (x *sale) someClaims() (claims []*claim) {
-	hot := x.anyEvent()
-	for range chance.Pick(x.dice, 1, 1, 2, 4, 8) {
+	hot, size := x.anyEvent(), chance.Pick(x.dice, 1, 1, 2, 4, 8)
+	if chance.OneIn(x.dice, 100) {
+		size = 100 // more than the engine prepares together
+	}
+	for range size {
 		var c *claim
 		switch n := x.dice.Roll(12); {
 		case n == 0 && len(claims) > 0:
@@ -133,6 +136,9 @@ func (x *sale) newClaim(e *event) *claim {
 	}
 	if !chance.OneIn(d, 3) {
 		x.giveKey(c)
+	} else if x.clock != nil && chance.OneIn(d, 2) {
+		// The order of a hold's seats depends on the settings, which a retry or a follower may see otherwise than the model.
+		slices.Reverse(c.SeatIDs)
 	}
 	x.show(c, x.admissionOf(e, c.HolderID))
 	if chance.OneIn(d, 7) {
@@ -191,6 +197,7 @@ func (x *sale) retry() *claim {
 	case 1:
 		other := x.newClaim(c.event)
 		other.IdempotencyKey = c.IdempotencyKey
+		slices.Sort(other.SeatIDs)
 		return other
 	case 2:
 		if c.event.voucherUses > 0 {

@@ -21,6 +21,16 @@ import (
 
 // Build builds a program of the module with bugs in it. It writes further files beside bin.
 func (m *Module) Build(bin, pkg string, bugs ...Bug) error {
+	return m.compile([]string{"build"}, bin, pkg, bugs)
+}
+
+// BuildTests is Build for the tests of a package.
+func (m *Module) BuildTests(bin, pkg string, bugs ...Bug) error {
+	return m.compile([]string{"test", "-c", "-vet=off"}, bin, pkg, bugs)
+}
+
+// compile runs a command of go with the changed files in place of those on disk.
+func (m *Module) compile(command []string, bin, pkg string, bugs []Bug) error {
 	changed, err := m.Plant(bugs...)
 	if err != nil {
 		return err
@@ -39,7 +49,7 @@ func (m *Module) Build(bin, pkg string, bugs ...Bug) error {
 	if err != nil {
 		return err
 	}
-	cmd := exec.Command("go", "build", "-overlay", bin+".json", "-o", bin, pkg)
+	cmd := exec.Command("go", append(command, "-overlay", bin+".json", "-o", bin, pkg)...)
 	cmd.Dir = m.root
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("it does not build: %w\n%s", err, out)

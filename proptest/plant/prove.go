@@ -20,11 +20,31 @@ const gate = "./proptest/gate"
 // gate fails. Because a build takes seconds, it tries only one random bug each time, or as many as
 // USHER_PROPTEST_MUTANTS says.
 func MustNoticeBug(t *testing.T, args ...string) {
+	mustNotice(t, func(t *testing.T, m *Module, bug []Bug) ([]byte, error) { return runGate(t, m, bug, args) })
+}
+
+// MustFailTests is MustNoticeBug for packages whose model needs an engine, which would make each build of the gate much slower. It
+// builds the tests of the test's own package with the bug, and runs those that match a pattern.
+func MustFailTests(t *testing.T, pattern string) {
+	mustNotice(t, func(t *testing.T, m *Module, bug []Bug) ([]byte, error) {
+		bin := filepath.Join(t.TempDir(), "tests")
+		pkg, err := os.Getwd()
+		if err == nil {
+			err = m.BuildTests(bin, pkg, bug...)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return exec.Command(bin, "-test.run", pattern, "-test.failfast", "-test.timeout", "3m").CombinedOutput()
+	})
+}
+
+func mustNotice(t *testing.T, run func(*testing.T, *Module, []Bug) ([]byte, error)) {
 	chance.SkipSlow(t)
 	m, bugs := loadBugs(t)
 	for _, i := range rand.Perm(len(bugs))[:min(len(bugs), chance.FromEnv(t, "USHER_PROPTEST_MUTANTS", 1))] {
 		t.Run(bugs[i].Name, func(t *testing.T) {
-			out, err := runGate(t, m, bugs[i:i+1], args)
+			out, err := run(t, m, bugs[i:i+1])
 			if err == nil {
 				t.Fatalf("no proof noticed this bug")
 			}
