@@ -95,9 +95,9 @@ func skipString(text string, at int) int {
 		return malformed
 	}
 	for at++; ; at++ {
-		for at+8 <= len(text) {
-			n := ordinaryBytes(text[at : at+8])
-			if at += n; n < 8 {
+		for ; at+8 <= len(text); at += 8 {
+			if special := specialBytes(word(text[at : at+8])); special != 0 {
+				at += bits.TrailingZeros64(special) / 8
 				break
 			}
 		}
@@ -115,13 +115,16 @@ func skipString(text string, at int) int {
 	}
 }
 
-// ordinaryBytes returns how many of eight bytes come before the first quote, backslash or control character. A subtraction sets
-// a byte's high bit if the byte was too small, and the borrow affects only later bytes.
-func ordinaryBytes(s string) int {
+// word returns eight bytes in little-endian order. The compiler makes one load of it.
+func word(s string) uint64 {
+	return uint64(s[7])<<56 | uint64(s[6])<<48 | uint64(s[5])<<40 | uint64(s[4])<<32 | uint64(s[3])<<24 | uint64(s[2])<<16 | uint64(s[1])<<8 | uint64(s[0])
+}
+
+// specialBytes returns a word whose lowest set bit is in the first quote, backslash or control character of w; 0 if there is none.
+// A subtraction sets a byte's high bit if the byte was too small, and the borrow affects only later bytes.
+func specialBytes(w uint64) uint64 {
 	const each = 0x0101010101010101
-	w := uint64(s[7])<<56 | uint64(s[6])<<48 | uint64(s[5])<<40 | uint64(s[4])<<32 | uint64(s[3])<<24 | uint64(s[2])<<16 | uint64(s[1])<<8 | uint64(s[0])
-	special := (w ^ '"'*each - each) | (w ^ '\\'*each - each) | (w - ' '*each)
-	return bits.TrailingZeros64(special&^w&(0x80*each)) / 8
+	return ((w ^ '"'*each - each) | (w ^ '\\'*each - each) | (w - ' '*each)) &^ w & (0x80 * each)
 }
 
 // skipLiteral skips a number, true, false or null.
@@ -130,9 +133,9 @@ func skipLiteral(text string, at int) int {
 	case c == '-':
 		at++
 	case c > '9':
-		for _, word := range [...]string{"true", "false", "null"} {
-			if strings.HasPrefix(text[at:], word) {
-				return at + len(word)
+		for _, literal := range [...]string{"true", "false", "null"} {
+			if strings.HasPrefix(text[at:], literal) {
+				return at + len(literal)
 			}
 		}
 	}
