@@ -204,3 +204,17 @@ func TestUntrustedProxyIsNoted(t *testing.T) {
 		}
 	}
 }
+
+// TestSessionsAreResumed: a buyer who comes back saves the server a signature.
+func TestSessionsAreResumed(t *testing.T) {
+	s := serveSecurely(t)
+	for _, address := range []string{s.main, s.api} {
+		secure := &tls.Config{RootCAs: s.roots, ClientSessionCache: tls.NewLRUClientSessionCache(1)}
+		s.client.Transport = &http.Transport{TLSClientConfig: secure, DisableKeepAlives: true}
+		for _, want := range []bool{false, true} {
+			if res, _ := s.get("https://" + address + "/v1/events"); res.TLS.DidResume != want {
+				t.Errorf("%s: resumed is %v, want %v", address, !want, want)
+			}
+		}
+	}
+}

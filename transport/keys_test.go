@@ -198,7 +198,7 @@ func buyerNamed(holder string) *access.Identity {
 	return &access.Identity{Role: access.Buyer, Holder: holder}
 }
 
-// TestClaimsInBatchesNeedTheRight: plain claims that come together go to the engine without a route.
+// TestClaimsInBatchesNeedTheRight: claims that come together go to the engine without a route.
 func TestClaimsInBatchesNeedTheRight(t *testing.T) {
 	h, event := newKeyedServer(t)
 	_, admin, _ := h.key(`{"name":"ops","role":"admin"}`)

@@ -66,7 +66,7 @@ var rights = []right{
 
 	{call: "POST /v1/reservations", ask: (*rightsWorld).claim, want: "401 401   201 403 404   403 201 201 201   403 404 404"},
 	{call: "POST /v1/reservations", about: "the header names the holder", ask: (*rightsWorld).claimByHeader, want: "401 401   201 403 404   403 201 201 201   403 404 404"},
-	{call: "POST /v1/reservations", about: "the best seat, which is no plain claim", ask: (*rightsWorld).claimBest, want: "401 401   201 403 404   403 201 201 201   403 404 404"},
+	{call: "POST /v1/reservations", about: "the best seat", ask: (*rightsWorld).claimBest, want: "401 401   201 403 404   403 201 201 201   403 404 404"},
 	{call: "POST /v1/reservations", about: "one of the events is another venue's", ask: (*rightsWorld).claimBoth, want: "401 401   404 403 404   403 404 404 201   403 404 404"},
 	{call: "GET /v1/reservations/{hold_id}", ask: hold("", ""), want: "401 401   200 404 404   200 200 200 200   404 404 404"},
 	{call: "DELETE /v1/reservations/{hold_id}", ask: hold("", ""), want: "401 401   204 404 404   403 204 204 204   403 404 404"},

@@ -120,6 +120,15 @@ const plainFrame = `{"id":7,"call":"POST /v1/reservations","body":{"event_id":"h
 var realFrame = `{"id":7,"call":"POST /v1/reservations","idempotency_key":"order-1","headers":{"Admission-Token":"` + strings.Repeat("t", 200) +
 	`"},"body":{"event_id":"hall:2027-05-01","seats":[{"seat_id":"A-11"},{"seat_id":"A-12","ticket_type":"child"}],"holder_id":"ann"}}`
 
+func TestRealClaimsAreDecidedTogether(t *testing.T) {
+	s := newOracle()
+	for _, opened := range []http.Header{nil, {holderHeader: {"ann"}}} {
+		if !s.IsClaim(ReadCall(request.ReadObject(realFrame), opened)) {
+			t.Errorf("over a connection with the header %v, a real claim goes to its route", opened)
+		}
+	}
+}
+
 // BenchmarkClaims measures everything but the engine and the socket: reading frames of claims, and writing their answers.
 func BenchmarkClaims(b *testing.B) {
 	for _, x := range []struct {
