@@ -9,9 +9,9 @@ import (
 
 // Limits of a Finder. They decide what a search costs, never what it finds.
 const (
-	maxRankings     = 128
+	maxRankings     = 1024    // enough for each party size in each section of a stadium
 	maxRankingBytes = 4 << 20 // of all rankings together
-	maxCounted      = 512     // criteria whose searches are counted
+	maxCounted      = 2048    // criteria whose searches are counted
 
 	// maxRankedApart is the largest party that may be split up with the help of rankings. It needs one for each size of a piece,
 	// and all of them must fit into maxRankingBytes, even for MaxSeats.
