@@ -28,14 +28,14 @@ var layers = map[string]int{
 // internalLayers defines the layers in engine/internal: a package there may import those on lower floors.
 var internalLayers = map[string]int{
 	"floorplan": 0, "inmemory": 0, "localtime": 0, "publicid": 0, "replicas": 0, "suggest": 0, "ticketcode": 0, "watch": 0, "webhooks": 0,
-	"bundles": 1, "chartstore": 1, "datadir": 1, "outbox": 1, "queue": 1, "pricing": 1, "checkout": 2, "metrics": 2,
+	"bundles": 1, "chartstore": 1, "claims": 1, "datadir": 1, "outbox": 1, "queue": 1, "pricing": 1, "checkout": 2, "metrics": 2,
 }
 
 // forbiddenImports are the packages that a deterministic state machine must not import.
 var forbiddenImports = []string{"context", "crypto/rand", "log", "math/rand", "net", "os", "runtime", "sync", "syscall", "time", "unsafe"}
 
 // commonImports are packages below floor 0, which all others may import.
-var commonImports = []string{module + "/shard/frame"}
+var commonImports = []string{module + "/shard/frame", module + "/shard/dense"}
 
 // allowedGenerators lists exceptions to forbiddenImports: random generators to which the state machine gives the key.
 // TestGeneratorsAreKeyed checks that nothing else of these packages is used.

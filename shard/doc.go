@@ -10,8 +10,8 @@
 //
 // A [State] has charts and events. Package inventory implements one event. Package seating has the geometry
 // of a chart and the search for its best seats. Package frame writes and reads the frames of snapshots.
-// Package table stores records in pages. Package boxoffice has what happens to events besides their sale, and package fields
-// its encoding. Ended events leave memory: see archive.go.
+// Package table stores records in pages, and package dense indexes them by hold. Package boxoffice has what happens to events
+// besides their sale, and package fields its encoding. Ended events leave memory: see archive.go.
 //
 // Bundles and checkouts belong to the group, because a bundle ties holds of several events together. Both are
 // stored in pages of 64 records. The feed lists bookings in the order of their last change. [State.Freeze]

@@ -205,12 +205,12 @@ func (s *State) checkUsable(now int64, e *inventory.Event, n uint32, token uint6
 	return err
 }
 
-// Touch reads the memory of the seats that a claim needs. Seats of a large event are rarely in the processor's cache. A caller with
-// many claims touches some of them before it applies the first, so that the processor fetches all that memory at once. The result has
-// no meaning, but the caller must store it, or the compiler may leave the reads out.
-func (s *State) Touch(c *Hold) uint64 {
-	if e := s.Event(c.Event); e != nil {
-		return e.Touch(c.Seats)
+// Touch reads the memory that a claim needs: of its seats, its holder and its key. In a large event it is rarely in the processor's
+// cache. A caller with many claims touches some of them before it applies the first, so that the processor fetches all that memory at
+// once. The result has no meaning, but the caller must store it, or the compiler may leave the reads out.
+func (s *State) Touch(event uint32, seats []uint32, holder []byte, key *inventory.Key) uint64 {
+	if e := s.Event(event); e != nil {
+		return e.Touch(seats, holder, key)
 	}
 	return 0
 }

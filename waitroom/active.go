@@ -3,6 +3,7 @@ package waitroom
 import (
 	"container/heap"
 
+	"github.com/usherhq/usher/shard/dense"
 	"github.com/usherhq/usher/shard/frame"
 )
 
@@ -17,6 +18,8 @@ const (
 // holdRef names a hold of a session.
 type holdRef struct{ event, hold uint32 }
 
+func (h holdRef) key() uint64 { return uint64(h.event)<<32 | uint64(h.hold) }
+
 // active is an admission that is not over.
 type active struct {
 	ticket   uint32
@@ -27,7 +30,7 @@ type active struct {
 func (a *active) sum() uint64 {
 	h := frame.Mix(uint64(a.ticket)^frame.K2, uint64(a.deadline))
 	for _, x := range a.holds {
-		h = frame.Mix(h, uint64(x.event)<<32|uint64(x.hold))
+		h = frame.Mix(h, x.key())
 	}
 	return h
 }
@@ -42,14 +45,14 @@ type activeTable struct {
 	pages []*activePage
 
 	// Derived.
-	byTicket  map[uint32]uint32  // ticket → record
-	byHold    map[holdRef]uint32 // hold → ticket
+	byTicket  map[uint32]uint32 // ticket → record
+	byHold    dense.Map         // holdRef.key → ticket
 	free      []uint32
 	deadlines deadlines
 }
 
 func (t *activeTable) init() {
-	t.byTicket, t.byHold = make(map[uint32]uint32), make(map[holdRef]uint32)
+	t.byTicket, t.byHold = make(map[uint32]uint32), dense.Map{}
 }
 
 // get returns a ticket's record for reading, or nil.
@@ -104,7 +107,7 @@ func (t *activeTable) remove(gen uint64, ticket uint32) uint64 {
 	a := t.own(gen, at)
 	sum := a.sum()
 	for _, h := range a.holds {
-		delete(t.byHold, h)
+		t.byHold.Set(h.key(), 0)
 	}
 	*a = active{}
 	delete(t.byTicket, ticket)

@@ -134,13 +134,13 @@ func (r *Room) checkActive(c *recount) error {
 		c.sum += a.sum()
 		holds += len(a.holds)
 		for _, h := range a.holds {
-			if r.active.byHold[h] != ticket {
+			if r.active.byHold.Get(h.key()) != ticket {
 				return fmt.Errorf("hold %d of event %d is not indexed for ticket %d", h.hold, h.event, ticket)
 			}
 		}
 	}
-	if holds != len(r.active.byHold) {
-		return fmt.Errorf("%d holds of sessions are indexed, but there are %d", len(r.active.byHold), holds)
+	if holds != r.active.byHold.Len() {
+		return fmt.Errorf("%d holds of sessions are indexed, but there are %d", r.active.byHold.Len(), holds)
 	}
 	if n := len(r.active.byTicket); uint32(n) != r.countInside() {
 		return fmt.Errorf("%d admissions, but %d tickets are admitted", n, r.countInside())

@@ -235,12 +235,12 @@ func (r *Room) readActive(f *frame.Reader) {
 		r.active.put(r.rooms.gen, ticket, deadline)
 		for ; holds > 0 && f.Err == nil; holds-- {
 			at := holdRef{f.U32(), f.U32()}
-			if _, twice := r.active.byHold[at]; twice {
+			if r.active.byHold.Get(at.key()) != 0 {
 				f.Fail("hold %d of event %d is in two sessions", at.hold, at.event)
 				return
 			}
 			r.active.change(r.rooms.gen, ticket, func(a *active) { a.holds = append(a.holds, at) })
-			r.active.byHold[at] = ticket
+			r.active.byHold.Set(at.key(), ticket)
 		}
 	}
 }

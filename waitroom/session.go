@@ -53,6 +53,15 @@ func (rs *Rooms) Settled(now int64, pass Pass, event uint32) (settled bool, err 
 	}
 }
 
+// Touch reads the memory that Enter needs, as shard.State.Touch does for seats.
+func (rs *Rooms) Touch(pass Pass) uint64 {
+	if int(pass.Room) >= len(rs.list) || rs.list[pass.Room] == nil {
+		return 0
+	}
+	a, _ := rs.list[pass.Room].Admission(pass.Ticket)
+	return uint64(a.Deadline) + uint64(a.State)
+}
+
 // Admission is what a claim needs to know of a queue ticket.
 type Admission struct {
 	Entrant  [16]byte
@@ -97,13 +106,13 @@ func (rs *Rooms) NoteHold(pass Pass, event, hold uint32) {
 		return
 	}
 	at := holdRef{event, hold}
-	if _, known := r.active.byHold[at]; known {
+	if r.active.byHold.Get(at.key()) != 0 {
 		return
 	}
 	r.sum += r.active.change(rs.gen, pass.Ticket, func(a *active) {
 		a.holds = append(a.holds[:len(a.holds):len(a.holds)], at)
 	})
-	r.active.byHold[at] = pass.Ticket
+	r.active.byHold.Set(at.key(), pass.Ticket)
 }
 
 // NoteBooking notes that a hold was booked. Its session is finished if it has no other hold that is still held.
@@ -113,8 +122,8 @@ func (rs *Rooms) NoteBooking(now int64, event, hold uint32) {
 		return
 	}
 	r := rs.list[no]
-	n, ok := r.active.byHold[holdRef{event, hold}]
-	if !ok {
+	n := r.active.byHold.Get(holdRef{event, hold}.key())
+	if n == 0 {
 		return
 	}
 	holds := r.active.get(n).holds

@@ -75,7 +75,7 @@ type Reader struct {
 	settleBuffer shard.Settle
 	payBuffer    boxoffice.PayOrder
 	termsReader  termsReader
-	seats        []uint32 // of the holds that Holds returned
+	ahead        *readAhead // made by NextBlock
 }
 
 // NewReader returns a Reader for commands that are encoded in buf without an entry around them.
@@ -103,7 +103,10 @@ func (r *Reader) Open(data []byte) error {
 }
 
 // Next decodes the next command. It returns false at the end, and on an error, which is then in r.Err.
-func (r *Reader) Next(c *Command) bool {
+func (r *Reader) Next(c *Command) bool { return r.next(c, false) }
+
+// next is Next. With ahead, it decodes a hold for NextBlock.
+func (r *Reader) next(c *Command, ahead bool) bool {
 	if r.Err != nil {
 		return false
 	}
@@ -121,11 +124,6 @@ func (r *Reader) Next(c *Command) bool {
 		c.Terms = nil
 	}
 	c.Admission, c.Op = waitroom.Pass{}, Op(r.U8())
-	if c.Op == OpHold {
-		r.hold(&c.Hold)
-		c.Hold.Key = r.Key()
-		return r.Err == nil
-	}
 	if c.Op == OpFormerKey {
 		r.formerKey(c)
 	}
@@ -136,12 +134,14 @@ func (r *Reader) Next(c *Command) bool {
 		r.admission(c)
 	}
 	switch k := &kinds[c.Op]; {
+	case ahead && (c.Op == OpHold || c.Op == OpHoldFlags):
+		r.holdAhead(c)
 	case k.read != nil:
 		k.read(r, c)
 	case k.fits == nil:
 		r.Fail("command %d is unknown to this program", c.Op)
 	}
-	if r.Err == nil && !c.formerKeyFits() {
+	if c.FormerKey != nil && r.Err == nil && !c.formerKeyFits() {
 		r.Fail("command %d cannot have a former idempotency key", c.Op)
 	}
 	return r.Err == nil

@@ -16,7 +16,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/wire"
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/frame"
 )
 
@@ -67,8 +66,6 @@ type FSM struct {
 	mu          sync.RWMutex // guards machine and its state
 	machine     Machine
 	reader      command.Reader
-	cmd         command.Command
-	holds       [32]shard.Hold     // decoded together, see applyHolds
 	touched     uint64             // see shard.State.Touch
 	wanted      [][]command.Result // where the results of the entry's next commands go, see ResultTable
 	unwanted    command.Result     // receives results that nobody waits for
@@ -139,11 +136,18 @@ func (f *FSM) ApplyEntry(l *raft.Log) error {
 	}
 	now := f.machine.Advance(r.Head.Stamp)
 	f.wanted = f.results.take(r.Head)
-	for f.applyHolds(now); r.Next(&f.cmd); f.applyHolds(now) {
-		if !f.machine.Apply(now, &f.cmd, f.nextResult()) {
-			return f.haltAt(l, fmt.Errorf("%w: group %d cannot apply command %d", wire.ErrBadEntry, f.group, f.cmd.Op))
+	seats, _ := f.machine.(*Seats)
+	for block := r.NextBlock(); len(block) > 0; block = r.NextBlock() {
+		for i := 0; seats != nil && i < len(block); i++ {
+			f.touched += seats.touch(&block[i])
 		}
-		f.digestAsked = f.digestAsked || f.cmd.Op == command.OpChecksum
+		for i := range block {
+			c := &block[i]
+			if !f.machine.Apply(now, c, f.nextResult()) {
+				return f.haltAt(l, fmt.Errorf("%w: group %d cannot apply command %d", wire.ErrBadEntry, f.group, c.Op))
+			}
+			f.digestAsked = f.digestAsked || c.Op == command.OpChecksum
+		}
 	}
 	if r.Err != nil {
 		return f.haltAt(l, r.Err)
@@ -151,31 +155,6 @@ func (f *FSM) ApplyEntry(l *raft.Log) error {
 	f.clock.Applied(now)
 	f.bytes.Add(int64(len(l.Data)))
 	return nil
-}
-
-// applyHolds applies the holds that come next in the entry. No waiting room has to know of them, because they have no admission.
-func (f *FSM) applyHolds(now int64) {
-	m, ok := f.machine.(*Seats)
-	for ok {
-		holds := f.holds[:f.reader.Holds(f.holds[:])]
-		if len(holds) == 0 {
-			break
-		}
-		for j := range holds {
-			f.touched += m.State.Touch(&holds[j])
-		}
-		if m.Office.HasFiles() {
-			for j := range holds {
-				m.holdThroughOffice(now, &holds[j], f.nextResult())
-			}
-			continue
-		}
-		for j := range holds {
-			out := f.nextResult()
-			out.Joined = nil
-			m.State.Hold(now, &holds[j], &out.Result)
-		}
-	}
 }
 
 // nextResult returns where the result of the entry's next command goes.
@@ -300,7 +279,7 @@ func (f *FSM) Release(empty Machine) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.HaltQuietly(outcome.ErrClosed)
-	f.machine, f.reader, f.cmd, f.unwanted, f.dirty = empty, command.Reader{}, command.Command{}, command.Result{}, nil
+	f.machine, f.reader, f.unwanted, f.dirty = empty, command.Reader{}, command.Result{}, nil
 }
 
 // HaltedErr returns why the replica has halted, or nil if it has not.

@@ -10,7 +10,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -58,6 +57,10 @@ func (m *Seats) Apply(now int64, c *command.Command, out *command.Result) bool {
 	if c.IsClaim() && m.Office.HasFiles() {
 		return m.claimThroughOffice(now, c, out)
 	}
+	if c.Op == command.OpHold { // it has no admission, and neither rooms nor office have to know of it
+		m.State.Hold(now, &c.Hold, &out.Result)
+		return true
+	}
 	known := m.applyPlain(now, c, out)
 	m.Office.After(now)
 	return known
@@ -65,28 +68,31 @@ func (m *Seats) Apply(now int64, c *command.Command, out *command.Result) bool {
 
 // claimThroughOffice applies a claim after those who wait for seats of its events have been served.
 func (m *Seats) claimThroughOffice(now int64, c *command.Command, out *command.Result) bool {
-	events := []inventory.Item{{Event: c.Hold.Event}}
-	if c.Op == command.OpClaim {
-		events = c.Claim.Items
-	}
-	for i := range events {
-		m.Office.BeforeClaim(now, events[i].Event)
+	for i := range c.ClaimedItems() {
+		m.Office.BeforeClaim(now, c.ClaimedEvent(i))
 	}
 	known := m.applyPlain(now, c, out)
-	if len(events) == 1 { // otherwise out.Count may say which item was granted
-		m.Office.NoteSettings(events[0].Event, &out.Result)
+	if c.ClaimedItems() == 1 { // otherwise out.Count may say which item was granted
+		m.Office.NoteSettings(c.ClaimedEvent(0), &out.Result)
 	}
 	m.Office.After(now)
 	return known
 }
 
-// holdThroughOffice is claimThroughOffice for a plain hold.
-func (m *Seats) holdThroughOffice(now int64, c *shard.Hold, out *command.Result) {
-	out.Joined = nil
-	m.Office.BeforeClaim(now, c.Event)
-	m.State.Hold(now, c, &out.Result)
-	m.Office.NoteSettings(c.Event, &out.Result)
-	m.Office.After(now)
+// touch reads the memory that a command needs if it is a claim, see shard.State.Touch.
+func (m *Seats) touch(c *command.Command) (sum uint64) {
+	switch {
+	case !c.IsClaim():
+		return 0
+	case c.Op != command.OpClaim:
+		sum = m.State.Touch(c.Hold.Event, c.Hold.Seats, c.Hold.Holder, &c.Hold.Key)
+	case len(c.Claim.Items) > 0:
+		sum = m.State.Touch(c.Claim.Items[0].Event, c.Claim.Items[0].Seats, c.Claim.Holder, &c.Claim.Key)
+	}
+	if c.Admission != (waitroom.Pass{}) {
+		sum += m.Rooms.Touch(c.Admission)
+	}
+	return sum
 }
 
 // applyPlain applies a command that has neither a former key nor terms.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/dense"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
@@ -51,13 +52,13 @@ func (r *termsRecord) keptUntil() int64 {
 // terms has the terms of an event's holds and bookings.
 type terms struct {
 	*ledger[termsRecord, *termsRecord]
-	byHold    map[uint32]uint32   // record numbers
+	byHold    dense.Map           // record numbers
 	byVoucher map[string][]uint32 // likewise, ascending
 	looks     looks
 }
 
 func (t *terms) init() {
-	t.byHold, t.byVoucher = make(map[uint32]uint32), make(map[string][]uint32)
+	t.byVoucher = make(map[string][]uint32)
 	t.ledger = newLedger(frameTerms, t.note, nil)
 }
 
@@ -70,17 +71,17 @@ func (t *terms) note(n uint32, r *termsRecord) {
 		t.looks = append(t.looks, look{r.Look, n}) // heap.Push would allocate
 		heap.Fix(&t.looks, len(t.looks)-1)
 	}
-	if t.byHold[r.Hold] = n; r.Voucher != "" {
+	if t.byHold.Set(uint64(r.Hold), n); r.Voucher != "" {
 		addTo(t.byVoucher, r.Voucher, n)
 	}
 }
 
 // of returns the terms of a hold; nil: it has none.
-func (t *terms) of(hold uint32) *termsRecord { return t.get(t.byHold[hold]) }
+func (t *terms) of(hold uint32) *termsRecord { return t.get(t.byHold.Get(uint64(hold))) }
 
 // noteSale stores which booking a hold with terms has become, because the hold is forgotten before the booking.
 func (t *terms) noteSale(gen uint64, e *inventory.Event, sale shard.Sale) {
-	n := t.byHold[sale.Hold]
+	n := t.byHold.Get(uint64(sale.Hold))
 	if n == 0 {
 		return
 	}
@@ -153,7 +154,7 @@ func (t *terms) forgetEnded(gen uint64, e *inventory.Event, now int64, limit int
 			t.put(gen, next.n, again)
 			continue
 		}
-		delete(t.byHold, r.Hold)
+		t.byHold.Set(uint64(r.Hold), 0)
 		removeFrom(t.byVoucher, r.Voucher, next.n)
 		t.put(gen, next.n, termsRecord{})
 	}
@@ -162,7 +163,7 @@ func (t *terms) forgetEnded(gen uint64, e *inventory.Event, now int64, limit int
 
 func (t *terms) check(e *inventory.Event) error {
 	for n, r := range t.all() {
-		if r.Hold != 0 && (r.Hold > e.LastHold() || r.Booking > e.Bookings() || t.byHold[r.Hold] != n) {
+		if r.Hold != 0 && (r.Hold > e.LastHold() || r.Booking > e.Bookings() || t.byHold.Get(uint64(r.Hold)) != n) {
 			return fmt.Errorf("terms %d are of hold %d and booking %d", n, r.Hold, r.Booking)
 		}
 	}

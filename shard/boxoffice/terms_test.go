@@ -39,7 +39,7 @@ func TestTermsAreForgotten(t *testing.T) {
 			}
 		}
 	}
-	if n := len(w.o.read(0).terms.byHold); n != 1 {
+	if n := w.o.read(0).terms.byHold.Len(); n != 1 {
 		t.Errorf("%d holds have terms after 60 hours, want that of the booking", n)
 	}
 	records := 0

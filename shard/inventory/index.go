@@ -32,6 +32,14 @@ func (x *hashIndex) find(hash uint32, wanted func(record uint32) bool) *indexSlo
 	return nil
 }
 
+// touch reads the slot at which the search for a key begins. The index may be nil.
+func (x *hashIndex) touch(key []byte) uint64 {
+	if x.len() == 0 {
+		return 0
+	}
+	return uint64(x.slots[hashKey(key)&uint32(len(x.slots)-1)].hash)
+}
+
 // add adds a record whose key is not in the index.
 func (x *hashIndex) add(hash, record uint32) {
 	if x.used++; 4*x.used > 3*len(x.slots) {

@@ -4,15 +4,16 @@ import (
 	"bytes"
 	"fmt"
 	"reflect"
+	"slices"
 	"testing"
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// TestHoldsReadsWhatNextReads proves that an entry has the same commands, and the same error, whether or not Holds reads a part of it:
+// TestNextBlockReadsWhatNextReads proves that an entry has the same commands, and the same error, whether NextBlock or Next reads it:
 // also when it is cut off or has a flipped bit.
-func TestHoldsReadsWhatNextReads(t *testing.T) {
+func TestNextBlockReadsWhatNextReads(t *testing.T) {
 	cmds := everyCommand()[:2]
 	for _, holder := range []int{1, 254, 255, 512} {
 		h := shard.Hold{Event: 7, Seats: []uint32{1, 2, 3}, TTL: 1000, Holder: bytes.Repeat([]byte("h"), holder)}
@@ -20,30 +21,31 @@ func TestHoldsReadsWhatNextReads(t *testing.T) {
 		h.Lease, h.Key = true, inventory.Key{Hash: [16]byte{1}, Print: [32]byte{2}}
 		cmds = append(cmds, Command{Op: OpHoldFlags, Hold: h}, Command{Op: OpHold, Hold: shard.Hold{Event: 1, TTL: 5}})
 	}
+	for range 10 { // more claims than a block has, each with memory of its own
+		cmds = append(cmds, slices.DeleteFunc(everyCommand(), func(c Command) bool { return !c.IsClaim() })...)
+	}
 	cmds = append(cmds, everyCommand()...)
 	var buf []byte
 	for i := range cmds {
 		buf = AppendCommand(buf, &cmds[i])
 	}
-	read := func(buf []byte, list []shard.Hold) (got []string) {
+	read := func(buf []byte, next func(r *Reader) []Command) (got []string) {
 		r := NewReader(buf, uint32(len(cmds)))
-		for {
-			for _, h := range list[:r.Holds(list)] {
-				got = append(got, fmt.Sprintf("%+v", h))
-			}
-			var c Command
-			if !r.Next(&c) {
-				return append(got, fmt.Sprint(r.Err))
-			}
-			if c.IsClaim() && c.Op != OpClaim {
-				got = append(got, fmt.Sprintf("%+v", c.Hold))
-			} else {
-				got = append(got, fmt.Sprint("command ", c.Op))
+		for block := next(&r); len(block) > 0; block = next(&r) {
+			for i := range block {
+				got = append(got, fmt.Sprintf("%x", AppendCommand(nil, &block[i])))
 			}
 		}
+		return append(got, fmt.Sprint(r.Err))
+	}
+	one := func(r *Reader) []Command {
+		if c := make([]Command, 1); r.Next(&c[0]) {
+			return c
+		}
+		return nil
 	}
 	same := func(what string, buf []byte) {
-		if got, want := read(buf, make([]shard.Hold, 3)), read(buf, nil); !reflect.DeepEqual(got, want) {
+		if got, want := read(buf, (*Reader).NextBlock), read(buf, one); !reflect.DeepEqual(got, want) {
 			t.Fatalf("%s: read\n%q, want\n%q", what, got, want)
 		}
 	}

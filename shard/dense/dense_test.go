@@ -1,0 +1,28 @@
+package dense
+
+import (
+	"math/rand/v2"
+	"testing"
+)
+
+func TestMapAgainstBuiltIn(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 2))
+	var m Map
+	want := map[uint64]uint32{}
+	for range 20_000 {
+		key, value := rng.Uint64N(2)<<32|rng.Uint64N(50), rng.Uint32N(3)
+		if m.Get(key) != want[key] || m.Len() != len(want) {
+			t.Fatalf("key %d has the value %d, want %d; %d keys, want %d", key, m.Get(key), want[key], m.Len(), len(want))
+		}
+		m.Set(key, value)
+		if want[key] = value; value == 0 {
+			delete(want, key)
+		}
+	}
+	for key := range want {
+		m.Set(key, 0)
+	}
+	if len(m.runs) != 0 {
+		t.Errorf("an empty map keeps %d entries", len(m.runs))
+	}
+}
