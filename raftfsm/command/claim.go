@@ -65,19 +65,26 @@ func claimFits(c *shard.Claim) bool {
 	return listed <= seating.MaxSeatsPerHold
 }
 
-// searchWork is the cost of a search for seats, in plain commands. A search takes some ten microseconds.
-const searchWork = 64
+// The cost of a search for seats, in plain commands: one from scratch takes tens of microseconds, and one that many buyers ask for
+// a few, because its ranking is kept.
+const (
+	searchWork     = 64
+	keptSearchWork = 16
+)
 
 func claimWork(c *Command) int {
 	n := 0
 	for i := range c.Claim.Items {
 		it := &c.Claim.Items[i]
 		n++
-		if it.Best != nil {
+		switch b := it.Best; {
+		case b == nil:
+		case b.Apart:
+			n += searchWork * (1 + int(b.Quantity))
+		case b.NearSeat != 0 || b.NearPoint || c.Claim.Same:
 			n += searchWork
-			if it.Best.Apart {
-				n += searchWork * int(it.Best.Quantity)
-			}
+		default:
+			n += keptSearchWork
 		}
 		if it.IfGone != inventory.GoneRefuse {
 			n += searchWork
