@@ -153,9 +153,10 @@ tags:
 
     ## Many claims a second
 
-    What a claim over HTTP costs is mostly system calls, so the fewer requests, the better. Claims that come together in one
-    [batch](/docs/api/batch), or over one [websocket](/docs/api/live), are decided more than ten times as fast. For single requests
-    there is [a faster port](/docs/OPERATIONS#a-port-for-busy-callers). `usher bench api` measures all of these on your machine.
+    What a claim over HTTP costs is mostly system calls, so the fewer requests, the better. Claims that come in one
+    [batch](/docs/api/batch), or over one [websocket](/docs/api/live), are decided together, whatever they ask for, and cost a fraction of that. For single requests
+    there is [a faster port](/docs/OPERATIONS#a-port-for-busy-callers). `usher bench api` measures all of these on your machine;
+    with `--real --tls new` it measures buyers who each bring a token and an admission over a new TLS connection.
 paths:
   /v1/reservations:
     post:

@@ -1,6 +1,6 @@
 // Package api answers the HTTP calls under /v1. [API.Routes] lists them. Each resource has a file, which defines each
 // of its routes by three functions: one reads the request, one asks the engine, one builds the answer. See define in
-// route.go. To follow a claim, start in reservations.go.
+// route.go. To follow a claim, start in claims.go.
 //
 // To add a route, write its three functions in the resource's file and list the route there. A new error gets its
 // status and code in package problem.
