@@ -32,6 +32,7 @@ func (s *State) newCheckout(r checkout) uint32 {
 	n := s.checkouts.Add(s.gen)
 	r.try = s.nextTry(&r, n)
 	s.putCheckout(n, r)
+	s.checkouts.indexHold(n, &r)
 	return n
 }
 
@@ -57,14 +58,20 @@ func (s *State) putCheckout(n uint32, r checkout) {
 	if was.state.busy() {
 		s.checkouts.busy--
 	}
-	s.checkouts.reindex(n, s.checkouts.Put(n, r, s.gen))
+	s.checkouts.indexState(n, s.checkouts.Put(n, r, s.gen))
 	s.changes.add(n)
 	if s.extra.followed[n] {
 		s.extra.changed = append(s.extra.changed, n)
 	}
 }
 
+// reindex adds a checkout that was read from a snapshot to the indexes.
 func (t *checkouts) reindex(n uint32, r *checkout) {
+	t.indexState(n, r)
+	t.indexHold(n, r)
+}
+
+func (t *checkouts) indexState(n uint32, r *checkout) {
 	if t.index == nil {
 		t.index, t.tries, t.keys = make(map[holdRef]uint32), make(map[uint32]adjacentTries), make(map[[16]byte]uint32)
 	}
@@ -74,11 +81,13 @@ func (t *checkouts) reindex(n uint32, r *checkout) {
 	if r.state.busy() {
 		t.busy++
 	}
+}
+
+// indexHold makes a checkout the newest of its hold.
+func (t *checkouts) indexHold(n uint32, r *checkout) {
 	k := holdRef{r.event, r.hold}
-	if newest := t.index[k]; newest < n { // a new record, or one read from a snapshot; false for an update
-		t.index[k] = n
-		t.link(newest, n)
-	}
+	t.link(t.index[k], n)
+	t.index[k] = n
 }
 
 // link links two checkouts of a hold to each other; 0 means that there is none on that side.
