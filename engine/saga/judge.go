@@ -33,7 +33,7 @@ func JudgeAnswer(c *shard.CheckoutInfo, m *Memory, s Step, a Answer, now Times) 
 		m.Later(now)
 		return Verdict{Alarm: "the provider's answer is not valid"}
 	}
-	h := judge{c: c, m: m, p: &a.Payment, err: a.Err, now: now}
+	h := judge{c: c, m: m, p: a.Payment, err: a.Err, now: now}
 	switch {
 	case a.Err == nil && s.Ask == Lookup:
 		return h.afterLookup()
@@ -83,7 +83,7 @@ const maxPaymentID = inventory.MaxPaymentLen - shard.MaxMethodLen - 1
 type judge struct {
 	c   *shard.CheckoutInfo
 	m   *Memory
-	p   *payment.Payment
+	p   payment.Payment
 	err error
 	now Times
 }
@@ -178,7 +178,7 @@ func (h *judge) wrongAmount(known Verdict) Verdict {
 	if h.m.OtherSeen {
 		return known
 	}
-	h.m.Other, h.m.OtherSeen, h.m.Doubt, h.m.Spoken = new(*h.p), true, false, false
+	h.m.Other, h.m.OtherSeen, h.m.Doubt, h.m.Spoken = new(h.p), true, false, false
 	h.m.Words = amountWords(h.c, h.p.Amount)
 	h.noteLeft()
 	return Verdict{}

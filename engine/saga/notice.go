@@ -15,7 +15,7 @@ func JudgePayment(c *shard.CheckoutInfo, p payment.Payment) Verdict {
 	if v.Settled || v.Alarm != "" {
 		return v
 	}
-	h := judge{c: c, m: &m, p: &p}
+	h := judge{c: c, m: &m, p: p}
 	if known, there := h.moneyVerdict(); there {
 		return known
 	}

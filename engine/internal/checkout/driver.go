@@ -207,9 +207,9 @@ func (d *driver) ask(info *shard.CheckoutInfo, step saga.Step) (a saga.Answer, a
 		d.alarm(info, "the payment provider is not configured", nil)
 		return a, false
 	}
-	ctx, cancel := context.WithTimeout(s.ctx, CallTimeout)
-	defer cancel()
-	d.noteCall(info.State, cancel)
+	ctx := &callContext{parent: s.ctx, deadline: time.Now().Add(CallTimeout)}
+	defer ctx.cancel()
+	d.noteCall(info.State, ctx.cancel)
 	a.Payment, a.Err = s.Ask(ctx, p, step)
 	d.noteCall(0, nil)
 	if crash, ok := errors.AsType[*guard.Panic](a.Err); ok { // the guard has already raised the alarm
