@@ -90,9 +90,12 @@ func (l *load) addStake(s *stake) {
 	l.stakes = append(l.stakes, s)
 }
 
-// hotGroup returns the group of the hot event.
+// hotGroup returns the group of the hot event. If there is an on-sale, it first waits until that is selling.
 func (l *load) hotGroup(c *cluster) int {
 	c.T.Helper()
+	if l.sale != nil {
+		c.Eventually(process.Patience, func() error { return l.soldBothWays("", 0) })
+	}
 	return l.group(c, l.events[0])
 }
 

@@ -111,11 +111,6 @@ func (l *load) checkNoDoubles() {
 // checkVolume checks that each kind of call has occurred several times: a test without load proves nothing.
 func (l *load) checkVolume() {
 	l.t.Helper()
-	if l.sale != nil {
-		if err := l.soldBothWays("", 0); err != nil {
-			l.t.Error(err)
-		}
-	}
 	counts := map[string]int{}
 	for _, c := range l.history.all() {
 		counts[string(c.verb)+" "+string(c.verdict())]++
