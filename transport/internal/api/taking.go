@@ -15,12 +15,28 @@ import (
 // admit checks a claim, gives it what the buyer's token allows, and counts it. decided must be told the hold's id, "" if the
 // claim is refused.
 func (e withinReach) admit(ctx context.Context, r *engine.HoldRequest) (decided func(holdID string), err error) {
-	first := r.EventID // the caller passes the bot check of this event
-	err = e.holder(ctx, r.HolderID)
-	if len(r.Items) > 0 {
-		first = r.Items[0].EventID
-	} else if err == nil {
-		err = e.event(ctx, first)
+	caller := engine.CallerFrom(ctx)
+	if caller.Identity != nil {
+		r.Channels, err = caller.Identity.Channels, e.claim(ctx, r)
+	}
+	if err == nil && e.people.Asks(caller, people.Hold) {
+		eventID := r.EventID
+		if len(r.Items) > 0 {
+			eventID = r.Items[0].EventID // the check of the first event counts for all
+		}
+		err = e.people.Check(ctx, people.Hold, r.HolderID, eventID)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return e.limits.Hold(caller)
+}
+
+// claim checks that the holder, the events and the tier of a claim are within the caller's reach.
+func (e withinReach) claim(ctx context.Context, r *engine.HoldRequest) error {
+	err := e.holder(ctx, r.HolderID)
+	if err == nil && r.Items == nil {
+		err = e.event(ctx, r.EventID)
 	}
 	for i := 0; i < len(r.Items) && err == nil; i++ {
 		err = e.event(ctx, r.Items[i].EventID)
@@ -28,17 +44,7 @@ func (e withinReach) admit(ctx context.Context, r *engine.HoldRequest) (decided 
 	if err == nil {
 		r.Tier, err = e.tier(ctx, r.Tier)
 	}
-	if err == nil {
-		err = e.people.Check(ctx, people.Hold, r.HolderID, first)
-	}
-	if err != nil {
-		return nil, err
-	}
-	caller := engine.CallerFrom(ctx)
-	if caller.Identity != nil {
-		r.Channels = caller.Identity.Channels
-	}
-	return e.limits.Hold(caller)
+	return err
 }
 
 func (e withinReach) Hold(ctx context.Context, r engine.HoldRequest) (engine.Hold, error) {

@@ -23,6 +23,7 @@ import (
 type Fields struct {
 	doc     *document
 	members []member
+	names   uint64 // has nameBit of each member: most optional fields are absent, and this says so without a search
 
 	// The object is in the field name of parent, at index if that is a list. The body itself has no parent.
 	parent *Fields
@@ -37,6 +38,8 @@ type member struct {
 	name string
 	raw  string // one JSON value, trimmed; "" once it has been read
 }
+
+func nameBit(name string) uint64 { return 1 << ((uint(len(name))*5 + uint(byteAt(name, 0))) % 64) }
 
 // document is what the objects of one body share.
 type document struct {
@@ -132,7 +135,7 @@ func (f *Fields) split(text string, at int) int {
 		if f.Has(name) {
 			f.Refuse(name, "is given twice")
 		}
-		d.members = append(d.members, member{name, text[value:end]})
+		d.members, f.names = append(d.members, member{name, text[value:end]}), f.names|nameBit(name)
 		if f.members = d.members[first:]; len(f.members) > maxMembers {
 			f.fail(f.path(), fmt.Sprintf("has more than %d fields", maxMembers))
 			return malformed
@@ -184,6 +187,9 @@ func (f *Fields) Refuse(name, what string) { f.fail(f.pathOf(name, noIndex), wha
 
 // find returns the member of that name if it has not been read, otherwise nil.
 func (f *Fields) find(name string) *member {
+	if f.names&nameBit(name) == 0 {
+		return nil
+	}
 	for i := range f.members {
 		if f.members[i].name == name && f.members[i].raw != "" {
 			return &f.members[i]
