@@ -54,7 +54,7 @@ var codes = map[error]string{
 	engine.ErrUnknownEvent: "unknown_event", engine.ErrUnknownArea: "unknown_area", engine.ErrUnknownVoucher: "unknown_voucher",
 	engine.ErrVoucherUsedUp: "voucher_used_up", engine.ErrTicketsMissing: "tickets_missing", engine.ErrIdempotencyMismatch: "idempotency_mismatch",
 	engine.ErrAdmissionRequired: "admission_required", engine.ErrAdmissionInvalid: "admission_invalid", engine.ErrAdmissionForeign: "admission_foreign",
-	engine.ErrAdmissionExpired: "admission_expired", engine.ErrAdmissionReplayed: "admission_replayed",
+	engine.ErrAdmissionExpired: "admission_expired", engine.ErrAdmissionReplayed: "admission_replayed", engine.ErrSettingsChanged: "settings_changed",
 }
 
 func fromEngine(h *engine.Hold, err error) response {
