@@ -5,11 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/claims"
-	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
@@ -24,69 +22,68 @@ const MaxItems = shard.MaxItems // 64
 // claim is a request for a hold on its way to the log and back. Whatever it asks for, and whichever method was called, it takes
 // the same steps: prepare turns names into numbers, Command makes the log's command, package claims gets the result, and respond
 // turns that into a Hold or an error.
+//
+// Thousands are in flight, and are out of the processor's cache when their result comes. So a plain claim has all its memory in
+// this struct, which is kept small.
 type claim struct {
 	e         *Engine
 	req       *HoldRequest
-	call      *holdCall // the call of HoldMany or HoldAsync that the claim is batched in; nil: its caller waits for it alone
-	index     int       // in call
-	holder    string    // in normal form C
+	slab      *claimSlab // that a batched claim is in; nil: its caller waits for it alone
+	holder    string     // in normal form C
 	mode      Mode
 	routing   *Routing
 	ttl       time.Duration
 	parts     []claimPart // one for each event; the first is the home
+	asAsked   []string    // the request's seats, if the hold lists them in this order and not in chart order
 	admission claimAdmission
 	key       inventory.Key
 	former    *[16]byte // see requestKey
-	shared    bool      // the proposer may still read mem, so the claim must not be reused
-	mem       claimMemory
+	index     int32     // of a batched claim's request
+	shared    bool      // the proposer may still read the claim's memory, so it must not be reused
+
+	firstPart   [1]claimPart
+	fewSeats    [4]uint32
+	shortHolder [36]byte // a UUID fits
+	more        *claimMemory
 }
 
 // claimPart is what a claim asks of one event.
 type claimPart struct {
 	ref       *eventRef
 	item      inventory.Item
-	people    int                   // seats and places
 	terms     *boxoffice.EventTerms // what the places are to cost; nil: what they usually do
+	people    int32                 // seats and places
 	byChannel bool                  // item.Channel comes from HoldRequest.Channels
 }
 
-// claimMemory is kept from one claim to the next, so that a claim on one event allocates little more than its response.
+// claimMemory is what only some claims need. It is kept from one claim to the next.
 type claimMemory struct {
-	seats    []uint32 // the numbers of req.SeatIDs
-	holder   []byte
-	id       [publicid.Len]byte
-	granted  [1]inventory.Granted
 	terms    boxoffice.EventTerms // of the first part
+	fewTypes [2]boxoffice.TicketType
 	allTerms boxoffice.Terms
 	command  shard.Claim
 	routedAt time.Time
-	request  HoldRequest // of Hold
 }
 
-var claimPool = sync.Pool{New: func() any { return new(claim) }}
-
-// newClaim returns a claim that is not prepared yet. The caller sets req, and calls free after the response.
-func (e *Engine) newClaim() *claim {
-	c := claimPool.Get().(*claim)
-	c.e = e
-	return c
-}
-
-// reset undoes prepare.
-func (c *claim) reset() {
-	clear(c.parts)
-	c.parts, c.routing, c.admission, c.key, c.former = c.parts[:0], nil, claimAdmission{}, inventory.Key{}, nil
-}
-
-func (c *claim) free() {
-	if c.shared {
-		return
+func (c *claim) memory() *claimMemory {
+	if c.more == nil {
+		c.more = new(claimMemory)
 	}
-	if c.reset(); c.call == nil {
-		c.mem.request = HoldRequest{}
-	}
-	c.e, c.req, c.call, c.holder = nil, nil, nil, ""
-	claimPool.Put(c)
+	return c.more
+}
+
+// reset empties the claim, and gives it a request.
+func (c *claim) reset(e *Engine, r *HoldRequest) {
+	more := c.more
+	*c = claim{}
+	c.e, c.req, c.more = e, r, more
+}
+
+// setEvent makes the only part of a request without items. It returns the memory for the numbers of r.seatsToFind.
+func (c *claim) setEvent(ref *eventRef) []uint32 {
+	p, n := &c.firstPart[0], len(c.req.seatsToFind())
+	c.parts, p.ref, p.item.Seats = c.firstPart[:], ref, slices.Grow(c.fewSeats[:0], n)[:n]
+	return p.item.Seats
 }
 
 // findEvents makes a part for each event of the request, and finds the seats of a request without items.
@@ -97,9 +94,7 @@ func (c *claim) findEvents(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		ids := r.seatsToFind()
-		c.parts, c.mem.seats = append(c.parts, claimPart{ref: ref}), slices.Grow(c.mem.seats[:0], len(ids))[:len(ids)]
-		ref.chart.FindAll(ids, c.mem.seats)
+		ref.chart.FindAll(r.seatsToFind(), c.setEvent(ref))
 		return nil
 	}
 	if err := r.checkItems(); err != nil {
@@ -136,9 +131,8 @@ func (c *claim) prepare(ctx context.Context) error {
 		return err
 	}
 	r := c.req
-	items, found := r.Items, []uint32(nil)
+	items := r.Items
 	if len(items) == 0 {
-		found = c.mem.seats
 		items = []ItemRequest{{
 			EventID: r.EventID, SeatIDs: r.SeatIDs, Areas: r.Areas, Best: r.Best, Expected: r.Expected, IfVersion: r.IfVersion,
 			ChannelKey: r.ChannelKey, Tickets: r.Tickets, Voucher: r.Voucher,
@@ -147,12 +141,13 @@ func (c *claim) prepare(ctx context.Context) error {
 	people := 0
 	for i := range items {
 		p := &c.parts[i]
-		b := itemBuilder{ref: p.ref, in: &items[i], found: found, mode: c.mode, routed: c.routing != nil, accept: r.Accept, orphans: r.Orphans, path: c.pathOf(i)}
-		var err error
-		if p.people, err = b.build(&p.item); err != nil {
+		b := itemBuilder{ref: p.ref, in: &items[i], found: p.item.Seats, mode: c.mode, routed: c.routing != nil, accept: r.Accept, orphans: r.Orphans, path: c.pathOf(i)}
+		n, err := b.build(&p.item)
+		if err != nil {
 			return err
 		}
-		if people += p.people; !r.AnyOf && people > MaxSeatsPerHold {
+		p.people = int32(n)
+		if people += n; !r.AnyOf && people > MaxSeatsPerHold {
 			return b.bad("seat_ids", "%d seats and places in all, at most %d are possible", people, MaxSeatsPerHold)
 		}
 		if err := c.admit(ctx, p.ref); err != nil {
@@ -176,6 +171,9 @@ func (c *claim) prepare(ctx context.Context) error {
 			return err
 		}
 	}
+	if p := &c.parts[0]; p.terms == nil && !p.byChannel && c.namesOnlySeats() {
+		c.asAsked = r.SeatIDs
+	}
 	return nil
 }
 
@@ -183,7 +181,7 @@ func (c *claim) prepare(ctx context.Context) error {
 func (c *claim) prepareCommon(ctx context.Context) (err error) {
 	r := c.req
 	if c.holder = normalFormC(r.HolderID); len(c.holder) > shortHolder || r.TTL > longestHold || len(r.Channels) > 0 {
-		if c.call != nil {
+		if c.slab != nil {
 			return errMustWait // for the cluster's version, or for this replica's channels
 		}
 		if _, err := c.e.holder(ctx, c.holder); err != nil {
@@ -197,7 +195,7 @@ func (c *claim) prepareCommon(ctx context.Context) (err error) {
 		return err
 	}
 	if c.routing != nil {
-		c.mem.routedAt = time.Now()
+		c.memory().routedAt = time.Now()
 	}
 	if len(r.Items) == 0 && (r.AnyOf || r.SameSeats) {
 		return &InvalidError{"items", "are required with any_of and same_seats"}
@@ -208,7 +206,6 @@ func (c *claim) prepareCommon(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	c.mem.holder = append(c.mem.holder[:0], c.holder...)
 	switch c.ttl = r.TTL; {
 	case c.ttl != 0:
 	case r.Mode == ModeLease:
@@ -259,12 +256,12 @@ func (c *claim) Command(cmd *command.Command) {
 	if it := &c.parts[0].item; len(c.parts) == 1 && it.Best == nil && it.IfGone == inventory.GoneRefuse && it.Versions == nil && !it.IfSince &&
 		it.Orphans == seating.OrphansAllow && it.Channel == [16]byte{} {
 		h := &cmd.Hold
-		h.Event, h.Seats, h.TTL, h.Holder, h.Key = it.Event, it.Seats, c.ttl.Milliseconds(), c.mem.holder, c.key
+		h.Event, h.Seats, h.TTL, h.Holder, h.Key = it.Event, it.Seats, c.ttl.Milliseconds(), c.holderBytes(), c.key
 		h.Lease, h.Admitted = c.mode == ModeLease, c.admission.ok
 		cmd.Op = command.HoldOp(h)
 		return
 	}
-	items := c.mem.command.Items[:0]
+	items := c.memory().command.Items[:0]
 	for i := range c.parts {
 		items = append(items, c.parts[i].item)
 	}
@@ -272,13 +269,15 @@ func (c *claim) Command(cmd *command.Command) {
 	cmd.Claim.Key = c.key
 }
 
+func (c *claim) holderBytes() []byte { return append(c.shortHolder[:0], c.holder...) }
+
 // claimOf returns the log's claim for some of the items. It is valid until the next call.
 func (c *claim) claimOf(items []inventory.Item) *shard.Claim {
-	c.mem.command = shard.Claim{
+	c.memory().command = shard.Claim{
 		Items: items, Any: c.req.AnyOf && len(items) > 1, Same: c.req.SameSeats && len(items) > 1, Lease: c.mode == ModeLease,
-		Admitted: c.admission.ok, TTL: c.ttl.Milliseconds(), Holder: c.mem.holder,
+		Admitted: c.admission.ok, TTL: c.ttl.Milliseconds(), Holder: c.holderBytes(),
 	}
-	return &c.mem.command
+	return &c.more.command
 }
 
 // run gets the result of a prepared claim whose caller waits, and writes the hold to h.

@@ -47,7 +47,7 @@ func (c *claim) admit(ctx context.Context, ref *eventRef) (err error) {
 	switch {
 	case token == "":
 		err = fmt.Errorf("%w: %s", ErrAdmissionRequired, ref.id)
-	case c.call != nil && (c.e.cfg.Admission != nil || ref.room.Load() == nil):
+	case c.slab != nil && (c.e.cfg.Admission != nil || ref.room.Load() == nil):
 		err = errMustWait
 	case c.e.cfg.Admission != nil:
 		err = c.e.cfg.Admission.Admitted(ctx, ref.id, c.holder, token)
@@ -71,7 +71,7 @@ func (c *claim) readAdmission(ctx context.Context, ref *eventRef) (claimAdmissio
 		return claimAdmission{}, err
 	}
 	var s queue.Admission
-	if c.call == nil {
+	if c.slab == nil {
 		s, err = room.Read(ctx, ref.id, c.holder, c.req.AdmissionToken)
 	} else if s, err = room.ReadLocal(ref.id, c.holder, c.req.AdmissionToken); err != nil && errors.Is(err, replicas.ErrNotHere) {
 		err = errMustWait

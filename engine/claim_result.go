@@ -18,8 +18,7 @@ import (
 func (c *claim) respond(ctx context.Context, res *shard.Result, h *Hold) error {
 	granted := res.Granted
 	if granted == nil && res.Err == nil { // the shorter command grants what it names
-		c.mem.granted[0] = inventory.Granted{Event: res.Event, Hold: res.Number, Token: res.Token, Version: res.Version, Seats: c.parts[0].item.Seats}
-		granted = c.mem.granted[:]
+		granted = []inventory.Granted{{Event: res.Event, Hold: res.Number, Token: res.Token, Version: res.Version, Seats: c.parts[0].item.Seats}}
 	}
 	c.countAttempts(c.group(), res, granted)
 	switch {
@@ -39,11 +38,11 @@ func (c *claim) respond(ctx context.Context, res *shard.Result, h *Hold) error {
 // count counts the end of a claim in the metrics, and returns err.
 func (c *claim) count(err error) error {
 	c.e.metrics.Claim(c.mode.number(), err)
-	if c.admission.ok && c.req.AdmissionToken != "" {
+	if c.admission.room != nil || c.admission.ok && c.req.AdmissionToken != "" {
 		c.e.metrics.AdmissionOfClaim(err)
 	}
 	if c.routing != nil {
-		c.e.modes.latency.add(time.Since(c.mem.routedAt))
+		c.e.modes.latency.add(time.Since(c.more.routedAt))
 	}
 	return err
 }
@@ -65,8 +64,9 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 		home = c.partOf(c.group(), granted[0].Event)
 	}
 	ref, g := home.ref, &granted[0]
-	ref.ciphers.Put(&c.mem.id, publicid.Hold, ref.group, ref.no, res.Number)
-	h.HoldID, h.SeatIDs = string(c.mem.id[:]), c.seatIDsAsAsked()
+	id := (*[publicid.Len]byte)(c.shortHolder[:]) // the command has been applied, and a buffer of its own would escape
+	ref.ciphers.Put(id, publicid.Hold, ref.group, ref.no, res.Number)
+	h.HoldID, h.SeatIDs = string(id[:]), slices.Clone(c.asAsked)
 	h.set(ref, &inventory.HoldInfo{
 		State: inventory.HoldHeld, HeldAt: res.Now, Expires: res.Expires, Lease: c.mode == ModeLease, Holder: c.holder, Seats: g.Seats,
 	}, res.Token, g.Version, res.Now)
@@ -88,15 +88,6 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 	return nil
 }
 
-// seatIDsAsAsked returns the request's seats if the hold lists them in that order. Otherwise it returns nil, and the hold lists
-// them in chart order.
-func (c *claim) seatIDsAsAsked() []string {
-	if !c.namesOnlySeats() || c.parts[0].terms != nil || c.parts[0].byChannel {
-		return nil
-	}
-	return slices.Clone(c.req.SeatIDs)
-}
-
 // replay writes to h the hold that the claim's idempotency key was granted before, for the part p.
 func (c *claim) replay(ctx context.Context, p *claimPart, res *shard.Result, h *Hold) error {
 	read, seats, err := c.e.readBack(ctx, p.ref, res.Number)
@@ -105,8 +96,8 @@ func (c *claim) replay(ctx context.Context, p *claimPart, res *shard.Result, h *
 	}
 	*h = read
 	h.asOfCommand(res)
-	if ids := c.seatIDsAsAsked(); ids != nil {
-		h.SeatIDs = ids
+	if c.asAsked != nil {
+		h.SeatIDs = slices.Clone(c.asAsked)
 	}
 	h.Substituted, h.Routing = p.substituted(seats), c.routing
 	return nil
@@ -145,7 +136,7 @@ func (c *claim) replayOr(ctx context.Context, why error, h *Hold) error {
 func (c *claim) refusal(group int, res *shard.Result) error {
 	p := c.partOf(group, res.Event)
 	if res.Err != ErrSeatsUnavailable || len(res.Granted) == 0 {
-		return p.ref.refusal(res, c.req.SeatIDs)
+		return p.ref.refusal(res, c.asAsked)
 	}
 	taken := p.ref.unavailable(res, nil)
 	taken.Suggested = p.ref.substituted(p.item.Seats, res.Granted[0].Seats)

@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/publicid"
@@ -19,15 +20,24 @@ func (e *Engine) Hold(ctx context.Context, r HoldRequest) (h Hold, err error) {
 	if err := e.check(ctx); err != nil {
 		return h, err
 	}
-	c := e.newClaim()
-	c.mem.request = r // so that r stays on the stack
-	c.req = &c.mem.request
-	if err = c.hold(ctx, &h); err != nil {
+	one := singleClaims.Get().(*singleClaim)
+	one.request = r // so that r stays on the stack
+	one.reset(e, &one.request)
+	if err = one.hold(ctx, &h); err != nil {
 		h = Hold{}
 	}
-	c.free()
+	if !one.shared {
+		singleClaims.Put(one)
+	}
 	return h, err
 }
+
+type singleClaim struct {
+	claim
+	request HoldRequest
+}
+
+var singleClaims = sync.Pool{New: func() any { return new(singleClaim) }}
 
 // hold takes a claim whose caller waits through all steps. It begins again if this node's view of an event was out of date.
 func (c *claim) hold(ctx context.Context, h *Hold) error {
@@ -51,7 +61,7 @@ func (c *claim) hold(ctx context.Context, h *Hold) error {
 		}
 		switch {
 		case again:
-			c.reset()
+			c.reset(c.e, c.req)
 		case prepared:
 			return c.count(err)
 		default:

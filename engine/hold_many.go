@@ -2,8 +2,10 @@ package engine
 
 import (
 	"context"
+	"math/bits"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/usherhq/usher/engine/internal/claims"
 	"github.com/usherhq/usher/shard"
@@ -82,68 +84,95 @@ func (call *holdCall) start() *claims.Batch {
 		}
 		return nil
 	}
-	block := claimBlocks.Get().(*claimBlock)
-	for from, to := 0, 0; from < len(call.rs); from = to {
-		id := call.rs[from].EventID
-		for to = from + 1; to < min(from+claims.BlockSize, len(call.rs)) && call.rs[to].EventID == id; to++ {
+	for first := 0; first < len(call.rs); first += maxSlab {
+		slab := newClaimSlab(call, min(maxSlab, len(call.rs)-first))
+		for from, to := 0, 0; from < len(slab.claims); from = to {
+			rs := call.rs[first:]
+			for to = from + 1; to < min(from+claims.BlockSize, len(slab.claims)) && rs[to].EventID == rs[from].EventID; to++ {
+			}
+			call.prepare(slab, slab.claims[from:to], first+from)
 		}
-		if ref := call.e.catalogue.cached(id); ref != nil {
-			call.add(ref.group, call.prepare(block, ref, from, to))
-			continue
-		}
-		for i := from; i < to; i++ {
-			call.alone(i)
-		}
+		slab.release()
 	}
-	clear(block.claims[:])
-	claimBlocks.Put(block)
 	for _, b := range call.open {
 		call.propose(b)
 	}
 	return call.last
 }
 
-// claimBlock is memory for preparing claims of one event. Their seats are found together, so that the processor waits for the
-// memory of many at once.
-type claimBlock struct {
-	ids    []string
-	seats  []uint32
-	claims [claims.BlockSize]claims.Claim
+// claimSlab has the claims of consecutive requests in consecutive memory, which the processor fetches ahead by itself.
+type claimSlab struct {
+	call   *holdCall
+	claims []claim
+	users  atomic.Int32 // claims that are not done, and holdCall.start
+
+	// Memory for holdCall.prepare.
+	ids   []string
+	seats []uint32
+	ready []claims.Claim
 }
 
-var claimBlocks = sync.Pool{New: func() any { return new(claimBlock) }}
+// maxSlab is the most claims of a slab.
+const maxSlab = 256
 
-// prepare returns the claims of those requests from…to-1 that can be batched, and sees to the others.
-func (call *holdCall) prepare(block *claimBlock, ref *eventRef, from, to int) []claims.Claim {
-	block.ids = block.ids[:0]
-	for i := from; i < to; i++ {
-		block.ids = append(block.ids, call.rs[i].seatsToFind()...)
+// claimSlabs has pools for slabs of up to 1, 2, 4, … maxSlab claims.
+var claimSlabs [9]sync.Pool
+
+func newClaimSlab(call *holdCall, n int) *claimSlab {
+	class := bits.Len(uint(n - 1))
+	s, _ := claimSlabs[class].Get().(*claimSlab)
+	if s == nil {
+		s = &claimSlab{claims: make([]claim, 1<<class)}
 	}
-	block.seats = slices.Grow(block.seats[:0], len(block.ids))[:len(block.ids)]
-	ref.chart.FindAll(block.ids, block.seats)
-	clear(block.ids)
-	ready, seats := block.claims[:0], block.seats
-	for i := from; i < to; i++ {
-		c := call.e.newClaim()
-		c.req, c.call, c.index = &call.rs[i], call, i
-		n := len(c.req.seatsToFind())
-		c.parts, c.mem.seats, seats = append(c.parts, claimPart{ref: ref}), append(c.mem.seats[:0], seats[:n]...), seats[n:]
+	s.call, s.claims = call, s.claims[:n]
+	s.users.Store(1)
+	return s
+}
+
+// release ends one use of the slab.
+func (s *claimSlab) release() {
+	if s.users.Add(-1) == 0 {
+		claimSlabs[bits.Len(uint(len(s.claims)-1))].Put(s)
+	}
+}
+
+// prepare makes claims of the requests from first on, which are all for one event, and adds those to a batch that can be
+// batched. Their seats are found together, so that the processor waits for the memory of many at once.
+func (call *holdCall) prepare(s *claimSlab, block []claim, first int) {
+	rs := call.rs[first:][:len(block)]
+	ref := call.e.catalogue.cached(rs[0].EventID)
+	if ref == nil {
+		for i := range rs {
+			call.alone(first + i)
+		}
+		return
+	}
+	s.ids, s.ready = s.ids[:0], s.ready[:0]
+	for i := range rs {
+		s.ids = append(s.ids, rs[i].seatsToFind()...)
+	}
+	s.seats = slices.Grow(s.seats[:0], len(s.ids))[:len(s.ids)]
+	ref.chart.FindAll(s.ids, s.seats)
+	seats := s.seats
+	for i := range block {
+		c := &block[i]
+		c.reset(call.e, &rs[i])
+		c.slab, c.index, seats = s, int32(first+i), seats[copy(c.setEvent(ref), seats):]
 		err := errMustWait
 		if len(c.req.Items) == 0 {
 			err = c.prepare(call.ctx)
 		}
 		switch {
 		case err == nil:
-			ready = append(ready, c)
-			continue
+			s.ready = append(s.ready, c)
 		case err == errMustWait || !c.key.IsZero() || changeMayAllow(err): // see claim.hold for the last two
-			call.alone(i)
+			call.alone(first + i)
 		default:
-			call.deliver(i, HoldResult{Err: err})
+			call.deliver(first+i, HoldResult{Err: err})
 		}
-		c.free()
 	}
-	return ready
+	s.users.Add(int32(len(s.ready)))
+	call.add(ref.group, s.ready)
 }
 
 // add adds claims to the open batch of their group, and proposes that batch once it is full.
@@ -177,12 +206,12 @@ func (c *claim) Done(ctx context.Context, res *shard.Result, err error) {
 		c.shared = true
 		c.deliver(nil, err)
 	case res.Err == ErrSettingsChanged:
-		c.call.alone(c.index)
-		c.free()
+		c.slab.call.alone(int(c.index))
+		c.slab.release()
 	case res.Replayed || res.Err != nil && c.admission.mayBeginSession(): // respond may wait
 		kept := *res
 		kept.Conflicts = slices.Clone(res.Conflicts)
-		c.call.later(func() { c.finish(ctx, &kept) })
+		c.slab.call.later(func() { c.finish(ctx, &kept) })
 	default:
 		c.finish(ctx, res)
 	}
@@ -200,9 +229,10 @@ func (c *claim) deliver(h *Hold, err error) {
 	if c.count(err) != nil {
 		h = nil
 	}
-	call, i := c.call, c.index
-	c.free()
-	call.deliver(i, HoldResult{h, err})
+	c.slab.call.deliver(int(c.index), HoldResult{h, err})
+	if !c.shared {
+		c.slab.release()
+	}
 }
 
 // alone lets request i take the way of Hold.

@@ -141,15 +141,18 @@ func (t *TicketRequest) areaOf(in *ItemRequest) int {
 // makeTerms makes the terms of part i, if it needs any. It refuses what the event's present settings do not allow.
 func (c *claim) makeTerms(i int, in *ItemRequest) error {
 	p := &c.parts[i]
-	if err := p.ref.checkClaimSize(p.people); err != nil || !p.ref.list.billed && len(in.Tickets) == 0 && in.Voucher == "" {
+	if err := p.ref.checkClaimSize(int(p.people)); err != nil || !p.ref.list.billed && len(in.Tickets) == 0 && in.Voucher == "" {
 		return err
 	}
-	if p.terms = &c.mem.terms; i > 0 {
+	if m := c.memory(); i == 0 {
+		m.terms = boxoffice.EventTerms{HoldTerms: boxoffice.HoldTerms{Types: m.fewTypes[:0]}}
+		p.terms = &m.terms
+	} else {
 		p.terms = new(boxoffice.EventTerms)
 	}
-	*p.terms = boxoffice.EventTerms{Event: p.ref.no, Settings: p.ref.version, HoldTerms: boxoffice.HoldTerms{Types: p.terms.Types[:0]}}
+	p.terms.Event, p.terms.Settings = p.ref.no, p.ref.version
 	b := termsBuilder{ref: p.ref, in: in, path: c.pathOf(i), terms: p.terms}
-	return b.build(p.people)
+	return b.build(int(p.people))
 }
 
 // termsIn returns the terms for a group; nil: there are none. They are valid until the next call.
@@ -157,7 +160,7 @@ func (c *claim) termsIn(group int) (t *boxoffice.Terms) {
 	for i := range c.parts {
 		if p := &c.parts[i]; p.terms != nil && p.ref.group == group {
 			if t == nil {
-				t = &c.mem.allTerms
+				t = &c.memory().allTerms
 				t.Events = t.Events[:0]
 			}
 			t.Events = append(t.Events, *p.terms)

@@ -364,7 +364,6 @@ func (e *Engine) claimAgain(ctx context.Context, ref *eventRef, hold uint32) (*c
 		return nil, err
 	}
 	c := &claim{e: e, req: &HoldRequest{}, holder: info.Holder, mode: ModeDirect, ttl: lateTTL, admission: claimAdmission{ok: true}}
-	c.mem.holder = []byte(c.holder)
 	if info.Lease {
 		c.mode = ModeLease
 	}

@@ -25,9 +25,10 @@ const (
 // EarlyCheck finds claims that committed state has already decided, on their caller's goroutine. Such claims need no other
 // goroutine, and the proposer handles only those that may win.
 type EarlyCheck struct {
-	p         *Proposer
-	term      uint64
-	committed uint64
+	p               *Proposer
+	term            uint64
+	committed       uint64
+	decided, passed int // claims that are not counted yet
 }
 
 // EarlyCheck returns the check for claims that have come by now. It returns false while the check does not pay, because few
@@ -39,37 +40,49 @@ func (p *Proposer) EarlyCheck() (EarlyCheck, bool) {
 	return EarlyCheck{p: p, term: p.term(), committed: p.committed()}, true
 }
 
-// Run checks n claims. claim returns the command of claim i and the memory for its result, which IsDecision tells from a claim that
-// must be proposed. Run returns false if the state cannot be used now, for example because a committed entry is not applied yet.
-// No entry is applied meanwhile, so claim must not block, and there should not be more than some dozens.
-func (c EarlyCheck) Run(n int, claim func(i int) (*command.Command, *shard.Result)) bool {
+// Verdict is what the early check says about a claim.
+type Verdict uint8
+
+// The verdicts.
+const (
+	Wait    Verdict = iota // the claim may be decided soon, or the state cannot be used now
+	Propose                // only the log can decide the claim
+	Decided                // the claim has its result
+)
+
+// Run checks a claim for each of the verdicts. claim returns the command of claim i and the memory for its result. Unless marks is
+// nil, a claim is to be proposed only if it can mark its seats. No entry is applied meanwhile, so claim must not block, and there
+// should not be more than some dozens. The caller must call Count afterwards.
+func (c *EarlyCheck) Run(verdicts []Verdict, marks *Marks, claim func(i int) (*command.Command, *shard.Result)) {
+	clear(verdicts)
 	// To wait for an entry that is being applied costs less than to propose several claims, but more than to propose one.
-	p, wait := c.p, n > 1
+	p, wait := c.p, len(verdicts) > 1
 	if wait && p.fsm.Applied() < c.committed {
 		runtime.Gosched() // let the entry be applied that was just committed
 	}
 	s, ok := p.lockLeased(c.term, wait)
 	if !ok {
-		return false
+		return
 	}
-	decided, usable := 0, s.fresh && s.applied >= c.committed
-	for i := 0; usable && i < n; i++ {
-		if cmd, out := claim(i); s.Decided(s.now, cmd, out) {
-			decided++
+	defer p.fsm.UnlockSeats()
+	for i := 0; s.fresh && s.applied >= c.committed && i < len(verdicts); i++ {
+		cmd, out := claim(i)
+		if s.Decided(s.now, cmd, out) {
+			verdicts[i] = Decided
+			c.decided++
+			continue
+		}
+		if c.passed++; marks == nil || marks.set(&p.sought, cmd) {
+			verdicts[i] = Propose
 		}
 	}
-	p.fsm.UnlockSeats()
-	if usable {
-		p.countEarly(decided, n-decided)
-	}
-	return usable
 }
 
-// IsDecision reports whether the early check has decided the claim with this result.
-func IsDecision(r *shard.Result) bool { return r.Err != nil || r.Replayed }
-
-// countEarly counts the claims of a check. From time to time it lets other goroutines run.
-func (p *Proposer) countEarly(decided, passed int) {
+// Count counts the claims that were checked since its last call, so that the proposer knows whether checks pay. From time to time it
+// lets other goroutines run.
+func (c *EarlyCheck) Count() {
+	p, decided, passed := c.p, c.decided, c.passed
+	c.decided, c.passed = 0, 0
 	if passed > 0 {
 		p.earlyCredit.Add(-int64(passed))
 	}

@@ -15,14 +15,18 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// runCheck reports whether the check could use the state.
 func runCheck(check EarlyCheck, rs ...*Request) bool {
-	return check.Run(len(rs), func(i int) (*command.Command, *shard.Result) { return &rs[i].Cmd, &rs[i].Result.Result })
+	verdicts := make([]Verdict, len(rs))
+	check.Run(verdicts, nil, func(i int) (*command.Command, *shard.Result) { return &rs[i].Cmd, &rs[i].Result.Result })
+	check.Count()
+	return verdicts[0] != Wait
 }
 
 // refuseEarly reports whether the early check decides a claim.
 func (b *bench) refuseEarly(r *Request) bool {
 	check, ok := b.EarlyCheck()
-	return ok && runCheck(check, r) && IsDecision(&r.Result.Result)
+	return ok && runCheck(check, r) && r.Result.Err != nil
 }
 
 // TestDoor proves that a claim is refused on its caller's goroutine only while the evidence is
@@ -130,7 +134,7 @@ func TestEarlyTogether(t *testing.T) {
 		}
 		for i, alone := range all() {
 			got := &rs[i].Result
-			if b.refuseEarly(alone) != IsDecision(&got.Result) || got.Err != alone.Result.Err || !slices.Equal(got.Conflicts, alone.Result.Conflicts) {
+			if b.refuseEarly(alone) != (got.Err != nil) || got.Err != alone.Result.Err || !slices.Equal(got.Conflicts, alone.Result.Conflicts) {
 				t.Fatalf("%s: claim %d alone is told %v %v, and with others %v %v", name, i, alone.Result.Err, alone.Result.Conflicts, got.Err, got.Conflicts)
 			}
 		}
@@ -162,11 +166,11 @@ func TestCheckLater(t *testing.T) {
 
 // TestMark proves that only one caller at a time marks a seat, and that a claim marks all of its seats or none.
 func TestMark(t *testing.T) {
-	check, _ := newBench(t).EarlyCheck()
+	var all sought
 	var one, other Marks
 	mark := func(m *Marks, want bool, event uint32, seats ...uint32) {
 		t.Helper()
-		if check.Mark(m, &command.Command{Op: command.OpHold, Hold: shard.Hold{Event: event, Seats: seats}}) != want {
+		if m.set(&all, &command.Command{Op: command.OpHold, Hold: shard.Hold{Event: event, Seats: seats}}) != want {
 			t.Errorf("seats %v of event %d: want %v", seats, event, want)
 		}
 	}

@@ -16,11 +16,11 @@ type Marks struct {
 	bits []uint32
 }
 
-// Mark marks the seats of a claim that the caller is about to propose. If one has a mark already, Mark sets none and returns false:
+// set marks the seats of a claim that the caller is about to propose. If one has a mark already, it sets none and returns false:
 // another claim is probably first, and is decided soon. The caller must clear the marks after its claim has been decided.
-func (c EarlyCheck) Mark(m *Marks, cmd *command.Command) bool {
+func (m *Marks) set(in *sought, cmd *command.Command) bool {
 	before := len(m.bits)
-	m.in = &c.p.sought
+	m.in = in
 	for i := range cmd.ClaimedItems() {
 		for _, seat := range cmd.NeededSeats(i) {
 			// The factor spreads the events. The seats of one event have different marks, if they are less than 65,536.

@@ -76,16 +76,18 @@ func (b *Batch) Add(ctx context.Context, block []Claim) {
 		b.sent = append(b.sent, block...)
 		return
 	}
-	checked := b.check.Run(len(block), func(i int) (*command.Command, *shard.Result) {
+	verdicts := make([]propose.Verdict, len(block), BlockSize)
+	b.check.Run(verdicts, &b.marks, func(i int) (*command.Command, *shard.Result) {
 		block[i].Command(&b.command)
 		return &b.command, &b.results[i]
 	})
 	for i, c := range block {
-		if res := &b.results[i]; checked && propose.IsDecision(res) {
-			c.Done(ctx, res, nil)
-		} else if c.Command(&b.command); checked && b.check.Mark(&b.marks, &b.command) {
+		switch verdicts[i] {
+		case propose.Decided:
+			c.Done(ctx, &b.results[i], nil)
+		case propose.Propose:
 			b.sent = append(b.sent, c)
-		} else {
+		case propose.Wait:
 			b.waiting = append(b.waiting, c)
 		}
 	}
@@ -94,6 +96,7 @@ func (b *Batch) Add(ctx context.Context, block []Claim) {
 // Propose proposes the claims that do not wait, and returns at once. It returns false if all claims are done. The batch must then not
 // be used again; otherwise the caller must call Wait.
 func (b *Batch) Propose(ctx context.Context) bool {
+	b.check.Count()
 	// What is proposed tells when to check again: it is decided after all that was proposed before.
 	keep := len(b.waiting)
 	if b.round++; b.round >= maxRounds || keep <= fewWaiting {

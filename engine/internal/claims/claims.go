@@ -15,9 +15,12 @@ import (
 
 // Decide returns the request that has the result of a claim, as replicas.Set.Decide does.
 func Decide(ctx context.Context, set *replicas.Set, group int, r *propose.Request) (*propose.Request, error) {
-	one := func(int) (*command.Command, *shard.Result) { return &r.Cmd, &r.Result.Result }
-	if check, ok := earlyCheck(ctx, set, group); ok && check.Run(1, one) && propose.IsDecision(&r.Result.Result) {
-		return r, nil
+	if check, ok := earlyCheck(ctx, set, group); ok {
+		var verdict [1]propose.Verdict
+		check.Run(verdict[:], nil, func(int) (*command.Command, *shard.Result) { return &r.Cmd, &r.Result.Result })
+		if check.Count(); verdict[0] == propose.Decided {
+			return r, nil
+		}
 	}
 	return set.Decide(ctx, group, r, hasKey(r))
 }
