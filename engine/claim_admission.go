@@ -87,7 +87,7 @@ func (c *claim) readAdmission(ctx context.Context, ref *eventRef) (claimAdmissio
 // mayBeginSession reports whether the claim may be the first use of its admission.
 func (a *claimAdmission) mayBeginSession() bool { return a.room != nil && !a.begun }
 
-// beginSession makes sure that the holder's session has begun, because a claim that loses counts as the token's first use too.
+// beginSession makes sure that the holder's session has begun, because a claim that loses, or is a retry, counts as the token's first use too.
 // Mostly the log has begun it with the claim. But the log checks the voucher and the idempotency key first, and leaders of earlier
 // releases refuse lost claims from memory whatever their session.
 func (c *claim) beginSession(ctx context.Context) error {

@@ -127,7 +127,7 @@ func (c *claim) claimInGroups(ctx context.Context, h *Hold) error {
 	case err != nil:
 		return err
 	case known:
-		return c.replay(ctx, &c.parts[0], &res, h)
+		return c.replay(ctx, &res, h)
 	}
 	return c.grant(ctx, &res, r.Granted, h)
 }

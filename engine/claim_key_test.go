@@ -3,6 +3,8 @@ package engine_test
 import (
 	"crypto/sha256"
 	"encoding/binary"
+	"reflect"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -138,5 +140,17 @@ func TestBookFingerprints(t *testing.T) {
 		if known, same := e.KnowsKey(h.EventID, inventory.Key{Hash: [16]byte(hash[:]), Print: goldenSum(want...)}); !known || !same {
 			t.Errorf("%s: the key's hash is the same: %v; its fingerprint: %v", name, known, same)
 		}
+	}
+}
+
+// TestRetryListsSeatsAsAtFirst: a retry has the seats and their prices in the order of the first response.
+func TestRetryListsSeatsAsAtFirst(t *testing.T) {
+	t.Parallel()
+	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{})
+	r := engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"B-2", "A-1", "B-1"}, HolderID: "ada", IdempotencyKey: "once"}
+	first, err := e.Hold(testContext(t), r)
+	again, errAgain := e.Hold(testContext(t), r)
+	if err != nil || errAgain != nil || !slices.Equal(again.SeatIDs, first.SeatIDs) || !reflect.DeepEqual(again.Price(), first.Price()) {
+		t.Errorf("first %v %+v, %v; again %v %+v, %v", first.SeatIDs, first.Price(), err, again.SeatIDs, again.Price(), errAgain)
 	}
 }

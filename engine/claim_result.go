@@ -27,12 +27,11 @@ func (c *claim) respond(ctx context.Context, res *shard.Result, h *Hold) error {
 			return err
 		}
 		return c.refusal(c.group(), res)
-	case !res.Replayed:
-		return c.grant(ctx, res, granted, h)
-	case c.req.AnyOf && int(res.Count) < len(c.parts):
-		return c.replay(ctx, &c.parts[res.Count], res, h)
+	case res.Replayed:
+		_ = c.beginSession(ctx) // a known key gets its first response, whatever has become of the admission
+		return c.replay(ctx, res, h)
 	}
-	return c.replay(ctx, &c.parts[0], res, h)
+	return c.grant(ctx, res, granted, h)
 }
 
 // count counts the end of a claim in the metrics, and returns err.
@@ -88,8 +87,12 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 	return nil
 }
 
-// replay writes to h the hold that the claim's idempotency key was granted before, for the part p.
-func (c *claim) replay(ctx context.Context, p *claimPart, res *shard.Result, h *Hold) error {
+// replay writes to h the hold that the claim's idempotency key was granted before.
+func (c *claim) replay(ctx context.Context, res *shard.Result, h *Hold) error {
+	p := &c.parts[0]
+	if c.req.AnyOf && int(res.Count) < len(c.parts) {
+		p = &c.parts[res.Count]
+	}
 	read, seats, err := c.e.readBack(ctx, p.ref, res.Number)
 	if err != nil {
 		return replicas.Applied(err)
@@ -98,6 +101,13 @@ func (c *claim) replay(ctx context.Context, p *claimPart, res *shard.Result, h *
 	h.asOfCommand(res)
 	if c.asAsked != nil {
 		h.SeatIDs = slices.Clone(c.asAsked)
+		if price := h.parts.known; price != nil { // the first response has its places in that order too
+			asked := make(map[string]int, len(c.asAsked))
+			for i, id := range c.asAsked {
+				asked[id] = i
+			}
+			slices.SortStableFunc(price.Places, func(a, b PlacePrice) int { return asked[a.SeatID] - asked[b.SeatID] })
+		}
 	}
 	h.Substituted, h.Routing = p.substituted(seats), c.routing
 	return nil
@@ -129,7 +139,7 @@ func (c *claim) replayOr(ctx context.Context, why error, h *Hold) error {
 	if !known || res.Err != nil {
 		return cmp.Or(res.Err, why)
 	}
-	return c.respond(ctx, &res, h)
+	return c.replay(ctx, &res, h)
 }
 
 // refusal converts a group's refusal to an error with seat ids and suggested seats. It returns nil for a grant.

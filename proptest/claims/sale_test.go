@@ -176,8 +176,7 @@ func (x *sale) accept(o outcome) {
 	v, e := decide(o.claim), o.event
 	x.note("%s: %s%s %s", o, o.got.Code, o.got.Details, o.got.SeatIDs)
 	x.count(o, &v)
-	// A retry takes no seats. It is not promised whether it counts as the first use of a new admission.
-	if v.begins && o.shown.state == unused && (v.replay == nil || x.place(o.shown).SessionStarted) {
+	if v.begins && o.shown.state == unused {
 		o.shown.state, o.shown.deadline = inSession, x.now().Add(sessionSeconds*time.Second)
 	}
 	if !v.grants() {
