@@ -126,7 +126,7 @@ func (s *EventSpec) fitPrices(c *chart.Index) error {
 
 // priceList has the prices of an event with one version of its settings.
 type priceList struct {
-	*pricing.Settings
+	*pricing.List
 	chart    *chart.Index // by number
 	currency string       // empty: nothing costs anything
 	// billed means that all claims of the event carry terms, because the price of a place depends on more than the place.
@@ -135,7 +135,7 @@ type priceList struct {
 }
 
 func newPriceList(s *settings, c *chart.Index) *priceList {
-	p := &priceList{Settings: s.pricing(), chart: c}
+	p := &priceList{List: s.pricing().List(), chart: c}
 	p.currency, p.billed = p.Currency(), !p.OnlyByPlace()
 	if p.currency == "" || p.billed {
 		return p

@@ -18,7 +18,8 @@ func (rs *Rooms) Enter(now int64, pass Pass, event uint32) (int64, error) {
 	case !slices.Contains(r.events, event):
 		return 0, ErrOtherEvent
 	}
-	if a := r.active.get(n); a != nil && a.deadline <= now {
+	a := r.active.get(n)
+	if a != nil && a.deadline <= now {
 		r.endOverdue(n)
 	}
 	t := r.ticket(n)
@@ -26,14 +27,14 @@ func (rs *Rooms) Enter(now int64, pass Pass, event uint32) (int64, error) {
 	case InLobby, Waiting:
 		return 0, ErrNotAdmitted
 	case Admitted:
-		r.startSession(now, n)
+		return r.startSession(now, n), nil
 	case InShop:
+		return a.deadline, nil
 	case Lapsed:
 		return 0, ErrLapsed
 	default:
 		return 0, ErrSessionOver
 	}
-	return r.active.get(n).deadline, nil
 }
 
 // Settled reports whether Enter would change nothing at now, because the session continues or the admission has ended. err is
@@ -87,12 +88,14 @@ func (r *Room) Admission(n uint32) (Admission, bool) {
 	return info, true
 }
 
-func (r *Room) startSession(now int64, n uint32) {
+// startSession returns when the session ends.
+func (r *Room) startSession(now int64, n uint32) int64 {
 	r.setTicketState(n, InShop)
 	end := now + r.cfg.Session
 	r.sum += r.active.change(r.rooms.gen, n, func(a *active) { a.deadline = end })
 	r.active.deadlines.add(end, n)
 	r.version++
+	return end
 }
 
 // NoteHold notes a hold that was granted to a session. A hold that another session has stays there.

@@ -52,14 +52,34 @@ type Bill struct {
 
 // Price works out what places cost that are bought together, with a voucher's code if it is not empty.
 func (s *Settings) Price(places []Place, voucher string) *Bill {
-	currency := s.Currency()
-	money := func(amount int64) Money { return Money{Amount: amount, Currency: currency} }
-	memory := new(struct { // every claim with a fee needs a bill, and most are for a few places
-		Bill
-		paid [6]int64
-	})
-	b := &memory.Bill
-	b.Places, b.Paid = make([]PlacePrice, len(places)), slices.Grow(memory.paid[:0], len(places))[:len(places)]
+	return s.List().Price(places, voucher)
+}
+
+// List is Settings that are ready to price many claims. The Settings must not change while it is used.
+type List struct {
+	*Settings
+	currency string
+	fees     []namedFee // in the order of their names
+}
+
+type namedFee struct {
+	name string
+	Fee
+}
+
+// List returns the settings as a List.
+func (s *Settings) List() *List {
+	l := &List{Settings: s, currency: s.Currency()}
+	for _, name := range sorted(s.Fees) {
+		l.fees = append(l.fees, namedFee{name, s.Fees[name]})
+	}
+	return l
+}
+
+// Price is Settings.Price.
+func (s *List) Price(places []Place, voucher string) *Bill {
+	money := func(amount int64) Money { return Money{Amount: amount, Currency: s.currency} }
+	b := newBill(len(places), len(s.fees))
 	sum := int64(0)
 	for i := range places {
 		p := &places[i]
@@ -75,13 +95,8 @@ func (s *Settings) Price(places []Place, voucher string) *Bill {
 	}
 	total := sum
 	prices := append(make([]int64, 0, 8), b.Paid...) // of which fees take their percentages
-	names := make([]string, 0, 8)
-	for name := range s.Fees {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	for _, name := range names {
-		fee, charged := s.Fees[name], int64(0)
+	for _, fee := range s.fees {
+		charged := int64(0)
 		if fee.Per == PerBooking {
 			charged = fee.on(sum)
 		} else {
@@ -91,10 +106,26 @@ func (s *Settings) Price(places []Place, voucher string) *Bill {
 				charged += one
 			}
 		}
-		b.Fees = append(b.Fees, FeePrice{Name: name, Amount: money(charged)})
+		b.Fees = append(b.Fees, FeePrice{Name: fee.name, Amount: money(charged)})
 		total += charged
 	}
 	b.Amount = money(total)
+	return b
+}
+
+// newBill returns a bill for so many places, with room for the fees. The usual one, for a pair, takes one allocation.
+func newBill(places, fees int) *Bill {
+	memory := new(struct {
+		Bill
+		paid   [2]int64
+		places [2]PlacePrice
+		fees   [1]FeePrice
+	})
+	b := &memory.Bill
+	b.Places, b.Paid = slices.Grow(memory.places[:0], places)[:places], slices.Grow(memory.paid[:0], places)[:places]
+	if fees > 0 {
+		b.Fees = memory.fees[:0]
+	}
 	return b
 }
 

@@ -73,7 +73,12 @@ type termsReader struct {
 func (r *Reader) terms(c *Command) {
 	t := &r.termsReader
 	if data := r.Bytes(); t.last == nil || !bytes.Equal(data, t.bytes) {
-		t.last, t.bytes = new(boxoffice.Terms), append(t.bytes[:0], data...)
+		memory := new(struct {
+			boxoffice.Terms
+			first [1]boxoffice.EventTerms
+		})
+		memory.Events = memory.first[:0]
+		t.last, t.bytes = &memory.Terms, append(t.bytes[:0], data...)
 		if err := t.fields.Read(data, t.last); err != nil {
 			t.last = nil
 			r.Fail("the terms of a claim: %v", err)

@@ -24,6 +24,7 @@ type Fields struct {
 	buf  []byte // written so far, or still to read
 	read bool
 	err  error
+	text string // the last that was read: the next is often the same, such as a ticket type, and then shares its memory
 }
 
 // Append appends the fields of v to buf. It only reads v.
@@ -45,7 +46,7 @@ func Read(data []byte, v Value) error { return new(Fields).Read(data, v) }
 
 // Read is the function Read for callers that keep a Fields.
 func (f *Fields) Read(data []byte, v Value) error {
-	*f = Fields{buf: data, read: true}
+	*f = Fields{buf: data, read: true, text: f.text}
 	v.Fields(f)
 	if f.err == nil && len(f.buf) > 0 {
 		f.Fail("%d bytes are left over", len(f.buf))
@@ -134,7 +135,12 @@ func (f *Fields) Text(v *string, most int) {
 		f.buf = append(f.buf, *v...)
 		return
 	}
-	*v = string(f.take(int(f.number(0, uint64(most)))))
+	if b := f.take(int(f.number(0, uint64(most)))); len(b) > 0 {
+		if string(b) != f.text {
+			f.text = string(b)
+		}
+		*v = f.text
+	}
 }
 
 // Raw is an array of fixed length, given as a slice of it.
@@ -160,11 +166,13 @@ func (f *Fields) take(n int) []byte {
 	return b
 }
 
-// List is a list of up to most elements. each lists the fields of one.
+// List is a list of up to most elements. each lists the fields of one. Reading uses the capacity that an empty list has.
 func List[T any](f *Fields, list *[]T, most int, each func(f *Fields, v *T)) {
 	n := int(f.number(uint64(len(*list)), uint64(most)))
-	if f.read && n > 0 {
+	if f.read && n > cap(*list) {
 		*list = make([]T, n)
+	} else if f.read {
+		*list = (*list)[:n]
 	}
 	for i := range *list {
 		each(f, &(*list)[i])

@@ -66,7 +66,10 @@ func (t *Table[R, P]) Get(n uint32) P {
 func (t *Table[R, P]) Add(gen uint64) uint32 {
 	t.Last++
 	if (t.Last-1)%RecordsInPage == 0 {
-		t.Pages.Set((t.Last-1)/RecordsInPage, &recordPage[R]{gen: gen, Due: forever})
+		page := &recordPage[R]{gen: gen, Due: forever}
+		// Put reads a record before it writes it. Fresh memory that is read first takes two page faults and a TLB shootdown.
+		clear(page.Recs[:])
+		t.Pages.Set((t.Last-1)/RecordsInPage, page)
 	}
 	t.own(t.Last, gen).used++
 	return t.Last
