@@ -61,6 +61,7 @@ type claimMemory struct {
 	terms    boxoffice.EventTerms // of the first part
 	fewTypes [2]boxoffice.TicketType
 	allTerms boxoffice.Terms
+	fewTerms [1]boxoffice.EventTerms
 	command  shard.Claim
 	routedAt time.Time
 }
@@ -292,6 +293,7 @@ func (c *claim) run(ctx context.Context, h *Hold) error {
 func (c *claim) runInGroup(ctx context.Context, h *Hold) error {
 	r := propose.NewRequest()
 	c.Command(&r.Cmd)
+	r.NeedsLog = c.admission.mayBeginSession()
 	r, err := claims.Decide(ctx, c.e.replicas, c.group(), r)
 	if err != nil {
 		c.shared = true

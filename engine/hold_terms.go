@@ -161,7 +161,7 @@ func (c *claim) termsIn(group int) (t *boxoffice.Terms) {
 		if p := &c.parts[i]; p.terms != nil && p.ref.group == group {
 			if t == nil {
 				t = &c.memory().allTerms
-				t.Events = t.Events[:0]
+				t.Events = c.more.fewTerms[:0]
 			}
 			t.Events = append(t.Events, *p.terms)
 		}

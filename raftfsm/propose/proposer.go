@@ -75,16 +75,18 @@ type Proposer struct {
 	progress  progress
 	latency   latencies
 
-	mu            sync.Mutex
-	pending       []*Request
-	queued        int           // commands of pending
-	closed        error         // why no more requests are accepted; nil: they are
 	wake          chan struct{} // capacity 1
 	paused        atomic.Pointer[Pause]
-	underway      atomic.Int64  // callers inside Propose: pending, parked or in flight
 	earlyRefusals atomic.Uint32 // claims that an EarlyCheck has decided
 	earlyCredit   atomic.Int64  // while positive, there is an EarlyCheck; see creditPerRefusal
-	sought        sought
+	sought        sought        // also keeps the fields above, which every caller reads, off the cache line that every caller writes
+
+	mu       sync.Mutex
+	pending  []*Request
+	queued   int          // commands of pending
+	closed   error        // why no more requests are accepted; nil: they are
+	underway atomic.Int64 // callers inside Propose: pending, parked or in flight
+	_        [64]byte     // likewise for the fields below, which the proposer's goroutine writes
 
 	submitted  chan *entry // entries given to raft, in order; capacity entriesInFlight
 	answered   chan *entry // entries that raft has answered
@@ -255,7 +257,7 @@ func (p *Proposer) buildEntry(batch []*Request) *entry {
 // those that came from other nodes, were parked, or were not checked early. A claim is parked if the state lacks entries that were
 // committed when the claim came, because its caller may have seen them on a follower.
 func (p *Proposer) refuseLost(batch []*Request) {
-	if !slices.ContainsFunc(batch, func(r *Request) bool { return r.Cmd.IsClaim() }) {
+	if !slices.ContainsFunc(batch, (*Request).mayHaveLost) {
 		return
 	}
 	term, committed := p.term(), p.committed()
@@ -265,7 +267,7 @@ func (p *Proposer) refuseLost(batch []*Request) {
 	}
 	renew := !s.fresh
 	for i, r := range batch {
-		if !r.Cmd.IsClaim() {
+		if !r.mayHaveLost() {
 			continue
 		}
 		r.commitIndex = cmp.Or(r.commitIndex, committed)
@@ -305,7 +307,7 @@ func (p *Proposer) refuseLost(batch []*Request) {
 // pack adds a request to the entry. A claim is parked instead if one of its seats is already
 // claimed in an undecided entry: it has probably lost, but that is not certain yet.
 func (p *Proposer) pack(e *entry, r *Request) {
-	if r.Cmd.IsClaim() && p.isClaimed(&r.Cmd) {
+	if r.mayHaveLost() && p.isClaimed(&r.Cmd) {
 		waits := e
 		if len(e.requests) == 0 {
 			waits = p.inFlight[len(p.inFlight)-1] // e has no claims, so an entry in flight has the seat

@@ -18,6 +18,7 @@ import (
 type Request struct {
 	state       atomic.Uint32
 	maybe       bool          // an earlier proposal of the request may have been applied, see Again
+	NeedsLog    bool          // the claim goes through the log even if it has lost, so the proposer need not check it
 	batch       *Batch        // nil: the caller waits for this request alone
 	holds       *Holds        // proposed in place of Cmd; nil: Cmd is
 	done        chan struct{} // capacity 1; unused in a batch
@@ -51,7 +52,7 @@ var requests = Pool{sync.Pool{New: func() any {
 func NewRequest() *Request {
 	r := requests.Get().(*Request)
 	r.state.Store(requestQueued)
-	r.err, r.withdrawn, r.maybe, r.batch, r.arrivedAt, r.commitIndex = nil, nil, false, nil, 0, 0
+	r.err, r.withdrawn, r.maybe, r.NeedsLog, r.batch, r.arrivedAt, r.commitIndex = nil, nil, false, false, nil, 0, 0
 	return r
 }
 
@@ -76,6 +77,9 @@ func (r *Request) Err() error {
 	}
 	return err
 }
+
+// mayHaveLost reports whether the request is a claim that could be rejected without the log.
+func (r *Request) mayHaveLost() bool { return !r.NeedsLog && r.Cmd.IsClaim() }
 
 // commands returns how many commands the request has.
 func (r *Request) commands() int {

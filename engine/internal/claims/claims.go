@@ -15,7 +15,7 @@ import (
 
 // Decide returns the request that has the result of a claim, as replicas.Set.Decide does.
 func Decide(ctx context.Context, set *replicas.Set, group int, r *propose.Request) (*propose.Request, error) {
-	if check, ok := earlyCheck(ctx, set, group); ok {
+	if check, ok := earlyCheck(ctx, set, group); ok && !r.NeedsLog {
 		var verdict [1]propose.Verdict
 		check.Run(verdict[:], nil, func(int) (*command.Command, *shard.Result) { return &r.Cmd, &r.Result.Result })
 		if check.Count(); verdict[0] == propose.Decided {
