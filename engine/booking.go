@@ -354,7 +354,7 @@ func (e *Engine) cancelRequest(ctx context.Context, ref *eventRef, n uint32, r *
 		if err := e.checkPartial(ctx, ref, n); err != nil {
 			return nil, err
 		}
-		b := itemBuilder{ref: ref, in: &ItemRequest{EventID: ref.id, SeatIDs: r.SeatIDs, Areas: r.Areas}}
+		b := itemBuilder{ref: ref, in: ItemRequest{EventID: ref.id, SeatIDs: r.SeatIDs, Areas: r.Areas}}
 		codes, people, err := b.places()
 		switch {
 		case err != nil:

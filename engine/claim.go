@@ -26,20 +26,20 @@ const MaxItems = shard.MaxItems // 64
 // Thousands are in flight, and are out of the processor's cache when their result comes. So a plain claim has all its memory in
 // this struct, which is kept small.
 type claim struct {
-	e         *Engine
-	req       *HoldRequest
-	slab      *claimSlab // that a batched claim is in; nil: its caller waits for it alone
-	holder    string     // in normal form C
-	mode      Mode
-	routing   *Routing
-	ttl       time.Duration
-	parts     []claimPart // one for each event; the first is the home
-	asAsked   []string    // the request's seats, if the hold lists them in this order and not in chart order
-	admission claimAdmission
-	key       inventory.Key
-	former    *[16]byte // see requestKey
-	index     int32     // of a batched claim's request
-	shared    bool      // the proposer may still read the claim's memory, so it must not be reused
+	e                *Engine
+	slab             *claimSlab // that a batched claim is in; nil: its caller waits for it alone
+	holder           string     // in normal form C
+	mode             Mode
+	routing          *Routing
+	ttl              time.Duration
+	parts            []claimPart // one for each event; the first is the home
+	asAsked          []string    // the request's seats, if the hold lists them in this order and not in chart order
+	admission        claimAdmission
+	key              inventory.Key
+	former           *[16]byte // see requestKey
+	index            int32     // of a batched claim's request
+	anyOf, sameSeats bool      // as in HoldRequest
+	shared           bool      // the proposer may still read the claim's memory, so it must not be reused
 
 	firstPart   [1]claimPart
 	fewSeats    [4]uint32
@@ -73,29 +73,28 @@ func (c *claim) memory() *claimMemory {
 	return c.more
 }
 
-// reset empties the claim, and gives it a request.
-func (c *claim) reset(e *Engine, r *HoldRequest) {
+// reset empties the claim.
+func (c *claim) reset(e *Engine) {
 	more := c.more
 	*c = claim{}
-	c.e, c.req, c.more = e, r, more
+	c.e, c.more = e, more
 }
 
 // setEvent makes the only part of a request without items. It returns the memory for the numbers of r.seatsToFind.
-func (c *claim) setEvent(ref *eventRef) []uint32 {
-	p, n := &c.firstPart[0], len(c.req.seatsToFind())
+func (c *claim) setEvent(ref *eventRef, r *HoldRequest) []uint32 {
+	p, n := &c.firstPart[0], len(r.seatsToFind())
 	c.parts, p.ref, p.item.Seats = c.firstPart[:], ref, slices.Grow(c.fewSeats[:0], n)[:n]
 	return p.item.Seats
 }
 
 // findEvents makes a part for each event of the request, and finds the seats of a request without items.
-func (c *claim) findEvents(ctx context.Context) error {
-	r := c.req
+func (c *claim) findEvents(ctx context.Context, r *HoldRequest) error {
 	if len(r.Items) == 0 {
 		ref, err := c.e.catalogue.event(ctx, r.EventID)
 		if err != nil {
 			return err
 		}
-		ref.chart.FindAll(r.seatsToFind(), c.setEvent(ref))
+		ref.chart.FindAll(r.seatsToFind(), c.setEvent(ref, r))
 		return nil
 	}
 	if err := r.checkItems(); err != nil {
@@ -110,6 +109,9 @@ func (c *claim) findEvents(ctx context.Context) error {
 			return &InvalidError{fmt.Sprintf("items[%d].event_id", i), fmt.Sprintf("is that of items[%d] as well", j)}
 		}
 		c.parts = append(c.parts, claimPart{ref: ref})
+	}
+	if r.AnyOf {
+		return nil
 	}
 	return c.oneCurrency()
 }
@@ -127,11 +129,10 @@ var errMustWait = errors.New("usher: the claim must wait")
 
 // prepare checks the request, and resolves its names. The events have been found. If the error is about what the events' present
 // settings allow, the key is set.
-func (c *claim) prepare(ctx context.Context) error {
-	if err := c.prepareCommon(ctx); err != nil {
+func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
+	if err := c.prepareCommon(ctx, r); err != nil {
 		return err
 	}
-	r := c.req
 	items := r.Items
 	if len(items) == 0 {
 		items = []ItemRequest{{
@@ -142,7 +143,7 @@ func (c *claim) prepare(ctx context.Context) error {
 	people := 0
 	for i := range items {
 		p := &c.parts[i]
-		b := itemBuilder{ref: p.ref, in: &items[i], found: p.item.Seats, mode: c.mode, routed: c.routing != nil, accept: r.Accept, orphans: r.Orphans, path: c.pathOf(i)}
+		b := itemBuilder{ref: p.ref, in: items[i], found: p.item.Seats, mode: c.mode, routed: c.routing != nil, accept: r.Accept, orphans: r.Orphans, path: r.pathOf(i)}
 		n, err := b.build(&p.item)
 		if err != nil {
 			return err
@@ -151,7 +152,7 @@ func (c *claim) prepare(ctx context.Context) error {
 		if people += n; !r.AnyOf && people > MaxSeatsPerHold {
 			return b.bad("seat_ids", "%d seats and places in all, at most %d are possible", people, MaxSeatsPerHold)
 		}
-		if err := c.admit(ctx, p.ref); err != nil {
+		if err := c.admit(ctx, p.ref, r); err != nil {
 			return err
 		}
 		p.byChannel = len(r.Channels) > 0 && items[i].ChannelKey == ""
@@ -163,24 +164,24 @@ func (c *claim) prepare(ctx context.Context) error {
 		return &InvalidError{"same_seats", "needs the same best in every item, and events on the same chart"}
 	}
 	if r.IdempotencyKey != "" {
-		if err := c.makeKey(ctx, items); err != nil {
+		if err := c.makeKey(ctx, r, items); err != nil {
 			return err
 		}
 	}
 	for i := range items {
-		if err := c.makeTerms(i, &items[i]); err != nil {
+		if err := c.makeTerms(i, &items[i], r.pathOf(i)); err != nil {
 			return err
 		}
 	}
-	if p := &c.parts[0]; p.terms == nil && !p.byChannel && c.namesOnlySeats() {
+	if p := &c.parts[0]; p.terms == nil && !p.byChannel && r.namesOnlySeats(c.mode) {
 		c.asAsked = r.SeatIDs
 	}
 	return nil
 }
 
 // prepareCommon sets what all parts have in common: holder, mode and TTL.
-func (c *claim) prepareCommon(ctx context.Context) (err error) {
-	r := c.req
+func (c *claim) prepareCommon(ctx context.Context, r *HoldRequest) (err error) {
+	c.anyOf, c.sameSeats = r.AnyOf, r.SameSeats
 	if c.holder = normalFormC(r.HolderID); len(c.holder) > shortHolder || r.TTL > longestHold || len(r.Channels) > 0 {
 		if c.slab != nil {
 			return errMustWait // for the cluster's version, or for this replica's channels
@@ -223,15 +224,15 @@ func (c *claim) prepareCommon(ctx context.Context) (err error) {
 const defaultLease = 30 * time.Second
 
 // pathOf returns where item i is in the request, with a final dot; empty if the request has no items.
-func (c *claim) pathOf(i int) string {
-	if len(c.req.Items) == 0 {
+func (r *HoldRequest) pathOf(i int) string {
+	if len(r.Items) == 0 {
 		return ""
 	}
 	return fmt.Sprintf("items[%d].", i)
 }
 
 // openChannels adds to the items the keys of the caller's channels that they need.
-func (c *claim) openChannels(ctx context.Context) error {
+func (c *claim) openChannels(ctx context.Context, channels []string) error {
 	for i := range c.parts {
 		p := &c.parts[i]
 		if !p.byChannel {
@@ -240,7 +241,7 @@ func (c *claim) openChannels(ctx context.Context) error {
 		if err := c.e.replicas.AwaitFreshness(ctx, p.ref.group); err != nil {
 			return err
 		}
-		if err := c.e.replicas.Reader(p.ref.group).View(func(s *shard.State) { p.item.Channel = s.Event(p.ref.no).KeyFor(&p.item, c.req.Channels) }); err != nil {
+		if err := c.e.replicas.Reader(p.ref.group).View(func(s *shard.State) { p.item.Channel = s.Event(p.ref.no).KeyFor(&p.item, channels) }); err != nil {
 			return err
 		}
 	}
@@ -275,7 +276,7 @@ func (c *claim) holderBytes() []byte { return append(c.shortHolder[:0], c.holder
 // claimOf returns the log's claim for some of the items. It is valid until the next call.
 func (c *claim) claimOf(items []inventory.Item) *shard.Claim {
 	c.memory().command = shard.Claim{
-		Items: items, Any: c.req.AnyOf && len(items) > 1, Same: c.req.SameSeats && len(items) > 1, Lease: c.mode == ModeLease,
+		Items: items, Any: c.anyOf && len(items) > 1, Same: c.sameSeats && len(items) > 1, Lease: c.mode == ModeLease,
 		Admitted: c.admission.ok, TTL: c.ttl.Milliseconds(), Holder: c.holderBytes(),
 	}
 	return &c.more.command
@@ -283,7 +284,7 @@ func (c *claim) claimOf(items []inventory.Item) *shard.Claim {
 
 // run gets the result of a prepared claim whose caller waits, and writes the hold to h.
 func (c *claim) run(ctx context.Context, h *Hold) error {
-	if len(c.parts) > 1 || c.req.SameSeats {
+	if len(c.parts) > 1 || c.sameSeats {
 		return c.runItems(ctx, h)
 	}
 	return c.runInGroup(ctx, h)

@@ -22,6 +22,7 @@ type Admission interface {
 // claimAdmission is the admission that a claim has, with the waiting room that gave it.
 type claimAdmission struct {
 	ok     bool
+	shown  bool        // the request had a token
 	room   *queue.Room // nil: the event has no waiting room, or Config.Admission decided
 	ticket uint32
 	event  uint32 // the number of one of the room's events
@@ -39,11 +40,11 @@ func (a *claimAdmission) passFor(group int) waitroom.Pass {
 
 // admit checks the claim's admission token for an event, if the event or the mode needs one. It does not begin the session: the
 // log does, when it decides the claim.
-func (c *claim) admit(ctx context.Context, ref *eventRef) (err error) {
+func (c *claim) admit(ctx context.Context, ref *eventRef, r *HoldRequest) (err error) {
 	if !ref.gated && c.mode != ModeQueue {
 		return nil
 	}
-	a, token := claimAdmission{ok: true}, c.req.AdmissionToken
+	a, token := claimAdmission{ok: true, shown: true}, r.AdmissionToken
 	switch {
 	case token == "":
 		err = fmt.Errorf("%w: %s", ErrAdmissionRequired, ref.id)
@@ -54,7 +55,7 @@ func (c *claim) admit(ctx context.Context, ref *eventRef) (err error) {
 	case ref.settings.WaitingRoom == nil:
 		err = fmt.Errorf("%w: %s has no waiting room", ErrAdmissionInvalid, ref.id)
 	default:
-		a, err = c.readAdmission(ctx, ref)
+		a, err = c.readAdmission(ctx, ref, r)
 	}
 	if err == nil && c.admission.room == nil {
 		c.admission = a
@@ -65,19 +66,19 @@ func (c *claim) admit(ctx context.Context, ref *eventRef) (err error) {
 }
 
 // readAdmission checks a token of the event's own waiting room. The log checks the ticket again when it decides the claim.
-func (c *claim) readAdmission(ctx context.Context, ref *eventRef) (claimAdmission, error) {
+func (c *claim) readAdmission(ctx context.Context, ref *eventRef, r *HoldRequest) (claimAdmission, error) {
 	room, err := c.e.roomOf(ctx, ref)
 	if err != nil {
 		return claimAdmission{}, err
 	}
 	var s queue.Admission
 	if c.slab == nil {
-		s, err = room.Read(ctx, ref.id, c.holder, c.req.AdmissionToken)
-	} else if s, err = room.ReadLocal(ref.id, c.holder, c.req.AdmissionToken); err != nil && errors.Is(err, replicas.ErrNotHere) {
+		s, err = room.Read(ctx, ref.id, c.holder, r.AdmissionToken)
+	} else if s, err = room.ReadLocal(ref.id, c.holder, r.AdmissionToken); err != nil && errors.Is(err, replicas.ErrNotHere) {
 		err = errMustWait
 	}
-	a := claimAdmission{ok: true, room: room.Room, ticket: s.Ticket, event: ref.no, begun: s.InSession()}
-	if (err == ErrAdmissionExpired || err == ErrAdmissionReplayed) && c.req.IdempotencyKey != "" {
+	a := claimAdmission{ok: true, shown: true, room: room.Room, ticket: s.Ticket, event: ref.no, begun: s.InSession()}
+	if (err == ErrAdmissionExpired || err == ErrAdmissionReplayed) && r.IdempotencyKey != "" {
 		// This may be the retry of a claim that was granted in time. The log knows that, and refuses all other claims.
 		a.begun, err = true, nil
 	}

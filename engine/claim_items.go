@@ -43,7 +43,7 @@ func (c *claim) oneCurrency() error {
 	for i := range c.parts {
 		ref := c.parts[i].ref
 		own := ref.list.currency
-		if own == "" || c.req.AnyOf {
+		if own == "" {
 			continue
 		}
 		if currency != "" && own != currency {
@@ -70,7 +70,7 @@ func (ref *eventRef) numbersSeatsLike(other *eventRef) bool {
 // runItems is run for a claim with items. It chooses how the claim is decided.
 func (c *claim) runItems(ctx context.Context, h *Hold) error {
 	c.shared = true // copies of the claim, and package bundles, use its memory
-	searchHere := c.req.SameSeats && !c.haveOnePlan()
+	searchHere := c.sameSeats && !c.haveOnePlan()
 	if c.oneGroup() && !searchHere {
 		return c.runInGroup(ctx, h)
 	}
@@ -80,8 +80,8 @@ func (c *claim) runItems(ctx context.Context, h *Hold) error {
 	}
 	switch {
 	case searchHere:
-		return c.sameSeats(ctx, h)
-	case c.req.AnyOf:
+		return c.claimSameSeats(ctx, h)
+	case c.anyOf:
 		return c.claimFirstPossible(ctx, h)
 	}
 	return c.claimInGroups(ctx, h)
@@ -146,7 +146,7 @@ func (c *claim) reservation() *bundles.Reservation {
 	return r
 }
 
-// sameTries is how often sameSeats searches again after other claims have taken the seats that it found.
+// sameTries is how often claimSameSeats searches again after other claims have taken the seats that it found.
 const sameTries = 3
 
 // haveOnePlan reports whether all events are in one group and share one seating plan there. The group
@@ -170,17 +170,16 @@ func (c *claim) haveOnePlan() bool {
 	return one
 }
 
-// sameSeats reads the free seats from each group, finds the best ones that are free at all events, and
+// claimSameSeats reads the free seats from each group, finds the best ones that are free at all events, and
 // claims exactly these.
-func (c *claim) sameSeats(ctx context.Context, h *Hold) (err error) {
+func (c *claim) claimSameSeats(ctx context.Context, h *Hold) (err error) {
 	for range sameTries {
 		var seats []uint32
 		if seats, err = c.findSameSeats(ctx); err != nil {
 			return c.replayOr(ctx, err, h)
 		}
-		named, request := *c, *c.req
-		request.SameSeats = false
-		named.req, named.parts = &request, slices.Clone(c.parts)
+		named := *c
+		named.sameSeats, named.parts = false, slices.Clone(c.parts)
 		for i := range named.parts {
 			it := &named.parts[i].item
 			it.Best, it.Seats = nil, slices.Concat(seats, it.Seats)

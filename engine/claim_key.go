@@ -15,14 +15,13 @@ import (
 
 // makeKey sets the idempotency key, whose fingerprint covers the whole request. Channels are the caller's, not the request's: when
 // they change, a retry is still the same request.
-func (c *claim) makeKey(ctx context.Context, items []ItemRequest) error {
-	r := c.req
+func (c *claim) makeKey(ctx context.Context, r *HoldRequest, items []ItemRequest) error {
 	hash, former, err := keyHash(ctx, "hold", c.parts[0].ref, r.IdempotencyKey)
 	if err != nil {
 		return err
 	}
 	b := make([]byte, 0, 512)
-	if c.namesOnlySeats() {
+	if r.namesOnlySeats(c.mode) {
 		b = appendFields(appendFields(b, c.holder, strconv.FormatInt(int64(r.TTL), 10)), r.SeatIDs...)
 		if r.Mode == ModeLease {
 			b = appendFields(b, string(r.Mode))
@@ -38,9 +37,8 @@ func (c *claim) makeKey(ctx context.Context, items []ItemRequest) error {
 }
 
 // namesOnlySeats reports whether the request is for the seats that it names, without further conditions.
-func (c *claim) namesOnlySeats() bool {
-	r := c.req
-	return (c.mode == ModeDirect || c.mode == ModeLease || c.mode == ModeQueue) && len(r.Items) == 0 && r.Best == nil && len(r.Areas) == 0 &&
+func (r *HoldRequest) namesOnlySeats(mode Mode) bool {
+	return (mode == ModeDirect || mode == ModeLease || mode == ModeQueue) && len(r.Items) == 0 && r.Best == nil && len(r.Areas) == 0 &&
 		r.Expected == nil && r.IfVersion == nil && r.Orphans == "" && r.ChannelKey == "" && len(r.Tickets) == 0 && r.Voucher == "" &&
 		(r.Accept == "" || r.Accept == AcceptExact) && r.TTL <= longestHold
 }

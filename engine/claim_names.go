@@ -12,8 +12,8 @@ import (
 // itemBuilder converts an ItemRequest to the log's form.
 type itemBuilder struct {
 	ref     *eventRef
-	in      *ItemRequest
-	found   []uint32 // the result of chart.Index.FindAll for in.SeatIDs, which the item keeps; nil: they are not found yet
+	in      ItemRequest // a pointer would make every request escape to the heap
+	found   []uint32    // the result of chart.Index.FindAll for in.SeatIDs, which the item keeps; nil: they are not found yet
 	mode    Mode
 	routed  bool // the router chose the mode, so the request cannot contradict it
 	accept  Accept

@@ -37,7 +37,7 @@ func (c *claim) respond(ctx context.Context, res *shard.Result, h *Hold) error {
 // count counts the end of a claim in the metrics, and returns err.
 func (c *claim) count(err error) error {
 	c.e.metrics.Claim(c.mode.number(), err)
-	if c.admission.room != nil || c.admission.ok && c.req.AdmissionToken != "" {
+	if c.admission.shown {
 		c.e.metrics.AdmissionOfClaim(err)
 	}
 	if c.routing != nil {
@@ -90,7 +90,7 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 // replay writes to h the hold that the claim's idempotency key was granted before.
 func (c *claim) replay(ctx context.Context, res *shard.Result, h *Hold) error {
 	p := &c.parts[0]
-	if c.req.AnyOf && int(res.Count) < len(c.parts) {
+	if c.anyOf && int(res.Count) < len(c.parts) {
 		p = &c.parts[res.Count]
 	}
 	read, seats, err := c.e.readBack(ctx, p.ref, res.Number)
@@ -119,7 +119,7 @@ func (c *claim) replayOr(ctx context.Context, why error, h *Hold) error {
 	if c.key.IsZero() {
 		return why
 	}
-	if c.req.AnyOf && !c.oneGroup() {
+	if c.anyOf && !c.oneGroup() {
 		for i := range c.parts {
 			if err := c.onlyItem(i).replayOr(ctx, why, h); !errors.Is(err, why) {
 				return err

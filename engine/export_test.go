@@ -208,7 +208,7 @@ func (e *Engine) KnowsKey(event string, key inventory.Key) (known, same bool) {
 
 // claimOfSeats returns a prepared claim for the same seats of several events.
 func (e *Engine) claimOfSeats(holder string, ttl time.Duration, refs []*eventRef, seats ...uint32) *claim {
-	c := &claim{e: e, req: &HoldRequest{}, holder: holder, mode: ModeDirect, ttl: ttl}
+	c := &claim{e: e, holder: holder, mode: ModeDirect, ttl: ttl}
 	for _, ref := range refs {
 		c.parts = append(c.parts, claimPart{ref: ref, item: inventory.Item{Event: ref.no, Seats: seats}})
 	}

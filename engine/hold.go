@@ -20,34 +20,28 @@ func (e *Engine) Hold(ctx context.Context, r HoldRequest) (h Hold, err error) {
 	if err := e.check(ctx); err != nil {
 		return h, err
 	}
-	one := singleClaims.Get().(*singleClaim)
-	one.request = r // so that r stays on the stack
-	one.reset(e, &one.request)
-	if err = one.hold(ctx, &h); err != nil {
+	c := singleClaims.Get().(*claim)
+	if err = c.hold(ctx, e, &r, &h); err != nil {
 		h = Hold{}
 	}
-	if !one.shared {
-		singleClaims.Put(one)
+	if !c.shared {
+		singleClaims.Put(c)
 	}
 	return h, err
 }
 
-type singleClaim struct {
-	claim
-	request HoldRequest
-}
-
-var singleClaims = sync.Pool{New: func() any { return new(singleClaim) }}
+var singleClaims = sync.Pool{New: func() any { return new(claim) }}
 
 // hold takes a claim whose caller waits through all steps. It begins again if this node's view of an event was out of date.
-func (c *claim) hold(ctx context.Context, h *Hold) error {
+func (c *claim) hold(ctx context.Context, e *Engine, r *HoldRequest, h *Hold) error {
 	for try := 1; ; try++ {
-		err := c.findEvents(ctx)
+		c.reset(e)
+		err := c.findEvents(ctx, r)
 		if err == nil {
-			err = c.prepare(ctx)
+			err = c.prepare(ctx, r)
 		}
 		if err == nil {
-			err = c.openChannels(ctx)
+			err = c.openChannels(ctx, r.Channels)
 		}
 		prepared := err == nil
 		if prepared {
@@ -61,7 +55,6 @@ func (c *claim) hold(ctx context.Context, h *Hold) error {
 		}
 		switch {
 		case again:
-			c.reset(c.e, c.req)
 		case prepared:
 			return c.count(err)
 		default:

@@ -156,11 +156,11 @@ func (call *holdCall) prepare(s *claimSlab, block []claim, first int) {
 	seats := s.seats
 	for i := range block {
 		c := &block[i]
-		c.reset(call.e, &rs[i])
-		c.slab, c.index, seats = s, int32(first+i), seats[copy(c.setEvent(ref), seats):]
+		c.reset(call.e)
+		c.slab, c.index, seats = s, int32(first+i), seats[copy(c.setEvent(ref, &rs[i]), seats):]
 		err := errMustWait
-		if len(c.req.Items) == 0 {
-			err = c.prepare(call.ctx)
+		if len(rs[i].Items) == 0 {
+			err = c.prepare(call.ctx, &rs[i])
 		}
 		switch {
 		case err == nil:

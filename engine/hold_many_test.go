@@ -339,3 +339,15 @@ func TestHoldManyAtAllNodes(t *testing.T) {
 		}
 	}
 }
+
+// TestClaimsAllocateLittle guards the speed of claims: a value that escapes to the heap by accident costs several percent. It counts
+// the allocations of the whole process, so it is not parallel.
+func TestClaimsAllocateLittle(t *testing.T) {
+	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{})
+	hold(t, e, ids[0], "A-1")
+	ctx := testContext(t)
+	rs := slices.Repeat([]engine.HoldRequest{{EventID: ids[0], SeatIDs: []string{"A-1"}, HolderID: "bob", IdempotencyKey: "again"}}, 256)
+	eventually(t, "lost claims allocate little more than their errors", func() bool {
+		return testing.AllocsPerRun(20, func() { e.HoldMany(ctx, rs) }) < 1.5*float64(len(rs))
+	})
+}

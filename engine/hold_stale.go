@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/usherhq/usher/engine/internal/replicas"
@@ -18,7 +19,7 @@ func (c *claim) catchUp(ctx context.Context, err error, try int) (again bool, _ 
 	if _, taken := err.(*SeatsUnavailableError); taken { // most errors of a rush
 		return false, err
 	}
-	if errors.Is(err, ErrSettingsChanged) || errors.Is(err, ErrUnknownChannel) && try == 1 && len(c.req.Channels) > 0 { // a channel may just have got another key
+	if errors.Is(err, ErrSettingsChanged) || errors.Is(err, ErrUnknownChannel) && try == 1 && slices.ContainsFunc(c.parts, func(p claimPart) bool { return p.byChannel }) { // a channel may just have got another key
 		for i := range c.parts {
 			ref := c.parts[i].ref
 			if err := c.e.replicas.CatchUp(ctx, ref.group, replicas.Leader); err != nil {

@@ -46,7 +46,7 @@ func (e *TicketsMissingError) Is(target error) bool { return target == ErrTicket
 // termsBuilder makes the terms for the places of one item.
 type termsBuilder struct {
 	ref   *eventRef
-	in    *ItemRequest
+	in    ItemRequest
 	path  string // of the item in the request, with a final dot
 	terms *boxoffice.EventTerms
 }
@@ -83,7 +83,7 @@ func (b *termsBuilder) build(people int) error {
 
 // add checks a ticket request, and adds it to the types.
 func (b *termsBuilder) add(t *TicketRequest) error {
-	in := b.in
+	in := &b.in
 	out := boxoffice.TicketType{Name: t.Type, Count: uint32(t.Count)}
 	seat, area, places := -1, t.areaOf(in), 1
 	switch {
@@ -139,7 +139,7 @@ func (t *TicketRequest) areaOf(in *ItemRequest) int {
 }
 
 // makeTerms makes the terms of part i, if it needs any. It refuses what the event's present settings do not allow.
-func (c *claim) makeTerms(i int, in *ItemRequest) error {
+func (c *claim) makeTerms(i int, in *ItemRequest, path string) error {
 	p := &c.parts[i]
 	if err := p.ref.checkClaimSize(int(p.people)); err != nil || !p.ref.list.billed && len(in.Tickets) == 0 && in.Voucher == "" {
 		return err
@@ -151,7 +151,7 @@ func (c *claim) makeTerms(i int, in *ItemRequest) error {
 		p.terms = new(boxoffice.EventTerms)
 	}
 	p.terms.Event, p.terms.Settings = p.ref.no, p.ref.version
-	b := termsBuilder{ref: p.ref, in: in, path: c.pathOf(i), terms: p.terms}
+	b := termsBuilder{ref: p.ref, in: *in, path: path, terms: p.terms}
 	return b.build(int(p.people))
 }
 

@@ -129,7 +129,7 @@ func (m *importer) prepare(ctx context.Context, i int, it *ImportItem) (*eventRe
 	if c, err := ref.cancellation(); err != nil || c.At != 0 {
 		return nil, nil, cmp.Or[error](err, &EventCancelledError{EventID: ref.id, Reason: c.Reason})
 	}
-	places := itemBuilder{ref: ref, in: &ItemRequest{EventID: ref.id, SeatIDs: it.SeatIDs, Areas: it.Areas}}
+	places := itemBuilder{ref: ref, in: ItemRequest{EventID: ref.id, SeatIDs: it.SeatIDs, Areas: it.Areas}}
 	seats, people, err := places.places()
 	switch {
 	case err != nil:

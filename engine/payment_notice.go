@@ -363,7 +363,7 @@ func (e *Engine) claimAgain(ctx context.Context, ref *eventRef, hold uint32) (*c
 	if err != nil {
 		return nil, err
 	}
-	c := &claim{e: e, req: &HoldRequest{}, holder: info.Holder, mode: ModeDirect, ttl: lateTTL, admission: claimAdmission{ok: true}}
+	c := &claim{e: e, holder: info.Holder, mode: ModeDirect, ttl: lateTTL, admission: claimAdmission{ok: true}}
 	if info.Lease {
 		c.mode = ModeLease
 	}

@@ -106,7 +106,7 @@ func (e *Engine) changeResale(ctx context.Context, r *ResaleRequest, op string, 
 	if err != nil {
 		return Resale{}, err
 	}
-	b := itemBuilder{ref: ref, in: &ItemRequest{EventID: ref.id, SeatIDs: r.SeatIDs, Areas: r.Areas}}
+	b := itemBuilder{ref: ref, in: ItemRequest{EventID: ref.id, SeatIDs: r.SeatIDs, Areas: r.Areas}}
 	codes, people, err := b.places()
 	switch {
 	case err != nil:

@@ -153,7 +153,7 @@ func (ref *eventRef) wish(r *WaitRequest) (boxoffice.Wish, error) {
 	if r.Quantity < 1 || r.Quantity > MaxParty {
 		return boxoffice.Wish{}, &InvalidError{"quantity", fmt.Sprintf("%d is not between 1 and %d", r.Quantity, MaxParty)}
 	}
-	b := itemBuilder{ref: ref, in: &ItemRequest{Best: &BestRequest{
+	b := itemBuilder{ref: ref, in: ItemRequest{Best: &BestRequest{
 		Quantity: r.Quantity, Category: r.Category, Apart: r.Apart, Accessible: r.Accessible, Companion: r.Companion,
 	}}}
 	best, err := b.best()

@@ -17,6 +17,7 @@ import (
 // Free when the result has been read.
 type Request struct {
 	state       atomic.Uint32
+	fetched     uint8         // has no meaning, but keeps the compiler from leaving out the reads of fetch
 	maybe       bool          // an earlier proposal of the request may have been applied, see Again
 	NeedsLog    bool          // the claim goes through the log even if it has lost, so the proposer need not check it
 	batch       *Batch        // nil: the caller waits for this request alone
@@ -129,11 +130,11 @@ func (r *Request) Granted() bool {
 func (r *Request) Await(ctx context.Context) error {
 	if ctx.Done() == nil {
 		<-r.done // much cheaper than a select
-		return r.err
+		return r.fetch()
 	}
 	select {
 	case <-r.done:
-		return r.err
+		return r.fetch()
 	case <-ctx.Done():
 	}
 	if !r.abandon(ctx.Err()) {
@@ -141,6 +142,15 @@ func (r *Request) Await(ctx context.Context) error {
 		return r.err
 	}
 	return r.withdrawn
+}
+
+// fetch returns the error of a request that was answered. Another core has just written the result, so fetch reads each of its cache
+// lines now: the processor then waits for all at once, and not for one after the other.
+func (r *Request) fetch() error {
+	if res := &r.Result; res.Err != nil || res.Now+int64(cap(res.Conflicts)+len(res.Joined))+int64(r.Cmd.Op) != 0 {
+		r.fetched++
+	}
+	return r.err
 }
 
 // abandon ends the wait for a request, and reports false if it was answered already. A request that has not been taken
