@@ -294,6 +294,7 @@ func (c *claim) run(ctx context.Context, h *Hold) error {
 func (c *claim) runInGroup(ctx context.Context, h *Hold) error {
 	r := propose.NewRequest()
 	c.Command(&r.Cmd)
+	r.OwnHold()
 	r.NeedsLog = c.admission.mayBeginSession()
 	r, err := claims.Decide(ctx, c.e.replicas, c.group(), r)
 	if err != nil {

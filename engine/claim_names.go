@@ -224,7 +224,9 @@ func (ref *eventRef) resolveFound(ids []string, limit int, seats []uint32) ([]ui
 	if unknown != nil {
 		return nil, &UnknownSeatError{unknown}
 	}
-	slices.Sort(seats)
+	if !slices.IsSorted(seats) {
+		slices.Sort(seats)
+	}
 	for i := 1; i < len(seats); i++ {
 		if seats[i] == seats[i-1] {
 			id := ref.chart.ID(seats[i])

@@ -43,20 +43,28 @@ func (t *seatTable) find(id string) (uint32, bool) {
 	return s.number, s.length != 0
 }
 
-// findAtOnce is how many seats findAll looks up together.
-const findAtOnce = 32
+const (
+	findAtOnce = 32 // how many seats findMany looks up together
+	fewToFind  = 4  // so many are not worth its stack frame
+)
 
-// findAll writes the numbers of seats with these ids, see Index.FindAll. Each of its loops makes accesses to memory that do not
-// depend on each other.
+// findAll writes the numbers of seats with these ids, see Index.FindAll.
 func (t *seatTable) findAll(ids []string, numbers []uint32) {
-	if len(ids) == 1 {
-		if n, ok := t.find(ids[0]); ok {
-			numbers[0] = n
-		} else {
-			numbers[0] = NoSeat
-		}
+	if len(ids) > fewToFind {
+		t.findMany(ids, numbers)
 		return
 	}
+	for i, id := range ids {
+		if n, ok := t.find(id); ok {
+			numbers[i] = n
+		} else {
+			numbers[i] = NoSeat
+		}
+	}
+}
+
+// findMany is findAll in loops whose accesses to memory do not depend on each other.
+func (t *seatTable) findMany(ids []string, numbers []uint32) {
 	var at [findAtOnce]uint64
 	var slots [findAtOnce]seatSlot
 	mask := uint64(len(t.slots) - 1)

@@ -29,6 +29,7 @@ type Request struct {
 	commitIndex uint64        // raft's commit index when refuseLost first saw this claim; 0: it has not
 	seats       []uint32      // reusable memory for Cmd.Hold.Seats, at first fewSeats
 	fewSeats    [4]uint32
+	shortHolder [40]byte
 
 	Result command.Result // valid when Propose returned nil
 	// Cmd is last, because claims use only its first fields.
@@ -96,6 +97,12 @@ func (r *Request) Seats(n int) []uint32 {
 		r.seats = make([]uint32, n, max(n, 8))
 	}
 	return r.seats[:n]
+}
+
+// OwnHold moves the seats and the holder of Cmd.Hold into the request, so that the proposer finds them in the same cache lines.
+func (r *Request) OwnHold() {
+	h := &r.Cmd.Hold
+	h.Seats, h.Holder = append(r.Seats(len(h.Seats))[:0], h.Seats...), append(r.shortHolder[:0], h.Holder...)
 }
 
 // Free returns the request to the pool. The caller must not use it afterwards. A request whose caller
