@@ -267,3 +267,37 @@ func roomKeys(t *testing.T, e *engine.Engine, event string) []engine.RoomKey {
 	}
 	return keys
 }
+
+// singleUse admits once, and changes the event's fee while it does.
+type singleUse struct {
+	e    *engine.Engine
+	used bool
+}
+
+func (s *singleUse) Admitted(ctx context.Context, event, _, _ string) error {
+	if s.used {
+		return engine.ErrAdmissionReplayed
+	}
+	s.used = true
+	_, err := s.e.ChangeEvent(ctx, engine.EventChange{EventID: event, Change: func(spec *engine.EventSpec) error {
+		spec.Fees = serviceFee(70)
+		return nil
+	}})
+	return err
+}
+
+func serviceFee(cents int64) map[string]engine.Fee {
+	return map[string]engine.Fee{"service": {Per: engine.PerTicket, Amount: &engine.Money{Amount: cents, Currency: "EUR"}}}
+}
+
+// TestOwnAdmissionIsAskedOnce: a claim that begins again, because the prices have changed meanwhile, does not show its token again.
+func TestOwnAdmissionIsAskedOnce(t *testing.T) {
+	t.Parallel()
+	door := new(singleUse)
+	e, ids := openHouse(t, engine.Config{Groups: 1, Admission: door}, engine.EventSpec{PriceSettings: engine.PriceSettings{Fees: serviceFee(50)}})
+	door.e = e
+	h := claim(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-1"}, Mode: engine.ModeQueue, AdmissionToken: "once"})
+	if h.Amount.Amount != 1070 {
+		t.Errorf("the hold costs %v, want the new fee", h.Amount)
+	}
+}

@@ -39,6 +39,7 @@ type claim struct {
 	former           *[16]byte // see requestKey
 	index            int32     // of a batched claim's request
 	anyOf, sameSeats bool      // as in HoldRequest
+	approved         bool      // Config.Admission has admitted an earlier try, and may accept a token only once
 	shared           bool      // the proposer may still read the claim's memory, so it must not be reused
 
 	firstPart   [1]claimPart

@@ -50,6 +50,7 @@ func (c *claim) admit(ctx context.Context, ref *eventRef, r *HoldRequest) (err e
 		err = fmt.Errorf("%w: %s", ErrAdmissionRequired, ref.id)
 	case c.slab != nil && (c.e.cfg.Admission != nil || ref.room.Load() == nil):
 		err = errMustWait
+	case c.e.cfg.Admission != nil && c.approved:
 	case c.e.cfg.Admission != nil:
 		err = c.e.cfg.Admission.Admitted(ctx, ref.id, c.holder, token)
 	case ref.settings.WaitingRoom == nil:

@@ -38,9 +38,10 @@ func (c *claim) respond(ctx context.Context, res *shard.Result, h *Hold) error {
 func (c *claim) count(err error) error {
 	c.e.metrics.Claim(c.mode.number(), err)
 	if c.admission.shown {
-		c.e.metrics.AdmissionOfClaim(err)
+		c.e.metrics.AdmissionOfClaim(err, c.admission.mayBeginSession())
 	}
 	if c.routing != nil {
+		c.e.metrics.Route(c.mode.number())
 		c.e.modes.latency.add(time.Since(c.more.routedAt))
 	}
 	return err

@@ -252,7 +252,7 @@ func (e *Engine) open(ctx context.Context) error {
 		return fmt.Errorf("usher: metrics: %w", err)
 	}
 	e.modes = &modeRouter{
-		ctx: e.ctx, replicas: e.replicas, catalogue: &e.catalogue, heat: e.heat, clock: e.cfg.Clock, table: e.cfg.Router, metrics: e.metrics,
+		ctx: e.ctx, replicas: e.replicas, catalogue: &e.catalogue, heat: e.heat, clock: e.cfg.Clock, table: e.cfg.Router,
 	}
 	if err := e.heatMetrics(); err != nil {
 		return fmt.Errorf("usher: metrics: %w", err)

@@ -34,8 +34,9 @@ var singleClaims = sync.Pool{New: func() any { return new(claim) }}
 
 // hold takes a claim whose caller waits through all steps. It begins again if this node's view of an event was out of date.
 func (c *claim) hold(ctx context.Context, e *Engine, r *HoldRequest, h *Hold) error {
-	for try := 1; ; try++ {
+	for try, approved := 1, false; ; try++ {
 		c.reset(e)
+		c.approved = approved
 		err := c.findEvents(ctx, r)
 		if err == nil {
 			err = c.prepare(ctx, r)
@@ -55,6 +56,7 @@ func (c *claim) hold(ctx context.Context, e *Engine, r *HoldRequest, h *Hold) er
 		}
 		switch {
 		case again:
+			approved = approved || prepared
 		case prepared:
 			return c.count(err)
 		default:

@@ -208,7 +208,7 @@ func (c *claim) Done(ctx context.Context, res *shard.Result, err error) {
 	case res.Err == ErrSettingsChanged:
 		c.slab.call.alone(int(c.index))
 		c.slab.release()
-	case res.Replayed || res.Err != nil && c.admission.mayBeginSession(): // respond may wait
+	case res.Replayed || res.Err == ErrSaleOver || res.Err != nil && c.admission.mayBeginSession(): // respond may wait
 		kept := *res
 		kept.Conflicts = slices.Clone(res.Conflicts)
 		c.slab.call.later(func() { c.finish(ctx, &kept) })

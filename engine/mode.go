@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/heat"
-	"github.com/usherhq/usher/engine/internal/metrics"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/router"
 	"github.com/usherhq/usher/raftfsm/clock"
@@ -32,7 +31,6 @@ type modeRouter struct {
 	heat      *heat.Heat
 	clock     clock.Clock
 	table     *router.Table
-	metrics   *metrics.Counts
 	latency   latencies
 }
 
@@ -82,7 +80,6 @@ func (m *modeRouter) choose(parts []claimPart, r *HoldRequest) (Mode, *Routing, 
 	in.WaitingRoom = in.WaitingRoom || gated
 	d := router.Choose(&in, state, m.table)
 	mode := Mode(d.Pattern)
-	m.metrics.Route(mode.number())
 	return mode, &Routing{Pattern: mode, Because: d.Because}, nil
 }
 

@@ -71,7 +71,7 @@ func TestBatchRefused(t *testing.T) {
 	}
 	b.commit(b.fly(b.pending...))
 	many.Await(t.Context(), nil)
-	if large.Err() != nil || !errors.Is(large.Result.Err, inventory.ErrBadRequest) || !rs[1].Granted() {
+	if large.Err() != nil || !errors.Is(large.Result.Err, inventory.ErrBadRequest) || rs[1].Err() != nil || rs[1].Result.Err != nil {
 		t.Errorf("%v %v, %v", large.Err(), large.Result.Err, rs[1].Err())
 	}
 	for _, r := range rs[2:] {

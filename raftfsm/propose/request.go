@@ -128,10 +128,6 @@ func (r *Request) Free() {
 	requests.Put(r)
 }
 
-// Granted reports whether the log decided in favour of a request whose batch Await has returned.
-func (r *Request) Granted() bool {
-	return r.state.Load() == requestAnswered && r.err == nil && r.Result.Err == nil
-}
 
 // Await waits until the request is answered or ctx ends.
 func (r *Request) Await(ctx context.Context) error {

@@ -116,9 +116,11 @@ func (c *Counts) Joins(n, fresh int, err error) {
 	}
 }
 
-// AdmissionOfClaim counts the admission of a claim that ended with err: granted, unless the log has refused the admission itself.
-func (c *Counts) AdmissionOfClaim(err error) {
-	if err != nil && !slices.ContainsFunc(admissionResults, func(r admissionResult) bool { return errors.Is(err, r.err) }) {
+// AdmissionOfClaim counts the admission of a claim that ended with err. It is granted, unless the log has refused the admission
+// itself, or the claim was to begin the session and has failed.
+func (c *Counts) AdmissionOfClaim(err error, begins bool) {
+	ofAdmission := func(r admissionResult) bool { return errors.Is(err, r.err) }
+	if err != nil && !slices.ContainsFunc(admissionResults, ofAdmission) && !(begins && isFailure(err)) {
 		err = nil
 	}
 	c.Admission(err)
