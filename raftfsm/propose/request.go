@@ -128,7 +128,6 @@ func (r *Request) Free() {
 	requests.Put(r)
 }
 
-
 // Await waits until the request is answered or ctx ends.
 func (r *Request) Await(ctx context.Context) error {
 	if ctx.Done() == nil {
