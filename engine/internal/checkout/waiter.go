@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -17,11 +18,11 @@ type Waiter struct {
 	timer  *time.Timer // see After
 }
 
-var waiters = sync.Pool{New: func() any {
+var waiters = propose.Pool{Pool: sync.Pool{New: func() any {
 	a := &Waiter{ch: make(chan Update, 1), timer: time.NewTimer(time.Hour)}
 	a.timer.Stop()
 	return a
-}}
+}}}
 
 // Update is the present state of a checkout.
 type Update struct {
