@@ -22,7 +22,7 @@ func (e *Engine) Hold(ctx context.Context, r HoldRequest) (h Hold, err error) {
 	}
 	c := singleClaims.Get().(*claim)
 	if err = c.hold(ctx, e, &r, &h); err != nil {
-		h = Hold{}
+		h = Hold{Routing: c.routing} // a rejected claim says how it was routed, too
 	}
 	if !c.shared {
 		singleClaims.Put(c)
