@@ -18,7 +18,7 @@ const (
 	maxBatch       = 1000    // calls
 	maxBatchBytes  = 8 << 20 // of the request
 	maxAnswerBytes = 64 << 20
-	batchAtOnce    = 64               // calls that are under way; claims that are decided together are not counted
+	batchAtOnce    = 64               // calls that are in flight; claims that are decided together are not counted
 	batchTime      = 20 * time.Second // within which a call must begin: the whole answer may take a minute
 )
 
