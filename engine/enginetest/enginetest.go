@@ -17,7 +17,6 @@
 package enginetest
 
 import (
-	"fmt"
 	"testing"
 
 	"github.com/usherhq/usher/engine"
@@ -67,7 +66,8 @@ func Open(t testing.TB, options ...Option) *engine.Engine {
 // created: another ShowTime makes a second one, a WaitingRoom puts a queue before it.
 func Hall(t testing.TB, e *engine.Engine, change ...func(*engine.EventSpec)) (eventID string) {
 	t.Helper()
-	if _, _, err := e.PutChart(t.Context(), "hall", hallChart()); err != nil {
+	hall := Chart(Layout{Seats: 30, Areas: []chart.Area{{AreaID: "pit", Name: "Pit", Category: "standing", Capacity: 100}}})
+	if _, _, err := e.PutChart(t.Context(), "hall", hall); err != nil {
 		t.Fatal(err)
 	}
 	spec := engine.EventSpec{
@@ -82,19 +82,4 @@ func Hall(t testing.TB, e *engine.Engine, change ...func(*engine.EventSpec)) (ev
 		t.Fatal(err)
 	}
 	return ev.EventID
-}
-
-func hallChart() *chart.Chart {
-	stalls := chart.Section{Name: "stalls"}
-	for _, name := range []string{"A", "B", "C"} {
-		row := chart.Row{Name: name}
-		for n := 1; n <= 10; n++ {
-			row.Seats = append(row.Seats, chart.Seat{SeatID: fmt.Sprintf("%s-%d", name, n), Number: fmt.Sprint(n), Category: "seated"})
-		}
-		stalls.Rows = append(stalls.Rows, row)
-	}
-	return &chart.Chart{
-		Name: "Hall", Categories: []chart.Category{{Name: "seated"}, {Name: "standing"}}, Sections: []chart.Section{stalls},
-		Areas: []chart.Area{{AreaID: "pit", Name: "Pit", Category: "standing", Capacity: 100}},
-	}
 }
