@@ -1,5 +1,5 @@
 # Alerts for Prometheus: name this file under rule_files. What to do about each is in
-# docs/MONITORING.md. A job's targets are taken for the nodes of one cluster.
+# docs/operations/monitoring.md. A job's targets are taken for the nodes of one cluster.
 groups:
   - name: usher
     rules:

@@ -1,5 +1,5 @@
 # A volume for usher-0 and a pod that restores a backup into it, while no node runs: see "Restore a
-# backup into a cluster" in docs/CLUSTER.md. The backup comes by kubectl attach.
+# backup into a cluster" in docs/operations/backup.md. The backup comes by kubectl attach.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// shop keeps a copy of the bookings by following the feed, as docs/FEED.md describes.
+// shop keeps a copy of the bookings by following the feed, as docs/reference/feed.md describes.
 type shop struct {
 	t         testing.TB
 	e         *engine.Engine

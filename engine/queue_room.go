@@ -120,7 +120,7 @@ type RoomChange struct {
 
 var roomStates = []string{waitroom.Open: "open", waitroom.Paused: "paused", waitroom.Closed: "closed", waitroom.Draining: "draining"}
 
-// RoomKey is a key that signs a waiting room's admission tokens; see docs/WAITINGROOM.md.
+// RoomKey is a key that signs a waiting room's admission tokens; see docs/reference/waiting-room.md.
 type RoomKey struct {
 	No  int    `json:"no"`  // counts from 1 with each RotateKey
 	Key []byte `json:"key"` // secret

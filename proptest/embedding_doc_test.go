@@ -27,14 +27,14 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// TestEmbeddingSnippets checks that each Go snippet of docs/EMBEDDING.md stands in this file, where a test runs it.
+// TestEmbeddingSnippets checks that each Go snippet of docs/reference/go-library.md stands in this file, where a test runs it.
 func TestEmbeddingSnippets(t *testing.T) {
 	file, err := os.ReadFile("embedding_doc_test.go")
 	if err != nil {
 		t.Fatal(err)
 	}
 	here := unindented(string(file))
-	all := blocks(t, "docs/EMBEDDING.md", "go")
+	all := blocks(t, "docs/reference/go-library.md", "go")
 	for _, snippet := range all {
 		if !strings.Contains(here, unindented(snippet)) {
 			t.Errorf("no test runs this snippet:\n%s", snippet)

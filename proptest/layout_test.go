@@ -56,7 +56,7 @@ type listed struct {
 	XTestImports []string
 }
 
-// TestImportsPointDown checks that all imports follow the layers in docs/ARCHITECTURE.md.
+// TestImportsPointDown checks that all imports follow the layers in docs/internals/architecture.md.
 func TestImportsPointDown(t *testing.T) {
 	seen := map[string]bool{}
 	for _, p := range listPackages(t) {

@@ -100,8 +100,8 @@ func anchorOf(heading string) string {
 func TestManualQuotesMessages(t *testing.T) {
 	texts := sourceTexts(t)
 	quoted := 0
-	for _, page := range []string{"OPERATIONS", "CLUSTER", "PAYMENTS", "MONITORING"} {
-		raw, err := os.ReadFile(filepath.Join(repository, "docs", page+".md"))
+	for _, page := range []string{"server", "cluster", "payments", "monitoring", "troubleshooting"} {
+		raw, err := os.ReadFile(filepath.Join(repository, "docs", "operations", page+".md"))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -116,7 +116,7 @@ func TestManualQuotesMessages(t *testing.T) {
 				}
 				quoted++
 				if n := longestRun(texts, words); n < 3 || 2*n < len(words) {
-					t.Errorf("docs/%s.md quotes the message %q, but the program does not write it", page, part)
+					t.Errorf("docs/operations/%s.md quotes the message %q, but the program does not write it", page, part)
 				}
 			}
 		}

@@ -111,7 +111,7 @@ func TestReadmeNode(t *testing.T) {
 
 	// Deltas may arrive together with the snapshot. The example's second run, below, must find the seat taken that this
 	// one buys.
-	client := blocks(t, "docs/BROWSER.md", "js")
+	client := blocks(t, "docs/reference/javascript-client.md", "js")
 	runScript(t, dir, addr, client[0]+client[1], `\d+ seats are free`, `^booked$`)
 	speakFrames(t, "ws://"+addr+"/v1/live", blocks(t, "docs/api/live.md", "text")[0])
 	runClientExamples(t, dir, addr)
@@ -129,9 +129,9 @@ func runClientExamples(t *testing.T, dir, addr string) {
 		{`^costs .*16200`, `^came in at north`},
 		{`^still held: .*north-`},
 	}
-	examples := blocks(t, "docs/BROWSER.md", "js")
+	examples := blocks(t, "docs/reference/javascript-client.md", "js")
 	if len(examples) != 1+len(prints) {
-		t.Fatalf("docs/BROWSER.md has %d examples", len(examples))
+		t.Fatalf("docs/reference/javascript-client.md has %d examples", len(examples))
 	}
 	// The shop of this example has a server that makes tokens, and says nothing by itself.
 	examples[2] = tokenServer + examples[2] + `
@@ -206,7 +206,7 @@ func speakFrames(t *testing.T, url, frames string) {
 // TestDocsNameWhatThereIs checks that every test and file named in the documents exists.
 func TestDocsNameWhatThereIs(t *testing.T) {
 	tests := testNames(t)
-	docs, err := filepath.Glob(filepath.Join(repository, "docs", "*.md"))
+	docs, err := filepath.Glob(filepath.Join(repository, "docs", "*", "*.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -250,7 +250,7 @@ func testNames(t *testing.T) map[string]bool {
 	return names
 }
 
-// TestManualCluster runs the example cluster of docs/CLUSTER.md, with other ports.
+// TestManualCluster runs the example cluster of docs/operations/cluster.md, with other ports.
 func TestManualCluster(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"bash", "curl"} {
@@ -258,7 +258,7 @@ func TestManualCluster(t *testing.T) {
 			t.Skipf("the manual's commands want %s", name)
 		}
 	}
-	script := blocks(t, "docs/CLUSTER.md", "bash")
+	script := blocks(t, "docs/operations/cluster.md", "bash")
 	if len(script) != 1 {
 		t.Fatalf("%d clusters in the manual", len(script))
 	}

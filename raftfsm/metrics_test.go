@@ -36,7 +36,7 @@ func figures(t *testing.T, r *prometheus.Registry) map[string]float64 {
 	return out
 }
 
-// TestFigures: the metrics that docs/MONITORING.md lists exist, and their values fit what has happened.
+// TestFigures: the metrics that docs/operations/monitoring.md lists exist, and their values fit what has happened.
 func TestFigures(t *testing.T) {
 	t.Parallel()
 	reg := prometheus.NewRegistry()

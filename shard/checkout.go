@@ -5,7 +5,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// CheckoutState is the state of a checkout. docs/ARCHITECTURE.md has a diagram of the transitions.
+// CheckoutState is the state of a checkout. docs/internals/architecture.md has a diagram of the transitions.
 type CheckoutState uint8
 
 // The states of a checkout. Numbers are in logs and snapshots: they never change.

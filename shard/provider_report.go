@@ -15,7 +15,7 @@ type step struct {
 }
 
 // effects has the function that applies a report to a checkout in a state; none: the report changes nothing.
-// docs/ARCHITECTURE.md has a diagram.
+// docs/internals/architecture.md has a diagram.
 var effects = [CheckoutUncollected + 1][ReportUncollected + 1]func(*State, *step){
 	CheckoutPaying: {
 		ReportAuthorized: (*State).sellPaid, ReportCaptured: (*State).sellPaid,

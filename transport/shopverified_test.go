@@ -15,14 +15,14 @@ import (
 	"time"
 )
 
-// TestShopsVerifyTokens checks the verifier that docs/WAITINGROOM.md gives to shops. It must accept real tokens and no
+// TestShopsVerifyTokens checks the verifier that docs/reference/waiting-room.md gives to shops. It must accept real tokens and no
 // others.
 func TestShopsVerifyTokens(t *testing.T) {
 	t.Parallel()
-	docs := readText(t, "../docs/WAITINGROOM.md")
+	docs := readText(t, "../docs/reference/waiting-room.md")
 	_, ours, _ := strings.Cut(readText(t, "shopverify_test.go"), "\n\ntype admission struct")
 	if block := codeBlock(t, docs, "go"); block != "type admission struct"+ours {
-		t.Errorf("docs/WAITINGROOM.md has another verifier than shopverify_test.go:\n%s", block)
+		t.Errorf("docs/reference/waiting-room.md has another verifier than shopverify_test.go:\n%s", block)
 	}
 
 	h := newRealServer(t, 20)

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// The rest of this file is a shop's own verifier. docs/WAITINGROOM.md has the same code. TestShopsVerifyTokens compares
+// The rest of this file is a shop's own verifier. docs/reference/waiting-room.md has the same code. TestShopsVerifyTokens compares
 // the two, and checks them with real tokens.
 
 type admission struct {

@@ -1,6 +1,6 @@
 // Checks that the manual has all of the JavaScript client, and that its program in TypeScript compiles:
 //
-//   node manual.mjs docs/BROWSER.md transport/web/types/usher.d.ts
+//   node manual.mjs docs/reference/javascript-client.md transport/web/types/usher.d.ts
 //
 // The page must have the signature of every exported function and method, with its options, as in `seats(eventId, { etag? })`, and the
 // name of every other export, property, option and field. What the API's own description has is left out: docs/api has it.

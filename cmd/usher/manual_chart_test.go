@@ -7,9 +7,9 @@ import (
 	"testing"
 )
 
-// TestManualChart checks that the chart in docs/CHARTS.md can be imported, and that nothing about it is doubtful.
+// TestManualChart checks that the chart in docs/reference/chart-files.md can be imported, and that nothing about it is doubtful.
 func TestManualChart(t *testing.T) {
-	own := regexp.MustCompile("(?s)```json\n(.*?)```").FindStringSubmatch(readFile(t, "../../docs/CHARTS.md"))
+	own := regexp.MustCompile("(?s)```json\n(.*?)```").FindStringSubmatch(readFile(t, "../../docs/reference/chart-files.md"))
 	if own == nil {
 		t.Fatal("the page has no chart in JSON")
 	}

@@ -22,7 +22,7 @@ import (
 func manual(t *testing.T) map[string]string {
 	t.Helper()
 	pages := map[string]string{}
-	for _, pattern := range []string{"../../README.md", "../../CONTRIBUTING.md", "../../docs/*.md", "../../docs/guides/*.md", "../../deploy/README.md"} {
+	for _, pattern := range []string{"../../README.md", "../../CONTRIBUTING.md", "../../docs/*.md", "../../docs/[gior]*/*.md", "../../deploy/README.md"} {
 		paths, err := filepath.Glob(pattern)
 		if err != nil || len(paths) == 0 {
 			t.Fatalf("%s: %v, %v", pattern, paths, err)
@@ -45,8 +45,8 @@ func readFile(t *testing.T, path string) string {
 
 // The pages with the reference of serve's flags, and of all alerts.
 const (
-	operations = "docs/OPERATIONS.md"
-	monitoring = "docs/MONITORING.md"
+	operations = "docs/operations/server.md"
+	monitoring = "docs/operations/monitoring.md"
 )
 
 // commandLine returns the flags of each command, and all environment variables.

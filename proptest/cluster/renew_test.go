@@ -15,16 +15,16 @@ import (
 	"github.com/usherhq/usher/proptest/process"
 )
 
-// docCommands returns the shell blocks of one chapter of docs/CLUSTER.md.
+// docCommands returns the shell blocks of one chapter of docs/operations/cluster.md.
 func docCommands(t *testing.T, chapter string) (blocks []string) {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join("..", "..", "docs", "CLUSTER.md"))
+	text, err := os.ReadFile(filepath.Join("..", "..", "docs", "operations", "cluster.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, rest, found := strings.Cut(string(text), "\n### "+chapter+"\n")
 	if !found {
-		t.Fatalf("docs/CLUSTER.md has no chapter %q", chapter)
+		t.Fatalf("docs/operations/cluster.md has no chapter %q", chapter)
 	}
 	if end := regexp.MustCompile(`(?m)^##`).FindStringIndex(rest); end != nil {
 		rest = rest[:end[0]]
@@ -72,7 +72,7 @@ func (o *operatorShell) run(commands string) {
 	}
 }
 
-// TestClusterCertificatesRenewed runs the commands of docs/CLUSTER.md, word for word, while clients buy: new
+// TestClusterCertificatesRenewed runs the commands of docs/operations/cluster.md, word for word, while clients buy: new
 // certificates, then a new CA. Clients that may try a second node notice nothing, and no node is restarted for
 // it. At the end each node is restarted, and works with the new files alone.
 func TestClusterCertificatesRenewed(t *testing.T) {
@@ -80,7 +80,7 @@ func TestClusterCertificatesRenewed(t *testing.T) {
 	t.Parallel()
 	renew, change := docCommands(t, "Renew certificates"), docCommands(t, "Change the CA")
 	if len(renew) != 1 || len(change) != 3 {
-		t.Fatalf("docs/CLUSTER.md must have 1 block of commands to renew certificates and 3 to change the CA, but has %d and %d", len(renew), len(change))
+		t.Fatalf("docs/operations/cluster.md must have 1 block of commands to renew certificates and 3 to change the CA, but has %d and %d", len(renew), len(change))
 	}
 	o := newOperatorShell(t)
 	o.run(`usher cert ca --dir ca

@@ -17,7 +17,7 @@ const onlySection = "Main"
 const onlyCategory = "Standard"
 
 // readTable reads a spreadsheet, as text or a workbook. The header is near the top, and each row below it has a seat or
-// a range of seats. docs/CHARTS.md says what is understood. charset is the text's encoding as the sender names it; it
+// a range of seats. docs/reference/chart-files.md says what is understood. charset is the text's encoding as the sender names it; it
 // may be empty.
 //
 // Seats are in the order of the lines. The lines of a section or row need not be together. Numbers that a spreadsheet

@@ -32,7 +32,7 @@ const (
 var columnNames = [columns]string{"seat_id", "section", "row", "number", "category", "x", "y", "last seat", "number of seats", "accessible", "companion", "restricted_view", "seat type", "whole"}
 
 // columnWords has the words that name a column in a header, in English, German, French and Spanish. Letter case,
-// accents, punctuation, spaces and text in brackets do not matter. docs/CHARTS.md lists these words.
+// accents, punctuation, spaces and text in brackets do not matter. docs/reference/chart-files.md lists these words.
 var columnWords = [columns]string{
 	colSeatID: "seat_id, id, guid, seat_guid, uuid, seat code, seat key, Sitz-ID, Platz-ID, Sitzplatz-ID, identifiant, ID siège, ID place, identificador, ID asiento",
 	colSection: "section, section name, block, stand, sector, area, level, floor, Sektion, Sektor, Bereich, Tribüne, Abschnitt, Etage, Ebene, " +

@@ -7,9 +7,9 @@ import (
 	"testing"
 )
 
-// Each word that docs/CHARTS.md lists must be understood as the column under which it is listed.
+// Each word that docs/reference/chart-files.md lists must be understood as the column under which it is listed.
 func TestManualListsTheWords(t *testing.T) {
-	page, err := os.ReadFile("../../docs/CHARTS.md")
+	page, err := os.ReadFile("../../docs/reference/chart-files.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/publicid"
 )
 
-// An admission token is "ua1.", its payload and its HMAC-SHA256, as docs/WAITINGROOM.md describes. The payload is JSON that
+// An admission token is "ua1.", its payload and its HMAC-SHA256, as docs/reference/waiting-room.md describes. The payload is JSON that
 // is always spelled the same way, so that it can be read without a JSON decoder:
 //
 //	{"v":1,"k":KEY,"g":GROUP,"r":ROOM,"epoch":"HEX","room":"ID","t":"TICKET","e":"ENTRANT","exp":SECONDS}

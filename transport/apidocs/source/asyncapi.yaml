@@ -6,7 +6,7 @@ info:
   license: {name: Apache-2.0, url: 'https://www.apache.org/licenses/LICENSE-2.0'}
   description: |
     One websocket at `/v1/live` of any node tells what changes: the seats of events, holds, and places in a waiting room. It also
-    takes [calls of the API](#calls). In JavaScript, [the client](/docs/BROWSER#live) does everything on this page for you. Read on
+    takes [calls of the API](#calls). In JavaScript, [the client](/docs/reference/javascript-client#live-updates) does everything on this page for you. Read on
     to write a client of your own. Programs can read this page as [AsyncAPI 3](/asyncapi.json).
 
     ```text
@@ -62,7 +62,7 @@ info:
 
     Standing areas come in a [text frame](#standing-areas) right behind the snapshot or delta that they belong to. After
     `recovered` all areas come, too, behind the changes: the connection may have broken before you got the last counts.
-    In JavaScript, [`decodeFrame`](/docs/BROWSER#websockets-of-your-own) reads binary frames.
+    In JavaScript, [`decodeFrame`](/docs/reference/javascript-client#custom-websocket-clients) reads binary frames.
 
     ## Close codes
 
@@ -81,7 +81,7 @@ info:
     | subscriptions of one websocket; events that it looks at | 64 each; the next one is refused with `too_many_subscriptions` |
     | frames to the server | text, 20 a second with a burst of 100, [calls](#calls) not counted. More are read later |
     | idle connections | the server pings every 54 s, so a proxy must allow 60 s of silence |
-    | other websites | their pages are refused (403 `origin_not_allowed`) unless [`--allowed-origin`](/docs/OPERATIONS#flags) names them |
+    | other websites | their pages are refused (403 `origin_not_allowed`) unless [`--allowed-origin`](/docs/operations/server#flags) names them |
 
     [Calls](#calls) have limits of their own.
 defaultContentType: application/json
@@ -205,7 +205,7 @@ operations:
         call had none, or one that is in use.
       - **The holder.** If the request that opened the websocket has a `Usher-Holder`, as from a proxy that knows its
         callers, all calls act for that holder. A proxy that lets only some addresses of the API through cannot do that
-        here: [`--no-calls`](/docs/OPERATIONS#flags) turns calls off.
+        here: [`--no-calls`](/docs/operations/server#flags) turns calls off.
       - **When a node stops** it refuses further calls with 503 `closing`, answers those under way within 15 s, and closes
         with 4000. Calls without an answer may have had an effect. Repeat them with their keys.
       - **Nodes without calls**, of an older release or with `--no-calls`, answer the first one with the error

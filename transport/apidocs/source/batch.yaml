@@ -21,7 +21,7 @@ paths:
         - **Limits.** The request has at most 8 MiB, and each body the limit that it has alone. Calls that cannot begin within
           20 s, or after 64 MiB of answers, are 503 `overloaded` and had no effect.
         - **Some calls** cannot be in a batch: [`http_only`](/docs/api/errors#http_only) says which.
-        - **Behind a proxy** that lets only some addresses of the API through, [`--no-calls`](/docs/OPERATIONS#flags) turns batches
+        - **Behind a proxy** that lets only some addresses of the API through, [`--no-calls`](/docs/operations/server#flags) turns batches
           off, because it cannot see what they ask for. They are 404 then.
       parameters:
       - {$ref: '#/components/parameters/Holder'}

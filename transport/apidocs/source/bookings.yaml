@@ -6,7 +6,7 @@ tags:
 
     ## Payment methods
 
-    Which ones there are is the [operator's choice](/docs/PAYMENTS#choose-who-takes-the-money). Send an `Idempotency-Key` with
+    Which ones there are is the [operator's choice](/docs/operations/payments#payment-providers). Send an `Idempotency-Key` with
     all of them. If the answer is lost, repeat the call: it joins the payment, and pays only once.
 
     ### Try it out
@@ -24,7 +24,7 @@ tags:
 
     With `external` the shop first takes the money, and then books with its own `reference` of the payment. Give the money back if
     the answer is an error (4xx), or if the payment ends as `returned`. After a cancellation, `refunded` of the booking says how
-    much is to go back. Usher believes this call, so [only your own servers](/docs/PAYMENTS#choose-who-takes-the-money) may make it.
+    much is to go back. Usher believes this call, so [only your own servers](/docs/operations/payments#payment-providers) may make it.
 
     ```http
     POST /v1/bookings
@@ -62,7 +62,7 @@ tags:
                  "return_url": "https://shop.example/tickets"}}
     ```
 
-    Stripe's Payment Element gives a confirmation token instead. [`<usher-checkout>`](/docs/COMPONENTS#stripe) uses that:
+    Stripe's Payment Element gives a confirmation token instead. [`<usher-checkout>`](/docs/reference/components#stripe) uses that:
 
     ```http
     POST /v1/bookings
@@ -80,7 +80,7 @@ tags:
 
     | hold | `payment.status` | means |
     |---|---|---|
-    | `paying` | `pending` | the provider has not answered, or waits for the buyer. `expires_at` is put off by [`--payment-grace`](/docs/PAYMENTS#choose-who-takes-the-money) (30 s) at most |
+    | `paying` | `pending` | the provider has not answered, or waits for the buyer. `expires_at` is put off by [`--payment-grace`](/docs/operations/payments#payment-providers) (30 s) at most |
     | `booked` | `succeeded` | `booking_id` is the booking |
     | `released` | `declined` | `reason` says why, for people, and `decline_code` for programs. The seats are on sale again |
     | `held` | `failed` | `reason` says why, for people. Nothing was taken. Pay again, with the same `Idempotency-Key` or another |
@@ -633,7 +633,7 @@ components:
         method: {type: string}
         amount: {$ref: '#/components/schemas/Money', description: What the seats cost. Absent if none has a price.}
         reason: {type: string, description: 'Why it did not succeed, for people.'}
-        decline_code: {type: string, description: 'Why it was `declined`, if [the buyer can act on that](/docs/PAYMENTS#why-a-card-was-declined).'}
+        decline_code: {type: string, description: 'Why it was `declined`, if [the buyer can act on that](/docs/operations/payments#decline-codes).'}
         late: {type: boolean, description: It succeeded after the hold had ended.}
         booking_id: {type: string, description: Once it has succeeded.}
         next: {$ref: '#/components/schemas/NextStep', description: "What the buyer's page has to do for the provider. Only in the 202."}

@@ -2,7 +2,7 @@ tags:
 - name: Charts
   description: |
     A chart is the seat map of a venue. One chart serves many events. [Charts from
-    files](/docs/CHARTS) says what is understood of a spreadsheet, and of charts of seats.io and pretix.
+    files](/docs/reference/chart-files) says what is understood of a spreadsheet, and of charts of seats.io and pretix.
 paths:
   /v1/charts/{chart_id}:
     put:
@@ -12,7 +12,7 @@ paths:
       summary: Store a chart
       description: |
         Stores a chart, and tells what was understood of it. Compare the numbers with the venue. In place of JSON, the body
-        can be [a file](/docs/CHARTS#formats) as another program saved it:
+        can be [a file](/docs/reference/chart-files#formats) as another program saved it:
 
         ```sh
         curl -T hall.csv 'http://127.0.0.1:8080/v1/charts/hall?dry_run=true'
@@ -231,7 +231,7 @@ components:
         Names have at most 128 characters. When a chart is stored, names of sections, rows and seats may also be numbers: 14
         becomes `"14"`.
 
-        A chart can have [floors, and views from its seats](/docs/CHARTS#floors-and-views).
+        A chart can have [floors, and views from its seats](/docs/reference/chart-files#floors-and-views).
       properties:
         name: {type: string}
         categories:
@@ -392,7 +392,7 @@ components:
         format: {type: string, enum: [usher, csv, tsv, xlsx, ods, pretix, seatsio], description: What the file was taken for.}
         warnings:
           type: array
-          description: '[Probable mistakes](/docs/CHARTS#warnings), at most 100.'
+          description: '[Probable mistakes](/docs/reference/chart-files#warnings), at most 100.'
           items: {$ref: '#/components/schemas/Warning'}
         contents: {$ref: '#/components/schemas/ChartContents'}
         dry_run: {type: boolean, description: 'True if nothing was stored, absent otherwise.'}

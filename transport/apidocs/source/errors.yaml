@@ -84,7 +84,7 @@ origin_not_allowed:
   title: This origin may not connect
   group: Requests
   cause: 'A page of another website opens the websocket.'
-  do: 'Start the server with [`--allowed-origin`](/docs/OPERATIONS#flags) and the origin of that website.'
+  do: 'Start the server with [`--allowed-origin`](/docs/operations/server#flags) and the origin of that website.'
 too_many_subscriptions:
   status: 429
   title: Too many subscriptions
@@ -113,13 +113,13 @@ rate_limited:
   group: Callers
   retryable: true
   of: every
-  cause: 'The key, the holder or the address has used up one of its [limits](/docs/LIMITS#limits). `detail` begins with its name.'
+  cause: 'The key, the holder or the address has used up one of its [limits](/docs/operations/rate-limits#rate-limits). `detail` begins with its name.'
   do: 'Wait for as long as `Retry-After` says.'
 check_required:
   status: 403
   title: The caller must show that it is no program
   group: Callers
-  cause: 'The operator wants a [proof](/docs/LIMITS#people-not-programs) that no program asks. The request has none, or one that is wrong, too old, or for another holder or event.'
+  cause: 'The operator wants a [proof](/docs/operations/rate-limits#bot-protection) that no program asks. The request has none, or one that is wrong, too old, or for another holder or event.'
   do: 'Answer `check`, and send the request again with the answer in the header `Usher-Check`. The JavaScript client does so by itself.'
   fields: {check: {kind: verifier, verifier: turnstile, site_key: '0x4AAA'}}
 unknown_key:
@@ -226,7 +226,7 @@ limit_exceeded:
   status: 409
   title: The holder would exceed the limit
   group: Seats
-  cause: 'The holder would have more seats than the event''s `per_holder` or the holder''s [invitation](/docs/WAITINGROOM#invitations) allows. `has` counts what is held and booked already.'
+  cause: 'The holder would have more seats than the event''s `per_holder` or the holder''s [invitation](/docs/reference/waiting-room#invitations) allows. `has` counts what is held and booked already.'
   do: 'Ask for fewer seats, or release some.'
   fields: {event_id: 'metalist:2030-05-01:19:30', limit: 6, has: 5}
 claim_size:
@@ -240,7 +240,7 @@ sold_whole:
   status: 409
   title: A table or box is sold only whole
   group: Seats
-  cause: 'The claim has only a part of a [table or box](/docs/CHARTS#tables-and-boxes) that is sold whole. `seat_ids` names its other seats.'
+  cause: 'The claim has only a part of a [table or box](/docs/reference/chart-files#tables-and-boxes) that is sold whole. `seat_ids` names its other seats.'
   do: 'Ask for these too. If one of them is blocked or sold, the table cannot be had.'
   fields: {event_id: 'metalist:2030-05-01:19:30', seat_ids: [box-1-3, box-1-4]}
 orphan_seats:
@@ -389,7 +389,7 @@ feed_reset:
   title: The feed must be read from the beginning
   group: Holds and bookings
   cause: 'The cluster was restored from a backup, so positions in the feed from before mean nothing.'
-  do: 'Read the [feed](/docs/FEED#follow-the-feed) from the beginning, without `after`.'
+  do: 'Read the [feed](/docs/reference/feed#follow-the-feed) from the beginning, without `after`.'
 
 # Waiting lists and resale
 unknown_entry:
@@ -566,7 +566,7 @@ damaged:
   group: Servers
   of: every
   cause: 'Stored data failed a checksum.'
-  do: 'Tell whoever runs the server. [`usher check`](/docs/OPERATIONS) shows what is damaged.'
+  do: 'Tell whoever runs the server. [`usher check`](/docs/operations/server) shows what is damaged.'
 no_quorum:
   status: 503
   title: No answer in time
@@ -614,7 +614,7 @@ cluster_refused:
   title: The cluster cannot do that now
   group: Clusters
   cause: 'The cluster cannot do that now. `detail` says why.'
-  do: 'Mend what `detail` names, such as a node that does not answer. [Clusters](/docs/CLUSTER#commands) has the conditions of each command.'
+  do: 'Mend what `detail` names, such as a node that does not answer. [Clusters](/docs/operations/cluster#commands) has the conditions of each command.'
 unknown_node:
   status: 404
   title: No such node

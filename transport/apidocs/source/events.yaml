@@ -259,7 +259,7 @@ paths:
         Cancels an event for good. From then on every claim gets 409 `event_cancelled`. Holds are released, bookings are
         cancelled, and all their money goes back. That goes on after the answer, also if servers fail meanwhile:
         [`GET`](#read-an-event) shows `refunds` until all are done. A failed one needs a person; [open
-        payments](/docs/PAYMENTS#alarms) say why.
+        payments](/docs/operations/payments#alarms) say why.
 
         - With `"refund":false` bookings stay as they are, and no money moves. Cancel them singly, or call again without it.
         - A booking over several events is cancelled as a whole, with the seats of the other events.
@@ -674,7 +674,7 @@ components:
     WaitingRoom:
       type: object
       description: |
-        Lets buyers in a few at a time: [how it works](/docs/WAITINGROOM). It opens at the event's `onsale_at`, or at once if
+        Lets buyers in a few at a time: [how it works](/docs/reference/waiting-room). It opens at the event's `onsale_at`, or at once if
         there is none.
 
         [Choose the numbers](/docs/guides/waiting-room#choose-the-numbers-for-your-sale) by what your shop and the payments can take.
@@ -687,15 +687,15 @@ components:
         lobby: {type: boolean, default: true, description: 'Whether those who come before the opening are put in a random order. Without it, they stand in line in the order of their arrival.'}
         tiers:
           type: object
-          description: '[Lanes](/docs/WAITINGROOM#tiers) for groups of buyers, at most 16. `{"gold":"3:1"}` admits one gold buyer for every three others. Both numbers are 1 to 1,000.'
+          description: '[Lanes](/docs/reference/waiting-room#tiers) for groups of buyers, at most 16. `{"gold":"3:1"}` admits one gold buyer for every three others. Both numbers are 1 to 1,000.'
           additionalProperties: {type: string}
         pace: {type: string, enum: [fixed, auto], default: fixed, description: '`auto` admits fewer than `new_per_minute` while claims take long (p99 over 250 ms), and more again when they do not.'}
         scope: {type: string, enum: [event, series], description: '`series` is one waiting room, one place and one admission for up to 16 events of the series. Their `waiting_room` must be equal. Default: `series` if the event has one.'}
-        invited_only: {type: boolean, default: false, description: 'Only people with the code of an [invitation](/docs/WAITINGROOM#invitations) may join.'}
+        invited_only: {type: boolean, default: false, description: 'Only people with the code of an [invitation](/docs/reference/waiting-room#invitations) may join.'}
         return_urls:
           type: array
           maxItems: 16
-          description: 'Addresses of [your own shop](/docs/WAITINGROOM#a-shop-of-your-own) to which buyers may be sent back: absolute https addresses of at most 500 bytes (http on this machine only), without a query. Scheme, host and port must be equal, and the path must be this one or below it.'
+          description: 'Addresses of [your own shop](/docs/reference/waiting-room#standalone-waiting-room) to which buyers may be sent back: absolute https addresses of at most 500 bytes (http on this machine only), without a query. Scheme, host and port must be equal, and the path must be this one or below it.'
           items: {type: string, format: uri}
     Event:
       type: object

@@ -2,8 +2,8 @@ tags:
 - name: Feed and webhooks
   description: |
     How a shop learns what was sold. It can [ask](#follow-the-feed) what has changed since it last asked, or have Usher [post
-    each change](#take-a-message) to an address of its own. [Bookings in your own books](/docs/FEED) says [what you can
-    count on](/docs/FEED#what-you-can-count-on), and how to write the changes into a database.
+    each change](#take-a-message) to an address of its own. [Bookings in your own books](/docs/reference/feed) says [what you can
+    count on](/docs/reference/feed#guarantees), and how to write the changes into a database.
 
     | `type` | the booking's last change |
     |---|---|
@@ -87,7 +87,7 @@ paths:
       summary: Report a payment
       description: |
         For payment providers, and for a shop that takes the money itself. A notice makes Usher look at the payment sooner;
-        nothing is lost without it. [Notices](/docs/PAYMENTS#notices) says how to set them up.
+        nothing is lost without it. [Notices](/docs/operations/payments#provider-webhooks) says how to set them up.
 
         A notice is believed for its signature over the body, in the headers that the provider uses. Stripe's has the header
         `Stripe-Signature`. Those of `external` and `sandbox` have the headers of [a message](#take-a-message). The sender must
@@ -122,7 +122,7 @@ webhooks:
       tags: [Feed and webhooks]
       summary: Take a message
       description: |
-        Usher sends this to each address that [`--hook`](/docs/FEED#take-webhooks) names, after each change of a booking.
+        Usher sends this to each address that [`--hook`](/docs/reference/feed#receive-webhooks) names, after each change of a booking.
         Messages follow [Standard Webhooks](https://www.standardwebhooks.com), so the libraries listed there verify them.
 
         - The same message can come again. Its `Webhook-Id` is then the same.
@@ -130,11 +130,11 @@ webhooks:
         - What failed is tried again after 1 s, then after twice as long each time, up to 5 min. While you are down, Usher tries
           one message at a time, for ever. Your first answer lets all others go on, and each booking comes once, as it stands.
         - A message that you refuse for 10 min is set aside, so that the later ones come. Operators can [send it
-          again](/docs/FEED#when-a-shop-refuses-messages).
+          again](/docs/reference/feed#dead-lettered-messages).
       parameters:
       - {name: Webhook-Id, in: header, required: true, description: The `id` that the change has in the feed., schema: {type: string}, example: msg_1k8d}
       - {name: Webhook-Timestamp, in: header, required: true, description: 'When the message was sent this time, in Unix seconds. Refuse what is older than 5 min.', schema: {type: string}, example: '1798106401'}
-      - {name: Webhook-Signature, in: header, required: true, description: '`v1,` and the HMAC-SHA256 of `id.timestamp.body` in base64. While the [secret is replaced](/docs/FEED#replace-a-secret) there are two, with a space between.', schema: {type: string}, example: 'v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE='}
+      - {name: Webhook-Signature, in: header, required: true, description: '`v1,` and the HMAC-SHA256 of `id.timestamp.body` in base64. While the [secret is replaced](/docs/reference/feed#rotate-the-secret) there are two, with a space between.', schema: {type: string}, example: 'v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE='}
       requestBody:
         required: true
         content:

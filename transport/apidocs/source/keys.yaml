@@ -2,7 +2,7 @@ tags:
 - name: Keys
   description: |
     A key proves who makes a request. Until there is one, every caller that reaches the server may do everything.
-    [Security](/docs/security) says who may do what, and how a shop goes live. The calls for keys and for the audit are also on
+    [Security](/docs/operations/security) says who may do what, and how a shop goes live. The calls for keys and for the audit are also on
     [the operations listener](/docs/api/operations), where a program on the same machine needs no key: so it makes the first one.
 
     ## Send a key
@@ -28,7 +28,7 @@ tags:
     | `channels` | names of [channels](/docs/api/events#block-seats) whose seats the buyer may have without their key. Optional |
     | `origin` | the website whose pages alone may send the token, such as `https://shop.example`. Optional |
 
-    A token never allows more than its key, and ends with it. The [clients for backends](/docs/CLIENTS) sign tokens in one call.
+    A token never allows more than its key, and ends with it. The [clients for backends](/docs/reference/backend-clients) sign tokens in one call.
 paths:
   /v1/keys:
     get:

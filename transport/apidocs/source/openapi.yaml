@@ -13,7 +13,7 @@ info:
 
     A running server shows this reference at `/docs`, where the examples can be changed and sent. They are about the event
     that [the first guide](/docs/guides/first-seat) puts on sale. There is a client [for
-    browsers](/docs/BROWSER#the-client). [Clients for backends](/docs/CLIENTS), in TypeScript, Go and other languages, are made
+    browsers](/docs/reference/javascript-client#getting-started). [Clients for backends](/docs/reference/backend-clients), in TypeScript, Go and other languages, are made
     from the description in [OpenAPI 3.1](/openapi.json).
 
     ## Conventions
@@ -37,9 +37,9 @@ info:
     `Usher-Reason` why they change something: [the audit](/docs/api/keys#read-what-operators-did) keeps it.
 
     **Long answers** come compressed, by gzip or Zstandard, if the client accepts that: events, seats, heat and charts. A
-    [port for busy callers](/docs/OPERATIONS#a-port-for-busy-callers) answers all calls faster.
+    [port for busy callers](/docs/operations/server#api-only-listener) answers all calls faster.
 
-    **Other websites** may call the API from their pages if [`--allowed-origin`](/docs/OPERATIONS#flags) names them. The
+    **Other websites** may call the API from their pages if [`--allowed-origin`](/docs/operations/server#flags) names them. The
     server's own pages always may, and `/usher.js` can be imported from anywhere.
 
     ## Repeat a write
@@ -238,7 +238,7 @@ components:
         max_per_claim: {type: integer, format: int64, description: 'With `claim_size`: the most.'}
         entry_id: {type: string, description: "With `already_waiting`: the holder's entry of the waiting list."}
         still_held: {type: boolean, description: 'With `payment_declined`: whether the buyer still has the seats, and can try again.'}
-        decline_code: {type: string, description: 'With `payment_declined`: why, if [the buyer can act on that](/docs/PAYMENTS#why-a-card-was-declined).'}
+        decline_code: {type: string, description: 'With `payment_declined`: why, if [the buyer can act on that](/docs/operations/payments#decline-codes).'}
         ticket_type: {type: string, description: 'With `tickets_missing`: the type that is only sold together with others.'}
         needs: {type: array, items: {type: string}, description: 'With `tickets_missing`: the types of which one is needed. Absent if any will do that needs no other itself.'}
         reason: {type: string, description: 'With `event_cancelled`: why, for people.'}
@@ -264,7 +264,7 @@ components:
         check: {$ref: '#/components/schemas/Check', description: 'With `check_required`: what proves that no program asks.'}
     Check:
       type: object
-      description: 'What a buyer answers, to prove that it is no program. [People, not programs](/docs/LIMITS#people-not-programs) explains it. The JavaScript client answers `work` by itself.'
+      description: 'What a buyer answers, to prove that it is no program. [People, not programs](/docs/operations/rate-limits#bot-protection) explains it. The JavaScript client answers `work` by itself.'
       required: [kind]
       properties:
         kind: {type: string, enum: [work, verifier], description: 'Work for the browser, or a widget that a service has made.'}

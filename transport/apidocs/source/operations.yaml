@@ -1,7 +1,7 @@
 tags:
 - name: Administration
   description: |
-    Every node answers its operators on a listener of its own, [`--admin-listen`](/docs/MONITORING#ports). The commands `usher
+    Every node answers its operators on a listener of its own, [`--admin-listen`](/docs/operations/monitoring#listeners). The commands `usher
     cluster`, `usher payments`, `usher hooks`, `usher backup`, `usher key` and `usher audit` make these calls, and are easier to
     use.
 
@@ -61,7 +61,7 @@ paths:
       tags: [Administration]
       x-right: see
       summary: Read the metrics
-      description: For Prometheus. [Monitoring](/docs/MONITORING#metrics) lists them. Also on `--monitor-listen`.
+      description: For Prometheus. [Monitoring](/docs/operations/monitoring#metrics) lists them. Also on `--monitor-listen`.
       servers: *ops
       responses:
         '200': {description: All metrics of the node, content: {text/plain: {schema: {type: string}}}}
@@ -75,7 +75,7 @@ paths:
       x-right: govern
       summary: Ask what is still open before the public comes
       description: |
-        What [`usher doctor`](/docs/OPERATIONS#before-you-go-live) prints. Flags, clock and the use of keys are those of the node
+        What [`usher doctor`](/docs/operations/server#check-the-configuration) prints. Flags, clock and the use of keys are those of the node
         that answers, so ask each one. Programs that embed Usher may not have this.
       servers: *ops
       responses:
@@ -97,7 +97,7 @@ paths:
       x-right: govern
       summary: Make a backup
       description: |
-        Everything that the server has, as [`usher backup`](/docs/OPERATIONS#backup-and-restore) writes it to a file. A
+        Everything that the server has, as [`usher backup`](/docs/operations/backup) writes it to a file. A
         connection that breaks off was no backup. Any error is 503, whatever its `code`.
       servers: *ops
       responses:
@@ -226,7 +226,7 @@ paths:
       summary: List open payments
       description: |
         Payments that still need something of their provider, those that wait longest first. Most are gone a moment later.
-        [End a payment by hand](/docs/PAYMENTS#end-a-payment-by-hand) says what to do about the others.
+        [End a payment by hand](/docs/operations/payments#end-a-payment-manually) says what to do about the others.
       servers: *ops
       parameters: &list
       - {name: after, in: query, description: '`next` of the page before.', schema: {type: string}}
@@ -290,7 +290,7 @@ paths:
       summary: List messages that shops refused
       description: |
         [Messages](/docs/api/feed#take-a-message) that are set aside, the oldest first. [When a shop refuses
-        messages](/docs/FEED#when-a-shop-refuses-messages) says what to do.
+        messages](/docs/reference/feed#dead-lettered-messages) says what to do.
       servers: *ops
       parameters: *list
       responses:
@@ -351,7 +351,7 @@ paths:
       x-right: govern
       summary: Read the keys of a waiting room
       description: |
-        With them a shop can [verify admissions](/docs/WAITINGROOM#verify-tokens-without-a-call) without a call. Whoever has a
+        With them a shop can [verify admissions](/docs/reference/waiting-room#verify-tokens-offline) without a call. Whoever has a
         key can also let people in, so keep them secret. The call needs the header `Usher-Operator`, though it changes nothing.
       servers: *ops
       parameters:
@@ -377,7 +377,7 @@ components:
     DuringSales:
       name: during_sales
       in: query
-      description: 'Moves votes also in groups that [are selling](/docs/CLUSTER#commands).'
+      description: 'Moves votes also in groups that [are selling](/docs/operations/cluster#commands).'
       schema: {type: boolean, default: false}
   schemas:
     Readiness:
@@ -454,7 +454,7 @@ components:
       required: [cluster, version, voters_per_group, seen_by, nodes, groups]
       properties:
         cluster: {type: string, description: 'The id of the cluster. Zeros for a node that runs alone.'}
-        version: {type: integer, format: int64, description: 'What the cluster [can do](/docs/OPERATIONS#cluster-versions).'}
+        version: {type: integer, format: int64, description: 'What the cluster [can do](/docs/operations/upgrade#cluster-versions).'}
         voters_per_group: {type: integer, format: int64}
         seen_by: {type: string, description: The node that answers.}
         nodes: {type: array, items: {$ref: '#/components/schemas/NodeView'}}
@@ -485,7 +485,7 @@ components:
             folder: {type: string}
             free_bytes: {type: integer, format: int64}
             total_bytes: {type: integer, format: int64}
-            reserve_bytes: {type: integer, format: int64, description: '[`--disk-reserve`](/docs/OPERATIONS#a-full-disk).'}
+            reserve_bytes: {type: integer, format: int64, description: '[`--disk-reserve`](/docs/operations/server#low-disk-space).'}
             problem: {type: string, description: What is wrong with it.}
     GroupView:
       type: object
@@ -537,7 +537,7 @@ components:
         event_id: {$ref: '#/components/schemas/EventID'}
         hold_id: {type: string}
         booking_id: {type: string}
-        state: &state {type: string, enum: [paying, booked, captured, lapsed, unwinding, declined, failed, voided, refunding, refunded, uncollected], description: '[What it means](/docs/PAYMENTS#end-a-payment-by-hand).'}
+        state: &state {type: string, enum: [paying, booked, captured, lapsed, unwinding, declined, failed, voided, refunding, refunded, uncollected], description: '[What it means](/docs/operations/payments#end-a-payment-manually).'}
         method: {type: string}
         payment_id: &payment_id {type: string, description: "The provider's id, once it is known."}
     OpenPayment:
@@ -555,7 +555,7 @@ components:
         amount: {$ref: '#/components/schemas/Money'}
         to_return: {$ref: '#/components/schemas/Money', description: What is to go back now.}
         since: {type: string, format: date-time}
-        problem: {type: string, description: "The last [alarm](/docs/PAYMENTS#alarms). Only the node that leads the event's group knows it."}
+        problem: {type: string, description: "The last [alarm](/docs/operations/payments#alarms). Only the node that leads the event's group knows it."}
         on_its_way: {type: boolean, description: 'The refund was made and has not arrived, which takes banks some days. Known as `problem` is.'}
     OpenPaymentPage:
       type: object

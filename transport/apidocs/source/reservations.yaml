@@ -155,7 +155,7 @@ tags:
 
     What a claim over HTTP costs is mostly system calls, so the fewer requests, the better. Claims that come in one
     [batch](/docs/api/batch), or over one [websocket](/docs/api/live), are decided together, whatever they ask for, and cost a fraction of that. For single requests
-    there is [a faster port](/docs/OPERATIONS#a-port-for-busy-callers). `usher bench api` measures all of these on your machine;
+    there is [a faster port](/docs/operations/server#api-only-listener). `usher bench api` measures all of these on your machine;
     with `--real --tls new` it measures buyers who each bring a token and an admission over a new TLS connection.
 paths:
   /v1/reservations:
@@ -436,7 +436,7 @@ components:
           oneOf:
           - {type: string}
           - {$ref: '#/components/schemas/Point'}
-        adjacent: {type: boolean, default: true, description: 'Only [neighbours](/docs/CHARTS#neighbours). With false, a party of at most 100 may sit in pieces.'}
+        adjacent: {type: boolean, default: true, description: 'Only [neighbours](/docs/reference/chart-files#adjacent-seats). With false, a party of at most 100 may sit in pieces.'}
         across_aisle: {type: boolean, default: false, description: Whether neighbours may have an aisle between them.}
         accessible: {type: integer, format: int64, minimum: 0, maximum: 1000, default: 0, description: How many of the seats are to be accessible ones. Nobody gets one unasked.}
         companion: {type: integer, format: int64, minimum: 0, maximum: 1000, default: 0, description: 'How many are to be companion seats.'}

@@ -12,7 +12,7 @@ tags:
     Whoever has a queue ticket gets its admission token, so treat the ticket as a secret. These calls accept an
     `Idempotency-Key` and need none: a holder has one place, and a session begins once.
 
-    [How the waiting room works](/docs/WAITINGROOM) is about lobby, draw, line and admissions. [A guide](/docs/guides/waiting-room)
+    [How the waiting room works](/docs/reference/waiting-room) is about lobby, draw, line and admissions. [A guide](/docs/guides/waiting-room)
     leads through an on-sale; the examples below are about its event, `metalist:2030-06-01`.
 paths:
   /v1/events/{event_id}/queue:
@@ -96,7 +96,7 @@ paths:
       x-right: run
       summary: Verify an admission
       description: |
-        For [a shop that sells its own seats](/docs/WAITINGROOM#a-shop-of-your-own) behind Usher's waiting room: tells
+        For [a shop that sells its own seats](/docs/reference/waiting-room#standalone-waiting-room) behind Usher's waiting room: tells
         whether a token is good now. The answer comes from the log, so a token that was used and has ended is refused.
         Shops that hold seats at Usher need no such call, as each hold verifies its token.
       parameters:
@@ -164,7 +164,7 @@ paths:
       x-right: run
       summary: Add invitations
       description: |
-        For operators. Adds codes to a waiting room with `invited_only`, of which [each lets one holder in](/docs/WAITINGROOM#invitations).
+        For operators. Adds codes to a waiting room with `invited_only`, of which [each lets one holder in](/docs/reference/waiting-room#invitations).
         The body is one of these, of at most 32 MiB:
 
         - a list in JSON. An invitation without a `code` gets a new one.
@@ -253,7 +253,7 @@ paths:
       x-right: see
       summary: Read the draw
       description: |
-        What one needs to [repeat the draw](/docs/WAITINGROOM#the-draw). The `commitment` is public from the beginning, the
+        What one needs to [repeat the draw](/docs/reference/waiting-room#the-draw). The `commitment` is public from the beginning, the
         rest once the draw is done. From then on the answer may be cached for an hour.
       parameters:
       - {$ref: '#/components/parameters/RoomEventID'}
@@ -318,7 +318,7 @@ components:
           maxItems: 16
           items: {$ref: '#/components/schemas/EventID'}
           description: 'In the waiting room of a series: the wanted events, the most wanted first. The order of the first four counts. Default: all.'
-        invitation: {type: string, description: 'The code of the buyer''s [invitation](/docs/WAITINGROOM#invitations). Only a waiting room with `invited_only` needs it. Case, blanks and dashes do not matter.'}
+        invitation: {type: string, description: 'The code of the buyer''s [invitation](/docs/reference/waiting-room#invitations). Only a waiting room with `invited_only` needs it. Case, blanks and dashes do not matter.'}
         return_url: {type: string, format: uri, description: 'Where the buyer goes once admitted. The event''s `return_urls` must allow it. It may have a query, but not `usher_token` or `usher_ticket`.'}
     Place:
       type: object
@@ -338,7 +338,7 @@ components:
         state: {type: string, enum: [lobby, waiting, admitted, left, expired]}
         reason: {type: string, enum: [booked, left, not_used, timed_out], description: Why the state is `left` or `expired`.}
         tier: {type: string, description: The lane. Absent in the general one.}
-        position: {type: integer, format: int64, description: 'The place among those who wait, from 1. It can grow when people join another [tier](/docs/WAITINGROOM#tiers). Only while `waiting`.'}
+        position: {type: integer, format: int64, description: 'The place among those who wait, from 1. It can grow when people join another [tier](/docs/reference/waiting-room#tiers). Only while `waiting`.'}
         ahead: {type: integer, format: int64, description: 'How many are admitted before: `position` less 1.'}
         eta_seconds:
           type: object

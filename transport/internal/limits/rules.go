@@ -25,7 +25,7 @@ const (
 // Values has the figure of each limit, in the unit of its rule. 0 means the default, and a negative one no limit.
 type Values [count]int
 
-// rules says what each limit is. docs/LIMITS.md gives the reasons for the figures.
+// rules says what each limit is. docs/operations/rate-limits.md gives the reasons for the figures.
 var rules = [count]struct {
 	name     string        // in errors, metrics and flags
 	usual    int           // the default; 0 means no limit

@@ -15,7 +15,7 @@ import (
 )
 
 // The work is to find the number for which a slow hash has the wanted beginning. Finding it takes as many hashes as the number
-// says, and checking it takes none. docs/LIMITS.md says how long that takes on a phone.
+// says, and checking it takes none. docs/operations/rate-limits.md says how long that takes on a phone.
 const (
 	algorithm = "PBKDF2/SHA-256"
 	rounds    = 1000 // of one slow hash

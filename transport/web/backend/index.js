@@ -1,5 +1,5 @@
 /**
- * Usher's client for backends, on Node 20 or later. docs/CLIENTS.md describes it.
+ * Usher's client for backends, on Node 20 or later. docs/reference/backend-clients.md describes it.
  *
  * calls.js and index.d.ts are made by `.ci/run clientcode`: of the API's description, and of the JSDoc of the other files here.
  */

@@ -75,7 +75,7 @@ func run(sources, out string) error {
 	return nil
 }
 
-const clientBanner = `/* Usher's client for browsers and Node 20 or later. docs/BROWSER.md of Usher's source describes it. */`
+const clientBanner = `/* Usher's client for browsers and Node 20 or later. docs/reference/javascript-client.md of Usher's source describes it. */`
 
 // build bundles modules for all browsers that have been current since 2022.
 func build(o api.BuildOptions) ([]api.OutputFile, error) {

@@ -1,5 +1,5 @@
 /**
- * Defines Usher's web components. docs/COMPONENTS.md describes them.
+ * Defines Usher's web components. docs/reference/components.md describes them.
  *
  *     <script type="module" src="https://tickets.example.com/elements.js"></script>
  *     <usher-seat-map server="https://tickets.example.com" event="metalist:2030-05-01:19:30"></usher-seat-map>

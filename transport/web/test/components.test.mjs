@@ -1,11 +1,11 @@
-// Compares docs/COMPONENTS.md with the sources. proptest/browser and .ci/shop use the elements in a browser.
+// Compares docs/reference/components.md with the sources. proptest/browser and .ci/shop use the elements in a browser.
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import test from 'node:test';
 import { gzipSync } from 'node:zlib';
 
 const read = (path) => readFileSync(new URL(path, import.meta.url), 'utf8');
-const manual = read('../../../docs/COMPONENTS.md');
+const manual = read('../../../docs/reference/components.md');
 const sources = readdirSync(new URL('../static/', import.meta.url), { recursive: true }).filter((name) => /\.(js|css)$/.test(name)).map((name) => read(`../static/${name}`)).join('\n');
 const all = (text, pattern) => [...new Set([...text.matchAll(pattern)].map((match) => match[1]))].sort();
 
@@ -33,7 +33,7 @@ test('the sizes in the manual are those of the files', () => {
   assert.ok(stated.length >= 3);
   for (const [, name, size] of stated) {
     const real = gzipSync(read(`../dist/${name}`), { level: 9 }).length / 1000;
-    assert.ok(Math.abs(real - Number(size)) < 2, `${name} has ${real} KB with gzip, but docs/COMPONENTS.md says ${size}`);
+    assert.ok(Math.abs(real - Number(size)) < 2, `${name} has ${real} KB with gzip, but docs/reference/components.md says ${size}`);
   }
 });
 

@@ -1,4 +1,4 @@
-// The types of @usherhq/usher/elements. docs/COMPONENTS.md describes the elements.
+// The types of @usherhq/usher/elements. docs/reference/components.md describes the elements.
 import type { TextKey } from './texts.js';
 import type { Booking, BookRequest, ClientOptions, EventInfo, Hold, HoldRequest, Place, UsherError } from './usher.js';
 

@@ -1,4 +1,4 @@
-// The types of @usherhq/usher/react. docs/COMPONENTS.md describes the components.
+// The types of @usherhq/usher/react. docs/reference/components.md describes the components.
 import type { ForwardRefExoticComponent, HTMLAttributes, RefAttributes } from 'react';
 import type { Details, UsherCheckout, UsherElement, UsherQueue, UsherSeatMap } from './elements.js';
 

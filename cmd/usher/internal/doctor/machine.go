@@ -40,7 +40,7 @@ func (f *Facts) voters() (all []engine.ClusterNode) {
 }
 
 func cluster(f *Facts) transport.Finding {
-	const id, more = "cluster", "Run three nodes: docs/CLUSTER.md says how. A single node's data moves there by a backup."
+	const id, more = "cluster", "Run three nodes: docs/operations/cluster.md says how. A single node's data moves there by a backup."
 	if f.Cluster == nil {
 		return cannotTell(id, fmt.Sprintf("The cluster's state could not be read: %v", f.Unknown[id]), "usher cluster status")
 	}

@@ -40,7 +40,7 @@ func listen(what, addr string, patience time.Duration) (net.Listener, error) {
 		return nil, fmt.Errorf("%s: %s is in use by another process", what, addr)
 	}
 	if errors.Is(err, syscall.EACCES) {
-		return nil, fmt.Errorf("%s: this user may not open the port of %s: docs/OPERATIONS.md says under HTTPS how to allow it", what, addr)
+		return nil, fmt.Errorf("%s: this user may not open the port of %s: docs/operations/server.md says under HTTPS how to allow it", what, addr)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", what, err)

@@ -13,7 +13,7 @@ import (
 
 // PeopleFlags set what each caller may do, and when it must prove that it is no program.
 type PeopleFlags struct {
-	Limit           []string `env:"USHER_LIMITS" placeholder:"NAME=N" help:"What each caller may do, such as holder-calls=50, or holder-calls=off. Repeatable. docs/LIMITS.md lists the names."`
+	Limit           []string `env:"USHER_LIMITS" placeholder:"NAME=N" help:"What each caller may do, such as holder-calls=50, or holder-calls=off. Repeatable. docs/operations/rate-limits.md lists the names."`
 	CheckPeople     []string `placeholder:"join,hold" help:"What buyers may do only after a proof that they are no program: join queues, hold seats. Their browsers work for that, or --check-url decides."`
 	CheckURL        string   `name:"check-url" placeholder:"URL" help:"Where Turnstile, hCaptcha, reCAPTCHA or a service that answers like them checks what its widget gave a buyer."`
 	CheckName       string   `placeholder:"NAME" help:"Name of that service for pages, such as turnstile."`

@@ -214,7 +214,7 @@ func (b *book) call(out *strings.Builder, method, address string, op *operation,
 	}
 	out.WriteString("\n")
 	if who := callers(op.Right); who != "" {
-		fmt.Fprintf(out, "\n[Who](/docs/security#who-may-do-what): %s.\n", who)
+		fmt.Fprintf(out, "\n[Who](/docs/operations/security#roles-and-permissions): %s.\n", who)
 	}
 	if d := strings.TrimSpace(op.Description); d != "" {
 		out.WriteString("\n" + d + "\n")

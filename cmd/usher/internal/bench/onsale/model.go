@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// This file is the model of the crowd, which docs/ONSALE.md describes. All times are milliseconds of
+// This file is the model of the crowd, which docs/internals/performance.md describes. All times are milliseconds of
 // log time since the opening, and negative before it.
 
 const (
