@@ -13,6 +13,7 @@
 //	season     a theatre's season on three nodes: no cent and no seat is lost or doubled
 //	browser    the page in a real browser
 //	guides     the pages of docs/guides, followed word for word
+//	docs       linters of the documents: links, diagrams, names, doc comments
 //
 // The first five are simulations: they start no process and wait for no clock. These packages help all of
 // them:
@@ -30,8 +31,7 @@
 // the documents name exists. If the machine has a browser, it goes through a buyer's steps on the
 // page; USHER_SHOTS names a directory for screenshots.
 //
-//	TestReadmeNode, TestReadmeProgram, TestManualCluster, TestFeedPrograms, TestDocsNameWhatThereIs, TestDocsLinks, TestDocsDiagrams,
-//	TestManualListsTheAPI, TestManualQuotesMessages
+//	TestReadmeNode, TestReadmeProgram, TestManualCluster, TestFeedPrograms
 //	TestBrowser, TestBrowserClaims, TestBrowserQueue, TestBrowserHeat, TestBrowserRedirect
 //	TestBrowserCheckout     slow, declined, failed, late and stopped payments, and cancels
 //

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"io/fs"
 	"net"
 	"os"
 	"os/exec"
@@ -15,6 +14,7 @@ import (
 	"time"
 
 	"github.com/gorilla/websocket"
+
 	"github.com/usherhq/usher/proptest/guides"
 	"github.com/usherhq/usher/proptest/process"
 )
@@ -201,53 +201,6 @@ func speakFrames(t *testing.T, url, frames string) {
 	if err != nil || !strings.HasPrefix(string(got), want) || !strings.Contains(string(got), `"version":6,`) {
 		t.Errorf("%s is answered with\n%s %v\nthe manual says\n%s", ask, got, err, lines[1])
 	}
-}
-
-// TestDocsNameWhatThereIs checks that every test and file named in the documents exists.
-func TestDocsNameWhatThereIs(t *testing.T) {
-	tests := testNames(t)
-	docs, err := filepath.Glob(filepath.Join(repository, "docs", "*", "*.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	testName := regexp.MustCompile(`\b(?:Test|Fuzz|Benchmark)[A-Z][A-Za-z0-9]+\b`)
-	fileName := regexp.MustCompile(`\b(?:shard|waitroom|raftfsm|engine|transport|cmd|proptest|docs|deploy)/[A-Za-z0-9_./*-]*[A-Za-z0-9]\b`)
-	for _, doc := range append(docs, filepath.Join(repository, "README.md"), filepath.Join(repository, "CONTRIBUTING.md")) {
-		text, err := os.ReadFile(doc)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, name := range testName.FindAllString(string(text), -1) {
-			if !tests[name] {
-				t.Errorf("%s names %s, which does not exist", doc, name)
-			}
-		}
-		for _, name := range fileName.FindAllString(string(text), -1) {
-			if found, err := filepath.Glob(filepath.Join(repository, name)); err != nil || len(found) == 0 {
-				t.Errorf("%s names %s, which does not exist", doc, name)
-			}
-		}
-	}
-}
-
-func testNames(t *testing.T) map[string]bool {
-	t.Helper()
-	names := map[string]bool{}
-	declared := regexp.MustCompile(`(?m)^func ((?:Test|Fuzz|Benchmark)\w+)\(`)
-	err := filepath.WalkDir(repository, func(path string, _ fs.DirEntry, err error) error {
-		if err != nil || !strings.HasSuffix(path, "_test.go") {
-			return err
-		}
-		text, err := os.ReadFile(path)
-		for _, m := range declared.FindAllSubmatch(text, -1) {
-			names[string(m[1])] = true
-		}
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return names
 }
 
 // TestManualCluster runs the example cluster of docs/operations/cluster.md, with other ports.

@@ -2,6 +2,7 @@ package main
 
 import (
 	"io"
+	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -9,7 +10,11 @@ import (
 
 // TestManualChart checks that the chart in docs/reference/chart-files.md can be imported, and that nothing about it is doubtful.
 func TestManualChart(t *testing.T) {
-	own := regexp.MustCompile("(?s)```json\n(.*?)```").FindStringSubmatch(readFile(t, "../../docs/reference/chart-files.md"))
+	page, err := os.ReadFile("../../docs/reference/chart-files.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	own := regexp.MustCompile("(?s)```json\n(.*?)```").FindStringSubmatch(string(page))
 	if own == nil {
 		t.Fatal("the page has no chart in JSON")
 	}

@@ -1,3 +1,5 @@
+//go:build slow
+
 package main
 
 import (
@@ -43,11 +45,8 @@ func readFile(t *testing.T, path string) string {
 	return string(raw)
 }
 
-// The pages with the reference of serve's flags, and of all alerts.
-const (
-	operations = "docs/operations/server.md"
-	monitoring = "docs/operations/monitoring.md"
-)
+// operations is the page that lists the flags of usher serve.
+const operations = "docs/operations/server.md"
 
 // commandLine returns the flags of each command, and all environment variables.
 func commandLine(t *testing.T) (flags map[string][]string, variables []string) {
@@ -96,13 +95,12 @@ func testVariables(t *testing.T) (variables []string) {
 }
 
 var (
-	code       = regexp.MustCompile("(?s)```.*?```|`[^`\n]+`")
-	continued  = regexp.MustCompile(`\\\n\s*`)
-	called     = regexp.MustCompile("(?:^|[\\s;/`])" + `usher((?: [a-z][a-z-]*)+)([^|;\n` + "`" + `]*)`)
-	flagNamed  = regexp.MustCompile(`(?:^|[\s(` + "`" + `\[])--([a-z][a-z0-9-]*)(…?)`)
-	aloneFlag  = regexp.MustCompile("^`--[a-z]")
-	variable   = regexp.MustCompile(`\bUSHER_[A-Z0-9_]*[A-Z0-9]\b`)
-	alertNamed = regexp.MustCompile(`\bUsher[A-Z][A-Za-z]+\b`)
+	code      = regexp.MustCompile("(?s)```.*?```|`[^`\n]+`")
+	continued = regexp.MustCompile(`\\\n\s*`)
+	called    = regexp.MustCompile("(?:^|[\\s;/`])" + `usher((?: [a-z][a-z-]*)+)([^|;\n` + "`" + `]*)`)
+	flagNamed = regexp.MustCompile(`(?:^|[\s(` + "`" + `\[])--([a-z][a-z0-9-]*)(…?)`)
+	aloneFlag = regexp.MustCompile("^`--[a-z]")
+	variable  = regexp.MustCompile(`\bUSHER_[A-Z0-9_]*[A-Z0-9]\b`)
 )
 
 // TestManualNamesFlags: every flag and variable in the manual exists. A flag in an example belongs to the
@@ -269,24 +267,6 @@ func TestManualNamesMetrics(t *testing.T) {
 	for name, labels := range all {
 		if got, ok := reference[name]; strings.HasPrefix(name, "usher_") && (!ok || !slices.Equal(got, labels)) {
 			t.Errorf("no table has %s%v; there is %v", name, labels, got)
-		}
-	}
-}
-
-// TestManualNamesAlerts: every alert is explained in the manual.
-func TestManualNamesAlerts(t *testing.T) {
-	there := regexp.MustCompile(`(?m)^ +- alert: (\w+)$`)
-	page := manual(t)[monitoring]
-	var all []string
-	for _, m := range there.FindAllStringSubmatch(readFile(t, "../../deploy/alerts.yaml"), -1) {
-		all = append(all, m[1])
-		if !strings.Contains(page, "`"+m[1]+"`") {
-			t.Errorf("%s has nothing about the alert %s", monitoring, m[1])
-		}
-	}
-	for _, name := range alertNamed.FindAllString(page, -1) {
-		if !slices.Contains(all, name) {
-			t.Errorf("%s: there is no alert %s", monitoring, name)
 		}
 	}
 }

@@ -35,24 +35,9 @@
 // # Thresholds of the default table
 //
 // A threshold has two values: a signal turns on at enter, and off only beyond leave. After
-// each turn it stays as it is for the dwell time, 15 s. So a signal turns at most once per
-// dwell time, however much the measurement varies.
-//
-//	signal                    measure                       enter   leave
-//	queue.rate                attempts/s of the event       1,000     400
-//	  (priority tiers, × 2)                                 2,000     800
-//	queue.crush               share of attempts lost         80 %    60 %
-//	queue.crush_rate          attempts/s, needed as well       50      20
-//	queue.latency_ms          p99 of booking                  500     250
-//	lease.series              share of attempts lost         25 %    15 %
-//	lease.series_left         share of the seats left        10 %    15 %
-//	lease.stay                share of attempts lost         50 %    35 %
-//	skip_locked.contention    share of attempts lost         15 %     8 %
-//	skip_locked.run           share of attempts lost          5 %     2 %
-//
-//	nights                    nights that are several           2
-//	skip_locked.run_shows     shows a week that are a run       6
-//	skip_locked.max_party     seats side by side                8
+// each turn it stays as it is for the dwell time. So a signal turns at most once per
+// dwell time, however much the measurement varies. [Table] explains each signal, and
+// [DefaultTable] has the values.
 //
 // Reasons: A thousand attempts a second on one event is far below what the log can carry,
 // and far above what a page full of people causes by itself. It is the opening of a sale,

@@ -2,9 +2,7 @@ package router
 
 import (
 	"encoding/json"
-	"fmt"
 	"math"
-	"os"
 	"reflect"
 	"strings"
 	"testing"
@@ -101,39 +99,6 @@ func TestValidateQuotes(t *testing.T) {
 		spoil(table)
 		if err := table.Validate(); err == nil || err.Error() != "router: "+want {
 			t.Errorf("got  %v\nwant router: %s", err, want)
-		}
-	}
-}
-
-// The table in the package documentation shows the default thresholds.
-func TestDocHasTheThresholds(t *testing.T) {
-	doc, err := os.ReadFile("doc.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	words := strings.Join(strings.Fields(string(doc)), " ")
-	table := DefaultTable()
-	share := func(b Band) string { return fmt.Sprintf("%s %s", percent(b.Enter), percent(b.Leave)) }
-	count := func(b Band) string { return fmt.Sprintf("%s %s", number(b.Enter), number(b.Leave)) }
-	for _, want := range []string{
-		"queue.rate attempts/s of the event " + count(table.Queue.Rate),
-		"(priority tiers, × " + number(table.Queue.PriorityFactor) + ") // " + count(table.Queue.priorityRate()),
-		"queue.crush share of attempts lost " + share(table.Queue.Crush),
-		"queue.crush_rate attempts/s, needed as well " + count(table.Queue.CrushRate),
-		"queue.latency_ms p99 of booking " + count(table.Queue.Latency),
-		"lease.series share of attempts lost " + share(table.Lease.Series),
-		"lease.series_left share of the seats left " + share(table.Lease.SeriesLeft),
-		"lease.stay share of attempts lost " + share(table.Lease.Stay),
-		"skip_locked.contention share of attempts lost " + share(table.SkipLocked.Contention),
-		"skip_locked.run share of attempts lost " + share(table.SkipLocked.Run),
-		fmt.Sprint("nights nights that are several ", table.Nights),
-		fmt.Sprint("skip_locked.run_shows shows a week that are a run ", table.SkipLocked.RunShows),
-		fmt.Sprint("skip_locked.max_party seats side by side ", table.SkipLocked.MaxParty),
-		fmt.Sprintf("for the dwell time, %v s", table.DwellSeconds),
-	} {
-		// Lines of the table begin with "//".
-		if !strings.Contains(words, want) && !strings.Contains(strings.ReplaceAll(words, "// ", ""), strings.ReplaceAll(want, "// ", "")) {
-			t.Errorf("doc.go does not say %q", want)
 		}
 	}
 }

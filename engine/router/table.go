@@ -1,6 +1,6 @@
 package router
 
-// Table has the thresholds. The package documentation explains them.
+// Table has the thresholds. The package documentation explains how they are used.
 type Table struct {
 	// DwellSeconds is how long a signal stays as it is after it has turned; 0…3600.
 	DwellSeconds float64 `json:"dwell_seconds"`

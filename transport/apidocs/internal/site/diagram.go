@@ -1,19 +1,14 @@
 package site
 
 import (
-	"crypto/sha256"
 	"fmt"
 	"io/fs"
 	"regexp"
 
 	"github.com/yuin/goldmark/ast"
-)
 
-// pictureOf returns the name of the file that shows a Mermaid diagram. go generate draws it.
-func pictureOf(diagram []byte) string {
-	sum := sha256.Sum256(diagram)
-	return fmt.Sprintf("diagrams/%x.svg", sum[:6])
-}
+	"github.com/usherhq/usher/docs"
+)
 
 var size = regexp.MustCompile(`viewBox="\S+ \S+ (\d+)\S* (\d+)`)
 
@@ -24,7 +19,7 @@ func (r reader) diagrams(doc ast.Node) {
 		if r.language(n) != "mermaid" {
 			continue
 		}
-		name := pictureOf(n.Lines().Value(r.source))
+		name := docs.Diagram(n.Lines().Value(r.source))
 		picture, err := fs.ReadFile(r.all, name)
 		m := size.FindSubmatch(picture)
 		if err != nil || m == nil {

@@ -1,4 +1,6 @@
-package site
+//go:build slow
+
+package docs
 
 import (
 	"encoding/json"
@@ -9,14 +11,13 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp"
 
 	"github.com/usherhq/usher/docs"
 )
-
-//go:generate go test -run TestDiagrams -update .
 
 // draw is set by go generate. Drawing needs npm, which gets Mermaid, and Chromium.
 var draw = flag.Bool("update", false, "draw the diagrams that have changed")
@@ -25,7 +26,7 @@ const mermaid = "mermaid@11.6.0"
 
 // TestDiagrams checks that each Mermaid diagram of the documentation has its picture, and that no other picture is there.
 func TestDiagrams(t *testing.T) {
-	const folder = "../../../../docs/"
+	const folder = repository + "/docs/"
 	block := regexp.MustCompile("(?ms)^```mermaid\n(.*?)^```$")
 	missing, pictures := map[string]string{}, []string{}
 	err := fs.WalkDir(docs.Files, ".", func(name string, _ fs.DirEntry, err error) error {
@@ -34,7 +35,7 @@ func TestDiagrams(t *testing.T) {
 		}
 		text, err := fs.ReadFile(docs.Files, name)
 		for _, m := range block.FindAllSubmatch(text, -1) {
-			picture := pictureOf(m[1])
+			picture := docs.Diagram(m[1])
 			pictures = append(pictures, picture)
 			if _, err := fs.Stat(docs.Files, picture); err != nil {
 				missing[picture] = string(m[1])
@@ -45,7 +46,7 @@ func TestDiagrams(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	old, err := fs.Glob(docs.Files, pictureOf(nil)[:len("diagrams/")]+"*")
+	old, err := fs.Glob(docs.Files, "diagrams/*")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,7 +55,7 @@ func TestDiagrams(t *testing.T) {
 			continue
 		}
 		if !*draw {
-			t.Errorf("docs/%s is the picture of no diagram: run go generate ./transport/apidocs/internal/site", name)
+			t.Errorf("docs/%s is the picture of no diagram: run go generate ./proptest/docs", name)
 		} else if err := os.Remove(folder + name); err != nil {
 			t.Error(err)
 		}
@@ -68,7 +69,7 @@ func TestDiagrams(t *testing.T) {
 		return
 	}
 	for name, text := range missing {
-		t.Errorf("docs/%s is missing: run go generate ./transport/apidocs/internal/site. It shows\n%s", name, text)
+		t.Errorf("docs/%s is missing: run go generate ./proptest/docs. It shows\n%s", name, text)
 	}
 }
 
@@ -113,4 +114,26 @@ func drawn(t *testing.T, diagrams map[string]string) map[string]string {
 		t.Fatal(err)
 	}
 	return pictures
+}
+
+// TestDocsDiagrams checks that sequence diagrams have no semicolon: Mermaid treats it as the end of a line,
+// and shows an error in place of the diagram.
+func TestDocsDiagrams(t *testing.T) {
+	pages := manualPages(t)
+	diagrams := 0
+	for _, page := range pages {
+		raw, err := os.ReadFile(page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range regexp.MustCompile("(?ms)^```mermaid\nsequenceDiagram\n(.*?)^```$").FindAllStringSubmatch(string(raw), -1) {
+			diagrams++
+			if strings.Contains(m[1], ";") {
+				t.Errorf("%s has a sequence diagram with a semicolon:\n%s", page, m[1])
+			}
+		}
+	}
+	if diagrams == 0 {
+		t.Error("no diagram was found, so this test checked nothing")
+	}
 }

@@ -1,4 +1,6 @@
-package proptest
+//go:build slow
+
+package docs
 
 import (
 	"bytes"
@@ -31,7 +33,7 @@ import (
 func TestExportedNamesAreExplained(t *testing.T) {
 	packages := 0
 	for _, top := range []string{"engine", "transport"} {
-		err := filepath.WalkDir(filepath.Join("..", top), func(dir string, d fs.DirEntry, err error) error {
+		err := filepath.WalkDir(filepath.Join(repository, top), func(dir string, d fs.DirEntry, err error) error {
 			if err != nil || !d.IsDir() {
 				return err
 			}
@@ -78,7 +80,7 @@ func explained(t *testing.T, dir string, names []string) {
 			return
 		}
 		hidden := hiddenImports(f)
-		if slices.Contains(onlyForEngine, filepath.ToSlash(strings.TrimPrefix(dir, ".."+string(filepath.Separator)))) {
+		if slices.Contains(onlyForEngine, filepath.ToSlash(strings.TrimPrefix(dir, repository+string(filepath.Separator)))) {
 			hidden = nil
 		}
 		for _, d := range f.Decls {
@@ -218,28 +220,4 @@ func (p *apiDoc) text(n ast.Node) string {
 		p.t.Fatal(err)
 	}
 	return b.String()
-}
-
-// TestPackageCommentIsTested checks that the program in the package comment of engine consists of lines of its examples.
-func TestPackageCommentIsTested(t *testing.T) {
-	f, err := parser.ParseFile(token.NewFileSet(), filepath.Join("..", "engine", "engine.go"), nil, parser.ParseComments|parser.PackageClauseOnly)
-	if err != nil {
-		t.Fatal(err)
-	}
-	examples, err := os.ReadFile(filepath.Join("..", "engine", "example_test.go"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	lines := 0
-	for line := range strings.Lines(f.Doc.Text()) {
-		if code, ok := strings.CutPrefix(line, "\t"); ok {
-			lines++
-			if !strings.Contains(string(examples), code) {
-				t.Errorf("no example has the line %s", code)
-			}
-		}
-	}
-	if lines == 0 {
-		t.Error("the package comment of engine has no code")
-	}
 }
