@@ -17,17 +17,18 @@ func TestDocsNameWhatThereIs(t *testing.T) {
 	tests := testNames(t)
 	testName := regexp.MustCompile(`\b(?:Test|Fuzz|Benchmark)[A-Z][A-Za-z0-9]+\b`)
 	fileName := regexp.MustCompile(`\b(?:shard|waitroom|raftfsm|engine|transport|cmd|proptest|docs|deploy)/[A-Za-z0-9_./*-]*[A-Za-z0-9]\b`)
+	served := regexp.MustCompile(`(?:[^.]|^)/docs/\S*`) // a URL on a running server
 	for _, doc := range manualPages(t) {
 		text, err := os.ReadFile(doc)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, name := range testName.FindAllString(string(text), -1) {
-			if !tests[name] {
+			if !tests[name] && !strings.Contains(string(text), "func "+name) {
 				t.Errorf("%s names %s, which does not exist", doc, name)
 			}
 		}
-		for _, name := range fileName.FindAllString(string(text), -1) {
+		for _, name := range fileName.FindAllString(served.ReplaceAllString(string(text), " "), -1) {
 			if found, err := filepath.Glob(filepath.Join(repository, name)); err != nil || len(found) == 0 {
 				t.Errorf("%s names %s, which does not exist", doc, name)
 			}

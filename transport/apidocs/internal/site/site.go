@@ -1,5 +1,5 @@
-// Package site makes web pages of the Markdown files in docs. Begin reading at New; markdown.go makes a page's body,
-// example.go the form in which a reader sends a request.
+// Package site renders the Markdown files in docs as web pages. Start reading at New. markdown.go renders a page's body,
+// example.go the forms that send example requests, and moved.go keeps old addresses working.
 package site
 
 import (
@@ -28,10 +28,11 @@ var layout = template.Must(template.ParseFS(layouts, "*.html"))
 // Site serves the pages.
 type Site struct {
 	files   map[string]*files.File // by path
-	missing []byte                 // the page that says that there is none
+	missing []byte                 // the 404 page
+	moves   moves
 }
 
-// page is a Markdown file on its way to the browser.
+// page is a rendered Markdown file.
 type page struct {
 	Name     string // of the file: api/events.md
 	URL      string // /docs/api/events
@@ -63,10 +64,10 @@ type group struct {
 	Pages []*page
 }
 
-// New makes a page of each Markdown file. described has the descriptions of the API, which pages of other origins may
-// read, by their path. New can fail only if the build is broken. It then panics.
+// New renders each Markdown file. described maps paths to the API descriptions, which are readable from other origins.
+// New panics on an error, since all its input is embedded at build time.
 func New(markdown fs.FS, described map[string][]byte) *Site {
-	s := &Site{files: map[string]*files.File{"/docs/icon.svg": files.New("icon.svg", files.Icon)}}
+	s := &Site{files: map[string]*files.File{"/docs/icon.svg": files.New("icon.svg", files.Icon)}, moves: parseMoves(movedText)}
 	s.add(must(fs.Sub(static, "static")), nil)
 	pages := map[string]*page{}
 	s.add(markdown, func(name string, content []byte) {
@@ -81,7 +82,7 @@ func New(markdown fs.FS, described map[string][]byte) *Site {
 	s.files["/docs/index.json"] = files.New("index.json", searchIndex(pages["/docs/"], order))
 	made := map[string]*files.File{}
 	for _, p := range pages {
-		v := view{Page: p, Groups: groups}
+		v := view{Page: p, Groups: groups, Aliases: s.moves.aliases[p.URL]}
 		if i := slices.Index(order, p); i > 0 {
 			v.Before = order[i-1]
 		}
@@ -94,7 +95,7 @@ func New(markdown fs.FS, described map[string][]byte) *Site {
 			made[short] = f
 		}
 	}
-	s.missing = s.html(view{Groups: groups, Page: &page{Title: "There is no such page", Body: "<h1>There is no such page</h1><p>Search for it, or look through the list of all pages.</p>"}})
+	s.missing = s.html(view{Groups: groups, Page: &page{Title: "Page not found", Body: "<h1>Page not found</h1><p>Use the search, or browse the list of pages.</p>"}})
 	maps.Copy(s.files, made)
 	// These come last, so that links to them have no version: people copy the links into programs.
 	for name, content := range described {
@@ -135,6 +136,7 @@ type view struct {
 	Page          *page
 	Groups        []*group
 	Before, After *page
+	Aliases       []alias
 }
 
 func (s *Site) html(v view) []byte {
@@ -145,11 +147,15 @@ func (s *Site) html(v view) []byte {
 	return files.Versioned(out.Bytes(), s.files)
 }
 
-// ServeHTTP sends a page or a file. If there is none, it answers 404 with a page that helps to find another one.
+// ServeHTTP serves a page or a file, redirects an old address, or responds with a 404 page that has the navigation.
 func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	files.Secure(w.Header(), files.Policy)
 	if f, ok := s.files[r.URL.Path]; ok {
 		f.ServeHTTP(w, r)
+		return
+	}
+	if to, ok := s.moves.redirects[r.URL.Path]; ok {
+		http.Redirect(w, r, to, http.StatusMovedPermanently)
 		return
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")

@@ -103,7 +103,7 @@ func TestPage(t *testing.T) {
 		`<h2 id="make-a-thing">`, `<h2 id="make-a-thing-1">`,
 		`<span class="method POST">POST</span> <code>/v1/things/{id}</code>`,
 		`<a href="/docs/#a-b">`, `<a href="` + repository + `x.go">`, `<a href="https://example.com">`,
-		`aria-label="Address">/v1/things/7?a=b</textarea>`, `{&#34;a&#34;: &#34;&lt;b&gt;&#34;}</textarea>`, `<input name="Idempotency-Key" value=""`, `<input name="X-Test" value="yes"`,
+		`aria-label="Path">/v1/things/7?a=b</textarea>`, `{&#34;a&#34;: &#34;&lt;b&gt;&#34;}</textarea>`, `<input name="Idempotency-Key" value=""`, `<input name="X-Test" value="yes"`,
 		`<section class="call" aria-labelledby="make-a-thing">`, `<a href="/docs/api/things" aria-current="page">Things</a>`,
 	} {
 		if !strings.Contains(page, part) {

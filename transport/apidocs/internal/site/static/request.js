@@ -74,7 +74,7 @@ class Example {
 
   /** Fills in what is known, except where the reader has written something. What is new gets an idempotency key of its own. */
   fill() {
-    const other = `Only for ${operators ? '--listen' : '--admin-listen'}, whose address has these pages, too`;
+    const other = `Only for ${operators ? '--listen' : '--admin-listen'}, which also serves these pages`;
     const [words, url] = this.here ? missing(this.text) ?? [] : [other];
     const hint = this.form.querySelector('a');
     hint.hidden = !words;
@@ -113,7 +113,7 @@ class Example {
       answer = await fetch(url, { method, headers: body ? { 'Content-Type': 'application/json', ...headers } : headers, body: body || undefined, cache: 'no-store' });
       text = await answer.text();
     } catch (error) {
-      this.show('bad', `No answer: ${error.message}`);
+      this.show('bad', `No response: ${error.message}`);
       return;
     }
     const took = performance.now() - began;
