@@ -152,6 +152,9 @@ func ConsistencyFrom(ctx context.Context) Consistency {
 // event may be that old. 0 means that there is a leader. It needs no quorum. Error: ErrUnknownEvent.
 func (e *Engine) Stale(ctx context.Context, eventID string) (time.Duration, error) {
 	ctx = orBackground(ctx)
+	if report, ok := ctx.Value((*Engine)(nil)).(func(*Engine)); ok {
+		report(e) // package transport searches for the engine behind a wrapper, to enforce its keys
+	}
 	if err := e.check(ctx); err != nil {
 		return 0, err
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/api"
+	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/sender"
 )
@@ -22,6 +23,7 @@ const ReasonHeader = api.ReasonHeader // "Usher-Reason"
 
 // callers decides who makes a request. Nothing else in this package does.
 type callers struct {
+	backend *backend.Backend
 	access  *access.Access // nil if the engine has no keys
 	check   func(*http.Request) (engine.Caller, error)
 	trust   bool
@@ -30,17 +32,11 @@ type callers struct {
 	keyless prometheus.Counter
 }
 
-// keyed is an engine that has keys. The engines of embedders need not have any.
-type keyed interface{ Access() *access.Access }
-
-func newCallers(cfg *Config) (*callers, error) {
-	c := &callers{check: cfg.Callers, trust: cfg.TrustCallers, closed: cfg.ClosedWithoutKeys, proxies: cfg.TrustedProxies, keyless: prometheus.NewCounter(prometheus.CounterOpts{
+func newCallers(cfg *Config, b *backend.Backend) (*callers, error) {
+	c := &callers{backend: b, access: b.Keys, check: cfg.Callers, trust: cfg.TrustCallers, closed: cfg.ClosedWithoutKeys, proxies: cfg.TrustedProxies, keyless: prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "usher_keyless_calls_total",
 		Help: "Calls without a key that were trusted although there are keys.",
 	})}
-	if e, ok := cfg.Engine.(keyed); ok {
-		c.access = e.Access()
-	}
 	if cfg.Registerer == nil {
 		return c, nil
 	}
@@ -70,6 +66,9 @@ func (c *callers) of(r *http.Request) (engine.Caller, error) {
 // with returns who sends this Authorization header from this origin. Either may be "".
 func (c *callers) with(ctx context.Context, authorization, origin string) (engine.Caller, error) {
 	if c.access == nil {
+		if err := c.backend.CheckKeys(); err != nil {
+			return engine.Caller{}, fmt.Errorf("%w: %w", access.ErrUnauthenticated, err)
+		}
 		return engine.Caller{}, nil
 	}
 	unread := c.access.KnowsKeys() // asked first, since keys may be read meanwhile

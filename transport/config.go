@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -14,12 +15,14 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
 // Config configures a Server. Only Engine is required.
 type Config struct {
-	// Engine answers the requests. View makes one from an [engine.Engine].
+	// Engine answers the requests. View makes one from an [engine.Engine]. A wrapper around that keeps the engine's API keys
+	// and all routes; see [Engine].
 	Engine Engine
 	// Page is served at /. If it is nil, there is only the documentation, at /docs. A page of your own has that address,
 	// too, and can serve it with [apidocs.Handler].
@@ -154,9 +157,29 @@ func checkOrigin(field, origin string) error {
 
 // Validate returns an error that names a wrong field and quotes its value, nil if all are right.
 func (c Config) Validate() error {
-	if v, ours := c.Engine.(view); c.Engine == nil || ours && v.Engine == nil {
-		return errors.New("transport: Config.Engine is missing")
+	_, err := c.resolve()
+	return err
+}
+
+// resolve validates c, and returns its engine.
+func (c Config) resolve() (*backend.Backend, error) {
+	if c.Engine == nil || c.Engine == View(nil) {
+		return nil, errors.New("transport: Config.Engine is missing")
 	}
+	b := backend.Resolve(c.Engine)
+	if c.Callers == nil {
+		if err := b.CheckKeys(); err != nil {
+			return nil, fmt.Errorf("transport: %w", err)
+		}
+		if c.ClosedWithoutKeys && b.Keys == nil {
+			return nil, errors.New("transport: Config.ClosedWithoutKeys needs API keys, but Config.Engine has none: " +
+				"make it with View, give it a method Access() *access.Access, or set Config.Callers")
+		}
+	}
+	return b, cmp.Or(c.People.validate(b.Keys != nil), c.validateOptions())
+}
+
+func (c Config) validateOptions() error {
 	for _, origin := range c.AllowedOrigins {
 		if err := checkOrigin("AllowedOrigins", origin); err != nil {
 			return err
@@ -168,9 +191,6 @@ func (c Config) Validate() error {
 		}
 	}
 	if err := checkTLS(c.TLS); err != nil {
-		return err
-	}
-	if err := c.People.validate(c.Engine); err != nil {
 		return err
 	}
 	for _, proxies := range c.TrustedProxies {

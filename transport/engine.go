@@ -15,6 +15,11 @@ import (
 //
 // No method will be added here, because that would break programs that implement Engine. Newer routes need further
 // methods of [engine.Engine]. The Server has these routes if its engine has the methods. Engines made by [View] have all.
+//
+// An Engine may wrap another one, as for tracing. [New] finds the [engine.Engine] behind it, in its fields or else by one call
+// of Stale, and uses that engine's API keys. Newer methods are called on the outermost wrapper if it has them, and otherwise
+// directly on that engine. A wrapper that hides its engine from both searches, or that has several, must have the method
+// Access() *access.Access to say whose keys count.
 type Engine interface {
 	PutChart(ctx context.Context, chartID string, c *chart.Chart) (engine.ChartInfo, bool, error)
 	Chart(ctx context.Context, chartID, sha256 string) ([]byte, engine.ChartInfo, error)

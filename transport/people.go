@@ -34,7 +34,7 @@ type Verifier struct {
 	Secret func() string
 }
 
-func (p PeopleCheck) validate(e Engine) error {
+func (p PeopleCheck) validate(hasKeys bool) error {
 	v := p.Verifier
 	if v.URL != "" {
 		u, err := url.Parse(v.URL)
@@ -45,7 +45,7 @@ func (p PeopleCheck) validate(e Engine) error {
 			return errors.New("transport: Config.People.Verifier.Secret is missing")
 		}
 	}
-	if _, ok := e.(keyed); !ok && (p.Join || p.Hold) {
+	if !hasKeys && (p.Join || p.Hold) {
 		return errors.New("transport: Config.People needs an engine that View has made")
 	}
 	return nil

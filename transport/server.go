@@ -52,11 +52,15 @@ type Server struct {
 
 // New returns a Server, which starts no goroutine yet. The errors are those of Config.Validate and of the Registerer.
 func New(cfg Config) (*Server, error) {
-	if err := cfg.Validate(); err != nil {
+	b, err := cfg.resolve()
+	if err != nil {
 		return nil, err
 	}
 	cfg = cfg.withDefaults()
 	cfg.Logger = guard.Logger(cfg.Logger)
+	if b.Keys == nil && b.Core == nil && cfg.Callers == nil {
+		cfg.Logger.Warn("Config.Engine has no API keys and Config.Callers is not set: every caller may do everything")
+	}
 	g := guard.New(cfg.Logger, func() {})
 	register := func(metrics func() error) error {
 		if err := g.Run("Config", "Registerer", metrics); err != nil {
@@ -81,7 +85,7 @@ func New(cfg Config) (*Server, error) {
 		if s.metrics, err = newMetrics(cfg.Registerer); err != nil {
 			return err
 		}
-		if s.callers, err = newCallers(&cfg); err != nil {
+		if s.callers, err = newCallers(&cfg, b); err != nil {
 			return err
 		}
 		if s.limiter, err = limits.New(cfg.Limits.Callers.values(), cfg.Logger, cfg.Registerer); err != nil {
@@ -103,6 +107,7 @@ func New(cfg Config) (*Server, error) {
 		Exports:      cfg.Limits.Exports,
 		FeedWaits:    cfg.Limits.FeedWaits,
 		VersionWait:  cfg.Limits.VersionWait,
+		Core:         b.Core,
 		Callers:      s.limiter,
 		People:       s.people,
 		StillCaller:  onSockets.still,
@@ -114,7 +119,7 @@ func New(cfg Config) (*Server, error) {
 		}
 	}
 	if err := register(func() (err error) {
-		s.live, err = live.New(forLive{cfg.Engine}, s.calls, onSockets, live.Limits{
+		s.live, err = live.New(forLive{cfg.Engine, b.Core}, s.calls, onSockets, live.Limits{
 			Connections:   cfg.Limits.Connections,
 			Subscriptions: cfg.Limits.Subscriptions,
 			QueueBytes:    cfg.Limits.QueueBytes,
@@ -126,7 +131,7 @@ func New(cfg Config) (*Server, error) {
 		return nil, err
 	}
 	s.stop = sync.OnceFunc(func() { close(s.stopping) })
-	operators := ops.New(cfg.Engine, s.answers.Audit, cfg.Logger, s.stopping)
+	operators := ops.New(cfg.Engine, b.Core, s.answers.Audit, cfg.Logger, s.stopping)
 	if err := register(func() error { return s.showReadiness(cfg.Registerer, operators.NotReady) }); err != nil {
 		return nil, err
 	}

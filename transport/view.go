@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/live"
 )
 
@@ -64,7 +65,10 @@ func (l engineLine) Place(ctx context.Context, n uint32) (engine.Place, error) {
 
 // forLive converts an Engine to a live.Engine. The two differ only in the interfaces that their methods return. Those
 // of Engine are defined in this package, where users look for them.
-type forLive struct{ Engine }
+type forLive struct {
+	Engine
+	core *engine.Engine
+}
 
 func (e forLive) Watch(ctx context.Context, eventID string, from engine.Cursor) (live.Watcher, error) {
 	return e.Engine.Watch(ctx, eventID, from)
@@ -80,9 +84,9 @@ func (e forLive) HeatFrames(ctx context.Context, eventID string) (live.HeatFrame
 
 // WaitlistEntry knows no entry if the engine has no waiting lists.
 func (e forLive) WaitlistEntry(ctx context.Context, entryID string) (engine.WaitlistEntry, error) {
-	own, ok := e.Engine.(interface {
+	own, ok := backend.As[interface {
 		WaitlistEntry(ctx context.Context, entryID string) (engine.WaitlistEntry, error)
-	})
+	}](e.Engine, e.core)
 	if !ok {
 		return engine.WaitlistEntry{}, engine.ErrUnknownEntry
 	}

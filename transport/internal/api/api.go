@@ -17,6 +17,7 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/limits"
@@ -44,11 +45,12 @@ type API struct {
 
 // Limits bounds what callers may use, all together and each for itself. All values must be positive.
 type Limits struct {
-	CacheBytes   int           // of rendered seat maps, charts and heat reports
-	ChartUploads int           // charts that are read at the same time
-	Exports      int           // booking lists that are streamed at the same time
-	FeedWaits    int           // callers that wait for the feed at the same time
-	VersionWait  time.Duration // how long a request waits for its min_version
+	CacheBytes   int            // of rendered seat maps, charts and heat reports
+	ChartUploads int            // charts that are read at the same time
+	Exports      int            // booking lists that are streamed at the same time
+	FeedWaits    int            // callers that wait for the feed at the same time
+	VersionWait  time.Duration  // how long a request waits for its min_version
+	Core         *engine.Engine // behind all wrappers; may be nil
 	Callers      *limits.Limiter
 	People       *people.Checker
 	// StillCaller returns an error if the caller in the context would not be recognised any more. Calls that wait ask it.

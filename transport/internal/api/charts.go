@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/charts"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -22,7 +23,7 @@ func (a *API) chartRoutes() []Route {
 		long(handle("PUT", "/v1/charts/{chart_id}", a.putChart)).needs(access.Make),
 		a.keep("/v1/charts/{chart_id}", a.wantChart),
 	}
-	if own, can := a.engine.Engine.(chartMover); can {
+	if own, can := backend.As[chartMover](a.engine.Engine, a.limits.Core); can {
 		e := reachableMover{own, a.engine}
 		routes = append(routes, define("POST", "/v1/events/{event_id}/chart", readChartChange, e.ChangeChart, movedEvent).needs(access.Make))
 	}

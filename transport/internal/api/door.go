@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/accept"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/guests"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/qrcode"
@@ -86,7 +87,7 @@ func (e reachableDoor) Guests(ctx context.Context, q engine.GuestQuery) (engine.
 
 // doorRoutes returns the routes for signed tickets and check-ins, if the engine has them.
 func (a *API) doorRoutes() []Route {
-	own, has := a.engine.Engine.(doorkeeper)
+	own, has := backend.As[doorkeeper](a.engine.Engine, a.limits.Core)
 	if !has {
 		return nil
 	}

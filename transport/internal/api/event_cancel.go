@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 // eventCanceller is an engine whose events can be cancelled.
@@ -28,7 +29,7 @@ func (e reachableCanceller) CancelEvent(ctx context.Context, r engine.EventCance
 }
 
 func (a *API) cancelRoutes() []Route {
-	own, ok := a.engine.Engine.(eventCanceller)
+	own, ok := backend.As[eventCanceller](a.engine.Engine, a.limits.Core)
 	if !ok {
 		return nil
 	}

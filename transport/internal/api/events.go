@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 func (a *API) eventRoutes() []Route {
@@ -21,7 +22,7 @@ func (a *API) eventRoutes() []Route {
 		a.keep("/v1/events", a.wantEvents),
 		a.keep("/v1/events/{event_id}", a.wantEvent),
 	}
-	if own, ok := a.engine.Engine.(eventChanger); ok {
+	if own, ok := backend.As[eventChanger](a.engine.Engine, a.limits.Core); ok {
 		e := reachableChanger{own, a.engine}
 		routes = append(routes, define("PATCH", "/v1/events/{event_id}", readChange, e.ChangeEvent, changedEvent).needs(access.Make))
 	}

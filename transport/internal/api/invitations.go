@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/accept"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/invitations"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -19,7 +20,7 @@ import (
 
 // invitationRoutes returns the routes for the invitations of a waiting room, if the engine has them.
 func (a *API) invitationRoutes() []Route {
-	own, ok := a.engine.Engine.(inviter)
+	own, ok := backend.As[inviter](a.engine.Engine, a.limits.Core)
 	if !ok {
 		return nil
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -17,7 +18,7 @@ type bookingMover interface {
 }
 
 func (a *API) moveRoutes() []Route {
-	mover, ok := a.engine.Engine.(bookingMover)
+	mover, ok := backend.As[bookingMover](a.engine.Engine, a.limits.Core)
 	if !ok {
 		return nil
 	}

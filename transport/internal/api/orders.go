@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -69,7 +70,7 @@ func (e reachableKeeper) Holds(ctx context.Context, q engine.HoldQuery) (engine.
 const maxTTLSeconds = int64(engine.MaxLongHold / time.Second)
 
 func (a *API) orderRoutes() []Route {
-	own, has := a.engine.Engine.(orderKeeper)
+	own, has := backend.As[orderKeeper](a.engine.Engine, a.limits.Core)
 	if !has {
 		return nil
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 // voucherLister is an engine whose events have vouchers.
@@ -19,7 +20,7 @@ type voucherList struct {
 
 // voucherRoutes are for those who run sales, because a code is worth money.
 func (a *API) voucherRoutes() []Route {
-	own, can := a.engine.Engine.(voucherLister)
+	own, can := backend.As[voucherLister](a.engine.Engine, a.limits.Core)
 	if !can {
 		return nil
 	}

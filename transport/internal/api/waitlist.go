@@ -5,6 +5,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 // waitlister is an engine with waiting lists.
@@ -68,7 +69,7 @@ func FollowableEntry(ctx context.Context, w engine.WaitlistEntry) error {
 
 // waitlistRoutes returns the routes for waiting lists and for resale, if the engine has them.
 func (a *API) waitlistRoutes() (routes []Route) {
-	if own, has := a.engine.Engine.(waitlister); has {
+	if own, has := backend.As[waitlister](a.engine.Engine, a.limits.Core); has {
 		e := reachableWaitlister{own, a.engine}
 		routes = append(routes,
 			define("POST", "/v1/events/{event_id}/waitlist", readWait, e.JoinWaitlist, waitReply).needs(access.Buy),
@@ -79,7 +80,7 @@ func (a *API) waitlistRoutes() (routes []Route) {
 			}, noContent).needs(access.Buy),
 		)
 	}
-	if own, has := a.engine.Engine.(reseller); has {
+	if own, has := backend.As[reseller](a.engine.Engine, a.limits.Core); has {
 		routes = append(routes, a.resaleRoutes(reachableReseller{own, a})...)
 	}
 	return routes

@@ -8,6 +8,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
@@ -27,7 +28,7 @@ func (o *Ops) clusterRoutes(mux *http.ServeMux) {
 	mux.HandleFunc("POST /cluster/nodes/{node_id}/drain", withOperatorHeader(o.clusterNode(o.engine.DrainNode)))
 	mux.HandleFunc("POST /cluster/nodes/{node_id}/remove", withOperatorHeader(o.clusterNode(o.engine.RemoveNode)))
 	mux.HandleFunc("POST /cluster/transfer", withOperatorHeader(o.clusterTransfer))
-	if e, ok := o.engine.(leadSpreader); ok {
+	if e, ok := backend.As[leadSpreader](o.engine, o.core); ok {
 		mux.HandleFunc("POST /cluster/spread", withOperatorHeader(o.clusterSpread(e)))
 	}
 }

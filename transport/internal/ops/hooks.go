@@ -6,6 +6,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -18,7 +19,7 @@ type hooksEngine interface {
 
 // hookRoutes adds the routes for webhooks, if the engine has webhooks. The [Engine] of an embedder may have none.
 func (o *Ops) hookRoutes(mux *http.ServeMux) {
-	e, ok := o.engine.(hooksEngine)
+	e, ok := backend.As[hooksEngine](o.engine, o.core)
 	if !ok {
 		return
 	}

@@ -14,11 +14,13 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 // Ops answers the operators of one node.
 type Ops struct {
 	engine   Engine
+	core     *engine.Engine
 	log      *slog.Logger
 	stopping <-chan struct{}
 	audit    Audit
@@ -29,8 +31,8 @@ type Ops struct {
 type Audit func(r *http.Request, reason string) (ended func(status int), err error)
 
 // New returns an Ops. Once stopping is closed, the node is not ready.
-func New(e Engine, audit Audit, log *slog.Logger, stopping <-chan struct{}) *Ops {
-	return &Ops{engine: e, audit: audit, log: log, stopping: stopping}
+func New(e Engine, core *engine.Engine, audit Audit, log *slog.Logger, stopping <-chan struct{}) *Ops {
+	return &Ops{engine: e, core: core, audit: audit, log: log, stopping: stopping}
 }
 
 // Handler serves everything on the operators' listener. /metrics shows gatherer; it does not exist if gatherer is nil.
@@ -100,7 +102,10 @@ func (o *Ops) NotReady() error {
 	if v, ok := o.engine.(voter); ok {
 		return v.Voting()
 	}
-	return o.engine.Ready()
+	if err := o.engine.Ready(); err != nil || o.core == nil {
+		return err
+	}
+	return o.core.Voting()
 }
 
 // readyz answers 200 if NotReady returns nil, otherwise 503. With ?verbose it adds the state of every group, warnings,
@@ -112,7 +117,7 @@ func (o *Ops) readyz(w http.ResponseWriter, r *http.Request) {
 	}
 	if r.URL.Query().Has("verbose") {
 		state.Groups = o.engine.Status()
-		if e, ok := o.engine.(observer); ok {
+		if e, ok := backend.As[observer](o.engine, o.core); ok {
 			state.Warnings, state.Nodes = e.Warnings(), e.Seen()
 		}
 	}

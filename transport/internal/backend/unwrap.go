@@ -1,0 +1,110 @@
+package backend
+
+import (
+	"context"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+)
+
+// A wrapper that embeds transport.Engine hides Access, like all methods that the interface lacks. A server that took such a
+// wrapper for an engine without keys would let everybody in, so it searches for the engines behind it.
+
+// unwrap returns the distinct engines that e is or wraps.
+func unwrap(e Engine) []*engine.Engine {
+	s := search{seen: map[reference]bool{}}
+	s.walk(reflect.ValueOf(e))
+	if len(s.found) == 0 {
+		s.probe(e)
+	}
+	return s.found
+}
+
+type search struct {
+	found []*engine.Engine
+	seen  map[reference]bool // wrappers may refer to each other
+}
+
+// reference identifies a pointer, slice or map. The type is part of it, because a struct's first field has the struct's address.
+type reference struct {
+	of reflect.Type
+	to uintptr
+}
+
+func (s *search) add(e *engine.Engine) {
+	if e != nil && !slices.Contains(s.found, e) {
+		s.found = append(s.found, e)
+	}
+}
+
+// walk searches a wrapper's fields. This works whatever its methods do with a call or with its context.
+func (s *search) walk(v reflect.Value) {
+	if !v.IsValid() || !mayWrap(v.Type(), maxNesting) {
+		return
+	}
+	if v.Type() == reflect.TypeFor[*engine.Engine]() {
+		s.add((*engine.Engine)(v.UnsafePointer())) // Interface would panic for an unexported field
+		return
+	}
+	if k := v.Kind(); k == reflect.Pointer || k == reflect.Slice || k == reflect.Map {
+		r := reference{v.Type(), v.Pointer()}
+		if s.seen[r] {
+			return
+		}
+		s.seen[r] = true
+	}
+	switch v.Kind() {
+	case reflect.Interface, reflect.Pointer:
+		s.walk(v.Elem())
+	case reflect.Struct:
+		for i := range v.NumField() {
+			s.walk(v.Field(i))
+		}
+	default:
+		for _, element := range v.Seq2() {
+			s.walk(element)
+		}
+	}
+}
+
+// maxNesting bounds lists of lists, because such a type can contain itself.
+const maxNesting = 3
+
+// mayWrap reports whether walk reads values of this type. It follows only pointers and interfaces that look like an engine:
+// other goroutines may be writing to the rest of the application.
+func mayWrap(t reflect.Type, nesting int) bool {
+	switch t.Kind() {
+	case reflect.Struct:
+		return nesting == maxNesting || reflect.PointerTo(t).Implements(holder)
+	case reflect.Interface, reflect.Pointer:
+		return t.Implements(holder)
+	case reflect.Slice, reflect.Array, reflect.Map:
+		return nesting > 0 && mayWrap(t.Elem(), nesting-1)
+	}
+	return false
+}
+
+var holder = reflect.TypeFor[interface {
+	Hold(context.Context, engine.HoldRequest) (engine.Hold, error)
+}]()
+
+// probe finds an engine that no field shows, such as one in a closure or in a global variable. Engine.Stale reports its
+// receiver to a function that the context has under the key (*engine.Engine)(nil).
+func (s *search) probe(e Engine) {
+	defer func() { _ = recover() }() // an application's engine need not implement what it never serves
+	reports := make(chan *engine.Engine, 8)
+	report := func(found *engine.Engine) {
+		select {
+		case reports <- found: // a wrapper may call from other goroutines
+		default:
+		}
+	}
+	ctx, cancel := context.WithTimeout(context.WithValue(context.Background(), (*engine.Engine)(nil), report), time.Second)
+	defer cancel()
+	_, _ = e.Stale(ctx, "")
+	for len(reports) > 0 {
+		s.add(<-reports)
+	}
+}
