@@ -11,6 +11,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -286,4 +287,18 @@ func TestEmbeddingClock(t *testing.T) {
 	if _, err := e.Hold(t.Context(), engine.HoldRequest{EventID: hall, SeatIDs: []string{"A-1"}, HolderID: "ada"}); err != nil {
 		t.Error(err)
 	}
+}
+
+// blocks returns a page's fenced code blocks in a language.
+func blocks(t *testing.T, page, language string) []string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(repository, page))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var found []string
+	for _, m := range regexp.MustCompile("(?ms)^```"+language+"\n(.*?)^```$").FindAllStringSubmatch(string(text), -1) {
+		found = append(found, m[1])
+	}
+	return found
 }

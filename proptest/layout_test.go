@@ -1,15 +1,13 @@
 package proptest
 
 import (
-	"encoding/json"
 	"errors"
 	"go/ast"
+	"go/build"
 	"go/parser"
 	"go/token"
-	"io"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -49,13 +47,6 @@ var soleImporter = map[string]string{
 	"github.com/alecthomas/kong": "cmd",
 }
 
-type listed struct {
-	ImportPath   string
-	Imports      []string // of the package itself, without its tests
-	TestImports  []string
-	XTestImports []string
-}
-
 // TestImportsPointDown checks that all imports follow the layers in docs/internals/architecture.md.
 func TestImportsPointDown(t *testing.T) {
 	seen := map[string]bool{}
@@ -78,7 +69,7 @@ func TestImportsPointDown(t *testing.T) {
 	}
 	for _, need := range []string{"shard", "waitroom", "raftfsm", "engine", "transport"} {
 		if !seen[need] {
-			t.Errorf("go list found no package in %s, so this test checked nothing", need)
+			t.Errorf("there is no package in %s, so this test checked nothing", need)
 		}
 	}
 }
@@ -193,20 +184,29 @@ func isStd(path string) bool {
 	return !strings.Contains(first, ".")
 }
 
-func listPackages(t *testing.T) []listed {
+// listPackages returns the packages of the module, with their slow tests. It reads the source, since fast tests may not run go.
+func listPackages(t *testing.T) (all []*build.Package) {
 	t.Helper()
-	out, err := exec.Command("go", "list", "-json=ImportPath,Imports,TestImports,XTestImports", module+"/...").Output()
-	if err != nil {
-		t.Fatalf("go list: %v", err)
-	}
-	var all []listed
-	for d := json.NewDecoder(strings.NewReader(string(out))); ; {
-		var p listed
-		if err := d.Decode(&p); errors.Is(err, io.EOF) {
-			return all
-		} else if err != nil {
-			t.Fatal(err)
+	source := build.Default
+	source.BuildTags = []string{"slow"}
+	err := filepath.WalkDir("..", func(dir string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.IsDir() || dir == ".." {
+			return err
 		}
+		_, noModule := os.Stat(filepath.Join(dir, "go.mod"))
+		if name := entry.Name(); noModule == nil || name[0] == '.' || name == "testdata" || name == "node_modules" {
+			return fs.SkipDir
+		}
+		p, err := source.ImportDir(dir, 0)
+		if _, empty := errors.AsType[*build.NoGoError](err); empty {
+			return nil
+		}
+		p.ImportPath = module + strings.TrimPrefix(filepath.ToSlash(dir), "..")
 		all = append(all, p)
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
+	return all
 }

@@ -1,3 +1,5 @@
+//go:build slow && !race
+
 package proptest
 
 import (
@@ -20,20 +22,6 @@ import (
 )
 
 const repository = ".."
-
-// blocks returns a page's fenced code blocks in a language.
-func blocks(t *testing.T, page, language string) []string {
-	t.Helper()
-	text, err := os.ReadFile(filepath.Join(repository, page))
-	if err != nil {
-		t.Fatal(err)
-	}
-	var found []string
-	for _, m := range regexp.MustCompile("(?ms)^```"+language+"\n(.*?)^```$").FindAllStringSubmatch(string(text), -1) {
-		found = append(found, m[1])
-	}
-	return found
-}
 
 // runProgram runs a program to its end, for at most four minutes, and returns its output.
 func runProgram(t *testing.T, dir string, env []string, name string, args ...string) string {
@@ -94,11 +82,6 @@ func writeText(t *testing.T, path, text string) {
 // the JavaScript client, and websocket frames.
 func TestReadmeNode(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"bash", "curl", "grep", "node"} {
-		if _, err := exec.LookPath(name); err != nil {
-			t.Skipf("the manual's commands want %s", name)
-		}
-	}
 	readme := guides.Open(t, "README.md")
 	out := readme.Follow()
 	if !strings.Contains(out, `"status":"booked"`) || !strings.Contains(out, `"amount":{"amount":24000,"currency":"EUR"},"tickets"`) {
@@ -206,11 +189,6 @@ func speakFrames(t *testing.T, url, frames string) {
 // TestManualCluster runs the example cluster of docs/operations/cluster.md, with other ports.
 func TestManualCluster(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"bash", "curl"} {
-		if _, err := exec.LookPath(name); err != nil {
-			t.Skipf("the manual's commands want %s", name)
-		}
-	}
 	script := blocks(t, "docs/operations/cluster.md", "bash")
 	if len(script) != 1 {
 		t.Fatalf("%d clusters in the manual", len(script))

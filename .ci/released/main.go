@@ -3,7 +3,7 @@
 // commands, flags and variables; answers with their fields; frames of websockets; metrics; and the exported names of
 // Go packages. The new program may have more of each.
 //
-//	go run .ci/released/*.go OLD NEW SOURCE
+//	go run ./.ci/released OLD NEW SOURCE
 //
 // OLD and NEW are binaries, SOURCE is the folder that OLD was built from. Run it in the module's folder.
 package main

@@ -16,7 +16,7 @@ import { generateDtsBundle } from 'dts-bundle-generator';
 import openapiTS, { astToString } from 'openapi-typescript';
 import ts from 'typescript';
 
-const HEAD = '// Made by `.ci/run webtypes`. Do not edit.\n\n';
+const HEAD = '// Made by `.ci/run generate`. Do not edit.\n\n';
 const here = dirname(fileURLToPath(import.meta.url));
 
 /** Returns the types of the API. */

@@ -1,3 +1,5 @@
+//go:build slow
+
 package bank
 
 import (
@@ -190,4 +192,16 @@ func (b *crowdBuyer) cancel(booked string) error {
 		return fmt.Errorf("cancelling %s of %s: %d %s", body, booked, a.Status, a.Body)
 	}
 	return nil
+}
+
+const visa = "pm_card_visa"
+
+type heldPayment struct {
+	Status  string `json:"status"`
+	Payment struct {
+		Status    string `json:"status"`
+		Late      bool   `json:"late"`
+		BookingID string `json:"booking_id"`
+	} `json:"payment"`
+	BookingID string `json:"booking_id"`
 }

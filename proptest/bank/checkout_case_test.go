@@ -1,3 +1,5 @@
+//go:build slow && !race
+
 package bank
 
 import (
@@ -137,16 +139,6 @@ func (d *checkoutCase) cancel(seats ...string) {
 func (d *checkoutCase) booking() (b booking, err error) {
 	err = d.s.ask("/v1/bookings/"+d.booked, &b)
 	return b, err
-}
-
-type heldPayment struct {
-	Status  string `json:"status"`
-	Payment struct {
-		Status    string `json:"status"`
-		Late      bool   `json:"late"`
-		BookingID string `json:"booking_id"`
-	} `json:"payment"`
-	BookingID string `json:"booking_id"`
 }
 
 func (d *checkoutCase) read() (h heldPayment, err error) {

@@ -1,3 +1,5 @@
+//go:build slow
+
 package bank
 
 import (
@@ -5,7 +7,6 @@ import (
 	"maps"
 	"math/rand/v2"
 	"net/http"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,13 +25,8 @@ import (
 //
 //	USHER_PROPTEST_CHECKOUTS=10000 go test ./proptest/bank -run TenThousandCheckouts -v -timeout 20m
 func TestTenThousandCheckouts(t *testing.T) {
-	chance.SkipSlow(t)
 	t.Parallel()
-	few := 500
-	if os.Getenv("USHER_PROPTEST_RACE") != "" {
-		few = 150
-	}
-	n := chance.FromEnv(t, "USHER_PROPTEST_CHECKOUTS", few)
+	n := chance.Rounds(t, "USHER_PROPTEST_CHECKOUTS", 150, 500)
 	seed := uint64(chance.FromEnv(t, "USHER_PROPTEST_SEED", int(rand.Uint32()|1)))
 	t.Logf("seed %d", seed)
 	b, day := newFakeProvider(t), newFaultyProvider(seed, 1+n/100)

@@ -1,3 +1,5 @@
+//go:build slow && !race
+
 package bank
 
 import (
@@ -6,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
-	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/proptest/process"
 )
 
@@ -14,7 +15,6 @@ import (
 // forgets its idempotency keys. The restarted node finds no payment for its checkout and makes another,
 // so the buyer's money is reserved twice. Both the final state and the sums have to show that.
 func TestBankThatForgetsIsNoticed(t *testing.T) {
-	chance.SkipSlow(t)
 	t.Parallel()
 	s := newKillStage(t, 1)
 	s.open((*process.Cluster).StartAlone)

@@ -1,3 +1,5 @@
+//go:build slow && !race
+
 package bank
 
 import (
@@ -19,7 +21,6 @@ import (
 // all. This happens USHER_PROPTEST_KILLS times (default 2). Every checkout soon reaches the final state
 // of its step, and provider, API, feed and data folders agree. With -v it prints the tables.
 func TestCheckoutKilledAtEveryStep(t *testing.T) {
-	chance.SkipSlow(t)
 	t.Parallel()
 	t.Run("alone", func(t *testing.T) {
 		t.Parallel()

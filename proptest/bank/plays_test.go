@@ -1,3 +1,5 @@
+//go:build slow && !race
+
 package bank
 
 import (

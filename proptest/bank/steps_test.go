@@ -1,3 +1,5 @@
+//go:build slow && !race
+
 package bank
 
 import (
@@ -13,8 +15,6 @@ type checkoutStep struct {
 	play func(*killStage) *checkoutCase // runs up to the kill
 	end  checkoutEnd
 }
-
-const visa = "pm_card_visa"
 
 // checkoutSteps are all these moments, in the order of a checkout.
 var checkoutSteps = []checkoutStep{

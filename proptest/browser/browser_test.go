@@ -1,3 +1,5 @@
+//go:build slow
+
 package browser
 
 import (
@@ -11,6 +13,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -244,7 +247,7 @@ type browserPage struct {
 	console []chromedp.ConsoleMessage // warnings, errors and exceptions
 }
 
-// findBrowser returns the browser's path. If there is none, it skips the test, or fails it if USHER_REQUIRE_BROWSER is set.
+// findBrowser returns the browser's path. If there is none, the test fails.
 func findBrowser(t *testing.T) string {
 	t.Helper()
 	for _, name := range []string{os.Getenv("USHER_BROWSER"), "chromium", "chromium-browser", "google-chrome"} {
@@ -252,10 +255,7 @@ func findBrowser(t *testing.T) string {
 			return path
 		}
 	}
-	if os.Getenv("USHER_REQUIRE_BROWSER") != "" {
-		t.Fatal("no chromium here, and USHER_REQUIRE_BROWSER is set")
-	}
-	t.Skip("no chromium here (apt-get install chromium), so the page goes unproved")
+	t.Fatal("no browser found: install chromium, or set USHER_BROWSER")
 	return ""
 }
 
@@ -512,4 +512,34 @@ func (p *browserPage) matches(version uint64) {
 	if !bytes.Equal(got, want) {
 		p.t.Errorf("the page's map and the server's differ at version %s", res.Header.Get("Usher-Version"))
 	}
+}
+
+func (p *browserPage) shot(name string) {
+	dir := os.Getenv("USHER_SHOTS")
+	if dir == "" {
+		return
+	}
+	p.t.Helper()
+	png, err := chromedp.Run(p.ctx, chromedp.CaptureScreenshot())
+	if err == nil {
+		err = os.WriteFile(filepath.Join(dir, name+".png"), png, 0o644)
+	}
+	if err != nil {
+		p.t.Error(err)
+	}
+}
+
+func (p *browserPage) clickOn(selector string) {
+	p.t.Helper()
+	p.until(fmt.Sprintf(`$(%q).getBoundingClientRect().width > 0`, selector))
+	p.click(evaluate[[2]float64](p, fmt.Sprintf(`(() => { const r = $(%q).getBoundingClientRect(); return [r.x + r.width / 2, r.y + r.height / 2] })()`, selector)))
+}
+
+// point returns the position of a seat on the page, once the map has stopped moving.
+func (p *browserPage) point(i int) [2]float64 {
+	p.t.Helper()
+	evaluate[bool](p, fmt.Sprintf(`seatMap.showSeat(%d) ?? true`, i))
+	p.until(`!seatMap.move && !seatMap.dirty.view`)
+	return evaluate[[2]float64](p, fmt.Sprintf(`(() => { const at = seatMap.view.toScreen(seatMap.chart.x[%[1]d], seatMap.chart.y[%[1]d]);
+		const box = seatMap.host.getBoundingClientRect(); return [box.x + at.x, box.y + at.y] })()`, i))
 }

@@ -1,3 +1,5 @@
+//go:build slow && !race
+
 package browser
 
 import (
@@ -14,14 +16,12 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/proptest/chance"
 )
 
 // TestBrowserCheckout checks how the page shows a payment that is slow (also over a reload),
 // declined, failed, late, or stopped by the buyer. It also cancels one seat of a booking, and then
 // the rest. USHER_SHOTS names a folder for pictures of the page.
 func TestBrowserCheckout(t *testing.T) {
-	chance.SkipSlow(t)
 	path := findBrowser(t)
 	bank := &slowProvider{Sandbox: payment.NewSandbox(0), clock: newPageClock()}
 	s := openStadium(t, engine.Config{Payments: map[string]payment.Provider{"sandbox": bank}, PaymentGrace: 2 * time.Second, Clock: bank.clock})

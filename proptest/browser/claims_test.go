@@ -1,3 +1,5 @@
+//go:build slow && !race
+
 package browser
 
 import (
@@ -6,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/proptest/chance"
 )
 
 // openField adds an earlier event with a standing area to the stadium. If a claim of this event
@@ -35,7 +36,6 @@ func openFieldWith(t *testing.T, cfg engine.Config) *stadium {
 // TestBrowserClaims claims places in a standing area, the best seats, and a taken seat that is
 // replaced by another, all on the page. USHER_SHOTS names a folder for pictures.
 func TestBrowserClaims(t *testing.T) {
-	chance.SkipSlow(t)
 	path := findBrowser(t)
 	p := openPage(t, path, openField(t))
 	p.until(`$('usher-seat-map').dataset.live === 'live' && $('#curtain').hidden`)

@@ -1,3 +1,5 @@
+//go:build slow && !race
+
 package browser
 
 import (
@@ -35,9 +37,6 @@ func TestBrowserDocs(t *testing.T) {
 
 // copiesCommands checks that a shell understands "Copy as curl", whatever the reader has written.
 func copiesCommands(t *testing.T, p *browserPage) {
-	if _, err := exec.LookPath("curl"); err != nil {
-		t.Skip("no curl here")
-	}
 	const holder = "Jeanne d'Arc `id`"
 	body := fmt.Sprintf(`{"event_id": "other:2030-04-01", "best": {"quantity": 2},%s "holder_id": %q}`, "\n", holder)
 	evaluate[bool](p, fmt.Sprintf(`void import('/docs/request.js').then(({ curl }) => {

@@ -1,3 +1,5 @@
+//go:build slow && !race
+
 package browser
 
 import (
@@ -52,7 +54,6 @@ const frameBudget = 16
 // has in each frame, until the map is sharp again. The times depend on the machine, so they are only logged.
 // USHER_FRAMES_CLAIMS is the number of the others' claims in a second.
 func TestBrowserFrames(t *testing.T) {
-	chance.SkipSlow(t)
 	path := findBrowser(t)
 	claims := chance.FromEnv(t, "USHER_FRAMES_CLAIMS", 50)
 	s := openStadium(t, engine.Config{})

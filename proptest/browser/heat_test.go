@@ -1,9 +1,9 @@
+//go:build slow && !race
+
 package browser
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -12,13 +12,11 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/proptest/chance"
 )
 
 // TestBrowserHeat: the page shows where others look and lose claims, and how many look at
 // the seat under the pointer. USHER_SHOTS names a folder for pictures of it.
 func TestBrowserHeat(t *testing.T) {
-	chance.SkipSlow(t)
 	path := findBrowser(t)
 	p := openPage(t, path, openStadium(t, engine.Config{}))
 	p.until(`$('usher-seat-map').dataset.live === 'live' && $('#curtain').hidden`)
@@ -82,21 +80,6 @@ func (p *browserPage) rivalLoses(seat string, i int) {
 	p.s.must("POST", "/v1/reservations", "application/json", reservationBody(p.s.event, "rival", seat), want)
 }
 
-func (p *browserPage) clickOn(selector string) {
-	p.t.Helper()
-	p.until(fmt.Sprintf(`$(%q).getBoundingClientRect().width > 0`, selector))
-	p.click(evaluate[[2]float64](p, fmt.Sprintf(`(() => { const r = $(%q).getBoundingClientRect(); return [r.x + r.width / 2, r.y + r.height / 2] })()`, selector)))
-}
-
-// point returns the position of a seat on the page, once the map has stopped moving.
-func (p *browserPage) point(i int) [2]float64 {
-	p.t.Helper()
-	evaluate[bool](p, fmt.Sprintf(`seatMap.showSeat(%d) ?? true`, i))
-	p.until(`!seatMap.move && !seatMap.dirty.view`)
-	return evaluate[[2]float64](p, fmt.Sprintf(`(() => { const at = seatMap.view.toScreen(seatMap.chart.x[%[1]d], seatMap.chart.y[%[1]d]);
-		const box = seatMap.host.getBoundingClientRect(); return [box.x + at.x, box.y + at.y] })()`, i))
-}
-
 func (p *browserPage) moveTo(at [2]float64) {
 	p.t.Helper()
 	if err := chromedp.Do(p.ctx, chromedp.MouseEvent(input.DispatchMouseEventTypeMouseMoved, at[0], at[1])); err != nil {
@@ -108,19 +91,4 @@ func (p *browserPage) moveTo(at [2]float64) {
 func (p *browserPage) drawnAs(i int, colour string) {
 	p.t.Helper()
 	p.until(colourAt(i) + ` === ` + colour)
-}
-
-func (p *browserPage) shot(name string) {
-	dir := os.Getenv("USHER_SHOTS")
-	if dir == "" {
-		return
-	}
-	p.t.Helper()
-	png, err := chromedp.Run(p.ctx, chromedp.CaptureScreenshot())
-	if err == nil {
-		err = os.WriteFile(filepath.Join(dir, name+".png"), png, 0o644)
-	}
-	if err != nil {
-		p.t.Error(err)
-	}
 }

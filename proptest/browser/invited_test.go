@@ -1,3 +1,5 @@
+//go:build slow && !race
+
 package browser
 
 import (
@@ -5,13 +7,11 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/proptest/chance"
 )
 
 // TestBrowserInvitation joins a waiting room for invited people: with a wrong code, with one that somebody else has used, and
 // with the one in the address.
 func TestBrowserInvitation(t *testing.T) {
-	chance.SkipSlow(t)
 	path := findBrowser(t)
 	s := openFieldWith(t, engine.Config{})
 	q := &browserQueue{browserPage: openPage(t, path, s)}

@@ -1,3 +1,5 @@
+//go:build slow && !race
+
 package browser
 
 import (
@@ -11,7 +13,6 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/proptest/chance"
 )
 
 // phones are how many times slower than this machine the simulated phones are. Their network is the one that Chromium's
@@ -43,7 +44,6 @@ func (f *fetches) record(ev any) {
 // TestBrowserOnAPhone limits what a phone has to fetch until a seat of a stadium can be chosen. The time depends on
 // the machine, so it is only logged.
 func TestBrowserOnAPhone(t *testing.T) {
-	chance.SkipSlow(t)
 	path := findBrowser(t)
 	s := openStadium(t, engine.Config{})
 	for _, slower := range phones {

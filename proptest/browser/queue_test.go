@@ -1,3 +1,5 @@
+//go:build slow && !race
+
 package browser
 
 import (
@@ -11,7 +13,6 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/proptest/chance"
 )
 
 // browserRivals is how many others want to get in.
@@ -21,7 +22,6 @@ const browserRivals = 30
 // while it is paused and while it moves, the admission, and the shop. USHER_SHOTS names a
 // folder for pictures.
 func TestBrowserQueue(t *testing.T) {
-	chance.SkipSlow(t)
 	path := findBrowser(t)
 	clock := newPageClock()
 	s := openFieldWith(t, engine.Config{Clock: clock})
@@ -215,7 +215,6 @@ func (q *browserQueue) buys() {
 // TestBrowserRedirect: an admitted buyer is redirected to the shop's return URL, with the
 // admission in the address. The shop is a page of the same host here.
 func TestBrowserRedirect(t *testing.T) {
-	chance.SkipSlow(t)
 	path := findBrowser(t)
 	p := openPage(t, path, openField(t))
 	p.until(`$('#curtain').hidden`)

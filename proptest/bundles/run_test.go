@@ -27,7 +27,9 @@ func TestGroupsAgainstModel(t *testing.T) {
 func TestGroupsFromSeeds(t *testing.T) {
 	t.Parallel()
 	tally := map[string]int{}
-	for seed := range uint64(max(160, chance.FromEnv(t, "USHER_PROPTEST_SEEDS", 160))) {
+	const enough = 160
+	seeds := chance.Rounds(t, "USHER_PROPTEST_SEEDS", 16, enough)
+	for seed := range uint64(seeds) {
 		counts, err := Play(chance.Seeded(seed), 300)
 		if err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
@@ -43,7 +45,7 @@ func TestGroupsFromSeeds(t *testing.T) {
 		"late Settle": 5, "late seats: reserved again": 3, "paid 3": 10, "paid 6": 5, "paid 8": 5, "paid 10": 10, "paid 11": 2, seats.PairName(1, 1): 20, seats.PairName(1, 2): 5,
 		seats.PairName(2, 2): 10, seats.PairName(4, 5): 3, seats.PairName(5, 5): 5, seats.PairName(9, 6): 10,
 	} {
-		if tally[what] < least {
+		if tally[what] < least && seeds >= enough {
 			t.Errorf("%s: %d times, want %d", what, tally[what], least)
 		}
 	}

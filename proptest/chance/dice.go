@@ -2,8 +2,8 @@
 //
 // A property test takes all random decisions from [Dice]. So the same test can run with rapid, which
 // shrinks failures ([Rapid], [Repeat]), from a seed, which repeats a run ([Seeded]), and from the bytes of
-// a fuzzer, which follows code coverage ([FuzzDice]). A package with such tests calls [Main] in its
-// TestMain.
+// a fuzzer, which follows code coverage ([FuzzDice]). [Rounds] makes tests short in `go test`, and
+// gives them their full length with the build tag slow.
 package chance
 
 import (

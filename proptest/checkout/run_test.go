@@ -26,7 +26,9 @@ func TestSagasFromSeeds(t *testing.T) {
 	t.Parallel()
 	tally := map[string]int{}
 	from := uint64(chance.FromEnv(t, "USHER_PROPTEST_SEED", 0))
-	for seed := range uint64(max(2000, chance.FromEnv(t, "USHER_PROPTEST_SEEDS", 2000))) {
+	const enough = 2000
+	seeds := chance.Rounds(t, "USHER_PROPTEST_SEEDS", 200, enough)
+	for seed := range uint64(seeds) {
 		told, err := Play(chance.Seeded(from+seed), Steps)
 		if err != nil {
 			t.Fatalf("seed %d: %v", from+seed, err)
@@ -36,7 +38,7 @@ func TestSagasFromSeeds(t *testing.T) {
 		}
 	}
 	for what, least := range reach {
-		if tally[what] < least {
+		if tally[what] < least && seeds >= enough {
 			t.Errorf("%s: %d times, want %d", what, tally[what], least)
 		}
 	}

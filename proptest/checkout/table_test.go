@@ -1,3 +1,5 @@
+//go:build slow && !race
+
 package checkout
 
 import (
@@ -7,7 +9,6 @@ import (
 
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
-	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -204,7 +205,6 @@ func (k *tableCase) step(x *Run, step int) error {
 // TestSagasEveryDeath plays each story with each fate of the first call of each kind. Before each step the
 // leader crashes, or another one takes over without its knowledge. With -v it prints the final states.
 func TestSagasEveryDeath(t *testing.T) {
-	chance.SkipSlow(t)
 	t.Parallel()
 	cases := 0
 	var table strings.Builder

@@ -1,3 +1,5 @@
+//go:build slow
+
 package cluster
 
 import (
@@ -8,7 +10,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/proptest/process"
 )
 
@@ -54,7 +55,6 @@ func (c *cluster) certificateStates(want map[string]engine.CertificateState) err
 // TestClusterCertificateEnds: all nodes warn days before certificates expire, and when one has expired. Running nodes go
 // on. A node whose certificate has expired does not start again until it has a new one.
 func TestClusterCertificateEnds(t *testing.T) {
-	chance.SkipSlow(t)
 	t.Parallel()
 	c := &cluster{&process.Cluster{T: t, Shards: 1, Certs: process.NewCerts(t)}}
 	c.Certs.Life = 10 * 24 * time.Hour

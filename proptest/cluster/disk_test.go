@@ -1,3 +1,5 @@
+//go:build slow
+
 package cluster
 
 import (
@@ -8,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/proptest/process"
 	"github.com/usherhq/usher/raftfsm/disktest"
 )
@@ -16,7 +17,6 @@ import (
 // TestClusterFullDisk fills the disk of one node of three under load. The node reports that, leads no group, and can
 // be stopped. Every client gets an answer. Once the disk has room, the node leads again and has all data.
 func TestClusterFullDisk(t *testing.T) {
-	chance.SkipSlow(t)
 	if !disktest.RunWithOwnMounts(t) {
 		return
 	}

@@ -1,3 +1,5 @@
+//go:build slow
+
 package cluster
 
 import (
@@ -8,14 +10,12 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/proptest/process"
 )
 
 // TestClusterGrowsAndShrinks adds a fourth and a fifth node under load, and then removes the first
 // one. Its process ends by itself, and clients of the other nodes notice nothing.
 func TestClusterGrowsAndShrinks(t *testing.T) {
-	chance.SkipSlow(t)
 	t.Parallel()
 	c := newCluster(t, nil)
 	l := c.newRealLoad()

@@ -1,4 +1,4 @@
-//go:build released
+//go:build slow && !race
 
 package cluster
 
@@ -15,7 +15,6 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/proptest/process"
 )
 
@@ -23,7 +22,6 @@ import (
 // not know is refused without effect. All else works at any node, and both programs make the same state of the log. Once all nodes are
 // upgraded, the refused calls work.
 func TestClusterHalfUpgraded(t *testing.T) {
-	chance.SkipSlow(t)
 	t.Parallel()
 	all := releasedPrograms(t)
 	released := all[slices.IndexFunc(all, func(p string) bool { return release(p) == beforeBoxOffice[len(beforeBoxOffice)-1] })]

@@ -1,3 +1,5 @@
+//go:build slow
+
 package cluster
 
 import (
@@ -11,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/proptest/process"
 )
 
@@ -97,7 +98,6 @@ func (p *shopProgram) sell(event string, until <-chan struct{}) {
 // TestShopMovesToKeys moves a shop that sells without keys to keys, one program after the other, and then restarts the nodes
 // without --trust-callers. No call fails, and a request that is repeated across the step gets its first answer.
 func TestShopMovesToKeys(t *testing.T) {
-	chance.SkipSlow(t)
 	t.Parallel()
 	c := &process.Cluster{T: t, Shards: process.Groups, Extra: []string{"--trust-callers"}}
 	c.Found()

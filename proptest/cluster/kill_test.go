@@ -1,3 +1,5 @@
+//go:build slow
+
 package cluster
 
 import (
@@ -14,7 +16,6 @@ import (
 // USHER_PROPTEST_KILLS times (default 3), while clients use all nodes. Nothing acknowledged is
 // lost or doubled, and writes are soon accepted again.
 func TestClusterLeaderKilled(t *testing.T) {
-	chance.SkipSlow(t)
 	t.Parallel()
 	c := newCluster(t, nil)
 	l := c.newRealLoad()

@@ -1,3 +1,5 @@
+//go:build slow && !race
+
 package cluster
 
 import (
@@ -10,7 +12,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/proptest/process"
 )
 
@@ -50,7 +51,6 @@ type lobbyPerson struct {
 // admitted. Everybody keeps the acknowledged place, nobody is admitted twice or before their turn,
 // there are never too many inside, and anyone who repeats the draw gets the same result.
 func TestClusterLobbySurvivesLeaders(t *testing.T) {
-	chance.SkipSlow(t)
 	t.Parallel()
 	l := &lobby{cluster: newCluster(t, nil), admitted: map[string]bool{}}
 	l.openRoom()

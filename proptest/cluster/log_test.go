@@ -1,3 +1,5 @@
+//go:build slow
+
 package cluster
 
 import (
@@ -68,7 +70,6 @@ func linesWith(lines []logLine, words ...string) (found []logLine) {
 // TestClusterNodeDownInTheLog stops a node for a while, under load. Each of the others logs once that
 // the node is away, and once that it is back.
 func TestClusterNodeDownInTheLog(t *testing.T) {
-	chance.SkipSlow(t)
 	t.Parallel()
 	c := newCluster(t, nil)
 	l := c.newLoad()

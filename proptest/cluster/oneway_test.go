@@ -1,3 +1,5 @@
+//go:build slow && !race
+
 package cluster
 
 import (
@@ -13,7 +15,6 @@ import (
 // other one, for USHER_PROPTEST_CUT seconds each (default 7). After each cut has healed, every node
 // accepts writes again.
 func TestClusterOneWay(t *testing.T) {
-	chance.SkipSlow(t)
 	t.Parallel()
 	c := newCluster(t, process.NewWires())
 	l := c.newRealLoad()
@@ -47,11 +48,4 @@ func TestClusterOneWay(t *testing.T) {
 		c.WaitReady(c.Nodes...)
 	}
 	c.verify(l)
-}
-
-func ids(nodes []*process.Node) (out []string) {
-	for _, n := range nodes {
-		out = append(out, n.ID)
-	}
-	return out
 }

@@ -1,3 +1,5 @@
+//go:build slow && !race
+
 package cluster
 
 import (
@@ -18,7 +20,6 @@ const pauseBaits = 2 * clusterClients
 // seconds (default 6), so that another node becomes the leader. When the process continues, its first
 // calls are writes that arrived while it was stopped. It must decide none of them as the old leader.
 func TestClusterLeaderPaused(t *testing.T) {
-	chance.SkipSlow(t)
 	t.Parallel()
 	c := newCluster(t, nil)
 	l := c.newRealLoad()

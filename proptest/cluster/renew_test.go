@@ -1,3 +1,5 @@
+//go:build slow
+
 package cluster
 
 import (
@@ -11,7 +13,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/proptest/process"
 )
 
@@ -76,7 +77,6 @@ func (o *operatorShell) run(commands string) {
 // certificates, then a new CA. Clients that may try a second node notice nothing, and no node is restarted for
 // it. At the end each node is restarted, and works with the new files alone.
 func TestClusterCertificatesRenewed(t *testing.T) {
-	chance.SkipSlow(t)
 	t.Parallel()
 	renew, change := docCommands(t, "Renew certificates"), docCommands(t, "Change the CA")
 	if len(renew) != 1 || len(change) != 3 {

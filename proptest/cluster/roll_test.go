@@ -1,3 +1,5 @@
+//go:build slow && !race
+
 package cluster
 
 import (
@@ -13,7 +15,6 @@ import (
 // nothing, the log has hardly any errors, and after usher cluster spread all nodes lead equally many
 // groups again.
 func TestClusterRollingRestart(t *testing.T) {
-	chance.SkipSlow(t)
 	t.Parallel()
 	c := newCluster(t, nil)
 	l := c.newRealLoad()

@@ -1,3 +1,5 @@
+//go:build slow && !race
+
 package cluster
 
 import (
@@ -20,7 +22,6 @@ const keptEntries = 4096
 // than they keep (USHER_PROPTEST_ENTRIES, default keptEntries+200), and have made snapshots. The
 // follower catches up by one of these, and then equals the others.
 func TestClusterLaggingFollowerGetsSnapshot(t *testing.T) {
-	chance.SkipSlow(t)
 	t.Parallel()
 	c := newCluster(t, nil)
 	l := c.newLoad()

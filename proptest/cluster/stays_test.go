@@ -1,3 +1,5 @@
+//go:build slow
+
 package cluster
 
 import (
@@ -15,7 +17,6 @@ import (
 // made, and all certificates change once. At the end every stay is complete, on all nodes and in the
 // last backup.
 func TestClusterStaysSurviveLeaders(t *testing.T) {
-	chance.SkipSlow(t)
 	t.Parallel()
 	c := &cluster{&process.Cluster{T: t, Shards: len(process.Events), Certs: process.NewCerts(t)}}
 	c.Found()

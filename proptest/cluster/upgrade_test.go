@@ -1,25 +1,26 @@
-//go:build released
+//go:build slow && !race
 
 package cluster
 
 import (
-	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
-	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/proptest/process"
 )
 
-// releasedPrograms returns the paths of released programs, the newest last. .ci/released/run builds them, and lists them
-// in USHER_PROPTEST_RELEASED as in PATH.
+// releasedPrograms returns the paths of the released binaries, the newest last. It builds those that are not cached.
 func releasedPrograms(t *testing.T) []string {
-	all := filepath.SplitList(os.Getenv("USHER_PROPTEST_RELEASED"))
-	if len(all) == 0 {
-		t.Fatal("USHER_PROPTEST_RELEASED names no released program")
+	build := exec.Command("../../.ci/released/build")
+	build.Stderr = t.Output()
+	out, err := build.Output()
+	if err != nil {
+		t.Fatal(err)
 	}
-	return all
+	return strings.Split(strings.TrimSpace(string(out)), "\n")
 }
 
 // release returns the commit that a released program was built from.
@@ -32,7 +33,6 @@ var beforeBoxOffice = []string{"b147a3a", "ee687e90"}
 // node by node, under load. Clients notice nothing, and everything that was sold stays sold. Since the box office, old
 // and new nodes also sell a real on-sale side by side, and both programs must get the same digests from each node's log.
 func TestClusterRollingUpgrade(t *testing.T) {
-	chance.SkipSlow(t)
 	t.Parallel()
 	for _, released := range releasedPrograms(t) {
 		t.Run(release(released), func(t *testing.T) { upgradeFrom(t, released) })

@@ -1,3 +1,5 @@
+//go:build slow && !race
+
 package cluster
 
 import (
@@ -5,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/proptest/process"
 )
 
@@ -13,7 +14,6 @@ import (
 // acknowledged entries that it has lost. With --replace-lost it joins as another member, and the old member
 // is removed.
 func TestClusterWipedNode(t *testing.T) {
-	chance.SkipSlow(t)
 	t.Parallel()
 	c := newCluster(t, nil)
 	l := c.newLoad()

@@ -40,7 +40,6 @@ func MustFailTests(t *testing.T, pattern string) {
 }
 
 func mustNotice(t *testing.T, run func(*testing.T, *Module, []Bug) ([]byte, error)) {
-	chance.SkipSlow(t)
 	m, bugs := loadBugs(t)
 	for _, i := range rand.Perm(len(bugs))[:min(len(bugs), chance.FromEnv(t, "USHER_PROPTEST_MUTANTS", 1))] {
 		t.Run(bugs[i].Name, func(t *testing.T) {
@@ -63,7 +62,6 @@ func MustCompile(t *testing.T) {
 
 // MustPass runs the gate with harmless changes, and fails if the gate reports a bug.
 func MustPass(t *testing.T, changes []Bug, args ...string) {
-	chance.SkipSlow(t)
 	if out, err := runGate(t, openModule(t), changes, args); err != nil {
 		t.Fatalf("%v\n%.1500s", err, out)
 	}

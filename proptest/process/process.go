@@ -13,25 +13,27 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/raftfsm/peer/peertest"
 )
 
 // scratch is a folder for files that several tests share.
 var scratch string
 
-// Main runs a package's tests, as [chance.Main] does, and removes the programs that they have built.
+// Main runs a package's tests, and removes the binary that they have built.
 func Main(m *testing.M) int {
 	var err error
 	if scratch, err = os.MkdirTemp("", "usher-proptest-"); err != nil {
 		panic(err)
 	}
-	code := chance.Main(m)
+	code := m.Run()
 	if err := os.RemoveAll(scratch); err != nil {
 		panic(err)
 	}
 	return code
 }
+
+// buildFlags are further flags for go build.
+var buildFlags []string
 
 // build builds the binary, once for all tests of a package.
 var build = sync.OnceValues(func() (string, error) {
@@ -39,10 +41,7 @@ var build = sync.OnceValues(func() (string, error) {
 		return built, nil
 	}
 	path := filepath.Join(scratch, "usher")
-	args := []string{"build", "-o", path}
-	if os.Getenv("USHER_PROPTEST_RACE") != "" {
-		args = append(args, "-race")
-	}
+	args := append([]string{"build", "-o", path}, buildFlags...)
 	out, err := exec.Command("go", append(args, "github.com/usherhq/usher/cmd/usher")...).CombinedOutput()
 	if err != nil {
 		err = fmt.Errorf("go build: %w\n%s", err, out)
@@ -50,7 +49,7 @@ var build = sync.OnceValues(func() (string, error) {
 	return path, err
 })
 
-// Binary returns the path of the real binary. If USHER_PROPTEST_RACE is set, the binary has the race detector.
+// Binary returns the path of the real binary. It has the race detector if the test has.
 // USHER_PROPTEST_BINARY names one that was built from this source before, so that packages need not link one each.
 func Binary(t *testing.T) string {
 	t.Helper()

@@ -26,7 +26,7 @@ func TestRoomsAgainstModel(t *testing.T) {
 // TestRoomsFromSeeds is the same without rapid, with longer runs. It prints the seed of a failure.
 func TestRoomsFromSeeds(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(chance.FromEnv(t, "USHER_PROPTEST_SEEDS", 25)) {
+	for seed := range uint64(chance.Rounds(t, "USHER_PROPTEST_SEEDS", 3, 25)) {
 		if err := Play(chance.Seeded(seed), 300); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}

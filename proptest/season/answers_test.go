@@ -1,3 +1,5 @@
+//go:build slow
+
 package season
 
 // The parts of the API's answers that the theatre reads. They are its own types, so that a changed name in JSON is noticed.

@@ -1,3 +1,5 @@
+//go:build slow
+
 package season
 
 import (
@@ -9,8 +11,7 @@ import (
 
 // TestSeason plays the acts one after another. Each goes on with what the others have left.
 func TestSeason(t *testing.T) {
-	chance.SkipSlow(t)
-	th := openTheatre(t, chance.FromEnv(t, "USHER_PROPTEST_REFUNDS", 2000))
+	th := openTheatre(t, chance.Rounds(t, "USHER_PROPTEST_REFUNDS", 60, 2000))
 	for _, act := range []struct {
 		name string
 		play func()

@@ -63,7 +63,9 @@ func TestTinyCheckoutEveryState(t *testing.T) {
 	states := map[shard.CheckoutState]int{}
 	level := []*tiny{newTiny(t)}
 	moves, depth := 0, 0
-	for limit := chance.FromEnv(t, "USHER_PROPTEST_TILL_DEPTH", 9); depth < limit && len(level) > 0; depth++ {
+	const deepEnough = 9 // to reach every state
+	limit := chance.Rounds(t, "USHER_PROPTEST_TILL_DEPTH", 5, deepEnough)
+	for ; depth < limit && len(level) > 0; depth++ {
 		var next []*tiny
 		for _, p := range level {
 			for _, mv := range p.paymentMoves() {
@@ -87,7 +89,7 @@ func TestTinyCheckoutEveryState(t *testing.T) {
 	}
 	t.Logf("%d situations, %d moves, depth %d, %d situations left to go on from; %v", len(seen), moves, depth, len(level), states)
 	for st := shard.CheckoutPaying; st <= shard.CheckoutUncollected; st++ {
-		if states[st] == 0 {
+		if states[st] == 0 && limit >= deepEnough {
 			t.Errorf("no checkout ever reached state %d", st)
 		}
 	}

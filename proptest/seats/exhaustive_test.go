@@ -154,7 +154,7 @@ func TestTinyWorldEverySequence(t *testing.T) {
 			}
 		}
 	}
-	depth := chance.FromEnv(t, "USHER_PROPTEST_DEPTH", 4)
+	depth := chance.Rounds(t, "USHER_PROPTEST_DEPTH", 3, 4)
 	walk(newTiny(t), depth)
 	t.Logf("%d sequences of up to %d moves", n, depth)
 }
@@ -166,7 +166,7 @@ func TestTinyWorldEveryState(t *testing.T) {
 	seen := map[string]bool{}
 	level := []*tiny{newTiny(t)}
 	moves, depth := 0, 0
-	for limit := chance.FromEnv(t, "USHER_PROPTEST_MERGED_DEPTH", 8); depth < limit && len(level) > 0; depth++ {
+	for limit := chance.Rounds(t, "USHER_PROPTEST_MERGED_DEPTH", 5, 8); depth < limit && len(level) > 0; depth++ {
 		var next []*tiny
 		for _, p := range level {
 			for _, mv := range p.moves() {

@@ -1,3 +1,5 @@
+//go:build slow && !race
+
 package seats
 
 import (
@@ -73,7 +75,6 @@ const (
 )
 
 func TestGeneratorsReachEverything(t *testing.T) {
-	chance.SkipSlow(t)
 	t.Parallel()
 	counts := map[string]int{}
 	for seed := range uint64(reachRuns) {

@@ -17,10 +17,10 @@ func TestReplicas(t *testing.T) {
 		replay(t, uint64(seed))
 		return
 	}
-	for seed := range uint64(chance.FromEnv(t, "USHER_PROPTEST_SEEDS", 30)) {
+	for seed := range uint64(chance.Rounds(t, "USHER_PROPTEST_SEEDS", 3, 30)) {
 		replay(t, seed)
 	}
-	for range chance.FromEnv(t, "USHER_PROPTEST_SEEDS", 30) {
+	for range chance.Rounds(t, "USHER_PROPTEST_SEEDS", 3, 30) {
 		replay(t, uint64(rand.Uint32()))
 	}
 }

@@ -20,7 +20,9 @@ import (
 func TestSearchesOfRandomCharts(t *testing.T) {
 	t.Parallel()
 	reached := make(map[string]int)
-	for seed := range uint64(chance.FromEnv(t, "USHER_PROPTEST_SEEDS", 60)) {
+	const enough = 60 // to reach every case
+	seeds := chance.Rounds(t, "USHER_PROPTEST_SEEDS", 6, enough)
+	for seed := range uint64(seeds) {
 		d := chance.Seeded(seed)
 		x, err := PlaySearches(d, DrawHall(d, chance.Pick(d, 100, 600, 3000)), 1500, 10)
 		if err != nil {
@@ -34,7 +36,7 @@ func TestSearchesOfRandomCharts(t *testing.T) {
 	for _, what := range []string{
 		"found", "found in pieces", "found for a channel", "found in a changed chart", "nothing found", "rejected early although seats are left",
 	} {
-		if reached[what] == 0 {
+		if reached[what] == 0 && seeds >= enough {
 			t.Errorf("no run reached %q", what)
 		}
 	}
@@ -47,7 +49,7 @@ func TestSearchesOfRealCharts(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, spec := range map[string]*seating.PlanSpec{"metalist": planOf(t, sample.Metalist, "csv"), "seats.io": planOf(t, seatsio, "seatsio")} {
-		for seed := range uint64(3) {
+		for seed := range uint64(chance.Rounds(t, "USHER_PROPTEST_CHART_SEEDS", 1, 3)) {
 			if _, err := PlaySearches(chance.Seeded(seed), spec, 4000, 500); err != nil {
 				t.Fatalf("%s, seed %d: %v", name, seed, err)
 			}

@@ -27,7 +27,7 @@ func TestShardAgainstModel(t *testing.T) {
 // wrap around. It prints the seed of a failure.
 func TestShardFromSeeds(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(chance.FromEnv(t, "USHER_PROPTEST_SEEDS", 25)) {
+	for seed := range uint64(chance.Rounds(t, "USHER_PROPTEST_SEEDS", 3, 25)) {
 		if err := Play(chance.Seeded(seed), NewReal(), 300); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}

@@ -1,3 +1,5 @@
+//go:build slow
+
 package seats
 
 import (
@@ -219,7 +221,6 @@ func changedHold(first func(m *buggy, c *shard.Hold)) func() *buggy {
 const gateSeeds = 40
 
 func TestModelNoticesEveryBug(t *testing.T) {
-	chance.SkipSlow(t)
 	t.Parallel()
 	for name, make := range stateBugs {
 		t.Run(name, func(t *testing.T) {

@@ -7,5 +7,5 @@
 // An optional field is left out while it has its zero value. Where that value has a meaning of its own, the field is a pointer.
 // In a change, such as [EventChange], null removes a setting, so those fields are of the package nullable.
 //
-// `.ci/run clientcode` makes api.gen.go of the API's description. Begin with client.go.
+// `.ci/run generate` makes api.gen.go of the API's description. Begin with client.go.
 package client

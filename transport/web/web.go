@@ -3,7 +3,7 @@
 //
 // The sources are ES modules in static. Browsers load the files in dist, which are the same modules bundled into a few
 // small files. `go generate` makes them, and they are checked in, so that a build needs only Go. So are the types in
-// types, for programs in TypeScript, which `.ci/run webtypes` makes.
+// types, for programs in TypeScript, which `.ci/run generate` makes.
 package web
 
 import (

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { astToString, transformSchemaObject } from 'openapi-typescript';
 import ts from 'typescript';
 
-const HEAD = '// Made by `.ci/run clientcode`. Do not edit.\n\n';
+const HEAD = '// Made by `.ci/run generate`. Do not edit.\n\n';
 const JSON_TYPE = 'application/json';
 const HAND_WRITTEN = ['connection', 'token', 'webhook'].map((name) => `transport/web/backend/${name}.js`);
 

@@ -1,4 +1,4 @@
-// Made by `.ci/run clientcode`. Do not edit.
+// Made by `.ci/run generate`. Do not edit.
 
 import { Connection, segment } from './connection.js';
 

@@ -1,4 +1,4 @@
-// Made by `.ci/run clientcode`. Do not edit.
+// Made by `.ci/run generate`. Do not edit.
 
 import type { Api, Operations } from "@usherhq/usher";
 

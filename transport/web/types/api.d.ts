@@ -1,4 +1,4 @@
-// Made by `.ci/run webtypes`. Do not edit.
+// Made by `.ci/run generate`. Do not edit.
 
 export interface paths {
     "/v1/live": {

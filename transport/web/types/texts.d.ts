@@ -1,4 +1,4 @@
-// Made by `.ci/run webtypes`. Do not edit.
+// Made by `.ci/run generate`. Do not edit.
 
 import type { Text } from './elements.js';
 

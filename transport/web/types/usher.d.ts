@@ -1,4 +1,4 @@
-// Made by `.ci/run webtypes`. Do not edit.
+// Made by `.ci/run generate`. Do not edit.
 
 /**
  * The names of a seat's states by their numbers, which maps and changes have: `STATES[map.get(i)]` is `'held'`.

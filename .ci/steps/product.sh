@@ -1,0 +1,95 @@
+# Steps that use Usher from outside, as operators and other programs do. .ci/run reads this file.
+
+# build checks that the binary is static and starts.
+build() {
+	need_usher
+	! ldd "$WORK/usher" >/dev/null 2>&1 || { echo "the binary is not static"; return 1; }
+	"$WORK/usher" --help >"$WORK/help"
+	grep -qw serve "$WORK/help"
+	"$WORK/usher" --version
+	ls -l "$WORK/usher" | awk '{ printf "%.1f MB, static\n", $5 / 1e6 }'
+}
+
+# released checks that what users built on a release keeps working. It compares this source with the newest release, which has
+# all that the earlier ones had. Then it upgrades a cluster of each release.
+released() {
+	local newest
+	need_usher
+	newest=$(.ci/released/build | tail -n 1)
+	go run ./.ci/released "$newest" "$WORK/usher" "$(dirname "$newest")"
+	go_test_slow ./proptest/cluster -run '^TestCluster(RollingUpgrade|HalfUpgraded)$'
+}
+
+# embedder builds and runs the program in the README as a user would, in a module of its own: the replace and exclude
+# lines of our go.mod do not apply there, and it has another go.sum.
+embedder() {
+	mkdir "$WORK/embedder"
+	awk '/^```go$/ { on = 1; next } /^```$/ { on = 0 } on' README.md >"$WORK/embedder/main.go"
+	cd "$WORK/embedder"
+	go mod init example.com/embedder 2>/dev/null
+	go mod edit -require "$MODULE@v0.0.0" -replace "$MODULE=$ROOT"
+	go mod tidy >/dev/null 2>&1 || go mod tidy
+	go vet .
+	go build -o program .
+	./program | tee out
+	awk '/^```go$/ { program = 1 } program && /^```text$/ { on = 1; next } /^```$/ && on { exit } on' "$ROOT/README.md" | diff - out
+	./program | tee again # a second run finds the event, with two seats sold
+	grep -q 'ada: booked' again
+	! cmp -s out again
+}
+
+# The checks below are modules of their own, so that programs that embed the engine do not depend on their libraries.
+
+# deploy checks the files in deploy/ as Kubernetes, compose, systemd and Prometheus read them.
+deploy() {
+	need_usher
+	have systemd-analyze || apt_install systemd
+	have promtool || unpack prometheus
+	(cd .ci/deploylint && go_test "$PASSED" ./... && go build -o "$WORK/deploylint" .)
+	"$WORK/deploylint" -deploy deploy -usher "$WORK/usher"
+	promtool check rules deploy/alerts.yaml
+	promtool test rules .ci/alerts_test.yaml
+}
+
+# stripemock checks the requests to Stripe against Stripe's description of its API.
+stripemock() { cd engine/payment/stripe/mocktest && go_test "$PASSED" ./...; }
+
+# acme has a node get certificates from Pebble, the test server of Let's Encrypt, on loopback.
+acme() {
+	need_usher
+	cd .ci/acme
+	go_test "$PASSED" . -usher "$WORK/usher"
+}
+
+# compare tests the command that measures Usher beside other systems, and measures one row with each of them.
+compare() {
+	local without='^$'
+	need_usher
+	have redis-benchmark && have wrk || apt_install redis-tools wrk
+	mkdir -p "$WORK/debian/usr/bin"
+	have redis-server || ln -s "$(command -v redis-check-rdb)" "$WORK/debian/usr/bin/redis-server" # one binary in Debian
+	have nginx || unpack nginx
+	have etcd || unpack etcd-server
+	cd cmd/compare
+	# PostgreSQL has too many libraries to be unpacked, so its subtests are left out where it is not installed.
+	if ! { have initdb && have postgres && have pgbench; }; then
+		without='^Test(Systems|RealChecks)$/^PostgreSQL'
+		echo "NOT CHECKED: compare with PostgreSQL, which is not in the PATH" | tee -a "$WORK/notes"
+	fi
+	go_test "$PASSED" ./... -tags slow -skip "$without"
+	go run . --quick --skip-missing --usher "$WORK/usher" --only real-many,claims,http,map --out "$WORK/compare"
+}
+
+# clients checks the descriptions of the API and the clients for backends. See .ci/clients/run.
+clients() {
+	need_usher
+	need_client_tools
+	(cd transport/client && go_test "$PASSED" . -usher "$WORK/usher")
+	.ci/clients/run "$WORK/usher" "$WORK/clients"
+}
+
+# shop installs the npm package as a shop does, and buys seats in the sample shop with Chromium. See .ci/shop/run.
+shop() {
+	need_usher
+	.ci/shop/run "$WORK/usher" "$WORK/shop"
+}

@@ -1,0 +1,93 @@
+# Steps that check the source without running it, and the generator. .ci/run reads this file.
+
+format() {
+	local bad
+	bad=$(git ls-files -co --exclude-standard '*.go' | xargs gofmt -l)
+	[ -z "$bad" ] || { echo "gofmt would change:"; echo "$bad"; return 1; }
+}
+
+# in_each_module runs a command in the directory of each Go module.
+in_each_module() {
+	local rc=0 file
+	for file in $(git ls-files -co --exclude-standard '*go.mod'); do
+		(cd "$(dirname "$file")" && "$@") || { echo "  in the module of $file"; rc=1; }
+	done
+	return "$rc"
+}
+
+# on_packages runs a command on all packages of the current module, with their slow tests.
+on_packages() {
+	local packages=(./...)
+	[ -n "$(go list -e ./... 2>/dev/null)" ] || return 0 # a module that only pins a tool
+	# ./... leaves out directories that begin with a dot. .ci/stalls is a part of Go's runtime, and no package.
+	[ "$PWD" != "$ROOT" ] || packages+=(./.ci/released ./.ci/testreport ./.ci/shop/stripe/api)
+	"$@" -tags slow "${packages[@]}"
+}
+
+modules() {
+	in_each_module go mod tidy -diff
+	in_each_module go mod verify >/dev/null
+}
+
+vet() { in_each_module on_packages go vet; }
+
+staticcheck() {
+	GOBIN=$WORK go install "$STATICCHECK"
+	in_each_module on_packages "$WORK/staticcheck"
+}
+
+# govulncheck exits with 3 if it found a vulnerability, and with 1 on any other error.
+vulnerabilities() {
+	local rc=0
+	GOBIN=$WORK go install "$GOVULNCHECK" # built first, so that a failed build is not taken for a result
+	"$WORK/govulncheck" ./... >"$WORK/vuln.log" 2>&1 || rc=$?
+	tail -n 60 "$WORK/vuln.log"
+	if [ "$rc" = 1 ] && grep -q '^govulncheck: fetching vulnerabilities:' "$WORK/vuln.log"; then
+		echo "NOT CHECKED for known vulnerabilities: the database is unreachable" | tee -a "$WORK/notes"
+		return 0
+	fi
+	return "$rc"
+}
+
+# generate regenerates all generated files: the API's descriptions and pages, the diagrams, the web bundles, the TypeScript
+# types, and the clients for backends. It is not a check, and runs only when it is named.
+generate() {
+	go generate ./...
+	need_weblint
+	node .ci/weblint/types.mjs transport/web/types
+	need_client_tools
+	"$WORK/clients/generate/run"
+}
+
+checksums() { git ls-files -z -co --exclude-standard | sort -z | xargs -0 sha256sum 2>/dev/null || true; } # a file may be deleted
+
+# generated fails if generate changes a file. The changes stay, ready to be committed.
+generated() {
+	local changed
+	checksums >"$WORK/checksums"
+	generate
+	changed=$(checksums | diff "$WORK/checksums" - | awk '/^[<>]/ { print "  " $3 }' | sort -u || true)
+	[ -z "$changed" ] || { echo "these files were out of date, and have been regenerated:"; echo "$changed"; return 1; }
+}
+
+# javascript type-checks and lints all JavaScript, and runs the unit tests of the web page and its client.
+javascript() {
+	local rc=0 tools=.ci/weblint/node_modules
+	need_weblint
+	$tools/typescript7/bin/tsc -p .ci/weblint || rc=1
+	$tools/typescript7/bin/tsc -p .ci/weblint/client.json || rc=1
+	$tools/.bin/eslint --config .ci/weblint/eslint.config.mjs --max-warnings 0 transport/web transport/apidocs || rc=1
+	$tools/.bin/eslint --config .ci/weblint/shop.config.mjs --max-warnings 0 transport/examples .ci/shop || rc=1
+	node_tests || rc=1
+	return "$rc"
+}
+
+node_tests() {
+	local rc=0
+	timeout -k 5 300 node --test --test-reporter=tap --test-timeout=60000 transport/web/ >"$WORK/node.log" 2>&1 || rc=$?
+	[ "$rc" = 0 ] || cat "$WORK/node.log"
+	grep -E '^# (tests|pass|fail|skipped|todo|cancelled) ' "$WORK/node.log"
+	grep -qE '^# tests [1-9]' "$WORK/node.log" || { echo "no test ran"; return 1; }
+	grep -qx '# skipped 0' "$WORK/node.log" && grep -qx '# todo 0' "$WORK/node.log" || { echo "tests were skipped"; return 1; }
+	return "$rc"
+}

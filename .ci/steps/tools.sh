@@ -1,0 +1,81 @@
+# Installs and builds what the steps need. .ci/run reads this file.
+
+# The versions are pinned, so that a new finding comes from a change here and not from a new release of the tool.
+STATICCHECK=honnef.co/go/tools/cmd/staticcheck@v0.8.2
+GOVULNCHECK=golang.org/x/vuln/cmd/govulncheck@v1.9.0
+
+have() { command -v "$1" >/dev/null 2>&1; }
+
+has_node() { have node && [ "$(node -p 'process.versions.node.split(".")[0]')" -ge 20 ]; }
+
+apt_install() {
+	local as=()
+	have apt-get || { echo "install these first, since this system is not Debian: $*"; return 1; }
+	[ "$(id -u)" = 0 ] || as=(sudo)
+	echo "installing $*"
+	"${as[@]}" apt-get update -qq
+	"${as[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
+}
+
+# newer_node installs node 20 for this run. Debian 12 has only 18.
+newer_node() {
+	echo "node $(node --version) is too old: getting 20 by npm"
+	have npm || apt_install npm
+	npm install --loglevel=error --no-audit --no-fund --prefix "$WORK/node" node@20
+	has_node
+}
+
+# unpack extracts the binaries of a Debian package for this run. Installing the package would start a server.
+unpack() {
+	echo "unpacking $1"
+	mkdir -p "$WORK/debian"
+	if ! (cd "$WORK/debian" && apt-get download -qq "$1" 2>/dev/null); then
+		apt_install # without names it only updates the list of packages
+		(cd "$WORK/debian" && apt-get download -qq "$1")
+	fi
+	dpkg-deb --extract "$WORK/debian/$1"_*.deb "$WORK/debian"
+}
+
+# tools installs the system packages of the default steps, and downloads the Go modules.
+tools() {
+	local missing=()
+	have git || missing+=(git)
+	have curl || missing+=(curl ca-certificates)
+	have gcc || missing+=(gcc libc6-dev) # for the race detector
+	have chromium || missing+=(chromium)
+	have node || missing+=(nodejs)
+	have npm || missing+=(npm)
+	[ "${#missing[@]}" = 0 ] || apt_install "${missing[@]}"
+	has_node || newer_node
+	go version
+	echo "node $(node --version), $(chromium --version 2>/dev/null || echo 'no chromium')"
+	# With a copy: the download may tidy go.mod, and then the step modules would find nothing.
+	cp go.mod "$WORK/download.mod"
+	cp go.sum "$WORK/download.sum"
+	go mod download -modfile "$WORK/download.mod"
+}
+
+# need_usher builds $WORK/usher, once for all steps.
+need_usher() { [ -x "$WORK/usher" ] || go build -o "$WORK/usher" ./cmd/usher; }
+
+# need_testreport builds $WORK/testreport. It never has the race detector.
+need_testreport() { [ -x "$WORK/testreport" ] || CGO_ENABLED=0 go -C "$ROOT" build -o "$WORK/testreport" ./.ci/testreport; }
+
+npm_ci() {
+	have npm || apt_install npm
+	npm ci --prefix "$1" --loglevel=error --no-audit --no-fund >/dev/null
+}
+
+# need_weblint installs the tools that check the web page and its client. They are installed in the checkout, where
+# tsconfig.json finds React's types.
+need_weblint() {
+	[ -e "$WORK/weblint" ] || npm_ci .ci/weblint
+	touch "$WORK/weblint"
+}
+
+# need_client_tools installs the tools that generate and check the clients for backends, in $WORK/clients.
+need_client_tools() {
+	[ ! -d "$WORK/clients/node_modules" ] || return 0
+	cp -rT .ci/clients "$WORK/clients"
+	npm_ci "$WORK/clients"
+}

@@ -1,0 +1,201 @@
+package main
+
+import (
+	"bufio"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// event is one line of `go test -json`; see `go doc test2json`.
+type event struct {
+	Action, Package, Test, Output string
+	Elapsed                       float64
+}
+
+// pkg is what is known about the tests of one package.
+type pkg struct {
+	passed, subtests int
+	failed, skipped  []string
+	running          map[string]bool
+	output           map[string][]string // by test; "" is the package's own
+	ended            string              // pass, fail, or skip if it has no test files; "" while it runs
+	rounds           map[string]int      // by test and measure, as in .ci/rounds
+	race             string              // the race detector's first report
+	raceEnded        bool
+}
+
+type report struct {
+	out      io.Writer
+	minimums []minimum
+	packages map[string]*pkg
+	problems int
+	passed   strings.Builder // a line "package test" for each test that passed
+	notes    strings.Builder
+}
+
+func newReport(out io.Writer, minimums []minimum) *report {
+	return &report{out: out, minimums: minimums, packages: map[string]*pkg{}}
+}
+
+// read reports on the output of go test. It returns an error if the run was not a complete success.
+func (r *report) read(events io.Reader) error {
+	in := bufio.NewScanner(events)
+	in.Buffer(nil, 64<<20)
+	for in.Scan() {
+		var e event
+		if err := json.Unmarshal(in.Bytes(), &e); err != nil || e.Action == "" {
+			fmt.Fprintln(r.out, "  "+in.Text())
+		} else if strings.HasPrefix(e.Action, "build-") {
+			fmt.Fprint(r.out, e.Output)
+		} else {
+			r.take(e)
+		}
+	}
+	tests, subtests := 0, 0
+	for _, name := range slices.Sorted(maps.Keys(r.packages)) {
+		p := r.packages[name]
+		tests, subtests = tests+p.passed, subtests+p.subtests
+		r.judge(name, p)
+	}
+	fmt.Fprintf(r.out, "  %d tests and %d subtests passed\n", tests, subtests)
+	switch {
+	case r.problems > 0:
+		return fmt.Errorf("%d problems", r.problems)
+	case tests == 0:
+		return errors.New("no test ran")
+	}
+	return in.Err()
+}
+
+func (r *report) take(e event) {
+	p := r.packages[e.Package]
+	if p == nil {
+		p = &pkg{running: map[string]bool{}, output: map[string][]string{}, rounds: map[string]int{}}
+		r.packages[e.Package] = p
+	}
+	switch e.Action {
+	case "run":
+		p.running[e.Test] = true
+	case "output":
+		p.output[e.Test] = append(p.output[e.Test], e.Output)
+		p.noteRounds(e)
+		p.noteRace(e.Output)
+	case "pass", "fail", "skip":
+		if e.Test == "" {
+			r.endPackage(p, e)
+		} else {
+			r.endTest(p, e)
+		}
+	}
+}
+
+// noteRace keeps the race detector's first report. Go files it under the test that wrote last, which may be one that passes.
+func (p *pkg) noteRace(line string) {
+	if !p.raceEnded && (p.race != "" || strings.Contains(line, "WARNING: DATA RACE")) {
+		p.race += line
+		p.raceEnded = strings.Contains(line, "==================")
+	}
+}
+
+func (r *report) endTest(p *pkg, e event) {
+	delete(p.running, e.Test)
+	switch {
+	case e.Action == "fail":
+		p.failed = append(p.failed, e.Test)
+		return
+	case e.Action == "skip":
+		p.skipped = append(p.skipped, e.Test)
+		return
+	}
+	delete(p.output, e.Test) // saves memory
+	if strings.Contains(e.Test, "/") {
+		p.subtests++
+		return
+	}
+	p.passed++
+	test := e.Package + " " + e.Test
+	fmt.Fprintln(&r.passed, test)
+	for _, m := range r.minimums {
+		if n := p.rounds[m.test+" "+m.measure]; m.covers(test) && n < m.rounds {
+			r.complain("%s: %s was %d, but must be at least %d", test, m.measure, n, m.rounds)
+		}
+	}
+}
+
+// endPackage prints the result of a package as soon as it is known, so that a long run shows progress.
+func (r *report) endPackage(p *pkg, e event) {
+	if p.ended = e.Action; p.ended == "skip" {
+		return
+	}
+	verdict := "ok"
+	if p.ended == "fail" || len(p.skipped) > 0 {
+		verdict = "FAIL"
+	}
+	fmt.Fprintf(r.out, "  %-5s %s: %d tests, %d subtests, %.1f s\n", verdict, e.Package, p.passed, p.subtests, e.Elapsed)
+}
+
+func (r *report) judge(name string, p *pkg) {
+	if p.ended == "pass" && p.passed+len(p.skipped) == 0 {
+		r.complain("%s has test files, but ran no test", name)
+	}
+	for _, test := range p.skipped {
+		r.complain("%s.%s was skipped:\n%s", name, test, p.outputOf(test))
+	}
+	for _, test := range p.failed {
+		r.complain("%s.%s failed:\n%s", name, test, p.outputOf(test))
+		fmt.Fprintf(&r.notes, "%s.%s failed\n%s", name, test, p.ownOutput(test, 5))
+	}
+	if p.race != "" {
+		r.complain("%s has a data race:\n%s", name, p.race)
+		fmt.Fprintf(&r.notes, "%s has a data race\n%.1500s\n", name, p.race)
+	}
+	for test := range p.running {
+		r.complain("%s.%s never ended:\n%s", name, test, p.outputOf(test))
+	}
+	if p.ended != "pass" && p.ended != "skip" {
+		r.complain("%s failed or never ended:\n%s", name, p.outputOf(""))
+		if len(p.failed) == 0 {
+			fmt.Fprintf(&r.notes, "%s failed or never ended\n", name)
+		}
+	}
+}
+
+// testLine matches a line that a test itself logged. Output of processes in the log is indented more.
+var testLine = regexp.MustCompile(`^ {4,}\w+_test\.go:\d+: `)
+
+// outputOf returns the last lines of a test's output. From the lines before them it keeps those that the test itself
+// logged, because logs of a cluster's nodes at the end may fill all of the last lines.
+func (p *pkg) outputOf(test string) string {
+	const most = 80
+	lines := p.output[test]
+	if len(lines) <= most {
+		return strings.Join(lines, "")
+	}
+	before, end := lines[:len(lines)-most], lines[len(lines)-most:]
+	own := slices.DeleteFunc(slices.Clone(before), func(line string) bool { return !testLine.MatchString(line) })
+	own = own[:min(len(own), most)]
+	return fmt.Sprintf("%s(%d lines left out)\n%s", strings.Join(own, ""), len(before)-len(own), strings.Join(end, ""))
+}
+
+// ownOutput returns the first lines that a test itself logged, at most n, each with at most 300 bytes.
+func (p *pkg) ownOutput(test string, n int) string {
+	var b strings.Builder
+	for _, line := range p.output[test] {
+		if n > 0 && testLine.MatchString(line) {
+			n--
+			fmt.Fprintf(&b, "%.300s\n", strings.TrimRight(line, "\n"))
+		}
+	}
+	return b.String()
+}
+
+func (r *report) complain(format string, args ...any) {
+	r.problems++
+	fmt.Fprintf(r.out, "  WRONG: "+format+"\n", args...)
+}

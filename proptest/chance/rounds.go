@@ -1,0 +1,49 @@
+package chance
+
+import (
+	"flag"
+	"os"
+	"strconv"
+	"testing"
+)
+
+// full is set by the build tag slow.
+var full bool
+
+// The defaults of rapid's flags suit pure functions. A state machine needs more steps: with 30, a run rarely gets as far as
+// the eviction of an idempotency record. The command line is parsed later, so it overrides these.
+func init() {
+	setFlag("rapid.steps", 60)
+	setFlag("rapid.checks", 40)
+}
+
+func setFlag(name string, value int) {
+	if err := flag.Set(name, strconv.Itoa(value)); err != nil {
+		panic(err)
+	}
+}
+
+// Rounds returns how many rounds a test runs: the number in the environment variable, if it is set; otherwise many with the build
+// tag slow, and few without it or under the race detector.
+func Rounds(t testing.TB, name string, few, many int) int {
+	t.Helper()
+	if full {
+		return FromEnv(t, name, many)
+	}
+	return FromEnv(t, name, few)
+}
+
+// FromEnv returns the number in an environment variable, or otherwise if it is not set. It logs the number, and .ci/run
+// fails if that is below the minimum in .ci/rounds.
+func FromEnv(t testing.TB, name string, otherwise int) int {
+	t.Helper()
+	n := otherwise
+	if text := os.Getenv(name); text != "" {
+		var err error
+		if n, err = strconv.Atoi(text); err != nil || n < 0 {
+			t.Fatalf("%s is %q", name, text)
+		}
+	}
+	t.Logf("%s=%d", name, n)
+	return n
+}
