@@ -8,8 +8,6 @@ import (
 	"net/http"
 	"net/url"
 	"time"
-
-	stripego "github.com/stripe/stripe-go/v84"
 )
 
 const (
@@ -58,22 +56,6 @@ func (c *Config) validate() error {
 		return fmt.Errorf("stripe: Rate: %d is not between 0 and %d", c.Rate, maxRate)
 	}
 	return nil
-}
-
-// client returns a client with the present APIKey that is independent of stripe-go's globals. It does not retry, because
-// checkout does, and neither logs nor sends Stripe its telemetry.
-func (c *Config) client() *stripego.Client {
-	backend := &stripego.BackendConfig{
-		EnableTelemetry:   stripego.Bool(false),
-		HTTPClient:        c.HTTPClient,
-		LeveledLogger:     &stripego.LeveledLogger{Level: stripego.LevelNull},
-		MaxNetworkRetries: stripego.Int64(0),
-	}
-	if c.BaseURL != "" {
-		backend.URL = stripego.String(c.BaseURL)
-	}
-	api := stripego.GetBackendWithConfig(stripego.APIBackend, backend)
-	return stripego.NewClient(c.APIKey, stripego.WithBackends(&stripego.Backends{API: api, Connect: api, Uploads: api, MeterEvents: api}))
 }
 
 // newHTTPClient returns a client that keeps 64 idle connections. With Go's default of two a host,

@@ -49,10 +49,9 @@ func (p *Provider) FailedRefunds(ctx context.Context) ([]payment.FailedRefund, e
 
 // failures returns when refunds have failed, by the intent's id and then the refund's id.
 func (p *Provider) failures(ctx context.Context) (map[string]map[string]time.Time, error) {
-	list := &stripego.EventListParams{Type: stripego.String(string(stripego.EventTypeRefundFailed))}
-	list.Limit = stripego.Int64(100)
 	since := make(map[string]map[string]time.Time)
-	for e, err := range p.api().V1Events.List(ctx, list) { // newest first
+	eventID := func(e *stripego.Event) string { return e.ID }
+	for e, err := range list(ctx, p.api(), "/v1/events", "type", string(stripego.EventTypeRefundFailed), eventID) {
 		if err != nil {
 			return nil, asError("list events", err)
 		}
@@ -108,7 +107,7 @@ func (p *Provider) SeeTo(ctx context.Context, refund, how string) error {
 	if text := []rune(how); len(text) > maxSeenTo {
 		how = string(text[:maxSeenTo])
 	}
-	_, err := p.api().V1Refunds.Update(ctx, refund, &stripego.RefundUpdateParams{Metadata: map[string]string{metaSeenTo: how}})
+	_, err := p.api().refund(ctx, stripego.FormatURLPath("/v1/refunds/%s", refund), &stripego.RefundUpdateParams{Metadata: map[string]string{metaSeenTo: how}})
 	if err != nil {
 		return asError("update refund", err)
 	}

@@ -35,7 +35,7 @@ func New(cfg Config) (*Provider, error) {
 		cfg.HTTPClient = newHTTPClient()
 	}
 	p := &Provider{cfg: cfg, secrets: &secrets{}}
-	p.secrets.client.Store(cfg.client())
+	p.secrets.client.Store(newAPI(&cfg))
 	p.secrets.ofNotices.Store(&cfg.WebhookSecrets)
 	return p, nil
 }

@@ -115,7 +115,7 @@ func (p *Provider) makeRefund(ctx context.Context, id string, c payment.Call) (*
 		return nil, err
 	}
 	for n := 1; ; n++ {
-		made, err := p.api().V1Refunds.Create(ctx, &stripego.RefundCreateParams{
+		made, err := p.api().refund(ctx, "/v1/refunds", &stripego.RefundCreateParams{
 			Params:        params(nthKey(c.Key, n)),
 			PaymentIntent: &id,
 			Amount:        &amount,
@@ -161,9 +161,8 @@ func (p *Provider) refundsOf(ctx context.Context, pi *stripego.PaymentIntent) ([
 }
 
 func (p *Provider) listRefunds(ctx context.Context, id string) (all []*stripego.Refund, err error) {
-	list := &stripego.RefundListParams{PaymentIntent: &id}
-	list.Limit = stripego.Int64(100)
-	for r, err := range p.api().V1Refunds.List(ctx, list) {
+	refundID := func(r *stripego.Refund) string { return r.ID }
+	for r, err := range list(ctx, p.api(), "/v1/refunds", "payment_intent", id, refundID) {
 		if err != nil {
 			return nil, asError("list refunds", err)
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"strings"
 
 	stripego "github.com/stripe/stripe-go/v84"
@@ -58,7 +59,7 @@ func (p *Provider) createIntent(ctx context.Context, key string, m payment.Money
 	}
 	hold, _, _ := strings.Cut(key, ".")
 	pi, err := withFreshKeys(key, func(key2 string) (*stripego.PaymentIntent, error) {
-		return p.api().V1PaymentIntents.Create(ctx, &stripego.PaymentIntentCreateParams{
+		return p.api().intent(ctx, http.MethodPost, "/v1/payment_intents", &stripego.PaymentIntentCreateParams{
 			Params:             params(key2),
 			Amount:             &amount,
 			Currency:           stripego.String(strings.ToLower(m.Currency)),
@@ -86,7 +87,7 @@ func (p *Provider) confirm(ctx context.Context, id, key string, o options) (*str
 		} else {
 			c.UseStripeSDK = stripego.Bool(true)
 		}
-		return p.api().V1PaymentIntents.Confirm(ctx, id, c)
+		return p.api().intent(ctx, http.MethodPost, intentPath(id, "/confirm"), c)
 	})
 }
 
@@ -97,7 +98,7 @@ func (p *Provider) retrieve(ctx context.Context, id string) (payment.Payment, er
 
 // retrieveWhole returns the present state of an intent, and its refunds.
 func (p *Provider) retrieveWhole(ctx context.Context, id string) (now payment.Payment, refunds []*stripego.Refund, err error) {
-	pi, err := p.api().V1PaymentIntents.Retrieve(ctx, id, &stripego.PaymentIntentRetrieveParams{Expand: withRefunds})
+	pi, err := p.api().intent(ctx, http.MethodGet, intentPath(id, ""), &stripego.PaymentIntentRetrieveParams{Expand: withRefunds})
 	if err != nil {
 		return now, nil, asError("retrieve", err)
 	}

@@ -7,17 +7,15 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
-
-	stripego "github.com/stripe/stripe-go/v84"
 )
 
 // secrets are what a Provider needs to talk to the account. They can be replaced at any time.
 type secrets struct {
-	client    atomic.Pointer[stripego.Client] // has the API key
+	client    atomic.Pointer[api] // has the API key
 	ofNotices atomic.Pointer[[]string]
 }
 
-func (p *Provider) api() *stripego.Client { return p.secrets.client.Load() }
+func (p *Provider) api() *api { return p.secrets.client.Load() }
 
 // UseAPIKey makes all later requests with another key of the same account. Requests under way end with the
 // key that they began with, so end that key at Stripe some minutes later. A test key cannot take the place
@@ -31,7 +29,7 @@ func (p *Provider) UseAPIKey(key string) error {
 	}
 	cfg := p.cfg
 	cfg.APIKey = key
-	p.secrets.client.Store(cfg.client())
+	p.secrets.client.Store(newAPI(&cfg))
 	return nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 
 	stripego "github.com/stripe/stripe-go/v84"
 
@@ -22,7 +23,7 @@ func (p *Provider) Capture(ctx context.Context, c payment.Call) (payment.Payment
 		return payment.Payment{}, err
 	}
 	pi, err := withFreshKeys(c.Key, func(key string) (*stripego.PaymentIntent, error) {
-		return p.api().V1PaymentIntents.Capture(ctx, id, &stripego.PaymentIntentCaptureParams{Params: params(key), Expand: withCharge})
+		return p.api().intent(ctx, http.MethodPost, intentPath(id, "/capture"), &stripego.PaymentIntentCaptureParams{Params: params(key), Expand: withCharge})
 	})
 	return p.outcome(ctx, "capture", id, pi, err, payment.Captured, payment.Refunded)
 }
@@ -42,7 +43,7 @@ func (p *Provider) Void(ctx context.Context, c payment.Call) (payment.Payment, e
 		return payment.Payment{}, err
 	}
 	pi, err := withFreshKeys(c.Key, func(key string) (*stripego.PaymentIntent, error) {
-		return p.api().V1PaymentIntents.Cancel(ctx, id, &stripego.PaymentIntentCancelParams{Params: params(key), Expand: withCharge})
+		return p.api().intent(ctx, http.MethodPost, intentPath(id, "/cancel"), &stripego.PaymentIntentCancelParams{Params: params(key), Expand: withCharge})
 	})
 	return p.outcome(ctx, "cancel", id, pi, err, payment.Voided)
 }

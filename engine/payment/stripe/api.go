@@ -1,0 +1,84 @@
+package stripe
+
+import (
+	"context"
+	"iter"
+	"net/http"
+
+	stripego "github.com/stripe/stripe-go/v84"
+	"github.com/stripe/stripe-go/v84/form"
+)
+
+// api sends requests through stripe-go's Backend, as the SDK's own services do. It avoids stripego.Client, which refers to
+// every service of Stripe: in a program that calls methods by reflection, as text/template does, the linker keeps them all.
+type api struct {
+	backend stripego.Backend
+	key     string
+}
+
+// newAPI returns a client that is independent of stripe-go's globals. It does not retry, because checkout does, and it
+// neither logs nor sends telemetry.
+func newAPI(c *Config) *api {
+	cfg := &stripego.BackendConfig{
+		EnableTelemetry:   stripego.Bool(false),
+		HTTPClient:        c.HTTPClient,
+		LeveledLogger:     &stripego.LeveledLogger{Level: stripego.LevelNull},
+		MaxNetworkRetries: stripego.Int64(0),
+	}
+	if c.BaseURL != "" {
+		cfg.URL = stripego.String(c.BaseURL)
+	}
+	return &api{backend: stripego.GetBackendWithConfig(stripego.APIBackend, cfg), key: c.APIKey}
+}
+
+func (a *api) call(ctx context.Context, method, path string, params stripego.ParamsContainer, out stripego.LastResponseSetter) error {
+	params.GetParams().Context = ctx
+	return a.backend.Call(method, path, a.key, params, out)
+}
+
+// intent sends a request whose response is a payment intent.
+func (a *api) intent(ctx context.Context, method, path string, params stripego.ParamsContainer) (*stripego.PaymentIntent, error) {
+	pi := &stripego.PaymentIntent{}
+	return pi, a.call(ctx, method, path, params, pi)
+}
+
+// intentPath returns the path of an intent, followed by an action such as "/capture".
+func intentPath(id, action string) string {
+	return stripego.FormatURLPath("/v1/payment_intents/%s", id) + action
+}
+
+// refund posts a request whose response is a refund.
+func (a *api) refund(ctx context.Context, path string, params stripego.ParamsContainer) (*stripego.Refund, error) {
+	r := &stripego.Refund{}
+	return r, a.call(ctx, http.MethodPost, path, params, r)
+}
+
+// list yields the objects at path whose field has a value, newest first, and requests pages as they are needed. An error ends
+// the sequence.
+func list[T any](ctx context.Context, a *api, path, field, value string, id func(*T) string) iter.Seq2[*T, error] {
+	return func(yield func(*T, error) bool) {
+		query := &form.Values{}
+		query.Add("limit", "100")
+		query.Add(field, value)
+		for {
+			var page struct {
+				stripego.APIResource
+				stripego.ListMeta
+				Data []*T `json:"data"`
+			}
+			if err := a.backend.CallRaw(http.MethodGet, path, a.key, []byte(query.Encode()), &stripego.Params{Context: ctx}, &page); err != nil {
+				yield(nil, err)
+				return
+			}
+			for _, item := range page.Data {
+				if !yield(item, nil) {
+					return
+				}
+			}
+			if !page.HasMore || len(page.Data) == 0 {
+				return
+			}
+			query.Set(stripego.StartingAfter, id(page.Data[len(page.Data)-1]))
+		}
+	}
+}
