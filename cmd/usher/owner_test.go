@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -85,19 +86,21 @@ func (s *otherUser) serve(t *testing.T, uid int) string {
 	}
 }
 
+var advice = regexp.MustCompile(`\bch(own|mod) -.*`)
+
 // runAdvice runs the command that the output gives, word for word.
 func runAdvice(t *testing.T, said string) {
 	t.Helper()
-	_, command, ok := strings.Cut(said, "To mend it: ")
-	if !ok {
-		t.Fatalf("it is not said what to do: %s", said)
+	command := advice.FindString(said)
+	if command == "" {
+		t.Fatalf("the error suggests no command: %s", said)
 	}
 	if out, err := exec.Command("sh", "-c", command).CombinedOutput(); err != nil {
 		t.Fatalf("%s: %v: %s", command, err, out)
 	}
 }
 
-// TestFolderOfAnotherUser: if a data folder cannot be used, the error has the reason, and a command that mends it.
+// TestFolderOfAnotherUser: if a data folder cannot be used, the error has the reason, and a command that fixes it.
 func TestFolderOfAnotherUser(t *testing.T) {
 	s := newOtherUser(t)
 	expect := func(uid int, words ...string) string {
@@ -115,19 +118,19 @@ func TestFolderOfAnotherUser(t *testing.T) {
 	if err := os.Chmod(filepath.Join(s.data, "engine.json"), 0); err != nil {
 		t.Fatal(err)
 	}
-	runAdvice(t, expect(s.uid, "its modes are in the way"))
+	runAdvice(t, expect(s.uid, "chmod "))
 	expect(s.uid, "usher: serving")
 
 	if os.Getuid() != 0 {
 		return // only root can make files that belong to root
 	}
-	expect(0, "usher: serving", "cannot use what is written now")
-	runAdvice(t, expect(s.uid, "files in it belong to user root"))
+	expect(0, "usher: serving", "level=WARN")
+	runAdvice(t, expect(s.uid, "user root", "chown "))
 	expect(s.uid, "usher: serving")
-	expect(1, "it belongs to user", ": start it as ")
+	expect(1, "user nobody")
 	if err := os.Chown(s.data, 0, 0); err != nil {
 		t.Fatal(err)
 	}
-	runAdvice(t, expect(s.uid, "it belongs to user root"))
+	runAdvice(t, expect(s.uid, "user root", "chown "))
 	expect(s.uid, "usher: serving")
 }

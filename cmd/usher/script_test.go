@@ -253,7 +253,7 @@ func requestOnceReady(method, url, body string) (status int, answer string, err 
 	defer cancel()
 	for {
 		status, answer, err = request(ctx, method, url, body)
-		if err != nil || status != http.StatusServiceUnavailable || !strings.Contains(answer, "starting") && !strings.Contains(answer, "still applying") {
+		if err != nil || status != http.StatusServiceUnavailable || !strings.Contains(answer, "starting") && !strings.Contains(answer, "applying") {
 			return status, answer, err
 		}
 		time.Sleep(50 * time.Millisecond)

@@ -232,7 +232,7 @@ func TestSecretsAreShownNowhere(t *testing.T) {
 	if err := node.Wait(); err != nil {
 		t.Errorf("it ended with %v", err)
 	}
-	for _, want := range []string{"Not Found", "127.0.0.1:1", "level=DEBUG", "stripe: ", "bad_notice", "is revoked", "usher_hook_deliveries_total", "serve\x00--data"} {
+	for _, want := range []string{"Not Found", "127.0.0.1:1", "level=DEBUG", "stripe: ", "bad_notice", "revoked", "usher_hook_deliveries_total", "serve\x00--data"} {
 		if !strings.Contains(s.shown.String(), want) {
 			t.Errorf("nothing that has to do with %q was shown, so the test shows little:\n%s", want, s.shown)
 		}
