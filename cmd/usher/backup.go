@@ -19,8 +19,7 @@ import (
 type backupCmd struct {
 	Out   string `placeholder:"FILE" help:"File to write; - is standard output. Default: usher-TIME.backup."`
 	Force bool   `help:"Replace the file if it exists."`
-	JSON  bool   `name:"json" help:"Report as one line of JSON."`
-	client.AdminChange
+	client.AdminWrite
 }
 
 // backupReport describes the backup that was written.
@@ -32,7 +31,7 @@ type backupReport struct {
 
 // Run writes a backup and verifies it while it arrives. The file gets its name only once it is complete.
 func (c *backupCmd) Run(ctx context.Context, t *term.Term) error {
-	server, err := c.Client()
+	server, err := c.API()
 	if err != nil {
 		return err
 	}
@@ -130,5 +129,6 @@ func (c *backupCmd) report(t *term.Term, rep *backupReport) error {
 		return t.JSON(rep)
 	}
 	t.Printf("%s: %d bytes, verified. Made %s.\n", rep.File, rep.Bytes, rep.Manifest.MadeAt.Format(time.RFC3339))
-	return printTotals(t, rep.Groups)
+	printTotals(t, rep.Groups)
+	return nil
 }

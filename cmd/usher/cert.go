@@ -32,7 +32,7 @@ type certFlags struct {
 	Dir   string `default:"." placeholder:"DIR" help:"Folder to write to. It is made if it does not exist."`
 	Force bool   `xor:"there" help:"Replace files that exist."`
 	Keep  bool   `xor:"there" help:"Keep files that exist, if they are valid: for scripts that run more than once. A node's certificate that ends within 30 days is replaced."`
-	JSON  bool   `name:"json" help:"Report as one line of JSON."`
+	term.JSONFlag
 }
 
 const day = 24 * time.Hour
@@ -60,7 +60,7 @@ func (m *issuedCert) print(t *term.Term) {
 	if m.Kept {
 		said = "was there already"
 	}
-	t.Printf("%s, %s: %s, valid until %s\n", m.Certificate, m.Key, said, m.NotAfter.UTC().Format(time.RFC3339))
+	t.Printf("%s, %s: %s, valid until %s\n", m.Certificate, m.Key, said, term.Time(m.NotAfter))
 }
 
 // makeDir makes the folder, readable for everybody. The key files have modes of their own.

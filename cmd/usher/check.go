@@ -7,9 +7,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"sort"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/term"
@@ -22,7 +22,7 @@ import (
 // checkCmd verifies data folders that no node has open.
 type checkCmd struct {
 	Data []string `required:"" sep:"none" placeholder:"DIR" help:"Data folder of serve, demo or bench. Nothing in it is changed. Repeat the flag to compare the folders of several nodes of one cluster."`
-	JSON bool     `name:"json" help:"Report as one line of JSON."`
+	term.JSONFlag
 }
 
 // Run prints the report, and fails if it has a problem.
@@ -49,7 +49,7 @@ func (c *checkCmd) Run(ctx context.Context, t *term.Term) error {
 			*inspect.Report
 		}{len(rep.Problems) == 0, rep})
 	} else {
-		err = printReport(t, rep)
+		printReport(t, rep)
 	}
 	if err == nil && len(rep.Problems) > 0 {
 		err = fmt.Errorf("%s: %s found, first: %s", strings.Join(c.Data, ", "), term.Counted(len(rep.Problems), "problem"), rep.Problems[0])
@@ -74,17 +74,14 @@ func replicaDirs(dir string) ([]string, error) {
 	return dirs, nil
 }
 
-func printReport(t *term.Term, rep *inspect.Report) error {
+func printReport(t *term.Term, rep *inspect.Report) {
 	for _, r := range rep.Replicas {
 		t.Printf("%s\n", r.Dir)
-		w := tabwriter.NewWriter(t.Out, 0, 0, 2, ' ', 0)
-		fmt.Fprintln(w, "  group\tlog\tentries\tsnapshot\tat entry\tlog time\tdigest\tevents\tseats\tavailable\theld\tbooked\tblocked\tholds\tbookings\topen checkouts")
+		table := term.Table{Indent: "  ", Header: "group\tlog\tentries\tsnapshot\tat entry\tlog time\tdigest\t" + totalsHeader}
 		for i := range r.Groups {
-			fmt.Fprintln(w, "  "+strings.Join(groupRow(&r.Groups[i]), "\t"))
+			table.Add(groupRow(&r.Groups[i])...)
 		}
-		if err := w.Flush(); err != nil {
-			return err
-		}
+		table.Print(t)
 		for i := range r.Groups {
 			printRooms(t, r.Groups[i].Group, (*engine.Totals)(&r.Groups[i].Totals))
 		}
@@ -99,38 +96,18 @@ func printReport(t *term.Term, rep *inspect.Report) error {
 	if len(rep.Problems) == 0 {
 		t.Printf("Every checksum and every invariant holds.\n")
 	}
-	return nil
 }
 
-func groupRow(g *inspect.GroupReport) []string {
+func groupRow(g *inspect.GroupReport) []any {
 	snapshot := "-"
 	if g.Snapshot != nil {
 		snapshot = fmt.Sprintf("at %d", g.Snapshot.Index)
 	}
-	row := []string{groupName(g.Group), string(g.LogStore), fmt.Sprint(g.Entries), snapshot, fmt.Sprint(g.Applied)}
+	row := []any{term.GroupName(g.Group), g.LogStore, g.Entries, snapshot, g.Applied}
 	if g.Digest == "" {
 		return append(row, "-", "-") // the group could not be replayed; a listed problem has the reason
 	}
-	row = append(row, time.UnixMilli(g.Time).UTC().Format(time.RFC3339), g.Digest, fmt.Sprint(g.Events))
-	for _, n := range []uint64{g.Seats, g.Available, g.Held, g.Booked, g.Blocked, g.Holds, g.Bookings, uint64(g.Checkouts)} {
-		row = append(row, fmt.Sprint(n))
-	}
-	return row
-}
-
-// printRooms prints how many people wait and are admitted, if the group has waiting rooms.
-func printRooms(t *term.Term, group int, n *engine.Totals) {
-	if n.Rooms > 0 {
-		t.Printf("  Group %d has %s: %s, %d waiting, %d admitted.\n", group, term.Counted(n.Rooms, "waiting room"), term.Counted(int(n.Tickets), "ticket"), n.Waiting, n.Admitted)
-	}
-}
-
-// groupName returns a group's number, with a note for the directory.
-func groupName(no int) string {
-	if no == 0 {
-		return "0 (directory)"
-	}
-	return fmt.Sprint(no)
+	return slices.Concat(row, []any{time.UnixMilli(g.Time), g.Digest}, totalsRow((*engine.Totals)(&g.Totals)))
 }
 
 // printTails prints how many replayed entries may never have been committed.

@@ -18,17 +18,15 @@ func TestRoomsAreReported(t *testing.T) {
 	var out bytes.Buffer
 	tm := term.New(nil, &out, io.Discard)
 	groups := []engine.GroupTotals{{Group: 0}, {Group: 1, Totals: engine.Totals{Rooms: 1, Tickets: 1200, Waiting: 900, Admitted: 20}}, {Group: 2}}
-	if err := printTotals(tm, groups); err != nil {
-		t.Fatal(err)
-	}
+	printTotals(tm, groups)
 	want := "  Group 1 has 1 waiting room: 1200 tickets, 900 waiting, 20 admitted.\n"
 	if got := out.String(); !strings.HasSuffix(got, want) || strings.Count(got, "waiting room") != 1 {
 		t.Errorf("%q, want %q at its end", got, want)
 	}
 	out.Reset()
 	rep := &inspect.Report{Replicas: []inspect.ReplicaReport{{Dir: "x", Groups: []inspect.GroupReport{{Group: 1, Totals: machine.Totals(groups[1].Totals)}}}}}
-	if err := printReport(tm, rep); err != nil || strings.Count(out.String(), want) != 1 {
-		t.Errorf("%v: %q", err, out.String())
+	if printReport(tm, rep); strings.Count(out.String(), want) != 1 {
+		t.Errorf("%q", out.String())
 	}
 }
 
@@ -38,12 +36,12 @@ func TestOpenCheckoutsAreReported(t *testing.T) {
 	tm := term.New(nil, &out, io.Discard)
 	totals := engine.Totals{Bookings: 5, Checkouts: 3}
 	row := regexp.MustCompile(`bookings +open checkouts\n .* 5 +3\n`)
-	if err := printTotals(tm, []engine.GroupTotals{{Group: 1, Totals: totals}}); err != nil || !row.MatchString(out.String()) {
-		t.Errorf("%v: %q", err, out.String())
+	if printTotals(tm, []engine.GroupTotals{{Group: 1, Totals: totals}}); !row.MatchString(out.String()) {
+		t.Errorf("%q", out.String())
 	}
 	out.Reset()
 	rep := &inspect.Report{Replicas: []inspect.ReplicaReport{{Dir: "x", Groups: []inspect.GroupReport{{Group: 1, Digest: "d", Totals: machine.Totals(totals)}}}}}
-	if err := printReport(tm, rep); err != nil || !row.MatchString(out.String()) {
-		t.Errorf("%v: %q", err, out.String())
+	if printReport(tm, rep); !row.MatchString(out.String()) {
+		t.Errorf("%q", out.String())
 	}
 }

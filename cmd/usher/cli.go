@@ -9,43 +9,42 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/bench"
 	"github.com/usherhq/usher/cmd/usher/internal/bench/onsale"
 	"github.com/usherhq/usher/cmd/usher/internal/bench/patterns"
+	"github.com/usherhq/usher/cmd/usher/internal/commands/admin"
+	"github.com/usherhq/usher/cmd/usher/internal/commands/door"
+	"github.com/usherhq/usher/cmd/usher/internal/commands/events"
+	"github.com/usherhq/usher/cmd/usher/internal/commands/sales"
 	"github.com/usherhq/usher/cmd/usher/internal/demo"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/cmd/usher/internal/version"
 )
+
+// clusterCmd is usher cluster. Unlike the others, recover calls no server.
+type clusterCmd struct {
+	admin.ClusterCmd
+	Recover recoverCmd `cmd:"" help:"Create a data directory from one node's data, after the majority is lost permanently."`
+}
 
 // runner is a command whose flags have been parsed.
 type runner interface {
 	Run(ctx context.Context, t *term.Term) error
 }
 
-// cli defines the command line. kong derives flags, USHER_… variables and help from it, so a new command is a line here
-// and a file of its own.
+// cli defines the command line. kong derives flags, USHER_… variables and help from it, so a new command is a file of its
+// own, and a line here or in the struct of its group.
 type cli struct {
-	Serve serveCmd `cmd:"" help:"Run a node, which keeps its data on disk and serves the API, the web page, and the operations listener."`
-	Demo  demo.Cmd `cmd:"" help:"Try Usher: a stadium on sale, with three replicas in this process and simulated buyers."`
-	Chart struct {
-		Import chartImportCmd `cmd:"" help:"Store a seat map on a server."`
-	} `cmd:"" help:"Seat maps."`
-	Event struct {
-		Create   eventCreateCmd   `cmd:"" help:"Put an event on sale."`
-		List     eventListCmd     `cmd:"" help:"List events, and how much of each is sold."`
-		Show     eventShowCmd     `cmd:"" help:"Show an event: status, seats, prices, and how far its refunds are."`
-		Change   eventChangeCmd   `cmd:"" help:"Change an event's settings, such as prices or its date."`
-		Chart    eventChartCmd    `cmd:"" help:"Give an event another chart: add, take out or rename seats."`
-		Vouchers eventVouchersCmd `cmd:"" help:"List an event's vouchers, and how often each is used."`
-		Cancel   eventCancelCmd   `cmd:"" help:"Cancel an event and refund its bookings."`
-		Invite   eventInviteCmd   `cmd:"" help:"Add codes for invited people to an event's waiting room."`
-	} `cmd:"" help:"Events."`
-	Holds    holdsCmd    `cmd:"" help:"Seats that are kept for somebody, and not yet paid."`
-	Bookings bookingsCmd `cmd:"" help:"Bookings."`
-	Resale   resaleCmd   `cmd:"" help:"Tickets of buyers who cannot come."`
-	Waitlist waitlistCmd `cmd:"" help:"Handle the waiting lists of sold-out events."`
-	Tickets  ticketsCmd  `cmd:"" help:"Signed tickets, and lists of them for the doors."`
-	Checkin  checkinCmd  `cmd:"" help:"Let people in with their tickets."`
-	Payments paymentsCmd `cmd:"" help:"Handle payments that do not finish by themselves."`
-	Hooks    hooksCmd    `cmd:"" help:"Handle webhook messages that a shop has refused."`
-	Feed     feedCmd     `cmd:"" help:"Print the changes of all bookings, and wait for new ones if asked to."`
+	Serve    serveCmd          `cmd:"" help:"Run a node, which keeps its data on disk and serves the API, the web page, and the operations listener."`
+	Demo     demo.Cmd          `cmd:"" help:"Try Usher: a stadium on sale, with three replicas in this process and simulated buyers."`
+	Chart    events.ChartCmd   `cmd:"" help:"Seat maps."`
+	Event    events.EventCmd   `cmd:"" help:"Events."`
+	Holds    sales.HoldsCmd    `cmd:"" help:"Seats that are kept for somebody, and not yet paid."`
+	Bookings sales.BookingsCmd `cmd:"" help:"Bookings."`
+	Resale   sales.ResaleCmd   `cmd:"" help:"Tickets of buyers who cannot come."`
+	Waitlist sales.WaitlistCmd `cmd:"" help:"Handle the waiting lists of sold-out events."`
+	Tickets  door.TicketsCmd   `cmd:"" help:"Signed tickets, and lists of them for the doors."`
+	Checkin  door.CheckinCmd   `cmd:"" help:"Let people in with their tickets."`
+	Payments admin.PaymentsCmd `cmd:"" help:"Handle payments that do not finish by themselves."`
+	Hooks    admin.HooksCmd    `cmd:"" help:"Handle webhook messages that a shop has refused."`
+	Feed     sales.FeedCmd     `cmd:"" help:"Print the changes of all bookings, and wait for new ones if asked to."`
 	Bench    struct {
 		Claims   bench.ClaimsCmd   `cmd:"" help:"Measure how many claims of seats a second this machine decides."`
 		API      bench.APICmd      `cmd:"" name:"api" help:"Measure claims through the API: HTTP requests, batches, and calls over a websocket."`
@@ -55,15 +54,15 @@ type cli struct {
 		Onsale   onsale.Cmd        `cmd:"" help:"Simulate an on-sale from the first arrival to sold out, with and without a waiting room."`
 		Patterns patterns.Cmd      `cmd:"" help:"Simulate the same flash sale of a stadium with each allocation pattern, and compare them."`
 	} `cmd:"" help:"Measure this machine."`
-	Doctor  doctorCmd     `cmd:"" help:"Tell what is still open before the public may reach a running node."`
-	Key     keyCmd        `cmd:"" help:"Make, list and end the keys of callers."`
-	Audit   auditCmd      `cmd:"" help:"List what operators have changed: when, with which key, and why."`
-	Cluster clusterCmd    `cmd:"" help:"Operate a cluster."`
-	Check   checkCmd      `cmd:"" help:"Verify a data folder that no running node uses."`
-	Backup  backupCmd     `cmd:"" help:"Save all data of a running server to a file."`
-	Restore restoreCmd    `cmd:"" help:"Make a data folder from a backup, or only verify the backup."`
-	Verify  verifyDrawCmd `cmd:"" name:"verify-draw" help:"Repeat the draw of a waiting room, and compare it with the published one."`
-	Cert    certCmd       `cmd:"" help:"Make a small certificate authority (CA), and certificates for the nodes of a cluster."`
+	Doctor  admin.DoctorCmd      `cmd:"" help:"Tell what is still open before the public may reach a running node."`
+	Key     admin.KeyCmd         `cmd:"" help:"Make, list and end the keys of callers."`
+	Audit   admin.AuditCmd       `cmd:"" help:"List what operators have changed: when, with which key, and why."`
+	Cluster clusterCmd           `cmd:"" help:"Operate a cluster."`
+	Check   checkCmd             `cmd:"" help:"Verify a data folder that no running node uses."`
+	Backup  backupCmd            `cmd:"" help:"Save all data of a running server to a file."`
+	Restore restoreCmd           `cmd:"" help:"Make a data folder from a backup, or only verify the backup."`
+	Verify  events.VerifyDrawCmd `cmd:"" name:"verify-draw" help:"Repeat the draw of a waiting room, and compare it with the published one."`
+	Cert    certCmd              `cmd:"" help:"Make a small certificate authority (CA), and certificates for the nodes of a cluster."`
 
 	Version versionFlag `help:"Print the version." env:"-"`
 }

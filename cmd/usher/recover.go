@@ -13,7 +13,7 @@ import (
 type recoverCmd struct {
 	Data string `required:"" placeholder:"DIR" help:"Data folder of a stopped node of the old cluster. Nothing in it is changed."`
 	Into string `required:"" placeholder:"DIR" help:"Data folder to make. It must not exist yet, or be empty."`
-	JSON bool   `name:"json" help:"Report as one line of JSON."`
+	term.JSONFlag
 	newNodeFlags
 }
 
@@ -38,9 +38,7 @@ func (c *recoverCmd) Run(ctx context.Context, t *term.Term) error {
 	for i, g := range rep.Groups {
 		totals[i] = g.GroupTotals
 	}
-	if err := printTotals(t, totals); err != nil {
-		return err
-	}
+	printTotals(t, totals)
 	for _, w := range rep.Warnings {
 		t.Printf("WARNING: %s\n", w)
 	}

@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"text/tabwriter"
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/settings"
@@ -30,7 +29,7 @@ type restoreCmd struct {
 	File   string `required:"" placeholder:"FILE" help:"The backup; - reads standard input, and needs space for a copy of it beside --data."`
 	Data   string `placeholder:"DIR" help:"Data folder to make. It must not exist yet, or be empty."`
 	Verify bool   `help:"Only check the backup: every checksum and every invariant."`
-	JSON   bool   `name:"json" help:"Report as one line of JSON."`
+	term.JSONFlag
 	newNodeFlags
 }
 
@@ -65,7 +64,8 @@ func (c *restoreCmd) Run(ctx context.Context, t *term.Term) error {
 	} else {
 		t.Printf("%s: restored the state of %s. Nothing that was sold later is in it.\n", c.Data, made)
 	}
-	return printTotals(t, rep.Groups)
+	printTotals(t, rep.Groups)
+	return nil
 }
 
 // open returns the backup as a file. It copies a backup from a pipe to an unlinked file first, because the backup is read
@@ -91,20 +91,4 @@ func (c *restoreCmd) open(pipe io.Reader) (*os.File, error) {
 		return nil, errors.Join(err, f.Close())
 	}
 	return f, nil
-}
-
-// printTotals prints a table of how much each group holds.
-func printTotals(t *term.Term, groups []engine.GroupTotals) error {
-	w := tabwriter.NewWriter(t.Out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "  group\tat entry\tevents\tseats\tavailable\theld\tbooked\tblocked\tholds\tbookings\topen checkouts")
-	for _, g := range groups {
-		fmt.Fprintf(w, "  %s\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t%d\n", groupName(g.Group), g.Index, g.Events, g.Seats, g.Available, g.Held, g.Booked, g.Blocked, g.Holds, g.Bookings, g.Checkouts)
-	}
-	if err := w.Flush(); err != nil {
-		return err
-	}
-	for i := range groups {
-		printRooms(t, groups[i].Group, &groups[i].Totals)
-	}
-	return nil
 }

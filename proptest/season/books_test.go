@@ -89,7 +89,7 @@ func (th *theatre) waitForPayments() {
 	th.cluster.AwaitApplied(th.cluster.Nodes)
 	waitFor("all payments to end", func() (any, bool) {
 		out, err := th.cluster.Usher("payments", "open", "--admin", th.cluster.Nodes[0].Ops)
-		return []any{out, err}, strings.HasPrefix(out, "No payment is open")
+		return []any{out, err}, strings.HasPrefix(out, "No open payments")
 	})
 }
 

@@ -18,16 +18,16 @@ import (
 type ClaimsCmd struct {
 	Replicas
 
-	Real     bool             `help:"Make the claims of a real on-sale: a pair of seats, with an admission from the waiting room, a fee, a ticket type, an idempotency key, a per-holder limit and the orphan rule. Default: one named seat, with none of these."`
-	Best     bool             `help:"With --real: ask for the best available seats instead of naming them."`
-	Chart    values.ChartFile `placeholder:"FILE" help:"With --real --best: sell out this seat map, to parties of 1 to 4 who each want one category. It replaces --seats, and may be in any format that usher chart import reads."`
-	Clients  *int             `placeholder:"N" help:"Callers, each with one call at a time. Default: 4096, or 64 with --batch."`
-	Batch    int              `placeholder:"N" help:"Claims in each call: N independent ones, by HoldMany. Default: one, by Hold."`
-	Seats    int              `default:"90000" placeholder:"N" help:"Seats of an event. When one event is sold out, the next goes on sale."`
-	OnSale   int              `name:"on-sale" default:"1" placeholder:"N" help:"Events on sale at a time. Each is in another series, and the series are spread over the groups."`
-	Hot      int              `placeholder:"N" help:"Let all clients claim the same N seats, and winners release them at once. Default: each claim asks for a free seat."`
-	Duration time.Duration    `default:"10s" placeholder:"D" help:"How long to measure, up to 10m. It ends earlier if all seats are sold."`
-	NoHeat   bool             `name:"no-heat" help:"Do not count contention for the heat map, to measure what counting costs."`
+	Real     bool          `help:"Make the claims of a real on-sale: a pair of seats, with an admission from the waiting room, a fee, a ticket type, an idempotency key, a per-holder limit and the orphan rule. Default: one named seat, with none of these."`
+	Best     bool          `help:"With --real: ask for the best available seats instead of naming them."`
+	Chart    values.File   `placeholder:"FILE" help:"With --real --best: sell out this seat map, to parties of 1 to 4 who each want one category. It replaces --seats, and may be in any format that usher chart import reads."`
+	Clients  *int          `placeholder:"N" help:"Callers, each with one call at a time. Default: 4096, or 64 with --batch."`
+	Batch    int           `placeholder:"N" help:"Claims in each call: N independent ones, by HoldMany. Default: one, by Hold."`
+	Seats    int           `default:"90000" placeholder:"N" help:"Seats of an event. When one event is sold out, the next goes on sale."`
+	OnSale   int           `name:"on-sale" default:"1" placeholder:"N" help:"Events on sale at a time. Each is in another series, and the series are spread over the groups."`
+	Hot      int           `placeholder:"N" help:"Let all clients claim the same N seats, and winners release them at once. Default: each claim asks for a free seat."`
+	Duration time.Duration `default:"10s" placeholder:"D" help:"How long to measure, up to 10m. It ends earlier if all seats are sold."`
+	NoHeat   bool          `name:"no-heat" help:"Do not count contention for the heat map, to measure what counting costs."`
 }
 
 // Help is the long description in the command's help.
@@ -145,7 +145,7 @@ func (c *ClaimsCmd) realChart(t *term.Term) (venue *chart.Chart, err error) {
 	case c.Chart == "":
 		venue = stadium(c.Seats &^ 1) // with an odd number, the last pair would leave an orphan
 	default:
-		if venue, err = c.Chart.Parse(t); err != nil {
+		if venue, err = c.Chart.Chart(t); err != nil {
 			return nil, err
 		}
 	}

@@ -17,7 +17,7 @@ type Replicas struct {
 	LogStore   string `enum:"wal,bolt" default:"wal" help:"How the Raft log is stored: wal or bolt."`
 	Dir        string `placeholder:"DIR" help:"New or empty data folder, on the disk to measure. It is kept. Default: a temporary folder."`
 	CPUProfile string `name:"cpuprofile" placeholder:"FILE" help:"Write a CPU profile of the measured time."`
-	JSON       bool   `name:"json" help:"Report as one line of JSON."`
+	term.JSONFlag
 }
 
 // Check validates the flags. It is not called Validate, because kong would call that by itself, before the command has

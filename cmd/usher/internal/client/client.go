@@ -1,9 +1,9 @@
-// Package client calls a running server for a command. [ServerFlag] and [AdminFlag] have the server's address: the API's, or
-// that of the operations listener. [PageFlags] prints a list of the operations listener page by page. An error that the
-// server answers with is a [Problem].
+// Package client calls a running server for a command. A command embeds a set of flags from flags.go, builds a [Request], and
+// passes it to [Show]. An error response is returned as a [Problem].
 package client
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/x509"
@@ -21,63 +21,36 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine/chart"
 )
 
 const (
 	apiTimeout  = 3 * time.Minute // the server may take two minutes for a chart
 	MaxAnswer   = 16 << 20
-	WrongServer = "is this an usher server?"
+	wrongServer = "is this an usher server?"
 
-	startPatience = 10 * time.Second // as long as a server waits for a leader
-	startPause    = 100 * time.Millisecond
+	startTimeout  = 10 * time.Second // as long as a server waits for a leader
+	retryInterval = 100 * time.Millisecond
 
-	// listenPatience is how long a server on this machine, which was started just before, may take until it listens.
-	listenPatience = 2 * time.Second
+	// listenTimeout is how long a server on this machine, which was started just before, may take until it listens.
+	listenTimeout = 2 * time.Second
 )
 
 // ErrLongAnswer means that an answer is longer than MaxAnswer. Ask for less.
 var ErrLongAnswer = fmt.Errorf("it is longer than %d MiB", MaxAnswer>>20)
 
-const UsualServer = "http://127.0.0.1:8080"
-
-// ServerFlag has the address of the server that a command calls.
-type ServerFlag struct {
-	Server string `default:"http://127.0.0.1:8080" placeholder:"ADDR" help:"The server's address."`
-	CAFlag
-	KeyFlag
-}
-
 // API calls one server.
 type API struct {
-	Base   *url.URL
-	Client *http.Client
+	Base *url.URL
 
-	usual   string      // the question in messages about an answer that Usher cannot have sent
+	client  *http.Client
+	hint    string      // ends the message about a response that Usher cannot have sent
 	header  http.Header // sent with every request
-	keyFile string      // whose key is in header, for messages; "" for none
+	keyFile string      // the source of the key in header, for messages; "" for none
 }
 
-// API returns the server, which is shown the key with each request.
-func (f ServerFlag) API() (*API, error) {
-	a, err := At("--server", f.Server, UsualServer)
-	if err == nil {
-		err = errors.Join(f.Trust(), f.show(a))
-	}
-	return a, err
-}
-
-// Arg returns the flag for a command that the user may type next. It is empty for the default server.
-func (f ServerFlag) Arg() string {
-	if f.Server == UsualServer {
-		return ""
-	}
-	return " --server " + term.ShellQuoted(f.Server)
-}
-
-// At returns the server at the address that a flag gave, with or without http://. Errors show usual as an example.
-func At(flag, addr, usual string) (*API, error) {
+// At returns the server at the address that a flag gave, with or without http://. Errors show example as an example.
+func At(flag, addr, example string) (*API, error) {
 	full := strings.TrimSpace(addr)
 	if host, port, err := net.SplitHostPort(full); err == nil && !strings.Contains(port, "/") {
 		scheme := "http"
@@ -88,14 +61,27 @@ func At(flag, addr, usual string) (*API, error) {
 	}
 	u, err := url.Parse(full)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-		return nil, fmt.Errorf("%s %q: want an address such as %s", flag, WithoutUser(addr), usual)
+		return nil, fmt.Errorf("%s %q: want an address such as %s", flag, WithoutUser(addr), example)
 	}
 	u.Path, u.RawQuery, u.Fragment = strings.TrimSuffix(u.Path, "/"), "", "" // the address may be copied from a page
-	return &API{Base: u, Client: &http.Client{Timeout: apiTimeout}, usual: WrongServer, header: http.Header{}}, nil
+	return &API{Base: u, client: &http.Client{Timeout: apiTimeout}, hint: wrongServer, header: http.Header{}}, nil
 }
 
 // Name returns the server's address for messages.
 func (a *API) Name() string { return WithoutUser(a.Base.String()) }
+
+// Keyed returns a client whose requests have this Idempotency-Key.
+func (a *API) Keyed(key string) *API {
+	keyed := *a
+	keyed.header = a.header.Clone()
+	keyed.header.Set("Idempotency-Key", key)
+	return &keyed
+}
+
+// Unexpected returns the error for a response that Usher cannot have sent.
+func (a *API) Unexpected(problem any) error {
+	return fmt.Errorf("unexpected response from %s: %v: %s", a.Name(), problem, a.hint)
+}
 
 var userInURL = regexp.MustCompile(`(://)[^/?#\s]*@`)
 
@@ -129,40 +115,61 @@ func (p *Problem) Error() string {
 	return text
 }
 
-// Call sends a request and returns the answer's status and JSON. The body's size is -1 if unknown. The error is a
-// [*Problem] if the server sent one. While the server is starting the request is repeated, for up to 10 s, or for up to
-// 2 s if nothing listens yet.
-func (a *API) Call(ctx context.Context, method, path, mediaType string, body io.Reader, size int64) (int, json.RawMessage, error) {
-	req, err := a.request(ctx, method, path, body)
-	if err != nil {
-		return 0, nil, err
+// Do sends a request, and returns the response's JSON. It also decodes that into response, unless response is nil.
+func (a *API) Do(ctx context.Context, r Request, response any) (json.RawMessage, error) {
+	_, raw, err := a.Call(ctx, r)
+	if err != nil || response == nil {
+		return raw, err
 	}
-	req.ContentLength = size
-	if mediaType != "" {
-		req.Header.Set("Content-Type", mediaType)
+	if err := Decode(raw, response); err != nil {
+		return nil, a.Unexpected(err)
 	}
-	for begun := time.Now(); ; {
-		status, raw, err := a.ask(req)
-		if time.Since(begun) > a.patience(err) || !rewound(req) {
-			return status, raw, err
+	return raw, nil
+}
+
+// Call sends a request and returns the response's status and JSON. The error is a [*Problem] if the server sent one. Call
+// retries while the server is starting, for up to 10 s, or for up to 2 s if nothing listens yet.
+func (a *API) Call(ctx context.Context, r Request) (int, json.RawMessage, error) {
+	for start := time.Now(); ; {
+		req, err := a.request(ctx, r)
+		if err != nil {
+			return 0, nil, err
 		}
-		select {
-		case <-time.After(startPause):
-		case <-ctx.Done():
+		status, raw, err := a.roundTrip(req)
+		if time.Since(start) > a.retryFor(err) || !Sleep(ctx, retryInterval) {
 			return status, raw, err
 		}
 	}
 }
 
-// request returns a request with the headers that the server is sent each time.
-func (a *API) request(ctx context.Context, method, path string, body io.Reader) (*http.Request, error) {
-	// The address is parsed as a whole, as ids in path are escaped already.
-	target := strings.TrimSuffix(a.Base.String(), "/") + path
-	req, err := http.NewRequestWithContext(ctx, method, target, body)
-	if err == nil {
-		maps.Copy(req.Header, a.header)
+// Sleep waits for d. It returns false if ctx ends first.
+func Sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+		return true
+	case <-ctx.Done():
+		return false
 	}
-	return req, err
+}
+
+func (a *API) request(ctx context.Context, r Request) (req *http.Request, err error) {
+	body, isRaw := r.Body.([]byte)
+	isJSON := !isRaw && r.Body != nil
+	if isJSON {
+		if body, err = json.Marshal(r.Body); err != nil {
+			return nil, err
+		}
+	}
+	// The URL is parsed as a whole, because ids in the path are escaped already.
+	target := strings.TrimSuffix(a.Base.String(), "/") + r.Path
+	if req, err = http.NewRequestWithContext(ctx, r.Method, target, bytes.NewReader(body)); err != nil {
+		return nil, err
+	}
+	maps.Copy(req.Header, a.header)
+	if isJSON {
+		req.Header.Set("Content-Type", "application/json")
+	}
+	return req, nil
 }
 
 // Streaming limits how long an answer takes to begin, but not how long it takes in all. The server pauses its groups
@@ -172,7 +179,7 @@ var Streaming = &http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnv
 // Open requests something of any length, and returns its body, which the caller closes. An answer of another media type is an
 // error; "" stands for any.
 func (a *API) Open(ctx context.Context, path, mediaType string) (io.ReadCloser, error) {
-	req, err := a.request(ctx, http.MethodGet, path, nil)
+	req, err := a.request(ctx, Get(path))
 	if err != nil {
 		return nil, err
 	}
@@ -190,19 +197,19 @@ func (a *API) Open(ctx context.Context, path, mediaType string) (io.ReadCloser, 
 	case kind == "application/problem+json":
 		err = a.explained(ProblemIn(res))
 	default:
-		err = fmt.Errorf("%s answered %s with %q: %s", a.Name(), res.Status, kind, a.usual)
+		err = a.Unexpected(fmt.Sprintf("%s with %q", res.Status, kind))
 	}
 	return nil, errors.Join(err, res.Body.Close())
 }
 
-// patience returns for how long a request that failed like this is repeated.
-func (a *API) patience(err error) time.Duration {
+// retryFor returns for how long a request that failed with err is retried.
+func (a *API) retryFor(err error) time.Duration {
 	here := net.ParseIP(a.Base.Hostname()).IsLoopback() || a.Base.Hostname() == "localhost"
 	switch {
 	case isStarting(err):
-		return startPatience
+		return startTimeout
 	case here && errors.Is(err, syscall.ECONNREFUSED):
-		return listenPatience
+		return listenTimeout
 	}
 	return -1
 }
@@ -213,21 +220,8 @@ func isStarting(err error) bool {
 	return errors.As(err, &p) && p.Code == "starting"
 }
 
-// rewound prepares a request to be sent again. It returns false if its body can be read only once.
-func rewound(req *http.Request) bool {
-	if req.Body == nil || req.Body == http.NoBody {
-		return true
-	}
-	if req.GetBody == nil {
-		return false
-	}
-	body, err := req.GetBody()
-	req.Body = body
-	return err == nil
-}
-
-func (a *API) ask(req *http.Request) (int, json.RawMessage, error) {
-	res, err := a.Client.Do(req)
+func (a *API) roundTrip(req *http.Request) (int, json.RawMessage, error) {
+	res, err := a.client.Do(req)
 	if err != nil {
 		hint := ""
 		if errors.Is(err, syscall.ECONNREFUSED) {
@@ -253,7 +247,7 @@ func (a *API) ask(req *http.Request) (int, json.RawMessage, error) {
 	case res.StatusCode == http.StatusNoContent:
 		return res.StatusCode, nil, nil
 	case res.StatusCode/100 != 2 || kind != "application/json":
-		return 0, nil, fmt.Errorf("%s answered %s with %q: %s", a.Name(), res.Status, kind, a.usual)
+		return 0, nil, a.Unexpected(fmt.Sprintf("%s with %q", res.Status, kind))
 	}
 	return res.StatusCode, raw, nil
 }
@@ -261,7 +255,7 @@ func (a *API) ask(req *http.Request) (int, json.RawMessage, error) {
 func problemFrom(raw []byte) error {
 	p := &Problem{}
 	if err := json.Unmarshal(raw, p); err != nil {
-		return fmt.Errorf("the server sent an error that cannot be read: %w: %s", err, WrongServer)
+		return fmt.Errorf("the server sent an error that cannot be read: %w: %s", err, wrongServer)
 	}
 	return p
 }

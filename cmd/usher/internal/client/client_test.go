@@ -6,7 +6,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"strings"
 	"testing"
 	"time"
 )
@@ -34,14 +33,9 @@ func TestServerThatStarts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	status, raw, err := a.Call(t.Context(), http.MethodPost, "/v1/events", "application/json", strings.NewReader(`{"a":1}`), 7)
+	status, raw, err := a.Call(t.Context(), Post("/v1/events", map[string]int{"a": 1}))
 	if err != nil || status != 200 || string(raw) != "{}" || fmt.Sprint(bodies) != `[{"a":1} {"a":1} {"a":1}]` {
 		t.Errorf("%d %s %v after %q", status, raw, err, bodies)
-	}
-	// A body that cannot be read again is sent once.
-	bodies = nil
-	if _, _, err = a.Call(t.Context(), http.MethodPut, "/v1/charts/x", "text/csv", io.MultiReader(strings.NewReader("x")), 1); !isStarting(err) || len(bodies) != 1 {
-		t.Errorf("%v after %q", err, bodies)
 	}
 }
 
@@ -58,7 +52,7 @@ func TestServerThatDoesNotListenYet(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	time.AfterFunc(3*startPause, func() {
+	time.AfterFunc(3*retryInterval, func() {
 		l, err := net.Listen("tcp", addr)
 		if err != nil {
 			t.Error(err)
@@ -71,7 +65,25 @@ func TestServerThatDoesNotListenYet(t *testing.T) {
 		t.Cleanup(func() { server.Close() })
 		go server.Serve(l)
 	})
-	if _, raw, err := a.Call(t.Context(), http.MethodPost, "/v1/events", "application/json", strings.NewReader(`{"a":1}`), 7); err != nil || string(raw) != `{"a":1}` {
+	if _, raw, err := a.Call(t.Context(), Post("/v1/events", map[string]int{"a": 1})); err != nil || string(raw) != `{"a":1}` {
 		t.Errorf("%s %v", raw, err)
+	}
+}
+
+func TestAddressesAsPeopleWriteThem(t *testing.T) {
+	for text, want := range map[string]string{
+		"http://127.0.0.1:8080": "http://127.0.0.1:8080", "127.0.0.1:8080": "http://127.0.0.1:8080", "localhost:8080": "http://localhost:8080",
+		":8080": "http://127.0.0.1:8080", "[::1]:8080": "http://[::1]:8080", "https://tickets.example/usher/": "https://tickets.example/usher",
+		"http://127.0.0.1:8080/?event=hall:2030-05-01": "http://127.0.0.1:8080", "http://tickets.example": "http://tickets.example",
+		"": "", "localhost": "", "8080": "", "ftp://x:1": "", "http://": "", "host:port:8080": "", "host:80 80": "",
+	} {
+		a, err := At("--server", text, DefaultServer)
+		if got := ""; err == nil {
+			if got = a.Base.String(); got != want {
+				t.Errorf("%q became %q, want %q", text, got, want)
+			}
+		} else if want != "" {
+			t.Errorf("%q: %v", text, err)
+		}
 	}
 }

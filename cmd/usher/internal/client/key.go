@@ -11,6 +11,8 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
+
+	"github.com/usherhq/usher/engine/access"
 )
 
 // KeyFlag has the key that a command shows to the server.
@@ -25,8 +27,8 @@ var (
 	signingForm = regexp.MustCompile(`\busig_\w+`)
 )
 
-// show sends the key with all requests to a.
-func (f KeyFlag) show(a *API) error {
+// authenticate sends the key with all requests to a.
+func (f KeyFlag) authenticate(a *API) error {
 	if f.KeyFile == "" {
 		return nil
 	}
@@ -91,7 +93,7 @@ func (a *API) explained(err error) error {
 	if !errors.As(err, &p) || p.Code != "unauthenticated" && p.Code != "forbidden" {
 		return err
 	}
-	why := strings.TrimPrefix(strings.TrimPrefix(p.Detail, "usher: "), "the caller was not recognised: ")
+	why := strings.TrimPrefix(strings.TrimPrefix(p.Detail, "usher: "), strings.TrimPrefix(access.ErrUnauthenticated.Error(), "usher: ")+": ")
 	text := ""
 	switch {
 	case strings.Contains(p.Detail, "usher key create"): // the server has no keys yet, and says what to do

@@ -89,7 +89,7 @@ func TestRefusedKey(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, _, err = a.Call(context.Background(), http.MethodGet, "/v1/feed", "", nil, 0)
+		_, _, err = a.Call(context.Background(), Get("/v1/feed"))
 		_, opened := a.Open(context.Background(), "/v1/bookings", "text/csv")
 		for _, err := range []error{err, opened} {
 			var p *Problem
@@ -104,7 +104,7 @@ func TestReasonsInAnyLetters(t *testing.T) {
 	for reason, want := range map[string]string{
 		" a storm ": "a storm", "für immer & ewig": "UTF-8''f%C3%BCr%20immer%20%26%20ewig", "utf-8''x": "UTF-8''utf-8%27%27x", "": "", "a\nb": "UTF-8''a%0Ab",
 	} {
-		a, err := AdminChange{reasonFlag{reason}, AdminFlag{Admin: "127.0.0.1:9090"}}.Client()
+		a, err := AdminChange{reasonFlag{reason}, AdminFlag{Admin: "127.0.0.1:9090"}}.API()
 		if err != nil {
 			t.Fatal(err)
 		}

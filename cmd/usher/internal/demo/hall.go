@@ -28,7 +28,7 @@ func (c *Cmd) hall(t *term.Term) (*demoHall, error) {
 	if c.Chart == "" {
 		return sampleStadium()
 	}
-	own, err := c.Chart.Parse(t)
+	own, err := c.Chart.Chart(t)
 	if err != nil {
 		return nil, err
 	}
@@ -36,7 +36,7 @@ func (c *Cmd) hall(t *term.Term) (*demoHall, error) {
 		return nil, fmt.Errorf("%s has %s: the demo's buyers need %d at least", c.Chart.Name(), term.Counted(n, "seat"), minDemoSeats)
 	}
 	h := &demoHall{
-		what: "Your hall", venue: c.Chart.ID(), zone: "UTC", chart: own, prices: map[string]engine.Money{},
+		what: "Your hall", venue: c.Chart.ChartID(), zone: "UTC", chart: own, prices: map[string]engine.Money{},
 		billing: []billed{
 			{name: "First night", days: 7, time: "19:30", share: 0.8},
 			{name: "Second night", days: 8, time: "19:30", share: 0.2},

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/raftfsm/assembly"
 )
 
 // FlagOf maps the fields of engine.Config, engine.Cluster and engine.RestoreOptions to the flags that set them.
@@ -30,7 +31,7 @@ func InFlags(err error) error {
 	if text := err.Error(); strings.Contains(text, origins) {
 		return &flagError{strings.Replace(text, origins, "--allowed-origin", 1), err}
 	}
-	if errors.Is(err, engine.ErrNodeWiped) && !strings.Contains(err.Error(), "still answers") {
+	if errors.Is(err, engine.ErrNodeWiped) && !strings.Contains(err.Error(), assembly.StillAnswers) {
 		return &flagError{err.Error() + "; if that folder is lost for good, give --replace-lost", err}
 	}
 	var invalid *engine.InvalidError

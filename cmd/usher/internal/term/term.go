@@ -55,6 +55,24 @@ func (s *Output) Failed() bool {
 // Printf writes to the report.
 func (t *Term) Printf(format string, args ...any) { fmt.Fprintf(t.Out, format, args...) }
 
+// Line writes a line to the report. Its arguments may have untrusted text.
+func (t *Term) Line(format string, args ...any) {
+	t.Printf("%s\n", OnScreen(fmt.Sprintf(format, args...)))
+}
+
+// Notef writes a line to the error output. Its arguments may have untrusted text.
+func (t *Term) Notef(format string, args ...any) {
+	fmt.Fprintf(t.Err, "usher: %s\n", OnScreen(fmt.Sprintf(format, args...)))
+}
+
+// JSONFlag is the flag --json.
+type JSONFlag struct {
+	JSON bool `name:"json" help:"Print the result as one line of JSON."`
+}
+
+// WantsJSON reports whether the flag is set.
+func (f JSONFlag) WantsJSON() bool { return f.JSON }
+
 // RawJSON writes a server's JSON as the report, on one line.
 func (t *Term) RawJSON(raw json.RawMessage) error {
 	var line bytes.Buffer
@@ -88,5 +106,5 @@ func (t *Term) PrintError(err error) {
 		slog.New(slog.NewJSONHandler(t.Err, nil)).Error("usher: the process ends", "err", line)
 		return
 	}
-	fmt.Fprintf(t.Err, "usher: %s\n", OnScreen(line))
+	t.Notef("%s", line)
 }

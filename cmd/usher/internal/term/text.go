@@ -3,7 +3,9 @@ package term
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
+	"time"
 	"unicode"
 )
 
@@ -33,4 +35,25 @@ func ShellQuoted(s string) string {
 		return s
 	}
 	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}
+
+// Time formats a time in UTC. It returns "" for the zero time.
+func Time(at time.Time) string {
+	if at.IsZero() {
+		return ""
+	}
+	return at.UTC().Format(time.RFC3339)
+}
+
+// Joined joins the texts that are not empty with commas.
+func Joined(texts ...string) string {
+	return strings.Join(slices.DeleteFunc(texts, func(s string) bool { return s == "" }), ", ")
+}
+
+// GroupName returns a group's number, with a note for the directory.
+func GroupName(no int) string {
+	if no == 0 {
+		return "0 (directory)"
+	}
+	return fmt.Sprint(no)
 }

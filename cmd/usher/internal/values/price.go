@@ -94,3 +94,11 @@ func SplitPrices(values []string) (all []string) {
 	}
 	return all
 }
+
+// MoneyText formats an amount. It returns "" for no money.
+func MoneyText(m *engine.Money) string {
+	if m == nil || m.Currency == "" {
+		return ""
+	}
+	return m.String()
+}

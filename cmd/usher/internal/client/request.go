@@ -1,0 +1,121 @@
+package client
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+)
+
+// Request is a call of a server. Its Body is sent as JSON, except that a []byte is sent as it is, without a media type.
+type Request struct {
+	Method, Path string
+	Body         any
+}
+
+func Get(path string) Request             { return Request{http.MethodGet, path, nil} }
+func Post(path string, body any) Request  { return Request{http.MethodPost, path, body} }
+func Put(path string, body any) Request   { return Request{http.MethodPut, path, body} }
+func Patch(path string, body any) Request { return Request{http.MethodPatch, path, body} }
+func Delete(path string) Request          { return Request{http.MethodDelete, path, nil} }
+
+func EventPath(id string) string   { return "/v1/events/" + url.PathEscape(id) }
+func HoldPath(id string) string    { return "/v1/reservations/" + url.PathEscape(id) }
+func BookingPath(id string) string { return "/v1/bookings/" + url.PathEscape(id) }
+
+// Query has the parameters of a request. Empty ones are not sent.
+type Query map[string]string
+
+// On returns path with the query.
+func (q Query) On(path string) string {
+	values := url.Values{}
+	for name, text := range q {
+		if text != "" {
+			values.Set(name, text)
+		}
+	}
+	if len(values) == 0 {
+		return path
+	}
+	return path + "?" + values.Encode()
+}
+
+// IfSet returns the value of a boolean parameter that is sent only when it is true.
+func IfSet(on bool) string {
+	if on {
+		return "true"
+	}
+	return ""
+}
+
+// Target is a command that embeds one of this package's sets of flags.
+type Target interface {
+	API() (*API, error)
+}
+
+// Command is a Target with the flag --json.
+type Command interface {
+	Target
+	WantsJSON() bool
+}
+
+// Show sends a request and prints the response: unchanged with --json, otherwise with print.
+func Show[T any](ctx context.Context, t *term.Term, c Command, r Request, print func(*term.Term, *T)) error {
+	_, err := ShowAndReturn(ctx, t, c, r, print)
+	return err
+}
+
+// ShowAndReturn is Show for a command whose exit code depends on the response.
+func ShowAndReturn[T any](ctx context.Context, t *term.Term, c Command, r Request, print func(*term.Term, *T)) (*T, error) {
+	response := new(T)
+	raw, err := Send(ctx, c, r, response)
+	if err != nil {
+		return nil, err
+	}
+	if c.WantsJSON() {
+		return response, t.RawJSON(raw)
+	}
+	print(t, response)
+	return response, nil
+}
+
+// Send is [API.Do] for a command that makes a single request.
+func Send(ctx context.Context, to Target, r Request, response any) (json.RawMessage, error) {
+	a, err := to.API()
+	if err != nil {
+		return nil, err
+	}
+	return a.Do(ctx, r, response)
+}
+
+// Download copies a list of any length to the output. It fails if the list is cut off, even when most of it was written.
+func Download(ctx context.Context, t *term.Term, from Target, path, format string) error {
+	a, err := from.API()
+	if err != nil {
+		return err
+	}
+	body, err := a.Open(ctx, path, MediaTypes[format])
+	if err != nil {
+		return err
+	}
+	defer body.Close()
+	if _, err := io.Copy(t.Out, body); err != nil {
+		return fmt.Errorf("the list is incomplete: %w", err)
+	}
+	return nil
+}
+
+// MediaTypes has the media type for each value of --format.
+var MediaTypes = map[string]string{"csv": "text/csv", "ndjson": "application/x-ndjson", "html": "text/html"}
+
+// Decode reads JSON. Long numbers in metadata keep their digits.
+func Decode(raw []byte, into any) error {
+	d := json.NewDecoder(bytes.NewReader(raw))
+	d.UseNumber()
+	return d.Decode(into)
+}

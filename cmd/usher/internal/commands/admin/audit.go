@@ -1,0 +1,63 @@
+package admin
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+)
+
+// AuditCmd lists what operators did.
+type AuditCmd struct {
+	About string `placeholder:"TEXT" help:"Only changes with this text in their path, e.g. an event's id."`
+	Key   string `placeholder:"KEY_ID" help:"Only what this key did."`
+	Since string `placeholder:"TIME" help:"Only later changes: 24h for those of the last day, or a date or time in UTC, e.g. 2030-05-01."`
+	client.AdminList
+}
+
+// Run prints a page, the newest changes first.
+func (c *AuditCmd) Run(ctx context.Context, t *term.Term) error {
+	filters := client.Query{"about": c.About, "key_id": strings.TrimSpace(c.Key)}
+	if c.Since != "" {
+		since, err := parseSince(c.Since, time.Now())
+		if err != nil {
+			return err
+		}
+		filters["since"] = since.UTC().Format(time.RFC3339Nano)
+	}
+	return client.Show(ctx, t, c, c.Page("/v1/audit", filters), printAudit)
+}
+
+func printAudit(t *term.Term, page *access.AuditPage) {
+	table := term.Table{Next: page.Next, Empty: "No changes found.", Header: "AT\tKEY\tNAME\tFROM\tCHANGE\tRESPONSE\tREASON"}
+	for _, e := range page.Items {
+		status := ""
+		if e.Status != 0 {
+			status = strings.TrimSpace(strconv.Itoa(e.Status) + " " + e.Made)
+		}
+		table.Add(e.At, e.KeyID, e.Name, e.Address, e.Action, status, e.Reason)
+	}
+	table.Print(t)
+}
+
+// parseSince reads a time, a date, or how long ago it was.
+func parseSince(text string, now time.Time) (time.Time, error) {
+	text = strings.TrimSpace(text)
+	if ago, err := time.ParseDuration(text); err == nil && ago >= 0 {
+		return now.Add(-ago), nil
+	}
+	if day, err := time.Parse(time.DateOnly, text); err == nil {
+		return day, nil
+	}
+	at, err := engine.ParseTime(text, "")
+	if err != nil {
+		return at, fmt.Errorf("--since %q: want a date such as 2030-05-01, a time such as 2030-05-01T10:00:00Z, or how long ago, such as 24h", text)
+	}
+	return at, nil
+}

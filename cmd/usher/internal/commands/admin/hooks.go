@@ -1,0 +1,96 @@
+package admin
+
+import (
+	"context"
+	"errors"
+	"strconv"
+
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/engine"
+)
+
+// HooksCmd groups the commands for messages that a shop's webhook refuses. They call the operations listener of any node.
+type HooksCmd struct {
+	Failed hooksFailedCmd `cmd:"" help:"List the messages that were set aside because a receiver refused them."`
+	Retry  hooksRetryCmd  `cmd:"" help:"Retry messages that were set aside."`
+	Drop   hooksDropCmd   `cmd:"" help:"Give up messages that were set aside."`
+}
+
+type hooksFailedCmd struct{ client.AdminList }
+
+// Run prints a page.
+func (c *hooksFailedCmd) Run(ctx context.Context, t *term.Term) error {
+	return client.Show(ctx, t, c, c.Page("/hooks/failed", nil), printFailedMessages)
+}
+
+func printFailedMessages(t *term.Term, page *engine.FailedMessagePage) {
+	table := term.Table{Next: page.Next, Empty: "No dead-lettered messages.", Header: "SINCE\tHOOK\tHOST\tRESPONSE\tMESSAGE\tTYPE\tEVENT\tBOOKING"}
+	for _, m := range page.Items {
+		table.Add(m.Since, m.Hook, m.Host, lastAnswer(&m), m.MessageID, m.Type, m.EventID, m.BookingID)
+	}
+	table.Print(t)
+}
+
+// lastAnswer returns the status of the receiver's last answer, with a note if the message is being sent again.
+func lastAnswer(m *engine.FailedMessage) string {
+	text := "none"
+	if m.Status != 0 {
+		text = strconv.Itoa(m.Status)
+	}
+	if m.Retrying {
+		text += ", sent again"
+	}
+	return text
+}
+
+// chosenMessages selects messages among those that were set aside.
+type chosenMessages struct {
+	Message []string `arg:"" optional:"" help:"Ids of the messages, as usher hooks failed lists them (msg_…)."`
+	All     bool     `help:"All messages that are set aside."`
+	Hook    *int     `env:"-" placeholder:"N" help:"Only messages of this webhook. N is its number in the order of --hook, from 0."`
+	client.AdminWrite
+}
+
+// run posts the selection to path and prints how many messages it changed. done completes the sentence "2 messages …".
+func (c *chosenMessages) run(ctx context.Context, t *term.Term, path, done string) error {
+	if c.All == (len(c.Message) > 0) {
+		return errors.New("give the ids of messages, as usher hooks failed lists them, or --all")
+	}
+	body := struct {
+		IDs  []string `json:"message_ids,omitempty"`
+		All  bool     `json:"all,omitempty"`
+		Hook *int     `json:"hook,omitempty"`
+	}{c.Message, c.All, c.Hook}
+	return client.Show(ctx, t, c, client.Post(path, body), func(t *term.Term, changed *struct{ Messages int }) {
+		if changed.Messages == 0 {
+			t.Printf("Nothing to do: no such message is dead-lettered, or it is being retried already.\n")
+			return
+		}
+		t.Printf("%s %s.\n", term.Counted(changed.Messages, "message"), done)
+	})
+}
+
+type hooksRetryCmd struct{ chosenMessages }
+
+// Help is shown below the flags.
+func (c *hooksRetryCmd) Help() string {
+	return `Each message is sent with its old id and with the present state of the booking. If it is refused again, usher hooks failed lists it again.`
+}
+
+// Run sends the messages again. Repeating it changes nothing.
+func (c *hooksRetryCmd) Run(ctx context.Context, t *term.Term) error {
+	return c.run(ctx, t, "/hooks/retry", "queued for retry")
+}
+
+type hooksDropCmd struct{ chosenMessages }
+
+// Help is shown below the flags.
+func (c *hooksDropCmd) Help() string {
+	return `The receiver will not learn of these changes. If such a booking changes again, a new message is sent.`
+}
+
+// Run gives the messages up. Repeating it changes nothing.
+func (c *hooksDropCmd) Run(ctx context.Context, t *term.Term) error {
+	return c.run(ctx, t, "/hooks/drop", "dropped")
+}

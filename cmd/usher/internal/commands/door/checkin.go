@@ -1,0 +1,186 @@
+package door
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/cmd/usher/internal/scanner"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/engine"
+)
+
+// CheckinCmd groups the commands for the doors of a venue.
+type CheckinCmd struct {
+	Scan  checkinScanCmd  `cmd:"" help:"Let people in: read tickets line by line, as scanners type them."`
+	Send  checkinSendCmd  `cmd:"" help:"Tell the server who came in while there was no network."`
+	Undo  checkinUndoCmd  `cmd:"" help:"Make a ticket valid again that was checked in."`
+	Count checkinCountCmd `cmd:"" help:"Tell how many people came in, and at which doors."`
+}
+
+type checkinScanCmd struct {
+	Event   string `placeholder:"ID" help:"The event that the door is for. Tickets for others are refused."`
+	Door    string `placeholder:"NAME" help:"Which door it is."`
+	Offline string `placeholder:"DIR" help:"Ask no server: use the folder that usher tickets download has made."`
+	client.ServerFlag
+}
+
+// Run reads tickets until the input ends. A ticket that is refused is no error of the command.
+func (c *checkinScanCmd) Run(ctx context.Context, t *term.Term) error {
+	checkIn, err := c.online()
+	if c.Offline != "" {
+		var s *scanner.Scanner
+		if s, err = scanner.Open(c.Offline); err != nil {
+			return fmt.Errorf("--offline: %w", err)
+		}
+		defer s.Close()
+		checkIn = func(_ context.Context, text string) (*engine.Checkin, error) {
+			g, err := s.CheckIn(text, c.Door)
+			if err != nil {
+				return nil, err
+			}
+			return &engine.Checkin{Ticket: g.Ticket}, nil
+		}
+	}
+	if err != nil {
+		return err
+	}
+	lines := bufio.NewScanner(t.In)
+	for lines.Scan() && ctx.Err() == nil {
+		text := strings.TrimSpace(lines.Text())
+		if text == "" {
+			continue
+		}
+		in, err := checkIn(ctx, text)
+		var refused *scanner.RefusedError
+		var problem *client.Problem
+		switch {
+		case err == nil:
+			t.Line("IN  %s", withCheckin(placeOf(&in.Ticket), in.CheckinID))
+		case errors.As(err, &refused):
+			t.Line("NO  %s", refused.Why)
+		case errors.As(err, &problem) && problem.Status != http.StatusUnauthorized && problem.Status != http.StatusForbidden && problem.Status < 500:
+			t.Line("NO  %s", withCheckin(problem.Detail, problem.CheckinID))
+		default:
+			return err
+		}
+	}
+	return lines.Err()
+}
+
+// withCheckin adds the id that usher checkin undo needs to a line, if there is one.
+func withCheckin(line, id string) string { return strings.TrimSpace(line + "  " + id) }
+
+// online returns a function that checks a ticket in at the server. A request whose answer is lost is repeated with its key.
+func (c *checkinScanCmd) online() (func(context.Context, string) (*engine.Checkin, error), error) {
+	server, err := c.API()
+	if err != nil {
+		return nil, err
+	}
+	return func(ctx context.Context, text string) (*engine.Checkin, error) {
+		return postCheckin(ctx, server.Keyed(rand.Text()), checkinBody{Ticket: text, Door: c.Door, Event: c.Event})
+	}, nil
+}
+
+type checkinBody struct {
+	Ticket  string    `json:"ticket"`
+	Door    string    `json:"door,omitempty"`
+	Event   string    `json:"event_id,omitempty"`
+	Scanned time.Time `json:"scanned_at,omitzero"`
+}
+
+func postCheckin(ctx context.Context, server *client.API, b checkinBody) (*engine.Checkin, error) {
+	var in engine.Checkin
+	_, err := server.Do(ctx, client.Post("/v1/checkins", b), &in)
+	if err == nil && in.CheckinID == "" {
+		err = server.Unexpected("not a check-in")
+	}
+	return &in, err
+}
+
+// placeOf says where a ticket's holder sits or stands. It adds the ticket's type and name, for which the door may want a proof.
+func placeOf(t *engine.Ticket) string {
+	var parts []string
+	for _, p := range [][2]string{{"", t.AreaID}, {"", t.Section}, {"row ", t.Row}, {"seat ", t.Number}, {"", t.TicketType}, {"", t.Name}} {
+		if p[1] != "" {
+			parts = append(parts, p[0]+p[1])
+		}
+	}
+	place := strings.Join(parts, ", ")
+	if t.SeatID != "" {
+		place += "  (" + t.SeatID + ")"
+	}
+	return term.OnScreen(place)
+}
+
+type checkinSendCmd struct {
+	Folder string `arg:"" help:"The folder of usher checkin scan --offline."`
+	client.ServerFlag
+}
+
+// Run sends all scans of the folder. It can be repeated: each scan has the same key every time.
+func (c *checkinSendCmd) Run(ctx context.Context, t *term.Term) error {
+	server, err := c.API()
+	if err != nil {
+		return err
+	}
+	scans, err := scanner.Scans(c.Folder)
+	if err != nil {
+		return err
+	}
+	refused := 0
+	for _, s := range scans {
+		key := sha256.Sum256([]byte(s.At.Format(time.RFC3339Nano) + s.Door + s.Ticket))
+		_, err := postCheckin(ctx, server.Keyed(hex.EncodeToString(key[:])), checkinBody{Ticket: s.Ticket, Door: s.Door, Scanned: s.At})
+		var problem *client.Problem
+		if errors.As(err, &problem) && (problem.Status == http.StatusConflict || problem.Status == http.StatusUnprocessableEntity) {
+			refused++
+			t.Line("%s  %s", s.At.Local().Format(time.TimeOnly), problem.Detail)
+		} else if err != nil {
+			return err
+		}
+	}
+	t.Printf("%s sent, %d of them refused\n", term.Counted(len(scans), "scan"), refused)
+	return nil
+}
+
+type checkinUndoCmd struct {
+	Checkin string `arg:"" name:"checkin-id" help:"The check-in's id, as usher checkin scan has printed it."`
+	client.ServerFlag
+}
+
+// Run undoes the check-in. Undoing it again changes nothing.
+func (c *checkinUndoCmd) Run(ctx context.Context, t *term.Term) error {
+	if _, err := client.Send(ctx, c, client.Delete("/v1/checkins/"+url.PathEscape(c.Checkin)), nil); err != nil {
+		return err
+	}
+	t.Printf("%s undone: the ticket is valid again\n", c.Checkin)
+	return nil
+}
+
+type checkinCountCmd struct {
+	Event string `arg:"" name:"event-id" help:"The event's id."`
+	client.ReadFlags
+}
+
+// Run prints the numbers.
+func (c *checkinCountCmd) Run(ctx context.Context, t *term.Term) error {
+	return client.Show(ctx, t, c, client.Get(client.EventPath(c.Event)+"/checkins"), printCounts)
+}
+
+func printCounts(t *term.Term, counts *engine.CheckinCounts) {
+	t.Printf("%d checked in, %d tickets are valid\n", counts.CheckedIn, counts.Tickets)
+	for _, d := range counts.Doors {
+		t.Line("%7d  %s", d.CheckedIn, cmp.Or(d.Door, "(no door named)"))
+	}
+}

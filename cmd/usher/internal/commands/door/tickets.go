@@ -1,0 +1,111 @@
+package door
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"os"
+	"path/filepath"
+
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/cmd/usher/internal/scanner"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/engine"
+)
+
+// TicketsCmd groups the commands for signed tickets.
+type TicketsCmd struct {
+	Show     ticketsShowCmd     `cmd:"" help:"Print the tickets of a booking, and save their codes (QR) as pictures if asked to."`
+	List     ticketsListCmd     `cmd:"" help:"Write all valid tickets of an event: CSV, JSON, or a page to print."`
+	Download ticketsDownloadCmd `cmd:"" help:"Save what a scanner needs without a network: the keys, and the list of valid tickets."`
+}
+
+type ticketsShowCmd struct {
+	Booking string `arg:"" name:"booking-id" help:"The booking's id."`
+	Out     string `placeholder:"DIR" help:"Save each ticket's code in this folder, as TICKET_ID.png."`
+	client.ServerFlag
+}
+
+// Run prints a line for each ticket: its place and its signed text.
+func (c *ticketsShowCmd) Run(ctx context.Context, t *term.Term) error {
+	server, err := c.API()
+	if err != nil {
+		return err
+	}
+	var list struct{ Items []engine.SignedTicket }
+	if _, err := server.Do(ctx, client.Get(client.BookingPath(c.Booking)+"/tickets"), &list); err != nil {
+		return err
+	}
+	for _, ticket := range list.Items {
+		t.Printf("%s\n%s\n", placeOf(&ticket.Ticket), ticket.Signed)
+		if c.Out == "" {
+			continue
+		}
+		path := filepath.Join(c.Out, filepath.Base(ticket.TicketID)+".png")
+		if err := save(ctx, server, "/v1/tickets/"+url.PathEscape(ticket.TicketID)+"/code", "image/png", path); err != nil {
+			return err
+		}
+		t.Printf("%s\n", path)
+	}
+	return nil
+}
+
+// save writes an answer to a file. An incomplete file is removed.
+func save(ctx context.Context, server *client.API, from, mediaType, path string) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		return err
+	}
+	body, err := server.Open(ctx, from, mediaType)
+	if err != nil {
+		return err
+	}
+	defer body.Close()
+	out, err := os.OpenFile(path+".part", os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(out, body)
+	if err = errors.Join(err, out.Close()); err != nil {
+		return errors.Join(fmt.Errorf("%s is incomplete: %w", path, err), os.Remove(path+".part"))
+	}
+	return os.Rename(path+".part", path)
+}
+
+type ticketsListCmd struct {
+	Event    string `required:"" placeholder:"ID" help:"The event's id."`
+	Sections string `placeholder:"NAMES" help:"Only these sections and areas, with commas between them."`
+	Format   string `enum:"csv,ndjson,html" default:"csv" placeholder:"csv|ndjson|html" help:"csv, ndjson with one line of JSON for each ticket, or html to print (csv)."`
+	client.ServerFlag
+}
+
+// Run copies the list to the output.
+func (c *ticketsListCmd) Run(ctx context.Context, t *term.Term) error {
+	return client.Download(ctx, t, c, client.Query{"sections": c.Sections}.On(ticketsPath(c.Event)), c.Format)
+}
+
+func ticketsPath(event string) string { return client.EventPath(event) + "/tickets" }
+
+type ticketsDownloadCmd struct {
+	Event  string `required:"" placeholder:"ID" help:"The event's id."`
+	Folder string `arg:"" help:"Where to save it. The scans in the folder stay."`
+	client.ServerFlag
+}
+
+// Run saves the files that package scanner reads. Downloading again renews the list.
+func (c *ticketsDownloadCmd) Run(ctx context.Context, t *term.Term) error {
+	server, err := c.API()
+	if err != nil {
+		return err
+	}
+	keys := client.EventPath(c.Event) + "/ticket-keys"
+	if err := save(ctx, server, keys, "application/json", filepath.Join(c.Folder, scanner.KeysFile)); err != nil {
+		return err
+	}
+	if err := save(ctx, server, ticketsPath(c.Event), "application/x-ndjson", filepath.Join(c.Folder, scanner.ListFile)); err != nil {
+		return err
+	}
+	t.Printf("%s is ready: usher checkin scan --offline %s\n", c.Folder, term.ShellQuoted(c.Folder))
+	return nil
+}

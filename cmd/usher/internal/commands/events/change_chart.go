@@ -1,0 +1,41 @@
+package events
+
+import (
+	"context"
+
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/values"
+	"github.com/usherhq/usher/engine"
+)
+
+// eventChartCmd moves an event to another chart with POST /v1/events/{event_id}/chart.
+type eventChartCmd struct {
+	Event     string   `arg:"" placeholder:"ID" help:"The event."`
+	ChartID   string   `required:"" placeholder:"ID" help:"The chart that it is to have. Store it first, with usher chart import."`
+	Rename    []string `sep:"none" placeholder:"OLD=NEW" help:"A seat or area that has another id in the new chart, e.g. A-1=A-101. Repeatable."`
+	Price     []string `sep:"none" placeholder:"CATEGORY=AMOUNT" help:"Price of a new category, e.g. 'Box=60.00 EUR'. Repeatable. Other categories keep theirs."`
+	IfVersion uint32   `placeholder:"N" help:"Change nothing unless the event's settings_version is N."`
+	client.WriteFlags
+}
+
+// Run gives the event its new chart.
+func (c *eventChartCmd) Run(ctx context.Context, t *term.Term) (err error) {
+	body := struct {
+		ChartID   string                  `json:"chart_id"`
+		Renamed   map[string]string       `json:"renamed,omitempty"`
+		Prices    map[string]engine.Money `json:"prices,omitempty"`
+		IfVersion uint32                  `json:"if_version,omitempty"`
+	}{ChartID: c.ChartID, IfVersion: c.IfVersion}
+	if body.Renamed, err = values.Pairs(c.Rename, "--rename OLD=NEW, e.g. A-1=A-101"); err != nil {
+		return err
+	}
+	if body.Prices, err = parsePrices(c.Price); err != nil {
+		return err
+	}
+	return client.Show(ctx, t, c, client.Post(client.EventPath(c.Event)+"/chart", body), func(t *term.Term, e *engine.Event) {
+		t.Printf("event %s has chart %s: %d seats, %d of them free\n", e.EventID, e.ChartID, e.Seats.Total, e.Seats.Available)
+		printPrices(t, e.Prices)
+		printWarnings(t, e, c.Price)
+	})
+}

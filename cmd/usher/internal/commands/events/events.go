@@ -1,0 +1,19 @@
+// Package events has the commands that set up a sale: usher chart, usher event and usher verify-draw.
+package events
+
+// ChartCmd is usher chart.
+type ChartCmd struct {
+	Import chartImportCmd `cmd:"" help:"Store a seat map on a server."`
+}
+
+// EventCmd is usher event.
+type EventCmd struct {
+	Create   eventCreateCmd   `cmd:"" help:"Put an event on sale."`
+	List     eventListCmd     `cmd:"" help:"List events, and how much of each is sold."`
+	Show     eventShowCmd     `cmd:"" help:"Show an event: status, seats, prices, and the progress of refunds."`
+	Change   eventChangeCmd   `cmd:"" help:"Change an event's settings, such as prices or its date."`
+	Chart    eventChartCmd    `cmd:"" help:"Switch an event to another chart, to add, remove or rename seats."`
+	Vouchers eventVouchersCmd `cmd:"" help:"List an event's vouchers, and how often each was used."`
+	Cancel   eventCancelCmd   `cmd:"" help:"Cancel an event and refund its bookings."`
+	Invite   eventInviteCmd   `cmd:"" help:"Add invitation codes to an event's waiting room."`
+}

@@ -1,0 +1,99 @@
+package events
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/values"
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport"
+)
+
+// chartImportCmd sends a seat map with PUT /v1/charts/{chart_id}.
+type chartImportCmd struct {
+	File    values.File `arg:"" help:"The seat map: a spreadsheet, a seating plan of pretix, a chart of seats.io, or Usher's own JSON; - for standard input."`
+	ChartID string      `placeholder:"ID" help:"Id to store the seat map under. Not needed with --dry-run."`
+	DryRun  bool        `help:"Show how the seat map is read, and store nothing. No server is needed; if --server names one, it does the reading."`
+	Format  string      `enum:",usher,csv,tsv,xlsx,ods,pretix,seatsio" default:"" placeholder:"FORMAT" help:"usher, csv, tsv, xlsx, ods, pretix or seatsio. Default: recognized from the file's content."`
+	term.JSONFlag
+	client.ServerChange
+}
+
+// Validate checks the flags. kong calls it after parsing.
+func (c *chartImportCmd) Validate() error {
+	if c.ChartID == "" && !c.DryRun {
+		return fmt.Errorf("missing flags: --chart-id=ID, e.g. --chart-id=%s, or --dry-run", c.File.ChartID())
+	}
+	return nil
+}
+
+// Run stores the chart, or lists what is wrong with it.
+func (c *chartImportCmd) Run(ctx context.Context, t *term.Term) error {
+	at := c.ServerChange
+	if c.DryRun && at.Server == client.DefaultServer {
+		addr, end, err := dryServer()
+		if err != nil {
+			return err
+		}
+		defer end()
+		at.Server = addr
+	}
+	server, err := at.API()
+	if err != nil {
+		return err
+	}
+	data, err := c.File.Read(t)
+	if err != nil {
+		return err
+	}
+	if c.ChartID == "" {
+		c.ChartID = c.File.ChartID()
+	}
+	// No media type is sent: the server recognizes the format, and a file's extension may be wrong.
+	query := client.Query{"format": c.Format, "dry_run": client.IfSet(c.DryRun)}
+	status, raw, err := server.Call(ctx, client.Put(query.On("/v1/charts/"+url.PathEscape(c.ChartID)), data))
+	var bad *client.Problem
+	if errors.As(err, &bad) && len(bad.Problems) > 0 {
+		return c.refused(t, raw, bad)
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", c.File.Name(), err)
+	}
+	return c.report(t, status, raw)
+}
+
+// refused prints every problem with its place, and returns the command's error.
+func (c *chartImportCmd) refused(t *term.Term, raw json.RawMessage, bad *client.Problem) error {
+	if c.JSON {
+		if err := t.RawJSON(raw); err != nil {
+			return err
+		}
+	} else {
+		c.printProblems(t, bad.Problems)
+	}
+	return fmt.Errorf("%s: %s, nothing was stored (%d %s)", c.File.Name(), term.Counted(len(bad.Problems), "problem"), bad.Status, bad.Code)
+}
+
+// dryServer starts a server without data in this process. It can answer dry runs only, and answers them as any other server
+// would. end stops it.
+func dryServer() (addr string, end func() error, err error) {
+	s, err := transport.New(transport.Config{Engine: transport.View(new(engine.Engine))})
+	if err != nil {
+		return "", nil, err
+	}
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return "", nil, err
+	}
+	server := &http.Server{Handler: s.Handler(), ReadHeaderTimeout: time.Minute}
+	go func() { _ = server.Serve(ln) }() // ends with server.Close; a failure shows in the caller's request
+	return "http://" + ln.Addr().String(), server.Close, nil
+}

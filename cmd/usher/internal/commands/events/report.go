@@ -1,0 +1,72 @@
+package events
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/values"
+	"github.com/usherhq/usher/engine"
+)
+
+// printSettings prints an event that was created or changed. prices has the values of --price.
+func printSettings(t *term.Term, e *engine.Event, prices []string) {
+	printPrices(t, e.Prices)
+	printChannels(t, e)
+	printSale(t, e)
+	printWarnings(t, e, prices)
+}
+
+// printWarnings prints the probable mistakes in an event's settings, and in the values of --price.
+func printWarnings(t *term.Term, e *engine.Event, prices []string) {
+	for _, w := range e.Warnings {
+		t.Notef("warning: %s: %s", w.Where, w.Problem)
+	}
+	for _, text := range values.SplitPrices(prices) {
+		if doubt := values.DoubtfulPrice(text); doubt != "" {
+			t.Notef("warning: %s", doubt)
+		}
+	}
+}
+
+// saleWords describes when an event is on sale.
+func saleWords(e *engine.Event, now time.Time) string {
+	if e.OffsaleAt != nil && !now.Before(*e.OffsaleAt) {
+		return "not on sale: that ended " + term.Time(*e.OffsaleAt)
+	}
+	words := "on sale now"
+	if e.OnsaleAt != nil && e.OnsaleAt.After(now) {
+		words = "on sale from " + term.Time(*e.OnsaleAt)
+	}
+	return words
+}
+
+// printSale prints in the venue's time zone when sales begin and end.
+func printSale(t *term.Term, e *engine.Event) {
+	zone, err := time.LoadLocation(e.Timezone)
+	if err != nil {
+		zone = time.UTC // this machine lacks a zone that the server knows
+	}
+	for _, of := range []struct {
+		what string
+		at   *time.Time
+	}{{"begin", e.OnsaleAt}, {"end", e.OffsaleAt}} {
+		if of.at != nil {
+			t.Printf("sales %s %s in %s\n", of.what, of.at.In(zone).Format("Monday, 2 January 2006, 15:04"), zone)
+		}
+	}
+}
+
+func printPrices(t *term.Term, prices map[string]engine.Money) {
+	if len(prices) == 0 {
+		return
+	}
+	rows := make([][]string, 0, len(prices))
+	for _, category := range slices.Sorted(maps.Keys(prices)) {
+		rows = append(rows, []string{term.OnScreen(category), prices[category].String()})
+	}
+	for _, line := range term.Align(rows) {
+		t.Printf("  %s\n", line)
+	}
+}

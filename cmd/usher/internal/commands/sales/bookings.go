@@ -1,0 +1,224 @@
+package sales
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/values"
+	"github.com/usherhq/usher/engine"
+)
+
+// BookingsCmd groups the commands for what was sold.
+type BookingsCmd struct {
+	Create bookingsCreateCmd `cmd:"" help:"Book a hold, e.g. when its invoice was paid."`
+	List   bookingsListCmd   `cmd:"" help:"Find bookings by event, holder, order number, name, e-mail or free field."`
+	Show   bookingsShowCmd   `cmd:"" help:"Show a booking: order, money and tickets."`
+	Change bookingsChangeCmd `cmd:"" help:"Correct a booking's order number, names, e-mail or free fields."`
+	Move   bookingsMoveCmd   `cmd:"" help:"Give a booking other seats, and pay or refund the difference."`
+	Cancel bookingsCancelCmd `cmd:"" help:"Cancel a booking or some of its seats, and give their money back."`
+	Export bookingsExportCmd `cmd:"" help:"Write all bookings of an event or a holder, as CSV or JSON."`
+	Import bookingsImportCmd `cmd:"" help:"Store the bookings of another system, from CSV, XLSX or ODS."`
+}
+
+// paymentFlags say how something is paid.
+type paymentFlags struct {
+	Paid    string `xor:"payment" placeholder:"REFERENCE" help:"You have taken the money, and know it by this name, e.g. 'invoice 4711'. The server needs --payments external."`
+	Payment string `xor:"payment" placeholder:"JSON" help:"Any other payment, as in POST /v1/bookings, e.g. '{\"method\":\"sandbox\"}'."`
+}
+
+// addPayment adds the payment to the body of a request, if there is one.
+func (f *paymentFlags) addPayment(body map[string]any) error {
+	switch {
+	case f.Paid != "":
+		body["payment"] = map[string]string{"method": "external", "reference": f.Paid}
+	case f.Payment == "":
+	case !json.Valid([]byte(f.Payment)):
+		return errors.New(`--payment: want a JSON object such as {"method":"sandbox"}`)
+	default:
+		body["payment"] = json.RawMessage(f.Payment)
+	}
+	return nil
+}
+
+// orderFlags have what a shop stores with a booking. They have no variables, which would put one buyer on all bookings.
+type orderFlags struct {
+	Order *string  `env:"-" placeholder:"NUMBER" help:"Your own number of the order."`
+	Email *string  `env:"-" placeholder:"ADDRESS" help:"The buyer's e-mail address."`
+	Name  []string `env:"-" sep:"none" placeholder:"SEAT=NAME" help:"Who will use a seat, e.g. 'A-1=Ada Lovelace'. Repeatable."`
+	Field []string `env:"-" sep:"none" placeholder:"KEY=VALUE" help:"A free field, e.g. school=Northside. Repeatable."`
+}
+
+// order returns the flags as fields of a request. What is given as empty becomes null, which removes it.
+func (f *orderFlags) order() (map[string]any, error) {
+	orNull := func(text string) any {
+		if text == "" {
+			return nil
+		}
+		return text
+	}
+	body := map[string]any{}
+	for field, text := range map[string]*string{"order_reference": f.Order, "email": f.Email} {
+		if text != nil {
+			body[field] = orNull(*text)
+		}
+	}
+	for _, of := range []struct {
+		field, want string
+		texts       []string
+	}{{"names", "--name SEAT=NAME, e.g. 'A-1=Ada Lovelace'", f.Name}, {"metadata", "--field KEY=VALUE, e.g. school=Northside", f.Field}} {
+		given, err := values.Pairs(of.texts, of.want)
+		if err != nil {
+			return nil, err
+		}
+		object := map[string]any{}
+		for key, text := range given {
+			object[key], body[of.field] = orNull(text), object
+		}
+	}
+	return body, nil
+}
+
+type bookingsCreateCmd struct {
+	Hold string `arg:"" placeholder:"HOLD" help:"The hold (hold_…). See usher holds create."`
+	paymentFlags
+	orderFlags
+	client.WriteFlags
+}
+
+// Run pays for the hold.
+func (c *bookingsCreateCmd) Run(ctx context.Context, t *term.Term) error {
+	body, err := c.order()
+	if err != nil {
+		return err
+	}
+	if err := c.addPayment(body); err != nil {
+		return err
+	}
+	if body["payment"] == nil {
+		return errors.New("--paid or --payment is needed: how is the hold paid?")
+	}
+	body["hold_id"] = c.Hold
+	return client.Show(ctx, t, c, client.Post("/v1/bookings", body), func(t *term.Term, b *engine.Booking) {
+		if b.BookingID == "" { // the response is the hold
+			t.Line("%s is not booked yet: its payment is pending", c.Hold)
+			return
+		}
+		printBooking(t, b)
+	})
+}
+
+type bookingsListCmd struct {
+	Event  string `placeholder:"ID" help:"Bookings of this event."`
+	Holder string `placeholder:"ID" help:"Bookings of this holder."`
+	Order  string `placeholder:"NUMBER" help:"Bookings with this order number."`
+	Email  string `placeholder:"ADDRESS" help:"Bookings with this e-mail address."`
+	Name   string `placeholder:"WORDS" help:"Bookings with a name that has these words."`
+	Field  string `placeholder:"KEY=VALUE" help:"Bookings with this free field."`
+	Status string `enum:",booked,cancelled" default:"" placeholder:"booked|cancelled" help:"Only bookings with this status."`
+	client.ListFlags
+}
+
+// Run prints a page of the bookings that match all flags.
+func (c *bookingsListCmd) Run(ctx context.Context, t *term.Term) error {
+	if c.Event+c.Holder+c.Order+c.Email+c.Name+c.Field == "" {
+		return errors.New("which bookings? Give --event, --holder, --order, --email, --name or --field")
+	}
+	field := c.Field
+	if field != "" {
+		key, value, ok := strings.Cut(field, "=")
+		if !ok {
+			return fmt.Errorf("%q: want --field KEY=VALUE, e.g. school=Northside", field)
+		}
+		field = key + ":" + value
+	}
+	filters := client.Query{
+		"event_id": c.Event, "holder_id": c.Holder, "order_reference": c.Order, "email": c.Email, "name": c.Name, "metadata": field, "status": c.Status,
+	}
+	return client.Show(ctx, t, c, c.Page("/v1/bookings", filters), printBookings)
+}
+
+func printBookings(t *term.Term, page *engine.BookingPage) {
+	table := term.Table{Next: page.Next, Empty: "No bookings found.", Header: "BOOKING\tEVENT\tORDER\tHOLDER\tSTATUS\tAMOUNT\tSEATS"}
+	for _, b := range page.Items {
+		table.Add(b.BookingID, b.EventID, b.OrderReference, b.HolderID, b.Status, values.MoneyText(b.Amount), placesText(b.SeatIDs, b.Areas))
+	}
+	table.Print(t)
+}
+
+type bookingsShowCmd struct {
+	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
+	client.ReadFlags
+}
+
+// Run prints the booking as it stands.
+func (c *bookingsShowCmd) Run(ctx context.Context, t *term.Term) error {
+	return client.Show(ctx, t, c, client.Get(client.BookingPath(c.Booking)), printBooking)
+}
+
+type bookingsChangeCmd struct {
+	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…). What no flag names stays. An empty value removes: --email '', --name A-1=."`
+	orderFlags
+	client.WriteFlags
+}
+
+// Run corrects the order.
+func (c *bookingsChangeCmd) Run(ctx context.Context, t *term.Term) error {
+	body, err := c.order()
+	if err != nil {
+		return err
+	}
+	if len(body) == 0 {
+		return errors.New("nothing to change: give --order, --email, --name or --field")
+	}
+	return client.Show(ctx, t, c, client.Patch(client.BookingPath(c.Booking), body), printBooking)
+}
+
+type bookingsCancelCmd struct {
+	someSeats
+	client.WriteFlags
+}
+
+// Run cancels the seats, and prints what is left of the booking.
+func (c *bookingsCancelCmd) Run(ctx context.Context, t *term.Term) error {
+	body, err := c.body()
+	if err != nil {
+		return err
+	}
+	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/cancel", body), printBooking)
+}
+
+// printBooking prints a line for each thing that is known of a booking, and one for each ticket.
+func printBooking(t *term.Term, b *engine.Booking) {
+	t.Line("%s is %s", b.BookingID, b.Status)
+	t.Field("event", b.EventID)
+	t.Field("holder", b.HolderID)
+	t.Field("booked", term.Time(b.BookedAt))
+	t.Field("order", b.OrderReference)
+	t.Field("email", b.Email)
+	for _, key := range slices.Sorted(maps.Keys(b.Metadata)) {
+		t.Field("field", fmt.Sprintf("%s=%v", key, b.Metadata[key]))
+	}
+	t.Field("payment", term.Joined(b.PaymentMethod, b.PaymentID, string(b.PaymentStatus)))
+	t.Field("amount", values.MoneyText(b.Amount))
+	t.Field("refunded", values.MoneyText(b.Refunded))
+	t.Field("to return", values.MoneyText(b.ToReturn))
+	for _, ticket := range b.Tickets {
+		event, in := "", ""
+		if len(b.Items) > 1 {
+			event = ticket.EventID
+		}
+		if ticket.CheckedInAt != nil {
+			in = "came in " + term.Time(*ticket.CheckedInAt)
+		}
+		place := cmp.Or(ticket.SeatID, ticket.AreaID)
+		t.Field("ticket", term.Joined(event, place, ticket.TicketType, values.MoneyText(ticket.Price), ticket.Name, in))
+	}
+}

@@ -1,0 +1,27 @@
+package sales
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+)
+
+// bookingsExportCmd streams the list of GET /v1/bookings.
+type bookingsExportCmd struct {
+	Event  string `placeholder:"ID" help:"Bookings of this event."`
+	Holder string `placeholder:"ID" help:"Bookings of this holder."`
+	Status string `enum:",booked,cancelled" default:"" placeholder:"booked|cancelled" help:"Only bookings with this status."`
+	Format string `enum:"csv,ndjson" default:"csv" placeholder:"csv|ndjson" help:"csv, or ndjson with one line of JSON for each booking (csv)."`
+	client.ServerFlag
+}
+
+// Run copies the list to the output.
+func (c *bookingsExportCmd) Run(ctx context.Context, t *term.Term) error {
+	if c.Event == "" && c.Holder == "" {
+		return fmt.Errorf("--event or --holder is needed: whose bookings?")
+	}
+	filters := client.Query{"event_id": c.Event, "holder_id": c.Holder, "status": c.Status}
+	return client.Download(ctx, t, c, filters.On("/v1/bookings"), c.Format)
+}

@@ -1,0 +1,177 @@
+package sales
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/values"
+	"github.com/usherhq/usher/engine"
+)
+
+// HoldsCmd groups the commands for seats that are kept for somebody, and not yet paid.
+type HoldsCmd struct {
+	Create  holdsCreateCmd  `cmd:"" help:"Keep seats for somebody: for minutes, or for days until an invoice is paid."`
+	List    holdsListCmd    `cmd:"" help:"List the holds that a holder has now."`
+	Extend  holdsExtendCmd  `cmd:"" help:"Let a hold last longer."`
+	Release holdsReleaseCmd `cmd:"" help:"Put the seats of a hold on sale again."`
+}
+
+type holdsCreateCmd struct {
+	Event    string   `arg:"" placeholder:"ID" help:"The event."`
+	Seats    []string `arg:"" optional:"" placeholder:"SEAT[=TYPE]" help:"The seats, each with its ticket type if it has one, e.g. A-1 A-2=child."`
+	Holder   string   `required:"" placeholder:"ID" help:"Whom the seats are for."`
+	Best     int      `placeholder:"N" help:"The best N seats, in place of named ones."`
+	Category string   `placeholder:"NAME" help:"The category of the best seats. Default: any."`
+	areaFlag
+	TicketType []string      `sep:"none" placeholder:"TYPE=N" help:"How many of the best seats, or of the places in one area, are of a ticket type, e.g. child=1. Repeatable."`
+	Voucher    string        `placeholder:"CODE" help:"The code of a voucher."`
+	ChannelKey string        `placeholder:"KEY" help:"The key of a channel, for its seats."`
+	For        values.Period `placeholder:"TIME" help:"How long the hold lasts, e.g. 30m or 14d, at most 45d. Default: as the event says."`
+	client.WriteFlags
+}
+
+type seatRequest struct {
+	SeatID     string `json:"seat_id"`
+	TicketType string `json:"ticket_type,omitempty"`
+}
+
+type bestRequest struct {
+	Quantity int    `json:"quantity"`
+	Category string `json:"category,omitempty"`
+}
+
+// holdRequest is the body of POST /v1/reservations.
+type holdRequest struct {
+	EventID     string               `json:"event_id"`
+	HolderID    string               `json:"holder_id"`
+	Seats       []seatRequest        `json:"seats,omitempty"`
+	Best        bestRequest          `json:"best,omitzero"`
+	Areas       []engine.AreaRequest `json:"areas,omitempty"`
+	TicketTypes map[string]int       `json:"ticket_types,omitempty"`
+	Voucher     string               `json:"voucher,omitempty"`
+	ChannelKey  string               `json:"channel_key,omitempty"`
+	TTLSeconds  int                  `json:"ttl_seconds,omitempty"`
+}
+
+// Run holds the seats, and prints what they will cost.
+func (c *holdsCreateCmd) Run(ctx context.Context, t *term.Term) error {
+	body, err := c.request()
+	if err != nil {
+		return err
+	}
+	raw, err := client.Send(ctx, c, client.Post("/v1/reservations", body), nil)
+	if err != nil {
+		return err
+	}
+	if c.JSON {
+		return t.RawJSON(raw)
+	}
+	var h engine.Hold
+	var parts struct{ Price engine.Price }
+	if err := errors.Join(client.Decode(raw, &h), client.Decode(raw, &parts)); err != nil {
+		return err
+	}
+	printHold(t, &h)
+	printBill(t, &parts.Price, h.Amount)
+	return nil
+}
+
+func (c *holdsCreateCmd) request() (r holdRequest, err error) {
+	switch {
+	case len(c.Seats) == 0 && c.Best == 0 && len(c.Area) == 0:
+		return r, errors.New("which seats? Name them, or give --best or --area")
+	case len(c.Seats) > 0 && c.Best != 0:
+		return r, errors.New("name seats or give --best, not both")
+	case c.Category != "" && c.Best == 0:
+		return r, errors.New("--category needs --best")
+	}
+	r = holdRequest{
+		EventID: c.Event, HolderID: c.Holder, Best: bestRequest{c.Best, c.Category}, Voucher: c.Voucher, ChannelKey: c.ChannelKey, TTLSeconds: c.For.Seconds(),
+	}
+	for _, text := range c.Seats {
+		seat, ticketType, _ := strings.Cut(text, "=")
+		r.Seats = append(r.Seats, seatRequest{seat, ticketType})
+	}
+	if r.Areas, err = c.areas(); err != nil {
+		return r, err
+	}
+	r.TicketTypes, err = values.Counts(c.TicketType, "--ticket-type TYPE=N, e.g. child=1")
+	return r, err
+}
+
+func printHold(t *term.Term, h *engine.Hold) {
+	t.Line("%s has %s until %s", h.HoldID, placesText(h.SeatIDs, h.Areas), term.Time(h.ExpiresAt))
+}
+
+// printBill prints the parts of an amount, if there is one.
+func printBill(t *term.Term, p *engine.Price, amount engine.Money) {
+	if amount.Currency == "" {
+		return
+	}
+	var rows [][]string
+	for _, place := range p.Places {
+		rows = append(rows, []string{cmp.Or(place.SeatID, place.AreaID) + " " + place.TicketType, place.Price.String()})
+	}
+	for _, d := range p.Discounts {
+		rows = append(rows, []string{"voucher " + d.Voucher, "-" + d.Amount.String()})
+	}
+	for _, f := range p.Fees {
+		rows = append(rows, []string{"fee " + f.Name, f.Amount.String()})
+	}
+	for _, line := range term.Align(append(rows, []string{"to pay", amount.String()})) {
+		t.Line("  %s", line)
+	}
+}
+
+type holdsListCmd struct {
+	Holder string `required:"" placeholder:"ID" help:"The holder."`
+	Event  string `placeholder:"ID" help:"Only holds of this event."`
+	client.ListFlags
+}
+
+// Run prints a page, by event, the oldest hold first.
+func (c *holdsListCmd) Run(ctx context.Context, t *term.Term) error {
+	return client.Show(ctx, t, c, c.Page("/v1/reservations", client.Query{"holder_id": c.Holder, "event_id": c.Event}), printHolds)
+}
+
+func printHolds(t *term.Term, page *engine.HoldPage) {
+	table := term.Table{Next: page.Next, Empty: "This holder has no holds.", Header: "HOLD\tEVENT\tSTATUS\tUNTIL\tAMOUNT\tSEATS"}
+	for _, h := range page.Items {
+		table.Add(h.HoldID, h.EventID, h.Status, h.ExpiresAt, values.MoneyText(&h.Amount), placesText(h.SeatIDs, h.Areas))
+	}
+	table.Print(t)
+}
+
+type holdsExtendCmd struct {
+	Hold string        `arg:"" placeholder:"HOLD" help:"The hold (hold_…)."`
+	For  values.Period `required:"" placeholder:"TIME" help:"How long it lasts from now on, e.g. 30m or 14d, at most 45d."`
+	client.WriteFlags
+}
+
+// Run sets the hold's end. It looks up the fencing token, which is to keep out programs that come back late, not operators.
+func (c *holdsExtendCmd) Run(ctx context.Context, t *term.Term) error {
+	var h engine.Hold
+	if _, err := client.Send(ctx, c.ServerFlag, client.Get(client.HoldPath(c.Hold)), &h); err != nil {
+		return err
+	}
+	body := map[string]any{"fencing_token": h.FencingToken, "ttl_seconds": c.For.Seconds()}
+	return client.Show(ctx, t, c, client.Post(client.HoldPath(c.Hold)+"/extend", body), printHold)
+}
+
+type holdsReleaseCmd struct {
+	Hold string `arg:"" placeholder:"HOLD" help:"The hold (hold_…)."`
+	client.ServerChange
+}
+
+// Run releases the hold. Repeating it changes nothing.
+func (c *holdsReleaseCmd) Run(ctx context.Context, t *term.Term) error {
+	if _, err := client.Send(ctx, c, client.Delete(client.HoldPath(c.Hold)), nil); err != nil {
+		return err
+	}
+	t.Line("%s is released", c.Hold)
+	return nil
+}

@@ -1,0 +1,48 @@
+package sales
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/cmd/usher/internal/values"
+	"github.com/usherhq/usher/engine"
+)
+
+// areaFlag names places in standing areas.
+type areaFlag struct {
+	Area []string `sep:"none" env:"-" placeholder:"AREA=N" help:"Places in a standing area, e.g. pit=2. Repeatable."`
+}
+
+func (f *areaFlag) areas() (areas []engine.AreaRequest, err error) {
+	places, err := values.Counts(f.Area, "--area AREA=N, e.g. pit=2")
+	for _, id := range slices.Sorted(maps.Keys(places)) {
+		areas = append(areas, engine.AreaRequest{AreaID: id, Quantity: places[id]})
+	}
+	return areas, err
+}
+
+// someSeats names seats and places of a booking.
+type someSeats struct {
+	Booking string   `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
+	Seats   []string `arg:"" optional:"" placeholder:"SEAT" help:"Some of its seats. Without seats and --area: all that it has."`
+	areaFlag
+}
+
+func (s *someSeats) body() (any, error) {
+	areas, err := s.areas()
+	return struct {
+		SeatIDs []string             `json:"seat_ids,omitempty"`
+		Areas   []engine.AreaRequest `json:"areas,omitempty"`
+	}{s.Seats, areas}, err
+}
+
+// placesText lists seats, and places in areas.
+func placesText(seats []string, areas []engine.AreaRequest) string {
+	words := slices.Clone(seats)
+	for _, a := range areas {
+		words = append(words, fmt.Sprintf("%d × %s", a.Quantity, a.AreaID))
+	}
+	return strings.Join(words, ", ")
+}

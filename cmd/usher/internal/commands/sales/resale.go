@@ -1,0 +1,64 @@
+package sales
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/values"
+	"github.com/usherhq/usher/engine"
+)
+
+// ResaleCmd groups the commands for tickets that buyers give back.
+type ResaleCmd struct {
+	GiveBack resaleGiveBackCmd `cmd:"" help:"Put seats of a booking on sale again. Their money goes back when they are sold."`
+	Show     resaleShowCmd     `cmd:"" help:"Tell which of the seats that a booking gave back are sold."`
+	TakeBack resaleTakeBackCmd `cmd:"" help:"Return seats to their booking that nobody has bought."`
+}
+
+type resaleGiveBackCmd struct {
+	someSeats
+	client.WriteFlags
+}
+
+// Run puts the seats on sale, all or none.
+func (c *resaleGiveBackCmd) Run(ctx context.Context, t *term.Term) error {
+	body, err := c.body()
+	if err != nil {
+		return err
+	}
+	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/resale", body), printResale)
+}
+
+type resaleShowCmd struct {
+	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
+	client.ReadFlags
+}
+
+// Run prints a line for each seat and place.
+func (c *resaleShowCmd) Run(ctx context.Context, t *term.Term) error {
+	return client.Show(ctx, t, c, client.Get(client.BookingPath(c.Booking)+"/resale"), printResale)
+}
+
+type resaleTakeBackCmd struct {
+	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
+	Seat    string `arg:"" optional:"" placeholder:"SEAT" help:"One seat. Without it and --area: all that is not sold."`
+	Area    string `env:"-" placeholder:"AREA" help:"One place in this standing area."`
+	client.WriteFlags
+}
+
+// Run takes the seats off sale.
+func (c *resaleTakeBackCmd) Run(ctx context.Context, t *term.Term) error {
+	which := client.Query{"seat_id": c.Seat, "area_id": c.Area}
+	return client.Show(ctx, t, c, client.Delete(which.On(client.BookingPath(c.Booking)+"/resale")), printResale)
+}
+
+// printResale prints what a booking has given back.
+func printResale(t *term.Term, r *engine.Resale) {
+	table := term.Table{Empty: "This booking has no seats in resale.", Header: "SEAT\tSTATUS\tAMOUNT\tSINCE"}
+	for _, it := range r.Items {
+		table.Add(cmp.Or(it.SeatID, it.AreaID), it.Status, values.MoneyText(it.Amount), cmp.Or(term.Time(it.EndedAt), term.Time(it.GivenAt)))
+	}
+	table.Print(t)
+}

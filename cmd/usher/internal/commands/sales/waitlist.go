@@ -1,0 +1,92 @@
+package sales
+
+import (
+	"context"
+	"net/url"
+
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/engine"
+)
+
+// WaitlistCmd groups the commands for the waiting lists of sold-out events.
+type WaitlistCmd struct {
+	List  waitlistListCmd  `cmd:"" help:"List who waits for seats of an event, and what has become of them."`
+	Join  waitlistJoinCmd  `cmd:"" help:"Put a party on the waiting list of an event."`
+	Show  waitlistShowCmd  `cmd:"" help:"Tell whether there are seats for a party."`
+	Leave waitlistLeaveCmd `cmd:"" help:"Take a party off its waiting list. What it was offered goes to the next one."`
+}
+
+type waitlistListCmd struct {
+	Event  string `arg:"" placeholder:"ID" help:"The event."`
+	Status string `enum:",waiting,offered,booked,lapsed,left" default:"" placeholder:"waiting|offered|booked|lapsed|left" help:"Only parties with this status."`
+	client.ListFlags
+}
+
+// Run prints a page, in the order in which the parties came.
+func (c *waitlistListCmd) Run(ctx context.Context, t *term.Term) error {
+	return client.Show(ctx, t, c, c.Page(client.EventPath(c.Event)+"/waitlist", client.Query{"status": c.Status}), printWaitlist)
+}
+
+func printWaitlist(t *term.Term, page *engine.WaitlistPage) {
+	table := term.Table{Next: page.Next, Empty: "The waiting list is empty.", Header: "JOINED\tENTRY\tHOLDER\tSEATS\tCATEGORY\tSTATUS\tUNTIL"}
+	for _, w := range page.Items {
+		table.Add(w.JoinedAt, w.EntryID, w.HolderID, w.Quantity, w.Category, w.Status, w.ExpiresAt)
+	}
+	table.Print(t)
+}
+
+type waitlistJoinCmd struct {
+	Event    string `arg:"" placeholder:"ID" help:"The event."`
+	Holder   string `required:"" placeholder:"ID" help:"Whom the seats are for."`
+	Quantity int    `required:"" placeholder:"N" help:"How many seats, 1 to 100. The party gets all of them or none."`
+	Category string `placeholder:"NAME" help:"The category of the seats. Default: any."`
+	Apart    bool   `help:"The seats need not be side by side."`
+	client.WriteFlags
+}
+
+// Run prints the id of the party's entry.
+func (c *waitlistJoinCmd) Run(ctx context.Context, t *term.Term) error {
+	body := map[string]any{"holder_id": c.Holder, "quantity": c.Quantity, "adjacent": !c.Apart}
+	if c.Category != "" {
+		body["category"] = c.Category
+	}
+	return client.Show(ctx, t, c, client.Post(client.EventPath(c.Event)+"/waitlist", body), printEntry)
+}
+
+type waitlistShowCmd struct {
+	Entry string `arg:"" placeholder:"ENTRY" help:"The party's entry (wait_…)."`
+	client.ReadFlags
+}
+
+// Run prints the party's status.
+func (c *waitlistShowCmd) Run(ctx context.Context, t *term.Term) error {
+	return client.Show(ctx, t, c, client.Get("/v1/waitlist/"+url.PathEscape(c.Entry)), printEntry)
+}
+
+func printEntry(t *term.Term, w *engine.WaitlistEntry) {
+	t.Printf("%s  %s", w.EntryID, w.Status)
+	switch {
+	case w.Ahead != nil:
+		t.Printf(", %d ahead", *w.Ahead)
+	case w.Status == engine.WaitOffered:
+		t.Printf(": %s until %s", w.HoldID, term.Time(w.ExpiresAt))
+	case w.BookingID != "":
+		t.Printf(": %s", w.BookingID)
+	}
+	t.Printf("\n")
+}
+
+type waitlistLeaveCmd struct {
+	Entry string `arg:"" placeholder:"ENTRY" help:"The party's entry (wait_…)."`
+	client.ServerFlag
+}
+
+// Run takes the party off the list. Repeating it changes nothing.
+func (c *waitlistLeaveCmd) Run(ctx context.Context, t *term.Term) error {
+	if _, err := client.Send(ctx, c, client.Delete("/v1/waitlist/"+url.PathEscape(c.Entry)), nil); err != nil {
+		return err
+	}
+	t.Printf("%s has left\n", term.OnScreen(c.Entry))
+	return nil
+}

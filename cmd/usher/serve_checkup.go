@@ -1,0 +1,49 @@
+package main
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/doctor"
+	"github.com/usherhq/usher/cmd/usher/internal/node"
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/payment/stripe"
+	"github.com/usherhq/usher/transport"
+)
+
+// checkup returns what usher doctor asks the node s.
+func (c *serveCmd) checkup(s *node.Node, cfg *engine.Config) func(context.Context) transport.Checkup {
+	n := doctor.Node{Started: time.Now(), Settings: doctor.Settings{
+		Public: !isLocal(c.Listen) || !isLocal(c.APIListen), OpenOperations: !isLocal(c.AdminListen), TrustCallers: c.TrustCallers,
+		HTTPS: s.HTTPS != nil, HTTPSByProxy: c.HTTPSByProxy, TrustedProxies: len(s.TrustedProxies),
+		Payments: slices.Sorted(maps.Keys(cfg.Payments)), PeersInsecure: c.InsecurePeers,
+		LimitsOff: c.LimitsOff(), PeopleChecked: len(c.CheckPeople) > 0,
+	}}
+	if p, ok := cfg.Payments["stripe"].(*stripe.Provider); ok {
+		n.StripeTestKey = p.TestMode()
+		if c.StripeWebhookSecretFile == "" {
+			n.Unsigned = []string{"stripe"}
+		}
+	}
+	if s.HTTPS != nil {
+		n.Certificate = func() time.Time {
+			if cert := s.HTTPS.InUse(); cert != nil {
+				return cert.NotAfter
+			}
+			return time.Time{}
+		}
+	}
+	return func(ctx context.Context) transport.Checkup {
+		now := n
+		now.Engine, now.Metrics = s.Engine, s.Registry
+		return now.Examine(ctx)
+	}
+}
+
+// isLocal reports whether only this machine reaches an address that has been checked before.
+func isLocal(addr string) bool {
+	local, err := node.IsLoopback(addr)
+	return addr == "" || addr == "off" || err == nil && local
+}

@@ -1,0 +1,31 @@
+package main
+
+import (
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/engine"
+)
+
+const totalsHeader = "events\tseats\tavailable\theld\tbooked\tblocked\tholds\tbookings\topen checkouts"
+
+func totalsRow(n *engine.Totals) []any {
+	return []any{n.Events, n.Seats, n.Available, n.Held, n.Booked, n.Blocked, n.Holds, n.Bookings, n.Checkouts}
+}
+
+// printTotals prints how much each group of a backup or a data directory contains.
+func printTotals(t *term.Term, groups []engine.GroupTotals) {
+	table := term.Table{Indent: "  ", Header: "group\tat entry\t" + totalsHeader}
+	for _, g := range groups {
+		table.Add(append([]any{term.GroupName(g.Group), g.Index}, totalsRow(&g.Totals)...)...)
+	}
+	table.Print(t)
+	for _, g := range groups {
+		printRooms(t, g.Group, &g.Totals)
+	}
+}
+
+// printRooms prints how many people wait and are admitted, if the group has waiting rooms.
+func printRooms(t *term.Term, group int, n *engine.Totals) {
+	if n.Rooms > 0 {
+		t.Printf("  Group %d has %s: %s, %d waiting, %d admitted.\n", group, term.Counted(n.Rooms, "waiting room"), term.Counted(int(n.Tickets), "ticket"), n.Waiting, n.Admitted)
+	}
+}
