@@ -289,6 +289,8 @@ func TestEmbeddingClock(t *testing.T) {
 	}
 }
 
+const repository = ".."
+
 // blocks returns a page's fenced code blocks in a language.
 func blocks(t *testing.T, page, language string) []string {
 	t.Helper()

@@ -21,8 +21,6 @@ import (
 	"github.com/usherhq/usher/proptest/process"
 )
 
-const repository = ".."
-
 // runProgram runs a program to its end, for at most four minutes, and returns its output.
 func runProgram(t *testing.T, dir string, env []string, name string, args ...string) string {
 	t.Helper()
