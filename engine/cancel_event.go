@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -183,28 +184,22 @@ const (
 	endNewsFor = 7 * 24 * time.Hour
 )
 
-// watchEvents does what the log cannot do by itself for the groups that this process leads: it tells the feed of events that
-// have ended, and has other groups cancel the bookings of cancelled events that they decide about. In all groups it forgets
-// the waiting rooms that have left memory.
-func (e *Engine) watchEvents() {
-	old := make(map[eventNo]uint32)
-	e.replicas.Every(e.ctx, endEvery, func() {
-		e.queues.ForgetArchived()
-		if version, err := e.replicas.Version(e.ctx, raftfsm.BoxOfficeVersion); err != nil || version < raftfsm.BoxOfficeVersion {
-			return
+// watchEvents starts the job that does what a group's log cannot do by itself: it publishes that events have ended, and has
+// other groups cancel the bookings of cancelled events that they decide about.
+func (e *Engine) watchEvents(term *jobs.Runner, group int) {
+	ctx, old := term.Context(), make(map[eventNo]uint32)
+	term.Poll(endEvery, func() time.Duration {
+		if version, err := e.replicas.Version(ctx, raftfsm.BoxOfficeVersion); err == nil && version >= raftfsm.BoxOfficeVersion {
+			e.endEvents(ctx, group, old)
+			e.cancelElsewhere(ctx, group)
 		}
-		for group := 1; group < e.replicas.Groups(); group++ {
-			if e.replicas.Leader(group) != nil {
-				e.endEvents(group, old)
-				e.cancelElsewhere(group)
-			}
-		}
+		return jobs.Never
 	})
 }
 
 // endEvents tells the feed which events of a group have ended. old has the events that had ended long before, with the version
 // of their settings.
-func (e *Engine) endEvents(group int, old map[eventNo]uint32) {
+func (e *Engine) endEvents(ctx context.Context, group int, old map[eventNo]uint32) {
 	type event struct {
 		eventNo
 		version uint32
@@ -243,13 +238,13 @@ func (e *Engine) endEvents(group int, old map[eventNo]uint32) {
 	if len(cmd.Events) == 0 {
 		return
 	}
-	if res, err := e.proposeInOffice(e.ctx, group, "the end of events", cmd); err != nil || res.Err != nil {
+	if res, err := e.proposeInOffice(ctx, group, "the end of events", cmd); err != nil || res.Err != nil {
 		e.cfg.Logger.Debug("usher: the end of events could not be stored; it is tried again", "group", group, "err", err, "refused", res.Err)
 	}
 }
 
 // cancelElsewhere cancels bookings over several events whose first event is in another group.
-func (e *Engine) cancelElsewhere(group int) {
+func (e *Engine) cancelElsewhere(ctx context.Context, group int) {
 	type booking struct {
 		home int
 		at   uint32
@@ -264,15 +259,15 @@ func (e *Engine) cancelElsewhere(group int) {
 		}
 	})
 	for _, b := range found {
-		if err := e.cancelBundle(b.home, b.at); err != nil {
+		if err := e.cancelBundle(ctx, b.home, b.at); err != nil {
 			e.cfg.Logger.Debug("usher: a booking of a cancelled event could not be cancelled in another group; it is tried again", "group", b.home, "err", err)
 		}
 	}
 }
 
 // cancelBundle cancels a booking over several events in the group that decides about it.
-func (e *Engine) cancelBundle(home int, bundle uint32) error {
-	if err := e.replicas.CatchUp(e.ctx, home, replicas.Leader); err != nil {
+func (e *Engine) cancelBundle(ctx context.Context, home int, bundle uint32) error {
+	if err := e.replicas.CatchUp(ctx, home, replicas.Leader); err != nil {
 		return err
 	}
 	var first shard.Part
@@ -285,12 +280,12 @@ func (e *Engine) cancelBundle(home int, bundle uint32) error {
 	}
 	q := propose.NewRequest()
 	q.Cmd.Op, q.Cmd.CancelSeats = command.OpCancelSeats, &shard.CancelSeats{Event: first.Event, Booking: first.Booking}
-	res, err := e.replicas.Propose(e.ctx, home, q, true)
+	res, err := e.replicas.Propose(ctx, home, q, true)
 	if err == nil {
 		err = res.Err
 	}
 	if err == nil {
-		e.bundles.TellOfBooking(e.ctx, home, first.Event, first.Booking)
+		e.bundles.TellOfBooking(ctx, home, first.Event, first.Booking)
 	}
 	return err
 }

@@ -72,7 +72,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/bundles"
 	"github.com/usherhq/usher/engine/internal/chartstore"
 	"github.com/usherhq/usher/engine/internal/checkout"
-	"github.com/usherhq/usher/engine/internal/inmemory"
 	"github.com/usherhq/usher/engine/internal/metrics"
 	"github.com/usherhq/usher/engine/internal/outbox"
 	"github.com/usherhq/usher/engine/internal/queue"
@@ -83,6 +82,7 @@ import (
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/raftfsm/jobs"
 )
 
 // For developers of this package: engine translates between users and the packages in engine/internal. It
@@ -102,7 +102,7 @@ import (
 //	chartstore  charts in the log
 //	floorplan   what the log needs of a chart to search for seats, and the search for free neighbours
 //	datadir     the identity of a data folder
-//	inmemory    lets enginetest open an engine without one
+//	testhook    lets enginetest open an engine in memory, and drain its jobs
 //	publicid    the ids that people see
 //	ticketcode  the signed text of a ticket
 //	localtime   times as people write them
@@ -151,6 +151,7 @@ type Engine struct {
 	lock    *disk.DirLock   // on the data directory, if the nodes have directories of their own
 	ctx     context.Context // cancelled by Close, for goroutines that outlive a call
 	cancel  context.CancelFunc
+	jobs    *jobs.Runner // background work; ends with ctx
 	wg      sync.WaitGroup
 	opened  chan struct{} // closed once all nodes are open
 	done    chan struct{} // closed once err is set
@@ -176,7 +177,6 @@ func Open(ctx context.Context, cfg Config) (*Engine, error) {
 // methods may return ErrStarting. Only a new node of a cluster waits here, until it has joined or ctx ends.
 func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	ctx = orBackground(ctx)
-	cfg.inMemory = inmemory.From(ctx)
 	if err := cfg.checkDir(); err != nil {
 		return nil, err
 	}
@@ -211,12 +211,14 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	}
 	alarms := metrics.NewAlarms()
 	g := cfg.guarded(alarms.Inc)
+	scheduler := jobs.New(cfg.Clock)
 	if cfg.Clock == nil {
 		cfg.Clock = clock.System()
 	}
 	e := &Engine{cfg: cfg, watchers: watch.NewTable(), registered: metrics.NewRegistry(cfg.Registerer, g), guard: g, opened: make(chan struct{}), done: make(chan struct{})}
 	e.replicas = replicas.New(e, cfg.Cluster == nil)
 	e.ctx, e.cancel = context.WithCancel(context.Background())
+	e.jobs = scheduler.NewRunner(e.ctx)
 	e.access = access.New(e.ctx, e.replicas, e.check, cfg.Clock.Wall)
 	e.bundles = bundles.New(e.ctx, e.replicas, cfg.Logger)
 	e.heat = newHeat()
@@ -224,8 +226,8 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	e.catalogue = catalogue{replicas: e.replicas, charts: e.charts, heat: e.heat, ready: e.Ready, finish: e.creator.finish}
 	e.creator = eventCreator{replicas: e.replicas, charts: e.charts, catalogue: &e.catalogue, providers: cfg.Payments}
 	e.sales = &sales{replicas: e.replicas, catalogue: &e.catalogue, opened: e.opened}
-	e.checkouts = checkout.New(e.ctx, checkout.Config{
-		Replicas: e.replicas, Bundles: e.bundles, Shop: checkoutShop{e}, Providers: cfg.Payments, Logger: cfg.Logger, Wall: cfg.Clock.Wall, Alarms: alarms,
+	e.checkouts = checkout.New(checkout.Config{
+		Jobs: e.jobs, Replicas: e.replicas, Bundles: e.bundles, Shop: checkoutShop{e}, Providers: cfg.Payments, Logger: cfg.Logger, Wall: cfg.Clock.Wall, Alarms: alarms,
 	})
 	e.refunds = newFailedRefunds(e.checkouts, &e.catalogue)
 	e.queues = queue.New(e.ctx, queue.Config{Replicas: e.replicas, Ready: e.Ready, Logger: cfg.Logger, MaxWaiting: cfg.MaxInFlight})
@@ -237,12 +239,18 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	for _, n := range e.replicas.Nodes() {
 		e.wg.Go(func() { e.endIfStopped(n) })
 	}
-	e.wg.Go(e.bundles.Run)
-	e.wg.Go(e.queues.SetPaces)
-	e.wg.Go(func() { e.refunds.watch(e.ctx) })
-	e.wg.Go(e.watchEvents)
 	e.wg.Go(func() { e.heat.Run(e.ctx) })
-	e.outbox.Start()
+	e.jobs.Poll(endEvery, func() time.Duration {
+		e.queues.ForgetArchived()
+		return jobs.Never
+	})
+	e.replicas.WhileLeading(e.jobs, func(term *jobs.Runner, g *raftfsm.Group) {
+		e.bundles.Start(term, g)
+		e.queues.StartPacing(term, g)
+		e.watchEvents(term, g.No())
+		e.refunds.watch(term, g.No())
+		e.outbox.Start(term, g)
+	})
 	return e, nil
 }
 
@@ -263,8 +271,8 @@ func (e *Engine) open(ctx context.Context) error {
 	if err := e.openNodes(ctx); err != nil {
 		return err
 	}
-	e.outbox, err = outbox.New(e.ctx, outbox.Config{
-		Replicas: e.replicas, Hooks: convert(e.cfg.Hooks, func(h Hook) webhooks.Hook { return webhooks.Hook(h) }), Times: e.cfg.hookTimes, Logger: e.cfg.Logger, Wall: e.cfg.Clock.Wall, Message: e.hookMessage,
+	e.outbox, err = outbox.New(outbox.Config{
+		Jobs: e.jobs, Replicas: e.replicas, Hooks: convert(e.cfg.Hooks, func(h Hook) webhooks.Hook { return webhooks.Hook(h) }), Times: e.cfg.hookTimes, Logger: e.cfg.Logger, Wall: e.cfg.Clock.Wall, Message: e.hookMessage,
 	}, e.registered.Add)
 	if err != nil {
 		return fmt.Errorf("usher: metrics: %w", err)
@@ -356,9 +364,9 @@ func (e *Engine) close() error {
 	e.access.AwaitEnds()
 	e.end(ErrClosed)
 	e.cancel()
-	e.checkouts.AwaitEnd()
+	e.jobs.Close()
 	e.queues.AwaitEnd()
-	e.outbox.AwaitEnd()
+	e.outbox.Close()
 	errs := make([]error, len(e.replicas.Nodes()))
 	var wg sync.WaitGroup
 	for i, n := range e.replicas.Nodes() {

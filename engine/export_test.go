@@ -36,13 +36,7 @@ func (e *Engine) Halt(ctx context.Context, group int) error {
 // CatchUp does at once what an engine with one node does by itself as time passes.
 func (e *Engine) CatchUp(t testing.TB) {
 	t.Helper()
-	for group := 1; group < e.replicas.Groups(); group++ {
-		e.endEvents(group, make(map[eventNo]uint32))
-	}
-	if _, err := e.replicas.Nodes()[0].CatchUp(); err != nil {
-		t.Fatal(err)
-	}
-	e.queues.ForgetArchived()
+	e.jobs.CatchUp()
 }
 
 // AwaitReplicas waits until all replicas of this process have what any of them has applied. A write waits only for a majority.
@@ -130,7 +124,7 @@ func (c *Cluster) BeforeLogs(f func()) { c.beforeLogs = f }
 func HurryHooks(cfg *Config, answer time.Duration) {
 	cfg.hookTimes = outbox.Times{
 		Backoff: webhooks.Backoff{Min: 5 * time.Millisecond, Max: 20 * time.Millisecond}, Answer: answer,
-		Note: 10 * time.Millisecond, Every: 3, Look: 10 * time.Millisecond,
+		Note: 10 * time.Millisecond, Every: 3,
 	}
 }
 

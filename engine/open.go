@@ -17,8 +17,8 @@ import (
 
 	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/engine/internal/datadir"
-	"github.com/usherhq/usher/engine/internal/inmemory"
 	"github.com/usherhq/usher/engine/internal/outbox"
+	"github.com/usherhq/usher/engine/internal/testhook"
 	"github.com/usherhq/usher/engine/internal/webhooks"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/signed"
@@ -27,6 +27,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/assembly"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/owner"
 	"github.com/usherhq/usher/raftfsm/peertls"
 	"github.com/usherhq/usher/raftfsm/store"
@@ -97,19 +98,24 @@ type Config struct {
 	// then see every event as quiet.
 	HeatOff bool
 
-	hookTimes outbox.Times     // set by tests; the zero value has the normal times
-	inMemory  *inmemory.Engine // set by enginetest; nil: the engine has a data folder
+	hookTimes outbox.Times // set by tests; the zero value has the normal times
+	inMemory  bool         // set by enginetest: the engine has no data directory
+}
+
+func init() {
+	testhook.InMemory = func(config any) { config.(*Config).inMemory = true }
+	testhook.Jobs = func(engine any) *jobs.Scheduler { return engine.(*Engine).jobs.Scheduler }
 }
 
 func (c *Config) checkDir() error {
 	switch {
-	case c.inMemory == nil && c.Dir == "":
+	case !c.inMemory && c.Dir == "":
 		return &InvalidError{"Dir", "a data folder is needed"}
-	case c.inMemory != nil && c.Dir != "":
+	case c.inMemory && c.Dir != "":
 		return &InvalidError{"Dir", "an engine in memory has no data folder: open one with engine.Open"}
-	case c.inMemory != nil && c.Replicas > 1:
+	case c.inMemory && c.Replicas > 1:
 		return &InvalidError{"Replicas", "an engine in memory has one: open others with engine.Open"}
-	case c.inMemory != nil && c.Cluster != nil:
+	case c.inMemory && c.Cluster != nil:
 		return &InvalidError{"Cluster", "an engine in memory cannot be in one: open its nodes with engine.Open"}
 	}
 	return nil
@@ -259,7 +265,7 @@ func (e *Engine) openReplicas(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("usher: metrics: %w", err)
 	}
-	if e.cfg.inMemory != nil {
+	if e.cfg.inMemory {
 		return e.openInMemory(rm)
 	}
 	// The lock comes first: without it, two engines could create an identity at the same moment, and one
@@ -288,12 +294,9 @@ func (e *Engine) openReplicas(ctx context.Context) error {
 	errs := make([]error, len(nodes))
 	var wg sync.WaitGroup
 	for i, nodeID := range id.NodeIDs {
-		cfg := raftfsm.Config{
-			Dir: e.cfg.Dir, NodeID: nodeID, Groups: id.Groups, LogStore: id.LogStore, Voters: id.NodeIDs,
-			Resolve:        func(n string) (string, error) { return addrs[n], nil },
-			OnSeatsChanged: e.watchers.Changed, OnSettingsChanged: e.catalogue.settingsChanged, OnCheckoutsChanged: e.replicas.Changes.Raise, MaxPending: e.cfg.MaxInFlight,
-			Logger: e.cfg.Logger, Clock: e.cfg.Clock, Metrics: rm, DiskReserve: e.cfg.DiskReserve, ArchiveAfter: e.cfg.ArchiveAfter,
-		}
+		cfg := e.nodeConfig(nodeID, id.Groups, rm)
+		cfg.LogStore, cfg.Voters = id.LogStore, id.NodeIDs
+		cfg.Resolve = func(n string) (string, error) { return addrs[n], nil }
 		if len(nodes) > 1 {
 			cfg.Dir = filepath.Join(e.cfg.Dir, nodeID)
 			cfg.Listener, cfg.SameProcess = listeners[i], true
@@ -317,18 +320,23 @@ func (e *Engine) openReplicas(ctx context.Context) error {
 
 // openInMemory opens the one replica of an engine without a data folder.
 func (e *Engine) openInMemory(metrics *raftfsm.Metrics) error {
-	const name = "memory"
-	n, err := openNode(raftfsm.Config{
-		InMemory: true, NodeID: name, Voters: []string{name}, Groups: cmp.Or(e.cfg.Groups, 1),
-		OnSeatsChanged: e.watchers.Changed, OnSettingsChanged: e.catalogue.settingsChanged, OnCheckoutsChanged: e.replicas.Changes.Raise, MaxPending: e.cfg.MaxInFlight,
-		Logger: e.cfg.Logger, Clock: e.cfg.Clock, Metrics: metrics,
-	}, false)
+	cfg := e.nodeConfig("memory", cmp.Or(e.cfg.Groups, 1), metrics)
+	cfg.InMemory, cfg.Voters = true, []string{cfg.NodeID}
+	n, err := openNode(cfg, false)
 	if err != nil {
 		return err
 	}
 	e.replicas.Add(n)
-	e.cfg.inMemory.CatchUp = n.CatchUp
 	return nil
+}
+
+// nodeConfig returns the settings that every kind of node takes from the engine.
+func (e *Engine) nodeConfig(id string, groups int, metrics *raftfsm.Metrics) raftfsm.Config {
+	return raftfsm.Config{
+		Dir: e.cfg.Dir, NodeID: id, Groups: groups, Logger: e.cfg.Logger, Clock: e.cfg.Clock, Jobs: e.jobs.Scheduler, Metrics: metrics,
+		OnSeatsChanged: e.watchers.Changed, OnSettingsChanged: e.catalogue.settingsChanged, OnCheckoutsChanged: e.replicas.Changes.Raise,
+		MaxPending: e.cfg.MaxInFlight, DiskReserve: e.cfg.DiskReserve, ArchiveAfter: e.cfg.ArchiveAfter,
+	}
 }
 
 // openNode opens a replica, and adds its name to an error if there are several.
@@ -406,14 +414,11 @@ func (e *Engine) openMember(ctx context.Context, metrics *raftfsm.Metrics) error
 			return errors.Join(err, port.Close())
 		}
 	}
-	cfg := raftfsm.Config{
-		Dir: e.cfg.Dir, Lock: e.lock, NodeID: id.NodeIDs[0], Groups: id.Groups, LogStore: id.LogStore, MustExist: true,
-		OnSeatsChanged: e.watchers.Changed, OnSettingsChanged: e.catalogue.settingsChanged, OnCheckoutsChanged: e.replicas.Changes.Raise, MaxPending: e.cfg.MaxInFlight, Logger: e.cfg.Logger, Clock: e.cfg.Clock, Metrics: metrics,
-		DiskReserve: e.cfg.DiskReserve, ArchiveAfter: e.cfg.ArchiveAfter,
-		Cluster: &raftfsm.ClusterConfig{
-			Port: port, Join: c.Join, ReplaceAfter: c.ReplaceAfter, Selling: e.sales.isSelling, OnSuspend: e.forgetEvents,
-			Joined: id.Joined(),
-		},
+	cfg := e.nodeConfig(id.NodeIDs[0], id.Groups, metrics)
+	cfg.Lock, cfg.LogStore, cfg.MustExist = e.lock, id.LogStore, true
+	cfg.Cluster = &raftfsm.ClusterConfig{
+		Port: port, Join: c.Join, ReplaceAfter: c.ReplaceAfter, Selling: e.sales.isSelling, OnSuspend: e.forgetEvents,
+		Joined: id.Joined(),
 	}
 	e.lock = nil
 	if c.beforeLogs != nil {

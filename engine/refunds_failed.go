@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -50,13 +51,13 @@ type failedRefunds struct {
 
 	queryLock chan struct{} // a lock with a timeout: full while a call asks the providers, which can take long
 
-	mu        sync.Mutex // not held while a provider is asked, since metrics need it
-	at        time.Time  // when they answered; zero: never
-	outdated  bool       // something has changed since the last answer: ask again
-	found     []FailedRefund
-	err       error
-	alarmed   map[string]bool // refunds that have raised an alarm here, by id
-	lastCount int             // for metrics: how many refunds this node found last time
+	mu         sync.Mutex    // not held while a provider is asked, since metrics need it
+	freshUntil time.Duration // of their last response, by the jobs' clock
+	outdated   bool          // something has changed since the last answer: ask again
+	found      []FailedRefund
+	err        error
+	alarmed    map[string]bool // refunds that have raised an alarm here, by id
+	lastCount  int             // for metrics: how many refunds this node found last time
 }
 
 func newFailedRefunds(checkouts *checkout.Service, c *catalogue) *failedRefunds {
@@ -76,16 +77,22 @@ func (f *failedRefunds) register(add func(...prometheus.Collector) error) error 
 	}, f.last))
 }
 
-// watch looks for failed refunds until ctx ends.
-func (f *failedRefunds) watch(ctx context.Context) {
-	if len(f.watchers) > 0 {
-		f.checkouts.Replicas.Every(ctx, failedEvery, func() { f.look(ctx) })
+// watch starts the job that polls for failed refunds. It runs on the leader of group 1.
+func (f *failedRefunds) watch(term *jobs.Runner, group int) {
+	if group != 1 || len(f.watchers) == 0 {
+		return
 	}
+	term.Go(func() {
+		defer f.count(0)
+		for term.Sleep(term.Context(), failedEvery) {
+			f.look(term.Context())
+		}
+	})
 }
 
-// look raises an alarm for each refund that failed late, if this node leads group 1.
+// look raises an alarm for each refund that failed late.
 func (f *failedRefunds) look(ctx context.Context) {
-	if f.checkouts.Replicas.Leader(1) == nil || f.catalogue.ready() != nil {
+	if f.catalogue.ready() != nil {
 		f.count(0)
 		return
 	}
@@ -146,7 +153,7 @@ func (f *failedRefunds) list(ctx context.Context) ([]FailedRefund, error) {
 func (f *failedRefunds) recentAnswer() (found []FailedRefund, err error, fresh bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	fresh = !f.outdated && !f.at.IsZero() && time.Since(f.at) < failedFresh
+	fresh = !f.outdated && f.checkouts.Jobs.Now() < f.freshUntil
 	f.outdated = false
 	return f.found, f.err, fresh
 }
@@ -154,7 +161,7 @@ func (f *failedRefunds) recentAnswer() (found []FailedRefund, err error, fresh b
 func (f *failedRefunds) answered(found []FailedRefund, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.at, f.found, f.err = time.Now(), found, err
+	f.freshUntil, f.found, f.err = f.checkouts.Jobs.Now()+failedFresh, found, err
 }
 
 // ofProvider returns the failed refunds of one provider, without those that a checkout still retries.

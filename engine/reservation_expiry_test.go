@@ -24,7 +24,7 @@ func TestExpiredNightsAreToldAtTheFirstLook(t *testing.T) {
 	}
 	clock.pass(time.Minute)
 	awaitHeld(t, e, refs[0], 0)
-	e.bundles.FinishOnce(nil)
+	e.jobs.CatchUp()
 	for _, ref := range refs[1:] {
 		held := -1
 		if err := e.replicas.Reader(ref.group).View(func(s *shard.State) { held = int(s.Event(ref.no).Counts().Held) }); err != nil || held != 0 {

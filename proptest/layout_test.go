@@ -25,7 +25,7 @@ var layers = map[string]int{
 
 // internalLayers defines the layers in engine/internal: a package there may import those on lower floors.
 var internalLayers = map[string]int{
-	"floorplan": 0, "inmemory": 0, "localtime": 0, "publicid": 0, "replicas": 0, "suggest": 0, "ticketcode": 0, "watch": 0, "webhooks": 0,
+	"floorplan": 0, "testhook": 0, "localtime": 0, "publicid": 0, "replicas": 0, "suggest": 0, "ticketcode": 0, "watch": 0, "webhooks": 0,
 	"bundles": 1, "chartstore": 1, "claims": 1, "datadir": 1, "outbox": 1, "queue": 1, "pricing": 1, "checkout": 2, "metrics": 2,
 }
 

@@ -49,55 +49,24 @@ func (g *Group) appliedBySnapshot() {
 	g.fsm.RaiseApplied(g.snapshotIndex())
 }
 
-const (
-	// startupAsk limits one question for the leader's index, which may need a new log entry.
-	startupAsk   = 5 * time.Second
-	startupPause = 250 * time.Millisecond
-)
+// startupAsk is the timeout for the leader's index, which may need a new log entry.
+const startupAsk = 5 * time.Second
 
-// startup finds out when a replica has applied everything that was committed when it started. Raft does not tell:
-// its heartbeats carry no commit index, and a leader that could not reach a node for a while may wait up to ten
-// more seconds before it tries again. So startup asks the leader for its index, and the leader has to prove that
-// it still leads. Only one goroutine may use a startup.
-type startup struct {
-	answer  chan uint64 // capacity 1: the leader's index, 0 if the question failed
-	asking  bool
-	nextAsk time.Time // the earliest time of the next question
-	target  uint64    // 0: not known yet
-}
-
-func (s *startup) done(g *Group) bool {
-	if s.asking {
-		select {
-		case s.target = <-s.answer:
-			s.asking = false
-		default:
-		}
+// awaitCommitted waits until the replica has applied everything that is committed now. Raft does not tell a new replica
+// how much that is: its heartbeats carry no commit index, and a leader that could not reach a node for a while may wait
+// up to ten more seconds before it retries. So the replica asks the leader, which has to prove that it still leads.
+func (g *Group) awaitCommitted() error {
+	ctx, cancel := context.WithTimeout(g.node.life, startupAsk)
+	defer cancel()
+	index, err := g.leaderIndex(ctx)
+	if err != nil {
+		return err
 	}
-	if s.target == 0 {
-		s.ask(g)
-		return false
+	if index == 0 {
+		return outcome.ErrStarting
 	}
 	g.appliedBySnapshot()
-	return g.Applied() >= s.target
-}
-
-// ask asks the leader for its index in the background. It does nothing while a question is under way, while no
-// leader is known, or within startupPause of the last question.
-func (s *startup) ask(g *Group) {
-	if s.asking || g.Leader() == "" || time.Now().Before(s.nextAsk) {
-		return
-	}
-	s.asking, s.nextAsk = true, time.Now().Add(startupPause)
-	g.wg.Go(func() {
-		ctx, cancel := context.WithTimeout(g.node.life, startupAsk)
-		defer cancel()
-		index, err := g.leaderIndex(ctx)
-		if err != nil {
-			index = 0 // done asks again
-		}
-		s.answer <- index
-	})
+	return g.WaitApplied(g.ctx, index)
 }
 
 // becomeReady is called once, when everything that was committed at the start has been applied.
@@ -106,8 +75,11 @@ func (g *Group) becomeReady() {
 	if g.no > 0 {
 		_ = g.View(func(s *shard.State) { g.inherited = s.Checkouts() }) // an error: the replica has halted, so no checkout begins here
 	}
-	g.ready.Store(true)
 	g.clock.EndReplay()
+	// Whoever sees the replica ready may drain its jobs, so they start first.
+	g.leadership.Set(g.leaderTerm())
+	g.startArchiving()
+	g.ready.Store(true)
 }
 
 // Inherited returns the number of the last checkout that began before this replica was ready. ready is false until

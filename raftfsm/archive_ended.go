@@ -3,7 +3,7 @@ package raftfsm
 import (
 	"time"
 
-	"github.com/usherhq/usher/raftfsm/clock"
+	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
@@ -23,22 +23,20 @@ func (g *Group) newMachine(dir string) machine.Machine {
 	return m
 }
 
-// archiveEnded moves ended events out of memory, until the group closes. Every replica does so by itself.
-func (g *Group) archiveEnded() {
-	if g.node.cfg.ArchiveAfter < 0 {
-		return
+// startArchiving starts the job that evicts ended events from memory. Every replica runs it, once it has replayed its log.
+func (g *Group) startArchiving() {
+	if g.node.cfg.ArchiveAfter >= 0 {
+		g.jobs.Go(func() { g.archiveEnded() })
+		g.jobs.Poll(archiveEvery, g.archiveEnded)
 	}
-	for !g.ready.Load() { // the log is being applied
-		if !clock.Sleep(g.ctx, time.Second) {
-			return
-		}
+}
+
+func (g *Group) archiveEnded() time.Duration {
+	switch n, err := g.fsm.ArchiveEnded(g.clock.Now()); {
+	case err != nil:
+		g.warn("ended events stay in memory, because they could not be written to the data directory", err)
+	case n > 0:
+		g.node.cfg.Logger.Debug("usher: evicted ended events from memory", "group", g.no, "events", n)
 	}
-	for ok := true; ok; ok = clock.Sleep(g.ctx, archiveEvery) {
-		switch n, err := g.fsm.ArchiveEnded(g.clock.Now()); {
-		case err != nil:
-			g.warn("ended events stay in memory, because they could not be written to the data folder", err)
-		case n > 0:
-			g.node.cfg.Logger.Debug("usher: ended events have left memory", "group", g.no, "events", n)
-		}
-	}
+	return jobs.Never
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
@@ -38,16 +39,16 @@ func (n *Node) allRead(v uint32) bool {
 	return err == nil && version >= v
 }
 
-// checksums compares all replicas every ChecksumEvery while this replica leads. A log entry makes each replica
-// note its digest, and then the leader asks for the digests. The groups of a node start at different times within
-// the interval.
-func (g *Group) checksums() {
+// checksums is the leader's job that compares all replicas every ChecksumEvery. A log entry makes each replica record
+// its digest, and then the leader asks for the digests. The groups of a node start at different times within the
+// interval. Losing leadership does not cancel a comparison: a diverged replica must still be told.
+func (g *Group) checksums(term *jobs.Runner) {
 	every := g.node.cfg.ChecksumEvery
-	if every < 0 || !clock.Sleep(g.ctx, every*time.Duration(g.no)/time.Duration(g.node.cfg.Groups+1)) {
+	if every < 0 || !term.Sleep(term.Context(), every*time.Duration(g.no)/time.Duration(g.node.cfg.Groups+1)) {
 		return
 	}
 	var compared uint64 // the entry at which this replica last compared them
-	for clock.Sleep(g.ctx, every) {
+	for term.Sleep(term.Context(), every) {
 		if !g.shouldCompare(compared) {
 			continue
 		}
@@ -78,7 +79,7 @@ func (g *Group) compare(ctx context.Context) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	if _, err := g.proposeOwn(command.Command{Op: command.OpChecksum}); err != nil {
+	if _, err := g.proposeOwn(ctx, command.Command{Op: command.OpChecksum}); err != nil {
 		if errors.Is(err, outcome.ErrNotLeader) {
 			return 0, nil // the new leader compares
 		}
@@ -231,7 +232,7 @@ func (n *Node) handleChecksums() {
 	n.calls.Handle(callDigest, false, jsonHandler(n.answerDigest))
 	n.calls.Handle(callQuarantine, false, jsonHandler(n.answerQuarantine))
 	for _, g := range n.groups {
-		g.wg.Go(g.checksums)
+		g.jobs.WhileLeading(&g.leadership, func(term *jobs.Runner) { term.Go(func() { g.checksums(term) }) })
 	}
 }
 

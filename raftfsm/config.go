@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/calmlog"
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
@@ -55,6 +56,8 @@ type Config struct {
 	Logger     *slog.Logger
 	Clock      clock.Clock
 	Metrics    *Metrics
+	// Jobs times the background work; nil means real time.
+	Jobs *jobs.Scheduler
 	// Heartbeat is raft's HeartbeatTimeout and ElectionTimeout. 0 means 1 s, or 100 ms for a node that is alone.
 	// It must be equal on all nodes.
 	Heartbeat time.Duration
@@ -115,6 +118,9 @@ func (c *Config) fill() error {
 	c.Logger = calmlog.New(c.Logger)
 	if c.Clock == nil {
 		c.Clock = clock.System()
+	}
+	if c.Jobs == nil {
+		c.Jobs = jobs.New(nil)
 	}
 	if c.MaxPending == 0 {
 		c.MaxPending = 1 << 16

@@ -6,6 +6,7 @@
 //	disk       a data folder: its lock, files that outlast a power loss, its free space
 //	store      a group's log, its term and vote, and its snapshots
 //	clock      a group's time, which goes on across restarts
+//	jobs       background work: leader-only, timed by the clock, drained by tests
 //	raftnet    raft's transport between nodes
 //	wire       the encoding of fields as bytes
 //	command    every command: its number, limits and encoding, and how it is applied

@@ -195,7 +195,7 @@ func TestForwardCallersLeave(t *testing.T) {
 		t.Errorf("%d granted, %d unknown, %d not applied", granted.Load(), unknown.Load(), not.Load())
 	}
 	// This entry comes after all claims, so they have been applied.
-	if _, err := c.leader(1).proposeOwn(command.Command{Op: command.OpTick}); err != nil {
+	if _, err := c.leader(1).proposeOwn(t.Context(), command.Command{Op: command.OpTick}); err != nil {
 		t.Fatal(err)
 	}
 	held := int64(0)

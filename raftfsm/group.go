@@ -19,6 +19,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/logging"
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/outcome"
@@ -62,6 +63,8 @@ type Group struct {
 	proposer   *propose.Proposer
 	keeper     *clock.Keeper // nil in memory
 	metrics    *groupMetrics
+	jobs       *jobs.Runner
+	leadership jobs.Leadership // set by maintain
 
 	ready         atomic.Bool
 	inherited     uint32        // see Inherited; not changed once ready is set
@@ -88,10 +91,14 @@ func openGroup(n *Node, no int) (*Group, error) {
 	if n.cfg.isAlone() && raftnet.IsOnlyVoter(g.raft, n.cfg.NodeID) {
 		g.trans.Stand() // before anything is proposed, in case that the timeout was faster: the replica then leads anew
 	}
-	g.wg.Add(2)
-	go g.maintain()
-	go g.watchCommits()
-	g.wg.Go(g.archiveEnded)
+	g.jobs = n.cfg.Jobs.NewRunner(g.ctx)
+	if no > 0 {
+		g.jobs.WhileLeading(&g.leadership, func(term *jobs.Runner) {
+			term.Poll(dueEvery, func() time.Duration { return g.proposeDue(term.Context()) })
+		})
+	}
+	g.wg.Go(g.maintain)
+	g.wg.Go(g.watchCommits)
 	n.cfg.Metrics.show(g)
 	return g, nil
 }
@@ -426,6 +433,7 @@ func (g *Group) close() error {
 		err = g.raft.Shutdown().Error()
 		g.proposer.Wait()
 		g.wg.Wait()
+		g.jobs.Close()
 		if g.keeper != nil {
 			err = errors.Join(err, g.unlessDiskFull(g.keeper.Close()))
 		}

@@ -1,46 +1,52 @@
 package raftfsm
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"math"
 	"strconv"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"github.com/usherhq/usher/raftfsm/clock"
-	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/propose"
-	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/waitroom"
 )
 
 const (
-	maintainEvery = 50 * time.Millisecond
-	ownWait       = 5 * time.Second // limits a command that the group itself proposes
-	expireLimit   = 4096            // the most holds that one OpExpire ends
-	expiresInTick = 16
-	// snapshotRetry is the pause after a failed snapshot.
+	// maintainEvery is also the backoff after a failed attempt to become ready.
+	maintainEvery = 250 * time.Millisecond
+	// snapshotRetry is the backoff after a failed snapshot.
 	snapshotRetry = 30 * time.Second
 )
 
-// maintain does a group's regular work every maintainEvery: it finds out when the replica is ready; on the leader
-// it ends expired holds, and advances the waiting rooms and the box office; and it makes a snapshot when the log has grown.
+// maintain follows the replica's state, at each change of leader and every maintainEvery. It makes the replica ready,
+// starts and cancels the leader's jobs, and takes a snapshot when the log has grown.
 func (g *Group) maintain() {
-	defer g.wg.Done()
-	pause := maintainEvery
-	if g.node.cfg.InMemory {
-		pause /= 256 // looks more often at first, so that a test does not wait
-	}
-	tick := time.NewTicker(pause)
+	elected := make(chan raft.Observation, 1)
+	g.raft.RegisterObserver(raft.NewObserver(elected, false, func(o *raft.Observation) bool {
+		switch o.Data.(type) {
+		case raft.LeaderObservation, raft.RaftState:
+			return true
+		}
+		return false
+	}))
+	defer g.leadership.Set(0)
+	tick := time.NewTicker(maintainEvery)
 	defer tick.Stop()
-	starting := startup{answer: make(chan uint64, 1)}
 	ended := g.node.Done()
-	var snapshots chan error
-	var snapshotFrom time.Time // the earliest time of the next snapshot
-	for {
+	var starting, snapshots <-chan error // nil unless one is in flight
+	var snapshotFrom time.Time           // the earliest time of the next snapshot
+	for mayStart := true; ; {
+		g.followLeader()
+		if !g.ready.Load() && starting == nil && mayStart && g.Leader() != "" {
+			starting = g.inBackground(g.awaitCommitted)
+		}
+		if snapshots == nil && g.fsm.BytesSinceSnapshot() > snapshotBytes && !time.Now().Before(snapshotFrom) {
+			snapshots = g.inBackground(g.Snapshot)
+		}
+		mayStart = true
 		select {
 		case <-g.ctx.Done():
 			return
@@ -49,44 +55,51 @@ func (g *Group) maintain() {
 			if err := g.node.Err(); !errors.Is(err, outcome.ErrClosed) {
 				g.proposer.Fail(err)
 			}
-			continue
+		case err := <-starting:
+			if starting, mayStart = nil, false; err == nil {
+				g.becomeReady()
+			}
 		case err := <-snapshots:
 			snapshots = nil
 			if err != nil {
-				g.warn("a snapshot of a group could not be made: the log grows until one succeeds", err)
+				g.warn("could not take a snapshot of a group: its log grows until one succeeds", err)
 				snapshotFrom = time.Now().Add(snapshotRetry)
 			}
-			continue
+		case <-elected:
 		case <-tick.C:
-		}
-		if pause < maintainEvery {
-			pause = min(2*pause, maintainEvery)
-			tick.Reset(pause)
-		}
-		leads := g.IsLeader()
-		g.updateLeaderMetric(leads)
-		if leader := g.Leader(); leader != "" {
-			g.node.forwards.Redirect(g.no, leader)
-		}
-		g.updateLag()
-		if !g.ready.Load() && starting.done(g) {
-			g.becomeReady()
-		}
-		if leads && g.ready.Load() && g.no > 0 {
-			g.expireHolds()
-			g.stepRooms()
-			g.stepOffice()
-		}
-		if snapshots == nil && g.fsm.BytesSinceSnapshot() > snapshotBytes && !time.Now().Before(snapshotFrom) {
-			snapshots = make(chan error, 1)
-			g.wg.Add(1)
-			go func() {
-				defer g.wg.Done()
-				snapshots <- g.Snapshot()
-			}()
 		}
 	}
 }
+
+// inBackground calls f on a goroutine that close waits for, and returns a channel for its result.
+func (g *Group) inBackground(f func() error) <-chan error {
+	result := make(chan error, 1)
+	g.wg.Go(func() { result <- f() })
+	return result
+}
+
+// followLeader updates what depends on which node leads.
+func (g *Group) followLeader() {
+	if g.ready.Load() {
+		g.leadership.Set(g.leaderTerm())
+	}
+	g.updateLeaderMetric(g.IsLeader())
+	if leader := g.Leader(); leader != "" {
+		g.node.forwards.Redirect(g.no, leader)
+	}
+	g.updateLag()
+}
+
+// leaderTerm returns the term in which this replica leads; 0 if it does not, or if the node has stopped.
+func (g *Group) leaderTerm() uint64 {
+	if !g.IsLeader() || g.node.life.Err() != nil {
+		return 0
+	}
+	return g.Term()
+}
+
+// Leadership tells jobs when this replica is ready and leads: see jobs.Runner.WhileLeading.
+func (g *Group) Leadership() *jobs.Leadership { return &g.leadership }
 
 func (g *Group) updateLeaderMetric(leads bool) {
 	if leads {
@@ -98,33 +111,6 @@ func (g *Group) updateLeaderMetric(leads bool) {
 	}
 }
 
-// expireHolds proposes OpExpire entries, each limited in size, while holds are due. more reports whether it left some.
-func (g *Group) expireHolds() (more bool) {
-	for range expiresInTick {
-		var due int64
-		if g.View(func(s *shard.State) { due = s.NextDue() }) != nil || due > g.clock.Now() {
-			return false
-		}
-		if res, err := g.proposeOwn(command.Command{Op: command.OpExpire, Expire: shard.Expire{Limit: expireLimit}}); err != nil || !res.More {
-			return false
-		}
-	}
-	return true
-}
-
-// proposeOwn proposes a command of the group itself and waits for its result, at most ownWait.
-func (g *Group) proposeOwn(c command.Command) (command.Result, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), ownWait)
-	defer cancel()
-	r := propose.NewRequest()
-	defer r.Free()
-	r.Cmd = c
-	if err := g.Propose(ctx, r); err != nil {
-		return command.Result{}, err
-	}
-	return r.Result, nil
-}
-
 // snapshotIndex returns the last entry of the newest snapshot that this replica made or restored, 0 if there is
 // none.
 func (g *Group) snapshotIndex() uint64 {
@@ -133,73 +119,6 @@ func (g *Group) snapshotIndex() uint64 {
 		return 0
 	}
 	return index
-}
-
-const (
-	stepLimit   = 4096 // the most tickets that one OpAdmit handles in a room, and the most records of a boxoffice.Step
-	stepsInTick = 16
-)
-
-// stepRooms proposes OpAdmit entries, each limited in size, while waiting rooms have something due: draws,
-// admissions, expiries. more reports whether it left some of that.
-func (g *Group) stepRooms() (more bool) {
-	for range stepsInTick {
-		due := false
-		if g.ViewRooms(func(rs *waitroom.Rooms) { due = rs.Due(g.clock.Now()) }) != nil || !due {
-			return false
-		}
-		if res, err := g.proposeOwn(command.Command{Op: command.OpAdmit, Admit: command.Admit{Limit: stepLimit}}); err != nil || !res.More {
-			return false
-		}
-	}
-	return true
-}
-
-// stepOffice proposes boxoffice.Step, each limited in size, while the box office has something due. more reports whether it
-// left some of that.
-func (g *Group) stepOffice() (more bool) {
-	for range stepsInTick {
-		due := int64(math.MaxInt64)
-		if g.ViewOffice(func(o *boxoffice.Office) { due = o.NextDue() }) != nil || due > g.clock.Now() {
-			return false
-		}
-		if res, err := g.proposeOwn(command.Command{Op: command.OpOffice, Office: &boxoffice.Step{Limit: stepLimit}}); err != nil || !res.More {
-			return false
-		}
-	}
-	return true
-}
-
-// CatchUp does at once what is due by the node's clock: it ends holds and sessions, opens waiting rooms and admits.
-// next is when it has to be called again so that everything happens in its time: never earlier than maintain would
-// look. It is for a clock that a test moves, on a node that is alone.
-func (n *Node) CatchUp() (next time.Time, err error) {
-	if _, err := n.groups[0].fsm.ArchiveEnded(n.groups[0].clock.Now()); err != nil {
-		return time.Time{}, err
-	}
-	due := int64(math.MaxInt64)
-	for _, g := range n.groups[1:] {
-		for more := true; more; {
-			more = g.expireHolds()
-			more = g.stepRooms() || more
-			more = g.stepOffice() || more
-		}
-		now := g.clock.Now()
-		if _, err := g.fsm.ArchiveEnded(now); err != nil {
-			return time.Time{}, err
-		}
-		soon := now + maintainEvery.Milliseconds()
-		if err := g.View(func(s *shard.State) { due = min(due, max(s.NextDue(), soon)) }); err != nil {
-			return time.Time{}, err
-		}
-		if err := g.ViewRooms(func(rs *waitroom.Rooms) { due = min(due, max(rs.NextDue(now), soon)) }); err != nil {
-			return time.Time{}, err
-		}
-		if err := g.ViewOffice(func(o *boxoffice.Office) { due = min(due, max(o.NextDue(), soon)) }); err != nil {
-			return time.Time{}, err
-		}
-	}
-	return time.UnixMilli(due), nil
 }
 
 const (
@@ -214,7 +133,6 @@ const (
 // leadership. That call into raft may hang for ever, so it has a goroutine of its own, for which nothing waits,
 // not even close.
 func (g *Group) watchCommits() {
-	defer g.wg.Done()
 	limit := g.node.cfg.CommitLimit
 	w := propose.Watchdog{Limit: limit, Step: limit / commitChecks}
 	for clock.Sleep(g.ctx, w.Step) {

@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/propose"
 )
@@ -70,7 +71,7 @@ func (n *Node) startMembership() {
 	n.wg.Go(n.register)
 	n.wg.Go(n.probe)
 	n.wg.Go(n.reconcileGroups)
-	n.wg.Go(n.plan)
+	n.jobs.WhileLeading(n.Group(0).Leadership(), func(term *jobs.Runner) { term.Go(func() { n.plan(term) }) })
 }
 
 // allow refuses connections of removed nodes, and of nodes whose data folder is not the one registered for their

@@ -21,6 +21,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/forward"
 	"github.com/usherhq/usher/raftfsm/inspect"
+	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/peer"
 	"github.com/usherhq/usher/raftfsm/propose"
@@ -42,6 +43,7 @@ type Node struct {
 	started       time.Time
 	told          toldWarnings
 	wg            sync.WaitGroup // goroutines that do not belong to one group
+	jobs          *jobs.Runner   // likewise
 	groups        []*Group
 	voted         atomic.Bool // see CheckVotes
 
@@ -62,6 +64,7 @@ func OpenNode(cfg Config) (*Node, error) {
 	if err := n.prepare(); err != nil {
 		return nil, errors.Join(err, n.closeGiven(), n.unlock())
 	}
+	n.jobs = n.cfg.Jobs.NewRunner(n.life)
 	n.disk = n.newSpace()
 	n.wg.Go(func() { n.disk.Watch(n.life) })
 	n.openPort()
@@ -260,6 +263,7 @@ func (n *Node) Close() error {
 		}
 		errs = append(errs, n.calls.Close(), n.mux.Close())
 		n.wg.Wait()
+		n.jobs.Close()
 		errs = append(errs, n.unlock())
 	})
 	return errors.Join(errs...)

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/placement"
 )
@@ -30,20 +30,13 @@ type planner struct {
 	moveFailed   map[int]time.Time // by group: when its lead could not be moved
 }
 
-// plan runs on every node and works on the one that leads the directory. That node asks all nodes for their
-// status, and changes which nodes vote and lead, one move at a time. It plans the next move only when every group
-// is as the directory wants it.
-func (n *Node) plan() {
-	var p *planner
-	for clock.Sleep(n.life, planEvery) {
-		g := n.Group(0)
-		if !g.IsLeader() || !g.ready.Load() {
-			p = nil // a new leader does not know how long a node has been silent
-			continue
-		}
-		if p == nil {
-			p = &planner{Node: n, lastAnswered: map[string]time.Time{}, up: map[string]uptime{}, moveFailed: map[int]time.Time{}}
-		}
+// plan is the job of the directory's leader. It asks all nodes for their status, and changes which nodes vote and lead,
+// one move at a time. It plans the next move only when every group is as the directory wants it. Each term begins
+// afresh, because a new leader does not know how long a node has been silent. A move may hand over the directory itself,
+// so it outlives the term.
+func (n *Node) plan(term *jobs.Runner) {
+	p := &planner{Node: n, lastAnswered: map[string]time.Time{}, up: map[string]uptime{}, moveFailed: map[int]time.Time{}}
+	for term.Sleep(term.Context(), planEvery) {
 		if err := p.planOnce(n.life); err != nil && n.life.Err() == nil && !errors.Is(err, outcome.ErrNotLeader) {
 			n.cfg.Logger.Warn("usher: the voters and leaders of the groups could not be planned: this node will try again", "err", err)
 		}

@@ -4,92 +4,89 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/internal/inmemory"
+	"github.com/usherhq/usher/engine/internal/testhook"
+	"github.com/usherhq/usher/raftfsm/jobs"
 )
 
-// Clock is an engine.Clock that stands still until the test moves it. Holds, sales, waiting rooms and sessions go by it.
-// The pauses before a payment provider or a webhook is called again do not: they are of real time.
+// Clock is an engine.Clock that the test moves. Holds, sales, waiting rooms and sessions go by it. The backoff before a
+// payment provider or a webhook is called again ends when it has passed on this clock or in real time.
 type Clock struct {
-	moving  sync.Mutex // held by Advance
-	mu      sync.Mutex // guards the fields below
 	start   time.Time
-	now     time.Time
-	engines []*inmemory.Engine
+	running bool         // real time since start counts too
+	skipped atomic.Int64 // by Advance, in nanoseconds
+
+	moving  sync.Mutex // held by Advance
+	mu      sync.Mutex // guards engines
+	engines []*engine.Engine
 }
 
 var _ engine.Clock = (*Clock)(nil)
 
 // NewClock returns a clock that stands at now.
 func NewClock(now time.Time) *Clock {
-	now = now.Round(0).Truncate(time.Millisecond) // as exact as the engine's time
-	return &Clock{start: now, now: now}
+	return &Clock{start: now.Round(0).Truncate(time.Millisecond)} // as exact as the engine's time
 }
 
-// Advance lets d go by, and returns when the engines have done all that became due: holds have lapsed, sales have begun,
+// NewRunningClock returns a clock that shows the system's time plus what Advance has added. It is for engines that must
+// see time pass by itself, such as the nodes of a cluster, whose leader leases end by this clock.
+func NewRunningClock() *Clock { return &Clock{start: time.Now(), running: true} }
+
+// Attach makes Advance wait for an engine that was opened with this clock by package engine. Open and OpenOnDisk call it.
+func (c *Clock) Attach(e *engine.Engine) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.engines = append(c.engines, e)
+}
+
+// Advance lets d go by, and returns when the engines have done all that became due: holds have expired, sales have begun,
 // waiting rooms have admitted at their pace, sessions have ended. Things happen in their order, each at its own time.
+//
+// Calls to payment providers and webhooks that became due are started, and may still be in flight: Drain waits for them.
 func (c *Clock) Advance(d time.Duration) {
 	if d < 0 {
 		panic(fmt.Sprintf("enginetest: the clock cannot go back by %v", -d))
 	}
 	c.moving.Lock()
 	defer c.moving.Unlock()
-	for end := c.Now().Add(d); ; {
-		next := c.catchUp(end)
-		if !c.Now().Before(end) {
-			return
-		}
-		c.set(next)
+	for next := c.catchUp(); d > 0; next = c.catchUp() {
+		step := min(next, d)
+		c.skipped.Add(int64(step))
+		d -= step
 	}
 }
 
-// catchUp lets the engines do what is due now. It returns when something is due next, at most end.
-func (c *Clock) catchUp(end time.Time) (next time.Time) {
+// catchUp lets the engines do what is due now. It returns in how long something is due next.
+func (c *Clock) catchUp() (next time.Duration) {
 	c.mu.Lock()
+	// An engine that has ended has nothing due. Its own methods tell the test why it ended.
+	c.engines = slices.DeleteFunc(c.engines, func(e *engine.Engine) bool { return e.Err() != nil })
 	engines := slices.Clone(c.engines)
 	c.mu.Unlock()
-	next = end
+	next = jobs.Never
 	for _, e := range engines {
-		// An engine that has ended has nothing due. Its own methods tell the test why it ended.
-		if due, err := e.CatchUp(); err == nil && due.Before(next) {
-			next = due
-		}
+		next = min(next, testhook.Jobs(e).CatchUp())
 	}
 	return next
 }
 
-func (c *Clock) set(now time.Time) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.now = now
-}
-
-func (c *Clock) add(e *inmemory.Engine) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.engines = append(c.engines, e)
-}
-
-func (c *Clock) remove(e *inmemory.Engine) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.engines = slices.DeleteFunc(slices.Clone(c.engines), func(x *inmemory.Engine) bool { return x == e })
-}
-
 // Now returns the clock's time.
-func (c *Clock) Now() time.Time {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.now
-}
+func (c *Clock) Now() time.Time { return c.start.Add(c.Monotonic()).Round(0) }
 
 // Wall implements engine.Clock.
 func (c *Clock) Wall() time.Time { return c.Now() }
 
 // Monotonic implements engine.Clock.
-func (c *Clock) Monotonic() time.Duration { return c.Now().Sub(c.start) }
+func (c *Clock) Monotonic() time.Duration {
+	d := time.Duration(c.skipped.Load())
+	if c.running {
+		d += time.Since(c.start)
+	}
+	return d
+}
 
 // Boot implements engine.Clock.
 func (c *Clock) Boot() (string, time.Duration) { return "test", time.Hour + c.Monotonic() }

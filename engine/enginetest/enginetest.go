@@ -10,18 +10,20 @@
 //	}
 //
 // It is not a fake: the same log and the same state machines decide as in production, only nothing is written to a disk.
-// To test what a restart keeps, or a cluster, call engine.Open with the test's own folder.
+// To test what a restart keeps, or a cluster, call OpenOnDisk.
 //
 // The engine works inside a bubble of testing/synctest, too. There it needs no Clock, because its time is the bubble's:
 // time.Sleep(8 * time.Minute) returns at once, and the holds have lapsed after a synctest.Wait.
 package enginetest
 
 import (
+	"context"
 	"testing"
+	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/internal/inmemory"
+	"github.com/usherhq/usher/engine/internal/testhook"
 )
 
 // Option changes the engine that Open opens.
@@ -37,28 +39,58 @@ func WithClock(c *Clock) Option { return func(to *engine.Config) { to.Clock = c 
 // Open returns an engine in memory that is ready. It ends the test if that fails, and closes the engine at the test's end.
 func Open(t testing.TB, options ...Option) *engine.Engine {
 	t.Helper()
-	var cfg engine.Config
+	cfg := configure(options)
+	testhook.InMemory(&cfg)
+	return open(t, cfg)
+}
+
+// OpenOnDisk is Open for tests of restarts, restores and replicas. The configuration may have Replicas or Cluster. Without
+// a Dir the engine gets a temporary one.
+func OpenOnDisk(t testing.TB, options ...Option) *engine.Engine {
+	t.Helper()
+	cfg := configure(options)
+	if cfg.Dir == "" {
+		cfg.Dir = t.TempDir()
+	}
+	return open(t, cfg)
+}
+
+func configure(options []Option) (cfg engine.Config) {
 	for _, set := range options {
 		set(&cfg)
 	}
-	var memory inmemory.Engine
-	e, err := engine.Open(inmemory.With(t.Context(), &memory), cfg)
+	return cfg
+}
+
+func open(t testing.TB, cfg engine.Config) *engine.Engine {
+	t.Helper()
+	e, err := engine.Open(t.Context(), cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
-	clock, moved := cfg.Clock.(*Clock)
-	if moved {
-		clock.add(&memory)
+	if clock, ok := cfg.Clock.(*Clock); ok {
+		clock.Attach(e)
 	}
 	t.Cleanup(func() {
-		if moved {
-			clock.remove(&memory)
-		}
 		if err := e.Close(); err != nil {
 			t.Errorf("closing the engine: %v", err)
 		}
 	})
 	return e
+}
+
+// Drain returns when the engines' background work is idle: holds that are due have expired, payments are captured or
+// refunded, webhooks are delivered, and whatever failed waits for its retry, which Clock.Advance brings nearer. So it also
+// waits for calls to payment providers and webhooks. It ends the test if they are not idle within a minute.
+func Drain(t testing.TB, engines ...*engine.Engine) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	for _, e := range engines {
+		if err := testhook.Jobs(e).Drain(ctx); err != nil {
+			t.Fatalf("the engine's background work does not become idle: %v", err)
+		}
+	}
 }
 
 // Hall creates an event that is on sale, and returns its id. It has the seats, B-1 to B-10 and C-1 to C-10 at

@@ -14,7 +14,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
-	"github.com/usherhq/usher/engine/internal/inmemory"
+	"github.com/usherhq/usher/engine/internal/testhook"
 	"github.com/usherhq/usher/engine/payment"
 )
 
@@ -86,6 +86,47 @@ func TestNewPaymentIsNotLookedUp(t *testing.T) {
 	if n := provider.lookups.Load(); n != 0 {
 		t.Errorf("%d look-ups", n)
 	}
+}
+
+// flaky is a provider whose captures fail while it is down.
+type flaky struct {
+	*payment.Sandbox
+	down atomic.Bool
+}
+
+func (f *flaky) Capture(ctx context.Context, c payment.Call) (payment.Payment, error) {
+	if f.down.Load() {
+		return payment.Payment{}, errors.New("down")
+	}
+	return f.Sandbox.Capture(ctx, c)
+}
+
+// A failed call is retried when its backoff has passed, on the test's clock or in real time.
+func TestRetriesFollowBothClocks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		clock, provider := enginetest.NewClock(start), &flaky{Sandbox: payment.NewSandbox(0)}
+		e := enginetest.Open(t, enginetest.WithConfig(engine.Config{Clock: clock, Payments: map[string]payment.Provider{"sandbox": provider}}))
+		hall := enginetest.Hall(t, e)
+		for seat, pass := range map[string]func(time.Duration){"A-1": clock.Advance, "A-2": time.Sleep} {
+			provider.down.Store(true)
+			b, err := e.Book(t.Context(), engine.BookRequest{HoldID: hold(t, e, hall, seat).HoldID, PaymentMethod: "sandbox"})
+			if err != nil {
+				t.Fatal(err)
+			}
+			isCaptured := func() bool {
+				enginetest.Drain(t, e)
+				now, err := e.BookingByID(t.Context(), b.BookingID)
+				return err == nil && now.PaymentStatus == engine.PaymentCaptured
+			}
+			enginetest.Drain(t, e)
+			if provider.down.Store(false); isCaptured() {
+				t.Errorf("%s: captured before the backoff ended", seat)
+			}
+			if pass(time.Second); !isCaptured() {
+				t.Errorf("%s: not captured after the backoff", seat)
+			}
+		}
+	})
 }
 
 func TestSaleBegins(t *testing.T) {
@@ -217,7 +258,8 @@ func TestNotHalfInMemory(t *testing.T) {
 	for field, cfg := range map[string]engine.Config{
 		"Dir": {Dir: t.TempDir()}, "Replicas": {Replicas: 3}, "Cluster": {Cluster: &engine.Cluster{}},
 	} {
-		_, err := engine.Open(inmemory.With(t.Context(), &inmemory.Engine{}), cfg)
+		testhook.InMemory(&cfg)
+		_, err := engine.Open(t.Context(), cfg)
 		var bad *engine.InvalidError
 		if !errors.As(err, &bad) || bad.Field != field {
 			t.Errorf("%s: %v", field, err)

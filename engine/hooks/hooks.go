@@ -8,6 +8,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/internal/webhooks"
+	"github.com/usherhq/usher/raftfsm/jobs"
 )
 
 // The former names of this package.
@@ -33,7 +34,7 @@ var (
 )
 
 // NewGate returns the gate of a receiver. pause has the pauses between tries while the receiver is down.
-func NewGate(pause Backoff) *Gate { return webhooks.NewGate(pause) }
+func NewGate(pause Backoff) *Gate { return webhooks.NewGate(pause, jobs.New(nil)) }
 
 // NewSender returns a sender for a hook that has passed Check. Each call of Send may take up to timeout.
 func NewSender(h Hook, timeout time.Duration) *Sender {

@@ -7,7 +7,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
@@ -23,46 +25,36 @@ const (
 	tellTimeout = 2 * time.Second
 )
 
-// Run takes the next step for unfinished bundles of the groups that this process leads, until the
-// engine is closed.
-func (c *Coordinator) Run() {
-	seen := make(map[Place]bool)
-	c.replicas.Every(c.ctx, finishEvery, func() { seen = c.FinishOnce(seen) })
+// Start starts the job that completes the unfinished bundles of a group that this process leads.
+func (c *Coordinator) Start(term *jobs.Runner, g *raftfsm.Group) {
+	var seen map[uint32]bool
+	term.Poll(finishEvery, func() (next time.Duration) {
+		seen, next = c.finish(term.Context(), g, seen)
+		return next
+	})
 }
 
-// Place identifies a bundle.
-type Place struct {
-	Group  int
-	Number uint32
-}
-
-// FinishOnce takes the next step for each unfinished bundle, and returns all of them. before is the
-// result of the previous call. A bundle that is not in before is usually skipped, because its
-// coordinator is probably still at work.
-func (c *Coordinator) FinishOnce(before map[Place]bool) map[Place]bool {
-	now := make(map[Place]bool)
-	for group := 1; group < c.replicas.Groups(); group++ {
-		g := c.replicas.Leader(group)
-		if g == nil {
-			continue
-		}
-		var busy []shard.BundleInfo
-		if g.View(func(s *shard.State) { busy = s.BusyBundles(nil) }) != nil {
-			continue
-		}
-		for i := range busy {
-			at := Place{group, busy[i].Number}
-			now[at] = true
-			if (before[at] || endedAfterCommit(&busy[i])) && c.ctx.Err() == nil {
-				c.advanceBundle(group, &busy[i], g.Now())
-			}
+// finish takes the next step for each unfinished bundle of a group, and returns the numbers of all of them. before is the
+// result of the previous call. A bundle that is not in before is usually skipped, because its coordinator is probably
+// still at work; next is then 0.
+func (c *Coordinator) finish(ctx context.Context, g *raftfsm.Group, before map[uint32]bool) (seen map[uint32]bool, next time.Duration) {
+	var busy []shard.BundleInfo
+	_ = g.View(func(s *shard.State) { busy = s.BusyBundles(nil) }) // a halted replica has none
+	seen, next = make(map[uint32]bool, len(busy)), jobs.Never
+	for i := range busy {
+		b := &busy[i]
+		seen[b.Number] = true
+		if !before[b.Number] && !endedAfterCommit(b) {
+			next = 0
+		} else if ctx.Err() == nil {
+			c.advanceBundle(ctx, g.No(), b, g.Now())
 		}
 	}
-	return now
+	return seen, next
 }
 
-// endedAfterCommit reports whether a bundle was committed and has ended since. If it expired, only Run
-// tells the other groups, which keep its seats until then, so FinishOnce does not skip it. If it was
+// endedAfterCommit reports whether a bundle was committed and has ended since. If it expired, only the job
+// tells the other groups, which keep its seats until then, so finish does not skip it. If it was
 // given up before the commit, its coordinator tells them. Such a bundle lists only the holds of its
 // home.
 func endedAfterCommit(b *shard.BundleInfo) bool {
@@ -70,8 +62,8 @@ func endedAfterCommit(b *shard.BundleInfo) bool {
 }
 
 // advanceBundle takes the next step for a bundle.
-func (c *Coordinator) advanceBundle(group int, b *shard.BundleInfo, now int64) {
-	ctx, cancel := context.WithTimeout(c.ctx, tellTimeout)
+func (c *Coordinator) advanceBundle(ctx context.Context, group int, b *shard.BundleInfo, now int64) {
+	ctx, cancel := context.WithTimeout(ctx, tellTimeout)
 	defer cancel()
 	switch {
 	case b.Home != 0 && b.State == shard.BundleOpen:
@@ -115,7 +107,7 @@ func (c *Coordinator) askHome(ctx context.Context, group int, b *shard.BundleInf
 }
 
 // TellGroups tells a bundle's state to the groups that have not acknowledged it, and stores each
-// acknowledgement in the home's log. Run repeats what fails.
+// acknowledgement in the home's log. The leader's job retries what fails.
 func (c *Coordinator) TellGroups(ctx context.Context, home int, number uint32) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), tellTimeout)
 	defer cancel()
@@ -235,7 +227,7 @@ func (c *Coordinator) tellPending(ctx context.Context, group int, event uint32, 
 		return
 	}
 	if err := c.replicas.AwaitWrites(ctx, group); err != nil {
-		return // Run on the group's leader tells them
+		return // the job on the group's leader tells them
 	}
 	if err := c.replicas.Reader(group).View(look); err == nil && number != 0 {
 		c.TellGroups(ctx, group, number)

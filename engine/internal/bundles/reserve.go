@@ -30,7 +30,7 @@ type Coordinator struct {
 	log      *slog.Logger
 }
 
-// New returns a coordinator. The caller starts Run in a goroutine, which ends with ctx.
+// New returns a coordinator. ctx must end when the engine is closed.
 func New(ctx context.Context, set *replicas.Set, log *slog.Logger) *Coordinator {
 	return &Coordinator{ctx: ctx, replicas: set, log: log}
 }

@@ -122,7 +122,7 @@ func (d *driver) rest() bool {
 		return false
 	}
 	heap.Push(&w.resting, d)
-	w.lookSoon()
+	w.sleep.Wake()
 	return true
 }
 
@@ -165,7 +165,7 @@ func (d *driver) step(info *shard.CheckoutInfo) bool {
 
 func (d *driver) now() saga.Times {
 	s := d.w.s
-	return saga.Times{Log: s.Replicas.Reader(d.w.group).Now(), Run: s.clock(), Jitter: rand.Float64()}
+	return saga.Times{Log: s.Replicas.Reader(d.w.group).Now(), Run: s.Jobs.Now(), Jitter: rand.Float64()}
 }
 
 // findNames looks up the ids of the event and the hold, once. It returns false if that fails.
@@ -338,7 +338,7 @@ func (d *driver) publish() {
 	d.buyer, d.onItsWay = d.mem.Buyer, d.mem.OnItsWay
 	if len(d.buyer) > 0 && len(w.waiting[d.number]) > 0 {
 		w.toInform = append(w.toInform, d.number)
-		w.lookSoon()
+		w.sleep.Wake()
 	}
 }
 

@@ -43,7 +43,7 @@ func (r *recorder) add(d *driver) {
 	r.pending, r.newest = append(r.pending, d), time.Now()
 	if len(r.pending) == 1 && r.inFlight < batchesInFlight {
 		r.inFlight++
-		r.w.s.wg.Go(func() {
+		r.w.s.Jobs.Go(func() {
 			for batch, newest := r.take(); len(batch) > 0; batch, newest = r.take() {
 				r.record(batch, newest.Add(replicas.ElectionWait))
 				r.w.runners.add(batch...)

@@ -1,19 +1,23 @@
 package checkout
 
-import "sync"
+import (
+	"sync"
+
+	"github.com/usherhq/usher/raftfsm/jobs"
+)
 
 // runners are the goroutines that run a group's drivers. A goroutine for each driver would cost more than the driver's work,
 // mostly to grow its stack. So a runner takes one ready driver after the other, and another runner starts only when all are
 // in calls that may block. A provider that answers at once needs a few runners, and a slow one gets one for each call.
 type runners struct {
-	wg *sync.WaitGroup
+	jobs *jobs.Runner
 
 	mu    sync.Mutex
 	ready []*driver // oldest first
 	free  int       // runners that are not in mayBlock; len(ready) > 0 implies free > 0
 }
 
-// add has the drivers run. Only goroutines that wg counts may call it.
+// add has the drivers run.
 func (r *runners) add(drivers ...*driver) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -27,7 +31,7 @@ func (r *runners) startIfNeeded() {
 		return
 	}
 	r.free++
-	r.wg.Go(func() {
+	r.jobs.Go(func() {
 		for d := r.next(); d != nil; d = r.next() {
 			d.run()
 		}

@@ -14,6 +14,8 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/engine/turns"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -47,6 +49,7 @@ type Shop interface {
 
 // Config holds what a Service needs.
 type Config struct {
+	Jobs      *jobs.Runner // ends when the engine is closed
 	Replicas  *replicas.Set
 	Bundles   *bundles.Coordinator
 	Shop      Shop
@@ -56,12 +59,10 @@ type Config struct {
 	Alarms    prometheus.Counter
 }
 
-// Service drives the checkouts of all groups, and owns the goroutines for that.
+// Service drives the checkouts of all groups.
 type Service struct {
 	Config
-	ctx     context.Context // ends when the engine is closed
-	start   time.Time
-	wg      sync.WaitGroup
+	ctx     context.Context         // that of Jobs
 	turns   map[string]*turns.Turns // by method; only providers with limits
 	metrics metrics
 
@@ -80,9 +81,9 @@ type providerQueue struct {
 	quietUntil   time.Duration // until then, log no further failed call
 }
 
-// New returns a service that does nothing before Open. ctx must end when the engine is closed.
-func New(ctx context.Context, cfg Config) *Service {
-	s := &Service{Config: cfg, ctx: ctx, start: time.Now(), atWork: maxAtWork, providers: make(map[string]*providerQueue), turns: make(map[string]*turns.Turns)}
+// New returns a service that does nothing before Open.
+func New(cfg Config) *Service {
+	s := &Service{Config: cfg, ctx: cfg.Jobs.Context(), atWork: maxAtWork, providers: make(map[string]*providerQueue), turns: make(map[string]*turns.Turns)}
 	for method, p := range cfg.Providers {
 		if limited, ok := p.(payment.Limited); ok {
 			s.turns[method] = turns.New(limited.Limits(), s.share)
@@ -102,12 +103,16 @@ func (s *Service) Open() {
 	s.mu.Unlock()
 	s.answerOtherNodes()
 	for _, w := range workers[1:] {
-		s.wg.Go(w.run)
+		s.Jobs.Go(w.run)
 	}
+	// Workers run on followers too, for the waiters. A call to a provider is not cancelled with the term: its response is
+	// forwarded to the next leader.
+	s.Replicas.WhileLeading(s.Jobs, func(term *jobs.Runner, g *raftfsm.Group) {
+		w := workers[g.No()]
+		w.sleep.Wake()
+		context.AfterFunc(term.Context(), w.sleep.Wake)
+	})
 }
-
-// AwaitEnd waits until all goroutines have ended. Call it after the service's context has ended.
-func (s *Service) AwaitEnd() { s.wg.Wait() }
 
 // providerQueueOf returns the queue of a method's provider. The caller holds mu.
 func (s *Service) providerQueueOf(method string) *providerQueue {
@@ -119,16 +124,12 @@ func (s *Service) providerQueueOf(method string) *providerQueue {
 	return q
 }
 
-// clock returns the time since the service was made. It never goes back, and drivers use it for
-// their delays.
-func (s *Service) clock() time.Duration { return time.Since(s.start) }
-
 // mayLogFailedCall reports whether to log a failed call to a provider now, at most once in
 // failedCallLogEvery.
 func (s *Service) mayLogFailedCall(method string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	q, now := s.providerQueueOf(method), s.clock()
+	q, now := s.providerQueueOf(method), s.Jobs.Now()
 	if now < q.quietUntil {
 		return false
 	}
@@ -136,8 +137,7 @@ func (s *Service) mayLogFailedCall(method string) bool {
 	return true
 }
 
-// begin starts a driver, or queues it until others are done. Only workers and working drivers may
-// call it, so that AwaitEnd also waits for the goroutines that it starts.
+// begin starts a driver, or queues it until others are done.
 func (s *Service) begin(d *driver) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -72,7 +72,7 @@ func (w *worker) wait(number uint32) *Waiter {
 	w.waiting[number] = append(w.waiting[number], a)
 	w.toInform = append(w.toInform, number)
 	w.mu.Unlock()
-	w.lookSoon()
+	w.sleep.Wake()
 	return a
 }
 

@@ -8,12 +8,11 @@ import (
 
 	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
 )
 
 const (
-	// leadEvery is how often a worker checks whether this process leads its group.
-	leadEvery = 100 * time.Millisecond
 	// scanEvery is how often a worker reads all open checkouts. This is a safety net: looks
 	// normally find every change.
 	scanEvery = 5 * time.Second
@@ -25,9 +24,9 @@ const (
 // worker handles the checkouts of one group. It sends their results to waiters in this process.
 // While this process leads the group, it gives a driver to each busy checkout.
 type worker struct {
-	s      *Service
-	group  int
-	signal chan struct{} // look soon: there is a new waiter, or a driver rests
+	s     *Service
+	group int
+	sleep *jobs.Waiter // woken for a new waiter, a resting driver, or a change of leadership
 
 	runners  runners
 	recorder recorder
@@ -50,7 +49,7 @@ type lastLook struct {
 	first   bool                      // term is the first in which this process leads
 	since   int64                     // log time when this process began to lead
 	seen    map[*raftfsm.Group]uint64 // by replica: shard.State.ChangeCount at the last look
-	scanned time.Time
+	scanned time.Duration
 	open    []shard.CheckoutInfo // scan's buffer of busy checkouts
 	found
 }
@@ -66,48 +65,35 @@ type found struct {
 
 func newWorker(s *Service, group int) *worker {
 	w := &worker{
-		s: s, group: group, signal: make(chan struct{}, 1),
+		s: s, group: group, sleep: s.Jobs.NewWaiter(),
 		drivers: make(map[uint32]*driver), waiting: make(map[uint32][]*Waiter),
 		look: lastLook{seen: make(map[*raftfsm.Group]uint64)},
 	}
-	w.runners.wg, w.recorder.w = &s.wg, w
+	w.runners.jobs, w.recorder.w = s.Jobs, w
 	return w
 }
 
 // run works until the engine is closed.
 func (w *worker) run() {
-	timer := time.NewTimer(0)
-	defer timer.Stop()
-	for {
+	for w.s.ctx.Err() == nil {
 		changed := w.s.Replicas.Changes.Group(w.group) // before the look, so that no change is missed
 		w.lookOnce()
-		timer.Reset(w.untilNext())
-		select {
-		case <-changed:
-		case <-w.signal:
-		case <-timer.C:
-		case <-w.s.ctx.Done():
-			return
-		}
+		w.sleep.Wait(w.s.ctx, changed, w.nextDue())
 	}
 }
 
-// lookSoon wakes the worker.
-func (w *worker) lookSoon() {
-	select {
-	case w.signal <- struct{}{}:
-	default:
+// nextDue returns when the worker must run even if nothing changes.
+func (w *worker) nextDue() time.Duration {
+	due := jobs.Never
+	if w.look.leads {
+		due = w.look.scanned + scanEvery
 	}
-}
-
-// untilNext returns how long the worker may sleep.
-func (w *worker) untilNext() time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if len(w.resting) == 0 {
-		return leadEvery
+	if len(w.resting) > 0 {
+		due = min(due, w.resting[0].mem.At)
 	}
-	return max(0, min(leadEvery, w.resting[0].mem.At-w.s.clock()))
+	return due
 }
 
 // lookOnce does everything that is due.
@@ -119,6 +105,7 @@ func (w *worker) lookOnce() {
 	l.changed, l.waited, l.gone = l.changed[:0], l.waited[:0], l.gone[:0]
 	if err := g.View(func(s *shard.State) { w.read(g, s, toInform) }); err != nil {
 		w.dropResting() // the replica has halted, so this process learns nothing more about the group's checkouts
+		l.leads = false
 		return
 	}
 	w.sendUpdates(l.changed)
@@ -126,7 +113,7 @@ func (w *worker) lookOnce() {
 	w.sendGone(l.gone)
 	if l.leads {
 		w.drive(l.changed, true)
-		if gained || l.missed || time.Since(l.scanned) >= scanEvery {
+		if gained || l.missed || w.s.Jobs.Now()-l.scanned >= scanEvery {
 			w.scan(g)
 		}
 	}
@@ -208,7 +195,7 @@ func (w *worker) scan(g *raftfsm.Group) {
 			break
 		}
 	}
-	l.scanned = time.Now()
+	l.scanned = w.s.Jobs.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.oldest = oldest
@@ -293,7 +280,7 @@ func (w *worker) resume(d *driver) {
 func (w *worker) resumeDue() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for now := w.s.clock(); len(w.resting) > 0 && w.resting[0].mem.At <= now; {
+	for now := w.s.Jobs.Now(); len(w.resting) > 0 && w.resting[0].mem.At <= now; {
 		w.resume(w.resting[0])
 	}
 }

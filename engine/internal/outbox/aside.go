@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -25,21 +26,21 @@ const asideAllowance = 10
 
 // setAsideRecord describes the last time that a receiver's message was set aside.
 type setAsideRecord struct {
-	at        time.Time
+	at        time.Duration
 	taken     uint64 // how many messages the receiver had taken by then
 	allowance int    // how many more may be set aside without delay, even if the receiver takes none
 }
 
 // setAsideWithin reports whether a message was set aside within the last patience.
-func (r *receiver) setAsideWithin(patience time.Duration) bool {
+func (r *receiver) setAsideWithin(now, patience time.Duration) bool {
 	m := r.lastSetAside.Load()
-	return m != nil && time.Since(m.at) < patience
+	return m != nil && now-m.at < patience
 }
 
 // refusesSome reports whether the receiver recently refused a message for long but takes others.
 // The next message that it refuses then needs fewer tries.
-func (r *receiver) refusesSome(patience time.Duration) bool {
-	if !r.setAsideWithin(patience) {
+func (r *receiver) refusesSome(now, patience time.Duration) bool {
+	if !r.setAsideWithin(now, patience) {
 		return false
 	}
 	m := r.lastSetAside.Load()
@@ -47,9 +48,9 @@ func (r *receiver) refusesSome(patience time.Duration) bool {
 }
 
 // noteSetAside stores that a message is set aside now.
-func (r *receiver) noteSetAside(patience time.Duration) {
-	next := &setAsideRecord{at: time.Now(), taken: r.taken.Load()}
-	if m := r.lastSetAside.Load(); r.setAsideWithin(patience) && next.taken > m.taken {
+func (r *receiver) noteSetAside(now, patience time.Duration) {
+	next := &setAsideRecord{at: now, taken: r.taken.Load()}
+	if m := r.lastSetAside.Load(); r.setAsideWithin(now, patience) && next.taken > m.taken {
 		next.allowance = asideAllowance
 	} else if m != nil {
 		next.allowance = max(m.allowance-1, 0)
@@ -106,7 +107,7 @@ func (d *delivery) setAside(ctx context.Context, item *Message, t *trial, a *ans
 		d.box.Logger.Debug("usher: a message that a webhook's receiver refuses could not be set aside; it is tried again", "hook", d.to.no, "group", d.group, "err", err)
 		return false
 	}
-	d.to.noteSetAside(d.to.patience)
+	d.to.noteSetAside(d.box.Jobs.Now(), d.to.patience)
 	d.to.reportedFull[d.group].Store(false)
 	d.to.counts.setAside.Inc()
 	log := d.box.Logger.Warn
@@ -150,18 +151,15 @@ func (d *delivery) probe(ctx context.Context, era uint64, blocking *inventory.Fe
 // ends. It tries each of them once in turn, so that one that still fails does not block the others.
 func (d *delivery) resendLoop(ctx context.Context) {
 	var trials []*trial
+	idle := d.box.Jobs.NewWaiter()
 	for ctx.Err() == nil && !d.to.gone.Load() {
 		changed := d.box.Replicas.Changes.Group(d.group)
 		trials = d.changesToResend(trials)
 		for _, t := range trials {
 			d.resend(ctx, t)
 		}
-		if len(trials) > 0 {
-			continue
-		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
+		if len(trials) == 0 {
+			idle.Wait(ctx, changed, jobs.Never)
 		}
 	}
 }
@@ -199,6 +197,6 @@ func (d *delivery) resend(ctx context.Context, t *trial) {
 		if err == nil {
 			return
 		}
-		sleep(ctx, d.box.times.Backoff.Min) // without the entry in the log it would be sent once more
+		d.box.Jobs.Sleep(ctx, d.box.times.Backoff.Min) // without the entry in the log it would be sent once more
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
@@ -16,7 +17,7 @@ import (
 const (
 	// pageSize is how many changes are read at a time.
 	pageSize = 100
-	// noteWait bounds how long writing to the log may delay deliveries.
+	// logTimeout bounds how long writing to the log may delay deliveries.
 	logTimeout = 2 * time.Second
 )
 
@@ -30,21 +31,30 @@ type delivery struct {
 	at         uint64 // Seq of the last change that was delivered
 	stored     uint64 // the value of at in the log
 	since      int    // deliveries since stored
-	storedAt   time.Time
+	storedAt   time.Duration
 	buf        []inventory.FeedEntry
 	takenEarly map[uint64]bool // changes after at that the receiver has already taken, see probe
 }
 
 // run delivers until ctx ends or the receiver is gone.
 func (d *delivery) run(ctx context.Context) {
+	d.to.delivering[d.group].Lock()
+	defer d.to.delivering[d.group].Unlock()
 	if !d.findPosition(ctx) {
 		return
 	}
 	d.to.delivers[d.group].Store(true) // not earlier, because only now the receiver's position is known
 	defer d.to.delivers[d.group].Store(false)
+	ctx, stop := context.WithCancel(ctx)
 	var again sync.WaitGroup
-	again.Go(func() { d.resendLoop(ctx) })
+	again.Add(1)
+	d.box.Jobs.Go(func() {
+		defer again.Done()
+		d.resendLoop(ctx)
+	})
 	defer again.Wait()
+	defer stop() // the receiver may be gone
+	idle := d.box.Jobs.NewWaiter()
 	for ctx.Err() == nil && !d.to.gone.Load() {
 		changed := d.box.Replicas.Changes.Group(d.group)
 		era := d.readNext()
@@ -54,7 +64,7 @@ func (d *delivery) run(ctx context.Context) {
 			}
 		}
 		if len(d.buf) == 0 {
-			d.awaitChange(ctx, changed)
+			d.awaitChange(ctx, idle, changed)
 		}
 	}
 	// Otherwise the next leader would send these messages again. That may be this process after a
@@ -72,11 +82,11 @@ func (d *delivery) findPosition(ctx context.Context) bool {
 			err = d.box.Replicas.Reader(d.group).View(func(s *shard.State) { d.at = s.DeliveredUpTo(d.to.id) })
 		}
 		if err == nil {
-			d.stored, d.storedAt, d.takenEarly = d.at, time.Now(), make(map[uint64]bool)
+			d.stored, d.storedAt, d.takenEarly = d.at, d.box.Jobs.Now(), make(map[uint64]bool)
 			d.to.lastSeq[d.group].Store(d.at)
 			return true
 		}
-		sleep(ctx, d.box.times.Backoff.Min)
+		d.box.Jobs.Sleep(ctx, d.box.times.Backoff.Min)
 	}
 	return false
 }
@@ -108,28 +118,23 @@ func (d *delivery) deliver(ctx context.Context, era uint64, f *inventory.FeedEnt
 	case resultTaken:
 		d.since++
 	case resultSetAside: // setting it aside has moved the position in the log
-		d.stored, d.storedAt, d.since = f.Seq, time.Now(), 0
+		d.stored, d.storedAt, d.since = f.Seq, d.box.Jobs.Now(), 0
 	}
 	d.at = f.Seq
 	d.to.lastSeq[d.group].Store(d.at)
-	if d.since >= d.box.times.Every || time.Since(d.storedAt) >= d.box.times.Note {
+	if d.since >= d.box.times.Every || d.box.Jobs.Now()-d.storedAt >= d.box.times.Note {
 		d.storeProgress(ctx)
 	}
 	return true
 }
 
 // awaitChange waits until the group changes, and writes the progress to the log when that is due.
-func (d *delivery) awaitChange(ctx context.Context, changed <-chan struct{}) {
-	var due <-chan time.Time
+func (d *delivery) awaitChange(ctx context.Context, idle *jobs.Waiter, changed <-chan struct{}) {
+	due := jobs.Never
 	if d.at > d.stored {
-		t := time.NewTimer(max(time.Until(d.storedAt.Add(d.box.times.Note)), 0))
-		defer t.Stop()
-		due = t.C
+		due = d.storedAt + d.box.times.Note
 	}
-	select {
-	case <-changed:
-	case <-ctx.Done():
-	case <-due:
+	if idle.Wait(ctx, changed, due); ctx.Err() == nil && d.box.Jobs.Now() >= due {
 		d.storeProgress(ctx)
 	}
 }
@@ -140,7 +145,7 @@ func (d *delivery) storeProgress(ctx context.Context) {
 	if d.at <= d.stored {
 		return
 	}
-	d.storedAt = time.Now()
+	d.storedAt = d.box.Jobs.Now()
 	_, err := d.writeToLog(ctx, func(c *command.Command) {
 		c.Op, c.Deliver = command.OpDeliver, &shard.Deliver{Subscriber: d.to.id, Seq: d.at}
 	})
@@ -187,14 +192,4 @@ func (d *delivery) makeRoom(ctx context.Context) (made bool) {
 		made = made || err == nil
 	}
 	return made
-}
-
-// sleep waits for d, or until ctx ends.
-func sleep(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-ctx.Done():
-	}
 }

@@ -3,8 +3,6 @@ package outbox
 import (
 	"context"
 	"log/slog"
-	"maps"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -14,12 +12,15 @@ import (
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/webhooks"
 	"github.com/usherhq/usher/engine/payment/signed"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
 // Config holds what an Outbox needs.
 type Config struct {
+	Jobs     *jobs.Runner // ends when the engine is closed
 	Replicas *replicas.Set
 	Hooks    []webhooks.Hook
 	Times    Times // the zero value means usualTimes
@@ -36,13 +37,12 @@ type Times struct {
 	Answer  time.Duration    // timeout for a receiver's answer
 	Note    time.Duration    // write the progress to the log after this time,
 	Every   int              // or after this many deliveries
-	Look    time.Duration    // how often to check which groups this process leads
 	Aside   int              // how many of a group's messages may be set aside for a receiver; 0: shard.MaxAside
 }
 
 var usualTimes = Times{
 	Backoff: webhooks.Backoff{Min: time.Second, Max: 5 * time.Minute},
-	Answer:  15 * time.Second, Note: time.Second, Every: 100, Look: 250 * time.Millisecond,
+	Answer:  15 * time.Second, Note: time.Second, Every: 100,
 }
 
 // Message is the message to a receiver.
@@ -55,10 +55,8 @@ type Message struct {
 // Outbox delivers the feeds of the groups that this process leads to all receivers.
 type Outbox struct {
 	Config
-	ctx       context.Context // ends when the engine is closed
 	times     Times
 	receivers []*receiver // in the order of Config.Hooks
-	wg        sync.WaitGroup
 }
 
 // receiver is the receiver of one hook's messages.
@@ -77,22 +75,24 @@ type receiver struct {
 	taken        atomic.Uint64   // how many messages the receiver has taken from this process
 	lastSeq      []atomic.Uint64 // by group: Seq of the last change that the receiver has had; only for groups that are led here
 	delivers     []atomic.Bool   // by group: this process delivers it
+	delivering   []sync.Mutex    // by group: held by its delivery, so that a new term waits for the previous one
 	reportedFull []atomic.Bool   // by group: operators have been told that nothing more can be set aside
 	lastSetAside atomic.Pointer[setAsideRecord]
 }
 
 // New returns an outbox and registers its metrics with add. The engine's nodes must exist. The
-// outbox delivers nothing before Start. ctx must end when the engine is closed.
-func New(ctx context.Context, cfg Config, add func(...prometheus.Collector) error) (*Outbox, error) {
-	o := &Outbox{Config: cfg, ctx: ctx, times: cfg.Times}
+// outbox delivers nothing before Start.
+func New(cfg Config, add func(...prometheus.Collector) error) (*Outbox, error) {
+	o := &Outbox{Config: cfg, times: cfg.Times}
 	if o.times == (Times{}) {
 		o.times = usualTimes
 	}
 	groups := cfg.Replicas.Groups()
 	for i, h := range cfg.Hooks {
 		r := &receiver{
-			no: i, id: h.ID(), host: h.Host(), sender: webhooks.NewSender(h, o.times.Answer), gate: webhooks.NewGate(o.times.Backoff), news: h.News, imported: h.Imported,
+			no: i, id: h.ID(), host: h.Host(), sender: webhooks.NewSender(h, o.times.Answer), gate: webhooks.NewGate(o.times.Backoff, o.Jobs.Scheduler), news: h.News, imported: h.Imported,
 			patience: h.SetAsideAfter, lastSeq: make([]atomic.Uint64, groups), delivers: make([]atomic.Bool, groups), reportedFull: make([]atomic.Bool, groups),
+			delivering: make([]sync.Mutex, groups),
 		}
 		if r.patience == 0 {
 			r.patience = webhooks.DefaultSetAsideAfter
@@ -121,72 +121,22 @@ func (o *Outbox) ReplaceSecrets(id [16]byte, secrets []signed.Secret) (known boo
 	return false, nil
 }
 
-// Start starts the deliveries. They end with ctx.
-func (o *Outbox) Start() {
-	if len(o.receivers) > 0 {
-		o.wg.Go(o.run)
+// Start starts the deliveries of a group that this process leads.
+func (o *Outbox) Start(term *jobs.Runner, g *raftfsm.Group) {
+	for _, r := range o.receivers {
+		d := &delivery{box: o, to: r, group: g.No()}
+		term.Go(func() { d.run(term.Context()) })
 	}
 }
 
-// AwaitEnd waits until all goroutines have ended. o may be nil.
-func (o *Outbox) AwaitEnd() {
+// Close closes the idle connections. Call it after the jobs have ended. o may be nil.
+func (o *Outbox) Close() {
 	if o == nil {
 		return
 	}
-	o.wg.Wait()
 	for _, r := range o.receivers {
 		r.sender.Close()
 	}
-}
-
-// groupDeliveries holds the deliveries of one group while this process leads it.
-type groupDeliveries struct {
-	end context.CancelFunc
-	wg  sync.WaitGroup
-}
-
-// endDeliveries ends deliveries in parallel, because each may have to wait for a leader to store
-// its progress.
-func endDeliveries(all []*groupDeliveries) {
-	for _, g := range all {
-		g.end()
-	}
-	for _, g := range all {
-		g.wg.Wait()
-	}
-}
-
-// run starts the deliveries of groups that this process begins to lead, and ends those of groups
-// that it no longer leads.
-func (o *Outbox) run() {
-	led := make(map[int]*groupDeliveries) // by group
-	look := func() {
-		var lost []*groupDeliveries
-		for group := 1; group < o.Replicas.Groups(); group++ {
-			g, leads := led[group], o.Replicas.Leader(group) != nil
-			switch {
-			case leads && g == nil:
-				led[group] = o.beginGroup(group)
-			case !leads && g != nil:
-				lost = append(lost, g)
-				delete(led, group)
-			}
-		}
-		endDeliveries(lost)
-	}
-	look()
-	o.Replicas.Every(o.ctx, o.times.Look, look)
-	endDeliveries(slices.Collect(maps.Values(led)))
-}
-
-func (o *Outbox) beginGroup(group int) *groupDeliveries {
-	ctx, end := context.WithCancel(o.ctx)
-	g := &groupDeliveries{end: end}
-	for _, r := range o.receivers {
-		d := &delivery{box: o, to: r, group: group}
-		g.wg.Go(func() { d.run(ctx) })
-	}
-	return g
 }
 
 // markUp tells the receiver's gate that the receiver is up. Receivers on the same host are often down

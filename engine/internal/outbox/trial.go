@@ -34,12 +34,14 @@ type trial struct {
 	probe func(ctx context.Context, era uint64, blocking *inventory.FeedEntry)
 
 	result      result
-	failed      int       // number of failed tries
-	began       time.Time // time of the first failed try
-	takenBefore uint64    // how many messages the receiver had taken when the last try began
-	failsAlone  bool      // it failed, the receiver took another message, and it failed again
-	pauses      int       // number of pauses that the change made by itself, without the gate
+	failed      int           // number of failed tries
+	began       time.Duration // time of the first failed try
+	takenBefore uint64        // how many messages the receiver had taken when the last try began
+	failsAlone  bool          // it failed, the receiver took another message, and it failed again
+	pauses      int           // number of pauses that the change made by itself, without the gate
 }
+
+func (t *trial) now() time.Duration { return t.d.box.Jobs.Now() }
 
 // try sends the change once. After a failure that is due to the change itself, try waits. While the
 // receiver is down, its gate makes the change wait.
@@ -61,7 +63,7 @@ func (t *trial) try(ctx context.Context) {
 	case err != nil:
 		pass.Drop()
 		d.box.Logger.Debug("usher: a booking for a webhook could not be read; it is tried again", "hook", d.to.no, "group", d.group, "seq", t.change.Seq, "err", err)
-		sleep(ctx, d.box.times.Backoff.Min)
+		d.box.Jobs.Sleep(ctx, d.box.times.Backoff.Min)
 		return
 	case item == nil:
 		pass.Drop()
@@ -83,7 +85,7 @@ func (t *trial) fail(ctx context.Context, item *Message, had uint64, a *answer) 
 	alone := t.failed > 0 && had > t.takenBefore
 	t.failsAlone = t.failsAlone || alone
 	if t.failed == 0 {
-		t.began = time.Now()
+		t.began = t.now()
 	}
 	t.failed, t.takenBefore = t.failed+1, had
 	if a.suspect && !t.mustSetAside(a) && t.blocksTooLong() && t.probe != nil && t.d.canSetAside(ctx, t.again) {
@@ -98,7 +100,7 @@ func (t *trial) fail(ctx context.Context, item *Message, had uint64, a *answer) 
 			"hook", t.d.to.no, "host", t.d.to.host, "message", item.ID, "type", item.Type, "event", item.Event, "set_aside_after", t.patience, "err", a.err)
 	}
 	if alone || !a.held {
-		sleep(ctx, t.pause())
+		t.d.box.Jobs.Sleep(ctx, t.pause())
 	}
 }
 
@@ -108,7 +110,7 @@ func (t *trial) mustSetAside(a *answer) bool {
 	switch {
 	case t.patience < 0:
 		return false
-	case a.refused && (time.Since(t.began) >= t.patience || t.d.to.refusesSome(t.patience)):
+	case a.refused && (t.now()-t.began >= t.patience || t.d.to.refusesSome(t.now(), t.patience)):
 		return true
 	}
 	return a.suspect && t.blocksTooLong() && t.failsAlone && t.failed >= enoughTries
@@ -117,14 +119,14 @@ func (t *trial) mustSetAside(a *answer) bool {
 // blocksTooLong reports whether the change has blocked the others for so long that the reason must be
 // found. If another change was set aside recently, that is so at once.
 func (t *trial) blocksTooLong() bool {
-	return t.patience >= 0 && (time.Since(t.began) >= t.patience || t.d.to.setAsideWithin(t.patience))
+	return t.patience >= 0 && (t.now()-t.began >= t.patience || t.d.to.setAsideWithin(t.now(), t.patience))
 }
 
 // pause returns how long the change waits before its next try, at most until it can be set aside.
 func (t *trial) pause() time.Duration {
 	wait := t.d.box.times.Backoff.Next(t.pauses)
 	t.pauses++
-	if left := t.patience - time.Since(t.began); left > 0 {
+	if left := t.patience - (t.now() - t.began); left > 0 {
 		wait = min(wait, left)
 	}
 	return wait

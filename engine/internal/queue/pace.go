@@ -6,6 +6,7 @@ import (
 
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/waitroom"
 )
@@ -29,21 +30,16 @@ func nextPace(pace, most uint32, p99 time.Duration) uint32 {
 	return max(min(pace+step, most), step)
 }
 
-// SetPaces adjusts the pace of the rooms with waitroom.Config.Auto, in the groups that this process
-// leads, until the engine ends.
-func (q *Queues) SetPaces() {
-	q.Replicas.Every(q.ctx, paceEvery, func() {
-		for group := 1; group < q.Replicas.Groups(); group++ {
-			if g := q.Replicas.Leader(group); g != nil && q.ctx.Err() == nil {
-				q.setGroupPaces(group, g)
-			}
-		}
-	})
+// StartPacing starts the job that adjusts the pace of the rooms with waitroom.Config.Auto, in a group that this process
+// leads.
+func (q *Queues) StartPacing(term *jobs.Runner, g *raftfsm.Group) {
+	term.Every(paceEvery, func() { q.setPaces(term.Context(), g) })
 }
 
-func (q *Queues) setGroupPaces(group int, g *raftfsm.Group) {
+func (q *Queues) setPaces(ctx context.Context, g *raftfsm.Group) {
+	group := g.No()
 	for _, s := range pacesToChange(g, g.ClaimLatency()) {
-		ctx, cancel := context.WithTimeout(q.ctx, paceWait)
+		ctx, cancel := context.WithTimeout(ctx, paceWait)
 		r := propose.NewRequest()
 		r.Cmd.Op, r.Cmd.SetRoom = command.OpSetRoom, &s
 		res, err := q.Replicas.Propose(ctx, group, r, true)

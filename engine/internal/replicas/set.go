@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/jobs"
 )
 
 // MaxGroups is the highest number of groups, without the directory.
@@ -117,19 +118,13 @@ func (s *Set) StaleFor(group int) time.Duration {
 	return time.Since(last)
 }
 
-// Every calls f at intervals until ctx or the engine ends.
-func (s *Set) Every(ctx context.Context, interval time.Duration, f func()) {
-	tick := time.NewTicker(interval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-s.owner.Done():
-			return
-		case <-tick.C:
+// WhileLeading calls start whenever a replica of this process begins to lead a shard group: see jobs.Runner.WhileLeading.
+func (s *Set) WhileLeading(r *jobs.Runner, start func(term *jobs.Runner, g *raftfsm.Group)) {
+	for _, n := range s.nodes {
+		for group := 1; group < n.Groups(); group++ {
+			g := n.Group(group)
+			r.WhileLeading(g.Leadership(), func(term *jobs.Runner) { start(term, g) })
 		}
-		f()
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/usherhq/usher/raftfsm/jobs"
 )
 
 // Gate decides when messages may be sent to a receiver, for all goroutines that send to it. While the
@@ -17,21 +19,22 @@ import (
 // Its methods may be called from any goroutine.
 type Gate struct {
 	pause Backoff
+	jobs  *jobs.Scheduler // of the tasks that call Enter
 
 	mu        sync.Mutex
-	failed    int       // tries in a row that found the receiver down; 0 if it is up
-	nextTry   time.Time // while it is down: no message that was tried before is tried again earlier
-	notBefore time.Time // the receiver wants to get no messages until then
-	trying    bool      // while it is down: a try is in progress
-	line      []*waiter // waiting messages, in the order in which they came
-	wake      *time.Timer
-	changes   uint64 // counts the changes to what is known of the receiver
+	failed    int           // tries in a row that found the receiver down; 0 if it is up
+	nextTry   time.Duration // while it is down: no message that was tried before is tried again earlier
+	notBefore time.Duration // the receiver wants to get no messages until then
+	trying    bool          // while it is down: a try is in progress
+	line      []*waiter     // waiting messages, in the order in which they came
+	changes   uint64        // counts the changes to what is known of the receiver
 }
 
 type waiter struct {
 	fresh bool
-	open  chan struct{} // closed when it may go on
-	pass  Pass
+	sleep *jobs.Waiter
+	until time.Duration // when to call admit again
+	pass  Pass          // set when it may go on
 }
 
 // triesBeforeAlert is how many tries in a row must fail before people are told. A short disturbance, or one
@@ -47,27 +50,28 @@ type Pass struct {
 }
 
 // NewGate returns the gate of a receiver. pause has the pauses between tries while the receiver is down.
-func NewGate(pause Backoff) *Gate { return &Gate{pause: pause} }
+func NewGate(pause Backoff, s *jobs.Scheduler) *Gate { return &Gate{pause: pause, jobs: s} }
 
 // Enter waits until a message may be sent. fresh means that it has not been tried yet. Enter returns
 // false if ctx has ended.
 func (g *Gate) Enter(ctx context.Context, fresh bool) (Pass, bool) {
 	g.mu.Lock()
+	defer g.mu.Unlock()
 	if g.failed == 0 {
-		defer g.mu.Unlock()
 		return Pass{gate: g, fresh: fresh, since: g.changes}, ctx.Err() == nil
 	}
-	w := &waiter{fresh: fresh, open: make(chan struct{})}
+	w := &waiter{fresh: fresh, sleep: g.jobs.NewWaiter()}
 	g.line = append(g.line, w)
-	g.admit()
-	g.mu.Unlock()
-	select {
-	case <-w.open:
-		return w.pass, true
-	case <-ctx.Done():
+	for ctx.Err() == nil {
+		w.until = jobs.Never
+		if g.admitFor(w); w.pass.gate != nil {
+			return w.pass, true
+		}
+		until := w.until
+		g.mu.Unlock()
+		w.sleep.Wait(ctx, nil, until)
+		g.mu.Lock()
 	}
-	g.mu.Lock()
-	defer g.mu.Unlock()
 	if i := slices.Index(g.line, w); i >= 0 {
 		g.line = slices.Delete(g.line, i, i+1)
 	} else {
@@ -84,7 +88,7 @@ func (p Pass) Up() (back bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.end(&p)
-	if p.since != g.changes && time.Now().Before(g.notBefore) {
+	if p.since != g.changes && g.jobs.Now() < g.notBefore {
 		g.admit()
 		return false // the answer is older than the receiver's request to wait
 	}
@@ -103,15 +107,15 @@ func (p Pass) Down(wait time.Duration) (held, alert bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.end(&p)
-	was, now := g.failed, time.Now()
+	was, now := g.failed, g.jobs.Now()
 	counts := p.since == g.changes && (was == 0 || !p.fresh)
 	if counts {
-		g.nextTry = now.Add(g.pause.Next(g.failed))
+		g.nextTry = now + g.pause.Next(g.failed)
 		g.failed++
 	}
 	if wait > 0 {
 		wait = max(wait, g.pause.Min)
-		g.notBefore = later(g.notBefore, now.Add(wait+rand.N(wait/10+1)))
+		g.notBefore = max(g.notBefore, now+wait+rand.N(wait/10+1))
 		g.nextTry, g.failed = g.notBefore, max(g.failed, 1)
 	}
 	if counts || wait > 0 {
@@ -134,7 +138,7 @@ func (p Pass) Drop() {
 func (g *Gate) Hurry() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.nextTry = later(g.notBefore, time.Now())
+	g.nextTry = max(g.notBefore, g.jobs.Now())
 	g.admit()
 }
 
@@ -145,13 +149,12 @@ func (g *Gate) end(p *Pass) {
 	}
 }
 
-// admit lets in the messages that may be sent now. If the next one has to wait for a pause, admit sets
-// a timer to run again.
-func (g *Gate) admit() {
-	if g.wake != nil {
-		g.wake.Stop()
-		g.wake = nil
-	}
+// admit lets in the messages that may be sent now. If the next one has to wait for a backoff, admit wakes it to set its
+// timer.
+func (g *Gate) admit() { g.admitFor(nil) }
+
+// admitFor is admit for the goroutine of a waiter, which needs no waking.
+func (g *Gate) admitFor(self *waiter) {
 	if g.failed == 0 {
 		for _, w := range g.line {
 			g.letIn(w, false)
@@ -166,15 +169,14 @@ func (g *Gate) admit() {
 	if i < 0 {
 		i, at = 0, g.nextTry
 	}
-	if wait := time.Until(at); wait > 0 {
-		g.wake = time.AfterFunc(wait, func() {
-			g.mu.Lock()
-			defer g.mu.Unlock()
-			g.admit()
-		})
+	w := g.line[i]
+	if at > g.jobs.Now() {
+		if w != self && w.until != at {
+			w.sleep.Wake()
+		}
+		w.until = at
 		return
 	}
-	w := g.line[i]
 	g.line = slices.Delete(g.line, i, i+1)
 	g.trying = true
 	g.letIn(w, true)
@@ -182,12 +184,5 @@ func (g *Gate) admit() {
 
 func (g *Gate) letIn(w *waiter, alone bool) {
 	w.pass = Pass{gate: g, fresh: w.fresh, alone: alone, since: g.changes}
-	close(w.open)
-}
-
-func later(a, b time.Time) time.Time {
-	if a.After(b) {
-		return a
-	}
-	return b
+	w.sleep.Wake()
 }

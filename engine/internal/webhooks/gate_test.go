@@ -7,6 +7,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/usherhq/usher/raftfsm/jobs"
 )
 
 var slow = Backoff{Min: time.Second, Max: 5 * time.Minute}
@@ -36,7 +38,7 @@ func TestGateTriesOneAtATime(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		const groups = 64
-		g, began := NewGate(slow), time.Now()
+		g, began := NewGate(slow, jobs.New(nil)), time.Now()
 		var inside, tries, done atomic.Int32
 		var turns [groups]atomic.Int32
 		var all sync.WaitGroup
@@ -80,7 +82,7 @@ func TestGateTriesOneAtATime(t *testing.T) {
 func TestGateAsksWithAnotherMessage(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		g := NewGate(slow)
+		g := NewGate(slow, jobs.New(nil))
 		for range 10 { // the pause is now minutes long
 			enter(t, g, false).Down(0)
 		}
@@ -99,7 +101,7 @@ func TestGateAsksWithAnotherMessage(t *testing.T) {
 func TestGateWaitsAsTold(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		g := NewGate(slow)
+		g := NewGate(slow, jobs.New(nil))
 		older, at := enter(t, g, true), time.Now()
 		if held, _ := enter(t, g, true).Down(time.Minute); !held {
 			t.Error("who was told to wait is not held back")
@@ -125,7 +127,7 @@ func TestGateWaitsAsTold(t *testing.T) {
 func TestGateHurries(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		g := NewGate(slow)
+		g := NewGate(slow, jobs.New(nil))
 		for range 10 {
 			enter(t, g, false).Down(0)
 		}
@@ -143,7 +145,7 @@ func TestGateHurries(t *testing.T) {
 func TestGateOfThoseWhoGiveUp(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		g := NewGate(slow)
+		g := NewGate(slow, jobs.New(nil))
 		down(t, g)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 		defer cancel()

@@ -1,0 +1,15 @@
+// Package testhook gives package enginetest the access to an engine that no application has. Package engine sets the
+// functions; their arguments are untyped because it imports this package.
+//
+// Only packages below engine can import this one. So no flag, and no Config without a directory, opens an engine that
+// forgets what it sold.
+package testhook
+
+import "github.com/usherhq/usher/raftfsm/jobs"
+
+var (
+	// InMemory makes an *engine.Config open an engine that keeps its logs only in memory.
+	InMemory func(config any)
+	// Jobs returns the scheduler of an *engine.Engine's background work.
+	Jobs func(engine any) *jobs.Scheduler
+)

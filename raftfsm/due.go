@@ -1,0 +1,86 @@
+package raftfsm
+
+import (
+	"context"
+	"math"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/jobs"
+	"github.com/usherhq/usher/raftfsm/machine"
+	"github.com/usherhq/usher/raftfsm/propose"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+const (
+	dueEvery    = 50 * time.Millisecond
+	stepLimit   = 4096 // the most holds, tickets of a room, or box office records that one command handles
+	stepsInTick = 16
+	ownWait     = 5 * time.Second // timeout of a command that the group itself proposes
+)
+
+// timers are the parts of a shard group in which something becomes due as time passes: holds expire, waiting rooms draw
+// and admit, offers of the box office end.
+var timers = []struct {
+	// due reports whether step has work now, and the earliest time at which it may have some, in unix milliseconds.
+	due  func(m *machine.Seats, now int64) (bool, int64)
+	step func() command.Command
+}{
+	{
+		func(m *machine.Seats, now int64) (bool, int64) { at := m.State.NextDue(); return at <= now, at },
+		func() command.Command {
+			return command.Command{Op: command.OpExpire, Expire: shard.Expire{Limit: stepLimit}}
+		},
+	},
+	{
+		func(m *machine.Seats, now int64) (bool, int64) { return m.Rooms.Due(now), m.Rooms.NextDue(now) },
+		func() command.Command {
+			return command.Command{Op: command.OpAdmit, Admit: command.Admit{Limit: stepLimit}}
+		},
+	},
+	{
+		func(m *machine.Seats, now int64) (bool, int64) { at := m.Office.NextDue(); return at <= now, at },
+		func() command.Command {
+			return command.Command{Op: command.OpOffice, Office: &boxoffice.Step{Limit: stepLimit}}
+		},
+	},
+}
+
+// proposeDue is the leader's job that proposes what is due, in entries of limited size. For its result see jobs.Runner.Poll.
+func (g *Group) proposeDue(ctx context.Context) (next time.Duration) {
+	next = jobs.Never
+	for _, timer := range timers {
+		for range stepsInTick {
+			due, at, now := false, int64(math.MaxInt64), g.clock.Now()
+			_ = g.fsm.View(func(m machine.Machine) { due, at = timer.due(m.(*machine.Seats), now) }) // a halted replica has nothing due
+			if !due {
+				if wait := at - now; wait < next.Milliseconds() {
+					next = min(next, max(time.Duration(wait)*time.Millisecond, dueEvery))
+				}
+				break
+			}
+			res, err := g.proposeOwn(ctx, timer.step())
+			if err != nil {
+				break // the next tick retries
+			}
+			if next = 0; !res.More {
+				break
+			}
+		}
+	}
+	return next
+}
+
+// proposeOwn proposes a command of the group itself and waits for its result, at most ownWait.
+func (g *Group) proposeOwn(ctx context.Context, c command.Command) (command.Result, error) {
+	ctx, cancel := context.WithTimeout(ctx, ownWait)
+	defer cancel()
+	r := propose.NewRequest()
+	defer r.Free()
+	r.Cmd = c
+	if err := g.Propose(ctx, r); err != nil {
+		return command.Result{}, err
+	}
+	return r.Result, nil
+}

@@ -1,0 +1,162 @@
+package jobs_test
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm/clock/clocktest"
+	"github.com/usherhq/usher/raftfsm/jobs"
+)
+
+// inBubble runs f with a Runner whose clock stands still. Real time passes only while all goroutines are blocked.
+func inBubble(t *testing.T, f func(t *testing.T, r *jobs.Runner, c *clocktest.Clock)) {
+	synctest.Test(t, func(t *testing.T) {
+		c := clocktest.New()
+		r := jobs.New(c).NewRunner(t.Context())
+		defer r.Close()
+		f(t, r, c)
+	})
+}
+
+func drain(t *testing.T, r *jobs.Runner) {
+	t.Helper()
+	if err := r.Drain(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestJobsEndWithTheirTerm(t *testing.T) {
+	inBubble(t, func(t *testing.T, r *jobs.Runner, _ *clocktest.Clock) {
+		var lead jobs.Leadership
+		var started, running atomic.Int32
+		start := func(term *jobs.Runner) {
+			started.Add(1)
+			term.Go(func() {
+				running.Add(1)
+				defer running.Add(-1)
+				term.Sleep(term.Context(), time.Hour)
+			})
+		}
+		r.WhileLeading(&lead, start)
+		for i, step := range []struct {
+			do               func()
+			started, running int32
+		}{
+			{func() {}, 0, 0},
+			{func() { lead.Set(2) }, 1, 1},
+			{func() { lead.Set(2) }, 1, 1},
+			{func() { lead.Set(4) }, 2, 1}, // another node led in between
+			{func() { r.WhileLeading(&lead, start) }, 3, 2},
+			{func() { lead.Set(0) }, 3, 0},
+			{func() { lead.Set(5) }, 5, 2},
+			{r.Close, 5, 0},
+			{func() { lead.Set(6) }, 5, 0},
+		} {
+			step.do()
+			drain(t, r)
+			if started.Load() != step.started || running.Load() != step.running {
+				t.Fatalf("step %d: %d started, %d running", i, started.Load(), running.Load())
+			}
+		}
+	})
+}
+
+func TestSleepEndsByTheFasterClock(t *testing.T) {
+	inBubble(t, func(t *testing.T, r *jobs.Runner, c *clocktest.Clock) {
+		var woke atomic.Int32
+		r.Go(func() {
+			for r.Sleep(r.Context(), time.Minute) {
+				woke.Add(1)
+			}
+		})
+		for i, step := range []struct {
+			pass func(time.Duration)
+			d    time.Duration
+			woke int32
+		}{{c.Pass, 0, 0}, {c.Pass, time.Minute - 1, 0}, {c.Pass, 1, 1}, {time.Sleep, time.Minute - 1, 1}, {time.Sleep, 1, 2}} {
+			step.pass(step.d)
+			if drain(t, r); woke.Load() != step.woke {
+				t.Fatalf("step %d: the task woke %d times", i, woke.Load())
+			}
+		}
+	})
+}
+
+func TestCatchUp(t *testing.T) {
+	inBubble(t, func(t *testing.T, r *jobs.Runner, c *clocktest.Clock) {
+		var ran []string
+		work := 2
+		r.Poll(time.Hour, func() time.Duration {
+			if ran = append(ran, "poll"); work == 0 {
+				return time.Second
+			}
+			work--
+			return 0
+		})
+		r.Every(time.Minute, func() { ran = append(ran, "every") })
+		r.Go(func() { <-r.Context().Done() }) // a call that hangs does not delay CatchUp
+		if next := r.CatchUp(); next != time.Second {
+			t.Errorf("next in %v", next)
+		}
+		c.Pass(time.Minute)
+		r.CatchUp()
+		if want := []string{"poll", "poll", "poll", "poll", "every"}; !slices.Equal(ran, want) {
+			t.Errorf("ran %v, want %v", ran, want)
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		if err := r.Drain(ctx); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("Drain beside a running task: %v", err)
+		}
+	})
+}
+
+// A periodic job and a task pass work back and forth. Drain returns only after the last round.
+func TestDrainFollowsChains(t *testing.T) {
+	r := jobs.New(nil).NewRunner(t.Context())
+	defer r.Close()
+	var n atomic.Int32
+	w := r.NewWaiter()
+	r.Go(func() {
+		for ; r.Context().Err() == nil; w.Wait(r.Context(), nil, jobs.Never) {
+			if n.Load()%2 == 1 {
+				n.Add(1)
+			}
+		}
+	})
+	r.Poll(time.Hour, func() time.Duration {
+		if at := n.Load(); at%2 == 0 && at < 1000 {
+			n.Add(1)
+			w.Wake()
+		}
+		return jobs.Never
+	})
+	if drain(t, r); n.Load() != 1000 {
+		t.Errorf("Drain returned after %d of 1000 steps", n.Load())
+	}
+}
+
+// Each delivery of a webhook may need seconds to store its progress. Close must not add them up.
+func TestJobsEndInParallel(t *testing.T) {
+	inBubble(t, func(t *testing.T, r *jobs.Runner, _ *clocktest.Clock) {
+		for range 64 {
+			var lead jobs.Leadership
+			lead.Set(1)
+			r.WhileLeading(&lead, func(term *jobs.Runner) {
+				term.Go(func() {
+					<-term.Context().Done()
+					time.Sleep(time.Second)
+				})
+			})
+		}
+		began := time.Now()
+		if r.Close(); time.Since(began) != time.Second {
+			t.Errorf("Close took %v", time.Since(began))
+		}
+	})
+}

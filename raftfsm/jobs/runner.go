@@ -1,0 +1,105 @@
+package jobs
+
+import (
+	"context"
+	"sync"
+)
+
+// Runner owns a set of jobs. Its methods may be called from any goroutine.
+type Runner struct {
+	*Scheduler
+	parent *Runner // nil for a root
+	ctx    context.Context
+	cancel context.CancelFunc
+
+	goroutines int // its own and its children's; guarded by the Scheduler's mu
+}
+
+// NewRunner returns a Runner whose jobs are cancelled when ctx ends.
+func (s *Scheduler) NewRunner(ctx context.Context) *Runner {
+	r := &Runner{Scheduler: s}
+	r.ctx, r.cancel = context.WithCancel(ctx)
+	return r
+}
+
+// Context returns the context that ends when the jobs must stop.
+func (r *Runner) Context() context.Context { return r.ctx }
+
+// Go starts a task. It does so even after the context has ended, so that a task can hand over its clean-up.
+func (r *Runner) Go(task func()) {
+	r.count(1, 1)
+	go func() {
+		defer r.count(-1, -1)
+		task()
+	}()
+}
+
+// count adds to the goroutines that Close waits for, and to the active tasks that Drain waits for.
+func (r *Runner) count(goroutines, active int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for at := r; at != nil; at = at.parent {
+		if at.goroutines += goroutines; at.goroutines == 0 {
+			r.changed.Broadcast()
+		}
+	}
+	r.addActive(active)
+}
+
+// Close cancels the jobs, and waits until they have ended.
+func (r *Runner) Close() {
+	r.cancel()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for r.goroutines > 0 {
+		r.changed.Wait()
+	}
+}
+
+// WhileLeading calls start whenever a term of l begins, and at once if l leads. start must not block: it starts jobs on
+// term, which are cancelled when leadership is lost or r is closed. The jobs of the previous term may still be ending.
+func (r *Runner) WhileLeading(l *Leadership, start func(term *Runner)) {
+	begin := func() context.CancelFunc {
+		term := r.NewRunner(r.ctx)
+		term.parent = r
+		r.count(1, 0) // so that a concurrent Close waits for the jobs
+		defer r.count(-1, 0)
+		if r.ctx.Err() == nil {
+			start(term)
+		}
+		return term.cancel
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.begin = append(l.begin, begin)
+	if l.term != 0 {
+		l.cancel = append(l.cancel, begin())
+	}
+}
+
+// Leadership is one replica's leadership of its group. The zero value does not lead.
+type Leadership struct {
+	mu     sync.Mutex
+	term   uint64
+	begin  []func() context.CancelFunc // one for each call of WhileLeading
+	cancel []context.CancelFunc        // of the jobs of this term
+}
+
+// Set reports the Raft term in which the replica leads; 0 means that it does not. A change cancels the jobs of the old
+// term, and starts those of the new one.
+func (l *Leadership) Set(term uint64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if term == l.term {
+		return
+	}
+	for _, cancel := range l.cancel {
+		cancel()
+	}
+	if l.term, l.cancel = term, nil; term == 0 {
+		return
+	}
+	for _, begin := range l.begin {
+		l.cancel = append(l.cancel, begin())
+	}
+}

@@ -1,0 +1,136 @@
+package jobs
+
+import (
+	"context"
+	"math"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm/clock"
+)
+
+// Never is a time that does not come.
+const Never time.Duration = math.MaxInt64
+
+// Scheduler keeps the time of an engine's jobs, and knows which of them are at work. Its methods may be called from any
+// goroutine.
+type Scheduler struct {
+	start time.Time
+	clock clock.Clock // nil: real time
+
+	mu       sync.Mutex
+	changed  sync.Cond     // active, or a Runner's goroutines, have reached 0
+	ahead    time.Duration // Now − real time; it never falls
+	offset   time.Duration // the clock − real time, when they were last read
+	periodic []*periodic   // in the order in which they were started
+	waiting  map[*Waiter]struct{}
+	active   int    // tasks that are not waiting
+	wakeups  uint64 // how often a task has started or resumed
+}
+
+// New returns a Scheduler that follows c; nil means the system's clock.
+func New(c clock.Clock) *Scheduler {
+	s := &Scheduler{start: time.Now(), clock: c, waiting: make(map[*Waiter]struct{})}
+	s.changed.L = &s.mu
+	if c != nil {
+		s.offset = c.Monotonic()
+	}
+	return s
+}
+
+// Now returns the time since New. It advances with the clock or with real time, whichever is faster: a test that moves
+// its clock skips a backoff, and under a clock that stands still a payment is still retried.
+func (s *Scheduler) Now() time.Duration {
+	if s.clock == nil {
+		return time.Since(s.start)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.now()
+}
+
+// now is Now for a caller that holds mu. If the clock has jumped, it wakes the tasks whose time has come.
+func (s *Scheduler) now() time.Duration {
+	if s.clock == nil {
+		return time.Since(s.start)
+	}
+	reading, passed := s.clock.Monotonic(), time.Since(s.start)
+	jump := reading - passed - s.offset
+	s.offset += jump
+	if jump > 0 {
+		s.ahead += jump
+		for w := range s.waiting {
+			if w.until <= passed+s.ahead {
+				w.Wake()
+			}
+		}
+	}
+	return passed + s.ahead
+}
+
+// addActive counts tasks that start or resume (n > 0), or that end or wait. The caller holds mu.
+func (s *Scheduler) addActive(n int) {
+	if n > 0 {
+		s.wakeups++
+	}
+	if s.active += n; s.active == 0 {
+		s.changed.Broadcast()
+	}
+}
+
+// CatchUp runs the periodic jobs on the calling goroutine until none has work, and returns in how long one next has.
+// It wakes the tasks that are due, but does not wait for them, so a payment provider may call it.
+func (s *Scheduler) CatchUp() (next time.Duration) {
+	for next <= 0 {
+		s.mu.Lock()
+		s.now()
+		all := s.periodic
+		s.mu.Unlock()
+		next = Never
+		for _, p := range all {
+			next = min(next, p.run(p.gap))
+		}
+	}
+	return next
+}
+
+// Drain returns when no job is due or running: every task has ended, or waits for a change or a later time. Its only
+// error is that of ctx. A job must not call it.
+func (s *Scheduler) Drain(ctx context.Context) error {
+	defer context.AfterFunc(ctx, func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.changed.Broadcast()
+	})()
+	// Tasks and periodic jobs make work for each other, so the tasks must stay idle during a whole CatchUp.
+	for before := s.awaitIdle(ctx); ctx.Err() == nil; {
+		s.CatchUp()
+		after := s.awaitIdle(ctx)
+		if after == before {
+			break
+		}
+		before = after
+	}
+	return ctx.Err()
+}
+
+// awaitIdle waits until no task is active or about to resume, or ctx ends. It returns the count of wakeups.
+func (s *Scheduler) awaitIdle(ctx context.Context) uint64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for ctx.Err() == nil && !s.isIdle() {
+		s.changed.Wait()
+	}
+	return s.wakeups
+}
+
+func (s *Scheduler) isIdle() bool {
+	now := s.now()
+	for w := range s.waiting {
+		if w.isDue(now) {
+			w.Wake() // its timer is of real time, and may be late
+			return false
+		}
+	}
+	return s.active == 0
+}
