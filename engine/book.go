@@ -19,7 +19,6 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -275,9 +274,9 @@ func (a *attempt) propose(ctx context.Context) (shard.Result, error) {
 	r := propose.NewRequest()
 	if a.order.IsZero() {
 		cmd := a.cmd
-		r.Cmd.Op, r.Cmd.Pay, r.Cmd.FormerKey = command.OpPay, &cmd, a.former
+		r.Cmd, r.FormerKey = &cmd, a.former
 	} else { // without a former key: callers had keys before orders
-		r.Cmd.Op, r.Cmd.Office = command.OpOffice, &boxoffice.PayOrder{Pay: a.cmd, Order: a.order}
+		r.Cmd = &boxoffice.PayOrder{Pay: a.cmd, Order: a.order}
 	}
 	res, err := a.e.replicas.Propose(ctx, a.ref.group, r, true)
 	if err == nil {

@@ -16,7 +16,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -387,10 +386,10 @@ func (e *Engine) cancelRequest(ctx context.Context, ref *eventRef, n uint32, r *
 	}
 	req := propose.NewRequest()
 	if len(r.Areas) > 0 && differInAnArea(paid) {
-		req.Cmd.Op, req.Cmd.Office = command.OpOffice, &boxoffice.CancelPlaces{Cancel: *cmd, Has: boxoffice.SeatsOf(paid)}
+		req.Cmd = &boxoffice.CancelPlaces{Cancel: *cmd, Has: boxoffice.SeatsOf(paid)}
 		return req, e.replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "places with different prices")
 	}
-	req.Cmd.Op, req.Cmd.CancelSeats, req.Cmd.FormerKey = command.OpCancelSeats, cmd, former
+	req.Cmd, req.FormerKey = cmd, former
 	return req, nil
 }
 

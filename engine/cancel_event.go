@@ -10,7 +10,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/checkout"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
@@ -279,7 +278,7 @@ func (e *Engine) cancelBundle(ctx context.Context, home int, bundle uint32) erro
 		return err
 	}
 	q := propose.NewRequest()
-	q.Cmd.Op, q.Cmd.CancelSeats = command.OpCancelSeats, &shard.CancelSeats{Event: first.Event, Booking: first.Booking}
+	q.Cmd = &shard.CancelSeats{Event: first.Event, Booking: first.Booking}
 	res, err := e.replicas.Propose(ctx, home, q, true)
 	if err == nil {
 		err = res.Err

@@ -16,7 +16,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
@@ -405,8 +404,7 @@ func (e *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart) (
 		return info, false, err
 	}
 	r := propose.NewRequest()
-	r.Cmd.Op = command.OpNameChart
-	r.Cmd.Name = directory.NameChart{ChartID: chartID, Sum: sum}
+	r.Cmd = &directory.NameChart{ChartID: chartID, Sum: sum}
 	res, err := e.replicas.Propose(ctx, 0, r, true)
 	if err == nil {
 		err = res.Err

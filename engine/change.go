@@ -10,7 +10,6 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -99,7 +98,7 @@ func (e *Engine) tryChange(ctx context.Context, r *EventChange) ([]chart.Problem
 		return nil, err
 	}
 	q := propose.NewRequest()
-	q.Cmd.Op, q.Cmd.Office = command.OpOffice, cmd
+	q.Cmd = cmd
 	res, err := e.replicas.Propose(ctx, ref.group, q, true)
 	switch {
 	case err != nil:

@@ -254,22 +254,21 @@ func (c *claim) group() int { return c.parts[0].ref.group }
 
 // Command makes the log's command for a claim whose events are all in one group. Seats and places that need no search and have no
 // conditions get the shorter command, which costs less on every replica.
-func (c *claim) Command(cmd *command.Command) {
-	cmd.Admission, cmd.FormerKey, cmd.Terms, cmd.Claim = c.admission.passFor(c.group()), c.former, c.termsIn(c.group()), nil
+func (c *claim) Command(cmd *command.Buffer) {
+	cmd.Admission, cmd.FormerKey, cmd.Terms = c.admission.passFor(c.group()), c.former, c.termsIn(c.group())
 	if it := &c.parts[0].item; len(c.parts) == 1 && it.Best == nil && it.IfGone == inventory.GoneRefuse && it.Versions == nil && !it.IfSince &&
 		it.Orphans == seating.OrphansAllow && it.Channel == [16]byte{} {
-		h := &cmd.Hold
+		h := cmd.SetHold()
 		h.Event, h.Seats, h.TTL, h.Holder, h.Key = it.Event, it.Seats, c.ttl.Milliseconds(), c.holderBytes(), c.key
 		h.Lease, h.Admitted = c.mode == ModeLease, c.admission.ok
-		cmd.Op = command.HoldOp(h)
 		return
 	}
 	items := c.memory().command.Items[:0]
 	for i := range c.parts {
 		items = append(items, c.parts[i].item)
 	}
-	cmd.Op, cmd.Claim = command.OpClaim, c.claimOf(items)
-	cmd.Claim.Key = c.key
+	claim := c.claimOf(items)
+	claim.Key, cmd.Cmd = c.key, claim
 }
 
 func (c *claim) holderBytes() []byte { return append(c.shortHolder[:0], c.holder...) }
@@ -294,7 +293,7 @@ func (c *claim) run(ctx context.Context, h *Hold) error {
 // runInGroup is run for a claim that one entry decides.
 func (c *claim) runInGroup(ctx context.Context, h *Hold) error {
 	r := propose.NewRequest()
-	c.Command(&r.Cmd)
+	c.Command(&r.Buffer)
 	r.OwnHold()
 	r.NeedsLog = c.admission.mayBeginSession()
 	r, err := claims.Decide(ctx, c.e.replicas, c.group(), r)

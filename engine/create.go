@@ -17,7 +17,6 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
@@ -160,8 +159,7 @@ func (s *settings) needsBoxOffice() string {
 // propose places an event. The epoch makes this repeatable: a second placement with the same epoch finds the first one's event.
 func (c *eventCreator) propose(ctx context.Context, place *directory.PlaceEvent) error {
 	r := propose.NewRequest()
-	r.Cmd.Op = command.PlaceOp(place)
-	r.Cmd.Place = *place
+	r.Cmd = place
 	res, err := c.replicas.Propose(ctx, 0, r, true)
 	if err == nil {
 		err = res.Err
@@ -231,8 +229,7 @@ func (c *eventCreator) finish(ctx context.Context, p *directory.Placement) error
 		return fmt.Errorf("%w: settings of event %s: %w", ErrDamaged, p.Create.ID, err)
 	}
 	r := propose.NewRequest()
-	r.Cmd.Op = command.CreateOp(&create)
-	r.Cmd.Create = create
+	r.Cmd = &create
 	res, err := c.replicas.Propose(ctx, int(p.Group), r, true)
 	if err == nil {
 		err = res.Err
@@ -244,8 +241,7 @@ func (c *eventCreator) finish(ctx context.Context, p *directory.Placement) error
 		return err
 	}
 	r = propose.NewRequest()
-	r.Cmd.Op = command.OpActivateEvent
-	r.Cmd.Activate = directory.ActivateEvent{EventID: p.Create.ID}
+	r.Cmd = &directory.ActivateEvent{EventID: p.Create.ID}
 	if res, err = c.replicas.Propose(ctx, 0, r, true); err == nil {
 		err = res.Err
 	}
@@ -280,7 +276,7 @@ func (c *eventCreator) openRoom(ctx context.Context, group int, event uint32, id
 		}
 	}
 	r := propose.NewRequest()
-	r.Cmd.Op, r.Cmd.OpenRoom = command.OpOpenRoom, room
+	r.Cmd = room
 	res, err := c.replicas.Propose(ctx, group, r, true)
 	if err == nil {
 		err = res.Err

@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/outbox"
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/webhooks"
-	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
@@ -28,7 +28,7 @@ func (e *Engine) FewAtWork(n int) {
 // Halt stops the replicas of a group, with a command that is invalid there.
 func (e *Engine) Halt(ctx context.Context, group int) error {
 	r := propose.NewRequest()
-	r.Cmd.Op = command.OpActivateEvent
+	r.Cmd = &directory.ActivateEvent{}
 	_, err := e.replicas.Propose(ctx, group, r, false)
 	return err
 }
@@ -137,7 +137,7 @@ func (c *Cluster) Reads(version uint32) { c.reads = version }
 // Deliver records in the log that a webhook has received a group's feed up to seq.
 func (e *Engine) Deliver(ctx context.Context, group int, hook [16]byte, seq uint64) error {
 	r := propose.NewRequest()
-	r.Cmd.Op, r.Cmd.Deliver = command.OpDeliver, &shard.Deliver{Subscriber: hook, Seq: seq}
+	r.Cmd = &shard.Deliver{Subscriber: hook, Seq: seq}
 	res, err := e.replicas.Propose(ctx, group, r, true)
 	return errors.Join(err, res.Err)
 }
@@ -212,6 +212,6 @@ func (e *Engine) claimOfSeats(holder string, ttl time.Duration, refs []*eventRef
 // claimIn proposes a claim as it is.
 func (e *Engine) claimIn(ctx context.Context, group int, cmd *shard.Claim) (shard.Result, error) {
 	r := propose.NewRequest()
-	r.Cmd.Op, r.Cmd.Claim = command.OpClaim, cmd
+	r.Cmd = cmd
 	return e.replicas.Propose(ctx, group, r, false)
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
@@ -26,7 +25,7 @@ func (e *Engine) Release(ctx context.Context, r ReleaseRequest) error {
 	if err != nil {
 		return err
 	}
-	n := req.Cmd.Release.Hold
+	n := req.Cmd.(*shard.Release).Hold
 	res, err := e.replicas.Propose(ctx, ref.group, req, true)
 	if err == nil {
 		err = res.Err
@@ -52,8 +51,8 @@ func (e *Engine) releaseRequest(ctx context.Context, r *ReleaseRequest) (*eventR
 		return nil, nil, err
 	}
 	req := propose.NewRequest()
-	req.Cmd.Op, req.Cmd.FormerKey = command.OpRelease, former
-	req.Cmd.Release = shard.Release{Event: ref.no, Hold: n, Token: token, Key: key}
+	req.FormerKey = former
+	req.SetRelease(shard.Release{Event: ref.no, Hold: n, Token: token, Key: key})
 	return ref, req, nil
 }
 
@@ -113,7 +112,7 @@ func (g *groupReleases) finish(ctx context.Context, e *Engine, errs []error) {
 			err = r.Result.Err
 		}
 		if err == nil {
-			released = append(released, r.Cmd.Release)
+			released = append(released, *r.Cmd.(*shard.Release))
 		}
 		errs[g.indexes[i]] = err
 		r.Free()
@@ -149,8 +148,8 @@ func (e *Engine) Extend(ctx context.Context, r ExtendRequest) (Hold, error) {
 		return Hold{}, err
 	}
 	req := propose.NewRequest()
-	req.Cmd.Op, req.Cmd.FormerKey = command.OpExtend, former
-	req.Cmd.Extend = shard.Extend{Event: ref.no, Hold: n, Token: r.FencingToken, TTL: r.TTL.Milliseconds(), Key: key}
+	req.FormerKey = former
+	req.Cmd = &shard.Extend{Event: ref.no, Hold: n, Token: r.FencingToken, TTL: r.TTL.Milliseconds(), Key: key}
 	// Repeatable: a second extension by the same TTL moves the end by moments only.
 	res, err := e.replicas.Propose(ctx, ref.group, req, true)
 	if err == nil {

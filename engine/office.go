@@ -7,7 +7,6 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -21,7 +20,7 @@ func (e *Engine) proposeInOffice(ctx context.Context, group int, what string, c 
 		return shard.Result{}, err
 	}
 	r := propose.NewRequest()
-	r.Cmd.Op, r.Cmd.Office = command.OpOffice, c
+	r.Cmd = c
 	return e.replicas.Propose(ctx, group, r, true)
 }
 

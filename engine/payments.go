@@ -16,7 +16,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 )
@@ -331,8 +330,7 @@ func (e *Engine) endOpenPayment(ctx context.Context, r *EndPaymentRequest, charg
 		return Payment{}, err
 	}
 	req := propose.NewRequest()
-	req.Cmd.Op = command.OpEndPayment
-	req.Cmd.EndPayment = &shard.EndPayment{Checkout: c.Number, Step: step, By: []byte(r.By), Reason: []byte(r.Reason)}
+	req.Cmd = &shard.EndPayment{Checkout: c.Number, Step: step, By: []byte(r.By), Reason: []byte(r.Reason)}
 	res, err := e.replicas.Propose(ctx, ref.group, req, true)
 	switch {
 	case err != nil:

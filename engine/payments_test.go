@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 )
@@ -30,7 +29,7 @@ func TestOpenPaymentsInPieces(t *testing.T) {
 			t.Fatal(err)
 		}
 		r := propose.NewRequest() // the payment method is unknown, so the checkout stays open
-		r.Cmd.Op, r.Cmd.Pay = command.OpPay, &shard.Pay{Event: ref.no, Hold: n + 1, Amount: 12_50, Currency: eur, Method: []byte("none")}
+		r.Cmd = &shard.Pay{Event: ref.no, Hold: n + 1, Amount: 12_50, Currency: eur, Method: []byte("none")}
 		do(r)
 	}
 	for _, n := range []uint32{1, 4} { // the first one sold is the last to wait for its refund
@@ -41,7 +40,7 @@ func TestOpenPaymentsInPieces(t *testing.T) {
 	}
 	clock.pass(time.Second)
 	r := propose.NewRequest()
-	r.Cmd.Op, r.Cmd.CancelSeats = command.OpCancelSeats, &shard.CancelSeats{Event: ref.no, Booking: 1}
+	r.Cmd = &shard.CancelSeats{Event: ref.no, Booking: 1}
 	do(r)
 	for most := 1; most < 8; most++ {
 		for atOnce := 1; atOnce < 8; atOnce++ {

@@ -12,7 +12,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/queue"
 	"github.com/usherhq/usher/engine/internal/replicas"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/waitroom"
@@ -235,16 +234,16 @@ func (m *manyJoins) check() error {
 	return nil
 }
 
-func (m *manyJoins) commands() int { return (len(m.rs) + command.MaxJoin - 1) / command.MaxJoin }
+func (m *manyJoins) commands() int { return (len(m.rs) + waitroom.MaxJoin - 1) / waitroom.MaxJoin }
 
 // work sends commands until none are left or one has failed.
 func (m *manyJoins) work(ctx context.Context) {
 	for ctx.Err() == nil && !m.failed() {
-		i := int(m.next.Add(1)-1) * command.MaxJoin
+		i := int(m.next.Add(1)-1) * waitroom.MaxJoin
 		if i >= len(m.rs) {
 			return
 		}
-		if err := m.send(ctx, i, min(i+command.MaxJoin, len(m.rs))); err != nil {
+		if err := m.send(ctx, i, min(i+waitroom.MaxJoin, len(m.rs))); err != nil {
 			m.fail(err)
 			return
 		}
@@ -253,10 +252,10 @@ func (m *manyJoins) work(ctx context.Context) {
 }
 
 // entrantRooms keeps the slices of finished commands for reuse: new memory costs page faults.
-var entrantRooms = sync.Pool{New: func() any { return new([command.MaxJoin]waitroom.Entrant) }}
+var entrantRooms = sync.Pool{New: func() any { return new([waitroom.MaxJoin]waitroom.Entrant) }}
 
 func (m *manyJoins) send(ctx context.Context, from, to int) error {
-	room := entrantRooms.Get().(*[command.MaxJoin]waitroom.Entrant)
+	room := entrantRooms.Get().(*[waitroom.MaxJoin]waitroom.Entrant)
 	entrants := room[:to-from]
 	for i := range entrants {
 		r := &m.rs[from+i]
@@ -377,7 +376,7 @@ func (e *Engine) LeaveQueue(ctx context.Context, ticket string) error {
 		return err
 	}
 	r := propose.NewRequest()
-	r.Cmd.Op, r.Cmd.Leave = command.OpLeave, waitroom.Leave{Room: room.No, Ticket: n}
+	r.Cmd = &waitroom.Leave{Room: room.No, Ticket: n}
 	res, err := e.replicas.Propose(ctx, room.Group, r, true)
 	if err == nil {
 		err = res.Err

@@ -17,7 +17,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/queue"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/waitroom"
@@ -192,9 +191,9 @@ func (e *Engine) SetRoom(ctx context.Context, eventID string, c RoomChange) (Roo
 	if err != nil {
 		return Room{}, err
 	}
-	if set.Fields != 0 {
+	if set.Mask != 0 {
 		r := propose.NewRequest()
-		r.Cmd.Op, r.Cmd.SetRoom = command.OpSetRoom, set
+		r.Cmd = set
 		res, err := e.replicas.Propose(ctx, room.Group, r, !c.RotateKey)
 		if err == nil {
 			err = res.Err
@@ -207,7 +206,7 @@ func (e *Engine) SetRoom(ctx context.Context, eventID string, c RoomChange) (Roo
 		}
 	}
 	out, err := e.Room(ctx, eventID)
-	if set.Fields != 0 {
+	if set.Mask != 0 {
 		err = replicas.Applied(err)
 	}
 	return out, err
@@ -232,7 +231,7 @@ func (c *RoomChange) command(room uint32, info *waitroom.RoomInfo) (*waitroom.Se
 		if *f.v < 1 || *f.v > maxRoom {
 			return nil, &InvalidError{f.name, fmt.Sprintf("%d is not between 1 and %d", *f.v, maxRoom)}
 		}
-		set.Fields |= f.bit
+		set.Mask |= f.bit
 		*f.to = uint32(*f.v)
 	}
 	return set, c.checkRest(set, info)
@@ -254,7 +253,7 @@ func (c *RoomChange) checkRest(set *waitroom.Set, info *waitroom.RoomInfo) error
 		return &InvalidError{"reason", fmt.Sprintf("has control characters, or more than %d bytes", waitroom.MaxReason)}
 	}
 	if c.RotateKey {
-		set.Fields |= waitroom.SetNewKey
+		set.Mask |= waitroom.SetNewKey
 	}
 	if c.State == nil {
 		return nil
@@ -264,7 +263,7 @@ func (c *RoomChange) checkRest(set *waitroom.Set, info *waitroom.RoomInfo) error
 			return &InvalidError{"reason", "can only be given for paused and closed rooms"}
 		}
 		if name == *c.State {
-			set.Fields |= waitroom.SetState
+			set.Mask |= waitroom.SetState
 			set.State, set.Reason = waitroom.State(s), c.Reason
 			return nil
 		}

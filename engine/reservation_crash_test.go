@@ -11,7 +11,6 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/bundles"
 	"github.com/usherhq/usher/raftfsm/clock"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
@@ -97,7 +96,7 @@ func TestPrepareComesLate(t *testing.T) {
 	t.Cleanup(func() { closeEngine(t, e) })
 	home, other := refs[0], refs[1]
 	r := propose.NewRequest()
-	r.Cmd.Op, r.Cmd.Begin = command.OpBegin, &shard.Begin{Event: home.no, Groups: []uint16{uint16(other.group)}, Wait: 1000}
+	r.Cmd = &shard.Begin{Event: home.no, Groups: []uint16{uint16(other.group)}, Wait: 1000}
 	res, err := e.replicas.Propose(t.Context(), home.group, r, true)
 	if err != nil || res.Err != nil {
 		t.Fatal(err, res.Err)

@@ -42,15 +42,15 @@ func TestRoomOfOldEvent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	propose := func(group int, fill func(*command.Command)) {
+	propose := func(group int, c command.Command) {
 		t.Helper()
 		r := propose.NewRequest()
-		fill(&r.Cmd)
+		r.Cmd = c
 		if res, err := e.replicas.Propose(ctx, group, r, true); err != nil || res.Err != nil {
 			t.Fatal(err, res.Err)
 		}
 	}
-	propose(0, func(c *command.Command) { c.Op, c.Place = command.PlaceOp(place), *place })
+	propose(0, place)
 	p, err := e.catalogue.placement(ctx, place.Create.ID)
 	if err != nil {
 		t.Fatal(err)
@@ -64,10 +64,8 @@ func TestRoomOfOldEvent(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	propose(int(p.Group), func(c *command.Command) { c.Op, c.Create = command.CreateOp(&create), create })
-	propose(0, func(c *command.Command) {
-		c.Op, c.Activate = command.OpActivateEvent, directory.ActivateEvent{EventID: create.ID}
-	})
+	propose(int(p.Group), &create)
+	propose(0, &directory.ActivateEvent{EventID: create.ID})
 	got, err := e.Join(ctx, JoinRequest{EventID: create.ID, HolderID: "ada"})
 	if err != nil || got.State != QueueAdmitted {
 		t.Fatalf("%+v, %v", got, err)

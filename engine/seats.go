@@ -11,7 +11,6 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/floorplan"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
@@ -330,15 +329,13 @@ func (e *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, error)
 		return BlockResult{}, err
 	}
 	req := propose.NewRequest()
-	req.Cmd.FormerKey = former
+	req.FormerKey = former
 	if r.Channel != "" {
-		req.Cmd.Op = command.OpAllot
-		req.Cmd.Allot = &shard.Allot{
+		req.Cmd = &shard.Allot{
 			Event: ref.no, Seats: seats, Name: []byte(r.Channel), Hash: channelHash(ref.id, r.ChannelKey), Reason: []byte(r.Reason), Key: key,
 		}
 	} else {
-		req.Cmd.Op = command.OpBlock
-		req.Cmd.Block = shard.Block{Event: ref.no, Seats: seats, Unblock: r.Unblock, Reason: []byte(r.Reason), Key: key}
+		req.Cmd = &shard.Block{Event: ref.no, Seats: seats, Unblock: r.Unblock, Reason: []byte(r.Reason), Key: key}
 	}
 	// repeatable: blocking a blocked seat changes nothing
 	res, err := e.replicas.Propose(ctx, ref.group, req, true)

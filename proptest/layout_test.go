@@ -33,7 +33,7 @@ var internalLayers = map[string]int{
 var forbiddenImports = []string{"context", "crypto/rand", "log", "math/rand", "net", "os", "runtime", "sync", "syscall", "time", "unsafe"}
 
 // commonImports are packages below floor 0, which all others may import.
-var commonImports = []string{module + "/shard/frame", module + "/shard/dense"}
+var commonImports = []string{module + "/shard/frame", module + "/shard/dense", module + "/shard/fields", module + "/shard/opcode"}
 
 // allowedGenerators lists exceptions to forbiddenImports: random generators to which the state machine gives the key.
 // TestGeneratorsAreKeyed checks that nothing else of these packages is used.
@@ -78,6 +78,7 @@ func checkImport(t *testing.T, pkg, from, path string) {
 	to, ours := folder(path)
 	switch {
 	case layers[from] == 0 && (slices.Contains(commonImports, path) || allowedGenerators[from] == path):
+	case pkg == module+"/shard/group" && to == "waitroom": // it joins the two state machines
 	case ours && to != from && layers[to] >= layers[from]:
 		t.Errorf("%s imports %s: imports point down only", pkg, path)
 	case from == "transport" && (to == "raftfsm" || to == "shard" || to == "waitroom"):

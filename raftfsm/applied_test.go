@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/raftfsm/store"
+	"github.com/usherhq/usher/shard"
 )
 
 // TestReadyShowsWhatWasDecidedBefore: a replica that was away becomes ready only after it shows what was committed
@@ -22,7 +23,7 @@ func TestReadyShowsWhatWasDecidedBefore(t *testing.T) {
 	}
 	c.close(away)
 	for range 40 { // after that the leader retries the node only now and then
-		c.do(1, command.Command{Op: command.OpTick})
+		c.do(1, command.Envelope{Cmd: &shard.Tick{}})
 		time.Sleep(50 * time.Millisecond)
 	}
 	decided := c.leader(1).Applied()
@@ -45,7 +46,7 @@ func TestInheritedCheckouts(t *testing.T) {
 	c := newTestCluster(t, 1, 1, store.WAL)
 	ev := c.event(1, "a:2026-01-01", 10)
 	pay := func(hold uint32) {
-		for _, cmd := range []command.Command{holdOf(ev, hold), commandtest.Pay(ev, hold)} {
+		for _, cmd := range []command.Envelope{holdOf(ev, hold), commandtest.Pay(ev, hold)} {
 			if res := c.do(1, cmd); res.Err != nil {
 				t.Fatal(res.Err)
 			}

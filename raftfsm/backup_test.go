@@ -80,7 +80,7 @@ func TestRestoreFolder(t *testing.T) {
 		if s := c.nodes[0].Group(1).Status(); s.Applied < rep.Groups[1].Index || s.Leader != "phoenix" {
 			t.Errorf("%+v, the backup had entry %d", s, rep.Groups[1].Index)
 		}
-		if res := c.do(1, command.Command{Op: command.OpExtend, Extend: shard.Extend{Hold: 5, Token: 5, TTL: 60_000}}); res.Err != nil || res.Token != 5 {
+		if res := c.do(1, command.Envelope{Cmd: &shard.Extend{Hold: 5, Token: 5, TTL: 60_000}}); res.Err != nil || res.Token != 5 {
 			t.Errorf("an old hold: %+v", res)
 		}
 		if res := c.do(1, seatOf(0, 71)); res.Err != nil || res.Token <= 1<<32 || res.Number != lost.Number {
@@ -169,7 +169,7 @@ func TestRecoverFolder(t *testing.T) {
 		}
 		f.LogStore = kind // Recover keeps the old folder's kind unless told otherwise
 		c := folderCluster(t, f, old.cfgs[0].Groups)
-		if res := c.do(1, command.Command{Op: command.OpExtend, Extend: shard.Extend{Hold: 5, Token: 5, TTL: 60_000}}); res.Err != nil {
+		if res := c.do(1, command.Envelope{Cmd: &shard.Extend{Hold: 5, Token: 5, TTL: 60_000}}); res.Err != nil {
 			t.Errorf("an old hold: %+v", res)
 		}
 		if res := c.do(1, seatOf(0, 71)); res.Err != nil || res.Token <= 1<<32 {

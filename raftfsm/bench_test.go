@@ -7,7 +7,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/raftfsm/store"
 	"github.com/usherhq/usher/shard"
@@ -49,8 +48,7 @@ func benchCrowd(b *testing.B, c *testCluster, callers int, of func(caller int) f
 					return
 				}
 				r := propose.NewRequest()
-				r.Cmd.Op = command.OpHold
-				r.Cmd.Hold = shard.Hold{Event: events[n/seats], Seats: append(r.Seats(1)[:0], uint32(n%seats)), TTL: inventory.MaxTTL, Holder: []byte("holder-12")}
+				r.Cmd = &shard.Hold{Event: events[n/seats], Seats: append(r.Seats(1)[:0], uint32(n%seats)), TTL: inventory.MaxTTL, Holder: []byte("holder-12")}
 				if err := ask(context.Background(), r); err != nil {
 					b.Error(err)
 					return

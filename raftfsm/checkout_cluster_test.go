@@ -53,7 +53,7 @@ func TestCheckoutInACluster(t *testing.T) {
 		}
 	}
 	_, followers := c.roles(1)
-	ask := func(cmd command.Command) command.Result {
+	ask := func(cmd command.Envelope) command.Result {
 		t.Helper()
 		res, err := c.forward(followers[0], 1, cmd)
 		if err != nil {
@@ -73,18 +73,18 @@ func TestCheckoutInACluster(t *testing.T) {
 		t.Errorf("%+v", res)
 	}
 	testkit.Eventually(t, "none is open", func() bool { return figures(t, reg)["usher_checkouts_open 1"] == 0 })
-	back := ask(command.Command{Op: command.OpCancelSeats, CancelSeats: &shard.CancelSeats{Event: ev, Booking: 1, Seats: []uint32{2}, Refund: 1000}})
+	back := ask(command.Envelope{Cmd: &shard.CancelSeats{Event: ev, Booking: 1, Seats: []uint32{2}, Refund: 1000}})
 	if back.Err != nil || back.Checkout != shard.CheckoutRefunding {
 		t.Errorf("%+v", back)
 	}
-	end := command.Command{Op: command.OpEndPayment, EndPayment: &shard.EndPayment{Checkout: paid.Number, By: []byte("ann"), Reason: []byte("paid back in cash")}}
+	end := command.Envelope{Cmd: &shard.EndPayment{Checkout: paid.Number, By: []byte("ann"), Reason: []byte("paid back in cash")}}
 	if res := ask(end); res.Err != nil || res.Checkout != shard.CheckoutCaptured || res.Count != 1 {
 		t.Errorf("%+v", res)
 	}
-	if res := ask(command.Command{Op: command.OpDeliver, Deliver: &shard.Deliver{Subscriber: [16]byte{1}, Seq: 1}}); res.Err != nil {
+	if res := ask(command.Envelope{Cmd: &shard.Deliver{Subscriber: [16]byte{1}, Seq: 1}}); res.Err != nil {
 		t.Errorf("%+v", res)
 	}
-	aside := command.Command{Op: command.OpSetAside, SetAside: &shard.SetAside{Subscriber: [16]byte{1}, Seq: 3, Step: shard.AsideSet, Status: 422}}
+	aside := command.Envelope{Cmd: &shard.SetAside{Subscriber: [16]byte{1}, Seq: 3, Step: shard.AsideSet, Status: 422}}
 	if res := ask(aside); res.Err != nil || res.Count != 1 {
 		t.Errorf("%+v", res)
 	}

@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/raftfsm/clock"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/shard"
 )
 
 const (
@@ -79,7 +79,7 @@ func (g *Group) compare(ctx context.Context) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	if _, err := g.proposeOwn(ctx, command.Command{Op: command.OpChecksum}); err != nil {
+	if _, err := g.proposeOwn(ctx, &shard.Checksum{}); err != nil {
 		if errors.Is(err, outcome.ErrNotLeader) {
 			return 0, nil // the new leader compares
 		}

@@ -150,7 +150,7 @@ func TestNoMajorityInACluster(t *testing.T) {
 		}
 	}
 	r := propose.NewRequest()
-	r.Cmd = holdOf(ev, 1)
+	r.Envelope = holdOf(ev, 1)
 	if err := leader.node.Propose(t.Context(), 1, r); outcome.Of(err) != outcome.NotApplied || !errors.Is(err, outcome.ErrHalted) {
 		t.Errorf("a claim: %v", err)
 	}

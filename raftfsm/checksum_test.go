@@ -101,7 +101,7 @@ func comparedByHand(t *testing.T) (*testCluster, uint32) {
 }
 
 // corrupt applies a command on one replica only.
-func corrupt(g *Group, c command.Command) {
+func corrupt(g *Group, c command.Envelope) {
 	g.fsm.Change(func(m machine.Machine) {
 		var out command.Result
 		m.Apply(m.Now(), &c, &out)
@@ -247,7 +247,7 @@ func TestLeaderDiverged(t *testing.T) {
 	}
 	ended(t, leader.node)
 	r := propose.NewRequest()
-	r.Cmd = holdOf(ev, 2)
+	r.Envelope = holdOf(ev, 2)
 	if err := leader.Propose(context.Background(), r); !errors.Is(err, outcome.ErrDiverged) || outcome.Of(err) != outcome.NotApplied {
 		t.Errorf("it proposes: %v", err)
 	}

@@ -174,20 +174,20 @@ func (c *testCluster) stand(group, which int) {
 }
 
 // do runs one command on the group's leader, and finds the new leader if it changes.
-func (c *testCluster) do(group int, cmd command.Command) command.Result {
+func (c *testCluster) do(group int, cmd command.Envelope) command.Result {
 	c.tb.Helper()
 	return c.propose(group, cmd, false)
 }
 
 // propose runs a command on the group's leader. It retries if the command was not applied, and with repeatable
 // also if that is unknown.
-func (c *testCluster) propose(group int, cmd command.Command, repeatable bool) command.Result {
+func (c *testCluster) propose(group int, cmd command.Envelope, repeatable bool) command.Result {
 	c.tb.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	for {
 		r := propose.NewRequest()
-		r.Cmd = cmd
+		r.Envelope = cmd
 		err := c.leader(group).Propose(ctx, r)
 		if err == nil {
 			return r.Result
@@ -204,10 +204,10 @@ func (c *testCluster) event(group int, id string, seats uint32) uint32 {
 	c.tb.Helper()
 	blob := []byte(fmt.Sprint("chart of ", seats))
 	sum := sha256.Sum256(blob)
-	if res := c.propose(group, command.Command{Op: command.OpChartChunk, Chunk: shard.ChartChunk{Sum: sum, Blob: sum, Seats: seats, Size: uint32(len(blob)), Data: blob}}, true); res.Err != nil {
+	if res := c.propose(group, command.Envelope{Cmd: &shard.ChartChunk{Sum: sum, Blob: sum, Seats: seats, Size: uint32(len(blob)), Data: blob}}, true); res.Err != nil {
 		c.tb.Fatal(res.Err)
 	}
-	res := c.propose(group, command.Command{Op: command.OpCreateEvent, Create: shard.CreateEvent{ID: id, Chart: sum}}, true)
+	res := c.propose(group, command.Envelope{Cmd: &shard.CreateEvent{ID: id, Chart: sum}}, true)
 	if res.Err != nil {
 		c.tb.Fatal(res.Err)
 	}
@@ -220,7 +220,7 @@ func TestOneNodeRestart(t *testing.T) {
 		t.Run(string(store), func(t *testing.T) {
 			c := newTestCluster(t, 1, 2, store)
 			ev := c.event(1, "a:2026-01-01", 100)
-			res := c.do(1, command.Command{Op: command.OpHold, Hold: shard.Hold{Event: ev, Seats: []uint32{1, 2}, TTL: 60_000, Holder: []byte("h")}})
+			res := c.do(1, command.Envelope{Cmd: &shard.Hold{Event: ev, Seats: []uint32{1, 2}, TTL: 60_000, Holder: []byte("h")}})
 			if res.Err != nil || res.Number != 1 {
 				t.Fatalf("hold: %+v", res)
 			}
@@ -259,15 +259,15 @@ func TestCrowd(t *testing.T) {
 		wg.Go(func() {
 			for seat := range uint32(500) {
 				r := propose.NewRequest()
-				r.Cmd = command.Command{Op: command.OpHold, Hold: shard.Hold{Event: ev, Seats: append(r.Seats(1)[:0], (seat+uint32(caller))%500), TTL: 600_000, Holder: []byte("h")}}
+				r.Envelope = command.Envelope{Cmd: &shard.Hold{Event: ev, Seats: append(r.Seats(1)[:0], (seat+uint32(caller))%500), TTL: 600_000, Holder: []byte("h")}}
 				if err := c.leader(1).Propose(context.Background(), r); err != nil {
 					t.Error(err)
 					return
 				}
 				if r.Result.Err == nil {
 					wins.Add(1)
-					if !owner[r.Cmd.Hold.Seats[0]].CompareAndSwap(0, int64(caller)+1) {
-						t.Errorf("seat %d granted twice", r.Cmd.Hold.Seats[0])
+					if !owner[r.Cmd.(*shard.Hold).Seats[0]].CompareAndSwap(0, int64(caller)+1) {
+						t.Errorf("seat %d granted twice", r.Cmd.(*shard.Hold).Seats[0])
 					}
 				}
 				r.Free()

@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/waitroom"
 )
 
 const (
@@ -30,19 +31,19 @@ var timers = []struct {
 	{
 		func(m *machine.Seats, now int64) (bool, int64) { at := m.State.NextDue(); return at <= now, at },
 		func() command.Command {
-			return command.Command{Op: command.OpExpire, Expire: shard.Expire{Limit: stepLimit}}
+			return &shard.Expire{Limit: stepLimit}
 		},
 	},
 	{
 		func(m *machine.Seats, now int64) (bool, int64) { return m.Rooms.Due(now), m.Rooms.NextDue(now) },
 		func() command.Command {
-			return command.Command{Op: command.OpAdmit, Admit: command.Admit{Limit: stepLimit}}
+			return &waitroom.Admit{Limit: stepLimit}
 		},
 	},
 	{
 		func(m *machine.Seats, now int64) (bool, int64) { at := m.Office.NextDue(); return at <= now, at },
 		func() command.Command {
-			return command.Command{Op: command.OpOffice, Office: &boxoffice.Step{Limit: stepLimit}}
+			return &boxoffice.Step{Limit: stepLimit}
 		},
 	},
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/raftfsm/store"
@@ -77,7 +78,7 @@ func TestLeaderDiesUnderLoad(t *testing.T) {
 					continue
 				}
 				r := propose.NewRequest()
-				r.Cmd = command.Command{Op: command.OpHold, Hold: shard.Hold{Event: ev, Seats: append(r.Seats(1)[:0], seat), TTL: inventory.MaxTTL, Holder: []byte("h")}}
+				r.Envelope = command.Envelope{Cmd: &shard.Hold{Event: ev, Seats: append(r.Seats(1)[:0], seat), TTL: inventory.MaxTTL, Holder: []byte("h")}}
 				err := g.Propose(ctx, r)
 				if err != nil && outcome.Of(err) == outcome.NotApplied {
 					time.Sleep(time.Millisecond)
@@ -152,7 +153,7 @@ func TestSnapshotAndTrailingLog(t *testing.T) {
 			ev := c.event(1, "a:2026-01-01", 100)
 			claim := func(seat uint32) {
 				t.Helper()
-				if res := c.do(1, command.Command{Op: command.OpHold, Hold: shard.Hold{Event: ev, Seats: []uint32{seat}, TTL: inventory.MaxTTL, Holder: []byte("h")}}); res.Err != nil {
+				if res := c.do(1, command.Envelope{Cmd: &shard.Hold{Event: ev, Seats: []uint32{seat}, TTL: inventory.MaxTTL, Holder: []byte("h")}}); res.Err != nil {
 					t.Fatal(res.Err)
 				}
 			}
@@ -204,10 +205,10 @@ func TestSnapshotAndTrailingLog(t *testing.T) {
 // entry, proposals and snapshots fail, and the node reports the cause.
 func TestReplicaHalts(t *testing.T) {
 	t.Parallel()
-	tick := command.AppendCommand(command.Begin(nil), &command.Command{Op: command.OpTick})
+	tick := command.AppendCommand(command.Begin(nil), &command.Envelope{Cmd: &shard.Tick{}})
 	for what, data := range map[string][]byte{
 		"unknown command":    command.End(append(append([]byte(nil), tick...), 99), command.Head{Count: 2}),
-		"another group's":    command.End(command.AppendCommand(command.Begin(nil), &command.Command{Op: command.OpActivateEvent}), command.Head{Count: 1}),
+		"another group's":    command.End(command.AppendCommand(command.Begin(nil), &command.Envelope{Cmd: &directory.ActivateEvent{}}), command.Head{Count: 1}),
 		"bytes left over":    command.End(append(append([]byte(nil), tick...), 0), command.Head{Count: 1}),
 		"fewer than it says": command.End(append([]byte(nil), tick...), command.Head{Count: 2}),
 		"another version": func() []byte {
@@ -238,7 +239,7 @@ func TestReplicaHalts(t *testing.T) {
 				t.Errorf("WaitApplied of the entry that was not applied: %v", err)
 			}
 			r := propose.NewRequest()
-			r.Cmd.Op = command.OpTick
+			r.Cmd = &shard.Tick{}
 			if err := g.Propose(context.Background(), r); !errors.Is(err, outcome.ErrHalted) || outcome.Of(err) != outcome.NotApplied {
 				t.Errorf("Propose: %v", err)
 			}
@@ -281,7 +282,7 @@ func TestFailedNodeTellsItsCallers(t *testing.T) {
 	answers := make(chan error, 1)
 	claim := func() {
 		r := propose.NewRequest()
-		r.Cmd = command.Command{Op: command.OpHold, Hold: shard.Hold{Event: ev, Seats: []uint32{1}, TTL: 60_000, Holder: []byte("h")}}
+		r.Envelope = command.Envelope{Cmd: &shard.Hold{Event: ev, Seats: []uint32{1}, TTL: 60_000, Holder: []byte("h")}}
 		answers <- g.Propose(context.Background(), r)
 	}
 	go claim()

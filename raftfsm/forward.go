@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/peer"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/raftfsm/wire"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -22,10 +23,10 @@ func (n *Node) Propose(ctx context.Context, group int, r *propose.Request) error
 		return g.Propose(ctx, r)
 	}
 	leader := g.Leader()
-	if leader == "" || leader == n.cfg.NodeID || !r.Cmd.Op.Forwardable(group) {
+	if leader == "" || leader == n.cfg.NodeID || !command.Forwardable(r.Cmd, group) {
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrNotLeader}
 	}
-	if !r.Cmd.Fits() {
+	if !command.Fits(&r.Envelope) {
 		r.Result = command.Refusal(g.Now(), inventory.ErrBadRequest)
 		return nil
 	}
@@ -82,7 +83,7 @@ func (g *Group) readIndex(ctx context.Context, linearizable bool) (uint64, error
 	}
 	// A new entry proves the leadership: once it is applied, everything committed before it is applied too.
 	r := propose.NewRequest()
-	r.Cmd.Op = command.OpTick
+	r.Cmd = &shard.Tick{}
 	defer r.Free()
 	if err := g.Propose(ctx, r); err != nil {
 		return 0, err

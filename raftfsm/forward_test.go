@@ -39,18 +39,18 @@ func (c *testCluster) roles(group int) (leader int, followers []int) {
 }
 
 // forward runs a command through a node that does not lead the group, once that node knows a leader.
-func (c *testCluster) forward(node, group int, cmd command.Command) (command.Result, error) {
+func (c *testCluster) forward(node, group int, cmd command.Envelope) (command.Result, error) {
 	c.tb.Helper()
 	n := c.nodes[node]
 	testkit.Eventually(c.tb, "a leader to be known", func() bool { return n.Group(group).Leader() != "" })
 	r := propose.NewRequest()
-	r.Cmd = cmd
+	r.Envelope = cmd
 	err := n.Propose(c.tb.Context(), group, r)
 	return r.Result, err
 }
 
-func holdOf(event uint32, seats ...uint32) command.Command {
-	return command.Command{Op: command.OpHold, Hold: shard.Hold{Event: event, Seats: seats, TTL: inventory.MaxTTL, Holder: []byte("h")}}
+func holdOf(event uint32, seats ...uint32) command.Envelope {
+	return command.Envelope{Cmd: &shard.Hold{Event: event, Seats: seats, TTL: inventory.MaxTTL, Holder: []byte("h")}}
 }
 
 // TestForwardedCommands: a follower forwards commands to the leader and returns the complete result. After
@@ -82,17 +82,17 @@ func TestForwardedCommands(t *testing.T) {
 	if err != nil || !errors.Is(res.Err, inventory.ErrSeatsUnavailable) || len(res.Conflicts) != 1 || res.Conflicts[0].Seat != 2 {
 		t.Errorf("a seat that is held: %+v, %v", res, err)
 	}
-	res, err = c.forward(followers[0], 1, command.Command{Op: command.OpClaim, Claim: &shard.Claim{Items: []inventory.Item{{Event: ev, Seats: []uint32{7}}}, TTL: inventory.MaxTTL, Holder: []byte("h")}})
+	res, err = c.forward(followers[0], 1, command.Envelope{Cmd: &shard.Claim{Items: []inventory.Item{{Event: ev, Seats: []uint32{7}}}, TTL: inventory.MaxTTL, Holder: []byte("h")}})
 	if err != nil || res.Err != nil || len(res.Granted) != 1 || len(res.Granted[0].Seats) != 1 {
 		t.Errorf("a claim: %+v, %v", res, err)
 	}
 	if res, err = c.forward(followers[0], 1, holdOf(ev, make([]uint32, seating.MaxSeatsPerHold+1)...)); err != nil || !errors.Is(res.Err, inventory.ErrBadRequest) {
 		t.Errorf("a hold beyond all bounds: %+v, %v", res, err)
 	}
-	if _, err := c.forward(followers[0], 1, command.Command{Op: command.OpExpire, Expire: shard.Expire{Limit: 1}}); !errors.Is(err, outcome.ErrNotLeader) || outcome.Of(err) != outcome.NotApplied {
+	if _, err := c.forward(followers[0], 1, command.Envelope{Cmd: &shard.Expire{Limit: 1}}); !errors.Is(err, outcome.ErrNotLeader) || outcome.Of(err) != outcome.NotApplied {
 		t.Errorf("a sweep was handed on: %v", err)
 	}
-	if res, err = c.forward(followers[0], 0, command.Command{Op: command.OpActivateEvent, Activate: directory.ActivateEvent{EventID: "none"}}); err != nil || !errors.Is(res.Err, shard.ErrUnknownEvent) {
+	if res, err = c.forward(followers[0], 0, command.Envelope{Cmd: &directory.ActivateEvent{EventID: "none"}}); err != nil || !errors.Is(res.Err, shard.ErrUnknownEvent) {
 		t.Errorf("a command of the directory: %+v, %v", res, err)
 	}
 }
@@ -106,13 +106,13 @@ func TestForwardOneHop(t *testing.T) {
 	_, followers := c.roles(1)
 	from, to := c.nodes[followers[0]], c.nodes[followers[1]]
 	r := propose.NewRequest()
-	r.Cmd = holdOf(ev, 1)
+	r.Envelope = holdOf(ev, 1)
 	err := from.forwards.Propose(t.Context(), to.ID(), 1, r)
 	if !errors.Is(err, outcome.ErrNotLeader) || outcome.Of(err) != outcome.NotApplied {
 		t.Errorf("a follower that was taken for the leader: %v", err)
 	}
 	r = propose.NewRequest()
-	r.Cmd = holdOf(ev, 1)
+	r.Envelope = holdOf(ev, 1)
 	err = from.forwards.Propose(t.Context(), "nobody", 1, r)
 	if !errors.Is(err, outcome.ErrNoQuorum) && !errors.Is(err, outcome.ErrNotLeader) || outcome.Of(err) != outcome.NotApplied {
 		t.Errorf("a node that does not exist: %v", err)
@@ -141,7 +141,7 @@ func TestForwardTurnsBack(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
 	defer cancel()
 	r := propose.NewRequest()
-	r.Cmd = holdOf(ev, 1)
+	r.Envelope = holdOf(ev, 1)
 	if err := n.forwards.Propose(ctx, "stopped", 1, r); outcome.Of(err) != outcome.NotApplied {
 		t.Errorf("left before there was a connection: %v", err)
 	}
@@ -149,7 +149,7 @@ func TestForwardTurnsBack(t *testing.T) {
 	for seat := range uint32(10) {
 		wg.Go(func() {
 			r := propose.NewRequest()
-			r.Cmd = holdOf(ev, seat)
+			r.Envelope = holdOf(ev, seat)
 			if err := n.forwards.Propose(t.Context(), "stopped", 1, r); !errors.Is(err, outcome.ErrNotLeader) || outcome.Of(err) != outcome.NotApplied {
 				t.Errorf("told %v", err)
 			}
@@ -175,7 +175,7 @@ func TestForwardCallersLeave(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Duration(i%40)*100*time.Microsecond)
 			defer cancel()
 			r := propose.NewRequest()
-			r.Cmd = command.Command{Op: command.OpHold, Hold: shard.Hold{Event: ev, Seats: append(r.Seats(1)[:0], i), TTL: inventory.MaxTTL, Holder: []byte(fmt.Sprint("h", i))}}
+			r.Envelope = command.Envelope{Cmd: &shard.Hold{Event: ev, Seats: append(r.Seats(1)[:0], i), TTL: inventory.MaxTTL, Holder: []byte(fmt.Sprint("h", i))}}
 			err := n.Propose(ctx, 1, r)
 			switch {
 			case err == nil && r.Result.Err == nil:
@@ -195,7 +195,7 @@ func TestForwardCallersLeave(t *testing.T) {
 		t.Errorf("%d granted, %d unknown, %d not applied", granted.Load(), unknown.Load(), not.Load())
 	}
 	// This entry comes after all claims, so they have been applied.
-	if _, err := c.leader(1).proposeOwn(t.Context(), command.Command{Op: command.OpTick}); err != nil {
+	if _, err := c.leader(1).proposeOwn(t.Context(), &shard.Tick{}); err != nil {
 		t.Fatal(err)
 	}
 	held := int64(0)
@@ -242,7 +242,7 @@ func TestForwardCrowd(t *testing.T) {
 					n = nodes[(caller+1)%3]
 				}
 				r := propose.NewRequest()
-				r.Cmd = command.Command{Op: command.OpHold, Hold: shard.Hold{Event: ev, Seats: append(r.Seats(1)[:0], seat), TTL: inventory.MaxTTL, Holder: []byte("h")}}
+				r.Envelope = command.Envelope{Cmd: &shard.Hold{Event: ev, Seats: append(r.Seats(1)[:0], seat), TTL: inventory.MaxTTL, Holder: []byte("h")}}
 				err := n.Propose(ctx, 1, r)
 				if err != nil && outcome.Of(err) == outcome.NotApplied {
 					time.Sleep(time.Millisecond)

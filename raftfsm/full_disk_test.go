@@ -42,7 +42,7 @@ func TestFullDisk(t *testing.T) {
 	holder := bytes.Repeat([]byte("h"), 128)
 	for ; c.nodes[0].Err() == nil && granted < 100_000; granted++ {
 		r := propose.NewRequest()
-		r.Cmd = command.Command{Op: command.OpHold, Hold: shard.Hold{Event: ev, Seats: []uint32{granted}, TTL: inventory.MaxTTL, Holder: holder}}
+		r.Envelope = command.Envelope{Cmd: &shard.Hold{Event: ev, Seats: []uint32{granted}, TTL: inventory.MaxTTL, Holder: holder}}
 		if err := c.nodes[0].Group(1).Propose(t.Context(), r); err != nil {
 			break
 		}
@@ -98,7 +98,7 @@ func TestFullDiskOfLeader(t *testing.T) {
 		callers.Go(func() {
 			for {
 				r := propose.NewRequest()
-				r.Cmd = command.Command{Op: command.OpHold, Hold: shard.Hold{Event: ev, Seats: []uint32{next.Add(1)}, TTL: inventory.MaxTTL, Holder: holder}}
+				r.Envelope = command.Envelope{Cmd: &shard.Hold{Event: ev, Seats: []uint32{next.Add(1)}, TTL: inventory.MaxTTL, Holder: holder}}
 				if err := full.Propose(t.Context(), r); err != nil {
 					return
 				}
@@ -115,7 +115,7 @@ func TestFullDiskOfLeader(t *testing.T) {
 		t.Logf("close: %v", err) // time.json could not be written
 	}
 	c.nodes[0] = nil
-	if got := c.do(1, command.Command{Op: command.OpHold, Hold: shard.Hold{Event: ev, Seats: []uint32{0}, TTL: inventory.MaxTTL, Holder: holder}}); got.Err != nil {
+	if got := c.do(1, command.Envelope{Cmd: &shard.Hold{Event: ev, Seats: []uint32{0}, TTL: inventory.MaxTTL, Holder: holder}}); got.Err != nil {
 		t.Error(got.Err)
 	}
 	if err := c.leader(1).View(func(s *shard.State) {

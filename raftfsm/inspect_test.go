@@ -26,10 +26,10 @@ func sellSome(t *testing.T, c *testCluster, snapshot bool) {
 	t.Helper()
 	ev := c.event(1, "hall:2026-01-01", 100)
 	for i := range uint32(20) {
-		c.do(1, command.Command{Op: command.OpHold, Hold: shard.Hold{Event: ev, Seats: []uint32{2 * i, 2*i + 1}, TTL: 3_600_000, Holder: []byte("somebody")}})
+		c.do(1, command.Envelope{Cmd: &shard.Hold{Event: ev, Seats: []uint32{2 * i, 2*i + 1}, TTL: 3_600_000, Holder: []byte("somebody")}})
 	}
-	c.do(1, command.Command{Op: command.OpBook, Book: shard.Book{Event: ev, Hold: 1}})
-	c.do(1, command.Command{Op: command.OpBook, Book: shard.Book{Event: ev, Hold: 2}})
+	c.do(1, command.Envelope{Cmd: &shard.Book{Event: ev, Hold: 1}})
+	c.do(1, command.Envelope{Cmd: &shard.Book{Event: ev, Hold: 2}})
 	if snapshot {
 		for _, n := range c.nodes {
 			if err := n.Group(1).Snapshot(); err != nil {
@@ -37,8 +37,8 @@ func sellSome(t *testing.T, c *testCluster, snapshot bool) {
 			}
 		}
 	}
-	c.do(1, command.Command{Op: command.OpCancel, Cancel: shard.Cancel{Event: ev, Booking: 1}})
-	c.do(1, command.Command{Op: command.OpBlock, Block: shard.Block{Event: ev, Seats: []uint32{99}}})
+	c.do(1, command.Envelope{Cmd: &shard.Cancel{Event: ev, Booking: 1}})
+	c.do(1, command.Envelope{Cmd: &shard.Block{Event: ev, Seats: []uint32{99}}})
 }
 
 // closed runs sellSome on new nodes, closes them, and returns their folders.

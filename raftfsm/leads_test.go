@@ -146,11 +146,11 @@ func (h *spreadCluster) announce() {
 	defer cancel()
 	blob := []byte("a chart")
 	sum := sha256.Sum256(blob)
-	for _, c := range []command.Command{
-		{Op: command.OpChartChunk, Chunk: shard.ChartChunk{Sum: sum, Blob: sum, Seats: 9, Size: uint32(len(blob)), Data: blob}},
-		{Op: command.OpPlaceEvent, Place: directory.PlaceEvent{ChartID: "hall", Create: shard.CreateEvent{ID: "hall:2030-01-01", Chart: sum}}},
+	for _, c := range []command.Envelope{
+		{Cmd: &shard.ChartChunk{Sum: sum, Blob: sum, Seats: 9, Size: uint32(len(blob)), Data: blob}},
+		{Cmd: &directory.PlaceEvent{ChartID: "hall", Create: shard.CreateEvent{ID: "hall:2030-01-01", Chart: sum}}},
 	} {
-		if err := h.any().ProposeDirectory(ctx, c); err != nil {
+		if err := h.any().ProposeDirectory(ctx, c.Cmd); err != nil {
 			h.t.Fatal(err)
 		}
 	}

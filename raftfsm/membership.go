@@ -13,25 +13,26 @@ import (
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/propose"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
-// ClusterVersion is the newest cluster version whose log entries and snapshots this program can read. The
-// directory's leader raises the cluster's own version by a log entry once all nodes can read the next one. Until
-// then no node writes what that version introduces.
-const ClusterVersion = 9
+// ClusterVersion is the newest cluster version whose log entries and snapshots this release can read: that of its newest
+// command, or of the newest format below. The directory's leader raises the cluster's own version by a log entry once all nodes
+// can read the next one. Until then no node writes what that version introduces.
+var ClusterVersion = max(opcode.Newest(), FloorsVersion)
 
 // The cluster versions that introduced something that earlier programs cannot read. Version 1 has everything up to
 // holds over several groups, version 2 membership and checksums.
 const (
 	RoomsVersion       = 3 // waiting rooms
 	CheckoutsVersion   = 4 // checkouts, and the feed of bookings
-	AsideVersion       = 5 // feed changes that a subscriber refused are set aside (OpSetAside, shard's snapshotVersion 5)
+	AsideVersion       = 5 // feed changes that a subscriber refused are set aside (shard's snapshotVersion 5)
 	ReplacementVersion = 5 // all nodes accept the certificate of usher-0 for usher-0.2, which replaces it
 	LongHoldersVersion = 5 // holders of more than 128 bytes
-	SaleEndsVersion    = 6 // sales that end (OpCreateUntil, OpPlaceUntil, shard's snapshotVersion 6 and 7)
+	SaleEndsVersion    = 6 // sales that end (shard's snapshotVersion 6 and 7)
 	KeysVersion        = 7 // callers' keys, and what operators did
 	InvitationsVersion = 7 // waiting rooms for invited people only
-	BoxOfficeVersion   = 8 // what package boxoffice does (OpOffice, OpTerms), and events with channels (OpCreateChannels)
+	BoxOfficeVersion   = 8 // what package boxoffice does, and events with channels
 	FloorsVersion      = 9 // charts with floors or views
 )
 
@@ -99,7 +100,7 @@ func (n *Node) addMember(ctx context.Context, m directory.Member) (assembly.Join
 }
 
 func (n *Node) putMember(ctx context.Context, m directory.Member) error {
-	return n.ProposeDirectory(ctx, command.Command{Op: command.OpPutMember, Member: &directory.PutMember{Member: m}})
+	return n.ProposeDirectory(ctx, &directory.PutMember{Member: m})
 }
 
 // ProposeDirectory runs a command about nodes in group 0, on whichever node leads it. It retries during elections
@@ -181,7 +182,7 @@ func (n *Node) registerOnce(ctx context.Context) error {
 		if !n.Group(0).IsLeader() {
 			return nil
 		}
-		return n.ProposeDirectory(ctx, command.Command{Op: command.OpFound, Found: &directory.CreateCluster{Cluster: j.Cluster, Voters: uint16(j.Voters), Members: j.Founders}})
+		return n.ProposeDirectory(ctx, &directory.CreateCluster{Cluster: j.Cluster, Voters: uint16(j.Voters), Members: j.Founders})
 	case cluster.IsZero():
 		return nil // this replica of the directory is still empty
 	case m == nil:

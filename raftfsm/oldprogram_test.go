@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/testkit"
 )
@@ -28,7 +27,7 @@ func TestOldProgramStops(t *testing.T) {
 				return errors.Is(n.Err(), directory.ErrOldProgram)
 			}
 		}
-		err := n.ProposeDirectory(ctx, command.Command{Op: command.OpRaiseVersion, Version: directory.RaiseVersion{Version: ClusterVersion + 1}})
+		err := n.ProposeDirectory(ctx, &directory.RaiseVersion{Version: ClusterVersion + 1})
 		return err == nil || errors.Is(n.Err(), directory.ErrOldProgram)
 	})
 	for i, n := range h.nodes {

@@ -15,6 +15,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/propose"
+	"github.com/usherhq/usher/shard"
 )
 
 // Pause holds a group still: its leader proposes nothing, so the state does not change. Requests wait in the
@@ -84,7 +85,7 @@ func (p *Pause) Freeze(ctx context.Context) (*machine.Frozen, error) {
 func (p *Pause) proposeTick(ctx context.Context) (index uint64, err error) {
 	g := p.g
 	head := command.Head{Stamp: g.clock.Stamp(), Count: 1} // without a proposer: nobody waits for its result
-	data := command.End(command.AppendCommand(command.Begin(nil), &command.Command{Op: command.OpTick}), head)
+	data := command.End(command.AppendCommand(command.Begin(nil), &command.Envelope{Cmd: &shard.Tick{}}), head)
 	future := g.raft.Apply(data, ownWait)
 	done := make(chan error, 1)
 	go func() { done <- future.Error() }() // ends when raft shuts down, at the latest

@@ -21,8 +21,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-func seatOf(event, seat uint32) command.Command {
-	return command.Command{Op: command.OpHold, Hold: shard.Hold{Event: event, Seats: []uint32{seat}, TTL: 600_000, Holder: []byte("ada")}}
+func seatOf(event, seat uint32) command.Envelope {
+	return command.Envelope{Cmd: &shard.Hold{Event: event, Seats: []uint32{seat}, TTL: 600_000, Holder: []byte("ada")}}
 }
 
 // thawed restores the frozen state, and checks it against its manifest.
@@ -223,7 +223,7 @@ func TestPauseOfAClosedNode(t *testing.T) {
 	told := make(chan error, 1)
 	go func() {
 		r := propose.NewRequest()
-		r.Cmd = seatOf(ev, 1)
+		r.Envelope = seatOf(ev, 1)
 		told <- g.Propose(context.Background(), r)
 	}()
 	testkit.Eventually(t, "a claim that waits", func() bool { return g.proposer.Progress().Callers > 0 })

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/outcome"
@@ -122,7 +121,7 @@ func (p *planner) planOnce(ctx context.Context) error {
 		return p.endUrgency(ctx, v)
 	}
 	p.cfg.Logger.Info("usher: the voters of a group will change", "group", g, "from", v.voters[g], "to", next)
-	return p.ProposeDirectory(ctx, command.Command{Op: command.OpPlaceVoters, Voters: &directory.PlaceVoters{Group: uint16(g), Voters: next, Was: v.voters[g]}})
+	return p.ProposeDirectory(ctx, &directory.PlaceVoters{Group: uint16(g), Voters: next, Was: v.voters[g]})
 }
 
 func (n *Node) replaceAfter() time.Duration {
@@ -136,7 +135,7 @@ func (n *Node) replaceAfter() time.Duration {
 func (n *Node) endUrgency(ctx context.Context, v *view) error {
 	for _, m := range v.members {
 		if m.Urgent && m.State == directory.MemberActive {
-			return n.ProposeDirectory(ctx, command.Command{Op: command.OpSetMember, SetState: &directory.SetMember{NodeID: m.NodeID, State: directory.MemberActive}})
+			return n.ProposeDirectory(ctx, &directory.SetMember{NodeID: m.NodeID, State: directory.MemberActive})
 		}
 	}
 	return nil
@@ -154,7 +153,7 @@ func (n *Node) raiseVersion(ctx context.Context, v *view) error {
 		return nil
 	}
 	n.cfg.Logger.Info("usher: the cluster's version is raised, because all nodes can read the new one", "from", v.version, "to", lowest)
-	return n.ProposeDirectory(ctx, command.Command{Op: command.OpRaiseVersion, Version: directory.RaiseVersion{Version: lowest}})
+	return n.ProposeDirectory(ctx, &directory.RaiseVersion{Version: lowest})
 }
 
 // settled reports whether every group has a leader that has carried out all that the directory wants. A node that

@@ -80,7 +80,7 @@ func TestReadIndexOfALeaderThatIsBehind(t *testing.T) {
 	before := g.Applied()
 	go func() {
 		r := propose.NewRequest()
-		r.Cmd = holdOf(ev, 7)
+		r.Envelope = holdOf(ev, 7)
 		ended <- g.Propose(t.Context(), r)
 	}()
 	testkit.Eventually(t, "a follower to show it", func() bool { return ahead.Applied() > before })

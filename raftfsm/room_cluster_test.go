@@ -22,9 +22,9 @@ import (
 func (c *testCluster) gated(seats uint32, cfg waitroom.Config) {
 	c.tb.Helper()
 	blob := []byte("chart")
-	for _, cmd := range []command.Command{
-		{Op: command.OpChartChunk, Chunk: shard.ChartChunk{Sum: [32]byte{1}, Blob: sha256.Sum256(blob), Seats: seats, Size: uint32(len(blob)), Data: blob}},
-		{Op: command.OpCreateRuled, Create: shard.CreateEvent{ID: "a:2026-01-01", Chart: [32]byte{1}, Rules: inventory.Rules{Gated: true}}},
+	for _, cmd := range []command.Envelope{
+		{Cmd: &shard.ChartChunk{Sum: [32]byte{1}, Blob: sha256.Sum256(blob), Seats: seats, Size: uint32(len(blob)), Data: blob}},
+		{Cmd: &shard.CreateEvent{ID: "a:2026-01-01", Chart: [32]byte{1}, Rules: inventory.Rules{Gated: true}}},
 		commandtest.OpenRoom(0, cfg),
 	} {
 		if res := c.do(1, cmd); res.Err != nil {
@@ -70,13 +70,13 @@ func TestForwardedRoom(t *testing.T) {
 	if res, err := c.forward(at, 1, commandtest.PassedClaim(1, inventory.Item{Event: 0, Seats: []uint32{7}})); err != nil || res.Err != nil || len(res.Granted) != 1 {
 		t.Errorf("a claim of another kind: %+v, %v", res, err)
 	}
-	if res, err := c.forward(at, 1, command.Command{Op: command.OpLeave, Leave: waitroom.Leave{Ticket: 1}}); err != nil || res.Err != nil {
+	if res, err := c.forward(at, 1, command.Envelope{Cmd: &waitroom.Leave{Ticket: 1}}); err != nil || res.Err != nil {
 		t.Errorf("leaving: %+v, %v", res, err)
 	}
-	if res, err := c.forward(at, 1, command.Command{Op: command.OpEnter, Enter: command.Enter{Pass: waitroom.Pass{Ticket: 1}, Event: 0}}); err != nil || !errors.Is(res.Err, waitroom.ErrSessionOver) {
+	if res, err := c.forward(at, 1, command.Envelope{Cmd: &waitroom.Enter{Pass: waitroom.Pass{Ticket: 1}, Event: 0}}); err != nil || !errors.Is(res.Err, waitroom.ErrSessionOver) {
 		t.Errorf("who has left enters: %+v, %v", res, err)
 	}
-	if _, err := c.forward(at, 1, command.Command{Op: command.OpAdmit, Admit: command.Admit{Limit: 1}}); !errors.Is(err, outcome.ErrNotLeader) {
+	if _, err := c.forward(at, 1, command.Envelope{Cmd: &waitroom.Admit{Limit: 1}}); !errors.Is(err, outcome.ErrNotLeader) {
 		t.Errorf("what a leader does of itself was handed on: %v", err)
 	}
 	g := c.nodes[leader].Group(1)
@@ -128,7 +128,7 @@ func TestRoomOutlivesItsLeader(t *testing.T) {
 			t.Fatal(res.Err)
 		}
 	}
-	if res := c.do(1, command.Command{Op: command.OpLeave, Leave: waitroom.Leave{Ticket: 50}}); res.Err != nil {
+	if res := c.do(1, command.Envelope{Cmd: &waitroom.Leave{Ticket: 50}}); res.Err != nil {
 		t.Fatal(res.Err)
 	}
 	before := standing(t, old, people)
@@ -147,7 +147,7 @@ func TestRoomOutlivesItsLeader(t *testing.T) {
 			t.Errorf("ticket %s\nwas      %s", after[n], before[n])
 		}
 	}
-	if res := c.do(1, command.Command{Op: command.OpBook, Book: shard.Book{Event: 0, Hold: 1}}); res.Err != nil {
+	if res := c.do(1, command.Envelope{Cmd: &shard.Book{Event: 0, Hold: 1}}); res.Err != nil {
 		t.Fatal(res.Err)
 	}
 	testkit.Eventually(t, "the new leader admits the next", func() bool { return ticketOf(t, next, 6).State == waitroom.Admitted })

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/raftfsm/clock"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
@@ -24,14 +23,14 @@ func (n *Node) SetNode(ctx context.Context, id string, state directory.MemberSta
 		}
 	}
 	if state == directory.MemberRemoved && !force {
-		if err := n.ProposeDirectory(ctx, command.Command{Op: command.OpSetMember, SetState: &directory.SetMember{NodeID: id, State: directory.MemberDraining, Urgent: urgent}}); err != nil {
+		if err := n.ProposeDirectory(ctx, &directory.SetMember{NodeID: id, State: directory.MemberDraining, Urgent: urgent}); err != nil {
 			return fmt.Errorf("node %q: %w", id, err)
 		}
 		if err := n.waitEmpty(ctx, id); err != nil {
 			return err
 		}
 	}
-	if err := n.ProposeDirectory(ctx, command.Command{Op: command.OpSetMember, SetState: &directory.SetMember{NodeID: id, State: state, Urgent: urgent}}); err != nil {
+	if err := n.ProposeDirectory(ctx, &directory.SetMember{NodeID: id, State: state, Urgent: urgent}); err != nil {
 		return fmt.Errorf("node %q: %w", id, err)
 	}
 	return nil

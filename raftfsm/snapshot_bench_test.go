@@ -31,7 +31,7 @@ func BenchmarkSnapshot(b *testing.B) {
 		for i := range buf {
 			buf[i] = uint32(from + i)
 		}
-		r.Cmd = command.Command{Op: command.OpHold, Hold: shard.Hold{Event: event, Seats: buf, TTL: inventory.MaxTTL, Holder: []byte("holder-12")}}
+		r.Envelope = command.Envelope{Cmd: &shard.Hold{Event: event, Seats: buf, TTL: inventory.MaxTTL, Holder: []byte("holder-12")}}
 		if err := g.Propose(context.Background(), r); err != nil || r.Result.Err != nil {
 			b.Error(err, r.Result.Err)
 		}

@@ -26,7 +26,7 @@ func TestStuckLeaderEndsItsNode(t *testing.T) {
 	answer := make(chan error, 1)
 	go func() {
 		r := propose.NewRequest()
-		r.Cmd = holdOf(ev, 1)
+		r.Envelope = holdOf(ev, 1)
 		answer <- g.Propose(context.Background(), r)
 	}()
 	select {

@@ -9,7 +9,7 @@ import (
 var fans = [16]byte{0xfa}
 
 func (w *world) allot(name string, hash [16]byte, seats ...uint32) (out Result) {
-	w.s.Allot(w.now, &Allot{Seats: seats, Name: []byte(name), Hash: hash, Reason: []byte("presale")}, &out)
+	w.s.Apply(w.now, &Allot{Seats: seats, Name: []byte(name), Hash: hash, Reason: []byte("presale")}, &out)
 	return out
 }
 
@@ -105,7 +105,7 @@ func TestAllotRefusals(t *testing.T) {
 	} {
 		w.unchanged(func() {
 			var out Result
-			if w.s.Allot(w.now, &c.Allot, &out); out.Err != c.want {
+			if w.s.Apply(w.now, &c.Allot, &out); out.Err != c.want {
 				t.Errorf("%s: %v, want %v", name, out.Err, c.want)
 			}
 		})

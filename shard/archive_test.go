@@ -62,11 +62,11 @@ func season(tb testing.TB, seed uint64) *traffic {
 	putChart(tb, s, 200)
 	now, out := s.Advance(start), Result{}
 	for i := range int64(12) {
-		if s.CreateEvent(now, &CreateEvent{ID: fmt.Sprint("opera:", i), Chart: [32]byte{1}, OffsaleAt: start + 50_000*(i+1)}, &out); out.Err != nil {
+		if s.Apply(now, &CreateEvent{ID: fmt.Sprint("opera:", i), Chart: [32]byte{1}, OffsaleAt: start + 50_000*(i+1)}, &out); out.Err != nil {
 			tb.Fatal(out.Err)
 		}
 	}
-	if s.Deliver(now, &Deliver{Subscriber: [16]byte{1}}, &out); out.Err != nil {
+	if s.Apply(now, &Deliver{Subscriber: [16]byte{1}}, &out); out.Err != nil {
 		tb.Fatal(out.Err)
 	}
 	return newTraffic(s, seed)
@@ -92,8 +92,8 @@ func TestNobodySeesWhatIsArchived(t *testing.T) {
 			if i > 0 { // nothing is due any more for events that have ended
 				now := a.s.Advance(a.s.Now() + 2*inventory.Retention)
 				b.s.Advance(now)
-				a.s.Expire(now, &Expire{Limit: 1 << 20}, &a.out)
-				b.s.Expire(now, &Expire{Limit: 1 << 20}, &b.out)
+				a.s.Apply(now, &Expire{Limit: 1 << 20}, &a.out)
+				b.s.Apply(now, &Expire{Limit: 1 << 20}, &b.out)
 			}
 			b.s.TakeDirty(nil)
 			z, want := b.s.Freeze(), snapshotOf(t, b.s)
@@ -122,7 +122,7 @@ func TestRestoreArchivesAtOnce(t *testing.T) {
 	w := season(t, 3)
 	w.run(3_000)
 	now := w.s.Advance(w.s.Now() + 600_000 + 2*inventory.Retention)
-	w.s.Expire(now, &Expire{Limit: 1 << 20}, &w.out)
+	w.s.Apply(now, &Expire{Limit: 1 << 20}, &w.out)
 	raw := snapshotOf(t, w.s)
 	s, err := RestoreWith(bytes.NewReader(raw), &shelf{}, inventory.Retention)
 	if err != nil {
@@ -143,7 +143,7 @@ func TestArchiveThatCannotBeRead(t *testing.T) {
 	to := &shelf{}
 	w.s.SetArchive(to)
 	now := w.s.Advance(w.s.Now() + 600_000 + 2*inventory.Retention)
-	w.s.Expire(now, &Expire{Limit: 1 << 20}, &w.out)
+	w.s.Apply(now, &Expire{Limit: 1 << 20}, &w.out)
 	want := w.s.Facts(2)
 	if n := archiveEnded(t, w.s); n != 12 || !w.s.Archived(2) {
 		t.Fatalf("%d of 12 events are archived", n)

@@ -31,7 +31,7 @@ func benchHold(b *testing.B, per int) {
 			c.Seats[j] = next
 			next++
 		}
-		s.Hold(2, c, &out)
+		s.Apply(2, c, &out)
 		if out.Err != nil {
 			b.Fatal(out.Err)
 		}
@@ -44,7 +44,7 @@ func BenchmarkRefuse(b *testing.B) {
 	s := newEvent(b, 1000, 1)
 	var out Result
 	c := &Hold{TTL: inventory.MaxTTL, Holder: []byte("holder"), Seats: []uint32{1, 2, 3, 4}}
-	s.Hold(2, c, &out)
+	s.Apply(2, c, &out)
 	b.ReportAllocs()
 	for b.Loop() {
 		if !s.RefuseHold(3, c, &out) {
@@ -59,7 +59,7 @@ func fullEvent(b *testing.B, seats uint32, holder string) *State {
 	s := newEvent(b, seats, 1)
 	var out Result
 	for at := uint32(0); at < seats; at += 4 {
-		s.Hold(2, &Hold{TTL: inventory.MaxTTL, Holder: []byte(holder), Seats: []uint32{at, at + 1, at + 2, at + 3}}, &out)
+		s.Apply(2, &Hold{TTL: inventory.MaxTTL, Holder: []byte(holder), Seats: []uint32{at, at + 1, at + 2, at + 3}}, &out)
 		if out.Err != nil {
 			b.Fatal(out.Err)
 		}
@@ -88,7 +88,7 @@ func BenchmarkHoldAfterFreeze(b *testing.B) {
 	for b.Loop() {
 		s.Freeze()
 		now += inventory.MinTTL // the previous hold has lapsed
-		if s.Hold(now, c, &out); out.Err != nil {
+		if s.Apply(now, c, &out); out.Err != nil {
 			b.Fatal(out.Err)
 		}
 	}
@@ -118,8 +118,8 @@ func BenchmarkOpenCheckouts(b *testing.B) {
 	s := newEvent(b, open, 1)
 	var out Result
 	for n := range uint32(open) {
-		if s.Hold(2, &Hold{TTL: inventory.MaxTTL, Holder: []byte("holder"), Seats: []uint32{n}}, &out); out.Err == nil {
-			s.Pay(2, &Pay{Hold: n + 1, Amount: 12_50, Currency: eur, Method: []byte("sandbox")}, &out)
+		if s.Apply(2, &Hold{TTL: inventory.MaxTTL, Holder: []byte("holder"), Seats: []uint32{n}}, &out); out.Err == nil {
+			s.Apply(2, &Pay{Hold: n + 1, Amount: 12_50, Currency: eur, Method: []byte("sandbox")}, &out)
 		}
 		if out.Err != nil {
 			b.Fatal(out.Err)

@@ -1,6 +1,10 @@
 package shard
 
-import "github.com/usherhq/usher/shard/inventory"
+import (
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
+)
 
 // Block takes seats off sale, or with Unblock puts them back on sale: all of them or none.
 type Block struct {
@@ -11,9 +15,22 @@ type Block struct {
 	Key     inventory.Key
 }
 
-// Block blocks or unblocks the seats; out.Count is how many of them changed. Held or booked seats are
+var opBlock = opcode.Define[Block](opcode.Op{Number: 6, Since: 1})
+
+func (*Block) Op() *opcode.Op                         { return opBlock }
+func (c *Block) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
+
+func (c *Block) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Event)
+	f.Flags(&c.Unblock)
+	fields.Blob(f, fields.Len8, &c.Reason, inventory.MaxReasonLen)
+	f.Seats(&c.Seats, inventory.MaxBlockSeats)
+	keyField(f, &c.Key)
+}
+
+// apply blocks or unblocks the seats; out.Count is how many of them changed. Held or booked seats are
 // conflicts, and then nothing changes.
-func (s *State) Block(now int64, c *Block, out *Result) {
+func (c *Block) apply(s *State, now int64, out *Result) {
 	e, ok := s.startCommand(now, c.Event, &c.Key, out)
 	if !ok {
 		return
@@ -48,9 +65,23 @@ type Allot struct {
 	Key    inventory.Key
 }
 
-// Allot reserves the seats for buyers who know the channel's key. Held or booked seats are conflicts, and
+var opAllot = opcode.Define[Allot](opcode.Op{Number: 18, Since: 1})
+
+func (*Allot) Op() *opcode.Op                         { return opAllot }
+func (c *Allot) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
+
+func (c *Allot) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Event)
+	fields.Blob(f, fields.Len8, &c.Name, inventory.MaxChannelName)
+	f.Array(c.Hash[:])
+	fields.Blob(f, fields.Len8, &c.Reason, inventory.MaxReasonLen)
+	f.Seats(&c.Seats, inventory.MaxBlockSeats)
+	keyField(f, &c.Key)
+}
+
+// apply reserves the seats for buyers who know the channel's key. Held or booked seats are conflicts, and
 // then nothing changes.
-func (s *State) Allot(now int64, c *Allot, out *Result) {
+func (c *Allot) apply(s *State, now int64, out *Result) {
 	e, ok := s.startCommand(now, c.Event, &c.Key, out)
 	if !ok {
 		return

@@ -55,7 +55,7 @@ func TestBlockRefusals(t *testing.T) {
 			w.ok(w.block("mine", 3))
 			w.unchanged(func() {
 				var out Result
-				w.s.Block(w.now, &tc.c, &out)
+				w.s.Apply(w.now, &tc.c, &out)
 				if w.wantError(tc.want, out); !slices.Equal(out.Conflicts, tc.conf) {
 					t.Errorf("conflicts are %v, want %v", out.Conflicts, tc.conf)
 				}

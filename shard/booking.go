@@ -1,6 +1,12 @@
 package shard
 
-import "github.com/usherhq/usher/shard/inventory"
+import (
+	"math"
+
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
+)
 
 // Book sells a hold's seats to its holder.
 type Book struct {
@@ -17,6 +23,35 @@ type Book struct {
 	Key   inventory.Key
 }
 
+var (
+	opBook      = opcode.Define[Book](opcode.Op{Number: 4, Since: 1})
+	opBookParts = opcode.Define[Book](opcode.Op{Number: 17, Since: 1}) // with Parts
+)
+
+func (c *Book) Op() *opcode.Op {
+	if len(c.Parts) > 0 {
+		return opBookParts
+	}
+	return opBook
+}
+
+func (c *Book) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
+func (c *Book) Reset()                               { *c = Book{} }
+
+func (c *Book) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Event)
+	fields.Fixed32(f, &c.Hold)
+	fields.Fixed64(f, &c.Token)
+	fields.Fixed64(f, &c.Amount)
+	f.Array(c.Currency[:])
+	fields.Blob(f, fields.Len8, &c.Payment, inventory.MaxPaymentLen)
+	if f.Variant() == opBookParts.Number {
+		fields.FixedList(f, fields.Len8, &c.Parts, math.MaxUint8, fields.Fixed64)
+		f.Limit(len(c.Parts) <= MaxItems)
+	}
+	keyField(f, &c.Key)
+}
+
 // Cancel cancels a booking: its seats become available again.
 type Cancel struct {
 	Event   uint32
@@ -24,8 +59,20 @@ type Cancel struct {
 	Key     inventory.Key
 }
 
-// Book turns the hold into a booking.
-func (s *State) Book(now int64, c *Book, out *Result) {
+var opCancel = opcode.Define[Cancel](opcode.Op{Number: 5, Since: 1})
+
+func (*Cancel) Op() *opcode.Op                         { return opCancel }
+func (c *Cancel) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
+func (c *Cancel) Reset()                               { *c = Cancel{} }
+
+func (c *Cancel) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Event)
+	fields.Fixed32(f, &c.Booking)
+	keyField(f, &c.Key)
+}
+
+// apply turns the hold into a booking.
+func (c *Book) apply(s *State, now int64, out *Result) {
 	e, ok := s.startCommand(now, c.Event, &c.Key, out)
 	if !ok {
 		return
@@ -68,9 +115,9 @@ func (c *Book) valid() bool {
 	return len(c.Payment) <= inventory.MaxPaymentLen && c.Amount >= 0 && len(c.Parts) <= MaxItems
 }
 
-// Cancel frees the booking's seats. Repeating it changes nothing and is no error. It refunds the money only
+// apply frees the booking's seats. Repeating it changes nothing and is no error. It refunds the money only
 // if a checkout sold the booking, as CancelSeats does.
-func (s *State) Cancel(now int64, c *Cancel, out *Result) {
+func (c *Cancel) apply(s *State, now int64, out *Result) {
 	e, ok := s.startCommand(now, c.Event, &c.Key, out)
 	if !ok {
 		return

@@ -58,7 +58,7 @@ func TestBookRefusals(t *testing.T) {
 			w.ok(w.release(w.ok(w.hold(2)).Number, 0))
 			w.unchanged(func() {
 				var out Result
-				w.s.Book(w.now, &tc.c, &out)
+				w.s.Apply(w.now, &tc.c, &out)
 				if w.wantError(tc.want, out); out.Number != tc.no {
 					t.Errorf("the answer names booking %d, want %d", out.Number, tc.no)
 				}
@@ -101,7 +101,7 @@ func TestCancelRefusals(t *testing.T) {
 			w.wantError(inventory.ErrUnknownBooking, w.cancel(n))
 		}
 		var out Result
-		w.s.Cancel(w.now, &Cancel{Event: 1, Booking: 1}, &out)
+		w.s.Apply(w.now, &Cancel{Event: 1, Booking: 1}, &out)
 		w.wantError(ErrUnknownEvent, out)
 	})
 }
@@ -113,7 +113,7 @@ func TestManyBookings(t *testing.T) {
 	for i := range uint32(n) {
 		h := w.ok(w.hold(i))
 		var out Result
-		w.s.Book(w.now, &Book{Hold: h.Number, Token: h.Token, Payment: bytes.Repeat([]byte{byte('a' + i%26)}, int(i%20))}, &out)
+		w.s.Apply(w.now, &Book{Hold: h.Number, Token: h.Token, Payment: bytes.Repeat([]byte{byte('a' + i%26)}, int(i%20))}, &out)
 		w.ok(out)
 	}
 	for i := range uint32(n) {

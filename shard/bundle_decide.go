@@ -1,9 +1,12 @@
 package shard
 
 import (
+	"math"
 	"slices"
 
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // A reservation over events of several groups is a transaction in four steps:
@@ -30,6 +33,19 @@ type Begin struct {
 	Key    inventory.Key
 }
 
+var opBegin = opcode.Define[Begin](opcode.Op{Number: 13, Since: 1})
+
+func (*Begin) Op() *opcode.Op                         { return opBegin }
+func (c *Begin) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
+
+func (c *Begin) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Event)
+	fields.FixedList(f, fields.Len8, &c.Groups, math.MaxUint8, fields.Fixed16)
+	f.Limit(len(c.Groups) <= MaxGroups)
+	fields.Fixed64(f, &c.Wait)
+	keyField(f, &c.Key)
+}
+
 // Decide commits a bundle of this group, or gives it up. An earlier decision stays.
 type Decide struct {
 	Bundle uint32
@@ -37,6 +53,28 @@ type Decide struct {
 	Late   bool   // give up only if the bundle's Wait is over
 	TTL    int64  // of a commit: milliseconds, MinTTL…MaxLongTTL
 	Parts  []Part // of a commit: all parts, the home's first
+}
+
+var opDecide = opcode.Define[Decide](opcode.Op{Number: 14, Since: 1})
+
+func (*Decide) Op() *opcode.Op { return opDecide }
+
+func (c *Decide) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Bundle)
+	f.Flags(&c.Commit)
+	f.Flags(&c.Late)
+	fields.Fixed64(f, &c.TTL)
+	fields.FixedList(f, fields.Len8, &c.Parts, MaxItems, partFields)
+}
+
+func (c *Decide) MinVersion() uint32 { return holdVersion(nil, c.TTL) }
+
+func partFields(f *fields.Fields, p *Part) {
+	fields.Fixed16(f, &p.Group)
+	fields.Fixed32(f, &p.Event)
+	fields.Fixed32(f, &p.Hold)
+	fields.Fixed32(f, &p.Booking)
+	fields.Fixed64(f, &p.Amount)
 }
 
 // Resolve tells a group that takes part the bundle's state in the home group.
@@ -49,6 +87,20 @@ type Resolve struct {
 	Parts    []Part // the amount of each hold
 }
 
+var opResolve = opcode.Define[Resolve](opcode.Op{Number: 15, Since: 1})
+
+func (*Resolve) Op() *opcode.Op { return opResolve }
+
+func (c *Resolve) Fields(f *fields.Fields) {
+	fields.Fixed16(f, &c.Txn.Home)
+	fields.Fixed32(f, &c.Txn.Bundle)
+	fields.Fixed8(f, &c.State)
+	f.Flags(&c.Expired)
+	f.Array(c.Currency[:])
+	fields.Blob(f, fields.Len8, &c.Payment, inventory.MaxPaymentLen)
+	fields.FixedList(f, fields.Len8, &c.Parts, MaxItems, partFields)
+}
+
 // Ack records in the home group that another group has been told the bundle's state.
 type Ack struct {
 	Bundle uint32
@@ -56,9 +108,19 @@ type Ack struct {
 	State  BundleState // the state that it was told; if this is outdated, the group must be told again
 }
 
-// Begin opens a bundle and returns its number. Repeated with its key, it returns the same bundle, or the
+var opAck = opcode.Define[Ack](opcode.Op{Number: 16, Since: 1})
+
+func (*Ack) Op() *opcode.Op { return opAck }
+
+func (c *Ack) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Bundle)
+	fields.Fixed16(f, &c.Group)
+	fields.Fixed8(f, &c.State)
+}
+
+// apply opens a bundle and returns its number. Repeated with its key, it returns the same bundle, or the
 // result of that.
-func (s *State) Begin(now int64, c *Begin, out *Result) {
+func (c *Begin) apply(s *State, now int64, out *Result) {
 	e, ok := s.startCommand(now, c.Event, &c.Key, out)
 	if !ok {
 		return
@@ -151,10 +213,10 @@ func (s *State) addParts(n uint32, parts []Part) {
 	s.putBundle(n, r)
 }
 
-// Decide returns the bundle's state in out.Bundle; a repeated commit gets the first answer again. The error
+// apply returns the bundle's state in out.Bundle; a repeated commit gets the first answer again. The error
 // is ErrBundleEnded if it is too late to commit.
-func (s *State) Decide(now int64, c *Decide, out *Result) {
-	out.reset(now)
+func (c *Decide) apply(s *State, now int64, out *Result) {
+	out.Reset(now)
 	r := s.bundles.Get(c.Bundle)
 	if r == nil || r.home != 0 {
 		out.Err = ErrUnknownBundle
@@ -236,10 +298,10 @@ func (s *State) giveUp(now int64, n uint32, expired bool) {
 	s.endParts(now, &r, end)
 }
 
-// Resolve applies the home group's decision to this group's part of the bundle. Without such a part,
+// apply applies the home group's decision to this group's part of the bundle. Without such a part,
 // out.Bundle is BundleEnded.
-func (s *State) Resolve(now int64, c *Resolve, out *Result) {
-	out.reset(now)
+func (c *Resolve) apply(s *State, now int64, out *Result) {
+	out.Reset(now)
 	n := s.bundles.index[c.Txn]
 	r := s.bundles.Get(n)
 	if c.Txn.Home == 0 || len(c.Payment) > inventory.MaxPaymentLen {
@@ -269,10 +331,10 @@ func (s *State) Resolve(now int64, c *Resolve, out *Result) {
 	out.Bundle = s.bundles.Get(n).state
 }
 
-// Ack removes a group from those that must still be told, unless the bundle is open or has another state by
+// apply removes a group from those that must still be told, unless the bundle is open or has another state by
 // now.
-func (s *State) Ack(now int64, c *Ack, out *Result) {
-	out.reset(now)
+func (c *Ack) apply(s *State, now int64, out *Result) {
+	out.Reset(now)
 	p := s.bundles.Get(c.Bundle)
 	if p == nil || p.home != 0 {
 		out.Err = ErrUnknownBundle

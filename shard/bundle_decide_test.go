@@ -24,7 +24,7 @@ func newPair(t *testing.T) *pair {
 }
 
 func (p *pair) begin() (out Result) {
-	p.home.s.Begin(p.home.now, &Begin{Groups: []uint16{2}, Wait: wait, Key: key(7, 7)}, &out)
+	p.home.s.Apply(p.home.now, &Begin{Groups: []uint16{2}, Wait: wait, Key: key(7, 7)}, &out)
 	return out
 }
 
@@ -42,7 +42,7 @@ func (p *pair) prepareGuest() Result {
 
 func (p *pair) decide(c Decide) (out Result) {
 	c.Bundle = p.n
-	p.home.s.Decide(p.home.now, &c, &out)
+	p.home.s.Apply(p.home.now, &c, &out)
 	return out
 }
 
@@ -63,12 +63,12 @@ func (p *pair) resolveAndAck() {
 func (p *pair) resolve(st BundleState) (out Result) {
 	c := Resolve{Txn: Txn{Home: 1, Bundle: p.n}, State: st, Currency: [3]byte{'E'}, Payment: []byte("pay")}
 	c.Parts = []Part{{Group: 2, Event: 0, Hold: 1, Amount: 30}}
-	p.guest.s.Resolve(p.guest.now, &c, &out)
+	p.guest.s.Apply(p.guest.now, &c, &out)
 	return out
 }
 
 func (p *pair) ack(st BundleState) (out Result) {
-	p.home.s.Ack(p.home.now, &Ack{Bundle: p.n, Group: 2, State: st}, &out)
+	p.home.s.Apply(p.home.now, &Ack{Bundle: p.n, Group: 2, State: st}, &out)
 	return out
 }
 
@@ -160,7 +160,7 @@ func TestTxnGuestNeverEndsByItself(t *testing.T) {
 func TestTxnBookedAndCancelled(t *testing.T) {
 	p := heldPair(t)
 	var out Result
-	p.home.s.Book(p.home.now, &Book{Hold: 1, Amount: 70, Parts: []int64{70, 30}}, &out)
+	p.home.s.Apply(p.home.now, &Book{Hold: 1, Amount: 70, Parts: []int64{70, 30}}, &out)
 	p.home.ok(out)
 	p.home.ok(p.ack(BundleHeld)) // outdated: the guest must still be told of the booking
 	if b := p.home.wantBundle(p.n, BundleBooked); len(b.Pending) != 1 || b.Parts[1].Amount != 30 {
@@ -175,7 +175,7 @@ func TestTxnBookedAndCancelled(t *testing.T) {
 	if b, _ := p.guest.event().BookingInfo(1); b.Amount != 30 || b.Payment != "pay" || b.Holder != "ann" || p.guest.event().Bookings() != 1 {
 		t.Fatalf("the guest's booking is %+v", b)
 	}
-	p.guest.s.Cancel(p.guest.now, &Cancel{Booking: 1}, &out)
+	p.guest.s.Apply(p.guest.now, &Cancel{Booking: 1}, &out)
 	p.guest.wantError(inventory.ErrUnknownBooking, out)
 	p.home.ok(p.home.cancel(1))
 	p.resolveAndAck()
@@ -309,7 +309,7 @@ func TestTxnBeginRefusals(t *testing.T) {
 	} {
 		p.home.unchanged(func() {
 			var out Result
-			if p.home.s.Begin(p.home.now, &c.Begin, &out); out.Err != c.want {
+			if p.home.s.Apply(p.home.now, &c.Begin, &out); out.Err != c.want {
 				t.Errorf("%s: %v, want %v", name, out.Err, c.want)
 			}
 		})
@@ -345,6 +345,6 @@ func TestTxnCommitRefusals(t *testing.T) {
 	if out := p.guest.ok(p.resolve(BundleBooked)); out.Bundle != BundleEnded {
 		t.Errorf("one that never came: %+v", out)
 	}
-	p.guest.s.Decide(p.guest.now, &Decide{Bundle: 1}, &Result{})
+	p.guest.s.Apply(p.guest.now, &Decide{Bundle: 1}, &Result{})
 	p.wantSeats("1", 1, 0)
 }

@@ -41,11 +41,11 @@ func (w *world) wantPartsUnusable(want error) {
 	w.unchanged(func() {
 		for ev := uint32(1); ev < 3; ev++ {
 			var out Result
-			w.s.Extend(w.now, &Extend{Event: ev, Hold: 1, TTL: inventory.MinTTL}, &out)
+			w.s.Apply(w.now, &Extend{Event: ev, Hold: 1, TTL: inventory.MinTTL}, &out)
 			w.wantError(want, out)
-			w.s.Release(w.now, &Release{Event: ev, Hold: 1}, &out)
+			w.s.Apply(w.now, &Release{Event: ev, Hold: 1}, &out)
 			w.wantError(want, out)
-			w.s.Book(w.now, &Book{Event: ev, Hold: 1}, &out)
+			w.s.Apply(w.now, &Book{Event: ev, Hold: 1}, &out)
 			w.wantError(want, out)
 			if err := w.s.CheckUsable(w.now, ev, 1, 0); err != want {
 				w.Errorf("usable: %v, want %v", err, want)
@@ -140,7 +140,7 @@ func TestBundleIsSweptWhole(t *testing.T) {
 func TestBundleIsBookedAndCancelled(t *testing.T) {
 	w, a := threeNights(t)
 	var out Result
-	w.s.Book(w.now, &Book{Hold: a.Number, Token: a.Token, Amount: 100, Currency: [3]byte{'E'}, Payment: []byte("pay"), Parts: []int64{100, 20, 3}}, &out)
+	w.s.Apply(w.now, &Book{Hold: a.Number, Token: a.Token, Amount: 100, Currency: [3]byte{'E'}, Payment: []byte("pay"), Parts: []int64{100, 20, 3}}, &out)
 	w.ok(out)
 	w.wantNights([3]string{"0200", "0020", "0000"}, 0, 2)
 	w.wantPartsUnusable(inventory.ErrUnknownHold)
@@ -155,7 +155,7 @@ func TestBundleIsBookedAndCancelled(t *testing.T) {
 		if out := w.wantError(inventory.ErrAlreadyBooked, w.book(a.Number, a.Token)); out.Number != 1 {
 			t.Errorf("answer is %+v", out)
 		}
-		w.s.Cancel(w.now, &Cancel{Event: 1, Booking: 1}, &out)
+		w.s.Apply(w.now, &Cancel{Event: 1, Booking: 1}, &out)
 		w.wantError(inventory.ErrUnknownBooking, out)
 	})
 	w.wantBundle(1, BundleBooked)

@@ -5,10 +5,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// CancelSeats cancels a booking or some of its seats, and records how much to refund. A bundle can only be
+// apply cancels a booking or some of its seats, and records how much to refund. A bundle can only be
 // cancelled as a whole. Repeating a whole cancel changes nothing and is no error. out.Number is the booking;
 // out.Checkout is the state of the checkout that refunds the money, or 0 if there is none.
-func (s *State) CancelSeats(now int64, c *CancelSeats, out *Result) {
+func (c *CancelSeats) apply(s *State, now int64, out *Result) {
 	e, ok := s.startCommand(now, c.Event, &c.Key, out)
 	if !ok {
 		if out.Replayed {

@@ -125,7 +125,7 @@ func TestCancelWithoutACheckout(t *testing.T) {
 	w := tenSeats(t)
 	w.ok(w.book(w.ok(w.hold(0, 1)).Number, 0))
 	var out Result
-	w.s.Book(w.now, &Book{Hold: w.ok(w.hold(4, 5)).Number, Amount: 9_00, Currency: eur, Payment: []byte("stripe:pi:7")}, &out)
+	w.s.Apply(w.now, &Book{Hold: w.ok(w.hold(4, 5)).Number, Amount: 9_00, Currency: eur, Payment: []byte("stripe:pi:7")}, &out)
 	w.ok(out)
 	w.ok(w.book(w.ok(w.hold(7)).Number, 0))
 	w.ok(w.trim(2, 4_00, 4))
@@ -148,11 +148,11 @@ func TestCancelIsAnsweredFromItsKey(t *testing.T) {
 	w := worldIn(t, CheckoutCaptured)
 	c := CancelSeats{Booking: 1, Seats: []uint32{0}, Refund: 1_00, Key: key(5, 5)}
 	var first, again Result
-	w.s.CancelSeats(w.now, &c, &first)
+	w.s.Apply(w.now, &c, &first)
 	w.ok(first)
 	w.ok(w.reportWith(Settle{Checkout: 1, Word: ReportRefunded}))
 	w.unchanged(func() {
-		w.s.CancelSeats(w.now, &c, &again)
+		w.s.Apply(w.now, &c, &again)
 		if w.ok(again); !again.Replayed || again.Number != 1 || again.Checkout != CheckoutCaptured {
 			t.Errorf("the second time: %+v", again)
 		}

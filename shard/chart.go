@@ -5,7 +5,9 @@ import (
 	"crypto/sha256"
 	"errors"
 
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
 )
 
@@ -39,6 +41,27 @@ type ChartChunk struct {
 	Size      uint32
 	Offset    uint32
 	Data      []byte
+}
+
+// ChunkBytes is the largest size of ChartChunk.Data.
+const ChunkBytes = 64 << 10
+
+var opChartChunk = opcode.Define[ChartChunk](opcode.Op{Number: 9, Since: 1})
+
+func (*ChartChunk) Op() *opcode.Op { return opChartChunk }
+
+func (c *ChartChunk) Fields(f *fields.Fields) {
+	f.Array(c.Sum[:])
+	f.Array(c.Blob[:])
+	fields.Fixed32(f, &c.Seats)
+	fields.Fixed32(f, &c.Size)
+	fields.Fixed32(f, &c.Offset)
+	fields.Blob(f, fields.Len32, &c.Data, ChunkBytes)
+}
+
+func (c *ChartChunk) apply(s *State, now int64, out *Result) {
+	out.Reset(now)
+	out.Err = s.PutChart(c)
 }
 
 // Get returns the chart with this identity, complete or not, or nil.

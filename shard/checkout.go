@@ -1,8 +1,11 @@
 package shard
 
 import (
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
+	"github.com/usherhq/usher/shard/seating"
 )
 
 // CheckoutState is the state of a checkout. docs/internals/architecture.md has a diagram of the transitions.
@@ -38,6 +41,28 @@ type Pay struct {
 	Key      inventory.Key // remembered by the event once the checkout has sold the seats or was declined
 }
 
+var opPay = opcode.Define[Pay](opcode.Op{Number: 28, Since: 4})
+
+func (*Pay) Op() *opcode.Op                         { return opPay }
+func (c *Pay) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
+func (c *Pay) Reset()                               { *c = Pay{} }
+
+func (c *Pay) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Event)
+	fields.Fixed32(f, &c.Hold)
+	fields.Fixed64(f, &c.Token)
+	fields.Fixed64(f, &c.Amount)
+	f.Array(c.Currency[:])
+	fields.FixedList(f, fields.Len8, &c.Parts, MaxItems, fields.Fixed64)
+	fields.Blob(f, fields.Len8, &c.Method, MaxMethodLen)
+	fields.Blob(f, fields.Len16, &c.Options, MaxOptionsLen)
+	fields.Fixed32(f, &c.Grace)
+	keyField(f, &c.Key)
+	f.Require(0 < len(c.Method) && len(c.Method) <= MaxMethodLen, "the payment method is empty or too long")
+	f.Require(len(c.Options) <= MaxOptionsLen, "the payment options are too long")
+	f.Require(c.Grace <= inventory.MaxTTL, "the grace period is too long")
+}
+
 // Report is what a provider reports about a payment.
 type Report uint8
 
@@ -70,6 +95,25 @@ type Settle struct {
 	Key  inventory.Key // of the provider's notice, so that each notice counts once; zero: not from a notice
 }
 
+var opSettle = opcode.Define[Settle](opcode.Op{Number: 29, Since: 4})
+
+func (*Settle) Op() *opcode.Op { return opSettle }
+func (c *Settle) Reset()       { *c = Settle{} }
+
+func (c *Settle) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Checkout)
+	fields.Fixed8(f, &c.Word)
+	fields.Blob(f, fields.Len8, &c.Payment, inventory.MaxPaymentLen)
+	fields.Fixed64(f, &c.Amount)
+	f.Array(c.Currency[:])
+	fields.Fixed64(f, &c.Step)
+	fields.Blob(f, fields.Len8, &c.Reason, inventory.MaxReasonLen)
+	fields.Fixed32(f, &c.Anew)
+	f.Flags(&c.Gone)
+	keyField(f, &c.Key)
+	f.Require(ReportAuthorized <= c.Word && c.Word <= ReportUncollected, "the provider's report is unknown")
+}
+
 // CancelSeats cancels a booking, or some of its seats, and refunds some of the money.
 type CancelSeats struct {
 	Event   uint32
@@ -77,6 +121,20 @@ type CancelSeats struct {
 	Seats   []uint32 // as in Hold; none: all remaining seats, also of a bundle
 	Refund  int64    // minor units, at most what can still be refunded; without Seats ignored: everything is refunded
 	Key     inventory.Key
+}
+
+var opCancelSeats = opcode.Define[CancelSeats](opcode.Op{Number: 30, Since: 4})
+
+func (*CancelSeats) Op() *opcode.Op                         { return opCancelSeats }
+func (c *CancelSeats) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
+
+func (c *CancelSeats) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Event)
+	fields.Fixed32(f, &c.Booking)
+	f.Seats(&c.Seats, seating.MaxSeatsPerHold)
+	fields.Fixed64(f, &c.Refund)
+	keyField(f, &c.Key)
+	f.Require(len(c.Seats) <= seating.MaxSeatsPerHold, "the cancellation has too many seats")
 }
 
 // CheckoutInfo describes a checkout. Callers must not write to its slices.

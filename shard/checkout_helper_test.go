@@ -16,7 +16,7 @@ func (w *world) payFor(c Pay) (out Result) {
 	if c.Amount == 0 {
 		c.Amount = 12_50
 	}
-	w.s.Pay(w.now, &c, &out)
+	w.s.Apply(w.now, &c, &out)
 	return out
 }
 
@@ -36,18 +36,18 @@ func (w *world) reportWith(c Settle) (out Result) {
 	if c.Amount == 0 && c.Currency == [3]byte{} {
 		c.Amount, c.Currency = 12_50, eur
 	}
-	w.s.Settle(w.now, &c, &out)
+	w.s.Apply(w.now, &c, &out)
 	return out
 }
 
 func (w *world) trim(booking uint32, refund int64, seats ...uint32) (out Result) {
-	w.s.CancelSeats(w.now, &CancelSeats{Booking: booking, Refund: refund, Seats: seats}, &out)
+	w.s.Apply(w.now, &CancelSeats{Booking: booking, Refund: refund, Seats: seats}, &out)
 	return out
 }
 
 // cancelAllSeats cancels a whole booking of an event.
 func (w *world) cancelAllSeats(event, booking uint32) (out Result) {
-	w.s.CancelSeats(w.now, &CancelSeats{Event: event, Booking: booking}, &out)
+	w.s.Apply(w.now, &CancelSeats{Event: event, Booking: booking}, &out)
 	return out
 }
 

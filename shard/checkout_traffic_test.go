@@ -45,10 +45,10 @@ func (p *twins) step() {
 			c.Items = append(c.Items, night(1-ev, r.Uint32N(6)))
 		}
 		c.TTL, c.Holder = inventory.MinTTL+r.Int64N(9_000), []byte{'a' + byte(r.IntN(3))}
-		p.both(func(s *State, out *Result) { s.Claim(p.now, &c, out) })
+		p.both(func(s *State, out *Result) { s.Apply(p.now, &c, out) })
 	case 2, 3, 4:
 		c := Pay{Event: ev, Hold: p.upTo(e.LastHold()), Amount: 10, Currency: eur, Method: []byte("m"), Grace: r.Int64N(3_000), Key: key(byte(r.IntN(40)), 1)}
-		p.both(func(s *State, out *Result) { s.Pay(p.now, &c, out) })
+		p.both(func(s *State, out *Result) { s.Apply(p.now, &c, out) })
 	case 5, 6, 7, 8, 9:
 		c := Settle{Checkout: p.upTo(p.s.Checkouts()), Word: Report(1 + r.IntN(7)), Payment: []byte("pi"), Amount: 10, Currency: eur}
 		if open := slices.Collect(p.s.OpenCheckouts(0)); len(open) > 0 && r.IntN(3) > 0 {
@@ -60,16 +60,16 @@ func (p *twins) step() {
 		if r.IntN(9) == 0 {
 			c.Amount++
 		}
-		p.both(func(s *State, out *Result) { s.Settle(p.now, &c, out) })
+		p.both(func(s *State, out *Result) { s.Apply(p.now, &c, out) })
 	case 10:
 		c := CancelSeats{Event: ev, Booking: p.upTo(e.Bookings())}
 		if b, ok := e.BookingInfo(c.Booking); ok && r.IntN(2) == 0 {
 			c.Seats, c.Refund = b.Seats[r.IntN(len(b.Seats)):], r.Int64N(6)
 		}
-		p.both(func(s *State, out *Result) { s.CancelSeats(p.now, &c, out) })
+		p.both(func(s *State, out *Result) { s.Apply(p.now, &c, out) })
 	case 11:
 		c := Release{Event: ev, Hold: p.upTo(e.LastHold())}
-		p.both(func(s *State, out *Result) { s.Release(p.now, &c, out) })
+		p.both(func(s *State, out *Result) { s.Apply(p.now, &c, out) })
 	case 12:
 		p.wait(r.Int64N(5_000))
 		if r.IntN(40) == 0 {
@@ -77,10 +77,10 @@ func (p *twins) step() {
 		}
 		p.b.Advance(p.now)
 		c := Expire{Limit: r.Uint32N(30)}
-		p.both(func(s *State, out *Result) { s.Expire(p.now, &c, out) })
+		p.both(func(s *State, out *Result) { s.Apply(p.now, &c, out) })
 	case 13:
 		c := Deliver{Subscriber: [16]byte{byte(r.IntN(18))}, Seq: r.Uint64N(p.s.FeedEnd() + 2), Gone: r.IntN(9) == 0}
-		p.both(func(s *State, out *Result) { s.Deliver(p.now, &c, out) })
+		p.both(func(s *State, out *Result) { s.Apply(p.now, &c, out) })
 	}
 }
 

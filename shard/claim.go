@@ -1,7 +1,9 @@
 package shard
 
 import (
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
 )
 
@@ -19,16 +21,78 @@ type Claim struct {
 	Key      inventory.Key
 }
 
+var opClaim = opcode.Define[Claim](opcode.Op{Number: 12, Since: 1})
+
+func (*Claim) Op() *opcode.Op { return opClaim }
+func (c *Claim) Reset()       { *c = Claim{Items: c.Items[:0]} }
+
+func (c *Claim) Fields(f *fields.Fields) {
+	inTxn := c.Txn != Txn{}
+	f.Flags(&c.Any, &c.Same, &c.Lease, &c.Admitted, &inTxn)
+	fields.Fixed32(f, &c.TTL)
+	fields.Blob(f, fields.Len8Or16, &c.Holder, inventory.MaxHolderLen)
+	if inTxn {
+		fields.Fixed16(f, &c.Txn.Home)
+		fields.Fixed32(f, &c.Txn.Bundle)
+		f.Require(c.Txn != Txn{}, "the bundle's id is all zeros")
+	}
+	fields.FixedList(f, fields.Len8, &c.Items, MaxItems, inventory.ItemFields)
+	keyField(f, &c.Key)
+	listed := 0 // all items count, even if the claim takes only one of them
+	for i := range c.Items {
+		listed += len(c.Items[i].Seats)
+	}
+	f.Limit(listed <= seating.MaxSeatsPerHold)
+}
+
+func (c *Claim) MinVersion() uint32 { return holdVersion(c.Holder, c.TTL) }
+
+// RequestKey returns no key for a claim without items, which has no home event.
+func (c *Claim) RequestKey() (uint32, *inventory.Key) {
+	if len(c.Items) == 0 {
+		return 0, nil
+	}
+	return c.Items[0].Event, &c.Key
+}
+
+// The cost of a search for seats, in holds: one from scratch takes tens of microseconds, and one that many buyers ask for a
+// few, because its ranking is cached.
+const (
+	searchWork     = 64
+	keptSearchWork = 16
+)
+
+func (c *Claim) Work() int {
+	n := 0
+	for i := range c.Items {
+		it := &c.Items[i]
+		n++
+		switch b := it.Best; {
+		case b == nil:
+		case b.Apart:
+			n += searchWork * (1 + int(b.Quantity))
+		case b.NearSeat != 0 || b.NearPoint || c.Same:
+			n += searchWork
+		default:
+			n += keptSearchWork
+		}
+		if it.IfGone != inventory.GoneRefuse {
+			n += searchWork
+		}
+	}
+	return n
+}
+
 // pick has the seats that were chosen for an item.
 type pick struct {
 	item  int
 	seats []uint32
 }
 
-// Claim grants the seats, or refuses with the reason. A refusal changes nothing, except that lapsed holds may
+// apply grants the seats, or refuses with the reason. A refusal changes nothing, except that lapsed holds may
 // have ended. out.Number is the first hold; with Any, out.Count is the index of the granted item.
-func (s *State) Claim(now int64, c *Claim, out *Result) {
-	out.reset(now)
+func (c *Claim) apply(s *State, now int64, out *Result) {
+	out.Reset(now)
 	if out.Err = s.checkClaim(c); out.Err != nil {
 		return
 	}
@@ -60,7 +124,7 @@ func (s *State) Claim(now int64, c *Claim, out *Result) {
 // RefuseClaim is RefuseHold for a Claim. It never searches for seats: a claim for the best ones is refused only if too few are
 // available, or if the same search has failed on this replica and no seat has become free since.
 func (s *State) RefuseClaim(now int64, c *Claim, out *Result) bool {
-	out.reset(now)
+	out.Reset(now)
 	if out.Err = s.checkClaim(c); out.Err != nil {
 		return true
 	}

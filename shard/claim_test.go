@@ -59,7 +59,7 @@ func TestClaimOfAnyNightTellsOfTheRightEvent(t *testing.T) {
 	w := theatre(t, inventory.Rules{}, 1, "....")
 	putChartOf(t, w.s, 3, 2_000)
 	var out Result
-	w.s.CreateEvent(w.now, &CreateEvent{ID: "arena:2026-01-01", Chart: [32]byte{3}}, &out)
+	w.s.Apply(w.now, &CreateEvent{ID: "arena:2026-01-01", Chart: [32]byte{3}}, &out)
 	w.ok(out)
 	w.ok(w.claim(items(night(0, 0))))
 	c := items(night(1, 0, 1_999))
@@ -176,9 +176,9 @@ func TestClaimOfALease(t *testing.T) {
 	w.ok(w.extend(a.Number, a.Token, inventory.MinTTL))
 	w.ok(w.book(a.Number, a.Token))
 	var out Result
-	w.s.Hold(w.now, &Hold{Seats: []uint32{1}, TTL: inventory.MinTTL, Holder: []byte("bob"), Lease: true}, &out)
+	w.s.Apply(w.now, &Hold{Seats: []uint32{1}, TTL: inventory.MinTTL, Holder: []byte("bob"), Lease: true}, &out)
 	b := w.ok(out)
-	w.s.Release(w.now, &Release{Hold: b.Number, Declined: true}, &out) // a declined payment needs no token
+	w.s.Apply(w.now, &Release{Hold: b.Number, Declined: true}, &out) // a declined payment needs no token
 	w.ok(out)
 	w.wait(inventory.MinTTL)
 	w.ok(w.hold(1))

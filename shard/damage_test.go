@@ -18,7 +18,7 @@ func smallSnapshot(tb testing.TB) []byte {
 	w.ok(w.book(w.ok(w.hold(0, 1)).Number, 0))
 	w.ok(w.hold(2))
 	var out Result
-	w.s.Hold(w.now, &Hold{Seats: []uint32{3}, TTL: inventory.MinTTL, Holder: []byte("bob"), Key: key(1, 1)}, &out)
+	w.s.Apply(w.now, &Hold{Seats: []uint32{3}, TTL: inventory.MinTTL, Holder: []byte("bob"), Key: key(1, 1)}, &out)
 	w.ok(out)
 	return snapshotOf(tb, w.s)
 }

@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"sort"
 
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/table"
 )
 
@@ -17,6 +19,19 @@ type EndPayment struct {
 	Step     int64  // CheckoutInfo.Returned as the operator saw it, so that no refund is ended that began later
 	By       []byte // the operator's name, 1…MaxByLen bytes
 	Reason   []byte // 1…MaxReasonLen bytes
+}
+
+var opEndPayment = opcode.Define[EndPayment](opcode.Op{Number: 42, Since: 4})
+
+func (*EndPayment) Op() *opcode.Op { return opEndPayment }
+
+func (c *EndPayment) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Checkout)
+	fields.Fixed64(f, &c.Step)
+	fields.Blob(f, fields.Len8, &c.By, MaxByLen)
+	fields.Blob(f, fields.Len8, &c.Reason, inventory.MaxReasonLen)
+	f.Require(0 < len(c.By) && len(c.By) <= MaxByLen, "the operator's name is empty or too long")
+	f.Require(len(c.Reason) > 0, "the reason is empty")
 }
 
 // EndingInfo describes an EndPayment that ended something. It is kept for ever.
@@ -53,11 +68,11 @@ func (r *checkout) endedAs() Report {
 // would give the seats away.
 func (r *checkout) wantsMoney() bool { return r.state == CheckoutPaying || r.state == CheckoutBooked }
 
-// EndPayment ends the current refund or void as if the provider had reported it done, and records who ended
+// apply ends the current refund or void as if the provider had reported it done, and records who ended
 // it and why. out.Count is 1 if this ended something; repeated, it changes nothing. The error is
 // ErrMoneyWanted while the money is still to pay for seats.
-func (s *State) EndPayment(now int64, c *EndPayment, out *Result) {
-	out.reset(now)
+func (c *EndPayment) apply(s *State, now int64, out *Result) {
+	out.Reset(now)
 	r := s.checkouts.Get(c.Checkout)
 	switch {
 	case r == nil:

@@ -17,7 +17,7 @@ func (w *world) endPayment(c EndPayment) (out Result) {
 	if c.By == nil {
 		c.By, c.Reason = []byte("ann"), []byte("paid back by bank transfer")
 	}
-	w.s.EndPayment(w.now, &c, &out)
+	w.s.Apply(w.now, &c, &out)
 	return out
 }
 

@@ -97,7 +97,7 @@ func TestErasRunOut(t *testing.T) {
 	w := newWorld(t, 3)
 	w.restoredAt(1, 1<<21-1) // the last slot
 	var out Result
-	w.s.CreateEvent(w.now, &CreateEvent{ID: "x", Chart: [32]byte{1}}, &out)
+	w.s.Apply(w.now, &CreateEvent{ID: "x", Chart: [32]byte{1}}, &out)
 	w.ok(out)
 	w.unchanged(func() {
 		if err := w.s.BeginEra([32]byte{}, 0); !errors.Is(err, inventory.ErrNoEras) {

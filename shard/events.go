@@ -4,18 +4,72 @@ import (
 	"bytes"
 	"fmt"
 
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
 )
 
 // CreateEvent adds an event to the group. All its settings are in the log entry, so that replicas agree.
 type CreateEvent inventory.Spec
 
-// CreateEvent adds the event, or returns the existing one with this id. The error is ErrEventExists if that
+var (
+	opCreateEvent    = opcode.Define[CreateEvent](opcode.Op{Number: 8, Since: 1})
+	opCreateRuled    = opcode.Define[CreateEvent](opcode.Op{Number: 19, Since: 1}) // with Plan and Rules
+	opCreateUntil    = opcode.Define[CreateEvent](opcode.Op{Number: 44, Since: 6}) // also with OffsaleAt
+	opCreateChannels = opcode.Define[CreateEvent](opcode.Op{Number: 60, Since: 8}) // also with Channels
+)
+
+func (c *CreateEvent) Op() *opcode.Op {
+	switch {
+	case len(c.Channels) > 0:
+		return opCreateChannels
+	case c.OffsaleAt != 0:
+		return opCreateUntil
+	case c.HasRules():
+		return opCreateRuled
+	}
+	return opCreateEvent
+}
+
+func (c *CreateEvent) Fields(f *fields.Fields) {
+	c.FieldsUpTo(f, f.Variant() != opCreateEvent.Number, f.Variant() == opCreateUntil.Number)
+	if f.Variant() == opCreateChannels.Number {
+		fields.Fixed64(f, &c.OffsaleAt) // may be 0
+		f.Nested(&c.Channels, inventory.MaxMetaLen/2)
+	}
+}
+
+// HasRules reports whether the event has a plan or rules.
+func (c *CreateEvent) HasRules() bool { return c.Plan != [32]byte{} || c.Rules != inventory.Rules{} }
+
+// FieldsUpTo lists the fields that all ops have, then optionally the plan and the rules, and the end of the sale.
+func (c *CreateEvent) FieldsUpTo(f *fields.Fields, rules, end bool) {
+	fields.Blob(f, fields.Len8, &c.ID, inventory.MaxEventIDLen)
+	f.Array(c.Chart[:])
+	f.Array(c.Epoch[:])
+	f.Array(c.Secret[:])
+	fields.Fixed64(f, &c.TokenBase)
+	fields.Fixed64(f, &c.OnsaleAt)
+	fields.Fixed32(f, &c.MaxKeys)
+	fields.Blob(f, fields.Len32, &c.Meta, inventory.MaxMetaLen)
+	if rules {
+		f.Array(c.Plan[:])
+		fields.Fixed32(f, &c.Rules.PerHolder)
+		fields.Fixed8(f, &c.Rules.Orphans)
+		f.Flags(&c.Rules.Gated)
+	}
+	if end {
+		fields.Fixed64(f, &c.OffsaleAt)
+		f.Require(c.OffsaleAt != 0, "the end of the sale is 0")
+	}
+}
+
+// apply adds the event, or returns the existing one with this id. The error is ErrEventExists if that
 // has another chart or other metadata.
-func (s *State) CreateEvent(now int64, c *CreateEvent, out *Result) {
-	out.reset(now)
+func (c *CreateEvent) apply(s *State, now int64, out *Result) {
+	out.Reset(now)
 	spec := (*inventory.Spec)(c)
 	if !spec.Valid() {
 		out.Err = inventory.ErrBadRequest

@@ -30,7 +30,7 @@ func TestCreateEventRefusals(t *testing.T) {
 			tc.change(&c)
 			w.unchanged(func() {
 				var out Result
-				w.s.CreateEvent(w.now, &c, &out)
+				w.s.Apply(w.now, &c, &out)
 				w.wantError(tc.want, out)
 			})
 		})
@@ -43,7 +43,7 @@ func TestCreateEventAgain(t *testing.T) {
 	w.ok(w.hold(1))
 	w.unchanged(func() {
 		var out Result
-		w.s.CreateEvent(w.now, &CreateEvent{ID: "wembley:2024-08-16:19:30", Chart: [32]byte{1}, Epoch: [16]byte{99}}, &out)
+		w.s.Apply(w.now, &CreateEvent{ID: "wembley:2024-08-16:19:30", Chart: [32]byte{1}, Epoch: [16]byte{99}}, &out)
 		if w.ok(out); out.Event != 0 || out.Version != 1 {
 			t.Errorf("answer is %+v", out)
 		}
@@ -61,7 +61,7 @@ func TestEventReads(t *testing.T) {
 		TokenBase: 77, OnsaleAt: 5, MaxKeys: 6, Meta: []byte("settings"),
 	}
 	var out Result
-	s.CreateEvent(s.Advance(1234), c, &out)
+	s.Apply(s.Advance(1234), c, &out)
 	c.Meta[0] = 'X' // the event must not share the command's memory
 	for name, s := range map[string]*State{"made": s, "restored": restored(t, snapshotOf(t, s))} {
 		no, ok := s.Find("grand-hotel:2024-08-16")
@@ -91,7 +91,7 @@ func TestTakeDirtyNamesEachOnce(t *testing.T) {
 	s.TakeDirty(nil)
 	var out Result
 	for _, no := range []uint32{2, 0, 2} {
-		s.Hold(1, &Hold{Event: no, Seats: []uint32{uint32(s.Event(no).Version())}, TTL: inventory.MinTTL, Holder: []byte("a")}, &out)
+		s.Apply(1, &Hold{Event: no, Seats: []uint32{uint32(s.Event(no).Version())}, TTL: inventory.MinTTL, Holder: []byte("a")}, &out)
 		s.Freeze() // the next write copies the event, which must keep its mark
 	}
 	if d := s.TakeDirty([]uint32{9}); len(d) != 3 || d[0] != 9 || d[1] != 2 || d[2] != 0 {

@@ -1,11 +1,20 @@
 package shard
 
-import "github.com/usherhq/usher/shard/inventory"
+import (
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
+)
 
 // Expire ends lapsed holds and forgets old records, at most Limit holds and pages of records. The leader
 // proposes it when NextDue has passed. Claims do not wait for it: they end the lapsed holds in their way
 // themselves.
 type Expire struct{ Limit uint32 }
+
+var opExpire = opcode.Define[Expire](opcode.Op{Number: 7, Since: 1, LeaderOnly: true})
+
+func (*Expire) Op() *opcode.Op            { return opExpire }
+func (c *Expire) Fields(f *fields.Fields) { fields.Fixed32(f, &c.Limit) }
 
 // NextDue returns a time, in unix milliseconds, before which nothing expires or is forgotten. It is a read.
 func (s *State) NextDue() int64 {
@@ -18,11 +27,11 @@ func (s *State) NextDue() int64 {
 	return min(due, s.bundles.Due, s.checkouts.Due)
 }
 
-// Expire goes through events and holds in the order of their numbers, so that replicas end the same holds
+// apply goes through events and holds in the order of their numbers, so that replicas end the same holds
 // even if the limit is reached. out.Count is how many holds ended. out.More is true if the limit was reached
 // and there may be more to do.
-func (s *State) Expire(now int64, c *Expire, out *Result) {
-	out.reset(now)
+func (c *Expire) apply(s *State, now int64, out *Result) {
+	out.Reset(now)
 	left := int(c.Limit)
 	for no, e := range s.events {
 		if e == nil || e.Due() > now {

@@ -58,11 +58,11 @@ func TestSweepAcrossEvents(t *testing.T) {
 	var out Result
 	for no := range uint32(3) {
 		for seat := range uint32(4) {
-			s.Hold(10, &Hold{Event: no, Seats: []uint32{seat}, TTL: inventory.MinTTL, Holder: []byte("a")}, &out)
+			s.Apply(10, &Hold{Event: no, Seats: []uint32{seat}, TTL: inventory.MinTTL, Holder: []byte("a")}, &out)
 		}
 	}
 	s.TakeDirty(nil)
-	s.Expire(s.Advance(10+inventory.MinTTL), &Expire{Limit: 6}, &out)
+	s.Apply(s.Advance(10+inventory.MinTTL), &Expire{Limit: 6}, &out)
 	if out.Count != 6 || !out.More {
 		t.Fatalf("answer is %+v", out)
 	}
@@ -74,7 +74,7 @@ func TestSweepAcrossEvents(t *testing.T) {
 	if d := s.TakeDirty(nil); len(d) != 2 {
 		t.Errorf("events %v are marked as changed, want two", d)
 	}
-	s.Expire(s.Now(), &Expire{Limit: 6}, &out)
+	s.Apply(s.Now(), &Expire{Limit: 6}, &out)
 	if out.Count != 6 || out.More {
 		t.Fatalf("the second answer is %+v", out)
 	}

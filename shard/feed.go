@@ -5,8 +5,10 @@ import (
 	"math"
 	"slices"
 
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // The feed lists a group's bookings in the order of their last change. A reader sees each booking at least
@@ -18,6 +20,17 @@ type Deliver struct {
 	Subscriber [16]byte // the subscriber; not zero
 	Seq        uint64
 	Gone       bool // remove the subscriber
+}
+
+var opDeliver = opcode.Define[Deliver](opcode.Op{Number: 31, Since: 4})
+
+func (*Deliver) Op() *opcode.Op { return opDeliver }
+
+func (c *Deliver) Fields(f *fields.Fields) {
+	f.Array(c.Subscriber[:])
+	fields.Fixed64(f, &c.Seq)
+	f.Flags(&c.Gone)
+	f.Require(c.Subscriber != [16]byte{}, "the subscriber's id is all zeros")
 }
 
 // beginFeed gives the existing bookings their places. Only commands newer than the feed call it, so old logs
@@ -238,10 +251,10 @@ func (f *feed) placesAfter(seq uint64) []feedPlace {
 	return f.order[at:]
 }
 
-// Deliver records what a subscriber has received; its position never moves back. The error is ErrBadRequest
+// apply records what a subscriber has received; its position never moves back. The error is ErrBadRequest
 // for a Seq beyond the feed's end, or for more than MaxSubscribers subscribers.
-func (s *State) Deliver(now int64, c *Deliver, out *Result) {
-	out.reset(now)
+func (c *Deliver) apply(s *State, now int64, out *Result) {
+	out.Reset(now)
 	if !c.Gone {
 		_, out.Err = s.subscribe(c.Subscriber, c.Seq)
 		return

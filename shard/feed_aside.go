@@ -6,8 +6,10 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // AsideStep says what to do with a change that a subscriber refuses.
@@ -28,6 +30,19 @@ type SetAside struct {
 	Status     uint16 // of AsideSet: the HTTP status of the subscriber's answer; 0: there was none
 }
 
+var opSetAside = opcode.Define[SetAside](opcode.Op{Number: 43, Since: 5})
+
+func (*SetAside) Op() *opcode.Op { return opSetAside }
+
+func (c *SetAside) Fields(f *fields.Fields) {
+	f.Array(c.Subscriber[:])
+	fields.Fixed64(f, &c.Seq)
+	fields.Fixed8(f, &c.Step)
+	fields.Fixed16(f, &c.Status)
+	f.Require(c.Subscriber != [16]byte{}, "the subscriber's id is all zeros")
+	f.Require(AsideSet <= c.Step && c.Step <= AsideDrop, "the dead-letter action is unknown")
+}
+
 // aside is a refused change. It leaves the list once its booking has a newer change in the feed.
 type aside struct {
 	seq    uint64
@@ -44,11 +59,11 @@ type AsideInfo struct {
 	Retry  bool   // somebody has asked to send it again
 }
 
-// SetAside applies a step to one change, or to a subscriber's whole list. out.Count is how many changes it
+// apply applies a step to one change, or to a subscriber's whole list. out.Count is how many changes it
 // affected; repeated retries and drops affect none. The error is ErrBadRequest for a Seq beyond the feed's
 // end, more than MaxSubscribers subscribers, or more than MaxAside changes set aside.
-func (s *State) SetAside(now int64, c *SetAside, out *Result) {
-	out.reset(now)
+func (c *SetAside) apply(s *State, now int64, out *Result) {
+	out.Reset(now)
 	at := s.feed.indexOf(c.Subscriber)
 	switch {
 	case !c.valid():

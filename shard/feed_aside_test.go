@@ -8,12 +8,12 @@ import (
 )
 
 func (w *world) setAside(id byte, seq uint64, status uint16) (out Result) {
-	w.s.SetAside(w.now, &SetAside{Subscriber: [16]byte{id}, Seq: seq, Step: AsideSet, Status: status}, &out)
+	w.s.Apply(w.now, &SetAside{Subscriber: [16]byte{id}, Seq: seq, Step: AsideSet, Status: status}, &out)
 	return out
 }
 
 func (w *world) stepAside(id byte, seq uint64, step AsideStep) (out Result) {
-	w.s.SetAside(w.now, &SetAside{Subscriber: [16]byte{id}, Seq: seq, Step: step}, &out)
+	w.s.Apply(w.now, &SetAside{Subscriber: [16]byte{id}, Seq: seq, Step: step}, &out)
 	return out
 }
 
@@ -124,7 +124,7 @@ func TestSetAsideIsBounded(t *testing.T) {
 			{Subscriber: [16]byte{1}, Seq: w.s.FeedEnd() + 1, Step: AsideSet},
 		} {
 			var out Result
-			w.s.SetAside(w.now, &c, &out)
+			w.s.Apply(w.now, &c, &out)
 			w.wantError(inventory.ErrBadRequest, out)
 		}
 	})

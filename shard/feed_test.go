@@ -24,7 +24,7 @@ func entry(seq uint64, kind inventory.ChangeKind, booking uint32) inventory.Feed
 }
 
 func (w *world) deliver(id byte, seq uint64) (out Result) {
-	w.s.Deliver(w.now, &Deliver{Subscriber: [16]byte{id}, Seq: seq}, &out)
+	w.s.Apply(w.now, &Deliver{Subscriber: [16]byte{id}, Seq: seq}, &out)
 	return out
 }
 
@@ -105,7 +105,7 @@ func TestDeliveries(t *testing.T) {
 		w.wantError(inventory.ErrBadRequest, w.deliver(0, 1))
 		w.wantError(inventory.ErrBadRequest, w.deliver(1, 5)) // beyond the end of the feed
 		var out Result
-		w.s.Deliver(w.now, &Deliver{Subscriber: [16]byte{1}, Gone: true}, &out)
+		w.s.Apply(w.now, &Deliver{Subscriber: [16]byte{1}, Gone: true}, &out)
 		w.ok(out)
 	})
 	w.ok(w.deliver(1, 2))
@@ -121,7 +121,7 @@ func TestDeliveries(t *testing.T) {
 	}
 	w.wantError(inventory.ErrBadRequest, w.deliver(MaxSubscribers+1, 1))
 	var out Result
-	w.s.Deliver(w.now, &Deliver{Subscriber: [16]byte{1}, Gone: true}, &out)
+	w.s.Apply(w.now, &Deliver{Subscriber: [16]byte{1}, Gone: true}, &out)
 	w.ok(out)
 	w.ok(w.deliver(MaxSubscribers+1, 1))
 	if w.s.DeliveredUpTo([16]byte{1}) != 0 {

@@ -22,7 +22,7 @@ func goldenWorld(t *testing.T) *world {
 	w.ok(w.release(w.ok(w.hold(13)).Number, 0))
 	w.ok(w.block("camera", 20, 21))
 	var out Result
-	w.s.Hold(w.now, &Hold{Seats: []uint32{30}, TTL: 5000, Holder: []byte("bob"), Key: key(1, 2)}, &out)
+	w.s.Apply(w.now, &Hold{Seats: []uint32{30}, TTL: 5000, Holder: []byte("bob"), Key: key(1, 2)}, &out)
 	w.ok(out)
 	w.ok(w.holdFor(1000, 40))
 	w.wait(2000)
@@ -47,13 +47,13 @@ func richWorld(tb testing.TB) *world {
 	held := admitted(items(night(0, 4, 5), night(1, 4, 5, inventory.AreaCode(0, 4)), night(2, 4, 5)))
 	booked := admitted(items(night(2, 16, 17), night(0, 16, 17)))
 	var out Result
-	w.s.Book(w.now, &Book{Event: 2, Hold: booked.Number, Amount: 5, Currency: [3]byte{'E', 'U', 'R'}, Parts: []int64{5, 7}}, &out)
+	w.s.Apply(w.now, &Book{Event: 2, Hold: booked.Number, Amount: 5, Currency: [3]byte{'E', 'U', 'R'}, Parts: []int64{5, 7}}, &out)
 	w.ok(out)
 	w.ok(w.extend(held.Number, 0, 20_000))
 	lapsing := admitted(items(bestOf(1, 3), night(0, inventory.AreaCode(0, 1))))
-	w.s.Release(w.now, &Release{Event: 1, Hold: lapsing.Number}, &out)
+	w.s.Apply(w.now, &Release{Event: 1, Hold: lapsing.Number}, &out)
 	w.ok(out)
-	w.s.Begin(w.now, &Begin{Event: 1, Groups: []uint16{2, 64}, Wait: 5_000, Key: key(9, 9)}, &out)
+	w.s.Apply(w.now, &Begin{Event: 1, Groups: []uint16{2, 64}, Wait: 5_000, Key: key(9, 9)}, &out)
 	open := items(night(1, 6, 7))
 	open.Txn.Bundle = w.ok(out).Number
 	admitted(open)
@@ -62,7 +62,7 @@ func richWorld(tb testing.TB) *world {
 		guest.Txn = Txn{Home: 7, Bundle: uint32(i + 1)}
 		guest.Items[0].Seats[0], guest.Items[0].Seats[1] = uint32(18+2*i), uint32(19+2*i)
 		admitted(guest)
-		w.s.Resolve(w.now, &Resolve{Txn: guest.Txn, State: st}, &out)
+		w.s.Apply(w.now, &Resolve{Txn: guest.Txn, State: st}, &out)
 		w.ok(out)
 	}
 	return w
@@ -111,7 +111,7 @@ func salesWorld(tb testing.TB) *world {
 	for _, ended := range []bool{false, true} {
 		h, n := sale()
 		var out Result
-		w.s.Release(w.now, &Release{Event: 1, Hold: h}, &out)
+		w.s.Apply(w.now, &Release{Event: 1, Hold: h}, &out)
 		w.ok(out)
 		if ended {
 			w.ok(w.endPayment(EndPayment{Checkout: n}))
@@ -151,7 +151,7 @@ func asideWorld(tb testing.TB) *world {
 func endingOf(w *world) *world {
 	first := w.event()
 	var out Result
-	w.s.CreateEvent(w.now, &CreateEvent{ID: "opera:2026-01-09", Chart: first.Chart(), Plan: first.PlanSum(), OffsaleAt: w.now + 5000}, &out)
+	w.s.Apply(w.now, &CreateEvent{ID: "opera:2026-01-09", Chart: first.Chart(), Plan: first.PlanSum(), OffsaleAt: w.now + 5000}, &out)
 	w.ok(out)
 	return w
 }

@@ -43,7 +43,7 @@ func worldWith(tb testing.TB, seats uint32, c CreateEvent) *world {
 	putChart(tb, w.s, seats)
 	c.ID, c.Chart, c.Epoch = "wembley:2024-08-16:19:30", [32]byte{1}, [16]byte{7}
 	var out Result
-	if w.s.CreateEvent(w.now, &c, &out); out.Err != nil {
+	if w.s.Apply(w.now, &c, &out); out.Err != nil {
 		tb.Fatal(out.Err)
 	}
 	tb.Cleanup(w.check)
@@ -68,7 +68,7 @@ func newEvent(tb testing.TB, seats uint32, events int) *State {
 	putChart(tb, s, seats)
 	var out Result
 	for i := range events {
-		s.CreateEvent(s.Advance(1), &CreateEvent{ID: fmt.Sprintf("venue:2026-01-01:%d", i), Chart: [32]byte{1}, Epoch: [16]byte{1}}, &out)
+		s.Apply(s.Advance(1), &CreateEvent{ID: fmt.Sprintf("venue:2026-01-01:%d", i), Chart: [32]byte{1}, Epoch: [16]byte{1}}, &out)
 		if out.Err != nil {
 			tb.Fatal(out.Err)
 		}
@@ -93,42 +93,42 @@ func (w *world) wait(ms int64) {
 func (w *world) hold(seats ...uint32) Result { return w.holdFor(10_000, seats...) }
 
 func (w *world) holdFor(ttl int64, seats ...uint32) (out Result) {
-	w.s.Hold(w.now, &Hold{Seats: seats, TTL: ttl, Holder: []byte("ann")}, &out)
+	w.s.Apply(w.now, &Hold{Seats: seats, TTL: ttl, Holder: []byte("ann")}, &out)
 	return out
 }
 
 func (w *world) extend(hold uint32, token uint64, ttl int64) (out Result) {
-	w.s.Extend(w.now, &Extend{Hold: hold, Token: token, TTL: ttl}, &out)
+	w.s.Apply(w.now, &Extend{Hold: hold, Token: token, TTL: ttl}, &out)
 	return out
 }
 
 func (w *world) release(hold uint32, token uint64) (out Result) {
-	w.s.Release(w.now, &Release{Hold: hold, Token: token}, &out)
+	w.s.Apply(w.now, &Release{Hold: hold, Token: token}, &out)
 	return out
 }
 
 func (w *world) book(hold uint32, token uint64) (out Result) {
-	w.s.Book(w.now, &Book{Hold: hold, Token: token, Amount: 12_50, Currency: [3]byte{'E', 'U', 'R'}, Payment: []byte("pay_1")}, &out)
+	w.s.Apply(w.now, &Book{Hold: hold, Token: token, Amount: 12_50, Currency: [3]byte{'E', 'U', 'R'}, Payment: []byte("pay_1")}, &out)
 	return out
 }
 
 func (w *world) cancel(booking uint32) (out Result) {
-	w.s.Cancel(w.now, &Cancel{Booking: booking}, &out)
+	w.s.Apply(w.now, &Cancel{Booking: booking}, &out)
 	return out
 }
 
 func (w *world) block(reason string, seats ...uint32) (out Result) {
-	w.s.Block(w.now, &Block{Seats: seats, Reason: []byte(reason)}, &out)
+	w.s.Apply(w.now, &Block{Seats: seats, Reason: []byte(reason)}, &out)
 	return out
 }
 
 func (w *world) unblock(seats ...uint32) (out Result) {
-	w.s.Block(w.now, &Block{Seats: seats, Unblock: true}, &out)
+	w.s.Apply(w.now, &Block{Seats: seats, Unblock: true}, &out)
 	return out
 }
 
 func (w *world) expire(limit uint32) (out Result) {
-	w.s.Expire(w.now, &Expire{Limit: limit}, &out)
+	w.s.Apply(w.now, &Expire{Limit: limit}, &out)
 	return out
 }
 

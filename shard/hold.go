@@ -1,6 +1,11 @@
 package shard
 
-import "github.com/usherhq/usher/shard/inventory"
+import (
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
+	"github.com/usherhq/usher/shard/seating"
+)
 
 // Hold claims exactly these seats: all of them or none.
 type Hold struct {
@@ -13,13 +18,53 @@ type Hold struct {
 	Key      inventory.Key
 }
 
+var (
+	opHold      = opcode.Define[Hold](opcode.Op{Number: 1, Since: 1})
+	opHoldFlags = opcode.Define[Hold](opcode.Op{Number: 11, Since: 1}) // with Lease and Admitted
+)
+
+func (c *Hold) Op() *opcode.Op {
+	if c.Lease || c.Admitted {
+		return opHoldFlags
+	}
+	return opHold
+}
+
+func (c *Hold) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
+
+// Fields defines the encoding. Package command, in raftfsm, has a faster codec for holds that must match it.
+func (c *Hold) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Event)
+	fields.Fixed32(f, &c.TTL)
+	fields.Blob(f, fields.Len8Or16, &c.Holder, inventory.MaxHolderLen)
+	f.Seats(&c.Seats, seating.MaxSeatsPerHold)
+	if f.Variant() == opHoldFlags.Number {
+		f.Flags(&c.Lease)
+		f.Flags(&c.Admitted)
+	}
+	keyField(f, &c.Key)
+}
+
+func (c *Hold) MinVersion() uint32 { return holdVersion(c.Holder, c.TTL) }
+
+// holdVersion returns the cluster version that raised the limits of holds far enough for this holder and TTL.
+func holdVersion(holder []byte, ttl int64) uint32 {
+	switch {
+	case ttl > inventory.MaxTTL:
+		return 8
+	case len(holder) > inventory.ShortHolderLen:
+		return 5
+	}
+	return 0
+}
+
 func (c *Hold) terms() inventory.Terms {
 	return inventory.Terms{TTL: c.TTL, Holder: c.Holder, Admitted: c.Admitted, Lease: c.Lease}
 }
 
-// Hold grants the seats. If it cannot, out says which seats were in the way, and nothing changes.
-func (s *State) Hold(now int64, c *Hold, out *Result) {
-	out.reset(now)
+// apply grants the seats. If it cannot, out says which seats were in the way, and nothing changes.
+func (c *Hold) apply(s *State, now int64, out *Result) {
+	out.Reset(now)
 	e := s.Event(c.Event)
 	if e == nil {
 		out.Err = ErrUnknownEvent
@@ -49,7 +94,7 @@ func (s *State) Hold(now int64, c *Hold, out *Result) {
 // table; out is then that answer. It is a read, with which the leader keeps lost claims out of the log. If it
 // returns false, the claim must go through Hold.
 func (s *State) RefuseHold(now int64, c *Hold, out *Result) bool {
-	out.reset(now)
+	out.Reset(now)
 	e := s.Event(c.Event)
 	if e == nil {
 		out.Err = ErrUnknownEvent
@@ -86,6 +131,22 @@ type Extend struct {
 	Key   inventory.Key
 }
 
+var opExtend = opcode.Define[Extend](opcode.Op{Number: 2, Since: 1})
+
+func (*Extend) Op() *opcode.Op                         { return opExtend }
+func (c *Extend) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
+func (c *Extend) Reset()                               { *c = Extend{} }
+
+func (c *Extend) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Event)
+	fields.Fixed32(f, &c.Hold)
+	fields.Fixed64(f, &c.Token)
+	fields.Fixed64(f, &c.TTL)
+	keyField(f, &c.Key)
+}
+
+func (c *Extend) MinVersion() uint32 { return holdVersion(nil, c.TTL) }
+
 // Release ends a hold and frees its seats.
 type Release struct {
 	Event uint32
@@ -97,9 +158,22 @@ type Release struct {
 	Key      inventory.Key
 }
 
-// Extend moves the hold's expiry, unless the hold is being paid. If the hold has ended, the error says how;
+var opRelease = opcode.Define[Release](opcode.Op{Number: 3, Since: 1})
+
+func (*Release) Op() *opcode.Op                         { return opRelease }
+func (c *Release) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
+
+func (c *Release) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Event)
+	fields.Fixed32(f, &c.Hold)
+	fields.Fixed64(f, &c.Token)
+	f.Flags(&c.Declined)
+	keyField(f, &c.Key)
+}
+
+// apply moves the hold's expiry, unless the hold is being paid. If the hold has ended, the error says how;
 // it is ErrStaleFencingToken if one of the seats has been granted again.
-func (s *State) Extend(now int64, c *Extend, out *Result) {
+func (c *Extend) apply(s *State, now int64, out *Result) {
 	e, ok := s.startCommand(now, c.Event, &c.Key, out)
 	if !ok {
 		return
@@ -120,9 +194,9 @@ func (s *State) Extend(now int64, c *Extend, out *Result) {
 	e.Remember(now, &c.Key, &out.Outcome)
 }
 
-// Release frees the seats. It changes nothing if the hold was released or has expired; a booked hold is
+// apply frees the seats. It changes nothing if the hold was released or has expired; a booked hold is
 // ErrAlreadyBooked.
-func (s *State) Release(now int64, c *Release, out *Result) {
+func (c *Release) apply(s *State, now int64, out *Result) {
 	e, ok := s.startCommand(now, c.Event, &c.Key, out)
 	if !ok {
 		return
@@ -161,7 +235,7 @@ func (s *State) Release(now int64, c *Release, out *Result) {
 // startCommand finds the event, and answers a known key from the idempotency table. It returns false if out
 // is complete.
 func (s *State) startCommand(now int64, no uint32, key *inventory.Key, out *Result) (*inventory.Event, bool) {
-	out.reset(now)
+	out.Reset(now)
 	e := s.Event(no)
 	if e == nil {
 		out.Err = ErrUnknownEvent

@@ -55,7 +55,7 @@ func TestExtendRefusals(t *testing.T) {
 			w.ok(w.release(w.ok(w.hold(2)).Number, 0))
 			w.unchanged(func() {
 				var out Result
-				w.s.Extend(w.now, &tc.c, &out)
+				w.s.Apply(w.now, &tc.c, &out)
 				w.wantError(tc.want, out)
 			})
 		})
@@ -138,7 +138,7 @@ func TestReleaseRefusals(t *testing.T) {
 			w.ok(w.book(w.ok(w.hold(1)).Number, 0))
 			w.unchanged(func() {
 				var out Result
-				w.s.Release(w.now, &tc.c, &out)
+				w.s.Apply(w.now, &tc.c, &out)
 				w.wantError(tc.want, out)
 			})
 		})
@@ -164,12 +164,12 @@ func TestReleaseOfADeclinedPayment(t *testing.T) {
 	w := newWorld(t, 2)
 	h := w.ok(w.hold(0))
 	var out, again Result
-	w.s.Release(w.now, &Release{Hold: h.Number, Token: h.Token, Declined: true, Key: key(1, 1)}, &out)
+	w.s.Apply(w.now, &Release{Hold: h.Number, Token: h.Token, Declined: true, Key: key(1, 1)}, &out)
 	if w.ok(out); out.Count != 1 {
 		t.Fatalf("answer is %+v", out)
 	}
 	w.unchanged(func() {
-		w.s.Book(w.now, &Book{Hold: h.Number, Token: h.Token, Key: key(1, 1)}, &again)
+		w.s.Apply(w.now, &Book{Hold: h.Number, Token: h.Token, Key: key(1, 1)}, &again)
 		if w.ok(again); !again.Replayed || again.Count != 1 || again.Number != h.Number {
 			t.Errorf("the booking is told %+v", again)
 		}

@@ -67,7 +67,7 @@ func TestHoldRefusals(t *testing.T) {
 				if !w.s.RefuseHold(w.now, &c, &asked) {
 					t.Error("RefuseHold lets it through")
 				}
-				w.s.Hold(w.now, &c, &told)
+				w.s.Apply(w.now, &c, &told)
 				w.wantError(tc.want, told)
 				if !sameResult(asked, told) {
 					t.Errorf("RefuseHold says %+v, Hold %+v", asked, told)
@@ -95,7 +95,7 @@ func TestHoldBounds(t *testing.T) {
 	w := newWorld(t, seating.MaxSeatsPerHold+1)
 	var out Result
 	c := &Hold{Seats: upTo(seating.MaxSeatsPerHold), TTL: inventory.MaxTTL, Holder: bytes.Repeat([]byte("x"), inventory.MaxHolderLen)}
-	w.s.Hold(w.now, c, &out)
+	w.s.Apply(w.now, c, &out)
 	w.ok(out)
 	h := w.wantHold(1, inventory.HoldHeld)
 	if !slices.Equal(h.Seats, c.Seats) || h.Holder != string(c.Holder) {
@@ -109,7 +109,7 @@ func TestHoldKeepsNothingOfTheCommand(t *testing.T) {
 	w := newWorld(t, 9)
 	c := &Hold{Seats: []uint32{1, 2, 3, 4, 5}, TTL: inventory.MinTTL, Holder: []byte("ann")}
 	var out Result
-	w.s.Hold(w.now, c, &out)
+	w.s.Apply(w.now, c, &out)
 	copy(c.Seats, []uint32{8, 8, 8, 8, 8})
 	copy(c.Holder, "xxx")
 	if h := w.wantHold(1, inventory.HoldHeld); h.Holder != "ann" || !slices.Equal(h.Seats, []uint32{1, 2, 3, 4, 5}) {
@@ -197,7 +197,7 @@ func TestHoldState(t *testing.T) {
 	}
 	two := newEvent(t, 10, 2)
 	var out Result
-	two.Claim(2, &Claim{Items: []inventory.Item{{Event: 0, Seats: []uint32{1}}, {Event: 1, Seats: []uint32{2}}}, TTL: inventory.MinTTL, Holder: []byte("ann")}, &out)
+	two.Apply(2, &Claim{Items: []inventory.Item{{Event: 0, Seats: []uint32{1}}, {Event: 1, Seats: []uint32{2}}}, TTL: inventory.MinTTL, Holder: []byte("ann")}, &out)
 	if st, bundle, ok := two.Event(1).HoldState(1); out.Err != nil || st != inventory.HoldHeld || bundle != 1 || !ok {
 		t.Errorf("a hold of a bundle: %d, %d, %v, after %v", st, bundle, ok, out.Err)
 	}

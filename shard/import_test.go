@@ -24,7 +24,7 @@ func TestImport(t *testing.T) {
 		t.Errorf("taken seats: %v, %+v", err, out.Conflicts)
 	}
 	for _, seats := range [][]uint32{{1}, nil} { // one seat, then the rest
-		w.s.CancelSeats(w.now, &CancelSeats{Event: 0, Booking: n, Seats: seats, Refund: 450}, &out)
+		w.s.Apply(w.now, &CancelSeats{Event: 0, Booking: n, Seats: seats, Refund: 450}, &out)
 		if b, _ = w.s.Event(0).BookingInfo(n); out.Err != nil || out.Checkout != 0 || b.Money != inventory.MoneyElsewhere || b.Refunded != 0 {
 			t.Errorf("without %v: %+v, %+v", seats, b, out)
 		}

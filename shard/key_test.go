@@ -13,22 +13,22 @@ var keyed = map[string]struct {
 	run   func(w *world, k inventory.Key, out *Result)
 }{
 	"hold": {func(*world) {}, func(w *world, k inventory.Key, out *Result) {
-		w.s.Hold(w.now, &Hold{Seats: []uint32{3}, TTL: inventory.MaxTTL, Holder: []byte("a"), Key: k}, out)
+		w.s.Apply(w.now, &Hold{Seats: []uint32{3}, TTL: inventory.MaxTTL, Holder: []byte("a"), Key: k}, out)
 	}},
 	"extend": {func(w *world) { w.ok(w.holdFor(inventory.MaxTTL, 0)) }, func(w *world, k inventory.Key, out *Result) {
-		w.s.Extend(w.now, &Extend{Hold: 1, TTL: inventory.MaxTTL, Key: k}, out)
+		w.s.Apply(w.now, &Extend{Hold: 1, TTL: inventory.MaxTTL, Key: k}, out)
 	}},
 	"release": {func(w *world) { w.ok(w.holdFor(inventory.MaxTTL, 0)) }, func(w *world, k inventory.Key, out *Result) {
-		w.s.Release(w.now, &Release{Hold: 1, Key: k}, out)
+		w.s.Apply(w.now, &Release{Hold: 1, Key: k}, out)
 	}},
 	"book": {func(w *world) { w.ok(w.holdFor(inventory.MaxTTL, 0)) }, func(w *world, k inventory.Key, out *Result) {
-		w.s.Book(w.now, &Book{Hold: 1, Key: k}, out)
+		w.s.Apply(w.now, &Book{Hold: 1, Key: k}, out)
 	}},
 	"cancel": {func(w *world) { w.ok(w.book(w.ok(w.holdFor(inventory.MaxTTL, 0)).Number, 0)) }, func(w *world, k inventory.Key, out *Result) {
-		w.s.Cancel(w.now, &Cancel{Booking: 1, Key: k}, out)
+		w.s.Apply(w.now, &Cancel{Booking: 1, Key: k}, out)
 	}},
 	"block": {func(*world) {}, func(w *world, k inventory.Key, out *Result) {
-		w.s.Block(w.now, &Block{Seats: []uint32{2, 3}, Key: k}, out)
+		w.s.Apply(w.now, &Block{Seats: []uint32{2, 3}, Key: k}, out)
 	}},
 }
 
@@ -69,7 +69,7 @@ func TestReplayFromRefuseHold(t *testing.T) {
 	if w.s.RefuseHold(w.now, c, &asked) {
 		t.Fatalf("a claim that can be granted is settled: %+v", asked)
 	}
-	w.s.Hold(w.now, c, &first)
+	w.s.Apply(w.now, c, &first)
 	if !w.s.RefuseHold(w.now, c, &asked) || asked.Err != nil || !asked.Replayed || asked.Number != first.Number {
 		t.Fatalf("answer is %+v", asked)
 	}
@@ -81,7 +81,7 @@ func TestAnswersAreKeptForRetention(t *testing.T) {
 		t.Run(fmt.Sprintf("swept=%v", swept), func(t *testing.T) {
 			w := newWorld(t, 4)
 			hold := func(print byte) (out Result) {
-				w.s.Hold(w.now, &Hold{Seats: []uint32{0}, TTL: inventory.MinTTL, Holder: []byte("a"), Key: key(1, print)}, &out)
+				w.s.Apply(w.now, &Hold{Seats: []uint32{0}, TTL: inventory.MinTTL, Holder: []byte("a"), Key: key(1, print)}, &out)
 				return out
 			}
 			w.ok(hold(1))
@@ -110,10 +110,10 @@ func TestRefusalsAreNotRemembered(t *testing.T) {
 	h := w.ok(w.hold(0))
 	var out Result
 	c := &Hold{Seats: []uint32{0}, TTL: inventory.MinTTL, Holder: []byte("a"), Key: key(1, 1)}
-	w.s.Hold(w.now, c, &out)
+	w.s.Apply(w.now, c, &out)
 	w.wantError(inventory.ErrSeatsUnavailable, out)
 	w.ok(w.release(h.Number, 0))
-	w.s.Hold(w.now, c, &out)
+	w.s.Apply(w.now, c, &out)
 	w.ok(out)
 }
 
@@ -126,13 +126,13 @@ func TestFullTable(t *testing.T) {
 			var out Result
 			op.run(w, key(1, 1), &out)
 			w.ok(out)
-			w.s.Hold(w.now, &Hold{Seats: []uint32{1}, TTL: inventory.MinTTL, Holder: []byte("a"), Key: key(2, 1)}, &out)
+			w.s.Apply(w.now, &Hold{Seats: []uint32{1}, TTL: inventory.MinTTL, Holder: []byte("a"), Key: key(2, 1)}, &out)
 			w.ok(out)
 			w.unchanged(func() {
 				free := &Hold{Seats: []uint32{1}, TTL: inventory.MinTTL, Holder: []byte("a"), Key: key(3, 1)}
 				now := w.now + inventory.MinTTL // by then the seat is free again
 				var asked Result
-				if w.s.Hold(now, free, &out); out.Err != inventory.ErrIdempotencyFull {
+				if w.s.Apply(now, free, &out); out.Err != inventory.ErrIdempotencyFull {
 					t.Errorf("hold: %v", out.Err)
 				}
 				if !w.s.RefuseHold(now, free, &asked) || !sameResult(asked, out) {
@@ -149,7 +149,7 @@ func TestFullTable(t *testing.T) {
 			w.wait(inventory.Retention)
 			w.ok(w.block("", 1))
 			w.expire(3) // at least two answers and the hold
-			w.s.Block(w.now, &Block{Seats: []uint32{1}, Unblock: true, Key: key(3, 1)}, &out)
+			w.s.Apply(w.now, &Block{Seats: []uint32{1}, Unblock: true, Key: key(3, 1)}, &out)
 			w.ok(out)
 		})
 	}
@@ -161,7 +161,7 @@ func TestKeyPages(t *testing.T) {
 	const n = 3*keysInPage + 7
 	for i := range n {
 		var out Result
-		w.s.Block(w.now, &Block{Seats: []uint32{0}, Unblock: true, Key: inventory.Key{Hash: [16]byte{byte(i), 1}}}, &out)
+		w.s.Apply(w.now, &Block{Seats: []uint32{0}, Unblock: true, Key: inventory.Key{Hash: [16]byte{byte(i), 1}}}, &out)
 		w.ok(out)
 		w.wait(1)
 	}
@@ -182,6 +182,6 @@ func TestKeyPages(t *testing.T) {
 	}
 	w.s = restored(t, snapshotOf(t, w.s))
 	var out Result
-	w.s.Block(w.now, &Block{Seats: []uint32{0}, Key: key(1, 1)}, &out)
+	w.s.Apply(w.now, &Block{Seats: []uint32{0}, Key: key(1, 1)}, &out)
 	w.ok(out)
 }

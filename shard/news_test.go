@@ -37,7 +37,7 @@ func TestNewsCanBeSetAside(t *testing.T) {
 	w := tenSeats(t)
 	w.tell(inventory.NewsEventChanged, 0)
 	var out Result
-	w.s.SetAside(w.now, &SetAside{Subscriber: [16]byte{1}, Seq: 1, Step: AsideSet, Status: 400}, &out)
+	w.s.Apply(w.now, &SetAside{Subscriber: [16]byte{1}, Seq: 1, Step: AsideSet, Status: 400}, &out)
 	if out.Err != nil || w.s.AsideCount([16]byte{1}) != 1 {
 		t.Fatalf("%v, %d set aside", out.Err, w.s.AsideCount([16]byte{1}))
 	}

@@ -17,7 +17,7 @@ func secondNightEnding(tb testing.TB) (w *world, night2 uint32) {
 	first := w.event()
 	c := CreateEvent{ID: "opera:2026-01-02", Chart: first.Chart(), Plan: first.PlanSum(), OnsaleAt: start, OffsaleAt: start + 20_000}
 	var out Result
-	w.s.CreateEvent(w.now, &c, &out)
+	w.s.Apply(w.now, &c, &out)
 	return w, w.ok(out).Event
 }
 
@@ -35,7 +35,7 @@ func TestSaleOver(t *testing.T) {
 		"a guest":     {Items: []inventory.Item{night(n, 8)}, Txn: Txn{Home: 7, Bundle: 1}},
 	}
 	hold := func(seat uint32) (out Result) {
-		w.s.Hold(w.now, &Hold{Event: n, Seats: []uint32{seat}, TTL: 10_000, Holder: []byte("ann")}, &out)
+		w.s.Apply(w.now, &Hold{Event: n, Seats: []uint32{seat}, TTL: 10_000, Holder: []byte("ann")}, &out)
 		return out
 	}
 	w.wait(19_999)
@@ -60,13 +60,13 @@ func TestSaleOver(t *testing.T) {
 	})
 	w.ok(w.claim(Claim{Items: []inventory.Item{night(n, 8), night(0, 8)}, Any: true})) // grants the event that is still on sale
 	var out Result
-	w.s.Book(w.now, &Book{Event: n, Hold: booked, Amount: 1, Currency: eur}, &out)
+	w.s.Apply(w.now, &Book{Event: n, Hold: booked, Amount: 1, Currency: eur}, &out)
 	sold := w.ok(out).Number
-	w.s.Extend(w.now, &Extend{Event: n, Hold: extended, TTL: 60_000}, &out)
+	w.s.Apply(w.now, &Extend{Event: n, Hold: extended, TTL: 60_000}, &out)
 	w.ok(out)
-	w.s.Release(w.now, &Release{Event: n, Hold: released}, &out)
+	w.s.Apply(w.now, &Release{Event: n, Hold: released}, &out)
 	w.ok(out)
-	w.s.Cancel(w.now, &Cancel{Event: n, Booking: sold}, &out)
+	w.s.Apply(w.now, &Cancel{Event: n, Booking: sold}, &out)
 	w.ok(out)
 	w.wait(10_000)
 	w.ok(w.expire(100))
@@ -114,7 +114,7 @@ func TestOffsaleInSnapshots(t *testing.T) {
 	}
 	var out Result
 	for _, at := range []int64{-1, never} {
-		w.s.CreateEvent(w.now, &CreateEvent{ID: "x", Chart: [32]byte{1}, OffsaleAt: at}, &out)
+		w.s.Apply(w.now, &CreateEvent{ID: "x", Chart: [32]byte{1}, OffsaleAt: at}, &out)
 		w.wantError(inventory.ErrBadRequest, out)
 	}
 }

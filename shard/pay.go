@@ -7,12 +7,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Pay begins a checkout. out.Number is its number, out.Expires the hold's postponed expiry. Repeated with its
+// apply begins a checkout. out.Number is its number, out.Expires the hold's postponed expiry. Repeated with its
 // key, Pay answers with the same checkout or its result. While another checkout pays the hold, the error is
 // ErrPaymentOpen, and out.Number is that checkout. Amount is what the provider is asked for: with Parts,
 // their sum.
-func (s *State) Pay(now int64, c *Pay, out *Result) {
-	out.reset(now)
+func (c *Pay) apply(s *State, now int64, out *Result) {
+	out.Reset(now)
 	e := s.Event(c.Event)
 	if e == nil {
 		out.Err = ErrUnknownEvent

@@ -41,10 +41,10 @@ var effects = [CheckoutUncollected + 1][ReportUncollected + 1]func(*State, *step
 	CheckoutUncollected: {ReportCaptured: (*State).returnUnwanted},
 }
 
-// Settle applies a provider's report. out.Checkout is the checkout's new state, out.Number its booking if it
+// apply applies a provider's report. out.Checkout is the checkout's new state, out.Number its booking if it
 // has one. The error is ErrOtherPayment if the report is about a payment that is not the checkout's.
-func (s *State) Settle(now int64, c *Settle, out *Result) {
-	out.reset(now)
+func (c *Settle) apply(s *State, now int64, out *Result) {
+	out.Reset(now)
 	r := s.checkouts.Get(c.Checkout)
 	switch {
 	case r == nil:

@@ -160,7 +160,7 @@ func TestPayIsRefused(t *testing.T) {
 			if c.Hold = 1; c.Method == nil && (c.Amount != 0 || c.Grace != 0 || c.Options != nil) {
 				c.Method = []byte("m")
 			}
-			w.s.Pay(w.now, &c, &out)
+			w.s.Apply(w.now, &c, &out)
 			w.wantError(inventory.ErrBadRequest, out)
 		}
 	})
@@ -255,7 +255,7 @@ func TestFullTableDoesNotLoseAPaidSeat(t *testing.T) {
 	w.ok(w.hold(0))
 	w.ok(w.payFor(Pay{Hold: 1, Key: key(1, 1)}))
 	var out Result
-	w.s.Hold(w.now, &Hold{Seats: []uint32{5}, TTL: 5000, Holder: []byte("bob"), Key: key(2, 2)}, &out)
+	w.s.Apply(w.now, &Hold{Seats: []uint32{5}, TTL: 5000, Holder: []byte("bob"), Key: key(2, 2)}, &out)
 	w.ok(out)
 	w.ok(w.reportWith(Settle{Checkout: 1, Word: ReportAuthorized, Key: key(3, 3)}))
 	w.wantCheckout(1, CheckoutBooked)
@@ -272,9 +272,9 @@ func TestFreeOfCharge(t *testing.T) {
 	w := tenSeats(t)
 	w.ok(w.hold(0))
 	var out Result
-	w.s.Pay(w.now, &Pay{Hold: 1, Method: []byte("external")}, &out)
+	w.s.Apply(w.now, &Pay{Hold: 1, Method: []byte("external")}, &out)
 	w.ok(out)
-	w.s.Settle(w.now, &Settle{Checkout: 1, Word: ReportCaptured, Payment: []byte("x"), Currency: eur}, &out)
+	w.s.Apply(w.now, &Settle{Checkout: 1, Word: ReportCaptured, Payment: []byte("x"), Currency: eur}, &out)
 	w.ok(out)
 	w.wantCheckout(1, CheckoutCaptured)
 	w.ok(w.trim(1, 0))
@@ -312,9 +312,9 @@ func TestNothingIsPaidInAnyCurrency(t *testing.T) {
 			w := tenSeats(t)
 			w.ok(w.hold(0))
 			var out Result
-			w.s.Pay(w.now, &Pay{Hold: 1, Currency: eur, Method: []byte("stripe")}, &out)
+			w.s.Apply(w.now, &Pay{Hold: 1, Currency: eur, Method: []byte("stripe")}, &out)
 			w.ok(out)
-			w.s.Settle(w.now, &Settle{Checkout: 1, Word: ReportCaptured, Payment: []byte("free_1"), Currency: said}, &out)
+			w.s.Apply(w.now, &Settle{Checkout: 1, Word: ReportCaptured, Payment: []byte("free_1"), Currency: said}, &out)
 			w.ok(out)
 			w.wantCheckout(1, CheckoutCaptured)
 			w.wantSeats("200")

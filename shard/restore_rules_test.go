@@ -17,12 +17,12 @@ func snapshotWithBundles(tb testing.TB) []byte {
 	w.ok(w.claim(items(night(0, 0), night(1, 0, inventory.AreaCode(0, 2)))))
 	w.ok(w.claim(items(night(1, 1), night(0, 1))))
 	var out Result
-	w.s.Book(w.now, &Book{Event: 1, Hold: 2}, &out)
+	w.s.Apply(w.now, &Book{Event: 1, Hold: 2}, &out)
 	w.ok(out)
 	guest := items(night(0, 2))
 	guest.Txn = Txn{Home: 3, Bundle: 1}
 	w.ok(w.claim(guest))
-	w.s.Begin(w.now, &Begin{Groups: []uint16{2}, Wait: 1_000, Key: key(1, 1)}, &out)
+	w.s.Apply(w.now, &Begin{Groups: []uint16{2}, Wait: 1_000, Key: key(1, 1)}, &out)
 	w.ok(out)
 	w.restoredAt(1, 1)
 	return snapshotOf(tb, w.s)

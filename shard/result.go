@@ -17,7 +17,8 @@ type Result struct {
 	Checkout CheckoutState
 }
 
-func (r *Result) reset(now int64) {
+// Reset makes r the empty result of a command at the time now. It keeps the memory of Conflicts.
+func (r *Result) Reset(now int64) {
 	*r = Result{Outcome: inventory.Outcome{Now: now, Conflicts: r.Conflicts[:0]}}
 }
 

@@ -12,7 +12,7 @@ func TestGateWantsAdmission(t *testing.T) {
 	w.unchanged(func() { w.wantError(inventory.ErrAdmissionRequired, w.hold(0)) })
 	w.wantError(inventory.ErrAdmissionRequired, w.claim(items(bestOf(0, 1))))
 	var out Result
-	w.s.Hold(w.now, &Hold{Seats: []uint32{0}, TTL: inventory.MinTTL, Holder: []byte("ann"), Admitted: true}, &out)
+	w.s.Apply(w.now, &Hold{Seats: []uint32{0}, TTL: inventory.MinTTL, Holder: []byte("ann"), Admitted: true}, &out)
 	w.ok(out)
 	c := items(night(0, 1))
 	c.Admitted = true
@@ -89,11 +89,11 @@ func TestRulesStayThroughASnapshot(t *testing.T) {
 		t.Fatalf("rules %+v, plan %v, %d areas", got, w.event().Plan(), w.event().Areas())
 	}
 	var out Result
-	w.s.CreateEvent(w.now, &CreateEvent{ID: "x", Chart: [32]byte{1}, Rules: inventory.Rules{Orphans: 3}}, &out)
+	w.s.Apply(w.now, &CreateEvent{ID: "x", Chart: [32]byte{1}, Rules: inventory.Rules{Orphans: 3}}, &out)
 	w.wantError(inventory.ErrBadRequest, out)
-	w.s.CreateEvent(w.now, &CreateEvent{ID: "x", Chart: [32]byte{1}, Plan: [32]byte{99}}, &out)
+	w.s.Apply(w.now, &CreateEvent{ID: "x", Chart: [32]byte{1}, Plan: [32]byte{99}}, &out)
 	w.wantError(ErrUnknownChart, out)
-	w.s.CreateEvent(w.now, &CreateEvent{ID: "x", Chart: [32]byte{1}, Plan: [32]byte{1}}, &out)
+	w.s.Apply(w.now, &CreateEvent{ID: "x", Chart: [32]byte{1}, Plan: [32]byte{1}}, &out)
 	w.wantError(seating.ErrBadPlan, out)
 }
 
@@ -103,18 +103,18 @@ func TestOrphansComeBeforeAFullTable(t *testing.T) {
 	w := theatre(t, inventory.Rules{Orphans: seating.OrphansForbid}, 1, ".....")
 	first := w.event()
 	var out Result
-	w.s.CreateEvent(w.now, &CreateEvent{ID: "x", Chart: first.Chart(), Plan: first.PlanSum(), Rules: first.Rules(), MaxKeys: 1}, &out)
+	w.s.Apply(w.now, &CreateEvent{ID: "x", Chart: first.Chart(), Plan: first.PlanSum(), Rules: first.Rules(), MaxKeys: 1}, &out)
 	night := w.ok(out).Event
 	keyed := func(k byte, seats ...uint32) *Hold {
 		return &Hold{Event: night, Seats: seats, TTL: inventory.MinTTL, Holder: []byte("ann"), Key: key(k, 1)}
 	}
-	w.s.Hold(w.now, keyed(1, 0), &out)
+	w.s.Apply(w.now, keyed(1, 0), &out)
 	w.ok(out)
 	if w.s.RefuseHold(w.now, keyed(2, 2), &out) {
 		t.Fatalf("settled as %v", out.Err)
 	}
-	w.s.Hold(w.now, keyed(2, 2), &out)
+	w.s.Apply(w.now, keyed(2, 2), &out)
 	w.wantError(inventory.ErrOrphanSeats, out)
-	w.s.Hold(w.now, keyed(2, 1), &out)
+	w.s.Apply(w.now, keyed(2, 1), &out)
 	w.wantError(inventory.ErrIdempotencyFull, out)
 }

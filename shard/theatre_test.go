@@ -56,10 +56,10 @@ func theatre(tb testing.TB, rules inventory.Rules, nights int, rows ...string) *
 	var out Result
 	for i := range nights {
 		c := CreateEvent{ID: fmt.Sprintf("opera:2026-01-0%d", i+1), Chart: [32]byte{1}, Plan: plan.Sum, Rules: rules}
-		if w.s.CreateEvent(w.now, &c, &out); out.Err != nil {
+		if w.s.Apply(w.now, &c, &out); out.Err != nil {
 			tb.Fatal(out.Err)
 		}
-		if w.s.Block(w.now, &Block{Event: out.Event, Seats: gone}, &out); len(gone) > 0 && out.Err != nil {
+		if w.s.Apply(w.now, &Block{Event: out.Event, Seats: gone}, &out); len(gone) > 0 && out.Err != nil {
 			tb.Fatal(out.Err)
 		}
 	}
@@ -77,7 +77,7 @@ func (w *world) claim(c Claim) (out Result) {
 	}
 	var asked Result
 	settled := w.s.RefuseClaim(w.now, &c, &asked)
-	w.s.Claim(w.now, &c, &out)
+	w.s.Apply(w.now, &c, &out)
 	if settled && !sameResult(asked, out) {
 		w.Errorf("beforehand %+v, then %+v", asked, out)
 	}

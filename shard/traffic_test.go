@@ -32,26 +32,26 @@ func (t *traffic) step() {
 	now := t.s.Advance(t.s.Now() + t.Int64N(400))
 	ev := t.Uint32N(uint32(t.s.Events()))
 	e := t.s.Event(ev)
-	t.out.reset(now)
+	t.out.Reset(now)
 	switch t.IntN(16) {
 	case 0:
-		t.s.Extend(now, &Extend{Event: ev, Hold: t.recent(e), TTL: inventory.MinTTL + t.Int64N(9_000), Key: t.key()}, &t.out)
+		t.s.Apply(now, &Extend{Event: ev, Hold: t.recent(e), TTL: inventory.MinTTL + t.Int64N(9_000), Key: t.key()}, &t.out)
 	case 1, 2:
-		t.s.Release(now, &Release{Event: ev, Hold: t.recent(e), Key: t.key()}, &t.out)
+		t.s.Apply(now, &Release{Event: ev, Hold: t.recent(e), Key: t.key()}, &t.out)
 	case 3, 4:
-		t.s.Book(now, &Book{Event: ev, Hold: t.recent(e), Amount: t.Int64N(99), Payment: fmt.Append(nil, "pay", t.IntN(1000)), Key: t.key()}, &t.out)
+		t.s.Apply(now, &Book{Event: ev, Hold: t.recent(e), Amount: t.Int64N(99), Payment: fmt.Append(nil, "pay", t.IntN(1000)), Key: t.key()}, &t.out)
 	case 5, 6:
-		t.s.Cancel(now, &Cancel{Event: ev, Booking: 1 + t.Uint32N(e.Bookings()+1), Key: t.key()}, &t.out)
+		t.s.Apply(now, &Cancel{Event: ev, Booking: 1 + t.Uint32N(e.Bookings()+1), Key: t.key()}, &t.out)
 	case 7:
-		t.s.Block(now, &Block{Event: ev, Seats: t.some(), Unblock: t.IntN(3) > 0, Reason: []byte("why")[:t.IntN(4)], Key: t.key()}, &t.out)
+		t.s.Apply(now, &Block{Event: ev, Seats: t.some(), Unblock: t.IntN(3) > 0, Reason: []byte("why")[:t.IntN(4)], Key: t.key()}, &t.out)
 	case 8:
-		t.s.Expire(now, &Expire{Limit: t.Uint32N(20)}, &t.out)
+		t.s.Apply(now, &Expire{Limit: t.Uint32N(20)}, &t.out)
 	case 9:
 		if t.IntN(40) == 0 {
 			t.s.Advance(now + inventory.Retention/2)
 		}
 	default:
-		t.s.Hold(now, &Hold{Event: ev, Seats: t.some(), TTL: inventory.MinTTL + t.Int64N(9_000), Holder: fmt.Append(nil, "holder", t.IntN(50)), Key: t.key()}, &t.out)
+		t.s.Apply(now, &Hold{Event: ev, Seats: t.some(), TTL: inventory.MinTTL + t.Int64N(9_000), Holder: fmt.Append(nil, "holder", t.IntN(50)), Key: t.key()}, &t.out)
 	}
 }
 

@@ -23,7 +23,7 @@ func TestNobodySeesThatARoomIsArchived(t *testing.T) {
 	all := func(uint32) bool { return true }
 	inv := newStock()
 	kept := thaw(t, freeze(t, walk(t, 1, 300)), inv)
-	if err := kept.Set(later/2, &Set{Fields: SetState | SetMaxActive, State: Open, MaxActive: 2}); err != nil {
+	if err := kept.Set(later/2, &Set{Mask: SetState | SetMaxActive, State: Open, MaxActive: 2}); err != nil {
 		t.Fatal(err)
 	}
 	var crowd []Entrant
@@ -58,7 +58,7 @@ func TestNobodySeesThatARoomIsArchived(t *testing.T) {
 
 	change := func() {
 		for _, rs := range []*Rooms{kept, swapped} {
-			if err := rs.Set(later, &Set{Fields: SetState | SetNewKey, State: Open}); err != nil {
+			if err := rs.Set(later, &Set{Mask: SetState | SetNewKey, State: Open}); err != nil {
 				t.Fatal(err)
 			}
 		}

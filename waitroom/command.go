@@ -2,9 +2,32 @@ package waitroom
 
 import (
 	"cmp"
+	"math"
 	"math/bits"
 	"slices"
+
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/opcode"
 )
+
+// Command is a command that changes waiting rooms. Package opcode says how to write one.
+type Command interface {
+	opcode.Command
+	apply(rs *Rooms, now int64) Result
+}
+
+// Result is the result of a command.
+type Result struct {
+	Err     error
+	Room    uint32   // OpenRoom: the room's number
+	Count   uint32   // Admit: the tickets that were admitted; Invite: the invitations that are new
+	More    bool     // Admit: the limit was reached, and there may be more to do
+	Expires int64    // Enter: when the session ends, unix ms
+	Joined  []Joined // Join, JoinInvited: one for each entrant, in order
+}
+
+// Apply applies a command at the time now.
+func (rs *Rooms) Apply(now int64, c Command) Result { return c.apply(rs, now) }
 
 // OpenRoom makes a room for an event of the group. If there is a room with that ID, the event is
 // added to it, and its settings stay. Repeating the command changes nothing. All values, also the
@@ -18,10 +41,77 @@ type OpenRoom struct {
 	Epoch  [16]byte // a token is valid in one epoch only
 }
 
+var opOpenRoom = opcode.Define[OpenRoom](opcode.Op{Number: 21, Since: 3})
+
+func (*OpenRoom) Op() *opcode.Op { return opOpenRoom }
+
+func (c *OpenRoom) Fields(f *fields.Fields) {
+	fields.Blob(f, fields.Len8, &c.ID, MaxID)
+	fields.Fixed32(f, &c.Event)
+	fields.Fixed32(f, &c.Config.MaxActive)
+	fields.Fixed32(f, &c.Config.NewPerMinute)
+	fields.Fixed64(f, &c.Config.FirstUse)
+	fields.Fixed64(f, &c.Config.Session)
+	fields.Fixed64(f, &c.Config.OpensAt)
+	f.Flags(&c.Config.Lobby, &c.Config.Auto, &c.Config.Invited)
+	fields.FixedList(f, fields.Len8, &c.Config.Tiers, MaxTiers, func(f *fields.Fields, t *Tier) {
+		fields.Blob(f, fields.Len8, &t.Name, math.MaxUint8)
+		fields.Fixed16(f, &t.General)
+		fields.Fixed16(f, &t.Lane)
+	})
+	f.Array(c.Secret[:])
+	f.Array(c.Seed[:])
+	f.Array(c.Epoch[:])
+}
+
+func (c *OpenRoom) MinVersion() uint32 {
+	if c.Config.Invited {
+		return opInvite.Since
+	}
+	return 0
+}
+
+func (c *OpenRoom) apply(rs *Rooms, now int64) (r Result) {
+	r.Room, r.Err = rs.Open(now, c)
+	return r
+}
+
 // Join gives each entrant a ticket, unless the entrant has a live one already.
 type Join struct {
 	Room     uint32
 	Entrants []Entrant
+}
+
+const (
+	// MaxJoin is the largest number of entrants in one Join.
+	MaxJoin = 4096
+	// entrantBytes is the size of an encoded entrant: id (16), lane (1), nights (4).
+	entrantBytes = 16 + 1 + 4
+	// entrantsInWork is how many entrants cost as much as one hold. Each needs one lookup and one place in the queue.
+	entrantsInWork = 4
+)
+
+var opJoin = opcode.Define[Join](opcode.Op{Number: 22, Since: 3})
+
+func (*Join) Op() *opcode.Op { return opJoin }
+func (c *Join) Reset()       { *c = Join{Entrants: c.Entrants[:0]} }
+
+func (c *Join) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Room)
+	fields.FixedList(f, fields.Len32, &c.Entrants, MaxJoin, entrantFields)
+}
+
+func entrantFields(f *fields.Fields, e *Entrant) {
+	f.Array(e.ID[:])
+	fields.Fixed8(f, &e.Lane)
+	fields.Fixed32(f, &e.Nights)
+}
+
+func (c *Join) Work() int { return 1 + len(c.Entrants)/entrantsInWork }
+
+func (c *Join) apply(rs *Rooms, now int64) (r Result) {
+	r.Joined, r.Err = rs.Join(now, c)
+	return r
 }
 
 // Entrant is a holder who wants to join.
@@ -46,10 +136,61 @@ type Joined struct {
 // Leave gives up a place, or ends an admission. Repeating it changes nothing.
 type Leave struct{ Room, Ticket uint32 }
 
+var opLeave = opcode.Define[Leave](opcode.Op{Number: 23, Since: 3})
+
+func (*Leave) Op() *opcode.Op { return opLeave }
+func (c *Leave) Reset()       { *c = Leave{} }
+
+func (c *Leave) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Room)
+	fields.Fixed32(f, &c.Ticket)
+}
+
+func (c *Leave) apply(rs *Rooms, now int64) Result { return Result{Err: rs.Leave(now, c)} }
+
 // Pass is an admission, as shown with a command about an event.
 type Pass struct{ Room, Ticket uint32 }
 
-// The bits of Set.Fields.
+// Enter begins the session of an admission, or checks that the session is still valid, without a claim.
+type Enter struct {
+	Pass
+	Event uint32
+}
+
+var opEnter = opcode.Define[Enter](opcode.Op{Number: 24, Since: 3})
+
+func (*Enter) Op() *opcode.Op { return opEnter }
+func (c *Enter) Reset()       { *c = Enter{} }
+
+func (c *Enter) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Room)
+	fields.Fixed32(f, &c.Ticket)
+	fields.Fixed32(f, &c.Event)
+}
+
+func (c *Enter) apply(rs *Rooms, now int64) (r Result) {
+	r.Expires, r.Err = rs.Enter(now, c.Pass, c.Event)
+	return r
+}
+
+// Admit has each room do the work that is due. Limit bounds it per room, see Rooms.Step.
+type Admit struct{ Limit uint32 }
+
+var opAdmit = opcode.Define[Admit](opcode.Op{Number: 26, Since: 3, LeaderOnly: true})
+
+func (*Admit) Op() *opcode.Op            { return opAdmit }
+func (c *Admit) Fields(f *fields.Fields) { fields.Fixed32(f, &c.Limit) }
+
+// Work is that of a search for seats.
+func (*Admit) Work() int { return 64 }
+
+func (c *Admit) apply(rs *Rooms, now int64) (r Result) {
+	const maxLimit = 1 << 20
+	r.Count, r.More = rs.Step(now, int(min(c.Limit, maxLimit)))
+	return r
+}
+
+// The bits of Set.Mask.
 const (
 	SetMaxActive = 1 << iota
 	SetNewPerMinute
@@ -58,10 +199,10 @@ const (
 	SetNewKey
 )
 
-// Set changes the settings of a room that Fields names.
+// Set changes the settings of a room that Mask names.
 type Set struct {
 	Room         uint32
-	Fields       uint8
+	Mask         uint8
 	MaxActive    uint32
 	NewPerMinute uint32
 	Pace         uint32 // admissions a minute to aim at for now, 1…NewPerMinute; only with Config.Auto
@@ -69,6 +210,22 @@ type Set struct {
 	Reason       string // for people; only with Paused or Closed
 	// SetNewKey needs no value: a new key signs tokens, and the one before stays valid.
 }
+
+var opSet = opcode.Define[Set](opcode.Op{Number: 25, Since: 3})
+
+func (*Set) Op() *opcode.Op { return opSet }
+
+func (c *Set) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Room)
+	fields.Fixed8(f, &c.Mask)
+	fields.Fixed32(f, &c.MaxActive)
+	fields.Fixed32(f, &c.NewPerMinute)
+	fields.Fixed32(f, &c.Pace)
+	fields.Fixed8(f, &c.State)
+	fields.Blob(f, fields.Len8, &c.Reason, MaxReason)
+}
+
+func (c *Set) apply(rs *Rooms, now int64) Result { return Result{Err: rs.Set(now, c)} }
 
 // Inventory answers what rooms ask about seats. Commands and reads call it.
 type Inventory interface {

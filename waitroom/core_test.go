@@ -106,7 +106,7 @@ func walk(t testing.TB, seed uint64, steps int) *Rooms {
 		case k == 14:
 			inv.gone[rng.Uint32N(3)] = rng.IntN(2) == 0
 		case k == 15:
-			c := &Set{Room: 0, Fields: SetMaxActive | SetState, MaxActive: 1 + rng.Uint32N(30), State: State(rng.IntN(2))}
+			c := &Set{Room: 0, Mask: SetMaxActive | SetState, MaxActive: 1 + rng.Uint32N(30), State: State(rng.IntN(2))}
 			if err := rs.Set(now, c); err != nil {
 				t.Fatal(err)
 			}

@@ -1,6 +1,11 @@
 package waitroom
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/opcode"
+)
 
 // Limits of the invitations of a room with Config.Invited.
 const (
@@ -48,16 +53,82 @@ type Invite struct {
 	List []Invitation
 }
 
+// MaxInvite is the largest number of invitations in one Invite.
+const MaxInvite = 2048
+
+var opInvite = opcode.Define[Invite](opcode.Op{Number: 50, Since: 7})
+
+func (*Invite) Op() *opcode.Op { return opInvite }
+
+func (c *Invite) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Room)
+	fields.FixedList(f, fields.Len32, &c.List, MaxInvite, func(f *fields.Fields, v *Invitation) {
+		fields.Blob(f, fields.Len8, &v.Code, MaxCode)
+		fields.Fixed16(f, &v.Seats)
+		f.Limit(v.Seats <= MaxSeats)
+	})
+}
+
+func (c *Invite) Work() int { return 1 + len(c.List)/entrantsInWork }
+
+func (c *Invite) apply(rs *Rooms, _ int64) (r Result) {
+	r.Count, r.Err = rs.Invite(c)
+	return r
+}
+
 // Withdraw removes an invitation. If its holder has no other one, the holder's place in the queue or admission ends.
 type Withdraw struct {
 	Room uint32
 	Code string
 }
 
+var opWithdraw = opcode.Define[Withdraw](opcode.Op{Number: 51, Since: 7})
+
+func (*Withdraw) Op() *opcode.Op { return opWithdraw }
+
+func (c *Withdraw) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Room)
+	fields.Blob(f, fields.Len8, &c.Code, MaxCode)
+}
+
+func (c *Withdraw) apply(rs *Rooms, now int64) Result { return Result{Err: rs.Withdraw(now, c)} }
+
 // JoinInvited is Join for a room with Config.Invited.
 type JoinInvited struct {
 	Room   uint32
 	Guests []Guest
+}
+
+// Limits of one JoinInvited.
+const (
+	MaxGuests    = 1024
+	MaxJoinBytes = opcode.MaxBytes - 9 // of the sum of the guests' JoinBytes; op, room and count take 9 bytes
+)
+
+// JoinBytes returns the largest size that the encoded guest may have.
+func JoinBytes(g *Guest) int { return entrantBytes + 1 + len(g.Code) + 3 + len(g.Holder) }
+
+var opJoinInvited = opcode.Define[JoinInvited](opcode.Op{Number: 52, Since: 7})
+
+func (*JoinInvited) Op() *opcode.Op { return opJoinInvited }
+
+func (c *JoinInvited) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Room)
+	size := 0
+	fields.FixedList(f, fields.Len32, &c.Guests, MaxGuests, func(f *fields.Fields, g *Guest) {
+		entrantFields(f, &g.Entrant)
+		fields.Blob(f, fields.Len8, &g.Code, MaxCode)
+		fields.Blob(f, fields.Len8Or16, &g.Holder, MaxGuest)
+		size += JoinBytes(g)
+	})
+	f.Limit(size <= MaxJoinBytes)
+}
+
+func (c *JoinInvited) Work() int { return 1 + len(c.Guests)/entrantsInWork }
+
+func (c *JoinInvited) apply(rs *Rooms, now int64) (r Result) {
+	r.Joined, r.Err = rs.JoinInvited(now, c)
+	return r
 }
 
 // Guest is an entrant with the code of an invitation.

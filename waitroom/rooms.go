@@ -134,23 +134,23 @@ func (rs *Rooms) Set(now int64, c *Set) error {
 		return ErrBadRequest
 	}
 	r.credit, r.creditAt = r.creditNow(now), now
-	if c.Fields&SetMaxActive != 0 {
+	if c.Mask&SetMaxActive != 0 {
 		r.cfg.MaxActive = c.MaxActive
 	}
-	if c.Fields&SetNewPerMinute != 0 {
+	if c.Mask&SetNewPerMinute != 0 {
 		r.cfg.NewPerMinute = c.NewPerMinute
 		if !r.cfg.Auto {
 			r.pace = c.NewPerMinute
 		}
 	}
-	if c.Fields&SetPace != 0 {
+	if c.Mask&SetPace != 0 {
 		r.pace = c.Pace
 	}
 	r.pace = min(r.pace, r.cfg.NewPerMinute)
-	if c.Fields&SetNewKey != 0 {
+	if c.Mask&SetNewKey != 0 {
 		r.keyNo++
 	}
-	if c.Fields&SetState != 0 {
+	if c.Mask&SetState != 0 {
 		r.setState(now, c)
 	}
 	r.credit = min(r.credit, creditCap(r.pace))
@@ -161,18 +161,18 @@ func (rs *Rooms) Set(now int64, c *Set) error {
 
 func (c *Set) valid(r *Room) bool {
 	switch {
-	case c.Fields == 0 || c.Fields >= SetNewKey<<1:
+	case c.Mask == 0 || c.Mask >= SetNewKey<<1:
 		return false
-	case c.Fields&SetMaxActive != 0 && (c.MaxActive < 1 || c.MaxActive > MaxCount):
+	case c.Mask&SetMaxActive != 0 && (c.MaxActive < 1 || c.MaxActive > MaxCount):
 		return false
-	case c.Fields&SetNewPerMinute != 0 && (c.NewPerMinute < 1 || c.NewPerMinute > MaxCount):
+	case c.Mask&SetNewPerMinute != 0 && (c.NewPerMinute < 1 || c.NewPerMinute > MaxCount):
 		return false
-	case c.Fields&SetPace != 0 && (!r.cfg.Auto || c.Pace < 1 || c.Pace > MaxCount):
+	case c.Mask&SetPace != 0 && (!r.cfg.Auto || c.Pace < 1 || c.Pace > MaxCount):
 		return false
-	case c.Fields&SetState != 0 && (c.State > Draining || len(c.Reason) > MaxReason):
+	case c.Mask&SetState != 0 && (c.State > Draining || len(c.Reason) > MaxReason):
 		return false
 	}
-	return c.Fields&SetState == 0 || c.Reason == "" || c.State == Paused || c.State == Closed
+	return c.Mask&SetState == 0 || c.Reason == "" || c.State == Paused || c.State == Closed
 }
 
 func (r *Room) setState(now int64, c *Set) {

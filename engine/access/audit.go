@@ -10,7 +10,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
@@ -96,7 +95,7 @@ func (a *Access) store(ctx context.Context, r record) (uint32, error) {
 	if err != nil {
 		return 0, err
 	}
-	res, err := a.propose(ctx, command.Command{Op: command.OpAudit, Audit: &directory.Audit{Record: text}})
+	res, err := a.propose(ctx, &directory.Audit{Record: text})
 	return res.Number, err
 }
 

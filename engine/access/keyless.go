@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
@@ -27,7 +26,7 @@ func (a *Access) NoteKeyless() {
 		defer cancel()
 		err := a.awaitVersion(ctx)
 		if err == nil {
-			_, err = a.propose(ctx, command.Command{Op: command.OpNoteKeyless, Keyless: directory.NoteKeyless{At: now}})
+			_, err = a.propose(ctx, &directory.NoteKeyless{At: now})
 		}
 		if err != nil {
 			a.noted.CompareAndSwap(now, last) // the next call tries again

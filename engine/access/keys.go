@@ -73,7 +73,7 @@ func (a *Access) Create(ctx context.Context, n NewKey) (Created, error) {
 	if err := a.awaitVersion(ctx); err != nil {
 		return Created{}, err
 	}
-	if _, err := a.propose(ctx, command.Command{Op: command.OpPutKey, Key: k}); err != nil {
+	if _, err := a.propose(ctx, (*directory.PutKey)(k)); err != nil {
 		return Created{}, err
 	}
 	err = a.view(func(d *directory.Directory) {
@@ -97,7 +97,7 @@ func (a *Access) Revoke(ctx context.Context, keyID string) (Key, error) {
 	if err := a.awaitVersion(ctx); err != nil {
 		return Key{}, err
 	}
-	if _, err := a.propose(ctx, command.Command{Op: command.OpRevokeKey, RevokeKey: &directory.RevokeKey{ID: keyID}}); err != nil {
+	if _, err := a.propose(ctx, &directory.RevokeKey{ID: keyID}); err != nil {
 		return Key{}, err
 	}
 	var out Key

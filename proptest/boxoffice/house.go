@@ -11,6 +11,7 @@ import (
 
 	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -51,7 +52,7 @@ func NewHouse(d chance.Dice) (*House, error) {
 		return nil, err
 	}
 	create := shard.CreateEvent{ID: "scala:2030-06-01", Chart: chart, Plan: plan, Epoch: [16]byte{1}, Secret: [32]byte{1}, Meta: []byte("1")}
-	_, err = h.must(command.Command{Op: command.CreateOp(&create), Create: create})
+	_, err = h.must(command.Envelope{Cmd: &create})
 	return h, err
 }
 
@@ -76,7 +77,7 @@ func (h *House) putChart(count, places uint32, later bool) (chart, plan [32]byte
 	for i, doc := range [][]byte{fmt.Append(nil, "chart ", count), spec.Encode()} {
 		sums[i] = sha256.Sum256(doc)
 		chunk := shard.ChartChunk{Sum: sums[i], Blob: sums[i], Seats: count, Size: uint32(len(doc)), Data: doc}
-		if _, err := h.must(command.Command{Op: command.OpChartChunk, Chunk: chunk}); err != nil {
+		if _, err := h.must(command.Envelope{Cmd: &chunk}); err != nil {
 			return chart, plan, err
 		}
 	}
@@ -117,34 +118,34 @@ func Play(d chance.Dice, steps int) (*House, error) {
 
 // apply applies a command to both replicas, as it is in the log. A refusal is no error: it is in the result. The caller tells the
 // model what the command was to do, and then calls follow.
-func (h *House) apply(c command.Command) (shard.Result, error) {
-	if !c.Fits() {
-		return shard.Result{}, fmt.Errorf("command %d cannot be proposed", c.Op)
+func (h *House) apply(c command.Envelope) (shard.Result, error) {
+	if !command.Fits(&c) {
+		return shard.Result{}, fmt.Errorf("command %d cannot be proposed", c.Cmd.Op().Number)
 	}
-	entry := command.EncodeEntry(h.now, []command.Command{c})
+	entry := commandtest.Entry(h.now, []command.Envelope{c})
 	var results [2]shard.Result
 	for i, m := range []*machine.Seats{h.group, h.twin} {
-		stamp, cmds, err := command.DecodeEntry(entry)
+		stamp, cmds, err := commandtest.ReadEntry(entry)
 		if err != nil {
 			return shard.Result{}, err
 		}
 		var out command.Result
 		if !m.Apply(m.Advance(stamp), &cmds[0], &out) {
-			return shard.Result{}, fmt.Errorf("no machine knows command %d", c.Op)
+			return shard.Result{}, fmt.Errorf("no machine knows command %d", c.Cmd.Op().Number)
 		}
 		results[i] = out.Result
 	}
 	if a, b := &results[0], &results[1]; a.Err != b.Err || a.Number != b.Number || a.Count != b.Count {
-		return *a, fmt.Errorf("command %d: one replica answers %+v, the other %+v", c.Op, *a, *b)
+		return *a, fmt.Errorf("command %d: one replica answers %+v, the other %+v", c.Cmd.Op().Number, *a, *b)
 	}
 	return results[0], nil
 }
 
 // must applies a command that cannot be refused.
-func (h *House) must(c command.Command) (shard.Result, error) {
+func (h *House) must(c command.Envelope) (shard.Result, error) {
 	out, err := h.apply(c)
 	if err == nil && out.Err != nil {
-		err = fmt.Errorf("command %d was refused: %w", c.Op, out.Err)
+		err = fmt.Errorf("command %d was refused: %w", c.Cmd.Op().Number, out.Err)
 	}
 	return out, err
 }
@@ -152,7 +153,7 @@ func (h *House) must(c command.Command) (shard.Result, error) {
 // expect applies a command of the office, which must be refused with want, or succeed if that is nil. done says that it has
 // succeeded; it is then repeated, which must change nothing.
 func (h *House) expect(want error, c boxoffice.Command) (out shard.Result, done bool, err error) {
-	if out, err = h.apply(command.Command{Op: command.OpOffice, Office: c}); err != nil {
+	if out, err = h.apply(command.Envelope{Cmd: c}); err != nil {
 		return out, false, err
 	}
 	if !errors.Is(out.Err, want) {
@@ -163,7 +164,7 @@ func (h *House) expect(want error, c boxoffice.Command) (out shard.Result, done 
 		return out, false, nil
 	}
 	digest := h.group.Digest()
-	if _, err = h.must(command.Command{Op: command.OpOffice, Office: c}); err == nil && h.group.Digest() != digest {
+	if _, err = h.must(command.Envelope{Cmd: c}); err == nil && h.group.Digest() != digest {
 		err = fmt.Errorf("%T%+v has an effect when it is repeated", c, c)
 	}
 	return out, err == nil, err
@@ -188,16 +189,16 @@ func (h *House) wait() error {
 		h.now += 3 * inventory.Retention
 	}
 	for first := true; first || h.group.State.NextDue() <= h.now; first = false {
-		if _, err := h.must(command.Command{Op: command.OpExpire, Expire: shard.Expire{Limit: 100}}); err != nil {
+		if _, err := h.must(command.Envelope{Cmd: &shard.Expire{Limit: 100}}); err != nil {
 			return err
 		}
 	}
 	for h.group.Office.NextDue() <= h.now || h.twin.Office.NextDue() <= h.now {
-		if _, err := h.must(command.Command{Op: command.OpOffice, Office: &boxoffice.Step{Limit: 100}}); err != nil {
+		if _, err := h.must(command.Envelope{Cmd: &boxoffice.Step{Limit: 100}}); err != nil {
 			return err
 		}
 	}
-	if _, err := h.must(command.Command{Op: command.OpOffice, Office: &boxoffice.EndEvents{Events: []uint32{0}}}); err != nil {
+	if _, err := h.must(command.Envelope{Cmd: &boxoffice.EndEvents{Events: []uint32{0}}}); err != nil {
 		return err
 	}
 	return errors.Join(h.follow(), h.archive())

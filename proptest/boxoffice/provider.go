@@ -109,7 +109,7 @@ func (h *House) report(c *shard.CheckoutInfo, l luck) error {
 	if r.Word == shard.ReportUncollected {
 		h.end(c.Booking)
 	}
-	if _, err := h.must(command.Command{Op: command.OpSettle, Settle: &r}); err != nil {
+	if _, err := h.must(command.Envelope{Cmd: &r}); err != nil {
 		return err
 	}
 	return h.follow()

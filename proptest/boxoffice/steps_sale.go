@@ -73,7 +73,7 @@ func (h *House) hold() error {
 // claim claims some seats, now and then with the voucher, and returns the hold; 0: it was refused.
 func (h *House) claim() (uint32, error) {
 	b := &booking{tickets: h.priced(h.some(1 + h.Roll(3))), voucher: chance.OneIn(h.Dice, 3)}
-	c := command.Command{Op: command.OpHold, Hold: shard.Hold{Seats: codes(b.tickets), TTL: 5 * minute, Holder: []byte("buyer"), Key: h.newKey()}}
+	c := command.Envelope{Cmd: &shard.Hold{Seats: codes(b.tickets), TTL: 5 * minute, Holder: []byte("buyer"), Key: h.newKey()}}
 	var want error
 	switch {
 	case b.voucher && h.voucherUses() == voucherMayBeUsed:
@@ -81,7 +81,7 @@ func (h *House) claim() (uint32, error) {
 		h.Seen[want.Error()]++
 	case h.over:
 		want = inventory.ErrSaleOver
-	case !h.areFree(c.Hold.Seats):
+	case !h.areFree(c.Cmd.(*shard.Hold).Seats):
 		want = inventory.ErrSeatsUnavailable
 	}
 	if b.voucher {
@@ -163,7 +163,7 @@ func (h *House) release() error {
 	if n == 0 {
 		return nil
 	}
-	if _, err := h.must(command.Command{Op: command.OpRelease, Release: shard.Release{Hold: n, Key: h.newKey()}}); err != nil {
+	if _, err := h.must(command.Envelope{Cmd: &shard.Release{Hold: n, Key: h.newKey()}}); err != nil {
 		return err
 	}
 	return h.follow()
@@ -214,12 +214,12 @@ func (h *House) cancel() error {
 		going, staying = h.split(b.tickets)
 		c.Seats, c.Refund = codes(going), total(going)
 	}
-	cmd := command.Command{Op: command.OpCancelSeats, CancelSeats: c}
+	cmd := command.Envelope{Cmd: c}
 	if len(c.Seats) > 0 && chance.OneIn(h.Dice, 2) {
 		if _, _, err := h.expect(boxoffice.ErrBookingChanged, &boxoffice.CancelPlaces{Cancel: *c, Has: codes(staying)}); err != nil {
 			return err
 		}
-		cmd = command.Command{Op: command.OpOffice, Office: &boxoffice.CancelPlaces{Cancel: *c, Has: codes(b.tickets)}}
+		cmd = command.Envelope{Cmd: &boxoffice.CancelPlaces{Cancel: *c, Has: codes(b.tickets)}}
 	}
 	if b.tickets = staying; len(staying) == 0 && (len(c.Seats) == 0 || len(h.givenBack(n)) == 0) {
 		h.end(n)

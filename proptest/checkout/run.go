@@ -105,7 +105,7 @@ func (x *Run) open() error {
 	keys := chance.Pick[uint32](x.Dice, 0, 0, 0, 4)
 	for night := range x.events {
 		c := &shard.CreateEvent{ID: fmt.Sprint("night:", night), Chart: chart.Sum, Plan: plan.Sum, Epoch: [16]byte{1}, Rules: rules, MaxKeys: keys}
-		if out, err := x.do(func(s *shard.State, out *shard.Result) { s.CreateEvent(x.now, c, out) }); err != nil || out.Err != nil {
+		if out, err := x.do(func(s *shard.State, out *shard.Result) { s.Apply(x.now, c, out) }); err != nil || out.Err != nil {
 			return fmt.Errorf("create: %w, %w", err, out.Err)
 		}
 	}
@@ -142,7 +142,7 @@ func (x *Run) digest() uint64 {
 // settle writes a provider's report to the log.
 func (x *Run) settle(w shard.Settle) (shard.Result, error) {
 	was, _ := x.house.Checkout(w.Checkout)
-	out, err := x.do(func(s *shard.State, out *shard.Result) { s.Settle(x.now, &w, out) })
+	out, err := x.do(func(s *shard.State, out *shard.Result) { s.Apply(x.now, &w, out) })
 	if err == nil && out.Checkout != was.State {
 		x.tally[checkoutNames[was.State]+" to "+checkoutNames[out.Checkout]]++
 		x.wake(w.Checkout)

@@ -88,14 +88,14 @@ func onceBooked(from int, do func(*Run, *shard.CheckoutInfo) error) func(*Run, i
 }
 
 func (x *Run) releaseFirst() error {
-	_, err := x.do(func(s *shard.State, out *shard.Result) { s.Release(x.now, &shard.Release{Hold: 1}, out) })
+	_, err := x.do(func(s *shard.State, out *shard.Result) { s.Apply(x.now, &shard.Release{Hold: 1}, out) })
 	return err
 }
 
 func (x *Run) sellToOthers() error {
 	x.now += 60_000
 	_, err := x.do(func(s *shard.State, out *shard.Result) {
-		s.Hold(x.now, &shard.Hold{Seats: []uint32{0}, TTL: 60_000, Holder: []byte("bob")}, out)
+		s.Apply(x.now, &shard.Hold{Seats: []uint32{0}, TTL: 60_000, Holder: []byte("bob")}, out)
 	})
 	return err
 }
@@ -141,7 +141,7 @@ func (k *tableCase) play() (byte, error) {
 	}
 	var held shard.Result
 	if held, err = x.do(func(s *shard.State, out *shard.Result) {
-		s.Hold(x.now, &shard.Hold{Seats: []uint32{0, 1}, TTL: 20_000, Holder: []byte("ann")}, out)
+		s.Apply(x.now, &shard.Hold{Seats: []uint32{0, 1}, TTL: 20_000, Holder: []byte("ann")}, out)
 	}); err != nil || held.Err != nil {
 		return 0, fmt.Errorf("hold: %w, %w", err, held.Err)
 	}

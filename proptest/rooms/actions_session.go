@@ -135,7 +135,7 @@ func (x *Run) sell() error {
 
 func (x *Run) setState() error {
 	no, m := x.room()
-	c := &waitroom.Set{Room: no, Fields: waitroom.SetState, State: chance.Pick(x.Dice, waitroom.Open, waitroom.Open, waitroom.Open, waitroom.Paused, waitroom.Closed, waitroom.Draining)}
+	c := &waitroom.Set{Room: no, Mask: waitroom.SetState, State: chance.Pick(x.Dice, waitroom.Open, waitroom.Open, waitroom.Open, waitroom.Paused, waitroom.Closed, waitroom.Draining)}
 	if c.State == waitroom.Paused {
 		c.Reason = "the stage is being built"
 	}
@@ -145,7 +145,7 @@ func (x *Run) setState() error {
 func (x *Run) set() error {
 	no, m := x.room()
 	c := &waitroom.Set{
-		Room: no, Fields: uint8(x.Roll(34)), MaxActive: chance.Pick[uint32](x.Dice, 0, 1, 2, 9, 40, 1000, waitroom.MaxCount, waitroom.MaxCount+1),
+		Room: no, Mask: uint8(x.Roll(34)), MaxActive: chance.Pick[uint32](x.Dice, 0, 1, 2, 9, 40, 1000, waitroom.MaxCount, waitroom.MaxCount+1),
 		NewPerMinute: chance.Pick[uint32](x.Dice, 0, 1, 5, 60, 90, 600, 60_000, waitroom.MaxCount, waitroom.MaxCount+1),
 		Pace:         chance.Pick[uint32](x.Dice, 0, 1, 6, 59, 60, 600, waitroom.MaxCount, waitroom.MaxCount+1), State: waitroom.State(x.Roll(6)),
 	}

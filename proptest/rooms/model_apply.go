@@ -140,24 +140,24 @@ func (m *Model) Set(now int64, c *waitroom.Set) error {
 		return waitroom.ErrBadRequest
 	}
 	m.addCredit(now)
-	if c.Fields&waitroom.SetMaxActive != 0 {
+	if c.Mask&waitroom.SetMaxActive != 0 {
 		m.Cfg.MaxActive = c.MaxActive
 	}
-	if c.Fields&waitroom.SetNewPerMinute != 0 {
+	if c.Mask&waitroom.SetNewPerMinute != 0 {
 		m.Cfg.NewPerMinute = c.NewPerMinute
 		if !m.Cfg.Auto {
 			m.Pace = c.NewPerMinute
 		}
 	}
-	if c.Fields&waitroom.SetPace != 0 {
+	if c.Mask&waitroom.SetPace != 0 {
 		m.Pace = c.Pace
 	}
 	m.Pace = min(m.Pace, m.Cfg.NewPerMinute)
 	m.Credit = min(m.Credit, m.creditCap())
-	if c.Fields&waitroom.SetNewKey != 0 {
+	if c.Mask&waitroom.SetNewKey != 0 {
 		m.KeyNo++
 	}
-	if c.Fields&waitroom.SetState != 0 {
+	if c.Mask&waitroom.SetState != 0 {
 		did := m.isAdmitting()
 		m.State, m.Reason = c.State, c.Reason
 		switch {
@@ -173,9 +173,9 @@ func (m *Model) Set(now int64, c *waitroom.Set) error {
 
 func (m *Model) validSet(c *waitroom.Set) bool {
 	in := func(n uint32) bool { return n >= 1 && n <= waitroom.MaxCount }
-	has := func(field uint8) bool { return c.Fields&field != 0 }
+	has := func(field uint8) bool { return c.Mask&field != 0 }
 	silent := c.State == waitroom.Open || c.State == waitroom.Draining
-	return c.Fields >= 1 && c.Fields <= 31 && (!has(waitroom.SetMaxActive) || in(c.MaxActive)) &&
+	return c.Mask >= 1 && c.Mask <= 31 && (!has(waitroom.SetMaxActive) || in(c.MaxActive)) &&
 		(!has(waitroom.SetNewPerMinute) || in(c.NewPerMinute)) && (!has(waitroom.SetPace) || in(c.Pace) && m.Cfg.Auto) &&
 		(!has(waitroom.SetState) || c.State <= 3 && len(c.Reason) <= 200 && (!silent || c.Reason == ""))
 }

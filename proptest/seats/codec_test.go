@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"os"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -17,63 +18,20 @@ import (
 
 	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/wire"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // commandOf converts an Op to its form in the log.
-func commandOf(op Op) command.Command {
-	switch c := op.(type) {
-	case *shard.Hold:
-		return command.Command{Op: command.HoldOp(c), Hold: *c}
-	case *shard.Extend:
-		return command.Command{Op: command.OpExtend, Extend: *c}
-	case *shard.Release:
-		return command.Command{Op: command.OpRelease, Release: *c}
-	case *shard.Book:
-		return command.Command{Op: command.BookOp(c), Book: *c}
-	case *shard.Cancel:
-		return command.Command{Op: command.OpCancel, Cancel: *c}
-	case *shard.Block:
-		return command.Command{Op: command.OpBlock, Block: *c}
-	case *shard.Expire:
-		return command.Command{Op: command.OpExpire, Expire: *c}
-	case *shard.CreateEvent:
-		return command.Command{Op: command.CreateOp(c), Create: *c}
-	case *shard.ChartChunk:
-		return command.Command{Op: command.OpChartChunk, Chunk: *c}
-	case *shard.Claim:
-		return command.Command{Op: command.OpClaim, Claim: c}
-	case *shard.Allot:
-		return command.Command{Op: command.OpAllot, Allot: c}
-	case *shard.Begin:
-		return command.Command{Op: command.OpBegin, Begin: c}
-	case *shard.Decide:
-		return command.Command{Op: command.OpDecide, Decide: c}
-	case *shard.Resolve:
-		return command.Command{Op: command.OpResolve, Resolve: c}
-	case *shard.Ack:
-		return command.Command{Op: command.OpAck, Ack: c}
-	case *shard.Pay:
-		return command.Command{Op: command.OpPay, Pay: c}
-	case *shard.Settle:
-		return command.Command{Op: command.OpSettle, Settle: c}
-	case *shard.CancelSeats:
-		return command.Command{Op: command.OpCancelSeats, CancelSeats: c}
-	case *shard.EndPayment:
-		return command.Command{Op: command.OpEndPayment, EndPayment: c}
-	case *shard.Deliver:
-		return command.Command{Op: command.OpDeliver, Deliver: c}
-	case *shard.SetAside:
-		return command.Command{Op: command.OpSetAside, SetAside: c}
-	case *Repeated:
-		cmd := commandOf(c.Op)
-		cmd.FormerKey = &c.Former
-		return cmd
+func commandOf(op Op) command.Envelope {
+	if c, ok := op.(*Repeated); ok {
+		return command.Envelope{Cmd: c.Op.(shard.Command), FormerKey: &c.Former}
 	}
-	panic(fmt.Sprintf("proptest: no such command: %T", op))
+	return command.Envelope{Cmd: op.(shard.Command)}
 }
 
 // fitsInLog reports whether a command can be encoded. Whoever creates a command must refuse longer strings, and
@@ -114,23 +72,23 @@ func fitsInLog(op Op) bool {
 }
 
 // commands returns a random batch from the generators, mixed with commands of the directory.
-func commands(d chance.Dice, x *Run) (cmds []command.Command) {
+func commands(d chance.Dice, x *Run) (cmds []command.Envelope) {
 	makers := []func() Op{x.hold, x.extend, x.release, x.book, x.cancel, x.block, x.expire, x.create, x.illegal, x.claim, x.claim, x.allot,
 		x.begin, x.decide, x.resolve, x.ack, x.pay, x.payAgain, x.anyReport, x.anyReport, x.cancelSome, x.endPayment, x.deliver, x.setAside, x.repeat}
 	for range d.Roll(8) {
 		switch d.Roll(12) {
 		case 0:
-			cmds = append(cmds, command.Command{Op: command.OpTick})
+			cmds = append(cmds, command.Envelope{Cmd: &shard.Tick{}})
 		case 1:
-			cmds = append(cmds, command.Command{Op: command.OpNameChart, Name: directory.NameChart{ChartID: "bowl", Sum: [32]byte{byte(d.Roll(9))}}})
+			cmds = append(cmds, command.Envelope{Cmd: &directory.NameChart{ChartID: "bowl", Sum: [32]byte{byte(d.Roll(9))}}})
 		case 2:
 			p := directory.PlaceEvent{Series: "tour"[:d.Roll(5)], ChartID: "bowl", Create: *x.create().(*shard.CreateEvent)}
-			cmds = append(cmds, command.Command{Op: command.PlaceOp(&p), Place: p})
+			cmds = append(cmds, command.Envelope{Cmd: &p})
 		case 3:
-			cmds = append(cmds, command.Command{Op: command.OpActivateEvent, Activate: directory.ActivateEvent{EventID: "v:2026-01-01"}})
+			cmds = append(cmds, command.Envelope{Cmd: &directory.ActivateEvent{EventID: "v:2026-01-01"}})
 		case 4:
 			k := shard.ChartChunk{Sum: [32]byte{1}, Blob: [32]byte{2}, Seats: 7, Size: 99, Offset: uint32(d.Roll(99)), Data: []byte("chart")[:d.Roll(6)]}
-			cmds = append(cmds, command.Command{Op: command.OpChartChunk, Chunk: k})
+			cmds = append(cmds, command.Envelope{Cmd: &k})
 		default:
 			if op := makers[d.Roll(len(makers))](); fitsInLog(op) {
 				cmds = append(cmds, commandOf(op))
@@ -141,27 +99,22 @@ func commands(d chance.Dice, x *Run) (cmds []command.Command) {
 }
 
 // sameCommands compares batches. An empty slice equals nil.
-func sameCommands(a, b []command.Command) bool { return formatCommands(a) == formatCommands(b) }
+func sameCommands(a, b []command.Envelope) bool { return formatCommands(a) == formatCommands(b) }
 
 // formatCommands formats a batch, including the values behind its pointers.
-func formatCommands(cmds []command.Command) string {
+func formatCommands(cmds []command.Envelope) string {
 	var b strings.Builder
-	for _, c := range cmds {
-		for _, p := range []any{c.Begin, c.Decide, c.Resolve, c.Ack, c.Allot, c.Pay, c.Settle, c.CancelSeats, c.EndPayment, c.Deliver, c.SetAside, c.FormerKey} {
-			fmt.Fprintf(&b, "%+v\n", p)
-		}
-		if c.Claim != nil {
-			claim := *c.Claim
+	for _, e := range cmds {
+		if c, ok := e.Cmd.(*shard.Claim); ok {
+			claim := *c
 			claim.Items = slices.Clone(claim.Items)
 			for i := range claim.Items {
 				fmt.Fprintf(&b, "%+v\n", claim.Items[i].Best)
 				claim.Items[i].Best = nil
 			}
-			fmt.Fprintf(&b, "%+v\n", claim)
+			e.Cmd = &claim
 		}
-		c.Claim, c.Begin, c.Decide, c.Resolve, c.Ack, c.Allot = nil, nil, nil, nil, nil, nil
-		c.Pay, c.Settle, c.CancelSeats, c.EndPayment, c.Deliver, c.SetAside, c.FormerKey = nil, nil, nil, nil, nil, nil, nil
-		fmt.Fprintf(&b, "%+v\n", c)
+		fmt.Fprintf(&b, "%T%+v %v %v %+v\n", e.Cmd, e.Cmd, e.FormerKey, e.Admission, e.Terms)
 	}
 	return b.String()
 }
@@ -181,8 +134,8 @@ func TestEntryRoundTrip(t *testing.T) {
 		}
 		cmds := commands(x.Dice, x)
 		stamp := int64(x.Roll(1<<30)) << x.Roll(32)
-		data := command.EncodeEntry(stamp, cmds)
-		gotStamp, got, err := command.DecodeEntry(data)
+		data := commandtest.Entry(stamp, cmds)
+		gotStamp, got, err := commandtest.ReadEntry(data)
 		if err != nil || gotStamp != stamp || !sameCommands(got, cmds) {
 			t.Fatalf("%d %s\nreads as %d %s, %v", stamp, formatCommands(cmds), gotStamp, formatCommands(got), err)
 		}
@@ -197,7 +150,7 @@ func TestEntryRoundTrip(t *testing.T) {
 
 func wantBadEntry(t rapid.TB, data []byte) {
 	t.Helper()
-	if _, cmds, err := command.DecodeEntry(data); !errors.Is(err, wire.ErrBadEntry) || cmds != nil {
+	if _, cmds, err := commandtest.ReadEntry(data); !errors.Is(err, wire.ErrBadEntry) || cmds != nil {
 		t.Fatalf("a damaged entry reads as %+v, %v", cmds, err)
 	}
 }
@@ -208,21 +161,33 @@ func resum(data []byte) []byte {
 }
 
 // checkOneEncoding checks that if data can be decoded, encoding the result gives data again. So no two
-// batches have the same bytes.
+// batches have the same bytes. The one exception is an op that is newer than its fields need: the shorter one is written.
 func checkOneEncoding(t *testing.T, data []byte) {
 	t.Helper()
-	stamp, cmds, err := command.DecodeEntry(data)
+	stamp, cmds, err := commandtest.ReadEntry(data)
 	if err != nil {
 		if !errors.Is(err, wire.ErrBadEntry) {
 			t.Fatalf("a damaged entry returned an unexpected error: %v", err)
 		}
 		return
 	}
-	again := command.EncodeEntry(stamp, cmds)
+	again := commandtest.Entry(stamp, cmds)
 	copy(again[10:26], data[10:26]) // origin and sequence
-	if again = resum(again); !bytes.Equal(again, data) {
+	if again = resum(again); !bytes.Equal(again, data) && !isShorterForm(again, data, cmds) {
 		t.Fatalf("%x\nreads as %+v, which is written\n%x", data, cmds, again)
 	}
+}
+
+// isShorterForm reports whether again has the commands that were read from data, and differs first at an op with a shorter form.
+func isShorterForm(again, data []byte, cmds []command.Envelope) bool {
+	at := 0
+	for at < len(again)-1 && again[at] == data[at] {
+		at++
+	}
+	long, short := opcode.Find(data[at], false), opcode.Find(again[at], false)
+	_, got, err := commandtest.ReadEntry(again)
+	return len(again) < len(data) && long != nil && short != nil && reflect.TypeOf(long.New()) == reflect.TypeOf(short.New()) &&
+		err == nil && sameCommands(got, cmds)
 }
 
 // FuzzEntry: bytes that are not an entry cause no panic and are never accepted. The test gives the fuzzer's
@@ -266,7 +231,7 @@ var update = flag.Bool("update", false, "write "+goldenFile+" again; a changed e
 type golden struct {
 	name string
 	data []byte
-	cmds []command.Command
+	cmds []command.Envelope
 }
 
 // goldenEntries returns one entry for each command, and one with all commands.
@@ -289,23 +254,23 @@ func goldenEntries() (all []golden) {
 		&shard.Expire{Limit: 1_000}, &create,
 		&shard.ChartChunk{Sum: [32]byte{1}, Blob: [32]byte{2}, Seats: 3, Size: 9, Offset: 4, Data: []byte("chart")},
 	}
-	var cmds []command.Command
+	var cmds []command.Envelope
 	for _, op := range ops {
 		cmds = append(cmds, commandOf(op))
 	}
 	cmds = append(cmds,
-		command.Command{Op: command.OpTick},
-		command.Command{Op: command.OpNameChart, Name: directory.NameChart{ChartID: "bowl", Sum: [32]byte{1}}},
-		command.Command{Op: command.OpPlaceEvent, Place: directory.PlaceEvent{Series: "tour", ChartID: "bowl", Create: create}},
-		command.Command{Op: command.OpActivateEvent, Activate: directory.ActivateEvent{EventID: create.ID}})
+		command.Envelope{Cmd: &shard.Tick{}},
+		command.Envelope{Cmd: &directory.NameChart{ChartID: "bowl", Sum: [32]byte{1}}},
+		command.Envelope{Cmd: &directory.PlaceEvent{Series: "tour", ChartID: "bowl", Create: create}},
+		command.Envelope{Cmd: &directory.ActivateEvent{EventID: create.ID}})
 	for i, c := range cmds {
-		all = append(all, goldenOf(fmt.Sprintf("op%d_%d", c.Op, i), []command.Command{c}))
+		all = append(all, goldenOf(fmt.Sprintf("op%d_%d", c.Cmd.Op().Number, i), []command.Envelope{c}))
 	}
 	return append(all, goldenOf("none", nil), goldenOf("all", cmds))
 }
 
-func goldenOf(name string, cmds []command.Command) golden {
-	return golden{name, command.EncodeEntry(1_700_000_000_000, cmds), cmds}
+func goldenOf(name string, cmds []command.Envelope) golden {
+	return golden{name, commandtest.Entry(1_700_000_000_000, cmds), cmds}
 }
 
 // TestGoldenEntries reads entries of version 1. Such bytes are in users' logs: if the format changes, add a
@@ -333,7 +298,7 @@ func TestGoldenEntries(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, cmds, err := command.DecodeEntry(data); err != nil || !sameCommands(cmds, g.cmds) {
+		if _, cmds, err := commandtest.ReadEntry(data); err != nil || !sameCommands(cmds, g.cmds) {
 			t.Errorf("%s reads as %+v, %v", g.name, cmds, err)
 		}
 	}

@@ -9,63 +9,16 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Op is one command of a shard group: a *shard.Hold, *shard.Claim, *shard.Extend, *shard.Release,
-// *shard.Book, *shard.Cancel, *shard.Block, *shard.Allot, *shard.Begin, *shard.Decide, *shard.Resolve,
-// *shard.Ack, *shard.Pay, *shard.Settle, *shard.CancelSeats, *shard.EndPayment, *shard.Deliver,
-// *shard.SetAside, *shard.Expire, *shard.CreateEvent, *shard.ChartChunk or *Repeated. An Op never changes after its
-// creation, so several replicas can apply the same log.
+// Op is a shard.Command or a *Repeated. It never changes after its creation, so several replicas can apply the same log.
 type Op any
 
 // Apply runs a command on the real state machine.
 func Apply(s *shard.State, now int64, op Op, out *shard.Result) {
-	switch c := op.(type) {
-	case *shard.Hold:
-		s.Hold(now, c, out)
-	case *shard.Extend:
-		s.Extend(now, c, out)
-	case *shard.Release:
-		s.Release(now, c, out)
-	case *shard.Book:
-		s.Book(now, c, out)
-	case *shard.Cancel:
-		s.Cancel(now, c, out)
-	case *shard.Block:
-		s.Block(now, c, out)
-	case *shard.Claim:
-		s.Claim(now, c, out)
-	case *shard.Allot:
-		s.Allot(now, c, out)
-	case *shard.Begin:
-		s.Begin(now, c, out)
-	case *shard.Decide:
-		s.Decide(now, c, out)
-	case *shard.Resolve:
-		s.Resolve(now, c, out)
-	case *shard.Ack:
-		s.Ack(now, c, out)
-	case *shard.Pay:
-		s.Pay(now, c, out)
-	case *shard.Settle:
-		s.Settle(now, c, out)
-	case *shard.CancelSeats:
-		s.CancelSeats(now, c, out)
-	case *shard.EndPayment:
-		s.EndPayment(now, c, out)
-	case *shard.Deliver:
-		s.Deliver(now, c, out)
-	case *shard.SetAside:
-		s.SetAside(now, c, out)
-	case *shard.Expire:
-		s.Expire(now, c, out)
-	case *shard.CreateEvent:
-		s.CreateEvent(now, c, out)
-	case *Repeated:
+	if c, ok := op.(*Repeated); ok {
 		c.apply(s, now, out)
-	case *shard.ChartChunk:
-		*out = shard.Result{Outcome: inventory.Outcome{Now: now, Err: s.PutChart(c)}}
-	default:
-		panic(fmt.Sprintf("proptest: no such command: %T", op))
+		return
 	}
+	s.Apply(now, op.(shard.Command), out)
 }
 
 // keyOf returns the command's idempotency key; nil if it has no such field.

@@ -37,7 +37,7 @@ func PlaySearches(d chance.Dice, spec *seating.PlanSpec, steps, checkEvery int) 
 	for i := range searchEvents {
 		var out shard.Result
 		rules := inventory.Rules{Orphans: seating.Orphans(x.Roll(3))}
-		x.S.CreateEvent(x.now, &shard.CreateEvent{ID: fmt.Sprint("night-", i), Chart: chart, Plan: plan, Rules: rules}, &out)
+		x.S.Apply(x.now, &shard.CreateEvent{ID: fmt.Sprint("night-", i), Chart: chart, Plan: plan, Rules: rules}, &out)
 		err = errors.Join(err, out.Err)
 	}
 	for range 1 + x.Roll(12) {
@@ -77,18 +77,18 @@ func (x *SearchRun) step() error {
 	case n < 680:
 		return x.claim(inventory.Item{Event: event, Seats: x.seats(event, 5), IfGone: inventory.GoneReplace, Channel: x.channel()})
 	case n < 790:
-		x.S.Hold(x.now, &shard.Hold{Event: event, Seats: x.seats(event, 4), TTL: x.ttl(), Holder: []byte("bob")}, &out)
+		x.S.Apply(x.now, &shard.Hold{Event: event, Seats: x.seats(event, 4), TTL: x.ttl(), Holder: []byte("bob")}, &out)
 	case n < 900:
 		x.endHold()
 	case n < 930:
 		x.now = x.Advance(x.now + int64(x.Roll(2000)))
 	case n < 935:
-		x.S.Expire(x.now, &shard.Expire{Limit: uint32(1 + x.Roll(20))}, &out)
+		x.S.Apply(x.now, &shard.Expire{Limit: uint32(1 + x.Roll(20))}, &out)
 	case n < 965:
-		x.S.Block(x.now, &shard.Block{Event: event, Seats: x.seats(event, 12), Unblock: chance.OneIn(x.Dice, 2)}, &out)
+		x.S.Apply(x.now, &shard.Block{Event: event, Seats: x.seats(event, 12), Unblock: chance.OneIn(x.Dice, 2)}, &out)
 	case n < 980:
 		no := byte(1 + x.Roll(2))
-		x.S.Allot(x.now, &shard.Allot{Event: event, Seats: x.seats(event, 30), Name: []byte{'a' + no}, Hash: [16]byte{no}}, &out)
+		x.S.Apply(x.now, &shard.Allot{Event: event, Seats: x.seats(event, 30), Name: []byte{'a' + no}, Hash: [16]byte{no}}, &out)
 	case n < 982:
 		x.S.Own(event).ChangeChannels(inventory.ChannelChanges{{Name: "b", End: true}})
 	case n < 984:
@@ -160,7 +160,7 @@ func (x *SearchRun) claim(it inventory.Item) error {
 	} else {
 		want, _ = e.Plan().Substitute(it.Seats, free, policy, &seating.Buffers{})
 	}
-	x.S.Claim(x.now, c, &out)
+	x.S.Apply(x.now, c, &out)
 	switch {
 	case refused && early.Err != out.Err:
 		return fmt.Errorf("%+v, %+v: rejected early with %v, but the result is %v", it, it.Best, early.Err, out.Err)
@@ -197,9 +197,9 @@ func (x *SearchRun) endHold() {
 	var out shard.Result
 	h := chance.Pick(x.Dice, x.holds...)
 	if chance.OneIn(x.Dice, 2) {
-		x.S.Release(x.now, &shard.Release{Event: h.Event, Hold: h.Hold}, &out)
-	} else if x.S.Book(x.now, &shard.Book{Event: h.Event, Hold: h.Hold}, &out); out.Err == nil && chance.OneIn(x.Dice, 2) {
-		x.S.Cancel(x.now, &shard.Cancel{Event: h.Event, Booking: out.Number}, &out)
+		x.S.Apply(x.now, &shard.Release{Event: h.Event, Hold: h.Hold}, &out)
+	} else if x.S.Apply(x.now, &shard.Book{Event: h.Event, Hold: h.Hold}, &out); out.Err == nil && chance.OneIn(x.Dice, 2) {
+		x.S.Apply(x.now, &shard.Cancel{Event: h.Event, Booking: out.Number}, &out)
 	}
 }
 
@@ -210,7 +210,7 @@ func (x *SearchRun) overrunRing(event uint32) {
 	var out shard.Result
 	seats, until := x.seats(event, 12), x.S.Event(event).Version()+5000
 	for unblock := false; out.Err == nil && x.S.Event(event).Version() < until; unblock = !unblock {
-		x.S.Block(x.now, &shard.Block{Event: event, Seats: seats, Unblock: unblock}, &out)
+		x.S.Apply(x.now, &shard.Block{Event: event, Seats: seats, Unblock: unblock}, &out)
 	}
 }
 

@@ -67,7 +67,7 @@ func TestSearchesUntilAStadiumIsSoldOut(t *testing.T) {
 	for i, c := range mixedClaims(spec, false) {
 		e := s.Event(0)
 		want, ok := e.Plan().FindBest(c.Items[0].Best, e.FreeFor(nil, 0), seating.OrphansAvoid, &buffers)
-		if s.Claim(runStart, &c, &out); ok != (out.Err == nil) || ok && !slices.Equal(out.Granted[0].Seats, want) {
+		if s.Apply(runStart, &c, &out); ok != (out.Err == nil) || ok && !slices.Equal(out.Granted[0].Seats, want) {
 			t.Fatalf("claim %d, %+v: got %+v, %v, want %v", i, c.Items[0].Best, out.Granted, out.Err, want)
 		}
 	}
@@ -120,7 +120,7 @@ func newStadium(tb testing.TB, spec *seating.PlanSpec) *shard.State {
 	chart, plan, err := x.putPlan(spec)
 	var out shard.Result
 	rules := inventory.Rules{PerHolder: 6, Orphans: seating.OrphansAvoid}
-	if x.S.CreateEvent(x.Advance(runStart), &shard.CreateEvent{ID: "final", Chart: chart, Plan: plan, Rules: rules}, &out); err != nil || out.Err != nil {
+	if x.S.Apply(x.Advance(runStart), &shard.CreateEvent{ID: "final", Chart: chart, Plan: plan, Rules: rules}, &out); err != nil || out.Err != nil {
 		tb.Fatal(err, out.Err)
 	}
 	return x.S
@@ -166,7 +166,7 @@ func BenchmarkSellOut(b *testing.B) {
 				s := newStadium(b, c.spec)
 				b.StartTimer()
 				for i := range c.claims {
-					s.Claim(runStart, &c.claims[i], &out)
+					s.Apply(runStart, &c.claims[i], &out)
 				}
 				if left := s.Event(0).Counts().Available; left > 0 {
 					b.Fatalf("%d seats are left", left)

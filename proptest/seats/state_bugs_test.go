@@ -73,7 +73,7 @@ var stateBugs = map[string]func() *buggy{
 	"sold over another's hold": changedHold(func(m *buggy, c *shard.Hold) {
 		var out shard.Result
 		if m.S.RefuseHold(m.S.Now(), c, &out) && out.Err == inventory.ErrSeatsUnavailable {
-			m.S.Release(m.S.Now(), &shard.Release{Event: c.Event, Hold: uint32(m.n % 7)}, &out)
+			m.S.Apply(m.S.Now(), &shard.Release{Event: c.Event, Hold: uint32(m.n % 7)}, &out)
 		}
 	}),
 	"all or none: the last seat is left out": func() *buggy {

@@ -32,9 +32,9 @@ func smallBackup(tb testing.TB, large int) ([]byte, Manifest) {
 		data[i] = byte(rng.Uint32())
 	}
 	var out command.Result
-	for off := 0; off < len(data); off += command.ChunkBytes {
-		c := shard.ChartChunk{Sum: [32]byte{1}, Blob: sha256.Sum256(data), Seats: 9, Size: uint32(len(data)), Offset: uint32(off), Data: data[off:min(off+command.ChunkBytes, len(data))]}
-		if dir.Apply(dir.Advance(5000), &command.Command{Op: command.OpChartChunk, Chunk: c}, &out); out.Err != nil {
+	for off := 0; off < len(data); off += shard.ChunkBytes {
+		c := shard.ChartChunk{Sum: [32]byte{1}, Blob: sha256.Sum256(data), Seats: 9, Size: uint32(len(data)), Offset: uint32(off), Data: data[off:min(off+shard.ChunkBytes, len(data))]}
+		if dir.Apply(dir.Advance(5000), &command.Envelope{Cmd: &c}, &out); out.Err != nil {
 			tb.Fatal(out.Err)
 		}
 		if err := s.PutChart(&c); err != nil {
@@ -42,15 +42,15 @@ func smallBackup(tb testing.TB, large int) ([]byte, Manifest) {
 		}
 	}
 	create := shard.CreateEvent{ID: "hall:2027-01-01", Chart: [32]byte{1}, Epoch: [16]byte{1}, Secret: [32]byte{2}}
-	dir.Apply(dir.Advance(6000), &command.Command{Op: command.OpPlaceEvent, Place: directory.PlaceEvent{ChartID: "hall", Create: create}}, &out)
-	dir.Apply(6000, &command.Command{Op: command.OpActivateEvent, Activate: directory.ActivateEvent{EventID: create.ID}}, &out)
-	s.CreateEvent(s.Advance(7000), &create, &out.Result)
+	dir.Apply(dir.Advance(6000), &command.Envelope{Cmd: &directory.PlaceEvent{ChartID: "hall", Create: create}}, &out)
+	dir.Apply(6000, &command.Envelope{Cmd: &directory.ActivateEvent{EventID: create.ID}}, &out)
+	s.Apply(s.Advance(7000), &create, &out.Result)
 	for seat := range uint32(4) {
-		if s.Hold(7000, &shard.Hold{Seats: []uint32{seat}, TTL: 60_000, Holder: []byte("ada")}, &out.Result); out.Err != nil {
+		if s.Apply(7000, &shard.Hold{Seats: []uint32{seat}, TTL: 60_000, Holder: []byte("ada")}, &out.Result); out.Err != nil {
 			tb.Fatal(out.Err)
 		}
 	}
-	s.Book(7000, &shard.Book{Hold: 1}, &out.Result)
+	s.Apply(7000, &shard.Book{Hold: 1}, &out.Result)
 	m := Manifest{ClusterID: "c1", MadeAt: time.Unix(1_800_000_000, 0).UTC(), Usher: "test"}
 	var groups []io.WriterTo
 	for i, x := range states {

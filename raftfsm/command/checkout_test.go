@@ -17,10 +17,10 @@ import (
 // decoded, and so are missing and additional bytes.
 func TestCheckoutCommandsAreStrict(t *testing.T) {
 	long := make([]byte, 255)
-	pay := func(change func(*shard.Pay)) *Command {
+	pay := func(change func(*shard.Pay)) *Envelope {
 		p := &shard.Pay{Event: 1, Hold: 2, Method: []byte("m")}
 		change(p)
-		return &Command{Op: OpPay, Pay: p}
+		return &Envelope{Cmd: p}
 	}
 	bad := map[string][]byte{
 		"no method":       AppendCommand(nil, pay(func(p *shard.Pay) { p.Method = nil })),
@@ -28,21 +28,21 @@ func TestCheckoutCommandsAreStrict(t *testing.T) {
 		"long options":    AppendCommand(nil, pay(func(p *shard.Pay) { p.Options = make([]byte, shard.MaxOptionsLen+1) })),
 		"many parts":      AppendCommand(nil, pay(func(p *shard.Pay) { p.Parts = make([]int64, shard.MaxItems+1) })),
 		"a long grace":    AppendCommand(nil, pay(func(p *shard.Pay) { p.Grace = inventory.MaxTTL + 1 })),
-		"no report":       AppendCommand(nil, &Command{Op: OpSettle, Settle: &shard.Settle{}}),
-		"another report":  AppendCommand(nil, &Command{Op: OpSettle, Settle: &shard.Settle{Word: 8}}),
-		"many seats":      AppendCommand(nil, &Command{Op: OpCancelSeats, CancelSeats: &shard.CancelSeats{Seats: make([]uint32, seating.MaxSeatsPerHold+1)}}),
-		"no subscriber":   AppendCommand(nil, &Command{Op: OpDeliver, Deliver: &shard.Deliver{Seq: 1}}),
-		"ended by nobody": AppendCommand(nil, &Command{Op: OpEndPayment, EndPayment: &shard.EndPayment{Reason: []byte("so")}}),
-		"for no reason":   AppendCommand(nil, &Command{Op: OpEndPayment, EndPayment: &shard.EndPayment{By: []byte("ann")}}),
-		"a long name":     AppendCommand(nil, &Command{Op: OpEndPayment, EndPayment: &shard.EndPayment{By: long, Reason: long}}),
-		"nobody refuses":  AppendCommand(nil, &Command{Op: OpSetAside, SetAside: &shard.SetAside{Seq: 1, Step: shard.AsideSet}}),
-		"no step":         AppendCommand(nil, &Command{Op: OpSetAside, SetAside: &shard.SetAside{Subscriber: [16]byte{1}, Seq: 1}}),
-		"a bool of 2":     append(AppendCommand(nil, &Command{Op: OpDeliver, Deliver: &shard.Deliver{Subscriber: [16]byte{1}}})[:25], 2),
+		"no report":       AppendCommand(nil, &Envelope{Cmd: &shard.Settle{}}),
+		"another report":  AppendCommand(nil, &Envelope{Cmd: &shard.Settle{Word: 8}}),
+		"many seats":      AppendCommand(nil, &Envelope{Cmd: &shard.CancelSeats{Seats: make([]uint32, seating.MaxSeatsPerHold+1)}}),
+		"no subscriber":   AppendCommand(nil, &Envelope{Cmd: &shard.Deliver{Seq: 1}}),
+		"ended by nobody": AppendCommand(nil, &Envelope{Cmd: &shard.EndPayment{Reason: []byte("so")}}),
+		"for no reason":   AppendCommand(nil, &Envelope{Cmd: &shard.EndPayment{By: []byte("ann")}}),
+		"a long name":     AppendCommand(nil, &Envelope{Cmd: &shard.EndPayment{By: long, Reason: long}}),
+		"nobody refuses":  AppendCommand(nil, &Envelope{Cmd: &shard.SetAside{Seq: 1, Step: shard.AsideSet}}),
+		"no step":         AppendCommand(nil, &Envelope{Cmd: &shard.SetAside{Subscriber: [16]byte{1}, Seq: 1}}),
+		"a bool of 2":     append(AppendCommand(nil, &Envelope{Cmd: &shard.Deliver{Subscriber: [16]byte{1}}})[:25], 2),
 		"a key that is 2": append(bytes.TrimSuffix(AppendCommand(nil, pay(func(*shard.Pay) {})), []byte{0}), 2),
 		"a key of zeros":  append(append(bytes.TrimSuffix(AppendCommand(nil, pay(func(*shard.Pay) {})), []byte{0}), 1), make([]byte, 48)...),
 	}
 	for name, raw := range bad {
-		if _, _, err := DecodeEntry(End(append(Begin(nil), raw...), Head{Count: 1})); !errors.Is(err, wire.ErrBadEntry) {
+		if _, err := readEntry(End(append(Begin(nil), raw...), Head{Count: 1})); !errors.Is(err, wire.ErrBadEntry) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -50,12 +50,12 @@ func TestCheckoutCommandsAreStrict(t *testing.T) {
 	for _, c := range all[len(all)-6:] {
 		raw := AppendCommand(nil, &c)
 		for n := range len(raw) {
-			if _, _, err := DecodeEntry(End(append(Begin(nil), raw[:n]...), Head{Count: 1})); !errors.Is(err, wire.ErrBadEntry) {
-				t.Errorf("command %d cut off at %d of %d: %v", c.Op, n, len(raw), err)
+			if _, err := readEntry(End(append(Begin(nil), raw[:n]...), Head{Count: 1})); !errors.Is(err, wire.ErrBadEntry) {
+				t.Errorf("command %d cut off at %d of %d: %v", c.Cmd.Op().Number, n, len(raw), err)
 			}
 		}
-		if _, _, err := DecodeEntry(End(append(append(Begin(nil), raw...), 0), Head{Count: 1})); !errors.Is(err, wire.ErrBadEntry) {
-			t.Errorf("command %d and a byte: %v", c.Op, err)
+		if _, err := readEntry(End(append(append(Begin(nil), raw...), 0), Head{Count: 1})); !errors.Is(err, wire.ErrBadEntry) {
+			t.Errorf("command %d and a byte: %v", c.Cmd.Op().Number, err)
 		}
 	}
 }
@@ -71,21 +71,21 @@ func TestCheckoutCommandsAtTheirBounds(t *testing.T) {
 		seats[i] = uint32(i)
 	}
 	fill := func(n int) []byte { return bytes.Repeat([]byte{0xff}, n) }
-	want := []Command{
-		{Op: OpPay, Pay: &shard.Pay{Amount: -1, Method: fill(shard.MaxMethodLen), Options: fill(shard.MaxOptionsLen), Parts: parts, Grace: inventory.MaxTTL}},
-		{Op: OpCancelSeats, CancelSeats: &shard.CancelSeats{Seats: seats, Refund: -1}},
-		{Op: OpCancelSeats, CancelSeats: &shard.CancelSeats{Event: 1, Booking: 2}},
-		{Op: OpSettle, Settle: &shard.Settle{Word: shard.ReportUncollected, Payment: fill(inventory.MaxPaymentLen), Amount: -1, Step: -1, Reason: fill(inventory.MaxReasonLen)}},
-		{Op: OpSettle, Settle: &shard.Settle{Word: shard.ReportAuthorized, Payment: []byte{1}, Reason: []byte{2}}},
-		{Op: OpEndPayment, EndPayment: &shard.EndPayment{Step: -1, By: fill(shard.MaxByLen), Reason: fill(inventory.MaxReasonLen)}},
-		{Op: OpSetAside, SetAside: &shard.SetAside{Subscriber: [16]byte(fill(16)), Seq: math.MaxUint64, Step: shard.AsideDrop, Status: math.MaxUint16}},
+	want := []Envelope{
+		{Cmd: &shard.Pay{Amount: -1, Method: fill(shard.MaxMethodLen), Options: fill(shard.MaxOptionsLen), Parts: parts, Grace: inventory.MaxTTL}},
+		{Cmd: &shard.CancelSeats{Seats: seats, Refund: -1}},
+		{Cmd: &shard.CancelSeats{Event: 1, Booking: 2}},
+		{Cmd: &shard.Settle{Word: shard.ReportUncollected, Payment: fill(inventory.MaxPaymentLen), Amount: -1, Step: -1, Reason: fill(inventory.MaxReasonLen)}},
+		{Cmd: &shard.Settle{Word: shard.ReportAuthorized, Payment: []byte{1}, Reason: []byte{2}}},
+		{Cmd: &shard.EndPayment{Step: -1, By: fill(shard.MaxByLen), Reason: fill(inventory.MaxReasonLen)}},
+		{Cmd: &shard.SetAside{Subscriber: [16]byte(fill(16)), Seq: math.MaxUint64, Step: shard.AsideDrop, Status: math.MaxUint16}},
 	}
 	for i := range want {
-		if c := &want[i]; !c.Fits() || c.Work() != 1 {
-			t.Errorf("command %d fits: %v, work %d", c.Op, c.Fits(), c.Work())
+		if c := &want[i]; !Fits(c) || c.Work() != 1 {
+			t.Errorf("command %d fits: %v, work %d", c.Cmd.Op().Number, Fits(c), c.Work())
 		}
 	}
-	_, got, err := DecodeEntry(EncodeEntry(1, want))
+	got, err := readEntry(entryOf(want...))
 	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("%v: %+v", err, got)
 	}

@@ -1,51 +1,175 @@
 package command
 
 import (
+	"bytes"
+	"fmt"
+	"os"
+	"reflect"
 	"slices"
+	"strings"
 	"testing"
+
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/group"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
+	"github.com/usherhq/usher/waitroom"
 )
 
-// TestKindsAreWhole proves that each kind of command has an example, and so a golden file, that it has an encoder if it has a decoder,
-// and that some state machine applies it, unless it occurs only in snapshots.
-func TestKindsAreWhole(t *testing.T) {
-	var shown [256]bool
-	for _, c := range everyCommand() {
-		shown[c.Op] = true
+// TestOpsAreComplete checks that each op has an example, and so a golden file, and that a state machine applies it unless it
+// occurs only in snapshots. Package boxoffice has the examples of its own ops. opcode.Define rejects a duplicate number.
+func TestOpsAreComplete(t *testing.T) {
+	shown := map[*opcode.Op]bool{}
+	for _, e := range everyCommand() {
+		shown[e.Cmd.Op()] = true
 	}
-	for op := range kinds {
-		k := &kinds[op]
-		if k.fits == nil && k.read == nil {
-			continue
+	for _, op := range opcode.All() {
+		c := op.New()
+		if !shown[op] && !op.SnapshotOnly && !op.Office {
+			t.Errorf("op %d, of %T, has no example in everyCommand", op.Number, c)
 		}
-		inSnapshots := Op(op) == OpMembership || Op(op) == OpAuditChunk
-		if !shown[op] && !inSnapshots {
-			t.Errorf("command %d has no example", op)
-		}
-		if (k.put == nil) != (k.read == nil) {
-			t.Errorf("command %d is written: %v, and read: %v", op, k.put != nil, k.read != nil)
-		}
-		if applied := k.seats != nil || k.rooms != nil || k.office != nil || k.directory != nil; applied == inSnapshots || applied != (k.fits != nil) {
-			t.Errorf("command %d is applied: %v, and may be proposed: %v", op, applied, k.fits != nil)
+		if applied := group.Applies(c) || directory.Applies(c); applied == op.SnapshotOnly {
+			t.Errorf("%T is applied: %v, and only in snapshots: %v", c, applied, op.SnapshotOnly)
 		}
 	}
 }
 
-// TestForwarded proves that leaders accept all commands from other nodes, except those that only leaders propose, and only in groups
-// that can apply them.
-func TestForwarded(t *testing.T) {
-	own := []Op{OpExpire, OpTick, OpChecksum, OpAdmit, OpFound}
-	for _, c := range everyCommand() {
-		directory, shards := c.Op.Forwardable(0), c.Op.Forwardable(1)
-		if slices.Contains(own, c.Op) == (directory || shards) {
-			t.Errorf("command %d is handed on: %v", c.Op, directory || shards)
+// TestOpsGolden checks that no op changes its number or its cluster version.
+func TestOpsGolden(t *testing.T) {
+	var lines []string
+	for _, op := range opcode.All() {
+		space := "op"
+		if op.Office {
+			space = "office op"
 		}
-		if directory && shards != (c.Op == OpChartChunk) {
-			t.Errorf("command %d is handed on to both kinds of groups", c.Op)
+		lines = append(lines, fmt.Sprintf("%s %3d since %d %T\n", space, op.Number, op.Since, op.New()))
+	}
+	slices.Sort(lines)
+	const file = "testdata/ops.txt"
+	got := strings.Join(lines, "")
+	if *update {
+		if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
+			t.Fatal(err)
 		}
 	}
-	for _, op := range []Op{OpNone, OpAdmission, OpFormerKey, OpTerms, OpMembership, OpAuditChunk, 200} {
-		if op.Forwardable(0) || op.Forwardable(1) {
-			t.Errorf("command %d is handed on", op)
+	if want, err := os.ReadFile(file); err != nil || got != string(want) {
+		t.Errorf("the ops differ from %s (%v). A new op needs a cluster version that no release has; then use -update.\n%s", file, err, got)
+	}
+}
+
+func TestSinceFollowsFieldsAndPrefixes(t *testing.T) {
+	short, long := make([]byte, inventory.ShortHolderLen), make([]byte, inventory.ShortHolderLen+1)
+	for i, c := range []struct {
+		Envelope
+		since uint32
+	}{
+		{Envelope{Cmd: &shard.Hold{Holder: short, TTL: inventory.MaxTTL}}, 1},
+		{Envelope{Cmd: &shard.Hold{Holder: long}}, 5},
+		{Envelope{Cmd: &shard.Claim{Holder: long}}, 5},
+		{Envelope{Cmd: &shard.Claim{Holder: long, TTL: inventory.MaxTTL + 1}}, 8},
+		{Envelope{Cmd: &shard.Extend{TTL: inventory.MaxTTL + 1}}, 8},
+		{Envelope{Cmd: &shard.Decide{TTL: inventory.MaxTTL + 1}}, 8},
+		{Envelope{Cmd: &shard.Hold{Admitted: true}, Admission: waitroom.Pass{Ticket: 1}}, 3},
+		{Envelope{Cmd: &shard.Pay{}, FormerKey: &[16]byte{1}}, 7},
+		{Envelope{Cmd: &shard.Hold{}, FormerKey: &[16]byte{1}, Terms: reduced}, 8},
+		{Envelope{Cmd: &shard.CreateEvent{OffsaleAt: 1}}, 6},
+		{Envelope{Cmd: &waitroom.OpenRoom{}}, 3},
+		{Envelope{Cmd: &waitroom.OpenRoom{Config: waitroom.Config{Invited: true}}}, 7},
+	} {
+		if got := c.Since(); got != c.since {
+			t.Errorf("case %d, a %T, needs version %d, want %d", i, c.Cmd, got, c.since)
+		}
+	}
+}
+
+// TestForwarded checks that leaders accept all commands from other nodes, except those that only leaders propose, and only in groups
+// that can apply them.
+func TestForwarded(t *testing.T) {
+	own := []string{"Expire", "Tick", "Checksum", "Admit", "CreateCluster", "Membership", "AuditChunk"}
+	for _, op := range opcode.All() {
+		c := op.New()
+		name, toDirectory, toShards := reflect.TypeOf(c).Elem().Name(), Forwardable(c, 0), Forwardable(c, 1)
+		if slices.Contains(own, name) == (toDirectory || toShards) {
+			t.Errorf("%T is forwarded: %v", c, toDirectory || toShards)
+		}
+		if (toDirectory && toShards) != (name == "ChartChunk") {
+			t.Errorf("%T is forwarded to both kinds of groups: %v", c, toDirectory && toShards)
+		}
+	}
+	if Forwardable(nil, 0) || Forwardable(nil, 1) {
+		t.Error("a request without a command is forwarded")
+	}
+}
+
+// TestHoldCodecMatchesFields compares the hand-written codec of holds with shard.Hold.Fields, on both sides of each limit.
+func TestHoldCodecMatchesFields(t *testing.T) {
+	var holds []shard.Hold
+	for _, holder := range []int{0, 254, 255, inventory.MaxHolderLen, inventory.MaxHolderLen + 1} {
+		for _, seats := range []int{1, 1000, 1001} {
+			for _, ttl := range []int64{-1, 0, 1<<32 - 1, 1 << 32} {
+				h := shard.Hold{Event: 7, Holder: bytes.Repeat([]byte{'h'}, holder), Seats: slices.Repeat([]uint32{70_000}, seats), TTL: ttl}
+				lease, admitted := h, h
+				lease.Lease, admitted.Admitted, admitted.Key = true, true, inventory.Key{Hash: [16]byte{1}, Print: [32]byte{2}}
+				holds = append(holds, h, lease, admitted)
+			}
+		}
+	}
+	for i, h := range holds {
+		number := h.Op().Number
+		want, err := new(fields.Fields).Encode([]byte{number}, &h, number)
+		if got := appendHold(nil, &h); !bytes.Equal(got, want) || holdFits(&h) != (err == nil) {
+			t.Fatalf("hold %d is written as\n%x, want\n%x; it fits: %v, but Fields says %v", i, got, want, holdFits(&h), err)
+		}
+		// Both decoders must agree on every prefix of the input, and on each flipped bit near its ends.
+		data := append(want[1:], 0, 0)
+		for at := range data {
+			if at < 16 || at > len(data)-60 {
+				compareHoldDecoders(t, data[:at], number)
+				for bit := range 8 {
+					data[at] ^= 1 << bit
+					compareHoldDecoders(t, data, number)
+					data[at] ^= 1 << bit
+				}
+			}
+		}
+	}
+}
+
+func compareHoldDecoders(t *testing.T, data []byte, number uint8) {
+	var got, want shard.Hold
+	if size := readShortHold(data, number, &got); size > 0 {
+		rest, err := new(fields.Fields).Decode(data, &want, number)
+		if err != nil || len(rest) != len(data)-size || !bytes.Equal(appendHold(nil, &got), appendHold(nil, &want)) {
+			t.Fatalf("%x is read as %+v; Fields reads %+v, %v", data, got, want, err)
+		}
+	}
+}
+
+// TestFrequentCommandsAllocateNothing checks the decoder, and the encoder of holds. The other encoders use a sync.Pool, which
+// the race detector empties at random.
+func TestFrequentCommandsAllocateNothing(t *testing.T) {
+	for _, e := range everyCommand() {
+		switch e.Cmd.(type) {
+		case *shard.Hold, *shard.Release, *shard.Extend, *shard.Book, *shard.Settle:
+		default:
+			continue
+		}
+		if b, ok := e.Cmd.(*shard.Book); ok && b.Parts != nil || e.FormerKey != nil {
+			continue
+		}
+		var r Reader
+		buf := entryOf(e)
+		if n := testing.AllocsPerRun(100, func() {
+			if _, ok := e.Cmd.(*shard.Hold); ok && e.Terms == nil && Fits(&e) {
+				buf = End(AppendCommand(Begin(buf), &e), Head{Count: 1})
+			}
+			if r.Open(buf) != nil || len(r.NextBlock()) != 1 {
+				t.Fatal(r.Err)
+			}
+		}); n > 0 {
+			t.Errorf("a %T takes %v allocations", e.Cmd, n)
 		}
 	}
 }

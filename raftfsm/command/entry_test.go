@@ -18,6 +18,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
 	"github.com/usherhq/usher/waitroom"
 )
@@ -27,7 +28,7 @@ var update = flag.Bool("update", false, "write the golden files anew")
 func checksum(b []byte) uint32 { return crc32.Checksum(b, castagnoli) }
 
 // everyCommand returns a command of each kind, with all fields set.
-func everyCommand() []Command {
+func everyCommand() []Envelope {
 	key := inventory.Key{Hash: [16]byte{1, 2}, Print: [32]byte{3, 4}}
 	create := shard.CreateEvent{
 		ID: "wembley:2024-08-16:19:30", Chart: [32]byte{5}, Epoch: [16]byte{6}, Secret: [32]byte{7},
@@ -37,90 +38,90 @@ func everyCommand() []Command {
 	ruled.Plan, ruled.Rules = [32]byte{1}, inventory.Rules{PerHolder: 8, Orphans: seating.OrphansAvoid, Gated: true}
 	until := ruled
 	until.OffsaleAt = 1_800_000_000_000
-	return []Command{
-		{Op: OpHold, Hold: shard.Hold{Event: 1, Seats: []uint32{2, 70_000}, TTL: 480_000, Holder: []byte("ada"), Key: key}},
-		{Op: OpHold, Hold: shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b")}},
-		{Op: OpExtend, Extend: shard.Extend{Event: 1, Hold: 2, Token: 1 << 40, TTL: 60_000, Key: key}},
-		{Op: OpRelease, Release: shard.Release{Event: 1, Hold: 2, Token: 3, Declined: true, Key: key}},
-		{Op: OpBook, Book: shard.Book{Event: 1, Hold: 2, Token: 3, Amount: 9000, Currency: [3]byte{'E', 'U', 'R'}, Payment: []byte("sandbox:1"), Key: key}},
-		{Op: OpCancel, Cancel: shard.Cancel{Event: 1, Booking: 2, Key: key}},
-		{Op: OpBlock, Block: shard.Block{Event: 1, Unblock: true, Reason: []byte("camera"), Seats: []uint32{1, 2, 3}, Key: key}},
-		{Op: OpExpire, Expire: shard.Expire{Limit: 4096}},
-		{Op: OpCreateEvent, Create: create},
-		{Op: OpChartChunk, Chunk: shard.ChartChunk{Sum: [32]byte{1}, Blob: [32]byte{2}, Seats: 3, Size: 4, Offset: 1, Data: []byte{5, 6}}},
-		{Op: OpTick},
-		{Op: OpNameChart, Name: directory.NameChart{ChartID: "wembley", Sum: [32]byte{1}}},
-		{Op: OpPlaceEvent, Place: directory.PlaceEvent{Series: "tour", ChartID: "wembley", Create: create}},
-		{Op: OpActivateEvent, Activate: directory.ActivateEvent{EventID: create.ID}},
-		{Op: OpHoldFlags, Hold: shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Lease: true, Admitted: true, Key: key}},
-		{Op: OpClaim, Claim: &shard.Claim{
+	return []Envelope{
+		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{2, 70_000}, TTL: 480_000, Holder: []byte("ada"), Key: key}},
+		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b")}},
+		{Cmd: &shard.Extend{Event: 1, Hold: 2, Token: 1 << 40, TTL: 60_000, Key: key}},
+		{Cmd: &shard.Release{Event: 1, Hold: 2, Token: 3, Declined: true, Key: key}},
+		{Cmd: &shard.Book{Event: 1, Hold: 2, Token: 3, Amount: 9000, Currency: [3]byte{'E', 'U', 'R'}, Payment: []byte("sandbox:1"), Key: key}},
+		{Cmd: &shard.Cancel{Event: 1, Booking: 2, Key: key}},
+		{Cmd: &shard.Block{Event: 1, Unblock: true, Reason: []byte("camera"), Seats: []uint32{1, 2, 3}, Key: key}},
+		{Cmd: &shard.Expire{Limit: 4096}},
+		{Cmd: &create},
+		{Cmd: &shard.ChartChunk{Sum: [32]byte{1}, Blob: [32]byte{2}, Seats: 3, Size: 4, Offset: 1, Data: []byte{5, 6}}},
+		{Cmd: &shard.Tick{}},
+		{Cmd: &directory.NameChart{ChartID: "wembley", Sum: [32]byte{1}}},
+		{Cmd: &directory.PlaceEvent{Series: "tour", ChartID: "wembley", Create: create}},
+		{Cmd: &directory.ActivateEvent{EventID: create.ID}},
+		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Lease: true, Admitted: true, Key: key}},
+		{Cmd: &shard.Claim{
 			Items: []inventory.Item{
 				{Event: 1, Seats: []uint32{2, inventory.AreaCode(0, 3)}, Versions: []uint64{5, 1 << 40}, Since: 6, IfSince: true, IfGone: inventory.GoneReplace, Orphans: seating.OrphansForbid, Channel: [16]byte{7}},
 				{Event: 2, Best: &seating.Best{Quantity: 4, Category: 1, Section: 2, NearSeat: 3, NearPoint: true, X: 4, Y: 5, Apart: true, AcrossAisle: true, Accessible: 1, Companion: 2}},
 			},
 			Any: true, Same: true, Lease: true, Admitted: true, TTL: 1000, Holder: []byte("b"), Key: key,
 		}},
-		{Op: OpClaim, Claim: &shard.Claim{Items: []inventory.Item{{Event: 1, Seats: []uint32{2}}}, TTL: 1000, Holder: []byte("b"), Txn: shard.Txn{Home: 3, Bundle: 4}}},
-		{Op: OpBegin, Begin: &shard.Begin{Event: 1, Groups: []uint16{2, 3}, Wait: 10_000, Key: key}},
-		{Op: OpDecide, Decide: &shard.Decide{Bundle: 1, Commit: true, Late: true, TTL: 1000, Parts: []shard.Part{{Event: 1, Hold: 2}, {Group: 3, Event: 4, Hold: 5, Booking: 6, Amount: 7}}}},
-		{Op: OpResolve, Resolve: &shard.Resolve{Txn: shard.Txn{Home: 3, Bundle: 4}, State: shard.BundleBooked, Expired: true, Currency: [3]byte{'E', 'U', 'R'}, Payment: []byte("sandbox:1"), Parts: []shard.Part{{Event: 4, Hold: 5, Amount: 7}}}},
-		{Op: OpAck, Ack: &shard.Ack{Bundle: 1, Group: 2, State: shard.BundleHeld}},
-		{Op: OpBookParts, Book: shard.Book{Event: 1, Hold: 2, Token: 3, Amount: 9000, Currency: [3]byte{'E', 'U', 'R'}, Payment: []byte("sandbox:1"), Parts: []int64{9000, 1}, Key: key}},
-		{Op: OpAllot, Allot: &shard.Allot{Event: 1, Seats: []uint32{1, 2}, Name: []byte("fans"), Hash: [16]byte{1}, Reason: []byte("club"), Key: key}},
-		{Op: OpCreateRuled, Create: ruled},
-		{Op: OpPlaceRuled, Place: directory.PlaceEvent{Series: "tour", ChartID: "wembley", Create: ruled}},
-		{Op: OpChecksum},
-		{Op: OpFound, Found: &directory.CreateCluster{Cluster: directory.ID128{1}, Voters: 3, Members: []directory.Member{directory.Member{NodeID: "n1", Incarnation: directory.ID128{1}, Addr: "10.0.0.1:7000", API: "http://10.0.0.1:8080", Zone: "a", ReadReplica: true, Version: 2, State: directory.MemberDraining, Urgent: true, Since: 5}, {NodeID: "n2", State: directory.MemberActive}}}},
-		{Op: OpPutMember, Member: &directory.PutMember{Member: directory.Member{NodeID: "n1", Incarnation: directory.ID128{1}, Addr: "10.0.0.1:7000", API: "http://10.0.0.1:8080", Zone: "a", ReadReplica: true, Version: 2, State: directory.MemberDraining, Urgent: true, Since: 5}}},
-		{Op: OpSetMember, SetState: &directory.SetMember{NodeID: "n1", State: directory.MemberRemoved, Urgent: true}},
-		{Op: OpPlaceVoters, Voters: &directory.PlaceVoters{Group: 3, Voters: []string{"n1", "n2"}, Was: []string{"n1"}}},
-		{Op: OpRaiseVersion, Version: directory.RaiseVersion{Version: 2}},
-		{Op: OpOpenRoom, OpenRoom: &waitroom.OpenRoom{
+		{Cmd: &shard.Claim{Items: []inventory.Item{{Event: 1, Seats: []uint32{2}}}, TTL: 1000, Holder: []byte("b"), Txn: shard.Txn{Home: 3, Bundle: 4}}},
+		{Cmd: &shard.Begin{Event: 1, Groups: []uint16{2, 3}, Wait: 10_000, Key: key}},
+		{Cmd: &shard.Decide{Bundle: 1, Commit: true, Late: true, TTL: 1000, Parts: []shard.Part{{Event: 1, Hold: 2}, {Group: 3, Event: 4, Hold: 5, Booking: 6, Amount: 7}}}},
+		{Cmd: &shard.Resolve{Txn: shard.Txn{Home: 3, Bundle: 4}, State: shard.BundleBooked, Expired: true, Currency: [3]byte{'E', 'U', 'R'}, Payment: []byte("sandbox:1"), Parts: []shard.Part{{Event: 4, Hold: 5, Amount: 7}}}},
+		{Cmd: &shard.Ack{Bundle: 1, Group: 2, State: shard.BundleHeld}},
+		{Cmd: &shard.Book{Event: 1, Hold: 2, Token: 3, Amount: 9000, Currency: [3]byte{'E', 'U', 'R'}, Payment: []byte("sandbox:1"), Parts: []int64{9000, 1}, Key: key}},
+		{Cmd: &shard.Allot{Event: 1, Seats: []uint32{1, 2}, Name: []byte("fans"), Hash: [16]byte{1}, Reason: []byte("club"), Key: key}},
+		{Cmd: &ruled},
+		{Cmd: &directory.PlaceEvent{Series: "tour", ChartID: "wembley", Create: ruled}},
+		{Cmd: &shard.Checksum{}},
+		{Cmd: &directory.CreateCluster{Cluster: directory.ID128{1}, Voters: 3, Members: []directory.Member{directory.Member{NodeID: "n1", Incarnation: directory.ID128{1}, Addr: "10.0.0.1:7000", API: "http://10.0.0.1:8080", Zone: "a", ReadReplica: true, Version: 2, State: directory.MemberDraining, Urgent: true, Since: 5}, {NodeID: "n2", State: directory.MemberActive}}}},
+		{Cmd: &directory.PutMember{Member: directory.Member{NodeID: "n1", Incarnation: directory.ID128{1}, Addr: "10.0.0.1:7000", API: "http://10.0.0.1:8080", Zone: "a", ReadReplica: true, Version: 2, State: directory.MemberDraining, Urgent: true, Since: 5}}},
+		{Cmd: &directory.SetMember{NodeID: "n1", State: directory.MemberRemoved, Urgent: true}},
+		{Cmd: &directory.PlaceVoters{Group: 3, Voters: []string{"n1", "n2"}, Was: []string{"n1"}}},
+		{Cmd: &directory.RaiseVersion{Version: 2}},
+		{Cmd: &waitroom.OpenRoom{
 			ID: "series/tour", Event: 1, Secret: [32]byte{2}, Seed: [32]byte{3}, Epoch: [16]byte{4},
 			Config: waitroom.Config{
 				MaxActive: 5, NewPerMinute: 6, FirstUse: 7, Session: 8, OpensAt: 1_700_000_000_000, Lobby: true, Auto: true,
 				Tiers: []waitroom.Tier{{Name: "fans", General: 9, Lane: 10}, {Name: "members", General: 11, Lane: 12}},
 			},
 		}},
-		{Op: OpJoin, Join: &waitroom.Join{Room: 1, Entrants: []waitroom.Entrant{{ID: [16]byte{2, 15: 3}, Lane: 4, Nights: 0x00210005}, {ID: [16]byte{6}}}}},
-		{Op: OpLeave, Leave: waitroom.Leave{Room: 1, Ticket: 2}},
-		{Op: OpEnter, Enter: Enter{Pass: waitroom.Pass{Room: 1, Ticket: 2}, Event: 3}},
-		{Op: OpSetRoom, SetRoom: &waitroom.Set{Room: 1, Fields: 31, MaxActive: 2, NewPerMinute: 3, Pace: 4, State: waitroom.Draining, Reason: "a storm"}},
-		{Op: OpAdmit, Admit: Admit{Limit: 4096}},
-		{Op: OpHoldFlags, Hold: shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Admitted: true, Key: key}, Admission: waitroom.Pass{Room: 1, Ticket: 2}},
-		{Op: OpClaim, Claim: &shard.Claim{Items: []inventory.Item{{Event: 1, Seats: []uint32{2}}}, Admitted: true, TTL: 1000, Holder: []byte("b")}, Admission: waitroom.Pass{Ticket: 1}},
-		{Op: OpPay, Pay: &shard.Pay{
+		{Cmd: &waitroom.Join{Room: 1, Entrants: []waitroom.Entrant{{ID: [16]byte{2, 15: 3}, Lane: 4, Nights: 0x00210005}, {ID: [16]byte{6}}}}},
+		{Cmd: &waitroom.Leave{Room: 1, Ticket: 2}},
+		{Cmd: &waitroom.Enter{Pass: waitroom.Pass{Room: 1, Ticket: 2}, Event: 3}},
+		{Cmd: &waitroom.Set{Room: 1, Mask: 31, MaxActive: 2, NewPerMinute: 3, Pace: 4, State: waitroom.Draining, Reason: "a storm"}},
+		{Cmd: &waitroom.Admit{Limit: 4096}},
+		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Admitted: true, Key: key}, Admission: waitroom.Pass{Room: 1, Ticket: 2}},
+		{Cmd: &shard.Claim{Items: []inventory.Item{{Event: 1, Seats: []uint32{2}}}, Admitted: true, TTL: 1000, Holder: []byte("b")}, Admission: waitroom.Pass{Ticket: 1}},
+		{Cmd: &shard.Pay{
 			Event: 1, Hold: 2, Token: 1 << 40, Amount: 9000, Currency: [3]byte{'E', 'U', 'R'}, Parts: []int64{8999, 1}, Method: []byte("sandbox"),
 			Options: []byte(`{"card":"4242"}`), Grace: 30_000, Key: key,
 		}},
-		{Op: OpSettle, Settle: &shard.Settle{
+		{Cmd: &shard.Settle{
 			Checkout: 1, Word: shard.ReportCaptured, Payment: []byte("pi_1"), Amount: 9000, Currency: [3]byte{'E', 'U', 'R'}, Step: 5,
 			Reason: []byte("late"), Anew: 7, Gone: true, Key: key,
 		}},
-		{Op: OpCancelSeats, CancelSeats: &shard.CancelSeats{Event: 1, Booking: 2, Seats: []uint32{3, inventory.AreaCode(0, 4)}, Refund: 5, Key: key}},
-		{Op: OpDeliver, Deliver: &shard.Deliver{Subscriber: [16]byte{1}, Seq: 1 << 40, Gone: true}},
-		{Op: OpEndPayment, EndPayment: &shard.EndPayment{Checkout: 1, Step: 1 << 40, By: []byte("ann"), Reason: []byte("paid back by bank transfer")}},
-		{Op: OpSetAside, SetAside: &shard.SetAside{Subscriber: [16]byte{1}, Seq: 1 << 40, Step: shard.AsideSet, Status: 422}},
-		{Op: OpCreateUntil, Create: until},
-		{Op: OpPlaceUntil, Place: directory.PlaceEvent{Series: "tour", ChartID: "wembley", Create: until}},
-		{Op: OpPutKey, Key: &directory.Key{ID: "key_a", Name: "web-shop", Role: "shop", Venues: []string{"wembley", "o2"}, Secret: [32]byte{1}, Signing: "usig_b", Created: 2, Expires: 3, Revoked: 4}},
-		{Op: OpRevokeKey, RevokeKey: &directory.RevokeKey{ID: "key_a"}},
-		{Op: OpAudit, Audit: &directory.Audit{Record: []byte(`{"key_id":"key_a"}`)}},
-		{Op: OpNoteKeyless, Keyless: directory.NoteKeyless{At: 1_700_000_000_000}},
-		{Op: OpOpenRoom, OpenRoom: &waitroom.OpenRoom{ID: "event/a", Config: waitroom.Config{MaxActive: 5, NewPerMinute: 6, FirstUse: 7, Session: 8, Invited: true}}},
-		{Op: OpInvite, Invite: &waitroom.Invite{Room: 1, List: []waitroom.Invitation{{Code: "ACDE-FGHJ-KMNP", Seats: 4}, {Code: "season 17"}}}},
-		{Op: OpWithdraw, Withdraw: &waitroom.Withdraw{Room: 1, Code: "season 17"}},
-		{Op: OpJoinInvited, JoinInvited: &waitroom.JoinInvited{Room: 1, Guests: []waitroom.Guest{
+		{Cmd: &shard.CancelSeats{Event: 1, Booking: 2, Seats: []uint32{3, inventory.AreaCode(0, 4)}, Refund: 5, Key: key}},
+		{Cmd: &shard.Deliver{Subscriber: [16]byte{1}, Seq: 1 << 40, Gone: true}},
+		{Cmd: &shard.EndPayment{Checkout: 1, Step: 1 << 40, By: []byte("ann"), Reason: []byte("paid back by bank transfer")}},
+		{Cmd: &shard.SetAside{Subscriber: [16]byte{1}, Seq: 1 << 40, Step: shard.AsideSet, Status: 422}},
+		{Cmd: &until},
+		{Cmd: &directory.PlaceEvent{Series: "tour", ChartID: "wembley", Create: until}},
+		{Cmd: &directory.PutKey{ID: "key_a", Name: "web-shop", Role: "shop", Venues: []string{"wembley", "o2"}, Secret: [32]byte{1}, Signing: "usig_b", Created: 2, Expires: 3, Revoked: 4}},
+		{Cmd: &directory.RevokeKey{ID: "key_a"}},
+		{Cmd: &directory.Audit{Record: []byte(`{"key_id":"key_a"}`)}},
+		{Cmd: &directory.NoteKeyless{At: 1_700_000_000_000}},
+		{Cmd: &waitroom.OpenRoom{ID: "event/a", Config: waitroom.Config{MaxActive: 5, NewPerMinute: 6, FirstUse: 7, Session: 8, Invited: true}}},
+		{Cmd: &waitroom.Invite{Room: 1, List: []waitroom.Invitation{{Code: "ACDE-FGHJ-KMNP", Seats: 4}, {Code: "season 17"}}}},
+		{Cmd: &waitroom.Withdraw{Room: 1, Code: "season 17"}},
+		{Cmd: &waitroom.JoinInvited{Room: 1, Guests: []waitroom.Guest{
 			{Entrant: waitroom.Entrant{ID: [16]byte{2}, Lane: 4, Nights: 0x00210005}, Code: "season17", Holder: "ada"},
 			{Entrant: waitroom.Entrant{ID: [16]byte{3}}, Code: "ACDEFGHJKMNP", Holder: strings.Repeat("x", waitroom.MaxGuest)},
 		}}},
-		{Op: OpHold, Hold: shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Key: key}, FormerKey: &[16]byte{9}},
-		{Op: OpHoldFlags, Hold: shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Admitted: true, Key: key}, Admission: waitroom.Pass{Room: 1, Ticket: 2}, FormerKey: &[16]byte{9}},
-		{Op: OpPay, Pay: &shard.Pay{Event: 1, Hold: 2, Method: []byte("sandbox"), Parts: []int64{0}, Options: []byte("{}"), Key: key}, FormerKey: &[16]byte{9}},
-		{Op: OpOffice, Office: &boxoffice.Step{Limit: 9}},
-		{Op: OpHold, Hold: shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Key: key}, Terms: reduced, FormerKey: &[16]byte{9}},
-		{Op: OpHoldFlags, Hold: shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Admitted: true}, Terms: reduced, Admission: waitroom.Pass{Room: 1, Ticket: 2}},
-		{Op: OpCreateChannels, Create: shard.CreateEvent{ID: "a", Meta: []byte("{}"), Channels: inventory.ChannelChanges{
+		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Key: key}, FormerKey: &[16]byte{9}},
+		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Admitted: true, Key: key}, Admission: waitroom.Pass{Room: 1, Ticket: 2}, FormerKey: &[16]byte{9}},
+		{Cmd: &shard.Pay{Event: 1, Hold: 2, Method: []byte("sandbox"), Parts: []int64{0}, Options: []byte("{}"), Key: key}, FormerKey: &[16]byte{9}},
+		{Cmd: &boxoffice.Step{Limit: 9}},
+		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Key: key}, Terms: reduced, FormerKey: &[16]byte{9}},
+		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Admitted: true}, Terms: reduced, Admission: waitroom.Pass{Room: 1, Ticket: 2}},
+		{Cmd: &shard.CreateEvent{ID: "a", Meta: []byte("{}"), Channels: inventory.ChannelChanges{
 			{Name: "fans", Hash: [16]byte{7}, SetSeats: true, Seats: inventory.RunsOf([]uint32{3, 4, 9}), IfFree: inventory.SeatRuns{{First: 200, Count: 300}}},
 		}}},
 	}
@@ -129,7 +130,7 @@ func everyCommand() []Command {
 // reduced is the terms of a claim for a child.
 var reduced = &boxoffice.Terms{Events: []boxoffice.EventTerms{{Event: 1, Settings: 2, HoldTerms: boxoffice.HoldTerms{Types: []boxoffice.TicketType{{Name: "child", Count: 1, OfSeat: true, Seat: 3}}}}}}
 
-func entryOf(cmds ...Command) []byte {
+func entryOf(cmds ...Envelope) []byte {
 	buf := Begin(nil)
 	for i := range cmds {
 		buf = AppendCommand(buf, &cmds[i])
@@ -137,10 +138,25 @@ func entryOf(cmds ...Command) []byte {
 	return End(buf, Head{Stamp: 1_700_000_000_123, Origin: 0x1122334455667788, Sequence: 42, Count: uint32(len(cmds))})
 }
 
+// readEntry returns the commands of an entry, each in memory of its own.
+func readEntry(data []byte) (cmds []Envelope, err error) {
+	var r Reader
+	if err := r.Open(data); err != nil {
+		return nil, err
+	}
+	for b := new(Buffer); r.Next(b); b = new(Buffer) {
+		cmds = append(cmds, b.Envelope)
+	}
+	return cmds, r.Err
+}
+
+// numberOf returns the byte that follows a command's prefixes.
+func numberOf(e Envelope) uint8 { return AppendCommand(nil, &Envelope{Cmd: e.Cmd})[0] }
+
 // TestEntryGolden proves that the encoding of version 1 has not changed, and is still decoded to the same commands.
 func TestEntryGolden(t *testing.T) {
 	for i, want := range everyCommand() {
-		name := filepath.Join("testdata", fmt.Sprintf("entry_v1_%02d_op%d.hex", i, want.Op))
+		name := filepath.Join("testdata", fmt.Sprintf("entry_v1_%02d_op%d.hex", i, numberOf(want)))
 		made := hex.EncodeToString(entryOf(want)) + "\n"
 		if *update {
 			if err := os.MkdirAll("testdata", 0o755); err != nil {
@@ -155,18 +171,18 @@ func TestEntryGolden(t *testing.T) {
 			t.Fatal(err)
 		}
 		if string(golden) != made {
-			t.Errorf("command %d is written as\n%sand was\n%s", want.Op, made, golden)
+			t.Errorf("command %d is written as\n%sand was\n%s", numberOf(want), made, golden)
 		}
 		raw, err := hex.DecodeString(strings.TrimSpace(string(golden)))
 		if err != nil {
 			t.Fatal(err)
 		}
 		var r Reader
-		var got Command
-		if err := r.Open(raw); err != nil || !r.Next(&got) || r.Next(&Command{}) || r.Err != nil {
+		var got Buffer
+		if err := r.Open(raw); err != nil || !r.Next(&got) || r.Next(&Buffer{}) || r.Err != nil {
 			t.Fatalf("%s: %v, %v", name, err, r.Err)
 		}
-		if !reflect.DeepEqual(got, want) {
+		if !reflect.DeepEqual(got.Envelope, want) {
 			t.Errorf("%s is read as\n%+v, was\n%+v", name, got, want)
 		}
 		if r.Head != (Head{Stamp: 1_700_000_000_123, Origin: 0x1122334455667788, Sequence: 42, Count: 1}) {
@@ -210,63 +226,58 @@ func FuzzEntry(f *testing.F) {
 		if r.Open(data) != nil {
 			return
 		}
-		for c := (Command{}); r.Next(&c); c = (Command{}) {
-			if !c.Fits() {
+		for b := (Buffer{}); r.Next(&b); {
+			c := b.Envelope
+			if !Fits(&c) {
 				continue // the state machine refuses it
 			}
 			var again Reader
-			var got Command
+			var got Buffer
 			if err := again.Open(entryOf(c)); err != nil || !again.Next(&got) {
 				t.Fatalf("%+v cannot be read again: %v, %v", c, err, again.Err)
 			}
-			if !bytes.Equal(entryOf(got), entryOf(c)) {
-				t.Fatalf("command %d: %x became %x", c.Op, entryOf(c), entryOf(got))
+			if !bytes.Equal(entryOf(got.Envelope), entryOf(c)) {
+				t.Fatalf("command %d: %x became %x", c.Cmd.Op().Number, entryOf(c), entryOf(got.Envelope))
 			}
 		}
 	})
 }
 
-// TestJoinsAreRead proves that Reader decodes joins without allocations, that DecodeEntry returns each in its own memory, and that a join
+// TestJoinsAreRead proves that NextBlock decodes joins without allocations, that Next returns each in its own memory, and that a join
 // with too many entrants is refused.
 func TestJoinsAreRead(t *testing.T) {
-	full := Command{Op: OpJoin, Join: &waitroom.Join{Room: 1, Entrants: make([]waitroom.Entrant, MaxJoin)}}
-	for i := range full.Join.Entrants {
-		full.Join.Entrants[i] = waitroom.Entrant{ID: [16]byte{byte(i), byte(i >> 8)}, Lane: byte(i % 5), Nights: waitroom.Nights(i)}
+	full := Envelope{Cmd: &waitroom.Join{Room: 1, Entrants: make([]waitroom.Entrant, waitroom.MaxJoin)}}
+	for i := range full.Cmd.(*waitroom.Join).Entrants {
+		full.Cmd.(*waitroom.Join).Entrants[i] = waitroom.Entrant{ID: [16]byte{byte(i), byte(i >> 8)}, Lane: byte(i % 5), Nights: waitroom.Nights(i)}
 	}
-	small := Command{Op: OpJoin, Join: &waitroom.Join{Entrants: []waitroom.Entrant{{ID: [16]byte{1}}, {ID: [16]byte{2}}}}}
+	small := Envelope{Cmd: &waitroom.Join{Entrants: []waitroom.Entrant{{ID: [16]byte{1}}, {ID: [16]byte{2}}}}}
 	raw := entryOf(full, small, full)
-	if n := len(AppendCommand(nil, &full)); n > MaxCommand || !full.Fits() {
+	if n := len(AppendCommand(nil, &full)); n > MaxCommand || !Fits(&full) {
 		t.Errorf("the largest join has %d bytes", n)
 	}
 	var r Reader
-	var c Command
+	var last Command
 	read := func() {
 		if err := r.Open(raw); err != nil {
 			t.Fatal(err)
 		}
-		for r.Next(&c) {
-		}
-		if r.Err != nil || !reflect.DeepEqual(c.Join, full.Join) {
-			t.Fatalf("%v; %d entrants", r.Err, len(c.Join.Entrants))
+		for block := r.NextBlock(); len(block) > 0; block = r.NextBlock() {
+			last = block[0].Cmd
 		}
 	}
-	read()
-	if n := testing.AllocsPerRun(10, func() {
-		if err := r.Open(raw); err != nil {
-			t.Fatal(err)
-		}
-		for r.Next(&c) {
-		}
-	}); n > 0 {
+	if read(); r.Err != nil || !reflect.DeepEqual(last, full.Cmd) {
+		t.Fatalf("the last join was read as another: %v", r.Err)
+	}
+	if n := testing.AllocsPerRun(10, read); n > 0 {
 		t.Errorf("%v allocations", n)
 	}
-	_, cmds, err := DecodeEntry(raw)
-	if err != nil || !reflect.DeepEqual(cmds, []Command{full, small, full}) {
+	cmds, err := readEntry(raw)
+	if err != nil || !reflect.DeepEqual(cmds, []Envelope{full, small, full}) {
 		t.Errorf("%v: %d commands were read as others", err, len(cmds))
 	}
 	over := entryOf(full)
 	over[entryHeader+5]++ // a count of 4,097
-	if _, _, err := DecodeEntry(wire.PutU32(over[:len(over)-EntryTrailer], checksum(over[:len(over)-EntryTrailer]))); !errors.Is(err, wire.ErrBadEntry) {
+	if _, err := readEntry(wire.PutU32(over[:len(over)-EntryTrailer], checksum(over[:len(over)-EntryTrailer]))); !errors.Is(err, wire.ErrBadEntry) {
 		t.Errorf("too many entrants: %v", err)
 	}
 }
@@ -274,12 +285,12 @@ func TestJoinsAreRead(t *testing.T) {
 // TestPassIsOneCommands proves that an admission does not stay in a reused Command when the next
 // command is decoded into it.
 func TestPassIsOneCommands(t *testing.T) {
-	hold := Command{Op: OpHoldFlags, Admission: waitroom.Pass{Ticket: 1}, Hold: shard.Hold{Seats: []uint32{2}, Holder: []byte("ann"), Admitted: true}}
-	claim := Command{Op: OpClaim, Admission: waitroom.Pass{Ticket: 2}, Claim: &shard.Claim{Items: []inventory.Item{{Seats: []uint32{3}}}, Admitted: true}}
-	bare := Command{Op: OpHoldFlags, Hold: hold.Hold}
+	hold := Envelope{Cmd: &shard.Hold{Seats: []uint32{2}, Holder: []byte("ann"), Admitted: true}, Admission: waitroom.Pass{Ticket: 1}}
+	claim := Envelope{Cmd: &shard.Claim{Items: []inventory.Item{{Seats: []uint32{3}}}, Admitted: true}, Admission: waitroom.Pass{Ticket: 2}}
+	bare := Envelope{Cmd: hold.Cmd}
 	var r Reader
-	var c Command
-	if err := r.Open(entryOf(hold, bare, claim, Command{Op: OpTick})); err != nil {
+	var c Buffer
+	if err := r.Open(entryOf(hold, bare, claim, Envelope{Cmd: &shard.Tick{}})); err != nil {
 		t.Fatal(err)
 	}
 	for i, want := range []uint32{1, 0, 2, 0} {
@@ -288,13 +299,13 @@ func TestPassIsOneCommands(t *testing.T) {
 		}
 	}
 	for _, bad := range [][]byte{
-		AppendCommand(putAdmission(nil, waitroom.Pass{Ticket: 1}), &hold),                       // twice
-		append([]byte{byte(OpAdmission), 0, 0, 0, 0, 0, 0, 0, 0}, AppendCommand(nil, &bare)...), // of zeros
-		AppendCommand(putAdmission(nil, waitroom.Pass{Ticket: 1}), &Command{Op: OpTick}),
-		AppendCommand(putAdmission(nil, waitroom.Pass{Ticket: 1}), &Command{Op: OpHold}),
+		AppendCommand(appendAdmission(nil, &Envelope{Admission: waitroom.Pass{Ticket: 1}}), &hold),   // twice
+		append([]byte{opcode.PrefixAdmission, 0, 0, 0, 0, 0, 0, 0, 0}, AppendCommand(nil, &bare)...), // of zeros
+		AppendCommand(appendAdmission(nil, &Envelope{Admission: waitroom.Pass{Ticket: 1}}), &Envelope{Cmd: &shard.Tick{}}),
+		AppendCommand(appendAdmission(nil, &Envelope{Admission: waitroom.Pass{Ticket: 1}}), &Envelope{Cmd: &shard.Hold{}}),
 	} {
 		raw := End(append(Begin(nil), bad...), Head{Count: 1})
-		if _, _, err := DecodeEntry(raw); !errors.Is(err, wire.ErrBadEntry) {
+		if _, err := readEntry(raw); !errors.Is(err, wire.ErrBadEntry) {
 			t.Errorf("%x: %v", bad, err)
 		}
 	}
@@ -304,25 +315,25 @@ func TestPassIsOneCommands(t *testing.T) {
 // longer lists may not be proposed.
 func TestLongestInvitedJoins(t *testing.T) {
 	guest := waitroom.Guest{Code: strings.Repeat("c", waitroom.MaxCode), Holder: strings.Repeat("h", waitroom.MaxGuest)}
-	joins := Command{Op: OpJoinInvited, JoinInvited: &waitroom.JoinInvited{}}
-	for joins.Fits() {
-		joins.JoinInvited.Guests = append(joins.JoinInvited.Guests, guest)
+	joins := Envelope{Cmd: &waitroom.JoinInvited{}}
+	for Fits(&joins) {
+		joins.Cmd.(*waitroom.JoinInvited).Guests = append(joins.Cmd.(*waitroom.JoinInvited).Guests, guest)
 	}
-	joins.JoinInvited.Guests = joins.JoinInvited.Guests[1:]
-	invites := Command{Op: OpInvite, Invite: &waitroom.Invite{}}
-	for range MaxInvite {
-		invites.Invite.List = append(invites.Invite.List, waitroom.Invitation{Code: guest.Code, Seats: waitroom.MaxSeats})
+	joins.Cmd.(*waitroom.JoinInvited).Guests = joins.Cmd.(*waitroom.JoinInvited).Guests[1:]
+	invites := Envelope{Cmd: &waitroom.Invite{}}
+	for range waitroom.MaxInvite {
+		invites.Cmd.(*waitroom.Invite).List = append(invites.Cmd.(*waitroom.Invite).List, waitroom.Invitation{Code: guest.Code, Seats: waitroom.MaxSeats})
 	}
-	for _, c := range []Command{joins, invites} {
-		if n := len(AppendCommand(nil, &c)); n > MaxCommand || !c.Fits() {
-			t.Errorf("command %d has %d bytes", c.Op, n)
+	for _, c := range []Envelope{joins, invites} {
+		if n := len(AppendCommand(nil, &c)); n > MaxCommand || !Fits(&c) {
+			t.Errorf("command %d has %d bytes", c.Cmd.Op().Number, n)
 		}
-		if _, cmds, err := DecodeEntry(entryOf(c)); err != nil || !reflect.DeepEqual(cmds, []Command{c}) {
-			t.Errorf("command %d is not read again: %v", c.Op, err)
+		if cmds, err := readEntry(entryOf(c)); err != nil || !reflect.DeepEqual(cmds, []Envelope{c}) {
+			t.Errorf("command %d is not read again: %v", c.Cmd.Op().Number, err)
 		}
 	}
-	invites.Invite.List = append(invites.Invite.List, waitroom.Invitation{Code: "one more"})
-	if invites.Fits() {
+	invites.Cmd.(*waitroom.Invite).List = append(invites.Cmd.(*waitroom.Invite).List, waitroom.Invitation{Code: "one more"})
+	if Fits(&invites) {
 		t.Error("too many invitations fit")
 	}
 }
@@ -331,11 +342,11 @@ func TestLongestInvitedJoins(t *testing.T) {
 // whichever function writes them, and that no command without an idempotency key has a former one.
 func TestFormerKeyIsOneCommands(t *testing.T) {
 	key := inventory.Key{Hash: [16]byte{1}, Print: [32]byte{2}}
-	repeated := Command{Op: OpHold, FormerKey: &[16]byte{9}, Hold: shard.Hold{Seats: []uint32{2}, Holder: []byte("ann"), Key: key}}
-	plain := Command{Op: OpHold, Hold: repeated.Hold}
+	repeated := Envelope{Cmd: &shard.Hold{Seats: []uint32{2}, Holder: []byte("ann"), Key: key}, FormerKey: &[16]byte{9}}
+	plain := Envelope{Cmd: repeated.Cmd}
 	var r Reader
-	var c Command
-	if err := r.Open(entryOf(repeated, plain, repeated, Command{Op: OpTick})); err != nil {
+	var c Buffer
+	if err := r.Open(entryOf(repeated, plain, repeated, Envelope{Cmd: &shard.Tick{}})); err != nil {
 		t.Fatal(err)
 	}
 	for i, want := range []bool{true, false, true, false} {
@@ -343,17 +354,17 @@ func TestFormerKeyIsOneCommands(t *testing.T) {
 			t.Errorf("command %d has the former key %v; %v", i, c.FormerKey, r.Err)
 		}
 	}
-	prefix := putFormerKey(nil, repeated.FormerKey)
+	prefix := appendFormerKey(nil, &repeated)
 	for _, bad := range [][]byte{
 		AppendCommand(bytes.Clone(prefix), &repeated), // twice
-		AppendCommand(putFormerKey(nil, &[16]byte{}), &plain),
-		AppendCommand(bytes.Clone(prefix), &Command{Op: OpTick}),
-		AppendCommand(bytes.Clone(prefix), &Command{Op: OpHold}),
-		AppendCommand(bytes.Clone(prefix), &Command{Op: OpClaim, Claim: &shard.Claim{}}),
-		putFormerKey(putAdmission(nil, waitroom.Pass{Ticket: 1}), repeated.FormerKey),
+		AppendCommand(appendFormerKey(nil, &Envelope{FormerKey: &[16]byte{}}), &plain),
+		AppendCommand(bytes.Clone(prefix), &Envelope{Cmd: &shard.Tick{}}),
+		AppendCommand(bytes.Clone(prefix), &Envelope{Cmd: &shard.Hold{}}),
+		AppendCommand(bytes.Clone(prefix), &Envelope{Cmd: &shard.Claim{}}),
+		appendFormerKey(appendAdmission(nil, &Envelope{Admission: waitroom.Pass{Ticket: 1}}), &repeated),
 	} {
 		raw := End(append(Begin(nil), bad...), Head{Count: 1})
-		if _, _, err := DecodeEntry(raw); !errors.Is(err, wire.ErrBadEntry) {
+		if _, err := readEntry(raw); !errors.Is(err, wire.ErrBadEntry) {
 			t.Errorf("%x: %v", bad, err)
 		}
 	}

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"encoding/binary"
 	"math"
 
 	"github.com/usherhq/usher/raftfsm/wire"
@@ -9,90 +10,90 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// HoldOp returns the op for a hold: the shorter OpHold unless the hold is a lease or was admitted.
-func HoldOp(h *shard.Hold) Op {
-	if h.Lease || h.Admitted {
-		return OpHoldFlags
-	}
-	return OpHold
-}
+// Most commands of a busy sale are holds, so they have a hand-written codec, which is faster than shard.Hold.Fields.
+// TestHoldCodecMatchesFields compares the two.
 
-// IsClaim reports whether the command is a claim: OpHold, OpHoldFlags or OpClaim.
-func (c *Command) IsClaim() bool { return c.Op == OpHold || c.Op == OpHoldFlags || c.Op == OpClaim }
+// The numbers of the ops that the reader treats specially. Package shard defines them.
+const (
+	opHold      = 1
+	opRelease   = 3
+	opHoldFlags = 11
+	opClaim     = 12
+)
 
-// hold claims seats of one event by their numbers.
-var hold = kind{
-	forwardable: true,
-	fits:        holdFits,
-	put:         func(buf []byte, c *Command) []byte { return putHold(buf, &c.Hold, false) },
-	read: func(r *Reader, c *Command) {
-		r.hold(&c.Hold)
-		c.Hold.Key = r.Key()
-	},
-	seats: func(s *shard.State, now int64, c *Command, out *shard.Result) { s.Hold(now, &c.Hold, out) },
-}
-
-// holdFlags is hold with the fields Lease and Admitted.
-var holdFlags = kind{
-	forwardable: true,
-	fits:        holdFits,
-	put:         func(buf []byte, c *Command) []byte { return putHold(buf, &c.Hold, true) },
-	read: func(r *Reader, c *Command) {
-		r.hold(&c.Hold)
-		c.Hold.Lease, c.Hold.Admitted, c.Hold.Key = r.Bool(), r.Bool(), r.Key()
-	},
-	seats: hold.seats,
-}
-
-func holdFits(c *Command) bool {
-	h := &c.Hold
+func holdFits(h *shard.Hold) bool {
 	return len(h.Seats) <= seating.MaxSeatsPerHold && len(h.Holder) <= inventory.MaxHolderLen && 0 <= h.TTL && h.TTL <= math.MaxUint32
 }
 
-func putHold(buf []byte, h *shard.Hold, flags bool) []byte {
-	buf = wire.PutU32(wire.PutU32(buf, h.Event), uint32(h.TTL))
-	buf = wire.PutU32s(wire.PutHolder(buf, h.Holder), h.Seats)
-	if flags {
+// appendHold appends the op and the fields of a hold.
+func appendHold(buf []byte, h *shard.Hold) []byte {
+	number := h.Op().Number
+	buf = wire.PutU32(wire.PutU32(append(buf, number), h.Event), uint32(h.TTL))
+	if len(h.Holder) < math.MaxUint8 {
+		buf = append(buf, byte(len(h.Holder)))
+	} else {
+		buf = wire.PutU16(append(buf, math.MaxUint8), uint16(len(h.Holder)))
+	}
+	buf = wire.PutU32s(append(buf, h.Holder...), h.Seats)
+	if number == opHoldFlags {
 		buf = wire.PutBool(wire.PutBool(buf, h.Lease), h.Admitted)
 	}
-	return wire.PutKey(buf, &h.Key)
+	if h.Key.IsZero() {
+		return append(buf, 0)
+	}
+	return append(append(append(buf, 1), h.Key.Hash[:]...), h.Key.Print[:]...)
 }
 
-func (r *Reader) hold(c *shard.Hold) {
-	*c = shard.Hold{Event: r.U32(), TTL: int64(r.U32()), Holder: r.Holder(), Seats: r.U32s()}
+// hold reads the fields of a hold.
+func (r *Reader) hold(h *shard.Hold, number uint8) {
+	if size := readShortHold(r.Buf, number, h); size > 0 {
+		r.Buf = r.Buf[size:]
+		return
+	}
+	*h = shard.Hold{Seats: h.Seats[:0]}
+	r.decode(h, number)
 }
 
-var extend = kind{
-	forwardable: true,
-	fits:        always,
-	put: func(buf []byte, c *Command) []byte {
-		e := &c.Extend
-		buf = wire.PutU64(wire.PutU64(wire.PutU32(wire.PutU32(buf, e.Event), e.Hold), e.Token), uint64(e.TTL))
-		return wire.PutKey(buf, &e.Key)
-	},
-	read: func(r *Reader, c *Command) {
-		c.Extend = shard.Extend{Event: r.U32(), Hold: r.U32(), Token: r.U64(), TTL: r.I64(), Key: r.Key()}
-	},
-	seats: func(s *shard.State, now int64, c *Command, out *shard.Result) { s.Extend(now, &c.Extend, out) },
-}
-
-var release = kind{
-	forwardable: true,
-	fits:        always,
-	put: func(buf []byte, c *Command) []byte {
-		e := &c.Release
-		return wire.PutKey(wire.PutBool(wire.PutU64(wire.PutU32(wire.PutU32(buf, e.Event), e.Hold), e.Token), e.Declined), &e.Key)
-	},
-	read: func(r *Reader, c *Command) {
-		c.Release = shard.Release{Event: r.U32(), Hold: r.U32(), Token: r.U64(), Declined: r.Bool(), Key: r.Key()}
-	},
-	seats: func(s *shard.State, now int64, c *Command, out *shard.Result) { s.Release(now, &c.Release, out) },
-}
-
-// expire ends holds whose time is over.
-var expire = kind{
-	fits:  always,
-	put:   func(buf []byte, c *Command) []byte { return wire.PutU32(buf, c.Expire.Limit) },
-	read:  func(r *Reader, c *Command) { c.Expire = shard.Expire{Limit: r.U32()} },
-	seats: func(s *shard.State, now int64, c *Command, out *shard.Result) { s.Expire(now, &c.Expire, out) },
+// readShortHold decodes the hold at the beginning of b, and returns its length in bytes. It returns 0 for what is rare, and
+// leaves that to Fields: a holder of 255 bytes or more, and corrupt input.
+func readShortHold(b []byte, number uint8, h *shard.Hold) int {
+	const head = 4 + 4 + 1 // event, TTL, length of the holder
+	if len(b) < head || b[head-1] == 255 {
+		return 0
+	}
+	at := head + int(b[head-1]) // where the seats begin
+	if len(b) < at+2 {
+		return 0
+	}
+	end := at + 2 + 4*int(binary.LittleEndian.Uint16(b[at:]))
+	if len(b) < end+3 { // room for two flags and the mark of a key. Fields reads a hold without flags at the end of an entry
+		return 0
+	}
+	h.Event, h.TTL, h.Holder = binary.LittleEndian.Uint32(b), int64(binary.LittleEndian.Uint32(b[4:])), b[head:at:at]
+	h.Lease, h.Admitted = false, false
+	seats := h.Seats[:0]
+	for at += 2; at < end; at += 4 {
+		seats = append(seats, binary.LittleEndian.Uint32(b[at:]))
+	}
+	h.Seats = seats
+	if number == opHoldFlags {
+		if b[end]|b[end+1] > 1 {
+			return 0
+		}
+		h.Lease, h.Admitted = b[end] == 1, b[end+1] == 1
+		end += 2
+	}
+	h.Key = inventory.Key{}
+	if b[end] == 0 {
+		return end + 1
+	}
+	if b[end] != 1 || len(b) < end+1+len(h.Key.Hash)+len(h.Key.Print) {
+		return 0
+	}
+	end += 1 + copy(h.Key.Hash[:], b[end+1:])
+	end += copy(h.Key.Print[:], b[end:])
+	if h.Key.IsZero() {
+		return 0
+	}
+	return end
 }

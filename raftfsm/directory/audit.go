@@ -7,7 +7,9 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // The limits of the audit.
@@ -20,11 +22,25 @@ const (
 // Audit records what an operator does. Package access defines the text.
 type Audit struct{ Record []byte }
 
+var opAudit = opcode.Define[Audit](opcode.Op{Number: 48, Since: 7})
+
+func (*Audit) Op() *opcode.Op            { return opAudit }
+func (c *Audit) Fields(f *fields.Fields) { fields.Blob(f, fields.Len32, &c.Record, MaxAuditRecord) }
+
 // AuditChunk has consecutive records. Each is its time (8 bytes), its length (4 bytes) and its text. Data only grows, so a
 // frozen directory can read the part that it knows.
 type AuditChunk struct {
 	First uint32 // number of the first record; they count from 1
 	Data  []byte
+}
+
+var opAuditChunk = opcode.Define[AuditChunk](opcode.Op{Number: 49, Since: 7, SnapshotOnly: true})
+
+func (*AuditChunk) Op() *opcode.Op { return opAuditChunk }
+
+func (c *AuditChunk) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.First)
+	fields.Blob(f, fields.Len32, &c.Data, MaxAuditChunk)
 }
 
 const auditHead = 12 // bytes before a record's text
@@ -36,8 +52,8 @@ type auditLog struct {
 	last   uint32 // number of the newest record; 0: there was none
 }
 
-// Audit appends a record. out.Number is its number.
-func (d *Directory) Audit(now int64, c *Audit, out *shard.Result) {
+// apply appends a record. out.Number is its number.
+func (c *Audit) apply(d *Directory, now int64, out *shard.Result) {
 	a := &d.audit
 	if len(c.Record) == 0 || len(c.Record) > MaxAuditRecord {
 		out.Err = inventory.ErrBadRequest

@@ -3,10 +3,13 @@ package directory
 import (
 	"bytes"
 	"errors"
+	"math"
 	"slices"
 
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // ErrUnknownChart: the directory does not have the chart, or has only a part of it.
@@ -19,6 +22,15 @@ type NameChart struct {
 	Sum     [32]byte
 }
 
+var opNameChart = opcode.Define[NameChart](opcode.Op{Number: 32, Since: 1})
+
+func (*NameChart) Op() *opcode.Op { return opNameChart }
+
+func (c *NameChart) Fields(f *fields.Fields) {
+	fields.Blob(f, fields.Len8, &c.ChartID, math.MaxUint8)
+	f.Array(c.Sum[:])
+}
+
 // PlaceEvent adds an event to the directory and chooses its group. From then on the event's id is taken.
 type PlaceEvent struct {
 	Series  string // events of one series share a group; empty: none
@@ -26,8 +38,37 @@ type PlaceEvent struct {
 	Create  shard.CreateEvent // the command that creates the event in its group
 }
 
+var (
+	opPlaceEvent = opcode.Define[PlaceEvent](opcode.Op{Number: 33, Since: 1})
+	opPlaceRuled = opcode.Define[PlaceEvent](opcode.Op{Number: 35, Since: 1}) // with Plan and Rules
+	opPlaceUntil = opcode.Define[PlaceEvent](opcode.Op{Number: 45, Since: 6}) // also with OffsaleAt
+)
+
+func (c *PlaceEvent) Op() *opcode.Op {
+	switch {
+	case c.Create.OffsaleAt != 0:
+		return opPlaceUntil
+	case c.Create.HasRules():
+		return opPlaceRuled
+	}
+	return opPlaceEvent
+}
+
+func (c *PlaceEvent) Fields(f *fields.Fields) {
+	fields.Blob(f, fields.Len8, &c.Series, math.MaxUint8)
+	fields.Blob(f, fields.Len8, &c.ChartID, math.MaxUint8)
+	c.Create.FieldsUpTo(f, f.Variant() != opPlaceEvent.Number, f.Variant() == opPlaceUntil.Number)
+}
+
 // ActivateEvent notes that the event exists in its group.
 type ActivateEvent struct{ EventID string }
+
+var opActivateEvent = opcode.Define[ActivateEvent](opcode.Op{Number: 34, Since: 1})
+
+func (*ActivateEvent) Op() *opcode.Op { return opActivateEvent }
+func (c *ActivateEvent) Fields(f *fields.Fields) {
+	fields.Blob(f, fields.Len8, &c.EventID, math.MaxUint8)
+}
 
 // Placement is an event's entry in the directory. It is replaced, never changed.
 type Placement struct {
@@ -115,8 +156,8 @@ func (d *Directory) Placements() []*Placement {
 // Events returns all events in order of creation. The slice must not be written to.
 func (d *Directory) Events() []*Listed { return d.events[:len(d.events):len(d.events)] }
 
-// NameChart gives a chart an id. It sets out.Count to 1, unless the chart had the id already.
-func (d *Directory) NameChart(c *NameChart, out *shard.Result) {
+// apply gives a chart an id. It sets out.Count to 1, unless the chart had the id already.
+func (c *NameChart) apply(d *Directory, _ int64, out *shard.Result) {
 	if c.ChartID == "" {
 		out.Err = inventory.ErrBadRequest
 		return
@@ -137,9 +178,9 @@ func (d *Directory) addName(v ChartVersion) {
 	d.names = append(d.names, v)
 }
 
-// Place returns the event's group in out.Number. If the id is taken, the epoch tells a repeated creation (by
+// apply returns the event's group in out.Number. If the id is taken, the epoch tells a repeated creation (by
 // its idempotency key, or after an unknown outcome) from another one.
-func (d *Directory) Place(now int64, c *PlaceEvent, out *shard.Result) {
+func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 	if c.Create.ID == "" || len(c.Create.Meta) > inventory.MaxMetaLen {
 		out.Err = inventory.ErrBadRequest
 		return
@@ -187,8 +228,8 @@ func (d *Directory) addPlacement(p *Placement) {
 	}
 }
 
-// Activate notes that the group of an event has it. It may be repeated.
-func (d *Directory) Activate(c *ActivateEvent, out *shard.Result) {
+// apply notes that the group of an event has it. It may be repeated.
+func (c *ActivateEvent) apply(d *Directory, _ int64, out *shard.Result) {
 	i, ok := d.byID[c.EventID]
 	if !ok {
 		out.Err = shard.ErrUnknownEvent
@@ -217,9 +258,6 @@ func (d *Directory) Advance(stamp int64) int64 {
 
 // Groups returns the number of groups, group 0 not included.
 func (d *Directory) Groups() int { return d.groups }
-
-// PutChart adds a piece of a chart.
-func (d *Directory) PutChart(c *shard.ChartChunk) error { return d.charts.Put(c) }
 
 // Charts returns the number of charts, incomplete ones included.
 func (d *Directory) Charts() int { return d.charts.Len() }

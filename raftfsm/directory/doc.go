@@ -1,7 +1,6 @@
 // Package directory is the state of group 0: the charts, the group of each event, and the nodes of the
 // cluster with their votes. It is pure: a method takes a command and a time, and has the same result on every
-// replica. Other packages encode and decode it, except for the nodes (member_wire.go), which several commands
-// contain.
+// replica. Package machine writes its snapshots.
 //
 // Begin reading at Directory in directory.go; rules.go has the commands about nodes.
 package directory

@@ -6,7 +6,9 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // ErrUnknownKey: no key has this id.
@@ -44,11 +46,43 @@ type keyring struct {
 	keyless int64
 }
 
+// PutKey adds a key.
+type PutKey Key
+
+var opPutKey = opcode.Define[PutKey](opcode.Op{Number: 46, Since: 7})
+
+func (*PutKey) Op() *opcode.Op { return opPutKey }
+
+func (c *PutKey) Fields(f *fields.Fields) {
+	for _, text := range []*string{&c.ID, &c.Name, &c.Role, &c.Signing} {
+		fields.Blob(f, fields.Len8, text, MaxKeyText)
+	}
+	nameFields(f, &c.Venues)
+	f.Limit(len(c.Venues) <= MaxKeyVenues && !slices.ContainsFunc(c.Venues, func(v string) bool { return len(v) > MaxKeyText }))
+	f.Array(c.Secret[:])
+	times := uint8(3)
+	fields.Fixed8(f, &times)
+	f.Require(times == 3, "a key must have three timestamps")
+	fields.Fixed64(f, &c.Created)
+	fields.Fixed64(f, &c.Expires)
+	fields.Fixed64(f, &c.Revoked)
+}
+
 // RevokeKey ends a key for good.
 type RevokeKey struct{ ID string }
 
+var opRevokeKey = opcode.Define[RevokeKey](opcode.Op{Number: 47, Since: 7})
+
+func (*RevokeKey) Op() *opcode.Op            { return opRevokeKey }
+func (c *RevokeKey) Fields(f *fields.Fields) { fields.Blob(f, fields.Len8, &c.ID, MaxKeyText) }
+
 // NoteKeyless records that calls without a key are accepted at this time, although there are keys.
 type NoteKeyless struct{ At int64 } // unix ms
+
+var opNoteKeyless = opcode.Define[NoteKeyless](opcode.Op{Number: 56, Since: 7})
+
+func (*NoteKeyless) Op() *opcode.Op            { return opNoteKeyless }
+func (c *NoteKeyless) Fields(f *fields.Fields) { fields.Fixed64(f, &c.At) }
 
 // Key returns the key with this id, nil if there is none. The caller must not change it.
 func (d *Directory) Key(id string) *Key { return d.ring.byID[id] }
@@ -59,8 +93,9 @@ func (d *Directory) Keys() []*Key { return slices.Clip(d.ring.keys) }
 // Keyless returns when calls without a key were last accepted although there were keys, in unix ms; 0 for never.
 func (d *Directory) Keyless() int64 { return d.ring.keyless }
 
-// PutKey adds a key. Repeating it changes nothing.
-func (d *Directory) PutKey(now int64, k Key, out *shard.Result) {
+// apply adds a key. Repeating it changes nothing.
+func (c *PutKey) apply(d *Directory, now int64, out *shard.Result) {
+	k := Key(*c)
 	if old := d.ring.byID[k.ID]; old != nil {
 		if old.Secret != k.Secret {
 			out.Err = ErrConflict
@@ -93,7 +128,8 @@ func (d *Directory) RestoreKey(k Key) bool {
 }
 
 func (k *Key) sound() bool {
-	return k.ID != "" && k.Name != "" && k.Role != "" && KeyFits(k)
+	_, err := new(fields.Fields).Encode(nil, (*PutKey)(k), 0)
+	return k.ID != "" && k.Name != "" && k.Role != "" && err == nil
 }
 
 // dropRevokedKey forgets the oldest revoked key. It returns false if there is none.
@@ -107,8 +143,8 @@ func (d *Directory) dropRevokedKey() bool {
 	return true
 }
 
-// RevokeKey ends a key. Repeating it changes nothing. out.Count is 1 if the key worked before.
-func (d *Directory) RevokeKey(now int64, c *RevokeKey, out *shard.Result) {
+// apply ends a key. Repeating it changes nothing. out.Count is 1 if the key worked before.
+func (c *RevokeKey) apply(d *Directory, now int64, out *shard.Result) {
 	old := d.ring.byID[c.ID]
 	if old == nil {
 		out.Err = ErrUnknownKey
@@ -125,8 +161,9 @@ func (d *Directory) RevokeKey(now int64, c *RevokeKey, out *shard.Result) {
 	out.Count = 1
 }
 
-// NoteKeyless records when calls without a key were last accepted although there were keys.
-func (d *Directory) NoteKeyless(c *NoteKeyless) { d.ring.keyless = max(d.ring.keyless, c.At) }
+func (c *NoteKeyless) apply(d *Directory, _ int64, _ *shard.Result) {
+	d.ring.keyless = max(d.ring.keyless, c.At)
+}
 
 func (r *keyring) check() error {
 	if len(r.keys) != len(r.byID) || len(r.keys) > MaxKeys {

@@ -3,6 +3,9 @@ package directory
 import (
 	"encoding/hex"
 	"errors"
+	"math"
+
+	"github.com/usherhq/usher/shard/fields"
 )
 
 // The errors of commands about nodes.
@@ -77,35 +80,25 @@ type Member struct {
 	Since       int64 // unix ms of log time: when it joined
 }
 
-// CreateCluster creates the cluster: its id, its first members, and how many nodes vote in a group. It is the
-// cluster's first entry. Repeating it changes nothing.
-type CreateCluster struct {
-	Cluster ID128
-	Voters  uint16
-	Members []Member
+func memberFields(f *fields.Fields, m *Member) {
+	fields.Blob(f, fields.Len8, &m.NodeID, math.MaxUint8)
+	f.Array(m.Incarnation[:])
+	fields.Blob(f, fields.Len8, &m.Addr, math.MaxUint8)
+	fields.Blob(f, fields.Len8, &m.API, math.MaxUint8)
+	fields.Blob(f, fields.Len8, &m.Zone, math.MaxUint8)
+	f.Flags(&m.ReadReplica)
+	fields.Fixed32(f, &m.Version)
+	fields.Fixed8(f, &m.State)
+	f.Flags(&m.Urgent)
+	fields.Fixed64(f, &m.Since)
 }
 
-// PutMember adds a node or updates its entry. The node itself asks for it, so it does not change the node's
-// state.
-type PutMember struct{ Member Member }
-
-// SetMember is an operator's change of a node's state.
-type SetMember struct {
-	NodeID string
-	State  MemberState
-	Urgent bool
+// nameFields lists up to 255 names, such as node ids.
+func nameFields(f *fields.Fields, names *[]string) {
+	fields.FixedList(f, fields.Len8, names, math.MaxUint8, func(f *fields.Fields, name *string) {
+		fields.Blob(f, fields.Len8, name, math.MaxUint8)
+	})
 }
-
-// PlaceVoters sets the nodes that are to vote in a group. It fails if the present ones are not Was.
-type PlaceVoters struct {
-	Group  uint16
-	Voters []string
-	Was    []string
-}
-
-// RaiseVersion sets the cluster's version. From then on, entries may hold what only programs of that version
-// can read.
-type RaiseVersion struct{ Version uint32 }
 
 const (
 	MaxMembers  = 256

@@ -3,12 +3,15 @@ package directory
 import (
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/usherhq/usher/raftfsm/peertls"
 	"github.com/usherhq/usher/raftfsm/placement"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // Membership is the part of the directory that is about nodes. Its slices are replaced, never changed.
@@ -18,6 +21,23 @@ type Membership struct {
 	Members []*Member
 	Voters  [][]string // by group; older programs have the first one lead
 	Version uint32
+}
+
+var opMembership = opcode.Define[Membership](opcode.Op{Number: 41, Since: 2, SnapshotOnly: true})
+
+func (*Membership) Op() *opcode.Op { return opMembership }
+
+func (n *Membership) Fields(f *fields.Fields) {
+	f.Array(n.Cluster[:])
+	fields.Fixed16(f, &n.PerVote)
+	fields.Fixed32(f, &n.Version)
+	fields.FixedList(f, fields.Len16, &n.Members, math.MaxUint16, func(f *fields.Fields, m **Member) {
+		if f.Reading() {
+			*m = new(Member)
+		}
+		memberFields(f, *m)
+	})
+	fields.FixedList(f, fields.Len16, &n.Voters, math.MaxUint16, nameFields)
 }
 
 // Cluster returns the cluster's id. It is zero for a directory that belongs to no cluster.
@@ -58,8 +78,27 @@ func (n *Membership) at(id string) int {
 	return slices.IndexFunc(n.Members, func(m *Member) bool { return m.NodeID == id })
 }
 
-// CreateCluster creates the cluster. A new leader repeats the command if it does not know that the cluster exists.
-func (d *Directory) CreateCluster(now int64, c *CreateCluster, out *shard.Result) {
+// CreateCluster creates the cluster: its id, its first members, and how many nodes vote in a group. It is the
+// cluster's first entry. Repeating it changes nothing.
+type CreateCluster struct {
+	Cluster ID128
+	Voters  uint16
+	Members []Member
+}
+
+var opCreateCluster = opcode.Define[CreateCluster](opcode.Op{Number: 36, Since: 2, LeaderOnly: true})
+
+func (*CreateCluster) Op() *opcode.Op { return opCreateCluster }
+
+func (c *CreateCluster) Fields(f *fields.Fields) {
+	f.Array(c.Cluster[:])
+	fields.Fixed16(f, &c.Voters)
+	fields.FixedList(f, fields.Len16, &c.Members, math.MaxUint16, memberFields)
+	f.Limit(len(c.Members) <= MaxMembers)
+}
+
+// apply creates the cluster. A new leader repeats the command if it does not know that the cluster exists.
+func (c *CreateCluster) apply(d *Directory, now int64, out *shard.Result) {
 	if !d.nodes.Cluster.IsZero() {
 		if d.nodes.Cluster != c.Cluster {
 			out.Err = ErrConflict
@@ -94,8 +133,17 @@ func InitialVoters(members []Member, groups, voters int) [][]string {
 	return placement.Initial(nodes, groups, voters)
 }
 
-// PutMember enters a node, or changes what a known one says of itself. Its state stays what it was.
-func (d *Directory) PutMember(now int64, c *PutMember, out *shard.Result) {
+// PutMember adds a node or updates its entry. The node itself asks for it, so it does not change the node's
+// state.
+type PutMember struct{ Member Member }
+
+var opPutMember = opcode.Define[PutMember](opcode.Op{Number: 37, Since: 2})
+
+func (*PutMember) Op() *opcode.Op            { return opPutMember }
+func (c *PutMember) Fields(f *fields.Fields) { memberFields(f, &c.Member) }
+
+// apply enters a node, or changes what a known one says of itself. Its state stays what it was.
+func (c *PutMember) apply(d *Directory, now int64, out *shard.Result) {
 	m := c.Member
 	if !m.sound() || d.nodes.Cluster.IsZero() {
 		out.Err = inventory.ErrBadRequest
@@ -125,8 +173,25 @@ func (d *Directory) PutMember(now int64, c *PutMember, out *shard.Result) {
 	d.replaceMember(at, m)
 }
 
-// SetMember changes the state of a node. Who was removed stays so.
-func (d *Directory) SetMember(c *SetMember, out *shard.Result) {
+// SetMember is an operator's change of a node's state.
+type SetMember struct {
+	NodeID string
+	State  MemberState
+	Urgent bool
+}
+
+var opSetMember = opcode.Define[SetMember](opcode.Op{Number: 38, Since: 2})
+
+func (*SetMember) Op() *opcode.Op { return opSetMember }
+
+func (c *SetMember) Fields(f *fields.Fields) {
+	fields.Blob(f, fields.Len8, &c.NodeID, math.MaxUint8)
+	fields.Fixed8(f, &c.State)
+	f.Flags(&c.Urgent)
+}
+
+// apply changes the state of a node. Who was removed stays so.
+func (c *SetMember) apply(d *Directory, _ int64, out *shard.Result) {
 	at := d.nodes.at(c.NodeID)
 	switch {
 	case at < 0:
@@ -166,9 +231,26 @@ func (d *Directory) forgetVoter(id string) {
 	d.nodes.Voters = voters
 }
 
-// PlaceVoters sets the nodes that should vote in a group. The error is ErrConflict if they have changed since the
+// PlaceVoters sets the nodes that are to vote in a group. It fails if the present ones are not Was.
+type PlaceVoters struct {
+	Group  uint16
+	Voters []string
+	Was    []string
+}
+
+var opPlaceVoters = opcode.Define[PlaceVoters](opcode.Op{Number: 39, Since: 2})
+
+func (*PlaceVoters) Op() *opcode.Op { return opPlaceVoters }
+
+func (c *PlaceVoters) Fields(f *fields.Fields) {
+	fields.Fixed16(f, &c.Group)
+	nameFields(f, &c.Voters)
+	nameFields(f, &c.Was)
+}
+
+// apply sets the nodes that should vote in a group. The error is ErrConflict if they have changed since the
 // command was made.
-func (d *Directory) PlaceVoters(c *PlaceVoters, out *shard.Result) {
+func (c *PlaceVoters) apply(d *Directory, _ int64, out *shard.Result) {
 	g := int(c.Group)
 	if g >= len(d.nodes.Voters) || len(c.Voters) == 0 || len(c.Voters) > MaxVoters {
 		out.Err = inventory.ErrBadRequest
@@ -189,8 +271,17 @@ func (d *Directory) PlaceVoters(c *PlaceVoters, out *shard.Result) {
 	d.nodes.Voters[g] = slices.Clone(c.Voters)
 }
 
-// RaiseVersion refuses a version that a member cannot read.
-func (d *Directory) RaiseVersion(c *RaiseVersion, out *shard.Result) {
+// RaiseVersion sets the cluster's version. From then on, entries may hold what only programs of that version
+// can read.
+type RaiseVersion struct{ Version uint32 }
+
+var opRaiseVersion = opcode.Define[RaiseVersion](opcode.Op{Number: 40, Since: 2})
+
+func (*RaiseVersion) Op() *opcode.Op            { return opRaiseVersion }
+func (c *RaiseVersion) Fields(f *fields.Fields) { fields.Fixed32(f, &c.Version) }
+
+// apply refuses a version that a member cannot read.
+func (c *RaiseVersion) apply(d *Directory, _ int64, out *shard.Result) {
 	if c.Version <= d.nodes.Version {
 		return
 	}

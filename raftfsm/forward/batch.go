@@ -74,14 +74,13 @@ func ReadBatch(body []byte) (*Batch, error) {
 	b.requests = make([]*propose.Request, 0, n)
 	for {
 		r := propose.NewRequest()
-		if !rd.Next(&r.Cmd) {
+		if !r.Read(&rd) {
 			r.Free()
 			break
 		}
-		r.Detach()
 		b.requests = append(b.requests, r)
-		if !r.Cmd.Op.Forwardable(b.Group) || !r.Cmd.Fits() {
-			rd.Fail("command %d cannot be forwarded to group %d", r.Cmd.Op, b.Group)
+		if !command.Forwardable(r.Cmd, b.Group) || !command.Fits(&r.Envelope) {
+			rd.Fail("command %d cannot be forwarded to group %d", r.Cmd.Op().Number, b.Group)
 			break
 		}
 	}

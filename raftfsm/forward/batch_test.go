@@ -64,47 +64,47 @@ func TestResultFieldsAllTravel(t *testing.T) {
 
 // sampleBatch returns a batch with commands of every kind that is forwarded to shard groups.
 func sampleBatch() []byte {
-	cmds := []command.Command{
-		{Op: command.OpHold, Hold: shard.Hold{Event: 1, Seats: []uint32{3, 4}, TTL: 60_000, Holder: []byte("ann"), Key: inventory.Key{Hash: [16]byte{1}}}},
-		{Op: command.OpHold, Hold: shard.Hold{Event: 1, Seats: []uint32{5}, TTL: 60_000, Holder: []byte("bob")}},
-		{Op: command.OpClaim, Claim: &shard.Claim{Items: []inventory.Item{{Event: 1, Best: &seating.Best{Quantity: 2}}}, TTL: 1000, Holder: []byte("cy")}},
-		{Op: command.OpClaim, Claim: &shard.Claim{Items: []inventory.Item{{Event: 2, Seats: []uint32{7, 8}}, {Event: 3}}, TTL: 1000}},
-		{Op: command.OpBlock, Block: shard.Block{Event: 1, Seats: []uint32{9}, Reason: []byte("x")}},
-		{Op: command.OpBook, Book: shard.Book{Event: 1, Hold: 2, Token: 3, Payment: []byte("p")}},
-		{Op: command.OpAck, Ack: &shard.Ack{Bundle: 1, Group: 2, State: shard.BundleHeld}},
+	cmds := []command.Envelope{
+		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3, 4}, TTL: 60_000, Holder: []byte("ann"), Key: inventory.Key{Hash: [16]byte{1}}}},
+		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{5}, TTL: 60_000, Holder: []byte("bob")}},
+		{Cmd: &shard.Claim{Items: []inventory.Item{{Event: 1, Best: &seating.Best{Quantity: 2}}}, TTL: 1000, Holder: []byte("cy")}},
+		{Cmd: &shard.Claim{Items: []inventory.Item{{Event: 2, Seats: []uint32{7, 8}}, {Event: 3}}, TTL: 1000}},
+		{Cmd: &shard.Block{Event: 1, Seats: []uint32{9}, Reason: []byte("x")}},
+		{Cmd: &shard.Book{Event: 1, Hold: 2, Token: 3, Payment: []byte("p")}},
+		{Cmd: &shard.Ack{Bundle: 1, Group: 2, State: shard.BundleHeld}},
 	}
 	return batchOf(1, append(append(cmds, roomCommands()...), checkoutCommands()...))
 }
 
 // checkoutCommands returns the forwarded commands of checkouts and the feed.
-func checkoutCommands() []command.Command {
-	return []command.Command{
-		{Op: command.OpPay, Pay: &shard.Pay{Event: 1, Hold: 2, Token: 3, Method: []byte("external")}},
-		{Op: command.OpCancelSeats, CancelSeats: &shard.CancelSeats{Event: 1, Booking: 2, Seats: []uint32{3, 4}, Refund: 5}},
-		{Op: command.OpSettle, Settle: &shard.Settle{Checkout: 1, Word: shard.ReportFailed, Reason: []byte("no such card")}},
-		{Op: command.OpCancelSeats, CancelSeats: &shard.CancelSeats{Event: 1, Booking: 3}},
-		{Op: command.OpDeliver, Deliver: &shard.Deliver{Subscriber: [16]byte{1}, Seq: 2}},
-		{Op: command.OpEndPayment, EndPayment: &shard.EndPayment{Checkout: 1, By: []byte("ann"), Reason: []byte("so")}},
-		{Op: command.OpSetAside, SetAside: &shard.SetAside{Subscriber: [16]byte{1}, Step: shard.AsideRetry}},
+func checkoutCommands() []command.Envelope {
+	return []command.Envelope{
+		{Cmd: &shard.Pay{Event: 1, Hold: 2, Token: 3, Method: []byte("external")}},
+		{Cmd: &shard.CancelSeats{Event: 1, Booking: 2, Seats: []uint32{3, 4}, Refund: 5}},
+		{Cmd: &shard.Settle{Checkout: 1, Word: shard.ReportFailed, Reason: []byte("no such card")}},
+		{Cmd: &shard.CancelSeats{Event: 1, Booking: 3}},
+		{Cmd: &shard.Deliver{Subscriber: [16]byte{1}, Seq: 2}},
+		{Cmd: &shard.EndPayment{Checkout: 1, By: []byte("ann"), Reason: []byte("so")}},
+		{Cmd: &shard.SetAside{Subscriber: [16]byte{1}, Step: shard.AsideRetry}},
 	}
 }
 
 // roomCommands returns the forwarded commands of waiting rooms.
-func roomCommands() []command.Command {
-	return []command.Command{
-		{Op: command.OpJoin, Join: &waitroom.Join{Room: 1, Entrants: []waitroom.Entrant{{ID: [16]byte{1}, Lane: 2, Nights: 3}, {ID: [16]byte{4}}}}},
-		{Op: command.OpJoin, Join: &waitroom.Join{Room: 2, Entrants: []waitroom.Entrant{{ID: [16]byte{5}}}}},
-		{Op: command.OpHoldFlags, Hold: shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Admitted: true}, Admission: waitroom.Pass{Room: 1, Ticket: 2}},
-		{Op: command.OpClaim, Claim: &shard.Claim{Items: []inventory.Item{{Event: 1, Seats: []uint32{2}}}, Admitted: true, TTL: 1000}, Admission: waitroom.Pass{Room: 3, Ticket: 4}},
-		{Op: command.OpHoldFlags, Hold: shard.Hold{Event: 1, Seats: []uint32{4}, TTL: 1000, Lease: true}},
-		{Op: command.OpOpenRoom, OpenRoom: &waitroom.OpenRoom{ID: "event/x", Config: waitroom.Config{Tiers: []waitroom.Tier{{Name: "fans", General: 1, Lane: 2}}}}},
-		{Op: command.OpLeave, Leave: waitroom.Leave{Room: 1, Ticket: 2}},
-		{Op: command.OpEnter, Enter: command.Enter{Pass: waitroom.Pass{Room: 1, Ticket: 2}, Event: 3}},
-		{Op: command.OpSetRoom, SetRoom: &waitroom.Set{Room: 1, Fields: waitroom.SetState, State: waitroom.Paused, Reason: "a storm"}},
+func roomCommands() []command.Envelope {
+	return []command.Envelope{
+		{Cmd: &waitroom.Join{Room: 1, Entrants: []waitroom.Entrant{{ID: [16]byte{1}, Lane: 2, Nights: 3}, {ID: [16]byte{4}}}}},
+		{Cmd: &waitroom.Join{Room: 2, Entrants: []waitroom.Entrant{{ID: [16]byte{5}}}}},
+		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Admitted: true}, Admission: waitroom.Pass{Room: 1, Ticket: 2}},
+		{Cmd: &shard.Claim{Items: []inventory.Item{{Event: 1, Seats: []uint32{2}}}, Admitted: true, TTL: 1000}, Admission: waitroom.Pass{Room: 3, Ticket: 4}},
+		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{4}, TTL: 1000, Lease: true}},
+		{Cmd: &waitroom.OpenRoom{ID: "event/x", Config: waitroom.Config{Tiers: []waitroom.Tier{{Name: "fans", General: 1, Lane: 2}}}}},
+		{Cmd: &waitroom.Leave{Room: 1, Ticket: 2}},
+		{Cmd: &waitroom.Enter{Pass: waitroom.Pass{Room: 1, Ticket: 2}, Event: 3}},
+		{Cmd: &waitroom.Set{Room: 1, Mask: waitroom.SetState, State: waitroom.Paused, Reason: "a storm"}},
 	}
 }
 
-func batchOf(group int, cmds []command.Command) []byte {
+func batchOf(group int, cmds []command.Envelope) []byte {
 	budgets := make([]time.Duration, len(cmds))
 	for i := range budgets {
 		budgets[i] = time.Duration(i+1) * time.Second
@@ -122,9 +122,9 @@ func TestBatchReadsBack(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var cmds []command.Command
+	var cmds []command.Envelope
 	for _, r := range b.requests {
-		cmds = append(cmds, r.Cmd)
+		cmds = append(cmds, r.Envelope)
 	}
 	if again := batchOf(b.Group, cmds); !bytes.Equal(again, raw) {
 		t.Errorf("%d commands were read as others", len(cmds))
@@ -132,10 +132,9 @@ func TestBatchReadsBack(t *testing.T) {
 }
 
 func TestBatchRefuses(t *testing.T) {
-	hold := command.Command{Op: command.OpHold, Hold: shard.Hold{Event: 1, Seats: []uint32{1}, TTL: 1000}}
-	large := hold
-	large.Hold.Seats = make([]uint32, seating.MaxSeatsPerHold+1)
-	good := batchOf(1, []command.Command{hold})
+	hold := command.Envelope{Cmd: &shard.Hold{Event: 1, Seats: []uint32{1}, TTL: 1000}}
+	large := command.Envelope{Cmd: &shard.Hold{Event: 1, Seats: make([]uint32, seating.MaxSeatsPerHold+1), TTL: 1000}}
+	good := batchOf(1, []command.Envelope{hold})
 	noTime := bytes.Clone(good)
 	copy(noTime[batchHeader:], []byte{0, 0, 0, 0})
 	many := bytes.Clone(good)
@@ -147,15 +146,15 @@ func TestBatchRefuses(t *testing.T) {
 		"cut off":                good[:len(good)-1],
 		"bytes behind it":        append(bytes.Clone(good), 0),
 		"no time left":           noTime,
-		"a sweep":                batchOf(1, []command.Command{{Op: command.OpExpire, Expire: shard.Expire{Limit: 1}}}),
-		"a tick":                 batchOf(1, []command.Command{{Op: command.OpTick}}),
-		"an admission of many":   batchOf(1, []command.Command{{Op: command.OpAdmit, Admit: command.Admit{Limit: 1}}}),
-		"a pass and no word":     batchOf(1, []command.Command{{Op: command.OpHoldFlags, Hold: hold.Hold, Admission: waitroom.Pass{Ticket: 1}}}),
+		"a sweep":                batchOf(1, []command.Envelope{{Cmd: &shard.Expire{Limit: 1}}}),
+		"a tick":                 batchOf(1, []command.Envelope{{Cmd: &shard.Tick{}}}),
+		"an admission of many":   batchOf(1, []command.Envelope{{Cmd: &waitroom.Admit{Limit: 1}}}),
+		"a pass and no word":     batchOf(1, []command.Envelope{{Cmd: &shard.Hold{Lease: true}, Admission: waitroom.Pass{Ticket: 1}}}),
 		"a join in group 0":      batchOf(0, roomCommands()[:1]),
-		"a hold in group 0":      batchOf(0, []command.Command{hold}),
-		"a placement in group 1": batchOf(1, []command.Command{{Op: command.OpPlaceEvent}}),
+		"a hold in group 0":      batchOf(0, []command.Envelope{hold}),
+		"a placement in group 1": batchOf(1, []command.Envelope{{Cmd: &directory.PlaceEvent{}}}),
 		"a payment in group 0":   batchOf(0, checkoutCommands()[:1]),
-		"a hold beyond bounds":   batchOf(1, []command.Command{hold, large}),
+		"a hold beyond bounds":   batchOf(1, []command.Envelope{hold, large}),
 	} {
 		if b, err := ReadBatch(raw); !errors.Is(err, outcome.ErrBadBatch) {
 			t.Errorf("%s: %v, %v", name, b, err)
@@ -169,7 +168,7 @@ func TestBatchRefuses(t *testing.T) {
 // FuzzForwardBatch checks that any input that decodes as a batch is encoded to the same bytes again.
 func FuzzForwardBatch(f *testing.F) {
 	f.Add(sampleBatch())
-	f.Add(batchOf(0, []command.Command{{Op: command.OpNameChart, Name: directory.NameChart{ChartID: "c"}}, {Op: command.OpActivateEvent, Activate: directory.ActivateEvent{EventID: "e"}}}))
+	f.Add(batchOf(0, []command.Envelope{{Cmd: &directory.NameChart{ChartID: "c"}}, {Cmd: &directory.ActivateEvent{EventID: "e"}}}))
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		b, err := ReadBatch(raw)
 		if err != nil {
@@ -180,10 +179,10 @@ func FuzzForwardBatch(f *testing.F) {
 		}
 		again := appendBatch(nil, b.Group, b.budgets)
 		for _, r := range b.requests {
-			if !r.Cmd.Fits() || !r.Cmd.Op.Forwardable(b.Group) {
+			if !command.Fits(&r.Envelope) || !command.Forwardable(r.Cmd, b.Group) {
 				t.Fatalf("command %d was let through", r.Cmd.Op)
 			}
-			again = command.AppendCommand(again, &r.Cmd)
+			again = command.AppendCommand(again, &r.Envelope)
 		}
 		if len(again) > len(raw) {
 			t.Fatalf("%d bytes were read as %d", len(raw), len(again))

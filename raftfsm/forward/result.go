@@ -125,7 +125,7 @@ func putGranted(buf []byte, gs []inventory.Granted) []byte {
 
 // putJoined appends the queue tickets, and then a bit for each that is set if the ticket is new.
 func putJoined(buf []byte, js []waitroom.Joined) []byte {
-	buf = wire.PutU16(buf, uint16(len(js))) // one for each entrant of a command, at most command.MaxJoin
+	buf = wire.PutU16(buf, uint16(len(js))) // one for each entrant of a command, at most waitroom.MaxJoin
 	for _, j := range js {
 		buf = wire.PutU32(buf, j.Ticket)
 	}

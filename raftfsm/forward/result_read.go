@@ -139,7 +139,7 @@ func (r *resultReader) granted() []inventory.Granted {
 
 func (r *resultReader) joined() []waitroom.Joined {
 	n := int(r.nonZero(uint64(r.U16())))
-	if n > command.MaxJoin {
+	if n > waitroom.MaxJoin {
 		r.Fail("%d entrants have joined", n)
 	}
 	tickets, news := r.Take(4*n), r.Take((n+7)/8)

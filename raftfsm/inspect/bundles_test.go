@@ -25,11 +25,11 @@ func newTwoGroups(t *testing.T) *twoGroups {
 			t.Fatal(err)
 		}
 		w.do(func(out *shard.Result) {
-			s.CreateEvent(s.Advance(1000), &shard.CreateEvent{ID: "hall:2027-01-01", Chart: [32]byte{1}}, out)
+			s.Apply(s.Advance(1000), &shard.CreateEvent{ID: "hall:2027-01-01", Chart: [32]byte{1}}, out)
 		})
 	}
 	w.bundle = w.do(func(out *shard.Result) {
-		w.states[1].Begin(1000, &shard.Begin{Groups: []uint16{2}, Wait: 10_000}, out)
+		w.states[1].Apply(1000, &shard.Begin{Groups: []uint16{2}, Wait: 10_000}, out)
 	}).Number
 	w.prepare(1, shard.Txn{Bundle: w.bundle})
 	w.prepare(2, shard.Txn{Home: 1, Bundle: w.bundle})
@@ -47,27 +47,27 @@ func (w *twoGroups) do(f func(*shard.Result)) (out shard.Result) {
 
 func (w *twoGroups) prepare(group int, txn shard.Txn) {
 	out := w.do(func(out *shard.Result) {
-		w.states[group].Claim(1000, &shard.Claim{Items: []inventory.Item{{Seats: []uint32{1}}}, TTL: 60_000, Holder: []byte("ada"), Txn: txn}, out)
+		w.states[group].Apply(1000, &shard.Claim{Items: []inventory.Item{{Seats: []uint32{1}}}, TTL: 60_000, Holder: []byte("ada"), Txn: txn}, out)
 	})
 	w.parts = append(w.parts, shard.Part{Hold: out.Number})
 }
 
 func (w *twoGroups) commit() {
 	w.do(func(out *shard.Result) {
-		w.states[1].Decide(1000, &shard.Decide{Bundle: w.bundle, Commit: true, TTL: 60_000, Parts: w.parts}, out)
+		w.states[1].Apply(1000, &shard.Decide{Bundle: w.bundle, Commit: true, TTL: 60_000, Parts: w.parts}, out)
 	})
 }
 
 func (w *twoGroups) tell(state shard.BundleState) {
 	w.do(func(out *shard.Result) {
-		w.states[2].Resolve(1000, &shard.Resolve{Txn: shard.Txn{Home: 1, Bundle: w.bundle}, State: state}, out)
+		w.states[2].Apply(1000, &shard.Resolve{Txn: shard.Txn{Home: 1, Bundle: w.bundle}, State: state}, out)
 	})
 }
 
 // TestBundleProblems proves that states which can occur are not reported, and that impossible ones are.
 func TestBundleProblems(t *testing.T) {
 	book := func(w *twoGroups) {
-		w.do(func(out *shard.Result) { w.states[1].Book(1000, &shard.Book{Hold: 1}, out) })
+		w.do(func(out *shard.Result) { w.states[1].Apply(1000, &shard.Book{Hold: 1}, out) })
 	}
 	for name, c := range map[string]struct {
 		do   func(w *twoGroups)

@@ -36,17 +36,17 @@ func endedNight(t *testing.T, a Archiving) (f *FSM, halted *error, now int64) {
 	if err := m.State.PutChart(&shard.ChartChunk{Sum: [32]byte{1}, Blob: sha256.Sum256([]byte("hall")), Seats: 5, Size: 4, Data: []byte("hall")}); err != nil {
 		t.Fatal(err)
 	}
-	m.State.CreateEvent(now, &shard.CreateEvent{ID: "opera:2030-01-01", Chart: [32]byte{1}, OffsaleAt: now + 1000}, &out)
+	m.State.Apply(now, &shard.CreateEvent{ID: "opera:2030-01-01", Chart: [32]byte{1}, OffsaleAt: now + 1000}, &out)
 	ok()
-	m.State.Deliver(now, &shard.Deliver{Subscriber: [16]byte{1}}, &out) // begins the feed
+	m.State.Apply(now, &shard.Deliver{Subscriber: [16]byte{1}}, &out) // begins the feed
 	ok()
-	m.State.Hold(now, &shard.Hold{Seats: []uint32{3}, TTL: inventory.MinTTL, Holder: []byte("ann")}, &out)
+	m.State.Apply(now, &shard.Hold{Seats: []uint32{3}, TTL: inventory.MinTTL, Holder: []byte("ann")}, &out)
 	ok()
-	m.State.Book(now, &shard.Book{Hold: 1, Amount: 1, Payment: []byte("p"), Currency: [3]byte{69, 85, 82}}, &out)
+	m.State.Apply(now, &shard.Book{Hold: 1, Amount: 1, Payment: []byte("p"), Currency: [3]byte{69, 85, 82}}, &out)
 	ok()
 	m.takeDirty(nil)
 	now = m.Advance(now + 2*inventory.Retention)
-	m.State.Expire(now, &shard.Expire{Limit: 100}, &out)
+	m.State.Apply(now, &shard.Expire{Limit: 100}, &out)
 	return f, halted, now
 }
 
@@ -190,20 +190,20 @@ func manyEnded(t testing.TB, a Archiving, events int, bookings uint32) (f *FSM, 
 	if err := m.State.PutChart(&shard.ChartChunk{Sum: [32]byte{1}, Blob: sha256.Sum256(hall), Seats: 700, Size: 4, Data: hall}); err != nil {
 		t.Fatal(err)
 	}
-	m.State.Deliver(now, &shard.Deliver{Subscriber: [16]byte{1}}, &out) // begins the feed
+	m.State.Apply(now, &shard.Deliver{Subscriber: [16]byte{1}}, &out) // begins the feed
 	for i := range events {
-		m.State.CreateEvent(now, &shard.CreateEvent{ID: fmt.Sprint("opera:", i), Chart: [32]byte{1}, OffsaleAt: now + 1000, Secret: sha256.Sum256(fmt.Append(nil, i))}, &out)
+		m.State.Apply(now, &shard.CreateEvent{ID: fmt.Sprint("opera:", i), Chart: [32]byte{1}, OffsaleAt: now + 1000, Secret: sha256.Sum256(fmt.Append(nil, i))}, &out)
 		event := out.Event
 		for n := range bookings {
-			m.State.Hold(now, &shard.Hold{Event: event, Seats: []uint32{2 * n, 2*n + 1}, TTL: 10_000, Holder: fmt.Appendf(nil, "holder-%08x", rand.Uint32())}, &out)
-			if m.State.Book(now, &shard.Book{Event: event, Hold: out.Number, Amount: 120_00, Currency: [3]byte{'E', 'U', 'R'}, Payment: fmt.Appendf(nil, "pi_%016x", rand.Uint64())}, &out); out.Err != nil {
+			m.State.Apply(now, &shard.Hold{Event: event, Seats: []uint32{2 * n, 2*n + 1}, TTL: 10_000, Holder: fmt.Appendf(nil, "holder-%08x", rand.Uint32())}, &out)
+			if m.State.Apply(now, &shard.Book{Event: event, Hold: out.Number, Amount: 120_00, Currency: [3]byte{'E', 'U', 'R'}, Payment: fmt.Appendf(nil, "pi_%016x", rand.Uint64())}, &out); out.Err != nil {
 				t.Fatal(out.Err)
 			}
 		}
 	}
 	m.takeDirty(nil)
 	now = m.Advance(now + 2*inventory.Retention)
-	m.State.Expire(now, &shard.Expire{Limit: 1 << 30}, &out)
+	m.State.Apply(now, &shard.Expire{Limit: 1 << 30}, &out)
 	return f, now
 }
 
@@ -221,7 +221,7 @@ func TestNobodySeesThatPlacementsAreArchived(t *testing.T) {
 		t.Errorf("the placement was %+v, and is %+v; Check: %v", inMemory, p, m.Check())
 	}
 	again, out := inMemory.PlaceEvent, shard.Result{}
-	if m.Dir.Place(m.Now(), &again, &out); out.Err != nil || !out.Replayed {
+	if m.Dir.Apply(m.Now(), &again, &out); out.Err != nil || !out.Replayed {
 		t.Errorf("its creation is repeated: %+v", out)
 	}
 

@@ -70,12 +70,12 @@ func cpuTime(b *testing.B) time.Duration {
 // claimEntries returns the entries that sell all seats of all events.
 func claimEntries(events, seats, claims int) (entries [][]byte) {
 	const stride = 55_621 // has no factor in common with the number of seats
-	cmds := make([]command.Command, claims)
+	cmds := make([]command.Envelope, claims)
 	for n := 0; n < events*seats; n += claims {
 		buf := command.Begin(nil)
 		for i := range cmds {
 			at := n + i
-			cmds[i] = command.Command{Op: command.OpHold, Hold: shard.Hold{
+			cmds[i] = command.Envelope{Cmd: &shard.Hold{
 				Event: uint32(at / seats), Seats: []uint32{uint32(at % seats * stride % seats)},
 				TTL: inventory.MaxTTL, Holder: fmt.Appendf(nil, "client-%d", at%4096),
 			}}
@@ -95,7 +95,7 @@ func fsmWithEvents(b *testing.B, events int, seats uint32) *FSM {
 	}
 	var out shard.Result
 	for i := range events {
-		m.State.CreateEvent(m.Advance(1), &shard.CreateEvent{ID: fmt.Sprint("event-", i), Chart: [32]byte{1}}, &out)
+		m.State.Apply(m.Advance(1), &shard.CreateEvent{ID: fmt.Sprint("event-", i), Chart: [32]byte{1}}, &out)
 		if out.Err != nil {
 			b.Fatal(out.Err)
 		}

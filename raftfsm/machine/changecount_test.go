@@ -10,10 +10,11 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/shard"
 )
 
-// countingMachine is a machine whose change count grows with every OpExpire.
+// countingMachine is a machine whose change count grows with every shard.Expire.
 type countingMachine struct {
 	Machine
 	n uint64
@@ -21,8 +22,8 @@ type countingMachine struct {
 
 func (m *countingMachine) changeCount() uint64 { return m.n }
 
-func (m *countingMachine) Apply(now int64, c *command.Command, out *command.Result) bool {
-	if c.Op == command.OpExpire {
+func (m *countingMachine) Apply(now int64, c *command.Envelope, out *command.Result) bool {
+	if _, ok := c.Cmd.(*shard.Expire); ok {
 		m.n++
 	}
 	return m.Machine.Apply(now, c, out)
@@ -43,13 +44,14 @@ func TestChangeCountIsReported(t *testing.T) {
 		told++
 	}
 	at := uint64(0)
-	entry := func(ops ...command.Op) *raft.Log {
-		var cmds []command.Command
+	tick, expire := &shard.Tick{}, &shard.Expire{Limit: 1}
+	entry := func(ops ...command.Command) *raft.Log {
+		var cmds []command.Envelope
 		for _, op := range ops {
-			cmds = append(cmds, command.Command{Op: op, Expire: shard.Expire{Limit: 1}})
+			cmds = append(cmds, command.Envelope{Cmd: op})
 		}
 		at++
-		return &raft.Log{Index: at, Type: raft.LogCommand, Data: command.EncodeEntry(int64(at), cmds)}
+		return &raft.Log{Index: at, Type: raft.LogCommand, Data: commandtest.Entry(int64(at), cmds)}
 	}
 	wants := func(what string, n int) {
 		t.Helper()
@@ -57,11 +59,11 @@ func TestChangeCountIsReported(t *testing.T) {
 			t.Errorf("%s: told %d times, want %d", what, told, n)
 		}
 	}
-	f.ApplyBatch([]*raft.Log{entry(command.OpTick), entry(command.OpTick)})
+	f.ApplyBatch([]*raft.Log{entry(tick), entry(tick)})
 	wants("nothing moved", 0)
-	f.ApplyBatch([]*raft.Log{entry(command.OpTick, command.OpExpire), entry(command.OpExpire, command.OpExpire), entry(command.OpTick)})
+	f.ApplyBatch([]*raft.Log{entry(tick, expire), entry(expire, expire), entry(tick)})
 	wants("three moves of one batch", 1)
-	f.ApplyBatch([]*raft.Log{entry(command.OpTick)})
+	f.ApplyBatch([]*raft.Log{entry(tick)})
 	wants("nothing moved since", 1)
 
 	var raw bytes.Buffer
@@ -84,8 +86,8 @@ func TestChangeCountIsReported(t *testing.T) {
 		t.Fatal(err)
 	}
 	wants("a restore", 2)
-	f.ApplyBatch([]*raft.Log{entry(command.OpTick)})
+	f.ApplyBatch([]*raft.Log{entry(tick)})
 	wants("nothing moved since the restore", 2)
-	f.ApplyBatch([]*raft.Log{entry(command.OpExpire)})
+	f.ApplyBatch([]*raft.Log{entry(expire)})
 	wants("a move after the restore", 3)
 }

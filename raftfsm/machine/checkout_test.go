@@ -45,7 +45,7 @@ func TestSessionEndsWithTheMoney(t *testing.T) {
 		m, first := shopping(t)
 		second := m.ok(commandtest.PassedHold(1, 1, 5))
 		one, two := m.pays(0, first.Number), m.pays(1, second.Number)
-		if v := (seatsView{m.State}); !v.Held(0, first.Number) || !v.Held(1, second.Number) {
+		if !m.held(0, first.Number) || !m.held(1, second.Number) {
 			t.Error("what is being paid is not held")
 		}
 		m.says(one, shard.ReportCaptured, shard.CheckoutCaptured)
@@ -67,7 +67,7 @@ func TestSessionOutlivesADecline(t *testing.T) {
 	n := m.pays(0, hold.Number)
 	m.says(n, shard.ReportDeclined, shard.CheckoutDeclined)
 	m.stands(1, waitroom.InShop)
-	if (seatsView{m.State}).Held(0, hold.Number) {
+	if m.held(0, hold.Number) {
 		t.Error("what was declined is held")
 	}
 	m.says(n, shard.ReportCaptured, shard.CheckoutCaptured) // late, and the seat is still free
@@ -81,11 +81,11 @@ func TestSessionEndsWithLateMoney(t *testing.T) {
 	m.ok(commandtest.Join(1))
 	m.admit()
 	short := commandtest.PassedHold(1, 0, 1)
-	short.Hold.TTL = inventory.MinTTL
+	short.Cmd.(*shard.Hold).TTL = inventory.MinTTL
 	hold := m.ok(short)
 	n := m.pays(0, hold.Number)
 	m.at += inventory.MinTTL + 30_000
-	m.ok(command.Command{Op: command.OpExpire, Expire: shard.Expire{Limit: 10}})
+	m.ok(command.Envelope{Cmd: &shard.Expire{Limit: 10}})
 	if p, ok := m.State.Checkout(n); !ok || p.State != shard.CheckoutLapsed {
 		t.Fatalf("%+v", p)
 	}
@@ -99,7 +99,7 @@ func TestSessionOutlivesUnwantedMoney(t *testing.T) {
 	m, hold := shopping(t)
 	n := m.pays(0, hold.Number)
 	other := commandtest.Report(n, shard.ReportCaptured)
-	other.Settle.Amount++
+	other.Cmd.(*shard.Settle).Amount++
 	if res := m.ok(other); res.Checkout != shard.CheckoutUnwinding {
 		t.Fatalf("%+v", res)
 	}
@@ -115,7 +115,7 @@ func TestSessionEndsWithABundlesMoney(t *testing.T) {
 	m.admit()
 	res := m.ok(commandtest.PassedClaim(1, inventory.Item{Event: 0, Seats: []uint32{1}}, inventory.Item{Event: 1, Seats: []uint32{1}}))
 	c := commandtest.Pay(0, res.Number)
-	c.Pay.Parts = []int64{4000, 5000}
+	c.Cmd.(*shard.Pay).Parts = []int64{4000, 5000}
 	n := m.ok(c).Number
 	m.stands(1, waitroom.InShop)
 	m.says(n, shard.ReportAuthorized, shard.CheckoutBooked)
@@ -175,10 +175,15 @@ func TestOpenCheckoutsAreCounted(t *testing.T) {
 	m.says(n, shard.ReportAuthorized, shard.CheckoutBooked)
 	wants(1)
 	before = m.changeCount()
-	m.ok(command.Command{Op: command.OpTick})
+	m.ok(command.Envelope{Cmd: &shard.Tick{}})
 	if m.changeCount() != before {
 		t.Error("a tick has moved something")
 	}
 	m.says(n, shard.ReportCaptured, shard.CheckoutCaptured)
 	wants(0)
+}
+
+func (m *roomMachine) held(event, hold uint32) bool {
+	st, _, ok := m.State.Event(event).HoldState(hold)
+	return ok && st == inventory.HoldHeld
 }

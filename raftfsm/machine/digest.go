@@ -27,7 +27,7 @@ func (d *Digest) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// NotedDigest is a replica's digest right after it applied entry Index, which had an OpChecksum.
+// NotedDigest is a replica's digest right after it applied entry Index, which had a shard.Checksum.
 type NotedDigest struct {
 	Index  uint64 `json:"index"`
 	Digest Digest `json:"digest"`

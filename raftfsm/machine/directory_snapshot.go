@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -58,15 +59,15 @@ func writeDirectory(z *directory.Frozen, e *entryWriter) {
 	e.raw(binary.LittleEndian.AppendUint32(nil, uint32(z.Groups)))
 	writeEra(&z.Era, e)
 	for _, ch := range z.Charts {
-		for off := 0; off == 0 || off < len(ch.Data); off += command.ChunkBytes {
-			e.entry(z.Time, 0, command.Command{Op: command.OpChartChunk, Chunk: shard.ChartChunk{
+		for off := 0; off == 0 || off < len(ch.Data); off += shard.ChunkBytes {
+			e.entry(z.Time, 0, &shard.ChartChunk{
 				Sum: ch.Sum, Blob: ch.Blob, Seats: ch.Seats, Size: ch.Size, Offset: uint32(off),
-				Data: ch.Data[off:min(off+command.ChunkBytes, len(ch.Data))],
-			}})
+				Data: ch.Data[off:min(off+shard.ChunkBytes, len(ch.Data))],
+			})
 		}
 	}
 	for i := range z.Names {
-		e.entry(z.Time, 0, command.Command{Op: command.OpNameChart, Name: directory.NameChart(z.Names[i])})
+		e.entry(z.Time, 0, (*directory.NameChart)(&z.Names[i]))
 	}
 	for _, l := range z.Listed {
 		p, err := l.Placement()
@@ -75,31 +76,30 @@ func writeDirectory(z *directory.Frozen, e *entryWriter) {
 			return
 		}
 		// The origin field holds the event's group, which was chosen by the load at that time and cannot be recomputed.
-		e.entry(p.PlacedAt, uint64(p.Group), command.Command{Op: command.PlaceOp(&p.PlaceEvent), Place: p.PlaceEvent})
+		e.entry(p.PlacedAt, uint64(p.Group), &p.PlaceEvent)
 		if p.Active {
-			e.entry(p.PlacedAt, 0, command.Command{Op: command.OpActivateEvent, Activate: directory.ActivateEvent{EventID: p.Create.ID}})
+			e.entry(p.PlacedAt, 0, &directory.ActivateEvent{EventID: p.Create.ID})
 		}
 	}
 	if !z.Nodes.Cluster.IsZero() || z.Nodes.Version != 0 {
-		e.entry(z.Time, 0, command.Command{Op: command.OpMembership, Membership: &z.Nodes})
+		e.entry(z.Time, 0, &z.Nodes)
 	}
 	for _, k := range z.Keys {
-		e.entry(z.Time, 0, command.Command{Op: command.OpPutKey, Key: k})
+		e.entry(z.Time, 0, (*directory.PutKey)(k))
 	}
 	if z.Keyless != 0 {
-		e.entry(z.Time, 0, command.Command{Op: command.OpNoteKeyless, Keyless: directory.NoteKeyless{At: z.Keyless}})
+		e.entry(z.Time, 0, &directory.NoteKeyless{At: z.Keyless})
 	}
 	for i := range z.Audit {
-		e.entry(z.Time, 0, command.Command{Op: command.OpAuditChunk, AuditChunk: &z.Audit[i]})
+		e.entry(z.Time, 0, &z.Audit[i])
 	}
-	e.entry(z.Time, 0, command.Command{Op: command.OpTick})
+	e.entry(z.Time, 0, &shard.Tick{})
 }
 
 type entryWriter struct {
 	w   io.Writer
 	n   int64
 	buf []byte
-	cmd command.Command // the command being written; reused to avoid an allocation for each
 	err error
 }
 
@@ -112,8 +112,7 @@ func (e *entryWriter) raw(b []byte) {
 }
 
 func (e *entryWriter) entry(stamp int64, group uint64, c command.Command) {
-	e.cmd = c
-	e.buf = command.End(command.AppendCommand(command.Begin(e.buf), &e.cmd), command.Head{Stamp: stamp, Origin: group, Count: 1})
+	e.buf = command.End(command.AppendCommand(command.Begin(e.buf), &command.Envelope{Cmd: c}), command.Head{Stamp: stamp, Origin: group, Count: 1})
 	e.raw(binary.LittleEndian.AppendUint32(nil, uint32(len(e.buf))))
 	e.raw(e.buf)
 }
@@ -205,45 +204,45 @@ func (in *directoryReader) entry(m *Directory, data []byte) {
 		return
 	}
 	var r command.Reader
-	var c command.Command
+	var b command.Buffer
 	if in.err = r.Open(data); in.err != nil {
 		return
 	}
-	for r.Next(&c) {
-		var out command.Result
-		now := m.Advance(r.Head.Stamp)
-		switch c.Op {
-		case command.OpMembership:
-			m.Dir.SetMembership(*c.Membership)
-			continue
-		case command.OpPutKey: // with the times that PutKey would set
-			if !m.Dir.RestoreKey(*c.Key) {
-				in.err = fmt.Errorf("key %s cannot be there", c.Key.ID)
-				return
-			}
-			continue
-		case command.OpAuditChunk:
-			if !m.Dir.RestoreAudit(*c.AuditChunk) {
-				in.err = fmt.Errorf("the audit cannot go on with record %d", c.AuditChunk.First)
-				return
-			}
-			continue
+	for in.err == nil && r.Next(&b) {
+		in.err = restoreCommand(m.Dir, r.Head, b.Cmd)
+	}
+	in.err = cmp.Or(in.err, r.Err)
+}
+
+// restoreCommand applies one command of a snapshot. Where apply would choose a group or a time, it keeps the recorded one.
+func restoreCommand(d *directory.Directory, h command.Head, c command.Command) error {
+	now := d.Advance(h.Stamp)
+	switch c := c.(type) {
+	case *directory.Membership:
+		d.SetMembership(*c)
+	case *directory.PutKey:
+		if !d.RestoreKey(directory.Key(*c)) {
+			return fmt.Errorf("key %s is invalid or a duplicate", c.ID)
 		}
-		if c.Op == command.OpPlaceEvent || c.Op == command.OpPlaceRuled || c.Op == command.OpPlaceUntil {
-			c.Place.Create.Meta = slices.Clone(c.Place.Create.Meta)
-			g := r.Head.Origin
-			if g > math.MaxUint16 || !m.Dir.PutPlacement(&directory.Placement{PlaceEvent: c.Place, Group: uint16(g), PlacedAt: r.Head.Stamp}) {
-				in.err = fmt.Errorf("event %s cannot be in group %d", c.Place.Create.ID, g)
-				return
-			}
-			continue
+	case *directory.AuditChunk:
+		if !d.RestoreAudit(*c) {
+			return fmt.Errorf("the audit log cannot continue with record %d", c.First)
 		}
-		if !m.Apply(now, &c, &out) || out.Err != nil {
-			in.err = fmt.Errorf("command %d: %w", c.Op, errors.Join(out.Err, r.Err))
-			return
+	case *directory.PlaceEvent:
+		c.Create.Meta = slices.Clone(c.Create.Meta)
+		if h.Origin > math.MaxUint16 || !d.PutPlacement(&directory.Placement{PlaceEvent: *c, Group: uint16(h.Origin), PlacedAt: h.Stamp}) {
+			return fmt.Errorf("event %s cannot be in group %d", c.Create.ID, h.Origin)
+		}
+	default:
+		var out shard.Result
+		if !d.Apply(now, c, &out) {
+			return fmt.Errorf("command %d is not for the directory", c.Op().Number)
+		}
+		if out.Err != nil {
+			return fmt.Errorf("command %d: %w", c.Op().Number, out.Err)
 		}
 	}
-	in.err = r.Err
+	return nil
 }
 
 // magicOf returns the first bytes of a snapshot. With directoryMagicEra, the era follows the number of groups.

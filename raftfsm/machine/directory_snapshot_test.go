@@ -15,27 +15,27 @@ import (
 // fullDirectory returns a directory with charts (one of several chunks, one incomplete), names, events and nodes.
 func fullDirectory(t testing.TB, large int) *Directory {
 	m := &Directory{Dir: directory.New(4)}
-	do := func(c command.Command) command.Result {
+	do := func(c command.Envelope) command.Result {
 		t.Helper()
 		var out command.Result
 		if !m.Apply(m.Advance(m.Now()+1000), &c, &out) || out.Err != nil {
-			t.Fatalf("command %d: %v", c.Op, out.Err)
+			t.Fatalf("command %d: %v", c.Cmd.Op().Number, out.Err)
 		}
 		return out
 	}
 	for i, size := range []int{10, large, 20} {
 		data := bytes.Repeat([]byte{byte(i + 1)}, size)
 		sum := [32]byte{byte(i + 1)}
-		for off := 0; off < size; off += command.ChunkBytes {
-			stop := min(off+command.ChunkBytes, size)
+		for off := 0; off < size; off += shard.ChunkBytes {
+			stop := min(off+shard.ChunkBytes, size)
 			if i == 2 {
 				stop = 7
 			}
-			do(command.Command{Op: command.OpChartChunk, Chunk: shard.ChartChunk{Sum: sum, Blob: sha256.Sum256(data), Seats: 5, Size: uint32(size), Offset: uint32(off), Data: data[off:stop]}})
+			do(command.Envelope{Cmd: &shard.ChartChunk{Sum: sum, Blob: sha256.Sum256(data), Seats: 5, Size: uint32(size), Offset: uint32(off), Data: data[off:stop]}})
 		}
 	}
 	for _, n := range []byte{1, 2, 1} {
-		do(command.Command{Op: command.OpNameChart, Name: directory.NameChart{ChartID: "hall", Sum: [32]byte{n}}})
+		do(command.Envelope{Cmd: &directory.NameChart{ChartID: "hall", Sum: [32]byte{n}}})
 	}
 	for i := range 9 {
 		series := ""
@@ -43,24 +43,24 @@ func fullDirectory(t testing.TB, large int) *Directory {
 			series = "tour"
 		}
 		id := fmt.Sprintf("hall:2026-01-%02d", i+1)
-		do(command.Command{Op: command.OpPlaceEvent, Place: directory.PlaceEvent{Series: series, ChartID: "hall", Create: shard.CreateEvent{ID: id, Chart: [32]byte{1}, Meta: []byte(id)}}})
+		do(command.Envelope{Cmd: &directory.PlaceEvent{Series: series, ChartID: "hall", Create: shard.CreateEvent{ID: id, Chart: [32]byte{1}, Meta: []byte(id)}}})
 		if i%2 == 0 {
-			do(command.Command{Op: command.OpActivateEvent, Activate: directory.ActivateEvent{EventID: id}})
+			do(command.Envelope{Cmd: &directory.ActivateEvent{EventID: id}})
 		}
 	}
-	do(command.Command{Op: command.OpFound, Found: &directory.CreateCluster{Cluster: directory.ID128{1}, Voters: 3, Members: []directory.Member{{NodeID: "n1", Addr: "a:1", Version: 2}, {NodeID: "n2", Zone: "z", Version: 2}, {NodeID: "n3", ReadReplica: true, Version: 3}}}})
-	do(command.Command{Op: command.OpPutMember, Member: &directory.PutMember{Member: directory.Member{NodeID: "n4", Incarnation: directory.ID128{4}, API: "http://b", Version: 2}}})
-	do(command.Command{Op: command.OpPlaceVoters, Voters: &directory.PlaceVoters{Group: 2, Voters: []string{"n1", "n2", "n4"}, Was: m.Dir.Voters(2)}})
-	do(command.Command{Op: command.OpSetMember, SetState: &directory.SetMember{NodeID: "n2", State: directory.MemberRemoved}})
-	do(command.Command{Op: command.OpSetMember, SetState: &directory.SetMember{NodeID: "n1", State: directory.MemberDraining, Urgent: true}})
-	do(command.Command{Op: command.OpRaiseVersion, Version: directory.RaiseVersion{Version: 2}})
+	do(command.Envelope{Cmd: &directory.CreateCluster{Cluster: directory.ID128{1}, Voters: 3, Members: []directory.Member{{NodeID: "n1", Addr: "a:1", Version: 2}, {NodeID: "n2", Zone: "z", Version: 2}, {NodeID: "n3", ReadReplica: true, Version: 3}}}})
+	do(command.Envelope{Cmd: &directory.PutMember{Member: directory.Member{NodeID: "n4", Incarnation: directory.ID128{4}, API: "http://b", Version: 2}}})
+	do(command.Envelope{Cmd: &directory.PlaceVoters{Group: 2, Voters: []string{"n1", "n2", "n4"}, Was: m.Dir.Voters(2)}})
+	do(command.Envelope{Cmd: &directory.SetMember{NodeID: "n2", State: directory.MemberRemoved}})
+	do(command.Envelope{Cmd: &directory.SetMember{NodeID: "n1", State: directory.MemberDraining, Urgent: true}})
+	do(command.Envelope{Cmd: &directory.RaiseVersion{Version: 2}})
 	for _, id := range []string{"key_a", "key_b"} {
-		do(command.Command{Op: command.OpPutKey, Key: &directory.Key{ID: id, Name: "web-shop", Role: "shop", Venues: []string{"hall"}, Secret: [32]byte{id[4]}, Signing: "s", Expires: 1 << 50}})
+		do(command.Envelope{Cmd: &directory.PutKey{ID: id, Name: "web-shop", Role: "shop", Venues: []string{"hall"}, Secret: [32]byte{id[4]}, Signing: "s", Expires: 1 << 50}})
 	}
-	do(command.Command{Op: command.OpRevokeKey, RevokeKey: &directory.RevokeKey{ID: "key_a"}})
-	do(command.Command{Op: command.OpNoteKeyless, Keyless: directory.NoteKeyless{At: 7}})
+	do(command.Envelope{Cmd: &directory.RevokeKey{ID: "key_a"}})
+	do(command.Envelope{Cmd: &directory.NoteKeyless{At: 7}})
 	for _, size := range []int{3, directory.MaxAuditRecord, 5} {
-		do(command.Command{Op: command.OpAudit, Audit: &directory.Audit{Record: bytes.Repeat([]byte{'x'}, min(size, large))}})
+		do(command.Envelope{Cmd: &directory.Audit{Record: bytes.Repeat([]byte{'x'}, min(size, large))}})
 	}
 	return m
 }
@@ -75,7 +75,7 @@ func directoryBytes(t testing.TB, m *Directory) []byte {
 }
 
 func TestDirectorySnapshot(t *testing.T) {
-	m := fullDirectory(t, 3*command.ChunkBytes/2)
+	m := fullDirectory(t, 3*shard.ChunkBytes/2)
 	if err := m.Check(); err != nil {
 		t.Fatal(err)
 	}
@@ -93,8 +93,8 @@ func TestDirectorySnapshot(t *testing.T) {
 	}
 	// A frozen state does not change with the directory.
 	var out command.Result
-	m.Apply(m.Now(), &command.Command{Op: command.OpActivateEvent, Activate: directory.ActivateEvent{EventID: "hall:2026-01-02"}}, &out)
-	m.Apply(m.Now(), &command.Command{Op: command.OpNameChart, Name: directory.NameChart{ChartID: "hall", Sum: [32]byte{2}}}, &out)
+	m.Apply(m.Now(), &command.Envelope{Cmd: &directory.ActivateEvent{EventID: "hall:2026-01-02"}}, &out)
+	m.Apply(m.Now(), &command.Envelope{Cmd: &directory.NameChart{ChartID: "hall", Sum: [32]byte{2}}}, &out)
 	var b bytes.Buffer
 	if _, err := frozen.WriteTo(&b); err != nil || !bytes.Equal(b.Bytes(), raw) {
 		t.Error("a frozen directory changed")

@@ -3,7 +3,6 @@ package machine
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"testing"
 
 	"github.com/usherhq/usher/raftfsm/command"
@@ -59,16 +58,15 @@ func TestDirectoryEra(t *testing.T) {
 // TestDirectoryKeepsGroupsOfRuledEvents proves that a restored snapshot keeps an event's group and does not choose it again.
 func TestDirectoryKeepsGroupsOfRuledEvents(t *testing.T) {
 	create := shard.CreateEvent{ID: "ruled", Chart: [32]byte{1}, Rules: inventory.Rules{PerHolder: 2}}
-	for _, op := range []command.Op{command.OpPlaceRuled, command.OpPlaceUntil} {
-		t.Run(fmt.Sprint("op ", op), func(t *testing.T) { keepsGroup(t, create) })
+	for _, name := range []string{"without an end", "with an end"} {
+		t.Run(name, func(t *testing.T) { keepsGroup(t, create) })
 		create.OffsaleAt = 1_800_000_000_000
 	}
 }
 
 func keepsGroup(t *testing.T, create shard.CreateEvent) {
 	m, other := fullDirectory(t, 30), fullDirectory(t, 30)
-	c := command.Command{Place: directory.PlaceEvent{ChartID: "hall", Create: create}}
-	c.Op = command.PlaceOp(&c.Place)
+	c := command.Envelope{Cmd: &directory.PlaceEvent{ChartID: "hall", Create: create}}
 	var out command.Result
 	if !other.Apply(m.Now(), &c, &out) || out.Err != nil {
 		t.Fatal(out.Err)

@@ -16,6 +16,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/wire"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/frame"
 )
 
@@ -71,7 +72,7 @@ type FSM struct {
 	unwanted    command.Result     // receives results that nobody waits for
 	dirty       []uint32
 	changed     []uint32 // events whose settings changed in the last batch
-	digestAsked bool     // the entry being applied has an OpChecksum
+	digestAsked bool     // the entry being applied has a shard.Checksum
 	changeCount uint64   // machine.changeCount() at the end of the last batch; only raft's goroutine uses it
 }
 
@@ -139,14 +140,16 @@ func (f *FSM) ApplyEntry(l *raft.Log) error {
 	seats, _ := f.machine.(*Seats)
 	for block := r.NextBlock(); len(block) > 0; block = r.NextBlock() {
 		for i := 0; seats != nil && i < len(block); i++ {
-			f.touched += seats.touch(&block[i])
+			f.touched += seats.Touch(&block[i].Envelope)
 		}
 		for i := range block {
-			c := &block[i]
-			if !f.machine.Apply(now, c, f.nextResult()) {
-				return f.haltAt(l, fmt.Errorf("%w: group %d cannot apply command %d", wire.ErrBadEntry, f.group, c.Op))
+			e := &block[i].Envelope
+			if !f.machine.Apply(now, e, f.nextResult()) {
+				return f.haltAt(l, fmt.Errorf("%w: group %d cannot apply command %d", wire.ErrBadEntry, f.group, e.Cmd.Op().Number))
 			}
-			f.digestAsked = f.digestAsked || c.Op == command.OpChecksum
+			if _, ok := e.Cmd.(*shard.Checksum); ok {
+				f.digestAsked = true
+			}
 		}
 	}
 	if r.Err != nil {

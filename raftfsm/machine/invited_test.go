@@ -18,26 +18,26 @@ func newInvitedMachine(t *testing.T) *roomMachine {
 	m := newRoomMachine(t, commandtest.TightRoom())
 	cfg := commandtest.TightRoom()
 	cfg.Invited = true
-	made := m.ok(command.Command{Op: command.OpCreateRuled, Create: shard.CreateEvent{ID: "b:2026-01-01", Chart: [32]byte{1}, Rules: inventory.Rules{Gated: true, PerHolder: inventory.CountHolders}}})
+	made := m.ok(command.Envelope{Cmd: &shard.CreateEvent{ID: "b:2026-01-01", Chart: [32]byte{1}, Rules: inventory.Rules{Gated: true, PerHolder: inventory.CountHolders}}})
 	open := commandtest.OpenRoom(made.Event, cfg)
-	open.OpenRoom.ID = "event/b"
+	open.Cmd.(*waitroom.OpenRoom).ID = "event/b"
 	if res := m.ok(open); made.Event != 3 || res.Number != 1 {
 		t.Fatalf("event %d, room %d", made.Event, res.Number)
 	}
-	m.ok(command.Command{Op: command.OpInvite, Invite: &waitroom.Invite{Room: 1, List: []waitroom.Invitation{{Code: "three", Seats: 3}}}})
-	ann := commandtest.Join(1).Join.Entrants[0]
-	res := m.ok(command.Command{Op: command.OpJoinInvited, JoinInvited: &waitroom.JoinInvited{Room: 1, Guests: []waitroom.Guest{{Entrant: ann, Code: "THREE", Holder: "ann"}}}})
+	m.ok(command.Envelope{Cmd: &waitroom.Invite{Room: 1, List: []waitroom.Invitation{{Code: "three", Seats: 3}}}})
+	ann := commandtest.Join(1).Cmd.(*waitroom.Join).Entrants[0]
+	res := m.ok(command.Envelope{Cmd: &waitroom.JoinInvited{Room: 1, Guests: []waitroom.Guest{{Entrant: ann, Code: "THREE", Holder: "ann"}}}})
 	if len(res.Joined) != 1 || res.Joined[0].Ticket != 1 {
 		t.Fatalf("%+v", res.Joined)
 	}
-	m.refused(waitroom.ErrInvitationRequired, command.Command{Op: command.OpJoin, Join: &waitroom.Join{Room: 1, Entrants: []waitroom.Entrant{ann}}})
+	m.refused(waitroom.ErrInvitationRequired, command.Envelope{Cmd: &waitroom.Join{Room: 1, Entrants: []waitroom.Entrant{ann}}})
 	m.admit()
 	return m
 }
 
-func invitedHold(seats ...uint32) command.Command {
+func invitedHold(seats ...uint32) command.Envelope {
 	c := commandtest.PassedHold(1, 3, seats...)
-	c.Admission.Room, c.Hold.TTL = 1, inventory.MinTTL
+	c.Admission.Room, c.Cmd.(*shard.Hold).TTL = 1, inventory.MinTTL
 	return c
 }
 
@@ -50,7 +50,7 @@ func TestLateMoneyKeepsToTheInvitation(t *testing.T) {
 			hold := m.ok(invitedHold(1, 2))
 			n := m.pays(3, hold.Number)
 			m.at += inventory.MinTTL + 30_000
-			m.ok(command.Command{Op: command.OpExpire, Expire: shard.Expire{Limit: 10}})
+			m.ok(command.Envelope{Cmd: &shard.Expire{Limit: 10}})
 			if restored {
 				var b bytes.Buffer
 				if _, err := m.Freeze().WriteTo(&b); err != nil {
@@ -71,10 +71,10 @@ func TestEarlyRefusalKeepsToTheInvitation(t *testing.T) {
 	m := newInvitedMachine(t)
 	c := invitedHold(1, 2, 3, 4)
 	var out shard.Result
-	if !m.State.RefuseHold(m.at, &c.Hold, &out) || out.Err != inventory.ErrLimitExceeded || out.Number != 3 || out.Count != 0 {
+	if !m.State.RefuseHold(m.at, c.Cmd.(*shard.Hold), &out) || out.Err != inventory.ErrLimitExceeded || out.Number != 3 || out.Count != 0 {
 		t.Errorf("%+v", out)
 	}
-	if c = invitedHold(1, 2, 3); m.State.RefuseHold(m.at, &c.Hold, &out) {
+	if c = invitedHold(1, 2, 3); m.State.RefuseHold(m.at, c.Cmd.(*shard.Hold), &out) {
 		t.Errorf("three seats: %v", out.Err)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/group"
 )
 
 // Machine is the state machine of a group. The FSM holds its lock during every call.
@@ -13,7 +14,7 @@ type Machine interface {
 	Advance(stamp int64) int64
 	Now() int64
 	// Apply applies a command at the time now. It returns false if this machine has no such command.
-	Apply(now int64, c *command.Command, out *command.Result) bool
+	Apply(now int64, e *command.Envelope, out *command.Result) bool
 	// Freeze returns the present state. It can be written while the machine applies more commands.
 	Freeze() io.WriterTo
 	// Restore replaces the state by a snapshot's. On an error the state stays as it was.
@@ -33,11 +34,33 @@ type Machine interface {
 }
 
 // New returns the empty machine of a group: the directory for group 0, else a shard group's. groups is the number of shard groups.
-func New(group, groups int) Machine {
-	if group == 0 {
+func New(number, groups int) Machine {
+	if number == 0 {
 		return &Directory{Dir: directory.New(groups)}
 	}
 	return NewSeats()
+}
+
+// Seats is the machine of a shard group.
+type Seats struct {
+	group.Group
+
+	archiving Archiving
+}
+
+// NewSeats returns the machine of a shard group without events.
+func NewSeats() *Seats { return &Seats{Group: group.New(), archiving: Archiving{After: -1}} }
+
+func (m *Seats) takeDirty(buf []uint32) []uint32 { return m.State.TakeDirty(buf) }
+
+func (m *Seats) takeChanged(buf []uint32) []uint32 { return m.Office.TakeChanged(buf) }
+
+func (m *Seats) changeCount() uint64 { return m.State.ChangeCount() }
+
+func (m *Seats) Restore(r io.Reader) error {
+	err := m.Group.Restore(r, m.archiving.newArchive(), m.archiving.After.Milliseconds())
+	forgetParsed(m.State.ArchiveTo())
+	return err
 }
 
 // Directory is the machine of group 0.
@@ -54,8 +77,9 @@ func (m *Directory) Advance(stamp int64) int64 {
 
 func (m *Directory) Now() int64 { return m.Dir.Now() }
 
-func (m *Directory) Apply(now int64, c *command.Command, out *command.Result) bool {
-	return command.ApplyDirectory(m.Dir, now, c, out)
+func (m *Directory) Apply(now int64, e *command.Envelope, out *command.Result) bool {
+	out.Joined = nil
+	return m.Dir.Apply(now, e.Cmd, &out.Result)
 }
 
 func (m *Directory) BeginEra(seed [32]byte, at int64) error { return m.Dir.Restored(seed, at) }

@@ -10,20 +10,20 @@ import (
 )
 
 // roster returns a directory with a cluster of three first nodes, and a function that applies a command to it.
-func roster(t *testing.T) (*Directory, func(command.Command) error) {
+func roster(t *testing.T) (*Directory, func(command.Envelope) error) {
 	t.Helper()
 	m := &Directory{Dir: directory.New(4)}
-	do := func(c command.Command) error {
+	do := func(c command.Envelope) error {
 		var out command.Result
 		if !m.Apply(m.Advance(m.Now()+1000), &c, &out) {
-			t.Fatalf("the directory does not know command %d", c.Op)
+			t.Fatalf("the directory does not know command %d", c.Cmd.Op().Number)
 		}
 		if err := m.Check(); err != nil {
-			t.Fatalf("after command %d: %v", c.Op, err)
+			t.Fatalf("after command %d: %v", c.Cmd.Op().Number, err)
 		}
 		return out.Err
 	}
-	if err := do(command.Command{Op: command.OpFound, Found: &directory.CreateCluster{Cluster: directory.ID128{1}, Voters: 3, Members: []directory.Member{
+	if err := do(command.Envelope{Cmd: &directory.CreateCluster{Cluster: directory.ID128{1}, Voters: 3, Members: []directory.Member{
 		{NodeID: "n1", Incarnation: directory.ID128{1}, Version: 2}, {NodeID: "n2", Incarnation: directory.ID128{2}, Version: 2}, {NodeID: "n3", Incarnation: directory.ID128{3}, Version: 2},
 	}}}); err != nil {
 		t.Fatal(err)
@@ -31,17 +31,17 @@ func roster(t *testing.T) (*Directory, func(command.Command) error) {
 	return m, do
 }
 
-func put(id string, incarnation byte, version uint32) command.Command {
-	return command.Command{Op: command.OpPutMember, Member: &directory.PutMember{Member: directory.Member{NodeID: id, Incarnation: directory.ID128{incarnation}, Addr: "h:1", Version: version}}}
+func put(id string, incarnation byte, version uint32) command.Envelope {
+	return command.Envelope{Cmd: &directory.PutMember{Member: directory.Member{NodeID: id, Incarnation: directory.ID128{incarnation}, Addr: "h:1", Version: version}}}
 }
 
-func set(id string, s directory.MemberState) command.Command {
-	return command.Command{Op: command.OpSetMember, SetState: &directory.SetMember{NodeID: id, State: s}}
+func set(id string, s directory.MemberState) command.Envelope {
+	return command.Envelope{Cmd: &directory.SetMember{NodeID: id, State: s}}
 }
 
 func TestMembersComeOnce(t *testing.T) {
 	m, do := roster(t)
-	if err := do(command.Command{Op: command.OpFound, Found: &directory.CreateCluster{Cluster: directory.ID128{9}, Voters: 3, Members: []directory.Member{{NodeID: "x"}}}}); !errors.Is(err, directory.ErrConflict) {
+	if err := do(command.Envelope{Cmd: &directory.CreateCluster{Cluster: directory.ID128{9}, Voters: 3, Members: []directory.Member{{NodeID: "x"}}}}); !errors.Is(err, directory.ErrConflict) {
 		t.Errorf("a second cluster is founded: %v", err)
 	}
 	if err := do(put("n4", 4, 2)); err != nil {
@@ -56,7 +56,7 @@ func TestMembersComeOnce(t *testing.T) {
 	if err := do(set("n4", directory.MemberRemoved)); err != nil {
 		t.Fatal(err)
 	}
-	for _, c := range []command.Command{put("n4", 4, 2), put("n4", 6, 2), set("n4", directory.MemberActive)} {
+	for _, c := range []command.Envelope{put("n4", 4, 2), put("n4", 6, 2), set("n4", directory.MemberActive)} {
 		if err := do(c); !errors.Is(err, directory.ErrNodeRemoved) {
 			t.Errorf("a removed node comes back: %v", err)
 		}
@@ -70,7 +70,7 @@ func TestVotersAreMembers(t *testing.T) {
 	m, do := roster(t)
 	was := m.Dir.Voters(2)
 	place := func(voters, was []string) error {
-		return do(command.Command{Op: command.OpPlaceVoters, Voters: &directory.PlaceVoters{Group: 2, Voters: voters, Was: was}})
+		return do(command.Envelope{Cmd: &directory.PlaceVoters{Group: 2, Voters: voters, Was: was}})
 	}
 	if err := place([]string{"n1", "n4"}, was); !errors.Is(err, directory.ErrUnknownNode) {
 		t.Errorf("a stranger votes: %v", err)
@@ -92,7 +92,7 @@ func TestVotersAreMembers(t *testing.T) {
 			t.Errorf("a removed node votes in group %d: %v", g, m.Dir.Voters(g))
 		}
 	}
-	if err := do(command.Command{Op: command.OpPutMember, Member: &directory.PutMember{Member: directory.Member{NodeID: "r", ReadReplica: true}}}); err != nil {
+	if err := do(command.Envelope{Cmd: &directory.PutMember{Member: directory.Member{NodeID: "r", ReadReplica: true}}}); err != nil {
 		t.Fatal(err)
 	}
 	if err := place([]string{"n1", "r"}, []string{"n1"}); !errors.Is(err, directory.ErrUnknownNode) {
@@ -102,7 +102,7 @@ func TestVotersAreMembers(t *testing.T) {
 
 func TestVersionWaitsForTheLastNode(t *testing.T) {
 	m, do := roster(t)
-	raise := command.Command{Op: command.OpRaiseVersion, Version: directory.RaiseVersion{Version: 3}}
+	raise := command.Envelope{Cmd: &directory.RaiseVersion{Version: 3}}
 	for _, id := range []string{"n1", "n2"} {
 		if err := do(put(id, id[1]-'0', 3)); err != nil {
 			t.Fatal(err)
@@ -117,7 +117,7 @@ func TestVersionWaitsForTheLastNode(t *testing.T) {
 	if err := do(raise); err != nil || m.Dir.ClusterVersion() != 3 {
 		t.Errorf("%v, %d", err, m.Dir.ClusterVersion())
 	}
-	if err := do(command.Command{Op: command.OpRaiseVersion, Version: directory.RaiseVersion{Version: 2}}); err != nil || m.Dir.ClusterVersion() != 3 {
+	if err := do(command.Envelope{Cmd: &directory.RaiseVersion{Version: 2}}); err != nil || m.Dir.ClusterVersion() != 3 {
 		t.Errorf("the version fell: %v, %d", err, m.Dir.ClusterVersion())
 	}
 }
@@ -131,7 +131,7 @@ func TestForgetCluster(t *testing.T) {
 	if err := m.Check(); err != nil || !m.Dir.Cluster().IsZero() || len(m.Dir.Members()) != 0 || m.Dir.Voters(1) != nil {
 		t.Errorf("%v, %v", err, m.Dir.Members())
 	}
-	if err := do(command.Command{Op: command.OpFound, Found: &directory.CreateCluster{Cluster: directory.ID128{7}, Voters: 1, Members: []directory.Member{{NodeID: "z"}}}}); err != nil || m.Dir.Cluster() != (directory.ID128{7}) {
+	if err := do(command.Envelope{Cmd: &directory.CreateCluster{Cluster: directory.ID128{7}, Voters: 1, Members: []directory.Member{{NodeID: "z"}}}}); err != nil || m.Dir.Cluster() != (directory.ID128{7}) {
 		t.Error(err)
 	}
 }
@@ -142,7 +142,7 @@ func TestReplacementOfALostNode(t *testing.T) {
 	m, do := roster(t)
 	expect := func(incarnation byte, as string, lost ...string) {
 		t.Helper()
-		node := put("n1", incarnation, 2).Member.Member
+		node := put("n1", incarnation, 2).Cmd.(*directory.PutMember).Member
 		if got := m.Dir.Replacement(&node); got != as {
 			t.Errorf("folder %d comes in as %s, not %s", incarnation, got, as)
 		}
@@ -151,7 +151,7 @@ func TestReplacementOfALostNode(t *testing.T) {
 		}
 	}
 	expect(77, "n1.2", "n1")
-	for _, c := range []command.Command{set("n1", directory.MemberRemoved), put("n1.2", 77, 2), put("n1.x", 7, 2), put("n11.5", 8, 2)} {
+	for _, c := range []command.Envelope{set("n1", directory.MemberRemoved), put("n1.2", 77, 2), put("n1.x", 7, 2), put("n11.5", 8, 2)} {
 		if err := do(c); err != nil {
 			t.Fatal(err)
 		}

@@ -15,15 +15,15 @@ import (
 // see the reason, that nobody can join, and that people who have joined keep their queue tickets.
 func TestRoomOfASaleThatEnds(t *testing.T) {
 	m := newRoomMachine(t, commandtest.TightRoom())
-	event := m.ok(command.Command{Op: command.OpCreateUntil, Create: shard.CreateEvent{
+	event := m.ok(command.Envelope{Cmd: &shard.CreateEvent{
 		ID: "b:2026-01-01", Chart: [32]byte{1}, Rules: inventory.Rules{Gated: true}, OffsaleAt: m.at + 10_000,
 	}}).Event
 	open := commandtest.OpenRoom(event, commandtest.TightRoom())
-	open.OpenRoom.ID = "event/b"
+	open.Cmd.(*waitroom.OpenRoom).ID = "event/b"
 	room := m.ok(open).Number
 	join := func(people ...byte) []waitroom.Joined {
 		c := commandtest.Join(people...)
-		c.Join.Room = room
+		c.Cmd.(*waitroom.Join).Room = room
 		return m.ok(c).Joined
 	}
 	join(1, 2, 3)
@@ -35,7 +35,7 @@ func TestRoomOfASaleThatEnds(t *testing.T) {
 		t.Fatalf("during the sale: %+v", info)
 	}
 	m.at += 10_000
-	m.ok(command.Command{Op: command.OpLeave, Leave: waitroom.Leave{Room: room, Ticket: 1}})
+	m.ok(command.Envelope{Cmd: &waitroom.Leave{Room: room, Ticket: 1}})
 	if info := stands(3); info.State != waitroom.Waiting || info.Possible || !info.Over || m.Rooms.Due(m.at) {
 		t.Errorf("after the sale: %+v, due: %v", info, m.Rooms.Due(m.at))
 	}

@@ -30,7 +30,7 @@ func TestDecidedAgreesWithApply(t *testing.T) {
 			case 1:
 				m.admit()
 			case 2:
-				m.do(command.Command{Op: command.OpBook, Book: shard.Book{Event: event, Hold: 1 + seat}})
+				m.do(command.Envelope{Cmd: &shard.Book{Event: event, Hold: 1 + seat}})
 			}
 			c := commandtest.PassedHold(ticket, event, seat)
 			if rng.IntN(2) == 0 {

@@ -28,9 +28,9 @@ func newRoomMachine(t testing.TB, cfg waitroom.Config) *roomMachine {
 	t.Helper()
 	m := &roomMachine{NewSeats(), t, roomStart}
 	blob := []byte("chart")
-	m.ok(command.Command{Op: command.OpChartChunk, Chunk: shard.ChartChunk{Sum: [32]byte{1}, Blob: sha256.Sum256(blob), Seats: 20, Size: uint32(len(blob)), Data: blob}})
+	m.ok(command.Envelope{Cmd: &shard.ChartChunk{Sum: [32]byte{1}, Blob: sha256.Sum256(blob), Seats: 20, Size: uint32(len(blob)), Data: blob}})
 	for _, id := range []string{"a:2026-01-01", "a:2026-01-02", "a:2026-01-03"} {
-		m.ok(command.Command{Op: command.OpCreateRuled, Create: shard.CreateEvent{ID: id, Chart: [32]byte{1}, Rules: inventory.Rules{Gated: true}}})
+		m.ok(command.Envelope{Cmd: &shard.CreateEvent{ID: id, Chart: [32]byte{1}, Rules: inventory.Rules{Gated: true}}})
 	}
 	for event := range uint32(2) {
 		if res := m.ok(commandtest.OpenRoom(event, cfg)); res.Number != 0 || res.Event != event {
@@ -45,33 +45,33 @@ func newRoomMachine(t testing.TB, cfg waitroom.Config) *roomMachine {
 	return m
 }
 
-func (m *roomMachine) do(c command.Command) (out command.Result) {
+func (m *roomMachine) do(c command.Envelope) (out command.Result) {
 	m.Helper()
-	if !c.Fits() {
-		m.Fatalf("command %d does not fit", c.Op)
+	if !command.Fits(&c) {
+		m.Fatalf("command %d does not fit", c.Cmd.Op().Number)
 	}
 	m.at = m.Advance(m.at + 1)
 	if !m.Apply(m.at, &c, &out) {
-		m.Fatalf("command %d is none of the machine's", c.Op)
+		m.Fatalf("command %d is none of the machine's", c.Cmd.Op().Number)
 	}
 	return out
 }
 
-func (m *roomMachine) ok(c command.Command) command.Result {
+func (m *roomMachine) ok(c command.Envelope) command.Result {
 	m.Helper()
 	out := m.do(c)
 	if out.Err != nil {
-		m.Fatalf("command %d: %v", c.Op, out.Err)
+		m.Fatalf("command %d: %v", c.Cmd.Op().Number, out.Err)
 	}
 	return out
 }
 
 // refused applies c, and requires the error want and unchanged seats.
-func (m *roomMachine) refused(want error, c command.Command) {
+func (m *roomMachine) refused(want error, c command.Envelope) {
 	m.Helper()
 	before := m.counts()
 	if out := m.do(c); !errors.Is(out.Err, want) || out.Number != 0 || len(out.Granted) != 0 {
-		m.Errorf("command %d with %+v: %+v, want %v", c.Op, c.Admission, out.Result, want)
+		m.Errorf("command %d with %+v: %+v, want %v", c.Cmd.Op().Number, c.Admission, out.Result, want)
 	}
 	if now := m.counts(); now != before {
 		m.Errorf("a claim that is refused (%v) made %+v of %+v", want, now, before)
@@ -90,7 +90,7 @@ func (m *roomMachine) admit() {
 	m.Helper()
 	for range 50 {
 		m.at += 100
-		m.ok(command.Command{Op: command.OpAdmit, Admit: command.Admit{Limit: 4096}})
+		m.ok(command.Envelope{Cmd: &waitroom.Admit{Limit: 4096}})
 	}
 }
 
@@ -104,7 +104,7 @@ func (m *roomMachine) stands(ticket uint32, want waitroom.TicketState) {
 // TestPassedClaim proves that admitted people can claim, and that a booking ends the session, so that the next person is admitted.
 func TestPassedClaim(t *testing.T) {
 	m := newRoomMachine(t, commandtest.TightRoom())
-	m.refused(inventory.ErrAdmissionRequired, command.Command{Op: command.OpHold, Hold: shard.Hold{Seats: []uint32{1}, TTL: inventory.MaxTTL, Holder: []byte("h")}})
+	m.refused(inventory.ErrAdmissionRequired, command.Envelope{Cmd: &shard.Hold{Seats: []uint32{1}, TTL: inventory.MaxTTL, Holder: []byte("h")}})
 	res := m.ok(commandtest.Join(1, 2, 3))
 	if len(res.Joined) != 3 || res.Joined[2] != (waitroom.Joined{Ticket: 3, New: true}) {
 		t.Fatalf("%+v", res.Joined)
@@ -118,16 +118,16 @@ func TestPassedClaim(t *testing.T) {
 	m.refused(waitroom.ErrNotAdmitted, commandtest.PassedHold(3, 0, 1))
 	m.refused(waitroom.ErrUnknownTicket, commandtest.PassedHold(4, 0, 1))
 	m.refused(waitroom.ErrOtherEvent, commandtest.PassedHold(1, 2, 1))
-	m.refused(waitroom.ErrUnknownRoom, command.Command{Op: command.OpHoldFlags, Admission: waitroom.Pass{Room: 1, Ticket: 1}, Hold: commandtest.PassedHold(1, 0, 1).Hold})
+	m.refused(waitroom.ErrUnknownRoom, command.Envelope{Cmd: commandtest.PassedHold(1, 0, 1).Cmd, Admission: waitroom.Pass{Room: 1, Ticket: 1}})
 
 	hold := m.ok(commandtest.PassedHold(1, 0, 1))
 	m.stands(1, waitroom.InShop)
 	m.refused(inventory.ErrSeatsUnavailable, commandtest.PassedHold(2, 0, 1))
 	m.stands(2, waitroom.InShop) // the refused claim has begun the session
 	more := m.ok(commandtest.PassedHold(1, 1, 5, 6))
-	m.ok(command.Command{Op: command.OpBook, Book: shard.Book{Event: 0, Hold: hold.Number}})
+	m.ok(command.Envelope{Cmd: &shard.Book{Event: 0, Hold: hold.Number}})
 	m.stands(1, waitroom.InShop)
-	m.ok(command.Command{Op: command.OpBook, Book: shard.Book{Event: 1, Hold: more.Number}})
+	m.ok(command.Envelope{Cmd: &shard.Book{Event: 1, Hold: more.Number}})
 	m.stands(1, waitroom.Finished)
 	m.refused(waitroom.ErrSessionOver, commandtest.PassedHold(1, 0, 7))
 	m.admit()
@@ -140,7 +140,7 @@ func TestPassedClaimAfterTheSession(t *testing.T) {
 	m := newRoomMachine(t, cfg)
 	m.ok(commandtest.Join(1, 2))
 	m.admit()
-	res := m.ok(command.Command{Op: command.OpEnter, Enter: command.Enter{Pass: waitroom.Pass{Ticket: 1}, Event: 0}})
+	res := m.ok(command.Envelope{Cmd: &waitroom.Enter{Pass: waitroom.Pass{Ticket: 1}, Event: 0}})
 	if res.Expires != m.at+cfg.Session {
 		t.Errorf("the session ends at %d, it began at %d", res.Expires, m.at)
 	}
@@ -148,7 +148,7 @@ func TestPassedClaimAfterTheSession(t *testing.T) {
 	m.ok(commandtest.PassedHold(1, 0, 1))
 	m.refused(waitroom.ErrSessionOver, commandtest.PassedHold(1, 0, 2))
 	m.refused(waitroom.ErrLapsed, commandtest.PassedClaim(2, inventory.Item{Event: 0, Seats: []uint32{2}}))
-	m.refused(waitroom.ErrSessionOver, command.Command{Op: command.OpEnter, Enter: command.Enter{Pass: waitroom.Pass{Ticket: 1}, Event: 0}})
+	m.refused(waitroom.ErrSessionOver, command.Envelope{Cmd: &waitroom.Enter{Pass: waitroom.Pass{Ticket: 1}, Event: 0}})
 	if st := m.State.Event(0).Status(1); st != inventory.Held {
 		t.Errorf("the seat that was taken in time is %v", st)
 	}
@@ -161,14 +161,14 @@ func TestPassedClaimAgain(t *testing.T) {
 	m.ok(commandtest.Join(1))
 	m.admit()
 	claim := commandtest.PassedHold(1, 0, 1)
-	claim.Hold.Key = inventory.Key{Hash: [16]byte{1}, Print: [32]byte{1}}
+	claim.Cmd.(*shard.Hold).Key = inventory.Key{Hash: [16]byte{1}, Print: [32]byte{1}}
 	first := m.ok(claim)
-	m.ok(command.Command{Op: command.OpBook, Book: shard.Book{Event: 0, Hold: first.Number}})
+	m.ok(command.Envelope{Cmd: &shard.Book{Event: 0, Hold: first.Number}})
 	m.stands(1, waitroom.Finished)
 	if again := m.ok(claim); !again.Replayed || again.Number != first.Number || again.Token != first.Token {
 		t.Errorf("%+v, and again %+v", first, again)
 	}
-	claim.Hold.Key.Hash = [16]byte{2}
+	claim.Cmd.(*shard.Hold).Key.Hash = [16]byte{2}
 	m.refused(waitroom.ErrSessionOver, claim)
 }
 
@@ -181,16 +181,16 @@ func TestPassedBundle(t *testing.T) {
 	seat := func(event uint32, seats ...uint32) inventory.Item { return inventory.Item{Event: event, Seats: seats} }
 	m.refused(waitroom.ErrOtherEvent, commandtest.PassedClaim(1, seat(0, 1), seat(2, 1)))
 	res := m.ok(commandtest.PassedClaim(1, seat(0, 1), seat(1, 1)))
-	m.ok(command.Command{Op: command.OpBookParts, Book: shard.Book{Event: 0, Hold: res.Number, Parts: []int64{1, 2}}})
+	m.ok(command.Envelope{Cmd: &shard.Book{Event: 0, Hold: res.Number, Parts: []int64{1, 2}}})
 	m.stands(1, waitroom.Finished)
 
 	txn := shard.Txn{Home: 2, Bundle: 1}
 	guest := commandtest.PassedClaim(2, seat(1, 3))
-	guest.Claim.Txn = txn
+	guest.Cmd.(*shard.Claim).Txn = txn
 	m.ok(guest)
-	m.ok(command.Command{Op: command.OpResolve, Resolve: &shard.Resolve{Txn: txn, State: shard.BundleHeld}})
+	m.ok(command.Envelope{Cmd: &shard.Resolve{Txn: txn, State: shard.BundleHeld}})
 	m.stands(2, waitroom.InShop)
-	m.ok(command.Command{Op: command.OpResolve, Resolve: &shard.Resolve{Txn: txn, State: shard.BundleBooked}})
+	m.ok(command.Envelope{Cmd: &shard.Resolve{Txn: txn, State: shard.BundleBooked}})
 	m.stands(2, waitroom.Finished)
 }
 
@@ -202,12 +202,12 @@ func TestRoomSeesTheSeats(t *testing.T) {
 		all = append(all, seat)
 	}
 	for event := range uint32(2) {
-		m.ok(command.Command{Op: command.OpHoldFlags, Hold: shard.Hold{Event: event, Seats: all, TTL: inventory.MaxTTL, Holder: []byte("box office"), Admitted: true}})
+		m.ok(command.Envelope{Cmd: &shard.Hold{Event: event, Seats: all, TTL: inventory.MaxTTL, Holder: []byte("box office"), Admitted: true}})
 	}
 	m.ok(commandtest.Join(1))
 	m.admit()
 	m.stands(1, waitroom.Waiting)
-	m.ok(command.Command{Op: command.OpRelease, Release: shard.Release{Event: 1, Hold: 1, Token: m.State.Event(1).Token(1)}})
+	m.ok(command.Envelope{Cmd: &shard.Release{Event: 1, Hold: 1, Token: m.State.Event(1).Token(1)}})
 	m.admit()
 	m.stands(1, waitroom.Admitted)
 }
@@ -225,14 +225,14 @@ func TestOpenRoomOfNoEvent(t *testing.T) {
 // TestSetRoomAndLeave proves that OpSetRoom and OpLeave take effect in the room.
 func TestSetRoomAndLeave(t *testing.T) {
 	m := newRoomMachine(t, commandtest.TightRoom())
-	m.ok(command.Command{Op: command.OpSetRoom, SetRoom: &waitroom.Set{Fields: waitroom.SetState, State: waitroom.Paused, Reason: "a storm"}})
+	m.ok(command.Envelope{Cmd: &waitroom.Set{Mask: waitroom.SetState, State: waitroom.Paused, Reason: "a storm"}})
 	m.ok(commandtest.Join(1))
 	m.admit()
 	m.stands(1, waitroom.Waiting)
 	if info := m.Rooms.Room(0).Info(m.at); info.State != waitroom.Paused || info.Reason != "a storm" {
 		t.Errorf("%+v", info)
 	}
-	m.ok(command.Command{Op: command.OpLeave, Leave: waitroom.Leave{Ticket: 1}})
+	m.ok(command.Envelope{Cmd: &waitroom.Leave{Ticket: 1}})
 	m.stands(1, waitroom.GaveUp)
 }
 
@@ -264,7 +264,7 @@ func TestSnapshotWithRooms(t *testing.T) {
 		t.Error("the digest has nothing of the rooms")
 	}
 	for _, x := range []*roomMachine{m, back} {
-		x.ok(command.Command{Op: command.OpBook, Book: shard.Book{Event: 0, Hold: 1}})
+		x.ok(command.Envelope{Cmd: &shard.Book{Event: 0, Hold: 1}})
 		x.stands(1, waitroom.Finished)
 		x.admit()
 		x.stands(3, waitroom.Admitted)

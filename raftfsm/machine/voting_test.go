@@ -11,7 +11,7 @@ import (
 // TestVoteMissing proves that only nodes that should become voters are reported as waiting for a vote, not surplus nodes.
 func TestVoteMissing(t *testing.T) {
 	m, do := roster(t)
-	must := func(c command.Command) {
+	must := func(c command.Envelope) {
 		t.Helper()
 		if err := do(c); err != nil {
 			t.Fatal(err)
@@ -39,7 +39,7 @@ func TestVoteMissing(t *testing.T) {
 	expect("n1", all, "")
 	for g := range 5 {
 		was := m.Dir.Voters(g)
-		must(command.Command{Op: command.OpPlaceVoters, Voters: &directory.PlaceVoters{Group: uint16(g), Voters: []string{"n1", "n2", "n4"}, Was: was}})
+		must(command.Envelope{Cmd: &directory.PlaceVoters{Group: uint16(g), Voters: []string{"n1", "n2", "n4"}, Was: was}})
 	}
 	expect("n4", none, "does not vote in group 0")
 	expect("n4", all, "")
@@ -47,7 +47,7 @@ func TestVoteMissing(t *testing.T) {
 	expect("n4", none, "")
 
 	replica := put("r", 5, 2)
-	replica.Member.Member.ReadReplica = true
+	replica.Cmd.(*directory.PutMember).Member.ReadReplica = true
 	must(replica)
 	must(set("n2", directory.MemberRemoved))
 	expect("r", none, "")

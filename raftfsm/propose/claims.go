@@ -39,7 +39,7 @@ func (c *claims) clear(seat uint32) {
 }
 
 // isClaimed reports whether a claim has probably lost, because an undecided entry claims a seat that it needs.
-func (p *Proposer) isClaimed(c *command.Command) bool {
+func (p *Proposer) isClaimed(c *command.Envelope) bool {
 	for i := range c.ClaimedItems() {
 		if marks := p.claimed[c.ClaimedEvent(i)]; marks != nil && slices.ContainsFunc(c.NeededSeats(i), marks.has) {
 			return true
@@ -49,7 +49,7 @@ func (p *Proposer) isClaimed(c *command.Command) bool {
 }
 
 // claim marks the seats that a claim needs, until raft has answered its entry.
-func (p *Proposer) claim(e *entry, c *command.Command) {
+func (p *Proposer) claim(e *entry, c *command.Envelope) {
 	for i := range c.ClaimedItems() {
 		p.mark(e, c.ClaimedEvent(i), c.NeededSeats(i))
 	}

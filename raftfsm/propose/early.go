@@ -53,7 +53,7 @@ const (
 // Run checks a claim for each of the verdicts. claim returns the command of claim i and the memory for its result. Unless marks is
 // nil, a claim is to be proposed only if it can mark its seats. No entry is applied meanwhile, so claim must not block, and there
 // should not be more than some dozens. The caller must call Count afterwards.
-func (c *EarlyCheck) Run(verdicts []Verdict, marks *Marks, claim func(i int) (*command.Command, *shard.Result)) {
+func (c *EarlyCheck) Run(verdicts []Verdict, marks *Marks, claim func(i int) (*command.Envelope, *shard.Result)) {
 	clear(verdicts)
 	// To wait for an entry that is being applied costs less than to propose several claims, but more than to propose one.
 	p, wait := c.p, len(verdicts) > 1

@@ -18,7 +18,7 @@ import (
 // runCheck reports whether the check could use the state.
 func runCheck(check EarlyCheck, rs ...*Request) bool {
 	verdicts := make([]Verdict, len(rs))
-	check.Run(verdicts, nil, func(i int) (*command.Command, *shard.Result) { return &rs[i].Cmd, &rs[i].Result.Result })
+	check.Run(verdicts, nil, func(i int) (*command.Envelope, *shard.Result) { return &rs[i].Envelope, &rs[i].Result.Result })
 	check.Count()
 	return verdicts[0] != Wait
 }
@@ -170,7 +170,7 @@ func TestMark(t *testing.T) {
 	var one, other Marks
 	mark := func(m *Marks, want bool, event uint32, seats ...uint32) {
 		t.Helper()
-		if m.set(&all, &command.Command{Op: command.OpHold, Hold: shard.Hold{Event: event, Seats: seats}}) != want {
+		if m.set(&all, &command.Envelope{Cmd: &shard.Hold{Event: event, Seats: seats}}) != want {
 			t.Errorf("seats %v of event %d: want %v", seats, event, want)
 		}
 	}

@@ -23,8 +23,8 @@ type Holds struct {
 
 // Add adds a claim and copies all that it refers to. It returns false, and adds nothing, if the claim must be proposed as a Request:
 // there is no room for it, or it does not fit the log.
-func (h *Holds) Add(c *command.Command) bool {
-	if !c.Fits() || h.work >= commandsInEntry {
+func (h *Holds) Add(c *command.Envelope) bool {
+	if !command.Fits(c) || h.work >= commandsInEntry {
 		return false
 	}
 	more := command.AppendCommand(h.commands, c)

@@ -18,7 +18,7 @@ import (
 func holdsOf(seats ...uint32) *Holds {
 	h := new(Holds)
 	for _, s := range seats {
-		h.Add(&claimOf(s).Cmd)
+		h.Add(&claimOf(s).Envelope)
 	}
 	return h
 }
@@ -123,12 +123,12 @@ func TestHoldsNotQueued(t *testing.T) {
 func TestHoldsFitAnEntry(t *testing.T) {
 	var h Holds
 	large := claimOf(make([]uint32, seating.MaxSeatsPerHold)...)
-	for h.Add(&large.Cmd) {
+	for h.Add(&large.Envelope) {
 	}
-	if size := len(h.commands); size > command.MaxCommand || size < command.MaxCommand/2 || size != len(h.Results)*len(command.AppendCommand(nil, &large.Cmd)) {
+	if size := len(h.commands); size > command.MaxCommand || size < command.MaxCommand/2 || size != len(h.Results)*len(command.AppendCommand(nil, &large.Envelope)) {
 		t.Errorf("%d claims in %d bytes", len(h.Results), size)
 	}
-	if tooLarge := claimOf(make([]uint32, seating.MaxSeatsPerHold+1)...); new(Holds).Add(&tooLarge.Cmd) {
+	if tooLarge := claimOf(make([]uint32, seating.MaxSeatsPerHold+1)...); new(Holds).Add(&tooLarge.Envelope) {
 		t.Error("a claim that does not fit the log was packed")
 	}
 }

@@ -133,7 +133,7 @@ func (p *Proposer) ProposeMany(b *Batch) {
 		return
 	}
 	queue := slices.DeleteFunc(slices.Clone(b.Enter(&p.underway, p.limit)), func(r *Request) bool {
-		if r.Cmd.Fits() {
+		if command.Fits(&r.Envelope) {
 			return false
 		}
 		r.Result = command.Refusal(p.clock.Now(), inventory.ErrBadRequest)
@@ -145,7 +145,7 @@ func (p *Proposer) ProposeMany(b *Batch) {
 	}
 	now := p.bootNow()
 	for _, r := range queue {
-		if r.Cmd.IsClaim() {
+		if r.IsClaim() {
 			r.arrivedAt = p.latency.sample(now)
 		}
 	}

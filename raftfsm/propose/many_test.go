@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
@@ -128,7 +127,7 @@ func TestRequestAgain(t *testing.T) {
 		wantOutcome(t, "repeated", r, outcome.ErrNoQuorum, want)
 		r.Again()
 	}
-	if !r.maybe || r.Cmd.Op != command.OpHold {
+	if !r.maybe || !r.IsClaim() {
 		t.Errorf("%+v", r)
 	}
 }

@@ -125,7 +125,7 @@ func (p *Proposer) Propose(ctx context.Context, r *Request) error {
 	if err := p.fsm.HaltedErr(); err != nil {
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: err}
 	}
-	if !r.Cmd.Fits() {
+	if !command.Fits(&r.Envelope) {
 		r.Result = command.Refusal(p.clock.Now(), inventory.ErrBadRequest)
 		return nil
 	}
@@ -137,7 +137,7 @@ func (p *Proposer) Propose(ctx context.Context, r *Request) error {
 	if n > int64(p.limit) {
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrOverload}
 	}
-	if r.Cmd.IsClaim() && timed(n) {
+	if r.IsClaim() && timed(n) {
 		r.arrivedAt = p.latency.sample(p.bootNow())
 	}
 	if err := p.enqueue(r); err != nil {
@@ -272,9 +272,9 @@ func (p *Proposer) refuseLost(batch []*Request) {
 		}
 		r.commitIndex = cmp.Or(r.commitIndex, committed)
 		switch {
-		case p.isClaimed(&r.Cmd):
+		case p.isClaimed(&r.Envelope):
 			continue // its seat was free a moment ago, and pack parks it
-		case !s.Decided(s.now, &r.Cmd, &r.Result.Result):
+		case !s.Decided(s.now, &r.Envelope, &r.Result.Result):
 			continue
 		case renew:
 			renew = false
@@ -307,7 +307,7 @@ func (p *Proposer) refuseLost(batch []*Request) {
 // pack adds a request to the entry. A claim is parked instead if one of its seats is already
 // claimed in an undecided entry: it has probably lost, but that is not certain yet.
 func (p *Proposer) pack(e *entry, r *Request) {
-	if r.mayHaveLost() && p.isClaimed(&r.Cmd) {
+	if r.mayHaveLost() && p.isClaimed(&r.Envelope) {
 		waits := e
 		if len(e.requests) == 0 {
 			waits = p.inFlight[len(p.inFlight)-1] // e has no claims, so an entry in flight has the seat
@@ -324,11 +324,11 @@ func (p *Proposer) pack(e *entry, r *Request) {
 		e.holds = append(e.holds, r)
 		return
 	}
-	if r.Cmd.IsClaim() {
-		p.claim(e, &r.Cmd)
+	if r.IsClaim() {
+		p.claim(e, &r.Envelope)
 	}
-	e.work += r.Cmd.Work()
-	e.data = command.AppendCommand(e.data, &r.Cmd)
+	e.work += r.Work()
+	e.data = command.AppendCommand(e.data, &r.Envelope)
 	e.requests = append(e.requests, r)
 }
 

@@ -74,7 +74,7 @@ func newBenchOf(t *testing.T, m machine.Machine, s *shard.State) *bench {
 		t.Fatal(err)
 	}
 	var out command.Result
-	if s.CreateEvent(s.Advance(clock.Now()), &shard.CreateEvent{ID: "e", Chart: sum}, &out.Result); out.Err != nil {
+	if s.Apply(s.Advance(clock.Now()), &shard.CreateEvent{ID: "e", Chart: sum}, &out.Result); out.Err != nil {
 		t.Fatal(out.Err)
 	}
 	return b
@@ -82,8 +82,7 @@ func newBenchOf(t *testing.T, m machine.Machine, s *shard.State) *bench {
 
 func claimOf(seats ...uint32) *Request {
 	r := NewRequest()
-	r.Cmd.Op = command.OpHold
-	r.Cmd.Hold = shard.Hold{Seats: append(r.Seats(len(seats))[:0], seats...), TTL: 60_000, Holder: []byte("ann")}
+	r.Cmd = &shard.Hold{Seats: append(r.Seats(len(seats))[:0], seats...), TTL: 60_000, Holder: []byte("ann")}
 	return r
 }
 
@@ -158,7 +157,7 @@ func TestProposerRefusesByAllThatIsCommitted(t *testing.T) {
 	b := newBench(t)
 	b.commit(b.fly(claimOf(1)))
 	release := NewRequest()
-	release.Cmd.Op, release.Cmd.Release = command.OpRelease, shard.Release{Hold: 1}
+	release.Cmd = &shard.Release{Hold: 1}
 	e := b.fly(release)
 	b.ahead = 1
 	r := claimOf(1)
@@ -371,7 +370,7 @@ func TestProposerForgetsClaims(t *testing.T) {
 	b.evidence.suspend() // otherwise all claims but the first would be refused from memory
 	for event := range uint32(1000) {
 		r := claimOf(seating.MaxSeats-1, seating.MaxSeats, ^uint32(0))
-		r.Cmd.Hold.Event = event
+		r.Cmd.(*shard.Hold).Event = event
 		b.commit(b.fly(r))
 	}
 	if len(b.claimed) > claimsKept {
@@ -412,7 +411,7 @@ type slowMachine struct {
 	begun, goOn chan struct{}
 }
 
-func (m *slowMachine) Apply(now int64, c *command.Command, out *command.Result) bool {
+func (m *slowMachine) Apply(now int64, c *command.Envelope, out *command.Result) bool {
 	m.once.Do(func() { close(m.begun); <-m.goOn })
 	return m.Machine.Apply(now, c, out)
 }
@@ -422,45 +421,45 @@ func (m *slowMachine) Apply(now int64, c *command.Command, out *command.Result) 
 func TestProposeRefusesWhatDoesNotFit(t *testing.T) {
 	b := newBench(t)
 	long := make([]byte, 256)
-	for name, c := range map[string]command.Command{
-		"block of 65,536 seats": {Op: command.OpBlock, Block: shard.Block{Seats: make([]uint32, 1<<16)}},
-		"hold of 65,536 seats":  {Op: command.OpHold, Hold: shard.Hold{Seats: make([]uint32, 1<<16)}},
-		"long holder":           {Op: command.OpHold, Hold: shard.Hold{Holder: make([]byte, inventory.MaxHolderLen+1)}},
-		"long TTL":              {Op: command.OpHold, Hold: shard.Hold{TTL: 1 << 32}},
-		"long reason":           {Op: command.OpBlock, Block: shard.Block{Reason: long}},
-		"long payment":          {Op: command.OpBook, Book: shard.Book{Payment: long}},
-		"large chunk":           {Op: command.OpChartChunk, Chunk: shard.ChartChunk{Data: make([]byte, command.MaxEntry)}},
-		"long event id":         {Op: command.OpCreateEvent, Create: shard.CreateEvent{ID: string(long)}},
-		"large settings":        {Op: command.OpPlaceEvent, Place: directory.PlaceEvent{Create: shard.CreateEvent{Meta: make([]byte, command.MaxEntry)}}},
-		"long series":           {Op: command.OpPlaceEvent, Place: directory.PlaceEvent{Series: string(long)}},
-		"a room's long id":      {Op: command.OpOpenRoom, OpenRoom: &waitroom.OpenRoom{ID: string(long)}},
-		"a tier's long name":    {Op: command.OpOpenRoom, OpenRoom: &waitroom.OpenRoom{Config: waitroom.Config{Tiers: []waitroom.Tier{{Name: string(long)}}}}},
-		"many tiers":            {Op: command.OpOpenRoom, OpenRoom: &waitroom.OpenRoom{Config: waitroom.Config{Tiers: make([]waitroom.Tier, 17)}}},
-		"many entrants":         {Op: command.OpJoin, Join: &waitroom.Join{Entrants: make([]waitroom.Entrant, command.MaxJoin+1)}},
-		"a room's long reason":  {Op: command.OpSetRoom, SetRoom: &waitroom.Set{Reason: string(long)}},
-		"no method":             {Op: command.OpPay, Pay: &shard.Pay{}},
-		"a long method":         {Op: command.OpPay, Pay: &shard.Pay{Method: make([]byte, shard.MaxMethodLen+1)}},
-		"long options":          {Op: command.OpPay, Pay: &shard.Pay{Method: []byte("m"), Options: make([]byte, shard.MaxOptionsLen+1)}},
-		"many parts":            {Op: command.OpPay, Pay: &shard.Pay{Method: []byte("m"), Parts: make([]int64, shard.MaxItems+1)}},
-		"a grace before now":    {Op: command.OpPay, Pay: &shard.Pay{Method: []byte("m"), Grace: -1}},
-		"a long grace":          {Op: command.OpPay, Pay: &shard.Pay{Method: []byte("m"), Grace: inventory.MaxTTL + 1}},
-		"no word":               {Op: command.OpSettle, Settle: &shard.Settle{}},
-		"an unknown word":       {Op: command.OpSettle, Settle: &shard.Settle{Word: shard.ReportUncollected + 1}},
-		"a long payment's id":   {Op: command.OpSettle, Settle: &shard.Settle{Word: 1, Payment: long}},
-		"a word's long reason":  {Op: command.OpSettle, Settle: &shard.Settle{Word: 1, Reason: long}},
-		"1,001 seats back":      {Op: command.OpCancelSeats, CancelSeats: &shard.CancelSeats{Seats: make([]uint32, seating.MaxSeatsPerHold+1)}},
-		"a subscriber of zeros": {Op: command.OpDeliver, Deliver: &shard.Deliver{Seq: 1}},
-		"ended by nobody":       {Op: command.OpEndPayment, EndPayment: &shard.EndPayment{Reason: []byte("so")}},
-		"nobody refuses":        {Op: command.OpSetAside, SetAside: &shard.SetAside{Seq: 1, Step: shard.AsideSet}},
-		"aside in no step":      {Op: command.OpSetAside, SetAside: &shard.SetAside{Subscriber: [16]byte{1}, Seq: 1}},
-		"a pass and no word":    {Op: command.OpHoldFlags, Admission: waitroom.Pass{Ticket: 1}},
-		"a pass in short":       {Op: command.OpHold, Hold: shard.Hold{Admitted: true}, Admission: waitroom.Pass{Ticket: 1}},
-		"a pass to book":        {Op: command.OpBook, Admission: waitroom.Pass{Room: 1}},
+	for name, c := range map[string]command.Envelope{
+		"block of 65,536 seats": {Cmd: &shard.Block{Seats: make([]uint32, 1<<16)}},
+		"hold of 65,536 seats":  {Cmd: &shard.Hold{Seats: make([]uint32, 1<<16)}},
+		"long holder":           {Cmd: &shard.Hold{Holder: make([]byte, inventory.MaxHolderLen+1)}},
+		"long TTL":              {Cmd: &shard.Hold{TTL: 1 << 32}},
+		"long reason":           {Cmd: &shard.Block{Reason: long}},
+		"long payment":          {Cmd: &shard.Book{Payment: long}},
+		"large chunk":           {Cmd: &shard.ChartChunk{Data: make([]byte, command.MaxEntry)}},
+		"long event id":         {Cmd: &shard.CreateEvent{ID: string(long)}},
+		"large settings":        {Cmd: &directory.PlaceEvent{Create: shard.CreateEvent{Meta: make([]byte, command.MaxEntry)}}},
+		"long series":           {Cmd: &directory.PlaceEvent{Series: string(long)}},
+		"a room's long id":      {Cmd: &waitroom.OpenRoom{ID: string(long)}},
+		"a tier's long name":    {Cmd: &waitroom.OpenRoom{Config: waitroom.Config{Tiers: []waitroom.Tier{{Name: string(long)}}}}},
+		"many tiers":            {Cmd: &waitroom.OpenRoom{Config: waitroom.Config{Tiers: make([]waitroom.Tier, 17)}}},
+		"many entrants":         {Cmd: &waitroom.Join{Entrants: make([]waitroom.Entrant, waitroom.MaxJoin+1)}},
+		"a room's long reason":  {Cmd: &waitroom.Set{Reason: string(long)}},
+		"no method":             {Cmd: &shard.Pay{}},
+		"a long method":         {Cmd: &shard.Pay{Method: make([]byte, shard.MaxMethodLen+1)}},
+		"long options":          {Cmd: &shard.Pay{Method: []byte("m"), Options: make([]byte, shard.MaxOptionsLen+1)}},
+		"many parts":            {Cmd: &shard.Pay{Method: []byte("m"), Parts: make([]int64, shard.MaxItems+1)}},
+		"a grace before now":    {Cmd: &shard.Pay{Method: []byte("m"), Grace: -1}},
+		"a long grace":          {Cmd: &shard.Pay{Method: []byte("m"), Grace: inventory.MaxTTL + 1}},
+		"no word":               {Cmd: &shard.Settle{}},
+		"an unknown word":       {Cmd: &shard.Settle{Word: shard.ReportUncollected + 1}},
+		"a long payment's id":   {Cmd: &shard.Settle{Word: 1, Payment: long}},
+		"a word's long reason":  {Cmd: &shard.Settle{Word: 1, Reason: long}},
+		"1,001 seats back":      {Cmd: &shard.CancelSeats{Seats: make([]uint32, seating.MaxSeatsPerHold+1)}},
+		"a subscriber of zeros": {Cmd: &shard.Deliver{Seq: 1}},
+		"ended by nobody":       {Cmd: &shard.EndPayment{Reason: []byte("so")}},
+		"nobody refuses":        {Cmd: &shard.SetAside{Seq: 1, Step: shard.AsideSet}},
+		"aside in no step":      {Cmd: &shard.SetAside{Subscriber: [16]byte{1}, Seq: 1}},
+		"a pass and no word":    {Cmd: &shard.Hold{Lease: true}, Admission: waitroom.Pass{Ticket: 1}},
+		"a pass in short":       {Cmd: &shard.Hold{}, Admission: waitroom.Pass{Ticket: 1}},
+		"a pass to book":        {Cmd: &shard.Book{}, Admission: waitroom.Pass{Room: 1}},
 		"no command":            {},
-		"unknown command":       {Op: 200},
+		"only for snapshots":    {Cmd: &directory.AuditChunk{}},
 	} {
 		r := NewRequest()
-		r.Cmd = c
+		r.Envelope = c
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second) // for a command that is wrongly accepted: nothing answers it
 		err := b.Propose(ctx, r)
 		cancel()
@@ -516,9 +515,9 @@ func TestLargestEntry(t *testing.T) {
 	var rs []*Request
 	for range 8 {
 		r := NewRequest()
-		r.Cmd = command.Command{Op: command.OpBlock, Block: shard.Block{Seats: make([]uint32, inventory.MaxBlockSeats), Reason: make([]byte, inventory.MaxReasonLen), Key: inventory.Key{Hash: [16]byte{1}}}}
-		if !r.Cmd.Fits() || len(command.AppendCommand(nil, &r.Cmd)) > command.MaxCommand {
-			t.Fatalf("a command of %d bytes", len(command.AppendCommand(nil, &r.Cmd)))
+		r.Envelope = command.Envelope{Cmd: &shard.Block{Seats: make([]uint32, inventory.MaxBlockSeats), Reason: make([]byte, inventory.MaxReasonLen), Key: inventory.Key{Hash: [16]byte{1}}}}
+		if !command.Fits(&r.Envelope) || len(command.AppendCommand(nil, &r.Envelope)) > command.MaxCommand {
+			t.Fatalf("a command of %d bytes", len(command.AppendCommand(nil, &r.Envelope)))
 		}
 		rs = append(rs, r)
 	}
@@ -531,9 +530,9 @@ func TestLargestEntry(t *testing.T) {
 // TestFreedRequestHasNoAdmission proves that a request from the pool has no admission of an earlier caller.
 func TestFreedRequestHasNoAdmission(t *testing.T) {
 	q := NewRequest()
-	q.Cmd = command.Command{Op: command.OpHoldFlags, Admission: waitroom.Pass{Ticket: 1}, Hold: shard.Hold{Seats: []uint32{2}, Admitted: true}}
+	q.Envelope = command.Envelope{Cmd: &shard.Hold{Seats: []uint32{2}, Admitted: true}, Admission: waitroom.Pass{Ticket: 1}}
 	q.Free()
-	if q.Cmd.Admission != (waitroom.Pass{}) {
+	if q.Admission != (waitroom.Pass{}) {
 		t.Error("a request that was given back keeps its admission")
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/waitroom"
 )
 
 // Request is a command to be proposed, and then its result. Get one from NewRequest, and call
@@ -27,13 +26,13 @@ type Request struct {
 	withdrawn   error         // valid in state requestAbandoned
 	arrivedAt   time.Duration // arrival of a claim that is timed, boot clock; else 0
 	commitIndex uint64        // raft's commit index when refuseLost first saw this claim; 0: it has not
-	seats       []uint32      // reusable memory for Cmd.Hold.Seats, at first fewSeats
+	seats       []uint32      // reusable memory for the seats of a hold, at first fewSeats
 	fewSeats    [4]uint32
 	shortHolder [40]byte
 
 	Result command.Result // valid when Propose returned nil
-	// Cmd is last, because claims use only its first fields.
-	Cmd command.Command
+	// The Buffer has the command. It is last, because claims use only its first fields.
+	command.Buffer
 }
 
 // What has become of a request.
@@ -81,7 +80,7 @@ func (r *Request) Err() error {
 }
 
 // mayHaveLost reports whether the request is a claim that could be rejected without the log.
-func (r *Request) mayHaveLost() bool { return !r.NeedsLog && r.Cmd.IsClaim() }
+func (r *Request) mayHaveLost() bool { return !r.NeedsLog && r.IsClaim() }
 
 // commands returns how many commands the request has.
 func (r *Request) commands() int {
@@ -99,10 +98,11 @@ func (r *Request) Seats(n int) []uint32 {
 	return r.seats[:n]
 }
 
-// OwnHold moves the seats and the holder of Cmd.Hold into the request, so that the proposer finds them in the same cache lines.
+// OwnHold moves the seats and the holder of a hold into the request, so that the proposer finds them in the same cache lines.
 func (r *Request) OwnHold() {
-	h := &r.Cmd.Hold
-	h.Seats, h.Holder = append(r.Seats(len(h.Seats))[:0], h.Seats...), append(r.shortHolder[:0], h.Holder...)
+	if h, ok := r.Cmd.(*shard.Hold); ok {
+		h.Seats, h.Holder = append(r.Seats(len(h.Seats))[:0], h.Seats...), append(r.shortHolder[:0], h.Holder...)
+	}
 }
 
 // Free returns the request to the pool. The caller must not use it afterwards. A request whose caller
@@ -119,11 +119,7 @@ func (r *Request) Free() {
 	if cap(r.seats) > conflictsKept {
 		r.seats = nil
 	}
-	if c := &r.Cmd; c.IsClaim() { // the most frequent commands: clearing all fields is slow
-		c.Op, c.Hold, c.Claim, c.Admission, c.FormerKey, c.Terms = command.OpNone, shard.Hold{}, nil, waitroom.Pass{}, nil, nil
-	} else {
-		r.Cmd = command.Command{}
-	}
+	r.Clear()
 	r.Result = command.Result{Result: shard.Result{Outcome: inventory.Outcome{Conflicts: conflicts}}}
 	requests.Put(r)
 }
@@ -149,7 +145,7 @@ func (r *Request) Await(ctx context.Context) error {
 // fetch returns the error of a request that was answered. Another core has just written the result, so fetch reads each of its cache
 // lines now: the processor then waits for all at once, and not for one after the other.
 func (r *Request) fetch() error {
-	if res := &r.Result; res.Err != nil || res.Now+int64(cap(res.Conflicts)+len(res.Joined))+int64(r.Cmd.Op) != 0 {
+	if res := &r.Result; res.Err != nil || res.Now+int64(cap(res.Conflicts)+len(res.Joined))+int64(r.Admission.Room) != 0 {
 		r.fetched++
 	}
 	return r.err
@@ -188,5 +184,11 @@ func (r *Request) Finish(err error) {
 
 func (r *Request) isOver() bool { return r.state.Load() >= requestAnswered }
 
-// Detach copies the command's data out of the scratch memory of the command.Reader that decoded it.
-func (r *Request) Detach() { r.Cmd.Detach(r.Seats(len(r.Cmd.Hold.Seats))) }
+// Read sets the command to the next one of rd, see command.Reader.Next.
+func (r *Request) Read(rd *command.Reader) bool {
+	h := r.SetHold()
+	h.Seats = r.seats
+	ok := rd.Next(&r.Buffer)
+	r.seats = h.Seats[:0] // it may have grown
+	return ok
+}

@@ -18,7 +18,7 @@ type Marks struct {
 
 // set marks the seats of a claim that the caller is about to propose. If one has a mark already, it sets none and returns false:
 // another claim is probably first, and is decided soon. The caller must clear the marks after its claim has been decided.
-func (m *Marks) set(in *sought, cmd *command.Command) bool {
+func (m *Marks) set(in *sought, cmd *command.Envelope) bool {
 	before := len(m.bits)
 	m.in = in
 	for i := range cmd.ClaimedItems() {

@@ -6,6 +6,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
 )
 
@@ -16,10 +17,10 @@ type CancelPlaces struct {
 	Has    []uint32 // the booking's seats and places, as in shard.Hold
 }
 
-// Number is the number of the command.
-func (*CancelPlaces) Number() uint8 { return 31 }
+var opCancelPlaces = opcode.Define[CancelPlaces](opcode.Op{Number: 31, Since: 8, Office: true})
 
-// Fields lists the fields of the command.
+func (*CancelPlaces) Op() *opcode.Op { return opCancelPlaces }
+
 func (c *CancelPlaces) Fields(f *fields.Fields) {
 	f.U32(&c.Cancel.Event)
 	f.U32(&c.Cancel.Booking)
@@ -39,6 +40,6 @@ func (c *CancelPlaces) apply(o *Office, now int64, out *shard.Result) {
 			out.Err = ErrBookingChanged
 			return
 		}
-		o.seats.CancelSeats(now, &cancel, out)
+		o.seats.Apply(now, &cancel, out)
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // An event is cancelled in one entry of the log, which also ends its sale, so that claims need no check of their own. Step
@@ -36,10 +37,10 @@ type CancelEvent struct {
 	Refund bool
 }
 
-// Number is the number of the command.
-func (*CancelEvent) Number() uint8 { return 3 }
+var opCancelEvent = opcode.Define[CancelEvent](opcode.Op{Number: 3, Since: 8, Office: true})
 
-// Fields lists the fields of the command.
+func (*CancelEvent) Op() *opcode.Op { return opCancelEvent }
+
 func (c *CancelEvent) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.Text(&c.Reason, MaxReason)

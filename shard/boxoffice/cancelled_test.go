@@ -12,7 +12,7 @@ import (
 func (w *world) pay(hold uint32, amount int64) (checkout, booking uint32) {
 	w.Helper()
 	var out shard.Result
-	w.s.Pay(w.now, &shard.Pay{Hold: hold, Amount: amount, Currency: [3]byte{'E', 'U', 'R'}, Method: []byte("card")}, &out)
+	w.s.Apply(w.now, &shard.Pay{Hold: hold, Amount: amount, Currency: [3]byte{'E', 'U', 'R'}, Method: []byte("card")}, &out)
 	if out.Err != nil {
 		w.Fatal(out.Err)
 	}
@@ -24,7 +24,7 @@ func (w *world) report(checkout uint32, c *shard.Settle) (booking uint32) {
 	w.Helper()
 	var out shard.Result
 	c.Checkout = checkout
-	w.s.Settle(w.now, c, &out)
+	w.s.Apply(w.now, c, &out)
 	w.o.After(w.now)
 	w.check()
 	return out.Number
@@ -38,7 +38,7 @@ func TestCancelledEventSellsNothingAndRefundsAll(t *testing.T) {
 	}
 	paying, _ := w.hold(nil, 2)
 	var out shard.Result
-	w.s.Pay(w.now, &shard.Pay{Hold: paying, Amount: 5, Currency: [3]byte{'E', 'U', 'R'}, Method: []byte("card")}, &out)
+	w.s.Apply(w.now, &shard.Pay{Hold: paying, Amount: 5, Currency: [3]byte{'E', 'U', 'R'}, Method: []byte("card")}, &out)
 	pending := out.Number
 	sold, _ := w.hold(nil, 3)
 	checkout, booking := w.pay(sold, 7)
@@ -102,9 +102,9 @@ func TestCancellationGoesOnInPieces(t *testing.T) {
 			t.Fatal(err)
 		}
 		var out shard.Result
-		w.s.Book(w.now, &shard.Book{Hold: hold}, &out)
+		w.s.Apply(w.now, &shard.Book{Hold: hold}, &out)
 		if w.s.Event(0).Bookings() < bookings {
-			w.s.Cancel(w.now, &shard.Cancel{Booking: out.Number}, &out)
+			w.s.Apply(w.now, &shard.Cancel{Booking: out.Number}, &out)
 		}
 		w.o.After(w.now)
 	}

@@ -56,7 +56,7 @@ func TestChannelsAgainstAModel(t *testing.T) {
 			if c.SetSeats = !c.End && r.IntN(4) > 0; c.SetSeats {
 				c.Seats, c.IfFree = some(), some()
 			}
-			cmd, err := Read(2, fields.Append(nil, &ChangeEvent{Meta: []byte("new"), Channels: inventory.ChannelChanges{c}}))
+			cmd, err := read(2, fields.Append(nil, &ChangeEvent{Meta: []byte("new"), Channels: inventory.ChannelChanges{c}}))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -64,12 +64,12 @@ func TestChannelsAgainstAModel(t *testing.T) {
 				t.Fatalf("step %d: %+v: %v", step, c, out.Err)
 			}
 		case m.hold[seat] == 0:
-			w.s.Claim(w.now, &shard.Claim{Items: []inventory.Item{{Seats: []uint32{seat}, Channel: m.keys[m.keptFor[seat]]}}, TTL: 60_000, Holder: []byte("ann")}, &out)
+			w.s.Apply(w.now, &shard.Claim{Items: []inventory.Item{{Seats: []uint32{seat}, Channel: m.keys[m.keptFor[seat]]}}, TTL: 60_000, Holder: []byte("ann")}, &out)
 			if m.hold[seat], m.soldIn[seat] = out.Number, m.keptFor[seat]; out.Err != nil {
 				t.Fatalf("step %d: seat %d: %v", step, seat, out.Err)
 			}
 		default:
-			w.s.Release(w.now, &shard.Release{Hold: m.hold[seat]}, &out)
+			w.s.Apply(w.now, &shard.Release{Hold: m.hold[seat]}, &out)
 			m.hold[seat] = 0
 		}
 		e := w.s.Event(0)

@@ -6,6 +6,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // ErrChartChanged means that an event has another plan than the one that a command continues.
@@ -24,10 +25,10 @@ type ChangeChart struct {
 	Key       inventory.Key
 }
 
-// Number is the number of the command.
-func (*ChangeChart) Number() uint8 { return 15 }
+var opChangeChart = opcode.Define[ChangeChart](opcode.Op{Number: 15, Since: 8, Office: true})
 
-// Fields lists the fields of the command.
+func (*ChangeChart) Op() *opcode.Op { return opChangeChart }
+
 func (c *ChangeChart) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.IfVersion)

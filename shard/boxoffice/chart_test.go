@@ -82,7 +82,7 @@ func TestChartGrows(t *testing.T) {
 		t.Errorf("a hold of a seat that was taken out: %v", err)
 	}
 	var out shard.Result
-	w.s.Block(w.now, &shard.Block{Seats: []uint32{9}, Unblock: true}, &out)
+	w.s.Apply(w.now, &shard.Block{Seats: []uint32{9}, Unblock: true}, &out)
 	if !errors.Is(out.Err, inventory.ErrUnknownSeat) {
 		t.Errorf("a seat that was taken out was unblocked: %v", out.Err)
 	}
@@ -90,11 +90,11 @@ func TestChartGrows(t *testing.T) {
 		t.Error(err)
 	}
 	// The best seats are found in the order of the chart: the first three are neighbours of seat 0.
-	w.s.Claim(w.now, &shard.Claim{Items: []inventory.Item{{Best: &seating.Best{Quantity: 2}}}, TTL: 60_000, Holder: []byte("bob")}, &out)
+	w.s.Apply(w.now, &shard.Claim{Items: []inventory.Item{{Best: &seating.Best{Quantity: 2}}}, TTL: 60_000, Holder: []byte("bob")}, &out)
 	if out.Err != nil || !slices.Equal(out.Granted[0].Seats, []uint32{10, 11}) {
 		t.Errorf("the best seats are %+v, %v", out.Granted, out.Err)
 	}
-	w.s.Book(w.now, &shard.Book{Hold: held}, &out)
+	w.s.Apply(w.now, &shard.Book{Hold: held}, &out)
 	if out.Err != nil {
 		t.Error(out.Err)
 	}

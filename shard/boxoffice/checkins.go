@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // MaxDoor is the most bytes of a door's name.
@@ -146,10 +147,10 @@ type CheckIn struct {
 	Once   [16]byte // the same only in repetitions of this command
 }
 
-// Number is the number of the command.
-func (*CheckIn) Number() uint8 { return 45 }
+var opCheckIn = opcode.Define[CheckIn](opcode.Op{Number: 45, Since: 8, Office: true})
 
-// Fields lists the fields of the command.
+func (*CheckIn) Op() *opcode.Op { return opCheckIn }
+
 func (c *CheckIn) Fields(f *fields.Fields) {
 	c.Ticket.list(f)
 	f.Text(&c.Door, MaxDoor)
@@ -192,10 +193,10 @@ type UndoCheckIn struct {
 	Booking uint32 // of its ticket
 }
 
-// Number is the number of the command.
-func (*UndoCheckIn) Number() uint8 { return 46 }
+var opUndoCheckIn = opcode.Define[UndoCheckIn](opcode.Op{Number: 46, Since: 8, Office: true})
 
-// Fields lists the fields of the command.
+func (*UndoCheckIn) Op() *opcode.Op { return opUndoCheckIn }
+
 func (c *UndoCheckIn) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Checkin)

@@ -16,7 +16,7 @@ func (w *world) sell(seats ...uint32) uint32 {
 		w.Fatal(err)
 	}
 	var out shard.Result
-	w.s.Book(w.now, &shard.Book{Hold: hold}, &out)
+	w.s.Apply(w.now, &shard.Book{Hold: hold}, &out)
 	w.o.After(w.now)
 	if out.Err != nil {
 		w.Fatal(out.Err)
@@ -61,7 +61,7 @@ func TestOnlyTicketsThatStandAreCheckedIn(t *testing.T) {
 	w := newWorld(t)
 	b := w.sell(3, 4)
 	var out shard.Result
-	w.s.CancelSeats(w.now, &shard.CancelSeats{Booking: b, Seats: []uint32{4}}, &out)
+	w.s.Apply(w.now, &shard.CancelSeats{Booking: b, Seats: []uint32{4}}, &out)
 	if out.Err != nil {
 		t.Fatal(out.Err)
 	}

@@ -46,19 +46,19 @@ func TestEveryFlippedBitOfAnOfficeIsFound(t *testing.T) {
 // FuzzCommand: whatever command can be read is refused or applied, and leaves a state that can be restored.
 func FuzzCommand(f *testing.F) {
 	for _, e := range encodings {
-		f.Add(e.command.Number(), fields.Append(nil, e.command))
+		f.Add(e.command.Op().Number, fields.Append(nil, e.command))
 	}
 	move := &MoveBooking{Event: 1, Booking: 2, Hold: 2, Settings: 2, Exchange: Exchange{[]Pair{{1, 0}}, []Place{{Amount: 900}}}, Refund: 100}
-	f.Add(move.Number(), fields.Append(nil, move))
+	f.Add(move.Op().Number, fields.Append(nil, move))
 	f.Fuzz(func(t *testing.T, number uint8, data []byte) {
-		c, err := Read(number, data)
+		c, err := read(number, data)
 		if err != nil {
 			return
 		}
 		w := busyHall(t)
 		w.do(c)
 		w.now += 3 * inventory.Retention
-		w.s.Expire(w.s.Advance(w.now), &shard.Expire{Limit: 100}, &shard.Result{})
+		w.s.Apply(w.s.Advance(w.now), &shard.Expire{Limit: 100}, &shard.Result{})
 		w.do(&Step{Limit: 100})
 	})
 }

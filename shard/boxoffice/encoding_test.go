@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
 )
 
@@ -40,7 +41,7 @@ var encodings = []struct {
 func TestEncodingsDoNotChange(t *testing.T) {
 	seen := make(map[uint8]bool)
 	for _, e := range encodings {
-		seen[e.command.Number()] = true
+		seen[e.command.Op().Number] = true
 		data, err := hex.DecodeString(e.hex)
 		if err != nil {
 			t.Fatal(err)
@@ -48,25 +49,23 @@ func TestEncodingsDoNotChange(t *testing.T) {
 		if got := hex.EncodeToString(fields.Append(nil, e.command)); got != e.hex {
 			t.Errorf("%T is written as %s, and was %s", e.command, got, e.hex)
 		}
-		if c, err := Read(e.command.Number(), data); err != nil || !reflect.DeepEqual(c, e.command) {
+		if c, err := read(e.command.Op().Number, data); err != nil || !reflect.DeepEqual(c, e.command) {
 			t.Errorf("%s reads as %+v: %v", e.hex, c, err)
 		}
 	}
-	for _, empty := range commands {
-		if n := empty().Number(); !seen[n] {
-			t.Errorf("command %d has no encoding", n)
+	for _, op := range opcode.All() {
+		if op.Office && !seen[op.Number] {
+			t.Errorf("%T has no encoding", op.New())
 		}
-	}
-	if len(byNumber)-len(commands) != countEmpty() {
-		t.Error("two commands have the same number")
 	}
 }
 
-func countEmpty() (n int) {
-	for _, c := range byNumber {
-		if c == nil {
-			n++
-		}
+// read decodes the command with this number.
+func read(number uint8, data []byte) (Command, error) {
+	op := opcode.Find(number, true)
+	if op == nil {
+		return nil, fields.ErrCorrupt
 	}
-	return n
+	c := op.New().(Command)
+	return c, fields.Read(data, c)
 }

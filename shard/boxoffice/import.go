@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
 )
 
@@ -27,10 +28,10 @@ type ImportedBooking struct {
 	Order    Order
 }
 
-// Number is the number of the command.
-func (*ImportBookings) Number() uint8 { return 22 }
+var opImportBookings = opcode.Define[ImportBookings](opcode.Op{Number: 22, Since: 8, Office: true})
 
-// Fields lists the fields of the command.
+func (*ImportBookings) Op() *opcode.Op { return opImportBookings }
+
 func (c *ImportBookings) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	fields.List(f, &c.Items, MaxImport, func(f *fields.Fields, b *ImportedBooking) {

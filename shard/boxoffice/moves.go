@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
 )
 
@@ -81,10 +82,10 @@ type MoveBooking struct {
 	Key      inventory.Key
 }
 
-// Number is the number of the command.
-func (*MoveBooking) Number() uint8 { return 30 }
+var opMoveBooking = opcode.Define[MoveBooking](opcode.Op{Number: 30, Since: 8, Office: true})
 
-// Fields lists the fields of the command.
+func (*MoveBooking) Op() *opcode.Op { return opMoveBooking }
+
 func (c *MoveBooking) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)

@@ -4,6 +4,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // MaxEnded is how many events one EndEvents can name.
@@ -13,10 +14,10 @@ const MaxEnded = 1_000
 // settings.
 type EndEvents struct{ Events []uint32 }
 
-// Number is the number of the command.
-func (*EndEvents) Number() uint8 { return 4 }
+var opEndEvents = opcode.Define[EndEvents](opcode.Op{Number: 4, Since: 8, Office: true})
 
-// Fields lists the fields of the command.
+func (*EndEvents) Op() *opcode.Op { return opEndEvents }
+
 func (c *EndEvents) Fields(f *fields.Fields) {
 	fields.List(f, &c.Events, MaxEnded, (*fields.Fields).U32)
 }

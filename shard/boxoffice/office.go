@@ -4,7 +4,9 @@ import (
 	"iter"
 
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // Office has what the box office knows about the events of one group. One goroutine writes; reads may run together with each
@@ -148,6 +150,11 @@ func (o *Office) NextDue() int64 {
 type Step struct {
 	Limit uint32 // the most records to handle
 }
+
+var opStep = opcode.Define[Step](opcode.Op{Number: 1, Since: 8, Office: true})
+
+func (*Step) Op() *opcode.Op            { return opStep }
+func (c *Step) Fields(f *fields.Fields) { f.U32(&c.Limit) }
 
 // apply sets out.More if there is more to do.
 func (c *Step) apply(o *Office, now int64, out *shard.Result) {

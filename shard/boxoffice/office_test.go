@@ -29,7 +29,7 @@ func newWorld(t *testing.T) *world {
 		t.Fatal(err)
 	}
 	var out shard.Result
-	w.s.CreateEvent(w.now, &shard.CreateEvent{ID: "scala:2030-06-01", Chart: chart.Sum, Epoch: [16]byte{1}, Meta: []byte("old")}, &out)
+	w.s.Apply(w.now, &shard.CreateEvent{ID: "scala:2030-06-01", Chart: chart.Sum, Epoch: [16]byte{1}, Meta: []byte("old")}, &out)
 	if out.Err != nil {
 		t.Fatal(out.Err)
 	}
@@ -55,7 +55,7 @@ func (w *world) hold(terms *Terms, seats ...uint32) (uint32, error) {
 		}
 	}
 	var out shard.Result
-	w.s.Hold(w.now, &shard.Hold{Seats: seats, TTL: 60_000, Holder: []byte("ann")}, &out)
+	w.s.Apply(w.now, &shard.Hold{Seats: seats, TTL: 60_000, Holder: []byte("ann")}, &out)
 	if out.Err == nil && terms != nil {
 		w.o.NoteTerms(terms, &out)
 	}
@@ -156,20 +156,20 @@ func TestVouchersAreUsedUp(t *testing.T) {
 		t.Errorf("a third use: %v", err)
 	}
 	var out shard.Result
-	w.s.Release(w.now, &shard.Release{Hold: a}, &out)
+	w.s.Apply(w.now, &shard.Release{Hold: a}, &out)
 	c, err := w.hold(terms, 3)
 	if err != nil {
 		t.Fatalf("after a release: %v", err)
 	}
-	w.s.Book(w.now, &shard.Book{Hold: c}, &out)
+	w.s.Apply(w.now, &shard.Book{Hold: c}, &out)
 	w.o.After(w.now)
 	w.check()
 	w.now += 2 * inventory.Retention // the booked hold is forgotten, but its booking still uses the voucher
-	w.s.Expire(w.now, &shard.Expire{Limit: 1000}, &out)
+	w.s.Apply(w.now, &shard.Expire{Limit: 1000}, &out)
 	if uses := w.o.VoucherUses(0, "SUMMER"); uses != 1 {
 		t.Errorf("%d uses, want that of the booking", uses)
 	}
-	w.s.Cancel(w.now, &shard.Cancel{Booking: 1}, &out)
+	w.s.Apply(w.now, &shard.Cancel{Booking: 1}, &out)
 	if uses := w.o.VoucherUses(0, "SUMMER"); uses != 0 || out.Err != nil {
 		t.Errorf("%d uses after the booking was cancelled: %v", uses, out.Err)
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // PayOrder begins a checkout, and stores the order for the booking that it may make.
@@ -15,10 +16,11 @@ type PayOrder struct {
 	Order Order
 }
 
-// Number is the number of the command.
-func (*PayOrder) Number() uint8 { return 20 }
+var opPayOrder = opcode.Define[PayOrder](opcode.Op{Number: 20, Since: 8, Office: true})
 
-// Fields lists the fields of the command.
+func (*PayOrder) Op() *opcode.Op { return opPayOrder }
+func (c *PayOrder) Reset()       { *c = PayOrder{} }
+
 func (c *PayOrder) Fields(f *fields.Fields) {
 	p := &c.Pay
 	f.U32(&p.Event)
@@ -40,7 +42,7 @@ func (c *PayOrder) apply(o *Office, now int64, out *shard.Result) {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
-	if o.seats.Pay(now, &c.Pay, out); out.Err == nil && !out.Replayed && !c.Order.IsZero() {
+	if o.seats.Apply(now, &c.Pay, out); out.Err == nil && !out.Replayed && !c.Order.IsZero() {
 		o.unpaid.add(o.gen, unpaidOrder{Checkout: out.Number, Until: endOfDay(now + unpaidKept), Order: c.Order})
 	}
 }
@@ -52,10 +54,10 @@ type ChangeOrder struct {
 	Key            inventory.Key
 }
 
-// Number is the number of the command.
-func (*ChangeOrder) Number() uint8 { return 21 }
+var opChangeOrder = opcode.Define[ChangeOrder](opcode.Op{Number: 21, Since: 8, Office: true})
 
-// Fields lists the fields of the command.
+func (*ChangeOrder) Op() *opcode.Op { return opChangeOrder }
+
 func (c *ChangeOrder) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)

@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
 )
 
@@ -30,10 +31,10 @@ type GiveBack struct {
 	Key     inventory.Key
 }
 
-// Number is the number of the command.
-func (*GiveBack) Number() uint8 { return 37 }
+var opGiveBack = opcode.Define[GiveBack](opcode.Op{Number: 37, Since: 8, Office: true})
 
-// Fields lists the fields of the command.
+func (*GiveBack) Op() *opcode.Op { return opGiveBack }
+
 func (c *GiveBack) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
@@ -109,10 +110,10 @@ type TakeBack struct {
 	Key     inventory.Key
 }
 
-// Number is the number of the command.
-func (*TakeBack) Number() uint8 { return 38 }
+var opTakeBack = opcode.Define[TakeBack](opcode.Op{Number: 38, Since: 8, Office: true})
 
-// Fields lists the fields of the command.
+func (*TakeBack) Op() *opcode.Op { return opTakeBack }
+
 func (c *TakeBack) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)

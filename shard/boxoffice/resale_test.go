@@ -107,7 +107,7 @@ func TestCancelledBookingGetsItsMoneyOnce(t *testing.T) {
 	w := newHall(t, inventory.Rules{})
 	w.giveBack(1, 0)
 	var out shard.Result
-	w.s.CancelSeats(w.now, &shard.CancelSeats{Event: 1, Booking: 1}, &out)
+	w.s.Apply(w.now, &shard.CancelSeats{Event: 1, Booking: 1}, &out)
 	w.after()
 	w.book(w.claim("eve", 0))
 	c, _ := w.s.Checkout(w.s.Event(1).Booking(1).Checkout)

@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
 )
 
@@ -38,10 +39,10 @@ type ChangeEvent struct {
 	Channels  inventory.ChannelChanges
 }
 
-// Number is the number of the command.
-func (*ChangeEvent) Number() uint8 { return 2 }
+var opChangeEvent = opcode.Define[ChangeEvent](opcode.Op{Number: 2, Since: 8, Office: true})
 
-// Fields lists the fields of the command.
+func (*ChangeEvent) Op() *opcode.Op { return opChangeEvent }
+
 func (c *ChangeEvent) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.IfVersion)

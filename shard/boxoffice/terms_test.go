@@ -18,21 +18,21 @@ func TestTermsAreForgotten(t *testing.T) {
 			t.Fatal(err)
 		}
 		var out shard.Result
-		w.s.Release(w.now, &shard.Release{Hold: n}, &out)
+		w.s.Apply(w.now, &shard.Release{Hold: n}, &out)
 	}
 	n, err := w.hold(terms, 1, 2)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var out shard.Result
-	w.s.Book(w.now, &shard.Book{Hold: n}, &out)
+	w.s.Apply(w.now, &shard.Book{Hold: n}, &out)
 	w.o.After(w.now)
 	if got := w.o.PriceTerms(0, 1); len(got.Types) != 1 {
 		t.Errorf("a hold that has just ended has the terms %+v", got)
 	}
 	for range 60 {
 		w.now += inventory.MaxTTL
-		w.s.Expire(w.now, &shard.Expire{Limit: 1000}, &out)
+		w.s.Apply(w.now, &shard.Expire{Limit: 1000}, &out)
 		for w.o.NextDue() <= w.now {
 			if out := w.do(&Step{Limit: 100}); out.Err != nil {
 				t.Fatal(out.Err)

@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // The waiting list of an event has parties who want seats of a sold-out event. Seats that come back are offered to them
@@ -42,10 +43,10 @@ type JoinWaitlist struct {
 	Key    inventory.Key
 }
 
-// Number is the number of the command.
-func (*JoinWaitlist) Number() uint8 { return 35 }
+var opJoinWaitlist = opcode.Define[JoinWaitlist](opcode.Op{Number: 35, Since: 8, Office: true})
 
-// Fields lists the fields of the command.
+func (*JoinWaitlist) Op() *opcode.Op { return opJoinWaitlist }
+
 func (c *JoinWaitlist) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	c.Wish.list(f)
@@ -106,10 +107,10 @@ type LeaveWaitlist struct {
 	Party uint32
 }
 
-// Number is the number of the command.
-func (*LeaveWaitlist) Number() uint8 { return 36 }
+var opLeaveWaitlist = opcode.Define[LeaveWaitlist](opcode.Op{Number: 36, Since: 8, Office: true})
 
-// Fields lists the fields of the command.
+func (*LeaveWaitlist) Op() *opcode.Op { return opLeaveWaitlist }
+
 func (c *LeaveWaitlist) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Party)
@@ -132,7 +133,7 @@ func (c *LeaveWaitlist) apply(o *Office, now int64, out *shard.Result) {
 			out.Err = shard.ErrPaymentOpen
 			return
 		}
-		o.seats.Release(now, &shard.Release{Event: c.Event, Hold: p.Hold, Token: e.Token(p.Hold)}, out)
+		o.seats.Apply(now, &shard.Release{Event: c.Event, Hold: p.Hold, Token: e.Token(p.Hold)}, out)
 	case PartyLapsed, PartyLeft:
 		return
 	}

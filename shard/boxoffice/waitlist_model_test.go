@@ -156,7 +156,7 @@ func (w *waitingWorld) claim() {
 	}
 	var out shard.Result
 	w.o.BeforeClaim(w.now, 0)
-	w.s.Hold(w.now, &shard.Hold{Seats: seats, TTL: 30_000, Holder: []byte("buyer")}, &out)
+	w.s.Apply(w.now, &shard.Hold{Seats: seats, TTL: 30_000, Holder: []byte("buyer")}, &out)
 	w.o.After(w.now)
 	if out.Err != nil {
 		seats = nil
@@ -177,9 +177,9 @@ func (w *waitingWorld) end() {
 	}
 	var out shard.Result
 	if n := rapid.SampledFrom(held).Draw(w.T, "hold"); rapid.IntRange(0, 2).Draw(w.T, "released") == 0 {
-		w.s.Release(w.now, &shard.Release{Hold: n}, &out)
+		w.s.Apply(w.now, &shard.Release{Hold: n}, &out)
 	} else {
-		w.s.Book(w.now, &shard.Book{Hold: n}, &out)
+		w.s.Apply(w.now, &shard.Book{Hold: n}, &out)
 	}
 	w.o.After(w.now)
 	w.check(nil)
@@ -191,7 +191,7 @@ func (w *waitingWorld) cancel() {
 		return
 	}
 	var out shard.Result
-	w.s.Cancel(w.now, &shard.Cancel{Booking: rapid.Uint32Range(1, n).Draw(w.T, "booking")}, &out)
+	w.s.Apply(w.now, &shard.Cancel{Booking: rapid.Uint32Range(1, n).Draw(w.T, "booking")}, &out)
 	w.o.After(w.now)
 	w.check(nil)
 }
@@ -207,7 +207,7 @@ func (w *waitingWorld) wait() {
 	w.now = w.s.Advance(w.now + rapid.Int64Range(1, 60_000).Draw(w.T, "ms"))
 	if rapid.Bool().Draw(w.T, "swept") {
 		var out shard.Result
-		w.s.Expire(w.now, &shard.Expire{Limit: 1000}, &out)
+		w.s.Apply(w.now, &shard.Expire{Limit: 1000}, &out)
 		w.o.After(w.now)
 		w.check(nil)
 	}
@@ -228,13 +228,13 @@ func TestWaitlistServesInTurn(t *testing.T) {
 			t.Fatal(err)
 		}
 		var out shard.Result
-		if w.s.CreateEvent(w.now, &shard.CreateEvent{ID: "scala:2030-06-01", Chart: [32]byte{1}, Plan: [32]byte{1}, Epoch: [16]byte{1}}, &out); out.Err != nil {
+		if w.s.Apply(w.now, &shard.CreateEvent{ID: "scala:2030-06-01", Chart: [32]byte{1}, Plan: [32]byte{1}, Epoch: [16]byte{1}}, &out); out.Err != nil {
 			t.Fatal(out.Err)
 		}
 		for row := range uint32(2) { // sold out to begin with, as the list is for such events
 			for seat := range uint32(rowLen) {
-				w.s.Hold(w.now, &shard.Hold{Seats: []uint32{row*rowLen + seat}, TTL: 60_000, Holder: []byte("first")}, &out)
-				w.s.Book(w.now, &shard.Book{Hold: out.Number}, &out)
+				w.s.Apply(w.now, &shard.Hold{Seats: []uint32{row*rowLen + seat}, TTL: 60_000, Holder: []byte("first")}, &out)
+				w.s.Apply(w.now, &shard.Book{Hold: out.Number}, &out)
 			}
 		}
 		t.Repeat(map[string]func(*rapid.T){

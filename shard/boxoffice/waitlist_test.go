@@ -27,7 +27,7 @@ func newHall(t *testing.T, rules inventory.Rules) *world {
 		t.Fatal(err)
 	}
 	var out shard.Result
-	w.s.CreateEvent(w.now, &shard.CreateEvent{ID: "scala:2030-06-02", Chart: [32]byte{1}, Plan: [32]byte{2}, Rules: rules}, &out)
+	w.s.Apply(w.now, &shard.CreateEvent{ID: "scala:2030-06-02", Chart: [32]byte{1}, Plan: [32]byte{2}, Rules: rules}, &out)
 	if out.Err != nil || out.Event != 1 {
 		t.Fatal(out)
 	}
@@ -49,7 +49,7 @@ func (w *world) claim(holder string, seats ...uint32) uint32 {
 
 func (w *world) try(holder string, seats ...uint32) (out shard.Result) {
 	w.o.BeforeClaim(w.now, 1)
-	w.s.Hold(w.now, &shard.Hold{Event: 1, Seats: seats, TTL: 60_000, Holder: []byte(holder)}, &out)
+	w.s.Apply(w.now, &shard.Hold{Event: 1, Seats: seats, TTL: 60_000, Holder: []byte(holder)}, &out)
 	w.after()
 	return out
 }
@@ -73,7 +73,7 @@ func (w *world) book(hold uint32) uint32 {
 		}
 	}
 	var out shard.Result
-	w.s.Book(w.now, &shard.Book{Event: 1, Hold: hold, Amount: price, Currency: [3]byte{'E', 'U', 'R'}, Payment: []byte("sandbox:p")}, &out)
+	w.s.Apply(w.now, &shard.Book{Event: 1, Hold: hold, Amount: price, Currency: [3]byte{'E', 'U', 'R'}, Payment: []byte("sandbox:p")}, &out)
 	if out.Err != nil {
 		w.Fatal(out.Err)
 	}
@@ -84,7 +84,7 @@ func (w *world) book(hold uint32) uint32 {
 func (w *world) cancel(booking uint32) {
 	w.Helper()
 	var out shard.Result
-	if w.s.Cancel(w.now, &shard.Cancel{Event: 1, Booking: booking}, &out); out.Err != nil {
+	if w.s.Apply(w.now, &shard.Cancel{Event: 1, Booking: booking}, &out); out.Err != nil {
 		w.Fatal(out.Err)
 	}
 	w.after()
@@ -171,7 +171,7 @@ func TestPlacesInAreasAreOffered(t *testing.T) {
 	places := w.claim("cat", inventory.AreaCode(0, 3))
 	pair, any := w.join("pam", Wish{Quantity: 2, Category: 2}), w.join("zoe", Wish{Quantity: 1})
 	var out shard.Result
-	w.s.Release(w.now, &shard.Release{Event: 1, Hold: places}, &out)
+	w.s.Apply(w.now, &shard.Release{Event: 1, Hold: places}, &out)
 	w.after()
 	w.want("three places are free", map[uint32]PartyStatus{pair: PartyOffered, any: PartyOffered})
 }
@@ -221,7 +221,7 @@ func TestOffersEndWithTheSale(t *testing.T) {
 	w.now += 60_000
 	w.s.Advance(w.now)
 	var out shard.Result
-	w.s.Expire(w.now, &shard.Expire{Limit: 100}, &out)
+	w.s.Apply(w.now, &shard.Expire{Limit: 100}, &out)
 	w.after()
 	w.want("the sale is over", map[uint32]PartyStatus{ann: PartyLapsed, ben: PartyLapsed})
 }

@@ -4,6 +4,8 @@
 // Numbers take as few bytes as they need. A zero value is written as zero bytes, and zero bytes at the end are left out. A
 // type can therefore get a new field at its end: what was written before reads with a zero there, and a value that does not
 // use the field is written as before.
+//
+// Commands outside the box office have fixed-width fields instead: see fixed.go.
 package fields
 
 import (
@@ -13,18 +15,19 @@ import (
 	"math"
 )
 
-// ErrDamaged is wrapped by the errors of Read.
-var ErrDamaged = errors.New("usher: damaged fields")
+// ErrCorrupt is wrapped by the errors of Read.
+var ErrCorrupt = errors.New("usher: corrupt fields")
 
 // Value is a type that lists its fields, always in the same order.
 type Value interface{ Fields(f *Fields) }
 
 // Fields writes or reads the fields of one value.
 type Fields struct {
-	buf  []byte // written so far, or still to read
-	read bool
-	err  error
-	text string // the last that was read: the next is often the same, such as a ticket type, and then shares its memory
+	buf     []byte // written so far, or still to read
+	read    bool
+	variant uint8
+	err     error
+	text    string // the last that was read: the next is often the same, such as a ticket type, and then shares its memory
 }
 
 // Append appends the fields of v to buf. It only reads v.
@@ -33,12 +36,18 @@ func Append(buf []byte, v Value) []byte { return new(Fields).Append(buf, v) }
 // Append is the function Append for callers that keep a Fields, to save its allocation.
 func (f *Fields) Append(buf []byte, v Value) []byte {
 	*f = Fields{buf: buf}
+	f.appendTrimmed(v)
+	return f.buf
+}
+
+func (f *Fields) appendTrimmed(v Value) {
+	start := len(f.buf)
 	v.Fields(f)
 	end := len(f.buf)
-	for end > len(buf) && f.buf[end-1] == 0 {
+	for end > start && f.buf[end-1] == 0 {
 		end--
 	}
-	return f.buf[:end]
+	f.buf = f.buf[:end]
 }
 
 // Read sets the fields of v, which must be zero, from what Append wrote. The value shares no memory with data.
@@ -46,12 +55,16 @@ func Read(data []byte, v Value) error { return new(Fields).Read(data, v) }
 
 // Read is the function Read for callers that keep a Fields.
 func (f *Fields) Read(data []byte, v Value) error {
-	*f = Fields{buf: data, read: true, text: f.text}
-	v.Fields(f)
-	if f.err == nil && len(f.buf) > 0 {
+	*f = Fields{read: true, text: f.text}
+	f.readAll(data, v)
+	return f.err
+}
+
+func (f *Fields) readAll(data []byte, v Value) {
+	f.buf = data
+	if v.Fields(f); len(f.buf) > 0 {
 		f.Fail("%d bytes are left over", len(f.buf))
 	}
-	return f.err
 }
 
 // Reading reports whether the fields are being read. A type needs it only to check what it has read.
@@ -60,7 +73,7 @@ func (f *Fields) Reading() bool { return f.read }
 // Fail ends reading with an error. The first one is kept.
 func (f *Fields) Fail(format string, args ...any) {
 	if f.err == nil {
-		f.err = fmt.Errorf("%w: %s", ErrDamaged, fmt.Sprintf(format, args...))
+		f.err = fmt.Errorf("%w: %s", ErrCorrupt, fmt.Sprintf(format, args...))
 	}
 	f.buf = nil
 }

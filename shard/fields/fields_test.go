@@ -72,7 +72,7 @@ func TestDamageIsReported(t *testing.T) {
 		"a needlessly long zero":  {0, 0, 0x80, 0},
 		"a text that is too long": {0, 0, 0, 0, 0, 11, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1},
 	} {
-		if err := Read(data, new(sample)); !errors.Is(err, ErrDamaged) {
+		if err := Read(data, new(sample)); !errors.Is(err, ErrCorrupt) {
 			t.Errorf("%s: %v", what, err)
 		}
 	}

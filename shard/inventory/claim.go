@@ -3,6 +3,7 @@ package inventory
 import (
 	"slices"
 
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/seating"
 )
 
@@ -23,6 +24,60 @@ type Item struct {
 	Best    *seating.Best
 	Orphans seating.Orphans // the stricter of this policy and the event's applies
 	Channel [16]byte        // hash of the channel's key; zero: none
+}
+
+// The bits of an encoded item's flags. The two bits from itemIfGone on, and from itemOrphans on, hold those fields.
+const (
+	itemVersions = 1 << iota
+	itemSince
+	itemBest
+	itemChannel
+
+	itemIfGone  = 4
+	itemOrphans = 6
+)
+
+// ItemFields lists the fields of an item in the log.
+func ItemFields(f *fields.Fields, it *Item) {
+	fields.Fixed32(f, &it.Event)
+	f.Seats(&it.Seats, seating.MaxSeatsPerHold)
+	f.Limit((it.Versions == nil || len(it.Versions) == len(it.Seats)) && it.IfGone <= GoneSuggest && it.Orphans <= seating.OrphansForbid)
+	bits := fields.Pack(it.Versions != nil, it.IfSince, it.Best != nil, it.Channel != [16]byte{}) |
+		uint8(it.IfGone)<<itemIfGone | uint8(it.Orphans)<<itemOrphans
+	if fields.Fixed8(f, &bits); f.Reading() {
+		it.IfSince, it.IfGone, it.Orphans = bits&itemSince != 0, IfGone(bits>>itemIfGone&3), seating.Orphans(bits>>itemOrphans)
+		if bits&itemVersions != 0 {
+			it.Versions = make([]uint64, len(it.Seats))
+		}
+		if bits&itemBest != 0 {
+			it.Best = new(seating.Best)
+		}
+	}
+	for i := range it.Versions {
+		fields.Fixed64(f, &it.Versions[i])
+	}
+	if it.IfSince {
+		fields.Fixed64(f, &it.Since)
+	}
+	if it.Best != nil {
+		bestFields(f, it.Best)
+	}
+	if bits&itemChannel != 0 {
+		f.Array(it.Channel[:])
+		f.Require(it.Channel != [16]byte{}, "the channel's hash is all zeros")
+	}
+}
+
+func bestFields(f *fields.Fields, b *seating.Best) {
+	fields.Fixed16(f, &b.Quantity)
+	fields.Fixed16(f, &b.Category)
+	fields.Fixed16(f, &b.Section)
+	fields.Fixed32(f, &b.NearSeat)
+	f.Flags(&b.NearPoint, &b.Apart, &b.AcrossAisle)
+	fields.Fixed32(f, &b.X)
+	fields.Fixed32(f, &b.Y)
+	fields.Fixed16(f, &b.Accessible)
+	fields.Fixed16(f, &b.Companion)
 }
 
 // IfGone says what happens when wanted seats are gone.

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
@@ -136,7 +135,7 @@ func (c *Coordinator) TellGroups(ctx context.Context, home int, number uint32) {
 			return
 		}
 		r := propose.NewRequest()
-		r.Cmd.Op, r.Cmd.Ack = command.OpAck, &shard.Ack{Bundle: number, Group: g, State: b.State}
+		r.Cmd = &shard.Ack{Bundle: number, Group: g, State: b.State}
 		if _, err := c.replicas.Propose(ctx, home, r, true); err != nil {
 			c.logWait(home, number, err)
 			return
@@ -162,7 +161,7 @@ func fillState(s *shard.State, b *shard.BundleInfo, out *shard.Resolve) {
 // TellGroup tells one group the state of a bundle. It returns false if the group did not store it.
 func (c *Coordinator) TellGroup(ctx context.Context, group int, msg *shard.Resolve) bool {
 	r := propose.NewRequest()
-	r.Cmd.Op, r.Cmd.Resolve = command.OpResolve, msg
+	r.Cmd = msg
 	res, err := c.replicas.Propose(ctx, group, r, true)
 	if err == nil {
 		err = res.Err

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/replicas"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
@@ -113,7 +112,7 @@ func (c *Coordinator) Begin(ctx context.Context, r *Reservation) (known *shard.R
 		b.Groups = append(b.Groups, uint16(g))
 	}
 	req := propose.NewRequest()
-	req.Cmd.Op, req.Cmd.Begin, req.Cmd.FormerKey = command.OpBegin, b, r.FormerKey
+	req.Cmd, req.FormerKey = b, r.FormerKey
 	// If a retry opens a second bundle, that one is given up after WaitToDecide.
 	res, err := c.replicas.Propose(ctx, r.Home(), req, true)
 	if err == nil {
@@ -150,9 +149,9 @@ func (c *Coordinator) Prepare(ctx context.Context, r *Reservation, group int) er
 		cmd.Txn.Home = 0
 	}
 	req := propose.NewRequest()
-	req.Cmd.Op, req.Cmd.Claim, req.Cmd.Admission = command.OpClaim, cmd, r.Pass(group)
+	req.Cmd, req.Admission = cmd, r.Pass(group)
 	if r.Terms != nil {
-		req.Cmd.Terms = r.Terms(group)
+		req.Terms = r.Terms(group)
 	}
 	res, err := c.replicas.Propose(ctx, group, req, true)
 	if err != nil {
@@ -191,7 +190,7 @@ func (c *Coordinator) giveUp(ctx context.Context, r *Reservation, why error) err
 // Decide sends a decision to the bundle's home and returns the home's answer.
 func (c *Coordinator) Decide(ctx context.Context, home int, d *shard.Decide) (shard.Result, error) {
 	r := propose.NewRequest()
-	r.Cmd.Op, r.Cmd.Decide = command.OpDecide, d
+	r.Cmd = d
 	return c.replicas.Propose(ctx, home, r, true)
 }
 

@@ -19,7 +19,6 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/floorplan"
 	"github.com/usherhq/usher/engine/internal/replicas"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/propose"
@@ -71,8 +70,7 @@ func (s *Store) Send(ctx context.Context, group int, c *shard.Chart) error {
 			return nil
 		}
 		r := propose.NewRequest()
-		r.Cmd.Op = command.OpChartChunk
-		r.Cmd.Chunk = shard.ChartChunk{
+		r.Cmd = &shard.ChartChunk{
 			Sum: c.Sum, Blob: c.Blob, Seats: c.Seats, Size: c.Size, Offset: off, Data: c.Data[off:min(off+chunkBytes, c.Size)],
 		}
 		res, err := s.replicas.Propose(ctx, group, r, true)

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/replicas"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 )
@@ -94,6 +93,6 @@ func (s *Service) Record(ctx context.Context, group int, settle *shard.Settle) (
 
 func settleRequest(settle *shard.Settle) *propose.Request {
 	r := propose.NewRequest()
-	r.Cmd.Op, r.Cmd.Settle = command.OpSettle, settle
+	r.Cmd = settle
 	return r
 }

@@ -12,8 +12,8 @@ import (
 
 // Claim is a claim of a Batch. Its methods are called from one goroutine at a time.
 type Claim interface {
-	// Command sets all fields of c that a claim has. It may be called several times, and must not block.
-	Command(c *command.Command)
+	// Command sets the command and all prefixes of c. It may be called several times, and must not block.
+	Command(c *command.Buffer)
 	// Done is called once, with the result or with an error of consensus. The result is valid only during the call. After an
 	// error, the memory that the command refers to may still be read.
 	Done(ctx context.Context, res *shard.Result, err error)
@@ -50,7 +50,7 @@ type Batch struct {
 	requests []*propose.Request
 	many     *replicas.Many
 
-	command command.Command // scratch
+	command command.Buffer // scratch
 	results [BlockSize]shard.Result
 }
 
@@ -77,9 +77,9 @@ func (b *Batch) Add(ctx context.Context, block []Claim) {
 		return
 	}
 	verdicts := make([]propose.Verdict, len(block), BlockSize)
-	b.check.Run(verdicts, &b.marks, func(i int) (*command.Command, *shard.Result) {
+	b.check.Run(verdicts, &b.marks, func(i int) (*command.Envelope, *shard.Result) {
 		block[i].Command(&b.command)
-		return &b.command, &b.results[i]
+		return &b.command.Envelope, &b.results[i]
 	})
 	for i, c := range block {
 		switch verdicts[i] {
@@ -108,7 +108,7 @@ func (b *Batch) Propose(ctx context.Context) bool {
 	if len(b.sent) == 0 {
 		clear(b.sent[:cap(b.sent)])
 		clear(b.waiting[:cap(b.waiting)])
-		b.set, b.check, b.command = nil, propose.EarlyCheck{}, command.Command{}
+		b.set, b.check, b.command = nil, propose.EarlyCheck{}, command.Buffer{}
 		batches.Put(b)
 		return false
 	}
@@ -125,7 +125,7 @@ func (b *Batch) pack() bool {
 		return false
 	}
 	for _, c := range b.sent {
-		if c.Command(&b.command); !b.packed.Add(&b.command) {
+		if c.Command(&b.command); !b.packed.Add(&b.command.Envelope) {
 			return false
 		}
 	}
@@ -136,7 +136,7 @@ func (b *Batch) unpack() []*propose.Request {
 	b.requests = make([]*propose.Request, len(b.sent))
 	for i, c := range b.sent {
 		b.requests[i] = propose.NewRequest()
-		c.Command(&b.requests[i].Cmd)
+		c.Command(&b.requests[i].Buffer)
 	}
 	return b.requests
 }

@@ -17,7 +17,7 @@ import (
 func Decide(ctx context.Context, set *replicas.Set, group int, r *propose.Request) (*propose.Request, error) {
 	if check, ok := earlyCheck(ctx, set, group); ok && !r.NeedsLog {
 		var verdict [1]propose.Verdict
-		check.Run(verdict[:], nil, func(int) (*command.Command, *shard.Result) { return &r.Cmd, &r.Result.Result })
+		check.Run(verdict[:], nil, func(int) (*command.Envelope, *shard.Result) { return &r.Envelope, &r.Result.Result })
 		if check.Count(); verdict[0] == propose.Decided {
 			return r, nil
 		}
@@ -37,6 +37,6 @@ func earlyCheck(ctx context.Context, set *replicas.Set, group int) (propose.Earl
 
 // hasKey reports whether a claim may be retried after its outcome was unknown.
 func hasKey(r *propose.Request) bool {
-	_, key := r.Cmd.RequestKey()
+	_, key := r.RequestKey()
 	return key != nil && !key.IsZero()
 }

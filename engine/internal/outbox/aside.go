@@ -9,7 +9,6 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
@@ -100,9 +99,7 @@ func (d *delivery) setAside(ctx context.Context, item *Message, t *trial, a *ans
 		return false
 	}
 	before := d.to.countSetAside(d.box.Replicas)
-	_, err := d.writeToLog(ctx, func(c *command.Command) {
-		c.Op, c.SetAside = command.OpSetAside, &shard.SetAside{Subscriber: d.to.id, Seq: t.change.Seq, Step: shard.AsideSet, Status: a.status}
-	})
+	_, err := d.writeToLog(ctx, &shard.SetAside{Subscriber: d.to.id, Seq: t.change.Seq, Step: shard.AsideSet, Status: a.status})
 	if err != nil {
 		d.box.Logger.Debug("usher: a message that a webhook's receiver refuses could not be set aside; it is tried again", "hook", d.to.no, "group", d.group, "err", err)
 		return false
@@ -191,9 +188,7 @@ func (d *delivery) resend(ctx context.Context, t *trial) {
 	}
 	t.try(ctx)
 	for t.result == resultTaken && ctx.Err() == nil {
-		_, err := d.writeToLog(ctx, func(c *command.Command) {
-			c.Op, c.SetAside = command.OpSetAside, &shard.SetAside{Subscriber: d.to.id, Seq: t.change.Seq, Step: shard.AsideDrop}
-		})
+		_, err := d.writeToLog(ctx, &shard.SetAside{Subscriber: d.to.id, Seq: t.change.Seq, Step: shard.AsideDrop})
 		if err == nil {
 			return
 		}

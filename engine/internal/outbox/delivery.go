@@ -146,9 +146,7 @@ func (d *delivery) storeProgress(ctx context.Context) {
 		return
 	}
 	d.storedAt = d.box.Jobs.Now()
-	_, err := d.writeToLog(ctx, func(c *command.Command) {
-		c.Op, c.Deliver = command.OpDeliver, &shard.Deliver{Subscriber: d.to.id, Seq: d.at}
-	})
+	_, err := d.writeToLog(ctx, &shard.Deliver{Subscriber: d.to.id, Seq: d.at})
 	if err != nil {
 		d.box.Logger.Debug("usher: the progress of a webhook could not be stored", "hook", d.to.no, "group", d.group, "err", err)
 		return
@@ -158,19 +156,19 @@ func (d *delivery) storeProgress(ctx context.Context) {
 
 // writeToLog writes a command about the hook to the log. If the log has no room for a new hook,
 // writeToLog makes room and tries again.
-func (d *delivery) writeToLog(ctx context.Context, what func(*command.Command)) (shard.Result, error) {
+func (d *delivery) writeToLog(ctx context.Context, c command.Command) (shard.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, logTimeout)
 	defer cancel()
-	res, err := d.propose(ctx, what)
+	res, err := d.propose(ctx, c)
 	if errors.Is(err, inventory.ErrBadRequest) && d.makeRoom(ctx) {
-		res, err = d.propose(ctx, what)
+		res, err = d.propose(ctx, c)
 	}
 	return res, err
 }
 
-func (d *delivery) propose(ctx context.Context, what func(*command.Command)) (shard.Result, error) {
+func (d *delivery) propose(ctx context.Context, c command.Command) (shard.Result, error) {
 	r := propose.NewRequest()
-	what(&r.Cmd)
+	r.Cmd = c
 	res, err := d.box.Replicas.Propose(ctx, d.group, r, true)
 	return res, errors.Join(err, res.Err)
 }
@@ -186,9 +184,7 @@ func (d *delivery) makeRoom(ctx context.Context) (made bool) {
 		if d.box.isConfigured(id) {
 			continue
 		}
-		_, err := d.propose(ctx, func(c *command.Command) {
-			c.Op, c.Deliver = command.OpDeliver, &shard.Deliver{Subscriber: id, Gone: true}
-		})
+		_, err := d.propose(ctx, &shard.Deliver{Subscriber: id, Gone: true})
 		made = made || err == nil
 	}
 	return made

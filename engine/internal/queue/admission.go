@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"github.com/usherhq/usher/engine/internal/replicas"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/waitroom"
 )
@@ -107,7 +106,7 @@ func (r *Room) Pass(ticket uint32) waitroom.Pass { return waitroom.Pass{Room: r.
 // in unix ms. event must belong to the room.
 func (r *Room) Enter(ctx context.Context, ticket, event uint32) (until int64, err error) {
 	req := propose.NewRequest()
-	req.Cmd.Op, req.Cmd.Enter = command.OpEnter, command.Enter{Pass: r.Pass(ticket), Event: event}
+	req.Cmd = &waitroom.Enter{Pass: r.Pass(ticket), Event: event}
 	res, err := r.q.Replicas.Propose(ctx, r.Group, req, true)
 	if err == nil {
 		err = AdmissionError(res.Err)

@@ -10,7 +10,6 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/waitroom"
 )
@@ -99,9 +98,9 @@ func (r *Room) Invite(ctx context.Context, list []waitroom.Invitation) (added in
 		return 0, err
 	}
 	for len(list) > 0 {
-		n := min(len(list), command.MaxInvite)
+		n := min(len(list), waitroom.MaxInvite)
 		req := propose.NewRequest()
-		req.Cmd.Op, req.Cmd.Invite = command.OpInvite, &waitroom.Invite{Room: r.No, List: list[:n:n]}
+		req.Cmd = &waitroom.Invite{Room: r.No, List: list[:n:n]}
 		res, err := r.q.Replicas.Propose(ctx, r.Group, req, true)
 		if err == nil {
 			err = res.Err
@@ -139,7 +138,7 @@ func (r *Room) checkRoomFor(ctx context.Context, list []waitroom.Invitation) err
 // consensus.
 func (r *Room) Withdraw(ctx context.Context, code string) error {
 	req := propose.NewRequest()
-	req.Cmd.Op, req.Cmd.Withdraw = command.OpWithdraw, &waitroom.Withdraw{Room: r.No, Code: code}
+	req.Cmd = &waitroom.Withdraw{Room: r.No, Code: code}
 	res, err := r.q.Replicas.Propose(ctx, r.Group, req, false) // repeated, it would return ErrUnknownInvitation
 	if err == nil {
 		err = res.Err
@@ -171,14 +170,14 @@ func (r *Room) JoinGuests(ctx context.Context, guests []waitroom.Guest) ([]waitr
 	all := make([]waitroom.Joined, 0, len(guests))
 	for len(guests) > 0 {
 		n, size := 0, 0
-		for n < min(len(guests), command.MaxGuests) {
-			if size += command.JoinBytes(&guests[n]); size > command.MaxJoinBytes {
+		for n < min(len(guests), waitroom.MaxGuests) {
+			if size += waitroom.JoinBytes(&guests[n]); size > waitroom.MaxJoinBytes {
 				break
 			}
 			n++
 		}
 		req := propose.NewRequest()
-		req.Cmd.Op, req.Cmd.JoinInvited = command.OpJoinInvited, &waitroom.JoinInvited{Room: r.No, Guests: guests[:n:n]}
+		req.Cmd = &waitroom.JoinInvited{Room: r.No, Guests: guests[:n:n]}
 		joined, err := r.proposeJoin(ctx, req, n)
 		if err != nil {
 			return nil, err

@@ -7,7 +7,6 @@ import (
 	"sync"
 
 	"github.com/usherhq/usher/engine/internal/replicas"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/propose"
@@ -69,7 +68,7 @@ func (q *joinQueue) take() []*joiner {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.waiting = slices.DeleteFunc(q.waiting, func(j *joiner) bool { return j.state == joinAbandoned })
-	n := min(len(q.waiting), command.MaxJoin)
+	n := min(len(q.waiting), waitroom.MaxJoin)
 	if n == 0 {
 		q.senders--
 		return nil
@@ -188,11 +187,11 @@ func (s *joinSenders) close() {
 	s.wg.Wait()
 }
 
-// JoinAll sends up to command.MaxJoin entrants in one command. After an error the log may still use
+// JoinAll sends up to waitroom.MaxJoin entrants in one command. After an error the log may still use
 // the slice, so the caller must not change it.
 func (r *Room) JoinAll(ctx context.Context, entrants []waitroom.Entrant) ([]waitroom.Joined, error) {
 	req := propose.NewRequest()
-	req.Cmd.Op, req.Cmd.Join = command.OpJoin, &waitroom.Join{Room: r.No, Entrants: entrants}
+	req.Cmd = &waitroom.Join{Room: r.No, Entrants: entrants}
 	return r.proposeJoin(ctx, req, len(entrants))
 }
 

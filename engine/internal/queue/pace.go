@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/waitroom"
@@ -41,7 +40,7 @@ func (q *Queues) setPaces(ctx context.Context, g *raftfsm.Group) {
 	for _, s := range pacesToChange(g, g.ClaimLatency()) {
 		ctx, cancel := context.WithTimeout(ctx, paceWait)
 		r := propose.NewRequest()
-		r.Cmd.Op, r.Cmd.SetRoom = command.OpSetRoom, &s
+		r.Cmd = &s
 		res, err := q.Replicas.Propose(ctx, group, r, true)
 		cancel()
 		if err == nil {
@@ -66,7 +65,7 @@ func pacesToChange(g *raftfsm.Group, p99 time.Duration) (due []waitroom.Set) {
 				continue
 			}
 			if pace := nextPace(info.Pace, info.Config.NewPerMinute, p99); pace != info.Pace {
-				due = append(due, waitroom.Set{Room: no, Fields: waitroom.SetPace, Pace: pace})
+				due = append(due, waitroom.Set{Room: no, Mask: waitroom.SetPace, Pace: pace})
 			}
 		}
 	})

@@ -56,7 +56,7 @@ func (s *Set) repeat(ctx context.Context, group int, r *propose.Request, repeata
 		}
 		unknown = unknown || outcome.Of(err) == outcome.Unknown
 		next := propose.NewRequest()
-		next.Cmd = r.Cmd // the old request is not freed, because the new one shares its slices
+		next.Envelope = r.Envelope // the old request is not freed, because the new one shares its memory
 		r = next
 		err = s.proposeOnce(ctx, group, r)
 	}

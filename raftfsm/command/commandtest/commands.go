@@ -16,43 +16,65 @@ func TightRoom() waitroom.Config {
 }
 
 // OpenRoom returns the command that opens a waiting room for an event.
-func OpenRoom(event uint32, cfg waitroom.Config) command.Command {
-	return command.Command{Op: command.OpOpenRoom, OpenRoom: &waitroom.OpenRoom{ID: "series/a", Event: event, Config: cfg, Secret: [32]byte{1}, Seed: [32]byte{2}, Epoch: [16]byte{3}}}
+func OpenRoom(event uint32, cfg waitroom.Config) command.Envelope {
+	return command.Envelope{Cmd: &waitroom.OpenRoom{ID: "series/a", Event: event, Config: cfg, Secret: [32]byte{1}, Seed: [32]byte{2}, Epoch: [16]byte{3}}}
 }
 
 // Join returns the command by which these people join room 0. Their ids are hashes of the numbers.
-func Join(people ...byte) command.Command {
+func Join(people ...byte) command.Envelope {
 	j := &waitroom.Join{}
 	for _, p := range people {
 		sum := sha256.Sum256([]byte{p})
 		j.Entrants = append(j.Entrants, waitroom.Entrant{ID: [16]byte(sum[:16])})
 	}
-	return command.Command{Op: command.OpJoin, Join: j}
+	return command.Envelope{Cmd: j}
 }
 
 // PassedHold returns a hold that presents an admission.
-func PassedHold(ticket, event uint32, seats ...uint32) command.Command {
-	return command.Command{
-		Op: command.OpHoldFlags, Admission: waitroom.Pass{Ticket: ticket},
-		Hold: shard.Hold{Event: event, Seats: seats, TTL: inventory.MaxTTL, Holder: []byte("ann"), Admitted: true},
-	}
+func PassedHold(ticket, event uint32, seats ...uint32) command.Envelope {
+	return command.Envelope{Cmd: &shard.Hold{Event: event, Seats: seats, TTL: inventory.MaxTTL, Holder: []byte("ann"), Admitted: true}, Admission: waitroom.Pass{Ticket: ticket}}
 }
 
 // PassedClaim returns a claim that presents an admission.
-func PassedClaim(ticket uint32, items ...inventory.Item) command.Command {
-	return command.Command{Op: command.OpClaim, Admission: waitroom.Pass{Ticket: ticket}, Claim: &shard.Claim{Items: items, TTL: inventory.MaxTTL, Holder: []byte("ann"), Admitted: true}}
+func PassedClaim(ticket uint32, items ...inventory.Item) command.Envelope {
+	return command.Envelope{Cmd: &shard.Claim{Items: items, TTL: inventory.MaxTTL, Holder: []byte("ann"), Admitted: true}, Admission: waitroom.Pass{Ticket: ticket}}
 }
 
 // Pay returns the command that begins the checkout of a hold.
-func Pay(event, hold uint32) command.Command {
-	return command.Command{Op: command.OpPay, Pay: &shard.Pay{Event: event, Hold: hold, Amount: 9000, Currency: [3]byte{'E', 'U', 'R'}, Method: []byte("sandbox"), Grace: 30_000}}
+func Pay(event, hold uint32) command.Envelope {
+	return command.Envelope{Cmd: &shard.Pay{Event: event, Hold: hold, Amount: 9000, Currency: [3]byte{'E', 'U', 'R'}, Method: []byte("sandbox"), Grace: 30_000}}
 }
 
 // Report returns the command that records the provider's answer w about a checkout.
-func Report(checkout uint32, w shard.Report) command.Command {
+func Report(checkout uint32, w shard.Report) command.Envelope {
 	s := &shard.Settle{Checkout: checkout, Word: w}
 	if w == shard.ReportAuthorized || w == shard.ReportCaptured {
 		s.Payment, s.Amount, s.Currency = []byte("p1"), 9000, [3]byte{'E', 'U', 'R'}
 	}
-	return command.Command{Op: command.OpSettle, Settle: s}
+	return command.Envelope{Cmd: s}
+}
+
+// Entry returns a log entry with these commands.
+func Entry(stamp int64, cmds []command.Envelope) []byte {
+	buf := command.Begin(nil)
+	for i := range cmds {
+		buf = command.AppendCommand(buf, &cmds[i])
+	}
+	return command.End(buf, command.Head{Stamp: stamp, Count: uint32(len(cmds))})
+}
+
+// ReadEntry returns the commands of an entry. They share no memory with each other, but their byte slices point into data. The
+// error wraps wire.ErrBadEntry.
+func ReadEntry(data []byte) (stamp int64, cmds []command.Envelope, err error) {
+	var r command.Reader
+	if err := r.Open(data); err != nil {
+		return 0, nil, err
+	}
+	for b := new(command.Buffer); r.Next(b); b = new(command.Buffer) {
+		cmds = append(cmds, b.Envelope)
+	}
+	if r.Err != nil {
+		return 0, nil, r.Err
+	}
+	return r.Head.Stamp, cmds, nil
 }

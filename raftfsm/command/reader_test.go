@@ -17,29 +17,29 @@ func TestNextBlockReadsWhatNextReads(t *testing.T) {
 	cmds := everyCommand()[:2]
 	for _, holder := range []int{1, 254, 255, 512} {
 		h := shard.Hold{Event: 7, Seats: []uint32{1, 2, 3}, TTL: 1000, Holder: bytes.Repeat([]byte("h"), holder)}
-		cmds = append(cmds, Command{Op: OpHold, Hold: h}, Command{Op: OpTick})
+		cmds = append(cmds, Envelope{Cmd: new(h)}, Envelope{Cmd: &shard.Tick{}})
 		h.Lease, h.Key = true, inventory.Key{Hash: [16]byte{1}, Print: [32]byte{2}}
-		cmds = append(cmds, Command{Op: OpHoldFlags, Hold: h}, Command{Op: OpHold, Hold: shard.Hold{Event: 1, TTL: 5}})
+		cmds = append(cmds, Envelope{Cmd: new(h)}, Envelope{Cmd: &shard.Hold{Event: 1, TTL: 5}})
 	}
 	for range 10 { // more claims than a block has, each with memory of its own
-		cmds = append(cmds, slices.DeleteFunc(everyCommand(), func(c Command) bool { return !c.IsClaim() })...)
+		cmds = append(cmds, slices.DeleteFunc(everyCommand(), func(c Envelope) bool { return !c.IsClaim() })...)
 	}
 	cmds = append(cmds, everyCommand()...)
 	var buf []byte
 	for i := range cmds {
 		buf = AppendCommand(buf, &cmds[i])
 	}
-	read := func(buf []byte, next func(r *Reader) []Command) (got []string) {
+	read := func(buf []byte, next func(r *Reader) []Buffer) (got []string) {
 		r := NewReader(buf, uint32(len(cmds)))
 		for block := next(&r); len(block) > 0; block = next(&r) {
 			for i := range block {
-				got = append(got, fmt.Sprintf("%x", AppendCommand(nil, &block[i])))
+				got = append(got, fmt.Sprintf("%x", AppendCommand(nil, &block[i].Envelope)))
 			}
 		}
 		return append(got, fmt.Sprint(r.Err))
 	}
-	one := func(r *Reader) []Command {
-		if c := make([]Command, 1); r.Next(&c[0]) {
+	one := func(r *Reader) []Buffer {
+		if c := make([]Buffer, 1); r.Next(&c[0]) {
 			return c
 		}
 		return nil

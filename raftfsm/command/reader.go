@@ -1,0 +1,194 @@
+package command
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+
+	"github.com/usherhq/usher/raftfsm/wire"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/opcode"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// Reader decodes an entry's commands. Their byte slices point into the entry.
+type Reader struct {
+	wire.Reader
+	Head Head
+
+	fields     fields.Fields
+	terms      *boxoffice.Terms // those of the last claim that had some; never changed
+	termsBytes []byte           // their encoding
+	block      *block           // made by NextBlock
+}
+
+// blockSize is the largest number of commands that NextBlock returns.
+const blockSize = 32
+
+// block is the memory of the commands that NextBlock returns.
+type block struct {
+	buffers [blockSize]Buffer
+	claims  [blockSize]shard.Claim
+	reused  [2][256]opcode.Reusable // by number; the second half is for the box office
+}
+
+// NewReader returns a Reader for commands that are encoded in buf without an entry around them.
+func NewReader(buf []byte, commands uint32) Reader {
+	return Reader{Reader: wire.Reader{Buf: buf}, Head: Head{Count: commands}}
+}
+
+// Open verifies the entry's checksum and version, and reads its head.
+func (r *Reader) Open(data []byte) error {
+	r.Err, r.At, r.Head.Count = nil, 0, 0
+	if err := CheckEntry(data); err != nil {
+		return err
+	}
+	if data[0] != entryVersion || data[1] != 0 {
+		return fmt.Errorf("%w: version %d, flags %d; this release reads version %d", wire.ErrBadEntry, data[0], data[1], entryVersion)
+	}
+	r.Head = Head{
+		Stamp:    int64(binary.LittleEndian.Uint64(data[2:])),
+		Origin:   binary.LittleEndian.Uint64(data[10:]),
+		Sequence: binary.LittleEndian.Uint64(data[18:]),
+		Count:    binary.LittleEndian.Uint32(data[26:]),
+	}
+	r.Buf = data[entryHeader : len(data)-EntryTrailer]
+	return nil
+}
+
+// Next decodes the next command into b, which then owns it. A hold's seats use the capacity that b.SetHold().Seats has. Next
+// returns false at the end, and on an error, which is then in r.Err.
+func (r *Reader) Next(b *Buffer) bool { return r.next(b, nil) }
+
+// NextBlock decodes the claims that come next, and at most one other command after them. They are valid until the next call.
+// It returns none at the end, and after an error, which is then in r.Err.
+//
+// In a busy sale nearly all commands are claims. A caller that sees many at once can fetch their memory together.
+func (r *Reader) NextBlock() []Buffer {
+	if r.block == nil {
+		r.block = new(block)
+	}
+	all := r.block.buffers[:]
+	for n := range all {
+		if !r.next(&all[n], &r.block.claims[n]) {
+			return all[:n]
+		}
+		if !all[n].IsClaim() {
+			return all[:n+1]
+		}
+	}
+	return all
+}
+
+// next is Next. Unless claim is nil, it is the memory for a shard.Claim, and other commands may be in r.block.
+func (r *Reader) next(b *Buffer, claim *shard.Claim) bool {
+	if r.Err != nil {
+		return false
+	}
+	if r.At == r.Head.Count {
+		if len(r.Buf) != 0 {
+			r.Fail("%d bytes follow the last command", len(r.Buf))
+		}
+		return false
+	}
+	r.At++
+	switch number := r.prefixes(&b.Envelope); number {
+	case opHold, opHoldFlags:
+		r.hold(b.SetHold(), number)
+	case opRelease:
+		b.SetRelease(shard.Release{})
+		r.decode(b.Cmd, number)
+	case opcode.PrefixOffice:
+		if b.Cmd = r.empty(r.U8(), true, claim); r.Err == nil {
+			r.check(r.fields.Read(r.Bytes(), b.Cmd))
+		}
+	default:
+		b.Cmd = r.empty(number, false, claim)
+		r.decode(b.Cmd, number)
+	}
+	if b.FormerKey != nil && r.Err == nil && !formerKeyFits(&b.Envelope) {
+		r.Fail("the former idempotency key is all zeros, or the command has no key")
+	}
+	return r.Err == nil
+}
+
+// prefixes reads the prefixes of a command into e, and returns the number that follows them.
+func (r *Reader) prefixes(e *Envelope) (number uint8) {
+	if e.FormerKey != nil || e.Terms != nil { // a test costs less than a write of a pointer
+		e.FormerKey, e.Terms = nil, nil
+	}
+	e.Admission, number = waitroom.Pass{}, r.U8()
+	if number == opcode.PrefixFormerKey {
+		e.FormerKey, number = new(r.Hash()), r.U8()
+	}
+	if number == opcode.PrefixTerms {
+		e.Terms, number = r.readTerms(), r.U8()
+	}
+	if number == opcode.PrefixAdmission {
+		e.Admission, number = waitroom.Pass{Room: r.U32(), Ticket: r.U32()}, r.U8()
+		if !e.HasAdmission() || number != opHoldFlags && number != opClaim {
+			r.Fail("the admission is all zeros, or command %d cannot have one", number)
+		}
+	}
+	if e.Terms != nil && number != opHold && number != opHoldFlags && number != opClaim {
+		r.Fail("command %d cannot have terms", number)
+	}
+	return number
+}
+
+// readTerms reads the terms of a claim. Most claims of an on-sale have the same terms as the one before, and then share them.
+func (r *Reader) readTerms() *boxoffice.Terms {
+	if data := r.Bytes(); r.terms == nil || !bytes.Equal(data, r.termsBytes) {
+		memory := new(struct {
+			boxoffice.Terms
+			first [1]boxoffice.EventTerms
+		})
+		memory.Events = memory.first[:0]
+		r.terms, r.termsBytes = &memory.Terms, append(r.termsBytes[:0], data...)
+		if err := r.fields.Read(data, r.terms); err != nil {
+			r.terms = nil
+			r.Fail("the terms of a claim: %v", err)
+		}
+	}
+	return r.terms
+}
+
+// empty returns an empty command for an op, or fails. claim is as in next.
+func (r *Reader) empty(number uint8, office bool, claim *shard.Claim) Command {
+	op := opcode.Find(number, office)
+	switch {
+	case op == nil:
+		r.Fail("command %d is unknown to this release", number)
+		return nil
+	case claim == nil:
+		return op.New()
+	case number == opClaim && !office:
+		claim.Reset()
+		return claim
+	}
+	slot := &r.block.reused[wire.Bit(office, 1)][number]
+	if *slot != nil {
+		(*slot).Reset()
+		return *slot
+	}
+	c := op.New()
+	*slot, _ = c.(opcode.Reusable)
+	return c
+}
+
+// decode reads the fields of c, unless reading has failed.
+func (r *Reader) decode(c Command, number uint8) {
+	if r.Err == nil {
+		rest, err := r.fields.Decode(r.Buf, c, number)
+		r.Buf = rest
+		r.check(err)
+	}
+}
+
+func (r *Reader) check(err error) {
+	if err != nil {
+		r.Fail("%v", err)
+	}
+}

@@ -1,0 +1,228 @@
+package fields
+
+import (
+	"encoding/binary"
+	"errors"
+	"math"
+	"slices"
+)
+
+// The calls in this file write fixed-width, little-endian fields. Nothing is left out, so a command needs no length in front of
+// it, and input that ends early is corrupt.
+
+// ErrLimit is the error of a value that exceeds one of its limits. Written anyway, it might be misread by every replica.
+var ErrLimit = errors.New("usher: a field exceeds its limit")
+
+// Encode appends all fields of v to buf, for Decode. Variant returns variant meanwhile. If v exceeds a limit, the error is
+// ErrLimit. Encode only reads v.
+func (f *Fields) Encode(buf []byte, v Value, variant uint8) ([]byte, error) {
+	*f = Fields{buf: buf, variant: variant}
+	v.Fields(f)
+	buf, f.buf = f.buf, nil
+	return buf, f.err
+}
+
+// EncodeNested is Encode for a value that is Nested.
+func (f *Fields) EncodeNested(buf []byte, v Value, limit int) ([]byte, error) {
+	*f = Fields{buf: buf}
+	f.Nested(v, limit)
+	buf, f.buf = f.buf, nil
+	return buf, f.err
+}
+
+// Decode sets the fields of v, which must be zero, from the beginning of data, and returns the rest. Errors wrap ErrCorrupt.
+func (f *Fields) Decode(data []byte, v Value, variant uint8) (rest []byte, err error) {
+	*f = Fields{buf: data, read: true, variant: variant, text: f.text}
+	v.Fields(f)
+	return f.buf, f.err
+}
+
+// Variant returns which of a type's encodings is written or read. For a command it is the number of the op.
+func (f *Fields) Variant() uint8 { return f.variant }
+
+// Limit states a condition for writing. Reading does not check it, and leaves the value to the state machine.
+func (f *Fields) Limit(ok bool) {
+	if !ok && !f.read {
+		f.err = ErrLimit
+	}
+}
+
+// Require states a condition for writing and reading, about fields that have been listed. So a replica never fails on a
+// command that its proposer accepted.
+func (f *Fields) Require(ok bool, problem string) {
+	if f.Limit(ok); !ok && f.read {
+		f.Fail("%s", problem)
+	}
+}
+
+// next reads n bytes. It returns nil if there are fewer.
+func (f *Fields) next(n int) []byte {
+	if n > len(f.buf) {
+		f.Fail("the input is truncated")
+		return nil
+	}
+	b := f.buf[:n:n]
+	f.buf = f.buf[n:]
+	return b
+}
+
+type integer interface {
+	~uint8 | ~uint16 | ~uint32 | ~uint64 | ~int | ~int32 | ~int64
+}
+
+// Fixed8 is a number in one byte.
+func Fixed8[T ~uint8](f *Fields, v *T) {
+	if !f.read {
+		f.buf = append(f.buf, uint8(*v))
+	} else if b := f.next(1); b != nil {
+		*v = T(b[0])
+	}
+}
+
+// Fixed16 is a number in two bytes. A value of a wider type must fit into them.
+func Fixed16[T integer](f *Fields, v *T) {
+	if !f.read {
+		f.Limit(T(uint16(*v)) == *v)
+		f.buf = binary.LittleEndian.AppendUint16(f.buf, uint16(*v))
+	} else if b := f.next(2); b != nil {
+		*v = T(binary.LittleEndian.Uint16(b))
+	}
+}
+
+// Fixed32 is a number in four bytes. A value of a wider type must fit into them, without a sign.
+func Fixed32[T integer](f *Fields, v *T) {
+	if !f.read {
+		f.Limit(T(uint32(*v)) == *v)
+		f.buf = binary.LittleEndian.AppendUint32(f.buf, uint32(*v))
+	} else if b := f.next(4); b != nil {
+		*v = T(binary.LittleEndian.Uint32(b))
+	}
+}
+
+// Fixed64 is a number in eight bytes.
+func Fixed64[T ~uint64 | ~int64](f *Fields, v *T) {
+	if !f.read {
+		f.buf = binary.LittleEndian.AppendUint64(f.buf, uint64(*v))
+	} else if b := f.next(8); b != nil {
+		*v = T(binary.LittleEndian.Uint64(b))
+	}
+}
+
+// Flags are up to eight booleans in one byte, the first in the lowest bit. The other bits must be zero.
+func (f *Fields) Flags(flags ...*bool) {
+	var bits uint8
+	for i, on := range flags {
+		if *on {
+			bits |= 1 << i
+		}
+	}
+	if Fixed8(f, &bits); f.read {
+		f.Require(bits>>len(flags) == 0, "an unknown flag is set")
+		for i, on := range flags {
+			*on = bits>>i&1 != 0
+		}
+	}
+}
+
+// Pack returns the byte that Flags writes, for a type that uses the remaining bits.
+func Pack(flags ...bool) (bits uint8) {
+	for i, on := range flags {
+		if on {
+			bits |= 1 << i
+		}
+	}
+	return bits
+}
+
+// Array is an array of bytes, given as a slice of it.
+func (f *Fields) Array(v []byte) {
+	if f.read {
+		copy(v, f.next(len(v)))
+	} else {
+		f.buf = append(f.buf, v...)
+	}
+}
+
+// Width is the form of the length that precedes a string or a list.
+type Width uint8
+
+// The widths.
+const (
+	Len8 Width = iota
+	Len16
+	Len32
+	Len8Or16 // one byte for a length below 255; otherwise 255, and two bytes
+)
+
+// length writes n, or reads a length.
+func (f *Fields) length(w Width, n int) int {
+	switch w {
+	case Len16:
+		Fixed16(f, &n)
+	case Len32:
+		Fixed32(f, &n)
+	default:
+		short := uint8(min(n, math.MaxUint8))
+		if Fixed8(f, &short); w == Len8 || short < math.MaxUint8 {
+			f.Limit(n <= math.MaxUint8)
+			return int(short)
+		}
+		Fixed16(f, &n)
+		f.Require(n >= math.MaxUint8, "a short length has the form of a long one")
+	}
+	return n
+}
+
+// Blob is a string or a byte slice. limit is its Limit in bytes. A slice that is read points into the input.
+func Blob[T ~string | ~[]byte](f *Fields, w Width, v *T, limit int) {
+	if n := f.length(w, len(*v)); f.read {
+		*v = T(f.next(n))
+	} else {
+		f.Limit(n <= limit)
+		f.buf = append(f.buf, *v...)
+	}
+}
+
+// FixedList is a list of up to most elements. each lists the fields of one. Reading uses the capacity that the list has.
+func FixedList[T any](f *Fields, w Width, list *[]T, most int, each func(f *Fields, v *T)) {
+	n := f.length(w, len(*list))
+	if f.Require(n <= most, "a list is too long"); f.read && f.err == nil {
+		*list = slices.Grow((*list)[:0], n)[:n]
+		clear(*list)
+	}
+	for i := range *list {
+		each(f, &(*list)[i])
+	}
+}
+
+// Seats is a list of seat numbers, four bytes each. limit is the Limit of its length. Reading uses the capacity that it has.
+func (f *Fields) Seats(list *[]uint32, limit int) {
+	n := f.length(Len16, len(*list))
+	if !f.read {
+		f.Limit(n <= limit)
+		for _, seat := range *list {
+			f.buf = binary.LittleEndian.AppendUint32(f.buf, seat)
+		}
+		return
+	}
+	b := f.next(4 * n)
+	for *list = slices.Grow((*list)[:0], len(b)/4); len(b) > 0; b = b[4:] {
+		*list = append(*list, binary.LittleEndian.Uint32(b))
+	}
+}
+
+// Nested is a value as Append writes it, preceded by its length in four bytes. limit is the Limit of that length.
+func (f *Fields) Nested(v Value, limit int) {
+	n := f.length(Len32, 0)
+	if !f.read {
+		at := len(f.buf)
+		f.appendTrimmed(v)
+		f.Limit(len(f.buf)-at <= limit)
+		binary.LittleEndian.PutUint32(f.buf[at-4:], uint32(len(f.buf)-at))
+	} else if data := f.next(n); f.err == nil {
+		rest := f.buf
+		if f.readAll(data, v); f.err == nil {
+			f.buf = rest
+		}
+	}
+}

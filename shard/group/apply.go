@@ -1,0 +1,121 @@
+package group
+
+import (
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/opcode"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// Result is the result of a command of any kind.
+type Result struct {
+	shard.Result
+	Joined []waitroom.Joined // of a join: one for each entrant, in order, in memory that the caller owns
+}
+
+// Applies reports whether a shard group can apply c.
+func Applies(c opcode.Command) bool {
+	switch c.(type) {
+	case shard.Command, waitroom.Command, boxoffice.Command:
+		return true
+	}
+	return false
+}
+
+// Apply applies a command at the time now, and writes the result to out. It returns false unless Applies(e.Cmd).
+func (g *Group) Apply(now int64, e *Envelope, out *Result) (known bool) {
+	out.Joined = nil
+	if e.FormerKey == nil {
+		return g.apply(now, e, out)
+	}
+	event, key := e.RequestKey()
+	g.State.ApplyRepeated(now, event, key, *e.FormerKey, &out.Result, func() { known = g.apply(now, e, out) })
+	return known
+}
+
+func (g *Group) apply(now int64, e *Envelope, out *Result) bool {
+	switch c := e.Cmd.(type) {
+	case *shard.Hold:
+		// The commonest command concerns neither rooms nor office, until the office has a file.
+		if !c.Lease && !c.Admitted && e.Terms == nil && !g.Office.HasFiles() {
+			g.State.Apply(now, c, &out.Result)
+		} else {
+			g.applyClaim(now, e, c, &out.Result)
+		}
+		return true
+	case *shard.Claim:
+		g.applyClaim(now, e, c, &out.Result)
+		return true
+	case shard.Command:
+		g.applyToSeats(now, c, &out.Result)
+	case waitroom.Command:
+		g.applyToRooms(now, c, out)
+	case boxoffice.Command:
+		g.applyToOffice(now, c, &out.Result)
+	default:
+		return false
+	}
+	g.Office.After(now)
+	return true
+}
+
+// applyClaim applies c, the claim in e. Decided makes the same checks in the same order.
+func (g *Group) applyClaim(now int64, e *Envelope, c shard.Command, out *shard.Result) {
+	// Before: the terms must be valid, and the waiting lists of the events are served first. A retry gets its first result,
+	// whatever has become of its terms or its session.
+	if e.Terms != nil && !g.replay(now, e, out) {
+		if err := g.Office.Refuse(e.Terms); err != nil {
+			out.Reset(now)
+			out.Err = err
+			return
+		}
+	}
+	hasFiles := g.Office.HasFiles()
+	for i := 0; hasFiles && i < e.ClaimedItems(); i++ {
+		g.Office.BeforeClaim(now, e.ClaimedEvent(i))
+	}
+
+	if !e.HasAdmission() {
+		g.State.Apply(now, c, out)
+	} else if g.replay(now, e, out) || g.enter(now, e, out) {
+		if g.State.Apply(now, c, out); isNew(out) {
+			g.noteGrant(e, out)
+		}
+	}
+
+	// After: the office notes at which prices the seats were granted.
+	if hasFiles && e.ClaimedItems() == 1 { // otherwise out.Count may say which item was granted
+		g.Office.NoteSettings(e.ClaimedEvent(0), out)
+	}
+	if h, ok := c.(*shard.Hold); hasFiles || !ok || h.Lease || h.Admitted { // as in apply
+		g.Office.After(now)
+	}
+	if e.Terms != nil && isNew(out) {
+		g.Office.NoteTerms(e.Terms, out)
+	}
+}
+
+// replay writes the first result of a claim to out, and returns false if its idempotency key is not known.
+func (g *Group) replay(now int64, e *Envelope, out *shard.Result) bool {
+	event, key := e.RequestKey()
+	return key != nil && !key.IsZero() && g.State.Replay(now, event, key, out)
+}
+
+// isNew reports whether a command has succeeded, and was not a retry.
+func isNew(out *shard.Result) bool { return out.Err == nil && !out.Replayed }
+
+// Touch reads the memory that a command needs if it is a claim, see shard.State.Touch.
+func (g *Group) Touch(e *Envelope) (sum uint64) {
+	switch c := e.Cmd.(type) {
+	case *shard.Hold:
+		sum = g.State.Touch(c.Event, c.Seats, c.Holder, &c.Key)
+	case *shard.Claim:
+		if len(c.Items) > 0 {
+			sum = g.State.Touch(c.Items[0].Event, c.Items[0].Seats, c.Holder, &c.Key)
+		}
+	}
+	if e.HasAdmission() {
+		sum += g.Rooms.Touch(e.Admission)
+	}
+	return sum
+}

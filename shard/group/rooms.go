@@ -1,0 +1,176 @@
+package group
+
+import (
+	"math"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// seatsView gives the waiting rooms read access to the seats of their group.
+type seatsView struct{ state *shard.State }
+
+var _ waitroom.Inventory = seatsView{}
+
+// Left reports whether an event has seats left that a claim could get. Before the sale begins,
+// the seats that will then be on sale count.
+func (v seatsView) Left(event uint32, now int64) bool {
+	if v.state.Archived(event) {
+		return false
+	}
+	e := v.state.Event(event)
+	return e != nil && !e.SaleOver(now) && e.HasSeatsLeft()
+}
+
+// Over reports whether an event's sale has ended.
+func (v seatsView) Over(event uint32, now int64) bool {
+	if v.state.Archived(event) {
+		return true
+	}
+	e := v.state.Event(event)
+	return e != nil && e.SaleOver(now)
+}
+
+// Held reports whether a hold is neither booked nor ended.
+func (v seatsView) Held(event, hold uint32) bool {
+	if v.state.Archived(event) {
+		return false
+	}
+	e := v.state.Event(event)
+	if e == nil {
+		return false
+	}
+	st, _, ok := e.HoldState(hold)
+	return ok && st == inventory.HoldHeld
+}
+
+// applyToRooms applies a command of the waiting rooms. They do not know which events exist, so it checks that for them.
+func (g *Group) applyToRooms(now int64, c waitroom.Command, out *Result) {
+	out.Reset(now)
+	if open, ok := c.(*waitroom.OpenRoom); ok {
+		if g.State.Event(open.Event) == nil {
+			out.Err = shard.ErrUnknownEvent
+			return
+		}
+		out.Event = open.Event
+	}
+	r := g.Rooms.Apply(now, c)
+	out.Err, out.Number, out.Count, out.More, out.Expires, out.Joined = r.Err, r.Room, r.Count, r.More, r.Expires, r.Joined
+}
+
+// applyToSeats applies a command other than a claim to the seats, and notifies the rooms of the bookings that it makes.
+func (g *Group) applyToSeats(now int64, c shard.Command, out *shard.Result) {
+	if g.Rooms.Len() == 0 {
+		g.State.Apply(now, c, out)
+		return
+	}
+	switch c := c.(type) {
+	case *shard.Book:
+		if g.State.Apply(now, c, out); isNew(out) {
+			g.noteBooking(now, c.Event, c.Hold)
+		}
+	case *shard.Settle:
+		unsold := g.mayStillSell(c.Checkout)
+		if g.State.Apply(now, c, out); unsold && isNew(out) && sold(out.Checkout) {
+			p, _ := g.State.Checkout(c.Checkout)
+			g.noteBooking(now, p.Event, p.Hold)
+		}
+	case *shard.Resolve:
+		undecided := g.partIsOpen(c.Txn)
+		if g.State.Apply(now, c, out); undecided && isNew(out) && out.Bundle == shard.BundleBooked {
+			joined, _ := g.State.JoinedBundle(c.Txn)
+			g.noteBookedParts(now, joined.Parts)
+		}
+	default:
+		g.State.Apply(now, c, out)
+	}
+}
+
+// applyToOffice applies a command of the box office. A waiting room opens when the sale of the first of its events begins, so
+// it follows if that changes. It admits again if a sale resumes.
+func (g *Group) applyToOffice(now int64, c boxoffice.Command, out *shard.Result) {
+	change, ok := c.(*boxoffice.ChangeEvent)
+	if !ok || g.State.Event(change.Event) == nil {
+		g.Office.Apply(now, c, out)
+		return
+	}
+	g.Rooms.BringBack(change.Event)
+	before := g.State.Event(change.Event).OnsaleAt()
+	if g.Office.Apply(now, c, out); g.State.Event(change.Event).OnsaleAt() != before {
+		g.Rooms.MoveOpening(now, change.Event, g.firstSale(g.Rooms.EventsWith(change.Event)))
+	}
+}
+
+// firstSale returns when the first sale of some events begins, in unix ms; 0: it has begun when the event was created.
+func (g *Group) firstSale(events []uint32) int64 {
+	first := int64(math.MaxInt64)
+	for _, no := range events {
+		first = min(first, g.State.Event(no).OnsaleAt())
+	}
+	return first
+}
+
+// enter begins the session of a claim's admission, or checks that the session is valid, for each event of the claim. If it
+// returns false, out has the reason and the claim must not be applied.
+func (g *Group) enter(now int64, e *Envelope, out *shard.Result) bool {
+	for i := range e.ClaimedItems() {
+		event := e.ClaimedEvent(i)
+		if e.claimedBefore(i, event) {
+			continue
+		}
+		if _, err := g.Rooms.Enter(now, e.Admission, event); err != nil {
+			out.Reset(now)
+			out.Event, out.Err = event, err
+			return false
+		}
+	}
+	return true
+}
+
+// noteGrant notifies the room of the holds that a visitor's claim was granted.
+func (g *Group) noteGrant(e *Envelope, out *shard.Result) {
+	if h, ok := e.Cmd.(*shard.Hold); ok {
+		g.Rooms.NoteHold(e.Admission, h.Event, out.Number)
+		return
+	}
+	for i := range out.Granted {
+		g.Rooms.NoteHold(e.Admission, out.Granted[i].Event, out.Granted[i].Hold)
+	}
+}
+
+// partIsOpen reports whether this group's part of a bundle may still be booked.
+func (g *Group) partIsOpen(t shard.Txn) bool {
+	b, ok := g.State.JoinedBundle(t)
+	return ok && (b.State == shard.BundleOpen || b.State == shard.BundleHeld)
+}
+
+// mayStillSell reports whether a checkout has not led to a booking, but still may.
+func (g *Group) mayStillSell(checkout uint32) bool {
+	p, ok := g.State.Checkout(checkout)
+	return ok && (p.State == shard.CheckoutPaying || p.State == shard.CheckoutLapsed || p.State == shard.CheckoutDeclined)
+}
+
+// sold reports whether a checkout that had no booking before has one in state st.
+func sold(st shard.CheckoutState) bool {
+	return st == shard.CheckoutBooked || st == shard.CheckoutCaptured
+}
+
+// noteBooking notifies the rooms of a hold that has been booked, and of the other holds of its bundle in this group.
+func (g *Group) noteBooking(now int64, event, hold uint32) {
+	_, n, _ := g.State.Event(event).HoldState(hold)
+	if b, ok := g.State.Bundle(n); ok {
+		g.noteBookedParts(now, b.Parts)
+		return
+	}
+	g.Rooms.NoteBooking(now, event, hold)
+}
+
+func (g *Group) noteBookedParts(now int64, parts []shard.Part) {
+	for _, p := range parts {
+		if p.Group == 0 {
+			g.Rooms.NoteBooking(now, p.Event, p.Hold)
+		}
+	}
+}

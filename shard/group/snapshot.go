@@ -1,0 +1,120 @@
+package group
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// Freeze returns the present state. Rooms and office follow the seats in the snapshot only if they are not empty, so that
+// releases that do not know them can read the other snapshots.
+func (g *Group) Freeze() io.WriterTo {
+	z := &frozen{state: g.State.Freeze()}
+	if g.Rooms.Len() > 0 {
+		z.parts = append(z.parts, g.Rooms.Freeze())
+	}
+	if !g.Office.Empty() {
+		z.parts = append(z.parts, g.Office.Freeze())
+	}
+	return z
+}
+
+type frozen struct {
+	state *shard.Frozen
+	parts []io.WriterTo // what follows the seats
+}
+
+// WriteTo writes the snapshot.
+func (z *frozen) WriteTo(w io.Writer) (int64, error) {
+	n, err := z.state.WriteTo(w)
+	for _, part := range z.parts {
+		if err != nil {
+			return n, err
+		}
+		var more int64
+		more, err = part.WriteTo(w)
+		n += more
+	}
+	return n, err
+}
+
+// Restore replaces the state by a snapshot's, see shard.RestoreWith. On an error the state stays as it was.
+func (g *Group) Restore(r io.Reader, archive frame.Archive, archiveAfter int64) error {
+	s, err := shard.RestoreWith(r, archive, archiveAfter)
+	if err != nil {
+		return err
+	}
+	rest := bufio.NewReader(r) // buffered, to look ahead
+	rooms, err := restoreRooms(rest, s)
+	if err != nil {
+		return err
+	}
+	office, err := restoreOffice(rest, s)
+	if err != nil {
+		return err
+	}
+	next := join(s, rooms, office)
+	if err := next.checkEvents(); err != nil {
+		return fmt.Errorf("%w: %w", waitroom.ErrBadSnapshot, err)
+	}
+	*g = next
+	return nil
+}
+
+// restoreRooms reads the rooms that follow the seats in a snapshot, if there are any.
+func restoreRooms(rest *bufio.Reader, s *shard.State) (*waitroom.Rooms, error) {
+	none, err := atEnd(rest)
+	if none = none || atOffice(rest); none || err != nil {
+		return waitroom.New(seatsView{s}), err
+	}
+	rooms, err := waitroom.RestoreWith(rest, seatsView{s}, s.ArchiveTo(), s.Archived)
+	if err == nil && rooms.Len() == 0 {
+		err = fmt.Errorf("%w: it has no waiting rooms", waitroom.ErrBadSnapshot)
+	}
+	return rooms, err
+}
+
+// restoreOffice reads the rest of a snapshot: the office, or nothing.
+func restoreOffice(rest *bufio.Reader, s *shard.State) (*boxoffice.Office, error) {
+	switch end, err := atEnd(rest); {
+	case err != nil:
+		return nil, err
+	case end:
+		return boxoffice.New(s), nil
+	case !atOffice(rest):
+		return nil, fmt.Errorf("%w: it has trailing data", waitroom.ErrBadSnapshot)
+	}
+	office, err := boxoffice.Restore(rest, s)
+	if err != nil {
+		return nil, err
+	}
+	if office.Empty() {
+		return nil, fmt.Errorf("%w: it is empty", boxoffice.ErrBadSnapshot)
+	}
+	end, err := atEnd(rest)
+	if err == nil && !end {
+		err = fmt.Errorf("%w: it has trailing data", boxoffice.ErrBadSnapshot)
+	}
+	return office, err
+}
+
+// atOffice reports whether an office follows: its name comes after the head of the first frame.
+func atOffice(r *bufio.Reader) bool {
+	const head = 5
+	next, _ := r.Peek(head + len(boxoffice.Magic)) // input that is too short is not an office
+	return len(next) > head && string(next[head:]) == boxoffice.Magic
+}
+
+func atEnd(r *bufio.Reader) (bool, error) {
+	_, err := r.Peek(1)
+	if errors.Is(err, io.EOF) {
+		return true, nil
+	}
+	return false, err
+}

@@ -1,0 +1,128 @@
+// Package opcode says what a command of the log is, and knows each one by its number.
+//
+// A command is a struct of the state machine that applies it. Everything about it stands beside the struct:
+//
+//	var opExpire = opcode.Define[Expire](opcode.Op{Number: 7, Since: 1, LeaderOnly: true})
+//
+//	func (*Expire) Op() *opcode.Op                       { return opExpire }
+//	func (c *Expire) Fields(f *fields.Fields)            { fields.Fixed32(f, &c.Limit) }
+//	func (c *Expire) apply(s *State, now int64, out *Result)
+//
+// Numbers and encodings never change their meaning, because old logs must stay readable. Package command, in raftfsm, has a
+// golden file for each.
+package opcode
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/shard/fields"
+)
+
+// MaxBytes is the largest size of an encoded command. Longer lists are sent in several commands.
+const MaxBytes = 100 << 10
+
+// Command is a change that all replicas of a group apply.
+type Command interface {
+	// Op returns how the log stores the command. If the type has several ops, it is the oldest one that can hold the fields
+	// that are set, so that older releases can read as many logs as possible.
+	Op() *Op
+	// Fields lists the command's fields, with their limits.
+	fields.Value
+}
+
+// Versioned is a command of which some values need a newer cluster version than its op.
+type Versioned interface {
+	// MinVersion returns the cluster version that the values need; 0: that of the op.
+	MinVersion() uint32
+}
+
+// Costly is a command that takes longer to apply than a hold does.
+type Costly interface {
+	// Work returns the cost of applying the command, in holds.
+	Work() int
+}
+
+// Reusable is a frequent command. A replica decodes all commands of the type into one value, so applying one must keep
+// nothing of it.
+type Reusable interface {
+	Command
+	// Reset zeroes the command. It may keep the capacity of lists.
+	Reset()
+}
+
+// Op describes one encoding of a command.
+type Op struct {
+	Number uint8
+	// Since is the cluster version that introduced the op. A replica halts at an op that it does not know, so the op is not
+	// proposed before all nodes have that version.
+	Since        uint32
+	Office       bool // a command of the box office: those are numbered separately, and follow PrefixOffice
+	LeaderOnly   bool // the leader does not accept the command from other nodes
+	SnapshotOnly bool // the command occurs in snapshots of the directory, and cannot be proposed
+
+	empty func() Command
+}
+
+// The numbers that introduce something other than a command.
+const (
+	PrefixAdmission = 27 // the admission that the following claim presents
+	PrefixFormerKey = 57 // the idempotency key that the following command may have had before
+	PrefixOffice    = 58 // the next byte is the number of a box office command
+	PrefixTerms     = 59 // the pricing terms of the following claim
+)
+
+// These are written only while packages are initialised.
+var (
+	defined             []*Op
+	plainOps, officeOps [256]*Op
+)
+
+// Define registers an op of the command type T. It must be called in the declaration of a package-level variable, and panics
+// if the number is taken.
+func Define[T any, P interface {
+	*T
+	Command
+}](op Op) *Op {
+	table := &plainOps
+	if op.Office {
+		table = &officeOps
+	}
+	reserved := !op.Office && slices.Contains([]uint8{PrefixAdmission, PrefixFormerKey, PrefixOffice, PrefixTerms}, op.Number)
+	if table[op.Number] != nil || reserved || op.Number == 0 || op.Since == 0 {
+		panic(fmt.Sprintf("opcode: %T needs a cluster version and an unused number, and has %+v", P(nil), op))
+	}
+	op.empty = func() Command { return P(new(T)) }
+	table[op.Number], defined = &op, append(defined, &op)
+	return &op
+}
+
+// Find returns the op with this number, or nil.
+func Find(number uint8, office bool) *Op {
+	if office {
+		return officeOps[number]
+	}
+	return plainOps[number]
+}
+
+// All returns the ops of all packages that are linked into the binary.
+func All() []*Op { return slices.Clone(defined) }
+
+// Newest returns the highest cluster version that an op needs.
+func Newest() (version uint32) {
+	for _, op := range defined {
+		version = max(version, op.Since)
+	}
+	return version
+}
+
+// New returns an empty command of the op's type.
+func (op *Op) New() Command { return op.empty() }
+
+// Since returns the cluster version that all nodes must have before c is proposed.
+func Since(c Command) uint32 {
+	if v, ok := c.(Versioned); ok {
+		return max(c.Op().Since, v.MinVersion())
+	}
+	return c.Op().Since
+}
