@@ -1,3 +1,5 @@
+//go:build slow
+
 package main
 
 import (
@@ -15,9 +17,6 @@ import (
 // TestDemoTryLines runs in a shell the commands that the demo suggests, and checks that the
 // answers are the promised ones.
 func TestDemoTryLines(t *testing.T) {
-	if _, err := exec.LookPath("curl"); err != nil {
-		t.Skip("there is no curl here to try it with")
-	}
 	ctx, cancel := context.WithCancel(context.Background())
 	var out, errs testkit.Text
 	done := make(chan int)

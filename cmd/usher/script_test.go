@@ -48,19 +48,25 @@ func (w moreInParallel) Run() int {
 //	answers NAME FILE [FIELD…]  compare answers with those of an earlier release; see answersAsBefore
 //	retries NAME FILE    retry the claims that an earlier release has granted; see retriesAsBefore
 //	nodowntime DIR…      let the groups of data directories go on from the time at which they were stopped
+//	eventually COMMAND   run a shell command until it succeeds
 //	keep NAME REGEXP     set $NAME to the first match in stdout
 //	seats FILE N         write a chart of N seats, as CSV
 //	truncate FILE N      cut a file off after N bytes
 //	flip FILE            flip a bit in the middle of the text "somebody" in it
 func TestScripts(t *testing.T) {
+	runScripts(t, "testdata/script", "GOMAXPROCS=1") // hundreds of short commands cost less with one thread; servers do not inherit it
+}
+
+func runScripts(t *testing.T, dir string, vars ...string) {
 	testscript.Run(t, testscript.Params{
-		Dir: "testdata/script",
+		Dir: dir,
 		Setup: func(env *testscript.Env) error {
 			released, err := filepath.Abs("testdata/released")
 			if err != nil {
 				return err
 			}
 			env.Setenv("RELEASED", released)
+			env.Vars = append(env.Vars, vars...)
 			p := &processes{running: map[string]*process{}}
 			env.Values["processes"] = p
 			env.Defer(p.end)
@@ -69,7 +75,7 @@ func TestScripts(t *testing.T) {
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"server": startServer, "interrupt": interrupt, "kill9": kill, "http": call, "flip": flip,
 			"ended": ended, "seats": seats, "truncate": truncate, "shop": startShop, "keep": keep, "answers": answersAsBefore,
-			"retries": retriesAsBefore, "nodowntime": noDowntime,
+			"retries": retriesAsBefore, "nodowntime": noDowntime, "eventually": eventually,
 		},
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
@@ -204,6 +210,14 @@ func keep(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("stdout has no match for %s", args[1])
 	}
 	ts.Setenv(args[0], found)
+}
+
+func eventually(ts *testscript.TestScript, neg bool, args []string) {
+	for deadline := time.Now().Add(time.Minute); ts.Exec("sh", "-c", args[0]) != nil; time.Sleep(100 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			ts.Fatalf("the command still fails after a minute")
+		}
+	}
 }
 
 func truncate(ts *testscript.TestScript, neg bool, args []string) {

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # make.sh USHER NAME: has the program USHER, of a release, sell all kinds of things, and keeps in the folder
-# NAME what it stored and what it then answered. TestScripts/released opens that with today's program.
+# NAME what it stored and what it then answered. TestReleasedData opens that with today's program.
 # Wants curl and python3. Folders of earlier releases lack what those could not do yet, such as keys.
 set -euo pipefail
 usher=$(realpath "$1") to=$(realpath "$(dirname "$0")")/$2
