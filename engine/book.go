@@ -383,7 +383,7 @@ func (a *attempt) answer(ctx context.Context, res *shard.Result) (Booking, error
 	if res.Err != nil {
 		return Booking{}, res.Err
 	}
-	if res.Count == 1 { // the payment was declined
+	if res.Declined() {
 		a.tellOtherGroups(ctx)
 		return Booking{}, &PaymentDeclinedError{Reason: a.declinedWith()}
 	}

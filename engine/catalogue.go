@@ -409,7 +409,7 @@ func (e *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart) (
 	if err == nil {
 		err = res.Err
 	}
-	return chartInfo(chartID, c, sum), res.Count == 1, err
+	return chartInfo(chartID, c, sum), res.Changed() > 0, err
 }
 
 // CheckChart does what PutChart does except for storing the chart, and needs no engine. It returns the same

@@ -91,8 +91,8 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 // replay writes to h the hold that the claim's idempotency key was granted before.
 func (c *claim) replay(ctx context.Context, res *shard.Result, h *Hold) error {
 	p := &c.parts[0]
-	if c.anyOf && int(res.Count) < len(c.parts) {
-		p = &c.parts[res.Count]
+	if c.anyOf && res.GrantedItem() < len(c.parts) {
+		p = &c.parts[res.GrantedItem()]
 	}
 	read, seats, err := c.e.readBack(ctx, p.ref, res.Number)
 	if err != nil {
@@ -196,7 +196,7 @@ func (ref *eventRef) refusal(res *shard.Result, ids []string) error {
 		if limit == 0 && ref.settings.Limits != nil {
 			limit = ref.settings.Limits.PerHolder
 		}
-		return &LimitError{EventID: ref.id, Limit: limit, Has: int(res.Count)}
+		return &LimitError{EventID: ref.id, Limit: limit, Has: res.HolderSeats()}
 	case errors.Is(res.Err, ErrOrphanSeats):
 		return &OrphanError{EventID: ref.id, SeatIDs: ref.conflictIDs(res)}
 	case errors.Is(res.Err, ErrPartOfWhole):

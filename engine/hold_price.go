@@ -100,7 +100,7 @@ func addPrice(total Money, price *Price, eventID string, b *pricing.Bill) (Money
 // setPrice sets the price of a new hold on one event. The holder has the hold, even if this returns an error.
 func (c *claim) setPrice(ctx context.Context, p *claimPart, res *shard.Result, g *inventory.Granted, h *Hold) error {
 	// Without terms, only the result of a claim on one event tells which settings the log had: see Office.NoteSettings.
-	usual := p.terms == nil && len(c.parts) == 1 && res.Count+1 == p.ref.version
+	usual := p.terms == nil && len(c.parts) == 1 && res.PricedAtSettings() == p.ref.version
 	if list := p.ref.list; usual && list.seats != nil && len(h.Areas) == 0 {
 		for _, seat := range g.Seats {
 			h.Amount.Amount += list.seats[seat]

@@ -81,8 +81,8 @@ func (e *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, error
 	switch {
 	case err != nil:
 		return Booking{}, err
-	case res.Count != 0:
-		return m.awaitPayment(ctx, res.Count)
+	case res.PendingMove() != 0:
+		return m.awaitPayment(ctx, res.PendingMove())
 	}
 	return m.answer(ctx, &res)
 }

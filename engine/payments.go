@@ -343,7 +343,7 @@ func (e *Engine) endOpenPayment(ctx context.Context, r *EndPaymentRequest, charg
 		return Payment{}, res.Err
 	}
 	p.State = checkout.StateName(res.Checkout)
-	if res.Count > 0 {
+	if res.Changed() > 0 {
 		e.cfg.Logger.Warn("usher: checkout: an operator ended a payment without its provider", "event", ref.id, "checkout", r.CheckoutID,
 			"method", c.Method, "payment", c.Payment, "state", p.State, "by", r.By, "reason", r.Reason)
 	}

@@ -348,7 +348,7 @@ func (e *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, error)
 	if err != nil {
 		return BlockResult{}, err
 	}
-	return BlockResult{EventID: ref.id, Changed: int(res.Count), Version: res.Version}, nil
+	return BlockResult{EventID: ref.id, Changed: res.Changed(), Version: res.Version}, nil
 }
 
 func (r *BlockRequest) checkChannel() error {

@@ -30,7 +30,7 @@ type Outcome struct {
 	Version   uint64 // the event's version after the command
 	Now       int64  // log time of the command, unix ms
 	Expires   int64  // when the hold expires, unix ms
-	Count     uint32 // seats blocked or unblocked, holds expired, or what the command defines
+	Count     uint32 // depends on the command: see the methods of shard.Result
 	Replayed  bool   // this repeats the first answer to the idempotency key
 	Conflicts []Conflict
 	// Granted has the hold of each item; nil if the answer is a repeated one. The caller owns

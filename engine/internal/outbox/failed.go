@@ -123,7 +123,7 @@ func (o *Outbox) ResendOrDrop(ctx context.Context, which *Choice, step shard.Asi
 			if err != nil {
 				return changed, err
 			}
-			changed += int(res.Count)
+			changed += res.Changed()
 		}
 	}
 	return changed, nil

@@ -108,7 +108,7 @@ func (r *Room) Invite(ctx context.Context, list []waitroom.Invitation) (added in
 		if err != nil {
 			return added, err
 		}
-		added += int(res.Count)
+		added += res.Changed()
 		list = list[n:]
 	}
 	return added, r.q.Replicas.AwaitWrites(ctx, r.Group)
