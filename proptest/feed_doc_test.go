@@ -73,11 +73,9 @@ func startProgram(t *testing.T, name string, args ...string) *process.Text {
 
 func awaitSaid(t *testing.T, out *process.Text, want string) {
 	t.Helper()
-	for deadline := time.Now().Add(30 * time.Second); out.String() != want; time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("the program said\n%s\nnot\n%s", out, want)
-		}
-	}
+	process.Eventually(t, func() error {
+		return process.Unless(out.String() == want, "the program printed\n%s\nwant\n%s", out, want)
+	})
 }
 
 // TestFeedPrograms runs the example programs of docs/guides/bookings.md for shops. One follows the feed through an
@@ -139,25 +137,16 @@ func takeHooks(t *testing.T, receiver string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(10 * time.Millisecond) {
-			req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+addr+"/usher", strings.NewReader(body))
-			if err != nil {
-				t.Fatal(err)
-			}
-			for name, values := range signed.Sign([]signed.Secret{s}, id, at, []byte(body)) {
-				req.Header[name] = values
-			}
-			res, err := http.DefaultClient.Do(req)
-			if err == nil {
-				if err := res.Body.Close(); err != nil {
-					t.Error(err)
-				}
-				return res.StatusCode
-			}
-			if time.Now().After(deadline) {
-				t.Fatal(err)
-			}
+		w := process.Request{Method: http.MethodPost, Path: "/usher", Body: body, Header: map[string]string{}}
+		for name, values := range signed.Sign([]signed.Secret{s}, id, at, []byte(body)) {
+			w.Header[name] = values[0]
 		}
+		var res process.Response
+		process.Eventually(t, func() (err error) { // until the program listens
+			res, err = process.API{Base: "http://" + addr}.Do(w)
+			return err
+		})
+		return res.Status
 	}
 	captured := `{"type":"booking.captured","timestamp":"2030-05-01T10:00:00Z","data":{"booking_id":"b1"}}`
 	for _, c := range []struct {

@@ -10,13 +10,9 @@ build() {
 	ls -l "$WORK/usher" | awk '{ printf "%.1f MB, static\n", $5 / 1e6 }'
 }
 
-# released checks that what users built on a release keeps working. It compares this source with the newest release, which has
-# all that the earlier ones had. Then it upgrades a cluster of each release.
+# released checks that what users built on a release keeps working, and upgrades a cluster of each release.
 released() {
-	local newest
-	need_usher
-	newest=$(.ci/released/build | tail -n 1)
-	go run ./.ci/released "$newest" "$WORK/usher" "$(dirname "$newest")"
+	go_test_slow ./proptest/released
 	go_test_slow ./proptest/cluster -run '^TestCluster(RollingUpgrade|HalfUpgraded)$'
 }
 

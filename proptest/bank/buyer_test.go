@@ -78,10 +78,10 @@ func (b *crowdBuyer) key(what string) string { return fmt.Sprintf("%s-%d-%d", wh
 
 // do sends a request to any node. It repeats the request once, with the same key, if the connection
 // breaks: a server closes idle connections, and Go's client may be about to use one.
-func (b *crowdBuyer) do(w process.Request) (a process.Answer, err error) {
+func (b *crowdBuyer) do(w process.Request) (a process.Response, err error) {
 	nodes := b.x.c.Nodes
 	for range 2 {
-		a, err = (&process.API{Base: nodes[b.rng.IntN(len(nodes))].API, Client: b.x.c.Client}).Do(w)
+		a, err = nodes[b.rng.IntN(len(nodes))].Public().Do(w)
 		if err == nil {
 			return a, nil
 		}
@@ -93,7 +93,7 @@ func (b *crowdBuyer) do(w process.Request) (a process.Answer, err error) {
 const noAnswer = "no answer"
 
 // answered repeats a request until its result is known, because there may be an election.
-func (b *crowdBuyer) answered(w process.Request) (a process.Answer, err error) {
+func (b *crowdBuyer) answered(w process.Request) (a process.Response, err error) {
 	for range 20 {
 		if a, err = b.do(w); err == nil && a.Status < 500 {
 			break
@@ -104,7 +104,7 @@ func (b *crowdBuyer) answered(w process.Request) (a process.Answer, err error) {
 }
 
 // until returns the answer if it has the wanted status, and an error otherwise.
-func (b *crowdBuyer) until(w process.Request, status int) (process.Answer, error) {
+func (b *crowdBuyer) until(w process.Request, status int) (process.Response, error) {
 	a, err := b.answered(w)
 	if err == nil && a.Status == status {
 		return a, nil

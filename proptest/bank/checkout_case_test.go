@@ -21,7 +21,7 @@ type checkoutCase struct {
 	card  string
 
 	paid   chan struct{} // closed when the call that pays has ended
-	answer process.Answer
+	answer process.Response
 	err    error
 	booked string // the booking's id, once the buyer knows it
 }
@@ -46,7 +46,7 @@ func (s *killStage) holdOf(event string, seats []string, ttl int) *checkoutCase 
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	a := s.must(http.StatusCreated, process.Request{Method: http.MethodPost, Path: "/v1/reservations", Body: string(body)})
+	a := s.must(http.StatusCreated, process.Post("/v1/reservations", string(body)))
 	var h process.Hold
 	if err := json.Unmarshal([]byte(a.Body), &h); err != nil {
 		s.t.Fatal(err)
@@ -67,7 +67,7 @@ func (d *checkoutCase) pay(card string) {
 	d.card = card
 	s.buyers.Go(func() {
 		defer close(d.paid)
-		d.answer, d.err = (&process.API{Base: n.API, Client: s.c.Client}).Do(d.request())
+		d.answer, d.err = n.Public().Do(d.request())
 	})
 }
 
@@ -91,7 +91,7 @@ func (s *killStage) sell(n int) *checkoutCase {
 		s.t.Fatalf("a sale without a fault: %d %s, %v", d.answer.Status, d.answer.Body, d.err)
 	}
 	d.findBooking()
-	s.c.Eventually(process.Patience, func() error {
+	s.c.Eventually(func() error {
 		b, err := d.booking()
 		if err == nil && b.PaymentStatus != "captured" {
 			err = fmt.Errorf("the booking is %+v", b)
@@ -128,8 +128,8 @@ func (d *checkoutCase) cancel(seats ...string) {
 	}
 	s, n := d.s, d.nodeCalled()
 	s.buyers.Go(func() {
-		w := process.Request{Method: http.MethodPost, Path: "/v1/bookings/" + d.booked + "/cancel", Body: body}
-		a, err := (&process.API{Base: n.API, Client: s.c.Client}).Do(w)
+		w := process.Post("/v1/bookings/"+d.booked+"/cancel", body)
+		a, err := n.Public().Do(w)
 		if err == nil && a.Status != http.StatusOK && a.Status < 500 {
 			s.t.Errorf("%s %s: %d %s", w.Path, body, a.Status, a.Body)
 		}
@@ -149,7 +149,7 @@ func (d *checkoutCase) read() (h heldPayment, err error) {
 // awaitExpiry waits until the hold has expired while the result of its payment is unknown.
 func (d *checkoutCase) awaitExpiry() {
 	d.s.t.Helper()
-	d.s.c.Eventually(process.Patience, func() error {
+	d.s.c.Eventually(func() error {
 		h, err := d.read()
 		if err == nil && (h.Status != "expired" || h.Payment.Status != "late") {
 			err = fmt.Errorf("the hold is %+v", h)

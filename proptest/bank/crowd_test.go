@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,10 +31,7 @@ func TestTenThousandCheckouts(t *testing.T) {
 	b, day := newFakeProvider(t), newFaultyProvider(seed, 1+n/100)
 	b.faults, b.repeat = day.fault, day.sendings
 	b.sendsNotices.Store(true)
-	c := &process.Cluster{T: t, Shards: process.Groups, Extra: append(slices.Clone(b.flags), "--payment-grace", "1s")}
-	t.Cleanup(b.openAll) // after the nodes have ended, for calls that still hang
-	c.Found()
-	b.node.Store(c.Nodes[0])
+	c := b.startNodes(t, process.Config{})
 	x := &crowd{t: t, c: c, provider: b, prices: newPriceList(len(hallPrices), 1+n/(len(hallPrices)*crowdSlots), 3*crowdSlots), told: map[string]bool{}, tally: map[string]int{}}
 	x.prices.build(t, c)
 
@@ -104,10 +100,10 @@ func (x *crowd) pay(n int, seed uint64) {
 // awaitNoOpen waits until no group has an open checkout any more.
 func (x *crowd) awaitNoOpen() {
 	x.t.Helper()
-	x.c.Eventually(2*process.Patience, func() error {
+	x.c.Eventually(func() error {
 		groups, open := 0, 0
 		for _, n := range x.c.Nodes {
-			told, err := openCheckouts(x.c, n)
+			told, err := openCheckouts(n)
 			if err != nil {
 				return err
 			}
@@ -123,8 +119,8 @@ func (x *crowd) awaitNoOpen() {
 }
 
 // openCheckouts returns the number of open checkouts in each group that a node leads.
-func openCheckouts(c *process.Cluster, n *process.Node) (open []int, err error) {
-	a, err := (&process.API{Base: n.Ops, Client: c.Client}).Do(process.Request{Method: http.MethodGet, Path: "/metrics"})
+func openCheckouts(n *process.Node) (open []int, err error) {
+	a, err := n.Admin().Do(process.Get("/metrics"))
 	if err != nil {
 		return nil, err
 	}
@@ -153,7 +149,7 @@ func (x *crowd) checkFinalStates() {
 	for i, id := range x.holds {
 		reads.Go(func() error {
 			var h heldPayment
-			if err := x.c.Get(x.c.Nodes[i%len(x.c.Nodes)].API+"/v1/reservations/"+id, &h); err != nil {
+			if err := x.c.Nodes[i%len(x.c.Nodes)].Public().Read("/v1/reservations/"+id, &h); err != nil {
 				return err
 			}
 			end := h.Status + " " + h.Payment.Status
@@ -178,9 +174,9 @@ func (x *crowd) verify(n int) {
 	x.c.AwaitApplied(x.c.Nodes)
 	all, feed := newSums(), newFeedShop()
 	for i, event := range x.prices.events {
-		x.c.Eventually(process.Patience, func() error { return all.read(x.c, x.c.Nodes[i%len(x.c.Nodes)], event) })
+		x.c.Eventually(func() error { return all.read(x.c.Nodes[i%len(x.c.Nodes)], event) })
 	}
-	x.c.Eventually(process.Patience, func() error { return feed.follow(x.c, x.c.Nodes[0]) })
+	x.c.Eventually(func() error { return feed.follow(x.c.Nodes[0]) })
 	byEvent := all.compare(x.t, x.provider.Payments(), x.prices)
 	feed.compare(x.t, all)
 	for id := range x.told {

@@ -64,7 +64,7 @@ func (d *checkoutCase) endState() (e checkoutEnd, err error) {
 		said = append(said, money(p))
 	}
 	e.bank = strings.Join(said, " and ")
-	if err := d.s.shop.follow(d.s.c, d.s.c.Running()[0]); err != nil {
+	if err := d.s.shop.follow(d.s.c.Running()[0]); err != nil {
 		return e, err
 	}
 	e.feed = d.s.shop.db[d.booked].Type

@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -205,8 +206,8 @@ func (tr *trap) wait(t *testing.T) {
 	t.Helper()
 	select {
 	case <-tr.hit:
-	case <-time.After(process.Patience):
-		t.Fatalf("the provider got no call %s for hold %s within %v", tr.op, tr.hold, process.Patience)
+	case <-time.After(process.Timeout):
+		t.Fatalf("the provider got no call %s for hold %s within %v", tr.op, tr.hold, process.Timeout)
 	}
 }
 
@@ -238,4 +239,13 @@ func money(p fakestripe.Payment) string {
 		said += ", some refunded"
 	}
 	return said
+}
+
+// startNodes starts a cluster that takes payments through the provider.
+func (b *fakeProvider) startNodes(t *testing.T, cfg process.Config) *process.Cluster {
+	t.Cleanup(b.openAll) // runs after the nodes have exited, for calls that still hang in a trap
+	cfg.Flags = append(slices.Clone(b.flags), "--payment-grace", "1s")
+	c := process.Start(t, cfg)
+	b.node.Store(c.Nodes[0])
+	return c
 }

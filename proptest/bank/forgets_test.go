@@ -16,12 +16,11 @@ import (
 // so the buyer's money is reserved twice. Both the final state and the sums have to show that.
 func TestBankThatForgetsIsNoticed(t *testing.T) {
 	t.Parallel()
-	s := newKillStage(t, 1)
-	s.open((*process.Cluster).StartAlone)
+	s := newKillStage(t, 1, process.Config{Alone: true})
 	s.provider.forgetsKeys.Store(true)
 	d := paying(after, fakestripe.Confirm, visa, false)(s)
 	var got checkoutEnd
-	s.c.Eventually(settlesWithin, func() (err error) {
+	s.c.Eventually(func() (err error) {
 		if got, err = d.endState(); err == nil && got.booking != endsSold.booking {
 			err = fmt.Errorf("the checkout has not ended yet: %+v", got)
 		}

@@ -5,7 +5,6 @@ package bank
 import (
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -37,9 +36,7 @@ func TestCheckoutKilledAtEveryStep(t *testing.T) {
 	t.Run("three", func(t *testing.T) {
 		t.Parallel()
 		kills := chance.FromEnv(t, "USHER_PROPTEST_KILLS", 2)
-		s := newKillStage(t, kills)
-		s.c.Shards = 1 // so that one node leads all
-		s.open((*process.Cluster).Found)
+		s := newKillStage(t, kills, process.Config{Shards: 1}) // so that one node leads all
 		for range kills {
 			printSteps(t, s.runAll(), len(s.c.Nodes))
 			s.back()
@@ -53,8 +50,7 @@ const killLanes = 3
 
 // killAlone kills one node at every step of its lane, and fills in the rows of the table.
 func killAlone(t *testing.T, lane int, rows []string) {
-	s := newKillStage(t, 1)
-	s.open((*process.Cluster).StartAlone)
+	s := newKillStage(t, 1, process.Config{Alone: true})
 	for i := lane; i < len(rows); i += killLanes {
 		rows[i] = s.run(&checkoutSteps[i])
 	}
@@ -64,22 +60,14 @@ func killAlone(t *testing.T, lane int, rows []string) {
 // stageSeats is the number of seats in a row. Each case has four of them.
 const stageSeats = 40
 
-// newKillStage returns a stage with enough seats to run all steps this many times.
-func newKillStage(t *testing.T, times int) *killStage {
-	b := newFakeProvider(t)
-	return &killStage{
-		t: t, provider: b, prices: newPriceList(len(hallPrices), 1+times*len(checkoutSteps)/(stageSeats/4), stageSeats), shop: newFeedShop(),
-		c: &process.Cluster{T: t, Shards: process.Groups, Extra: append(slices.Clone(b.flags), "--payment-grace", "1s")},
-	}
-}
-
-// open starts the nodes and puts the seats on sale.
-func (s *killStage) open(start func(*process.Cluster)) {
-	s.t.Cleanup(s.buyers.Wait)
-	s.t.Cleanup(s.provider.openAll) // after the nodes have ended, for calls that still hang in a trap
-	start(s.c)
-	s.provider.node.Store(s.c.Nodes[0])
-	s.prices.build(s.t, s.c)
+// newKillStage starts the nodes, and puts enough seats on sale to run all steps this many times.
+func newKillStage(t *testing.T, times int, cfg process.Config) *killStage {
+	s := &killStage{t: t, provider: newFakeProvider(t), shop: newFeedShop()}
+	t.Cleanup(s.buyers.Wait)
+	s.c = s.provider.startNodes(t, cfg)
+	s.prices = newPriceList(len(hallPrices), 1+times*len(checkoutSteps)/(stageSeats/4), stageSeats)
+	s.prices.build(t, s.c)
+	return s
 }
 
 // printSteps prints the table. A step without a row was not reached, which is a failure.
@@ -94,10 +82,6 @@ func printSteps(t *testing.T, rows []string, nodes int) {
 		"| killed (-9) when | hold, payment | booking, money | seats | bank | settled after |", "|---|---|---|---|---|---|", strings.Join(rows, "\n"))
 }
 
-// settlesWithin is how long a checkout may take after a kill. That includes the start of a process or
-// an election, and the pauses between a driver's attempts.
-const settlesWithin = process.Patience
-
 // run runs one step, and returns its row of the table.
 func (s *killStage) run(step *checkoutStep) string {
 	s.t.Helper()
@@ -111,7 +95,7 @@ func (s *killStage) run(step *checkoutStep) string {
 // end waits until a case has the final state of its step.
 func (s *killStage) end(d *checkoutCase, step *checkoutStep) (got checkoutEnd) {
 	s.t.Helper()
-	s.c.Eventually(settlesWithin, func() (err error) {
+	s.c.Eventually(func() (err error) {
 		if got, err = d.endState(); err == nil && got != step.end {
 			err = fmt.Errorf("killed when %q (hold %s):\n got %+v\nwant %+v", step.at, d.hold, got, step.end)
 		}
@@ -172,9 +156,9 @@ func (s *killStage) sums() *sums {
 	s.t.Helper()
 	out := newSums()
 	for _, event := range s.prices.events {
-		s.c.Eventually(process.Patience, func() error { return out.read(s.c, s.c.Running()[0], event) })
+		s.c.Eventually(func() error { return out.read(s.c.Running()[0], event) })
 	}
-	s.c.Eventually(process.Patience, func() error { return s.shop.follow(s.c, s.c.Running()[0]) })
+	s.c.Eventually(func() error { return s.shop.follow(s.c.Running()[0]) })
 	s.t.Logf("the feed has told of %d bookings in %d pages, over all kills", len(s.shop.db), s.shop.pages)
 	return out
 }

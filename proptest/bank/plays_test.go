@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
-	"github.com/usherhq/usher/proptest/process"
 )
 
 // paying returns a step that kills at a call of a plain checkout.
@@ -92,7 +91,7 @@ func late(sold bool) func(*killStage) *checkoutCase {
 		}
 		s.kill(d)
 		asked.open(fakestripe.None)
-		s.c.Eventually(process.Patience, func() error {
+		s.c.Eventually(func() error {
 			if got := money(s.provider.ofHold(d.hold)[0]); got != "requires_capture" {
 				return fmt.Errorf("the payment is %s", got)
 			}
@@ -165,7 +164,7 @@ func (s *killStage) stepTwice() *checkoutCase {
 	d.cancel(d.seats[0])
 	tr.wait(s.t)
 	d.cancel(d.seats[1])
-	s.c.Eventually(process.Patience, func() error {
+	s.c.Eventually(func() error {
 		b, err := d.booking()
 		if err == nil && b.Status != "cancelled" {
 			err = fmt.Errorf("the booking is %+v", b)

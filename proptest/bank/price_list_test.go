@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"strings"
 	"testing"
 
 	"github.com/usherhq/usher/proptest/process"
@@ -63,27 +62,13 @@ func (h *priceList) priceOf(event string, seats ...string) (sum int64) {
 // build creates the chart and the events.
 func (h *priceList) build(t *testing.T, c *process.Cluster) {
 	t.Helper()
-	var csv strings.Builder
-	csv.WriteString("seat_id,section,row,number,category\n")
-	for r := range h.rows {
-		for n := range h.seats {
-			fmt.Fprintf(&csv, "%s,main,%d,%d,%s\n", process.Seat(r, n), r, n, h.category(r))
-		}
-	}
-	writes := []process.Request{{Method: http.MethodPut, Path: "/v1/charts/hall", MediaType: "text/csv", Body: csv.String()}}
+	api := c.Nodes[0].Public()
+	api.Must(t, http.StatusCreated, process.PutChart(h.rows, h.seats, h.category), nil)
 	for _, id := range h.events {
-		body, err := json.Marshal(map[string]any{
-			"venue_id": "hall", "event_date": strings.Split(id, ":")[1], "show_time": "19:30", "chart_id": "hall", "prices": h.prices[id],
-		})
+		prices, err := json.Marshal(h.prices[id])
 		if err != nil {
 			t.Fatal(err)
 		}
-		writes = append(writes, process.Request{Method: http.MethodPost, Path: "/v1/events", Body: string(body)})
-	}
-	for _, w := range writes {
-		a, err := (&process.API{Base: c.Nodes[0].API, Client: c.Client}).Do(w)
-		if err != nil || a.Status != http.StatusCreated {
-			t.Fatalf("%s %s: %d %s, %v", w.Method, w.Path, a.Status, a.Body, err)
-		}
+		api.Must(t, http.StatusCreated, process.CreateEvent(id, `,"prices":`+string(prices)), nil)
 	}
 }

@@ -39,7 +39,7 @@ func (d *sharedKill) await(t *testing.T, n *process.Node, answered []*trap) time
 	d.arrive(t)
 	select {
 	case <-d.done:
-	case <-time.After(2 * process.Patience):
+	case <-time.After(process.Timeout):
 		t.Fatal("the other checkouts did not reach their step")
 	}
 	return d.at

@@ -3,9 +3,6 @@
 package bank
 
 import (
-	"encoding/json"
-	"fmt"
-	"net/http"
 	"net/url"
 
 	"github.com/usherhq/usher/proptest/process"
@@ -59,25 +56,18 @@ func (b *booking) kept() int64 {
 func newFeedShop() *shop { return &shop{db: map[string]change{}} }
 
 // follow reads all changes that the feed has at this moment.
-func (s *shop) follow(c *process.Cluster, n *process.Node) error {
+func (s *shop) follow(n *process.Node) error {
 	for {
 		q := url.Values{"limit": {"500"}}
 		if s.after != "" {
 			q.Set("after", s.after)
-		}
-		a, err := (&process.API{Base: n.API, Client: c.Client}).Do(process.Request{Method: http.MethodGet, Path: "/v1/feed?" + q.Encode()})
-		if err != nil {
-			return err
-		}
-		if a.Status != http.StatusOK {
-			return fmt.Errorf("the feed after %q: %d %s", s.after, a.Status, a.Body)
 		}
 		var page struct {
 			Items []change `json:"items"`
 			Next  string   `json:"next"`
 			More  bool     `json:"more"`
 		}
-		if err := json.Unmarshal([]byte(a.Body), &page); err != nil {
+		if err := n.Public().Read("/v1/feed?"+q.Encode(), &page); err != nil {
 			return err
 		}
 		for _, it := range page.Items {

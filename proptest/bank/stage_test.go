@@ -3,7 +3,6 @@
 package bank
 
 import (
-	"fmt"
 	"sync"
 	"testing"
 	"time"
@@ -31,15 +30,11 @@ type killStage struct {
 }
 
 // must repeats a request at the running nodes until one gives the wanted answer, because any may be down.
-func (s *killStage) must(status int, w process.Request) (a process.Answer) {
+func (s *killStage) must(status int, w process.Request) (a process.Response) {
 	s.t.Helper()
-	s.c.Eventually(process.Patience, func() (err error) {
+	s.c.Eventually(func() (err error) {
 		for _, n := range s.c.Running() {
-			a, err = (&process.API{Base: n.API, Client: s.c.Client}).Do(w)
-			if err == nil && a.Status != status {
-				err = fmt.Errorf("%s %s at node %s: %d %s", w.Method, w.Path, n.ID, a.Status, a.Body)
-			}
-			if err == nil {
+			if a, err = n.Public().Expect(status, w, nil); err == nil {
 				return nil
 			}
 		}
@@ -50,7 +45,7 @@ func (s *killStage) must(status int, w process.Request) (a process.Answer) {
 
 func (s *killStage) ask(path string, into any) (err error) {
 	for _, n := range s.c.Running() {
-		if err = s.c.Get(n.API+path, into); err == nil {
+		if err = n.Public().Read(path, into); err == nil {
 			return nil
 		}
 	}

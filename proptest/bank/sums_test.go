@@ -27,16 +27,12 @@ func newSums() *sums {
 }
 
 // read reads an event's bookings, as a shop exports them, and its map.
-func (s *sums) read(c *process.Cluster, n *process.Node, event string) error {
-	resp, err := c.Client.Get(n.API + "/v1/bookings?format=ndjson&event_id=" + url.QueryEscape(event))
+func (s *sums) read(n *process.Node, event string) error {
+	export, err := n.Public().Expect(http.StatusOK, process.Get("/v1/bookings?format=ndjson&event_id="+url.QueryEscape(event)), nil)
 	if err != nil {
 		return err
 	}
-	defer resp.Body.Close()
-	if resp.StatusCode != http.StatusOK {
-		return fmt.Errorf("the bookings of %s: %s", event, resp.Status)
-	}
-	for lines := json.NewDecoder(resp.Body); ; {
+	for lines := json.NewDecoder(strings.NewReader(export.Body)); ; {
 		var b booking
 		if err := lines.Decode(&b); err == io.EOF {
 			break
@@ -50,7 +46,7 @@ func (s *sums) read(c *process.Cluster, n *process.Node, event string) error {
 			Status string `json:"status"`
 		} `json:"seats"`
 	}
-	if err := c.Get(n.API+"/v1/events/"+event+"/seats", &m); err != nil {
+	if err := n.Public().Read("/v1/events/"+event+"/seats", &m); err != nil {
 		return err
 	}
 	s.seats[event] = map[string]int{}

@@ -3,12 +3,10 @@
 package browser
 
 import (
-	"bytes"
 	"context"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
-	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -27,16 +25,15 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/process"
 	"github.com/usherhq/usher/transport"
 	"github.com/usherhq/usher/transport/web"
 )
 
 const (
 	stadiumSeats = 39_616
-	pagePatience = time.Minute           // for something that should take a moment
-	pageFresh    = 2 * time.Second       // from another buyer's claim until the map shows it
-	pagePoll     = 20 * time.Millisecond // between two looks at the page
-	pageWhole    = 5 * time.Minute       // for a whole test, on a busy machine
+	pageFresh    = 2 * time.Second // from another buyer's claim until the map shows it
+	pageWhole    = 5 * time.Minute // for a whole test, on a busy machine
 )
 
 // TestBrowser is a buyer's visit in a real browser, on the page of a real server. Seats are
@@ -211,14 +208,12 @@ const heldSeats = `[...seatMap.marks.marked].filter(([, kind]) => kind === 'mine
 func complainsOfNothing(t *testing.T, p *browserPage) {
 	const own = "this one is heard"
 	evaluate[bool](p, `console.warn('`+own+`') ?? true`)
-	for heard, end := false, time.Now().Add(pagePatience); !heard; time.Sleep(pagePoll) {
-		if time.Now().After(end) {
-			t.Fatal("the test does not hear the console")
-		}
+	process.Eventually(t, func() error {
 		p.mu.Lock()
-		heard = slices.ContainsFunc(p.console, func(m chromedp.ConsoleMessage) bool { return m.Text == own })
-		p.mu.Unlock()
-	}
+		defer p.mu.Unlock()
+		heard := slices.ContainsFunc(p.console, func(m chromedp.ConsoleMessage) bool { return m.Text == own })
+		return process.Unless(heard, "the test receives no console messages")
+	})
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, m := range p.console {
@@ -363,14 +358,9 @@ func evaluate[T any](p *browserPage, expression string) T {
 func (p *browserPage) until(condition string) {
 	p.t.Helper()
 	expression := fmt.Sprintf(`(() => { try { return Boolean(%s) } catch { return false } })()`, condition)
-	for end := time.Now().Add(pagePatience); ; time.Sleep(pagePoll) {
-		if evaluate[bool](p, expression) {
-			return
-		}
-		if time.Now().After(end) {
-			said := evaluate[string](p, `[document.body, ...$$('.frame').reverse()].map((e) => e.innerText.slice(0, 600)).join('\n')`)
-			p.t.Fatalf("in %v it never came to %s; the page says:\n%s", pagePatience, condition, said)
-		}
+	if err := process.Poll(func() error { return process.Unless(evaluate[bool](p, expression), "still false: %s", condition) }); err != nil {
+		text := evaluate[string](p, `[document.body, ...$$('.frame').reverse()].map((e) => e.innerText.slice(0, 600)).join('\n')`)
+		p.t.Fatalf("%v; the page shows:\n%s", err, text)
 	}
 }
 
@@ -474,33 +464,20 @@ func (p *browserPage) rivalTakes(seats ...string) uint64 {
 
 func (p *browserPage) awaitServerStatus(i int, want string) {
 	p.t.Helper()
-	got := p.s.seats().Seats[i]
-	for end := time.Now().Add(pagePatience); got.Status != want && time.Now().Before(end); got = p.s.seats().Seats[i] {
-		time.Sleep(pagePoll)
-	}
-	if got.Status != want || got.SeatID != p.id(i) {
-		p.t.Errorf("seat %s has status %s at the server (as seat %s), want %s", p.id(i), got.Status, got.SeatID, want)
-	}
+	id := p.id(i)
+	process.Eventually(p.t, func() error {
+		got := p.s.seats().Seats[i]
+		return process.Unless(got == seatRow{id, want}, "the server has %+v, want seat %s with status %s", got, id, want)
+	})
 }
 
 // matches compares the page's map with the server's packed map, which has at least this
 // version, once the page has the same version.
 func (p *browserPage) matches(version uint64) {
 	p.t.Helper()
-	req, err := http.NewRequest("GET", fmt.Sprintf("%s/v1/events/%s/seats?min_version=%d", p.s.url, p.s.event, version), nil)
-	if err != nil {
-		p.t.Fatal(err)
-	}
-	req.Header.Set("Accept", "application/vnd.usher.seats")
-	res, err := p.s.client.Do(req)
-	if err != nil {
-		p.t.Fatal(err)
-	}
-	defer res.Body.Close()
-	want, err := io.ReadAll(res.Body)
-	if err != nil || res.StatusCode != http.StatusOK {
-		p.t.Fatalf("the packed map: %d %v", res.StatusCode, err)
-	}
+	get := process.Get(fmt.Sprintf("/v1/events/%s/seats?min_version=%d", p.s.event, version))
+	get.Header = map[string]string{"Accept": "application/vnd.usher.seats"}
+	res := p.s.api().Must(p.t, http.StatusOK, get, nil)
 	p.until(fmt.Sprintf(`seatMap.seats.version >= %s`, res.Header.Get("Usher-Version")))
 	packed := evaluate[string](p, `(() => { const s = seatMap.seats.state, out = new Uint8Array(Math.ceil(s.length / 4));
 		for (let i = 0; i < s.length; i++) out[i >> 2] |= s[i] << (2 * (i & 3));
@@ -509,7 +486,7 @@ func (p *browserPage) matches(version uint64) {
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	if !bytes.Equal(got, want) {
+	if string(got) != res.Body {
 		p.t.Errorf("the page's map and the server's differ at version %s", res.Header.Get("Usher-Version"))
 	}
 }

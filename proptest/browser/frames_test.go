@@ -21,6 +21,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/proptest/chance"
+	"github.com/usherhq/usher/proptest/process"
 )
 
 // A screen is a device. A phone has fingers, a desktop a mouse.
@@ -309,7 +310,7 @@ func (tr *trace) end(p *browserPage) []traceEvent {
 		if !whole {
 			p.t.Fatal("Chromium has lost a part of the trace")
 		}
-	case <-time.After(pagePatience):
+	case <-time.After(process.Timeout):
 		p.t.Fatal("the trace does not end")
 	}
 	tr.mu.Lock()

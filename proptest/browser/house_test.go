@@ -3,18 +3,16 @@
 package browser
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"net"
-	"net/http"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/process"
 	"github.com/usherhq/usher/transport"
 	"github.com/usherhq/usher/transport/charts/sample"
 )
@@ -26,7 +24,6 @@ type stadium struct {
 	url    string // http://127.0.0.1:port
 	engine *engine.Engine
 	event  string
-	client *http.Client
 }
 
 func openStadium(t *testing.T, cfg engine.Config) *stadium {
@@ -58,10 +55,7 @@ func openStadium(t *testing.T, cfg engine.Config) *stadium {
 			t.Errorf("close: %v", err)
 		}
 	})
-	s := &stadium{t: t, url: "http://" + ln.Addr().String(), engine: e, client: &http.Client{
-		Transport: &http.Transport{MaxIdleConnsPerHost: 256}, Timeout: 30 * time.Second,
-	}}
-	t.Cleanup(s.client.CloseIdleConnections)
+	s := &stadium{t: t, url: "http://" + ln.Addr().String(), engine: e}
 	s.must("PUT", "/v1/charts/metalist", "text/csv", sample.Metalist, 201)
 	a := s.must("POST", "/v1/events", "application/json", []byte(`{"venue_id":"metalist","event_date":"2030-05-01","show_time":"19:30","chart_id":"metalist"}`), 201)
 	s.event = a["event_id"].(string)
@@ -70,39 +64,27 @@ func openStadium(t *testing.T, cfg engine.Config) *stadium {
 
 var claimKeys atomic.Int64 // number of keys used so far
 
-// call can be called from several goroutines.
-func (s *stadium) call(method, path, contentType string, body []byte) (int, []byte, error) {
-	req, err := http.NewRequest(method, s.url+path, bytes.NewReader(body))
-	if err != nil {
-		return 0, nil, err
-	}
-	if contentType != "" {
-		req.Header.Set("Content-Type", contentType)
-	}
+func (s *stadium) api() process.API { return process.API{Base: s.url} }
+
+func request(method, path, mediaType string, body []byte) process.Request {
+	w := process.Request{Method: method, Path: path, MediaType: mediaType, Body: string(body)}
 	if method == "POST" && path == "/v1/reservations" {
 		// Without a key, the outcome of a claim would be unknown when the leader of three replicas changes, which
-		// happens when the machine stalls for a second.
-		req.Header.Set("Idempotency-Key", fmt.Sprint("claim-", claimKeys.Add(1)))
+		// happens when the machine stalls for a second. The canonical header lets Go's client retry on a closed connection.
+		w.Header = map[string]string{"Idempotency-Key": fmt.Sprint("claim-", claimKeys.Add(1))}
 	}
-	res, err := s.client.Do(req)
-	if err != nil {
-		return 0, nil, err
-	}
-	defer res.Body.Close()
-	data, err := io.ReadAll(res.Body)
-	return res.StatusCode, data, err
+	return w
 }
 
-func (s *stadium) must(method, path, contentType string, body []byte, status int) map[string]any {
+// call may be used concurrently.
+func (s *stadium) call(method, path, mediaType string, body []byte) (int, []byte, error) {
+	res, err := s.api().Do(request(method, path, mediaType, body))
+	return res.Status, []byte(res.Body), err
+}
+
+func (s *stadium) must(method, path, mediaType string, body []byte, status int) (out map[string]any) {
 	s.t.Helper()
-	got, data, err := s.call(method, path, contentType, body)
-	if err != nil || got != status {
-		s.t.Fatalf("%s %s: %d %v, want %d: %.300s", method, path, got, err, status, data)
-	}
-	var out map[string]any
-	if err := json.Unmarshal(data, &out); err != nil {
-		s.t.Fatalf("%s %s: %v in %.300s", method, path, err, data)
-	}
+	s.api().Must(s.t, status, request(method, path, mediaType, body), &out)
 	return out
 }
 
@@ -118,16 +100,9 @@ type seatList struct {
 	Seats   []seatRow `json:"seats"`
 }
 
-func (s *stadium) seats() seatList {
+func (s *stadium) seats() (out seatList) {
 	s.t.Helper()
-	status, data, err := s.call("GET", "/v1/events/"+s.event+"/seats", "", nil)
-	var out seatList
-	if err == nil {
-		err = json.Unmarshal(data, &out)
-	}
-	if err != nil || status != 200 {
-		s.t.Fatalf("seats: %d %v", status, err)
-	}
+	s.api().Must(s.t, 200, process.Get("/v1/events/"+s.event+"/seats"), &out)
 	return out
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/process"
 )
 
 // TestMirror has one client for each subprotocol. From the first snapshot on it reads only its
@@ -244,17 +245,11 @@ func (m *mirror) apply(from, to uint64, seats [][2]int) {
 }
 
 func (m *mirror) await(version uint64) {
-	for deadline := time.Now().Add(15 * time.Second); ; time.Sleep(10 * time.Millisecond) {
+	process.Eventually(m.s.t, func() error {
 		m.mu.Lock()
-		at := m.version
-		m.mu.Unlock()
-		if at >= version {
-			return
-		}
-		if time.Now().After(deadline) {
-			m.s.t.Fatalf("%s: at version %d, %d is awaited", m.protocol, at, version)
-		}
-	}
+		defer m.mu.Unlock()
+		return process.Unless(m.version >= version, "%s: at version %d, want %d", m.protocol, m.version, version)
+	})
 }
 
 func (m *mirror) compare(final seatList) {

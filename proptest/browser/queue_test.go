@@ -13,6 +13,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/process"
 )
 
 // browserRivals is how many others want to get in.
@@ -62,15 +63,10 @@ func (p *browserPage) goTo(query string) {
 // awaitAddress waits until the page has another address. While a page loads, conditions cannot be evaluated.
 func (p *browserPage) awaitAddress(condition string) {
 	p.t.Helper()
-	for end := time.Now().Add(pagePatience); ; time.Sleep(pagePoll) {
+	process.Eventually(p.t, func() error {
 		there, err := chromedp.Run(p.ctx, chromedp.Evaluate[bool](condition))
-		if err == nil && there {
-			return
-		}
-		if time.Now().After(end) {
-			p.t.Fatalf("in %v it never came to %s: %v", pagePatience, condition, err)
-		}
-	}
+		return process.Unless(err == nil && there, "still false: %s (%v)", condition, err)
+	})
 }
 
 type browserQueue struct {

@@ -10,12 +10,9 @@ import (
 // full is set by the build tag slow.
 var full bool
 
-// The defaults of rapid's flags suit pure functions. A state machine needs more steps: with 30, a run rarely gets as far as
-// the eviction of an idempotency record. The command line is parsed later, so it overrides these.
-func init() {
-	setFlag("rapid.steps", 60)
-	setFlag("rapid.checks", 40)
-}
+// The default of rapid suits pure functions. A state machine needs more steps: with 30, a run rarely gets as far as
+// the eviction of an idempotency record. The command line is parsed later, so it overrides this.
+func init() { setFlag("rapid.steps", 60) }
 
 func setFlag(name string, value int) {
 	if err := flag.Set(name, strconv.Itoa(value)); err != nil {

@@ -24,11 +24,10 @@ func serve(t *testing.T, e *engine.Engine) *node {
 	if err != nil {
 		t.Fatal(err)
 	}
-	web, client, sockets := httptest.NewServer(s.Handler()), process.NewAPI().Client, &process.Sockets{Patience: process.Patience}
-	n := &node{Engine: e, http: process.API{Base: web.URL, Client: client}, socket: process.API{Base: web.URL, Sockets: sockets}}
+	web, sockets := httptest.NewServer(s.Handler()), &process.Sockets{}
+	n := &node{Engine: e, http: process.API{Base: web.URL}, socket: process.API{Base: web.URL, Sockets: sockets}}
 	n.stopServer = sync.OnceFunc(func() {
 		sockets.Close()
-		client.CloseIdleConnections()
 		s.Close()
 		web.Close()
 	})

@@ -101,7 +101,7 @@ func unavailable(taken []string, areas []engine.AreaConflict) response {
 	return refusal("seats_unavailable", taken)
 }
 
-func fromAPI(a process.Answer, err error) (r response) {
+func fromAPI(a process.Response, err error) (r response) {
 	if err != nil || a.Status >= 500 {
 		return refusal(undecided, a, err)
 	}

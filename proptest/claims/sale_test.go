@@ -58,17 +58,18 @@ func (x *sale) fail(format string, args ...any) {
 }
 
 // must makes a call that is safe to retry at any node, until it succeeds.
-func must[T any](x *sale, call func(*node) (T, error)) T {
+func must[T any](x *sale, call func(*node) (T, error)) (v T) {
 	x.t.Helper()
-	for until := time.Now().Add(process.Patience); ; time.Sleep(10 * time.Millisecond) {
-		v, err := call(chance.Pick(x.dice, x.nodes...))
-		if err == nil {
-			return v
+	err := process.Poll(func() (err error) {
+		if v, err = call(chance.Pick(x.dice, x.nodes...)); err != nil && len(x.nodes) == 1 {
+			x.fail("%v", err) // only a cluster has elections to wait for
 		}
-		if len(x.nodes) == 1 || time.Now().After(until) {
-			x.fail("%v", err)
-		}
+		return err
+	})
+	if err != nil {
+		x.fail("%v", err)
 	}
+	return v
 }
 
 // call is some claims that go to one entry point of one node.
@@ -88,7 +89,7 @@ type outcome struct {
 // send makes all calls at the same time, and runs meanwhile beside them. It retries undecided claims that have a key, and returns
 // false if one without a key stays undecided.
 func (x *sale) send(calls []call, meanwhile func()) (all []outcome, decided bool) {
-	ctx, cancel := context.WithTimeout(x.t.Context(), process.Patience)
+	ctx, cancel := context.WithTimeout(x.t.Context(), process.Timeout)
 	defer cancel()
 	responses := make([][]response, len(calls))
 	var pending sync.WaitGroup

@@ -63,7 +63,7 @@ func threeNodes(t *testing.T) *site {
 
 // open starts node i of a cluster.
 func (s *site) open(t *testing.T, i int) error {
-	ctx, cancel := context.WithTimeout(t.Context(), process.Patience)
+	ctx, cancel := context.WithTimeout(t.Context(), process.Timeout)
 	defer cancel()
 	e, err := engine.Open(ctx, s.configs[i])
 	if err != nil {

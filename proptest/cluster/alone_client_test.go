@@ -15,7 +15,7 @@ import (
 // killClient is a client that buys, one request at a time.
 type killClient struct {
 	shop *killShop
-	api  *process.API
+	api  process.API
 	t    *testing.T
 	rng  *rand.Rand
 	name string
@@ -25,7 +25,7 @@ type killClient struct {
 // killPending is a request without an answer, and a function that handles the answer.
 type killPending struct {
 	write process.Request
-	then  func(process.Answer)
+	then  func(process.Response)
 }
 
 // shopUntilCut buys until the connection breaks, and returns the request that got no answer.
@@ -77,7 +77,7 @@ func (c *killClient) hold() *killPending {
 	if err != nil {
 		c.t.Error(err)
 	}
-	return &killPending{process.Request{Method: "POST", Path: "/v1/reservations", Body: string(body)}, func(a process.Answer) {
+	return &killPending{process.Post("/v1/reservations", string(body)), func(a process.Response) {
 		if a.Status == 409 {
 			return
 		}
@@ -117,7 +117,7 @@ func (c *killClient) release(h *process.Hold) *killPending {
 	}
 	s.mu.Unlock()
 	path := fmt.Sprintf("/v1/reservations/%s?fencing_token=%d", h.HoldID, h.Token)
-	return &killPending{process.Request{Method: "DELETE", Path: path}, func(a process.Answer) {
+	return &killPending{process.Request{Method: "DELETE", Path: path}, func(a process.Response) {
 		c.want(a, 204, nil)
 		h.Status = "released"
 	}}
@@ -125,7 +125,7 @@ func (c *killClient) release(h *process.Hold) *killPending {
 
 func (c *killClient) extend(h *process.Hold) *killPending {
 	body := fmt.Sprintf(`{"fencing_token":%d,"ttl_seconds":%d}`, h.Token, 3000+c.rng.IntN(600))
-	return &killPending{process.Request{Method: "POST", Path: "/v1/reservations/" + h.HoldID + "/extend", Body: body}, func(a process.Answer) {
+	return &killPending{process.Post("/v1/reservations/"+h.HoldID+"/extend", body), func(a process.Response) {
 		var got process.Hold
 		c.want(a, 200, &got)
 		if got.Token != h.Token {
@@ -137,7 +137,7 @@ func (c *killClient) extend(h *process.Hold) *killPending {
 
 func (c *killClient) book(h *process.Hold) *killPending {
 	body := fmt.Sprintf(`{"hold_id":%q,"fencing_token":%d,"payment":{"method":"sandbox"}}`, h.HoldID, h.Token)
-	return &killPending{process.Request{Method: "POST", Path: "/v1/bookings", Body: body}, func(a process.Answer) {
+	return &killPending{process.Post("/v1/bookings", body), func(a process.Response) {
 		var b struct {
 			BookingID string `json:"booking_id"`
 		}
@@ -147,7 +147,7 @@ func (c *killClient) book(h *process.Hold) *killPending {
 }
 
 // want checks that an answer has the only possible status, and decodes it.
-func (c *killClient) want(a process.Answer, status int, into any) {
+func (c *killClient) want(a process.Response, status int, into any) {
 	if a.Status != status {
 		c.t.Errorf("%s: status %d, want %d: %s", c.name, a.Status, status, a.Body)
 		return

@@ -3,43 +3,40 @@
 package cluster
 
 import (
-	"context"
-	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"os"
-	"os/exec"
-	"strconv"
-	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/proptest/process"
 )
 
 // TestKill runs the real binary under load and kills it with SIGKILL at a random moment,
-// USHER_KILL_ROUNDS times (default 3). After each restart every acknowledged hold and booking
+// USHER_PROPTEST_KILLS times (default 3). After each restart every acknowledged hold and booking
 // exists, and no seat was granted twice. Half of the clients share one websocket. A request that got no answer has a single outcome
 // when it is repeated with its key. At the end `usher check` verifies the data folder.
 func TestKill(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	rng := rand.New(rand.NewPCG(seed, 0))
-	s := newKillServer(t)
-	s.start(t)
-	shop := newKillShop(t, s)
-	for round := range killRounds(t) {
+	c := process.Start(t, process.Config{Alone: true})
+	n := c.Nodes[0]
+	shop := newKillShop(t, n)
+	for round := range chance.FromEnv(t, "USHER_PROPTEST_KILLS", 3) {
 		pending := shop.crowd(t, rng, func() {
 			time.Sleep(300*time.Millisecond + time.Duration(rng.IntN(1200))*time.Millisecond)
-			for until := time.Now().Add(process.Patience); shop.held() < 50*(round+1) && time.Now().Before(until); {
-				time.Sleep(10 * time.Millisecond) // on a slow disk there is little to lose yet
+			// On a slow disk there is little to lose yet.
+			if err := process.Poll(func() error { return process.Unless(shop.held() >= 50*(round+1), "too few holds") }); err != nil {
+				t.Error(err)
 			}
-			s.kill(t)
+			n.Kill(t)
 		})
-		s.start(t)
+		n.Start(t)
+		c.WaitReady(n)
 		for _, p := range pending {
 			shop.resolve(t, p)
 		}
@@ -49,30 +46,18 @@ func TestKill(t *testing.T) {
 			return
 		}
 	}
-	s.stop(t)
-	s.check(t)
+	n.Stop(t)
+	c.Check(n)
 	if len(shop.holds) < 100 || shop.booked() < 20 {
 		t.Errorf("only %d holds and %d bookings: too few for this test to prove anything", len(shop.holds), shop.booked())
 	}
-}
-
-func killRounds(t *testing.T) int {
-	text := os.Getenv("USHER_KILL_ROUNDS")
-	if text == "" {
-		return 3
-	}
-	n, err := strconv.Atoi(text)
-	if err != nil || n < 1 {
-		t.Fatalf("USHER_KILL_ROUNDS is %q", text)
-	}
-	return n
 }
 
 const killClients = 24
 
 // killShop records what the clients were told. The server has to agree with it.
 type killShop struct {
-	api     *process.API
+	api     process.API
 	sockets *process.Sockets // for every other client
 
 	mu    sync.Mutex
@@ -84,24 +69,16 @@ type killShop struct {
 // killAck is a request and its answer.
 type killAck struct {
 	write  process.Request
-	answer process.Answer
+	answer process.Response
 }
 
-func newKillShop(t *testing.T, s *killServer) *killShop {
-	shop := &killShop{api: s.api, sockets: &process.Sockets{Patience: s.api.Client.Timeout}, owner: map[string]string{}, holds: map[string]*process.Hold{}}
+func newKillShop(t *testing.T, n *process.Node) *killShop {
+	shop := &killShop{api: n.Public(), sockets: &process.Sockets{}, owner: map[string]string{}, holds: map[string]*process.Hold{}}
 	t.Cleanup(shop.sockets.Close)
 	for _, w := range process.Hall(process.Events) {
-		shop.must(t, w, 201)
+		shop.api.Must(t, 201, w, nil)
 	}
 	return shop
-}
-
-func (s *killShop) must(t *testing.T, w process.Request, status int) {
-	t.Helper()
-	a, err := s.api.Do(w)
-	if err != nil || a.Status != status {
-		t.Fatalf("%s %s: %d %s, %v", w.Method, w.Path, a.Status, a.Body, err)
-	}
 }
 
 // crowd lets clients buy until kill has returned, and returns the requests that got no
@@ -110,16 +87,15 @@ func (s *killShop) crowd(t *testing.T, rng *rand.Rand, kill func()) []*killPendi
 	var clients sync.WaitGroup
 	results := make([]*killPending, killClients)
 	for i := range results {
-		api := *s.api
+		api := s.api
 		if i%2 == 1 {
 			api.Sockets = s.sockets
 		}
-		c := &killClient{shop: s, api: &api, t: t, rng: rand.New(rand.NewPCG(rng.Uint64(), uint64(i))), name: fmt.Sprintf("client-%d", i)}
+		c := &killClient{shop: s, api: api, t: t, rng: rand.New(rand.NewPCG(rng.Uint64(), uint64(i))), name: fmt.Sprintf("client-%d", i)}
 		clients.Go(func() { results[i] = c.shopUntilCut() })
 	}
 	kill()
 	clients.Wait()
-	s.api.Client.CloseIdleConnections()
 	var pending []*killPending
 	for _, p := range results {
 		if p != nil {
@@ -200,15 +176,9 @@ func (s *killShop) verifyHold(t *testing.T, want *process.Hold) {
 }
 
 func (s *killShop) read(t *testing.T, path string, into any) bool {
-	a, err := s.api.Do(process.Request{Method: "GET", Path: path})
-	if err == nil && a.Status != 200 {
-		err = fmt.Errorf("status %d: %s", a.Status, a.Body)
-	}
-	if err == nil {
-		err = json.Unmarshal([]byte(a.Body), into)
-	}
+	err := s.api.Read(path, into)
 	if err != nil {
-		t.Errorf("GET %s: %v", path, err)
+		t.Error(err)
 	}
 	return err == nil
 }
@@ -251,14 +221,4 @@ func (s *killShop) booked() (n int) {
 		}
 	}
 	return n
-}
-
-// check runs `usher check` on the folder.
-func (s *killServer) check(t *testing.T) {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	out, err := exec.CommandContext(ctx, s.binary, "check", "--data", s.dir, "--json").CombinedOutput()
-	if err != nil || !strings.HasPrefix(string(out), `{"ok":true`) {
-		t.Errorf("usher check: %v: %.2000s", err, out)
-	}
 }

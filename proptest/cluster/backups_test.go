@@ -79,10 +79,7 @@ func (b *backups) any() {
 // one makes a backup from a node. A backup that has arrived completely must be valid, whatever else happened.
 func (b *backups) one(n *process.Node) error {
 	at := b.l.history.now()
-	a, err := (&process.API{Base: n.Ops, Client: b.c.Client}).Do(process.Request{Method: http.MethodGet, Path: "/backup"})
-	if err == nil && a.Status != http.StatusOK {
-		err = fmt.Errorf("%d %s", a.Status, a.Body)
-	}
+	a, err := n.Admin().Expect(http.StatusOK, process.Get("/backup"), nil)
 	if err != nil {
 		return fmt.Errorf("a backup of node %s: %w", n.ID, err)
 	}
@@ -114,11 +111,11 @@ func (b *backups) verify() {
 	b.serve(dir, func(n *process.Node, clock aheadClock) {
 		x := &census{c: c, l: b.l, node: n, stakes: b.stakes(), open: b.l.history.open(), checkStatus: b.checkStatus}
 		clock.pass(25 * time.Second) // the home group gives up after 15 s, the others ask after 20 s
-		c.Eventually(process.Patience, x.take)
+		c.Eventually(x.take)
 		if err := x.close(); err != nil {
 			c.T.Error(err)
 		}
-		c.Eventually(process.Patience, x.take)
+		c.Eventually(x.take)
 	})
 	if out, err := c.Usher("check", "--data", dir, "--json"); err != nil || !strings.HasPrefix(out, `{"ok":true`) {
 		c.T.Errorf("%v: %.2000s", err, out)

@@ -43,13 +43,13 @@ func (c *clusterClient) holdMany() (last *clusterCall) {
 }
 
 // tryTogether sends the calls as one batch, and returns the answer to each.
-func (c *clusterClient) tryTogether(calls []*clusterCall, n *process.Node) []process.Answer {
+func (c *clusterClient) tryTogether(calls []*clusterCall, n *process.Node) []process.Response {
 	requests := make([]process.Request, len(calls))
 	for i, call := range calls {
 		requests[i] = call.write
 	}
 	start := c.load.history.now()
-	answers, err := (&process.API{Base: n.API, Client: c.load.client}).Batch(requests)
+	answers, err := n.Public().Batch(requests)
 	if errors.Is(err, process.ErrBadBatch) {
 		c.load.t.Error(err)
 	}

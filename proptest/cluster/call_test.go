@@ -14,7 +14,7 @@ import (
 )
 
 // call sends a request to a node. If the outcome is unknown, it repeats the request with the same key at another node.
-func (c *clusterClient) call(call *clusterCall, w process.Request) process.Answer {
+func (c *clusterClient) call(call *clusterCall, w process.Request) process.Response {
 	c.prepare(call, w)
 	first := c.node()
 	return c.again(call, first, c.try(call, first))
@@ -36,7 +36,7 @@ func (c *clusterClient) node() *process.Node {
 }
 
 // again repeats the call at another node if the first one gave no definite answer. It returns the last answer.
-func (c *clusterClient) again(call *clusterCall, first *process.Node, a process.Answer) process.Answer {
+func (c *clusterClient) again(call *clusterCall, first *process.Node, a process.Response) process.Response {
 	if !call.failed() || call.single {
 		return a
 	}
@@ -49,9 +49,9 @@ func (c *clusterClient) otherNode(first *process.Node) *process.Node {
 	return rest[c.rng.IntN(len(rest))]
 }
 
-func (c *clusterClient) try(call *clusterCall, n *process.Node) process.Answer {
+func (c *clusterClient) try(call *clusterCall, n *process.Node) process.Response {
 	start := c.load.history.now()
-	api := process.API{Base: n.API, Client: c.load.client}
+	api := n.Public()
 	if c.no%2 == 1 {
 		api.Sockets = c.load.sockets
 	}
@@ -61,14 +61,14 @@ func (c *clusterClient) try(call *clusterCall, n *process.Node) process.Answer {
 }
 
 // tried records an attempt that has ended now.
-func (c *clusterClient) tried(call *clusterCall, n *process.Node, start time.Duration, a process.Answer, err error) {
+func (c *clusterClient) tried(call *clusterCall, n *process.Node, start time.Duration, a process.Response, err error) {
 	t := attempt{node: n.ID, start: start, end: c.load.history.now()}
 	t.verdict, t.said = verdictOf(a, err)
 	call.tries = append(call.tries, t)
 }
 
 // verdictOf returns what an answer means. An error after the connection was made does not show the outcome.
-func verdictOf(a process.Answer, err error) (verdict, string) {
+func verdictOf(a process.Response, err error) (verdict, string) {
 	var op *net.OpError
 	switch {
 	case errors.As(err, &op) && op.Op == "dial":
@@ -92,7 +92,7 @@ func verdictOf(a process.Answer, err error) (verdict, string) {
 	return unknown, said
 }
 
-func (c *clusterClient) read(call *clusterCall, a process.Answer, into any) {
+func (c *clusterClient) read(call *clusterCall, a process.Response, into any) {
 	if err := json.Unmarshal([]byte(a.Body), into); err != nil {
 		c.load.t.Errorf("%v in the answer to %v", err, call)
 	}

@@ -53,7 +53,7 @@ func TestCensusNoticesEveryBug(t *testing.T) {
 	} {
 		site := httptest.NewServer(c.handler())
 		x := &census{
-			c: &cluster{&process.Cluster{T: t, Client: site.Client()}}, l: &load{t: t, events: process.Events[:2]}, node: &process.Node{ID: "n", API: site.URL},
+			c: &cluster{&process.Cluster{T: t}}, l: &load{t: t, events: process.Events[:2]}, node: &process.Node{ID: "n", API: site.URL},
 			stakes: append(c.others, censusStake()), checkStatus: (*stake).mayBe,
 			open: []*clusterCall{{verb: doHold, nights: []process.Night{{EventID: one, SeatIDs: []string{"2-2"}}, {EventID: two, SeatIDs: []string{"2-2"}}}}},
 		}

@@ -128,10 +128,10 @@ func (x *census) close() error {
 
 // repeat repeats a call until it gets a definite answer, because a bundle that was begun and abandoned
 // may be undone at this moment.
-func (x *census) repeat(call *clusterCall) (a process.Answer) {
+func (x *census) repeat(call *clusterCall) (a process.Response) {
 	x.c.T.Helper()
-	x.c.Eventually(process.Patience, func() (err error) {
-		a, err = (&process.API{Base: x.node.API, Client: x.c.Client}).Do(call.write)
+	x.c.Eventually(func() (err error) {
+		a, err = x.node.Public().Do(call.write)
 		if v, _ := verdictOf(a, err); v == notApplied || v == unknown {
 			return fmt.Errorf("repeating with its key: %v, %d %s: %v", err, a.Status, a.Body, call)
 		}

@@ -4,7 +4,6 @@ package cluster
 
 import (
 	"fmt"
-	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -21,7 +20,7 @@ func (c *cluster) certificateStates(want map[string]engine.CertificateState) err
 			Nodes    []engine.SeenNode `json:"nodes"`
 			Warnings []string          `json:"warnings"`
 		}
-		if err := c.Get(at.Ops+"/readyz?verbose", &ready); err != nil {
+		if err := at.Admin().Read("/readyz?verbose", &ready); err != nil {
 			return err
 		}
 		if good := want[at.ID] == engine.CertificateGood; good != (len(ready.Warnings) == 0) {
@@ -31,7 +30,7 @@ func (c *cluster) certificateStates(want map[string]engine.CertificateState) err
 		if err != nil {
 			return err
 		}
-		metrics, err := (&process.API{Base: at.Ops, Client: c.Client}).Do(process.Request{Method: http.MethodGet, Path: "/metrics"})
+		metrics, err := at.Admin().Do(process.Get("/metrics"))
 		if err != nil {
 			return err
 		}
@@ -56,14 +55,14 @@ func (c *cluster) certificateStates(want map[string]engine.CertificateState) err
 // on. A node whose certificate has expired does not start again until it has a new one.
 func TestClusterCertificateEnds(t *testing.T) {
 	t.Parallel()
-	c := &cluster{&process.Cluster{T: t, Shards: 1, Certs: process.NewCerts(t)}}
-	c.Certs.Life = 10 * 24 * time.Hour
-	all := c.logged("WARN", "ERROR")
-	c.Found()
+	certs := process.NewCerts(t)
+	certs.Life = 10 * 24 * time.Hour
+	c := newCluster(t, process.Config{Shards: 1, Certs: certs})
+	all := c.loggedFrom(nil, "WARN", "ERROR")
 	n := c.Nodes[0]
 	wantTold := func(words ...string) {
 		t.Helper()
-		c.Eventually(process.Patience, func() error {
+		c.Eventually(func() error {
 			if told := linesWith(all(), words...); len(told) < len(c.Nodes) {
 				return fmt.Errorf("%d lines of %d nodes say %q", len(told), len(c.Nodes), words)
 			}
@@ -71,19 +70,19 @@ func TestClusterCertificateEnds(t *testing.T) {
 		})
 	}
 	const soon, good = engine.CertificateSoon, engine.CertificateGood
-	c.Eventually(process.Patience, func() error {
+	c.Eventually(func() error {
 		return c.certificateStates(map[string]engine.CertificateState{"n1": soon, "n2": soon, "n3": soon})
 	})
 	wantTold("level=WARN", "expire soon", "n1: ", "n2: ", "n3: ")
 
 	c.Certs.Life = 100 * 24 * time.Hour
 	c.Renew()
-	c.Eventually(process.Patience, func() error {
+	c.Eventually(func() error {
 		return c.certificateStates(map[string]engine.CertificateState{"n1": good, "n2": good, "n3": good})
 	})
 
 	var again time.Time // time for the next attempt: a node that stalls may miss the whole of a short life
-	c.Eventually(process.Patience, func() error {
+	c.Eventually(func() error {
 		if time.Now().After(again) {
 			c.Certs.Life = 5 * time.Second
 			c.Certs.Issue(t, n.ID)

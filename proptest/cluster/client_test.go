@@ -127,11 +127,11 @@ func (c *clusterClient) claim(event string, seats []string) (*clusterCall, proce
 		panic(err) // never fails for strings and numbers
 	}
 	call := &clusterCall{client: c.no, verb: doHold, event: event, seats: seats}
-	return call, process.Request{Method: http.MethodPost, Path: "/v1/reservations", Body: string(body)}
+	return call, process.Post("/v1/reservations", string(body))
 }
 
 // claimed records the answer to a claim.
-func (c *clusterClient) claimed(call *clusterCall, a process.Answer) {
+func (c *clusterClient) claimed(call *clusterCall, a process.Response) {
 	switch call.last().verdict {
 	case wasDone:
 		var h process.Hold
@@ -157,7 +157,7 @@ func (c *clusterClient) recordGrant(call *clusterCall, s *stake) {
 }
 
 // conflicts records the seats that a refusal names as taken.
-func (c *clusterClient) conflicts(call *clusterCall, a process.Answer) {
+func (c *clusterClient) conflicts(call *clusterCall, a process.Response) {
 	var p struct {
 		Code      string `json:"code"`
 		Conflicts []struct {
@@ -181,7 +181,7 @@ func (c *clusterClient) conflicts(call *clusterCall, a process.Answer) {
 func (c *clusterClient) extend(s *stake) *clusterCall {
 	call := s.call(c.no, doExtend)
 	body := fmt.Sprintf(`{"fencing_token":%d,"ttl_seconds":%d}`, s.token, 3000+c.rng.IntN(600))
-	c.call(call, process.Request{Method: http.MethodPost, Path: "/v1/reservations/" + s.hold + "/extend", Body: body})
+	c.call(call, process.Post("/v1/reservations/"+s.hold+"/extend", body))
 	c.granted(call, s, "held")
 	return call
 }
@@ -197,7 +197,7 @@ func (c *clusterClient) release(s *stake) *clusterCall {
 func (c *clusterClient) book(s *stake) *clusterCall {
 	call := s.call(c.no, doBook)
 	body := fmt.Sprintf(`{"hold_id":%q,"fencing_token":%d,"payment":{"method":"sandbox"}}`, s.hold, s.token)
-	a := c.call(call, process.Request{Method: http.MethodPost, Path: "/v1/bookings", Body: body})
+	a := c.call(call, process.Post("/v1/bookings", body))
 	if c.granted(call, s, "booked") {
 		var b struct {
 			BookingID string `json:"booking_id"`

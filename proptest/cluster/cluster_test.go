@@ -11,8 +11,7 @@ import (
 // cluster is a cluster at which clients buy, see load.
 type cluster struct{ *process.Cluster }
 
-// newCluster founds a cluster of three.
-func newCluster(t *testing.T, w *process.Wires) *cluster { return &cluster{process.Found(t, w)} }
+func newCluster(t *testing.T, cfg process.Config) *cluster { return &cluster{process.Start(t, cfg)} }
 
 func ids(nodes []*process.Node) (out []string) {
 	for _, n := range nodes {

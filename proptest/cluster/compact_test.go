@@ -50,7 +50,7 @@ func (c *cluster) compact(group int, nodes ...*process.Node) {
 		c.T.Fatal(err)
 	}
 	for _, n := range open {
-		c.Eventually(process.Patience, n.Ready)
+		c.Eventually(n.Ready)
 		if err := n.Group(group).Snapshot(); err != nil {
 			c.T.Fatalf("node %s: a snapshot of group %d: %v", n.ID(), group, err)
 		}
@@ -113,7 +113,7 @@ func snapshotsOf(t *testing.T, n *process.Node, group int) []string {
 func (c *cluster) waitEntries(n *process.Node, group int, want uint64) {
 	c.T.Helper()
 	began := time.Now()
-	c.Eventually(5*process.Patience, func() error {
+	c.Eventually(func() error {
 		all, err := c.Groups(n)
 		if err != nil {
 			return err
@@ -129,7 +129,7 @@ func (c *cluster) waitEntries(n *process.Node, group int, want uint64) {
 // lastEntry returns the index of a group's last log entry in the folder of a stopped node.
 func (c *cluster) lastEntry(n *process.Node, group int) uint64 {
 	c.T.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), process.Patience)
+	ctx, cancel := context.WithTimeout(context.Background(), process.Timeout)
 	defer cancel()
 	rep, err := inspect.Folders(ctx, n.Dir)
 	if err == nil && len(rep.Problems) > 0 {

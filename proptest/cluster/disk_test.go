@@ -22,8 +22,7 @@ func TestClusterFullDisk(t *testing.T) {
 	}
 	disk := disktest.MountSmall(t, 80<<20)
 	ballast := filepath.Join(disk, "ballast")
-	c := &cluster{&process.Cluster{T: t, Shards: process.Groups, Disks: map[string]string{"n1": disk}}}
-	c.Found()
+	c := newCluster(t, process.Config{Disks: map[string]string{"n1": disk}})
 	full := c.Nodes[0]
 	l := c.newLoad()
 	l.start()
@@ -32,7 +31,7 @@ func TestClusterFullDisk(t *testing.T) {
 
 	from := full.LogSize()
 	disktest.Fill(t, ballast, 1<<20)
-	c.Eventually(process.Patience, func() error {
+	c.Eventually(func() error {
 		v, err := c.Status(c.Nodes[1])
 		if err == nil && (v.Nodes[0].Leads > 0 || len(v.Nodes[0].Warnings) != 1 || !strings.Contains(v.Nodes[0].Warnings[0], disk)) {
 			err = fmt.Errorf("node %s: %+v", full.ID, v.Nodes[0])
@@ -48,14 +47,14 @@ func TestClusterFullDisk(t *testing.T) {
 
 	// Now nothing can be written any more, and the node is restarted.
 	disktest.Fill(t, ballast, 0)
-	c.Eventually(process.Patience, func() error {
+	c.Eventually(func() error {
 		if !strings.Contains(full.LogFrom(from), "no space left on device") {
 			return errors.New("the node has not logged that its disk is full")
 		}
 		return nil
 	})
 	full.Signal(t, 15)
-	_ = full.AwaitEnd(process.Patience) // fails, as the time of its groups could not be written
+	_ = full.AwaitEnd(process.Timeout) // fails, as the time of its groups could not be written
 	full.Start(t)
 	if err := os.Remove(ballast); err != nil {
 		t.Fatal(err)
@@ -68,7 +67,7 @@ func TestClusterFullDisk(t *testing.T) {
 	}
 	c.WaitReady(full)
 	at := l.history.now()
-	c.Eventually(process.Patience, func() error {
+	c.Eventually(func() error {
 		v, err := c.Status(full)
 		if err == nil && len(v.Nodes[0].Warnings) > 0 {
 			err = fmt.Errorf("node %s: %+v", full.ID, v.Nodes[0])
@@ -76,7 +75,7 @@ func TestClusterFullDisk(t *testing.T) {
 		return err
 	})
 	c.spread()
-	l.waitAccepted(c, full.ID, at, process.Patience)
+	l.waitAccepted(c, full.ID, at)
 	l.stop()
 	for i, call := range l.history.failures(0) {
 		if i < 10 {

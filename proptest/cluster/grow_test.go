@@ -17,7 +17,7 @@ import (
 // one. Its process ends by itself, and clients of the other nodes notice nothing.
 func TestClusterGrowsAndShrinks(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, nil)
+	c := newCluster(t, process.Config{})
 	l := c.newRealLoad()
 	l.start()
 	l.hotGroup(c)
@@ -28,7 +28,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 		}
 		l.use(c.Nodes...)
 		at := l.history.now()
-		l.waitAccepted(c, id, at, process.Patience)
+		l.waitAccepted(c, id, at)
 	}
 	c.waitVotes(c.Nodes)
 
@@ -46,7 +46,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 	c.waitVotes(rest)
 	at := l.history.now()
 	for _, n := range rest {
-		l.waitAccepted(c, n.ID, at, process.Patience)
+		l.waitAccepted(c, n.ID, at)
 	}
 	l.stop()
 	for i, call := range l.history.failures(0) {
@@ -61,7 +61,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 // the nodes votes in a group.
 func (c *cluster) waitVotes(nodes []*process.Node) {
 	c.T.Helper()
-	c.Eventually(2*process.Patience, func() error {
+	c.Eventually(func() error {
 		v, err := c.Status(nodes[0])
 		if err != nil {
 			return err

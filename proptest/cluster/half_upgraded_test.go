@@ -23,14 +23,13 @@ import (
 // upgraded, the refused calls work.
 func TestClusterHalfUpgraded(t *testing.T) {
 	t.Parallel()
-	all := releasedPrograms(t)
+	all := process.Released(t)
 	released := all[slices.IndexFunc(all, func(p string) bool { return release(p) == beforeBoxOffice[len(beforeBoxOffice)-1] })]
-	c := &cluster{&process.Cluster{T: t, Shards: process.Groups, Binary: released}}
-	c.Found()
+	c := newCluster(t, process.Config{Binary: released})
 	upgraded, old := c.Nodes[0], c.Nodes[1]
 	c.must(old, process.Hall(nil)[0])
 	for day := 1; day <= 3; day++ {
-		c.must(old, post("/v1/events", newEvent(day, "")))
+		c.must(old, process.Post("/v1/events", newEvent(day, "")))
 	}
 	booking := c.sellAtBoth(0, old, old)
 	upgraded.Stop(t)
@@ -45,7 +44,7 @@ func TestClusterHalfUpgraded(t *testing.T) {
 	var waiting sync.WaitGroup // each call waits some seconds for the other nodes
 	for _, w := range calls {
 		waiting.Go(func() {
-			a, err := c.at(upgraded).Do(w)
+			a, err := upgraded.Public().Do(w)
 			if err != nil || a.Status != http.StatusServiceUnavailable || !strings.Contains(a.Body, "not updated") || !strings.Contains(a.Body, `"outcome":"not_applied"`) {
 				t.Errorf("%s %s %s beside released nodes: %d %.300s, %v", w.Method, w.Path, w.Body, a.Status, a.Body, err)
 			}
@@ -53,8 +52,8 @@ func TestClusterHalfUpgraded(t *testing.T) {
 	}
 	waiting.Wait()
 	// These look new, but the log needs nothing new for them.
-	c.must(upgraded, post("/v1/reservations", claimOf(process.Events[0], `"seats":[{"seat_id":"9-0"}]`)))
-	c.must(upgraded, post("/v1/reservations", claimOf(process.Events[0], `"best":{"quantity":1,"ticket_types":{}}`)))
+	c.must(upgraded, process.Post("/v1/reservations", claimOf(process.Events[0], `"seats":[{"seat_id":"9-0"}]`)))
+	c.must(upgraded, process.Post("/v1/reservations", claimOf(process.Events[0], `"best":{"quantity":1,"ticket_types":{}}`)))
 
 	// A backup has snapshots, as a released node gets them when it is far behind.
 	backup := filepath.Join(t.TempDir(), "backup")
@@ -85,41 +84,41 @@ func TestClusterHalfUpgraded(t *testing.T) {
 func (c *cluster) newCalls(n *process.Node, booking string) []process.Request {
 	event, other := "/v1/events/"+process.Events[0], "/v1/events/"+process.Events[2]
 	var tickets struct{ Items []struct{ Ticket string } }
-	if err := c.Get(n.API+booking+"/tickets", &tickets); err != nil {
+	if err := n.Public().Read(booking+"/tickets", &tickets); err != nil {
 		c.T.Fatal(err)
 	}
-	hold := field(c.must(n, post("/v1/reservations", claimOf(process.Events[0], `"seat_ids":["8-0"],"ttl_seconds":3600`))), "hold_id")
-	long := c.must(n, post("/v1/reservations", claimOf(process.Events[0], `"seat_ids":["8-1"],"ttl_seconds":3600`)))
+	hold := field(c.must(n, process.Post("/v1/reservations", claimOf(process.Events[0], `"seat_ids":["8-0"],"ttl_seconds":3600`))), "hold_id")
+	long := c.must(n, process.Post("/v1/reservations", claimOf(process.Events[0], `"seat_ids":["8-1"],"ttl_seconds":3600`)))
 	return []process.Request{
-		post("/v1/events", newEvent(4, `,"ticket_types":{"child":{}}`)),
-		post("/v1/events", newEvent(5, `,"keep_after_decline":true`)),
-		post("/v1/events", newEvent(6, `,"limits":{"max_per_claim":4}`)),
-		post("/v1/events", newEvent(7, `,"channels":{"press":{"key":"press-key-1","seat_ids":["0-0"]}}`)),
+		process.Post("/v1/events", newEvent(4, `,"ticket_types":{"child":{}}`)),
+		process.Post("/v1/events", newEvent(5, `,"keep_after_decline":true`)),
+		process.Post("/v1/events", newEvent(6, `,"limits":{"max_per_claim":4}`)),
+		process.Post("/v1/events", newEvent(7, `,"channels":{"press":{"key":"press-key-1","seat_ids":["0-0"]}}`)),
 		{Method: http.MethodPut, Path: "/v1/charts/tables", MediaType: "text/csv", Body: "seat_id,section,row,number,category,whole\nT-1,main,T,1,seat,yes\nT-2,main,T,2,seat,yes\n"},
 		{Method: http.MethodPatch, Path: event, Body: `{"name":"First night"}`},
-		post(other+"/chart", `{"chart_id":"hall","renamed":{}}`),
-		post("/v1/reservations", claimOf(process.Events[0], `"seat_ids":["8-2"],"ttl_seconds":86400`)),
-		post("/v1/reservations", `{"holder_id":"ada","ttl_seconds":86400,"items":[{"event_id":"`+process.Events[0]+`","seat_ids":["8-3"]},{"event_id":"`+process.Events[1]+`","seat_ids":["8-3"]}]}`),
-		post("/v1/reservations/"+field(long, "hold_id")+"/extend", `{"ttl_seconds":86400,"fencing_token":`+field(long, "fencing_token")+`}`),
-		post("/v1/bookings", `{"hold_id":"`+hold+`","payment":{"method":"sandbox"},"order_reference":"W-1"}`),
-		post("/v1/bookings/import", `{"items":[{"event_id":"`+process.Events[0]+`","seat_ids":["8-4"],"order_reference":"old-1"}]}`),
+		process.Post(other+"/chart", `{"chart_id":"hall","renamed":{}}`),
+		process.Post("/v1/reservations", claimOf(process.Events[0], `"seat_ids":["8-2"],"ttl_seconds":86400`)),
+		process.Post("/v1/reservations", `{"holder_id":"ada","ttl_seconds":86400,"items":[{"event_id":"`+process.Events[0]+`","seat_ids":["8-3"]},{"event_id":"`+process.Events[1]+`","seat_ids":["8-3"]}]}`),
+		process.Post("/v1/reservations/"+field(long, "hold_id")+"/extend", `{"ttl_seconds":86400,"fencing_token":`+field(long, "fencing_token")+`}`),
+		process.Post("/v1/bookings", `{"hold_id":"`+hold+`","payment":{"method":"sandbox"},"order_reference":"W-1"}`),
+		process.Post("/v1/bookings/import", `{"items":[{"event_id":"`+process.Events[0]+`","seat_ids":["8-4"],"order_reference":"old-1"}]}`),
 		{Method: http.MethodPatch, Path: booking, Body: `{"email":"ada@example.org"}`},
-		post("/v1/checkins", `{"ticket":"`+tickets.Items[0].Ticket+`"}`),
-		post(booking+"/move", `{"seats":{"0-2":"8-5"}}`),
-		post(booking+"/resale", `{"seat_ids":["0-3"]}`),
-		post(c.soldOut(n)+"/waitlist", `{"holder_id":"ada","quantity":2}`),
-		post(other+"/cancel", `{"reason":"storm"}`),
+		process.Post("/v1/checkins", `{"ticket":"`+tickets.Items[0].Ticket+`"}`),
+		process.Post(booking+"/move", `{"seats":{"0-2":"8-5"}}`),
+		process.Post(booking+"/resale", `{"seat_ids":["0-3"]}`),
+		process.Post(c.soldOut(n)+"/waitlist", `{"holder_id":"ada","quantity":2}`),
+		process.Post(other+"/cancel", `{"reason":"storm"}`),
 	}
 }
 
 // soldOut returns the path of a new event that has no seats left.
 func (c *cluster) soldOut(n *process.Node) string {
-	event := "/v1/events/" + field(c.must(n, post("/v1/events", newEvent(9, ""))), "event_id")
+	event := "/v1/events/" + field(c.must(n, process.Post("/v1/events", newEvent(9, ""))), "event_id")
 	var ids []string
 	for i := range process.Rows * process.Seats {
 		ids = append(ids, process.Seat(i/process.Seats, i%process.Seats))
 	}
-	c.must(n, post(event+"/seats", `{"action":"block","seat_ids":["`+strings.Join(ids, `","`)+`"]}`))
+	c.must(n, process.Post(event+"/seats", `{"action":"block","seat_ids":["`+strings.Join(ids, `","`)+`"]}`))
 	return event
 }
 
@@ -127,7 +126,7 @@ func (c *cluster) soldOut(n *process.Node) string {
 // know its idempotency key. It returns the path of a booking of the seats 1 to 3.
 func (c *cluster) sellAtBoth(row int, first, second *process.Node) string {
 	calls := 0
-	twice := func(status int, w process.Request) process.Answer {
+	twice := func(status int, w process.Request) process.Response {
 		calls++
 		w.Key = fmt.Sprintf("%d-%d", row, calls)
 		a, b := c.answered(first, w), c.answered(second, w)
@@ -137,8 +136,8 @@ func (c *cluster) sellAtBoth(row int, first, second *process.Node) string {
 		return a
 	}
 	pay := func(status int, claim, outcome string) string {
-		hold := field(twice(http.StatusCreated, post("/v1/reservations", claim)), "hold_id")
-		return "/v1/bookings/" + field(twice(status, post("/v1/bookings", `{"hold_id":"`+hold+`","payment":{"method":"sandbox"`+outcome+`}}`)), "booking_id")
+		hold := field(twice(http.StatusCreated, process.Post("/v1/reservations", claim)), "hold_id")
+		return "/v1/bookings/" + field(twice(status, process.Post("/v1/bookings", `{"hold_id":"`+hold+`","payment":{"method":"sandbox"`+outcome+`}}`)), "booking_id")
 	}
 	seats := func(numbers ...int) string {
 		var ids []string
@@ -147,20 +146,16 @@ func (c *cluster) sellAtBoth(row int, first, second *process.Node) string {
 		}
 		return `"seat_ids":["` + strings.Join(ids, `","`) + `"]`
 	}
-	twice(http.StatusCreated, post("/v1/events", newEvent(10+row, `,"limits":{"per_holder":4}`)))
+	twice(http.StatusCreated, process.Post("/v1/events", newEvent(10+row, `,"limits":{"per_holder":4}`)))
 	booking := pay(http.StatusCreated, claimOf(process.Events[0], seats(0, 1, 2, 3)), "")
-	twice(http.StatusOK, post(booking+"/cancel", "{"+seats(0)+"}"))
+	twice(http.StatusOK, process.Post(booking+"/cancel", "{"+seats(0)+"}"))
 	pay(http.StatusPaymentRequired, claimOf(process.Events[0], seats(4)), `,"outcome":"decline"`)
 	pay(http.StatusCreated, claimOf(process.Events[1], `"best":{"quantity":3}`), "")
 	stay := fmt.Sprintf(`{"holder_id":"ada","items":[{"event_id":%q,%s},{"event_id":%q,%[2]s}]}`, process.Events[0], seats(5), process.Events[2])
 	twice(http.StatusOK, process.Request{Method: http.MethodDelete, Path: pay(http.StatusCreated, stay, "")})
-	twice(http.StatusOK, post("/v1/events/"+process.Events[0]+"/seats", `{"action":"allot","channel":"press","channel_key":"press-key-1",`+seats(6)+"}"))
+	twice(http.StatusOK, process.Post("/v1/events/"+process.Events[0]+"/seats", `{"action":"allot","channel":"press","channel_key":"press-key-1",`+seats(6)+"}"))
 	pay(http.StatusCreated, claimOf(process.Events[0], `"channel_key":"press-key-1",`+seats(6)), "")
 	return booking
-}
-
-func post(path, body string) process.Request {
-	return process.Request{Method: http.MethodPost, Path: path, Body: body}
 }
 
 // newEvent returns the body that creates an event on a day of the month of process.Events. more begins with a comma.
@@ -173,21 +168,17 @@ func claimOf(event, wish string) string {
 }
 
 // field returns a text or a number of an answer; empty if it has no such field.
-func field(a process.Answer, name string) string {
+func field(a process.Response, name string) string {
 	var fields map[string]json.RawMessage
 	_ = json.Unmarshal([]byte(a.Body), &fields) // what is no JSON has no fields
 	return strings.Trim(string(fields[name]), `"`)
 }
 
-func (c *cluster) at(n *process.Node) *process.API {
-	return &process.API{Base: n.API, Client: c.Client}
-}
-
 // answered repeats a request until the node gives its result.
-func (c *cluster) answered(n *process.Node, w process.Request) (a process.Answer) {
+func (c *cluster) answered(n *process.Node, w process.Request) (a process.Response) {
 	c.T.Helper()
-	c.Eventually(process.Patience, func() (err error) {
-		if a, err = c.at(n).Do(w); err == nil && a.Status == http.StatusServiceUnavailable {
+	c.Eventually(func() (err error) {
+		if a, err = n.Public().Do(w); err == nil && a.Status == http.StatusServiceUnavailable {
 			err = fmt.Errorf("%s %s: %s", w.Method, w.Path, a.Body)
 		}
 		return err
@@ -196,7 +187,7 @@ func (c *cluster) answered(n *process.Node, w process.Request) (a process.Answer
 }
 
 // must makes a request that has to succeed.
-func (c *cluster) must(n *process.Node, w process.Request) process.Answer {
+func (c *cluster) must(n *process.Node, w process.Request) process.Response {
 	c.T.Helper()
 	w.Key = fmt.Sprintf("%x", sha256.Sum256([]byte(w.Path+w.Body)))
 	a := c.answered(n, w)
@@ -209,7 +200,7 @@ func (c *cluster) must(n *process.Node, w process.Request) process.Answer {
 // makeLeader makes a node the leader of all groups.
 func (c *cluster) makeLeader(n *process.Node) {
 	for group := range c.Shards + 1 {
-		c.Eventually(process.Patience, func() error {
+		c.Eventually(func() error {
 			if c.Leader(group) == n {
 				return nil
 			}

@@ -20,7 +20,6 @@ import (
 type shopProgram struct {
 	t       *testing.T
 	nodes   []*process.Node
-	client  *http.Client
 	row     int
 	secret  atomic.Pointer[string] // nil: it has no key yet
 	trusted *atomic.Bool           // calls without a key still work
@@ -41,17 +40,17 @@ func (p *shopProgram) credentials() string {
 // call sends a request until it is answered, each time at another node, and then once more. Both answers must be the same.
 func (p *shopProgram) call(w process.Request) (string, bool) {
 	w.Key = fmt.Sprintf("row-%d-%x", p.row, p.rng.Uint64())
-	var first process.Answer
+	var first process.Response
 	var with string
 	answers := 0
-	for end := time.Now().Add(process.Patience); answers < 2; {
+	for end := time.Now().Add(process.Timeout); answers < 2; {
 		if time.Now().After(end) {
 			p.t.Errorf("row %d: %+v was not answered", p.row, w)
 			return "", false
 		}
 		w.Secret = p.credentials()
 		n := p.nodes[p.rng.IntN(len(p.nodes))]
-		a, err := (&process.API{Base: n.API, Client: p.client}).Do(w)
+		a, err := n.Public().Do(w)
 		switch v, said := verdictOf(a, err); {
 		case v == notApplied || v == unknown:
 			time.Sleep(20 * time.Millisecond) // the node is being restarted
@@ -99,16 +98,8 @@ func (p *shopProgram) sell(event string, until <-chan struct{}) {
 // without --trust-callers. No call fails, and a request that is repeated across the step gets its first answer.
 func TestShopMovesToKeys(t *testing.T) {
 	t.Parallel()
-	c := &process.Cluster{T: t, Shards: process.Groups, Extra: []string{"--trust-callers"}}
-	c.Found()
-	write := func(w process.Request) string {
-		t.Helper()
-		a, err := (&process.API{Base: c.Nodes[0].API, Client: c.Client}).Do(w)
-		if err != nil || a.Status >= 300 {
-			t.Fatalf("%s %s: %v, %+v", w.Method, w.Path, err, a)
-		}
-		return a.Body
-	}
+	c := process.Start(t, process.Config{Flags: []string{"--trust-callers"}})
+	write := func(w process.Request) string { return c.Nodes[0].Public().Must(t, http.StatusCreated, w, nil).Body }
 	for _, w := range process.Hall(process.Events[:1]) {
 		write(w)
 	}
@@ -118,14 +109,14 @@ func TestShopMovesToKeys(t *testing.T) {
 	var programs []*shopProgram
 	var selling sync.WaitGroup
 	for row := range 6 {
-		p := &shopProgram{t: t, nodes: c.Nodes, client: c.Client, row: row, trusted: &trusted, rng: rand.New(rand.NewPCG(uint64(row), 1))}
+		p := &shopProgram{t: t, nodes: c.Nodes, row: row, trusted: &trusted, rng: rand.New(rand.NewPCG(uint64(row), 1))}
 		programs = append(programs, p)
 		selling.Go(func() { p.sell(process.Events[0], stop) })
 	}
 	sells := func(by *shopProgram) {
 		t.Helper()
 		had := by.sold.Load()
-		c.Eventually(process.Patience, func() error {
+		c.Eventually(func() error {
 			if by.sold.Load() == had && had < process.Seats && !t.Failed() {
 				return fmt.Errorf("row %d has sold no seat since", by.row)
 			}
@@ -161,9 +152,6 @@ func TestShopMovesToKeys(t *testing.T) {
 		t.Errorf("%d seats were sold, and %d requests repeated across the step", sold, crossed)
 	}
 	for _, n := range c.Nodes {
-		a, err := (&process.API{Base: n.API, Client: c.Client}).Do(process.Request{Method: http.MethodPost, Path: "/v1/reservations", Body: `{"event_id":"` + process.Events[0] + `","seat_ids":["29-1"],"holder_id":"ann"}`})
-		if err != nil || a.Status != http.StatusUnauthorized {
-			t.Errorf("a call without a key at %s: %v, %+v", n.ID, err, a)
-		}
+		n.Public().Must(t, http.StatusUnauthorized, process.Post("/v1/reservations", `{"event_id":"`+process.Events[0]+`","seat_ids":["29-1"],"holder_id":"ann"}`), nil)
 	}
 }

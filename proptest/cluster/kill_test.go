@@ -17,7 +17,7 @@ import (
 // lost or doubled, and writes are soon accepted again.
 func TestClusterLeaderKilled(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, nil)
+	c := newCluster(t, process.Config{})
 	l := c.newRealLoad()
 	l.start()
 	hot := l.hotGroup(c)
@@ -33,7 +33,7 @@ func TestClusterLeaderKilled(t *testing.T) {
 		down := time.Second + rand.N(time.Second)
 		time.Sleep(down)
 		leader.Start(t)
-		took = append(took, l.waitAccepted(c, "", at, process.Patience))
+		took = append(took, l.waitAccepted(c, "", at))
 		c.WaitReady(leader)
 	}
 	slices.Sort(took)

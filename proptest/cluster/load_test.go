@@ -21,7 +21,6 @@ const clusterClients = 12
 // load has the clients that use a cluster, and what they were told.
 type load struct {
 	t       *testing.T
-	client  *http.Client
 	sockets *process.Sockets // for every other client; nil: nodes may be too old for these and for batches
 	events  []string         // the first is the hot one
 	sale    *onSale          // the last of the events; nil: there is none
@@ -45,14 +44,11 @@ func (c *cluster) newLoad() *load {
 // loadOf creates events, each at another node.
 func (c *cluster) loadOf(events []string, want func(*clusterClient) *clusterCall) *load {
 	c.T.Helper()
-	l := &load{t: c.T, client: c.Client, sockets: &process.Sockets{Patience: c.Client.Timeout}, events: events, history: newHistory(), pause: 25 * time.Millisecond, want: want}
+	l := &load{t: c.T, sockets: &process.Sockets{}, events: events, history: newHistory(), pause: 25 * time.Millisecond, want: want}
 	c.T.Cleanup(l.sockets.Close)
 	for i, w := range process.Hall(l.events) {
 		n := c.Nodes[i%len(c.Nodes)] // a node knows at once what another one has acknowledged
-		a, err := (&process.API{Base: n.API, Client: c.Client}).Do(w)
-		if err != nil || a.Status != http.StatusCreated {
-			c.T.Fatalf("%s %s at node %s: %d %s, %v", w.Method, w.Path, n.ID, a.Status, a.Body, err)
-		}
+		n.Public().Must(c.T, http.StatusCreated, w, nil)
 	}
 	l.use(c.Nodes...)
 	return l
@@ -96,7 +92,7 @@ func (l *load) addStake(s *stake) {
 func (l *load) hotGroup(c *cluster) int {
 	c.T.Helper()
 	if l.sale != nil {
-		c.Eventually(process.Patience, func() error { return l.soldBothWays("", 0) })
+		c.Eventually(func() error { return l.soldBothWays("", 0) })
 	}
 	return l.group(c, l.events[0])
 }
@@ -105,7 +101,7 @@ func (l *load) hotGroup(c *cluster) int {
 func (l *load) group(c *cluster, event string) int {
 	c.T.Helper()
 	group := 0
-	c.Eventually(process.Patience, func() error {
+	c.Eventually(func() error {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		for _, s := range l.stakes {
@@ -124,10 +120,10 @@ func (l *load) group(c *cluster, event string) int {
 
 // waitAccepted waits until a write of the hot event is accepted that began after a given time, and
 // returns how long after that time it was. If node is not empty, that node has to accept the write.
-func (l *load) waitAccepted(c *cluster, node string, after, patience time.Duration) time.Duration {
+func (l *load) waitAccepted(c *cluster, node string, after time.Duration) time.Duration {
 	c.T.Helper()
 	var took time.Duration
-	c.Eventually(patience, func() error {
+	c.Eventually(func() error {
 		at, ok := l.history.accepted(l.events[0], node, after)
 		if !ok {
 			return fmt.Errorf("no write of %s has been accepted since", l.events[0])

@@ -52,24 +52,24 @@ type lobbyPerson struct {
 // there are never too many inside, and anyone who repeats the draw gets the same result.
 func TestClusterLobbySurvivesLeaders(t *testing.T) {
 	t.Parallel()
-	l := &lobby{cluster: newCluster(t, nil), admitted: map[string]bool{}}
+	l := &lobby{cluster: newCluster(t, process.Config{}), admitted: map[string]bool{}}
 	l.openRoom()
 	l.joinAll()
-	l.spawn(l.watch)
+	l.workers.Go(l.watch)
 
 	l.until(l.opens.Add(-7 * time.Second))
 	l.restartLeader("in the lobby")
 	l.until(l.opens)
 	l.restartLeader("in the draw")
 	l.WaitReady(l.Nodes...)
-	l.Eventually(process.Patience, l.drawn)
+	l.Eventually(l.drawn)
 	l.arrivals.Wait()
 	l.lineUp()
-	l.spawn(l.serve)
-	l.spawn(l.serve)
-	l.Eventually(process.Patience, func() error { return l.admittedAtLeast(60) })
+	l.workers.Go(l.serve)
+	l.workers.Go(l.serve)
+	l.Eventually(func() error { return l.admittedAtLeast(60) })
 	l.restartLeader("while people are let in")
-	l.Eventually(process.Patience, func() error { return l.admittedAtLeast(200) })
+	l.Eventually(func() error { return l.admittedAtLeast(200) })
 	l.stopped.Store(true)
 	l.workers.Wait()
 	l.pause()
@@ -91,17 +91,13 @@ func (l *lobby) openRoom() {
 			l.opens.UTC().Format(time.RFC3339), lobbyInside, lobbyMinute)}
 	}
 	for i, write := range []func() process.Request{func() process.Request { return process.Hall(nil)[0] }, event} {
-		l.Eventually(process.Patience, func() error { // fails until all nodes have said that they support waiting rooms
-			w := write()
-			a, err := (&process.API{Base: l.Nodes[i].API, Client: l.Client}).Do(w)
-			if err != nil || a.Status != http.StatusCreated {
-				return fmt.Errorf("%s %s: %d %s, %v", w.Method, w.Path, a.Status, a.Body, err)
-			}
-			return nil
+		l.Eventually(func() error { // fails until all nodes have said that they support waiting rooms
+			_, err := l.Nodes[i].Public().Expect(http.StatusCreated, write(), nil)
+			return err
 		})
 	}
 	var d engine.Draw
-	l.Eventually(process.Patience, func() error { return l.Get(l.Nodes[0].API+l.path("/room/draw"), &d) })
+	l.Eventually(func() error { return l.Nodes[0].Public().Read(l.path("/room/draw"), &d) })
 	if l.commit = d.Commitment; d.Done || d.Seed != "" || len(l.commit) != 64 {
 		l.T.Fatalf("before the draw it is %+v", d)
 	}
@@ -110,12 +106,9 @@ func (l *lobby) openRoom() {
 // pause stops the admissions, so that all nodes give the same answers.
 func (l *lobby) pause() {
 	l.T.Helper()
-	l.Eventually(process.Patience, func() error {
-		a, err := (&process.API{Base: l.Nodes[0].API, Client: l.Client}).Do(process.Request{Method: http.MethodPatch, Path: l.path("/room"), Body: `{"state":"paused"}`})
-		if err != nil || a.Status != http.StatusOK {
-			return fmt.Errorf("pausing: %d %s, %v", a.Status, a.Body, err)
-		}
-		return nil
+	l.Eventually(func() error {
+		_, err := l.Nodes[0].Public().Expect(http.StatusOK, process.Request{Method: http.MethodPatch, Path: l.path("/room"), Body: `{"state":"paused"}`}, nil)
+		return err
 	})
 }
 
@@ -161,24 +154,17 @@ func (l *lobby) join(i int) *lobbyPerson {
 	if p.tier == "" {
 		body = fmt.Sprintf(`{"holder_id":%q}`, p.holder)
 	}
-	for try := i; ; try++ {
-		a, err := (&process.API{Base: l.Nodes[try%3].API, Client: l.Client}).Do(process.Request{Method: "POST", Path: l.path("/queue"), Body: body})
-		if err == nil && (a.Status == http.StatusCreated || a.Status == http.StatusOK) {
-			if err := json.Unmarshal([]byte(a.Body), &p.first); err != nil || p.first.Ticket == "" {
-				l.T.Errorf("%s is told %s", p.holder, a.Body)
-			}
-			return p
-		}
-		if err == nil && a.Status < 500 && a.Status != http.StatusTooManyRequests {
-			l.T.Errorf("%s is refused: %d %s", p.holder, a.Status, a.Body)
-			return p
-		}
-		if time.Since(l.opens) > 2*process.Patience {
-			l.T.Errorf("%s found no place: %d %s, %v", p.holder, a.Status, a.Body, err)
-			return p
-		}
-		time.Sleep(50 * time.Millisecond)
+	var a process.Response
+	err := process.Poll(func() (err error) {
+		a, err = l.Nodes[i%3].Public().Do(process.Post(l.path("/queue"), body))
+		i++
+		return process.Unless(err == nil && a.Status < 500 && a.Status != http.StatusTooManyRequests, "no result: %v", err)
+	})
+	joined := a.Status == http.StatusCreated || a.Status == http.StatusOK
+	if !joined || json.Unmarshal([]byte(a.Body), &p.first) != nil || p.first.Ticket == "" {
+		l.T.Errorf("%s got no place: %d %s, %v", p.holder, a.Status, a.Body, err)
 	}
+	return p
 }
 
 // restartLeader kills the leader of the event's group, and restarts it.
@@ -194,19 +180,11 @@ func (l *lobby) restartLeader(when string) {
 
 func (l *lobby) until(at time.Time) { time.Sleep(time.Until(at)) }
 
-func (l *lobby) spawn(do func()) {
-	l.workers.Add(1)
-	go func() {
-		defer l.workers.Done()
-		do()
-	}()
-}
-
 // drawn returns an error until the draw is done on every node.
 func (l *lobby) drawn() error {
 	for _, n := range l.Nodes {
 		var d engine.Draw
-		if err := l.Get(n.API+l.path("/room/draw"), &d); err != nil || !d.Done {
+		if err := n.Public().Read(l.path("/room/draw"), &d); err != nil || !d.Done {
 			return fmt.Errorf("the draw at %s: %+v, %v", n.ID, d, err)
 		}
 	}

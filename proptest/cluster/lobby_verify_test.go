@@ -68,17 +68,14 @@ func (l *lobby) joinsAgain(i int) {
 func (l *lobby) redraw(n *process.Node) map[string]int {
 	l.T.Helper()
 	var d engine.Draw
-	if err := l.Get(n.API+l.path("/room/draw"), &d); err != nil {
+	if err := n.Public().Read(l.path("/room/draw"), &d); err != nil {
 		l.T.Fatal(err)
 	}
 	seed, err := hex.DecodeString(d.Seed)
 	if sum := sha256.Sum256(seed); err != nil || !d.Done || hex.EncodeToString(sum[:]) != l.commit || d.Commitment != l.commit {
 		l.T.Fatalf("the draw must be done with the seed whose hash %s was published before, but is %+v", l.commit, d)
 	}
-	a, err := (&process.API{Base: n.API, Client: l.Client}).Do(process.Request{Method: http.MethodGet, Path: l.path("/room/entrants")})
-	if err != nil || a.Status != http.StatusOK {
-		l.T.Fatal(a, err)
-	}
+	a := n.Public().Must(l.T, http.StatusOK, process.Get(l.path("/room/entrants")), nil)
 	rows, err := csv.NewReader(strings.NewReader(a.Body)).ReadAll()
 	if err != nil || len(rows) < 2 || strings.Join(rows[0], ",") != "entrant,tier,place" {
 		l.T.Fatalf("%v, %d rows", err, len(rows))

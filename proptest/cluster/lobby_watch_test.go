@@ -17,7 +17,7 @@ import (
 func (l *lobby) watch() {
 	for ; !l.stopped.Load(); time.Sleep(20 * time.Millisecond) {
 		var r engine.Room
-		if l.Get(l.Nodes[rand.IntN(len(l.Nodes))].API+l.path("/room"), &r) != nil {
+		if l.Nodes[rand.IntN(len(l.Nodes))].Public().Read(l.path("/room"), &r) != nil {
 			continue // the node may be down
 		}
 		if r.Admitted+r.InShop > lobbyInside || r.AdmittedMinute > lobbyMinute {
@@ -67,7 +67,7 @@ func (l *lobby) serve() {
 		l.note(now.Ticket, false)
 		for range 200 {
 			node := l.Nodes[rand.IntN(len(l.Nodes))]
-			a, err := (&process.API{Base: node.API, Client: l.Client}).Do(process.Request{Method: http.MethodDelete, Path: "/v1/queue/" + now.Ticket})
+			a, err := node.Public().Do(process.Request{Method: http.MethodDelete, Path: "/v1/queue/" + now.Ticket})
 			if err == nil && a.Status == http.StatusNoContent {
 				l.note(now.Ticket, true)
 				break
@@ -85,6 +85,6 @@ func (l *lobby) note(ticket string, left bool) {
 }
 
 func (l *lobby) place(n *process.Node, ticket string) (p engine.Place, err error) {
-	err = l.Get(n.API+"/v1/queue/"+ticket, &p)
+	err = n.Public().Read("/v1/queue/"+ticket, &p)
 	return p, err
 }

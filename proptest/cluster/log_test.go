@@ -27,6 +27,11 @@ func (c *cluster) logged(levels ...string) func() []logLine {
 	for _, n := range c.Nodes {
 		from[n.ID] = n.LogSize()
 	}
+	return c.loggedFrom(from, levels...)
+}
+
+// loggedFrom is logged from an offset in each node's log.
+func (c *cluster) loggedFrom(from map[string]int64, levels ...string) func() []logLine {
 	return func() (lines []logLine) {
 		for _, n := range c.Nodes {
 			for text := range strings.Lines(n.LogFrom(from[n.ID])) {
@@ -71,7 +76,7 @@ func linesWith(lines []logLine, words ...string) (found []logLine) {
 // the node is away, and once that it is back.
 func TestClusterNodeDownInTheLog(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, nil)
+	c := newCluster(t, process.Config{})
 	l := c.newLoad()
 	l.start()
 	l.hotGroup(c)
@@ -80,7 +85,7 @@ func TestClusterNodeDownInTheLog(t *testing.T) {
 	down.Kill(t)
 	wantEach := func(words string) {
 		t.Helper()
-		c.Eventually(process.Patience, func() error {
+		c.Eventually(func() error {
 			if n := len(linesWith(all(), words, "peer="+down.ID)); n < 2 {
 				return fmt.Errorf("%d of 2 nodes say %q of node %s", n, words, down.ID)
 			}

@@ -16,7 +16,7 @@ import (
 // accepts writes again.
 func TestClusterOneWay(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, process.NewWires())
+	c := newCluster(t, process.Config{Wires: process.NewWires()})
 	l := c.newRealLoad()
 	l.start()
 	hot := l.hotGroup(c)
@@ -42,7 +42,10 @@ func TestClusterOneWay(t *testing.T) {
 		}
 		var worst time.Duration
 		for _, n := range c.Nodes {
-			worst = max(worst, l.waitAccepted(c, n.ID, healed, 30*time.Second))
+			worst = max(worst, l.waitAccepted(c, n.ID, healed))
+		}
+		if worst > 30*time.Second {
+			t.Errorf("a node accepted no write for %v after the partition had healed", worst)
 		}
 		t.Logf("node %s, which led, was %s for %v: of the writes since %s; all nodes took some %v after that", leader.ID, name, cut, meanwhile, worst)
 		c.WaitReady(c.Nodes...)

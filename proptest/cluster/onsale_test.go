@@ -57,11 +57,9 @@ func (c *cluster) newRealLoad() *load {
 		"waiting_room":{"max_active":1000,"new_per_minute":100000,"session_seconds":3600,"first_use_seconds":300}}`,
 		eur(adultPrice), eur(childPrice), eur(ticketFee), voucher, eur(voucherOff), voucherUses, perHolder)
 	create := process.Request{Method: http.MethodPost, Path: "/v1/events", Body: body, Key: "on-sale"}
-	c.Eventually(process.Patience, func() error { // until the cluster's version has the box office
-		if a, err := (&process.API{Base: c.Nodes[0].API, Client: c.Client}).Do(create); err != nil || a.Status != http.StatusCreated {
-			return fmt.Errorf("creating the on-sale: %d %s, %v", a.Status, a.Body, err)
-		}
-		return nil
+	c.Eventually(func() error { // until the cluster's version has the box office
+		_, err := c.Nodes[0].Public().Expect(http.StatusCreated, create, nil)
+		return err
 	})
 	l.sale = &onSale{event: process.Events[2]}
 	l.events = append(slices.Clone(l.events), l.sale.event)
@@ -76,7 +74,7 @@ func (c *clusterClient) admitted() bool {
 		var place struct {
 			Token string `json:"admission_token"`
 		}
-		if a, err := (&process.API{Base: c.node().API, Client: c.load.client}).Do(join); err == nil && json.Unmarshal([]byte(a.Body), &place) == nil {
+		if a, err := c.node().Public().Do(join); err == nil && json.Unmarshal([]byte(a.Body), &place) == nil {
 			c.admission = place.Token
 		}
 	}
@@ -114,7 +112,7 @@ func (c *clusterClient) realClaim(seats []string) (*clusterCall, process.Request
 }
 
 // checkOrder checks the price of a new hold of the on-sale, and that it exceeds neither the holder's limit nor the voucher's uses.
-func (c *clusterClient) checkOrder(call *clusterCall, a process.Answer) {
+func (c *clusterClient) checkOrder(call *clusterCall, a process.Response) {
 	var h struct{ Amount struct{ Amount int } }
 	c.read(call, a, &h)
 	o, has := call.order, 0
@@ -162,8 +160,8 @@ func (c *cluster) resolveSearches(l *load) {
 			continue
 		}
 		client := l.visitor(call.client-clusterClients, nil)
-		var a process.Answer
-		c.Eventually(process.Patience, func() error {
+		var a process.Response
+		c.Eventually(func() error {
 			if a = client.try(call, c.Running()[0]); call.failed() {
 				return fmt.Errorf("no definite response: %v", call)
 			}

@@ -21,7 +21,7 @@ const pauseBaits = 2 * clusterClients
 // calls are writes that arrived while it was stopped. It must decide none of them as the old leader.
 func TestClusterLeaderPaused(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, nil)
+	c := newCluster(t, process.Config{})
 	l := c.newRealLoad()
 	l.start()
 	hot := l.hotGroup(c)
@@ -34,7 +34,7 @@ func TestClusterLeaderPaused(t *testing.T) {
 	at := l.history.now()
 	old.Signal(t, syscall.SIGSTOP)
 	pause := time.Duration(chance.FromEnv(t, "USHER_PROPTEST_PAUSE", 6)) * time.Second
-	meanwhile := l.waitAccepted(c, "", at, process.Patience)
+	meanwhile := l.waitAccepted(c, "", at)
 	for len(owner.held) > 0 {
 		l.history.add(owner.release(owner.any(&owner.held)))
 	}
@@ -46,7 +46,7 @@ func TestClusterLeaderPaused(t *testing.T) {
 	waking.Wait()
 	l.use(c.Nodes...)
 	t.Logf("node %s slept %v; accepted again %v after it had fallen asleep, by itself %v after it woke",
-		old.ID, woke-at, meanwhile, l.waitAccepted(c, old.ID, woke, process.Patience))
+		old.ID, woke-at, meanwhile, l.waitAccepted(c, old.ID, woke))
 	l.checkBaitsWaited(old, woke)
 	c.verify(l)
 }

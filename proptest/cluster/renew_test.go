@@ -86,11 +86,10 @@ func TestClusterCertificatesRenewed(t *testing.T) {
 	o.run(`usher cert ca --dir ca
 		usher cert node n1 n2 n3 --ca ca/ca.pem --dir certs --days 13
 		for n in n1 n2 n3; do mkdir -p hosts/$n/etc/usher; scp ca/ca.pem certs/$n.pem certs/$n-key.pem $n:/etc/usher/; done`)
-	c := &cluster{&process.Cluster{T: t, Shards: 1, Peers: func(id string) []string {
+	c := newCluster(t, process.Config{Shards: 1, Peers: func(id string) []string {
 		etc := o.path("hosts/"+id+"/etc/usher") + "/"
 		return []string{"--peer-cert", etc + id + ".pem", "--peer-key", etc + id + "-key.pem", "--peer-ca", etc + "ca.pem"}
-	}}}
-	c.Found()
+	}})
 	l := c.newLoad()
 	l.start()
 	l.hotGroup(c)
@@ -113,12 +112,12 @@ func TestClusterCertificatesRenewed(t *testing.T) {
 		t.Error("nobody wants them renewed")
 	}
 	o.run(renew[0])
-	c.Eventually(process.Patience, ends(300*24*time.Hour))
+	c.Eventually(ends(300 * 24 * time.Hour))
 
 	for i, step := range change {
 		said := c.logged("INFO")
 		o.run(step)
-		c.Eventually(process.Patience, func() error {
+		c.Eventually(func() error {
 			if n := len(linesWith(said(), "new ones are in use")); n < len(c.Nodes) {
 				return fmt.Errorf("step %d: %d nodes have the new files", i+1, n)
 			}

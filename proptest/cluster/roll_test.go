@@ -16,7 +16,7 @@ import (
 // groups again.
 func TestClusterRollingRestart(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, nil)
+	c := newCluster(t, process.Config{})
 	l := c.newRealLoad()
 	l.start()
 	l.hotGroup(c)
@@ -29,7 +29,7 @@ func TestClusterRollingRestart(t *testing.T) {
 			n.Stop(t)
 			n.Start(t)
 			c.WaitReady(n)
-			l.waitAccepted(c, n.ID, at, process.Patience)
+			l.waitAccepted(c, n.ID, at)
 		}
 	}
 	c.spread()

@@ -23,7 +23,7 @@ const keptEntries = 4096
 // follower catches up by one of these, and then equals the others.
 func TestClusterLaggingFollowerGetsSnapshot(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, nil)
+	c := newCluster(t, process.Config{})
 	l := c.newLoad()
 	l.events = l.events[:1] // so that one group's log grows
 	l.history.add(l.visitor(0, nil).hold())
@@ -55,8 +55,8 @@ func TestClusterLaggingFollowerGetsSnapshot(t *testing.T) {
 	l.use(c.Nodes...)
 	at := l.history.now()
 	l.start()
-	l.waitAccepted(c, slow.ID, at, process.Patience)
-	c.Eventually(process.Patience, func() error {
+	l.waitAccepted(c, slow.ID, at)
+	c.Eventually(func() error {
 		if has := snapshotsOf(t, slow, hot); !sameSnapshot(has, append(snapshotsOf(t, rest[0], hot), snapshotsOf(t, rest[1], hot)...)) {
 			return fmt.Errorf("node %s has snapshots %v: none that the others made", slow.ID, has)
 		}

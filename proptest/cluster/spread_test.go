@@ -14,7 +14,7 @@ import (
 // giveAll makes one node lead all groups, as it happens after the others were restarted.
 func (c *cluster) giveAll(to *process.Node) {
 	c.T.Helper()
-	c.Eventually(process.Patience, func() error {
+	c.Eventually(func() error {
 		for _, n := range c.Running() {
 			if n != to {
 				if _, err := c.Usher("cluster", "transfer", "--from", n.ID, "--to", to.ID, "--admin", to.Ops); err != nil {

@@ -55,8 +55,8 @@ func (c *cluster) readStake(n *process.Node, s *stake) (status string, err error
 		process.Hold
 		SoldAs string `json:"booking_id"`
 	}
-	switch err := c.Get(n.API+"/v1/reservations/"+s.hold, &h); {
-	case errors.Is(err, process.ErrNotThere):
+	switch err := n.Public().Read("/v1/reservations/"+s.hold, &h); {
+	case errors.Is(err, process.ErrNotFound):
 		return absent, nil
 	case err != nil:
 		return "", err
@@ -79,7 +79,7 @@ func (c *cluster) readStake(n *process.Node, s *stake) (status string, err error
 	if s.soldAnew {
 		booking = h.SoldAs
 	}
-	if err := c.Get(n.API+"/v1/bookings/"+booking, &b); err != nil {
+	if err := n.Public().Read("/v1/bookings/"+booking, &b); err != nil {
 		return "", err
 	}
 	if b.HoldID != s.hold || !slices.Equal(b.SeatIDs, s.seats) || !slices.EqualFunc(b.Items, s.nights, process.Night.Equal) {

@@ -5,7 +5,6 @@ package cluster
 import (
 	"encoding/json"
 	"fmt"
-	"net/http"
 	"slices"
 
 	"github.com/usherhq/usher/proptest/process"
@@ -45,7 +44,7 @@ func (c *clusterClient) holdNights(call *clusterCall) *clusterCall {
 	if err != nil {
 		panic(err) // never fails for strings and numbers
 	}
-	a := c.call(call, process.Request{Method: http.MethodPost, Path: "/v1/reservations", Body: string(body)})
+	a := c.call(call, process.Post("/v1/reservations", string(body)))
 	switch call.last().verdict {
 	case wasDone:
 		s, err := call.granted(a)
@@ -61,7 +60,7 @@ func (c *clusterClient) holdNights(call *clusterCall) *clusterCall {
 }
 
 // granted reads the answer to a granted stay, which must have everything that was asked for.
-func (c *clusterCall) granted(a process.Answer) (*stake, error) {
+func (c *clusterCall) granted(a process.Response) (*stake, error) {
 	var h process.Hold
 	if err := json.Unmarshal([]byte(a.Body), &h); err != nil {
 		return nil, err

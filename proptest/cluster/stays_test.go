@@ -18,8 +18,7 @@ import (
 // last backup.
 func TestClusterStaysSurviveLeaders(t *testing.T) {
 	t.Parallel()
-	c := &cluster{&process.Cluster{T: t, Shards: len(process.Events), Certs: process.NewCerts(t)}}
-	c.Found()
+	c := newCluster(t, process.Config{Shards: len(process.Events), Certs: process.NewCerts(t)})
 	l := c.loadOf(process.Events, (*clusterClient).stay)
 	l.pause = 60 * time.Millisecond
 	l.start()
@@ -61,7 +60,7 @@ func (c *cluster) killLeader(l *load, group int) {
 	leader.Kill(c.T)
 	time.Sleep(500*time.Millisecond + rand.N(time.Second))
 	leader.Start(c.T)
-	took := l.waitAccepted(c, "", at, process.Patience)
+	took := l.waitAccepted(c, "", at)
 	c.WaitReady(leader)
 	c.T.Logf("group %d: its leader %s was killed at %v; a stay was granted %v later, all was ready at %v", group, leader.ID,
 		at.Round(time.Millisecond), took.Round(time.Millisecond), l.history.now().Round(time.Millisecond))
@@ -80,7 +79,7 @@ func (c *cluster) renewUnder(l *load) {
 	n.Start(c.T)
 	c.WaitReady(n)
 	ready := l.history.now()
-	l.waitAccepted(c, n.ID, ready, process.Patience)
+	l.waitAccepted(c, n.ID, ready)
 	c.T.Logf("certificates changed at %v and were in use at %v; node %s, restarted, was ready at %v and granted a stay at %v",
 		at.Round(time.Millisecond), renewed.Round(time.Millisecond), n.ID, ready.Round(time.Millisecond), l.history.now().Round(time.Millisecond))
 	for _, call := range l.history.failures(at) {
@@ -99,7 +98,7 @@ func (c *cluster) verifyStays(l *load) {
 	c.AwaitApplied(nodes)
 	x := &census{c: c, l: l, node: nodes[0], stakes: l.stakes, open: l.history.open(), checkStatus: (*stake).mayBe}
 	began := time.Now()
-	c.Eventually(process.Patience, x.take)
+	c.Eventually(x.take)
 	c.T.Logf("%d stays granted; nothing was pending %v after the load; %d were left without an answer", len(x.stakes), time.Since(began).Round(time.Millisecond), len(x.open))
 	if err := x.close(); err != nil {
 		c.T.Error(err)
@@ -109,7 +108,7 @@ func (c *cluster) verifyStays(l *load) {
 	c.awaitSameMaps(l, nodes)
 	for _, n := range nodes {
 		x.node = n
-		c.Eventually(process.Patience, x.take)
+		c.Eventually(x.take)
 	}
 	l.checkNoDoubles()
 	l.checkVolume()

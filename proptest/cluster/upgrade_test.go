@@ -3,25 +3,12 @@
 package cluster
 
 import (
-	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/usherhq/usher/proptest/process"
 )
-
-// releasedPrograms returns the paths of the released binaries, the newest last. It builds those that are not cached.
-func releasedPrograms(t *testing.T) []string {
-	build := exec.Command("../../.ci/released/build")
-	build.Stderr = t.Output()
-	out, err := build.Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return strings.Split(strings.TrimSpace(string(out)), "\n")
-}
 
 // release returns the commit that a released program was built from.
 func release(program string) string { return filepath.Base(filepath.Dir(program)) }
@@ -34,15 +21,14 @@ var beforeBoxOffice = []string{"b147a3a", "ee687e90"}
 // and new nodes also sell a real on-sale side by side, and both programs must get the same digests from each node's log.
 func TestClusterRollingUpgrade(t *testing.T) {
 	t.Parallel()
-	for _, released := range releasedPrograms(t) {
+	for _, released := range process.Released(t) {
 		t.Run(release(released), func(t *testing.T) { upgradeFrom(t, released) })
 	}
 }
 
 func upgradeFrom(t *testing.T, released string) {
 	t.Parallel()
-	c := &cluster{&process.Cluster{T: t, Shards: process.Groups, Binary: released}}
-	c.Found()
+	c := newCluster(t, process.Config{Binary: released})
 	var l *load
 	if slices.Contains(beforeBoxOffice, release(released)) {
 		l = c.newLoad()
@@ -59,7 +45,7 @@ func upgradeFrom(t *testing.T, released string) {
 		n.Binary = process.Binary(t)
 		n.Start(t)
 		c.WaitReady(n)
-		l.waitAccepted(c, n.ID, at, process.Patience)
+		l.waitAccepted(c, n.ID, at)
 	}
 	c.sellAtAllNodes(l)
 	c.spread()
@@ -82,9 +68,9 @@ func upgradeFrom(t *testing.T, released string) {
 func (c *cluster) sellAtAllNodes(l *load) {
 	at := l.history.now()
 	for _, n := range c.Nodes {
-		l.waitAccepted(c, n.ID, at, process.Patience)
+		l.waitAccepted(c, n.ID, at)
 		if l.sale != nil {
-			c.Eventually(process.Patience, func() error { return l.soldBothWays(n.ID, at) })
+			c.Eventually(func() error { return l.soldBothWays(n.ID, at) })
 		}
 	}
 }

@@ -46,7 +46,7 @@ func (c *cluster) awaitSameMaps(l *load, nodes []*process.Node) map[string]strin
 	c.T.Helper()
 	final := map[string]string{}
 	for _, event := range l.events {
-		c.Eventually(process.Patience, func() error {
+		c.Eventually(func() error {
 			first, err := c.seats(nodes[0], event)
 			if err != nil {
 				return err
@@ -74,7 +74,7 @@ func (c *cluster) seats(n *process.Node, event string) (map[string]string, error
 			Status string `json:"status"`
 		} `json:"seats"`
 	}
-	if err := c.Get(n.API+"/v1/events/"+event+"/seats", &m); err != nil {
+	if err := n.Public().Read("/v1/events/"+event+"/seats", &m); err != nil {
 		return nil, err
 	}
 	if len(m.Seats) != process.Rows*process.Seats {

@@ -15,7 +15,7 @@ import (
 // is removed.
 func TestClusterWipedNode(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, nil)
+	c := newCluster(t, process.Config{})
 	l := c.newLoad()
 	l.start()
 	l.hotGroup(c)
@@ -37,6 +37,6 @@ func TestClusterWipedNode(t *testing.T) {
 	c.waitVotes(c.Nodes)
 	l.use(c.Nodes...)
 	at := l.history.now()
-	l.waitAccepted(c, wiped.ID, at, process.Patience)
+	l.waitAccepted(c, wiped.ID, at)
 	c.verify(l)
 }

@@ -35,9 +35,6 @@ const (
 	Operations = "127.0.0.1:9090"
 )
 
-// patience is how long a block may take, on a machine that does many other things. Some blocks compile Usher.
-const patience = 3 * time.Minute
-
 // Guide is a page that is being followed.
 type Guide struct {
 	Dir string // where the commands run
@@ -125,11 +122,10 @@ func (g *Guide) Follow() (printed string) {
 // Running returns the commands that still run in the background, once those that were stopped have ended.
 func (g *Guide) Running() (left string) {
 	g.t.Helper()
-	for deadline := time.Now().Add(patience); time.Now().Before(deadline); time.Sleep(5 * time.Millisecond) {
-		if left, _ = g.enter("jobs -r"); left == "" {
-			break
-		}
-	}
+	_ = process.Poll(func() error { // the caller reports what is left
+		left, _ = g.enter("jobs -r")
+		return process.Unless(left == "", "still running")
+	})
 	return left
 }
 
@@ -141,7 +137,7 @@ func (g *Guide) startShell() {
 		"USHER_ADMIN_LISTEN="+g.Address(Operations), "USHER_ADMIN=http://"+g.Address(Operations),
 		"USHER_LOG_LEVEL=error") // warnings about this machine are not on the page
 	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	c.WaitDelay = patience
+	c.WaitDelay = process.Timeout
 	in, err := c.StdinPipe()
 	if err != nil {
 		g.t.Fatal(err)
@@ -185,12 +181,12 @@ func (g *Guide) run(i int, b *block) string {
 		}
 		return out
 	}
-	for deadline := time.Now().Add(patience); !b.prints.match(out); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			g.t.Fatalf("%s:%d: the page shows\n%s\nbut the commands print\n%s", g.page, b.line, b.prints.text, out)
+	process.Eventually(g.t, func() error {
+		if !b.prints.match(out) {
+			out += g.unread()
 		}
-		out += g.unread()
-	}
+		return process.Unless(b.prints.match(out), "%s:%d: the page shows\n%s\nbut the commands print\n%s", g.page, b.line, b.prints.text, out)
+	})
 	return out
 }
 
@@ -201,16 +197,14 @@ func (g *Guide) enter(line string) (out, status string) {
 	if _, err := fmt.Fprintf(g.shell, "%s\nprintf '\\0done %%d\\n' $?\n", line); err != nil {
 		g.t.Fatal(err)
 	}
-	for deadline := time.Now().Add(patience); ; time.Sleep(2 * time.Millisecond) {
+	process.Eventually(g.t, func() error {
 		out += g.unread()
-		if before, after, ok := strings.Cut(out, done); ok && strings.Contains(after, "\n") {
-			status, rest, _ := strings.Cut(after, "\n")
-			return before + rest, status
-		}
-		if time.Now().After(deadline) {
-			g.t.Fatalf("%s: after %v this still runs: %s\n%s", g.page, patience, line, out)
-		}
-	}
+		_, after, _ := strings.Cut(out, done)
+		return process.Unless(strings.Contains(after, "\n"), "%s: this still runs: %s\n%s", g.page, line, out)
+	})
+	before, after, _ := strings.Cut(out, done)
+	status, rest, _ := strings.Cut(after, "\n")
+	return before + rest, status
 }
 
 // unread returns what was printed since the last call, as the page would show it.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/proptest/process"
 	"github.com/usherhq/usher/transport/charts"
 	"github.com/usherhq/usher/transport/charts/sample"
 )
@@ -109,11 +110,7 @@ func (s *stage) awaitHeat(event string, lost float64) {
 
 func (s *stage) eventually(what string, ok func() bool) {
 	s.t.Helper()
-	for deadline := time.Now().Add(time.Minute); !ok(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			s.t.Fatal("never happened: " + what)
-		}
-	}
+	process.Eventually(s.t, func() error { return process.Unless(ok(), "never happened: %s", what) })
 }
 
 // closeBooks compares every show's map and counts with the story's own books.
@@ -124,13 +121,10 @@ func (s *stage) closeBooks() {
 	}
 	for _, id := range s.shows {
 		// Groups of other nights learn of a decision a moment after it was answered.
-		why, until := s.differs(id), time.Now().Add(time.Minute)
-		for ; why != "" && time.Now().Before(until); why = s.differs(id) {
-			time.Sleep(5 * time.Millisecond)
-		}
-		if why != "" {
-			s.t.Fatalf("%s: %s", id, why)
-		}
+		process.Eventually(s.t, func() error {
+			why := s.differs(id)
+			return process.Unless(why == "", "%s: %s", id, why)
+		})
 	}
 }
 

@@ -1,6 +1,7 @@
 package process
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -8,22 +9,37 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"testing"
 	"time"
 )
 
-// maxClients is the largest number of simultaneous calls to a node.
-const maxClients = 24
+// RequestTimeout is how long a client waits for a response.
+const RequestTimeout = 20 * time.Second
 
-// API calls a server.
+// client is shared by all tests. It keeps a connection for each buyer of the largest crowd.
+var client = &http.Client{Timeout: RequestTimeout, Transport: &http.Transport{MaxIdleConnsPerHost: 256}}
+
+// API is the HTTP client of all tests. It may be used concurrently.
 type API struct {
-	Base    string // may change with each start, while no client is at work
-	Client  *http.Client
+	Base    string   // http://host:port
 	Sockets *Sockets // if not nil, calls with JSON go over websockets
 }
 
-// Request is a request to the API. It can be repeated if it has a key. Secret is that of the caller's key; empty: none.
-// Admission is the token from a waiting room.
-type Request struct{ Method, Path, MediaType, Body, Key, Secret, Admission string }
+// Request is a request to the API.
+type Request struct {
+	Method, Path, Body string
+	MediaType          string            // of Body; empty means JSON
+	Key                string            // the idempotency key, with which the request can be retried
+	Secret             string            // of the caller's API key
+	Admission          string            // the token from a waiting room
+	Header             map[string]string // further headers; only over HTTP
+}
+
+// Get returns a GET request.
+func Get(path string) Request { return Request{Method: http.MethodGet, Path: path} }
+
+// Post returns a POST request with a JSON body.
+func Post(path, body string) Request { return Request{Method: http.MethodPost, Path: path, Body: body} }
 
 // call returns the request as a call of a batch or a websocket.
 func (w *Request) call() map[string]any {
@@ -40,31 +56,28 @@ func (w *Request) call() map[string]any {
 	return call
 }
 
-// Answer is the server's answer, whatever its status.
-type Answer struct {
+// Response is the server's response, whatever its status.
+type Response struct {
 	Status int
 	Body   string
+	Header http.Header // nil in a batch and over a websocket
 }
 
-// Do sends a request. An error means that there was no answer.
-func (a *API) Do(w Request) (Answer, error) {
+// Do sends a request. An error means that there was no response.
+func (a API) Do(w Request) (Response, error) {
 	if a.Sockets != nil && w.MediaType == "" {
 		return a.Sockets.do(a.Base, w)
 	}
 	req, err := http.NewRequest(w.Method, a.Base+w.Path, strings.NewReader(w.Body))
 	if err != nil {
-		return Answer{}, err
-	}
-	if w.MediaType == "" {
-		w.MediaType = "application/json"
+		return Response{}, err
 	}
 	if w.Body != "" {
-		req.Header.Set("Content-Type", w.MediaType)
+		req.Header.Set("Content-Type", cmp.Or(w.MediaType, "application/json"))
 	}
 	if w.Key != "" {
-		// If Go's client finds this header in its own spelling, it repeats a request by itself
-		// after a broken connection. The tests have to make the repetition themselves, because
-		// the answer to a second request does not show how the first one ended.
+		// If Go's client finds this header in canonical form, it retries a request by itself after a broken connection.
+		// The tests must do the retrying, because the response to a second request does not show how the first one ended.
 		req.Header["idempotency-key"] = []string{w.Key}
 	}
 	if w.Secret != "" {
@@ -73,21 +86,62 @@ func (a *API) Do(w Request) (Answer, error) {
 	if w.Admission != "" {
 		req.Header.Set("Admission-Token", w.Admission)
 	}
-	res, err := a.Client.Do(req)
+	for name, value := range w.Header {
+		req.Header.Set(name, value)
+	}
+	res, err := client.Do(req)
 	if err != nil {
-		return Answer{}, err
+		return Response{}, err
 	}
 	defer res.Body.Close()
 	raw, err := io.ReadAll(res.Body)
-	return Answer{res.StatusCode, string(raw)}, err
+	return Response{res.StatusCode, string(raw), res.Header}, err
+}
+
+// ErrNotFound is the error of [API.Expect] for an unexpected status 404.
+var ErrNotFound = errors.New("status 404")
+
+// Expect sends a request, and returns an error unless the response has the status. If into is not nil, it decodes the body into it.
+func (a API) Expect(status int, w Request, into any) (Response, error) {
+	res, err := a.Do(w)
+	switch {
+	case err != nil:
+	case res.Status == status && into != nil:
+		err = json.Unmarshal([]byte(res.Body), into)
+	case res.Status == status:
+	case res.Status == http.StatusNotFound:
+		err = fmt.Errorf("%w: %s", ErrNotFound, res.Body)
+	default:
+		err = fmt.Errorf("status %d, want %d: %.600s", res.Status, status, res.Body)
+	}
+	if err != nil {
+		err = fmt.Errorf("%s %s%s %.200s: %w", w.Method, a.Base, w.Path, w.Body, err)
+	}
+	return res, err
+}
+
+// Must is [API.Expect] for the test's own goroutine. It fails the test on an error.
+func (a API) Must(t testing.TB, status int, w Request, into any) Response {
+	t.Helper()
+	res, err := a.Expect(status, w, into)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return res
+}
+
+// Read gets the JSON at a path.
+func (a API) Read(path string, into any) error {
+	_, err := a.Expect(http.StatusOK, Get(path), into)
+	return err
 }
 
 // ErrBadBatch means that a server accepted a batch, but its response does not have one answer for each call.
 var ErrBadBatch = errors.New("the response to a batch is malformed")
 
 // Batch sends requests as one batch. It always returns one answer for each: that of the batch, if it was refused as a whole.
-func (a *API) Batch(requests []Request) ([]Answer, error) {
-	calls, answers := make([]map[string]any, len(requests)), make([]Answer, len(requests))
+func (a API) Batch(requests []Request) ([]Response, error) {
+	calls, answers := make([]map[string]any, len(requests)), make([]Response, len(requests))
 	for i := range requests {
 		calls[i] = requests[i].call()
 	}
@@ -95,9 +149,9 @@ func (a *API) Batch(requests []Request) ([]Answer, error) {
 	if err != nil {
 		return answers, err
 	}
-	whole, err := a.Do(Request{Method: http.MethodPost, Path: "/v1/batch", Body: string(body)})
+	whole, err := a.Do(Post("/v1/batch", string(body)))
 	if err != nil || whole.Status != http.StatusOK {
-		return slices.Repeat([]Answer{whole}, len(requests)), err
+		return slices.Repeat([]Response{whole}, len(requests)), err
 	}
 	var batch struct {
 		Answers []struct {
@@ -109,14 +163,14 @@ func (a *API) Batch(requests []Request) ([]Answer, error) {
 		return answers, fmt.Errorf("%w: %.300s", ErrBadBatch, whole.Body)
 	}
 	for i, one := range batch.Answers {
-		answers[i] = Answer{one.Status, string(one.Body)}
+		answers[i] = Response{Status: one.Status, Body: string(one.Body)}
 	}
 	return answers, nil
 }
 
 // Identity returns the part of an answer that has to be the same each time; server_time and
 // similar fields may differ.
-func (a Answer) Identity() string {
+func (a Response) Identity() string {
 	var v struct {
 		HoldID    string   `json:"hold_id"`
 		BookingID string   `json:"booking_id"`
@@ -131,14 +185,6 @@ func (a Answer) Identity() string {
 		}
 	}
 	return fmt.Sprint(v)
-}
-
-// NewAPI returns an API without an address.
-func NewAPI() *API {
-	return &API{Client: &http.Client{
-		Timeout:   20 * time.Second,
-		Transport: &http.Transport{MaxIdleConnsPerHost: maxClients},
-	}}
 }
 
 // Hold is a hold as the API returns it.

@@ -2,40 +2,19 @@ package process
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
-	"net/http"
 	"os/exec"
 	"strings"
 
 	"github.com/usherhq/usher/engine"
 )
 
-var ErrNotThere = errors.New("status 404")
-
-// Get reads JSON from url. The error is ErrNotThere if the status is 404.
-func (c *Cluster) Get(url string, into any) error {
-	a, err := (&API{Base: url, Client: c.Client}).Do(Request{Method: http.MethodGet})
-	if err == nil && a.Status == http.StatusNotFound {
-		err = fmt.Errorf("%w: %s", ErrNotThere, a.Body)
-	} else if err == nil && a.Status != http.StatusOK {
-		err = fmt.Errorf("status %d: %s", a.Status, a.Body)
-	}
-	if err == nil {
-		err = json.Unmarshal([]byte(a.Body), into)
-	}
-	if err != nil {
-		return fmt.Errorf("GET %s: %w", url, err)
-	}
-	return nil
-}
-
 // Groups returns the state of a node's replicas. It fails if the node is not ready.
 func (c *Cluster) Groups(n *Node) ([]engine.GroupStatus, error) {
 	var v struct {
 		Groups []engine.GroupStatus `json:"groups"`
 	}
-	err := c.Get(n.Ops+"/readyz?verbose", &v)
+	err := n.Admin().Read("/readyz?verbose", &v)
 	return v.Groups, err
 }
 
@@ -43,7 +22,7 @@ func (c *Cluster) Groups(n *Node) ([]engine.GroupStatus, error) {
 func (c *Cluster) Leader(group int) *Node {
 	c.T.Helper()
 	var leader *Node
-	c.Eventually(Patience, func() error {
+	c.Eventually(func() error {
 		term := uint64(0)
 		for _, n := range c.Running() {
 			all, err := c.Groups(n)

@@ -90,6 +90,6 @@ func (c *Cluster) Renew() {
 		c.Certs.Issue(c.T, n.ID)
 	}
 	for _, n := range c.Nodes {
-		c.Eventually(Patience, func() error { return c.Certs.checkShown(n) })
+		c.Eventually(func() error { return c.Certs.checkShown(n) })
 	}
 }

@@ -4,82 +4,57 @@ import (
 	"cmp"
 	"fmt"
 	"net"
-	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 )
 
-// Cluster is a cluster of real processes on loopback addresses. Set the exported fields, then call
-// [Cluster.Found] or [Cluster.StartAlone].
-type Cluster struct {
-	T      *testing.T
-	Client *http.Client
-	Folder string
-	Shards int                      // groups of events
-	Wires  *Wires                   // between the nodes; nil: they connect to each other directly
-	Certs  *Certs                   // of the nodes; nil: no TLS between them
+// Config describes a cluster. The zero value is three nodes of this source, which connect directly and without TLS.
+type Config struct {
+	Alone  bool                     // a single node without a cluster
+	Shards int                      // groups of events; 0 means 2, few enough that heartbeats do not keep the machine busy
+	Wires  *Wires                   // proxies between the nodes
+	Certs  *Certs                   // for TLS between the nodes
 	Peers  func(id string) []string // used if Certs is nil: flags by which a node authenticates the others
-	Extra  []string                 // flags of every node
-	Disks  map[string]string        // by node: where its data is, if not in Folder
+	Flags  []string                 // of the first nodes
+	Disks  map[string]string        // by node: the parent of its data directory, if not the cluster's directory
+	Binary string                   // of the first nodes
+}
+
+// Cluster is a cluster of real processes on loopback addresses.
+type Cluster struct {
+	Config
+	T      *testing.T
+	Folder string
 	Nodes  []*Node
-	Binary string // program of the first nodes; empty: built from this source
 	join   string
 }
 
-// Groups is how many groups of events a cluster has. It is small, so that the machine is not busy with heartbeats.
-const Groups = 2
-
-// Patience is how long a loaded machine may take for something that usually takes a second or two.
-const Patience = time.Minute
-
-// Found returns a cluster of three nodes that are ready, with wires between them if w is not nil.
-func Found(t *testing.T, w *Wires) *Cluster {
-	c := &Cluster{T: t, Shards: Groups, Wires: w}
-	c.Found()
-	return c
-}
-
-// Found starts the first three nodes, and waits until they are ready.
-func (c *Cluster) Found() {
-	t := c.T
-	c.open()
-	for i := range 3 {
-		c.Nodes = append(c.Nodes, c.place(fmt.Sprintf("n%d", i+1)))
+// Start bootstraps a cluster, and waits until its nodes are ready. They are killed when the test ends.
+func Start(t *testing.T, cfg Config) *Cluster {
+	t.Helper()
+	cfg.Shards = cmp.Or(cfg.Shards, 2)
+	c := &Cluster{Config: cfg, T: t, Folder: clusterFolder(t)}
+	t.Cleanup(c.end)
+	flags := append([]string{"--groups", strconv.Itoa(c.Shards)}, c.Flags...)
+	if c.Alone {
+		n := c.place("n1")
+		n.Raft, n.Addr, n.peers = "", "", nil
+		c.Nodes = []*Node{n}
+	} else {
+		c.Nodes = []*Node{c.place("n1"), c.place("n2"), c.place("n3")}
+		c.join = c.Nodes[0].Addr + "," + c.Nodes[1].Addr + "," + c.Nodes[2].Addr
+		flags = append(flags, "--join", c.join, "--bootstrap-expect", "3")
 	}
-	var join []string
 	for _, n := range c.Nodes {
-		join = append(join, n.Addr)
-	}
-	c.join = strings.Join(join, ",")
-	for _, n := range c.Nodes {
-		n.Flags = []string{"--join", c.join, "--bootstrap-expect", "3", "--groups", strconv.Itoa(c.Shards)}
-		n.Flags = append(n.Flags, c.Extra...)
+		n.Flags = slices.Clone(flags)
 		n.Start(t)
 	}
 	c.WaitReady(c.Nodes...)
-}
-
-// StartAlone starts a single node without a cluster.
-func (c *Cluster) StartAlone() {
-	c.open()
-	n := c.place("n1")
-	n.Raft, n.Addr, n.peers = "", "", nil
-	n.Flags = append([]string{"--groups", strconv.Itoa(c.Shards)}, c.Extra...)
-	c.Nodes = append(c.Nodes, n)
-	n.Start(c.T)
-	c.WaitReady(n)
-}
-
-func (c *Cluster) open() {
-	c.Client, c.Folder = NewAPI().Client, clusterFolder(c.T)
-	c.Client.Transport.(*http.Transport).MaxIdleConnsPerHost = maxClients
-	c.T.Cleanup(c.end)
+	return c
 }
 
 // clusterFolder returns the folder for the nodes' data and logs. It is in USHER_PROPTEST_KEEP if that is set.
@@ -152,7 +127,6 @@ func (c *Cluster) end() {
 	for _, n := range c.Nodes {
 		n.end()
 	}
-	c.Client.CloseIdleConnections()
 	if c.Wires != nil {
 		c.Wires.close()
 	}
@@ -170,27 +144,13 @@ func (c *Cluster) Running() []*Node {
 	return slices.DeleteFunc(slices.Clone(c.Nodes), func(n *Node) bool { return !n.Runs() })
 }
 
-// Eventually repeats what until it returns nil. After patience it fails the test with the last error.
-func (c *Cluster) Eventually(patience time.Duration, what func() error) {
-	c.T.Helper()
-	for until := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
-		err := what()
-		if err == nil {
-			return
-		}
-		if time.Now().After(until) {
-			c.T.Fatalf("not within %v: %v", patience, err)
-		}
-	}
-}
-
 // WaitReady waits until nodes have found their groups' leaders.
 func (c *Cluster) WaitReady(nodes ...*Node) {
 	c.T.Helper()
 	for _, n := range nodes {
-		c.Eventually(Patience, func() error {
+		c.Eventually(func() error {
 			if !n.Runs() {
-				return fmt.Errorf("node %s has ended: %v", n.ID, n.err)
+				c.T.Fatalf("node %s has exited: %v", n.ID, n.err)
 			}
 			_, err := c.Groups(n)
 			return err

@@ -16,19 +16,28 @@ var Events = []string{"hall:2031-01-01:19:30", "hall:2031-01-02:19:30", "hall:20
 
 // Hall returns the requests that create the hall's chart and its events.
 func Hall(events []string) []Request {
-	var csv strings.Builder
-	csv.WriteString("seat_id,section,row,number,category\n")
-	for r := range Rows {
-		for n := range Seats {
-			fmt.Fprintf(&csv, "%s,main,%d,%d,seat\n", Seat(r, n), r, n)
-		}
-	}
-	writes := []Request{{Method: "PUT", Path: "/v1/charts/hall", MediaType: "text/csv", Body: csv.String()}}
+	writes := []Request{PutChart(Rows, Seats, func(int) string { return "seat" })}
 	for _, id := range events {
-		body := fmt.Sprintf(`{"venue_id":"hall","event_date":%q,"show_time":"19:30","chart_id":"hall"}`, strings.Split(id, ":")[1])
-		writes = append(writes, Request{Method: "POST", Path: "/v1/events", Body: body})
+		writes = append(writes, CreateEvent(id, ""))
 	}
 	return writes
+}
+
+// PutChart returns the request that stores the chart "hall": rows of equal length, each with one category.
+func PutChart(rows, seats int, category func(row int) string) Request {
+	var csv strings.Builder
+	csv.WriteString("seat_id,section,row,number,category\n")
+	for r := range rows {
+		for n := range seats {
+			fmt.Fprintf(&csv, "%s,main,%d,%d,%s\n", Seat(r, n), r, n, category(r))
+		}
+	}
+	return Request{Method: "PUT", Path: "/v1/charts/hall", MediaType: "text/csv", Body: csv.String()}
+}
+
+// CreateEvent returns the request that creates an evening in the hall. more is empty, or a comma and further fields in JSON.
+func CreateEvent(id, more string) Request {
+	return Post("/v1/events", fmt.Sprintf(`{"venue_id":"hall","event_date":%q,"show_time":"19:30","chart_id":"hall"%s}`, strings.Split(id, ":")[1], more))
 }
 
 // Seat returns the id of a seat.

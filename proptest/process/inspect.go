@@ -1,10 +1,8 @@
 package process
 
 import (
-	"context"
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/raftfsm/inspect"
@@ -14,9 +12,9 @@ import (
 func (c *Cluster) AwaitApplied(nodes []*Node) {
 	c.T.Helper()
 	c.WaitReady(nodes...)
-	c.Eventually(Patience, func() error {
+	c.Eventually(func() error {
 		var v engine.ClusterView
-		if err := c.Get(nodes[0].Ops+"/cluster", &v); err != nil {
+		if err := nodes[0].Admin().Read("/cluster", &v); err != nil {
 			return err
 		}
 		for _, g := range v.Groups {
@@ -30,6 +28,14 @@ func (c *Cluster) AwaitApplied(nodes []*Node) {
 	})
 }
 
+// Check runs usher check on the data directory of a node that has exited.
+func (c *Cluster) Check(n *Node) {
+	c.T.Helper()
+	if out, err := c.Usher("check", "--data", n.Dir, "--json"); err != nil || !strings.HasPrefix(out, `{"ok":true`) {
+		c.T.Errorf("%v: %.2000s", err, out)
+	}
+}
+
 // Inspect checks the data folders of nodes that have ended: each by itself with usher check, as an
 // operator would, and all together.
 func (c *Cluster) Inspect(nodes []*Node) {
@@ -37,13 +43,9 @@ func (c *Cluster) Inspect(nodes []*Node) {
 	var dirs []string
 	for _, n := range nodes {
 		dirs = append(dirs, n.Dir)
-		if out, err := c.Usher("check", "--data", n.Dir, "--json"); err != nil || !strings.HasPrefix(out, `{"ok":true`) {
-			c.T.Errorf("%v: %.2000s", err, out)
-		}
+		c.Check(n)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	rep, err := inspect.Folders(ctx, dirs...)
+	rep, err := inspect.Folders(c.T.Context(), dirs...)
 	if err != nil {
 		c.T.Fatal(err)
 	}

@@ -15,7 +15,7 @@ import (
 )
 
 // Node is one process of `usher serve`, which can be started, stopped and killed repeatedly. Its
-// addresses stay the same. Only the test's goroutine may call its methods.
+// addresses stay the same. Only the test's goroutine may call the methods that concern the process.
 type Node struct {
 	Binary string // the program that Start starts
 	ID     string
@@ -32,6 +32,12 @@ type Node struct {
 	done chan struct{} // closed when the process has ended; err is the reason
 	err  error
 }
+
+// Public returns a client for the node's API.
+func (n *Node) Public() API { return API{Base: n.API} }
+
+// Admin returns a client for the node's operations listener.
+func (n *Node) Admin() API { return API{Base: n.Ops} }
 
 // Start starts the process, and does not wait for it.
 func (n *Node) Start(t *testing.T) {
@@ -112,7 +118,7 @@ func (n *Node) Kill(t *testing.T) {
 func (n *Node) Stop(t *testing.T) {
 	t.Helper()
 	n.Signal(t, syscall.SIGTERM)
-	err := n.AwaitEnd(Patience)
+	err := n.AwaitEnd(Timeout)
 	if n.Runs() {
 		n.Signal(t, syscall.SIGQUIT) // so that its log shows where it hangs
 		<-n.done
@@ -135,7 +141,7 @@ func (n *Node) AwaitEnd(patience time.Duration) error {
 // AwaitRefusal waits until the process ends by itself with a failure, and returns what it logged after the first from bytes.
 func (n *Node) AwaitRefusal(t *testing.T, from int64) string {
 	t.Helper()
-	err := n.AwaitEnd(time.Minute)
+	err := n.AwaitEnd(Timeout)
 	text := n.LogFrom(from)
 	var exit *exec.ExitError
 	if !errors.As(err, &exit) || exit.ExitCode() <= 0 {

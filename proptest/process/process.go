@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 
@@ -58,6 +59,18 @@ func Binary(t *testing.T) string {
 		t.Fatal(err)
 	}
 	return path
+}
+
+// Released returns the paths of the released binaries, the newest last. It builds those that are not cached.
+// The test's package must be a directory of proptest.
+func Released(t *testing.T) []string {
+	build := exec.Command("../../.ci/released/build")
+	build.Stderr = t.Output()
+	out, err := build.Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return strings.Split(strings.TrimSpace(string(out)), "\n")
 }
 
 // Text collects what a process writes. It can be read while the process is still writing.

@@ -14,8 +14,6 @@ import (
 
 // Sockets has a websocket to each server. All clients share it, so many calls are under way on each.
 type Sockets struct {
-	Patience time.Duration // for an answer
-
 	mu   sync.Mutex
 	open map[string]*socket // by address of the API
 }
@@ -26,19 +24,19 @@ type socket struct {
 
 	mu      sync.Mutex // also held while a frame is written
 	last    uint64
-	waiting map[uint64]chan Answer // closed if the connection breaks; nil when it has broken
+	waiting map[uint64]chan Response // closed if the connection breaks; nil when it has broken
 }
 
 // do makes a call. As with HTTP, a net.OpError of a dial means that the call was not made. After any other error it may
 // have had an effect.
-func (s *Sockets) do(base string, w Request) (Answer, error) {
+func (s *Sockets) do(base string, w Request) (Response, error) {
 	to, err := s.to(base)
 	if err != nil {
-		return Answer{}, &net.OpError{Op: "dial", Net: "websocket", Err: err}
+		return Response{}, &net.OpError{Op: "dial", Net: "websocket", Err: err}
 	}
 	answer, err := to.send(w.call())
 	if err != nil {
-		return Answer{}, err
+		return Response{}, err
 	}
 	select {
 	case a, ok := <-answer:
@@ -46,9 +44,9 @@ func (s *Sockets) do(base string, w Request) (Answer, error) {
 			return a, errors.New("the websocket broke before the answer")
 		}
 		return a, nil
-	case <-time.After(s.Patience):
+	case <-time.After(RequestTimeout):
 		_ = to.ws.Close()
-		return Answer{}, fmt.Errorf("no answer within %v", s.Patience)
+		return Response{}, fmt.Errorf("no answer within %v", RequestTimeout)
 	}
 }
 
@@ -64,7 +62,7 @@ func (s *Sockets) to(base string) (*socket, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &socket{ws: ws, waiting: map[uint64]chan Answer{}}
+	c := &socket{ws: ws, waiting: map[uint64]chan Response{}}
 	if s.open == nil {
 		s.open = map[string]*socket{}
 	}
@@ -89,7 +87,7 @@ func (c *socket) broken() bool {
 }
 
 // send sends a call, and returns where its answer will come.
-func (c *socket) send(frame map[string]any) (<-chan Answer, error) {
+func (c *socket) send(frame map[string]any) (<-chan Response, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.waiting == nil {
@@ -97,7 +95,7 @@ func (c *socket) send(frame map[string]any) (<-chan Answer, error) {
 	}
 	c.last++
 	frame["id"] = c.last
-	answer := make(chan Answer, 1)
+	answer := make(chan Response, 1)
 	c.waiting[c.last] = answer
 	return answer, c.ws.WriteJSON(frame)
 }
@@ -114,7 +112,7 @@ func (c *socket) read() {
 		}
 		c.mu.Lock()
 		if answer := c.waiting[a.ID]; answer != nil {
-			answer <- Answer{a.Status, string(a.Body)}
+			answer <- Response{Status: a.Status, Body: string(a.Body)}
 			delete(c.waiting, a.ID)
 		}
 		c.mu.Unlock()

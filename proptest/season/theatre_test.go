@@ -9,7 +9,6 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -31,8 +30,7 @@ type theatre struct {
 
 func openTheatre(t *testing.T, gala int) *theatre {
 	th := &theatre{t: t, gala: gala, stalls: map[string]int64{}, provider: newProvider(t), feed: feedReader{bookings: map[string]booking{}}}
-	th.cluster = &process.Cluster{T: t, Shards: process.Groups, Extra: th.provider.flags}
-	th.cluster.Found()
+	th.cluster = process.Start(t, process.Config{Flags: th.provider.flags})
 	return th
 }
 
@@ -77,18 +75,13 @@ func (th *theatre) together(n int, f func(i int)) {
 	need(!th.t.Failed(), "not all of %d callers came to their end", n)
 }
 
-// patience is how long a busy machine may take for thousands of refunds.
-const patience = 3 * process.Patience
-
-// waitFor repeats look until it reports true. If that takes too long, the act ends with what look saw last.
-func waitFor(what string, look func() (saw any, ok bool)) {
-	for until := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
-		saw, ok := look()
-		if ok {
-			return
-		}
-		need(time.Now().Before(until), "waited %v for %s: %+v", patience, what, saw)
-	}
+// waitFor polls check until it reports true. After a timeout, the act ends with what check saw last.
+func waitFor(what string, check func() (saw any, ok bool)) {
+	err := process.Poll(func() error {
+		saw, ok := check()
+		return process.Unless(ok, "%+v", saw)
+	})
+	need(err == nil, "waiting for %s: %v", what, err)
 }
 
 // object is a JSON object in a request.
@@ -96,7 +89,7 @@ type object = map[string]any
 
 // answer is what a call was answered.
 type answer struct {
-	process.Answer
+	process.Response
 	call string // the request, for messages
 	Code string // of an error
 }
@@ -123,14 +116,14 @@ func (th *theatre) callAt(node int, route string, body object) answer {
 	}
 	a := answer{call: fmt.Sprintf("%s %.300s", route, w.Body)}
 	waitFor("the result of "+a.call, func() (any, bool) {
-		api := process.API{Base: th.cluster.Nodes[node%len(th.cluster.Nodes)].API, Client: th.cluster.Client}
+		api := th.cluster.Nodes[node%len(th.cluster.Nodes)].Public()
 		node++
 		var err error
-		if a.Answer, err = api.Do(w); err != nil {
+		if a.Response, err = api.Do(w); err != nil {
 			return err, false
 		}
 		paying := a.Status == http.StatusAccepted && strings.HasPrefix(w.Path, "/v1/bookings")
-		return a.Answer, a.Status != http.StatusServiceUnavailable && !paying
+		return a.Response, a.Status != http.StatusServiceUnavailable && !paying
 	})
 	if a.Status >= http.StatusBadRequest {
 		var problem struct{ Code string }

@@ -1,4 +1,6 @@
-package main
+//go:build slow && !race
+
+package released
 
 import (
 	"fmt"
@@ -42,7 +44,6 @@ func lostOfGoAPI(old, now string) (lost []string, err error) {
 	if len(before.lines) < 500 {
 		return nil, fmt.Errorf("%s exports only %d names: its source cannot be read", old, len(before.lines))
 	}
-	fmt.Printf("  %d functions, types, fields, methods and values of Go packages\n", len(before.lines))
 	slices.Sort(lost)
 	return lost, nil
 }

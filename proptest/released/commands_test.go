@@ -1,4 +1,6 @@
-package main
+//go:build slow && !race
+
+package released
 
 import (
 	"fmt"
@@ -25,7 +27,6 @@ func lostOfCommandLine(old, now string) (lost []string, err error) {
 	if len(commands) < 20 {
 		return nil, fmt.Errorf("%s --help lists %d commands: its help cannot be read", old, len(commands))
 	}
-	flags := 0
 	for _, c := range commands {
 		before, err := helpOf(old, strings.Fields(c[1])...)
 		if err != nil {
@@ -42,14 +43,12 @@ func lostOfCommandLine(old, now string) (lost []string, err error) {
 				have[strings.Join(m[1:], "")] = true
 			}
 			for _, m := range words.FindAllStringSubmatch(before, -1) {
-				flags++
 				if word := strings.Join(m[1:], ""); !have[word] {
 					lost = append(lost, "usher "+c[1]+" "+word)
 				}
 			}
 		}
 	}
-	fmt.Printf("  %d commands with %d flags and variables\n", len(commands), flags)
 	return lost, nil
 }
 

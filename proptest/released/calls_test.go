@@ -1,6 +1,9 @@
-package main
+//go:build slow && !race
+
+package released
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io/fs"
@@ -8,7 +11,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
-	"time"
+
+	"github.com/usherhq/usher/proptest/process"
 )
 
 // call is one request, which both servers get. {names} in it are replaced by values from earlier answers.
@@ -177,34 +181,34 @@ func (p *pair) calls() error {
 			return fmt.Errorf("%s %s: %w", c.method, c.path, err)
 		}
 		p.asked[c.method+" "+route(c.path)] = true
-		if before.status != after.status || before.kind != after.kind {
-			p.missing("%s %s: %d %s, was %d %s: %s", c.method, c.path, after.status, after.kind, before.status, before.kind, after.body)
+		if statusAndType(before) != statusAndType(after) {
+			p.missing("%s %s: %s, was %s: %s", c.method, c.path, statusAndType(after), statusAndType(before), after.Body)
 			continue
 		}
-		if strings.HasSuffix(before.kind, "json") {
-			p.compare(c.method+" "+c.path, before.body, after.body)
+		if strings.HasSuffix(statusAndType(before), "json") {
+			p.compare(c.method+" "+c.path, []byte(before.Body), []byte(after.Body))
 		}
 	}
-	fmt.Printf("  %d calls of %d routes\n", len(script), len(p.asked))
 	return nil
 }
 
+func statusAndType(r process.Response) string {
+	mediaType, _, _ := strings.Cut(r.Header.Get("Content-Type"), ";")
+	return fmt.Sprint(r.Status, " ", mediaType)
+}
+
 // askUntil repeats a call until the answer has the expected text, and keeps the values that later calls need.
-func (s *server) askUntil(c *call) (a answer, err error) {
-	for until := time.Now().Add(30 * time.Second); ; time.Sleep(100 * time.Millisecond) {
-		if a, err = s.ask(c); err != nil {
-			return a, err
-		}
-		if strings.Contains(string(a.body), c.until) {
-			break
-		}
-		if time.Now().After(until) {
-			return a, fmt.Errorf("the answer has no %s after 30 s: %s", c.until, a.body)
-		}
+func (s *server) askUntil(c *call) (a process.Response, err error) {
+	timeout := process.Poll(func() error {
+		a, err = s.send(c)
+		return process.Unless(err != nil || strings.Contains(a.Body, c.until), "the response has no %s: %s", c.until, a.Body)
+	})
+	if err = cmp.Or(err, timeout); err != nil {
+		return a, err
 	}
 	var fields map[string]any
 	if len(c.keep) > 0 {
-		err = json.Unmarshal(a.body, &fields)
+		err = json.Unmarshal([]byte(a.Body), &fields)
 	}
 	if items, _ := fields["items"].([]any); len(items) > 0 {
 		first, _ := items[0].(map[string]any)
@@ -214,7 +218,7 @@ func (s *server) askUntil(c *call) (a answer, err error) {
 	}
 	for field, name := range c.keep {
 		if fields[field] == nil {
-			return a, fmt.Errorf("%d without %s: %s", a.status, field, a.body)
+			return a, fmt.Errorf("%d without %s: %s", a.Status, field, a.Body)
 		}
 		s.kept[name] = fmt.Sprint(fields[field])
 	}
@@ -328,7 +332,7 @@ func (p *pair) allRoutes(source string) error {
 	}
 	for r := range routes {
 		if !p.asked[r] {
-			p.missing("%s is never called: add it to the script in .ci/released/calls.go", r)
+			p.missing("%s is never called: add it to the script in calls_test.go", r)
 		}
 	}
 	return nil

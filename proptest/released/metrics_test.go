@@ -1,4 +1,6 @@
-package main
+//go:build slow && !race
+
+package released
 
 import (
 	"fmt"
@@ -30,15 +32,14 @@ func (p *pair) metrics() error {
 	if len(before) < 40 {
 		return fmt.Errorf("the released program has only %d metrics and labels: they cannot be read", len(before))
 	}
-	fmt.Printf("  %d metrics and labels\n", len(before))
 	return nil
 }
 
 // metrics returns "name type" for each metric, and "name{label}" for each label.
 func (s *server) metrics() (map[string]bool, error) {
-	a, err := s.ask(&call{method: "GET", path: "/metrics", operators: true})
+	a, err := s.send(&call{method: "GET", path: "/metrics", operators: true})
 	all := map[string]bool{}
-	for line := range strings.Lines(string(a.body)) {
+	for line := range strings.Lines(a.Body) {
 		line = strings.TrimSpace(line)
 		if m := family.FindStringSubmatch(line); m != nil {
 			all[m[1]+" "+m[2]] = true

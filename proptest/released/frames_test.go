@@ -1,4 +1,6 @@
-package main
+//go:build slow && !race
+
+package released
 
 import (
 	"bytes"
@@ -7,6 +9,8 @@ import (
 	"time"
 
 	"github.com/gorilla/websocket"
+
+	"github.com/usherhq/usher/proptest/process"
 )
 
 // epochBytes is how long the random part of a binary snapshot is.
@@ -35,7 +39,6 @@ func (p *pair) frames() error {
 				p.missing("%s: %x, was %x", what, now.data, f.data)
 			}
 		}
-		fmt.Printf("  %d frames of %s\n", len(before), protocol)
 	}
 	p.asked["GET /v1/live"] = true
 	return nil
@@ -48,8 +51,8 @@ type frame struct {
 
 // listen returns the frames that answer each step: a subscription, then a change.
 func (s *server) listen(protocol string, run int) (all []frame, err error) {
-	dialer := websocket.Dialer{Subprotocols: []string{protocol}, HandshakeTimeout: 10 * time.Second}
-	ws, res, err := dialer.Dial("ws"+strings.TrimPrefix(s.api, "http")+"/v1/live", nil)
+	dialer := websocket.Dialer{Subprotocols: []string{protocol}, HandshakeTimeout: process.Timeout}
+	ws, res, err := dialer.Dial("ws"+strings.TrimPrefix(s.API, "http")+"/v1/live", nil)
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +61,7 @@ func (s *server) listen(protocol string, run int) (all []frame, err error) {
 		return nil, fmt.Errorf("the subprotocol is %q", got)
 	}
 	read := func() error {
-		if err := ws.SetReadDeadline(time.Now().Add(10 * time.Second)); err != nil {
+		if err := ws.SetReadDeadline(time.Now().Add(process.Timeout)); err != nil {
 			return err
 		}
 		kind, data, err := ws.ReadMessage()
