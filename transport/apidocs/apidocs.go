@@ -1,10 +1,10 @@
-// Package apidocs has the descriptions of the API: openapi.json of the HTTP calls, asyncapi.json of the websocket. Both
-// are made from the YAML files in source, and so are the pages in docs/api. After a change of a source, run
+// Package apidocs provides the API descriptions: openapi.json for HTTP and asyncapi.json for the websocket. Both are
+// generated from the YAML files in source, as are the pages in docs/api. After changing a source, run
 //
-//	go generate ./transport/apidocs
+//	.ci/run generate
 //
-// The tests of package transport hold the descriptions and the server together: a field, a status or an error that is
-// not described fails them.
+// The tests of package transport check the server against the descriptions, and fail on any undocumented field, status
+// or error.
 package apidocs
 
 import (
@@ -25,18 +25,18 @@ var openAPI []byte
 //go:embed asyncapi.json
 var asyncAPI []byte
 
-// OpenAPI returns the OpenAPI 3.1 description of the HTTP API, as JSON. It must not be changed.
+// OpenAPI returns the OpenAPI 3.1 description of the HTTP API, as JSON. The caller must not modify it.
 func OpenAPI() []byte { return openAPI }
 
-// AsyncAPI returns the AsyncAPI 3 description of the websocket, as JSON. It must not be changed.
+// AsyncAPI returns the AsyncAPI 3 description of the websocket, as JSON. The caller must not modify it.
 func AsyncAPI() []byte { return asyncAPI }
 
-// Handler serves the whole documentation as web pages at /docs and below, and the descriptions at /openapi.json and
-// /asyncapi.json, which pages of other origins may read. The examples on the pages send calls to the host that they came
-// from. All other paths get a 404.
+// Handler serves the documentation as web pages under /docs, and the descriptions at /openapi.json and /asyncapi.json,
+// which allow cross-origin reads. The examples on the pages send requests to the host that served them. All other paths
+// return 404.
 //
-// A transport.Server whose Config has no Page serves all this already, and so does package web. A program with a page of
-// its own can mount Handler beside it.
+// A transport.Server whose Config has no Page already serves all this, and so does package web. An application with its
+// own page can mount Handler next to it.
 func Handler() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/docs" && !strings.HasPrefix(r.URL.Path, "/docs/") && r.URL.Path != "/openapi.json" && r.URL.Path != "/asyncapi.json" {
@@ -47,7 +47,7 @@ func Handler() http.Handler {
 	})
 }
 
-// pages is made at the first request, since most servers are never asked for it.
+// pages is built on the first request, since most servers never need it.
 var pages = sync.OnceValue(func() http.Handler {
 	return site.New(docs.Files, map[string][]byte{"/openapi.json": openAPI, "/asyncapi.json": asyncAPI})
 })

@@ -413,16 +413,16 @@ const (
 
 // Answer defines model for Answer.
 type Answer struct {
-	// Body As over HTTP: that of the call, or a problem. 204 and 304 have none.
+	// Body The response body, or a problem. Absent for 204 and 304.
 	Body map[string]any `json:"body,omitzero"`
 
-	// Headers Those of `Location`, `Retry-After`, `ETag`, `Allow`, `Link` and `Usher-…` that the answer has.
+	// Headers Any `Location`, `Retry-After`, `ETag`, `Allow`, `Link` and `Usher-…` headers of the response.
 	Headers map[string]string `json:"headers,omitzero"`
 
-	// ID That of the call. Absent if it had none.
+	// ID The call's `id`. Absent if it had none.
 	ID *int64 `json:"id,omitempty"`
 
-	// Status As over HTTP.
+	// Status The HTTP status code.
 	Status int64 `json:"status"`
 }
 
@@ -436,7 +436,7 @@ type Area struct {
 	Held     int64  `json:"held"`
 	Name     string `json:"name"`
 
-	// Version As that of a seat.
+	// Version The same as for a seat.
 	Version *int64 `json:"version,omitempty"`
 }
 
@@ -452,7 +452,7 @@ type AreaRequest struct {
 	AreaID   string `json:"area_id"`
 	Quantity int64  `json:"quantity"`
 
-	// TicketTypes Only in a request.
+	// TicketTypes Only in requests.
 	TicketTypes TicketCounts `json:"ticket_types,omitzero"`
 }
 
@@ -460,31 +460,31 @@ type AreaRequest struct {
 type AuditPage struct {
 	Items []AuditPageItems `json:"items"`
 
-	// Next Where the next page begins. Absent on the last one.
+	// Next The cursor for the next page. Absent on the last page.
 	Next string `json:"next,omitzero"`
 }
 
 // AuditPageItems defines model for AuditPage.Items.
 type AuditPageItems struct {
-	// Action The call's method and path.
+	// Action The request's method and path.
 	Action string `json:"action"`
 
-	// Address Where the call came from.
+	// Address The address that the request came from.
 	Address string    `json:"address,omitzero"`
 	At      time.Time `json:"at"`
 
-	// KeyID Absent for a call without a key.
+	// KeyID Absent for a request without a key.
 	KeyID string `json:"key_id,omitzero"`
 
-	// Made The address of what was made.
+	// Made The URL of the created resource.
 	Made string `json:"made,omitzero"`
 
-	// Name The key's.
+	// Name The key's name.
 	Name   string `json:"name,omitzero"`
 	Number int64  `json:"number"`
 	Reason string `json:"reason,omitzero"`
 
-	// Status That of the answer. Absent while the call is under way, or if its node ended.
+	// Status The response status. Absent while the request is in flight, or if its node stopped before responding.
 	Status *int `json:"status,omitempty"`
 }
 
@@ -501,45 +501,45 @@ type BatchAnswer struct {
 
 // BestRequest defines model for BestRequest.
 type BestRequest struct {
-	// Accessible How many of the seats are to be accessible ones. Nobody gets one unasked.
+	// Accessible How many of the seats must be accessible. Accessible seats are only assigned on request.
 	Accessible int64 `json:"accessible,omitzero"`
 
-	// AcrossAisle Whether neighbours may have an aisle between them.
+	// AcrossAisle Whether seats on either side of an aisle count as adjacent.
 	AcrossAisle bool `json:"across_aisle,omitzero"`
 
-	// Adjacent Only neighbours. With false, a party of at most 100 may sit in pieces.
+	// Adjacent Require adjacent seats. If false, a party of up to 100 may be split.
 	Adjacent *bool `json:"adjacent,omitempty"`
 
-	// Category Only its seats: a price level.
+	// Category Restricts the search to this price level.
 	Category string `json:"category,omitzero"`
 
-	// Companion How many are to be companion seats.
+	// Companion How many of the seats must be companion seats.
 	Companion int64 `json:"companion,omitzero"`
 
-	// Near The seats nearest to this seat, or to this point of the chart. Default: the chart's first focal point.
+	// Near Prefer seats near this seat or this point on the chart. Defaults to the chart's first focal point.
 	Near *BestRequestNear `json:"near,omitempty"`
 
-	// Quantity How many seats.
+	// Quantity The number of seats.
 	Quantity int64 `json:"quantity"`
 
-	// Section Only its seats.
+	// Section Restricts the search to this section.
 	Section string `json:"section,omitzero"`
 
-	// TicketTypes How many of the places are of which ticket type: `{"child":1}`. The others are of no type.
+	// TicketTypes The number of places per ticket type: `{"child":1}`. The rest have no type.
 	TicketTypes TicketCounts `json:"ticket_types,omitzero"`
 }
 
 // BestRequestNear0 defines model for BestRequest.Near.0.
 type BestRequestNear0 = string
 
-// BestRequestNear The seats nearest to this seat, or to this point of the chart. Default: the chart's first focal point.
+// BestRequestNear Prefer seats near this seat or this point on the chart. Defaults to the chart's first focal point.
 type BestRequestNear struct {
 	union json.RawMessage
 }
 
 // BlockList defines model for BlockList.
 type BlockList struct {
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID          `json:"event_id"`
 	Items   []BlockListItems `json:"items"`
 	Version int64            `json:"version"`
@@ -554,29 +554,29 @@ type BlockListItems struct {
 
 // BlockRequest defines model for BlockRequest.
 type BlockRequest struct {
-	// Action `block` takes seats off sale, `unblock` puts them on sale to everybody. Both take them out of their channel. `allot` keeps them for `channel`.
+	// Action `block` takes seats off sale, and `unblock` puts them on general sale. Both remove them from their channel. `allot` assigns them to `channel`.
 	Action BlockRequestAction `json:"action"`
 
-	// Channel With `allot`: the name of the channel, of `A-Z a-z 0-9 . _ -`. An event has at most 255.
+	// Channel With `allot`: the channel name, using `A-Z a-z 0-9 . _ -`. An event can have at most 255 channels.
 	Channel string `json:"channel,omitzero"`
 
-	// ChannelKey With `allot`: what buyers must show, in printable ASCII. Another key for the same channel replaces the old one. The log has only a hash of it.
+	// ChannelKey With `allot`: the key that buyers must send, in printable ASCII. A new key for an existing channel replaces the old one. The log stores only its hash.
 	ChannelKey string `json:"channel_key,omitzero"`
 
-	// Reason For operators. At most 255 bytes.
+	// Reason A note for operators, at most 255 bytes.
 	Reason  string   `json:"reason,omitzero"`
 	SeatIDs []string `json:"seat_ids"`
 }
 
-// BlockRequestAction `block` takes seats off sale, `unblock` puts them on sale to everybody. Both take them out of their channel. `allot` keeps them for `channel`.
+// BlockRequestAction `block` takes seats off sale, and `unblock` puts them on general sale. Both remove them from their channel. `allot` assigns them to `channel`.
 type BlockRequestAction string
 
 // BlockResult defines model for BlockResult.
 type BlockResult struct {
-	// Changed How many seats were not so before.
+	// Changed How many seats changed state.
 	Changed int64 `json:"changed"`
 
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID `json:"event_id"`
 	Version int64   `json:"version"`
 }
@@ -585,92 +585,92 @@ type BlockResult struct {
 type BookRequest struct {
 	Email string `json:"email,omitzero"`
 
-	// FencingToken That of the hold; of several events, that of the first. Needed for leases only.
+	// FencingToken The hold's fencing token (the first event's, for a multi-event hold). Required only for leases.
 	FencingToken int64 `json:"fencing_token,omitzero"`
 
-	// FencingTokens For a hold of several events: the token of each, by `event_id`.
+	// FencingTokens For a multi-event hold: each event's token, keyed by `event_id`.
 	FencingTokens FencingTokens `json:"fencing_tokens,omitzero"`
 	HoldID        string        `json:"hold_id"`
 
-	// Metadata Up to 50 free fields. A key has up to 64 bytes and no colon. A value is a text of up to 512 bytes, a number, `true` or `false`. With the names they have up to 32 KB.
+	// Metadata Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number, `true` or `false`. Metadata and names together can be at most 32 KB.
 	Metadata Metadata `json:"metadata,omitzero"`
 
-	// Names Who will use the seats, by `seat_id`: up to 128 bytes each.
+	// Names Attendee names, keyed by `seat_id`. Up to 128 bytes each.
 	Names SeatNames `json:"names,omitzero"`
 
-	// OrderReference Your shop's own number. Several bookings may have the same.
+	// OrderReference Your shop's order number. It does not have to be unique.
 	OrderReference string `json:"order_reference,omitzero"`
 
-	// Payment How to pay. It has at most 2,048 bytes. Fields of another method are refused.
+	// Payment The payment details, at most 2,048 bytes. Fields that belong to a different method are rejected.
 	Payment PaymentRequest `json:"payment"`
 }
 
-// Booking Of several events, the fields about one event are those of the first.
+// Booking For a multi-event hold, the per-event fields describe the first event.
 type Booking struct {
-	// Amount What was paid in all, also after some of it was cancelled, and with what was paid for moves. Absent if no seat has a price.
+	// Amount The total paid, including payments for moves and for seats that were later cancelled. Absent if no seat has a price.
 	Amount *Money `json:"amount,omitempty"`
 
-	// Areas Places in standing areas, if it has any.
+	// Areas Places in standing areas, if any.
 	Areas     []AreaRequest `json:"areas,omitzero"`
 	BookedAt  time.Time     `json:"booked_at"`
 	BookingID string        `json:"booking_id"`
 
-	// CancelledAt When all of it was cancelled.
+	// CancelledAt When the booking was fully cancelled.
 	CancelledAt time.Time `json:"cancelled_at,omitzero"`
 	Email       string    `json:"email,omitzero"`
 
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID `json:"event_id"`
 
-	// HoldID The hold that has become the booking. A move gives the booking a new one.
+	// HoldID The hold that became this booking. It changes when the booking is moved.
 	HoldID   string `json:"hold_id"`
 	HolderID string `json:"holder_id"`
 
-	// Imported Another system has made it: import.
+	// Imported The booking was imported from another system.
 	Imported bool `json:"imported,omitzero"`
 
-	// Items The parts of several events. In answers to `fencing_tokens` also that of a single one.
+	// Items The per-event parts of a multi-event booking. Also present for a single event if the request used `fencing_tokens`.
 	Items []HoldItem `json:"items,omitzero"`
 
-	// Metadata Up to 50 free fields. A key has up to 64 bytes and no colon. A value is a text of up to 512 bytes, a number, `true` or `false`. With the names they have up to 32 KB.
+	// Metadata Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number, `true` or `false`. Metadata and names together can be at most 32 KB.
 	Metadata Metadata `json:"metadata,omitzero"`
 
-	// Names Who will use the seats, by `seat_id`: up to 128 bytes each.
+	// Names Attendee names, keyed by `seat_id`. Up to 128 bytes each.
 	Names SeatNames `json:"names,omitzero"`
 
-	// OrderReference Your shop's own number.
+	// OrderReference Your shop's order number.
 	OrderReference string `json:"order_reference,omitzero"`
 
-	// Payment Only in the 202 of a move: the payment of the difference, while it goes on.
+	// Payment The in-progress payment for the price difference. Only in the 202 response to a move.
 	Payment *HoldPayment `json:"payment,omitempty"`
 
-	// PaymentID The provider's id of the payment; of `external`, the shop's `reference`.
+	// PaymentID The provider's payment id. For `external`, the shop's `reference`.
 	PaymentID string `json:"payment_id"`
 
 	// PaymentMethod As in the request.
 	PaymentMethod string `json:"payment_method,omitzero"`
 
-	// PaymentStatus The money is reserved, and is being taken (`authorized`); was taken (`captured`); goes back; has all gone back; could not be taken after all, and the booking was cancelled (`uncollected`). Another system took it, and must return it (`elsewhere`).
+	// PaymentStatus The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund.
 	PaymentStatus BookingPaymentStatus `json:"payment_status,omitzero"`
 
-	// Refunded What of it has gone back. Absent while nothing has.
+	// Refunded The amount refunded. Absent if nothing has been refunded.
 	Refunded *Money `json:"refunded,omitempty"`
 
-	// SeatIDs Without those that were cancelled. If all were, it has the last ones.
+	// SeatIDs Excludes cancelled seats. A fully cancelled booking lists the last seats it had.
 	SeatIDs []string      `json:"seat_ids"`
 	Status  BookingStatus `json:"status"`
 
-	// Tickets One for each seat and place that is left. Absent once all of it was cancelled.
+	// Tickets One ticket per remaining seat and place. Absent once the booking is fully cancelled.
 	Tickets []Ticket `json:"tickets,omitzero"`
 
-	// ToReturn Of a cancelled booking that was imported: what the buyer is to get back from where it was paid. Usher cannot return it.
+	// ToReturn For a cancelled imported booking: the amount to refund through the original system. Usher cannot refund it.
 	ToReturn *Money `json:"to_return,omitempty"`
 
-	// Version The event's, after this change. Absent when read.
+	// Version The event's version after this change. Absent in reads.
 	Version *int64 `json:"version,omitempty"`
 }
 
-// BookingPaymentStatus The money is reserved, and is being taken (`authorized`); was taken (`captured`); goes back; has all gone back; could not be taken after all, and the booking was cancelled (`uncollected`). Another system took it, and must return it (`elsewhere`).
+// BookingPaymentStatus The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund.
 type BookingPaymentStatus string
 
 // BookingStatus defines model for Booking.Status.
@@ -680,25 +680,25 @@ type BookingStatus string
 type BookingPage struct {
 	Items []Booking `json:"items"`
 
-	// Next Send it as `after` to get the next page. Absent on the last one.
+	// Next Pass this as `after` to get the next page. Absent on the last page.
 	Next string `json:"next,omitzero"`
 }
 
-// Call A call of this API, as it would be made over HTTP.
+// Call One API call, equivalent to an HTTP request.
 type Call struct {
-	// Body What would be the body over HTTP.
+	// Body The request body.
 	Body map[string]any `json:"body,omitzero"`
 
 	// Call Method, path and query: `GET /v1/events?limit=10`.
 	Call string `json:"call"`
 
-	// Headers Others, such as `{"Admission-Token":"…"}`.
+	// Headers Other headers, such as `{"Admission-Token":"…"}`.
 	Headers map[string]string `json:"headers,omitzero"`
 
-	// ID Comes back in the answer.
+	// ID Echoed in the result.
 	ID *int64 `json:"id,omitempty"`
 
-	// IdempotencyKey What would be the header `Idempotency-Key`. It is the same key over HTTP.
+	// IdempotencyKey Equivalent to the `Idempotency-Key` header. Keys are shared with plain HTTP requests.
 	IdempotencyKey string `json:"idempotency_key,omitzero"`
 }
 
@@ -706,21 +706,21 @@ type Call struct {
 type Caller struct {
 	Events []string `json:"events,omitzero"`
 
-	// ExpiresAt When the key or the token ends.
+	// ExpiresAt When the key or token expires.
 	ExpiresAt time.Time `json:"expires_at,omitzero"`
 
-	// HolderID For whom alone the caller may act.
+	// HolderID The only holder that the caller may act for.
 	HolderID string `json:"holder_id,omitzero"`
 	KeyID    string `json:"key_id,omitzero"`
 
-	// Name The key's.
+	// Name The key's name.
 	Name string `json:"name,omitzero"`
 
 	// Role Absent for callers without a key.
 	Role CallerRole `json:"role,omitzero"`
 	Tier string     `json:"tier,omitzero"`
 
-	// Trusted The caller may do everything without a key.
+	// Trusted The caller has full access without a key.
 	Trusted bool     `json:"trusted"`
 	Venues  []string `json:"venues,omitzero"`
 }
@@ -730,58 +730,58 @@ type CallerRole string
 
 // CancelEventRequest defines model for CancelEventRequest.
 type CancelEventRequest struct {
-	// Reason For people to read. Everybody who may see the event sees it.
+	// Reason A human-readable reason, visible to anyone who can read the event.
 	Reason string `json:"reason"`
 
-	// Refund Cancel the bookings and give their money back.
+	// Refund Cancel and refund the bookings.
 	Refund *bool `json:"refund,omitempty"`
 }
 
 // CancelRequest defines model for CancelRequest.
 type CancelRequest struct {
-	// Areas How many places of each area.
+	// Areas The number of places per area.
 	Areas []AreaRequest `json:"areas,omitzero"`
 
-	// HolderID Can stand here in place of the query.
+	// HolderID An alternative to the query parameter.
 	HolderID string `json:"holder_id,omitzero"`
 
-	// SeatIDs Seats of this booking.
+	// SeatIDs The seats to select. They must belong to this booking.
 	SeatIDs []string `json:"seat_ids,omitzero"`
 }
 
-// Channel Seats for buyers who show its key as `channel_key`. A new channel needs `key`, and `seat_ids` or `sections`. In a change,
-// what is left out stays, and `seat_ids` and `sections` together replace all its seats. Blocked
-// seats lists them.
+// Channel Seats reserved for buyers who send the channel's key as `channel_key`. A new channel requires `key`, and `seat_ids` or
+// `sections`. In an update, omitted fields are unchanged, and `seat_ids` and `sections` together replace all the channel's
+// seats. Blocked seats lists them.
 type Channel struct {
-	// Key In printable ASCII, and that of no other channel. Usher keeps only a hash of it.
+	// Key Printable ASCII, and unique among the channels. Usher stores only its hash.
 	Key string `json:"key,omitzero"`
 
-	// SeatIDs It gets these, also if they are blocked or of another channel. If one was held or booked outside the channel, the answer is 409 `seats_unavailable`.
+	// SeatIDs Seats to assign, even if they are blocked or belong to another channel. If one was held or booked outside the channel, the response is 409 `seats_unavailable`.
 	SeatIDs []string `json:"seat_ids,omitzero"`
 
-	// Sections It gets the seats of these sections that are on sale to everybody now, and keeps those that it has there.
+	// Sections Assigns the seats in these sections that are currently on general sale. The channel keeps any seats it already has there.
 	Sections []string `json:"sections,omitzero"`
 }
 
 // ChannelPrices defines model for ChannelPrices.
 type ChannelPrices struct {
-	// Prices By category.
+	// Prices Keyed by category.
 	Prices Prices `json:"prices,omitzero"`
 
-	// TicketTypes By ticket type, then by category.
+	// TicketTypes Keyed by ticket type, then by category.
 	TicketTypes map[string]Prices `json:"ticket_types,omitzero"`
 }
 
-// Chart Usher's own form. A chart has at least one seat or area, and at most 1,000,000 seats. The order of sections, rows and
-// seats is that of packed maps and live updates.
+// Chart Usher's native chart format. A chart has at least one seat or area, and at most 1,000,000 seats. The order of its sections,
+// rows and seats determines the order in packed maps and live updates.
 type Chart struct {
-	// Areas Standing room.
+	// Areas Standing areas.
 	Areas []ChartArea `json:"areas,omitzero"`
 
 	// Categories Price levels.
 	Categories []ChartCategory `json:"categories,omitzero"`
 
-	// FocalPoints What people look at, such as the stage. `best` chooses seats near the first one.
+	// FocalPoints What the audience faces, such as the stage. `best` prefers seats near the first focal point.
 	FocalPoints []ChartFocalPoints `json:"focal_points,omitzero"`
 	Name        string             `json:"name,omitzero"`
 	Sections    []ChartSection     `json:"sections,omitzero"`
@@ -795,7 +795,7 @@ type ChartFocalPoints struct {
 
 // ChartArea defines model for ChartArea.
 type ChartArea struct {
-	// AreaID As a `seat_id`.
+	// AreaID Same format as a `seat_id`.
 	AreaID string `json:"area_id"`
 
 	// Capacity People.
@@ -804,27 +804,27 @@ type ChartArea struct {
 	// Category One of `categories`.
 	Category string `json:"category"`
 
-	// Floor As a section's.
+	// Floor The same as for a section.
 	Floor string `json:"floor,omitzero"`
 	Name  string `json:"name"`
 
-	// X Its middle.
+	// X The position of its center.
 	X *float64 `json:"x,omitempty"`
 	Y *float64 `json:"y,omitempty"`
 }
 
 // ChartCategory defines model for ChartCategory.
 type ChartCategory struct {
-	// Color As CSS writes it: `#fa0`, `#0072b2`, `orange`. An answer has the form with `#`, or `""`.
+	// Color A CSS color: `#fa0`, `#0072b2`, `orange`. Responses use the `#` form, or `""`.
 	Color string `json:"color,omitzero"`
 
-	// Name Prices of an event are given by this name.
+	// Name An event's prices refer to this name.
 	Name string `json:"name"`
 }
 
-// ChartContents Its lists are in the chart's order, and have at most 5,000 entries each.
+// ChartContents Its lists are in chart order, with at most 5,000 entries each.
 type ChartContents struct {
-	// Accessible So many of the seats are marked so, and likewise below.
+	// Accessible The number of seats with this flag. The following fields count the other flags.
 	Accessible     int64                     `json:"accessible"`
 	Areas          []ChartContentsAreas      `json:"areas"`
 	Categories     []ChartContentsCategories `json:"categories"`
@@ -867,69 +867,69 @@ type ChartContentsSections struct {
 
 // ChartMove defines model for ChartMove.
 type ChartMove struct {
-	// ChartID The chart that the event is to have, as it is stored now.
+	// ChartID The new chart. The currently stored version is used.
 	ChartID string `json:"chart_id"`
 
-	// IfVersion The `settings_version` that the change is for. If the event has another one by now, nothing changes: 409 `settings_changed`.
+	// IfVersion The expected `settings_version`. If it does not match, nothing changes and the response is 409 `settings_changed`.
 	IfVersion int64 `json:"if_version,omitzero"`
 
-	// Prices Prices of categories of the new chart. All others keep theirs.
+	// Prices Prices for categories of the new chart. Other categories keep their prices.
 	Prices map[string]Money `json:"prices,omitzero"`
 
-	// Renamed New ids of seats and areas, by the ids that they had.
+	// Renamed Maps old seat and area ids to new ones.
 	Renamed map[string]string `json:"renamed,omitzero"`
 }
 
-// ChartReport What was understood of a chart.
+// ChartReport A summary of an imported chart.
 type ChartReport struct {
 	Areas      int64  `json:"areas"`
 	Categories int64  `json:"categories"`
 	ChartID    string `json:"chart_id"`
 
-	// Contents Its lists are in the chart's order, and have at most 5,000 entries each.
+	// Contents Its lists are in chart order, with at most 5,000 entries each.
 	Contents ChartContents `json:"contents"`
 
 	// DryRun True if nothing was stored, absent otherwise.
 	DryRun bool `json:"dry_run,omitzero"`
 
-	// Format What the file was taken for.
+	// Format The detected file format.
 	Format   ChartReportFormat `json:"format"`
 	Rows     int64             `json:"rows"`
 	Seats    int64             `json:"seats"`
 	Sections int64             `json:"sections"`
 
-	// SHA256 Of the chart as it is answered, in hex. Equal charts have the same.
+	// SHA256 The hex SHA-256 of the chart as the API returns it. Identical charts have the same hash.
 	SHA256 string `json:"sha256"`
 
-	// Warnings Probable mistakes, at most 100.
+	// Warnings Up to 100 likely errors.
 	Warnings []Warning `json:"warnings"`
 }
 
-// ChartReportFormat What the file was taken for.
+// ChartReportFormat The detected file format.
 type ChartReportFormat string
 
 // ChartSeat defines model for ChartSeat.
 type ChartSeat struct {
-	// Accessible For a wheelchair. These marks are absent when false.
+	// Accessible A wheelchair space. This flag and the following ones are absent when false.
 	Accessible bool `json:"accessible,omitzero"`
 
 	// Category One of `categories`.
 	Category string `json:"category"`
 
-	// Companion Beside an accessible seat.
+	// Companion Next to an accessible seat.
 	Companion bool `json:"companion,omitzero"`
 
-	// Number As it stands on the seat.
+	// Number The number shown on the seat.
 	Number         string `json:"number"`
 	RestrictedView bool   `json:"restricted_view,omitzero"`
 
-	// SeatID 1 to 64 of `A-Z a-z 0-9 . _ -`, unique in the chart, among its areas too.
+	// SeatID 1 to 64 characters from `A-Z a-z 0-9 . _ -`. Unique among the chart's seats and areas.
 	SeatID string `json:"seat_id"`
 
-	// View In place of its row's and its section's.
+	// View Overrides the row's and section's value.
 	View string `json:"view,omitzero"`
 
-	// X To the right, in any unit. The seats of a section have `x` and `y` all or none. Without them the chart is laid out.
+	// X Increases to the right, in any unit. Within a section, either all seats have `x` and `y`, or none does. Without coordinates, the layout is generated.
 	X *float64 `json:"x,omitempty"`
 
 	// Y Down.
@@ -938,57 +938,57 @@ type ChartSeat struct {
 
 // ChartSection defines model for ChartSection.
 type ChartSection struct {
-	// Floor The name of its floor. All sections and areas of a chart have one, or none has. Floors may lie over each other.
+	// Floor The name of its floor. Either all sections and areas in a chart have a floor, or none does. Floors can overlap.
 	Floor string `json:"floor,omitzero"`
 
-	// Name Unique in the chart.
+	// Name Unique within the chart.
 	Name string             `json:"name"`
 	Rows []ChartSectionRows `json:"rows"`
 
-	// View The address of a picture of what people see from here: `https://…`, `http://…`, or a path on the origin of the page, `/…`. At most 512 bytes. Usher never fetches it.
+	// View The URL of an image of the view from here: `https://…`, `http://…`, or a path on the page's origin, `/…`. At most 512 bytes. Usher never fetches it.
 	View string `json:"view,omitzero"`
 
-	// X Where its name stands. Default: the middle of its seats.
+	// X The position of its label. Defaults to the center of its seats.
 	X *float64 `json:"x,omitempty"`
 	Y *float64 `json:"y,omitempty"`
 }
 
 // ChartSectionRows defines model for ChartSection.Rows.
 type ChartSectionRows struct {
-	// Name Unique in the section. It may be empty.
+	// Name Unique within the section. Can be empty.
 	Name string `json:"name"`
 
-	// Seats From one end of the row to the other.
+	// Seats In order from one end of the row to the other.
 	Seats []ChartSeat `json:"seats"`
 
-	// View In place of its section's.
+	// View Overrides the section's value.
 	View string `json:"view,omitzero"`
 
-	// Whole The seats are sold only together: a table, or a box of at most 1,000 seats. Absent when false.
+	// Whole The seats are only sold together, as a table or box of at most 1,000 seats. Absent when false.
 	Whole bool `json:"whole,omitzero"`
 }
 
-// Check What a buyer answers, to prove that it is no program. People, not programs explains it. The JavaScript client answers `work` by itself.
+// Check A challenge that a buyer solves to pass bot protection. The JavaScript client solves `work` challenges automatically.
 type Check struct {
-	// Challenge With `work`: a challenge of ALTCHA, version 2. The answer is `{"challenge":…,"solution":…}` in Base64.
+	// Challenge With `work`: an ALTCHA version 2 challenge. Respond with `{"challenge":…,"solution":…}` in Base64.
 	Challenge map[string]any `json:"challenge,omitzero"`
 
-	// Kind Work for the browser, or a widget that a service has made.
+	// Kind Proof of work in the browser, or a third-party verification widget.
 	Kind CheckKind `json:"kind"`
 
-	// SiteKey What the widget needs.
+	// SiteKey The value needed to set up the widget.
 	SiteKey string `json:"site_key,omitzero"`
 
-	// Verifier With `verifier`: the service's name, such as `turnstile`. The answer is the text that its widget gives.
+	// Verifier With `verifier`: the name of the service, such as `turnstile`. Respond with the token that its widget produces.
 	Verifier string `json:"verifier,omitzero"`
 }
 
-// CheckKind Work for the browser, or a widget that a service has made.
+// CheckKind Proof of work in the browser, or a third-party verification widget.
 type CheckKind string
 
-// Checkin A ticket with which somebody has come in.
+// Checkin The check-in of a ticket.
 type Checkin struct {
-	// AreaID Of a place in a standing area.
+	// AreaID Set for a place in a standing area.
 	AreaID      string    `json:"area_id,omitzero"`
 	BookingID   string    `json:"booking_id"`
 	Category    string    `json:"category,omitzero"`
@@ -996,36 +996,36 @@ type Checkin struct {
 	CheckinID   string    `json:"checkin_id"`
 	Door        string    `json:"door,omitzero"`
 
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID `json:"event_id"`
 
-	// Name Of who will use the seat, from the booking's `names`.
+	// Name The attendee's name, from the booking's `names`.
 	Name   string `json:"name,omitzero"`
 	Number string `json:"number,omitzero"`
 	Row    string `json:"row,omitzero"`
 
-	// SeatID Of a seat.
+	// SeatID Set for a seat.
 	SeatID   string `json:"seat_id,omitzero"`
 	Section  string `json:"section,omitzero"`
 	TicketID string `json:"ticket_id"`
 
-	// TicketType Such as `child`. Absent if it has none.
+	// TicketType For example, `child`. Absent if the ticket has no type.
 	TicketType string `json:"ticket_type,omitzero"`
 
-	// UndoneAt Absent while it counts.
+	// UndoneAt Absent unless the check-in was undone.
 	UndoneAt time.Time `json:"undone_at,omitzero"`
 }
 
 // CheckinCounts defines model for CheckinCounts.
 type CheckinCounts struct {
-	// CheckedIn How many people came in, also with tickets that were cancelled since.
+	// CheckedIn The number of check-ins, including tickets that were later cancelled.
 	CheckedIn int                  `json:"checked_in"`
 	Doors     []CheckinCountsDoors `json:"doors"`
 
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID `json:"event_id"`
 
-	// Tickets How many are valid now.
+	// Tickets The number of currently valid tickets.
 	Tickets int `json:"tickets"`
 }
 
@@ -1033,22 +1033,22 @@ type CheckinCounts struct {
 type CheckinCountsDoors struct {
 	CheckedIn int `json:"checked_in"`
 
-	// Door Empty for check-ins that named none.
+	// Door Empty for check-ins that did not name a door.
 	Door string `json:"door"`
 }
 
 // CheckinRequest defines model for CheckinRequest.
 type CheckinRequest struct {
-	// Door Which door it is.
+	// Door The name of the door.
 	Door string `json:"door,omitzero"`
 
-	// EventID The event that the door is for. Tickets for others are refused. Default: any event.
+	// EventID The event that this door admits to. Tickets for other events are rejected. By default, any event is accepted.
 	EventID string `json:"event_id,omitzero"`
 
-	// ScannedAt When the ticket was scanned, if that was earlier, without a network: at most 7 days ago.
+	// ScannedAt The time of an earlier offline scan, at most 7 days ago.
 	ScannedAt string `json:"scanned_at,omitzero"`
 
-	// Ticket What the scanner has read, or a `ticket_id` that somebody has typed.
+	// Ticket The scanned text, or a manually entered `ticket_id`.
 	Ticket string `json:"ticket"`
 }
 
@@ -1066,43 +1066,43 @@ type Draw struct {
 	// Digest SHA-256 over all entrants, in hexadecimal.
 	Digest string `json:"digest,omitzero"`
 
-	// Done Stays false if the event has no lobby, as without `onsale_at`.
+	// Done Stays false if the event has no lobby, for example because it has no `onsale_at`.
 	Done bool `json:"done"`
 
-	// Entrants How many people were in the draw.
+	// Entrants The number of people in the draw.
 	Entrants int64 `json:"entrants"`
 
-	// Seed In hexadecimal. Secret until the draw is done.
+	// Seed In hexadecimal. Secret until the draw is complete.
 	Seed string `json:"seed,omitzero"`
 }
 
-// Event Settings are as they were given. Those that were not given have their default, or are absent.
+// Event Settings are returned as they were given. Omitted settings have their default value or are absent.
 type Event struct {
-	// Areas Standing areas, in the chart's order.
+	// Areas Standing areas, in chart order.
 	Areas         []EventAreas             `json:"areas,omitzero"`
 	CancelReason  string                   `json:"cancel_reason,omitzero"`
 	CancelledAt   time.Time                `json:"cancelled_at,omitzero"`
 	ChannelPrices map[string]ChannelPrices `json:"channel_prices,omitzero"`
 
-	// Channels The seats of each channel, by its name. Only in the answers that create and change the event, because everybody may read an event.
+	// Channels Each channel's seats, keyed by name. Because events are public, this appears only in responses to creating or updating the event.
 	Channels map[string]EventChannels `json:"channels,omitzero"`
 	ChartID  string                   `json:"chart_id"`
 
-	// ChartSHA256 Names the chart that the event has: `GET /v1/charts/{chart_id}?sha256=`.
+	// ChartSHA256 Identifies the event's chart, for `GET /v1/charts/{chart_id}?sha256=`.
 	ChartSHA256 string    `json:"chart_sha256"`
 	CreatedAt   time.Time `json:"created_at"`
 
-	// Epoch Changes only when the event is restored from a backup. Versions of different epochs cannot be compared.
+	// Epoch Changes only when the event is restored from a backup. Versions from different epochs are not comparable.
 	Epoch     string `json:"epoch"`
 	EventDate string `json:"event_date"`
 
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID          EventID        `json:"event_id"`
 	Fees             map[string]Fee `json:"fees,omitzero"`
 	HoldSeconds      int64          `json:"hold_seconds"`
 	KeepAfterDecline bool           `json:"keep_after_decline,omitzero"`
 
-	// Limits Has at least one of these. A claim outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`, and so does such a party for the waiting list.
+	// Limits Requires at least one field. A claim or waiting list party outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`.
 	Limits *Limits `json:"limits,omitempty"`
 	Name   string  `json:"name,omitzero"`
 
@@ -1111,28 +1111,28 @@ type Event struct {
 	OnsaleAt  time.Time    `json:"onsale_at,omitzero"`
 	Orphans   EventOrphans `json:"orphans,omitzero"`
 
-	// Prices By category.
+	// Prices Keyed by category.
 	Prices map[string]Money `json:"prices,omitzero"`
 
-	// Refunds How far the refunds of a cancelled event are, one for each booking with a price. Absent if no money goes back.
+	// Refunds Refund progress for a cancelled event, counting one refund per priced booking. Absent if there is nothing to refund.
 	Refunds    *EventRefunds        `json:"refunds,omitempty"`
 	SeatPrices map[string]SeatPrice `json:"seat_prices,omitzero"`
 
-	// Seats How many there are.
+	// Seats The total number.
 	Seats  EventSeats `json:"seats"`
 	Series string     `json:"series,omitzero"`
 
-	// SettingsVersion Grows with each change of the settings above, from 1. Sales do not change it.
+	// SettingsVersion Starts at 1 and increases with each change to the settings above. Sales do not affect it.
 	SettingsVersion int64  `json:"settings_version"`
 	ShowTime        string `json:"show_time,omitzero"`
 
 	// Stale True while the node has no leader, absent otherwise.
 	Stale bool `json:"stale,omitzero"`
 
-	// StartsAt Midnight in `timezone`, if the event has no `show_time`.
+	// StartsAt Midnight in `timezone` if the event has no `show_time`.
 	StartsAt time.Time `json:"starts_at"`
 
-	// Status `ended`: it began at least 24 h ago, and its sale is over.
+	// Status `ended` means that the event started at least 24 h ago and its sale is over.
 	Status      EventStatus           `json:"status"`
 	Strategy    EventStrategy         `json:"strategy"`
 	TicketRules map[string]TicketRule `json:"ticket_rules,omitzero"`
@@ -1140,14 +1140,14 @@ type Event struct {
 	Timezone    string                `json:"timezone"`
 	VenueID     string                `json:"venue_id"`
 
-	// Version Counts the changes of seats.
+	// Version Increases with each change to the seats.
 	Version int64 `json:"version"`
 
-	// WaitingRoom Lets buyers in a few at a time: how it works. It opens at the event's `onsale_at`, or at once if
-	// there is none.
+	// WaitingRoom Admits buyers a few at a time; see how it works. It opens at the event's `onsale_at`, or
+	// immediately if that is not set.
 	WaitingRoom *WaitingRoom `json:"waiting_room,omitempty"`
 
-	// Warnings Probable mistakes. Only in the answers that create the event, or change its prices or its chart.
+	// Warnings Likely configuration errors. Only in responses to creating the event or changing its prices or chart.
 	Warnings []Warning `json:"warnings,omitzero"`
 }
 
@@ -1162,7 +1162,7 @@ type EventAreas struct {
 
 // EventChannels defines model for Event.Channels.
 type EventChannels struct {
-	// Available To buyers who know the key.
+	// Available Available to buyers who know the key.
 	Available int64 `json:"available"`
 	Booked    int64 `json:"booked"`
 	Held      int64 `json:"held"`
@@ -1172,16 +1172,16 @@ type EventChannels struct {
 // EventOrphans defines model for Event.Orphans.
 type EventOrphans string
 
-// EventRefunds How far the refunds of a cancelled event are, one for each booking with a price. Absent if no money goes back.
+// EventRefunds Refund progress for a cancelled event, counting one refund per priced booking. Absent if there is nothing to refund.
 type EventRefunds struct {
 	Done int64 `json:"done"`
 
-	// Failed The payment provider refuses them. Usher goes on trying.
+	// Failed Refunds that the payment provider is rejecting. Usher keeps retrying them.
 	Failed int64 `json:"failed"`
 	Total  int64 `json:"total"`
 }
 
-// EventSeats How many there are.
+// EventSeats The total number.
 type EventSeats struct {
 	Available int64 `json:"available"`
 	Blocked   int64 `json:"blocked"`
@@ -1190,17 +1190,17 @@ type EventSeats struct {
 	Total     int64 `json:"total"`
 }
 
-// EventStatus `ended`: it began at least 24 h ago, and its sale is over.
+// EventStatus `ended` means that the event started at least 24 h ago and its sale is over.
 type EventStatus string
 
 // EventStrategy defines model for Event.Strategy.
 type EventStrategy string
 
-// EventChange Settings as for a new event. `null` removes one.
+// EventChange The same settings as for a new event. `null` removes a setting.
 type EventChange struct {
 	ChannelPrices nullable.Nullable[map[string]*map[string]any] `json:"channel_prices,omitempty"`
 
-	// Channels Only the channels that are named change.
+	// Channels Only the listed channels are changed.
 	Channels nullable.Nullable[map[string]*Channel] `json:"channels,omitempty"`
 
 	// EventDate The new date of a postponed event.
@@ -1208,7 +1208,7 @@ type EventChange struct {
 	Fees        nullable.Nullable[map[string]*map[string]any] `json:"fees,omitempty"`
 	HoldSeconds nullable.Nullable[int64]                      `json:"hold_seconds,omitempty"`
 
-	// IfVersion The `settings_version` that the change is for. If the event has another one by now, nothing changes: 409 `settings_changed`.
+	// IfVersion The expected `settings_version`. If it does not match, nothing changes and the response is 409 `settings_changed`.
 	IfVersion        int64                                 `json:"if_version,omitzero"`
 	KeepAfterDecline nullable.Nullable[bool]               `json:"keep_after_decline,omitempty"`
 	Limits           nullable.Nullable[EventChangeLimits]  `json:"limits,omitempty"`
@@ -1217,7 +1217,7 @@ type EventChange struct {
 	OnsaleAt         nullable.Nullable[string]             `json:"onsale_at,omitempty"`
 	Orphans          nullable.Nullable[EventChangeOrphans] `json:"orphans,omitempty"`
 
-	// Prices Only the categories that are named change.
+	// Prices Only the listed categories are changed.
 	Prices      nullable.Nullable[map[string]*Money]          `json:"prices,omitempty"`
 	SeatPrices  nullable.Nullable[map[string]*map[string]any] `json:"seat_prices,omitempty"`
 	ShowTime    nullable.Nullable[string]                     `json:"show_time,omitempty"`
@@ -1236,188 +1236,188 @@ type EventChangeLimits struct {
 // EventChangeOrphans defines model for EventChange.Orphans.
 type EventChangeOrphans string
 
-// EventID The event: `venue_id:event_date[:show_time]`.
+// EventID The event id: `venue_id:event_date[:show_time]`.
 type EventID = string
 
 // EventPage defines model for EventPage.
 type EventPage struct {
 	Items []Event `json:"items"`
 
-	// Next Pass it as `after` to get the next page. Absent on the last one.
+	// Next Pass this as `after` to get the next page. Absent on the last page.
 	Next string `json:"next,omitzero"`
 }
 
 // EventSpec defines model for EventSpec.
 type EventSpec struct {
-	// ChannelPrices Prices for the seats of a channel, by its name. What they leave out is as for all other seats.
+	// ChannelPrices Prices for each channel's seats, keyed by channel name. Anything not listed falls back to the standard prices.
 	ChannelPrices map[string]ChannelPrices `json:"channel_prices,omitzero"`
 
-	// Channels Seats for buyers who know a key, by name: `{"fanclub":{"key":"open sesame","sections":["west-1"]}}`. A name has 1 to 64 of `A-Z a-z 0-9 . _ -`. At most 255. The event is never on sale without them.
+	// Channels Up to 255 sets of seats reserved for buyers who know a key, keyed by name: `{"fanclub":{"key":"open sesame","sections":["west-1"]}}`. A name is 1 to 64 characters from `A-Z a-z 0-9 . _ -`. Channels are in place before the event goes on sale.
 	Channels map[string]Channel `json:"channels,omitzero"`
 
 	// ChartID The seat map.
 	ChartID string `json:"chart_id"`
 
-	// EventDate Such as `2030-05-01`.
+	// EventDate For example, `2030-05-01`.
 	EventDate string `json:"event_date"`
 
-	// Fees What is charged besides the prices, by name: `{"service":{"per":"ticket","amount":{"amount":150,"currency":"EUR"}}}`. At most 20.
+	// Fees Up to 20 additional charges, keyed by name: `{"service":{"per":"ticket","amount":{"amount":150,"currency":"EUR"}}}`.
 	Fees map[string]Fee `json:"fees,omitzero"`
 
-	// HoldSeconds How long a hold lasts, if its reservation does not say.
+	// HoldSeconds The default duration of a hold.
 	HoldSeconds int64 `json:"hold_seconds,omitzero"`
 
-	// KeepAfterDecline Leaves the seats with the buyer until the hold expires after a card was declined, for a second try. Otherwise a decline releases them.
+	// KeepAfterDecline After a declined card, keeps the seats held until the hold expires, so that the buyer can try again. By default, a decline releases them.
 	KeepAfterDecline bool `json:"keep_after_decline,omitzero"`
 
-	// Limits How much one holder may have, and one claim may ask for. Default: no limit.
+	// Limits Limits per holder and per claim. By default, there are none.
 	Limits *Limits `json:"limits,omitempty"`
 
-	// Name For people. At most 200 bytes.
+	// Name The display name, at most 200 bytes.
 	Name string `json:"name,omitzero"`
 
-	// OffsaleAt When it ends, written in the same ways. Default: at the end of `event_date`.
+	// OffsaleAt When the sale ends, in the same formats. Defaults to the end of `event_date`.
 	OffsaleAt string `json:"offsale_at,omitzero"`
 
-	// OnsaleAt When the sale begins: `2026-12-01T09:00:00Z`, or a local time of `timezone` such as `2026-12-01 10:00`. Default: at once.
+	// OnsaleAt When the sale begins: `2026-12-01T09:00:00Z`, or a local time in `timezone` such as `2026-12-01 10:00`. Defaults to immediately.
 	OnsaleAt string `json:"onsale_at,omitzero"`
 
-	// Orphans Whether a reservation may leave over a single free seat between others: `avoid` is only if there is no other choice.
+	// Orphans Whether a reservation may leave an isolated single seat. `avoid` allows it only if there is no alternative.
 	Orphans EventSpecOrphans `json:"orphans,omitzero"`
 
-	// Prices By category of the chart: `{"Stalls":{"amount":2500,"currency":"EUR"}}` is 25.00 EUR. An event has one currency. A category without a price is free, with a warning; one with a price of 0 is free without. A price below what any payment method can charge is refused.
+	// Prices Prices by chart category: `{"Stalls":{"amount":2500,"currency":"EUR"}}` is 25.00 EUR. An event has a single currency. A category without a price is free and produces a warning; set its price to 0 to avoid the warning. A price below the minimum charge of every payment method is rejected.
 	Prices map[string]Money `json:"prices,omitzero"`
 
-	// SeatPrices Prices of single seats, by seat id, in place of those of their category.
+	// SeatPrices Prices for individual seats, keyed by seat id. They override the category price.
 	SeatPrices map[string]SeatPrice `json:"seat_prices,omitzero"`
 
-	// Series Groups events, such as the nights of a tour, which can then share a waiting room. Written like `venue_id`.
+	// Series Groups related events, such as the nights of a tour, so that they can share a waiting room. Same format as `venue_id`.
 	Series string `json:"series,omitzero"`
 
-	// ShowTime When it starts, such as `19:30`. It is a part of the id, so a venue can have several events a day. A hotel night has none.
+	// ShowTime The start time, such as `19:30`. It is part of the id, so a venue can have several events per day. Omit it for a hotel night.
 	ShowTime string `json:"show_time,omitzero"`
 
-	// Strategy The `mode` of reservations that name none.
+	// Strategy The default `mode` for reservations.
 	Strategy EventSpecStrategy `json:"strategy,omitzero"`
 
-	// TicketRules Which ticket types are only sold together with others, by type: `{"child":{"needs":["adult"],"per_needed":3}}`.
+	// TicketRules Ticket types that can only be sold together with others, keyed by type: `{"child":{"needs":["adult"],"per_needed":3}}`.
 	TicketRules map[string]TicketRule `json:"ticket_rules,omitzero"`
 
-	// TicketTypes Prices by ticket type, then by category: `{"child":{"Stalls":{"amount":1200,"currency":"EUR"}}}`. A category without a price there costs what `prices` says, so `{"member":{}}` is a type at the usual prices.
+	// TicketTypes Prices by ticket type, then by category: `{"child":{"Stalls":{"amount":1200,"currency":"EUR"}}}`. Categories not listed fall back to `prices`, so `{"member":{}}` defines a type with the standard prices.
 	TicketTypes map[string]Prices `json:"ticket_types,omitzero"`
 
-	// Timezone Where `event_date` and `show_time` are: a name such as `Europe/Berlin`. A time that daylight saving skips is refused.
+	// Timezone The time zone of `event_date` and `show_time`, such as `Europe/Berlin`. A time skipped by daylight saving is rejected.
 	Timezone string `json:"timezone,omitzero"`
 
-	// VenueID Your own name for the place: 1 to 64 of `A-Z a-z 0-9 . _ -`.
+	// VenueID Your own id for the venue: 1 to 64 characters from `A-Z a-z 0-9 . _ -`.
 	VenueID string `json:"venue_id"`
 
-	// Vouchers Codes that make a reservation cheaper: `{"SUMMER":{"percent":10,"uses":100}}`. Capitals, and blanks around a code, do not count. Only their list shows them.
+	// Vouchers Discount codes: `{"SUMMER":{"percent":10,"uses":100}}`. Case and surrounding spaces are ignored. Codes are returned only by the voucher list.
 	Vouchers map[string]Voucher `json:"vouchers,omitzero"`
 
-	// WaitingRoom Lets buyers in a few at a time. Without it, everybody may buy at once.
+	// WaitingRoom Admits buyers a few at a time. Without a waiting room, everyone can buy at once.
 	WaitingRoom *WaitingRoom `json:"waiting_room,omitempty"`
 }
 
-// EventSpecOrphans Whether a reservation may leave over a single free seat between others: `avoid` is only if there is no other choice.
+// EventSpecOrphans Whether a reservation may leave an isolated single seat. `avoid` allows it only if there is no alternative.
 type EventSpecOrphans string
 
-// EventSpecStrategy The `mode` of reservations that name none.
+// EventSpecStrategy The default `mode` for reservations.
 type EventSpecStrategy string
 
 // ExtendRequest defines model for ExtendRequest.
 type ExtendRequest struct {
-	// FencingToken That of the hold; of several events, that of the first. This or `fencing_tokens` is needed.
+	// FencingToken The hold's fencing token (the first event's, for a multi-event hold). Either this or `fencing_tokens` is required.
 	FencingToken int64 `json:"fencing_token,omitzero"`
 
-	// FencingTokens For a hold of several events: the token of each, by `event_id`.
+	// FencingTokens For a multi-event hold: each event's token, keyed by `event_id`.
 	FencingTokens FencingTokens `json:"fencing_tokens,omitzero"`
 
-	// TTLSeconds More than 3,600 is for who runs sales.
+	// TTLSeconds Values above 3,600 require permission to run sales.
 	TTLSeconds int64 `json:"ttl_seconds"`
 }
 
-// Fee Has either `amount` or `percent`.
+// Fee Requires either `amount` or `percent`.
 type Fee struct {
 	Amount *Money `json:"amount,omitempty"`
 
-	// Per A fee per `ticket` is given back with it, one per `booking` with the last place. A reservation of several events has the fees of each.
+	// Per A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event's fees.
 	Per FeePer `json:"per"`
 
-	// Percent Of what the places cost after the discount. At most two decimals.
+	// Percent A percentage of the discounted price of the places, with at most two decimals.
 	Percent *float64 `json:"percent,omitempty"`
 }
 
-// FeePer A fee per `ticket` is given back with it, one per `booking` with the last place. A reservation of several events has the fees of each.
+// FeePer A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event's fees.
 type FeePer string
 
 // FeedPage defines model for FeedPage.
 type FeedPage struct {
 	Items []Change `json:"items"`
 
-	// More There are more changes now, so do not wait.
+	// More More changes are available, so continue without waiting.
 	More bool `json:"more"`
 
-	// Next Where to go on: the next `after`. Store it together with the items. Do not take it apart.
+	// Next The cursor to pass as the next `after`. Store it together with the items, and treat it as opaque.
 	Next string `json:"next"`
 }
 
 // Fence defines model for Fence.
 type Fence struct {
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID `json:"event_id"`
 
-	// ExpiresAt Absent once it is booked.
+	// ExpiresAt Absent once the hold is booked.
 	ExpiresAt    time.Time   `json:"expires_at,omitzero"`
 	FencingToken int64       `json:"fencing_token"`
 	HoldID       string      `json:"hold_id"`
 	ServerTime   time.Time   `json:"server_time"`
 	Status       FenceStatus `json:"status"`
 
-	// Valid Otherwise the answer is an error.
+	// Valid Always true; otherwise the response is an error.
 	Valid FenceValid `json:"valid"`
 }
 
 // FenceStatus defines model for Fence.Status.
 type FenceStatus string
 
-// FenceValid Otherwise the answer is an error.
+// FenceValid Always true; otherwise the response is an error.
 type FenceValid bool
 
-// FencingTokens For a hold of several events: the token of each, by `event_id`.
+// FencingTokens For a multi-event hold: each event's token, keyed by `event_id`.
 type FencingTokens map[string]int64
 
-// Guest A valid ticket in the list for the door.
+// Guest A valid ticket in the door list.
 type Guest struct {
-	// AreaID Of a place in a standing area.
+	// AreaID Set for a place in a standing area.
 	AreaID    string `json:"area_id,omitzero"`
 	BookingID string `json:"booking_id"`
 	Category  string `json:"category,omitzero"`
 
-	// CheckedInAt Absent if nobody has come in with it.
+	// CheckedInAt Absent if the ticket is not checked in.
 	CheckedInAt time.Time `json:"checked_in_at,omitzero"`
 
-	// Door Where that was.
+	// Door Where the ticket was checked in.
 	Door string `json:"door,omitzero"`
 
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID  EventID `json:"event_id"`
 	HolderID string  `json:"holder_id"`
 
-	// Name Of who will use the seat, from the booking's `names`.
+	// Name The attendee's name, from the booking's `names`.
 	Name   string `json:"name,omitzero"`
 	Number string `json:"number,omitzero"`
 
-	// OrderReference The shop's own number.
+	// OrderReference The shop's order number.
 	OrderReference string `json:"order_reference,omitzero"`
 	Row            string `json:"row,omitzero"`
 
-	// SeatID Of a seat.
+	// SeatID Set for a seat.
 	SeatID   string `json:"seat_id,omitzero"`
 	Section  string `json:"section,omitzero"`
 	TicketID string `json:"ticket_id"`
 
-	// TicketType Such as `child`. Absent if it has none.
+	// TicketType For example, `child`. Absent if the ticket has no type.
 	TicketType string `json:"ticket_type,omitzero"`
 }
 
@@ -1425,32 +1425,32 @@ type Guest struct {
 type GuestsResult struct {
 	Items []Guest `json:"items"`
 
-	// Next Send it as `after` to get the next page. Absent on the last one.
+	// Next Pass this as `after` to get the next page. Absent on the last page.
 	Next string `json:"next,omitzero"`
 }
 
 // HeatReport defines model for HeatReport.
 type HeatReport struct {
-	// Attempts `won` and `lost` together.
+	// Attempts The sum of `won` and `lost`.
 	Attempts float64 `json:"attempts"`
 
 	// Chance From 0 to 1.
 	Chance float64 `json:"chance"`
 
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID `json:"event_id"`
 
-	// HalfLifeSeconds After this time an attempt counts half.
+	// HalfLifeSeconds The time after which an attempt's weight halves.
 	HalfLifeSeconds float64 `json:"half_life_seconds"`
 	Lost            float64 `json:"lost"`
 
-	// Seats The hottest first.
+	// Seats Hottest first.
 	Seats []HeatReportSeats `json:"seats"`
 
-	// Sections All of them, in the chart's order.
+	// Sections All sections, in chart order.
 	Sections []HeatReportSections `json:"sections"`
 
-	// Viewers Connections that look there: once in the event, once in a section, once on each seat.
+	// Viewers Connections that are viewing it. A connection counts once per event, once per section and once per seat.
 	Viewers int64   `json:"viewers"`
 	Won     float64 `json:"won"`
 }
@@ -1473,69 +1473,69 @@ type HeatReportSections struct {
 	Won      float64 `json:"won"`
 }
 
-// Hold Of several events, the fields about one event are those of the first.
+// Hold For a multi-event hold, the per-event fields describe the first event.
 type Hold struct {
-	// Amount What booking it costs, in all events. Absent if none of them has prices.
+	// Amount The cost of booking the hold, across all its events. Absent if none of them has prices.
 	Amount *Money `json:"amount,omitempty"`
 
-	// Areas Places in standing areas, if it has any.
+	// Areas Places in standing areas, if any.
 	Areas []AreaRequest `json:"areas,omitzero"`
 
-	// BookingID Once it is booked.
+	// BookingID Set once the hold is booked.
 	BookingID string `json:"booking_id,omitzero"`
 
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID `json:"event_id"`
 
-	// ExpiresAt When it ends, or has ended. Absent once it is booked.
+	// ExpiresAt When the hold expires or ended. Absent once it is booked.
 	ExpiresAt time.Time `json:"expires_at,omitzero"`
 
-	// FencingToken Grows with every grant of the event. Other systems can tell a late holder by it.
+	// FencingToken Increases with every grant in the event. Other systems can use it to detect a stale holder.
 	FencingToken int64 `json:"fencing_token"`
 
-	// HeldAt Not in the answer to a reservation.
+	// HeldAt Omitted from the response to a reservation.
 	HeldAt   time.Time `json:"held_at,omitzero"`
 	HoldID   string    `json:"hold_id"`
 	HolderID string    `json:"holder_id"`
 
-	// Items The parts of several events. In answers to `items` and to `fencing_tokens` also that of a single one.
+	// Items The per-event parts of a multi-event hold. Also present for a single event if the request used `items` or `fencing_tokens`.
 	Items []HoldItem `json:"items,omitzero"`
 
-	// Mode Only of a lease: the `fencing_token` must be shown for every later step.
+	// Mode Set only for a lease, which requires the `fencing_token` at every later step.
 	Mode HoldMode `json:"mode,omitzero"`
 
-	// Payment Its newest payment, until 24 hours after that ended.
+	// Payment The hold's latest payment, included until 24 hours after that payment ended.
 	Payment *HoldPayment `json:"payment,omitempty"`
 
-	// Price How `amount` is made up: all places and fees, less the discounts. `event_id` is there if there are several events.
+	// Price The breakdown of `amount`: all places and fees, minus discounts. `event_id` is included for multi-event holds.
 	Price *Price `json:"price,omitempty"`
 
-	// Routing Only in the answer to a reservation with `"mode":"auto"`.
+	// Routing Only in the response to a reservation with `"mode":"auto"`.
 	Routing *Routing `json:"routing,omitempty"`
 	SeatIDs []string `json:"seat_ids"`
 
-	// ServerTime Run countdowns from here to `expires_at`.
+	// ServerTime Count down from this time to `expires_at`.
 	ServerTime time.Time  `json:"server_time"`
 	Status     HoldStatus `json:"status"`
 
-	// Substituted Seats in place of those that were gone. Only in the answer to a reservation.
+	// Substituted Substitutes for seats that were unavailable. Only in the response to a reservation.
 	Substituted []Substitution `json:"substituted,omitzero"`
 
-	// Version The event's, after this change.
+	// Version The event's version after this change.
 	Version int64 `json:"version"`
 }
 
-// HoldMode Only of a lease: the `fencing_token` must be shown for every later step.
+// HoldMode Set only for a lease, which requires the `fencing_token` at every later step.
 type HoldMode string
 
 // HoldStatus defines model for Hold.Status.
 type HoldStatus string
 
-// HoldItem The part of a hold or booking that belongs to one of several events.
+// HoldItem One event's part of a multi-event hold or booking.
 type HoldItem struct {
 	Areas []AreaRequest `json:"areas,omitzero"`
 
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID      EventID        `json:"event_id"`
 	FencingToken int64          `json:"fencing_token"`
 	SeatIDs      []string       `json:"seat_ids"`
@@ -1547,29 +1547,29 @@ type HoldItem struct {
 type HoldPage struct {
 	Items []Hold `json:"items"`
 
-	// Next Send it as `after` to get the next page. Absent on the last one.
+	// Next Pass this as `after` to get the next page. Absent on the last page.
 	Next string `json:"next,omitzero"`
 }
 
-// HoldPayment A payment of a hold. Its status says how it stands.
+// HoldPayment A payment for a hold. See payment statuses.
 type HoldPayment struct {
-	// Amount What the seats cost. Absent if none has a price.
+	// Amount The price of the seats. Absent if none of them has a price.
 	Amount *Money `json:"amount,omitempty"`
 
-	// BookingID Once it has succeeded.
+	// BookingID Set once the payment has succeeded.
 	BookingID string `json:"booking_id,omitzero"`
 
-	// DeclineCode Why it was `declined`, if the buyer can act on that.
+	// DeclineCode Why the payment was `declined`, if the buyer can act on it.
 	DeclineCode string `json:"decline_code,omitzero"`
 
-	// Late It succeeded after the hold had ended.
+	// Late The payment succeeded after the hold had ended.
 	Late   bool   `json:"late,omitzero"`
 	Method string `json:"method"`
 
-	// Next What the buyer's page has to do for the provider. Only in the 202.
+	// Next The action that the provider requires in the buyer's browser. Only in the 202 response.
 	Next *NextStep `json:"next,omitempty"`
 
-	// Reason Why it did not succeed, for people.
+	// Reason A human-readable reason why the payment did not succeed.
 	Reason string            `json:"reason,omitzero"`
 	Status HoldPaymentStatus `json:"status"`
 }
@@ -1579,106 +1579,106 @@ type HoldPaymentStatus string
 
 // HoldRequest defines model for HoldRequest.
 type HoldRequest struct {
-	// Accept What may happen to seats that are gone: a refusal, a refusal with `suggested`, or others, in mode `skip_locked`. Default: what the mode does.
+	// Accept How to handle unavailable seats: reject the claim, reject it with `suggested`, or substitute other seats (in mode `skip_locked`). The default depends on the mode.
 	Accept HoldRequestAccept `json:"accept,omitzero"`
 
-	// AnyOf Of `items`, only the first that can be had.
+	// AnyOf Hold only the first available entry of `items`.
 	AnyOf bool `json:"any_of,omitzero"`
 
-	// Areas Places in standing areas, each area once.
+	// Areas Places in standing areas. List each area only once.
 	Areas []AreaRequest `json:"areas,omitzero"`
 
-	// Best The best free seats.
+	// Best Selects the best available seats.
 	Best *BestRequest `json:"best,omitempty"`
 
-	// ChannelKey Opens the seats of a channel. Other seats can be had with it, too.
+	// ChannelKey Unlocks the seats of a channel. The claim can include other seats too.
 	ChannelKey string `json:"channel_key,omitzero"`
 
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID `json:"event_id,omitzero"`
 
-	// Expected The version of every one of `seat_ids`. Not with `areas`, `best` or substitutes.
+	// Expected The expected version of every seat in `seat_ids`. Cannot be combined with `areas`, `best` or substitutes.
 	Expected []SeatVersion `json:"expected,omitzero"`
 
-	// HolderID Whom the seats are for, as the shop names them. Only a request whose token or header names the holder can leave it out.
+	// HolderID The shop's id for the buyer. Optional only if a token or header identifies the holder.
 	HolderID string `json:"holder_id,omitzero"`
 
-	// IfVersion The event's version at which seats and areas were read. Not with `best` or substitutes.
+	// IfVersion The event version at which you read the seats and areas. Cannot be combined with `best` or substitutes.
 	IfVersion *int64 `json:"if_version,omitempty"`
 
-	// Items For several events, each once, in one currency.
+	// Items One item per event, for a multi-event claim. All events must use the same currency.
 	Items []ItemRequest `json:"items,omitzero"`
 
-	// Mode The way to ask; `direct` is for exactly these seats. Default: the event's `strategy`.
+	// Mode The reservation mode. `direct` holds exactly the requested seats. Defaults to the event's `strategy`.
 	Mode HoldRequestMode `json:"mode,omitzero"`
 
-	// Orphans Whether single seats may be left over. It can be stricter than the event's own rule, never laxer.
+	// Orphans Whether the claim may leave isolated single seats. It can tighten the event's rule but not relax it.
 	Orphans HoldRequestOrphans `json:"orphans,omitzero"`
 
-	// SameSeats The same seats for all `items`. They need the same `best`, and events of one chart.
+	// SameSeats Hold the same seats for all `items`. The items must have the same `best`, and their events the same chart.
 	SameSeats bool `json:"same_seats,omitzero"`
 
-	// SeatIDs These seats, each once. Seats and places are at most 1,000 together.
+	// SeatIDs The seats to hold, without duplicates. A claim can have at most 1,000 seats and places in total.
 	SeatIDs []string `json:"seat_ids,omitzero"`
 
-	// Seats In place of `seat_ids`, if some are of a ticket type.
+	// Seats Use instead of `seat_ids` to give seats a ticket type.
 	Seats []SeatRequest `json:"seats,omitzero"`
 
-	// TicketTypes The same as in `best` or, without that, in the only one of `areas`.
+	// TicketTypes Applies to `best` or, if there is no `best`, to the single entry in `areas`.
 	TicketTypes TicketCounts `json:"ticket_types,omitzero"`
 
-	// Tier The holder's, for mode `auto`: in a rush, `gold` and `platinum` are sent to the waiting room later than others.
+	// Tier The holder's tier, for mode `auto`. Under heavy demand, `gold` and `platinum` holders are sent to the waiting room later than others.
 	Tier string `json:"tier,omitzero"`
 
-	// TTLSeconds How long the hold lasts. Default: the event's `hold_seconds`; for a lease 30. More than 3,600 is for who runs sales, such as for an order that is paid by invoice.
+	// TTLSeconds How long the hold lasts. Defaults to the event's `hold_seconds`, or 30 for a lease. Values above 3,600, as for an order paid by invoice, require permission to run sales.
 	TTLSeconds int64 `json:"ttl_seconds,omitzero"`
 
-	// Voucher The code of a voucher of the event.
+	// Voucher The code of one of the event's vouchers.
 	Voucher string `json:"voucher,omitzero"`
 }
 
-// HoldRequestAccept What may happen to seats that are gone: a refusal, a refusal with `suggested`, or others, in mode `skip_locked`. Default: what the mode does.
+// HoldRequestAccept How to handle unavailable seats: reject the claim, reject it with `suggested`, or substitute other seats (in mode `skip_locked`). The default depends on the mode.
 type HoldRequestAccept string
 
-// HoldRequestMode The way to ask; `direct` is for exactly these seats. Default: the event's `strategy`.
+// HoldRequestMode The reservation mode. `direct` holds exactly the requested seats. Defaults to the event's `strategy`.
 type HoldRequestMode string
 
-// HoldRequestOrphans Whether single seats may be left over. It can be stricter than the event's own rule, never laxer.
+// HoldRequestOrphans Whether the claim may leave isolated single seats. It can tighten the event's rule but not relax it.
 type HoldRequestOrphans string
 
-// ImportItem All seats of an order for one event. It has `seat_ids`, `areas` or both.
+// ImportItem All of an order's seats for one event. Requires `seat_ids`, `areas` or both.
 type ImportItem struct {
-	// Amount What was paid for all of it.
+	// Amount The total amount paid.
 	Amount *Money        `json:"amount,omitempty"`
 	Areas  []AreaRequest `json:"areas,omitzero"`
 
-	// BookedAt When it was sold. Default: now.
+	// BookedAt When the booking was sold. Defaults to now.
 	BookedAt time.Time `json:"booked_at,omitzero"`
 	Email    string    `json:"email,omitzero"`
 
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID `json:"event_id"`
 
-	// HolderID Default: the `email` or, without one, the `order_reference`.
+	// HolderID Defaults to the `email`, or to the `order_reference` if there is no email.
 	HolderID string `json:"holder_id,omitzero"`
 
-	// Metadata Up to 50 free fields. A key has up to 64 bytes and no colon. A value is a text of up to 512 bytes, a number, `true` or `false`. With the names they have up to 32 KB.
+	// Metadata Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number, `true` or `false`. Metadata and names together can be at most 32 KB.
 	Metadata Metadata `json:"metadata,omitzero"`
 
-	// Names Who will use the seats, by `seat_id`: up to 128 bytes each.
+	// Names Attendee names, keyed by `seat_id`. Up to 128 bytes each.
 	Names SeatNames `json:"names,omitzero"`
 
-	// OrderReference The order's number in the other system.
+	// OrderReference The order number in the original system.
 	OrderReference string `json:"order_reference"`
 
-	// PaymentID The payment's id where it was made.
+	// PaymentID The payment's id in the original system.
 	PaymentID string   `json:"payment_id,omitzero"`
 	SeatIDs   []string `json:"seat_ids,omitzero"`
 }
 
 // ImportRequest defines model for ImportRequest.
 type ImportRequest struct {
-	// DryRun Only check the items. Those that could be imported are `valid`.
+	// DryRun Validate the items without importing them. Importable items are reported as `valid`.
 	DryRun bool         `json:"dry_run,omitzero"`
 	Items  []ImportItem `json:"items"`
 }
@@ -1690,40 +1690,40 @@ type Imported struct {
 
 // ImportedItem defines model for ImportedItem.
 type ImportedItem struct {
-	// BookingID Of a booking that was imported now or before.
+	// BookingID Set for a booking imported by this request or an earlier one.
 	BookingID string `json:"booking_id,omitzero"`
 
 	// Error Why it failed.
 	Error          *ImportedItemError `json:"error,omitempty"`
 	OrderReference string             `json:"order_reference"`
 
-	// Status It `exists` if it was imported before.
+	// Status `exists` means that the booking was already imported.
 	Status ImportedItemStatus `json:"status"`
 }
 
 // ImportedItemError Why it failed.
 type ImportedItemError struct {
-	// Code One of these.
+	// Code One of the error codes.
 	Code string `json:"code"`
 
-	// Detail For people.
+	// Detail Human-readable text.
 	Detail string `json:"detail"`
 }
 
-// ImportedItemStatus It `exists` if it was imported before.
+// ImportedItemStatus `exists` means that the booking was already imported.
 type ImportedItemStatus string
 
 // Invitation defines model for Invitation.
 type Invitation struct {
 	Code string `json:"code"`
 
-	// HolderID Who has joined with the code. Absent if nobody has.
+	// HolderID The holder who joined with the code. Absent if it is unused.
 	HolderID string `json:"holder_id,omitzero"`
 
-	// HolderSeats How many seats and places of this event the holder has now.
+	// HolderSeats How many seats and places the holder currently has at this event.
 	HolderSeats *int64 `json:"holder_seats,omitempty"`
 
-	// Seats Absent without a limit.
+	// Seats Absent if there is no limit.
 	Seats *int64 `json:"seats,omitempty"`
 }
 
@@ -1731,7 +1731,7 @@ type Invitation struct {
 type InvitationPage struct {
 	Items []Invitation `json:"items"`
 
-	// Next Where the next page begins. Absent on the last one.
+	// Next The cursor for the next page. Absent on the last page.
 	Next string `json:"next,omitzero"`
 }
 
@@ -1745,49 +1745,49 @@ type InviteRequest0 = []NewInvitation
 
 // Invited defines model for Invited.
 type Invited struct {
-	// Added How many invitations are new.
+	// Added The number of new invitations.
 	Added int64 `json:"added"`
 
-	// Changed How many were there already, and have the new `seats`.
+	// Changed The number of existing invitations whose `seats` was updated.
 	Changed int64 `json:"changed"`
 
-	// Made The invitations with new codes, in the order of the request.
+	// Made The invitations with generated codes, in request order.
 	Made []Invitation `json:"made"`
 }
 
-// ItemRequest What is wanted of one of several events. The fields are those of a request for one event.
+// ItemRequest One event's part of a multi-event claim. Its fields are the same as in a single-event request.
 type ItemRequest struct {
 	Areas      []AreaRequest `json:"areas,omitzero"`
 	Best       *BestRequest  `json:"best,omitempty"`
 	ChannelKey string        `json:"channel_key,omitzero"`
 
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID   EventID       `json:"event_id"`
 	Expected  []SeatVersion `json:"expected,omitzero"`
 	IfVersion *int64        `json:"if_version,omitempty"`
 	SeatIDs   []string      `json:"seat_ids,omitzero"`
 	Seats     []SeatRequest `json:"seats,omitzero"`
 
-	// TicketTypes How many of the places are of which ticket type: `{"child":1}`. The others are of no type.
+	// TicketTypes The number of places per ticket type: `{"child":1}`. The rest have no type.
 	TicketTypes TicketCounts `json:"ticket_types,omitzero"`
 	Voucher     string       `json:"voucher,omitzero"`
 }
 
 // JoinRequest defines model for JoinRequest.
 type JoinRequest struct {
-	// HolderID Whom the place is for, as the shop names them. Only a request whose token or header names the holder can leave it out. Seats must be held in the same name.
+	// HolderID The shop's id for the buyer. Optional only if a token or header identifies the holder. Seats must be held under the same id.
 	HolderID string `json:"holder_id,omitzero"`
 
-	// Invitation The code of the buyer's invitation. Only a waiting room with `invited_only` needs it. Case, blanks and dashes do not matter.
+	// Invitation The buyer's invitation code. Required only if the waiting room is `invited_only`. Case, spaces and dashes are ignored.
 	Invitation string `json:"invitation,omitzero"`
 
-	// Nights In the waiting room of a series: the wanted events, the most wanted first. The order of the first four counts. Default: all.
+	// Nights For a series waiting room: the events that the buyer wants, in order of preference. Only the first four are ranked. Defaults to all events.
 	Nights []EventID `json:"nights,omitzero"`
 
-	// ReturnURL Where the buyer goes once admitted. The event's `return_urls` must allow it. It may have a query, but not `usher_token` or `usher_ticket`.
+	// ReturnURL Where to redirect the buyer on admission. It must match the event's `return_urls`. It can have a query, but not the parameters `usher_token` or `usher_ticket`.
 	ReturnURL string `json:"return_url,omitzero"`
 
-	// Tier One of the room's tiers. That of a buyer's token is taken by itself.
+	// Tier One of the room's tiers. The tier in a buyer's token is applied automatically.
 	Tier string `json:"tier,omitzero"`
 }
 
@@ -1795,18 +1795,18 @@ type JoinRequest struct {
 type Key struct {
 	CreatedAt time.Time `json:"created_at"`
 
-	// ExpiresAt Absent if it never ends.
+	// ExpiresAt Absent if the key never expires.
 	ExpiresAt time.Time `json:"expires_at,omitzero"`
 	KeyID     string    `json:"key_id"`
 
-	// LastUsedAt When this node last saw it. Absent if it has not since the node started.
+	// LastUsedAt When the key was last used on this node. Absent if it has not been used since the node started.
 	LastUsedAt time.Time `json:"last_used_at,omitzero"`
 	Name       string    `json:"name"`
 	RevokedAt  time.Time `json:"revoked_at,omitzero"`
 	Role       KeyRole   `json:"role"`
 	Status     KeyStatus `json:"status"`
 
-	// Venues Empty for all.
+	// Venues Empty for all venues.
 	Venues []string `json:"venues"`
 }
 
@@ -1818,16 +1818,16 @@ type KeyStatus string
 
 // KeyRequest defines model for KeyRequest.
 type KeyRequest struct {
-	// ExpiresAt When it ends: a time, or a date whose end in UTC is meant. Default: never.
+	// ExpiresAt When the key expires: a timestamp, or a date, meaning the end of that day in UTC. By default, it never expires.
 	ExpiresAt string `json:"expires_at,omitzero"`
 
-	// Name Who gets the key. A key that replaces another has the same name.
+	// Name Identifies the key's owner. A replacement key should have the same name.
 	Name string `json:"name"`
 
 	// Role `door`, `viewer`, `box-office`, `shop` or `admin`.
 	Role string `json:"role"`
 
-	// Venues The `venue_id`s for which alone the key is good. Default: all.
+	// Venues The `venue_id`s that the key is scoped to. Defaults to all venues.
 	Venues []string `json:"venues,omitzero"`
 }
 
@@ -1836,19 +1836,19 @@ type KeysResult struct {
 	Items []Key `json:"items"`
 }
 
-// Limits Has at least one of these. A claim outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`, and so does such a party for the waiting list.
+// Limits Requires at least one field. A claim or waiting list party outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`.
 type Limits struct {
-	// MaxPerClaim The most.
+	// MaxPerClaim The maximum number per reservation.
 	MaxPerClaim int64 `json:"max_per_claim,omitzero"`
 
-	// MinPerClaim The fewest seats and places of the event in one reservation.
+	// MinPerClaim The minimum number of the event's seats and places per reservation.
 	MinPerClaim int64 `json:"min_per_claim,omitzero"`
 
-	// PerHolder How many seats and places a holder may have, held and booked together.
+	// PerHolder The maximum number of seats and places per holder, held and booked combined.
 	PerHolder int64 `json:"per_holder,omitzero"`
 }
 
-// Metadata Up to 50 free fields. A key has up to 64 bytes and no colon. A value is a text of up to 512 bytes, a number, `true` or `false`. With the names they have up to 32 KB.
+// Metadata Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number, `true` or `false`. Metadata and names together can be at most 32 KB.
 type Metadata map[string]any
 
 // Money defines model for Money.
@@ -1856,37 +1856,37 @@ type Money struct {
 	// Amount In the currency's minor units.
 	Amount int64 `json:"amount"`
 
-	// Currency Three letters of ISO 4217, such as `EUR`.
+	// Currency A three-letter ISO 4217 code, such as `EUR`.
 	Currency string `json:"currency"`
 }
 
 // MoveRequest defines model for MoveRequest.
 type MoveRequest struct {
-	// Areas Any number of places, from area to area.
+	// Areas Moves any number of places from one area to another.
 	Areas []AreaMove `json:"areas,omitzero"`
 
-	// Payment For the difference. It is not used if there is nothing to pay.
+	// Payment Pays the price difference. Ignored if nothing is due.
 	Payment *PaymentRequest `json:"payment,omitempty"`
 
-	// Seats By each seat that the booking gives back, the one that it gets for that. In place of either can stand an area, for one place there.
+	// Seats Maps each old seat to its replacement. Either side can be an area, meaning one place in that area.
 	Seats map[string]string `json:"seats,omitzero"`
 }
 
 // NewCodes defines model for NewCodes.
 type NewCodes struct {
-	// Count How many codes to make.
+	// Count The number of codes to generate.
 	Count int64 `json:"count"`
 
-	// Seats What each of them is good for, as above.
+	// Seats The seat limit for each code, as above.
 	Seats int64 `json:"seats,omitzero"`
 }
 
 // NewInvitation defines model for NewInvitation.
 type NewInvitation struct {
-	// Code Letters from A to Z, digits, blanks, and the characters `- . _ /`. At least four of them are letters and digits. Default: a new code such as `ACDE-FGHJ-KMNP`, which nobody can guess.
+	// Code Letters A to Z, digits, spaces and `- . _ /`, including at least four letters or digits. Defaults to an unguessable generated code such as `ACDE-FGHJ-KMNP`.
 	Code string `json:"code,omitzero"`
 
-	// Seats How many seats and places the holder may have in the event, held and booked together. Default: no limit but that of the event.
+	// Seats The holder's limit of seats and places at the event, held and booked combined. By default, only the event's limit applies.
 	Seats int64 `json:"seats,omitzero"`
 }
 
@@ -1894,7 +1894,7 @@ type NewInvitation struct {
 type NewKey struct {
 	CreatedAt time.Time `json:"created_at"`
 
-	// ExpiresAt Absent if it never ends.
+	// ExpiresAt Absent if the key never expires.
 	ExpiresAt time.Time  `json:"expires_at,omitzero"`
 	KeyID     string     `json:"key_id"`
 	Name      string     `json:"name"`
@@ -1903,11 +1903,11 @@ type NewKey struct {
 	// Secret What callers send as `Authorization: Bearer …`.
 	Secret string `json:"secret"`
 
-	// SigningKey Signs the tokens of buyers. Only for the role `shop`.
+	// SigningKey Signs buyer tokens. Only for the `shop` role.
 	SigningKey string       `json:"signing_key,omitzero"`
 	Status     NewKeyStatus `json:"status"`
 
-	// Venues Empty for all.
+	// Venues Empty for all venues.
 	Venues []string `json:"venues"`
 }
 
@@ -1917,15 +1917,15 @@ type NewKeyRole string
 // NewKeyStatus defines model for NewKey.Status.
 type NewKeyStatus string
 
-// NextStep Other providers have other fields.
+// NextStep The fields depend on the provider.
 type NextStep struct {
-	// ClientSecret Of Stripe: for Stripe.js.
+	// ClientSecret For Stripe: the value to pass to Stripe.js.
 	ClientSecret string `json:"client_secret,omitzero"`
 
-	// Type Of Stripe: the type of its `next_action`.
+	// Type For Stripe: the type of its `next_action`.
 	Type string `json:"type,omitzero"`
 
-	// URL Of Stripe: the page of the bank, if there is one.
+	// URL For Stripe: the bank's authentication page, if any.
 	URL                  string         `json:"url,omitzero"`
 	AdditionalProperties map[string]any `json:"-"`
 }
@@ -1938,120 +1938,120 @@ type OrderChange struct {
 	OrderReference nullable.Nullable[string]             `json:"order_reference,omitempty"`
 }
 
-// PaymentRequest How to pay. It has at most 2,048 bytes. Fields of another method are refused.
+// PaymentRequest The payment details, at most 2,048 bytes. Fields that belong to a different method are rejected.
 type PaymentRequest struct {
-	// Amount Of `external`: what was taken. It must then be what the seats cost, of all events together.
+	// Amount For `external`: the amount collected. If given, it must equal the total price of the seats across all events.
 	Amount *Money `json:"amount,omitempty"`
 
-	// ConfirmationToken Of `stripe`: the id that `stripe.createConfirmationToken` gave, `ctoken_…`. Give the elements `captureMethod: "manual"` and `paymentMethodTypes: ["card"]`.
+	// ConfirmationToken For `stripe`: the `ctoken_…` id from `stripe.createConfirmationToken`. Create the Elements with `captureMethod: "manual"` and `paymentMethodTypes: ["card"]`.
 	ConfirmationToken string `json:"confirmation_token,omitzero"`
 
-	// DelayMs Of `sandbox`: how long that takes. Default: 12,000 for `late`, 3,000 for `pending`, else 0.
+	// DelayMs For `sandbox`: the delay. Defaults to 12,000 for `late`, 3,000 for `pending`, and 0 otherwise.
 	DelayMs *int64 `json:"delay_ms,omitempty"`
 
-	// Method Who takes the money: payment methods.
+	// Method The payment method.
 	Method string `json:"method"`
 
-	// Outcome Of `sandbox`: what is to go wrong. `decline` refuses the money, `timeout` never answers, `late` takes it at once and answers after the delay, `twice` is charged two times under one key, `pending` waits for the delay as if for the buyer, `capture_fail` cannot take what it reserved.
+	// Outcome For `sandbox`: the failure to simulate. `decline` declines the payment. `timeout` never responds. `late` charges immediately but responds after the delay. `twice` is charged twice under one key. `pending` waits for the delay, as if for the buyer. `capture_fail` authorizes but fails to capture.
 	Outcome PaymentRequestOutcome `json:"outcome,omitzero"`
 
-	// PaymentMethod Of `stripe`: the id that Stripe.js gave, `pm_…`. Either this or the next is needed.
+	// PaymentMethod For `stripe`: the `pm_…` id from Stripe.js. Either this or `confirmation_token` is required.
 	PaymentMethod string `json:"payment_method,omitzero"`
 
-	// Reference Of `external`, and needed: the shop's own name of the payment, in printable ASCII.
+	// Reference Required for `external`: the shop's own payment id, in printable ASCII.
 	Reference string `json:"reference,omitzero"`
 
-	// ReturnURL Of `stripe`: where the bank sends the buyer back to.
+	// ReturnURL For `stripe`: the URL that the bank redirects the buyer back to.
 	ReturnURL string `json:"return_url,omitzero"`
 }
 
-// PaymentRequestOutcome Of `sandbox`: what is to go wrong. `decline` refuses the money, `timeout` never answers, `late` takes it at once and answers after the delay, `twice` is charged two times under one key, `pending` waits for the delay as if for the buyer, `capture_fail` cannot take what it reserved.
+// PaymentRequestOutcome For `sandbox`: the failure to simulate. `decline` declines the payment. `timeout` never responds. `late` charges immediately but responds after the delay. `twice` is charged twice under one key. `pending` waits for the delay, as if for the buyer. `capture_fail` authorizes but fails to capture.
 type PaymentRequestOutcome string
 
 // Place | `state` | the buyer | next |
 // |---|---|---|
-// | `lobby` | waits for the opening and the draw | `waiting` |
-// | `waiting` | stands in line | `admitted` |
-// | `admitted` | may buy: `admission_token` is there | `left`, `expired` |
-// | `left` | is done. `reason` is `booked`, or `left` for those who gave up | may join again, at the end of the line |
-// | `expired` | was too late. `reason` is `not_used` if the session never began, else `timed_out` | the same |
+// | `lobby` | is waiting for the opening and the draw | `waiting` |
+// | `waiting` | is in line | `admitted` |
+// | `admitted` | may buy, using the `admission_token` | `left`, `expired` |
+// | `left` | is done. `reason` is `booked`, or `left` if the buyer gave up | can rejoin at the end of the line |
+// | `expired` | ran out of time. `reason` is `not_used` if the session never started, otherwise `timed_out` | can rejoin at the end of the line |
 type Place struct {
-	// AdmissionToken What lets the buyer buy, in the header `Admission-Token`. Only while `admitted`.
+	// AdmissionToken The token to send in the `Admission-Token` header. Only while `admitted`.
 	AdmissionToken string `json:"admission_token,omitzero"`
 
-	// Ahead How many are admitted before: `position` less 1.
+	// Ahead The number of people ahead: `position` minus 1.
 	Ahead *int64 `json:"ahead,omitempty"`
 
-	// DrawnPlace The first position within the tier, by draw or by arrival. It stays when others leave.
+	// DrawnPlace The initial position within the tier, by draw or by arrival. It does not change when others leave.
 	DrawnPlace *int64 `json:"drawn_place,omitempty"`
 
-	// Entrant A keyed hash of the holder, as in the list of the draw.
+	// Entrant A keyed hash of the holder, as shown in the list of entrants.
 	Entrant string `json:"entrant"`
 
-	// EtaSeconds The expected wait. Absent when nobody can tell: while `paused` or `nothing_left`.
+	// EtaSeconds The estimated wait. Absent while `paused` or `nothing_left`, when no estimate is possible.
 	EtaSeconds *PlaceEtaSeconds `json:"eta_seconds,omitempty"`
 
-	// EventID Where to buy: the first wanted event that has seats left.
+	// EventID The event to buy for: the first preferred event that has seats left.
 	EventID EventID `json:"event_id"`
 
-	// Events All wanted events, in the waiting room of a series.
+	// Events For a series waiting room: all the events that the buyer wants.
 	Events []EventID `json:"events,omitzero"`
 
-	// ExpiresAt While `admitted`: by when the session must begin, or when it ends if `session_started`.
+	// ExpiresAt While `admitted`: the deadline for starting the session or, if `session_started`, when it ends.
 	ExpiresAt time.Time `json:"expires_at,omitzero"`
 
-	// InLobby How many people are in the lobby. Only in state `lobby`.
+	// InLobby The number of people in the lobby. Only in state `lobby`.
 	InLobby *int64 `json:"in_lobby,omitempty"`
 
-	// NothingLeft The wanted events have no free seats. The buyer is passed over and keeps the place, as seats may come back.
+	// NothingLeft The requested events have no free seats. The buyer is skipped but keeps the place, in case seats are freed.
 	NothingLeft bool `json:"nothing_left,omitzero"`
 
 	// OpensAt The event's `onsale_at`, if it has one.
 	OpensAt time.Time `json:"opens_at,omitzero"`
 
-	// Paused Nobody is admitted now. Absent if false, as are all such fields here.
+	// Paused Admissions are paused. Like all flags in this object, it is absent when false.
 	Paused bool `json:"paused,omitzero"`
 
-	// PausedReason What operators tell people about it.
+	// PausedReason The operator's message to buyers.
 	PausedReason string `json:"paused_reason,omitzero"`
 
-	// Phase Of the waiting room: before the opening, while places are drawn, and after.
+	// Phase The waiting room's phase: before the opening, during the draw, or after it.
 	Phase PlacePhase `json:"phase"`
 
-	// Position The place among those who wait, from 1. It can grow when people join another tier. Only while `waiting`.
+	// Position The position in line, starting at 1. It can increase when people join another tier. Only while `waiting`.
 	Position *int64 `json:"position,omitempty"`
 
-	// RatePerMinute How many people are admitted in a minute.
+	// RatePerMinute The number of admissions per minute.
 	RatePerMinute int64 `json:"rate_per_minute"`
 
 	// Reason Why the state is `left` or `expired`.
 	Reason PlaceReason `json:"reason,omitzero"`
 
-	// RedirectURL Where to send the admitted buyer: the `return_url` of the request, with `usher_token` and `usher_ticket` in its query.
+	// RedirectURL Where to redirect the admitted buyer: the request's `return_url`, with `usher_token` and `usher_ticket` added to the query.
 	RedirectURL string `json:"redirect_url,omitzero"`
 
-	// SaleOver The sale of all wanted events has ended, and nobody is admitted for them any more.
+	// SaleOver The sale has ended for all requested events, so nobody else is admitted for them.
 	SaleOver   bool      `json:"sale_over,omitzero"`
 	ServerTime time.Time `json:"server_time"`
 
-	// SessionStarted The first hold has begun the session, or `start` has.
+	// SessionStarted The session was started by the first hold or by `start`.
 	SessionStarted bool       `json:"session_started,omitzero"`
 	State          PlaceState `json:"state"`
 
-	// Ticket The queue ticket: a secret of this buyer.
+	// Ticket The queue ticket, which the buyer must keep secret.
 	Ticket string `json:"ticket"`
 
-	// Tier The lane. Absent in the general one.
+	// Tier The buyer's lane. Absent for the general lane.
 	Tier string `json:"tier,omitzero"`
 }
 
-// PlaceEtaSeconds The expected wait. Absent when nobody can tell: while `paused` or `nothing_left`.
+// PlaceEtaSeconds The estimated wait. Absent while `paused` or `nothing_left`, when no estimate is possible.
 type PlaceEtaSeconds struct {
 	High int64 `json:"high"`
 	Low  int64 `json:"low"`
 }
 
-// PlacePhase Of the waiting room: before the opening, while places are drawn, and after.
+// PlacePhase The waiting room's phase: before the opening, during the draw, or after it.
 type PlacePhase string
 
 // PlaceReason Why the state is `left` or `expired`.
@@ -2066,12 +2066,12 @@ type Point struct {
 	Y float64 `json:"y"`
 }
 
-// Price How `amount` is made up: all places and fees, less the discounts. `event_id` is there if there are several events.
+// Price The breakdown of `amount`: all places and fees, minus discounts. `event_id` is included for multi-event holds.
 type Price struct {
 	Discounts []PriceDiscounts `json:"discounts,omitzero"`
 	Fees      []PriceFees      `json:"fees,omitzero"`
 
-	// Places One for each seat, and for each place in an area.
+	// Places One entry per seat and per place in an area.
 	Places []PricePlaces `json:"places"`
 }
 
@@ -2079,7 +2079,7 @@ type Price struct {
 type PriceDiscounts struct {
 	Amount Money `json:"amount"`
 
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID `json:"event_id,omitzero"`
 	Voucher string  `json:"voucher"`
 }
@@ -2088,7 +2088,7 @@ type PriceDiscounts struct {
 type PriceFees struct {
 	Amount Money `json:"amount"`
 
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID `json:"event_id,omitzero"`
 	Name    string  `json:"name"`
 }
@@ -2097,127 +2097,127 @@ type PriceFees struct {
 type PricePlaces struct {
 	AreaID string `json:"area_id,omitzero"`
 
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID    EventID `json:"event_id,omitzero"`
 	Price      Money   `json:"price"`
 	SeatID     string  `json:"seat_id,omitzero"`
 	TicketType string  `json:"ticket_type,omitzero"`
 }
 
-// Prices By category.
+// Prices Keyed by category.
 type Prices map[string]Money
 
-// Problem An answer with a status from 400 on is `application/problem+json` (RFC 9457). Programs decide by `code`, people
-// read `detail`. Each call lists its own codes, and not those that come from any call. A 503 has a header `Retry-After`,
-// in seconds. `outcome` tells what became of a write:
+// Problem Responses with status 400 or above are `application/problem+json` (RFC 9457). Branch on `code` in your application, and show
+// `detail` to people. Each operation lists its own codes, but not those that any request can return. A 503 includes a
+// `Retry-After` header, in seconds. For writes, `outcome` says whether the write took effect:
 type Problem struct {
-	// Alternatives Groups of as many seats side by side, of the same category, nearest first. Nobody keeps them for you.
+	// Alternatives Groups of the same number of adjacent seats in the same category, nearest first. They are not held for you.
 	Alternatives [][]string `json:"alternatives,omitzero"`
 
-	// Amount With `payment_required`: the difference.
+	// Amount With `payment_required`: the price difference.
 	Amount *Money `json:"amount,omitempty"`
 
-	// Areas The standing areas that are in the way.
+	// Areas The conflicting standing areas.
 	Areas []ProblemAreas `json:"areas,omitzero"`
 
-	// Check With `check_required`: what proves that no program asks.
+	// Check With `check_required`: the challenge to solve.
 	Check *Check `json:"check,omitempty"`
 
-	// CheckedInAt When that was.
+	// CheckedInAt When the ticket was checked in.
 	CheckedInAt time.Time `json:"checked_in_at,omitzero"`
 
-	// CheckinID With `already_checked_in`: the check-in that the ticket has.
+	// CheckinID With `already_checked_in`: the ticket's existing check-in.
 	CheckinID string `json:"checkin_id,omitzero"`
 
-	// Code One of those below.
+	// Code One of the codes below.
 	Code string `json:"code"`
 
-	// Conflicts The seats that are in the way.
+	// Conflicts The conflicting seats.
 	Conflicts []ProblemConflicts `json:"conflicts,omitzero"`
 
-	// DeclineCode With `payment_declined`: why, if the buyer can act on that.
+	// DeclineCode With `payment_declined`: the reason, if the buyer can act on it.
 	DeclineCode string `json:"decline_code,omitzero"`
 
-	// Detail What happened, for people.
+	// Detail A human-readable explanation.
 	Detail string `json:"detail"`
 
-	// Door Where that was.
+	// Door Where the ticket was checked in.
 	Door string `json:"door,omitzero"`
 
-	// Due What the seats cost.
+	// Due The amount due for the seats.
 	Due *Money `json:"due,omitempty"`
 
-	// EntryID With `already_waiting`: the holder's entry of the waiting list.
+	// EntryID With `already_waiting`: the holder's waiting list entry.
 	EntryID string `json:"entry_id,omitzero"`
 
-	// EventID The event that is in the way.
+	// EventID The conflicting event.
 	EventID EventID `json:"event_id,omitzero"`
 
-	// Field The field, parameter or header that is wrong.
+	// Field The invalid field, parameter or header.
 	Field string `json:"field,omitzero"`
 
-	// Has With `limit_exceeded`: how many seats and places the holder has already.
+	// Has With `limit_exceeded`: how many seats and places the holder already has.
 	Has *int64 `json:"has,omitempty"`
 
-	// Help The entry of this page that the error is explained in.
+	// Help A link to this error's entry on this page.
 	Help string `json:"help,omitzero"`
 
-	// ID Finds an `internal` error in the server's log.
+	// ID Identifies an `internal` error in the server's log.
 	ID string `json:"id,omitzero"`
 
-	// Limit How many bytes a body may have, or how many seats and places a holder.
+	// Limit The maximum body size in bytes, or the maximum number of seats and places per holder.
 	Limit *int64 `json:"limit,omitempty"`
 
-	// MaxPerClaim With `claim_size`: the most.
+	// MaxPerClaim With `claim_size`: the maximum per claim.
 	MaxPerClaim *int64 `json:"max_per_claim,omitempty"`
 
-	// MinPerClaim With `claim_size`: the fewest that one claim may have.
+	// MinPerClaim With `claim_size`: the minimum per claim.
 	MinPerClaim *int64 `json:"min_per_claim,omitempty"`
 
-	// Needs With `tickets_missing`: the types of which one is needed. Absent if any will do that needs no other itself.
+	// Needs With `tickets_missing`: the ticket types, one of which is required. Absent if any type that can be sold on its own qualifies.
 	Needs []string `json:"needs,omitzero"`
 
-	// OffsaleAt When it ended.
+	// OffsaleAt When the sale ended.
 	OffsaleAt time.Time `json:"offsale_at,omitzero"`
 
-	// Outcome Of a write.
+	// Outcome For writes: whether the write took effect.
 	Outcome ProblemOutcome `json:"outcome,omitzero"`
 
-	// Paid With `amount_mismatch`: what the payment is over.
+	// Paid With `amount_mismatch`: the amount of the payment.
 	Paid *Money `json:"paid,omitempty"`
 
-	// Problems With `bad_chart`: the mistakes, at most 10,000.
+	// Problems With `bad_chart`: the errors, at most 10,000.
 	Problems []ProblemProblems `json:"problems,omitzero"`
 
-	// ProblemsTotal How many mistakes there are if `problems` does not have them all.
+	// ProblemsTotal The total number of errors, if `problems` is truncated.
 	ProblemsTotal *int64 `json:"problems_total,omitempty"`
 
-	// Quantity With `claim_size`: how many seats and places were asked for.
+	// Quantity With `claim_size`: how many seats and places were requested.
 	Quantity *int64 `json:"quantity,omitempty"`
 
-	// Reason With `event_cancelled`: why, for people.
+	// Reason With `event_cancelled`: the human-readable reason.
 	Reason string `json:"reason,omitzero"`
 
-	// Retryable The same request may succeed in a moment.
+	// Retryable Whether the same request may succeed if retried shortly.
 	Retryable bool `json:"retryable"`
 
-	// SaleOver With `not_on_sale`: true once the sale is over, absent before it begins.
+	// SaleOver With `not_on_sale`: true if the sale has ended, absent if it has not begun.
 	SaleOver bool `json:"sale_over,omitzero"`
 
-	// SeatIDs The seats that the chart does not have, that would be left over, or that are missing of a whole table.
+	// SeatIDs The seats that are not in the chart, that would be left isolated, or that are needed to complete a table.
 	SeatIDs []string `json:"seat_ids,omitzero"`
 	Status  int      `json:"status"`
 
-	// StillHeld With `payment_declined`: whether the buyer still has the seats, and can try again.
+	// StillHeld With `payment_declined`: whether the seats are still held, so that the buyer can try again.
 	StillHeld bool `json:"still_held,omitzero"`
 
-	// Suggested With `"accept":"suggest"`: a free seat in place of each that is gone.
+	// Suggested With `"accept":"suggest"`: a free substitute for each unavailable seat.
 	Suggested []ProblemSuggested `json:"suggested,omitzero"`
 
-	// TicketType With `tickets_missing`: the type that is only sold together with others.
+	// TicketType With `tickets_missing`: the ticket type that cannot be sold on its own.
 	TicketType string `json:"ticket_type,omitzero"`
 
-	// Title The same for each `code`.
+	// Title A short summary, fixed for each `code`.
 	Title string      `json:"title"`
 	Type  ProblemType `json:"type"`
 
@@ -2232,7 +2232,7 @@ type ProblemAreas struct {
 	// Left With `seats_unavailable`: how many places are free.
 	Left *int64 `json:"left,omitempty"`
 
-	// Version With `version_conflict`: at the last change of the area.
+	// Version With `version_conflict`: the version at the area's last change.
 	Version *int64 `json:"version,omitempty"`
 }
 
@@ -2244,11 +2244,11 @@ type ProblemConflicts struct {
 	SeatID string                 `json:"seat_id"`
 	Status ProblemConflictsStatus `json:"status"`
 
-	// Version With `version_conflict`: at the last change of the seat.
+	// Version With `version_conflict`: the version at the seat's last change.
 	Version *int64 `json:"version,omitempty"`
 }
 
-// ProblemOutcome Of a write.
+// ProblemOutcome For writes: whether the write took effect.
 type ProblemOutcome string
 
 // ProblemProblems defines model for Problem.Problems.
@@ -2278,24 +2278,24 @@ type Resale struct {
 type ResaleItem struct {
 	Amount *Money `json:"amount,omitempty"`
 
-	// AreaID For one place in this area.
+	// AreaID Set for one place in this area.
 	AreaID string `json:"area_id,omitzero"`
 
-	// EndedAt When it was sold or taken back.
+	// EndedAt When the ticket was sold or withdrawn.
 	EndedAt time.Time `json:"ended_at,omitzero"`
 	GivenAt time.Time `json:"given_at"`
 	SeatID  string    `json:"seat_id,omitzero"`
 
-	// Status `cancelled`: the booking was cancelled before the ticket was sold.
+	// Status `cancelled` means that the booking was cancelled before the ticket was sold.
 	Status ResaleItemStatus `json:"status"`
 }
 
-// ResaleItemStatus `cancelled`: the booking was cancelled before the ticket was sold.
+// ResaleItemStatus `cancelled` means that the booking was cancelled before the ticket was sold.
 type ResaleItemStatus string
 
 // Room `in_lobby`, `waiting`, `admitted`, `in_shop` and `over` add up to `joined`.
 type Room struct {
-	// Admitted People who may begin, and have not yet.
+	// Admitted People who are admitted but have not started their session.
 	Admitted           int64 `json:"admitted"`
 	AdmittedLastMinute int64 `json:"admitted_last_minute"`
 
@@ -2310,16 +2310,16 @@ type Room struct {
 	GaveUpLastMinute int64 `json:"gave_up_last_minute"`
 	InLobby          int64 `json:"in_lobby"`
 
-	// InShop Sessions under way.
+	// InShop Active sessions.
 	InShop int64 `json:"in_shop"`
 
-	// Invitations Only of a waiting room with `invited_only`.
+	// Invitations Only for an `invited_only` waiting room.
 	Invitations *RoomInvitations `json:"invitations,omitempty"`
 
-	// Joined Queue tickets given out so far.
+	// Joined Queue tickets issued so far.
 	Joined int64 `json:"joined"`
 
-	// KeyNo The number of the key that signs tokens.
+	// KeyNo The number of the key that currently signs tokens.
 	KeyNo        int64     `json:"key_no"`
 	MaxActive    int64     `json:"max_active"`
 	NewPerMinute int64     `json:"new_per_minute"`
@@ -2328,80 +2328,80 @@ type Room struct {
 	// Over Queue tickets that have ended.
 	Over int64 `json:"over"`
 
-	// Pace How many admissions a minute are tried now.
+	// Pace The current target rate, in admissions per minute.
 	Pace     int64        `json:"pace"`
 	PaceMode RoomPaceMode `json:"pace_mode"`
 
-	// Phase Before the opening, while places are drawn, and after.
+	// Phase Before the opening, during the draw, or after it.
 	Phase RoomPhase `json:"phase"`
 
-	// Possible Those of `waiting` for whom seats are left.
+	// Possible People in `waiting` whose events still have seats.
 	Possible int64 `json:"possible"`
 
 	// RatePerMinute How fast the line moves.
 	RatePerMinute int64 `json:"rate_per_minute"`
 
-	// Reason What people are told while it is `paused` or `closed`.
+	// Reason The message shown to buyers while the room is `paused` or `closed`.
 	Reason string `json:"reason,omitzero"`
 
-	// RoomID `event/` or `series/`, and the name.
+	// RoomID `event/` or `series/`, followed by the name.
 	RoomID         string    `json:"room_id"`
 	ServerTime     time.Time `json:"server_time"`
 	SessionSeconds int64     `json:"session_seconds"`
 
-	// State What each means is said at `state` of a change.
+	// State See `state` in the settings for the meaning of each value.
 	State RoomState `json:"state"`
 
-	// Version Grows with every change of the waiting room.
+	// Version Increases with every change to the waiting room.
 	Version int64 `json:"version"`
 
 	// Waiting People in line.
 	Waiting int64 `json:"waiting"`
 }
 
-// RoomInvitations Only of a waiting room with `invited_only`.
+// RoomInvitations Only for an `invited_only` waiting room.
 type RoomInvitations struct {
-	// Total How many there are, of at most 500,000.
+	// Total The number of invitations, at most 500,000.
 	Total int64 `json:"total"`
 
-	// Used With how many somebody has joined.
+	// Used The number that have been used to join.
 	Used int64 `json:"used"`
 }
 
 // RoomPaceMode defines model for Room.PaceMode.
 type RoomPaceMode string
 
-// RoomPhase Before the opening, while places are drawn, and after.
+// RoomPhase Before the opening, during the draw, or after it.
 type RoomPhase string
 
-// RoomState What each means is said at `state` of a change.
+// RoomState See `state` in the settings for the meaning of each value.
 type RoomState string
 
 // RoomChange defines model for RoomChange.
 type RoomChange struct {
-	// MaxActive This and the next are as in the event.
+	// MaxActive This field and the next are the same as in the event.
 	MaxActive    int64 `json:"max_active,omitzero"`
 	NewPerMinute int64 `json:"new_per_minute,omitzero"`
 
-	// Pace How many admissions a minute a room with `"pace":"auto"` continues from. At most `new_per_minute`.
+	// Pace Sets the current admissions per minute of a room with `"pace":"auto"`, which keeps adjusting from there. At most `new_per_minute`.
 	Pace int64 `json:"pace,omitzero"`
 
-	// Reason What people are told. Only with `paused` and `closed`.
+	// Reason The message to show to buyers. Only with `paused` and `closed`.
 	Reason string `json:"reason,omitzero"`
 
-	// RotateKey Signs tokens with a new key. Those of the key before stay good until the next rotation. Do not repeat it blindly: it would rotate again.
+	// RotateKey Rotates the token signing key. Tokens signed with the previous key stay valid until the next rotation. This is not idempotent: a retry rotates the key again.
 	RotateKey bool `json:"rotate_key,omitzero"`
 
-	// State `paused`: people may join, and nobody is admitted. `draining`: nobody may join, and those who wait are still admitted. `closed`: neither. Sessions go on in each.
+	// State `paused`: people can join, but nobody is admitted. `draining`: nobody can join, but those waiting are still admitted. `closed`: nobody can join or is admitted. Active sessions continue in every state.
 	State RoomChangeState `json:"state,omitzero"`
 }
 
-// RoomChangeState `paused`: people may join, and nobody is admitted. `draining`: nobody may join, and those who wait are still admitted. `closed`: neither. Sessions go on in each.
+// RoomChangeState `paused`: people can join, but nobody is admitted. `draining`: nobody can join, but those waiting are still admitted. `closed`: nobody can join or is admitted. Active sessions continue in every state.
 type RoomChangeState string
 
 // Routing defines model for Routing.
 type Routing struct {
-	// Because For people.
+	// Because Human-readable text.
 	Because string `json:"because"`
 
 	// Pattern The mode that was chosen.
@@ -2420,7 +2420,7 @@ type Seat struct {
 	Section  string     `json:"section"`
 	Status   SeatStatus `json:"status"`
 
-	// Version The event's version when the seat last changed, 0 if it never did. Only with `versions=1`.
+	// Version The event version at the seat's last change, or 0 if it has never changed. Only with `versions=1`.
 	Version *int64 `json:"version,omitempty"`
 }
 
@@ -2435,7 +2435,7 @@ type SeatList struct {
 	// Epoch As in the event.
 	Epoch string `json:"epoch"`
 
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID `json:"event_id"`
 	Seats   []Seat  `json:"seats"`
 
@@ -2444,7 +2444,7 @@ type SeatList struct {
 	Version int64 `json:"version"`
 }
 
-// SeatNames Who will use the seats, by `seat_id`: up to 128 bytes each.
+// SeatNames Attendee names, keyed by `seat_id`. Up to 128 bytes each.
 type SeatNames map[string]string
 
 // SeatPrice defines model for SeatPrice.
@@ -2452,7 +2452,7 @@ type SeatPrice struct {
 	Amount   int64  `json:"amount"`
 	Currency string `json:"currency"`
 
-	// TicketTypes For types that cost something else on this seat.
+	// TicketTypes Overrides for ticket types that have a different price on this seat.
 	TicketTypes map[string]Money `json:"ticket_types,omitzero"`
 }
 
@@ -2468,83 +2468,83 @@ type SeatRequest struct {
 type SeatVersion struct {
 	SeatID string `json:"seat_id"`
 
-	// Version The event's version at the last change of the seat, 0 if it never changed.
+	// Version The event version at the seat's last change, or 0 if it has never changed.
 	Version int64 `json:"version"`
 }
 
-// SignedTicket A ticket with the text of its code.
+// SignedTicket A ticket with the text of its QR code.
 type SignedTicket struct {
-	// AreaID Of a place in a standing area.
+	// AreaID Set for a place in a standing area.
 	AreaID   string `json:"area_id,omitzero"`
 	Category string `json:"category,omitzero"`
 
-	// CheckedInAt Absent if nobody has come in with it.
+	// CheckedInAt Absent if the ticket is not checked in.
 	CheckedInAt time.Time `json:"checked_in_at,omitzero"`
 
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID `json:"event_id"`
 
-	// Name Of who will use the seat, from the booking's `names`.
+	// Name The attendee's name, from the booking's `names`.
 	Name   string `json:"name,omitzero"`
 	Number string `json:"number,omitzero"`
 	Price  *Money `json:"price,omitempty"`
 	Row    string `json:"row,omitzero"`
 
-	// SeatID Of a seat.
+	// SeatID Set for a seat.
 	SeatID  string `json:"seat_id,omitzero"`
 	Section string `json:"section,omitzero"`
 
-	// Ticket The signed text for the code.
+	// Ticket The signed text to encode in the QR code.
 	Ticket   string `json:"ticket"`
 	TicketID string `json:"ticket_id"`
 
-	// TicketType Such as `child`. Absent if it has none.
+	// TicketType For example, `child`. Absent if the ticket has no type.
 	TicketType string `json:"ticket_type,omitzero"`
 }
 
 // Substitution defines model for Substitution.
 type Substitution struct {
-	// Got The one in its place.
+	// Got Its substitute.
 	Got string `json:"got"`
 
-	// Wanted The seat that was gone.
+	// Wanted The unavailable seat.
 	Wanted string `json:"wanted"`
 }
 
-// Ticket The right to one seat or place.
+// Ticket A ticket for one seat or place.
 type Ticket struct {
-	// AreaID Of a place in a standing area.
+	// AreaID Set for a place in a standing area.
 	AreaID   string `json:"area_id,omitzero"`
 	Category string `json:"category,omitzero"`
 
-	// CheckedInAt When somebody came in with it.
+	// CheckedInAt When the ticket was checked in.
 	CheckedInAt time.Time `json:"checked_in_at,omitzero"`
 
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID `json:"event_id"`
 
-	// Name Of who will use the seat, from the booking's `names`.
+	// Name The attendee's name, from the booking's `names`.
 	Name   string `json:"name,omitzero"`
 	Number string `json:"number,omitzero"`
 
-	// Price What was paid for it: with its fees, and less its share of a discount. It comes back if this ticket is given back. Absent if the event has no prices, and if the booking was imported.
+	// Price The amount paid for the ticket, including its fees and minus its share of any discount. This amount is refunded if the ticket is returned. Absent if the event has no prices or the booking was imported.
 	Price *Money `json:"price,omitempty"`
 	Row   string `json:"row,omitzero"`
 
-	// SeatID Of a seat.
+	// SeatID Set for a seat.
 	SeatID string `json:"seat_id,omitzero"`
 
-	// Section This, `row` and `number` are as in the chart, and absent for a place in a standing area.
+	// Section `section`, `row` and `number` come from the chart. They are absent for a place in a standing area.
 	Section string `json:"section,omitzero"`
 
-	// TicketID Cannot be guessed, not even from another ticket of the booking: print it as a barcode.
+	// TicketID Unguessable, even from another ticket in the same booking, so it is safe to print as a barcode.
 	TicketID string `json:"ticket_id"`
 
-	// TicketType Such as `child`. Absent if it has none.
+	// TicketType For example, `child`. Absent if the ticket has no type.
 	TicketType string `json:"ticket_type,omitzero"`
 }
 
-// TicketCounts How many of the places are of which ticket type: `{"child":1}`. The others are of no type.
+// TicketCounts The number of places per ticket type: `{"child":1}`. The rest have no type.
 type TicketCounts map[string]int64
 
 // TicketKey defines model for TicketKey.
@@ -2552,7 +2552,7 @@ type TicketKey struct {
 	Alg TicketKeyAlg `json:"alg"`
 	Crv TicketKeyCrv `json:"crv"`
 
-	// Kid As in the header of the tickets.
+	// Kid Matches the `kid` in a ticket's JWT header.
 	Kid string       `json:"kid"`
 	Kty TicketKeyKty `json:"kty"`
 	Use TicketKeyUse `json:"use"`
@@ -2580,10 +2580,10 @@ type TicketKeysResult struct {
 
 // TicketRule defines model for TicketRule.
 type TicketRule struct {
-	// Needs One of these types must be in the same reservation, for the same event. Default: a ticket of no type, or of a type without a rule.
+	// Needs The same reservation must include one of these types for the same event. Defaults to any ticket with no type, or with a type that has no rule.
 	Needs []string `json:"needs,omitzero"`
 
-	// PerNeeded How many may come with each of those. Default: any number.
+	// PerNeeded The maximum number of these tickets per required ticket. Unlimited by default.
 	PerNeeded int64 `json:"per_needed,omitzero"`
 }
 
@@ -2597,46 +2597,46 @@ type VerifiedAdmission struct {
 	// Entrant As in the place.
 	Entrant string `json:"entrant"`
 
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID `json:"event_id"`
 
-	// ExpiresAt When the session ends, or by when it must begin.
+	// ExpiresAt When the session ends, or the deadline for starting it.
 	ExpiresAt      time.Time `json:"expires_at"`
 	ServerTime     time.Time `json:"server_time"`
 	SessionStarted bool      `json:"session_started"`
 
-	// Ticket The queue ticket. Leave the queue with it when the buyer is done.
+	// Ticket The queue ticket. Use it to leave the queue when the buyer is done.
 	Ticket string `json:"ticket"`
 	Tier   string `json:"tier,omitzero"`
 
-	// Valid Any other token is an error.
+	// Valid Always true; an invalid token returns an error.
 	Valid VerifiedAdmissionValid `json:"valid"`
 }
 
-// VerifiedAdmissionValid Any other token is an error.
+// VerifiedAdmissionValid Always true; an invalid token returns an error.
 type VerifiedAdmissionValid bool
 
 // VerifyRequest defines model for VerifyRequest.
 type VerifyRequest struct {
-	// AdmissionToken `usher_token` of the address to which the buyer was sent.
+	// AdmissionToken The `usher_token` parameter from the buyer's redirect URL.
 	AdmissionToken string `json:"admission_token"`
 
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID `json:"event_id"`
 
-	// HolderID Refuses a token that was made for another holder. Default: any holder's is good.
+	// HolderID Rejects a token issued to a different holder. By default, any holder's token is accepted.
 	HolderID string `json:"holder_id,omitzero"`
 
-	// Start Begins the session, if it has not begun. Do so when the buyer arrives: who does not begin within `first_use_seconds` loses the admission.
+	// Start Starts the session if it has not started. Set this when the buyer arrives, because an admission expires unless its session starts within `first_use_seconds`.
 	Start bool `json:"start,omitzero"`
 }
 
-// Voucher Has either `amount` or `percent`. It takes off at most what the places cost, and nothing from fees.
+// Voucher Requires either `amount` or `percent`. The discount is capped at the price of the places, and does not apply to fees.
 type Voucher struct {
 	Amount  *Money   `json:"amount,omitempty"`
 	Percent *float64 `json:"percent,omitempty"`
 
-	// Uses How many holds and bookings may use it at a time. One that ends frees its use. Default: any number.
+	// Uses How many holds and bookings may use the voucher at once. A use is freed when its hold or booking ends. Unlimited by default.
 	Uses int64 `json:"uses,omitzero"`
 }
 
@@ -2649,96 +2649,96 @@ type VouchersResult struct {
 type VouchersResultItems struct {
 	Amount *Money `json:"amount,omitempty"`
 
-	// Code In capitals.
+	// Code In upper case.
 	Code    string   `json:"code"`
 	Percent *float64 `json:"percent,omitempty"`
 
-	// Used How many use it now.
+	// Used How many currently use it.
 	Used int64 `json:"used"`
 
-	// Uses How many holds and bookings may use it. Absent if any number may.
+	// Uses How many holds and bookings may use the voucher. Absent if unlimited.
 	Uses *int64 `json:"uses,omitempty"`
 }
 
 // WaitRequest defines model for WaitRequest.
 type WaitRequest struct {
-	// Accessible How many of the seats must be accessible ones.
+	// Accessible How many of the seats must be accessible.
 	Accessible *int64 `json:"accessible,omitempty"`
 
-	// Adjacent With `false`, seats suit that are not side by side.
+	// Adjacent If `false`, the seats do not have to be adjacent.
 	Adjacent *bool `json:"adjacent,omitempty"`
 
-	// Category A category of the chart. Without one, any seats suit, and places in any area.
+	// Category A chart category. If omitted, any seats, or places in any area, are acceptable.
 	Category string `json:"category,omitzero"`
 
 	// Companion How many of the seats must be companion seats.
 	Companion *int64 `json:"companion,omitempty"`
 
-	// HolderID Whom the seats are for, as the shop names them. Only a request whose token or header names the holder can leave it out.
+	// HolderID The shop's id for the buyer. Optional only if a token or header identifies the holder.
 	HolderID string `json:"holder_id,omitzero"`
 
-	// Quantity How many seats or places. The party gets all of them or none.
+	// Quantity The number of seats or places. The party gets all of them or none.
 	Quantity int64 `json:"quantity"`
 }
 
 // WaitStatus defines model for WaitStatus.
 type WaitStatus string
 
-// WaitingRoom Lets buyers in a few at a time: how it works. It opens at the event's `onsale_at`, or at once if
-// there is none.
+// WaitingRoom Admits buyers a few at a time; see how it works. It opens at the event's `onsale_at`, or
+// immediately if that is not set.
 type WaitingRoom struct {
-	// FirstUseSeconds How long an admitted buyer has to begin.
+	// FirstUseSeconds How long an admitted buyer has to start the session.
 	FirstUseSeconds int64 `json:"first_use_seconds,omitzero"`
 
-	// InvitedOnly Only people with the code of an invitation may join.
+	// InvitedOnly Only people with an invitation code may join.
 	InvitedOnly bool `json:"invited_only,omitzero"`
 
-	// Lobby Whether those who come before the opening are put in a random order. Without it, they stand in line in the order of their arrival.
+	// Lobby Whether buyers who arrive before the opening are put in random order. Otherwise, they queue in order of arrival.
 	Lobby *bool `json:"lobby,omitempty"`
 
-	// MaxActive How many buyers may be inside at once: admitted, and not finished yet.
+	// MaxActive The maximum number of buyers who are admitted and have not finished.
 	MaxActive int64 `json:"max_active"`
 
-	// NewPerMinute How many are admitted in any 60 seconds, at most.
+	// NewPerMinute The maximum number of admissions in any 60 seconds.
 	NewPerMinute int64 `json:"new_per_minute"`
 
-	// Pace `auto` admits fewer than `new_per_minute` while claims take long (p99 over 250 ms), and more again when they do not.
+	// Pace `auto` lowers the admission rate below `new_per_minute` while claims are slow (p99 above 250 ms), and raises it when they recover.
 	Pace WaitingRoomPace `json:"pace,omitzero"`
 
-	// ReturnUrls Addresses of your own shop to which buyers may be sent back: absolute https addresses of at most 500 bytes (http on this machine only), without a query. Scheme, host and port must be equal, and the path must be this one or below it.
+	// ReturnUrls URLs of your own shop that buyers may be redirected to. Each is an absolute https URL (http only for localhost) of at most 500 bytes, without a query. A redirect must have the same scheme, host and port, and the same path or one below it.
 	ReturnUrls []string `json:"return_urls,omitzero"`
 
-	// Scope `series` is one waiting room, one place and one admission for up to 16 events of the series. Their `waiting_room` must be equal. Default: `series` if the event has one.
+	// Scope With `series`, up to 16 events of a series share one waiting room, with one place and one admission per buyer. Their `waiting_room` settings must be identical. Defaults to `series` if the event belongs to one.
 	Scope WaitingRoomScope `json:"scope,omitzero"`
 
-	// SessionSeconds How long a buyer may stay, from the first reservation on.
+	// SessionSeconds The length of a buyer's session, from the first reservation.
 	SessionSeconds int64 `json:"session_seconds,omitzero"`
 
-	// Tiers Lanes for groups of buyers, at most 16. `{"gold":"3:1"}` admits one gold buyer for every three others. Both numbers are 1 to 1,000.
+	// Tiers Up to 16 priority lanes for groups of buyers. `{"gold":"3:1"}` admits one gold buyer for every three others. Both numbers range from 1 to 1,000.
 	Tiers map[string]string `json:"tiers,omitzero"`
 }
 
-// WaitingRoomPace `auto` admits fewer than `new_per_minute` while claims take long (p99 over 250 ms), and more again when they do not.
+// WaitingRoomPace `auto` lowers the admission rate below `new_per_minute` while claims are slow (p99 above 250 ms), and raises it when they recover.
 type WaitingRoomPace string
 
-// WaitingRoomScope `series` is one waiting room, one place and one admission for up to 16 events of the series. Their `waiting_room` must be equal. Default: `series` if the event has one.
+// WaitingRoomScope With `series`, up to 16 events of a series share one waiting room, with one place and one admission per buyer. Their `waiting_room` settings must be identical. Defaults to `series` if the event belongs to one.
 type WaitingRoomScope string
 
 // WaitlistEntry defines model for WaitlistEntry.
 type WaitlistEntry struct {
 	Accessible *int64 `json:"accessible,omitempty"`
 
-	// Ahead How many waiting parties came before. Some of them may want other seats.
+	// Ahead The number of waiting parties that joined earlier. Some may want different seats.
 	Ahead *int64 `json:"ahead,omitempty"`
 
-	// Apart Seats suit that are not side by side.
+	// Apart The seats do not have to be adjacent.
 	Apart     bool   `json:"apart,omitzero"`
 	BookingID string `json:"booking_id,omitzero"`
 	Category  string `json:"category,omitzero"`
 	Companion *int64 `json:"companion,omitempty"`
 	EntryID   string `json:"entry_id"`
 
-	// EventID The event: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID `json:"event_id"`
 
 	// HoldID The hold that was offered.
@@ -2754,13 +2754,13 @@ type WaitlistEntry struct {
 type WaitlistPage struct {
 	Items []WaitlistEntry `json:"items"`
 
-	// Next Where the next page begins. The last page has none.
+	// Next The cursor for the next page. Absent on the last page.
 	Next string `json:"next,omitzero"`
 }
 
-// Warning What is possible, but probably a mistake.
+// Warning Something that is valid but probably unintended.
 type Warning struct {
-	// Problem For people.
+	// Problem Human-readable text.
 	Problem string `json:"problem"`
 
 	// Where A line, a cell or a field, such as `line 5` or `prices.Rear`.
@@ -2769,19 +2769,19 @@ type Warning struct {
 
 // AuditParams defines parameters for Audit.
 type AuditParams struct {
-	// KeyID Only what this key did.
+	// KeyID Only changes made with this key.
 	KeyID string `form:"key_id" json:"key_id,omitzero"`
 
-	// About Only changes with this text in their path, such as an `event_id`.
+	// About Only changes whose path contains this text, such as an `event_id`.
 	About string `form:"about" json:"about,omitzero"`
 
-	// Since Only later changes.
+	// Since Only changes after this time.
 	Since time.Time `form:"since" json:"since,omitzero"`
 
-	// After Where to go on: `next` of the page before.
+	// After The `next` cursor from the previous page.
 	After string `form:"after" json:"after,omitzero"`
 
-	// Limit How many to list.
+	// Limit The page size.
 	Limit int `form:"limit" json:"limit,omitzero"`
 }
 
@@ -2789,25 +2789,25 @@ type AuditParams struct {
 type BookingsParams struct {
 	EventID EventID `form:"event_id" json:"event_id,omitzero"`
 
-	// HolderID Only this holder's bookings: whose booking.
+	// HolderID Restricts the request to this holder's bookings. See booking ownership.
 	HolderID       *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
 	OrderReference string  `form:"order_reference" json:"order_reference,omitzero"`
 	Email          string  `form:"email" json:"email,omitzero"`
 
-	// Name Some words of one of the `names`, in any order.
+	// Name One or more words from one of the `names`, in any order.
 	Name string `form:"name" json:"name,omitzero"`
 
-	// Metadata A key, a colon, and the value.
+	// Metadata A key and a value, separated by a colon.
 	Metadata string               `form:"metadata" json:"metadata,omitzero"`
 	Status   BookingsParamsStatus `form:"status" json:"status,omitzero"`
 
-	// Limit The length of a page of JSON.
+	// Limit The page size for JSON.
 	Limit int64 `form:"limit" json:"limit,omitzero"`
 
-	// After `next` of the page before.
+	// After The `next` cursor from the previous page.
 	After string `form:"after" json:"after,omitzero"`
 
-	// Consistency How new the answer must be.
+	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
@@ -2816,79 +2816,79 @@ type BookingsParamsStatus string
 
 // CancelAllParams defines parameters for CancelAll.
 type CancelAllParams struct {
-	// HolderID Only this holder's bookings: whose booking.
+	// HolderID Restricts the request to this holder's bookings. See booking ownership.
 	HolderID *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
 }
 
 // BookingParams defines parameters for Booking.
 type BookingParams struct {
-	// HolderID Only this holder's bookings: whose booking.
+	// HolderID Restricts the request to this holder's bookings. See booking ownership.
 	HolderID *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
 
-	// Consistency How new the answer must be.
+	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
 // CancelParams defines parameters for Cancel.
 type CancelParams struct {
-	// HolderID Only this holder's bookings: whose booking.
+	// HolderID Restricts the request to this holder's bookings. See booking ownership.
 	HolderID *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
 }
 
 // MoveBookingParams defines parameters for MoveBooking.
 type MoveBookingParams struct {
-	// HolderID Only this holder's bookings: whose booking.
+	// HolderID Restricts the request to this holder's bookings. See booking ownership.
 	HolderID *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
 }
 
 // TakeBackParams defines parameters for TakeBack.
 type TakeBackParams struct {
-	// SeatID The only seat to take back.
+	// SeatID Withdraw only this seat.
 	SeatID string `form:"seat_id" json:"seat_id,omitzero"`
 
-	// AreaID The area of the only place to take back.
+	// AreaID Withdraw only one place in this area.
 	AreaID string `form:"area_id" json:"area_id,omitzero"`
 
-	// HolderID Only this holder's bookings: whose booking.
+	// HolderID Restricts the request to this holder's bookings. See booking ownership.
 	HolderID *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
 }
 
 // ResaleParams defines parameters for Resale.
 type ResaleParams struct {
-	// HolderID Only this holder's bookings: whose booking.
+	// HolderID Restricts the request to this holder's bookings. See booking ownership.
 	HolderID *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
 
-	// Consistency How new the answer must be.
+	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
 // GiveBackParams defines parameters for GiveBack.
 type GiveBackParams struct {
-	// HolderID Only this holder's bookings: whose booking.
+	// HolderID Restricts the request to this holder's bookings. See booking ownership.
 	HolderID *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
 }
 
 // TicketsParams defines parameters for Tickets.
 type TicketsParams struct {
-	// HolderID Only this holder's bookings: whose booking.
+	// HolderID Restricts the request to this holder's bookings. See booking ownership.
 	HolderID *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
 
-	// Consistency How new the answer must be.
+	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
 // ChartParams defines parameters for Chart.
 type ChartParams struct {
-	// SHA256 Reads the chart that had this SHA-256, also if the id has another one by now. An event's is in `chart_sha256`. The answer never changes, and caches may keep it for a year.
+	// SHA256 Returns the chart with this SHA-256, even if the id now refers to a newer one. An event's `chart_sha256` gives this value. The response is immutable and can be cached for a year.
 	SHA256 string `form:"sha256" json:"sha256,omitzero"`
 }
 
 // PutChartParams defines parameters for PutChart.
 type PutChartParams struct {
-	// Format What the file must be. Without it, the format is found from the file's content.
+	// Format The expected file format. By default, it is detected from the content.
 	Format PutChartParamsFormat `form:"format" json:"format,omitzero"`
 
-	// DryRun Only tells what it would store. Any node does that, also without a quorum.
+	// DryRun Validates the chart without storing it. This works on any node, even without a quorum.
 	DryRun bool `form:"dry_run" json:"dry_run,omitzero"`
 }
 
@@ -2897,13 +2897,13 @@ type PutChartParamsFormat string
 
 // UndoCheckinParams defines parameters for UndoCheckin.
 type UndoCheckinParams struct {
-	// Consistency How new the answer must be.
+	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
 // CheckinParams defines parameters for Checkin.
 type CheckinParams struct {
-	// Consistency How new the answer must be.
+	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
@@ -2912,23 +2912,23 @@ type EventsParams struct {
 	Series  string `form:"series" json:"series,omitzero"`
 	VenueID string `form:"venue_id" json:"venue_id,omitzero"`
 
-	// From The first `event_date`.
+	// From The earliest `event_date` to include.
 	From string `form:"from" json:"from,omitzero"`
 
-	// To The last `event_date`.
+	// To The latest `event_date` to include.
 	To     string             `form:"to" json:"to,omitzero"`
 	Status EventsParamsStatus `form:"status" json:"status,omitzero"`
 
-	// Q A part of the name or of the id, in any letter case.
+	// Q A case-insensitive substring of the name or id.
 	Q string `form:"q" json:"q,omitzero"`
 
-	// Limit How many events a page has.
+	// Limit The page size.
 	Limit int `form:"limit" json:"limit,omitzero"`
 
-	// After `next` of the page before.
+	// After The `next` cursor from the previous page.
 	After string `form:"after" json:"after,omitzero"`
 
-	// Consistency How new the answer must be.
+	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
@@ -2937,58 +2937,58 @@ type EventsParamsStatus string
 
 // EventParams defines parameters for Event.
 type EventParams struct {
-	// Consistency How new the answer must be.
+	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
 // HeatParams defines parameters for Heat.
 type HeatParams struct {
-	// Seats How many of the hottest seats to name.
+	// Seats How many of the hottest seats to return.
 	Seats *int `form:"seats,omitempty" json:"seats,omitempty"`
 }
 
 // RoomParams defines parameters for Room.
 type RoomParams struct {
-	// Consistency How new the answer must be.
+	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
 // DrawParams defines parameters for Draw.
 type DrawParams struct {
-	// Consistency How new the answer must be.
+	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
 // InvitationsParams defines parameters for Invitations.
 type InvitationsParams struct {
-	// Limit The length of a page of JSON.
+	// Limit The page size for JSON.
 	Limit int64 `form:"limit" json:"limit,omitzero"`
 
-	// After `next` of the page before.
+	// After The `next` cursor from the previous page.
 	After string `form:"after" json:"after,omitzero"`
 
-	// Consistency How new the answer must be.
+	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
 // InviteParams defines parameters for Invite.
 type InviteParams struct {
-	// Seats The `seats` of those invitations for which the body says none.
+	// Seats The default `seats` for invitations that do not specify it.
 	Seats int64 `form:"seats" json:"seats,omitzero"`
 }
 
 // SeatListParams defines parameters for SeatList.
 type SeatListParams struct {
-	// Section Only the seats of this section, without areas. Not for the packed form.
+	// Section Returns only this section's seats, and no areas. Not supported in the packed format.
 	Section string `form:"section" json:"section,omitzero"`
 
-	// MinVersion Waits until the node has this version of the event, 8 s at most. Then it is 503 `version_not_reached`.
+	// MinVersion Waits up to 8 s for the node to reach this event version, then fails with 503 `version_not_reached`.
 	MinVersion *int64 `form:"min_version,omitempty" json:"min_version,omitempty"`
 
-	// Versions 1 adds the `version` of each seat and area, for optimistic reservations. Not for the packed form.
+	// Versions Set to 1 to include the `version` of each seat and area, for optimistic reservations. Not supported in the packed format.
 	Versions *SeatListParamsVersions `form:"versions,omitempty" json:"versions,omitempty"`
 
-	// Consistency How new the answer must be.
+	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
@@ -2997,22 +2997,22 @@ type SeatListParamsVersions int
 
 // GuestsParams defines parameters for Guests.
 type GuestsParams struct {
-	// Sections Only tickets for these sections and areas, with commas between them: those that a door is for.
+	// Sections A comma-separated list of sections and areas to include, such as those served by one door.
 	Sections string `form:"sections" json:"sections,omitzero"`
 
-	// Limit The length of a page of JSON.
+	// Limit The page size for JSON.
 	Limit int64 `form:"limit" json:"limit,omitzero"`
 
-	// After `next` of the page before.
+	// After The `next` cursor from the previous page.
 	After string `form:"after" json:"after,omitzero"`
 
-	// Consistency How new the answer must be.
+	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
 // VouchersParams defines parameters for Vouchers.
 type VouchersParams struct {
-	// Consistency How new the answer must be.
+	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
@@ -3021,81 +3021,81 @@ type WaitlistParams struct {
 	// Status Only entries with this status.
 	Status WaitStatus `form:"status" json:"status,omitzero"`
 
-	// Limit The length of a page.
+	// Limit The page size.
 	Limit int64 `form:"limit" json:"limit,omitzero"`
 
-	// After `next` of the page before.
+	// After The `next` cursor from the previous page.
 	After string `form:"after" json:"after,omitzero"`
 
-	// Consistency How new the answer must be.
+	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
 // FeedParams defines parameters for Feed.
 type FeedParams struct {
-	// After `next` of the last answer. Default: the beginning, and so all bookings.
+	// After The `next` cursor from the previous response. By default, the feed starts at the beginning and includes all bookings.
 	After string `form:"after" json:"after,omitzero"`
 
-	// Limit How many changes the answer has at most.
+	// Limit The maximum number of changes to return.
 	Limit int64 `form:"limit" json:"limit,omitzero"`
 
-	// News Also list news that is not about one booking.
+	// News Include event notifications, which are not about a single booking.
 	News bool `form:"news" json:"news,omitzero"`
 
-	// WaitSeconds How long to wait if nothing has changed yet. 1,000 callers can wait at one time; others get 503 `overloaded`.
+	// WaitSeconds How long to wait if there are no changes yet. Up to 1,000 callers can wait at once; others get 503 `overloaded`.
 	WaitSeconds int64 `form:"wait_seconds" json:"wait_seconds,omitzero"`
 }
 
 // QueueParams defines parameters for Queue.
 type QueueParams struct {
-	// ReturnURL Where the buyer goes once admitted, as in `return_url`.
+	// ReturnURL Where to redirect the buyer on admission. See `return_url`.
 	ReturnURL string `form:"return_url" json:"return_url,omitzero"`
 
-	// Consistency How new the answer must be.
+	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
 // HoldsParams defines parameters for Holds.
 type HoldsParams struct {
-	// HolderID Needed, unless the header `Usher-Holder` or a token names the holder.
+	// HolderID Required unless the `Usher-Holder` header or a token identifies the holder.
 	HolderID *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
 	EventID  EventID `form:"event_id" json:"event_id,omitzero"`
 	Limit    int64   `form:"limit" json:"limit,omitzero"`
 
-	// After `next` of the page before.
+	// After The `next` cursor from the previous page.
 	After string `form:"after" json:"after,omitzero"`
 
-	// Consistency How new the answer must be.
+	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
 // ReleaseParams defines parameters for Release.
 type ReleaseParams struct {
-	// FencingToken That of the hold; of several events, that of the first. Needed for leases only.
+	// FencingToken The hold's fencing token (the first event's, for a multi-event hold). Required only for leases.
 	FencingToken int64 `form:"fencing_token" json:"fencing_token,omitzero"`
 
-	// FencingTokens In its place, the tokens of all events: `fencing_tokens[inn:2030-05-01]=3&fencing_tokens[inn:2030-05-02]=5`.
+	// FencingTokens Alternatively, the token for every event: `fencing_tokens[inn:2030-05-01]=3&fencing_tokens[inn:2030-05-02]=5`.
 	FencingTokens map[string]int64 `json:"fencing_tokens,omitzero"`
 }
 
 // ReservationParams defines parameters for Reservation.
 type ReservationParams struct {
-	// Consistency How new the answer must be.
+	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
 // FenceParams defines parameters for Fence.
 type FenceParams struct {
-	// Token The hold's `fencing_token`; of several events, that of the first.
+	// Token The hold's `fencing_token` (the first event's, for a multi-event hold).
 	Token int64 `form:"token" json:"token"`
 }
 
 // TicketCodeParams defines parameters for TicketCode.
 type TicketCodeParams struct {
-	// Format Says the same as the header `Accept`.
+	// Format An alternative to the `Accept` header.
 	Format TicketCodeParamsFormat `form:"format" json:"format,omitzero"`
 
-	// Size The most pixels a side of a PNG.
+	// Size The maximum width and height of a PNG, in pixels.
 	Size int64 `form:"size" json:"size,omitzero"`
 }
 
@@ -3104,16 +3104,16 @@ type TicketCodeParamsFormat string
 
 // LeaveWaitlistParams defines parameters for LeaveWaitlist.
 type LeaveWaitlistParams struct {
-	// HolderID Only this holder's bookings: whose booking.
+	// HolderID Restricts the request to this holder's bookings. See booking ownership.
 	HolderID *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
 }
 
 // WaitlistEntryParams defines parameters for WaitlistEntry.
 type WaitlistEntryParams struct {
-	// HolderID Only this holder's bookings: whose booking.
+	// HolderID Restricts the request to this holder's bookings. See booking ownership.
 	HolderID *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
 
-	// Consistency How new the answer must be.
+	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
@@ -3270,7 +3270,7 @@ func (c *Client) VerifyAdmission(ctx context.Context, body VerifyRequest, option
 	return answer[VerifiedAdmission](ctx, c, call{method: "POST", path: "/v1/admissions", keyed: true, body: body}, options)
 }
 
-// Audit calls GET /v1/audit: read what operators did.
+// Audit calls GET /v1/audit: read the audit log.
 // It takes [AuditParams] as an option.
 func (c *Client) Audit(ctx context.Context, options ...Option) (*AuditPage, error) {
 	return answer[AuditPage](ctx, c, call{method: "GET", path: "/v1/audit"}, options)
@@ -3278,7 +3278,7 @@ func (c *Client) Audit(ctx context.Context, options ...Option) (*AuditPage, erro
 
 func (p AuditParams) apply(c *call) error { return c.addQuery(p) }
 
-// Batch calls POST /v1/batch: make many calls.
+// Batch calls POST /v1/batch: send a batch.
 func (c *Client) Batch(ctx context.Context, body Batch, options ...Option) (*BatchAnswer, error) {
 	return answer[BatchAnswer](ctx, c, call{method: "POST", path: "/v1/batch", body: body}, options)
 }
@@ -3318,7 +3318,7 @@ func (c *Client) Booking(ctx context.Context, bookingID string, options ...Optio
 
 func (p BookingParams) apply(c *call) error { return c.addQuery(p) }
 
-// CorrectOrder calls PATCH /v1/bookings/{booking_id}: correct an order.
+// CorrectOrder calls PATCH /v1/bookings/{booking_id}: update order details.
 func (c *Client) CorrectOrder(ctx context.Context, bookingID string, body OrderChange, options ...Option) (*Booking, error) {
 	return answer[Booking](ctx, c, call{method: "PATCH", path: "/v1/bookings/{booking_id}", ids: []string{bookingID}, keyed: true, body: body}, options)
 }
@@ -3339,7 +3339,7 @@ func (c *Client) MoveBooking(ctx context.Context, bookingID string, body MoveReq
 
 func (p MoveBookingParams) apply(c *call) error { return c.addQuery(p) }
 
-// TakeBack calls DELETE /v1/bookings/{booking_id}/resale: take tickets back.
+// TakeBack calls DELETE /v1/bookings/{booking_id}/resale: withdraw tickets from resale.
 // It takes [TakeBackParams] as an option.
 func (c *Client) TakeBack(ctx context.Context, bookingID string, options ...Option) (*Resale, error) {
 	return answer[Resale](ctx, c, call{method: "DELETE", path: "/v1/bookings/{booking_id}/resale", ids: []string{bookingID}, keyed: true}, options)
@@ -3347,7 +3347,7 @@ func (c *Client) TakeBack(ctx context.Context, bookingID string, options ...Opti
 
 func (p TakeBackParams) apply(c *call) error { return c.addQuery(p) }
 
-// Resale calls GET /v1/bookings/{booking_id}/resale: see what is for resale.
+// Resale calls GET /v1/bookings/{booking_id}/resale: read the resale status.
 // It takes [ResaleParams] as an option.
 func (c *Client) Resale(ctx context.Context, bookingID string, options ...Option) (*Resale, error) {
 	return answer[Resale](ctx, c, call{method: "GET", path: "/v1/bookings/{booking_id}/resale", ids: []string{bookingID}}, options)
@@ -3355,7 +3355,7 @@ func (c *Client) Resale(ctx context.Context, bookingID string, options ...Option
 
 func (p ResaleParams) apply(c *call) error { return c.addQuery(p) }
 
-// GiveBack calls POST /v1/bookings/{booking_id}/resale: give tickets back.
+// GiveBack calls POST /v1/bookings/{booking_id}/resale: offer tickets for resale.
 // It takes [GiveBackParams] as an option.
 func (c *Client) GiveBack(ctx context.Context, bookingID string, body CancelRequest, options ...Option) (*Resale, error) {
 	return answer[Resale](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/resale", ids: []string{bookingID}, keyed: true, body: body}, options)
@@ -3371,7 +3371,7 @@ func (c *Client) Tickets(ctx context.Context, bookingID string, options ...Optio
 
 func (p TicketsParams) apply(c *call) error { return c.addQuery(p) }
 
-// Caller calls GET /v1/caller: ask who one is.
+// Caller calls GET /v1/caller: identify the caller.
 func (c *Client) Caller(ctx context.Context, options ...Option) (*Caller, error) {
 	return answer[Caller](ctx, c, call{method: "GET", path: "/v1/caller"}, options)
 }
@@ -3459,7 +3459,7 @@ func (c *Client) MoveToChart(ctx context.Context, eventID string, body ChartMove
 	return answer[Event](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/chart", ids: []string{eventID}, keyed: true, body: body}, options)
 }
 
-// Checkins calls GET /v1/events/{event_id}/checkins: count who came in.
+// Checkins calls GET /v1/events/{event_id}/checkins: count check-ins.
 func (c *Client) Checkins(ctx context.Context, eventID string, options ...Option) (*CheckinCounts, error) {
 	return answer[CheckinCounts](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/checkins", ids: []string{eventID}}, options)
 }
@@ -3477,7 +3477,7 @@ func (c *Client) JoinQueue(ctx context.Context, eventID string, body JoinRequest
 	return answer[Place](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/queue", ids: []string{eventID}, keyed: true, body: body}, options)
 }
 
-// Room calls GET /v1/events/{event_id}/room: read the figures.
+// Room calls GET /v1/events/{event_id}/room: read the statistics.
 // It takes [RoomParams] as an option.
 func (c *Client) Room(ctx context.Context, eventID string, options ...Option) (*Room, error) {
 	return answer[Room](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/room", ids: []string{eventID}}, options)
@@ -3543,7 +3543,7 @@ func (c *Client) Block(ctx context.Context, eventID string, body BlockRequest, o
 	return answer[BlockResult](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/seats", ids: []string{eventID}, keyed: true, body: body}, options)
 }
 
-// TicketKeys calls GET /v1/events/{event_id}/ticket-keys: read the keys of tickets.
+// TicketKeys calls GET /v1/events/{event_id}/ticket-keys: get the ticket signing keys.
 func (c *Client) TicketKeys(ctx context.Context, eventID string, options ...Option) (*TicketKeysResult, error) {
 	return answer[TicketKeysResult](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/ticket-keys", ids: []string{eventID}}, options)
 }
@@ -3564,7 +3564,7 @@ func (c *Client) Vouchers(ctx context.Context, eventID string, options ...Option
 
 func (p VouchersParams) apply(c *call) error { return c.addQuery(p) }
 
-// Waitlist calls GET /v1/events/{event_id}/waitlist: list who waits.
+// Waitlist calls GET /v1/events/{event_id}/waitlist: list waiting list entries.
 // It takes [WaitlistParams] as an option.
 func (c *Client) Waitlist(ctx context.Context, eventID string, options ...Option) (*WaitlistPage, error) {
 	return answer[WaitlistPage](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/waitlist", ids: []string{eventID}}, options)
@@ -3590,7 +3590,7 @@ func (c *Client) Keys(ctx context.Context, options ...Option) (*KeysResult, erro
 	return answer[KeysResult](ctx, c, call{method: "GET", path: "/v1/keys"}, options)
 }
 
-// CreateKey calls POST /v1/keys: make a key.
+// CreateKey calls POST /v1/keys: create a key.
 func (c *Client) CreateKey(ctx context.Context, body KeyRequest, options ...Option) (*NewKey, error) {
 	return answer[NewKey](ctx, c, call{method: "POST", path: "/v1/keys", body: body}, options)
 }
@@ -3655,7 +3655,7 @@ func (c *Client) Fence(ctx context.Context, holdID string, options ...Option) (*
 
 func (p FenceParams) apply(c *call) error { return c.addQuery(p) }
 
-// TicketCode calls GET /v1/tickets/{ticket}/code: draw the code of a ticket.
+// TicketCode calls GET /v1/tickets/{ticket}/code: get a ticket's QR code.
 // It takes [TicketCodeParams] as an option.
 // The caller closes the body.
 func (c *Client) TicketCode(ctx context.Context, ticket string, options ...Option) (*http.Response, error) {

@@ -1,13 +1,13 @@
-# The websocket. Schemas of the HTTP API are borrowed: openapi.yaml#/components/schemas/…
+# The websocket protocol. It reuses schemas of the HTTP API as openapi.yaml#/components/schemas/…
 asyncapi: 3.0.0
 info:
   title: Live updates
   version: v1
   license: {name: Apache-2.0, url: 'https://www.apache.org/licenses/LICENSE-2.0'}
   description: |
-    One websocket at `/v1/live` of any node tells what changes: the seats of events, holds, and places in a waiting room. It also
-    takes [calls of the API](#calls). In JavaScript, [the client](/docs/reference/javascript-client#live-updates) does everything on this page for you. Read on
-    to write a client of your own. Programs can read this page as [AsyncAPI 3](/asyncapi.json).
+    A single websocket at `/v1/live`, on any node, streams changes to seats, holds and waiting room places. It also accepts
+    [API calls](#calls). [The JavaScript client](/docs/reference/javascript-client#live-updates) implements everything on this page,
+    so read on only if you are writing your own client. The protocol is also described in [AsyncAPI 3](/asyncapi.json).
 
     ```text
     → {"id":1,"subscribe":{"event_id":"metalist:2030-05-01:19:30"}}
@@ -17,27 +17,26 @@ info:
 
     ## Seat maps
 
-    A **snapshot** has two bits a seat, in base64: 0 available, 1 held, 2 booked, 3 blocked. Seats stand in the chart's
-    order, as in `GET /v1/charts/{chart_id}`. Seat *i* is in byte ⌊*i*/4⌋, at bits 2·(*i* mod 4) and up. 90,000 seats are
-    22,500 bytes.
+    A **snapshot** is base64 with two bits per seat: 0 available, 1 held, 2 booked, 3 blocked. Seats are in chart order, as in
+    `GET /v1/charts/{chart_id}`. Seat *i* is in byte ⌊*i*/4⌋, starting at bit 2·(*i* mod 4). 90,000 seats take 22,500 bytes.
 
-    A **delta** has pairs of a seat's index and its new state. Its `from` should be the version that you have. If it is
-    another one, you missed something: subscribe again with `since`.
+    A **delta** lists pairs of a seat index and its new state. Its `from` should equal your current version. If it does not, you
+    missed an update and should resubscribe with `since`.
 
-    **After a broken connection** subscribe with `since` and the last version you have. The answer is `recovered` and the
-    changes since then, however long ago that was, or a snapshot if more than 16,384 seats have changed or if it is
-    shorter. Any node can continue what another one began. After a restore from a backup the event has another `epoch`,
-    and you get a snapshot. If your version is newer than this node's, it waits for up to a second.
+    **After reconnecting**, subscribe with `since` set to your last version. The server responds with `recovered` and all changes
+    since that version, however old it is. It sends a snapshot instead if more than 16,384 seats have changed, or if a snapshot is
+    smaller. You can resume on any node. After a restore from a backup, the event has a new `epoch` and you get a snapshot. If your
+    version is ahead of the node's, the node waits up to a second to catch up.
 
-    **Without a leader** the map stays as it was. Once a node has heard of no leader for 3 s, it tells all who follow the
-    event: once, and newcomers after their snapshot. The answer to a subscription is not stale unless a `stale` frame
-    follows it directly.
+    **Without a leader**, the seat map stops changing. When a node has not heard from a leader for 3 s, it notifies each of the
+    event's subscribers once; new subscribers are notified after their snapshot. The response to a subscription is current unless a
+    `stale` frame immediately follows it.
 
     ## Keys and tokens
 
-    Once there are [keys](/docs/api/keys), the websocket opens for everybody, and shows seats and their heat. To hold seats, or
-    to follow a hold or a place in a waiting room, say who you are: with a key or a buyer's token in an [`auth`](#say-who-you-are)
-    frame. Programs on servers can send the header `Authorization` with the request that opens the websocket, too.
+    Even after [keys](/docs/api/keys) are created, anyone can open the websocket and subscribe to seats and heat. To hold seats, or
+    to subscribe to a hold or a waiting room place, authenticate by sending a key or buyer token in an [`auth`](#authenticate)
+    frame. Server-side clients can instead send the `Authorization` header in the handshake.
 
     ```text
     → {"id":1,"auth":{"token":"eyJhbGciOi…"}}
@@ -46,44 +45,44 @@ info:
     → {"id":2,"auth":{"token":"eyJhbGciOi…"}}
     ```
 
-    Send a fresh token before the old one ends: nothing is interrupted. If it ends first, or its key is revoked, the websocket
-    stays open for what everybody may see. What you followed by it ends with an `error`, and calls are 401 `unauthenticated`,
-    until you send another one.
+    Send a fresh token before the old one expires to continue without interruption. If the token expires or its key is revoked, the
+    websocket stays open for public data. Subscriptions that needed the token end with an `error`, and calls return 401
+    `unauthenticated` until you send a new one.
 
     ## Binary frames
 
-    With the subprotocol `usher.v1.bin` seats come in binary frames, and everything else as in `usher.v1.json`, the
-    default. Numbers are unsigned LEB128:
+    With the `usher.v1.bin` subprotocol, seats are sent in binary frames. Everything else is the same as in the default,
+    `usher.v1.json`. Numbers are unsigned LEB128:
 
     | frame | content |
     |---|---|
-    | snapshot | byte 1; the `id` of the subscription; version; number of seats; the 16 bytes of the epoch; the packed map as above |
-    | delta | byte 2; the `id`; from; to; number of changes; for each change, by ascending index, (index − previous index − 1)·4 + state. The previous index is −1 at first |
+    | snapshot | byte 1; the subscription's `id`; version; number of seats; the 16-byte epoch; the packed map described above |
+    | delta | byte 2; the `id`; from; to; number of changes; for each change, in ascending index order, (index − previous index − 1)·4 + state. The previous index starts at −1 |
 
-    Standing areas come in a [text frame](#standing-areas) right behind the snapshot or delta that they belong to. After
-    `recovered` all areas come, too, behind the changes: the connection may have broken before you got the last counts.
-    In JavaScript, [`decodeFrame`](/docs/reference/javascript-client#custom-websocket-clients) reads binary frames.
+    Standing areas are sent in a [text frame](#standing-areas) immediately after their snapshot or delta. After `recovered`, the
+    changes are followed by all areas, because the connection may have dropped before you received the latest counts. In JavaScript,
+    [`decodeFrame`](/docs/reference/javascript-client#custom-websocket-clients) decodes binary frames.
 
     ## Close codes
 
-    After a code of 4000–4499, connect again, with a random delay. After 4500–4999, do not.
+    After a code in 4000–4499, reconnect after a random delay. After 4500–4999, do not reconnect.
 
     | code | |
     |---|---|
-    | 4000 | the node is stopping |
-    | 4408 | the client reads too slowly: its queue of 1 MiB was full twice within a minute. The first time it got a new snapshot instead of what waited |
-    | 4500 | 16 malformed frames that are no calls, or a binary one |
+    | 4000 | the node is shutting down |
+    | 4408 | the client is reading too slowly: its 1 MiB queue overflowed twice within a minute. On the first overflow, the queued frames are replaced by a snapshot |
+    | 4500 | the client sent 16 malformed frames other than calls, or a binary frame |
 
     ## Limits
 
     | limit | |
     |---|---|
-    | subscriptions of one websocket; events that it looks at | 64 each; the next one is refused with `too_many_subscriptions` |
-    | frames to the server | text, 20 a second with a burst of 100, [calls](#calls) not counted. More are read later |
-    | idle connections | the server pings every 54 s, so a proxy must allow 60 s of silence |
-    | other websites | their pages are refused (403 `origin_not_allowed`) unless [`--allowed-origin`](/docs/operations/server#flags) names them |
+    | subscriptions per websocket; events in focus per websocket | 64 each; more are rejected with `too_many_subscriptions` |
+    | frames to the server | text only, 20 per second with a burst of 100, excluding [calls](#calls). Additional frames are delayed |
+    | idle connections | the server pings every 54 s, so a proxy needs an idle timeout of at least 60 s |
+    | other origins | rejected with 403 `origin_not_allowed` unless listed in [`--allowed-origin`](/docs/operations/server#flags) |
 
-    [Calls](#calls) have limits of their own.
+    [Calls](#calls) have their own limits.
 defaultContentType: application/json
 servers:
   node: {host: '127.0.0.1:8080', protocol: ws, description: A node on this machine}
@@ -124,10 +123,10 @@ channels:
 operations:
   subscribe:
     action: receive
-    title: What you can follow
+    title: Client frames
     description: |
-      A request has an `id` of your choice, and its answer repeats it. A second subscription to the same thing replaces
-      the first.
+      Each request has an `id` of your choice, which the response echoes. A second subscription to the same resource replaces the
+      first.
     channel: {$ref: '#/channels/live'}
     messages:
     - {$ref: '#/channels/live/messages/subscribeEvent'}
@@ -139,7 +138,7 @@ operations:
     - {$ref: '#/channels/live/messages/auth'}
   tell:
     action: send
-    title: What the server sends
+    title: Server frames
     channel: {$ref: '#/channels/live'}
     messages:
     - {$ref: '#/channels/live/messages/snapshot'}
@@ -163,12 +162,11 @@ operations:
     action: receive
     title: Calls
     description: |
-      Every call of the [HTTP API](/docs/api/) can also be a frame. Many can be under way at once. Each is answered as
-      soon as it is decided, so answers may come in another order.
+      Any [HTTP API](/docs/api/) call can also be sent as a frame. Many calls can be in flight at once. Each response is sent as
+      soon as it is ready, so responses can arrive out of order.
 
-      This sells two seats of the event that [the first guide](/docs/guides/first-seat) puts on sale. Save it as
-      `sell.mjs`, and run `node sell.mjs` with Node 22 or later. Or paste it into the console of a browser that shows the server's
-      page.
+      This example sells two seats at the event that [the first guide](/docs/guides/first-seat) puts on sale. Save it as `sell.mjs`
+      and run `node sell.mjs` with Node 22 or later, or paste it into the browser console on the server's page.
 
       ```js
       const socket = new WebSocket('ws://127.0.0.1:8080/v1/live');
@@ -196,20 +194,20 @@ operations:
 
       | limit | |
       |---|---|
-      | calls under way | 1,024, with 4 MiB in all. Further frames are read when one has ended. If none ends within a second, further calls are 503 `overloaded` until one does |
-      | size | that of the [body over HTTP](/docs/api/errors#too_large) (413 `too_large`). A frame over 2 MiB closes the websocket |
-      | only over HTTP | [what is uploaded or streamed, and what is not JSON](/docs/api/errors#http_only) |
-      | a client that does not read | is disconnected after 5 s |
+      | calls in flight | 1,024, totalling 4 MiB. The server reads further frames when a call completes. If none completes within a second, further calls get 503 `overloaded` until one does |
+      | size | the same as for an [HTTP body](/docs/api/errors#too_large) (413 `too_large`). A frame over 2 MiB closes the websocket |
+      | HTTP only | [uploads, streams and anything other than JSON](/docs/api/errors#http_only) |
+      | a client that stops reading | is disconnected after 5 s |
 
-      - **Mistakes** in a frame are answered with 400 `bad_request`, and `field` names them. The answer has no `id` if the
-        call had none, or one that is in use.
-      - **The holder.** If the request that opened the websocket has a `Usher-Holder`, as from a proxy that knows its
-        callers, all calls act for that holder. A proxy that lets only some addresses of the API through cannot do that
-        here: [`--no-calls`](/docs/operations/server#flags) turns calls off.
-      - **When a node stops** it refuses further calls with 503 `closing`, answers those under way within 15 s, and closes
-        with 4000. Calls without an answer may have had an effect. Repeat them with their keys.
-      - **Nodes without calls**, of an older release or with `--no-calls`, answer the first one with the error
-        `bad_request`. Use HTTP there.
+      - **Invalid frames** get 400 `bad_request`, with the invalid field in `field`. The response has no `id` if the call had none,
+        or used one that is already in flight.
+      - **Holder.** If the handshake has a `Usher-Holder` header, for example from an authenticating proxy, all calls act for that
+        holder. A proxy that allows only some API paths cannot filter websocket calls; disable them with
+        [`--no-calls`](/docs/operations/server#flags).
+      - **On shutdown**, a node rejects new calls with 503 `closing`, completes those in flight within 15 s, and closes with code
+        4000. A call that got no response may have taken effect, so retry it with the same idempotency key.
+      - **Nodes without call support**, because they run an older release or use `--no-calls`, respond to the first call with the
+        error `bad_request`. Fall back to HTTP.
       - **Metrics** count calls as HTTP requests.
 
       To send many calls at once over HTTP, use [`POST /v1/batch`](/docs/api/batch).
@@ -220,14 +218,14 @@ operations:
       messages: [{$ref: '#/channels/live/messages/answer'}]
   answer:
     action: send
-    title: Answers to calls
+    title: Call responses
     channel: {$ref: '#/channels/live'}
     messages: [{$ref: '#/channels/live/messages/answer'}]
 components:
   messages:
     subscribeEvent:
-      title: Follow an event
-      summary: 'Answered with a `snapshot`, or with `recovered` if `since` was given; then a `delta` comes for each change.'
+      title: Subscribe to an event
+      summary: 'The server responds with a `snapshot`, or with `recovered` if `since` was given, and then sends a `delta` for each change.'
       payload:
         type: object
         additionalProperties: false
@@ -242,17 +240,17 @@ components:
               event_id: {$ref: 'openapi.yaml#/components/schemas/EventID'}
               since:
                 type: object
-                description: What you have, after a broken connection or a gap.
+                description: Your last known state, when resuming after a disconnect or a gap.
                 additionalProperties: false
                 required: [epoch, version]
                 properties:
                   epoch: {type: string}
                   version: {type: integer, format: int64}
-              heat: {type: boolean, default: false, description: 'Also send [how contested](#how-contested-an-event-is) the seats are.'}
+              heat: {type: boolean, default: false, description: 'Also send the seats'' [heat](#heat).'}
       examples: [{name: again, payload: {id: 1, subscribe: {event_id: 'metalist:2030-05-01:19:30', since: {epoch: 0b2c63ec5ad843c7a2ddc4f6a4d7b4a1, version: 7}}}}]
     subscribeHold:
-      title: Follow a hold
-      summary: 'Answered with a `hold`. Another one comes at once whenever its `status`, `expires_at` or `payment` changes, also after the hold has ended.'
+      title: Subscribe to a hold
+      summary: 'The server responds with a `hold` frame, and sends another whenever the `status`, `expires_at` or `payment` changes, even after the hold has ended.'
       payload:
         type: object
         additionalProperties: false
@@ -262,8 +260,8 @@ components:
           subscribe: {type: object, additionalProperties: false, required: [hold_id], properties: {hold_id: {type: string}}}
       examples: [{name: hold, payload: {id: 2, subscribe: {hold_id: hold_7f3k}}}]
     subscribeEntry:
-      title: Follow an entry of a waiting list
-      summary: 'Answered with the entry in a `waitlist` frame. Another one comes at once when the party is offered seats, and when the offer has been booked or has lapsed.'
+      title: Subscribe to a waiting list entry
+      summary: 'The server responds with the entry in a `waitlist` frame. It sends another when the party is offered seats, and when the offer is booked or expires.'
       payload:
         type: object
         additionalProperties: false
@@ -273,8 +271,8 @@ components:
           subscribe: {type: object, additionalProperties: false, required: [entry_id], properties: {entry_id: {type: string}}}
       examples: [{name: entry, payload: {id: 5, subscribe: {entry_id: wait_3m8k}}}]
     subscribeTicket:
-      title: Follow a place in a waiting room
-      summary: 'Answered with the place in a `queue` frame. More of them come as it changes.'
+      title: Subscribe to a waiting room place
+      summary: 'The server responds with the place in a `queue` frame, and sends more as the place changes.'
       payload:
         type: object
         additionalProperties: false
@@ -284,8 +282,8 @@ components:
           subscribe: {type: object, additionalProperties: false, required: [ticket], properties: {ticket: {type: string}}}
       examples: [{name: ticket, payload: {id: 3, subscribe: {ticket: tick_9x2m}}}]
     unsubscribe:
-      title: Stop following
-      summary: 'Names one event, hold, entry or ticket. Answered with `ok`.'
+      title: Unsubscribe
+      summary: 'Ends the subscription to one event, hold, entry or ticket. The server responds with `ok`.'
       payload:
         type: object
         additionalProperties: false
@@ -296,19 +294,19 @@ components:
             type: object
             additionalProperties: false
             properties:
-              event_id: {$ref: 'openapi.yaml#/components/schemas/EventID', description: This event.}
+              event_id: {$ref: 'openapi.yaml#/components/schemas/EventID', description: The event to unsubscribe from.}
               hold_id: {type: string}
               entry_id: {type: string}
               ticket: {type: string}
       examples: [{name: event, payload: {id: 4, unsubscribe: {event_id: 'metalist:2030-05-01:19:30'}}}]
     focus:
-      title: Look at seats
-      summary: 'Says what the client looks at in an event: seats, a section, or nothing. Answered with `ok`.'
+      title: Set the focus
+      summary: 'Reports what the client is viewing in an event: seats, a section, or nothing. The server responds with `ok`.'
       description: |
-        It makes the connection a viewer. A connection has one focus an event; the next one replaces it, and it ends with
-        the connection or `unsubscribe`. It needs no subscription. With one that has `heat`, the client is told how its
-        focus stands whenever that changes, at most once a second: of several seats the most viewers and the least chance.
-        After an error the old focus stays. What comes after the `ok` is about the new one.
+        Setting a focus counts the connection as a viewer, and does not require a subscription. A connection has one focus per
+        event. It lasts until it is replaced, the client sends `unsubscribe`, or the connection closes. If the subscription has
+        `heat`, the client receives updates for its focus at most once a second; for several seats, these give the highest viewer
+        count and the lowest chance. After an error, the previous focus remains. Frames that follow the `ok` refer to the new focus.
       payload:
         type: object
         additionalProperties: false
@@ -322,14 +320,14 @@ components:
             properties:
               event_id: {$ref: 'openapi.yaml#/components/schemas/EventID'}
               seat_ids: {type: array, minItems: 1, maxItems: 64, items: {type: string}}
-              section: {type: string, description: 'In place of `seat_ids`.'}
+              section: {type: string, description: 'An alternative to `seat_ids`.'}
       examples: [{name: seat, payload: {id: 7, focus: {event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1]}}}]
     auth:
-      title: Say who you are
-      summary: 'Sends a key''s secret or a buyer''s token. Answered with `ok` and the `caller`, or with the error `unauthenticated`, which changes nothing.'
+      title: Authenticate
+      summary: 'Sends a key''s secret or a buyer token. The server responds with `ok` and the `caller`, or with the error `unauthenticated`, which leaves the connection unchanged.'
       description: |
-        From then on you are that caller. If it is another one than before, what you follow of holds and places in waiting rooms
-        ends with an `error`.
+        The connection then acts as that caller. If the caller has changed, subscriptions to holds and waiting room places end with
+        an `error`.
       payload:
         type: object
         additionalProperties: false
@@ -339,8 +337,8 @@ components:
           auth: {type: object, additionalProperties: false, required: [token], properties: {token: {type: string}}}
       examples: [{name: token, payload: {id: 1, auth: {token: eyJhbGciOi…}}}]
     recognised:
-      title: You are recognised
-      summary: 'The answer to `auth`. `caller` is what [`GET /v1/caller`](/docs/api/keys#ask-who-one-is) answers.'
+      title: Authenticated
+      summary: 'The response to `auth`. `caller` is the same as in [`GET /v1/caller`](/docs/api/keys#identify-the-caller).'
       payload:
         type: object
         required: [id, ok, caller]
@@ -350,8 +348,8 @@ components:
           caller: {$ref: 'openapi.yaml#/components/schemas/Caller'}
       examples: [{name: buyer, payload: {id: 1, ok: true, caller: {trusted: false, role: buyer, key_id: key_d2f6k3x7q4ma, name: web-shop, holder_id: ada, venues: [metalist], expires_at: '2026-12-24T12:00:00Z'}}}]
     token:
-      title: Your token ends
-      summary: 'Comes a minute before your token ends, and when it has ended. With a token for less than five minutes, the first comes when a fifth of its time is left.'
+      title: Token expiry
+      summary: 'Sent one minute before your token expires, and again when it has expired. For a token valid for less than five minutes, the first is sent when a fifth of its lifetime remains.'
       payload:
         type: object
         required: [auth]
@@ -361,60 +359,60 @@ components:
             required: [status]
             properties:
               status: {type: string, enum: [ending, ended]}
-              ends_in: {type: integer, description: 'Seconds that are left. Only with `ending`.'}
-              reason: {type: string, description: 'Why it has ended, for people. Only with `ended`.'}
+              ends_in: {type: integer, description: 'Seconds remaining. Only with `ending`.'}
+              reason: {type: string, description: 'A human-readable reason. Only with `ended`.'}
       examples:
       - {name: ending, payload: {auth: {status: ending, ends_in: 60}}}
       - {name: ended, payload: {auth: {status: ended, reason: 'the caller was not recognised: the key key_d2f6k3x7q4ma (web-shop) is revoked'}}}
     call:
       title: A call
-      summary: Makes a call of the API.
+      summary: Makes an API call.
       payload:
         type: object
         additionalProperties: false
         required: [call]
         properties:
-          id: {type: integer, format: int64, minimum: 0, description: A whole number that no other call under way has.}
+          id: {type: integer, format: int64, minimum: 0, description: An integer that is unique among the calls in flight.}
           call: {type: string, description: 'Method, path and query, as in HTTP.'}
-          body: {description: What would be the body over HTTP.}
-          idempotency_key: {type: string, description: 'What would be the header [`Idempotency-Key`](/docs/api/#repeat-a-write). It is the same key over HTTP, so a call that was cut off can be repeated there.'}
-          headers: {type: object, additionalProperties: {type: string}, description: 'Others, such as `{"Admission-Token":"…","Usher-Holder":"ann"}`.'}
+          body: {description: The request body.}
+          idempotency_key: {type: string, description: 'Equivalent to the [`Idempotency-Key`](/docs/api/#idempotency) header. Keys are shared with HTTP, so you can retry an interrupted call there.'}
+          headers: {type: object, additionalProperties: {type: string}, description: 'Other headers, such as `{"Admission-Token":"…","Usher-Holder":"ann"}`.'}
       examples: [{name: hold, payload: {id: 7, call: POST /v1/reservations, body: {event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1], holder_id: ann}, idempotency_key: order-1}}]
     answer:
-      title: The answer to a call
-      summary: 'Has the `status` and the `body` of HTTP, also when the call is refused: then `body` is the [problem](/docs/api/errors).'
+      title: A call response
+      summary: 'Carries the HTTP `status` and `body`. If the call was rejected, `body` is the [problem](/docs/api/errors).'
       payload:
         type: object
         required: [status]
         properties:
-          id: {type: integer, format: int64, description: 'That of the call. Absent if the call had none, or one that is in use.'}
+          id: {type: integer, format: int64, description: 'The call''s `id`. Absent if the call had none, or used one that is already in flight.'}
           status: {type: integer}
-          headers: {type: object, additionalProperties: {type: string}, description: 'Those of `Location`, `Retry-After`, `ETag`, `Allow`, `Link` and `Usher-…` that the answer has.'}
+          headers: {type: object, additionalProperties: {type: string}, description: 'Any `Location`, `Retry-After`, `ETag`, `Allow`, `Link` and `Usher-…` headers of the response.'}
           body: {description: 'Absent for 204 and 304.'}
       examples: [{name: held, payload: {id: 7, status: 201, headers: {Location: /v1/reservations/hold_7f3k}, body: {hold_id: hold_7f3k}}}]
     ok:
       title: Done
-      summary: The request with this `id` was carried out.
+      summary: The request with this `id` succeeded.
       payload: {type: object, required: [id, ok], properties: {id: {type: integer, format: int64}, ok: {type: boolean}}}
       examples: [{name: ok, payload: {id: 4, ok: true}}]
     error:
       title: Refused
-      summary: A request was refused.
+      summary: A request was rejected.
       payload:
         type: object
         required: [error]
         properties:
-          id: {type: integer, format: int64, description: Absent if the request had none that could be read.}
+          id: {type: integer, format: int64, description: Absent if the request had no valid `id`.}
           error:
             type: object
             required: [code, message]
             properties:
-              code: {type: string, description: 'One of the [codes of the API](/docs/api/errors).'}
-              message: {type: string, description: For people.}
+              code: {type: string, description: 'One of the [API error codes](/docs/api/errors).'}
+              message: {type: string, description: Human-readable text.}
       examples: [{name: unknown, payload: {id: 5, error: {code: unknown_event, message: 'unknown event: hall:2030-05-01'}}}]
     snapshot:
       title: All seats
-      summary: 'The [state of all seats](#seat-maps): the answer to a subscription. It comes again whenever it is shorter than the changes.'
+      summary: 'The [state of all seats](#seat-maps), sent in response to a subscription. It is sent again whenever it is smaller than the equivalent delta.'
       payload:
         type: object
         required: [id, snapshot]
@@ -425,14 +423,14 @@ components:
             required: [event_id, epoch, version, seats]
             properties:
               event_id: {type: string}
-              epoch: {type: string, description: 'To which the version belongs. For `since`.'}
+              epoch: {type: string, description: 'The epoch of the version, for use in `since`.'}
               version: {type: integer, format: int64}
-              seats: {type: string, description: 'Base64, two bits a seat.'}
-              areas: {$ref: '#/components/schemas/FreePlaces', description: 'All standing areas, as pairs: the index in the chart, and the free places. Absent if there are none.'}
+              seats: {type: string, description: 'Base64, two bits per seat.'}
+              areas: {$ref: '#/components/schemas/FreePlaces', description: 'All standing areas, as pairs of chart index and free places. Absent if there are none.'}
       examples: [{name: hall, payload: {id: 1, snapshot: {event_id: 'hall:2030-05-01', epoch: 0b2c63ec5ad843c7a2ddc4f6a4d7b4a1, version: 6, seats: AAQAAA==, areas: [[0, 120]]}}}]
     recovered:
-      title: Nothing was missed
-      summary: 'The answer to a subscription with `since`. The changes from there to `version` follow.'
+      title: Subscription recovered
+      summary: 'The response to a subscription with `since`. It is followed by the changes from there to `version`.'
       payload:
         type: object
         required: [id, recovered]
@@ -457,17 +455,17 @@ components:
             required: [event_id, from, to, seats]
             properties:
               event_id: {type: string}
-              from: {type: integer, format: int64, description: The version that you should have.}
-              to: {type: integer, format: int64, description: The version that you have then.}
+              from: {type: integer, format: int64, description: The version that the delta applies to.}
+              to: {type: integer, format: int64, description: The version after applying the delta.}
               seats:
                 type: array
-                description: 'Pairs: the index of a seat in the chart, and its new state.'
+                description: 'Pairs of a seat''s chart index and its new state.'
                 items: {type: array, minItems: 2, maxItems: 2, items: {type: integer}}
               areas: {$ref: '#/components/schemas/FreePlaces', description: 'The areas that changed, as in `snapshot`. Absent if none did.'}
       examples: [{name: held, payload: {delta: {event_id: 'hall:2030-05-01', from: 6, to: 7, seats: [[17, 1]]}}}]
     areas:
       title: Standing areas
-      summary: Follows a [binary frame](#binary-frames), which has no room for them.
+      summary: Follows a [binary frame](#binary-frames), which cannot carry areas.
       payload:
         type: object
         required: [areas]
@@ -477,18 +475,18 @@ components:
             required: [event_id, to, areas]
             properties:
               event_id: {type: string}
-              from: {type: integer, format: int64, description: 'Absent if `areas` has all of them, as behind a snapshot.'}
+              from: {type: integer, format: int64, description: 'Absent if `areas` lists every area, as it does after a snapshot.'}
               to: {type: integer, format: int64}
               areas: {$ref: '#/components/schemas/FreePlaces'}
       examples: [{name: pit, payload: {areas: {event_id: 'hall:2030-05-01', from: 6, to: 7, areas: [[0, 119]]}}}]
     binary:
       title: Seats in a binary frame
-      summary: 'With `usher.v1.bin`, in place of `snapshot` and `delta`: [binary frames](#binary-frames).'
+      summary: 'With `usher.v1.bin`, [binary frames](#binary-frames) replace `snapshot` and `delta`.'
       contentType: application/octet-stream
       payload: {type: string, format: binary}
     stale:
-      title: The map may be old
-      summary: 'The node has heard of no leader for `seconds`.'
+      title: The map may be stale
+      summary: 'The node has not heard from a leader for `seconds`.'
       payload:
         type: object
         required: [stale]
@@ -508,47 +506,47 @@ components:
         type: object
         required: [hold]
         properties:
-          id: {type: integer, format: int64, description: Only in the answer to the subscription.}
+          id: {type: integer, format: int64, description: Only in the response to the subscription.}
           hold:
             type: object
             required: [hold_id, status, server_time]
             properties:
               hold_id: {type: string}
               status: {type: string, enum: [held, paying, booked, released, expired]}
-              expires_at: {type: string, format: date-time, description: When it ends or ended. Absent once it is booked.}
-              server_time: {type: string, format: date-time, description: The log's time. Run countdowns from it.}
+              expires_at: {type: string, format: date-time, description: When the hold expires or ended. Absent once it is booked.}
+              server_time: {type: string, format: date-time, description: The log's clock. Base countdowns on it.}
               payment: {$ref: '#/components/schemas/FollowedPayment'}
       examples: [{name: held, payload: {id: 2, hold: {hold_id: hold_7f3k, status: held, expires_at: '2026-12-24T10:08:00Z', server_time: '2026-12-24T10:00:00Z'}}}]
     waitlist:
-      title: An entry of a waiting list
+      title: A waiting list entry
       payload:
         type: object
         required: [waitlist]
         properties:
-          id: {type: integer, format: int64, description: Only in the answer to the subscription.}
+          id: {type: integer, format: int64, description: Only in the response to the subscription.}
           waitlist: {$ref: 'openapi.yaml#/components/schemas/WaitlistEntry'}
       examples: [{name: offered, payload: {waitlist: {entry_id: wait_3m8k, event_id: 'metalist:2030-05-01:19:30', holder_id: ada, quantity: 2, status: offered, joined_at: '2030-04-01T10:00:00Z', hold_id: hold_7f3k, offer_expires_at: '2030-04-03T18:15:00Z'}}}]
     queue:
       title: A place in a waiting room
       description: |
-        | what | comes |
+        | change | is sent |
         |---|---|
-        | a change of state, an admission, a pause and its end, a milestone | within a second |
-        | a new position | at each change for the first 100; every second up to 1,000; every 5 s up to 10,000; every 15 s beyond |
+        | a state change, an admission, a pause or resumption, a milestone | within a second |
+        | a new position | on every change for the first 100; every second up to 1,000; every 5 s up to 10,000; every 15 s beyond |
         | a new estimate or pace | every 15 s |
 
-        Nothing is sent when nothing has changed. Without a leader, the last known state stays. `expired` and `left` are
-        final. `admission_token` is sent only to those who subscribed to that ticket.
+        Frames are sent only when something has changed. Without a leader, the last known state remains. `expired` and `left` are
+        final. `admission_token` is sent only to subscribers of that ticket.
       payload:
         type: object
         required: [queue]
         properties:
-          id: {type: integer, format: int64, description: Only in the answer to the subscription.}
+          id: {type: integer, format: int64, description: Only in the response to the subscription.}
           queue: {$ref: '#/components/schemas/FollowedPlace'}
       examples: [{name: near, payload: {queue: {ticket: tick_9x2m, event_id: 'hall:2030-05-01', state: waiting, position: 100, ahead: 99, milestone: next_100, rate_per_minute: 600, entrant: 5f0c, phase: line, server_time: '2026-12-24T10:00:00Z'}}}]
     lobby:
       title: The lobby
-      summary: 'Comes at most every 2 s, in one frame for all. It has no `ticket`, stands for all tickets in the lobby of its `event_id`, and changes nothing else of them.'
+      summary: 'Sent at most every 2 s, as a single shared frame. It has no `ticket`: it applies to all tickets in the lobby of its `event_id`, and leaves their other fields unchanged.'
       payload:
         type: object
         required: [queue]
@@ -561,7 +559,7 @@ components:
               state: {type: string, const: lobby}
               phase: {type: string, enum: [before, drawing, line]}
               opens_at: {type: string, format: date-time}
-              in_lobby: {type: integer, description: How many people are there.}
+              in_lobby: {type: integer, description: The number of people in the lobby.}
               rate_per_minute: {type: integer}
               paused: {type: boolean}
               paused_reason: {type: string}
@@ -569,7 +567,7 @@ components:
       examples: [{name: lobby, payload: {queue: {event_id: 'hall:2030-05-01', state: lobby, phase: before, opens_at: '2026-12-24T10:30:00Z', in_lobby: 48211, rate_per_minute: 0, server_time: '2026-12-24T10:00:00Z'}}}]
     gone:
       title: A ticket that is gone
-      summary: The last frame about a ticket that no longer exists, because a restored backup did not have it.
+      summary: The final frame for a ticket that no longer exists because the server was restored from an earlier backup.
       payload:
         type: object
         required: [queue]
@@ -585,18 +583,18 @@ components:
               server_time: {type: string, format: date-time}
       examples: [{name: gone, payload: {queue: {ticket: tick_9x2m, event_id: 'hall:2030-05-01', state: left, reason: unknown, server_time: '2026-12-24T10:00:00Z'}}}]
     heat:
-      title: How contested an event is
-      summary: 'For subscriptions with `heat`: first `classes` of everything, then changes, and the client''s own focus.'
+      title: Heat
+      summary: 'For subscriptions with `heat`: first the `classes` of all seats and sections, then changes and the client''s own focus.'
       description: |
-        [Heat](/docs/api/events#read-the-heat) is approximate, and belongs to the node that you ask.
+        [Heat](/docs/api/events#read-the-heat) is approximate and local to the node you are connected to.
 
-        - **Classes** go from 0 (quiet) to 7, four bits a seat: seat *i* is in byte ⌊*i*/2⌋ at bits 4·(*i* mod 2) and up.
-          The score is decayed attempts plus viewers. It is class 0 below 1, class 1 from 1 on, class 2 from 4 on, then
-          from 16, 64, … to 4,096. A section's score is that of 16 of its average seats.
-        - **Changes** come at most once a second, with at most 512 seats: the hottest of those that changed and some of the
-          others. The rest follows. `classes` can come again at any time and replaces everything.
-        - **Slow readers** lose heat first: it is not queued while half of the connection's queue is in use, and no seat
-          frame gives way to it.
+        - **Classes** range from 0 (quiet) to 7, with four bits per seat: seat *i* is in byte ⌊*i*/2⌋, starting at bit 4·(*i* mod
+          2). The score is decayed attempts plus viewers. A score below 1 is class 0; class 1 starts at 1, class 2 at 4, and the
+          following classes at 16, 64, … up to 4,096. A section's score is 16 times that of its average seat.
+        - **Changes** are sent at most once a second, with up to 512 seats: the hottest changed seats and some of the others. The
+          rest follow in later frames. `classes` can be sent again at any time, and replaces all previous state.
+        - **Slow readers** lose heat frames first. Heat is not queued while the connection's queue is at least half full, and it
+          never displaces seat frames.
       payload:
         type: object
         required: [heat]
@@ -606,32 +604,32 @@ components:
             required: [event_id]
             properties:
               event_id: {type: string}
-              classes: {type: string, description: 'Base64: the classes of all seats.'}
+              classes: {type: string, description: 'The classes of all seats, in base64.'}
               sections:
                 type: array
-                description: "With `classes` the classes of all sections in the chart's order, else pairs of a section's index and its new class. Absent if empty."
+                description: 'With `classes`: the classes of all sections, in chart order. Otherwise, pairs of a section''s index and its new class. Absent if empty.'
                 items: {oneOf: [{type: integer}, {type: array, minItems: 2, maxItems: 2, items: {type: integer}}]}
               seats:
                 type: array
-                description: "Pairs: a seat's index and its new class. Absent if empty."
+                description: 'Pairs of a seat''s index and its new class. Absent if empty.'
                 items: {type: array, minItems: 2, maxItems: 2, items: {type: integer}}
               viewers: {type: integer, description: Connections whose focus is in the event.}
               focus:
                 type: object
-                description: How the client's own focus stands.
+                description: The heat of the client's own focus.
                 required: [viewers, chance]
                 properties:
-                  viewers: {type: integer, description: Connections that look there.}
-                  chance: {type: number, description: How likely one more buyer is to get the seat now.}
+                  viewers: {type: integer, description: Connections with the same focus.}
+                  chance: {type: number, description: The probability that one more buyer gets the seat now.}
       examples:
       - {name: all, payload: {heat: {event_id: 'hall:2030-05-01', classes: AAAFAA==, sections: [0, 3], viewers: 2210}}}
       - {name: change, payload: {heat: {event_id: 'hall:2030-05-01', seats: [[17, 5], [18, 0]], sections: [[1, 4]], viewers: 2214}}}
       - {name: focus, payload: {heat: {event_id: 'hall:2030-05-01', focus: {viewers: 1842, chance: 0.000543}}}}
   schemas:
-    ID: {type: integer, format: int64, minimum: 0, description: Your choice. The answer repeats it.}
+    ID: {type: integer, format: int64, minimum: 0, description: Chosen by the client and echoed in the response.}
     FreePlaces:
       type: array
-      description: "Pairs: a standing area's index in the chart, and its free places."
+      description: 'Pairs of a standing area''s chart index and its free places.'
       items: {type: array, minItems: 2, maxItems: 2, items: {type: integer}}
     FollowedPayment:
       x-extends: HoldPayment
@@ -642,4 +640,4 @@ components:
       x-without: [redirect_url]
       type: object
       properties:
-        milestone: {type: string, enum: [next_1000, next_100, next_10, next], description: 'Each comes once a subscription.'}
+        milestone: {type: string, enum: [next_1000, next_100, next_10, next], description: 'Each is sent once per subscription.'}

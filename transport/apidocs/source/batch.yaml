@@ -1,28 +1,29 @@
 tags:
 - name: Batches
   description: |
-    A batch makes many calls in one request. That costs a fraction of what they cost one by one, and
-    [claims](/docs/api/reservations#many-claims-a-second) in it are decided together.
+    A batch sends many calls in one request, at a fraction of the cost of sending them individually. The
+    [claims](/docs/api/reservations#high-claim-rates) in a batch are decided together.
 paths:
   /v1/batch:
     post:
       operationId: batch
       tags: [Batches]
       x-right: ask
-      summary: Make many calls
+      summary: Send a batch
       description: |
-        - **Each call stands for itself.** One may fail while the others succeed, so the batch is 200 whatever its answers say.
-          It is refused as a whole only if it cannot be read; then no call was made.
-        - **The calls run at the same time**, in no order. The answers stand in the order of the calls. So send a call that needs
-          the answer of another in the next batch. To get several seats or none, ask for them in one
+        - **Calls are independent.** One can fail while the others succeed, so the batch returns 200 regardless of the individual
+          results. The whole batch is rejected only if it cannot be parsed, in which case no call is executed.
+        - **Calls run concurrently**, in no particular order. Results are returned in the order of the calls. If a call depends on
+          the result of another, send it in the next batch. To get several seats atomically, request them in one
           [reservation](/docs/api/reservations#hold-seats).
-        - **Repeat it** if its answer was lost, with the same `idempotency_key` in each call. A key for the whole batch is refused.
-        - **A holder** whom the batch names in the header `Usher-Holder` is that of all its calls.
-        - **Limits.** The request has at most 8 MiB, and each body the limit that it has alone. Calls that cannot begin within
-          20 s, or after 64 MiB of answers, are 503 `overloaded` and had no effect.
-        - **Some calls** cannot be in a batch: [`http_only`](/docs/api/errors#http_only) says which.
-        - **Behind a proxy** that lets only some addresses of the API through, [`--no-calls`](/docs/operations/server#flags) turns batches
-          off, because it cannot see what they ask for. They are 404 then.
+        - **Retries.** If the response is lost, resend the batch with the same `idempotency_key` in each call. An idempotency key
+          for the batch as a whole is rejected.
+        - **Holder.** A `Usher-Holder` header on the batch applies to all its calls.
+        - **Limits.** The request can be at most 8 MiB, and each body has the same limit as in a separate request. Calls that cannot
+          start within 20 s, or after 64 MiB of results, return 503 `overloaded` and have no effect.
+        - **Some operations** cannot be batched. See [`http_only`](/docs/api/errors#http_only).
+        - **Proxies.** A proxy that allows only some API paths cannot see inside a batch. In that case, disable batches with
+          [`--no-calls`](/docs/operations/server#flags); this endpoint then returns 404.
       parameters:
       - {$ref: '#/components/parameters/Holder'}
       - {$ref: '#/components/parameters/CheckAnswer'}
@@ -37,7 +38,7 @@ paths:
               - {id: 2, call: 'GET /v1/events/metalist:2030-05-02'}
       responses:
         '200':
-          description: What each call was answered.
+          description: The result of each call.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/BatchAnswer'}
@@ -56,15 +57,15 @@ components:
         calls: {type: array, items: {$ref: '#/components/schemas/Call'}, maxItems: 1000}
     Call:
       type: object
-      description: A call of this API, as it would be made over HTTP.
+      description: One API call, equivalent to an HTTP request.
       additionalProperties: false
       required: [call]
       properties:
-        id: {type: integer, format: int64, minimum: 0, description: 'Comes back in the answer.'}
+        id: {type: integer, format: int64, minimum: 0, description: 'Echoed in the result.'}
         call: {type: string, description: 'Method, path and query: `GET /v1/events?limit=10`.'}
-        body: {type: object, additionalProperties: true, description: What would be the body over HTTP.}
-        idempotency_key: {type: string, minLength: 1, maxLength: 128, description: 'What would be the header [`Idempotency-Key`](/docs/api/#repeat-a-write). It is the same key over HTTP.'}
-        headers: {type: object, additionalProperties: {type: string}, description: 'Others, such as `{"Admission-Token":"…"}`.'}
+        body: {type: object, additionalProperties: true, description: The request body.}
+        idempotency_key: {type: string, minLength: 1, maxLength: 128, description: 'Equivalent to the [`Idempotency-Key`](/docs/api/#idempotency) header. Keys are shared with plain HTTP requests.'}
+        headers: {type: object, additionalProperties: {type: string}, description: 'Other headers, such as `{"Admission-Token":"…"}`.'}
     BatchAnswer:
       type: object
       required: [answers]
@@ -74,7 +75,7 @@ components:
       type: object
       required: [status]
       properties:
-        id: {type: integer, format: int64, description: That of the call. Absent if it had none.}
-        status: {type: integer, format: int64, description: As over HTTP.}
-        headers: {type: object, additionalProperties: {type: string}, description: 'Those of `Location`, `Retry-After`, `ETag`, `Allow`, `Link` and `Usher-…` that the answer has.'}
-        body: {type: object, additionalProperties: true, description: 'As over HTTP: that of the call, or a [problem](/docs/api/errors). 204 and 304 have none.'}
+        id: {type: integer, format: int64, description: The call's `id`. Absent if it had none.}
+        status: {type: integer, format: int64, description: The HTTP status code.}
+        headers: {type: object, additionalProperties: {type: string}, description: 'Any `Location`, `Retry-After`, `ETag`, `Allow`, `Link` and `Usher-…` headers of the response.'}
+        body: {type: object, additionalProperties: true, description: 'The response body, or a [problem](/docs/api/errors). Absent for 204 and 304.'}

@@ -1,17 +1,17 @@
 tags:
 - name: Bookings
   description: |
-    A booking is a [hold](/docs/api/reservations) that was paid. Usher reserves the money at a payment provider, books the seats,
-    and only then takes the money. So nobody pays without getting seats, nor the other way round.
+    A booking is a [hold](/docs/api/reservations) that has been paid for. Usher authorizes the payment with the provider, books the
+    seats, and only then captures the payment. No one pays without getting seats, and no one gets seats without paying.
 
     ## Payment methods
 
-    Which ones there are is the [operator's choice](/docs/operations/payments#payment-providers). Send an `Idempotency-Key` with
-    all of them. If the answer is lost, repeat the call: it joins the payment, and pays only once.
+    The [operator chooses](/docs/operations/payments#payment-providers) which methods are available. Send an `Idempotency-Key` with
+    every method. If the response is lost, retry the request: it joins the existing payment, so the buyer is charged only once.
 
-    ### Try it out
+    ### Sandbox
 
-    `sandbox` takes no money. With `outcome` it fails in all the ways in which a payment can.
+    `sandbox` charges nothing. Use `outcome` to simulate each way in which a payment can fail.
 
     ```http
     POST /v1/bookings
@@ -20,11 +20,12 @@ tags:
     {"hold_id": "hold_7f3k", "payment": {"method": "sandbox"}}
     ```
 
-    ### Take the money yourself
+    ### External payments
 
-    With `external` the shop first takes the money, and then books with its own `reference` of the payment. Give the money back if
-    the answer is an error (4xx), or if the payment ends as `returned`. After a cancellation, `refunded` of the booking says how
-    much is to go back. Usher believes this call, so [only your own servers](/docs/operations/payments#payment-providers) may make it.
+    With `external`, the shop collects the payment first, and then books with its own payment `reference`. Refund the buyer if the
+    response is a 4xx error, or if the payment ends as `returned`. After a cancellation, the booking's `refunded` is the amount to
+    refund. Usher trusts this request, so [only your own servers](/docs/operations/payments#payment-providers) may be allowed to
+    send it.
 
     ```http
     POST /v1/bookings
@@ -37,7 +38,7 @@ tags:
 
     ### Cards with Stripe
 
-    Stripe.js makes a `payment_method` of the card in the buyer's page.
+    In the buyer's browser, Stripe.js turns the card details into a `payment_method`.
 
     ```http
     POST /v1/bookings
@@ -48,9 +49,9 @@ tags:
                  "return_url": "https://shop.example/tickets"}}
     ```
 
-    If the bank wants to hear from the buyer, the answer is 202, and `payment.next` says how. With `return_url` it has the `url`
-    of the page to open. Without, give its `client_secret` to `stripe.handleNextAction`. Then [follow the
-    payment](#follow-a-payment). A test card that needs this is
+    If the bank requires authentication, the response is 202 and `payment.next` says how to proceed. If you sent a `return_url`, it
+    contains the `url` of the page to open. Otherwise, pass its `client_secret` to `stripe.handleNextAction`. Then
+    [track the payment](#track-a-payment). This test card requires authentication:
 
     ```http
     POST /v1/bookings
@@ -62,7 +63,8 @@ tags:
                  "return_url": "https://shop.example/tickets"}}
     ```
 
-    Stripe's Payment Element gives a confirmation token instead. [`<usher-checkout>`](/docs/reference/components#stripe) uses that:
+    Stripe's Payment Element produces a confirmation token instead, which is what
+    [`<usher-checkout>`](/docs/reference/components#stripe) sends:
 
     ```http
     POST /v1/bookings
@@ -72,26 +74,27 @@ tags:
      "payment": {"method": "stripe", "confirmation_token": "ctoken_1Qx7Tk2e"}}
     ```
 
-    ## Follow a payment
+    ## Track a payment
 
-    After a 202 the payment goes on by itself, even if nobody asks. To learn how it ends, [read the
-    hold](/docs/api/reservations#read-a-hold) once a second, or follow it over the [websocket](/docs/api/live), until its
-    `payment.status` is neither `pending` nor `late`. The hold shows its newest payment until 24 hours after that ended.
+    After a 202, the payment continues in the background whether or not you poll. To get the result,
+    [read the hold](/docs/api/reservations#read-a-hold) once a second, or subscribe to it over the [websocket](/docs/api/live),
+    until `payment.status` is neither `pending` nor `late`. A hold includes its latest payment until 24 hours after that payment
+    ended.
 
-    | hold | `payment.status` | means |
+    | hold | `payment.status` | meaning |
     |---|---|---|
-    | `paying` | `pending` | the provider has not answered, or waits for the buyer. `expires_at` is put off by [`--payment-grace`](/docs/operations/payments#payment-providers) (30 s) at most |
-    | `booked` | `succeeded` | `booking_id` is the booking |
-    | `released` | `declined` | `reason` says why, for people, and `decline_code` for programs. The seats are on sale again |
-    | `held` | `failed` | `reason` says why, for people. Nothing was taken. Pay again, with the same `Idempotency-Key` or another |
-    | `expired`, `released` | `late` | the hold ended first. Usher finds out what became of the money, or whether the seats of several events can be had again |
-    | `expired`, `released` | `succeeded`, with `"late":true` | the money came, all seats were still free, and they are booked: `booking_id` |
-    | `expired`, `released` | `returning`, then `returned` | there is no booking; the money goes back, has gone back |
+    | `paying` | `pending` | the provider has not responded, or is waiting for the buyer. `expires_at` is extended by up to [`--payment-grace`](/docs/operations/payments#payment-providers) (30 s) |
+    | `booked` | `succeeded` | `booking_id` identifies the booking |
+    | `released` | `declined` | `reason` is the human-readable cause and `decline_code` the machine-readable one. The seats are back on sale |
+    | `held` | `failed` | `reason` is the human-readable cause. Nothing was charged. Pay again, with the same `Idempotency-Key` or a new one |
+    | `expired`, `released` | `late` | the hold ended before the payment did. Usher is determining the payment's result, or whether a multi-event hold's seats can be claimed again |
+    | `expired`, `released` | `succeeded`, with `"late":true` | the payment arrived while all seats were still free, so they are booked as `booking_id` |
+    | `expired`, `released` | `returning`, then `returned` | there is no booking. The refund is in progress, then complete |
 
-    A hold that is being paid cannot be extended, or paid in another way. The same call with its `Idempotency-Key` joins the
-    payment, also while its money is `late`. Releasing the hold is allowed: then the money goes back.
+    While a hold is being paid for, it cannot be extended or paid for by another method. A retry with the same `Idempotency-Key`
+    joins the payment, even while it is `late`. You can release the hold, in which case the payment is refunded.
 
-    This payment takes five seconds, as if a buyer had to confirm it:
+    This payment takes five seconds, as if the buyer had to confirm it:
 
     ```http
     POST /v1/bookings
@@ -107,12 +110,12 @@ tags:
                  "next": {"type": "sandbox", "delay_ms": 5000}}}
     ```
 
-    ## Your own order
+    ## Order details
 
-    Besides `payment`, a booking takes what your shop wants to remember with it: `order_reference`, its own number; `email`; `names`
-    of those who will use the seats; and up to 50 free fields as `metadata`. They are stored together with the sale, also if the money
-    comes late. [Find](#list-bookings) bookings by any of them, and [correct](#correct-an-order) them later. Whoever may read the
-    booking sees them.
+    Alongside `payment`, you can attach your shop's own data to a booking: an `order_reference`, an `email`, the attendees' `names`,
+    and up to 50 `metadata` entries. These are stored atomically with the sale, even if the payment is late. You can
+    [search](#list-bookings) bookings by any of them and [update](#update-order-details) them later. They are visible to anyone who can
+    read the booking.
 
     ```http
     POST /v1/bookings
@@ -123,15 +126,15 @@ tags:
      "names": {"west-1-1-1": "Ada Lovelace"}, "metadata": {"crm_id": 12}}
     ```
 
-    They are personal data. They are in the memory and the data folder of each node, and in backups. To remove them, set them to
-    `null`: they are then gone from memory at once, from the data folders after the next two snapshots, and from backups when you
-    delete these. What was sent with a payment that made no booking is removed after 30 days.
+    Order details are personal data. They are kept in each node's memory and data directory, and in backups. To erase them, set them
+    to `null`. They are removed from memory immediately, from data directories after the next two snapshots, and from backups when
+    you delete those. Details sent with a payment that did not result in a booking are removed after 30 days.
 
-    ## Whose booking
+    ## Booking ownership
 
-    A call that names a holder, in the header `Usher-Holder` or as `holder_id`, sees and cancels only that holder's bookings;
-    others are 404 [`unknown_booking`](/docs/api/errors#unknown_booking). If both name one, it must be the same. A call that names
-    nobody is an operator's, and sees all.
+    A request that names a holder, in the `Usher-Holder` header or as `holder_id`, can read and cancel only that holder's bookings.
+    Other bookings return 404 [`unknown_booking`](/docs/api/errors#unknown_booking). If both are given, they must match. A request
+    that names no holder is treated as an operator's and sees all bookings.
 paths:
   /v1/bookings:
     post:
@@ -140,14 +143,14 @@ paths:
       x-right: buy
       summary: Pay for a hold
       description: |
-        Pays for a hold in one of several [ways](#payment-methods), and books its seats.
+        Pays for a hold with one of the [payment methods](#payment-methods) and books its seats.
 
-        | answer | the payment | the hold |
+        | response | the payment | the hold |
         |---|---|---|
-        | 201 | has succeeded | is booked |
-        | 202 | goes on, and you [follow it](#follow-a-payment): the provider has not answered within 10 s, or the buyer has to do something first | is kept meanwhile |
+        | 201 | succeeded | is booked |
+        | 202 | is in progress, so [track it](#track-a-payment). The provider did not respond within 10 s, or the buyer has to act first | is kept in the meantime |
         | 402 [`payment_declined`](/docs/api/errors#payment_declined) | was declined | is released |
-        | 422 [`payment_failed`](/docs/api/errors#payment_failed), [`amount_mismatch`](/docs/api/errors#amount_mismatch) | could not be made, and nothing was taken | is held as before |
+        | 422 [`payment_failed`](/docs/api/errors#payment_failed), [`amount_mismatch`](/docs/api/errors#amount_mismatch) | failed, and nothing was charged | is still held |
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
@@ -181,9 +184,9 @@ paths:
                 booked_at: '2026-12-24T10:02:11Z'
                 version: 33
         '202':
-          description: The payment goes on. This is the hold, with its `payment`; if it cannot be read now, it has only its `hold_id`.
+          description: The payment is in progress. The body is the hold with its `payment`, or only its `hold_id` if the hold cannot be read at the moment.
           headers:
-            Location: {description: The address of the hold., schema: {type: string}}
+            Location: {description: The URL of the hold., schema: {type: string}}
             Retry-After: {$ref: '#/components/headers/RetryAfter'}
           content:
             application/json:
@@ -204,20 +207,20 @@ paths:
       x-right: read-own
       summary: List bookings
       description: |
-        The bookings of an event or of a holder, by event, the oldest first. A booking over several events is whole in the list of
-        each, and once in its holder's.
+        Returns the bookings of an event or a holder by event, oldest first. A multi-event booking appears in full in each event's
+        list, and once in its holder's list.
 
-        Or those with an `order_reference`, an `email`, a `name` or a field of the `metadata`, in the order in which they got these.
-        Letter case and blanks do not matter. All that you name must match, and you must name at least one.
+        You can also search by `order_reference`, `email`, `name` or a `metadata` entry. Results are in the order in which these
+        values were set, and matching ignores case and spaces. At least one filter is required, and all filters must match.
 
-        JSON comes in pages. The other formats have all bookings, streamed. At most 4 such lists are sent at once, then the
-        answer is 503 [`overloaded`](/docs/api/errors#overloaded). If a list cannot be sent to its end, the connection breaks
-        off. Bookings that are made while it is sent may be missing from it.
+        JSON is paginated. The other formats stream all bookings. At most 4 streams run at once; further requests get 503
+        [`overloaded`](/docs/api/errors#overloaded). If a stream cannot be completed, the connection is aborted. Bookings made while
+        a list is streaming may be missing from it.
 
-        **NDJSON** has a booking a line, with every text as it is: take it for programs.
+        **NDJSON** has one booking per line, with all text unmodified. Use it for automated processing.
 
-        **CSV** is for spreadsheets. It has a line for each ticket (in an event's list, of that event), and one for each booking
-        without tickets:
+        **CSV** is meant for spreadsheets. It has one row per ticket (in an event's list, only that event's tickets), and one row
+        for each booking without tickets:
 
         ```text
         booking_id, event_id, holder_id, status, payment_status,
@@ -226,9 +229,9 @@ paths:
         price, currency, price_text, ticket_type, name, order_reference, email, metadata, imported, checked_in_at
         ```
 
-        `price` is in minor units, `price_text` is for people (`45.00 EUR`). A spreadsheet could run some texts as formulas. So a
-        `'` is put before `=`, `+`, `-`, `@`, a tab or a line end that stands at the start of a cell or after a semicolon. New
-        columns come at the end.
+        `price` is in minor units, and `price_text` is formatted for display (`45.00 EUR`). To prevent formula injection, a `'` is
+        inserted before any `=`, `+`, `-`, `@`, tab or line break that starts a cell or follows a semicolon. New columns are added
+        at the end.
       parameters:
       - name: event_id
         in: query
@@ -245,11 +248,11 @@ paths:
         schema: {type: string, minLength: 1}
       - name: name
         in: query
-        description: 'Some words of one of the `names`, in any order.'
+        description: 'One or more words from one of the `names`, in any order.'
         schema: {type: string, minLength: 1}
       - name: metadata
         in: query
-        description: 'A key, a colon, and the value.'
+        description: 'A key and a value, separated by a colon.'
         schema: {type: string, minLength: 3}
         example: 'crm_id:12'
       - name: status
@@ -257,22 +260,22 @@ paths:
         schema: {type: string, enum: [booked, cancelled]}
       - name: limit
         in: query
-        description: The length of a page of JSON.
+        description: The page size for JSON.
         schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 100}
       - name: after
         in: query
-        description: '`next` of the page before.'
+        description: 'The `next` cursor from the previous page.'
         schema: {type: string}
       - name: format
         in: query
-        description: 'Says the same as the header `Accept`.'
+        description: 'An alternative to the `Accept` header.'
         schema: {type: string, enum: [json, ndjson, csv], default: json}
       - {$ref: '#/components/parameters/Consistency'}
       responses:
         '200':
           description: The bookings.
           headers:
-            Content-Disposition: {description: 'Names the file in which a browser saves NDJSON or CSV.', schema: {type: string}}
+            Content-Disposition: {description: 'The file name for NDJSON and CSV downloads.', schema: {type: string}}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/BookingPage'}
@@ -292,15 +295,17 @@ paths:
       x-right: run
       summary: Import bookings
       description: |
-        Stores up to 1,000 bookings that another system has made, with their own numbers and dates. Each is imported or not for
-        itself; the event's limits and times of sale do not count. What was imported before, by its event and `order_reference`, is left
-        as it is: after an error, send the same again. `usher bookings import` reads them from a spreadsheet.
+        Imports up to 1,000 bookings from another system, with their original order numbers and dates. Each item succeeds or fails
+        independently. The event's limits and sale period do not apply. A booking that was already imported, identified by its event
+        and `order_reference`, is left unchanged, so after an error you can resend the same request. `usher bookings import` imports
+        from a spreadsheet.
 
-        An import takes its time, so that claims and current bookings do not wait. The [feed](/docs/api/feed) has imported bookings as
-        `booking.imported`, with `imported`; webhooks leave these out, unless the server has `--hook-imported`.
+        Imports are throttled so that they do not delay claims and regular bookings. In the [feed](/docs/api/feed), imported
+        bookings appear as `booking.imported`, with `imported` set. Webhooks skip them unless the server runs with
+        `--hook-imported`.
 
-        Usher did not take their money, so it cannot return it: their `payment_status` is `elsewhere`. If you cancel one, its seats are on
-        sale again, and `to_return` is what the buyer is to get back from where it was paid.
+        Usher did not collect these payments and cannot refund them, so their `payment_status` is `elsewhere`. If you cancel an
+        imported booking, its seats go back on sale, and `to_return` is the amount to refund through the original system.
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
@@ -311,7 +316,7 @@ paths:
             example: {items: [{event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-2-1], order_reference: '1001', booked_at: '2025-11-30T18:05:00Z', amount: {amount: 12000, currency: EUR}, payment_id: TX-1, email: ada@example.org}]}
       responses:
         '200':
-          description: A result for each item, in their order.
+          description: One result per item, in request order.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Imported'}
@@ -330,7 +335,7 @@ paths:
       - {$ref: '#/components/parameters/Consistency'}
       responses:
         '200':
-          description: The booking as it stands.
+          description: The current state of the booking.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Booking'}
@@ -353,10 +358,10 @@ paths:
       operationId: correctOrder
       tags: [Bookings]
       x-right: run
-      summary: Correct an order
+      summary: Update order details
       description: |
-        Changes [what your shop has stored](#your-own-order) with the booking. What is not named stays, and `null` removes
-        ([RFC 7396](https://www.rfc-editor.org/rfc/rfc7396)). The feed then has the booking as `booking.changed`.
+        Updates the booking's [order details](#order-details). Omitted fields are unchanged, and `null` removes a field
+        ([RFC 7396](https://www.rfc-editor.org/rfc/rfc7396)). The update appears in the feed as `booking.changed`.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
@@ -378,7 +383,7 @@ paths:
       tags: [Bookings]
       x-right: run
       summary: Cancel a booking
-      description: Cancels all of it. The seats are on sale again, and their money goes back by itself. Repeating it is no error.
+      description: Cancels the whole booking. The seats go back on sale and are refunded automatically. Cancelling it again succeeds.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/OfHolder'}
@@ -386,7 +391,7 @@ paths:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       responses:
         '200':
-          description: The booking, which is cancelled.
+          description: The cancelled booking.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Booking'}
@@ -413,11 +418,11 @@ paths:
       x-right: run
       summary: Cancel some seats
       description: |
-        Cancels some of the seats and places, or without `seat_ids` and `areas` all of them. They are on sale again, and their
-        money goes back by itself: `payment_status` says how far it is, and `refunded` how much it is.
+        Cancels the given seats and places, or all of them if `seat_ids` and `areas` are omitted. They go back on sale and are
+        refunded automatically. `payment_status` shows the refund's progress, and `refunded` its amount.
 
-        Seats that are not the booking's are refused with 400 [`bad_request`](/docs/api/errors#bad_request), and nothing is
-        cancelled. A booking over several events can only be cancelled as a whole.
+        If any seat is not part of the booking, the request fails with 400 [`bad_request`](/docs/api/errors#bad_request) and nothing
+        is cancelled. A multi-event booking can only be cancelled as a whole.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/OfHolder'}
@@ -431,7 +436,7 @@ paths:
             example: {seat_ids: [west-1-1-2]}
       responses:
         '200':
-          description: The booking, with what is left of it.
+          description: The booking, with its remaining seats.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Booking'}
@@ -459,26 +464,26 @@ paths:
       x-right: run
       summary: Move a booking to other seats
       description: |
-        Gives the booking other seats, in place of some or all that it has. It gets all of them, or nothing changes. The old
-        seats stay until that has succeeded. Then they are on sale again, and the new ones have [new tickets](#ticket).
+        Replaces some or all of a booking's seats. The move is atomic: the booking gets all the new seats, or nothing changes. It
+        keeps the old seats until the move succeeds. They then go back on sale, and the new seats get [new tickets](#ticket).
 
-        Ticket types, names and check-ins go with their seats, and the booking gets a new `hold_id`.
+        Ticket types, names and check-ins carry over to the new seats, and the booking gets a new `hold_id`.
 
-        A new seat costs what it costs today, less what a voucher took off the old one. If both seats have the same price today, no
-        money changes hands, whatever was paid. If the new seats cost less than was paid for the old ones, the difference goes back by
-        itself. If they cost more, `payment` pays the difference:
+        A new seat costs its current price, minus any voucher discount on the old seat. If both seats have the same current price,
+        nothing is charged or refunded, regardless of what was paid. If the new seats cost less than was paid for the old ones, the
+        difference is refunded automatically. If they cost more, the difference is charged to `payment`:
 
-        | answer | |
+        | response | |
         |---|---|
         | 200 | The booking has its new seats. |
-        | 202 | The payment goes on, and the booking still has its old seats. `payment` is as in [paying for a hold](#pay-for-a-hold). Send the same request with the same `Idempotency-Key` again for the result. |
-        | 402 [`payment_required`](/docs/api/errors#payment_required) | There is no `payment`. `amount` says what is to be paid. |
+        | 202 | The payment is in progress, and the booking still has its old seats. `payment` is the same as when [paying for a hold](#pay-for-a-hold). To get the result, resend the request with the same `Idempotency-Key`. |
+        | 402 [`payment_required`](/docs/api/errors#payment_required) | `payment` is missing. `amount` is the amount due. |
         | 402 [`payment_declined`](/docs/api/errors#payment_declined) | Nothing was changed. |
         | 409 [`seats_unavailable`](/docs/api/errors#seats_unavailable) | One of the seats is taken. Nothing was changed. |
 
-        `seats` can also name areas: `{"A-1": "pit"}` moves from a seat to a place in the area `pit`. Limits for holders, rules
-        about single seats, and the times of the sale do not count. A table that is sold whole is given and taken whole. A
-        booking over several events cannot be moved.
+        `seats` can also refer to areas: `{"A-1": "pit"}` moves from a seat to a place in the area `pit`. Per-holder limits,
+        single-seat rules and the sale period do not apply. A table that is sold as a whole must be moved from or to as a whole. A
+        multi-event booking cannot be moved.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/OfHolder'}
@@ -512,7 +517,7 @@ paths:
                 booked_at: '2026-12-24T10:02:11Z'
                 version: 64
         '202':
-          description: The payment of the difference goes on.
+          description: The payment for the difference is in progress.
           headers:
             Retry-After: {$ref: '#/components/headers/RetryAfter'}
           content:
@@ -541,7 +546,7 @@ components:
     OfHolder:
       name: holder_id
       in: query
-      description: "Only this holder's bookings: [whose booking](#whose-booking)."
+      description: 'Restricts the request to this holder''s bookings. See [booking ownership](#booking-ownership).'
       schema: {type: string, minLength: 1, maxLength: 128}
   schemas:
     BookRequest:
@@ -550,20 +555,20 @@ components:
       required: [hold_id, payment]
       properties:
         hold_id: {type: string}
-        fencing_token: {type: integer, format: int64, minimum: 1, description: 'That of the hold; of several events, that of the first. Needed for leases only.'}
+        fencing_token: {type: integer, format: int64, minimum: 1, description: 'The hold''s fencing token (the first event''s, for a multi-event hold). Required only for leases.'}
         fencing_tokens: {$ref: '#/components/schemas/FencingTokens'}
         payment: {$ref: '#/components/schemas/PaymentRequest'}
-        order_reference: {type: string, maxLength: 128, description: "Your shop's own number. Several bookings may have the same."}
+        order_reference: {type: string, maxLength: 128, description: 'Your shop''s order number. It does not have to be unique.'}
         names: {$ref: '#/components/schemas/SeatNames'}
         email: {type: string, maxLength: 254}
         metadata: {$ref: '#/components/schemas/Metadata'}
     SeatNames:
       type: object
-      description: 'Who will use the seats, by `seat_id`: up to 128 bytes each.'
+      description: 'Attendee names, keyed by `seat_id`. Up to 128 bytes each.'
       additionalProperties: {type: string}
     Metadata:
       type: object
-      description: 'Up to 50 free fields. A key has up to 64 bytes and no colon. A value is a text of up to 512 bytes, a number, `true` or `false`. With the names they have up to 32 KB.'
+      description: 'Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number, `true` or `false`. Metadata and names together can be at most 32 KB.'
       additionalProperties: true
     OrderChange:
       type: object
@@ -579,21 +584,21 @@ components:
       required: [items]
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/ImportItem'}, minItems: 1, maxItems: 1000}
-        dry_run: {type: boolean, default: false, description: Only check the items. Those that could be imported are `valid`.}
+        dry_run: {type: boolean, default: false, description: Validate the items without importing them. Importable items are reported as `valid`.}
     ImportItem:
       type: object
-      description: 'All seats of an order for one event. It has `seat_ids`, `areas` or both.'
+      description: 'All of an order''s seats for one event. Requires `seat_ids`, `areas` or both.'
       additionalProperties: false
       required: [event_id, order_reference]
       properties:
         event_id: {$ref: '#/components/schemas/EventID'}
         seat_ids: {type: array, items: {type: string}, maxItems: 1000}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, minItems: 1}
-        holder_id: {type: string, minLength: 1, maxLength: 128, description: 'Default: the `email` or, without one, the `order_reference`.'}
-        booked_at: {type: string, format: date-time, description: 'When it was sold. Default: now.'}
-        amount: {$ref: '#/components/schemas/Money', description: What was paid for all of it.}
-        payment_id: {type: string, maxLength: 200, description: "The payment's id where it was made."}
-        order_reference: {type: string, minLength: 1, maxLength: 128, description: "The order's number in the other system."}
+        holder_id: {type: string, minLength: 1, maxLength: 128, description: 'Defaults to the `email`, or to the `order_reference` if there is no email.'}
+        booked_at: {type: string, format: date-time, description: 'When the booking was sold. Defaults to now.'}
+        amount: {$ref: '#/components/schemas/Money', description: The total amount paid.}
+        payment_id: {type: string, maxLength: 200, description: 'The payment''s id in the original system.'}
+        order_reference: {type: string, minLength: 1, maxLength: 128, description: 'The order number in the original system.'}
         names: {$ref: '#/components/schemas/SeatNames'}
         email: {type: string, maxLength: 254}
         metadata: {$ref: '#/components/schemas/Metadata'}
@@ -607,106 +612,106 @@ components:
       required: [order_reference, status]
       properties:
         order_reference: {type: string}
-        status: {type: string, enum: [imported, exists, valid, failed], description: 'It `exists` if it was imported before.'}
-        booking_id: {type: string, description: Of a booking that was imported now or before.}
-        error: {type: object, description: 'Why it failed.', required: [code, detail], properties: {code: {type: string, description: 'One of [these](/docs/api/errors).'}, detail: {type: string, description: For people.}}}
+        status: {type: string, enum: [imported, exists, valid, failed], description: '`exists` means that the booking was already imported.'}
+        booking_id: {type: string, description: Set for a booking imported by this request or an earlier one.}
+        error: {type: object, description: 'Why it failed.', required: [code, detail], properties: {code: {type: string, description: 'One of the [error codes](/docs/api/errors).'}, detail: {type: string, description: Human-readable text.}}}
     PaymentRequest:
       type: object
-      description: How to pay. It has at most 2,048 bytes. Fields of another method are refused.
+      description: The payment details, at most 2,048 bytes. Fields that belong to a different method are rejected.
       additionalProperties: false
       required: [method]
       properties:
-        method: {type: string, description: 'Who takes the money: [payment methods](#payment-methods).'}
-        outcome: {type: string, enum: [decline, timeout, late, twice, pending, capture_fail], description: 'Of `sandbox`: what is to go wrong. `decline` refuses the money, `timeout` never answers, `late` takes it at once and answers after the delay, `twice` is charged two times under one key, `pending` waits for the delay as if for the buyer, `capture_fail` cannot take what it reserved.'}
-        delay_ms: {type: integer, format: int64, minimum: 0, maximum: 60000, description: 'Of `sandbox`: how long that takes. Default: 12,000 for `late`, 3,000 for `pending`, else 0.'}
-        reference: {type: string, minLength: 1, maxLength: 64, description: "Of `external`, and needed: the shop's own name of the payment, in printable ASCII."}
-        amount: {$ref: '#/components/schemas/Money', description: 'Of `external`: what was taken. It must then be what the seats cost, of all events together.'}
-        payment_method: {type: string, maxLength: 255, description: 'Of `stripe`: the id that Stripe.js gave, `pm_…`. Either this or the next is needed.'}
-        confirmation_token: {type: string, maxLength: 255, description: 'Of `stripe`: the id that `stripe.createConfirmationToken` gave, `ctoken_…`. Give the elements `captureMethod: "manual"` and `paymentMethodTypes: ["card"]`.'}
-        return_url: {type: string, format: uri, maxLength: 1024, description: 'Of `stripe`: where the bank sends the buyer back to.'}
+        method: {type: string, description: 'The [payment method](#payment-methods).'}
+        outcome: {type: string, enum: [decline, timeout, late, twice, pending, capture_fail], description: 'For `sandbox`: the failure to simulate. `decline` declines the payment. `timeout` never responds. `late` charges immediately but responds after the delay. `twice` is charged twice under one key. `pending` waits for the delay, as if for the buyer. `capture_fail` authorizes but fails to capture.'}
+        delay_ms: {type: integer, format: int64, minimum: 0, maximum: 60000, description: 'For `sandbox`: the delay. Defaults to 12,000 for `late`, 3,000 for `pending`, and 0 otherwise.'}
+        reference: {type: string, minLength: 1, maxLength: 64, description: 'Required for `external`: the shop''s own payment id, in printable ASCII.'}
+        amount: {$ref: '#/components/schemas/Money', description: 'For `external`: the amount collected. If given, it must equal the total price of the seats across all events.'}
+        payment_method: {type: string, maxLength: 255, description: 'For `stripe`: the `pm_…` id from Stripe.js. Either this or `confirmation_token` is required.'}
+        confirmation_token: {type: string, maxLength: 255, description: 'For `stripe`: the `ctoken_…` id from `stripe.createConfirmationToken`. Create the Elements with `captureMethod: "manual"` and `paymentMethodTypes: ["card"]`.'}
+        return_url: {type: string, format: uri, maxLength: 1024, description: 'For `stripe`: the URL that the bank redirects the buyer back to.'}
     HoldPayment:
       type: object
-      description: 'A payment of a hold. [Its status](#follow-a-payment) says how it stands.'
+      description: 'A payment for a hold. See [payment statuses](#track-a-payment).'
       required: [status, method]
       properties:
         status: {type: string, enum: [pending, succeeded, declined, failed, late, returning, returned]}
         method: {type: string}
-        amount: {$ref: '#/components/schemas/Money', description: What the seats cost. Absent if none has a price.}
-        reason: {type: string, description: 'Why it did not succeed, for people.'}
-        decline_code: {type: string, description: 'Why it was `declined`, if [the buyer can act on that](/docs/operations/payments#decline-codes).'}
-        late: {type: boolean, description: It succeeded after the hold had ended.}
-        booking_id: {type: string, description: Once it has succeeded.}
-        next: {$ref: '#/components/schemas/NextStep', description: "What the buyer's page has to do for the provider. Only in the 202."}
+        amount: {$ref: '#/components/schemas/Money', description: The price of the seats. Absent if none of them has a price.}
+        reason: {type: string, description: 'A human-readable reason why the payment did not succeed.'}
+        decline_code: {type: string, description: 'Why the payment was `declined`, if [the buyer can act on it](/docs/operations/payments#decline-codes).'}
+        late: {type: boolean, description: The payment succeeded after the hold had ended.}
+        booking_id: {type: string, description: Set once the payment has succeeded.}
+        next: {$ref: '#/components/schemas/NextStep', description: 'The action that the provider requires in the buyer''s browser. Only in the 202 response.'}
     NextStep:
       type: object
-      description: Other providers have other fields.
+      description: The fields depend on the provider.
       additionalProperties: true
       properties:
-        type: {type: string, description: 'Of Stripe: the type of its `next_action`.'}
-        client_secret: {type: string, description: 'Of Stripe: for Stripe.js.'}
-        url: {type: string, description: 'Of Stripe: the page of the bank, if there is one.'}
+        type: {type: string, description: 'For Stripe: the type of its `next_action`.'}
+        client_secret: {type: string, description: 'For Stripe: the value to pass to Stripe.js.'}
+        url: {type: string, description: 'For Stripe: the bank''s authentication page, if any.'}
     Booking:
       type: object
-      description: 'Of several events, the fields about one event are those of the first.'
+      description: 'For a multi-event hold, the per-event fields describe the first event.'
       required: [booking_id, hold_id, event_id, seat_ids, holder_id, payment_id, status, booked_at]
       properties:
         booking_id: {type: string}
-        hold_id: {type: string, description: 'The hold that has become the booking. A move gives the booking a new one.'}
+        hold_id: {type: string, description: 'The hold that became this booking. It changes when the booking is moved.'}
         event_id: {$ref: '#/components/schemas/EventID'}
-        seat_ids: {type: array, items: {type: string}, description: 'Without those that were cancelled. If all were, it has the last ones.'}
-        areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, description: 'Places in standing areas, if it has any.'}
-        items: {type: array, items: {$ref: '#/components/schemas/HoldItem'}, description: 'The parts of several events. In answers to `fencing_tokens` also that of a single one.'}
+        seat_ids: {type: array, items: {type: string}, description: 'Excludes cancelled seats. A fully cancelled booking lists the last seats it had.'}
+        areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, description: 'Places in standing areas, if any.'}
+        items: {type: array, items: {$ref: '#/components/schemas/HoldItem'}, description: 'The per-event parts of a multi-event booking. Also present for a single event if the request used `fencing_tokens`.'}
         holder_id: {type: string}
-        payment_id: {type: string, description: "The provider's id of the payment; of `external`, the shop's `reference`."}
+        payment_id: {type: string, description: 'The provider''s payment id. For `external`, the shop''s `reference`.'}
         payment_method: {type: string, description: 'As in the [request](#paymentrequest).'}
         payment_status:
           type: string
           enum: [authorized, captured, refunding, refunded, uncollected, elsewhere]
-          description: 'The money is reserved, and is being taken (`authorized`); was taken (`captured`); goes back; has all gone back; could not be taken after all, and the booking was cancelled (`uncollected`). Another system took it, and must return it (`elsewhere`).'
-        amount: {$ref: '#/components/schemas/Money', description: 'What was paid in all, also after some of it was cancelled, and with what was paid for moves. Absent if no seat has a price.'}
-        refunded: {$ref: '#/components/schemas/Money', description: What of it has gone back. Absent while nothing has.}
-        payment: {$ref: '#/components/schemas/HoldPayment', description: 'Only in the 202 of a move: the payment of the difference, while it goes on.'}
-        tickets: {type: array, items: {$ref: '#/components/schemas/Ticket'}, description: 'One for each seat and place that is left. Absent once all of it was cancelled.'}
+          description: 'The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund.'
+        amount: {$ref: '#/components/schemas/Money', description: 'The total paid, including payments for moves and for seats that were later cancelled. Absent if no seat has a price.'}
+        refunded: {$ref: '#/components/schemas/Money', description: The amount refunded. Absent if nothing has been refunded.}
+        payment: {$ref: '#/components/schemas/HoldPayment', description: 'The in-progress payment for the price difference. Only in the 202 response to a move.'}
+        tickets: {type: array, items: {$ref: '#/components/schemas/Ticket'}, description: 'One ticket per remaining seat and place. Absent once the booking is fully cancelled.'}
         status: {type: string, enum: [booked, cancelled]}
         booked_at: {type: string, format: date-time}
-        cancelled_at: {type: string, format: date-time, description: When all of it was cancelled.}
-        version: {type: integer, format: int64, description: "The event's, after this change. Absent when read."}
-        imported: {type: boolean, description: 'Another system has made it: [import](#import-bookings).'}
-        to_return: {$ref: '#/components/schemas/Money', description: 'Of a cancelled booking that was imported: what the buyer is to get back from where it was paid. Usher cannot return it.'}
-        order_reference: {type: string, description: "Your shop's own number."}
+        cancelled_at: {type: string, format: date-time, description: When the booking was fully cancelled.}
+        version: {type: integer, format: int64, description: 'The event''s version after this change. Absent in reads.'}
+        imported: {type: boolean, description: 'The booking was [imported](#import-bookings) from another system.'}
+        to_return: {$ref: '#/components/schemas/Money', description: 'For a cancelled imported booking: the amount to refund through the original system. Usher cannot refund it.'}
+        order_reference: {type: string, description: 'Your shop''s order number.'}
         names: {$ref: '#/components/schemas/SeatNames'}
         email: {type: string}
         metadata: {$ref: '#/components/schemas/Metadata'}
     Ticket:
       type: object
-      description: The right to one seat or place.
+      description: A ticket for one seat or place.
       required: [ticket_id, event_id]
       properties:
-        ticket_id: {type: string, description: 'Cannot be guessed, not even from another ticket of the booking: print it as a barcode.'}
+        ticket_id: {type: string, description: 'Unguessable, even from another ticket in the same booking, so it is safe to print as a barcode.'}
         event_id: {$ref: '#/components/schemas/EventID'}
-        seat_id: {type: string, description: Of a seat.}
-        area_id: {type: string, description: Of a place in a standing area.}
-        section: {type: string, description: 'This, `row` and `number` are as in the chart, and absent for a place in a standing area.'}
+        seat_id: {type: string, description: Set for a seat.}
+        area_id: {type: string, description: Set for a place in a standing area.}
+        section: {type: string, description: '`section`, `row` and `number` come from the chart. They are absent for a place in a standing area.'}
         row: {type: string}
         number: {type: string}
         category: {type: string}
-        ticket_type: {type: string, description: 'Such as `child`. Absent if it has none.'}
-        name: {type: string, description: "Of who will use the seat, from the booking's `names`."}
-        price: {$ref: '#/components/schemas/Money', description: 'What was paid for it: with its fees, and less its share of a discount. It comes back if this ticket is given back. Absent if the event has no prices, and if the booking was imported.'}
-        checked_in_at: {type: string, format: date-time, description: 'When somebody [came in](/docs/api/door) with it.'}
+        ticket_type: {type: string, description: 'For example, `child`. Absent if the ticket has no type.'}
+        name: {type: string, description: 'The attendee''s name, from the booking''s `names`.'}
+        price: {$ref: '#/components/schemas/Money', description: 'The amount paid for the ticket, including its fees and minus its share of any discount. This amount is refunded if the ticket is returned. Absent if the event has no prices or the booking was imported.'}
+        checked_in_at: {type: string, format: date-time, description: 'When the ticket was [checked in](/docs/api/door).'}
     BookingPage:
       type: object
       required: [items]
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/Booking'}}
-        next: {type: string, description: 'Send it as `after` to get the next page. Absent on the last one.'}
+        next: {type: string, description: 'Pass this as `after` to get the next page. Absent on the last page.'}
     MoveRequest:
       type: object
       additionalProperties: false
       properties:
-        seats: {type: object, additionalProperties: {type: string}, description: 'By each seat that the booking gives back, the one that it gets for that. In place of either can stand an area, for one place there.'}
-        areas: {type: array, items: {$ref: '#/components/schemas/AreaMove'}, description: 'Any number of places, from area to area.'}
-        payment: {$ref: '#/components/schemas/PaymentRequest', description: 'For the difference. It is not used if there is nothing to pay.'}
+        seats: {type: object, additionalProperties: {type: string}, description: 'Maps each old seat to its replacement. Either side can be an area, meaning one place in that area.'}
+        areas: {type: array, items: {$ref: '#/components/schemas/AreaMove'}, description: 'Moves any number of places from one area to another.'}
+        payment: {$ref: '#/components/schemas/PaymentRequest', description: 'Pays the price difference. Ignored if nothing is due.'}
     AreaMove:
       type: object
       additionalProperties: false
@@ -719,6 +724,6 @@ components:
       type: object
       additionalProperties: false
       properties:
-        seat_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000, description: Seats of this booking.}
-        areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, minItems: 1, description: How many places of each area.}
-        holder_id: {type: string, minLength: 1, maxLength: 128, description: 'Can stand here in place of the query.'}
+        seat_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000, description: The seats to select. They must belong to this booking.}
+        areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, minItems: 1, description: The number of places per area.}
+        holder_id: {type: string, minLength: 1, maxLength: 128, description: 'An alternative to the query parameter.'}

@@ -1,8 +1,8 @@
 tags:
 - name: Charts
   description: |
-    A chart is the seat map of a venue. One chart serves many events. [Charts from
-    files](/docs/reference/chart-files) says what is understood of a spreadsheet, and of charts of seats.io and pretix.
+    A chart is a venue's seat map, and can be shared by many events. [Charts from files](/docs/reference/chart-files) describes how
+    spreadsheets, seats.io charts and pretix plans are imported.
 paths:
   /v1/charts/{chart_id}:
     put:
@@ -11,16 +11,16 @@ paths:
       x-right: make
       summary: Store a chart
       description: |
-        Stores a chart, and tells what was understood of it. Compare the numbers with the venue. In place of JSON, the body
-        can be [a file](/docs/reference/chart-files#formats) as another program saved it:
+        Stores a chart and returns a summary of what was imported. Check its numbers against the venue. Instead of Usher's JSON, the
+        body can be [a file](/docs/reference/chart-files#formats) exported from another application:
 
         ```sh
         curl -T hall.csv 'http://127.0.0.1:8080/v1/charts/hall?dry_run=true'
         ```
 
-        A chart that has this id already is replaced, but events keep the one that they have until you
-        [move them](#move-an-event-to-another-chart). A chart that
-        cannot be sold is 422 [`bad_chart`](/docs/api/errors#bad_chart) with all its problems, and nothing is stored.
+        An existing chart with this id is replaced, but events keep their current chart until you
+        [move them](#move-an-event-to-another-chart). An invalid chart is not stored, and returns 422
+        [`bad_chart`](/docs/api/errors#bad_chart) with all its problems.
       parameters:
       - name: chart_id
         in: path
@@ -29,23 +29,23 @@ paths:
         example: hall
       - name: format
         in: query
-        description: "What the file must be. Without it, the format is found from the file's content."
+        description: 'The expected file format. By default, it is detected from the content.'
         schema: {type: string, enum: [usher, csv, tsv, xlsx, ods, pretix, seatsio]}
       - name: dry_run
         in: query
-        description: Only tells what it would store. Any node does that, also without a quorum.
+        description: Validates the chart without storing it. This works on any node, even without a quorum.
         schema: {type: boolean, default: false}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
-        description: 'At most 32 MiB, with the `Content-Type` of JSON, CSV or a spreadsheet, or without one. Send the file as it is, with `curl -T`. As a field of a web form (`curl -F`) it is refused.'
+        description: 'At most 32 MiB, with a JSON, CSV or spreadsheet `Content-Type`, or none. Send the raw file, as with `curl -T`. Multipart form uploads (`curl -F`) are rejected.'
         content:
           application/json:
             schema:
               oneOf:
               - {$ref: '#/components/schemas/Chart'}
-              - {title: a seating plan of pretix, type: object, required: [zones]}
-              - {title: a chart of seats.io, type: object, required: [subChart]}
+              - {title: a pretix seating plan, type: object, required: [zones]}
+              - {title: a seats.io chart, type: object, required: [subChart]}
             example:
               name: Town hall
               categories: [{name: Front, color: '#0072b2'}, {name: Standing}]
@@ -94,7 +94,7 @@ paths:
                   - {name: Standing, seats: 0, accessible: 0, companion: 0, restricted_view: 0, standing: 200}
                   areas: [{area_id: pit, name: Pit, category: Standing, capacity: 200}]
         '200':
-          description: 'The same chart was stored already, or `dry_run` was given.'
+          description: 'The same chart was already stored, or `dry_run` was set.'
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
           content:
@@ -107,7 +107,7 @@ paths:
       x-right: see
       summary: Read a chart
       description: |
-        Answers in Usher's own form, whatever form the chart came in. The `ETag` is the chart's SHA-256.
+        Returns the chart in Usher's format, regardless of the format it was uploaded in. The `ETag` is the chart's SHA-256.
       parameters:
       - name: chart_id
         in: path
@@ -116,11 +116,11 @@ paths:
         example: metalist
       - name: sha256
         in: query
-        description: "Reads the chart that had this SHA-256, also if the id has another one by now. An event's is in `chart_sha256`. The answer never changes, and caches may keep it for a year."
+        description: 'Returns the chart with this SHA-256, even if the id now refers to a newer one. An event''s `chart_sha256` gives this value. The response is immutable and can be cached for a year.'
         schema: {type: string}
       - name: format
         in: query
-        description: '`compact` has the same content in a tenth of the bytes: a [CompactChart](/docs/api/charts#compactchart).'
+        description: '`compact` returns a [CompactChart](/docs/api/charts#compactchart), which has the same content at a tenth of the size.'
         schema: {type: string, enum: [usher, compact], default: usher}
       - {$ref: '#/components/parameters/IfNoneMatch'}
       responses:
@@ -149,7 +149,7 @@ paths:
                 areas: []
                 focal_points: [{x: 3128.13, y: 2172.45}]
         '304':
-          description: The chart is the one that the client has.
+          description: The chart has not changed.
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
       x-errors: [unknown_chart]
@@ -160,16 +160,16 @@ paths:
       x-right: make
       summary: Move an event to another chart
       description: |
-        Adds seats, rows and areas to an event, takes some out, or renames them, also while people buy. First
-        [store](#store-a-chart) the chart that the event is to have, under the same id or another one.
+        Adds, removes or renames an event's seats, rows and areas, even during a sale. First [store](#store-a-chart) the new chart,
+        under the same id or a different one.
 
-        - A seat is known by its `seat_id`, wherever it stands in the new chart. `renamed` has the new ids of those that get one:
+        - Seats are matched by `seat_id`, regardless of their position in the new chart. List any changed ids in `renamed`:
           `{"A-1":"A-101"}`.
-        - Seats that are held, booked or for resale stay, with what they cost. A chart without one of them, or with an area that is too
-          small for what is sold there, is refused: 409 `seats_unavailable` lists them, and nothing changes.
-        - A new category has no price until `prices` gives it one, and is free until then: see `warnings`.
-        - The event gets another `epoch`, because its seats are numbered anew. Whoever follows it [live](/docs/api/live) is sent the
-          whole seat map again, and reads the chart that the event then names.
+        - Seats that are held, booked or listed for resale are kept at their existing price. If the chart omits one of them, or has
+          an area too small for the places already sold, nothing changes, and 409 `seats_unavailable` lists the conflicts.
+        - A new category is free until `prices` gives it a price. Check `warnings`.
+        - The event gets a new `epoch`, because its seats are renumbered. [Live](/docs/api/live) subscribers receive a full
+          snapshot, and then fetch the event's new chart.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
@@ -211,27 +211,26 @@ components:
       required: [chart_id]
       additionalProperties: false
       properties:
-        chart_id: {type: string, description: 'The chart that the event is to have, as it is stored now.'}
+        chart_id: {type: string, description: 'The new chart. The currently stored version is used.'}
         renamed:
           type: object
-          description: 'New ids of seats and areas, by the ids that they had.'
+          description: 'Maps old seat and area ids to new ones.'
           additionalProperties: {type: string}
         prices:
           type: object
-          description: 'Prices of categories of the new chart. All others keep theirs.'
+          description: 'Prices for categories of the new chart. Other categories keep their prices.'
           additionalProperties: {$ref: '#/components/schemas/Money'}
-        if_version: {type: integer, format: int64, minimum: 1, description: 'The `settings_version` that the change is for. If the event has another one by now, nothing changes: 409 `settings_changed`.'}
+        if_version: {type: integer, format: int64, minimum: 1, description: 'The expected `settings_version`. If it does not match, nothing changes and the response is 409 `settings_changed`.'}
     Chart:
       type: object
       additionalProperties: false
       description: |
-        Usher's own form. A chart has at least one seat or area, and at most 1,000,000 seats. The order of sections, rows and
-        seats is that of [packed maps](/docs/api/events#read-the-seats) and live updates.
+        Usher's native chart format. A chart has at least one seat or area, and at most 1,000,000 seats. The order of its sections,
+        rows and seats determines the order in [packed maps](/docs/api/events#read-the-seats) and live updates.
 
-        Names have at most 128 characters. When a chart is stored, names of sections, rows and seats may also be numbers: 14
-        becomes `"14"`.
+        Names are at most 128 characters. On upload, section, row and seat names can also be numbers: 14 becomes `"14"`.
 
-        A chart can have [floors, and views from its seats](/docs/reference/chart-files#floors-and-views).
+        A chart can include [floors and seat views](/docs/reference/chart-files#floors-and-views).
       properties:
         name: {type: string}
         categories:
@@ -243,11 +242,11 @@ components:
           items: {$ref: '#/components/schemas/ChartSection'}
         areas:
           type: array
-          description: Standing room.
+          description: Standing areas.
           items: {$ref: '#/components/schemas/ChartArea'}
         focal_points:
           type: array
-          description: 'What people look at, such as the stage. `best` chooses seats near the first one.'
+          description: 'What the audience faces, such as the stage. `best` prefers seats near the first focal point.'
           items:
             type: object
             additionalProperties: false
@@ -258,17 +257,17 @@ components:
       additionalProperties: false
       required: [name]
       properties:
-        name: {type: string, description: 'Prices of an event are given by this name.'}
-        color: {type: string, description: 'As CSS writes it: `#fa0`, `#0072b2`, `orange`. An answer has the form with `#`, or `""`.'}
+        name: {type: string, description: 'An event''s prices refer to this name.'}
+        color: {type: string, description: 'A CSS color: `#fa0`, `#0072b2`, `orange`. Responses use the `#` form, or `""`.'}
     ChartSection:
       type: object
       additionalProperties: false
       required: [name, rows]
       properties:
-        name: {type: string, description: Unique in the chart.}
-        floor: {type: string, description: 'The name of its floor. All sections and areas of a chart have one, or none has. Floors may lie over each other.'}
-        view: {type: string, description: 'The address of a picture of what people see from here: `https://…`, `http://…`, or a path on the origin of the page, `/…`. At most 512 bytes. Usher never fetches it.'}
-        x: {type: number, description: "Where its name stands. Default: the middle of its seats."}
+        name: {type: string, description: Unique within the chart.}
+        floor: {type: string, description: 'The name of its floor. Either all sections and areas in a chart have a floor, or none does. Floors can overlap.'}
+        view: {type: string, description: 'The URL of an image of the view from here: `https://…`, `http://…`, or a path on the page''s origin, `/…`. At most 512 bytes. Usher never fetches it.'}
+        x: {type: number, description: 'The position of its label. Defaults to the center of its seats.'}
         y: {type: number}
         rows:
           type: array
@@ -277,51 +276,51 @@ components:
             additionalProperties: false
             required: [name, seats]
             properties:
-              name: {type: string, description: Unique in the section. It may be empty.}
-              whole: {type: boolean, description: 'The seats are sold only together: a table, or a box of at most 1,000 seats. Absent when false.'}
-              view: {type: string, description: "In place of its section's."}
+              name: {type: string, description: Unique within the section. Can be empty.}
+              whole: {type: boolean, description: 'The seats are only sold together, as a table or box of at most 1,000 seats. Absent when false.'}
+              view: {type: string, description: 'Overrides the section''s value.'}
               seats:
                 type: array
-                description: From one end of the row to the other.
+                description: In order from one end of the row to the other.
                 items: {$ref: '#/components/schemas/ChartSeat'}
     ChartSeat:
       type: object
       additionalProperties: false
       required: [seat_id, number, category]
       properties:
-        seat_id: {type: string, description: '1 to 64 of `A-Z a-z 0-9 . _ -`, unique in the chart, among its areas too.'}
-        number: {type: string, description: As it stands on the seat.}
+        seat_id: {type: string, description: '1 to 64 characters from `A-Z a-z 0-9 . _ -`. Unique among the chart''s seats and areas.'}
+        number: {type: string, description: The number shown on the seat.}
         category: {type: string, description: One of `categories`.}
-        x: {type: number, description: 'To the right, in any unit. The seats of a section have `x` and `y` all or none. Without them the chart is laid out.'}
+        x: {type: number, description: 'Increases to the right, in any unit. Within a section, either all seats have `x` and `y`, or none does. Without coordinates, the layout is generated.'}
         y: {type: number, description: Down.}
-        accessible: {type: boolean, description: For a wheelchair. These marks are absent when false.}
-        companion: {type: boolean, description: Beside an accessible seat.}
+        accessible: {type: boolean, description: A wheelchair space. This flag and the following ones are absent when false.}
+        companion: {type: boolean, description: Next to an accessible seat.}
         restricted_view: {type: boolean}
-        view: {type: string, description: "In place of its row's and its section's."}
+        view: {type: string, description: 'Overrides the row''s and section''s value.'}
     ChartArea:
       type: object
       additionalProperties: false
       required: [area_id, name, category, capacity]
       properties:
-        area_id: {type: string, description: As a `seat_id`.}
+        area_id: {type: string, description: Same format as a `seat_id`.}
         name: {type: string}
         category: {type: string, description: One of `categories`.}
         capacity: {type: integer, format: int64, minimum: 1, maximum: 1000000, description: People.}
-        floor: {type: string, description: "As a section's."}
-        x: {type: number, description: Its middle.}
+        floor: {type: string, description: 'The same as for a section.'}
+        x: {type: number, description: The position of its center.}
         y: {type: number}
     CompactChart:
       type: object
       description: |
-        A chart in which the values that the seats of a row share stand once. `expandChart` in `/client/chart.js` of a
-        running server makes it a [Chart](/docs/api/charts#chart). A chart's bytes in this form will not change, so caches may keep it, too.
+        A chart that stores values shared by a row's seats only once. `expandChart`, in a running server's `/client/chart.js`,
+        converts it to a [Chart](/docs/api/charts#chart). A chart's compact encoding is stable, so it can be cached too.
       required: [name, categories, sections, areas]
       properties:
         name: {type: string}
         categories: {type: array, items: {$ref: '#/components/schemas/ChartCategory'}}
         sections:
           type: array
-          minItems: 1 # without sections both forms are the same, and such an answer counts as a Chart
+          minItems: 1 # without sections the two formats are identical, and the response counts as a Chart
           items:
             type: object
             required: [name, rows]
@@ -343,31 +342,31 @@ components:
       required: [name, n, numbers, ids, category]
       properties:
         name: {type: string}
-        whole: {type: boolean, description: Its seats are sold only together.}
+        whole: {type: boolean, description: The row's seats are only sold together.}
         view: {type: string}
-        n: {type: integer, format: int64, description: How many seats it has.}
+        n: {type: integer, format: int64, description: The number of seats in the row.}
         numbers:
-          description: "The first seat's number, if the others count on from it. Otherwise all numbers."
+          description: 'The first seat''s number if the numbers are consecutive, otherwise all numbers.'
           oneOf:
           - {type: integer, format: int64}
           - {type: array, items: {type: string}}
         ids:
-          description: 'The text before the number in each `seat_id`, if it is the same. Otherwise all ids.'
+          description: 'The prefix before the number in each `seat_id` if all seats share it, otherwise all ids.'
           oneOf:
           - {type: string}
           - {type: array, items: {type: string}}
         category:
-          description: "The index in `categories`, from 0: one for all seats, or one for each."
+          description: 'A zero-based index into `categories`: one for the whole row, or one per seat.'
           oneOf:
           - {type: integer, format: int64}
           - {type: array, items: {type: integer, format: int64}}
         marked:
           type: object
-          description: 'Marked seats, by their index in the row. Each value is a sum: 1 for `accessible`, 2 for `companion`, 4 for `restricted_view`.'
+          description: 'Seat flags, keyed by index in the row. Each value is a bit mask: 1 for `accessible`, 2 for `companion`, 4 for `restricted_view`.'
           additionalProperties: {type: integer, format: int64}
         x:
           type: array
-          description: 'Whole hundredths. The first number is the first seat''s `x`, the second how far the next seat is from it. Each further number is how much a distance differs from the one before it.'
+          description: 'Integers in hundredths, delta-of-delta encoded. The first number is the first seat''s `x`, and the second is the distance to the next seat. Each further number is the difference between a distance and the previous one.'
           items: {type: integer, format: int64}
         y:
           type: array
@@ -375,11 +374,11 @@ components:
           items: {type: integer, format: int64}
         views:
           type: object
-          description: The views of seats that have their own, by their index in the row.
+          description: Per-seat views, keyed by index in the row.
           additionalProperties: {type: string}
     ChartReport:
       type: object
-      description: What was understood of a chart.
+      description: A summary of an imported chart.
       required: [chart_id, seats, sections, categories, areas, rows, sha256, format, warnings, contents]
       properties:
         chart_id: {type: string}
@@ -388,21 +387,21 @@ components:
         categories: {type: integer, format: int64}
         areas: {type: integer, format: int64}
         rows: {type: integer, format: int64}
-        sha256: {type: string, description: 'Of the chart as [it is answered](/docs/api/charts#read-a-chart), in hex. Equal charts have the same.'}
-        format: {type: string, enum: [usher, csv, tsv, xlsx, ods, pretix, seatsio], description: What the file was taken for.}
+        sha256: {type: string, description: 'The hex SHA-256 of the chart [as the API returns it](/docs/api/charts#read-a-chart). Identical charts have the same hash.'}
+        format: {type: string, enum: [usher, csv, tsv, xlsx, ods, pretix, seatsio], description: The detected file format.}
         warnings:
           type: array
-          description: '[Probable mistakes](/docs/reference/chart-files#warnings), at most 100.'
+          description: 'Up to 100 [likely errors](/docs/reference/chart-files#warnings).'
           items: {$ref: '#/components/schemas/Warning'}
         contents: {$ref: '#/components/schemas/ChartContents'}
         dry_run: {type: boolean, description: 'True if nothing was stored, absent otherwise.'}
     ChartContents:
       type: object
-      description: Its lists are in the chart's order, and have at most 5,000 entries each.
+      description: Its lists are in chart order, with at most 5,000 entries each.
       required: [seats, accessible, companion, restricted_view, rows, sections, categories, areas]
       properties:
         seats: {type: integer, format: int64}
-        accessible: {type: integer, format: int64, description: 'So many of the seats are marked so, and likewise below.'}
+        accessible: {type: integer, format: int64, description: 'The number of seats with this flag. The following fields count the other flags.'}
         companion: {type: integer, format: int64}
         restricted_view: {type: integer, format: int64}
         rows: {type: integer, format: int64}
@@ -442,8 +441,8 @@ components:
               capacity: {type: integer, format: int64}
     Warning:
       type: object
-      description: What is possible, but probably a mistake.
+      description: Something that is valid but probably unintended.
       required: [where, problem]
       properties:
         where: {type: string, description: 'A line, a cell or a field, such as `line 5` or `prices.Rear`.'}
-        problem: {type: string, description: For people.}
+        problem: {type: string, description: Human-readable text.}

@@ -1,47 +1,49 @@
 tags:
 - name: At the door
   description: |
-    A booking has a ticket for each seat and place. Its code (QR) is a signed text, which any scanner can check, also without a
-    network. [Scan tickets](/docs/guides/door) leads from a booking to a scanned ticket.
+    A booking has one ticket per seat and place. The ticket's QR code contains signed text that any scanner can verify, even
+    offline. The guide [Scan tickets](/docs/guides/door) walks through the whole process.
 
     ## Check in
 
-    Each ticket is checked in once. Of several scans at the same moment, also at several doors, one gets 201. The others get 409
-    [`already_checked_in`](/docs/api/errors#already_checked_in) with when and where, even seconds later at the same door: two
-    people can have the same picture on their phones.
+    A ticket can be checked in only once. If it is scanned concurrently, even at different doors, exactly one scan gets 201. The
+    others get 409 [`already_checked_in`](/docs/api/errors#already_checked_in) with the time and place of the check-in. This applies
+    even seconds later at the same door, because two people can carry copies of the same code.
 
-    So that a lost answer is no second scan, give each scan an `Idempotency-Key`, and repeat the request with it. The answer is then
-    the first check-in again.
+    Give each scan an `Idempotency-Key`, and reuse it if you retry after a lost response. The retry then returns the original
+    check-in instead of counting as a second scan.
 
-    A check-in follows a [move](/docs/api/bookings#move-a-booking-to-other-seats): the ticket for the new seat is checked in, too.
-    The tickets of a cancelled event let nobody in.
+    A check-in carries over when a booking is [moved](/docs/api/bookings#move-a-booking-to-other-seats): the ticket for the new seat
+    is checked in too. Tickets for a cancelled event are rejected.
 
-    ## Without a network
+    ## Offline scanning
 
-    The text is a [JWT](https://www.rfc-editor.org/rfc/rfc7519) with an Ed25519 signature (`EdDSA`). Before the doors open, each
-    scanner downloads the event's [keys](#read-the-keys-of-tickets) and the [list of valid tickets](#list-the-tickets-of-an-event).
+    The signed text is a [JWT](https://www.rfc-editor.org/rfc/rfc7519) with an Ed25519 signature (`EdDSA`). Before the doors open,
+    each scanner downloads the event's [public keys](#get-the-ticket-signing-keys) and its
+    [list of valid tickets](#list-the-tickets-of-an-event).
 
-    | claim | says |
+    | claim | value |
     |---|---|
     | `jti` | the `ticket_id` |
     | `aud` | the `event_id` |
     | `seat`, `area` | the seat, or the standing area |
     | `type` | the `ticket_type`, if it has one |
 
-    | a scanner without a network | |
+    | an offline scanner | |
     |---|---|
-    | knows from the signature | that Usher made the ticket, and for which event, seat and ticket type |
-    | knows from the list | whether the ticket was valid when the list was made |
-    | cannot know | what was cancelled, moved, given back or sold since, and who came in at another door |
+    | knows from the signature | that Usher issued the ticket, and for which event, seat and ticket type |
+    | knows from the list | whether the ticket was valid when the list was downloaded |
+    | cannot know | what has since been cancelled, moved, returned or sold, or who has entered at another door |
 
-    A ticket has no end, and its signature stays right after it was cancelled. So refuse a `ticket_id` that is not in the list, and
-    let each scanner remember whom it let in. Once the network is back, send these scans with `scanned_at`. A 409 then tells which
-    ticket was used at two doors.
+    Tickets do not expire, and a signature remains valid after cancellation. Scanners should therefore reject any `ticket_id` that
+    is not in the list, and record the tickets they admit. Once back online, send those scans with `scanned_at`. A 409 then
+    identifies a ticket that was used at two doors.
 
     ## A key for scanners
 
-    A [key](/docs/api/keys) with the role `door` makes the calls of this page, and no others that need a key. Limit it to the venue.
-    The list has everybody's `ticket_id`, which is as good as the ticket: keep it as safe as the tickets.
+    A [key](/docs/api/keys) with the `door` role can call the operations on this page, and no others that require a key. Scope it to
+    the venue. The ticket list contains every `ticket_id`, and an id is enough to get in, so protect the list as you would the
+    tickets.
 paths:
   /v1/bookings/{booking_id}/tickets:
     get:
@@ -49,7 +51,7 @@ paths:
       tags: [At the door]
       x-right: read-own
       summary: Get the tickets of a booking
-      description: The tickets for the seats and places that the booking has now. A ticket's text stays the same, unless its seat gets another id.
+      description: Returns the tickets for the booking's current seats and places. A ticket's signed text changes only if its seat is renamed.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/OfHolder'}
@@ -71,17 +73,17 @@ paths:
       operationId: ticketCode
       tags: [At the door]
       x-right: see
-      summary: Draw the code of a ticket
+      summary: Get a ticket's QR code
       description: |
-        The QR code as a picture, for e-mails and pages. Whoever has a ticket may see its code, as with one of paper, so this needs no
-        key. Print it at least 3 cm wide.
+        Returns the QR code as an image, for emails and web pages. No key is required: as with a paper ticket, anyone who has the
+        ticket can see its code. Print it at least 3 cm wide.
       parameters:
       - {name: ticket, in: path, required: true, description: 'The `ticket_id`, or the signed text.', schema: {type: string}, example: tkt_4h8w}
-      - {name: format, in: query, description: 'Says the same as the header `Accept`.', schema: {type: string, enum: [svg, png], default: svg}}
-      - {name: size, in: query, description: 'The most pixels a side of a PNG.', schema: {type: integer, format: int64, minimum: 1, maximum: 4096, default: 600}}
+      - {name: format, in: query, description: 'An alternative to the `Accept` header.', schema: {type: string, enum: [svg, png], default: svg}}
+      - {name: size, in: query, description: 'The maximum width and height of a PNG, in pixels.', schema: {type: integer, format: int64, minimum: 1, maximum: 4096, default: 600}}
       responses:
         '200':
-          description: The picture.
+          description: The image.
           content:
             image/svg+xml: {schema: {type: string}}
             image/png: {schema: {type: string, format: binary}}
@@ -91,8 +93,8 @@ paths:
       operationId: ticketKeys
       tags: [At the door]
       x-right: see
-      summary: Read the keys of tickets
-      description: The public keys that the event's tickets are signed with, as a JWK set (RFC 7517). They never change.
+      summary: Get the ticket signing keys
+      description: Returns the public keys that verify the event's tickets, as a JWK set (RFC 7517). They never change.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       responses:
@@ -113,24 +115,24 @@ paths:
       x-right: read-door
       summary: List the tickets of an event
       description: |
-        All valid tickets in the order of the chart, standing areas last: for scanners without a network, and for paper. JSON comes in
-        pages. The other formats have the whole list, streamed. If it cannot be sent to its end, the connection breaks off.
+        Returns all valid tickets in chart order, with standing areas last, for offline scanners and printed lists. JSON is
+        paginated. The other formats stream the whole list, and abort the connection if the stream cannot be completed.
 
-        `html` is a page to print, with a box to tick for each ticket. CSV has new columns at its end, and is safe to open in a
-        spreadsheet, [as that of bookings](/docs/api/bookings#list-bookings).
+        `html` is a printable page with a checkbox for each ticket. In CSV, new columns are added at the end, and cells are escaped
+        for spreadsheets [as in the bookings export](/docs/api/bookings#list-bookings).
       parameters:
       - {$ref: '#/components/parameters/EventID'}
-      - {name: sections, in: query, description: 'Only tickets for these sections and areas, with commas between them: those that a door is for.', schema: {type: string}, example: 'west-1,west-2'}
-      - {name: limit, in: query, description: The length of a page of JSON., schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 100}}
-      - {name: after, in: query, description: '`next` of the page before.', schema: {type: string}}
-      - {name: format, in: query, description: 'Says the same as the header `Accept`.', schema: {type: string, enum: [json, ndjson, csv, html], default: json}}
+      - {name: sections, in: query, description: 'A comma-separated list of sections and areas to include, such as those served by one door.', schema: {type: string}, example: 'west-1,west-2'}
+      - {name: limit, in: query, description: The page size for JSON., schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 100}}
+      - {name: after, in: query, description: 'The `next` cursor from the previous page.', schema: {type: string}}
+      - {name: format, in: query, description: 'An alternative to the `Accept` header.', schema: {type: string, enum: [json, ndjson, csv, html], default: json}}
       - {$ref: '#/components/parameters/Consistency'}
       responses:
         '200':
           description: The tickets.
           headers:
-            Content-Disposition: {description: 'Names the file in which a browser saves NDJSON or CSV.', schema: {type: string}}
-            Content-Security-Policy: {description: 'Of the page to print.', schema: {type: string}}
+            Content-Disposition: {description: 'The file name for NDJSON and CSV downloads.', schema: {type: string}}
+            Content-Security-Policy: {description: 'Applies to the printable page.', schema: {type: string}}
           content:
             application/json:
               schema:
@@ -138,7 +140,7 @@ paths:
                 required: [items]
                 properties:
                   items: {type: array, items: {$ref: '#/components/schemas/Guest'}}
-                  next: {type: string, description: 'Send it as `after` to get the next page. Absent on the last one.'}
+                  next: {type: string, description: 'Pass this as `after` to get the next page. Absent on the last page.'}
               example: {items: [{ticket_id: tkt_4h8w, event_id: 'metalist:2030-05-01:19:30', seat_id: west-1-1-1, section: west-1, row: '1', number: '1', category: premium, booking_id: book_9x2m, holder_id: ada, checked_in_at: '2030-05-01T18:40:11Z', door: north}]}
             application/x-ndjson:
               schema: {$ref: '#/components/schemas/Guest'}
@@ -150,12 +152,12 @@ paths:
       operationId: checkins
       tags: [At the door]
       x-right: read-door
-      summary: Count who came in
+      summary: Count check-ins
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       responses:
         '200':
-          description: The numbers.
+          description: The counts.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/CheckinCounts'}
@@ -167,7 +169,7 @@ paths:
       tags: [At the door]
       x-right: check-in
       summary: Check a ticket in
-      description: '[Lets somebody in](#check-in) with a ticket whose booking has the seat or place now.'
+      description: '[Checks in](#check-in) a ticket, provided that its booking still includes the seat or place.'
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
@@ -178,7 +180,7 @@ paths:
             example: {ticket: eyJhbGciOiJFZERTQSIs…, door: north}
       responses:
         '201':
-          description: The person may come in.
+          description: The ticket is checked in, and the person may enter.
           headers:
             Location: {$ref: '#/components/headers/Location'}
           content:
@@ -205,7 +207,7 @@ paths:
       tags: [At the door]
       x-right: check-in
       summary: Undo a check-in
-      description: 'The ticket can be checked in again, for example after somebody has gone out. Repeating the call changes nothing.'
+      description: 'Allows the ticket to be checked in again, for example after the person has left. The operation is idempotent.'
       parameters:
       - {$ref: '#/components/parameters/CheckinID'}
       - {$ref: '#/components/parameters/Consistency'}
@@ -220,22 +222,22 @@ components:
   schemas:
     SignedTicket:
       type: object
-      description: A ticket with the text of its code.
+      description: A ticket with the text of its QR code.
       required: [ticket_id, event_id, ticket]
       properties:
         ticket_id: {type: string}
         event_id: {$ref: '#/components/schemas/EventID'}
-        seat_id: {type: string, description: Of a seat.}
-        area_id: {type: string, description: Of a place in a standing area.}
+        seat_id: {type: string, description: Set for a seat.}
+        area_id: {type: string, description: Set for a place in a standing area.}
         section: {type: string}
         row: {type: string}
         number: {type: string}
         category: {type: string}
-        ticket_type: {type: string, description: 'Such as `child`. Absent if it has none.'}
-        name: {type: string, description: "Of who will use the seat, from the booking's `names`."}
+        ticket_type: {type: string, description: 'For example, `child`. Absent if the ticket has no type.'}
+        name: {type: string, description: 'The attendee''s name, from the booking''s `names`.'}
         price: {$ref: '#/components/schemas/Money'}
-        checked_in_at: {type: string, format: date-time, description: Absent if nobody has come in with it.}
-        ticket: {type: string, description: 'The [signed text](#without-a-network) for the code.'}
+        checked_in_at: {type: string, format: date-time, description: Absent if the ticket is not checked in.}
+        ticket: {type: string, description: 'The [signed text](#offline-scanning) to encode in the QR code.'}
     TicketKey:
       type: object
       required: [kty, crv, x, kid, alg, use]
@@ -243,70 +245,70 @@ components:
         kty: {type: string, const: OKP}
         crv: {type: string, const: Ed25519}
         x: {type: string, description: The key in base64url.}
-        kid: {type: string, description: 'As in the header of the tickets.'}
+        kid: {type: string, description: 'Matches the `kid` in a ticket''s JWT header.'}
         alg: {type: string, const: EdDSA}
         use: {type: string, const: sig}
     Guest:
       type: object
-      description: A valid ticket in the list for the door.
+      description: A valid ticket in the door list.
       required: [ticket_id, event_id, booking_id, holder_id]
       properties:
         ticket_id: {type: string}
         event_id: {$ref: '#/components/schemas/EventID'}
-        seat_id: {type: string, description: Of a seat.}
-        area_id: {type: string, description: Of a place in a standing area.}
+        seat_id: {type: string, description: Set for a seat.}
+        area_id: {type: string, description: Set for a place in a standing area.}
         section: {type: string}
         row: {type: string}
         number: {type: string}
         category: {type: string}
-        ticket_type: {type: string, description: 'Such as `child`. Absent if it has none.'}
-        name: {type: string, description: "Of who will use the seat, from the booking's `names`."}
+        ticket_type: {type: string, description: 'For example, `child`. Absent if the ticket has no type.'}
+        name: {type: string, description: 'The attendee''s name, from the booking''s `names`.'}
         booking_id: {type: string}
         holder_id: {type: string}
-        order_reference: {type: string, description: "The shop's own number."}
-        checked_in_at: {type: string, format: date-time, description: Absent if nobody has come in with it.}
-        door: {type: string, description: Where that was.}
+        order_reference: {type: string, description: 'The shop''s order number.'}
+        checked_in_at: {type: string, format: date-time, description: Absent if the ticket is not checked in.}
+        door: {type: string, description: Where the ticket was checked in.}
     CheckinCounts:
       type: object
       required: [event_id, tickets, checked_in, doors]
       properties:
         event_id: {$ref: '#/components/schemas/EventID'}
-        tickets: {type: integer, description: How many are valid now.}
-        checked_in: {type: integer, description: 'How many people came in, also with tickets that were cancelled since.'}
+        tickets: {type: integer, description: The number of currently valid tickets.}
+        checked_in: {type: integer, description: 'The number of check-ins, including tickets that were later cancelled.'}
         doors:
           type: array
           items:
             type: object
             required: [door, checked_in]
             properties:
-              door: {type: string, description: Empty for check-ins that named none.}
+              door: {type: string, description: Empty for check-ins that did not name a door.}
               checked_in: {type: integer}
     CheckinRequest:
       type: object
       additionalProperties: false
       required: [ticket]
       properties:
-        ticket: {type: string, minLength: 1, description: 'What the scanner has read, or a `ticket_id` that somebody has typed.'}
-        door: {type: string, maxLength: 64, description: Which door it is.}
-        event_id: {type: string, minLength: 1, description: 'The event that the door is for. Tickets for others are refused. Default: any event.'}
-        scanned_at: {type: string, description: 'When the ticket was scanned, if that was earlier, without a network: at most 7 days ago.'}
+        ticket: {type: string, minLength: 1, description: 'The scanned text, or a manually entered `ticket_id`.'}
+        door: {type: string, maxLength: 64, description: The name of the door.}
+        event_id: {type: string, minLength: 1, description: 'The event that this door admits to. Tickets for other events are rejected. By default, any event is accepted.'}
+        scanned_at: {type: string, description: 'The time of an earlier offline scan, at most 7 days ago.'}
     Checkin:
       type: object
-      description: A ticket with which somebody has come in.
+      description: The check-in of a ticket.
       required: [ticket_id, event_id, checkin_id, booking_id, checked_in_at]
       properties:
         ticket_id: {type: string}
         event_id: {$ref: '#/components/schemas/EventID'}
-        seat_id: {type: string, description: Of a seat.}
-        area_id: {type: string, description: Of a place in a standing area.}
+        seat_id: {type: string, description: Set for a seat.}
+        area_id: {type: string, description: Set for a place in a standing area.}
         section: {type: string}
         row: {type: string}
         number: {type: string}
         category: {type: string}
-        ticket_type: {type: string, description: 'Such as `child`. Absent if it has none.'}
-        name: {type: string, description: "Of who will use the seat, from the booking's `names`."}
+        ticket_type: {type: string, description: 'For example, `child`. Absent if the ticket has no type.'}
+        name: {type: string, description: 'The attendee''s name, from the booking''s `names`.'}
         checkin_id: {type: string}
         booking_id: {type: string}
         door: {type: string}
         checked_in_at: {type: string, format: date-time}
-        undone_at: {type: string, format: date-time, description: Absent while it counts.}
+        undone_at: {type: string, format: date-time, description: Absent unless the check-in was undone.}

@@ -1,7 +1,7 @@
-# What each code of an error means, and what a caller can do. TestErrorsAreDescribed compares status, title and
-# retryable with the sources.
-#   of: every   any call may answer so; body: any call with a body; write: any call that changes something
-#   fields      an example of the members that this error has besides those of all problems
+# The meaning of each error code, and what a caller can do. TestErrorsAreDescribed compares status, title and
+# retryable with the Go source.
+#   of       which requests can return it without listing it: every, body (those with a body) or write
+#   fields   example values for the fields that are specific to this error
 
 # Requests
 bad_request:
@@ -9,131 +9,131 @@ bad_request:
   title: The request is malformed
   group: Requests
   of: every
-  cause: 'A field, a parameter or a header is missing, unknown, given twice or wrong. `field` names it.'
-  do: 'Mend the request. The same request will be refused again.'
+  cause: 'A field, parameter or header is missing, unknown, duplicated or invalid. `field` names it.'
+  do: 'Fix the request. Retrying it unchanged will fail again.'
   fields: {field: 'seat_ids[3]'}
 idempotency_mismatch:
   status: 422
-  title: The idempotency key was used for another request
+  title: The idempotency key was used for a different request
   group: Requests
-  cause: 'The `Idempotency-Key` was used before, with another body.'
-  do: 'Use a new key for each new order, and the same key only to [repeat](/docs/api/#repeat-a-write) the same one.'
+  cause: 'The `Idempotency-Key` has already been used with a different body.'
+  do: 'Use a new key for each new order. Reuse a key only to [retry](/docs/api/#idempotency) the same request.'
 idempotency_full:
   status: 503
-  title: No more idempotency keys can be remembered for now
+  title: The idempotency key store is full
   group: Requests
   retryable: true
   of: write
-  cause: 'The node has no room to remember further idempotency keys.'
-  do: 'Wait a second, and repeat the request with its key.'
+  cause: 'The node has no room for more idempotency keys.'
+  do: 'Wait a second, then retry with the same key.'
 too_large:
   status: 413
   title: The body is too large
   group: Requests
   of: body
-  cause: 'The body has more than `limit` bytes. That is 64 KiB, unless the call names another limit.'
-  do: 'Send less at a time: a list of seats in parts, a batch in several.'
+  cause: 'The body exceeds `limit` bytes. The limit is 64 KiB unless the operation states otherwise.'
+  do: 'Send less per request: split up the list of seats, or the batch.'
   fields: {limit: 65536}
 unsupported_media_type:
   status: 415
-  title: The body's type is not supported
+  title: The content type is not supported
   group: Requests
   of: body
-  cause: 'The body is compressed, or of a type that the call does not take.'
-  do: 'Send JSON in UTF-8, with `Content-Type: application/json`. Without a type, or with that of `curl -d`, a body is taken for JSON, unless a web page sent it.'
+  cause: 'The body is compressed, or has a content type that the operation does not accept.'
+  do: 'Send UTF-8 JSON with `Content-Type: application/json`. A body with no content type, or with the default type of `curl -d`, is treated as JSON unless a web page sent it.'
 body_timeout:
   status: 408
   title: The body did not arrive in time
   group: Requests
   retryable: true
   of: body
-  cause: 'The body took longer than 15 s to arrive, that of a chart longer than 2 min.'
-  do: 'Try again over a better connection.'
+  cause: 'The body took longer than 15 s to arrive (2 min for a chart).'
+  do: 'Retry over a better connection.'
 not_acceptable:
   status: 406
   title: None of the accepted formats is available
   group: Requests
-  cause: 'The call has none of the formats that `Accept` lists. `detail` names those it has.'
-  do: 'Ask for one of these, or leave `Accept` out.'
+  cause: 'The operation supports none of the formats in `Accept`. `detail` lists the supported ones.'
+  do: 'Request a supported format, or omit `Accept`.'
 not_found:
   status: 404
-  title: There is nothing here
+  title: Not found
   group: Requests
-  cause: 'There is nothing at this address.'
-  do: 'Compare the path with the [list of calls](/docs/api/).'
+  cause: 'No resource exists at this path.'
+  do: 'Check the path against the [list of operations](/docs/api/).'
 method_not_allowed:
   status: 405
-  title: The method is not allowed here
+  title: The method is not allowed
   group: Requests
-  cause: 'The address does not take this method. The header `Allow` lists those it takes.'
-  do: 'Use one of these. HEAD works wherever GET does.'
+  cause: 'The path does not support this method. The `Allow` header lists the supported methods.'
+  do: 'Use a supported method. HEAD works wherever GET does.'
 http_only:
   status: 400
-  title: This call is made over HTTP
+  title: This operation needs its own HTTP request
   group: Requests
-  cause: 'A websocket or a batch cannot carry what is uploaded or streamed, or is not JSON: storing a chart, lists as CSV or NDJSON, packed seat maps. A batch cannot carry another batch either.'
-  do: 'Make the call over HTTP.'
+  cause: 'Websockets and batches cannot carry uploads, streams or anything other than JSON. This excludes storing a chart, CSV and NDJSON lists, and packed seat maps. Batches cannot be nested either.'
+  do: 'Send it as a separate HTTP request.'
 upgrade_required:
   status: 426
-  title: This is a websocket
+  title: A websocket upgrade is required
   group: Requests
-  cause: '`/v1/live` is a [websocket](/docs/api/live), and the request is none.'
+  cause: '`/v1/live` is a [websocket](/docs/api/live) endpoint, but the request is not a websocket handshake.'
   do: 'Connect with a websocket client. In JavaScript, use `usher.live()`.'
 origin_not_allowed:
   status: 403
-  title: This origin may not connect
+  title: The origin is not allowed
   group: Requests
-  cause: 'A page of another website opens the websocket.'
-  do: 'Start the server with [`--allowed-origin`](/docs/operations/server#flags) and the origin of that website.'
+  cause: 'A page on another website tried to open the websocket.'
+  do: 'Add the website''s origin to the server''s [`--allowed-origin`](/docs/operations/server#flags).'
 too_many_subscriptions:
   status: 429
   title: Too many subscriptions
   group: Requests
-  cause: 'The websocket follows as many things as it may.'
-  do: 'End a subscription that is no longer needed, or open a second websocket.'
+  cause: 'The websocket has reached its subscription limit.'
+  do: 'Unsubscribe from something you no longer need, or open a second websocket.'
 
 # Callers
 unauthenticated:
   status: 401
-  title: The caller was not recognised
+  title: Authentication failed
   group: Callers
   of: every
-  cause: 'The call needs a key or a token, and has none, or one that is wrong or has ended. `detail` says which.'
-  do: 'Send `Authorization: Bearer …` with a [key](/docs/api/keys) or a token. `GET /v1/caller` tells whether it works.'
+  cause: 'The operation requires a key or token, and it is missing, invalid or expired. `detail` says which.'
+  do: 'Send `Authorization: Bearer …` with a [key](/docs/api/keys) or token. You can test it with `GET /v1/caller`.'
 forbidden:
   status: 403
-  title: The caller may not do this
+  title: Permission denied
   group: Callers
   of: every
-  cause: 'The role, the venues or the holder of the caller do not allow the call. Or it is for operators, and names a holder.'
-  do: 'Use a key with one of the roles that `detail` names. Make calls for operators without `Usher-Holder` and `holder_id`.'
+  cause: 'The caller''s role, venues or holder do not permit the operation, or a request for an operator-only operation names a holder.'
+  do: 'Use a key with one of the roles listed in `detail`. Omit `Usher-Holder` and `holder_id` from operator requests.'
 rate_limited:
   status: 429
   title: Too many requests from this caller
   group: Callers
   retryable: true
   of: every
-  cause: 'The key, the holder or the address has used up one of its [limits](/docs/operations/rate-limits#rate-limits). `detail` begins with its name.'
-  do: 'Wait for as long as `Retry-After` says.'
+  cause: 'The key, holder or IP address has exceeded one of its [rate limits](/docs/operations/rate-limits#rate-limits). `detail` begins with the name of the limit.'
+  do: 'Wait for the time given in `Retry-After`.'
 check_required:
   status: 403
-  title: The caller must show that it is no program
+  title: A bot check is required
   group: Callers
-  cause: 'The operator wants a [proof](/docs/operations/rate-limits#bot-protection) that no program asks. The request has none, or one that is wrong, too old, or for another holder or event.'
-  do: 'Answer `check`, and send the request again with the answer in the header `Usher-Check`. The JavaScript client does so by itself.'
+  cause: 'The operator has enabled [bot protection](/docs/operations/rate-limits#bot-protection). The request has no solved challenge, or the solution is invalid, expired, or for a different holder or event.'
+  do: 'Solve the challenge in `check`, and retry with the solution in the `Usher-Check` header. The JavaScript client does this automatically.'
   fields: {check: {kind: verifier, verifier: turnstile, site_key: '0x4AAA'}}
 unknown_key:
   status: 404
   title: No such key
   group: Callers
   cause: 'No key has this id.'
-  do: '`GET /v1/keys` lists them all.'
+  do: 'List the keys with `GET /v1/keys`.'
 too_many_keys:
   status: 409
   title: There are too many keys
   group: Callers
-  cause: 'There are 10,000 keys, and none of them is revoked.'
-  do: 'Revoke keys that are not used any more. Those make room for new ones.'
+  cause: 'The limit of 10,000 keys has been reached, and none of them is revoked.'
+  do: 'Revoke unused keys to make room for new ones.'
 
 # Events and charts
 unknown_event:
@@ -141,32 +141,32 @@ unknown_event:
   title: No such event
   group: Events and charts
   cause: 'There is no event with this id.'
-  do: 'Look it up with [`GET /v1/events`](/docs/api/events#list-events). An id has the date, and the time if the event has one: `metalist:2030-05-01:19:30`.'
+  do: 'Look it up with [`GET /v1/events`](/docs/api/events#list-events). An id includes the date, and the time if the event has one: `metalist:2030-05-01:19:30`.'
 event_exists:
   status: 409
-  title: The event exists already
+  title: The event already exists
   group: Events and charts
-  cause: 'There is an event at this venue, date and time already.'
-  do: 'To correct its settings, [change it](/docs/api/events#change-an-event). If you only repeated a request, send its `Idempotency-Key` again.'
+  cause: 'An event with this venue, date and time already exists.'
+  do: 'To correct its settings, [update the event](/docs/api/events#change-an-event). If this was a retry, send the original `Idempotency-Key`.'
 event_cancelled:
   status: 409
   title: The event was cancelled
   group: Events and charts
   cause: 'The event will not take place. `reason` says why.'
-  do: 'Tell the buyer. Bookings of the event are refunded by themselves.'
+  do: 'Tell the buyer. The event''s bookings are refunded automatically.'
   fields: {sale_over: true, event_id: 'metalist:2030-05-01:19:30', reason: The singer is ill}
 settings_changed:
   status: 409
   title: The event's settings have changed
   group: Events and charts
-  cause: 'Somebody changed the event since you read the `settings_version` that your `if_version` names. For a reservation: its prices changed twice while the seats were being held.'
-  do: 'Read the event again, and decide whether your change still fits. A reservation can simply be repeated.'
+  cause: 'The event was updated after you read the `settings_version` that you sent as `if_version`. For a reservation, the event''s prices changed twice while the seats were being held.'
+  do: 'Read the event again and check that your update still applies. A reservation can simply be retried.'
 too_many_changes:
   status: 409
   title: The event's prices were changed too often
   group: Events and charts
-  cause: 'Usher keeps the prices of all holds and bookings: 1,000 sets of them for an event, of at most 4 MiB together.'
-  do: 'Leave the prices as they are. Settings without a price can still be changed.'
+  cause: 'Usher retains the prices of all holds and bookings, up to 1,000 price lists or 4 MiB per event. That limit has been reached.'
+  do: 'Keep the current prices. You can still update settings that do not affect prices.'
 unknown_chart:
   status: 404
   title: No such chart
@@ -175,254 +175,254 @@ unknown_chart:
   do: '[Store it](/docs/api/charts#store-a-chart) first.'
 bad_chart:
   status: 422
-  title: The chart cannot be used
+  title: The chart is invalid
   group: Events and charts
-  cause: 'The chart cannot be used. `problems` says where, and what is wrong there.'
-  do: 'Mend the file, and try it with `?dry_run=true`, which stores nothing.'
+  cause: 'The chart is invalid. `problems` gives the location and description of each error.'
+  do: 'Fix the file. You can validate it without storing it by adding `?dry_run=true`.'
   fields: {problems: [{where: 'line 7', problem: the seat A-1 is there already}]}
 unknown_section:
   status: 404
   title: No such section
   group: Events and charts
-  cause: 'The event''s chart has no section of this name.'
-  do: 'Take the name from the [chart](/docs/api/charts#read-a-chart).'
+  cause: 'The event''s chart has no section with this name.'
+  do: 'Use a section name from the [chart](/docs/api/charts#read-a-chart).'
 unknown_seat:
   status: 404
   title: No such seat
   group: Events and charts
-  cause: 'The event''s chart has no such seats. `seat_ids` names them.'
-  do: 'Take the ids from the [seats](/docs/api/events#read-the-seats) of the event. They differ in upper and lower case.'
+  cause: 'Some seats are not in the event''s chart. `seat_ids` lists them.'
+  do: 'Use ids from the event''s [seats](/docs/api/events#read-the-seats). Ids are case-sensitive.'
   fields: {seat_ids: [west-1-1-99]}
 unknown_area:
   status: 404
   title: No such area
   group: Events and charts
   cause: 'The event''s chart has no such standing area.'
-  do: 'Take the ids from `areas` of the [event](/docs/api/events#read-an-event).'
+  do: 'Use ids from the `areas` of the [event](/docs/api/events#read-an-event).'
 version_not_reached:
   status: 503
   title: The version has not been reached
   group: Events and charts
   retryable: true
-  cause: 'The node has not reached the `min_version` that was asked for within 8 s.'
-  do: 'Ask again, or ask another node.'
+  cause: 'The node did not reach the requested `min_version` within 8 s.'
+  do: 'Retry, on this node or another.'
 
 # Seats
 seats_unavailable:
   status: 409
   title: Seats are not available
   group: Seats
-  cause: 'Somebody else has one of the seats, or it is not for sale. `conflicts` lists those in the way. It is empty if no seats were found that suit `best`.'
-  do: 'Offer the buyer the seats in `alternatives`, or let Usher choose: with `"mode":"skip_locked"`, or with `best`. If `retryable` is true, a reservation over several events may still give a seat up: ask again at once.'
+  cause: 'A seat is taken or is not for sale. `conflicts` lists the unavailable seats; it is empty if no seats match `best`.'
+  do: 'Offer the buyer the seats in `alternatives`, or let Usher choose by using `"mode":"skip_locked"` or `best`. If `retryable` is true, a multi-event reservation may still release a seat, so retry immediately.'
   fields: {event_id: 'metalist:2030-05-01:19:30', version: 31, conflicts: [{seat_id: west-1-1-1, status: held}], alternatives: [[west-1-1-3, west-1-1-4]]}
 version_conflict:
   status: 409
   title: The seats have changed since they were read
   group: Seats
-  cause: 'The seats have changed since you read them. `conflicts` has their present versions.'
-  do: 'Read the seats again, and let the buyer choose anew.'
+  cause: 'The seats have changed since you read them. `conflicts` gives their current versions.'
+  do: 'Read the seats again and let the buyer choose again.'
   fields: {event_id: 'metalist:2030-05-01:19:30', version: 31, conflicts: [{seat_id: west-1-1-1, version: 30, status: held}]}
 limit_exceeded:
   status: 409
   title: The holder would exceed the limit
   group: Seats
-  cause: 'The holder would have more seats than the event''s `per_holder` or the holder''s [invitation](/docs/reference/waiting-room#invitations) allows. `has` counts what is held and booked already.'
-  do: 'Ask for fewer seats, or release some.'
+  cause: 'The holder would exceed the seat limit set by the event''s `per_holder` or by the holder''s [invitation](/docs/reference/waiting-room#invitations). `has` counts the seats already held and booked.'
+  do: 'Request fewer seats, or release some.'
   fields: {event_id: 'metalist:2030-05-01:19:30', limit: 6, has: 5}
 claim_size:
   status: 409
   title: Too few or too many seats for one claim
   group: Seats
-  cause: 'The claim, or the party for a waiting list, is outside the event''s [`min_per_claim` and `max_per_claim`](/docs/api/events#limits). `quantity` counts its seats and places.'
-  do: 'Ask for a number between the two.'
+  cause: 'The size of the claim, or of the waiting list party, is outside the event''s [`min_per_claim` and `max_per_claim`](/docs/api/events#limits). `quantity` counts its seats and places.'
+  do: 'Request a quantity within these limits.'
   fields: {event_id: 'metalist:2030-05-01:19:30', quantity: 1, min_per_claim: 2, max_per_claim: 6}
 sold_whole:
   status: 409
-  title: A table or box is sold only whole
+  title: The table or box is only sold as a whole
   group: Seats
-  cause: 'The claim has only a part of a [table or box](/docs/reference/chart-files#tables-and-boxes) that is sold whole. `seat_ids` names its other seats.'
-  do: 'Ask for these too. If one of them is blocked or sold, the table cannot be had.'
+  cause: 'The claim covers only part of a [table or box](/docs/reference/chart-files#tables-and-boxes) that is sold as a whole. `seat_ids` lists the remaining seats.'
+  do: 'Add those seats to the claim. If any of them is blocked or sold, the table is unavailable.'
   fields: {event_id: 'metalist:2030-05-01:19:30', seat_ids: [box-1-3, box-1-4]}
 orphan_seats:
   status: 409
-  title: Single seats would be left over
+  title: Single seats would be left isolated
   group: Seats
-  cause: 'Single free seats would be left over, and the event forbids that. `seat_ids` names them.'
-  do: 'Let the buyer take the neighbour too, or move along the row. `best` does so by itself.'
+  cause: 'The claim would leave isolated single seats, which the event does not allow. `seat_ids` lists them.'
+  do: 'Have the buyer add the adjacent seat or shift along the row. `best` does this automatically.'
   fields: {event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-3]}
 unknown_voucher:
   status: 404
   title: No such voucher
   group: Seats
   cause: 'The event has no voucher with this code.'
-  do: 'Let the buyer check the code, or go on without it.'
+  do: 'Ask the buyer to check the code, or continue without it.'
 voucher_used_up:
   status: 409
   title: The voucher is used up
   group: Seats
-  cause: 'As many holds and bookings use the voucher as may.'
-  do: 'Go on without it. A use becomes free when a hold ends or a booking is cancelled.'
+  cause: 'The voucher has reached its limit of holds and bookings.'
+  do: 'Continue without it. A use is freed when a hold ends or a booking is cancelled.'
 tickets_missing:
   status: 409
   title: Some tickets are only sold together with others
   group: Seats
-  cause: 'The event sells tickets of `ticket_type` only together with others, of one of the types in `needs`. Without `needs`, any ticket will do that needs no other itself.'
-  do: 'Let the buyer add one, or take another ticket type.'
+  cause: 'Tickets of `ticket_type` can only be sold together with one of the types in `needs`. If `needs` is absent, any ticket that can be sold on its own qualifies.'
+  do: 'Have the buyer add such a ticket, or choose a different ticket type.'
   fields: {event_id: 'metalist:2030-05-01:19:30', ticket_type: child, needs: [adult]}
 not_on_sale:
   status: 409
   title: The event's sale is over
   group: Seats
-  cause: 'The sale has not begun, or it is over. If it is over, the answer has `sale_over` and `offsale_at`.'
+  cause: 'The sale has not begun or has ended. If it has ended, the response includes `sale_over` and `offsale_at`.'
   do: 'Wait until the event''s `onsale_at`.'
   fields: {sale_over: true, event_id: 'metalist:2030-05-01:19:30', offsale_at: '2030-05-01T21:59:59Z'}
 no_seating_plan:
   status: 409
-  title: The event has no search for the best seats
+  title: Best-available search is not supported for this event
   group: Seats
-  cause: '`best` or other seats were asked for, but the event''s chart is too large for such a search, or was stored before Usher could do it.'
-  do: 'Ask for seats by `seat_ids`.'
+  cause: 'The request needs `best` or substitute seats, but the event''s chart is too large to search, or was stored by a release without this search.'
+  do: 'Request specific seats with `seat_ids`.'
 channel_key_refused:
   status: 403
   title: The event has no channel with this key
   group: Seats
-  cause: '`channel_key` is none of the event''s.'
-  do: 'Use the key with which the seats were [given to the channel](/docs/api/events#block-seats).'
+  cause: '`channel_key` does not match any of the event''s channels.'
+  do: 'Use the key that was set when the seats were [allotted to the channel](/docs/api/events#block-seats).'
 holds_exhausted:
   status: 409
-  title: The event can take no more holds
+  title: The event has reached its hold limit
   group: Seats
-  cause: 'The event has given out 2³² − 1 holds.'
-  do: 'Create another event for the seats that are left.'
+  cause: 'The event has issued 2³² − 1 holds.'
+  do: 'Create a new event for the remaining seats.'
 
 # Holds and bookings
 unknown_hold:
   status: 404
   title: No such hold
   group: Holds and bookings
-  cause: 'There is no such hold, or it ended more than 24 hours ago. Forged and malformed ids are answered in the same way.'
-  do: 'Use the `hold_id` as the reservation answered it.'
+  cause: 'The hold does not exist, or it ended more than 24 hours ago. Forged and malformed ids get the same response.'
+  do: 'Use the `hold_id` exactly as the reservation returned it.'
 hold_expired:
   status: 410
   title: The hold has expired
   group: Holds and bookings
-  cause: 'The hold ran out or was released, so the seats may be gone. `detail` says which.'
-  do: 'Hold the seats again. To have more time, extend a hold before its `expires_at`.'
+  cause: 'The hold expired or was released, so its seats may be gone. `detail` says which.'
+  do: 'Hold the seats again. If you need more time, extend a hold before its `expires_at`.'
 stale_fencing_token:
   status: 409
   title: The fencing token is stale
   group: Holds and bookings
-  cause: 'The seats were granted to somebody else since, or the token is that of another hold.'
-  do: 'Stop acting for this holder: the seats are no longer theirs.'
+  cause: 'The seats have since been granted to someone else, or the token belongs to a different hold.'
+  do: 'Stop acting for this holder, who no longer has the seats.'
 already_booked:
   status: 409
   title: The hold is booked
   group: Holds and bookings
   cause: 'The hold is booked, so it cannot be released or extended.'
-  do: 'To give the seats back, [cancel the booking](/docs/api/bookings#cancel-a-booking).'
+  do: 'To free the seats, [cancel the booking](/docs/api/bookings#cancel-a-booking).'
 unknown_booking:
   status: 404
   title: No such booking
   group: Holds and bookings
-  cause: 'There is no such booking, or it is not of the holder for whom the call is made.'
-  do: 'Use the `booking_id` as it was answered. Name the holder who booked, or nobody.'
+  cause: 'The booking does not exist, or does not belong to the holder that the request acts for.'
+  do: 'Use the `booking_id` exactly as it was returned. Name the holder who made the booking, or no holder.'
 payment_declined:
   status: 402
   title: The payment was declined
   group: Holds and bookings
-  cause: 'The provider declined the payment. The hold is released, and its seats are on sale again. With `still_held`, the event leaves the seats with the buyer until the hold expires.'
-  do: 'Let the buyer pay in another way: the same hold if it is `still_held`, else a new one.'
+  cause: 'The provider declined the payment. The hold is released and its seats go back on sale, unless `still_held` is true: in that case the event keeps the seats for the buyer until the hold expires.'
+  do: 'Let the buyer try another payment method: on the same hold if `still_held` is true, otherwise on a new one.'
   fields: {still_held: false}
 payment_failed:
   status: 422
-  title: The payment could not be made
+  title: The payment failed
   group: Holds and bookings
-  cause: 'The provider refuses this payment, and would again. Nothing was taken, and the seats are still held.'
-  do: 'Show `detail` to the buyer, and let them pay in another way. The reason is in the server''s log.'
+  cause: 'The provider rejected this payment, and a retry would fail too. Nothing was charged, and the seats are still held.'
+  do: 'Show `detail` to the buyer and offer another payment method. The cause is in the server''s log.'
 amount_mismatch:
   status: 422
   title: The payment has the wrong amount
   group: Holds and bookings
-  cause: 'The payment is over another sum than is due. Nothing was taken, and the seats are still held.'
-  do: 'Pay the sum in `due`.'
+  cause: 'The payment amount differs from the amount due. Nothing was charged, and the seats are still held.'
+  do: 'Pay the amount in `due`.'
   fields: {paid: {amount: 4000, currency: EUR}, due: {amount: 4500, currency: EUR}}
 payment_in_progress:
   status: 409
-  title: Another payment of the hold is under way
+  title: Another payment for the hold is in progress
   group: Holds and bookings
   retryable: true
-  cause: 'Another payment of the hold is under way.'
-  do: '[Follow it](/docs/api/bookings#follow-a-payment), or join it with its `Idempotency-Key`.'
+  cause: 'Another payment for the hold is in progress.'
+  do: '[Track that payment](/docs/api/bookings#track-a-payment), or join it by sending its `Idempotency-Key`.'
 payment_required:
   status: 402
   title: The new seats cost more
   group: Holds and bookings
-  cause: 'The booking was to move to dearer seats, and the request has no `payment`. `amount` is the difference. Nothing was changed.'
-  do: 'Ask the buyer, then send the request again with a `payment`.'
+  cause: 'The booking would move to more expensive seats, but the request has no `payment`. `amount` is the price difference. Nothing was changed.'
+  do: 'Confirm with the buyer, then resend the request with a `payment`.'
   fields: {amount: {amount: 3000, currency: EUR}}
 booking_changed:
   status: 409
-  title: The booking has changed meanwhile
+  title: The booking changed during the move
   group: Holds and bookings
-  cause: 'Seats of the booking were cancelled while its move was being paid. The payment goes back by itself, and the booking was not moved.'
-  do: 'Read the booking, and move it again if the buyer still wants that.'
+  cause: 'Some of the booking''s seats were cancelled while the move was being paid for. The booking was not moved, and the payment is refunded automatically.'
+  do: 'Read the booking, and retry the move if the buyer still wants it.'
 refund_too_high:
   status: 409
-  title: The refund is more than is left of the payment
+  title: The refund exceeds the remaining payment
   group: Holds and bookings
-  cause: 'More money would go back than is left of what was paid.'
-  do: 'Look at `refunded` of the booking.'
+  cause: 'The refund is larger than the part of the payment that has not been refunded yet.'
+  do: 'Check the booking''s `refunded` amount.'
 money_wanted:
   status: 409
-  title: The payment may still pay for seats
+  title: The payment may still result in a booking
   group: Holds and bookings
-  cause: 'The payment may still pay for seats, so it cannot be ended by hand.'
-  do: 'Release the hold, or wait until it ends. Then try again.'
+  cause: 'The payment may still result in a booking, so it cannot be resolved manually.'
+  do: 'Release the hold or wait for it to expire, then retry.'
 bad_notice:
   status: 400
-  title: The payment notice is not valid
+  title: The provider webhook is invalid
   group: Holds and bookings
-  cause: 'The notice of a payment provider has a wrong signature, age or form. The server''s log says which.'
-  do: 'Compare the secret that the server has with that of the provider.'
+  cause: 'A payment provider''s webhook has an invalid signature, timestamp or format. The server''s log says which.'
+  do: 'Check that the server and the provider use the same webhook secret.'
 feed_reset:
   status: 410
   title: The feed must be read from the beginning
   group: Holds and bookings
-  cause: 'The cluster was restored from a backup, so positions in the feed from before mean nothing.'
+  cause: 'The cluster was restored from a backup, which invalidates earlier feed cursors.'
   do: 'Read the [feed](/docs/reference/feed#follow-the-feed) from the beginning, without `after`.'
 
 # Waiting lists and resale
 unknown_entry:
   status: 404
-  title: No such entry of a waiting list
+  title: No such waiting list entry
   group: Waiting lists and resale
-  cause: 'The `entry_id` is wrong, belongs to another holder, or was left more than a day ago.'
-  do: 'Join again, if the buyer still wants seats.'
+  cause: 'The `entry_id` is invalid, belongs to another holder, or refers to an entry that left the list more than a day ago.'
+  do: 'Join again if the buyer still wants seats.'
 seats_left:
   status: 409
-  title: There are seats to claim
+  title: Seats are still available
   group: Waiting lists and resale
-  cause: 'The event has free seats for this party, so it need not wait.'
-  do: '[Hold](/docs/api/reservations#hold-seats) them. If others are faster, join again.'
+  cause: 'The event has free seats for this party, so there is no need to wait.'
+  do: '[Hold](/docs/api/reservations#hold-seats) them. If other buyers get them first, join again.'
 already_waiting:
   status: 409
-  title: The holder is on the waiting list already
+  title: The holder is already on the waiting list
   group: Waiting lists and resale
-  cause: 'The holder waits for seats of this event, or was offered some. `entry_id` is the entry.'
-  do: 'Keep that entry. To wait for other seats, [leave](/docs/api/waiting-list#leave-the-waiting-list) with it first.'
+  cause: 'The holder is already waiting for seats at this event, or has an open offer. `entry_id` identifies the entry.'
+  do: 'Keep that entry. To wait for different seats, [leave](/docs/api/waiting-list#leave-the-waiting-list) the list first.'
   fields: {event_id: 'metalist:2030-05-01:19:30', entry_id: wait_3m8k}
 waitlist_full:
   status: 409
   title: The waiting list is full
   group: Waiting lists and resale
-  cause: '100,000 parties wait for seats of the event.'
-  do: 'Try again another day.'
+  cause: 'The event''s waiting list has reached its limit of 100,000 parties.'
+  do: 'Try again later.'
 not_for_resale:
   status: 409
   title: The booking has no such seat for resale
   group: Waiting lists and resale
-  cause: 'The booking has not given this seat back, or somebody has bought it.'
-  do: '[Look](/docs/api/waiting-list#see-what-is-for-resale) what is still for resale.'
+  cause: 'The booking has not listed this seat for resale, or it has already been sold.'
+  do: '[Check](/docs/api/waiting-list#read-the-resale-status) which tickets are still listed for resale.'
 
 # The waiting room
 no_waiting_room:
@@ -433,156 +433,156 @@ no_waiting_room:
   do: 'Hold seats without an admission.'
 admission_required:
   status: 403
-  title: The event has a waiting room
+  title: An admission is required
   group: The waiting room
   cause: 'The event has a waiting room, or the `mode` is `queue`, and the request has no `Admission-Token`.'
-  do: '[Join the queue](/docs/api/waiting-room#join-the-queue), and send the token that comes with the admission.'
+  do: '[Join the queue](/docs/api/waiting-room#join-the-queue), then send the token that you receive on admission.'
 admission_invalid:
   status: 403
   title: The admission token is not valid
   group: The waiting room
-  cause: 'The `Admission-Token` is forged, cut off, or signed with a key that is no longer used.'
+  cause: 'The `Admission-Token` is forged, truncated, or signed with a retired key.'
   do: 'Get a new one with [`GET /v1/queue/{ticket}`](/docs/api/waiting-room#read-a-place).'
 admission_foreign:
   status: 403
-  title: The admission is for another event or holder
+  title: The admission is for a different event or holder
   group: The waiting room
-  cause: 'The admission is for another event or another holder.'
-  do: 'Send the token of this holder for this event.'
+  cause: 'The admission is for a different event or holder.'
+  do: 'Send the token issued to this holder for this event.'
 admission_expired:
   status: 403
   title: The admission was not used in time
   group: The waiting room
-  cause: 'The admission was not used in time, and went to the next buyer.'
+  cause: 'The admission was not used in time and has passed to the next buyer.'
   do: 'Join the queue again.'
 admission_replayed:
   status: 403
-  title: The admission's session is over
+  title: The admission's session has ended
   group: The waiting room
-  cause: 'The admission''s session is over: all was booked, the buyer left, or the time was up.'
+  cause: 'The admission''s session has ended because everything was booked, the buyer left, or it timed out.'
   do: 'Join the queue again.'
 unknown_ticket:
   status: 404
   title: No such ticket
   group: The waiting room
-  cause: 'There is no such queue ticket. Forged and malformed ones are answered in the same way.'
-  do: 'Join the queue again. A holder who has a place gets the same one.'
+  cause: 'The queue ticket does not exist. Forged and malformed tickets get the same response.'
+  do: 'Join the queue again. A holder who already has a place keeps it.'
 invitation_required:
   status: 403
-  title: The waiting room is for invited people only
+  title: The waiting room requires an invitation
   group: The waiting room
-  cause: 'The waiting room has `invited_only`, and the request has no `invitation`.'
-  do: 'Ask the buyer for the code of the invitation.'
+  cause: 'The waiting room is `invited_only`, and the request has no `invitation`.'
+  do: 'Ask the buyer for their invitation code.'
 invitation_invalid:
   status: 403
-  title: The code of the invitation is not valid
+  title: The invitation code is not valid
   group: The waiting room
-  cause: 'The waiting room has no invitation with this code, or has none any more.'
-  do: 'Let the buyer look at the code again. Case, blanks and dashes do not matter.'
+  cause: 'The waiting room has no invitation with this code, or it has been withdrawn.'
+  do: 'Ask the buyer to check the code. Case, spaces and dashes are ignored.'
 invitation_used:
   status: 403
-  title: Somebody else has used the invitation
+  title: The invitation has already been used
   group: The waiting room
-  cause: 'Another holder has joined with this code, and keeps it.'
+  cause: 'Another holder has joined with this code, and it stays bound to them.'
   do: 'Join as that holder. An operator can also [withdraw](/docs/api/waiting-room#withdraw-an-invitation) the code and add it again.'
 unknown_invitation:
   status: 404
   title: No such invitation
   group: The waiting room
-  cause: 'The waiting room has no invitation with this code. Perhaps it was withdrawn before.'
+  cause: 'The waiting room has no invitation with this code. It may already have been withdrawn.'
   do: '[List the invitations](/docs/api/waiting-room#list-the-invitations).'
 too_many_invitations:
   status: 409
-  title: The waiting room can have no more invitations
+  title: The waiting room has reached its invitation limit
   group: The waiting room
-  cause: 'With this list, the waiting room would have more than 500,000 invitations. None of the list was added.'
-  do: 'Withdraw some, or add fewer.'
+  cause: 'This list would take the waiting room over its limit of 500,000 invitations. Nothing was added.'
+  do: 'Withdraw some invitations, or add fewer.'
 room_closed:
   status: 409
   title: The waiting room is closed
   group: The waiting room
-  cause: 'The waiting room takes nobody now.'
-  do: 'An operator can open it again: `{"state":"open"}`.'
+  cause: 'The waiting room is not accepting new buyers.'
+  do: 'An operator can reopen it with `{"state":"open"}`.'
 room_full:
   status: 409
   title: The waiting room is full
   group: The waiting room
-  cause: 'The waiting room has given out 2²⁷ tickets.'
-  do: 'Sell the seats that are left in another event.'
+  cause: 'The waiting room has issued 2²⁷ tickets.'
+  do: 'Sell the remaining seats through a new event.'
 draw_not_done:
   status: 409
-  title: The draw has not been done yet
+  title: The draw is not complete
   group: The waiting room
   retryable: true
   cause: 'The draw is not complete yet.'
-  do: 'Ask again in a second.'
+  do: 'Retry in a second.'
 
 
 # At the door
 already_checked_in:
   status: 409
-  title: Somebody has come in with this ticket
+  title: The ticket is already checked in
   group: At the door
-  cause: 'The ticket was checked in at `checked_in_at`, at the door `door`. That can be seconds ago: two people can have the same picture.'
-  do: 'Look at who stands there, and at the time. To let somebody in again who has gone out, undo `checkin_id` first.'
+  cause: 'The ticket was checked in at `checked_in_at`, at the entrance named in `door`. This may be only seconds ago, because two people can carry copies of the same code.'
+  do: 'Check the person and the time of the check-in. To readmit someone who has left, first undo the check-in `checkin_id`.'
   fields: {checkin_id: chk_2m9d, event_id: 'metalist:2030-05-01:19:30', checked_in_at: '2030-05-01T18:40:11Z', door: north}
 ticket_ended:
   status: 409
   title: The ticket is no longer valid
   group: At the door
-  cause: 'Its booking no longer has the seat or place: it was cancelled, moved or given back.'
-  do: 'Ask for a newer ticket. The booking has those that are valid now.'
+  cause: 'The ticket''s booking no longer includes the seat or place: it was cancelled, moved or listed for resale.'
+  do: 'Ask for a newer ticket. The booking lists the currently valid ones.'
 ticket_foreign:
   status: 409
-  title: The ticket is for another event
+  title: The ticket is for a different event
   group: At the door
-  cause: 'The ticket is for another event than `event_id`, or for a venue that the key is not for. `detail` names the event.'
-  do: 'Send the person to the right door, or home until the right night.'
+  cause: 'The ticket is for an event other than `event_id`, or for a venue outside the key''s scope. `detail` names the ticket''s event.'
+  do: 'Direct the person to the correct entrance or date.'
 ticket_invalid:
   status: 422
-  title: This is no ticket
+  title: The ticket was not issued by this server
   group: At the door
-  cause: 'The text is neither a signed ticket nor a `ticket_id` of this server. Tickets are also refused if they were sold after the backup from which the server was restored.'
-  do: 'Scan the code again, or type the `ticket_id`.'
+  cause: 'The text is neither a signed ticket nor a `ticket_id` issued by this server. After a restore, tickets sold since the backup was taken are rejected too.'
+  do: 'Scan the code again, or type in the `ticket_id`.'
 unknown_checkin:
   status: 404
   title: No such check-in
   group: At the door
-  cause: 'There is no such check-in, or it was undone more than a day ago.'
-  do: 'Read `checkin_id` from the answer to the check-in, or from the 409.'
+  cause: 'The check-in does not exist, or it was undone more than a day ago.'
+  do: 'Use the `checkin_id` from the check-in response, or from the 409.'
 
 # Servers
 internal:
   status: 500
-  title: Something went wrong here
+  title: Internal server error
   group: Servers
   of: every
-  cause: 'The server met an error that it did not expect. Its log has the details under `id`.'
-  do: 'Tell whoever runs the server, with the `id`. Repeat a write with its `Idempotency-Key`.'
+  cause: 'The server encountered an unexpected error. Search its log for `id` to find the details.'
+  do: 'Report the `id` to the server''s operator. Retry a write with the same `Idempotency-Key`.'
   fields: {id: 7DKQXN4M2BPVA}
 damaged:
   status: 500
-  title: Stored data is damaged
+  title: Stored data is corrupt
   group: Servers
   of: every
   cause: 'Stored data failed a checksum.'
-  do: 'Tell whoever runs the server. [`usher check`](/docs/operations/server) shows what is damaged.'
+  do: 'Report this to the server''s operator. [`usher check`](/docs/operations/server) shows what is corrupt.'
 no_quorum:
   status: 503
-  title: No answer in time
+  title: The request timed out
   group: Servers
   retryable: true
   of: every
-  cause: 'The group of the event has no leader, or it did not answer in time.'
-  do: 'Repeat the request. A write needs its `Idempotency-Key` if `outcome` is `unknown`.'
+  cause: 'The event''s group has no leader, or the leader did not respond in time.'
+  do: 'Retry the request. If `outcome` is `unknown`, a write must reuse its `Idempotency-Key`.'
 starting:
   status: 503
   title: This node is still catching up
   group: Servers
   retryable: true
   of: every
-  cause: 'The node is still catching up with the others.'
-  do: 'Ask another node, or wait. Once `GET /v1/events` is 200, the node is ready.'
+  cause: 'The node is still catching up with the cluster.'
+  do: 'Use another node, or wait. The node is ready once `GET /v1/events` returns 200.'
 closing:
   status: 503
   title: This node is shutting down
@@ -590,31 +590,31 @@ closing:
   retryable: true
   of: every
   cause: 'The node is shutting down.'
-  do: 'Ask another node, or wait until this one is back.'
+  do: 'Use another node, or wait for this one to restart.'
 halted:
   status: 503
-  title: This replica has stopped
+  title: This replica has halted
   group: Servers
   retryable: true
   of: every
-  cause: 'This replica met a log entry that it cannot apply, and has stopped.'
-  do: 'Ask another node. Whoever runs the server finds the reason in its log.'
+  cause: 'This replica halted on a log entry that it cannot apply.'
+  do: 'Use another node. The operator can find the cause in the server''s log.'
 overloaded:
   status: 503
-  title: Too many requests under way
+  title: Too many requests in flight
   group: Servers
   retryable: true
   of: every
-  cause: 'The node has as many requests under way as it may.'
-  do: 'Wait a second, and ask again. A client that makes many calls can send them [in a batch](/docs/api/batch).'
+  cause: 'The node has reached its limit of concurrent requests.'
+  do: 'Wait a second, then retry. High-volume clients can send their requests [in a batch](/docs/api/batch).'
 
 # Clusters
 cluster_refused:
   status: 409
-  title: The cluster cannot do that now
+  title: The cluster cannot do this right now
   group: Clusters
-  cause: 'The cluster cannot do that now. `detail` says why.'
-  do: 'Mend what `detail` names, such as a node that does not answer. [Clusters](/docs/operations/cluster#commands) has the conditions of each command.'
+  cause: 'The cluster''s current state does not allow the operation. `detail` says why.'
+  do: 'Fix the problem described in `detail`, such as an unreachable node. [Clusters](/docs/operations/cluster#commands) lists the preconditions of each command.'
 unknown_node:
   status: 404
   title: No such node
@@ -623,7 +623,7 @@ unknown_node:
   do: '`usher cluster status` lists the nodes.'
 node_removed:
   status: 409
-  title: The node was removed for good
+  title: The node was permanently removed
   group: Clusters
-  cause: 'The node was removed for good.'
-  do: 'Give the machine a new node id and an empty data folder, and let it join.'
+  cause: 'The node was permanently removed from the cluster.'
+  do: 'Give the machine a new node id and an empty data directory, then join it again.'

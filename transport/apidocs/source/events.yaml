@@ -1,8 +1,8 @@
 tags:
 - name: Events
   description: |
-    An event is one performance, or one night of a hotel. It sells the seats of a [chart](/docs/api/charts), at the prices
-    of their categories. Its id is made of venue, date and time: `metalist:2030-05-01:19:30`.
+    An event is one performance, or one night at a hotel. It sells the seats of a [chart](/docs/api/charts), priced by category. Its
+    id consists of the venue, date and time: `metalist:2030-05-01:19:30`.
 paths:
   /v1/events:
     post:
@@ -11,28 +11,29 @@ paths:
       x-right: make
       summary: Create an event
       description: |
-        Puts an event on sale. Its seat map is a chart that was [stored](/docs/api/charts#store-a-chart) before.
+        Puts an event on sale, using a previously [stored](/docs/api/charts#store-a-chart) chart as its seat map.
 
-        Settings can be [changed](#change-an-event) later.
+        You can [update](#change-an-event) its settings later.
 
-        **The sale** goes from `onsale_at` to `offsale_at`.
+        **The sale period** runs from `onsale_at` to `offsale_at`.
 
-        - From `offsale_at` on, nothing new is held, in any way. Seats that are held can still be extended, released and paid,
-          and bookings cancelled. Money that comes after its hold has run out goes back.
-        - Without `offsale_at`, the sale ends when `event_date` is over in `timezone`. So a show that begins at 23:30 is sold
-          until midnight.
-        - If the day was over when the event was created, or if the sale begins only after it, the sale has no end.
-        - Refused as `bad_request` are a local time that the clocks skip or show twice, an `offsale_at` that is not after
-          `onsale_at`, and one that is past while the event's day is not.
+        - After `offsale_at`, no new holds of any kind are granted. Existing holds can still be extended, released and paid for, and
+          bookings can be cancelled. A payment that arrives after its hold has expired is refunded.
+        - Without `offsale_at`, the sale ends at the end of `event_date` in `timezone`. A show that begins at 23:30 is therefore on
+          sale until midnight.
+        - If that day has already passed when the event is created, or if the sale begins after it, the sale never ends.
+        - These are rejected with `bad_request`: a local time that daylight saving skips or makes ambiguous, an `offsale_at` that is
+          not after `onsale_at`, and an `offsale_at` in the past when the event's day is not over.
 
-        **What a ticket costs** is decided by the most exact price that fits the place:
+        **Ticket prices.** The most specific matching price applies:
 
-        1. a price of the seat itself, in `seat_prices`
-        2. a price of its ticket type and category: that of the seat's channel, in `channel_prices`, or else in `ticket_types`
-        3. a price of its category: that of the seat's channel, or else in `prices`
+        1. the seat's own price, in `seat_prices`
+        2. the price for its ticket type and category, from `channel_prices` for the seat's channel, or else from `ticket_types`
+        3. the price for its category, from the seat's channel, or else from `prices`
 
-        A voucher makes the places of a reservation cheaper, and `fees` are added after that. Usher works the amount out when
-        seats are held, and every hold shows its [parts](/docs/api/reservations#hold-seats). Half a cent or more is rounded up.
+        A voucher discounts the places in a reservation, and `fees` are added afterwards. Usher computes the amount when the seats
+        are held, and every hold includes a [breakdown](/docs/api/reservations#hold-seats). Amounts are rounded half up to the minor
+        unit.
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
@@ -57,7 +58,7 @@ paths:
               waiting_room: {max_active: 500, new_per_minute: 3000}
       responses:
         '201':
-          description: The event as it was created. Its `warnings` tell which categories have no price, and so are free.
+          description: The new event. `warnings` lists categories that have no price and are therefore free.
           headers:
             Location: {$ref: '#/components/headers/Location'}
           content:
@@ -96,16 +97,16 @@ paths:
       tags: [Events]
       x-right: see
       summary: List events
-      description: By date, then by time. All filters must match.
+      description: Returns events sorted by date, then by time. All filters must match.
       parameters:
       - {name: series, in: query, schema: {type: string}}
       - {name: venue_id, in: query, schema: {type: string}}
-      - {name: from, in: query, description: 'The first `event_date`.', schema: {type: string, format: date}, example: '2030-05-01'}
-      - {name: to, in: query, description: 'The last `event_date`.', schema: {type: string, format: date}}
+      - {name: from, in: query, description: 'The earliest `event_date` to include.', schema: {type: string, format: date}, example: '2030-05-01'}
+      - {name: to, in: query, description: 'The latest `event_date` to include.', schema: {type: string, format: date}}
       - {name: status, in: query, schema: {type: string, enum: [open, cancelled, ended]}}
-      - {name: q, in: query, description: 'A part of the name or of the id, in any letter case.', schema: {type: string}}
-      - {name: limit, in: query, description: How many events a page has., schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
-      - {name: after, in: query, description: '`next` of the page before.', schema: {type: string}}
+      - {name: q, in: query, description: 'A case-insensitive substring of the name or id.', schema: {type: string}}
+      - {name: limit, in: query, description: The page size., schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+      - {name: after, in: query, description: 'The `next` cursor from the previous page.', schema: {type: string}}
       - {$ref: '#/components/parameters/Consistency'}
       - {$ref: '#/components/parameters/IfNoneMatch'}
       responses:
@@ -136,7 +137,7 @@ paths:
                   seats: {total: 39616, available: 39590, held: 4, booked: 21, blocked: 1}
                   status: open
         '304':
-          description: The client has this page already.
+          description: The page has not changed.
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
   /v1/events/{event_id}:
@@ -151,7 +152,7 @@ paths:
       - {$ref: '#/components/parameters/IfNoneMatch'}
       responses:
         '200':
-          description: The event as it stands.
+          description: The current state of the event.
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
             Usher-Stale: {$ref: '#/components/headers/Stale'}
@@ -192,21 +193,21 @@ paths:
       x-right: make
       summary: Change an event
       description: |
-        Changes settings, also while people buy. What the body does not name stays as it is, and `null` removes a setting or a
-        single price ([JSON Merge Patch](https://www.rfc-editor.org/rfc/rfc7396)). The body's type may also be
-        `application/merge-patch+json`. All of a change takes effect, or none.
+        Updates an event's settings, even during a sale. Omitted fields are unchanged, and `null` removes a setting or an individual
+        price ([JSON Merge Patch](https://www.rfc-editor.org/rfc/rfc7396)). The content type can also be
+        `application/merge-patch+json`. The update is atomic.
 
-        - **Prices** count for seats that are held from now on. Holds and bookings keep the price that they were made with. The
-          currency cannot change while there are holds or bookings in the old one.
-        - **To postpone** an event, change `event_date` or `show_time`. Its `event_id` stays. So does an `offsale_at` that was
-          given; one that was not moves to the end of the new day. If another event of the venue has the new date and time, the
-          answer is 409 `event_exists`.
-        - **Limits** count for later claims. What a holder has already is counted, and stays.
-        - **[Channels](#channel)** are changed by name: `{"channels":{"fanclub":{"key":"a new secret"}}}` replaces a key, and
-          `{"channels":{"fanclub":null}}` ends a channel. Seats that a channel gives up are on sale to everybody. Those that
-          are held or booked keep their price, and are on sale to everybody if they come back.
-        - `venue_id`, `chart_id`, `timezone`, `series`, `strategy` and `waiting_room` cannot be changed here. Those of the
-          [waiting room](/docs/api/waiting-room#change-the-settings) have a call of their own.
+        - **Prices** apply to new holds. Existing holds and bookings keep their original price. The currency cannot change while
+          holds or bookings in the old currency exist.
+        - **To postpone** an event, change `event_date` or `show_time`. The `event_id` does not change. An explicit `offsale_at` is
+          kept, and a default one moves to the end of the new day. If the venue already has an event at the new date and time, the
+          response is 409 `event_exists`.
+        - **Limits** apply to new claims. Holders keep the seats they already have, and those count towards the limit.
+        - **[Channels](#channel)** are updated by name: `{"channels":{"fanclub":{"key":"a new secret"}}}` replaces a key, and
+          `{"channels":{"fanclub":null}}` removes a channel. Seats removed from a channel go on general sale. If they are held or
+          booked, they keep their price, and go on general sale if they are freed.
+        - `venue_id`, `chart_id`, `timezone`, `series`, `strategy` and `waiting_room` cannot be changed here. The
+          [waiting room's settings](/docs/api/waiting-room#change-the-settings) have their own operation.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
@@ -221,7 +222,7 @@ paths:
               limits: {max_per_claim: 8}
       responses:
         '200':
-          description: The event after the change.
+          description: The updated event.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Event'}
@@ -256,14 +257,15 @@ paths:
       x-right: make
       summary: Cancel an event
       description: |
-        Cancels an event for good. From then on every claim gets 409 `event_cancelled`. Holds are released, bookings are
-        cancelled, and all their money goes back. That goes on after the answer, also if servers fail meanwhile:
-        [`GET`](#read-an-event) shows `refunds` until all are done. A failed one needs a person; [open
-        payments](/docs/operations/payments#alarms) say why.
+        Permanently cancels an event. All further claims get 409 `event_cancelled`. Holds are released, and bookings are cancelled
+        and fully refunded. This continues in the background after the response, and survives server failures.
+        [`GET`](#read-an-event) reports progress in `refunds` until all refunds are complete. A failed refund needs manual action;
+        [open payments](/docs/operations/payments#alarms) shows the cause.
 
-        - With `"refund":false` bookings stay as they are, and no money moves. Cancel them singly, or call again without it.
-        - A booking over several events is cancelled as a whole, with the seats of the other events.
-        - Repeating the call is no error. The first `reason` stays.
+        - With `"refund":false`, bookings are left as they are and nothing is refunded. You can then cancel them individually, or
+          send the request again without this option.
+        - A multi-event booking is cancelled as a whole, including its seats at the other events.
+        - Cancelling the event again succeeds, and keeps the original `reason`.
       parameters:
       - {name: event_id, in: path, required: true, schema: {$ref: '#/components/schemas/EventID'}, example: 'metalist:2030-05-02:19:30'}
       requestBody:
@@ -274,12 +276,12 @@ paths:
               type: object
               required: [reason]
               properties:
-                reason: {type: string, minLength: 1, maxLength: 500, description: 'For people to read. Everybody who may see the event sees it.'}
-                refund: {type: boolean, default: true, description: Cancel the bookings and give their money back.}
+                reason: {type: string, minLength: 1, maxLength: 500, description: 'A human-readable reason, visible to anyone who can read the event.'}
+                refund: {type: boolean, default: true, description: Cancel and refund the bookings.}
             example: {reason: The singer is ill}
       responses:
         '202':
-          description: The event. Its refunds have begun.
+          description: The cancelled event. Refunds have started.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Event'}
@@ -312,29 +314,28 @@ paths:
       x-right: see
       summary: Read the seats
       description: |
-        The status of every seat, in the order of the [chart](/docs/api/charts#chart). The node answers from its memory, also
-        without a quorum, and caches may keep the answer for a second. To follow each change, use [the
-        websocket](/docs/api/live).
+        Returns the status of every seat, in [chart](/docs/api/charts#chart) order. The node serves this from memory, even without a
+        quorum, and the response can be cached for one second. To receive every change, use [the websocket](/docs/api/live).
 
-        **The packed form** has [two bits a seat](/docs/api/live#seat-maps), not in base64. Its version and epoch are in the
-        headers alone. Ask for it with `format=packed`, or with `Accept: application/vnd.usher.seats`.
+        **The packed format** uses [two bits per seat](/docs/api/live#seat-maps), as raw bytes rather than base64. The version and
+        epoch are only in the headers. Request it with `format=packed` or `Accept: application/vnd.usher.seats`.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
-      - {name: section, in: query, description: 'Only the seats of this section, without areas. Not for the packed form.', schema: {type: string}, example: west-1}
+      - {name: section, in: query, description: 'Returns only this section''s seats, and no areas. Not supported in the packed format.', schema: {type: string}, example: west-1}
       - name: min_version
         in: query
-        description: 'Waits until the node has this version of the event, 8 s at most. Then it is 503 `version_not_reached`.'
+        description: 'Waits up to 8 s for the node to reach this event version, then fails with 503 `version_not_reached`.'
         schema: {type: integer, format: int64, minimum: 0}
       - name: versions
         in: query
-        description: '1 adds the `version` of each seat and area, for [optimistic](/docs/api/reservations#hold-seats) reservations. Not for the packed form.'
+        description: 'Set to 1 to include the `version` of each seat and area, for [optimistic](/docs/api/reservations#hold-seats) reservations. Not supported in the packed format.'
         schema: {type: integer, enum: [1]}
-      - {name: format, in: query, description: The packed form., schema: {type: string, enum: [packed]}}
+      - {name: format, in: query, description: Selects the packed format., schema: {type: string, enum: [packed]}}
       - {$ref: '#/components/parameters/Consistency'}
       - {$ref: '#/components/parameters/IfNoneMatch'}
       responses:
         '200':
-          description: The seats at one version of the event.
+          description: The seats at a single version of the event.
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
             Usher-Version: {$ref: '#/components/headers/Version'}
@@ -365,13 +366,14 @@ paths:
       x-right: run
       summary: Block seats
       description: |
-        For operators. Takes seats off sale, puts them back, or keeps them for a channel: buyers who know a key, such as a fan
-        club. All of the seats, or none: if one is held or booked, the answer is 409 `seats_unavailable`.
+        For operators. Takes seats off sale, puts them back on sale, or allots them to a channel, which restricts them to buyers who
+        know its key, such as a fan club. The change is atomic: if any seat is held or booked, the response is 409
+        `seats_unavailable`.
 
-        A channel is the same one as in the event's [`channels`](#channel): `allot` adds seats to it, and sets its key.
+        These are the same channels as in the event's [`channels`](#channel). `allot` adds seats to a channel and sets its key.
 
-        To everybody else the seats of a channel are blocked, also when they come back from one of its buyers. Buyers show the
-        key as `channel_key` of their [reservation](/docs/api/reservations#hold-seats).
+        A channel's seats appear blocked to everyone else, even after one of its buyers frees them. Buyers send the key as
+        `channel_key` in their [reservation](/docs/api/reservations#hold-seats).
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
@@ -384,7 +386,7 @@ paths:
             example: {action: allot, seat_ids: [west-1-5-1, west-1-5-2], channel: fanclub, channel_key: open sesame}
       responses:
         '200':
-          description: The seats are as `action` says, also if some of them were so before.
+          description: The action was applied. Some seats may already have been in that state.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/BlockResult'}
@@ -396,12 +398,12 @@ paths:
       tags: [Events]
       x-right: read
       summary: List blocked seats
-      description: For operators. Lists the seats that are blocked, and all seats of channels, whoever has them now.
+      description: For operators. Lists blocked seats, and every channel's seats regardless of who currently has them.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       responses:
         '200':
-          description: The seats, by reason and channel.
+          description: The seats, grouped by reason and channel.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/BlockList'}
@@ -416,13 +418,13 @@ paths:
       tags: [Events]
       x-right: run
       summary: List the vouchers
-      description: For operators. To add, change or remove a voucher, [change the event](#change-an-event).
+      description: For operators. To add, change or remove a voucher, [update the event](#change-an-event).
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       - {$ref: '#/components/parameters/Consistency'}
       responses:
         '200':
-          description: All vouchers of the event, by code.
+          description: All the event's vouchers, sorted by code.
           content:
             application/json:
               schema:
@@ -435,11 +437,11 @@ paths:
                       type: object
                       required: [code, used]
                       properties:
-                        code: {type: string, description: In capitals.}
+                        code: {type: string, description: In upper case.}
                         amount: {$ref: '#/components/schemas/Money'}
                         percent: {type: number}
-                        uses: {type: integer, format: int64, description: How many holds and bookings may use it. Absent if any number may.}
-                        used: {type: integer, format: int64, description: How many use it now.}
+                        uses: {type: integer, format: int64, description: How many holds and bookings may use the voucher. Absent if unlimited.}
+                        used: {type: integer, format: int64, description: How many currently use it.}
               example:
                 items: [{code: SUMMER, percent: 10, uses: 100, used: 31}]
       x-errors: [unknown_event]
@@ -450,19 +452,19 @@ paths:
       x-right: see
       summary: Read the heat
       description: |
-        Heat tells where buyers try, win, lose and look, so that a page can warn them off seats that they will hardly get. It
-        is approximate, and belongs to the node that you ask. It is in the node's memory alone: after a start everything is
-        quiet. No reservation waits for it or is decided by it. The report is made at most once a second. [The
-        websocket](/docs/api/live) sends the heat of every seat, and takes what a buyer looks at.
+        Heat shows where buyers are looking, claiming, winning and losing, so that a page can steer them away from seats they are
+        unlikely to get. It is approximate and local to the node you ask. It is kept only in memory, so it resets when the node
+        restarts. Reservations never wait for it or depend on it. The report is computed at most once a second.
+        [The websocket](/docs/api/live) sends the heat of every seat, and accepts reports of what a buyer is viewing.
 
-        **Counts** are of seats: those of a claim that won, and those in the way of one that lost. Other refusals, repeated
-        answers, blocks and releases do not count. What happened *t* seconds ago weighs 2^(−*t*/30), so a steady rate of *r* a
-        second settles at about 43 *r*.
+        **Counts** are in seats: the seats granted to successful claims, and the conflicting seats of failed ones. Other rejections,
+        idempotent replays, blocks and releases are not counted. An attempt *t* seconds ago has weight 2^(−*t*/30), so a steady rate
+        of *r* per second converges to about 43 *r*.
 
-        **The chance** is how likely one more buyer is to get one seat now. A seat that few have tried is judged by its
-        section, and the section by the event. Of *v* people who look at a seat at most one gets it: with 1,842 viewers the
-        chance is 0.054 %. With decayed wins *w* and losses *l* of a seat, its section *s* and its event *e*, *v* viewers and
-        *a* available seats:
+        **The chance** estimates the probability that one more buyer gets one seat now. A seat with few attempts is estimated from
+        its section, and a section from the event. At most one of a seat's *v* viewers can get it, so with 1,842 viewers the chance
+        is 0.054 %. Given the decayed wins *w* and losses *l* of a seat, its section *s* and its event *e*, with *v* viewers and *a*
+        available seats:
 
         ```text
         p_e = (w_e + 8) / (w_e + l_e + 8)
@@ -474,11 +476,11 @@ paths:
         event:     min(p_e, a/max(1, v))
         ```
 
-        Use it to warn buyers, not to promise anything. After a rush it is too low for a minute or two, because attempts on
-        seats that were sold long ago count as lost. Of more than 4,096 claims a second only a sample is counted.
+        Use the chance as a warning, not a promise. After a rush it stays too low for a minute or two, because attempts on seats
+        sold long ago count as losses. Above 4,096 claims per second, claims are sampled.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
-      - {name: seats, in: query, description: How many of the hottest seats to name., schema: {type: integer, minimum: 0, maximum: 200, default: 20}}
+      - {name: seats, in: query, description: How many of the hottest seats to return., schema: {type: integer, minimum: 0, maximum: 200, default: 20}}
       responses:
         '200':
           description: The heat of all sections, and of the hottest seats.
@@ -503,65 +505,65 @@ components:
       additionalProperties: false
       required: [venue_id, event_date, chart_id]
       properties:
-        venue_id: {type: string, description: 'Your own name for the place: 1 to 64 of `A-Z a-z 0-9 . _ -`.'}
-        event_date: {type: string, format: date, description: 'Such as `2030-05-01`.'}
-        show_time: {type: string, description: 'When it starts, such as `19:30`. It is a part of the id, so a venue can have several events a day. A hotel night has none.'}
-        timezone: {type: string, default: UTC, description: 'Where `event_date` and `show_time` are: a name such as `Europe/Berlin`. A time that daylight saving skips is refused.'}
+        venue_id: {type: string, description: 'Your own id for the venue: 1 to 64 characters from `A-Z a-z 0-9 . _ -`.'}
+        event_date: {type: string, format: date, description: 'For example, `2030-05-01`.'}
+        show_time: {type: string, description: 'The start time, such as `19:30`. It is part of the id, so a venue can have several events per day. Omit it for a hotel night.'}
+        timezone: {type: string, default: UTC, description: 'The time zone of `event_date` and `show_time`, such as `Europe/Berlin`. A time skipped by daylight saving is rejected.'}
         chart_id: {type: string, description: The seat map.}
-        name: {type: string, description: 'For people. At most 200 bytes.'}
-        series: {type: string, description: 'Groups events, such as the nights of a tour, which can then share a waiting room. Written like `venue_id`.'}
-        onsale_at: {type: string, description: 'When the sale begins: `2026-12-01T09:00:00Z`, or a local time of `timezone` such as `2026-12-01 10:00`. Default: at once.'}
-        offsale_at: {type: string, description: 'When it ends, written in the same ways. Default: at the end of `event_date`.'}
-        hold_seconds: {type: integer, format: int64, minimum: 1, maximum: 3600, default: 480, description: 'How long a hold lasts, if its reservation does not say.'}
+        name: {type: string, description: 'The display name, at most 200 bytes.'}
+        series: {type: string, description: 'Groups related events, such as the nights of a tour, so that they can share a waiting room. Same format as `venue_id`.'}
+        onsale_at: {type: string, description: 'When the sale begins: `2026-12-01T09:00:00Z`, or a local time in `timezone` such as `2026-12-01 10:00`. Defaults to immediately.'}
+        offsale_at: {type: string, description: 'When the sale ends, in the same formats. Defaults to the end of `event_date`.'}
+        hold_seconds: {type: integer, format: int64, minimum: 1, maximum: 3600, default: 480, description: 'The default duration of a hold.'}
         prices:
           type: object
-          description: 'By category of the chart: `{"Stalls":{"amount":2500,"currency":"EUR"}}` is 25.00 EUR. An event has one currency. A category without a price is free, with a warning; one with a price of 0 is free without. A price below what any payment method can charge is refused.'
+          description: 'Prices by chart category: `{"Stalls":{"amount":2500,"currency":"EUR"}}` is 25.00 EUR. An event has a single currency. A category without a price is free and produces a warning; set its price to 0 to avoid the warning. A price below the minimum charge of every payment method is rejected.'
           additionalProperties: {$ref: '#/components/schemas/Money'}
         ticket_types:
           type: object
-          description: 'Prices by ticket type, then by category: `{"child":{"Stalls":{"amount":1200,"currency":"EUR"}}}`. A category without a price there costs what `prices` says, so `{"member":{}}` is a type at the usual prices.'
+          description: 'Prices by ticket type, then by category: `{"child":{"Stalls":{"amount":1200,"currency":"EUR"}}}`. Categories not listed fall back to `prices`, so `{"member":{}}` defines a type with the standard prices.'
           additionalProperties: {$ref: '#/components/schemas/Prices'}
         channel_prices:
           type: object
-          description: 'Prices for the seats of a [channel](#block-seats), by its name. What they leave out is as for all other seats.'
+          description: 'Prices for each [channel''s](#block-seats) seats, keyed by channel name. Anything not listed falls back to the standard prices.'
           additionalProperties: {$ref: '#/components/schemas/ChannelPrices'}
         seat_prices:
           type: object
-          description: 'Prices of single seats, by seat id, in place of those of their category.'
+          description: 'Prices for individual seats, keyed by seat id. They override the category price.'
           additionalProperties: {$ref: '#/components/schemas/SeatPrice'}
         fees:
           type: object
-          description: 'What is charged besides the prices, by name: `{"service":{"per":"ticket","amount":{"amount":150,"currency":"EUR"}}}`. At most 20.'
+          description: 'Up to 20 additional charges, keyed by name: `{"service":{"per":"ticket","amount":{"amount":150,"currency":"EUR"}}}`.'
           additionalProperties: {$ref: '#/components/schemas/Fee'}
         vouchers:
           type: object
-          description: 'Codes that make a reservation cheaper: `{"SUMMER":{"percent":10,"uses":100}}`. Capitals, and blanks around a code, do not count. Only [their list](#list-the-vouchers) shows them.'
+          description: 'Discount codes: `{"SUMMER":{"percent":10,"uses":100}}`. Case and surrounding spaces are ignored. Codes are returned only by [the voucher list](#list-the-vouchers).'
           additionalProperties: {$ref: '#/components/schemas/Voucher'}
         ticket_rules:
           type: object
-          description: 'Which ticket types are only sold together with others, by type: `{"child":{"needs":["adult"],"per_needed":3}}`.'
+          description: 'Ticket types that can only be sold together with others, keyed by type: `{"child":{"needs":["adult"],"per_needed":3}}`.'
           additionalProperties: {$ref: '#/components/schemas/TicketRule'}
-        keep_after_decline: {type: boolean, default: false, description: 'Leaves the seats with the buyer until the hold expires after a card was declined, for a second try. Otherwise a decline releases them.'}
+        keep_after_decline: {type: boolean, default: false, description: 'After a declined card, keeps the seats held until the hold expires, so that the buyer can try again. By default, a decline releases them.'}
         strategy:
           type: string
           enum: [direct, skip_locked, optimistic, lease, queue, auto]
           default: direct
-          description: 'The [`mode`](/docs/api/reservations#hold-seats) of reservations that name none.'
+          description: 'The default [`mode`](/docs/api/reservations#hold-seats) for reservations.'
         orphans:
           type: string
           enum: [allow, avoid, forbid]
           default: allow
-          description: 'Whether a reservation may leave over a single free seat between others: `avoid` is only if there is no other choice.'
-        limits: {$ref: '#/components/schemas/Limits', description: 'How much one holder may have, and one claim may ask for. Default: no limit.'}
+          description: 'Whether a reservation may leave an isolated single seat. `avoid` allows it only if there is no alternative.'
+        limits: {$ref: '#/components/schemas/Limits', description: 'Limits per holder and per claim. By default, there are none.'}
         channels:
           type: object
-          description: 'Seats for buyers who know a key, by name: `{"fanclub":{"key":"open sesame","sections":["west-1"]}}`. A name has 1 to 64 of `A-Z a-z 0-9 . _ -`. At most 255. The event is never on sale without them.'
+          description: 'Up to 255 sets of seats reserved for buyers who know a key, keyed by name: `{"fanclub":{"key":"open sesame","sections":["west-1"]}}`. A name is 1 to 64 characters from `A-Z a-z 0-9 . _ -`. Channels are in place before the event goes on sale.'
           additionalProperties: {$ref: '#/components/schemas/Channel'}
-        waiting_room: {$ref: '#/components/schemas/WaitingRoom', description: 'Lets buyers in a few at a time. Without it, everybody may buy at once.'}
+        waiting_room: {$ref: '#/components/schemas/WaitingRoom', description: 'Admits buyers a few at a time. Without a waiting room, everyone can buy at once.'}
     EventChange:
       type: object
       additionalProperties: false
-      description: 'Settings [as for a new event](#create-an-event). `null` removes one.'
+      description: 'The same settings [as for a new event](#create-an-event). `null` removes a setting.'
       properties:
         event_date: {type: string, format: date, description: The new date of a postponed event.}
         show_time: {oneOf: [{type: string}, {type: 'null'}]}
@@ -570,7 +572,7 @@ components:
         offsale_at: {oneOf: [{type: string}, {type: 'null'}]}
         hold_seconds: {oneOf: [{type: integer, format: int64, minimum: 1, maximum: 3600}, {type: 'null'}]}
         prices:
-          description: 'Only the categories that are named change.'
+          description: 'Only the listed categories are changed.'
           oneOf:
           - {type: object, additionalProperties: {oneOf: [{$ref: '#/components/schemas/Money'}, {type: 'null'}]}}
           - {type: 'null'}
@@ -610,18 +612,18 @@ components:
               max_per_claim: {oneOf: [{type: integer, format: int64, minimum: 1, maximum: 1000}, {type: 'null'}]}
           - {type: 'null'}
         channels:
-          description: 'Only the channels that are named change.'
+          description: 'Only the listed channels are changed.'
           oneOf:
           - {type: object, additionalProperties: {oneOf: [{$ref: '#/components/schemas/Channel'}, {type: 'null'}]}}
           - {type: 'null'}
-        if_version: {type: integer, format: int64, minimum: 1, description: 'The `settings_version` that the change is for. If the event has another one by now, nothing changes: 409 `settings_changed`.'}
-    Prices: {type: object, description: By category., additionalProperties: {$ref: '#/components/schemas/Money'}}
+        if_version: {type: integer, format: int64, minimum: 1, description: 'The expected `settings_version`. If it does not match, nothing changes and the response is 409 `settings_changed`.'}
+    Prices: {type: object, description: Keyed by category., additionalProperties: {$ref: '#/components/schemas/Money'}}
     ChannelPrices:
       type: object
       additionalProperties: false
       properties:
         prices: {$ref: '#/components/schemas/Prices'}
-        ticket_types: {type: object, description: 'By ticket type, then by category.', additionalProperties: {$ref: '#/components/schemas/Prices'}}
+        ticket_types: {type: object, description: 'Keyed by ticket type, then by category.', additionalProperties: {$ref: '#/components/schemas/Prices'}}
     SeatPrice:
       type: object
       additionalProperties: false
@@ -629,77 +631,78 @@ components:
       properties:
         amount: {type: integer, format: int64, minimum: 0}
         currency: {type: string}
-        ticket_types: {type: object, description: For types that cost something else on this seat., additionalProperties: {$ref: '#/components/schemas/Money'}}
+        ticket_types: {type: object, description: Overrides for ticket types that have a different price on this seat., additionalProperties: {$ref: '#/components/schemas/Money'}}
     Fee:
       type: object
       additionalProperties: false
       required: [per]
-      description: 'Has either `amount` or `percent`.'
+      description: 'Requires either `amount` or `percent`.'
       properties:
-        per: {type: string, enum: [ticket, booking], description: 'A fee per `ticket` is given back with it, one per `booking` with the last place. A reservation of several events has the fees of each.'}
+        per: {type: string, enum: [ticket, booking], description: 'A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event''s fees.'}
         amount: {$ref: '#/components/schemas/Money'}
-        percent: {type: number, exclusiveMinimum: 0, maximum: 100, description: 'Of what the places cost after the discount. At most two decimals.'}
+        percent: {type: number, exclusiveMinimum: 0, maximum: 100, description: 'A percentage of the discounted price of the places, with at most two decimals.'}
     Voucher:
       type: object
       additionalProperties: false
-      description: 'Has either `amount` or `percent`. It takes off at most what the places cost, and nothing from fees.'
+      description: 'Requires either `amount` or `percent`. The discount is capped at the price of the places, and does not apply to fees.'
       properties:
         amount: {$ref: '#/components/schemas/Money'}
         percent: {type: number, exclusiveMinimum: 0, maximum: 100}
-        uses: {type: integer, format: int64, minimum: 1, maximum: 10000, description: 'How many holds and bookings may use it at a time. One that ends frees its use. Default: any number.'}
+        uses: {type: integer, format: int64, minimum: 1, maximum: 10000, description: 'How many holds and bookings may use the voucher at once. A use is freed when its hold or booking ends. Unlimited by default.'}
     TicketRule:
       type: object
       additionalProperties: false
       properties:
-        needs: {type: array, items: {type: string}, description: 'One of these types must be in the same reservation, for the same event. Default: a ticket of no type, or of a type without a rule.'}
-        per_needed: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'How many may come with each of those. Default: any number.'}
+        needs: {type: array, items: {type: string}, description: 'The same reservation must include one of these types for the same event. Defaults to any ticket with no type, or with a type that has no rule.'}
+        per_needed: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'The maximum number of these tickets per required ticket. Unlimited by default.'}
     Channel:
       type: object
       additionalProperties: false
       description: |
-        Seats for buyers who show its key as `channel_key`. A new channel needs `key`, and `seat_ids` or `sections`. In a change,
-        what is left out stays, and `seat_ids` and `sections` together replace all its seats. [Blocked
-        seats](#list-blocked-seats) lists them.
+        Seats reserved for buyers who send the channel's key as `channel_key`. A new channel requires `key`, and `seat_ids` or
+        `sections`. In an update, omitted fields are unchanged, and `seat_ids` and `sections` together replace all the channel's
+        seats. [Blocked seats](#list-blocked-seats) lists them.
       properties:
-        key: {type: string, minLength: 8, maxLength: 128, description: 'In printable ASCII, and that of no other channel. Usher keeps only a hash of it.'}
-        seat_ids: {type: array, maxItems: 20000, items: {type: string}, description: 'It gets these, also if they are blocked or of another channel. If one was held or booked outside the channel, the answer is 409 `seats_unavailable`.'}
-        sections: {type: array, items: {type: string}, description: 'It gets the seats of these sections that are on sale to everybody now, and keeps those that it has there.'}
+        key: {type: string, minLength: 8, maxLength: 128, description: 'Printable ASCII, and unique among the channels. Usher stores only its hash.'}
+        seat_ids: {type: array, maxItems: 20000, items: {type: string}, description: 'Seats to assign, even if they are blocked or belong to another channel. If one was held or booked outside the channel, the response is 409 `seats_unavailable`.'}
+        sections: {type: array, items: {type: string}, description: 'Assigns the seats in these sections that are currently on general sale. The channel keeps any seats it already has there.'}
     Limits:
       type: object
-      description: 'Has at least one of these. A claim outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`, and so does such a party for the waiting list.'
+      description: 'Requires at least one field. A claim or waiting list party outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`.'
       properties:
-        per_holder: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'How many seats and places a holder may have, held and booked together.'}
-        min_per_claim: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'The fewest seats and places of the event in one reservation.'}
-        max_per_claim: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'The most.'}
+        per_holder: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'The maximum number of seats and places per holder, held and booked combined.'}
+        min_per_claim: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'The minimum number of the event''s seats and places per reservation.'}
+        max_per_claim: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'The maximum number per reservation.'}
     WaitingRoom:
       type: object
       description: |
-        Lets buyers in a few at a time: [how it works](/docs/reference/waiting-room). It opens at the event's `onsale_at`, or at once if
-        there is none.
+        Admits buyers a few at a time; see [how it works](/docs/reference/waiting-room). It opens at the event's `onsale_at`, or
+        immediately if that is not set.
 
-        [Choose the numbers](/docs/guides/waiting-room#choose-the-numbers-for-your-sale) by what your shop and the payments can take.
+        [Choose the numbers](/docs/guides/waiting-room#choose-the-numbers-for-your-sale) to match the capacity of your shop and
+        payment provider.
       required: [max_active, new_per_minute]
       properties:
-        max_active: {type: integer, format: int64, minimum: 1, maximum: 10000000, description: 'How many buyers may be inside at once: admitted, and not finished yet.'}
-        new_per_minute: {type: integer, format: int64, minimum: 1, maximum: 10000000, description: 'How many are admitted in any 60 seconds, at most.'}
-        session_seconds: {type: integer, format: int64, minimum: 1, maximum: 86400, default: 600, description: 'How long a buyer may stay, from the first reservation on.'}
-        first_use_seconds: {type: integer, format: int64, minimum: 1, maximum: 300, default: 120, description: 'How long an admitted buyer has to begin.'}
-        lobby: {type: boolean, default: true, description: 'Whether those who come before the opening are put in a random order. Without it, they stand in line in the order of their arrival.'}
+        max_active: {type: integer, format: int64, minimum: 1, maximum: 10000000, description: 'The maximum number of buyers who are admitted and have not finished.'}
+        new_per_minute: {type: integer, format: int64, minimum: 1, maximum: 10000000, description: 'The maximum number of admissions in any 60 seconds.'}
+        session_seconds: {type: integer, format: int64, minimum: 1, maximum: 86400, default: 600, description: 'The length of a buyer''s session, from the first reservation.'}
+        first_use_seconds: {type: integer, format: int64, minimum: 1, maximum: 300, default: 120, description: 'How long an admitted buyer has to start the session.'}
+        lobby: {type: boolean, default: true, description: 'Whether buyers who arrive before the opening are put in random order. Otherwise, they queue in order of arrival.'}
         tiers:
           type: object
-          description: '[Lanes](/docs/reference/waiting-room#tiers) for groups of buyers, at most 16. `{"gold":"3:1"}` admits one gold buyer for every three others. Both numbers are 1 to 1,000.'
+          description: 'Up to 16 priority [lanes](/docs/reference/waiting-room#tiers) for groups of buyers. `{"gold":"3:1"}` admits one gold buyer for every three others. Both numbers range from 1 to 1,000.'
           additionalProperties: {type: string}
-        pace: {type: string, enum: [fixed, auto], default: fixed, description: '`auto` admits fewer than `new_per_minute` while claims take long (p99 over 250 ms), and more again when they do not.'}
-        scope: {type: string, enum: [event, series], description: '`series` is one waiting room, one place and one admission for up to 16 events of the series. Their `waiting_room` must be equal. Default: `series` if the event has one.'}
-        invited_only: {type: boolean, default: false, description: 'Only people with the code of an [invitation](/docs/reference/waiting-room#invitations) may join.'}
+        pace: {type: string, enum: [fixed, auto], default: fixed, description: '`auto` lowers the admission rate below `new_per_minute` while claims are slow (p99 above 250 ms), and raises it when they recover.'}
+        scope: {type: string, enum: [event, series], description: 'With `series`, up to 16 events of a series share one waiting room, with one place and one admission per buyer. Their `waiting_room` settings must be identical. Defaults to `series` if the event belongs to one.'}
+        invited_only: {type: boolean, default: false, description: 'Only people with an [invitation](/docs/reference/waiting-room#invitations) code may join.'}
         return_urls:
           type: array
           maxItems: 16
-          description: 'Addresses of [your own shop](/docs/reference/waiting-room#standalone-waiting-room) to which buyers may be sent back: absolute https addresses of at most 500 bytes (http on this machine only), without a query. Scheme, host and port must be equal, and the path must be this one or below it.'
+          description: 'URLs of [your own shop](/docs/reference/waiting-room#standalone-waiting-room) that buyers may be redirected to. Each is an absolute https URL (http only for localhost) of at most 500 bytes, without a query. A redirect must have the same scheme, host and port, and the same path or one below it.'
           items: {type: string, format: uri}
     Event:
       type: object
-      description: 'Settings are as [they were given](#create-an-event). Those that were not given have their default, or are absent.'
+      description: 'Settings are returned [as they were given](#create-an-event). Omitted settings have their default value or are absent.'
       required: [event_id, venue_id, event_date, timezone, starts_at, chart_id, chart_sha256, hold_seconds, strategy, created_at, settings_version, epoch, version, seats, status]
       properties:
         event_id: {$ref: '#/components/schemas/EventID'}
@@ -707,15 +710,15 @@ components:
         event_date: {type: string, format: date}
         show_time: {type: string}
         timezone: {type: string}
-        starts_at: {type: string, format: date-time, description: 'Midnight in `timezone`, if the event has no `show_time`.'}
+        starts_at: {type: string, format: date-time, description: 'Midnight in `timezone` if the event has no `show_time`.'}
         chart_id: {type: string}
-        chart_sha256: {type: string, description: 'Names the chart that the event has: [`GET /v1/charts/{chart_id}?sha256=`](/docs/api/charts#read-a-chart).'}
+        chart_sha256: {type: string, description: 'Identifies the event''s chart, for [`GET /v1/charts/{chart_id}?sha256=`](/docs/api/charts#read-a-chart).'}
         name: {type: string}
         series: {type: string}
         onsale_at: {type: string, format: date-time}
         offsale_at: {type: string, format: date-time, description: Absent if the sale has no end.}
         hold_seconds: {type: integer, format: int64}
-        prices: {type: object, description: By category., additionalProperties: {$ref: '#/components/schemas/Money'}}
+        prices: {type: object, description: Keyed by category., additionalProperties: {$ref: '#/components/schemas/Money'}}
         ticket_types: {type: object, additionalProperties: {$ref: '#/components/schemas/Prices'}}
         channel_prices: {type: object, additionalProperties: {$ref: '#/components/schemas/ChannelPrices'}}
         seat_prices: {type: object, additionalProperties: {$ref: '#/components/schemas/SeatPrice'}}
@@ -727,12 +730,12 @@ components:
         limits: {$ref: '#/components/schemas/Limits'}
         waiting_room: {$ref: '#/components/schemas/WaitingRoom'}
         created_at: {type: string, format: date-time}
-        settings_version: {type: integer, format: int64, description: 'Grows with each change of the settings above, from 1. Sales do not change it.'}
-        epoch: {type: string, description: 'Changes only when the event is restored from a backup. Versions of different epochs cannot be compared.'}
-        version: {type: integer, format: int64, description: 'Counts the changes of seats.'}
+        settings_version: {type: integer, format: int64, description: 'Starts at 1 and increases with each change to the settings above. Sales do not affect it.'}
+        epoch: {type: string, description: 'Changes only when the event is restored from a backup. Versions from different epochs are not comparable.'}
+        version: {type: integer, format: int64, description: 'Increases with each change to the seats.'}
         seats:
           type: object
-          description: How many there are.
+          description: The total number.
           required: [total, available, held, booked, blocked]
           properties:
             total: {type: integer, format: int64}
@@ -742,7 +745,7 @@ components:
             blocked: {type: integer, format: int64}
         areas:
           type: array
-          description: "Standing areas, in the chart's order."
+          description: 'Standing areas, in chart order.'
           items:
             type: object
             required: [area_id, capacity, free, held, booked]
@@ -752,39 +755,39 @@ components:
               free: {type: integer, format: int64}
               held: {type: integer, format: int64}
               booked: {type: integer, format: int64}
-        stale: {type: boolean, description: 'True while the node [has no leader](/docs/api/#how-new-a-read-is), absent otherwise.'}
-        status: {type: string, enum: [open, cancelled, ended], description: '`ended`: it began at least 24 h ago, and its sale is over.'}
+        stale: {type: boolean, description: 'True while the node [has no leader](/docs/api/#read-consistency), absent otherwise.'}
+        status: {type: string, enum: [open, cancelled, ended], description: '`ended` means that the event started at least 24 h ago and its sale is over.'}
         cancelled_at: {type: string, format: date-time}
         cancel_reason: {type: string}
         refunds:
           type: object
-          description: 'How far the refunds of a [cancelled](#cancel-an-event) event are, one for each booking with a price. Absent if no money goes back.'
+          description: 'Refund progress for a [cancelled](#cancel-an-event) event, counting one refund per priced booking. Absent if there is nothing to refund.'
           required: [total, done, failed]
           properties:
             total: {type: integer, format: int64}
             done: {type: integer, format: int64}
-            failed: {type: integer, format: int64, description: The payment provider refuses them. Usher goes on trying.}
+            failed: {type: integer, format: int64, description: Refunds that the payment provider is rejecting. Usher keeps retrying them.}
         channels:
           type: object
-          description: 'The seats of each channel, by its name. Only in the answers that create and change the event, because everybody may read an event.'
+          description: 'Each channel''s seats, keyed by name. Because events are public, this appears only in responses to creating or updating the event.'
           additionalProperties:
             type: object
             required: [total, available, held, booked]
             properties:
               total: {type: integer, format: int64}
-              available: {type: integer, format: int64, description: To buyers who know the key.}
+              available: {type: integer, format: int64, description: Available to buyers who know the key.}
               held: {type: integer, format: int64}
               booked: {type: integer, format: int64}
         warnings:
           type: array
-          description: 'Probable mistakes. Only in the answers that create the event, or change its prices or its chart.'
+          description: 'Likely configuration errors. Only in responses to creating the event or changing its prices or chart.'
           items: {$ref: '#/components/schemas/Warning'}
     EventPage:
       type: object
       required: [items]
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/Event'}}
-        next: {type: string, description: 'Pass it as `after` to get the next page. Absent on the last one.'}
+        next: {type: string, description: 'Pass this as `after` to get the next page. Absent on the last page.'}
     SeatList:
       type: object
       required: [event_id, epoch, version, seats]
@@ -810,7 +813,7 @@ components:
         number: {type: string}
         category: {type: string}
         status: {type: string, enum: [available, held, booked, blocked]}
-        version: {type: integer, format: int64, description: "The event's version when the seat last changed, 0 if it never did. Only with `versions=1`."}
+        version: {type: integer, format: int64, description: 'The event version at the seat''s last change, or 0 if it has never changed. Only with `versions=1`.'}
     Area:
       type: object
       required: [area_id, name, category, capacity, free, held, booked]
@@ -822,7 +825,7 @@ components:
         free: {type: integer, format: int64}
         held: {type: integer, format: int64}
         booked: {type: integer, format: int64}
-        version: {type: integer, format: int64, description: 'As that of a [seat](#seat).'}
+        version: {type: integer, format: int64, description: 'The same as for a [seat](#seat).'}
     BlockRequest:
       type: object
       additionalProperties: false
@@ -831,17 +834,17 @@ components:
         action:
           type: string
           enum: [block, unblock, allot]
-          description: '`block` takes seats off sale, `unblock` puts them on sale to everybody. Both take them out of their channel. `allot` keeps them for `channel`.'
+          description: '`block` takes seats off sale, and `unblock` puts them on general sale. Both remove them from their channel. `allot` assigns them to `channel`.'
         seat_ids: {type: array, maxItems: 20000, items: {type: string}}
-        reason: {type: string, description: 'For operators. At most 255 bytes.'}
-        channel: {type: string, description: 'With `allot`: the name of the channel, of `A-Z a-z 0-9 . _ -`. An event has at most 255.'}
-        channel_key: {type: string, minLength: 8, maxLength: 128, description: 'With `allot`: what buyers must show, in printable ASCII. Another key for the same channel replaces the old one. The log has only a hash of it.'}
+        reason: {type: string, description: 'A note for operators, at most 255 bytes.'}
+        channel: {type: string, description: 'With `allot`: the channel name, using `A-Z a-z 0-9 . _ -`. An event can have at most 255 channels.'}
+        channel_key: {type: string, minLength: 8, maxLength: 128, description: 'With `allot`: the key that buyers must send, in printable ASCII. A new key for an existing channel replaces the old one. The log stores only its hash.'}
     BlockResult:
       type: object
       required: [event_id, changed, version]
       properties:
         event_id: {$ref: '#/components/schemas/EventID'}
-        changed: {type: integer, format: int64, description: How many seats were not so before.}
+        changed: {type: integer, format: int64, description: How many seats changed state.}
         version: {type: integer, format: int64}
     BlockList:
       type: object
@@ -863,15 +866,15 @@ components:
       required: [event_id, half_life_seconds, attempts, won, lost, viewers, chance, sections, seats]
       properties:
         event_id: {$ref: '#/components/schemas/EventID'}
-        half_life_seconds: {type: number, description: After this time an attempt counts half.}
-        attempts: {type: number, description: '`won` and `lost` together.'}
+        half_life_seconds: {type: number, description: The time after which an attempt's weight halves.}
+        attempts: {type: number, description: 'The sum of `won` and `lost`.'}
         won: {type: number}
         lost: {type: number}
-        viewers: {type: integer, format: int64, description: 'Connections that [look there](/docs/api/live): once in the event, once in a section, once on each seat.'}
+        viewers: {type: integer, format: int64, description: 'Connections that are [viewing it](/docs/api/live). A connection counts once per event, once per section and once per seat.'}
         chance: {type: number, description: From 0 to 1.}
         sections:
           type: array
-          description: "All of them, in the chart's order."
+          description: 'All sections, in chart order.'
           items:
             type: object
             required: [section, viewers, attempts, won, lost, chance]
@@ -884,7 +887,7 @@ components:
               chance: {type: number}
         seats:
           type: array
-          description: The hottest first.
+          description: Hottest first.
           items:
             type: object
             required: [seat_id, viewers, attempts, chance]

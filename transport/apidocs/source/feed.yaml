@@ -1,34 +1,35 @@
 tags:
 - name: Feed and webhooks
   description: |
-    How a shop learns what was sold. It can [ask](#follow-the-feed) what has changed since it last asked, or have Usher [post
-    each change](#take-a-message) to an address of its own. [Bookings in your own books](/docs/reference/feed) says [what you can
-    count on](/docs/reference/feed#guarantees), and how to write the changes into a database.
+    The feed tells a shop what was sold. The shop can [poll](#follow-the-feed) for changes since its last request, or have Usher
+    [post each change](#receive-a-webhook) to a webhook endpoint. [Bookings in your own books](/docs/reference/feed) describes the
+    [delivery guarantees](/docs/reference/feed#guarantees) and how to write the changes to a database.
 
-    | `type` | the booking's last change |
+    | `type` | the booking's latest change |
     |---|---|
-    | `booking.created` | it was sold; the money is reserved, and is being taken |
-    | `booking.captured` | the money was taken. It may come without a `booking.created` before it |
-    | `booking.seats_cancelled` | some seats were given back; `seat_ids`, `areas` and `tickets` are what is left |
-    | `booking.moved` | it has other seats, with new tickets; money may be on its way back |
-    | `booking.cancelled` | all of it was cancelled; the money may be on its way back |
-    | `booking.refunded` | money went back; `refunded` says how much so far |
-    | `booking.uncollected` | the money could not be taken after all, and the booking is cancelled |
-    | `booking.changed` | its [order](/docs/api/bookings#your-own-order) was corrected |
-    | `booking.imported` | it came from [another system](/docs/api/bookings#import-bookings). Webhooks leave this out |
-    | `booking.resale` | tickets were [given back for resale](/docs/api/waiting-list#give-tickets-back), or taken back |
-    | `booking.checked_in` | somebody came in with one of its [tickets](/docs/api/door), or that was undone; `checked_in_at` of the tickets says which |
+    | `booking.created` | it was sold; the payment is authorized and being captured |
+    | `booking.captured` | the payment was captured. This can arrive without a preceding `booking.created` |
+    | `booking.seats_cancelled` | some seats were cancelled; `seat_ids`, `areas` and `tickets` list what remains |
+    | `booking.moved` | it has new seats and new tickets; a refund may be in progress |
+    | `booking.cancelled` | it was fully cancelled; a refund may be in progress |
+    | `booking.refunded` | a refund was made; `refunded` is the total so far |
+    | `booking.uncollected` | the capture failed, and the booking is cancelled |
+    | `booking.changed` | its [order details](/docs/api/bookings#order-details) were updated |
+    | `booking.imported` | it was imported from [another system](/docs/api/bookings#import-bookings). Webhooks skip this type |
+    | `booking.resale` | tickets were [listed for resale](/docs/api/waiting-list#offer-tickets-for-resale), or withdrawn from it |
+    | `booking.checked_in` | one of its [tickets](/docs/api/door) was checked in, or a check-in was undone; see each ticket's `checked_in_at` |
 
-    News that is not about one booking comes only to those who ask for it: with `?news=true`, or `--hook-news` for webhooks.
+    Event notifications, which are not about a single booking, are opt-in. Enable them with `?news=true`, or with `--hook-news` for
+    webhooks.
 
     | `type` | `data` |
     |---|---|
-    | `event.changed` | the [event](/docs/api/events#event), whose settings were changed |
-    | `event.cancelled` | the event; its bookings follow, one by one |
-    | `event.ended` | the event, a day after it began |
+    | `event.changed` | the [event](/docs/api/events#event) whose settings changed |
+    | `event.cancelled` | the event; its bookings follow individually |
+    | `event.ended` | the event, a day after its start |
     | `waitlist.offered` | the [entry](/docs/api/waiting-list#waitlistentry) of a party that was offered seats |
 
-    Payment providers report to Usher in a similar way: with [notices](#report-a-payment).
+    In the other direction, payment providers report to Usher through [provider webhooks](#report-a-payment).
 paths:
   /v1/feed:
     get:
@@ -37,35 +38,35 @@ paths:
       x-right: read
       summary: Follow the feed
       description: |
-        Answers with the bookings that have changed, in the order of their last change. Begin without `after`, then send `next`
-        of each answer as `after` of the next call: at once if `more` is true, else with `wait_seconds`. Then the answer
-        comes as soon as something has changed, and is empty if nothing has.
+        Returns the bookings that have changed, ordered by their latest change. Omit `after` in the first request, then pass each
+        response's `next` as the following request's `after`. If `more` is true, continue immediately. Otherwise, long-poll with
+        `wait_seconds`: the response arrives as soon as something changes, or is empty if the wait times out.
 
-        `next` is good for ever, at every node, until the server is restored from a backup. The call is for operators.
+        A `next` cursor stays valid on every node until the server is restored from a backup. For operators.
       parameters:
       - name: after
         in: query
-        description: '`next` of the last answer. Default: the beginning, and so all bookings.'
+        description: 'The `next` cursor from the previous response. By default, the feed starts at the beginning and includes all bookings.'
         schema: {type: string}
       - name: limit
         in: query
-        description: How many changes the answer has at most.
+        description: The maximum number of changes to return.
         schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 100}
         example: 200
       - name: news
         in: query
-        description: 'Also list [news](#feed-and-webhooks) that is not about one booking.'
+        description: 'Include [event notifications](#feed-and-webhooks), which are not about a single booking.'
         schema: {type: boolean, default: false}
       - name: wait_seconds
         in: query
-        description: 'How long to wait if nothing has changed yet. 1,000 callers can wait at one time; others get 503 `overloaded`.'
+        description: 'How long to wait if there are no changes yet. Up to 1,000 callers can wait at once; others get 503 `overloaded`.'
         schema: {type: integer, format: int64, minimum: 0, maximum: 30, default: 0}
       responses:
         '200':
-          description: 'The changes. With `Accept: application/x-ndjson` each is a line, and the next place is in the headers alone.'
+          description: 'The changes. With `Accept: application/x-ndjson`, there is one change per line, and the cursor is only in the headers.'
           headers:
-            Usher-Next: {description: '`next` of the body.', schema: {type: string}}
-            Link: {description: 'The address of the next call, with `rel="next"`.', schema: {type: string}}
+            Usher-Next: {description: 'The same cursor as `next` in the body.', schema: {type: string}}
+            Link: {description: 'The URL of the next request, with `rel="next"`.', schema: {type: string}}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/FeedPage'}
@@ -86,29 +87,30 @@ paths:
       tags: [Feed and webhooks]
       summary: Report a payment
       description: |
-        For payment providers, and for a shop that takes the money itself. A notice makes Usher look at the payment sooner;
-        nothing is lost without it. [Notices](/docs/operations/payments#provider-webhooks) says how to set them up.
+        The webhook endpoint for payment providers, and for shops that collect payments themselves. A provider webhook makes Usher
+        check the payment sooner; nothing is lost if one never arrives. See
+        [provider webhooks](/docs/operations/payments#provider-webhooks) for setup.
 
-        A notice is believed for its signature over the body, in the headers that the provider uses. Stripe's has the header
-        `Stripe-Signature`. Those of `external` and `sandbox` have the headers of [a message](#take-a-message). The sender must
-        send it again unless the answer is 200: what Usher cannot store now is 503, whatever its `code`.
+        The request is authenticated by a signature over the body, in the provider's own headers. Stripe uses `Stripe-Signature`.
+        `external` and `sandbox` use the same headers as [Usher's webhooks](#receive-a-webhook). The sender must retry unless the
+        response is 200. If Usher cannot store the report, it responds with 503, regardless of the `code`.
       parameters:
       - name: method
         in: path
         required: true
-        description: The payment method that the notice is about.
+        description: The payment method that the webhook is for.
         schema: {type: string}
         example: stripe
       requestBody:
         required: true
-        description: 'In the form of the provider, at most 65,536 bytes.'
+        description: 'In the provider''s format, at most 65,536 bytes.'
         content:
           '*/*':
             schema: {}
             example: {id: evt_1, type: payment_intent.succeeded, data: {object: {id: pi_1}}}
       responses:
         '200':
-          description: The notice is stored
+          description: The report is stored
           content:
             application/json:
               schema: {$ref: '#/components/schemas/NoticeResult'}
@@ -118,23 +120,25 @@ webhooks:
   booking:
     post:
       operationId: bookingChanged
-      security: [] # the signature proves who sends it
+      security: [] # authenticated by its signature
       tags: [Feed and webhooks]
-      summary: Take a message
+      summary: Receive a webhook
       description: |
-        Usher sends this to each address that [`--hook`](/docs/reference/feed#receive-webhooks) names, after each change of a booking.
-        Messages follow [Standard Webhooks](https://www.standardwebhooks.com), so the libraries listed there verify them.
+        Usher sends this request to every [`--hook`](/docs/reference/feed#receive-webhooks) URL after each change to a booking.
+        Messages follow [Standard Webhooks](https://www.standardwebhooks.com), so you can verify them with the libraries listed
+        there.
 
-        - The same message can come again. Its `Webhook-Id` is then the same.
-        - Answer within 15 s, and work later: of each group of events, the next message waits for your answer.
-        - What failed is tried again after 1 s, then after twice as long each time, up to 5 min. While you are down, Usher tries
-          one message at a time, for ever. Your first answer lets all others go on, and each booking comes once, as it stands.
-        - A message that you refuse for 10 min is set aside, so that the later ones come. Operators can [send it
-          again](/docs/reference/feed#dead-lettered-messages).
+        - A message can be delivered more than once, always with the same `Webhook-Id`.
+        - Respond within 15 s, and do the work afterwards. Within each group of events, the next message waits for your response.
+        - Failed deliveries are retried with exponential backoff, starting at 1 s and doubling up to 5 min. While your endpoint is
+          down, Usher retries one message at a time, indefinitely. Your first response resumes all the others, and each booking is
+          delivered once, in its current state.
+        - A message that you reject for 10 min is dead-lettered, so that later messages can be delivered. Operators can
+          [resend it](/docs/reference/feed#dead-lettered-messages).
       parameters:
-      - {name: Webhook-Id, in: header, required: true, description: The `id` that the change has in the feed., schema: {type: string}, example: msg_1k8d}
-      - {name: Webhook-Timestamp, in: header, required: true, description: 'When the message was sent this time, in Unix seconds. Refuse what is older than 5 min.', schema: {type: string}, example: '1798106401'}
-      - {name: Webhook-Signature, in: header, required: true, description: '`v1,` and the HMAC-SHA256 of `id.timestamp.body` in base64. While the [secret is replaced](/docs/reference/feed#rotate-the-secret) there are two, with a space between.', schema: {type: string}, example: 'v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE='}
+      - {name: Webhook-Id, in: header, required: true, description: The change's `id` in the feed., schema: {type: string}, example: msg_1k8d}
+      - {name: Webhook-Timestamp, in: header, required: true, description: 'The time of this delivery attempt, in Unix seconds. Reject messages older than 5 min.', schema: {type: string}, example: '1798106401'}
+      - {name: Webhook-Signature, in: header, required: true, description: '`v1,` followed by the base64 HMAC-SHA256 of `id.timestamp.body`. During a [secret rotation](/docs/reference/feed#rotate-the-secret) there are two signatures, separated by a space.', schema: {type: string}, example: 'v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE='}
       requestBody:
         required: true
         content:
@@ -142,12 +146,12 @@ webhooks:
             schema: {$ref: '#/components/schemas/Message'}
             example: {type: booking.captured, timestamp: '2026-12-24T10:00:01Z', data: *booking}
       responses:
-        '2XX': {description: 'The message is delivered. Nobody reads the body of the answer.'}
-        '410': {description: 'You want no more messages. None comes until a node is started again.'}
-        '429': {description: 'You are busy. No message comes for as long as `Retry-After` says, at most 1 h; then this one comes again. The same goes for any error with that header.'}
-        '4XX': {description: 'You refuse the message. It comes again for 10 min, and is then set aside. The first 200 bytes of your answer are in Usher''s log, if it is plain text or JSON. 408, 409 and 425 count as 5xx.'}
-        '5XX': {description: 'You cannot take the message now, as when no answer comes in time. It comes again. After 10 min another message is tried as well. If you take that and still fail on this one, this one is set aside.'}
-        '3XX': {description: 'Redirects are not followed. They count as no connection.'}
+        '2XX': {description: 'The message is delivered. The response body is ignored.'}
+        '410': {description: 'Stops deliveries to this endpoint until a node is restarted.'}
+        '429': {description: 'Pauses deliveries for the time in `Retry-After`, up to 1 h, after which this message is retried. The same applies to any error response with that header.'}
+        '4XX': {description: 'Rejects the message. It is retried for 10 min and then dead-lettered. If your response is plain text or JSON, Usher logs its first 200 bytes. 408, 409 and 425 are treated as 5xx.'}
+        '5XX': {description: 'A temporary failure, treated like a timeout. The message is retried. After 10 min, Usher also tries another message. If you accept that one while this one still fails, this one is dead-lettered.'}
+        '3XX': {description: 'Redirects are not followed, and count as connection failures.'}
 components:
   schemas:
     FeedPage:
@@ -155,45 +159,45 @@ components:
       required: [items, next, more]
       properties:
         items: {type: array, items: {oneOf: [{$ref: '#/components/schemas/FeedItem'}, {$ref: '#/components/schemas/NewsItem'}, {$ref: '#/components/schemas/OfferItem'}]}}
-        next: {type: string, description: 'Where to go on: the next `after`. Store it together with the items. Do not take it apart.'}
-        more: {type: boolean, description: 'There are more changes now, so do not wait.'}
+        next: {type: string, description: 'The cursor to pass as the next `after`. Store it together with the items, and treat it as opaque.'}
+        more: {type: boolean, description: 'More changes are available, so continue without waiting.'}
     FeedItem:
       type: object
       required: [id, type, timestamp, data]
       properties:
-        id: {type: string, description: 'Names the change, for everybody alike. Ids of one booking grow, compared byte by byte, until the server is restored from a backup.'}
-        type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.checked_in, booking.changed, booking.imported, booking.resale], description: '[What changed last](#feed-and-webhooks).'}
+        id: {type: string, description: 'Identifies the change, and is the same for all readers. A booking''s ids increase in bytewise order, unless the server is restored from a backup.'}
+        type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.checked_in, booking.changed, booking.imported, booking.resale], description: 'The [type of the latest change](#feed-and-webhooks).'}
         timestamp: {type: string, format: date-time, description: When it changed.}
-        data: {$ref: '#/components/schemas/Booking', description: 'The booking as it stands now. One over several events is one item; its `items` have the parts.'}
+        data: {$ref: '#/components/schemas/Booking', description: 'The current state of the booking. A multi-event booking is a single feed item, with its parts in `items`.'}
     NewsItem:
       type: object
-      description: News about an event, for readers who ask for it.
+      description: An event notification, for readers that have opted in.
       required: [id, type, timestamp, data]
       properties:
         id: {type: string}
         type: {type: string, enum: [event.changed, event.cancelled, event.ended]}
         timestamp: {type: string, format: date-time}
-        data: {$ref: '#/components/schemas/Event', description: The event as it stands now.}
+        data: {$ref: '#/components/schemas/Event', description: The current state of the event.}
     OfferItem:
       type: object
-      description: News that a party of a waiting list was offered seats, for readers who ask for news.
+      description: A notification that a waiting list party was offered seats, for readers that have opted in.
       required: [id, type, timestamp, data]
       properties:
         id: {type: string}
         type: {type: string, enum: [waitlist.offered]}
         timestamp: {type: string, format: date-time}
-        data: {$ref: '#/components/schemas/WaitlistEntry', description: The party's entry as it stands now.}
+        data: {$ref: '#/components/schemas/WaitlistEntry', description: The current state of the party's entry.}
     Message:
       type: object
       description: 'A [FeedItem](#feeditem) whose `id` is in the header.'
       required: [type, timestamp, data]
       properties:
-        type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.checked_in, booking.changed, booking.imported, booking.resale, event.changed, event.cancelled, event.ended, waitlist.offered], description: '[What changed last](#feed-and-webhooks).'}
+        type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.checked_in, booking.changed, booking.imported, booking.resale, event.changed, event.cancelled, event.ended, waitlist.offered], description: 'The [type of the latest change](#feed-and-webhooks).'}
         timestamp: {type: string, format: date-time, description: When it changed.}
-        data: {description: 'The booking, or for news the event or the entry of a waiting list, as it stands now.', oneOf: [{$ref: '#/components/schemas/Booking'}, {$ref: '#/components/schemas/Event'}, {$ref: '#/components/schemas/WaitlistEntry'}]}
+        data: {description: 'The current state of the booking or, for a notification, of the event or waiting list entry.', oneOf: [{$ref: '#/components/schemas/Booking'}, {$ref: '#/components/schemas/Event'}, {$ref: '#/components/schemas/WaitlistEntry'}]}
     NoticeResult:
       type: object
       required: [known, repeated]
       properties:
-        known: {type: boolean, description: The payment is one of this server's.}
-        repeated: {type: boolean, description: The same notice came before.}
+        known: {type: boolean, description: The payment belongs to this server.}
+        repeated: {type: boolean, description: This webhook was already received.}

@@ -1,9 +1,10 @@
 tags:
 - name: Keys
   description: |
-    A key proves who makes a request. Until there is one, every caller that reaches the server may do everything.
-    [Security](/docs/operations/security) says who may do what, and how a shop goes live. The calls for keys and for the audit are also on
-    [the operations listener](/docs/api/operations), where a program on the same machine needs no key: so it makes the first one.
+    API keys authenticate requests. Until the first key is created, anyone who can reach the server has full access.
+    [Security](/docs/operations/security) covers permissions and how to take a shop live. The key and audit operations are also
+    available on [the operations listener](/docs/api/operations), where local clients need no key. Use that listener to create the
+    first key.
 
     ## Send a key
 
@@ -12,23 +13,25 @@ tags:
     Authorization: Bearer usk_d2f6k3x7q4ma_7Q2…
     ```
 
-    A websocket can send it in a [frame](/docs/api/live).
+    On a websocket, you can send the key in a [frame](/docs/api/live).
 
-    ## Tokens of buyers
+    ## Buyer tokens
 
-    A shop signs tokens for its buyers, without asking Usher, with any library for JWT: algorithm `HS256`, header `kid` the
-    `key_id` of a key with the role `shop`. The HMAC key is the text of its `signing_key`, as it was printed and not decoded.
+    A shop signs tokens for its buyers with any JWT library, without calling Usher. Use the `HS256` algorithm, and set the `kid`
+    header to the `key_id` of a key with the `shop` role. The HMAC key is that key's `signing_key` string exactly as printed; do not
+    decode it.
 
-    | claim | says |
+    | claim | value |
     |---|---|
-    | `sub` | the holder, as [`holder_id`](/docs/api/#names-of-holders) names them |
-    | `exp` | when the token ends: at most 24 hours ahead |
-    | `events`, `venues` | for which events or venues it is good. One of them is needed; with both, both must fit |
-    | `tier` | the tier of the waiting room that the buyer may join. Optional |
-    | `channels` | names of [channels](/docs/api/events#block-seats) whose seats the buyer may have without their key. Optional |
-    | `origin` | the website whose pages alone may send the token, such as `https://shop.example`. Optional |
+    | `sub` | the buyer's [`holder_id`](/docs/api/#holder-ids) |
+    | `exp` | the expiry time, at most 24 hours ahead |
+    | `events`, `venues` | the events or venues that the token is valid for. At least one is required; if both are given, both must match |
+    | `tier` | the waiting room tier that the buyer may join. Optional |
+    | `channels` | the names of [channels](/docs/api/events#block-seats) whose seats the buyer may claim without the channel key. Optional |
+    | `origin` | the only web origin allowed to send the token, such as `https://shop.example`. Optional |
 
-    A token never allows more than its key, and ends with it. The [clients for backends](/docs/reference/backend-clients) sign tokens in one call.
+    A token never grants more than its key, and becomes invalid when the key does. The
+    [backend clients](/docs/reference/backend-clients) sign a token in one call.
 paths:
   /v1/keys:
     get:
@@ -36,7 +39,7 @@ paths:
       tags: [Keys]
       x-right: govern
       summary: List the keys
-      description: All keys in the order in which they were made, also those that have ended.
+      description: Returns all keys in creation order, including expired and revoked ones.
       responses:
         '200':
           description: The keys, without their secrets
@@ -52,10 +55,10 @@ paths:
       operationId: createKey
       tags: [Keys]
       x-right: govern
-      summary: Make a key
+      summary: Create a key
       description: |
-        The answer has the secrets, which can never be read again. To replace a key without a gap, make another one with the same
-        name, give it to all who have the old one, and [revoke](#revoke-a-key) that.
+        The response contains the secrets, which cannot be retrieved again. To rotate a key without downtime, create a new key with
+        the same name, distribute it to everyone who has the old one, and then [revoke](#revoke-a-key) the old key.
       parameters:
       - {$ref: '#/components/parameters/OperatorThere'}
       requestBody:
@@ -81,29 +84,30 @@ paths:
       x-right: govern
       summary: Revoke a key
       description: |
-        The key and all tokens signed with it end for good, on each node as soon as it hears of that. Repeating the call changes
-        nothing.
+        Permanently invalidates the key and all tokens signed with it. This takes effect on each node as soon as the revocation
+        replicates to it. The operation is idempotent.
       parameters:
       - {$ref: '#/components/parameters/OperatorThere'}
       - {name: key_id, in: path, required: true, schema: {type: string}, example: key_d2f6k3x7q4ma}
       responses:
-        '204': {description: The key has ended}
+        '204': {description: The key is revoked}
       x-errors: [unknown_key, not_found]
   /v1/audit:
     get:
       operationId: audit
       tags: [Keys]
       x-right: govern
-      summary: Read what operators did
+      summary: Read the audit log
       description: |
-        Every change by an operator, the newest first: with its key, its time, and the reason that its header `Usher-Reason` or
-        its body gave. It is stored before it is made. The newest 32 MiB are kept, some 100,000 changes.
+        Returns every change made by an operator, newest first, with the key, the time, and the reason given in the `Usher-Reason`
+        header or the body. Each record is written before the change is made. The latest 32 MiB are retained, which is about 100,000
+        changes.
       parameters:
-      - {name: key_id, in: query, description: Only what this key did., schema: {type: string}}
-      - {name: about, in: query, description: 'Only changes with this text in their path, such as an `event_id`.', schema: {type: string}}
-      - {name: since, in: query, description: Only later changes., schema: {type: string, format: date-time}}
-      - {name: after, in: query, description: 'Where to go on: `next` of the page before.', schema: {type: string}}
-      - {name: limit, in: query, description: 'How many to list.', schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+      - {name: key_id, in: query, description: Only changes made with this key., schema: {type: string}}
+      - {name: about, in: query, description: 'Only changes whose path contains this text, such as an `event_id`.', schema: {type: string}}
+      - {name: since, in: query, description: Only changes after this time., schema: {type: string, format: date-time}}
+      - {name: after, in: query, description: 'The `next` cursor from the previous page.', schema: {type: string}}
+      - {name: limit, in: query, description: 'The page size.', schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
       responses:
         '200':
           description: A page of changes
@@ -117,8 +121,8 @@ paths:
       operationId: caller
       tags: [Keys]
       x-right: ask
-      summary: Ask who one is
-      description: What the server knows of the caller. Use it to try a key or a token.
+      summary: Identify the caller
+      description: Returns the identity that the server has authenticated. Use it to test a key or token.
       responses:
         '200':
           description: The caller
@@ -131,7 +135,7 @@ components:
     OperatorThere:
       name: Usher-Operator
       in: header
-      description: "Anything. Needed only on the operations listener."
+      description: 'Any value. Required only on the operations listener.'
       schema: {type: string, minLength: 1}
   schemas:
     KeyRequest:
@@ -139,10 +143,10 @@ components:
       additionalProperties: false
       required: [name, role]
       properties:
-        name: {type: string, minLength: 1, maxLength: 64, description: 'Who gets the key. A key that replaces another has the same name.'}
+        name: {type: string, minLength: 1, maxLength: 64, description: 'Identifies the key''s owner. A replacement key should have the same name.'}
         role: {type: string, description: '`door`, `viewer`, `box-office`, `shop` or `admin`.'}
-        venues: {type: array, items: {type: string}, maxItems: 100, description: 'The `venue_id`s for which alone the key is good. Default: all.'}
-        expires_at: {type: string, description: 'When it ends: a time, or a date whose end in UTC is meant. Default: never.'}
+        venues: {type: array, items: {type: string}, maxItems: 100, description: 'The `venue_id`s that the key is scoped to. Defaults to all venues.'}
+        expires_at: {type: string, description: 'When the key expires: a timestamp, or a date, meaning the end of that day in UTC. By default, it never expires.'}
     Key:
       type: object
       required: [key_id, name, role, venues, status, created_at]
@@ -150,12 +154,12 @@ components:
         key_id: {type: string}
         name: {type: string}
         role: {type: string, enum: [door, viewer, box-office, shop, admin]}
-        venues: {type: array, items: {type: string}, description: Empty for all.}
+        venues: {type: array, items: {type: string}, description: Empty for all venues.}
         status: {type: string, enum: [active, expired, revoked]}
         created_at: {type: string, format: date-time}
-        expires_at: {type: string, format: date-time, description: Absent if it never ends.}
+        expires_at: {type: string, format: date-time, description: Absent if the key never expires.}
         revoked_at: {type: string, format: date-time}
-        last_used_at: {type: string, format: date-time, description: When this node last saw it. Absent if it has not since the node started.}
+        last_used_at: {type: string, format: date-time, description: When the key was last used on this node. Absent if it has not been used since the node started.}
     NewKey:
       type: object
       required: [key_id, name, role, venues, status, created_at, secret]
@@ -163,12 +167,12 @@ components:
         key_id: {type: string}
         name: {type: string}
         role: {type: string, enum: [door, viewer, box-office, shop, admin]}
-        venues: {type: array, items: {type: string}, description: Empty for all.}
+        venues: {type: array, items: {type: string}, description: Empty for all venues.}
         status: {type: string, enum: [active]}
         created_at: {type: string, format: date-time}
-        expires_at: {type: string, format: date-time, description: Absent if it never ends.}
+        expires_at: {type: string, format: date-time, description: Absent if the key never expires.}
         secret: {type: string, description: 'What callers send as `Authorization: Bearer …`.'}
-        signing_key: {type: string, description: 'Signs the [tokens of buyers](#tokens-of-buyers). Only for the role `shop`.'}
+        signing_key: {type: string, description: 'Signs [buyer tokens](#buyer-tokens). Only for the `shop` role.'}
     AuditPage:
       type: object
       required: [items]
@@ -181,24 +185,24 @@ components:
             properties:
               number: {type: integer, format: int64}
               at: {type: string, format: date-time}
-              key_id: {type: string, description: Absent for a call without a key.}
-              name: {type: string, description: The key's.}
-              address: {type: string, description: Where the call came from.}
-              action: {type: string, description: The call's method and path.}
+              key_id: {type: string, description: Absent for a request without a key.}
+              name: {type: string, description: The key's name.}
+              address: {type: string, description: The address that the request came from.}
+              action: {type: string, description: The request's method and path.}
               reason: {type: string}
-              status: {type: integer, description: 'That of the answer. Absent while the call is under way, or if its node ended.'}
-              made: {type: string, description: The address of what was made.}
-        next: {type: string, description: Where the next page begins. Absent on the last one.}
+              status: {type: integer, description: 'The response status. Absent while the request is in flight, or if its node stopped before responding.'}
+              made: {type: string, description: The URL of the created resource.}
+        next: {type: string, description: The cursor for the next page. Absent on the last page.}
     Caller:
       type: object
       required: [trusted]
       properties:
-        trusted: {type: boolean, description: 'The caller may do everything without a key.'}
+        trusted: {type: boolean, description: 'The caller has full access without a key.'}
         role: {type: string, enum: [buyer, door, viewer, box-office, shop, admin], description: Absent for callers without a key.}
         key_id: {type: string}
-        name: {type: string, description: The key's.}
-        holder_id: {type: string, description: For whom alone the caller may act.}
+        name: {type: string, description: The key's name.}
+        holder_id: {type: string, description: The only holder that the caller may act for.}
         venues: {type: array, items: {type: string}}
         events: {type: array, items: {type: string}}
         tier: {type: string}
-        expires_at: {type: string, format: date-time, description: When the key or the token ends.}
+        expires_at: {type: string, format: date-time, description: When the key or token expires.}

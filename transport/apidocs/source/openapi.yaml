@@ -1,105 +1,108 @@
-# The part of the description that all calls share. x-pages lists the files with the calls.
-# Package transport/apidocs/internal/build says how these files become openapi.json and docs/api.
+# The part of the description shared by all operations. x-pages lists the files that contain the operations. Package
+# transport/apidocs/internal/build explains how these files become openapi.json and docs/api.
 openapi: 3.1.0
 info:
-  title: The API of Usher
+  title: Usher API
   version: v1
   summary: Sells each seat exactly once.
   license: {name: Apache-2.0, identifier: Apache-2.0}
   description: |
-    A shop [stores a chart](/docs/api/charts#store-a-chart) of the venue, and [creates an
-    event](/docs/api/events#create-an-event) with it. Then it [holds seats](/docs/api/reservations#hold-seats) for each buyer, and
-    [pays for the hold](/docs/api/bookings#pay-for-a-hold). Every node answers every call under `/v1`.
+    A shop [stores a chart](/docs/api/charts#store-a-chart) of the venue and [creates an event](/docs/api/events#create-an-event)
+    from it. It then [holds seats](/docs/api/reservations#hold-seats) for each buyer and
+    [pays for the hold](/docs/api/bookings#pay-for-a-hold). Any node can serve any request under `/v1`.
 
-    A running server shows this reference at `/docs`, where the examples can be changed and sent. They are about the event
-    that [the first guide](/docs/guides/first-seat) puts on sale. There is a client [for
-    browsers](/docs/reference/javascript-client#getting-started). [Clients for backends](/docs/reference/backend-clients), in TypeScript, Go and other languages, are made
-    from the description in [OpenAPI 3.1](/openapi.json).
+    A running server hosts this reference at `/docs`, where you can edit and send the examples. They use the event that
+    [the first guide](/docs/guides/first-seat) puts on sale. There is a client
+    [for browsers](/docs/reference/javascript-client#getting-started). The [backend clients](/docs/reference/backend-clients) for
+    TypeScript, Go and other languages are generated from the [OpenAPI 3.1](/openapi.json) description.
 
     ## Conventions
 
-    **Names.** An event is `venue_id:event_date[:show_time]`, such as `metalist:2030-05-01:19:30`. A hotel night has no
-    time: `grand-hotel:2030-05-01`. The same `seat_id` on another night is another seat.
+    **Identifiers.** An event id has the form `venue_id:event_date[:show_time]`, such as `metalist:2030-05-01:19:30`. A hotel night
+    has no time: `grand-hotel:2030-05-01`. The same `seat_id` on a different night is a different seat.
 
-    **Bodies** are JSON in UTF-8. They are read strictly: a field that is unknown, given twice or of the wrong type is
-    refused, with its path in `field` (`seat_ids[3]`). So is an unknown query parameter. In this reference an optional
-    field has a question mark. Answers may get new fields, so ignore those that you do not know.
+    **Bodies** are UTF-8 JSON, and are parsed strictly. An unknown, duplicate or wrongly typed field is rejected, with its path in
+    `field` (`seat_ids[3]`). Unknown query parameters are rejected too. This reference marks optional fields with a question mark.
+    Responses may gain fields, so ignore any that you do not know.
 
-    **Times** are RFC 3339 in UTC. `server_time` is the log's time: run countdowns from it. It can differ from the wall
-    clock, and moves towards it by at most a thousandth of the time that passes.
+    **Times** are RFC 3339 in UTC. Base countdowns on `server_time`, the log's clock. It can differ from the wall clock, and
+    converges on it by at most 1 ms per second.
 
-    **Money** is `{"amount":2500,"currency":"EUR"}` for 25.00 EUR. Amounts are in the currency's minor units by ISO 4217:
-    yen have none, dinars a thousand.
+    **Money** is written as `{"amount":2500,"currency":"EUR"}` for 25.00 EUR. Amounts are in the currency's ISO 4217 minor unit: the
+    yen has none, and the dinar has a thousand.
 
-    **Callers** prove who they are by [a key, or by a token](/docs/api/keys) that a shop has signed for its buyer. Until there is a
-    key, all who reach the server are trusted. A gateway that knows its callers can name the holder in the header
-    `Usher-Holder`, and then only that holder's [bookings](/docs/api/bookings#whose-booking) are seen and cancelled. Operators can say in the header
-    `Usher-Reason` why they change something: [the audit](/docs/api/keys#read-what-operators-did) keeps it.
+    **Authentication** uses [an API key, or a token](/docs/api/keys) that a shop signs for its buyer. Until the first key is
+    created, anyone who can reach the server is trusted. A gateway that authenticates its callers can pass the holder in the
+    `Usher-Holder` header; the request can then read and cancel only that holder's [bookings](/docs/api/bookings#booking-ownership).
+    Operators can give the reason for a change in the `Usher-Reason` header, which is recorded in
+    [the audit log](/docs/api/keys#read-the-audit-log).
 
-    **Long answers** come compressed, by gzip or Zstandard, if the client accepts that: events, seats, heat and charts. A
-    [port for busy callers](/docs/operations/server#api-only-listener) answers all calls faster.
+    **Compression.** Large responses (events, seats, heat and charts) are compressed with gzip or Zstandard if the client accepts
+    it. The [API-only listener](/docs/operations/server#api-only-listener) serves all requests faster.
 
-    **Other websites** may call the API from their pages if [`--allowed-origin`](/docs/operations/server#flags) names them. The
-    server's own pages always may, and `/usher.js` can be imported from anywhere.
+    **CORS.** Pages on other websites may call the API if their origin is listed in
+    [`--allowed-origin`](/docs/operations/server#flags). The server's own pages are always allowed, and `/usher.js` can be imported
+    from any origin.
 
-    ## Repeat a write
+    ## Idempotency
 
-    Send an `Idempotency-Key` of 1 to 128 printable ASCII characters. The same key and body then give the first answer
-    again, at any node, also after a failover. The same key with another body is 422
-    [`idempotency_mismatch`](/docs/api/errors#idempotency_mismatch). Idempotency keys belong to
-    caller, operation and event. Callers are told apart by the name of the key in `Authorization`, buyers also by their `sub`. So
-    a repeated request gets its first answer also if that key was replaced by another one of the same name, or was not there yet.
+    To retry a write safely, send an `Idempotency-Key` of 1 to 128 printable ASCII characters. A request with the same key and body
+    returns the original response, on any node and across failovers. Reusing the key with a different body returns 422
+    [`idempotency_mismatch`](/docs/api/errors#idempotency_mismatch). Idempotency keys are scoped to the caller, the operation and
+    the event. A caller is identified by the name of the API key in `Authorization`, and a buyer also by its `sub`. A retry
+    therefore still gets the original response if the API key has been replaced by one with the same name, or did not exist at the
+    first attempt.
 
-    | write | its key |
+    | write | idempotency key |
     |---|---|
     | hold, extend, release, book, cancel, block | is remembered for 24 hours |
-    | create an event | gives the event for ever. Another key, or none, is 409 [`event_exists`](/docs/api/errors#event_exists) |
-    | store a chart, calls of the waiting room | is accepted and not needed |
+    | create an event | returns the same event indefinitely. A different key, or none, gets 409 [`event_exists`](/docs/api/errors#event_exists) |
+    | store a chart, waiting room requests | is accepted but not needed |
 
-    Refusals are not remembered, since the answer may be another one tomorrow. A declined payment is the exception.
+    Rejections are not remembered, because the same request may succeed later. The exception is a declined payment.
 
-    ## How new a read is
+    ## Read consistency
 
-    Every node answers from its own memory. What a node has answered, it also shows: if you write and read at one node,
-    you see your write. For more, reads take `?consistency=`:
+    Every node serves reads from its own memory. A node's reads reflect every response it has sent, so if you write and read on the
+    same node, you see your own write. For stronger guarantees, add `?consistency=` to a read:
 
-    | value | the answer has |
+    | value | the response reflects |
     |---|---|
-    | `stale` | what the node has. The default; it needs no quorum |
-    | `leader` | everything that the group's leader has |
-    | `linearizable` | everything that was decided before the request came, also if leaders change |
+    | `stale` | the node's local state. This is the default, and needs no quorum |
+    | `leader` | everything that the group's leader has applied |
+    | `linearizable` | everything committed before the request arrived, even across leader changes |
 
-    Without a leader the last two are 503 `no_quorum` after 8 s. Their answers may not be cached. Before a node answers
-    404 for a hold, booking, chart or event, it asks the leader.
+    Without a leader, the last two fail with 503 `no_quorum` after 8 s. Their responses must not be cached. A node checks with the
+    leader before it returns 404 for a hold, booking, chart or event.
 
-    **Without a leader** reads go on. Once a node has heard of none for 3 s, events and seats have a header
-    `Usher-Stale: <seconds>`, and their JSON has `"stale":true`. Such answers have an `ETag` of their own. `stale` is
-    about the node's link to the leader, not about whether anything has changed.
+    **Reads continue without a leader.** Once a node has not heard from a leader for 3 s, event and seat responses carry the header
+    `Usher-Stale: <seconds>`, and `"stale":true` in their JSON. These responses have a distinct `ETag`. `stale` describes the node's
+    connection to the leader; it does not mean that anything has changed.
 
-    **Writes** go to the leader of the event's group, in one hop. While there is none they wait, 8 s at most, and then are
-    503 `no_quorum`.
+    **Writes** are forwarded to the leader of the event's group in one hop. If there is no leader, they wait for up to 8 s and then
+    fail with 503 `no_quorum`.
 
-    ## Names of holders
+    ## Holder ids
 
-    A `holder_id` has 1 to 128 characters of any language. It is stored, compared and answered in Unicode's normal form C,
-    so a buyer is found again whichever system the name was typed on. Refused are:
+    A `holder_id` is 1 to 128 characters in any script. It is stored, compared and returned in Unicode Normalization Form C, so it
+    matches regardless of the system it was typed on. These characters are rejected:
 
-    | character | because |
+    | characters | reason |
     |---|---|
     | control characters, tabs, line breaks | they break headers, logs and lists |
-    | invisible ones: zero-width spaces, soft hyphens, byte order marks, marks that turn the direction of writing | two names could look the same. The joiners U+200C and U+200D are allowed, as some scripts need them |
-    | private and unassigned ones | other systems, or a later Unicode, could take them for something else |
-    | U+FFFD, half a surrogate pair, bytes that are no UTF-8 | a character was lost, so two names could have become one |
+    | invisible characters: zero-width spaces, soft hyphens, byte order marks, bidirectional controls | two different ids could look the same. The joiners U+200C and U+200D are allowed, because some scripts need them |
+    | private-use and unassigned code points | other systems, or a later Unicode version, could interpret them differently |
+    | U+FFFD, unpaired surrogates, invalid UTF-8 | a character has been lost, so two ids could collide |
 
-    Headers have no letters beyond ASCII. There such a name is written by RFC 8187, and so is one with spaces at its ends
-    or one that begins with `UTF-8'`:
+    Headers are limited to ASCII. In a header, use RFC 8187 encoding for an id that has non-ASCII characters, has leading or
+    trailing spaces, or begins with `UTF-8'`:
 
     ```text
     Usher-Holder: UTF-8''%C3%85sa%20%C3%96str%C3%B6m
     ```
 
-    While a cluster is upgraded from a release that took ASCII alone, its old nodes refuse other names, but show those
-    that new nodes took. A name of more than 128 bytes of UTF-8 is 503 `starting` until all nodes are new.
+    During an upgrade from a release that accepted only ASCII, old nodes reject other ids but return those that upgraded nodes have
+    accepted. An id longer than 128 bytes of UTF-8 gets 503 `starting` until all nodes are upgraded.
 
 tags:
 - {name: Live updates, description: "[A websocket](/docs/api/live)"}
@@ -116,7 +119,7 @@ paths:
       tags: [Live updates]
       x-right: ask
       summary: Open the websocket
-      description: 'What goes over it: [live updates](/docs/api/live).'
+      description: 'See [live updates](/docs/api/live) for the protocol.'
       parameters: [{$ref: '#/components/parameters/Holder'}]
       responses:
         '101': {description: The websocket is open}
@@ -127,22 +130,22 @@ components:
     IdempotencyKey:
       name: Idempotency-Key
       in: header
-      description: 'Makes it safe to [repeat the call](/docs/api/#repeat-a-write).'
+      description: 'Makes the request [safe to retry](/docs/api/#idempotency).'
       schema: {type: string, minLength: 1, maxLength: 128}
     Holder:
       name: Usher-Holder
       in: header
-      description: Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same.
+      description: The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match.
       schema: {type: string, minLength: 1}
     Consistency:
       name: consistency
       in: query
-      description: '[How new](/docs/api/#how-new-a-read-is) the answer must be.'
+      description: 'The [consistency level](/docs/api/#read-consistency) of the read.'
       schema: {type: string, enum: [stale, leader, linearizable], default: stale}
     IfNoneMatch:
       name: If-None-Match
       in: header
-      description: The `ETag` of an earlier answer. If nothing has changed since, the answer is 304, without a body.
+      description: The `ETag` of an earlier response. If nothing has changed since, the response is 304 with no body.
       schema: {type: string}
     EventID:
       name: event_id
@@ -157,14 +160,14 @@ components:
       schema: {type: string}
       example: hold_7f3k
   headers:
-    Location: {description: The address of the new resource., schema: {type: string}}
-    ETag: {description: 'Names this state of the answer, for `If-None-Match`.', schema: {type: string}}
-    RetryAfter: {description: Seconds to wait before the next try., schema: {type: integer}}
+    Location: {description: The URL of the new resource., schema: {type: string}}
+    ETag: {description: 'Identifies this version of the response, for `If-None-Match`.', schema: {type: string}}
+    RetryAfter: {description: Seconds to wait before retrying., schema: {type: integer}}
     Version: {description: "The event's version.", schema: {type: integer, format: int64}}
     Epoch: {description: "The event's epoch.", schema: {type: string}}
-    Stale: {description: 'For how many seconds the node has heard of no leader. Absent while it has one.', schema: {type: integer}}
+    Stale: {description: 'Seconds since the node last heard from a leader. Absent while it has one.', schema: {type: integer}}
   schemas:
-    EventID: {type: string, description: 'The event: `venue_id:event_date[:show_time]`.'}
+    EventID: {type: string, description: 'The event id: `venue_id:event_date[:show_time]`.'}
     Money:
       title: Money
       externalDocs: {url: /docs/api/#conventions}
@@ -173,101 +176,101 @@ components:
       additionalProperties: false
       properties:
         amount: {type: integer, format: int64, description: "In the currency's minor units."}
-        currency: {type: string, description: 'Three letters of ISO 4217, such as `EUR`.', minLength: 3, maxLength: 3}
+        currency: {type: string, description: 'A three-letter ISO 4217 code, such as `EUR`.', minLength: 3, maxLength: 3}
     Problem:
       type: object
       description: |
-        An answer with a status from 400 on is `application/problem+json` (RFC 9457). Programs decide by `code`, people
-        read `detail`. Each call lists its own codes, and not those that come from any call. A 503 has a header `Retry-After`,
-        in seconds. `outcome` tells what became of a write:
+        Responses with status 400 or above are `application/problem+json` (RFC 9457). Branch on `code` in your application, and show
+        `detail` to people. Each operation lists its own codes, but not those that any request can return. A 503 includes a
+        `Retry-After` header, in seconds. For writes, `outcome` says whether the write took effect:
 
-        | `outcome` | the write | do |
+        | `outcome` | the write | what to do |
         |---|---|---|
         | `not_applied` | had no effect | |
-        | `unknown` | may have taken effect: its answer was lost | repeat it with its `Idempotency-Key`, at any node. While a node waits for a leader, it repeats the write itself |
+        | `unknown` | may have taken effect, but its result was lost | retry it on any node with the same `Idempotency-Key`. A node that is waiting for a leader retries the write itself |
         | `applied` | took effect | |
       required: [type, title, status, detail, code, retryable]
       properties:
         type: {type: string, const: 'about:blank'}
-        title: {type: string, description: 'The same for each `code`.'}
+        title: {type: string, description: 'A short summary, fixed for each `code`.'}
         status: {type: integer}
-        detail: {type: string, description: 'What happened, for people.'}
-        code: {type: string, description: One of those below.}
-        help: {type: string, format: uri-reference, description: The entry of this page that the error is explained in.}
-        retryable: {type: boolean, description: The same request may succeed in a moment.}
-        outcome: {type: string, enum: [not_applied, unknown, applied], description: Of a write.}
-        field: {type: string, description: 'The field, parameter or header that is wrong.'}
-        limit: {type: integer, format: int64, description: 'How many bytes a body may have, or how many seats and places a holder.'}
-        event_id: {$ref: '#/components/schemas/EventID', description: The event that is in the way.}
+        detail: {type: string, description: 'A human-readable explanation.'}
+        code: {type: string, description: One of the codes below.}
+        help: {type: string, format: uri-reference, description: A link to this error's entry on this page.}
+        retryable: {type: boolean, description: Whether the same request may succeed if retried shortly.}
+        outcome: {type: string, enum: [not_applied, unknown, applied], description: 'For writes: whether the write took effect.'}
+        field: {type: string, description: 'The invalid field, parameter or header.'}
+        limit: {type: integer, format: int64, description: 'The maximum body size in bytes, or the maximum number of seats and places per holder.'}
+        event_id: {$ref: '#/components/schemas/EventID', description: The conflicting event.}
         version: {type: integer, format: int64, description: "That event's version."}
         conflicts:
           type: array
-          description: The seats that are in the way.
+          description: The conflicting seats.
           items:
             type: object
             required: [seat_id, status]
             properties:
               seat_id: {type: string}
               status: {type: string, enum: [available, held, booked, blocked]}
-              version: {type: integer, format: int64, description: 'With `version_conflict`: at the last change of the seat.'}
+              version: {type: integer, format: int64, description: 'With `version_conflict`: the version at the seat''s last change.'}
         areas:
           type: array
-          description: The standing areas that are in the way.
+          description: The conflicting standing areas.
           items:
             type: object
             required: [area_id]
             properties:
               area_id: {type: string}
               left: {type: integer, format: int64, description: 'With `seats_unavailable`: how many places are free.'}
-              version: {type: integer, format: int64, description: 'With `version_conflict`: at the last change of the area.'}
+              version: {type: integer, format: int64, description: 'With `version_conflict`: the version at the area''s last change.'}
         alternatives:
           type: array
-          description: 'Groups of as many seats side by side, of the same category, nearest first. Nobody keeps them for you.'
+          description: 'Groups of the same number of adjacent seats in the same category, nearest first. They are not held for you.'
           items: {type: array, items: {type: string}}
         suggested:
           type: array
-          description: 'With `"accept":"suggest"`: a free seat in place of each that is gone.'
+          description: 'With `"accept":"suggest"`: a free substitute for each unavailable seat.'
           items:
             type: object
             required: [wanted, got]
             properties: {wanted: {type: string}, got: {type: string}}
-        seat_ids: {type: array, items: {type: string}, description: 'The seats that the chart does not have, that would be left over, or that are missing of a whole table.'}
-        has: {type: integer, format: int64, description: 'With `limit_exceeded`: how many seats and places the holder has already.'}
-        quantity: {type: integer, format: int64, description: 'With `claim_size`: how many seats and places were asked for.'}
-        min_per_claim: {type: integer, format: int64, description: 'With `claim_size`: the fewest that one claim may have.'}
-        max_per_claim: {type: integer, format: int64, description: 'With `claim_size`: the most.'}
-        entry_id: {type: string, description: "With `already_waiting`: the holder's entry of the waiting list."}
-        still_held: {type: boolean, description: 'With `payment_declined`: whether the buyer still has the seats, and can try again.'}
-        decline_code: {type: string, description: 'With `payment_declined`: why, if [the buyer can act on that](/docs/operations/payments#decline-codes).'}
-        ticket_type: {type: string, description: 'With `tickets_missing`: the type that is only sold together with others.'}
-        needs: {type: array, items: {type: string}, description: 'With `tickets_missing`: the types of which one is needed. Absent if any will do that needs no other itself.'}
-        reason: {type: string, description: 'With `event_cancelled`: why, for people.'}
-        sale_over: {type: boolean, description: 'With `not_on_sale`: true once the sale is over, absent before it begins.'}
-        offsale_at: {type: string, format: date-time, description: When it ended.}
-        amount: {$ref: '#/components/schemas/Money', description: 'With `payment_required`: the difference.'}
-        paid: {$ref: '#/components/schemas/Money', description: 'With `amount_mismatch`: what the payment is over.'}
-        due: {$ref: '#/components/schemas/Money', description: What the seats cost.}
-        checkin_id: {type: string, description: 'With `already_checked_in`: the check-in that the ticket has.'}
-        checked_in_at: {type: string, format: date-time, description: When that was.}
-        door: {type: string, description: Where that was.}
+        seat_ids: {type: array, items: {type: string}, description: 'The seats that are not in the chart, that would be left isolated, or that are needed to complete a table.'}
+        has: {type: integer, format: int64, description: 'With `limit_exceeded`: how many seats and places the holder already has.'}
+        quantity: {type: integer, format: int64, description: 'With `claim_size`: how many seats and places were requested.'}
+        min_per_claim: {type: integer, format: int64, description: 'With `claim_size`: the minimum per claim.'}
+        max_per_claim: {type: integer, format: int64, description: 'With `claim_size`: the maximum per claim.'}
+        entry_id: {type: string, description: 'With `already_waiting`: the holder''s waiting list entry.'}
+        still_held: {type: boolean, description: 'With `payment_declined`: whether the seats are still held, so that the buyer can try again.'}
+        decline_code: {type: string, description: 'With `payment_declined`: the reason, if [the buyer can act on it](/docs/operations/payments#decline-codes).'}
+        ticket_type: {type: string, description: 'With `tickets_missing`: the ticket type that cannot be sold on its own.'}
+        needs: {type: array, items: {type: string}, description: 'With `tickets_missing`: the ticket types, one of which is required. Absent if any type that can be sold on its own qualifies.'}
+        reason: {type: string, description: 'With `event_cancelled`: the human-readable reason.'}
+        sale_over: {type: boolean, description: 'With `not_on_sale`: true if the sale has ended, absent if it has not begun.'}
+        offsale_at: {type: string, format: date-time, description: When the sale ended.}
+        amount: {$ref: '#/components/schemas/Money', description: 'With `payment_required`: the price difference.'}
+        paid: {$ref: '#/components/schemas/Money', description: 'With `amount_mismatch`: the amount of the payment.'}
+        due: {$ref: '#/components/schemas/Money', description: The amount due for the seats.}
+        checkin_id: {type: string, description: 'With `already_checked_in`: the ticket''s existing check-in.'}
+        checked_in_at: {type: string, format: date-time, description: When the ticket was checked in.}
+        door: {type: string, description: Where the ticket was checked in.}
         problems:
           type: array
-          description: 'With `bad_chart`: the mistakes, at most 10,000.'
+          description: 'With `bad_chart`: the errors, at most 10,000.'
           items:
             type: object
             required: [where, problem]
             properties:
               where: {type: string, description: 'A line, a cell or a field.'}
               problem: {type: string}
-        problems_total: {type: integer, format: int64, description: How many mistakes there are if `problems` does not have them all.}
-        id: {type: string, description: "Finds an `internal` error in the server's log."}
-        check: {$ref: '#/components/schemas/Check', description: 'With `check_required`: what proves that no program asks.'}
+        problems_total: {type: integer, format: int64, description: 'The total number of errors, if `problems` is truncated.'}
+        id: {type: string, description: 'Identifies an `internal` error in the server''s log.'}
+        check: {$ref: '#/components/schemas/Check', description: 'With `check_required`: the challenge to solve.'}
     Check:
       type: object
-      description: 'What a buyer answers, to prove that it is no program. [People, not programs](/docs/operations/rate-limits#bot-protection) explains it. The JavaScript client answers `work` by itself.'
+      description: 'A challenge that a buyer solves to pass [bot protection](/docs/operations/rate-limits#bot-protection). The JavaScript client solves `work` challenges automatically.'
       required: [kind]
       properties:
-        kind: {type: string, enum: [work, verifier], description: 'Work for the browser, or a widget that a service has made.'}
-        challenge: {type: object, additionalProperties: true, description: 'With `work`: a challenge of ALTCHA, version 2. The answer is `{"challenge":…,"solution":…}` in Base64.'}
-        verifier: {type: string, description: "With `verifier`: the service's name, such as `turnstile`. The answer is the text that its widget gives."}
-        site_key: {type: string, description: 'What the widget needs.'}
+        kind: {type: string, enum: [work, verifier], description: 'Proof of work in the browser, or a third-party verification widget.'}
+        challenge: {type: object, additionalProperties: true, description: 'With `work`: an ALTCHA version 2 challenge. Respond with `{"challenge":…,"solution":…}` in Base64.'}
+        verifier: {type: string, description: 'With `verifier`: the name of the service, such as `turnstile`. Respond with the token that its widget produces.'}
+        site_key: {type: string, description: 'The value needed to set up the widget.'}

@@ -1,56 +1,56 @@
 tags:
 - name: Administration
   description: |
-    Every node answers its operators on a listener of its own, [`--admin-listen`](/docs/operations/monitoring#listeners). The commands `usher
-    cluster`, `usher payments`, `usher hooks`, `usher backup`, `usher key` and `usher audit` make these calls, and are easier to
-    use.
+    Every node has a separate operations listener, [`--admin-listen`](/docs/operations/monitoring#listeners). The commands
+    `usher cluster`, `usher payments`, `usher hooks`, `usher backup`, `usher key` and `usher audit` wrap these operations and are
+    easier to use.
 
-    Programs on the same machine may do everything here. Callers on other machines need [an admin's key](/docs/api/keys) once
-    there are keys, except for `/livez`, `/readyz` and `/metrics`. Until then, whoever reaches the listener can read all bookings.
+    Clients on the same machine have full access. Once keys exist, remote clients need [an admin key](/docs/api/keys), except for
+    `/livez`, `/readyz` and `/metrics`. Until then, anyone who can reach the listener can read all bookings.
 
-    Calls that change something need the header `Usher-Operator`, with any value, so that no page in your browser can make
-    them. [The audit](/docs/api/keys#read-what-operators-did) keeps them, and who made a backup or read a waiting room's keys. A
-    refused call says in `detail` what is wrong, also for errors that other callers must not see. Profiles of Go are at
-    `/debug/pprof/`.
+    Requests that change state require the `Usher-Operator` header, with any value, to prevent cross-site requests from your
+    browser. [The audit log](/docs/api/keys#read-the-audit-log) records these requests, as well as backups and reads of a
+    waiting room's keys. Errors on this listener always give their cause in `detail`, including causes that are hidden from other
+    callers. Go profiles are at `/debug/pprof/`.
 paths:
   /livez:
     get:
       operationId: alive
       tags: [Administration]
       x-right: see
-      summary: Ask whether a node lives
-      description: For the probe that restarts a node. Also on `--monitor-listen`.
-      servers: &ops [{url: 'http://127.0.0.1:9090', description: "the operators' listener"}]
+      summary: Check liveness
+      description: For liveness probes, which restart a failed node. Also served on `--monitor-listen`.
+      servers: &ops [{url: 'http://127.0.0.1:9090', description: 'the operations listener'}]
       responses:
-        '200': {description: 'It runs, also while it is not ready', content: {text/plain: {schema: {type: string}}}}
-        '503': {description: It had to stop. The text says why, content: {text/plain: {schema: {type: string}}}}
+        '200': {description: 'The node is running, although it may not be ready', content: {text/plain: {schema: {type: string}}}}
+        '503': {description: The node has halted. The body says why, content: {text/plain: {schema: {type: string}}}}
       x-errors: none
   /readyz:
     get:
       operationId: ready
       tags: [Administration]
       x-right: see
-      summary: Ask whether a node is ready
+      summary: Check readiness
       description: |
-        A node is ready when it has applied everything that was committed before its start, and votes where it should. Then
-        the next node may be restarted. It stays ready whatever happens to other nodes. Also on `--monitor-listen`, without
-        `verbose`, which only operators get.
+        A node is ready once it has applied everything committed before it started, and is a voter in all its assigned groups. It is
+        then safe to restart the next node. A node stays ready regardless of what happens to other nodes. Also served on
+        `--monitor-listen`, but without `verbose`, which is for operators only.
       servers: *ops
       parameters:
       - name: verbose
         in: query
-        description: 'Adds `groups`, `nodes` and `warnings`. With any value, or none: `/readyz?verbose`.'
+        description: 'Adds `groups`, `nodes` and `warnings`. Any value works, including none: `/readyz?verbose`.'
         allowEmptyValue: true
         schema: {type: string}
       responses:
         '200':
-          description: It is ready
+          description: The node is ready
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Readiness'}
               example: {status: ready}
         '503':
-          description: 'It is not, or it is stopping. `status` says why'
+          description: 'The node is not ready, or is shutting down. `status` says why'
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Readiness'}
@@ -61,26 +61,27 @@ paths:
       tags: [Administration]
       x-right: see
       summary: Read the metrics
-      description: For Prometheus. [Monitoring](/docs/operations/monitoring#metrics) lists them. Also on `--monitor-listen`.
+      description: Returns Prometheus metrics, which are listed in [Monitoring](/docs/operations/monitoring#metrics). Also served on `--monitor-listen`.
       servers: *ops
       responses:
-        '200': {description: All metrics of the node, content: {text/plain: {schema: {type: string}}}}
-        '503': {description: Four others are reading them, content: {text/plain: {schema: {type: string}}}}
-        '500': {description: They cannot be read. The text says why, content: {text/plain: {schema: {type: string}}}}
+        '200': {description: All the node's metrics, content: {text/plain: {schema: {type: string}}}}
+        '503': {description: Four scrapes are already in progress, content: {text/plain: {schema: {type: string}}}}
+        '500': {description: The metrics could not be collected. The body says why, content: {text/plain: {schema: {type: string}}}}
       x-errors: none
   /doctor:
     get:
       operationId: doctor
       tags: [Administration]
       x-right: govern
-      summary: Ask what is still open before the public comes
+      summary: Run the go-live checks
       description: |
-        What [`usher doctor`](/docs/operations/server#check-the-configuration) prints. Flags, clock and the use of keys are those of the node
-        that answers, so ask each one. Programs that embed Usher may not have this.
+        Returns the findings that [`usher doctor`](/docs/operations/server#check-the-configuration) prints. The checks of flags, the
+        clock and key usage cover only the responding node, so query every node. Applications that embed Usher may not provide this
+        operation.
       servers: *ops
       responses:
         '200':
-          description: What was found
+          description: The findings
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Checkup'}
@@ -95,10 +96,10 @@ paths:
       operationId: backup
       tags: [Administration]
       x-right: govern
-      summary: Make a backup
+      summary: Create a backup
       description: |
-        Everything that the server has, as [`usher backup`](/docs/operations/backup) writes it to a file. A
-        connection that breaks off was no backup. Any error is 503, whatever its `code`.
+        Streams the server's complete state, in the format that [`usher backup`](/docs/operations/backup) writes. If the connection
+        is aborted, the backup is incomplete and unusable. All errors have status 503, regardless of their `code`.
       servers: *ops
       responses:
         '200': {description: The backup, content: {application/octet-stream: {schema: {type: string, format: binary}}}}
@@ -108,8 +109,8 @@ paths:
       operationId: cluster
       tags: [Administration]
       x-right: govern
-      summary: Read the state of the cluster
-      description: 'What `usher cluster status` shows: which nodes there are, who leads and votes where, and who is behind.'
+      summary: Read the cluster status
+      description: 'Returns what `usher cluster status` shows: the nodes, each group''s leader and voters, and replication lag.'
       servers: *ops
       responses:
         '200':
@@ -132,8 +133,8 @@ paths:
       operationId: addNode
       tags: [Administration]
       x-right: govern
-      summary: Let a node vote
-      description: Gives a node that has joined, or was drained, its share of the votes. Nodes that join get this by themselves.
+      summary: Promote a node
+      description: Makes a newly joined or drained node a voter in its share of the groups. Nodes that join are promoted automatically.
       servers: *ops
       parameters: &change
       - {$ref: '#/components/parameters/Operator'}
@@ -141,7 +142,7 @@ paths:
       - {$ref: '#/components/parameters/DuringSales'}
       responses: &changed
         '200':
-          description: It is done, or under way
+          description: The change is complete or in progress
           content:
             application/json:
               schema: {$ref: '#/components/schemas/NodeChanged'}
@@ -153,7 +154,7 @@ paths:
       tags: [Administration]
       x-right: govern
       summary: Drain a node
-      description: Gives its leads and votes to others, as far as there are any. It goes on answering.
+      description: Transfers the node's leadership and votes to other nodes where possible. The node continues to serve requests.
       servers: *ops
       parameters: *change
       responses: *changed
@@ -164,7 +165,7 @@ paths:
       tags: [Administration]
       x-right: govern
       summary: Remove a node
-      description: Drains the node, waits for at most 4 min until it votes nowhere, and takes it out for good. Its id is never used again.
+      description: Drains the node, waits up to 4 min until it is no longer a voter, and removes it permanently. Its id is never reused.
       servers: *ops
       parameters:
       - {$ref: '#/components/parameters/Operator'}
@@ -172,7 +173,7 @@ paths:
       - {$ref: '#/components/parameters/DuringSales'}
       - name: force
         in: query
-        description: 'Removes a node that is lost, also if no other can take its votes.'
+        description: 'Removes a lost node, even if no other node can take over its votes.'
         schema: {type: boolean, default: false}
       responses: *changed
       x-errors: *cluster
@@ -181,17 +182,17 @@ paths:
       operationId: transferLead
       tags: [Administration]
       x-right: govern
-      summary: Move the lead
-      description: Has another node lead. Give `group` or `from`.
+      summary: Transfer leadership
+      description: Transfers leadership to another node. Specify `group` or `from`.
       servers: *ops
       parameters:
       - {$ref: '#/components/parameters/Operator'}
-      - {name: group, in: query, description: The group that is to have another leader., schema: {type: integer, format: int64, minimum: 0}, example: 3}
-      - {name: from, in: query, description: The node that is to lead nothing any more., schema: {type: string}}
-      - {name: to, in: query, description: 'The new leader. Default: the node that is furthest.', schema: {type: string}, example: n2}
+      - {name: group, in: query, description: The group whose leadership to transfer., schema: {type: integer, format: int64, minimum: 0}, example: 3}
+      - {name: from, in: query, description: The node that should give up leadership of all its groups., schema: {type: string}}
+      - {name: to, in: query, description: 'The new leader. Defaults to the most up-to-date node.', schema: {type: string}, example: n2}
       responses:
         '200':
-          description: Which groups have another leader
+          description: The groups whose leader changed
           content:
             application/json:
               schema:
@@ -205,14 +206,14 @@ paths:
       operationId: spreadLeads
       tags: [Administration]
       x-right: govern
-      summary: Spread the leads
-      description: Has all nodes lead as many groups, also those that are selling.
+      summary: Rebalance leadership
+      description: Distributes leadership evenly across the nodes, including for groups with an active sale.
       servers: *ops
       parameters:
       - {$ref: '#/components/parameters/Operator'}
       responses:
         '200':
-          description: What was moved
+          description: The leadership transfers
           content:
             application/json:
               schema: {$ref: '#/components/schemas/LeadSpread'}
@@ -225,15 +226,15 @@ paths:
       x-right: govern
       summary: List open payments
       description: |
-        Payments that still need something of their provider, those that wait longest first. Most are gone a moment later.
-        [End a payment by hand](/docs/operations/payments#end-a-payment-manually) says what to do about the others.
+        Returns payments that are still waiting on their provider, longest-waiting first. Most complete within moments. For the
+        rest, see [resolving a payment manually](/docs/operations/payments#end-a-payment-manually).
       servers: *ops
       parameters: &list
-      - {name: after, in: query, description: '`next` of the page before.', schema: {type: string}}
+      - {name: after, in: query, description: 'The `next` cursor from the previous page.', schema: {type: string}}
       - {name: limit, in: query, schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 100}}
       responses:
         '200':
-          description: A page of the list
+          description: One page of results
           content:
             application/json:
               schema: {$ref: '#/components/schemas/OpenPaymentPage'}
@@ -244,13 +245,13 @@ paths:
       operationId: endedPayments
       tags: [Administration]
       x-right: govern
-      summary: List payments that were ended by hand
-      description: The oldest first. They are kept for ever.
+      summary: List manually resolved payments
+      description: Returns the oldest first. These records are kept indefinitely.
       servers: *ops
       parameters: *list
       responses:
         '200':
-          description: A page of the list
+          description: One page of results
           content:
             application/json:
               schema: {$ref: '#/components/schemas/EndedPaymentPage'}
@@ -261,10 +262,10 @@ paths:
       operationId: endPayment
       tags: [Administration]
       x-right: govern
-      summary: End a payment by hand
+      summary: Resolve a payment manually
       description: |
-        For a refund that the provider will never make, once the money has gone back in another way. The provider is not
-        asked any more. No money and no seat moves, and a repetition changes nothing.
+        Use this when the provider will never complete a refund and you have refunded the buyer some other way. Usher stops calling
+        the provider. No money or seats are affected, and the operation is idempotent.
       servers: *ops
       parameters:
       - {$ref: '#/components/parameters/Operator'}
@@ -276,7 +277,7 @@ paths:
             example: {checkout_id: hold_7f3k, by: ann (finance), reason: 'bank transfer no. 4711'}
       responses:
         '200':
-          description: The payment as it stands
+          description: The current state of the payment
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Payment'}
@@ -287,15 +288,15 @@ paths:
       operationId: failedMessages
       tags: [Administration]
       x-right: govern
-      summary: List messages that shops refused
+      summary: List dead-lettered messages
       description: |
-        [Messages](/docs/api/feed#take-a-message) that are set aside, the oldest first. [When a shop refuses
-        messages](/docs/reference/feed#dead-lettered-messages) says what to do.
+        Returns dead-lettered [webhook messages](/docs/api/feed#receive-a-webhook), oldest first. See
+        [what to do when a shop rejects messages](/docs/reference/feed#dead-lettered-messages).
       servers: *ops
       parameters: *list
       responses:
         '200':
-          description: A page of the list
+          description: One page of results
           content:
             application/json:
               schema: {$ref: '#/components/schemas/FailedMessagePage'}
@@ -306,8 +307,8 @@ paths:
       operationId: retryMessages
       tags: [Administration]
       x-right: govern
-      summary: Send refused messages again
-      description: 'Each is sent under its old id, with the booking as it stands. One that is refused once more is back in the list at once.'
+      summary: Resend dead-lettered messages
+      description: 'Each message is sent with its original id and the booking''s current state. A message that is rejected again is dead-lettered immediately.'
       servers: *ops
       parameters:
       - {$ref: '#/components/parameters/Operator'}
@@ -319,7 +320,7 @@ paths:
             example: {all: true}
       responses:
         '200':
-          description: How many are being sent
+          description: The number of messages being resent
           content: &messages
             application/json:
               schema:
@@ -333,15 +334,15 @@ paths:
       operationId: dropMessages
       tags: [Administration]
       x-right: govern
-      summary: Drop refused messages
-      description: The shop is not told of these changes any more.
+      summary: Drop dead-lettered messages
+      description: Discards the messages, so the shop is not notified of these changes.
       servers: *ops
       parameters:
       - {$ref: '#/components/parameters/Operator'}
       requestBody: *choice
       responses:
         '200':
-          description: How many were dropped
+          description: The number of messages dropped
           content: *messages
       x-errors: [cluster_refused]
   /rooms/{event_id}/keys:
@@ -351,15 +352,16 @@ paths:
       x-right: govern
       summary: Read the keys of a waiting room
       description: |
-        With them a shop can [verify admissions](/docs/reference/waiting-room#verify-tokens-offline) without a call. Whoever has a
-        key can also let people in, so keep them secret. The call needs the header `Usher-Operator`, though it changes nothing.
+        With these keys, a shop can [verify admissions](/docs/reference/waiting-room#verify-tokens-offline) without calling Usher.
+        Anyone who has a key can also issue admissions, so keep them secret. This operation requires the `Usher-Operator` header
+        even though it is read-only.
       servers: *ops
       parameters:
       - {$ref: '#/components/parameters/Operator'}
       - {$ref: '#/components/parameters/RoomEventID'}
       responses:
         '200':
-          description: 'The keys that tokens may be signed with now, the newest first'
+          description: 'The currently valid signing keys, newest first'
           content:
             application/json:
               schema: {type: array, items: {$ref: '#/components/schemas/RoomKey'}}
@@ -377,130 +379,130 @@ components:
     DuringSales:
       name: during_sales
       in: query
-      description: 'Moves votes also in groups that [are selling](/docs/operations/cluster#commands).'
+      description: 'Also move votes in groups with [an active sale](/docs/operations/cluster#commands).'
       schema: {type: boolean, default: false}
   schemas:
     Readiness:
       type: object
       required: [status]
       properties:
-        status: {type: string, description: '`ready`, or why it is not.'}
-        warnings: {type: array, items: {type: string}, description: 'What people should see to, although the node works.'}
+        status: {type: string, description: '`ready`, or the reason why the node is not ready.'}
+        warnings: {type: array, items: {type: string}, description: 'Problems that need attention even though the node is working.'}
         groups: {type: array, items: {$ref: '#/components/schemas/GroupStatus'}, description: "The node's replicas."}
-        nodes: {type: array, items: {$ref: '#/components/schemas/SeenNode'}, description: 'All nodes of a cluster, as this one sees them.'}
+        nodes: {type: array, items: {$ref: '#/components/schemas/SeenNode'}, description: 'All nodes in the cluster, as seen by this node.'}
     Checkup:
       type: object
       required: [fit, findings]
       properties:
-        fit: {type: boolean, description: '`false` while a finding is `open` and `required`.'}
-        findings: {type: array, items: {$ref: '#/components/schemas/Finding'}, description: 'First what is open and required, then what else is open, what is unknown, and what is done; each in order of importance.'}
+        fit: {type: boolean, description: '`false` while any finding is both `open` and `required`.'}
+        findings: {type: array, items: {$ref: '#/components/schemas/Finding'}, description: 'Sorted by status (open and required, other open, unknown, done), then by importance.'}
     Finding:
       type: object
-      description: What a check has found.
+      description: The result of one check.
       required: [check, state, text]
       properties:
-        check: {type: string, description: The check. Its name stays the same.}
-        state: {type: string, enum: [open, unknown, done], description: '`unknown`: the node cannot know it.'}
-        required: {type: boolean, description: 'While it is open, the public should not reach the node.'}
-        text: {type: string, description: 'What was found, for people.'}
-        do: {type: string, description: 'What to do: a command, or a flag of `usher serve`.'}
+        check: {type: string, description: 'The name of the check, which is stable.'}
+        state: {type: string, enum: [open, unknown, done], description: '`unknown` means that the node cannot determine the result.'}
+        required: {type: boolean, description: 'Do not expose the node to the public while this finding is open.'}
+        text: {type: string, description: 'A human-readable description of the finding.'}
+        do: {type: string, description: 'The fix: a command, or a flag for `usher serve`.'}
     GroupStatus:
       type: object
       description: A node's replica of a group.
       required: [group, state, leader, term, commit, applied, last, ready, contact_ms, voters, fsm_applied, lag, settled, replica]
       properties:
-        group: {type: integer, format: int64, description: 0 is the directory.}
-        state: {type: string, enum: [Leader, Follower, Candidate, Shutdown], description: Of Raft.}
-        leader: {type: string, description: Empty while there is none.}
-        term: {type: integer, format: int64, description: Of Raft.}
-        commit: {type: integer, format: int64, description: The last entry that is committed.}
+        group: {type: integer, format: int64, description: Group 0 is the directory.}
+        state: {type: string, enum: [Leader, Follower, Candidate, Shutdown], description: As reported by Raft.}
+        leader: {type: string, description: Empty while there is no leader.}
+        term: {type: integer, format: int64, description: As reported by Raft.}
+        commit: {type: integer, format: int64, description: The last committed entry.}
         applied: {type: integer, format: int64, description: The last entry handed to the state machine.}
-        last: {type: integer, format: int64, description: The last entry of the log.}
-        ready: {type: boolean, description: 'It has caught up, and votes where it should.'}
-        problem: {type: string, description: Why it has stopped.}
-        contact_ms: {type: integer, format: int64, description: 'How long ago the leader was heard. 0: this replica leads; -1: never.'}
-        voters: {type: array, items: {type: string}, description: The nodes that vote in the group.}
-        others: {type: array, items: {type: string}, description: The nodes that only follow it.}
-        fsm_applied: {type: integer, format: int64, description: The last command that is in the state.}
-        lag: {type: integer, format: int64, description: 'Entries that are committed and not in the state, measured once a second.'}
+        last: {type: integer, format: int64, description: The last entry in the log.}
+        ready: {type: boolean, description: 'The replica has caught up, and is a voter if it should be.'}
+        problem: {type: string, description: Why the replica halted.}
+        contact_ms: {type: integer, format: int64, description: 'The time since the last contact with the leader. 0 if this replica is the leader, -1 if there has been no contact.'}
+        voters: {type: array, items: {type: string}, description: The group's voters.}
+        others: {type: array, items: {type: string}, description: The group's non-voting followers.}
+        fsm_applied: {type: integer, format: int64, description: The last command applied to the state.}
+        lag: {type: integer, format: int64, description: 'The number of committed entries not yet applied, sampled once a second.'}
         checksum:
           type: object
-          description: 'Of the last comparison: the same `index` has the same `digest` on every replica.'
+          description: 'From the latest comparison. All replicas must have the same `digest` at the same `index`.'
           required: [index, digest]
           properties:
             index: {type: integer, format: int64}
             digest: {type: string}
-        settled: {type: boolean, description: 'Of the leader in a cluster: the voters are those that should vote.'}
-        replica: {type: integer, format: int64, description: 'The number of the replica, if a program has several in one process.'}
+        settled: {type: boolean, description: 'Reported by the leader in a cluster: the actual voters match the intended ones.'}
+        replica: {type: integer, format: int64, description: 'The replica''s number, if an application runs several in one process.'}
     SeenNode:
       type: object
       required: [node_id, answers, since]
       properties:
         node_id: {type: string}
         answers: {type: boolean}
-        since: {type: string, format: date-time, description: 'Since when it answers, or does not.'}
-        problem: {type: string, description: Why it does not answer.}
+        since: {type: string, format: date-time, description: 'When the node last became reachable or unreachable.'}
+        problem: {type: string, description: Why the node is unreachable.}
         certificate: {$ref: '#/components/schemas/Certificate'}
     Certificate:
       type: object
-      description: What the node shows to other nodes.
+      description: The certificate that the node presents to its peers.
       required: [not_after, ca_not_after, state]
       properties:
         not_after: {type: string, format: date-time, description: When it expires.}
-        ca_not_after: {type: string, format: date-time, description: When the CA expires that signed it.}
-        state: {type: string, enum: [good, ends_soon, ends_now, expired], description: '`ends_soon`: in 14 days or less. `ends_now`: in 2 days or less.'}
+        ca_not_after: {type: string, format: date-time, description: When the issuing CA expires.}
+        state: {type: string, enum: [good, ends_soon, ends_now, expired], description: '`ends_soon` means that it expires within 14 days, and `ends_now` within 2 days.'}
     ClusterView:
       type: object
       required: [cluster, version, voters_per_group, seen_by, nodes, groups]
       properties:
-        cluster: {type: string, description: 'The id of the cluster. Zeros for a node that runs alone.'}
-        version: {type: integer, format: int64, description: 'What the cluster [can do](/docs/operations/upgrade#cluster-versions).'}
+        cluster: {type: string, description: 'The cluster id. All zeros for a standalone node.'}
+        version: {type: integer, format: int64, description: 'The [cluster version](/docs/operations/upgrade#cluster-versions), which determines the available features.'}
         voters_per_group: {type: integer, format: int64}
-        seen_by: {type: string, description: The node that answers.}
+        seen_by: {type: string, description: The node that served this response.}
         nodes: {type: array, items: {$ref: '#/components/schemas/NodeView'}}
         groups: {type: array, items: {$ref: '#/components/schemas/GroupView'}}
-        problem: {type: string, description: Why the answer is not complete.}
+        problem: {type: string, description: Why the response is incomplete.}
     NodeView:
       type: object
       required: [node_id, state, health, raft_addr, version, leads, votes, since]
       properties:
         node_id: {type: string}
         state: {type: string, enum: [active, draining, removed]}
-        health: {type: string, description: '`ready`, `silent`, `gone` for one that was removed, or what is wrong with it.'}
-        raft_addr: {type: string, description: Where other nodes reach it.}
-        api: {type: string, description: Where callers reach it.}
+        health: {type: string, description: '`ready`, `silent`, `gone` for a removed node, or a description of the problem.'}
+        raft_addr: {type: string, description: The node's peer address.}
+        api: {type: string, description: The node's API address.}
         zone: {type: string}
-        read_replica: {type: boolean, description: It never votes.}
-        version: {type: integer, format: int64, description: The highest version that its program can.}
+        read_replica: {type: boolean, description: The node never becomes a voter.}
+        version: {type: integer, format: int64, description: The highest cluster version that the node's binary supports.}
         leads: {type: integer, format: int64, description: How many groups it leads.}
-        votes: {type: integer, format: int64, description: In how many groups it votes.}
+        votes: {type: integer, format: int64, description: How many groups it is a voter in.}
         since: {type: string, format: date-time, description: When it joined.}
         certificate: {$ref: '#/components/schemas/Certificate'}
-        warnings: {type: array, items: {type: string}, description: 'What people should see to, although the node works.'}
+        warnings: {type: array, items: {type: string}, description: 'Problems that need attention even though the node is working.'}
         disk:
           type: object
-          description: The file system of its data folder.
+          description: The file system that holds its data directory.
           required: [folder, free_bytes, total_bytes, reserve_bytes]
           properties:
             folder: {type: string}
             free_bytes: {type: integer, format: int64}
             total_bytes: {type: integer, format: int64}
             reserve_bytes: {type: integer, format: int64, description: '[`--disk-reserve`](/docs/operations/server#low-disk-space).'}
-            problem: {type: string, description: What is wrong with it.}
+            problem: {type: string, description: A description of the problem.}
     GroupView:
       type: object
       required: [group, leader, term, voters, commit, lag, selling, quorum]
       properties:
-        group: {type: integer, format: int64, description: 0 is the directory.}
-        leader: {type: string, description: Empty while there is none.}
-        term: {type: integer, format: int64, description: Of Raft.}
+        group: {type: integer, format: int64, description: Group 0 is the directory.}
+        leader: {type: string, description: Empty while there is no leader.}
+        term: {type: integer, format: int64, description: As reported by Raft.}
         voters: {type: array, items: {type: string}}
-        wanted: {type: array, items: {type: string}, description: 'The nodes that should vote, if they are others. The first should lead.'}
+        wanted: {type: array, items: {type: string}, description: 'The intended voters, if they differ from the actual ones. The first is the preferred leader.'}
         read_replicas: {type: array, items: {type: string}}
-        commit: {type: integer, format: int64, description: The last entry that is committed.}
-        lag: {type: object, additionalProperties: {type: integer, format: int64}, description: 'By node: how many entries it is behind.'}
-        selling: {type: boolean, description: One of its events is on sale.}
-        quorum: {type: boolean, description: A majority of the voters follows the leader.}
+        commit: {type: integer, format: int64, description: The last committed entry.}
+        lag: {type: object, additionalProperties: {type: integer, format: int64}, description: 'Replication lag in entries, keyed by node.'}
+        selling: {type: boolean, description: One of the group's events is on sale.}
+        quorum: {type: boolean, description: A majority of the voters are following the leader.}
     NodeChanged:
       type: object
       required: [node_id, status]
@@ -515,12 +517,12 @@ components:
         not_moved: {type: array, items: {$ref: '#/components/schemas/LeadMove'}}
         left_out:
           type: array
-          description: Nodes that lead less than their share.
+          description: Nodes that lead fewer groups than their share.
           items:
             type: object
             required: [node_id, why]
             properties: {node_id: {type: string}, why: {type: string}}
-        leads: {type: object, additionalProperties: {type: integer, format: int64}, description: 'By node: how many groups it leads now.'}
+        leads: {type: object, additionalProperties: {type: integer, format: int64}, description: 'The number of groups that each node now leads.'}
     LeadMove:
       type: object
       required: [group, from, to]
@@ -528,18 +530,18 @@ components:
         group: {type: integer, format: int64}
         from: {type: string}
         to: {type: string}
-        problem: {type: string, description: Why the lead was not moved.}
+        problem: {type: string, description: Why leadership was not transferred.}
     Payment:
       type: object
       required: &needed [checkout_id, event_id, hold_id, state, method]
       properties:
-        checkout_id: &checkout_id {type: string, description: 'The id of the hold, with an end such as `.1` or `:5000` if there is more than one payment or refund.'}
+        checkout_id: &checkout_id {type: string, description: 'The hold id, with a suffix such as `.1` or `:5000` if the hold has more than one payment or refund.'}
         event_id: {$ref: '#/components/schemas/EventID'}
         hold_id: {type: string}
         booking_id: {type: string}
-        state: &state {type: string, enum: [paying, booked, captured, lapsed, unwinding, declined, failed, voided, refunding, refunded, uncollected], description: '[What it means](/docs/operations/payments#end-a-payment-manually).'}
+        state: &state {type: string, enum: [paying, booked, captured, lapsed, unwinding, declined, failed, voided, refunding, refunded, uncollected], description: 'See [payment states](/docs/operations/payments#end-a-payment-manually).'}
         method: {type: string}
-        payment_id: &payment_id {type: string, description: "The provider's id, once it is known."}
+        payment_id: &payment_id {type: string, description: 'The provider''s payment id, once known.'}
     OpenPayment:
       type: object
       required: [checkout_id, event_id, hold_id, state, method, wants, since]
@@ -551,23 +553,23 @@ components:
         state: *state
         method: {type: string}
         payment_id: *payment_id
-        wants: {type: string, enum: [authorize, capture, void, refund], description: What the provider is to do next.}
+        wants: {type: string, enum: [authorize, capture, void, refund], description: The next action required of the provider.}
         amount: {$ref: '#/components/schemas/Money'}
-        to_return: {$ref: '#/components/schemas/Money', description: What is to go back now.}
+        to_return: {$ref: '#/components/schemas/Money', description: The amount currently due to be refunded.}
         since: {type: string, format: date-time}
-        problem: {type: string, description: "The last [alarm](/docs/operations/payments#alarms). Only the node that leads the event's group knows it."}
-        on_its_way: {type: boolean, description: 'The refund was made and has not arrived, which takes banks some days. Known as `problem` is.'}
+        problem: {type: string, description: 'The latest [alarm](/docs/operations/payments#alarms). Only the leader of the event''s group reports it.'}
+        on_its_way: {type: boolean, description: 'The refund was issued but has not arrived yet, which can take banks several days. Like `problem`, it is reported only by the leader.'}
     OpenPaymentPage:
       type: object
       required: [items]
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/OpenPayment'}}
-        next: &next {type: string, description: 'Send it as `after` to get the next page. Absent on the last one.'}
-        failed_refunds: {type: array, items: {$ref: '#/components/schemas/FailedRefund'}, description: 'Refunds that failed after they were made. All are on the first page.'}
-        failed_refunds_problem: {type: string, description: Why `failed_refunds` may lack some.}
+        next: &next {type: string, description: 'Pass this as `after` to get the next page. Absent on the last page.'}
+        failed_refunds: {type: array, items: {$ref: '#/components/schemas/FailedRefund'}, description: 'Refunds that failed after being issued. They are all on the first page.'}
+        failed_refunds_problem: {type: string, description: Why `failed_refunds` may be incomplete.}
     FailedRefund:
       type: object
-      description: Money that a bank has sent back. Somebody must give it to the buyer in another way.
+      description: A refund that the bank has bounced. You must refund the buyer some other way.
       required: [checkout_id, event_id, hold_id, state, method, refund_id, amount, reason, failed_at]
       properties:
         checkout_id: *checkout_id
@@ -577,9 +579,9 @@ components:
         state: *state
         method: {type: string}
         payment_id: *payment_id
-        refund_id: {type: string, description: The provider's id of the refund.}
+        refund_id: {type: string, description: The provider's refund id.}
         amount: {$ref: '#/components/schemas/Money'}
-        reason: {type: string, description: 'What the provider says.'}
+        reason: {type: string, description: 'The reason given by the provider.'}
         failed_at: {type: string, format: date-time}
     EndedPayment:
       type: object
@@ -592,7 +594,7 @@ components:
         state: *state
         method: {type: string}
         payment_id: *payment_id
-        returned: {$ref: '#/components/schemas/Money', description: The refund that the provider no longer has to make.}
+        returned: {$ref: '#/components/schemas/Money', description: The refund that the provider no longer needs to make.}
         by: {type: string}
         reason: {type: string}
         ended_at: {type: string, format: date-time}
@@ -607,22 +609,22 @@ components:
       additionalProperties: false
       required: [checkout_id, by, reason]
       properties:
-        checkout_id: {type: string, description: 'As [the list](#list-open-payments) has it.'}
-        by: {type: string, minLength: 1, maxLength: 128, description: Who ends it.}
-        reason: {type: string, minLength: 1, maxLength: 255, description: 'What became of the money, for those who check the books.'}
+        checkout_id: {type: string, description: 'As shown in [the list](#list-open-payments).'}
+        by: {type: string, minLength: 1, maxLength: 128, description: Who is resolving the payment.}
+        reason: {type: string, minLength: 1, maxLength: 255, description: 'What happened to the money, for auditors.'}
     FailedMessage:
       type: object
       required: [hook, host, message_id, type, event_id, booking_id, set_aside_at]
       properties:
-        hook: {type: integer, format: int64, description: 'Which receiver, in the order of the flags `--hook`, from 0.'}
+        hook: {type: integer, format: int64, description: 'The receiver''s zero-based position among the `--hook` flags.'}
         host: {type: string}
         message_id: {type: string}
         type: {type: string, description: 'As in the [feed](/docs/api/feed#feeditem).'}
         event_id: {$ref: '#/components/schemas/EventID'}
         booking_id: {type: string}
-        status: {type: integer, format: int64, description: What the shop answered last. Absent if it did not.}
+        status: {type: integer, format: int64, description: The shop's latest response. Absent if it did not respond.}
         set_aside_at: {type: string, format: date-time}
-        retrying: {type: boolean, description: It is being sent again.}
+        retrying: {type: boolean, description: The message is being resent.}
     FailedMessagePage:
       type: object
       required: [items]
@@ -631,15 +633,15 @@ components:
         next: *next
     FailedMessageChoice:
       type: object
-      description: Give either `message_ids` or `all`.
+      description: Specify either `message_ids` or `all`.
       additionalProperties: false
       properties:
         message_ids: {type: array, minItems: 1, maxItems: 1000, items: {type: string}}
         all: {type: boolean, default: false}
-        hook: {type: integer, format: int64, minimum: 0, maximum: 1000, description: 'Only those of this receiver. Default: of all.'}
+        hook: {type: integer, format: int64, minimum: 0, maximum: 1000, description: 'Only this receiver''s messages. Defaults to all receivers.'}
     RoomKey:
       type: object
       required: ['no', key]
       properties:
-        'no': {type: integer, format: int64, description: 'Its number, which tokens name as `k`.'}
+        'no': {type: integer, format: int64, description: 'The key number, which tokens refer to as `k`.'}
         key: {type: string, description: In base64.}

@@ -1,34 +1,34 @@
 tags:
 - name: Reservations
   description: |
-    A reservation, or claim, holds seats for a few minutes, while their buyer [pays](/docs/api/bookings#pay-for-a-hold). What it makes is
-    a hold:
+    A reservation, or claim, holds seats for a few minutes while the buyer [pays](/docs/api/bookings#pay-for-a-hold). It creates a
+    hold:
 
-    | `status` | its seats |
+    | `status` | the seats |
     |---|---|
-    | `held` | are kept for the holder until `expires_at`. Extend it, release it or pay for it |
-    | `paying` | are kept while the payment [goes on](/docs/api/bookings#follow-a-payment) |
-    | `booked` | are sold: `booking_id` is the [booking](/docs/api/bookings#read-a-booking) |
-    | `released`, `expired` | are on sale again |
+    | `held` | are reserved for the holder until `expires_at`. You can extend, release or pay for the hold |
+    | `paying` | stay reserved while the payment is [in progress](/docs/api/bookings#track-a-payment) |
+    | `booked` | are sold. `booking_id` identifies the [booking](/docs/api/bookings#read-a-booking) |
+    | `released`, `expired` | are back on sale |
 
-    ## Ways to ask for seats
+    ## Reservation modes
 
-    | you want | body besides `holder_id` | you get |
+    | you want | body, besides `holder_id` | you get |
     |---|---|---|
-    | [these seats](#these-seats) | `event_id`, `seat_ids` | exactly these |
-    | [these, or others](#these-or-others) if they are gone | `"mode":"skip_locked"`, `seat_ids` | for seats that are gone, adjacent ones of their category |
-    | [these, if nobody changed them](#these-if-nobody-changed-them) since you looked | `"mode":"optimistic"`, `seat_ids`, `expected` or `if_version` | these, or 409 `version_conflict` with the present versions |
-    | [a short hold](#a-short-hold-that-you-renew) that you renew | `"mode":"lease"`, `seat_ids`, `ttl_seconds` | a hold whose fencing token must be shown for every later step |
-    | [only what follows a waiting room](#only-after-the-waiting-room) | `"mode":"queue"`, and an `Admission-Token` | nothing without a token |
-    | [the best seats](#the-best-seats) | `"best":{"quantity":4,"category":"premium"}` | the seats nearest to the stage, or to `near`, side by side |
-    | [places without numbers](#places-without-numbers) | `"areas":[{"area_id":"pit","quantity":3}]` | places in a standing area, with seats or without |
-    | [several nights](#several-nights) | `"items":[{"event_id":…,"seat_ids":[…]},…]` | all of them or none, or one of them, or the same seats on all |
-    | [whatever fits](#whatever-fits) | `"mode":"auto"` | one of these ways, chosen by contention and by what you ask for |
+    | [specific seats](#specific-seats) | `event_id`, `seat_ids` | exactly those seats |
+    | [specific seats, or substitutes](#substitute-seats) | `"mode":"skip_locked"`, `seat_ids` | adjacent seats in the same category for any that are taken |
+    | [specific seats, if unchanged](#optimistic-concurrency) since you read them | `"mode":"optimistic"`, `seat_ids`, `expected` or `if_version` | those seats, or 409 `version_conflict` with the current versions |
+    | [a short, renewable hold](#leases) | `"mode":"lease"`, `seat_ids`, `ttl_seconds` | a hold that requires its fencing token at every later step |
+    | [to require an admission](#require-an-admission) | `"mode":"queue"`, and an `Admission-Token` | nothing without a token |
+    | [the best available seats](#best-available) | `"best":{"quantity":4,"category":"premium"}` | adjacent seats, nearest to the stage or to `near` |
+    | [general admission](#general-admission) | `"areas":[{"area_id":"pit","quantity":3}]` | places in a standing area, with or without seats |
+    | [multiple events](#multiple-events) | `"items":[{"event_id":…,"seat_ids":[…]},…]` | all items or none, any one item, or the same seats at every event |
+    | [Usher to choose the mode](#automatic-mode) | `"mode":"auto"` | one of the above, based on contention and on the request |
 
-    Give exactly one of `seat_ids`, `best`, `areas` alone, or `items`. `areas` may stand beside the first two. Without a `mode`
-    it is the event's `strategy`, which is `direct` unless somebody chose another: exactly these seats.
+    Specify exactly one of `seat_ids`, `best`, `items`, or `areas` on its own. `areas` can also be combined with `seat_ids` or
+    `best`. `mode` defaults to the event's `strategy`, which itself defaults to `direct`: exactly the requested seats.
 
-    ### These seats
+    ### Specific seats
 
     ```http
     POST /v1/reservations
@@ -37,7 +37,7 @@ tags:
      "seat_ids": ["west-1-2-1", "west-1-2-2"], "holder_id": "ada"}
     ```
 
-    ### These, or others
+    ### Substitute seats
 
     ```http
     POST /v1/reservations
@@ -46,14 +46,15 @@ tags:
      "seat_ids": ["west-1-2-2", "west-1-2-3"], "holder_id": "bob"}
     ```
 
-    If ada has the first of them, bob gets the second and another beside it, and `substituted` of the answer says which:
-    `[{"wanted":"west-1-2-2","got":"west-1-2-4"}]`. With `"accept":"suggest"` nothing is held, and the refusal names the same
-    seats as `suggested`.
+    If ada already has the first seat, bob gets the second and one next to it. The response lists the swap in `substituted`:
+    `[{"wanted":"west-1-2-2","got":"west-1-2-4"}]`. With `"accept":"suggest"`, nothing is held, and the error lists the same seats
+    in `suggested`.
 
-    ### These, if nobody changed them
+    ### Optimistic concurrency
 
-    `expected` has the version of each seat, from [`GET /v1/events/{event_id}/seats?versions=1`](/docs/api/events#read-the-seats).
-    It is 0 if the seat never changed. `if_version` is shorter, and the only way for areas: the event's version when you read it.
+    `expected` gives the version of each seat, as returned by
+    [`GET /v1/events/{event_id}/seats?versions=1`](/docs/api/events#read-the-seats). A seat that has never changed has version 0.
+    Alternatively, set `if_version` to the event version that you read. This is shorter, and is the only option for areas.
 
     ```http
     POST /v1/reservations
@@ -63,10 +64,10 @@ tags:
      "expected": [{"seat_id": "west-1-3-1", "version": 0}]}
     ```
 
-    ### A short hold that you renew
+    ### Leases
 
-    A lease is for a program that buys, and may die: its seats are soon free again. [Extend](#extend-a-hold) it before it ends.
-    Extending, releasing and paying it all need its `fencing_token`.
+    A lease suits an automated buyer that may crash, because its seats are freed quickly. [Extend](#extend-a-hold) it before it
+    expires. Extending, releasing and paying all require its `fencing_token`.
 
     ```http
     POST /v1/reservations
@@ -75,10 +76,10 @@ tags:
      "seat_ids": ["west-1-3-2"], "ttl_seconds": 60, "holder_id": "bot-7"}
     ```
 
-    ### Only after the waiting room
+    ### Require an admission
 
-    If the event has a [waiting room](/docs/api/waiting-room), every reservation needs the token of an admission, whatever its
-    mode. With `"mode":"queue"` it needs one at any event.
+    If the event has a [waiting room](/docs/api/waiting-room), every reservation requires an admission token, regardless of mode.
+    `"mode":"queue"` requires one for any event.
 
     ```http
     POST /v1/reservations
@@ -88,9 +89,10 @@ tags:
      "seat_ids": ["west-1-3-3"], "holder_id": "ada"}
     ```
 
-    ### The best seats
+    ### Best available
 
-    [BestRequest](#bestrequest) has all wishes: a section, accessible seats, a place to be near to, a party that may sit apart.
+    [BestRequest](#bestrequest) lists all the criteria, such as a section, accessible seats, a location to be near, and whether the
+    party may be split.
 
     ```http
     POST /v1/reservations
@@ -99,7 +101,7 @@ tags:
      "best": {"quantity": 4, "category": "premium"}, "holder_id": "ada"}
     ```
 
-    ### Places without numbers
+    ### General admission
 
     For events whose [chart](/docs/api/charts) has standing areas.
 
@@ -110,9 +112,9 @@ tags:
      "areas": [{"area_id": "pit", "quantity": 3}], "holder_id": "ada"}
     ```
 
-    ### Several nights
+    ### Multiple events
 
-    What belongs to one event stands in its item: seats, areas, versions and the key of a channel.
+    Each item carries the fields for one event: seats, areas, versions and the channel key.
 
     ```http
     POST /v1/reservations
@@ -122,12 +124,12 @@ tags:
       {"event_id": "inn:2030-05-02", "seat_ids": ["204"]}]}
     ```
 
-    - With `"any_of":true` you get the first item that can be had.
-    - With `"same_seats":true` you get the best seats that are free on all nights. Each item then has the same `best`.
-    - `items` of the answer has the seats and the `fencing_token` of each event. The same fields beside `items` are those of the
-      first event. To extend, release or book the hold, send its first token as `fencing_token`, or all as `fencing_tokens`.
+    - With `"any_of":true`, you get the first item that is available.
+    - With `"same_seats":true`, you get the best seats that are free at every event. All items must then have the same `best`.
+    - In the response, `items` gives the seats and `fencing_token` for each event, and the top-level fields describe the first
+      event. To extend, release or book the hold, send the first token as `fencing_token`, or all tokens as `fencing_tokens`.
 
-    ### Whatever fits
+    ### Automatic mode
 
     ```http
     POST /v1/reservations
@@ -136,27 +138,28 @@ tags:
      "seat_ids": ["west-1-4-1"], "holder_id": "ada"}
     ```
 
-    `routing` of the answer says which way was taken, and why. Several contested nights become a lease, which lasts as long as
-    any hold, but needs its token for every later step: `mode` of the answer is `lease` then.
+    `routing` in the response says which mode was chosen and why. A claim on several contested events becomes a lease, and the
+    response has `mode` set to `lease`. This lease lasts as long as a normal hold, but requires its token at every later step.
 
-    ## When seats are gone
+    ## Unavailable seats
 
-    Nothing is held, and the answer is 409 [`seats_unavailable`](/docs/api/errors#seats_unavailable) with
+    If seats are unavailable, nothing is held. The response is 409 [`seats_unavailable`](/docs/api/errors#seats_unavailable) with
+    these fields:
 
     | field | |
     |---|---|
-    | `conflicts` | every seat in the way, with its status. Empty if `best` found nothing |
+    | `conflicts` | every unavailable seat, with its status. Empty if `best` found no match |
     | `areas` | standing areas with too few places, and how many are `left` |
-    | `alternatives` | if `seat_ids` of one event were asked for: up to three groups of as many seats side by side, of the same category, nearest first. Nobody keeps them for you. At most 50 answers a second have them; the others have an empty list |
-    | `suggested` | with `"accept":"suggest"`: a seat for each that is gone |
-    | `retryable` | true if a reservation over several events has one of the seats and may still give it up. Ask again at once |
+    | `alternatives` | for `seat_ids` at a single event: up to three groups of the same number of adjacent seats in the same category, nearest first. They are not held for you. At most 50 responses per second include them; the rest have an empty list |
+    | `suggested` | with `"accept":"suggest"`: a substitute for each unavailable seat |
+    | `retryable` | true if a multi-event reservation has one of the seats and may still release it. Retry immediately |
 
-    ## Many claims a second
+    ## High claim rates
 
-    What a claim over HTTP costs is mostly system calls, so the fewer requests, the better. Claims that come in one
-    [batch](/docs/api/batch), or over one [websocket](/docs/api/live), are decided together, whatever they ask for, and cost a fraction of that. For single requests
-    there is [a faster port](/docs/operations/server#api-only-listener). `usher bench api` measures all of these on your machine;
-    with `--real --tls new` it measures buyers who each bring a token and an admission over a new TLS connection.
+    System calls dominate the cost of a claim over HTTP, so send as few requests as you can. Claims of any kind that arrive in one
+    [batch](/docs/api/batch) or over one [websocket](/docs/api/live) are decided together, at a fraction of the cost. For individual
+    requests, use the faster [API-only listener](/docs/operations/server#api-only-listener). `usher bench api` measures each option
+    on your machine. With `--real --tls new`, every simulated buyer sends a token and an admission over a new TLS connection.
 paths:
   /v1/reservations:
     post:
@@ -165,12 +168,13 @@ paths:
       x-right: buy
       summary: Hold seats
       description: |
-        Holds seats for `holder_id`: all that was asked for, or nothing. There are several [ways to ask](#ways-to-ask-for-seats).
+        Holds seats for `holder_id`, atomically: you get everything you requested, or nothing. See
+        [reservation modes](#reservation-modes).
 
-        **The price** is in the answer: `amount` is exactly what [booking](/docs/api/bookings) the hold takes, and `price` has its
-        parts. It stays, also if the event's prices change. For the prices of children or members, name a ticket type for each
-        seat: `"seats":[{"seat_id":"A-1"},{"seat_id":"A-2","ticket_type":"child"}]`. Of the best seats, and in areas, say how many
-        are of which type: `"ticket_types":{"child":1}`. All others are of no type.
+        **Pricing.** In the response, `amount` is exactly what [booking](/docs/api/bookings) the hold will charge, and `price` is
+        its breakdown. The amount is fixed, even if the event's prices change later. For child or member prices, give a ticket type
+        per seat: `"seats":[{"seat_id":"A-1"},{"seat_id":"A-2","ticket_type":"child"}]`. For best-available seats and for areas,
+        give a count per type: `"ticket_types":{"child":1}`. The remaining tickets have no type.
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/AdmissionToken'}
@@ -222,11 +226,11 @@ paths:
       tags: [Reservations]
       x-right: read-own
       summary: List a holder's holds
-      description: The holds that a holder has now, by event, the oldest first. Those that have ended are left out.
+      description: Returns a holder's active holds by event, oldest first. Holds that have ended are omitted.
       parameters:
       - name: holder_id
         in: query
-        description: 'Needed, unless the header `Usher-Holder` or a token names the holder.'
+        description: 'Required unless the `Usher-Holder` header or a token identifies the holder.'
         schema: {type: string, minLength: 1, maxLength: 128}
         example: ada
       - {$ref: '#/components/parameters/Holder'}
@@ -238,7 +242,7 @@ paths:
         schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 100}
       - name: after
         in: query
-        description: '`next` of the page before.'
+        description: 'The `next` cursor from the previous page.'
         schema: {type: string}
       - {$ref: '#/components/parameters/Consistency'}
       responses:
@@ -255,14 +259,14 @@ paths:
       x-right: read-own
       summary: Read a hold
       description: |
-        A hold can be read until 24 hours after it ended. To be told of changes, follow it over the
+        A hold remains readable for 24 hours after it ends. To be notified of changes, subscribe to it over the
         [websocket](/docs/api/live).
       parameters:
       - {$ref: '#/components/parameters/HoldID'}
       - {$ref: '#/components/parameters/Consistency'}
       responses:
         '200':
-          description: The hold as it stands.
+          description: The current state of the hold.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Hold'}
@@ -274,20 +278,20 @@ paths:
       x-right: buy
       summary: Release a hold
       description: |
-        Puts the seats back on sale. Repeating it is no error, nor is it one if the hold had expired. A hold that is being
-        paid can be released, too: then the money goes back.
+        Puts the seats back on sale. Releasing a hold that is already released or expired succeeds. You can also release a hold
+        while it is being paid for, in which case the payment is refunded.
       parameters:
       - {$ref: '#/components/parameters/HoldID'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - name: fencing_token
         in: query
-        description: That of the hold; of several events, that of the first. Needed for leases only.
+        description: The hold's fencing token (the first event's, for a multi-event hold). Required only for leases.
         schema: {type: integer, format: int64, minimum: 1}
       - name: fencing_tokens
         in: query
         style: deepObject
         explode: true
-        description: 'In its place, the tokens of all events: `fencing_tokens[inn:2030-05-01]=3&fencing_tokens[inn:2030-05-02]=5`.'
+        description: 'Alternatively, the token for every event: `fencing_tokens[inn:2030-05-01]=3&fencing_tokens[inn:2030-05-02]=5`.'
         schema: {type: object, additionalProperties: {type: integer, format: int64, minimum: 1}}
       responses:
         '204': {description: The seats are free again.}
@@ -299,7 +303,8 @@ paths:
       x-right: buy
       summary: Extend a hold
       description: |
-        The hold then ends `ttl_seconds` from now, and keeps its token. A hold that is being paid cannot be extended.
+        Sets the hold to expire `ttl_seconds` from now. Its fencing token does not change. A hold cannot be extended while it is
+        being paid for.
       parameters:
       - {$ref: '#/components/parameters/HoldID'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
@@ -324,21 +329,21 @@ paths:
       x-right: run
       summary: Check a fencing token
       description: |
-        Tells another system, such as a door or a printer, whether the seats still belong to a holder who may be late. Ask
-        before you act for them. A `fencing_token` grows with every grant of its event, so that an old one can be told
-        from the present one. The answer has everything that was decided before the request came, and is never cached.
+        Lets another system, such as a door or a printer, verify that a possibly delayed holder still owns the seats. Check before
+        you act on the holder's behalf. The `fencing_token` increases with every grant in the event, which distinguishes a stale
+        token from the current one. The read is linearizable and is never cached.
 
-        | answer | the seats |
+        | response | the seats |
         |---|---|
         | 200 | belong to this hold: held, paying, or booked and not cancelled |
-        | 409 [`stale_fencing_token`](/docs/api/errors#stale_fencing_token) | were granted again, or the token is another one |
-        | 410 [`hold_expired`](/docs/api/errors#hold_expired) | were given up, and nobody has had them since |
+        | 409 [`stale_fencing_token`](/docs/api/errors#stale_fencing_token) | have been granted again, or the token does not match |
+        | 410 [`hold_expired`](/docs/api/errors#hold_expired) | were freed, and have not been granted since |
       parameters:
       - {$ref: '#/components/parameters/HoldID'}
       - name: token
         in: query
         required: true
-        description: The hold's `fencing_token`; of several events, that of the first.
+        description: The hold's `fencing_token` (the first event's, for a multi-event hold).
         schema: {type: integer, format: int64, minimum: 1}
         example: 7
       responses:
@@ -352,18 +357,18 @@ paths:
 components:
   headers:
     Check:
-      description: 'Only for the answer of a service to a [check](/docs/api/errors#check_required): what to send in `Usher-Check` from now on. The service takes its own answers only once.'
+      description: 'Returned after a third-party service has verified a [challenge](/docs/api/errors#check_required). Send this value in `Usher-Check` from now on, because the service accepts each of its own tokens only once.'
       schema: {type: string}
   parameters:
     CheckAnswer:
       name: Usher-Check
       in: header
-      description: 'The answer to a [check](/docs/api/errors#check_required), if there was one. It is good for ten minutes, for the same holder and event.'
+      description: 'The solution to a [challenge](/docs/api/errors#check_required), if one was issued. It is valid for ten minutes, for the same holder and event.'
       schema: {type: string, minLength: 1, maxLength: 4096}
     AdmissionToken:
       name: Admission-Token
       in: header
-      description: 'From the [waiting room](/docs/api/waiting-room), if the event has one.'
+      description: 'The token from the [waiting room](/docs/api/waiting-room), if the event has one.'
       schema: {type: string, minLength: 1, maxLength: 1024}
   schemas:
     HoldPage:
@@ -371,33 +376,33 @@ components:
       required: [items]
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/Hold'}}
-        next: {type: string, description: 'Send it as `after` to get the next page. Absent on the last one.'}
+        next: {type: string, description: 'Pass this as `after` to get the next page. Absent on the last page.'}
     HoldRequest:
       type: object
       additionalProperties: false
       properties:
         event_id: {$ref: '#/components/schemas/EventID'}
-        seat_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000, description: 'These seats, each once. Seats and places are at most 1,000 together.'}
-        seats: {type: array, items: {$ref: '#/components/schemas/SeatRequest'}, minItems: 1, maxItems: 1000, description: 'In place of `seat_ids`, if some are of a ticket type.'}
-        ticket_types: {$ref: '#/components/schemas/TicketCounts', description: 'The same as in `best` or, without that, in the only one of `areas`.'}
-        voucher: {type: string, minLength: 1, maxLength: 128, description: 'The code of a [voucher](/docs/api/events#create-an-event) of the event.'}
-        best: {$ref: '#/components/schemas/BestRequest', description: The best free seats.}
-        areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, minItems: 1, description: 'Places in standing areas, each area once.'}
-        holder_id: {type: string, description: 'Whom the seats are for, as the shop [names them](/docs/api/#names-of-holders). Only a request whose token or header names the holder can leave it out.', minLength: 1, maxLength: 128}
-        ttl_seconds: {type: integer, format: int64, minimum: 1, maximum: 3888000, description: "How long the hold lasts. Default: the event's `hold_seconds`; for a lease 30. More than 3,600 is for who runs sales, such as for an order that is paid by invoice."}
-        mode: {type: string, enum: [direct, skip_locked, optimistic, lease, queue, auto], description: "The [way to ask](#ways-to-ask-for-seats); `direct` is for exactly these seats. Default: the event's `strategy`."}
-        accept: {type: string, enum: [exact, suggest, substitute], description: 'What may happen to seats that are gone: a refusal, a refusal with `suggested`, or others, in mode `skip_locked`. Default: what the mode does.'}
-        expected: {type: array, items: {$ref: '#/components/schemas/SeatVersion'}, minItems: 1, description: 'The version of every one of `seat_ids`. Not with `areas`, `best` or substitutes.'}
-        if_version: {type: integer, format: int64, minimum: 0, description: "The event's version at which seats and areas were read. Not with `best` or substitutes."}
-        orphans: {type: string, enum: [allow, avoid, forbid], description: "Whether single seats may be left over. It can be stricter than the event's own rule, never laxer."}
-        channel_key: {type: string, minLength: 1, maxLength: 128, description: 'Opens the seats of a [channel](/docs/api/events#block-seats). Other seats can be had with it, too.'}
-        tier: {type: string, description: "The holder's, for mode `auto`: in a rush, `gold` and `platinum` are sent to the waiting room later than others."}
-        items: {type: array, items: {$ref: '#/components/schemas/ItemRequest'}, minItems: 1, maxItems: 64, description: 'For several events, each once, in one currency.'}
-        any_of: {type: boolean, default: false, description: 'Of `items`, only the first that can be had.'}
-        same_seats: {type: boolean, default: false, description: 'The same seats for all `items`. They need the same `best`, and events of one chart.'}
+        seat_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000, description: 'The seats to hold, without duplicates. A claim can have at most 1,000 seats and places in total.'}
+        seats: {type: array, items: {$ref: '#/components/schemas/SeatRequest'}, minItems: 1, maxItems: 1000, description: 'Use instead of `seat_ids` to give seats a ticket type.'}
+        ticket_types: {$ref: '#/components/schemas/TicketCounts', description: 'Applies to `best` or, if there is no `best`, to the single entry in `areas`.'}
+        voucher: {type: string, minLength: 1, maxLength: 128, description: 'The code of one of the event''s [vouchers](/docs/api/events#create-an-event).'}
+        best: {$ref: '#/components/schemas/BestRequest', description: Selects the best available seats.}
+        areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, minItems: 1, description: 'Places in standing areas. List each area only once.'}
+        holder_id: {type: string, description: 'The shop''s [id for the buyer](/docs/api/#holder-ids). Optional only if a token or header identifies the holder.', minLength: 1, maxLength: 128}
+        ttl_seconds: {type: integer, format: int64, minimum: 1, maximum: 3888000, description: 'How long the hold lasts. Defaults to the event''s `hold_seconds`, or 30 for a lease. Values above 3,600, as for an order paid by invoice, require permission to run sales.'}
+        mode: {type: string, enum: [direct, skip_locked, optimistic, lease, queue, auto], description: 'The [reservation mode](#reservation-modes). `direct` holds exactly the requested seats. Defaults to the event''s `strategy`.'}
+        accept: {type: string, enum: [exact, suggest, substitute], description: 'How to handle unavailable seats: reject the claim, reject it with `suggested`, or substitute other seats (in mode `skip_locked`). The default depends on the mode.'}
+        expected: {type: array, items: {$ref: '#/components/schemas/SeatVersion'}, minItems: 1, description: 'The expected version of every seat in `seat_ids`. Cannot be combined with `areas`, `best` or substitutes.'}
+        if_version: {type: integer, format: int64, minimum: 0, description: 'The event version at which you read the seats and areas. Cannot be combined with `best` or substitutes.'}
+        orphans: {type: string, enum: [allow, avoid, forbid], description: 'Whether the claim may leave isolated single seats. It can tighten the event''s rule but not relax it.'}
+        channel_key: {type: string, minLength: 1, maxLength: 128, description: 'Unlocks the seats of a [channel](/docs/api/events#block-seats). The claim can include other seats too.'}
+        tier: {type: string, description: 'The holder''s tier, for mode `auto`. Under heavy demand, `gold` and `platinum` holders are sent to the waiting room later than others.'}
+        items: {type: array, items: {$ref: '#/components/schemas/ItemRequest'}, minItems: 1, maxItems: 64, description: 'One item per event, for a multi-event claim. All events must use the same currency.'}
+        any_of: {type: boolean, default: false, description: 'Hold only the first available entry of `items`.'}
+        same_seats: {type: boolean, default: false, description: 'Hold the same seats for all `items`. The items must have the same `best`, and their events the same chart.'}
     ItemRequest:
       type: object
-      description: What is wanted of one of several events. The fields are those of a request for one event.
+      description: One event's part of a multi-event claim. Its fields are the same as in a single-event request.
       additionalProperties: false
       required: [event_id]
       properties:
@@ -420,26 +425,26 @@ components:
         ticket_type: {type: string, description: 'One of the event''s `ticket_types`.'}
     TicketCounts:
       type: object
-      description: 'How many of the places are of which ticket type: `{"child":1}`. The others are of no type.'
+      description: 'The number of places per ticket type: `{"child":1}`. The rest have no type.'
       additionalProperties: {type: integer, format: int64, minimum: 0, maximum: 1000}
     BestRequest:
       type: object
       additionalProperties: false
       required: [quantity]
       properties:
-        quantity: {type: integer, format: int64, minimum: 1, maximum: 1000, description: How many seats.}
+        quantity: {type: integer, format: int64, minimum: 1, maximum: 1000, description: The number of seats.}
         ticket_types: {$ref: '#/components/schemas/TicketCounts'}
-        category: {type: string, description: 'Only its seats: [a price level](/docs/api/charts).'}
-        section: {type: string, description: Only its seats.}
+        category: {type: string, description: 'Restricts the search to this [price level](/docs/api/charts).'}
+        section: {type: string, description: Restricts the search to this section.}
         near:
-          description: "The seats nearest to this seat, or to this point of the chart. Default: the chart's first focal point."
+          description: 'Prefer seats near this seat or this point on the chart. Defaults to the chart''s first focal point.'
           oneOf:
           - {type: string}
           - {$ref: '#/components/schemas/Point'}
-        adjacent: {type: boolean, default: true, description: 'Only [neighbours](/docs/reference/chart-files#adjacent-seats). With false, a party of at most 100 may sit in pieces.'}
-        across_aisle: {type: boolean, default: false, description: Whether neighbours may have an aisle between them.}
-        accessible: {type: integer, format: int64, minimum: 0, maximum: 1000, default: 0, description: How many of the seats are to be accessible ones. Nobody gets one unasked.}
-        companion: {type: integer, format: int64, minimum: 0, maximum: 1000, default: 0, description: 'How many are to be companion seats.'}
+        adjacent: {type: boolean, default: true, description: 'Require [adjacent seats](/docs/reference/chart-files#adjacent-seats). If false, a party of up to 100 may be split.'}
+        across_aisle: {type: boolean, default: false, description: Whether seats on either side of an aisle count as adjacent.}
+        accessible: {type: integer, format: int64, minimum: 0, maximum: 1000, default: 0, description: How many of the seats must be accessible. Accessible seats are only assigned on request.}
+        companion: {type: integer, format: int64, minimum: 0, maximum: 1000, default: 0, description: 'How many of the seats must be companion seats.'}
     Point:
       type: object
       additionalProperties: false
@@ -452,22 +457,22 @@ components:
       properties:
         area_id: {type: string}
         quantity: {type: integer, format: int64, minimum: 1, maximum: 1000}
-        ticket_types: {$ref: '#/components/schemas/TicketCounts', description: Only in a request.}
+        ticket_types: {$ref: '#/components/schemas/TicketCounts', description: Only in requests.}
     SeatVersion:
       type: object
       additionalProperties: false
       required: [seat_id, version]
       properties:
         seat_id: {type: string}
-        version: {type: integer, format: int64, minimum: 0, description: "The event's version at the last change of the seat, 0 if it never changed."}
+        version: {type: integer, format: int64, minimum: 0, description: 'The event version at the seat''s last change, or 0 if it has never changed.'}
     Price:
       type: object
-      description: 'How `amount` is made up: all places and fees, less the discounts. `event_id` is there if there are several events.'
+      description: 'The breakdown of `amount`: all places and fees, minus discounts. `event_id` is included for multi-event holds.'
       required: [places]
       properties:
         places:
           type: array
-          description: 'One for each seat, and for each place in an area.'
+          description: 'One entry per seat and per place in an area.'
           items:
             type: object
             required: [price]
@@ -500,40 +505,40 @@ components:
       additionalProperties: false
       required: [ttl_seconds]
       properties:
-        ttl_seconds: {type: integer, format: int64, minimum: 1, maximum: 3888000, description: "More than 3,600 is for who runs sales."}
-        fencing_token: {type: integer, format: int64, minimum: 1, description: 'That of the hold; of several events, that of the first. This or `fencing_tokens` is needed.'}
+        ttl_seconds: {type: integer, format: int64, minimum: 1, maximum: 3888000, description: 'Values above 3,600 require permission to run sales.'}
+        fencing_token: {type: integer, format: int64, minimum: 1, description: 'The hold''s fencing token (the first event''s, for a multi-event hold). Either this or `fencing_tokens` is required.'}
         fencing_tokens: {$ref: '#/components/schemas/FencingTokens'}
     FencingTokens:
       type: object
-      description: "For a hold of several events: the token of each, by `event_id`."
+      description: 'For a multi-event hold: each event''s token, keyed by `event_id`.'
       additionalProperties: {type: integer, format: int64, minimum: 1}
     Hold:
       type: object
-      description: 'Of several events, the fields about one event are those of the first.'
+      description: 'For a multi-event hold, the per-event fields describe the first event.'
       required: [hold_id, event_id, seat_ids, holder_id, status, fencing_token, server_time, version]
       properties:
         hold_id: {type: string}
         event_id: {$ref: '#/components/schemas/EventID'}
         seat_ids: {type: array, items: {type: string}}
-        areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, description: 'Places in standing areas, if it has any.'}
+        areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, description: 'Places in standing areas, if any.'}
         holder_id: {type: string}
         status: {type: string, enum: [held, paying, booked, released, expired]}
-        fencing_token: {type: integer, format: int64, description: 'Grows with every grant of the event. [Other systems](#check-a-fencing-token) can tell a late holder by it.'}
-        held_at: {type: string, format: date-time, description: Not in the answer to a reservation.}
-        expires_at: {type: string, format: date-time, description: 'When it ends, or has ended. Absent once it is booked.'}
-        server_time: {type: string, format: date-time, description: 'Run countdowns from here to `expires_at`.'}
-        amount: {$ref: '#/components/schemas/Money', description: 'What booking it costs, in all events. Absent if none of them has prices.'}
+        fencing_token: {type: integer, format: int64, description: 'Increases with every grant in the event. [Other systems](#check-a-fencing-token) can use it to detect a stale holder.'}
+        held_at: {type: string, format: date-time, description: Omitted from the response to a reservation.}
+        expires_at: {type: string, format: date-time, description: 'When the hold expires or ended. Absent once it is booked.'}
+        server_time: {type: string, format: date-time, description: 'Count down from this time to `expires_at`.'}
+        amount: {$ref: '#/components/schemas/Money', description: 'The cost of booking the hold, across all its events. Absent if none of them has prices.'}
         price: {$ref: '#/components/schemas/Price'}
-        version: {type: integer, format: int64, description: "The event's, after this change."}
-        mode: {type: string, const: lease, description: 'Only of a lease: the `fencing_token` must be shown for every later step.'}
-        booking_id: {type: string, description: Once it is booked.}
-        payment: {$ref: '#/components/schemas/HoldPayment', description: '[Its newest payment](/docs/api/bookings#follow-a-payment), until 24 hours after that ended.'}
-        items: {type: array, items: {$ref: '#/components/schemas/HoldItem'}, description: 'The parts of several events. In answers to `items` and to `fencing_tokens` also that of a single one.'}
-        substituted: {type: array, items: {$ref: '#/components/schemas/Substitution'}, description: Seats in place of those that were gone. Only in the answer to a reservation.}
-        routing: {$ref: '#/components/schemas/Routing', description: 'Only in the answer to a reservation with `"mode":"auto"`.'}
+        version: {type: integer, format: int64, description: 'The event''s version after this change.'}
+        mode: {type: string, const: lease, description: 'Set only for a lease, which requires the `fencing_token` at every later step.'}
+        booking_id: {type: string, description: Set once the hold is booked.}
+        payment: {$ref: '#/components/schemas/HoldPayment', description: 'The hold''s [latest payment](/docs/api/bookings#track-a-payment), included until 24 hours after that payment ended.'}
+        items: {type: array, items: {$ref: '#/components/schemas/HoldItem'}, description: 'The per-event parts of a multi-event hold. Also present for a single event if the request used `items` or `fencing_tokens`.'}
+        substituted: {type: array, items: {$ref: '#/components/schemas/Substitution'}, description: Substitutes for seats that were unavailable. Only in the response to a reservation.}
+        routing: {$ref: '#/components/schemas/Routing', description: 'Only in the response to a reservation with `"mode":"auto"`.'}
     HoldItem:
       type: object
-      description: The part of a hold or booking that belongs to one of several events.
+      description: One event's part of a multi-event hold or booking.
       required: [event_id, seat_ids, fencing_token, version]
       properties:
         event_id: {$ref: '#/components/schemas/EventID'}
@@ -545,21 +550,21 @@ components:
     Substitution:
       type: object
       required: [wanted, got]
-      properties: {wanted: {type: string, description: The seat that was gone.}, got: {type: string, description: The one in its place.}}
+      properties: {wanted: {type: string, description: The unavailable seat.}, got: {type: string, description: Its substitute.}}
     Routing:
       type: object
       required: [pattern, because]
       properties:
         pattern: {type: string, enum: [direct, skip_locked, optimistic, lease, queue], description: The mode that was chosen.}
-        because: {type: string, description: 'For people.'}
+        because: {type: string, description: 'Human-readable text.'}
     Fence:
       type: object
       required: [valid, hold_id, event_id, status, fencing_token, server_time]
       properties:
-        valid: {type: boolean, const: true, description: 'Otherwise the answer is an error.'}
+        valid: {type: boolean, const: true, description: 'Always true; otherwise the response is an error.'}
         hold_id: {type: string}
         event_id: {$ref: '#/components/schemas/EventID'}
         status: {type: string, enum: [held, paying, booked]}
         fencing_token: {type: integer, format: int64}
-        expires_at: {type: string, format: date-time, description: Absent once it is booked.}
+        expires_at: {type: string, format: date-time, description: Absent once the hold is booked.}
         server_time: {type: string, format: date-time}

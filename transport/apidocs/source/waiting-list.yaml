@@ -1,43 +1,42 @@
 tags:
 - name: Waiting list
   description: |
-    Seats of a sold-out event come back: a payment fails, a booking is cancelled, a buyer gives tickets back. A party that
-    [joins the waiting list](#join-the-waiting-list) gets such seats without having to look for them.
+    Seats at a sold-out event can become free again when a payment fails, a booking is cancelled or a buyer returns tickets. A party
+    that [joins the waiting list](#join-the-waiting-list) is offered these seats without having to poll for them.
 
-    As soon as seats are free, Usher holds them for the first party that they suit. So a party of four waits until there are four
-    seats side by side, and meanwhile single seats go to those who came later and are alone. Nobody else can claim seats that
-    suit somebody on the list.
+    As soon as seats are free, Usher holds them for the first party whose criteria they meet. A party of four waits for four
+    adjacent seats, while single seats go to individuals who joined later. Nobody else can claim seats that match a party on the
+    list.
 
-    ## Take an offer
+    ## Accept an offer
 
-    An offer is a [hold](/docs/api/reservations#read-a-hold) in the name of the party's `holder_id`. It needs no admission from a
-    waiting room, and is [paid](/docs/api/bookings#pay-for-a-hold) like any other. It lasts for the `hold_seconds` that the event
-    had when the party joined, at most until the sale ends. To give a party more time, [extend](/docs/api/reservations#extend-a-hold)
-    it. If the party does not pay in time, or releases the hold, the seats go to the next party, and the entry has `lapsed`.
-    The holder can then join again, at the end.
+    An offer is a [hold](/docs/api/reservations#read-a-hold) for the party's `holder_id`. It needs no waiting room admission, and is
+    [paid for](/docs/api/bookings#pay-for-a-hold) like any other hold. It lasts for the `hold_seconds` that the event had when the
+    party joined, but not past the end of the sale. To give a party more time, [extend](/docs/api/reservations#extend-a-hold) the
+    hold. If the party releases the hold or does not pay in time, the seats go to the next party and the entry becomes `lapsed`. The
+    holder can then rejoin at the end of the list.
 
-    | `status` | means |
+    | `status` | meaning |
     |---|---|
-    | `waiting` | `ahead` is how many waiting parties came before |
-    | `offered` | `hold_id` is to be paid until `offer_expires_at` |
-    | `booked` | `booking_id` is the booking |
-    | `lapsed` | the offer was not taken, or the sale ended without one |
+    | `waiting` | `ahead` is the number of waiting parties that joined earlier |
+    | `offered` | `hold_id` must be paid for by `offer_expires_at` |
+    | `booked` | `booking_id` identifies the booking |
+    | `lapsed` | the offer was not accepted, or the sale ended without an offer |
     | `left` | the party has left the list |
 
     ## Resale
 
-    Buyers who cannot come [give their tickets back](#give-tickets-back). The seats leave the booking and are on sale again, first to
-    the waiting list. What the buyer paid for a seat goes back when somebody has bought it, whatever it costs by then. Until then
-    the buyer can [take it back](#take-tickets-back).
+    Buyers who cannot attend can [list their tickets for resale](#offer-tickets-for-resale). The seats are removed from the booking and go
+    back on sale, starting with the waiting list. When a seat is resold, the buyer is refunded what they paid for it, regardless of
+    its new price. Until then, the buyer can [withdraw it from resale](#withdraw-tickets-from-resale).
 
-    | then | a seat that is not sold |
+    | if | an unsold seat |
     |---|---|
-    | the sale ends | is the buyer's, who can still take it back, and gets no money |
-    | the event is postponed | stays on sale as long as the event |
-    | the event is cancelled, or the whole booking | is refunded with the rest of the booking |
+    | the sale ends | still belongs to the buyer, who can withdraw it but gets no refund |
+    | the event is postponed | stays on sale for as long as the event does |
+    | the event or the whole booking is cancelled | is refunded with the rest of the booking |
 
-    In a standing area the organizer's own places are sold first, and then those of buyers, in the order in which they were given
-    back.
+    In a standing area, the organizer's own places are sold first, followed by resale places in the order in which they were listed.
 paths:
   /v1/events/{event_id}/waitlist:
     post:
@@ -46,9 +45,9 @@ paths:
       x-right: buy
       summary: Join the waiting list
       description: |
-        For a party that finds no seats. While there are seats for it, the answer is 409
-        [`seats_left`](/docs/api/errors#seats_left): claim them. A holder can wait once for each event. 100,000 parties can wait for an
-        event at a time.
+        Adds a party that could not find seats. If matching seats are available, the response is 409
+        [`seats_left`](/docs/api/errors#seats_left), and you should claim them instead. A holder can have one entry per event, and
+        up to 100,000 parties can wait for an event at once.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       - {$ref: '#/components/parameters/Holder'}
@@ -61,7 +60,7 @@ paths:
             example: {holder_id: ada, quantity: 2, category: premium}
       responses:
         '201':
-          description: The party waits.
+          description: The party is on the list.
           headers:
             Location: {$ref: '#/components/headers/Location'}
           content:
@@ -73,13 +72,13 @@ paths:
       operationId: waitlist
       tags: [Waiting list]
       x-right: read
-      summary: List who waits
-      description: For operators. Lists all parties, in the order in which they came.
+      summary: List waiting list entries
+      description: For operators. Lists all parties in the order in which they joined.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       - {name: status, in: query, description: Only entries with this status., schema: {$ref: '#/components/schemas/WaitStatus'}}
-      - {name: limit, in: query, description: The length of a page., schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 100}}
-      - {name: after, in: query, description: '`next` of the page before.', schema: {type: string}}
+      - {name: limit, in: query, description: The page size., schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 100}}
+      - {name: after, in: query, description: 'The `next` cursor from the previous page.', schema: {type: string}}
       - {$ref: '#/components/parameters/Consistency'}
       responses:
         '200':
@@ -95,7 +94,7 @@ paths:
       tags: [Waiting list]
       x-right: read-own
       summary: Read an entry
-      description: Tells whether there are seats for the party. Only its holder and operators can read it.
+      description: Shows whether the party has been offered seats. Only the entry's holder and operators can read it.
       parameters:
       - {$ref: '#/components/parameters/EntryID'}
       - {$ref: '#/components/parameters/OfHolder'}
@@ -114,27 +113,26 @@ paths:
       tags: [Waiting list]
       x-right: buy
       summary: Leave the waiting list
-      description: Seats that were offered to the party go to the next one. Repeating it is no error.
+      description: Any seats offered to the party pass to the next one. The operation is idempotent.
       parameters:
       - {$ref: '#/components/parameters/EntryID'}
       - {$ref: '#/components/parameters/OfHolder'}
       - {$ref: '#/components/parameters/Holder'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       responses:
-        '204': {description: 'The party has left, now or before'}
+        '204': {description: 'The party has left, or had already left'}
       x-errors: [unknown_entry, already_booked, payment_in_progress]
   /v1/bookings/{booking_id}/resale:
     post:
       operationId: giveBack
       tags: [Waiting list]
       x-right: buy
-      summary: Give tickets back
+      summary: Offer tickets for resale
       description: |
-        Puts seats and places of a booking [on sale again](#resale), all or none. Without `seat_ids` and `areas` that is all of them. A
-        booking without seats stays `booked`, and keeps its fees per booking, until it is cancelled.
+        Atomically lists a booking's seats and places [for resale](#resale). If `seat_ids` and `areas` are omitted, all of them are
+        listed. A booking with no seats left stays `booked`, and its per-booking fees are not refunded, until it is cancelled.
 
-        These cannot be given back: a ticket with which somebody has come in, a part of a table that is sold whole, and the tickets of
-        a booking over several events.
+        You cannot resell a checked-in ticket, part of a table that is sold as a whole, or tickets from a multi-event booking.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/OfHolder'}
@@ -148,7 +146,7 @@ paths:
             example: {seat_ids: [west-1-1-2]}
       responses:
         '200':
-          description: What the booking has given back, now and before
+          description: All tickets that the booking has listed, including earlier ones
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Resale'}
@@ -158,8 +156,8 @@ paths:
       operationId: resale
       tags: [Waiting list]
       x-right: read-own
-      summary: See what is for resale
-      description: Tells which of the tickets have been sold.
+      summary: Read the resale status
+      description: Shows which of the booking's listed tickets have been sold.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/OfHolder'}
@@ -167,7 +165,7 @@ paths:
       - {$ref: '#/components/parameters/Consistency'}
       responses:
         '200':
-          description: What the booking has given back
+          description: The tickets that the booking has listed
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Resale'}
@@ -177,21 +175,21 @@ paths:
       operationId: takeBack
       tags: [Waiting list]
       x-right: buy
-      summary: Take tickets back
+      summary: Withdraw tickets from resale
       description: |
-        Gives a seat or a place that nobody has bought to the booking again, or all of them. While somebody holds one of them, the
-        answer is 409 [`seats_unavailable`](/docs/api/errors#seats_unavailable), and nothing changes. The booking gets a new `hold_id`;
-        its tickets are the same as before.
+        Restores one unsold seat or place, or all of them, to the booking. If someone is holding any of them, nothing changes and
+        the response is 409 [`seats_unavailable`](/docs/api/errors#seats_unavailable). The booking gets a new `hold_id`, and its
+        original tickets are valid again.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
-      - {name: seat_id, in: query, description: The only seat to take back., schema: {type: string}}
-      - {name: area_id, in: query, description: The area of the only place to take back., schema: {type: string}}
+      - {name: seat_id, in: query, description: Withdraw only this seat., schema: {type: string}}
+      - {name: area_id, in: query, description: Withdraw only one place in this area., schema: {type: string}}
       - {$ref: '#/components/parameters/OfHolder'}
       - {$ref: '#/components/parameters/Holder'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       responses:
         '200':
-          description: What the booking has given back, now and before
+          description: All tickets that the booking has listed, including earlier ones
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Resale'}
@@ -214,11 +212,11 @@ components:
       required: [quantity]
       additionalProperties: false
       properties:
-        holder_id: {type: string, minLength: 1, maxLength: 128, description: 'Whom the seats are for, as the shop [names them](/docs/api/#names-of-holders). Only a request whose token or header names the holder can leave it out.'}
-        quantity: {type: integer, format: int64, minimum: 1, maximum: 100, description: 'How many seats or places. The party gets all of them or none.'}
-        category: {type: string, description: 'A category of the chart. Without one, any seats suit, and places in any area.'}
-        adjacent: {type: boolean, default: true, description: 'With `false`, seats suit that are not side by side.'}
-        accessible: {type: integer, format: int64, minimum: 0, maximum: 100, description: How many of the seats must be accessible ones.}
+        holder_id: {type: string, minLength: 1, maxLength: 128, description: 'The shop''s [id for the buyer](/docs/api/#holder-ids). Optional only if a token or header identifies the holder.'}
+        quantity: {type: integer, format: int64, minimum: 1, maximum: 100, description: 'The number of seats or places. The party gets all of them or none.'}
+        category: {type: string, description: 'A chart category. If omitted, any seats, or places in any area, are acceptable.'}
+        adjacent: {type: boolean, default: true, description: 'If `false`, the seats do not have to be adjacent.'}
+        accessible: {type: integer, format: int64, minimum: 0, maximum: 100, description: How many of the seats must be accessible.}
         companion: {type: integer, format: int64, minimum: 0, maximum: 100, description: How many of the seats must be companion seats.}
     WaitlistEntry:
       type: object
@@ -230,12 +228,12 @@ components:
         holder_id: {type: string}
         quantity: {type: integer, format: int64}
         category: {type: string}
-        apart: {type: boolean, description: 'Seats suit that are not side by side.'}
+        apart: {type: boolean, description: 'The seats do not have to be adjacent.'}
         accessible: {type: integer, format: int64}
         companion: {type: integer, format: int64}
         status: {$ref: '#/components/schemas/WaitStatus'}
         joined_at: {type: string, format: date-time}
-        ahead: {type: integer, format: int64, description: How many waiting parties came before. Some of them may want other seats.}
+        ahead: {type: integer, format: int64, description: The number of waiting parties that joined earlier. Some may want different seats.}
         hold_id: {type: string, description: The hold that was offered.}
         offer_expires_at: {type: string, format: date-time}
         booking_id: {type: string}
@@ -245,7 +243,7 @@ components:
       additionalProperties: false
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/WaitlistEntry'}}
-        next: {type: string, description: 'Where the next page begins. The last page has none.'}
+        next: {type: string, description: 'The cursor for the next page. Absent on the last page.'}
     Resale:
       type: object
       required: [booking_id, items]
@@ -259,8 +257,8 @@ components:
       additionalProperties: false
       properties:
         seat_id: {type: string}
-        area_id: {type: string, description: 'For one place in this area.'}
-        status: {type: string, enum: [on_sale, sold, taken_back, cancelled], description: "`cancelled`: the booking was cancelled before the ticket was sold."}
+        area_id: {type: string, description: 'Set for one place in this area.'}
+        status: {type: string, enum: [on_sale, sold, taken_back, cancelled], description: '`cancelled` means that the booking was cancelled before the ticket was sold.'}
         amount: {$ref: '#/components/schemas/Money'}
         given_at: {type: string, format: date-time}
-        ended_at: {type: string, format: date-time, description: When it was sold or taken back.}
+        ended_at: {type: string, format: date-time, description: When the ticket was sold or withdrawn.}

@@ -1,19 +1,19 @@
 tags:
 - name: Waiting room
   description: |
-    An event can have a waiting room, which lets buyers in a few at a time. `waiting_room` of
-    [`POST /v1/events`](/docs/api/events#create-an-event) gives it one, with [these settings](/docs/api/events#waitingroom). A buyer
+    A waiting room admits buyers to an event a few at a time. To add one, pass `waiting_room` to
+    [`POST /v1/events`](/docs/api/events#create-an-event) with [these settings](/docs/api/events#waitingroom). A buyer then
 
-    1. [joins the queue](#join-the-queue), and gets a queue ticket,
-    2. [reads the place](#read-a-place) until its `state` is `admitted`, or [follows it
-       live](/docs/api/live#follow-a-place-in-a-waiting-room),
-    3. [holds seats](/docs/api/reservations#hold-seats) with the `admission_token` in the header `Admission-Token`.
+    1. [joins the queue](#join-the-queue) and gets a queue ticket,
+    2. [polls the place](#read-a-place) until its `state` is `admitted`, or
+       [subscribes to it](/docs/api/live#subscribe-to-a-waiting-room-place),
+    3. [holds seats](/docs/api/reservations#hold-seats), sending the `admission_token` in the `Admission-Token` header.
 
-    Whoever has a queue ticket gets its admission token, so treat the ticket as a secret. These calls accept an
-    `Idempotency-Key` and need none: a holder has one place, and a session begins once.
+    Anyone who has a queue ticket can get its admission token, so treat the ticket as a secret. These operations accept an
+    `Idempotency-Key` but do not need one, because a holder has only one place and a session starts only once.
 
-    [How the waiting room works](/docs/reference/waiting-room) is about lobby, draw, line and admissions. [A guide](/docs/guides/waiting-room)
-    leads through an on-sale; the examples below are about its event, `metalist:2030-06-01`.
+    [How the waiting room works](/docs/reference/waiting-room) explains the lobby, the draw, the line and admissions.
+    [A guide](/docs/guides/waiting-room) walks through an on-sale, and the examples below use its event, `metalist:2030-06-01`.
 paths:
   /v1/events/{event_id}/queue:
     post:
@@ -22,8 +22,9 @@ paths:
       x-right: buy
       summary: Join the queue
       description: |
-        Gives the holder a place: in the lobby before the event's `onsale_at`, at the end of the line after it. A holder who
-        has a place keeps it, whatever the request says. One whose place is `left` or `expired` gets a new one.
+        Gives the holder a place: in the lobby before the event's `onsale_at`, or at the end of the line after it. A holder who
+        already has a place keeps it, regardless of the request's other fields. A holder whose place is `left` or `expired` gets a
+        new one.
       parameters:
       - {$ref: '#/components/parameters/RoomEventID'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
@@ -45,7 +46,7 @@ paths:
               schema: {$ref: '#/components/schemas/Place'}
               example: {ticket: tick_04q7, event_id: 'metalist:2030-06-01', state: waiting, position: 1401, ahead: 1400, eta_seconds: {low: 25, high: 36}, rate_per_minute: 3000, entrant: 40572ba07ae29491e7c95d55dc20d447, drawn_place: 9207, phase: line, server_time: '2030-03-01T10:00:00Z'}
         '200':
-          description: The place that the holder has already
+          description: The holder's existing place
           headers:
             Location: {$ref: '#/components/headers/Location'}
           content:
@@ -59,18 +60,18 @@ paths:
       x-right: buy
       summary: Read a place
       description: |
-        Ask every few seconds, or [follow the ticket](/docs/api/live#follow-a-place-in-a-waiting-room) over a websocket, which
-        tells only changes. Nobody has to ask to keep a place: whoever closes the page finds it again.
+        Poll every few seconds, or [subscribe to the ticket](/docs/api/live#subscribe-to-a-waiting-room-place) over a websocket to
+        receive only changes. Polling is not needed to keep a place, so a buyer can close the page and come back.
       parameters:
       - {$ref: '#/components/parameters/QueueTicket'}
       - name: return_url
         in: query
-        description: 'Where the buyer goes once admitted, as in [`return_url`](#join-the-queue).'
+        description: 'Where to redirect the buyer on admission. See [`return_url`](#join-the-queue).'
         schema: {type: string, format: uri}
       - {$ref: '#/components/parameters/Consistency'}
       responses:
         '200':
-          description: The place as it is now
+          description: The current state of the place
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Place'}
@@ -82,12 +83,12 @@ paths:
       x-right: buy
       summary: Leave the queue
       description: |
-        Gives the place up, or ends the admission, so that the next buyer is let in. What the buyer holds stays held.
+        Gives up the place or ends the admission, so that the next buyer is admitted. The buyer's holds are not released.
       parameters:
       - {$ref: '#/components/parameters/QueueTicket'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       responses:
-        '204': {description: 'The place is given up, now or before'}
+        '204': {description: 'The place was given up, by this request or an earlier one'}
       x-errors: [unknown_ticket]
   /v1/admissions:
     post:
@@ -96,9 +97,10 @@ paths:
       x-right: run
       summary: Verify an admission
       description: |
-        For [a shop that sells its own seats](/docs/reference/waiting-room#standalone-waiting-room) behind Usher's waiting room: tells
-        whether a token is good now. The answer comes from the log, so a token that was used and has ended is refused.
-        Shops that hold seats at Usher need no such call, as each hold verifies its token.
+        Checks whether an admission token is currently valid, for
+        [a shop that sells its own seats](/docs/reference/waiting-room#standalone-waiting-room) behind Usher's waiting room. The
+        check uses the replicated state, so a token whose session has ended is rejected. Shops that hold seats in Usher do not need
+        this, because every reservation verifies its token.
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
@@ -109,7 +111,7 @@ paths:
             example: {event_id: 'metalist:2030-06-01', admission_token: ua1.eyJ2IjoxLCJrIjox.cr25zyUX, start: true}
       responses:
         '200':
-          description: The token is good
+          description: The token is valid
           content:
             application/json:
               schema: {$ref: '#/components/schemas/VerifiedAdmission'}
@@ -120,14 +122,14 @@ paths:
       operationId: room
       tags: [Waiting room]
       x-right: read
-      summary: Read the figures
-      description: For operators. How many people wait and shop, and the present settings.
+      summary: Read the statistics
+      description: For operators. Returns how many people are waiting and shopping, and the current settings.
       parameters:
       - {$ref: '#/components/parameters/RoomEventID'}
       - {$ref: '#/components/parameters/Consistency'}
       responses:
         '200':
-          description: The figures
+          description: The statistics
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Room'}
@@ -139,8 +141,8 @@ paths:
       x-right: run
       summary: Change the settings
       description: |
-        For operators. Changes what the body names, from the next admission on. [Run an
-        on-sale](/docs/guides/waiting-room#run-an-on-sale) says when to do what.
+        For operators. Updates the settings given in the body, effective from the next admission.
+        [Run an on-sale](/docs/guides/waiting-room#run-an-on-sale) explains when to change what.
       parameters:
       - {$ref: '#/components/parameters/RoomEventID'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
@@ -152,7 +154,7 @@ paths:
             example: {state: paused, reason: We are back in ten minutes.}
       responses:
         '200':
-          description: The figures after the change
+          description: The statistics after the change
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Room'}
@@ -164,18 +166,18 @@ paths:
       x-right: run
       summary: Add invitations
       description: |
-        For operators. Adds codes to a waiting room with `invited_only`, of which [each lets one holder in](/docs/reference/waiting-room#invitations).
-        The body is one of these, of at most 32 MiB:
+        For operators. Adds codes to an `invited_only` waiting room.
+        [Each code admits one holder](/docs/reference/waiting-room#invitations). The body is at most 32 MiB, in one of these forms:
 
-        - a list in JSON. An invitation without a `code` gets a new one.
-        - `{"count":100,"seats":2}` for 100 new codes.
-        - a spreadsheet with the columns `code` and `seats`, as CSV, .xlsx or .ods. Send it with `curl -T`.
+        - a JSON list. A code is generated for each invitation without a `code`.
+        - `{"count":100,"seats":2}`, which generates 100 codes.
+        - a CSV, .xlsx or .ods spreadsheet with the columns `code` and `seats`. Send it with `curl -T`.
 
-        A code that the waiting room has already keeps its holder, and gets the new `seats`. So a list can be sent again. With
-        the same `Idempotency-Key`, a repeated request for new codes gets the same ones.
+        An existing code keeps its holder and takes the new `seats` value, so it is safe to resend a list. Retrying a request for
+        generated codes with the same `Idempotency-Key` returns the same codes.
       parameters:
       - {$ref: '#/components/parameters/RoomEventID'}
-      - {name: seats, in: query, description: 'The `seats` of those invitations for which the body says none.', schema: {type: integer, format: int64, minimum: 1, maximum: 1000}}
+      - {name: seats, in: query, description: 'The default `seats` for invitations that do not specify it.', schema: {type: integer, format: int64, minimum: 1, maximum: 1000}}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
@@ -194,7 +196,7 @@ paths:
               SEASON-0018,
       responses:
         '200':
-          description: The invitations are good from now on
+          description: The invitations are now valid
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Invited'}
@@ -206,19 +208,19 @@ paths:
       x-right: run
       summary: List the invitations
       description: |
-        For operators. Tells who has used which code, in the order in which the codes were added: a page as JSON, or all of them
-        as CSV. In CSV, an apostrophe comes before names that a spreadsheet would take for a formula.
+        For operators. Lists the codes in the order in which they were added, and who has used each. JSON is paginated, and CSV has
+        all codes. In CSV, names that a spreadsheet would treat as formulas are prefixed with an apostrophe.
       parameters:
       - {$ref: '#/components/parameters/RoomEventID'}
-      - {name: format, in: query, description: 'Instead of an `Accept` header.', schema: {type: string, enum: [json, csv]}}
-      - {name: limit, in: query, description: The length of a page of JSON., schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 100}}
-      - {name: after, in: query, description: '`next` of the page before.', schema: {type: string}}
+      - {name: format, in: query, description: 'An alternative to the `Accept` header.', schema: {type: string, enum: [json, csv]}}
+      - {name: limit, in: query, description: The page size for JSON., schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 100}}
+      - {name: after, in: query, description: 'The `next` cursor from the previous page.', schema: {type: string}}
       - {$ref: '#/components/parameters/Consistency'}
       responses:
         '200':
           description: The invitations
           headers:
-            Content-Disposition: {description: 'Names the file in which a browser saves CSV.', schema: {type: string}}
+            Content-Disposition: {description: 'The file name for CSV downloads.', schema: {type: string}}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/InvitationPage'}
@@ -237,11 +239,11 @@ paths:
       x-right: run
       summary: Withdraw an invitation
       description: |
-        For operators. Nobody can join with the code any more. If its holder has used no other one, the holder's place in the
-        queue or admission ends. What the holder has held or booked stays.
+        For operators. Invalidates the code. Unless its holder has also used another code, the holder loses their place in the queue
+        or their admission. Existing holds and bookings are not affected.
       parameters:
       - {$ref: '#/components/parameters/RoomEventID'}
-      - {name: code, in: path, required: true, description: 'Case, blanks and dashes do not matter.', schema: {type: string}, example: SEASON-0017}
+      - {name: code, in: path, required: true, description: 'Case, spaces and dashes are ignored.', schema: {type: string}, example: SEASON-0017}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       responses:
         '204': {description: The invitation is withdrawn}
@@ -253,8 +255,8 @@ paths:
       x-right: see
       summary: Read the draw
       description: |
-        What one needs to [repeat the draw](/docs/reference/waiting-room#the-draw). The `commitment` is public from the beginning, the
-        rest once the draw is done. From then on the answer may be cached for an hour.
+        Returns the data needed to [verify the draw](/docs/reference/waiting-room#the-draw). The `commitment` is public from the
+        start, and the rest once the draw is complete. From then on, the response can be cached for an hour.
       parameters:
       - {$ref: '#/components/parameters/RoomEventID'}
       - {$ref: '#/components/parameters/Consistency'}
@@ -273,16 +275,16 @@ paths:
       x-right: see
       summary: List the entrants of the draw
       description: |
-        Everybody who was in the lobby, in the order of their queue tickets: `entrant`, `tier`, and the `place` that was
-        drawn for them in their tier. Buyers find themselves by `entrant` of [their place](#place). A connection that
-        breaks off means that the list is incomplete.
+        Lists everyone who was in the lobby, in queue ticket order, with `entrant`, `tier`, and the `place` drawn within that tier.
+        Buyers can find their row by the `entrant` value of [their place](#place). If the connection is aborted, the list is
+        incomplete.
       parameters:
       - {$ref: '#/components/parameters/RoomEventID'}
       responses:
         '200':
-          description: The list, with a header line
+          description: The list, with a header row
           headers:
-            Content-Disposition: {description: The name of the file., schema: {type: string}}
+            Content-Disposition: {description: The file name., schema: {type: string}}
           content:
             text/csv:
               schema: {type: string}
@@ -297,7 +299,7 @@ components:
       name: event_id
       in: path
       required: true
-      description: 'The event, or any event of a series that shares the waiting room.'
+      description: 'The event, or any event in a series that shares the waiting room.'
       schema: {$ref: '#/components/schemas/EventID'}
       example: metalist:2030-06-01
     QueueTicket:
@@ -311,171 +313,171 @@ components:
       type: object
       additionalProperties: false
       properties:
-        holder_id: {type: string, minLength: 1, maxLength: 128, description: 'Whom the place is for, as the shop [names them](/docs/api/#names-of-holders). Only a request whose token or header names the holder can leave it out. Seats must be held in the same name.'}
-        tier: {type: string, description: One of the room's tiers. That of a buyer's token is taken by itself.}
+        holder_id: {type: string, minLength: 1, maxLength: 128, description: 'The shop''s [id for the buyer](/docs/api/#holder-ids). Optional only if a token or header identifies the holder. Seats must be held under the same id.'}
+        tier: {type: string, description: One of the room's tiers. The tier in a buyer's token is applied automatically.}
         nights:
           type: array
           maxItems: 16
           items: {$ref: '#/components/schemas/EventID'}
-          description: 'In the waiting room of a series: the wanted events, the most wanted first. The order of the first four counts. Default: all.'
-        invitation: {type: string, description: 'The code of the buyer''s [invitation](/docs/reference/waiting-room#invitations). Only a waiting room with `invited_only` needs it. Case, blanks and dashes do not matter.'}
-        return_url: {type: string, format: uri, description: 'Where the buyer goes once admitted. The event''s `return_urls` must allow it. It may have a query, but not `usher_token` or `usher_ticket`.'}
+          description: 'For a series waiting room: the events that the buyer wants, in order of preference. Only the first four are ranked. Defaults to all events.'
+        invitation: {type: string, description: 'The buyer''s [invitation](/docs/reference/waiting-room#invitations) code. Required only if the waiting room is `invited_only`. Case, spaces and dashes are ignored.'}
+        return_url: {type: string, format: uri, description: 'Where to redirect the buyer on admission. It must match the event''s `return_urls`. It can have a query, but not the parameters `usher_token` or `usher_ticket`.'}
     Place:
       type: object
       description: |
         | `state` | the buyer | next |
         |---|---|---|
-        | `lobby` | waits for the opening and the draw | `waiting` |
-        | `waiting` | stands in line | `admitted` |
-        | `admitted` | may buy: `admission_token` is there | `left`, `expired` |
-        | `left` | is done. `reason` is `booked`, or `left` for those who gave up | may join again, at the end of the line |
-        | `expired` | was too late. `reason` is `not_used` if the session never began, else `timed_out` | the same |
+        | `lobby` | is waiting for the opening and the draw | `waiting` |
+        | `waiting` | is in line | `admitted` |
+        | `admitted` | may buy, using the `admission_token` | `left`, `expired` |
+        | `left` | is done. `reason` is `booked`, or `left` if the buyer gave up | can rejoin at the end of the line |
+        | `expired` | ran out of time. `reason` is `not_used` if the session never started, otherwise `timed_out` | can rejoin at the end of the line |
       required: [ticket, event_id, state, rate_per_minute, entrant, phase, server_time]
       properties:
-        ticket: {type: string, description: 'The queue ticket: a secret of this buyer.'}
-        event_id: {$ref: '#/components/schemas/EventID', description: 'Where to buy: the first wanted event that has seats left.'}
-        events: {type: array, items: {$ref: '#/components/schemas/EventID'}, description: 'All wanted events, in the waiting room of a series.'}
+        ticket: {type: string, description: 'The queue ticket, which the buyer must keep secret.'}
+        event_id: {$ref: '#/components/schemas/EventID', description: 'The event to buy for: the first preferred event that has seats left.'}
+        events: {type: array, items: {$ref: '#/components/schemas/EventID'}, description: 'For a series waiting room: all the events that the buyer wants.'}
         state: {type: string, enum: [lobby, waiting, admitted, left, expired]}
         reason: {type: string, enum: [booked, left, not_used, timed_out], description: Why the state is `left` or `expired`.}
-        tier: {type: string, description: The lane. Absent in the general one.}
-        position: {type: integer, format: int64, description: 'The place among those who wait, from 1. It can grow when people join another [tier](/docs/reference/waiting-room#tiers). Only while `waiting`.'}
-        ahead: {type: integer, format: int64, description: 'How many are admitted before: `position` less 1.'}
+        tier: {type: string, description: The buyer's lane. Absent for the general lane.}
+        position: {type: integer, format: int64, description: 'The position in line, starting at 1. It can increase when people join another [tier](/docs/reference/waiting-room#tiers). Only while `waiting`.'}
+        ahead: {type: integer, format: int64, description: 'The number of people ahead: `position` minus 1.'}
         eta_seconds:
           type: object
-          description: 'The expected wait. Absent when nobody can tell: while `paused` or `nothing_left`.'
+          description: 'The estimated wait. Absent while `paused` or `nothing_left`, when no estimate is possible.'
           required: [low, high]
           properties:
             low: {type: integer, format: int64}
             high: {type: integer, format: int64}
-        rate_per_minute: {type: integer, format: int64, description: How many people are admitted in a minute.}
-        entrant: {type: string, description: 'A keyed hash of the holder, as in the [list of the draw](/docs/api/waiting-room#list-the-entrants-of-the-draw).'}
-        drawn_place: {type: integer, format: int64, description: 'The first position within the tier, by draw or by arrival. It stays when others leave.'}
+        rate_per_minute: {type: integer, format: int64, description: The number of admissions per minute.}
+        entrant: {type: string, description: 'A keyed hash of the holder, as shown in the [list of entrants](/docs/api/waiting-room#list-the-entrants-of-the-draw).'}
+        drawn_place: {type: integer, format: int64, description: 'The initial position within the tier, by draw or by arrival. It does not change when others leave.'}
         opens_at: {type: string, format: date-time, description: 'The event''s `onsale_at`, if it has one.'}
-        phase: {type: string, enum: [before, drawing, line], description: 'Of the waiting room: before the opening, while places are drawn, and after.'}
-        paused: {type: boolean, description: 'Nobody is admitted now. Absent if false, as are all such fields here.'}
-        paused_reason: {type: string, description: 'What operators tell people about it.'}
-        nothing_left: {type: boolean, description: 'The wanted events have no free seats. The buyer is passed over and keeps the place, as seats may come back.'}
-        sale_over: {type: boolean, description: 'The sale of all wanted events has ended, and nobody is admitted for them any more.'}
-        in_lobby: {type: integer, format: int64, description: 'How many people are in the lobby. Only in state `lobby`.'}
-        admission_token: {type: string, description: 'What lets the buyer buy, in the header `Admission-Token`. Only while `admitted`.'}
-        expires_at: {type: string, format: date-time, description: 'While `admitted`: by when the session must begin, or when it ends if `session_started`.'}
-        session_started: {type: boolean, description: 'The first hold has begun the session, or [`start`](/docs/api/waiting-room#verify-an-admission) has.'}
+        phase: {type: string, enum: [before, drawing, line], description: 'The waiting room''s phase: before the opening, during the draw, or after it.'}
+        paused: {type: boolean, description: 'Admissions are paused. Like all flags in this object, it is absent when false.'}
+        paused_reason: {type: string, description: 'The operator''s message to buyers.'}
+        nothing_left: {type: boolean, description: 'The requested events have no free seats. The buyer is skipped but keeps the place, in case seats are freed.'}
+        sale_over: {type: boolean, description: 'The sale has ended for all requested events, so nobody else is admitted for them.'}
+        in_lobby: {type: integer, format: int64, description: 'The number of people in the lobby. Only in state `lobby`.'}
+        admission_token: {type: string, description: 'The token to send in the `Admission-Token` header. Only while `admitted`.'}
+        expires_at: {type: string, format: date-time, description: 'While `admitted`: the deadline for starting the session or, if `session_started`, when it ends.'}
+        session_started: {type: boolean, description: 'The session was started by the first hold or by [`start`](/docs/api/waiting-room#verify-an-admission).'}
         server_time: {type: string, format: date-time}
-        redirect_url: {type: string, format: uri, description: 'Where to send the admitted buyer: the `return_url` of the request, with `usher_token` and `usher_ticket` in its query.'}
+        redirect_url: {type: string, format: uri, description: 'Where to redirect the admitted buyer: the request''s `return_url`, with `usher_token` and `usher_ticket` added to the query.'}
     VerifyRequest:
       type: object
       additionalProperties: false
       required: [event_id, admission_token]
       properties:
         event_id: {$ref: '#/components/schemas/EventID'}
-        admission_token: {type: string, description: '`usher_token` of the address to which the buyer was sent.'}
-        holder_id: {type: string, minLength: 1, maxLength: 128, description: 'Refuses a token that was made for another holder. Default: any holder''s is good.'}
-        start: {type: boolean, default: false, description: 'Begins the session, if it has not begun. Do so when the buyer arrives: who does not begin within `first_use_seconds` loses the admission.'}
+        admission_token: {type: string, description: 'The `usher_token` parameter from the buyer''s redirect URL.'}
+        holder_id: {type: string, minLength: 1, maxLength: 128, description: 'Rejects a token issued to a different holder. By default, any holder''s token is accepted.'}
+        start: {type: boolean, default: false, description: 'Starts the session if it has not started. Set this when the buyer arrives, because an admission expires unless its session starts within `first_use_seconds`.'}
     VerifiedAdmission:
       type: object
       required: [valid, ticket, event_id, entrant, session_started, expires_at, server_time]
       properties:
-        valid: {type: boolean, const: true, description: Any other token is an error.}
-        ticket: {type: string, description: 'The queue ticket. [Leave the queue](#leave-the-queue) with it when the buyer is done.'}
+        valid: {type: boolean, const: true, description: Always true; an invalid token returns an error.}
+        ticket: {type: string, description: 'The queue ticket. Use it to [leave the queue](#leave-the-queue) when the buyer is done.'}
         event_id: {$ref: '#/components/schemas/EventID'}
         entrant: {type: string, description: 'As in the [place](#place).'}
         tier: {type: string}
         session_started: {type: boolean}
-        expires_at: {type: string, format: date-time, description: 'When the session ends, or by when it must begin.'}
+        expires_at: {type: string, format: date-time, description: 'When the session ends, or the deadline for starting it.'}
         server_time: {type: string, format: date-time}
     Room:
       type: object
       description: '`in_lobby`, `waiting`, `admitted`, `in_shop` and `over` add up to `joined`.'
       required: [room_id, events, state, phase, max_active, new_per_minute, pace, pace_mode, session_seconds, first_use_seconds, joined, in_lobby, waiting, possible, admitted, in_shop, over, admitted_last_minute, gave_up_last_minute, rate_per_minute, epoch, key_no, version, server_time]
       properties:
-        room_id: {type: string, description: '`event/` or `series/`, and the name.'}
+        room_id: {type: string, description: '`event/` or `series/`, followed by the name.'}
         events: {type: array, items: {$ref: '#/components/schemas/EventID'}, description: The events that share the waiting room.}
-        state: {type: string, enum: [open, paused, closed, draining], description: 'What each means is said at [`state`](#change-the-settings) of a change.'}
-        reason: {type: string, description: What people are told while it is `paused` or `closed`.}
-        phase: {type: string, enum: [before, drawing, line], description: 'Before the opening, while places are drawn, and after.'}
+        state: {type: string, enum: [open, paused, closed, draining], description: 'See [`state`](#change-the-settings) in the settings for the meaning of each value.'}
+        reason: {type: string, description: The message shown to buyers while the room is `paused` or `closed`.}
+        phase: {type: string, enum: [before, drawing, line], description: 'Before the opening, during the draw, or after it.'}
         opens_at: {type: string, format: date-time}
         max_active: {type: integer, format: int64}
         new_per_minute: {type: integer, format: int64}
-        pace: {type: integer, format: int64, description: 'How many admissions a minute are tried now.'}
+        pace: {type: integer, format: int64, description: 'The current target rate, in admissions per minute.'}
         pace_mode: {type: string, enum: [fixed, auto]}
         session_seconds: {type: integer, format: int64}
         first_use_seconds: {type: integer, format: int64}
-        joined: {type: integer, format: int64, description: Queue tickets given out so far.}
+        joined: {type: integer, format: int64, description: Queue tickets issued so far.}
         in_lobby: {type: integer, format: int64}
         waiting: {type: integer, format: int64, description: People in line.}
-        possible: {type: integer, format: int64, description: 'Those of `waiting` for whom seats are left.'}
-        admitted: {type: integer, format: int64, description: 'People who may begin, and have not yet.'}
-        in_shop: {type: integer, format: int64, description: Sessions under way.}
+        possible: {type: integer, format: int64, description: 'People in `waiting` whose events still have seats.'}
+        admitted: {type: integer, format: int64, description: 'People who are admitted but have not started their session.'}
+        in_shop: {type: integer, format: int64, description: Active sessions.}
         over: {type: integer, format: int64, description: Queue tickets that have ended.}
         invitations:
           type: object
-          description: 'Only of a waiting room with `invited_only`.'
+          description: 'Only for an `invited_only` waiting room.'
           required: [total, used]
           properties:
-            total: {type: integer, format: int64, description: 'How many there are, of at most 500,000.'}
-            used: {type: integer, format: int64, description: 'With how many somebody has joined.'}
+            total: {type: integer, format: int64, description: 'The number of invitations, at most 500,000.'}
+            used: {type: integer, format: int64, description: 'The number that have been used to join.'}
         admitted_last_minute: {type: integer, format: int64}
         gave_up_last_minute: {type: integer, format: int64, description: People who left the line.}
         rate_per_minute: {type: integer, format: int64, description: How fast the line moves.}
         epoch: {type: string, description: 'Changes when the server is restored from a backup.'}
-        key_no: {type: integer, format: int64, description: 'The number of the [key](/docs/api/operations#read-the-keys-of-a-waiting-room) that signs tokens.'}
-        version: {type: integer, format: int64, description: Grows with every change of the waiting room.}
+        key_no: {type: integer, format: int64, description: 'The number of the [key](/docs/api/operations#read-the-keys-of-a-waiting-room) that currently signs tokens.'}
+        version: {type: integer, format: int64, description: Increases with every change to the waiting room.}
         server_time: {type: string, format: date-time}
     RoomChange:
       type: object
       additionalProperties: false
       minProperties: 1
       properties:
-        max_active: {type: integer, format: int64, minimum: 1, maximum: 10000000, description: 'This and the next are [as in the event](/docs/api/events#waitingroom).'}
+        max_active: {type: integer, format: int64, minimum: 1, maximum: 10000000, description: 'This field and the next are the same [as in the event](/docs/api/events#waitingroom).'}
         new_per_minute: {type: integer, format: int64, minimum: 1, maximum: 10000000}
-        pace: {type: integer, format: int64, minimum: 1, maximum: 10000000, description: 'How many admissions a minute a room with `"pace":"auto"` continues from. At most `new_per_minute`.'}
+        pace: {type: integer, format: int64, minimum: 1, maximum: 10000000, description: 'Sets the current admissions per minute of a room with `"pace":"auto"`, which keeps adjusting from there. At most `new_per_minute`.'}
         state:
           type: string
           enum: [open, paused, closed, draining]
-          description: '`paused`: people may join, and nobody is admitted. `draining`: nobody may join, and those who wait are still admitted. `closed`: neither. Sessions go on in each.'
-        reason: {type: string, maxLength: 200, description: 'What people are told. Only with `paused` and `closed`.'}
-        rotate_key: {type: boolean, default: false, description: 'Signs tokens with a new key. Those of the key before stay good until the next rotation. Do not repeat it blindly: it would rotate again.'}
+          description: '`paused`: people can join, but nobody is admitted. `draining`: nobody can join, but those waiting are still admitted. `closed`: nobody can join or is admitted. Active sessions continue in every state.'
+        reason: {type: string, maxLength: 200, description: 'The message to show to buyers. Only with `paused` and `closed`.'}
+        rotate_key: {type: boolean, default: false, description: 'Rotates the token signing key. Tokens signed with the previous key stay valid until the next rotation. This is not idempotent: a retry rotates the key again.'}
     NewInvitation:
       type: object
       additionalProperties: false
       properties:
-        code: {type: string, minLength: 4, maxLength: 40, description: 'Letters from A to Z, digits, blanks, and the characters `- . _ /`. At least four of them are letters and digits. Default: a new code such as `ACDE-FGHJ-KMNP`, which nobody can guess.'}
-        seats: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'How many seats and places the holder may have in the event, held and booked together. Default: no limit but that of the event.'}
+        code: {type: string, minLength: 4, maxLength: 40, description: 'Letters A to Z, digits, spaces and `- . _ /`, including at least four letters or digits. Defaults to an unguessable generated code such as `ACDE-FGHJ-KMNP`.'}
+        seats: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'The holder''s limit of seats and places at the event, held and booked combined. By default, only the event''s limit applies.'}
     NewCodes:
       type: object
       additionalProperties: false
       required: [count]
       properties:
-        count: {type: integer, format: int64, minimum: 1, maximum: 500000, description: How many codes to make.}
-        seats: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'What each of them is good for, as above.'}
+        count: {type: integer, format: int64, minimum: 1, maximum: 500000, description: The number of codes to generate.}
+        seats: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'The seat limit for each code, as above.'}
     Invited:
       type: object
       required: [added, changed, made]
       properties:
-        added: {type: integer, format: int64, description: How many invitations are new.}
-        changed: {type: integer, format: int64, description: 'How many were there already, and have the new `seats`.'}
-        made: {type: array, items: {$ref: '#/components/schemas/Invitation'}, description: 'The invitations with new codes, in the order of the request.'}
+        added: {type: integer, format: int64, description: The number of new invitations.}
+        changed: {type: integer, format: int64, description: 'The number of existing invitations whose `seats` was updated.'}
+        made: {type: array, items: {$ref: '#/components/schemas/Invitation'}, description: 'The invitations with generated codes, in request order.'}
     Invitation:
       type: object
       required: [code]
       properties:
         code: {type: string}
-        seats: {type: integer, format: int64, description: Absent without a limit.}
-        holder_id: {type: string, description: 'Who has joined with the code. Absent if nobody has.'}
-        holder_seats: {type: integer, format: int64, description: 'How many seats and places of this event the holder has now.'}
+        seats: {type: integer, format: int64, description: Absent if there is no limit.}
+        holder_id: {type: string, description: 'The holder who joined with the code. Absent if it is unused.'}
+        holder_seats: {type: integer, format: int64, description: 'How many seats and places the holder currently has at this event.'}
     InvitationPage:
       type: object
       required: [items]
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/Invitation'}}
-        next: {type: string, description: 'Where the next page begins. Absent on the last one.'}
+        next: {type: string, description: 'The cursor for the next page. Absent on the last page.'}
     Draw:
       type: object
       required: [commitment, done, entrants]
       properties:
         commitment: {type: string, description: 'SHA-256 of the seed, in hexadecimal.'}
-        done: {type: boolean, description: 'Stays false if the event has no lobby, as without `onsale_at`.'}
-        seed: {type: string, description: 'In hexadecimal. Secret until the draw is done.'}
+        done: {type: boolean, description: 'Stays false if the event has no lobby, for example because it has no `onsale_at`.'}
+        seed: {type: string, description: 'In hexadecimal. Secret until the draw is complete.'}
         digest: {type: string, description: 'SHA-256 over all entrants, in hexadecimal.'}
-        entrants: {type: integer, format: int64, description: How many people were in the draw.}
+        entrants: {type: integer, format: int64, description: The number of people in the draw.}
         at: {type: string, format: date-time, description: When the draw began.}

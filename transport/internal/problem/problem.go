@@ -30,27 +30,27 @@ type Kind struct {
 // The kinds of problems that are not errors of the engine.
 var (
 	BadRequest       = Kind{400, "bad_request", "The request is malformed", false}
-	OnlyHTTP         = Kind{400, "http_only", "This call is made over HTTP", false}
-	OriginRefused    = Kind{403, "origin_not_allowed", "This origin may not connect", false}
-	NotFound         = Kind{404, "not_found", "There is nothing here", false}
+	OnlyHTTP         = Kind{400, "http_only", "This operation needs its own HTTP request", false}
+	OriginRefused    = Kind{403, "origin_not_allowed", "The origin is not allowed", false}
+	NotFound         = Kind{404, "not_found", "Not found", false}
 	UnknownSection   = Kind{404, "unknown_section", "No such section", false}
-	MethodNotAllowed = Kind{405, "method_not_allowed", "The method is not allowed here", false}
+	MethodNotAllowed = Kind{405, "method_not_allowed", "The method is not allowed", false}
 	NotAcceptable    = Kind{406, "not_acceptable", "None of the accepted formats is available", false}
 	TooLarge         = Kind{413, "too_large", "The body is too large", false}
-	UnsupportedMedia = Kind{415, "unsupported_media_type", "The body's type is not supported", false}
-	badChart         = Kind{422, "bad_chart", "The chart cannot be used", false}
-	UpgradeRequired  = Kind{426, "upgrade_required", "This is a websocket", false}
+	UnsupportedMedia = Kind{415, "unsupported_media_type", "The content type is not supported", false}
+	badChart         = Kind{422, "bad_chart", "The chart is invalid", false}
+	UpgradeRequired  = Kind{426, "upgrade_required", "A websocket upgrade is required", false}
 	SeatsTaken       = Kind{409, "seats_unavailable", "Seats are not available", false}
-	ClusterRefused   = Kind{409, "cluster_refused", "The cluster cannot do that now", false}
-	Internal         = Kind{500, "internal", "Something went wrong here", false}
-	Overloaded       = Kind{503, "overloaded", "Too many requests under way", true}
+	ClusterRefused   = Kind{409, "cluster_refused", "The cluster cannot do this right now", false}
+	Internal         = Kind{500, "internal", "Internal server error", false}
+	Overloaded       = Kind{503, "overloaded", "Too many requests in flight", true}
 	NotReached       = Kind{503, "version_not_reached", "The version has not been reached", true}
-	timedOut         = Kind{503, "no_quorum", "No answer in time", true}
-	Unauthenticated  = Kind{401, "unauthenticated", "The caller was not recognised", false}
-	Forbidden        = Kind{403, "forbidden", "The caller may not do this", false}
+	timedOut         = Kind{503, "no_quorum", "The request timed out", true}
+	Unauthenticated  = Kind{401, "unauthenticated", "Authentication failed", false}
+	Forbidden        = Kind{403, "forbidden", "Permission denied", false}
 	RateLimited      = Kind{429, "rate_limited", "Too many requests from this caller", true}
-	CheckRequired    = Kind{403, "check_required", "The caller must show that it is no program", false}
-	BadNotice        = Kind{400, "bad_notice", "The payment notice is not valid", false}
+	CheckRequired    = Kind{403, "check_required", "A bot check is required", false}
+	BadNotice        = Kind{400, "bad_notice", "The provider webhook is invalid", false}
 	BodyTooSlow      = Kind{408, "body_timeout", "The body did not arrive in time", true}
 )
 
@@ -67,75 +67,75 @@ var kinds = []struct {
 	{engine.ErrUnknownChart, Kind{404, "unknown_chart", "No such chart", false}},
 	{engine.ErrUnknownHold, Kind{404, "unknown_hold", "No such hold", false}},
 	{engine.ErrUnknownBooking, Kind{404, "unknown_booking", "No such booking", false}},
-	{engine.ErrEventExists, Kind{409, "event_exists", "The event exists already", false}},
+	{engine.ErrEventExists, Kind{409, "event_exists", "The event already exists", false}},
 	{engine.ErrSettingsChanged, Kind{409, "settings_changed", "The event's settings have changed", false}},
 	{engine.ErrTooManyChanges, Kind{409, "too_many_changes", "The event's prices were changed too often", false}},
 	{engine.ErrSeatsUnavailable, SeatsTaken},
 	{engine.ErrVersionConflict, Kind{409, "version_conflict", "The seats have changed since they were read", false}},
 	{engine.ErrLimitExceeded, Kind{409, "limit_exceeded", "The holder would exceed the limit", false}},
 	{engine.ErrClaimSize, Kind{409, "claim_size", "Too few or too many seats for one claim", false}},
-	{engine.ErrPartOfWhole, Kind{409, "sold_whole", "A table or box is sold only whole", false}},
-	{engine.ErrOrphanSeats, Kind{409, "orphan_seats", "Single seats would be left over", false}},
+	{engine.ErrPartOfWhole, Kind{409, "sold_whole", "The table or box is only sold as a whole", false}},
+	{engine.ErrOrphanSeats, Kind{409, "orphan_seats", "Single seats would be left isolated", false}},
 	{engine.ErrUnknownVoucher, Kind{404, "unknown_voucher", "No such voucher", false}},
 	{engine.ErrVoucherUsedUp, Kind{409, "voucher_used_up", "The voucher is used up", false}},
 	{engine.ErrTicketsMissing, Kind{409, "tickets_missing", "Some tickets are only sold together with others", false}},
-	{engine.ErrNoPlan, Kind{409, "no_seating_plan", "The event has no search for the best seats", false}},
-	{engine.ErrAdmissionRequired, Kind{403, "admission_required", "The event has a waiting room", false}},
+	{engine.ErrNoPlan, Kind{409, "no_seating_plan", "Best-available search is not supported for this event", false}},
+	{engine.ErrAdmissionRequired, Kind{403, "admission_required", "An admission is required", false}},
 	{engine.ErrAdmissionInvalid, Kind{403, "admission_invalid", "The admission token is not valid", false}},
-	{engine.ErrAdmissionForeign, Kind{403, "admission_foreign", "The admission is for another event or holder", false}},
+	{engine.ErrAdmissionForeign, Kind{403, "admission_foreign", "The admission is for a different event or holder", false}},
 	{engine.ErrAdmissionExpired, Kind{403, "admission_expired", "The admission was not used in time", false}},
-	{engine.ErrAdmissionReplayed, Kind{403, "admission_replayed", "The admission's session is over", false}},
+	{engine.ErrAdmissionReplayed, Kind{403, "admission_replayed", "The admission's session has ended", false}},
 	{engine.ErrNoWaitingRoom, Kind{404, "no_waiting_room", "The event has no waiting room", false}},
 	{engine.ErrUnknownTicket, Kind{404, "unknown_ticket", "No such ticket", false}},
 	{engine.ErrRoomClosed, Kind{409, "room_closed", "The waiting room is closed", false}},
 	{engine.ErrRoomFull, Kind{409, "room_full", "The waiting room is full", false}},
-	{engine.ErrInvitationRequired, Kind{403, "invitation_required", "The waiting room is for invited people only", false}},
-	{engine.ErrInvitationInvalid, Kind{403, "invitation_invalid", "The code of the invitation is not valid", false}},
-	{engine.ErrInvitationUsed, Kind{403, "invitation_used", "Somebody else has used the invitation", false}},
+	{engine.ErrInvitationRequired, Kind{403, "invitation_required", "The waiting room requires an invitation", false}},
+	{engine.ErrInvitationInvalid, Kind{403, "invitation_invalid", "The invitation code is not valid", false}},
+	{engine.ErrInvitationUsed, Kind{403, "invitation_used", "The invitation has already been used", false}},
 	{engine.ErrUnknownInvitation, Kind{404, "unknown_invitation", "No such invitation", false}},
-	{engine.ErrTooManyInvitations, Kind{409, "too_many_invitations", "The waiting room can have no more invitations", false}},
-	{engine.ErrUnknownEntry, Kind{404, "unknown_entry", "No such entry of a waiting list", false}},
-	{engine.ErrSeatsLeft, Kind{409, "seats_left", "There are seats to claim", false}},
-	{engine.ErrAlreadyWaiting, Kind{409, "already_waiting", "The holder is on the waiting list already", false}},
+	{engine.ErrTooManyInvitations, Kind{409, "too_many_invitations", "The waiting room has reached its invitation limit", false}},
+	{engine.ErrUnknownEntry, Kind{404, "unknown_entry", "No such waiting list entry", false}},
+	{engine.ErrSeatsLeft, Kind{409, "seats_left", "Seats are still available", false}},
+	{engine.ErrAlreadyWaiting, Kind{409, "already_waiting", "The holder is already on the waiting list", false}},
 	{engine.ErrWaitlistFull, Kind{409, "waitlist_full", "The waiting list is full", false}},
 	{engine.ErrNotForResale, Kind{409, "not_for_resale", "The booking has no such seat for resale", false}},
-	{engine.ErrTicketInvalid, Kind{422, "ticket_invalid", "This is no ticket", false}},
+	{engine.ErrTicketInvalid, Kind{422, "ticket_invalid", "The ticket was not issued by this server", false}},
 	{engine.ErrTicketEnded, Kind{409, "ticket_ended", "The ticket is no longer valid", false}},
-	{engine.ErrTicketForeign, Kind{409, "ticket_foreign", "The ticket is for another event", false}},
-	{engine.ErrAlreadyCheckedIn, Kind{409, "already_checked_in", "Somebody has come in with this ticket", false}},
+	{engine.ErrTicketForeign, Kind{409, "ticket_foreign", "The ticket is for a different event", false}},
+	{engine.ErrAlreadyCheckedIn, Kind{409, "already_checked_in", "The ticket is already checked in", false}},
 	{engine.ErrUnknownCheckin, Kind{404, "unknown_checkin", "No such check-in", false}},
-	{engine.ErrDrawNotDone, Kind{409, "draw_not_done", "The draw has not been done yet", true}},
+	{engine.ErrDrawNotDone, Kind{409, "draw_not_done", "The draw is not complete", true}},
 	{engine.ErrUnknownChannel, Kind{403, "channel_key_refused", "The event has no channel with this key", false}},
 	{engine.ErrTokenRequired, BadRequest},
 	{engine.ErrNotOfBooking, BadRequest},
-	{engine.ErrRefundTooHigh, Kind{409, "refund_too_high", "The refund is more than is left of the payment", false}},
-	{engine.ErrMoneyWanted, Kind{409, "money_wanted", "The payment may still pay for seats", false}},
-	{engine.ErrPaymentOpen, Kind{409, "payment_in_progress", "Another payment of the hold is under way", true}},
+	{engine.ErrRefundTooHigh, Kind{409, "refund_too_high", "The refund exceeds the remaining payment", false}},
+	{engine.ErrMoneyWanted, Kind{409, "money_wanted", "The payment may still result in a booking", false}},
+	{engine.ErrPaymentOpen, Kind{409, "payment_in_progress", "Another payment for the hold is in progress", true}},
 	{engine.ErrAlreadyBooked, Kind{409, "already_booked", "The hold is booked", false}},
 	{engine.ErrStaleFencingToken, Kind{409, "stale_fencing_token", "The fencing token is stale", false}},
 	{engine.ErrEventCancelled, Kind{409, "event_cancelled", "The event was cancelled", false}},
 	{engine.ErrSaleOver, Kind{409, "not_on_sale", "The event's sale is over", false}},
 	{engine.ErrNotOnSale, Kind{409, "not_on_sale", "The event is not on sale yet", false}},
-	{engine.ErrTooManyHolds, Kind{409, "holds_exhausted", "The event can take no more holds", false}},
+	{engine.ErrTooManyHolds, Kind{409, "holds_exhausted", "The event has reached its hold limit", false}},
 	{engine.ErrHoldExpired, Kind{410, "hold_expired", "The hold has expired", false}},
 	// A holder has lost a released hold just as an expired one.
 	{engine.ErrHoldReleased, Kind{410, "hold_expired", "The hold was released", false}},
 	{engine.ErrPaymentRequired, Kind{402, "payment_required", "The new seats cost more", false}},
-	{engine.ErrBookingChanged, Kind{409, "booking_changed", "The booking has changed meanwhile", false}},
+	{engine.ErrBookingChanged, Kind{409, "booking_changed", "The booking changed during the move", false}},
 	{engine.ErrPaymentDeclined, Kind{402, "payment_declined", "The payment was declined", false}},
 	{payment.ErrWrongAmount, Kind{422, "amount_mismatch", "The payment has the wrong amount", false}},
-	{engine.ErrPaymentFailed, Kind{422, "payment_failed", "The payment could not be made", false}},
+	{engine.ErrPaymentFailed, Kind{422, "payment_failed", "The payment failed", false}},
 	{engine.ErrFeedReset, Kind{410, "feed_reset", "The feed must be read from the beginning", false}},
-	{engine.ErrIdempotencyMismatch, Kind{422, "idempotency_mismatch", "The idempotency key was used for another request", false}},
-	{engine.ErrIdempotencyFull, Kind{503, "idempotency_full", "No more idempotency keys can be remembered for now", true}},
+	{engine.ErrIdempotencyMismatch, Kind{422, "idempotency_mismatch", "The idempotency key was used for a different request", false}},
+	{engine.ErrIdempotencyFull, Kind{503, "idempotency_full", "The idempotency key store is full", true}},
 	{engine.ErrUnknownNode, Kind{404, "unknown_node", "No such node", false}},
-	{engine.ErrNodeRemoved, Kind{409, "node_removed", "The node was removed for good", false}},
+	{engine.ErrNodeRemoved, Kind{409, "node_removed", "The node was permanently removed", false}},
 	{engine.ErrOverloaded, Overloaded},
 	{engine.ErrStarting, Kind{503, "starting", "This node is still catching up", true}},
-	{engine.ErrNoQuorum, Kind{503, "no_quorum", "No quorum or no leader in time", true}},
+	{engine.ErrNoQuorum, Kind{503, "no_quorum", "No quorum or leader before the timeout", true}},
 	{engine.ErrClosed, Kind{503, "closing", "This node is shutting down", true}},
-	{engine.ErrHalted, Kind{503, "halted", "This replica has stopped", true}},
-	{engine.ErrDamaged, Kind{500, "damaged", "Stored data is damaged", false}},
+	{engine.ErrHalted, Kind{503, "halted", "This replica has halted", true}},
+	{engine.ErrDamaged, Kind{500, "damaged", "Stored data is corrupt", false}},
 	{payment.ErrBadNotice, BadNotice},
 	{access.ErrUnauthenticated, Unauthenticated},
 	{engine.ErrForbidden, Forbidden},
@@ -270,7 +270,7 @@ func (p *Problem) json(outcome engine.Outcome) []byte {
 	}
 	data, err := json.Marshal(body)
 	if err != nil { // a bug in Extra, but the client must get an answer
-		data = []byte(`{"type":"about:blank","title":"Something went wrong here","status":500,"code":"internal","help":"` + Help + `internal","retryable":false}`)
+		data = []byte(`{"type":"about:blank","title":"Internal server error","status":500,"code":"internal","help":"` + Help + `internal","retryable":false}`)
 	}
 	return data
 }

@@ -137,7 +137,7 @@ export class Backend extends Connection {
     importBookings(body: ImportRequest, o?: WriteOptions): Promise<Imported>;
     /** Read a booking: `GET /v1/bookings/{booking_id}` */
     booking(booking_id: string, o?: CallOptions & Query<"booking">): Promise<Booking>;
-    /** Correct an order: `PATCH /v1/bookings/{booking_id}` */
+    /** Update order details: `PATCH /v1/bookings/{booking_id}` */
     correctOrder(booking_id: string, body: OrderChange, o?: WriteOptions): Promise<Booking>;
     /** Cancel a booking: `DELETE /v1/bookings/{booking_id}` */
     cancelAll(booking_id: string, o?: WriteOptions & Query<"cancelAll">): Promise<Booking>;
@@ -147,13 +147,13 @@ export class Backend extends Connection {
     moveBooking(booking_id: string, body: MoveRequest, o?: WriteOptions & Query<"moveBooking">): Promise<Booking>;
     /** Get the tickets of a booking: `GET /v1/bookings/{booking_id}/tickets` */
     tickets(booking_id: string, o?: CallOptions & Query<"tickets">): Promise<{ items: SignedTicket[]; }>;
-    /** Draw the code of a ticket: `GET /v1/tickets/{ticket}/code` */
+    /** Get a ticket's QR code: `GET /v1/tickets/{ticket}/code` */
     ticketCode(ticket: string, o?: CallOptions & Query<"ticketCode">): Promise<Response>;
-    /** Read the keys of tickets: `GET /v1/events/{event_id}/ticket-keys` */
+    /** Get the ticket signing keys: `GET /v1/events/{event_id}/ticket-keys` */
     ticketKeys(event_id: string, o?: CallOptions): Promise<{ keys: TicketKey[]; }>;
     /** List the tickets of an event: `GET /v1/events/{event_id}/tickets` */
     guests(event_id: string, o?: CallOptions & Omit<Query<"guests">, "format">): Promise<{ items: Guest[]; next?: string; }>;
-    /** Count who came in: `GET /v1/events/{event_id}/checkins` */
+    /** Count check-ins: `GET /v1/events/{event_id}/checkins` */
     checkins(event_id: string, o?: CallOptions): Promise<CheckinCounts>;
     /** Check a ticket in: `POST /v1/checkins` */
     checkIn(body: CheckinRequest, o?: WriteOptions): Promise<Checkin>;
@@ -163,17 +163,17 @@ export class Backend extends Connection {
     undoCheckin(checkin_id: string, o?: CallOptions & Query<"undoCheckin">): Promise<Checkin>;
     /** Join the waiting list: `POST /v1/events/{event_id}/waitlist` */
     joinWaitlist(event_id: string, body: WaitRequest, o?: WriteOptions): Promise<WaitlistEntry>;
-    /** List who waits: `GET /v1/events/{event_id}/waitlist` */
+    /** List waiting list entries: `GET /v1/events/{event_id}/waitlist` */
     waitlist(event_id: string, o?: CallOptions & Query<"waitlist">): Promise<WaitlistPage>;
     /** Read an entry: `GET /v1/waitlist/{entry_id}` */
     waitlistEntry(entry_id: string, o?: CallOptions & Query<"waitlistEntry">): Promise<WaitlistEntry>;
     /** Leave the waiting list: `DELETE /v1/waitlist/{entry_id}` */
     leaveWaitlist(entry_id: string, o?: WriteOptions & Query<"leaveWaitlist">): Promise<void>;
-    /** Give tickets back: `POST /v1/bookings/{booking_id}/resale` */
+    /** Offer tickets for resale: `POST /v1/bookings/{booking_id}/resale` */
     giveBack(booking_id: string, body: CancelRequest, o?: WriteOptions & Query<"giveBack">): Promise<Resale>;
-    /** See what is for resale: `GET /v1/bookings/{booking_id}/resale` */
+    /** Read the resale status: `GET /v1/bookings/{booking_id}/resale` */
     resale(booking_id: string, o?: CallOptions & Query<"resale">): Promise<Resale>;
-    /** Take tickets back: `DELETE /v1/bookings/{booking_id}/resale` */
+    /** Withdraw tickets from resale: `DELETE /v1/bookings/{booking_id}/resale` */
     takeBack(booking_id: string, o?: WriteOptions & Query<"takeBack">): Promise<Resale>;
     /** Join the queue: `POST /v1/events/{event_id}/queue` */
     joinQueue(event_id: string, body: JoinRequest, o?: WriteOptions): Promise<Place>;
@@ -183,7 +183,7 @@ export class Backend extends Connection {
     leaveQueue(ticket: string, o?: WriteOptions): Promise<void>;
     /** Verify an admission: `POST /v1/admissions` */
     verifyAdmission(body: VerifyRequest, o?: WriteOptions): Promise<VerifiedAdmission>;
-    /** Read the figures: `GET /v1/events/{event_id}/room` */
+    /** Read the statistics: `GET /v1/events/{event_id}/room` */
     room(event_id: string, o?: CallOptions & Query<"room">): Promise<Room>;
     /** Change the settings: `PATCH /v1/events/{event_id}/room` */
     setRoom(event_id: string, body: RoomChange, o?: WriteOptions): Promise<Room>;
@@ -199,17 +199,17 @@ export class Backend extends Connection {
     entrants(event_id: string, o?: CallOptions): Promise<Response>;
     /** Follow the feed: `GET /v1/feed` */
     feed(o?: CallOptions & Query<"feed">): Promise<FeedPage>;
-    /** Make many calls: `POST /v1/batch` */
+    /** Send a batch: `POST /v1/batch` */
     batch(body: Batch, o?: CallOptions): Promise<BatchAnswer>;
     /** List the keys: `GET /v1/keys` */
     keys(o?: CallOptions): Promise<{ items: Key[]; }>;
-    /** Make a key: `POST /v1/keys` */
+    /** Create a key: `POST /v1/keys` */
     createKey(body: KeyRequest, o?: CallOptions): Promise<NewKey>;
     /** Revoke a key: `DELETE /v1/keys/{key_id}` */
     revokeKey(key_id: string, o?: CallOptions): Promise<void>;
-    /** Read what operators did: `GET /v1/audit` */
+    /** Read the audit log: `GET /v1/audit` */
     audit(o?: CallOptions & Query<"audit">): Promise<AuditPage>;
-    /** Ask who one is: `GET /v1/caller` */
+    /** Identify the caller: `GET /v1/caller` */
     caller(o?: CallOptions): Promise<Caller>;
 }
 

@@ -106,239 +106,238 @@ export type Interruption = {
 };
 export interface components {
 	schemas: {
-		/** The event: `venue_id:event_date[:show_time]`. */
+		/** The event id: `venue_id:event_date[:show_time]`. */
 		EventID: string;
 		/** Money */
 		Money: {
 			/** In the currency's minor units. */
 			amount: number;
-			/** Three letters of ISO 4217, such as `EUR`. */
+			/** A three-letter ISO 4217 code, such as `EUR`. */
 			currency: string;
 		};
 		/**
-		 * An answer with a status from 400 on is `application/problem+json` (RFC 9457). Programs decide by `code`, people
-		 * read `detail`. Each call lists its own codes, and not those that come from any call. A 503 has a header `Retry-After`,
-		 * in seconds. `outcome` tells what became of a write:
+		 * Responses with status 400 or above are `application/problem+json` (RFC 9457). Branch on `code` in your application, and show
+		 * `detail` to people. Each operation lists its own codes, but not those that any request can return. A 503 includes a
+		 * `Retry-After` header, in seconds. For writes, `outcome` says whether the write took effect:
 		 *
-		 * | `outcome` | the write | do |
+		 * | `outcome` | the write | what to do |
 		 * |---|---|---|
 		 * | `not_applied` | had no effect | |
-		 * | `unknown` | may have taken effect: its answer was lost | repeat it with its `Idempotency-Key`, at any node. While a node waits for a leader, it repeats the write itself |
+		 * | `unknown` | may have taken effect, but its result was lost | retry it on any node with the same `Idempotency-Key`. A node that is waiting for a leader retries the write itself |
 		 * | `applied` | took effect | |
 		 */
 		Problem: {
 			/** @constant */
 			type: "about:blank";
-			/** The same for each `code`. */
+			/** A short summary, fixed for each `code`. */
 			title: string;
 			status: number;
-			/** What happened, for people. */
+			/** A human-readable explanation. */
 			detail: string;
-			/** One of those below. */
+			/** One of the codes below. */
 			code: string;
-			/** The entry of this page that the error is explained in. */
+			/** A link to this error's entry on this page. */
 			help?: string;
-			/** The same request may succeed in a moment. */
+			/** Whether the same request may succeed if retried shortly. */
 			retryable: boolean;
 			/**
-			 * Of a write.
+			 * For writes: whether the write took effect.
 			 */
 			outcome?: "not_applied" | "unknown" | "applied";
-			/** The field, parameter or header that is wrong. */
+			/** The invalid field, parameter or header. */
 			field?: string;
-			/** How many bytes a body may have, or how many seats and places a holder. */
+			/** The maximum body size in bytes, or the maximum number of seats and places per holder. */
 			limit?: number;
-			/** The event that is in the way. */
+			/** The conflicting event. */
 			event_id?: components["schemas"]["EventID"];
 			/** That event's version. */
 			version?: number;
-			/** The seats that are in the way. */
+			/** The conflicting seats. */
 			conflicts?: {
 				seat_id: string;
 				status: "available" | "held" | "booked" | "blocked";
-				/** With `version_conflict`: at the last change of the seat. */
+				/** With `version_conflict`: the version at the seat's last change. */
 				version?: number;
 			}[];
-			/** The standing areas that are in the way. */
+			/** The conflicting standing areas. */
 			areas?: {
 				area_id: string;
 				/** With `seats_unavailable`: how many places are free. */
 				left?: number;
-				/** With `version_conflict`: at the last change of the area. */
+				/** With `version_conflict`: the version at the area's last change. */
 				version?: number;
 			}[];
-			/** Groups of as many seats side by side, of the same category, nearest first. Nobody keeps them for you. */
+			/** Groups of the same number of adjacent seats in the same category, nearest first. They are not held for you. */
 			alternatives?: string[][];
-			/** With `"accept":"suggest"`: a free seat in place of each that is gone. */
+			/** With `"accept":"suggest"`: a free substitute for each unavailable seat. */
 			suggested?: {
 				wanted: string;
 				got: string;
 			}[];
-			/** The seats that the chart does not have, that would be left over, or that are missing of a whole table. */
+			/** The seats that are not in the chart, that would be left isolated, or that are needed to complete a table. */
 			seat_ids?: string[];
-			/** With `limit_exceeded`: how many seats and places the holder has already. */
+			/** With `limit_exceeded`: how many seats and places the holder already has. */
 			has?: number;
-			/** With `claim_size`: how many seats and places were asked for. */
+			/** With `claim_size`: how many seats and places were requested. */
 			quantity?: number;
-			/** With `claim_size`: the fewest that one claim may have. */
+			/** With `claim_size`: the minimum per claim. */
 			min_per_claim?: number;
-			/** With `claim_size`: the most. */
+			/** With `claim_size`: the maximum per claim. */
 			max_per_claim?: number;
-			/** With `already_waiting`: the holder's entry of the waiting list. */
+			/** With `already_waiting`: the holder's waiting list entry. */
 			entry_id?: string;
-			/** With `payment_declined`: whether the buyer still has the seats, and can try again. */
+			/** With `payment_declined`: whether the seats are still held, so that the buyer can try again. */
 			still_held?: boolean;
-			/** With `payment_declined`: why, if the buyer can act on that. */
+			/** With `payment_declined`: the reason, if the buyer can act on it. */
 			decline_code?: string;
-			/** With `tickets_missing`: the type that is only sold together with others. */
+			/** With `tickets_missing`: the ticket type that cannot be sold on its own. */
 			ticket_type?: string;
-			/** With `tickets_missing`: the types of which one is needed. Absent if any will do that needs no other itself. */
+			/** With `tickets_missing`: the ticket types, one of which is required. Absent if any type that can be sold on its own qualifies. */
 			needs?: string[];
-			/** With `event_cancelled`: why, for people. */
+			/** With `event_cancelled`: the human-readable reason. */
 			reason?: string;
-			/** With `not_on_sale`: true once the sale is over, absent before it begins. */
+			/** With `not_on_sale`: true if the sale has ended, absent if it has not begun. */
 			sale_over?: boolean;
-			/** When it ended. */
+			/** When the sale ended. */
 			offsale_at?: string;
-			/** With `payment_required`: the difference. */
+			/** With `payment_required`: the price difference. */
 			amount?: components["schemas"]["Money"];
-			/** With `amount_mismatch`: what the payment is over. */
+			/** With `amount_mismatch`: the amount of the payment. */
 			paid?: components["schemas"]["Money"];
-			/** What the seats cost. */
+			/** The amount due for the seats. */
 			due?: components["schemas"]["Money"];
-			/** With `already_checked_in`: the check-in that the ticket has. */
+			/** With `already_checked_in`: the ticket's existing check-in. */
 			checkin_id?: string;
-			/** When that was. */
+			/** When the ticket was checked in. */
 			checked_in_at?: string;
-			/** Where that was. */
+			/** Where the ticket was checked in. */
 			door?: string;
-			/** With `bad_chart`: the mistakes, at most 10,000. */
+			/** With `bad_chart`: the errors, at most 10,000. */
 			problems?: {
 				/** A line, a cell or a field. */
 				where: string;
 				problem: string;
 			}[];
-			/** How many mistakes there are if `problems` does not have them all. */
+			/** The total number of errors, if `problems` is truncated. */
 			problems_total?: number;
-			/** Finds an `internal` error in the server's log. */
+			/** Identifies an `internal` error in the server's log. */
 			id?: string;
-			/** With `check_required`: what proves that no program asks. */
+			/** With `check_required`: the challenge to solve. */
 			check?: components["schemas"]["Check"];
 		};
-		/** What a buyer answers, to prove that it is no program. People, not programs explains it. The JavaScript client answers `work` by itself. */
+		/** A challenge that a buyer solves to pass bot protection. The JavaScript client solves `work` challenges automatically. */
 		Check: {
 			/**
-			 * Work for the browser, or a widget that a service has made.
+			 * Proof of work in the browser, or a third-party verification widget.
 			 */
 			kind: "work" | "verifier";
-			/** With `work`: a challenge of ALTCHA, version 2. The answer is `{"challenge":…,"solution":…}` in Base64. */
+			/** With `work`: an ALTCHA version 2 challenge. Respond with `{"challenge":…,"solution":…}` in Base64. */
 			challenge?: {
 				[key: string]: unknown;
 			};
-			/** With `verifier`: the service's name, such as `turnstile`. The answer is the text that its widget gives. */
+			/** With `verifier`: the name of the service, such as `turnstile`. Respond with the token that its widget produces. */
 			verifier?: string;
-			/** What the widget needs. */
+			/** The value needed to set up the widget. */
 			site_key?: string;
 		};
 		ChartMove: {
-			/** The chart that the event is to have, as it is stored now. */
+			/** The new chart. The currently stored version is used. */
 			chart_id: string;
-			/** New ids of seats and areas, by the ids that they had. */
+			/** Maps old seat and area ids to new ones. */
 			renamed?: {
 				[key: string]: string;
 			};
-			/** Prices of categories of the new chart. All others keep theirs. */
+			/** Prices for categories of the new chart. Other categories keep their prices. */
 			prices?: {
 				[key: string]: components["schemas"]["Money"];
 			};
-			/** The `settings_version` that the change is for. If the event has another one by now, nothing changes: 409 `settings_changed`. */
+			/** The expected `settings_version`. If it does not match, nothing changes and the response is 409 `settings_changed`. */
 			if_version?: number;
 		};
 		/**
-		 * Usher's own form. A chart has at least one seat or area, and at most 1,000,000 seats. The order of sections, rows and
-		 * seats is that of packed maps and live updates.
+		 * Usher's native chart format. A chart has at least one seat or area, and at most 1,000,000 seats. The order of its sections,
+		 * rows and seats determines the order in packed maps and live updates.
 		 *
-		 * Names have at most 128 characters. When a chart is stored, names of sections, rows and seats may also be numbers: 14
-		 * becomes `"14"`.
+		 * Names are at most 128 characters. On upload, section, row and seat names can also be numbers: 14 becomes `"14"`.
 		 *
-		 * A chart can have floors, and views from its seats.
+		 * A chart can include floors and seat views.
 		 */
 		Chart: {
 			name?: string;
 			/** Price levels. */
 			categories?: components["schemas"]["ChartCategory"][];
 			sections?: components["schemas"]["ChartSection"][];
-			/** Standing room. */
+			/** Standing areas. */
 			areas?: components["schemas"]["ChartArea"][];
-			/** What people look at, such as the stage. `best` chooses seats near the first one. */
+			/** What the audience faces, such as the stage. `best` prefers seats near the first focal point. */
 			focal_points?: {
 				x: number;
 				y: number;
 			}[];
 		};
 		ChartCategory: {
-			/** Prices of an event are given by this name. */
+			/** An event's prices refer to this name. */
 			name: string;
-			/** As CSS writes it: `#fa0`, `#0072b2`, `orange`. An answer has the form with `#`, or `""`. */
+			/** A CSS color: `#fa0`, `#0072b2`, `orange`. Responses use the `#` form, or `""`. */
 			color?: string;
 		};
 		ChartSection: {
-			/** Unique in the chart. */
+			/** Unique within the chart. */
 			name: string;
-			/** The name of its floor. All sections and areas of a chart have one, or none has. Floors may lie over each other. */
+			/** The name of its floor. Either all sections and areas in a chart have a floor, or none does. Floors can overlap. */
 			floor?: string;
-			/** The address of a picture of what people see from here: `https://…`, `http://…`, or a path on the origin of the page, `/…`. At most 512 bytes. Usher never fetches it. */
+			/** The URL of an image of the view from here: `https://…`, `http://…`, or a path on the page's origin, `/…`. At most 512 bytes. Usher never fetches it. */
 			view?: string;
-			/** Where its name stands. Default: the middle of its seats. */
+			/** The position of its label. Defaults to the center of its seats. */
 			x?: number;
 			y?: number;
 			rows: {
-				/** Unique in the section. It may be empty. */
+				/** Unique within the section. Can be empty. */
 				name: string;
-				/** The seats are sold only together: a table, or a box of at most 1,000 seats. Absent when false. */
+				/** The seats are only sold together, as a table or box of at most 1,000 seats. Absent when false. */
 				whole?: boolean;
-				/** In place of its section's. */
+				/** Overrides the section's value. */
 				view?: string;
-				/** From one end of the row to the other. */
+				/** In order from one end of the row to the other. */
 				seats: components["schemas"]["ChartSeat"][];
 			}[];
 		};
 		ChartSeat: {
-			/** 1 to 64 of `A-Z a-z 0-9 . _ -`, unique in the chart, among its areas too. */
+			/** 1 to 64 characters from `A-Z a-z 0-9 . _ -`. Unique among the chart's seats and areas. */
 			seat_id: string;
-			/** As it stands on the seat. */
+			/** The number shown on the seat. */
 			number: string;
 			/** One of `categories`. */
 			category: string;
-			/** To the right, in any unit. The seats of a section have `x` and `y` all or none. Without them the chart is laid out. */
+			/** Increases to the right, in any unit. Within a section, either all seats have `x` and `y`, or none does. Without coordinates, the layout is generated. */
 			x?: number;
 			/** Down. */
 			y?: number;
-			/** For a wheelchair. These marks are absent when false. */
+			/** A wheelchair space. This flag and the following ones are absent when false. */
 			accessible?: boolean;
-			/** Beside an accessible seat. */
+			/** Next to an accessible seat. */
 			companion?: boolean;
 			restricted_view?: boolean;
-			/** In place of its row's and its section's. */
+			/** Overrides the row's and section's value. */
 			view?: string;
 		};
 		ChartArea: {
-			/** As a `seat_id`. */
+			/** Same format as a `seat_id`. */
 			area_id: string;
 			name: string;
 			/** One of `categories`. */
 			category: string;
 			/** People. */
 			capacity: number;
-			/** As a section's. */
+			/** The same as for a section. */
 			floor?: string;
-			/** Its middle. */
+			/** The position of its center. */
 			x?: number;
 			y?: number;
 		};
 		/**
-		 * A chart in which the values that the seats of a row share stand once. `expandChart` in `/client/chart.js` of a
-		 * running server makes it a Chart. A chart's bytes in this form will not change, so caches may keep it, too.
+		 * A chart that stores values shared by a row's seats only once. `expandChart`, in a running server's `/client/chart.js`,
+		 * converts it to a Chart. A chart's compact encoding is stable, so it can be cached too.
 		 */
 		CompactChart: {
 			name: string;
@@ -359,31 +358,31 @@ export interface components {
 		};
 		CompactRow: {
 			name: string;
-			/** Its seats are sold only together. */
+			/** The row's seats are only sold together. */
 			whole?: boolean;
 			view?: string;
-			/** How many seats it has. */
+			/** The number of seats in the row. */
 			n: number;
-			/** The first seat's number, if the others count on from it. Otherwise all numbers. */
+			/** The first seat's number if the numbers are consecutive, otherwise all numbers. */
 			numbers: number | string[];
-			/** The text before the number in each `seat_id`, if it is the same. Otherwise all ids. */
+			/** The prefix before the number in each `seat_id` if all seats share it, otherwise all ids. */
 			ids: string | string[];
-			/** The index in `categories`, from 0: one for all seats, or one for each. */
+			/** A zero-based index into `categories`: one for the whole row, or one per seat. */
 			category: number | number[];
-			/** Marked seats, by their index in the row. Each value is a sum: 1 for `accessible`, 2 for `companion`, 4 for `restricted_view`. */
+			/** Seat flags, keyed by index in the row. Each value is a bit mask: 1 for `accessible`, 2 for `companion`, 4 for `restricted_view`. */
 			marked?: {
 				[key: string]: number;
 			};
-			/** Whole hundredths. The first number is the first seat's `x`, the second how far the next seat is from it. Each further number is how much a distance differs from the one before it. */
+			/** Integers in hundredths, delta-of-delta encoded. The first number is the first seat's `x`, and the second is the distance to the next seat. Each further number is the difference between a distance and the previous one. */
 			x?: number[];
 			/** Likewise. */
 			y?: number[];
-			/** The views of seats that have their own, by their index in the row. */
+			/** Per-seat views, keyed by index in the row. */
 			views?: {
 				[key: string]: string;
 			};
 		};
-		/** What was understood of a chart. */
+		/** A summary of an imported chart. */
 		ChartReport: {
 			chart_id: string;
 			seats: number;
@@ -391,22 +390,22 @@ export interface components {
 			categories: number;
 			areas: number;
 			rows: number;
-			/** Of the chart as it is answered, in hex. Equal charts have the same. */
+			/** The hex SHA-256 of the chart as the API returns it. Identical charts have the same hash. */
 			sha256: string;
 			/**
-			 * What the file was taken for.
+			 * The detected file format.
 			 */
 			format: "usher" | "csv" | "tsv" | "xlsx" | "ods" | "pretix" | "seatsio";
-			/** Probable mistakes, at most 100. */
+			/** Up to 100 likely errors. */
 			warnings: components["schemas"]["Warning"][];
 			contents: components["schemas"]["ChartContents"];
 			/** True if nothing was stored, absent otherwise. */
 			dry_run?: boolean;
 		};
-		/** Its lists are in the chart's order, and have at most 5,000 entries each. */
+		/** Its lists are in chart order, with at most 5,000 entries each. */
 		ChartContents: {
 			seats: number;
-			/** So many of the seats are marked so, and likewise below. */
+			/** The number of seats with this flag. The following fields count the other flags. */
 			accessible: number;
 			companion: number;
 			restricted_view: number;
@@ -435,93 +434,93 @@ export interface components {
 				capacity: number;
 			}[];
 		};
-		/** What is possible, but probably a mistake. */
+		/** Something that is valid but probably unintended. */
 		Warning: {
 			/** A line, a cell or a field, such as `line 5` or `prices.Rear`. */
 			where: string;
-			/** For people. */
+			/** Human-readable text. */
 			problem: string;
 		};
 		EventSpec: {
-			/** Your own name for the place: 1 to 64 of `A-Z a-z 0-9 . _ -`. */
+			/** Your own id for the venue: 1 to 64 characters from `A-Z a-z 0-9 . _ -`. */
 			venue_id: string;
-			/** Such as `2030-05-01`. */
+			/** For example, `2030-05-01`. */
 			event_date: string;
-			/** When it starts, such as `19:30`. It is a part of the id, so a venue can have several events a day. A hotel night has none. */
+			/** The start time, such as `19:30`. It is part of the id, so a venue can have several events per day. Omit it for a hotel night. */
 			show_time?: string;
 			/**
-			 * Where `event_date` and `show_time` are: a name such as `Europe/Berlin`. A time that daylight saving skips is refused.
+			 * The time zone of `event_date` and `show_time`, such as `Europe/Berlin`. A time skipped by daylight saving is rejected.
 			 * @default UTC
 			 */
 			timezone?: string;
 			/** The seat map. */
 			chart_id: string;
-			/** For people. At most 200 bytes. */
+			/** The display name, at most 200 bytes. */
 			name?: string;
-			/** Groups events, such as the nights of a tour, which can then share a waiting room. Written like `venue_id`. */
+			/** Groups related events, such as the nights of a tour, so that they can share a waiting room. Same format as `venue_id`. */
 			series?: string;
-			/** When the sale begins: `2026-12-01T09:00:00Z`, or a local time of `timezone` such as `2026-12-01 10:00`. Default: at once. */
+			/** When the sale begins: `2026-12-01T09:00:00Z`, or a local time in `timezone` such as `2026-12-01 10:00`. Defaults to immediately. */
 			onsale_at?: string;
-			/** When it ends, written in the same ways. Default: at the end of `event_date`. */
+			/** When the sale ends, in the same formats. Defaults to the end of `event_date`. */
 			offsale_at?: string;
 			/**
-			 * How long a hold lasts, if its reservation does not say.
+			 * The default duration of a hold.
 			 * @default 480
 			 */
 			hold_seconds?: number;
-			/** By category of the chart: `{"Stalls":{"amount":2500,"currency":"EUR"}}` is 25.00 EUR. An event has one currency. A category without a price is free, with a warning; one with a price of 0 is free without. A price below what any payment method can charge is refused. */
+			/** Prices by chart category: `{"Stalls":{"amount":2500,"currency":"EUR"}}` is 25.00 EUR. An event has a single currency. A category without a price is free and produces a warning; set its price to 0 to avoid the warning. A price below the minimum charge of every payment method is rejected. */
 			prices?: {
 				[key: string]: components["schemas"]["Money"];
 			};
-			/** Prices by ticket type, then by category: `{"child":{"Stalls":{"amount":1200,"currency":"EUR"}}}`. A category without a price there costs what `prices` says, so `{"member":{}}` is a type at the usual prices. */
+			/** Prices by ticket type, then by category: `{"child":{"Stalls":{"amount":1200,"currency":"EUR"}}}`. Categories not listed fall back to `prices`, so `{"member":{}}` defines a type with the standard prices. */
 			ticket_types?: {
 				[key: string]: components["schemas"]["Prices"];
 			};
-			/** Prices for the seats of a channel, by its name. What they leave out is as for all other seats. */
+			/** Prices for each channel's seats, keyed by channel name. Anything not listed falls back to the standard prices. */
 			channel_prices?: {
 				[key: string]: components["schemas"]["ChannelPrices"];
 			};
-			/** Prices of single seats, by seat id, in place of those of their category. */
+			/** Prices for individual seats, keyed by seat id. They override the category price. */
 			seat_prices?: {
 				[key: string]: components["schemas"]["SeatPrice"];
 			};
-			/** What is charged besides the prices, by name: `{"service":{"per":"ticket","amount":{"amount":150,"currency":"EUR"}}}`. At most 20. */
+			/** Up to 20 additional charges, keyed by name: `{"service":{"per":"ticket","amount":{"amount":150,"currency":"EUR"}}}`. */
 			fees?: {
 				[key: string]: components["schemas"]["Fee"];
 			};
-			/** Codes that make a reservation cheaper: `{"SUMMER":{"percent":10,"uses":100}}`. Capitals, and blanks around a code, do not count. Only their list shows them. */
+			/** Discount codes: `{"SUMMER":{"percent":10,"uses":100}}`. Case and surrounding spaces are ignored. Codes are returned only by the voucher list. */
 			vouchers?: {
 				[key: string]: components["schemas"]["Voucher"];
 			};
-			/** Which ticket types are only sold together with others, by type: `{"child":{"needs":["adult"],"per_needed":3}}`. */
+			/** Ticket types that can only be sold together with others, keyed by type: `{"child":{"needs":["adult"],"per_needed":3}}`. */
 			ticket_rules?: {
 				[key: string]: components["schemas"]["TicketRule"];
 			};
 			/**
-			 * Leaves the seats with the buyer until the hold expires after a card was declined, for a second try. Otherwise a decline releases them.
+			 * After a declined card, keeps the seats held until the hold expires, so that the buyer can try again. By default, a decline releases them.
 			 * @default false
 			 */
 			keep_after_decline?: boolean;
 			/**
-			 * The `mode` of reservations that name none.
+			 * The default `mode` for reservations.
 			 * @default direct
 			 */
 			strategy?: "direct" | "skip_locked" | "optimistic" | "lease" | "queue" | "auto";
 			/**
-			 * Whether a reservation may leave over a single free seat between others: `avoid` is only if there is no other choice.
+			 * Whether a reservation may leave an isolated single seat. `avoid` allows it only if there is no alternative.
 			 * @default allow
 			 */
 			orphans?: "allow" | "avoid" | "forbid";
-			/** How much one holder may have, and one claim may ask for. Default: no limit. */
+			/** Limits per holder and per claim. By default, there are none. */
 			limits?: components["schemas"]["Limits"];
-			/** Seats for buyers who know a key, by name: `{"fanclub":{"key":"open sesame","sections":["west-1"]}}`. A name has 1 to 64 of `A-Z a-z 0-9 . _ -`. At most 255. The event is never on sale without them. */
+			/** Up to 255 sets of seats reserved for buyers who know a key, keyed by name: `{"fanclub":{"key":"open sesame","sections":["west-1"]}}`. A name is 1 to 64 characters from `A-Z a-z 0-9 . _ -`. Channels are in place before the event goes on sale. */
 			channels?: {
 				[key: string]: components["schemas"]["Channel"];
 			};
-			/** Lets buyers in a few at a time. Without it, everybody may buy at once. */
+			/** Admits buyers a few at a time. Without a waiting room, everyone can buy at once. */
 			waiting_room?: components["schemas"]["WaitingRoom"];
 		};
-		/** Settings as for a new event. `null` removes one. */
+		/** The same settings as for a new event. `null` removes a setting. */
 		EventChange: {
 			/** The new date of a postponed event. */
 			event_date?: string;
@@ -530,7 +529,7 @@ export interface components {
 			onsale_at?: string | null;
 			offsale_at?: string | null;
 			hold_seconds?: number | null;
-			/** Only the categories that are named change. */
+			/** Only the listed categories are changed. */
 			prices?: {
 				[key: string]: components["schemas"]["Money"] | null;
 			} | null;
@@ -571,20 +570,20 @@ export interface components {
 				min_per_claim?: number | null;
 				max_per_claim?: number | null;
 			} | null;
-			/** Only the channels that are named change. */
+			/** Only the listed channels are changed. */
 			channels?: {
 				[key: string]: components["schemas"]["Channel"] | null;
 			} | null;
-			/** The `settings_version` that the change is for. If the event has another one by now, nothing changes: 409 `settings_changed`. */
+			/** The expected `settings_version`. If it does not match, nothing changes and the response is 409 `settings_changed`. */
 			if_version?: number;
 		};
-		/** By category. */
+		/** Keyed by category. */
 		Prices: {
 			[key: string]: components["schemas"]["Money"];
 		};
 		ChannelPrices: {
 			prices?: components["schemas"]["Prices"];
-			/** By ticket type, then by category. */
+			/** Keyed by ticket type, then by category. */
 			ticket_types?: {
 				[key: string]: components["schemas"]["Prices"];
 			};
@@ -592,114 +591,115 @@ export interface components {
 		SeatPrice: {
 			amount: number;
 			currency: string;
-			/** For types that cost something else on this seat. */
+			/** Overrides for ticket types that have a different price on this seat. */
 			ticket_types?: {
 				[key: string]: components["schemas"]["Money"];
 			};
 		};
-		/** Has either `amount` or `percent`. */
+		/** Requires either `amount` or `percent`. */
 		Fee: {
 			/**
-			 * A fee per `ticket` is given back with it, one per `booking` with the last place. A reservation of several events has the fees of each.
+			 * A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event's fees.
 			 */
 			per: "ticket" | "booking";
 			amount?: components["schemas"]["Money"];
-			/** Of what the places cost after the discount. At most two decimals. */
+			/** A percentage of the discounted price of the places, with at most two decimals. */
 			percent?: number;
 		};
-		/** Has either `amount` or `percent`. It takes off at most what the places cost, and nothing from fees. */
+		/** Requires either `amount` or `percent`. The discount is capped at the price of the places, and does not apply to fees. */
 		Voucher: {
 			amount?: components["schemas"]["Money"];
 			percent?: number;
-			/** How many holds and bookings may use it at a time. One that ends frees its use. Default: any number. */
+			/** How many holds and bookings may use the voucher at once. A use is freed when its hold or booking ends. Unlimited by default. */
 			uses?: number;
 		};
 		TicketRule: {
-			/** One of these types must be in the same reservation, for the same event. Default: a ticket of no type, or of a type without a rule. */
+			/** The same reservation must include one of these types for the same event. Defaults to any ticket with no type, or with a type that has no rule. */
 			needs?: string[];
-			/** How many may come with each of those. Default: any number. */
+			/** The maximum number of these tickets per required ticket. Unlimited by default. */
 			per_needed?: number;
 		};
 		/**
-		 * Seats for buyers who show its key as `channel_key`. A new channel needs `key`, and `seat_ids` or `sections`. In a change,
-		 * what is left out stays, and `seat_ids` and `sections` together replace all its seats. Blocked
-		 * seats lists them.
+		 * Seats reserved for buyers who send the channel's key as `channel_key`. A new channel requires `key`, and `seat_ids` or
+		 * `sections`. In an update, omitted fields are unchanged, and `seat_ids` and `sections` together replace all the channel's
+		 * seats. Blocked seats lists them.
 		 */
 		Channel: {
-			/** In printable ASCII, and that of no other channel. Usher keeps only a hash of it. */
+			/** Printable ASCII, and unique among the channels. Usher stores only its hash. */
 			key?: string;
-			/** It gets these, also if they are blocked or of another channel. If one was held or booked outside the channel, the answer is 409 `seats_unavailable`. */
+			/** Seats to assign, even if they are blocked or belong to another channel. If one was held or booked outside the channel, the response is 409 `seats_unavailable`. */
 			seat_ids?: string[];
-			/** It gets the seats of these sections that are on sale to everybody now, and keeps those that it has there. */
+			/** Assigns the seats in these sections that are currently on general sale. The channel keeps any seats it already has there. */
 			sections?: string[];
 		};
-		/** Has at least one of these. A claim outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`, and so does such a party for the waiting list. */
+		/** Requires at least one field. A claim or waiting list party outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`. */
 		Limits: {
-			/** How many seats and places a holder may have, held and booked together. */
+			/** The maximum number of seats and places per holder, held and booked combined. */
 			per_holder?: number;
-			/** The fewest seats and places of the event in one reservation. */
+			/** The minimum number of the event's seats and places per reservation. */
 			min_per_claim?: number;
-			/** The most. */
+			/** The maximum number per reservation. */
 			max_per_claim?: number;
 		};
 		/**
-		 * Lets buyers in a few at a time: how it works. It opens at the event's `onsale_at`, or at once if
-		 * there is none.
+		 * Admits buyers a few at a time; see how it works. It opens at the event's `onsale_at`, or
+		 * immediately if that is not set.
 		 *
-		 * Choose the numbers by what your shop and the payments can take.
+		 * Choose the numbers to match the capacity of your shop and
+		 * payment provider.
 		 */
 		WaitingRoom: {
-			/** How many buyers may be inside at once: admitted, and not finished yet. */
+			/** The maximum number of buyers who are admitted and have not finished. */
 			max_active: number;
-			/** How many are admitted in any 60 seconds, at most. */
+			/** The maximum number of admissions in any 60 seconds. */
 			new_per_minute: number;
 			/**
-			 * How long a buyer may stay, from the first reservation on.
+			 * The length of a buyer's session, from the first reservation.
 			 * @default 600
 			 */
 			session_seconds?: number;
 			/**
-			 * How long an admitted buyer has to begin.
+			 * How long an admitted buyer has to start the session.
 			 * @default 120
 			 */
 			first_use_seconds?: number;
 			/**
-			 * Whether those who come before the opening are put in a random order. Without it, they stand in line in the order of their arrival.
+			 * Whether buyers who arrive before the opening are put in random order. Otherwise, they queue in order of arrival.
 			 * @default true
 			 */
 			lobby?: boolean;
-			/** Lanes for groups of buyers, at most 16. `{"gold":"3:1"}` admits one gold buyer for every three others. Both numbers are 1 to 1,000. */
+			/** Up to 16 priority lanes for groups of buyers. `{"gold":"3:1"}` admits one gold buyer for every three others. Both numbers range from 1 to 1,000. */
 			tiers?: {
 				[key: string]: string;
 			};
 			/**
-			 * `auto` admits fewer than `new_per_minute` while claims take long (p99 over 250 ms), and more again when they do not.
+			 * `auto` lowers the admission rate below `new_per_minute` while claims are slow (p99 above 250 ms), and raises it when they recover.
 			 * @default fixed
 			 */
 			pace?: "fixed" | "auto";
 			/**
-			 * `series` is one waiting room, one place and one admission for up to 16 events of the series. Their `waiting_room` must be equal. Default: `series` if the event has one.
+			 * With `series`, up to 16 events of a series share one waiting room, with one place and one admission per buyer. Their `waiting_room` settings must be identical. Defaults to `series` if the event belongs to one.
 			 */
 			scope?: "event" | "series";
 			/**
-			 * Only people with the code of an invitation may join.
+			 * Only people with an invitation code may join.
 			 * @default false
 			 */
 			invited_only?: boolean;
-			/** Addresses of your own shop to which buyers may be sent back: absolute https addresses of at most 500 bytes (http on this machine only), without a query. Scheme, host and port must be equal, and the path must be this one or below it. */
+			/** URLs of your own shop that buyers may be redirected to. Each is an absolute https URL (http only for localhost) of at most 500 bytes, without a query. A redirect must have the same scheme, host and port, and the same path or one below it. */
 			return_urls?: string[];
 		};
-		/** Settings are as they were given. Those that were not given have their default, or are absent. */
+		/** Settings are returned as they were given. Omitted settings have their default value or are absent. */
 		Event: {
 			event_id: components["schemas"]["EventID"];
 			venue_id: string;
 			event_date: string;
 			show_time?: string;
 			timezone: string;
-			/** Midnight in `timezone`, if the event has no `show_time`. */
+			/** Midnight in `timezone` if the event has no `show_time`. */
 			starts_at: string;
 			chart_id: string;
-			/** Names the chart that the event has: `GET /v1/charts/{chart_id}?sha256=`. */
+			/** Identifies the event's chart, for `GET /v1/charts/{chart_id}?sha256=`. */
 			chart_sha256: string;
 			name?: string;
 			series?: string;
@@ -707,7 +707,7 @@ export interface components {
 			/** Absent if the sale has no end. */
 			offsale_at?: string;
 			hold_seconds: number;
-			/** By category. */
+			/** Keyed by category. */
 			prices?: {
 				[key: string]: components["schemas"]["Money"];
 			};
@@ -732,13 +732,13 @@ export interface components {
 			limits?: components["schemas"]["Limits"];
 			waiting_room?: components["schemas"]["WaitingRoom"];
 			created_at: string;
-			/** Grows with each change of the settings above, from 1. Sales do not change it. */
+			/** Starts at 1 and increases with each change to the settings above. Sales do not affect it. */
 			settings_version: number;
-			/** Changes only when the event is restored from a backup. Versions of different epochs cannot be compared. */
+			/** Changes only when the event is restored from a backup. Versions from different epochs are not comparable. */
 			epoch: string;
-			/** Counts the changes of seats. */
+			/** Increases with each change to the seats. */
 			version: number;
-			/** How many there are. */
+			/** The total number. */
 			seats: {
 				total: number;
 				available: number;
@@ -746,7 +746,7 @@ export interface components {
 				booked: number;
 				blocked: number;
 			};
-			/** Standing areas, in the chart's order. */
+			/** Standing areas, in chart order. */
 			areas?: {
 				area_id: string;
 				capacity: number;
@@ -757,34 +757,34 @@ export interface components {
 			/** True while the node has no leader, absent otherwise. */
 			stale?: boolean;
 			/**
-			 * `ended`: it began at least 24 h ago, and its sale is over.
+			 * `ended` means that the event started at least 24 h ago and its sale is over.
 			 */
 			status: "open" | "cancelled" | "ended";
 			cancelled_at?: string;
 			cancel_reason?: string;
-			/** How far the refunds of a cancelled event are, one for each booking with a price. Absent if no money goes back. */
+			/** Refund progress for a cancelled event, counting one refund per priced booking. Absent if there is nothing to refund. */
 			refunds?: {
 				total: number;
 				done: number;
-				/** The payment provider refuses them. Usher goes on trying. */
+				/** Refunds that the payment provider is rejecting. Usher keeps retrying them. */
 				failed: number;
 			};
-			/** The seats of each channel, by its name. Only in the answers that create and change the event, because everybody may read an event. */
+			/** Each channel's seats, keyed by name. Because events are public, this appears only in responses to creating or updating the event. */
 			channels?: {
 				[key: string]: {
 					total: number;
-					/** To buyers who know the key. */
+					/** Available to buyers who know the key. */
 					available: number;
 					held: number;
 					booked: number;
 				};
 			};
-			/** Probable mistakes. Only in the answers that create the event, or change its prices or its chart. */
+			/** Likely configuration errors. Only in responses to creating the event or changing its prices or chart. */
 			warnings?: components["schemas"]["Warning"][];
 		};
 		EventPage: {
 			items: components["schemas"]["Event"][];
-			/** Pass it as `after` to get the next page. Absent on the last one. */
+			/** Pass this as `after` to get the next page. Absent on the last page. */
 			next?: string;
 		};
 		SeatList: {
@@ -805,7 +805,7 @@ export interface components {
 			number: string;
 			category: string;
 			status: "available" | "held" | "booked" | "blocked";
-			/** The event's version when the seat last changed, 0 if it never did. Only with `versions=1`. */
+			/** The event version at the seat's last change, or 0 if it has never changed. Only with `versions=1`. */
 			version?: number;
 		};
 		Area: {
@@ -816,25 +816,25 @@ export interface components {
 			free: number;
 			held: number;
 			booked: number;
-			/** As that of a seat. */
+			/** The same as for a seat. */
 			version?: number;
 		};
 		BlockRequest: {
 			/**
-			 * `block` takes seats off sale, `unblock` puts them on sale to everybody. Both take them out of their channel. `allot` keeps them for `channel`.
+			 * `block` takes seats off sale, and `unblock` puts them on general sale. Both remove them from their channel. `allot` assigns them to `channel`.
 			 */
 			action: "block" | "unblock" | "allot";
 			seat_ids: string[];
-			/** For operators. At most 255 bytes. */
+			/** A note for operators, at most 255 bytes. */
 			reason?: string;
-			/** With `allot`: the name of the channel, of `A-Z a-z 0-9 . _ -`. An event has at most 255. */
+			/** With `allot`: the channel name, using `A-Z a-z 0-9 . _ -`. An event can have at most 255 channels. */
 			channel?: string;
-			/** With `allot`: what buyers must show, in printable ASCII. Another key for the same channel replaces the old one. The log has only a hash of it. */
+			/** With `allot`: the key that buyers must send, in printable ASCII. A new key for an existing channel replaces the old one. The log stores only its hash. */
 			channel_key?: string;
 		};
 		BlockResult: {
 			event_id: components["schemas"]["EventID"];
-			/** How many seats were not so before. */
+			/** How many seats changed state. */
 			changed: number;
 			version: number;
 		};
@@ -849,17 +849,17 @@ export interface components {
 		};
 		HeatReport: {
 			event_id: components["schemas"]["EventID"];
-			/** After this time an attempt counts half. */
+			/** The time after which an attempt's weight halves. */
 			half_life_seconds: number;
-			/** `won` and `lost` together. */
+			/** The sum of `won` and `lost`. */
 			attempts: number;
 			won: number;
 			lost: number;
-			/** Connections that look there: once in the event, once in a section, once on each seat. */
+			/** Connections that are viewing it. A connection counts once per event, once per section and once per seat. */
 			viewers: number;
 			/** From 0 to 1. */
 			chance: number;
-			/** All of them, in the chart's order. */
+			/** All sections, in chart order. */
 			sections: {
 				section: string;
 				viewers: number;
@@ -868,7 +868,7 @@ export interface components {
 				lost: number;
 				chance: number;
 			}[];
-			/** The hottest first. */
+			/** Hottest first. */
 			seats: {
 				seat_id: string;
 				viewers: number;
@@ -878,61 +878,61 @@ export interface components {
 		};
 		HoldPage: {
 			items: components["schemas"]["Hold"][];
-			/** Send it as `after` to get the next page. Absent on the last one. */
+			/** Pass this as `after` to get the next page. Absent on the last page. */
 			next?: string;
 		};
 		HoldRequest: {
 			event_id?: components["schemas"]["EventID"];
-			/** These seats, each once. Seats and places are at most 1,000 together. */
+			/** The seats to hold, without duplicates. A claim can have at most 1,000 seats and places in total. */
 			seat_ids?: string[];
-			/** In place of `seat_ids`, if some are of a ticket type. */
+			/** Use instead of `seat_ids` to give seats a ticket type. */
 			seats?: components["schemas"]["SeatRequest"][];
-			/** The same as in `best` or, without that, in the only one of `areas`. */
+			/** Applies to `best` or, if there is no `best`, to the single entry in `areas`. */
 			ticket_types?: components["schemas"]["TicketCounts"];
-			/** The code of a voucher of the event. */
+			/** The code of one of the event's vouchers. */
 			voucher?: string;
-			/** The best free seats. */
+			/** Selects the best available seats. */
 			best?: components["schemas"]["BestRequest"];
-			/** Places in standing areas, each area once. */
+			/** Places in standing areas. List each area only once. */
 			areas?: components["schemas"]["AreaRequest"][];
-			/** Whom the seats are for, as the shop names them. Only a request whose token or header names the holder can leave it out. */
+			/** The shop's id for the buyer. Optional only if a token or header identifies the holder. */
 			holder_id?: string;
-			/** How long the hold lasts. Default: the event's `hold_seconds`; for a lease 30. More than 3,600 is for who runs sales, such as for an order that is paid by invoice. */
+			/** How long the hold lasts. Defaults to the event's `hold_seconds`, or 30 for a lease. Values above 3,600, as for an order paid by invoice, require permission to run sales. */
 			ttl_seconds?: number;
 			/**
-			 * The way to ask; `direct` is for exactly these seats. Default: the event's `strategy`.
+			 * The reservation mode. `direct` holds exactly the requested seats. Defaults to the event's `strategy`.
 			 */
 			mode?: "direct" | "skip_locked" | "optimistic" | "lease" | "queue" | "auto";
 			/**
-			 * What may happen to seats that are gone: a refusal, a refusal with `suggested`, or others, in mode `skip_locked`. Default: what the mode does.
+			 * How to handle unavailable seats: reject the claim, reject it with `suggested`, or substitute other seats (in mode `skip_locked`). The default depends on the mode.
 			 */
 			accept?: "exact" | "suggest" | "substitute";
-			/** The version of every one of `seat_ids`. Not with `areas`, `best` or substitutes. */
+			/** The expected version of every seat in `seat_ids`. Cannot be combined with `areas`, `best` or substitutes. */
 			expected?: components["schemas"]["SeatVersion"][];
-			/** The event's version at which seats and areas were read. Not with `best` or substitutes. */
+			/** The event version at which you read the seats and areas. Cannot be combined with `best` or substitutes. */
 			if_version?: number;
 			/**
-			 * Whether single seats may be left over. It can be stricter than the event's own rule, never laxer.
+			 * Whether the claim may leave isolated single seats. It can tighten the event's rule but not relax it.
 			 */
 			orphans?: "allow" | "avoid" | "forbid";
-			/** Opens the seats of a channel. Other seats can be had with it, too. */
+			/** Unlocks the seats of a channel. The claim can include other seats too. */
 			channel_key?: string;
-			/** The holder's, for mode `auto`: in a rush, `gold` and `platinum` are sent to the waiting room later than others. */
+			/** The holder's tier, for mode `auto`. Under heavy demand, `gold` and `platinum` holders are sent to the waiting room later than others. */
 			tier?: string;
-			/** For several events, each once, in one currency. */
+			/** One item per event, for a multi-event claim. All events must use the same currency. */
 			items?: components["schemas"]["ItemRequest"][];
 			/**
-			 * Of `items`, only the first that can be had.
+			 * Hold only the first available entry of `items`.
 			 * @default false
 			 */
 			any_of?: boolean;
 			/**
-			 * The same seats for all `items`. They need the same `best`, and events of one chart.
+			 * Hold the same seats for all `items`. The items must have the same `best`, and their events the same chart.
 			 * @default false
 			 */
 			same_seats?: boolean;
 		};
-		/** What is wanted of one of several events. The fields are those of a request for one event. */
+		/** One event's part of a multi-event claim. Its fields are the same as in a single-event request. */
 		ItemRequest: {
 			event_id: components["schemas"]["EventID"];
 			seat_ids?: string[];
@@ -950,37 +950,37 @@ export interface components {
 			/** One of the event's `ticket_types`. */
 			ticket_type?: string;
 		};
-		/** How many of the places are of which ticket type: `{"child":1}`. The others are of no type. */
+		/** The number of places per ticket type: `{"child":1}`. The rest have no type. */
 		TicketCounts: {
 			[key: string]: number;
 		};
 		BestRequest: {
-			/** How many seats. */
+			/** The number of seats. */
 			quantity: number;
 			ticket_types?: components["schemas"]["TicketCounts"];
-			/** Only its seats: a price level. */
+			/** Restricts the search to this price level. */
 			category?: string;
-			/** Only its seats. */
+			/** Restricts the search to this section. */
 			section?: string;
-			/** The seats nearest to this seat, or to this point of the chart. Default: the chart's first focal point. */
+			/** Prefer seats near this seat or this point on the chart. Defaults to the chart's first focal point. */
 			near?: string | components["schemas"]["Point"];
 			/**
-			 * Only neighbours. With false, a party of at most 100 may sit in pieces.
+			 * Require adjacent seats. If false, a party of up to 100 may be split.
 			 * @default true
 			 */
 			adjacent?: boolean;
 			/**
-			 * Whether neighbours may have an aisle between them.
+			 * Whether seats on either side of an aisle count as adjacent.
 			 * @default false
 			 */
 			across_aisle?: boolean;
 			/**
-			 * How many of the seats are to be accessible ones. Nobody gets one unasked.
+			 * How many of the seats must be accessible. Accessible seats are only assigned on request.
 			 * @default 0
 			 */
 			accessible?: number;
 			/**
-			 * How many are to be companion seats.
+			 * How many of the seats must be companion seats.
 			 * @default 0
 			 */
 			companion?: number;
@@ -993,17 +993,17 @@ export interface components {
 		AreaRequest: {
 			area_id: string;
 			quantity: number;
-			/** Only in a request. */
+			/** Only in requests. */
 			ticket_types?: components["schemas"]["TicketCounts"];
 		};
 		SeatVersion: {
 			seat_id: string;
-			/** The event's version at the last change of the seat, 0 if it never changed. */
+			/** The event version at the seat's last change, or 0 if it has never changed. */
 			version: number;
 		};
-		/** How `amount` is made up: all places and fees, less the discounts. `event_id` is there if there are several events. */
+		/** The breakdown of `amount`: all places and fees, minus discounts. `event_id` is included for multi-event holds. */
 		Price: {
-			/** One for each seat, and for each place in an area. */
+			/** One entry per seat and per place in an area. */
 			places: {
 				event_id?: components["schemas"]["EventID"];
 				seat_id?: string;
@@ -1023,55 +1023,55 @@ export interface components {
 			}[];
 		};
 		ExtendRequest: {
-			/** More than 3,600 is for who runs sales. */
+			/** Values above 3,600 require permission to run sales. */
 			ttl_seconds: number;
-			/** That of the hold; of several events, that of the first. This or `fencing_tokens` is needed. */
+			/** The hold's fencing token (the first event's, for a multi-event hold). Either this or `fencing_tokens` is required. */
 			fencing_token?: number;
 			fencing_tokens?: components["schemas"]["FencingTokens"];
 		};
-		/** For a hold of several events: the token of each, by `event_id`. */
+		/** For a multi-event hold: each event's token, keyed by `event_id`. */
 		FencingTokens: {
 			[key: string]: number;
 		};
-		/** Of several events, the fields about one event are those of the first. */
+		/** For a multi-event hold, the per-event fields describe the first event. */
 		Hold: {
 			hold_id: string;
 			event_id: components["schemas"]["EventID"];
 			seat_ids: string[];
-			/** Places in standing areas, if it has any. */
+			/** Places in standing areas, if any. */
 			areas?: components["schemas"]["AreaRequest"][];
 			holder_id: string;
 			status: "held" | "paying" | "booked" | "released" | "expired";
-			/** Grows with every grant of the event. Other systems can tell a late holder by it. */
+			/** Increases with every grant in the event. Other systems can use it to detect a stale holder. */
 			fencing_token: number;
-			/** Not in the answer to a reservation. */
+			/** Omitted from the response to a reservation. */
 			held_at?: string;
-			/** When it ends, or has ended. Absent once it is booked. */
+			/** When the hold expires or ended. Absent once it is booked. */
 			expires_at?: string;
-			/** Run countdowns from here to `expires_at`. */
+			/** Count down from this time to `expires_at`. */
 			server_time: string;
-			/** What booking it costs, in all events. Absent if none of them has prices. */
+			/** The cost of booking the hold, across all its events. Absent if none of them has prices. */
 			amount?: components["schemas"]["Money"];
 			price?: components["schemas"]["Price"];
-			/** The event's, after this change. */
+			/** The event's version after this change. */
 			version: number;
 			/**
-			 * Only of a lease: the `fencing_token` must be shown for every later step.
+			 * Set only for a lease, which requires the `fencing_token` at every later step.
 			 * @constant
 			 */
 			mode?: "lease";
-			/** Once it is booked. */
+			/** Set once the hold is booked. */
 			booking_id?: string;
-			/** Its newest payment, until 24 hours after that ended. */
+			/** The hold's latest payment, included until 24 hours after that payment ended. */
 			payment?: components["schemas"]["HoldPayment"];
-			/** The parts of several events. In answers to `items` and to `fencing_tokens` also that of a single one. */
+			/** The per-event parts of a multi-event hold. Also present for a single event if the request used `items` or `fencing_tokens`. */
 			items?: components["schemas"]["HoldItem"][];
-			/** Seats in place of those that were gone. Only in the answer to a reservation. */
+			/** Substitutes for seats that were unavailable. Only in the response to a reservation. */
 			substituted?: components["schemas"]["Substitution"][];
-			/** Only in the answer to a reservation with `"mode":"auto"`. */
+			/** Only in the response to a reservation with `"mode":"auto"`. */
 			routing?: components["schemas"]["Routing"];
 		};
-		/** The part of a hold or booking that belongs to one of several events. */
+		/** One event's part of a multi-event hold or booking. */
 		HoldItem: {
 			event_id: components["schemas"]["EventID"];
 			seat_ids: string[];
@@ -1081,9 +1081,9 @@ export interface components {
 			substituted?: components["schemas"]["Substitution"][];
 		};
 		Substitution: {
-			/** The seat that was gone. */
+			/** The unavailable seat. */
 			wanted: string;
-			/** The one in its place. */
+			/** Its substitute. */
 			got: string;
 		};
 		Routing: {
@@ -1091,12 +1091,12 @@ export interface components {
 			 * The mode that was chosen.
 			 */
 			pattern: "direct" | "skip_locked" | "optimistic" | "lease" | "queue";
-			/** For people. */
+			/** Human-readable text. */
 			because: string;
 		};
 		Fence: {
 			/**
-			 * Otherwise the answer is an error.
+			 * Always true; otherwise the response is an error.
 			 * @constant
 			 */
 			valid: true;
@@ -1104,27 +1104,27 @@ export interface components {
 			event_id: components["schemas"]["EventID"];
 			status: "held" | "paying" | "booked";
 			fencing_token: number;
-			/** Absent once it is booked. */
+			/** Absent once the hold is booked. */
 			expires_at?: string;
 			server_time: string;
 		};
 		BookRequest: {
 			hold_id: string;
-			/** That of the hold; of several events, that of the first. Needed for leases only. */
+			/** The hold's fencing token (the first event's, for a multi-event hold). Required only for leases. */
 			fencing_token?: number;
 			fencing_tokens?: components["schemas"]["FencingTokens"];
 			payment: components["schemas"]["PaymentRequest"];
-			/** Your shop's own number. Several bookings may have the same. */
+			/** Your shop's order number. It does not have to be unique. */
 			order_reference?: string;
 			names?: components["schemas"]["SeatNames"];
 			email?: string;
 			metadata?: components["schemas"]["Metadata"];
 		};
-		/** Who will use the seats, by `seat_id`: up to 128 bytes each. */
+		/** Attendee names, keyed by `seat_id`. Up to 128 bytes each. */
 		SeatNames: {
 			[key: string]: string;
 		};
-		/** Up to 50 free fields. A key has up to 64 bytes and no colon. A value is a text of up to 512 bytes, a number, `true` or `false`. With the names they have up to 32 KB. */
+		/** Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number, `true` or `false`. Metadata and names together can be at most 32 KB. */
 		Metadata: {
 			[key: string]: unknown;
 		};
@@ -1141,25 +1141,25 @@ export interface components {
 		ImportRequest: {
 			items: components["schemas"]["ImportItem"][];
 			/**
-			 * Only check the items. Those that could be imported are `valid`.
+			 * Validate the items without importing them. Importable items are reported as `valid`.
 			 * @default false
 			 */
 			dry_run?: boolean;
 		};
-		/** All seats of an order for one event. It has `seat_ids`, `areas` or both. */
+		/** All of an order's seats for one event. Requires `seat_ids`, `areas` or both. */
 		ImportItem: {
 			event_id: components["schemas"]["EventID"];
 			seat_ids?: string[];
 			areas?: components["schemas"]["AreaRequest"][];
-			/** Default: the `email` or, without one, the `order_reference`. */
+			/** Defaults to the `email`, or to the `order_reference` if there is no email. */
 			holder_id?: string;
-			/** When it was sold. Default: now. */
+			/** When the booking was sold. Defaults to now. */
 			booked_at?: string;
-			/** What was paid for all of it. */
+			/** The total amount paid. */
 			amount?: components["schemas"]["Money"];
-			/** The payment's id where it was made. */
+			/** The payment's id in the original system. */
 			payment_id?: string;
-			/** The order's number in the other system. */
+			/** The order number in the original system. */
 			order_reference: string;
 			names?: components["schemas"]["SeatNames"];
 			email?: string;
@@ -1171,149 +1171,149 @@ export interface components {
 		ImportedItem: {
 			order_reference: string;
 			/**
-			 * It `exists` if it was imported before.
+			 * `exists` means that the booking was already imported.
 			 */
 			status: "imported" | "exists" | "valid" | "failed";
-			/** Of a booking that was imported now or before. */
+			/** Set for a booking imported by this request or an earlier one. */
 			booking_id?: string;
 			/** Why it failed. */
 			error?: {
-				/** One of these. */
+				/** One of the error codes. */
 				code: string;
-				/** For people. */
+				/** Human-readable text. */
 				detail: string;
 			};
 		};
-		/** How to pay. It has at most 2,048 bytes. Fields of another method are refused. */
+		/** The payment details, at most 2,048 bytes. Fields that belong to a different method are rejected. */
 		PaymentRequest: {
-			/** Who takes the money: payment methods. */
+			/** The payment method. */
 			method: string;
 			/**
-			 * Of `sandbox`: what is to go wrong. `decline` refuses the money, `timeout` never answers, `late` takes it at once and answers after the delay, `twice` is charged two times under one key, `pending` waits for the delay as if for the buyer, `capture_fail` cannot take what it reserved.
+			 * For `sandbox`: the failure to simulate. `decline` declines the payment. `timeout` never responds. `late` charges immediately but responds after the delay. `twice` is charged twice under one key. `pending` waits for the delay, as if for the buyer. `capture_fail` authorizes but fails to capture.
 			 */
 			outcome?: "decline" | "timeout" | "late" | "twice" | "pending" | "capture_fail";
-			/** Of `sandbox`: how long that takes. Default: 12,000 for `late`, 3,000 for `pending`, else 0. */
+			/** For `sandbox`: the delay. Defaults to 12,000 for `late`, 3,000 for `pending`, and 0 otherwise. */
 			delay_ms?: number;
-			/** Of `external`, and needed: the shop's own name of the payment, in printable ASCII. */
+			/** Required for `external`: the shop's own payment id, in printable ASCII. */
 			reference?: string;
-			/** Of `external`: what was taken. It must then be what the seats cost, of all events together. */
+			/** For `external`: the amount collected. If given, it must equal the total price of the seats across all events. */
 			amount?: components["schemas"]["Money"];
-			/** Of `stripe`: the id that Stripe.js gave, `pm_…`. Either this or the next is needed. */
+			/** For `stripe`: the `pm_…` id from Stripe.js. Either this or `confirmation_token` is required. */
 			payment_method?: string;
-			/** Of `stripe`: the id that `stripe.createConfirmationToken` gave, `ctoken_…`. Give the elements `captureMethod: "manual"` and `paymentMethodTypes: ["card"]`. */
+			/** For `stripe`: the `ctoken_…` id from `stripe.createConfirmationToken`. Create the Elements with `captureMethod: "manual"` and `paymentMethodTypes: ["card"]`. */
 			confirmation_token?: string;
-			/** Of `stripe`: where the bank sends the buyer back to. */
+			/** For `stripe`: the URL that the bank redirects the buyer back to. */
 			return_url?: string;
 		};
-		/** A payment of a hold. Its status says how it stands. */
+		/** A payment for a hold. See payment statuses. */
 		HoldPayment: {
 			status: "pending" | "succeeded" | "declined" | "failed" | "late" | "returning" | "returned";
 			method: string;
-			/** What the seats cost. Absent if none has a price. */
+			/** The price of the seats. Absent if none of them has a price. */
 			amount?: components["schemas"]["Money"];
-			/** Why it did not succeed, for people. */
+			/** A human-readable reason why the payment did not succeed. */
 			reason?: string;
-			/** Why it was `declined`, if the buyer can act on that. */
+			/** Why the payment was `declined`, if the buyer can act on it. */
 			decline_code?: string;
-			/** It succeeded after the hold had ended. */
+			/** The payment succeeded after the hold had ended. */
 			late?: boolean;
-			/** Once it has succeeded. */
+			/** Set once the payment has succeeded. */
 			booking_id?: string;
-			/** What the buyer's page has to do for the provider. Only in the 202. */
+			/** The action that the provider requires in the buyer's browser. Only in the 202 response. */
 			next?: components["schemas"]["NextStep"];
 		};
-		/** Other providers have other fields. */
+		/** The fields depend on the provider. */
 		NextStep: {
-			/** Of Stripe: the type of its `next_action`. */
+			/** For Stripe: the type of its `next_action`. */
 			type?: string;
-			/** Of Stripe: for Stripe.js. */
+			/** For Stripe: the value to pass to Stripe.js. */
 			client_secret?: string;
-			/** Of Stripe: the page of the bank, if there is one. */
+			/** For Stripe: the bank's authentication page, if any. */
 			url?: string;
 		} & {
 			[key: string]: unknown;
 		};
-		/** Of several events, the fields about one event are those of the first. */
+		/** For a multi-event hold, the per-event fields describe the first event. */
 		Booking: {
 			booking_id: string;
-			/** The hold that has become the booking. A move gives the booking a new one. */
+			/** The hold that became this booking. It changes when the booking is moved. */
 			hold_id: string;
 			event_id: components["schemas"]["EventID"];
-			/** Without those that were cancelled. If all were, it has the last ones. */
+			/** Excludes cancelled seats. A fully cancelled booking lists the last seats it had. */
 			seat_ids: string[];
-			/** Places in standing areas, if it has any. */
+			/** Places in standing areas, if any. */
 			areas?: components["schemas"]["AreaRequest"][];
-			/** The parts of several events. In answers to `fencing_tokens` also that of a single one. */
+			/** The per-event parts of a multi-event booking. Also present for a single event if the request used `fencing_tokens`. */
 			items?: components["schemas"]["HoldItem"][];
 			holder_id: string;
-			/** The provider's id of the payment; of `external`, the shop's `reference`. */
+			/** The provider's payment id. For `external`, the shop's `reference`. */
 			payment_id: string;
 			/** As in the request. */
 			payment_method?: string;
 			/**
-			 * The money is reserved, and is being taken (`authorized`); was taken (`captured`); goes back; has all gone back; could not be taken after all, and the booking was cancelled (`uncollected`). Another system took it, and must return it (`elsewhere`).
+			 * The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund.
 			 */
 			payment_status?: "authorized" | "captured" | "refunding" | "refunded" | "uncollected" | "elsewhere";
-			/** What was paid in all, also after some of it was cancelled, and with what was paid for moves. Absent if no seat has a price. */
+			/** The total paid, including payments for moves and for seats that were later cancelled. Absent if no seat has a price. */
 			amount?: components["schemas"]["Money"];
-			/** What of it has gone back. Absent while nothing has. */
+			/** The amount refunded. Absent if nothing has been refunded. */
 			refunded?: components["schemas"]["Money"];
-			/** Only in the 202 of a move: the payment of the difference, while it goes on. */
+			/** The in-progress payment for the price difference. Only in the 202 response to a move. */
 			payment?: components["schemas"]["HoldPayment"];
-			/** One for each seat and place that is left. Absent once all of it was cancelled. */
+			/** One ticket per remaining seat and place. Absent once the booking is fully cancelled. */
 			tickets?: components["schemas"]["Ticket"][];
 			status: "booked" | "cancelled";
 			booked_at: string;
-			/** When all of it was cancelled. */
+			/** When the booking was fully cancelled. */
 			cancelled_at?: string;
-			/** The event's, after this change. Absent when read. */
+			/** The event's version after this change. Absent in reads. */
 			version?: number;
-			/** Another system has made it: import. */
+			/** The booking was imported from another system. */
 			imported?: boolean;
-			/** Of a cancelled booking that was imported: what the buyer is to get back from where it was paid. Usher cannot return it. */
+			/** For a cancelled imported booking: the amount to refund through the original system. Usher cannot refund it. */
 			to_return?: components["schemas"]["Money"];
-			/** Your shop's own number. */
+			/** Your shop's order number. */
 			order_reference?: string;
 			names?: components["schemas"]["SeatNames"];
 			email?: string;
 			metadata?: components["schemas"]["Metadata"];
 		};
-		/** The right to one seat or place. */
+		/** A ticket for one seat or place. */
 		Ticket: {
-			/** Cannot be guessed, not even from another ticket of the booking: print it as a barcode. */
+			/** Unguessable, even from another ticket in the same booking, so it is safe to print as a barcode. */
 			ticket_id: string;
 			event_id: components["schemas"]["EventID"];
-			/** Of a seat. */
+			/** Set for a seat. */
 			seat_id?: string;
-			/** Of a place in a standing area. */
+			/** Set for a place in a standing area. */
 			area_id?: string;
-			/** This, `row` and `number` are as in the chart, and absent for a place in a standing area. */
+			/** `section`, `row` and `number` come from the chart. They are absent for a place in a standing area. */
 			section?: string;
 			row?: string;
 			number?: string;
 			category?: string;
-			/** Such as `child`. Absent if it has none. */
+			/** For example, `child`. Absent if the ticket has no type. */
 			ticket_type?: string;
-			/** Of who will use the seat, from the booking's `names`. */
+			/** The attendee's name, from the booking's `names`. */
 			name?: string;
-			/** What was paid for it: with its fees, and less its share of a discount. It comes back if this ticket is given back. Absent if the event has no prices, and if the booking was imported. */
+			/** The amount paid for the ticket, including its fees and minus its share of any discount. This amount is refunded if the ticket is returned. Absent if the event has no prices or the booking was imported. */
 			price?: components["schemas"]["Money"];
-			/** When somebody came in with it. */
+			/** When the ticket was checked in. */
 			checked_in_at?: string;
 		};
 		BookingPage: {
 			items: components["schemas"]["Booking"][];
-			/** Send it as `after` to get the next page. Absent on the last one. */
+			/** Pass this as `after` to get the next page. Absent on the last page. */
 			next?: string;
 		};
 		MoveRequest: {
-			/** By each seat that the booking gives back, the one that it gets for that. In place of either can stand an area, for one place there. */
+			/** Maps each old seat to its replacement. Either side can be an area, meaning one place in that area. */
 			seats?: {
 				[key: string]: string;
 			};
-			/** Any number of places, from area to area. */
+			/** Moves any number of places from one area to another. */
 			areas?: components["schemas"]["AreaMove"][];
-			/** For the difference. It is not used if there is nothing to pay. */
+			/** Pays the price difference. Ignored if nothing is due. */
 			payment?: components["schemas"]["PaymentRequest"];
 		};
 		AreaMove: {
@@ -1322,33 +1322,33 @@ export interface components {
 			quantity: number;
 		};
 		CancelRequest: {
-			/** Seats of this booking. */
+			/** The seats to select. They must belong to this booking. */
 			seat_ids?: string[];
-			/** How many places of each area. */
+			/** The number of places per area. */
 			areas?: components["schemas"]["AreaRequest"][];
-			/** Can stand here in place of the query. */
+			/** An alternative to the query parameter. */
 			holder_id?: string;
 		};
-		/** A ticket with the text of its code. */
+		/** A ticket with the text of its QR code. */
 		SignedTicket: {
 			ticket_id: string;
 			event_id: components["schemas"]["EventID"];
-			/** Of a seat. */
+			/** Set for a seat. */
 			seat_id?: string;
-			/** Of a place in a standing area. */
+			/** Set for a place in a standing area. */
 			area_id?: string;
 			section?: string;
 			row?: string;
 			number?: string;
 			category?: string;
-			/** Such as `child`. Absent if it has none. */
+			/** For example, `child`. Absent if the ticket has no type. */
 			ticket_type?: string;
-			/** Of who will use the seat, from the booking's `names`. */
+			/** The attendee's name, from the booking's `names`. */
 			name?: string;
 			price?: components["schemas"]["Money"];
-			/** Absent if nobody has come in with it. */
+			/** Absent if the ticket is not checked in. */
 			checked_in_at?: string;
-			/** The signed text for the code. */
+			/** The signed text to encode in the QR code. */
 			ticket: string;
 		};
 		TicketKey: {
@@ -1358,97 +1358,97 @@ export interface components {
 			crv: "Ed25519";
 			/** The key in base64url. */
 			x: string;
-			/** As in the header of the tickets. */
+			/** Matches the `kid` in a ticket's JWT header. */
 			kid: string;
 			/** @constant */
 			alg: "EdDSA";
 			/** @constant */
 			use: "sig";
 		};
-		/** A valid ticket in the list for the door. */
+		/** A valid ticket in the door list. */
 		Guest: {
 			ticket_id: string;
 			event_id: components["schemas"]["EventID"];
-			/** Of a seat. */
+			/** Set for a seat. */
 			seat_id?: string;
-			/** Of a place in a standing area. */
+			/** Set for a place in a standing area. */
 			area_id?: string;
 			section?: string;
 			row?: string;
 			number?: string;
 			category?: string;
-			/** Such as `child`. Absent if it has none. */
+			/** For example, `child`. Absent if the ticket has no type. */
 			ticket_type?: string;
-			/** Of who will use the seat, from the booking's `names`. */
+			/** The attendee's name, from the booking's `names`. */
 			name?: string;
 			booking_id: string;
 			holder_id: string;
-			/** The shop's own number. */
+			/** The shop's order number. */
 			order_reference?: string;
-			/** Absent if nobody has come in with it. */
+			/** Absent if the ticket is not checked in. */
 			checked_in_at?: string;
-			/** Where that was. */
+			/** Where the ticket was checked in. */
 			door?: string;
 		};
 		CheckinCounts: {
 			event_id: components["schemas"]["EventID"];
-			/** How many are valid now. */
+			/** The number of currently valid tickets. */
 			tickets: number;
-			/** How many people came in, also with tickets that were cancelled since. */
+			/** The number of check-ins, including tickets that were later cancelled. */
 			checked_in: number;
 			doors: {
-				/** Empty for check-ins that named none. */
+				/** Empty for check-ins that did not name a door. */
 				door: string;
 				checked_in: number;
 			}[];
 		};
 		CheckinRequest: {
-			/** What the scanner has read, or a `ticket_id` that somebody has typed. */
+			/** The scanned text, or a manually entered `ticket_id`. */
 			ticket: string;
-			/** Which door it is. */
+			/** The name of the door. */
 			door?: string;
-			/** The event that the door is for. Tickets for others are refused. Default: any event. */
+			/** The event that this door admits to. Tickets for other events are rejected. By default, any event is accepted. */
 			event_id?: string;
-			/** When the ticket was scanned, if that was earlier, without a network: at most 7 days ago. */
+			/** The time of an earlier offline scan, at most 7 days ago. */
 			scanned_at?: string;
 		};
-		/** A ticket with which somebody has come in. */
+		/** The check-in of a ticket. */
 		Checkin: {
 			ticket_id: string;
 			event_id: components["schemas"]["EventID"];
-			/** Of a seat. */
+			/** Set for a seat. */
 			seat_id?: string;
-			/** Of a place in a standing area. */
+			/** Set for a place in a standing area. */
 			area_id?: string;
 			section?: string;
 			row?: string;
 			number?: string;
 			category?: string;
-			/** Such as `child`. Absent if it has none. */
+			/** For example, `child`. Absent if the ticket has no type. */
 			ticket_type?: string;
-			/** Of who will use the seat, from the booking's `names`. */
+			/** The attendee's name, from the booking's `names`. */
 			name?: string;
 			checkin_id: string;
 			booking_id: string;
 			door?: string;
 			checked_in_at: string;
-			/** Absent while it counts. */
+			/** Absent unless the check-in was undone. */
 			undone_at?: string;
 		};
 		WaitStatus: "waiting" | "offered" | "booked" | "lapsed" | "left";
 		WaitRequest: {
-			/** Whom the seats are for, as the shop names them. Only a request whose token or header names the holder can leave it out. */
+			/** The shop's id for the buyer. Optional only if a token or header identifies the holder. */
 			holder_id?: string;
-			/** How many seats or places. The party gets all of them or none. */
+			/** The number of seats or places. The party gets all of them or none. */
 			quantity: number;
-			/** A category of the chart. Without one, any seats suit, and places in any area. */
+			/** A chart category. If omitted, any seats, or places in any area, are acceptable. */
 			category?: string;
 			/**
-			 * With `false`, seats suit that are not side by side.
+			 * If `false`, the seats do not have to be adjacent.
 			 * @default true
 			 */
 			adjacent?: boolean;
-			/** How many of the seats must be accessible ones. */
+			/** How many of the seats must be accessible. */
 			accessible?: number;
 			/** How many of the seats must be companion seats. */
 			companion?: number;
@@ -1459,13 +1459,13 @@ export interface components {
 			holder_id: string;
 			quantity: number;
 			category?: string;
-			/** Seats suit that are not side by side. */
+			/** The seats do not have to be adjacent. */
 			apart?: boolean;
 			accessible?: number;
 			companion?: number;
 			status: components["schemas"]["WaitStatus"];
 			joined_at: string;
-			/** How many waiting parties came before. Some of them may want other seats. */
+			/** The number of waiting parties that joined earlier. Some may want different seats. */
 			ahead?: number;
 			/** The hold that was offered. */
 			hold_id?: string;
@@ -1474,7 +1474,7 @@ export interface components {
 		};
 		WaitlistPage: {
 			items: components["schemas"]["WaitlistEntry"][];
-			/** Where the next page begins. The last page has none. */
+			/** The cursor for the next page. Absent on the last page. */
 			next?: string;
 		};
 		Resale: {
@@ -1483,164 +1483,164 @@ export interface components {
 		};
 		ResaleItem: {
 			seat_id?: string;
-			/** For one place in this area. */
+			/** Set for one place in this area. */
 			area_id?: string;
 			/**
-			 * `cancelled`: the booking was cancelled before the ticket was sold.
+			 * `cancelled` means that the booking was cancelled before the ticket was sold.
 			 */
 			status: "on_sale" | "sold" | "taken_back" | "cancelled";
 			amount?: components["schemas"]["Money"];
 			given_at: string;
-			/** When it was sold or taken back. */
+			/** When the ticket was sold or withdrawn. */
 			ended_at?: string;
 		};
 		JoinRequest: {
-			/** Whom the place is for, as the shop names them. Only a request whose token or header names the holder can leave it out. Seats must be held in the same name. */
+			/** The shop's id for the buyer. Optional only if a token or header identifies the holder. Seats must be held under the same id. */
 			holder_id?: string;
-			/** One of the room's tiers. That of a buyer's token is taken by itself. */
+			/** One of the room's tiers. The tier in a buyer's token is applied automatically. */
 			tier?: string;
-			/** In the waiting room of a series: the wanted events, the most wanted first. The order of the first four counts. Default: all. */
+			/** For a series waiting room: the events that the buyer wants, in order of preference. Only the first four are ranked. Defaults to all events. */
 			nights?: components["schemas"]["EventID"][];
-			/** The code of the buyer's invitation. Only a waiting room with `invited_only` needs it. Case, blanks and dashes do not matter. */
+			/** The buyer's invitation code. Required only if the waiting room is `invited_only`. Case, spaces and dashes are ignored. */
 			invitation?: string;
-			/** Where the buyer goes once admitted. The event's `return_urls` must allow it. It may have a query, but not `usher_token` or `usher_ticket`. */
+			/** Where to redirect the buyer on admission. It must match the event's `return_urls`. It can have a query, but not the parameters `usher_token` or `usher_ticket`. */
 			return_url?: string;
 		};
 		/**
 		 * | `state` | the buyer | next |
 		 * |---|---|---|
-		 * | `lobby` | waits for the opening and the draw | `waiting` |
-		 * | `waiting` | stands in line | `admitted` |
-		 * | `admitted` | may buy: `admission_token` is there | `left`, `expired` |
-		 * | `left` | is done. `reason` is `booked`, or `left` for those who gave up | may join again, at the end of the line |
-		 * | `expired` | was too late. `reason` is `not_used` if the session never began, else `timed_out` | the same |
+		 * | `lobby` | is waiting for the opening and the draw | `waiting` |
+		 * | `waiting` | is in line | `admitted` |
+		 * | `admitted` | may buy, using the `admission_token` | `left`, `expired` |
+		 * | `left` | is done. `reason` is `booked`, or `left` if the buyer gave up | can rejoin at the end of the line |
+		 * | `expired` | ran out of time. `reason` is `not_used` if the session never started, otherwise `timed_out` | can rejoin at the end of the line |
 		 */
 		Place: {
-			/** The queue ticket: a secret of this buyer. */
+			/** The queue ticket, which the buyer must keep secret. */
 			ticket: string;
-			/** Where to buy: the first wanted event that has seats left. */
+			/** The event to buy for: the first preferred event that has seats left. */
 			event_id: components["schemas"]["EventID"];
-			/** All wanted events, in the waiting room of a series. */
+			/** For a series waiting room: all the events that the buyer wants. */
 			events?: components["schemas"]["EventID"][];
 			state: "lobby" | "waiting" | "admitted" | "left" | "expired";
 			/**
 			 * Why the state is `left` or `expired`.
 			 */
 			reason?: "booked" | "left" | "not_used" | "timed_out";
-			/** The lane. Absent in the general one. */
+			/** The buyer's lane. Absent for the general lane. */
 			tier?: string;
-			/** The place among those who wait, from 1. It can grow when people join another tier. Only while `waiting`. */
+			/** The position in line, starting at 1. It can increase when people join another tier. Only while `waiting`. */
 			position?: number;
-			/** How many are admitted before: `position` less 1. */
+			/** The number of people ahead: `position` minus 1. */
 			ahead?: number;
-			/** The expected wait. Absent when nobody can tell: while `paused` or `nothing_left`. */
+			/** The estimated wait. Absent while `paused` or `nothing_left`, when no estimate is possible. */
 			eta_seconds?: {
 				low: number;
 				high: number;
 			};
-			/** How many people are admitted in a minute. */
+			/** The number of admissions per minute. */
 			rate_per_minute: number;
-			/** A keyed hash of the holder, as in the list of the draw. */
+			/** A keyed hash of the holder, as shown in the list of entrants. */
 			entrant: string;
-			/** The first position within the tier, by draw or by arrival. It stays when others leave. */
+			/** The initial position within the tier, by draw or by arrival. It does not change when others leave. */
 			drawn_place?: number;
 			/** The event's `onsale_at`, if it has one. */
 			opens_at?: string;
 			/**
-			 * Of the waiting room: before the opening, while places are drawn, and after.
+			 * The waiting room's phase: before the opening, during the draw, or after it.
 			 */
 			phase: "before" | "drawing" | "line";
-			/** Nobody is admitted now. Absent if false, as are all such fields here. */
+			/** Admissions are paused. Like all flags in this object, it is absent when false. */
 			paused?: boolean;
-			/** What operators tell people about it. */
+			/** The operator's message to buyers. */
 			paused_reason?: string;
-			/** The wanted events have no free seats. The buyer is passed over and keeps the place, as seats may come back. */
+			/** The requested events have no free seats. The buyer is skipped but keeps the place, in case seats are freed. */
 			nothing_left?: boolean;
-			/** The sale of all wanted events has ended, and nobody is admitted for them any more. */
+			/** The sale has ended for all requested events, so nobody else is admitted for them. */
 			sale_over?: boolean;
-			/** How many people are in the lobby. Only in state `lobby`. */
+			/** The number of people in the lobby. Only in state `lobby`. */
 			in_lobby?: number;
-			/** What lets the buyer buy, in the header `Admission-Token`. Only while `admitted`. */
+			/** The token to send in the `Admission-Token` header. Only while `admitted`. */
 			admission_token?: string;
-			/** While `admitted`: by when the session must begin, or when it ends if `session_started`. */
+			/** While `admitted`: the deadline for starting the session or, if `session_started`, when it ends. */
 			expires_at?: string;
-			/** The first hold has begun the session, or `start` has. */
+			/** The session was started by the first hold or by `start`. */
 			session_started?: boolean;
 			server_time: string;
-			/** Where to send the admitted buyer: the `return_url` of the request, with `usher_token` and `usher_ticket` in its query. */
+			/** Where to redirect the admitted buyer: the request's `return_url`, with `usher_token` and `usher_ticket` added to the query. */
 			redirect_url?: string;
 		};
 		VerifyRequest: {
 			event_id: components["schemas"]["EventID"];
-			/** `usher_token` of the address to which the buyer was sent. */
+			/** The `usher_token` parameter from the buyer's redirect URL. */
 			admission_token: string;
-			/** Refuses a token that was made for another holder. Default: any holder's is good. */
+			/** Rejects a token issued to a different holder. By default, any holder's token is accepted. */
 			holder_id?: string;
 			/**
-			 * Begins the session, if it has not begun. Do so when the buyer arrives: who does not begin within `first_use_seconds` loses the admission.
+			 * Starts the session if it has not started. Set this when the buyer arrives, because an admission expires unless its session starts within `first_use_seconds`.
 			 * @default false
 			 */
 			start?: boolean;
 		};
 		VerifiedAdmission: {
 			/**
-			 * Any other token is an error.
+			 * Always true; an invalid token returns an error.
 			 * @constant
 			 */
 			valid: true;
-			/** The queue ticket. Leave the queue with it when the buyer is done. */
+			/** The queue ticket. Use it to leave the queue when the buyer is done. */
 			ticket: string;
 			event_id: components["schemas"]["EventID"];
 			/** As in the place. */
 			entrant: string;
 			tier?: string;
 			session_started: boolean;
-			/** When the session ends, or by when it must begin. */
+			/** When the session ends, or the deadline for starting it. */
 			expires_at: string;
 			server_time: string;
 		};
 		/** `in_lobby`, `waiting`, `admitted`, `in_shop` and `over` add up to `joined`. */
 		Room: {
-			/** `event/` or `series/`, and the name. */
+			/** `event/` or `series/`, followed by the name. */
 			room_id: string;
 			/** The events that share the waiting room. */
 			events: components["schemas"]["EventID"][];
 			/**
-			 * What each means is said at `state` of a change.
+			 * See `state` in the settings for the meaning of each value.
 			 */
 			state: "open" | "paused" | "closed" | "draining";
-			/** What people are told while it is `paused` or `closed`. */
+			/** The message shown to buyers while the room is `paused` or `closed`. */
 			reason?: string;
 			/**
-			 * Before the opening, while places are drawn, and after.
+			 * Before the opening, during the draw, or after it.
 			 */
 			phase: "before" | "drawing" | "line";
 			opens_at?: string;
 			max_active: number;
 			new_per_minute: number;
-			/** How many admissions a minute are tried now. */
+			/** The current target rate, in admissions per minute. */
 			pace: number;
 			pace_mode: "fixed" | "auto";
 			session_seconds: number;
 			first_use_seconds: number;
-			/** Queue tickets given out so far. */
+			/** Queue tickets issued so far. */
 			joined: number;
 			in_lobby: number;
 			/** People in line. */
 			waiting: number;
-			/** Those of `waiting` for whom seats are left. */
+			/** People in `waiting` whose events still have seats. */
 			possible: number;
-			/** People who may begin, and have not yet. */
+			/** People who are admitted but have not started their session. */
 			admitted: number;
-			/** Sessions under way. */
+			/** Active sessions. */
 			in_shop: number;
 			/** Queue tickets that have ended. */
 			over: number;
-			/** Only of a waiting room with `invited_only`. */
+			/** Only for an `invited_only` waiting room. */
 			invitations?: {
-				/** How many there are, of at most 500,000. */
+				/** The number of invitations, at most 500,000. */
 				total: number;
-				/** With how many somebody has joined. */
+				/** The number that have been used to join. */
 				used: number;
 			};
 			admitted_last_minute: number;
@@ -1650,146 +1650,146 @@ export interface components {
 			rate_per_minute: number;
 			/** Changes when the server is restored from a backup. */
 			epoch: string;
-			/** The number of the key that signs tokens. */
+			/** The number of the key that currently signs tokens. */
 			key_no: number;
-			/** Grows with every change of the waiting room. */
+			/** Increases with every change to the waiting room. */
 			version: number;
 			server_time: string;
 		};
 		RoomChange: {
-			/** This and the next are as in the event. */
+			/** This field and the next are the same as in the event. */
 			max_active?: number;
 			new_per_minute?: number;
-			/** How many admissions a minute a room with `"pace":"auto"` continues from. At most `new_per_minute`. */
+			/** Sets the current admissions per minute of a room with `"pace":"auto"`, which keeps adjusting from there. At most `new_per_minute`. */
 			pace?: number;
 			/**
-			 * `paused`: people may join, and nobody is admitted. `draining`: nobody may join, and those who wait are still admitted. `closed`: neither. Sessions go on in each.
+			 * `paused`: people can join, but nobody is admitted. `draining`: nobody can join, but those waiting are still admitted. `closed`: nobody can join or is admitted. Active sessions continue in every state.
 			 */
 			state?: "open" | "paused" | "closed" | "draining";
-			/** What people are told. Only with `paused` and `closed`. */
+			/** The message to show to buyers. Only with `paused` and `closed`. */
 			reason?: string;
 			/**
-			 * Signs tokens with a new key. Those of the key before stay good until the next rotation. Do not repeat it blindly: it would rotate again.
+			 * Rotates the token signing key. Tokens signed with the previous key stay valid until the next rotation. This is not idempotent: a retry rotates the key again.
 			 * @default false
 			 */
 			rotate_key?: boolean;
 		};
 		NewInvitation: {
-			/** Letters from A to Z, digits, blanks, and the characters `- . _ /`. At least four of them are letters and digits. Default: a new code such as `ACDE-FGHJ-KMNP`, which nobody can guess. */
+			/** Letters A to Z, digits, spaces and `- . _ /`, including at least four letters or digits. Defaults to an unguessable generated code such as `ACDE-FGHJ-KMNP`. */
 			code?: string;
-			/** How many seats and places the holder may have in the event, held and booked together. Default: no limit but that of the event. */
+			/** The holder's limit of seats and places at the event, held and booked combined. By default, only the event's limit applies. */
 			seats?: number;
 		};
 		NewCodes: {
-			/** How many codes to make. */
+			/** The number of codes to generate. */
 			count: number;
-			/** What each of them is good for, as above. */
+			/** The seat limit for each code, as above. */
 			seats?: number;
 		};
 		Invited: {
-			/** How many invitations are new. */
+			/** The number of new invitations. */
 			added: number;
-			/** How many were there already, and have the new `seats`. */
+			/** The number of existing invitations whose `seats` was updated. */
 			changed: number;
-			/** The invitations with new codes, in the order of the request. */
+			/** The invitations with generated codes, in request order. */
 			made: components["schemas"]["Invitation"][];
 		};
 		Invitation: {
 			code: string;
-			/** Absent without a limit. */
+			/** Absent if there is no limit. */
 			seats?: number;
-			/** Who has joined with the code. Absent if nobody has. */
+			/** The holder who joined with the code. Absent if it is unused. */
 			holder_id?: string;
-			/** How many seats and places of this event the holder has now. */
+			/** How many seats and places the holder currently has at this event. */
 			holder_seats?: number;
 		};
 		InvitationPage: {
 			items: components["schemas"]["Invitation"][];
-			/** Where the next page begins. Absent on the last one. */
+			/** The cursor for the next page. Absent on the last page. */
 			next?: string;
 		};
 		Draw: {
 			/** SHA-256 of the seed, in hexadecimal. */
 			commitment: string;
-			/** Stays false if the event has no lobby, as without `onsale_at`. */
+			/** Stays false if the event has no lobby, for example because it has no `onsale_at`. */
 			done: boolean;
-			/** In hexadecimal. Secret until the draw is done. */
+			/** In hexadecimal. Secret until the draw is complete. */
 			seed?: string;
 			/** SHA-256 over all entrants, in hexadecimal. */
 			digest?: string;
-			/** How many people were in the draw. */
+			/** The number of people in the draw. */
 			entrants: number;
 			/** When the draw began. */
 			at?: string;
 		};
 		FeedPage: {
 			items: (components["schemas"]["FeedItem"] | components["schemas"]["NewsItem"] | components["schemas"]["OfferItem"])[];
-			/** Where to go on: the next `after`. Store it together with the items. Do not take it apart. */
+			/** The cursor to pass as the next `after`. Store it together with the items, and treat it as opaque. */
 			next: string;
-			/** There are more changes now, so do not wait. */
+			/** More changes are available, so continue without waiting. */
 			more: boolean;
 		};
 		FeedItem: {
-			/** Names the change, for everybody alike. Ids of one booking grow, compared byte by byte, until the server is restored from a backup. */
+			/** Identifies the change, and is the same for all readers. A booking's ids increase in bytewise order, unless the server is restored from a backup. */
 			id: string;
 			/**
-			 * What changed last.
+			 * The type of the latest change.
 			 */
 			type: "booking.created" | "booking.captured" | "booking.seats_cancelled" | "booking.moved" | "booking.cancelled" | "booking.refunded" | "booking.uncollected" | "booking.checked_in" | "booking.changed" | "booking.imported" | "booking.resale";
 			/** When it changed. */
 			timestamp: string;
-			/** The booking as it stands now. One over several events is one item; its `items` have the parts. */
+			/** The current state of the booking. A multi-event booking is a single feed item, with its parts in `items`. */
 			data: components["schemas"]["Booking"];
 		};
-		/** News about an event, for readers who ask for it. */
+		/** An event notification, for readers that have opted in. */
 		NewsItem: {
 			id: string;
 			type: "event.changed" | "event.cancelled" | "event.ended";
 			timestamp: string;
-			/** The event as it stands now. */
+			/** The current state of the event. */
 			data: components["schemas"]["Event"];
 		};
-		/** News that a party of a waiting list was offered seats, for readers who ask for news. */
+		/** A notification that a waiting list party was offered seats, for readers that have opted in. */
 		OfferItem: {
 			id: string;
 			type: "waitlist.offered";
 			timestamp: string;
-			/** The party's entry as it stands now. */
+			/** The current state of the party's entry. */
 			data: components["schemas"]["WaitlistEntry"];
 		};
 		/** A FeedItem whose `id` is in the header. */
 		Message: {
 			/**
-			 * What changed last.
+			 * The type of the latest change.
 			 */
 			type: "booking.created" | "booking.captured" | "booking.seats_cancelled" | "booking.moved" | "booking.cancelled" | "booking.refunded" | "booking.uncollected" | "booking.checked_in" | "booking.changed" | "booking.imported" | "booking.resale" | "event.changed" | "event.cancelled" | "event.ended" | "waitlist.offered";
 			/** When it changed. */
 			timestamp: string;
-			/** The booking, or for news the event or the entry of a waiting list, as it stands now. */
+			/** The current state of the booking or, for a notification, of the event or waiting list entry. */
 			data: components["schemas"]["Booking"] | components["schemas"]["Event"] | components["schemas"]["WaitlistEntry"];
 		};
 		NoticeResult: {
-			/** The payment is one of this server's. */
+			/** The payment belongs to this server. */
 			known: boolean;
-			/** The same notice came before. */
+			/** This webhook was already received. */
 			repeated: boolean;
 		};
 		Batch: {
 			calls: components["schemas"]["Call"][];
 		};
-		/** A call of this API, as it would be made over HTTP. */
+		/** One API call, equivalent to an HTTP request. */
 		Call: {
-			/** Comes back in the answer. */
+			/** Echoed in the result. */
 			id?: number;
 			/** Method, path and query: `GET /v1/events?limit=10`. */
 			call: string;
-			/** What would be the body over HTTP. */
+			/** The request body. */
 			body?: {
 				[key: string]: unknown;
 			};
-			/** What would be the header `Idempotency-Key`. It is the same key over HTTP. */
+			/** Equivalent to the `Idempotency-Key` header. Keys are shared with plain HTTP requests. */
 			idempotency_key?: string;
-			/** Others, such as `{"Admission-Token":"…"}`. */
+			/** Other headers, such as `{"Admission-Token":"…"}`. */
 			headers?: {
 				[key: string]: string;
 			};
@@ -1799,257 +1799,257 @@ export interface components {
 			answers: components["schemas"]["Answer"][];
 		};
 		Answer: {
-			/** That of the call. Absent if it had none. */
+			/** The call's `id`. Absent if it had none. */
 			id?: number;
-			/** As over HTTP. */
+			/** The HTTP status code. */
 			status: number;
-			/** Those of `Location`, `Retry-After`, `ETag`, `Allow`, `Link` and `Usher-…` that the answer has. */
+			/** Any `Location`, `Retry-After`, `ETag`, `Allow`, `Link` and `Usher-…` headers of the response. */
 			headers?: {
 				[key: string]: string;
 			};
-			/** As over HTTP: that of the call, or a problem. 204 and 304 have none. */
+			/** The response body, or a problem. Absent for 204 and 304. */
 			body?: {
 				[key: string]: unknown;
 			};
 		};
 		KeyRequest: {
-			/** Who gets the key. A key that replaces another has the same name. */
+			/** Identifies the key's owner. A replacement key should have the same name. */
 			name: string;
 			/** `door`, `viewer`, `box-office`, `shop` or `admin`. */
 			role: string;
-			/** The `venue_id`s for which alone the key is good. Default: all. */
+			/** The `venue_id`s that the key is scoped to. Defaults to all venues. */
 			venues?: string[];
-			/** When it ends: a time, or a date whose end in UTC is meant. Default: never. */
+			/** When the key expires: a timestamp, or a date, meaning the end of that day in UTC. By default, it never expires. */
 			expires_at?: string;
 		};
 		Key: {
 			key_id: string;
 			name: string;
 			role: "door" | "viewer" | "box-office" | "shop" | "admin";
-			/** Empty for all. */
+			/** Empty for all venues. */
 			venues: string[];
 			status: "active" | "expired" | "revoked";
 			created_at: string;
-			/** Absent if it never ends. */
+			/** Absent if the key never expires. */
 			expires_at?: string;
 			revoked_at?: string;
-			/** When this node last saw it. Absent if it has not since the node started. */
+			/** When the key was last used on this node. Absent if it has not been used since the node started. */
 			last_used_at?: string;
 		};
 		NewKey: {
 			key_id: string;
 			name: string;
 			role: "door" | "viewer" | "box-office" | "shop" | "admin";
-			/** Empty for all. */
+			/** Empty for all venues. */
 			venues: string[];
 			status: "active";
 			created_at: string;
-			/** Absent if it never ends. */
+			/** Absent if the key never expires. */
 			expires_at?: string;
 			/** What callers send as `Authorization: Bearer …`. */
 			secret: string;
-			/** Signs the tokens of buyers. Only for the role `shop`. */
+			/** Signs buyer tokens. Only for the `shop` role. */
 			signing_key?: string;
 		};
 		AuditPage: {
 			items: {
 				number: number;
 				at: string;
-				/** Absent for a call without a key. */
+				/** Absent for a request without a key. */
 				key_id?: string;
-				/** The key's. */
+				/** The key's name. */
 				name?: string;
-				/** Where the call came from. */
+				/** The address that the request came from. */
 				address?: string;
-				/** The call's method and path. */
+				/** The request's method and path. */
 				action: string;
 				reason?: string;
-				/** That of the answer. Absent while the call is under way, or if its node ended. */
+				/** The response status. Absent while the request is in flight, or if its node stopped before responding. */
 				status?: number;
-				/** The address of what was made. */
+				/** The URL of the created resource. */
 				made?: string;
 			}[];
-			/** Where the next page begins. Absent on the last one. */
+			/** The cursor for the next page. Absent on the last page. */
 			next?: string;
 		};
 		Caller: {
-			/** The caller may do everything without a key. */
+			/** The caller has full access without a key. */
 			trusted: boolean;
 			/**
 			 * Absent for callers without a key.
 			 */
 			role?: "buyer" | "door" | "viewer" | "box-office" | "shop" | "admin";
 			key_id?: string;
-			/** The key's. */
+			/** The key's name. */
 			name?: string;
-			/** For whom alone the caller may act. */
+			/** The only holder that the caller may act for. */
 			holder_id?: string;
 			venues?: string[];
 			events?: string[];
 			tier?: string;
-			/** When the key or the token ends. */
+			/** When the key or token expires. */
 			expires_at?: string;
 		};
 		Readiness: {
-			/** `ready`, or why it is not. */
+			/** `ready`, or the reason why the node is not ready. */
 			status: string;
-			/** What people should see to, although the node works. */
+			/** Problems that need attention even though the node is working. */
 			warnings?: string[];
 			/** The node's replicas. */
 			groups?: components["schemas"]["GroupStatus"][];
-			/** All nodes of a cluster, as this one sees them. */
+			/** All nodes in the cluster, as seen by this node. */
 			nodes?: components["schemas"]["SeenNode"][];
 		};
 		Checkup: {
-			/** `false` while a finding is `open` and `required`. */
+			/** `false` while any finding is both `open` and `required`. */
 			fit: boolean;
-			/** First what is open and required, then what else is open, what is unknown, and what is done; each in order of importance. */
+			/** Sorted by status (open and required, other open, unknown, done), then by importance. */
 			findings: components["schemas"]["Finding"][];
 		};
-		/** What a check has found. */
+		/** The result of one check. */
 		Finding: {
-			/** The check. Its name stays the same. */
+			/** The name of the check, which is stable. */
 			check: string;
 			/**
-			 * `unknown`: the node cannot know it.
+			 * `unknown` means that the node cannot determine the result.
 			 */
 			state: "open" | "unknown" | "done";
-			/** While it is open, the public should not reach the node. */
+			/** Do not expose the node to the public while this finding is open. */
 			required?: boolean;
-			/** What was found, for people. */
+			/** A human-readable description of the finding. */
 			text: string;
-			/** What to do: a command, or a flag of `usher serve`. */
+			/** The fix: a command, or a flag for `usher serve`. */
 			do?: string;
 		};
 		/** A node's replica of a group. */
 		GroupStatus: {
-			/** 0 is the directory. */
+			/** Group 0 is the directory. */
 			group: number;
 			/**
-			 * Of Raft.
+			 * As reported by Raft.
 			 */
 			state: "Leader" | "Follower" | "Candidate" | "Shutdown";
-			/** Empty while there is none. */
+			/** Empty while there is no leader. */
 			leader: string;
-			/** Of Raft. */
+			/** As reported by Raft. */
 			term: number;
-			/** The last entry that is committed. */
+			/** The last committed entry. */
 			commit: number;
 			/** The last entry handed to the state machine. */
 			applied: number;
-			/** The last entry of the log. */
+			/** The last entry in the log. */
 			last: number;
-			/** It has caught up, and votes where it should. */
+			/** The replica has caught up, and is a voter if it should be. */
 			ready: boolean;
-			/** Why it has stopped. */
+			/** Why the replica halted. */
 			problem?: string;
-			/** How long ago the leader was heard. 0: this replica leads; -1: never. */
+			/** The time since the last contact with the leader. 0 if this replica is the leader, -1 if there has been no contact. */
 			contact_ms: number;
-			/** The nodes that vote in the group. */
+			/** The group's voters. */
 			voters: string[];
-			/** The nodes that only follow it. */
+			/** The group's non-voting followers. */
 			others?: string[];
-			/** The last command that is in the state. */
+			/** The last command applied to the state. */
 			fsm_applied: number;
-			/** Entries that are committed and not in the state, measured once a second. */
+			/** The number of committed entries not yet applied, sampled once a second. */
 			lag: number;
-			/** Of the last comparison: the same `index` has the same `digest` on every replica. */
+			/** From the latest comparison. All replicas must have the same `digest` at the same `index`. */
 			checksum?: {
 				index: number;
 				digest: string;
 			};
-			/** Of the leader in a cluster: the voters are those that should vote. */
+			/** Reported by the leader in a cluster: the actual voters match the intended ones. */
 			settled: boolean;
-			/** The number of the replica, if a program has several in one process. */
+			/** The replica's number, if an application runs several in one process. */
 			replica: number;
 		};
 		SeenNode: {
 			node_id: string;
 			answers: boolean;
-			/** Since when it answers, or does not. */
+			/** When the node last became reachable or unreachable. */
 			since: string;
-			/** Why it does not answer. */
+			/** Why the node is unreachable. */
 			problem?: string;
 			certificate?: components["schemas"]["Certificate"];
 		};
-		/** What the node shows to other nodes. */
+		/** The certificate that the node presents to its peers. */
 		Certificate: {
 			/** When it expires. */
 			not_after: string;
-			/** When the CA expires that signed it. */
+			/** When the issuing CA expires. */
 			ca_not_after: string;
 			/**
-			 * `ends_soon`: in 14 days or less. `ends_now`: in 2 days or less.
+			 * `ends_soon` means that it expires within 14 days, and `ends_now` within 2 days.
 			 */
 			state: "good" | "ends_soon" | "ends_now" | "expired";
 		};
 		ClusterView: {
-			/** The id of the cluster. Zeros for a node that runs alone. */
+			/** The cluster id. All zeros for a standalone node. */
 			cluster: string;
-			/** What the cluster can do. */
+			/** The cluster version, which determines the available features. */
 			version: number;
 			voters_per_group: number;
-			/** The node that answers. */
+			/** The node that served this response. */
 			seen_by: string;
 			nodes: components["schemas"]["NodeView"][];
 			groups: components["schemas"]["GroupView"][];
-			/** Why the answer is not complete. */
+			/** Why the response is incomplete. */
 			problem?: string;
 		};
 		NodeView: {
 			node_id: string;
 			state: "active" | "draining" | "removed";
-			/** `ready`, `silent`, `gone` for one that was removed, or what is wrong with it. */
+			/** `ready`, `silent`, `gone` for a removed node, or a description of the problem. */
 			health: string;
-			/** Where other nodes reach it. */
+			/** The node's peer address. */
 			raft_addr: string;
-			/** Where callers reach it. */
+			/** The node's API address. */
 			api?: string;
 			zone?: string;
-			/** It never votes. */
+			/** The node never becomes a voter. */
 			read_replica?: boolean;
-			/** The highest version that its program can. */
+			/** The highest cluster version that the node's binary supports. */
 			version: number;
 			/** How many groups it leads. */
 			leads: number;
-			/** In how many groups it votes. */
+			/** How many groups it is a voter in. */
 			votes: number;
 			/** When it joined. */
 			since: string;
 			certificate?: components["schemas"]["Certificate"];
-			/** What people should see to, although the node works. */
+			/** Problems that need attention even though the node is working. */
 			warnings?: string[];
-			/** The file system of its data folder. */
+			/** The file system that holds its data directory. */
 			disk?: {
 				folder: string;
 				free_bytes: number;
 				total_bytes: number;
 				/** `--disk-reserve`. */
 				reserve_bytes: number;
-				/** What is wrong with it. */
+				/** A description of the problem. */
 				problem?: string;
 			};
 		};
 		GroupView: {
-			/** 0 is the directory. */
+			/** Group 0 is the directory. */
 			group: number;
-			/** Empty while there is none. */
+			/** Empty while there is no leader. */
 			leader: string;
-			/** Of Raft. */
+			/** As reported by Raft. */
 			term: number;
 			voters: string[];
-			/** The nodes that should vote, if they are others. The first should lead. */
+			/** The intended voters, if they differ from the actual ones. The first is the preferred leader. */
 			wanted?: string[];
 			read_replicas?: string[];
-			/** The last entry that is committed. */
+			/** The last committed entry. */
 			commit: number;
-			/** By node: how many entries it is behind. */
+			/** Replication lag in entries, keyed by node. */
 			lag: {
 				[key: string]: number;
 			};
-			/** One of its events is on sale. */
+			/** One of the group's events is on sale. */
 			selling: boolean;
-			/** A majority of the voters follows the leader. */
+			/** A majority of the voters are following the leader. */
 			quorum: boolean;
 		};
 		NodeChanged: {
@@ -2060,12 +2060,12 @@ export interface components {
 		LeadSpread: {
 			moved: components["schemas"]["LeadMove"][];
 			not_moved: components["schemas"]["LeadMove"][];
-			/** Nodes that lead less than their share. */
+			/** Nodes that lead fewer groups than their share. */
 			left_out: {
 				node_id: string;
 				why: string;
 			}[];
-			/** By node: how many groups it leads now. */
+			/** The number of groups that each node now leads. */
 			leads: {
 				[key: string]: number;
 			};
@@ -2074,93 +2074,93 @@ export interface components {
 			group: number;
 			from: string;
 			to: string;
-			/** Why the lead was not moved. */
+			/** Why leadership was not transferred. */
 			problem?: string;
 		};
 		Payment: {
-			/** The id of the hold, with an end such as `.1` or `:5000` if there is more than one payment or refund. */
+			/** The hold id, with a suffix such as `.1` or `:5000` if the hold has more than one payment or refund. */
 			checkout_id: string;
 			event_id: components["schemas"]["EventID"];
 			hold_id: string;
 			booking_id?: string;
 			/**
-			 * What it means.
+			 * See payment states.
 			 */
 			state: "paying" | "booked" | "captured" | "lapsed" | "unwinding" | "declined" | "failed" | "voided" | "refunding" | "refunded" | "uncollected";
 			method: string;
-			/** The provider's id, once it is known. */
+			/** The provider's payment id, once known. */
 			payment_id?: string;
 		};
 		OpenPayment: {
-			/** The id of the hold, with an end such as `.1` or `:5000` if there is more than one payment or refund. */
+			/** The hold id, with a suffix such as `.1` or `:5000` if the hold has more than one payment or refund. */
 			checkout_id: string;
 			event_id: components["schemas"]["EventID"];
 			hold_id: string;
 			booking_id?: string;
 			/**
-			 * What it means.
+			 * See payment states.
 			 */
 			state: "paying" | "booked" | "captured" | "lapsed" | "unwinding" | "declined" | "failed" | "voided" | "refunding" | "refunded" | "uncollected";
 			method: string;
-			/** The provider's id, once it is known. */
+			/** The provider's payment id, once known. */
 			payment_id?: string;
 			/**
-			 * What the provider is to do next.
+			 * The next action required of the provider.
 			 */
 			wants: "authorize" | "capture" | "void" | "refund";
 			amount?: components["schemas"]["Money"];
-			/** What is to go back now. */
+			/** The amount currently due to be refunded. */
 			to_return?: components["schemas"]["Money"];
 			since: string;
-			/** The last alarm. Only the node that leads the event's group knows it. */
+			/** The latest alarm. Only the leader of the event's group reports it. */
 			problem?: string;
-			/** The refund was made and has not arrived, which takes banks some days. Known as `problem` is. */
+			/** The refund was issued but has not arrived yet, which can take banks several days. Like `problem`, it is reported only by the leader. */
 			on_its_way?: boolean;
 		};
 		OpenPaymentPage: {
 			items: components["schemas"]["OpenPayment"][];
-			/** Send it as `after` to get the next page. Absent on the last one. */
+			/** Pass this as `after` to get the next page. Absent on the last page. */
 			next?: string;
-			/** Refunds that failed after they were made. All are on the first page. */
+			/** Refunds that failed after being issued. They are all on the first page. */
 			failed_refunds?: components["schemas"]["FailedRefund"][];
-			/** Why `failed_refunds` may lack some. */
+			/** Why `failed_refunds` may be incomplete. */
 			failed_refunds_problem?: string;
 		};
-		/** Money that a bank has sent back. Somebody must give it to the buyer in another way. */
+		/** A refund that the bank has bounced. You must refund the buyer some other way. */
 		FailedRefund: {
-			/** The id of the hold, with an end such as `.1` or `:5000` if there is more than one payment or refund. */
+			/** The hold id, with a suffix such as `.1` or `:5000` if the hold has more than one payment or refund. */
 			checkout_id: string;
 			event_id: components["schemas"]["EventID"];
 			hold_id: string;
 			booking_id?: string;
 			/**
-			 * What it means.
+			 * See payment states.
 			 */
 			state: "paying" | "booked" | "captured" | "lapsed" | "unwinding" | "declined" | "failed" | "voided" | "refunding" | "refunded" | "uncollected";
 			method: string;
-			/** The provider's id, once it is known. */
+			/** The provider's payment id, once known. */
 			payment_id?: string;
-			/** The provider's id of the refund. */
+			/** The provider's refund id. */
 			refund_id: string;
 			amount: components["schemas"]["Money"];
-			/** What the provider says. */
+			/** The reason given by the provider. */
 			reason: string;
 			failed_at: string;
 		};
 		EndedPayment: {
-			/** The id of the hold, with an end such as `.1` or `:5000` if there is more than one payment or refund. */
+			/** The hold id, with a suffix such as `.1` or `:5000` if the hold has more than one payment or refund. */
 			checkout_id: string;
 			event_id: components["schemas"]["EventID"];
 			hold_id: string;
 			booking_id?: string;
 			/**
-			 * What it means.
+			 * See payment states.
 			 */
 			state: "paying" | "booked" | "captured" | "lapsed" | "unwinding" | "declined" | "failed" | "voided" | "refunding" | "refunded" | "uncollected";
 			method: string;
-			/** The provider's id, once it is known. */
+			/** The provider's payment id, once known. */
 			payment_id?: string;
-			/** The refund that the provider no longer has to make. */
+			/** The refund that the provider no longer needs to make. */
 			returned?: components["schemas"]["Money"];
 			by: string;
 			reason: string;
@@ -2168,19 +2168,19 @@ export interface components {
 		};
 		EndedPaymentPage: {
 			items: components["schemas"]["EndedPayment"][];
-			/** Send it as `after` to get the next page. Absent on the last one. */
+			/** Pass this as `after` to get the next page. Absent on the last page. */
 			next?: string;
 		};
 		EndPaymentRequest: {
-			/** As the list has it. */
+			/** As shown in the list. */
 			checkout_id: string;
-			/** Who ends it. */
+			/** Who is resolving the payment. */
 			by: string;
-			/** What became of the money, for those who check the books. */
+			/** What happened to the money, for auditors. */
 			reason: string;
 		};
 		FailedMessage: {
-			/** Which receiver, in the order of the flags `--hook`, from 0. */
+			/** The receiver's zero-based position among the `--hook` flags. */
 			hook: number;
 			host: string;
 			message_id: string;
@@ -2188,27 +2188,27 @@ export interface components {
 			type: string;
 			event_id: components["schemas"]["EventID"];
 			booking_id: string;
-			/** What the shop answered last. Absent if it did not. */
+			/** The shop's latest response. Absent if it did not respond. */
 			status?: number;
 			set_aside_at: string;
-			/** It is being sent again. */
+			/** The message is being resent. */
 			retrying?: boolean;
 		};
 		FailedMessagePage: {
 			items: components["schemas"]["FailedMessage"][];
-			/** Send it as `after` to get the next page. Absent on the last one. */
+			/** Pass this as `after` to get the next page. Absent on the last page. */
 			next?: string;
 		};
-		/** Give either `message_ids` or `all`. */
+		/** Specify either `message_ids` or `all`. */
 		FailedMessageChoice: {
 			message_ids?: string[];
 			/** @default false */
 			all?: boolean;
-			/** Only those of this receiver. Default: of all. */
+			/** Only this receiver's messages. Defaults to all receivers. */
 			hook?: number;
 		};
 		RoomKey: {
-			/** Its number, which tokens name as `k`. */
+			/** The key number, which tokens refer to as `k`. */
 			no: number;
 			/** In base64. */
 			key: string;
@@ -2216,50 +2216,50 @@ export interface components {
 	};
 	responses: never;
 	parameters: {
-		/** Makes it safe to repeat the call. */
+		/** Makes the request safe to retry. */
 		IdempotencyKey: string;
-		/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+		/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
 		Holder: string;
-		/** How new the answer must be. */
+		/** The consistency level of the read. */
 		Consistency: "stale" | "leader" | "linearizable";
-		/** The `ETag` of an earlier answer. If nothing has changed since, the answer is 304, without a body. */
+		/** The `ETag` of an earlier response. If nothing has changed since, the response is 304 with no body. */
 		IfNoneMatch: string;
 		EventID: components["schemas"]["EventID"];
 		HoldID: string;
-		/** The answer to a check, if there was one. It is good for ten minutes, for the same holder and event. */
+		/** The solution to a challenge, if one was issued. It is valid for ten minutes, for the same holder and event. */
 		CheckAnswer: string;
-		/** From the waiting room, if the event has one. */
+		/** The token from the waiting room, if the event has one. */
 		AdmissionToken: string;
 		BookingID: string;
-		/** Only this holder's bookings: whose booking. */
+		/** Restricts the request to this holder's bookings. See booking ownership. */
 		OfHolder: string;
 		CheckinID: string;
 		EntryID: string;
-		/** The event, or any event of a series that shares the waiting room. */
+		/** The event, or any event in a series that shares the waiting room. */
 		RoomEventID: components["schemas"]["EventID"];
 		QueueTicket: string;
-		/** Anything. Needed only on the operations listener. */
+		/** Any value. Required only on the operations listener. */
 		OperatorThere: string;
 		/** Anything. */
 		Operator: string;
-		/** Moves votes also in groups that are selling. */
+		/** Also move votes in groups with an active sale. */
 		DuringSales: boolean;
 	};
 	requestBodies: never;
 	headers: {
-		/** The address of the new resource. */
+		/** The URL of the new resource. */
 		Location: string;
-		/** Names this state of the answer, for `If-None-Match`. */
+		/** Identifies this version of the response, for `If-None-Match`. */
 		ETag: string;
-		/** Seconds to wait before the next try. */
+		/** Seconds to wait before retrying. */
 		RetryAfter: number;
 		/** The event's version. */
 		Version: number;
 		/** The event's epoch. */
 		Epoch: string;
-		/** For how many seconds the node has heard of no leader. Absent while it has one. */
+		/** Seconds since the node last heard from a leader. Absent while it has one. */
 		Stale: number;
-		/** Only for the answer of a service to a check: what to send in `Usher-Check` from now on. The service takes its own answers only once. */
+		/** Returned after a third-party service has verified a challenge. Send this value in `Usher-Check` from now on, because the service accepts each of its own tokens only once. */
 		Check: string;
 	};
 	pathItems: never;
@@ -2269,7 +2269,7 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 			};
 			path?: never;
@@ -2281,13 +2281,13 @@ export interface operations {
 	chart: {
 		parameters: {
 			query?: {
-				/** Reads the chart that had this SHA-256, also if the id has another one by now. An event's is in `chart_sha256`. The answer never changes, and caches may keep it for a year. */
+				/** Returns the chart with this SHA-256, even if the id now refers to a newer one. An event's `chart_sha256` gives this value. The response is immutable and can be cached for a year. */
 				sha256?: string;
-				/** `compact` has the same content in a tenth of the bytes: a CompactChart. */
+				/** `compact` returns a CompactChart, which has the same content at a tenth of the size. */
 				format?: "usher" | "compact";
 			};
 			header?: {
-				/** The `ETag` of an earlier answer. If nothing has changed since, the answer is 304, without a body. */
+				/** The `ETag` of an earlier response. If nothing has changed since, the response is 304 with no body. */
 				"If-None-Match"?: components["parameters"]["IfNoneMatch"];
 			};
 			path: {
@@ -2301,13 +2301,13 @@ export interface operations {
 	putChart: {
 		parameters: {
 			query?: {
-				/** What the file must be. Without it, the format is found from the file's content. */
+				/** The expected file format. By default, it is detected from the content. */
 				format?: "usher" | "csv" | "tsv" | "xlsx" | "ods" | "pretix" | "seatsio";
-				/** Only tells what it would store. Any node does that, also without a quorum. */
+				/** Validates the chart without storing it. This works on any node, even without a quorum. */
 				dry_run?: boolean;
 			};
 			header?: {
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path: {
@@ -2322,7 +2322,7 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path: {
@@ -2338,22 +2338,22 @@ export interface operations {
 			query?: {
 				series?: string;
 				venue_id?: string;
-				/** The first `event_date`. */
+				/** The earliest `event_date` to include. */
 				from?: string;
-				/** The last `event_date`. */
+				/** The latest `event_date` to include. */
 				to?: string;
 				status?: "open" | "cancelled" | "ended";
-				/** A part of the name or of the id, in any letter case. */
+				/** A case-insensitive substring of the name or id. */
 				q?: string;
-				/** How many events a page has. */
+				/** The page size. */
 				limit?: number;
-				/** `next` of the page before. */
+				/** The `next` cursor from the previous page. */
 				after?: string;
-				/** How new the answer must be. */
+				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: {
-				/** The `ETag` of an earlier answer. If nothing has changed since, the answer is 304, without a body. */
+				/** The `ETag` of an earlier response. If nothing has changed since, the response is 304 with no body. */
 				"If-None-Match"?: components["parameters"]["IfNoneMatch"];
 			};
 			path?: never;
@@ -2366,7 +2366,7 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path?: never;
@@ -2378,11 +2378,11 @@ export interface operations {
 	event: {
 		parameters: {
 			query?: {
-				/** How new the answer must be. */
+				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: {
-				/** The `ETag` of an earlier answer. If nothing has changed since, the answer is 304, without a body. */
+				/** The `ETag` of an earlier response. If nothing has changed since, the response is 304 with no body. */
 				"If-None-Match"?: components["parameters"]["IfNoneMatch"];
 			};
 			path: {
@@ -2397,7 +2397,7 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path: {
@@ -2423,19 +2423,19 @@ export interface operations {
 	seatList: {
 		parameters: {
 			query?: {
-				/** Only the seats of this section, without areas. Not for the packed form. */
+				/** Returns only this section's seats, and no areas. Not supported in the packed format. */
 				section?: string;
-				/** Waits until the node has this version of the event, 8 s at most. Then it is 503 `version_not_reached`. */
+				/** Waits up to 8 s for the node to reach this event version, then fails with 503 `version_not_reached`. */
 				min_version?: number;
-				/** 1 adds the `version` of each seat and area, for optimistic reservations. Not for the packed form. */
+				/** Set to 1 to include the `version` of each seat and area, for optimistic reservations. Not supported in the packed format. */
 				versions?: 1;
-				/** The packed form. */
+				/** Selects the packed format. */
 				format?: "packed";
-				/** How new the answer must be. */
+				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: {
-				/** The `ETag` of an earlier answer. If nothing has changed since, the answer is 304, without a body. */
+				/** The `ETag` of an earlier response. If nothing has changed since, the response is 304 with no body. */
 				"If-None-Match"?: components["parameters"]["IfNoneMatch"];
 			};
 			path: {
@@ -2450,7 +2450,7 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path: {
@@ -2476,7 +2476,7 @@ export interface operations {
 	vouchers: {
 		parameters: {
 			query?: {
-				/** How new the answer must be. */
+				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: never;
@@ -2491,7 +2491,7 @@ export interface operations {
 	heat: {
 		parameters: {
 			query?: {
-				/** How many of the hottest seats to name. */
+				/** How many of the hottest seats to return. */
 				seats?: number;
 			};
 			header?: never;
@@ -2506,17 +2506,17 @@ export interface operations {
 	holds: {
 		parameters: {
 			query?: {
-				/** Needed, unless the header `Usher-Holder` or a token names the holder. */
+				/** Required unless the `Usher-Holder` header or a token identifies the holder. */
 				holder_id?: string;
 				event_id?: components["schemas"]["EventID"];
 				limit?: number;
-				/** `next` of the page before. */
+				/** The `next` cursor from the previous page. */
 				after?: string;
-				/** How new the answer must be. */
+				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: {
-				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 			};
 			path?: never;
@@ -2529,11 +2529,11 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
-				/** From the waiting room, if the event has one. */
+				/** The token from the waiting room, if the event has one. */
 				"Admission-Token"?: components["parameters"]["AdmissionToken"];
-				/** The answer to a check, if there was one. It is good for ten minutes, for the same holder and event. */
+				/** The solution to a challenge, if one was issued. It is valid for ten minutes, for the same holder and event. */
 				"Usher-Check"?: components["parameters"]["CheckAnswer"];
 			};
 			path?: never;
@@ -2545,7 +2545,7 @@ export interface operations {
 	reservation: {
 		parameters: {
 			query?: {
-				/** How new the answer must be. */
+				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: never;
@@ -2560,15 +2560,15 @@ export interface operations {
 	release: {
 		parameters: {
 			query?: {
-				/** That of the hold; of several events, that of the first. Needed for leases only. */
+				/** The hold's fencing token (the first event's, for a multi-event hold). Required only for leases. */
 				fencing_token?: number;
-				/** In its place, the tokens of all events: `fencing_tokens[inn:2030-05-01]=3&fencing_tokens[inn:2030-05-02]=5`. */
+				/** Alternatively, the token for every event: `fencing_tokens[inn:2030-05-01]=3&fencing_tokens[inn:2030-05-02]=5`. */
 				fencing_tokens?: {
 					[key: string]: number;
 				};
 			};
 			header?: {
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path: {
@@ -2583,7 +2583,7 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path: {
@@ -2597,7 +2597,7 @@ export interface operations {
 	fence: {
 		parameters: {
 			query: {
-				/** The hold's `fencing_token`; of several events, that of the first. */
+				/** The hold's `fencing_token` (the first event's, for a multi-event hold). */
 				token: number;
 			};
 			header?: never;
@@ -2613,26 +2613,26 @@ export interface operations {
 		parameters: {
 			query?: {
 				event_id?: components["schemas"]["EventID"];
-				/** Only this holder's bookings: whose booking. */
+				/** Restricts the request to this holder's bookings. See booking ownership. */
 				holder_id?: components["parameters"]["OfHolder"];
 				order_reference?: string;
 				email?: string;
-				/** Some words of one of the `names`, in any order. */
+				/** One or more words from one of the `names`, in any order. */
 				name?: string;
-				/** A key, a colon, and the value. */
+				/** A key and a value, separated by a colon. */
 				metadata?: string;
 				status?: "booked" | "cancelled";
-				/** The length of a page of JSON. */
+				/** The page size for JSON. */
 				limit?: number;
-				/** `next` of the page before. */
+				/** The `next` cursor from the previous page. */
 				after?: string;
-				/** Says the same as the header `Accept`. */
+				/** An alternative to the `Accept` header. */
 				format?: "json" | "ndjson" | "csv";
-				/** How new the answer must be. */
+				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: {
-				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 			};
 			path?: never;
@@ -2645,7 +2645,7 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path?: never;
@@ -2658,7 +2658,7 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path?: never;
@@ -2670,13 +2670,13 @@ export interface operations {
 	booking: {
 		parameters: {
 			query?: {
-				/** Only this holder's bookings: whose booking. */
+				/** Restricts the request to this holder's bookings. See booking ownership. */
 				holder_id?: components["parameters"]["OfHolder"];
-				/** How new the answer must be. */
+				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: {
-				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 			};
 			path: {
@@ -2690,13 +2690,13 @@ export interface operations {
 	cancelAll: {
 		parameters: {
 			query?: {
-				/** Only this holder's bookings: whose booking. */
+				/** Restricts the request to this holder's bookings. See booking ownership. */
 				holder_id?: components["parameters"]["OfHolder"];
 			};
 			header?: {
-				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path: {
@@ -2711,7 +2711,7 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path: {
@@ -2725,13 +2725,13 @@ export interface operations {
 	cancel: {
 		parameters: {
 			query?: {
-				/** Only this holder's bookings: whose booking. */
+				/** Restricts the request to this holder's bookings. See booking ownership. */
 				holder_id?: components["parameters"]["OfHolder"];
 			};
 			header?: {
-				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path: {
@@ -2745,13 +2745,13 @@ export interface operations {
 	moveBooking: {
 		parameters: {
 			query?: {
-				/** Only this holder's bookings: whose booking. */
+				/** Restricts the request to this holder's bookings. See booking ownership. */
 				holder_id?: components["parameters"]["OfHolder"];
 			};
 			header?: {
-				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path: {
@@ -2765,13 +2765,13 @@ export interface operations {
 	tickets: {
 		parameters: {
 			query?: {
-				/** Only this holder's bookings: whose booking. */
+				/** Restricts the request to this holder's bookings. See booking ownership. */
 				holder_id?: components["parameters"]["OfHolder"];
-				/** How new the answer must be. */
+				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: {
-				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 			};
 			path: {
@@ -2785,9 +2785,9 @@ export interface operations {
 	ticketCode: {
 		parameters: {
 			query?: {
-				/** Says the same as the header `Accept`. */
+				/** An alternative to the `Accept` header. */
 				format?: "svg" | "png";
-				/** The most pixels a side of a PNG. */
+				/** The maximum width and height of a PNG, in pixels. */
 				size?: number;
 			};
 			header?: never;
@@ -2815,15 +2815,15 @@ export interface operations {
 	guests: {
 		parameters: {
 			query?: {
-				/** Only tickets for these sections and areas, with commas between them: those that a door is for. */
+				/** A comma-separated list of sections and areas to include, such as those served by one door. */
 				sections?: string;
-				/** The length of a page of JSON. */
+				/** The page size for JSON. */
 				limit?: number;
-				/** `next` of the page before. */
+				/** The `next` cursor from the previous page. */
 				after?: string;
-				/** Says the same as the header `Accept`. */
+				/** An alternative to the `Accept` header. */
 				format?: "json" | "ndjson" | "csv" | "html";
-				/** How new the answer must be. */
+				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: never;
@@ -2851,7 +2851,7 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path?: never;
@@ -2863,7 +2863,7 @@ export interface operations {
 	checkin: {
 		parameters: {
 			query?: {
-				/** How new the answer must be. */
+				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: never;
@@ -2878,7 +2878,7 @@ export interface operations {
 	undoCheckin: {
 		parameters: {
 			query?: {
-				/** How new the answer must be. */
+				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: never;
@@ -2895,11 +2895,11 @@ export interface operations {
 			query?: {
 				/** Only entries with this status. */
 				status?: components["schemas"]["WaitStatus"];
-				/** The length of a page. */
+				/** The page size. */
 				limit?: number;
-				/** `next` of the page before. */
+				/** The `next` cursor from the previous page. */
 				after?: string;
-				/** How new the answer must be. */
+				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: never;
@@ -2915,9 +2915,9 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path: {
@@ -2931,13 +2931,13 @@ export interface operations {
 	waitlistEntry: {
 		parameters: {
 			query?: {
-				/** Only this holder's bookings: whose booking. */
+				/** Restricts the request to this holder's bookings. See booking ownership. */
 				holder_id?: components["parameters"]["OfHolder"];
-				/** How new the answer must be. */
+				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: {
-				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 			};
 			path: {
@@ -2951,13 +2951,13 @@ export interface operations {
 	leaveWaitlist: {
 		parameters: {
 			query?: {
-				/** Only this holder's bookings: whose booking. */
+				/** Restricts the request to this holder's bookings. See booking ownership. */
 				holder_id?: components["parameters"]["OfHolder"];
 			};
 			header?: {
-				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path: {
@@ -2971,13 +2971,13 @@ export interface operations {
 	resale: {
 		parameters: {
 			query?: {
-				/** Only this holder's bookings: whose booking. */
+				/** Restricts the request to this holder's bookings. See booking ownership. */
 				holder_id?: components["parameters"]["OfHolder"];
-				/** How new the answer must be. */
+				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: {
-				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 			};
 			path: {
@@ -2991,13 +2991,13 @@ export interface operations {
 	giveBack: {
 		parameters: {
 			query?: {
-				/** Only this holder's bookings: whose booking. */
+				/** Restricts the request to this holder's bookings. See booking ownership. */
 				holder_id?: components["parameters"]["OfHolder"];
 			};
 			header?: {
-				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path: {
@@ -3011,17 +3011,17 @@ export interface operations {
 	takeBack: {
 		parameters: {
 			query?: {
-				/** The only seat to take back. */
+				/** Withdraw only this seat. */
 				seat_id?: string;
-				/** The area of the only place to take back. */
+				/** Withdraw only one place in this area. */
 				area_id?: string;
-				/** Only this holder's bookings: whose booking. */
+				/** Restricts the request to this holder's bookings. See booking ownership. */
 				holder_id?: components["parameters"]["OfHolder"];
 			};
 			header?: {
-				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path: {
@@ -3036,13 +3036,13 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
-				/** The answer to a check, if there was one. It is good for ten minutes, for the same holder and event. */
+				/** The solution to a challenge, if one was issued. It is valid for ten minutes, for the same holder and event. */
 				"Usher-Check"?: components["parameters"]["CheckAnswer"];
 			};
 			path: {
-				/** The event, or any event of a series that shares the waiting room. */
+				/** The event, or any event in a series that shares the waiting room. */
 				event_id: components["parameters"]["RoomEventID"];
 			};
 			cookie?: never;
@@ -3053,9 +3053,9 @@ export interface operations {
 	queue: {
 		parameters: {
 			query?: {
-				/** Where the buyer goes once admitted, as in `return_url`. */
+				/** Where to redirect the buyer on admission. See `return_url`. */
 				return_url?: string;
-				/** How new the answer must be. */
+				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: never;
@@ -3071,7 +3071,7 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path: {
@@ -3086,7 +3086,7 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path?: never;
@@ -3098,12 +3098,12 @@ export interface operations {
 	room: {
 		parameters: {
 			query?: {
-				/** How new the answer must be. */
+				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: never;
 			path: {
-				/** The event, or any event of a series that shares the waiting room. */
+				/** The event, or any event in a series that shares the waiting room. */
 				event_id: components["parameters"]["RoomEventID"];
 			};
 			cookie?: never;
@@ -3115,11 +3115,11 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path: {
-				/** The event, or any event of a series that shares the waiting room. */
+				/** The event, or any event in a series that shares the waiting room. */
 				event_id: components["parameters"]["RoomEventID"];
 			};
 			cookie?: never;
@@ -3130,18 +3130,18 @@ export interface operations {
 	invitations: {
 		parameters: {
 			query?: {
-				/** Instead of an `Accept` header. */
+				/** An alternative to the `Accept` header. */
 				format?: "json" | "csv";
-				/** The length of a page of JSON. */
+				/** The page size for JSON. */
 				limit?: number;
-				/** `next` of the page before. */
+				/** The `next` cursor from the previous page. */
 				after?: string;
-				/** How new the answer must be. */
+				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: never;
 			path: {
-				/** The event, or any event of a series that shares the waiting room. */
+				/** The event, or any event in a series that shares the waiting room. */
 				event_id: components["parameters"]["RoomEventID"];
 			};
 			cookie?: never;
@@ -3152,15 +3152,15 @@ export interface operations {
 	invite: {
 		parameters: {
 			query?: {
-				/** The `seats` of those invitations for which the body says none. */
+				/** The default `seats` for invitations that do not specify it. */
 				seats?: number;
 			};
 			header?: {
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path: {
-				/** The event, or any event of a series that shares the waiting room. */
+				/** The event, or any event in a series that shares the waiting room. */
 				event_id: components["parameters"]["RoomEventID"];
 			};
 			cookie?: never;
@@ -3172,13 +3172,13 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** Makes it safe to repeat the call. */
+				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
 			path: {
-				/** The event, or any event of a series that shares the waiting room. */
+				/** The event, or any event in a series that shares the waiting room. */
 				event_id: components["parameters"]["RoomEventID"];
-				/** Case, blanks and dashes do not matter. */
+				/** Case, spaces and dashes are ignored. */
 				code: string;
 			};
 			cookie?: never;
@@ -3189,12 +3189,12 @@ export interface operations {
 	draw: {
 		parameters: {
 			query?: {
-				/** How new the answer must be. */
+				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: never;
 			path: {
-				/** The event, or any event of a series that shares the waiting room. */
+				/** The event, or any event in a series that shares the waiting room. */
 				event_id: components["parameters"]["RoomEventID"];
 			};
 			cookie?: never;
@@ -3207,7 +3207,7 @@ export interface operations {
 			query?: never;
 			header?: never;
 			path: {
-				/** The event, or any event of a series that shares the waiting room. */
+				/** The event, or any event in a series that shares the waiting room. */
 				event_id: components["parameters"]["RoomEventID"];
 			};
 			cookie?: never;
@@ -3218,13 +3218,13 @@ export interface operations {
 	feed: {
 		parameters: {
 			query?: {
-				/** `next` of the last answer. Default: the beginning, and so all bookings. */
+				/** The `next` cursor from the previous response. By default, the feed starts at the beginning and includes all bookings. */
 				after?: string;
-				/** How many changes the answer has at most. */
+				/** The maximum number of changes to return. */
 				limit?: number;
-				/** Also list news that is not about one booking. */
+				/** Include event notifications, which are not about a single booking. */
 				news?: boolean;
-				/** How long to wait if nothing has changed yet. 1,000 callers can wait at one time; others get 503 `overloaded`. */
+				/** How long to wait if there are no changes yet. Up to 1,000 callers can wait at once; others get 503 `overloaded`. */
 				wait_seconds?: number;
 			};
 			header?: never;
@@ -3239,7 +3239,7 @@ export interface operations {
 			query?: never;
 			header?: never;
 			path: {
-				/** The payment method that the notice is about. */
+				/** The payment method that the webhook is for. */
 				method: string;
 			};
 			cookie?: never;
@@ -3251,9 +3251,9 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** Whom the call is made for, as a gateway that knows its callers tells it. If the request names a holder too, it must be the same. */
+				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
-				/** The answer to a check, if there was one. It is good for ten minutes, for the same holder and event. */
+				/** The solution to a challenge, if one was issued. It is valid for ten minutes, for the same holder and event. */
 				"Usher-Check"?: components["parameters"]["CheckAnswer"];
 			};
 			path?: never;
@@ -3276,7 +3276,7 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** Anything. Needed only on the operations listener. */
+				/** Any value. Required only on the operations listener. */
 				"Usher-Operator"?: components["parameters"]["OperatorThere"];
 			};
 			path?: never;
@@ -3289,7 +3289,7 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** Anything. Needed only on the operations listener. */
+				/** Any value. Required only on the operations listener. */
 				"Usher-Operator"?: components["parameters"]["OperatorThere"];
 			};
 			path: {
@@ -3303,15 +3303,15 @@ export interface operations {
 	audit: {
 		parameters: {
 			query?: {
-				/** Only what this key did. */
+				/** Only changes made with this key. */
 				key_id?: string;
-				/** Only changes with this text in their path, such as an `event_id`. */
+				/** Only changes whose path contains this text, such as an `event_id`. */
 				about?: string;
-				/** Only later changes. */
+				/** Only changes after this time. */
 				since?: string;
-				/** Where to go on: `next` of the page before. */
+				/** The `next` cursor from the previous page. */
 				after?: string;
-				/** How many to list. */
+				/** The page size. */
 				limit?: number;
 			};
 			header?: never;
@@ -3344,7 +3344,7 @@ export interface operations {
 	ready: {
 		parameters: {
 			query?: {
-				/** Adds `groups`, `nodes` and `warnings`. With any value, or none: `/readyz?verbose`. */
+				/** Adds `groups`, `nodes` and `warnings`. Any value works, including none: `/readyz?verbose`. */
 				verbose?: string;
 			};
 			header?: never;
@@ -3397,7 +3397,7 @@ export interface operations {
 	addNode: {
 		parameters: {
 			query?: {
-				/** Moves votes also in groups that are selling. */
+				/** Also move votes in groups with an active sale. */
 				during_sales?: components["parameters"]["DuringSales"];
 			};
 			header: {
@@ -3415,7 +3415,7 @@ export interface operations {
 	drainNode: {
 		parameters: {
 			query?: {
-				/** Moves votes also in groups that are selling. */
+				/** Also move votes in groups with an active sale. */
 				during_sales?: components["parameters"]["DuringSales"];
 			};
 			header: {
@@ -3433,9 +3433,9 @@ export interface operations {
 	removeNode: {
 		parameters: {
 			query?: {
-				/** Moves votes also in groups that are selling. */
+				/** Also move votes in groups with an active sale. */
 				during_sales?: components["parameters"]["DuringSales"];
-				/** Removes a node that is lost, also if no other can take its votes. */
+				/** Removes a lost node, even if no other node can take over its votes. */
 				force?: boolean;
 			};
 			header: {
@@ -3453,11 +3453,11 @@ export interface operations {
 	transferLead: {
 		parameters: {
 			query?: {
-				/** The group that is to have another leader. */
+				/** The group whose leadership to transfer. */
 				group?: number;
-				/** The node that is to lead nothing any more. */
+				/** The node that should give up leadership of all its groups. */
 				from?: string;
-				/** The new leader. Default: the node that is furthest. */
+				/** The new leader. Defaults to the most up-to-date node. */
 				to?: string;
 			};
 			header: {
@@ -3486,7 +3486,7 @@ export interface operations {
 	openPayments: {
 		parameters: {
 			query?: {
-				/** `next` of the page before. */
+				/** The `next` cursor from the previous page. */
 				after?: string;
 				limit?: number;
 			};
@@ -3500,7 +3500,7 @@ export interface operations {
 	endedPayments: {
 		parameters: {
 			query?: {
-				/** `next` of the page before. */
+				/** The `next` cursor from the previous page. */
 				after?: string;
 				limit?: number;
 			};
@@ -3527,7 +3527,7 @@ export interface operations {
 	failedMessages: {
 		parameters: {
 			query?: {
-				/** `next` of the page before. */
+				/** The `next` cursor from the previous page. */
 				after?: string;
 				limit?: number;
 			};
@@ -3572,7 +3572,7 @@ export interface operations {
 				"Usher-Operator": components["parameters"]["Operator"];
 			};
 			path: {
-				/** The event, or any event of a series that shares the waiting room. */
+				/** The event, or any event in a series that shares the waiting room. */
 				event_id: components["parameters"]["RoomEventID"];
 			};
 			cookie?: never;
@@ -3584,11 +3584,11 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header: {
-				/** The `id` that the change has in the feed. */
+				/** The change's `id` in the feed. */
 				"Webhook-Id": string;
-				/** When the message was sent this time, in Unix seconds. Refuse what is older than 5 min. */
+				/** The time of this delivery attempt, in Unix seconds. Reject messages older than 5 min. */
 				"Webhook-Timestamp": string;
-				/** `v1,` and the HMAC-SHA256 of `id.timestamp.body` in base64. While the secret is replaced there are two, with a space between. */
+				/** `v1,` followed by the base64 HMAC-SHA256 of `id.timestamp.body`. During a secret rotation there are two signatures, separated by a space. */
 				"Webhook-Signature": string;
 			};
 			path?: never;

@@ -1,14 +1,14 @@
-// Package build makes everything that describes the API from the YAML files in transport/apidocs/source: openapi.json,
-// asyncapi.json, and a page of docs/api for each file.
+// Package build generates the API reference from the YAML files in transport/apidocs/source: openapi.json,
+// asyncapi.json, and one page in docs/api per file.
 //
-// Some things are shorter in the sources than in OpenAPI. Build writes them out:
+// The sources use some shorthands, which Build expands:
 //
-//   - openapi.yaml lists the other files in x-pages. Each has a tag, its calls and its schemas, and becomes a page.
-//   - An operation lists the codes of its errors in x-errors. errors.yaml has what each of them means.
-//   - An operation names in x-right the right that its caller needs. Package engine/access has the roles with each right.
-//   - A schema with x-extends has the fields of the schema that it names, too. x-without names those that
-//     it does not have, which must be optional. Generated clients handle that better than allOf.
-//   - Links between pages are written as the running server has them: /docs/api/events#read-an-event.
+//   - openapi.yaml lists the other files in x-pages. Each has a tag, operations and schemas, and becomes a page.
+//   - An operation lists its error codes in x-errors. errors.yaml describes each code.
+//   - An operation names its required permission in x-right. Package engine/access maps permissions to roles.
+//   - A schema with x-extends inherits the fields of the named schema, except for the optional fields listed in
+//     x-without. Client generators handle this better than allOf.
+//   - Links between pages use the running server's URLs: /docs/api/events#read-an-event.
 package build
 
 import (
@@ -21,10 +21,10 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// Output has the files that are made from the sources.
+// Output holds the generated files.
 type Output struct {
 	OpenAPI, AsyncAPI []byte
-	Pages             map[string]string // Markdown, by the name in docs/api
+	Pages             map[string]string // Markdown, keyed by file name in docs/api
 }
 
 // Build reads the sources.
@@ -54,7 +54,7 @@ func Build(sources fs.FS) (*Output, error) {
 	return out, out.writePages(api, live, pages, Map[problem](errors))
 }
 
-// pageNames has the pages that are not called like their source.
+// pageNames lists the pages whose name differs from their source file's.
 var pageNames = map[string]string{"openapi.yaml": "", "asyncapi.yaml": "live"}
 
 func readYAML(sources fs.FS, name string) (*yaml.Node, error) {
@@ -62,7 +62,7 @@ func readYAML(sources fs.FS, name string) (*yaml.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	// A link within a page must also work for those who read its text elsewhere.
+	// Make links within a page absolute, since the text also appears outside that page.
 	page, renamed := pageNames[name]
 	if !renamed {
 		page = strings.TrimSuffix(name, ".yaml")
@@ -81,10 +81,10 @@ func readYAML(sources fs.FS, name string) (*yaml.Node, error) {
 // source is one of the files that openapi.yaml lists.
 type source struct {
 	name string     // of the file and its page, without extension
-	own  *yaml.Node // what this file has, before it is merged
+	own  *yaml.Node // this file's own content, before merging
 }
 
-// readOpenAPI merges all files of the OpenAPI description, and writes out the errors.
+// readOpenAPI merges all files of the OpenAPI description, and expands x-errors.
 func readOpenAPI(sources fs.FS, errors problems) (*yaml.Node, []source, error) {
 	api, err := readYAML(sources, "openapi.yaml")
 	if err != nil {
@@ -128,7 +128,7 @@ func readOpenAPI(sources fs.FS, errors problems) (*yaml.Node, []source, error) {
 	return api, pages, merge(api, object("components", object("examples", errors.examples())), "")
 }
 
-// extend gives each schema with x-extends the fields of the schema that it names, which is in all.
+// extend copies into each schema with x-extends the fields of its base schema, which it looks up in all.
 func extend(schemas, all *yaml.Node) error {
 	if schemas == nil {
 		return nil
@@ -141,7 +141,7 @@ func extend(schemas, all *yaml.Node) error {
 		}
 		base := member(all, name.Value)
 		if base == nil || member(base, "x-extends") != nil {
-			return fmt.Errorf("line %d: %s is no schema to extend", name.Line, name.Value)
+			return fmt.Errorf("line %d: cannot extend %s: it is unknown, or itself extends a schema", name.Line, name.Value)
 		}
 		var without []string
 		if list := remove(s, "x-without"); list != nil {
@@ -169,8 +169,8 @@ func extend(schemas, all *yaml.Node) error {
 	return nil
 }
 
-// copyOf copies the mappings and lists of a node, so that merging does not change the original. In the copy, aliases are
-// written out.
+// copyOf copies the mappings and lists of a node, so that merging does not change the original. Aliases are expanded in
+// the copy.
 func copyOf(n *yaml.Node) *yaml.Node {
 	if n.Kind == yaml.AliasNode {
 		n = n.Alias
@@ -183,8 +183,8 @@ func copyOf(n *yaml.Node) *yaml.Node {
 	return &c
 }
 
-// borrowSchemas copies the schemas to which live refers in the OpenAPI description, as
-// `openapi.yaml#/components/schemas/Hold`, and those to which they refer.
+// borrowSchemas copies the OpenAPI schemas that live refers to as `openapi.yaml#/components/schemas/Hold`, along with
+// their dependencies.
 func borrowSchemas(live, api *yaml.Node) error {
 	const local = "#/components/schemas/"
 	schemas := member(member(api, "components"), "schemas")
@@ -225,7 +225,7 @@ func borrowSchemas(live, api *yaml.Node) error {
 	return borrow(live)
 }
 
-// withoutSiblings removes what stands beside references, which AsyncAPI does not allow. The page keeps it.
+// withoutSiblings removes the siblings of each $ref, which AsyncAPI does not allow. The Markdown page keeps them.
 func withoutSiblings(n *yaml.Node) *yaml.Node {
 	if ref := member(n, "$ref"); ref != nil && len(n.Content) > 2 {
 		return object("$ref", ref)
@@ -236,7 +236,7 @@ func withoutSiblings(n *yaml.Node) *yaml.Node {
 	return n
 }
 
-// fileOf returns a description as a JSON file. It is indented, so that a change of it can be read.
+// fileOf returns a description as a JSON file, indented to keep diffs readable.
 func fileOf(n *yaml.Node) ([]byte, error) {
 	flat, err := appendJSON(nil, n, "")
 	if err != nil {

@@ -15,11 +15,11 @@ type problem struct {
 	Status    int
 	Title     string
 	Retryable bool
-	Group     string    // the heading of the page that it stands under
+	Group     string    // its section heading on the errors page
 	Cause     string    // what has happened
 	Do        string    // what the caller can do
-	Of        string    // which calls may answer so besides those that list it: "every", "write" or "body" (those that have one)
-	Fields    yaml.Node // an example of the members that only this problem has
+	Of        string    // which operations can return it without listing it: "every", "write" or "body" (those with a body)
+	Fields    yaml.Node // example values for the fields specific to this problem
 }
 
 type problems Map[problem]
@@ -41,10 +41,10 @@ func readErrors(sources fs.FS) (problems, error) {
 	return problems(all), nil
 }
 
-// noErrors stands in x-errors of calls that answer with no problem documents.
+// noErrors is the x-errors value of operations that never return problem documents.
 const noErrors = "none"
 
-// writeOut replaces the x-errors of all operations by responses.
+// writeOut expands the x-errors of all operations into responses.
 func (all problems) writeOut(own *yaml.Node) error {
 	paths := member(own, "paths")
 	if paths == nil {
@@ -71,11 +71,10 @@ func (all problems) writeOut(own *yaml.Node) error {
 	return nil
 }
 
-// listed is a code in x-errors: unknown_event, or {internal: 503} if the call answers with another status than
-// errors.yaml has.
+// listed is a code in x-errors: unknown_event, or {internal: 503} to override the status in errors.yaml.
 type listed struct {
 	code   string
-	status int // 0: that of errors.yaml
+	status int // 0 means the status in errors.yaml
 }
 
 func (l *listed) UnmarshalYAML(n *yaml.Node) error {
@@ -125,7 +124,7 @@ func (all problems) respond(write bool, operation *yaml.Node, codes []listed) er
 	return nil
 }
 
-// common reports whether calls of a kind may answer with an error without listing it.
+// common reports whether an operation of this kind can return an error without listing it.
 func (problems) common(of string, write, body bool) bool {
 	return of == "every" || of == "write" && write || of == "body" && body
 }
@@ -165,5 +164,5 @@ func (all problems) examples() *yaml.Node {
 	return list
 }
 
-// HelpOf returns the address of an error's entry on a running server.
+// HelpOf returns the URL of an error's documentation on a running server.
 func HelpOf(code string) string { return "/docs/api/errors#" + code }

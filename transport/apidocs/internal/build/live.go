@@ -35,7 +35,7 @@ type message struct {
 	}
 }
 
-// livePage returns the page about the websocket: a section for each operation, and in it one for each of its messages.
+// livePage returns the websocket page, with a section per operation and a subsection per message.
 func (b *book) livePage(live *yaml.Node) (string, error) {
 	var d channels
 	if err := live.Decode(&d); err != nil {
@@ -44,7 +44,7 @@ func (b *book) livePage(live *yaml.Node) (string, error) {
 	l := liveLinker{b, d.Components.Schemas}
 	var out strings.Builder
 	intro, sections, _ := strings.Cut(strings.TrimSpace(d.Info.Description), "\n## ")
-	out.WriteString(made + "# " + d.Info.Title + "\n\n" + intro + "\n")
+	out.WriteString(generatedHeader + "# " + d.Info.Title + "\n\n" + intro + "\n")
 	d.list(&out)
 	out.WriteString("\n## " + sections + "\n")
 	for _, op := range d.Operations {
@@ -73,9 +73,9 @@ func (b *book) livePage(live *yaml.Node) (string, error) {
 	return out.String(), nil
 }
 
-// list writes a table of all frames, as the other pages have one of their calls.
+// list writes a table of all frames, like the table of operations on the other pages.
 func (d *channels) list(out *strings.Builder) {
-	out.WriteString("\n| → you send, ← you get | |\n|---|---|\n")
+	out.WriteString("\n| → sent, ← received | |\n|---|---|\n")
 	for _, op := range d.Operations {
 		way := "←"
 		if op.Value.Action == "receive" {
@@ -88,7 +88,7 @@ func (d *channels) list(out *strings.Builder) {
 	}
 }
 
-// member returns the member by which a frame can be told from others.
+// member returns the field that distinguishes this frame from others.
 func (m message) member() string {
 	if m.Payload != nil {
 		for _, p := range m.Payload.Properties {

@@ -12,14 +12,14 @@ import (
 	"github.com/usherhq/usher/transport/apidocs/internal/anchor"
 )
 
-// made is the first line of every page.
-const made = "<!-- Made from transport/apidocs/source by `go generate ./transport/apidocs`. Edit the source. -->\n\n"
+// generatedHeader is the first line of every page.
+const generatedHeader = "<!-- Generated from transport/apidocs/source by `.ci/run generate`. Edit the source. -->\n\n"
 
 // book writes the pages of docs/api.
 type book struct {
 	api    document
 	errors Map[problem]
-	places map[string]string // the address of the section that describes a schema, by the schema's name
+	places map[string]string // the URL of each schema's section, keyed by schema name
 	errs   []error
 }
 
@@ -55,8 +55,8 @@ type operation struct {
 	Right     access.Right `yaml:"x-right"`
 }
 
-// body returns the request's body in its first type. Further types have the same content in another form, and the
-// description names them.
+// body returns the request body's first media type. Other types encode the same content, and the description lists
+// them.
 func (op *operation) body() (m media, ok bool) {
 	if len(op.RequestBody.Content) == 0 {
 		return m, false
@@ -104,13 +104,13 @@ func (out *Output) writePages(api, live *yaml.Node, pages []source, errors Map[p
 	}
 	var index strings.Builder
 	intro, conventions, _ := strings.Cut(b.api.Info.Description, "\n## ")
-	index.WriteString(made + "# " + b.api.Info.Title + "\n\n" + intro + "\n")
+	index.WriteString(generatedHeader + "# " + b.api.Info.Title + "\n\n" + intro + "\n")
 	for i, page := range pages {
-		out.Pages[page.name+".md"] = made + b.page(&own[i])
+		out.Pages[page.name+".md"] = generatedHeader + b.page(&own[i])
 		if i == len(pages)-1 {
-			index.WriteString(otherPages) // before the calls of operators
+			index.WriteString(otherPages) // before the operations API
 		}
-		fmt.Fprintf(&index, "\n## [%s](/docs/api/%s)\n\n| call | |\n|---|---|\n", own[i].Tags[0].Name, page.name)
+		fmt.Fprintf(&index, "\n## [%s](/docs/api/%s)\n\n| request | |\n|---|---|\n", own[i].Tags[0].Name, page.name)
 		b.eachCall(&own[i], func(method, address string, op *operation) {
 			fmt.Fprintf(&index, "| `%s %s` | [%s](/docs/api/%s#%s) |\n", method, address, op.Summary, page.name, anchor.Of(op.Summary))
 		})
@@ -132,19 +132,19 @@ func (out *Output) writePages(api, live *yaml.Node, pages []source, errors Map[p
 	return nil
 }
 
-// otherPages are those of the index that no source file with calls is made into.
+// otherPages is the part of the index for pages that have no operations.
 const otherPages = `
 ## [Live updates](/docs/api/live)
 
-What changes, as it changes, over a websocket: seats, holds and places in a waiting room.
+Real-time changes to seats, holds and waiting room places, over a websocket.
 
 ## [Errors](/docs/api/errors)
 
-Every code, with its cause and the way out.
+Every error code, with its cause and what to do about it.
 `
 
-// yourAddress stands for the path of a webhook.
-const yourAddress = "<your address>"
+// yourAddress is the placeholder for a webhook's path.
+const yourAddress = "<your URL>"
 
 func (b *book) eachCall(d *document, do func(method, address string, op *operation)) {
 	for _, p := range d.Paths {
@@ -159,19 +159,19 @@ func (b *book) eachCall(d *document, do func(method, address string, op *operati
 	}
 }
 
-// page returns the page of one source file. The list of its calls stands behind the first words of the tag, and before the
-// sections that the tag may have.
+// page returns the page for one source file. Its table of operations goes between the tag's introduction and the tag's
+// sections.
 func (b *book) page(d *document) string {
 	var out strings.Builder
 	words, sections, _ := strings.Cut("\n"+strings.TrimSpace(d.Tags[0].Description)+"\n", "\n## ")
-	fmt.Fprintf(&out, "# %s\n%s\n| call | |\n|---|---|\n", d.Tags[0].Name, words)
+	fmt.Fprintf(&out, "# %s\n%s\n| request | |\n|---|---|\n", d.Tags[0].Name, words)
 	b.eachCall(d, func(method, address string, op *operation) {
 		fmt.Fprintf(&out, "| `%s %s` | [%s](#%s) |\n", method, address, op.Summary, anchor.Of(op.Summary))
 	})
 	if sections != "" {
 		out.WriteString("\n## " + sections)
 	}
-	bodies := map[string]bool{} // schemas that stand where a call's body is described
+	bodies := map[string]bool{} // schemas shown inline as a request body
 	b.eachCall(d, func(method, address string, op *operation) {
 		b.call(&out, method, address, op, bodies)
 	})
@@ -214,7 +214,7 @@ func (b *book) call(out *strings.Builder, method, address string, op *operation,
 	}
 	out.WriteString("\n")
 	if who := callers(op.Right); who != "" {
-		fmt.Fprintf(out, "\n[Who](/docs/operations/security#roles-and-permissions): %s.\n", who)
+		fmt.Fprintf(out, "\n[Allowed for](/docs/operations/security#roles-and-permissions): %s.\n", who)
 	}
 	if d := strings.TrimSpace(op.Description); d != "" {
 		out.WriteString("\n" + d + "\n")
@@ -229,7 +229,7 @@ func (b *book) call(out *strings.Builder, method, address string, op *operation,
 		out.WriteString("\n**Body.** " + strings.TrimSpace(op.RequestBody.Description) + "\n")
 		b.object(out, s)
 	}
-	b.answers(out, op)
+	b.responses(out, op)
 	b.example(out, method, address, op)
 }
 
@@ -239,7 +239,7 @@ func (b *book) parameters(out *strings.Builder, op *operation) {
 	for _, p := range op.Parameters {
 		p = b.parameter(p)
 		if places[p.In] == "" {
-			continue // a part of the path, which needs no more words
+			continue // path parameters need no explanation
 		}
 		if first {
 			out.WriteString("\n| | | |\n|---|---|---|\n")
@@ -253,15 +253,15 @@ func (b *book) parameters(out *strings.Builder, op *operation) {
 	}
 }
 
-func (b *book) answers(out *strings.Builder, op *operation) {
-	out.WriteString("\n| answer | | |\n|---|---|---|\n")
-	var errors strings.Builder // behind the answers that are none
+func (b *book) responses(out *strings.Builder, op *operation) {
+	out.WriteString("\n| response | | |\n|---|---|---|\n")
+	var errors strings.Builder // listed after the success responses
 	for _, r := range op.Responses {
 		if isError(r.Value) {
 			var codes []string
 			for code := range strings.SplitSeq(strings.Trim(r.Value.Description, "`"), "`, `") {
 				if p, _ := b.errors.Get(code); p.Of != "" {
-					continue // the errors page says so once for all
+					continue // common errors are listed once, on the errors page
 				}
 				codes = append(codes, fmt.Sprintf("[`%s`](/docs/api/errors#%s)", code, code))
 			}
@@ -273,7 +273,7 @@ func (b *book) answers(out *strings.Builder, op *operation) {
 		what := strings.TrimSuffix(inLine(r.Value.Description), ".") + "."
 		for _, h := range r.Value.Headers {
 			if r.Name == "304" {
-				break // they are those of the 200
+				break // the same headers as the 200
 			}
 			what += fmt.Sprintf("<br>`%s`: %s", h.Name, inLine(b.parameter(h.Value).Description))
 		}
@@ -296,7 +296,7 @@ func isError(r response) bool {
 	return ok
 }
 
-// example shows a request and its answer. The page on a running server lets the reader change and send the request.
+// example writes a request and its response. On a running server, the reader can edit and send the request.
 func (b *book) example(out *strings.Builder, method, address string, op *operation) {
 	var query []string
 	headers := ""
@@ -342,7 +342,7 @@ func (b *book) json(n *yaml.Node) string {
 
 func (b *book) errorsPage() string {
 	var out strings.Builder
-	out.WriteString(made + "# Errors\n\n")
+	out.WriteString(generatedHeader + "# Errors\n\n")
 	problem := b.schema("Problem")
 	out.WriteString(strings.TrimSpace(problem.Description) + "\n")
 	problem.table(&out, b)
@@ -353,7 +353,7 @@ func (b *book) errorsPage() string {
 			group = now.Group
 			out.WriteString("\n## " + group + "\n")
 		}
-		of := map[string]string{"every": ", from any call", "body": ", from any call with a body", "write": ", from any call that changes something"}[now.Of]
+		of := map[string]string{"every": ", from any request", "body": ", from any request with a body", "write": ", from any write"}[now.Of]
 		fmt.Fprintf(&out, "\n### `%s`\n\n%s%s. %s\n\n%s\n", e.Name, member(&e.Value.Value, "status").Value, of, e.Value.Summary, e.Value.Description)
 	}
 	return out.String()
@@ -369,7 +369,7 @@ func (b *book) about(name string) string {
 func (b *book) link(name string) string {
 	place, ok := b.places[name]
 	if !ok {
-		return b.schema(name).words(b) // one of openapi.yaml, which are small
+		return b.schema(name).words(b) // the small shared schemas in openapi.yaml are described inline
 	}
 	return fmt.Sprintf("[%s](%s)", name, place)
 }
@@ -401,7 +401,7 @@ func (b *book) parameter(p parameter) parameter {
 	return found
 }
 
-// tidy removes spaces at the ends of lines, and all but one of the empty lines that follow each other.
+// tidy removes trailing spaces and collapses consecutive empty lines.
 func tidy(page string) string {
 	return emptyLines.ReplaceAllString(spacesAtEnd.ReplaceAllString(page, ""), "\n\n")
 }
@@ -414,8 +414,8 @@ var (
 	linked       = regexp.MustCompile(`\]\(/docs/([^)#]*)(#[^)]*)?\)`)
 )
 
-// inRepository turns the links of a page from those of the running server into those of the repository: /docs/api/events#x
-// is events.md#x there, or #x on the page itself.
+// inRepository converts a page's links from server URLs to repository paths: /docs/api/events#x becomes events.md#x, or
+// #x on that page itself.
 func inRepository(page, text string) string {
 	text = descriptions.ReplaceAllString(text, "](../../transport/apidocs/$1)")
 	return linked.ReplaceAllStringFunc(text, func(link string) string {

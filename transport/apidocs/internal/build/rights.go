@@ -10,8 +10,8 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// rights says in the words of OpenAPI which calls need a key. An operation names the right that it needs in x-right; one without
-// proves its caller by other means.
+// rights adds OpenAPI security requirements. An operation names its required permission in x-right; one without x-right
+// authenticates its caller in some other way.
 func rights(api *yaml.Node) error {
 	bearer := object("bearer", &yaml.Node{Kind: yaml.SequenceNode})
 	paths := member(api, "paths")
@@ -22,10 +22,10 @@ func rights(api *yaml.Node) error {
 			if right := member(operation, "x-right"); right != nil {
 				roles := access.RolesWith(access.Right(right.Value))
 				if len(roles) == 0 {
-					return fmt.Errorf("line %d: there is no right %q", right.Line, right.Value)
+					return fmt.Errorf("line %d: unknown permission %q", right.Line, right.Value)
 				}
 				if slices.Contains(roles, access.Nobody) {
-					security.Content = append(security.Content, object()) // also without a key
+					security.Content = append(security.Content, object()) // anonymous access is allowed
 				}
 				security.Content = append(security.Content, bearer)
 			}
@@ -34,19 +34,19 @@ func rights(api *yaml.Node) error {
 	}
 	return merge(api, object("components", object("securitySchemes", object("bearer", object(
 		"type", "http", "scheme", "bearer",
-		"description", "The secret of a key, or a token that a shop has signed for its buyer. A server without keys needs neither.",
+		"description", "An API key's secret, or a token that a shop has signed for its buyer. Neither is required until the first key is created.",
 	)))), "")
 }
 
-// callers names those who may make a call, "" if no key decides that.
+// callers lists the roles that have a permission, or returns "" if the operation does not use keys.
 func callers(right access.Right) string {
 	var names []string
 	for _, role := range access.RolesWith(right) {
 		switch role {
 		case access.Nobody:
-			return "everybody"
+			return "everyone"
 		case access.Buyer:
-			names = append(names, "buyer (for itself)")
+			names = append(names, "buyer (own data only)")
 		default:
 			names = append(names, string(role))
 		}

@@ -7,7 +7,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// schema is a JSON Schema, as far as the descriptions use it.
+// schema is the subset of JSON Schema that the descriptions use.
 type schema struct {
 	Ref         string `yaml:"$ref"`
 	Type        string
@@ -32,7 +32,7 @@ type schema struct {
 	More        struct{ URL string } `yaml:"externalDocs"`
 }
 
-// members returns the schema of an object's members, if their names are the caller's choice.
+// members returns the schema of a map's values, or nil if the object has fixed fields.
 func (s *schema) members() *schema {
 	var of schema
 	if s.Additional.Kind != yaml.MappingNode || s.Additional.Decode(&of) != nil {
@@ -43,13 +43,13 @@ func (s *schema) members() *schema {
 
 // linker finds the schemas to which others refer.
 type linker interface {
-	// link returns a link to a schema's section, or in words what it is.
+	// link returns a link to a schema's section, or an inline description of its type.
 	link(schema string) string
 	// about returns the description of a schema that has no section, "" for others.
 	about(schema string) string
 }
 
-// words says in words what a value may be.
+// words describes the type and constraints of a value.
 func (s *schema) words(l linker) string {
 	text := s.kind(l)
 	if s.Default.Kind == yaml.ScalarNode {
@@ -85,7 +85,7 @@ func (s *schema) kind(l linker) string {
 	case "integer", "number":
 		return s.numberKind()
 	case "boolean":
-		return "true or false"
+		return "boolean"
 	case "array":
 		if s.Items == nil {
 			return "list"
@@ -116,27 +116,27 @@ func (s *schema) textKind() string {
 		return "URL"
 	}
 	if length := count(s.MinLength, s.MaxLength); length != "" {
-		return "text of " + length + "characters"
+		return "string of " + length + "characters"
 	}
-	return "text"
+	return "string"
 }
 
 func (s *schema) numberKind() string {
 	kind := "number"
 	if s.Type == "integer" {
-		kind = "whole number"
+		kind = "integer"
 	}
 	switch {
 	case s.Minimum != nil && s.Maximum != nil:
 		return fmt.Sprintf("%s, %s to %s", kind, grouped(*s.Minimum), grouped(*s.Maximum))
 	case s.Minimum != nil && *s.Minimum != 0:
-		return fmt.Sprintf("%s from %s", kind, grouped(*s.Minimum))
+		return fmt.Sprintf("%s, at least %s", kind, grouped(*s.Minimum))
 	}
 	return kind
 }
 
-// count says how long a text or a list may be, with a space behind it. 0 is no bound, and a least length of 1 is not worth
-// a word.
+// count describes the length bounds of a string or list, with a trailing space. 0 means unbounded, and a minimum of 1
+// is not mentioned.
 func count(min, max int64) string {
 	switch {
 	case max != 0 && min == max:
@@ -149,9 +149,9 @@ func count(min, max int64) string {
 	return ""
 }
 
-// plural returns what kind says of one value for several.
+// plural pluralizes a type description returned by kind.
 func plural(kind string) string {
-	for _, one := range []string{"text", "whole number", "number", "object", "list", "map", "time", "date", "URL"} {
+	for _, one := range []string{"string", "boolean", "integer", "number", "object", "list", "map", "time", "date", "URL"} {
 		if rest, ok := strings.CutPrefix(kind, one); ok {
 			return one + "s" + rest
 		}
@@ -159,7 +159,7 @@ func plural(kind string) string {
 	return kind
 }
 
-// grouped writes a number with a comma after each thousand.
+// grouped formats a number with thousands separators.
 func grouped(n int64) string {
 	text := fmt.Sprint(n)
 	for at := len(text) - 3; at > 0 && text[at-1] != '-'; at -= 3 {
@@ -188,7 +188,7 @@ func (s *schema) rows(path string, l linker) (all []row) {
 		if what == "" && p.Value.Ref != "" {
 			what = l.about(nameOf(p.Value.Ref))
 		}
-		if what != "" || mark != "" || p.Value.Type != "object" || len(p.Value.Properties) == 0 { // else its own fields say it all
+		if what != "" || mark != "" || p.Value.Type != "object" || len(p.Value.Properties) == 0 { // otherwise its own fields are description enough
 			all = append(all, row{"`" + path + p.Name + mark + "`", p.Value.words(l), inLine(what)})
 		}
 		inner, at := p.Value, path+p.Name
@@ -220,7 +220,7 @@ func (s *schema) table(out *strings.Builder, l linker) {
 	}
 }
 
-// inLine returns Markdown as it can stand in a table.
+// inLine reformats Markdown to fit in a table cell.
 func inLine(description string) string {
 	return strings.ReplaceAll(strings.Join(strings.Fields(description), " "), "|", `\|`)
 }

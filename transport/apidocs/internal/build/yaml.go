@@ -56,7 +56,7 @@ func member(n *yaml.Node, key string) *yaml.Node {
 	return nil
 }
 
-// set sets a key of a mapping, as its last if it is new.
+// set sets a key of a mapping, appending it if it is new.
 func set(n *yaml.Node, key string, value *yaml.Node) {
 	for i := 0; i < len(n.Content); i += 2 {
 		if n.Content[i].Value == key {
@@ -81,7 +81,7 @@ func remove(n *yaml.Node, key string) *yaml.Node {
 
 func text(s string) *yaml.Node { return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: s} }
 
-// object returns a mapping of keys and values in turns. A value is a string or a *yaml.Node.
+// object builds a mapping from alternating keys and values. A value is a string or a *yaml.Node.
 func object(members ...any) *yaml.Node {
 	n := &yaml.Node{Kind: yaml.MappingNode}
 	for i := 0; i < len(members); i += 2 {
@@ -94,8 +94,8 @@ func object(members ...any) *yaml.Node {
 	return n
 }
 
-// merge adds the members of from to those of into. Mappings are merged, lists joined. Anything else may be in only one
-// of them.
+// merge adds the members of from to into. Mappings are merged and lists concatenated. Any other value may appear in
+// only one of them.
 func merge(into, from *yaml.Node, path string) error {
 	for i := 0; i < len(from.Content); i += 2 {
 		key, value := from.Content[i].Value, from.Content[i+1]
@@ -116,8 +116,8 @@ func merge(into, from *yaml.Node, path string) error {
 	return nil
 }
 
-// appendJSON appends a node as JSON in one line. space stands behind colons and commas. A date is text, as everywhere in
-// the API.
+// appendJSON appends a node as single-line JSON, with space after colons and commas. Dates are strings, as everywhere
+// in the API.
 func appendJSON(to []byte, n *yaml.Node, space string) ([]byte, error) {
 	var err error
 	switch n.Kind {
@@ -150,7 +150,7 @@ func appendJSON(to []byte, n *yaml.Node, space string) ([]byte, error) {
 	switch n.Tag {
 	case "!!int", "!!float", "!!bool":
 		if !json.Valid([]byte(n.Value)) {
-			return nil, fmt.Errorf("line %d: %s is no JSON: write it as JSON does, or quote it", n.Line, n.Value)
+			return nil, fmt.Errorf("line %d: %s is not valid JSON: use JSON syntax, or quote it", n.Line, n.Value)
 		}
 		return append(to, n.Value...), nil
 	case "!!null":
@@ -169,11 +169,11 @@ func appendText(to []byte, s string) []byte {
 	return append(to, bytes.TrimSuffix(out.Bytes(), []byte("\n"))...)
 }
 
-// lineWidth is the number of characters that fit beside the text of a page on a running server.
+// lineWidth is the width, in characters, of the example column on a running server's pages.
 const lineWidth = 66
 
-// wideJSON returns a node as JSON for people: what fits into a line stands in one line. On a running server pretty in
-// code.js writes answers in the same way.
+// wideJSON formats a node as readable JSON, keeping values on one line if they fit. On a running server, pretty in
+// code.js formats responses in the same way.
 func wideJSON(n *yaml.Node, indent string) (string, error) {
 	flat, err := appendJSON(nil, n, " ")
 	if err != nil {
