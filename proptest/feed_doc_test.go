@@ -16,6 +16,7 @@ import (
 
 	"github.com/usherhq/usher/engine/payment/signed"
 	"github.com/usherhq/usher/proptest/process"
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // feedPrograms builds the programs of docs/guides/bookings.md in a separate module, with the dependencies' versions of
@@ -54,9 +55,9 @@ func feedPrograms(t *testing.T) (follower, receiver string) {
 }
 
 // startProgram starts a program that runs until the test ends.
-func startProgram(t *testing.T, name string, args ...string) *process.Text {
+func startProgram(t *testing.T, name string, args ...string) *testkit.Text {
 	t.Helper()
-	out := &process.Text{}
+	out := &testkit.Text{}
 	c := exec.Command(name, args...)
 	c.Stdout, c.Stderr = out, out
 	if err := c.Start(); err != nil {
@@ -71,7 +72,7 @@ func startProgram(t *testing.T, name string, args ...string) *process.Text {
 	return out
 }
 
-func awaitSaid(t *testing.T, out *process.Text, want string) {
+func awaitSaid(t *testing.T, out *testkit.Text, want string) {
 	t.Helper()
 	process.Eventually(t, func() error {
 		return process.Unless(out.String() == want, "the program printed\n%s\nwant\n%s", out, want)

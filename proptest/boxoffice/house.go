@@ -6,8 +6,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 
 	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/raftfsm/command"
@@ -102,18 +100,7 @@ func Play(d chance.Dice, steps int) (*House, error) {
 	if err != nil {
 		return nil, err
 	}
-	actions := h.Actions()
-	names := slices.Sorted(maps.Keys(actions)) // sorted, so that the dice decide
-	for i := range steps {
-		name := chance.Pick(d, names...)
-		if err := actions[name](); err != nil {
-			return nil, fmt.Errorf("step %d, %s: %w", i, name, err)
-		}
-		if err := h.Verify(); err != nil {
-			return nil, fmt.Errorf("after step %d, %s: %w", i, name, err)
-		}
-	}
-	return h, h.Thaw()
+	return h, chance.Play(steps, chance.Stepper(h), h.Thaw)
 }
 
 // apply applies a command to both replicas, as it is in the log. A refusal is no error: it is in the result. The caller tells the

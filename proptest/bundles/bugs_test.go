@@ -92,7 +92,7 @@ func TestGroupsNoticeEveryBug(t *testing.T) {
 				x, err := NewRun(chance.Seeded(seed))
 				if err == nil {
 					x.changeOp = plant
-					err = x.play(200)
+					err = chance.Play(200, x.Step, x.Finish)
 				}
 				if err != nil {
 					t.Logf("noticed with seed %d: %.300v", seed, err)

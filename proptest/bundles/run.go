@@ -177,22 +177,12 @@ func (x *Run) payFor(p seats.ModelPart, token uint64, amounts []int64) seats.Op 
 	return c
 }
 
-// play makes a number of steps, and then checks that everything can be finished.
-func (x *Run) play(steps int) error {
-	for i := range steps {
-		if err := x.Step(); err != nil {
-			return fmt.Errorf("step %d: %w", i, err)
-		}
-	}
-	return x.Finish()
-}
-
 // Play creates groups, makes a number of steps, and checks that everything can be finished. It returns the
 // counts of what has occurred.
-func Play(d chance.Dice, steps int) (map[string]int, error) {
+func Play(d chance.Dice, steps int) (chance.Tally, error) {
 	x, err := NewRun(d)
 	if err != nil {
 		return nil, err
 	}
-	return x.tally, x.play(steps)
+	return x.tally, chance.Play(steps, x.Step, x.Finish)
 }

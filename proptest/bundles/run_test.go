@@ -26,30 +26,14 @@ func TestGroupsAgainstModel(t *testing.T) {
 // things occur; these counts are for at least 160 runs.
 func TestGroupsFromSeeds(t *testing.T) {
 	t.Parallel()
-	tally := map[string]int{}
-	const enough = 160
-	seeds := chance.Rounds(t, "USHER_PROPTEST_SEEDS", 16, enough)
-	for seed := range uint64(seeds) {
-		counts, err := Play(chance.Seeded(seed), 300)
-		if err != nil {
-			t.Fatalf("seed %d: %v", seed, err)
-		}
-		for what, n := range counts {
-			tally[what] += n
-		}
-	}
-	for what, least := range map[string]int{
+	reach := chance.Tally{
 		"decided 2": 50, "decided 3": 20, "ended as 2": 0, "ended as 3": 50, "ended as 4": 20, "ended as 5": 5, "a guest asked": 5,
 		"prepare refused": 20, "commit too late": 3, "died at step 0": 3, "died at step 1": 5, "died at step 2": 3, "died at step 3": 3,
 		"late Claim": 5, "late Decide": 5, "late Resolve": 5, "late Ack": 5, "late Begin": 5,
 		"late Settle": 5, "late seats: reserved again": 3, "paid 3": 10, "paid 6": 5, "paid 8": 5, "paid 10": 10, "paid 11": 2, seats.PairName(1, 1): 20, seats.PairName(1, 2): 5,
 		seats.PairName(2, 2): 10, seats.PairName(4, 5): 3, seats.PairName(5, 5): 5, seats.PairName(9, 6): 10,
-	} {
-		if tally[what] < least && seeds >= enough {
-			t.Errorf("%s: %d times, want %d", what, tally[what], least)
-		}
 	}
-	t.Log(tally)
+	chance.Seeds(t, 30, 160, reach, func(d chance.Dice) (chance.Tally, error) { return Play(d, 300) })
 }
 
 func FuzzGroups(f *testing.F) {

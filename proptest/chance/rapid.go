@@ -22,13 +22,6 @@ func (d rapidDice) Roll(n int) int {
 	return g.(*rapid.Generator[int]).Draw(d.T, "roll")
 }
 
-// Run is a simulation that runs beside its model.
-type Run interface {
-	Actions() map[string]func() error
-	Verify() error // called after each action
-	Thaw() error   // called at the end: frozen values must not have changed
-}
-
 // Repeat lets rapid choose the actions and random numbers of a run, and calls Verify after each action.
 func Repeat(t *rapid.T, x Run, dice *Dice) {
 	actions := map[string]func(*rapid.T){"": func(t *rapid.T) {

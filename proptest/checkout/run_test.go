@@ -24,25 +24,7 @@ func TestSagasAgainstProvider(t *testing.T) {
 // TestSagasFromSeeds is the same without rapid.
 func TestSagasFromSeeds(t *testing.T) {
 	t.Parallel()
-	tally := map[string]int{}
-	from := uint64(chance.FromEnv(t, "USHER_PROPTEST_SEED", 0))
-	const enough = 2000
-	seeds := chance.Rounds(t, "USHER_PROPTEST_SEEDS", 200, enough)
-	for seed := range uint64(seeds) {
-		told, err := Play(chance.Seeded(from+seed), Steps)
-		if err != nil {
-			t.Fatalf("seed %d: %v", from+seed, err)
-		}
-		for what, n := range told {
-			tally[what] += n
-		}
-	}
-	for what, least := range reach {
-		if tally[what] < least && seeds >= enough {
-			t.Errorf("%s: %d times, want %d", what, tally[what], least)
-		}
-	}
-	t.Log(tally)
+	chance.Seeds(t, 500, 2000, reach, func(d chance.Dice) (chance.Tally, error) { return Play(d, Steps) })
 }
 
 // reach is how often each of these must occur in 2,000 runs, since otherwise they prove nothing.

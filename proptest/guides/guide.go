@@ -27,6 +27,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/proptest/process"
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // The addresses at which a server listens if no flag says otherwise.
@@ -45,7 +46,7 @@ type Guide struct {
 	typed  []string // pairs: a text of the page, and what is typed in its place
 	shown  []string // pairs: a text that is printed, and how the page shows it
 	shell  io.Writer
-	out    process.Text
+	out    testkit.Text
 	read   int // how much of out belongs to earlier blocks
 }
 

@@ -5,7 +5,6 @@
 package process
 
 import (
-	"bytes"
 	"fmt"
 	"os"
 	"os/exec"
@@ -71,24 +70,6 @@ func Released(t *testing.T) []string {
 		t.Fatal(err)
 	}
 	return strings.Split(strings.TrimSpace(string(out)), "\n")
-}
-
-// Text collects what a process writes. It can be read while the process is still writing.
-type Text struct {
-	mu sync.Mutex
-	b  bytes.Buffer
-}
-
-func (x *Text) Write(p []byte) (int, error) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	return x.b.Write(p)
-}
-
-func (x *Text) String() string {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	return x.b.String()
 }
 
 // FreeAddress returns a free address on this machine, for processes that do not report which one

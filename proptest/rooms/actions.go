@@ -3,7 +3,6 @@ package rooms
 import (
 	"crypto/sha256"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/usherhq/usher/proptest/chance"
@@ -21,20 +20,6 @@ func (x *Run) Actions() map[string]func() error {
 	}
 }
 
-var actionNames = slices.Sorted(maps.Keys((&Run{}).Actions()))
-
-// Step makes a random action and then verifies everything.
-func (x *Run) Step() error {
-	name := chance.Pick(x.Dice, actionNames...)
-	if err := x.Actions()[name](); err != nil {
-		return fmt.Errorf("%s: %w", name, err)
-	}
-	if err := x.Verify(); err != nil {
-		return fmt.Errorf("after %s: %w", name, err)
-	}
-	return nil
-}
-
 // Play creates waiting rooms and makes a number of steps.
 func Play(d chance.Dice, steps int) error {
 	x, err := NewRun(d)
@@ -44,12 +29,7 @@ func Play(d chance.Dice, steps int) error {
 	if err != nil {
 		return err
 	}
-	for i := range steps {
-		if err := x.Step(); err != nil {
-			return fmt.Errorf("step %d: %w", i, err)
-		}
-	}
-	return x.Thaw()
+	return chance.Play(steps, chance.Stepper(x), x.Thaw)
 }
 
 // people is the number of people, small enough that they join again.

@@ -26,11 +26,7 @@ func TestRoomsAgainstModel(t *testing.T) {
 // TestRoomsFromSeeds is the same without rapid, with longer runs. It prints the seed of a failure.
 func TestRoomsFromSeeds(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(chance.Rounds(t, "USHER_PROPTEST_SEEDS", 3, 25)) {
-		if err := Play(chance.Seeded(seed), 300); err != nil {
-			t.Fatalf("seed %d: %v", seed, err)
-		}
-	}
+	chance.Seeds(t, 3, 25, nil, func(d chance.Dice) (chance.Tally, error) { return nil, Play(d, 300) })
 }
 
 // FuzzRooms uses the same generators, with a fuzzer that follows code coverage.
@@ -42,7 +38,7 @@ func FuzzRooms(f *testing.F) {
 		d := &chance.FuzzDice{Bytes: b}
 		x, err := NewRun(d)
 		if err == nil {
-			err = d.Repeat(x.Step)
+			err = d.Repeat(chance.Stepper(x))
 		}
 		if err == nil {
 			err = x.Thaw()

@@ -1,10 +1,6 @@
 package seats
 
 import (
-	"fmt"
-	"maps"
-	"slices"
-
 	"github.com/usherhq/usher/proptest/chance"
 )
 
@@ -39,30 +35,11 @@ func (x *Run) Actions() map[string]func() error {
 // isOldVersion reports whether this world still runs a version without checkouts in the log.
 func (x *Run) isOldVersion() bool { return !x.m.Feed.Begun && len(x.m.bookings()) < x.oldBookings }
 
-var actionNames = slices.Sorted(maps.Keys((&Run{}).Actions()))
-
-// Step makes a random action and then verifies everything.
-func (x *Run) Step() error {
-	name := chance.Pick(x.Dice, actionNames...)
-	if err := x.Actions()[name](); err != nil {
-		return fmt.Errorf("%s: %w", name, err)
-	}
-	if err := x.Verify(); err != nil {
-		return fmt.Errorf("after %s: %w", name, err)
-	}
-	return nil
-}
-
 // Play creates a world and makes a number of steps in it.
 func Play(d chance.Dice, s Subject, steps int) error {
 	x, err := NewRun(d, s, nil)
 	if err != nil {
 		return err
 	}
-	for i := range steps {
-		if err := x.Step(); err != nil {
-			return fmt.Errorf("step %d: %w", i, err)
-		}
-	}
-	return x.Thaw()
+	return chance.Play(steps, chance.Stepper(x), x.Thaw)
 }

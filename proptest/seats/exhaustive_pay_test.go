@@ -59,35 +59,15 @@ func (p *tiny) paymentLikeness() string {
 // TestTinyCheckoutEveryState tries every answer and command from every distinct situation of a checkout.
 func TestTinyCheckoutEveryState(t *testing.T) {
 	t.Parallel()
-	seen := map[string]bool{}
-	states := map[shard.CheckoutState]int{}
-	level := []*tiny{newTiny(t)}
-	moves, depth := 0, 0
 	const deepEnough = 9 // to reach every state
 	limit := chance.Rounds(t, "USHER_PROPTEST_TILL_DEPTH", 5, deepEnough)
-	for ; depth < limit && len(level) > 0; depth++ {
-		var next []*tiny
-		for _, p := range level {
-			for _, mv := range p.paymentMoves() {
-				n, err := p.after(mv)
-				if err != nil {
-					t.Fatalf("%v: %v", n.path, err)
-				}
-				moves++
-				like := n.paymentLikeness()
-				if seen[like] {
-					continue
-				}
-				seen[like] = true
-				next = append(next, n)
-				for _, k := range n.m.Checkouts {
-					states[k.State]++
-				}
-			}
+	states := map[shard.CheckoutState]int{}
+	explore(t, limit, (*tiny).paymentMoves, (*tiny).paymentLikeness, func(p *tiny) {
+		for _, k := range p.m.Checkouts {
+			states[k.State]++
 		}
-		level = next
-	}
-	t.Logf("%d situations, %d moves, depth %d, %d situations left to go on from; %v", len(seen), moves, depth, len(level), states)
+	})
+	t.Log(states)
 	for st := shard.CheckoutPaying; st <= shard.CheckoutUncollected; st++ {
 		if states[st] == 0 && limit >= deepEnough {
 			t.Errorf("no checkout ever reached state %d", st)

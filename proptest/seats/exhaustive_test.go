@@ -163,25 +163,32 @@ func TestTinyWorldEverySequence(t *testing.T) {
 // every move from every situation, up to a much greater depth.
 func TestTinyWorldEveryState(t *testing.T) {
 	t.Parallel()
+	explore(t, chance.Rounds(t, "USHER_PROPTEST_MERGED_DEPTH", 5, 8), (*tiny).moves, (*tiny).likeness, func(*tiny) {})
+}
+
+// explore searches breadth-first, up to a depth. It continues from a state, and calls visit with it, only if no earlier state had
+// the same likeness.
+func explore(t *testing.T, limit int, moves func(*tiny) []move, likeness func(*tiny) string, visit func(*tiny)) {
 	seen := map[string]bool{}
 	level := []*tiny{newTiny(t)}
-	moves, depth := 0, 0
-	for limit := chance.Rounds(t, "USHER_PROPTEST_MERGED_DEPTH", 5, 8); depth < limit && len(level) > 0; depth++ {
+	made, depth := 0, 0
+	for ; depth < limit && len(level) > 0; depth++ {
 		var next []*tiny
 		for _, p := range level {
-			for _, mv := range p.moves() {
+			for _, mv := range moves(p) {
 				n, err := p.after(mv)
 				if err != nil {
 					t.Fatalf("%v: %v", n.path, err)
 				}
-				moves++
-				if like := n.likeness(); !seen[like] {
+				made++
+				if like := likeness(n); !seen[like] {
 					seen[like] = true
 					next = append(next, n)
+					visit(n)
 				}
 			}
 		}
 		level = next
 	}
-	t.Logf("%d situations, %d moves, depth %d, %d situations left to go on from", len(seen), moves, depth, len(level))
+	t.Logf("%d states, %d moves, depth %d, %d states left to explore", len(seen), made, depth, len(level))
 }

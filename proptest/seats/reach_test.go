@@ -123,7 +123,7 @@ func reach(t *testing.T, seed uint64, counts map[string]int) {
 	}
 	for range 300 {
 		keys := x.answers()
-		if err := x.Step(); err != nil {
+		if err := chance.Stepper(x)(); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
 		counts["forgotten answers"] += max(0, keys-x.answers())

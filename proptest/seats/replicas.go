@@ -72,7 +72,7 @@ func (r *Replicas) Step() error {
 	f := r.followers[r.Roll(len(r.followers))]
 	switch r.Roll(12) {
 	case 0, 1, 2, 3:
-		return r.leader.Step()
+		return chance.Stepper(r.leader)()
 	case 4:
 		return f.snapshot()
 	case 5:

@@ -19,27 +19,16 @@ import (
 
 func TestSearchesOfRandomCharts(t *testing.T) {
 	t.Parallel()
-	reached := make(map[string]int)
-	const enough = 60 // to reach every case
-	seeds := chance.Rounds(t, "USHER_PROPTEST_SEEDS", 6, enough)
-	for seed := range uint64(seeds) {
-		d := chance.Seeded(seed)
+	reach := chance.Once(
+		"found", "found in pieces", "found for a channel", "found in a changed chart", "nothing found", "rejected early although seats are left",
+	)
+	chance.Seeds(t, 6, 60, reach, func(d chance.Dice) (chance.Tally, error) {
 		x, err := PlaySearches(d, DrawHall(d, chance.Pick(d, 100, 600, 3000)), 1500, 10)
 		if err != nil {
-			t.Fatalf("seed %d: %v", seed, err)
+			return nil, err
 		}
-		for what, n := range x.Reached {
-			reached[what] += n
-		}
-	}
-	t.Log(reached)
-	for _, what := range []string{
-		"found", "found in pieces", "found for a channel", "found in a changed chart", "nothing found", "rejected early although seats are left",
-	} {
-		if reached[what] == 0 && seeds >= enough {
-			t.Errorf("no run reached %q", what)
-		}
-	}
+		return x.Reached, nil
+	})
 }
 
 func TestSearchesOfRealCharts(t *testing.T) {

@@ -27,11 +27,7 @@ func TestShardAgainstModel(t *testing.T) {
 // wrap around. It prints the seed of a failure.
 func TestShardFromSeeds(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(chance.Rounds(t, "USHER_PROPTEST_SEEDS", 3, 25)) {
-		if err := Play(chance.Seeded(seed), NewReal(), 300); err != nil {
-			t.Fatalf("seed %d: %v", seed, err)
-		}
-	}
+	chance.Seeds(t, 5, 25, nil, func(d chance.Dice) (chance.Tally, error) { return nil, Play(d, NewReal(), 300) })
 }
 
 // FuzzShard uses the same generators, with a fuzzer that follows code coverage.
@@ -43,7 +39,7 @@ func FuzzShard(f *testing.F) {
 		d := &chance.FuzzDice{Bytes: b}
 		x, err := NewRun(d, NewReal(), nil)
 		if err == nil {
-			err = d.Repeat(x.Step)
+			err = d.Repeat(chance.Stepper(x))
 		}
 		if err == nil {
 			err = x.Thaw()

@@ -1,0 +1,77 @@
+package chance
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+)
+
+// Run is a simulation that runs beside its model.
+type Run interface {
+	Dice
+	Actions() map[string]func() error
+	Verify() error // called after each action
+	Thaw() error   // called at the end: frozen values must not have changed
+}
+
+// Stepper returns a function that takes a random action of a run, and then verifies the run.
+func Stepper(x Run) func() error {
+	actions := x.Actions()
+	names := slices.Sorted(maps.Keys(actions)) // sorted, so that only the dice decide
+	return func() error {
+		name := Pick(x, names...)
+		if err := actions[name](); err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+		if err := x.Verify(); err != nil {
+			return fmt.Errorf("after %s: %w", name, err)
+		}
+		return nil
+	}
+}
+
+// Play takes a number of steps, and then calls finish.
+func Play(steps int, step, finish func() error) error {
+	for i := range steps {
+		if err := step(); err != nil {
+			return fmt.Errorf("step %d: %w", i, err)
+		}
+	}
+	return finish()
+}
+
+// Tally counts how often each case has occurred, to show that a generator reaches it.
+type Tally map[string]int
+
+// Seeds plays the seeds from 0, or from USHER_PROPTEST_SEED, and adds up their tallies. Their number is that of [Rounds]
+// for USHER_PROPTEST_SEEDS. With at least many seeds, each case of reach must occur at least as often as reach says.
+func Seeds(t *testing.T, few, many int, reach Tally, play func(d Dice) (Tally, error)) {
+	t.Helper()
+	first, seeds := FromEnv(t, "USHER_PROPTEST_SEED", 0), Rounds(t, "USHER_PROPTEST_SEEDS", few, many)
+	sum := Tally{}
+	for seed := first; seed < first+seeds; seed++ {
+		tally, err := play(Seeded(uint64(seed)))
+		if err != nil {
+			t.Fatalf("seed %d: %v", seed, err)
+		}
+		for what, n := range tally {
+			sum[what] += n
+		}
+	}
+	for what, least := range reach {
+		if seeds >= many && sum[what] < least {
+			t.Errorf("%s: occurred %d times, want at least %d", what, sum[what], least)
+		}
+	}
+	t.Log(sum)
+}
+
+// Once returns a tally in which each case has occurred once.
+func Once(cases ...string) Tally {
+	tally := Tally{}
+	for _, what := range cases {
+		tally[what] = 1
+	}
+	return tally
+}
