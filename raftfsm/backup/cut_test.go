@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/usherhq/usher/raftfsm/machine"
@@ -89,23 +90,24 @@ func fakeGroups(n int) (*cutLog, []*cutFake, func() ([]Group, error)) {
 // TestCutIsTriedAgain proves that Take makes another attempt if a group loses its leader, and frees
 // the states that the failed attempt froze.
 func TestCutIsTriedAgain(t *testing.T) {
-	t.Parallel()
-	log, fakes, find := fakeGroups(4)
-	fakes[2].pauses, fakes[1].opens = 1, 2
-	c, err := Take(t.Context(), find)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if log.early.Load() || log.open.Load() != 4 || log.paused.Load() != 0 || c.Groups[3] != (machine.GroupManifest{Group: 3, Index: 7}) {
-		t.Errorf("early %v, %d streams open, %d paused, %+v", log.early.Load(), log.open.Load(), log.paused.Load(), c.Groups)
-	}
-	var b bytes.Buffer
-	if err := c.Write(&b, Manifest{}); err != nil || log.open.Load() != 0 {
-		t.Errorf("%v, %d streams open", err, log.open.Load())
-	}
-	if err := c.Close(); err != nil || log.open.Load() != 0 {
-		t.Errorf("%v, %d streams open", err, log.open.Load())
-	}
+	synctest.Test(t, func(t *testing.T) {
+		log, fakes, find := fakeGroups(4)
+		fakes[2].pauses, fakes[1].opens = 1, 2
+		c, err := Take(t.Context(), find)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if log.early.Load() || log.open.Load() != 4 || log.paused.Load() != 0 || c.Groups[3] != (machine.GroupManifest{Group: 3, Index: 7}) {
+			t.Errorf("early %v, %d streams open, %d paused, %+v", log.early.Load(), log.open.Load(), log.paused.Load(), c.Groups)
+		}
+		var b bytes.Buffer
+		if err := c.Write(&b, Manifest{}); err != nil || log.open.Load() != 0 {
+			t.Errorf("%v, %d streams open", err, log.open.Load())
+		}
+		if err := c.Close(); err != nil || log.open.Load() != 0 {
+			t.Errorf("%v, %d streams open", err, log.open.Load())
+		}
+	})
 }
 
 // farFake is a fake group with its leader on another node. It is paused as soon as Pause is called, but only a
@@ -148,46 +150,48 @@ func (f *farFake) Resume() {
 // a group whose answer to Pause was still missing. Otherwise that group would accept no writes, and no other
 // backup, until its lease ends. A group whose leader does not answer does not delay the others.
 func TestCutLetsAllGoOn(t *testing.T) {
-	t.Parallel()
-	_, fakes, _ := fakeGroups(1)
-	fakes[0].pauses = 1
-	last := &farFake{cutFake: cutFake{no: 2, log: fakes[0].log}, resumed: make(chan struct{})}
-	far := &farFake{cutFake: cutFake{no: 1, log: fakes[0].log}, after: last.resumed}
-	c, err := Take(t.Context(), func() ([]Group, error) { return []Group{fakes[0], far, last}, nil })
-	if err != nil {
-		t.Fatal(err)
-	}
-	if far.still || last.still {
-		t.Errorf("groups 1 and 2 stand still: %v, %v", far.still, last.still)
-	}
-	if err := c.Close(); err != nil {
-		t.Error(err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		_, fakes, _ := fakeGroups(1)
+		fakes[0].pauses = 1
+		last := &farFake{cutFake: cutFake{no: 2, log: fakes[0].log}, resumed: make(chan struct{})}
+		far := &farFake{cutFake: cutFake{no: 1, log: fakes[0].log}, after: last.resumed}
+		c, err := Take(t.Context(), func() ([]Group, error) { return []Group{fakes[0], far, last}, nil })
+		if err != nil {
+			t.Fatal(err)
+		}
+		if far.still || last.still {
+			t.Errorf("groups 1 and 2 stand still: %v, %v", far.still, last.still)
+		}
+		if err := c.Close(); err != nil {
+			t.Error(err)
+		}
+	})
 }
 
 // TestCutGivesUp proves that Take returns an error if a leader stays missing, and frees all states.
 func TestCutGivesUp(t *testing.T) {
-	t.Parallel()
-	log, fakes, find := fakeGroups(3)
-	fakes[1].opens = 99
-	if _, err := Take(t.Context(), find); !errors.Is(err, errLost) || log.open.Load() != 0 || log.paused.Load() != 0 {
-		t.Errorf("%v, %d streams open, %d paused", err, log.open.Load(), log.paused.Load())
-	}
-	if tried := 99 - fakes[1].opens; tried != cutTries {
-		t.Errorf("tried %d times", tried)
-	}
-	tries := 0
-	closed := func() ([]Group, error) { tries++; return nil, outcome.ErrClosed }
-	if _, err := Take(t.Context(), closed); !errors.Is(err, outcome.ErrClosed) || tries != 1 {
-		t.Errorf("%v after %d tries", err, tries)
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	gone := func() ([]Group, error) { tries++; cancel(); return nil, errLost }
-	if _, err := Take(ctx, gone); !errors.Is(err, errLost) || tries != 2 {
-		t.Errorf("%v after %d tries", err, tries)
-	}
-	fakes[1].opens, fakes[1].no = 0, 5
-	if _, err := Take(t.Context(), find); err == nil || !strings.Contains(err.Error(), "group 5") {
-		t.Errorf("another group's state was taken: %v", err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		log, fakes, find := fakeGroups(3)
+		fakes[1].opens = 99
+		if _, err := Take(t.Context(), find); !errors.Is(err, errLost) || log.open.Load() != 0 || log.paused.Load() != 0 {
+			t.Errorf("%v, %d streams open, %d paused", err, log.open.Load(), log.paused.Load())
+		}
+		if tried := 99 - fakes[1].opens; tried != cutTries {
+			t.Errorf("tried %d times", tried)
+		}
+		tries := 0
+		closed := func() ([]Group, error) { tries++; return nil, outcome.ErrClosed }
+		if _, err := Take(t.Context(), closed); !errors.Is(err, outcome.ErrClosed) || tries != 1 {
+			t.Errorf("%v after %d tries", err, tries)
+		}
+		ctx, cancel := context.WithCancel(t.Context())
+		gone := func() ([]Group, error) { tries++; cancel(); return nil, errLost }
+		if _, err := Take(ctx, gone); !errors.Is(err, errLost) || tries != 2 {
+			t.Errorf("%v after %d tries", err, tries)
+		}
+		fakes[1].opens, fakes[1].no = 0, 5
+		if _, err := Take(t.Context(), find); err == nil || !strings.Contains(err.Error(), "group 5") {
+			t.Errorf("another group's state was taken: %v", err)
+		}
+	})
 }

@@ -6,7 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -19,8 +18,8 @@ const inside = "USHER_TEST_OWN_MOUNTS"
 
 // RunWithOwnMounts runs a test in a process that has mounts of its own, which no other process sees. In such a
 // process it returns true. The test's first process is none: there RunWithOwnMounts runs the test again in a
-// child process, logs its output and returns false, and the test must return. Where the system allows no such
-// process the test is skipped.
+// child process, logs its output and returns false, and the test must return. Some systems allow no such
+// process, so such tests have the build tag slow.
 func RunWithOwnMounts(t *testing.T) bool {
 	t.Helper()
 	if os.Getenv(inside) != "" {
@@ -43,14 +42,11 @@ func RunWithOwnMounts(t *testing.T) bool {
 	}
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState == nil {
-		t.Skipf("no process with mounts of its own can be started here: %v", err)
+		t.Fatalf("cannot start a process in a new mount namespace: %v", err)
 	}
 	t.Logf("%s", out)
 	if err != nil {
 		t.Fatal(err)
-	}
-	if strings.Contains(string(out), "--- SKIP: "+t.Name()) {
-		t.SkipNow()
 	}
 	return false
 }
@@ -61,7 +57,7 @@ func MountSmall(t *testing.T, bytes int) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
 	if err := unix.Mount("usher-test", dir, "tmpfs", 0, fmt.Sprint("size=", bytes)); err != nil {
-		t.Skipf("nothing can be mounted here: %v", err)
+		t.Fatalf("cannot mount a tmpfs: %v", err)
 	}
 	t.Cleanup(func() {
 		if err := unix.Unmount(dir, unix.MNT_DETACH); err != nil {

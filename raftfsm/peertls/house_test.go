@@ -180,21 +180,3 @@ func wantError(t *testing.T, err, target error, words ...string) {
 		}
 	}
 }
-
-// heard collects what is logged.
-type heard struct {
-	mu   sync.Mutex
-	text strings.Builder
-}
-
-func (h *heard) Write(b []byte) (int, error) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return h.text.Write(b)
-}
-
-func (h *heard) count(words string) int {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return strings.Count(h.text.String(), words)
-}

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // serial identifies the certificate that a handshake would show.
@@ -18,7 +20,7 @@ func TestReloadLeaf(t *testing.T) {
 	ca := newTestCA(t, "cluster")
 	dir := t.TempDir()
 	a := node(t, ca, "node-a")
-	log := &heard{}
+	log := &testkit.Log{}
 	b := load(t, put(t, dir, ca, Request{NodeID: "node-b", Life: 10 * time.Minute}), slog.New(slog.NewTextHandler(log, nil)))
 	before, end := serial(b), b.NotAfter()
 	open, openS := meet(t, a.calls("node-b"), b.Server)
@@ -37,7 +39,7 @@ func TestReloadLeaf(t *testing.T) {
 	if err := echo(open, openS); err != nil {
 		t.Errorf("the connection from before: %v", err)
 	}
-	if n := log.count("new ones are in use"); n != 1 {
+	if n := len(log.Lines("new ones are in use")); n != 1 {
 		t.Errorf("told %d times", n)
 	}
 }
@@ -84,7 +86,7 @@ func TestReloadCA(t *testing.T) {
 func TestBrokenFilesKeepTheOld(t *testing.T) {
 	ca, other := newTestCA(t, "cluster"), newTestCA(t, "other")
 	dir := t.TempDir()
-	log := &heard{}
+	log := &testkit.Log{}
 	f := put(t, dir, ca, Request{NodeID: "node-a"})
 	s := load(t, f, slog.New(slog.NewTextHandler(log, nil)))
 	if err := s.BindTo("node-a"); err != nil {
@@ -100,18 +102,18 @@ func TestBrokenFilesKeepTheOld(t *testing.T) {
 		`does not name the node`:   func() { put(t, dir, ca, Request{NodeID: "node-b"}) },
 	}
 	for say, harm := range breaks {
-		before := log.count("stay in use")
+		before := len(log.Lines("stay in use"))
 		harm()
 		for range 3 {
 			if serial(s) != good {
 				t.Errorf("%s: the certificate changed", say)
 			}
 		}
-		if n := log.count("stay in use") - before; n != 1 {
+		if n := len(log.Lines("stay in use")) - before; n != 1 {
 			t.Errorf("%s: told %d times", say, n)
 		}
-		if log.count(say) != 1 {
-			t.Errorf("the log does not say %q: %s", say, log.text.String())
+		if len(log.Lines(say)) != 1 {
+			t.Errorf("the log does not say %q: %s", say, log.Lines(""))
 		}
 		put(t, dir, ca, Request{NodeID: "node-a"})
 		next := serial(s)

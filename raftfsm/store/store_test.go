@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -154,14 +155,16 @@ func TestStoresInUse(t *testing.T) {
 		dir := t.TempDir()
 		s := mustOpen(t, dir, kind)
 		defer testkit.Close(t, s)
-		begin := time.Now()
-		_, err := Open(dir, kind, 0, false)
-		if err == nil || !strings.Contains(err.Error(), "in use") {
-			t.Fatalf("second opener: %v", err)
-		}
-		if took := time.Since(begin); took > 20*time.Second {
-			t.Fatalf("it took %v", took)
-		}
+		synctest.Test(t, func(t *testing.T) { // the wait for the lock takes no real time
+			begin := time.Now()
+			_, err := Open(dir, kind, 0, false)
+			if err == nil || !strings.Contains(err.Error(), "in use") {
+				t.Fatalf("second opener: %v", err)
+			}
+			if took := time.Since(begin); took > 2*boltOpenTimeout {
+				t.Fatalf("it took %v", took)
+			}
+		})
 	})
 }
 

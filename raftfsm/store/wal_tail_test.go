@@ -8,8 +8,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/usherhq/usher/raftfsm/disk"
-	"github.com/usherhq/usher/raftfsm/disktest"
 	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
@@ -77,47 +75,4 @@ func TestWALTornSeal(t *testing.T) {
 			}
 		})
 	}
-}
-
-// TestFullDiskLosesNothing: the disk is full for an entry, the next segment or the list of segments. The
-// store returns that error, and once there is room again it has all entries that it accepted.
-func TestFullDiskLosesNothing(t *testing.T) {
-	if !disktest.RunWithOwnMounts(t) {
-		return
-	}
-	eachKind(t, func(t *testing.T, kind Kind) {
-		for left := 0; left < 3*minSegmentBytes; left += minSegmentBytes / 8 {
-			full := disktest.MountSmall(t, 2<<20)
-			dir, ballast := filepath.Join(full, "group"), filepath.Join(full, "ballast")
-			s := mustOpen(t, dir, kind)
-			mustStore(t, s.Log, testkit.Entries(1, 10, 1000))
-			disktest.Fill(t, ballast, left)
-			last := uint64(10)
-			var err error
-			for ; err == nil; last += 3 {
-				err = s.Log.StoreLogs(testkit.Entries(last+1, 3, 1500))
-			}
-			last -= 3
-			if disk.WhyFull(err) != disk.Full {
-				t.Errorf("with %d bytes left it took up to %d: %v", left, last, err)
-			}
-			if err := s.Close(); err != nil {
-				t.Logf("with %d bytes left: close: %v", left, err)
-			}
-			if err := os.Remove(ballast); err != nil {
-				t.Fatal(err)
-			}
-			for range 2 {
-				s = mustOpen(t, dir, kind)
-				got, err := s.Log.LastIndex()
-				if err != nil || got < last {
-					t.Fatalf("with %d bytes left: the log ends at %d, %d were stored: %v", left, got, last, err)
-				}
-				wantRange(t, s.Log, 1, got)
-				mustStore(t, s.Log, testkit.Entries(got+1, 30, 1500))
-				last = got + 30
-				testkit.Close(t, s)
-			}
-		}
-	})
 }

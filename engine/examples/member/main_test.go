@@ -1,3 +1,5 @@
+//go:build slow
+
 package main
 
 import (
@@ -14,19 +16,27 @@ import (
 	"github.com/usherhq/usher/raftfsm/peer/peertest"
 )
 
+// asExample is set in the environment of a test binary that is to run the example instead of the tests.
+const asExample = "USHER_TEST_RUN_EXAMPLE"
+
+func TestMain(m *testing.M) {
+	if os.Getenv(asExample) != "" {
+		main()
+		return
+	}
+	m.Run()
+}
+
 // TestThreePrograms runs the example as its package comment describes, and counts the seats.
 func TestThreePrograms(t *testing.T) {
 	dir := t.TempDir()
-	program := filepath.Join(dir, "member")
-	if out, err := exec.Command("go", "build", "-o", program, ".").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
 	join := []string{peertest.Reserve(t), peertest.Reserve(t), peertest.Reserve(t)}
 	holds := make([]int, 3)
 	var selling, running sync.WaitGroup
 	sold := make(chan struct{})
 	for i, id := range []string{"a", "b", "c"} {
-		cmd := exec.Command(program, "-id", id, "-dir", filepath.Join(dir, id), "-listen", join[i], "-join", strings.Join(join, ","))
+		cmd := exec.Command(os.Args[0], "-id", id, "-dir", filepath.Join(dir, id), "-listen", join[i], "-join", strings.Join(join, ","))
+		cmd.Env = append(os.Environ(), asExample+"=1")
 		cmd.Stderr = os.Stderr
 		in, err := cmd.StdinPipe()
 		if err != nil {
