@@ -163,7 +163,7 @@ console.log = (...words) => {
 setTimeout(() => process.exit(0), 60_000);
 `
 
-// speakFrames sends each frame after →, and checks that the answer begins like the frame after ←.
+// speakFrames sends each frame after →, and checks that the response begins like the frame after ←.
 func speakFrames(t *testing.T, url, frames string) {
 	t.Helper()
 	ws, _, err := websocket.DefaultDialer.Dial(url, nil)

@@ -12,7 +12,7 @@ const usher = new Backend({ base, key });
 let seats = 0;
 const wish = () => ({ event_id, seat_ids: [`west-1-5-${++seats}`], holder_id: `Åsa ${seats}` });
 
-/** Returns a client whose first answers are replaced after the server has given them, and the idempotency keys that it sends. */
+/** Returns a client whose first responses are replaced after the server has given them, and the idempotency keys that it sends. */
 function unlucky(...instead: (() => Response)[]) {
   const keys: (string | null)[] = [];
   const client = new Backend({

@@ -10,7 +10,7 @@ type call struct {
 	where  string            // the file and the place in it
 	args   []string          // without the program's name
 	env    map[string]string // its environment
-	mounts []string          // folders where a container has volumes; nil if there is no container
+	mounts []string          // directories where a container has volumes; nil if there is no container
 	ports  []string          // ports that are reachable from outside
 }
 

@@ -24,7 +24,7 @@ type object struct {
 	is    runtime.Object
 }
 
-// kubernetes checks the manifests in a folder, and returns their calls of usher. It decodes them strictly into the types of
+// kubernetes checks the manifests in a directory, and returns their calls of usher. It decodes them strictly into the types of
 // the Kubernetes API, so that an unknown field is an error.
 func kubernetes(l *findings, dir string) ([]call, error) {
 	files, err := filepath.Glob(filepath.Join(dir, "*.yaml"))

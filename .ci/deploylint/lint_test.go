@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// help is what a program says that has all that deploy/ uses.
+// help is the help of a binary that has everything that deploy/ uses.
 var help = map[string]string{
 	"--help": `Usage: usher <command> [flags]
 
@@ -18,14 +18,14 @@ Commands:
   serve        Run one durable node: the API, the page, and the operations
                listener.
   backup       Copy all.
-  restore      Make a data folder.
+  restore      Create a data directory.
   cert ca      Make a CA.
   cert node    Make key and certificate of nodes.
   key create   Make a key for a caller.
 `,
 	"serve --help": `Flags:
   -h, --help                      Show context-sensitive help.
-      --data=DIR                  Data folder ($USHER_DATA).
+      --data=DIR                  Data directory ($USHER_DATA).
       --listen="127.0.0.1:8080"   Address of the API, with a text that is
                                   longer ($USHER_LISTEN).
       --admin-listen=ADDR         ($USHER_ADMIN_LISTEN).
@@ -46,7 +46,7 @@ Commands:
 	"backup --help": `      --out=FILE    Where to ($USHER_OUT).
 `,
 	"restore --help": `      --file=FILE    A backup ($USHER_FILE).
-      --data=DIR     Data folder ($USHER_DATA).
+      --data=DIR     Data directory ($USHER_DATA).
 `,
 	"key create --help": `      --name=TEXT    Who ($USHER_NAME).
       --role=TEXT    What for ($USHER_ROLE).
@@ -62,7 +62,7 @@ Commands:
 `,
 }
 
-// fake writes a program that says these helps, less a line that has the word.
+// fake writes a script that prints this help, without the lines that contain the word.
 func fake(t *testing.T, less string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -219,7 +219,7 @@ func expect(t *testing.T, dir, binary, what, want string) {
 	}
 }
 
-// A flag that the program has lost is missed wherever it is used.
+// A flag that the binary has lost is reported wherever it is used.
 func TestLostFlag(t *testing.T) {
 	dir := deploy(t)
 	for less, want := range map[string]string{

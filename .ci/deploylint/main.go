@@ -4,7 +4,7 @@
 //
 //	deploylint -deploy DIR -usher BINARY
 //
-// It is a module of its own, so that the program does not depend on its libraries.
+// It is a module of its own, so that the binary does not depend on its libraries.
 package main
 
 import (

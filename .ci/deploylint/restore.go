@@ -38,7 +38,7 @@ func pick(path string, into ...any) error {
 }
 
 // restore checks restore.yaml, which restores a backup for the first pod of the cluster: it must use the volume of that pod,
-// and the folder in it that the node opens.
+// and the directory in it that the node opens.
 func restore(l *findings, dir string) ([]call, error) {
 	path := filepath.Join(dir, "restore.yaml")
 	claim, pod, set := &corev1.PersistentVolumeClaim{}, &corev1.Pod{}, &appsv1.StatefulSet{}

@@ -16,7 +16,7 @@ var (
 	writerRunsUntil [256]int64 // by the goroutine's id
 )
 
-// stall sometimes stops the thread that runs gp, as the kernel does when other programs need the processor.
+// stall sometimes stops the thread that runs gp, as the kernel does when other programs need the CPU.
 func stall(gp *g) {
 	mp := getg().m
 	if stallMode == "" || mp.locks != 0 || mp.mallocing != 0 || mp.preemptoff != "" || cheaprandn(8) != 0 {

@@ -1,4 +1,4 @@
-// The same rules for the sample shop and its proof, most of which run in Node.
+// The same rules for the sample shop and its tests, most of which run in Node.
 import globals from 'globals';
 import rules from './eslint.config.mjs';
 

@@ -6,7 +6,7 @@
 //
 // elements.d.ts and react.d.ts there are written by hand.
 //
-//   node types.mjs FOLDER   from the project's folder
+//   node types.mjs DIR   from the project's directory
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -31,7 +31,7 @@ async function apiTypes(description) {
 /** Leaves out of the description what types do not need, and links, which lead nowhere in an editor. */
 function needed(key, value) {
   if (key === 'example' || key === 'examples' || key === 'requestBody' || (key === 'format' && typeof value === 'string')) return undefined;
-  if (key === 'responses') return {}; // the client names the schemas of answers itself
+  if (key === 'responses') return {}; // the client names the schemas of responses itself
   if (value?.operationId) return { ...value, summary: undefined, description: undefined };
   if (key === 'description' && typeof value === 'string') return value.replace(/\[([^\]]+)\]\([/#][^)]*\)/g, '$1');
   return value;

@@ -171,7 +171,7 @@ func ExampleProvider() {
 	}
 	fmt.Println(p.Status)
 	capture := payment.Call{Key: "hold_1:capture", Charge: charge.Key, PaymentID: p.ID, Amount: charge.Amount}
-	for range 2 { // a repeated call gets the same answer
+	for range 2 { // a repeated call gets the same response
 		if p, err = provider.Capture(ctx, capture); err != nil {
 			log.Fatal(err)
 		}

@@ -113,7 +113,7 @@ func TestLateIsMadeBeforeItIsAnswered(t *testing.T) {
 		start := time.Now()
 		p, err := s.Authorize(t.Context(), charge("k", `{"outcome":"late","delay_ms":15000}`))
 		if err != nil || p.Status != Authorized || time.Since(start) != 5*time.Second {
-			t.Errorf("asked again: %+v, %v after %v; want the answer 15 s after the first request", p, err, time.Since(start))
+			t.Errorf("asked again: %+v, %v after %v; want the response 15 s after the first request", p, err, time.Since(start))
 		}
 	})
 }
@@ -130,7 +130,7 @@ func TestDelayBeforeTheAnswer(t *testing.T) {
 			t.Errorf("left early: %v", err)
 		}
 		if _, err := s.Lookup(t.Context(), Charge{Key: "gone"}); !errors.Is(err, ErrUnknownPayment) {
-			t.Errorf("who leaves before the answer of a plain payment has made none: %v", err)
+			t.Errorf("who leaves before the response of a plain payment has made none: %v", err)
 		}
 	})
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// The time of the question counts, not the time of the answer. If the process was suspended in
+// The time of the question counts, not the time of the response. If the process was suspended in
 // between, a payment that was unknown then may exist by now.
 func TestADayIsOverWhenItIsAsked(t *testing.T) {
 	for _, asked := range []int64{giveUpAfter - 1, giveUpAfter} {

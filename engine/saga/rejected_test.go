@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// A node that has lost the lead without knowing it may repeat a charge, and the provider may refuse
+// A node that has lost leadership without knowing it may retry a charge, and the provider may refuse
 // it for that reason. So a refusal does not prove that there is no payment.
 func TestRefusedChargeIsLookedUp(t *testing.T) {
 	c := &shard.CheckoutInfo{Number: 1, State: shard.CheckoutPaying, Amount: 12_50, Currency: [3]byte{'E', 'U', 'R'}, Until: 1000}

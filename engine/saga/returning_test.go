@@ -10,8 +10,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// returning is the answer for a captured payment of 50.00 with a part refunded and a part under
-// way.
+// returning is the response for a captured payment of 50.00 with a part refunded and a part in
+// flight.
 func returning(refunded, onItsWay int64) saga.Answer {
 	a := paid(payment.Captured, refunded)
 	a.Payment.Returning = onItsWay
@@ -68,7 +68,7 @@ func TestRefundsTakeTheirTime(t *testing.T) {
 	}
 }
 
-// TestFailedRefundsReachPeople: a failed refund raises an alarm, and one that is under way does
+// TestFailedRefundsReachPeople: a failed refund raises an alarm, and one that is in flight does
 // not.
 func TestFailedRefundsReachPeople(t *testing.T) {
 	t.Parallel()
@@ -92,7 +92,7 @@ func TestFailedRefundsReachPeople(t *testing.T) {
 	}
 }
 
-// TestABankIsNotHurried: a refund under way is looked up after a minute, and later only every two
+// TestABankIsNotHurried: a refund in flight is looked up after a minute, and later only every two
 // hours, because it may take weeks.
 func TestABankIsNotHurried(t *testing.T) {
 	t.Parallel()
@@ -112,7 +112,7 @@ func TestABankIsNotHurried(t *testing.T) {
 }
 
 // TestEndedByHandIsNotGivenBackTwice: staff returned 10.00 in another way and reported that. The
-// provider does not know. The answer to the next refund was lost, so less has gone back at the
+// provider does not know. The response to the next refund was lost, so less has gone back at the
 // provider than the log expects. The same refund must be requested again, under the same key.
 func TestEndedByHandIsNotGivenBackTwice(t *testing.T) {
 	t.Parallel()

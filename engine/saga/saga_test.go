@@ -33,7 +33,7 @@ func paid(s payment.Status, refunded int64) saga.Answer {
 
 func failed(err error) saga.Answer { return saga.Answer{Err: err} }
 
-// turn is one call with its answer, and what must follow.
+// turn is one call with its response, and what must follow.
 type turn struct {
 	ask    saga.Ask
 	answer saga.Answer
@@ -49,7 +49,7 @@ var (
 )
 
 // TestConversations: the calls and verdicts for each state, with and without doubt, and for every
-// kind of answer.
+// kind of response.
 func TestConversations(t *testing.T) {
 	t.Parallel()
 	taken := record(shard.CheckoutUnwinding)
@@ -60,54 +60,54 @@ func TestConversations(t *testing.T) {
 		now   int64
 		turns []turn
 	}{
-		"authorized":                  {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, paid(payment.Authorized, 0), shard.ReportAuthorized, false}}},
-		"captured at once":            {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, paid(payment.Captured, 0), shard.ReportCaptured, false}}},
-		"declined":                    {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, paid(payment.Declined, 0), shard.ReportDeclined, false}}},
-		"voided before":               {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, paid(payment.Voided, 0), shard.ReportVoided, false}}},
-		"refunded before":             {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, paid(payment.Refunded, 5000), shard.ReportVoided, false}}},
-		"rejected":                    {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, rejected, 0, false}, {saga.Lookup, unknown, shard.ReportFailed, false}}},
-		"pending, then authorized":    {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, paid(payment.Pending, 0), 0, true}, {saga.Lookup, paid(payment.Pending, 0), 0, true}, {saga.Lookup, paid(payment.Authorized, 0), shard.ReportAuthorized, false}}},
-		"no answer, was made":         {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, timeout, 0, true}, {saga.Lookup, paid(payment.Authorized, 0), shard.ReportAuthorized, false}}},
-		"no answer, was not made":     {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, timeout, 0, true}, {saga.Lookup, unknown, 0, false}, {saga.Authorize, paid(payment.Authorized, 0), shard.ReportAuthorized, false}}},
-		"no answer, then rejected":    {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, timeout, 0, true}, {saga.Lookup, unknown, 0, false}, {saga.Authorize, rejected, 0, false}, {saga.Lookup, unknown, shard.ReportFailed, false}}},
-		"rejected, but it was made":   {c: record(shard.CheckoutPaying), doubt: true, turns: []turn{{saga.Lookup, unknown, 0, false}, {saga.Authorize, rejected, 0, false}, {saga.Lookup, paid(payment.Authorized, 0), shard.ReportAuthorized, false}}},
-		"taken over":                  {c: record(shard.CheckoutPaying), doubt: true, turns: []turn{{saga.Lookup, timeout, 0, true}, {saga.Lookup, rejected, 0, true}, {saga.Lookup, paid(payment.Captured, 0), shard.ReportCaptured, false}}},
-		"authorize of the unknown":    {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, unknown, 0, true}, {saga.Lookup, paid(payment.Declined, 0), shard.ReportDeclined, false}}},
-		"senseless":                   {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, saga.Answer{}, 0, true}, {saga.Lookup, saga.Answer{Payment: payment.Payment{Status: payment.Authorized}}, 0, true}}},
-		"capture":                     {c: record(shard.CheckoutBooked), turns: []turn{{saga.Capture, paid(payment.Captured, 0), shard.ReportCaptured, false}}},
-		"capture, taken over":         {c: record(shard.CheckoutBooked), doubt: true, turns: []turn{{saga.Lookup, paid(payment.Authorized, 0), 0, false}, {saga.Capture, paid(payment.Captured, 0), shard.ReportCaptured, false}}},
-		"capture not answered":        {c: record(shard.CheckoutBooked), turns: []turn{{saga.Capture, timeout, 0, true}, {saga.Lookup, paid(payment.Captured, 0), shard.ReportCaptured, false}}},
-		"capture refused, voided":     {c: record(shard.CheckoutBooked), turns: []turn{{saga.Capture, wrong, 0, false}, {saga.Lookup, paid(payment.Voided, 0), shard.ReportUncollected, false}}},
-		"capture refused, not voided": {c: record(shard.CheckoutBooked), turns: []turn{{saga.Capture, rejected, 0, false}, {saga.Lookup, paid(payment.Authorized, 0), 0, true}, {saga.Capture, paid(payment.Captured, 0), shard.ReportCaptured, false}}},
-		"capture answers voided":      {c: record(shard.CheckoutBooked), turns: []turn{{saga.Capture, paid(payment.Voided, 0), 0, true}, {saga.Lookup, paid(payment.Declined, 0), shard.ReportUncollected, false}}},
-		"captured and given back":     {c: record(shard.CheckoutBooked), doubt: true, turns: []turn{{saga.Lookup, paid(payment.Refunded, 5000), shard.ReportCaptured, false}}},
-		"capture of the forgotten":    {c: record(shard.CheckoutBooked), doubt: true, turns: []turn{{saga.Lookup, unknown, 0, false}, {saga.Capture, paid(payment.Captured, 0), shard.ReportCaptured, false}}},
-		"capture of nothing":          {c: record(shard.CheckoutBooked), turns: []turn{{saga.Capture, unknown, 0, true}, {saga.Lookup, unknown, 0, false}, {saga.Capture, unknown, 0, true}}},
-		"capture of nothing, a day":   {c: record(shard.CheckoutBooked), now: 1000 + 24*3_600_000, turns: []turn{{saga.Capture, unknown, shard.ReportUncollected, false}}},
-		"late":                        {c: record(shard.CheckoutLapsed), turns: []turn{{saga.Lookup, paid(payment.Authorized, 0), shard.ReportAuthorized, false}}},
-		"late capture":                {c: record(shard.CheckoutLapsed), turns: []turn{{saga.Lookup, paid(payment.Captured, 0), shard.ReportCaptured, false}}},
-		"lapsed, declined":            {c: record(shard.CheckoutLapsed), turns: []turn{{saga.Lookup, paid(payment.Declined, 0), 0, false}, {saga.Void, paid(payment.Declined, 0), shard.ReportVoided, false}}},
-		"lapsed, pending":             {c: record(shard.CheckoutLapsed), turns: []turn{{saga.Lookup, paid(payment.Pending, 0), 0, false}, {saga.Void, paid(payment.Voided, 0), shard.ReportVoided, false}}},
-		"lapsed, prevented":           {c: record(shard.CheckoutLapsed), turns: []turn{{saga.Lookup, unknown, 0, false}, {saga.Void, paid(payment.Voided, 0), shard.ReportVoided, false}}},
-		"lapsed, comes while voiding": {c: record(shard.CheckoutLapsed), turns: []turn{{saga.Lookup, unknown, 0, false}, {saga.Void, wrong, 0, false}, {saga.Lookup, paid(payment.Captured, 0), shard.ReportCaptured, false}}},
-		"lapsed, refuses for ever":    {c: record(shard.CheckoutLapsed), turns: []turn{{saga.Lookup, paid(payment.Pending, 0), 0, false}, {saga.Void, wrong, 0, false}, {saga.Lookup, paid(payment.Pending, 0), 0, true}, {saga.Void, wrong, 0, false}}},
-		"lapsed, may still come":      {c: record(shard.CheckoutLapsed), turns: []turn{{saga.Lookup, unknown, 0, false}, {saga.Void, unknown, 0, true}, {saga.Lookup, unknown, 0, false}, {saga.Void, timeout, 0, true}, {saga.Lookup, paid(payment.Voided, 0), shard.ReportVoided, false}}},
-		"lapsed, a day":               {c: record(shard.CheckoutLapsed), now: 1000 + 24*3_600_000, turns: []turn{{saga.Lookup, unknown, 0, false}, {saga.Void, unknown, shard.ReportVoided, false}}},
-		"unwind":                      {c: record(shard.CheckoutUnwinding), doubt: true, turns: []turn{{saga.Void, paid(payment.Voided, 0), shard.ReportVoided, false}}},
-		"unwind not answered":         {c: record(shard.CheckoutUnwinding), turns: []turn{{saga.Void, timeout, 0, true}, {saga.Void, paid(payment.Declined, 0), shard.ReportVoided, false}}},
-		"unwind what was taken":       {c: record(shard.CheckoutUnwinding), turns: []turn{{saga.Void, wrong, 0, false}, {saga.Lookup, paid(payment.Captured, 0), shard.ReportCaptured, false}}},
-		"unwind refused":              {c: record(shard.CheckoutUnwinding), turns: []turn{{saga.Void, rejected, 0, false}, {saga.Lookup, paid(payment.Authorized, 0), 0, true}, {saga.Void, paid(payment.Voided, 0), shard.ReportVoided, false}}},
-		"unwind what nobody knows":    {c: record(shard.CheckoutUnwinding), turns: []turn{{saga.Void, unknown, 0, true}, {saga.Void, unknown, 0, true}}},
-		"give back":                   {c: taken, turns: []turn{{saga.Lookup, paid(payment.Captured, 0), 0, false}, {saga.Refund, paid(payment.Refunded, 5000), shard.ReportRefunded, false}}},
-		"gave back":                   {c: taken, turns: []turn{{saga.Lookup, paid(payment.Refunded, 5000), shard.ReportRefunded, false}}},
-		"give back the forgotten":     {c: taken, turns: []turn{{saga.Lookup, unknown, 0, false}, {saga.Refund, paid(payment.Refunded, 5000), shard.ReportRefunded, false}}},
-		"give back, not answered":     {c: taken, turns: []turn{{saga.Lookup, paid(payment.Captured, 0), 0, false}, {saga.Refund, timeout, 0, true}, {saga.Lookup, paid(payment.Captured, 5000), shard.ReportRefunded, false}}},
-		"give back, refused":          {c: taken, turns: []turn{{saga.Lookup, paid(payment.Captured, 0), 0, false}, {saga.Refund, rejected, 0, false}, {saga.Lookup, paid(payment.Captured, 0), 0, true}, {saga.Refund, paid(payment.Captured, 5000), shard.ReportRefunded, false}}},
-		"give back what never was":    {c: taken, turns: []turn{{saga.Lookup, paid(payment.Voided, 0), 0, true}, {saga.Lookup, paid(payment.Authorized, 0), 0, true}}},
-		"refund":                      {c: record(shard.CheckoutRefunding), turns: []turn{{saga.Refund, paid(payment.Captured, 2500), shard.ReportRefunded, false}}},
-		"refund, taken over, done":    {c: record(shard.CheckoutRefunding), doubt: true, turns: []turn{{saga.Lookup, paid(payment.Captured, 2500), shard.ReportRefunded, false}}},
-		"refund, taken over":          {c: record(shard.CheckoutRefunding), doubt: true, turns: []turn{{saga.Lookup, paid(payment.Captured, 1000), 0, false}, {saga.Refund, timeout, 0, true}, {saga.Lookup, unknown, 0, false}, {saga.Refund, paid(payment.Captured, 2500), shard.ReportRefunded, false}}},
-		"refund refused":              {c: record(shard.CheckoutRefunding), turns: []turn{{saga.Refund, rejected, 0, false}, {saga.Lookup, paid(payment.Captured, 1000), 0, true}, {saga.Refund, wrong, 0, false}, {saga.Lookup, paid(payment.Refunded, 5000), shard.ReportRefunded, false}}},
+		"authorized":                   {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, paid(payment.Authorized, 0), shard.ReportAuthorized, false}}},
+		"captured at once":             {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, paid(payment.Captured, 0), shard.ReportCaptured, false}}},
+		"declined":                     {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, paid(payment.Declined, 0), shard.ReportDeclined, false}}},
+		"voided before":                {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, paid(payment.Voided, 0), shard.ReportVoided, false}}},
+		"refunded before":              {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, paid(payment.Refunded, 5000), shard.ReportVoided, false}}},
+		"rejected":                     {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, rejected, 0, false}, {saga.Lookup, unknown, shard.ReportFailed, false}}},
+		"pending, then authorized":     {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, paid(payment.Pending, 0), 0, true}, {saga.Lookup, paid(payment.Pending, 0), 0, true}, {saga.Lookup, paid(payment.Authorized, 0), shard.ReportAuthorized, false}}},
+		"no answer, was made":          {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, timeout, 0, true}, {saga.Lookup, paid(payment.Authorized, 0), shard.ReportAuthorized, false}}},
+		"no answer, was not made":      {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, timeout, 0, true}, {saga.Lookup, unknown, 0, false}, {saga.Authorize, paid(payment.Authorized, 0), shard.ReportAuthorized, false}}},
+		"no answer, then rejected":     {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, timeout, 0, true}, {saga.Lookup, unknown, 0, false}, {saga.Authorize, rejected, 0, false}, {saga.Lookup, unknown, shard.ReportFailed, false}}},
+		"rejected, but it was made":    {c: record(shard.CheckoutPaying), doubt: true, turns: []turn{{saga.Lookup, unknown, 0, false}, {saga.Authorize, rejected, 0, false}, {saga.Lookup, paid(payment.Authorized, 0), shard.ReportAuthorized, false}}},
+		"taken over":                   {c: record(shard.CheckoutPaying), doubt: true, turns: []turn{{saga.Lookup, timeout, 0, true}, {saga.Lookup, rejected, 0, true}, {saga.Lookup, paid(payment.Captured, 0), shard.ReportCaptured, false}}},
+		"authorize of the unknown":     {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, unknown, 0, true}, {saga.Lookup, paid(payment.Declined, 0), shard.ReportDeclined, false}}},
+		"senseless":                    {c: record(shard.CheckoutPaying), turns: []turn{{saga.Authorize, saga.Answer{}, 0, true}, {saga.Lookup, saga.Answer{Payment: payment.Payment{Status: payment.Authorized}}, 0, true}}},
+		"capture":                      {c: record(shard.CheckoutBooked), turns: []turn{{saga.Capture, paid(payment.Captured, 0), shard.ReportCaptured, false}}},
+		"capture, taken over":          {c: record(shard.CheckoutBooked), doubt: true, turns: []turn{{saga.Lookup, paid(payment.Authorized, 0), 0, false}, {saga.Capture, paid(payment.Captured, 0), shard.ReportCaptured, false}}},
+		"capture not answered":         {c: record(shard.CheckoutBooked), turns: []turn{{saga.Capture, timeout, 0, true}, {saga.Lookup, paid(payment.Captured, 0), shard.ReportCaptured, false}}},
+		"capture refused, voided":      {c: record(shard.CheckoutBooked), turns: []turn{{saga.Capture, wrong, 0, false}, {saga.Lookup, paid(payment.Voided, 0), shard.ReportUncollected, false}}},
+		"capture refused, not voided":  {c: record(shard.CheckoutBooked), turns: []turn{{saga.Capture, rejected, 0, false}, {saga.Lookup, paid(payment.Authorized, 0), 0, true}, {saga.Capture, paid(payment.Captured, 0), shard.ReportCaptured, false}}},
+		"capture answers voided":       {c: record(shard.CheckoutBooked), turns: []turn{{saga.Capture, paid(payment.Voided, 0), 0, true}, {saga.Lookup, paid(payment.Declined, 0), shard.ReportUncollected, false}}},
+		"captured and given back":      {c: record(shard.CheckoutBooked), doubt: true, turns: []turn{{saga.Lookup, paid(payment.Refunded, 5000), shard.ReportCaptured, false}}},
+		"capture of the forgotten":     {c: record(shard.CheckoutBooked), doubt: true, turns: []turn{{saga.Lookup, unknown, 0, false}, {saga.Capture, paid(payment.Captured, 0), shard.ReportCaptured, false}}},
+		"capture of nothing":           {c: record(shard.CheckoutBooked), turns: []turn{{saga.Capture, unknown, 0, true}, {saga.Lookup, unknown, 0, false}, {saga.Capture, unknown, 0, true}}},
+		"capture of nothing, a day":    {c: record(shard.CheckoutBooked), now: 1000 + 24*3_600_000, turns: []turn{{saga.Capture, unknown, shard.ReportUncollected, false}}},
+		"late":                         {c: record(shard.CheckoutLapsed), turns: []turn{{saga.Lookup, paid(payment.Authorized, 0), shard.ReportAuthorized, false}}},
+		"late capture":                 {c: record(shard.CheckoutLapsed), turns: []turn{{saga.Lookup, paid(payment.Captured, 0), shard.ReportCaptured, false}}},
+		"expired, declined":            {c: record(shard.CheckoutLapsed), turns: []turn{{saga.Lookup, paid(payment.Declined, 0), 0, false}, {saga.Void, paid(payment.Declined, 0), shard.ReportVoided, false}}},
+		"expired, pending":             {c: record(shard.CheckoutLapsed), turns: []turn{{saga.Lookup, paid(payment.Pending, 0), 0, false}, {saga.Void, paid(payment.Voided, 0), shard.ReportVoided, false}}},
+		"expired, prevented":           {c: record(shard.CheckoutLapsed), turns: []turn{{saga.Lookup, unknown, 0, false}, {saga.Void, paid(payment.Voided, 0), shard.ReportVoided, false}}},
+		"expired, comes while voiding": {c: record(shard.CheckoutLapsed), turns: []turn{{saga.Lookup, unknown, 0, false}, {saga.Void, wrong, 0, false}, {saga.Lookup, paid(payment.Captured, 0), shard.ReportCaptured, false}}},
+		"expired, refuses forever":     {c: record(shard.CheckoutLapsed), turns: []turn{{saga.Lookup, paid(payment.Pending, 0), 0, false}, {saga.Void, wrong, 0, false}, {saga.Lookup, paid(payment.Pending, 0), 0, true}, {saga.Void, wrong, 0, false}}},
+		"expired, may still come":      {c: record(shard.CheckoutLapsed), turns: []turn{{saga.Lookup, unknown, 0, false}, {saga.Void, unknown, 0, true}, {saga.Lookup, unknown, 0, false}, {saga.Void, timeout, 0, true}, {saga.Lookup, paid(payment.Voided, 0), shard.ReportVoided, false}}},
+		"expired, a day":               {c: record(shard.CheckoutLapsed), now: 1000 + 24*3_600_000, turns: []turn{{saga.Lookup, unknown, 0, false}, {saga.Void, unknown, shard.ReportVoided, false}}},
+		"unwind":                       {c: record(shard.CheckoutUnwinding), doubt: true, turns: []turn{{saga.Void, paid(payment.Voided, 0), shard.ReportVoided, false}}},
+		"unwind not answered":          {c: record(shard.CheckoutUnwinding), turns: []turn{{saga.Void, timeout, 0, true}, {saga.Void, paid(payment.Declined, 0), shard.ReportVoided, false}}},
+		"unwind what was taken":        {c: record(shard.CheckoutUnwinding), turns: []turn{{saga.Void, wrong, 0, false}, {saga.Lookup, paid(payment.Captured, 0), shard.ReportCaptured, false}}},
+		"unwind refused":               {c: record(shard.CheckoutUnwinding), turns: []turn{{saga.Void, rejected, 0, false}, {saga.Lookup, paid(payment.Authorized, 0), 0, true}, {saga.Void, paid(payment.Voided, 0), shard.ReportVoided, false}}},
+		"unwind what nobody knows":     {c: record(shard.CheckoutUnwinding), turns: []turn{{saga.Void, unknown, 0, true}, {saga.Void, unknown, 0, true}}},
+		"give back":                    {c: taken, turns: []turn{{saga.Lookup, paid(payment.Captured, 0), 0, false}, {saga.Refund, paid(payment.Refunded, 5000), shard.ReportRefunded, false}}},
+		"gave back":                    {c: taken, turns: []turn{{saga.Lookup, paid(payment.Refunded, 5000), shard.ReportRefunded, false}}},
+		"give back the forgotten":      {c: taken, turns: []turn{{saga.Lookup, unknown, 0, false}, {saga.Refund, paid(payment.Refunded, 5000), shard.ReportRefunded, false}}},
+		"give back, not answered":      {c: taken, turns: []turn{{saga.Lookup, paid(payment.Captured, 0), 0, false}, {saga.Refund, timeout, 0, true}, {saga.Lookup, paid(payment.Captured, 5000), shard.ReportRefunded, false}}},
+		"give back, refused":           {c: taken, turns: []turn{{saga.Lookup, paid(payment.Captured, 0), 0, false}, {saga.Refund, rejected, 0, false}, {saga.Lookup, paid(payment.Captured, 0), 0, true}, {saga.Refund, paid(payment.Captured, 5000), shard.ReportRefunded, false}}},
+		"give back what never was":     {c: taken, turns: []turn{{saga.Lookup, paid(payment.Voided, 0), 0, true}, {saga.Lookup, paid(payment.Authorized, 0), 0, true}}},
+		"refund":                       {c: record(shard.CheckoutRefunding), turns: []turn{{saga.Refund, paid(payment.Captured, 2500), shard.ReportRefunded, false}}},
+		"refund, taken over, done":     {c: record(shard.CheckoutRefunding), doubt: true, turns: []turn{{saga.Lookup, paid(payment.Captured, 2500), shard.ReportRefunded, false}}},
+		"refund, taken over":           {c: record(shard.CheckoutRefunding), doubt: true, turns: []turn{{saga.Lookup, paid(payment.Captured, 1000), 0, false}, {saga.Refund, timeout, 0, true}, {saga.Lookup, unknown, 0, false}, {saga.Refund, paid(payment.Captured, 2500), shard.ReportRefunded, false}}},
+		"refund refused":               {c: record(shard.CheckoutRefunding), turns: []turn{{saga.Refund, rejected, 0, false}, {saga.Lookup, paid(payment.Captured, 1000), 0, true}, {saga.Refund, wrong, 0, false}, {saga.Lookup, paid(payment.Refunded, 5000), shard.ReportRefunded, false}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -76,7 +76,7 @@ func (b *crowdBuyer) chooses() string {
 
 func (b *crowdBuyer) key(what string) string { return fmt.Sprintf("%s-%d-%d", what, b.i, b.tries) }
 
-// do sends a request to any node. It repeats the request once, with the same key, if the connection
+// do sends a request to any node. It retries the request once, with the same key, if the connection
 // breaks: a server closes idle connections, and Go's client may be about to use one.
 func (b *crowdBuyer) do(w process.Request) (a process.Response, err error) {
 	nodes := b.x.c.Nodes
@@ -92,7 +92,7 @@ func (b *crowdBuyer) do(w process.Request) (a process.Response, err error) {
 
 const noAnswer = "no answer"
 
-// answered repeats a request until its result is known, because there may be an election.
+// answered retries a request until its result is known, because there may be an election.
 func (b *crowdBuyer) answered(w process.Request) (a process.Response, err error) {
 	for range 20 {
 		if a, err = b.do(w); err == nil && a.Status < 500 {
@@ -103,7 +103,7 @@ func (b *crowdBuyer) answered(w process.Request) (a process.Response, err error)
 	return a, err
 }
 
-// until returns the answer if it has the wanted status, and an error otherwise.
+// until returns the response if it has the wanted status, and an error otherwise.
 func (b *crowdBuyer) until(w process.Request, status int) (process.Response, error) {
 	a, err := b.answered(w)
 	if err == nil && a.Status == status {

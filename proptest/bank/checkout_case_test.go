@@ -115,7 +115,7 @@ func (d *checkoutCase) release() {
 	d.s.must(http.StatusNoContent, process.Request{Method: http.MethodDelete, Path: fmt.Sprintf("/v1/reservations/%s?fencing_token=%d", d.hold, d.token)})
 }
 
-// cancel starts to cancel some seats of the booking, or all. The answer comes after the refund.
+// cancel starts to cancel some seats of the booking, or all. The response comes after the refund.
 func (d *checkoutCase) cancel(seats ...string) {
 	d.s.t.Helper()
 	body := "{}"

@@ -20,7 +20,7 @@ import (
 )
 
 // TestTenThousandCheckouts lets a crowd pay at a cluster of three nodes, with a provider that has many
-// faults. At the end provider, bookings, seats and feed agree to the cent. The full proof:
+// faults. At the end provider, bookings, seats and feed agree to the cent. At full size:
 //
 //	USHER_PROPTEST_CHECKOUTS=10000 go test ./proptest/bank -run TenThousandCheckouts -v -timeout 20m
 func TestTenThousandCheckouts(t *testing.T) {
@@ -47,7 +47,7 @@ func TestTenThousandCheckouts(t *testing.T) {
 	x.checkFinalStates()
 	t.Logf("the buyers and their holds: %v", x.tally)
 	if x.tally[noAnswer] > 2+n/100 {
-		t.Errorf("%d requests got no answer, though no node was killed", x.tally[noAnswer])
+		t.Errorf("%d requests got no response, though no node was killed", x.tally[noAnswer])
 	}
 	if err := day.enough(n); err != nil {
 		t.Error(err)
@@ -158,7 +158,7 @@ func (x *crowd) checkFinalStates() {
 				x.t.Errorf("hold %s may not stay open, but ended as %q", id, end)
 			}
 			if h.Payment.Late {
-				end += ", late money"
+				end += ", late payment"
 			}
 			x.count("in the end " + end)
 			return nil
@@ -189,7 +189,7 @@ func (x *crowd) verify(n int) {
 		x.t.Logf("%s: the bank took %d and gave back %d of %s's minor units; the bookings have %d", event, l.Captured, l.Refunded, x.prices.prices[event]["stalls"].Currency, l.Captured-l.Refunded)
 	}
 	if len(all.bookings) < n/2 {
-		x.t.Errorf("only %d bookings of %d checkouts: too few for this test to prove anything", len(all.bookings), n)
+		x.t.Errorf("only %d bookings of %d checkouts: too few to test anything", len(all.bookings), n)
 	}
 	for _, node := range x.c.Nodes {
 		node.Stop(x.t)

@@ -2,7 +2,7 @@
 //
 // Checkouts are paid with a provider of the tests' own (payment/stripe/fakestripe). It runs in the test's process, so it
 // survives every node and knows the state of all money. It stops a call before or after the call takes effect, and then the
-// node is killed. It also loses answers, answers twice and sends webhooks late. At the end provider, bookings, seats and
+// node is killed. It also loses responses, answers twice and sends webhooks late. At the end provider, bookings, seats and
 // feed agree to the cent.
 //
 //	TestCheckoutKilledAtEveryStep   SIGKILL at each step of a checkout: of a single node, and of the leader of three

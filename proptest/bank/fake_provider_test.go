@@ -184,7 +184,7 @@ func (b *fakeProvider) thaw(tr *trap) {
 	tr.open(fakestripe.None)
 }
 
-// open lets the stopped call continue (None), or leaves it without an answer (Drop).
+// open lets the stopped call continue (None), or leaves it without a response (Drop).
 func (tr *trap) open(k fakestripe.Kind) {
 	tr.once.Do(func() {
 		tr.kind = k

@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
 )
 
-// faultyProvider is a provider with many faults. One call in ten gets no answer, half of these after they took
+// faultyProvider is a provider with many faults. One call in ten gets no response, half of these after they took
 // effect. One event in twenty is sent twice, and one in twenty is sent late, even after a short hold
 // has expired. It is safe for concurrent use.
 type faultyProvider struct {

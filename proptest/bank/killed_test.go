@@ -18,7 +18,7 @@ import (
 // of the checkout. A single node is killed at one step after the other, and restarted. The leader of
 // three nodes is killed while there is a checkout at every step, so the next leader has to finish them
 // all. This happens USHER_PROPTEST_KILLS times (default 2). Every checkout soon reaches the final state
-// of its step, and provider, API, feed and data folders agree. With -v it prints the tables.
+// of its step, and provider, API, feed and data directories agree. With -v it prints the tables.
 func TestCheckoutKilledAtEveryStep(t *testing.T) {
 	t.Parallel()
 	t.Run("alone", func(t *testing.T) {
@@ -131,7 +131,7 @@ func (s *killStage) repeat(d *checkoutCase, step *checkoutStep) {
 	}
 }
 
-// verify compares all cases with the provider's payments, and checks the data folders.
+// verify compares all cases with the provider's payments, and checks the data directories.
 func (s *killStage) verify() {
 	s.t.Helper()
 	s.buyers.Wait()

@@ -114,8 +114,8 @@ func (s *killStage) sellTo(d *checkoutCase) {
 	}
 }
 
-// lapsing returns a step in which the provider never authorizes, and the hold expires. It kills at the void.
-func lapsing(at moment) func(*killStage) *checkoutCase {
+// expiring returns a step in which the provider never authorizes, and the hold expires. It kills at the void.
+func expiring(at moment) func(*killStage) *checkoutCase {
 	return func(s *killStage) *checkoutCase {
 		d, asked := s.brief()
 		tr := s.provider.trap(at, fakestripe.Cancel, d.hold)
@@ -175,8 +175,8 @@ func (s *killStage) stepTwice() *checkoutCase {
 	return d
 }
 
-// noticed returns a step that kills a node while it handles a webhook about a call that has no answer yet.
-func noticed(at moment, answered bool) func(*killStage) *checkoutCase {
+// inWebhook returns a step that kills a node while it handles a webhook about a call that has no response yet.
+func inWebhook(at moment, answered bool) func(*killStage) *checkoutCase {
 	return func(s *killStage) *checkoutCase {
 		d := s.hold(2, 600)
 		s.provider.noticeAlways.Store(d.hold, true)

@@ -29,7 +29,7 @@ type killStage struct {
 	buyers      sync.WaitGroup
 }
 
-// must repeats a request at the running nodes until one gives the wanted answer, because any may be down.
+// must retries a request at the running nodes until one gives the wanted response, because any may be down.
 func (s *killStage) must(status int, w process.Request) (a process.Response) {
 	s.t.Helper()
 	s.c.Eventually(func() (err error) {
@@ -59,7 +59,7 @@ func (s *killStage) leader(d *checkoutCase) *process.Node {
 	return s.c.Leader(process.GroupOf(d.hold))
 }
 
-// killAt kills the leader while a call is in the trap. The call never gets an answer.
+// killAt kills the leader while a call is in the trap. The call never gets a response.
 func (s *killStage) killAt(d *checkoutCase, tr *trap) {
 	s.t.Helper()
 	tr.wait(s.t)

@@ -31,14 +31,14 @@ var checkoutSteps = []checkoutStep{
 	{"rejected, not answered", paying(after, fakestripe.Confirm, "pm_missing", false), endsRejected},
 	{"rejected, answered, being noted", paying(after, fakestripe.Confirm, "pm_missing", true), endsRejected},
 	{"the buyer's bank asks the buyer", (*killStage).stepAsked, endsSold},
-	{"capture refused for good, not answered", paying(after, fakestripe.Capture, "pm_card_usherCaptureFails", false), endsUnpaid},
+	{"capture refused permanently, not answered", paying(after, fakestripe.Capture, "pm_card_usherCaptureFails", false), endsUnpaid},
 	{"buyer leaves while paying; void asked, not processed", leaving(before, false), endsLeft},
 	{"buyer leaves while paying; voided, not answered", leaving(after, false), endsLeft},
 	{"buyer leaves while paying; voided, answered, being noted", leaving(after, true), endsLeft},
 	{"hold ran out, provider silent; authorized late, seats free", late(false), endsLate},
 	{"hold ran out, provider silent; authorized late, seats sold", late(true), endsTooLate},
-	{"hold ran out, never authorized; void asked, not processed", lapsing(before), endsNotKept},
-	{"hold ran out, never authorized; voided, not answered", lapsing(after), endsNotKept},
+	{"hold ran out, never authorized; void asked, not processed", expiring(before), endsNotKept},
+	{"hold ran out, never authorized; voided, not answered", expiring(after), endsNotKept},
 	{"cancelled before it was captured; void asked, not processed", uncaptured(before), endsNoMoney},
 	{"cancelled before it was captured; voided, not answered", uncaptured(after), endsNoMoney},
 	{"cancelled; refund asked, not processed", cancelling(before, false, false), endsCancelled},
@@ -47,8 +47,8 @@ var checkoutSteps = []checkoutStep{
 	{"one seat cancelled; refund asked, not processed", cancelling(before, true, false), endsTrimmed},
 	{"one seat cancelled; refunded, not answered", cancelling(after, true, false), endsTrimmed},
 	{"one seat cancelled, then the other; first refund not answered", (*killStage).stepTwice, endsCancelled},
-	{"webhook half way: payment being looked up", noticed(before, false), endsSold},
-	{"webhook half way: looked up, being noted", noticed(after, true), endsSold},
+	{"webhook half way: payment being looked up", inWebhook(before, false), endsSold},
+	{"webhook half way: looked up, being noted", inWebhook(after, true), endsSold},
 }
 
 // TestCheckoutStepsHaveNames: each step has a name of its own, which identifies its row of the table.

@@ -62,7 +62,7 @@ func (b *smallBooks) complaints() (c complaints) {
 	return c
 }
 
-// change edits a booking in the API's answer and in the shop's database, as the feed comes from the same log.
+// change edits a booking in the API's response and in the shop's database, as the feed comes from the same log.
 func (b *smallBooks) change(id string, edit func(*booking)) {
 	bk := b.all.bookings[id]
 	edit(&bk)

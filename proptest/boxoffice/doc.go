@@ -7,7 +7,7 @@
 // provider takes and returns the money, and sometimes declines or fails. At the end all payments are completed. Then the money that
 // was kept must be what the model's tickets have cost: no cent and no seat is lost or doubled.
 //
-// Which seats are free, and when holds end, is proven by package seats, and is read from the replica here.
+// Which seats are free, and when holds end, is tested by package seats, and is read from the replica here.
 //
 // Begin with house.go and model.go. The files that begin with steps have what can happen.
 package boxoffice

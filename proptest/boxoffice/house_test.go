@@ -25,7 +25,7 @@ func TestOfficeAgainstModel(t *testing.T) {
 func TestOfficeFromSeeds(t *testing.T) {
 	t.Parallel()
 	reach := chance.Once(
-		"sold", "late money", "imported", "some tickets cancelled", "move", "refunded move", "paid move", "failed move", "moved inside", "resold", "taken back",
+		"sold", "late payment", "imported", "some tickets cancelled", "move", "refunded move", "paid move", "failed move", "moved inside", "resold", "taken back",
 		"given back from inside", "undone", "offered", "seats taken out", "refunded with the event", "archived",
 		boxoffice.ErrVoucherUsedUp.Error(), boxoffice.ErrAlreadyCheckedIn.Error(), boxoffice.ErrTicketEnded.Error(),
 		boxoffice.ErrEventCancelled.Error(), boxoffice.ErrSettingsChanged.Error(), shard.ErrPaymentOpen.Error(),

@@ -139,7 +139,7 @@ func (h *House) split(tickets []ticket) (going, staying []ticket) {
 	return sorted(going), staying
 }
 
-// end takes a booking that was cancelled out of the model. All its money goes back, also for what it has for resale.
+// end takes a booking that was cancelled out of the model. It is refunded in full, including what it has for resale.
 func (m *model) end(n uint32) {
 	delete(m.bookings, n)
 	m.resale = slices.DeleteFunc(m.resale, func(r forResale) bool { return r.booking == n })
@@ -188,7 +188,7 @@ func (h *House) follow() error {
 		hold := record.Hold
 		if c, ok := h.group.State.Checkout(record.Checkout); ok && c.Late { // another hold was sold in its place
 			hold = c.Hold
-			h.Seen["late money"]++
+			h.Seen["late payment"]++
 		}
 		var sold []uint32
 		if mv := h.moves[record.Checkout]; mv != nil {

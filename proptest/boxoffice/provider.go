@@ -39,7 +39,7 @@ func (p *provider) captured(checkout uint32) int64 {
 type luck int
 
 const (
-	declined luck = iota // or, for a capture, it fails for good
+	declined luck = iota // or, for a capture, it fails permanently
 	failed
 	takenAtOnce
 	usual // this and all higher numbers

@@ -35,7 +35,7 @@ func (h *House) some(count int) (list []uint32) {
 	return list
 }
 
-// areFree reports whether seats and places can be had. No hold has lapsed without being ended.
+// areFree reports whether seats and places can be had. Every expired hold has been swept.
 func (h *House) areFree(codes []uint32) bool {
 	a := h.event().Area(0)
 	return !slices.ContainsFunc(codes, func(code uint32) bool {

@@ -20,7 +20,7 @@ import (
 
 // TestBrowserCheckout checks how the page shows a payment that is slow (also over a reload),
 // declined, failed, late, or stopped by the buyer. It also cancels one seat of a booking, and then
-// the rest. USHER_SHOTS names a folder for pictures of the page.
+// the rest. USHER_SHOTS names a directory for pictures of the page.
 func TestBrowserCheckout(t *testing.T) {
 	path := findBrowser(t)
 	bank := &slowProvider{Sandbox: payment.NewSandbox(0), clock: newPageClock()}
@@ -34,7 +34,7 @@ func TestBrowserCheckout(t *testing.T) {
 	}{
 		{"a payment that takes its time outlasts a reload, and is declined", paysSlowlyAndIsDeclined},
 		{"a payment that fails leaves the hold", failsToPay},
-		{"late money is booked if it still can be", paysTooLate},
+		{"a late payment is booked if it still can be", paysTooLate},
 		{"one seat is cancelled with the keyboard, then the rest", cancelsSomeThenAll},
 		{"who stops a payment is told what becomes of the money", stopsPaying},
 	} {

@@ -34,7 +34,7 @@ func openFieldWith(t *testing.T, cfg engine.Config) *stadium {
 }
 
 // TestBrowserClaims claims places in a standing area, the best seats, and a taken seat that is
-// replaced by another, all on the page. USHER_SHOTS names a folder for pictures.
+// replaced by another, all on the page. USHER_SHOTS names a directory for pictures.
 func TestBrowserClaims(t *testing.T) {
 	path := findBrowser(t)
 	p := openPage(t, path, openField(t))

@@ -13,7 +13,7 @@ import (
 )
 
 // TestBrowserDocs holds, pays and cancels with the examples of the documentation, just by sending them: they find an event
-// and free seats by themselves, and take the ids from each other's answers.
+// and free seats by themselves, and take the ids from each other's responses.
 func TestBrowserDocs(t *testing.T) {
 	s := openStadium(t, engine.Config{})
 	s.must("POST", "/v1/events", "application/json", []byte(`{"venue_id":"other","event_date":"2030-04-01","chart_id":"metalist"}`), 201)

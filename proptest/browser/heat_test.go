@@ -15,7 +15,7 @@ import (
 )
 
 // TestBrowserHeat: the page shows where others look and lose claims, and how many look at
-// the seat under the pointer. USHER_SHOTS names a folder for pictures of it.
+// the seat under the pointer. USHER_SHOTS names a directory for pictures of it.
 func TestBrowserHeat(t *testing.T) {
 	path := findBrowser(t)
 	p := openPage(t, path, openStadium(t, engine.Config{}))

@@ -88,7 +88,7 @@ func (s *stadium) must(method, path, mediaType string, body []byte, status int) 
 	return out
 }
 
-// seatRow is a seat in the answer to GET …/seats.
+// seatRow is a seat in the response to GET …/seats.
 type seatRow struct {
 	SeatID string `json:"seat_id"`
 	Status string `json:"status"`

@@ -167,7 +167,7 @@ func countsPlacesByKeyboard(t *testing.T, p *browserPage) {
 	evaluate[bool](p, `(window.counted = $('.areas output').firstChild, true)`)
 	p.clickSeat(0)
 	if !evaluate[bool](p, `counted.isConnected`) {
-		t.Error("the number of places was written anew without a change, so screen readers say it again")
+		t.Error("the number of places was rewritten without a change, so screen readers say it again")
 	}
 	p.typeAt(".areas .step:last-child", kb.Enter, kb.Enter)
 	p.until(`$('.areas .step:last-child').disabled && focused.matches('.areas output')`)

@@ -25,7 +25,7 @@ func keepsLongNamesInPlace(t *testing.T, p *browserPage) {
 	long := strings.Repeat("Premiumlogenplatz", 5)
 	table := "section,row,number,category\n"
 	for n := range 8 {
-		table += fmt.Sprintf("%s,Box of the founders' families,%d,%s\n%s,Box 2,%d,b\n", long, n, long, long, n)
+		table += fmt.Sprintf("%s,Box of the patrons' own family,%d,%s\n%s,Box 2,%d,b\n", long, n, long, long, n)
 	}
 	p.s.must("PUT", "/v1/charts/long", "text/csv", []byte(table), 201)
 	p.s.must("POST", "/v1/events", "application/json", []byte(`{"venue_id":"long","event_date":"2030-05-01","chart_id":"long"}`), 201)

@@ -21,7 +21,7 @@ const browserRivals = 30
 
 // TestBrowserQueue goes through a waiting room in a real browser: the lobby, the draw, the line
 // while it is paused and while it moves, the admission, and the shop. USHER_SHOTS names a
-// folder for pictures.
+// directory for pictures.
 func TestBrowserQueue(t *testing.T) {
 	path := findBrowser(t)
 	clock := newPageClock()
@@ -85,7 +85,7 @@ func (q *browserQueue) room(change string) {
 	q.s.must("PATCH", "/v1/events/"+q.s.event+"/room", "application/json", []byte(change), http.StatusOK)
 }
 
-// place returns the server's answer about the page's ticket.
+// place returns the server's response about the page's ticket.
 func (q *browserQueue) place() map[string]any {
 	q.t.Helper()
 	ticket := evaluate[string](q.browserPage, fmt.Sprintf(`JSON.parse(localStorage.getItem('usher.queue.event/%s')).ticket`, q.s.event))

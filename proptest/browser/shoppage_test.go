@@ -88,7 +88,7 @@ func (p *ownPage) newEvent(fields string) string {
 	return p.s.must("POST", "/v1/events", "application/json", body, http.StatusCreated)["event_id"].(string)
 }
 
-// show loads the page anew, with these elements.
+// show reloads the page, with these elements.
 func (p *ownPage) show(event string, kinds ...string) {
 	p.t.Helper()
 	p.navigate("/")

@@ -88,14 +88,14 @@ func (x *Run) coordinate() error {
 		if dies && !done {
 			x.tally[fmt.Sprintf("died at step %d", c.step)]++
 		}
-		if dies && x.Roll(2) == 0 { // the caller may repeat the request with the same key
+		if dies && x.Roll(2) == 0 { // the caller may retry the request with the same key
 			x.coordinators = append(x.coordinators, &coordinator{home: c.home, send: c.send, begin: c.begin, claim: c.claim, wanted: c.wanted})
 		}
 	}
 	return nil
 }
 
-// advance sends one command. Without an answer, it sends the command again next time.
+// advance sends one command. Without a result, it sends the command again next time.
 func (x *Run) advance(c *coordinator) (done bool, err error) {
 	switch c.step {
 	case stepBegin:

@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// account is the provider's state of one checkout. It gives the same answer to a repeated call, because
-// calls have keys, and its answers are true.
+// account is the provider's state of one checkout. It gives the same result to a repeated call, because
+// calls have keys, and its results are true.
 type account struct {
 	outcome  shard.Report // answer to the charge; 0: never asked
 	amount   int64        // the amount that it charges
@@ -49,7 +49,7 @@ func (x *Run) collect() error {
 	return x.callProvider(group, &open[x.Roll(len(open))], x.send)
 }
 
-// callProvider makes the provider's call that a checkout needs next, and sends the answer to the group.
+// callProvider makes the provider's call that a checkout needs next, and sends the result to the group.
 func (x *Run) callProvider(group uint16, c *shard.CheckoutInfo, send sender) error {
 	a := x.account(group, c)
 	report := &shard.Settle{Checkout: c.Number, Payment: []byte(fmt.Sprintf("pi_%d_%d", group, c.Number)), Step: c.Returned}

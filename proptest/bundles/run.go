@@ -56,12 +56,12 @@ func (x *Run) send(to uint16, op seats.Op) (out shard.Result, answered bool, err
 	case 1:
 		x.delayed = append(x.delayed, pendingCommand{to, op})
 	case 2:
-		return out, false, x.runs[to-1].Do(op) // the command arrived, but its answer was lost
+		return out, false, x.runs[to-1].Do(op) // the command arrived, but its result was lost
 	}
 	return x.sendReliably(to, op)
 }
 
-// sendReliably sends a command to a group and returns its answer, without failures.
+// sendReliably sends a command to a group and returns its result, without failures.
 func (x *Run) sendReliably(to uint16, op seats.Op) (out shard.Result, answered bool, err error) {
 	if x.changeOp != nil {
 		if op = x.changeOp(op); op == nil {

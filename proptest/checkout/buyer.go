@@ -123,7 +123,7 @@ func (x *Run) addPurchase(n uint32, p *purchase) {
 	x.purchases[n-1] = p
 }
 
-// payAgain repeats a request with its key. The answer must be the same checkout or its result.
+// payAgain retries a request with its key. The response must be the same checkout or its result.
 func (x *Run) payAgain() error {
 	if len(x.purchases) == 0 {
 		return nil

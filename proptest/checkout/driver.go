@@ -23,7 +23,7 @@ const (
 	jobIdle     jobPhase = iota
 	jobAsked             // the provider was called
 	jobAnswered          // the provider has answered
-	jobSettling          // its answer is proposed to the log
+	jobSettling          // its response is proposed to the log
 )
 
 // job is a process's work on one checkout.
@@ -124,7 +124,7 @@ func (x *Run) advance(l *process, j *job) (moved bool, err error) {
 	case jobIdle:
 		return x.begin(l, j), nil
 	case jobAsked:
-		if x.fails(2) { // no answer in time; the call is still on its way
+		if x.fails(2) { // no response in time; the call is still on its way
 			for _, w := range x.pendingCalls {
 				if w.job == j {
 					w.job = nil

@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// reserveAgain does what the engine does about late money for several events before the log has the
+// reserveAgain does what the engine does about a late payment for several events before the log has the
 // provider's report. The process may crash after it; the next one then finds the new hold by its key.
 func (x *Run) reserveAgain(j *job) error {
 	money := j.report.Word == shard.ReportAuthorized || j.report.Word == shard.ReportCaptured

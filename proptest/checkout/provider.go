@@ -28,11 +28,11 @@ type deposit struct {
 type fakeProvider struct {
 	x               *Run
 	deposits        []*deposit
-	rejected        map[string]bool // charges that it refuses for good
+	rejected        map[string]bool // charges that it refuses permanently
 	voidIsFinal     bool            // a Void also prevents a payment that has not arrived yet
 	capturesAtOnce  int             // how many of 4 authorizations capture the money at once
 	reportsRefunded bool            // a fully refunded payment has the status Refunded, not Captured
-	singleUse       bool            // the buyer's payment options work for one charge only: a repetition is refused
+	singleUse       bool            // the buyer's payment options work for one charge only: a retry is refused
 	slowRefunds     int             // how many of 4 refunds need some time and may fail
 	wrong           error           // a call that a process should never have made
 }
@@ -68,7 +68,7 @@ func (t *fakeProvider) fail(format string, args ...any) {
 	}
 }
 
-// do executes a call when it arrives, even if nobody waits for the answer.
+// do executes a call when it arrives, even if nobody waits for the response.
 func (t *fakeProvider) do(s saga.Step) (p payment.Payment, err error) {
 	var d *deposit
 	switch s.Ask {
@@ -148,7 +148,7 @@ func (t *fakeProvider) captureMoney(d *deposit) {
 	d.status, d.captureCount, d.captured = payment.Captured, d.captureCount+1, d.captured+d.amount.Amount
 }
 
-// notify sends a notice. With sure, nobody would learn of the change without it.
+// notify sends a webhook. With sure, nobody would learn of the change without it.
 func (t *fakeProvider) notify(d *deposit, sure bool) {
 	if t.x.rates.silent && !sure {
 		return
@@ -245,4 +245,4 @@ func (x *Run) providerMoves() error {
 	return nil
 }
 
-var errNoAnswer = errors.New("no answer in time")
+var errNoAnswer = errors.New("no response in time")

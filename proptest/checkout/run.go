@@ -42,7 +42,7 @@ type Run struct {
 // failureRates is how often things fail in a run: once in this many times; 0: never.
 type failureRates struct {
 	call, report, death int
-	silent              bool // the provider sends only notices that nothing else can replace
+	silent              bool // the provider sends only webhooks that nothing else can replace
 }
 
 // forCall returns a higher risk for calls that are rare.

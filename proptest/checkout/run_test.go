@@ -27,12 +27,12 @@ func TestSagasFromSeeds(t *testing.T) {
 	chance.Seeds(t, 500, 2000, reach, func(d chance.Dice) (chance.Tally, error) { return Play(d, Steps) })
 }
 
-// reach is how often each of these must occur in 2,000 runs, since otherwise they prove nothing.
+// reach is how often each of these must occur in 2,000 runs, or the runs would not test it.
 var reach = map[string]int{
 	"paying to booked": 500, "paying to captured": 200, "paying to declined": 100, "paying to failed": 40, "paying to unwinding": 1,
-	"booked to captured": 400, "booked to refunding": 4, "booked to uncollected": 20, "lapsed to booked": 15, "lapsed to captured": 8,
-	"lapsed to unwinding": 25, "lapsed to voided": 200, "declined to booked": 3, "declined to captured": 2, "declined to unwinding": 5,
-	"declined to lapsed": 3, "seats gone": 4, "seats had again, replayed false": 4,
+	"booked to captured": 400, "booked to refunding": 4, "booked to uncollected": 20, "lapsed to booked": 15, "lapsed to captured": 8, // wording:keep
+	"lapsed to unwinding": 25, "lapsed to voided": 200, "declined to booked": 3, "declined to captured": 2, "declined to unwinding": 5, // wording:keep
+	"declined to lapsed": 3, "seats gone": 4, "seats had again, replayed false": 4, // wording:keep
 	"unwinding to voided": 400, "unwinding to refunded": 70, "refunding to captured": 25, "refunding to refunded": 300, "voided to unwinding": 5,
 	"died at phase 0": 2000, "died at phase 1": 50, "died at phase 2": 800, "died at phase 3": 150, "take over": 1000, "fresh": 500, "late report": 200,
 	"notice": 800, "notice of another sum": 3, "notice again": 100, "report lost": 60, "wrong amount": 40, "rejected": 80, "let go": 50, "declined, then paid": 30, "voided before it was": 150,

@@ -45,7 +45,7 @@ var stories = []story{
 		}
 		return nil
 	}, ends: "c"},
-	{name: "pending for good", dice: fixedDice{8: rollPending}, ends: "v"},
+	{name: "pending permanently", dice: fixedDice{8: rollPending}, ends: "v"},
 	{name: "another amount", dice: fixedDice{5: 4}, begin: func(x *Run) { x.rates.call = 1 }, ends: "fv"},
 	{name: "another amount at once", dice: fixedDice{5: 4}, begin: func(x *Run) { x.rates.call, x.provider.capturesAtOnce = 1, 4 }, ends: "fr"},
 	{name: "released at step 3", then: onStep(3, (*Run).releaseFirst), ends: "cv"},

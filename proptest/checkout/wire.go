@@ -16,7 +16,7 @@ import (
 // pendingCall is a call on its way to the provider.
 type pendingCall struct {
 	step saga.Step
-	job  *job // the job that waits for the answer; nil: none
+	job  *job // the job that waits for the response; nil: none
 }
 
 // fate is what happens to a call.
@@ -24,8 +24,8 @@ type fate uint8
 
 const (
 	fateAnswered   fate = iota
-	fateLost            // it never arrived; the caller gets no answer
-	fateUnanswered      // it was executed; the caller gets no answer
+	fateLost            // it never arrived; the caller gets no response
+	fateUnanswered      // it was executed; the caller gets no response
 	fateSlow            // it arrives later, and the caller may still wait
 	fateStray           // it arrives later, and the caller has given up
 	fateTwice           // it was executed and answered, and arrives once more
@@ -100,7 +100,7 @@ func (x *Run) arrive() error {
 	x.pendingCalls = slices.Delete(x.pendingCalls, i, i+1)
 	x.tally["landed"]++
 	if w.job == nil || w.job.phase != jobAsked {
-		_, _ = x.provider.do(w.step) // nobody waits for the answer
+		_, _ = x.provider.do(w.step) // nobody waits for the response
 		return nil
 	}
 	if x.fails(4) {
@@ -112,7 +112,7 @@ func (x *Run) arrive() error {
 	return nil
 }
 
-// reportLate lets an answer reach the log that was proposed long ago.
+// reportLate lets a response reach the log that was proposed long ago.
 func (x *Run) reportLate() error {
 	if len(x.reports) == 0 {
 		return nil
@@ -125,14 +125,14 @@ func (x *Run) reportLate() error {
 	return err
 }
 
-// pendingNotice is a notice on its way. With sure, nobody would learn of the change without it.
+// pendingNotice is a webhook on its way. With sure, nobody would learn of the change without it.
 type pendingNotice struct {
 	payment.Notice
 	sure bool
 }
 
-// deliverNotice delivers one of the provider's notices, not always the oldest. It may come again or get lost. Now
-// and then there is a notice about an unknown payment.
+// deliverNotice delivers one of the provider's webhooks, not always the oldest. It may come again or get lost. Now
+// and then there is a webhook about an unknown payment.
 func (x *Run) deliverNotice() error {
 	if x.fails(10) {
 		return x.recordNotice(&payment.Notice{ID: "evt_other", Charge: chance.Pick(x.Dice, "", "h9-9", "h0-1.7", "x")})
@@ -151,7 +151,7 @@ func (x *Run) deliverNotice() error {
 		}
 	default:
 		if x.fails(x.rates.call) {
-			return nil // the provider gets an error, and keeps the notice
+			return nil // the provider gets an error, and keeps the webhook
 		}
 		x.notices = slices.Delete(x.notices, i, i+1)
 	}

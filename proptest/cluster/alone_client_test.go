@@ -22,13 +22,13 @@ type killClient struct {
 	mine []*process.Hold // held
 }
 
-// killPending is a request without an answer, and a function that handles the answer.
+// killPending is a request without a response, and a function that handles the response.
 type killPending struct {
 	write process.Request
 	then  func(process.Response)
 }
 
-// shopUntilCut buys until the connection breaks, and returns the request that got no answer.
+// shopUntilCut buys until the connection breaks, and returns the request that got no response.
 func (c *killClient) shopUntilCut() *killPending {
 	for {
 		p := c.next()
@@ -108,7 +108,7 @@ func (c *killClient) recordGrant(h *process.Hold) bool {
 }
 
 // release releases a hold. Its seats count as free before the request is sent, because
-// others may get them before the answer arrives.
+// others may get them before the response arrives.
 func (c *killClient) release(h *process.Hold) *killPending {
 	s := c.shop
 	s.mu.Lock()
@@ -146,7 +146,7 @@ func (c *killClient) book(h *process.Hold) *killPending {
 	}}
 }
 
-// want checks that an answer has the only possible status, and decodes it.
+// want checks that a response has the only possible status, and decodes it.
 func (c *killClient) want(a process.Response, status int, into any) {
 	if a.Status != status {
 		c.t.Errorf("%s: status %d, want %d: %s", c.name, a.Status, status, a.Body)

@@ -17,8 +17,8 @@ import (
 
 // TestKill runs the real binary under load and kills it with SIGKILL at a random moment,
 // USHER_PROPTEST_KILLS times (default 3). After each restart every acknowledged hold and booking
-// exists, and no seat was granted twice. Half of the clients share one websocket. A request that got no answer has a single outcome
-// when it is repeated with its key. At the end `usher check` verifies the data folder.
+// exists, and no seat was granted twice. Half of the clients share one websocket. A request that got no response has a single outcome
+// when it is retried with its key. At the end `usher check` verifies the data directory.
 func TestKill(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
@@ -49,7 +49,7 @@ func TestKill(t *testing.T) {
 	n.Stop(t)
 	c.Check(n)
 	if len(shop.holds) < 100 || shop.booked() < 20 {
-		t.Errorf("only %d holds and %d bookings: too few for this test to prove anything", len(shop.holds), shop.booked())
+		t.Errorf("only %d holds and %d bookings: too few to test anything", len(shop.holds), shop.booked())
 	}
 }
 
@@ -63,10 +63,10 @@ type killShop struct {
 	mu    sync.Mutex
 	owner map[string]string        // event and seat → hold that has it
 	holds map[string]*process.Hold // by hold_id; each belongs to one client, or to the test between rounds
-	acks  []killAck                // some answers, whose requests are repeated later
+	acks  []killAck                // some responses, whose requests are retried later
 }
 
-// killAck is a request and its answer.
+// killAck is a request and its response.
 type killAck struct {
 	write  process.Request
 	answer process.Response
@@ -105,7 +105,7 @@ func (s *killShop) crowd(t *testing.T, rng *rand.Rand, kill func()) []*killPendi
 	return pending
 }
 
-// resolve repeats a request that got no answer, twice. Both answers must show the same outcome.
+// resolve retries a request that got no response, twice. Both responses must show the same outcome.
 func (s *killShop) resolve(t *testing.T, p *killPending) {
 	first, err := s.api.Do(p.write)
 	if err != nil {
@@ -120,7 +120,7 @@ func (s *killShop) resolve(t *testing.T, p *killPending) {
 	}
 }
 
-// checkSameAnswer repeats a request, which must get the same answer.
+// checkSameAnswer retries a request, which must get the same response.
 func (s *killShop) checkSameAnswer(t *testing.T, a killAck) {
 	again, err := s.api.Do(a.write)
 	if err != nil || again.Status != a.answer.Status || again.Identity() != a.answer.Identity() {
@@ -154,7 +154,7 @@ func (s *killShop) verifyHold(t *testing.T, want *process.Hold) {
 	if !s.read(t, "/v1/reservations/"+want.HoldID, &got) {
 		return
 	}
-	// The end of a released or booked hold is not compared, because no answer had it.
+	// The end of a released or booked hold is not compared, because no response had it.
 	if want.Status != "held" {
 		got.ExpiresAt = want.ExpiresAt
 	}

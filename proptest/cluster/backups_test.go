@@ -99,7 +99,7 @@ func (b *backups) verify() {
 	b.stop()
 	c.T.Logf("%d backups, the last one begun at %v, of %d bytes; %d could not be made:\n%.600v", b.made, b.at.Round(time.Millisecond), len(b.last), len(b.failed), errors.Join(b.failed...))
 	if b.made < 2 {
-		c.T.Fatalf("only %d backups could be made: too few for this test to prove anything", b.made)
+		c.T.Fatalf("only %d backups could be made: too few to test anything", b.made)
 	}
 	file, dir := filepath.Join(c.Folder, "last.backup"), filepath.Join(c.Folder, "restored")
 	if err := os.WriteFile(file, b.last, 0o600); err != nil {
@@ -122,7 +122,7 @@ func (b *backups) verify() {
 	}
 }
 
-// serve runs an engine on a folder in this process, with a clock that the test can advance.
+// serve runs an engine on a directory in this process, with a clock that the test can advance.
 func (b *backups) serve(dir string, do func(*process.Node, aheadClock)) {
 	t := b.c.T
 	t.Helper()

@@ -42,7 +42,7 @@ func (c *clusterClient) holdMany() (last *clusterCall) {
 	return last
 }
 
-// tryTogether sends the calls as one batch, and returns the answer to each.
+// tryTogether sends the calls as one batch, and returns the response to each.
 func (c *clusterClient) tryTogether(calls []*clusterCall, n *process.Node) []process.Response {
 	requests := make([]process.Request, len(calls))
 	for i, call := range calls {

@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/proptest/process"
 )
 
-// call sends a request to a node. If the outcome is unknown, it repeats the request with the same key at another node.
+// call sends a request to a node. If the outcome is unknown, it retries the request with the same key at another node.
 func (c *clusterClient) call(call *clusterCall, w process.Request) process.Response {
 	c.prepare(call, w)
 	first := c.node()
@@ -35,7 +35,7 @@ func (c *clusterClient) node() *process.Node {
 	return nodes[c.rng.IntN(len(nodes))]
 }
 
-// again repeats the call at another node if the first one gave no definite answer. It returns the last answer.
+// again retries the call at another node if the first one gave no definite response. It returns the last response.
 func (c *clusterClient) again(call *clusterCall, first *process.Node, a process.Response) process.Response {
 	if !call.failed() || call.single {
 		return a
@@ -67,7 +67,7 @@ func (c *clusterClient) tried(call *clusterCall, n *process.Node, start time.Dur
 	call.tries = append(call.tries, t)
 }
 
-// verdictOf returns what an answer means. An error after the connection was made does not show the outcome.
+// verdictOf returns what a response means. An error after the connection was made does not show the outcome.
 func verdictOf(a process.Response, err error) (verdict, string) {
 	var op *net.OpError
 	switch {
@@ -94,6 +94,6 @@ func verdictOf(a process.Response, err error) (verdict, string) {
 
 func (c *clusterClient) read(call *clusterCall, a process.Response, into any) {
 	if err := json.Unmarshal([]byte(a.Body), into); err != nil {
-		c.load.t.Errorf("%v in the answer to %v", err, call)
+		c.load.t.Errorf("%v in the response to %v", err, call)
 	}
 }

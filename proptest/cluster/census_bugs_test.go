@@ -12,7 +12,7 @@ import (
 	"github.com/usherhq/usher/proptest/process"
 )
 
-// censusCase is what a node answers about one stay of two nights, and about one call that got no answer.
+// censusCase is what a node answers about one stay of two nights, and about one call that got no response.
 type censusCase struct {
 	name   string
 	status string            // of the hold; empty: the node does not know the hold
@@ -65,7 +65,7 @@ func TestCensusNoticesEveryBug(t *testing.T) {
 	}
 }
 
-// censusStake returns a stake that was acknowledged as held. Its release got no answer.
+// censusStake returns a stake that was acknowledged as held. Its release got no response.
 func censusStake() *stake {
 	nights := []process.Night{{EventID: process.Events[0], SeatIDs: []string{"0-1"}, Token: 7}, {EventID: process.Events[1], SeatIDs: []string{"0-1"}, Token: 8}}
 	return &stake{hold: "hold_x", event: process.Events[0], holder: "ada", token: 7, seats: []string{"0-1"}, nights: nights, status: "held", perhaps: "released"}

@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/proptest/process"
 )
 
-// census finds out who has which seat at a node, from the node's answers about each hold and booking.
+// census finds out who has which seat at a node, from the node's responses about each hold and booking.
 type census struct {
 	c           *cluster
 	l           *load
@@ -115,7 +115,7 @@ func (x *census) close() error {
 		}
 		s, err := call.granted(a)
 		if err != nil {
-			return fmt.Errorf("%w in the answer to the repeated %v", err, call)
+			return fmt.Errorf("%w in the response to the repeated %v", err, call)
 		}
 		s.status = "held"
 		if !slices.ContainsFunc(x.stakes, func(o *stake) bool { return o.hold == s.hold }) {
@@ -126,7 +126,7 @@ func (x *census) close() error {
 	return nil
 }
 
-// repeat repeats a call until it gets a definite answer, because a bundle that was begun and abandoned
+// repeat retries a call until it gets a definite response, because a bundle that was begun and abandoned
 // may be undone at this moment.
 func (x *census) repeat(call *clusterCall) (a process.Response) {
 	x.c.T.Helper()

@@ -35,7 +35,7 @@ type stake struct {
 	order                        *order          // of a hold of the on-sale
 	acks                         []stakeAck
 	late                         bool   // granted after the checked backup was requested
-	soldAnew                     bool   // booked after that: the backup may have the checkout open, and then book it anew
+	soldAnew                     bool   // booked after that: the backup may have the checkout open, and then book it again
 	status                       string // held, booked, released, cancelled
 	perhaps                      string // another possible status, after a call of unknown outcome
 }
@@ -43,7 +43,7 @@ type stake struct {
 // stakeAck is an acknowledged status of a stake.
 type stakeAck struct {
 	status string
-	at     time.Duration // of the history, when the answer came
+	at     time.Duration // of the history, when the response came
 }
 
 // run buys until the load is stopped.
@@ -130,7 +130,7 @@ func (c *clusterClient) claim(event string, seats []string) (*clusterCall, proce
 	return call, process.Post("/v1/reservations", string(body))
 }
 
-// claimed records the answer to a claim.
+// claimed records the response to a claim.
 func (c *clusterClient) claimed(call *clusterCall, a process.Response) {
 	switch call.last().verdict {
 	case wasDone:
@@ -170,7 +170,7 @@ func (c *clusterClient) conflicts(call *clusterCall, a process.Response) {
 		return
 	}
 	if p.Code != "seats_unavailable" || len(p.Conflicts) == 0 {
-		c.load.t.Errorf("a hold was refused, but the answer names no taken seat: %v", call)
+		c.load.t.Errorf("a hold was refused, but the response names no taken seat: %v", call)
 	}
 	call.taken = map[string]string{}
 	for _, s := range p.Conflicts {

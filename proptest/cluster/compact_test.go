@@ -22,7 +22,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
-// compact makes stopped nodes take a snapshot of a group. It opens their folders in this process, and
+// compact makes stopped nodes take a snapshot of a group. It opens their directories in this process, and
 // closes them again. The nodes must be a majority, so that one of them can lead. A running node takes a
 // snapshot by itself only after some 16,000 entries, and up to a minute later.
 func (c *cluster) compact(group int, nodes ...*process.Node) {
@@ -99,7 +99,7 @@ func (c *cluster) openHere(n *process.Node) (*raftfsm.Node, error) {
 	return node, nil
 }
 
-// snapshotsOf returns the snapshots of a group in a node's folder.
+// snapshotsOf returns the snapshots of a group in a node's directory.
 func snapshotsOf(t *testing.T, n *process.Node, group int) []string {
 	t.Helper()
 	found, err := filepath.Glob(filepath.Join(n.Dir, "groups", fmt.Sprintf("%02d", group), "snapshots", "*", "meta.json"))
@@ -126,7 +126,7 @@ func (c *cluster) waitEntries(n *process.Node, group int, want uint64) {
 	c.T.Logf("group %d was at entry %d after %v", group, want, time.Since(began).Round(time.Millisecond))
 }
 
-// lastEntry returns the index of a group's last log entry in the folder of a stopped node.
+// lastEntry returns the index of a group's last log entry in the directory of a stopped node.
 func (c *cluster) lastEntry(n *process.Node, group int) uint64 {
 	c.T.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), process.Timeout)

@@ -15,7 +15,7 @@ import (
 )
 
 // TestClusterFullDisk fills the disk of one node of three under load. The node reports that, leads no group, and can
-// be stopped. Every client gets an answer. Once the disk has room, the node leads again and has all data.
+// be stopped. Every client gets a response. Once the disk has room, the node leads again and has all data.
 func TestClusterFullDisk(t *testing.T) {
 	if !disktest.RunWithOwnMounts(t) {
 		return
@@ -79,7 +79,7 @@ func TestClusterFullDisk(t *testing.T) {
 	l.stop()
 	for i, call := range l.history.failures(0) {
 		if i < 10 {
-			t.Errorf("a client was left without an answer: %v", call)
+			t.Errorf("a client was left without a response: %v", call)
 		}
 	}
 	c.verify(l)

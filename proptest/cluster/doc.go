@@ -2,11 +2,11 @@
 //
 // TestKill kills the binary of one node under load, restarts it, and asks for everything that it had acknowledged.
 //
-// Clusters of nodes run on loopback addresses. Their clients call every node, half of them over one websocket, and may repeat a call at another one with the
+// Clusters of nodes run on loopback addresses. Their clients call every node, half of them over one websocket, and may retry a call at another one with the
 // same idempotency key. A history has the beginning, the end and the result of each call: done, refused, not applied, or
-// unknown. At the end porcupine looks for an order of each seat's calls that explains all answers. (A call of unknown outcome
+// unknown. At the end porcupine looks for an order of each seat's calls that explains all responses. (A call of unknown outcome
 // may take effect at any time. A refusal that names the seat is a read of it.) Every node is asked for every hold and
-// booking, all nodes have to show the same seats, `usher check` verifies each folder, and all folders are compared at an
+// booking, all nodes have to show the same seats, `usher check` verifies each directory, and all directories are compared at an
 // entry that all of them have.
 //
 // In the first five tests, and in the upgrade from a release that has the box office, one event is a real on-sale (onsale_test.go).
@@ -16,8 +16,8 @@
 //	TestClusterLeaderKilled      SIGKILL of the hot event's leader, repeatedly
 //	TestClusterLeaderPaused      SIGSTOP, and writes that wait until the leader continues
 //	TestClusterOneWay            one direction is cut, then the other; proxies between the nodes
-//	TestClusterRollingRestart    SIGTERM one by one: every client gets an answer
-//	TestClusterGrowsAndShrinks   a fourth and a fifth node join, the first is removed: every client gets an answer
+//	TestClusterRollingRestart    SIGTERM one by one: every client gets a response
+//	TestClusterGrowsAndShrinks   a fourth and a fifth node join, the first is removed: every client gets a response
 //	TestClusterLaggingFollowerGetsSnapshot
 //	TestClusterWipedNode         refused under its old id, accepted under a new one
 //	TestSeatModelNoticesEveryBug, TestUnansweredTriesStayOpen   the checker itself

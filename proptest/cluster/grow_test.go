@@ -51,7 +51,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 	l.stop()
 	for i, call := range l.history.failures(0) {
 		if i < 10 {
-			t.Errorf("a client was left without an answer: %v", call)
+			t.Errorf("a client was left without a response: %v", call)
 		}
 	}
 	c.verify(l)

@@ -19,7 +19,7 @@ import (
 )
 
 // TestClusterHalfUpgraded has one node of this source lead two of the last release before the box office. What those do
-// not know is refused without effect. All else works at any node, and both programs make the same state of the log. Once all nodes are
+// not know is refused without effect. All else works at any node, and both binaries make the same state of the log. Once all nodes are
 // upgraded, the refused calls work.
 func TestClusterHalfUpgraded(t *testing.T) {
 	t.Parallel()
@@ -167,14 +167,14 @@ func claimOf(event, wish string) string {
 	return fmt.Sprintf(`{"event_id":%q,"holder_id":"ada",%s}`, event, wish)
 }
 
-// field returns a text or a number of an answer; empty if it has no such field.
+// field returns a text or a number of a response; empty if it has no such field.
 func field(a process.Response, name string) string {
 	var fields map[string]json.RawMessage
 	_ = json.Unmarshal([]byte(a.Body), &fields) // what is no JSON has no fields
 	return strings.Trim(string(fields[name]), `"`)
 }
 
-// answered repeats a request until the node gives its result.
+// answered retries a request until the node gives its result.
 func (c *cluster) answered(n *process.Node, w process.Request) (a process.Response) {
 	c.T.Helper()
 	c.Eventually(func() (err error) {
@@ -220,7 +220,7 @@ func run(t *testing.T, program string, args ...string) string {
 	return string(out)
 }
 
-// digests returns the digests that a program gets from the logs in a data folder.
+// digests returns the digests that a binary computes from the logs in a data directory.
 func digests(t *testing.T, program, dir string) []string {
 	return regexp.MustCompile(`"digest":"\w+"`).FindAllString(run(t, program, "check", "--data", dir, "--json"), -1)
 }

@@ -37,7 +37,7 @@ type attempt struct {
 	node       string
 	start, end time.Duration // of the history
 	verdict    verdict
-	said       string // the answer, or the error
+	said       string // the response, or the error
 }
 
 // clusterCall is one operation of a client, with its requests: two at most during the load, with the
@@ -68,7 +68,7 @@ func (c *clusterCall) verdict() verdict {
 	return v
 }
 
-// failed reports whether the client got no definite answer.
+// failed reports whether the client got no definite response.
 func (c *clusterCall) failed() bool { v := c.verdict(); return v == unknown || v == notApplied }
 
 func (c *clusterCall) String() string {
@@ -120,7 +120,7 @@ func (h *history) accepted(event, node string, after time.Duration) (time.Durati
 	return first, found
 }
 
-// failures returns the calls that began after a given time and got no definite answer.
+// failures returns the calls that began after a given time and got no definite response.
 func (h *history) failures(after time.Duration) (out []*clusterCall) {
 	for _, c := range h.all() {
 		if c.failed() && c.tries[0].start >= after {

@@ -16,8 +16,8 @@ import (
 	"github.com/usherhq/usher/proptest/process"
 )
 
-// shopProgram is one of a shop's programs, which sells seats of its own row at any node. It gets a caller's key while it sells.
-type shopProgram struct {
+// shopBackend is one of a shop's backends, which sells seats of its own row at any node. It gets a caller's key while it sells.
+type shopBackend struct {
 	t       *testing.T
 	nodes   []*process.Node
 	row     int
@@ -28,8 +28,8 @@ type shopProgram struct {
 	rng     *rand.Rand
 }
 
-// credentials returns the secret for a call. A program that is being replaced still has calls without the key.
-func (p *shopProgram) credentials() string {
+// credentials returns the secret for a call. A backend that is being replaced still has calls without the key.
+func (p *shopBackend) credentials() string {
 	secret := p.secret.Load()
 	if secret == nil || p.trusted.Load() && p.rng.IntN(3) == 0 {
 		return ""
@@ -37,8 +37,8 @@ func (p *shopProgram) credentials() string {
 	return *secret
 }
 
-// call sends a request until it is answered, each time at another node, and then once more. Both answers must be the same.
-func (p *shopProgram) call(w process.Request) (string, bool) {
+// call sends a request until it is answered, each time at another node, and then once more. Both responses must be the same.
+func (p *shopBackend) call(w process.Request) (string, bool) {
 	w.Key = fmt.Sprintf("row-%d-%x", p.row, p.rng.Uint64())
 	var first process.Response
 	var with string
@@ -73,7 +73,7 @@ func (p *shopProgram) call(w process.Request) (string, bool) {
 }
 
 // sell sells the row's seats of an event, one after the other.
-func (p *shopProgram) sell(event string, until <-chan struct{}) {
+func (p *shopBackend) sell(event string, until <-chan struct{}) {
 	for n := range process.Seats {
 		select {
 		case <-until:
@@ -94,8 +94,8 @@ func (p *shopProgram) sell(event string, until <-chan struct{}) {
 	}
 }
 
-// TestShopMovesToKeys moves a shop that sells without keys to keys, one program after the other, and then restarts the nodes
-// without --trust-callers. No call fails, and a request that is repeated across the step gets its first answer.
+// TestShopMovesToKeys moves a shop that sells without keys to keys, one backend after the other, and then restarts the nodes
+// without --trust-callers. No call fails, and a request that is repeated across the step gets its first response.
 func TestShopMovesToKeys(t *testing.T) {
 	t.Parallel()
 	c := process.Start(t, process.Config{Flags: []string{"--trust-callers"}})
@@ -106,14 +106,14 @@ func TestShopMovesToKeys(t *testing.T) {
 	var trusted atomic.Bool
 	trusted.Store(true)
 	stop := make(chan struct{})
-	var programs []*shopProgram
+	var programs []*shopBackend
 	var selling sync.WaitGroup
 	for row := range 6 {
-		p := &shopProgram{t: t, nodes: c.Nodes, row: row, trusted: &trusted, rng: rand.New(rand.NewPCG(uint64(row), 1))}
+		p := &shopBackend{t: t, nodes: c.Nodes, row: row, trusted: &trusted, rng: rand.New(rand.NewPCG(uint64(row), 1))}
 		programs = append(programs, p)
 		selling.Go(func() { p.sell(process.Events[0], stop) })
 	}
-	sells := func(by *shopProgram) {
+	sells := func(by *shopBackend) {
 		t.Helper()
 		had := by.sold.Load()
 		c.Eventually(func() error {

@@ -66,7 +66,7 @@ func seatNext(s seatState, op seatOp, granted uint64) (seatState, bool) {
 	mine := s.token == op.token && op.token != 0
 	switch op.verb {
 	case doHold:
-		if granted == 0 { // no client got the answer: the token is above all others, but unknown
+		if granted == 0 { // no client got the response: the token is above all others, but unknown
 			return seatState{"held", 0, s.last}, s.status == "available"
 		}
 		return seatState{"held", granted, granted}, s.status == "available" && granted > s.last
@@ -115,7 +115,7 @@ func operations(calls []*clusterCall) map[string][]porcupine.Operation {
 	return out
 }
 
-// linearize checks that one seat that does one thing after the other explains all answers about
+// linearize checks that one seat that does one thing after the other explains all responses about
 // each seat, including the status at the end.
 func (h *history) linearize(t *testing.T, final map[string]string) {
 	t.Helper()
@@ -128,7 +128,7 @@ func (h *history) linearize(t *testing.T, final map[string]string) {
 		switch porcupine.CheckOperationsTimeout(seatModel, ops, time.Minute) {
 		case porcupine.Ok:
 		case porcupine.Illegal:
-			t.Errorf("the answers about seat %s contradict each other in every possible order:\n%s", key, describe(ops))
+			t.Errorf("the responses about seat %s contradict each other in every possible order:\n%s", key, describe(ops))
 		default:
 			t.Errorf("seat %s: the check of %d calls took more than a minute", key, len(ops))
 		}

@@ -42,7 +42,7 @@ type lobby struct {
 // lobbyPerson is a person whose place was acknowledged.
 type lobbyPerson struct {
 	holder, tier string
-	first        engine.Place // in the answer to the join
+	first        engine.Place // in the response to the join
 	seen         int          // drawn_place, once it is known
 }
 
@@ -103,7 +103,7 @@ func (l *lobby) openRoom() {
 	}
 }
 
-// pause stops the admissions, so that all nodes give the same answers.
+// pause stops the admissions, so that all nodes give the same responses.
 func (l *lobby) pause() {
 	l.T.Helper()
 	l.Eventually(func() error {
@@ -144,7 +144,7 @@ func (l *lobby) joinAll() {
 	}
 }
 
-// join repeats the request at one node after the other, until one accepts it.
+// join retries the request at one node after the other, until one accepts it.
 func (l *lobby) join(i int) *lobbyPerson {
 	p := &lobbyPerson{holder: fmt.Sprintf("person-%d", i)}
 	if i%5 == 0 {

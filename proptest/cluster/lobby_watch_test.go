@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/proptest/process"
 )
 
-// watch checks the room's figures at random nodes, until the test stops it.
+// watch checks the room's numbers at random nodes, until the test stops it.
 func (l *lobby) watch() {
 	for ; !l.stopped.Load(); time.Sleep(20 * time.Millisecond) {
 		var r engine.Room

@@ -36,13 +36,13 @@ func docCommands(t *testing.T, chapter string) (blocks []string) {
 	return blocks
 }
 
-// operatorShell is a machine on which an operator types commands. Its scp copies into folders that stand for hosts.
+// operatorShell is a machine on which an operator types commands. Its scp copies into directories that stand for hosts.
 type operatorShell struct {
 	t   *testing.T
 	dir string
 }
 
-// scp copies files to HOST:PATH, like the real program: over a file that exists, or into a folder.
+// scp copies files to HOST:PATH, like the real program: over a file that exists, or into a directory.
 const scp = `#!/bin/sh -e
 for last; do :; done
 while [ $# -gt 1 ]; do cp "$1" "$HOSTS/${last%%:*}${last#*:}"; shift; done
@@ -132,7 +132,7 @@ func TestClusterCertificatesRenewed(t *testing.T) {
 	l.stop()
 	checkFew(t, 0, "the change of all certificates, at ERROR,", errors())
 	for _, call := range l.history.failures(0) {
-		t.Errorf("a client was left without an answer: %v", call)
+		t.Errorf("a client was left without a response: %v", call)
 	}
 	c.verify(l)
 }

@@ -37,7 +37,7 @@ func TestClusterRollingRestart(t *testing.T) {
 	checkFew(t, 5, "a rolling restart, at ERROR,", errors())
 	for i, call := range l.history.failures(0) {
 		if i < 10 {
-			t.Errorf("a client was left without an answer: %v", call)
+			t.Errorf("a client was left without a response: %v", call)
 		}
 	}
 	c.verify(l)

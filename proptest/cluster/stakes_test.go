@@ -89,7 +89,7 @@ func (c *cluster) readStake(n *process.Node, s *stake) (status string, err error
 }
 
 // mayBe returns an error unless the status is the last acknowledged one, or the one that a later call
-// without an answer asked for.
+// without a response asked for.
 func (s *stake) mayBe(status string) error {
 	if status != s.status && status != s.perhaps {
 		return fmt.Errorf("it is now %s", status)

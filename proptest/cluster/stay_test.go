@@ -49,7 +49,7 @@ func (c *clusterClient) holdNights(call *clusterCall) *clusterCall {
 	case wasDone:
 		s, err := call.granted(a)
 		if err != nil {
-			c.load.t.Errorf("%v in the answer to %v", err, call)
+			c.load.t.Errorf("%v in the response to %v", err, call)
 			break
 		}
 		c.recordGrant(call, s)
@@ -59,7 +59,7 @@ func (c *clusterClient) holdNights(call *clusterCall) *clusterCall {
 	return call
 }
 
-// granted reads the answer to a granted stay, which must have everything that was asked for.
+// granted reads the response to a granted stay, which must have everything that was asked for.
 func (c *clusterCall) granted(a process.Response) (*stake, error) {
 	var h process.Hold
 	if err := json.Unmarshal([]byte(a.Body), &h); err != nil {

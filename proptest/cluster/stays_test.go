@@ -67,7 +67,7 @@ func (c *cluster) killLeader(l *load, group int) {
 }
 
 // renewUnder changes all certificates under load, and restarts a node, which has to connect with the
-// new ones alone. Every client that may try twice gets an answer.
+// new ones alone. Every client that may try twice gets a response.
 func (c *cluster) renewUnder(l *load) {
 	c.T.Helper()
 	c.WaitReady(c.Nodes...)
@@ -84,7 +84,7 @@ func (c *cluster) renewUnder(l *load) {
 		at.Round(time.Millisecond), renewed.Round(time.Millisecond), n.ID, ready.Round(time.Millisecond), l.history.now().Round(time.Millisecond))
 	for _, call := range l.history.failures(at) {
 		if !call.single {
-			c.T.Errorf("left without an answer when certificates changed: %v", call)
+			c.T.Errorf("left without a response when certificates changed: %v", call)
 		}
 	}
 }
@@ -99,7 +99,7 @@ func (c *cluster) verifyStays(l *load) {
 	x := &census{c: c, l: l, node: nodes[0], stakes: l.stakes, open: l.history.open(), checkStatus: (*stake).mayBe}
 	began := time.Now()
 	c.Eventually(x.take)
-	c.T.Logf("%d stays granted; nothing was pending %v after the load; %d were left without an answer", len(x.stakes), time.Since(began).Round(time.Millisecond), len(x.open))
+	c.T.Logf("%d stays granted; nothing was pending %v after the load; %d were left without a response", len(x.stakes), time.Since(began).Round(time.Millisecond), len(x.open))
 	if err := x.close(); err != nil {
 		c.T.Error(err)
 	}

@@ -10,15 +10,15 @@ import (
 	"github.com/usherhq/usher/proptest/process"
 )
 
-// release returns the commit that a released program was built from.
+// release returns the commit that a released binary was built from.
 func release(program string) string { return filepath.Base(filepath.Dir(program)) }
 
 // beforeBoxOffice are the releases that cannot run an on-sale with fees, ticket types and vouchers.
 var beforeBoxOffice = []string{"b147a3a", "ee687e90"}
 
-// TestClusterRollingUpgrade founds a cluster with a released program, and replaces that by this source's program,
+// TestClusterRollingUpgrade bootstraps a cluster with a released binary, and replaces that by this source's binary,
 // node by node, under load. Clients notice nothing, and everything that was sold stays sold. Since the box office, old
-// and new nodes also sell a real on-sale side by side, and both programs must get the same digests from each node's log.
+// and new nodes also sell a real on-sale side by side, and both binaries must get the same digests from each node's log.
 func TestClusterRollingUpgrade(t *testing.T) {
 	t.Parallel()
 	for _, released := range process.Released(t) {
@@ -52,7 +52,7 @@ func upgradeFrom(t *testing.T, released string) {
 	l.stop()
 	for i, call := range l.history.failures(0) {
 		if i < 10 {
-			t.Errorf("a client was left without an answer: %v", call)
+			t.Errorf("a client was left without a response: %v", call)
 		}
 	}
 	c.verify(l)
@@ -64,7 +64,7 @@ func upgradeFrom(t *testing.T, released string) {
 	}
 }
 
-// sellAtAllNodes waits until each node has sold with the program that it has now.
+// sellAtAllNodes waits until each node has sold with its current binary.
 func (c *cluster) sellAtAllNodes(l *load) {
 	at := l.history.now()
 	for _, n := range c.Nodes {
@@ -75,9 +75,9 @@ func (c *cluster) sellAtAllNodes(l *load) {
 	}
 }
 
-// compareDigests has a released program and a stopped node's own apply the node's logs.
+// compareDigests has a released binary and a stopped node's own apply the node's logs.
 func (c *cluster) compareDigests(released string, n *process.Node) {
 	if before, now := digests(c.T, released, n.Dir), digests(c.T, n.Binary, n.Dir); len(now) != c.Shards+1 || !slices.Equal(before, now) {
-		c.T.Errorf("the logs of node %s have the digests %v in the released program, and %v in this one", n.ID, before, now)
+		c.T.Errorf("the logs of node %s have the digests %v in the released binary, and %v in this one", n.ID, before, now)
 	}
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // verify ends the load, and compares everything with what the clients were told: on each running node,
-// seat by seat in the order of the history, and in the nodes' folders.
+// seat by seat in the order of the history, and in the nodes' directories.
 func (c *cluster) verify(l *load) {
 	c.T.Helper()
 	l.end()
@@ -36,7 +36,7 @@ func (l *load) end() {
 	l.t.Log(l.history.summary())
 	for i, call := range l.history.failures(0) {
 		if i < 5 {
-			l.t.Logf("left without an answer: %v", call)
+			l.t.Logf("left without a response: %v", call)
 		}
 	}
 }
@@ -110,7 +110,7 @@ func (l *load) checkNoDoubles() {
 	}
 }
 
-// checkVolume checks that each kind of call has occurred several times: a test without load proves nothing.
+// checkVolume checks that each kind of call has occurred several times: without load the test would check nothing.
 func (l *load) checkVolume() {
 	l.t.Helper()
 	counts := map[string]int{}
@@ -119,7 +119,7 @@ func (l *load) checkVolume() {
 	}
 	for _, want := range []string{"hold ok", "hold refused", "extend ok", "release ok", "book ok", "cancel ok"} {
 		if counts[want] < 5 {
-			l.t.Errorf("only %d × %s: too few for this test to prove anything", counts[want], want)
+			l.t.Errorf("only %d × %s: too few to test anything", counts[want], want)
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/proptest/process"
 )
 
-// TestClusterWipedNode deletes a node's folder. Under its old id the node is refused, because it may have
+// TestClusterWipedNode deletes a node's directory. Under its old id the node is refused, because it may have
 // acknowledged entries that it has lost. With --replace-lost it joins as another member, and the old member
 // is removed.
 func TestClusterWipedNode(t *testing.T) {

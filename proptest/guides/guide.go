@@ -6,7 +6,7 @@
 //	                           does not matter
 //	any other than sh          below a line that ends in "as `NAME`:", it is saved as that file
 //
-// The shell works in a new folder, which has all that a clone of the repository has. A block must print what the
+// The shell works in a new directory, which has all that a clone of the repository has. A block must print what the
 // page shows. Without such a text, its last command must succeed. What a command in the background prints belongs
 // to the text below its block, so the next block waits for it. Every server needs such a text: without it, the next
 // block can come too early.
@@ -92,7 +92,7 @@ func Open(t *testing.T, page string, instead ...string) *Guide {
 	return g
 }
 
-// repository returns the folder of the module.
+// repository returns the directory of the module.
 func repository() (string, error) {
 	out, err := exec.Command("go", "env", "GOMOD").Output()
 	return filepath.Dir(strings.TrimSpace(string(out))), err

@@ -136,10 +136,10 @@ func (a API) Read(path string, into any) error {
 	return err
 }
 
-// ErrBadBatch means that a server accepted a batch, but its response does not have one answer for each call.
+// ErrBadBatch means that a server accepted a batch, but did not return one response for each call.
 var ErrBadBatch = errors.New("the response to a batch is malformed")
 
-// Batch sends requests as one batch. It always returns one answer for each: that of the batch, if it was refused as a whole.
+// Batch sends requests as one batch. It always returns one response for each: that of the batch, if it was refused as a whole.
 func (a API) Batch(requests []Request) ([]Response, error) {
 	calls, answers := make([]map[string]any, len(requests)), make([]Response, len(requests))
 	for i := range requests {
@@ -168,7 +168,7 @@ func (a API) Batch(requests []Request) ([]Response, error) {
 	return answers, nil
 }
 
-// Identity returns the part of an answer that has to be the same each time; server_time and
+// Identity returns the part of a response that has to be the same each time; server_time and
 // similar fields may differ.
 func (a Response) Identity() string {
 	var v struct {

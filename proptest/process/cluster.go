@@ -57,7 +57,7 @@ func Start(t *testing.T, cfg Config) *Cluster {
 	return c
 }
 
-// clusterFolder returns the folder for the nodes' data and logs. It is in USHER_PROPTEST_KEEP if that is set.
+// clusterFolder returns the directory for the nodes' data and logs. It is in USHER_PROPTEST_KEEP if that is set.
 func clusterFolder(t *testing.T) string {
 	keep := os.Getenv("USHER_PROPTEST_KEEP")
 	if keep == "" {
@@ -74,7 +74,7 @@ func clusterFolder(t *testing.T) string {
 // clusterHosts counts the loopback addresses that nodes were given.
 var clusterHosts atomic.Int32
 
-// place gives a node a folder and addresses. They are on a loopback IP of its own, so that no outgoing
+// place gives a node a directory and addresses. They are on a loopback IP of its own, so that no outgoing
 // connection takes one of its ports while the node is down.
 func (c *Cluster) place(id string) *Node {
 	pid := os.Getpid()
@@ -111,7 +111,7 @@ func (c *Cluster) place(id string) *Node {
 	return n
 }
 
-// Grow adds a node that is not a founder, and waits until it is ready.
+// Grow adds a node to the bootstrapped cluster, and waits until it is ready.
 func (c *Cluster) Grow(id string) *Node {
 	c.T.Helper()
 	n := c.place(id)

@@ -36,7 +36,7 @@ func (c *Cluster) Check(n *Node) {
 	}
 }
 
-// Inspect checks the data folders of nodes that have ended: each by itself with usher check, as an
+// Inspect checks the data directories of nodes that have ended: each by itself with usher check, as an
 // operator would, and all together.
 func (c *Cluster) Inspect(nodes []*Node) {
 	c.T.Helper()

@@ -17,7 +17,7 @@ import (
 // Node is one process of `usher serve`, which can be started, stopped and killed repeatedly. Its
 // addresses stay the same. Only the test's goroutine may call the methods that concern the process.
 type Node struct {
-	Binary string // the program that Start starts
+	Binary string // the binary that Start starts
 	ID     string
 	Dir    string
 	log    string // file that all its processes write to
@@ -129,12 +129,12 @@ func (n *Node) Stop(t *testing.T) {
 }
 
 // AwaitEnd waits until the process has ended, and returns its exit status as an error.
-func (n *Node) AwaitEnd(patience time.Duration) error {
+func (n *Node) AwaitEnd(timeout time.Duration) error {
 	select {
 	case <-n.done:
 		return n.err
-	case <-time.After(patience):
-		return fmt.Errorf("still running after %v", patience)
+	case <-time.After(timeout):
+		return fmt.Errorf("still running after %v", timeout)
 	}
 }
 

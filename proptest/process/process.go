@@ -16,7 +16,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/peer/peertest"
 )
 
-// scratch is a folder for files that several tests share.
+// scratch is a directory for files that several tests share.
 var scratch string
 
 // Main runs a package's tests, and removes the binary that they have built.

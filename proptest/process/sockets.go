@@ -12,13 +12,13 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// Sockets has a websocket to each server. All clients share it, so many calls are under way on each.
+// Sockets has a websocket to each server. All clients share it, so many calls are in flight on each.
 type Sockets struct {
 	mu   sync.Mutex
 	open map[string]*socket // by address of the API
 }
 
-// socket is a websocket with its calls under way.
+// socket is a websocket with its calls in flight.
 type socket struct {
 	ws *websocket.Conn
 
@@ -41,12 +41,12 @@ func (s *Sockets) do(base string, w Request) (Response, error) {
 	select {
 	case a, ok := <-answer:
 		if !ok {
-			return a, errors.New("the websocket broke before the answer")
+			return a, errors.New("the websocket broke before the response")
 		}
 		return a, nil
 	case <-time.After(RequestTimeout):
 		_ = to.ws.Close()
-		return Response{}, fmt.Errorf("no answer within %v", RequestTimeout)
+		return Response{}, fmt.Errorf("no response within %v", RequestTimeout)
 	}
 }
 
@@ -86,7 +86,7 @@ func (c *socket) broken() bool {
 	return c.waiting == nil
 }
 
-// send sends a call, and returns where its answer will come.
+// send sends a call, and returns where its response will come.
 func (c *socket) send(frame map[string]any) (<-chan Response, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

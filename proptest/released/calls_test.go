@@ -15,14 +15,14 @@ import (
 	"github.com/usherhq/usher/proptest/process"
 )
 
-// call is one request, which both servers get. {names} in it are replaced by values from earlier answers.
+// call is one request, which both servers get. {names} in it are replaced by values from earlier responses.
 type call struct {
 	method, path string // the path as in the route
 	query, body  string
 	header       map[string]string
 	operators    bool              // to the operations listener
-	keep         map[string]string // field of the answer → name for later calls; items.x is x of the first item
-	until        string            // the call is repeated until the answer has this text
+	keep         map[string]string // field of the response → name for later calls; items.x is x of the first item
+	until        string            // the call is retried until the response has this text
 }
 
 const chart = `{"name":"Hall","categories":[{"name":"stalls"},{"name":"pit"}],"sections":[{"name":"main","rows":[{"name":"A","seats":[
@@ -132,7 +132,7 @@ var script = []call{
 	{method: "GET", path: "/v1/keys", header: map[string]string{"Authorization": "Bearer {secret}"}}, // not for a shop
 	{method: "DELETE", path: "/v1/keys/{key_id}"},
 	{method: "GET", path: "/v1/keys"},
-	{method: "GET", path: "/v1/audit", query: "?limit=1", until: `"status"`}, // an entry gets its status after the answer
+	{method: "GET", path: "/v1/audit", query: "?limit=1", until: `"status"`}, // an entry gets its status after the response
 	{method: "GET", path: "/v1/audit"},
 
 	{method: "GET", path: "/livez", operators: true},
@@ -154,7 +154,7 @@ var script = []call{
 	{method: "GET", path: "/backup", operators: true},
 }
 
-// pair has the old and the new program, and what the new one has lost.
+// pair has the old and the new binary, and what the new one has lost.
 type pair struct {
 	old, now *server
 	lost     []string
@@ -174,7 +174,7 @@ func (p *pair) calls() error {
 		c := &script[i]
 		before, err := p.old.askUntil(c)
 		if err != nil {
-			return fmt.Errorf("the released program: %s %s: %w", c.method, c.path, err)
+			return fmt.Errorf("the released binary: %s %s: %w", c.method, c.path, err)
 		}
 		after, err := p.now.askUntil(c)
 		if err != nil {
@@ -197,7 +197,7 @@ func statusAndType(r process.Response) string {
 	return fmt.Sprint(r.Status, " ", mediaType)
 }
 
-// askUntil repeats a call until the answer has the expected text, and keeps the values that later calls need.
+// askUntil retries a call until the response has the expected text, and keeps the values that later calls need.
 func (s *server) askUntil(c *call) (a process.Response, err error) {
 	timeout := process.Poll(func() error {
 		a, err = s.send(c)
@@ -225,11 +225,11 @@ func (s *server) askUntil(c *call) (a process.Response, err error) {
 	return a, err
 }
 
-// compare notes what an old answer or frame has and the new one lacks.
+// compare notes what an old response or frame has and the new one lacks.
 func (p *pair) compare(what string, before, after []byte) {
 	var old, now any
 	if err := json.Unmarshal(before, &old); err != nil {
-		p.missing("%s: the released program answers %q", what, before)
+		p.missing("%s: the released binary answers %q", what, before)
 		return
 	}
 	if err := json.Unmarshal(after, &now); err != nil {
@@ -301,7 +301,7 @@ var (
 // route returns a path with {} for each placeholder.
 func route(path string) string { return placeholder.ReplaceAllString(path, "{}") }
 
-// allRoutes reports the routes in the released program's source that the script does not call.
+// allRoutes reports the routes in the released binary's source that the script does not call.
 func (p *pair) allRoutes(source string) error {
 	routes := map[string]bool{}
 	err := filepath.WalkDir(filepath.Join(source, "transport"), func(file string, _ fs.DirEntry, err error) error {

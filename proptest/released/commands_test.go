@@ -15,7 +15,7 @@ var (
 	variable = regexp.MustCompile(`\$(USHER_[A-Z0-9_]+)`)
 )
 
-// lostOfCommandLine compares the help of both programs: the commands, their flags, whether a flag takes a
+// lostOfCommandLine compares the help of both binaries: the commands, their flags, whether a flag takes a
 // value, and the variables.
 func lostOfCommandLine(old, now string) (lost []string, err error) {
 	help, err := helpOf(old)

@@ -22,7 +22,7 @@ func (p *pair) frames() error {
 	for i, protocol := range []string{"usher.v1.json", "usher.v1.bin"} {
 		before, err := p.old.listen(protocol, i)
 		if err != nil {
-			return fmt.Errorf("the released program, %s: %w", protocol, err)
+			return fmt.Errorf("the released binary, %s: %w", protocol, err)
 		}
 		after, err := p.now.listen(protocol, i)
 		if err != nil {

@@ -15,7 +15,7 @@ import (
 	"strings"
 )
 
-// nowOptional lists fields that JSON leaves out when they are empty. They were never empty in the released program, so all that it
+// nowOptional lists fields that JSON leaves out when they are empty. They were never empty in the released binary, so all that it
 // could do gives the same JSON.
 var nowOptional = []string{
 	"engine.FailedMessage.BookingID string booking_id", // empty for news
@@ -57,7 +57,7 @@ type exports struct {
 	inside map[types.Object]bool   // types without such a name that are being described
 }
 
-// exportsOf reads the compiled packages of a module's folder. With before, only the names count that the released program
+// exportsOf reads the compiled packages of a module's directory. With before, only the names count that the released binary
 // had: a type that has got its first name since then is still described by its parts.
 func exportsOf(tree string, before map[types.Object]string) (*exports, error) {
 	out, err := golist(tree, "-deps", "-export", "-f", "{{.ImportPath}} {{.Export}} {{.Name}} {{with .Module}}{{.Main}} {{.Path}}{{end}}")

@@ -30,7 +30,7 @@ func (p *pair) metrics() error {
 		}
 	}
 	if len(before) < 40 {
-		return fmt.Errorf("the released program has only %d metrics and labels: they cannot be read", len(before))
+		return fmt.Errorf("the released binary has only %d metrics and labels: they cannot be read", len(before))
 	}
 	return nil
 }

@@ -136,7 +136,7 @@ func (x *Run) crash() error {
 	return err
 }
 
-// crashInDraw crashes if a draw is under way.
+// crashInDraw crashes if a draw is in progress.
 func (x *Run) crashInDraw() error {
 	for _, m := range x.models {
 		if m.Phase == waitroom.Drawing {

@@ -94,7 +94,7 @@ func (th *theatre) waitForPayments() {
 }
 
 // closeBooks waits until no money is on its way, and audits the books. Then it stops the nodes, and checks that their data
-// folders are sound and have the same digests.
+// directories are sound and have the same digests.
 func (th *theatre) closeBooks() {
 	nodes := th.cluster.Nodes
 	th.waitForPayments()

@@ -20,7 +20,7 @@ func (th *theatre) sellGala() {
 	th.waitForPayments()
 }
 
-// cancelGala cancels the gala, and kills the leader of its group when a third of the money has gone back. The other two nodes
+// cancelGala cancels the gala, and kills the leader of its group when a third of the money has been refunded. The other two nodes
 // finish the refunds while people buy for other nights.
 func (th *theatre) cancelGala() {
 	sales := th.ledger.of(galaNight)
@@ -34,7 +34,7 @@ func (th *theatre) cancelGala() {
 
 	var e event
 	waitFor("a refund that is made but not answered", func() (any, bool) { return stall.made.Load(), stall.made.Load() > stall.answered })
-	waitFor("refunds to be under way", func() (any, bool) {
+	waitFor("refunds to begin", func() (any, bool) {
 		e = th.event(galaNight)
 		return e, e.Refunds.Done > 0
 	})

@@ -7,7 +7,7 @@ import (
 	"sync"
 )
 
-// ledger is what the theatre believes it has sold. Its amounts come from the theatre's price list, not from Usher's answers.
+// ledger is what the theatre believes it has sold. Its amounts come from the theatre's price list, not from Usher's responses.
 type ledger struct {
 	mu    sync.Mutex
 	sales []*sale

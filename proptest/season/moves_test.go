@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 )
 
-// upgradeAndDowngrade moves bookings between the circle and the stalls, after the stalls have become dearer.
+// upgradeAndDowngrade moves bookings between the circle and the stalls, after the stalls have become more expensive.
 func (th *theatre) upgradeAndDowngrade() {
 	const couples = 10
 	circle, stalls := make([]*sale, couples), make([]*sale, couples)
@@ -32,7 +32,7 @@ func (th *theatre) upgradeAndDowngrade() {
 		seat := func(row string) string { return fmt.Sprintf("%s-%d", row, 1+2*i) }
 		th.move(circle[i], seat("C1"), seat("S2"))
 		th.move(stalls[i], seat("S1"), seat("C2"))
-		// Money goes back that was paid in two parts.
+		// This refunds money that was paid in two parts.
 		switch i % 5 {
 		case 0:
 			th.cancel(circle[i])

@@ -63,7 +63,7 @@ func (p *provider) stallAfter(n int) *stall {
 	return s
 }
 
-// resume ends a stall. The calls that wait in it never get an answer.
+// resume ends a stall. The calls that wait in it never get a response.
 func (p *provider) resume() {
 	if s := p.stall.Swap(nil); s != nil {
 		close(s.over)

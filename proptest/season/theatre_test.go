@@ -97,7 +97,7 @@ type answer struct {
 // call makes a request at the next node. route is a method and a path, such as "POST /v1/events".
 func (th *theatre) call(route string, body object) answer { return th.callAt(-1, route, body) }
 
-// callAt makes a request as a careful shop does. While there is no result, it repeats the request with the same idempotency key,
+// callAt makes a request as a careful shop does. While there is no result, it retries the request with the same idempotency key,
 // at the next node. It begins at the node with the given index, or at any node if that is negative.
 func (th *theatre) callAt(node int, route string, body object) answer {
 	var w process.Request
@@ -161,19 +161,19 @@ func withQuery(path, query string) string {
 	return path + "?" + query
 }
 
-// is ends the act unless the answer has the status.
+// is ends the act unless the response has the status.
 func (a answer) is(status int) {
 	need(a.Status == status, "%s: %d %.600s, want %d", a.call, a.Status, a.Body, status)
 }
 
-// into decodes the answer, which must have the status.
+// into decodes the response, which must have the status.
 func (a answer) into(status int, v any) {
 	a.is(status)
 	err := json.Unmarshal([]byte(a.Body), v)
 	need(err == nil, "%s: %v in %.600s", a.call, err, a.Body)
 }
 
-// refused ends the act unless the answer is an error with the code.
+// refused ends the act unless the response is an error with the code.
 func (a answer) refused(code string) {
 	need(a.Code == code, "%s: %d %.600s, want %s", a.call, a.Status, a.Body, code)
 }

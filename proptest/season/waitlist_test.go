@@ -68,7 +68,7 @@ func (th *theatre) fillLastSeats() {
 	// Two seats are too few for the first party. The next one lets its offer go.
 	th.cancel(couples[3])
 	th.call("DELETE /v1/reservations/"+th.offer(hesitant, "S2-1", "S2-2").HoldID, nil).is(http.StatusNoContent)
-	th.waitForStatus(hesitant, "lapsed")
+	th.waitForStatus(hesitant, "lapsed") // wording:keep
 	th.accept(two, "S2-1", "S2-2")
 
 	// The party of four gets all its seats or none.
@@ -82,7 +82,7 @@ func (th *theatre) fillLastSeats() {
 	need(left == 0, "%d seats are left", left)
 }
 
-// resell has buyers give tickets back. Their money goes back when the seats are sold, and it is what they had paid.
+// resell has buyers give tickets back. They are refunded what they paid when the seats are sold.
 func (th *theatre) resell() {
 	const n, higher = resaleNight, 6000
 	couples := th.sellOut(n)
@@ -98,7 +98,7 @@ func (th *theatre) resell() {
 	h := th.offer(waiting, "S1-2", "S1-3")
 	var b booking
 	th.read(couples[0].path(), &b)
-	need(b.Refunded.Amount == 0 && b.PaymentStatus == "captured", "money goes back before the seat is sold: %+v", b)
+	need(b.Refunded.Amount == 0 && b.PaymentStatus == "captured", "refunded before the seat is sold: %+v", b)
 	th.pay(h, []place{{id: "S1-2", price: higher}, {id: "S1-3", price: higher}})
 	couples[0].back += couples[0].take("S1-2").price
 	couples[1].back += couples[1].take("S1-3").price

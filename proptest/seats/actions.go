@@ -26,7 +26,7 @@ func (x *Run) Actions() map[string]func() error {
 		"pay": paid(one(x.pay)), "pay again": paid(one(x.payAgain)), "checkout": paid(x.checkout), "checkout more": paid(x.checkout),
 		"checkout again":  paid(x.checkout),
 		"untimely report": one(x.anyReport), "untimely report more": one(x.anyReport), "untimely reports": one(x.anyReport), "trim": paid(one(x.cancelSome)), "trim more": paid(one(x.cancelSome)),
-		"deliver": paid(one(x.deliver)), "set aside": paid(one(x.setAside)), "set aside more": paid(one(x.setAside)), "end": paid(one(x.endPayment)),
+		"deliver": paid(one(x.deliver)), "set dead letter": paid(one(x.setAside)), "set dead letter more": paid(one(x.setAside)), "end": paid(one(x.endPayment)),
 		"time": x.Wait, "clock back": x.clockBack, "sweep": x.Sweep, "grind": x.grind, "grind bundles": x.grindBundles, "grind checkouts": paid(x.grindCheckouts),
 		"reload": x.reload, "restore": x.restore, "freeze": x.freeze, "thaw": x.Thaw,
 	}

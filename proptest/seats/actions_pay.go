@@ -45,7 +45,7 @@ func (x *Run) checkout() error {
 	return x.reportOnCheckout(n)
 }
 
-// holdMore lets the holder of an ended hold take other seats up to the event's limit. Late money can then
+// holdMore lets the holder of an ended hold take other seats up to the event's limit. A late payment can then
 // buy nothing.
 func (x *Run) holdMore(no uint32, e *ModelEvent, gone *ModelHold) error {
 	limit := int(e.Create.Rules.PerHolder) - int(e.holderSeats(gone.Holder))

@@ -151,7 +151,7 @@ func TestEntryRoundTrip(t *testing.T) {
 func wantBadEntry(t rapid.TB, data []byte) {
 	t.Helper()
 	if _, cmds, err := commandtest.ReadEntry(data); !errors.Is(err, wire.ErrBadEntry) || cmds != nil {
-		t.Fatalf("a damaged entry reads as %+v, %v", cmds, err)
+		t.Fatalf("a corrupt entry reads as %+v, %v", cmds, err)
 	}
 }
 
@@ -167,7 +167,7 @@ func checkOneEncoding(t *testing.T, data []byte) {
 	stamp, cmds, err := commandtest.ReadEntry(data)
 	if err != nil {
 		if !errors.Is(err, wire.ErrBadEntry) {
-			t.Fatalf("a damaged entry returned an unexpected error: %v", err)
+			t.Fatalf("a corrupt entry returned an unexpected error: %v", err)
 		}
 		return
 	}

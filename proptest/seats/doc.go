@@ -17,7 +17,7 @@
 //	FuzzShard                      the same with a fuzzer, which follows code coverage
 //	TestTinyWorldEverySequence     2 seats, 3 buyers: every sequence of 4 moves
 //	TestTinyWorldEveryState        the same from every distinct situation, 8 moves deep
-//	TestTinyCheckoutEveryState     one payment: every answer and command from every distinct situation
+//	TestTinyCheckoutEveryState     one payment: every result and command from every distinct situation
 //	TestGeneratorsReachEverything  checks that the random commands have every outcome
 //
 // [Replicas] simulates a leader and its followers in one goroutine: one log, random batches, snapshots

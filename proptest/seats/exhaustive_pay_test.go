@@ -56,7 +56,7 @@ func (p *tiny) paymentLikeness() string {
 	return string(b)
 }
 
-// TestTinyCheckoutEveryState tries every answer and command from every distinct situation of a checkout.
+// TestTinyCheckoutEveryState tries every result and command from every distinct situation of a checkout.
 func TestTinyCheckoutEveryState(t *testing.T) {
 	t.Parallel()
 	const deepEnough = 9 // to reach every state

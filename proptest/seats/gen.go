@@ -14,7 +14,7 @@ import (
 type gen struct {
 	chance.Dice
 	m               *Model
-	sent            []Op // the latest commands with a key, for repetitions
+	sent            []Op // the latest commands with a key, for retries
 	keys            int
 	bundlesByCaller bool // the caller creates the bundles over several groups
 }
@@ -194,7 +194,7 @@ func (g *gen) create() Op {
 	return &c
 }
 
-// retry repeats a command with a key, sometimes with another content.
+// retry retries a command with a key, sometimes with another content.
 func (g *gen) retry() Op {
 	if len(g.sent) == 0 {
 		return g.hold()

@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Model is what the events of a group must be: lists and maps, in which every answer is found by a search
+// Model is what the events of a group must be: lists and maps, in which every result is found by a search
 // through everything. It follows the contract (api/README.md and the documentation of shard) and shares only types
 // and constants with shard, so the two can agree only if both are right.
 //

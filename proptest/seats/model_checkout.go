@@ -78,7 +78,7 @@ func (m *Model) pay(now int64, c *shard.Pay, out *shard.Result) {
 	}
 }
 
-// paysWithKey reports whether a payment with this key is under way, or was until its hold expired.
+// paysWithKey reports whether a payment with this key is in flight, or was until its hold expired.
 func (m *Model) paysWithKey(key *inventory.Key) bool {
 	return !key.IsZero() && slices.ContainsFunc(m.Checkouts, func(k *ModelCheckout) bool {
 		return (k.State == shard.CheckoutPaying || k.State == shard.CheckoutLapsed) && k.Key.Hash == key.Hash

@@ -14,7 +14,7 @@ const holdsTogether = 64
 // never is the due time of something whose time is not known yet.
 const never = int64(math.MaxInt64)
 
-// expire handles what is due, event by event. In each event old answers come first, then holds by number.
+// expire handles what is due, event by event. In each event old results come first, then holds by number.
 // Bundles and checkouts come last.
 func (m *Model) expire(now int64, c *shard.Expire, out *shard.Result) {
 	left := int(c.Limit)
@@ -48,7 +48,7 @@ func (e *ModelEvent) together(first int) []*ModelHold {
 
 func (m *Model) sweepHolds(now int64, e *ModelEvent, holds []*ModelHold, left *int, out *shard.Result) {
 	for _, h := range holds {
-		if *left > 0 && h.lapsed(now) {
+		if *left > 0 && h.isDue(now) {
 			m.end(now, e, h, inventory.HoldExpired)
 			out.Count++
 			*left--

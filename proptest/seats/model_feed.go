@@ -21,7 +21,7 @@ type ModelSubscriber struct {
 	Aside []ModelAside // also changes that a later one has replaced, which no longer count
 }
 
-// ModelAside is a refused change that was set aside.
+// ModelAside is a rejected change that was dead-lettered.
 type ModelAside struct {
 	Seq    uint64
 	At     int64

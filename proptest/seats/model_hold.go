@@ -24,9 +24,9 @@ type ModelHold struct {
 	Forgotten bool   // it can no longer be read
 }
 
-// lapsed reports whether a hold has reached its end, even if it has not been swept yet. At exactly its end,
+// isDue reports whether a hold has reached its end, even if it has not been swept yet. At exactly its end,
 // the seats are free.
-func (h *ModelHold) lapsed(now int64) bool { return h.State == inventory.HoldHeld && h.Ends <= now }
+func (h *ModelHold) isDue(now int64) bool { return h.State == inventory.HoldHeld && h.Ends <= now }
 
 func (m *Model) hold(now int64, c *shard.Hold, out *shard.Result) {
 	e := m.event(c.Event, out)
@@ -204,7 +204,7 @@ func (e *ModelEvent) checkSeats(seats []uint32, limit int) error {
 // statusAt returns a seat's status for a read at the time now.
 func (e *ModelEvent) statusAt(now int64, seat uint32) inventory.Status {
 	s := e.Seats[seat]
-	if s.Status == inventory.Held && s.Granted.lapsed(now) {
+	if s.Status == inventory.Held && s.Granted.isDue(now) {
 		return e.statusWhenFree(seat)
 	}
 	return s.Status
@@ -289,7 +289,7 @@ func (m *Model) release(now int64, c *shard.Release, out *shard.Result) {
 	case h.State == inventory.HoldBooked:
 		out.Err = inventory.ErrAlreadyBooked
 		return
-	case h.lapsed(now):
+	case h.isDue(now):
 		m.end(now, e, h, inventory.HoldExpired)
 	case h.State == inventory.HoldHeld:
 		m.end(now, e, h, inventory.HoldReleased)
@@ -342,7 +342,7 @@ func (e *ModelEvent) checkUsable(now int64, n uint32, token uint64) error {
 		return out.Err
 	case h.State == inventory.HoldBooked:
 		return inventory.ErrAlreadyBooked
-	case h.State == inventory.HoldHeld && !h.lapsed(now):
+	case h.State == inventory.HoldHeld && !h.isDue(now):
 		return nil
 	case e.grantedSince(h):
 		return inventory.ErrStaleFencingToken

@@ -26,7 +26,7 @@ func (m *Model) applyReport(now int64, c *shard.Settle, out *shard.Result) {
 		known = true
 	}
 	if !known {
-		if h := e.Find(k.Hold); k.State == shard.CheckoutPaying && h.lapsed(now) {
+		if h := e.Find(k.Hold); k.State == shard.CheckoutPaying && h.isDue(now) {
 			m.end(now, e, h, inventory.HoldExpired)
 			m.endBundles(now)
 		}
@@ -44,7 +44,7 @@ func isBadSettle(c *shard.Settle) bool {
 		money && len(c.Payment) == 0 || c.Amount < 0 || c.Step < 0 || len(c.Reason) > inventory.MaxReasonLen
 }
 
-// otherPayment reports whether the answer is about another payment than the checkout's.
+// otherPayment reports whether the result is about another payment than the checkout's.
 func (k *ModelCheckout) otherPayment(c *shard.Settle) bool {
 	switch k.State {
 	case shard.CheckoutPaying, shard.CheckoutDeclined, shard.CheckoutFailed, shard.CheckoutVoided:
@@ -151,7 +151,7 @@ func (m *Model) onLatePaid(now int64, e *ModelEvent, k *ModelCheckout, c *shard.
 // replacement returns newHold if it can be booked in place of old, a hold over several events; else
 // nil.
 func (m *Model) replacement(now int64, old, newHold *ModelHold) *ModelHold {
-	if newHold == nil || newHold.State != inventory.HoldHeld || newHold.lapsed(now) || newHold.Paying != 0 || newHold.Bundle == nil || !newHold.isShown() ||
+	if newHold == nil || newHold.State != inventory.HoldHeld || newHold.isDue(now) || newHold.Paying != 0 || newHold.Bundle == nil || !newHold.isShown() ||
 		newHold.Holder != old.Holder || old.Bundle.Forgotten || len(old.Bundle.Parts) != len(newHold.Bundle.Parts) {
 		return nil
 	}
@@ -225,7 +225,7 @@ func (m *Model) onNotPaid(now int64, e *ModelEvent, k *ModelCheckout, c *shard.S
 		k.finish(now, shard.CheckoutFailed)
 		h.Paying = 0
 		h.setEnd(own)
-		if h.lapsed(now) {
+		if h.isDue(now) {
 			m.end(now, e, h, inventory.HoldExpired)
 			m.endBundles(now)
 		}
@@ -255,7 +255,7 @@ func (m *Model) onDeclined(now int64, e *ModelEvent, k *ModelCheckout, c *shard.
 	h, key, parts := e.Find(k.Hold), k.Key, k.Parts
 	k.noteRefusal(c)
 	k.finish(now, shard.CheckoutDeclined)
-	k.Parts = parts // late money may still arrive
+	k.Parts = parts // a late payment may still arrive
 	h.Paying = 0
 	m.end(now, e, h, inventory.HoldReleased)
 	m.endBundles(now)

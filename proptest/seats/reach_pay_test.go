@@ -34,13 +34,13 @@ func init() {
 	outcomes = append(outcomes,
 		"paid again while paying", "paid after it was sold", "paid after a decline", "a report's key twice", "forgotten checkouts",
 		"the hold of a payment released", "the hold of a payment expired", "a payment failed after the hold's own end",
-		"late money: seats taken again", "late money: sent back", "late money: for several events", "late money: of several events, sent back", "a wrong amount", "a bundle paid in parts",
+		"late payment: seats taken again", "late payment: sent back", "late payment: for several events", "late payment: of several events, sent back", "a wrong amount", "a bundle paid in parts",
 		"trimmed", "trimmed while reserved", "trimmed while refunding", "trimmed places", "the last seats trimmed",
 		"cancelled while reserved", "cancelled while refunding", "cancelled with nothing left", "cancelled of before",
 		"a checkout made of a booking", "refunded in steps", "an old step", beyondTable, "old Cancel of what was paid",
 		"old Book in the feed", "the feed begins with bookings", "deliveries", "paid over a restore",
 		"people end one step", "people end nothing",
-		"a refused change set aside", "a refused change refused again", "a refused change sent again", "a refused change dropped", "a refused change that moved on",
+		"a refused change dead-lettered", "a refused change refused again", "a refused change sent again", "a refused change dropped", "a refused change that moved on",
 	)
 	for _, st := range []shard.CheckoutState{shard.CheckoutVoided, shard.CheckoutRefunded, shard.CheckoutCaptured} {
 		outcomes = append(outcomes, fmt.Sprintf("people end in state %d", st))
@@ -56,7 +56,7 @@ func init() {
 // stateBefore has the payments' state before a command.
 type stateBefore struct {
 	checkouts int
-	k         ModelCheckout // the checkout that an answer is for
+	k         ModelCheckout // the checkout that a result is for
 	b         ModelBooking  // the booking that is cancelled
 	bk        ModelCheckout // the booking's checkout
 	begun     bool
@@ -122,7 +122,7 @@ func (x *Run) countPayments(op Op, out shard.Result, was stateBefore, counts map
 	case *shard.Deliver:
 		counts["deliveries"] += one(!c.Gone)
 	case *shard.SetAside:
-		counts["a refused change set aside"] += one(c.Step == shard.AsideSet && out.Count > 0)
+		counts["a refused change dead-lettered"] += one(c.Step == shard.AsideSet && out.Count > 0)
 		counts["a refused change refused again"] += one(c.Step == shard.AsideSet && out.Count > 0 && was.refused)
 		counts["a refused change sent again"] += one(c.Step == shard.AsideRetry && out.Count > 0)
 		counts["a refused change dropped"] += one(c.Step == shard.AsideDrop && out.Count > 0)
@@ -137,10 +137,10 @@ func (x *Run) countReport(c *shard.Settle, out shard.Result, was stateBefore, co
 	k := x.m.Checkouts[c.Checkout-1]
 	counts[PairName(was.k.State, c.Word)]++
 	money := c.Word == shard.ReportAuthorized || c.Word == shard.ReportCaptured
-	counts["late money: seats taken again"] += one(x.m.holds() > was.holds)
-	counts["late money: sent back"] += one(k.Late && !was.k.Late && k.State == shard.CheckoutUnwinding)
-	counts["late money: for several events"] += one(!was.k.Late && k.Late && k.Booking != 0 && c.Anew != 0)
-	counts["late money: of several events, sent back"] += one(!was.k.Late && k.Late && k.Booking == 0 && c.Anew != 0)
+	counts["late payment: seats taken again"] += one(x.m.holds() > was.holds)
+	counts["late payment: sent back"] += one(k.Late && !was.k.Late && k.State == shard.CheckoutUnwinding)
+	counts["late payment: for several events"] += one(!was.k.Late && k.Late && k.Booking != 0 && c.Anew != 0)
+	counts["late payment: of several events, sent back"] += one(!was.k.Late && k.Late && k.Booking == 0 && c.Anew != 0)
 	counts["a wrong amount"] += one(was.k.State == shard.CheckoutPaying && money && k.State == shard.CheckoutUnwinding)
 	e := x.m.Events[k.Event]
 	counts["a payment failed after the hold's own end"] += one(was.k.State == shard.CheckoutPaying && k.State == shard.CheckoutFailed && was.k.Own <= out.Now)

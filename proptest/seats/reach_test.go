@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// reachable lists every result that the generators must produce, since a random test proves nothing about
+// reachable lists every result that the generators must produce, since a random test says nothing about
 // what it never reaches. Missing are only results that cannot occur here: four billion holds
 // (ErrTooManyHolds), and a bad chunk, which shard's own tests send.
 var reachable = map[string][]error{

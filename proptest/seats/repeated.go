@@ -53,7 +53,7 @@ func (m *Model) repeated(now int64, c *Repeated) shard.Result {
 	return out
 }
 
-// knows reports whether there is an answer, a payment or an open bundle with this key, and whether it is of the same command.
+// knows reports whether there is a result, a payment or an open bundle with this key, and whether it is of the same command.
 func (m *Model) knows(now int64, e *ModelEvent, k inventory.Key) (known, same bool) {
 	if a := e.newest(now, k.Hash); a != nil && a.Link == [16]byte{} {
 		return true, a.Key.Print == k.Print
@@ -71,7 +71,7 @@ func (m *Model) knows(now int64, e *ModelEvent, k inventory.Key) (known, same bo
 	return false, false
 }
 
-// linked returns the key under which the answer to a command is stored.
+// linked returns the key under which the result to a command is stored.
 func (e *ModelEvent) linked(now int64, k inventory.Key) inventory.Key {
 	if a := e.newest(now, k.Hash); a != nil && a.Link != [16]byte{} && a.Key.Print == k.Print {
 		k.Hash = a.Link

@@ -156,8 +156,8 @@ func (f *knownBefore) compare(op Op, want shard.Result) error {
 	return nil
 }
 
-// isException reports commands whose result has more than the table of keys knows: the key of a payment under
-// way is in the checkout, and a checkout's present state comes from the log.
+// isException reports commands whose result has more than the table of keys knows: the key of a payment in
+// flight is in the checkout, and a checkout's present state comes from the log.
 func (f *knownBefore) isException(op Op, want *shard.Result) bool {
 	switch op.(type) {
 	case *shard.Settle:

@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/proptest/chance"
 )
 
-// TestShardAgainstModel makes random commands, waits, repetitions and restores on shard and on the model,
+// TestShardAgainstModel makes random commands, waits, retries and restores on shard and on the model,
 // and compares everything that can be read after each. To run it for longer:
 //
 //	go test ./proptest/seats -run ShardAgainstModel -rapid.checks=100000

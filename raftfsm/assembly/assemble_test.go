@@ -57,8 +57,8 @@ func addrsOf(ports []testPort) (addrs []string) {
 	return addrs
 }
 
-// TestFoundersAgree: all founders get the same cluster, whatever the order of their lists.
-func TestFoundersAgree(t *testing.T) {
+// TestBootstrapNodesAgree: all bootstrap nodes get the same cluster, whatever the order of their lists.
+func TestBootstrapNodesAgree(t *testing.T) {
 	t.Parallel()
 	var ports []testPort
 	for i := range 3 {
@@ -70,7 +70,7 @@ func TestFoundersAgree(t *testing.T) {
 	for i, p := range ports {
 		list := append(append([]string{}, addrs[i:]...), addrs[:i]...)
 		wg.Go(func() {
-			time.Sleep(time.Duration(i) * 100 * time.Millisecond) // the founders start one after the other
+			time.Sleep(time.Duration(i) * 100 * time.Millisecond) // the nodes start one after the other
 			var err error
 			if got[i], err = p.Assemble(t.Context(), Config{Join: list, Expect: 3}); err != nil {
 				t.Error(err)
@@ -84,7 +84,7 @@ func TestFoundersAgree(t *testing.T) {
 			t.Errorf("n%d is in %v of %v, n0 in %v", i, got[i].Cluster, got[i].Founders, got[0].Cluster)
 		}
 	}
-	// After the founding, a new node joins by asking. A node with a founder's id but another folder is refused.
+	// After the bootstrap, a new node asks to join. A node with a bootstrap node's id but another data directory is refused.
 	var asked []directory.Member
 	let := func(_ context.Context, m directory.Member) (Joined, error) {
 		asked = append(asked, m)
@@ -101,12 +101,12 @@ func TestFoundersAgree(t *testing.T) {
 	}
 	wiped := openTestPort(t, "n1", 77)
 	if _, err := wiped.Assemble(t.Context(), Config{Join: addrs[:1], Expect: 1}); !errors.Is(err, directory.ErrNodeWiped) {
-		t.Errorf("a wiped founder: %v", err)
+		t.Errorf("a wiped bootstrap node: %v", err)
 	}
 }
 
-// TestNobodyFoundsAlone: no cluster is founded while one of the founders is missing.
-func TestNobodyFoundsAlone(t *testing.T) {
+// TestNobodyBootstrapsAlone: no cluster is bootstrapped while one of the expected nodes is missing.
+func TestNobodyBootstrapsAlone(t *testing.T) {
 	t.Parallel()
 	a, b := openTestPort(t, "a", 1), openTestPort(t, "b", 2)
 	missing := peertest.Reserve(t)

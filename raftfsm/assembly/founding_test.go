@@ -14,7 +14,7 @@ import (
 // startingNode is a node with data that takes time to open its logs.
 type startingNode struct {
 	cluster directory.ID128
-	older   bool // an older program, which does not name its cluster before the logs are open
+	older   bool // an older release, which does not name its cluster before the logs are open
 }
 
 // open opens the node's port. Calling letsIn then acts as if the logs were open: the node admits others.

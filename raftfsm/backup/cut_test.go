@@ -111,7 +111,7 @@ func TestCutIsTriedAgain(t *testing.T) {
 }
 
 // farFake is a fake group with its leader on another node. It is paused as soon as Pause is called, but only a
-// caller that has received the answer of Pause can resume it.
+// caller that has received the response of Pause can resume it.
 type farFake struct {
 	cutFake
 	still, known bool

@@ -26,7 +26,7 @@ func TestRestoreRefuses(t *testing.T) {
 	bad[len(bad)-1] ^= 1
 	f := newFolder(t)
 	if _, err := f.Restore(t.Context(), bytes.NewReader(bad)); !errors.Is(err, ErrBadBackup) {
-		t.Errorf("a damaged backup: %v", err)
+		t.Errorf("a corrupt backup: %v", err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()

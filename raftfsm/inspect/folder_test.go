@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// TestRecoverMakesLostEventsAnew tests a folder whose directory has an event that is missing in
+// TestRecoverMakesLostEventsAnew tests a data directory whose directory group has an event that is missing in
 // the event's group.
 func TestRecoverMakesLostEventsAnew(t *testing.T) {
 	m := machine.New(0, 4).(*machine.Directory)

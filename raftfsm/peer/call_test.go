@@ -176,7 +176,7 @@ func TestPeerOtherNode(t *testing.T) {
 	}
 }
 
-// TestPeerDies: a call that is under way when its peer goes away may have been handled. Later calls have not,
+// TestPeerDies: a call that is in flight when its peer goes away may have been handled. Later calls have not,
 // until the peer is back.
 func TestPeerDies(t *testing.T) {
 	defer goleak.VerifyNone(t)
@@ -196,7 +196,7 @@ func TestPeerDies(t *testing.T) {
 	proxy.Lead("")
 	proxy.Cut()
 	if err := <-got; !errors.Is(err, ErrBroken) {
-		t.Errorf("under way: %v", err)
+		t.Errorf("in flight: %v", err)
 	}
 	for range 3 {
 		if _, err := a.Call(t.Context(), b.id(), callEcho, nil); !errors.Is(err, ErrNotSent) {
@@ -295,7 +295,7 @@ func TestPeerCloseAnswers(t *testing.T) {
 	a.end(t)
 }
 
-// TestPeerGarbage: a damaged frame, or one that is too long, ends the connection.
+// TestPeerGarbage: a corrupt frame, or one that is too long, ends the connection.
 func TestPeerGarbage(t *testing.T) {
 	defer goleak.VerifyNone(t)
 	b := testCalls(t)

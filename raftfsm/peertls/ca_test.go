@@ -34,7 +34,7 @@ func TestLoadRefuses(t *testing.T) {
 		"another key": {&Pair{Cert: good.Cert, Key: as(func(*x509.Certificate) {}).Key}, ca.Cert(), ErrKey, []string{"key.pem", "cert.pem"}},
 		"no key":      {&Pair{Cert: good.Cert, Key: good.Cert}, ca.Cert(), ErrKey, []string{"key.pem"}},
 		"no cert":     {&Pair{Cert: good.Key, Key: good.Key}, ca.Cert(), nil, []string{"cert.pem"}},
-		"damaged":     {&Pair{Cert: bytes.Replace(good.Cert, good.Cert[40:80], good.Cert[80:120], 1), Key: good.Key}, ca.Cert(), nil, []string{"cert.pem"}},
+		"corrupt":     {&Pair{Cert: bytes.Replace(good.Cert, good.Cert[40:80], good.Cert[80:120], 1), Key: good.Key}, ca.Cert(), nil, []string{"cert.pem"}},
 		"huge":        {&Pair{Cert: make([]byte, maxFile+1), Key: good.Key}, ca.Cert(), nil, []string{"cert.pem", "larger"}},
 	}
 	for name, c := range cases {

@@ -118,7 +118,7 @@ func TestBrokenFilesKeepTheOld(t *testing.T) {
 		put(t, dir, ca, Request{NodeID: "node-a"})
 		next := serial(s)
 		if next == good {
-			t.Errorf("%s: what was mended is not taken", say)
+			t.Errorf("%s: the fixed files were not loaded", say)
 		}
 		good = next
 	}
@@ -131,7 +131,7 @@ func write(t *testing.T, path, text string) {
 	}
 }
 
-// Kubernetes shows a Secret as links into a folder. That folder is itself behind a link, which Kubernetes
+// Kubernetes shows a Secret as links into a directory. That directory is itself behind a link, which Kubernetes
 // replaces.
 func TestSwappedLink(t *testing.T) {
 	ca := newTestCA(t, "cluster")

@@ -39,7 +39,7 @@ func TestTransportPipelineCannotBeWedged(t *testing.T) {
 			t.Error(err)
 		}
 	case <-time.After(30 * time.Second):
-		t.Error("the sender waits for somebody to take the answers")
+		t.Error("the sender waits for somebody to take the responses")
 	}
 	for i := range requests {
 		select {

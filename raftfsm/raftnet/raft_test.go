@@ -147,7 +147,7 @@ func startNode(t *testing.T, dir, addr string, kind store.Kind) *testNode {
 }
 
 // leaderOf asks one node after the other to stand for election, and waits for a leader. Without that the
-// first election would take long: the heartbeat timeout is long, so that no node loses the lead on a busy
+// first election would take long: the heartbeat timeout is long, so that no node loses leadership on a busy
 // machine.
 func leaderOf(t *testing.T, nodes []*testNode) int {
 	t.Helper()
@@ -254,7 +254,7 @@ func crashers() map[string]func(to *raft.NetworkTransport, target raft.ServerAdd
 	send := func(req *raft.AppendEntriesRequest) func(*raft.NetworkTransport, raft.ServerAddress) {
 		req.LeaderCommitIndex = 1
 		return func(tr *raft.NetworkTransport, target raft.ServerAddress) {
-			_ = tr.AppendEntries("x", target, req, &raft.AppendEntriesResponse{}) // the answer does not matter
+			_ = tr.AppendEntries("x", target, req, &raft.AppendEntriesResponse{}) // the response does not matter
 		}
 	}
 	bad := badAppends()
@@ -341,7 +341,7 @@ func TestLeaderCommitsWhatItHasStored(t *testing.T) {
 		}
 		return true
 	})
-	time.Sleep(20 * time.Millisecond) // for their answers
+	time.Sleep(20 * time.Millisecond) // for their responses
 	for i, n := range nodes {
 		if got := n.raft.CommitIndex(); got > before {
 			t.Errorf("node %d: entry %d is committed, and the leader's disk has %d", i, got, before)

@@ -271,7 +271,7 @@ func TestTransportFence(t *testing.T) {
 	}
 	<-pipe.Consumer()
 
-	damage := errors.New("entry 7 is damaged")
+	damage := errors.New("entry 7 is corrupt")
 	p.a.Fence(damage)
 	p.a.Fence(errors.New("a second reason"))
 	install := goodInstall()
@@ -294,11 +294,11 @@ func TestTransportFence(t *testing.T) {
 		}
 	}
 	if err := p.b.AppendEntries("a", from, &heartbeat, &raft.AppendEntriesResponse{}); err == nil {
-		t.Error("a peer got an answer from behind the fence")
+		t.Error("a peer got a response from behind the fence")
 	}
 }
 
-// If the fence is raised while Raft handles a request, the request gets no answer.
+// If the fence is raised while Raft handles a request, the request gets no response.
 func TestTransportFenceSwallowsTheAnswerUnderWay(t *testing.T) {
 	defer goleak.VerifyNone(t)
 	var p *twoPeers
@@ -362,7 +362,7 @@ func FuzzCheckAppend(f *testing.F) {
 	})
 }
 
-// An answer to AppendEntries means that the entries are on two disks: the follower's, which may have got them when it
+// A response to AppendEntries means that the entries are on two disks: the follower's, which may have got them when it
 // led, and the leader's, which may still write them.
 func TestTransportAnswersWaitForTheDisk(t *testing.T) {
 	for call, who := range []string{"the follower's disk", "the leader's disk"} {

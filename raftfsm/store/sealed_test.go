@@ -76,7 +76,7 @@ func TestVerifiedLogBeforeStart(t *testing.T) {
 					t.Errorf("entry %d: %v", i+1, err)
 				}
 				if i+1 == 3 && (!errors.Is(err, disk.ErrDamaged) || !strings.Contains(err.Error(), "entry 3")) {
-					t.Errorf("the damaged entry: %v", err)
+					t.Errorf("the corrupt entry: %v", err)
 				}
 			}
 			if err := v.VerifyAll(context.Background()); !errors.Is(err, disk.ErrDamaged) || !strings.Contains(err.Error(), "entry 3") {

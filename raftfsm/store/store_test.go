@@ -135,7 +135,7 @@ func TestStoresHalfLost(t *testing.T) {
 	})
 }
 
-// A crash after the log and before the stable store was created leaves a folder that opens.
+// A crash after the log and before the stable store was created leaves a directory that opens.
 func TestStoresCrashWhileMaking(t *testing.T) {
 	eachKind(t, func(t *testing.T, kind Kind) {
 		dir := t.TempDir()

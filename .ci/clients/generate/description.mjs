@@ -1,6 +1,6 @@
 // Writes the part of the API's description that the clients are made of: the calls of backends, and the schemas that they use.
 //
-//   node description.mjs FILE   from the project's folder
+//   node description.mjs FILE   from the project's directory
 import { readFileSync, writeFileSync } from 'node:fs';
 
 /** The websocket, and what payment providers call. Calls with `servers` are left out too: they are on the operations listener. */

@@ -1,6 +1,6 @@
 // Makes calls.js and index.d.ts of transport/web/backend. The schemas are not repeated: transport/web/types/usher.d.ts has them.
 //
-//   node typescript.mjs DESCRIPTION FOLDER   from the project's folder
+//   node typescript.mjs DESCRIPTION DIR   from the project's directory
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

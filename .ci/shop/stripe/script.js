@@ -1,5 +1,5 @@
 // A fake of the part of Stripe.js that the checkout uses. As at Stripe, the card is typed into a frame of another origin, and a wrong
-// call throws. Such a mistake is also written to the console, because the checkout may catch it.
+// call throws. Such an error is also written to the console, because the checkout may catch it.
 (() => {
   const ORIGIN = 'https://js.stripe.com';
 
@@ -59,7 +59,7 @@
       this.frame?.remove();
     }
 
-    /** A frame that was moved in the page has loaded anew, and lost what was typed. */
+    /** A frame that was moved in the page has reloaded, and lost what was typed. */
     number() {
       need(this.ready && this.frame.isConnected, 'the element is not mounted, or not ready');
       this.frame.contentWindow.postMessage('number', ORIGIN);

@@ -16,7 +16,7 @@ function importAll(project, entries) {
   execFileSync(process.execPath, ['--input-type=module', '-e', program], { cwd: project, timeout: 20_000 });
 }
 
-/** Installs the repository's folder into an empty project. That is below this one, and so finds React. */
+/** Installs the repository's directory into an empty project. That is below this one, and so finds React. */
 function installFolder(...flags) {
   const project = newFolder();
   writeFileSync(join(project, 'package.json'), '{}');

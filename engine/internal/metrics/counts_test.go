@@ -30,7 +30,7 @@ func TestCounts(t *testing.T) {
 		c.Joins(3, 2, nil)
 		c.Joins(4, 0, waitroom.ErrRoomFull)
 		c.Admission(waitroom.ErrLapsed)
-		c.Admission(errors.New("no answer"))
+		c.Admission(errors.New("no response"))
 		all, err := reg.Gather()
 		if err != nil {
 			t.Fatal(err)

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import axe from 'axe-core';
 import { chromium } from 'playwright-core';
-import { PATIENCE, until } from './programs.js';
+import { TIMEOUT, until } from './programs.js';
 
 export const DESKTOP = { viewport: { width: 1280, height: 800 } };
 export const PHONE = { viewport: { width: 375, height: 667 }, deviceScaleFactor: 2, isMobile: true, hasTouch: true };
@@ -29,7 +29,7 @@ export class Buyer {
 
   static async arrive(t, browser, device = DESKTOP) {
     const context = await browser.newContext({ locale: 'en-GB', ...device });
-    context.setDefaultTimeout(PATIENCE);
+    context.setDefaultTimeout(TIMEOUT);
     await context.addInitScript((names) => {
       window.heard = [];
       for (const name of names) addEventListener(`usher-${name}`, ({ detail }) => window.heard.push({ name, detail }));

@@ -12,11 +12,11 @@ export const DERBY = 'metalist:2030-05-01:19:30';
 export const CONCERT = 'metalist:2030-06-01:20:00';
 
 /** How long a test waits for anything, on a machine that does many other things, milliseconds. */
-export const PATIENCE = 60_000;
+export const TIMEOUT = 60_000;
 
-/** Asks until the answer is truthy, and returns it. */
-export async function until(what, ask, patience = PATIENCE) {
-  for (const end = Date.now() + patience; Date.now() < end; await sleep(25)) {
+/** Polls until the result is truthy, and returns it. */
+export async function until(what, ask, timeout = TIMEOUT) {
+  for (const end = Date.now() + timeout; Date.now() < end; await sleep(25)) {
     const answer = await ask();
     if (answer) return answer;
   }
@@ -38,7 +38,7 @@ export async function freePort() {
   return port;
 }
 
-/** A program in a process group of its own, as a terminal starts it. */
+/** A process in a process group of its own, as a terminal starts it. */
 export class Program {
   printed = '';
 
@@ -52,8 +52,8 @@ export class Program {
   }
 
   /** Waits until the program has printed this, and returns the match. */
-  prints(pattern, patience) {
-    return until(String(pattern), () => pattern.exec(this.printed) ?? assert.equal(this.status, undefined, `it ended after:\n${this.printed}`), patience);
+  prints(pattern, timeout) {
+    return until(String(pattern), () => pattern.exec(this.printed) ?? assert.equal(this.status, undefined, `it ended after:\n${this.printed}`), timeout);
   }
 
   /** Does what Ctrl-C does, and returns the exit status. */

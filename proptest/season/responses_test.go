@@ -2,7 +2,7 @@
 
 package season
 
-// The parts of the API's answers that the theatre reads. They are its own types, so that a changed name in JSON is noticed.
+// The parts of the API's responses that the theatre reads. They are its own types, so that a changed name in JSON fails the test.
 
 type money struct {
 	Amount   int64  `json:"amount"`

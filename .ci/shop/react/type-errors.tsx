@@ -1,10 +1,10 @@
-// Mistakes that the package's types must catch. tsc fails if one of these lines is no error.
+// Errors that the package's types must catch. tsc fails if one of these lines compiles.
 import { Usher } from '@usherhq/usher';
 import { Backend } from '@usherhq/usher/backend';
 import '@usherhq/usher/elements';
 import { Checkout, Queue, SeatMap } from '@usherhq/usher/react';
 
-export const mistakes = [
+export const typeErrors = [
   // @ts-expect-error: the event is missing
   <SeatMap server="https://tickets.example.com" />,
   // @ts-expect-error: there is no such theme
