@@ -2,13 +2,18 @@ package engine_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"math/rand/v2"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/transport/charts"
+	"github.com/usherhq/usher/transport/charts/sample"
 )
 
 // BenchmarkHold measures the blocking call of an embedder: each claim is for one free seat by its id.
@@ -22,28 +27,14 @@ func BenchmarkHold(b *testing.B) {
 
 func benchHold(b *testing.B, replicas, callers int) {
 	const perEvent = 100_000
-	e, _ := open(b, engine.Config{Replicas: replicas, Groups: 1})
-	c := &chart.Chart{Name: "bench", Categories: []chart.Category{{Name: "c"}}, Sections: []chart.Section{{Name: "s"}}}
-	ids := make([][]string, perEvent)
-	for r := range 1000 {
-		row := chart.Row{Name: fmt.Sprint(r)}
-		for n := range 100 {
-			id := fmt.Sprintf("%d-%d", r, n)
-			ids[r*100+n] = []string{id}
-			row.Seats = append(row.Seats, chart.Seat{SeatID: id, Number: fmt.Sprint(n), Category: "c"})
-		}
-		c.Sections[0].Rows = append(c.Sections[0].Rows, row)
-	}
+	e, _ := open(b, engine.Config{Dir: b.TempDir(), Replicas: replicas, Groups: 1})
+	c := enginetest.Chart(enginetest.Layout{Seats: perEvent, PerRow: 100})
+	ids := idsOf(c)
 	ctx := context.Background()
-	if _, _, err := e.PutChart(ctx, "bench", c); err != nil {
-		b.Fatal(err)
-	}
+	putChart(b, e, "bench", c)
 	var events []string
 	for i := 0; i*perEvent < b.N; i++ {
-		ev, err := e.CreateEvent(ctx, engine.EventSpec{VenueID: fmt.Sprint("v", i), EventDate: "2027-01-01", ChartID: "bench"})
-		if err != nil {
-			b.Fatal(err)
-		}
+		ev := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: fmt.Sprint("v", i), EventDate: "2027-01-01", ChartID: "bench"}))(b)
 		events = append(events, ev.EventID)
 	}
 	var next atomic.Int64
@@ -57,7 +48,7 @@ func benchHold(b *testing.B, replicas, callers int) {
 				if n >= b.N {
 					return
 				}
-				if _, err := e.Hold(ctx, engine.HoldRequest{EventID: events[n/perEvent], SeatIDs: ids[n%perEvent], HolderID: "holder-12"}); err != nil {
+				if _, err := e.Hold(ctx, engine.HoldRequest{EventID: events[n/perEvent], SeatIDs: ids[n%perEvent:][:1], HolderID: "holder-12"}); err != nil {
 					b.Error(err)
 					return
 				}
@@ -67,4 +58,137 @@ func benchHold(b *testing.B, replicas, callers int) {
 	wg.Wait()
 	b.StopTimer()
 	b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "wins/s")
+}
+
+// BenchmarkCheckout measures a sale from the hold to the booking, with all steps of the checkout. The
+// provider answers at once, so the result is the engine's own cost. The time of captures that are still
+// open when the last booking returns is not included.
+func BenchmarkCheckout(b *testing.B) {
+	for _, replicas := range []int{1, 3} {
+		for _, callers := range []int{1, 1024} {
+			b.Run(fmt.Sprintf("replicas=%d/callers=%d", replicas, callers), func(b *testing.B) { benchCheckout(b, replicas, callers) })
+		}
+	}
+}
+
+func benchCheckout(b *testing.B, replicas, callers int) {
+	const rows, each = 26, 1000
+	e, _ := open(b, engine.Config{Dir: b.TempDir(), Replicas: replicas, Groups: 1})
+	ids := seatIDs(rows, each)
+	events := onSale(b, e, rows, each, (b.N+len(ids)-1)/len(ids))
+	ctx := context.Background()
+	var next atomic.Int64
+	var wg sync.WaitGroup
+	b.ReportAllocs()
+	b.ResetTimer()
+	for range callers {
+		wg.Go(func() {
+			for n := int(next.Add(1)) - 1; n < b.N; n = int(next.Add(1)) - 1 {
+				seat := n % len(ids)
+				h, err := e.Hold(ctx, engine.HoldRequest{EventID: events[n/len(ids)], SeatIDs: ids[seat : seat+1], HolderID: "holder-12"})
+				if err == nil {
+					_, err = e.Book(ctx, bookRequest(h, ""))
+				}
+				if err != nil {
+					b.Error(err)
+					return
+				}
+			}
+		})
+	}
+	wg.Wait()
+	b.StopTimer()
+	b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "bookings/s")
+}
+
+// onSale creates n events with priced seats that have the ids of seatIDs.
+func onSale(b testing.TB, e *engine.Engine, rows, each, n int) (events []string) {
+	b.Helper()
+	ctx := context.Background()
+	putChart(b, e, "bench", enginetest.Chart(enginetest.Layout{Seats: rows * each, PerRow: each}))
+	for i := range n {
+		ev := must(e.CreateEvent(ctx, engine.EventSpec{
+			VenueID: fmt.Sprint("v", i), EventDate: "2027-01-01", ChartID: "bench",
+			Prices: map[string]engine.Money{"seated": {Amount: 2500, Currency: "EUR"}},
+		}))(b)
+		events = append(events, ev.EventID)
+	}
+	return events
+}
+
+// BenchmarkRefused measures claims of seats that are held, one by one from many callers, and many in one call. "cpu-ns"
+// is the processor time of a claim, which other load on the machine affects less than its speed.
+func BenchmarkRefused(b *testing.B) {
+	const seats = 90_000
+	e, _ := open(b, engine.Config{Dir: b.TempDir(), Groups: 1, Replicas: 3})
+	c := enginetest.Chart(enginetest.Layout{Seats: seats, PerRow: 100})
+	ctx, event, ids := context.Background(), eventOn(b, e, "bench", c), idsOf(c)
+	request := func(seat int) engine.HoldRequest {
+		return engine.HoldRequest{EventID: event, SeatIDs: ids[seat : seat+1], HolderID: "holder-12", TTL: time.Hour}
+	}
+	for at := 0; at < seats; at += 10_000 {
+		rs := make([]engine.HoldRequest, 10_000)
+		for i := range rs {
+			rs[i] = request(at + i)
+		}
+		for _, r := range e.HoldMany(ctx, rs) {
+			if r.Err != nil {
+				b.Fatal(r.Err)
+			}
+		}
+	}
+	run := func(b *testing.B, callers, batch int, claim func(rs []engine.HoldRequest) error) {
+		var next atomic.Int64
+		var wg sync.WaitGroup
+		b.ReportAllocs()
+		used := cpuTime(b)
+		b.ResetTimer()
+		for i := range callers {
+			wg.Go(func() {
+				dice := rand.New(rand.NewPCG(uint64(i), 1))
+				rs := make([]engine.HoldRequest, batch)
+				for next.Add(int64(batch)) <= int64(b.N) {
+					for i := range rs {
+						rs[i] = request(dice.IntN(seats))
+					}
+					if err := claim(rs); !errors.Is(err, engine.ErrSeatsUnavailable) {
+						b.Errorf("a claim of a held seat: %v", err)
+						return
+					}
+				}
+			})
+		}
+		wg.Wait()
+		b.ReportMetric((cpuTime(b)-used)*1e9/float64(b.N), "cpu-ns")
+	}
+	for _, callers := range []int{16, 4096} {
+		b.Run(fmt.Sprintf("callers=%d", callers), func(b *testing.B) {
+			run(b, callers, 1, func(rs []engine.HoldRequest) error { _, err := e.Hold(ctx, rs[0]); return err })
+		})
+	}
+	b.Run("batch=256", func(b *testing.B) {
+		run(b, 16, 256, func(rs []engine.HoldRequest) (err error) {
+			for _, r := range e.HoldMany(ctx, rs) {
+				if err = r.Err; err == nil {
+					return nil
+				}
+			}
+			return err
+		})
+	})
+}
+
+// BenchmarkAlternatives measures one search of a whole real stadium.
+func BenchmarkAlternatives(b *testing.B) {
+	e, _ := open(b, engine.Config{})
+	ctx := b.Context()
+	c := must(charts.Import(sample.Metalist, "csv", ""))(b)
+	putChart(b, e, "metalist", c)
+	ev := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "metalist", EventDate: "2027-05-02", ChartID: "metalist"}))(b)
+	b.ReportAllocs()
+	for b.Loop() {
+		if got, err := e.Alternatives(ctx, ev.EventID, []string{"west-1-33-8", "west-1-33-9"}, 3); err != nil || len(got) != 3 {
+			b.Fatal(got, err)
+		}
+	}
 }

@@ -36,22 +36,11 @@ func newCounter(t *testing.T, change ...func(*engine.EventSpec)) *counter {
 	return c
 }
 
-// got returns a result, and fails the test on an error.
-func got[T any](value T, err error) func(testing.TB) T {
-	return func(t testing.TB) T {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-		return value
-	}
-}
-
 func (c *counter) sell(r engine.HoldRequest, order engine.OrderDetails) engine.Booking {
 	c.Helper()
 	r.EventID, r.HolderID = c.event, "ann"
-	h := got(c.e.Hold(c.Context(), r))(c)
-	b := got(c.e.Book(c.Context(), engine.BookRequest{HoldID: h.HoldID, PaymentMethod: "sandbox", OrderDetails: order}))(c)
+	h := must(c.e.Hold(c.Context(), r))(c)
+	b := must(c.e.Book(c.Context(), engine.BookRequest{HoldID: h.HoldID, PaymentMethod: "sandbox", OrderDetails: order}))(c)
 	return awaitMoney(c.T, c.e, b.BookingID, engine.PaymentCaptured)
 }
 
@@ -68,7 +57,7 @@ func (c *counter) move(b engine.Booking, seats map[string]string) (engine.Bookin
 
 func (c *counter) change(do func(*engine.EventSpec)) {
 	c.Helper()
-	got(c.e.ChangeEvent(c.Context(), engine.EventChange{EventID: c.event, Change: func(s *engine.EventSpec) error { do(s); return nil }}))(c)
+	must(c.e.ChangeEvent(c.Context(), engine.EventChange{EventID: c.event, Change: func(s *engine.EventSpec) error { do(s); return nil }}))(c)
 }
 
 // kept returns how much of a booking's money has not gone back.
@@ -85,39 +74,37 @@ func TestGuestsKeepWhatIsTheirsInAMove(t *testing.T) {
 		engine.HoldRequest{SeatIDs: []string{"A-1", "A-2"}, Tickets: []engine.TicketRequest{{Type: "child", SeatID: "A-2"}}},
 		engine.OrderDetails{OrderReference: "R-1", Names: map[string]string{"A-1": "Ann", "A-2": "Tom"}},
 	)
-	in := got(c.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: b.Tickets[1].TicketID}))(t)
+	in := must(c.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: b.Tickets[1].TicketID}))(t)
 	if in.Name != "Tom" || in.TicketType != "child" {
 		t.Errorf("the door is told %+v", in)
 	}
-	b = got(c.move(b, map[string]string{"A-1": "A-2", "A-2": "A-3"}))(t) // each moves up by one
+	b = must(c.move(b, map[string]string{"A-1": "A-2", "A-2": "A-3"}))(t) // each moves up by one
 	ann, tom := b.Tickets[0], b.Tickets[1]
 	if !maps.Equal(b.Names, map[string]string{"A-2": "Ann", "A-3": "Tom"}) || kept(b) != 10000 ||
 		ann.TicketType != "" || ann.CheckedInAt != nil || tom.TicketType != "child" || tom.CheckedInAt == nil {
 		t.Errorf("after the move: %+v", b)
 	}
-	if _, err := c.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: tom.TicketID}); !errors.Is(err, engine.ErrAlreadyCheckedIn) {
-		t.Errorf("somebody comes in with the new ticket of who is inside: %v", err)
-	}
+	wantIs(t, "somebody comes in with the new ticket of who is inside", errOf(c.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: tom.TicketID})), engine.ErrAlreadyCheckedIn)
 	var inside *engine.CheckedInError
 	if _, err := c.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID}); !errors.As(err, &inside) || inside.Checkin.SeatID != "A-3" {
 		t.Errorf("who is inside gives the ticket back: %v", err)
 	}
-	list := got(c.e.Guests(t.Context(), engine.GuestQuery{EventID: c.event}))(t).Items
+	list := must(c.e.Guests(t.Context(), engine.GuestQuery{EventID: c.event}))(t).Items
 	if len(list) != 2 || list[1].Name != "Tom" || list[1].TicketType != "child" || list[1].OrderReference != "R-1" {
 		t.Errorf("the list for the door: %+v", list)
 	}
-	signed := got(c.e.SignedTickets(t.Context(), b.BookingID))(t)[1]
+	signed := must(c.e.SignedTickets(t.Context(), b.BookingID))(t)[1]
 	if said, err := checkOffline(t, c.e, c.event, signed.Signed); err != nil || said["type"] != "child" {
 		t.Errorf("a scanner without a network reads %v, %v", said, err)
 	}
-	if again := got(c.e.TicketByText(t.Context(), tom.TicketID))(t); again.Signed != signed.Signed {
+	if again := must(c.e.TicketByText(t.Context(), tom.TicketID))(t); again.Signed != signed.Signed {
 		t.Errorf("the ticket has two texts:\n%s\n%s", signed.Signed, again.Signed)
 	}
 }
 
 func TestMovesCostTodaysPrice(t *testing.T) {
 	c := newCounter(t, func(s *engine.EventSpec) {
-		s.Vouchers = map[string]engine.Voucher{"TEN": {Amount: &engine.Money{Amount: 1000, Currency: "EUR"}}}
+		s.Vouchers = map[string]engine.Voucher{"TEN": {Amount: new(euros(1000))}}
 	})
 	b := c.sell(engine.HoldRequest{SeatIDs: []string{"A-1"}, Voucher: "ten"}, engine.OrderDetails{})
 	c.change(func(s *engine.EventSpec) {
@@ -132,12 +119,12 @@ func TestMovesCostTodaysPrice(t *testing.T) {
 		{"a dearer seat", "pit", "C-1", 8000},
 	} {
 		c.clock.Advance(72 * time.Hour) // the checkouts are forgotten
-		if b = got(c.move(b, map[string]string{step.from: step.to}))(t); kept(b) != step.kept || b.Tickets[0].Price.Amount != step.kept {
+		if b = must(c.move(b, map[string]string{step.from: step.to}))(t); kept(b) != step.kept || b.Tickets[0].Price.Amount != step.kept {
 			t.Errorf("%s: %d are paid, want %d; the ticket is %+v", step.about, kept(b), step.kept, b.Tickets[0])
 		}
 	}
 	c.clock.Advance(72 * time.Hour)
-	if b = got(c.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}))(t); kept(b) != 0 || b.PaymentStatus != engine.PaymentRefunded {
+	if b = must(c.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}))(t); kept(b) != 0 || b.PaymentStatus != engine.PaymentRefunded {
 		t.Errorf("cancelled: %+v", b)
 	}
 }
@@ -147,8 +134,8 @@ func TestMoveBetweenSeatsAndPlacesAtOnce(t *testing.T) {
 	b := c.sell(engine.HoldRequest{
 		SeatIDs: []string{"A-1"}, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 2}}, Tickets: []engine.TicketRequest{{Type: "child", SeatID: "A-1"}},
 	}, engine.OrderDetails{})
-	got(c.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: b.Tickets[2].TicketID}))(t)
-	b = got(c.move(b, map[string]string{"A-1": "pit", "pit": "B-1"}))(t) // the child for 30.00, the adult who is inside for 60.00
+	must(c.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: b.Tickets[2].TicketID}))(t)
+	b = must(c.move(b, map[string]string{"A-1": "pit", "pit": "B-1"}))(t) // the child for 30.00, the adult who is inside for 60.00
 	if places(b) != "[B-1] pit 2" || kept(b) != 12000 || b.Tickets[0].CheckedInAt == nil || b.Tickets[2].TicketType != "child" || b.Tickets[2].CheckedInAt != nil {
 		t.Errorf("%+v", b)
 	}
@@ -157,13 +144,13 @@ func TestMoveBetweenSeatsAndPlacesAtOnce(t *testing.T) {
 func TestSeatThatIsTakenBackAfterAMoveKeepsItsPrice(t *testing.T) {
 	c := newCounter(t)
 	b := c.sell(engine.HoldRequest{SeatIDs: []string{"A-1", "A-2"}, Tickets: []engine.TicketRequest{{Type: "child", SeatID: "A-1"}}}, engine.OrderDetails{})
-	got(c.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1"}}))(t)
-	got(c.move(b, map[string]string{"A-2": "B-2"}))(t)
-	got(c.e.TakeBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID}))(t)
-	if now := got(c.e.BookingByID(t.Context(), b.BookingID))(t); now.Tickets[0].TicketID != b.Tickets[0].TicketID || now.Tickets[0].TicketType != "child" {
+	must(c.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1"}}))(t)
+	must(c.move(b, map[string]string{"A-2": "B-2"}))(t)
+	must(c.e.TakeBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID}))(t)
+	if now := must(c.e.BookingByID(t.Context(), b.BookingID))(t); now.Tickets[0].TicketID != b.Tickets[0].TicketID || now.Tickets[0].TicketType != "child" {
 		t.Errorf("the ticket was %+v, and is %+v", b.Tickets[0], now.Tickets[0])
 	}
-	if b = got(c.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1"}}))(t); kept(b) != 6000 {
+	if b = must(c.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1"}}))(t); kept(b) != 6000 {
 		t.Errorf("%d are kept for one adult", kept(b))
 	}
 }
@@ -171,13 +158,13 @@ func TestSeatThatIsTakenBackAfterAMoveKeepsItsPrice(t *testing.T) {
 func TestLastSeatIsCancelledWhileOthersAreForResale(t *testing.T) {
 	c := newCounter(t)
 	b := c.sellSeats("A-1", "A-2")
-	got(c.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID, SeatIDs: []string{"A-2"}}))(t)
-	b = got(c.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1"}}))(t)
+	must(c.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID, SeatIDs: []string{"A-2"}}))(t)
+	b = must(c.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1"}}))(t)
 	if b.Status != engine.BookingBooked || kept(b) != 6000 {
 		t.Errorf("nobody has bought A-2, and the booking is %+v", b)
 	}
-	b = got(c.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}))(t)
-	if r := got(c.e.Resale(t.Context(), b.BookingID))(t); kept(b) != 0 || r.Items[0].Status != engine.ResaleCancelled {
+	b = must(c.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}))(t)
+	if r := must(c.e.Resale(t.Context(), b.BookingID))(t); kept(b) != 0 || r.Items[0].Status != engine.ResaleCancelled {
 		t.Errorf("the whole booking was cancelled: %+v, %+v", b, r)
 	}
 }
@@ -186,10 +173,10 @@ func TestHoldKeepsThePriceOfItsChannel(t *testing.T) {
 	c := newCounter(t, func(s *engine.EventSpec) {
 		s.ChannelPrices = map[string]engine.ChannelPrices{"club": {Prices: map[string]engine.Money{"seated": euros(1000)}}}
 	})
-	got(c.e.Block(t.Context(), engine.BlockRequest{EventID: c.event, SeatIDs: []string{"A-1", "A-2"}, Channel: "club", ChannelKey: "open sesame"}))(t)
+	must(c.e.Block(t.Context(), engine.BlockRequest{EventID: c.event, SeatIDs: []string{"A-1", "A-2"}, Channel: "club", ChannelKey: "open sesame"}))(t)
 	b := c.sell(engine.HoldRequest{SeatIDs: []string{"A-1", "A-2", "A-3"}, ChannelKey: "open sesame"}, engine.OrderDetails{})
 	c.change(func(s *engine.EventSpec) { delete(s.Channels, "club") })
-	if b = got(c.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"A-2"}}))(t); kept(b) != 7000 {
+	if b = must(c.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"A-2"}}))(t); kept(b) != 7000 {
 		t.Errorf("%d are kept for one seat of the club and another", kept(b))
 	}
 }
@@ -197,29 +184,29 @@ func TestHoldKeepsThePriceOfItsChannel(t *testing.T) {
 func TestCancelledEventCountsEachBookingOnce(t *testing.T) {
 	c := newCounter(t)
 	upgraded := c.sell(engine.HoldRequest{Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}}, engine.OrderDetails{})
-	upgraded = got(c.move(upgraded, map[string]string{"pit": "A-1"}))(t)
+	upgraded = must(c.move(upgraded, map[string]string{"pit": "A-1"}))(t)
 	paid := euros(2000)
 	old := engine.ImportItem{EventID: c.event, SeatIDs: []string{"B-1"}, Amount: &paid, OrderDetails: engine.OrderDetails{OrderReference: "old"}}
-	imported := got(c.e.ImportBookings(t.Context(), engine.ImportRequest{Items: []engine.ImportItem{old}}))(t)[0]
+	imported := must(c.e.ImportBookings(t.Context(), engine.ImportRequest{Items: []engine.ImportItem{old}}))(t)[0]
 
-	got(c.e.CancelEvent(t.Context(), engine.EventCancellation{EventID: c.event, Reason: "storm", KeepBookings: true}))(t)
+	must(c.e.CancelEvent(t.Context(), engine.EventCancellation{EventID: c.event, Reason: "storm", KeepBookings: true}))(t)
 	_, atDoor := c.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: upgraded.Tickets[0].TicketID})
 	_, moved := c.move(upgraded, map[string]string{"A-1": "A-2"})
 	_, grown := c.e.ChangeChart(t.Context(), engine.ChartChange{EventID: c.event, ChartID: "hall"})
 	old.SeatIDs, old.OrderReference = []string{"B-2"}, "older"
-	late := got(c.e.ImportBookings(t.Context(), engine.ImportRequest{Items: []engine.ImportItem{old}}))(t)[0]
+	late := must(c.e.ImportBookings(t.Context(), engine.ImportRequest{Items: []engine.ImportItem{old}}))(t)[0]
 	for what, err := range map[string]error{"a check-in": atDoor, "a move": moved, "another chart": grown, "an import": late.Err} {
 		if !errors.Is(err, engine.ErrEventCancelled) {
 			t.Errorf("%s after the cancellation: %v", what, err)
 		}
 	}
 
-	got(c.e.CancelEvent(t.Context(), engine.EventCancellation{EventID: c.event, Reason: "storm"}))(t)
+	must(c.e.CancelEvent(t.Context(), engine.EventCancellation{EventID: c.event, Reason: "storm"}))(t)
 	awaitMoney(t, c.e, upgraded.BookingID, engine.PaymentRefunded)
-	if r := got(c.e.Event(t.Context(), c.event))(t).Refunds; *r != (engine.RefundCounts{Total: 1, Done: 1}) {
+	if r := must(c.e.Event(t.Context(), c.event))(t).Refunds; *r != (engine.RefundCounts{Total: 1, Done: 1}) {
 		t.Errorf("the refunds are %+v", *r)
 	}
-	if b := got(c.e.BookingByID(t.Context(), imported.BookingID))(t); b.ToReturn == nil || *b.ToReturn != paid || b.Refunded != nil {
+	if b := must(c.e.BookingByID(t.Context(), imported.BookingID))(t); b.ToReturn == nil || *b.ToReturn != paid || b.Refunded != nil {
 		t.Errorf("the imported booking is %+v", b)
 	}
 }
@@ -228,22 +215,18 @@ func TestCancelledEventCountsEachBookingOnce(t *testing.T) {
 func (c *counter) withTables(without ...string) error {
 	c.Helper()
 	doc, _, err := c.e.Chart(c.Context(), "hall", "")
-	plan := got(chart.Decode(got(doc, err)(c)))(c)
+	plan := must(chart.Decode(must(doc, err)(c)))(c)
 	rows := plan.Sections[0].Rows
 	rows[0].Whole, rows[1].Whole = true, true
 	rows[2].Seats = slices.DeleteFunc(rows[2].Seats, func(s chart.Seat) bool { return slices.Contains(without, s.SeatID) })
-	if _, _, err := c.e.PutChart(c.Context(), "tables", plan); err != nil {
-		c.Fatal(err)
-	}
+	putChart(c, c.e, "tables", plan)
 	_, err = c.e.ChangeChart(c.Context(), engine.ChartChange{EventID: c.event, ChartID: "tables"})
 	return err
 }
 
 func TestTablesStayWhole(t *testing.T) {
 	c := newCounter(t)
-	if err := c.withTables(); err != nil {
-		t.Fatal(err)
-	}
+	noError(t, c.withTables())
 	table, single := c.sellSeats(seatsOf("A", 1, 10)...), c.sellSeats("C-1")
 	_, err := c.move(single, map[string]string{"C-1": "B-1"})
 	wantInvalid(t, "a move to one seat of a table", err, "seats")
@@ -257,15 +240,15 @@ func TestTablesStayWhole(t *testing.T) {
 	for i, id := range seatsOf("B", 1, 10) {
 		all[table.SeatIDs[i]] = id
 	}
-	got(c.move(table, all))(t)
-	got(c.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: table.BookingID}))(t)
+	must(c.move(table, all))(t)
+	must(c.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: table.BookingID}))(t)
 	_, err = c.e.TakeBack(t.Context(), engine.ResaleRequest{BookingID: table.BookingID, SeatIDs: []string{"B-1"}})
 	wantInvalid(t, "one seat of a table taken back", err, "seat_ids")
 }
 
 func TestSeatForResaleStaysInTheChart(t *testing.T) {
 	c := newCounter(t)
-	got(c.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: c.sellSeats("C-10").BookingID}))(t)
+	must(c.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: c.sellSeats("C-10").BookingID}))(t)
 	var needed *engine.SeatsUnavailableError
 	if err := c.withTables("C-10"); !errors.As(err, &needed) || needed.Conflicts[0].SeatID != "C-10" {
 		t.Errorf("a chart without it: %v", err)
@@ -276,37 +259,28 @@ func TestSeatForResaleStaysInTheChart(t *testing.T) {
 func TestPlacesCancelledAtOnceRefundWhatEachCost(t *testing.T) {
 	t.Parallel()
 	e, id, _ := hall(t)
-	if _, err := change(t, e, id, func(s *engine.EventSpec) {
+	must(change(t, e, id, func(s *engine.EventSpec) {
 		s.TicketTypes = map[string]map[string]engine.Money{"child": {"standing": euros(100)}, "member": {"standing": euros(1000)}}
-	}); err != nil {
-		t.Fatal(err)
-	}
+	}))(t)
 	for range 10 {
-		h, err := e.Hold(testContext(t), engine.HoldRequest{
+		h := must(e.Hold(t.Context(), engine.HoldRequest{
 			EventID: id, HolderID: "ann", Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 3}},
 			Tickets: []engine.TicketRequest{{Type: "child"}, {Type: "member"}},
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
+		}))(t)
 		b := book(t, e, h)
 		awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
 		var callers errgroup.Group
 		for range 2 {
 			callers.Go(func() error {
-				_, err := e.CancelBooking(testContext(t), engine.CancelRequest{BookingID: b.BookingID, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}})
+				_, err := e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}})
 				return err
 			})
 		}
-		if err := callers.Wait(); err != nil {
-			t.Fatal(err)
-		}
+		noError(t, callers.Wait())
 		b = awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
 		if kept := b.Amount.Amount - b.Refunded.Amount; len(b.Tickets) != 1 || kept != b.Tickets[0].Price.Amount {
 			t.Fatalf("%d cents stay paid for the tickets %+v", kept, b.Tickets)
 		}
-		if _, err := e.CancelBooking(testContext(t), engine.CancelRequest{BookingID: b.BookingID}); err != nil {
-			t.Fatal(err)
-		}
+		must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}))(t)
 	}
 }

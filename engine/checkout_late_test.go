@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
 )
 
@@ -33,7 +34,7 @@ func TestSameKeyWhileTheMoneyIsLate(t *testing.T) {
 	r := bookRequest(h, "")
 	r.IdempotencyKey = "order-1"
 	for _, passes := range []time.Duration{time.Hour, 0} {
-		ctx, leave := context.WithCancel(testContext(t))
+		ctx, leave := context.WithCancel(t.Context())
 		left := make(chan error)
 		go func() {
 			_, err := e.Book(ctx, r)
@@ -42,13 +43,13 @@ func TestSameKeyWhileTheMoneyIsLate(t *testing.T) {
 		eventually(t, "it waits for the provider", func() bool { return e.Waited(1) == 1 && p.count("lookup") > 0 })
 		leave()
 		wantErr(t, "nobody knows", <-left, engine.ErrPaymentPending, engine.OutcomeUnknown)
-		clock.pass(passes)
+		clock.Advance(passes)
 		awaitPayment(t, e, h.HoldID, engine.HoldPaymentLate)
 	}
-	_, err := e.Book(testContext(t), bookRequest(h, ""))
-	wantErr(t, "another request", err, engine.ErrHoldExpired, engine.OutcomeNotApplied)
+	_, err := e.Book(t.Context(), bookRequest(h, ""))
+	wantRefusal(t, "another request", err, engine.ErrHoldExpired)
 	close(back)
-	if b, err := e.Book(testContext(t), r); err != nil || len(b.SeatIDs) != 1 {
+	if b, err := e.Book(t.Context(), r); err != nil || len(b.SeatIDs) != 1 {
 		t.Errorf("%+v, %v", b, err)
 	}
 }
@@ -61,7 +62,7 @@ func TestSameKeyWhenTheMoneyComes(t *testing.T) {
 	h := short("A-1")
 	back := make(chan struct{})
 	p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
-		clock.pass(time.Hour)
+		clock.Advance(time.Hour)
 		<-back
 		return p.Sandbox.Authorize(context.WithoutCancel(ctx), c)
 	}
@@ -70,13 +71,11 @@ func TestSameKeyWhenTheMoneyComes(t *testing.T) {
 	first := make(chan engine.Booking, 1)
 	go func() {
 		b, err := e.Book(context.Background(), r)
-		if err != nil {
-			t.Error(err)
-		}
+		wantIs(t, "Book", err, nil)
 		first <- b
 	}()
 	awaitPayment(t, e, h.HoldID, engine.HoldPaymentLate)
-	again, err := e.BookOver(testContext(t), r, func() {
+	again, err := e.BookOver(t.Context(), r, func() {
 		close(back)
 		awaitPayment(t, e, h.HoldID, engine.HoldPaymentSucceeded)
 	})
@@ -88,16 +87,12 @@ func TestSameKeyWhenTheMoneyComes(t *testing.T) {
 // shortLived returns an engine without a grace period, with a clock that the test controls, and a function
 // that makes holds which end within an hour. On a busy machine a test can take minutes until it lets that
 // hour pass.
-func shortLived(t *testing.T) (*engine.Engine, *provider, *handClock, func(seats ...string) engine.Hold) {
+func shortLived(t *testing.T) (*engine.Engine, *provider, *enginetest.Clock, func(seats ...string) engine.Hold) {
 	t.Helper()
-	p, clock := newProvider(), newHandClock()
-	e, id := open(t, engine.Config{Groups: 1, Clock: clock, PaymentGrace: -1, Payments: map[string]payment.Provider{"sandbox": p}})
+	p, clock := newProvider(), enginetest.NewRunningClock()
+	e, id := open(t, engine.Config{Groups: 1, Clock: jumping{clock}, PaymentGrace: -1, Payments: sandbox(p)})
 	return e, p, clock, func(seats ...string) engine.Hold {
-		h, err := e.Hold(testContext(t), engine.HoldRequest{EventID: id, SeatIDs: seats, HolderID: "ada", TTL: 30 * time.Minute})
-		if err != nil {
-			t.Fatal(err)
-		}
-		return h
+		return must(e.Hold(t.Context(), engine.HoldRequest{EventID: id, SeatIDs: seats, HolderID: "ada", TTL: 30 * time.Minute}))(t)
 	}
 }
 
@@ -108,11 +103,11 @@ func TestHoldEndsDuringCheckout(t *testing.T) {
 	e, p, clock, short := shortLived(t)
 	h := short("A-1")
 	p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
-		clock.pass(time.Hour)
+		clock.Advance(time.Hour)
 		return p.Sandbox.Authorize(ctx, c)
 	}
-	_, err := e.Book(testContext(t), bookRequest(h, `{"method":"sandbox","outcome":"timeout"}`))
-	wantErr(t, "never answered", err, engine.ErrHoldExpired, engine.OutcomeNotApplied)
+	_, err := e.Book(t.Context(), bookRequest(h, `{"method":"sandbox","outcome":"timeout"}`))
+	wantRefusal(t, "never answered", err, engine.ErrHoldExpired)
 	if got := awaitPayment(t, e, h.HoldID, engine.HoldPaymentReturned); got.Status != engine.HoldExpired {
 		t.Errorf("%+v", got)
 	}
@@ -131,16 +126,16 @@ func TestLateMoney(t *testing.T) {
 			e, p, clock, short := shortLived(t)
 			h := short("A-1", "A-2")
 			p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
-				clock.pass(time.Hour) // the log's time is ahead of the checkout's, and the log decides
+				clock.Advance(time.Hour) // the log's time is ahead of the checkout's, and the log decides
 				got, err := p.Sandbox.Authorize(context.WithoutCancel(ctx), c)
 				if gone {
 					short("A-2")
 				}
 				return got, err
 			}
-			b, err := e.Book(testContext(t), bookRequest(h, ""))
+			b, err := e.Book(t.Context(), bookRequest(h, ""))
 			if gone {
-				wantErr(t, "late", err, engine.ErrHoldExpired, engine.OutcomeNotApplied)
+				wantRefusal(t, "late", err, engine.ErrHoldExpired)
 				got := awaitPayment(t, e, h.HoldID, engine.HoldPaymentReturned)
 				if got.Payment.Reason == "" || p.charge(t, h).Status != payment.Voided || p.count("capture") != 0 {
 					t.Errorf("%+v, provider was told %v", got.Payment, p.callList())
@@ -165,11 +160,11 @@ func TestLateMoney(t *testing.T) {
 // answerLost is an external provider whose first answer is lost while the hold expires.
 type answerLost struct {
 	*payment.External
-	clock *handClock
+	clock *enginetest.Clock
 }
 
 func (u answerLost) Authorize(context.Context, payment.Charge) (payment.Payment, error) {
-	u.clock.pass(time.Hour)
+	u.clock.Advance(time.Hour)
 	return payment.Payment{}, errors.New("no answer")
 }
 
@@ -177,15 +172,12 @@ func (u answerLost) Authorize(context.Context, payment.Charge) (payment.Payment,
 // the payment is found.
 func TestLateMoneyOfAShop(t *testing.T) {
 	t.Parallel()
-	shop, err := payment.NewExternal()
-	if err != nil {
-		t.Fatal(err)
-	}
-	clock := newHandClock()
-	e, id := open(t, engine.Config{Groups: 1, Clock: clock, PaymentGrace: -1, Payments: map[string]payment.Provider{"external": answerLost{shop, clock}}})
+	shop := must(payment.NewExternal())(t)
+	clock := enginetest.NewRunningClock()
+	e, id := open(t, engine.Config{Groups: 1, Clock: jumping{clock}, PaymentGrace: -1, Payments: map[string]payment.Provider{"external": answerLost{shop, clock}}})
 	r := bookRequest(hold(t, e, id, "A-1"), `{"method":"external","reference":"A-17"}`)
 	r.PaymentMethod = "external"
-	if b, err := e.Book(testContext(t), r); err != nil || b.PaymentID != "A-17" {
+	if b, err := e.Book(t.Context(), r); err != nil || b.PaymentID != "A-17" {
 		t.Errorf("%+v, %v", b, err)
 	}
 }
@@ -196,7 +188,7 @@ func TestLateCapture(t *testing.T) {
 	e, p, clock, short := shortLived(t)
 	h := short("A-1")
 	p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
-		clock.pass(time.Hour)
+		clock.Advance(time.Hour)
 		ctx = context.WithoutCancel(ctx)
 		got, err := p.Sandbox.Authorize(ctx, c)
 		if err == nil {
@@ -205,10 +197,98 @@ func TestLateCapture(t *testing.T) {
 		short("A-1")
 		return got, err
 	}
-	_, err := e.Book(testContext(t), bookRequest(h, ""))
-	wantErr(t, "late", err, engine.ErrHoldExpired, engine.OutcomeNotApplied)
+	_, err := e.Book(t.Context(), bookRequest(h, ""))
+	wantRefusal(t, "late", err, engine.ErrHoldExpired)
 	awaitPayment(t, e, h.HoldID, engine.HoldPaymentReturned)
 	if got := p.charge(t, h); got.Status != payment.Refunded || got.Refunded != 5000 {
 		t.Errorf("%+v", got)
 	}
+}
+
+// lateNights makes a hold of one minute over three nights, whose payment takes an hour.
+func lateNights(t *testing.T, series string, meanwhile func(e *engine.Engine, ids []string)) (*engine.Engine, *provider, []string, engine.Hold) {
+	t.Helper()
+	p, clock := newProvider(), enginetest.NewRunningClock()
+	var e *engine.Engine
+	var ids []string
+	p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
+		clock.Advance(time.Hour)
+		got, err := p.Sandbox.Authorize(context.WithoutCancel(ctx), c)
+		if meanwhile != nil {
+			meanwhile(e, ids)
+		}
+		return got, err
+	}
+	e, ids = nights(t, engine.Config{Groups: 3, Clock: jumping{clock}, PaymentGrace: -1, Payments: sandbox(p)}, series)
+	h := claim(t, e, engine.HoldRequest{Items: items(ids, "A-1", "A-2"), HolderID: "ada", TTL: 30 * time.Minute})
+	return e, p, ids, h
+}
+
+// TestLateMoneyForSeveralNights is TestLateMoney for seats in one group, and in three.
+func TestLateMoneyForSeveralNights(t *testing.T) {
+	t.Parallel()
+	for where, series := range map[string]string{"one group": "run", "three groups": ""} {
+		for _, gone := range []bool{false, true} {
+			t.Run(fmt.Sprint(where, ", gone ", gone), func(t *testing.T) {
+				t.Parallel()
+				e, p, ids, h := lateNights(t, series, func(e *engine.Engine, ids []string) {
+					if gone {
+						// Until a group knows of the hold's end, it refuses claims for these seats with the
+						// advice to retry.
+						eventually(t, "the last night's seat", func() bool {
+							_, err := e.Hold(t.Context(), engine.HoldRequest{EventID: ids[2], SeatIDs: []string{"A-2"}, HolderID: "bob"})
+							return err == nil
+						})
+					}
+				})
+				b, err := e.Book(t.Context(), bookRequest(h, ""))
+				if gone {
+					wantRefusal(t, "late", err, engine.ErrHoldExpired)
+					got := awaitPayment(t, e, h.HoldID, engine.HoldPaymentReturned)
+					if got.Payment.Reason == "" || !got.Payment.Late || p.charge(t, h).Status != payment.Voided || p.count("capture") != 0 {
+						t.Errorf("%+v, provider was told %v", got.Payment, p.callList())
+					}
+					wantHeld(t, e, ids, 1, 0)
+					return
+				}
+				if err != nil || b.HoldID == h.HoldID || len(b.Items) != 3 || len(b.Tickets) != 6 {
+					t.Fatalf("%+v, %v", b, err)
+				}
+				got := awaitPayment(t, e, h.HoldID, engine.HoldPaymentSucceeded)
+				if got.Status != engine.HoldExpired || !got.Payment.Late || got.Payment.BookingID != b.BookingID {
+					t.Errorf("%+v, %+v", got, got.Payment)
+				}
+				if done := awaitMoney(t, e, b.BookingID, engine.PaymentCaptured); done.Amount == nil || done.Amount.Amount != p.charge(t, h).Amount.Amount {
+					t.Errorf("%+v, at the provider %+v", done, p.charge(t, h))
+				}
+				wantHeld(t, e, ids, 0, 6)
+			})
+		}
+	}
+}
+
+// TestSeveralNightsPaidAfterADecline: after a decline the buyer pays in another way that only the provider
+// knows of. The provider sends a notice.
+func TestSeveralNightsPaidAfterADecline(t *testing.T) {
+	t.Parallel()
+	p := newProvider()
+	notify := notices(t, p)
+	p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
+		got, err := p.Sandbox.Authorize(ctx, c)
+		got.Status = payment.Declined
+		return got, err
+	}
+	e, ids := nights(t, engine.Config{Groups: 3, Payments: sandbox(p)}, "")
+	h := claim(t, e, engine.HoldRequest{Items: items(ids, "A-1", "A-2"), HolderID: "ada"})
+	_, err := e.Book(t.Context(), bookRequest(h, ""))
+	wantRefusal(t, "declined", err, engine.ErrPaymentDeclined)
+	if res, err := notify(e, "n1", h.HoldID, p.charge(t, h)); err != nil || !res.Known {
+		t.Fatalf("%+v, %v", res, err)
+	}
+	got := awaitPayment(t, e, h.HoldID, engine.HoldPaymentSucceeded)
+	if got.Status != engine.HoldReleased || !got.Payment.Late {
+		t.Errorf("%+v, %+v", got, got.Payment)
+	}
+	awaitMoney(t, e, got.Payment.BookingID, engine.PaymentCaptured)
+	wantHeld(t, e, ids, 0, 6)
 }

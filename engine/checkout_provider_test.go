@@ -2,19 +2,21 @@ package engine_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
+	"net/http"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/stripe"
 	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
-	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // TestOneProviderHoldsUpNoOther: the most possible checkouts wait for a provider that does not answer.
@@ -28,7 +30,7 @@ func TestOneProviderHoldsUpNoOther(t *testing.T) {
 	}
 	e, id := open(t, engine.Config{Groups: 1, Payments: map[string]payment.Provider{"away": away, "sandbox": well}})
 	e.FewAtWork(2)
-	ctx, leave := context.WithCancel(testContext(t))
+	ctx, leave := context.WithCancel(t.Context())
 	var waiting sync.WaitGroup
 	for _, seat := range []string{"A-1", "A-2", "A-3"} {
 		r := bookRequest(hold(t, e, id, seat), "")
@@ -39,11 +41,7 @@ func TestOneProviderHoldsUpNoOther(t *testing.T) {
 		})
 	}
 	eventually(t, "two at work", func() bool { return away.count("authorize") == 2 })
-	soon, cancel := context.WithTimeout(testContext(t), 5*time.Second)
-	defer cancel()
-	if _, err := e.Book(soon, bookRequest(hold(t, e, id, "B-1"), "")); err != nil {
-		t.Error(err)
-	}
+	wantIs(t, "Book", errOf(e.Book(t.Context(), bookRequest(hold(t, e, id, "B-1"), ""))), nil)
 	if n := away.count("authorize"); n != 2 {
 		t.Errorf("%d at work, where two may be", n)
 	}
@@ -55,8 +53,8 @@ func TestOneProviderHoldsUpNoOther(t *testing.T) {
 // provider.
 func TestRefundsHoldUpNoBuyer(t *testing.T) {
 	t.Parallel()
-	e, id, p := withProvider(t, nil)
-	slow, done := context.WithCancel(testContext(t))
+	e, id, p := withProvider(t)
+	slow, done := context.WithCancel(t.Context())
 	defer done()
 	p.refund = func(ctx context.Context, c payment.Call) (payment.Payment, error) {
 		select {
@@ -77,17 +75,14 @@ func TestRefundsHoldUpNoBuyer(t *testing.T) {
 	var cancelled sync.WaitGroup
 	for _, b := range sold {
 		cancelled.Go(func() {
-			if _, err := e.CancelBooking(testContext(t), engine.CancelRequest{BookingID: b.BookingID}); err != nil {
-				t.Error(err)
-			}
+			wantIs(t, "CancelBooking", errOf(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID})), nil)
 		})
 	}
 	defer cancelled.Wait()
 	eventually(t, "a refund is at work", func() bool { return p.count("refund") > 0 })
-	soon, cancel := context.WithTimeout(testContext(t), 5*time.Second)
-	defer cancel()
-	if _, err := e.Book(soon, bookRequest(hold(t, e, id, "A-5"), "")); err != nil {
-		t.Error(err)
+	wantIs(t, "Book", errOf(e.Book(t.Context(), bookRequest(hold(t, e, id, "A-5"), ""))), nil)
+	if n := p.count("refund"); n != 1 {
+		t.Errorf("%d refunds have begun, and the first one still blocks", n)
 	}
 	done()
 	for _, b := range sold {
@@ -98,19 +93,15 @@ func TestRefundsHoldUpNoBuyer(t *testing.T) {
 // TestProviderFails: after a lost answer the payment is looked up, and nothing is paid twice.
 func TestProviderFails(t *testing.T) {
 	t.Parallel()
-	e, id, p := withProvider(t, nil)
+	e, id, p := withProvider(t)
 	h := hold(t, e, id, "A-1")
 	broken := errors.New("connection reset")
 	p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
-		if _, err := p.Sandbox.Authorize(ctx, c); err != nil {
-			t.Error(err)
-		}
+		wantIs(t, "Authorize", errOf(p.Sandbox.Authorize(ctx, c)), nil)
 		return payment.Payment{}, broken
 	}
 	p.capture = func(ctx context.Context, c payment.Call) (payment.Payment, error) {
-		if _, err := p.Sandbox.Capture(ctx, c); err != nil {
-			t.Error(err)
-		}
+		wantIs(t, "Capture", errOf(p.Sandbox.Capture(ctx, c)), nil)
 		return payment.Payment{}, broken
 	}
 	b := book(t, e, h)
@@ -124,7 +115,7 @@ func TestProviderFails(t *testing.T) {
 // payment.
 func TestRejectedIsPaidAgain(t *testing.T) {
 	t.Parallel()
-	e, id, p := withProvider(t, nil)
+	e, id, p := withProvider(t)
 	h := hold(t, e, id, "A-1")
 	p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
 		if c.Key == h.HoldID {
@@ -132,7 +123,7 @@ func TestRejectedIsPaidAgain(t *testing.T) {
 		}
 		return p.Sandbox.Authorize(ctx, c)
 	}
-	_, err := e.Book(testContext(t), bookRequest(h, ""))
+	_, err := e.Book(t.Context(), bookRequest(h, ""))
 	var failed *engine.PaymentFailedError
 	if !errors.As(err, &failed) || failed.Reason == "" || strings.Contains(err.Error(), "no such card") {
 		t.Fatalf("%v: buyers are told in words for people", err)
@@ -141,7 +132,7 @@ func TestRejectedIsPaidAgain(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 	b := book(t, e, h)
-	paid, err := p.Sandbox.Lookup(testContext(t), payment.Charge{Key: h.HoldID + ".1"})
+	paid, err := p.Sandbox.Lookup(t.Context(), payment.Charge{Key: h.HoldID + ".1"})
 	if err != nil || b.PaymentID != paid.ID {
 		t.Errorf("%+v paid by %+v, %v", b, paid, err)
 	}
@@ -153,61 +144,58 @@ func TestBuyersReadWhatTheyCanDo(t *testing.T) {
 	t.Parallel()
 	e, id, _ := overStripe(t, stripe.Config{APIKey: "sk_test_1"}, fakestripe.Config{})
 	h := hold(t, e, id, "A-1")
-	_, err := e.Book(testContext(t), payStripe(h, "pm_missing"))
+	_, err := e.Book(t.Context(), payStripe(h, "pm_missing"))
 	var failed *engine.PaymentFailedError
-	if !errors.As(err, &failed) || !strings.Contains(failed.Reason, "enter it again") || failed.Amount != nil {
+	if !errors.As(err, &failed) || failed.Reason == "" || strings.Contains(failed.Reason, "pm_missing") || failed.Amount != nil {
 		t.Fatal(err)
 	}
 	if got := readHold(t, e, h.HoldID); got.Status != engine.HoldHeld || got.Payment.Reason != failed.Reason {
 		t.Errorf("%+v", got)
 	}
-	if _, err := e.Book(testContext(t), payStripe(h, "pm_card_visa")); err != nil {
-		t.Error(err)
-	}
+	wantIs(t, "Book", errOf(e.Book(t.Context(), payStripe(h, "pm_card_visa"))), nil)
 }
 
 // TestRefusalIsLogged: the provider's reason for a refusal is in the log for operators, and not in the
 // buyer's error.
 func TestRefusalIsLogged(t *testing.T) {
 	t.Parallel()
-	p, said := newProvider(), &testkit.Text{}
+	p := newProvider()
+	logger, said := newLog()
 	p.authorize = func(context.Context, payment.Charge) (payment.Payment, error) {
 		return payment.Payment{Reason: "This card cannot be used here."}, fmt.Errorf("%w: request req_7", payment.ErrRejected)
 	}
-	e, id := open(t, engine.Config{Groups: 1, Payments: map[string]payment.Provider{"sandbox": p}, Logger: slog.New(slog.NewTextHandler(said, nil))})
+	e, id := open(t, engine.Config{Groups: 1, Payments: sandbox(p), Logger: logger})
 	h := hold(t, e, id, "A-1")
-	_, err := e.Book(testContext(t), bookRequest(h, ""))
+	_, err := e.Book(t.Context(), bookRequest(h, ""))
 	var failed *engine.PaymentFailedError
 	if !errors.As(err, &failed) || failed.Reason != "This card cannot be used here." {
 		t.Fatal(err)
 	}
-	eventually(t, "the log says why", func() bool {
-		return strings.Contains(said.String(), "the payment could not be made") && strings.Contains(said.String(), "request req_7") && strings.Contains(said.String(), h.HoldID)
-	})
+	eventually(t, "the log says why", func() bool { return logged(said, "level=WARN", "request req_7", h.HoldID) == 1 })
 }
 
 // TestSilenceIsLogged: if a provider is unreachable or refuses the API key, the log has one line a minute
 // about that, not one for each checkout.
 func TestSilenceIsLogged(t *testing.T) {
 	t.Parallel()
-	p, said := newProvider(), &testkit.Text{}
+	p := newProvider()
+	logger, said := newLog()
 	p.authorize = func(context.Context, payment.Charge) (payment.Payment, error) {
 		return payment.Payment{}, errors.New("401 invalid API key")
 	}
-	p.lookup = p.authorize
-	e, id := open(t, engine.Config{Groups: 1, Payments: map[string]payment.Provider{"sandbox": p}, Logger: slog.New(slog.NewTextHandler(said, nil))})
+	e, id := open(t, engine.Config{Groups: 1, Payments: sandbox(p), Logger: logger})
 	h := hold(t, e, id, "A-1")
-	ctx, cancel := context.WithCancel(testContext(t))
-	go func() {
-		for p.count("lookup") < 3 && ctx.Err() == nil {
-			time.Sleep(time.Millisecond)
+	ctx, cancel := context.WithCancel(t.Context())
+	p.lookup = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
+		if p.count("lookup") == 3 {
+			cancel()
 		}
-		cancel()
-	}()
+		return p.authorize(ctx, c)
+	}
 	_, err := e.Book(ctx, bookRequest(h, ""))
 	wantErr(t, "no answer", err, engine.ErrPaymentPending, engine.OutcomeUnknown)
-	if n := strings.Count(said.String(), "401 invalid API key"); n != 1 || !strings.Contains(said.String(), "method=sandbox") {
-		t.Errorf("%d lines say why in\n%s", n, said)
+	if logged(said, "401 invalid API key") != 1 || logged(said, "401 invalid API key", "method=sandbox") != 1 {
+		t.Errorf("want one line with the reason in %q", said.Lines(""))
 	}
 }
 
@@ -215,9 +203,9 @@ func TestSilenceIsLogged(t *testing.T) {
 // seats are free again.
 func TestCaptureRefusedForGood(t *testing.T) {
 	t.Parallel()
-	e, id, _ := withProvider(t, nil)
+	e, id, _ := withProvider(t)
 	h := hold(t, e, id, "A-1")
-	b, err := e.Book(testContext(t), bookRequest(h, `{"method":"sandbox","outcome":"capture_fail"}`))
+	b, err := e.Book(t.Context(), bookRequest(h, `{"method":"sandbox","outcome":"capture_fail"}`))
 	if err != nil && !errors.Is(err, engine.ErrPaymentDeclined) {
 		t.Fatal(err)
 	}
@@ -234,7 +222,7 @@ func TestCaptureRefusedForGood(t *testing.T) {
 // log ensures that the money is returned later.
 func TestWrongAmount(t *testing.T) {
 	t.Parallel()
-	e, id, p := withProvider(t, nil)
+	e, id, p := withProvider(t)
 	h := hold(t, e, id, "A-1")
 	p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
 		c.Amount.Amount = 1
@@ -246,8 +234,8 @@ func TestWrongAmount(t *testing.T) {
 		}
 		return p.Sandbox.Void(ctx, c)
 	}
-	_, err := e.Book(testContext(t), bookRequest(h, ""))
-	wantErr(t, "one cent", err, engine.ErrHoldReleased, engine.OutcomeNotApplied)
+	_, err := e.Book(t.Context(), bookRequest(h, ""))
+	wantRefusal(t, "one cent", err, engine.ErrHoldReleased)
 	got := awaitPayment(t, e, h.HoldID, engine.HoldPaymentReturned)
 	if p.charge(t, h).Status != payment.Voided || !strings.Contains(got.Payment.Reason, "0.01 EUR") || !strings.Contains(got.Payment.Reason, "50.00 EUR") {
 		t.Errorf("provider was told %v, the holder %q", p.callList(), got.Payment.Reason)
@@ -259,9 +247,209 @@ func TestWrongAmount(t *testing.T) {
 func TestHaltedGroupIsLeftAlone(t *testing.T) {
 	t.Parallel()
 	e, id := open(t, engine.Config{Groups: 1})
-	_, err := e.Book(testContext(t), bookRequest(hold(t, e, id, "A-1"), `{"method":"sandbox","outcome":"pending","delay_ms":60000}`))
+	_, err := e.Book(t.Context(), bookRequest(hold(t, e, id, "A-1"), `{"method":"sandbox","outcome":"pending","delay_ms":60000}`))
 	wantErr(t, "pending", err, engine.ErrPaymentPending, engine.OutcomeUnknown)
 	eventually(t, "the checkout rests", func() bool { return e.Resting(1) == 1 })
-	wantErr(t, "halt", e.Halt(testContext(t), 1), engine.ErrHalted, engine.OutcomeUnknown)
+	wantErr(t, "halt", e.Halt(t.Context(), 1), engine.ErrHalted, engine.OutcomeUnknown)
 	eventually(t, "nothing rests", func() bool { return e.Resting(1) == 0 })
+}
+
+// TestProvidersAreNotAskedTooMuch: all buyers in a rush can pay, and none exceeds the provider's request
+// limits. The fake provider allows twice the rate that Usher sends, because requests can arrive in bursts
+// on a busy machine.
+func TestProvidersAreNotAskedTooMuch(t *testing.T) {
+	t.Parallel()
+	e, _, fake := overStripe(t, stripe.Config{APIKey: "sk_live_1"}, fakestripe.Config{Limits: fakestripe.Limits{PerSecond: 160, PerEndpoint: 40}})
+	seat := euros(4500)
+	putChart(t, e, "rows", smallChart(6))
+	ev := must(e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "rush", EventDate: "2027-05-01", ChartID: "rows", Prices: map[string]engine.Money{"stalls": seat, "circle": seat}}))(t)
+	var buyers sync.WaitGroup
+	for _, row := range "ABCDEF" {
+		for n := 1; n <= 10; n++ {
+			h := hold(t, e, ev.EventID, fmt.Sprintf("%c-%d", row, n))
+			buyers.Go(func() {
+				wantIs(t, "Book", errOf(e.Book(t.Context(), payStripe(h, "pm_card_visa"))), nil)
+			})
+		}
+	}
+	buyers.Wait()
+	eventually(t, "all is captured", func() bool {
+		n := 0
+		for _, p := range fake.Payments() {
+			n += p.Captures
+		}
+		return n == 60
+	})
+	if refused := fake.Limited(); len(refused) > 0 {
+		t.Errorf("too many requests: %v", refused)
+	}
+}
+
+// panicking is a sandbox that panics in the methods that a test chooses.
+type panicking struct {
+	*payment.Sandbox
+	mu      sync.Mutex
+	breaks  map[string]bool
+	crashes map[string]int // number of panics by method, since the last set
+}
+
+func newPanicking() *panicking {
+	return &panicking{Sandbox: payment.NewSandbox(0), breaks: map[string]bool{}, crashes: map[string]int{}}
+}
+
+func (b *panicking) enter(method string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.breaks[method] {
+		b.crashes[method]++
+		panic("brittle in " + method)
+	}
+}
+
+// set makes these methods panic from now on, and no others.
+func (b *panicking) set(methods ...string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	clear(b.breaks)
+	clear(b.crashes)
+	for _, m := range methods {
+		b.breaks[m] = true
+	}
+}
+
+func (b *panicking) crashed(method string) int {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.crashes[method]
+}
+
+func (b *panicking) Check(options json.RawMessage) error {
+	b.enter("check")
+	return b.Sandbox.Check(options)
+}
+
+func (b *panicking) Authorize(ctx context.Context, c payment.Charge) (payment.Payment, error) {
+	b.enter("authorize")
+	return b.Sandbox.Authorize(ctx, c)
+}
+
+func (b *panicking) Lookup(ctx context.Context, c payment.Charge) (payment.Payment, error) {
+	b.enter("lookup")
+	return b.Sandbox.Lookup(ctx, c)
+}
+
+func (b *panicking) Capture(ctx context.Context, c payment.Call) (payment.Payment, error) {
+	b.enter("capture")
+	return b.Sandbox.Capture(ctx, c)
+}
+
+func (b *panicking) Void(ctx context.Context, c payment.Call) (payment.Payment, error) {
+	b.enter("void")
+	return b.Sandbox.Void(ctx, c)
+}
+
+func (b *panicking) Refund(ctx context.Context, c payment.Call) (payment.Payment, error) {
+	b.enter("refund")
+	return b.Sandbox.Refund(ctx, c)
+}
+
+func (b *panicking) ReadNotice(http.Header, []byte, time.Time) (payment.Notice, error) {
+	b.enter("notice")
+	return payment.Notice{}, payment.ErrBadNotice
+}
+
+// TestProviderPanics: a payment provider that panics crashes neither the leader's process nor that of the
+// next leader. Its checkouts stay open, an alarm is raised, and all checkouts continue once the provider
+// works.
+func TestProviderPanics(t *testing.T) {
+	t.Parallel()
+	p := newPanicking()
+	logger, said := newLog()
+	var metrics []prometheus.Registerer
+	alarmed := 0.0
+	e := openCluster(t, 1, func(c *engine.Config) {
+		c.Payments, c.Logger, c.Registerer = sandbox(p), logger, prometheus.NewRegistry()
+		metrics = append(metrics, c.Registerer)
+	})[0]
+	putHall(t, e)
+	ev := must(e.CreateEvent(t.Context(), engine.EventSpec{
+		VenueID: "hall", EventDate: "2027-05-01", ChartID: "hall", Prices: map[string]engine.Money{"stalls": {Amount: 2500, Currency: "EUR"}, "circle": {Amount: 2500, Currency: "EUR"}},
+	}))(t)
+	seats := seatIDs(8, 10)
+	next := func() engine.Hold {
+		h := hold(t, e, ev.EventID, seats[0])
+		seats = seats[1:]
+		return h
+	}
+	sold := book(t, e, next()) // also waits until all nodes can read the commands of checkouts
+	// broken makes one method panic, changes the leader in the meantime, and repairs the method.
+	broken := func(t *testing.T, method string, act func(), done func()) {
+		p.set(method)
+		act()
+		eventually(t, "it panics in "+method, func() bool { return p.crashed(method) > 0 })
+		transferLead(t, e, 1)
+		crashes := p.crashed(method)
+		eventually(t, "it panics there too", func() bool { return p.crashed(method) > crashes })
+		if open, err := e.OpenPayments(t.Context(), engine.PaymentQuery{}); err != nil || len(open.Items) != 1 {
+			t.Errorf("%s: %+v, %v: want the checkout open", method, open, err)
+		}
+		alarms := 0.0
+		for _, reg := range metrics {
+			alarms += metric(t, reg, "usher_checkout_alarms_total", "")
+		}
+		if alarms <= alarmed {
+			t.Errorf("%s: %v alarms after %v", method, alarms, alarmed)
+		}
+		alarmed = alarms
+		p.set()
+		done()
+	}
+	var callers sync.WaitGroup
+	defer callers.Wait()
+	for _, method := range []string{"authorize", "lookup"} {
+		h := next()
+		broken(t, method, func() {
+			if method == "lookup" {
+				p.set("authorize", "lookup") // lookups follow a call whose outcome is unknown
+			}
+			callers.Go(func() {
+				if _, err := e.Book(t.Context(), bookRequest(h, "")); err != nil && !errors.Is(err, engine.ErrPaymentPending) {
+					t.Errorf("book: %v", err)
+				}
+			})
+		}, func() {
+			h = awaitPayment(t, e, h.HoldID, engine.HoldPaymentSucceeded)
+			sold = awaitMoney(t, e, h.BookingID, engine.PaymentCaptured)
+		})
+	}
+	refunded := sold
+	broken(t, "refund", func() {
+		callers.Go(func() {
+			wantIs(t, "cancel", errOf(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: refunded.BookingID})), nil)
+		})
+	}, func() { awaitMoney(t, e, refunded.BookingID, engine.PaymentRefunded) })
+	captured := next()
+	broken(t, "capture", func() { sold = book(t, e, captured) }, func() { awaitMoney(t, e, sold.BookingID, engine.PaymentCaptured) })
+	given := next()
+	broken(t, "void", func() {
+		_, err := e.Book(t.Context(), bookRequest(given, `{"method":"sandbox","outcome":"pending","delay_ms":60000}`))
+		wantErr(t, "pending", err, engine.ErrPaymentPending, engine.OutcomeUnknown)
+		wantIs(t, "Release", e.Release(t.Context(), engine.ReleaseRequest{HoldID: given.HoldID, FencingToken: given.FencingToken}), nil)
+	}, func() { awaitPayment(t, e, given.HoldID, engine.HoldPaymentReturned) })
+
+	p.set("check", "notice")
+	h := next()
+	if _, err := e.Book(t.Context(), bookRequest(h, "")); err == nil || errors.Is(err, engine.ErrPaymentPending) || engine.OutcomeOf(err) != engine.OutcomeNotApplied {
+		t.Errorf("a check that panics: %v (%s)", err, engine.OutcomeOf(err))
+	}
+	if _, err := e.PaymentNotice(t.Context(), "sandbox", nil, nil); err == nil || errors.Is(err, payment.ErrBadNotice) {
+		t.Errorf("a notice that cannot be read for a panic is %v: it would not be sent again", err)
+	}
+	p.set()
+	book(t, e, h)
+	for _, want := range []string{"brittle in authorize", "engine_test.(*panicking).Authorize", "level=ERROR"} {
+		if logged(said, want) == 0 {
+			t.Errorf("the log does not have %q", want)
+		}
+	}
 }

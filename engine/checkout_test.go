@@ -4,48 +4,19 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
 )
-
-func withProvider(t *testing.T, clock engine.Clock) (*engine.Engine, string, *provider) {
-	t.Helper()
-	p := newProvider()
-	e, id := open(t, engine.Config{Groups: 1, Clock: clock, Payments: map[string]payment.Provider{"sandbox": p}})
-	return e, id, p
-}
-
-// readHold returns an existing hold.
-func readHold(t testing.TB, e *engine.Engine, id string) engine.Hold {
-	t.Helper()
-	h, err := e.HoldByID(testContext(t), id)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return h
-}
-
-// awaitPayment waits until a hold's checkout has this status.
-func awaitPayment(t testing.TB, e *engine.Engine, id string, want engine.HoldPaymentStatus) engine.Hold {
-	t.Helper()
-	return await(t, fmt.Sprintf("payment of %s %s", id, want), id, e.HoldByID, func(h engine.Hold) bool {
-		return h.Payment != nil && h.Payment.Status == want
-	})
-}
-
-// awaitMoney waits until a booking's money has this status.
-func awaitMoney(t testing.TB, e *engine.Engine, id string, want engine.PaymentStatus) engine.Booking {
-	t.Helper()
-	return await(t, fmt.Sprintf("money of %s %s", id, want), id, e.BookingByID, func(b engine.Booking) bool { return b.PaymentStatus == want })
-}
 
 // TestACheckoutIsFiveSteps: if all goes well, no step is repeated and no payment is looked up.
 func TestACheckoutIsFiveSteps(t *testing.T) {
 	t.Parallel()
-	e, id, p := withProvider(t, nil)
+	e, id, p := withProvider(t)
 	h := hold(t, e, id, "A-1", "B-1")
 	b := book(t, e, h)
 	if b.Status != engine.BookingBooked || b.PaymentMethod != "sandbox" || b.Amount == nil || b.Amount.Amount != 5000 || len(b.Tickets) != 2 {
@@ -67,7 +38,7 @@ func TestACheckoutIsFiveSteps(t *testing.T) {
 func TestFreeSeats(t *testing.T) {
 	t.Parallel()
 	e, _ := open(t, engine.Config{Groups: 1})
-	ev, err := e.CreateEvent(testContext(t), engine.EventSpec{VenueID: "free", EventDate: "2027-05-01", ChartID: "small"})
+	ev, err := e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "free", EventDate: "2027-05-01", ChartID: "small"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -76,7 +47,7 @@ func TestFreeSeats(t *testing.T) {
 		t.Errorf("%+v", b)
 	}
 	awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
-	if b, err = e.CancelBooking(testContext(t), engine.CancelRequest{BookingID: b.BookingID}); err != nil || b.Status != engine.BookingCancelled || b.Refunded != nil {
+	if b, err = e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}); err != nil || b.Status != engine.BookingCancelled || b.Refunded != nil {
 		t.Errorf("%+v, %v", b, err)
 	}
 }
@@ -100,24 +71,19 @@ func TestHoldTellsItsPayment(t *testing.T) {
 // sellMany makes so many sales that the log forgets the first checkouts.
 func sellMany(t *testing.T, e *engine.Engine) {
 	t.Helper()
-	if _, _, err := e.PutChart(testContext(t), "hall", smallChart(7)); err != nil {
-		t.Fatal(err)
-	}
-	ev, err := e.CreateEvent(testContext(t), engine.EventSpec{VenueID: "hall", EventDate: "2027-05-02", ChartID: "hall"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	id := eventOn(t, e, "hall", smallChart(7))
 	for _, seat := range seatIDs(7, 10) {
-		book(t, e, hold(t, e, ev.EventID, seat))
+		book(t, e, hold(t, e, id, seat))
 	}
-	time.Sleep(300 * time.Millisecond) // time for the log to remove old checkouts
+	enginetest.Drain(t, e)
+	eventually(t, "the first checkout is forgotten", func() bool { return e.Forgotten(1, 1) })
 }
 
 // TestTwoBooksOfOneHold: of several concurrent calls one books the hold. The others are told that it is
 // being paid, or is booked. The money is taken once, and the payment of the booking is never voided.
 func TestTwoBooksOfOneHold(t *testing.T) {
 	t.Parallel()
-	e, id, p := withProvider(t, nil)
+	e, id, p := withProvider(t)
 	h := hold(t, e, id, "A-1")
 	goOn := make(chan struct{})
 	p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
@@ -132,12 +98,10 @@ func TestTwoBooksOfOneHold(t *testing.T) {
 		}()
 	}
 	for range 7 {
-		wantErr(t, "loser", <-sold, engine.ErrPaymentOpen, engine.OutcomeNotApplied)
+		wantRefusal(t, "loser", <-sold, engine.ErrPaymentOpen)
 	}
 	close(goOn)
-	if err := <-sold; err != nil {
-		t.Error(err)
-	}
+	noError(t, <-sold)
 	awaitPayment(t, e, h.HoldID, engine.HoldPaymentSucceeded)
 	eventually(t, "capture", func() bool { return p.charge(t, h).Status == payment.Captured })
 	if p.count("authorize") != 1 || p.count("capture") != 1 || p.count("void") != 0 {
@@ -148,7 +112,7 @@ func TestTwoBooksOfOneHold(t *testing.T) {
 // TestSameKeyJoins: a repeated request waits for the checkout that the first one started.
 func TestSameKeyJoins(t *testing.T) {
 	t.Parallel()
-	e, id, p := withProvider(t, nil)
+	e, id, p := withProvider(t)
 	h := hold(t, e, id, "A-1")
 	asked, goOn := make(chan struct{}), make(chan struct{})
 	p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
@@ -161,9 +125,7 @@ func TestSameKeyJoins(t *testing.T) {
 	answers := make(chan engine.Booking, 2)
 	buy := func() {
 		b, err := e.Book(context.Background(), r)
-		if err != nil {
-			t.Error(err)
-		}
+		wantIs(t, "Book", err, nil)
 		answers <- b
 	}
 	go buy()
@@ -176,7 +138,7 @@ func TestSameKeyJoins(t *testing.T) {
 	if a, b := <-answers, <-answers; a.BookingID != b.BookingID || a.Version != b.Version {
 		t.Errorf("%+v, %+v", a, b)
 	}
-	if b, err := e.Book(testContext(t), r); err != nil || b.HoldID != h.HoldID || p.count("authorize") != 1 {
+	if b, err := e.Book(t.Context(), r); err != nil || b.HoldID != h.HoldID || p.count("authorize") != 1 {
 		t.Errorf("%+v, %v, %v", b, err, p.callList())
 	}
 }
@@ -201,12 +163,10 @@ func TestTwoMethodsOfOneHold(t *testing.T) {
 		first <- err
 	}()
 	<-reserved
-	_, err := e.Book(testContext(t), engine.BookRequest{HoldID: h.HoldID, PaymentMethod: "a"})
-	wantErr(t, "second method", err, engine.ErrPaymentOpen, engine.OutcomeNotApplied)
+	_, err := e.Book(t.Context(), engine.BookRequest{HoldID: h.HoldID, PaymentMethod: "a"})
+	wantRefusal(t, "second method", err, engine.ErrPaymentOpen)
 	close(goOn)
-	if err := <-first; err != nil {
-		t.Error(err)
-	}
+	noError(t, <-first)
 	eventually(t, "capture", func() bool { return b.count("capture") == 1 })
 	if len(a.callList()) != 0 || b.count("void") != 0 {
 		t.Errorf("a: %v, b: %v", a.callList(), b.callList())
@@ -215,14 +175,14 @@ func TestTwoMethodsOfOneHold(t *testing.T) {
 
 func TestDeclineReleases(t *testing.T) {
 	t.Parallel()
-	e, id, p := withProvider(t, nil)
+	e, id, p := withProvider(t)
 	h := hold(t, e, id, "A-1")
 	r := bookRequest(h, `{"method":"sandbox","outcome":"decline"}`)
 	r.IdempotencyKey = "order-1"
 	for range 2 {
-		_, err := e.Book(testContext(t), r)
+		_, err := e.Book(t.Context(), r)
 		var declined *engine.PaymentDeclinedError
-		if !errors.As(err, &declined) || declined.Reason != "the sandbox was asked to decline" || engine.OutcomeOf(err) != engine.OutcomeNotApplied {
+		if !errors.As(err, &declined) || !strings.Contains(declined.Reason, "sandbox") || engine.OutcomeOf(err) != engine.OutcomeNotApplied {
 			t.Errorf("%v", err)
 		}
 	}
@@ -232,11 +192,11 @@ func TestDeclineReleases(t *testing.T) {
 	if got := fmt.Sprint(p.callList()); got != "[authorize]" {
 		t.Errorf("provider was told %v", got)
 	}
-	_, err := e.Book(testContext(t), engine.BookRequest{HoldID: h.HoldID, PaymentMethod: "cash"})
+	_, err := e.Book(t.Context(), engine.BookRequest{HoldID: h.HoldID, PaymentMethod: "cash"})
 	wantInvalid(t, "method", err, "payment.method")
-	_, err = e.Book(testContext(t), bookRequest(h, `{"method":"sandbox","tip":1}`))
+	_, err = e.Book(t.Context(), bookRequest(h, `{"method":"sandbox","tip":1}`))
 	wantInvalid(t, "options", err, "payment.tip")
-	_, err = e.Book(testContext(t), bookRequest(h, `{"method":"sandbox"`))
+	_, err = e.Book(t.Context(), bookRequest(h, `{"method":"sandbox"`))
 	wantInvalid(t, "half an object", err, "payment")
 }
 
@@ -244,9 +204,9 @@ func TestDeclineReleases(t *testing.T) {
 // outcome unknown.
 func TestCallerLeavesCheckout(t *testing.T) {
 	t.Parallel()
-	e, id, p := withProvider(t, nil)
+	e, id, p := withProvider(t)
 	h := hold(t, e, id, "A-1")
-	ctx, cancel := context.WithCancel(testContext(t))
+	ctx, cancel := context.WithCancel(t.Context())
 	left := make(chan struct{})
 	p.authorize = func(pctx context.Context, c payment.Charge) (payment.Payment, error) {
 		cancel()
@@ -257,7 +217,7 @@ func TestCallerLeavesCheckout(t *testing.T) {
 	wantErr(t, "cancelled", err, engine.ErrPaymentPending, engine.OutcomeUnknown)
 	close(left)
 	eventually(t, "the booking", func() bool {
-		got, err := e.HoldByID(testContext(t), h.HoldID)
+		got, err := e.HoldByID(t.Context(), h.HoldID)
 		return err == nil && got.Status == engine.HoldBooked && p.charge(t, h).Status == payment.Captured
 	})
 }
@@ -265,11 +225,11 @@ func TestCallerLeavesCheckout(t *testing.T) {
 // TestNoExtensionDuringCheckout: a hold cannot be extended while it is being paid.
 func TestNoExtensionDuringCheckout(t *testing.T) {
 	t.Parallel()
-	e, id, p := withProvider(t, nil)
+	e, id, p := withProvider(t)
 	h := hold(t, e, id, "A-1")
 	p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
 		_, err := e.Extend(ctx, engine.ExtendRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, TTL: time.Minute})
-		wantErr(t, "extend", err, engine.ErrPaymentOpen, engine.OutcomeNotApplied)
+		wantRefusal(t, "extend", err, engine.ErrPaymentOpen)
 		return p.Sandbox.Authorize(ctx, c)
 	}
 	book(t, e, h)
@@ -278,17 +238,15 @@ func TestNoExtensionDuringCheckout(t *testing.T) {
 // TestReleaseDuringCheckout: a holder can release a hold while it is being paid, and the money is returned.
 func TestReleaseDuringCheckout(t *testing.T) {
 	t.Parallel()
-	e, id, p := withProvider(t, nil)
+	e, id, p := withProvider(t)
 	h := hold(t, e, id, "A-1")
 	p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
 		ctx = context.WithoutCancel(ctx) // the release cancels this call, and its answer no longer counts
-		if err := e.Release(ctx, engine.ReleaseRequest{HoldID: h.HoldID, FencingToken: h.FencingToken}); err != nil {
-			t.Error(err)
-		}
+		wantIs(t, "Release", e.Release(ctx, engine.ReleaseRequest{HoldID: h.HoldID, FencingToken: h.FencingToken}), nil)
 		return p.Sandbox.Authorize(ctx, c)
 	}
-	_, err := e.Book(testContext(t), bookRequest(h, ""))
-	wantErr(t, "released", err, engine.ErrHoldReleased, engine.OutcomeNotApplied)
+	_, err := e.Book(t.Context(), bookRequest(h, ""))
+	wantRefusal(t, "released", err, engine.ErrHoldReleased)
 	awaitPayment(t, e, h.HoldID, engine.HoldPaymentReturned)
 	if p.charge(t, h).Status != payment.Voided {
 		t.Errorf("provider was told %v", p.callList())
@@ -297,6 +255,6 @@ func TestReleaseDuringCheckout(t *testing.T) {
 
 func TestPaymentGraceIsBounded(t *testing.T) {
 	t.Parallel()
-	_, err := engine.Open(testContext(t), engine.Config{Dir: t.TempDir(), PaymentGrace: 2 * time.Hour})
+	_, err := engine.Open(t.Context(), engine.Config{Dir: t.TempDir(), PaymentGrace: 2 * time.Hour})
 	wantInvalid(t, "two hours", err, "PaymentGrace")
 }

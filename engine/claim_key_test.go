@@ -92,7 +92,7 @@ func TestClaimFingerprints(t *testing.T) {
 		if c.r.HolderID == "" {
 			c.r.HolderID = "ada"
 		}
-		h, err := e.Hold(engine.WithCaller(testContext(t), engine.Caller{Name: "shop"}), c.r)
+		h, err := e.Hold(engine.WithCaller(t.Context(), engine.Caller{Name: "shop"}), c.r)
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
@@ -130,7 +130,7 @@ func TestBookFingerprints(t *testing.T) {
 		c.hold.HolderID = "ada"
 		h := claim(t, e, c.hold)
 		const options = `{"method":"sandbox"}`
-		_, err := e.Book(engine.WithCaller(testContext(t), engine.Caller{Name: "shop"}), engine.BookRequest{
+		_, err := e.Book(engine.WithCaller(t.Context(), engine.Caller{Name: "shop"}), engine.BookRequest{
 			HoldID: h.HoldID, FencingToken: h.FencingToken, PaymentMethod: "sandbox", PaymentOptions: []byte(options), IdempotencyKey: name, OrderDetails: c.order,
 		})
 		if err != nil {
@@ -148,8 +148,8 @@ func TestRetryListsSeatsAsAtFirst(t *testing.T) {
 	t.Parallel()
 	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{})
 	r := engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"B-2", "A-1", "B-1"}, HolderID: "ada", IdempotencyKey: "once"}
-	first, err := e.Hold(testContext(t), r)
-	again, errAgain := e.Hold(testContext(t), r)
+	first, err := e.Hold(t.Context(), r)
+	again, errAgain := e.Hold(t.Context(), r)
 	if err != nil || errAgain != nil || !slices.Equal(again.SeatIDs, first.SeatIDs) || !reflect.DeepEqual(again.Price(), first.Price()) {
 		t.Errorf("first %v %+v, %v; again %v %+v, %v", first.SeatIDs, first.Price(), err, again.SeatIDs, again.Price(), errAgain)
 	}

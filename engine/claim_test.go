@@ -2,6 +2,7 @@ package engine_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -9,79 +10,43 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/enginetest"
 )
 
-// houseChart returns smallChart with an area, and an accessible and a companion seat at the end of row C.
-func houseChart() *chart.Chart {
-	c := smallChart(3)
-	c.Areas = []chart.Area{{AreaID: "pit", Name: "Pit", Capacity: 20, Category: "stalls"}}
-	row := &c.Sections[0].Rows[2]
-	row.Seats[8].Accessible, row.Seats[9].Companion = true, true
-	return c
+func TestHoldBookCancel(t *testing.T) {
+	t.Parallel()
+	e, id := open(t, engine.Config{})
+	ctx := t.Context()
+	h := must(e.Hold(ctx, engine.HoldRequest{EventID: id, SeatIDs: []string{"B-2", "A-1"}, HolderID: "ada"}))(t)
+	if h.FencingToken != 1 || h.Version != 2 || h.SeatIDs[0] != "B-2" || h.ExpiresAt.Sub(h.ServerTime) != 480*time.Second {
+		t.Errorf("hold is %+v", h)
+	}
+	_, err := e.Hold(ctx, engine.HoldRequest{EventID: id, SeatIDs: []string{"A-1", "A-2"}, HolderID: "bob"})
+	var taken *engine.SeatsUnavailableError
+	if !errors.As(err, &taken) || len(taken.Conflicts) != 1 || taken.Conflicts[0].SeatID != "A-1" || taken.Conflicts[0].Status != engine.SeatHeld {
+		t.Fatalf("second claim: %v", err)
+	}
+	b := must(e.Book(ctx, engine.BookRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, PaymentMethod: "sandbox", PaymentOptions: json.RawMessage(`{"method":"sandbox"}`)}))(t)
+	if b.Amount == nil || b.Amount.Amount != 5000 || b.Status != engine.BookingBooked || len(b.SeatIDs) != 2 {
+		t.Errorf("booking is %+v", b)
+	}
+	if got, err := e.HoldByID(ctx, h.HoldID); err != nil || got.Status != engine.HoldBooked || got.BookingID != b.BookingID {
+		t.Errorf("hold after booking: %+v, %v", got, err)
+	}
+	if c, err := e.CancelBooking(ctx, engine.CancelRequest{BookingID: b.BookingID}); err != nil || c.Status != engine.BookingCancelled {
+		t.Errorf("cancel: %+v, %v", c, err)
+	}
+	ev, err := e.Event(ctx, id)
+	if err != nil || ev.Seats.Available != 30 || ev.Version != 6 {
+		t.Errorf("event after all: %+v, %v", ev, err)
+	}
 }
 
-// openHouse opens an engine with one event on houseChart for each spec. Unset fields of a spec get
-// defaults.
-func openHouse(t testing.TB, cfg engine.Config, specs ...engine.EventSpec) (*engine.Engine, []string) {
-	t.Helper()
-	e, _ := open(t, cfg)
-	ctx := testContext(t)
-	if _, _, err := e.PutChart(ctx, "house", houseChart()); err != nil {
-		t.Fatal(err)
-	}
-	var ids []string
-	for i, s := range specs {
-		s.VenueID, s.ChartID = "house", "house"
-		if s.EventDate == "" {
-			s.EventDate = fmt.Sprintf("2099-06-%02d", i+1)
-		}
-		if s.Prices == nil {
-			s.Prices = map[string]engine.Money{"stalls": {Amount: 1000, Currency: "EUR"}}
-		}
-		ev, err := e.CreateEvent(ctx, s)
-		if err != nil {
-			t.Fatal(err)
-		}
-		ids = append(ids, ev.EventID)
-	}
-	return e, ids
-}
-
-func claim(t testing.TB, e *engine.Engine, r engine.HoldRequest) engine.Hold {
-	t.Helper()
-	if r.HolderID == "" {
-		r.HolderID = "ada"
-	}
-	h, err := e.Hold(testContext(t), keyed(r))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return h
-}
-
-func refused(t testing.TB, e *engine.Engine, r engine.HoldRequest, want error) error {
-	t.Helper()
-	if r.HolderID == "" {
-		r.HolderID = "bob"
-	}
-	_, err := e.Hold(testContext(t), r)
-	if !errors.Is(err, want) {
-		t.Fatalf("%v, want %v", err, want)
-	}
-	if got := engine.OutcomeOf(err); got != engine.OutcomeNotApplied {
-		t.Errorf("outcome %s", got)
-	}
-	return err
-}
-
-func readCounts(t testing.TB, e *engine.Engine, event string) engine.Event {
-	t.Helper()
-	ev, err := e.Event(testContext(t), event)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return ev
+func TestThreeReplicas(t *testing.T) {
+	t.Parallel()
+	e, id := open(t, engine.Config{Replicas: 3, Groups: 2})
+	ctx := t.Context()
+	must(e.Hold(ctx, keyed(engine.HoldRequest{EventID: id, SeatIDs: []string{"A-1"}, HolderID: "ada"})))(t)
 }
 
 func wantSeats(t testing.TB, got []string, want ...string) {
@@ -145,25 +110,21 @@ func TestOptimistic(t *testing.T) {
 
 func TestLease(t *testing.T) {
 	t.Parallel()
-	clock := newHandClock()
-	e, ids := openHouse(t, engine.Config{Groups: 1, Clock: clock}, engine.EventSpec{})
-	ctx := testContext(t)
+	clock := enginetest.NewRunningClock()
+	e, ids := openHouse(t, engine.Config{Groups: 1, Clock: jumping{clock}}, engine.EventSpec{})
+	ctx := t.Context()
 	h := claim(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-1"}, Mode: engine.ModeLease, TTL: 10 * time.Minute})
 	if h.Mode != engine.ModeLease {
 		t.Errorf("mode %q", h.Mode)
 	}
-	if _, err := e.Fence(ctx, h.HoldID, h.FencingToken); err != nil {
-		t.Error(err)
-	}
-	wantErr(t, "a foreign token", func() error { _, err := e.Fence(ctx, h.HoldID, h.FencingToken+1); return err }(), engine.ErrStaleFencingToken, engine.OutcomeNotApplied)
-	wantErr(t, "a release without a token", e.Release(ctx, engine.ReleaseRequest{HoldID: h.HoldID}), engine.ErrTokenRequired, engine.OutcomeNotApplied)
+	wantIs(t, "Fence", errOf(e.Fence(ctx, h.HoldID, h.FencingToken)), nil)
+	wantRefusal(t, "a foreign token", func() error { _, err := e.Fence(ctx, h.HoldID, h.FencingToken+1); return err }(), engine.ErrStaleFencingToken)
+	wantRefusal(t, "a release without a token", e.Release(ctx, engine.ReleaseRequest{HoldID: h.HoldID}), engine.ErrTokenRequired)
 	_, err := e.Book(ctx, engine.BookRequest{HoldID: h.HoldID, PaymentMethod: "sandbox"})
-	wantErr(t, "a booking without a token", err, engine.ErrTokenRequired, engine.OutcomeNotApplied)
+	wantRefusal(t, "a booking without a token", err, engine.ErrTokenRequired)
 
-	clock.pass(10*time.Minute + time.Second)
-	if _, err := e.Fence(ctx, h.HoldID, h.FencingToken); !errors.Is(err, engine.ErrHoldExpired) {
-		t.Errorf("late: %v", err)
-	}
+	clock.Advance(10*time.Minute + time.Second)
+	wantIs(t, "late", errOf(e.Fence(ctx, h.HoldID, h.FencingToken)), engine.ErrHoldExpired)
 	next := claim(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-1"}, HolderID: "bob", Mode: engine.ModeLease})
 	for what, err := range map[string]error{
 		"fence": func() error { _, err := e.Fence(ctx, h.HoldID, h.FencingToken); return err }(),
@@ -178,15 +139,9 @@ func TestLease(t *testing.T) {
 		}
 	}
 	b := book(t, e, next)
-	if _, err := e.Fence(ctx, next.HoldID, next.FencingToken); err != nil {
-		t.Errorf("booked: %v", err)
-	}
-	if _, err := e.CancelBooking(ctx, engine.CancelRequest{BookingID: b.BookingID}); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := e.Fence(ctx, next.HoldID, next.FencingToken); !errors.Is(err, engine.ErrHoldReleased) {
-		t.Errorf("cancelled: %v", err)
-	}
+	wantIs(t, "booked", errOf(e.Fence(ctx, next.HoldID, next.FencingToken)), nil)
+	must(e.CancelBooking(ctx, engine.CancelRequest{BookingID: b.BookingID}))(t)
+	wantIs(t, "cancelled", errOf(e.Fence(ctx, next.HoldID, next.FencingToken)), engine.ErrHoldReleased)
 }
 
 // doorman admits holders whose token is "let-in:" and their id.
@@ -230,7 +185,7 @@ func TestBestAvailable(t *testing.T) {
 	if h = claim(t, e, engine.HoldRequest{EventID: ids[0], Best: &engine.BestRequest{Quantity: 11, Apart: true}}); len(h.SeatIDs) != 11 {
 		t.Errorf("%d seats", len(h.SeatIDs))
 	}
-	_, err := e.Hold(testContext(t), engine.HoldRequest{EventID: ids[0], HolderID: "x", Best: &engine.BestRequest{Quantity: 1, Category: "balcony"}})
+	_, err := e.Hold(t.Context(), engine.HoldRequest{EventID: ids[0], HolderID: "x", Best: &engine.BestRequest{Quantity: 1, Category: "balcony"}})
 	wantInvalid(t, "an unknown category", err, "best.category")
 
 	// The policy belongs to the event: a claim cannot avoid it with another mode.
@@ -269,7 +224,7 @@ func TestAreas(t *testing.T) {
 func TestLimitAndChannel(t *testing.T) {
 	t.Parallel()
 	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{Limits: &engine.Limits{PerHolder: 3}})
-	ctx := testContext(t)
+	ctx := t.Context()
 	h := claim(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-1", "A-2"}})
 	book(t, e, h)
 	var limit *engine.LimitError
@@ -279,14 +234,132 @@ func TestLimitAndChannel(t *testing.T) {
 	}
 
 	key := "fan-club-key"
-	if _, err := e.Block(ctx, engine.BlockRequest{EventID: ids[0], SeatIDs: []string{"B-1", "B-2"}, Channel: "fans", ChannelKey: key}); err != nil {
-		t.Fatal(err)
-	}
+	must(e.Block(ctx, engine.BlockRequest{EventID: ids[0], SeatIDs: []string{"B-1", "B-2"}, Channel: "fans", ChannelKey: key}))(t)
 	refused(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"B-1"}}, engine.ErrSeatsUnavailable)
 	refused(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"B-1"}, ChannelKey: "no-such-key"}, engine.ErrUnknownChannel)
 	fan := claim(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"B-1"}, HolderID: "cyd", ChannelKey: key})
-	if err := e.Release(ctx, engine.ReleaseRequest{HoldID: fan.HoldID}); err != nil {
-		t.Fatal(err)
-	}
+	noError(t, e.Release(ctx, engine.ReleaseRequest{HoldID: fan.HoldID}))
 	refused(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"B-1"}}, engine.ErrSeatsUnavailable)
+}
+
+// TestClaimSize: every way to claim keeps to the smallest and the largest claim.
+func TestClaimSize(t *testing.T) {
+	t.Parallel()
+	e, ids := openHouse(t, engine.Config{Groups: 2}, engine.EventSpec{Limits: &engine.Limits{MinPerClaim: 2, MaxPerClaim: 3}}, engine.EventSpec{})
+	id, one, pit := ids[0], []string{"A-1"}, func(n int) []engine.AreaRequest { return []engine.AreaRequest{{AreaID: "pit", Quantity: n}} }
+	wrong := []engine.HoldRequest{
+		{EventID: id, SeatIDs: one},
+		{EventID: id, SeatIDs: []string{"A-1", "A-2", "A-3", "A-4"}},
+		{EventID: id, SeatIDs: one, Mode: engine.ModeLease},
+		{EventID: id, SeatIDs: one, Mode: engine.ModeAuto},
+		{EventID: id, SeatIDs: one, Mode: engine.ModeSkipLocked},
+		{EventID: id, SeatIDs: one, Areas: pit(3)},
+		{EventID: id, Areas: pit(1)},
+		{EventID: id, Best: &engine.BestRequest{Quantity: 4}},
+		{Items: []engine.ItemRequest{{EventID: ids[1], SeatIDs: one}, {EventID: id, SeatIDs: one}}},
+		{Items: []engine.ItemRequest{{EventID: ids[1], SeatIDs: one}, {EventID: id, SeatIDs: one}}, AnyOf: true, IdempotencyKey: "any"},
+	}
+	for i := range wrong {
+		wrong[i].HolderID = "ada"
+		refused(t, e, wrong[i], engine.ErrClaimSize)
+	}
+	for i, r := range e.HoldMany(t.Context(), wrong) {
+		var size *engine.ClaimSizeError
+		if !errors.As(r.Err, &size) || size.EventID != id || size.Min != 2 || size.Max != 3 {
+			t.Errorf("%+v among many: %v", wrong[i], r.Err)
+		}
+	}
+	claim(t, e, engine.HoldRequest{EventID: id, SeatIDs: one, Areas: pit(1)})
+	hold(t, e, id, "B-1", "B-2", "B-3")
+}
+
+// TestRepeatedClaimOutlivesItsLimits: who repeats a claim gets its hold, although a new claim like it would be refused by now.
+func TestRepeatedClaimOutlivesItsLimits(t *testing.T) {
+	t.Parallel()
+	e, ids := openHouse(t, engine.Config{Groups: 2}, engine.EventSpec{}, engine.EventSpec{})
+	both := func(seat string) []engine.ItemRequest {
+		return []engine.ItemRequest{{EventID: ids[0], SeatIDs: []string{seat}}, {EventID: ids[1], SeatIDs: []string{seat}}}
+	}
+	claims := []engine.HoldRequest{
+		{EventID: ids[0], SeatIDs: []string{"A-1"}, IdempotencyKey: "plain"},
+		{Items: both("A-1"), AnyOf: true, IdempotencyKey: "the second"},
+		{Items: both("A-2"), IdempotencyKey: "both"},
+	}
+	var first []string
+	for i := range claims {
+		claims[i].HolderID = "ada"
+		h := must(e.Hold(t.Context(), claims[i]))(t)
+		first = append(first, h.HoldID)
+	}
+	for _, id := range ids {
+		mustChange(t, e, id, func(s *engine.EventSpec) { s.Limits = &engine.Limits{MinPerClaim: 2} })
+	}
+	for i, r := range claims {
+		if h, err := e.Hold(t.Context(), r); err != nil || h.HoldID != first[i] {
+			t.Errorf("%s: %s, %v; want %s", r.IdempotencyKey, h.HoldID, err, first[i])
+		}
+	}
+}
+
+// TestFencing checks the errors for each way in which a hold can end.
+func TestFencing(t *testing.T) {
+	t.Parallel()
+	clock := enginetest.NewRunningClock()
+	e, id := open(t, engine.Config{Groups: 1, Clock: jumping{clock}})
+	ctx := t.Context()
+	extend := func(h engine.Hold, token uint64) error {
+		_, err := e.Extend(ctx, engine.ExtendRequest{HoldID: h.HoldID, FencingToken: token, TTL: time.Minute})
+		return err
+	}
+	h := hold(t, e, id, "A-1", "A-2")
+	wantRefusal(t, "another token", extend(h, h.FencingToken+1), engine.ErrStaleFencingToken)
+	wantInvalid(t, "no token", extend(h, 0), "fencing_token")
+	_, err := e.Extend(ctx, engine.ExtendRequest{HoldID: h.HoldID, FencingToken: 1})
+	wantInvalid(t, "no ttl", err, "ttl_seconds")
+	wantRefusal(t, "release with another token", e.Release(ctx, engine.ReleaseRequest{HoldID: h.HoldID, FencingToken: 9}), engine.ErrStaleFencingToken)
+	noError(t, extend(h, h.FencingToken))
+	for range 2 {
+		noError(t, e.Release(ctx, engine.ReleaseRequest{HoldID: h.HoldID, FencingToken: h.FencingToken}))
+	}
+	wantRefusal(t, "released", extend(h, h.FencingToken), engine.ErrHoldReleased)
+	next := hold(t, e, id, "A-2")
+	if next.FencingToken <= h.FencingToken {
+		t.Errorf("token %d after %d", next.FencingToken, h.FencingToken)
+	}
+	wantRefusal(t, "granted again", extend(h, h.FencingToken), engine.ErrStaleFencingToken)
+	book(t, e, next)
+	wantRefusal(t, "booked", extend(next, next.FencingToken), engine.ErrAlreadyBooked)
+	wantRefusal(t, "booked", e.Release(ctx, engine.ReleaseRequest{HoldID: next.HoldID}), engine.ErrAlreadyBooked)
+	_, err = e.Book(ctx, bookRequest(next, ""))
+	wantRefusal(t, "booked", err, engine.ErrAlreadyBooked)
+	late := hold(t, e, id, "B-1")
+	clock.Advance(481 * time.Second)
+	wantRefusal(t, "expired", extend(late, late.FencingToken), engine.ErrHoldExpired)
+	_, err = e.Book(ctx, bookRequest(late, ""))
+	wantRefusal(t, "expired", err, engine.ErrHoldExpired)
+}
+
+// TestSweeperExpires: expired seats become available without any call for them, and watchers are notified.
+func TestSweeperExpires(t *testing.T) {
+	t.Parallel()
+	clock := enginetest.NewRunningClock()
+	e, id := open(t, engine.Config{Groups: 1, Clock: clock})
+	ctx := t.Context()
+	h := hold(t, e, id, "A-1", "A-2")
+	w := must(e.Watch(ctx, id, engine.Cursor{Version: h.Version}))(t)
+	defer w.Close()
+	clock.Advance(420 * time.Second) // the hold lasts 480 s
+	if at := must(e.SeatVersion(ctx, id))(t); at.Version != h.Version {
+		t.Fatalf("too early: %+v", at)
+	}
+	clock.Advance(61 * time.Second)
+	d, err := w.Next(ctx)
+	if err != nil || d.From != 2 || d.To != 4 || len(d.Seats) != 2 || d.Seats[0].Status != engine.SeatAvailable {
+		t.Fatalf("%+v, %v", d, err)
+	}
+	if got, err := e.HoldByID(ctx, h.HoldID); err != nil || got.Status != engine.HoldExpired {
+		t.Errorf("%+v, %v", got, err)
+	}
+	// The expired hold does not keep its seats.
+	wantIs(t, "Hold", errOf(e.Hold(ctx, engine.HoldRequest{EventID: id, SeatIDs: []string{"A-1"}, HolderID: "bob"})), nil)
 }

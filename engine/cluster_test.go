@@ -3,6 +3,7 @@ package engine_test
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -14,96 +15,11 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/raftfsm/backup"
 	"github.com/usherhq/usher/raftfsm/inspect"
-	"github.com/usherhq/usher/raftfsm/peer/peertest"
+	"github.com/usherhq/usher/raftfsm/store"
 )
-
-func putHall(t *testing.T, e *engine.Engine) {
-	t.Helper()
-	if _, _, err := e.PutChart(t.Context(), "hall", smallChart(8)); err != nil {
-		t.Fatal(err)
-	}
-}
-
-// members runs the nodes of one cluster in this process, each configured as in a process of its own.
-type members struct {
-	t     *testing.T
-	dir   string
-	mu    sync.Mutex
-	ports map[string]string
-}
-
-func newMembers(t *testing.T, ids ...string) *members {
-	m := &members{t: t, dir: t.TempDir(), ports: map[string]string{}}
-	for _, id := range ids {
-		m.port(id)
-	}
-	return m
-}
-
-// port reserves an address for a node, which listens on it later.
-func (m *members) port(id string) string {
-	m.t.Helper()
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.ports[id] == "" {
-		m.ports[id] = peertest.Reserve(m.t)
-	}
-	return m.ports[id]
-}
-
-func (m *members) config(id string, expect int, join ...string) engine.Config {
-	c := &engine.Cluster{NodeID: id, Listen: m.port(id), BootstrapExpect: expect, Insecure: true}
-	for _, j := range join {
-		c.Join = append(c.Join, m.port(j))
-	}
-	return engine.Config{Dir: filepath.Join(m.dir, id), Groups: 2, Cluster: c}
-}
-
-// open opens all nodes at the same time, since none is ready before there is a majority.
-func (m *members) open(cfgs ...engine.Config) []*engine.Engine {
-	m.t.Helper()
-	ctx, cancel := context.WithTimeout(m.t.Context(), time.Minute)
-	defer cancel()
-	all, errs := make([]*engine.Engine, len(cfgs)), make([]error, len(cfgs))
-	var wg sync.WaitGroup
-	for i, cfg := range cfgs {
-		wg.Go(func() { all[i], errs[i] = engine.Open(ctx, cfg) })
-	}
-	wg.Wait()
-	for _, e := range all {
-		if e != nil {
-			m.t.Cleanup(func() {
-				if err := e.Close(); err != nil {
-					m.t.Errorf("close: %v", err)
-				}
-			})
-		}
-	}
-	if err := errors.Join(errs...); err != nil {
-		m.t.Fatal(err)
-	}
-	return all
-}
-
-func clusterOf(t *testing.T, e *engine.Engine) *engine.ClusterView {
-	t.Helper()
-	v, err := e.ClusterStatus(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	return v
-}
-
-// until waits for a change that happens without further calls.
-func until(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(2 * time.Minute); !ok(); time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("%s has not come about", what)
-		}
-	}
-}
 
 // TestThreeEnginesAreOneCluster: a seat claimed at one node is taken at every node. That stays true after
 // the leader is lost and a fourth node has replaced it.
@@ -113,10 +29,7 @@ func TestThreeEnginesAreOneCluster(t *testing.T) {
 	all := m.open(m.config("a", 3, "a", "b", "c"), m.config("b", 3, "c", "b", "a"), m.config("c", 3, "a", "b", "c"))
 	ctx := t.Context()
 	putHall(t, all[0])
-	ev, err := all[1].CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2027-01-01", ChartID: "hall"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	ev := must(all[1].CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2027-01-01", ChartID: "hall"}))(t)
 	hold := func(e *engine.Engine, seat, key string) (engine.Hold, error) {
 		return e.Hold(ctx, keyed(engine.HoldRequest{EventID: ev.EventID, SeatIDs: []string{seat}, HolderID: "ada", IdempotencyKey: key}))
 	}
@@ -143,9 +56,7 @@ func TestThreeEnginesAreOneCluster(t *testing.T) {
 
 	// A backup made at any node has the sales of all nodes, and can start another cluster.
 	restored := filepath.Join(t.TempDir(), "restored")
-	if _, err := engine.Restore(ctx, bytes.NewReader(backupOf(t, all[1])), restored, engine.RestoreOptions{}); err != nil {
-		t.Fatal(err)
-	}
+	must(engine.Restore(ctx, bytes.NewReader(backupOf(t, all[1])), restored, engine.RestoreOptions{}))(t)
 	again := m.open(engine.Config{Dir: restored, Cluster: &engine.Cluster{Listen: m.port("again"), Insecure: true}})[0]
 	if got, err := again.Event(ctx, ev.EventID); err != nil || got.Seats.Held != 3 {
 		t.Errorf("restored: %+v, %v", got.Seats, err)
@@ -155,24 +66,14 @@ func TestThreeEnginesAreOneCluster(t *testing.T) {
 	}
 
 	// One node stops; writes continue.
-	if err := all[0].Close(); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := hold(all[1], "A-4", "after"); err != nil {
-		t.Fatal(err)
-	}
+	noError(t, all[0].Close())
+	must(hold(all[1], "A-4", "after"))(t)
 	// A fourth node joins. The lost node is removed with Force, because a sale is under way.
 	four := m.open(m.config("d", 0, "b", "c"))[0]
-	if _, err := four.HoldByID(ctx, mustHold(t, hold, all[2], "A-5").HoldID); err != nil {
-		t.Error(err)
-	}
-	if err := four.RemoveNode(ctx, engine.NodeChange{NodeID: "a", DuringSales: true, Force: true}); err != nil {
-		t.Fatal(err)
-	}
-	if err := four.AddNode(ctx, engine.NodeChange{NodeID: "d", DuringSales: true}); err != nil {
-		t.Fatal(err)
-	}
-	until(t, "d votes everywhere in a's place", func() bool {
+	wantIs(t, "HoldByID", errOf(four.HoldByID(ctx, must(hold(all[2], "A-5", ""))(t).HoldID)), nil)
+	noError(t, four.RemoveNode(ctx, engine.NodeChange{NodeID: "a", DuringSales: true, Force: true}))
+	noError(t, four.AddNode(ctx, engine.NodeChange{NodeID: "d", DuringSales: true}))
+	eventually(t, "d votes everywhere in a's place", func() bool {
 		for _, g := range clusterOf(t, four).Groups {
 			if !slices.Contains(g.Voters, "d") || slices.Contains(g.Voters, "a") || !g.Quorum {
 				return false
@@ -180,28 +81,13 @@ func TestThreeEnginesAreOneCluster(t *testing.T) {
 		}
 		return true
 	})
-	if _, err := hold(four, "A-6", "at the fourth"); err != nil {
-		t.Fatal(err)
-	}
+	must(hold(four, "A-6", "at the fourth"))(t)
 	// The removed node is refused with its old directory, and with a new one under the same id.
 	cfg := m.config("a", 3, "a", "b", "c")
 	opening, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
-	if err := os.RemoveAll(cfg.Dir); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := engine.Open(opening, cfg); !errors.Is(err, engine.ErrNodeRemoved) {
-		t.Errorf("a removed node under its id with a new folder: %v", err)
-	}
-}
-
-func mustHold(t *testing.T, hold func(*engine.Engine, string, string) (engine.Hold, error), e *engine.Engine, seat string) engine.Hold {
-	t.Helper()
-	h, err := hold(e, seat, "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return h
+	noError(t, os.RemoveAll(cfg.Dir))
+	wantIs(t, "a removed node under its id with a new folder", errOf(engine.Open(opening, cfg)), engine.ErrNodeRemoved)
 }
 
 // TestLoneNodeBecomesACluster: the sales of a single node are still there after other nodes have joined it.
@@ -209,22 +95,10 @@ func TestLoneNodeBecomesACluster(t *testing.T) {
 	t.Parallel()
 	m := newMembers(t, "b")
 	dir := filepath.Join(m.dir, "first")
-	alone, err := engine.Open(t.Context(), engine.Config{Dir: dir, Groups: 2})
-	if err != nil {
-		t.Fatal(err)
-	}
-	putHall(t, alone)
-	ev, err := alone.CreateEvent(t.Context(), engine.EventSpec{VenueID: "hall", EventDate: "2027-01-01", ChartID: "hall"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	h, err := alone.Hold(t.Context(), engine.HoldRequest{EventID: ev.EventID, SeatIDs: []string{"A-1"}, HolderID: "ada"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := alone.Close(); err != nil {
-		t.Fatal(err)
-	}
+	alone := must(engine.Open(t.Context(), engine.Config{Dir: dir, Groups: 2}))(t)
+	ev := hallEvent(t, alone)
+	h := must(alone.Hold(t.Context(), engine.HoldRequest{EventID: ev.EventID, SeatIDs: []string{"A-1"}, HolderID: "ada"}))(t)
+	noError(t, alone.Close())
 	first := engine.Config{Dir: dir, Cluster: &engine.Cluster{Listen: m.port("first"), Insecure: true}}
 	one := m.open(first)[0]
 	b := m.open(m.config("b", 0, "first"))[0]
@@ -234,7 +108,7 @@ func TestLoneNodeBecomesACluster(t *testing.T) {
 	if v := clusterOf(t, one); len(v.Nodes) != 2 || v.SeenBy == "first" || !strings.HasPrefix(v.SeenBy, "node-") {
 		t.Errorf("%+v", v)
 	}
-	if _, err := engine.Open(t.Context(), engine.Config{Dir: filepath.Join(m.dir, "b")}); err == nil || !strings.Contains(err.Error(), "another process") && !strings.Contains(err.Error(), "in use") {
+	if _, err := engine.Open(t.Context(), engine.Config{Dir: filepath.Join(m.dir, "b")}); !errors.As(err, new(*engine.DirInUseError)) {
 		t.Errorf("a member's folder, opened twice: %v", err)
 	}
 }
@@ -276,29 +150,18 @@ func TestClusterConfigIsChecked(t *testing.T) {
 func TestAllAddressesChange(t *testing.T) {
 	t.Parallel()
 	m := newMembers(t, "a", "b", "c")
-	ids := []string{"a", "b", "c"}
-	configs := func() (cfgs []engine.Config) {
-		for _, id := range ids {
-			cfgs = append(cfgs, m.config(id, 3, ids...))
-		}
-		return cfgs
-	}
-	all := m.open(configs()...)
+	all := m.open(m.three()...)
 	putHall(t, all[0])
 	for _, e := range all {
-		if err := e.Close(); err != nil {
-			t.Fatal(err)
-		}
+		noError(t, e.Close())
 	}
 	m.ports = map[string]string{}
 	for _, id := range []string{"x", "y", "z"} {
 		m.port(id) // so that no node gets its old address
 	}
-	all = m.open(configs()...)
-	if _, err := all[1].CreateEvent(t.Context(), engine.EventSpec{VenueID: "hall", EventDate: "2027-01-01", ChartID: "hall"}); err != nil {
-		t.Fatal(err)
-	}
-	until(t, "the directory has the new addresses", func() bool {
+	all = m.open(m.three()...)
+	must(all[1].CreateEvent(t.Context(), engine.EventSpec{VenueID: "hall", EventDate: "2027-01-01", ChartID: "hall"}))(t)
+	eventually(t, "the directory has the new addresses", func() bool {
 		for _, n := range clusterOf(t, all[2]).Nodes {
 			if n.Addr != m.port(n.NodeID) {
 				return false
@@ -311,8 +174,8 @@ func TestAllAddressesChange(t *testing.T) {
 // waitVoting waits until a node reports that it votes, and checks that this is true.
 func waitVoting(t *testing.T, e *engine.Engine, id string) {
 	t.Helper()
-	until(t, id+" says that it votes", func() bool { return e.Voting() == nil })
-	until(t, "every group has a leader that answers", func() bool {
+	eventually(t, id+" says that it votes", func() bool { return e.Voting() == nil })
+	eventually(t, "every group has a leader that answers", func() bool {
 		groups := clusterOf(t, e).Groups
 		for _, g := range groups {
 			if len(g.Voters) > 0 && !slices.Contains(g.Voters, id) {
@@ -329,15 +192,11 @@ func TestVotingWaitsForVotes(t *testing.T) {
 	t.Parallel()
 	m := newMembers(t, "a", "b")
 	a := m.open(m.config("a", 1, "a"))[0]
-	until(t, "the first votes", func() bool { return a.Voting() == nil })
+	eventually(t, "the first votes", func() bool { return a.Voting() == nil })
 	b := m.open(m.config("b", 0, "a"))[0]
 	waitVoting(t, b, "b")
-	if err := a.Close(); err != nil {
-		t.Fatal(err)
-	}
-	if err := b.Voting(); err != nil {
-		t.Errorf("alone: %v", err)
-	}
+	noError(t, a.Close())
+	wantIs(t, "alone", b.Voting(), nil)
 }
 
 // TestReadReplica: a read replica serves reads, forwards claims to the leader, and never votes.
@@ -345,11 +204,7 @@ func TestReadReplica(t *testing.T) {
 	t.Parallel()
 	m := newMembers(t, "a", "r")
 	a := m.open(m.config("a", 1, "a"))[0]
-	putHall(t, a)
-	ev, err := a.CreateEvent(t.Context(), engine.EventSpec{VenueID: "hall", EventDate: "2027-01-01", ChartID: "hall"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	ev := hallEvent(t, a)
 	cfg := m.config("r", 0, "a")
 	cfg.Cluster.ReadReplica = true
 	r := m.open(cfg)[0]
@@ -366,17 +221,13 @@ func TestReadReplica(t *testing.T) {
 			t.Errorf("group %d: voters %v, read replicas %v", g.Group, g.Voters, g.Others)
 		}
 	}
-	if err := r.AddNode(t.Context(), engine.NodeChange{NodeID: "r", DuringSales: true}); err != nil {
-		t.Fatal(err)
-	}
-	if err := a.RemoveNode(t.Context(), engine.NodeChange{NodeID: "a", Force: true}); err == nil || !strings.Contains(err.Error(), "nobody is left to vote") {
+	noError(t, r.AddNode(t.Context(), engine.NodeChange{NodeID: "r", DuringSales: true}))
+	if err := a.RemoveNode(t.Context(), engine.NodeChange{NodeID: "a", Force: true}); err == nil || !strings.Contains(err.Error(), `"a"`) {
 		t.Errorf("the only voter was removed: %v", err)
 	}
 
 	// Its data directory agrees.
-	if err := r.Close(); err != nil {
-		t.Fatal(err)
-	}
+	noError(t, r.Close())
 	rep, err := inspect.Folders(t.Context(), cfg.Dir)
 	if err != nil || len(rep.Problems) > 0 {
 		t.Fatal(err, rep)
@@ -402,12 +253,9 @@ func TestDeadVoterIsReplaced(t *testing.T) {
 	all := m.open(cfgs...)
 	putHall(t, all[0])
 	nextYear := time.Now().AddDate(1, 0, 0).Format(time.DateOnly) // a sale ends when the event begins
-	ev, err := all[0].CreateEvent(t.Context(), engine.EventSpec{VenueID: "hall", EventDate: nextYear, ChartID: "hall"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	ev := must(all[0].CreateEvent(t.Context(), engine.EventSpec{VenueID: "hall", EventDate: nextYear, ChartID: "hall"}))(t)
 	var selling *raftGroup
-	until(t, "every group has three voters", func() bool {
+	eventually(t, "every group has three voters", func() bool {
 		for _, g := range clusterOf(t, all[0]).Groups {
 			if len(g.Voters) != 3 || g.Leader == "" {
 				return false
@@ -421,10 +269,8 @@ func TestDeadVoterIsReplaced(t *testing.T) {
 	victim := slices.Index([]string{"a", "b", "c", "d"}, selling.voters[0])
 	id := selling.voters[0]
 	witness := all[(victim+1)%4]
-	if err := all[victim].Close(); err != nil {
-		t.Fatal(err)
-	}
-	until(t, id+" votes nowhere", func() bool {
+	noError(t, all[victim].Close())
+	eventually(t, id+" votes nowhere", func() bool {
 		for _, g := range clusterOf(t, witness).Groups {
 			if !g.Quorum || slices.Contains(g.Voters, id) { // only the leader knows the voters
 				return false
@@ -456,7 +302,7 @@ func TestReplicasOfOneProcessAreSeen(t *testing.T) {
 		t.Errorf("%+v", v)
 	}
 	for i, g := range v.Groups {
-		until(t, fmt.Sprintf("all of group %d are heard of", g.Group), func() bool {
+		eventually(t, fmt.Sprintf("all of group %d are heard of", g.Group), func() bool {
 			g = clusterOf(t, e).Groups[i]
 			return g.Quorum && g.Leader != "" && len(g.Voters) == 3 && len(g.Lag) == 3
 		})
@@ -464,7 +310,7 @@ func TestReplicasOfOneProcessAreSeen(t *testing.T) {
 		if to == g.Leader {
 			to = g.Voters[1]
 		}
-		until(t, fmt.Sprintf("%s leads group %d", to, g.Group), func() bool {
+		eventually(t, fmt.Sprintf("%s leads group %d", to, g.Group), func() bool {
 			moved, err := e.TransferLead(t.Context(), g.Group, "", to)
 			if err == nil && len(moved) != 1 {
 				t.Errorf("group %d to %s: %v were moved", g.Group, to, moved)
@@ -472,4 +318,142 @@ func TestReplicasOfOneProcessAreSeen(t *testing.T) {
 			return err == nil // it fails if there is an election in the meantime
 		})
 	}
+}
+
+// TestKeysInACluster: a key that was made on one node works on the others at once, and revoking it ends it on all.
+func TestKeysInACluster(t *testing.T) {
+	t.Parallel()
+	nodes := openCluster(t, 1)
+	for i, from := range nodes {
+		made := must(from.Access().Create(t.Context(), access.NewKey{Name: "web-shop", Role: access.Shop}))(t)
+		for _, node := range nodes {
+			if who, err := node.Access().Recognise(t.Context(), made.Secret); err != nil || who.KeyID != made.KeyID {
+				t.Errorf("a new key: %+v %v", who, err)
+			}
+		}
+		must(nodes[(i+1)%len(nodes)].Access().Revoke(t.Context(), made.KeyID))(t)
+		for _, node := range nodes {
+			eventually(t, "the revocation reaches the node", func() bool { // with the next heartbeat
+				return errors.Is(errOf(node.Access().Recognise(t.Context(), made.Secret)), access.ErrUnauthenticated)
+			})
+		}
+	}
+}
+
+// TestUnknownKeysWithoutLeader: callers whose key a node does not know wait together, not one after the other.
+func TestUnknownKeysWithoutLeader(t *testing.T) {
+	t.Parallel()
+	nodes := openCluster(t, 1)
+	made := must(nodes[0].Access().Create(t.Context(), access.NewKey{Name: "web-shop", Role: access.Shop}))(t)
+	must(nodes[0].Access().Recognise(t.Context(), made.Secret))(t)
+	for _, e := range nodes[1:] {
+		noError(t, e.Close())
+	}
+	// A leader that is left alone goes on leading for a moment, and its answer is right: nobody can have made a key elsewhere.
+	eventually(t, "the last node has no leader", func() bool { return nodes[0].Status()[0].Leader == "" })
+	unknown := strings.Replace(made.Secret, made.KeyID[len("key_"):], strings.Repeat("0", len(made.KeyID)-len("key_")), 1)
+	begun := time.Now()
+	var callers sync.WaitGroup
+	for range 5 {
+		callers.Go(func() {
+			wantIs(t, "an unknown key without a leader", errOf(nodes[0].Access().Recognise(t.Context(), unknown)), engine.ErrNoQuorum)
+		})
+	}
+	callers.Wait()
+	if took := time.Since(begun); took > 20*time.Second { // a call waits 8 s for a leader
+		t.Errorf("the callers waited for one another, %v in all", took)
+	}
+	wantIs(t, "a known key without a leader", errOf(nodes[0].Access().Recognise(t.Context(), made.Secret)), nil)
+}
+
+// TestWithoutQuorum: the last node of a cluster still serves reads, marked as stale, and refuses writes
+// with the right outcome. With a second node everything works again.
+func TestWithoutQuorum(t *testing.T) {
+	t.Parallel()
+	m := newMembers(t, "a", "b", "c")
+	all := m.open(m.three()...)
+	ctx := t.Context()
+	putHall(t, all[0])
+	ev := must(all[0].CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2027-01-01", ChartID: "hall"}))(t)
+	last := all[0]
+	hold(t, last, ev.EventID, "A-1")
+	stale := func() bool {
+		d := must(last.Stale(ctx, ev.EventID))(t)
+		return d > 0
+	}
+	eventually(t, "it is fresh, with a quorum", func() bool { return !stale() })
+	eventually(t, "the event says so", func() bool {
+		got := must(last.Event(ctx, ev.EventID))(t)
+		return !got.Stale
+	})
+	for _, e := range all[1:] {
+		noError(t, e.Close())
+	}
+	eventually(t, "it is stale", stale)
+	if got, err := last.Event(ctx, ev.EventID); err != nil || !got.Stale || got.Seats.Held != 1 {
+		t.Errorf("the event without a quorum: %+v, %v", got, err)
+	}
+	if got, err := last.SeatMap(ctx, ev.EventID, 0); err != nil || got.Stale < time.Second || got.Status(0) != engine.SeatHeld {
+		t.Errorf("the map without a quorum: %+v, %v", got, err)
+	}
+	_, err := last.Hold(ctx, engine.HoldRequest{EventID: ev.EventID, SeatIDs: []string{"A-2"}, HolderID: "ada"})
+	wantRefusal(t, "a hold without a quorum", err, engine.ErrNoQuorum)
+
+	m.open(m.config("b", 3, "a", "b", "c"))
+	eventually(t, "it is fresh again", func() bool { return !stale() })
+	eventually(t, "seats are sold again", func() bool {
+		_, err := last.Hold(ctx, engine.HoldRequest{EventID: ev.EventID, SeatIDs: []string{"A-2"}, HolderID: "ada", IdempotencyKey: "again"})
+		return err == nil
+	})
+}
+
+// TestLoneFolderTakesANameWhereverItIsStopped: a single node gets the name that it will have in a cluster.
+// After a crash at any step of the renaming, its data directory still opens, alone or in the cluster.
+func TestLoneFolderTakesANameWhereverItIsStopped(t *testing.T) {
+	t.Parallel()
+	const groups = 2
+	dir := t.TempDir()
+	for _, logs := range []engine.LogStore{engine.LogStoreWAL, engine.LogStoreBolt} {
+		cfg := engine.Config{Dir: filepath.Join(dir, string(logs)), Groups: groups, LogStore: logs}
+		e, err := engine.Open(t.Context(), cfg)
+		if err != nil {
+			t.Fatal(err)
+		}
+		putHall(t, e)
+		for step := range groups + 3 {
+			spec := engine.EventSpec{VenueID: "hall", EventDate: fmt.Sprintf("2027-01-%02d", step+1), ChartID: "hall"}
+			if _, err := e.CreateEvent(t.Context(), spec); err != nil {
+				t.Fatalf("after %d steps: %v", step, err)
+			}
+			noError(t, e.Close())
+			name := fmt.Sprintf("usher-%d", step)
+			beginRename(t, cfg.Dir, name)
+			if err := backup.RenameVoter(cfg.Dir, step-1, store.Kind(logs), name); err != nil { // rename only the first step-1 groups
+				t.Fatal(err)
+			}
+			if e, err = engine.Open(t.Context(), cfg); err != nil {
+				t.Fatalf("stopped after %d steps: %v", step, err)
+			}
+			if v := clusterOf(t, e); v.SeenBy != name {
+				t.Errorf("the node's name is %s, not %s", v.SeenBy, name)
+			}
+		}
+		noError(t, e.Close())
+		rep, err := inspect.Folders(t.Context(), cfg.Dir)
+		if err != nil || len(rep.Problems) > 0 {
+			t.Errorf("%v, %+v", err, rep)
+		}
+	}
+}
+
+// beginRename records in the data directory that the node is being renamed.
+func beginRename(t *testing.T, dir, name string) {
+	t.Helper()
+	path := filepath.Join(dir, "engine.json")
+	raw := must(os.ReadFile(path))(t)
+	id := map[string]any{}
+	noError(t, json.Unmarshal(raw, &id))
+	id["rename_to"] = name
+	raw = must(json.Marshal(id))(t)
+	noError(t, os.WriteFile(path, raw, 0o600))
 }

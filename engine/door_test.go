@@ -19,7 +19,7 @@ func TestScannersCheckTicketsOffline(t *testing.T) {
 	t.Parallel()
 	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{}, engine.EventSpec{EventDate: "2030-06-02"})
 	b := book(t, e, claim(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-1"}, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 2}}}))
-	tickets, err := e.SignedTickets(testContext(t), b.BookingID)
+	tickets, err := e.SignedTickets(t.Context(), b.BookingID)
 	if err != nil || len(tickets) != 3 {
 		t.Fatalf("%+v, %v", tickets, err)
 	}
@@ -37,7 +37,7 @@ func TestScannersCheckTicketsOffline(t *testing.T) {
 	if _, err := checkOffline(t, e, ids[0], parts[0]+"."+other[1]+"."+parts[2]); err == nil {
 		t.Error("a changed ticket is accepted")
 	}
-	again, err := e.SignedTickets(testContext(t), b.BookingID)
+	again, err := e.SignedTickets(t.Context(), b.BookingID)
 	if err != nil || again[0].Signed != tickets[0].Signed {
 		t.Errorf("the ticket has another text: %v, %v", again, err)
 	}
@@ -45,14 +45,11 @@ func TestScannersCheckTicketsOffline(t *testing.T) {
 
 func checkOffline(t *testing.T, e *engine.Engine, event, text string) (jwt.MapClaims, error) {
 	t.Helper()
-	keys, err := e.TicketKeys(testContext(t), event)
+	keys, err := e.TicketKeys(t.Context(), event)
 	if err != nil || len(keys) != 1 {
 		t.Fatalf("%v, %v", keys, err)
 	}
-	x, err := base64.RawURLEncoding.DecodeString(keys[0].X)
-	if err != nil {
-		t.Fatal(err)
-	}
+	x := must(base64.RawURLEncoding.DecodeString(keys[0].X))(t)
 	said := jwt.MapClaims{}
 	_, err = jwt.ParseWithClaims(text, said, func(tok *jwt.Token) (any, error) {
 		if tok.Header["kid"] != keys[0].KeyID {
@@ -68,17 +65,14 @@ func TestCheckInFromSeveralDoors(t *testing.T) {
 	t.Parallel()
 	e, id := open(t, engine.Config{Groups: 1})
 	b := book(t, e, hold(t, e, id, "A-1", "A-2"))
-	tickets, err := e.SignedTickets(testContext(t), b.BookingID)
-	if err != nil {
-		t.Fatal(err)
-	}
+	tickets := must(e.SignedTickets(t.Context(), b.BookingID))(t)
 	var wait sync.WaitGroup
 	var mu sync.Mutex
 	var in []engine.Checkin
 	var refused []*engine.CheckedInError
 	for i := range 12 {
 		wait.Go(func() {
-			c, err := e.CheckIn(testContext(t), engine.CheckinRequest{Ticket: tickets[0].Signed, Door: fmt.Sprint("door ", i%3)})
+			c, err := e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: tickets[0].Signed, Door: fmt.Sprint("door ", i%3)})
 			mu.Lock()
 			defer mu.Unlock()
 			var known *engine.CheckedInError
@@ -100,27 +94,27 @@ func TestCheckInFromSeveralDoors(t *testing.T) {
 			t.Errorf("%+v, want %+v", r.Checkin, in[0])
 		}
 	}
-	counts, err := e.Checkins(testContext(t), id)
+	counts, err := e.Checkins(t.Context(), id)
 	if err != nil || counts.Tickets != 2 || counts.CheckedIn != 1 || len(counts.Doors) != 1 || counts.Doors[0].Door != in[0].Door {
 		t.Errorf("%+v, %v", counts, err)
 	}
 
-	undone, err := e.UndoCheckin(testContext(t), in[0].CheckinID)
+	undone, err := e.UndoCheckin(t.Context(), in[0].CheckinID)
 	if err != nil || undone.UndoneAt == nil {
 		t.Fatalf("%+v, %v", undone, err)
 	}
 	typed := " " + strings.ToUpper(tickets[0].TicketID) + "\r\n" // by a person, who also ends it as a scanner does
-	again, err := e.CheckIn(testContext(t), engine.CheckinRequest{Ticket: typed, IdempotencyKey: "scan-1"})
+	again, err := e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: typed, IdempotencyKey: "scan-1"})
 	if err != nil || again.SeatID != "A-1" || again.CheckinID == in[0].CheckinID {
 		t.Fatalf("%+v, %v", again, err)
 	}
-	if same, err := e.CheckIn(testContext(t), engine.CheckinRequest{Ticket: tickets[0].Signed, IdempotencyKey: "scan-1"}); err != nil || fmt.Sprint(same) != fmt.Sprint(again) {
+	if same, err := e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: tickets[0].Signed, IdempotencyKey: "scan-1"}); err != nil || fmt.Sprint(same) != fmt.Sprint(again) {
 		t.Errorf("the same scan again: %+v, %v", same, err)
 	}
-	if _, err := e.UndoCheckin(testContext(t), in[0].CheckinID); err != nil { // has no effect on the newer one
+	if _, err := e.UndoCheckin(t.Context(), in[0].CheckinID); err != nil { // has no effect on the newer one
 		t.Error(err)
 	}
-	if known, err := e.CheckinByID(testContext(t), again.CheckinID); err != nil || fmt.Sprint(known) != fmt.Sprint(again) {
+	if known, err := e.CheckinByID(t.Context(), again.CheckinID); err != nil || fmt.Sprint(known) != fmt.Sprint(again) {
 		t.Errorf("%+v, %v", known, err)
 	}
 }
@@ -130,17 +124,9 @@ func TestTicketsThatAreNotLetIn(t *testing.T) {
 	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{})
 	other, otherID := open(t, engine.Config{Groups: 1})
 	b := book(t, e, hold(t, e, ids[0], "A-1", "A-2"))
-	tickets, err := e.SignedTickets(testContext(t), b.BookingID)
-	if err != nil {
-		t.Fatal(err)
-	}
-	foreign, err := other.SignedTickets(testContext(t), book(t, other, hold(t, other, otherID, "A-1")).BookingID)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := e.CancelBooking(testContext(t), engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"A-2"}}); err != nil {
-		t.Fatal(err)
-	}
+	tickets := must(e.SignedTickets(t.Context(), b.BookingID))(t)
+	foreign := must(other.SignedTickets(t.Context(), book(t, other, hold(t, other, otherID, "A-1")).BookingID))(t)
+	must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"A-2"}}))(t)
 	flipped := []byte(tickets[0].Signed)
 	flipped[len(flipped)-20] ^= 1
 	for name, c := range map[string]struct {
@@ -156,18 +142,16 @@ func TestTicketsThatAreNotLetIn(t *testing.T) {
 		"a cancelled seat":          {tickets[1].Signed, "", engine.ErrTicketEnded},
 		"another event's door":      {tickets[0].Signed, "hall:2030-07-07", engine.ErrTicketForeign},
 	} {
-		_, err := e.CheckIn(testContext(t), engine.CheckinRequest{Ticket: c.ticket, EventID: c.event})
+		_, err := e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: c.ticket, EventID: c.event})
 		if !errors.Is(err, c.want) {
 			t.Errorf("%s: %v, want %v", name, err, c.want)
 		}
 	}
 	var invalid *engine.InvalidError
-	if _, err := e.CheckIn(testContext(t), engine.CheckinRequest{Ticket: tickets[0].Signed, Door: "a\x00b"}); !errors.As(err, &invalid) || invalid.Field != "door" {
+	if _, err := e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: tickets[0].Signed, Door: "a\x00b"}); !errors.As(err, &invalid) || invalid.Field != "door" {
 		t.Errorf("a door with a control character: %v", err)
 	}
-	if _, err := e.UndoCheckin(testContext(t), "chk_0"); !errors.Is(err, engine.ErrUnknownCheckin) {
-		t.Errorf("a made-up check-in: %v", err)
-	}
+	wantIs(t, "a made-up check-in", errOf(e.UndoCheckin(t.Context(), "chk_0")), engine.ErrUnknownCheckin)
 }
 
 // TestGuests: the list for the door has every valid ticket once, in the order of the chart, page by page.
@@ -177,17 +161,12 @@ func TestGuests(t *testing.T) {
 	pit := func(n int) []engine.AreaRequest { return []engine.AreaRequest{{AreaID: "pit", Quantity: n}} }
 	b := book(t, e, claim(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-3"}, Areas: pit(2)}))
 	book(t, e, claim(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-1"}, Areas: pit(1)}))
-	if _, err := e.CheckIn(testContext(t), engine.CheckinRequest{Ticket: b.Tickets[0].TicketID, Door: "north"}); err != nil {
-		t.Fatal(err)
-	}
+	must(e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: b.Tickets[0].TicketID, Door: "north"}))(t)
 	for limit := range 6 {
 		var got []string
 		q := engine.GuestQuery{EventID: ids[0], Limit: limit}
 		for {
-			page, err := e.Guests(testContext(t), q)
-			if err != nil {
-				t.Fatal(err)
-			}
+			page := must(e.Guests(t.Context(), q))(t)
 			for _, g := range page.Items {
 				got = append(got, g.SeatID+g.AreaID+g.Door)
 			}
@@ -199,11 +178,9 @@ func TestGuests(t *testing.T) {
 			t.Errorf("in pages of %d: %v", limit, got)
 		}
 	}
-	page, err := e.Guests(testContext(t), engine.GuestQuery{EventID: ids[0], Sections: []string{"pit"}})
+	page, err := e.Guests(t.Context(), engine.GuestQuery{EventID: ids[0], Sections: []string{"pit"}})
 	if err != nil || len(page.Items) != 3 || page.Items[0].TicketID == page.Items[1].TicketID {
 		t.Errorf("%+v, %v", page, err)
 	}
-	if _, err := e.Guests(testContext(t), engine.GuestQuery{EventID: ids[0], Sections: []string{"moon"}}); !errors.Is(err, engine.ErrUnknownSection) {
-		t.Errorf("a section that is not there: %v", err)
-	}
+	wantIs(t, "a section that is not there", errOf(e.Guests(t.Context(), engine.GuestQuery{EventID: ids[0], Sections: []string{"moon"}})), engine.ErrUnknownSection)
 }

@@ -4,9 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"flag"
 	"fmt"
-	"os"
 	"path/filepath"
 	"reflect"
 	"runtime"
@@ -40,9 +38,10 @@ type years struct {
 var firstNight = time.Date(2030, 1, 1, 12, 0, 0, 0, time.UTC)
 
 func openYears(t *testing.T, dir string, clock *enginetest.Clock) *years {
-	shop := got(payment.NewExternal())(t)
+	shop := must(payment.NewExternal())(t)
 	// Heat forgets a quiet event by itself, but by the real clock.
-	e := got(engine.Open(t.Context(), engine.Config{Dir: dir, Clock: clock, HeatOff: true, Payments: map[string]payment.Provider{"external": shop}}))(t)
+	e := must(engine.Open(t.Context(), engine.Config{Dir: dir, Clock: clock, HeatOff: true, Payments: map[string]payment.Provider{"external": shop}}))(t)
+	clock.Attach(e)
 	y := &years{e, t, clock}
 	t.Cleanup(y.close)
 	return y
@@ -60,12 +59,8 @@ func (y *years) close() {
 
 // endAll lets all events end, and then the time pass after which they leave memory.
 func (y *years) endAll() {
-	for _, days := range []time.Duration{5, 32} {
-		y.clock.Advance(days * 24 * time.Hour)
-		y.CatchUp(y.t)
-	}
-	// A group archives nothing before its log has come to the end of the sales, and has told so.
-	y.CatchUp(y.t)
+	y.clock.Advance(5 * 24 * time.Hour)
+	y.clock.Advance(32 * 24 * time.Hour)
 }
 
 // playNight creates event i, and uses most of the box office on it. It returns the booking. Every tenth event has a waiting room.
@@ -111,9 +106,6 @@ func (y *years) playNight(ctx context.Context, i int) (b engine.Booking, err err
 
 // A node needs at most 1,000 bytes for each event that has ended, everything counted, while it runs and after a restart.
 func TestEndedEventsLeaveMemory(t *testing.T) {
-	if os.Getenv("USHER_PROOFS") != "all" && flag.Lookup("test.run").Value.String() == "" {
-		t.Skip("takes long: USHER_PROOFS=all runs it")
-	}
 	const events = 10_000
 	dir, clock := t.TempDir(), enginetest.NewClock(firstNight)
 	nothing := heapInUse()
@@ -129,22 +121,18 @@ func TestEndedEventsLeaveMemory(t *testing.T) {
 			return err
 		})
 	}
-	if err := all.Wait(); err != nil {
-		t.Fatal(err)
-	}
+	noError(t, all.Wait())
 	t.Logf("an empty node takes %d bytes, and each of %d events %d while it is on sale", before-nothing, events, (heapInUse()-before)/events)
 	want := func(when string) {
 		t.Helper()
-		y.CatchUp(t)
-		each := (heapInUse() - before) / events
+		enginetest.Drain(t, y.Engine)
+		var each int64
 		// The node may be writing a snapshot just now. That takes megabytes, but only for a moment.
-		for end := time.Now().Add(10 * time.Second); each > 1000 && time.Now().Before(end); {
-			time.Sleep(100 * time.Millisecond)
+		eventually(t, when+", each ended event takes at most 1,000 bytes", func() bool {
 			each = (heapInUse() - before) / events
-		}
-		if t.Logf("%s: %d bytes each", when, each); each > 1000 {
-			t.Errorf("%s: each of %d ended events takes %d bytes of memory", when, events, each)
-		}
+			return each <= 1000
+		})
+		t.Logf("%s: %d bytes each", when, each)
 	}
 	y.endAll()
 	want("after their end")
@@ -153,13 +141,13 @@ func TestEndedEventsLeaveMemory(t *testing.T) {
 	want("after a restart")
 
 	begun := time.Now()
-	if found := got(y.Bookings(t.Context(), engine.BookingQuery{OrderReference: "r-777"}))(t); len(found.Items) != 1 || found.Items[0].Email != "ann777@example.org" {
+	if found := must(y.Bookings(t.Context(), engine.BookingQuery{OrderReference: "r-777"}))(t); len(found.Items) != 1 || found.Items[0].Email != "ann777@example.org" {
 		t.Errorf("an order is found in %+v", found)
 	}
 	t.Logf("an order is found in %v", time.Since(begun))
 	for _, which := range []string{"first", "second"} {
 		begun = time.Now()
-		if page := got(y.Events(t.Context(), engine.EventFilter{Limit: 100}))(t); len(page.Items) != 100 || page.Items[5].Seats.Booked != 2 {
+		if page := must(y.Events(t.Context(), engine.EventFilter{Limit: 100}))(t); len(page.Items) != 100 || page.Items[5].Seats.Booked != 2 {
 			t.Fatalf("%d events are listed", len(page.Items))
 		}
 		t.Logf("the %s list of 100 events takes %v", which, time.Since(begun))
@@ -173,14 +161,14 @@ func TestEndedEventsAreAsBefore(t *testing.T) {
 	ctx, clock := t.Context(), enginetest.NewClock(firstNight)
 	y := openYears(t, t.TempDir(), clock)
 	enginetest.Hall(t, y.Engine)
-	b := got(y.playNight(ctx, 9))(t)
+	b := must(y.playNight(ctx, 9))(t)
 	awaitMoney(t, y.Engine, b.BookingID, engine.PaymentCaptured)
 	read := func(e *engine.Engine) []any {
 		t.Helper()
 		return []any{
-			got(e.BookingByID(ctx, b.BookingID))(t), got(e.SignedTickets(ctx, b.BookingID))(t), got(e.TicketKeys(ctx, b.EventID))(t),
-			got(e.Bookings(ctx, engine.BookingQuery{Name: "lee"}))(t), got(e.Guests(ctx, engine.GuestQuery{EventID: b.EventID}))(t),
-			got(e.Checkins(ctx, b.EventID))(t), len(got(e.Events(ctx, engine.EventFilter{Query: "NIGHT 9"}))(t).Items),
+			must(e.BookingByID(ctx, b.BookingID))(t), must(e.SignedTickets(ctx, b.BookingID))(t), must(e.TicketKeys(ctx, b.EventID))(t),
+			must(e.Bookings(ctx, engine.BookingQuery{Name: "lee"}))(t), must(e.Guests(ctx, engine.GuestQuery{EventID: b.EventID}))(t),
+			must(e.Checkins(ctx, b.EventID))(t), len(must(e.Events(ctx, engine.EventFilter{Query: "NIGHT 9"}))(t).Items),
 		}
 	}
 	onSale := read(y.Engine)
@@ -191,28 +179,26 @@ func TestEndedEventsAreAsBefore(t *testing.T) {
 	if ended := read(y.Engine); !reflect.DeepEqual(ended, onSale) {
 		t.Errorf("on sale %+v\nended   %+v", onSale, ended)
 	}
-	if list := got(y.Events(ctx, engine.EventFilter{Status: engine.EventEnded}))(t); len(list.Items) != 1 {
+	if list := must(y.Events(ctx, engine.EventFilter{Status: engine.EventEnded}))(t); len(list.Items) != 1 {
 		t.Errorf("these have ended: %+v", list)
 	}
 
 	var backup bytes.Buffer
-	if err := y.Backup(ctx, &backup); err != nil {
-		t.Fatal(err)
-	}
+	noError(t, y.Backup(ctx, &backup))
 	dir := filepath.Join(t.TempDir(), "restored")
-	got(engine.Restore(ctx, bytes.NewReader(backup.Bytes()), dir, engine.RestoreOptions{}))(t)
+	must(engine.Restore(ctx, bytes.NewReader(backup.Bytes()), dir, engine.RestoreOptions{}))(t)
 	if restored := read(openYears(t, dir, clock).Engine); !reflect.DeepEqual(restored, onSale) {
 		t.Errorf("on sale  %+v\nrestored %+v", onSale, restored)
 	}
 
 	// The event is put off, and sells again through its waiting room.
-	got(y.ChangeEvent(ctx, engine.EventChange{EventID: b.EventID, Change: func(s *engine.EventSpec) error { s.EventDate = "2031-01-02"; return nil }}))(t)
-	if list := got(y.Events(ctx, engine.EventFilter{From: "2031-01-01", To: "2031-12-31", Status: engine.EventOpen}))(t); len(list.Items) != 1 {
+	must(y.ChangeEvent(ctx, engine.EventChange{EventID: b.EventID, Change: func(s *engine.EventSpec) error { s.EventDate = "2031-01-02"; return nil }}))(t)
+	if list := must(y.Events(ctx, engine.EventFilter{From: "2031-01-01", To: "2031-12-31", Status: engine.EventOpen}))(t); len(list.Items) != 1 {
 		t.Errorf("these are next year: %+v", list)
 	}
-	place := got(y.Join(ctx, engine.JoinRequest{EventID: b.EventID, HolderID: "bob"}))(t)
-	got(y.Hold(ctx, engine.HoldRequest{EventID: b.EventID, SeatIDs: []string{"C-1"}, HolderID: "bob", AdmissionToken: place.AdmissionToken}))(t)
-	if b = got(y.CancelBooking(ctx, engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"B-2"}}))(t); kept(b) != 6300 {
+	place := must(y.Join(ctx, engine.JoinRequest{EventID: b.EventID, HolderID: "bob"}))(t)
+	must(y.Hold(ctx, engine.HoldRequest{EventID: b.EventID, SeatIDs: []string{"C-1"}, HolderID: "bob", AdmissionToken: place.AdmissionToken}))(t)
+	if b = must(y.CancelBooking(ctx, engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"B-2"}}))(t); kept(b) != 6300 {
 		t.Errorf("%d are kept for an adult at the old price", kept(b))
 	}
 }

@@ -2,7 +2,6 @@ package engine_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -27,10 +26,7 @@ func newShop(t testing.TB, e *engine.Engine) *shop {
 // read reads one page of the feed.
 func (s *shop) read(limit int, wait time.Duration) engine.FeedPage {
 	s.t.Helper()
-	page, err := s.e.Feed(testContext(s.t), engine.FeedQuery{After: s.place, Limit: limit, Wait: wait})
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	page := must(s.e.Feed(s.t.Context(), engine.FeedQuery{After: s.place, Limit: limit, Wait: wait}))(s.t)
 	for _, it := range page.Items {
 		s.has[it.Booking.BookingID] = it.Booking
 		s.changeIDs = append(s.changeIDs, it.ID)
@@ -50,10 +46,7 @@ func (s *shop) checkEqual(events []string) {
 	s.t.Helper()
 	n := 0
 	for _, ev := range events {
-		page, err := s.e.Bookings(testContext(s.t), engine.BookingQuery{EventID: ev})
-		if err != nil {
-			s.t.Fatal(err)
-		}
+		page := must(s.e.Bookings(s.t.Context(), engine.BookingQuery{EventID: ev}))(s.t)
 		for _, b := range page.Items {
 			n++
 			if got := s.has[b.BookingID]; fmt.Sprintf("%+v", got.SeatIDs) != fmt.Sprintf("%+v", b.SeatIDs) || got.Status != b.Status || got.PaymentStatus != b.PaymentStatus {
@@ -66,35 +59,10 @@ func (s *shop) checkEqual(events []string) {
 	}
 }
 
-// settled waits until all payments of the events' bookings are complete.
-func settled(t testing.TB, e *engine.Engine, events []string) {
-	t.Helper()
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(5 * time.Millisecond) {
-		open := 0
-		for _, ev := range events {
-			page, err := e.Bookings(testContext(t), engine.BookingQuery{EventID: ev})
-			if err != nil {
-				t.Fatal(err)
-			}
-			for _, b := range page.Items {
-				if b.PaymentStatus == engine.PaymentAuthorized || b.PaymentStatus == engine.PaymentRefunding {
-					open++
-				}
-			}
-		}
-		if open == 0 {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("%d bookings' money is on its way", open)
-		}
-	}
-}
-
 // TestFeed: a follower with pages of any size ends with the right bookings, and gets no change twice.
 func TestFeed(t *testing.T) {
 	t.Parallel()
-	for _, replicas := range []int{1, 3} {
+	withReplicas(t, func(t *testing.T, replicas int) {
 		e, first := open(t, engine.Config{Groups: 3, Replicas: replicas})
 		events := append([]string{first}, moreEvents(t, e, 3)...)
 		s := newShop(t, e)
@@ -113,9 +81,7 @@ func TestFeed(t *testing.T) {
 		s.readAll(5)
 		s.checkEqual(events)
 		for _, b := range all[:5] {
-			if _, err := e.CancelBooking(testContext(t), engine.CancelRequest{BookingID: b.BookingID}); err != nil {
-				t.Fatal(err)
-			}
+			must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}))(t)
 		}
 		settled(t, e, events)
 		before := len(s.changeIDs)
@@ -144,7 +110,7 @@ func TestFeed(t *testing.T) {
 		if len(again.changeIDs) != 12 {
 			t.Errorf("%d told of 12 bookings", len(again.changeIDs))
 		}
-	}
+	})
 }
 
 // TestFeedReadToItsEnd: a reader that goes on until More is false gets every booking made before, even one whose payment
@@ -159,9 +125,7 @@ func TestFeedReadToItsEnd(t *testing.T) {
 		if s.has[b.BookingID].BookingID == "" {
 			t.Fatalf("the feed was read to its end, without %s", b.BookingID)
 		}
-		if _, err := e.CancelBooking(testContext(t), engine.CancelRequest{BookingID: b.BookingID}); err != nil {
-			t.Fatal(err)
-		}
+		must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}))(t)
 	}
 }
 
@@ -174,11 +138,9 @@ func TestFeedOrder(t *testing.T) {
 		want = append(want, bookFor(t, e, "ada", id, fmt.Sprintf("A-%d", i+1)).BookingID)
 	}
 	settled(t, e, []string{id})
-	if _, err := e.CancelBooking(testContext(t), engine.CancelRequest{BookingID: want[0]}); err != nil {
-		t.Fatal(err)
-	}
+	must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: want[0]}))(t)
 	settled(t, e, []string{id})
-	page, err := e.Feed(testContext(t), engine.FeedQuery{})
+	page, err := e.Feed(t.Context(), engine.FeedQuery{})
 	if err != nil || len(page.Items) != 10 {
 		t.Fatalf("%d items, %v", len(page.Items), err)
 	}
@@ -206,7 +168,7 @@ func TestFeedWaits(t *testing.T) {
 	}
 	got := make(chan answer, 1)
 	go func() {
-		page, err := e.Feed(testContext(t), engine.FeedQuery{After: s.place, Wait: 30 * time.Second})
+		page, err := e.Feed(t.Context(), engine.FeedQuery{After: s.place, Wait: 30 * time.Second})
 		got <- answer{page, err}
 	}()
 	b := bookFor(t, e, "ada", id, "A-3")
@@ -218,18 +180,14 @@ func TestFeedWaits(t *testing.T) {
 	if page := s.read(10, time.Millisecond); len(page.Items) != 0 || page.More {
 		t.Errorf("nothing changed, and it told %+v", page)
 	}
-	ctx, cancel := context.WithCancel(testContext(t))
+	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := e.Feed(ctx, engine.FeedQuery{After: s.place, Wait: 30 * time.Second}); !errors.Is(err, context.Canceled) {
-		t.Errorf("who was called off: %v", err)
-	}
+	wantIs(t, "who was called off", errOf(e.Feed(ctx, engine.FeedQuery{After: s.place, Wait: 30 * time.Second})), context.Canceled)
 	go func() {
-		_, err := e.Feed(testContext(t), engine.FeedQuery{After: s.place, Wait: 30 * time.Second})
+		_, err := e.Feed(t.Context(), engine.FeedQuery{After: s.place, Wait: 30 * time.Second})
 		got <- answer{err: err}
 	}()
-	if err := e.Close(); err != nil {
-		t.Error(err)
-	}
+	wantIs(t, "Close", e.Close(), nil)
 	if a := <-got; a.err == nil {
 		t.Error("an engine that was closed had who waits believe that nothing changed")
 	}
@@ -242,7 +200,7 @@ func TestFeedRefuses(t *testing.T) {
 	settled(t, e, []string{id})
 	s := newShop(t, e)
 	s.readAll(10)
-	ctx := testContext(t)
+	ctx := t.Context()
 	for field, q := range map[string]engine.FeedQuery{
 		"limit": {Limit: 1001}, "wait": {Wait: 31 * time.Second}, "after": {After: "nowhere"},
 	} {
@@ -258,9 +216,7 @@ func TestFeedRefuses(t *testing.T) {
 	other, _ := open(t, engine.Config{Groups: 3})
 	_, err := other.Feed(ctx, engine.FeedQuery{After: s.place})
 	wantInvalid(t, "a place of another number of groups", err, "after")
-	if _, err := e.Feed(ctx, engine.FeedQuery{After: engine.FeedAhead(s.place, 5)}); !errors.Is(err, engine.ErrFeedReset) {
-		t.Errorf("a place that nobody has been at: %v", err)
-	}
+	wantIs(t, "a place that nobody has been at", errOf(e.Feed(ctx, engine.FeedQuery{After: engine.FeedAhead(s.place, 5)})), engine.ErrFeedReset)
 	if page, err := e.Feed(engine.WithConsistency(ctx, engine.Local), engine.FeedQuery{After: engine.FeedAhead(s.place, 5)}); err != nil || page.Next != engine.FeedAhead(s.place, 5) {
 		t.Errorf("one who asks this replica alone, of what it may not have yet: %+v, %v", page, err)
 	}
@@ -279,9 +235,7 @@ func TestFeedReset(t *testing.T) {
 	settled(t, e, []string{id})
 	r, _ := restore(t, raw, engine.RestoreOptions{})
 	for _, place := range []string{s.place, engine.FeedAhead(s.place, 1)} {
-		if _, err := r.Feed(testContext(t), engine.FeedQuery{After: place}); !errors.Is(err, engine.ErrFeedReset) {
-			t.Errorf("a place of before the restore: %v", err)
-		}
+		wantIs(t, "a place of before the restore", errOf(r.Feed(t.Context(), engine.FeedQuery{After: place})), engine.ErrFeedReset)
 	}
 	again := newShop(t, r)
 	again.readAll(10)

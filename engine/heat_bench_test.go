@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/enginetest"
 )
 
 // BenchmarkHeat measures what counting contention costs a claim. It makes the same claims on one engine, in
@@ -43,7 +43,7 @@ const (
 type heatHouse struct {
 	b      *testing.B
 	e      *engine.Engine
-	ids    [][]string
+	ids    []string
 	sold   string
 	fresh  string
 	events int
@@ -73,9 +73,7 @@ func benchHeat(b *testing.B, claim func(h *heatHouse, n int) error) {
 // cpuTime returns the processor time that the process has used, in seconds.
 func cpuTime(b *testing.B) float64 {
 	var u syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
-		b.Fatal(err)
-	}
+	noError(b, syscall.Getrusage(syscall.RUSAGE_SELF, &u))
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano()).Seconds()
 }
 
@@ -85,25 +83,10 @@ func median(all []float64) float64 {
 }
 
 func newHeatHouse(b *testing.B) *heatHouse {
-	h := &heatHouse{b: b, ids: make([][]string, heatRound)}
-	h.e, _ = open(b, engine.Config{Groups: 1})
-	c := &chart.Chart{Name: "bench", Categories: []chart.Category{{Name: "c"}}}
-	for s := range heatRound / 500 {
-		section := chart.Section{Name: fmt.Sprint(s)}
-		for r := range 20 {
-			row := chart.Row{Name: fmt.Sprint(r)}
-			for n := range 25 {
-				id := fmt.Sprintf("%d-%d-%d", s, r, n)
-				h.ids[s*500+r*25+n] = []string{id}
-				row.Seats = append(row.Seats, chart.Seat{SeatID: id, Number: fmt.Sprint(n), Category: "c"})
-			}
-			section.Rows = append(section.Rows, row)
-		}
-		c.Sections = append(c.Sections, section)
-	}
-	if _, _, err := h.e.PutChart(context.Background(), "bench", c); err != nil {
-		b.Fatal(err)
-	}
+	c := enginetest.Chart(enginetest.Layout{Seats: heatRound, PerRow: 25, PerSection: 500})
+	h := &heatHouse{b: b, ids: idsOf(c)}
+	h.e, _ = open(b, engine.Config{Dir: b.TempDir(), Groups: 1})
+	putChart(b, h.e, "bench", c)
 	h.open()
 	h.sold = h.fresh
 	h.run(func(h *heatHouse, n int) error { return h.claim(h.sold, n) })
@@ -113,15 +96,12 @@ func newHeatHouse(b *testing.B) *heatHouse {
 // open creates an event with free seats.
 func (h *heatHouse) open() {
 	h.events++
-	ev, err := h.e.CreateEvent(context.Background(), engine.EventSpec{VenueID: fmt.Sprint("v", h.events), EventDate: "2027-01-01", ChartID: "bench"})
-	if err != nil {
-		h.b.Fatal(err)
-	}
+	ev := must(h.e.CreateEvent(context.Background(), engine.EventSpec{VenueID: fmt.Sprint("v", h.events), EventDate: "2027-01-01", ChartID: "bench"}))(h.b)
 	h.fresh = ev.EventID
 }
 
 func (h *heatHouse) claim(event string, seat int) error {
-	_, err := h.e.Hold(context.Background(), engine.HoldRequest{EventID: event, SeatIDs: h.ids[seat], HolderID: "holder-12", TTL: time.Hour})
+	_, err := h.e.Hold(context.Background(), engine.HoldRequest{EventID: event, SeatIDs: h.ids[seat : seat+1], HolderID: "holder-12", TTL: time.Hour})
 	return err
 }
 

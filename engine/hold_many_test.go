@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
 )
 
 // manySeats returns a request for each seat.
@@ -56,21 +57,21 @@ func TestHoldMany(t *testing.T) {
 		rs = append(rs, keyed(c.r))
 	}
 	rs[len(rs)-3].HolderID = "bob"
-	got := e.HoldMany(testContext(t), rs)
+	got := e.HoldMany(t.Context(), rs)
 	if len(got) != len(rs) {
 		t.Fatalf("%d results of %d requests", len(got), len(rs))
 	}
 	for i, c := range all {
 		h, err := got[i].Hold, got[i].Err
 		if c.err != nil {
-			wantErr(t, c.name, err, c.err, engine.OutcomeNotApplied)
+			wantRefusal(t, c.name, err, c.err)
 			continue
 		}
 		if err != nil || len(h.SeatIDs) != len(c.seats) || !slices.Equal(h.SeatIDs, c.seats) && c.seats[0] != "?" {
 			t.Errorf("%s: %+v, %v", c.name, h, err)
 			continue
 		}
-		read, err := e.HoldByID(testContext(t), h.HoldID)
+		read, err := e.HoldByID(t.Context(), h.HoldID)
 		slices.Sort(h.SeatIDs)
 		if err != nil || read.Status != engine.HoldHeld || !slices.Equal(read.SeatIDs, h.SeatIDs) || read.FencingToken != h.FencingToken || read.HolderID != rs[i].HolderID || read.Mode != h.Mode {
 			t.Errorf("%s: %+v reads as %+v, %v", c.name, h, read, err)
@@ -80,7 +81,7 @@ func TestHoldMany(t *testing.T) {
 		}
 	}
 	// The same call again gives the first answers.
-	for i, r := range e.HoldMany(testContext(t), rs) {
+	for i, r := range e.HoldMany(t.Context(), rs) {
 		if holdID(r) != holdID(got[i]) || (r.Err == nil) != (got[i].Err == nil) {
 			t.Errorf("%s again: %+v, %v", all[i].name, r.Hold, r.Err)
 		}
@@ -99,12 +100,12 @@ func holdID(r engine.HoldResult) string {
 // request gets its first answer.
 func TestHoldManyOneSeat(t *testing.T) {
 	t.Parallel()
-	for _, replicas := range []int{1, 3} {
+	withReplicas(t, func(t *testing.T, replicas int) {
 		e, id := open(t, engine.Config{Replicas: replicas, Groups: 1})
 		for _, seat := range seatIDs(3, 3) {
 			rs := manySeats(id, slices.Repeat([]string{seat}, 10)...)
 			rs = append(rs, rs...)
-			got := e.HoldMany(testContext(t), rs)
+			got := e.HoldMany(t.Context(), rs)
 			wins := 0
 			for i, r := range got {
 				switch {
@@ -121,7 +122,7 @@ func TestHoldManyOneSeat(t *testing.T) {
 				t.Errorf("%s was granted %d times", seat, wins)
 			}
 		}
-	}
+	})
 }
 
 // TestHoldManyLarge: a call has requests for more seats than are looked up or proposed together, of events with two
@@ -129,14 +130,9 @@ func TestHoldManyOneSeat(t *testing.T) {
 func TestHoldManyLarge(t *testing.T) {
 	t.Parallel()
 	e, house := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{})
-	ctx := testContext(t)
-	if _, _, err := e.PutChart(ctx, "large", smallChart(26)); err != nil {
-		t.Fatal(err)
-	}
-	large, err := e.CreateEvent(ctx, engine.EventSpec{VenueID: "large", EventDate: "2099-07-01", ChartID: "large"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	ctx := t.Context()
+	putChart(t, e, "large", smallChart(26))
+	large := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "large", EventDate: "2099-07-01", ChartID: "large"}))(t)
 	var rs []engine.HoldRequest
 	var errs []error
 	add := func(err error, event string, seats ...string) {
@@ -185,29 +181,27 @@ func TestHoldManyLarge(t *testing.T) {
 func TestHoldManyNothing(t *testing.T) {
 	t.Parallel()
 	e, id := open(t, engine.Config{Groups: 1})
-	if got := e.HoldMany(testContext(t), nil); len(got) != 0 {
+	if got := e.HoldMany(t.Context(), nil); len(got) != 0 {
 		t.Errorf("%d results of no requests", len(got))
 	}
-	over, cancel := context.WithCancel(testContext(t))
+	over, cancel := context.WithCancel(t.Context())
 	cancel()
 	for _, r := range e.HoldMany(over, manySeats(id, "A-1", "A-2")) {
-		wantErr(t, "a context that has ended", r.Err, context.Canceled, engine.OutcomeNotApplied)
+		wantRefusal(t, "a context that has ended", r.Err, context.Canceled)
 	}
 	var none context.Context
 	for _, r := range e.HoldMany(none, manySeats(id, "A-1", "A-2")) {
 		wantInvalid(t, "no context", r.Err, "ctx")
 	}
-	for i, r := range e.HoldMany(testContext(t), make([]engine.HoldRequest, 3)) {
+	for i, r := range e.HoldMany(t.Context(), make([]engine.HoldRequest, 3)) {
 		wantInvalid(t, fmt.Sprint("request ", i), r.Err, "event_id")
 	}
 	if ev := readCounts(t, e, id); ev.Seats.Held != 0 {
 		t.Errorf("%d seats are held", ev.Seats.Held)
 	}
-	if err := e.Close(); err != nil {
-		t.Fatal(err)
-	}
-	for _, r := range e.HoldMany(testContext(t), manySeats(id, "A-1", "A-2")) {
-		wantErr(t, "a closed engine", r.Err, engine.ErrClosed, engine.OutcomeNotApplied)
+	noError(t, e.Close())
+	for _, r := range e.HoldMany(t.Context(), manySeats(id, "A-1", "A-2")) {
+		wantRefusal(t, "a closed engine", r.Err, engine.ErrClosed)
 	}
 }
 
@@ -216,11 +210,11 @@ func TestHoldManyOverload(t *testing.T) {
 	t.Parallel()
 	e, id := open(t, engine.Config{Groups: 1, MaxInFlight: 4})
 	granted := 0
-	for _, r := range e.HoldMany(testContext(t), manySeats(id, seatIDs(3, 9)...)) {
+	for _, r := range e.HoldMany(t.Context(), manySeats(id, seatIDs(3, 9)...)) {
 		if r.Err == nil {
 			granted++
 		} else {
-			wantErr(t, "too many requests", r.Err, engine.ErrOverloaded, engine.OutcomeNotApplied)
+			wantRefusal(t, "too many requests", r.Err, engine.ErrOverloaded)
 		}
 	}
 	if ev := readCounts(t, e, id); granted == 0 || ev.Seats.Held != granted {
@@ -256,9 +250,7 @@ func TestHoldAsync(t *testing.T) {
 			}
 		})
 	}
-	if err := e.Close(); err != nil {
-		t.Error(err)
-	}
+	wantIs(t, "Close", e.Close(), nil)
 	open.Wait()
 	if len(answers) != calls*20 {
 		t.Errorf("%d of %d requests were answered", len(answers), calls*20)
@@ -273,9 +265,9 @@ func TestHoldAsync(t *testing.T) {
 			t.Errorf("%s was granted %d times", seat, n)
 		}
 	}
-	e.HoldAsync(testContext(t), manySeats(id, "A-1"), nil)
+	e.HoldAsync(t.Context(), manySeats(id, "A-1"), nil)
 	open.Add(2)
-	e.HoldAsync(testContext(t), manySeats(id, "A-1", "A-2"), func(int, engine.HoldResult) {
+	e.HoldAsync(t.Context(), manySeats(id, "A-1", "A-2"), func(int, engine.HoldResult) {
 		open.Done()
 		panic("a panic in one answer must not keep the others back")
 	})
@@ -287,7 +279,7 @@ func TestHoldAsync(t *testing.T) {
 func TestHoldManyAtAllNodes(t *testing.T) {
 	t.Parallel()
 	nodes := openCluster(t, 2)
-	ctx := testContext(t)
+	ctx := t.Context()
 	ids := []string{newEvent(t, nodes[0], "2027-05-01"), newEvent(t, nodes[0], "2027-05-02")}
 	seats := seatIDs(3, 10)
 	var mu sync.Mutex
@@ -329,9 +321,7 @@ func TestHoldManyAtAllNodes(t *testing.T) {
 		}
 	}
 	for i, e := range nodes {
-		if err := errors.Join(e.ReleaseMany(ctx, releases[i*len(releases)/3:(i+1)*len(releases)/3])...); err != nil {
-			t.Error(err)
-		}
+		wantIs(t, "Join", errors.Join(e.ReleaseMany(ctx, releases[i*len(releases)/3:(i+1)*len(releases)/3])...), nil)
 	}
 	for _, r := range nodes[0].HoldMany(ctx, append(manySeats(ids[0], seats...), manySeats(ids[1], seats...)...)) {
 		if r.Err != nil {
@@ -345,9 +335,72 @@ func TestHoldManyAtAllNodes(t *testing.T) {
 func TestClaimsAllocateLittle(t *testing.T) {
 	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{})
 	hold(t, e, ids[0], "A-1")
-	ctx := testContext(t)
+	ctx := t.Context()
 	rs := slices.Repeat([]engine.HoldRequest{{EventID: ids[0], SeatIDs: []string{"A-1"}, HolderID: "bob", IdempotencyKey: "again"}}, 256)
 	eventually(t, "lost claims allocate little more than their errors", func() bool {
 		return testing.AllocsPerRun(20, func() { e.HoldMany(ctx, rs) }) < 1.5*float64(len(rs))
 	})
+}
+
+// TestReleaseMany: each release of a call has the error that Release would return, and the others take effect, also in all groups
+// of a hold over several events.
+func TestReleaseMany(t *testing.T) {
+	t.Parallel()
+	everyPlace(t, func(t *testing.T, e *engine.Engine, ids []string, _ *enginetest.Clock) {
+		ctx := t.Context()
+		several := must(e.Hold(ctx, engine.HoldRequest{HolderID: "ada", Items: items(ids, "A-1")}))(t)
+		lease := must(e.Hold(ctx, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-2"}, HolderID: "ada", Mode: engine.ModeLease}))(t)
+		booked := hold(t, e, ids[1], "A-2")
+		book(t, e, booked)
+		all := []struct {
+			r   engine.ReleaseRequest
+			err error
+		}{
+			{engine.ReleaseRequest{HoldID: hold(t, e, ids[0], "A-3").HoldID}, nil},
+			{engine.ReleaseRequest{HoldID: several.HoldID}, nil},
+			{engine.ReleaseRequest{HoldID: lease.HoldID}, engine.ErrTokenRequired},
+			{engine.ReleaseRequest{HoldID: lease.HoldID, FencingToken: lease.FencingToken + 1}, engine.ErrStaleFencingToken},
+			{engine.ReleaseRequest{HoldID: booked.HoldID}, engine.ErrAlreadyBooked},
+			{engine.ReleaseRequest{HoldID: hold(t, e, ids[2], "A-3").HoldID, IdempotencyKey: "once"}, nil},
+			{engine.ReleaseRequest{HoldID: "hold_none"}, engine.ErrUnknownHold},
+			{engine.ReleaseRequest{}, engine.ErrUnknownHold},
+		}
+		var rs []engine.ReleaseRequest
+		for _, c := range all {
+			rs = append(rs, c.r)
+		}
+		for range 2 { // to release again is no error
+			for i, err := range e.ReleaseMany(ctx, rs) {
+				if !errors.Is(err, all[i].err) {
+					t.Errorf("release %d: %v, want %v", i, err, all[i].err)
+				}
+			}
+		}
+		for _, id := range ids {
+			hold(t, e, id, "A-1")
+		}
+		hold(t, e, ids[0], "A-3")
+		hold(t, e, ids[2], "A-3")
+		wantIs(t, "the seat of the lease", errOf(e.Hold(ctx, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-2"}, HolderID: "bob"})), engine.ErrSeatsUnavailable)
+	})
+}
+
+// TestReleaseManyNothing: a call that cannot release anything says so for each request.
+func TestReleaseManyNothing(t *testing.T) {
+	t.Parallel()
+	e, id := open(t, engine.Config{Groups: 1})
+	rs := []engine.ReleaseRequest{{HoldID: hold(t, e, id, "A-1").HoldID}, {}}
+	over, cancel := context.WithCancel(t.Context())
+	cancel()
+	for _, errs := range [][]error{e.ReleaseMany(over, rs), (*engine.Engine)(nil).ReleaseMany(t.Context(), rs)} {
+		if len(errs) != len(rs) || slices.Contains(errs, nil) {
+			t.Errorf("%v", errs)
+		}
+	}
+	if errs := e.ReleaseMany(t.Context(), nil); len(errs) != 0 {
+		t.Errorf("no requests: %v", errs)
+	}
+	if h, err := e.HoldByID(t.Context(), rs[0].HoldID); err != nil || h.Status != engine.HoldHeld {
+		t.Errorf("%+v, %v", h, err)
+	}
 }

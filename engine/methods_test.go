@@ -3,11 +3,19 @@ package engine_test
 import (
 	"context"
 	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"math"
+	"math/rand/v2"
+	"os"
 	"reflect"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
@@ -79,7 +87,7 @@ func callAll(t *testing.T, what string, e *engine.Engine, ctx context.Context, b
 // TestNothingGiven: functions and methods outside Engine refuse missing arguments without a panic.
 func TestNothingGiven(t *testing.T) {
 	t.Parallel()
-	ctx := testContext(t)
+	ctx := t.Context()
 	e, _ := open(t, engine.Config{Groups: 1})
 	_, _, err := e.PutChart(ctx, "club", nil)
 	wantInvalid(t, "no chart", err, "chart")
@@ -107,7 +115,7 @@ func TestOddMethods(t *testing.T) {
 	for _, method := range []string{"", "a:b", strings.Repeat("m", 33)} {
 		r := bookRequest(h, "")
 		r.PaymentMethod = method
-		_, err := e.Book(testContext(t), r)
+		_, err := e.Book(t.Context(), r)
 		wantInvalid(t, method, err, "payment.method")
 	}
 	book(t, e, h)
@@ -120,10 +128,7 @@ var withoutContext = []string{"ClusterStatus", "Heat", "HeatFrames", "HeatViewer
 func TestWithoutContext(t *testing.T) {
 	t.Parallel()
 	var none context.Context
-	e, err := engine.Open(none, engine.Config{Dir: t.TempDir(), Groups: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
+	e := must(engine.Open(none, engine.Config{Dir: t.TempDir(), Groups: 1}))(t)
 	defer e.Close()
 	for _, c := range callAll(t, "nil context", e, none, "Close") {
 		if slices.Contains(withoutContext, c.name) && c.err != nil && strings.Contains(c.err.Error(), "ctx") {
@@ -136,7 +141,7 @@ func TestWithoutContext(t *testing.T) {
 // with wrong arguments, before Open or after Close. Reflection finds the methods.
 func TestEveryMethod(t *testing.T) {
 	t.Parallel()
-	ctx := testContext(t)
+	ctx := t.Context()
 	for what, e := range map[string]*engine.Engine{"nil": nil, "nobody opened it": {}} {
 		for _, c := range callAll(t, what, e, ctx) {
 			if c.fails && c.err == nil {
@@ -163,9 +168,7 @@ func TestEveryMethod(t *testing.T) {
 		}
 	}
 
-	if err := e.Close(); err != nil {
-		t.Fatal(err)
-	}
+	noError(t, e.Close())
 	for _, c := range callAll(t, "closed", e, ctx, "Close") {
 		if c.fails && !errors.Is(c.err, engine.ErrClosed) {
 			t.Errorf("%s of a closed engine: %v", c.name, c.err)
@@ -173,5 +176,149 @@ func TestEveryMethod(t *testing.T) {
 	}
 	if err := e.Close(); err != nil || e.Status() != nil {
 		t.Errorf("closed twice: %v, %v", err, e.Status())
+	}
+}
+
+// randomArgs generates arguments from a careless caller: zero values, too many elements, and existing names in
+// wrong places.
+type randomArgs struct {
+	*rand.Rand
+	names   []string
+	fitting map[string][]string // by field: the usual values, so that some calls get past the first checks
+}
+
+func (w *randomArgs) fill(v reflect.Value, names []string, deep int) {
+	if w.IntN(4) == 0 || deep == 0 {
+		return // it stays zero
+	}
+	switch v.Kind() {
+	case reflect.Pointer:
+		v.Set(reflect.New(v.Type().Elem()))
+		w.fill(v.Elem(), names, deep-1)
+	case reflect.Struct:
+		w.fillFields(v, deep)
+	case reflect.Slice:
+		v.Set(reflect.MakeSlice(v.Type(), 1+w.IntN(3), 4))
+		for i := range v.Len() {
+			w.fill(v.Index(i), names, deep-1)
+		}
+	case reflect.Map:
+		v.Set(reflect.MakeMap(v.Type()))
+		key, value := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
+		w.fill(key, names, deep-1)
+		w.fill(value, names, deep-1)
+		v.SetMapIndex(key, value)
+	case reflect.String:
+		v.SetString(names[w.IntN(len(names))])
+	case reflect.Bool:
+		v.SetBool(true)
+	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
+		v.SetInt([]int64{1, -1, 3, 1000, math.MaxInt64, math.MinInt64}[w.IntN(6)])
+	case reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
+		v.SetUint([]uint64{1, 2, 1000, math.MaxUint64}[w.IntN(4)])
+	case reflect.Float64:
+		v.SetFloat([]float64{1, -1, math.NaN(), math.Inf(1)}[w.IntN(4)])
+	case reflect.Interface:
+		if v.Type() == reflect.TypeFor[io.Writer]() {
+			v.Set(reflect.ValueOf(io.Discard))
+		}
+	}
+}
+
+func (w *randomArgs) fillFields(v reflect.Value, deep int) {
+	if t, ok := v.Addr().Interface().(*time.Time); ok {
+		*t = time.Unix(w.Int64(), 0)
+		return
+	}
+	for i := range v.NumField() {
+		f, names := v.Type().Field(i), w.names
+		if fit := w.fitting[f.Name]; fit != nil && w.IntN(4) > 0 {
+			names = fit
+		}
+		if f.IsExported() {
+			w.fill(v.Field(i), names, deep-1)
+		}
+	}
+}
+
+// arguments returns random arguments for a method, with ctx as its context.
+func (w *randomArgs) arguments(m reflect.Type, ctx context.Context) (args []reflect.Value) {
+	for k := range m.NumIn() {
+		in := reflect.New(m.In(k)).Elem()
+		if in.Type() == reflect.TypeFor[context.Context]() {
+			in.Set(reflect.ValueOf(ctx))
+		} else {
+			w.fill(in, w.names, 6)
+		}
+		args = append(args, in)
+	}
+	return args
+}
+
+// TestAnyArguments: no arguments make a method panic, on any goroutine.
+func TestAnyArguments(t *testing.T) {
+	t.Parallel()
+	e, id := open(t, engine.Config{Groups: 2})
+	h := hold(t, e, id, "A-1")
+	sold := book(t, e, hold(t, e, id, "A-2"))
+	w := randomArgs{
+		names: []string{"", id, "hall", "A-1", "stalls", h.HoldID, sold.BookingID, "sandbox", "EUR", "ada", "2027-05-01", "direct", "\xff\x00", "ü", "null", "{}"},
+		fitting: map[string][]string{
+			"VenueID": {"club"}, "EventDate": {"2027-05-01", "2028-02-29"}, "ShowTime": {"", "19:30"}, "ChartID": {"hall"}, "HolderID": {"ada", "bob"},
+			"SeatIDs": {"A-1", "A-3", "A-4", "A-5", "A-6"}, "PaymentMethod": {"sandbox"}, "Currency": {"EUR"}, "IdempotencyKey": {"", "1", "2"}, "Channel": {"", "vip"},
+			"EventID": {id, "club:2027-05-01"}, "HoldID": {h.HoldID}, "BookingID": {sold.BookingID},
+		},
+	}
+	v := reflect.ValueOf(e)
+	for seed := range uint64(200) {
+		w.Rand = rand.New(rand.NewPCG(seed, 11))
+		for i := range v.NumMethod() {
+			if m := v.Type().Method(i); m.Name != "Close" && !ofTests(m) {
+				ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
+				args := w.arguments(v.Method(i).Type(), ctx)
+				if p := panicOf(v.Method(i), args); p != "" {
+					t.Fatalf("seed %d: %s(%+v) panics: %s", seed, m.Name, args, p)
+				}
+				cancel()
+			}
+		}
+	}
+	wantIs(t, "the engine has ended", e.Err(), nil)
+}
+
+func panicOf(m reflect.Value, args []reflect.Value) (p string) {
+	defer func() {
+		if v := recover(); v != nil {
+			p = fmt.Sprintf("%v\n%s", v, debug.Stack())
+		}
+	}()
+	if m.Type().IsVariadic() {
+		m.CallSlice(args)
+	} else {
+		m.Call(args)
+	}
+	return ""
+}
+
+var update = flag.Bool("update", false, "rewrite the golden files")
+
+// TestErrorsCount: errors about seats are correct sentences for one seat and for several.
+func TestErrorsCount(t *testing.T) {
+	t.Parallel()
+	a, b := engine.SeatConflict{SeatID: "A-1", Status: engine.SeatHeld}, engine.SeatConflict{SeatID: "A-2", Status: engine.SeatBooked}
+	got := errors.Join(
+		&engine.SeatsUnavailableError{EventID: "e", Conflicts: []engine.SeatConflict{a}},
+		&engine.SeatsUnavailableError{EventID: "e", Conflicts: []engine.SeatConflict{a, b}},
+		&engine.SeatsUnavailableError{EventID: "e", Areas: []engine.AreaConflict{{AreaID: "pit", Left: 1}}},
+		&engine.VersionConflictError{EventID: "e", Seats: make([]engine.SeatAt, 1)},
+		&engine.VersionConflictError{EventID: "e", Seats: make([]engine.SeatAt, 2)},
+		&engine.LimitError{EventID: "e", Limit: 6, Has: 5},
+	).Error() + "\n"
+	const golden = "testdata/errors.golden"
+	if *update {
+		noError(t, os.WriteFile(golden, []byte(got), 0o644))
+	}
+	if want := string(must(os.ReadFile(golden))(t)); got != want {
+		t.Errorf("got\n%swant (-update accepts the change)\n%s", got, want)
 	}
 }

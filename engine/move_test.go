@@ -17,7 +17,7 @@ import (
 func hall(t *testing.T) (*engine.Engine, string, *provider) {
 	t.Helper()
 	p := newProvider()
-	e := enginetest.Open(t, enginetest.WithConfig(engine.Config{Payments: map[string]payment.Provider{"sandbox": p}}))
+	e := enginetest.Open(t, enginetest.WithConfig(engine.Config{Payments: sandbox(p)}))
 	return e, enginetest.Hall(t, e), p
 }
 
@@ -35,26 +35,26 @@ func TestMoveToSeatsOfTheSamePrice(t *testing.T) {
 	b := book(t, e, hold(t, e, id, "A-1", "A-2"))
 	awaitMoney(t, e, b.BookingID, engine.PaymentCaptured) // or the capture could be the newest change in the feed
 	r := engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-1": "A-2", "A-2": "A-3"}, IdempotencyKey: "one"}
-	moved, err := e.MoveBooking(testContext(t), r)
+	moved, err := e.MoveBooking(t.Context(), r)
 	if err != nil || places(moved) != "[A-2 A-3]" || moved.BookingID != b.BookingID || moved.Amount.Amount != 12000 || len(moved.Tickets) != 2 {
 		t.Fatalf("%+v, %v", moved, err)
 	}
-	if again, err := e.MoveBooking(testContext(t), r); err != nil || places(again) != places(moved) {
+	if again, err := e.MoveBooking(t.Context(), r); err != nil || places(again) != places(moved) {
 		t.Errorf("repeated: %+v, %v", again, err)
 	}
 	r.Seats = map[string]string{"A-2": "B-1"}
-	_, err = e.MoveBooking(testContext(t), r)
-	wantErr(t, "other seats with the same key", err, engine.ErrIdempotencyMismatch, engine.OutcomeNotApplied)
+	_, err = e.MoveBooking(t.Context(), r)
+	wantRefusal(t, "other seats with the same key", err, engine.ErrIdempotencyMismatch)
 	free := hold(t, e, id, "A-1") // the seat that was given back
-	_, err = e.MoveBooking(testContext(t), engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-2": "B-1", "A-3": "A-1"}})
+	_, err = e.MoveBooking(t.Context(), engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-2": "B-1", "A-3": "A-1"}})
 	var taken *engine.SeatsUnavailableError
 	if !errors.As(err, &taken) || len(taken.Conflicts) != 1 || taken.Conflicts[0].SeatID != "A-1" {
 		t.Errorf("a seat that %s has: %v", free.HolderID, err)
 	}
-	if now, err := e.BookingByID(testContext(t), b.BookingID); err != nil || places(now) != "[A-2 A-3]" || p.count("refund") != 0 {
+	if now, err := e.BookingByID(t.Context(), b.BookingID); err != nil || places(now) != "[A-2 A-3]" || p.count("refund") != 0 {
 		t.Errorf("%+v, %v", now, err)
 	}
-	feed, err := e.Feed(testContext(t), engine.FeedQuery{})
+	feed, err := e.Feed(t.Context(), engine.FeedQuery{})
 	if err != nil || len(feed.Items) != 1 || feed.Items[0].Type != "booking.moved" {
 		t.Errorf("%+v, %v", feed, err)
 	}
@@ -66,15 +66,15 @@ func TestMoveToCheaperPlacesRefunds(t *testing.T) {
 	h := hold(t, e, id, "A-1", "A-2")
 	b := book(t, e, h)
 	awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
-	moved, err := e.MoveBooking(testContext(t), engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-1": "pit"}})
+	moved, err := e.MoveBooking(t.Context(), engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-1": "pit"}})
 	if err != nil || places(moved) != "[A-2] pit 1" || moved.Refunded == nil || moved.Refunded.Amount != 3000 || p.charge(t, h).Refunded != 3000 {
 		t.Fatalf("%+v, %v", moved, err)
 	}
 	// Back to the seat that was there before: the difference is paid again, as a payment of its own.
 	back := engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"pit": "A-1"}, IdempotencyKey: "back"}
-	_, err = e.MoveBooking(testContext(t), back)
+	_, err = e.MoveBooking(t.Context(), back)
 	var due *engine.PaymentRequiredError
-	if !errors.As(err, &due) || due.Amount != (engine.Money{Amount: 3000, Currency: "EUR"}) || engine.OutcomeOf(err) != engine.OutcomeNotApplied {
+	if !errors.As(err, &due) || due.Amount != euros(3000) || engine.OutcomeOf(err) != engine.OutcomeNotApplied {
 		t.Fatalf("without a payment: %v", err)
 	}
 	back.PaymentMethod, back.PaymentOptions = "sandbox", json.RawMessage(`{"method":"sandbox"}`)
@@ -83,21 +83,21 @@ func TestMoveToCheaperPlacesRefunds(t *testing.T) {
 		charged = c.Reference
 		return p.Sandbox.Authorize(ctx, c)
 	}
-	moved, err = e.MoveBooking(testContext(t), back)
+	moved, err = e.MoveBooking(t.Context(), back)
 	if err != nil || places(moved) != "[A-1 A-2]" || moved.Amount.Amount != 15000 || moved.Refunded.Amount != 3000 || moved.PaymentStatus != engine.PaymentCaptured {
 		t.Fatalf("%+v, %v", moved, err)
 	}
-	if again, err := e.MoveBooking(testContext(t), back); err != nil || places(again) != places(moved) || p.count("authorize") != 2 {
+	if again, err := e.MoveBooking(t.Context(), back); err != nil || places(again) != places(moved) || p.count("authorize") != 2 {
 		t.Errorf("repeated: %+v, %v; provider was told %v", again, err, p.callList())
 	}
-	if difference, err := e.HoldByID(testContext(t), charged); err != nil || difference.BookingID != b.BookingID || difference.Payment.BookingID != b.BookingID {
+	if difference, err := e.HoldByID(t.Context(), charged); err != nil || difference.BookingID != b.BookingID || difference.Payment.BookingID != b.BookingID {
 		t.Errorf("the provider knows the difference by the hold %+v, %v", difference, err)
 	}
-	all, err := e.Bookings(testContext(t), engine.BookingQuery{EventID: id})
+	all, err := e.Bookings(t.Context(), engine.BookingQuery{EventID: id})
 	if err != nil || len(all.Items) != 1 {
 		t.Errorf("%+v, %v", all, err)
 	}
-	whole, err := e.CancelBooking(testContext(t), engine.CancelRequest{BookingID: b.BookingID})
+	whole, err := e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID})
 	if err != nil || whole.Status != engine.BookingCancelled {
 		t.Fatalf("%+v, %v", whole, err)
 	}
@@ -111,7 +111,7 @@ func TestMoveToCheaperPlacesRefunds(t *testing.T) {
 func TestMoveWithADeclinedCardChangesNothing(t *testing.T) {
 	t.Parallel()
 	e, id, p := hall(t)
-	h, err := e.Hold(testContext(t), keyed(engine.HoldRequest{EventID: id, HolderID: "ada", Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 2}}}))
+	h, err := e.Hold(t.Context(), keyed(engine.HoldRequest{EventID: id, HolderID: "ada", Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 2}}}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -121,10 +121,10 @@ func TestMoveWithADeclinedCardChangesNothing(t *testing.T) {
 		PaymentMethod: "sandbox", PaymentOptions: json.RawMessage(`{"method":"sandbox","outcome":"decline"}`),
 	}
 	for range 2 {
-		_, err = e.MoveBooking(testContext(t), r)
-		wantErr(t, "a declined card", err, engine.ErrPaymentDeclined, engine.OutcomeNotApplied)
+		_, err = e.MoveBooking(t.Context(), r)
+		wantRefusal(t, "a declined card", err, engine.ErrPaymentDeclined)
 	}
-	if now, err := e.BookingByID(testContext(t), b.BookingID); err != nil || places(now) != "[] pit 2" || now.Amount.Amount != 6000 || p.count("authorize") != 2 {
+	if now, err := e.BookingByID(t.Context(), b.BookingID); err != nil || places(now) != "[] pit 2" || now.Amount.Amount != 6000 || p.count("authorize") != 2 {
 		t.Errorf("%+v, %v", now, err)
 	}
 	hold(t, e, id, "A-1")
@@ -134,10 +134,7 @@ func TestMoveWithADeclinedCardChangesNothing(t *testing.T) {
 func TestMoveWhoseBookingIsCancelled(t *testing.T) {
 	t.Parallel()
 	e, id, p := hall(t)
-	h, err := e.Hold(testContext(t), keyed(engine.HoldRequest{EventID: id, HolderID: "ada", Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}}))
-	if err != nil {
-		t.Fatal(err)
-	}
+	h := must(e.Hold(t.Context(), keyed(engine.HoldRequest{EventID: id, HolderID: "ada", Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}})))(t)
 	b := book(t, e, h)
 	awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
 	asked, answer := make(chan struct{}), make(chan struct{})
@@ -148,22 +145,20 @@ func TestMoveWhoseBookingIsCancelled(t *testing.T) {
 	}
 	failed := make(chan error)
 	go func() {
-		_, err := e.MoveBooking(testContext(t), engine.MoveRequest{
+		_, err := e.MoveBooking(t.Context(), engine.MoveRequest{
 			BookingID: b.BookingID, Seats: map[string]string{"pit": "A-1"}, PaymentMethod: "sandbox", PaymentOptions: json.RawMessage(`{"method":"sandbox"}`),
 		})
 		failed <- err
 	}()
 	<-asked
-	if _, err := e.CancelBooking(testContext(t), engine.CancelRequest{BookingID: b.BookingID}); err != nil {
-		t.Fatal(err)
-	}
+	must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}))(t)
 	close(answer)
 	if err := <-failed; err == nil {
 		t.Error("the move of a cancelled booking succeeded")
 	}
 	hold(t, e, id, "A-1")
 	eventually(t, "the difference goes back", func() bool {
-		open, err := e.OpenPayments(testContext(t), engine.PaymentQuery{})
+		open, err := e.OpenPayments(t.Context(), engine.PaymentQuery{})
 		return err == nil && len(open.Items) == 0
 	})
 	if calls := p.callList(); !slices.Contains(calls, "refund") && !slices.Contains(calls, "void") {

@@ -12,7 +12,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -23,7 +22,7 @@ import (
 
 func TestOpenRefuses(t *testing.T) {
 	t.Parallel()
-	_, err := engine.Open(testContext(t), engine.Config{})
+	_, err := engine.Open(t.Context(), engine.Config{})
 	wantInvalid(t, "no folder", err, "Dir")
 	for field, cfgs := range map[string][]engine.Config{
 		"Groups":      {{Groups: -1}, {Groups: 65}},
@@ -32,19 +31,17 @@ func TestOpenRefuses(t *testing.T) {
 		"MaxInFlight": {{MaxInFlight: -1}},
 
 		"Payments":            {{Payments: map[string]payment.Provider{}}},
-		`Payments["sandbox"]`: {{Payments: map[string]payment.Provider{"sandbox": nil}}},
+		`Payments["sandbox"]`: {{Payments: sandbox(nil)}},
 	} {
 		for _, cfg := range cfgs {
 			cfg.Dir = t.TempDir()
-			_, err := engine.Open(testContext(t), cfg)
+			_, err := engine.Open(t.Context(), cfg)
 			wantInvalid(t, fmt.Sprintf("%+v", cfg), err, field)
 		}
 	}
 	cfg := engine.Config{Dir: t.TempDir(), Groups: 2, LogStore: engine.LogStoreBolt}
 	e, _ := open(t, cfg)
-	if err := e.Close(); err != nil {
-		t.Fatal(err)
-	}
+	noError(t, e.Close())
 	for _, c := range []struct {
 		field  string
 		change func(*engine.Config)
@@ -55,7 +52,7 @@ func TestOpenRefuses(t *testing.T) {
 	} {
 		other := cfg
 		c.change(&other)
-		_, err := engine.Open(testContext(t), other)
+		_, err := engine.Open(t.Context(), other)
 		wantInvalid(t, "opened as something else", err, c.field)
 	}
 	reopen(t, e, engine.Config{Dir: cfg.Dir}) // settings that are fixed need not be given again
@@ -65,26 +62,23 @@ func TestOpenRefuses(t *testing.T) {
 func tree(t *testing.T, dir string) string {
 	t.Helper()
 	var out strings.Builder
-	err := filepath.Walk(dir, func(path string, info os.FileInfo, err error) error {
+	noError(t, filepath.Walk(dir, func(path string, info os.FileInfo, err error) error {
 		if err == nil && !info.IsDir() && !strings.Contains(path, "time.json") { // its owner writes this file every second
 			fmt.Fprintln(&out, path, info.Mode(), info.Size())
 		}
 		return nil
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	}))
 	return out.String()
 }
 
 func TestDirInUse(t *testing.T) {
 	t.Parallel()
-	for _, replicas := range []int{1, 3} {
+	withReplicas(t, func(t *testing.T, replicas int) {
 		cfg := engine.Config{Dir: t.TempDir(), Groups: 1, Replicas: replicas}
 		e, id := open(t, cfg)
 		before := tree(t, cfg.Dir)
 		for _, other := range []engine.Config{cfg, {Dir: cfg.Dir, Groups: 9}, {Dir: cfg.Dir, Replicas: 5}} {
-			_, err := engine.Open(testContext(t), other)
+			_, err := engine.Open(t.Context(), other)
 			var in *engine.DirInUseError
 			if !errors.As(err, &in) || in.PID != os.Getpid() {
 				t.Errorf("%d replicas: %v", replicas, err)
@@ -94,7 +88,7 @@ func TestDirInUse(t *testing.T) {
 			t.Errorf("the folder in use was\n%sand is\n%s", before, after)
 		}
 		hold(t, e, id, "A-1")
-	}
+	})
 }
 
 // TestFolderInUse: the folder that is in use can also be that of one replica, the target of a restore, or the
@@ -106,18 +100,13 @@ func TestFolderInUse(t *testing.T) {
 	raw := backupOf(t, e)
 	dir := t.TempDir()
 	folder := filepath.Join(dir, "replica-1")
-	if err := os.Mkdir(folder, 0o700); err != nil {
-		t.Fatal(err)
-	}
-	lock, err := disk.LockDir(folder)
-	if err != nil {
-		t.Fatal(err)
-	}
+	noError(t, os.Mkdir(folder, 0o700))
+	lock := must(disk.LockDir(folder))(t)
 	defer lock.Close()
 	for call, err := range map[string]error{
-		"Open":    second(engine.Open(testContext(t), engine.Config{Dir: dir, Groups: 1, Replicas: 3})),
-		"Restore": second(engine.Restore(t.Context(), bytes.NewReader(raw), folder, engine.RestoreOptions{})),
-		"Recover": second(engine.Recover(t.Context(), running.Dir, filepath.Join(t.TempDir(), "new"), engine.RestoreOptions{})),
+		"Open":    errOf(engine.Open(t.Context(), engine.Config{Dir: dir, Groups: 1, Replicas: 3})),
+		"Restore": errOf(engine.Restore(t.Context(), bytes.NewReader(raw), folder, engine.RestoreOptions{})),
+		"Recover": errOf(engine.Recover(t.Context(), running.Dir, filepath.Join(t.TempDir(), "new"), engine.RestoreOptions{})),
 	} {
 		var in *engine.DirInUseError
 		if !errors.As(err, &in) || in.Dir != folder && call != "Recover" || !strings.Contains(err.Error(), in.Error()) {
@@ -130,7 +119,7 @@ func TestFolderInUse(t *testing.T) {
 // be opened again.
 func TestOpenAtOnce(t *testing.T) {
 	t.Parallel()
-	for _, replicas := range []int{1, 3} {
+	withReplicas(t, func(t *testing.T, replicas int) {
 		cfg := engine.Config{Dir: filepath.Join(t.TempDir(), "new"), Groups: 1, Replicas: replicas}
 		var won []*engine.Engine
 		var mu sync.Mutex
@@ -152,27 +141,20 @@ func TestOpenAtOnce(t *testing.T) {
 		if len(won) != 1 {
 			t.Fatalf("%d replicas: %d engines got the folder", replicas, len(won))
 		}
-		if err := won[0].WaitReady(testContext(t)); err != nil {
-			t.Fatal(err)
-		}
+		noError(t, won[0].WaitReady(t.Context()))
 		reopen(t, won[0], cfg)
-	}
+	})
 }
 
 func TestRestartKeepsAll(t *testing.T) {
 	t.Parallel()
-	for _, replicas := range []int{1, 3} {
+	withReplicas(t, func(t *testing.T, replicas int) {
 		cfg := engine.Config{Dir: t.TempDir(), Groups: 2, Replicas: replicas, Registerer: prometheus.NewRegistry()}
 		e, id := open(t, cfg)
-		ctx := testContext(t)
+		ctx := t.Context()
 		held, b := hold(t, e, id, "A-1"), book(t, e, hold(t, e, id, "A-2"))
-		if _, err := e.Block(ctx, engine.BlockRequest{EventID: id, SeatIDs: []string{"C-1"}}); err != nil {
-			t.Fatal(err)
-		}
-		before, err := e.SeatMap(ctx, id, 0)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(e.Block(ctx, engine.BlockRequest{EventID: id, SeatIDs: []string{"C-1"}}))(t)
+		before := must(e.SeatMap(ctx, id, 0))(t)
 		e = reopen(t, e, cfg) // with the same Registerer
 		after, err := e.SeatMap(ctx, id, 0)
 		if err != nil || string(after.Packed) != string(before.Packed) || after.Version != before.Version || after.Epoch != before.Epoch {
@@ -187,37 +169,31 @@ func TestRestartKeepsAll(t *testing.T) {
 		if h := hold(t, e, id, "A-3"); h.FencingToken != held.FencingToken+2 {
 			t.Errorf("token %d after the restart, the last was %d", h.FencingToken, held.FencingToken+1)
 		}
-	}
+	})
 }
 
 // TestDamage changes a byte in a log, and removes the identity file.
 func TestDamage(t *testing.T) {
 	t.Parallel()
-	for _, replicas := range []int{1, 3} {
+	withReplicas(t, func(t *testing.T, replicas int) {
 		cfg := engine.Config{Dir: t.TempDir(), Groups: 1, Replicas: replicas}
 		e, id := open(t, cfg)
 		hold(t, e, id, "A-1")
-		if err := e.Close(); err != nil {
-			t.Fatal(err)
-		}
+		noError(t, e.Close())
 		replica := flipInLog(t, cfg.Dir)
-		_, err := engine.Open(testContext(t), cfg)
+		_, err := engine.Open(t.Context(), cfg)
 		if !errors.Is(err, engine.ErrDamaged) || !strings.Contains(err.Error(), "group 1") || replicas > 1 && !strings.Contains(err.Error(), replica) {
 			t.Errorf("a damaged log: %v", err)
 		} else {
 			t.Log(err)
 		}
-		if err := os.Remove(filepath.Join(cfg.Dir, "engine.json")); err != nil {
-			t.Fatal(err)
-		}
-		_, err = engine.Open(testContext(t), cfg)
-		wantErr(t, "no identity", err, engine.ErrDamaged, engine.OutcomeNotApplied)
-		if err := os.WriteFile(filepath.Join(cfg.Dir, "engine.json"), []byte(`{"node_ids":["../x"],"groups":1,"log_store":"wal"}`), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		_, err = engine.Open(testContext(t), cfg)
-		wantErr(t, "bad identity", err, engine.ErrDamaged, engine.OutcomeNotApplied)
-	}
+		noError(t, os.Remove(filepath.Join(cfg.Dir, "engine.json")))
+		_, err = engine.Open(t.Context(), cfg)
+		wantRefusal(t, "no identity", err, engine.ErrDamaged)
+		noError(t, os.WriteFile(filepath.Join(cfg.Dir, "engine.json"), []byte(`{"node_ids":["../x"],"groups":1,"log_store":"wal"}`), 0o600))
+		_, err = engine.Open(t.Context(), cfg)
+		wantRefusal(t, "bad identity", err, engine.ErrDamaged)
+	})
 }
 
 // flipInLog changes one byte of the event's id in the log of a replica that also has the hold after it, and returns
@@ -248,12 +224,9 @@ func flipInLog(t *testing.T, dir string) (replica string) {
 // TestCloseWhileInside: every pending call gets an answer. Close can be called concurrently and repeatedly.
 func TestCloseWhileInside(t *testing.T) {
 	t.Parallel()
-	for _, replicas := range []int{1, 3} {
+	withReplicas(t, func(t *testing.T, replicas int) {
 		e, id := open(t, engine.Config{Groups: 1, Replicas: replicas})
-		w, err := e.Watch(context.Background(), id, engine.Cursor{Version: 1 << 40})
-		if err != nil {
-			t.Fatal(err)
-		}
+		w := must(e.Watch(context.Background(), id, engine.Cursor{Version: 1 << 40}))(t)
 		defer w.Close()
 		var callers sync.WaitGroup
 		callers.Go(func() {
@@ -281,23 +254,21 @@ func TestCloseWhileInside(t *testing.T) {
 				}
 			})
 		}
-		time.Sleep(20 * time.Millisecond)
+		eventually(t, "claims are in flight", func() bool { return readCounts(t, e, id).Seats.Held > 0 })
 		var closers sync.WaitGroup
 		for range 3 {
 			closers.Go(func() {
-				if err := e.Close(); err != nil {
-					t.Error(err)
-				}
+				wantIs(t, "Close", e.Close(), nil)
 			})
 		}
 		closers.Wait()
 		callers.Wait()
 		<-e.Done()
-		wantErr(t, "Err", e.Err(), engine.ErrClosed, engine.OutcomeNotApplied)
-		wantErr(t, "Ready", e.Ready(), engine.ErrClosed, engine.OutcomeNotApplied)
-		_, err = e.Hold(context.Background(), engine.HoldRequest{EventID: id, SeatIDs: []string{"A-1"}, HolderID: "ada"})
-		wantErr(t, "Hold after Close", err, engine.ErrClosed, engine.OutcomeNotApplied)
-	}
+		wantRefusal(t, "Err", e.Err(), engine.ErrClosed)
+		wantRefusal(t, "Ready", e.Ready(), engine.ErrClosed)
+		_, err := e.Hold(context.Background(), engine.HoldRequest{EventID: id, SeatIDs: []string{"A-1"}, HolderID: "ada"})
+		wantRefusal(t, "Hold after Close", err, engine.ErrClosed)
+	})
 }
 
 func TestCancelledContext(t *testing.T) {
@@ -306,11 +277,11 @@ func TestCancelledContext(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	_, err := e.Hold(ctx, engine.HoldRequest{EventID: id, SeatIDs: []string{"A-1"}, HolderID: "ada"})
-	wantErr(t, "hold", err, context.Canceled, engine.OutcomeNotApplied)
+	wantRefusal(t, "hold", err, context.Canceled)
 	_, err = e.SeatMap(ctx, id, 5)
-	wantErr(t, "map", err, context.Canceled, engine.OutcomeNotApplied)
+	wantRefusal(t, "map", err, context.Canceled)
 	_, err = engine.Open(ctx, engine.Config{Dir: t.TempDir()})
-	wantErr(t, "open", err, engine.ErrStarting, engine.OutcomeNotApplied)
+	wantRefusal(t, "open", err, engine.ErrStarting)
 }
 
 func TestStatus(t *testing.T) {
@@ -330,5 +301,27 @@ func TestStatus(t *testing.T) {
 	})
 	if n := len(e.Status()); n != 9 {
 		t.Errorf("%d replicas", n)
+	}
+}
+
+// TestSetWarning: the program around the engine can add warnings, and take them back.
+func TestSetWarning(t *testing.T) {
+	t.Parallel()
+	e, _ := open(t, engine.Config{})
+	e.SetWarning("b", "Fix b.")
+	e.SetWarning("a", "Look at a.")
+	e.SetWarning("a", "Fix a.")
+	if got := strings.Join(e.Warnings(), " "); got != "Fix a. Fix b." {
+		t.Errorf("%q", got)
+	}
+	status, err := e.ClusterStatus(t.Context())
+	if err != nil || strings.Join(status.Nodes[0].Warnings, " ") != "Fix a. Fix b." {
+		t.Errorf("the cluster's status: %+v, %v", status.Nodes, err)
+	}
+	e.SetWarning("a", "")
+	e.SetWarning("b", "")
+	e.SetWarning("c", "")
+	if got := e.Warnings(); len(got) > 0 {
+		t.Errorf("%q", got)
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net/http"
 	"strings"
 	"sync"
@@ -15,7 +14,6 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/signed"
-	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // withNotices is withProvider with a provider that sends notices through send.
@@ -32,16 +30,11 @@ func withNotices(t *testing.T) (e *engine.Engine, event string, p *provider, sen
 // notices makes the provider send notices. Call it before the provider is used.
 func notices(t *testing.T, p *provider) func(e *engine.Engine, id, charge string, said payment.Payment) (engine.NoticeResult, error) {
 	t.Helper()
-	secret, err := signed.ParseSecret("whsec_" + strings.Repeat("AAEC", 8))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := p.TakeNotices(secret); err != nil {
-		t.Fatal(err)
-	}
+	secret := must(signed.ParseSecret("whsec_" + strings.Repeat("AAEC", 8)))(t)
+	noError(t, p.TakeNotices(secret))
 	return func(e *engine.Engine, id, charge string, said payment.Payment) (engine.NoticeResult, error) {
 		body := payment.SandboxNotice(charge, said)
-		return e.PaymentNotice(testContext(t), "sandbox", signed.Sign([]signed.Secret{secret}, id, time.Now(), body), body)
+		return e.PaymentNotice(t.Context(), "sandbox", signed.Sign([]signed.Secret{secret}, id, time.Now(), body), body)
 	}
 }
 
@@ -74,9 +67,7 @@ func TestNoticeEndsTheWait(t *testing.T) {
 	if res, err := send("n1", h.HoldID, p.charge(t, h)); err != nil || !res.Known || res.Repeated {
 		t.Errorf("%+v, %v", res, err)
 	}
-	if err := <-sold; err != nil {
-		t.Error(err)
-	}
+	noError(t, <-sold)
 	b := readHold(t, e, h.HoldID)
 	awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
 	for range 2 {
@@ -89,6 +80,7 @@ func TestNoticeEndsTheWait(t *testing.T) {
 	}
 }
 
+// stillPending makes a payment pending until done is closed, and signals asked meanwhile.
 func stillPending(p payment.Payment, done <-chan struct{}, asked chan<- struct{}) payment.Payment {
 	select {
 	case <-done:
@@ -108,7 +100,7 @@ func TestPendingTellsTheBuyer(t *testing.T) {
 	t.Parallel()
 	e, id, p, send := withNotices(t)
 	h := hold(t, e, id, "A-1")
-	_, err := e.Book(testContext(t), bookRequest(h, `{"method":"sandbox","outcome":"pending","delay_ms":1}`))
+	_, err := e.Book(t.Context(), bookRequest(h, `{"method":"sandbox","outcome":"pending","delay_ms":1}`))
 	var pending *engine.PaymentPendingError
 	if !errors.As(err, &pending) || !json.Valid(pending.Next) || !errors.Is(err, engine.ErrPaymentPending) || engine.OutcomeOf(err) != engine.OutcomeUnknown {
 		t.Fatalf("%v", err)
@@ -125,29 +117,20 @@ func TestPendingTellsTheBuyer(t *testing.T) {
 // does not know the payments of the others.
 func TestPendingTellsTheBuyerAtAnyNode(t *testing.T) {
 	t.Parallel()
-	m := newMembers(t, "a", "b", "c")
-	var cfgs []engine.Config
-	for _, id := range []string{"a", "b", "c"} {
+	nodes := openCluster(t, 1, func(cfg *engine.Config) {
 		p := newProvider()
 		p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
-			time.Sleep(1500 * time.Millisecond)
+			time.Sleep(1500 * time.Millisecond) // a provider that is slower than a caller's first wait, which is of real time
 			return p.Sandbox.Authorize(ctx, c)
 		}
-		cfg := m.config(id, 3, "a", "b", "c")
-		cfg.Groups, cfg.Payments = 1, map[string]payment.Provider{"sandbox": p}
-		cfgs = append(cfgs, cfg)
-	}
-	nodes := m.open(cfgs...)
-	putHall(t, nodes[0])
-	ev, err := nodes[0].CreateEvent(testContext(t), engine.EventSpec{VenueID: "hall", EventDate: "2027-05-01", ChartID: "hall"})
-	if err != nil {
-		t.Fatal(err)
-	}
+		cfg.Payments = sandbox(p)
+	})
+	ev := hallEvent(t, nodes[0])
 	var wg sync.WaitGroup
 	for i, e := range nodes {
 		wg.Go(func() {
 			h := hold(t, e, ev.EventID, fmt.Sprintf("A-%d", i+1))
-			_, err := e.Book(testContext(t), bookRequest(h, `{"method":"sandbox","outcome":"pending","delay_ms":60000}`))
+			_, err := e.Book(t.Context(), bookRequest(h, `{"method":"sandbox","outcome":"pending","delay_ms":60000}`))
 			var pending *engine.PaymentPendingError
 			if !errors.As(err, &pending) || !json.Valid(pending.Next) {
 				t.Errorf("node %d: %v, and nothing for the buyer's page", i, err)
@@ -169,7 +152,8 @@ func awaits(ctx context.Context, done <-chan struct{}) {
 // captured, and the log forgets the checkout. There is no alarm.
 func TestNoticeIsOvertaken(t *testing.T) {
 	t.Parallel()
-	p, said := newProvider(), &testkit.Text{}
+	p := newProvider()
+	logger, said := newLog()
 	notify := notices(t, p)
 	var once sync.Once
 	asked, told, taken := make(chan struct{}), make(chan struct{}), make(chan struct{})
@@ -185,19 +169,14 @@ func TestNoticeIsOvertaken(t *testing.T) {
 		awaits(ctx, taken)
 		return got, err
 	}
-	e, _ := open(t, engine.Config{Groups: 1, Payments: map[string]payment.Provider{"sandbox": p}, Logger: slog.New(slog.NewTextHandler(said, nil))})
+	e, _ := open(t, engine.Config{Groups: 1, Payments: sandbox(p), Logger: logger})
 	putHall(t, e)
-	ev, err := e.CreateEvent(testContext(t), engine.EventSpec{VenueID: "hall", EventDate: "2027-06-01", ChartID: "hall"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	ev := must(e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "hall", EventDate: "2027-06-01", ChartID: "hall"}))(t)
 	h := hold(t, e, ev.EventID, "A-1")
 	sold := make(chan engine.Booking, 1)
 	go func() {
-		b, err := e.Book(testContext(t), bookRequest(h, ""))
-		if err != nil {
-			t.Error(err)
-		}
+		b, err := e.Book(t.Context(), bookRequest(h, ""))
+		wantIs(t, "Book", err, nil)
 		sold <- b
 	}()
 	<-asked
@@ -212,11 +191,9 @@ func TestNoticeIsOvertaken(t *testing.T) {
 	}
 	eventually(t, "the first is forgotten", func() bool { return e.Forgotten(1, 1) })
 	close(taken)
-	if err := <-noticed; err != nil {
-		t.Error(err)
-	}
-	if strings.Contains(said.String(), "level=ERROR") {
-		t.Error(said.String())
+	noError(t, <-noticed)
+	if alarms := said.Lines("level=ERROR"); len(alarms) > 0 {
+		t.Error(alarms)
 	}
 }
 
@@ -247,10 +224,7 @@ func TestNoticesOfOthers(t *testing.T) {
 	e, id, p, send := withNotices(t)
 	unpaid := hold(t, e, id, "A-1")
 	for _, charge := range []string{"order-4711", unpaid.HoldID, unpaid.HoldID + ".1", unpaid.HoldID[:len(unpaid.HoldID)-1] + "0.1"} {
-		paid, err := p.Sandbox.Authorize(testContext(t), payment.Charge{Key: charge})
-		if err != nil {
-			t.Fatal(err)
-		}
+		paid := must(p.Sandbox.Authorize(t.Context(), payment.Charge{Key: charge}))(t)
 		if res, err := send("n-"+strings.ReplaceAll(charge, ".", "-"), charge, paid); err != nil || res.Known {
 			t.Errorf("%s: %+v, %v", charge, res, err)
 		}
@@ -258,11 +232,9 @@ func TestNoticesOfOthers(t *testing.T) {
 	h := hold(t, e, id, "A-2")
 	book(t, e, h)
 	body := payment.SandboxNotice(h.HoldID, p.charge(t, h))
-	if _, err := e.PaymentNotice(testContext(t), "sandbox", http.Header{}, body); !errors.Is(err, payment.ErrBadNotice) {
-		t.Errorf("not signed: %v", err)
-	}
+	wantIs(t, "not signed", errOf(e.PaymentNotice(t.Context(), "sandbox", http.Header{}, body)), payment.ErrBadNotice)
 	for _, method := range []string{"mute", "cash"} {
-		_, err := e.PaymentNotice(testContext(t), method, http.Header{}, body)
+		_, err := e.PaymentNotice(t.Context(), method, http.Header{}, body)
 		wantInvalid(t, method, err, "provider")
 	}
 }
@@ -279,14 +251,11 @@ func TestNoticeOfAnEarlierTry(t *testing.T) {
 		}
 		return p.Sandbox.Authorize(ctx, c)
 	}
-	if _, err := e.Book(testContext(t), bookRequest(h, "")); !errors.Is(err, engine.ErrPaymentFailed) {
+	if _, err := e.Book(t.Context(), bookRequest(h, "")); !errors.Is(err, engine.ErrPaymentFailed) {
 		t.Fatal(err)
 	}
 	b := book(t, e, h)
-	ghost, err := p.Sandbox.Authorize(testContext(t), payment.Charge{Key: h.HoldID, Amount: *b.Amount})
-	if err != nil {
-		t.Fatal(err)
-	}
+	ghost := must(p.Sandbox.Authorize(t.Context(), payment.Charge{Key: h.HoldID, Amount: *b.Amount}))(t)
 	if res, err := send("n1", h.HoldID, ghost); err != nil || !res.Known {
 		t.Errorf("%+v, %v", res, err)
 	}
@@ -301,7 +270,7 @@ func TestNoticeOfNothing(t *testing.T) {
 	t.Parallel()
 	e, id, p, send := withNotices(t)
 	h := hold(t, e, id, "A-1")
-	ctx, leave := context.WithCancel(testContext(t))
+	ctx, leave := context.WithCancel(t.Context())
 	defer leave()
 	p.authorize = func(context.Context, payment.Charge) (payment.Payment, error) {
 		leave()
@@ -316,10 +285,7 @@ func TestNoticeOfNothing(t *testing.T) {
 	if _, err := e.Book(ctx, bookRequest(h, "")); !errors.Is(err, engine.ErrPaymentPending) {
 		t.Fatal(err)
 	}
-	said, err := p.Sandbox.Authorize(testContext(t), payment.Charge{Key: h.HoldID})
-	if err != nil {
-		t.Fatal(err)
-	}
+	said := must(p.Sandbox.Authorize(t.Context(), payment.Charge{Key: h.HoldID}))(t)
 	said.Status, said.Amount = payment.Captured, payment.Money{Currency: "EUR"}
 	if res, err := send("n1", h.HoldID, said); err != nil || !res.Known {
 		t.Fatalf("%+v, %v", res, err)
@@ -333,34 +299,26 @@ func TestNoticeOfNothing(t *testing.T) {
 // must be returned.
 func TestNoticeOfAnotherPayment(t *testing.T) {
 	t.Parallel()
-	secret, err := signed.ParseSecret("whsec_" + strings.Repeat("AAEC", 8))
-	if err != nil {
-		t.Fatal(err)
-	}
-	shop, err := payment.NewExternal(secret)
-	if err != nil {
-		t.Fatal(err)
-	}
-	said := &testkit.Text{}
+	secret := must(signed.ParseSecret("whsec_" + strings.Repeat("AAEC", 8)))(t)
+	shop := must(payment.NewExternal(secret))(t)
+	logger, said := newLog()
 	e, id := open(t, engine.Config{
-		Groups: 1, Payments: map[string]payment.Provider{"external": shop, "sandbox": newProvider()}, Logger: slog.New(slog.NewTextHandler(said, nil)),
+		Groups: 1, Payments: map[string]payment.Provider{"external": shop, "sandbox": newProvider()}, Logger: logger,
 	})
 	h := hold(t, e, id, "A-1")
 	r := bookRequest(h, `{"method":"external","reference":"A-17"}`)
 	r.PaymentMethod = "external"
-	if _, err := e.Book(testContext(t), r); err != nil {
-		t.Fatal(err)
-	}
+	must(e.Book(t.Context(), r))(t)
 	for _, reference := range []string{"A-17", "A-18", "A-19"} {
 		if reference == "A-19" { // much later: the log has forgotten the checkout
 			sellMany(t, e)
 		}
 		body := fmt.Appendf(nil, `{"type":"payment.captured","hold_id":%q,"reference":%q,"amount":{"amount":5000,"currency":"EUR"}}`, h.HoldID, reference)
-		res, err := e.PaymentNotice(testContext(t), "external", signed.Sign([]signed.Secret{secret}, "n-"+reference, time.Now(), body), body)
+		res, err := e.PaymentNotice(t.Context(), "external", signed.Sign([]signed.Secret{secret}, "n-"+reference, time.Now(), body), body)
 		if err != nil || !res.Known {
 			t.Errorf("%s: %+v, %v", reference, res, err)
 		}
-		if got := strings.Contains(said.String(), "another payment") && strings.Contains(said.String(), reference+`\"`); got != (reference != "A-17") {
+		if got := logged(said, "level=ERROR", reference+`\"`) > 0; got != (reference != "A-17") {
 			t.Errorf("%s: people hear of it: %v", reference, got)
 		}
 	}
@@ -370,29 +328,21 @@ func TestNoticeOfAnotherPayment(t *testing.T) {
 // an alarm.
 func TestNoticeOfAnotherSum(t *testing.T) {
 	t.Parallel()
-	secret, err := signed.ParseSecret("whsec_" + strings.Repeat("AAEC", 8))
-	if err != nil {
-		t.Fatal(err)
-	}
-	shop, err := payment.NewExternal(secret)
-	if err != nil {
-		t.Fatal(err)
-	}
-	said := &testkit.Text{}
-	e, id := open(t, engine.Config{Groups: 1, Payments: map[string]payment.Provider{"external": shop}, Logger: slog.New(slog.NewTextHandler(said, nil))})
+	secret := must(signed.ParseSecret("whsec_" + strings.Repeat("AAEC", 8)))(t)
+	shop := must(payment.NewExternal(secret))(t)
+	logger, said := newLog()
+	e, id := open(t, engine.Config{Groups: 1, Payments: map[string]payment.Provider{"external": shop}, Logger: logger})
 	h := hold(t, e, id, "A-1")
 	r := bookRequest(h, `{"method":"external","reference":"A-17"}`)
 	r.PaymentMethod = "external"
-	if _, err := e.Book(testContext(t), r); err != nil {
-		t.Fatal(err)
-	}
+	must(e.Book(t.Context(), r))(t)
 	for _, cents := range []int{5000, 4000} {
 		body := fmt.Appendf(nil, `{"type":"payment.captured","hold_id":%q,"reference":"A-17","amount":{"amount":%d,"currency":"EUR"}}`, h.HoldID, cents)
-		if res, err := e.PaymentNotice(testContext(t), "external", signed.Sign([]signed.Secret{secret}, fmt.Sprint("n", cents), time.Now(), body), body); err != nil || !res.Known {
+		if res, err := e.PaymentNotice(t.Context(), "external", signed.Sign([]signed.Secret{secret}, fmt.Sprint("n", cents), time.Now(), body), body); err != nil || !res.Known {
 			t.Errorf("%d: %+v, %v", cents, res, err)
 		}
-		if got := strings.Contains(said.String(), "40.00 EUR, and 50.00 EUR are due"); got != (cents == 4000) {
-			t.Errorf("%d: people hear of it: %v\n%s", cents, got, said)
+		if got := logged(said, "level=ERROR", "40.00 EUR", "50.00 EUR") > 0; got != (cents == 4000) {
+			t.Errorf("%d: people hear of it: %v\n%s", cents, got, said.Lines(""))
 		}
 	}
 }

@@ -6,68 +6,63 @@ import (
 	"fmt"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
 )
 
 // TestJoin: a holder who joins twice has one place. One who leaves loses the place, and comes back at the
 // end.
 func TestJoin(t *testing.T) {
 	t.Parallel()
-	for _, replicas := range []int{1, 3} {
-		t.Run(fmt.Sprint(replicas), func(t *testing.T) {
-			t.Parallel()
-			room := waitingRoom(func(w *engine.WaitingRoom) { w.MaxActive = 1 })
-			cfg := engine.Config{Dir: t.TempDir(), Replicas: replicas, Groups: 1}
-			e, ids := openHouse(t, cfg, engine.EventSpec{WaitingRoom: room}, engine.EventSpec{})
-			ada := join(t, e, ids[0], "ada")
-			wantPlace(t, ada, engine.QueueAdmitted, 0)
-			if !ada.New || ada.EventID != ids[0] || ada.Events != nil || ada.SessionStarted || ada.AdmissionToken == "" {
-				t.Errorf("ada: %+v", ada)
-			}
-			bob, cyd := join(t, e, ids[0], "bob"), join(t, e, ids[0], "cyd")
-			wantPlace(t, bob, engine.QueueWaiting, 1)
-			wantPlace(t, cyd, engine.QueueWaiting, 2)
-			if again := join(t, e, ids[0], "bob"); again.New || again.Ticket != bob.Ticket || bob.ETA == nil || bob.AdmissionToken != "" {
-				t.Errorf("bob is %+v, and then %+v", bob, again)
-			}
+	withReplicas(t, func(t *testing.T, replicas int) {
+		room := waitingRoom(func(w *engine.WaitingRoom) { w.MaxActive = 1 })
+		cfg := engine.Config{Dir: t.TempDir(), Replicas: replicas, Groups: 1}
+		e, ids := openHouse(t, cfg, engine.EventSpec{WaitingRoom: room}, engine.EventSpec{})
+		ada := join(t, e, ids[0], "ada")
+		wantPlace(t, ada, engine.QueueAdmitted, 0)
+		if !ada.New || ada.EventID != ids[0] || ada.Events != nil || ada.SessionStarted || ada.AdmissionToken == "" {
+			t.Errorf("ada: %+v", ada)
+		}
+		bob, cyd := join(t, e, ids[0], "bob"), join(t, e, ids[0], "cyd")
+		wantPlace(t, bob, engine.QueueWaiting, 1)
+		wantPlace(t, cyd, engine.QueueWaiting, 2)
+		if again := join(t, e, ids[0], "bob"); again.New || again.Ticket != bob.Ticket || bob.ETA == nil || bob.AdmissionToken != "" {
+			t.Errorf("bob is %+v, and then %+v", bob, again)
+		}
 
-			ctx := testContext(t)
-			e = reopen(t, e, cfg)
-			wantPlace(t, place(t, e, cyd.Ticket), engine.QueueWaiting, 2)
-			for range 2 {
-				if err := e.LeaveQueue(ctx, bob.Ticket); err != nil {
-					t.Fatal(err)
-				}
-			}
-			wantPlace(t, place(t, e, cyd.Ticket), engine.QueueWaiting, 1)
-			if p := place(t, e, bob.Ticket); p.State != engine.QueueLeft || p.Reason != "left" {
-				t.Errorf("bob has left: %+v", p)
-			}
-			back := join(t, e, ids[0], "bob")
-			wantPlace(t, back, engine.QueueWaiting, 2)
-			if !back.New || back.Ticket == bob.Ticket || back.Entrant != bob.Entrant {
-				t.Errorf("bob is back: %+v", back)
-			}
-			// A session ends, so the next holder is admitted.
-			if err := e.LeaveQueue(ctx, ada.Ticket); err != nil {
-				t.Fatal(err)
-			}
-			eventually(t, "cyd is admitted", func() bool { return place(t, e, cyd.Ticket).State == engine.QueueAdmitted })
-			wantPlace(t, place(t, e, back.Ticket), engine.QueueWaiting, 1)
-			r := roomOf(t, e, ids[0])
-			if r.Joined != 4 || r.Waiting != 1 || r.Admitted != 1 || r.Over != 2 || r.InShop != 0 || r.RoomID != "event/"+ids[0] {
-				t.Errorf("figures: %+v", r)
-			}
-		})
-	}
+		ctx := t.Context()
+		e = reopen(t, e, cfg)
+		wantPlace(t, place(t, e, cyd.Ticket), engine.QueueWaiting, 2)
+		for range 2 {
+			noError(t, e.LeaveQueue(ctx, bob.Ticket))
+		}
+		wantPlace(t, place(t, e, cyd.Ticket), engine.QueueWaiting, 1)
+		if p := place(t, e, bob.Ticket); p.State != engine.QueueLeft || p.Reason != "left" {
+			t.Errorf("bob has left: %+v", p)
+		}
+		back := join(t, e, ids[0], "bob")
+		wantPlace(t, back, engine.QueueWaiting, 2)
+		if !back.New || back.Ticket == bob.Ticket || back.Entrant != bob.Entrant {
+			t.Errorf("bob is back: %+v", back)
+		}
+		// A session ends, so the next holder is admitted.
+		noError(t, e.LeaveQueue(ctx, ada.Ticket))
+		eventually(t, "cyd is admitted", func() bool { return place(t, e, cyd.Ticket).State == engine.QueueAdmitted })
+		wantPlace(t, place(t, e, back.Ticket), engine.QueueWaiting, 1)
+		r := roomOf(t, e, ids[0])
+		if r.Joined != 4 || r.Waiting != 1 || r.Admitted != 1 || r.Over != 2 || r.InShop != 0 || r.RoomID != "event/"+ids[0] {
+			t.Errorf("figures: %+v", r)
+		}
+	})
 }
 
 func TestJoinRefusals(t *testing.T) {
 	t.Parallel()
 	room := waitingRoom(func(w *engine.WaitingRoom) { w.Tiers = map[string]string{"gold": "3:1"} })
 	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{WaitingRoom: room}, engine.EventSpec{}, engine.EventSpec{WaitingRoom: room})
-	ctx := testContext(t)
+	ctx := t.Context()
 	for _, c := range []struct {
 		what, field string
 		r           engine.JoinRequest
@@ -82,9 +77,9 @@ func TestJoinRefusals(t *testing.T) {
 		wantInvalid(t, c.what, err, c.field)
 	}
 	_, err := e.Join(ctx, engine.JoinRequest{EventID: ids[1], HolderID: "ada"})
-	wantErr(t, "no waiting room", err, engine.ErrNoWaitingRoom, engine.OutcomeNotApplied)
+	wantRefusal(t, "no waiting room", err, engine.ErrNoWaitingRoom)
 	_, err = e.Join(ctx, engine.JoinRequest{EventID: "nowhere:2027-01-01", HolderID: "ada"})
-	wantErr(t, "no event", err, engine.ErrUnknownEvent, engine.OutcomeNotApplied)
+	wantRefusal(t, "no event", err, engine.ErrUnknownEvent)
 	gold := joinWith(t, e, engine.JoinRequest{EventID: ids[0], HolderID: "ada", Tier: "gold"})
 	if gold.Tier != "gold" {
 		t.Errorf("tier %q", gold.Tier)
@@ -103,49 +98,46 @@ func TestJoinRefusals(t *testing.T) {
 // TestJoinTogether: many holders join at once, each several times, and each gets one place.
 func TestJoinTogether(t *testing.T) {
 	t.Parallel()
-	for _, replicas := range []int{1, 3} {
-		t.Run(fmt.Sprint(replicas), func(t *testing.T) {
-			t.Parallel()
-			room := waitingRoom(func(w *engine.WaitingRoom) { w.MaxActive = 1 })
-			e, ids := openHouse(t, engine.Config{Replicas: replicas, Groups: 1}, engine.EventSpec{WaitingRoom: room})
-			ctx := testContext(t)
-			const people, times = 300, 3
-			var mu sync.Mutex
-			tickets, fresh := make(map[string]string), 0
-			var wg sync.WaitGroup
-			for i := range people * times {
-				wg.Go(func() {
-					holder := fmt.Sprint("holder-", i%people)
-					p, err := e.Join(ctx, engine.JoinRequest{EventID: ids[0], HolderID: holder})
-					mu.Lock()
-					defer mu.Unlock()
-					if err != nil || tickets[holder] != "" && tickets[holder] != p.Ticket {
-						t.Errorf("%s: %v, %s before, %s now", holder, err, tickets[holder], p.Ticket)
-					}
-					tickets[holder] = p.Ticket
-					if p.New {
-						fresh++
-					}
-				})
-			}
-			wg.Wait()
-			if r := roomOf(t, e, ids[0]); fresh != people || r.Joined != people || r.Waiting != people-1 {
-				t.Errorf("%d new places, %+v", fresh, r)
-			}
-			seen := make(map[int]bool)
-			for holder, ticket := range tickets {
-				if p := place(t, e, ticket); p.State == engine.QueueWaiting {
-					if seen[*p.Position] || *p.Position > people-1 {
-						t.Errorf("%s: position %d", holder, *p.Position)
-					}
-					seen[*p.Position] = true
+	withReplicas(t, func(t *testing.T, replicas int) {
+		room := waitingRoom(func(w *engine.WaitingRoom) { w.MaxActive = 1 })
+		e, ids := openHouse(t, engine.Config{Replicas: replicas, Groups: 1}, engine.EventSpec{WaitingRoom: room})
+		ctx := t.Context()
+		const people, times = 300, 3
+		var mu sync.Mutex
+		tickets, fresh := make(map[string]string), 0
+		var wg sync.WaitGroup
+		for i := range people * times {
+			wg.Go(func() {
+				holder := fmt.Sprint("holder-", i%people)
+				p, err := e.Join(ctx, engine.JoinRequest{EventID: ids[0], HolderID: holder})
+				mu.Lock()
+				defer mu.Unlock()
+				if err != nil || tickets[holder] != "" && tickets[holder] != p.Ticket {
+					t.Errorf("%s: %v, %s before, %s now", holder, err, tickets[holder], p.Ticket)
 				}
+				tickets[holder] = p.Ticket
+				if p.New {
+					fresh++
+				}
+			})
+		}
+		wg.Wait()
+		if r := roomOf(t, e, ids[0]); fresh != people || r.Joined != people || r.Waiting != people-1 {
+			t.Errorf("%d new places, %+v", fresh, r)
+		}
+		seen := make(map[int]bool)
+		for holder, ticket := range tickets {
+			if p := place(t, e, ticket); p.State == engine.QueueWaiting {
+				if seen[*p.Position] || *p.Position > people-1 {
+					t.Errorf("%s: position %d", holder, *p.Position)
+				}
+				seen[*p.Position] = true
 			}
-			if len(seen) != people-1 {
-				t.Errorf("%d positions", len(seen))
-			}
-		})
-	}
+		}
+		if len(seen) != people-1 {
+			t.Errorf("%d positions", len(seen))
+		}
+	})
 }
 
 // TestJoinGivenUp: callers that stop waiting get an error with the right outcome, and the others get their
@@ -157,7 +149,7 @@ func TestJoinGivenUp(t *testing.T) {
 	var wg sync.WaitGroup
 	for i := range 200 {
 		wg.Go(func() {
-			ctx, cancel := context.WithCancel(testContext(t))
+			ctx, cancel := context.WithCancel(t.Context())
 			if i%2 == 0 {
 				cancel()
 			}
@@ -182,20 +174,18 @@ func TestJoinOfClosedEngine(t *testing.T) {
 	t.Parallel()
 	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{WaitingRoom: waitingRoom(nil)})
 	join(t, e, ids[0], "first")
-	if err := e.Close(); err != nil {
-		t.Fatal(err)
-	}
-	_, err := e.Join(testContext(t), engine.JoinRequest{EventID: ids[0], HolderID: "late"})
-	wantErr(t, "closed", err, engine.ErrClosed, engine.OutcomeNotApplied)
+	noError(t, e.Close())
+	_, err := e.Join(t.Context(), engine.JoinRequest{EventID: ids[0], HolderID: "late"})
+	wantRefusal(t, "closed", err, engine.ErrClosed)
 }
 
 func TestJoinMany(t *testing.T) {
 	t.Parallel()
-	clock := newHandClock()
+	clock := enginetest.NewRunningClock()
 	room := waitingRoom(func(w *engine.WaitingRoom) { w.Tiers = map[string]string{"gold": "1:1"} })
 	e, ids := openHouse(t, engine.Config{Replicas: 3, Groups: 1, Clock: clock},
-		engine.EventSpec{WaitingRoom: room, OnsaleAt: onsaleIn(clock, 3_600_000_000_000)}, engine.EventSpec{WaitingRoom: waitingRoom(func(w *engine.WaitingRoom) { w.MaxActive = 5 })})
-	ctx := testContext(t)
+		engine.EventSpec{WaitingRoom: room, OnsaleAt: onsaleIn(clock, time.Hour)}, engine.EventSpec{WaitingRoom: waitingRoom(func(w *engine.WaitingRoom) { w.MaxActive = 5 })})
+	ctx := t.Context()
 	rs := make([]engine.JoinRequest, 10_000)
 	for i := range rs {
 		rs[i].HolderID = fmt.Sprint("holder-", i)
@@ -203,14 +193,8 @@ func TestJoinMany(t *testing.T) {
 			rs[i].Tier = "gold"
 		}
 	}
-	first, err := e.JoinMany(ctx, ids[0], rs)
-	if err != nil {
-		t.Fatal(err)
-	}
-	again, err := e.JoinMany(ctx, ids[0], rs)
-	if err != nil {
-		t.Fatal(err)
-	}
+	first := must(e.JoinMany(ctx, ids[0], rs))(t)
+	again := must(e.JoinMany(ctx, ids[0], rs))(t)
 	seen := make(map[string]bool)
 	for i, p := range first {
 		if !p.New || p.State != engine.QueueLobby || seen[p.Ticket] || again[i].New || again[i].Ticket != p.Ticket {

@@ -1,27 +1,30 @@
 package engine_test
 
 import (
+	"bytes"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/engine"
-)
+	"github.com/prometheus/client_golang/prometheus"
 
-func ptr[T any](v T) *T { return &v }
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
+)
 
 func TestOperateRoom(t *testing.T) {
 	t.Parallel()
 	e, ids := openHouse(t, engine.Config{Replicas: 3, Groups: 1}, engine.EventSpec{WaitingRoom: waitingRoom(func(w *engine.WaitingRoom) { w.MaxActive = 1 })}, engine.EventSpec{})
-	ctx := testContext(t)
+	ctx := t.Context()
 	admittedTo(t, e, ids[0], "ada")
 	bob := join(t, e, ids[0], "bob")
-	r := setRoom(t, e, ids[0], engine.RoomChange{State: ptr("paused"), Reason: "fire drill"})
+	r := setRoom(t, e, ids[0], engine.RoomChange{State: new("paused"), Reason: "fire drill"})
 	if r.State != "paused" || r.Reason != "fire drill" || r.MaxActive != 1 {
 		t.Errorf("paused: %+v", r)
 	}
-	r = setRoom(t, e, ids[0], engine.RoomChange{MaxActive: ptr(2), NewPerMinute: ptr(60_000)})
+	r = setRoom(t, e, ids[0], engine.RoomChange{MaxActive: new(2), NewPerMinute: new(60_000)})
 	if r.MaxActive != 2 || r.NewPerMinute != 60_000 || r.Pace != 60_000 || r.State != "paused" {
 		t.Errorf("wider: %+v", r)
 	}
@@ -31,14 +34,14 @@ func TestOperateRoom(t *testing.T) {
 	if cyd := join(t, e, ids[0], "cyd"); !cyd.New {
 		t.Errorf("a paused room takes people: %+v", cyd)
 	}
-	setRoom(t, e, ids[0], engine.RoomChange{State: ptr("closed")})
+	setRoom(t, e, ids[0], engine.RoomChange{State: new("closed")})
 	_, err := e.Join(ctx, engine.JoinRequest{EventID: ids[0], HolderID: "dan"})
-	wantErr(t, "closed", err, engine.ErrRoomClosed, engine.OutcomeNotApplied)
-	setRoom(t, e, ids[0], engine.RoomChange{State: ptr("draining")})
+	wantRefusal(t, "closed", err, engine.ErrRoomClosed)
+	setRoom(t, e, ids[0], engine.RoomChange{State: new("draining")})
 	eventually(t, "bob is admitted", func() bool { return place(t, e, bob.Ticket).State == engine.QueueAdmitted })
 	_, err = e.Join(ctx, engine.JoinRequest{EventID: ids[0], HolderID: "dan"})
-	wantErr(t, "draining", err, engine.ErrRoomClosed, engine.OutcomeNotApplied)
-	if r = setRoom(t, e, ids[0], engine.RoomChange{State: ptr("open")}); r.State != "open" || r.Reason != "" || r.Waiting != 1 || r.Admitted != 2 {
+	wantRefusal(t, "draining", err, engine.ErrRoomClosed)
+	if r = setRoom(t, e, ids[0], engine.RoomChange{State: new("open")}); r.State != "open" || r.Reason != "" || r.Waiting != 1 || r.Admitted != 2 {
 		t.Errorf("open again: %+v", r)
 	}
 	join(t, e, ids[0], "dan")
@@ -49,39 +52,41 @@ func TestOperateRoom(t *testing.T) {
 		field string
 		c     engine.RoomChange
 	}{
-		{"max_active", engine.RoomChange{MaxActive: ptr(0)}}, {"new_per_minute", engine.RoomChange{NewPerMinute: ptr(10_000_001)}},
-		{"pace", engine.RoomChange{Pace: ptr(10)}}, {"state", engine.RoomChange{State: ptr("ajar")}},
-		{"reason", engine.RoomChange{Reason: "why"}}, {"reason", engine.RoomChange{State: ptr("open"), Reason: "why"}},
-		{"reason", engine.RoomChange{State: ptr("paused"), Reason: strings.Repeat("a", 201)}},
+		{"max_active", engine.RoomChange{MaxActive: new(0)}}, {"new_per_minute", engine.RoomChange{NewPerMinute: new(10_000_001)}},
+		{"pace", engine.RoomChange{Pace: new(10)}}, {"state", engine.RoomChange{State: new("ajar")}},
+		{"reason", engine.RoomChange{Reason: "why"}}, {"reason", engine.RoomChange{State: new("open"), Reason: "why"}},
+		{"reason", engine.RoomChange{State: new("paused"), Reason: strings.Repeat("a", 201)}},
 	} {
 		_, err := e.SetRoom(ctx, ids[0], c.c)
 		wantInvalid(t, c.field, err, c.field)
 	}
-	if _, err := e.Room(ctx, ids[1]); !errors.Is(err, engine.ErrNoWaitingRoom) {
-		t.Errorf("no room: %v", err)
-	}
+	wantIs(t, "no room", errOf(e.Room(ctx, ids[1])), engine.ErrNoWaitingRoom)
 }
 
 // TestAutoPace: while claims are fast, the pace of admissions rises in steps.
 func TestAutoPace(t *testing.T) {
 	t.Parallel()
 	room := waitingRoom(func(w *engine.WaitingRoom) { w.Pace, w.NewPerMinute = "auto", 100 })
-	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{WaitingRoom: room})
+	clock := enginetest.NewRunningClock()
+	e, ids := openHouse(t, engine.Config{Groups: 1, Clock: clock}, engine.EventSpec{WaitingRoom: room})
 	join(t, e, ids[0], "ada")
-	if r := setRoom(t, e, ids[0], engine.RoomChange{Pace: ptr(91)}); r.Pace < 91 || r.PaceMode != "auto" {
+	if r := setRoom(t, e, ids[0], engine.RoomChange{Pace: new(91)}); r.Pace < 91 || r.PaceMode != "auto" {
 		t.Errorf("slower: %+v", r)
 	}
-	eventually(t, "the pace is back", func() bool { return roomOf(t, e, ids[0]).Pace == 100 })
-	_, err := e.SetRoom(testContext(t), ids[0], engine.RoomChange{Pace: ptr(101)})
+	eventually(t, "the pace is back", func() bool {
+		clock.Advance(time.Second)
+		return roomOf(t, e, ids[0]).Pace == 100
+	})
+	_, err := e.SetRoom(t.Context(), ids[0], engine.RoomChange{Pace: new(101)})
 	wantInvalid(t, "faster than allowed", err, "pace")
 }
 
 // TestLine: a line's view agrees with the state of each ticket.
 func TestLine(t *testing.T) {
-	clock := newHandClock()
+	clock := enginetest.NewRunningClock()
 	room := waitingRoom(func(w *engine.WaitingRoom) { w.MaxActive = 1 })
 	e, ids := openHouse(t, engine.Config{Groups: 1, Clock: clock}, engine.EventSpec{WaitingRoom: room, OnsaleAt: onsaleIn(clock, time.Hour)})
-	ctx := testContext(t)
+	ctx := t.Context()
 	var tickets []string
 	for _, h := range holders(20) {
 		tickets = append(tickets, join(t, e, ids[0], h).Ticket)
@@ -96,9 +101,7 @@ func TestLine(t *testing.T) {
 	var before uint64
 	look := func(fn func(v engine.LineView)) {
 		t.Helper()
-		if err := line.View(fn); err != nil {
-			t.Fatal(err)
-		}
+		noError(t, line.View(fn))
 	}
 	look(func(v engine.LineView) {
 		before = v.Version()
@@ -112,7 +115,7 @@ func TestLine(t *testing.T) {
 			t.Errorf("%v allocations", got)
 		}
 	})
-	clock.pass(time.Hour + time.Second)
+	clock.Advance(time.Hour + time.Second)
 	eventually(t, "the first is admitted", func() bool { return roomOf(t, e, ids[0]).Admitted == 1 })
 	for _, ticket := range tickets {
 		_, n, err := e.Line(ctx, ticket)
@@ -135,5 +138,257 @@ func TestLine(t *testing.T) {
 	forged[len(forged)-1] ^= 1
 	if _, _, err := e.Line(ctx, string(forged)); !errors.Is(err, engine.ErrUnknownTicket) {
 		t.Errorf("%s, made of %s: %v", forged, tickets[0], err)
+	}
+}
+
+func TestAllowsReturn(t *testing.T) {
+	t.Parallel()
+	w := &engine.WaitingRoom{ReturnURLs: []string{"https://shop.example/buy", "https://Tickets.example:8443", "http://localhost:3000/"}}
+	for raw, want := range map[string]bool{
+		"https://shop.example/buy":                             true,
+		"https://shop.example:443/buy/":                        true,
+		"https://SHOP.example/buy/now?night=2":                 true,
+		"https://tickets.example:8443/?x=%2F":                  true,
+		"http://localhost:3000/a/b":                            true,
+		"https://shop.example/buying":                          false,
+		"https://shop.example/":                                false,
+		"https://shop.example/buy/../steal":                    false,
+		"https://shop.example/buy/%2e%2e/steal":                false,
+		"https://shop.example/buy%2f..%2fsteal":                false,
+		"https://shop.example:444/buy":                         false,
+		"http://shop.example/buy":                              false,
+		"https://shop.example.evil.com/buy":                    false,
+		"https://shop.example@evil.com/buy":                    false,
+		"https://evil.com\\@shop.example/buy":                  false,
+		"https://evil.com/https://shop.example/":               false,
+		"//shop.example/buy":                                   false,
+		"/buy":                                                 false,
+		"javascript:alert(1)":                                  false,
+		"https://tickets.example/":                             false,
+		"https://shop.example/buy\n":                           false,
+		"https://shop.example/buy#usher_token":                 false,
+		"":                                                     false,
+		"https://shop.example/buy/" + strings.Repeat("a", 500): false,
+	} {
+		if got := w.AllowsReturn(raw); got != want {
+			t.Errorf("%q: %v", raw, got)
+		}
+	}
+	if (*engine.WaitingRoom)(nil).AllowsReturn("https://shop.example/buy") {
+		t.Error("an event without a waiting room sends buyers away")
+	}
+}
+
+// TestWaitingRoomSpec: errors name the field with the invalid value.
+func TestWaitingRoomSpec(t *testing.T) {
+	t.Parallel()
+	e, _ := open(t, engine.Config{Groups: 1})
+	room := func(change func(*engine.WaitingRoom)) engine.EventSpec {
+		w := &engine.WaitingRoom{MaxActive: 10, NewPerMinute: 60}
+		change(w)
+		return engine.EventSpec{VenueID: "hall", EventDate: "2027-06-01", ChartID: "small", WaitingRoom: w}
+	}
+	many := make([]string, 17)
+	for i := range many {
+		many[i] = "https://shop.example/"
+	}
+	for _, c := range []struct {
+		field  string
+		change func(*engine.WaitingRoom)
+	}{
+		{"scope", func(w *engine.WaitingRoom) { w.Scope = "venue" }},
+		{"scope", func(w *engine.WaitingRoom) { w.Scope = engine.ScopeSeries }},
+		{"tiers.gold", func(w *engine.WaitingRoom) { w.Tiers = map[string]string{"gold": "0:1"} }},
+		{"tiers.gold", func(w *engine.WaitingRoom) { w.Tiers = map[string]string{"gold": "1:1001"} }},
+		{"tiers.gold", func(w *engine.WaitingRoom) { w.Tiers = map[string]string{"gold": "03:1"} }},
+		{"tiers.gold", func(w *engine.WaitingRoom) { w.Tiers = map[string]string{"gold": "3"} }},
+		{"max_active", func(w *engine.WaitingRoom) { w.MaxActive = 0 }},
+		{"pace", func(w *engine.WaitingRoom) { w.Pace = "brisk" }},
+		{"return_urls", func(w *engine.WaitingRoom) { w.ReturnURLs = many }},
+		{"return_urls[0]", func(w *engine.WaitingRoom) { w.ReturnURLs = []string{"http://shop.example/"} }},
+		{"return_urls[1]", func(w *engine.WaitingRoom) {
+			w.ReturnURLs = []string{"https://shop.example/", "https://shop.example/?a=1"}
+		}},
+		{"return_urls[0]", func(w *engine.WaitingRoom) { w.ReturnURLs = []string{"https:shop.example"} }},
+	} {
+		_, err := e.CreateEvent(t.Context(), room(c.change))
+		wantInvalid(t, c.field, err, "waiting_room."+c.field)
+	}
+}
+
+// TestLineInside: LineOf finds a line by its event. On each replica the line has its tickets by number and
+// by id, and its admissions.
+func TestLineInside(t *testing.T) {
+	t.Parallel()
+	clock := enginetest.NewRunningClock()
+	room := waitingRoom(func(w *engine.WaitingRoom) { w.MaxActive, w.FirstUseSeconds, w.SessionSeconds = 2, 300, 1200 })
+	e, ids := openHouse(t, engine.Config{Replicas: 3, Groups: 1, Clock: clock},
+		engine.EventSpec{WaitingRoom: room, OnsaleAt: onsaleIn(clock, time.Hour)}, engine.EventSpec{})
+	ctx := t.Context()
+	line := must(e.LineOf(ctx, ids[0]))(t)
+	wantIs(t, "the line of an event without a room", errOf(e.LineOf(ctx, ids[1])), engine.ErrNoWaitingRoom)
+	const people = 5
+	for n, holder := range holders(people) {
+		p := join(t, e, ids[0], holder)
+		if got, ok := line.Number(p.Ticket); !ok || got != uint32(n+1) || line.Ticket(got) != p.Ticket {
+			t.Errorf("ticket %s is number %d, %v: %s", p.Ticket, got, ok, line.Ticket(got))
+		}
+		forged := p.Ticket[:len(p.Ticket)-2] + map[bool]string{true: "00", false: "11"}[p.Ticket[len(p.Ticket)-2] != '0']
+		if _, ok := line.Number(forged); ok {
+			t.Errorf("%s has a number", forged)
+		}
+	}
+	if line.Replicas() != 3 {
+		t.Fatalf("%d replicas", line.Replicas())
+	}
+	look := func(replica int) (drawn bool, inside, started, told, bytes int, until int64) {
+		noError(t, line.ViewReplica(replica, func(v engine.LineView) {
+			drawn, inside, bytes = v.Drawn(), v.Inside(), v.Bytes()
+			v.Admitted(func(n uint32, deadline int64, begun bool) {
+				until = deadline
+				started += countIf(begun)
+				if state, _ := v.At(n); state != engine.QueueAdmitted {
+					t.Errorf("ticket %d has an admission, and is %s", n, state)
+				}
+			})
+			for n := range uint32(people + 2) {
+				told += countIf(v.ETA(n) != nil)
+			}
+		}))
+		return
+	}
+	for r := range line.Replicas() {
+		eventually(t, "the replica has everybody", func() bool {
+			var last engine.QueueState
+			err := line.ViewReplica(r, func(v engine.LineView) { last, _ = v.At(people) })
+			return err == nil && last == engine.QueueLobby // before that, this replica may not even have the waiting room
+		})
+		if drawn, inside, _, told, bytes, _ := look(r); drawn || inside != 0 || told != 0 || bytes < 26*people {
+			t.Errorf("replica %d before the opening: drawn %v, %d inside, %d were told a wait, %d bytes", r, drawn, inside, told, bytes)
+		}
+	}
+	clock.Advance(time.Hour)
+	opened := clock.Wall()
+	for r := range line.Replicas() {
+		eventually(t, "two are inside", func() bool {
+			drawn, inside, _, told, _, _ := look(r)
+			return drawn && inside == 2 && told == people-2
+		})
+		if _, _, started, _, _, until := look(r); started != 0 || until < opened.Add(298*time.Second).UnixMilli() || until > clock.Wall().Add(301*time.Second).UnixMilli() {
+			t.Errorf("replica %d: %d sessions, until %d", r, started, until)
+		}
+	}
+	for _, holder := range holders(people) {
+		if p := join(t, e, ids[0], holder); p.AdmissionToken != "" {
+			must(e.VerifyAdmission(ctx, engine.VerifyRequest{EventID: ids[0], HolderID: holder, Token: p.AdmissionToken, Start: true}))(t)
+		}
+	}
+	eventually(t, "both sessions have begun", func() bool {
+		_, _, started, _, _, until := look(2)
+		return started == 2 && until > clock.Wall().Add(10*time.Minute).UnixMilli()
+	})
+}
+
+func countIf(b bool) int {
+	if b {
+		return 1
+	}
+	return 0
+}
+
+// TestWaitingRoomOfACluster: a place given at one node is known at all nodes at once, and stays the same
+// after the leader has stopped. An admission is valid at every node.
+func TestWaitingRoomOfACluster(t *testing.T) {
+	t.Parallel()
+	all := openCluster(t, 2)
+	ctx := t.Context()
+	putHall(t, all[0])
+	spec := engine.EventSpec{VenueID: "hall", EventDate: "2027-01-01", ChartID: "hall", WaitingRoom: waitingRoom(func(w *engine.WaitingRoom) { w.MaxActive = 1 })}
+	// Nodes that have just met do not know each other's versions yet. CreateEvent waits for that.
+	ev := must(all[1].CreateEvent(ctx, spec))(t)
+	event := ev.EventID
+	ada := join(t, all[0], event, "ada")
+	var tickets []string
+	for i := range 9 {
+		p := join(t, all[i%3], event, fmt.Sprint("holder-", i))
+		wantPlace(t, p, engine.QueueWaiting, i+1)
+		if again := join(t, all[(i+1)%3], event, fmt.Sprint("holder-", i)); again.Ticket != p.Ticket || again.New {
+			t.Errorf("holder-%d at another node: %+v, %+v", i, p, again)
+		}
+		// A node that does not know the ticket yet asks the leader.
+		if q := place(t, all[(i+2)%3], p.Ticket); q.Ticket != p.Ticket {
+			t.Errorf("at a third node: %+v", q)
+		}
+		tickets = append(tickets, p.Ticket)
+	}
+	for i, e := range all {
+		if _, err := e.Hold(ctx, keyed(seat(event, "ada", ada.AdmissionToken, fmt.Sprintf("A-%d", i+1)))); err != nil {
+			t.Errorf("engine %d: %v", i, err)
+		}
+		if _, err := e.Hold(ctx, keyed(seat(event, "bob", ada.AdmissionToken, "B-1"))); !errors.Is(err, engine.ErrAdmissionForeign) {
+			t.Errorf("engine %d, somebody else's: %v", i, err)
+		}
+	}
+	noError(t, all[0].Close())
+	for i, ticket := range tickets {
+		p := must(all[1+i%2].QueuePlace(engine.WithConsistency(ctx, engine.Leader), ticket))(t)
+		wantPlace(t, p, engine.QueueWaiting, i+1)
+	}
+	noError(t, all[1].LeaveQueue(ctx, ada.Ticket))
+	eventually(t, "the next one is admitted", func() bool { return place(t, all[2], tickets[0]).State == engine.QueueAdmitted })
+	wantIs(t, "who has left", errOf(all[2].Hold(ctx, keyed(seat(event, "ada", ada.AdmissionToken, "C-1")))), engine.ErrAdmissionReplayed)
+}
+
+// TestWaitingRoomRestored: after a restore, places from before the backup continue, later ones are unknown,
+// and tokens of the old cluster are invalid.
+func TestWaitingRoomRestored(t *testing.T) {
+	t.Parallel()
+	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{WaitingRoom: waitingRoom(func(w *engine.WaitingRoom) { w.MaxActive = 1 })})
+	ada, bob := admittedTo(t, e, ids[0], "ada"), join(t, e, ids[0], "bob")
+	raw := backupOf(t, e)
+	after := join(t, e, ids[0], "after")
+	again, _ := restore(t, raw, engine.RestoreOptions{})
+	if p := place(t, again, bob.Ticket); p.Ticket != bob.Ticket || p.Entrant != bob.Entrant {
+		t.Errorf("bob: %+v, and restored %+v", bob, p)
+	}
+	other := join(t, again, ids[0], "other")
+	if other.Ticket == after.Ticket {
+		t.Errorf("the ticket %s was given twice", other.Ticket)
+	}
+	wantIs(t, "of after the backup", errOf(again.QueuePlace(t.Context(), after.Ticket)), engine.ErrUnknownTicket)
+	turnedAway(t, "a token of the old cluster", again, seat(ids[0], "ada", ada.AdmissionToken, "A-1"), engine.ErrAdmissionInvalid)
+	if r := roomOf(t, again, ids[0]); r.Epoch == roomOf(t, e, ids[0]).Epoch {
+		t.Error("the epoch is the old one")
+	}
+}
+
+func TestRoomMetrics(t *testing.T) {
+	t.Parallel()
+	reg := prometheus.NewRegistry()
+	e, ids := openHouse(t, engine.Config{Groups: 1, Registerer: reg}, engine.EventSpec{WaitingRoom: waitingRoom(nil)})
+	p := admittedTo(t, e, ids[0], "ada")
+	join(t, e, ids[0], "ada")
+	claim(t, e, seat(ids[0], "ada", p.AdmissionToken, "A-1"))
+	turnedAway(t, "no token", e, seat(ids[0], "ada", "", "A-1"), engine.ErrAdmissionRequired)
+	turnedAway(t, "another's", e, seat(ids[0], "bob", p.AdmissionToken, "A-1"), engine.ErrAdmissionForeign)
+	setRoom(t, e, ids[0], engine.RoomChange{State: new("closed")})
+	if _, err := e.Join(t.Context(), engine.JoinRequest{EventID: ids[0], HolderID: "late"}); !errors.Is(err, engine.ErrRoomClosed) {
+		t.Error(err)
+	}
+	families := must(reg.Gather())(t)
+	var got bytes.Buffer
+	for _, f := range families {
+		for _, m := range f.GetMetric() {
+			if name := f.GetName(); (name == "usher_queue_joins_total" || name == "usher_admissions_shown_total") && m.GetCounter().GetValue() > 0 {
+				fmt.Fprintf(&got, "%s %s %v\n", name, m.GetLabel()[0].GetValue(), m.GetCounter().GetValue())
+			}
+		}
+	}
+	want := strings.Join([]string{
+		"usher_admissions_shown_total foreign 1", "usher_admissions_shown_total granted 1", "usher_admissions_shown_total required 1",
+		"usher_queue_joins_total known 1", "usher_queue_joins_total new 1", "usher_queue_joins_total refused 1", "",
+	}, "\n")
+	if got.String() != want {
+		t.Errorf("metrics:\n%swant:\n%s", got.String(), want)
 	}
 }

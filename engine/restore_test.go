@@ -19,7 +19,7 @@ func backupOf(t testing.TB, e *engine.Engine) []byte {
 	var b bytes.Buffer
 	eventually(t, "a backup", func() bool { // a backup fails while a group changes its leader
 		b.Reset()
-		err := e.Backup(testContext(t), &b)
+		err := e.Backup(t.Context(), &b)
 		if err != nil && !errors.Is(err, engine.ErrNoQuorum) {
 			t.Fatal(err)
 		}
@@ -32,33 +32,13 @@ func backupOf(t testing.TB, e *engine.Engine) []byte {
 func restore(t testing.TB, raw []byte, o engine.RestoreOptions) (*engine.Engine, engine.Config) {
 	t.Helper()
 	cfg := engine.Config{Dir: filepath.Join(t.TempDir(), "restored")}
-	if _, err := engine.Restore(testContext(t), bytes.NewReader(raw), cfg.Dir, o); err != nil {
-		t.Fatal(err)
-	}
-	return openAgain(t, cfg), cfg
-}
-
-func openAgain(t testing.TB, cfg engine.Config) *engine.Engine {
-	t.Helper()
-	e, err := engine.Open(testContext(t), cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := e.Close(); err != nil {
-			t.Error(err)
-		}
-	})
-	return e
+	must(engine.Restore(t.Context(), bytes.NewReader(raw), cfg.Dir, o))(t)
+	return start(t, cfg), cfg
 }
 
 func seatMap(t testing.TB, e *engine.Engine, id string) *engine.SeatMap {
 	t.Helper()
-	m, err := e.SeatMap(testContext(t), id, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return m
+	return must(e.SeatMap(t.Context(), id, 0))(t)
 }
 
 // TestRestore: everything in a backup continues in another data directory. Later changes are missing, and
@@ -71,7 +51,7 @@ func TestRestore(t *testing.T) {
 }
 
 func restoreOf(t *testing.T, cfg engine.Config) {
-	ctx := testContext(t)
+	ctx := t.Context()
 	e, id := open(t, cfg)
 	nights := []string{id}
 	for _, day := range []string{"2027-06-01", "2027-06-02", "2027-06-03"} {
@@ -79,26 +59,15 @@ func restoreOf(t *testing.T, cfg engine.Config) {
 		if day > "2027-06-01" {
 			series = "run"
 		}
-		ev, err := e.CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: day, ChartID: "small", Series: series, IdempotencyKey: day})
-		if err != nil {
-			t.Fatal(err)
-		}
+		ev := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: day, ChartID: "small", Series: series, IdempotencyKey: day}))(t)
 		nights = append(nights, ev.EventID)
 	}
 	held, sold, loose := hold(t, e, id, "A-1"), hold(t, e, id, "A-2"), hold(t, e, id, "A-3")
 	booking := book(t, e, sold)
-	stay, err := e.Hold(ctx, keyed(engine.HoldRequest{Items: items(nights, "C-1", "C-2"), HolderID: "ada"}))
-	if err != nil {
-		t.Fatal(err)
-	}
+	stay := must(e.Hold(ctx, keyed(engine.HoldRequest{Items: items(nights, "C-1", "C-2"), HolderID: "ada"})))(t)
 	once := engine.HoldRequest{EventID: id, SeatIDs: []string{"B-1"}, HolderID: "bob", IdempotencyKey: "once"}
-	first, err := e.Hold(ctx, once)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := e.Block(ctx, engine.BlockRequest{EventID: id, SeatIDs: []string{"B-9"}, Reason: "camera"}); err != nil {
-		t.Fatal(err)
-	}
+	first := must(e.Hold(ctx, once))(t)
+	must(e.Block(ctx, engine.BlockRequest{EventID: id, SeatIDs: []string{"B-9"}, Reason: "camera"}))(t)
 	before := map[string]*engine.SeatMap{}
 	for _, n := range nights {
 		before[n] = seatMap(t, e, n)
@@ -108,10 +77,7 @@ func restoreOf(t *testing.T, cfg engine.Config) {
 	// These changes after the backup are lost.
 	lost := hold(t, e, id, "A-4")
 	lostBooking := book(t, e, loose)
-	later, err := e.CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2027-07-01", ChartID: "small", IdempotencyKey: "later"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	later := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2027-07-01", ChartID: "small", IdempotencyKey: "later"}))(t)
 	lostLater := hold(t, e, later.EventID, "A-1")
 
 	r, cfg := restore(t, raw, engine.RestoreOptions{})
@@ -150,18 +116,12 @@ func restoreOf(t *testing.T, cfg engine.Config) {
 			t.Errorf("a new hold is %+v, the old cluster gave %+v", h, lost)
 		}
 	}
-	if _, err := r.HoldByID(ctx, lost.HoldID); !errors.Is(err, engine.ErrUnknownHold) {
-		t.Errorf("a hold that is lost: %v", err)
-	}
-	if _, err := r.BookingByID(ctx, lostBooking.BookingID); !errors.Is(err, engine.ErrUnknownBooking) {
-		t.Errorf("a booking that is lost: %v", err)
-	}
+	wantIs(t, "a hold that is lost", errOf(r.HoldByID(ctx, lost.HoldID)), engine.ErrUnknownHold)
+	wantIs(t, "a booking that is lost", errOf(r.BookingByID(ctx, lostBooking.BookingID)), engine.ErrUnknownBooking)
 	if b := book(t, r, one); b.BookingID == lostBooking.BookingID {
 		t.Error("two bookings have one id")
 	}
-	if _, err := r.Event(ctx, later.EventID); !errors.Is(err, engine.ErrUnknownEvent) {
-		t.Errorf("an event that is lost: %v", err)
-	}
+	wantIs(t, "an event that is lost", errOf(r.Event(ctx, later.EventID)), engine.ErrUnknownEvent)
 	anew, err := r.CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2027-07-01", ChartID: "small", IdempotencyKey: "later"})
 	if err != nil || anew.Epoch == later.Epoch {
 		t.Errorf("made again it has epoch %s, had %s: %v", anew.Epoch, later.Epoch, err)
@@ -192,7 +152,7 @@ func TestRestoreRefuses(t *testing.T) {
 	t.Parallel()
 	e, _ := open(t, engine.Config{Groups: 1})
 	raw := backupOf(t, e)
-	ctx := testContext(t)
+	ctx := t.Context()
 	to := func(dir string, o engine.RestoreOptions) error {
 		_, err := engine.Restore(ctx, bytes.NewReader(raw), dir, o)
 		return err
@@ -202,23 +162,15 @@ func TestRestoreRefuses(t *testing.T) {
 	wantInvalid(t, "a log of paper", to(t.TempDir(), engine.RestoreOptions{LogStore: "paper"}), "LogStore")
 	cfg := engine.Config{Dir: t.TempDir(), Groups: 1}
 	other, _ := open(t, cfg)
-	if err := to(cfg.Dir, engine.RestoreOptions{}); !errors.Is(err, engine.ErrFolderInUse) {
-		t.Errorf("over a folder with data: %v", err)
-	}
-	if err := other.Close(); err != nil {
-		t.Error(err)
-	}
+	wantIs(t, "over a folder with data", to(cfg.Dir, engine.RestoreOptions{}), engine.ErrFolderInUse)
+	wantIs(t, "Close", other.Close(), nil)
 	raw[len(raw)/2] ^= 1
 	dir := filepath.Join(t.TempDir(), "x")
 	if err := to(dir, engine.RestoreOptions{}); !errors.Is(err, engine.ErrBadBackup) || !strings.Contains(err.Error(), "at byte ") {
 		t.Errorf("a damaged backup: %v", err)
 	}
-	if _, err := os.Stat(dir); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("it left a folder: %v", err)
-	}
-	if _, err := engine.VerifyBackup(bytes.NewReader(raw)); !errors.Is(err, engine.ErrBadBackup) {
-		t.Errorf("a damaged backup: %v", err)
-	}
+	wantIs(t, "it left a folder", errOf(os.Stat(dir)), os.ErrNotExist)
+	wantIs(t, "a damaged backup", errOf(engine.VerifyBackup(bytes.NewReader(raw))), engine.ErrBadBackup)
 }
 
 // TestRestoreThatStopsHalfway: an incomplete data directory never opens.
@@ -230,7 +182,7 @@ func TestRestoreThatStopsHalfway(t *testing.T) {
 	for reads := range 8 {
 		cfg := engine.Config{Dir: filepath.Join(t.TempDir(), "half")}
 		file := &dyingFile{ReadSeeker: bytes.NewReader(raw), left: reads}
-		if _, err := engine.Restore(testContext(t), file, cfg.Dir, engine.RestoreOptions{}); !errors.Is(err, errDied) {
+		if _, err := engine.Restore(t.Context(), file, cfg.Dir, engine.RestoreOptions{}); !errors.Is(err, errDied) {
 			if err == nil {
 				break // the restore was finished before that many reads
 			}
@@ -240,7 +192,7 @@ func TestRestoreThatStopsHalfway(t *testing.T) {
 			continue // the restore had not begun
 		}
 		begun++
-		if half, err := engine.Open(testContext(t), cfg); !errors.Is(err, engine.ErrDamaged) {
+		if half, err := engine.Open(t.Context(), cfg); !errors.Is(err, engine.ErrDamaged) {
 			t.Errorf("half a folder opens: %v", err)
 			if err == nil {
 				_ = half.Close()
@@ -281,30 +233,20 @@ func TestBackupOneAtATime(t *testing.T) {
 	e, id := open(t, engine.Config{Groups: 2})
 	w := &slowWriter{entered: make(chan struct{}), release: make(chan struct{})}
 	done := make(chan error)
-	go func() { done <- e.Backup(testContext(t), w) }()
+	go func() { done <- e.Backup(t.Context(), w) }()
 	<-w.entered
-	if err := e.Backup(testContext(t), io.Discard); !errors.Is(err, engine.ErrOverloaded) {
-		t.Errorf("a second one: %v", err)
-	}
+	wantIs(t, "a second one", e.Backup(t.Context(), io.Discard), engine.ErrOverloaded)
 	hold(t, e, id, "A-1") // writes continue while the backup is written
 	close(w.release)
-	if err := <-done; !errors.Is(err, io.ErrShortWrite) {
-		t.Errorf("broken off: %v", err)
-	}
+	wantIs(t, "broken off", <-done, io.ErrShortWrite)
 	if raw := backupOf(t, e); len(raw) == 0 {
 		t.Error("empty")
 	}
-	ctx, cancel := context.WithCancel(testContext(t))
+	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if err := e.Backup(ctx, io.Discard); !errors.Is(err, context.Canceled) {
-		t.Errorf("cancelled: %v", err)
-	}
-	if err := e.Close(); err != nil {
-		t.Error(err)
-	}
-	if err := e.Backup(testContext(t), io.Discard); !errors.Is(err, engine.ErrClosed) {
-		t.Errorf("closed: %v", err)
-	}
+	wantIs(t, "cancelled", e.Backup(ctx, io.Discard), context.Canceled)
+	wantIs(t, "Close", e.Close(), nil)
+	wantIs(t, "closed", e.Backup(t.Context(), io.Discard), engine.ErrClosed)
 }
 
 // slowWriter blocks its first write until release is closed, and then fails.
@@ -321,23 +263,18 @@ func TestRecover(t *testing.T) {
 	t.Parallel()
 	cfg := engine.Config{Dir: t.TempDir(), Groups: 2, Replicas: 3}
 	e, id := open(t, cfg)
-	ctx := testContext(t)
+	ctx := t.Context()
 	held, sold := hold(t, e, id, "A-1"), hold(t, e, id, "A-2")
 	booking := book(t, e, sold)
 	was := seatMap(t, e, id)
-	if err := errors.Join(e.AwaitReplicas(ctx), e.Close()); err != nil {
-		t.Fatal(err)
-	}
+	noError(t, errors.Join(e.AwaitReplicas(ctx), e.Close()))
 	one := filepath.Join(cfg.Dir, "replica-1")
 	next := engine.Config{Dir: filepath.Join(t.TempDir(), "next")}
-	rep, err := engine.Recover(ctx, one, next.Dir, engine.RestoreOptions{NodeID: "last"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	rep := must(engine.Recover(ctx, one, next.Dir, engine.RestoreOptions{NodeID: "last"}))(t)
 	if len(rep.Groups) != 3 || len(rep.Voters) != 3 || len(rep.Warnings) == 0 {
 		t.Errorf("%+v", rep)
 	}
-	r := openAgain(t, next)
+	r := start(t, next)
 	if is := seatMap(t, r, id); !bytes.Equal(is.Packed, was.Packed) || is.Epoch == was.Epoch {
 		t.Errorf("%+v, was %+v", is, was)
 	}
@@ -348,7 +285,5 @@ func TestRecover(t *testing.T) {
 	if h := hold(t, r, id, "A-3"); h.FencingToken < 1<<32 {
 		t.Errorf("%+v", h)
 	}
-	wantInvalid(t, "no folder", second(engine.Recover(ctx, one, "", engine.RestoreOptions{})), "Dir")
+	wantInvalid(t, "no folder", errOf(engine.Recover(ctx, one, "", engine.RestoreOptions{})), "Dir")
 }
-
-func second[T any](_ T, err error) error { return err }

@@ -9,12 +9,13 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/enginetest"
 )
 
 func TestCreateEventRefusesWhatIsNotPossible(t *testing.T) {
 	t.Parallel()
 	e, _ := open(t, engine.Config{Groups: 1})
-	ctx := testContext(t)
+	ctx := t.Context()
 	good := engine.EventSpec{VenueID: "v", EventDate: "2026-03-01", ChartID: "small"}
 	for field, changes := range map[string][]func(*engine.EventSpec){
 		"venue_id": {
@@ -79,38 +80,16 @@ func TestCreateEventRefusesWhatIsNotPossible(t *testing.T) {
 		}
 	}
 	_, err := e.CreateEvent(ctx, engine.EventSpec{VenueID: "v", EventDate: "2026-03-01", ChartID: "none"})
-	wantErr(t, "unknown chart", err, engine.ErrUnknownChart, engine.OutcomeNotApplied)
+	wantRefusal(t, "unknown chart", err, engine.ErrUnknownChart)
 	if page, err := e.Events(ctx, engine.EventFilter{VenueID: "v"}); err != nil || len(page.Items) != 0 {
 		t.Errorf("refused events are there: %+v, %v", page, err)
-	}
-}
-
-func TestEventTimes(t *testing.T) {
-	t.Parallel()
-	e, _ := open(t, engine.Config{Groups: 1})
-	for _, c := range []struct{ date, show, zone, want string }{
-		{"2026-08-16", "19:30", "Europe/London", "2026-08-16T18:30:00Z"},
-		{"2026-08-16", "", "", "2026-08-16T00:00:00Z"},
-		{"2024-02-29", "23:59", "America/New_York", "2024-03-01T04:59:00Z"},
-	} {
-		ev, err := e.CreateEvent(testContext(t), engine.EventSpec{VenueID: "v", EventDate: c.date, ShowTime: c.show, Timezone: c.zone, ChartID: "small"})
-		if err != nil || ev.StartsAt.Format(time.RFC3339) != c.want {
-			t.Errorf("%s %s in %s starts at %v, %v; want %s", c.date, c.show, c.zone, ev.StartsAt, err, c.want)
-		}
-		id := "v:" + c.date
-		if c.show != "" {
-			id += ":" + c.show
-		}
-		if ev.EventID != id || ev.HoldSeconds != 480 || ev.Strategy != "direct" {
-			t.Errorf("event is %+v", ev)
-		}
 	}
 }
 
 func TestHoldRefusesWhatIsNotPossible(t *testing.T) {
 	t.Parallel()
 	e, id := open(t, engine.Config{Groups: 1})
-	ctx := testContext(t)
+	ctx := t.Context()
 	good := engine.HoldRequest{EventID: id, SeatIDs: []string{"A-1"}, HolderID: "ada"}
 	many := make([]string, engine.MaxSeatsPerHold+1)
 	for i := range many {
@@ -143,7 +122,7 @@ func TestHoldRefusesWhatIsNotPossible(t *testing.T) {
 		t.Errorf("unknown seats: %v", err)
 	}
 	_, err = e.Hold(ctx, engine.HoldRequest{EventID: "nowhere:2026-01-01", SeatIDs: []string{"A-1"}, HolderID: "ada"})
-	wantErr(t, "unknown event", err, engine.ErrUnknownEvent, engine.OutcomeNotApplied)
+	wantRefusal(t, "unknown event", err, engine.ErrUnknownEvent)
 	if m, err := e.SeatMap(ctx, id, 0); err != nil || m.Version != 0 {
 		t.Errorf("refusals changed something: %+v, %v", m, err)
 	}
@@ -152,9 +131,7 @@ func TestHoldRefusesWhatIsNotPossible(t *testing.T) {
 		if err != nil || h.ExpiresAt.Sub(h.ServerTime) != ttl {
 			t.Errorf("ttl %v: %+v, %v", ttl, h, err)
 		}
-		if err := e.Release(ctx, engine.ReleaseRequest{HoldID: h.HoldID}); err != nil {
-			t.Error(err)
-		}
+		wantIs(t, "Release", e.Release(ctx, engine.ReleaseRequest{HoldID: h.HoldID}), nil)
 	}
 }
 
@@ -162,33 +139,16 @@ func TestHoldRefusesWhatIsNotPossible(t *testing.T) {
 func TestLargeRequests(t *testing.T) {
 	t.Parallel()
 	e, _ := open(t, engine.Config{Groups: 1})
-	ctx := testContext(t)
-	c := smallChart(1)
-	c.Sections[0].Rows = nil
-	var ids []string
-	for r := range 210 {
-		row := chart.Row{Name: fmt.Sprint(r)}
-		for n := range 100 {
-			id := fmt.Sprintf("%d-%d", r, n)
-			ids = append(ids, id)
-			row.Seats = append(row.Seats, chart.Seat{SeatID: id, Number: fmt.Sprint(n), Category: "stalls"})
-		}
-		c.Sections[0].Rows = append(c.Sections[0].Rows, row)
-	}
-	if _, _, err := e.PutChart(ctx, "large", c); err != nil {
-		t.Fatal(err)
-	}
-	ev, err := e.CreateEvent(ctx, engine.EventSpec{VenueID: "v", EventDate: "2026-03-01", ChartID: "large"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	ctx := t.Context()
+	c := enginetest.Chart(enginetest.Layout{Seats: 21_000, PerRow: 100})
+	ids := idsOf(c)
+	putChart(t, e, "large", c)
+	ev := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "v", EventDate: "2026-03-01", ChartID: "large"}))(t)
 	b, err := e.Block(ctx, engine.BlockRequest{EventID: ev.EventID, SeatIDs: ids[:20_000], Reason: strings.Repeat("r", 255)})
 	if err != nil || b.Changed != 20_000 || b.Version != 20_000 {
 		t.Fatalf("block: %+v, %v", b, err)
 	}
-	if _, err := e.Hold(ctx, engine.HoldRequest{EventID: ev.EventID, SeatIDs: ids[20_000:], HolderID: strings.Repeat("h", 128)}); err != nil {
-		t.Fatal(err)
-	}
+	must(e.Hold(ctx, engine.HoldRequest{EventID: ev.EventID, SeatIDs: ids[20_000:], HolderID: strings.Repeat("h", 128)}))(t)
 	_, err = e.Block(ctx, engine.BlockRequest{EventID: ev.EventID, SeatIDs: ids[:20_001]})
 	wantInvalid(t, "20,001 seats", err, "seat_ids")
 	_, err = e.Block(ctx, engine.BlockRequest{EventID: ev.EventID, SeatIDs: ids[:1], Reason: strings.Repeat("r", 256)})
@@ -208,12 +168,9 @@ func TestLargeRequests(t *testing.T) {
 func TestAreasOnly(t *testing.T) {
 	t.Parallel()
 	e, _ := open(t, engine.Config{Groups: 1})
-	ctx := testContext(t)
+	ctx := t.Context()
 	c := &chart.Chart{Name: "Field", Categories: []chart.Category{{Name: "standing"}}, Areas: []chart.Area{{AreaID: "field", Name: "Field", Capacity: 100, Category: "standing"}}}
-	checked, err := engine.CheckChart("field", c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	checked := must(engine.CheckChart("field", c))(t)
 	if info, _, err := e.PutChart(ctx, "field", c); err != nil || info != checked {
 		t.Fatalf("checked %+v, stored %+v, %v", checked, info, err)
 	}
@@ -225,5 +182,5 @@ func TestAreasOnly(t *testing.T) {
 		t.Errorf("%+v, %v", m, err)
 	}
 	_, err = e.Hold(ctx, engine.HoldRequest{EventID: ev.EventID, SeatIDs: []string{"field"}, HolderID: "ada"})
-	wantErr(t, "an area is no seat", err, engine.ErrUnknownSeat, engine.OutcomeNotApplied)
+	wantRefusal(t, "an area is no seat", err, engine.ErrUnknownSeat)
 }

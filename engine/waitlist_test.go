@@ -17,16 +17,10 @@ func soldOut(t *testing.T, change ...func(*engine.EventSpec)) (e *engine.Engine,
 	e = enginetest.Open(t, enginetest.WithClock(clock))
 	hall = enginetest.Hall(t, e, change...)
 	for _, row := range []string{"A", "B", "C"} {
-		h, err := e.Hold(t.Context(), engine.HoldRequest{EventID: hall, HolderID: "row-" + row, SeatIDs: seatsOf(row, 1, 10)})
-		if err != nil {
-			t.Fatal(err)
-		}
+		h := must(e.Hold(t.Context(), engine.HoldRequest{EventID: hall, HolderID: "row-" + row, SeatIDs: seatsOf(row, 1, 10)}))(t)
 		rows = append(rows, book(t, e, engine.Hold{HoldID: h.HoldID}))
 	}
-	pit, err := e.Hold(t.Context(), engine.HoldRequest{EventID: hall, HolderID: "pit", Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 100}}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	pit := must(e.Hold(t.Context(), engine.HoldRequest{EventID: hall, HolderID: "pit", Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 100}}}))(t)
 	return e, clock, hall, append(rows, book(t, e, engine.Hold{HoldID: pit.HoldID}))
 }
 
@@ -39,20 +33,12 @@ func seatsOf(row string, from, to int) (ids []string) {
 
 func wait(t *testing.T, e *engine.Engine, r engine.WaitRequest) engine.WaitlistEntry {
 	t.Helper()
-	w, err := e.JoinWaitlist(t.Context(), r)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return w
+	return must(e.JoinWaitlist(t.Context(), r))(t)
 }
 
 func entry(t *testing.T, e *engine.Engine, id string) engine.WaitlistEntry {
 	t.Helper()
-	w, err := e.WaitlistEntry(t.Context(), id)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return w
+	return must(e.WaitlistEntry(t.Context(), id))(t)
 }
 
 func TestLapsedOfferGoesToTheNextParty(t *testing.T) {
@@ -67,9 +53,7 @@ func TestLapsedOfferGoesToTheNextParty(t *testing.T) {
 	if !errors.As(err, &has) || has.EntryID != ann.EntryID {
 		t.Errorf("ann joins again: %v", err)
 	}
-	if _, err := e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: rows[1].BookingID, SeatIDs: []string{"B-4", "B-5"}}); err != nil {
-		t.Fatal(err)
-	}
+	must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: rows[1].BookingID, SeatIDs: []string{"B-4", "B-5"}}))(t)
 	ann = entry(t, e, ann.EntryID)
 	if ann.Status != engine.WaitOffered || !ann.ExpiresAt.Equal(clock.Now().Add(8*time.Minute)) || entry(t, e, ben.EntryID).Status != engine.WaitWaiting {
 		t.Fatalf("two seats came back: %+v", ann)
@@ -115,33 +99,65 @@ func TestWaitRequestsThatCannotSucceed(t *testing.T) {
 			t.Errorf("%+v: %v, want a mistake in %s", c.r, err, c.field)
 		}
 	}
-	if _, err := e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: rows[0].BookingID}); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := e.JoinWaitlist(t.Context(), engine.WaitRequest{EventID: hall, HolderID: "ann", Quantity: 10}); !errors.Is(err, engine.ErrSeatsLeft) {
-		t.Errorf("a row is free: %v", err)
-	}
-	if _, err := e.WaitlistEntry(t.Context(), "wait_00000000000000000000000000000"); !errors.Is(err, engine.ErrUnknownEntry) {
-		t.Errorf("a guessed id: %v", err)
-	}
+	must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: rows[0].BookingID}))(t)
+	wantIs(t, "a row is free", errOf(e.JoinWaitlist(t.Context(), engine.WaitRequest{EventID: hall, HolderID: "ann", Quantity: 10})), engine.ErrSeatsLeft)
+	wantIs(t, "a guessed id", errOf(e.WaitlistEntry(t.Context(), "wait_00000000000000000000000000000")), engine.ErrUnknownEntry)
 }
 
 func TestLeavingTheWaitlist(t *testing.T) {
 	e, _, hall, rows := soldOut(t)
 	ann, ben := wait(t, e, engine.WaitRequest{EventID: hall, HolderID: "ann", Quantity: 10}), wait(t, e, engine.WaitRequest{EventID: hall, HolderID: "ben", Quantity: 10})
-	if _, err := e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: rows[2].BookingID}); err != nil {
-		t.Fatal(err)
-	}
+	must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: rows[2].BookingID}))(t)
 	for range 2 {
-		if err := e.LeaveWaitlist(t.Context(), ann.EntryID); err != nil {
-			t.Fatal(err)
-		}
+		noError(t, e.LeaveWaitlist(t.Context(), ann.EntryID))
 	}
 	if ann, ben = entry(t, e, ann.EntryID), entry(t, e, ben.EntryID); ann.Status != engine.WaitLeft || ben.Status != engine.WaitOffered {
 		t.Errorf("ann left her offer: %+v, ben %+v", ann, ben)
 	}
 	book(t, e, engine.Hold{HoldID: ben.HoldID})
-	if err := e.LeaveWaitlist(t.Context(), ben.EntryID); !errors.Is(err, engine.ErrAlreadyBooked) {
-		t.Errorf("ben leaves after his booking: %v", err)
+	wantIs(t, "ben leaves after his booking", e.LeaveWaitlist(t.Context(), ben.EntryID), engine.ErrAlreadyBooked)
+}
+
+func TestResaleRefundsWhatIsSold(t *testing.T) {
+	e, _, hall, rows := soldOut(t)
+	ann := wait(t, e, engine.WaitRequest{EventID: hall, HolderID: "ann", Quantity: 1})
+	given, err := e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: rows[0].BookingID, SeatIDs: []string{"A-1", "A-2", "A-3"}, IdempotencyKey: "give"})
+	if err != nil || len(given.Items) != 3 || given.Items[2].Status != engine.ResaleOnSale || *given.Items[2].Amount != euros(6000) {
+		t.Fatalf("%+v, %v", given, err)
+	}
+	if again, err := e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: rows[0].BookingID, SeatIDs: []string{"A-1", "A-2", "A-3"}, IdempotencyKey: "give"}); err != nil || len(again.Items) != 3 {
+		t.Errorf("repeated: %+v, %v", again, err)
+	}
+	if ann = entry(t, e, ann.EntryID); ann.Status != engine.WaitOffered {
+		t.Fatalf("who waits comes first: %+v", ann)
+	}
+	offer := must(e.HoldByID(t.Context(), ann.HoldID))(t)
+	wantIs(t, "somebody holds the seat", errOf(e.TakeBack(t.Context(), engine.ResaleRequest{BookingID: rows[0].BookingID, SeatIDs: offer.SeatIDs})), engine.ErrSeatsUnavailable)
+	book(t, e, offer)
+	eventually(t, "the money for one seat went back", func() bool {
+		b := must(e.BookingByID(t.Context(), rows[0].BookingID))(t)
+		return b.Refunded != nil && b.Refunded.Amount == 6000 && len(b.SeatIDs) == 7
+	})
+	left := must(e.TakeBack(t.Context(), engine.ResaleRequest{BookingID: rows[0].BookingID}))(t)
+	states := make(map[engine.ResaleStatus]int)
+	for _, it := range left.Items {
+		states[it.Status]++
+	}
+	if b, err := e.BookingByID(t.Context(), rows[0].BookingID); err != nil || len(b.SeatIDs) != 9 || states[engine.ResaleSold] != 1 || states[engine.ResaleTakenBack] != 2 {
+		t.Errorf("after the others were taken back: %+v, %+v, %v", b, left, err)
+	}
+}
+
+func TestBookingCanGiveEverythingBack(t *testing.T) {
+	e, _, hall, rows := soldOut(t)
+	for _, b := range rows[2:] {
+		must(e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID}))(t)
+		if b, err := e.BookingByID(t.Context(), b.BookingID); err != nil || len(b.SeatIDs)+len(b.Areas)+len(b.Tickets) != 0 || b.Status != engine.BookingBooked {
+			t.Errorf("%+v, %v", b, err)
+		}
+		wantIs(t, "nothing is left to give back", errOf(e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID})), engine.ErrNotOfBooking)
+	}
+	if ev, err := e.Event(t.Context(), hall); err != nil || ev.Seats.Available != 10 || ev.Areas[0].Free != 100 {
+		t.Errorf("%+v, %v", ev, err)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -18,18 +19,15 @@ import (
 // deltas. At the end each watcher, even a slow one, has exactly the seat map.
 func TestWatchersEndWithTheMap(t *testing.T) {
 	t.Parallel()
-	for _, replicas := range []int{1, 3} {
+	withReplicas(t, func(t *testing.T, replicas int) {
 		e, id := open(t, engine.Config{Groups: 1, Replicas: replicas})
-		ctx := testContext(t)
+		ctx := t.Context()
 		stop, cancel := context.WithCancel(ctx)
 		var watchers, callers sync.WaitGroup
 		maps := make([][30]engine.SeatStatus, 4)
 		at := make([]uint64, len(maps))
 		for i := range maps {
-			w, err := e.Watch(ctx, id, engine.Cursor{})
-			if err != nil {
-				t.Fatal(err)
-			}
+			w := must(e.Watch(ctx, id, engine.Cursor{}))(t)
 			defer w.Close()
 			watchers.Go(func() {
 				for {
@@ -62,10 +60,7 @@ func TestWatchersEndWithTheMap(t *testing.T) {
 		callers.Wait()
 		cancel()
 		watchers.Wait()
-		m, err := e.SeatMap(ctx, id, 0)
-		if err != nil {
-			t.Fatal(err)
-		}
+		m := must(e.SeatMap(ctx, id, 0))(t)
 		all, err := e.Changes(ctx, id, 0, m.Version)
 		if err != nil || len(all.Deltas[1].Seats) != 0 || all.Version != m.Version {
 			t.Errorf("%+v, %v", all, err)
@@ -87,7 +82,7 @@ func TestWatchersEndWithTheMap(t *testing.T) {
 		if m.Version < 100 {
 			t.Errorf("only %d changes", m.Version)
 		}
-	}
+	})
 }
 
 // drain returns the remaining changes without waiting for more.
@@ -99,7 +94,7 @@ func drain(w *engine.Watcher) (engine.Delta, error) {
 
 // trade does random actions of buyers and operators.
 func trade(t *testing.T, e *engine.Engine, id string, r *rand.Rand, steps int) {
-	ctx := testContext(t)
+	ctx := t.Context()
 	all := seatIDs(3, 10)
 	var err error
 	for range steps {
@@ -129,16 +124,16 @@ func trade(t *testing.T, e *engine.Engine, id string, r *rand.Rand, steps int) {
 func TestCursors(t *testing.T) {
 	t.Parallel()
 	e, id := open(t, engine.Config{Groups: 1})
-	ctx := testContext(t)
+	ctx := t.Context()
 	h := hold(t, e, id, "A-1")
 	c, err := e.SeatVersion(ctx, id)
 	if err != nil || c.Version != h.Version || len(c.Epoch) != 32 {
 		t.Fatalf("%+v, %v", c, err)
 	}
 	_, err = e.Watch(ctx, id, engine.Cursor{Epoch: strings.Repeat("0", 32)})
-	wantErr(t, "another epoch", err, engine.ErrEpochChanged, engine.OutcomeNotApplied)
+	wantRefusal(t, "another epoch", err, engine.ErrEpochChanged)
 	_, err = e.Changes(ctx, id, c.Version+1)
-	wantErr(t, "a version to come", err, engine.ErrEpochChanged, engine.OutcomeNotApplied)
+	wantRefusal(t, "a version to come", err, engine.ErrEpochChanged)
 	for _, read := range []func() error{
 		func() error { _, err := e.Watch(ctx, "x", c); return err },
 		func() error { _, err := e.Changes(ctx, "x"); return err },
@@ -147,7 +142,7 @@ func TestCursors(t *testing.T) {
 		func() error { _, err := e.Event(ctx, "x"); return err },
 		func() error { _, err := e.Block(ctx, engine.BlockRequest{EventID: "x"}); return err },
 	} {
-		wantErr(t, "unknown event", read(), engine.ErrUnknownEvent, engine.OutcomeNotApplied)
+		wantRefusal(t, "unknown event", read(), engine.ErrUnknownEvent)
 	}
 	// SeatMap with a future version waits for it.
 	got := make(chan uint64, 1)
@@ -164,17 +159,14 @@ func TestCursors(t *testing.T) {
 	if v := <-got; v != h.Version+1 {
 		t.Errorf("waited for version %d, got %d", h.Version+1, v)
 	}
-	w, err := e.Watch(ctx, id, c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	w := must(e.Watch(ctx, id, c))(t)
 	if d, err := w.Next(ctx); err != nil || fmt.Sprint(d) != "{1 2 [{1 held}] []}" {
 		t.Errorf("%v, %v", d, err)
 	}
 	w.Close()
 	w.Close()
 	_, err = w.Next(ctx)
-	wantErr(t, "closed watcher", err, engine.ErrClosed, engine.OutcomeNotApplied)
+	wantRefusal(t, "closed watcher", err, engine.ErrClosed)
 }
 
 // TestWatchAllEndsWithTheMaps: while callers trade in many events, some of them created meanwhile, watchers of all
@@ -183,7 +175,7 @@ func TestWatchAllEndsWithTheMaps(t *testing.T) {
 	t.Parallel()
 	const events = 12
 	e, first := open(t, engine.Config{Groups: 3})
-	ctx := testContext(t)
+	ctx := t.Context()
 	stop, cancel := context.WithCancel(ctx)
 	known := make([]map[string]map[string]engine.SeatStatus, 3) // by watcher, event id and seat id
 	at := make([]map[string]engine.Cursor, len(known))
@@ -194,10 +186,7 @@ func TestWatchAllEndsWithTheMaps(t *testing.T) {
 		if i == 2 {
 			filter.Series = "odd"
 		}
-		w, err := e.WatchAll(ctx, filter, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
+		w := must(e.WatchAll(ctx, filter, nil))(t)
 		defer w.Close()
 		known[i], at[i] = map[string]map[string]engine.SeatStatus{}, map[string]engine.Cursor{}
 		watchers.Go(func() {
@@ -226,10 +215,7 @@ func TestWatchAllEndsWithTheMaps(t *testing.T) {
 		if n%2 == 1 {
 			spec.Series = "odd"
 		}
-		ev, err := e.CreateEvent(ctx, spec)
-		if err != nil {
-			t.Fatal(err)
-		}
+		ev := must(e.CreateEvent(ctx, spec))(t)
 		ids = append(ids, ev.EventID)
 		callers.Go(func() { trade(t, e, ev.EventID, rand.New(rand.NewPCG(2, uint64(n))), 40) })
 	}
@@ -241,24 +227,17 @@ func TestWatchAllEndsWithTheMaps(t *testing.T) {
 	for i := range known {
 		for n, id := range ids {
 			selected := i != 2 || n%2 == 1
-			for selected && now[id].Version > 0 && ctx.Err() == nil {
+			eventually(t, "the watcher has caught up", func() bool {
 				mu.Lock()
-				told := at[i][id] == now[id]
-				mu.Unlock()
-				if told {
-					break
-				}
-				time.Sleep(time.Millisecond)
-			}
+				defer mu.Unlock()
+				return !selected || now[id].Version == 0 || at[i][id] == now[id]
+			})
 		}
 	}
 	cancel()
 	watchers.Wait()
 	for n, id := range ids {
-		m, err := e.SeatMap(ctx, id, 0)
-		if err != nil {
-			t.Fatal(err)
-		}
+		m := must(e.SeatMap(ctx, id, 0))(t)
 		for i := range known {
 			if i == 2 && n%2 == 0 {
 				if known[i][id] != nil {
@@ -281,17 +260,11 @@ func TestWatchAllEndsWithTheMaps(t *testing.T) {
 func TestWatchAllFromCursors(t *testing.T) {
 	t.Parallel()
 	e, id := open(t, engine.Config{Groups: 2})
-	ctx := testContext(t)
-	other, err := e.CreateEvent(ctx, engine.EventSpec{VenueID: "club", EventDate: "2099-01-01", ChartID: "small"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	ctx := t.Context()
+	other := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "club", EventDate: "2099-01-01", ChartID: "small"}))(t)
 	hold(t, e, id, "A-1")
 	hold(t, e, other.EventID, "A-1")
-	from, err := e.Cursors(ctx)
-	if err != nil {
-		t.Fatal(err)
-	}
+	from := must(e.Cursors(ctx))(t)
 	restored := engine.Cursor{Epoch: strings.Repeat("0", 32), Version: 7}
 	hold(t, e, id, "A-2")
 	for name, c := range map[string]struct {
@@ -301,10 +274,7 @@ func TestWatchAllFromCursors(t *testing.T) {
 		"what came later": {from, "1 2 map[A-2:held]"},
 		"another epoch":   {map[string]engine.Cursor{id: restored, other.EventID: from[other.EventID]}, "0 2 map[A-1:held A-2:held]"},
 	} {
-		w, err := e.WatchAll(ctx, engine.EventFilter{}, c.from)
-		if err != nil {
-			t.Fatal(err)
-		}
+		w := must(e.WatchAll(ctx, engine.EventFilter{}, c.from))(t)
 		defer w.Close()
 		if d, err := w.Next(ctx); err != nil || d.EventID != id || fmt.Sprint(d.From, d.To, maps.Collect(d.SeatsByID())) != c.want {
 			t.Errorf("%s: %+v, %v", name, d, err)
@@ -316,106 +286,57 @@ func TestWatchAllFromCursors(t *testing.T) {
 		cancel()
 		w.Close()
 		w.Close()
-		_, err = w.Next(ctx)
-		wantErr(t, "closed watcher", err, engine.ErrClosed, engine.OutcomeNotApplied)
+		_, err := w.Next(ctx)
+		wantRefusal(t, "closed watcher", err, engine.ErrClosed)
 	}
-	_, err = e.WatchAll(ctx, engine.EventFilter{Limit: 5}, nil)
+	_, err := e.WatchAll(ctx, engine.EventFilter{Limit: 5}, nil)
 	wantInvalid(t, "a page", err, "limit")
 }
 
-func TestEventsList(t *testing.T) {
+// TestAreasAndVersionsOfMaps: maps and deltas have the free places of areas; SeatVersions also has the
+// versions.
+func TestAreasAndVersionsOfMaps(t *testing.T) {
 	t.Parallel()
-	e, first := open(t, engine.Config{Groups: 3})
-	ctx := testContext(t)
-	want := []string{}
-	for _, s := range []engine.EventSpec{
-		{VenueID: "b", EventDate: "2026-01-02", Name: "Übergang"},
-		{VenueID: "a", EventDate: "2026-01-02", Series: "s"},
-		{VenueID: "a", EventDate: "2026-01-02", ShowTime: "09:00", Series: "s"},
-		{VenueID: "a", EventDate: "2026-01-01", ShowTime: "23:00", Series: "s"},
-	} {
-		s.ChartID = "small"
-		if _, err := e.CreateEvent(ctx, s); err != nil {
-			t.Fatal(err)
-		}
+	e, ids := openHouse(t, engine.Config{}, engine.EventSpec{})
+	ctx := t.Context()
+	first := claim(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-2"}})
+	pit := claim(t, e, engine.HoldRequest{EventID: ids[0], Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 3}}})
+	m := must(e.SeatVersions(ctx, ids[0], pit.Version))(t)
+	if want := (engine.AreaCount{AreaID: "pit", Capacity: 20, Free: 17, Held: 3}); len(m.Areas) != 1 || m.Areas[0] != want {
+		t.Errorf("areas %+v", m.Areas)
 	}
-	want = append(want, "a:2026-01-01:23:00", "a:2026-01-02", "b:2026-01-02", "a:2026-01-02:09:00", first)
-	list := func(f engine.EventFilter) (ids []string, next string) {
-		t.Helper()
-		p, err := e.Events(ctx, f)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, ev := range p.Items {
-			ids = append(ids, ev.EventID)
-		}
-		return ids, p.Next
+	if m.Versions[1] != first.Version || m.Versions[0] != 0 || !slices.Equal(m.AreaVersions, []uint64{pit.Version}) || len(m.Versions) != m.Seats {
+		t.Errorf("versions %v, %v", m.Versions, m.AreaVersions)
 	}
-	for limit := 1; limit <= 6; limit++ {
-		var all []string
-		for after, page := "", 0; page < 9; page++ {
-			ids, next := list(engine.EventFilter{Limit: limit, After: after})
-			all = append(all, ids...)
-			if after = next; after == "" {
-				break
-			}
-		}
-		if fmt.Sprint(all) != fmt.Sprint(want) {
-			t.Errorf("pages of %d: %v, want %v", limit, all, want)
-		}
+	c := must(e.Changes(ctx, ids[0], 0, first.Version, pit.Version))(t)
+	if got := fmt.Sprint(c.Deltas); got != "[{0 2 [{1 held}] [{0 17}]} {1 2 [] [{0 17}]} {2 2 [] []}]" {
+		t.Errorf("changes %s", got)
 	}
-	for _, c := range []struct {
-		f    engine.EventFilter
-		want []string
-	}{
-		{engine.EventFilter{Series: "s"}, []string{want[0], want[1], want[3]}},
-		{engine.EventFilter{VenueID: "b"}, want[2:3]},
-		{engine.EventFilter{From: "2026-01-02", To: "2026-01-02"}, want[1:4]},
-		{engine.EventFilter{From: "2026-01-03"}, want[4:]},
-		{engine.EventFilter{Query: "über"}, want[2:3]},
-		{engine.EventFilter{Query: "HALL"}, want[4:]},
-		{engine.EventFilter{Query: "nothing"}, nil},
-	} {
-		if got, _ := list(c.f); fmt.Sprint(got) != fmt.Sprint(c.want) {
-			t.Errorf("%+v: %v, want %v", c.f, got, c.want)
-		}
-	}
-	for field, f := range map[string]engine.EventFilter{
-		"limit": {Limit: 1001}, "from": {From: "2026-02-30"}, "to": {To: "x"}, "series": {Series: "a b"},
-		"venue_id": {VenueID: "ä"}, "q": {Query: "\x00"}, "after": {After: "!!"},
-	} {
-		_, err := e.Events(ctx, f)
-		wantInvalid(t, field, err, field)
+	plain, err := e.SeatMap(ctx, ids[0], 0)
+	if err != nil || plain.Versions != nil || plain.AreaVersions != nil || len(plain.Areas) != 1 {
+		t.Errorf("%+v, %v", plain, err)
 	}
 }
 
-func TestCharts(t *testing.T) {
+func TestBlocks(t *testing.T) {
 	t.Parallel()
-	cfg := engine.Config{Dir: t.TempDir(), Groups: 1}
-	e, id := open(t, cfg)
-	ctx := testContext(t)
-	one, created, err := e.PutChart(ctx, "small", smallChart(3))
-	if err != nil || created || one.Seats != 30 || one.Categories != 2 || one.Sections != 1 {
-		t.Errorf("the same chart again: %+v, %v, %v", one, created, err)
+	e, ids := openHouse(t, engine.Config{}, engine.EventSpec{})
+	ctx := t.Context()
+	for _, r := range []engine.BlockRequest{
+		{SeatIDs: []string{"A-9", "A-1"}, Reason: "camera"},
+		{SeatIDs: []string{"A-3", "A-4"}, Channel: "club", ChannelKey: "12345678", Reason: "camera"},
+		{SeatIDs: []string{"A-2"}},
+	} {
+		r.EventID = ids[0]
+		must(e.Block(ctx, r))(t)
 	}
-	two, created, err := e.PutChart(ctx, "small", smallChart(2))
-	if err != nil || !created || two.SHA256 == one.SHA256 {
-		t.Errorf("another chart: %+v, %v, %v", two, created, err)
+	claim(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-3"}, ChannelKey: "12345678"})
+	list := must(e.Blocks(ctx, ids[0]))(t)
+	if got := fmt.Sprint(list.Items); got != "[{[A-1 A-9] camera } {[A-2]  } {[A-3 A-4] camera club}]" || list.Version != 6 {
+		t.Errorf("got %s at %d", got, list.Version)
 	}
-	e = reopen(t, e, cfg)
-	for sum, seats := range map[string]int{"": 20, one.SHA256: 30, two.SHA256: 20} {
-		raw, info, err := e.Chart(ctx, "small", sum)
-		if err != nil || info.Seats != seats || len(raw) == 0 {
-			t.Errorf("%q: %+v, %v", sum, info, err)
-		}
+	taken := engine.BlockRequest{EventID: ids[0], SeatIDs: []string{"A-5"}, Channel: "press", ChannelKey: "12345678"}
+	if _, err := e.Block(ctx, taken); err == nil || engine.OutcomeOf(err) != engine.OutcomeNotApplied {
+		t.Errorf("a key opens two channels: %v", err)
 	}
-	for _, c := range [][2]string{{"other", ""}, {"other", one.SHA256}, {"small", "ff"}} {
-		_, _, err := e.Chart(ctx, c[0], c[1])
-		wantErr(t, fmt.Sprint(c), err, engine.ErrUnknownChart, engine.OutcomeNotApplied)
-	}
-	if ev, err := e.Event(ctx, id); err != nil || ev.ChartSHA256 != one.SHA256 || ev.Seats.Total != 30 {
-		t.Errorf("the event follows the chart's id: %+v, %v", ev, err)
-	}
-	_, _, err = e.PutChart(ctx, "a b", smallChart(1))
-	wantInvalid(t, "chart id", err, "chart_id")
 }

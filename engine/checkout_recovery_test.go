@@ -1,0 +1,242 @@
+package engine_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/payment"
+)
+
+// stops are the points of a checkout at which a test interferes: before and after the provider has handled
+// each call.
+var stops = []string{"authorize before", "authorize after", "capture before", "capture after", "refund before", "refund after"}
+
+// interruptAt makes the provider call happens once, at one of stops, and then return its error.
+func (p *provider) interruptAt(stop string, happens func(context.Context) error) {
+	var once sync.Once
+	around := func(name string, ctx context.Context, do func() (payment.Payment, error)) (payment.Payment, error) {
+		var err error
+		pass := func(when string) {
+			if name+" "+when == stop {
+				once.Do(func() { err = happens(ctx) })
+			}
+		}
+		if pass("before"); err != nil {
+			return payment.Payment{}, err
+		}
+		got, doErr := do()
+		if pass("after"); err != nil {
+			return payment.Payment{}, err
+		}
+		return got, doErr
+	}
+	p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
+		return around("authorize", ctx, func() (payment.Payment, error) { return p.Sandbox.Authorize(context.WithoutCancel(ctx), c) })
+	}
+	p.capture = func(ctx context.Context, c payment.Call) (payment.Payment, error) {
+		return around("capture", ctx, func() (payment.Payment, error) { return p.Sandbox.Capture(context.WithoutCancel(ctx), c) })
+	}
+	p.refund = func(ctx context.Context, c payment.Call) (payment.Payment, error) {
+		return around("refund", ctx, func() (payment.Payment, error) { return p.Sandbox.Refund(context.WithoutCancel(ctx), c) })
+	}
+}
+
+// wantSum checks that the booking was paid once and refunded once.
+func wantSum(t *testing.T, p *provider, h engine.Hold, b engine.Booking) {
+	t.Helper()
+	got := p.charge(t, h)
+	if b.Status != engine.BookingCancelled || b.Refunded == nil || b.Refunded.Amount != 5000 ||
+		got.Status != payment.Refunded || got.Refunded != 5000 || got.ID != b.PaymentID {
+		t.Errorf("booking %+v, payment %+v, provider was told %v", b, got, p.callList())
+	}
+	wantIs(t, "a second charge", errOf(p.Sandbox.Lookup(t.Context(), payment.Charge{Key: h.HoldID + ".1"})), payment.ErrUnknownPayment)
+}
+
+// TestLeadChangesDuringCheckout: another of three replicas becomes the leader at each point of a checkout,
+// also when the provider's answer is lost at the same time.
+func TestLeadChangesDuringCheckout(t *testing.T) {
+	t.Parallel()
+	for _, lost := range []error{nil, errors.New("connection reset")} {
+		for _, stop := range stops {
+			t.Run(fmt.Sprintf("%s, lost %v", stop, lost), func(t *testing.T) {
+				t.Parallel()
+				p := newProvider()
+				e, id := open(t, engine.Config{Groups: 1, Replicas: 3, Payments: sandbox(p)})
+				h := hold(t, e, id, "A-1")
+				p.interruptAt(stop, func(context.Context) error {
+					transferLead(t, e, 1)
+					return lost
+				})
+				b := book(t, e, h)
+				awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
+				must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}))(t)
+				wantSum(t, p, h, awaitMoney(t, e, b.BookingID, engine.PaymentRefunded))
+			})
+		}
+	}
+}
+
+// TestReopenedDuringCheckout: the engine is closed at each point of a checkout. After it is opened again,
+// the checkout continues without a further call.
+func TestReopenedDuringCheckout(t *testing.T) {
+	t.Parallel()
+	for _, stop := range stops {
+		t.Run(stop, func(t *testing.T) {
+			t.Parallel()
+			p := newProvider()
+			cfg := engine.Config{Dir: t.TempDir(), Groups: 1, Payments: sandbox(p)}
+			e, id := open(t, cfg)
+			h := hold(t, e, id, "A-1")
+			reached := make(chan struct{})
+			p.interruptAt(stop, func(ctx context.Context) error {
+				close(reached)
+				<-ctx.Done()
+				return ctx.Err()
+			})
+			left := make(chan error, 1)
+			go func() { left <- sellAndCancel(e, h) }()
+			<-reached
+			e2 := reopen(t, e, cfg)
+			if err := <-left; err != nil && !errors.Is(err, engine.ErrClosed) {
+				t.Errorf("who waited was told %v", err)
+			}
+			got := awaitPayment(t, e2, h.HoldID, engine.HoldPaymentSucceeded)
+			b := awaitCaptured(t, e2, got.BookingID)
+			if b.Status == engine.BookingBooked {
+				must(e2.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}))(t)
+			}
+			wantSum(t, p, h, awaitMoney(t, e2, b.BookingID, engine.PaymentRefunded))
+		})
+	}
+}
+
+func sellAndCancel(e *engine.Engine, h engine.Hold) error {
+	b, err := e.Book(context.Background(), bookRequest(h, ""))
+	if err != nil {
+		return err
+	}
+	for b.PaymentStatus == engine.PaymentAuthorized && err == nil { // a cancellation after the capture refunds the money; an earlier one would void it
+		if b, err = e.BookingByID(context.Background(), b.BookingID); err == nil {
+			err = e.Err()
+		}
+	}
+	if err == nil {
+		_, err = e.CancelBooking(context.Background(), engine.CancelRequest{BookingID: b.BookingID})
+	}
+	return err
+}
+
+// awaitCaptured waits until a booking's money was captured, whatever has happened to it since.
+func awaitCaptured(t *testing.T, e *engine.Engine, id string) engine.Booking {
+	t.Helper()
+	return await(t, id+" captured", id, e.BookingByID, func(b engine.Booking) bool { return b.PaymentStatus != engine.PaymentAuthorized })
+}
+
+// TestBookAfterClose: Book on a closed engine starts no payment.
+func TestBookAfterClose(t *testing.T) {
+	t.Parallel()
+	p := newProvider()
+	cfg := engine.Config{Dir: t.TempDir(), Groups: 1, Payments: sandbox(p)}
+	e, id := open(t, cfg)
+	h := hold(t, e, id, "A-1")
+	e2 := reopen(t, e, cfg)
+	_, err := e.Book(t.Context(), bookRequest(h, ""))
+	wantRefusal(t, "book after close", err, engine.ErrClosed)
+	if got := readHold(t, e2, h.HoldID); got.Status != engine.HoldHeld || got.Payment != nil || len(p.callList()) != 0 {
+		t.Errorf("%+v, provider was told %v", got, p.callList())
+	}
+}
+
+// TestManyCheckoutsAreFound: after the start an engine continues all open checkouts, even more than it
+// reads at once, and its metric has the age of the oldest one.
+func TestManyCheckoutsAreFound(t *testing.T) {
+	t.Parallel()
+	const buyers = 1100
+	p, well, clock := newProvider(), make(chan struct{}), enginetest.NewRunningClock()
+	var asked sync.Map // charges that the provider was asked about, by call and key
+	away := func(call string, next func(context.Context, payment.Charge) (payment.Payment, error)) func(context.Context, payment.Charge) (payment.Payment, error) {
+		return func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
+			asked.Store(call+c.Key, true)
+			select {
+			case <-well:
+				return next(ctx, c)
+			case <-ctx.Done():
+				return payment.Payment{}, ctx.Err()
+			}
+		}
+	}
+	p.authorize, p.lookup = away("authorize", p.Sandbox.Authorize), away("lookup", p.Sandbox.Lookup)
+	cfg := engine.Config{Dir: t.TempDir(), Groups: 1, Clock: clock, Payments: sandbox(p)}
+	e, _ := open(t, cfg)
+	event := onSale(t, e, 1, buyers, 1)[0]
+	var holds []engine.Hold
+	awaitAsked := func(call string) {
+		t.Helper()
+		for _, h := range holds {
+			eventually(t, call+" "+h.HoldID, func() bool { _, ok := asked.Load(call + h.HoldID); return ok })
+		}
+	}
+	var waiting sync.WaitGroup
+	for i, seat := range seatIDs(1, buyers) {
+		h := hold(t, e, event, seat)
+		holds = append(holds, h)
+		waiting.Go(func() { _, _ = e.Book(context.Background(), bookRequest(h, "")) }) // the engine is closed in the meantime
+		if i == 0 {
+			awaitAsked("authorize")
+			clock.Advance(time.Minute)
+		}
+	}
+	awaitAsked("authorize")
+	if err := e.Snapshot(1); err != nil { // after a snapshot the replica starts without notifications of earlier changes
+		t.Fatal(err)
+	}
+	reg := prometheus.NewRegistry()
+	cfg.Registerer = reg
+	e = reopen(t, e, cfg)
+	waiting.Wait()
+	awaitAsked("lookup")
+	oldest := func() float64 { return metric(t, reg, "usher_checkout_oldest_seconds", "") }
+	eventually(t, "the oldest is known", func() bool { return oldest() >= 60 })
+	close(well)
+	for _, h := range holds {
+		awaitPayment(t, e, h.HoldID, engine.HoldPaymentSucceeded)
+	}
+	eventually(t, "none is open", func() bool { return oldest() == 0 })
+}
+
+// TestARefundIsAsOldAsItsRequest: the metric for the oldest checkout counts from the cancellation, not from
+// the sale. So cancelling an old booking raises no alarm.
+func TestARefundIsAsOldAsItsRequest(t *testing.T) {
+	t.Parallel()
+	clock, reg := enginetest.NewRunningClock(), prometheus.NewRegistry()
+	cfg := engine.Config{Dir: t.TempDir(), Groups: 1, Clock: clock, Payments: sandbox(refusing())}
+	e, id := open(t, cfg)
+	b := book(t, e, hold(t, e, id, "A-1"))
+	awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
+	clock.Advance(time.Hour)
+	ctx, leave := context.WithCancel(t.Context())
+	left := make(chan error)
+	go func() {
+		_, err := e.CancelBooking(ctx, engine.CancelRequest{BookingID: b.BookingID})
+		left <- err
+	}()
+	awaitProblem(t, e)
+	leave()
+	<-left
+	cfg.Registerer = reg
+	reopen(t, e, cfg)
+	// A new leader reads all checkouts at once. If its log did not have the cancellation yet, it sees the
+	// checkout with its old age until the next scan.
+	eventually(t, "a refund that was just asked for is as old as its request", func() bool {
+		age := metric(t, reg, "usher_checkout_oldest_seconds", "")
+		return age > 0 && age < 3600
+	})
+}

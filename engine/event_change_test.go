@@ -1,0 +1,257 @@
+package engine_test
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"reflect"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/raftfsm"
+)
+
+// TestChangeLeavesTheEndOfTheSale: a new name does not open the sale of an event that is over. A new date does.
+func TestChangeLeavesTheEndOfTheSale(t *testing.T) {
+	t.Parallel()
+	clock := enginetest.NewRunningClock()
+	e, ids := openHouse(t, engine.Config{Groups: 1, Clock: clock}, engine.EventSpec{EventDate: inDays(clock, 1)}, engine.EventSpec{EventDate: "2020-01-01"})
+	clock.Advance(72 * time.Hour)
+	for _, how := range []func(*engine.EventSpec){
+		func(s *engine.EventSpec) { s.Name = "Hamlet" },
+		func(s *engine.EventSpec) { s.EventDate = inDays(clock, -1) },
+	} {
+		if ev := mustChange(t, e, ids[0], how); ev.OffsaleAt == nil || ev.Status != engine.EventEnded {
+			t.Errorf("%+v", ev)
+		}
+		refused(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-1"}}, engine.ErrSaleOver)
+	}
+	if ev := mustChange(t, e, ids[0], func(s *engine.EventSpec) { s.EventDate = inDays(clock, 7) }); ev.Status != engine.EventOpen {
+		t.Errorf("%+v", ev)
+	}
+	hold(t, e, ids[0], "A-1")
+	if ev := mustChange(t, e, ids[1], func(s *engine.EventSpec) { s.Name = "Lear" }); ev.OffsaleAt != nil {
+		t.Errorf("a sale without an end got one: %+v", ev)
+	}
+}
+
+// TestNewRulesCountWhatIsThere: a limit, a hold time and an orphan rule that an event gets later hold for the next claim.
+func TestNewRulesCountWhatIsThere(t *testing.T) {
+	t.Parallel()
+	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{})
+	id := ids[0]
+	book(t, e, hold(t, e, id, "A-1", "A-2"))
+	hold(t, e, id, "A-3")
+	mustChange(t, e, id, func(s *engine.EventSpec) {
+		s.Limits, s.HoldSeconds, s.Orphans = &engine.Limits{PerHolder: 4}, 60, engine.OrphansForbid
+	})
+	refused(t, e, engine.HoldRequest{EventID: id, SeatIDs: []string{"A-4", "A-5"}, HolderID: "ada"}, engine.ErrLimitExceeded)
+	refused(t, e, engine.HoldRequest{EventID: id, SeatIDs: []string{"A-5"}}, engine.ErrOrphanSeats)
+	if h := hold(t, e, id, "A-4"); h.ExpiresAt.Sub(h.HeldAt) != time.Minute {
+		t.Errorf("%+v", h)
+	}
+}
+
+// TestCurrencyStaysWhileItIsUsed: moves and resale could not set a price in dollars against one in euros.
+func TestCurrencyStaysWhileItIsUsed(t *testing.T) {
+	t.Parallel()
+	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{})
+	id := ids[0]
+	dollars := func(s *engine.EventSpec) {
+		s.Prices = map[string]engine.Money{"stalls": {Amount: 900, Currency: "USD"}}
+	}
+	h := hold(t, e, id, "A-1")
+	_, err := change(t, e, id, dollars)
+	wantInvalid(t, "with a hold", err, "prices")
+	if ev := mustChange(t, e, id, func(s *engine.EventSpec) { s.Prices = nil }); len(ev.Warnings) != 2 {
+		t.Errorf("no warning that all is free: %+v", ev)
+	}
+	_, err = change(t, e, id, dollars)
+	wantInvalid(t, "with a hold from before the prices were removed", err, "prices")
+	b := book(t, e, h)
+	if *b.Amount != euros(1000) {
+		t.Errorf("booked for %v", b.Amount)
+	}
+	_, err = change(t, e, id, dollars)
+	wantInvalid(t, "with a booking", err, "prices")
+	must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}))(t)
+	mustChange(t, e, id, dollars)
+}
+
+// TestRefusedChangeTouchesNothing: a change gets a copy of everything, also of what is deep in the settings.
+func TestRefusedChangeTouchesNothing(t *testing.T) {
+	t.Parallel()
+	e, _ := open(t, engine.Config{Groups: 1})
+	ev := family(t, e, func(s *engine.EventSpec) { s.WaitingRoom = &engine.WaitingRoom{MaxActive: 5, NewPerMinute: 5} })
+	_, err := change(t, e, ev.EventID, func(s *engine.EventSpec) { s.TicketTypes["child"]["stalls"], s.WaitingRoom.MaxActive = euros(1), 9 })
+	wantInvalid(t, "another waiting room", err, "waiting_room")
+	if ev, err = e.Event(t.Context(), ev.EventID); err != nil || ev.TicketTypes["child"]["stalls"] != euros(2000) {
+		t.Errorf("%+v, %v", ev, err)
+	}
+}
+
+// TestFloorsAndViewsWaitForNewNodes: an older node could not read such a chart.
+func TestFloorsAndViewsWaitForNewNodes(t *testing.T) {
+	t.Parallel()
+	e, _ := open(t, newMembers(t).old(raftfsm.FloorsVersion-1))
+	floored, viewed := smallChart(3), smallChart(3)
+	for i := range floored.Sections {
+		floored.Sections[i].Floor = "Ground"
+	}
+	for i := range floored.Areas {
+		floored.Areas[i].Floor = "Ground"
+	}
+	viewed.Sections[0].Rows[0].Seats[1].View = viewed.AddView("/a.jpg")
+	var all sync.WaitGroup
+	for name, c := range map[string]*chart.Chart{"floors": floored, "views": viewed} {
+		all.Go(func() {
+			_, _, err := e.PutChart(t.Context(), name, c)
+			wantRefusal(t, name, err, engine.ErrStarting)
+			if _, err := e.FindChart(t.Context(), name, ""); !errors.Is(err, engine.ErrUnknownChart) {
+				t.Errorf("%s: the chart was stored: %v", name, err)
+			}
+		})
+	}
+	all.Wait()
+}
+
+// TestNewSettingsWaitForNewNodes: an older node would sell an event as if it did not have them.
+func TestNewSettingsWaitForNewNodes(t *testing.T) {
+	t.Parallel()
+	e, _ := open(t, newMembers(t).old(raftfsm.BoxOfficeVersion-1))
+	var all sync.WaitGroup
+	for name, spec := range map[string]engine.EventSpec{
+		"channels": {Channels: map[string]engine.Channel{"fans": {Key: "open sesame", SeatIDs: []string{"A-1"}}}},
+		"limits":   {Limits: &engine.Limits{MaxPerClaim: 2}},
+		"decline":  {KeepAfterDecline: true},
+	} {
+		all.Go(func() {
+			spec.VenueID, spec.EventDate, spec.ChartID = name, "2099-01-01", "small"
+			_, err := e.CreateEvent(t.Context(), spec)
+			wantRefusal(t, name, err, engine.ErrStarting)
+		})
+	}
+	all.Wait()
+}
+
+// change changes an event's settings.
+func change(t *testing.T, e *engine.Engine, id string, how func(*engine.EventSpec)) (engine.Event, error) {
+	return e.ChangeEvent(t.Context(), engine.EventChange{EventID: id, Change: func(s *engine.EventSpec) error { how(s); return nil }})
+}
+
+func mustChange(t *testing.T, e *engine.Engine, id string, how func(*engine.EventSpec)) engine.Event {
+	t.Helper()
+	return must(change(t, e, id, how))(t)
+}
+
+func wantBlocks(t *testing.T, e *engine.Engine, id, want string) {
+	t.Helper()
+	if list, err := e.Blocks(t.Context(), id); err != nil || fmt.Sprint(list.Items) != want {
+		t.Errorf("blocked are %v, %v; want %s", list.Items, err, want)
+	}
+}
+
+// TestChannelsOfANewEvent: they are there from its first version on, a repeated creation gets the first answer, and no file has
+// a key.
+func TestChannelsOfANewEvent(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	e, _ := openHouse(t, engine.Config{Groups: 1, Dir: dir})
+	spec := engine.EventSpec{VenueID: "house", ChartID: "house", EventDate: "2099-01-01", IdempotencyKey: "k", Channels: map[string]engine.Channel{
+		"fans":  {Key: "open sesame", Sections: []string{houseChart().Sections[0].Name}},
+		"press": {Key: "extra extra", SeatIDs: []string{"A-2", "A-1"}},
+	}}
+	first := must(e.CreateEvent(t.Context(), spec))(t)
+	read, err := e.Event(t.Context(), first.EventID)
+	if err != nil || read.Version != first.Version || read.Seats != first.Seats || first.Seats.Blocked != 30 || first.Channels["fans"].Total != 28 || read.Channels != nil {
+		t.Errorf("created %+v\nread %+v, %v", first, read, err)
+	}
+	refused(t, e, engine.HoldRequest{EventID: first.EventID, SeatIDs: []string{"A-1"}, ChannelKey: "open sesame"}, engine.ErrSeatsUnavailable)
+	claim(t, e, engine.HoldRequest{EventID: first.EventID, SeatIDs: []string{"A-1"}, ChannelKey: "extra extra"})
+	if again, err := e.CreateEvent(t.Context(), spec); err != nil || !reflect.DeepEqual(again, first) {
+		t.Errorf("first %+v\nagain %+v, %v", first, again, err)
+	}
+	mustChange(t, e, first.EventID, func(s *engine.EventSpec) { s.Channels["fans"] = engine.Channel{Key: "second sesame"} })
+	named := false
+	if err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
+		if err != nil || !d.Type().IsRegular() {
+			return err
+		}
+		data, err := os.ReadFile(path)
+		if named = named || bytes.Contains(data, []byte("press")); bytes.Contains(data, []byte("sesame")) {
+			t.Errorf("%s has a key", path)
+		}
+		return err
+	}); err != nil || !named {
+		t.Errorf("a file has the name of a channel: %v, %v", named, err)
+	}
+}
+
+// TestEndedChannelKeepsItsPrices: seats that were taken through a channel cost what they did after it has ended or given them up,
+// and are on sale to everybody when they come back.
+func TestEndedChannelKeepsItsPrices(t *testing.T) {
+	t.Parallel()
+	for name, end := range map[string]func(*engine.EventSpec){
+		"ended":    func(s *engine.EventSpec) { delete(s.Channels, "fans") },
+		"given up": func(s *engine.EventSpec) { s.Channels["fans"] = engine.Channel{SeatIDs: []string{}} },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			spec := engine.EventSpec{Channels: map[string]engine.Channel{"fans": {Key: "open sesame", SeatIDs: []string{"A-1", "A-2", "A-3"}}}}
+			spec.ChannelPrices = map[string]engine.ChannelPrices{"fans": {Prices: map[string]engine.Money{"stalls": euros(600)}}}
+			e, ids := openHouse(t, engine.Config{Groups: 1}, spec)
+			ctx, id := t.Context(), ids[0]
+			paid := claim(t, e, engine.HoldRequest{EventID: id, SeatIDs: []string{"A-1"}, ChannelKey: "open sesame"})
+			left := claim(t, e, engine.HoldRequest{EventID: id, SeatIDs: []string{"A-2"}, ChannelKey: "open sesame"})
+			mustChange(t, e, id, end)
+			wantBlocks(t, e, id, "[]")
+			b := book(t, e, paid)
+			if *b.Amount != euros(600) {
+				t.Errorf("a hold of 6 euros was booked for %v", b.Amount)
+			}
+			noError(t, e.Release(ctx, engine.ReleaseRequest{HoldID: left.HoldID}))
+			must(e.CancelBooking(ctx, engine.CancelRequest{BookingID: b.BookingID}))(t)
+			if h := hold(t, e, id, "A-1", "A-2", "A-3"); h.Amount != euros(3000) {
+				t.Errorf("everybody pays %v for three seats", h.Amount)
+			}
+		})
+	}
+}
+
+// TestChannelsChangeTogether: seats and keys go from one channel to another in one change, and a refused change does nothing.
+func TestChannelsChangeTogether(t *testing.T) {
+	t.Parallel()
+	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{Channels: map[string]engine.Channel{
+		"a": {Key: "key of a", SeatIDs: []string{"A-1"}}, "b": {Key: "key of b", SeatIDs: []string{"A-2"}},
+	}})
+	id := ids[0]
+	mustChange(t, e, id, func(s *engine.EventSpec) {
+		s.Channels["a"], s.Channels["b"] = engine.Channel{Key: "key of b", SeatIDs: []string{"A-2"}}, engine.Channel{Key: "key of a", SeatIDs: []string{"A-1"}}
+	})
+	wantBlocks(t, e, id, "[{[A-1]  b} {[A-2]  a}]")
+	hold(t, e, id, "A-5")
+	_, err := change(t, e, id, func(s *engine.EventSpec) {
+		s.Name, s.Channels = "x", map[string]engine.Channel{"c": {Key: "key of c", SeatIDs: []string{"A-4", "A-5"}}}
+	})
+	var taken *engine.SeatsUnavailableError
+	if !errors.As(err, &taken) || len(taken.Conflicts) != 1 || taken.Conflicts[0].SeatID != "A-5" {
+		t.Errorf("a held seat for a channel: %v", err)
+	}
+	wantBlocks(t, e, id, "[{[A-1]  b} {[A-2]  a}]")
+
+	// A section leaves out what is sold, blocked or of another channel.
+	must(e.Block(t.Context(), engine.BlockRequest{EventID: id, SeatIDs: []string{"A-6"}}))(t)
+	ev := mustChange(t, e, id, func(s *engine.EventSpec) {
+		s.Channels["a"] = engine.Channel{Sections: []string{houseChart().Sections[0].Name}}
+	})
+	if ev.Name != "" || ev.SettingsVersion != 3 || ev.Channels["a"].Available != 27 || ev.Channels["b"].Total != 1 {
+		t.Errorf("%+v", ev)
+	}
+}

@@ -1,0 +1,440 @@
+package engine_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/payment/stripe"
+	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+)
+
+// soldOver sells a seat for 50.00 and waits until the money is captured.
+func soldOver(t *testing.T, e *engine.Engine, id, seat, method string) engine.Booking {
+	t.Helper()
+	b := must(e.Book(t.Context(), payStripe(hold(t, e, id, seat), method)))(t)
+	return awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
+}
+
+func openMoney(t *testing.T, e *engine.Engine) engine.OpenPaymentPage {
+	t.Helper()
+	page, err := e.OpenPayments(t.Context(), engine.PaymentQuery{})
+	if err != nil || page.FailedRefundsProblem != "" {
+		t.Fatal(err, page.FailedRefundsProblem)
+	}
+	return page
+}
+
+// refundOf waits for the refund of a payment and returns the refund's id.
+func refundOf(t *testing.T, fake *fakestripe.Server, paymentID string) (id string) {
+	t.Helper()
+	eventually(t, "a refund is made", func() bool {
+		all := fake.Refunds(paymentID)
+		if len(all) > 0 {
+			id = all[0].ID
+		}
+		return id != ""
+	})
+	return id
+}
+
+// TestRefundsArrive: a refund shows as on its way until the bank has it, and then the booking says that it
+// was refunded.
+func TestRefundsArrive(t *testing.T) {
+	t.Parallel()
+	e, id, fake := overStripe(t, stripe.Config{APIKey: "sk_live_1"}, fakestripe.Config{})
+	b := soldOver(t, e, id, "A-1", "pm_card_pendingRefund")
+	done := make(chan error, 1)
+	go func() {
+		_, err := e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID})
+		done <- err
+	}()
+	refund := refundOf(t, fake, b.PaymentID)
+	eventually(t, "it is known to be on its way", func() bool {
+		page := openMoney(t, e)
+		return len(page.Items) == 1 && page.Items[0].OnItsWay && page.Items[0].Problem == ""
+	})
+	awaitMoney(t, e, b.BookingID, engine.PaymentRefunding)
+	noError(t, fake.SetRefund(refund, "succeeded", ""))
+	if b = awaitMoney(t, e, b.BookingID, engine.PaymentRefunded); b.Refunded == nil || b.Refunded.Amount != 5000 {
+		t.Errorf("%+v", b)
+	}
+	noError(t, <-done)
+	if page := openMoney(t, e); len(page.Items)+len(page.FailedRefunds) > 0 {
+		t.Errorf("%+v", page)
+	}
+}
+
+// TestRefundsFailOnTheirWay: if a refund fails before it arrives, an alarm is raised and the payment stays
+// open. It is complete after an operator has returned the money at Stripe.
+func TestRefundsFailOnTheirWay(t *testing.T) {
+	t.Parallel()
+	e, id, fake := overStripe(t, stripe.Config{APIKey: "sk_live_1"}, fakestripe.Config{})
+	b := soldOver(t, e, id, "A-1", "pm_card_pendingRefund")
+	go func() { _, _ = e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}) }()
+	refund := refundOf(t, fake, b.PaymentID)
+	eventually(t, "it rests", func() bool { return e.Resting(1) == 1 })
+	noError(t, fake.SetRefund(refund, "failed", "lost_or_stolen_card"))
+	eventually(t, "people are told", func() bool {
+		page := openMoney(t, e)
+		return len(page.Items) == 1 && strings.Contains(page.Items[0].Problem, "lost_or_stolen_card") && !page.Items[0].OnItsWay && len(page.FailedRefunds) == 0
+	})
+	byHand := must(fake.RefundByHand(b.PaymentID, 5000))(t)
+	noError(t, fake.SetRefund(byHand.ID, "succeeded", ""))
+	awaitMoney(t, e, b.BookingID, engine.PaymentRefunded)
+	if page := openMoney(t, e); len(page.Items)+len(page.FailedRefunds) > 0 {
+		t.Errorf("%+v", page)
+	}
+}
+
+// TestRefundsFailAfterAll: the bank returns a refund that had arrived. An alarm is raised at once, and the
+// refund stays in the list until an operator has ended it.
+func TestRefundsFailAfterAll(t *testing.T) {
+	t.Parallel()
+	logger, said := newLog()
+	e, id, fake := overStripeTelling(t, stripe.Config{APIKey: "sk_live_1"}, fakestripe.Config{}, logger)
+	b := soldOver(t, e, id, "A-1", "pm_card_visa")
+	must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}))(t)
+	awaitMoney(t, e, b.BookingID, engine.PaymentRefunded)
+	refund := refundOf(t, fake, b.PaymentID)
+	noError(t, fake.SetRefund(refund, "failed", "expired_or_canceled_card"))
+	fake.Drain()
+	e.LookForFailedRefunds()
+	if n := logged(said, "level=ERROR", refund); n != 1 {
+		t.Errorf("people were told %d times:\n%s", n, said.Lines(""))
+	}
+	page := openMoney(t, e)
+	if len(page.Items) != 0 || len(page.FailedRefunds) != 1 {
+		t.Fatalf("%+v", page)
+	}
+	f := page.FailedRefunds[0]
+	if f.RefundID != refund || f.BookingID != b.BookingID || f.HoldID != b.HoldID || f.PaymentID != b.PaymentID || f.Amount.Amount != 5000 || !strings.Contains(f.Reason, "expired_or_canceled_card") {
+		t.Errorf("%+v", f)
+	}
+	for range 2 {
+		must(e.EndPayment(t.Context(), engine.EndPaymentRequest{CheckoutID: f.CheckoutID, By: "ann", Reason: "bank transfer"}))(t)
+	}
+	if page := openMoney(t, e); len(page.FailedRefunds) != 0 {
+		t.Errorf("seen to, and still there: %+v", page)
+	}
+}
+
+// refundTeller sends notices of failed refunds that do not name the charge.
+type refundTeller struct{ *provider }
+
+func (refundTeller) ReadNotice(http.Header, []byte, time.Time) (payment.Notice, error) {
+	return payment.Notice{ID: "n1", Payment: payment.Payment{ID: "pi_1"}, RefundFailed: &payment.RefundFailedError{Refund: "re_1"}}, nil
+}
+
+// TestRefundNoticeLooksUpLikeOthers: if a notice of a failed refund does not name the charge, the provider is
+// asked for it like in all other calls: for a limited time, and counted.
+func TestRefundNoticeLooksUpLikeOthers(t *testing.T) {
+	t.Parallel()
+	p, reg := newProvider(), prometheus.NewRegistry()
+	p.lookup = func(ctx context.Context, _ payment.Charge) (payment.Payment, error) {
+		if until, ok := ctx.Deadline(); !ok || time.Until(until) > 10*time.Second {
+			t.Errorf("the provider may take until %v", until)
+		}
+		return payment.Payment{}, payment.ErrUnknownPayment
+	}
+	e, _ := open(t, engine.Config{Groups: 1, Registerer: reg, Payments: sandbox(refundTeller{p})})
+	if got, err := e.PaymentNotice(context.Background(), "sandbox", nil, nil); err != nil || got.Known {
+		t.Errorf("%+v, %v", got, err)
+	}
+	if n := metric(t, reg, "usher_payment_calls_total", ""); n != 1 {
+		t.Errorf("%v calls were counted", n)
+	}
+}
+
+// silentWatcher does not list failed refunds until the test allows it, even after its caller's timeout.
+type silentWatcher struct {
+	*payment.Sandbox
+	asked, speak chan struct{}
+}
+
+func (m *silentWatcher) FailedRefunds(context.Context) ([]payment.FailedRefund, error) {
+	select {
+	case m.asked <- struct{}{}:
+	default:
+	}
+	<-m.speak
+	return nil, nil
+}
+
+func (m *silentWatcher) SeeTo(context.Context, string, string) error { return nil }
+
+// TestNobodyWaitsForASilentProvider: while a provider is asked for failed refunds, metrics can be read and
+// open payments listed.
+func TestNobodyWaitsForASilentProvider(t *testing.T) {
+	t.Parallel()
+	m := &silentWatcher{payment.NewSandbox(0), make(chan struct{}, 1), make(chan struct{})}
+	metrics, clock := prometheus.NewRegistry(), enginetest.NewRunningClock()
+	e, _ := open(t, engine.Config{Clock: clock, Registerer: metrics, Payments: sandbox(m)})
+	defer close(m.speak)
+	enginetest.Drain(t, e)
+	clock.Advance(10 * time.Minute)
+	<-m.asked
+	must(metrics.Gather())(t)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond) // ends only the wait for the provider
+	defer cancel()
+	if page := must(e.OpenPayments(ctx, engine.PaymentQuery{}))(t); page.FailedRefundsProblem == "" {
+		t.Error("the list does not say that failed refunds are unknown")
+	}
+}
+
+// refusing returns a provider that refuses all refunds.
+func refusing() *provider {
+	p := newProvider()
+	p.refund = func(context.Context, payment.Call) (payment.Payment, error) {
+		return payment.Payment{}, fmt.Errorf("%w: the card is closed", payment.ErrRejected)
+	}
+	return p
+}
+
+// cancelling cancels a booking or some of its seats, while the provider refuses the refund. CancelBooking
+// waits for the refund; told gets its answer.
+func cancelling(t *testing.T, e *engine.Engine, booking string, seats ...string) (told <-chan engine.Booking) {
+	answer := make(chan engine.Booking, 1)
+	ctx := t.Context()
+	go func() {
+		b, err := e.CancelBooking(ctx, engine.CancelRequest{BookingID: booking, SeatIDs: seats})
+		if err != nil {
+			t.Errorf("cancel: %v", err)
+		}
+		answer <- b
+	}()
+	return answer
+}
+
+func openPayments(t *testing.T, e *engine.Engine) []engine.OpenPayment {
+	t.Helper()
+	return must(e.OpenPayments(t.Context(), engine.PaymentQuery{}))(t).Items
+}
+
+// awaitProblem waits until the only open payment has an alarm.
+func awaitProblem(t *testing.T, e *engine.Engine) (p engine.OpenPayment) {
+	t.Helper()
+	eventually(t, "people are alarmed", func() bool {
+		open := openPayments(t, e)
+		if len(open) == 1 {
+			p = open[0]
+		}
+		return p.Problem != ""
+	})
+	return p
+}
+
+func endPayment(t *testing.T, e *engine.Engine, id, want string) {
+	t.Helper()
+	p, err := e.EndPayment(t.Context(), engine.EndPaymentRequest{CheckoutID: id, By: "ann", Reason: "paid back by bank transfer"})
+	if err != nil || p.State != want || p.CheckoutID != id {
+		t.Errorf("%s: %+v, %v; want it %s", id, p, err, want)
+	}
+}
+
+// TestPeopleEndARefund: an operator ends a refund that the provider refuses, first for one seat, then for
+// the rest. The waiting caller gets its answer, the feed reports the refund, and the operator's name and
+// reason are kept.
+func TestPeopleEndARefund(t *testing.T) {
+	t.Parallel()
+	p := refusing()
+	e, id := open(t, engine.Config{Groups: 1, Payments: sandbox(p)})
+	h := hold(t, e, id, "A-1", "A-2")
+	b := book(t, e, h)
+	awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
+	if open := openPayments(t, e); len(open) != 0 {
+		t.Errorf("open before anything was to go back: %+v", open)
+	}
+	endPayment(t, e, h.HoldID, "captured") // no money is open, so nothing changes
+
+	told := cancelling(t, e, b.BookingID, "A-1")
+	o := awaitProblem(t, e)
+	if o.CheckoutID != h.HoldID || o.State != "refunding" || o.Wants != "refund" || o.BookingID != b.BookingID || o.EventID != id || o.Method != "sandbox" ||
+		o.PaymentID != b.PaymentID || o.Amount.Amount != 10000 || *o.ToReturn != euros(5000) || !strings.Contains(o.Problem, "the card is closed") {
+		t.Errorf("%+v", o)
+	}
+	endPayment(t, e, o.CheckoutID, "captured")
+	if got := <-told; got.PaymentStatus != engine.PaymentCaptured || got.Refunded.Amount != 5000 || got.Status != engine.BookingBooked {
+		t.Errorf("who cancelled a seat is told %+v", got)
+	}
+
+	told = cancelling(t, e, b.BookingID)
+	o = awaitProblem(t, e)
+	if o.CheckoutID != h.HoldID+":5000" || o.ToReturn.Amount != 5000 {
+		t.Errorf("%+v", o)
+	}
+	endPayment(t, e, h.HoldID, "refunding") // this id names the first part, which has already ended
+	endPayment(t, e, o.CheckoutID, "refunded")
+	endPayment(t, e, o.CheckoutID, "refunded")
+	if got := <-told; got.PaymentStatus != engine.PaymentRefunded || got.Refunded.Amount != 10000 {
+		t.Errorf("who cancelled the rest is told %+v", got)
+	}
+	if open := openPayments(t, e); len(open) != 0 {
+		t.Errorf("still open: %+v", open)
+	}
+	feed, err := e.Feed(t.Context(), engine.FeedQuery{})
+	if err != nil || len(feed.Items) != 1 || feed.Items[0].Type != "booking.refunded" || feed.Items[0].Booking.PaymentStatus != engine.PaymentRefunded {
+		t.Errorf("the feed has %+v, %v", feed, err)
+	}
+	ended, err := e.EndedPayments(t.Context(), engine.PaymentQuery{Limit: 1})
+	if err != nil || len(ended.Items) != 1 || ended.Next == "" {
+		t.Fatalf("%+v, %v", ended, err)
+	}
+	ended, err = e.EndedPayments(t.Context(), engine.PaymentQuery{After: ended.Next})
+	if err != nil || len(ended.Items) != 1 || ended.Next != "" {
+		t.Fatalf("%+v, %v", ended, err)
+	}
+	if d := ended.Items[0]; d.CheckoutID != o.CheckoutID || d.By != "ann" || d.Reason != "paid back by bank transfer" || d.Returned.Amount != 5000 || d.State != "refunded" || d.At.IsZero() {
+		t.Errorf("%+v", d)
+	}
+}
+
+// TestWhatPeopleCannotEnd: money that may still pay for seats cannot be ended by hand.
+func TestWhatPeopleCannotEnd(t *testing.T) {
+	t.Parallel()
+	p := newProvider()
+	away := errors.New("connection reset")
+	p.authorize = func(context.Context, payment.Charge) (payment.Payment, error) { return payment.Payment{}, away }
+	p.lookup, p.void = p.authorize, func(context.Context, payment.Call) (payment.Payment, error) { return payment.Payment{}, away }
+	e, id := open(t, engine.Config{Groups: 1, Payments: sandbox(p)})
+	h := hold(t, e, id, "A-1")
+	ctx, leave := context.WithCancel(t.Context())
+	left := make(chan error, 1)
+	go func() {
+		_, err := e.Book(ctx, bookRequest(h, ""))
+		left <- err
+	}()
+	eventually(t, "it is being paid", func() bool { return len(openPayments(t, e)) == 1 })
+	end := engine.EndPaymentRequest{CheckoutID: h.HoldID, By: "ann", Reason: "the provider is gone"}
+	_, err := e.EndPayment(ctx, end)
+	wantRefusal(t, "while it pays", err, engine.ErrMoneyWanted)
+	noError(t, e.Release(ctx, engine.ReleaseRequest{HoldID: h.HoldID, FencingToken: h.FencingToken}))
+	endPayment(t, e, h.HoldID, "voided")
+	if got := readHold(t, e, h.HoldID); got.Payment.Status != engine.HoldPaymentReturned || strings.Contains(got.Payment.Reason, "bank transfer") {
+		t.Errorf("the buyer is told %+v", got.Payment)
+	}
+	leave()
+	<-left
+
+	for field, r := range map[string]engine.EndPaymentRequest{
+		"by": {CheckoutID: h.HoldID, Reason: "so"}, "reason": {CheckoutID: h.HoldID, By: "ann"},
+	} {
+		_, err := e.EndPayment(t.Context(), r)
+		wantInvalid(t, field, err, field)
+	}
+	for _, unknown := range []string{"", "hold_x", h.HoldID + ":", h.HoldID + ":x", h.HoldID + ".7", h.HoldID + ".0"} {
+		end.CheckoutID = unknown
+		_, err := e.EndPayment(t.Context(), end)
+		wantRefusal(t, unknown, err, engine.ErrUnknownHold)
+	}
+}
+
+// TestPeopleEndWhatWasSoldLongAgo: the log has forgotten the checkout, so the payment's state comes from
+// the booking.
+func TestPeopleEndWhatWasSoldLongAgo(t *testing.T) {
+	t.Parallel()
+	e, id := open(t, engine.Config{Groups: 1, Payments: sandbox(refusing())})
+	h := hold(t, e, id, "A-1")
+	b := book(t, e, h)
+	awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
+	sellMany(t, e)
+	endPayment(t, e, h.HoldID, "captured")
+	told := cancelling(t, e, b.BookingID)
+	o := awaitProblem(t, e)
+	if !o.Since.After(b.BookedAt) {
+		t.Errorf("it waits since it was sold, at %v: %+v", b.BookedAt, o)
+	}
+	endPayment(t, e, o.CheckoutID, "refunded")
+	endPayment(t, e, o.CheckoutID, "refunded")
+	if got := <-told; got.PaymentStatus != engine.PaymentRefunded {
+		t.Errorf("%+v", got)
+	}
+}
+
+// TestOpenPaymentsInPages: the pages have the open payments of all groups, each once; those that have
+// waited longest come first.
+func TestOpenPaymentsInPages(t *testing.T) {
+	t.Parallel()
+	p := newProvider()
+	p.capture = func(context.Context, payment.Call) (payment.Payment, error) {
+		return payment.Payment{}, errors.New("connection reset")
+	}
+	e, first := open(t, engine.Config{Groups: 3, Payments: sandbox(p)})
+	events := append([]string{first}, moreEvents(t, e, 4)...)
+	want := map[string]bool{}
+	for _, ev := range events {
+		want[book(t, e, hold(t, e, ev, "A-1")).BookingID] = true
+	}
+	q := engine.PaymentQuery{Limit: 2}
+	for pages, last := 1, (engine.OpenPayment{}); ; pages++ {
+		page := must(e.OpenPayments(t.Context(), q))(t)
+		for _, o := range page.Items {
+			if !want[o.BookingID] || o.Since.Before(last.Since) || o.State != "booked" || o.Wants != "capture" || o.ToReturn != nil {
+				t.Errorf("%+v after %+v", o, last)
+			}
+			delete(want, o.BookingID)
+			last = o
+		}
+		if q.After = page.Next; page.Next == "" {
+			if pages != 3 || len(want) != 0 {
+				t.Errorf("%d pages, without %v", pages, want)
+			}
+			break
+		}
+	}
+	_, err := e.OpenPayments(t.Context(), engine.PaymentQuery{Limit: 1001})
+	wantInvalid(t, "limit", err, "limit")
+	_, err = e.OpenPayments(t.Context(), engine.PaymentQuery{After: "x"})
+	wantInvalid(t, "after", err, "after")
+}
+
+// TestPeopleEndPaymentsAnywhere: every node of a cluster can list and end open payments. Exactly one of
+// them knows the problem.
+func TestPeopleEndPaymentsAnywhere(t *testing.T) {
+	t.Parallel()
+	all := openCluster(t, 2, func(c *engine.Config) { c.Payments = sandbox(refusing()) })
+	putHall(t, all[0])
+	ev := must(all[1].CreateEvent(t.Context(), engine.EventSpec{
+		VenueID: "hall", EventDate: "2027-01-01", ChartID: "hall", Prices: map[string]engine.Money{"stalls": {Amount: 5000, Currency: "EUR"}},
+	}))(t)
+	for i, e := range all {
+		b := book(t, e, hold(t, e, ev.EventID, fmt.Sprintf("A-%d", i+1)))
+		awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
+		told := cancelling(t, e, b.BookingID)
+		var o engine.OpenPayment
+		eventually(t, "the node that leads knows the problem", func() bool {
+			know := 0
+			for _, other := range all {
+				for _, p := range openPayments(t, other) {
+					if p.Problem != "" { // other nodes may be behind, and still list the previous payment
+						o, know = p, know+1
+					}
+				}
+			}
+			return know == 1
+		})
+		endPayment(t, all[(i+1)%3], o.CheckoutID, "refunded")
+		if got := <-told; got.PaymentStatus != engine.PaymentRefunded {
+			t.Errorf("%+v", got)
+		}
+	}
+	now := engine.WithConsistency(t.Context(), engine.Linearizable)
+	for i, e := range all {
+		ended, err := e.EndedPayments(now, engine.PaymentQuery{})
+		if err != nil || len(ended.Items) != 3 {
+			t.Errorf("engine %d: %+v, %v", i, ended, err)
+		}
+		if open, err := e.OpenPayments(now, engine.PaymentQuery{}); err != nil || len(open.Items) != 0 {
+			t.Errorf("engine %d: %+v, %v", i, open, err)
+		}
+	}
+}
