@@ -26,7 +26,7 @@ func (n *Node) Propose(ctx context.Context, group int, r *propose.Request) error
 	if leader == "" || leader == n.cfg.NodeID || !command.Forwardable(r.Cmd, group) {
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrNotLeader}
 	}
-	if !command.Fits(&r.Envelope) {
+	if !r.Prepare() {
 		r.Result = command.Refusal(g.Now(), inventory.ErrBadRequest)
 		return nil
 	}

@@ -106,7 +106,7 @@ func Play(d chance.Dice, steps int) (*House, error) {
 // apply applies a command to both replicas, as it is in the log. A refusal is no error: it is in the result. The caller tells the
 // model what the command was to do, and then calls follow.
 func (h *House) apply(c command.Envelope) (shard.Result, error) {
-	if !command.Fits(&c) {
+	if !commandtest.Fits(c) {
 		return shard.Result{}, fmt.Errorf("command %d cannot be proposed", c.Cmd.Op().Number)
 	}
 	entry := commandtest.Entry(h.now, []command.Envelope{c})

@@ -81,8 +81,8 @@ func TestCheckoutCommandsAtTheirBounds(t *testing.T) {
 		{Cmd: &shard.SetAside{Subscriber: [16]byte(fill(16)), Seq: math.MaxUint64, Step: shard.AsideDrop, Status: math.MaxUint16}},
 	}
 	for i := range want {
-		if c := &want[i]; !Fits(c) || c.Work() != 1 {
-			t.Errorf("command %d fits: %v, work %d", c.Cmd.Op().Number, Fits(c), c.Work())
+		if c := &want[i]; !fits(c) || c.Work() != 1 {
+			t.Errorf("command %d fits: %v, work %d", c.Cmd.Op().Number, fits(c), c.Work())
 		}
 	}
 	got, err := readEntry(entryOf(want...))

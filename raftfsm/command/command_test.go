@@ -162,7 +162,7 @@ func TestFrequentCommandsAllocateNothing(t *testing.T) {
 		var r Reader
 		buf := entryOf(e)
 		if n := testing.AllocsPerRun(100, func() {
-			if _, ok := e.Cmd.(*shard.Hold); ok && e.Terms == nil && Fits(&e) {
+			if _, ok := e.Cmd.(*shard.Hold); ok && e.Terms == nil {
 				buf = End(AppendCommand(Begin(buf), &e), Head{Count: 1})
 			}
 			if r.Open(buf) != nil || len(r.NextBlock()) != 1 {

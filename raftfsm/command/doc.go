@@ -1,8 +1,8 @@
 // Package command encodes and decodes the entries of a group's log. The commands themselves belong to the state machines that
 // apply them: see package shard/opcode.
 //
-// An entry consists of a head, commands and a checksum. To write one, call Begin, AppendCommand for each command, then End.
+// An entry consists of a head, commands and a checksum. To write one, call Begin, Encode for each command, then End.
 // Reader decodes the commands, and allocates nothing for the frequent ones. testdata has a golden file for each op.
 //
-// Begin reading at AppendCommand in command.go.
+// Begin reading at Encode in command.go.
 package command

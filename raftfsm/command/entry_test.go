@@ -150,6 +150,8 @@ func readEntry(data []byte) (cmds []Envelope, err error) {
 	return cmds, r.Err
 }
 
+func fits(e *Envelope) bool { return (&Buffer{Envelope: *e}).Prepare() }
+
 // numberOf returns the byte that follows a command's prefixes.
 func numberOf(e Envelope) uint8 { return AppendCommand(nil, &Envelope{Cmd: e.Cmd})[0] }
 
@@ -228,7 +230,7 @@ func FuzzEntry(f *testing.F) {
 		}
 		for b := (Buffer{}); r.Next(&b); {
 			c := b.Envelope
-			if !Fits(&c) {
+			if !fits(&c) {
 				continue // the state machine refuses it
 			}
 			var again Reader
@@ -252,7 +254,7 @@ func TestJoinsAreRead(t *testing.T) {
 	}
 	small := Envelope{Cmd: &waitroom.Join{Entrants: []waitroom.Entrant{{ID: [16]byte{1}}, {ID: [16]byte{2}}}}}
 	raw := entryOf(full, small, full)
-	if n := len(AppendCommand(nil, &full)); n > MaxCommand || !Fits(&full) {
+	if n := len(AppendCommand(nil, &full)); n > MaxCommand || !fits(&full) {
 		t.Errorf("the largest join has %d bytes", n)
 	}
 	var r Reader
@@ -316,7 +318,7 @@ func TestPassIsOneCommands(t *testing.T) {
 func TestLongestInvitedJoins(t *testing.T) {
 	guest := waitroom.Guest{Code: strings.Repeat("c", waitroom.MaxCode), Holder: strings.Repeat("h", waitroom.MaxGuest)}
 	joins := Envelope{Cmd: &waitroom.JoinInvited{}}
-	for Fits(&joins) {
+	for fits(&joins) {
 		joins.Cmd.(*waitroom.JoinInvited).Guests = append(joins.Cmd.(*waitroom.JoinInvited).Guests, guest)
 	}
 	joins.Cmd.(*waitroom.JoinInvited).Guests = joins.Cmd.(*waitroom.JoinInvited).Guests[1:]
@@ -325,7 +327,7 @@ func TestLongestInvitedJoins(t *testing.T) {
 		invites.Cmd.(*waitroom.Invite).List = append(invites.Cmd.(*waitroom.Invite).List, waitroom.Invitation{Code: guest.Code, Seats: waitroom.MaxSeats})
 	}
 	for _, c := range []Envelope{joins, invites} {
-		if n := len(AppendCommand(nil, &c)); n > MaxCommand || !Fits(&c) {
+		if n := len(AppendCommand(nil, &c)); n > MaxCommand || !fits(&c) {
 			t.Errorf("command %d has %d bytes", c.Cmd.Op().Number, n)
 		}
 		if cmds, err := readEntry(entryOf(c)); err != nil || !reflect.DeepEqual(cmds, []Envelope{c}) {
@@ -333,7 +335,7 @@ func TestLongestInvitedJoins(t *testing.T) {
 		}
 	}
 	invites.Cmd.(*waitroom.Invite).List = append(invites.Cmd.(*waitroom.Invite).List, waitroom.Invitation{Code: "one more"})
-	if Fits(&invites) {
+	if fits(&invites) {
 		t.Error("too many invitations fit")
 	}
 }

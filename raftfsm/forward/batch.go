@@ -79,7 +79,7 @@ func ReadBatch(body []byte) (*Batch, error) {
 			break
 		}
 		b.requests = append(b.requests, r)
-		if !command.Forwardable(r.Cmd, b.Group) || !command.Fits(&r.Envelope) {
+		if !command.Forwardable(r.Cmd, b.Group) || !r.Prepare() {
 			rd.Fail("command %d cannot be forwarded to group %d", r.Cmd.Op().Number, b.Group)
 			break
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/wire"
@@ -179,7 +180,7 @@ func FuzzForwardBatch(f *testing.F) {
 		}
 		again := appendBatch(nil, b.Group, b.budgets)
 		for _, r := range b.requests {
-			if !command.Fits(&r.Envelope) || !command.Forwardable(r.Cmd, b.Group) {
+			if !commandtest.Fits(r.Envelope) || !command.Forwardable(r.Cmd, b.Group) {
 				t.Fatalf("command %d was let through", r.Cmd.Op)
 			}
 			again = command.AppendCommand(again, &r.Envelope)

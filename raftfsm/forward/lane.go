@@ -174,7 +174,7 @@ func (b *outBatch) fill(all []forwarded) (rest []forwarded) {
 			continue // its caller has left
 		}
 		b.requests, b.budgets = append(b.requests, f.Request), append(b.budgets, budget)
-		b.commands = command.AppendCommand(b.commands, &f.Envelope)
+		b.commands = f.AppendTo(b.commands)
 		b.longest = max(b.longest, min(budget, maxForwardTime))
 	}
 	return nil

@@ -47,7 +47,7 @@ func newRoomMachine(t testing.TB, cfg waitroom.Config) *roomMachine {
 
 func (m *roomMachine) do(c command.Envelope) (out command.Result) {
 	m.Helper()
-	if !command.Fits(&c) {
+	if !commandtest.Fits(c) {
 		m.Fatalf("command %d does not fit", c.Cmd.Op().Number)
 	}
 	m.at = m.Advance(m.at + 1)

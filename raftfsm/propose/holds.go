@@ -24,11 +24,11 @@ type Holds struct {
 // Add adds a claim and copies all that it refers to. It returns false, and adds nothing, if the claim must be proposed as a Request:
 // there is no room for it, or it does not fit the log.
 func (h *Holds) Add(c *command.Envelope) bool {
-	if !command.Fits(c) || h.work >= commandsInEntry {
+	if h.work >= commandsInEntry {
 		return false
 	}
-	more := command.AppendCommand(h.commands, c)
-	if len(more) > command.MaxCommand {
+	more, fits := command.Encode(h.commands, c)
+	if !fits || len(more) > command.MaxCommand {
 		return false
 	}
 	h.commands, h.work = more, h.work+c.Work()

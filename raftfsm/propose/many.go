@@ -133,7 +133,7 @@ func (p *Proposer) ProposeMany(b *Batch) {
 		return
 	}
 	queue := slices.DeleteFunc(slices.Clone(b.Enter(&p.underway, p.limit)), func(r *Request) bool {
-		if command.Fits(&r.Envelope) {
+		if r.Prepare() {
 			return false
 		}
 		r.Result = command.Refusal(p.clock.Now(), inventory.ErrBadRequest)

@@ -125,7 +125,7 @@ func (p *Proposer) Propose(ctx context.Context, r *Request) error {
 	if err := p.fsm.HaltedErr(); err != nil {
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: err}
 	}
-	if !command.Fits(&r.Envelope) {
+	if !r.Prepare() {
 		r.Result = command.Refusal(p.clock.Now(), inventory.ErrBadRequest)
 		return nil
 	}
@@ -328,7 +328,7 @@ func (p *Proposer) pack(e *entry, r *Request) {
 		p.claim(e, &r.Envelope)
 	}
 	e.work += r.Work()
-	e.data = command.AppendCommand(e.data, &r.Envelope)
+	e.data = r.AppendTo(e.data)
 	e.requests = append(e.requests, r)
 }
 

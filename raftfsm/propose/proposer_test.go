@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/clock/clocktest"
 	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/outcome"
@@ -516,7 +517,7 @@ func TestLargestEntry(t *testing.T) {
 	for range 8 {
 		r := NewRequest()
 		r.Envelope = command.Envelope{Cmd: &shard.Block{Seats: make([]uint32, inventory.MaxBlockSeats), Reason: make([]byte, inventory.MaxReasonLen), Key: inventory.Key{Hash: [16]byte{1}}}}
-		if !command.Fits(&r.Envelope) || len(command.AppendCommand(nil, &r.Envelope)) > command.MaxCommand {
+		if !commandtest.Fits(r.Envelope) || len(command.AppendCommand(nil, &r.Envelope)) > command.MaxCommand {
 			t.Fatalf("a command of %d bytes", len(command.AppendCommand(nil, &r.Envelope)))
 		}
 		rs = append(rs, r)

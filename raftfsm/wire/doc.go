@@ -1,5 +1,3 @@
-// Package wire writes and reads the fields of log entries and of the messages between nodes. Integers are
-// little-endian. The length of a list or a text precedes it. The functions Put… append a field, and the
-// methods of Reader read it. A field that does not fit its bytes is an error of the whole entry, never a
-// guess.
+// Package wire writes and reads the messages between nodes, and the prefixes of commands. Integers are little-endian. A list or
+// a string is preceded by its length. The functions Put… append a field, and the methods of Reader read it.
 package wire

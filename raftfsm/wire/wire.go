@@ -4,8 +4,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-
-	"github.com/usherhq/usher/shard/inventory"
 )
 
 // ErrBadEntry wraps what is wrong with an entry.
@@ -28,24 +26,6 @@ func PutBool(buf []byte, v bool) []byte {
 	return append(buf, 0)
 }
 
-// PutBytes8 appends b after a length of one byte. The caller has checked that b has at most 255 bytes.
-func PutBytes8(buf, b []byte) []byte { return append(append(buf, byte(len(b))), b...) }
-
-// PutHolder appends a holder, in the form of PutBytes8 if it has less than 255 bytes: before cluster version
-// 5 there were at most 128. A longer one has its length in two bytes behind the mark longHolder.
-func PutHolder(buf, b []byte) []byte {
-	if len(b) < longHolder {
-		return PutBytes8(buf, b)
-	}
-	return append(PutU16(append(buf, longHolder), uint16(len(b))), b...)
-}
-
-// longHolder stands in place of the length of one byte.
-const longHolder = 255
-
-// PutBytes appends b behind its length in 4 bytes.
-func PutBytes(buf, b []byte) []byte { return append(PutU32(buf, uint32(len(b))), b...) }
-
 // PutU32s appends a list of at most 65,535 numbers, behind its length in 2 bytes.
 func PutU32s(buf []byte, v []uint32) []byte {
 	buf = binary.LittleEndian.AppendUint16(buf, uint16(len(v)))
@@ -53,32 +33,6 @@ func PutU32s(buf []byte, v []uint32) []byte {
 		buf = PutU32(buf, x)
 	}
 	return buf
-}
-
-// PutU16s appends a list of at most 255 numbers, behind its length in 1 byte.
-func PutU16s(buf []byte, v []uint16) []byte {
-	buf = append(buf, byte(len(v)))
-	for _, x := range v {
-		buf = PutU16(buf, x)
-	}
-	return buf
-}
-
-// PutI64s appends a list of at most 255 numbers, behind its length in 1 byte.
-func PutI64s(buf []byte, v []int64) []byte {
-	buf = append(buf, byte(len(v)))
-	for _, x := range v {
-		buf = PutU64(buf, uint64(x))
-	}
-	return buf
-}
-
-// PutKey appends an idempotency key. A zero key takes one byte.
-func PutKey(buf []byte, k *inventory.Key) []byte {
-	if k.IsZero() {
-		return append(buf, 0)
-	}
-	return append(append(append(buf, 1), k.Hash[:]...), k.Print[:]...)
 }
 
 // Reader reads fields one after the other. After the first error its methods return zero values.
@@ -152,45 +106,13 @@ func (r *Reader) U64() uint64 {
 // I64 reads what PutU64 wrote of a number with a sign.
 func (r *Reader) I64() int64 { return int64(r.U64()) }
 
-// Bytes8 reads what PutBytes8 wrote. The bytes are a part of Buf.
-func (r *Reader) Bytes8() []byte { return r.Take(int(r.U8())) }
-
-// Holder reads what PutHolder wrote. The bytes are a part of Buf.
-func (r *Reader) Holder() []byte {
-	n := int(r.U8())
-	if n == longHolder {
-		if n = int(r.U16()); n < longHolder {
-			r.Fail("a holder of %d bytes in the form of long ones", n)
-		}
-	}
-	return r.Take(n)
-}
-
 // Bytes reads what PutBytes wrote. The bytes are a part of Buf.
 func (r *Reader) Bytes() []byte { return r.Take(int(r.U32())) }
-
-// Sum reads 32 bytes.
-func (r *Reader) Sum() (s [32]byte) {
-	copy(s[:], r.Take(32))
-	return s
-}
 
 // Hash reads 16 bytes.
 func (r *Reader) Hash() (h [16]byte) {
 	copy(h[:], r.Take(16))
 	return h
-}
-
-// Key reads what PutKey wrote.
-func (r *Reader) Key() (k inventory.Key) {
-	if r.Bool() {
-		copy(k.Hash[:], r.Take(16))
-		copy(k.Print[:], r.Take(32))
-		if r.Err == nil && k.IsZero() {
-			r.Fail("an idempotency key of zeros")
-		}
-	}
-	return k
 }
 
 // U32s returns a slice that the next call of U32s overwrites.
@@ -208,22 +130,6 @@ func (r *Reader) U32s() []uint32 {
 		r.numbers = append(r.numbers, binary.LittleEndian.Uint32(b[4*i:]))
 	}
 	return r.numbers
-}
-
-// U16s returns a new slice, as I64s does: these lists are short.
-func (r *Reader) U16s() (v []uint16) {
-	for n := r.U8(); n > 0 && r.Err == nil; n-- {
-		v = append(v, r.U16())
-	}
-	return v
-}
-
-// I64s reads what PutI64s wrote, into new memory.
-func (r *Reader) I64s() (v []int64) {
-	for n := r.U8(); n > 0 && r.Err == nil; n-- {
-		v = append(v, r.I64())
-	}
-	return v
 }
 
 // Bit returns b if on, else 0.

@@ -59,19 +59,6 @@ func (t *Terms) Fields(f *fields.Fields) {
 	})
 }
 
-// MaxSize returns an upper bound on the bytes that the fields take, without encoding them.
-func (t *Terms) MaxSize() int {
-	const numbers = 32 // bytes for the numbers and lengths of an event, or of a type
-	size := numbers
-	for i := range t.Events {
-		size += numbers + len(t.Events[i].Voucher)
-		for _, p := range t.Events[i].Types {
-			size += numbers + len(p.Name)
-		}
-	}
-	return size
-}
-
 func (t *HoldTerms) list(f *fields.Fields) {
 	fields.List(f, &t.Types, seating.MaxSeatsPerHold, func(f *fields.Fields, p *TicketType) {
 		f.Text(&p.Name, MaxTypeName)

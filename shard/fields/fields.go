@@ -67,8 +67,6 @@ func (f *Fields) readAll(data []byte, v Value) {
 	}
 }
 
-// Reading reports whether the fields are being read. A type needs it only to check what it has read.
-func (f *Fields) Reading() bool { return f.read }
 
 // Fail ends reading with an error. The first one is kept.
 func (f *Fields) Fail(format string, args ...any) {
@@ -80,6 +78,7 @@ func (f *Fields) Fail(format string, args ...any) {
 
 func (f *Fields) number(v, most uint64) uint64 {
 	if !f.read {
+		f.Limit(v <= most)
 		f.buf = binary.AppendUvarint(f.buf, v)
 		return v
 	}
@@ -100,6 +99,7 @@ func unsigned[T ~uint8 | uint32 | uint64](f *Fields, v *T, most T) {
 	if f.read {
 		*v = T(f.number(0, uint64(most)))
 	} else {
+		f.Limit(*v <= most)
 		f.buf = binary.AppendUvarint(f.buf, uint64(*v))
 	}
 }
@@ -134,7 +134,7 @@ func (f *Fields) I64(v *int64) {
 // Bytes are up to most bytes.
 func (f *Fields) Bytes(v *[]byte, most int) {
 	if !f.read {
-		f.number(uint64(len(*v)), math.MaxUint64)
+		f.number(uint64(len(*v)), uint64(most))
 		f.buf = append(f.buf, *v...)
 		return
 	}
@@ -144,7 +144,7 @@ func (f *Fields) Bytes(v *[]byte, most int) {
 // Text is a text of up to most bytes.
 func (f *Fields) Text(v *string, most int) {
 	if !f.read {
-		f.number(uint64(len(*v)), math.MaxUint64)
+		f.number(uint64(len(*v)), uint64(most))
 		f.buf = append(f.buf, *v...)
 		return
 	}

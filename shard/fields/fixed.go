@@ -3,6 +3,7 @@ package fields
 import (
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"math"
 	"slices"
 )
@@ -12,6 +13,8 @@ import (
 
 // ErrLimit is the error of a value that exceeds one of its limits. Written anyway, it might be misread by every replica.
 var ErrLimit = errors.New("usher: a field exceeds its limit")
+
+var errTruncated = fmt.Errorf("%w: the input is truncated", ErrCorrupt)
 
 // Encode appends all fields of v to buf, for Decode. Variant returns variant meanwhile. If v exceeds a limit, the error is
 // ErrLimit. Encode only reads v.
@@ -40,6 +43,9 @@ func (f *Fields) Decode(data []byte, v Value, variant uint8) (rest []byte, err e
 // Variant returns which of a type's encodings is written or read. For a command it is the number of the op.
 func (f *Fields) Variant() uint8 { return f.variant }
 
+// Reading reports whether the fields are being read. A type needs it to allocate, or to unpack what it has read.
+func (f *Fields) Reading() bool { return f.read }
+
 // Limit states a condition for writing. Reading does not check it, and leaves the value to the state machine.
 func (f *Fields) Limit(ok bool) {
 	if !ok && !f.read {
@@ -50,7 +56,13 @@ func (f *Fields) Limit(ok bool) {
 // Require states a condition for writing and reading, about fields that have been listed. So a replica never fails on a
 // command that its proposer accepted.
 func (f *Fields) Require(ok bool, problem string) {
-	if f.Limit(ok); !ok && f.read {
+	if !ok {
+		f.reject(problem)
+	}
+}
+
+func (f *Fields) reject(problem string) {
+	if f.Limit(false); f.read {
 		f.Fail("%s", problem)
 	}
 }
@@ -58,7 +70,9 @@ func (f *Fields) Require(ok bool, problem string) {
 // next reads n bytes. It returns nil if there are fewer.
 func (f *Fields) next(n int) []byte {
 	if n > len(f.buf) {
-		f.Fail("the input is truncated")
+		if f.buf = nil; f.err == nil {
+			f.err = errTruncated // a call of Fail would keep next from being inlined
+		}
 		return nil
 	}
 	b := f.buf[:n:n]
@@ -83,7 +97,7 @@ func Fixed8[T ~uint8](f *Fields, v *T) {
 func Fixed16[T integer](f *Fields, v *T) {
 	if !f.read {
 		f.Limit(T(uint16(*v)) == *v)
-		f.buf = binary.LittleEndian.AppendUint16(f.buf, uint16(*v))
+		f.buf = append(f.buf, byte(*v), byte(uint16(*v)>>8))
 	} else if b := f.next(2); b != nil {
 		*v = T(binary.LittleEndian.Uint16(b))
 	}
@@ -92,8 +106,9 @@ func Fixed16[T integer](f *Fields, v *T) {
 // Fixed32 is a number in four bytes. A value of a wider type must fit into them, without a sign.
 func Fixed32[T integer](f *Fields, v *T) {
 	if !f.read {
-		f.Limit(T(uint32(*v)) == *v)
-		f.buf = binary.LittleEndian.AppendUint32(f.buf, uint32(*v))
+		n := uint32(*v)
+		f.Limit(T(n) == *v)
+		f.buf = append(f.buf, byte(n), byte(n>>8), byte(n>>16), byte(n>>24))
 	} else if b := f.next(4); b != nil {
 		*v = T(binary.LittleEndian.Uint32(b))
 	}

@@ -78,3 +78,9 @@ func ReadEntry(data []byte) (stamp int64, cmds []command.Envelope, err error) {
 	}
 	return r.Head.Stamp, cmds, nil
 }
+
+// Fits reports whether a command may be proposed.
+func Fits(e command.Envelope) bool {
+	_, fits := command.Encode(nil, &e)
+	return fits
+}

@@ -1,0 +1,56 @@
+package command
+
+import "github.com/usherhq/usher/shard"
+
+// Buffer is an Envelope with memory for the most frequent commands, so that these need no allocation. Cmd may point into the
+// Buffer: copy only the Envelope.
+type Buffer struct {
+	Envelope
+	hold    shard.Hold
+	encoded []byte // by Prepare; empty for a hold
+	release shard.Release
+}
+
+// SetHold makes the buffer's hold its command, and returns it. The caller must set all fields.
+func (b *Buffer) SetHold() *shard.Hold {
+	b.Cmd = &b.hold
+	return &b.hold
+}
+
+// SetRelease makes a copy of c the command.
+func (b *Buffer) SetRelease(c shard.Release) { b.release, b.Cmd = c, &b.release }
+
+// Clear removes the command, and all references to its memory.
+func (b *Buffer) Clear() {
+	b.Envelope, b.hold.Seats, b.hold.Holder, b.encoded = Envelope{}, nil, nil, b.encoded[:0]
+	if cap(b.encoded) > encodedKept {
+		b.encoded = nil
+	}
+}
+
+// encodedKept is how many bytes of memory a Buffer keeps for the next command.
+const encodedKept = 512
+
+// Prepare reports whether the command may be proposed, as Encode does. It encodes on the caller's goroutine, so that the one
+// that builds entries only has to copy. A hold without terms is as quick to encode as to copy.
+func (b *Buffer) Prepare() bool {
+	b.encoded = b.encoded[:0]
+	if h, ok := b.Cmd.(*shard.Hold); ok && b.Terms == nil {
+		return holdFits(h) && prefixesFit(&b.Envelope)
+	}
+	enc := encoders.Get().(*encoder)
+	defer encoders.Put(enc)
+	buf, ok := enc.encode(enc.scratch[:0], &b.Envelope) // a long command then takes one allocation
+	if ok {
+		enc.scratch, b.encoded = buf, append(b.encoded, buf...)
+	}
+	return ok
+}
+
+// AppendTo appends the command to buf. Prepare must have accepted it, and it must not have changed since.
+func (b *Buffer) AppendTo(buf []byte) []byte {
+	if len(b.encoded) == 0 {
+		return AppendCommand(buf, &b.Envelope)
+	}
+	return append(buf, b.encoded...)
+}
