@@ -54,7 +54,7 @@ test('so does the page with a bundler', async (t) => {
 });
 
 test('looks, language and texts change as the guide says', async (t) => {
-  const changed = PAGE.replace('</style>', `${guideCode('Change the looks', 'css')}</style>`).replace(/<\/script>\s*$/, `${guideCode('Change the language', 'js')}</script>`);
+  const changed = PAGE.replace('</style>', `${guideCode('Change the styling', 'css')}</style>`).replace(/<\/script>\s*$/, `${guideCode('Change the language', 'js')}</script>`);
   const ada = await open(t, changed);
   const looks = await ada.page.locator('[data-key=join]').evaluate((button) => {
     const { backgroundColor, color, borderRadius } = getComputedStyle(button);
