@@ -227,7 +227,7 @@ paths:
       summary: List open payments
       description: |
         Returns payments that are still waiting on their provider, longest-waiting first. Most complete within moments. For the
-        rest, see [resolving a payment manually](/docs/operations/payments#end-a-payment-manually).
+        rest, see [resolving a payment manually](/docs/operations/payments#resolve-a-payment-manually).
       servers: *ops
       parameters: &list
       - {name: after, in: query, description: 'The `next` cursor from the previous page.', schema: {type: string}}
@@ -539,7 +539,7 @@ components:
         event_id: {$ref: '#/components/schemas/EventID'}
         hold_id: {type: string}
         booking_id: {type: string}
-        state: &state {type: string, enum: [paying, booked, captured, lapsed, unwinding, declined, failed, voided, refunding, refunded, uncollected], description: 'See [payment states](/docs/operations/payments#end-a-payment-manually).'}
+        state: &state {type: string, enum: [paying, booked, captured, lapsed, unwinding, declined, failed, voided, refunding, refunded, uncollected], description: 'See [payment states](/docs/operations/payments#resolve-a-payment-manually).'}
         method: {type: string}
         payment_id: &payment_id {type: string, description: 'The provider''s payment id, once known.'}
     OpenPayment:

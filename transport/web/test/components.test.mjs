@@ -16,7 +16,7 @@ test('the manual has every variable, and no other', () => {
 
 test('the manual has every part, and each is made somewhere', () => {
   const parts = /const PARTS = new Set\('(.*?)'/.exec(sources)[1].split(' ');
-  const table = /\| element \| parts \|\n(.*?)\n\n/s.exec(manual)[1];
+  const table = /\| Element \| Parts \|\n(.*?)\n\n/s.exec(manual)[1];
   assert.deepEqual(all(table, /`([a-z-]+)`/g), [...parts, 'title'].sort());
   for (const part of parts) assert.match(sources, new RegExp(`h\\(['\`]\\w+(\\.[\\w-]+)*\\.${part}['.]|'${part}'\\)`), part);
 });
