@@ -12,8 +12,8 @@ import (
 
 var size = regexp.MustCompile(`viewBox="\S+ \S+ (\d+)\S* (\d+)`)
 
-// diagrams shows the pictures of diagrams. Their sources can be read below them, also by a screen reader. A diagram without
-// a picture remains as its source.
+// diagrams replaces each Mermaid block with its rendered image, and keeps the source below it for screen readers. A diagram
+// without an image stays a code block.
 func (r reader) diagrams(doc ast.Node) {
 	for n := doc.FirstChild(); n != nil; n = n.NextSibling() {
 		if r.language(n) != "mermaid" {

@@ -26,8 +26,8 @@ func (r request) Write() bool { return r.Method != "GET" && r.Method != "HEAD" }
 // Lines returns how many lines the body has.
 func (r request) Lines() int { return strings.Count(r.Body, "\n") + 1 }
 
-// examples turns the requests on a page into forms. The last one in the description of a call is the call's own: it stands
-// beside the text, after the first words about the call.
+// examples turns the requests on a page into forms. The last request in a call's section is its main example, which
+// is shown next to the text, after the first paragraph.
 func (r reader) examples(doc ast.Node) error {
 	for n := doc.FirstChild(); n != nil; {
 		next := n.NextSibling()
@@ -117,8 +117,8 @@ func (r reader) headersIn(table ast.Node) (all []header) {
 	return all
 }
 
-// form returns the form for a request that is written as HTTP has it. It also has fields for other headers. What Usher
-// sends to others is only shown.
+// form returns the form for a request in HTTP syntax, with extra fields for the given headers. Requests that Usher
+// itself sends are only displayed.
 func (r reader) form(block ast.Node, headers []header) (*markup, error) {
 	head, body, _ := strings.Cut(string(block.Lines().Value(r.source)), "\n\n")
 	lines := strings.Split(strings.TrimSpace(head), "\n")

@@ -54,7 +54,7 @@ func (markupRenderer) RegisterFuncs(r renderer.NodeRendererFuncRegisterer) {
 	})
 }
 
-// reader makes the page of one file.
+// reader renders one file.
 type reader struct {
 	*page
 	all    fs.FS
@@ -93,7 +93,7 @@ func urlOf(name string) string {
 	return "/docs/" + strings.TrimSuffix(strings.TrimSuffix(name, ".md"), "README")
 }
 
-// links turns links between files into those between pages. Files that are not below docs are read on GitHub.
+// links rewrites links between files as links between pages. Files outside docs link to GitHub.
 func (r reader) links(doc ast.Node) {
 	group := ""
 	r.walk(doc, func(n ast.Node) {
@@ -161,7 +161,7 @@ func (r reader) headings(doc ast.Node) {
 
 var callPattern = regexp.MustCompile(`^(GET|HEAD|POST|PUT|PATCH|DELETE) (/\S*)$`)
 
-// call returns the method and path with which a paragraph begins, "" if it does not. They get a look of their own.
+// call returns the method and path with which a paragraph begins, or "", and marks them up for styling.
 func (r reader) call(n ast.Node) string {
 	if n == nil || n.Kind() != ast.KindParagraph || n.FirstChild().Kind() != ast.KindCodeSpan {
 		return ""
@@ -175,8 +175,8 @@ func (r reader) call(n ast.Node) string {
 	return words
 }
 
-// table shows a table with three columns of which only the first has a heading as a list: a field, its type, and below
-// them what it is for. Other tables can be scrolled.
+// table renders a three-column table in which only the first column has a heading as a definition list of field, type
+// and description. Other tables are made scrollable.
 func (r reader) table(n ast.Node) {
 	head := n.FirstChild()
 	var titles []string

@@ -37,7 +37,7 @@ type page struct {
 	Name     string // of the file: api/events.md
 	URL      string // /docs/api/events
 	Title    string
-	Short    string     // the title in the navigation: what the index calls it
+	Short    string     // the title in the navigation, as the index names the page
 	Headings []*heading // without the title
 	Body     template.HTML
 	listed   []listed // what it links to, if it is an index
@@ -97,7 +97,7 @@ func New(markdown fs.FS, described map[string][]byte) *Site {
 	}
 	s.missing = s.html(view{Groups: groups, Page: &page{Title: "Page not found", Body: "<h1>Page not found</h1><p>Use the search, or browse the list of pages.</p>"}})
 	maps.Copy(s.files, made)
-	// These come last, so that links to them have no version: people copy the links into programs.
+	// These come last, so that links to them have no version: people copy these URLs into their tools.
 	for name, content := range described {
 		s.files[name] = files.New(name, content)
 		s.files[name].Shared = true
@@ -105,7 +105,7 @@ func New(markdown fs.FS, described map[string][]byte) *Site {
 	return s
 }
 
-// add adds all files. Those in Markdown are given to read.
+// add adds all files. Markdown files are passed to read instead.
 func (s *Site) add(from fs.FS, read func(name string, content []byte)) {
 	err := fs.WalkDir(from, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
@@ -163,8 +163,8 @@ func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_, _ = w.Write(s.missing) // an error here means that the client has gone
 }
 
-// navigation returns all pages in the order of docs/README.md. Where that lists the README of a folder, the pages that
-// this one lists follow. Pages that no README lists come last in the first group that has others of their folder.
+// navigation returns all pages in the order of docs/README.md. A directory's README is followed by the pages that it
+// lists. Unlisted pages come last in the first group that has other pages of their directory.
 func navigation(pages map[string]*page) []*group {
 	var groups []*group
 	seen := map[*page]bool{pages["/docs/"]: true}

@@ -1,6 +1,6 @@
 /**
- * What this browser tab knows of the server, so that examples work as they stand: an event that is on sale, free seats
- * there, and what the reader has made on any page of the documentation.
+ * What this browser tab knows of the server, so that examples work unedited: an event that is on sale, free seats
+ * there, and what the reader has created on any page of the documentation.
  *
  * @typedef {{event_id?: string, room?: string, seats?: string[], hold_id?: string, booking_id?: string, ticket?: string,
  *            admission_token?: string, fencing_token?: number}} Known
@@ -73,8 +73,8 @@ export function missing(text) {
 export const admission = () => known.admission_token ?? '';
 
 /**
- * Remembers what an answer says about things of the reader. Lists and other things that were only read belong to others:
- * an example must never cancel what somebody else has bought.
+ * Remembers the IDs of what the reader has created. Records that were only read may belong to others, and
+ * an example must never cancel somebody else's booking.
  *
  * @param {string} method @param {string} path @param {any} answer
  */
@@ -84,7 +84,7 @@ export function learn(method, path, answer) {
   for (const name of Object.keys(EXAMPLES)) {
     if (answer[name] !== undefined) known[name] = answer[name];
   }
-  const waits = answer.ticket && !answer.admission_token; // its seats cannot be had yet
+  const waits = answer.ticket && !answer.admission_token; // not admitted yet
   if (answer.event_id && answer.event_id !== known.event_id && !waits) {
     known.event_id = answer.event_id;
     delete known.seats;
