@@ -37,7 +37,7 @@ func thawed(t *testing.T, z *machine.Frozen) *shard.State {
 		t.Fatal(err)
 	}
 	defer r.Close()
-	s, err := shard.Restore(r)
+	s, err := shard.Restore(r, nil, 0)
 	if err != nil {
 		t.Fatal(err)
 	}

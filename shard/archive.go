@@ -80,7 +80,7 @@ type archive struct {
 
 	watched map[uint32]struct{} // events for which WatchFreed was called, archived or not
 
-	restoring bool // set by RestoreWith
+	restoring bool // set by Restore
 }
 
 func (a *archive) get(no uint32) *archivedEvent {

@@ -124,14 +124,14 @@ func TestRestoreArchivesAtOnce(t *testing.T) {
 	now := w.s.Advance(w.s.Now() + 600_000 + 2*inventory.Retention)
 	w.s.Apply(now, &Expire{Limit: 1 << 20}, &w.out)
 	raw := snapshotOf(t, w.s)
-	s, err := RestoreWith(bytes.NewReader(raw), &shelf{}, inventory.Retention)
+	s, err := Restore(bytes.NewReader(raw), &shelf{}, inventory.Retention)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if s.archive.count != 12 || len(s.feed.order) != 0 || !bytes.Equal(snapshotOf(t, s), raw) || s.Check() != nil {
 		t.Errorf("%d of 12 events are archived, %d places are in memory, Check: %v", s.archive.count, len(s.feed.order), s.Check())
 	}
-	if s, err = RestoreWith(bytes.NewReader(raw), &shelf{fails: true}, 0); err != nil || s.archive.count != 0 || !bytes.Equal(snapshotOf(t, s), raw) {
+	if s, err = Restore(bytes.NewReader(raw), &shelf{fails: true}, 0); err != nil || s.archive.count != 0 || !bytes.Equal(snapshotOf(t, s), raw) {
 		t.Errorf("events that cannot be archived: %v, %d archived", err, s.archive.count)
 	}
 }

@@ -1,9 +1,34 @@
 package shard
 
 import (
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
 )
+
+// CancelSeats cancels a booking, or some of its seats, and refunds some of the money.
+type CancelSeats struct {
+	Event   uint32
+	Booking uint32
+	Seats   []uint32 // as in Hold; none: all remaining seats, also of a bundle
+	Refund  int64    // minor units, at most what can still be refunded; without Seats ignored: everything is refunded
+	Key     inventory.Key
+}
+
+var opCancelSeats = opcode.Define[CancelSeats](opcode.Op{Number: 30, Since: 4})
+
+func (*CancelSeats) Op() *opcode.Op                         { return opCancelSeats }
+func (c *CancelSeats) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
+
+func (c *CancelSeats) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Event)
+	fields.Fixed32(f, &c.Booking)
+	f.Seats(&c.Seats, seating.MaxSeatsPerHold)
+	fields.Fixed64(f, &c.Refund)
+	keyField(f, &c.Key)
+	f.Require(len(c.Seats) <= seating.MaxSeatsPerHold, "the cancellation has too many seats")
+}
 
 // apply cancels a booking or some of its seats, and records how much to refund. A bundle can only be
 // cancelled as a whole. Repeating a whole cancel changes nothing and is no error. out.Number is the booking;

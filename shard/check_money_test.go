@@ -169,7 +169,7 @@ func TestForgedSalesAreRefused(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := forge(change(splitFrames(t, good)))
-			if s, err := Restore(bytes.NewReader(b)); !errors.Is(err, ErrBadSnapshot) || s != nil {
+			if s, err := Restore(bytes.NewReader(b), nil, 0); !errors.Is(err, ErrBadSnapshot) || s != nil {
 				t.Fatalf("accepted, or another error: %v", err)
 			}
 		})

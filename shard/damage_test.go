@@ -25,7 +25,7 @@ func smallSnapshot(tb testing.TB) []byte {
 
 func wantDamaged(t *testing.T, b []byte, what string, at int) {
 	t.Helper()
-	if s, err := Restore(bytes.NewReader(b)); !errors.Is(err, ErrBadSnapshot) || s != nil {
+	if s, err := Restore(bytes.NewReader(b), nil, 0); !errors.Is(err, ErrBadSnapshot) || s != nil {
 		t.Fatalf("%s %d: accepted, or another error: %v", what, at, err)
 	}
 }
@@ -68,11 +68,11 @@ func TestFramesLostOrDoubled(t *testing.T) {
 // Restore works with a reader that returns single bytes, and reports the error of one that fails.
 func TestRestoreFromSlowAndFailingReaders(t *testing.T) {
 	b := smallSnapshot(t)
-	s, err := Restore(iotest.OneByteReader(bytes.NewReader(b)))
+	s, err := Restore(iotest.OneByteReader(bytes.NewReader(b)), nil, 0)
 	if err != nil || !bytes.Equal(snapshotOf(t, s), b) {
 		t.Fatalf("byte by byte: %v", err)
 	}
-	if _, err = Restore(iotest.TimeoutReader(bytes.NewReader(b))); !errors.Is(err, ErrBadSnapshot) {
+	if _, err = Restore(iotest.TimeoutReader(bytes.NewReader(b)), nil, 0); !errors.Is(err, ErrBadSnapshot) {
 		t.Fatalf("a reader that fails: %v", err)
 	}
 }
@@ -80,7 +80,7 @@ func TestRestoreFromSlowAndFailingReaders(t *testing.T) {
 // Restore reads nothing after its trailer: the rest of the stream is the caller's.
 func TestRestoreStopsAtItsEnd(t *testing.T) {
 	r := bytes.NewReader(append(smallSnapshot(t), "the waiting rooms"...))
-	if _, err := Restore(r); err != nil || r.Len() != len("the waiting rooms") {
+	if _, err := Restore(r, nil, 0); err != nil || r.Len() != len("the waiting rooms") {
 		t.Fatalf("%v, %d bytes left", err, r.Len())
 	}
 }
@@ -106,7 +106,7 @@ func TestHugeTablesCostNoMemory(t *testing.T) {
 		b := frozenBytes(t, z)
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
-		_, err := Restore(bytes.NewReader(b))
+		_, err := Restore(bytes.NewReader(b), nil, 0)
 		runtime.ReadMemStats(&after)
 		if n := (after.TotalAlloc - before.TotalAlloc) >> 20; n > 8 {
 			t.Errorf("%s: %d MiB were allocated; read as %v", what, n, err)

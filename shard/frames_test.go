@@ -70,7 +70,7 @@ var recomputed = regexp.MustCompile(`recomputed ([0-9a-f]{16})`)
 // digest. Only a faulty or malicious program can produce such a snapshot.
 func forge(fs []snapFrame) []byte {
 	b := joinFrames(fs)
-	_, err := Restore(bytes.NewReader(b))
+	_, err := Restore(bytes.NewReader(b), nil, 0)
 	m := recomputed.FindStringSubmatch(fmt.Sprint(err))
 	if m == nil {
 		return b

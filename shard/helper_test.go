@@ -205,7 +205,7 @@ func frozenBytes(tb testing.TB, z *Frozen) []byte {
 
 func restored(tb testing.TB, b []byte) *State {
 	tb.Helper()
-	s, err := Restore(bytes.NewReader(b))
+	s, err := Restore(bytes.NewReader(b), nil, 0)
 	if err != nil {
 		tb.Fatal(err)
 	}

@@ -232,26 +232,6 @@ func (c *Release) apply(s *State, now int64, out *Result) {
 	e.Remember(now, &c.Key, &out.Outcome)
 }
 
-// startCommand finds the event, and answers a known key from the idempotency table. It returns false if out
-// is complete.
-func (s *State) startCommand(now int64, no uint32, key *inventory.Key, out *Result) (*inventory.Event, bool) {
-	out.Reset(now)
-	e := s.Event(no)
-	if e == nil {
-		out.Err = ErrUnknownEvent
-		return nil, false
-	}
-	out.Event, out.Version = no, e.Version()
-	if e.Replay(now, key, &out.Outcome) {
-		return nil, false
-	}
-	if e.KeysFull(key) {
-		out.Err = inventory.ErrIdempotencyFull
-		return nil, false
-	}
-	return e, true
-}
-
 // CheckUsable returns nil if hold n is held at the time now with this token (0: not checked). Otherwise it says
 // why not; for a hold that has ended, this never changes. It is a read.
 //

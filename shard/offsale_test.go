@@ -99,14 +99,14 @@ func TestOffsaleInSnapshots(t *testing.T) {
 			fs := splitFrames(t, b)
 			event := fs[lastFrame(fs, frameEvent)].body
 			binary.LittleEndian.PutUint64(event[len(event)-8:], uint64(at))
-			if _, err := Restore(bytes.NewReader(forge(fs))); !errors.Is(err, ErrBadSnapshot) {
+			if _, err := Restore(bytes.NewReader(forge(fs)), nil, 0); !errors.Is(err, ErrBadSnapshot) {
 				t.Errorf("sold until %d: %v", at, err)
 			}
 		}
 		for _, kind := range []frame.Kind{frameFeed, frameEndings} {
 			fs := splitFrames(t, b)
 			if at := lastFrame(fs, kind); begun {
-				if _, err := Restore(bytes.NewReader(forge(append(fs[:at:at], fs[at+1:]...)))); !errors.Is(err, ErrBadSnapshot) {
+				if _, err := Restore(bytes.NewReader(forge(append(fs[:at:at], fs[at+1:]...))), nil, 0); !errors.Is(err, ErrBadSnapshot) {
 					t.Errorf("without frame %d: %v", kind, err)
 				}
 			}

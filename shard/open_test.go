@@ -77,7 +77,7 @@ func TestMissingEndings(t *testing.T) {
 		}
 	}
 	z.endings.Pages.Drop(0)
-	if _, err := Restore(bytes.NewReader(frozenBytes(t, z))); !errors.Is(err, ErrBadSnapshot) || !strings.Contains(err.Error(), "ending 1 is missing") {
+	if _, err := Restore(bytes.NewReader(frozenBytes(t, z)), nil, 0); !errors.Is(err, ErrBadSnapshot) || !strings.Contains(err.Error(), "ending 1 is missing") {
 		t.Errorf("read as %v", err)
 	}
 }

@@ -4,8 +4,47 @@ import (
 	"bytes"
 	"slices"
 
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 )
+
+// Pay begins the checkout of a hold. It postpones the hold's expiry by Grace. Meanwhile the hold can be
+// neither extended nor paid in another way.
+type Pay struct {
+	Event    uint32
+	Hold     uint32
+	Token    uint64        // 0: not checked
+	Amount   int64         // minor units
+	Currency [3]byte       // zero: no amount
+	Parts    []int64       // as in Book, but their sum is Amount
+	Method   []byte        // name of the provider, 1…MaxMethodLen
+	Options  []byte        // the provider's own fields, ≤ MaxOptionsLen; forgotten once the payment is authorized
+	Grace    int64         // milliseconds, 0…MaxTTL
+	Key      inventory.Key // remembered by the event once the checkout has sold the seats or was declined
+}
+
+var opPay = opcode.Define[Pay](opcode.Op{Number: 28, Since: 4})
+
+func (*Pay) Op() *opcode.Op                         { return opPay }
+func (c *Pay) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
+func (c *Pay) Reset()                               { *c = Pay{} }
+
+func (c *Pay) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Event)
+	fields.Fixed32(f, &c.Hold)
+	fields.Fixed64(f, &c.Token)
+	fields.Fixed64(f, &c.Amount)
+	f.Array(c.Currency[:])
+	fields.FixedList(f, fields.Len8, &c.Parts, MaxItems, fields.Fixed64)
+	fields.Blob(f, fields.Len8, &c.Method, MaxMethodLen)
+	fields.Blob(f, fields.Len16, &c.Options, MaxOptionsLen)
+	fields.Fixed32(f, &c.Grace)
+	keyField(f, &c.Key)
+	f.Require(0 < len(c.Method) && len(c.Method) <= MaxMethodLen, "the payment method is empty or too long")
+	f.Require(len(c.Options) <= MaxOptionsLen, "the payment options are too long")
+	f.Require(c.Grace <= inventory.MaxTTL, "the grace period is too long")
+}
 
 // apply begins a checkout. out.Number is its number, out.Expires the hold's postponed expiry. Repeated with its
 // key, Pay answers with the same checkout or its result. While another checkout pays the hold, the error is

@@ -11,12 +11,10 @@ import (
 // compares the digest with the recomputed one, and calls Check on the whole state. Checksums alone are not
 // enough: they find accidents, but a faulty program writes valid ones. Restore returns the state that was
 // frozen, or an error that wraps ErrBadSnapshot and says where the fault is.
-func Restore(r io.Reader) (*State, error) { return RestoreWith(r, nil, never) }
-
-// RestoreWith is Restore for a state with an archive. It archives events like LeavingEvents, one after the other, so that
-// they are never in memory together: those whose sales ended this long before the state's time, in ms. An archive of nil keeps all
-// events in memory.
-func RestoreWith(r io.Reader, to frame.Archive, endedFor int64) (*State, error) {
+//
+// Events whose sales ended endedFor ms before the state's time go to the archive one by one, so that they are never in memory
+// together. With a nil archive all events stay in memory.
+func Restore(r io.Reader, to frame.Archive, endedFor int64) (*State, error) {
 	f := frame.NewReader(r, maxFrame, ErrBadSnapshot)
 	if f.Read() != frameHeader || string(f.Take(8)) != "USHERSNP" {
 		f.Fail("this is not a snapshot")

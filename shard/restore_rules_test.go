@@ -73,7 +73,7 @@ func TestForgedBundlesAreRefused(t *testing.T) {
 			fs := splitFrames(t, good)
 			at := lastFrame(fs, frameBundles)
 			change(fs[at-1].body, fs[at].body)
-			if s, err := Restore(bytes.NewReader(forge(fs))); !errors.Is(err, ErrBadSnapshot) || s != nil {
+			if s, err := Restore(bytes.NewReader(forge(fs)), nil, 0); !errors.Is(err, ErrBadSnapshot) || s != nil {
 				t.Fatalf("accepted, or another error: %v", err)
 			}
 		})

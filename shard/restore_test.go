@@ -52,7 +52,7 @@ func TestForgedSnapshotsAreRefused(t *testing.T) {
 	for name, change := range forged {
 		t.Run(name, func(t *testing.T) {
 			b := forge(change(splitFrames(t, smallSnapshot(t))))
-			if s, err := Restore(bytes.NewReader(b)); !errors.Is(err, ErrBadSnapshot) || s != nil {
+			if s, err := Restore(bytes.NewReader(b), nil, 0); !errors.Is(err, ErrBadSnapshot) || s != nil {
 				t.Fatalf("accepted, or another error: %v", err)
 			}
 		})
@@ -85,7 +85,7 @@ func TestForgedBits(t *testing.T) {
 // written as the same bytes again.
 func soundOrRefused(t *testing.T, b []byte) bool {
 	t.Helper()
-	s, err := Restore(bytes.NewReader(b))
+	s, err := Restore(bytes.NewReader(b), nil, 0)
 	if err != nil {
 		if !errors.Is(err, ErrBadSnapshot) || s != nil {
 			t.Fatalf("another error: %v", err)
@@ -114,7 +114,7 @@ func FuzzRestore(f *testing.F) {
 	f.Add(snapshotOf(f, richWorld(f).s))
 	f.Add(snapshotOf(f, salesWorld(f).s))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		if s, err := Restore(bytes.NewReader(b)); (err == nil) != (s != nil) || err != nil && !errors.Is(err, ErrBadSnapshot) {
+		if s, err := Restore(bytes.NewReader(b), nil, 0); (err == nil) != (s != nil) || err != nil && !errors.Is(err, ErrBadSnapshot) {
 			t.Fatalf("%v and %v", s, err)
 		}
 		fs, _ := parseFrames(b)

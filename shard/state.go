@@ -115,14 +115,6 @@ func (s *State) TakeDirty(buf []uint32) []uint32 {
 	return buf
 }
 
-// Replay copies the event's answer to a known key into out; false: the key is unknown at the time now. It is
-// a read.
-func (s *State) Replay(now int64, event uint32, k *inventory.Key, out *Result) bool {
-	out.Reset(now)
-	e := s.Event(event)
-	return e != nil && e.Replay(now, k, &out.Outcome)
-}
-
 // PutChart adds a chunk of a chart's document.
 func (s *State) PutChart(c *ChartChunk) error { return s.Charts.Put(c) }
 

@@ -41,7 +41,7 @@ func TestNobodySeesThatARoomIsArchived(t *testing.T) {
 	if len(kept.LeavingRooms(func(event uint32) bool { return event != 2 }, 1)) != 0 {
 		t.Fatal("the room may leave while one of its events is in memory")
 	}
-	swapped, err := RestoreWith(bytes.NewReader(freeze(t, kept)), inv, shelf{}, all)
+	swapped, err := Restore(bytes.NewReader(freeze(t, kept)), inv, shelf{}, all)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -50,7 +50,7 @@ func freeze(t testing.TB, rs *Rooms) []byte {
 
 func thaw(t testing.TB, b []byte, inv Inventory) *Rooms {
 	in := bytes.NewReader(b)
-	rs, err := Restore(in, inv)
+	rs, err := Restore(in, inv, nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

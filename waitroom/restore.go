@@ -11,13 +11,10 @@ import (
 // Restore reads a snapshot, and nothing behind it. It verifies every frame's checksum and order, every
 // number's range and the digest, and every invariant. It returns either the rooms that were frozen or an
 // error that wraps ErrBadSnapshot and says where.
-func Restore(in io.Reader, inv Inventory) (*Rooms, error) {
-	return RestoreWith(in, inv, nil, func(uint32) bool { return false })
-}
-
-// RestoreWith is Restore for a group with an archive, and with the events for which archived is true in it. Their rooms go there one
-// after the other, so that they are never in memory together.
-func RestoreWith(in io.Reader, inv Inventory, to frame.Archive, archived func(event uint32) bool) (*Rooms, error) {
+//
+// Rooms whose events are all archived go to the archive one by one, so that they are never in memory together. With a nil archive
+// all rooms stay in memory, and archived is not called.
+func Restore(in io.Reader, inv Inventory, to frame.Archive, archived func(event uint32) bool) (*Rooms, error) {
 	f := frame.NewReader(in, maxFrame, ErrBadSnapshot)
 	if f.Read() != frameHeader || string(f.Take(8)) != "USHERRMS" {
 		f.Fail("this is not a snapshot of waiting rooms")
@@ -34,7 +31,7 @@ func RestoreWith(in io.Reader, inv Inventory, to frame.Archive, archived func(ev
 		if r, kind = rs.read(f, uint32(len(rs.list))); f.Err == nil {
 			rs.addRestored(f, r)
 		}
-		if f.Err == nil && r.mayLeave(archived) {
+		if f.Err == nil && to != nil && r.mayLeave(archived) {
 			if l := r.leaving(); l.Store(to) == nil { // otherwise it stays in memory
 				rs.PutAway([]Leaving{l}, archived)
 			}

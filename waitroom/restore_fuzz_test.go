@@ -13,7 +13,7 @@ var otherDigest = regexp.MustCompile(`the digest is [0-9a-f]{16}, recomputed ([0
 
 // forge replaces a snapshot's digest by the one that Restore computes.
 func forge(b []byte) []byte {
-	_, err := Restore(bytes.NewReader(b), newStock())
+	_, err := Restore(bytes.NewReader(b), newStock(), nil, nil)
 	found := otherDigest.FindStringSubmatch(fmt.Sprint(err))
 	if found == nil {
 		return b
@@ -32,7 +32,7 @@ func forge(b []byte) []byte {
 func survives(t *testing.T, b []byte) {
 	t.Helper()
 	inv := newStock()
-	rs, err := Restore(bytes.NewReader(b), inv)
+	rs, err := Restore(bytes.NewReader(b), inv, nil, nil)
 	if (err == nil) != (rs != nil) || err != nil && !errors.Is(err, ErrBadSnapshot) {
 		t.Fatalf("%v and %v", rs, err)
 	}

@@ -45,7 +45,7 @@ func small(t testing.TB) []byte {
 
 func wantDamaged(t *testing.T, b []byte, what string, at int) {
 	t.Helper()
-	if rs, err := Restore(bytes.NewReader(b), newStock()); !errors.Is(err, ErrBadSnapshot) || rs != nil {
+	if rs, err := Restore(bytes.NewReader(b), newStock(), nil, nil); !errors.Is(err, ErrBadSnapshot) || rs != nil {
 		t.Fatalf("%s %d: accepted, or another error: %v", what, at, err)
 	}
 }
@@ -119,7 +119,7 @@ func TestFramesLostOrDoubled(t *testing.T) {
 
 func TestRestoreStopsAtItsEnd(t *testing.T) {
 	in := bytes.NewReader(append(small(t), "something else"...))
-	if _, err := Restore(in, newStock()); err != nil || in.Len() != len("something else") {
+	if _, err := Restore(in, newStock(), nil, nil); err != nil || in.Len() != len("something else") {
 		t.Fatalf("%v, %d bytes left", err, in.Len())
 	}
 }
@@ -204,16 +204,19 @@ func stride(at, size int) int {
 }
 
 // TestForgedNumbersNeverPanic changes any four bytes of a snapshot, with matching checksums and digest.
-func TestForgedNumbersNeverPanic(t *testing.T) {
-	for _, value := range []uint32{0, 1, 1<<31 - 1, 1<<32 - 1} {
-		fs := framesOf(small(t))
-		for k := range fs {
-			for at := 0; at+4 <= len(fs[k].body); at += stride(at, len(fs[k].body)) {
-				was := binary.LittleEndian.Uint32(fs[k].body[at:])
-				binary.LittleEndian.PutUint32(fs[k].body[at:], value)
-				survives(t, forge(joinFrames(fs)))
-				binary.LittleEndian.PutUint32(fs[k].body[at:], was)
-			}
+// The slow tier has the other three rounds.
+func TestForgedNumbersNeverPanic(t *testing.T) { forgeNumbers(t, 0) }
+
+// forgeNumbers writes an extreme number at each position of a snapshot. Rounds 0 to 3 together write each number at each position.
+func forgeNumbers(t *testing.T, round int) {
+	values := []uint32{0, 1, 1<<31 - 1, 1<<32 - 1}
+	fs := framesOf(small(t))
+	for k := range fs {
+		for at := 0; at+4 <= len(fs[k].body); at += stride(at, len(fs[k].body)) {
+			was := binary.LittleEndian.Uint32(fs[k].body[at:])
+			binary.LittleEndian.PutUint32(fs[k].body[at:], values[(at+at/4+round)%len(values)])
+			survives(t, forge(joinFrames(fs)))
+			binary.LittleEndian.PutUint32(fs[k].body[at:], was)
 		}
 	}
 }

@@ -156,7 +156,7 @@ func (x *Run) restore() error {
 	if _, err := x.replica.Freeze().WriteTo(&b); err != nil {
 		return err
 	}
-	s, err := shard.Restore(&b)
+	s, err := shard.Restore(&b, nil, 0)
 	if err != nil {
 		return err
 	}

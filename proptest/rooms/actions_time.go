@@ -126,7 +126,7 @@ func (x *Run) crash() error {
 	}
 	sum := (*at).Digest()
 	in := bytes.NewReader(append(slices.Clone(b), "behind it"...))
-	if *at, err = waitroom.Restore(in, x.stock); err != nil {
+	if *at, err = waitroom.Restore(in, x.stock, nil, nil); err != nil {
 		return err
 	}
 	again, err := snapshotOf(*at)
@@ -183,7 +183,7 @@ func (x *Run) restore() error {
 	before := x.epochs()
 	x.models, x.now, x.watch, x.steps = nil, max(x.now, x.saved.now), watch{}, make([]int, len(x.saved.m))
 	for _, at := range []**waitroom.Rooms{&x.rooms, &x.replica} {
-		rs, err := waitroom.Restore(bytes.NewReader(x.saved.bytes), x.stock)
+		rs, err := waitroom.Restore(bytes.NewReader(x.saved.bytes), x.stock, nil, nil)
 		if err == nil {
 			err = rs.BeginEra([32]byte{byte(x.eras), 1})
 		}

@@ -85,7 +85,7 @@ func (m *buggy) Reload() error {
 func copyOf(s *shard.State) *shard.State {
 	b, err := Snapshot(s.Freeze())
 	if err == nil {
-		s, err = shard.Restore(bytes.NewReader(b))
+		s, err = shard.Restore(bytes.NewReader(b), nil, 0)
 	}
 	if err != nil {
 		panic(err)

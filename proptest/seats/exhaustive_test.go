@@ -84,7 +84,7 @@ func (p *tiny) after(mv move) (*tiny, error) {
 		n.snapshot, n.now = p.snapshot, p.now+tinyTick
 		return n, nil
 	}
-	s, err := shard.Restore(bytes.NewReader(p.snapshot))
+	s, err := shard.Restore(bytes.NewReader(p.snapshot), nil, 0)
 	if err != nil {
 		return n, err
 	}

@@ -157,7 +157,7 @@ func (f *follower) restart() error {
 }
 
 func (f *follower) load(snapshot []byte, index int) error {
-	s, err := shard.Restore(bytes.NewReader(snapshot))
+	s, err := shard.Restore(bytes.NewReader(snapshot), nil, 0)
 	f.s, f.index = s, index
 	return err
 }

@@ -53,7 +53,7 @@ func (r *Real) Reload() error {
 	if err != nil {
 		return err
 	}
-	s, err := shard.Restore(bytes.NewReader(b))
+	s, err := shard.Restore(bytes.NewReader(b), nil, 0)
 	if err == nil {
 		r.S = s
 	}
@@ -62,7 +62,7 @@ func (r *Real) Reload() error {
 
 // Rewind implements Subject.
 func (r *Real) Rewind(snapshot []byte, seed [32]byte, at int64) error {
-	s, err := shard.Restore(bytes.NewReader(snapshot))
+	s, err := shard.Restore(bytes.NewReader(snapshot), nil, 0)
 	if err == nil {
 		err = s.BeginEra(seed, at)
 	}

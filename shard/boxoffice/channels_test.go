@@ -89,7 +89,7 @@ func TestChannelsAgainstAModel(t *testing.T) {
 	if _, err := w.s.Freeze().WriteTo(&snapshot); err != nil {
 		t.Fatal(err)
 	}
-	if again, err := shard.Restore(&snapshot); err != nil || again.Digest() != w.s.Digest() || w.s.Event(0).Channels() != inventory.MaxChannels {
+	if again, err := shard.Restore(&snapshot, nil, 0); err != nil || again.Digest() != w.s.Digest() || w.s.Event(0).Channels() != inventory.MaxChannels {
 		t.Errorf("restored with %d channels: %v", w.s.Event(0).Channels(), err)
 	}
 }

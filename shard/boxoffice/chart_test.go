@@ -50,7 +50,7 @@ func (w *world) checkSeatsAfterRestore() {
 	if _, err := w.s.Freeze().WriteTo(&b); err != nil {
 		w.Fatal(err)
 	}
-	again, err := shard.Restore(&b)
+	again, err := shard.Restore(&b, nil, 0)
 	if err != nil {
 		w.Fatal(err)
 	}

@@ -94,7 +94,7 @@ func (w *world) snapshot() []byte {
 func (w *world) restore(to frame.Archive) (*shard.State, *Office) {
 	w.Helper()
 	r := bytes.NewReader(w.snapshot())
-	s, err := shard.RestoreWith(r, to, 0)
+	s, err := shard.Restore(r, to, 0)
 	if err != nil {
 		w.Fatal(err)
 	}

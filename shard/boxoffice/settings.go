@@ -171,3 +171,13 @@ func (o *Office) NoteSettings(event uint32, out *shard.Result) {
 // PastSettings returns the settings that an event had before and that holds were made with, the oldest first. Callers must
 // not change them. It is a read.
 func (o *Office) PastSettings(event uint32) []PastSettings { return o.read(event).cover.settings.Past }
+
+// refusesChannels reports whether an event cannot have the channels that a change gives it, and then sets out.Err.
+func (o *Office) refusesChannels(now int64, c *ChangeEvent, out *shard.Result) bool {
+	if len(c.Channels) == 0 {
+		return false
+	}
+	o.seats.EndLapsed(now, c.Event)
+	out.Err = o.seats.Event(c.Event).RefuseChannels(c.Channels, &out.Outcome)
+	return out.Err != nil
+}

@@ -44,9 +44,9 @@ func (z *frozen) WriteTo(w io.Writer) (int64, error) {
 	return n, err
 }
 
-// Restore replaces the state by a snapshot's, see shard.RestoreWith. On an error the state stays as it was.
+// Restore replaces the state by a snapshot's, see shard.Restore. On an error the state stays as it was.
 func (g *Group) Restore(r io.Reader, archive frame.Archive, archiveAfter int64) error {
-	s, err := shard.RestoreWith(r, archive, archiveAfter)
+	s, err := shard.Restore(r, archive, archiveAfter)
 	if err != nil {
 		return err
 	}
@@ -73,7 +73,7 @@ func restoreRooms(rest *bufio.Reader, s *shard.State) (*waitroom.Rooms, error) {
 	if none = none || atOffice(rest); none || err != nil {
 		return waitroom.New(seatsView{s}), err
 	}
-	rooms, err := waitroom.RestoreWith(rest, seatsView{s}, s.ArchiveTo(), s.Archived)
+	rooms, err := waitroom.Restore(rest, seatsView{s}, s.ArchiveTo(), s.Archived)
 	if err == nil && rooms.Len() == 0 {
 		err = fmt.Errorf("%w: it has no waiting rooms", waitroom.ErrBadSnapshot)
 	}

@@ -309,3 +309,18 @@ func (e *Event) Grant(now int64, seats []uint32, t *Terms, bundle uint32, out *O
 func (e *Event) AnswerHold(n uint32, expires int64, out *Outcome) {
 	out.Number, out.Token, out.Version, out.Expires = n, e.Token(n), e.version, expires
 }
+
+// MoneyElsewhere is the state of money that another system has taken. Usher can return none of it.
+const MoneyElsewhere MoneyState = 5
+
+// RefuseSold returns why seats that another system has sold cannot be booked here, or nil. t.Channel is the channel that
+// they are allotted to. It is a read.
+func (e *Event) RefuseSold(now int64, seats []uint32, t *Terms, out *Outcome) error {
+	if err := e.CheckSeats(seats, seating.MaxSeatsPerHold); err != nil {
+		return err
+	}
+	if e.holdsUsedUp() {
+		return ErrTooManyHolds
+	}
+	return e.conflicts(now, seats, t.Channel, out)
+}

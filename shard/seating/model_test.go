@@ -254,13 +254,12 @@ func same(a []uint32, b []int) bool {
 	return slices.EqualFunc(a, b, func(x uint32, y int) bool { return int(x) == y })
 }
 
+// houses is how many plans eachHouse tries. The slow tier raises it.
+var houses uint64 = 1_500
+
 // eachHouse calls do with many small random plans.
 func eachHouse(t *testing.T, do func(r *rand.Rand, s *PlanSpec, p *Plan, free SeatSet)) {
-	rounds := uint64(6_000)
-	if testing.Short() {
-		rounds = 300
-	}
-	for seed := range rounds {
+	for seed := range houses {
 		r := rand.New(rand.NewPCG(seed, 1))
 		s := randomHouse(r)
 		p := planFrom(t, s)

@@ -174,7 +174,7 @@ func TestForgedEndings(t *testing.T) {
 		if err := w.s.Check(); err == nil || !strings.Contains(err.Error(), what) {
 			t.Errorf("%s: checked as %v", what, err)
 		}
-		if _, err := Restore(bytes.NewReader(snapshotOf(t, w.s))); err == nil || !strings.Contains(err.Error(), what) {
+		if _, err := Restore(bytes.NewReader(snapshotOf(t, w.s)), nil, 0); err == nil || !strings.Contains(err.Error(), what) {
 			t.Errorf("%s: read as %v", what, err)
 		}
 		w.s.endings.Put(1, good, w.s.gen)

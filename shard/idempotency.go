@@ -1,6 +1,53 @@
 package shard
 
-import "github.com/usherhq/usher/shard/inventory"
+import (
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Keyed is a command whose idempotency key may have a former hash, see State.ApplyRepeated.
+type Keyed interface {
+	// RequestKey returns the idempotency key, and the event that remembers the result.
+	RequestKey() (event uint32, key *inventory.Key)
+}
+
+// keyField lists an optional idempotency key. A zero key takes one byte.
+func keyField(f *fields.Fields, k *inventory.Key) {
+	present := !k.IsZero()
+	if f.Flags(&present); present {
+		f.Array(k.Hash[:])
+		f.Array(k.Print[:])
+		f.Require(!k.IsZero(), "the idempotency key is all zeros")
+	}
+}
+
+// startCommand finds the event, and answers a known key from the idempotency table. It returns false if out
+// is complete.
+func (s *State) startCommand(now int64, no uint32, key *inventory.Key, out *Result) (*inventory.Event, bool) {
+	out.Reset(now)
+	e := s.Event(no)
+	if e == nil {
+		out.Err = ErrUnknownEvent
+		return nil, false
+	}
+	out.Event, out.Version = no, e.Version()
+	if e.Replay(now, key, &out.Outcome) {
+		return nil, false
+	}
+	if e.KeysFull(key) {
+		out.Err = inventory.ErrIdempotencyFull
+		return nil, false
+	}
+	return e, true
+}
+
+// Replay copies the event's answer to a known key into out; false: the key is unknown at the time now. It is
+// a read.
+func (s *State) Replay(now int64, event uint32, k *inventory.Key, out *Result) bool {
+	out.Reset(now)
+	e := s.Event(event)
+	return e != nil && e.Replay(now, k, &out.Outcome)
+}
 
 // A caller who begins to identify itself gets a scope of its own for idempotency keys. A request that it repeats across this
 // step has another hash than before, its former one. These functions see to it that it still gets its first answer, in
