@@ -189,7 +189,7 @@ func (w *bookingWalk) scan(s *shard.State) {
 
 // find looks at up to scanAtOnce orders.
 func (w *bookingWalk) find(o *boxoffice.Office) {
-	w.order.After, w.order.Look, w.order.Done = boxoffice.OrderAt{Event: w.at.event, Booking: w.at.number}, scanAtOnce, false
+	w.order.After, w.order.Budget, w.order.Done = boxoffice.OrderAt{Event: w.at.event, Booking: w.at.number}, scanAtOnce, false
 	for _, at := range o.FindOrders(&w.order, nil) {
 		ev := o.Seats().Event(at.Event)
 		if st := w.q.state(); st != 0 && ev.Booking(at.Booking).State != st || w.q.HolderID != "" && string(ev.BookingHolder(at.Booking)) != w.q.HolderID {

@@ -215,7 +215,7 @@ func (e *Engine) endEvents(ctx context.Context, group int, old map[eventNo]uint3
 				continue
 			}
 			version := o.SettingsVersion(no)
-			if old[at] == version || !o.LacksEnd(now.UnixMilli(), no) {
+			if old[at] == version || !o.NeedsEndedNotification(now.UnixMilli(), no) {
 				continue
 			}
 			ev := o.Seats().Event(no)

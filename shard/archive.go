@@ -148,8 +148,8 @@ func (s *State) feedToCheck(limit int) []inventory.FeedEntry {
 	return s.Feed(0, limit, nil)
 }
 
-// bringBack makes an archived event one in memory again, for a command that changes it.
-func (s *State) bringBack(no uint32) *inventory.Event {
+// reload makes an archived event one in memory again, for a command that changes it.
+func (s *State) reload(no uint32) *inventory.Event {
 	e := s.load(no)
 	s.events[no] = e
 	if _, ok := s.archive.watched[no]; ok {
@@ -186,15 +186,15 @@ func (s *State) SetArchive(to frame.Archive) { s.archive.to = to }
 // ArchiveTo returns what SetArchive has set.
 func (s *State) ArchiveTo() frame.Archive { return s.archive.to }
 
-// Leaving is an event that may be archived, as it was when LeavingEvents returned it.
-type Leaving struct {
+// Eviction is an event that may be archived, as it was when EvictableEvents returned it.
+type Eviction struct {
 	was  *inventory.Event
 	into *archivedEvent
 }
 
-// LeavingEvents returns up to limit events whose sales ended before endedBefore (unix ms), and for which nothing is left to do. It
+// EvictableEvents returns up to limit events whose sales ended before endedBefore (unix ms), and for which nothing is left to do. It
 // counts as a write. Store them, which may take place beside commands, and then call Leave.
-func (s *State) LeavingEvents(endedBefore int64, limit int) (list []Leaving) {
+func (s *State) EvictableEvents(endedBefore int64, limit int) (list []Eviction) {
 	if s.archive.to == nil || !s.feed.begun {
 		return nil
 	}
@@ -203,8 +203,8 @@ func (s *State) LeavingEvents(endedBefore int64, limit int) (list []Leaving) {
 		if len(list) == limit {
 			break
 		}
-		if e != nil && mayLeave(e, endedBefore) {
-			list = append(list, Leaving{was: e})
+		if e != nil && evictable(e, endedBefore) {
+			list = append(list, Eviction{was: e})
 		}
 	}
 	if len(list) > 0 {
@@ -213,8 +213,8 @@ func (s *State) LeavingEvents(endedBefore int64, limit int) (list []Leaving) {
 	return list
 }
 
-// mayLeave reports whether nothing will happen to an event by itself.
-func mayLeave(e *inventory.Event, endedBefore int64) bool {
+// evictable reports whether nothing will happen to an event by itself.
+func evictable(e *inventory.Event, endedBefore int64) bool {
 	if at := e.OffsaleAt(); at == 0 || at > endedBefore || e.Due() != never || e.ActiveHolds() > 0 {
 		return false
 	}
@@ -227,7 +227,7 @@ func mayLeave(e *inventory.Event, endedBefore int64) bool {
 }
 
 // Store writes the event to an archive.
-func (l *Leaving) Store(to frame.Archive) error {
+func (l *Eviction) Store(to frame.Archive) error {
 	stored, err := frame.StoreFrames(to, frameTrailer, func(f *frame.Writer) {
 		f.Version = archiveVersion
 		l.was.Write(f)
@@ -250,27 +250,27 @@ func (l *Leaving) Store(to frame.Archive) error {
 	return nil
 }
 
-// Leave removes stored events from memory, except for those that have changed since LeavingEvents returned them. It returns how many
+// Evict removes stored events from memory, except for those that have changed since EvictableEvents returned them. It returns how many
 // it removed.
-func (s *State) Leave(list []Leaving) (done int) {
+func (s *State) Evict(list []Eviction) (done int) {
 	a := &s.archive
 	a.events = slices.Clone(a.events) // a Frozen may still read them
 	a.grow(len(s.events))
 	for _, l := range list {
 		if no := l.was.No(); l.into != nil && int(no) < len(s.events) && s.events[no] == l.was {
-			s.putAway(no, l.into)
+			s.evict(no, l.into)
 			done++
 		}
 	}
 	if done > 0 {
-		s.feed.news.list = slices.Clone(slices.Collect(s.feed.news.live(s.feed.news.list))) // without room to spare
+		s.feed.notifications.list = slices.Clone(slices.Collect(s.feed.notifications.live(s.feed.notifications.list))) // without room to spare
 		s.feed.order = slices.Clone(slices.DeleteFunc(s.feed.order, func(p feedPlace) bool { return s.events[p.event] == nil }))
 	}
 	return done
 }
 
-// putAway replaces an event in memory by what stays of it.
-func (s *State) putAway(no uint32, into *archivedEvent) {
+// evict replaces an event in memory by what stays of it.
+func (s *State) evict(no uint32, into *archivedEvent) {
 	s.archive.events[no], s.events[no] = into, nil
 	s.archive.count++
 	s.archive.last = max(s.archive.last, into.last)

@@ -46,13 +46,13 @@ func (o *onShelf) Parsed(parse func([]byte) (any, error)) (any, error) {
 // archiveEnded archives all events that may leave, and returns how many.
 func archiveEnded(tb testing.TB, s *State) int {
 	tb.Helper()
-	list := s.LeavingEvents(s.Now(), 1000)
+	list := s.EvictableEvents(s.Now(), 1000)
 	for i := range list {
 		if err := list[i].Store(s.ArchiveTo()); err != nil {
 			tb.Fatal(err)
 		}
 	}
-	return s.Leave(list)
+	return s.Evict(list)
 }
 
 // season returns the traffic of twelve events whose sales end one after the other.

@@ -43,7 +43,7 @@ func (c *Block) apply(s *State, now int64, out *Result) {
 		return
 	}
 	e = s.own(c.Event)
-	s.endLapsedOn(e, now, c.Seats)
+	s.endExpiredOn(e, now, c.Seats)
 	if c.Unblock {
 		out.Count = e.Unblock(c.Seats)
 		e.NoteFreed()
@@ -94,7 +94,7 @@ func (c *Allot) apply(s *State, now int64, out *Result) {
 		return
 	}
 	e = s.own(c.Event)
-	s.endLapsedOn(e, now, c.Seats)
+	s.endExpiredOn(e, now, c.Seats)
 	out.Count = e.Allot(c.Seats, c.Name, c.Hash, c.Reason)
 	out.Version = e.Version()
 	e.Remember(now, &c.Key, &out.Outcome)

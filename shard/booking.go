@@ -214,7 +214,7 @@ func (s *State) Import(now int64, event uint32, c *Import, out *Result) (uint32,
 	}
 	s.beginFeed()
 	e = s.own(event)
-	s.endLapsedOn(e, now, c.Seats)
+	s.endExpiredOn(e, now, c.Seats)
 	var granted inventory.Outcome
 	e.Grant(now, c.Seats, &t, 0, &granted)
 	n := s.sell(now, e, granted.Number, &c.Sale)

@@ -248,7 +248,7 @@ func (s *State) checkFeed() error {
 	if !f.begun && (f.seq != 0 || f.era != 0 || len(f.subscribers) > 0 || s.checkouts.Last > 0) {
 		return fmt.Errorf("the feed has not begun, but is at %d", f.seq)
 	}
-	if err := s.checkNews(seen); err != nil {
+	if err := s.checkNotifications(seen); err != nil {
 		return err
 	}
 	delete(seen, 0)
@@ -267,7 +267,7 @@ func (s *State) checkFeed() error {
 		if h.id == [16]byte{} || h.seq > f.seq || slices.ContainsFunc(f.subscribers[:i], func(o subscriber) bool { return o.id == h.id }) {
 			return fmt.Errorf("subscriber %x has received %d of %d changes, or is listed twice", h.id, h.seq, f.seq)
 		}
-		if err := s.checkAside(&h); err != nil {
+		if err := s.checkDeadLetters(&h); err != nil {
 			return err
 		}
 	}

@@ -58,8 +58,8 @@ func (c *Claim) RequestKey() (uint32, *inventory.Key) {
 // The cost of a search for seats, in holds: one from scratch takes tens of microseconds, and one that many buyers ask for a
 // few, because its ranking is cached.
 const (
-	searchWork     = 64
-	keptSearchWork = 16
+	searchWork       = 64
+	cachedSearchWork = 16
 )
 
 func (c *Claim) Work() int {
@@ -74,7 +74,7 @@ func (c *Claim) Work() int {
 		case b.NearSeat != 0 || b.NearPoint || c.Same:
 			n += searchWork
 		default:
-			n += keptSearchWork
+			n += cachedSearchWork
 		}
 		if it.IfGone != inventory.GoneRefuse {
 			n += searchWork
@@ -103,7 +103,7 @@ func (c *Claim) apply(s *State, now int64, out *Result) {
 	}
 	for i := range c.Items {
 		if e := s.at(c.Items[i].Event); e.MustSweepFirstFor(&c.Items[i]) {
-			s.endAllLapsed(now, e)
+			s.endAllExpired(now, e)
 		}
 	}
 	home = s.at(home.No())
@@ -218,7 +218,7 @@ func (s *State) grantAll(now int64, c *Claim, out *Result) {
 	for i := range s.picks {
 		k := &s.picks[i]
 		e := s.own(c.Items[k.item].Event)
-		s.endLapsedOn(e, now, k.seats)
+		s.endExpiredOn(e, now, k.seats)
 		var one inventory.Outcome
 		e.Grant(now, k.seats, &t, link, &one)
 		out.Granted[i] = inventory.Granted{Event: e.No(), Hold: one.Number, Token: one.Token, Version: one.Version, Seats: s.grantedSeats.take(len(k.seats))}

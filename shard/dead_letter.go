@@ -69,9 +69,9 @@ func (c *SetAside) apply(s *State, now int64, out *Result) {
 	case !c.valid():
 		out.Err = inventory.ErrBadRequest
 	case c.Step == AsideSet:
-		s.setAside(now, c, at, out)
+		s.addDeadLetter(now, c, at, out)
 	case at >= 0:
-		out.Count = s.amendAside(at, c)
+		out.Count = s.amendDeadLetters(at, c)
 	}
 }
 
@@ -85,13 +85,13 @@ func (c *SetAside) valid() bool {
 	return false
 }
 
-func (s *State) setAside(now int64, c *SetAside, at int, out *Result) {
+func (s *State) addDeadLetter(now int64, c *SetAside, at int, out *Result) {
 	var list []aside
 	had := uint64(0)
 	if at >= 0 {
 		list, had = s.feed.subscribers[at].aside, s.feed.subscribers[at].seq
 	}
-	i, again := findAside(list, c.Seq)
+	i, again := findDeadLetter(list, c.Seq)
 	switch {
 	case !again && c.Seq <= had:
 		return // the subscriber has it already, from another leader
@@ -118,8 +118,8 @@ func (s *State) setAside(now int64, c *SetAside, at int, out *Result) {
 	out.Count = 1
 }
 
-// amendAside applies AsideRetry or AsideDrop, and returns how many changes it affected.
-func (s *State) amendAside(at int, c *SetAside) (n uint32) {
+// amendDeadLetters applies AsideRetry or AsideDrop, and returns how many changes it affected.
+func (s *State) amendDeadLetters(at int, c *SetAside) (n uint32) {
 	var list []aside
 	for _, a := range s.feed.subscribers[at].aside {
 		if meant := c.Seq == 0 || c.Seq == a.seq; meant && (c.Step == AsideDrop || !a.retry) {
@@ -139,17 +139,17 @@ func (s *State) amendAside(at int, c *SetAside) (n uint32) {
 	return n
 }
 
-// dropAside removes the change seq from all lists, because its booking has a newer one.
-func (f *feed) dropAside(seq uint64) {
+// dropDeadLetter removes the change seq from all lists, because its booking has a newer one.
+func (f *feed) dropDeadLetter(seq uint64) {
 	for at := range f.subscribers {
-		if i, ok := findAside(f.subscribers[at].aside, seq); ok {
+		if i, ok := findDeadLetter(f.subscribers[at].aside, seq); ok {
 			f.subscribers = slices.Clone(f.subscribers)
 			f.subscribers[at].aside = slices.Delete(slices.Clone(f.subscribers[at].aside), i, i+1)
 		}
 	}
 }
 
-func findAside(list []aside, seq uint64) (int, bool) {
+func findDeadLetter(list []aside, seq uint64) (int, bool) {
 	return slices.BinarySearchFunc(list, seq, func(a aside, seq uint64) int { return cmp.Compare(a.seq, seq) })
 }
 
@@ -191,12 +191,12 @@ func (a *aside) sum(h uint64) uint64 {
 	return frame.Mix(frame.Mix(h, a.seq^frame.K2), uint64(a.at)<<17|flags)
 }
 
-// hasAside reports whether any subscriber has changes set aside.
-func (f *feed) hasAside() bool {
+// hasDeadLetters reports whether any subscriber has changes set aside.
+func (f *feed) hasDeadLetters() bool {
 	return slices.ContainsFunc(f.subscribers, func(h subscriber) bool { return len(h.aside) > 0 })
 }
 
-func (h *subscriber) writeAside(f *frame.Writer) {
+func (h *subscriber) writeDeadLetters(f *frame.Writer) {
 	f.U16(uint16(len(h.aside)))
 	for _, a := range h.aside {
 		f.U64(a.seq)
@@ -206,7 +206,7 @@ func (h *subscriber) writeAside(f *frame.Writer) {
 	}
 }
 
-func (h *subscriber) readAside(f *frame.Reader) {
+func (h *subscriber) readDeadLetters(f *frame.Reader) {
 	n := f.U16()
 	if n > MaxAside {
 		f.Fail("subscriber %x has %d changes set aside", h.id, n)
@@ -216,8 +216,8 @@ func (h *subscriber) readAside(f *frame.Reader) {
 	}
 }
 
-// checkAside verifies that a subscriber's list has only changes before its position, each once and in order.
-func (s *State) checkAside(h *subscriber) error {
+// checkDeadLetters verifies that a subscriber's list has only changes before its position, each once and in order.
+func (s *State) checkDeadLetters(h *subscriber) error {
 	if len(h.aside) > MaxAside {
 		return fmt.Errorf("subscriber %x has %d changes set aside", h.id, len(h.aside))
 	}

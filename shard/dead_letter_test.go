@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-func (w *world) setAside(id byte, seq uint64, status uint16) (out Result) {
+func (w *world) addDeadLetter(id byte, seq uint64, status uint16) (out Result) {
 	w.s.Apply(w.now, &SetAside{Subscriber: [16]byte{id}, Seq: seq, Step: AsideSet, Status: status}, &out)
 	return out
 }
@@ -51,24 +51,24 @@ func TestWhatIsRefusedIsSetAside(t *testing.T) {
 	w := soldSeats(t, 6)
 	w.ok(w.deliver(1, 2))
 	w.wait(10)
-	w.wantCount(1, w.setAside(1, 3, 422))
+	w.wantCount(1, w.addDeadLetter(1, 3, 422))
 	if had := w.s.DeliveredUpTo([16]byte{1}); had != 3 {
 		t.Fatalf("the subscriber goes on behind %d, want 3", had)
 	}
-	w.wantCount(1, w.setAside(1, 5, 0))
+	w.wantCount(1, w.addDeadLetter(1, 5, 0))
 	w.unchanged(func() {
-		w.wantCount(0, w.setAside(1, 4, 400)) // already delivered by another leader
+		w.wantCount(0, w.addDeadLetter(1, 4, 400)) // already delivered by another leader
 		w.wantCount(0, w.stepAside(2, 0, AsideRetry))
 		w.wantCount(0, w.stepAside(1, 4, AsideDrop))
 	})
 	w.wantAside(1, 3, 5)
 	w.wantAside(2)
-	w.wantCount(1, w.setAside(2, 3, 404)) // a new subscriber
+	w.wantCount(1, w.addDeadLetter(2, 3, 404)) // a new subscriber
 	w.wantCount(1, w.stepAside(1, 3, AsideRetry))
 	w.wantCount(1, w.stepAside(1, 0, AsideRetry)) // affects only the other one
 	w.unchanged(func() { w.wantCount(0, w.stepAside(1, 0, AsideRetry)) })
 	w.wait(10)
-	w.wantCount(1, w.setAside(1, 3, 400)) // refused again
+	w.wantCount(1, w.addDeadLetter(1, 3, 400)) // refused again
 	w.reload()
 	var got []AsideInfo
 	for a := range w.s.AsideChanges([16]byte{1}) {
@@ -88,9 +88,9 @@ func TestWhatIsRefusedIsSetAside(t *testing.T) {
 // When a booking changes again, its older change leaves the lists, because the feed has a newer one.
 func TestWhatChangesIsNotSetAsideAnyMore(t *testing.T) {
 	w := soldSeats(t, 4)
-	w.wantCount(1, w.setAside(1, 1, 400))
-	w.wantCount(1, w.setAside(1, 3, 400))
-	w.wantCount(1, w.setAside(2, 3, 400))
+	w.wantCount(1, w.addDeadLetter(1, 1, 400))
+	w.wantCount(1, w.addDeadLetter(1, 3, 400))
+	w.wantCount(1, w.addDeadLetter(2, 3, 400))
 	frozen := snapshotOf(t, w.s)
 	z := w.s.Freeze()
 	w.ok(w.cancel(3))
@@ -100,7 +100,7 @@ func TestWhatChangesIsNotSetAsideAnyMore(t *testing.T) {
 		t.Error("what was frozen has changed")
 	}
 	w.ok(w.cancel(4))
-	w.wantCount(0, w.setAside(1, 4, 400)) // refused while the booking changed
+	w.wantCount(0, w.addDeadLetter(1, 4, 400)) // refused while the booking changed
 	w.wantAside(1, 1)
 	if had := w.s.DeliveredUpTo([16]byte{1}); had != 4 {
 		t.Errorf("the subscriber goes on behind %d, want 4", had)
@@ -129,16 +129,16 @@ func TestSetAsideIsBounded(t *testing.T) {
 		}
 	})
 	for _, f := range w.s.Feed(0, MaxAside, nil) {
-		w.wantCount(1, w.setAside(1, f.Seq, 400))
+		w.wantCount(1, w.addDeadLetter(1, f.Seq, 400))
 	}
-	w.unchanged(func() { w.wantError(inventory.ErrBadRequest, w.setAside(1, w.s.FeedEnd(), 400)) })
+	w.unchanged(func() { w.wantError(inventory.ErrBadRequest, w.addDeadLetter(1, w.s.FeedEnd(), 400)) })
 	w.reload()
 	w.wantCount(1, w.stepAside(1, 1, AsideDrop))
-	w.wantCount(1, w.setAside(1, w.s.FeedEnd(), 400))
+	w.wantCount(1, w.addDeadLetter(1, w.s.FeedEnd(), 400))
 	for id := byte(2); id <= MaxSubscribers; id++ {
 		w.ok(w.deliver(id, 1))
 	}
-	w.unchanged(func() { w.wantError(inventory.ErrBadRequest, w.setAside(MaxSubscribers+1, 1, 400)) })
+	w.unchanged(func() { w.wantError(inventory.ErrBadRequest, w.addDeadLetter(MaxSubscribers+1, 1, 400)) })
 }
 
 // Only snapshots with changes set aside need version 5, so that older programs can read the others.
@@ -148,7 +148,7 @@ func TestSnapshotVersionFollowsWhatIsSetAside(t *testing.T) {
 	if v := version(); v != 4 {
 		t.Errorf("version %d with nothing set aside, want 4", v)
 	}
-	w.wantCount(1, w.setAside(1, 1, 400))
+	w.wantCount(1, w.addDeadLetter(1, 1, 400))
 	if v := version(); v != 5 {
 		t.Errorf("version %d with something set aside, want 5", v)
 	}

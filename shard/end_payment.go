@@ -87,7 +87,7 @@ func (c *EndPayment) apply(s *State, now int64, out *Result) {
 		s.endPayment(now, c, *r)
 		out.Count = 1
 	}
-	s.answerSettle(c.Checkout, out)
+	s.writeSettleResult(c.Checkout, out)
 }
 
 func (c *EndPayment) valid() bool {

@@ -179,7 +179,7 @@ func (s *State) ChangeChart(now int64, event uint32, c *inventory.ChartChange, f
 	if plan.Seats() != chart.Seats {
 		return seating.ErrBadPlan
 	}
-	s.EndLapsed(now, event)
+	s.EndExpired(now, event)
 	if err := s.Event(event).RefuseChart(plan, &out.Outcome); err != nil {
 		return err
 	}

@@ -54,9 +54,9 @@ func (c *Expire) apply(s *State, now int64, out *Result) {
 	out.More = left <= 0 && s.NextDue() <= now
 }
 
-// endAllLapsed ends all lapsed holds of an event, so that the stored state is the current one. It looks only
+// endAllExpired ends all lapsed holds of an event, so that the stored state is the current one. It looks only
 // at what is due, and each hold lapses once.
-func (s *State) endAllLapsed(now int64, e *inventory.Event) *inventory.Event {
+func (s *State) endAllExpired(now int64, e *inventory.Event) *inventory.Event {
 	if e.Due() > now {
 		return e
 	}

@@ -78,7 +78,7 @@ func (s *State) HoldAndPay(now int64, c *Pay, seats []uint32, holder []byte, ttl
 	r.hold, r.pending.ends = out.Number, now
 	n := s.newCheckout(r)
 	s.postponeExpiry(e, r.hold, r.until)
-	s.answerPay(e, n, out)
+	s.writePayResult(e, n, out)
 }
 
 // CancelRecord cancels a booking or an extra payment, and returns its money.

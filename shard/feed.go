@@ -59,7 +59,7 @@ func (s *State) setFirstPlace(r *inventory.Booking) {
 // noteChange changes a booking and, once the feed has begun, moves it to the feed's end. change may be nil.
 func (s *State) noteChange(now int64, e *inventory.Event, n uint32, kind inventory.ChangeKind, change func(*inventory.Booking)) {
 	if s.feed.begun {
-		s.feed.dropAside(e.Booking(n).Seq)
+		s.feed.dropDeadLetter(e.Booking(n).Seq)
 		s.feed.seq++
 		s.appendPlace(e, n)
 		s.changes.add(0)
@@ -110,18 +110,18 @@ func (s *State) feedEnd() uint64 {
 // Feed appends up to limit changes after seq, in order. It is a read.
 func (s *State) Feed(seq uint64, limit int, buf []inventory.FeedEntry) []inventory.FeedEntry {
 	end := len(buf) + limit
-	news, archived := s.feed.news.after(seq), s.archivedEntries(seq, limit)
+	notifications, archived := s.feed.notifications.after(seq), s.archivedEntries(seq, limit)
 	// tell appends the news, and the changes of archived events, before a place.
 	tell := func(place uint64) {
 		for len(buf) < end {
 			switch {
-			case len(archived) > 0 && archived[0].Seq < place && (len(news) == 0 || archived[0].Seq < news[0].Seq):
+			case len(archived) > 0 && archived[0].Seq < place && (len(notifications) == 0 || archived[0].Seq < notifications[0].Seq):
 				buf, archived = append(buf, archived[0]), archived[1:]
-			case len(news) > 0 && news[0].Seq < place:
-				if s.feed.news.isNewest(&news[0]) {
-					buf = append(buf, news[0])
+			case len(notifications) > 0 && notifications[0].Seq < place:
+				if s.feed.notifications.isNewest(&notifications[0]) {
+					buf = append(buf, notifications[0])
 				}
-				news = news[1:]
+				notifications = notifications[1:]
 			default:
 				return
 			}
@@ -163,12 +163,12 @@ func (s *State) FeedEra() uint64 {
 
 // feed is the state of a group's feed. Each booking stores its own last change.
 type feed struct {
-	begun       bool
-	seq         uint64
-	era         uint64
-	subscribers []subscriber // in the order in which they were added; replaced, never changed in place
-	order       []feedPlace
-	news        news
+	begun         bool
+	seq           uint64
+	era           uint64
+	subscribers   []subscriber // in the order in which they were added; replaced, never changed in place
+	order         []feedPlace
+	notifications notifications
 }
 
 // subscriber receives the changes of the feed, for example a webhook.
@@ -187,7 +187,7 @@ type feedPlace struct {
 // freeze returns the feed for writing to a snapshot, without the order, which is derived.
 func (f *feed) freeze() feed {
 	z := *f
-	z.order, z.news = nil, f.news.freeze()
+	z.order, z.notifications = nil, f.notifications.freeze()
 	return z
 }
 
@@ -202,8 +202,8 @@ func (f *feed) sum(h uint64) uint64 {
 			h = k.aside[i].sum(h)
 		}
 	}
-	if len(f.news.list) > 0 {
-		h = frame.Mix(h, f.news.sum)
+	if len(f.notifications.list) > 0 {
+		h = frame.Mix(h, f.notifications.sum)
 	}
 	return h
 }

@@ -140,10 +140,10 @@ func salesWorld(tb testing.TB) *world {
 // asideWorld is salesWorld with subscribers that refused changes.
 func asideWorld(tb testing.TB) *world {
 	w := salesWorld(tb)
-	w.wantCount(1, w.setAside(9, 4, 422))
-	w.wantCount(1, w.setAside(9, 7, 0))
+	w.wantCount(1, w.addDeadLetter(9, 4, 422))
+	w.wantCount(1, w.addDeadLetter(9, 7, 0))
 	w.wantCount(1, w.stepAside(9, 7, AsideRetry))
-	w.wantCount(1, w.setAside(7, 5, 400))
+	w.wantCount(1, w.addDeadLetter(7, 5, 400))
 	return w
 }
 

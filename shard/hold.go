@@ -74,7 +74,7 @@ func (c *Hold) apply(s *State, now int64, out *Result) {
 		return
 	}
 	if e.MustSweepFirst(c.Seats) {
-		e = s.endAllLapsed(now, e)
+		e = s.endAllExpired(now, e)
 	}
 	t := c.terms()
 	t.MaxSeats = s.allowed(e, c.Holder)
@@ -84,7 +84,7 @@ func (c *Hold) apply(s *State, now int64, out *Result) {
 	}
 	e = s.own(c.Event)
 	if e.Due() <= now {
-		s.endLapsedOn(e, now, c.Seats)
+		s.endExpiredOn(e, now, c.Seats)
 	}
 	e.Grant(now, c.Seats, &t, 0, &out.Outcome)
 	e.Remember(now, &c.Key, &out.Outcome)
@@ -114,9 +114,9 @@ func (s *State) RefuseHold(now int64, c *Hold, out *Result) bool {
 	return out.Err != nil
 }
 
-// endLapsedOn ends the lapsed holds on seats that are about to be granted or blocked.
-func (s *State) endLapsedOn(e *inventory.Event, now int64, seats []uint32) {
-	e.EndLapsedOn(now, seats)
+// endExpiredOn ends the lapsed holds on seats that are about to be granted or blocked.
+func (s *State) endExpiredOn(e *inventory.Event, now int64, seats []uint32) {
+	e.EndExpiredOn(now, seats)
 	if e.HasEnded() {
 		s.endDependents(now, e)
 	}

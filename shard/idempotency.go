@@ -5,7 +5,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Keyed is a command whose idempotency key may have a former hash, see State.ApplyRepeated.
+// Keyed is a command whose idempotency key may have a former hash, see State.ApplyRetried.
 type Keyed interface {
 	// RequestKey returns the idempotency key, and the event that remembers the result.
 	RequestKey() (event uint32, key *inventory.Key)
@@ -53,9 +53,9 @@ func (s *State) Replay(now int64, event uint32, k *inventory.Key, out *Result) b
 // step has another hash than before, its former one. These functions see to it that it still gets its first answer, in
 // whichever order the two arrive.
 
-// ApplyRepeated applies a command that may have been applied before with the hash former. apply applies it, with the key *k,
-// which ApplyRepeated may replace.
-func (s *State) ApplyRepeated(now int64, event uint32, k *inventory.Key, former [16]byte, out *Result, apply func()) {
+// ApplyRetried applies a command that may have been applied before with the hash former. apply applies it, with the key *k,
+// which ApplyRetried may replace.
+func (s *State) ApplyRetried(now int64, event uint32, k *inventory.Key, former [16]byte, out *Result, apply func()) {
 	own := *k
 	*k = s.KnownKey(now, event, own, &former)
 	apply()

@@ -57,7 +57,7 @@ func (s *State) grantAgain(t *step) (hold uint32, why string) {
 	again := inventory.Terms{TTL: inventory.MinTTL, Holder: bytes.Clone(h.Holder()), Lease: h.Lease(), Channel: t.r.channel}
 	again.MaxSeats = s.allowed(e, again.Holder)
 	if e.MustSweepFirst(seats) {
-		e = s.endAllLapsed(t.now, e)
+		e = s.endAllExpired(t.now, e)
 	}
 	if err := e.RefuseAgain(t.now, seats, &again); err != nil {
 		return 0, whyNotGranted[err]
@@ -66,7 +66,7 @@ func (s *State) grantAgain(t *step) (hold uint32, why string) {
 		return 0, "paid after the hold had ended, and others have used up its voucher"
 	}
 	e = s.own(e.No())
-	s.endLapsedOn(e, t.now, seats)
+	s.endExpiredOn(e, t.now, seats)
 	var out inventory.Outcome
 	e.Grant(t.now, seats, &again, 0, &out)
 	return out.Number, ""

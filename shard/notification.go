@@ -12,39 +12,39 @@ import (
 // The feed also has news that is not about one booking: about an event, or about an entry of its waiting list. Like a
 // booking, each subject has one place, that of its newest news.
 
-// maxNews is the most subjects in a snapshot: one for each event, and those of the waiting lists.
-const maxNews = 64 << 20
+// maxNotifications is the most subjects in a snapshot: one for each event, and those of the waiting lists.
+const maxNotifications = 64 << 20
 
 // subject is what news is about.
 type subject struct{ event, about uint32 }
 
 func subjectOf(f *inventory.FeedEntry) subject { return subject{f.Event, f.About} }
 
-// news is the news in the feed.
-type news struct {
+// notifications is the news in the feed.
+type notifications struct {
 	list   []inventory.FeedEntry // ascending by Seq; old places stay until there are many. Snapshots share it: it only grows, or is replaced
 	newest map[subject]uint64    // Seq of the newest news about it; derived
 	sum    uint64                // of the newest ones
 }
 
-// TellNews puts news at the end of the feed, in place of older news about the same subject. about is the number of a record that
+// Notify puts news at the end of the feed, in place of older news about the same subject. about is the number of a record that
 // the event has for this kind of news, or 0 for the event itself.
-func (s *State) TellNews(now int64, event uint32, kind inventory.ChangeKind, about uint32) {
+func (s *State) Notify(now int64, event uint32, kind inventory.ChangeKind, about uint32) {
 	s.beginFeed()
 	s.feed.seq++
 	f := inventory.FeedEntry{Seq: s.feed.seq, Kind: kind, At: now, Event: event, About: about}
-	s.feed.dropAside(s.feed.news.newest[subjectOf(&f)])
-	s.feed.news.add(f)
+	s.feed.dropDeadLetter(s.feed.notifications.newest[subjectOf(&f)])
+	s.feed.notifications.add(f)
 	s.changes.add(0)
 }
 
 // ForgetOffers takes all news about an event's waiting list out of the feed. The event has had news of its own.
 func (s *State) ForgetOffers(event uint32) {
-	w := &s.feed.news
-	kept := news{}
+	w := &s.feed.notifications
+	kept := notifications{}
 	for f := range w.live(w.list) {
 		if f.Event == event && f.About != 0 {
-			s.feed.dropAside(f.Seq)
+			s.feed.dropDeadLetter(f.Seq)
 		} else {
 			kept.add(f)
 		}
@@ -52,27 +52,27 @@ func (s *State) ForgetOffers(event uint32) {
 	*w = kept
 }
 
-func (w *news) add(f inventory.FeedEntry) {
+func (w *notifications) add(f inventory.FeedEntry) {
 	if w.newest == nil {
 		w.newest = make(map[subject]uint64)
 	}
 	if was := w.newest[subjectOf(&f)]; was != 0 {
-		w.sum -= newsSum(&w.after(was - 1)[0])
+		w.sum -= notificationSum(&w.after(was - 1)[0])
 	}
 	if len(w.list) >= 256 && len(w.list) > 2*len(w.newest) {
 		w.list = slices.Collect(w.live(w.list))
 	}
 	w.newest[subjectOf(&f)] = f.Seq
 	w.list = append(w.list, f)
-	w.sum += newsSum(&f)
+	w.sum += notificationSum(&f)
 }
 
-func newsSum(f *inventory.FeedEntry) uint64 {
+func notificationSum(f *inventory.FeedEntry) uint64 {
 	return frame.Mix(frame.Mix(f.Seq^frame.K2, uint64(f.At)<<8|uint64(f.Kind)), uint64(f.Event)<<32|uint64(f.About))
 }
 
 // after returns the news after seq, with old places.
-func (w *news) after(seq uint64) []inventory.FeedEntry {
+func (w *notifications) after(seq uint64) []inventory.FeedEntry {
 	at, _ := slices.BinarySearchFunc(w.list, seq, func(f inventory.FeedEntry, seq uint64) int {
 		if f.Seq <= seq {
 			return -1
@@ -83,10 +83,10 @@ func (w *news) after(seq uint64) []inventory.FeedEntry {
 }
 
 // isNewest reports whether there is no newer news about the subject.
-func (w *news) isNewest(f *inventory.FeedEntry) bool { return w.newest[subjectOf(f)] == f.Seq }
+func (w *notifications) isNewest(f *inventory.FeedEntry) bool { return w.newest[subjectOf(f)] == f.Seq }
 
 // live returns those entries of a part of the list that are the newest about their subjects.
-func (w *news) live(part []inventory.FeedEntry) iter.Seq[inventory.FeedEntry] {
+func (w *notifications) live(part []inventory.FeedEntry) iter.Seq[inventory.FeedEntry] {
 	return func(yield func(inventory.FeedEntry) bool) {
 		for i := range part {
 			if w.isNewest(&part[i]) && !yield(part[i]) {
@@ -97,10 +97,12 @@ func (w *news) live(part []inventory.FeedEntry) iter.Seq[inventory.FeedEntry] {
 }
 
 // freeze returns the news for writing to a snapshot.
-func (w *news) freeze() news { return news{list: slices.Clip(w.list), sum: w.sum} }
+func (w *notifications) freeze() notifications {
+	return notifications{list: slices.Clip(w.list), sum: w.sum}
+}
 
 // write writes the news to a snapshot, if there is any. w is frozen.
-func (w *news) write(f *frame.Writer) {
+func (w *notifications) write(f *frame.Writer) {
 	if len(w.list) == 0 {
 		return
 	}
@@ -108,7 +110,7 @@ func (w *news) write(f *frame.Writer) {
 	for i := range w.list {
 		w.newest[subjectOf(&w.list[i])] = w.list[i].Seq
 	}
-	f.Begin(frameNews)
+	f.Begin(frameNotifications)
 	f.U32(uint32(len(w.newest)))
 	for n := range w.live(w.list) {
 		f.U64(n.Seq)
@@ -120,11 +122,11 @@ func (w *news) write(f *frame.Writer) {
 	f.End()
 }
 
-// readNews reads the news, whose frame has already been read, and returns the kind of the next frame.
-func (s *State) readNews(f *frame.Reader) frame.Kind {
-	w := &s.feed.news
+// readNotifications reads the news, whose frame has already been read, and returns the kind of the next frame.
+func (s *State) readNotifications(f *frame.Reader) frame.Kind {
+	w := &s.feed.notifications
 	n := f.U32()
-	if n == 0 || n > maxNews {
+	if n == 0 || n > maxNotifications {
 		f.Fail("%d pieces of news", n)
 		return 0
 	}
@@ -142,15 +144,15 @@ func (s *State) readNews(f *frame.Reader) frame.Kind {
 	return f.Read()
 }
 
-// checkNews verifies that the news is in the order of the feed, and adds its places to seen.
-func (s *State) checkNews(seen map[uint64]bool) error {
-	w := &s.feed.news
+// checkNotifications verifies that the news is in the order of the feed, and adds its places to seen.
+func (s *State) checkNotifications(seen map[uint64]bool) error {
+	w := &s.feed.notifications
 	last, sum, found := uint64(0), uint64(0), 0
 	for f := range w.live(w.list) {
 		if f.Seq <= last || f.Seq > s.feed.seq || seen[f.Seq] || !f.Kind.IsNews() || int(f.Event) >= len(s.events) {
 			return fmt.Errorf("news %+v has a place after %d in a feed of %d", f, last, s.feed.seq)
 		}
-		last, sum, found = f.Seq, sum+newsSum(&f), found+1
+		last, sum, found = f.Seq, sum+notificationSum(&f), found+1
 		seen[f.Seq] = true
 	}
 	if found != len(w.newest) || sum != w.sum {
@@ -161,7 +163,7 @@ func (s *State) checkNews(seen map[uint64]bool) error {
 
 // NewestNews returns the newest news about an event itself; the zero value: there is none. It is a read.
 func (s *State) NewestNews(event uint32) inventory.FeedEntry {
-	w := &s.feed.news
+	w := &s.feed.notifications
 	if seq := w.newest[subject{event: event}]; seq != 0 {
 		return w.after(seq - 1)[0]
 	}
@@ -171,7 +173,7 @@ func (s *State) NewestNews(event uint32) inventory.FeedEntry {
 // NewestPlace returns the newest place in the feed of what an entry is about; 0: it has none. It is a read.
 func (s *State) NewestPlace(f *inventory.FeedEntry) uint64 {
 	if f.Kind.IsNews() {
-		return s.feed.news.newest[subjectOf(f)]
+		return s.feed.notifications.newest[subjectOf(f)]
 	}
 	e := s.Event(f.Event)
 	if e == nil || f.Booking == 0 || f.Booking > e.Bookings() {

@@ -6,7 +6,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-func (w *world) tell(kind inventory.ChangeKind, about uint32) { w.s.TellNews(w.now, 0, kind, about) }
+func (w *world) tell(kind inventory.ChangeKind, about uint32) { w.s.Notify(w.now, 0, kind, about) }
 
 func newsEntry(seq uint64, kind inventory.ChangeKind, about uint32) inventory.FeedEntry {
 	return inventory.FeedEntry{Seq: seq, Kind: kind, About: about}
@@ -55,7 +55,7 @@ func TestNewsListIsRidOfWhatIsStale(t *testing.T) {
 	for n := range 5000 {
 		w.tell(inventory.NewsOffered, uint32(n%100+1))
 	}
-	if n := len(w.s.feed.news.list); n > 300 {
+	if n := len(w.s.feed.notifications.list); n > 300 {
 		t.Errorf("%d places for 100 subjects", n)
 	}
 	w.reload()

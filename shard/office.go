@@ -44,8 +44,8 @@ func (s *State) Once(now int64, event uint32, key *inventory.Key, out *Result, d
 // Own returns an event for writing, until the next snapshot. The event must exist.
 func (s *State) Own(event uint32) *inventory.Event { return s.own(event) }
 
-// EndLapsed ends all holds of an event that have lapsed, so that their seats are free.
-func (s *State) EndLapsed(now int64, event uint32) { s.endAllLapsed(now, s.at(event)) }
+// EndExpired ends all holds of an event that have lapsed, so that their seats are free.
+func (s *State) EndExpired(now int64, event uint32) { s.endAllExpired(now, s.at(event)) }
 
 // SetExpiry sets when a hold expires, with all other holds of its bundle in this group. The hold must be in state
 // inventory.HoldHeld.

@@ -82,7 +82,7 @@ func (c *Pay) apply(s *State, now int64, out *Result) {
 	r.channel = e.ChannelIn(h.Seats())
 	n := s.newCheckout(r)
 	s.postponeExpiry(e, c.Hold, r.until)
-	s.answerPay(e, n, out)
+	s.writePayResult(e, n, out)
 }
 
 func (c *Pay) valid() bool {
@@ -122,7 +122,7 @@ func (s *State) checkPayable(now int64, e *inventory.Event, c *Pay, out *Result)
 		out.Number, out.Checkout = 0, 0
 		return inventory.ErrIdempotencyMismatch
 	}
-	s.answerPay(e, out.Number, out)
+	s.writePayResult(e, out.Number, out)
 	out.Replayed = true
 	return nil
 }
@@ -187,7 +187,7 @@ func (s *State) restoreExpiry(now int64, e *inventory.Event, hold uint32, ends i
 	s.endDependents(now, e)
 }
 
-func (s *State) answerPay(e *inventory.Event, n uint32, out *Result) {
+func (s *State) writePayResult(e *inventory.Event, n uint32, out *Result) {
 	r := s.checkouts.Get(n)
 	e.AnswerHold(r.hold, r.until, &out.Outcome)
 	out.Number, out.Checkout = n, r.state

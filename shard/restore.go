@@ -41,8 +41,8 @@ func Restore(r io.Reader, to frame.Archive, endedFor int64) (*State, error) {
 		if kind = s.readFeed(f, kind); f.Err == nil {
 			kind = s.readEndings(f, kind)
 		}
-		if f.Err == nil && kind == frameNews {
-			kind = s.readNews(f)
+		if f.Err == nil && kind == frameNotifications {
+			kind = s.readNotifications(f)
 		}
 	}
 	if f.Err == nil && kind != frameTrailer {
@@ -106,7 +106,7 @@ func (s *State) readEvent(f *frame.Reader, endedBefore int64) frame.Kind {
 		return 0
 	}
 	s.addEvent(e)
-	if s.archive.to != nil && f.Version == archiveVersion && mayLeave(e, endedBefore) {
+	if s.archive.to != nil && f.Version == archiveVersion && evictable(e, endedBefore) {
 		s.archiveRead(f, e)
 	}
 	return kind
@@ -118,10 +118,10 @@ func (s *State) archiveRead(f *frame.Reader, e *inventory.Event) {
 		f.Fail("event %s: %v", e.ID(), err)
 		return
 	}
-	l := Leaving{was: e}
+	l := Eviction{was: e}
 	if l.Store(s.archive.to) == nil { // otherwise it stays in memory
 		s.archive.grow(len(s.events))
-		s.putAway(e.No(), l.into)
+		s.evict(e.No(), l.into)
 	}
 }
 

@@ -110,16 +110,16 @@ func (c *Settle) apply(s *State, now int64, out *Result) {
 	e := s.at(r.event)
 	out.Event, out.Version = e.No(), e.Version()
 	if e.Replay(now, &c.Key, &out.Outcome) {
-		s.answerSettle(c.Checkout, out)
+		s.writeSettleResult(c.Checkout, out)
 		return
 	}
 	if r.isOtherPayment(c.Payment) {
 		out.Err = ErrOtherPayment
-		s.answerSettle(c.Checkout, out)
+		s.writeSettleResult(c.Checkout, out)
 		return
 	}
 	s.applyReport(now, c)
-	s.answerSettle(c.Checkout, out)
+	s.writeSettleResult(c.Checkout, out)
 	// A report may safely arrive twice, so a full idempotency table is no reason to refuse it.
 	if e = s.at(e.No()); !c.Key.IsZero() && !e.KeysFull(&c.Key) {
 		s.own(e.No()).Remember(now, &c.Key, &out.Outcome)
@@ -156,7 +156,7 @@ func (s *State) applyReport(now int64, c *Settle) {
 	*t = step{} // the report points into its log entry
 }
 
-func (s *State) answerSettle(n uint32, out *Result) {
+func (s *State) writeSettleResult(n uint32, out *Result) {
 	r := s.checkouts.Get(n)
 	e := s.at(r.event)
 	out.Event, out.Number, out.Version, out.Checkout = e.No(), r.booking, e.Version(), r.state
@@ -205,7 +205,7 @@ func (s *State) bookPaid(t *step, hold uint32) {
 	r := &t.r
 	t.notePayment()
 	b := r.book(hold, append(append(append(make([]byte, 0, 96), r.method...), ':'), r.payment...))
-	key := r.pending.answerKey()
+	key := r.pending.rememberResult()
 	e := s.own(r.event)
 	r.booking = s.sell(t.now, e, hold, b.sale())
 	s.sellRest(t.now, e, b)
@@ -223,8 +223,8 @@ func (s *State) bookPaid(t *step, hold uint32) {
 	e.Remember(t.now, &key, &answer) // also if the idempotency table is full: paid seats are never refused
 }
 
-// answerKey returns the key under which the event remembers the answer.
-func (p *pendingPayment) answerKey() inventory.Key {
+// rememberResult returns the key under which the event remembers the answer.
+func (p *pendingPayment) rememberResult() inventory.Key {
 	if p == nil {
 		return inventory.Key{}
 	}

@@ -20,8 +20,8 @@ import (
 //	7  everything
 const snapshotVersion = 7
 
-// versionHasAside reports whether a version can hold changes that subscribers have set aside.
-func versionHasAside(version uint16) bool { return version > 4 && version != 6 }
+// versionHasDeadLetters reports whether a version can hold changes that subscribers have set aside.
+func versionHasDeadLetters(version uint16) bool { return version > 4 && version != 6 }
 
 // Frozen is a state at one moment. One goroutine may read it and write it out while the original changes.
 type Frozen struct {
@@ -86,7 +86,7 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 		f.U32(z.endings.Last)
 		f.End()
 		z.endings.Write(f, frameEndings)
-		z.feed.news.write(f)
+		z.feed.notifications.write(f)
 	}
 	f.Begin(frameTrailer)
 	f.U64(digest(z.now, z.charts, z.events, z.archived, &z.bundles, &z.checkouts, &z.endings, &z.feed))
@@ -124,7 +124,7 @@ func versionFor(events []*inventory.Event, f *feed) uint16 {
 		return 7
 	case ends:
 		return 6
-	case f.hasAside():
+	case f.hasDeadLetters():
 		return 5
 	case f.begun:
 		return 4
@@ -147,8 +147,8 @@ func (s *feed) write(f *frame.Writer, checkouts uint32) {
 	for _, h := range s.subscribers {
 		f.Raw(h.id[:])
 		f.U64(h.seq)
-		if versionHasAside(f.Version) {
-			h.writeAside(f)
+		if versionHasDeadLetters(f.Version) {
+			h.writeDeadLetters(f)
 		}
 	}
 	f.U32(checkouts)
@@ -176,8 +176,8 @@ func (s *State) readFeed(f *frame.Reader, kind frame.Kind) frame.Kind {
 		if f.Err == nil && (h.id == [16]byte{} || s.DeliveredUpTo(h.id) != 0 || h.seq > d.seq) {
 			f.Fail("subscriber %x has received %d of %d changes", h.id, h.seq, d.seq)
 		}
-		if versionHasAside(f.Version) {
-			h.readAside(f)
+		if versionHasDeadLetters(f.Version) {
+			h.readDeadLetters(f)
 		}
 		d.subscribers = append(d.subscribers, h)
 	}
@@ -272,12 +272,12 @@ const (
 	frameHeader frame.Kind = 1
 	frameChart  frame.Kind = 2
 	// Package inventory defines 3 to 7, the frames of an event.
-	frameTrailer   frame.Kind = 8
-	frameBundles   frame.Kind = 9
-	frameFeed      frame.Kind = 10 // since version 4
-	frameCheckouts frame.Kind = 11 // since version 4: checkouts
-	frameEndings   frame.Kind = 12 // since version 4: payments that operators ended
-	frameNews      frame.Kind = 13 // only if there is news, which programs before package boxoffice cannot read
+	frameTrailer       frame.Kind = 8
+	frameBundles       frame.Kind = 9
+	frameFeed          frame.Kind = 10 // since version 4
+	frameCheckouts     frame.Kind = 11 // since version 4: checkouts
+	frameEndings       frame.Kind = 12 // since version 4: payments that operators ended
+	frameNotifications frame.Kind = 13 // only if there is news, which programs before package boxoffice cannot read
 )
 
 const maxFrame = MaxChartBytes + 1024

@@ -93,7 +93,7 @@ func (s *State) Find(id string) (uint32, bool) {
 func (s *State) own(no uint32) *inventory.Event {
 	e := s.events[no]
 	if e == nil {
-		e = s.bringBack(no)
+		e = s.reload(no)
 	}
 	if own := e.Own(s.gen); own != e {
 		e = own

@@ -54,8 +54,8 @@ func (rs *Rooms) own(no uint32) *Room {
 	return rs.list[no]
 }
 
-// BringBack brings an event's room back from the archive. It must be called when the event's sale may go on again.
-func (rs *Rooms) BringBack(event uint32) {
+// Reload brings an event's room back from the archive. It must be called when the event's sale may go on again.
+func (rs *Rooms) Reload(event uint32) {
 	if no, ok := rs.byEvent[event]; ok {
 		rs.own(no)
 	}
@@ -72,18 +72,18 @@ func (rs *Rooms) inMemory() iter.Seq[*Room] {
 	}
 }
 
-// Leaving is a room that may be archived, as it was when LeavingRooms returned it.
-type Leaving struct {
+// Eviction is a room that may be archived, as it was when EvictableRooms returned it.
+type Eviction struct {
 	was  frozenRoom
 	into archivedRoom
 }
 
-// LeavingRooms returns up to limit rooms that can follow their events to the archive. archived says which events are there; their
-// sales are over. It counts as a command. Store the rooms, which may take place beside commands, and then call PutAway.
-func (rs *Rooms) LeavingRooms(archived func(event uint32) bool, limit int) (list []Leaving) {
+// EvictableRooms returns up to limit rooms that can follow their events to the archive. archived says which events are there; their
+// sales are over. It counts as a command. Store the rooms, which may take place beside commands, and then call Evict.
+func (rs *Rooms) EvictableRooms(archived func(event uint32) bool, limit int) (list []Eviction) {
 	for r := range rs.inMemory() {
-		if len(list) < limit && r.mayLeave(archived) {
-			list = append(list, r.leaving())
+		if len(list) < limit && r.evictable(archived) {
+			list = append(list, r.newEviction())
 		}
 	}
 	if len(list) > 0 {
@@ -92,25 +92,25 @@ func (rs *Rooms) LeavingRooms(archived func(event uint32) bool, limit int) (list
 	return list
 }
 
-func (r *Room) mayLeave(archived func(event uint32) bool) bool {
+func (r *Room) evictable(archived func(event uint32) bool) bool {
 	return r.phase == Line && r.countInside() == 0 && !slices.ContainsFunc(r.events, func(e uint32) bool { return !archived(e) })
 }
 
-func (r *Room) leaving() Leaving {
-	return Leaving{r.freeze(), archivedRoom{id: r.id, digest: r.digestOfAll(), left: Left{r.tickets, r.states[Waiting]}}}
+func (r *Room) newEviction() Eviction {
+	return Eviction{r.freeze(), archivedRoom{id: r.id, digest: r.digestOfAll(), left: Left{r.tickets, r.states[Waiting]}}}
 }
 
 // Store writes the room to an archive.
-func (l *Leaving) Store(to frame.Archive) (err error) {
+func (l *Eviction) Store(to frame.Archive) (err error) {
 	l.into.stored, err = frame.StoreFrames(to, frameTrailer, func(f *frame.Writer) { l.was.write(f) })
 	return err
 }
 
-// PutAway removes stored rooms from memory, except for those that have changed since LeavingRooms returned them. It returns how many
+// Evict removes stored rooms from memory, except for those that have changed since EvictableRooms returned them. It returns how many
 // it removed.
-func (rs *Rooms) PutAway(list []Leaving, archived func(event uint32) bool) (done int) {
+func (rs *Rooms) Evict(list []Eviction, archived func(event uint32) bool) (done int) {
 	for _, l := range list {
-		if r := rs.list[l.was.no]; r != nil && l.into.stored != nil && r.digestOfAll() == l.into.digest && r.mayLeave(archived) {
+		if r := rs.list[l.was.no]; r != nil && l.into.stored != nil && r.digestOfAll() == l.into.digest && r.evictable(archived) {
 			rs.list[r.no], rs.archived[r.no] = nil, new(l.into)
 			done++
 		}

@@ -33,12 +33,12 @@ func TestNobodySeesThatARoomIsArchived(t *testing.T) {
 	if _, err := kept.Join(later/2, &Join{0, crowd}); err != nil {
 		t.Fatal(err)
 	}
-	if kept.Step(later/2, 1000); kept.Room(0).countInside() == 0 || len(kept.LeavingRooms(all, 1)) != 0 {
+	if kept.Step(later/2, 1000); kept.Room(0).countInside() == 0 || len(kept.EvictableRooms(all, 1)) != 0 {
 		t.Fatal("nobody is inside, or the room may leave all the same")
 	}
 	inv.ends = map[uint32]int64{0: 1, 1: 1, 2: 1}
 	kept.Step(later, 1000)
-	if len(kept.LeavingRooms(func(event uint32) bool { return event != 2 }, 1)) != 0 {
+	if len(kept.EvictableRooms(func(event uint32) bool { return event != 2 }, 1)) != 0 {
 		t.Fatal("the room may leave while one of its events is in memory")
 	}
 	swapped, err := Restore(bytes.NewReader(freeze(t, kept)), inv, shelf{}, all)
@@ -66,19 +66,19 @@ func TestNobodySeesThatARoomIsArchived(t *testing.T) {
 	change()
 	compare("changed", false)
 	for _, changed := range []bool{true, false} {
-		list := swapped.LeavingRooms(all, 1)
+		list := swapped.EvictableRooms(all, 1)
 		if changed {
 			change()
 		}
 		if err := list[0].Store(shelf{}); err != nil {
 			t.Fatal(err)
 		}
-		swapped.PutAway(list, all)
+		swapped.Evict(list, all)
 		compare("stored", !changed)
 	}
 
 	clear(inv.ends) // the sales go on
-	swapped.BringBack(1)
+	swapped.Reload(1)
 	want, _ := kept.Step(2*later, 1000)
 	if got, _ := swapped.Step(2*later, 1000); got != want || want == 0 {
 		t.Errorf("%d are admitted, and %d by the replica that kept the room", got, want)

@@ -31,9 +31,9 @@ func Restore(in io.Reader, inv Inventory, to frame.Archive, archived func(event 
 		if r, kind = rs.read(f, uint32(len(rs.list))); f.Err == nil {
 			rs.addRestored(f, r)
 		}
-		if f.Err == nil && to != nil && r.mayLeave(archived) {
-			if l := r.leaving(); l.Store(to) == nil { // otherwise it stays in memory
-				rs.PutAway([]Leaving{l}, archived)
+		if f.Err == nil && to != nil && r.evictable(archived) {
+			if l := r.newEviction(); l.Store(to) == nil { // otherwise it stays in memory
+				rs.Evict([]Eviction{l}, archived)
 			}
 		}
 	}

@@ -60,7 +60,7 @@ func (h *House) compareBooking(o *boxoffice.Office, n uint32, b *booking) error 
 		}
 	}
 	if b.order != "" {
-		found := o.FindOrders(&boxoffice.OrderQuery{Reference: b.order, Look: 1000}, nil)
+		found := o.FindOrders(&boxoffice.OrderQuery{Reference: b.order, Budget: 1000}, nil)
 		if !slices.Equal(found, []boxoffice.OrderAt{{Booking: n}}) {
 			return fmt.Errorf("its order %q is found in %v", b.order, found)
 		}

@@ -194,20 +194,20 @@ func (h *House) wait() error {
 // archive lets the second replica archive what it can.
 func (h *House) archive() error {
 	to := h.twin.State.ArchiveTo()
-	events := h.twin.State.LeavingEvents(h.now, 1)
+	events := h.twin.State.EvictableEvents(h.now, 1)
 	for i := range events {
 		if err := events[i].Store(to); err != nil {
 			return err
 		}
 	}
-	h.twin.State.Leave(events)
-	files := h.twin.Office.LeavingFiles(1)
+	h.twin.State.Evict(events)
+	files := h.twin.Office.EvictableFiles(1)
 	for i := range files {
 		if err := files[i].Store(to); err != nil {
 			return err
 		}
 	}
-	h.Seen["archived"] += h.twin.Office.Leave(files)
+	h.Seen["archived"] += h.twin.Office.Evict(files)
 	return nil
 }
 

@@ -20,7 +20,7 @@ func (c *Repeated) String() string { return fmt.Sprintf("%s, formerly %x", show(
 func (c *Repeated) apply(s *shard.State, now int64, out *shard.Result) {
 	op := withKey(c.Op, *keyOf(c.Op)) // a copy, whose key may be replaced
 	event, _ := eventOf(op)
-	s.ApplyRepeated(now, event, keyOf(op), c.Former, out, func() { Apply(s, now, op, out) })
+	s.ApplyRetried(now, event, keyOf(op), c.Former, out, func() { Apply(s, now, op, out) })
 }
 
 // asKnown returns the command with the key under which the subject knows it.

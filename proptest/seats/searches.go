@@ -151,7 +151,7 @@ func (x *SearchRun) claim(it inventory.Item) error {
 	c := &shard.Claim{Items: []inventory.Item{it}, TTL: x.ttl(), Holder: []byte("ann")}
 	var early, out shard.Result
 	refused := x.RefuseClaim(x.now, c, &early)
-	x.S.EndLapsed(x.now, it.Event)
+	x.S.EndExpired(x.now, it.Event)
 	e := x.S.Event(it.Event)
 	free, policy := seating.SeatSet(e.FreeForKey(it.Channel)), max(e.Rules().Orphans, it.Orphans)
 	var want []uint32

@@ -53,32 +53,32 @@ func (l *Listed) mustPlacement() *Placement {
 	return p
 }
 
-// Leaving has placements that may be archived, as they were when LeavingPlacements returned them.
-type Leaving struct {
+// Eviction has placements that may be archived, as they were when EvictablePlacements returned them.
+type Eviction struct {
 	was    []*Placement
 	stored frame.Stored
 }
 
-// leavingTogether is how many placements are stored together.
-const leavingTogether = 32
+// evictedTogether is how many placements are stored together.
+const evictedTogether = 32
 
-// LeavingPlacements returns up to limit batches of events that were created before a time, in unix ms. It is a read. Store them,
+// EvictablePlacements returns up to limit batches of events that were created before a time, in unix ms. It is a read. Store them,
 // which may take place beside commands, and then call Leave.
-func (d *Directory) LeavingPlacements(createdBefore int64, limit int) (list []Leaving) {
+func (d *Directory) EvictablePlacements(createdBefore int64, limit int) (list []Eviction) {
 	var old []*Placement
 	for _, l := range d.events {
-		if p := l.placement; p != nil && p.Active && p.PlacedAt < createdBefore && len(old) < limit*leavingTogether {
+		if p := l.placement; p != nil && p.Active && p.PlacedAt < createdBefore && len(old) < limit*evictedTogether {
 			old = append(old, p)
 		}
 	}
-	for batch := range slices.Chunk(old, leavingTogether) {
-		list = append(list, Leaving{was: batch})
+	for batch := range slices.Chunk(old, evictedTogether) {
+		list = append(list, Eviction{was: batch})
 	}
 	return list
 }
 
 // Store writes the placements to an archive. Only this process reads them again, so their encoding is no format to keep.
-func (l *Leaving) Store(to frame.Archive) (err error) {
+func (l *Eviction) Store(to frame.Archive) (err error) {
 	var data bytes.Buffer
 	if err = gob.NewEncoder(&data).Encode(l.was); err == nil {
 		l.stored, err = to.Store(data.Bytes())
@@ -86,9 +86,9 @@ func (l *Leaving) Store(to frame.Archive) (err error) {
 	return err
 }
 
-// Leave removes stored placements from memory, except for those that were replaced meanwhile. It returns how many batches it has
+// Evict removes stored placements from memory, except for those that were replaced meanwhile. It returns how many batches it has
 // handled.
-func (d *Directory) Leave(list []Leaving) int {
+func (d *Directory) Evict(list []Eviction) int {
 	d.events = slices.Clone(d.events) // a frozen directory may still read the slice
 	for _, l := range list {
 		for i, p := range l.was {

@@ -102,7 +102,7 @@ func (c *PutKey) apply(d *Directory, now int64, out *shard.Result) {
 		}
 		return
 	}
-	if !k.sound() {
+	if !k.valid() {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
@@ -116,7 +116,7 @@ func (c *PutKey) apply(d *Directory, now int64, out *shard.Result) {
 
 // RestoreKey adds a key from a snapshot. It returns false if the key cannot be in one.
 func (d *Directory) RestoreKey(k Key) bool {
-	if !k.sound() || d.ring.byID[k.ID] != nil {
+	if !k.valid() || d.ring.byID[k.ID] != nil {
 		return false
 	}
 	if d.ring.byID == nil {
@@ -127,7 +127,7 @@ func (d *Directory) RestoreKey(k Key) bool {
 	return true
 }
 
-func (k *Key) sound() bool {
+func (k *Key) valid() bool {
 	_, err := new(fields.Fields).Encode(nil, (*PutKey)(k), 0)
 	return k.ID != "" && k.Name != "" && k.Role != "" && err == nil
 }

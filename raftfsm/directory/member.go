@@ -107,6 +107,6 @@ const (
 	MaxNodeName = 64
 )
 
-func (m *Member) sound() bool {
+func (m *Member) valid() bool {
 	return m.NodeID != "" && len(m.NodeID) <= MaxNodeName && len(m.Addr) <= maxAddrLen && len(m.API) <= maxAddrLen && len(m.Zone) <= MaxNodeName
 }

@@ -110,7 +110,7 @@ func (c *CreateCluster) apply(d *Directory, now int64, out *shard.Result) {
 		return
 	}
 	for i := range c.Members {
-		if !c.Members[i].sound() {
+		if !c.Members[i].valid() {
 			out.Err = inventory.ErrBadRequest
 			return
 		}
@@ -145,7 +145,7 @@ func (c *PutMember) Fields(f *fields.Fields) { memberFields(f, &c.Member) }
 // apply enters a node, or changes what a known one says of itself. Its state stays what it was.
 func (c *PutMember) apply(d *Directory, now int64, out *shard.Result) {
 	m := c.Member
-	if !m.sound() || d.nodes.Cluster.IsZero() {
+	if !m.valid() || d.nodes.Cluster.IsZero() {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
@@ -303,7 +303,7 @@ func (d *Directory) checkMembers() error {
 		return errors.New("members of no cluster")
 	}
 	for i, m := range d.nodes.Members {
-		if !m.sound() || m.State < MemberActive || m.State > MemberRemoved || d.nodes.at(m.NodeID) != i {
+		if !m.valid() || m.State < MemberActive || m.State > MemberRemoved || d.nodes.at(m.NodeID) != i {
 			return errors.New("member " + m.NodeID + " is unsound or there twice")
 		}
 	}

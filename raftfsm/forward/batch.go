@@ -21,14 +21,14 @@ import (
 const (
 	batchHeader    = 2 + 4
 	batchCommands  = 4096
-	answerHeader   = 8 + 4
-	answerDecided  = 0
-	answerNot      = 1
+	responseHeader = 8 + 4
+	responseResult = 0
+	responseError  = 1
 	maxForwardTime = 30 * time.Second // the longest time that a forwarded command may take
 )
 
 var (
-	errBadAnswer = errors.New("usher: the answer to forwarded commands cannot be read")
+	errBadResponse = errors.New("usher: the answer to forwarded commands cannot be read")
 )
 
 // Batch is a batch of commands that a leader has received.
@@ -98,47 +98,47 @@ func (b *Batch) Free() {
 	}
 }
 
-// appendAnswer appends the result or the error of one command.
-func appendAnswer(buf []byte, res *command.Result, err error) []byte {
+// appendResponse appends the result or the error of one command.
+func appendResponse(buf []byte, res *command.Result, err error) []byte {
 	if err == nil && res.Err != nil && outcome.Number(res.Err) == 0 {
 		// This refusal has no number, so it cannot be encoded. Unknown is the only outcome that is not wrong.
 		err = &outcome.Error{Outcome: outcome.Unknown, Err: res.Err}
 	}
 	if err != nil {
-		return outcome.Append(append(buf, answerNot), err)
+		return outcome.Append(append(buf, responseError), err)
 	}
-	return appendResult(append(buf, answerDecided), res)
+	return appendResult(append(buf, responseResult), res)
 }
 
-// answerReader decodes the answers to a batch one by one.
-type answerReader struct {
+// responseReader decodes the answers to a batch one by one.
+type responseReader struct {
 	index uint64 // the leader's applied index
 	rd    resultReader
 }
 
-func (a *answerReader) open(reply []byte, commands int) error {
-	if len(reply) < answerHeader {
-		return fmt.Errorf("%w: %d bytes", errBadAnswer, len(reply))
+func (a *responseReader) open(reply []byte, commands int) error {
+	if len(reply) < responseHeader {
+		return fmt.Errorf("%w: %d bytes", errBadResponse, len(reply))
 	}
 	a.index = binary.LittleEndian.Uint64(reply)
 	n := binary.LittleEndian.Uint32(reply[8:])
 	if int64(n) != int64(commands) {
-		return fmt.Errorf("%w: %d answers to %d commands", errBadAnswer, n, commands)
+		return fmt.Errorf("%w: %d answers to %d commands", errBadResponse, n, commands)
 	}
-	a.rd = resultReader{wire.Reader{Buf: reply[answerHeader:]}}
+	a.rd = resultReader{wire.Reader{Buf: reply[responseHeader:]}}
 	return nil
 }
 
 // next decodes the answer to the next command: its result into out, or the error callErr. If bad is not
 // nil, neither this answer nor a later one can be decoded.
-func (a *answerReader) next(out *command.Result) (callErr, bad error) {
+func (a *responseReader) next(out *command.Result) (callErr, bad error) {
 	rd := &a.rd
 	rd.At++
 	switch kind := rd.U8(); {
 	case rd.Err != nil:
-	case kind == answerDecided:
+	case kind == responseResult:
 		rd.result(out)
-	case kind == answerNot:
+	case kind == responseError:
 		var rest []byte
 		callErr, rest, bad = outcome.Read(rd.Buf)
 		if bad != nil {
@@ -150,14 +150,14 @@ func (a *answerReader) next(out *command.Result) (callErr, bad error) {
 		rd.Fail("an answer of kind %d", kind)
 	}
 	if rd.Err != nil {
-		return nil, fmt.Errorf("%w: %w", errBadAnswer, rd.Err)
+		return nil, fmt.Errorf("%w: %w", errBadResponse, rd.Err)
 	}
 	return callErr, nil
 }
 
-func (a *answerReader) end() error {
+func (a *responseReader) end() error {
 	if len(a.rd.Buf) != 0 {
-		return fmt.Errorf("%w: %d bytes follow the last result", errBadAnswer, len(a.rd.Buf))
+		return fmt.Errorf("%w: %d bytes follow the last result", errBadResponse, len(a.rd.Buf))
 	}
 	return nil
 }

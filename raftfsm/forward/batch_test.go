@@ -195,15 +195,15 @@ func FuzzForwardBatch(f *testing.F) {
 // FuzzForwardResult checks that any input that decodes as an answer is encoded to the same bytes again.
 func FuzzForwardResult(f *testing.F) {
 	for _, r := range sampleResults() {
-		f.Add(appendAnswer(make([]byte, answerHeader), &r, nil))
+		f.Add(appendResponse(make([]byte, responseHeader), &r, nil))
 	}
-	f.Add(appendAnswer(make([]byte, answerHeader), nil, &outcome.Error{Outcome: outcome.Unknown, Err: outcome.ErrNoQuorum}))
+	f.Add(appendResponse(make([]byte, responseHeader), nil, &outcome.Error{Outcome: outcome.Unknown, Err: outcome.ErrNoQuorum}))
 	f.Fuzz(func(t *testing.T, raw []byte) {
-		if len(raw) < answerHeader {
+		if len(raw) < responseHeader {
 			return
 		}
 		copy(raw[8:], []byte{1, 0, 0, 0})
-		var a answerReader
+		var a responseReader
 		if err := a.open(raw, 1); err != nil {
 			t.Fatal(err)
 		}
@@ -213,7 +213,7 @@ func FuzzForwardResult(f *testing.F) {
 			bad = a.end()
 		}
 		if bad != nil {
-			if !errors.Is(bad, errBadAnswer) {
+			if !errors.Is(bad, errBadResponse) {
 				t.Fatalf("an untyped error: %v", bad)
 			}
 			return
@@ -221,7 +221,7 @@ func FuzzForwardResult(f *testing.F) {
 		if told != nil {
 			return // errors are tested by FuzzPeerError
 		}
-		if again := appendAnswer(bytes.Clone(raw[:answerHeader]), &res, nil); !bytes.Equal(again, raw) {
+		if again := appendResponse(bytes.Clone(raw[:responseHeader]), &res, nil); !bytes.Equal(again, raw) {
 			t.Fatalf("%x was read as %+v", raw, res)
 		}
 	})

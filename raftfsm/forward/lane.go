@@ -20,8 +20,8 @@ const (
 	batchesInFlight = 4
 	// maxCallers limits how many requests may wait for one node.
 	maxCallers = 65536
-	// answerGrace is how much longer than its commands a batch may wait for its answer.
-	answerGrace = time.Second
+	// responseGrace is how much longer than its commands a batch may wait for its answer.
+	responseGrace = time.Second
 )
 
 // lane has the commands that are forwarded to one node for one group. Up to batchesInFlight
@@ -184,7 +184,7 @@ func (b *outBatch) fill(all []forwarded) (rest []forwarded) {
 func (l *lane) send(b *outBatch) {
 	// body must be a new slice, because the connection's writer keeps it.
 	body := append(appendBatch(make([]byte, 0, batchHeader+4*len(b.budgets)+len(b.commands)), l.group, b.budgets), b.commands...)
-	ctx, cancel := context.WithTimeout(l.forwarder.calls.Context(), b.longest+answerGrace)
+	ctx, cancel := context.WithTimeout(l.forwarder.calls.Context(), b.longest+responseGrace)
 	defer cancel()
 	begun := time.Now()
 	reply, err := l.forwarder.calls.Call(ctx, l.node, CallBatch, body)
@@ -199,7 +199,7 @@ func (l *lane) send(b *outBatch) {
 
 // deliver gives each request its answer. It returns how many requests were answered.
 func (l *lane) deliver(b *outBatch, reply []byte) (answered int, err error) {
-	var a answerReader
+	var a responseReader
 	if err := a.open(reply, len(b.requests)); err != nil {
 		return 0, err
 	}

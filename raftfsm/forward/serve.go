@@ -23,7 +23,7 @@ func (b *Batch) Answer(ctx context.Context, came time.Time, p *propose.Proposer,
 		until[i] = came.Add(budget)
 	}
 	many.Await(ctx, until)
-	reply := wire.PutU32(make([]byte, 8, answerHeader+64*len(b.requests)), uint32(len(b.requests)))
+	reply := wire.PutU32(make([]byte, 8, responseHeader+64*len(b.requests)), uint32(len(b.requests)))
 	for _, r := range b.requests {
 		err := r.Err()
 		if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
@@ -32,7 +32,7 @@ func (b *Batch) Answer(ctx context.Context, came time.Time, p *propose.Proposer,
 		if len(reply) > peer.MaxReply/2 {
 			err = &outcome.Error{Outcome: outcome.Unknown, Err: fmt.Errorf("%w: the answers are too long", outcome.ErrNoQuorum)}
 		}
-		reply = appendAnswer(reply, &r.Result, RemoteError(err))
+		reply = appendResponse(reply, &r.Result, RemoteError(err))
 		r.Free()
 	}
 	// The index is read last, so that it covers the entries of all decided commands.

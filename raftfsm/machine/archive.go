@@ -15,9 +15,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// leavingAtOnce is how many events are archived together. Commands wait only while they are chosen and removed, not while they are
+// evictAtOnce is how many events are archived together. Commands wait only while they are chosen and removed, not while they are
 // written.
-const leavingAtOnce = 64
+const evictAtOnce = 64
 
 // Archiving says where the ended events of a group go.
 type Archiving struct {
@@ -59,20 +59,20 @@ func (f *FSM) ArchiveEnded(now int64) (done int, err error) {
 	f.archiveMu.Lock()
 	defer f.archiveMu.Unlock()
 	if f.group == 0 {
-		_, err = archiveAll(f, func(m *Directory) []directory.Leaving {
-			return m.Dir.LeavingPlacements(m.archiving.endedBefore(now), leavingAtOnce)
-		}, func(m *Directory, list []directory.Leaving) int { return m.Dir.Leave(list) })
+		_, err = archiveAll(f, func(m *Directory) []directory.Eviction {
+			return m.Dir.EvictablePlacements(m.archiving.endedBefore(now), evictAtOnce)
+		}, func(m *Directory, list []directory.Eviction) int { return m.Dir.Evict(list) })
 		return 0, err
 	}
-	done, eventsErr := archiveAll(f, func(m *Seats) []shard.Leaving {
-		return m.State.LeavingEvents(m.archiving.endedBefore(now), leavingAtOnce)
-	}, func(m *Seats, list []shard.Leaving) int { return m.State.Leave(list) })
-	_, filesErr := archiveAll(f, func(m *Seats) []boxoffice.Leaving {
-		return m.Office.LeavingFiles(leavingAtOnce)
-	}, func(m *Seats, list []boxoffice.Leaving) int { return m.Office.Leave(list) })
-	_, roomsErr := archiveAll(f, func(m *Seats) []waitroom.Leaving {
-		return m.Rooms.LeavingRooms(m.State.Archived, leavingAtOnce)
-	}, func(m *Seats, list []waitroom.Leaving) int { return m.Rooms.PutAway(list, m.State.Archived) })
+	done, eventsErr := archiveAll(f, func(m *Seats) []shard.Eviction {
+		return m.State.EvictableEvents(m.archiving.endedBefore(now), evictAtOnce)
+	}, func(m *Seats, list []shard.Eviction) int { return m.State.Evict(list) })
+	_, filesErr := archiveAll(f, func(m *Seats) []boxoffice.Eviction {
+		return m.Office.EvictableFiles(evictAtOnce)
+	}, func(m *Seats, list []boxoffice.Eviction) int { return m.Office.Evict(list) })
+	_, roomsErr := archiveAll(f, func(m *Seats) []waitroom.Eviction {
+		return m.Rooms.EvictableRooms(m.State.Archived, evictAtOnce)
+	}, func(m *Seats, list []waitroom.Eviction) int { return m.Rooms.Evict(list, m.State.Archived) })
 
 	var archived []uint32
 	viewErr := f.View(func(m Machine) {
@@ -92,18 +92,18 @@ type archiver interface{ archiveTo() frame.Archive }
 func (m *Seats) archiveTo() frame.Archive     { return m.State.ArchiveTo() }
 func (m *Directory) archiveTo() frame.Archive { return m.archive }
 
-// leaving is something that is about to leave memory.
-type leaving[L any] interface {
+// eviction is something that is about to leave memory.
+type eviction[L any] interface {
 	*L
 	Store(frame.Archive) error
 }
 
 // archiveAll archives what choose returns, until that is nothing. Only choose and remove run under the FSM's lock. It returns how
 // many were removed.
-func archiveAll[M archiver, L any, P leaving[L]](f *FSM, choose func(M) []L, remove func(M, []L) int) (done int, err error) {
+func archiveAll[M archiver, L any, P eviction[L]](f *FSM, choose func(M) []L, remove func(M, []L) int) (done int, err error) {
 	var to frame.Archive
 	defer func() { forgetParsed(to) }()
-	for removed := leavingAtOnce; removed == leavingAtOnce && err == nil; done += removed {
+	for removed := evictAtOnce; removed == evictAtOnce && err == nil; done += removed {
 		var list []L
 		if err := changeArchived(f, func(m M) { to, list = m.archiveTo(), choose(m) }); err != nil || len(list) == 0 {
 			return done, err

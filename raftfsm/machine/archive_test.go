@@ -102,7 +102,7 @@ func TestReplicaArchivesWhatHasEnded(t *testing.T) {
 
 // A node archives by itself while CatchUp does so too. Neither may return while the other is still at work.
 func TestArchivingTwiceAtOnce(t *testing.T) {
-	const events = 3 * leavingAtOnce
+	const events = 3 * evictAtOnce
 	f, now := manyEnded(t, Archiving{After: time.Hour}, events, 1)
 	f.Change(func(m Machine) { m.(*Seats).State.SetArchive(slowArchive{}) })
 	var both sync.WaitGroup

@@ -84,11 +84,11 @@ func (f *FSM) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 // ApplyBatch applies entries in order. It returns nil or an error for each entry. The results of
 // commands go to the ResultTable, if this process proposed the entry.
 func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
-	answers := make([]any, len(logs))
+	responses := make([]any, len(logs))
 	f.dirty, f.changed = f.dirty[:0], f.changed[:0]
 	for i, l := range logs {
 		if err := f.applyOne(l); err != nil {
-			answers[i] = err
+			responses[i] = err
 		}
 	}
 	if len(f.changed) > 0 && f.onSettingsChanged != nil {
@@ -100,7 +100,7 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	if n := f.machine.changeCount(); n != f.changeCount { // no lock: only this goroutine changes the machine
 		f.noteChangeCount(n)
 	}
-	return answers
+	return responses
 }
 
 // applyOne locks for one entry only, because that alone can make readers wait for thousands of claims.
@@ -353,7 +353,7 @@ func (f *FSM) restore(in io.Reader) error {
 type fsmSnapshot struct {
 	frozen     io.WriterTo
 	onSnapshot func(time.Duration, int64) // may be nil
-	onDamage   func(error)                // called if an archived event cannot be read; may be nil
+	onCorrupt  func(error)                // called if an archived event cannot be read; may be nil
 }
 
 // Persist writes a machine's state as a snapshot, and closes the sink.
@@ -365,8 +365,8 @@ func Persist(sink raft.SnapshotSink, m Machine) error {
 func (s *fsmSnapshot) Persist(sink raft.SnapshotSink) error {
 	begin, out := time.Now(), &countedWriter{Writer: sink}
 	if err := compress(out, s.frozen); err != nil {
-		if damage := (*frame.ArchiveError)(nil); errors.As(err, &damage) && s.onDamage != nil {
-			s.onDamage(damage)
+		if corrupt := (*frame.ArchiveError)(nil); errors.As(err, &corrupt) && s.onCorrupt != nil {
+			s.onCorrupt(corrupt)
 		}
 		_ = sink.Cancel() // the first error shows the cause
 		return err

@@ -2,7 +2,7 @@
 //
 // A Proposer packs all pending commands into one log entry. A claim that has already lost is refused from committed state, without
 // the log: on its caller's goroutine (EarlyCheck), or when the next entry is made (Proposer.refuseLost). Both ask machine.Seats.Decided
-// under the leader lease. evidence.go has the lease check, and explains why such a result is as reliable as one from the log.
+// under the leader lease. lease.go has the lease check, and explains why such a result is as reliable as one from the log.
 //
 // Begin reading at Request and at Proposer.Propose.
 package propose

@@ -72,7 +72,7 @@ func (c *EarlyCheck) Run(verdicts []Verdict, marks *Marks, claim func(i int) (*c
 			c.decided++
 			continue
 		}
-		if c.passed++; marks == nil || marks.set(&p.sought, cmd) {
+		if c.passed++; marks == nil || marks.set(&p.wanted, cmd) {
 			verdicts[i] = Propose
 		}
 	}

@@ -41,13 +41,13 @@ func TestDoor(t *testing.T) {
 		t.Error("refused because of an entry that may fail")
 	}
 	b.commit(e)
-	b.evidence.forget(0)
+	b.lease.forget(0)
 	if b.refuseEarly(claimOf(1)) {
 		t.Error("refused without evidence")
 	}
 	for age, want := range map[time.Duration]bool{0: true, 449 * time.Millisecond: true, 451 * time.Millisecond: false, time.Hour: false} {
-		b.evidence.forget(0)
-		b.evidence.confirm(b.boot)
+		b.lease.forget(0)
+		b.lease.confirm(b.boot)
 		b.boot += age
 		r := claimOf(1, 2)
 		if got := b.refuseEarly(r); got != want {
@@ -57,7 +57,7 @@ func TestDoor(t *testing.T) {
 			t.Errorf("the loser was told %v %+v", r.Result.Err, r.Result.Conflicts)
 		}
 	}
-	b.evidence.confirm(b.boot)
+	b.lease.confirm(b.boot)
 	if !b.refuseEarly(claimOf(1)) || b.refuseEarly(claimOf(2)) {
 		t.Error("with new evidence the taken seat is refused, and no other")
 	}
@@ -68,7 +68,7 @@ func TestEarlyCheckSkipped(t *testing.T) {
 	for name, shut := range map[string]func(*bench){
 		"applying": applying,
 		"deposed":  func(b *bench) { b.leads = false },
-		"transfer": func(b *bench) { b.evidence.suspend() },
+		"transfer": func(b *bench) { b.lease.suspend() },
 		"closed":   func(b *bench) { b.stopTaking(outcome.ErrClosed) },
 		"halted":   func(b *bench) { err := errors.New("damaged"); b.fsm.HaltQuietly(err) },
 	} {
@@ -87,7 +87,7 @@ func TestEarlyCheckSkipped(t *testing.T) {
 func TestEarlyCredit(t *testing.T) {
 	b := newBench(t)
 	b.commit(b.fly(claimOf(1)))
-	b.evidence.confirm(b.boot)
+	b.lease.confirm(b.boot)
 	b.earlyCredit.Store(2)
 	for range 3 {
 		if b.refuseEarly(claimOf(2)) {
@@ -121,7 +121,7 @@ func TestEarlyTogether(t *testing.T) {
 	for name, shut := range map[string]func(*bench){
 		"open": func(*bench) {}, "deposed": func(b *bench) { b.leads = false },
 		"old evidence": func(b *bench) { b.boot += time.Minute }, "behind": func(b *bench) { b.ahead = 1 },
-		"transfer": func(b *bench) { b.evidence.suspend() }, "closed": func(b *bench) { b.stopTaking(outcome.ErrClosed) },
+		"transfer": func(b *bench) { b.lease.suspend() }, "closed": func(b *bench) { b.stopTaking(outcome.ErrClosed) },
 		"halted": func(b *bench) { b.fsm.HaltQuietly(errors.New("damaged")) }, "no entry in this term": func(b *bench) { b.term++ },
 	} {
 		b := newBench(t)
@@ -166,7 +166,7 @@ func TestCheckLater(t *testing.T) {
 
 // TestMark proves that only one caller at a time marks a seat, and that a claim marks all of its seats or none.
 func TestMark(t *testing.T) {
-	var all sought
+	var all wanted
 	var one, other Marks
 	mark := func(m *Marks, want bool, event uint32, seats ...uint32) {
 		t.Helper()
@@ -205,7 +205,7 @@ func TestRefusalsOfAGoroutineThatStoodStill(t *testing.T) {
 				if steps++; steps == step {
 					b.term += 2
 					b.boot += time.Minute
-					b.evidence.confirm(b.boot)
+					b.lease.confirm(b.boot)
 				}
 			}
 			leads, term, committed, now := b.Proposer.leads, b.Proposer.term, b.committed, b.bootNow

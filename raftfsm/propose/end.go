@@ -18,8 +18,8 @@ func (p *Proposer) Close() {
 	close(p.stop)
 }
 
-// answersWait is how long Wait waits for raft's last answers after raft has ended.
-const answersWait = 2 * time.Second
+// futuresWait is how long Wait waits for raft's last answers after raft has ended.
+const futuresWait = 2 * time.Second
 
 // Wait waits until the proposer's goroutines have ended. It is called after raft has ended. raft
 // never answers an entry that was committed but not yet applied when raft ended. The callers
@@ -32,7 +32,7 @@ func (p *Proposer) Wait() {
 		p.wg.Wait()
 		close(landed)
 	}()
-	late := time.NewTimer(answersWait)
+	late := time.NewTimer(futuresWait)
 	defer late.Stop()
 	select {
 	case <-landed:
@@ -54,7 +54,7 @@ func (p *Proposer) Fail(err error) {
 
 // stopTaking makes new requests fail with the err of its first call, and ends refusals from memory.
 func (p *Proposer) stopTaking(err error) {
-	p.evidence.suspend()
+	p.lease.suspend()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.closed == nil {

@@ -50,10 +50,10 @@ func (p *Proposer) ProposeHolds(h *Holds) bool {
 	}
 	h.p, h.request = p, NewRequest()
 	h.request.holds, h.request.arrivedAt = h, p.latency.sample(p.bootNow())
-	if p.underway.Add(n) <= int64(p.limit) && p.enqueue(h.request) == nil {
+	if p.outstanding.Add(n) <= int64(p.limit) && p.enqueue(h.request) == nil {
 		return true
 	}
-	p.underway.Add(-n)
+	p.outstanding.Add(-n)
 	h.request.Free()
 	h.p = nil
 	return false
@@ -63,7 +63,7 @@ func (p *Proposer) ProposeHolds(h *Holds) bool {
 // other holds, because the proposer or the state machine may still use its memory.
 func (h *Holds) Await(ctx context.Context) error {
 	err := h.request.Await(ctx)
-	h.p.underway.Add(-int64(len(h.Results)))
+	h.p.outstanding.Add(-int64(len(h.Results)))
 	h.request.Free()
 	return err
 }

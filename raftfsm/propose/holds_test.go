@@ -30,8 +30,8 @@ func TestHoldsShareAnEntry(t *testing.T) {
 	if !b.ProposeHolds(first) || !b.ProposeHolds(second) || b.enqueue(alone) != nil {
 		t.Fatal("not queued")
 	}
-	if b.queued != 6 || b.underway.Load() != 5 {
-		t.Errorf("%d commands are queued, %d holds under way", b.queued, b.underway.Load())
+	if b.queued != 6 || b.outstanding.Load() != 5 {
+		t.Errorf("%d commands are queued, %d holds under way", b.queued, b.outstanding.Load())
 	}
 	e := b.fly(b.pending...)
 	if e.head.Count != 6 || e.work != 6 {
@@ -60,8 +60,8 @@ func TestHoldsShareAnEntry(t *testing.T) {
 	if alone.Result.Err != nil || !slices.Equal(numbers, []uint32{1, 2, 3, 4, 5}) {
 		t.Errorf("the holds have the numbers %v", numbers)
 	}
-	if b.underway.Load() != 0 {
-		t.Errorf("%d holds are still under way", b.underway.Load())
+	if b.outstanding.Load() != 0 {
+		t.Errorf("%d holds are still under way", b.outstanding.Load())
 	}
 	b.earlyCredit.Store(0)
 	if second.Reset(); b.earlyCredit.Load() != creditPerRefusal || len(second.Results) != 0 {
@@ -93,8 +93,8 @@ func TestHoldsFail(t *testing.T) {
 		}
 		c.fail(b)
 		err := h.Await(c.ctx)
-		if !errors.Is(err, c.err) || outcome.Of(err) != c.want || b.underway.Load() != 0 {
-			t.Errorf("%s: %v (%v), %d under way", name, err, outcome.Of(err), b.underway.Load())
+		if !errors.Is(err, c.err) || outcome.Of(err) != c.want || b.outstanding.Load() != 0 {
+			t.Errorf("%s: %v (%v), %d under way", name, err, outcome.Of(err), b.outstanding.Load())
 		}
 		if name == "withdrawn in the queue" && b.fly(b.pending...) != nil {
 			t.Errorf("%s: they went into an entry", name)
@@ -105,16 +105,16 @@ func TestHoldsFail(t *testing.T) {
 // TestHoldsNotQueued proves that holds that cannot all be queued leave no trace.
 func TestHoldsNotQueued(t *testing.T) {
 	for name, stop := range map[string]func(b *bench){
-		"too many in progress": func(b *bench) { b.underway.Store(99) },
+		"too many in progress": func(b *bench) { b.outstanding.Store(99) },
 		"too many queued":      func(b *bench) { b.queued = 99 },
 		"closed":               func(b *bench) { b.stopTaking(outcome.ErrClosed) },
 		"halted":               func(b *bench) { b.fsm.HaltQuietly(outcome.ErrHalted) },
 	} {
 		b := newBench(t)
 		stop(b)
-		was := b.underway.Load()
-		if b.ProposeHolds(holdsOf(1, 2)) || b.underway.Load() != was || len(b.pending) != 0 {
-			t.Errorf("%s: %d under way, %d pending", name, b.underway.Load(), len(b.pending))
+		was := b.outstanding.Load()
+		if b.ProposeHolds(holdsOf(1, 2)) || b.outstanding.Load() != was || len(b.pending) != 0 {
+			t.Errorf("%s: %d under way, %d pending", name, b.outstanding.Load(), len(b.pending))
 		}
 	}
 }

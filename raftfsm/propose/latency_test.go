@@ -77,7 +77,7 @@ func TestClaimsAreTimed(t *testing.T) {
 		b.pending = nil
 		b.mu.Unlock()
 		b.boot += time.Duration(i+1) * time.Second
-		b.evidence.confirm(b.boot)
+		b.lease.confirm(b.boot)
 		if e := b.fly(r); e != nil {
 			b.commit(e)
 		}

@@ -17,15 +17,15 @@ type Batch struct {
 	// Failed is called by Await with each error, for metrics. It may be nil.
 	Failed func(error)
 
-	unanswered atomic.Int64
-	done       chan struct{} // capacity 1; gets a value when unanswered becomes 0
-	underway   *atomic.Int64 // counts the requests until Await returns; nil if they are not counted
+	remaining   atomic.Int64
+	done        chan struct{} // capacity 1; gets a value when unanswered becomes 0
+	outstanding *atomic.Int64 // counts the requests until Await returns; nil if they are not counted
 }
 
 // NewBatch returns a batch of requests that have not been proposed yet.
 func NewBatch(rs []*Request) *Batch {
 	b := &Batch{Requests: rs, done: make(chan struct{}, 1)}
-	b.unanswered.Store(int64(len(rs)))
+	b.remaining.Store(int64(len(rs)))
 	for _, r := range rs {
 		r.batch = b
 	}
@@ -34,10 +34,10 @@ func NewBatch(rs []*Request) *Batch {
 
 // Enter counts the requests in underway until Await returns. It refuses the last ones if that makes more than
 // limit, and returns the others.
-func (b *Batch) Enter(underway *atomic.Int64, limit int) []*Request {
-	b.underway = underway
+func (b *Batch) Enter(outstanding *atomic.Int64, limit int) []*Request {
+	b.outstanding = outstanding
 	n := len(b.Requests)
-	over := min(int(underway.Add(int64(n)))-limit, n)
+	over := min(int(outstanding.Add(int64(n)))-limit, n)
 	if over <= 0 {
 		return b.Requests
 	}
@@ -67,14 +67,14 @@ func (r *Request) finishUnqueued(err error) {
 // then is withdrawn. until has a deadline for each request; nil means that there is none.
 func (b *Batch) Await(ctx context.Context, until []time.Time) {
 	b.await(ctx, until)
-	if b.underway != nil {
-		b.underway.Add(-int64(len(b.Requests)))
+	if b.outstanding != nil {
+		b.outstanding.Add(-int64(len(b.Requests)))
 	}
 	if b.Failed == nil {
 		return
 	}
 	for _, r := range b.Requests {
-		if r.state.Load() == requestAnswered && r.err != nil { // the proposer may be setting the error of one that was withdrawn
+		if r.state.Load() == requestDone && r.err != nil { // the proposer may be setting the error of one that was withdrawn
 			b.Failed(r.err)
 		}
 	}
@@ -100,7 +100,7 @@ func (b *Batch) await(ctx context.Context, until []time.Time) {
 			return
 		case now := <-late:
 			b.withdraw(context.DeadlineExceeded, func(i int) bool { return !until[i].After(now) })
-			if b.unanswered.Load() == 0 {
+			if b.remaining.Load() == 0 {
 				return
 			}
 		}
@@ -121,7 +121,7 @@ func (b *Batch) nextDeadline(until []time.Time) (next time.Time) {
 func (b *Batch) withdraw(why error, which func(i int) bool) {
 	for i, r := range b.Requests {
 		if !r.isOver() && which(i) && r.abandon(why) {
-			b.unanswered.Add(-1)
+			b.remaining.Add(-1)
 		}
 	}
 }
@@ -132,7 +132,7 @@ func (p *Proposer) ProposeMany(b *Batch) {
 		b.Refuse(b.Requests, err)
 		return
 	}
-	queue := slices.DeleteFunc(slices.Clone(b.Enter(&p.underway, p.limit)), func(r *Request) bool {
+	queue := slices.DeleteFunc(slices.Clone(b.Enter(&p.outstanding, p.limit)), func(r *Request) bool {
 		if r.Prepare() {
 			return false
 		}

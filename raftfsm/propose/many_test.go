@@ -38,8 +38,8 @@ func TestBatchWithdrawn(t *testing.T) {
 		done, flying, queued := claimOf(1), claimOf(2), claimOf(3)
 		many := NewBatch([]*Request{done, flying, queued})
 		b.ProposeMany(many)
-		if len(b.pending) != 3 || b.underway.Load() != 3 {
-			t.Fatalf("%s: %d pending, %d under way", name, len(b.pending), b.underway.Load())
+		if len(b.pending) != 3 || b.outstanding.Load() != 3 {
+			t.Fatalf("%s: %d pending, %d under way", name, len(b.pending), b.outstanding.Load())
 		}
 		b.pending = nil
 		b.commit(b.fly(done))
@@ -50,8 +50,8 @@ func TestBatchWithdrawn(t *testing.T) {
 		}
 		wantOutcome(t, name+", in flight", flying, end.err, outcome.Unknown)
 		wantOutcome(t, name+", queued", queued, end.err, outcome.NotApplied)
-		if b.underway.Load() != 0 || queued.Take() {
-			t.Errorf("%s: %d are still under way, or a withdrawn request can be taken", name, b.underway.Load())
+		if b.outstanding.Load() != 0 || queued.Take() {
+			t.Errorf("%s: %d are still under way, or a withdrawn request can be taken", name, b.outstanding.Load())
 		}
 		b.commit(late)
 	}

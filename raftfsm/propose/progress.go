@@ -17,19 +17,19 @@ type Progress struct {
 
 // Progress returns the present counts. It may be called from any goroutine. The counts are not read at one moment.
 func (p *Proposer) Progress() Progress {
-	return Progress{p.underway.Load(), p.progress.inFlight.Load(), p.progress.done.Load(), p.progress.refused.Load()}
+	return Progress{p.outstanding.Load(), p.progress.outstanding.Load(), p.progress.done.Load(), p.progress.refused.Load()}
 }
 
 // progress counts entries for Progress.
 type progress struct {
-	inFlight atomic.Int64
-	done     atomic.Uint64
-	refused  atomic.Uint64
+	outstanding atomic.Int64
+	done        atomic.Uint64
+	refused     atomic.Uint64
 }
 
 // answered counts an entry that raft has answered with err.
 func (p *progress) answered(err error) {
-	p.inFlight.Add(-1)
+	p.outstanding.Add(-1)
 	switch {
 	case err == nil:
 		p.done.Add(1)

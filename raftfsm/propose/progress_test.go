@@ -10,10 +10,10 @@ import (
 func TestProgress(t *testing.T) {
 	var p Proposer
 	for _, err := range []error{nil, raft.ErrLeadershipTransferInProgress, raft.ErrEnqueueTimeout, raft.ErrNotLeader, raft.ErrLeadershipLost} {
-		p.progress.inFlight.Add(1)
+		p.progress.outstanding.Add(1)
 		p.progress.answered(err)
 	}
-	p.progress.inFlight.Add(1)
+	p.progress.outstanding.Add(1)
 	if got, want := p.Progress(), (Progress{InFlight: 1, Done: 1, Refused: 2}); got != want {
 		t.Errorf("counted %+v, want %+v", got, want)
 	}

@@ -56,7 +56,7 @@ type Observer interface {
 }
 
 // Proposer packs the commands of many callers into few log entries. One goroutine takes
-// all pending requests, refuses lost claims from committed state (evidence.go), parks
+// all pending requests, refuses lost claims from committed state (lease.go), parks
 // claims of seats that an entry in flight also claims, and makes one entry of the rest.
 // There is no timer: requests gather while raft writes the entry before (fsync).
 type Proposer struct {
@@ -68,7 +68,7 @@ type Proposer struct {
 	clock     *clock.Logical
 	bootNow   func() time.Duration // Boot.Latest
 	began     func() time.Duration // Boot.Earliest
-	evidence  *evidence
+	lease     *lease
 	entries   *machine.ResultTable
 	limit     int // Config.Limit
 	observer  Observer
@@ -79,14 +79,14 @@ type Proposer struct {
 	paused        atomic.Pointer[Pause]
 	earlyRefusals atomic.Uint32 // claims that an EarlyCheck has decided
 	earlyCredit   atomic.Int64  // while positive, there is an EarlyCheck; see creditPerRefusal
-	sought        sought        // also keeps the fields above, which every caller reads, off the cache line that every caller writes
+	wanted        wanted        // also keeps the fields above, which every caller reads, off the cache line that every caller writes
 
-	mu       sync.Mutex
-	pending  []*Request
-	queued   int          // commands of pending
-	closed   error        // why no more requests are accepted; nil: they are
-	underway atomic.Int64 // callers inside Propose: pending, parked or in flight
-	_        [64]byte     // likewise for the fields below, which the proposer's goroutine writes
+	mu          sync.Mutex
+	pending     []*Request
+	queued      int          // commands of pending
+	closed      error        // why no more requests are accepted; nil: they are
+	outstanding atomic.Int64 // callers inside Propose: pending, parked or in flight
+	_           [64]byte     // likewise for the fields below, which the proposer's goroutine writes
 
 	submitted  chan *entry // entries given to raft, in order; capacity entriesInFlight
 	answered   chan *entry // entries that raft has answered
@@ -108,7 +108,7 @@ type Proposer struct {
 func New(c Config) *Proposer {
 	p := &Proposer{
 		raft: c.Raft, leads: func() bool { return c.Raft.State() == raft.Leader }, term: c.Raft.CurrentTerm, committed: c.Raft.CommitIndex,
-		fsm: c.FSM, clock: c.Clock, bootNow: c.Boot.Latest, began: c.Boot.Earliest, evidence: newEvidence(c.Heartbeat),
+		fsm: c.FSM, clock: c.Clock, bootNow: c.Boot.Latest, began: c.Boot.Earliest, lease: newLease(c.Heartbeat),
 		entries: c.Results, limit: c.Limit, observer: c.Observer,
 		wake: make(chan struct{}, 1), submitted: make(chan *entry, entriesInFlight), answered: make(chan *entry, entriesInFlight),
 		stop: make(chan struct{}), failed: make(chan error, 1), claimed: make(map[uint32]*claims), runEnded: make(chan struct{}),
@@ -132,8 +132,8 @@ func (p *Proposer) Propose(ctx context.Context, r *Request) error {
 	if err := ctx.Err(); err != nil {
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: err}
 	}
-	defer p.underway.Add(-1)
-	n := p.underway.Add(1)
+	defer p.outstanding.Add(-1)
+	n := p.outstanding.Add(1)
 	if n > int64(p.limit) {
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrOverload}
 	}
@@ -352,7 +352,7 @@ func (p *Proposer) submit(e *entry) {
 	p.inFlight = append(p.inFlight, e)
 	p.observer.Entry(len(data), int(e.head.Count))
 	e.proposed = p.began()
-	p.progress.inFlight.Add(1)
+	p.progress.outstanding.Add(1)
 	e.future = p.raft.Apply(data, enqueueTimeout)
 	p.submitted <- e
 }
@@ -393,7 +393,7 @@ func (p *Proposer) deliver(e *entry) error {
 	if err, ok := e.future.Response().(error); ok {
 		return err
 	}
-	p.evidence.confirm(e.proposed)
+	p.lease.confirm(e.proposed)
 	now := p.bootNow()
 	for i, r := range e.requests {
 		conflicts := r.Result.Conflicts[:0]
@@ -449,11 +449,11 @@ func (p *Proposer) requeue(rs []*Request) {
 
 // Current reports whether this replica certainly leads the group. What a caller reads afterwards has everything that was decided
 // before the call. See evidence.
-func (p *Proposer) Current() bool { return p.leads() && p.evidence.valid(p.bootNow()) }
+func (p *Proposer) Current() bool { return p.leads() && p.lease.valid(p.bootNow()) }
 
 // SuspendEvidence makes all claims go through the log until resume is called. A leadership transfer needs this, because followers then
 // vote without waiting for a timeout.
 func (p *Proposer) SuspendEvidence() (resume func()) {
-	p.evidence.suspend()
-	return func() { p.evidence.resume(p.bootNow()) }
+	p.lease.suspend()
+	return func() { p.lease.resume(p.bootNow()) }
 }

@@ -64,7 +64,7 @@ func newBenchOf(t *testing.T, m machine.Machine, s *shard.State) *bench {
 	b := &bench{boot: time.Hour, leads: true, ended: t.Context().Done()}
 	b.Proposer = &Proposer{
 		leads: func() bool { return b.leads }, term: func() uint64 { return b.term }, committed: func() uint64 { return f.Applied() + b.ahead }, fsm: f, clock: clock,
-		bootNow: func() time.Duration { return b.boot }, began: func() time.Duration { return b.boot }, evidence: newEvidence(time.Second),
+		bootNow: func() time.Duration { return b.boot }, began: func() time.Duration { return b.boot }, lease: newLease(time.Second),
 		entries: results, limit: 100, observer: noObserver{},
 		wake: make(chan struct{}, 1), claimed: make(map[uint32]*claims),
 	}
@@ -210,8 +210,8 @@ func TestProposerRefusesOnlyWithEvidence(t *testing.T) {
 		age    time.Duration
 		refuse int // how many of three lost claims are refused from memory
 	}{{0, 3}, {449 * time.Millisecond, 3}, {451 * time.Millisecond, 2}, {899 * time.Millisecond, 2}, {901 * time.Millisecond, 0}} {
-		b.evidence.forget(0)
-		b.evidence.confirm(b.boot)
+		b.lease.forget(0)
+		b.lease.confirm(b.boot)
 		at := b.boot
 		b.boot += c.age
 		losers := []*Request{claimOf(1), claimOf(1), claimOf(1)}
@@ -237,13 +237,13 @@ func TestProposerRefusesOnlyWithEvidence(t *testing.T) {
 			}
 		}
 	}
-	b.evidence.confirm(b.boot)
-	b.evidence.suspend()
+	b.lease.confirm(b.boot)
+	b.lease.suspend()
 	if r := claimOf(1); b.fly(r) == nil || answered(r) {
 		t.Error("refused from memory during a transfer")
 	}
-	b.evidence.resume(0)
-	b.evidence.confirm(b.boot)
+	b.lease.resume(0)
+	b.lease.confirm(b.boot)
 	b.leads = false
 	r := claimOf(1)
 	if b.fly(r); answered(r) { // it is parked on the entry in flight
@@ -368,7 +368,7 @@ func TestProposerOverload(t *testing.T) {
 // are entries in flight.
 func TestProposerForgetsClaims(t *testing.T) {
 	b := newBench(t)
-	b.evidence.suspend() // otherwise all claims but the first would be refused from memory
+	b.lease.suspend() // otherwise all claims but the first would be refused from memory
 	for event := range uint32(1000) {
 		r := claimOf(seating.MaxSeats-1, seating.MaxSeats, ^uint32(0))
 		r.Cmd.(*shard.Hold).Event = event

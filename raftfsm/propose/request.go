@@ -22,7 +22,7 @@ type Request struct {
 	batch       *Batch        // nil: the caller waits for this request alone
 	holds       *Holds        // proposed in place of Cmd; nil: Cmd is
 	done        chan struct{} // capacity 1; unused in a batch
-	err         error         // valid in state requestAnswered
+	err         error         // valid in state requestDone
 	withdrawn   error         // valid in state requestAbandoned
 	arrivedAt   time.Duration // arrival of a claim that is timed, boot clock; else 0
 	commitIndex uint64        // raft's commit index when refuseLost first saw this claim; 0: it has not
@@ -39,7 +39,7 @@ type Request struct {
 const (
 	requestQueued    = 0
 	requestTaken     = 1 // the request may be in the log
-	requestAnswered  = 2
+	requestDone      = 2
 	requestAbandoned = 3 // its caller has stopped waiting
 )
 
@@ -172,17 +172,17 @@ func (r *Request) Take() bool { return r.state.CompareAndSwap(requestQueued, req
 func (r *Request) Finish(err error) {
 	r.err = err
 	batch := r.batch // read now: once it is answered, a caller who leaves a batch may free the request
-	if !r.state.CompareAndSwap(requestTaken, requestAnswered) {
+	if !r.state.CompareAndSwap(requestTaken, requestDone) {
 		return // its caller has left
 	}
 	if batch == nil {
 		r.done <- struct{}{}
-	} else if batch.unanswered.Add(-1) == 0 {
+	} else if batch.remaining.Add(-1) == 0 {
 		batch.done <- struct{}{}
 	}
 }
 
-func (r *Request) isOver() bool { return r.state.Load() >= requestAnswered }
+func (r *Request) isOver() bool { return r.state.Load() >= requestDone }
 
 // Read sets the command to the next one of rd, see command.Reader.Next.
 func (r *Request) Read(rd *command.Reader) bool {

@@ -39,32 +39,32 @@ func (o *Office) load(event uint32, a *archivedFile) *file {
 	})
 }
 
-// mayLeave reports whether a file's event has left memory, and nothing will happen to the file by itself.
-func (o *Office) mayLeave(f *file) bool {
+// evictable reports whether a file's event has left memory, and nothing will happen to the file by itself.
+func (o *Office) evictable(f *file) bool {
 	if !o.seats.Archived(f.event) || f.due() != never {
 		return false
 	}
-	return !slices.ContainsFunc(f.cover.cancellation.Elsewhere, func(n uint32) bool {
+	return !slices.ContainsFunc(f.header.cancellation.Elsewhere, func(n uint32) bool {
 		return o.seats.Event(f.event).Booking(n).State == inventory.BookingBooked
 	})
 }
 
-// Leaving is a file that may be archived, as it was when LeavingFiles returned it.
-type Leaving struct {
+// Eviction is a file that may be archived, as it was when EvictableFiles returned it.
+type Eviction struct {
 	was   *frozenFile
 	words wordList
 	into  archivedFile
 }
 
-// LeavingFiles returns up to limit files that can follow their events to the archive. It counts as a write. Store them, which may
+// EvictableFiles returns up to limit files that can follow their events to the archive. It counts as a write. Store them, which may
 // take place beside commands, and then call Leave.
-func (o *Office) LeavingFiles(limit int) (list []Leaving) {
+func (o *Office) EvictableFiles(limit int) (list []Eviction) {
 	for f := range o.inMemory() {
 		if len(list) == limit {
 			break
 		}
-		if o.mayLeave(f) {
-			list = append(list, leaving(f))
+		if o.evictable(f) {
+			list = append(list, newEviction(f))
 		}
 	}
 	if len(list) > 0 {
@@ -73,14 +73,14 @@ func (o *Office) LeavingFiles(limit int) (list []Leaving) {
 	return list
 }
 
-func leaving(f *file) Leaving {
-	return Leaving{was: f.freeze(), words: f.orders.words.list(), into: archivedFile{
-		digest: f.digest(), version: f.cover.settings.version(), cancelled: f.cancelled(), hasExtras: len(f.paid.byPayment) > 0,
+func newEviction(f *file) Eviction {
+	return Eviction{was: f.freeze(), words: f.orders.words.list(), into: archivedFile{
+		digest: f.digest(), version: f.header.settings.version(), cancelled: f.cancelled(), hasExtras: len(f.paid.byPayment) > 0,
 	}}
 }
 
 // Store writes the file to an archive.
-func (l *Leaving) Store(to frame.Archive) error {
+func (l *Eviction) Store(to frame.Archive) error {
 	var wordsErr error
 	if len(l.words) > 0 {
 		l.into.words, wordsErr = to.Store(l.words.sorted())
@@ -93,13 +93,13 @@ func (l *Leaving) Store(to frame.Archive) error {
 	return nil
 }
 
-// Leave removes stored files from memory, except for those that have changed since LeavingFiles returned them. It returns how many
+// Evict removes stored files from memory, except for those that have changed since EvictableFiles returned them. It returns how many
 // it removed.
-func (o *Office) Leave(list []Leaving) (done int) {
+func (o *Office) Evict(list []Eviction) (done int) {
 	for _, l := range list {
-		if f := o.shelf(l.was.event).file; f != nil && l.into.stored != nil && f.digest() == l.into.digest && o.seats.Archived(f.event) {
+		if f := o.slot(l.was.event).file; f != nil && l.into.stored != nil && f.digest() == l.into.digest && o.seats.Archived(f.event) {
 			into := l.into // a copy, which does not keep the frozen file in memory
-			o.shelves[f.event] = shelf{archived: &into}
+			o.slots[f.event] = slot{archived: &into}
 			done++
 		}
 	}

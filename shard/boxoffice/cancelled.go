@@ -53,7 +53,7 @@ func (c *CancelEvent) apply(o *Office, now int64, out *shard.Result) {
 	if e == nil {
 		return
 	}
-	r := o.read(c.Event).cover.cancellation
+	r := o.read(c.Event).header.cancellation
 	first := r.At == 0
 	if !first && (!c.Refund || r.Refund) {
 		out.Version = e.Version()
@@ -69,7 +69,7 @@ func (c *CancelEvent) apply(o *Office, now int64, out *shard.Result) {
 	f.setCancellation(r)
 	if first {
 		o.seats.EndSale(now, c.Event)
-		o.tellEnd(now, c.Event, inventory.NewsEventCancelled)
+		o.publishEnded(now, c.Event, inventory.NewsEventCancelled)
 		o.changed = append(o.changed, c.Event)
 	}
 	o.endCancelled(now, f, cancelledAtOnce)
@@ -114,13 +114,13 @@ func (r *cancellation) check(e *inventory.Event) error {
 	return nil
 }
 
-func (f *file) cancelled() bool { return f.cover.cancellation.At != 0 }
+func (f *file) cancelled() bool { return f.header.cancellation.At != 0 }
 
-func (f *file) setCancellation(r cancellation) { f.setCover(cover{f.cover.settings, r}) }
+func (f *file) setCancellation(r cancellation) { f.setHeader(header{f.header.settings, r}) }
 
 // IsCancelled reports whether an event was cancelled, without a look into the archive. It is a read.
 func (o *Office) IsCancelled(event uint32) bool {
-	if a := o.shelf(event).archived; a != nil {
+	if a := o.slot(event).archived; a != nil {
 		return a.cancelled
 	}
 	return o.read(event).cancelled()
@@ -129,7 +129,7 @@ func (o *Office) IsCancelled(event uint32) bool {
 // cancelToo has a booking cancelled that was made after its event was: its hold had not been released yet, or another group had
 // decided so.
 func (f *file) cancelToo(booking uint32) {
-	if r := f.cover.cancellation; r.Refund && booking > r.LastBooking {
+	if r := f.header.cancellation; r.Refund && booking > r.LastBooking {
 		r.LastBooking = booking
 		f.setCancellation(r)
 	}
@@ -137,7 +137,7 @@ func (f *file) cancelToo(booking uint32) {
 
 // endCancelled looks at up to limit holds and bookings of a cancelled event, and ends them. It returns how many it looked at.
 func (o *Office) endCancelled(now int64, f *file, limit int) (done int) {
-	r := f.cover.cancellation
+	r := f.header.cancellation
 	for ; done < limit && r.DoneHold < r.LastHold; done++ {
 		if r.DoneHold = o.seats.ReleaseNext(now, f.event, r.DoneHold); r.DoneHold == 0 {
 			r.DoneHold = r.LastHold
@@ -168,7 +168,7 @@ func (o *Office) Cancellation(event uint32) Cancellation {
 	if !o.IsCancelled(event) {
 		return Cancellation{}
 	}
-	r := &o.read(event).cover.cancellation
+	r := &o.read(event).header.cancellation
 	return Cancellation{At: r.At, Reason: r.Reason, Refund: r.Refund, Done: !r.open()}
 }
 
@@ -177,7 +177,7 @@ func (o *Office) Cancellation(event uint32) Cancellation {
 func (o *Office) CancelElsewhere() iter.Seq2[uint32, uint32] {
 	return func(yield func(uint32, uint32) bool) {
 		for f := range o.inMemory() { // a file is archived only when all of them are cancelled
-			for _, n := range f.cover.cancellation.Elsewhere {
+			for _, n := range f.header.cancellation.Elsewhere {
 				if !yield(f.event, n) {
 					return
 				}

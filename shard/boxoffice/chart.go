@@ -46,7 +46,7 @@ func (c *ChangeChart) Fields(f *fields.Fields) {
 func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		f := o.read(c.Event)
-		r := f.cover.settings
+		r := f.header.settings
 		out.Count = r.version()
 		switch {
 		case f.cancelled():

@@ -25,25 +25,25 @@ func (c *EndEvents) Fields(f *fields.Fields) {
 // apply sets out.Count to how many of the events have news.
 func (c *EndEvents) apply(o *Office, now int64, out *shard.Result) {
 	for _, event := range c.Events {
-		if o.LacksEnd(now, event) {
-			o.tellEnd(now, event, inventory.NewsEventEnded)
+		if o.NeedsEndedNotification(now, event) {
+			o.publishEnded(now, event, inventory.NewsEventEnded)
 			out.Count++
 		}
 	}
 }
 
-// tellEnd tells the feed that an event has ended or was cancelled. Offers to its waiting list leave the feed: they are of no use
+// publishEnded tells the feed that an event has ended or was cancelled. Offers to its waiting list leave the feed: they are of no use
 // any more, and would stay in memory.
-func (o *Office) tellEnd(now int64, event uint32, kind inventory.ChangeKind) {
-	o.seats.TellNews(now, event, kind, 0)
+func (o *Office) publishEnded(now int64, event uint32, kind inventory.ChangeKind) {
+	o.seats.Notify(now, event, kind, 0)
 	if len(o.read(event).waitlist.byHold) > 0 {
 		o.seats.ForgetOffers(event)
 	}
 }
 
-// LacksEnd reports whether an event's sale is over, and the feed does not say yet that the event has ended or was cancelled. It
+// NeedsEndedNotification reports whether an event's sale is over, and the feed does not say yet that the event has ended or was cancelled. It
 // is a read.
-func (o *Office) LacksEnd(now int64, event uint32) bool {
+func (o *Office) NeedsEndedNotification(now int64, event uint32) bool {
 	if o.IsCancelled(event) || o.seats.NewestNews(event).Kind == inventory.NewsEventEnded {
 		return false // asked first, because the event itself may have to be read from the disk
 	}

@@ -11,9 +11,9 @@ import (
 
 // file has all that the office stores about one event.
 type file struct {
-	event    uint32
-	cover    cover  // changed only by setCover
-	coverSum uint64 // its share of the digest
+	event     uint32
+	header    header // changed only by setHeader
+	headerSum uint64 // its share of the digest
 
 	terms    terms
 	orders   orders
@@ -21,18 +21,18 @@ type file struct {
 	waitlist waitlist
 	resale   resale
 	checkins checkins
-	books    []book // the ledgers of the six above, in the order of their frames
+	ledgers  []anyLedger // the ledgers of the six above, in the order of their frames
 }
 
-// cover is what a file says about the event itself. Its slices are replaced, never changed in place, because snapshots share
+// header is what a file says about the event itself. Its slices are replaced, never changed in place, because snapshots share
 // them.
-type cover struct {
+type header struct {
 	settings     settings
 	cancellation cancellation
 }
 
 // Fields lists the fields of the cover.
-func (c *cover) Fields(f *fields.Fields) {
+func (c *header) Fields(f *fields.Fields) {
 	c.settings.list(f)
 	c.cancellation.list(f)
 }
@@ -45,48 +45,48 @@ func newFile(event uint32) *file {
 	f.waitlist.init()
 	f.resale.init()
 	f.checkins.init()
-	f.books = []book{f.terms.ledger, f.orders.ledger, f.paid.ledger, f.waitlist.ledger, f.resale.ledger, f.checkins.ledger}
-	f.setCover(cover{})
+	f.ledgers = []anyLedger{f.terms.ledger, f.orders.ledger, f.paid.ledger, f.waitlist.ledger, f.resale.ledger, f.checkins.ledger}
+	f.setHeader(header{})
 	return f
 }
 
-func (f *file) setCover(c cover) {
-	f.cover, f.coverSum = c, frame.MixBytes(uint64(f.event)^frame.K2, fields.Append(nil, &c))
+func (f *file) setHeader(c header) {
+	f.header, f.headerSum = c, frame.MixBytes(uint64(f.event)^frame.K2, fields.Append(nil, &c))
 }
 
 // due returns a time, in unix ms, before which Step has nothing to do in the file.
 func (f *file) due() int64 {
-	if f.cover.cancellation.open() {
+	if f.header.cancellation.open() {
 		return 0
 	}
-	due := f.terms.nextLook()
-	for _, b := range f.books {
+	due := f.terms.nextRecheck()
+	for _, b := range f.ledgers {
 		due = min(due, b.due())
 	}
 	return due
 }
 
-func (f *file) digest() uint64 { return digestOf(f.coverSum, f.books) }
+func (f *file) digest() uint64 { return digestOf(f.headerSum, f.ledgers) }
 
 // freeze returns the file as it is now, for digest and write. The office must begin a new generation.
 func (f *file) freeze() *frozenFile {
-	return &frozenFile{event: f.event, cover: f.cover, digest: f.digest(), books: freezeAll(f.books)}
+	return &frozenFile{event: f.event, header: f.header, digest: f.digest(), ledgers: freezeAll(f.ledgers)}
 }
 
 // frozenFile is a file at one moment, without its indexes.
 type frozenFile struct {
-	event  uint32
-	cover  cover
-	digest uint64
-	books  []book
+	event   uint32
+	header  header
+	digest  uint64
+	ledgers []anyLedger
 }
 
 func (z *frozenFile) write(w *frame.Writer) {
 	w.Begin(frameFile)
 	w.U32(z.event)
-	w.Str(fields.Append(nil, &z.cover))
+	w.Str(fields.Append(nil, &z.header))
 	w.End()
-	for _, b := range z.books {
+	for _, b := range z.ledgers {
 		b.write(w)
 	}
 }
@@ -94,13 +94,13 @@ func (z *frozenFile) write(w *frame.Writer) {
 // readFile reads a file whose first frame has already been read, and returns it with the kind of the next frame.
 func readFile(r *frame.Reader, gen uint64) (*file, frame.Kind) {
 	f := newFile(r.U32())
-	var c cover
+	var c header
 	if err := fields.Read(r.Str(maxRecord), &c); err != nil {
 		r.Fail("the file of event %d: %v", f.event, err)
 	}
 	r.Done()
-	f.setCover(c)
-	return f, readAll(r, r.Read(), f.books, gen)
+	f.setHeader(c)
+	return f, readAll(r, r.Read(), f.ledgers, gen)
 }
 
 // checkFile verifies the invariants of a file.
@@ -110,7 +110,7 @@ func (o *Office) checkFile(f *file) error {
 		return fmt.Errorf("there is a file of event %d, but the number of events is %d", f.event, o.seats.Events())
 	}
 	err := errors.Join(
-		checkAll(f.books), f.cover.settings.check(e), f.cover.cancellation.check(e), f.terms.check(e), f.orders.check(e), f.paid.check(e),
+		checkAll(f.ledgers), f.header.settings.check(e), f.header.cancellation.check(e), f.terms.check(e), f.orders.check(e), f.paid.check(e),
 		f.waitlist.check(e), f.resale.check(e), f.checkins.check(e),
 	)
 	if err != nil {

@@ -30,7 +30,7 @@ type ledger[R any, P record[R]] struct {
 	table   table.Table[cell[R, P], *cell[R, P]]
 	index   func(n uint32, r *R) // for each record that is put or read; it may be called repeatedly for one
 	unindex func(n uint32, r *R) // for each record that is forgotten; nil: nothing to do
-	summer  summer[R, P]
+	hasher  hasher[R, P]
 }
 
 func newLedger[R any, P record[R]](kind frame.Kind, index, unindex func(n uint32, r *R)) *ledger[R, P] {
@@ -43,22 +43,22 @@ type cell[R any, P record[R]] struct {
 	sum uint64 // 0: there is no record
 }
 
-// summer makes cells. It keeps the memory that computing a record's share of the digest needs. The zero value is ready.
-type summer[R any, P record[R]] struct {
+// hasher makes cells. It keeps the memory that computing a record's share of the digest needs. The zero value is ready.
+type hasher[R any, P record[R]] struct {
 	record R
 	fields fields.Fields
 	buf    []byte
 }
 
-// maxSummerBytes is the largest buffer that a summer keeps: every event has several.
-const maxSummerBytes = 1 << 10
+// maxHasherBytes is the largest buffer that a summer keeps: every event has several.
+const maxHasherBytes = 1 << 10
 
-func (s *summer[R, P]) cell(n uint32, r R) cell[R, P] {
+func (s *hasher[R, P]) cell(n uint32, r R) cell[R, P] {
 	s.record = r
 	s.buf = s.fields.Append(s.buf[:0], P(&s.record))
 	sum := frame.MixBytes(uint64(n)^frame.K3, s.buf)
-	if cap(s.buf) > maxSummerBytes {
-		*s = summer[R, P]{}
+	if cap(s.buf) > maxHasherBytes {
+		*s = hasher[R, P]{}
 	}
 	return cell[R, P]{r, sum}
 }
@@ -89,7 +89,7 @@ func (l *ledger[R, P]) add(gen uint64, r R) uint32 {
 
 // put replaces record n.
 func (l *ledger[R, P]) put(gen uint64, n uint32, r R) {
-	c := l.table.Put(n, l.summer.cell(n, r), gen)
+	c := l.table.Put(n, l.hasher.cell(n, r), gen)
 	l.index(n, &c.r)
 }
 
@@ -104,11 +104,11 @@ func (l *ledger[R, P]) all() iter.Seq2[uint32, *R] {
 	}
 }
 
-// book is a ledger of any kind.
-type book interface {
+// anyLedger is a ledger of any kind.
+type anyLedger interface {
 	last() uint32 // the number of the newest record; 0: there never was one
 	digest(h uint64) uint64
-	freeze() book
+	freeze() anyLedger
 	write(f *frame.Writer)
 	// read reads the ledger, whose first frame has already been read, and returns the kind of the next frame.
 	read(f *frame.Reader, gen uint64) frame.Kind
@@ -129,7 +129,7 @@ func (l *ledger[R, P]) digest(h uint64) uint64 {
 	return frame.Mix(frame.Mix(h, uint64(l.kind)<<32|uint64(l.table.Last)), l.table.Sum)
 }
 
-func (l *ledger[R, P]) freeze() book {
+func (l *ledger[R, P]) freeze() anyLedger {
 	return &ledger[R, P]{kind: l.kind, table: l.table.Freeze()}
 }
 
@@ -154,13 +154,13 @@ func (l *ledger[R, P]) read(f *frame.Reader, gen uint64) frame.Kind {
 			f.Fail("record %d of kind %d: %v", n, l.kind, err)
 			return
 		}
-		*c = l.summer.cell(n, r)
+		*c = l.hasher.cell(n, r)
 		l.index(n, &c.r)
 	})
 }
 
 func (l *ledger[R, P]) verify() error {
-	var s summer[R, P] // not the ledger's: verify only reads
+	var s hasher[R, P] // not the ledger's: verify only reads
 	for n, c := range l.table.All() {
 		if again := s.cell(n, c.r); again.sum != c.sum {
 			return fmt.Errorf("record %d of kind %d has changed since it was stored", n, l.kind)
@@ -184,16 +184,16 @@ func (l *ledger[R, P]) forget(now int64, limit int) int {
 }
 
 // digestOf adds ledgers to the digest h.
-func digestOf(h uint64, books []book) uint64 {
-	for _, b := range books {
+func digestOf(h uint64, ledgers []anyLedger) uint64 {
+	for _, b := range ledgers {
 		h = b.digest(h)
 	}
 	return h
 }
 
-func freezeAll(books []book) []book {
-	frozen := make([]book, 0, len(books))
-	for _, b := range books {
+func freezeAll(ledgers []anyLedger) []anyLedger {
+	frozen := make([]anyLedger, 0, len(ledgers))
+	for _, b := range ledgers {
 		if b.last() > 0 {
 			frozen = append(frozen, b.freeze())
 		}
@@ -203,8 +203,8 @@ func freezeAll(books []book) []book {
 
 // readAll reads those of the ledgers that come next in a snapshot. kind is that of the frame that has already been read, and the
 // result that of the frame after them.
-func readAll(r *frame.Reader, kind frame.Kind, books []book, gen uint64) frame.Kind {
-	for _, b := range books {
+func readAll(r *frame.Reader, kind frame.Kind, ledgers []anyLedger, gen uint64) frame.Kind {
+	for _, b := range ledgers {
 		if r.Err == nil && b.frameKind() == kind {
 			kind = b.read(r, gen)
 		}
@@ -212,8 +212,8 @@ func readAll(r *frame.Reader, kind frame.Kind, books []book, gen uint64) frame.K
 	return kind
 }
 
-func checkAll(books []book) error {
-	for _, b := range books {
+func checkAll(ledgers []anyLedger) error {
+	for _, b := range ledgers {
 		if err := b.verify(); err != nil {
 			return err
 		}

@@ -110,7 +110,7 @@ func (c *MoveBooking) Fields(f *fields.Fields) {
 // being paid; shard.ErrRefundTooHigh.
 func (c *MoveBooking) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
-		o.seats.EndLapsed(now, c.Event)
+		o.seats.EndExpired(now, c.Event)
 		if out.Err = o.RefuseMove(now, c, out); out.Err != nil {
 			return
 		}

@@ -15,7 +15,7 @@ type Office struct {
 	gen   uint64 // a Frozen may read pages of a lower generation
 	seats *shard.State
 
-	shelves []shelf // by event; later events have no file
+	slots []slot // by event; later events have no file
 
 	// These two are about payments, whose numbers are the group's. Their records are soon forgotten.
 	unpaid unpaidOrders
@@ -25,8 +25,8 @@ type Office struct {
 	scratch inventory.Scratch
 }
 
-// shelf has an event's file: in memory, in the archive, or none.
-type shelf struct {
+// slot has an event's file: in memory, in the archive, or none.
+type slot struct {
 	file     *file
 	archived *archivedFile
 }
@@ -45,17 +45,17 @@ func (o *Office) Seats() *shard.State { return o.seats }
 
 // Empty reports whether nobody has ever used the office. It then is in no snapshot and no digest.
 func (o *Office) Empty() bool {
-	return len(o.shelves) == 0 && o.unpaid.last() == 0 && o.moves.last() == 0
+	return len(o.slots) == 0 && o.unpaid.last() == 0 && o.moves.last() == 0
 }
 
 // HasFiles reports whether the office has stored anything about an event. Until then claims need not pass through it.
-func (o *Office) HasFiles() bool { return len(o.shelves) > 0 }
+func (o *Office) HasFiles() bool { return len(o.slots) > 0 }
 
-func (o *Office) shelf(event uint32) shelf {
-	if int(event) < len(o.shelves) {
-		return o.shelves[event]
+func (o *Office) slot(event uint32) slot {
+	if int(event) < len(o.slots) {
+		return o.slots[event]
 	}
-	return shelf{}
+	return slot{}
 }
 
 // noFile is read in place of the file of an event that has none.
@@ -63,7 +63,7 @@ var noFile = newFile(0)
 
 // read returns an event's file for reading. It is valid until the next call of write.
 func (o *Office) read(event uint32) *file {
-	switch s := o.shelf(event); {
+	switch s := o.slot(event); {
 	case s.file != nil:
 		return s.file
 	case s.archived != nil:
@@ -74,23 +74,23 @@ func (o *Office) read(event uint32) *file {
 
 // write returns an event's file for writing. It makes the file, or brings it back from the archive. The event must exist.
 func (o *Office) write(event uint32) *file {
-	if f := o.shelf(event).file; f != nil {
+	if f := o.slot(event).file; f != nil {
 		return f
 	}
 	f := o.read(event)
 	if f == noFile {
 		f = newFile(event)
 	}
-	o.shelve(f)
+	o.install(f)
 	return f
 }
 
-// shelve makes a file the one of its event, in memory.
-func (o *Office) shelve(f *file) {
-	if more := int(f.event) + 1 - len(o.shelves); more > 0 {
-		o.shelves = append(o.shelves, make([]shelf, more)...)
+// install makes a file the one of its event, in memory.
+func (o *Office) install(f *file) {
+	if more := int(f.event) + 1 - len(o.slots); more > 0 {
+		o.slots = append(o.slots, make([]slot, more)...)
 	}
-	o.shelves[f.event] = shelf{file: f}
+	o.slots[f.event] = slot{file: f}
 	if len(f.waitlist.lines) > 0 {
 		o.seats.WatchFreed(f.event)
 	}
@@ -99,7 +99,7 @@ func (o *Office) shelve(f *file) {
 // inMemory returns the files that are not archived, in the order of their events.
 func (o *Office) inMemory() iter.Seq[*file] {
 	return func(yield func(*file) bool) {
-		for _, s := range o.shelves {
+		for _, s := range o.slots {
 			if s.file != nil && !yield(s.file) {
 				return
 			}
@@ -119,7 +119,7 @@ func (o *Office) TakeChanged(buf []uint32) []uint32 {
 func (o *Office) After(now int64) {
 	for _, sale := range o.seats.TakeSales() {
 		o.storeOrder(sale)
-		if o.shelf(sale.Event) == (shelf{}) {
+		if o.slot(sale.Event) == (slot{}) {
 			continue
 		}
 		f, e := o.write(sale.Event), o.seats.Event(sale.Event)
@@ -169,7 +169,7 @@ func (c *Step) apply(o *Office, now int64, out *shard.Result) {
 		}
 		toEnd -= o.endCancelled(now, f, toEnd)
 		left -= f.terms.forgetEnded(o.gen, o.seats.Event(f.event), now, left)
-		for _, b := range f.books {
+		for _, b := range f.ledgers {
 			left -= b.forget(now, left)
 		}
 	}

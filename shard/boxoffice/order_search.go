@@ -20,9 +20,9 @@ type OrderQuery struct {
 	Value     string // of the free field; numbers and bools as in JSON
 	// After is the booking after which to start; the zero value: at the beginning. FindOrders sets it to the last booking that
 	// it looked at, and Done when there are no more.
-	After OrderAt
-	Done  bool
-	Look  int // how many bookings to look at, at most
+	After  OrderAt
+	Done   bool
+	Budget int // how many bookings to look at, at most
 }
 
 // OrderAt is a booking that has an order.
@@ -33,22 +33,22 @@ func (q *OrderQuery) IsZero() bool {
 	return q.Reference == "" && q.Email == "" && q.Name == "" && q.Key == ""
 }
 
-// archivedLook is how many bookings a look at the words of an archived file counts as.
-const archivedLook = 256
+// archiveScanCost is how many bookings a look at the words of an archived file counts as.
+const archiveScanCost = 256
 
 // FindOrders appends the bookings that match, by event, oldest first. It is a read.
 func (o *Office) FindOrders(q *OrderQuery, buf []OrderAt) []OrderAt {
 	words := slices.Collect(q.words())
-	for ; int(q.After.Event) < len(o.shelves); q.After = (OrderAt{Event: q.After.Event + 1}) {
-		if q.Look <= 0 {
+	for ; int(q.After.Event) < len(o.slots); q.After = (OrderAt{Event: q.After.Event + 1}) {
+		if q.Budget <= 0 {
 			return buf
 		}
-		q.Look--
-		if a := o.shelves[q.After.Event].archived; a != nil {
+		q.Budget--
+		if a := o.slots[q.After.Event].archived; a != nil {
 			if a.words == nil {
 				continue
 			}
-			if q.Look -= archivedLook; !sortedWords(frame.Load(a.words, o.seats.Facts(q.After.Event).ID)).hasAll(words) {
+			if q.Budget -= archiveScanCost; !sortedWords(frame.Load(a.words, o.seats.Facts(q.After.Event).ID)).hasAll(words) {
 				continue
 			}
 		}
@@ -72,10 +72,10 @@ func (s *orders) find(q *OrderQuery, words []word, buf []OrderAt) (found []Order
 	}
 	from, _ := slices.BinarySearch(rarest, q.After.Booking+1)
 	for i, booking := range rarest[from:] {
-		if q.Look <= 0 && i > 0 {
+		if q.Budget <= 0 && i > 0 {
 			return buf, false
 		}
-		q.Look--
+		q.Budget--
 		if q.After.Booking = booking; q.matches(&s.get(s.byBooking.get(booking)).Order) {
 			buf = append(buf, q.After)
 		}
@@ -116,7 +116,7 @@ const (
 	ofReference = iota
 	ofEmail
 	ofName
-	ofFree
+	ofMetadata
 )
 
 // word is the hash of a text that an order can be found by. Different texts may have the same, so each find is checked.
@@ -124,8 +124,8 @@ type word uint64
 
 func newWord(of uint64, text string) word { return word(frame.MixBytes(of, []byte(text))) }
 
-func freeWord(key, value string) word {
-	return newWord(frame.MixBytes(ofFree, []byte(key)), joined(value))
+func metadataWord(key, value string) word {
+	return newWord(frame.MixBytes(ofMetadata, []byte(key)), joined(value))
 }
 
 // words yields the words by which the order can be found. Some may come twice.
@@ -142,7 +142,7 @@ func (r *Order) words(yield func(word) bool) {
 		}
 	}
 	for _, d := range r.Free {
-		if !yield(freeWord(d.Key, d.Value)) {
+		if !yield(metadataWord(d.Key, d.Value)) {
 			return
 		}
 	}

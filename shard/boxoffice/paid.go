@@ -170,7 +170,7 @@ func hasPlace(seats []uint32, code uint32) bool {
 
 // extras returns the ledger in which an event's extra payments are, without a look into the archive if it has none.
 func (o *Office) extras(event uint32) *paid {
-	if a := o.shelf(event).archived; a != nil && !a.hasExtras {
+	if a := o.slot(event).archived; a != nil && !a.hasExtras {
 		return &noFile.paid
 	}
 	return &o.read(event).paid

@@ -148,7 +148,7 @@ func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
 		if out.Err = o.refuseNewHold(e, c.Booking); out.Err != nil {
 			return
 		}
-		o.seats.EndLapsed(now, c.Event)
+		o.seats.EndExpired(now, c.Event)
 		if out.Conflicts = o.seats.Event(c.Event).HeldOf(seats, out.Conflicts); len(out.Conflicts) > 0 {
 			out.Err = inventory.ErrSeatsUnavailable
 			return

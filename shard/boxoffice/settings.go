@@ -61,7 +61,7 @@ func (c *ChangeEvent) Fields(f *fields.Fields) {
 // IfVersion; out.Count is then their version. Settings of a cancelled event stay as they are.
 func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
-		r := o.read(c.Event).cover.settings
+		r := o.read(c.Event).header.settings
 		out.Count = r.version()
 		switch {
 		case o.IsCancelled(c.Event):
@@ -85,9 +85,9 @@ func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 func (o *Office) noteNewSettings(now int64, event uint32, r settings) uint32 {
 	f := o.write(event)
 	r.Changes++
-	f.setCover(cover{r, f.cover.cancellation})
+	f.setHeader(header{r, f.header.cancellation})
 	o.changed = append(o.changed, event)
-	o.seats.TellNews(now, event, inventory.NewsEventChanged, 0)
+	o.seats.Notify(now, event, inventory.NewsEventChanged, 0)
 	o.seats.Own(event).NoteFreed() // free seats may suit a waiting party now, under other limits or in a sale that goes on again
 	return r.version()
 }
@@ -151,9 +151,9 @@ func (r *settings) check(e *inventory.Event) error {
 
 // SettingsVersion returns the version of an event's settings. It begins at 1, and grows with each change. It is a read.
 func (o *Office) SettingsVersion(event uint32) uint32 {
-	switch s := o.shelf(event); {
+	switch s := o.slot(event); {
 	case s.file != nil:
-		return s.file.cover.settings.version()
+		return s.file.header.settings.version()
 	case s.archived != nil:
 		return s.archived.version
 	}
@@ -170,14 +170,14 @@ func (o *Office) NoteSettings(event uint32, out *shard.Result) {
 
 // PastSettings returns the settings that an event had before and that holds were made with, the oldest first. Callers must
 // not change them. It is a read.
-func (o *Office) PastSettings(event uint32) []PastSettings { return o.read(event).cover.settings.Past }
+func (o *Office) PastSettings(event uint32) []PastSettings { return o.read(event).header.settings.Past }
 
 // refusesChannels reports whether an event cannot have the channels that a change gives it, and then sets out.Err.
 func (o *Office) refusesChannels(now int64, c *ChangeEvent, out *shard.Result) bool {
 	if len(c.Channels) == 0 {
 		return false
 	}
-	o.seats.EndLapsed(now, c.Event)
+	o.seats.EndExpired(now, c.Event)
 	out.Err = o.seats.Event(c.Event).RefuseChannels(c.Channels, &out.Outcome)
 	return out.Err != nil
 }

@@ -35,12 +35,12 @@ const maxFrame = 1 << 30
 var ErrBadSnapshot = errors.New("usher: damaged snapshot of the box office")
 
 // ofGroup returns the ledgers that are in no file.
-func (o *Office) ofGroup() []book { return []book{o.unpaid.ledger, o.moves.ledger} }
+func (o *Office) ofGroup() []anyLedger { return []anyLedger{o.unpaid.ledger, o.moves.ledger} }
 
 // Digest returns a hash that is equal for equal offices; 0 for an empty one.
 func (o *Office) Digest() uint64 {
 	h := digestOf(0, o.ofGroup())
-	for _, s := range o.shelves {
+	for _, s := range o.slots {
 		switch {
 		case s.file != nil:
 			h = frame.Mix(h, s.file.digest())
@@ -53,16 +53,16 @@ func (o *Office) Digest() uint64 {
 
 // Frozen is an office at one moment. One goroutine may read it and write it out while the original changes.
 type Frozen struct {
-	books  []book
-	files  []func(*frame.Writer) // each writes one
-	digest uint64
+	ledgers []anyLedger
+	files   []func(*frame.Writer) // each writes one
+	digest  uint64
 }
 
 // Freeze copies only pointers: the data is shared, and copied before its next change.
 func (o *Office) Freeze() *Frozen {
 	o.gen++
-	z := &Frozen{books: freezeAll(o.ofGroup()), digest: o.Digest()}
-	for event, s := range o.shelves {
+	z := &Frozen{ledgers: freezeAll(o.ofGroup()), digest: o.Digest()}
+	for event, s := range o.slots {
 		switch {
 		case s.file != nil:
 			z.files = append(z.files, s.file.freeze().write)
@@ -81,7 +81,7 @@ func (z *Frozen) WriteTo(to io.Writer) (int64, error) {
 	w.Raw([]byte(Magic))
 	w.U16(snapshotVersion)
 	w.End()
-	for _, b := range z.books {
+	for _, b := range z.ledgers {
 		b.write(w)
 	}
 	for _, write := range z.files {
@@ -131,17 +131,17 @@ func (o *Office) restoreFile(r *frame.Reader) frame.Kind {
 	if r.Err != nil {
 		return 0
 	}
-	if int(f.event) < len(o.shelves) {
-		r.Fail("the file of event %d comes after that of event %d", f.event, len(o.shelves)-1)
+	if int(f.event) < len(o.slots) {
+		r.Fail("the file of event %d comes after that of event %d", f.event, len(o.slots)-1)
 		return 0
 	}
 	if err := o.checkFile(f); err != nil {
 		r.Fail("%v", err)
 		return 0
 	}
-	if o.shelve(f); o.mayLeave(f) {
-		if l := leaving(f); l.Store(o.seats.ArchiveTo()) == nil { // otherwise it stays in memory
-			o.Leave([]Leaving{l})
+	if o.install(f); o.evictable(f) {
+		if l := newEviction(f); l.Store(o.seats.ArchiveTo()) == nil { // otherwise it stays in memory
+			o.Evict([]Eviction{l})
 		}
 	}
 	return next
@@ -149,8 +149,8 @@ func (o *Office) restoreFile(r *frame.Reader) frame.Kind {
 
 // Check verifies every invariant and returns the first violation. It reads everything.
 func (o *Office) Check() error {
-	for event, s := range o.shelves {
-		if s == (shelf{}) {
+	for event, s := range o.slots {
+		if s == (slot{}) {
 			continue
 		}
 		if err := o.checkFile(o.read(uint32(event))); err != nil {

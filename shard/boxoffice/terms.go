@@ -111,7 +111,7 @@ func (o *Office) NoteTerms(t *Terms, out *shard.Result) {
 
 func (o *Office) storeTerms(now int64, hold uint32, t *EventTerms) {
 	kept := &o.write(t.Event).terms
-	r := termsRecord{Hold: hold, HoldTerms: t.HoldTerms, Look: now + lookAgain, Instead: t.Instead, VoucherUses: t.VoucherUses}
+	r := termsRecord{Hold: hold, HoldTerms: t.HoldTerms, RecheckAt: now + recheckDelay, Instead: t.Instead, VoucherUses: t.VoucherUses}
 	if ended := kept.of(t.Instead); ended != nil {
 		r.Channel = ended.Channel
 	} else {

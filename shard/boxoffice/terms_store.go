@@ -12,16 +12,16 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// lookAgain is after how many milliseconds the office looks whether the terms of a hold are still needed: not before the
+// recheckDelay is after how many milliseconds the office looks whether the terms of a hold are still needed: not before the
 // hold itself is forgotten, if it has ended by then.
-const lookAgain = inventory.Retention + inventory.MaxTTL
+const recheckDelay = inventory.Retention + inventory.MaxTTL
 
 // termsRecord has the terms of a hold, and then of its booking. It is empty once they are forgotten.
 type termsRecord struct {
 	Hold    uint32
 	Booking uint32 // that the hold became; 0: none yet
 	HoldTerms
-	Look        int64    // when to look whether they are still needed, unix ms; 0: they are, for good
+	RecheckAt   int64    // when to look whether they are still needed, unix ms; 0: they are, for good
 	Seats       []uint32 // of the booking, when it was made
 	Instead     uint32   // as in EventTerms, like the next one
 	VoucherUses uint32
@@ -33,7 +33,7 @@ func (r *termsRecord) Fields(f *fields.Fields) {
 	f.U32(&r.Hold)
 	f.U32(&r.Booking)
 	r.HoldTerms.list(f)
-	f.I64(&r.Look)
+	f.I64(&r.RecheckAt)
 	fields.List(f, &r.Seats, seating.MaxSeatsPerHold, (*fields.Fields).U32)
 	f.U32(&r.Instead)
 	f.U32(&r.VoucherUses)
@@ -54,7 +54,7 @@ type terms struct {
 	*ledger[termsRecord, *termsRecord]
 	byHold    dense.Map           // record numbers
 	byVoucher map[string][]uint32 // likewise, ascending
-	looks     looks
+	rechecks  rechecks
 }
 
 func (t *terms) init() {
@@ -67,9 +67,9 @@ func (t *terms) note(n uint32, r *termsRecord) {
 	if r.Hold == 0 {
 		return
 	}
-	if r.Look != 0 {
-		t.looks = append(t.looks, look{r.Look, n}) // heap.Push would allocate
-		heap.Fix(&t.looks, len(t.looks)-1)
+	if r.RecheckAt != 0 {
+		t.rechecks = append(t.rechecks, recheck{r.RecheckAt, n}) // heap.Push would allocate
+		heap.Fix(&t.rechecks, len(t.rechecks)-1)
 	}
 	if t.byHold.Set(uint64(r.Hold), n); r.Voucher != "" {
 		addTo(t.byVoucher, r.Voucher, n)
@@ -87,7 +87,7 @@ func (t *terms) noteSale(gen uint64, e *inventory.Event, sale shard.Sale) {
 	}
 	r := *t.get(n)
 	h, _ := e.Hold(sale.Hold)
-	r.Booking, r.Look, r.Seats = sale.Booking, 0, slices.Clone(h.Seats())
+	r.Booking, r.RecheckAt, r.Seats = sale.Booking, 0, slices.Clone(h.Seats())
 	t.put(gen, n, r)
 }
 
@@ -111,46 +111,48 @@ func (t *terms) isUsedUp(e *inventory.Event, code string, most uint32) bool {
 	return len(t.byVoucher[code]) >= int(most) && t.uses(e, code) >= most
 }
 
-// look is a time at which to look at a record.
-type look struct {
+// recheck is a time at which to look at a record.
+type recheck struct {
 	at int64
 	n  uint32
 }
 
-// looks is a heap of them, the next first. Those that a record no longer has are skipped.
-type looks []look
+// rechecks is a heap of them, the next first. Those that a record no longer has are skipped.
+type rechecks []recheck
 
-func (l looks) Len() int           { return len(l) }
-func (l looks) Less(i, j int) bool { return l[i].at < l[j].at || l[i].at == l[j].at && l[i].n < l[j].n }
-func (l looks) Swap(i, j int)      { l[i], l[j] = l[j], l[i] }
-func (l *looks) Push(x any)        { *l = append(*l, x.(look)) }
-func (l *looks) Pop() any {
+func (l rechecks) Len() int { return len(l) }
+func (l rechecks) Less(i, j int) bool {
+	return l[i].at < l[j].at || l[i].at == l[j].at && l[i].n < l[j].n
+}
+func (l rechecks) Swap(i, j int) { l[i], l[j] = l[j], l[i] }
+func (l *rechecks) Push(x any)   { *l = append(*l, x.(recheck)) }
+func (l *rechecks) Pop() any {
 	last := (*l)[len(*l)-1]
 	*l = (*l)[:len(*l)-1]
 	return last
 }
 
-// nextLook returns a time, in unix ms, before which forgetEnded has nothing to do.
-func (t *terms) nextLook() int64 {
-	if len(t.looks) == 0 {
+// nextRecheck returns a time, in unix ms, before which forgetEnded has nothing to do.
+func (t *terms) nextRecheck() int64 {
+	if len(t.rechecks) == 0 {
 		return never
 	}
-	return t.looks[0].at
+	return t.rechecks[0].at
 }
 
 // forgetEnded empties the records of holds that have ended without a booking and are forgotten themselves. It looks at up to
 // limit records, and returns at how many.
 func (t *terms) forgetEnded(gen uint64, e *inventory.Event, now int64, limit int) (done int) {
-	for t.nextLook() <= now && done < limit {
-		next := heap.Pop(&t.looks).(look)
+	for t.nextRecheck() <= now && done < limit {
+		next := heap.Pop(&t.rechecks).(recheck)
 		r := t.get(next.n)
-		if r == nil || r.Hold == 0 || r.Look != next.at {
+		if r == nil || r.Hold == 0 || r.RecheckAt != next.at {
 			continue
 		}
 		done++
 		if h, there := e.Hold(r.Hold); there && (h.State() == inventory.HoldHeld || h.Expires()+inventory.Retention > now) {
 			again := *r
-			again.Look = now + inventory.MaxTTL
+			again.RecheckAt = now + inventory.MaxTTL
 			t.put(gen, next.n, again)
 			continue
 		}

@@ -92,7 +92,7 @@ func (c *JoinWaitlist) refuse(o *Office, now int64, e *inventory.Event, out *sha
 	if w.waiting() >= MaxWaiting {
 		return ErrWaitlistFull
 	}
-	o.seats.EndLapsed(now, c.Event)
+	o.seats.EndExpired(now, c.Event)
 	o.serveFreed(now) // those who came before have the first choice
 	if o.suits(now, o.seats.Event(c.Event), &c.Wish, c.Holder) {
 		return ErrSeatsLeft

@@ -83,7 +83,7 @@ func (o *Office) suits(now int64, e *inventory.Event, w *Wish, holder []byte) bo
 
 // isAwaited reports whether a party waits for seats of an event that is on sale. An archived file has no such party.
 func (o *Office) isAwaited(now int64, event uint32) bool {
-	f := o.shelf(event).file
+	f := o.slot(event).file
 	return f != nil && len(f.waitlist.lines) > 0 && !o.seats.Event(event).SaleOver(now)
 }
 
@@ -91,7 +91,7 @@ func (o *Office) isAwaited(now int64, event uint32) bool {
 // must be called before each claim.
 func (o *Office) BeforeClaim(now int64, event uint32) {
 	if o.isAwaited(now, event) {
-		o.seats.EndLapsed(now, event)
+		o.seats.EndExpired(now, event)
 		o.serveFreed(now)
 	}
 }
@@ -100,7 +100,7 @@ func (o *Office) BeforeClaim(now int64, event uint32) {
 func (o *Office) serveFreed(now int64) {
 	for event, ok := o.seats.TakeFreed(); ok; event, ok = o.seats.TakeFreed() {
 		if o.isAwaited(now, event) {
-			o.seats.EndLapsed(now, event) // or the search for one party would free seats for the next
+			o.seats.EndExpired(now, event) // or the search for one party would free seats for the next
 			o.serve(now, o.write(event))
 		}
 	}
@@ -152,7 +152,7 @@ func (o *Office) offer(now int64, f *file, party uint32) error {
 			}
 			p.Hold, p.OfferedAt = out.Number, now
 			f.waitlist.put(o.gen, party, p)
-			o.seats.TellNews(now, f.event, inventory.NewsOffered, party)
+			o.seats.Notify(now, f.event, inventory.NewsOffered, party)
 			return nil
 		}
 		if err != inventory.ErrSeatsUnavailable && err != inventory.ErrOrphanSeats {

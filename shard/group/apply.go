@@ -29,7 +29,7 @@ func (g *Group) Apply(now int64, e *Envelope, out *Result) (known bool) {
 		return g.apply(now, e, out)
 	}
 	event, key := e.RequestKey()
-	g.State.ApplyRepeated(now, event, key, *e.FormerKey, &out.Result, func() { known = g.apply(now, e, out) })
+	g.State.ApplyRetried(now, event, key, *e.FormerKey, &out.Result, func() { known = g.apply(now, e, out) })
 	return known
 }
 

@@ -96,7 +96,7 @@ func (g *Group) applyToOffice(now int64, c boxoffice.Command, out *shard.Result)
 		g.Office.Apply(now, c, out)
 		return
 	}
-	g.Rooms.BringBack(change.Event)
+	g.Rooms.Reload(change.Event)
 	before := g.State.Event(change.Event).OnsaleAt()
 	if g.Office.Apply(now, c, out); g.State.Event(change.Event).OnsaleAt() != before {
 		g.Rooms.MoveOpening(now, change.Event, g.firstSale(g.Rooms.EventsWith(change.Event)))

@@ -227,7 +227,7 @@ func (c *checker) versions(v []uint64) error {
 
 func (c *checker) keys() error {
 	t := &c.e.keys
-	if t.head > t.next || t.base != t.head/keysInPage || t.next-t.head > c.e.maxAnswers() {
+	if t.head > t.next || t.base != t.head/keysInPage || t.next-t.head > c.e.maxKeyRecords() {
 		return fmt.Errorf("idempotency table: head %d, next %d, base %d", t.head, t.next, t.base)
 	}
 	kept := make(map[[16]byte]uint64, t.index.len())

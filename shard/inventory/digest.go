@@ -107,7 +107,7 @@ func (p *bookingPage) sum(i, n uint32) uint64 {
 	return h
 }
 
-func (a *answer) sum(seq uint64) uint64 {
+func (a *keyRecord) sum(seq uint64) uint64 {
 	h := frame.MixBytes(frame.MixBytes(seq, a.key.Hash[:]), a.key.Print[:])
 	h = frame.Mix(h, uint64(a.at))
 	h = frame.Mix(h, a.token)

@@ -33,7 +33,7 @@ func (d *desk) hold(seats ...uint32) (out Outcome) { return d.holdWith(Key{}, se
 func (d *desk) holdWith(k Key, seats ...uint32) (out Outcome) {
 	t := Terms{TTL: 10_000, Holder: []byte("ann")}
 	if out.Err = d.e.Refuse(d.now, seats, &t, &k, &Scratch{}, &out); out.Err == nil {
-		d.e.EndLapsedOn(d.now, seats)
+		d.e.EndExpiredOn(d.now, seats)
 		d.e.Grant(d.now, seats, &t, 0, &out)
 		d.e.Remember(d.now, &k, &out)
 	}

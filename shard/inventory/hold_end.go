@@ -68,9 +68,9 @@ func popLast(list *[]uint32) (n uint32, ok bool) {
 	return n, true
 }
 
-// EndLapsedOn ends the holds on these seats, before the seats are granted or blocked. The caller knows that all of
+// EndExpiredOn ends the holds on these seats, before the seats are granted or blocked. The caller knows that all of
 // these holds have lapsed.
-func (e *Event) EndLapsedOn(now int64, seats []uint32) {
+func (e *Event) EndExpiredOn(now int64, seats []uint32) {
 	for _, seat := range seats {
 		if seat < areaBit && e.Status(seat) == Held {
 			e.EndHold(now, e.Owner(seat), HoldExpired)

@@ -2,29 +2,29 @@ package inventory
 
 // HoldsOf appends the numbers of the holds after number after that a holder has at now. It looks at up to look holds; pages
 // without any that is held count as one. It returns the last number that it has looked at: LastHold at the end. It is a read.
-func (e *Event) HoldsOf(holder string, now int64, after uint32, look int, buf []uint32) (found []uint32, last uint32, left int) {
+func (e *Event) HoldsOf(holder string, now int64, after uint32, budget int, buf []uint32) (found []uint32, last uint32, left int) {
 	next := uint64(after) + 1
-	for next <= uint64(e.lastHold) && look > 0 {
+	for next <= uint64(e.lastHold) && budget > 0 {
 		b, pg, i := locateHold(uint32(next))
 		first := next - uint64(i)
 		k := e.holdBlocks[b]
 		if k == nil {
-			next, look = (uint64(b)+1)<<(pageShift+blockShift)+1, look-1
+			next, budget = (uint64(b)+1)<<(pageShift+blockShift)+1, budget-1
 			continue
 		}
 		p := k.pages[pg]
 		if next = first + holdsInPage; p == nil || p.active == 0 {
-			look--
+			budget--
 			continue
 		}
-		look -= holdsInPage
+		budget -= holdsInPage
 		for ; i < p.used; i++ {
 			if p.state[i] == HoldHeld && p.expires[i] > now && string(p.holder(i)) == holder {
 				buf = append(buf, uint32(first)+i)
 			}
 		}
 	}
-	return buf, uint32(min(next-1, uint64(e.lastHold))), max(look, 0)
+	return buf, uint32(min(next-1, uint64(e.lastHold))), max(budget, 0)
 }
 
 // NextHeld returns the first hold after number n in state HoldHeld; 0: there is none. It is a read that skips pages in which

@@ -14,9 +14,9 @@ func (k *Key) IsZero() bool { return k.Hash == [16]byte{} }
 
 const keysInPage = 64
 
-// answer is the answer to the first command with a key. Errors are not remembered, because a refused
+// keyRecord is the answer to the first command with a key. Errors are not remembered, because a refused
 // command may succeed later.
-type answer struct {
+type keyRecord struct {
 	key     Key
 	at      int64
 	token   uint64
@@ -28,7 +28,7 @@ type answer struct {
 
 type keyPage struct {
 	gen  uint64
-	recs [keysInPage]answer
+	recs [keysInPage]keyRecord
 }
 
 // keyTable is a queue of answers, oldest first, with an index. The answer with number seq is
@@ -41,7 +41,7 @@ type keyTable struct {
 	index *hashIndex // derived: the lower half of the number of each key's newest answer; nil: there never was one
 }
 
-func (t *keyTable) at(seq uint64) *answer {
+func (t *keyTable) at(seq uint64) *keyRecord {
 	return &t.pages[seq/keysInPage-t.base].recs[seq%keysInPage]
 }
 
@@ -76,9 +76,9 @@ func (t *keyTable) due() int64 {
 	return t.at(t.head).at + Retention
 }
 
-// maxAnswers returns the largest possible number of answers. A payment's answer is remembered
+// maxKeyRecords returns the largest possible number of answers. A payment's answer is remembered
 // even beyond maxKeys, at most one for each hold.
-func (e *Event) maxAnswers() uint64 { return uint64(e.maxKeys) + uint64(e.lastHold) }
+func (e *Event) maxKeyRecords() uint64 { return uint64(e.maxKeys) + uint64(e.lastHold) }
 
 // Keys returns how many answers the event remembers.
 func (e *Event) Keys() int { return int(e.keys.next - e.keys.head) }
@@ -98,7 +98,7 @@ func (e *Event) Replay(now int64, k *Key, out *Outcome) bool {
 		return false
 	}
 	if a.count == isLink {
-		if a = e.answerTo(now, a.target()); a == nil || a.key.Print != k.Print {
+		if a = e.recordOf(now, a.target()); a == nil || a.key.Print != k.Print {
 			return false
 		}
 	}
@@ -117,14 +117,14 @@ func (e *Event) Replay(now int64, k *Key, out *Outcome) bool {
 const isLink = 1 << 31
 
 // target returns the hash under which a link's answer is stored.
-func (a *answer) target() (hash [16]byte) {
+func (a *keyRecord) target() (hash [16]byte) {
 	binary.LittleEndian.PutUint64(hash[:], a.token)
 	binary.LittleEndian.PutUint64(hash[8:], a.version)
 	return hash
 }
 
-// answerTo returns the answer under this hash, or nil. It follows no links.
-func (e *Event) answerTo(now int64, hash [16]byte) *answer {
+// recordOf returns the answer under this hash, or nil. It follows no links.
+func (e *Event) recordOf(now int64, hash [16]byte) *keyRecord {
 	seq, ok := e.keys.newest(&hash)
 	if !ok {
 		return nil
@@ -138,7 +138,7 @@ func (e *Event) answerTo(now int64, hash [16]byte) *answer {
 // Answered reports whether the event knows the answer to a command with this key, and whether that command was the same.
 // Links do not count.
 func (e *Event) Answered(now int64, k *Key) (known, same bool) {
-	a := e.answerTo(now, k.Hash)
+	a := e.recordOf(now, k.Hash)
 	return a != nil, a != nil && a.key.Print == k.Print
 }
 
@@ -182,7 +182,7 @@ func (e *Event) Remember(now int64, k *Key, out *Outcome) {
 	}
 	t.next++
 	a := t.at(seq)
-	*a = answer{key: *k, at: now, token: out.Token, version: out.Version, expires: out.Expires, number: out.Number, count: out.Count}
+	*a = keyRecord{key: *k, at: now, token: out.Token, version: out.Version, expires: out.Expires, number: out.Number, count: out.Count}
 	e.sum += a.sum(seq)
 	t.reindex(&a.key.Hash, seq)
 	e.due = min(e.due, t.due())

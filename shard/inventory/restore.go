@@ -55,7 +55,7 @@ func (e *Event) readHeader(f *frame.Reader, plans PlanFinder) {
 	e.version = f.U64()
 	e.lastHold, e.lastBooking = f.U32(), f.U32()
 	e.keys.head, e.keys.next = f.U64(), f.U64()
-	if e.seats > seating.MaxSeats || e.era.Base > MaxToken || e.keys.head > e.keys.next || e.keys.next-e.keys.head > e.maxAnswers() {
+	if e.seats > seating.MaxSeats || e.era.Base > MaxToken || e.keys.head > e.keys.next || e.keys.next-e.keys.head > e.maxKeyRecords() {
 		f.Fail("event %q has %d seats, token base %d, keys %d…%d", e.id, e.seats, e.era.Base, e.keys.head, e.keys.next)
 		return
 	}

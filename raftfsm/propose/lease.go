@@ -34,19 +34,19 @@ import (
 //
 // raft.VerifyLeader is no substitute: it counts acknowledgements of heartbeats that were
 // sent before it was called.
-type evidence struct {
+type lease struct {
 	span         time.Duration // how long an entry proves leadership
 	provedAt     atomic.Int64  // when the newest such entry was proposed, boot clock; 0: none
 	ignoreBefore atomic.Int64  // entries proposed before this do not count
 	suspensions  atomic.Int32  // suspends that have not been resumed; above 0 no evidence is valid
 }
 
-func newEvidence(heartbeat time.Duration) *evidence {
-	return &evidence{span: heartbeat * 9 / 10}
+func newLease(heartbeat time.Duration) *lease {
+	return &lease{span: heartbeat * 9 / 10}
 }
 
 // confirm notes that an entry proposed at t has been committed and applied here.
-func (e *evidence) confirm(t time.Duration) {
+func (e *lease) confirm(t time.Duration) {
 	if int64(t) < e.ignoreBefore.Load() {
 		return
 	}
@@ -60,27 +60,27 @@ func (e *evidence) confirm(t time.Duration) {
 
 // suspend makes all evidence invalid until resume has been called as often as suspend. It is
 // called before a leadership transfer, and when the proposer closes or fails.
-func (e *evidence) suspend() { e.suspensions.Add(1) }
+func (e *lease) suspend() { e.suspensions.Add(1) }
 
 // resume ends one suspend. Only entries proposed after now count as evidence.
-func (e *evidence) resume(now time.Duration) {
+func (e *lease) resume(now time.Duration) {
 	e.forget(now)
 	e.suspensions.Add(-1)
 }
 
 // forget drops the evidence of entries that were proposed before now.
-func (e *evidence) forget(now time.Duration) {
+func (e *lease) forget(now time.Duration) {
 	e.ignoreBefore.Store(int64(now))
 	e.provedAt.Store(0)
 }
 
 // valid reports whether state that was read before now may be used for answers.
-func (e *evidence) valid(now time.Duration) bool { return e.isWithin(now, e.span) }
+func (e *lease) valid(now time.Duration) bool { return e.isWithin(now, e.span) }
 
 // fresh returns false when an entry is needed to renew the evidence: after half of its span.
-func (e *evidence) fresh(now time.Duration) bool { return e.isWithin(now, e.span/2) }
+func (e *lease) fresh(now time.Duration) bool { return e.isWithin(now, e.span/2) }
 
-func (e *evidence) isWithin(now, span time.Duration) bool {
+func (e *lease) isWithin(now, span time.Duration) bool {
 	at := time.Duration(e.provedAt.Load())
 	return at != 0 && e.suspensions.Load() == 0 && now < at+span
 }
@@ -103,7 +103,7 @@ func (p *Proposer) lockLeased(term uint64, wait bool) (leasedState, bool) {
 		return leasedState{}, false
 	}
 	boot := p.bootNow()
-	valid, fresh := p.evidence.valid(boot), p.evidence.fresh(boot)
+	valid, fresh := p.lease.valid(boot), p.lease.fresh(boot)
 	if !valid || !p.leads() || p.term() != term || p.fsm.AppliedTerm() != term {
 		p.fsm.UnlockSeats()
 		return leasedState{}, false

@@ -19,7 +19,7 @@ func TestEvidenceOfAMachineThatStoodStill(t *testing.T) {
 		dice := rand.New(rand.NewPCG(seed, 19))
 		c := clocktest.New()
 		c.Since = 10000 * time.Hour // so that the clock can be set back
-		b, e := clock.NewBoot(c), newEvidence(time.Second)
+		b, e := clock.NewBoot(c), newLease(time.Second)
 		var real, proposed time.Duration // real is the true time
 		for range steps {
 			switch dice.IntN(4) {

@@ -8,17 +8,17 @@ import (
 
 // sought marks seats that callers of an EarlyCheck claim at the moment, so that the others of a crowd need not propose claims of the same
 // seats. It is a hint and decides nothing: seats of different events may share a mark, and a mark may be removed too early.
-type sought [1 << 10]atomic.Uint64
+type wanted [1 << 10]atomic.Uint64
 
 // Marks are the marks that one caller has set. The zero value has none.
 type Marks struct {
-	in   *sought
+	in   *wanted
 	bits []uint32
 }
 
 // set marks the seats of a claim that the caller is about to propose. If one has a mark already, it sets none and returns false:
 // another claim is probably first, and is decided soon. The caller must clear the marks after its claim has been decided.
-func (m *Marks) set(in *sought, cmd *command.Envelope) bool {
+func (m *Marks) set(in *wanted, cmd *command.Envelope) bool {
 	before := len(m.bits)
 	m.in = in
 	for i := range cmd.ClaimedItems() {
