@@ -13,6 +13,7 @@ build() {
 # released checks that what users built on a release keeps working, and upgrades a cluster of each release.
 released() {
 	go_test_slow ./proptest/released
+	go_test_slow ./cmd/usher -run '^TestReleasedData$'
 	go_test_slow ./proptest/cluster -run '^TestCluster(RollingUpgrade|HalfUpgraded)$'
 }
 

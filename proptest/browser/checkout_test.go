@@ -15,6 +15,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
 )
 
@@ -23,7 +24,7 @@ import (
 // the rest. USHER_SHOTS names a directory for pictures of the page.
 func TestBrowserCheckout(t *testing.T) {
 	path := findBrowser(t)
-	bank := &slowProvider{Sandbox: payment.NewSandbox(0), clock: newPageClock()}
+	bank := &slowProvider{Sandbox: payment.NewSandbox(0), clock: enginetest.NewRunningClock()}
 	s := openStadium(t, engine.Config{Payments: map[string]payment.Provider{"sandbox": bank}, PaymentGrace: 2 * time.Second, Clock: bank.clock})
 	s.sellEarlierNight()
 	p := openPage(t, path, s)
@@ -69,7 +70,7 @@ func (s *stadium) sellEarlierNight() {
 // slowProvider is a sandbox whose results the test decides.
 type slowProvider struct {
 	*payment.Sandbox
-	clock  *pageClock
+	clock  *enginetest.Clock
 	mu     sync.Mutex
 	answer providerAnswer
 }
@@ -185,7 +186,7 @@ func paysTooLate(p *browserPage, b *slowProvider) {
 	b.setAnswer(answerUndecided)
 	p.press("book")
 	p.phase("paying")
-	b.clock.pass(10 * time.Minute) // the hold lasts eight
+	b.clock.Advance(10 * time.Minute) // the hold lasts eight
 	p.phase("late")
 	p.notice("checking the payment")
 	p.shot("checkout-late")

@@ -14,11 +14,12 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/enginetest"
 )
 
 // TestElements uses the web components as a shop's page does: it sets them up, changes and removes them, and listens.
 func TestElements(t *testing.T) {
-	clock := newPageClock()
+	clock := enginetest.NewRunningClock()
 	p := openOwnPage(t, engine.Config{Clock: clock})
 	for _, step := range []struct {
 		name string
@@ -240,13 +241,13 @@ func saysWhatIsWrong(p *ownPage) {
 	p.ready()
 }
 
-func reportsExpiry(p *ownPage, clock *pageClock) {
+func reportsExpiry(p *ownPage, clock *enginetest.Clock) {
 	p.show(p.newEvent(""), "seat-map", "checkout")
 	p.ready()
 	p.clickSeat(3)
 	p.press("hold")
 	p.phase("held")
-	clock.pass(9 * time.Minute)
+	clock.Advance(9 * time.Minute)
 	p.phase("choosing")
 	p.want(`[details('expire').map((hold) => [hold.status, hold.seat_ids]), details('release')]`, `[[["expired",["A-4"]]],[]]`)
 }

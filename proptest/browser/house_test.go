@@ -9,9 +9,9 @@ import (
 	"net"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/proptest/process"
 	"github.com/usherhq/usher/transport"
 	"github.com/usherhq/usher/transport/charts/sample"
@@ -28,38 +28,39 @@ type stadium struct {
 
 func openStadium(t *testing.T, cfg engine.Config) *stadium {
 	t.Helper()
-	cfg.Dir = t.TempDir()
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	e, err := engine.Open(ctx, cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
+	e := enginetest.OpenOnDisk(t, enginetest.WithConfig(cfg))
+	addr := serve(t, transport.Config{Engine: transport.View(e)}, listen(t))
+	s := &stadium{t: t, url: "http://" + addr, engine: e}
+	s.must("PUT", "/v1/charts/metalist", "text/csv", sample.Metalist, 201)
+	a := s.must("POST", "/v1/events", "application/json", []byte(`{"venue_id":"metalist","event_date":"2030-05-01","show_time":"19:30","chart_id":"metalist"}`), 201)
+	s.event = a["event_id"].(string)
+	return s
+}
+
+func listen(t *testing.T) net.Listener {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	srv, err := transport.New(transport.Config{Engine: transport.View(e)})
+	return ln
+}
+
+// serve runs a server until the test ends, and returns its host and port.
+func serve(t *testing.T, cfg transport.Config, ln net.Listener) string {
+	srv, err := transport.New(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
-	serving, stop := context.WithCancel(context.Background())
+	ctx, stop := context.WithCancel(context.Background()) // t.Context would end before the browser does
 	done := make(chan error, 1)
-	go func() { done <- srv.Serve(serving, ln, nil) }()
+	go func() { done <- srv.Serve(ctx, ln, nil) }()
 	t.Cleanup(func() {
 		stop()
 		if err := <-done; err != nil {
 			t.Errorf("serve: %v", err)
 		}
-		if err := e.Close(); err != nil {
-			t.Errorf("close: %v", err)
-		}
 	})
-	s := &stadium{t: t, url: "http://" + ln.Addr().String(), engine: e}
-	s.must("PUT", "/v1/charts/metalist", "text/csv", sample.Metalist, 201)
-	a := s.must("POST", "/v1/events", "application/json", []byte(`{"venue_id":"metalist","event_date":"2030-05-01","show_time":"19:30","chart_id":"metalist"}`), 201)
-	s.event = a["event_id"].(string)
-	return s
+	return ln.Addr().String()
 }
 
 var claimKeys atomic.Int64 // number of keys used so far

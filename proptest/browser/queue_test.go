@@ -13,6 +13,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/proptest/process"
 )
 
@@ -24,7 +25,7 @@ const browserRivals = 30
 // directory for pictures.
 func TestBrowserQueue(t *testing.T) {
 	path := findBrowser(t)
-	clock := newPageClock()
+	clock := enginetest.NewRunningClock()
 	s := openFieldWith(t, engine.Config{Clock: clock})
 	q := &browserQueue{browserPage: openPage(t, path, s)}
 	q.until(`$('#curtain').hidden`)
@@ -36,7 +37,7 @@ func TestBrowserQueue(t *testing.T) {
 
 	q.waitsInTheLobby()
 	q.room(`{"state":"paused","reason":"The doors stay shut for a moment."}`)
-	clock.pass(9 * time.Minute)
+	clock.Advance(9 * time.Minute)
 	q.isDrawn()
 	q.queuesAgain()
 	q.room(`{"state":"open"}`)

@@ -3,13 +3,11 @@
 package browser
 
 import (
-	"context"
 	"crypto/sha256"
 	"crypto/tls"
 	"encoding/base64"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -55,10 +53,7 @@ func TestShopOfAnotherOrigin(t *testing.T) {
 
 	pair := httptest.NewTLSServer(http.NotFoundHandler()) // has a certificate for 127.0.0.1
 	pair.Close()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := listen(t)
 	usher := "https://" + l.Addr().String()
 	shop := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/token" {
@@ -69,21 +64,9 @@ func TestShopOfAnotherOrigin(t *testing.T) {
 		_, _ = fmt.Fprintf(w, shopPage, usher)
 	}))
 	t.Cleanup(shop.Close)
-	srv, err := transport.New(transport.Config{
+	serve(t, transport.Config{
 		Engine: transport.View(s.engine), Page: web.Handler(), AllowedOrigins: []string{shop.URL}, TLS: &tls.Config{Certificates: pair.TLS.Certificates},
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	ctx, stop := context.WithCancel(context.Background())
-	ended := make(chan error, 1)
-	go func() { ended <- srv.Serve(ctx, l, nil) }()
-	t.Cleanup(func() {
-		stop()
-		if err := <-ended; err != nil {
-			t.Error(err)
-		}
-	})
+	}, l)
 
 	sum := sha256.Sum256(pair.Certificate().RawSubjectPublicKeyInfo)
 	p := newPage(t, path, s, chromedp.Flag("ignore-certificate-errors-spki-list", base64.StdEncoding.EncodeToString(sum[:])))

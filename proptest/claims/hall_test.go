@@ -5,6 +5,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/pricing"
 )
 
@@ -50,18 +51,13 @@ func category(seat int) string {
 }
 
 func hall() *chart.Chart {
-	stalls := chart.Section{Name: "stalls"}
-	for n := range seats {
-		if n%perRow == 0 {
-			stalls.Rows = append(stalls.Rows, chart.Row{Name: seatID(n)[:1]})
-		}
-		row, x, y := &stalls.Rows[n/perRow], float64(n%perRow), float64(n/perRow)
-		row.Seats = append(row.Seats, chart.Seat{SeatID: seatID(n), Number: seatID(n)[2:], Category: category(n), X: &x, Y: &y})
-	}
-	return &chart.Chart{
-		Categories: []chart.Category{{Name: "front"}, {Name: "rear"}, {Name: pit}}, Sections: []chart.Section{stalls},
+	return enginetest.Chart(enginetest.Layout{
+		Seats: seats, PerRow: perRow,
+		Seat: func(n int, s *chart.Seat) {
+			s.Category, s.X, s.Y = category(n), new(float64(n%perRow)), new(float64(n/perRow))
+		},
 		Areas: []chart.Area{{AreaID: pit, Name: "Pit", Category: pit, Capacity: pitPlaces, X: new(4.0), Y: new(6.0)}},
-	}
+	})
 }
 
 // settings are what can change about an event. A zero value turns a feature off.

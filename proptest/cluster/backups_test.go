@@ -13,12 +13,12 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/proptest/process"
-	"github.com/usherhq/usher/raftfsm/clock"
+	"github.com/usherhq/usher/raftfsm/testkit"
 	"github.com/usherhq/usher/transport"
 )
 
@@ -108,34 +108,25 @@ func (b *backups) verify() {
 	if out, err := c.Usher("restore", "--file", file, "--data", dir); err != nil {
 		c.T.Fatalf("%v: %s", err, out)
 	}
-	b.serve(dir, func(n *process.Node, clock aheadClock) {
+	b.serve(dir, func(n *process.Node, clock *enginetest.Clock) {
 		x := &census{c: c, l: b.l, node: n, stakes: b.stakes(), open: b.l.history.open(), checkStatus: b.checkStatus}
-		clock.pass(25 * time.Second) // the home group gives up after 15 s, the others ask after 20 s
+		clock.Advance(25 * time.Second) // the home group gives up after 15 s, the others ask after 20 s
 		c.Eventually(x.take)
 		if err := x.close(); err != nil {
 			c.T.Error(err)
 		}
 		c.Eventually(x.take)
 	})
-	if out, err := c.Usher("check", "--data", dir, "--json"); err != nil || !strings.HasPrefix(out, `{"ok":true`) {
-		c.T.Errorf("%v: %.2000s", err, out)
-	}
+	c.Check(&process.Node{Dir: dir})
 }
 
 // serve runs an engine on a directory in this process, with a clock that the test can advance.
-func (b *backups) serve(dir string, do func(*process.Node, aheadClock)) {
+func (b *backups) serve(dir string, do func(*process.Node, *enginetest.Clock)) {
 	t := b.c.T
 	t.Helper()
-	clock := aheadClock{clock.System(), new(atomic.Int64)}
-	e, err := engine.Open(t.Context(), engine.Config{Dir: dir, Clock: clock})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() {
-		if err := e.Close(); err != nil {
-			t.Errorf("closing what was restored: %v", err)
-		}
-	}()
+	clock := enginetest.NewRunningClock()
+	e := enginetest.OpenOnDisk(t, enginetest.WithConfig(engine.Config{Dir: dir, Clock: clock}))
+	defer testkit.Close(t, e) // before the directory is checked
 	srv, err := transport.New(transport.Config{Engine: transport.View(e)})
 	if err != nil {
 		t.Error(err)
@@ -172,20 +163,4 @@ func (b *backups) checkStatus(s *stake, status string) error {
 		return fmt.Errorf("it is %s in a backup that was begun at %v", status, b.at)
 	}
 	return nil
-}
-
-// aheadClock is the machine's clock plus the time that the test adds.
-type aheadClock struct {
-	engine.Clock
-	ahead *atomic.Int64
-}
-
-func (c aheadClock) pass(d time.Duration)     { c.ahead.Add(int64(d)) }
-func (c aheadClock) plus() time.Duration      { return time.Duration(c.ahead.Load()) }
-func (c aheadClock) Monotonic() time.Duration { return c.Clock.Monotonic() + c.plus() }
-func (c aheadClock) Wall() time.Time          { return c.Clock.Wall().Add(c.plus()) }
-
-func (c aheadClock) Boot() (string, time.Duration) {
-	id, d := c.Clock.Boot()
-	return id, d + c.plus()
 }

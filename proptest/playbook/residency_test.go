@@ -37,7 +37,7 @@ func TestPlaybookResidency(t *testing.T) {
 	}
 
 	// A lease lasts a minute. Half of the holders renew after 45 seconds, the others do not.
-	s.clock.pass(45 * time.Second)
+	s.clock.Advance(45 * time.Second)
 	keen, slow := fans.holds[:50], fans.holds[50:]
 	for _, h := range keen {
 		_, err := s.engine.Extend(s.ctx, engine.ExtendRequest{HoldID: h.HoldID, FencingTokens: tokens(h), TTL: time.Minute})
@@ -46,7 +46,7 @@ func TestPlaybookResidency(t *testing.T) {
 	for _, h := range slow {
 		s.books.remove(h) // from now on others may get the seats
 	}
-	s.clock.pass(20 * time.Second)
+	s.clock.Advance(20 * time.Second)
 
 	// The next buyers get the seats of the slow holders, on all three nights.
 	next := s.letBuy(buyers{name: "next", count: 50, wants: func(i int) engine.HoldRequest {

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/proptest/process"
 	"github.com/usherhq/usher/transport/charts"
 	"github.com/usherhq/usher/transport/charts/sample"
@@ -22,7 +22,7 @@ type stage struct {
 	t      *testing.T
 	ctx    context.Context
 	engine *engine.Engine
-	clock  *stageClock
+	clock  *enginetest.Clock // stands still, so nothing depends on the machine's speed; only the heat uses real time
 	books  *books
 	house  *chart.Index // of the story's chart
 	shows  []string
@@ -32,20 +32,9 @@ type stage struct {
 func openStage(t *testing.T, cfg engine.Config, chartID string, c *chart.Chart) *stage {
 	t.Helper()
 	t.Parallel()
-	s := &stage{t: t, clock: newStageClock(), books: newBooks()}
-	var cancel context.CancelFunc
-	s.ctx, cancel = context.WithTimeout(context.Background(), 3*time.Minute)
-	t.Cleanup(cancel)
-	cfg.Dir, cfg.Clock = t.TempDir(), s.clock
-	var err error
-	if s.engine, err = engine.Open(s.ctx, cfg); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := s.engine.Close(); err != nil {
-			t.Errorf("close: %v", err)
-		}
-	})
+	s := &stage{t: t, ctx: t.Context(), clock: enginetest.NewClock(time.Date(2027, 4, 1, 9, 0, 0, 0, time.UTC)), books: newBooks()}
+	s.clock.Advance(time.Minute) // at monotonic time 0, the router would read the heat for every claim
+	s.engine = enginetest.Open(t, enginetest.WithConfig(cfg), enginetest.WithClock(s.clock))
 	if _, _, err := s.engine.PutChart(s.ctx, chartID, c); err != nil {
 		t.Fatal(err)
 	}
@@ -98,14 +87,14 @@ func (s *stage) category(seat string) string {
 }
 
 // awaitHeat waits until the heat counts this many lost seats of an event. Then it advances
-// the clock a little, so that the router looks at the heat again.
+// the clock a little, so that the router reads the heat again.
 func (s *stage) awaitHeat(event string, lost float64) {
 	s.t.Helper()
 	s.eventually("the heat of "+event, func() bool {
 		r, err := s.engine.Heat(s.ctx, event, 0)
 		return err == nil && r.Lost >= lost
 	})
-	s.clock.pass(2 * time.Second)
+	s.clock.Advance(2 * time.Second)
 }
 
 func (s *stage) eventually(what string, ok func() bool) {
@@ -187,21 +176,3 @@ func (s *stage) checkRouting(r *engine.Routing, pattern engine.Mode, because ...
 		}
 	}
 }
-
-// stageClock is the clock of the story's engine. It stands still unless the story advances it,
-// so that nothing depends on the machine's speed. Only the heat uses real time, and the
-// router looks at the heat when the story's clock has advanced.
-type stageClock struct{ now atomic.Int64 }
-
-var stageBegan = time.Date(2027, 4, 1, 9, 0, 0, 0, time.UTC)
-
-func newStageClock() *stageClock {
-	c := new(stageClock)
-	c.pass(time.Minute)
-	return c
-}
-
-func (c *stageClock) pass(d time.Duration)          { c.now.Add(int64(d)) }
-func (c *stageClock) Monotonic() time.Duration      { return time.Duration(c.now.Load()) }
-func (c *stageClock) Wall() time.Time               { return stageBegan.Add(c.Monotonic()) }
-func (c *stageClock) Boot() (string, time.Duration) { return "boot", time.Hour + c.Monotonic() }
