@@ -50,8 +50,8 @@ var (
 	// uncheckedPath matches dependencies, bundles, data written by released versions, and this file.
 	uncheckedPath = regexp.MustCompile(`(^|/)(\.git|node_modules|dist|altcha|testdata/(released|fuzz)|LICENSE|docs/words_test\.go)$`)
 
-	// notProse matches code spans without spaces, link targets and HTML anchors, which may quote a released name.
-	notProse = regexp.MustCompile("`[^`\\s]+`" + `|\]\([^)\s]+\)|<a id="[^"]*">`)
+	// notProse matches code spans without spaces, link targets, HTML anchors and states in diagrams, which may quote a released name.
+	notProse = regexp.MustCompile("`[^`\\s]+`" + `|\]\([^)\s]+\)|<a id="[^"]*">|\w+ --> \w+`)
 
 	// lineBreak matches the end of a line with the next line's comment marker, so that wrapped phrases are found.
 	lineBreak = `(?: |\n[ \t]*(?://|#|\*)?[ \t]*)`

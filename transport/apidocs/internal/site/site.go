@@ -38,6 +38,7 @@ type page struct {
 	URL      string // /docs/api/events
 	Title    string
 	Short    string     // the title in the navigation, as the index names the page
+	Nested   bool       // whether the navigation shows it below the README of its directory
 	Headings []*heading // without the title
 	Body     template.HTML
 	listed   []listed // what it links to, if it is an index
@@ -139,6 +140,13 @@ type view struct {
 	Aliases       []alias
 }
 
+// Expands reports whether the navigation starts with the group open. That is the page's own group, or the first one for a
+// page that is in none, so that all groups fit on the screen.
+func (v view) Expands(g *group) bool {
+	own := slices.IndexFunc(v.Groups, func(g *group) bool { return slices.Contains(g.Pages, v.Page) })
+	return g == v.Groups[max(own, 0)]
+}
+
 func (s *Site) html(v view) []byte {
 	var out bytes.Buffer
 	if err := layout.ExecuteTemplate(&out, "page.html", v); err != nil {
@@ -186,8 +194,9 @@ func navigation(pages map[string]*page) []*group {
 			continue
 		}
 		for _, inner := range p.listed {
-			if strings.HasPrefix(inner.url, p.URL) {
-				add(l.group, pages[inner.url], inner.text)
+			if below := pages[inner.url]; below != nil && below != p && strings.HasPrefix(inner.url, p.URL) {
+				below.Nested = true
+				add(l.group, below, inner.text)
 			}
 		}
 	}

@@ -104,14 +104,14 @@ func TestPage(t *testing.T) {
 		`<span class="method POST">POST</span> <code>/v1/things/{id}</code>`,
 		`<a href="/docs/#a-b">`, `<a href="` + repository + `x.go">`, `<a href="https://example.com">`,
 		`aria-label="Path">/v1/things/7?a=b</textarea>`, `{&#34;a&#34;: &#34;&lt;b&gt;&#34;}</textarea>`, `<input name="Idempotency-Key" value=""`, `<input name="X-Test" value="yes"`,
-		`<section class="call" aria-labelledby="make-a-thing">`, `<a href="/docs/api/things" aria-current="page">Things</a>`,
+		`<details open>`, `<li class="nested"><a href="/docs/api/things"`, `<section class="call" aria-labelledby="make-a-thing">`, `<a href="/docs/api/things" aria-current="page">Things</a>`,
 	} {
 		if !strings.Contains(page, part) {
 			t.Errorf("the page lacks %s:\n%s", part, page)
 		}
 	}
 	var order []string
-	for _, m := range regexp.MustCompile(`<li><a href="([^"]+)"`).FindAllStringSubmatch(page, -1) {
+	for _, m := range regexp.MustCompile(`<li(?: class="nested")?><a href="([^"]+)"`).FindAllStringSubmatch(page, -1) {
 		order = append(order, m[1])
 	}
 	if got := strings.Join(order, " "); got != "/docs/api/ /docs/api/things /docs/api/more" {
