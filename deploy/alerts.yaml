@@ -1,5 +1,5 @@
-# Alerts for Prometheus: name this file under rule_files. What to do about each is in
-# docs/operations/monitoring.md. A job's targets are taken for the nodes of one cluster.
+# Prometheus alerts: list this file under rule_files. docs/operations/monitoring.md says what to do about each alert.
+# The targets of one job are assumed to be the nodes of one cluster.
 groups:
   - name: usher
     rules:
@@ -7,23 +7,23 @@ groups:
         expr: count by (job) (usher_group_term{group="0"}) < on (job) max by (job) (usher_group_voters_wanted) or absent(usher_group_term{group="0"})
         for: 5m
         annotations:
-          summary: Fewer nodes answer than vote in a group.
+          summary: Fewer nodes are reachable than a group has voters.
       - alert: UsherNodeNotReady
         expr: usher_ready == 0
         for: 10m
         annotations:
-          summary: "{{ $labels.instance }} does not get ready. Its /readyz says why."
+          summary: '{{ $labels.instance }} is not becoming ready. Its /readyz says why.'
       - alert: UsherNoLeader
         expr: sum by (job, group) (usher_group_leader) < 1
         for: 10s
         annotations:
-          summary: Group {{ $labels.group }} has no leader. Nothing of its events can be sold.
+          summary: Group {{ $labels.group }} has no leader. Nothing can be sold for its events.
       - alert: UsherReplicaWrong
         expr: increase(usher_checksum_comparisons_total{result=~"diverged|split"}[1h]) > 0 or usher_group_halted > 0
         annotations:
-          summary: A replica of group {{ $labels.group }} had a wrong state, or an entry that it could not apply.
-      # Leaders compare, and only a group that has changed: without an entry there is nothing to miss. A node
-      # alone has nobody to compare with.
+          summary: A replica of group {{ $labels.group }} has diverged, or could not apply a log entry.
+      # A leader compares replicas only after the group has changed, since they cannot diverge without a new entry. A
+      # standalone node has no replicas to compare.
       - alert: UsherReplicasNotCompared
         expr: >-
           sum by (job, group) (increase(usher_checksum_comparisons_total{result="equal"}[1h])) == 0
@@ -31,59 +31,59 @@ groups:
           and max by (job, group) (usher_group_voters) > 1
         for: 15m
         annotations:
-          summary: Group {{ $labels.group }} changes, and nobody has compared its replicas for an hour.
+          summary: Group {{ $labels.group }} is taking writes, but its replicas have not been compared for an hour.
       - alert: UsherReplicaBehind
         expr: usher_group_apply_lag_entries > 1000
         for: 1m
         annotations:
-          summary: "{{ $labels.instance }} does not keep up with group {{ $labels.group }}: its maps are old."
-      # Restarting all nodes in turn changes a group's leader up to four times.
+          summary: '{{ $labels.instance }} is lagging in group {{ $labels.group }}, so its seat maps are stale.'
+      # A rolling restart changes a group's leader up to four times.
       - alert: UsherLeadersDoNotLast
         expr: increase(usher_leader_changes_total[10m]) > 5
         annotations:
-          summary: "Group {{ $labels.group }} changes its leader again and again: a slow disk, a busy machine, a bad network."
+          summary: 'Leadership of group {{ $labels.group }} is flapping. Check for a slow disk, an overloaded machine or a bad network.'
       - alert: UsherVoterMissing
         expr: usher_group_voters < usher_group_voters_wanted
         for: 15m
         annotations:
-          summary: Group {{ $labels.group }} has {{ $value }} voters, which is too few to lose one.
+          summary: Group {{ $labels.group }} has {{ $value }} voters, too few to tolerate a failure.
       - alert: UsherSnapshotsSent
         expr: increase(usher_snapshot_installs_total[10m]) > 3
         annotations:
-          summary: "{{ $labels.instance }} falls behind in group {{ $labels.group }} again and again."
+          summary: '{{ $labels.instance }} repeatedly falls behind in group {{ $labels.group }}.'
       - alert: UsherDiskSlow
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(usher_log_store_seconds_bucket[5m]))) > 0.1
         for: 5m
         annotations:
-          summary: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to write to its log. At 10 s it stops."
+          summary: 'Log writes on {{ $labels.instance }} take {{ $value | humanizeDuration }}. The node halts at 10 s.'
       - alert: UsherDiskFull
         expr: usher_data_short > 0
         annotations:
-          summary: The disk of {{ $labels.instance }} is full, or nearly.
+          summary: The disk of {{ $labels.instance }} is full or nearly full.
       - alert: UsherWritesFail
         expr: rate(usher_log_entry_failures_total[5m]) > 0 or rate(usher_outcomes_unknown_total[5m]) > 0
         for: 10m
         annotations:
-          summary: Writes of {{ $labels.instance }} fail, or nobody can tell whether they did.
+          summary: Writes on {{ $labels.instance }} are failing or have an unknown outcome.
       - alert: UsherHTTPSCertificateEnds
         expr: usher_https_certificate_end_seconds - time() < 14 * 86400
         annotations:
-          summary: "The HTTPS certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}, or there is none."
+          summary: 'The HTTPS certificate of {{ $labels.instance }} is missing, or expires in {{ $value | humanizeDuration }}.'
       - alert: UsherCertificateEnds
         expr: usher_peer_certificate_end_seconds - time() < 14 * 86400
         annotations:
-          summary: "The certificate of {{ $labels.instance }} for other nodes ends in {{ $value | humanizeDuration }}."
+          summary: 'The peer certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.'
       - alert: UsherRequestsFail
         expr: >-
           sum by (job) (rate(usher_http_request_duration_seconds_count{code="5xx"}[5m]))
           > 0.01 * sum by (job) (rate(usher_http_request_duration_seconds_count[5m]))
         for: 5m
         annotations:
-          summary: More than 1 % of requests are answered with an error of the server's.
+          summary: More than 1 % of requests fail with a server error.
       - alert: UsherCheckoutAlarm
         expr: increase(usher_checkout_alarms_total[1h]) > 0
         annotations:
-          summary: Money and seats may not agree. The log of {{ $labels.instance }} says of which hold.
+          summary: Payments and bookings may be inconsistent. The log of {{ $labels.instance }} names the hold.
       - alert: UsherCheckoutOld
         expr: usher_checkout_oldest_seconds > 900
         annotations:
@@ -91,29 +91,29 @@ groups:
       - alert: UsherRefundsFailed
         expr: usher_refunds_failed > 0
         annotations:
-          summary: Buyers have not got their money back. usher payments open lists {{ $value }} refunds that failed.
+          summary: '{{ $value }} refunds have failed. usher payments open lists them.'
       - alert: UsherPaymentsFail
         expr: >-
           sum by (job) (rate(usher_payment_calls_total{outcome="failed"}[5m]))
           > 0.1 * sum by (job) (rate(usher_payment_calls_total[5m]))
         for: 1m
         annotations:
-          summary: A payment provider does not answer.
+          summary: A payment provider is not responding.
       - alert: UsherPaymentsSlow
         expr: histogram_quantile(0.95, sum by (job, le) (rate(usher_payment_call_seconds_bucket{call="authorize"}[5m]))) > 5
         for: 1m
         annotations:
-          summary: A payment provider takes {{ $value | humanizeDuration }} to reserve money.
+          summary: A payment provider takes {{ $value | humanizeDuration }} to authorize payments.
       - alert: UsherShopNotTold
         expr: sum by (job, hook) (usher_hook_lag) > 0
         for: 15m
         annotations:
-          summary: The webhook {{ $labels.hook }} lacks {{ $value }} changes of bookings.
+          summary: The webhook {{ $labels.hook }} is {{ $value }} booking changes behind.
       - alert: UsherHookGone
         expr: increase(usher_hook_deliveries_total{result="gone"}[1h]) > 0
         annotations:
-          summary: The receiver of the webhook {{ $labels.hook }} says that it is gone.
+          summary: The receiver of the webhook {{ $labels.hook }} responded with 410 Gone.
       - alert: UsherMessagesSetAside
         expr: sum by (job, hook) (usher_hook_set_aside) > 0
         annotations:
-          summary: The receiver of the webhook {{ $labels.hook }} refuses {{ $value }} messages, which wait for people.
+          summary: The webhook {{ $labels.hook }} has {{ $value }} dead-lettered messages that need an operator.

@@ -1,20 +1,19 @@
-# A cluster of three nodes on one machine, to see how it behaves; reachable from this machine
-# only. From the repository's root:
+# A three-node cluster on one machine, for experiments. It is reachable only from this machine. From the repository's
+# root:
 #
 #   docker compose -f deploy/compose.yaml up --build
 #
-# Any node answers: http://127.0.0.1:8081, :8082 and :8083; operations on :9091, :9092, :9093.
-# Kill one, and the others go on:
+# Any node serves the API: http://127.0.0.1:8081, :8082 and :8083; operations on :9091, :9092, :9093. Kill one, and the
+# others keep running:
 #
 #   docker compose -f deploy/compose.yaml kill usher-1
 #
-# Once there are keys, the published ports for operations want an admin's. Commands in a container
-# need none:
+# Once keys exist, the published operations ports require an admin key. Commands run inside a container do not:
 #
 #   docker compose -f deploy/compose.yaml exec usher-1 /usher key create --name ops --role admin
 #
-# Two services that run once make a CA and the nodes' certificates, and keep what is good.
-# All nodes see one folder of keys here. On machines of their own each gets its own key.
+# Two one-off services create a CA and the nodes' certificates, keeping any that are still valid. Here all nodes share
+# one key directory. On separate machines, give each node only its own key.
 name: usher
 
 x-base: &base
@@ -44,7 +43,7 @@ x-node: &node
   ulimits:
     nofile: 131072
   stop_grace_period: 60s
-  # A node that stops because of damage stays down after some tries: look at its log.
+  # A node that stops because of corrupt data stays down after a few restarts: check its log.
   restart: "on-failure:5"
 
 services:

@@ -1,5 +1,5 @@
-# A volume for usher-0 and a pod that restores a backup into it, while no node runs: see "Restore a
-# backup into a cluster" in docs/operations/backup.md. The backup comes by kubectl attach.
+# A volume for usher-0 and a pod that restores a backup into it, while no node is running: see "Restore a backup into a
+# cluster" in docs/operations/backup.md. The backup is piped in with kubectl attach.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

@@ -291,7 +291,7 @@ func TestFailedNodeTellsItsCallers(t *testing.T) {
 	case <-time.After(time.Minute):
 		t.Fatal("the claim is not in the log")
 	}
-	disk := errors.New("the disk hangs")
+	disk := errors.New("the disk is stalled")
 	c.nodes[0].fail(disk)
 	for _, want := range []outcome.Outcome{outcome.Unknown, outcome.NotApplied} {
 		select {

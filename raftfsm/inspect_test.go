@@ -240,7 +240,7 @@ func TestInspectRefuses(t *testing.T) {
 	t.Parallel()
 	ctx := context.Background()
 	missing := filepath.Join(t.TempDir(), "nothing")
-	if _, err := inspect.Folders(ctx, missing); err == nil || !strings.Contains(err.Error(), "no data folder") {
+	if _, err := inspect.Folders(ctx, missing); err == nil || !strings.Contains(err.Error(), "not a data directory") {
 		t.Errorf("a missing folder: %v", err)
 	}
 	if _, err := os.Stat(missing); !errors.Is(err, os.ErrNotExist) {

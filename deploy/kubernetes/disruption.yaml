@@ -1,4 +1,4 @@
-# Nodes of Kubernetes are drained one at a time: two of three voters have to stay.
+# Drain Kubernetes nodes one at a time, because two of the three voters must stay up.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

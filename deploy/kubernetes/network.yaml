@@ -1,7 +1,6 @@
-# Who may connect to the nodes, where the cluster's network enforces policies. The operations
-# listener is in no rule: it is on the pod's own loopback, where kubectl exec and
-# kubectl port-forward reach it. Probes come from the machine that the pod is on, which no policy
-# shuts out.
+# Controls who may connect to the nodes, if the cluster's network enforces policies. The operations listener needs no
+# rule: it is on the pod's loopback, where kubectl exec and kubectl port-forward reach it. Probes come from the pod's
+# host, which no policy blocks.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -20,14 +19,13 @@ spec:
         - podSelector:
             matchLabels:
               app.kubernetes.io/name: usher
-    # Figures without names. Prometheus may be in any namespace.
+    # Metrics contain no names. Prometheus may be in any namespace.
     - ports:
         - port: ops
       from:
         - namespaceSelector: {}
-    # Everybody, as the proxy that authenticates callers may stand outside of the cluster. Does it stand
-    # inside, name it here, for one with
-    #   from:
+    # Open to all, because the authenticating proxy may be outside the cluster. If it is inside, name it here, for
+    # example with from:
     #     - namespaceSelector:
     #         matchLabels:
     #           kubernetes.io/metadata.name: ingress-nginx

@@ -1,5 +1,5 @@
-# Between nodes: gives each pod a name of its own, usher-0.usher-peers and so on, also while
-# it is not ready, as it has to find the others in order to become so.
+# For peers: gives each pod its own name, usher-0.usher-peers and so on. This includes pods that are not ready, because
+# a node must find the others to become ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -16,8 +16,8 @@ spec:
       port: 7000
       targetPort: peers
 ---
-# For callers: any node that is ready. With --trust-callers each may act for any holder, so let
-# only what authenticates reach it: network.yaml has the place.
+# For clients: any ready node. With --trust-callers any caller may act for any holder, so allow only an authenticating
+# proxy to reach it. See network.yaml.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,6 +1,6 @@
-# Three nodes of Usher. A pod's name is its node's id, and its volume is the node: whoever
-# deletes the claim has thrown the node away, and with an empty one it comes back as another
-# member of the cluster, usher-0 as usher-0.2. How to install it: deploy/README.md.
+# A three-node Usher cluster. A pod's name is its node id, and its volume holds the node's identity. Deleting the claim
+# destroys the node: with an empty volume it rejoins as a new member, usher-0 as usher-0.2. See deploy/README.md for
+# installation.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -10,11 +10,10 @@ metadata:
 spec:
   serviceName: usher-peers
   replicas: 3
-  # All at once: a node alone waits for the others and is not ready, so the second would
-  # never be started.
+  # Start all pods at once. A lone node is not ready until the others are up, so the second pod would never be started.
   podManagementPolicy: Parallel
-  # An update takes one pod after the other, each when the one before has been ready for a while. A pod is
-  # ready once it has caught up and has its votes. See that all are ready before you begin one.
+  # An update replaces pods one at a time, each after the previous one has been ready for a while. A pod is ready once
+  # it has caught up and is a voter. Check that all pods are ready before you start an update.
   updateStrategy:
     type: RollingUpdate
   minReadySeconds: 10
@@ -30,9 +29,9 @@ spec:
         app.kubernetes.io/name: usher
     spec:
       automountServiceAccountToken: false
-      # A Service named usher would bring variables that begin as our own do.
+      # A Service named usher would inject variables with the same prefix as Usher's settings.
       enableServiceLinks: false
-      # Leadership is handed over and requests under way are answered first.
+      # Allows time to transfer leadership and finish in-flight requests.
       terminationGracePeriodSeconds: 60
       affinity:
         podAntiAffinity:
@@ -58,16 +57,16 @@ spec:
           type: RuntimeDefault
       containers:
         - name: usher
-          # Yours: built with deploy/Containerfile and pushed to where the cluster pulls from.
+          # Your image, built with deploy/Containerfile and pushed to a registry that the cluster can pull from.
           image: registry.example/usher:latest
           args:
             - serve
-            # Below the mount: that folder itself is root's, and the node makes its own 0700.
+            # A subdirectory, because the mount point belongs to root and the node sets its directory to mode 0700.
             - --data=/data/usher
             - --listen=:8080
             - --trust-callers
-            # For probes and Prometheus. Backups and the cluster are on 127.0.0.1:9090 of the pod:
-            # kubectl exec usher-0 -- /usher cluster status
+            # For probes and Prometheus. Backups and cluster operations are on the pod's 127.0.0.1:9090: kubectl exec
+            # usher-0 -- /usher cluster status
             - --monitor-listen=:9091
             - --raft-listen=:7000
             - --bootstrap-expect=3
@@ -86,7 +85,7 @@ spec:
               value: /certs/$(USHER_NODE_ID).pem
             - name: USHER_PEER_KEY
               value: /certs/$(USHER_NODE_ID)-key.pem
-            # Below the limit: what is not the heap needs room as well.
+            # Below the container limit, to leave room for non-heap memory.
             - name: GOMEMLIMIT
               value: 3GiB
           ports:
@@ -96,7 +95,7 @@ spec:
               containerPort: 9091
             - name: peers
               containerPort: 7000
-          # A start reads the snapshot and the log: minutes, if there is much of them.
+          # Startup reads the snapshot and the log, which can take minutes if they are large.
           startupProbe:
             httpGet:
               path: /livez
@@ -104,8 +103,8 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 3
             failureThreshold: 120
-          # Generous: the node ends by itself when its disk hangs or its data is damaged, and a
-          # restart does not bring back a majority.
+          # Generous, because the node exits by itself when its disk stalls or its data is corrupt, and a restart does
+          # not restore a quorum.
           livenessProbe:
             httpGet:
               path: /livez
@@ -122,7 +121,7 @@ spec:
             failureThreshold: 3
           lifecycle:
             preStop:
-              # Callers are sent elsewhere before it stops to listen. Kubernetes 1.30 and newer.
+              # Lets traffic move elsewhere before the node stops listening. Requires Kubernetes 1.30 or newer.
               sleep:
                 seconds: 5
           resources:
@@ -139,7 +138,7 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /data
-            # The whole folder and no subPath, which would not follow when the Secret changes.
+            # Mount the whole directory: a subPath mount would not be updated when the Secret changes.
             - name: certs
               mountPath: /certs
               readOnly: true

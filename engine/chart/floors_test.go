@@ -51,7 +51,7 @@ func TestViewsNeedNoMemory(t *testing.T) {
 func TestBadFloorsAndViews(t *testing.T) {
 	c := decoded(t, strings.NewReplacer(`"floor":"Balcony",`, "", `"Cellar"`, `"Cel\tlar"`, "/a.jpg", "a.jpg").Replace(house))
 	c.Sections[1].View = 9
-	checkProblems(t, c.Validate(), `sections[0].rows[0].view: "a.jpg" is not the address of a picture`, "sections[1].view: not one of the chart's 3",
+	checkProblems(t, c.Validate(), `sections[0].rows[0].view: "a.jpg" is not an image URL`, "sections[1].view: not one of the chart's 3",
 		"sections[1].floor: floor is missing", "areas[0].floor: control character")
 }
 

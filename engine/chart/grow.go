@@ -104,7 +104,7 @@ func (g *Grown) Grow(x *Index, renamed map[string]string) (*Grown, error) {
 		next.seats = append(next.seats, n)
 	}
 	if next.Seats > MaxSeats {
-		return nil, fmt.Errorf("%w: with those that were taken out before, the event would have had %d, at most %d are possible", ErrTooMany, next.Seats, MaxSeats)
+		return nil, fmt.Errorf("%w: including previously removed seats, the event would have %d; the maximum is %d", ErrTooMany, next.Seats, MaxSeats)
 	}
 	for n, stays := range taken {
 		if !stays {
@@ -166,7 +166,7 @@ func rename(old, to *Index, renamed map[string]string, seats, areas map[string]u
 	for was, is := range renamed {
 		bad := func(why string) error { return fmt.Errorf("%w: %q to %q: %s", ErrBadRename, was, is, why) }
 		if other, twice := by[is]; twice {
-			return bad(fmt.Sprintf("%q gets this id too", other))
+			return bad(fmt.Sprintf("%q is renamed to this id too", other))
 		}
 		by[is] = was
 		seat, isSeat := old.Find(was)
@@ -217,7 +217,7 @@ func (g *Grown) Memo() []byte {
 func ReadGrown(x *Index, seats []uint32, memo []byte) (*Grown, error) {
 	g := &Grown{shown: x, seats: seats}
 	if err := json.Unmarshal(memo, &g.memory); err != nil {
-		return nil, fmt.Errorf("chart: damaged numbers: %w", err)
+		return nil, fmt.Errorf("chart: corrupt numbering: %w", err)
 	}
 	g.areas, g.Order = g.Order, nil
 	used := make([]bool, g.Seats)
@@ -242,7 +242,7 @@ func ReadGrown(x *Index, seats []uint32, memo []byte) (*Grown, error) {
 		use(g.GoneAreas[i].Number)
 	}
 	if !ok {
-		return nil, errors.New("chart: damaged numbers: they do not fit the chart")
+		return nil, errors.New("chart: corrupt numbering: it does not match the chart")
 	}
 	return g, nil
 }

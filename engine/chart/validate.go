@@ -209,10 +209,10 @@ func (v *checker) position(p Place, x, y *float64) {
 		v.note(p.of("y"), "%v is not a finite number of at most ±%.0f", *y, MaxCoordinate)
 	}
 	if x == nil && y != nil {
-		v.note(p.of("x"), "x is missing: a place needs both x and y")
+		v.note(p.of("x"), "x is missing: a position needs both x and y")
 	}
 	if x != nil && y == nil {
-		v.note(p.of("y"), "y is missing: a place needs both x and y")
+		v.note(p.of("y"), "y is missing: a position needs both x and y")
 	}
 }
 

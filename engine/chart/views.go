@@ -43,14 +43,14 @@ func CheckView(address string) error {
 	if u, err := url.Parse(address); plain && err == nil {
 		switch {
 		case u.User != nil:
-			return errors.New("has a user's name or a password, which every buyer could read")
+			return errors.New("contains a user name or password, which every buyer could read")
 		case (u.Scheme == "https" || u.Scheme == "http") && u.Hostname() != "":
 			return nil
 		case strings.HasPrefix(address, "/") && !strings.HasPrefix(address, "//"):
 			return nil
 		}
 	}
-	return fmt.Errorf("%s is not the address of a picture: write it as https://example.com/stalls.jpg or /stalls.jpg", quoteShort(address))
+	return fmt.Errorf("%s is not an image URL: write it as https://example.com/stalls.jpg or /stalls.jpg", quoteShort(address))
 }
 
 // view checks a view where it is first used. Thousands of seats may share it.

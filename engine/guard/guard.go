@@ -74,7 +74,7 @@ func callMethods(err error) {
 	_ = errors.Is(err, errUnused)
 }
 
-var errUnused = errors.New("no error is this one")
+var errUnused = errors.New("matches no other error")
 
 func (g *Guard) report(p *Panic) {
 	g.mu.Lock()

@@ -14,7 +14,8 @@ type AmountError struct {
 	Due  Money // of the charge
 }
 
-// Error names both amounts as people write them.
+// Error names both amounts. Do not reword it: the text is stored in the log as a checkout's reason, and package saga
+// parses the amounts back out of it.
 func (e *AmountError) Error() string {
 	if e.Due.Amount == 0 {
 		return fmt.Sprintf("payment: the payment is over %v, and nothing is due", e.Paid)

@@ -15,7 +15,7 @@ var (
 	ErrUnknownPayment = errors.New("payment: no such payment")
 	// ErrBadNotice: a notice was refused. The error that wraps it says why: signature, age or
 	// format.
-	ErrBadNotice = errors.New("payment: bad notice")
+	ErrBadNotice = errors.New("payment: invalid provider webhook")
 
 	// ErrBadOptions (a kind of ErrRejected): Charge.Options are invalid, see OptionError. Nothing
 	// was charged.
@@ -25,7 +25,7 @@ var (
 	ErrWrongState error = rejection("payment: the state of the payment does not allow this")
 	// ErrKeyReused (a kind of ErrRejected): the key was used before, for another amount. This call
 	// did nothing.
-	ErrKeyReused error = rejection("payment: the key was used for another amount")
+	ErrKeyReused error = rejection("payment: the key was used for a different amount")
 )
 
 // NotDoneError says that a call had no effect: it was never sent, or the provider did not start on
@@ -52,7 +52,7 @@ type BusyError struct {
 
 // Error says what happened, and how long to wait.
 func (e *BusyError) Error() string {
-	return fmt.Sprintf("%v; the provider wants no further call for %v", e.Err, e.After)
+	return fmt.Sprintf("%v; the provider asks for no further calls for %v", e.Err, e.After)
 }
 
 // Unwrap returns Err.

@@ -80,7 +80,7 @@ func parseConfirmation(raw json.RawMessage) (c confirmation, err error) {
 		}
 	}
 	if c.reference == "" {
-		return c, badOption("reference", "is needed")
+		return c, badOption("reference", "is required")
 	}
 	return c, nil
 }
@@ -88,7 +88,7 @@ func parseConfirmation(raw json.RawMessage) (c confirmation, err error) {
 func parseReference(value json.RawMessage) (string, error) {
 	text, ok := fields.Text(value)
 	if !ok || !fields.Printable(text, maxReference) {
-		return "", badOption("reference", fmt.Sprintf("must be 1 to %d printable ASCII characters, without blanks at its ends", maxReference))
+		return "", badOption("reference", fmt.Sprintf("must be 1 to %d printable ASCII characters, without leading or trailing spaces", maxReference))
 	}
 	return text, nil
 }
@@ -128,7 +128,7 @@ func (x *External) Void(ctx context.Context, c Call) (Payment, error) {
 		return Payment{}, err
 	}
 	if c.PaymentID != "" {
-		return Payment{}, fmt.Errorf("%w: the shop has taken the money", ErrWrongState)
+		return Payment{}, fmt.Errorf("%w: the shop has already collected the payment", ErrWrongState)
 	}
 	return Payment{Status: Voided, Amount: c.Amount}, nil
 }
@@ -184,7 +184,7 @@ func (x *External) ReadNotice(h http.Header, body []byte, now time.Time) (Notice
 	}
 	for _, name := range []string{"type", "hold_id", "reference", "amount"} {
 		if _, ok := members[name]; !ok {
-			return Notice{}, badNotice(name, "is needed")
+			return Notice{}, badNotice(name, "is required")
 		}
 	}
 	return n, nil
@@ -205,7 +205,7 @@ func (n *Notice) externalField(name string, value json.RawMessage) (err error) {
 			err = badNotice(name, err.Error())
 		}
 	default:
-		err = badNotice(name, "is not a field of an external notice")
+		err = badNotice(name, "is not a field of an external payment webhook")
 	}
 	return err
 }

@@ -101,7 +101,7 @@ func parseOutcome(value json.RawMessage) (Outcome, error) {
 func parseDelay(value json.RawMessage) (time.Duration, error) {
 	ms, ok := fields.WholeNumber(value)
 	if !ok || ms > maxDelay.Milliseconds() {
-		return 0, badOption("delay_ms", fmt.Sprintf("must be a whole number from 0 to %d", maxDelay.Milliseconds()))
+		return 0, badOption("delay_ms", fmt.Sprintf("must be an integer from 0 to %d", maxDelay.Milliseconds()))
 	}
 	return time.Duration(ms) * time.Millisecond, nil
 }

@@ -85,7 +85,7 @@ func (n *Notice) sandboxField(name string, value json.RawMessage) (err error) {
 			err = badNotice(name, "must be minor units, from 0")
 		}
 	default:
-		err = badNotice(name, "is not a field of a sandbox's notice")
+		err = badNotice(name, "is not a field of a sandbox webhook")
 	}
 	return err
 }

@@ -48,7 +48,7 @@ func (s *Settings) Check(v *Venue) error {
 		case !isCurrency(m.Currency):
 			return bad(field+".currency", "%q is not three capital letters", m.Currency)
 		case currency != "" && m.Currency != currency:
-			return bad(field+".currency", "%s, another price is in %s: an event has one currency", m.Currency, currency)
+			return bad(field+".currency", "%s, but another price is in %s: an event has a single currency", m.Currency, currency)
 		}
 		currency = m.Currency
 	}
@@ -154,12 +154,12 @@ func (s *Settings) checkSeats(v *Venue) error {
 func (s *Settings) checkNames(*Venue) error {
 	for _, name := range sorted(s.TicketTypes) {
 		if !isName(name, boxoffice.MaxTypeName) {
-			return bad("ticket_types."+name, "a name has 1–%d bytes, no control characters, and no blanks at its ends", boxoffice.MaxTypeName)
+			return bad("ticket_types."+name, "a name must have 1–%d bytes, no control characters, and no leading or trailing spaces", boxoffice.MaxTypeName)
 		}
 	}
 	for _, channel := range sorted(s.ChannelPrices) {
 		if channel == "" {
-			return bad("channel_prices.", "a channel has a name")
+			return bad("channel_prices.", "a channel must have a name")
 		}
 		for _, name := range sorted(s.ChannelPrices[channel].TicketTypes) {
 			if err := s.CheckType("channel_prices."+channel+".ticket_types."+name, name); err != nil {
@@ -187,13 +187,13 @@ func (s *Settings) CheckType(field, name string) error {
 
 func (s *Settings) checkFees(*Venue) error {
 	if len(s.Fees) > maxFees {
-		return bad("fees", "%d, at most %d are possible", len(s.Fees), maxFees)
+		return bad("fees", "%d, but the maximum is %d", len(s.Fees), maxFees)
 	}
 	for _, name := range sorted(s.Fees) {
 		fee, field := s.Fees[name], "fees."+name
 		switch {
 		case !isName(name, boxoffice.MaxTypeName):
-			return bad(field, "a name has 1–%d bytes, no control characters, and no blanks at its ends", boxoffice.MaxTypeName)
+			return bad(field, "a name must have 1–%d bytes, no control characters, and no leading or trailing spaces", boxoffice.MaxTypeName)
 		case fee.Per != PerTicket && fee.Per != PerBooking:
 			return bad(field+".per", "%q is not %s or %s", fee.Per, PerTicket, PerBooking)
 		}
@@ -210,7 +210,7 @@ func checkEither(field string, amount *Money, percent Percent) error {
 	case percent < 0 || percent > 100_00:
 		return bad(field+".percent", "%v is not between 0 and 100", percent)
 	case (amount != nil) == (percent != 0):
-		return bad(field, "has either an amount or a percent above 0")
+		return bad(field, "must have either an amount or a percent above 0")
 	}
 	return nil
 }
@@ -220,7 +220,7 @@ func (s *Settings) checkVouchers(*Venue) error {
 		v, field := s.Vouchers[code], "vouchers."+code
 		switch {
 		case Code(code) != code || !isName(code, boxoffice.MaxVoucher):
-			return bad(field, "a code has 1–%d bytes, no small letters, and no blanks at its ends", boxoffice.MaxVoucher)
+			return bad(field, "a code must have 1–%d bytes, no lower-case letters, and no leading or trailing spaces", boxoffice.MaxVoucher)
 		case v.Uses < 0 || v.Uses > MaxUses:
 			return bad(field+".uses", "%d is not between 1 and %d", v.Uses, MaxUses)
 		}

@@ -31,7 +31,7 @@ func JudgeAnswer(c *shard.CheckoutInfo, m *Memory, s Step, a Answer, now Times) 
 	m.Buyer, m.Other = nil, nil
 	if a.Err == nil && !canStore(&a.Payment) {
 		m.Later(now)
-		return Verdict{Alarm: "the provider's answer is not valid"}
+		return Verdict{Alarm: "the provider's response is invalid"}
 	}
 	h := judge{c: c, m: m, p: a.Payment, err: a.Err, now: now}
 	switch {
@@ -109,7 +109,7 @@ func (h *judge) afterCall(ask Ask) Verdict {
 		}
 		return h.report(shard.ReportRefunded)
 	}
-	return h.lookUpAgain("the provider reported success, but the payment has not changed as it should")
+	return h.lookUpAgain("the provider reported success, but the payment is not in the expected state")
 }
 
 // lookUpAgain has the payment looked up after a delay.
@@ -238,7 +238,7 @@ func (h *judge) whileUnwinding() Verdict {
 	case h.p.Status == payment.Voided, h.p.Status == payment.Declined:
 		if h.c.Taken {
 			h.m.Later(h.now)
-			return Verdict{Alarm: "the provider had captured a payment, and now denies it"}
+			return Verdict{Alarm: "the provider had captured the payment, but now reports it as not captured"}
 		}
 		if h.p.Status == payment.Declined {
 			return h.voidDeclined()
@@ -325,7 +325,7 @@ func (h *judge) refundPending() Verdict {
 }
 
 // RefundFailed is the alarm for a failed refund.
-const RefundFailed = "a refund has failed, and the buyer has not got the money back"
+const RefundFailed = "a refund failed, and the buyer has not been refunded"
 
 // refundFailed handles a failed refund. Staff must return the money in another way. Until they
 // report that, the payment is looked up now and then.

@@ -176,7 +176,7 @@ func failsToPay(p *browserPage, b *slowProvider) {
 	p.press("hold")
 	p.phase("held")
 	p.press("book")
-	p.notice("could not be made")
+	p.notice("payment failed")
 	p.phase("held")
 	p.shot("checkout-failed")
 	p.awaitServerStatus(p.seat("north-14", 3), "held")

@@ -236,7 +236,7 @@ func queuesForASeries(p *ownPage) {
 func saysWhatIsWrong(p *ownPage) {
 	p.show("hall:2031-01-01", "seat-map", "checkout")
 	p.until(`$('usher-seat-map').dataset.state === 'failed'`)
-	p.want(`[$('#curtain span').textContent, details('error').map((error) => error.code), $('usher-checkout').offsetHeight]`, `["There is no such event here. Perhaps the link is old.",["unknown_event"],0]`)
+	p.want(`[$('#curtain span').textContent, details('error').map((error) => error.code), $('usher-checkout').offsetHeight]`, `["This event could not be found. The link may be out of date.",["unknown_event"],0]`)
 	p.run(fmt.Sprintf(`for (const element of $('main').children) element.event = %q`, p.newEvent("")))
 	p.ready()
 }

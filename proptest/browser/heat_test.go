@@ -32,13 +32,13 @@ func TestBrowserHeat(t *testing.T) {
 
 	at := p.point(seat)
 	p.moveTo(at)
-	p.until(`$('.tip .contested')?.textContent === '10 people look at this seat, chance 10 %'`)
+	p.until(`$('.tip .contested')?.textContent === '10 people are looking at this seat, chance 10 %'`)
 	p.drawnAs(seat, `seatMap.look.theme.heat[1]`)
 	p.shot("heat-seats")
 	for _, c := range others[:8] {
 		_ = c.Close()
 	}
-	p.until(`/^2 people look at this seat, chance \d+ %$/.test($('.tip .contested')?.textContent)`)
+	p.until(`/^2 people are looking at this seat, chance \d+ %$/.test($('.tip .contested')?.textContent)`)
 	p.until(fmt.Sprintf(`seatMap.heat.classes[%d] === 1`, seat))
 
 	p.clickOn("#heat") // off: the seats have their old colours

@@ -25,9 +25,9 @@ func TestBrowserInvitation(t *testing.T) {
 	q.goTo("?event=" + s.event + "#invitation=ada%202030")
 	q.until(`$('#queue-invitation')?.value === 'ada 2030'`)
 	for _, try := range []struct{ code, shot, says string }{
-		{"", "missing", "This queue is for invited people only"},
-		{"ADA-2031", "unknown", "This code is not on the list"},
-		{"bob 2030", "used", "Somebody else has used this invitation"},
+		{"", "missing", "This queue is by invitation only"},
+		{"ADA-2031", "unknown", "This invitation code is not valid"},
+		{"bob 2030", "used", "Someone else has already used this invitation"},
 	} {
 		evaluate[string](q.browserPage, `$('#queue-invitation').value = `+"`"+try.code+"`")
 		q.press("join")

@@ -38,7 +38,7 @@ func TestClusterFullDisk(t *testing.T) {
 		}
 		return err
 	})
-	if got := strings.Count(full.LogFrom(from), "level=ERROR"); got != 1 || !strings.Contains(full.LogFrom(from), "the data folder "+disk) {
+	if got := strings.Count(full.LogFrom(from), "level=ERROR"); got != 1 || !strings.Contains(full.LogFrom(from), "the data directory "+disk) {
 		t.Errorf("a full disk must be logged once at level ERROR, but there are %d lines: %s", got, full.LogFrom(from))
 	}
 	if s := c.spread(full.ID); len(s.Moved) > 0 {

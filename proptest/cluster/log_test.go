@@ -92,11 +92,11 @@ func TestClusterNodeDownInTheLog(t *testing.T) {
 			return nil
 		})
 	}
-	wantEach("a node does not answer")
+	wantEach("a node is unreachable")
 	time.Sleep(time.Duration(chance.FromEnv(t, "USHER_PROPTEST_DOWN", 5)) * time.Second)
 	down.Start(t)
 	c.WaitReady(down)
-	wantEach("a node answers again")
+	wantEach("a node is reachable again")
 	l.stop()
 	checkFew(t, 0, "a node that was away", linesWith(faults(), "level=ERROR"))
 	checkFew(t, 10, "a node that was away", faults()) // two, and more if the machine stalls

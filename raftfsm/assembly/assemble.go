@@ -72,11 +72,11 @@ func (p *Port) Assemble(ctx context.Context, cfg Config) (Joined, error) {
 func (c *Config) check() error {
 	switch {
 	case c.Expect == 0 && len(c.Join) == 0:
-		return errors.New("usher: a node that does not found a cluster needs the addresses of one to join")
+		return errors.New("usher: a node that does not bootstrap a cluster needs the addresses of one to join")
 	case c.Expect < 0 || c.Expect > directory.MaxVoters:
-		return fmt.Errorf("usher: %d nodes should found the cluster: 1 to %d are possible", c.Expect, directory.MaxVoters)
+		return fmt.Errorf("usher: cannot bootstrap a cluster with %d nodes: use 1 to %d", c.Expect, directory.MaxVoters)
 	case c.Expect > 1 && len(c.Join) < c.Expect:
-		return fmt.Errorf("usher: %d nodes should found the cluster, but the number of addresses in the list is %d", c.Expect, len(c.Join))
+		return fmt.Errorf("usher: %d nodes should bootstrap the cluster, but the number of addresses in the list is %d", c.Expect, len(c.Join))
 	}
 	return nil
 }
@@ -102,13 +102,13 @@ func (p *Port) assembleOnce(ctx context.Context, cfg *Config) (j *Joined, why st
 	case r != nil:
 		return p.joinCluster(ctx, r, seen, cfg.ReplaceLost)
 	case cfg.Expect == 0:
-		return nil, "no cluster answers at " + strings.Join(addrs, ", "), nil
+		return nil, "no cluster responds at " + strings.Join(addrs, ", "), nil
 	case cfg.Expect > len(addrs):
-		return nil, "", fmt.Errorf("usher: %d nodes should found the cluster, but the number of different addresses in the list is %d", cfg.Expect, len(addrs))
+		return nil, "", fmt.Errorf("usher: %d nodes should bootstrap the cluster, but the number of distinct addresses in the list is %d", cfg.Expect, len(addrs))
 	}
 	for _, s := range seen {
 		if !s.Assembling {
-			return nil, fmt.Sprintf("waiting until %s says which cluster it is in: it may still be starting, or it runs an older program that you can upgrade", s), nil
+			return nil, fmt.Sprintf("waiting for %s to report its cluster: it may still be starting, or it runs an older release that you can upgrade", s), nil
 		}
 	}
 	return p.foundCluster(addrs[:cfg.Expect], answers, errs)
@@ -132,7 +132,7 @@ func chooseCluster(seen []Answer) (r *Rival, why string) {
 	for _, o := range all {
 		switch {
 		case o.Suspended:
-			wrong = fmt.Sprintf("%s is in cluster %s, which is suspended because of another cluster that does not answer", o.Nodes[0], o.Cluster)
+			wrong = fmt.Sprintf("%s is in cluster %s, which is suspended because of another cluster that does not respond", o.Nodes[0], o.Cluster)
 		case r == nil || o.outweighs(r) > 0:
 			r, why = o, ""
 		case o.outweighs(r) == 0:
@@ -155,7 +155,7 @@ func (p *Port) joinCluster(ctx context.Context, r *Rival, seen []Answer, replace
 		}
 		for _, o := range seen {
 			if isAmong(s.Founders, &o.Self) && o.Cluster != r.Cluster && !o.Assembling {
-				return nil, fmt.Sprintf("%s says that it founded cluster %s together with %s, which does not confirm this", s, r.Cluster, o), nil
+				return nil, fmt.Sprintf("%s reports that it bootstrapped cluster %s together with %s, which does not confirm this", s, r.Cluster, o), nil
 			}
 		}
 		return &s.Joined, "", nil
@@ -205,14 +205,14 @@ func (p *Port) foundCluster(addrs []string, answers []Hello, errs []error) (*Joi
 			return nil, "", fmt.Errorf("usher: the nodes have different settings: %s wants %d groups with %d voters each, this node wants %d with %d", addr, h.Groups, h.Voters, mine.Groups, mine.Voters)
 		}
 		if h.Self.ReadReplica {
-			return nil, "", fmt.Errorf("usher: node %q at %s is a read replica and cannot found a cluster", h.Self.NodeID, addr)
+			return nil, "", fmt.Errorf("usher: node %q at %s is a read replica and cannot bootstrap a cluster", h.Self.NodeID, addr)
 		}
 	}
 	switch {
 	case len(missing) > 0:
-		return nil, fmt.Sprintf("waiting for %d of the %d nodes that should found the cluster: %s", len(missing), len(addrs), strings.Join(missing, "; ")), nil
+		return nil, fmt.Sprintf("waiting for %d of the %d nodes that should bootstrap the cluster: %s", len(missing), len(addrs), strings.Join(missing, "; ")), nil
 	case !among:
-		return nil, "waiting for the cluster: this node is not one of those that found it, and they have not done so yet", nil
+		return nil, "waiting for the cluster: this node is not a bootstrap node, and those have not formed the cluster yet", nil
 	}
 	return newCluster(answers[:len(addrs)]), "", nil
 }
@@ -252,11 +252,11 @@ func (p *Port) joinAt(ctx context.Context, addr string, q joinRequest) (*Joined,
 		return nil, "", fmt.Errorf("node %q: %w", q.NodeID, err)
 	}
 	if err != nil {
-		return nil, fmt.Sprintf("the cluster at %s does not let this node in yet: %v", addr, err), nil
+		return nil, fmt.Sprintf("the cluster at %s has not admitted this node yet: %v", addr, err), nil
 	}
 	j := &Joined{}
 	if err := json.Unmarshal(raw, j); err != nil || j.Cluster.IsZero() || j.Groups < 1 {
-		return nil, "", fmt.Errorf("usher: %s sent an invalid answer to the request to join: %v", addr, err)
+		return nil, "", fmt.Errorf("usher: %s sent an invalid response to the join request: %v", addr, err)
 	}
 	j.Founders = nil // founders begin a group's log; a node that joins later must not
 	return j, "", nil

@@ -141,7 +141,7 @@ func TestFoundersThatDoNotFit(t *testing.T) {
 		"other groups":    {openTestPort(t, "b", 2, func(c *PortConfig) { c.Groups = 4 }), "4 groups"},
 		"other voters":    {openTestPort(t, "b", 2, func(c *PortConfig) { c.Voters = 5 }), "with 5 voters"},
 		"a read replica":  {openTestPort(t, "b", 2, func(c *PortConfig) { c.Self.ReadReplica = true }), "read replica"},
-		"too few of them": {openTestPort(t, "b", 2), "3 nodes should found"},
+		"too few of them": {openTestPort(t, "b", 2), "3 nodes should bootstrap"},
 	} {
 		a := openTestPort(t, "a", 1)
 		cfg := Config{Join: []string{a.addr, c.other.addr}, Expect: 2}

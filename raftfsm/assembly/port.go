@@ -200,7 +200,7 @@ func (p *Port) answerJoin(ctx context.Context, from string, body []byte) ([]byte
 	}
 	var q joinRequest
 	if err := json.Unmarshal(body, &q); err != nil {
-		return nil, fmt.Errorf("usher: node %q sent a request to join that cannot be read: %w", from, err)
+		return nil, fmt.Errorf("usher: node %q sent a malformed join request: %w", from, err)
 	}
 	if q.NodeID != from {
 		return nil, fmt.Errorf("usher: node %q asks to join as %q", from, q.NodeID)
@@ -232,7 +232,7 @@ func (p *Port) Ask(ctx context.Context, addr string) (Hello, error) {
 	}
 	var h Hello
 	if err := json.Unmarshal(raw, &h); err != nil {
-		return Hello{}, fmt.Errorf("usher: %s sent an answer that cannot be read: %w", addr, err)
+		return Hello{}, fmt.Errorf("usher: %s sent a malformed response: %w", addr, err)
 	}
 	if from != h.Self.NodeID {
 		return Hello{}, fmt.Errorf("usher: %s is node %q but says that it is node %q", addr, from, h.Self.NodeID)

@@ -20,7 +20,7 @@ import (
 )
 
 // ErrBadBackup is wrapped by errors about a damaged backup. Their text says what is wrong, and where.
-var ErrBadBackup = errors.New("usher: damaged backup")
+var ErrBadBackup = errors.New("usher: corrupt backup")
 
 // maxWindow limits the window, in bytes, that a compressed stream can make the decoder allocate.
 const maxWindow = 32 << 20
@@ -77,7 +77,7 @@ func (b *reader) readFull(into []byte) bool {
 	case err == nil:
 		return true
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		b.fail("it ends here")
+		b.fail("unexpected end of file")
 	default:
 		b.failReading(err)
 	}
@@ -117,17 +117,17 @@ func (b *reader) checkSum(what string) {
 	at := b.off
 	if data := b.small[:4]; b.readFull(data) && binary.LittleEndian.Uint32(data) != b.crc {
 		b.off = at
-		b.fail("the checksum of the %s before this does not match", what)
+		b.fail("the checksum of the preceding %s does not match", what)
 	}
 }
 
 func (b *reader) manifest() (m Manifest) {
 	if string(b.readSummed(len(magic))) != magic {
 		b.off = 0
-		b.fail("this is no backup")
+		b.fail("this is not a backup")
 	}
 	if data := b.readSummed(2); data != nil && binary.LittleEndian.Uint16(data) != version {
-		b.fail("version %d, this program reads %d", binary.LittleEndian.Uint16(data), version)
+		b.fail("version %d, but this release reads version %d", binary.LittleEndian.Uint16(data), version)
 	}
 	n := b.length()
 	if n > maxManifest {
@@ -208,7 +208,7 @@ func (b *reader) end() {
 		switch _, err := b.r.ReadByte(); err {
 		case io.EOF:
 		case nil:
-			b.fail("something follows the end")
+			b.fail("unexpected data after the end of the backup")
 		default:
 			b.failReading(err)
 		}

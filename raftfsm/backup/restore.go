@@ -83,19 +83,19 @@ func (r *ctxReader) Read(b []byte) (int, error) {
 }
 
 // ErrFolderInUse is returned if a folder that is to be created already has something in it.
-var ErrFolderInUse = errors.New("usher: the folder is not empty")
+var ErrFolderInUse = errors.New("usher: the directory is not empty")
 
 // check sets LogStore if it is empty. It returns an error if a field is missing or invalid, or if the folder is not empty.
 func (f *NewFolder) check() error {
 	switch {
 	case f.Dir == "":
-		return errors.New("usher: no data folder given")
+		return errors.New("usher: no data directory given")
 	case f.NodeID == "":
 		return errors.New("usher: no node id given")
 	case f.LogStore == "":
 		f.LogStore = store.WAL
 	case f.LogStore != store.WAL && f.LogStore != store.Bolt:
-		return fmt.Errorf("usher: unknown log store %q: possible are %q and %q", f.LogStore, store.WAL, store.Bolt)
+		return fmt.Errorf("usher: unknown log store %q: use %q or %q", f.LogStore, store.WAL, store.Bolt)
 	}
 	return f.checkEmpty()
 }

@@ -51,7 +51,7 @@ type Manifest struct {
 // check returns an error unless the number of groups is possible and they are in order.
 func (m *Manifest) check() error {
 	if len(m.Groups) < 2 || len(m.Groups) > maxShardGroups+1 {
-		return fmt.Errorf("%d groups: 2 to %d are possible, the directory included", len(m.Groups), maxShardGroups+1)
+		return fmt.Errorf("%d groups: want 2 to %d, including the directory group", len(m.Groups), maxShardGroups+1)
 	}
 	for i, g := range m.Groups {
 		if g.Group != i || g.Index == 0 {

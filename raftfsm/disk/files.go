@@ -7,7 +7,7 @@ import (
 )
 
 // ErrDamaged says that stored data is damaged, or that a part of it is missing.
-var ErrDamaged = errors.New("usher: stored data is damaged")
+var ErrDamaged = errors.New("usher: stored data is corrupt")
 
 // CreateAtomically creates path under a temporary name first, unless it exists. So a crash leaves no
 // half-made database, which bbolt would refuse for ever.

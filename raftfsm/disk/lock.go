@@ -23,9 +23,9 @@ type DirInUseError struct {
 
 func (e *DirInUseError) Error() string {
 	if e.PID == 0 {
-		return fmt.Sprintf("usher: data folder %s is in use", e.Dir)
+		return fmt.Sprintf("usher: data directory %s is in use", e.Dir)
 	}
-	return fmt.Sprintf("usher: data folder %s is in use by process %d", e.Dir, e.PID)
+	return fmt.Sprintf("usher: data directory %s is in use by process %d", e.Dir, e.PID)
 }
 
 // DirLock is an exclusive lock on a data folder. The kernel releases it when the process dies, so no stale

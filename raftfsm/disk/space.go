@@ -118,10 +118,10 @@ func (s *Space) shortage() string {
 	}
 	switch fs := &s.fs; {
 	case fs.Free < want:
-		return fmt.Sprintf("the data folder %s has %s left, and %s should be free: delete what else is on its disk, or give it a larger one",
+		return fmt.Sprintf("the data directory %s has %s left, but %s should be free: delete other files on its disk, or use a larger disk",
 			s.folder, humanize.IBytes(fs.Free), humanize.IBytes(want))
 	case want > 0 && fs.Inodes > 0 && fs.FreeInodes < min(leastInodes, fs.Inodes/reserveShare):
-		return fmt.Sprintf("the file system of the data folder %s has room for %d more files only: delete some that are not the node's", s.folder, fs.FreeInodes)
+		return fmt.Sprintf("the file system of the data directory %s has room for only %d more files: delete some that do not belong to the node", s.folder, fs.FreeInodes)
 	}
 	return ""
 }
@@ -167,7 +167,7 @@ func (s *Space) report() {
 	}
 	s.reported = now
 	if now == spaceFine {
-		s.log.Info("usher: there is room for the data folder again", "folder", s.folder, "free", humanize.IBytes(s.fs.Free))
+		s.log.Info("usher: the data directory has enough free space again", "folder", s.folder, "free", humanize.IBytes(s.fs.Free))
 		return
 	}
 	s.log.Error("usher: " + s.problem())
@@ -186,11 +186,11 @@ func (s *Space) problem() string {
 func (s *Space) remedy(why string) string {
 	switch why {
 	case ReadOnly:
-		return fmt.Sprintf("the file system of the data folder %s cannot be written to: see the kernel's log for why, and mount it again", s.folder)
+		return fmt.Sprintf("the file system of the data directory %s is not writable: check the kernel log for the cause, and remount it", s.folder)
 	case Quota:
-		return fmt.Sprintf("the disk quota of the data folder %s is used up: raise it", s.folder)
+		return fmt.Sprintf("the disk quota of the data directory %s is used up: raise it", s.folder)
 	}
-	return fmt.Sprintf("the disk of the data folder %s is full, %s are left: make room", s.folder, humanize.IBytes(s.fs.Free))
+	return fmt.Sprintf("the disk of the data directory %s is full, with %s left: free some space", s.folder, humanize.IBytes(s.fs.Free))
 }
 
 // Status returns how much space there is now.

@@ -96,10 +96,10 @@ func TestFailedWriteCounts(t *testing.T) {
 		err  error
 		want string
 	}{
-		{fmt.Errorf("write: %w", syscall.ENOSPC), "make room"},
-		{errors.New("file resize error: no space left on device"), "make room"}, // as bbolt reports it
+		{fmt.Errorf("write: %w", syscall.ENOSPC), "free some space"},
+		{errors.New("file resize error: no space left on device"), "free some space"}, // as bbolt reports it
 		{&os.PathError{Op: "open", Path: "x", Err: syscall.EDQUOT}, "quota"},
-		{&os.PathError{Op: "open", Path: "x", Err: syscall.EROFS}, "cannot be written to"},
+		{&os.PathError{Op: "open", Path: "x", Err: syscall.EROFS}, "is not writable"},
 	} {
 		d, _, said := newTestSpace(-1)
 		for range 3 {

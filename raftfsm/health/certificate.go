@@ -62,9 +62,9 @@ func (c *Certificate) Problem() string {
 	if c == nil || c.State == CertificateGood {
 		return ""
 	}
-	what, then := "The certificate that this node shows to the others", "Renew it."
+	what, then := "This node's peer certificate", "Renew it."
 	if !c.CANotAfter.After(c.NotAfter) {
-		what, then = "The CA of the certificate that this node shows to the others", "Change the CA: a new certificate from the same CA would expire with it."
+		what, then = "The CA of this node's peer certificate", "Replace the CA: a new certificate from the same CA would expire with it."
 	}
 	end := c.End().UTC().Format(time.RFC3339)
 	if c.State == CertificateExpired {

@@ -90,12 +90,12 @@ func (w *Watcher) updateNode(now time.Time, n *watched, a Answer) {
 		n.missed++
 		if n.missed == sureAfter {
 			n.Answers, n.Since, n.Problem = false, now, a.Err.Error()
-			w.log.Warn("usher: a node does not answer", "peer", n.NodeID, "since", stamp(now), "err", a.Err)
+			w.log.Warn("usher: a node is unreachable", "peer", n.NodeID, "since", stamp(now), "err", a.Err)
 		}
 		return
 	}
 	if !n.Answers {
-		w.log.Info("usher: a node answers again", "peer", n.NodeID, "after", now.Sub(n.Since).Round(time.Second))
+		w.log.Info("usher: a node is reachable again", "peer", n.NodeID, "after", now.Sub(n.Since).Round(time.Second))
 		n.Answers, n.Since, n.Problem = true, now, ""
 	}
 	n.missed, n.Certificate = 0, a.Report.Certificate
@@ -157,10 +157,10 @@ func (w *Watcher) logCertificates(now time.Time, all []Node) {
 	log := w.log.With("ends", strings.Join(list, ", "))
 	switch worst {
 	case CertificateSoon:
-		log.Warn("usher: certificates between nodes expire soon: renew them")
+		log.Warn("usher: peer certificates expire soon: renew them")
 	case CertificateNow:
-		log.Error("usher: certificates between nodes expire within two days: renew them")
+		log.Error("usher: peer certificates expire within two days: renew them")
 	default:
-		log.Error("usher: certificates between nodes have expired: a restarted node cannot connect until they are renewed")
+		log.Error("usher: peer certificates have expired: a restarted node cannot connect until they are renewed")
 	}
 }

@@ -61,9 +61,9 @@ func TestNodeThatIsAwayIsOneLine(t *testing.T) {
 	wantSaid(t, "all is well", w.said(100, map[string]Answer{"n1": up, "n2": up, "n3": up}))
 	wantSaid(t, "a quick restart", w.said(sureAfter-1, map[string]Answer{"n1": up, "n2": gone, "n3": up})+w.said(1, map[string]Answer{"n1": up, "n2": up, "n3": up}))
 	wantSaid(t, "n2 is away", w.said(3600, map[string]Answer{"n1": up, "n2": gone, "n3": up}),
-		`level=WARN msg="usher: a node does not answer" peer=n2 since=2027-05-01T…err="connection refused"`)
+		`level=WARN msg="usher: a node is unreachable" peer=n2 since=2027-05-01T…err="connection refused"`)
 	wantSaid(t, "n3 is removed, n2 is back", w.said(100, map[string]Answer{"n1": up, "n2": up}),
-		`level=INFO msg="usher: a node answers again" peer=n2 after=59m58s`)
+		`level=INFO msg="usher: a node is reachable again" peer=n2 after=59m58s`)
 }
 
 func TestGroupsWithoutLeaderAreOneLine(t *testing.T) {

@@ -143,7 +143,7 @@ func (in *inspection) open(dir string) error {
 	}
 	for i, name := range names {
 		if no, _ := strconv.Atoi(name); no != i {
-			in.problem("%s: the folder of group %d is missing", dir, i)
+			in.problem("%s: the directory of group %d is missing", dir, i)
 			break
 		}
 		r.groups = append(r.groups, &storedGroup{no: i, dir: filepath.Join(dir, "groups", name)})
@@ -159,7 +159,7 @@ func (in *inspection) open(dir string) error {
 func groupFolders(dir string) ([]string, error) {
 	list, err := os.ReadDir(filepath.Join(dir, "groups"))
 	if errors.Is(err, os.ErrNotExist) {
-		return nil, fmt.Errorf("usher: %s is no data folder: it has no folder %q", dir, "groups")
+		return nil, fmt.Errorf("usher: %s is not a data directory: it has no subdirectory %q", dir, "groups")
 	}
 	if err != nil {
 		return nil, fmt.Errorf("usher: %w", err)
@@ -171,7 +171,7 @@ func groupFolders(dir string) ([]string, error) {
 		}
 	}
 	if len(names) == 0 {
-		return nil, fmt.Errorf("usher: %s is no data folder: there is no group in it", dir)
+		return nil, fmt.Errorf("usher: %s is not a data directory: it contains no group", dir)
 	}
 	return names, nil
 }
@@ -226,7 +226,7 @@ func (g *storedGroup) inspect(ctx context.Context) error {
 	}
 	g.m = m
 	if err := machine.CatchPanic(m.Check); err != nil {
-		g.problem("an invariant does not hold: %v", err)
+		g.problem("an invariant is violated: %v", err)
 	}
 	g.report.Time, g.report.Digest = m.Now(), machine.HexDigest(m.Digest())
 	g.report.Totals = machine.TotalsOf(m)

@@ -56,15 +56,15 @@ func CheckQuarantine(dir string) error {
 	if json.Unmarshal(raw, &q) == nil {
 		why = fmt.Sprintf("at entry %d of group %d node %q had digest %s, the majority %s", q.Index, q.Group, q.NodeID, q.Digest, q.Majority)
 	}
-	return fmt.Errorf("%w: %s says that the state in this folder is wrong: %s. Keep a copy of the folder to find the cause, "+
-		"remove the node from the cluster, and start it with an empty folder under a new id", outcome.ErrDiverged, path, why)
+	return fmt.Errorf("%w: %s says that the state in this directory is wrong: %s. Keep a copy of the directory to find the cause, "+
+		"remove the node from the cluster, and start it with an empty directory under a new id", outcome.ErrDiverged, path, why)
 }
 
 // CheckFinished returns an error that wraps disk.ErrDamaged if the folder has an UnfinishedFile.
 func CheckFinished(dir string) error {
 	there, err := disk.Exists(filepath.Join(dir, UnfinishedFile))
 	if err == nil && there {
-		err = fmt.Errorf("%w: the restore into %s was not finished: remove the folder and restore again", disk.ErrDamaged, dir)
+		err = fmt.Errorf("%w: the restore into %s was not finished: remove the directory and restore again", disk.ErrDamaged, dir)
 	}
 	return err
 }

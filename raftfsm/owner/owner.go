@@ -38,11 +38,11 @@ func ExplainFolder(dir string, err error) error {
 		return explainMissing(dir, denied)
 	}
 	if uid := uidOf(dir); uid > 0 && uid != os.Geteuid() {
-		return &DeniedError{fmt.Sprintf("usher: data folder %s: %v: it belongs to user %s, and this process is user %s: start it as %s", dir, denied, nameOf(uid), self(), nameOf(uid)), denied}
+		return &DeniedError{fmt.Sprintf("usher: data directory %s: %v: it belongs to user %s, but this process runs as %s: start it as %s", dir, denied, nameOf(uid), self(), nameOf(uid)), denied}
 	}
 	count, first := foreign(dir)
 	if count == 0 {
-		return &DeniedError{fmt.Sprintf("usher: data folder %s: %v: it belongs to user %s, as this process does, and its modes are in the way. To mend it: chmod -R u+rwX %s", dir, denied, self(), quoted(dir)), denied}
+		return &DeniedError{fmt.Sprintf("usher: data directory %s: %v: it belongs to user %s, as does this process, but its permissions deny access. To fix this: chmod -R u+rwX %s", dir, denied, self(), quoted(dir)), denied}
 	}
 	what := "a file in it belongs"
 	if first == dir {
@@ -50,7 +50,7 @@ func ExplainFolder(dir string, err error) error {
 	} else if count > 1 {
 		what = fmt.Sprintf("%d files in it belong", count)
 	}
-	return &DeniedError{fmt.Sprintf("usher: data folder %s: %v: %s to user %s, and this process is user %s. Was usher started as another user once? To mend it: chown -R %s %s",
+	return &DeniedError{fmt.Sprintf("usher: data directory %s: %v: %s to user %s, but this process runs as %s. Was usher once started as another user? To fix this: chown -R %s %s",
 		dir, denied, what, nameOf(uidOf(first)), self(), withGroup(os.Geteuid(), os.Getegid()), quoted(dir)), denied}
 }
 
@@ -86,9 +86,9 @@ func explainMissing(dir string, denied *fs.PathError) error {
 		above = filepath.Dir(above)
 	}
 	if unix.Faccessat(unix.AT_FDCWD, above, unix.X_OK, unix.AT_EACCESS) != nil {
-		return &DeniedError{fmt.Sprintf("usher: data folder %s: %v: %s belongs to user %s, and this process is user %s, who may not go in. Choose another folder", dir, denied, above, nameOf(uidOf(above)), self()), denied}
+		return &DeniedError{fmt.Sprintf("usher: data directory %s: %v: %s belongs to user %s, and this process runs as %s, who cannot enter it. Choose another directory", dir, denied, above, nameOf(uidOf(above)), self()), denied}
 	}
-	return &DeniedError{fmt.Sprintf("usher: data folder %s: %v: %s belongs to user %s, and this process is user %s. To make the folder: install -d -m 0700 -o %s %s",
+	return &DeniedError{fmt.Sprintf("usher: data directory %s: %v: %s belongs to user %s, but this process runs as %s. To create the directory: install -d -m 0700 -o %s %s",
 		dir, denied, above, nameOf(uidOf(above)), self(), self(), quoted(dir)), denied}
 }
 
@@ -103,7 +103,7 @@ func ExplainFile(err error) error {
 	if uid < 0 {
 		return err
 	}
-	return &DeniedError{fmt.Sprintf("%v: the file belongs to user %s, and this process is user %s", err, nameOf(uid), self()), err}
+	return &DeniedError{fmt.Sprintf("%v: the file belongs to user %s, but this process runs as %s", err, nameOf(uid), self()), err}
 }
 
 // Misplaced returns a warning if this process is root and the folder belongs to another user, who cannot use
@@ -113,7 +113,7 @@ func Misplaced(dir string) string {
 	if os.Geteuid() != 0 || uid <= 0 {
 		return ""
 	}
-	return fmt.Sprintf("this process is root, and the data folder belongs to user %s, who cannot use what is written now: before the next start as %s: chown -R %s %s",
+	return fmt.Sprintf("this process runs as root, but the data directory belongs to user %s, who cannot use the files written now. Before the next start as %s, run: chown -R %s %s",
 		nameOf(uid), nameOf(uid), withGroup(uid, gidOf(dir)), quoted(dir))
 }
 

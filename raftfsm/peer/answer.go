@@ -58,7 +58,7 @@ func enter(slots chan struct{}) bool {
 
 func (s *servedConn) answer(id uint64, reply []byte, err error) {
 	if err == nil && len(reply) > MaxReply {
-		err = fmt.Errorf("%w: it has %d bytes, at most %d are possible", errBadReply, len(reply), MaxReply)
+		err = fmt.Errorf("%w: it has %d bytes; the maximum is %d", errBadReply, len(reply), MaxReply)
 	}
 	if err == nil {
 		err = s.out.put(parts(id, reply)...)

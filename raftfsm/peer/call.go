@@ -28,7 +28,7 @@ var (
 	// ErrNotSent: the request has not left this node.
 	ErrNotSent = errors.New("the request was not sent")
 	// ErrBroken: the request was sent, and may have been handled; its answer is lost.
-	ErrBroken      = errors.New("the request was sent, but its answer is lost")
+	ErrBroken      = errors.New("the request was sent, but its response was lost")
 	errCallTooLong = errors.New("the request is too long")
 )
 
@@ -74,7 +74,7 @@ func (cs *Calls) Context() context.Context { return cs.ctx }
 // handler's own, as far as Errors preserves it. If ctx has no deadline, the call has one of 10 s.
 func (cs *Calls) Call(ctx context.Context, nodeID string, kind uint8, body []byte) ([]byte, error) {
 	if len(body) > maxCallBody {
-		return nil, fmt.Errorf("%w: %w: %d bytes, at most %d are possible", ErrNotSent, errCallTooLong, len(body), maxCallBody)
+		return nil, fmt.Errorf("%w: %w: %d bytes; the maximum is %d", ErrNotSent, errCallTooLong, len(body), maxCallBody)
 	}
 	ctx, cancel := withCallTimeout(ctx)
 	defer cancel()
@@ -105,7 +105,7 @@ func (cs *Calls) Reach(ctx context.Context, nodeID string) error {
 // id as well. Its errors are those of Call.
 func (cs *Calls) CallAddr(ctx context.Context, addr string, kind uint8, body []byte) (from string, reply []byte, err error) {
 	if len(body) > maxCallBody {
-		return "", nil, fmt.Errorf("%w: %w: %d bytes, at most %d are possible", ErrNotSent, errCallTooLong, len(body), maxCallBody)
+		return "", nil, fmt.Errorf("%w: %w: %d bytes; the maximum is %d", ErrNotSent, errCallTooLong, len(body), maxCallBody)
 	}
 	ctx, cancel := withCallTimeout(ctx)
 	defer cancel()

@@ -21,9 +21,9 @@ const (
 )
 
 var (
-	errOtherNode = errors.New("another node answered")
+	errOtherNode = errors.New("a different node responded")
 	errSilent    = errors.New("the other node sent nothing")
-	errTooMany   = errors.New("too many calls to the other node wait for an answer")
+	errTooMany   = errors.New("too many calls to the other node are waiting for a response")
 	errBadReply  = errors.New("the reply is not valid")
 )
 

@@ -5,7 +5,7 @@ import "errors"
 // Errors that one node sends to another. An implementation of Errors has to preserve them.
 var (
 	ErrClosed   = errors.New("usher: closed")
-	ErrOverload = errors.New("usher: too many requests under way")
+	ErrOverload = errors.New("usher: too many requests in flight")
 	// ErrStranger: the caller is not of this cluster, or wanted another node.
 	ErrStranger = errors.New("the connection was refused")
 	// ErrUnknownCall: nothing handles calls of that kind.

@@ -28,7 +28,7 @@ const (
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 var (
-	errBadFrame  = errors.New("a frame from the other node is damaged")
+	errBadFrame  = errors.New("a frame from the other node is corrupt")
 	errSlowPeer  = errors.New("the other node reads too slowly")
 	errConnEnded = errors.New("the connection has ended")
 )
@@ -48,7 +48,7 @@ func readFrame(r *bufio.Reader) (f frame, err error) {
 	}
 	n := binary.LittleEndian.Uint32(head[:])
 	if n < frameOverhead || n > maxFrame {
-		return f, fmt.Errorf("%w: its length is %d bytes, possible are %d to %d", errBadFrame, n, frameOverhead, maxFrame)
+		return f, fmt.Errorf("%w: its length is %d bytes; want %d to %d", errBadFrame, n, frameOverhead, maxFrame)
 	}
 	if _, err := io.ReadFull(r, head[4:]); err != nil {
 		return f, err

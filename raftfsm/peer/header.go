@@ -85,7 +85,7 @@ func readNodeID(r io.Reader) (string, error) {
 		return "", err
 	}
 	if b[0] > maxNodeID {
-		return "", fmt.Errorf("%d bytes, at most %d are possible", b[0], maxNodeID)
+		return "", fmt.Errorf("%d bytes; the maximum is %d", b[0], maxNodeID)
 	}
 	id := b[1 : 1+b[0]]
 	_, err := io.ReadFull(r, id)

@@ -26,7 +26,7 @@ func listenPlain(addr string, anywhere bool) (net.Listener, error) {
 		return nil, err
 	}
 	if !anywhere && !tcp.IP.IsLoopback() {
-		return nil, fmt.Errorf("%w: %s is another address", errNotLoopback, addr)
+		return nil, fmt.Errorf("%w: %s is not a loopback address", errNotLoopback, addr)
 	}
 	return net.ListenTCP("tcp", tcp)
 }

@@ -21,14 +21,14 @@ const (
 
 var (
 	// ErrNoPort: this node has no peers and cannot dial any.
-	ErrNoPort = errors.New("this node runs alone and connects to no others")
+	ErrNoPort = errors.New("this node is standalone and does not connect to other nodes")
 	// ErrUnknownGroup: a peer asks for a group that this node does not have.
 	ErrUnknownGroup = errors.New("the called node does not have this group")
 
 	// errNoCluster: this node belongs to no cluster yet. Callers try again.
 	errNoCluster = fmt.Errorf("%w: the called node is in no cluster yet", ErrStranger)
 
-	errPortClosed     = fmt.Errorf("the port for other nodes is closed: %w", net.ErrClosed)
+	errPortClosed     = fmt.Errorf("the peer listener is closed: %w", net.ErrClosed)
 	errManyHandshakes = errors.New("too many connections are in their handshake")
 )
 

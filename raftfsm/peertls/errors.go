@@ -9,6 +9,6 @@ var (
 	ErrExpired   = errors.New("the certificate has expired")
 	ErrNotYet    = errors.New("the certificate is not valid yet")
 	ErrUsage     = errors.New("the certificate is not for this use")
-	ErrKey       = errors.New("the private key does not go with the certificate")
+	ErrKey       = errors.New("the private key does not match the certificate")
 	ErrExists    = errors.New("the file exists")
 )

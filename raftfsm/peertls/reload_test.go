@@ -39,7 +39,7 @@ func TestReloadLeaf(t *testing.T) {
 	if err := echo(open, openS); err != nil {
 		t.Errorf("the connection from before: %v", err)
 	}
-	if n := len(log.Lines("new ones are in use")); n != 1 {
+	if n := len(log.Lines("reloaded")); n != 1 {
 		t.Errorf("told %d times", n)
 	}
 }

@@ -100,7 +100,7 @@ func (s *Security) reload(now time.Time) {
 			return
 		}
 		s.inUse.Store(m)
-		s.log.Info("peer certificates: new ones are in use", "cert", s.files.Cert, "not_after", m.notAfter)
+		s.log.Info("peer certificates: reloaded", "cert", s.files.Cert, "not_after", m.notAfter)
 	}
 	s.seen, s.refused = is, ""
 }
@@ -111,7 +111,7 @@ func (s *Security) refuse(what string, err error) {
 		return
 	}
 	s.refused = what
-	s.log.Warn("peer certificates: the new ones are not usable, the old ones stay in use",
+	s.log.Warn("peer certificates: the new ones are invalid, so the old ones stay in use",
 		"error", err, "not_after", s.inUse.Load().notAfter)
 }
 

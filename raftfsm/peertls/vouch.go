@@ -13,7 +13,7 @@ import (
 func Vouches(c *tls.Conn, nodeID string) error {
 	peers := c.ConnectionState().PeerCertificates
 	if len(peers) == 0 {
-		return fmt.Errorf("%w %q: the peer has shown none", ErrPeerName, nodeID)
+		return fmt.Errorf("%w %q: the peer presented none", ErrPeerName, nodeID)
 	}
 	return checkNodeName(peers[0], nodeID)
 }

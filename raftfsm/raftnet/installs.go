@@ -84,7 +84,7 @@ func (w *InstallWatch) begin(index uint64) *installSeen {
 	}
 	if n := len(w.fruitless); n >= maxFruitless-1 && !w.told { // this install will end like the others
 		w.told = true
-		w.tell(fmt.Errorf("usher: this replica received %d snapshots within %v but does not get beyond entry %d: start the node again; "+
+		w.tell(fmt.Errorf("usher: this replica received %d snapshots within %v but is stuck at entry %d: restart the node; "+
 			"if that does not help, remove it and let it join under a new id", n+1, installWindow, index))
 	}
 	return w.last

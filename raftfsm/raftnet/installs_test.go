@@ -58,7 +58,7 @@ func TestInstallsThatAreRefused(t *testing.T) {
 	for i := range uint64(3) {
 		s.send(102+i, time.Second, false)
 	}
-	if len(s.told) != 1 || !strings.Contains(s.told[0].Error(), "start the node again") {
+	if len(s.told) != 1 || !strings.Contains(s.told[0].Error(), "restart the node") {
 		t.Errorf("told %v", s.told)
 	}
 }

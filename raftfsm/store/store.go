@@ -75,7 +75,7 @@ func Open(dir string, kind Kind, segmentBytes int, readOnly bool, opts ...Option
 		segmentBytes = defaultSegmentBytes
 	}
 	if segmentBytes < minSegmentBytes || segmentBytes > maxSegmentBytes {
-		return nil, fmt.Errorf("the segments of the Raft log cannot have %d bytes: possible are %d to %d", segmentBytes, minSegmentBytes, maxSegmentBytes)
+		return nil, fmt.Errorf("the Raft log's segment size cannot be %d bytes: want %d to %d", segmentBytes, minSegmentBytes, maxSegmentBytes)
 	}
 	if kind == "" {
 		kind = WAL

@@ -231,7 +231,7 @@ func (e *lastError) get() error {
 	return nil
 }
 
-var errReadOnly = errors.New("the store is open for reading only")
+var errReadOnly = errors.New("the store is read-only")
 
 // readOnlyFS lets raft-wal, which has no read-only mode, open a log without changing a byte of it: `usher
 // check` must not repair the damage that it reports.

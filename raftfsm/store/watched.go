@@ -132,7 +132,7 @@ func (w *WatchedLog) Close() error {
 }
 
 func (w *WatchedLog) fail(err error) error {
-	err = fmt.Errorf("a write to the Raft log failed, and the log takes no more entries until the node starts again: %w", err)
+	err = fmt.Errorf("a write to the Raft log failed, and the log accepts no more entries until the node restarts: %w", err)
 	if !w.failed.CompareAndSwap(nil, &err) {
 		return *w.failed.Load()
 	}
@@ -165,7 +165,7 @@ func (w *WatchedLog) checkHang(what string, started int64) {
 		return
 	}
 	w.hung.Do(func() {
-		w.onHang(fmt.Errorf("a write to the Raft log (%s) has been under way for %v, the limit is %v: the disk hangs",
+		w.onHang(fmt.Errorf("a write to the Raft log (%s) has been in progress for %v, over the limit of %v: the disk is stalled",
 			what, took.Round(time.Millisecond), w.limit))
 	})
 }

@@ -72,7 +72,7 @@ func readAmount(text, currency string, mark byte) (m payment.Money, err error) {
 	if own := decimalMark(number); own != 0 {
 		mark = own
 	} else if mark == 0 && decimals > 0 && strings.ContainsAny(number, ".,") {
-		return m, fmt.Errorf("%q can be two amounts: write it without a mark between thousands, or with another number of decimals", text)
+		return m, fmt.Errorf("the amount %q is ambiguous: write it without a thousands separator, or with a different number of decimals", text)
 	}
 	whole, rest, _ := strings.Cut(number, string(rune(mark)))
 	digits := strings.Map(func(r rune) rune {
@@ -102,11 +102,11 @@ func currencyOf(amount, unit, given string) (string, error) {
 	case meant != nil && given == "":
 		code = meant[0]
 	case meant != nil && !slices.Contains(meant, given):
-		return "", fmt.Errorf("the amount %q is not in %s: write its currency's code in place of the sign", amount, given)
+		return "", fmt.Errorf("the amount %q is not in %s: replace the currency symbol with its code", amount, given)
 	}
 	switch {
 	case code == "":
-		return "", fmt.Errorf("the amount %q has no currency: add a column currency, or --currency", amount)
+		return "", fmt.Errorf("the amount %q has no currency: add a currency column, or use --currency", amount)
 	case !payment.IsCurrency(code):
 		return "", fmt.Errorf("%q is not a currency such as EUR", code)
 	}

@@ -46,7 +46,7 @@ func readDate(text string, order dayOrder, zone *time.Location) (time.Time, erro
 	plain, forms := strings.ToUpper(norm.NFKC.String(text)), dateForms
 	if a, b, ok := threeNumbers(plain); ok {
 		if order == dayUnknown && a <= 12 && b <= 12 && a != b {
-			return time.Time{}, fmt.Errorf("%q can be two dates: say with --dates whether the day or the month comes first", text)
+			return time.Time{}, fmt.Errorf("the date %q is ambiguous: use --dates to say whether the day or the month comes first", text)
 		}
 		mark := string(plain[strings.IndexAny(plain, "./-")])
 		form := "2" + mark + "1" + mark
@@ -63,7 +63,7 @@ func readDate(text string, order dayOrder, zone *time.Location) (time.Time, erro
 			}
 			// Package time takes an abbreviation that the zone does not have for UTC.
 			if name, _ := t.Zone(); strings.HasSuffix(clock, "MST") && t.Location() != zone && name != "UTC" && name != "GMT" {
-				return time.Time{}, fmt.Errorf("%q is in the time zone %s: say with --timezone where that is, e.g. Europe/Berlin", text, name)
+				return time.Time{}, fmt.Errorf("%q is in the time zone %s: specify that zone with --timezone, e.g. Europe/Berlin", text, name)
 			}
 			return t, nil
 		}

@@ -120,7 +120,7 @@ func (r *reader) money(row table.Row, b *Booking, places int) error {
 	case whole == "":
 		b.Amount.Amount += m.Amount
 	case *b.Amount != m:
-		return fmt.Errorf("order %s has two totals, %s and %s: call the column price if each line has its own", b.OrderReference, b.Amount, &m)
+		return fmt.Errorf("order %s has two totals, %s and %s: if these are per-line amounts, name the column price", b.OrderReference, b.Amount, &m)
 	}
 	return nil
 }

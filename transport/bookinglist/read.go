@@ -70,7 +70,7 @@ func Read(data []byte, o Options) (*List, error) {
 	}
 	r.dropBad()
 	if r.notSold > 0 {
-		r.warn(r.firstNotSold, fmt.Sprintf("lines with a status such as cancelled are left out: %d, from this one on", r.notSold))
+		r.warn(r.firstNotSold, fmt.Sprintf("lines with a status such as cancelled were skipped: %d, starting with this one", r.notSold))
 	}
 	if len(r.list.Bookings)+len(r.list.Problems)+r.notSold == 0 {
 		return nil, fmt.Errorf("%s: there are no bookings below the header", t.Place(t.Header.Number))
@@ -131,9 +131,9 @@ func (r *reader) header() error {
 	}
 	switch {
 	case r.at[colSeat] < 0 && r.at[colNumber] < 0 && r.at[colArea] < 0:
-		return fmt.Errorf("%s: no column says the seats: it may be called seat_id, or there are row and seat; area_id and quantity are for standing room", r.table.Place(r.table.Header.Number))
+		return fmt.Errorf("%s: no seat column was found: use seat_id, or row and seat; for standing areas, use area_id and quantity", r.table.Place(r.table.Header.Number))
 	case r.at[colEvent] < 0 && r.o.EventID == "":
-		return fmt.Errorf("%s: no column says the event, and no --event is given", r.table.Place(r.table.Header.Number))
+		return fmt.Errorf("%s: there is no event column, and --event is not set", r.table.Place(r.table.Header.Number))
 	}
 	return nil
 }
@@ -222,7 +222,7 @@ func (r *reader) row(row table.Row) {
 		r.problem(-1, row.Number, "it has no order number")
 		return
 	case shortened.MatchString(order):
-		r.problem(-1, row.Number, fmt.Sprintf("a spreadsheet has shortened the order number to %s: format the column as text, and save it again", order))
+		r.problem(-1, row.Number, fmt.Sprintf("a spreadsheet has truncated the order number to %s: format the column as text, and save it again", order))
 		return
 	}
 	event := r.o.EventID

@@ -66,7 +66,7 @@ func TestProblemsNameLineAndCause(t *testing.T) {
 	if len(want) > 0 || len(l.Bookings) != 1 || l.Bookings[0].OrderReference != "5" {
 		t.Errorf("not reported: %v; bookings %+v", want, l.Bookings)
 	}
-	for text, cause := range map[string]string{"a,b\n1,2\n": "header", "order,name\n1,Ann\n": "seats", "order,seat_id\n1,A-1\n": "--event", "": ""} {
+	for text, cause := range map[string]string{"a,b\n1,2\n": "header", "order,name\n1,Ann\n": "seat_id", "order,seat_id\n1,A-1\n": "--event", "": ""} {
 		if _, err := Read([]byte(text), Options{}); err == nil || !strings.Contains(err.Error(), cause) {
 			t.Errorf("%q: %v", text, err)
 		}

@@ -135,7 +135,7 @@ func (in *sheetReader) read() {
 	in.checkNumbers()
 	in.checkRows()
 	for _, h := range in.headings {
-		in.skipped.add(h.line, h.text+" stands below the seats and was not read"+h.hint)
+		in.skipped.add(h.line, h.text+" is below the seats and was ignored"+h.hint)
 	}
 }
 
@@ -208,11 +208,11 @@ func (in *sheetReader) place(row table.Row) (section, name, number string) {
 	last := &in.chart.Sections[in.section]
 	if section == "" {
 		section = last.Name
-		in.filled.add(row.Number, fmt.Sprintf("the section is empty: %s was taken from above", quote(section)))
+		in.filled.add(row.Number, fmt.Sprintf("the section is empty: %s was copied from the line above", quote(section)))
 	}
 	if above := last.Rows[in.row].Name; name == "" && section == last.Name && above != "" {
 		name = above
-		in.filled.add(row.Number, fmt.Sprintf("the row is empty: %s was taken from above", quote(name)))
+		in.filled.add(row.Number, fmt.Sprintf("the row is empty: %s was copied from the line above", quote(name)))
 	}
 	return section, name, number
 }

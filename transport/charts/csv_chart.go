@@ -34,7 +34,7 @@ func (in *sheetReader) makeID(line int, labels ...string) string {
 		if in.partlyNamed {
 			cause += ". If a part of the section's name is missing, write it into each line (" + mergedCells + ")"
 		}
-		in.addProblem(line, "is seat %s again, as at %s: %s", quote(id), in.table.Place(before), cause)
+		in.addProblem(line, "duplicates seat %s at %s: %s", quote(id), in.table.Place(before), cause)
 		return fmt.Sprintf("%s-%d", id, line) // lets the rest of the table be checked
 	}
 	in.made[id] = line
@@ -51,7 +51,7 @@ func (in *sheetReader) area(row table.Row) bool {
 	name := strings.Clone(in.sectionOf(row))
 	area := chart.Area{AreaID: strings.Clone(in.cell(row, colSeatID)), Name: name, Capacity: count, Category: in.category(row), Floor: in.floorOf(row, name)}
 	if cellAt(row, in.viewAt) != "" {
-		in.viewless.add(row.Number, "standing room cannot have a view; it was not read")
+		in.viewless.add(row.Number, "a standing area cannot have a view; it was ignored")
 	}
 	if in.at[colSeatID] < 0 {
 		area.AreaID = in.makeID(row.Number, name)
@@ -131,7 +131,7 @@ func (in *sheetReader) category(row table.Row) string {
 		in.folded[strings.ToLower(cell)] = name
 		in.chart.Categories = append(in.chart.Categories, chart.Category{Name: name, Color: colorOf(len(in.chart.Categories))})
 	} else {
-		in.spelled.add(line, fmt.Sprintf("category %s was taken for %s: they differ in letter case only", quote(cell), quote(name)))
+		in.spelled.add(line, fmt.Sprintf("category %s was treated as %s: they differ in letter case only", quote(cell), quote(name)))
 	}
 	in.categories[cell] = name
 	return name

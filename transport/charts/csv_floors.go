@@ -50,7 +50,7 @@ func (in *sheetReader) floorOf(row table.Row, section string) string {
 	case f.current == "":
 		f.dropped.add(row.Number, "the floor is empty, so the chart has no floors: write it into each line")
 	case in.partlyNamed:
-		f.fromAbove.add(row.Number, fmt.Sprintf("the floor is empty: %s was taken from above, but section %s lacks it in its name. Write it into each line (%s)",
+		f.fromAbove.add(row.Number, fmt.Sprintf("the floor is empty: %s was copied from the line above, but is not part of the name of section %s. Write it into each line (%s)",
 			quote(f.current), quote(section), mergedCells))
 	}
 	return f.current
@@ -70,7 +70,7 @@ func (in *sheetReader) settleFloors() {
 	case f.dropped.count > 0:
 		in.warn(f.dropped.line, "%s", f.dropped.text)
 	default:
-		in.warn(in.table.Header.Number, "column %s names the floors, and the seat map shows one floor at a time. To show all at once, call the column \"area\"", quote(in.table.Header.Cells[f.at]))
+		in.warn(in.table.Header.Number, "column %s names the floors, and the seat map shows one floor at a time. To show all at once, name the column \"area\"", quote(in.table.Header.Cells[f.at]))
 		return
 	}
 	for i := range in.chart.Sections {

@@ -52,7 +52,7 @@ func (in *sheetReader) header() bool {
 		}
 	}
 	if len(unread) > 0 {
-		in.warn(h.Number, "columns that Usher has no use for were not read: %s", table.List(unread))
+		in.warn(h.Number, "unrecognized columns were ignored: %s", table.List(unread))
 	}
 	in.floors.at = in.findFloor()
 	in.checkColumns()
@@ -101,16 +101,16 @@ func (in *sheetReader) setMeaning(c column, i int) {
 	case before < 0:
 		in.at[c] = i
 	case word(cells[before]) == word(cells[i]) && c < colAccessible:
-		in.addProblem(in.table.Header.Number, "column %s is there twice", quote(cells[i]))
+		in.addProblem(in.table.Header.Number, "column %s appears twice", quote(cells[i]))
 	case c == colSection || c >= colAccessible:
 	case cells[before] == columnNames[c] || cells[i] == columnNames[c]:
 		if cells[i] == columnNames[c] {
 			in.at[c] = i
 			before, i = i, before
 		}
-		in.warn(in.table.Header.Number, "column %s was not read: %s says the same", quote(cells[i]), quote(cells[before]))
+		in.warn(in.table.Header.Number, "column %s was ignored: it duplicates %s", quote(cells[i]), quote(cells[before]))
 	default:
-		in.addProblem(in.table.Header.Number, "columns %s and %s both say the %s of a seat: leave one out", quote(cells[before]), quote(cells[i]), columnNames[c])
+		in.addProblem(in.table.Header.Number, "columns %s and %s both give the %s of a seat: remove one", quote(cells[before]), quote(cells[i]), columnNames[c])
 	}
 }
 
@@ -122,7 +122,7 @@ func (in *sheetReader) checkColumns() {
 		for _, i := range in.sectionAt {
 			names = append(names, quote(in.table.Header.Cells[i]))
 		}
-		in.warn(line, "columns %s all say where a seat is: together they make the section's name", table.List(names))
+		in.warn(line, "columns %s all give a seat's location: they were combined into the section name", table.List(names))
 	}
 	if in.at[colSection] < 0 {
 		in.findHeadings()
@@ -130,7 +130,7 @@ func (in *sheetReader) checkColumns() {
 	if kind := in.at[colKind]; kind >= 0 && in.at[colCategory] < 0 {
 		in.at[colCategory] = kind
 	} else if kind >= 0 {
-		in.warn(line, "column %s tells which seats are accessible, companions or of restricted view; other types were not read", quote(in.table.Header.Cells[kind]))
+		in.warn(line, "column %s marks accessible, companion and restricted-view seats; other types were ignored", quote(in.table.Header.Cells[kind]))
 	}
 	if in.at[colRow] < 0 && in.at[colNumber] >= 0 {
 		in.rowInNumber = in.numbersHaveRows()
@@ -146,17 +146,17 @@ func (in *sheetReader) checkColumns() {
 		}
 	}
 	if in.at[colCategory] < 0 {
-		in.warn(line, "no column says the category: all seats are in %q", onlyCategory)
+		in.warn(line, "there is no category column: all seats are in %q", onlyCategory)
 	}
 	if (in.at[colX] < 0) != (in.at[colY] < 0) {
-		in.addProblem(line, "columns x and y come together or not at all")
+		in.addProblem(line, "columns x and y must be used together")
 	}
 }
 
 func (in *sheetReader) noHeader() {
-	const wanted = "seats are listed below one that names columns such as section, row, number and category"
+	const wanted = "seats must be listed below a line that names columns such as section, row, number and category"
 	if line := in.drawnHall(); line > 0 {
-		in.addProblem(line, "this looks like a drawing of the hall, a cell for each seat. Usher reads a list: below a header such as section, row, number, category, each line has a seat or a range of seats (1-24)")
+		in.addProblem(line, "this looks like a drawing of the hall, with a cell for each seat. Usher needs a list: a header such as section, row, number, category, then one line per seat or range of seats (1-24)")
 		return
 	}
 	for row := range in.table.Rows() {

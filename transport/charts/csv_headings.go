@@ -25,12 +25,12 @@ func (in *sheetReader) findHeadings() {
 			if above != "" {
 				in.current = above
 			}
-			in.warn(heading.Number, "no column says the section: headings such as %s were taken for it", quote(sectionIn(heading)))
+			in.warn(heading.Number, "there is no section column: headings such as %s were used as sections", quote(sectionIn(heading)))
 			return
 		}
 	}
 	in.current = onlySection
-	in.warn(in.table.Header.Number, "no column says the section: all seats are in %q", onlySection)
+	in.warn(in.table.Header.Number, "there is no section column: all seats are in %q", onlySection)
 }
 
 // isHeading reports whether a line has no seat and only one cell of text. Cells in columns that Usher does not read are

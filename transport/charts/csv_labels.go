@@ -25,14 +25,14 @@ func (in *sheetReader) label(line int, c column, cell string) string {
 	}
 	switch {
 	case isDate(cell):
-		in.noteCell(line, in.at[c], "%s %s is a date, which spreadsheets make of labels such as 1-2: format the column as text and write the label again", columnNames[c], quote(cell))
+		in.noteCell(line, in.at[c], "%s %s is a date; spreadsheets convert labels such as 1-2 to dates: format the column as text and enter the label again", columnNames[c], quote(cell))
 	case isExponential(cell):
 		if number, ok := shownWhole(cell); ok {
 			return number
 		}
-		in.noteCell(line, in.at[c], "%s %s is a number that a spreadsheet has shortened: format the column as text and write the label again", columnNames[c], quote(cell))
+		in.noteCell(line, in.at[c], "%s %s is a number that a spreadsheet has truncated: format the column as text and enter the label again", columnNames[c], quote(cell))
 	case strings.HasPrefix(cell, "#") && (strings.HasSuffix(cell, "!") || strings.HasSuffix(cell, "?")) || noValue[cell]:
-		in.noteCell(line, in.at[c], "%s %s is what programs write for an error or a missing value, not a label", columnNames[c], quote(cell))
+		in.noteCell(line, in.at[c], "%s %s is a placeholder for an error or a missing value, not a label", columnNames[c], quote(cell))
 	}
 	return cell
 }

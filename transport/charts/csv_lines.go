@@ -22,7 +22,7 @@ type heading struct {
 func (in *sheetReader) checkRows() {
 	for i := range in.chart.Sections {
 		if j, known := in.rows[i][""]; known && len(in.rows[i]) > 1 {
-			in.unnamed.add(in.lines[i][j][0], fmt.Sprintf("no row is named, though other rows of section %s are", quote(in.chart.Sections[i].Name)))
+			in.unnamed.add(in.lines[i][j][0], fmt.Sprintf("the row has no name, although other rows of section %s do", quote(in.chart.Sections[i].Name)))
 		}
 	}
 }
@@ -94,7 +94,7 @@ func (in *sheetReader) isNoSeat(row table.Row) bool {
 	filled := quoteAll(row.Cells)
 	switch {
 	case slices.ContainsFunc(row.Cells, isTotal):
-		in.totals.add(row.Number, table.List(filled)+" is a total and was not read")
+		in.totals.add(row.Number, table.List(filled)+" is a total and was ignored")
 		return true
 	case !slices.ContainsFunc(row.Cells, saysMore):
 		return true
@@ -119,7 +119,7 @@ func (in *sheetReader) isNoSeat(row table.Row) bool {
 func (in *sheetReader) underHeadings(row table.Row) {
 	for _, h := range in.headings {
 		if in.cell(row, colSection) != "" {
-			in.skipped.add(h.line, h.text+" is not a seat and was not read"+h.hint)
+			in.skipped.add(h.line, h.text+" is not a seat and was ignored"+h.hint)
 		} else {
 			in.addProblem(h.line, "%s is not a seat. If it is the section of the seats below, write it into a column \"section\" in each line", h.text)
 		}

@@ -61,7 +61,7 @@ func (in *sheetReader) orderSeats() {
 			if o != nil {
 				row.Seats, in.lines[i][j] = permuted(row.Seats, o), permuted(in.lines[i][j], o)
 			} else if s.apart && !s.fixed && !s.counted() {
-				in.unordered.add(in.lines[i][j][0], fmt.Sprintf("other rows stand between the seats of row %s, and no numbers order them: they are in the order of their lines", quote(row.Name)))
+				in.unordered.add(in.lines[i][j][0], fmt.Sprintf("the seats of row %s are interleaved with other rows, and have no numbers to sort by: they are kept in file order", quote(row.Name)))
 			}
 		}
 	}

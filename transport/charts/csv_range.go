@@ -112,21 +112,21 @@ func (in *sheetReader) numbers(row table.Row, cell string) []string {
 		n += ranges[i].len()
 	}
 	if n > maxRange {
-		in.noteCell(row.Number, in.at[colNumber], "number %s stands for %d seats; at most %d can stand in one cell", quote(cell), n, maxRange)
+		in.noteCell(row.Number, in.at[colNumber], "number %s expands to %d seats; the maximum per cell is %d", quote(cell), n, maxRange)
 		return nil
 	}
 	if count > 0 && n != count {
-		in.noteCell(row.Number, in.at[colNumber], "number %s stands for %d seats, but %s says %d", quote(cell), n, quote(in.table.Header.Cells[in.at[colCount]]), count)
+		in.noteCell(row.Number, in.at[colNumber], "number %s expands to %d seats, but %s says %d", quote(cell), n, quote(in.table.Header.Cells[in.at[colCount]]), count)
 	}
 	var all []string
 	for _, r := range ranges {
 		all = append(all, r.names()...)
 	}
 	if in.cell(row, colX) != "" || in.cell(row, colY) != "" {
-		in.unplaced.add(row.Number, fmt.Sprintf("x and y were not read: they are one place, but number %s is %d seats", quote(cell), n))
+		in.unplaced.add(row.Number, fmt.Sprintf("x and y were ignored: they give one position, but number %s is %d seats", quote(cell), n))
 	}
 	if r, ok := parseRange(in.cell(row, colRow)); ok && r.len() > 1 {
-		in.unnamed.add(row.Number, fmt.Sprintf("row %s was taken for one row: if it is several, write a line for each", quote(in.cell(row, colRow))))
+		in.unnamed.add(row.Number, fmt.Sprintf("row %s was treated as one row: if it is several, write a line for each", quote(in.cell(row, colRow))))
 	}
 	return all
 }
@@ -204,7 +204,7 @@ func (in *sheetReader) rangesAreLabels() bool {
 	}
 	labels := 2*overlaps >= all && overlaps > 0
 	if in.guesses.labels = &labels; labels {
-		in.warn(first.Number, "numbers such as %s were taken for single seats, not for ranges: as ranges they would overlap", quote(in.cell(first, colNumber)))
+		in.warn(first.Number, "numbers such as %s were treated as single seats, because as ranges they would overlap", quote(in.cell(first, colNumber)))
 	}
 	return labels
 }
@@ -230,7 +230,7 @@ func (in *sheetReader) idsOf(line int, id string, numbers []string) []string {
 		}
 		return ids
 	}
-	in.noteCell(line, in.at[colNumber], "the number stands for %d seats, %s to %s, but there is one seat_id, %s: leave out the column of ids, and each seat gets its own; if it is a single seat, write its number without \"-\" and \",\"",
+	in.noteCell(line, in.at[colNumber], "the number expands to %d seats, %s to %s, but there is only one seat_id, %s: remove the id column to generate an id for each seat; if it is a single seat, write its number without \"-\" and \",\"",
 		len(numbers), quote(numbers[0]), quote(numbers[len(numbers)-1]), quote(id))
 	for i := range ids {
 		ids[i] = fmt.Sprintf("%s-%d", id, i+1) // lets the rest of the table be checked
@@ -303,5 +303,5 @@ func (in *sheetReader) checkNumbers() {
 }
 
 func (in *sheetReader) noteCount(at int) {
-	in.addProblem(in.table.Header.Number, "column %s seems to say how many seats each row has: write their numbers instead, such as 1-24", quote(in.table.Header.Cells[at]))
+	in.addProblem(in.table.Header.Number, "column %s seems to give the number of seats per row: write the seat numbers instead, such as 1-24", quote(in.table.Header.Cells[at]))
 }

@@ -236,7 +236,7 @@ func TestWorkbook(t *testing.T) {
 			if err != nil || r.Format != format || !bytes.Equal(r.Chart.Encode(), want.Chart.Encode()) {
 				t.Fatalf("%s: %+v, %v", format, r, err)
 			}
-			if len(r.Warnings) != 1 || r.Warnings[0].String() != `sheet Saalplan 2026, row 9: "Summe", "4" is a total and was not read` {
+			if len(r.Warnings) != 1 || r.Warnings[0].String() != `sheet Saalplan 2026, row 9: "Summe", "4" is a total and was ignored` {
 				t.Errorf("%s: warnings %v", format, r.Warnings)
 			}
 		}

@@ -36,7 +36,7 @@ func (in *sheetReader) mark(row table.Row, seat *chart.Seat) {
 		} else if says == colKind {
 			continue
 		} else if cell != "" && !yes[cell] && !no[cell] {
-			in.noteCell(row.Number, m.at, "%s %s is neither yes nor no: x, yes and 1 are understood, and an empty cell, no and 0", columnNames[says], quote(row.Cells[m.at]))
+			in.noteCell(row.Number, m.at, "%s %s is neither yes nor no: use x, yes or 1 for yes, and an empty cell, no or 0 for no", columnNames[says], quote(row.Cells[m.at]))
 			continue
 		} else if !yes[cell] && !strings.ContainsAny(row.Cells[m.at], "✓✔☑•●") {
 			continue
@@ -97,7 +97,7 @@ func (in *sheetReader) spreadsheetNumber(line int, c column, cell string) float6
 		}
 	case comma >= 0 && couldBeThousands(number, ','):
 		if in.guesses.comma == unclearComma {
-			in.noteCell(line, in.at[c], "%s %s can be %s or %s: write it without a comma", columnNames[c], quote(cell), strings.ReplaceAll(number, ",", ""), strings.ReplaceAll(number, ",", "."))
+			in.noteCell(line, in.at[c], "%s %s could mean %s or %s: write it without a comma", columnNames[c], quote(cell), strings.ReplaceAll(number, ",", ""), strings.ReplaceAll(number, ",", "."))
 			return 0
 		}
 		if in.guesses.comma == thousandsComma {

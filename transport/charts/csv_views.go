@@ -43,7 +43,7 @@ func (in *sheetReader) viewOf(row table.Row) chart.View {
 		return view
 	}
 	if err := chart.CheckView(cell); err != nil {
-		in.viewless.add(row.Number, fmt.Sprintf("view %v; it was not read", err))
+		in.viewless.add(row.Number, fmt.Sprintf("view %v; it was ignored", err))
 		return 0
 	}
 	cell = strings.Clone(cell)

@@ -59,9 +59,9 @@ func detect(data []byte, named string) (string, error) {
 	case named == found || !certain:
 		return named, nil
 	case isTable(found):
-		return "", oneProblem(fmt.Sprintf("is not JSON, but the format %q is: if this is a table, leave the format out", named))
+		return "", oneProblem(fmt.Sprintf("is not JSON, but the format %q is: if this is a table, omit the format", named))
 	}
-	return "", oneProblem(fmt.Sprintf("is in the format %q, not %q: leave the format out, or name that one", found, named))
+	return "", oneProblem(fmt.Sprintf("is in the format %q, not %q: omit the format, or correct it", found, named))
 }
 
 func isTable(format string) bool {

@@ -54,7 +54,7 @@ func TestFormatIsThatOfTheBytes(t *testing.T) {
 		for _, named := range Formats {
 			if _, err := Read([]byte(doc), named, ""); (err == nil) != (named == format || isTable(named) && isTable(format)) {
 				t.Errorf("%s named %s: %v", format, named, err)
-			} else if err != nil && !strings.Contains(err.Error(), "leave the format out") {
+			} else if err != nil && !strings.Contains(err.Error(), "omit the format") {
 				t.Errorf("%s named %s: the error does not say what is wrong: %v", format, named, err)
 			}
 		}
@@ -117,10 +117,10 @@ func TestOtherFilesAreNamed(t *testing.T) {
 		{"BM\x9a\x00\x00\x00\x00\x00", "BMP"},
 		{"RIFF\x10\x00\x00\x00WEBPVP8 ", "WebP"},
 		{"\x00\x00\x00\x18ftypheic\x00\x00\x00\x00", "HEIC"},
-		{"<!DOCTYPE html>\n<html><body><form>Log in</form>", "a web page: if it is to be a download, log in"},
+		{"<!DOCTYPE html>\n<html><body><form>Log in</form>", "a web page: if you expected a download, log in"},
 		{"<html><body><table><tr><td>seat_id", "a web page with a table"},
 		{"<kml xmlns=\"http://www.opengis.net/kml/2.2\"/>", "KML"},
-		{"<?xml version=\"1.0\"?><Workbook xmlns=\"urn:schemas-microsoft-com:office:spreadsheet\">", "Excel workbook of 2003"},
+		{"<?xml version=\"1.0\"?><Workbook xmlns=\"urn:schemas-microsoft-com:office:spreadsheet\">", "Excel 2003 workbook"},
 		{"<seats><seat/></seats>", "is XML, but not a chart"},
 		{"  0\r\nSECTION\r\n  2\r\nHEADER\r\n", "DXF"},
 		{"AC1032\x00\x00\x00\x00", "DWG"},
@@ -128,11 +128,11 @@ func TestOtherFilesAreNamed(t *testing.T) {
 		{packed.String(), "packed (gzip): unpack it first"},
 		{ole("Workbook"), "an old Excel workbook (.xls)"},
 		{ole("WordDocument"), "a Word document"},
-		{ole("EncryptedPackage"), "locked by a password"},
+		{ole("EncryptedPackage"), "password-protected"},
 		{zipped("word/document.xml"), "a Word document"},
 		{zipped("mimetype=application/vnd.oasis.opendocument.text", "content.xml"), "an OpenDocument text"},
 		{zipped("seats.csv=" + csvText), "a ZIP archive: unpack it first"},
-		{zipped("seats.csv")[:30], "a broken ZIP archive"},
+		{zipped("seats.csv")[:30], "a corrupt ZIP archive"},
 		{"\x01\x02\x03\x00\x05\x06\x07\x08", "neither text"},
 	} {
 		for _, format := range append([]string{""}, Formats...) {

@@ -45,7 +45,7 @@ func TestFloorsAndViewsOfFiles(t *testing.T) {
 			[]string{"Ground_Left-A-1|Ground Left|Ground|", "Balcony_Left-A-1|Balcony Left|Balcony|", "BALCONY_Bar|Balcony"},
 		},
 		"in German, with merged cells": {
-			"Block;Etage / Floor;Reihe;Platz;PK\r\nA;EG;1;1;c\r\nB;;1;1;c\r\nC;OG;1;1;c\r\n", `line 3: the floor is empty: "EG" was taken from above, but section "B" lacks it in its name`,
+			"Block;Etage / Floor;Reihe;Platz;PK\r\nA;EG;1;1;c\r\nB;;1;1;c\r\nC;OG;1;1;c\r\n", `line 3: the floor is empty: "EG" was copied from the line above, but is not part of the name of section "B"`,
 			[]string{"A_EG-1-1|A EG|EG|", "B-1-1|B|EG|", "C_OG-1-1|C OG|OG|"},
 		},
 		"merged cells that put a section on two floors": {
@@ -57,8 +57,8 @@ func TestFloorsAndViewsOfFiles(t *testing.T) {
 			[]string{"1_L-A-1|1 L|1|", "1_R-A-1|1 R|1|", "2_L-A-1|2 L|2|"},
 		},
 		"in place of a section": {"Level,Row,Seat,Category\n1,A,1,c\n2,A,1,c\n", "", []string{"1-A-1|1||", "2-A-1|2||"}},
-		"one floor":             {"Level,Block,Row,Seat,Category\n1,L,A,1,c\n1,R,A,1,c\n", "together", []string{"1_L-A-1|1 L||", "1_R-A-1|1 R||"}},
-		"called area":           {"Area,Block,Row,Seat,Category\n1,L,A,1,c\n2,L,A,1,c\n", "together", []string{"1_L-A-1|1 L||", "2_L-A-1|2 L||"}},
+		"one floor":             {"Level,Block,Row,Seat,Category\n1,L,A,1,c\n1,R,A,1,c\n", "combined", []string{"1_L-A-1|1 L||", "1_R-A-1|1 R||"}},
+		"called area":           {"Area,Block,Row,Seat,Category\n1,L,A,1,c\n2,L,A,1,c\n", "combined", []string{"1_L-A-1|1 L||", "2_L-A-1|2 L||"}},
 		"not in each line": {
 			"Block,Level,Row,Seat,Category\nL,,A,1,c\nL,1,A,1,c\nL,2,A,1,c\n", "line 2: the floor is empty",
 			[]string{"L-A-1|L||", "L_1-A-1|L 1||", "L_2-A-1|L 2||"},
@@ -68,28 +68,28 @@ func TestFloorsAndViewsOfFiles(t *testing.T) {
 			[]string{"L-A-1|L||/a.jpg", "L-A-2|L||/a.jpg", "L-B-1|L||https://example.com/b.jpg", "L-B-2|L||"},
 		},
 		"remarks on the view": {
-			"Section,Row,Seat,Category,View\nL,A,1,c,good\n", `line 2: view "good" is not the address of a picture`, []string{"L-A-1|L||"},
+			"Section,Row,Seat,Category,View\nL,A,1,c,good\n", `line 2: view "good" is not an image URL`, []string{"L-A-1|L||"},
 		},
 		"remarks beside pictures": {
-			"Section,Row,Seat,Category,View,Photo\nL,A,1,c,good,\nL,A,2,c,,/a.jpg\n", `were not read: "View"`, []string{"L-A-1|L||", "L-A-2|L||/a.jpg"},
+			"Section,Row,Seat,Category,View,Photo\nL,A,1,c,good,\nL,A,2,c,,/a.jpg\n", `were ignored: "View"`, []string{"L-A-1|L||", "L-A-2|L||/a.jpg"},
 		},
 		"a view of standing room": {
-			"Section,Row,Seat,Category,Capacity,View\nPit,,,c,20,/a.jpg\n", "line 2: standing room cannot have a view", []string{"Pit|"},
+			"Section,Row,Seat,Category,Capacity,View\nPit,,,c,20,/a.jpg\n", "line 2: a standing area cannot have a view", []string{"Pit|"},
 		},
 		"seats.io": {
 			`{` + sioCategories + `,"subChartFloors":[` + sioFloor("A", `"floorName":"1","floorDisplayName":"Stalls",`) + `,` + sioFloor("B", `"floorName":"OG",`) + `,` + sioFloor("C", "") + `]}`, "",
 			[]string{"A-1|Main (Stalls)|Stalls|", "B-1|Main (OG)|OG|", "C-1|Main (3)|3|"},
 		},
 		"seats.io, one floor with a picture": {
-			`{` + sioCategories + `,"subChartFloors":[` + strings.Replace(sioFloor("A", `"floorName":"1",`), "null", `{"a":1}`, 1) + `]}`, "viewFromYourSeatImage: is left out",
+			`{` + sioCategories + `,"subChartFloors":[` + strings.Replace(sioFloor("A", `"floorName":"1",`), "null", `{"a":1}`, 1) + `]}`, "viewFromYourSeatImage: was ignored",
 			[]string{"A-1|Main||"},
 		},
 		"seats.io, a table with a picture": {
-			`{` + sioCategories + `,"subChart":{"tables":[{"label":"T","categoryKey":1,"viewFromYourSeatImage":{"a":1},"seats":[{"label":"1"}]}]}}`, "viewFromYourSeatImage: is left out",
+			`{` + sioCategories + `,"subChart":{"tables":[{"label":"T","categoryKey":1,"viewFromYourSeatImage":{"a":1},"seats":[{"label":"1"}]}]}}`, "viewFromYourSeatImage: was ignored",
 			[]string{"T-1|Main||"},
 		},
 		"seats.io, an area with a picture": {
-			`{` + sioCategories + `,"subChart":{"generalAdmissionAreas":[{"label":"Pit","capacity":9,"categoryKey":1,"viewFromYourSeatImage":{"a":1}}]}}`, "viewFromYourSeatImage: is left out",
+			`{` + sioCategories + `,"subChart":{"generalAdmissionAreas":[{"label":"Pit","capacity":9,"categoryKey":1,"viewFromYourSeatImage":{"a":1}}]}}`, "viewFromYourSeatImage: was ignored",
 			[]string{"Pit|"},
 		},
 	} {
@@ -116,7 +116,7 @@ func TestMergedCellsAreNamedAsTheCauseOfEqualSeats(t *testing.T) {
 
 func TestSeatsOfTwoFloorsDoNotHideEachOther(t *testing.T) {
 	_, _, warnings := floorsAndViews(t, "Floor,Section,Row,Seat,Category,x,y\n1,L,A,1,c,0,0\n2,L,A,1,c,0,0\n2,R,A,1,c,0,0\n")
-	if strings.Count(warnings, "hides") != 1 || !strings.Contains(warnings, "line 4: stands where line 3 stands") {
+	if strings.Count(warnings, "hides") != 1 || !strings.Contains(warnings, "line 4: has the same position as line 3") {
 		t.Error(warnings)
 	}
 }

@@ -115,7 +115,7 @@ func TestBadSeatsio(t *testing.T) {
 		}},
 		"whole": {`{` + sioCategories + `,"subChart":{"tables":[{"label":"T","bookAsAWhole":true,"seats":[{"label":"1","categoryKey":1,"x":1,"y":1}]}],
 			"generalAdmissionAreas":[{"label":"GA","capacity":0,"categoryKey":1,"bookAsAWhole":true}]}}`, []string{
-			"subChart.generalAdmissionAreas[0].bookAsAWhole: only whole, Usher sells it by number of people",
+			"subChart.generalAdmissionAreas[0].bookAsAWhole: only as a whole, but Usher sells it per person",
 			"subChart.generalAdmissionAreas[0].capacity: 0 is not between",
 		}},
 		"booths": {`{` + sioCategories + `,"subChart":{"booths":[{"label":"B","categoryKey":1},{"label":"B","categoryKey":9}]}}`, []string{

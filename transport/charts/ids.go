@@ -74,7 +74,7 @@ func (d *draft) safeIDs() {
 		}
 	}
 	if d.ids == idsBrought {
-		problem := fmt.Sprintf("%q cannot be an id and became %q: ids are 1–%d of A-Z a-z 0-9 . _ -", before, *unfit[0], chart.MaxID)
+		problem := fmt.Sprintf("%q is not a valid id and was changed to %q: ids are 1–%d characters of A-Z a-z 0-9 . _ -", before, *unfit[0], chart.MaxID)
 		if len(unfit) > 1 {
 			problem += fmt.Sprintf(" (%d ids were changed)", len(unfit))
 		}

@@ -69,7 +69,7 @@ func TestChangedIDsAreTold(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := chart.Problem{Where: "line 2", Problem: `"A 1" cannot be an id and became "A_1": ids are 1–64 of A-Z a-z 0-9 . _ - (2 ids were changed)`}
+	want := chart.Problem{Where: "line 2", Problem: `"A 1" is not a valid id and was changed to "A_1": ids are 1–64 characters of A-Z a-z 0-9 . _ - (2 ids were changed)`}
 	if !slices.Equal(r.Warnings, []chart.Problem{want}) {
 		t.Errorf("warnings %v", r.Warnings)
 	}

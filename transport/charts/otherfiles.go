@@ -11,7 +11,7 @@ import (
 
 // Advice for files that are not charts.
 const (
-	listSeats   = ", which cannot be read: list its seats in a spreadsheet, one a line. " + forms
+	listSeats   = ", which cannot be read: list its seats in a spreadsheet, one per line. " + forms
 	saveSheet   = ": open it and save it as .xlsx or CSV. " + forms
 	unpackFirst = ": unpack it first. " + forms
 )
@@ -20,12 +20,12 @@ const (
 var signatures = []struct{ begins, kind string }{
 	{"%PDF-", "a PDF document" + listSeats},
 	{"%!PS", "a PostScript drawing" + listSeats},
-	{"\x89PNG", "a picture (PNG)" + listSeats},
-	{"\xff\xd8\xff", "a picture (JPEG)" + listSeats},
-	{"GIF8", "a picture (GIF)" + listSeats},
-	{"II*\x00", "a picture (TIFF)" + listSeats},
-	{"MM\x00*", "a picture (TIFF)" + listSeats},
-	{"8BPS", "a Photoshop picture" + listSeats},
+	{"\x89PNG", "an image (PNG)" + listSeats},
+	{"\xff\xd8\xff", "an image (JPEG)" + listSeats},
+	{"GIF8", "an image (GIF)" + listSeats},
+	{"II*\x00", "an image (TIFF)" + listSeats},
+	{"MM\x00*", "an image (TIFF)" + listSeats},
+	{"8BPS", "a Photoshop image" + listSeats},
 	{`{\rtf`, "a text document (RTF)" + listSeats},
 	{"\x1f\x8b", "packed (gzip)" + unpackFirst},
 	{"BZh9", "packed (bzip2)" + unpackFirst},
@@ -51,13 +51,13 @@ func otherFile(data []byte) string {
 	binary := bytes.IndexByte(data[:min(len(data), 4096)], 0) >= 0
 	switch {
 	case binary && bytes.HasPrefix(data, []byte("BM")):
-		return "a picture (BMP)" + listSeats
+		return "an image (BMP)" + listSeats
 	case binary && bytes.HasPrefix(data, []byte("AC10")):
 		return "an AutoCAD drawing (DWG)" + listSeats
 	case bytes.HasPrefix(data, []byte("RIFF")) && bytes.HasPrefix(data[min(len(data), 8):], []byte("WEBP")):
-		return "a picture (WebP)" + listSeats
+		return "an image (WebP)" + listSeats
 	case bytes.HasPrefix(data[min(len(data), 4):], []byte("ftyp")):
-		return "a picture or film (HEIC, AVIF or MP4)" + listSeats
+		return "an image or video (HEIC, AVIF or MP4)" + listSeats
 	case bytes.HasPrefix(data, []byte("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1")):
 		return oldOffice(data)
 	case bytes.HasPrefix(data, []byte("PK\x03\x04")) || bytes.HasPrefix(data, []byte("PK\x05\x06")):
@@ -67,9 +67,9 @@ func otherFile(data []byte) string {
 	case dxf.Match(data[:min(len(data), 4096)]):
 		return "an AutoCAD drawing (DXF)" + listSeats
 	case wrappedJSON.Match(text[:min(len(text), 4096)]):
-		return "JSON with other text around it: leave only what is between the first { and the last }. " + forms
+		return "JSON with other text around it: keep only what is between the first { and the last }. " + forms
 	case binary:
-		return "neither text nor a file that Usher knows. " + forms
+		return "neither text nor a known file type. " + forms
 	}
 	return ""
 }
@@ -89,7 +89,7 @@ func oldOffice(data []byte) string {
 	}
 	switch {
 	case has("EncryptedPackage"):
-		return "locked by a password: open it and save it without one. " + forms
+		return "password-protected: open it and save it without a password. " + forms
 	case has("Workbook"):
 		return "an old Excel workbook (.xls)" + saveSheet
 	case has("WordDocument"):
@@ -102,7 +102,7 @@ func oldOffice(data []byte) string {
 func archive(data []byte) string {
 	r, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
-		return "a broken ZIP archive or workbook: copy or save it again. " + forms
+		return "a corrupt ZIP archive or workbook: copy or save it again. " + forms
 	}
 	has := func(begin string) bool {
 		return slices.ContainsFunc(r.File, func(f *zip.File) bool { return strings.HasPrefix(f.Name, begin) })
@@ -116,7 +116,7 @@ func archive(data []byte) string {
 	case bytes.Contains(head, []byte("opendocument.")):
 		return "an OpenDocument text or drawing" + listSeats
 	case has("Index/Document.iwa"):
-		return "a document of Apple's Numbers or Pages: export it as Excel or CSV. " + forms
+		return "an Apple Numbers or Pages document: export it as Excel or CSV. " + forms
 	case has("word/"):
 		return "a Word document" + listSeats
 	case has("ppt/"):
@@ -150,7 +150,7 @@ func markup(text []byte) string {
 			case "gpx", "osm":
 				return "a map (" + strings.ToUpper(name) + ")" + listSeats
 			case "workbook":
-				return "an Excel workbook of 2003 (XML)" + saveSheet
+				return "an Excel 2003 workbook (XML)" + saveSheet
 			case "html", "head", "body", "script", "meta", "div", "table":
 				return webPage(text)
 			}
@@ -162,7 +162,7 @@ func markup(text []byte) string {
 // webPage says what to do with a web page. Some programs save one as .xls.
 func webPage(text []byte) string {
 	if bytes.Contains(bytes.ToLower(text), []byte("<table")) {
-		return "a web page with a table: open it in a spreadsheet program and save it as .xlsx or CSV. " + forms
+		return "a web page with a table: open it in a spreadsheet application and save it as .xlsx or CSV. " + forms
 	}
-	return "a web page: if it is to be a download, log in there first. " + forms
+	return "a web page: if you expected a download, log in to that site first. " + forms
 }

@@ -44,7 +44,7 @@ func (c *rowCollector) add(s *chart.Section, o *originSection, row chart.Row, fr
 		c.rows[row.Name] = last
 		name := c.used.makeUnique(row.Name)
 		if name != row.Name {
-			problem := fmt.Sprintf("is another row %q of section %q, with seat numbers that the first one has: tickets name it %q", row.Name, s.Name, name)
+			problem := fmt.Sprintf("is a second row %q in section %q that repeats seat numbers of the first: tickets will name it %q", row.Name, s.Name, name)
 			c.warnings = append(c.warnings, chart.Problem{Where: from.path, Problem: problem})
 		}
 		s.Rows = append(s.Rows, chart.Row{Name: name, Whole: row.Whole})

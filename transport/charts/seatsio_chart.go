@@ -127,7 +127,7 @@ func (b *sioBuilder) section(s *sioSection, at sioPlace) {
 	b.sub(&s.sub, inner)
 }
 
-const noView = `is left out: Usher does not read seats.io's pictures. In Usher's own JSON, "view" takes the address of one`
+const noView = `was ignored: Usher does not import seats.io images. In Usher's own JSON, "view" takes an image URL`
 
 func (b *sioBuilder) notePicture(pictured bool, path string) {
 	if pictured {
@@ -233,7 +233,7 @@ func (b *sioBuilder) addToEqualNames(textOf func(section int) string) {
 
 func (b *sioBuilder) area(a *sioArea, at sioPlace) {
 	if a.whole {
-		b.note(a.path+".bookAsAWhole", "seats.io sells this area only whole, Usher sells it by number of people: if that will do, set bookAsAWhole to false")
+		b.note(a.path+".bookAsAWhole", "seats.io sells this area only as a whole, but Usher sells it per person: if that is acceptable, set bookAsAWhole to false")
 	}
 	category := b.category(a.category, at.category)
 	if a.accessible || category.accessible {

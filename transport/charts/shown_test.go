@@ -64,8 +64,8 @@ func TestSeatsioShowsWhatIsDisplayed(t *testing.T) {
 			"PL-1-1|Parkett links|A|1a", "PL-1-2|Parkett links|A|2", "T-1|Main|Tisch 1|1", "B|Main|Loge|Loge",
 			"RL-A-1|Rang (RL)|A|1", "RR-A-1|Rang (RR)|A|1",
 		},
-		"subChart.rows[0].seats[1].entrance: left out: Usher's charts have no place for it (2 times in all)",
-		"subChart.sections[0].subChart.rows[0].seats[0].plusSize: left out",
+		"subChart.rows[0].seats[1].entrance: ignored: Usher's charts have no equivalent (2 times in all)",
+		"subChart.sections[0].subChart.rows[0].seats[0].plusSize: ignored",
 	)
 	if a := c.Areas[0]; a.AreaID != "GA" || a.Name != "Stehplätze" {
 		t.Errorf("area %+v", a)
@@ -81,7 +81,7 @@ func TestSeatsioAccessibleCategory(t *testing.T) {
 		"booths":[{"label":"B","categoryKey":2,"center":{"x":1,"y":50}}],
 		"generalAdmissionAreas":[{"label":"GA","capacity":5,"categoryKey":2}]}}`,
 		[]string{"Left-A-1|Left|A|1 accessible", "Left-A-2|Left|A|2 companion", "Left-A-3|Left|A|3", "Left-A-4|Left|A|4 accessible", "Left-A-5|Left|A|5 restricted", "B|Main|B|B accessible"},
-		"subChart.generalAdmissionAreas[0].accessible: left out")
+		"subChart.generalAdmissionAreas[0].accessible: ignored")
 }
 
 func TestPretixShowsItsLabels(t *testing.T) {
@@ -112,7 +112,7 @@ func TestRowsDrawnInParts(t *testing.T) {
 	}
 	checkShown(t, zones(part("0", "1", "2"), part("100", "3", "4"), part("500", "1", "2")),
 		[]string{"01|Z|A|1", "02|Z|A|2", "1003|Z|A|3", "1004|Z|A|4", "5001|Z|A (2)|1", "5002|Z|A (2)|2"},
-		`zones[1].rows[1]: is another row "A" of section "Z"`)
+		`zones[1].rows[1]: is a second row "A" in section "Z"`)
 	checkRefused(t, zones(part("0", "1", "2"), strings.ReplaceAll(part("100", "3", "4"), `"1004"`, `"01"`)), "pretix",
 		`zones[1].rows[0].seats[1].seat_guid: "01" is already the id at zones[0].rows[0].seats[0].seat_guid`)
 }

@@ -60,7 +60,7 @@ func (w *warner) categories(c *chart.Chart) {
 	for i := range c.Categories {
 		p := chart.Place{Kind: chart.ACategory, I: i, Field: "name"}
 		if j, ok := first.addText(c.Categories[i].Name, i); ok {
-			w.warn(p, "category %q differs from %q in white space, letter case or punctuation only: each has a price of its own", c.Categories[i].Name, c.Categories[j].Name)
+			w.warn(p, "category %q differs from %q in white space, letter case or punctuation only: they are priced separately", c.Categories[i].Name, c.Categories[j].Name)
 		}
 	}
 }
@@ -80,7 +80,7 @@ func (w *warner) floors(c *chart.Chart) {
 	first, floors := sameText{}, c.Floors()
 	for i, name := range floors {
 		if j, ok := first.addText(name, i); ok {
-			w.warn(chart.Place{}, "floor %q differs from %q in white space, letter case or punctuation only: the seat map shows them apart", name, floors[j])
+			w.warn(chart.Place{}, "floor %q differs from %q in white space, letter case or punctuation only: the seat map shows them separately", name, floors[j])
 		}
 	}
 }
@@ -129,7 +129,7 @@ func (w *warner) positions(c *chart.Chart) {
 				p := chart.Place{Kind: chart.ASeat, I: i, J: j, K: k}
 				here := chart.Point{X: *s.X, Y: *s.Y}
 				if first, taken := at[here]; taken {
-					w.warn(p, "stands where %s stands: one hides the other on the map", w.name(first))
+					w.warn(p, "has the same position as %s: one hides the other on the map", w.name(first))
 					continue
 				}
 				at[here] = p
@@ -155,7 +155,7 @@ func (w *warner) farSeats(i, j int, seats []chart.Seat) {
 	far := 20 * usual[len(usual)/4] // the lower quartile, because one stray makes two wide gaps
 	for k := range seats {
 		if far > 0 && min(gaps[k], gaps[k+1]) > far {
-			w.warn(chart.Place{Kind: chart.ASeat, I: i, J: j, K: k}, "stands far from all others of its row, at %v, %v", *seats[k].X, *seats[k].Y)
+			w.warn(chart.Place{Kind: chart.ASeat, I: i, J: j, K: k}, "is far from the other seats of its row, at %v, %v", *seats[k].X, *seats[k].Y)
 		}
 	}
 }
@@ -199,7 +199,7 @@ type leftField struct {
 	times                 int
 }
 
-const noPlace = "is left out: Usher's charts have no place for it"
+const noPlace = "was ignored: Usher's charts have no equivalent"
 
 func (l *leftOut) note(field, path, problem string) {
 	i := slices.IndexFunc(*l, func(f leftField) bool { return f.field == field })

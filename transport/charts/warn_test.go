@@ -24,12 +24,12 @@ func TestAlmostTheSame(t *testing.T) {
 		`sections[1].name: section "LEFT" differs from "Left"`,
 		`sections[0].rows[1].name: row "A" of section "Left" differs from "a"`,
 		`sections[0].rows[0].seats[0].number: the seat has no number, so its ticket names the row only (seats without a number: 2)`,
-		`sections[1].rows[0].seats[1]: stands where sections[1].rows[0].seats[0] stands`)
+		`sections[1].rows[0].seats[1]: has the same position as sections[1].rows[0].seats[0]`)
 }
 
 func TestSeatFarOffItsRow(t *testing.T) {
 	checkShown(t, "seat_id,section,row,number,category,x,y\n1,S,A,1,c,10,0\n2,S,A,2,c,20,0\n3,S,A,3,c,300,0\n4,S,A,4,c,40,0\n5,S,A,5,c,50,0\n6,S,A,6,c,110,0\n",
-		[]string{"1|S|A|1", "2|S|A|2", "4|S|A|4", "5|S|A|5", "6|S|A|6", "3|S|A|3"}, "line 4: stands far from all others of its row, at 300, 0")
+		[]string{"1|S|A|1", "2|S|A|2", "4|S|A|4", "5|S|A|5", "6|S|A|6", "3|S|A|3"}, "line 4: is far from the other seats of its row, at 300, 0")
 }
 
 func TestWarningsAreBounded(t *testing.T) {

@@ -33,7 +33,7 @@ func (h header) apply(k *call) error {
 	plain := isPrintable(h.value) && h.value == strings.TrimSpace(h.value) && !strings.HasPrefix(strings.ToUpper(h.value), "UTF-8'")
 	switch {
 	case h.name == keyHeader && !k.keyed:
-		return fmt.Errorf("usher: %s %s takes no idempotency key", k.method, k.path)
+		return fmt.Errorf("usher: %s %s does not accept an idempotency key", k.method, k.path)
 	case !plain && (h.name == "Usher-Holder" || h.name == "Usher-Reason"):
 		h.value = "UTF-8''" + strings.ReplaceAll(url.QueryEscape(h.value), "+", "%20") // RFC 8187
 	case !isPrintable(h.value):

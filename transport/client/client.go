@@ -36,10 +36,10 @@ type Client struct {
 func New(config Config) (*Client, error) {
 	config.Server, config.Key = strings.TrimRight(strings.TrimSpace(config.Server), "/"), strings.TrimSpace(config.Key)
 	if u, err := url.Parse(config.Server); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-		return nil, errors.New("usher: Server must be the address of the server, such as https://tickets.example.com")
+		return nil, errors.New("usher: Server must be the server's URL, such as https://tickets.example.com")
 	}
 	if !isPrintable(config.Key) {
-		return nil, errors.New("usher: Key must be the secret of a key: one word, such as usk_…")
+		return nil, errors.New("usher: Key must be an API key's secret without spaces, such as usk_…")
 	}
 	config.Attempts, config.Timeout = cmp.Or(config.Attempts, 5), cmp.Or(config.Timeout, 20*time.Second)
 	// Following a redirect would turn a POST into a GET.
@@ -52,7 +52,7 @@ func New(config Config) (*Client, error) {
 func (c *Client) Download(ctx context.Context, target string, options ...Option) (*http.Response, error) {
 	u, err := url.Parse(target)
 	if err != nil || !strings.HasPrefix(target, "/") {
-		return nil, fmt.Errorf("usher: %q is no path such as /v1/bookings", target)
+		return nil, fmt.Errorf("usher: %q is not a path such as /v1/bookings", target)
 	}
 	query, err := url.ParseQuery(u.RawQuery)
 	if err != nil {
@@ -94,7 +94,7 @@ func doneOrPending[Done, Pending any](ctx context.Context, c *Client, k call, op
 func decode[T any](k *call, response *http.Response) (*T, error) {
 	v := new(T)
 	if err := json.NewDecoder(response.Body).Decode(v); err != nil {
-		problem := Problem{Code: "bad_answer", Status: response.StatusCode, Detail: "the answer is not that of Usher", Outcome: ProblemOutcomeUnknown}
+		problem := Problem{Code: "bad_answer", Status: response.StatusCode, Detail: "the response did not come from Usher", Outcome: ProblemOutcomeUnknown}
 		return nil, (&Error{Problem: problem, Err: err}).of(k)
 	}
 	return v, nil

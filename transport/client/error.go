@@ -59,9 +59,9 @@ const proxyPrefix = "http_"
 
 // noAnswerError returns the error of a try whose answer did not arrive. ctx is that of the try.
 func noAnswerError(ctx context.Context, err error) *Error {
-	p := Problem{Code: "network", Detail: "no answer came", Retryable: true, Outcome: ProblemOutcomeUnknown}
+	p := Problem{Code: "network", Detail: "no response was received", Retryable: true, Outcome: ProblemOutcomeUnknown}
 	if errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
-		p.Code, p.Detail = "timeout", "the server did not answer in time"
+		p.Code, p.Detail = "timeout", "the server did not respond in time"
 	}
 	return &Error{Problem: p, Err: err}
 }

@@ -31,13 +31,13 @@ func BuyerToken(keyID, signingKey string, buyer Buyer) (string, error) {
 	case !strings.HasPrefix(keyID, "key_"):
 		return "", errors.New("usher: keyID must be the id of a key: key_…")
 	case !strings.HasPrefix(signingKey, "usig_"):
-		return "", errors.New("usher: signingKey must be that of a key with the role shop: usig_…")
+		return "", errors.New("usher: signingKey must be the signing key of a key with the shop role: usig_…")
 	case buyer.HolderID == "":
 		return "", errors.New("usher: a token needs a HolderID")
 	case len(buyer.Events)+len(buyer.Venues) == 0:
-		return "", errors.New("usher: Events or Venues must say what a token is good for")
+		return "", errors.New("usher: a token needs Events or Venues")
 	case buyer.For < time.Second || buyer.For > 24*time.Hour:
-		return "", errors.New("usher: For must be from a second to 24 hours")
+		return "", errors.New("usher: For must be between one second and 24 hours")
 	}
 	claims := struct {
 		Buyer

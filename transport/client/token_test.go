@@ -22,13 +22,13 @@ func TestServerReadsTheToken(t *testing.T) {
 	wantError(t, err, "unauthenticated", "")
 }
 
-func TestTokenNamesTheMistake(t *testing.T) {
+func TestTokenErrorNamesTheField(t *testing.T) {
 	venues := []string{"hall"}
 	for want, buyer := range map[string]client.Buyer{
 		"HolderID":         {Venues: venues},
 		"Events or Venues": {HolderID: "ada"},
 		"24 hours":         {HolderID: "ada", Venues: venues, For: 25 * time.Hour},
-		"a second":         {HolderID: "ada", Venues: venues, For: 3600},
+		"one second":       {HolderID: "ada", Venues: venues, For: 3600},
 	} {
 		if _, err := client.BuyerToken("key_a", "usig_a", buyer); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: %v", buyer, err)

@@ -13,7 +13,7 @@ import (
 )
 
 // ErrBadWebhook is wrapped by the errors about a message that Usher has not signed, or not just now.
-var ErrBadWebhook = errors.New("usher: the webhook is refused")
+var ErrBadWebhook = errors.New("usher: the webhook was rejected")
 
 // tolerance is how far a message's timestamp may be from now.
 const tolerance = 5 * time.Minute
@@ -44,7 +44,7 @@ func VerifyWebhook(secret string, header http.Header, body []byte) (*Change, err
 		}
 	}
 	if !good {
-		return nil, fmt.Errorf("%w: no signature fits the secret and the body", ErrBadWebhook)
+		return nil, fmt.Errorf("%w: no signature matches the secret and the body", ErrBadWebhook)
 	}
 	var change Change
 	if err := json.Unmarshal(body, &change); err != nil {
@@ -54,7 +54,7 @@ func VerifyWebhook(secret string, header http.Header, body []byte) (*Change, err
 	return &change, nil
 }
 
-var errSecret = errors.New("usher: the secret of webhooks must be whsec_ and the base64 of at least 24 bytes")
+var errSecret = errors.New("usher: the webhook secret must be whsec_ followed by at least 24 bytes in base64")
 
 func webhookKeys(secret string) (keys [][]byte, err error) {
 	for line := range strings.FieldsSeq(strings.TrimPrefix(secret, "\uFEFF")) {

@@ -57,7 +57,7 @@ var publishableKey = regexp.MustCompile(`^pk_\w+$`)
 // publishable one is an error.
 func HandlerWithStripe(key string) (http.Handler, error) {
 	if !publishableKey.MatchString(key) {
-		return nil, errors.New(`the key is not a publishable one of Stripe, which begins with "pk_"`)
+		return nil, errors.New(`the key is not a Stripe publishable key, which begins with "pk_"`)
 	}
 	all := maps.Clone(pageFiles())
 	index := bytes.Replace(all["/"].Plain, []byte(`payment="sandbox"`), []byte(`payment="stripe" stripe-key="`+key+`"`), 1)

@@ -27,7 +27,7 @@ import (
 
 func main() {
 	id := flag.String("id", "", "name of this node in the cluster")
-	dir := flag.String("dir", "", "data folder of this node")
+	dir := flag.String("dir", "", "data directory of this node")
 	listen := flag.String("listen", "", "address at which the other nodes reach this one, as host:port")
 	join := flag.String("join", "", "addresses of all three nodes, separated by commas")
 	flag.Parse()

@@ -89,7 +89,7 @@ func read(dir string) (*Identity, error) {
 	raw, err := os.ReadFile(path)
 	if errors.Is(err, os.ErrNotExist) {
 		if hasData(dir) {
-			return nil, fmt.Errorf("%w: %s is missing, but the folder has logs. Restore the file: a node with a new identity cannot continue them", disk.ErrDamaged, path)
+			return nil, fmt.Errorf("%w: %s is missing, but the directory has logs. Restore the file: a node with a new identity cannot continue them", disk.ErrDamaged, path)
 		}
 		return nil, nil
 	}
@@ -191,7 +191,7 @@ func makeIdentity(w *Settings) (*Identity, error) {
 func (id *Identity) MakeGroups(dir string) error {
 	for g := range id.Groups + 1 {
 		if err := disk.MakeDir(filepath.Join(dir, "groups", fmt.Sprintf("%02d", g))); err != nil {
-			return fmt.Errorf("usher: data folder: %w", err)
+			return fmt.Errorf("usher: data directory: %w", err)
 		}
 	}
 	return nil
@@ -204,10 +204,10 @@ func (id *Identity) Save(dir string) error {
 		return err
 	}
 	if err := disk.MakeDir(dir); err != nil {
-		return fmt.Errorf("usher: data folder: %w", err)
+		return fmt.Errorf("usher: data directory: %w", err)
 	}
 	if err := disk.ReplaceFile(filepath.Join(dir, fileName), append(raw, '\n'), true); err != nil {
-		return fmt.Errorf("usher: data folder: %w", err)
+		return fmt.Errorf("usher: data directory: %w", err)
 	}
 	return nil
 }

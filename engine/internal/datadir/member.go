@@ -79,7 +79,7 @@ func (w *Settings) logIgnored(id *Identity) {
 		differ = append(differ, "voters", m.Voters, "voters_asked", w.Voters)
 	}
 	if len(differ) > 0 {
-		w.Logger.Warn("usher: some settings are ignored: they apply only to new data folders", differ...)
+		w.Logger.Warn("usher: some settings are ignored: they apply only to new data directories", differ...)
 	}
 }
 

@@ -76,7 +76,7 @@ func NewCounts(reg *Registry, patterns []string) (*Counts, error) {
 func NewAlarms() prometheus.Counter {
 	return prometheus.NewCounter(prometheus.CounterOpts{
 		Namespace: "usher", Name: "checkout_alarms_total",
-		Help: "Problems that operators must solve: checkouts whose money could not be taken or returned, or that have the wrong payment; and panics in code that was handed to Usher, such as a payment provider. The log has the details.",
+		Help: "Problems that need an operator: failed captures and refunds, checkouts with the wrong payment, and panics in code passed to Usher, such as a payment provider. The log has the details.",
 	})
 }
 

@@ -29,7 +29,7 @@ func suggest(name string, known []string, no, none string) string {
 	nearest, least := "", -1
 	for _, other := range known {
 		if plain(other) == plain(name) {
-			return fmt.Sprintf("%s %q: %q is meant", no, name, other)
+			return fmt.Sprintf("%s %q: did you mean %q?", no, name, other)
 		}
 		if d := editDistance(plain(other), plain(name)); least < 0 || d < least {
 			nearest, least = other, d

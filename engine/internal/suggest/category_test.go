@@ -5,7 +5,7 @@ import "testing"
 func TestCategory(t *testing.T) {
 	known := []string{"Premium", "side", "end"}
 	for name, want := range map[string]string{
-		"pre mium": `the chart has no category "pre mium": "Premium" is meant`,
+		"pre mium": `the chart has no category "pre mium": did you mean "Premium"?`,
 		"sade":     `the chart has no category "sade"; the nearest is "side"; it has "Premium", "side", "end"`,
 		"balcony":  `the chart has no category "balcony"; it has "Premium", "side", "end"`,
 	} {

@@ -37,9 +37,9 @@ export class Connection {
   /** @param {BackendOptions} options */
   constructor({ base, key, attempts = 5, timeout = 20_000, fetch = (...a) => globalThis.fetch(...a), ...unknown }) {
     const [stray] = Object.keys(unknown);
-    if (stray) throw new TypeError(`usher: there is no option ${stray}; the server's address is base, and the key is key`);
-    if (!/^https?:\/\/[^/]/i.test(base) || !URL.canParse(base)) throw new TypeError('usher: base must be the address of the server, such as "https://tickets.example.com"');
-    if (key && !(typeof key === 'string' && /^[!-~]+$/.test(key.trim()))) throw new TypeError('usher: key must be the secret of a key: one word, such as "usk_…"');
+    if (stray) throw new TypeError(`usher: unknown option ${stray}; use base for the server's URL, and key for the API key`);
+    if (!/^https?:\/\/[^/]/i.test(base) || !URL.canParse(base)) throw new TypeError('usher: base must be the server's URL, such as "https://tickets.example.com"');
+    if (key && !(typeof key === 'string' && /^[!-~]+$/.test(key.trim()))) throw new TypeError('usher: key must be an API key's secret without spaces, such as "usk_…"');
     this.#options = { base: base.trim().replace(/\/+$/, ''), key: key?.trim(), attempts, timeout, fetch };
   }
 
@@ -77,8 +77,8 @@ export class Connection {
    * @param {(response: Response) => Promise<T>} receive  is part of a try, so an answer that breaks off counts as lost
    */
   async #send(method, path, { signal, attempts = this.#options.attempts, timeout = this.#options.timeout, headers, idempotencyKey, ...query }, call, receive) {
-    if (!path.startsWith('/')) throw new TypeError('usher: a path begins with a slash, such as "/v1/bookings"');
-    if (idempotencyKey !== undefined && !call.keyed) throw new TypeError(`usher: ${method} ${path} takes no idempotencyKey`);
+    if (!path.startsWith('/')) throw new TypeError('usher: a path must begin with a slash, such as "/v1/bookings"');
+    if (idempotencyKey !== undefined && !call.keyed) throw new TypeError(`usher: ${method} ${path} does not accept an idempotencyKey`);
     if (!(timeout >= 1 && timeout <= LONGEST_TIMEOUT)) throw new TypeError(`usher: timeout must be from 1 to ${LONGEST_TIMEOUT} milliseconds`);
     const url = this.#options.base + withQuery(path, query);
     const request = this.#request(method, headers, idempotencyKey, call);
@@ -137,8 +137,8 @@ export class Connection {
       return response.ok || response.status === 304 ? await receive(response) : await errorOf(response, this.#options.base);
     } catch (cause) {
       signal?.throwIfAborted();
-      if (cause instanceof SyntaxError) return new UsherError({ code: 'bad_answer', outcome: 'unknown', detail: 'the answer was not JSON: is base the address of Usher?', cause });
-      const [code, detail] = stop.signal.aborted ? ['timeout', 'the server did not answer in time'] : ['network', 'the server could not be reached'];
+      if (cause instanceof SyntaxError) return new UsherError({ code: 'bad_answer', outcome: 'unknown', detail: 'the response was not JSON: is base the URL of an Usher server?', cause });
+      const [code, detail] = stop.signal.aborted ? ['timeout', 'the server did not respond in time'] : ['network', 'the server could not be reached'];
       return new UsherError({ code, detail, retryable: true, outcome: 'unknown', cause });
     } finally {
       clearTimeout(timer);

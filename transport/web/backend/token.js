@@ -25,10 +25,10 @@ export function buyerToken({ key_id, signing_key }, { holder_id, events, venues,
   const [stray] = Object.keys(unknown);
   need(!stray, `a buyer has no field ${stray}`);
   need(key_id?.trim().startsWith('key_'), 'key_id must be the id of a key: "key_…"');
-  need(signing_key?.trim().startsWith('usig_'), 'signing_key must be that of a key with the role shop: "usig_…"');
-  need(typeof holder_id === 'string' && holder_id, 'holder_id must be a string that is not empty');
+  need(signing_key?.trim().startsWith('usig_'), 'signing_key must be the signing key of a key with the shop role: "usig_…"');
+  need(typeof holder_id === 'string' && holder_id, 'holder_id must be a non-empty string');
   for (const [name, list] of Object.entries({ events, venues, channels })) need(list === undefined || Array.isArray(list), `${name} must be an array`);
-  need(events?.length || venues?.length, 'events or venues must say what the token is good for');
+  need(events?.length || venues?.length, 'events or venues is required');
   need(seconds >= 1 && seconds <= LONGEST, `seconds must be from 1 to ${LONGEST}`);
 
   const claims = { sub: holder_id, exp: Math.floor(Date.now() / 1000 + Number(seconds)), events, venues, tier, channels, origin };

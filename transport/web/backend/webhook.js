@@ -24,14 +24,14 @@ export function verifyWebhook(secret, headers, body) {
 
   const wanted = keys.map((key) => Buffer.from(`v1,${createHmac('sha256', key).update(`${id}.${timestamp}.`).update(bytes).digest('base64')}`));
   const given = signatures.split(' ').map((signature) => Buffer.from(signature));
-  if (!given.some((g) => wanted.some((w) => g.length === w.length && timingSafeEqual(g, w)))) throw refusal('no signature fits the secret and the body');
+  if (!given.some((g) => wanted.some((w) => g.length === w.length && timingSafeEqual(g, w)))) throw refusal('no signature matches the secret and the body');
   return { ...JSON.parse(bytes.toString()), id };
 }
 
 /** @param {string} secret */
 function keysOf(secret) {
   const lines = String(secret).trim().split(/\s+/);
-  if (!lines.every((line) => /^whsec_[A-Za-z0-9+/]{32,}={0,2}$/.test(line))) throw new TypeError('usher: verifyWebhook: secret must be "whsec_" and the base64 of at least 24 bytes');
+  if (!lines.every((line) => /^whsec_[A-Za-z0-9+/]{32,}={0,2}$/.test(line))) throw new TypeError('usher: verifyWebhook: secret must be "whsec_" followed by at least 24 bytes in base64');
   return lines.map((line) => Buffer.from(line.slice('whsec_'.length), 'base64'));
 }
 
@@ -39,7 +39,7 @@ function keysOf(secret) {
 function bytesOf(body) {
   if (typeof body === 'string' || body instanceof Uint8Array) return Buffer.from(body);
   if (body instanceof ArrayBuffer) return Buffer.from(body);
-  throw new TypeError('usher: verifyWebhook: body must be the text or the bytes as they came. Parsed JSON cannot be verified');
+  throw new TypeError('usher: verifyWebhook: body must be the raw text or bytes. Parsed JSON cannot be verified');
 }
 
 /** @param {Headers|Record<string, string|string[]|undefined>} headers @param {string} name in lower case */
@@ -50,4 +50,4 @@ function header(headers, name) {
 }
 
 /** @param {string} why */
-const refusal = (why) => new UsherError({ code: 'bad_webhook', detail: `the webhook is refused: ${why}` });
+const refusal = (why) => new UsherError({ code: 'bad_webhook', detail: `the webhook was rejected: ${why}` });

@@ -8,7 +8,7 @@ import (
 	"github.com/evanw/esbuild/pkg/api"
 )
 
-const elementsBanner = `/* Usher's web components. docs/reference/components.md of Usher's source describes them. */`
+const elementsBanner = `/* Usher's web components. See docs/reference/components.md in Usher's source. */`
 
 // components returns the files of the page, the web components and their languages, by their names in dist.
 func components(sources string) (map[string][]byte, error) {

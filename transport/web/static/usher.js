@@ -872,7 +872,7 @@ function addressOf(url) {
 /** @param {Pick<Response, 'json'|'status'>} response  to a write that has succeeded @returns {Promise<Booking>} */
 function bookingIn(response) {
   return response.json().catch((cause) => {
-    throw new UsherError({ code: 'bad_answer', status: response.status, outcome: 'applied', detail: 'the answer was not JSON', cause });
+    throw new UsherError({ code: 'bad_answer', status: response.status, outcome: 'applied', detail: 'the response was not JSON', cause });
   });
 }
 

@@ -27,7 +27,7 @@ const WRONG = {
   reservation: [[{ hold_id: 'hold_1' }, /holdId is an object/]],
   fence: [['hold_1', 'x', /token is the string "x"/]],
   extend: [['hold_1', 60, /hold is the string "hold_1"/], [{ hold_id: 'hold_1' }, '60', /ttlSeconds is the string/]],
-  release: [['hold_1', /hold is the string "hold_1"; it must be the hold, as reserve\(\) answered it/], [{ id: 'hold_1' }, /an object with id/]],
+  release: [['hold_1', /hold is the string "hold_1"; it must be the hold, as reserve\(\) returned it/], [{ id: 'hold_1' }, /an object with id/]],
   book: [['hold_1', /order/], [{ hold_id: 'hold_1' }, /payment/]],
   booking: [[undefined, /bookingId is missing/]],
   cancel: [[['book_1'], /bookingId is an array of 1/], ['book_1', 'too late', /o is the string/]],
@@ -91,15 +91,15 @@ test('so do the live connection’s, and the client itself', () => {
 
 test('a server that is missing is named, once it is needed', async () => {
   const usher = new Usher(); // as in a module that is also rendered on a server
-  await assert.rejects(usher.event('e'), (e) => e instanceof TypeError && /option base/.test(e.message)); // node has no page whose address could be used
-  assert.throws(() => usher.live(), /option base/);
+  await assert.rejects(usher.event('e'), (e) => e instanceof TypeError && /base option/.test(e.message)); // node has no page whose address could be used
+  assert.throws(() => usher.live(), /base option/);
 });
 
 test('without a WebSocket the option is named', () => {
   const own = Object.getOwnPropertyDescriptor(globalThis, 'WebSocket');
   Object.defineProperty(globalThis, 'WebSocket', { value: undefined, configurable: true, writable: true }); // as in Node 20
   try {
-    assert.throws(() => new Usher({ base: BASE }).live().watchEvent('e', {}), /option WebSocket.*package ws.*new Usher\(\{ base, WebSocket \}\)/);
+    assert.throws(() => new Usher({ base: BASE }).live().watchEvent('e', {}), /WebSocket option.*ws package.*new Usher\(\{ base, WebSocket \}\)/);
     const live = new Usher({ base: BASE, WebSocket: Socket }).live();
     live.watchEvent('e', {});
     assert.equal(Socket.all.at(-1).url, 'ws://127.0.0.1:1/v1/live');

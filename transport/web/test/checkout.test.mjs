@@ -230,7 +230,7 @@ test('an area that others fill leaves fewer chosen, and says so', async () => {
   assert.match(said.at(-1), /fewer places/);
   await c.holdSeats();
   assert.deepEqual([c.phase, [...c.choice.standing.chosen]], ['choosing', [[1, 1]]]);
-  assert.match(c.notice.text, /one place of your choice/);
+  assert.match(c.notice.text, /one place from your selection/);
 });
 
 test('an area without a count keeps the one that it had', async () => {
@@ -270,5 +270,5 @@ test('no best seats left is said as such', async () => {
   const { c } = newBuyer({ reserve: fails({ code: 'seats_unavailable', outcome: 'not_applied', conflicts: [] }) });
   await c.holdBest({ quantity: 8 });
   assert.deepEqual([c.phase, c.notice.kind], ['choosing', 'warn']);
-  assert.match(c.notice.text, /no such seats/);
+  assert.match(c.notice.text, /no matching seats/);
 });

@@ -138,11 +138,11 @@ test('the layer says what looks different', () => {
 
 test('what is said of a seat', () => {
   const words = new Words();
-  assert.equal(words.look({ viewers: 1842, chance: 0.000543 }), '1,842 people look at this seat, chance 0.05 %');
-  assert.equal(words.look({ viewers: 2, chance: 0.5 }), '2 people look at this seat, chance 50 %');
-  assert.equal(words.look({ viewers: 60, chance: 0.0166 }), '60 people look at this seat, chance 1.7 %');
-  assert.equal(words.look({ viewers: 1, chance: 0.875 }), 'Only you look at this seat, chance 88 %');
-  assert.equal(words.look({ viewers: 3, chance: 0 }), '3 people look at this seat');
+  assert.equal(words.look({ viewers: 1842, chance: 0.000543 }), '1,842 people are looking at this seat, chance 0.05 %');
+  assert.equal(words.look({ viewers: 2, chance: 0.5 }), '2 people are looking at this seat, chance 50 %');
+  assert.equal(words.look({ viewers: 60, chance: 0.0166 }), '60 people are looking at this seat, chance 1.7 %');
+  assert.equal(words.look({ viewers: 1, chance: 0.875 }), 'Only you are looking at this seat, chance 88 %');
+  assert.equal(words.look({ viewers: 3, chance: 0 }), '3 people are looking at this seat');
   assert.equal(words.look({ viewers: 0, chance: 1 }), ''); // nobody counted
   assert.equal(words.look(null), '');
 });

@@ -12,7 +12,7 @@ const told = (status, payment, extra = {}) => ({ hold_id: 'hold_1', status, serv
 
 for (const [status, payment, stage, kind, words] of [
   ['held', undefined, 'held', null],
-  ['held', { status: 'failed', reason: 'No such card.' }, 'failed', 'warn', /Nothing was taken.*another way\.$/],
+  ['held', { status: 'failed', reason: 'No such card.' }, 'failed', 'warn', /not been charged.*another way\.$/],
   ['paying', { status: 'pending' }, 'paying', 'info', /stay yours/],
   ['paying', undefined, 'paying', 'info', /stay yours/], // an answer without `payment`
   ['booked', { status: 'succeeded', booking_id: 'book_1' }, 'booked', null],
@@ -22,9 +22,9 @@ for (const [status, payment, stage, kind, words] of [
   ['expired', { status: 'declined' }, 'declined', 'warn', /not been charged/],
   ['expired', { status: 'late' }, 'late', 'info', /checking the payment/],
   ['expired', { status: 'pending' }, 'late', 'info', /checking the payment/],
-  ['expired', { status: 'returning' }, 'returning', 'info', /on its way back/],
-  ['released', { status: 'returning' }, 'returning', 'info', /on its way back/],
-  ['expired', { status: 'returned', late: true }, 'returned', 'warn', /no booking.*been returned/],
+  ['expired', { status: 'returning' }, 'returning', 'info', /being refunded/],
+  ['released', { status: 'returning' }, 'returning', 'info', /being refunded/],
+  ['expired', { status: 'returned', late: true }, 'returned', 'warn', /no booking.*been refunded/],
   ['released', { status: 'returned' }, 'returned', 'warn', /no booking/],
   ['expired', undefined, 'expired', 'warn', /run out.*not been charged/],
   ['expired', { status: 'failed' }, 'expired', 'warn', /run out/],
@@ -111,7 +111,7 @@ test('late money that goes back', async () => {
   assert.deepEqual([c.phase, c.held.stage], ['late', 'returning']);
   watches[0](told('expired', { status: 'returned' }));
   assert.deepEqual([c.phase, c.choice.again], ['choosing', [0]]);
-  assert.match(c.notice.text, /been returned/);
+  assert.match(c.notice.text, /been refunded/);
 });
 
 test('who does not want to wait for the money goes on', async () => {
@@ -182,7 +182,7 @@ test('some seats are cancelled, and what goes back is said', async () => {
   await c.cancel(c.tickets[0]);
   assert.deepEqual(asked[1], ['book_1', undefined, undefined, 'me']); // all that is left: the whole booking is cancelled
   assert.deepEqual([c.phase, c.tickets, c.booking], ['choosing', [], null]);
-  assert.match(c.notice.text, /€2.00 has gone back/);
+  assert.match(c.notice.text, /€2.00 has been refunded/);
 });
 
 test('a cancellation of unknown end is repeated with its key', async () => {
@@ -266,7 +266,7 @@ test('a decline is told once, also when the live connection reports it after the
 });
 
 for (const [code, words] of Object.entries({
-  insufficient_funds: /^Your card does not cover/, expired_card: /^Your card has expired/, incorrect_number: /^The card’s number/,
+  insufficient_funds: /^Your card does not cover/, expired_card: /^Your card has expired/, incorrect_number: /^The card number/,
   incorrect_expiry: /^The card’s expiry date/, incorrect_cvc: /^The card’s security code/, authentication_failed: /^Your bank could not/,
   of_a_newer_server: /^The payment was declined/, [undefined]: /^The payment was declined/,
 })) {

@@ -23,7 +23,7 @@ test('new prices count for the choice, and not for the hold', async () => {
   await c.holdSeats();
   await change({ prices: { Gold: EUR(900) }, seat_prices: { s2: EUR(50) } });
   assert.deepEqual([0, 1, 2].map((i) => c.priceOf(i).amount), [100, 900, 50]);
-  assert.match(c.notice.text, /Prices have changed.*cost what they did/);
+  assert.match(c.notice.text, /Prices have changed.*has not changed/);
 });
 
 test('a refund is what was paid for the seat', async () => {
@@ -51,7 +51,7 @@ test('a cancelled event sells nothing, and says why', async () => {
   c.choosing.toggle(0);
   await change({ settings_version: 1, status: 'cancelled', cancel_reason: 'The singer is ill', refunds: { total: 0, done: 0, failed: 0 } });
   assert.deepEqual([c.sale.state, c.choice.total, fateWords(c.words, event), c.choosing.toggle(1)], ['cancelled', 0, 'cancelled', false]);
-  assert.match(c.sale.hint(), /The singer is ill\. .*goes back/);
+  assert.match(c.sale.hint(), /The singer is ill\. .*refunded/);
 });
 
 test('a table that is sold whole is chosen whole, also a large one', () => {

@@ -109,7 +109,7 @@ export class Http {
       return await response.json();
     } catch (cause) {
       const isWrite = method !== 'GET';
-      throw new UsherError({ code: 'bad_answer', status: response.status, retryable: !isWrite, outcome: isWrite ? 'applied' : null, detail: 'the answer was not JSON', cause });
+      throw new UsherError({ code: 'bad_answer', status: response.status, retryable: !isWrite, outcome: isWrite ? 'applied' : null, detail: 'the response was not JSON', cause });
     }
   }
 
@@ -167,7 +167,7 @@ export class Http {
         code: late.signal.aborted ? 'timeout' : 'network',
         retryable: true,
         outcome: isWrite ? 'unknown' : null,
-        detail: late.signal.aborted ? 'the server did not answer in time' : 'the server could not be reached',
+        detail: late.signal.aborted ? 'the server did not respond in time' : 'the server could not be reached',
         idempotencyKey: key,
         cause,
       });
@@ -185,7 +185,7 @@ export class Http {
  * @param {string} url @param {unknown} cause
  */
 export function noAddress(url, cause) {
-  return new TypeError(`usher: "${url}" is not an absolute URL. Name the server with the option base: new Usher({ base: "https://tickets.example.com" })`, { cause });
+  return new TypeError(`usher: "${url}" is not an absolute URL. Set the server's URL with the base option: new Usher({ base: "https://tickets.example.com" })`, { cause });
 }
 
 /** @param {CallOptions['query']} query */

@@ -77,7 +77,7 @@ import { EventTopic, TicketTopic, Topic } from './topic.js';
 
 const PROTOCOLS = ['usher.v1.bin', 'usher.v1.json'];
 
-const NO_WEBSOCKET = `usher: this runtime has no WebSocket (browsers and Node 22 have one). Give the client one with the option WebSocket, such as that of the package ws: import { WebSocket } from 'ws'; new Usher({ base, WebSocket })`;
+const NO_WEBSOCKET = `usher: this runtime has no WebSocket (browsers and Node 22 have one). Pass one in the WebSocket option, for example from the ws package: import { WebSocket } from 'ws'; new Usher({ base, WebSocket })`;
 
 /** After a connection that lasted this long, the waits between attempts start short again. */
 const GOOD_MS = 5000;
@@ -321,7 +321,7 @@ export class Live {
     socket.addEventListener('open', ours(() => this.#opened()));
     socket.addEventListener('message', ours((event) => this.#received(event.data)));
     socket.addEventListener('close', ours((event) => this.#closed(event.code, event.reason)));
-    this.timers.answer = setTimeout(() => this.#drop('no connection in time'), this.o.answerMs);
+    this.timers.answer = setTimeout(() => this.#drop('the connection attempt timed out'), this.o.answerMs);
   }
 
   #opened() {
@@ -431,7 +431,7 @@ export class Live {
     if (!topic || this.socket?.readyState !== 1) return;
     this.#subscribe(topic);
     clearTimeout(this.timers.answer);
-    this.timers.answer = setTimeout(() => this.#drop('the connection fell silent'), this.o.answerMs);
+    this.timers.answer = setTimeout(() => this.#drop('the server stopped responding'), this.o.answerMs);
   }
 
   /** When a phone wakes or finds its network again, tests the connection or reconnects at once, without waiting for the backoff. */

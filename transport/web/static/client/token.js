@@ -61,7 +61,7 @@ export class Token {
     let token;
     try {
       token = typeof this.source === 'string' ? this.source : await this.source();
-      if (typeof token !== 'string' || !token) throw new TypeError('usher: the option token returned no token: it must return a string, or a promise of one');
+      if (typeof token !== 'string' || !token) throw new TypeError('usher: the token function must return a non-empty string, or a promise of one');
     } catch (error) {
       this.cause = error;
       this.renewAt = Date.now() + RETRY_MS; // the old one may be good for a while

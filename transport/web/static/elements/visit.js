@@ -257,7 +257,7 @@ export class Visit {
       return this.#setTrouble({ title: words.text('load.failed'), text: words.text('failure.page'), final: true });
     }
     // To a script, a refusal by CORS looks like a network that is down.
-    if (error.code === 'network' && !this.trouble && this.o.base) console.warn(`usher: ${this.o.base} cannot be reached. If it runs, it needs --allowed-origin ${location.origin}`);
+    if (error.code === 'network' && !this.trouble && this.o.base) console.warn(`usher: ${this.o.base} cannot be reached. If it is running, it needs --allowed-origin ${location.origin}`);
     this.o.report('error', error);
     return this.#setTrouble({ title: words.text(error.retryable ? 'load.no_answer' : 'load.failed'), text: words.explain(error), final: !error.retryable });
   }

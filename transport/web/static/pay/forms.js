@@ -38,7 +38,7 @@ export function payForm(element, words) {
   const method = methodOf(element);
   if (method === 'sandbox') return sandboxForm(words);
   if (method === 'stripe' && hasStripeKey(element)) return new StripeForm(element, words);
-  return brokenForm(words, method === 'stripe' ? 'payment="stripe" needs stripe-key with the publishable key, pk_…' : `payment="${element.payment}" is neither sandbox nor stripe. For a payment of your own, set the property pay`);
+  return brokenForm(words, method === 'stripe' ? 'payment="stripe" needs stripe-key with the publishable key, pk_…' : `payment="${element.payment}" is neither sandbox nor stripe. For a custom payment method, set the pay property`);
 }
 
 /**

@@ -261,7 +261,7 @@ export async function loadWords(lang, replaced = {}) {
     if (load) return new Words(String(locale), { ...(await load()).default, ...own });
     if (locale.language === 'en' || Object.keys(own).some((key) => Object.hasOwn(ENGLISH, key))) return new Words(String(locale), own);
   } catch (error) {
-    console.warn(`usher: the texts of "${locale.language}" cannot be loaded, so they are English: ${error.message}`);
+    console.warn(`usher: the texts of "${locale.language}" cannot be loaded, so English is used: ${error.message}`);
   }
   return new Words(locale.region ? `en-${locale.region}` : 'en', own);
 }
