@@ -27,30 +27,14 @@ func feedPrograms(t *testing.T) (follower, receiver string) {
 	if len(found) != 2 {
 		t.Fatalf("%d programs in the guide", len(found))
 	}
-	dir := t.TempDir()
-	root, err := filepath.Abs(repository)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, name := range []string{"go.mod", "go.sum"} {
-		raw, err := os.ReadFile(filepath.Join(repository, name))
-		if err != nil {
-			t.Fatal(err)
-		}
-		outside := string(raw)
-		if name == "go.mod" {
-			outside = strings.Replace(outside, "module "+module, "module example.com/shop", 1) +
-				"\nrequire " + module + " v0.0.0\nreplace " + module + " => " + root + "\n"
-		}
-		writeText(t, filepath.Join(dir, name), outside)
-	}
+	dir := newModule(t)
 	for i, name := range []string{"follower", "receiver"} {
 		if err := os.Mkdir(filepath.Join(dir, name), 0o700); err != nil {
 			t.Fatal(err)
 		}
 		writeText(t, filepath.Join(dir, name, "main.go"), found[i])
 	}
-	runProgram(t, dir, []string{"GOFLAGS=-mod=mod"}, "go", "build", "-o", dir+"/bin/", "./follower", "./receiver")
+	runProgram(t, dir, nil, "go", "build", "-mod=mod", "-o", dir+"/bin/", "./follower", "./receiver")
 	return filepath.Join(dir, "bin", "follower"), filepath.Join(dir, "bin", "receiver")
 }
 

@@ -4,7 +4,7 @@ package proptest
 
 import (
 	"bytes"
-	"context"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -21,13 +21,11 @@ import (
 	"github.com/usherhq/usher/proptest/process"
 )
 
-// runProgram runs a program to its end, for at most four minutes, and returns its output.
+// runProgram runs a program to its end, and returns its output.
 func runProgram(t *testing.T, dir string, env []string, name string, args ...string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
-	defer cancel()
 	var out, wrong bytes.Buffer
-	c := exec.CommandContext(ctx, name, args...)
+	c := exec.CommandContext(t.Context(), name, args...)
 	c.Dir, c.Env, c.Stdout, c.Stderr = dir, append(os.Environ(), env...), &out, &wrong
 	c.WaitDelay = 20 * time.Second
 	if err := c.Run(); err != nil {
@@ -45,28 +43,27 @@ func TestReadmeProgram(t *testing.T) {
 		t.Fatalf("%d programs, %d outputs in the README", len(program), len(outputs))
 	}
 	prints := outputs[1] // the first one belongs to the server
-	dir := t.TempDir()
-	mod, err := os.ReadFile(filepath.Join(repository, "go.mod"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	root, err := filepath.Abs(repository)
-	if err != nil {
-		t.Fatal(err)
-	}
-	outside := strings.Replace(string(mod), "module "+module, "module example.com/reader", 1) +
-		"\nrequire " + module + " v0.0.0\nreplace " + module + " => " + root + "\n"
-	writeText(t, filepath.Join(dir, "go.mod"), outside)
+	dir := newModule(t)
 	writeText(t, filepath.Join(dir, "main.go"), program[0])
-	sums, err := os.ReadFile(filepath.Join(repository, "go.sum"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	writeText(t, filepath.Join(dir, "go.sum"), string(sums))
-	got := runProgram(t, dir, []string{"GOFLAGS=-mod=mod"}, "go", "run", ".")
+	got := runProgram(t, dir, nil, "go", "run", "-mod=mod", ".")
 	if got != prints {
 		t.Errorf("the program prints\n%s\nthe README says\n%s", got, prints)
 	}
+}
+
+// newModule returns the directory of a new module that uses this source, with the same versions of its dependencies.
+func newModule(t *testing.T) string {
+	t.Helper()
+	root, errRoot := filepath.Abs(repository)
+	mod, errMod := os.ReadFile(filepath.Join(root, "go.mod"))
+	sums, errSums := os.ReadFile(filepath.Join(root, "go.sum"))
+	if err := errors.Join(errRoot, errMod, errSums); err != nil {
+		t.Fatal(err)
+	}
+	dir, own := t.TempDir(), strings.Replace(string(mod), "module "+module, "module example.com/shop", 1)
+	writeText(t, filepath.Join(dir, "go.mod"), own+"\nrequire "+module+" v0.0.0\nreplace "+module+" => "+root+"\n")
+	writeText(t, filepath.Join(dir, "go.sum"), string(sums))
+	return dir
 }
 
 func writeText(t *testing.T, path, text string) {

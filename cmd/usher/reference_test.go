@@ -69,7 +69,7 @@ func commandLine(t *testing.T) (flags map[string][]string, variables []string) {
 }
 
 // readsVariable matches a call that reads an environment variable.
-var readsVariable = regexp.MustCompile(`\b(?:Getenv|LookupEnv|FromEnv)\((?:t, )?"(USHER_[A-Z0-9_]+)"`)
+var readsVariable = regexp.MustCompile(`\b(?:Getenv|LookupEnv|FromEnv|Rounds)\((?:t, )?"(USHER_[A-Z0-9_]+)"`)
 
 // testVariables returns the environment variables that tests, and the packages under proptest, read.
 func testVariables(t *testing.T) (variables []string) {

@@ -53,7 +53,7 @@ func TestGuides(t *testing.T) {
 }
 
 // useClone gives a new module this repository's code and the dependencies that it has already.
-const useClone = `sed 's|^module .*|module example.com/shop|' ../go.mod > go.mod && cp ../go.sum . && export GOFLAGS=-mod=mod &&
+const useClone = `sed 's|^module .*|module example.com/shop|' ../go.mod > go.mod && cp ../go.sum . && export GOFLAGS="$GOFLAGS -mod=mod" &&
 go mod edit -require=github.com/usherhq/usher@v0.0.0 -replace=github.com/usherhq/usher="$(dirname "$(readlink -f ../go.mod)")"`
 
 // answerCharts answers like seats.io and pretix, to callers whose keys are "yours".
