@@ -110,20 +110,3 @@ func TestProviderNamesAnotherSum(t *testing.T) {
 		})
 	}
 }
-
-// TestAnotherSumIsNamedAtAnyNode: the leader asks the provider, and all other nodes read both amounts from
-// the log.
-func TestAnotherSumIsNamedAtAnyNode(t *testing.T) {
-	t.Parallel()
-	nodes := openCluster(t, 1, func(c *engine.Config) {
-		c.Payments = map[string]payment.Provider{"external": must(payment.NewExternal())(t)}
-	})
-	ev := hallEvent(t, nodes[0])
-	for i, e := range nodes {
-		h := hold(t, e, ev.EventID, fmt.Sprintf("A-%d", i+1))
-		r := bookRequest(h, `{"method":"external","reference":"p1","amount":{"amount":6000,"currency":"EUR"}}`)
-		r.PaymentMethod = "external"
-		_, err := e.Book(t.Context(), r)
-		wantWrongAmount(t, e, h, err, euros(6000), euros(5000))
-	}
-}

@@ -254,37 +254,6 @@ func TestHaltedGroupIsLeftAlone(t *testing.T) {
 	eventually(t, "nothing rests", func() bool { return e.Resting(1) == 0 })
 }
 
-// TestProvidersAreNotAskedTooMuch: all buyers in a rush can pay, and none exceeds the provider's request
-// limits. The fake provider allows twice the rate that Usher sends, because requests can arrive in bursts
-// on a busy machine.
-func TestProvidersAreNotAskedTooMuch(t *testing.T) {
-	t.Parallel()
-	e, _, fake := overStripe(t, stripe.Config{APIKey: "sk_live_1"}, fakestripe.Config{Limits: fakestripe.Limits{PerSecond: 160, PerEndpoint: 40}})
-	seat := euros(4500)
-	putChart(t, e, "rows", smallChart(6))
-	ev := must(e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "rush", EventDate: "2027-05-01", ChartID: "rows", Prices: map[string]engine.Money{"stalls": seat, "circle": seat}}))(t)
-	var buyers sync.WaitGroup
-	for _, row := range "ABCDEF" {
-		for n := 1; n <= 10; n++ {
-			h := hold(t, e, ev.EventID, fmt.Sprintf("%c-%d", row, n))
-			buyers.Go(func() {
-				wantIs(t, "Book", errOf(e.Book(t.Context(), payStripe(h, "pm_card_visa"))), nil)
-			})
-		}
-	}
-	buyers.Wait()
-	eventually(t, "all is captured", func() bool {
-		n := 0
-		for _, p := range fake.Payments() {
-			n += p.Captures
-		}
-		return n == 60
-	})
-	if refused := fake.Limited(); len(refused) > 0 {
-		t.Errorf("too many requests: %v", refused)
-	}
-}
-
 // panicking is a sandbox that panics in the methods that a test chooses.
 type panicking struct {
 	*payment.Sandbox

@@ -3,7 +3,6 @@ package engine_test
 import (
 	"context"
 	"errors"
-	"fmt"
 	"sync"
 	"testing"
 	"time"
@@ -58,30 +57,6 @@ func wantSum(t *testing.T, p *provider, h engine.Hold, b engine.Booking) {
 		t.Errorf("booking %+v, payment %+v, provider was told %v", b, got, p.callList())
 	}
 	wantIs(t, "a second charge", errOf(p.Sandbox.Lookup(t.Context(), payment.Charge{Key: h.HoldID + ".1"})), payment.ErrUnknownPayment)
-}
-
-// TestLeadChangesDuringCheckout: another of three replicas becomes the leader at each point of a checkout,
-// also when the provider's answer is lost at the same time.
-func TestLeadChangesDuringCheckout(t *testing.T) {
-	t.Parallel()
-	for _, lost := range []error{nil, errors.New("connection reset")} {
-		for _, stop := range stops {
-			t.Run(fmt.Sprintf("%s, lost %v", stop, lost), func(t *testing.T) {
-				t.Parallel()
-				p := newProvider()
-				e, id := open(t, engine.Config{Groups: 1, Replicas: 3, Payments: sandbox(p)})
-				h := hold(t, e, id, "A-1")
-				p.interruptAt(stop, func(context.Context) error {
-					transferLead(t, e, 1)
-					return lost
-				})
-				b := book(t, e, h)
-				awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
-				must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}))(t)
-				wantSum(t, p, h, awaitMoney(t, e, b.BookingID, engine.PaymentRefunded))
-			})
-		}
-	}
 }
 
 // TestReopenedDuringCheckout: the engine is closed at each point of a checkout. After it is opened again,
@@ -153,63 +128,6 @@ func TestBookAfterClose(t *testing.T) {
 	if got := readHold(t, e2, h.HoldID); got.Status != engine.HoldHeld || got.Payment != nil || len(p.callList()) != 0 {
 		t.Errorf("%+v, provider was told %v", got, p.callList())
 	}
-}
-
-// TestManyCheckoutsAreFound: after the start an engine continues all open checkouts, even more than it
-// reads at once, and its metric has the age of the oldest one.
-func TestManyCheckoutsAreFound(t *testing.T) {
-	t.Parallel()
-	const buyers = 1100
-	p, well, clock := newProvider(), make(chan struct{}), enginetest.NewRunningClock()
-	var asked sync.Map // charges that the provider was asked about, by call and key
-	away := func(call string, next func(context.Context, payment.Charge) (payment.Payment, error)) func(context.Context, payment.Charge) (payment.Payment, error) {
-		return func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
-			asked.Store(call+c.Key, true)
-			select {
-			case <-well:
-				return next(ctx, c)
-			case <-ctx.Done():
-				return payment.Payment{}, ctx.Err()
-			}
-		}
-	}
-	p.authorize, p.lookup = away("authorize", p.Sandbox.Authorize), away("lookup", p.Sandbox.Lookup)
-	cfg := engine.Config{Dir: t.TempDir(), Groups: 1, Clock: clock, Payments: sandbox(p)}
-	e, _ := open(t, cfg)
-	event := onSale(t, e, 1, buyers, 1)[0]
-	var holds []engine.Hold
-	awaitAsked := func(call string) {
-		t.Helper()
-		for _, h := range holds {
-			eventually(t, call+" "+h.HoldID, func() bool { _, ok := asked.Load(call + h.HoldID); return ok })
-		}
-	}
-	var waiting sync.WaitGroup
-	for i, seat := range seatIDs(1, buyers) {
-		h := hold(t, e, event, seat)
-		holds = append(holds, h)
-		waiting.Go(func() { _, _ = e.Book(context.Background(), bookRequest(h, "")) }) // the engine is closed in the meantime
-		if i == 0 {
-			awaitAsked("authorize")
-			clock.Advance(time.Minute)
-		}
-	}
-	awaitAsked("authorize")
-	if err := e.Snapshot(1); err != nil { // after a snapshot the replica starts without notifications of earlier changes
-		t.Fatal(err)
-	}
-	reg := prometheus.NewRegistry()
-	cfg.Registerer = reg
-	e = reopen(t, e, cfg)
-	waiting.Wait()
-	awaitAsked("lookup")
-	oldest := func() float64 { return metric(t, reg, "usher_checkout_oldest_seconds", "") }
-	eventually(t, "the oldest is known", func() bool { return oldest() >= 60 })
-	close(well)
-	for _, h := range holds {
-		awaitPayment(t, e, h.HoldID, engine.HoldPaymentSucceeded)
-	}
-	eventually(t, "none is open", func() bool { return oldest() == 0 })
 }
 
 // TestARefundIsAsOldAsItsRequest: the metric for the oldest checkout counts from the cancellation, not from

@@ -57,15 +57,6 @@ func (m *members) three(change ...func(*engine.Config)) (cfgs []engine.Config) {
 	return cfgs
 }
 
-// old returns the configuration of a cluster of one node, which supports cluster versions up to version, like an older
-// release; 0 means all.
-func (m *members) old(version uint32) engine.Config {
-	cfg := m.config("a", 1, "a")
-	cfg.Groups = 1
-	cfg.Cluster.Reads(version)
-	return cfg
-}
-
 // start starts a node without waiting until it is ready.
 func (m *members) start(cfg engine.Config) (*engine.Engine, error) {
 	e, err := engine.Start(m.t.Context(), cfg)
@@ -73,13 +64,6 @@ func (m *members) start(cfg engine.Config) (*engine.Engine, error) {
 		m.t.Cleanup(func() { wantIs(m.t, "Close", e.Close(), nil) })
 	}
 	return e, err
-}
-
-// restart closes a node and starts it again, without waiting until it is ready.
-func (m *members) restart(e *engine.Engine, cfg engine.Config) *engine.Engine {
-	m.t.Helper()
-	noError(m.t, e.Close())
-	return must(m.start(cfg))(m.t)
 }
 
 // open opens all nodes at the same time, since none is ready before there is a majority.

@@ -8,14 +8,11 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
-	"github.com/usherhq/usher/raftfsm"
 )
 
 // TestChangeLeavesTheEndOfTheSale: a new name does not open the sale of an event that is over. A new date does.
@@ -95,50 +92,6 @@ func TestRefusedChangeTouchesNothing(t *testing.T) {
 	if ev, err = e.Event(t.Context(), ev.EventID); err != nil || ev.TicketTypes["child"]["stalls"] != euros(2000) {
 		t.Errorf("%+v, %v", ev, err)
 	}
-}
-
-// TestFloorsAndViewsWaitForNewNodes: an older node could not read such a chart.
-func TestFloorsAndViewsWaitForNewNodes(t *testing.T) {
-	t.Parallel()
-	e, _ := open(t, newMembers(t).old(raftfsm.FloorsVersion-1))
-	floored, viewed := smallChart(3), smallChart(3)
-	for i := range floored.Sections {
-		floored.Sections[i].Floor = "Ground"
-	}
-	for i := range floored.Areas {
-		floored.Areas[i].Floor = "Ground"
-	}
-	viewed.Sections[0].Rows[0].Seats[1].View = viewed.AddView("/a.jpg")
-	var all sync.WaitGroup
-	for name, c := range map[string]*chart.Chart{"floors": floored, "views": viewed} {
-		all.Go(func() {
-			_, _, err := e.PutChart(t.Context(), name, c)
-			wantRefusal(t, name, err, engine.ErrStarting)
-			if _, err := e.FindChart(t.Context(), name, ""); !errors.Is(err, engine.ErrUnknownChart) {
-				t.Errorf("%s: the chart was stored: %v", name, err)
-			}
-		})
-	}
-	all.Wait()
-}
-
-// TestNewSettingsWaitForNewNodes: an older node would sell an event as if it did not have them.
-func TestNewSettingsWaitForNewNodes(t *testing.T) {
-	t.Parallel()
-	e, _ := open(t, newMembers(t).old(raftfsm.BoxOfficeVersion-1))
-	var all sync.WaitGroup
-	for name, spec := range map[string]engine.EventSpec{
-		"channels": {Channels: map[string]engine.Channel{"fans": {Key: "open sesame", SeatIDs: []string{"A-1"}}}},
-		"limits":   {Limits: &engine.Limits{MaxPerClaim: 2}},
-		"decline":  {KeepAfterDecline: true},
-	} {
-		all.Go(func() {
-			spec.VenueID, spec.EventDate, spec.ChartID = name, "2099-01-01", "small"
-			_, err := e.CreateEvent(t.Context(), spec)
-			wantRefusal(t, name, err, engine.ErrStarting)
-		})
-	}
-	all.Wait()
 }
 
 // change changes an event's settings.

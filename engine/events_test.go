@@ -169,35 +169,6 @@ func TestWaitingRoomOfASaleThatEnds(t *testing.T) {
 	}
 }
 
-// TestSaleEndsWaitForNewNodes: older nodes cannot read ends of sales. Until all nodes are new, an event
-// without offsale_at is created without an end.
-func TestSaleEndsWaitForNewNodes(t *testing.T) {
-	t.Parallel()
-	m := newMembers(t, "a")
-	e, _ := open(t, m.old(5))
-	end, date := time.Now().Add(time.Hour), time.Now().UTC().AddDate(0, 0, 9).Format(time.DateOnly)
-	create := func(venue string, offsale *time.Time) (engine.Event, error) {
-		return e.CreateEvent(t.Context(), engine.EventSpec{VenueID: venue, EventDate: date, ChartID: "small", OffsaleAt: offsale})
-	}
-	if ev, err := create("old", nil); err != nil || ev.OffsaleAt != nil {
-		t.Errorf("beside old nodes: %+v, %v", ev, err)
-	}
-	_, err := create("asked", &end)
-	wantRefusal(t, "asked for, beside old nodes", err, engine.ErrStarting)
-	noError(t, e.Close())
-	e = start(t, m.old(0))
-	eventually(t, "the cluster's version rises", func() bool {
-		ev, err := create(time.Now().Format("t150405.000000"), nil)
-		return err == nil && ev.OffsaleAt != nil
-	})
-	if ev, err := create("asked", &end); err != nil || ev.OffsaleAt == nil {
-		t.Errorf("once all are new: %+v, %v", ev, err)
-	}
-	if ev, err := e.Event(t.Context(), "old:"+date); err != nil || ev.OffsaleAt != nil {
-		t.Errorf("an event of before: %+v, %v", ev, err)
-	}
-}
-
 // TestLateMoneyAfterTheSale: if money arrives after both the hold and the sale have ended, it is returned,
 // for one event and for several in different groups.
 func TestLateMoneyAfterTheSale(t *testing.T) {

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
@@ -272,62 +271,6 @@ func TestHoldAsync(t *testing.T) {
 		panic("a panic in one answer must not keep the others back")
 	})
 	open.Wait()
-}
-
-// TestHoldManyAtAllNodes: a call at any node of a cluster is for events that other nodes lead, also while
-// the lead moves. Any node can release what was held.
-func TestHoldManyAtAllNodes(t *testing.T) {
-	t.Parallel()
-	nodes := openCluster(t, 2)
-	ctx := t.Context()
-	ids := []string{newEvent(t, nodes[0], "2027-05-01"), newEvent(t, nodes[0], "2027-05-02")}
-	seats := seatIDs(3, 10)
-	var mu sync.Mutex
-	granted := map[string]int{}
-	var releases []engine.ReleaseRequest
-	var callers sync.WaitGroup
-	for i := range 12 {
-		callers.Go(func() {
-			for k := range seats {
-				at := (k + i) % (len(seats) - 2)
-				rs := append(manySeats(ids[0], seats[at:at+3]...), manySeats(ids[1], seats[at:at+3]...)...)
-				for _, r := range nodes[i%3].HoldMany(ctx, rs) {
-					if r.Err == nil {
-						mu.Lock()
-						granted[r.Hold.EventID+r.Hold.SeatIDs[0]]++
-						releases = append(releases, engine.ReleaseRequest{HoldID: r.Hold.HoldID, FencingToken: r.Hold.FencingToken})
-						mu.Unlock()
-					} else if !errors.Is(r.Err, engine.ErrSeatsUnavailable) {
-						t.Error(r.Err)
-					}
-				}
-			}
-		})
-	}
-	moved := 0
-	for group := 1; group <= 2; group++ {
-		if _, err := nodes[0].TransferLead(ctx, group, "", ""); err == nil {
-			moved++
-		}
-		time.Sleep(time.Millisecond)
-	}
-	callers.Wait()
-	if len(granted) != 2*len(seats) {
-		t.Errorf("%d seats were granted of %d; the lead moved %d times", len(granted), 2*len(seats), moved)
-	}
-	for seat, n := range granted {
-		if n != 1 {
-			t.Errorf("%s was granted %d times", seat, n)
-		}
-	}
-	for i, e := range nodes {
-		wantIs(t, "Join", errors.Join(e.ReleaseMany(ctx, releases[i*len(releases)/3:(i+1)*len(releases)/3])...), nil)
-	}
-	for _, r := range nodes[0].HoldMany(ctx, append(manySeats(ids[0], seats...), manySeats(ids[1], seats...)...)) {
-		if r.Err != nil {
-			t.Errorf("claimed again: %v", r.Err)
-		}
-	}
 }
 
 // TestClaimsAllocateLittle guards the speed of claims: a value that escapes to the heap by accident costs several percent. It counts

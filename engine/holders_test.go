@@ -72,24 +72,6 @@ func TestCanonicalHolderID(t *testing.T) {
 	}
 }
 
-// TestLongHoldersWaitForNewNodes: older nodes cannot read names of more than 128 bytes, so these are
-// refused until all nodes are new. Shorter names work at once.
-func TestLongHoldersWaitForNewNodes(t *testing.T) {
-	t.Parallel()
-	m := newMembers(t, "a")
-	e, id := open(t, m.old(4))
-	short, long := strings.Repeat("龍", 42), strings.Repeat("龍", 43)
-	hold := func(seat, holder string) error {
-		_, err := e.Hold(t.Context(), engine.HoldRequest{EventID: id, SeatIDs: []string{seat}, HolderID: holder})
-		return err
-	}
-	wantIs(t, "128 bytes", hold("A-1", short), nil)
-	wantRefusal(t, "more, beside old nodes", hold("A-2", long), engine.ErrStarting)
-	noError(t, e.Close())
-	e = start(t, m.old(0))
-	wantIs(t, "more, once all are new", hold("A-2", long), nil)
-}
-
 func TestHoldsOfAHolder(t *testing.T) {
 	t.Parallel()
 	e, first := open(t, engine.Config{Groups: 3})

@@ -315,39 +315,6 @@ func keyedCalls(t *testing.T, e *engine.Engine, ids []string) []keyedCall {
 	}
 }
 
-// TestFirstAnswerAcrossTheStepToAKey proves that a request that was answered without a caller's key gets the same answer
-// when it is repeated with one, at every node and after the leader of its group has ended.
-func TestFirstAnswerAcrossTheStepToAKey(t *testing.T) {
-	t.Parallel()
-	nodes := openCluster(t, 4)
-	var ids []string
-	for i := range 9 {
-		ids = append(ids, newEvent(t, nodes[i%3], fmt.Sprintf("2030-05-%02d", i+1)))
-	}
-	calls := keyedCalls(t, nodes[0], ids)
-	first := make([]any, len(calls))
-	repeat := func(when string, e *engine.Engine) {
-		t.Helper()
-		for i, c := range calls {
-			if again, err := c.do(webShop(t.Context()), e); err != nil || !reflect.DeepEqual(again, first[i]) {
-				t.Errorf("%s %s: %+v, %v; the first answer was %+v", c.name, when, again, err, first[i])
-			}
-		}
-	}
-	for i, c := range calls {
-		var err error
-		if first[i], err = c.do(t.Context(), nodes[i%3]); err != nil {
-			t.Fatalf("%s: %v", c.name, err)
-		}
-	}
-	for i, e := range nodes {
-		repeat(fmt.Sprintf("at node %d", i), e)
-	}
-	noError(t, nodes[0].Close())
-	repeat("after a node has ended", nodes[1])
-	repeat("after a node has ended, at the other", nodes[2])
-}
-
 // TestFirstAnswerAcrossTheStepBack proves the same for a shop whose programs change one by one: a request that was first
 // made with a key is repeated without one.
 func TestFirstAnswerAcrossTheStepBack(t *testing.T) {

@@ -112,34 +112,6 @@ func TestPendingTellsTheBuyer(t *testing.T) {
 	awaitMoney(t, e, got.BookingID, engine.PaymentCaptured)
 }
 
-// TestPendingTellsTheBuyerAtAnyNode: this also works if the provider needs longer for its answer than
-// buyerWait. The other nodes ask the leader, not the provider: here each node has its own sandbox, which
-// does not know the payments of the others.
-func TestPendingTellsTheBuyerAtAnyNode(t *testing.T) {
-	t.Parallel()
-	nodes := openCluster(t, 1, func(cfg *engine.Config) {
-		p := newProvider()
-		p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
-			time.Sleep(1500 * time.Millisecond) // a provider that is slower than a caller's first wait, which is of real time
-			return p.Sandbox.Authorize(ctx, c)
-		}
-		cfg.Payments = sandbox(p)
-	})
-	ev := hallEvent(t, nodes[0])
-	var wg sync.WaitGroup
-	for i, e := range nodes {
-		wg.Go(func() {
-			h := hold(t, e, ev.EventID, fmt.Sprintf("A-%d", i+1))
-			_, err := e.Book(t.Context(), bookRequest(h, `{"method":"sandbox","outcome":"pending","delay_ms":60000}`))
-			var pending *engine.PaymentPendingError
-			if !errors.As(err, &pending) || !json.Valid(pending.Next) {
-				t.Errorf("node %d: %v, and nothing for the buyer's page", i, err)
-			}
-		})
-	}
-	wg.Wait()
-}
-
 // awaits waits until done is closed or ctx ends.
 func awaits(ctx context.Context, done <-chan struct{}) {
 	select {

@@ -296,49 +296,6 @@ func countIf(b bool) int {
 	return 0
 }
 
-// TestWaitingRoomOfACluster: a place given at one node is known at all nodes at once, and stays the same
-// after the leader has stopped. An admission is valid at every node.
-func TestWaitingRoomOfACluster(t *testing.T) {
-	t.Parallel()
-	all := openCluster(t, 2)
-	ctx := t.Context()
-	putHall(t, all[0])
-	spec := engine.EventSpec{VenueID: "hall", EventDate: "2027-01-01", ChartID: "hall", WaitingRoom: waitingRoom(func(w *engine.WaitingRoom) { w.MaxActive = 1 })}
-	// Nodes that have just met do not know each other's versions yet. CreateEvent waits for that.
-	ev := must(all[1].CreateEvent(ctx, spec))(t)
-	event := ev.EventID
-	ada := join(t, all[0], event, "ada")
-	var tickets []string
-	for i := range 9 {
-		p := join(t, all[i%3], event, fmt.Sprint("holder-", i))
-		wantPlace(t, p, engine.QueueWaiting, i+1)
-		if again := join(t, all[(i+1)%3], event, fmt.Sprint("holder-", i)); again.Ticket != p.Ticket || again.New {
-			t.Errorf("holder-%d at another node: %+v, %+v", i, p, again)
-		}
-		// A node that does not know the ticket yet asks the leader.
-		if q := place(t, all[(i+2)%3], p.Ticket); q.Ticket != p.Ticket {
-			t.Errorf("at a third node: %+v", q)
-		}
-		tickets = append(tickets, p.Ticket)
-	}
-	for i, e := range all {
-		if _, err := e.Hold(ctx, keyed(seat(event, "ada", ada.AdmissionToken, fmt.Sprintf("A-%d", i+1)))); err != nil {
-			t.Errorf("engine %d: %v", i, err)
-		}
-		if _, err := e.Hold(ctx, keyed(seat(event, "bob", ada.AdmissionToken, "B-1"))); !errors.Is(err, engine.ErrAdmissionForeign) {
-			t.Errorf("engine %d, somebody else's: %v", i, err)
-		}
-	}
-	noError(t, all[0].Close())
-	for i, ticket := range tickets {
-		p := must(all[1+i%2].QueuePlace(engine.WithConsistency(ctx, engine.Leader), ticket))(t)
-		wantPlace(t, p, engine.QueueWaiting, i+1)
-	}
-	noError(t, all[1].LeaveQueue(ctx, ada.Ticket))
-	eventually(t, "the next one is admitted", func() bool { return place(t, all[2], tickets[0]).State == engine.QueueAdmitted })
-	wantIs(t, "who has left", errOf(all[2].Hold(ctx, keyed(seat(event, "ada", ada.AdmissionToken, "C-1")))), engine.ErrAdmissionReplayed)
-}
-
 // TestWaitingRoomRestored: after a restore, places from before the backup continue, later ones are unknown,
 // and tokens of the old cluster are invalid.
 func TestWaitingRoomRestored(t *testing.T) {

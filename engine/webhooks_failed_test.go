@@ -166,28 +166,6 @@ func TestHookListIsFull(t *testing.T) {
 	x.awaitFailed(0)
 }
 
-// TestNothingIsSetAsideBesideOldNodes: older nodes cannot read dead-lettered messages. Until the last one is replaced, a
-// refused message delays the later ones.
-func TestNothingIsSetAsideBesideOldNodes(t *testing.T) {
-	x := newHookRig(t, 1)
-	r := x.addHook(time.Millisecond)
-	r.refuses(http.StatusBadRequest, "bad")
-	old := newMembers(t).old(4)
-	x.cfg.Dir, x.cfg.Cluster = old.Dir, old.Cluster
-	x.open(1)
-	x.sell("bad", "A-1")
-	later := x.sell("ada", "A-3")
-	r.awaitRequests(20)
-	if x.wantNoneFailed(); r.took(later) {
-		t.Error("a later message was sent")
-	}
-	noError(t, x.e.Close())
-	x.cfg.Cluster.Reads(0)
-	x.e = start(t, x.cfg)
-	r.awaitBooking(later)
-	x.awaitFailed(1)
-}
-
 // TestHookRefusesEverything: a receiver with the wrong secret refuses all messages. They are dead-lettered one by one, each
 // after as long a wait as the first.
 func TestHookRefusesEverything(t *testing.T) {

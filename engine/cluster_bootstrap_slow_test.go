@@ -1,3 +1,5 @@
+//go:build slow
+
 package engine_test
 
 import (
@@ -187,4 +189,11 @@ func TestLostFolderComesBackAsAnotherMember(t *testing.T) {
 	if v := clusterOf(t, all[2]); v.SeenBy != "c.3" || len(v.Nodes) != 5 {
 		t.Errorf("started again it is %s of %d", v.SeenBy, len(v.Nodes))
 	}
+}
+
+// restart closes a node and starts it again, without waiting until it is ready.
+func (m *members) restart(e *engine.Engine, cfg engine.Config) *engine.Engine {
+	m.t.Helper()
+	noError(m.t, e.Close())
+	return must(m.start(cfg))(m.t)
 }

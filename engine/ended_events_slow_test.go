@@ -1,0 +1,75 @@
+//go:build slow && !race
+
+package engine_test
+
+import (
+	"runtime"
+	"testing"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
+)
+
+// heapInUse returns how many bytes of the heap are reachable.
+func heapInUse() int64 {
+	var m runtime.MemStats
+	for range 3 { // the first ones only empty pools and run finalizers
+		runtime.GC()
+	}
+	runtime.ReadMemStats(&m)
+	return int64(m.HeapAlloc)
+}
+
+// A node needs at most 1,000 bytes for each event that has ended, everything counted, while it runs and after a restart.
+func TestEndedEventsLeaveMemory(t *testing.T) {
+	const events = 10_000
+	dir, clock := t.TempDir(), enginetest.NewClock(firstNight)
+	nothing := heapInUse()
+	y := openYears(t, dir, clock)
+	enginetest.Hall(t, y.Engine)
+	before := heapInUse()
+
+	var all errgroup.Group
+	all.SetLimit(128)
+	for i := range events {
+		all.Go(func() error {
+			_, err := y.playNight(t.Context(), i)
+			return err
+		})
+	}
+	noError(t, all.Wait())
+	t.Logf("an empty node takes %d bytes, and each of %d events %d while it is on sale", before-nothing, events, (heapInUse()-before)/events)
+	want := func(when string) {
+		t.Helper()
+		enginetest.Drain(t, y.Engine)
+		var each int64
+		// The node may be writing a snapshot just now. That takes megabytes, but only for a moment.
+		eventually(t, when+", each ended event takes at most 1,000 bytes", func() bool {
+			each = (heapInUse() - before) / events
+			return each <= 1000
+		})
+		t.Logf("%s: %d bytes each", when, each)
+	}
+	y.endAll()
+	want("after their end")
+	y.close()
+	y = openYears(t, dir, clock)
+	want("after a restart")
+
+	begun := time.Now()
+	if found := must(y.Bookings(t.Context(), engine.BookingQuery{OrderReference: "r-777"}))(t); len(found.Items) != 1 || found.Items[0].Email != "ann777@example.org" {
+		t.Errorf("an order is found in %+v", found)
+	}
+	t.Logf("an order is found in %v", time.Since(begun))
+	for _, which := range []string{"first", "second"} {
+		begun = time.Now()
+		if page := must(y.Events(t.Context(), engine.EventFilter{Limit: 100}))(t); len(page.Items) != 100 || page.Items[5].Seats.Booked != 2 {
+			t.Fatalf("%d events are listed", len(page.Items))
+		}
+		t.Logf("the %s list of 100 events takes %v", which, time.Since(begun))
+	}
+	want("after these reads")
+}

@@ -1,0 +1,138 @@
+//go:build slow
+
+package engine_test
+
+import (
+	"errors"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/raftfsm"
+)
+
+// TestFloorsAndViewsWaitForNewNodes: an older node could not read such a chart.
+func TestFloorsAndViewsWaitForNewNodes(t *testing.T) {
+	t.Parallel()
+	e, _ := open(t, newMembers(t).old(raftfsm.FloorsVersion-1))
+	floored, viewed := smallChart(3), smallChart(3)
+	for i := range floored.Sections {
+		floored.Sections[i].Floor = "Ground"
+	}
+	for i := range floored.Areas {
+		floored.Areas[i].Floor = "Ground"
+	}
+	viewed.Sections[0].Rows[0].Seats[1].View = viewed.AddView("/a.jpg")
+	var all sync.WaitGroup
+	for name, c := range map[string]*chart.Chart{"floors": floored, "views": viewed} {
+		all.Go(func() {
+			_, _, err := e.PutChart(t.Context(), name, c)
+			wantRefusal(t, name, err, engine.ErrStarting)
+			if _, err := e.FindChart(t.Context(), name, ""); !errors.Is(err, engine.ErrUnknownChart) {
+				t.Errorf("%s: the chart was stored: %v", name, err)
+			}
+		})
+	}
+	all.Wait()
+}
+
+// TestNewSettingsWaitForNewNodes: an older node would sell an event as if it did not have them.
+func TestNewSettingsWaitForNewNodes(t *testing.T) {
+	t.Parallel()
+	e, _ := open(t, newMembers(t).old(raftfsm.BoxOfficeVersion-1))
+	var all sync.WaitGroup
+	for name, spec := range map[string]engine.EventSpec{
+		"channels": {Channels: map[string]engine.Channel{"fans": {Key: "open sesame", SeatIDs: []string{"A-1"}}}},
+		"limits":   {Limits: &engine.Limits{MaxPerClaim: 2}},
+		"decline":  {KeepAfterDecline: true},
+	} {
+		all.Go(func() {
+			spec.VenueID, spec.EventDate, spec.ChartID = name, "2099-01-01", "small"
+			_, err := e.CreateEvent(t.Context(), spec)
+			wantRefusal(t, name, err, engine.ErrStarting)
+		})
+	}
+	all.Wait()
+}
+
+// TestLongHoldersWaitForNewNodes: older nodes cannot read names of more than 128 bytes, so these are
+// refused until all nodes are new. Shorter names work at once.
+func TestLongHoldersWaitForNewNodes(t *testing.T) {
+	t.Parallel()
+	m := newMembers(t, "a")
+	e, id := open(t, m.old(4))
+	short, long := strings.Repeat("龍", 42), strings.Repeat("龍", 43)
+	hold := func(seat, holder string) error {
+		_, err := e.Hold(t.Context(), engine.HoldRequest{EventID: id, SeatIDs: []string{seat}, HolderID: holder})
+		return err
+	}
+	wantIs(t, "128 bytes", hold("A-1", short), nil)
+	wantRefusal(t, "more, beside old nodes", hold("A-2", long), engine.ErrStarting)
+	noError(t, e.Close())
+	e = start(t, m.old(0))
+	wantIs(t, "more, once all are new", hold("A-2", long), nil)
+}
+
+// TestSaleEndsWaitForNewNodes: older nodes cannot read ends of sales. Until all nodes are new, an event
+// without offsale_at is created without an end.
+func TestSaleEndsWaitForNewNodes(t *testing.T) {
+	t.Parallel()
+	m := newMembers(t, "a")
+	e, _ := open(t, m.old(5))
+	end, date := time.Now().Add(time.Hour), time.Now().UTC().AddDate(0, 0, 9).Format(time.DateOnly)
+	create := func(venue string, offsale *time.Time) (engine.Event, error) {
+		return e.CreateEvent(t.Context(), engine.EventSpec{VenueID: venue, EventDate: date, ChartID: "small", OffsaleAt: offsale})
+	}
+	if ev, err := create("old", nil); err != nil || ev.OffsaleAt != nil {
+		t.Errorf("beside old nodes: %+v, %v", ev, err)
+	}
+	_, err := create("asked", &end)
+	wantRefusal(t, "asked for, beside old nodes", err, engine.ErrStarting)
+	noError(t, e.Close())
+	e = start(t, m.old(0))
+	eventually(t, "the cluster's version rises", func() bool {
+		ev, err := create(time.Now().Format("t150405.000000"), nil)
+		return err == nil && ev.OffsaleAt != nil
+	})
+	if ev, err := create("asked", &end); err != nil || ev.OffsaleAt == nil {
+		t.Errorf("once all are new: %+v, %v", ev, err)
+	}
+	if ev, err := e.Event(t.Context(), "old:"+date); err != nil || ev.OffsaleAt != nil {
+		t.Errorf("an event of before: %+v, %v", ev, err)
+	}
+}
+
+// TestNothingIsSetAsideBesideOldNodes: older nodes cannot read dead-lettered messages. Until the last one is replaced, a
+// refused message delays the later ones.
+func TestNothingIsSetAsideBesideOldNodes(t *testing.T) {
+	x := newHookRig(t, 1)
+	r := x.addHook(time.Millisecond)
+	r.refuses(http.StatusBadRequest, "bad")
+	old := newMembers(t).old(4)
+	x.cfg.Dir, x.cfg.Cluster = old.Dir, old.Cluster
+	x.open(1)
+	x.sell("bad", "A-1")
+	later := x.sell("ada", "A-3")
+	r.awaitRequests(20)
+	if x.wantNoneFailed(); r.took(later) {
+		t.Error("a later message was sent")
+	}
+	noError(t, x.e.Close())
+	x.cfg.Cluster.Reads(0)
+	x.e = start(t, x.cfg)
+	r.awaitBooking(later)
+	x.awaitFailed(1)
+}
+
+// old returns the configuration of a cluster of one node, which supports cluster versions up to version, like an older
+// release; 0 means all.
+func (m *members) old(version uint32) engine.Config {
+	cfg := m.config("a", 1, "a")
+	cfg.Groups = 1
+	cfg.Cluster.Reads(version)
+	return cfg
+}
