@@ -10,8 +10,6 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/command/commandtest"
-	"github.com/usherhq/usher/raftfsm/store"
-	"github.com/usherhq/usher/raftfsm/testkit"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -34,19 +32,14 @@ func (m *movedGroups) watch(cfg *Config) {
 func TestCheckoutInACluster(t *testing.T) {
 	t.Parallel()
 	reg := prometheus.NewRegistry()
-	metrics, err := NewMetrics(reg)
-	if err != nil {
-		t.Fatal(err)
-	}
+	metrics := must(NewMetrics(reg))(t)
 	var moved movedGroups
-	c := newTestClusterOf(t, 3, 2, store.WAL, func(cfg *Config) {
+	c := newTestCluster(t, 3, 2, func(cfg *Config) {
 		cfg.Metrics = metrics
 		moved.watch(cfg)
 	})
 	ev := c.event(1, "a:2026-01-01", 100)
-	if res := c.do(1, holdOf(ev, 1, 2)); res.Err != nil {
-		t.Fatal(res.Err)
-	}
+	c.apply(holdOf(ev, 1, 2))
 	for i, counts := range moved.nodes {
 		if n := counts[1].Load(); n != 0 {
 			t.Errorf("node %d was told %d times, before there was a checkout", i, n)
@@ -55,11 +48,7 @@ func TestCheckoutInACluster(t *testing.T) {
 	_, followers := c.roles(1)
 	ask := func(cmd command.Envelope) command.Result {
 		t.Helper()
-		res, err := c.forward(followers[0], 1, cmd)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return res
+		return must(c.forward(followers[0], 1, cmd))(t)
 	}
 	paid := ask(commandtest.Pay(ev, 1))
 	if paid.Err != nil || paid.Checkout != shard.CheckoutPaying || paid.Expires == 0 {
@@ -68,11 +57,11 @@ func TestCheckoutInACluster(t *testing.T) {
 	if again := ask(commandtest.Pay(ev, 1)); !errors.Is(again.Err, shard.ErrPaymentOpen) || again.Number != paid.Number {
 		t.Errorf("a second payment: %+v", again)
 	}
-	testkit.Eventually(t, "one checkout is open", func() bool { return figures(t, reg)["usher_checkouts_open 1"] == 1 })
+	eventually(t, "one checkout is open", func() bool { return figures(t, reg)["usher_checkouts_open 1"] == 1 })
 	if res := ask(commandtest.Report(paid.Number, shard.ReportCaptured)); res.Err != nil || res.Checkout != shard.CheckoutCaptured {
 		t.Errorf("%+v", res)
 	}
-	testkit.Eventually(t, "none is open", func() bool { return figures(t, reg)["usher_checkouts_open 1"] == 0 })
+	eventually(t, "none is open", func() bool { return figures(t, reg)["usher_checkouts_open 1"] == 0 })
 	back := ask(command.Envelope{Cmd: &shard.CancelSeats{Event: ev, Booking: 1, Seats: []uint32{2}, Refund: 1000}})
 	if back.Err != nil || back.Checkout != shard.CheckoutRefunding {
 		t.Errorf("%+v", back)
@@ -90,7 +79,7 @@ func TestCheckoutInACluster(t *testing.T) {
 	}
 	c.sameEverywhere(1)
 	for i, counts := range moved.nodes {
-		testkit.Eventually(t, "a replica is told", func() bool { return counts[1].Load() > 0 })
+		eventually(t, "a replica is told", func() bool { return counts[1].Load() > 0 })
 		if n := counts[0].Load() + counts[2].Load(); n != 0 {
 			t.Errorf("node %d was told %d times of groups in which nothing moved", i, n)
 		}
@@ -102,23 +91,15 @@ func TestCheckoutInACluster(t *testing.T) {
 func TestCheckoutsAreInspected(t *testing.T) {
 	t.Parallel()
 	var moved movedGroups
-	c := newTestClusterOf(t, 1, 1, store.WAL, moved.watch)
+	c := newTestCluster(t, 1, 1, moved.watch)
 	ev := c.event(1, "a:2026-01-01", 100)
 	for i := range uint32(2) {
-		if res := c.do(1, holdOf(ev, i)); res.Err != nil {
-			t.Fatal(res.Err)
-		}
+		c.apply(holdOf(ev, i))
 	}
-	if res := c.do(1, commandtest.Pay(ev, 1)); res.Err != nil {
-		t.Fatal(res.Err)
-	}
+	c.apply(commandtest.Pay(ev, 1))
 	g := c.leader(1)
-	if err := g.Snapshot(); err != nil {
-		t.Fatal(err)
-	}
-	if res := c.do(1, commandtest.Pay(ev, 2)); res.Err != nil {
-		t.Fatal(res.Err)
-	}
+	noError(t, g.Snapshot())
+	c.apply(commandtest.Pay(ev, 2))
 	if got := c.inspected(t, g); got.Checkouts != 2 || got.Holds != 2 {
 		t.Errorf("%+v", got.Totals)
 	}

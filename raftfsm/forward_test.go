@@ -14,50 +14,17 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/peer/peertest"
 	"github.com/usherhq/usher/raftfsm/propose"
-	"github.com/usherhq/usher/raftfsm/store"
 	"github.com/usherhq/usher/raftfsm/testkit"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// roles returns the leader and the followers of a group, as indexes in c.nodes.
-func (c *testCluster) roles(group int) (leader int, followers []int) {
-	c.tb.Helper()
-	g := c.leader(group)
-	for i, n := range c.nodes {
-		if n == nil {
-			continue
-		}
-		if n.Group(group) == g {
-			leader = i
-		} else {
-			followers = append(followers, i)
-		}
-	}
-	return leader, followers
-}
-
-// forward runs a command through a node that does not lead the group, once that node knows a leader.
-func (c *testCluster) forward(node, group int, cmd command.Envelope) (command.Result, error) {
-	c.tb.Helper()
-	n := c.nodes[node]
-	testkit.Eventually(c.tb, "a leader to be known", func() bool { return n.Group(group).Leader() != "" })
-	r := propose.NewRequest()
-	r.Envelope = cmd
-	err := n.Propose(c.tb.Context(), group, r)
-	return r.Result, err
-}
-
-func holdOf(event uint32, seats ...uint32) command.Envelope {
-	return command.Envelope{Cmd: &shard.Hold{Event: event, Seats: seats, TTL: inventory.MaxTTL, Holder: []byte("h")}}
-}
-
 // TestForwardedCommands: a follower forwards commands to the leader and returns the complete result. After
 // WaitApplied the follower itself shows the change.
 func TestForwardedCommands(t *testing.T) {
 	t.Parallel()
-	c := newTestCluster(t, 3, 2, store.WAL)
+	c := newTestCluster(t, 3, 2)
 	ev := c.event(1, "a:2026-01-01", 500)
 	_, followers := c.roles(1)
 	n := c.nodes[followers[0]]
@@ -68,9 +35,7 @@ func TestForwardedCommands(t *testing.T) {
 	if n.Floor(1) == 0 {
 		t.Error("no floor came with the answer")
 	}
-	if err := n.Group(1).WaitApplied(t.Context(), n.Floor(1)); err != nil {
-		t.Fatal(err)
-	}
+	noError(t, n.Group(1).WaitApplied(t.Context(), n.Floor(1)))
 	if err := n.Group(1).View(func(s *shard.State) {
 		if st := s.Event(ev).Status(2); st != inventory.Held {
 			t.Errorf("at the follower seat 2 is %v", st)
@@ -101,18 +66,16 @@ func TestForwardedCommands(t *testing.T) {
 // it again.
 func TestForwardOneHop(t *testing.T) {
 	t.Parallel()
-	c := newTestCluster(t, 3, 1, store.WAL)
+	c := newTestCluster(t, 3, 1)
 	ev := c.event(1, "a:2026-01-01", 10)
 	_, followers := c.roles(1)
 	from, to := c.nodes[followers[0]], c.nodes[followers[1]]
-	r := propose.NewRequest()
-	r.Envelope = holdOf(ev, 1)
+	r := request(holdOf(ev, 1))
 	err := from.forwards.Propose(t.Context(), to.ID(), 1, r)
 	if !errors.Is(err, outcome.ErrNotLeader) || outcome.Of(err) != outcome.NotApplied {
 		t.Errorf("a follower that was taken for the leader: %v", err)
 	}
-	r = propose.NewRequest()
-	r.Envelope = holdOf(ev, 1)
+	r = request(holdOf(ev, 1))
 	err = from.forwards.Propose(t.Context(), "nobody", 1, r)
 	if !errors.Is(err, outcome.ErrNoQuorum) && !errors.Is(err, outcome.ErrNotLeader) || outcome.Of(err) != outcome.NotApplied {
 		t.Errorf("a node that does not exist: %v", err)
@@ -123,7 +86,7 @@ func TestForwardOneHop(t *testing.T) {
 // a new one, so that callers can retry there.
 func TestForwardTurnsBack(t *testing.T) {
 	t.Parallel()
-	c := newTestCluster(t, 3, 1, store.WAL)
+	c := newTestCluster(t, 3, 1)
 	ev := c.event(1, "a:2026-01-01", 10)
 	_, followers := c.roles(1)
 	c.close(followers[0])
@@ -140,16 +103,14 @@ func TestForwardTurnsBack(t *testing.T) {
 	n := c.nodes[followers[0]]
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
 	defer cancel()
-	r := propose.NewRequest()
-	r.Envelope = holdOf(ev, 1)
+	r := request(holdOf(ev, 1))
 	if err := n.forwards.Propose(ctx, "stopped", 1, r); outcome.Of(err) != outcome.NotApplied {
 		t.Errorf("left before there was a connection: %v", err)
 	}
 	var wg sync.WaitGroup
 	for seat := range uint32(10) {
 		wg.Go(func() {
-			r := propose.NewRequest()
-			r.Envelope = holdOf(ev, seat)
+			r := request(holdOf(ev, seat))
 			if err := n.forwards.Propose(t.Context(), "stopped", 1, r); !errors.Is(err, outcome.ErrNotLeader) || outcome.Of(err) != outcome.NotApplied {
 				t.Errorf("told %v", err)
 			}
@@ -162,12 +123,12 @@ func TestForwardTurnsBack(t *testing.T) {
 // answer never reaches another caller's request.
 func TestForwardCallersLeave(t *testing.T) {
 	t.Parallel()
-	c := newTestCluster(t, 3, 1, store.WAL)
+	c := newTestCluster(t, 3, 1)
 	const seats = 400
 	ev := c.event(1, "a:2026-01-01", seats)
 	_, followers := c.roles(1)
 	n := c.nodes[followers[0]]
-	testkit.Eventually(t, "a leader to be known", func() bool { return n.Group(1).Leader() != "" })
+	eventually(t, "a leader to be known", func() bool { return n.Group(1).Leader() != "" })
 	var granted, unknown, not atomic.Int64
 	var wg sync.WaitGroup
 	for i := range uint32(seats) {
@@ -195,11 +156,9 @@ func TestForwardCallersLeave(t *testing.T) {
 		t.Errorf("%d granted, %d unknown, %d not applied", granted.Load(), unknown.Load(), not.Load())
 	}
 	// This entry comes after all claims, so they have been applied.
-	if _, err := c.leader(1).proposeOwn(t.Context(), &shard.Tick{}); err != nil {
-		t.Fatal(err)
-	}
+	must(c.leader(1).proposeOwn(t.Context(), &shard.Tick{}))(t)
 	held := int64(0)
-	if err := c.leader(1).View(func(s *shard.State) {
+	noError(t, c.leader(1).View(func(s *shard.State) {
 		for i := range uint32(seats) {
 			if s.Event(ev).Status(i) != inventory.Held {
 				continue
@@ -211,86 +170,24 @@ func TestForwardCallersLeave(t *testing.T) {
 				}
 			}
 		}
-	}); err != nil {
-		t.Fatal(err)
-	}
+	}))
 	if held < granted.Load() || held > granted.Load()+unknown.Load() {
 		t.Errorf("%d seats are held; %d were granted and %d are unknown", held, granted.Load(), unknown.Load())
 	}
 	t.Logf("%d granted, %d unknown, %d not applied", granted.Load(), unknown.Load(), not.Load())
 }
 
-// TestForwardCrowd: many callers claim the same seats on all nodes while the leader's node closes. No seat is
-// granted twice, and no granted seat is lost.
-func TestForwardCrowd(t *testing.T) {
-	t.Parallel()
-	c := newTestClusterOf(t, 3, 1, store.WAL, electing)
-	const seats = 2000
-	ev := c.event(1, "a:2026-01-01", seats)
-	leader, _ := c.roles(1)
-	nodes := append([]*Node(nil), c.nodes...)
-	var dead atomic.Pointer[Node]
-	y := tally{granted: map[uint32]uint32{}, unknown: map[uint32]int{}}
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-	defer cancel()
-	var wg sync.WaitGroup
-	for caller := range 30 {
-		wg.Go(func() {
-			for seat := uint32(caller % 10); seat < seats && ctx.Err() == nil; {
-				n := nodes[caller%3]
-				if n == dead.Load() {
-					n = nodes[(caller+1)%3]
-				}
-				r := propose.NewRequest()
-				r.Envelope = command.Envelope{Cmd: &shard.Hold{Event: ev, Seats: append(r.Seats(1)[:0], seat), TTL: inventory.MaxTTL, Holder: []byte("h")}}
-				err := n.Propose(ctx, 1, r)
-				if err != nil && outcome.Of(err) == outcome.NotApplied {
-					time.Sleep(time.Millisecond)
-					continue
-				}
-				y.note(seat, r, err)
-				seat += 10
-			}
-		})
-	}
-	time.Sleep(100 * time.Millisecond)
-	dead.Store(nodes[leader])
-	c.close(leader)
-	wg.Wait()
-	if ctx.Err() != nil {
-		t.Fatal("the others did not take over in time")
-	}
-	c.sameEverywhere(1)
-	if len(y.twice) > 0 {
-		t.Errorf("seats %v were granted twice", y.twice)
-	}
-	if err := c.leader(1).View(func(s *shard.State) {
-		for seat := range uint32(seats) {
-			held := s.Event(ev).Status(seat) == inventory.Held
-			_, granted := y.granted[seat]
-			if granted && !held || !granted && y.unknown[seat] == 0 {
-				t.Errorf("seat %d: granted %v, held %v, unknown to %d", seat, granted, held, y.unknown[seat])
-			}
-		}
-	}); err != nil {
-		t.Fatal(err)
-	}
-}
-
 // TestForwardLost: if the leader applies a forwarded command but its answer is lost, the caller gets an unknown
 // outcome.
 func TestForwardLost(t *testing.T) {
 	t.Parallel()
-	c := newTestCluster(t, 3, 1, store.WAL)
+	c := newTestCluster(t, 3, 1)
 	ev := c.event(1, "a:2026-01-01", 10)
 	leader, followers := c.roles(1)
 	p := peertest.NewProxy(t)
 	defer p.Close()
 	leads := c.nodes[leader].ID()
-	to, err := c.resolve(leads)
-	if err != nil {
-		t.Fatal(err)
-	}
+	to := must(c.resolve(leads))(t)
 	p.Lead(to)
 	c.close(followers[0]) // reopened with a proxy between this node and the leader
 	c.cfgs[followers[0]].Resolve = func(id string) (string, error) {
@@ -309,63 +206,12 @@ func TestForwardLost(t *testing.T) {
 		_, err := c.forward(followers[0], 1, holdOf(ev, 2))
 		done <- err
 	}()
-	testkit.Eventually(t, "the write to stand", func() (held bool) {
+	eventually(t, "the write to stand", func() (held bool) {
 		_ = c.nodes[leader].Group(1).View(func(s *shard.State) { held = s.Event(ev).Status(2) == inventory.Held })
 		return held
 	})
 	p.Cut()
 	if err := <-done; outcome.Of(err) != outcome.Unknown || !errors.Is(err, outcome.ErrNoQuorum) {
 		t.Errorf("told %v", err)
-	}
-}
-
-// TestReadIndex: once a node has applied the index, it shows everything that the leader had answered before the
-// call.
-func TestReadIndex(t *testing.T) {
-	t.Parallel()
-	c := newTestCluster(t, 3, 1, store.WAL)
-	ev := c.event(1, "a:2026-01-01", 100)
-	leader, followers := c.roles(1)
-	for i, node := range []int{followers[0], followers[1], leader} {
-		n := c.nodes[node]
-		for k, linearizable := range []bool{false, true} {
-			seat := uint32(2*i + k)
-			if res := c.do(1, holdOf(ev, seat)); res.Err != nil {
-				t.Fatal(res.Err)
-			}
-			testkit.Eventually(t, "a leader to be known", func() bool { return n.Group(1).Leader() != "" })
-			index, err := n.ReadIndex(t.Context(), 1, linearizable)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if err := n.Group(1).WaitApplied(t.Context(), index); err != nil {
-				t.Fatal(err)
-			}
-			if err := n.Group(1).View(func(s *shard.State) {
-				if s.Event(ev).Status(seat) != inventory.Held {
-					t.Errorf("node %d has index %d and not seat %d", node, index, seat)
-				}
-			}); err != nil {
-				t.Fatal(err)
-			}
-		}
-	}
-	var wg sync.WaitGroup
-	for range 500 { // concurrent calls share one question, or the leader would refuse some
-		wg.Go(func() {
-			if _, err := c.nodes[followers[0]].ReadIndex(t.Context(), 1, false); err != nil {
-				t.Error(err)
-			}
-		})
-	}
-	wg.Wait()
-	g := c.nodes[followers[0]].Group(1)
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
-	defer cancel()
-	if err := g.WaitApplied(ctx, g.Applied()+1000); !errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("waiting for what does not come: %v", err)
-	}
-	if n := g.fsm.Watchers(); n != 0 {
-		t.Errorf("%d are waiting", n)
 	}
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/usherhq/usher/raftfsm/store"
+	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -40,9 +40,7 @@ func TestConvene(t *testing.T) {
 	_, followers := c.roles(1)
 	c.close(followers[0])
 	for seat := range uint32(5) {
-		if res := c.do(1, holdOf(ev, seat)); res.Err != nil {
-			t.Fatal(res.Err)
-		}
+		c.apply(holdOf(ev, seat))
 	}
 	for i := range ids {
 		c.close(i)
@@ -61,30 +59,71 @@ func TestConvene(t *testing.T) {
 // term does not grow, because a higher one would end the lead of another node when it comes back.
 func TestMemberDoesNotStandAlone(t *testing.T) {
 	t.Parallel()
-	c := newTestCluster(t, 3, 1, store.WAL)
+	c := newTestCluster(t, 3, 1)
 	c.close(0)
 	cfg := c.cfgs[0]
 	cfg.Voters, cfg.Resolve, cfg.Heartbeat, cfg.votesHeld = cfg.Voters[:1], nil, 0, 0
 	terms := func() (terms []uint64) {
-		n, err := OpenNode(cfg)
-		if err != nil {
-			t.Fatal(err)
-		}
+		n := must(OpenNode(cfg))(t)
 		for _, g := range n.groups {
-			for deadline := time.Now().Add(time.Minute); g.raft.State() != raft.Candidate; time.Sleep(time.Millisecond) {
-				if time.Now().After(deadline) {
-					t.Fatal("it never asks for votes")
-				}
-			}
+			eventually(t, "it asks for votes", func() bool { return g.raft.State() == raft.Candidate })
 			_ = g.raft.VerifyLeader().Error() // the candidate answers it once it has sent its requests
 			terms = append(terms, g.Term())
 		}
-		if err := n.Close(); err != nil {
-			t.Error(err)
-		}
+		wantIs(t, "Close", n.Close(), nil)
 		return terms
 	}
 	if first, second := terms(), terms(); !slices.Equal(first, second) {
 		t.Errorf("the groups are in terms %v, and after another start in %v", first, second)
+	}
+}
+
+func TestLeaderChanges(t *testing.T) {
+	t.Parallel()
+	var l leaderChanges
+	changes := 0
+	for _, leader := range []string{"", "a", "a", "", "a", "b", "b", "", ""} {
+		if l.changed(leader) {
+			changes++
+		}
+	}
+	if changes != 2 { // a again, then b
+		t.Errorf("%d changes", changes)
+	}
+}
+
+// TestRestartsAreNotDisturbed: leads are spread only when every node has been up for a while, except nodes that
+// stay away.
+func TestRestartsAreNotDisturbed(t *testing.T) {
+	t.Parallel()
+	cfg := Config{spreadAfter: 30 * time.Second, Cluster: &ClusterConfig{ReplaceAfter: 10 * time.Minute}}
+	p := &planner{Node: &Node{cfg: cfg}, up: map[string]uptime{}}
+	begin := time.Now()
+	up := func(started ...int64) *view {
+		v := &view{statuses: map[string]*NodeStatus{}}
+		for i, at := range started {
+			id := fmt.Sprint("n", i)
+			v.members = append(v.members, &directory.Member{NodeID: id, State: directory.MemberActive})
+			if at >= 0 {
+				v.statuses[id] = &NodeStatus{Ready: true, Started: at}
+			}
+		}
+		return v
+	}
+	for _, step := range []struct {
+		second int
+		view   *view
+		want   bool
+	}{
+		{0, up(1, 1, 1), false}, {29, up(1, 1, 1), false}, {31, up(1, 1, 1), true},
+		{40, up(1, -1, 1), false}, {42, up(1, 2, 1), false}, {60, up(1, 2, 3), false}, // n2 restarted between two rounds
+		{75, up(1, 2, 3), false}, {91, up(1, 2, 3), true},
+		{100, up(1, 2, -1), false}, {600, up(1, 2, -1), false}, {692, up(1, 2, -1), true},
+		{700, up(1, 2, 4), false}, {731, up(1, 2, 4), true},
+		{732, up(1, 2, 0), false}, {800, up(1, 2, 0), false}, // n2 runs an older program
+	} {
+		if got := p.mayBalance(step.view, begin.Add(time.Duration(step.second)*time.Second)); got != step.want {
+			t.Errorf("after %d s: %v", step.second, got)
+		}
 	}
 }

@@ -4,18 +4,12 @@ import (
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus"
-
-	"github.com/usherhq/usher/raftfsm/store"
-	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // figures returns all values of a registry, by metric name, and by name and labels.
 func figures(t *testing.T, r *prometheus.Registry) map[string]float64 {
 	t.Helper()
-	all, err := r.Gather()
-	if err != nil {
-		t.Fatal(err)
-	}
+	all := must(r.Gather())(t)
 	out := make(map[string]float64)
 	for _, f := range all {
 		for _, m := range f.Metric {
@@ -40,20 +34,13 @@ func figures(t *testing.T, r *prometheus.Registry) map[string]float64 {
 func TestFigures(t *testing.T) {
 	t.Parallel()
 	reg := prometheus.NewRegistry()
-	m, err := NewMetrics(reg)
-	if err != nil {
-		t.Fatal(err)
-	}
-	c := newTestClusterOf(t, 3, 1, store.WAL, func(cfg *Config) { cfg.Metrics, cfg.ChecksumEvery = m, -1 })
+	m := must(NewMetrics(reg))(t)
+	c := newTestCluster(t, 3, 1, func(cfg *Config) { cfg.Metrics, cfg.ChecksumEvery = m, -1 })
 	c.event(1, "a:2026-01-01", 100)
 	leader := c.leader(1)
-	if err := compareNow(t, leader); err != nil {
-		t.Fatal(err)
-	}
-	if err := leader.Snapshot(); err != nil {
-		t.Fatal(err)
-	}
-	testkit.Eventually(t, "all has been applied", func() bool { return figures(t, reg)["usher_group_apply_lag_entries 1"] == 0 })
+	must(leader.compare(t.Context()))(t)
+	noError(t, leader.Snapshot())
+	eventually(t, "all has been applied", func() bool { return figures(t, reg)["usher_group_apply_lag_entries 1"] == 0 })
 	got := figures(t, reg)
 	for name, atLeast := range map[string]float64{
 		"usher_log_entry_bytes 1": 3, "usher_snapshot_seconds 1": 1, "usher_snapshot_bytes 1": 1, "usher_group_term 1": 1,
@@ -78,7 +65,7 @@ func TestFigures(t *testing.T) {
 	}
 	c.close(c.nodeOf(leader))
 	next := c.leader(1)
-	testkit.Eventually(t, "the change of leaders is counted", func() bool { return figures(t, reg)["usher_leader_changes_total 1"] > changes })
+	eventually(t, "the change of leaders is counted", func() bool { return figures(t, reg)["usher_leader_changes_total 1"] > changes })
 	next.halt(divergedError(1, 1, nil))
 	if figures(t, reg)["usher_group_halted 1"] != 1 {
 		t.Error("a replica that has stopped is not shown")

@@ -12,18 +12,10 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/outcome"
-	"github.com/usherhq/usher/raftfsm/propose"
-	"github.com/usherhq/usher/raftfsm/store"
-	"github.com/usherhq/usher/raftfsm/testkit"
 	"github.com/usherhq/usher/shard"
 )
-
-func seatOf(event, seat uint32) command.Envelope {
-	return command.Envelope{Cmd: &shard.Hold{Event: event, Seats: []uint32{seat}, TTL: 600_000, Holder: []byte("ada")}}
-}
 
 // thawed restores the frozen state, and checks it against its manifest.
 func thawed(t *testing.T, z *machine.Frozen) *shard.State {
@@ -32,15 +24,9 @@ func thawed(t *testing.T, z *machine.Frozen) *shard.State {
 	if n, err := z.WriteTo(&b); err != nil || n != int64(b.Len()) {
 		t.Fatalf("%d of %d bytes, %v", n, b.Len(), err)
 	}
-	r, err := zstd.NewReader(&b)
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := must(zstd.NewReader(&b))(t)
 	defer r.Close()
-	s, err := shard.Restore(r, nil, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := must(shard.Restore(r, nil, 0))(t)
 	if machine.HexDigest(s.Digest()) != z.Digest || s.Now() != z.Time {
 		t.Errorf("the state is not what its manifest says: %+v", z.GroupManifest)
 	}
@@ -50,17 +36,12 @@ func thawed(t *testing.T, z *machine.Frozen) *shard.State {
 // TestPauseStandsStill: during a pause nothing is applied. Afterwards all waiting claims are.
 func TestPauseStandsStill(t *testing.T) {
 	t.Parallel()
-	c := newTestCluster(t, 1, 1, store.WAL)
+	c := newTestCluster(t, 1, 1)
 	ev := c.event(1, "a:2026-01-01", 100)
 	c.do(1, seatOf(ev, 0))
 	g := c.leader(1)
-	p, err := g.Pause(t.Context(), time.Minute)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := g.Pause(t.Context(), time.Minute); !errors.Is(err, outcome.ErrPaused) {
-		t.Errorf("paused twice: %v", err)
-	}
+	p := must(g.Pause(t.Context(), time.Minute))(t)
+	wantIs(t, "paused twice", errOf(g.Pause(t.Context(), time.Minute)), outcome.ErrPaused)
 	index, digest := g.Digest()
 	var wg sync.WaitGroup
 	var told atomic.Int64
@@ -73,15 +54,12 @@ func TestPauseStandsStill(t *testing.T) {
 			}
 		})
 	}
-	testkit.Eventually(t, "20 claims to wait", func() bool { return g.proposer.Progress().Callers >= 20 })
+	eventually(t, "20 claims to wait", func() bool { return g.proposer.Progress().Callers >= 20 })
 	if i, d := g.Digest(); i != index || d != digest || told.Load() != 0 {
 		t.Errorf("while it was paused entry %d became %d, and %d were answered", index, i, told.Load())
 	}
 	for range 2 { // Freeze may be called repeatedly
-		z, err := p.Freeze(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
+		z := must(p.Freeze(t.Context()))(t)
 		s := thawed(t, z)
 		if s.Event(ev).ActiveHolds() != 1 || z.Group != 1 || z.Index <= index || z.Term == 0 {
 			t.Errorf("frozen: %+v", z.GroupManifest)
@@ -90,32 +68,23 @@ func TestPauseStandsStill(t *testing.T) {
 	p.Resume()
 	p.Resume()
 	wg.Wait()
-	if _, err := p.Freeze(t.Context()); !errors.Is(err, outcome.ErrPauseEnded) {
-		t.Errorf("frozen after it went on: %v", err)
-	}
+	wantIs(t, "frozen after it went on", errOf(p.Freeze(t.Context())), outcome.ErrPauseEnded)
 }
 
 // TestPauseEndsByItself: a pause ends with its lease, because the caller may be gone.
 func TestPauseEndsByItself(t *testing.T) {
 	t.Parallel()
-	c := newTestCluster(t, 1, 1, store.WAL)
+	c := newTestCluster(t, 1, 1)
 	ev := c.event(1, "a:2026-01-01", 10)
-	p, err := c.leader(1).Pause(t.Context(), 2*time.Second) // long enough for the pause to begin on a busy machine
+	p, err := c.leader(1).Pause(t.Context(), 2*time.Second)
 	if err != nil {
 		t.Fatal(err)
 	}
 	c.do(1, seatOf(ev, 1))
-	if _, err := p.Freeze(t.Context()); !errors.Is(err, outcome.ErrPauseEnded) {
-		t.Errorf("frozen after the lease: %v", err)
-	}
-	again, err := c.leader(1).Pause(t.Context(), time.Minute)
-	if err != nil {
-		t.Fatal(err)
-	}
+	wantIs(t, "frozen after the lease", errOf(p.Freeze(t.Context())), outcome.ErrPauseEnded)
+	again := must(c.leader(1).Pause(t.Context(), time.Minute))(t)
 	p.Resume() // ending the old pause does not end the new one
-	if _, err := again.Freeze(t.Context()); err != nil {
-		t.Error(err)
-	}
+	wantIs(t, "Freeze", errOf(again.Freeze(t.Context())), nil)
 	again.Resume()
 }
 
@@ -123,57 +92,36 @@ func TestPauseEndsByItself(t *testing.T) {
 // ErrPauseEnded and does not wait for them.
 func TestPauseEndsBeforeItBegan(t *testing.T) {
 	t.Parallel()
-	c := newTestCluster(t, 1, 1, store.WAL)
+	c := newTestCluster(t, 1, 1)
 	ev := c.event(1, "a:2026-01-01", 10)
 	g := c.leader(1)
-	looking, seen, claimed := make(chan struct{}), make(chan struct{}), make(chan struct{})
-	looked := make(chan error, 1)
-	go func() { // while View runs, no entry is applied
-		looked <- g.View(func(*shard.State) { close(looking); <-seen })
-	}()
-	<-looking
+	resume, claimed := stall(t, g), make(chan struct{})
 	go func() {
 		defer close(claimed)
 		c.do(1, seatOf(ev, 1))
 	}()
-	testkit.Eventually(t, "a claim under way", func() bool { return g.proposer.Progress().InFlight > 0 })
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
-	defer cancel()
-	if _, err := g.Pause(ctx, time.Millisecond); !errors.Is(err, outcome.ErrPauseEnded) {
-		t.Errorf("told %v", err)
-	}
-	close(seen)
+	eventually(t, "a claim under way", func() bool { return g.proposer.Progress().InFlight > 0 })
+	wantIs(t, "told", errOf(g.Pause(t.Context(), time.Millisecond)), outcome.ErrPauseEnded)
+	resume()
 	<-claimed
-	if err := <-looked; err != nil {
-		t.Error(err)
-	}
 }
 
 // TestPauseOfALostLeader: a deposed leader cannot freeze the group's state, even if it does not know yet that it
 // was deposed. A follower cannot pause the group.
 func TestPauseOfALostLeader(t *testing.T) {
 	t.Parallel()
-	c := newTestCluster(t, 3, 1, store.WAL)
+	c := newTestCluster(t, 3, 1)
 	ev := c.event(1, "a:2026-01-01", 10)
 	g := c.leader(1)
 	for _, n := range c.nodes {
 		if f := n.Group(1); f != g {
-			if _, err := f.Pause(t.Context(), time.Minute); !errors.Is(err, outcome.ErrNotLeader) {
-				t.Errorf("a follower was paused: %v", err)
-			}
+			wantIs(t, "a follower was paused", errOf(f.Pause(t.Context(), time.Minute)), outcome.ErrNotLeader)
 		}
 	}
-	p, err := g.Pause(t.Context(), time.Minute)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := g.raft.LeadershipTransfer().Error(); err != nil {
-		t.Fatal(err)
-	}
-	testkit.Eventually(t, "another leader", func() bool { return c.leader(1) != g })
-	if res := c.do(1, seatOf(ev, 1)); res.Err != nil {
-		t.Fatal(res.Err)
-	}
+	p := must(g.Pause(t.Context(), time.Minute))(t)
+	noError(t, g.raft.LeadershipTransfer().Error())
+	eventually(t, "another leader", func() bool { return c.leader(1) != g })
+	c.apply(seatOf(ev, 1))
 	if _, err := p.Freeze(t.Context()); !errors.Is(err, outcome.ErrNotLeader) && !errors.Is(err, outcome.ErrPauseEnded) {
 		t.Errorf("a deposed leader froze its state: %v", err)
 	}
@@ -184,49 +132,34 @@ func TestPauseOfALostLeader(t *testing.T) {
 // old pause. Its state has entries that were committed after the other groups had paused.
 func TestPauseOfALeaderThatComesBack(t *testing.T) {
 	t.Parallel()
-	c := newTestCluster(t, 3, 1, store.WAL)
+	c := newTestCluster(t, 3, 1)
 	ev := c.event(1, "a:2026-01-01", 10)
 	g := c.leader(1)
-	p, err := g.Pause(t.Context(), time.Minute)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := g.raft.LeadershipTransfer().Error(); err != nil {
-		t.Fatal(err)
-	}
-	testkit.Eventually(t, "another leader", func() bool { return c.leader(1) != g })
-	if res := c.do(1, seatOf(ev, 1)); res.Err != nil {
-		t.Fatal(res.Err)
-	}
-	for deadline := time.Now().Add(time.Minute); !g.IsLeader(); time.Sleep(20 * time.Millisecond) {
-		_ = c.leader(1).raft.LeadershipTransferToServer(raft.ServerID(g.node.cfg.NodeID), raft.ServerAddress(g.node.cfg.NodeID)).Error() // retried until g leads again
-		if time.Now().After(deadline) {
-			t.Fatal("it does not lead again")
-		}
-	}
-	if _, err := p.Freeze(t.Context()); !errors.Is(err, outcome.ErrPauseEnded) {
-		t.Errorf("frozen in a later term: %v", err)
-	}
+	p := must(g.Pause(t.Context(), time.Minute))(t)
+	noError(t, g.raft.LeadershipTransfer().Error())
+	eventually(t, "another leader", func() bool { return c.leader(1) != g })
+	c.apply(seatOf(ev, 1))
+	eventually(t, "it leads again", func() bool {
+		_ = c.leader(1).raft.LeadershipTransferToServer(raft.ServerID(g.node.cfg.NodeID), raft.ServerAddress(g.node.cfg.NodeID)).Error()
+		return g.IsLeader()
+	})
+	wantIs(t, "frozen in a later term", errOf(p.Freeze(t.Context())), outcome.ErrPauseEnded)
 	p.Resume()
 }
 
 // TestPauseOfAClosedNode: a claim that waits for the end of a pause fails when the node closes.
 func TestPauseOfAClosedNode(t *testing.T) {
 	t.Parallel()
-	c := newTestCluster(t, 1, 1, store.WAL)
+	c := newTestCluster(t, 1, 1)
 	ev := c.event(1, "a:2026-01-01", 10)
 	g := c.leader(1)
-	p, err := g.Pause(t.Context(), time.Minute)
-	if err != nil {
-		t.Fatal(err)
-	}
+	p := must(g.Pause(t.Context(), time.Minute))(t)
 	told := make(chan error, 1)
 	go func() {
-		r := propose.NewRequest()
-		r.Envelope = seatOf(ev, 1)
+		r := request(seatOf(ev, 1))
 		told <- g.Propose(context.Background(), r)
 	}()
-	testkit.Eventually(t, "a claim that waits", func() bool { return g.proposer.Progress().Callers > 0 })
+	eventually(t, "a claim that waits", func() bool { return g.proposer.Progress().Callers > 0 })
 	c.close(0)
 	if err := <-told; outcome.Of(err) != outcome.NotApplied || !errors.Is(err, outcome.ErrClosed) {
 		t.Errorf("who waited was told %v", err)
@@ -244,7 +177,7 @@ func TestPauseOfAClosedNode(t *testing.T) {
 // acknowledged until then.
 func TestFrozenHasAllThatWasAcknowledged(t *testing.T) {
 	t.Parallel()
-	c := newTestCluster(t, 1, 1, store.WAL)
+	c := newTestCluster(t, 1, 1)
 	ev := c.event(1, "a:2026-01-01", 4000)
 	g := c.leader(1)
 	var acked atomic.Int64
@@ -265,15 +198,9 @@ func TestFrozenHasAllThatWasAcknowledged(t *testing.T) {
 		})
 	}
 	for range 15 {
-		p, err := g.Pause(t.Context(), time.Minute)
-		if err != nil {
-			t.Fatal(err)
-		}
+		p := must(g.Pause(t.Context(), time.Minute))(t)
 		before := acked.Load()
-		z, err := p.Freeze(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
+		z := must(p.Freeze(t.Context()))(t)
 		during := acked.Load()
 		p.Resume()
 		if got := int64(thawed(t, z).Event(ev).ActiveHolds()); got < during || before > during {

@@ -1,40 +1,31 @@
 package raftfsm
 
 import (
+	"context"
 	"fmt"
+	"sync"
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/raftfsm/propose"
-	"github.com/usherhq/usher/raftfsm/store"
-	"github.com/usherhq/usher/raftfsm/testkit"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
 )
 
 // TestReadIndexOfNewLeader: a new leader that has not yet applied all earlier entries returns an index that
 // includes them.
 func TestReadIndexOfNewLeader(t *testing.T) {
 	t.Parallel()
-	c := newTestCluster(t, 3, 1, store.WAL)
+	c := newTestCluster(t, 3, 1)
 	ev := c.event(1, "a:2026-01-01", 100)
 	leader, followers := c.roles(1)
 	next := c.nodes[followers[0]]
 	g := next.Group(1)
 
-	// While View runs, no entry is applied.
-	looking, seen, looked := make(chan struct{}), make(chan struct{}), make(chan error, 1)
-	go func() {
-		looked <- g.View(func(*shard.State) { close(looking); <-seen })
-	}()
-	<-looking
-	if res := c.do(1, holdOf(ev, 7)); res.Err != nil {
-		t.Fatal(res.Err)
-	}
+	resume := stall(t, g)
+	c.apply(holdOf(ev, 7))
 	decided := c.nodes[leader].Group(1).Applied()
-	if err := c.nodes[leader].Transfer(t.Context(), 1, next.cfg.NodeID); err != nil {
-		t.Fatal(err)
-	}
-	testkit.Eventually(t, "the next one to lead", g.IsLeader)
+	noError(t, c.nodes[leader].Transfer(t.Context(), 1, next.cfg.NodeID))
+	eventually(t, "the next one to lead", g.IsLeader)
 
 	type answer struct {
 		index uint64
@@ -48,16 +39,13 @@ func TestReadIndexOfNewLeader(t *testing.T) {
 	var a answer
 	select {
 	case a = <-answered: // too early: the leader is still behind, so the check below fails
-		close(seen)
+		resume()
 	case <-time.After(100 * time.Millisecond):
-		close(seen)
+		resume()
 		a = <-answered
 	}
 	if a.err != nil || a.index < decided {
 		t.Errorf("the new leader says %d, %v; what was decided before ends at %d", a.index, a.err, decided)
-	}
-	if err := <-looked; err != nil {
-		t.Error(err)
 	}
 }
 
@@ -65,25 +53,19 @@ func TestReadIndexOfNewLeader(t *testing.T) {
 // The leader's index includes that entry.
 func TestReadIndexOfALeaderThatIsBehind(t *testing.T) {
 	t.Parallel()
-	c := newTestCluster(t, 3, 1, store.WAL)
+	c := newTestCluster(t, 3, 1)
 	ev := c.event(1, "a:2026-01-01", 100)
 	leader, followers := c.roles(1)
 	n, ahead := c.nodes[leader], c.nodes[followers[0]].Group(1)
 	g := n.Group(1)
 
-	looking, seen := make(chan struct{}), make(chan struct{})
-	ended := make(chan error, 2)
-	go func() {
-		ended <- g.View(func(*shard.State) { close(looking); <-seen })
-	}()
-	<-looking
+	resume, ended := stall(t, g), make(chan error, 1)
 	before := g.Applied()
 	go func() {
-		r := propose.NewRequest()
-		r.Envelope = holdOf(ev, 7)
+		r := request(holdOf(ev, 7))
 		ended <- g.Propose(t.Context(), r)
 	}()
-	testkit.Eventually(t, "a follower to show it", func() bool { return ahead.Applied() > before })
+	eventually(t, "a follower to show it", func() bool { return ahead.Applied() > before })
 
 	shown := ahead.Applied()
 	told := func(linearizable bool) error {
@@ -101,17 +83,53 @@ func TestReadIndexOfALeaderThatIsBehind(t *testing.T) {
 	var err error
 	select {
 	case err = <-answered:
-		close(seen)
+		resume()
 	case <-time.After(100 * time.Millisecond): // the leader waits for a new entry of its own
-		close(seen)
+		resume()
 		err = <-answered
 	}
 	if err != nil {
 		t.Errorf("linearizable: %v", err)
 	}
-	for range 2 {
-		if err := <-ended; err != nil {
-			t.Error(err)
+	noError(t, <-ended)
+}
+
+// TestReadIndex: once a node has applied the index, it shows everything that the leader had answered before the
+// call.
+func TestReadIndex(t *testing.T) {
+	t.Parallel()
+	c := newTestCluster(t, 3, 1)
+	ev := c.event(1, "a:2026-01-01", 100)
+	leader, followers := c.roles(1)
+	for i, node := range []int{followers[0], followers[1], leader} {
+		n := c.nodes[node]
+		for k, linearizable := range []bool{false, true} {
+			seat := uint32(2*i + k)
+			c.apply(holdOf(ev, seat))
+			eventually(t, "a leader to be known", func() bool { return n.Group(1).Leader() != "" })
+			index := must(n.ReadIndex(t.Context(), 1, linearizable))(t)
+			noError(t, n.Group(1).WaitApplied(t.Context(), index))
+			noError(t, n.Group(1).View(func(s *shard.State) {
+				if s.Event(ev).Status(seat) != inventory.Held {
+					t.Errorf("node %d has index %d and not seat %d", node, index, seat)
+				}
+			}))
 		}
+	}
+	var wg sync.WaitGroup
+	for range 500 { // concurrent calls share one question, or the leader would refuse some
+		wg.Go(func() {
+			if _, err := c.nodes[followers[0]].ReadIndex(t.Context(), 1, false); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	wg.Wait()
+	g := c.nodes[followers[0]].Group(1)
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
+	defer cancel()
+	wantIs(t, "waiting for what does not come", g.WaitApplied(ctx, g.Applied()+1000), context.DeadlineExceeded)
+	if n := g.fsm.Watchers(); n != 0 {
+		t.Errorf("%d are waiting", n)
 	}
 }

@@ -11,8 +11,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/raftfsm/outcome"
-	"github.com/usherhq/usher/raftfsm/store"
-	"github.com/usherhq/usher/raftfsm/testkit"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
@@ -27,17 +25,13 @@ func (c *testCluster) gated(seats uint32, cfg waitroom.Config) {
 		{Cmd: &shard.CreateEvent{ID: "a:2026-01-01", Chart: [32]byte{1}, Rules: inventory.Rules{Gated: true}}},
 		commandtest.OpenRoom(0, cfg),
 	} {
-		if res := c.do(1, cmd); res.Err != nil {
-			c.tb.Fatal(res.Err)
-		}
+		c.apply(cmd)
 	}
 }
 
 func ticketOf(t *testing.T, g *Group, n uint32) (info waitroom.TicketInfo) {
 	t.Helper()
-	if err := g.ViewRooms(func(rs *waitroom.Rooms) { info, _ = rs.Room(0).Ticket(n, g.Now()) }); err != nil {
-		t.Fatal(err)
-	}
+	noError(t, g.ViewRooms(func(rs *waitroom.Rooms) { info, _ = rs.Room(0).Ticket(n, g.Now()) }))
 	return info
 }
 
@@ -46,11 +40,8 @@ func ticketOf(t *testing.T, g *Group, n uint32) (info waitroom.TicketInfo) {
 func TestForwardedRoom(t *testing.T) {
 	t.Parallel()
 	reg := prometheus.NewRegistry()
-	metrics, err := NewMetrics(reg)
-	if err != nil {
-		t.Fatal(err)
-	}
-	c := newTestClusterOf(t, 3, 1, store.WAL, func(cfg *Config) { cfg.Metrics = metrics })
+	metrics := must(NewMetrics(reg))(t)
+	c := newTestCluster(t, 3, 1, func(cfg *Config) { cfg.Metrics = metrics })
 	c.gated(100, commandtest.TightRoom())
 	leader, followers := c.roles(1)
 	at := followers[0]
@@ -58,7 +49,7 @@ func TestForwardedRoom(t *testing.T) {
 	if err != nil || res.Err != nil || len(res.Joined) != 3 || res.Joined[1] != (waitroom.Joined{Ticket: 2, New: true}) {
 		t.Fatalf("%+v, %v", res, err)
 	}
-	testkit.Eventually(t, "two are admitted", func() bool {
+	eventually(t, "two are admitted", func() bool {
 		return ticketOf(t, c.nodes[leader].Group(1), 2).State == waitroom.Admitted
 	})
 	if res, err := c.forward(at, 1, commandtest.PassedHold(2, 0, 5)); err != nil || res.Err != nil || res.Number != 1 {
@@ -76,11 +67,9 @@ func TestForwardedRoom(t *testing.T) {
 	if res, err := c.forward(at, 1, command.Envelope{Cmd: &waitroom.Enter{Pass: waitroom.Pass{Ticket: 1}, Event: 0}}); err != nil || !errors.Is(res.Err, waitroom.ErrSessionOver) {
 		t.Errorf("who has left enters: %+v, %v", res, err)
 	}
-	if _, err := c.forward(at, 1, command.Envelope{Cmd: &waitroom.Admit{Limit: 1}}); !errors.Is(err, outcome.ErrNotLeader) {
-		t.Errorf("what a leader does of itself was handed on: %v", err)
-	}
+	wantIs(t, "what a leader does of itself was handed on", errOf(c.forward(at, 1, command.Envelope{Cmd: &waitroom.Admit{Limit: 1}})), outcome.ErrNotLeader)
 	g := c.nodes[leader].Group(1)
-	testkit.Eventually(t, "the next one is admitted", func() bool { return ticketOf(t, g, 3).State == waitroom.Admitted })
+	eventually(t, "the next one is admitted", func() bool { return ticketOf(t, g, 3).State == waitroom.Admitted })
 	if g.ClaimLatency() <= 0 {
 		t.Error("no claim was timed")
 	}
@@ -94,14 +83,12 @@ func TestForwardedRoom(t *testing.T) {
 // standing returns what callers can see of a room's tickets.
 func standing(t *testing.T, g *Group, tickets uint32) (all []string) {
 	t.Helper()
-	if err := g.ViewRooms(func(rs *waitroom.Rooms) {
+	noError(t, g.ViewRooms(func(rs *waitroom.Rooms) {
 		for n := uint32(1); n <= tickets; n++ {
 			info, ok := rs.Room(0).Ticket(n, g.Now())
 			all = append(all, fmt.Sprintf("%d: %+v, %v", n, info, ok))
 		}
-	}); err != nil {
-		t.Fatal(err)
-	}
+	}))
 	return all
 }
 
@@ -109,7 +96,7 @@ func standing(t *testing.T, g *Group, tickets uint32) (all []string) {
 func TestRoomOutlivesItsLeader(t *testing.T) {
 	t.Parallel()
 	const people = 100
-	c := newTestCluster(t, 3, 1, store.WAL)
+	c := newTestCluster(t, 3, 1)
 	cfg := commandtest.TightRoom()
 	cfg.MaxActive = 5
 	c.gated(100, cfg)
@@ -122,15 +109,11 @@ func TestRoomOutlivesItsLeader(t *testing.T) {
 		t.Fatal(joined.Err)
 	}
 	old := c.leader(1)
-	testkit.Eventually(t, "five are admitted", func() bool { return ticketOf(t, old, 5).State == waitroom.Admitted })
+	eventually(t, "five are admitted", func() bool { return ticketOf(t, old, 5).State == waitroom.Admitted })
 	for n := uint32(1); n <= 3; n++ {
-		if res := c.do(1, commandtest.PassedHold(n, 0, n)); res.Err != nil {
-			t.Fatal(res.Err)
-		}
+		c.apply(commandtest.PassedHold(n, 0, n))
 	}
-	if res := c.do(1, command.Envelope{Cmd: &waitroom.Leave{Ticket: 50}}); res.Err != nil {
-		t.Fatal(res.Err)
-	}
+	c.apply(command.Envelope{Cmd: &waitroom.Leave{Ticket: 50}})
 	before := standing(t, old, people)
 	i := c.nodeOf(old)
 	c.close(i)
@@ -147,10 +130,8 @@ func TestRoomOutlivesItsLeader(t *testing.T) {
 			t.Errorf("ticket %s\nwas      %s", after[n], before[n])
 		}
 	}
-	if res := c.do(1, command.Envelope{Cmd: &shard.Book{Event: 0, Hold: 1}}); res.Err != nil {
-		t.Fatal(res.Err)
-	}
-	testkit.Eventually(t, "the new leader admits the next", func() bool { return ticketOf(t, next, 6).State == waitroom.Admitted })
+	c.apply(command.Envelope{Cmd: &shard.Book{Event: 0, Hold: 1}})
+	eventually(t, "the new leader admits the next", func() bool { return ticketOf(t, next, 6).State == waitroom.Admitted })
 	c.open(i)
 	c.waitReady()
 	c.sameEverywhere(1)
@@ -159,17 +140,13 @@ func TestRoomOutlivesItsLeader(t *testing.T) {
 // TestInspectRooms: offline inspection reads waiting rooms correctly from a snapshot and the log entries after it.
 func TestInspectRooms(t *testing.T) {
 	t.Parallel()
-	c := newTestCluster(t, 1, 1, store.WAL)
+	c := newTestCluster(t, 1, 1)
 	c.gated(100, commandtest.TightRoom())
 	c.do(1, commandtest.Join(1, 2, 3, 4))
 	g := c.leader(1)
-	testkit.Eventually(t, "two are admitted", func() bool { return ticketOf(t, g, 2).State == waitroom.Admitted })
-	if err := g.Snapshot(); err != nil {
-		t.Fatal(err)
-	}
-	if res := c.do(1, commandtest.PassedHold(1, 0, 1)); res.Err != nil {
-		t.Fatal(res.Err)
-	}
+	eventually(t, "two are admitted", func() bool { return ticketOf(t, g, 2).State == waitroom.Admitted })
+	noError(t, g.Snapshot())
+	c.apply(commandtest.PassedHold(1, 0, 1))
 	if got := c.inspected(t, g); got.Rooms != 1 || got.Tickets != 4 || got.Waiting != 2 || got.Admitted != 2 {
 		t.Errorf("%+v", got.Totals)
 	}

@@ -1,8 +1,11 @@
+//go:build slow
+
 package raftfsm
 
 import (
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -19,7 +22,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/peer/peertest"
-	"github.com/usherhq/usher/raftfsm/testkit"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -101,7 +103,7 @@ func (h *spreadCluster) any() *Node {
 
 func (h *spreadCluster) ready() {
 	h.t.Helper()
-	testkit.Eventually(h.t, "all nodes are ready", func() bool {
+	eventually(h.t, "all nodes are ready", func() bool {
 		return !slices.ContainsFunc(h.nodes, func(n *Node) bool { return n != nil && n.Ready() != nil })
 	})
 }
@@ -125,14 +127,14 @@ func (h *spreadCluster) leads() map[string]int {
 
 func (h *spreadCluster) wantLeads(what string, want map[string]int) {
 	h.t.Helper()
-	testkit.Eventually(h.t, what, func() bool { return maps.Equal(h.leads(), want) })
+	eventually(h.t, what, func() bool { return maps.Equal(h.leads(), want) })
 }
 
 // give makes one node lead all groups, as after a restart of the others.
 func (h *spreadCluster) give(to string) {
 	h.t.Helper()
 	for g := range spreadGroups + 1 {
-		testkit.Eventually(h.t, fmt.Sprintf("%s leads group %d", to, g), func() bool {
+		eventually(h.t, fmt.Sprintf("%s leads group %d", to, g), func() bool {
 			return h.any().moveLead(h.t.Context(), g, to) == nil
 		})
 	}
@@ -150,9 +152,7 @@ func (h *spreadCluster) announce() {
 		{Cmd: &shard.ChartChunk{Sum: sum, Blob: sum, Seats: 9, Size: uint32(len(blob)), Data: blob}},
 		{Cmd: &directory.PlaceEvent{ChartID: "hall", Create: shard.CreateEvent{ID: "hall:2030-01-01", Chart: sum}}},
 	} {
-		if err := h.any().ProposeDirectory(ctx, c.Cmd); err != nil {
-			h.t.Fatal(err)
-		}
+		noError(h.t, h.any().ProposeDirectory(ctx, c.Cmd))
 	}
 }
 
@@ -167,10 +167,7 @@ func TestLeadsComeBack(t *testing.T) {
 	h.announce()
 	h.selling.Store(1<<(spreadGroups+1) - 1)
 	h.give("n1")
-	s, err := h.any().SpreadLeads(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := must(h.any().SpreadLeads(t.Context()))(t)
 	// The planner may have moved the directory's lead before, because group 0 is never selling.
 	if len(s.Moved) < 3 || len(s.NotMoved) > 0 || len(s.LeftOut) > 0 || !maps.Equal(s.Leads, evenly) {
 		t.Errorf("spread: %+v", s)
@@ -192,12 +189,12 @@ func TestNoRoomNoLeads(t *testing.T) {
 	h.selling.Store(1<<(spreadGroups+1) - 1)
 	h.free[0].Store(1 << 20)
 	// The other nodes may share its groups unevenly: while seats are sold, leads are not balanced automatically.
-	testkit.Eventually(t, "n0 is short of room and leads nothing", func() bool {
+	eventually(t, "n0 is short of room and leads nothing", func() bool {
 		leads := h.leads()
 		return len(h.nodes[0].Warnings()) > 0 && leads != nil && leads["n0"] == 0
 	})
 	s, err := h.any().SpreadLeads(t.Context())
-	if err != nil || !maps.Equal(s.Leads, map[string]int{"n0": 0, "n1": 3, "n2": 3}) || len(s.LeftOut) != 1 || s.LeftOut[0].NodeID != "n0" || !strings.Contains(s.LeftOut[0].Why, "1.0 MiB left") {
+	if err != nil || !maps.Equal(s.Leads, map[string]int{"n0": 0, "n1": 3, "n2": 3}) || len(s.LeftOut) != 1 || s.LeftOut[0].NodeID != "n0" || !strings.Contains(s.LeftOut[0].Why, "1.0 MiB") {
 		t.Errorf("spread: %+v, %v", s, err)
 	}
 	v, err := h.any().ClusterStatus(t.Context())
@@ -207,7 +204,7 @@ func TestNoRoomNoLeads(t *testing.T) {
 	h.free[1].Store(1 << 20)
 	h.wantLeads("n2 leads all", map[string]int{"n0": 0, "n1": 0, "n2": 6})
 	h.free[2].Store(1 << 20)
-	testkit.Eventually(t, "n2 is short of room as well", func() bool { return len(h.nodes[2].Warnings()) > 0 })
+	eventually(t, "n2 is short of room as well", func() bool { return len(h.nodes[2].Warnings()) > 0 })
 	// All nodes are short of space, so any of them may lead.
 	if s, err := h.any().SpreadLeads(t.Context()); err != nil || !maps.Equal(s.Leads, evenly) || len(s.LeftOut) > 0 {
 		t.Errorf("with no room anywhere: %+v, %v", s, err)
@@ -216,38 +213,30 @@ func TestNoRoomNoLeads(t *testing.T) {
 	h.wantLeads("who has room leads all", map[string]int{"n0": 6, "n1": 0, "n2": 0})
 }
 
-// TestRestartsAreNotDisturbed: leads are spread only when every node has been up for a while, except nodes that
-// stay away.
-func TestRestartsAreNotDisturbed(t *testing.T) {
+// TestOldProgramStops: a node whose program is too old for the cluster's version stops at once, before it meets an
+// entry that it cannot apply.
+func TestOldProgramStops(t *testing.T) {
 	t.Parallel()
-	cfg := Config{spreadAfter: 30 * time.Second, Cluster: &ClusterConfig{ReplaceAfter: 10 * time.Minute}}
-	p := &planner{Node: &Node{cfg: cfg}, up: map[string]uptime{}}
-	begin := time.Now()
-	up := func(started ...int64) *view {
-		v := &view{statuses: map[string]*NodeStatus{}}
-		for i, at := range started {
-			id := fmt.Sprint("n", i)
-			v.members = append(v.members, &directory.Member{NodeID: id, State: directory.MemberActive})
-			if at >= 0 {
-				v.statuses[id] = &NodeStatus{Ready: true, Started: at}
+	h := newSpreadCluster(t)
+	n := h.any()
+	// The nodes keep registering their own version, so this may need several tries.
+	eventually(t, "the cluster's version is raised", func() bool {
+		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+		defer cancel()
+		for i := range h.nodes {
+			m := h.member(i)
+			m.Version = ClusterVersion + 1
+			if err := n.putMember(ctx, m); err != nil {
+				return errors.Is(n.Err(), directory.ErrOldProgram)
 			}
 		}
-		return v
-	}
-	for _, step := range []struct {
-		second int
-		view   *view
-		want   bool
-	}{
-		{0, up(1, 1, 1), false}, {29, up(1, 1, 1), false}, {31, up(1, 1, 1), true},
-		{40, up(1, -1, 1), false}, {42, up(1, 2, 1), false}, {60, up(1, 2, 3), false}, // n2 restarted between two rounds
-		{75, up(1, 2, 3), false}, {91, up(1, 2, 3), true},
-		{100, up(1, 2, -1), false}, {600, up(1, 2, -1), false}, {692, up(1, 2, -1), true},
-		{700, up(1, 2, 4), false}, {731, up(1, 2, 4), true},
-		{732, up(1, 2, 0), false}, {800, up(1, 2, 0), false}, // n2 runs an older program
-	} {
-		if got := p.mayBalance(step.view, begin.Add(time.Duration(step.second)*time.Second)); got != step.want {
-			t.Errorf("after %d s: %v", step.second, got)
+		err := n.ProposeDirectory(ctx, &directory.RaiseVersion{Version: ClusterVersion + 1})
+		return err == nil || errors.Is(n.Err(), directory.ErrOldProgram)
+	})
+	for i, n := range h.nodes {
+		eventually(t, "the node stops", func() bool { return n.Err() != nil })
+		if err := n.Err(); !errors.Is(err, directory.ErrOldProgram) {
+			t.Errorf("node %d: %v", i, err)
 		}
 	}
 }

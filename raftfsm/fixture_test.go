@@ -8,7 +8,6 @@ import (
 	"net"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -42,12 +41,7 @@ type testCluster struct {
 // starts.
 const calmHeartbeat = 5 * time.Second
 
-func newTestCluster(tb testing.TB, n, groups int, store store.Kind) *testCluster {
-	tb.Helper()
-	return newTestClusterOf(tb, n, groups, store, func(*Config) {})
-}
-
-func newTestClusterOf(tb testing.TB, n, groups int, store store.Kind, change func(*Config)) *testCluster {
+func newTestCluster(tb testing.TB, n, groups int, change ...func(*Config)) *testCluster {
 	tb.Helper()
 	c := &testCluster{tb: tb, addrs: make(map[string]string)}
 	base := tb.TempDir()
@@ -56,8 +50,10 @@ func newTestClusterOf(tb testing.TB, n, groups int, store store.Kind, change fun
 		ids = append(ids, fmt.Sprintf("node-%d", i))
 	}
 	for i, id := range ids {
-		c.cfgs = append(c.cfgs, Config{Dir: fmt.Sprintf("%s/%d", base, i), NodeID: id, Groups: groups, LogStore: store, Voters: ids, Resolve: c.resolve})
-		change(&c.cfgs[i])
+		c.cfgs = append(c.cfgs, Config{Dir: fmt.Sprintf("%s/%d", base, i), NodeID: id, Groups: groups, LogStore: store.WAL, Voters: ids, Resolve: c.resolve})
+		for _, f := range change {
+			f(&c.cfgs[i])
+		}
 		if c.cfgs[i].Heartbeat == 0 && n > 1 {
 			c.cfgs[i].Heartbeat, c.cfgs[i].votesHeld, c.calm = calmHeartbeat, 1, true
 		}
@@ -71,6 +67,9 @@ func newTestClusterOf(tb testing.TB, n, groups int, store store.Kind, change fun
 			c.close(i)
 		}
 	})
+	if c.calm {
+		ElectLeaders(c.nodes)
+	}
 	c.waitReady()
 	return c
 }
@@ -90,10 +89,7 @@ func (c *testCluster) open(i int) {
 		c.addrs[cfg.NodeID] = cfg.Listener.Addr().String()
 		c.mu.Unlock()
 	}
-	n, err := OpenNode(cfg)
-	if err != nil {
-		c.tb.Fatal(err)
-	}
+	n := must(OpenNode(cfg))(c.tb)
 	c.nodes[i] = n
 }
 
@@ -111,29 +107,15 @@ func (c *testCluster) waitReady() {
 	for group := range c.nodes[slices.IndexFunc(c.nodes, func(n *Node) bool { return n != nil })].Groups() {
 		c.leader(group)
 	}
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(5 * time.Millisecond) {
-		var err error
-		for _, n := range c.nodes {
-			if n != nil && err == nil {
-				err = n.Ready()
-			}
-		}
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			c.tb.Fatal(err)
-		}
-	}
+	eventually(c.tb, "all nodes are ready", func() bool {
+		return !slices.ContainsFunc(c.nodes, func(n *Node) bool { return n != nil && n.Ready() != nil })
+	})
 }
 
 // withListener returns cfg with a listener on loopback.
 func withListener(tb testing.TB, cfg Config) Config {
 	tb.Helper()
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		tb.Fatal(err)
-	}
+	ln := must(net.Listen("tcp", "127.0.0.1:0"))(tb)
 	cfg.Listener = ln
 	return cfg
 }
@@ -186,8 +168,7 @@ func (c *testCluster) propose(group int, cmd command.Envelope, repeatable bool) 
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	for {
-		r := propose.NewRequest()
-		r.Envelope = cmd
+		r := request(cmd)
 		err := c.leader(group).Propose(ctx, r)
 		if err == nil {
 			return r.Result
@@ -214,95 +195,116 @@ func (c *testCluster) event(group int, id string, seats uint32) uint32 {
 	return res.Event
 }
 
-func TestOneNodeRestart(t *testing.T) {
-	t.Parallel()
-	for _, store := range []store.Kind{store.WAL, store.Bolt} {
-		t.Run(string(store), func(t *testing.T) {
-			c := newTestCluster(t, 1, 2, store)
-			ev := c.event(1, "a:2026-01-01", 100)
-			res := c.do(1, command.Envelope{Cmd: &shard.Hold{Event: ev, Seats: []uint32{1, 2}, TTL: 60_000, Holder: []byte("h")}})
-			if res.Err != nil || res.Number != 1 {
-				t.Fatalf("hold: %+v", res)
-			}
-			index, digest := c.nodes[0].Group(1).Digest()
-			c.close(0)
-			c.open(0)
-			c.waitReady()
-			if err := c.nodes[0].Group(1).Check(); err != nil {
-				t.Fatal(err)
-			}
-			if err := c.nodes[0].Group(1).View(func(s *shard.State) {
-				if h, ok := s.Event(ev).HoldInfo(1); !ok || h.State != inventory.HoldHeld {
-					t.Errorf("after the restart the hold is %+v, %v", h, ok)
-				}
-			}); err != nil {
-				t.Fatal(err)
-			}
-			again, _ := c.nodes[0].Group(1).Digest()
-			if again < index {
-				t.Errorf("entry %d (%x) before, %d after the restart", index, digest, again)
-			}
-		})
-	}
-}
-
-// TestCrowd: many callers claim the same seats of three replicas. Each seat is granted once, and all replicas end
-// with equal states.
-func TestCrowd(t *testing.T) {
-	t.Parallel()
-	c := newTestCluster(t, 3, 1, store.WAL)
-	ev := c.event(1, "a:2026-01-01", 500)
-	var wins atomic.Int64
-	var owner [500]atomic.Int64
-	var wg sync.WaitGroup
-	for caller := range 200 {
-		wg.Go(func() {
-			for seat := range uint32(500) {
-				r := propose.NewRequest()
-				r.Envelope = command.Envelope{Cmd: &shard.Hold{Event: ev, Seats: append(r.Seats(1)[:0], (seat+uint32(caller))%500), TTL: 600_000, Holder: []byte("h")}}
-				if err := c.leader(1).Propose(context.Background(), r); err != nil {
-					t.Error(err)
-					return
-				}
-				if r.Result.Err == nil {
-					wins.Add(1)
-					if !owner[r.Cmd.(*shard.Hold).Seats[0]].CompareAndSwap(0, int64(caller)+1) {
-						t.Errorf("seat %d granted twice", r.Cmd.(*shard.Hold).Seats[0])
-					}
-				}
-				r.Free()
-			}
-		})
-	}
-	wg.Wait()
-	if wins.Load() != 500 {
-		t.Errorf("%d wins for 500 seats", wins.Load())
-	}
-	c.sameEverywhere(1)
-}
-
 // sameEverywhere waits until all replicas of a group have applied the same entries, and compares their digests. It
 // is patient: a leader may wait 10 s before it retries a node that was away for long.
 func (c *testCluster) sameEverywhere(group int) {
 	c.tb.Helper()
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
+	eventually(c.tb, "all replicas have the same digest", func() bool {
 		type at struct{ index, digest uint64 }
 		seen := map[at]bool{}
 		for _, n := range c.nodes {
 			if n == nil {
 				continue
 			}
-			if err := n.Group(group).Check(); err != nil {
-				c.tb.Fatal(err)
-			}
+			noError(c.tb, n.Group(group).Check())
 			index, digest := n.Group(group).Digest()
 			seen[at{index, digest}] = true
 		}
-		if len(seen) == 1 {
-			return
-		}
-		if time.Now().After(deadline) {
-			c.tb.Fatalf("replicas differ: %v", seen)
-		}
+		return len(seen) == 1
+	})
+}
+
+var eventually = testkit.Eventually
+
+// must returns a call's result, and ends the test if the call failed: must(os.ReadFile(name))(t).
+func must[T any](value T, err error) func(testing.TB) T {
+	return func(t testing.TB) T {
+		t.Helper()
+		noError(t, err)
+		return value
 	}
 }
+
+func noError(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// errOf drops a call's result.
+func errOf[T any](_ T, err error) error { return err }
+
+// wantIs checks errors.Is(err, want). want may be nil. Unlike noError it may be called from any goroutine.
+func wantIs(t testing.TB, what string, err, want error) {
+	t.Helper()
+	if !errors.Is(err, want) {
+		t.Errorf("%s: %v, want %v", what, err, want)
+	}
+}
+
+func request(cmd command.Envelope) *propose.Request {
+	r := propose.NewRequest()
+	r.Envelope = cmd
+	return r
+}
+
+// apply runs a command in group 1, and ends the test if it is refused.
+func (c *testCluster) apply(cmd command.Envelope) {
+	c.tb.Helper()
+	noError(c.tb, c.do(1, cmd).Err)
+}
+
+// stall keeps a replica from applying entries, until resume is called.
+func stall(t *testing.T, g *Group) (resume func()) {
+	stalled, resumed, ended := make(chan struct{}), make(chan struct{}), make(chan error)
+	go func() {
+		ended <- g.View(func(*shard.State) {
+			close(stalled)
+			<-resumed
+		})
+	}()
+	<-stalled
+	return func() {
+		close(resumed)
+		noError(t, <-ended)
+	}
+}
+
+// roles returns the leader and the followers of a group, as indexes in c.nodes.
+func (c *testCluster) roles(group int) (leader int, followers []int) {
+	c.tb.Helper()
+	g := c.leader(group)
+	for i, n := range c.nodes {
+		if n == nil {
+			continue
+		}
+		if n.Group(group) == g {
+			leader = i
+		} else {
+			followers = append(followers, i)
+		}
+	}
+	return leader, followers
+}
+
+// forward runs a command through a node that does not lead the group, once that node knows a leader.
+func (c *testCluster) forward(node, group int, cmd command.Envelope) (command.Result, error) {
+	c.tb.Helper()
+	n := c.nodes[node]
+	eventually(c.tb, "a leader to be known", func() bool { return n.Group(group).Leader() != "" })
+	r := request(cmd)
+	err := n.Propose(c.tb.Context(), group, r)
+	return r.Result, err
+}
+
+func holdOf(event uint32, seats ...uint32) command.Envelope {
+	return command.Envelope{Cmd: &shard.Hold{Event: event, Seats: seats, TTL: inventory.MaxTTL, Holder: []byte("h")}}
+}
+
+func seatOf(event, seat uint32) command.Envelope {
+	return command.Envelope{Cmd: &shard.Hold{Event: event, Seats: []uint32{seat}, TTL: 600_000, Holder: []byte("ada")}}
+}
+
+// nodeOf returns the index of a group's node in c.nodes.
+func (c *testCluster) nodeOf(g *Group) int { return slices.Index(c.nodes, g.node) }

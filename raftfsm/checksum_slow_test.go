@@ -1,3 +1,5 @@
+//go:build slow
+
 package raftfsm
 
 import (
@@ -16,8 +18,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/inspect"
 	"github.com/usherhq/usher/raftfsm/outcome"
-	"github.com/usherhq/usher/raftfsm/propose"
-	"github.com/usherhq/usher/raftfsm/testkit"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -28,10 +28,7 @@ func newMemberCluster(t *testing.T) *testCluster {
 	var ports []*assembly.Port
 	var join []string
 	for i := range 4 {
-		ln, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
+		ln := must(net.Listen("tcp", "127.0.0.1:0"))(t)
 		self := directory.Member{NodeID: fmt.Sprintf("n%d", i), Incarnation: directory.ID128{byte(i + 1)}, Addr: ln.Addr().String(), Version: ClusterVersion, ReadReplica: i == 3}
 		ports = append(ports, assembly.Open(assembly.PortConfig{Listener: ln, Joined: assembly.Joined{Groups: 1, Voters: 3}, Self: self}))
 		if i < 3 {
@@ -39,13 +36,10 @@ func newMemberCluster(t *testing.T) *testCluster {
 		}
 	}
 	open := func(i int, j assembly.Joined) {
-		n, err := OpenNode(Config{
+		n := must(OpenNode(Config{
 			Dir: filepath.Join(t.TempDir(), fmt.Sprint(i)), NodeID: fmt.Sprintf("n%d", i), Groups: 1, ChecksumEvery: -1, Heartbeat: calmHeartbeat, votesHeld: 1,
 			Cluster: &ClusterConfig{Port: ports[i], Joined: j, Join: join},
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
+		}))(t)
 		c.nodes = append(c.nodes, n)
 		t.Cleanup(func() {
 			if err := n.Close(); err != nil {
@@ -70,12 +64,9 @@ func newMemberCluster(t *testing.T) *testCluster {
 		open(i, joined[i])
 	}
 	c.waitReady()
-	j, err := ports[3].Assemble(ctx, assembly.Config{Join: join})
-	if err != nil {
-		t.Fatal(err)
-	}
+	j := must(ports[3].Assemble(ctx, assembly.Config{Join: join}))(t)
 	open(3, j)
-	testkit.Eventually(t, "all nodes are in, and the cluster's version is raised", func() bool {
+	eventually(t, "all nodes are in, and the cluster's version is raised", func() bool {
 		for group := range 2 {
 			if !slices.ContainsFunc(c.nodes, func(n *Node) bool { return n.Group(group).settled.Load() }) {
 				return false // the group's leader may still change
@@ -99,19 +90,13 @@ func TestReadReplicaDiverged(t *testing.T) {
 	ev := c.event(1, "a:2026-01-01", 100)
 	c.sameEverywhere(1)
 	for group := range 2 { // the directory too: some nodes may have received it by a snapshot
-		if err := compareNow(t, c.leader(group)); err != nil {
-			t.Fatal(err)
-		}
+		must(c.leader(group).compare(t.Context()))(t)
 	}
 	victim := c.nodes[3]
 	corrupt(victim.Group(1), holdOf(ev, 50))
-	if err := compareNow(t, c.leader(1)); err != nil {
-		t.Fatal(err)
-	}
+	must(c.leader(1).compare(t.Context()))(t)
 	ended(t, victim)
-	if _, err := os.Stat(filepath.Join(victim.cfg.Dir, inspect.QuarantineFile)); err != nil {
-		t.Error(err)
-	}
+	wantIs(t, "Stat", errOf(os.Stat(filepath.Join(victim.cfg.Dir, inspect.QuarantineFile))), nil)
 	for _, n := range c.nodes[:3] {
 		if err := n.Err(); err != nil {
 			t.Errorf("%s: %v", n.ID(), err)
@@ -132,9 +117,7 @@ func TestNoMajorityInACluster(t *testing.T) {
 			corrupt(n.Group(1), holdOf(ev, uint32(50+i)))
 		}
 	}
-	if err := compareNow(t, leader); err != nil {
-		t.Fatal(err)
-	}
+	must(leader.compare(t.Context()))(t)
 	for _, n := range c.nodes {
 		if err := n.Err(); err != nil {
 			t.Errorf("%s ended: %v", n.ID(), err)
@@ -149,12 +132,11 @@ func TestNoMajorityInACluster(t *testing.T) {
 			t.Errorf("%s: status %+v", n.ID(), s)
 		}
 	}
-	r := propose.NewRequest()
-	r.Envelope = holdOf(ev, 1)
+	r := request(holdOf(ev, 1))
 	if err := leader.node.Propose(t.Context(), 1, r); outcome.Of(err) != outcome.NotApplied || !errors.Is(err, outcome.ErrHalted) {
 		t.Errorf("a claim: %v", err)
 	}
-	testkit.Eventually(t, "nobody leads it", func() bool {
+	eventually(t, "nobody leads it", func() bool {
 		return !slices.ContainsFunc(c.nodes, func(n *Node) bool { return n.Group(1).IsLeader() })
 	})
 }

@@ -1,0 +1,141 @@
+package raftfsm
+
+import (
+	"context"
+	"errors"
+	"hash/crc32"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/raftfsm/propose"
+	"github.com/usherhq/usher/raftfsm/wire"
+	"github.com/usherhq/usher/shard"
+)
+
+// TestReplicaHalts: an entry that cannot be applied stops the replica for good. After it, reads, waits for the
+// entry, proposals and snapshots fail, and the node reports the cause.
+func TestReplicaHalts(t *testing.T) {
+	t.Parallel()
+	tick := command.AppendCommand(command.Begin(nil), &command.Envelope{Cmd: &shard.Tick{}})
+	for what, data := range map[string][]byte{
+		"unknown command":    command.End(append(append([]byte(nil), tick...), 99), command.Head{Count: 2}),
+		"another group's":    command.End(command.AppendCommand(command.Begin(nil), &command.Envelope{Cmd: &directory.ActivateEvent{}}), command.Head{Count: 1}),
+		"bytes left over":    command.End(append(append([]byte(nil), tick...), 0), command.Head{Count: 1}),
+		"fewer than it says": command.End(append([]byte(nil), tick...), command.Head{Count: 2}),
+		"another version": func() []byte {
+			e := command.End(append([]byte(nil), tick...), command.Head{Count: 1})
+			return reseal(e, 2)
+		}(),
+	} {
+		t.Run(what, func(t *testing.T) {
+			t.Parallel()
+			c := newTestCluster(t, 1, 1)
+			c.event(1, "a:2026-01-01", 10)
+			n := c.nodes[0]
+			g := n.Group(1)
+			entry := g.raft.Apply(data, time.Second)
+			_ = entry.Error() // the entry is committed but cannot be applied
+			<-n.Done()
+			wantIs(t, "the node ended with", n.Err(), outcome.ErrHalted)
+			wantIs(t, "View", g.View(func(*shard.State) { t.Error("a halted replica shows its state") }), outcome.ErrHalted)
+			wantIs(t, "WaitApplied of the entry that was not applied", g.WaitApplied(t.Context(), entry.Index()), outcome.ErrHalted)
+			r := propose.NewRequest()
+			r.Cmd = &shard.Tick{}
+			if err := g.Propose(context.Background(), r); !errors.Is(err, outcome.ErrHalted) || outcome.Of(err) != outcome.NotApplied {
+				t.Errorf("Propose: %v", err)
+			}
+			if err := g.Snapshot(); err == nil {
+				t.Error("a halted replica makes a snapshot")
+			}
+			if s := g.Status(); s.Problem == "" {
+				t.Errorf("status is %+v", s)
+			}
+		})
+	}
+}
+
+// reseal returns the entry with another version and a valid checksum.
+func reseal(e []byte, version byte) []byte {
+	h := command.Head{Count: 1}
+	out := command.End(e[:len(e)-command.EntryTrailer], h)[:len(e)-command.EntryTrailer]
+	out[0] = version
+	return wire.PutU32(out, crc32.Checksum(out, crc32.MakeTable(crc32.Castagnoli)))
+}
+
+// TestFailedNodeTellsItsCallers: if a node fails while raft hangs, its callers get their answers at once. For
+// claims in the log the outcome is unknown; later ones were not applied.
+func TestFailedNodeTellsItsCallers(t *testing.T) {
+	t.Parallel()
+	var hangs atomic.Bool
+	hung, back := make(chan struct{}), make(chan struct{})
+	c := newTestCluster(t, 1, 1, func(cfg *Config) {
+		cfg.OnSeatsChanged = func(group int, _ []uint32) {
+			if group == 1 && hangs.CompareAndSwap(true, false) { // this blocks raft, which looks to the caller like a hanging disk
+				close(hung)
+				<-back
+			}
+		}
+	})
+	defer close(back)
+	ev := c.event(1, "a:2026-01-01", 10)
+	g := c.nodes[0].Group(1)
+	hangs.Store(true)
+	answers := make(chan error, 1)
+	claim := func() {
+		r := propose.NewRequest()
+		r.Envelope = command.Envelope{Cmd: &shard.Hold{Event: ev, Seats: []uint32{1}, TTL: 60_000, Holder: []byte("h")}}
+		answers <- g.Propose(context.Background(), r)
+	}
+	go claim()
+	<-hung
+	disk := errors.New("the disk hangs")
+	c.nodes[0].fail(disk)
+	for _, want := range []outcome.Outcome{outcome.Unknown, outcome.NotApplied} {
+		err := <-answers
+		if !errors.Is(err, disk) || outcome.Of(err) != want {
+			t.Errorf("told %v, want %s", err, want)
+		}
+		go claim()
+	}
+	<-answers
+}
+
+// TestCrowd: many callers claim the same seats of three replicas. Each seat is granted once, and all replicas end
+// with equal states.
+func TestCrowd(t *testing.T) {
+	t.Parallel()
+	c := newTestCluster(t, 3, 1)
+	ev := c.event(1, "a:2026-01-01", 500)
+	var wins atomic.Int64
+	var owner [500]atomic.Int64
+	var wg sync.WaitGroup
+	for caller := range 200 {
+		wg.Go(func() {
+			for seat := range uint32(500) {
+				r := propose.NewRequest()
+				r.Envelope = command.Envelope{Cmd: &shard.Hold{Event: ev, Seats: append(r.Seats(1)[:0], (seat+uint32(caller))%500), TTL: 600_000, Holder: []byte("h")}}
+				if err := c.leader(1).Propose(context.Background(), r); err != nil {
+					t.Error(err)
+					return
+				}
+				if r.Result.Err == nil {
+					wins.Add(1)
+					if !owner[r.Cmd.(*shard.Hold).Seats[0]].CompareAndSwap(0, int64(caller)+1) {
+						t.Errorf("seat %d granted twice", r.Cmd.(*shard.Hold).Seats[0])
+					}
+				}
+				r.Free()
+			}
+		})
+	}
+	wg.Wait()
+	if wins.Load() != 500 {
+		t.Errorf("%d wins for 500 seats", wins.Load())
+	}
+	c.sameEverywhere(1)
+}
