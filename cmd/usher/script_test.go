@@ -49,6 +49,7 @@ func (w moreInParallel) Run() int {
 //	retries NAME FILE    retry the claims that an earlier release has granted; see retriesAsBefore
 //	nodowntime DIR…      let the groups of data directories go on from the time at which they were stopped
 //	eventually COMMAND   run a shell command until it succeeds
+//	fields REGEXP…       want each of these in stdout, in any order
 //	keep NAME REGEXP     set $NAME to the first match in stdout
 //	seats FILE N         write a chart of N seats, as CSV
 //	truncate FILE N      cut a file off after N bytes
@@ -75,7 +76,7 @@ func runScripts(t *testing.T, dir string, vars ...string) {
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"server": startServer, "interrupt": interrupt, "kill9": kill, "http": call, "flip": flip,
 			"ended": ended, "seats": seats, "truncate": truncate, "shop": startShop, "keep": keep, "answers": answersAsBefore,
-			"retries": retriesAsBefore, "nodowntime": noDowntime, "eventually": eventually,
+			"retries": retriesAsBefore, "nodowntime": noDowntime, "eventually": eventually, "fields": fields,
 		},
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
@@ -216,6 +217,14 @@ func eventually(ts *testscript.TestScript, neg bool, args []string) {
 	for deadline := time.Now().Add(time.Minute); ts.Exec("sh", "-c", args[0]) != nil; time.Sleep(100 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			ts.Fatalf("the command still fails after a minute")
+		}
+	}
+}
+
+func fields(ts *testscript.TestScript, neg bool, args []string) {
+	for _, want := range args {
+		if !regexp.MustCompile(want).MatchString(ts.ReadFile("stdout")) {
+			ts.Fatalf("stdout has no match for %s", want)
 		}
 	}
 }

@@ -3,11 +3,14 @@ package bench
 import (
 	"bytes"
 	"context"
+	"errors"
 	"io"
 	"net"
 	"net/http"
 	"strconv"
 	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 )
 
 // answerBytes is about as long as the body that answers a claim.
@@ -21,7 +24,7 @@ func (l *apiLoad) httpLimit(ctx context.Context, d time.Duration, clients int) (
 		return 0, err
 	}
 	answer := bytes.Repeat([]byte{' '}, answerBytes)
-	server := &http.Server{ReadHeaderTimeout: AnswerTime, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server := &http.Server{ReadHeaderTimeout: harness.CallTimeout, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body) // after an error the client gets no answer, and reports it
 		w.Header().Set("Content-Type", "application/json")
 		w.Header().Set("Content-Length", strconv.Itoa(len(answer)))
@@ -30,18 +33,9 @@ func (l *apiLoad) httpLimit(ctx context.Context, d time.Duration, clients int) (
 	})}
 	served := make(chan error, 1)
 	go func() { served <- server.Serve(listener) }()
-	free := *l.stage // with ledgers of its own, because nothing is sold here
-	free.taken = make([]Ledger, len(free.events))
-	for i := range free.taken {
-		free.taken[i] = NewLedger(len(free.ids))
-	}
-	alone := &apiLoad{stage: &free, address: listener.Addr().String()}
-	total := newAPITotal()
-	alone.add(ctx, total, d, clients, httpCaller{})
-	err = server.Close()
+	alone := &apiLoad{Stage: l.Stage, address: listener.Addr().String(), dry: true}
+	speed, _ := alone.run(ctx, d, clients, httpCaller{}) // only admitting can fail
+	err = errors.Join(alone.Err(), server.Close())
 	<-served
-	if first := alone.first.Load(); first != nil {
-		err = *first
-	}
-	return total.speed().ClaimsPerSecond, err
+	return speed.ClaimsPerSecond, err
 }

@@ -11,102 +11,74 @@ import (
 	"net"
 	"runtime/pprof"
 	"strconv"
-	"sync"
-	"sync/atomic"
 	"time"
 
-	"github.com/HdrHistogram/hdrhistogram-go"
-
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 )
 
 // apiLoad simulates clients of the API. They cost as little as possible: requests are put together from prepared text,
 // and of an answer only the id and the status are read. Each client is one goroutine with one connection.
 type apiLoad struct {
-	*stage
-	address string
-	headers string      // of each HTTP request that is not a buyer's own, with their line ends
-	tls     *tls.Config // nil: plain HTTP
-	resume  bool        // clients resume their TLS sessions
+	*harness.Stage
+	*harness.Load // of the way that is being measured
+	address       string
+	headers       string      // of each HTTP request that is not a buyer's own, with their line ends
+	tls           *tls.Config // nil: plain HTTP
+	resume        bool        // clients resume their TLS sessions
 
 	sale *apiSale   // nil unless claims are real
 	wave []apiBuyer // who claims next
 
-	next    atomic.Int64 // number of the next free seat, counted over all events; or of the next buyer in wave
-	stop    atomic.Bool  // also when all seats are sold
-	soldOut atomic.Bool
-	doubles atomic.Int64
-	errors  atomic.Int64
-	first   atomic.Pointer[error]
+	dry bool // the server sells nothing, so the ledger is left alone
+
+	// Sums of all ways.
+	claims  int64
+	faults  harness.Faults
+	soldOut bool
 }
 
 // apiCaller is a way to call the API. It claims seats over a connection until the time is up or something fails.
 type apiCaller interface {
-	call(l *apiLoad, c net.Conn, latency *hdrhistogram.Histogram) error
+	call(l *apiLoad, c net.Conn, w *harness.Worker) error
 }
 
-// apiTotal adds up the measured times of one way.
-type apiTotal struct {
-	latency   *hdrhistogram.Histogram
-	took, cpu time.Duration
-}
-
-func newAPITotal() *apiTotal { return &apiTotal{latency: NewLatency()} }
-
-func (t *apiTotal) speed() *apiSpeed {
-	claims, took := t.latency.TotalCount(), max(t.took, 1).Seconds()
-	return &apiSpeed{
-		ClaimsPerSecond: float64(int64(float64(claims) / took)), Claims: claims, Duration: took,
-		CPUPerClaim: float64(t.cpu.Nanoseconds()/max(claims, 1)) / 1000,
-		P50:         Quantile(t.latency, 50), P99: Quantile(t.latency, 99), Max: float64(t.latency.Max()) / 1000,
+// run measures one way for d.
+func (l *apiLoad) run(ctx context.Context, d time.Duration, clients int, way apiCaller) (_ *apiSpeed, err error) {
+	l.Load = &harness.Load{}
+	work := func(ctx context.Context, w *harness.Worker) error { return l.client(ctx, d, way, w) }
+	if l.sale == nil {
+		l.Take(int(l.claims)) // earlier ways have sold these seats
+		l.Run(ctx, clients, d, work)
+		l.soldOut = l.SoldOut(l.Load)
 	}
-}
-
-// run lets the clients claim for d.
-func (l *apiLoad) run(ctx context.Context, d time.Duration, clients int, way apiCaller) (*apiSpeed, error) {
-	if l.sale != nil {
-		return l.sale.sell(ctx, l, d, clients, way)
+	// Real buyers are admitted one event after the other, with the clock stopped.
+	for l.sale != nil && l.Elapsed < d && l.Err() == nil && ctx.Err() == nil {
+		if l.soldOut = l.sale.isFull(); l.soldOut {
+			break
+		}
+		_, signed := way.(httpCaller)
+		pprof.Do(ctx, pprof.Labels("phase", "admit"), func(ctx context.Context) { l.wave, err = l.sale.nextWave(ctx, signed) })
+		if err != nil {
+			return nil, err
+		}
+		l.Run(ctx, clients, d-l.Elapsed, work)
+		l.Rewind()
 	}
-	total := newAPITotal()
-	l.add(ctx, total, d, clients, way)
-	return total.speed(), nil
-}
-
-// add lets the clients claim for d, or until nothing is left to claim, and adds that to total.
-func (l *apiLoad) add(ctx context.Context, total *apiTotal, d time.Duration, clients int, way apiCaller) {
-	l.stop.Store(false)
-	latencies := make([]*hdrhistogram.Histogram, clients)
-	for i := range latencies {
-		latencies[i] = NewLatency()
-	}
-	var running sync.WaitGroup
-	start, cpu := time.Now(), term.CPUTime()
-	timer := time.AfterFunc(d, func() { l.stop.Store(true) })
-	defer timer.Stop()
-	for _, latency := range latencies {
-		running.Go(func() {
-			pprof.SetGoroutineLabels(pprof.WithLabels(ctx, pprof.Labels("phase", "client")))
-			if err := l.client(ctx, d, way, latency); err != nil {
-				l.errors.Add(1)
-				l.first.CompareAndSwap(nil, &err)
-			}
-		})
-	}
-	running.Wait()
-	total.took, total.cpu = total.took+time.Since(start), total.cpu+term.CPUTime()-cpu
-	for _, latency := range latencies {
-		total.latency.Merge(latency)
-	}
+	t := l.Totals()
+	l.claims += t.Wins
+	l.faults.AddErrors(l.Load)
+	return &apiSpeed{ClaimsPerSecond: t.WinsPerSecond, Latency: t.Won, CPUPerClaim: harness.MicrosEach(l.CPU, t.Wins), Claims: t.Wins, Duration: t.Seconds}, nil
 }
 
 // client opens one connection after the other, until nothing is left to claim. Most ways need only one.
-func (l *apiLoad) client(ctx context.Context, d time.Duration, way apiCaller, latency *hdrhistogram.Histogram) (err error) {
+func (l *apiLoad) client(ctx context.Context, d time.Duration, way apiCaller, w *harness.Worker) (err error) {
+	pprof.SetGoroutineLabels(pprof.WithLabels(ctx, pprof.Labels("phase", "client")))
 	secure := l.tls.Clone()
 	if l.resume {
 		secure.ClientSessionCache = tls.NewLRUClientSessionCache(1)
 	}
-	for first := true; err == nil && (first || !l.stop.Load()); first = false {
-		err = l.connect(ctx, d, secure, func(c net.Conn) error { return way.call(l, c, latency) })
+	for first := true; err == nil && (first || l.Running()); first = false {
+		err = l.connect(ctx, d, secure, func(c net.Conn) error { return way.call(l, c, w) })
 	}
 	return err
 }
@@ -122,7 +94,7 @@ func (l *apiLoad) connect(ctx context.Context, d time.Duration, secure *tls.Conf
 	}
 	defer c.Close()
 	defer context.AfterFunc(ctx, func() { c.Close() })()
-	if err := c.SetDeadline(time.Now().Add(d + AnswerTime)); err != nil {
+	if err := c.SetDeadline(time.Now().Add(d + harness.CallTimeout)); err != nil {
 		return err
 	}
 	return use(c)
@@ -130,48 +102,47 @@ func (l *apiLoad) connect(ctx context.Context, d time.Duration, secure *tls.Conf
 
 // apiClaim is a claim under way.
 type apiClaim struct {
-	event, seat int
-	buyer       *apiBuyer // of a real claim, instead of event and seat
-	begun       time.Time
+	event *harness.Event
+	seat  int
+	buyer *apiBuyer // of a real claim, instead of event and seat
+	begun time.Time
 }
 
 // claim picks the next free seat, and appends the body of a claim for it. It returns false if the time is up or all
 // seats are sold.
 func (l *apiLoad) claim(to []byte) ([]byte, apiClaim, bool) {
-	if l.stop.Load() {
+	if !l.Running() {
 		return to, apiClaim{}, false
 	}
-	n := int(l.next.Add(1) - 1)
+	n := l.Take(1)
 	if l.sale != nil {
 		if n >= len(l.wave) {
-			l.stop.Store(true)
+			l.Stop()
 			return to, apiClaim{}, false
 		}
 		return append(to, l.wave[n].body...), apiClaim{buyer: &l.wave[n], begun: time.Now()}, true
 	}
-	event := n / len(l.ids)
-	if event >= len(l.events) {
-		l.soldOut.Store(true)
-		l.stop.Store(true)
+	event, seat := l.Seat(n)
+	if event == nil {
+		l.Stop()
 		return to, apiClaim{}, false
 	}
-	seat := n % len(l.ids) * l.stride % len(l.ids)
-	to = append(append(to, `{"event_id":"`...), l.events[event]...)
-	to = append(append(to, `","seat_ids":["`...), l.ids[seat]...)
+	to = append(append(to, `{"event_id":"`...), event.ID...)
+	to = append(append(to, `","seat_ids":["`...), l.SeatIDs[seat]...)
 	to = append(to, `"],"holder_id":"client","ttl_seconds":3600}`...)
 	return to, apiClaim{event: event, seat: seat, begun: time.Now()}, true
 }
 
 // granted notes the answer to a claim.
-func (l *apiLoad) granted(c apiClaim, status int, answer []byte, latency *hdrhistogram.Histogram) error {
+func (l *apiLoad) granted(c apiClaim, status int, answer []byte, w *harness.Worker) error {
 	if status != 201 {
 		return fmt.Errorf("%d: %.300s", status, answer)
 	}
-	Record(latency, time.Since(c.begun))
+	w.Count(time.Since(c.begun), 1, 0)
 	if b := c.buyer; b != nil {
-		l.doubles.Add(l.sale.grant(b.event, b.seats))
-	} else if !l.taken[c.event].Grant(c.seat) {
-		l.doubles.Add(1)
+		l.Grant(b.event, b.seats)
+	} else if !l.dry {
+		c.event.Grant(c.seat)
 	}
 	return nil
 }
@@ -181,7 +152,7 @@ type httpCaller struct {
 	once bool // each claim has a new connection
 }
 
-func (h httpCaller) call(l *apiLoad, c net.Conn, latency *hdrhistogram.Histogram) error {
+func (h httpCaller) call(l *apiLoad, c net.Conn, w *harness.Worker) error {
 	in := bufio.NewReaderSize(c, 4<<10)
 	var out, body []byte
 	for {
@@ -202,7 +173,7 @@ func (h httpCaller) call(l *apiLoad, c net.Conn, latency *hdrhistogram.Histogram
 		if err != nil {
 			return err
 		}
-		if err := l.granted(claim, status, answer, latency); err != nil || h.once {
+		if err := l.granted(claim, status, answer, w); err != nil || h.once {
 			return err
 		}
 	}
@@ -273,7 +244,7 @@ func leadingNumber(text []byte) (n int, rest []byte) {
 // batchCaller sends one batch after the other.
 type batchCaller struct{ size int }
 
-func (b batchCaller) call(l *apiLoad, c net.Conn, latency *hdrhistogram.Histogram) error {
+func (b batchCaller) call(l *apiLoad, c net.Conn, w *harness.Worker) error {
 	in, claims := bufio.NewReaderSize(c, 4<<10), make([]apiClaim, b.size)
 	var out, body []byte
 	for {
@@ -303,7 +274,7 @@ func (b batchCaller) call(l *apiLoad, c net.Conn, latency *hdrhistogram.Histogra
 			if !ok || id != i {
 				return fmt.Errorf("%d: %.300s", status, answers)
 			}
-			if err := l.granted(claim, one, answers, latency); err != nil {
+			if err := l.granted(claim, one, answers, w); err != nil {
 				return err
 			}
 			answers = answers[at+len(idField):]
@@ -314,7 +285,7 @@ func (b batchCaller) call(l *apiLoad, c net.Conn, latency *hdrhistogram.Histogra
 // socketCaller keeps a number of claims under way on a websocket. For each answer it sends another claim.
 type socketCaller struct{ inFlight int }
 
-func (s socketCaller) call(l *apiLoad, c net.Conn, latency *hdrhistogram.Histogram) error {
+func (s socketCaller) call(l *apiLoad, c net.Conn, w *harness.Worker) error {
 	in := bufio.NewReaderSize(c, 64<<10)
 	if err := l.openWebsocket(c, in); err != nil {
 		return err
@@ -346,7 +317,7 @@ func (s socketCaller) call(l *apiLoad, c net.Conn, latency *hdrhistogram.Histogr
 		if !ok || id >= len(claims) {
 			return fmt.Errorf("not an answer: %.300s", text)
 		}
-		if err := l.granted(claims[id], status, text, latency); err != nil {
+		if err := l.granted(claims[id], status, text, w); err != nil {
 			return err
 		}
 		open--

@@ -8,11 +8,11 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
-	"runtime/pprof"
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
 
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/engine/access"
 )
 
@@ -30,30 +30,10 @@ type apiBuyer struct {
 	fields  string // what a call in a batch or a frame has in their place, each with its comma
 }
 
-// sell measures for d. It admits the buyers of one event after the other, with the clock stopped.
-func (s *apiSale) sell(ctx context.Context, l *apiLoad, d time.Duration, clients int, way apiCaller) (*apiSpeed, error) {
-	total := newAPITotal()
-	for total.took < d && l.first.Load() == nil && ctx.Err() == nil {
-		if len(s.events) >= maxBenchEvents || len(s.events)*len(s.ids) >= maxRealSeats {
-			l.soldOut.Store(true)
-			break
-		}
-		var err error
-		_, signed := way.(httpCaller)
-		pprof.Do(ctx, pprof.Labels("phase", "admit"), func(ctx context.Context) { l.wave, err = s.nextWave(ctx, signed) })
-		if err != nil {
-			return nil, err
-		}
-		l.next.Store(0)
-		l.add(ctx, total, d-total.took, clients, way)
-	}
-	return total.speed(), nil
-}
-
 // nextWave opens an event, and returns its admitted buyers. If signed is true, each has a token of its own.
 func (s *apiSale) nextWave(ctx context.Context, signed bool) ([]apiBuyer, error) {
-	event := len(s.events)
-	if err := s.open(ctx, 1); err != nil {
+	event := len(s.Events)
+	if err := s.Open(ctx, 1); err != nil {
 		return nil, err
 	}
 	buyers := s.pairs(event, false)
@@ -64,7 +44,7 @@ func (s *apiSale) nextWave(ctx context.Context, signed bool) ([]apiBuyer, error)
 	for i, b := range buyers {
 		wave[i] = apiBuyer{buyer: b, body: fmt.Sprintf(
 			`{"event_id":"%s","seats":[{"seat_id":"%s","ticket_type":"%s"},{"seat_id":"%s"}],"holder_id":"%s","ttl_seconds":%d}`,
-			s.events[event], b.seats[0], childTicket, b.seats[1], b.holder, int(HoldTTL.Seconds()))}
+			b.event.ID, b.seats[0], childTicket, b.seats[1], b.holder, int(harness.HoldTTL.Seconds()))}
 		if !signed {
 			wave[i].fields = `,"idempotency_key":"` + b.key + `","headers":{"Admission-Token":"` + b.admission + `"}`
 			continue
@@ -81,7 +61,7 @@ func (s *apiSale) nextWave(ctx context.Context, signed bool) ([]apiBuyer, error)
 func (s *apiSale) sign(b *buyer) (string, error) {
 	now := time.Now()
 	token := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{
-		"sub": b.holder, "events": []string{s.events[b.event]}, "iat": now.Unix(), "exp": now.Add(time.Hour).Unix(),
+		"sub": b.holder, "events": []string{b.event.ID}, "iat": now.Unix(), "exp": now.Add(time.Hour).Unix(),
 	})
 	token.Header["kid"] = s.shop.KeyID
 	return token.SignedString([]byte(s.shop.SigningKey))

@@ -1,14 +1,14 @@
 package bench
 
 import (
+	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"math"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/payment"
@@ -16,13 +16,13 @@ import (
 
 // CheckoutCmd measures sales from the hold to the money, each step in the log.
 type CheckoutCmd struct {
-	Replicas
+	harness.Flags
 
-	Callers  int           `default:"1024" placeholder:"N" help:"Callers, each with one sale at a time."`
-	Seats    int           `default:"90000" placeholder:"N" help:"Seats of an event. When one event is sold out, the next goes on sale."`
-	Duration time.Duration `default:"10s" placeholder:"D" help:"How long to measure, up to 10m. It ends earlier if all seats are sold."`
-	Delay    time.Duration `default:"0s" placeholder:"D" help:"How long the payment provider takes for each call, up to 5s."`
-	NoOrder  bool          `help:"Book without an order: no name on the ticket, and no e-mail address."`
+	Callers  int           `json:"callers" default:"1024" placeholder:"N" help:"Callers, each with one sale at a time."`
+	Seats    int           `json:"seats" default:"90000" placeholder:"N" help:"Seats of an event. When one event is sold out, the next goes on sale."`
+	Duration time.Duration `json:"-" default:"10s" placeholder:"D" help:"How long to measure, up to 10m. It ends earlier if all seats are sold."`
+	Delay    time.Duration `json:"-" default:"0s" placeholder:"D" help:"How long the payment provider takes for each call, up to 5s."`
+	NoOrder  bool          `json:"-" help:"Book without an order: no name on the ticket, and no e-mail address."`
 }
 
 // Help says what is measured, and how to read it.
@@ -44,36 +44,22 @@ const (
 	maxDelay        = 5 * time.Second // so that authorize ends within the timeout of Book
 )
 
-// checkoutReport has the measured figures.
 type checkoutReport struct {
 	Bench             string  `json:"bench"`
 	BookingsPerSecond float64 `json:"bookings_per_second"`
 	CapturedPerSecond float64 `json:"captured_per_second"`
 	CPU               float64 `json:"cpu_us_per_sale"`
-	P50               float64 `json:"p50_ms"` // of Book
-	P99               float64 `json:"p99_ms"`
-	Max               float64 `json:"max_ms"`
+	harness.Latency           // of Book
 	Entries           float64 `json:"log_entries_per_booking"`
-	Bookings          int64   `json:"bookings"`      // as the callers were told
-	Listed            int64   `json:"listed"`        // in the engine's list
-	Captured          int64   `json:"captured"`      // bookings of the engine's list whose money is captured
-	Booked            int64   `json:"booked_amount"` // sum of the engine's list, in minor units
-	Taken             int64   `json:"taken_amount"`  // charged by the provider, in minor units
-	WrongMoney        int64   `json:"wrong_money"`   // bookings without exactly their money, and charges without a booking
-	CapturedTwice     int64   `json:"captured_twice"`
-	DoubleAllocations int64   `json:"double_allocations"` // seats granted while another caller had them
-	LostGrants        int64   `json:"lost_grants"`        // seats on which the callers' ledger and the seat map differ
-	Errors            int64   `json:"errors"`
-	FirstError        string  `json:"first_error,omitempty"`
-	Nodes             int     `json:"nodes"`
-	Callers           int     `json:"callers"`
-	Seats             int     `json:"seats"`
-	Events            int     `json:"events"`
-	LogStore          string  `json:"log_store"`
-	Orders            bool    `json:"orders"`
-	Delay             float64 `json:"delay_ms"`
-	Duration          float64 `json:"duration_s"`
-	SoldOut           bool    `json:"sold_out"` // before the time was up
+	Bookings          int64   `json:"bookings"` // as the callers were told
+	moneyAudit
+	harness.Faults
+	CheckoutCmd
+	Events  int     `json:"events"`
+	Orders  bool    `json:"orders"`
+	DelayMS float64 `json:"delay_ms"`
+	Seconds float64 `json:"duration_s"`
+	SoldOut bool    `json:"sold_out"` // before the time was up
 }
 
 // Run measures and reports; it fails on any error, double allocation, or sums that differ.
@@ -83,106 +69,74 @@ func (c *CheckoutCmd) Run(ctx context.Context, t *term.Term) error {
 	}
 	provider, reg := newProvider(int(maxCheckoutRate*c.Duration.Seconds())+c.Callers, c.Delay), prometheus.NewRegistry()
 	cfg := engine.Config{Payments: map[string]payment.Provider{"sandbox": provider}, Registerer: reg}
-	var rep *checkoutReport
-	err := c.WithEngine(ctx, c.Callers, cfg, func(e *engine.Engine) (err error) {
-		rep, err = c.measure(ctx, e, provider, reg)
-		return errors.Join(err, e.Err(), Problems(e))
+	return harness.Run(ctx, t, &c.Flags, c.Callers, cfg, func(e *engine.Engine) (*checkoutReport, error) {
+		return c.measure(ctx, e, provider, reg)
 	})
-	if err != nil {
-		return err
-	}
-	if err := c.WriteReport(t, rep, rep.print); err != nil {
-		return err
-	}
-	return rep.verdict()
 }
 
 func (c *CheckoutCmd) validate() error {
-	switch {
-	case c.Callers < 1 || c.Callers > MaxClients:
-		return fmt.Errorf("--callers %d: want 1 to %d", c.Callers, MaxClients)
-	case c.Seats < 1 || c.Seats > 1_000_000:
-		return fmt.Errorf("--seats %d: want 1 to 1000000", c.Seats)
-	case c.Duration <= 0 || c.Duration > MaxDuration:
-		return fmt.Errorf("--duration %v: want at most %v", c.Duration, MaxDuration)
-	case c.Delay < 0 || c.Delay > maxDelay:
-		return fmt.Errorf("--delay %v: want at most %v", c.Delay, maxDelay)
-	}
-	return c.Replicas.Check()
+	return cmp.Or(
+		harness.InRange("--callers", c.Callers, 1, harness.MaxClients),
+		harness.InRange("--seats", c.Seats, 1, harness.MaxSeats),
+		harness.InRange("--duration", c.Duration, 1, harness.MaxDuration),
+		harness.InRange("--delay", c.Delay, 0, maxDelay),
+	)
 }
 
-func (c *CheckoutCmd) events() int {
-	n := math.Ceil(maxCheckoutRate*c.Duration.Seconds()/float64(c.Seats)) + 1
-	return int(min(n, maxBenchEvents, math.Ceil(maxBenchSeats/float64(c.Seats))))
-}
-
+// measure lets the callers buy until the time is up, waits until all payments are captured, and audits seats and money.
 func (c *CheckoutCmd) measure(ctx context.Context, e *engine.Engine, provider *provider, reg prometheus.Gatherer) (*checkoutReport, error) {
-	stage, err := newPricedStage(ctx, e, c.Seats, c.events(), 1, map[string]engine.Money{"seat": inEuros(checkoutPrice)})
+	spec := engine.EventSpec{Prices: map[string]engine.Money{"seat": inEuros(checkoutPrice)}}
+	stage, err := harness.NewStage(ctx, e, harness.Chart(c.Seats), spec, 1, harness.EventsFor(maxCheckoutRate, c.Duration, c.Seats))
 	if err != nil {
 		return nil, err
 	}
-	load := &checkoutLoad{claimLoad: claimLoad{stage: stage, clients: c.Callers, shards: NewFigures(newClaimShard)}, reg: reg, orders: !c.NoOrder}
-	var rep *checkoutReport
-	err = c.Profiled(func() (err error) {
-		rep, err = load.measure(ctx, c.Duration)
-		return errors.Join(err, ctx.Err())
+	r := &checkoutReport{Bench: "checkout", CheckoutCmd: *c, Events: len(stage.Events), Orders: !c.NoOrder, DelayMS: float64(c.Delay.Microseconds()) / 1000}
+	l := &checkoutLoad{Stage: stage, orders: r.Orders}
+	err = c.Profiled(func() error {
+		before, start, used := entries(e), time.Now(), term.CPUTime()
+		l.Run(ctx, c.Callers, c.Duration, l.caller)
+		sales := l.Totals()
+		captured, err := awaitCaptures(ctx, reg, sales.Wins)
+		r.Bookings, r.BookingsPerSecond, r.Latency, r.Seconds = sales.Wins, sales.WinsPerSecond, sales.Won, sales.Seconds
+		r.CapturedPerSecond = math.Round(float64(captured) / time.Since(start).Seconds())
+		r.CPU = harness.MicrosEach(term.CPUTime()-used, captured)
+		r.Entries = math.Round(1e4*float64(entries(e)-before)/float64(max(r.Bookings, 1))) / 1e4
+		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	rep.Nodes, rep.Seats, rep.LogStore, rep.Delay = c.Nodes, c.Seats, c.LogStore, float64(c.Delay.Microseconds())/1000
-	return rep, rep.audit(ctx, stage, provider)
-}
-
-// audit compares the engine's bookings with the callers' ledger and the provider's charges.
-func (r *checkoutReport) audit(ctx context.Context, s *stage, provider *provider) (err error) {
-	if r.LostGrants, err = s.countDiffering(ctx, isBooked); err != nil {
-		return err
+	r.SoldOut = stage.SoldOut(&l.Load)
+	r.AddErrors(&l.Load)
+	if r.Audit, err = stage.Audit(ctx, harness.MaxLag, harness.Booked, stage.Events...); err != nil {
+		return nil, err
 	}
-	a := newCheckoutAudit(provider)
-	for _, id := range s.events {
-		if err := a.event(ctx, s.engine, id); err != nil {
-			return err
-		}
-	}
-	a.countUnbooked()
-	r.Listed, r.Captured, r.Booked, r.Taken, r.WrongMoney, r.CapturedTwice = a.listed, a.Captured, a.Booked, a.Taken, a.Wrong, provider.again
-	return nil
+	r.moneyAudit = newMoneyAudit(provider)
+	return r, r.auditBookings(ctx, stage)
 }
 
 // inEuros returns an amount in the currency of the benchmark's prices.
 func inEuros(cents int64) engine.Money { return engine.Money{Amount: cents, Currency: "EUR"} }
 
-func isBooked(s engine.SeatStatus) bool { return s == engine.SeatBooked }
-
-func (r *checkoutReport) verdict() error {
-	switch {
-	case r.DoubleAllocations > 0:
-		return fmt.Errorf("%s sold twice", term.Counted(int(r.DoubleAllocations), "seat"))
-	case r.Errors > 0:
-		return fmt.Errorf("%d of %d sales failed, the first with: %s", r.Errors, r.Bookings+r.Errors, r.FirstError)
-	case r.LostGrants > 0:
-		return fmt.Errorf("the callers' ledger and the engine's map differ in %s", term.Counted(int(r.LostGrants), "seat"))
-	case r.Listed != r.Bookings:
-		return fmt.Errorf("callers received %d bookings, but the engine lists %d", r.Bookings, r.Listed)
-	case r.Captured != r.Bookings:
-		return fmt.Errorf("the money was captured for only %d of %d bookings", r.Captured, r.Bookings)
-	case r.WrongMoney > 0 || r.Taken != r.Booked:
-		return fmt.Errorf("the provider took %v for bookings of %v; %d bookings or payments do not match", inEuros(r.Taken), inEuros(r.Booked), r.WrongMoney)
-	}
-	return nil
+// Verdict also fails unless the bookings and the money match.
+func (r *checkoutReport) Verdict() error {
+	return cmp.Or(
+		r.Faults.Verdict(),
+		harness.Fault(r.Listed != r.Bookings, "callers received %d bookings, but the engine lists %d", r.Bookings, r.Listed),
+		harness.Fault(r.Captured != r.Bookings, "only %d of %d bookings were captured", r.Captured, r.Bookings),
+		harness.Fault(r.WrongMoney > 0 || r.Taken != r.Booked,
+			"the provider took %v for bookings of %v; %d bookings or payments do not match", inEuros(r.Taken), inEuros(r.Booked), r.WrongMoney),
+	)
 }
 
-func (r *checkoutReport) print(t *term.Term) {
-	t.Printf("%d callers, %s, log store %s, %.2f s, the provider takes %g ms a call\n", r.Callers, term.Counted(r.Nodes, "node"), r.LogStore, r.Duration, r.Delay)
+// Print writes the report as text.
+func (r *checkoutReport) Print(t *term.Term) {
+	t.Printf("%d callers, %s, %.2f s, the provider takes %g ms a call\n", r.Callers, r.Setup(), r.Seconds, r.DelayMS)
 	t.Printf("  bookings  %12.0f /s  (%d; failed %d)\n", r.BookingsPerSecond, r.Bookings, r.Errors)
 	t.Printf("  captured  %12.0f /s  (%d, in the log)\n", r.CapturedPerSecond, r.Captured)
 	t.Printf("  CPU       %12.1f µs a sale\n", r.CPU)
-	t.Printf("  booking   p50 %.3f ms, p99 %.3f ms, max %.3f ms\n", r.P50, r.P99, r.Max)
+	t.Printf("  booking   %s\n", r.Latency.Text())
 	t.Printf("  log       %.4f entries a booking\n", r.Entries)
 	t.Printf("  money     booked %v, taken %v, not matching %d; captured again %d\n", inEuros(r.Booked), inEuros(r.Taken), r.WrongMoney, r.CapturedTwice)
-	t.Printf("  double allocations %d, lost grants %d\n", r.DoubleAllocations, r.LostGrants)
-	if r.SoldOut {
-		t.Printf("  All seats were sold before the time was up.\n")
-	}
+	r.PrintAudit(t, r.SoldOut)
 }

@@ -2,10 +2,12 @@ package bench
 
 import (
 	"context"
+	"maps"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/payment"
 )
@@ -39,48 +41,49 @@ func capturedOf(reg prometheus.Gatherer) (n int64, err error) {
 	return n, err
 }
 
-// checkoutAudit compares the engine's bookings with the provider's charges.
-type checkoutAudit struct {
-	provider *provider
-	charges  map[string]payment.Payment // the provider's, by hold; those without a booking so far
+// moneyAudit compares the engine's bookings with the provider's charges. Amounts are in minor units.
+type moneyAudit struct {
+	Listed        int64 `json:"listed"`        // bookings in the engine's list
+	Captured      int64 `json:"captured"`      // those whose payment is captured
+	Booked        int64 `json:"booked_amount"` // of all bookings
+	Taken         int64 `json:"taken_amount"`  // of all charges
+	WrongMoney    int64 `json:"wrong_money"`   // bookings without exactly their payment, and charges without a booking
+	CapturedTwice int64 `json:"captured_twice"`
 
-	Captured int64 // bookings whose money is captured
-	Booked   int64 // minor units, of all bookings
-	Taken    int64 // minor units, of all charges
-	Wrong    int64 // bookings without exactly their money, and charges without a booking
-	listed   int64
+	charges map[string]payment.Payment // by hold; those without a booking so far
 }
 
-func newCheckoutAudit(t *provider) *checkoutAudit {
-	a := &checkoutAudit{provider: t, charges: make(map[string]payment.Payment)}
+func newMoneyAudit(t *provider) moneyAudit {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for charge, p := range t.taken {
-		a.charges[charge] = p
+	a := moneyAudit{charges: maps.Clone(t.taken), CapturedTwice: t.again}
+	for _, p := range t.taken {
 		a.Taken += p.Amount.Amount
 	}
 	return a
 }
 
-// event audits all bookings of one event.
-func (a *checkoutAudit) event(ctx context.Context, e *engine.Engine, id string) error {
-	for q := (engine.BookingQuery{EventID: id, Limit: 1000}); ; {
-		page, err := e.Bookings(ctx, q)
-		if err != nil {
-			return err
-		}
-		for i := range page.Items {
-			a.booking(&page.Items[i])
-		}
-		if q.After = page.Next; q.After == "" {
-			return nil
+// auditBookings audits the bookings of all events.
+func (a *moneyAudit) auditBookings(ctx context.Context, s *harness.Stage) error {
+	for _, event := range s.Events {
+		for q, more := (engine.BookingQuery{EventID: event.ID, Limit: 1000}), true; more; more = q.After != "" {
+			page, err := s.Engine.Bookings(ctx, q)
+			if err != nil {
+				return err
+			}
+			for i := range page.Items {
+				a.booking(&page.Items[i])
+			}
+			q.After = page.Next
 		}
 	}
+	a.countUnbooked()
+	return nil
 }
 
 // booking audits one booking and removes its charge, so that no other booking can match the same charge.
-func (a *checkoutAudit) booking(b *engine.Booking) {
-	a.listed++
+func (a *moneyAudit) booking(b *engine.Booking) {
+	a.Listed++
 	if b.PaymentStatus == engine.PaymentCaptured {
 		a.Captured++
 	}
@@ -91,9 +94,9 @@ func (a *checkoutAudit) booking(b *engine.Booking) {
 	delete(a.charges, b.HoldID)
 	if !paid || b.Status != engine.BookingBooked || b.Amount == nil ||
 		p.ID != b.PaymentID || p.Amount.Amount != b.Amount.Amount || p.Amount.Currency != b.Amount.Currency {
-		a.Wrong++
+		a.WrongMoney++
 	}
 }
 
 // countUnbooked counts the charges for which there is no booking.
-func (a *checkoutAudit) countUnbooked() { a.Wrong += int64(len(a.charges)) }
+func (a *moneyAudit) countUnbooked() { a.WrongMoney += int64(len(a.charges)) }

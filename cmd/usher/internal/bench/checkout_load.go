@@ -3,68 +3,41 @@ package bench
 import (
 	"context"
 	"errors"
-	"fmt"
-	"math"
 	"strconv"
-	"sync"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/engine"
 )
 
 // checkoutLoad simulates many callers, each with one sale at a time.
 type checkoutLoad struct {
-	claimLoad
-	reg    prometheus.Gatherer
+	harness.Load
+	*harness.Stage
 	orders bool // bookings have a name and an e-mail address
 }
 
-// measure lets the callers buy until the time is up, then waits until all payments are captured.
-func (l *checkoutLoad) measure(ctx context.Context, d time.Duration) (*checkoutReport, error) {
-	before := entries(l.engine)
-	start, used := time.Now(), term.CPUTime()
-	l.buyAll(ctx, d)
-	r := l.report(time.Since(start))
-	captured, err := awaitCaptures(ctx, l.reg, r.Bookings)
-	r.CapturedPerSecond = math.Round(float64(captured) / time.Since(start).Seconds())
-	r.CPU = math.Round(10*float64((term.CPUTime()-used).Microseconds())/float64(max(captured, 1))) / 10
-	r.Entries = math.Round(1e4*float64(entries(l.engine)-before)/float64(max(r.Bookings, 1))) / 1e4
-	return r, err
-}
-
-// buyAll lets the callers buy until the time is up, or all seats are sold.
-func (l *checkoutLoad) buyAll(ctx context.Context, d time.Duration) {
-	timer := time.AfterFunc(d, func() { l.stop.Store(true) })
-	defer timer.Stop()
-	var callers sync.WaitGroup
-	for i := range l.clients {
-		callers.Go(func() { l.caller(ctx, i) })
-	}
-	callers.Wait()
-}
-
-// caller buys one seat after the other. It stops at the first error.
-func (l *checkoutLoad) caller(ctx context.Context, i int) {
-	shard := l.shards[i%len(l.shards)]
-	holder := fmt.Sprintf("caller-%d", i)
-	for !l.stop.Load() && ctx.Err() == nil {
-		event, seat, ok := l.pick(nil)
-		if !ok {
-			return
+// caller buys one seat after the other. A refusal is an error here, because no two callers ask for the same seat.
+func (l *checkoutLoad) caller(ctx context.Context, w *harness.Worker) error {
+	holder := holderName(w)
+	for l.Running() {
+		n := l.Take(1)
+		event, seat := l.Seat(n)
+		if event == nil {
+			break
 		}
-		h, err := l.engine.Hold(ctx, engine.HoldRequest{EventID: l.events[event], SeatIDs: l.ids[seat : seat+1], HolderID: holder, TTL: HoldTTL})
-		double := err == nil && !l.taken[event].Grant(seat)
+		h, err := l.Engine.Hold(ctx, engine.HoldRequest{EventID: event.ID, SeatIDs: l.SeatIDs[seat : seat+1], HolderID: holder, TTL: harness.HoldTTL})
+		if err != nil {
+			return err
+		}
+		event.Grant(seat)
 		start := time.Now()
-		if err == nil {
-			err = l.pay(ctx, h, event*len(l.ids)+seat)
+		if err := l.pay(ctx, h, n); err != nil {
+			return err
 		}
-		if l.note(shard, time.Since(start), err == nil, double, err) {
-			return
-		}
+		w.Count(time.Since(start), 1, 0)
 	}
+	return nil
 }
 
 // pay books a hold for the buyer with this number.
@@ -74,7 +47,7 @@ func (l *checkoutLoad) pay(ctx context.Context, h engine.Hold, buyer int) error 
 	if l.orders {
 		r.OrderDetails = orderOf(buyer, seat)
 	}
-	b, err := l.engine.Book(ctx, r)
+	b, err := l.Engine.Book(ctx, r)
 	switch {
 	case err != nil:
 		return err
@@ -103,14 +76,4 @@ func entries(e *engine.Engine) (n uint64) {
 		}
 	}
 	return n
-}
-
-// report sums up the shards. A refused seat is a failure here, as each caller asks for another seat.
-func (l *checkoutLoad) report(elapsed time.Duration) *checkoutReport {
-	c := l.claimLoad.report(elapsed)
-	return &checkoutReport{
-		Bench: "checkout", Callers: l.clients, Orders: l.orders, Duration: c.Duration, BookingsPerSecond: c.WinsPerSecond,
-		P50: c.P50, P99: c.P99, Max: c.Max, Bookings: c.Wins, DoubleAllocations: c.DoubleAllocations,
-		Errors: c.Errors + c.Refused, FirstError: c.FirstError, Events: c.Events, SoldOut: c.SoldOut,
-	}
 }

@@ -11,8 +11,8 @@ import (
 
 // Any fault in a report makes the command fail, so that scripts need not read the report.
 func TestCheckoutVerdict(t *testing.T) {
-	good := checkoutReport{Bookings: 2, Listed: 2, Captured: 2, Booked: 5000, Taken: 5000, CapturedTwice: 1}
-	if err := good.verdict(); err != nil {
+	good := checkoutReport{Bookings: 2, moneyAudit: moneyAudit{Listed: 2, Captured: 2, Booked: 5000, Taken: 5000, CapturedTwice: 1}}
+	if err := good.Verdict(); err != nil {
 		t.Error(err)
 	}
 	for name, spoil := range map[string]func(*checkoutReport){
@@ -27,7 +27,7 @@ func TestCheckoutVerdict(t *testing.T) {
 		"mismatch":       func(r *checkoutReport) { r.WrongMoney = 1 },
 	} {
 		r := good
-		if spoil(&r); r.verdict() == nil {
+		if spoil(&r); r.Verdict() == nil {
 			t.Errorf("%s: no error", name)
 		}
 	}
@@ -76,13 +76,13 @@ func TestCheckoutAudit(t *testing.T) {
 		"same charge":      {func(b *engine.Booking) { *b = paidBooking(provider, "a") }, 2, 2}, // and b's money has no booking
 		"of no charge":     {func(b *engine.Booking) { b.HoldID = "c" }, 2, 2},
 	} {
-		a := newCheckoutAudit(provider)
+		a := newMoneyAudit(provider)
 		first, second := paidBooking(provider, "a"), paidBooking(provider, "b")
 		c.change(&second)
 		a.booking(&first)
 		a.booking(&second)
-		if a.countUnbooked(); a.Wrong != c.wrong || a.Captured != c.captured || a.Taken != 5000 || a.listed != 2 {
-			t.Errorf("%s: %+v, want %d wrong and %d captured", name, *a, c.wrong, c.captured)
+		if a.countUnbooked(); a.WrongMoney != c.wrong || a.Captured != c.captured || a.Taken != 5000 || a.Listed != 2 {
+			t.Errorf("%s: %+v, want %d wrong and %d captured", name, a, c.wrong, c.captured)
 		}
 	}
 }

@@ -1,242 +1,129 @@
 package bench
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"math"
 	"math/rand/v2"
-	"sync"
-	"sync/atomic"
+	"slices"
 	"time"
 
-	"github.com/HdrHistogram/hdrhistogram-go"
-
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/engine"
 )
 
 // claimLoad simulates many clients, each with one call at a time.
 type claimLoad struct {
-	*stage
-	clients int
-	batch   int // claims in a call of HoldMany; 0: clients call Hold
-	hot     int
-	shards  []*claimShard
-	limit   *diskLimit // measured in turns with the claims of a single client; nil: it is not
-
-	elapsed time.Duration // measured so far
-	cpu     time.Duration // of the whole process in that time
-
-	next  atomic.Int64 // number of the next free seat, counted over all events; for real claims, of the wave's next buyer
-	stop  atomic.Bool
-	first atomic.Pointer[error]
+	harness.Load
+	*harness.Stage
+	cmd   *ClaimsCmd
+	limit *diskLimit // measured in turns with the claims of a single client; otherwise nil
 }
 
-// claimShard has the figures of some of the clients.
-type claimShard struct {
-	mu      sync.Mutex
-	latency *hdrhistogram.Histogram // microseconds
-	wins    int64
-	refused int64
-	errors  int64
-	doubles int64
-}
-
-func newClaimShard() *claimShard { return &claimShard{latency: NewLatency()} }
-
-// run calls client for each client, and asks them to stop after d. It adds the time that they took to l.elapsed and l.cpu.
-func (l *claimLoad) run(ctx context.Context, d time.Duration, client func(ctx context.Context, i int)) {
-	ctx, cancel := context.WithTimeout(ctx, d+AnswerTime)
-	defer cancel()
-	l.stop.Store(false)
-	begun := make(chan struct{})
-	var clients sync.WaitGroup
-	for i := range l.clients {
-		clients.Go(func() {
-			<-begun
-			client(ctx, i)
-		})
+func (l *claimLoad) measurePlain(ctx context.Context, e *engine.Engine, r *claimsReport) (err error) {
+	c := l.cmd
+	if l.Stage, err = harness.NewStage(ctx, e, harness.Chart(c.Seats), engine.EventSpec{}, c.OnSale, c.events()); err != nil {
+		return err
 	}
-	start, used := time.Now(), term.CPUTime()
-	close(begun)
-	timer := time.AfterFunc(d, func() { l.stop.Store(true) })
-	defer timer.Stop()
-	clients.Wait()
-	l.elapsed, l.cpu = l.elapsed+time.Since(start), l.cpu+term.CPUTime()-used
+	client := l.client
+	if c.Batch > 0 {
+		client = l.batchClient
+	} else if *c.Clients == 1 {
+		if l.limit, err = newDiskLimit(c.Dir, c.Nodes); err != nil {
+			return err
+		}
+		defer l.limit.close()
+	}
+	err = c.Profiled(func() error {
+		l.Run(ctx, *c.Clients, c.Duration, client)
+		return nil
+	})
+	r.SoldOut = l.SoldOut(&l.Load)
+	if l.limit != nil {
+		l.Elapsed, l.CPU, r.LimitP50 = l.Elapsed-l.limit.spent, l.CPU-l.limit.cpu, l.limit.latency.Latency().P50
+	}
+	return err
 }
 
-// client claims until the time is up. It stops at the first error, so that it does not repeat the error in a loop.
-func (l *claimLoad) client(ctx context.Context, i int) {
-	shard := l.shards[i%len(l.shards)]
-	rng := rand.New(rand.NewPCG(uint64(i), 42))
-	holder := fmt.Sprintf("client-%d", i)
-	for n := 0; !l.stop.Load() && ctx.Err() == nil; n++ {
+func holderName(w *harness.Worker) string { return fmt.Sprintf("client-%d", w.No) }
+
+// client claims until the time is up.
+func (l *claimLoad) client(ctx context.Context, w *harness.Worker) error {
+	rng, holder := rand.New(rand.NewPCG(uint64(w.No), 42)), holderName(w)
+	for n := 0; l.Running(); n++ {
 		if l.limit != nil && n%limitTurn == 0 {
-			used := term.CPUTime()
-			l.limit.measure()
-			l.cpu -= term.CPUTime() - used // there is only one client
+			if err := l.limit.measure(); err != nil {
+				return err
+			}
 		}
-		event, seat, ok := l.pick(rng)
-		if !ok {
-			return
+		event, seat := l.pick(rng)
+		if event == nil {
+			break
 		}
 		start := time.Now()
 		// No deadline: the engine limits the time of a claim by itself, and a context that can
 		// end slows a caller down by about a sixth.
-		h, err := l.engine.Hold(context.Background(), engine.HoldRequest{EventID: l.events[event], SeatIDs: l.ids[seat : seat+1], HolderID: holder, TTL: HoldTTL})
-		took := time.Since(start)
-		won := err == nil
-		double := won && !l.taken[event].Grant(seat)
-		if won && l.hot > 0 {
-			err = l.giveBack(ctx, event, seat, h)
+		h, err := l.Engine.Hold(context.Background(), engine.HoldRequest{EventID: event.ID, SeatIDs: l.SeatIDs[seat : seat+1], HolderID: holder, TTL: harness.HoldTTL})
+		if failed := w.Record(time.Since(start), err); failed != nil {
+			return failed
+		} else if err != nil {
+			continue
 		}
-		if l.note(shard, took, won, double, err) {
-			return
+		if event.Grant(seat); l.cmd.Hot > 0 {
+			event.Free(seat)
+			l.Fail(l.Engine.Release(ctx, engine.ReleaseRequest{HoldID: h.HoldID, FencingToken: h.FencingToken}))
 		}
 	}
+	return nil
 }
 
-// batchClient is client for calls with many claims. Each claim counts with the latency of its call.
-func (l *claimLoad) batchClient(ctx context.Context, i int) {
-	shard := l.shards[i%len(l.shards)]
-	rng := rand.New(rand.NewPCG(uint64(i), 42))
-	holder := fmt.Sprintf("client-%d", i)
-	wanted := make([][2]int, l.batch) // event and seat
-	rs := make([]engine.HoldRequest, l.batch)
-	for k := range rs {
-		rs[k].HolderID, rs[k].TTL = holder, HoldTTL
-	}
-	for failed := false; !failed && !l.stop.Load() && ctx.Err() == nil; {
+// batchClient is client for calls with many claims.
+func (l *claimLoad) batchClient(ctx context.Context, w *harness.Worker) error {
+	rng, size := rand.New(rand.NewPCG(uint64(w.No), 42)), l.cmd.Batch
+	events, seats := make([]*harness.Event, size), make([]int, size)
+	rs := slices.Repeat([]engine.HoldRequest{{HolderID: holderName(w), TTL: harness.HoldTTL}}, size)
+	for l.Running() {
 		n := 0
-		for ; n < l.batch; n++ {
-			event, seat, ok := l.pick(rng)
-			if !ok {
+		for ; n < size; n++ {
+			if events[n], seats[n] = l.pick(rng); events[n] == nil {
 				break
 			}
-			wanted[n] = [2]int{event, seat}
-			rs[n].EventID, rs[n].SeatIDs = l.events[event], l.ids[seat:seat+1]
+			rs[n].EventID, rs[n].SeatIDs = events[n].ID, l.SeatIDs[seats[n]:seats[n]+1]
 		}
 		if n == 0 {
-			return
+			break
 		}
 		start := time.Now()
-		results := l.engine.HoldMany(context.Background(), rs[:n])
-		took := time.Since(start)
-		doubles := l.grant(wanted, results)
-		if l.hot > 0 {
-			l.giveAllBack(ctx, wanted, results)
-		}
-		shard.mu.Lock()
-		RecordMany(shard.latency, took, n)
+		results := l.Engine.HoldMany(context.Background(), rs[:n])
+		l.Fail(w.RecordMany(time.Since(start), results))
 		for k := range results {
-			failed = l.count(shard, results[k].Hold != nil, doubles[k], results[k].Err) || failed
+			if results[k].Err == nil {
+				events[k].Grant(seats[k])
+			}
 		}
-		shard.mu.Unlock()
+		if l.cmd.Hot > 0 {
+			l.Fail(l.releaseAll(ctx, seats, results))
+		}
 	}
+	return nil
 }
 
-// grant records what a call was granted, and reports for each claim whether somebody else has its seat.
-func (l *claimLoad) grant(wanted [][2]int, results []engine.HoldResult) []bool {
-	doubles := make([]bool, len(results))
-	for k := range results {
-		doubles[k] = results[k].Err == nil && !l.taken[wanted[k][0]].Grant(wanted[k][1])
-	}
-	return doubles
-}
-
-// giveAllBack releases all holds of a call at once. An error takes the place of the claim's own.
-func (l *claimLoad) giveAllBack(ctx context.Context, wanted [][2]int, results []engine.HoldResult) {
-	var won []int
+// releaseAll releases the hot seats that a call has won.
+func (l *claimLoad) releaseAll(ctx context.Context, seats []int, results []engine.HoldResult) error {
 	var releases []engine.ReleaseRequest
 	for k := range results {
 		if h := results[k].Hold; h != nil {
-			l.taken[wanted[k][0]].free(wanted[k][1])
-			won, releases = append(won, k), append(releases, engine.ReleaseRequest{HoldID: h.HoldID, FencingToken: h.FencingToken})
+			l.Events[0].Free(seats[k])
+			releases = append(releases, engine.ReleaseRequest{HoldID: h.HoldID, FencingToken: h.FencingToken})
 		}
 	}
-	for i, err := range l.engine.ReleaseMany(ctx, releases) {
-		results[won[i]].Err = err
-	}
+	return cmp.Or(l.Engine.ReleaseMany(ctx, releases)...)
 }
 
-// pick returns the next free seat, or a random one of the hot seats. Seats picked one after
-// the other are far apart in the chart, as real buyers' seats are.
-func (l *claimLoad) pick(rng *rand.Rand) (event, seat int, ok bool) {
-	if l.hot > 0 {
-		return 0, rng.IntN(l.hot), true
+// pick returns the next free seat, or a random one of the hot seats.
+func (l *claimLoad) pick(rng *rand.Rand) (e *harness.Event, seat int) {
+	if l.cmd.Hot > 0 {
+		return l.Events[0], rng.IntN(l.cmd.Hot)
 	}
-	n := int(l.next.Add(1) - 1)
-	event = n/(l.series*len(l.ids))*l.series + n%l.series // claims take the events on sale in turns
-	if event >= len(l.events) {
-		return 0, 0, false
-	}
-	return event, n / l.series % len(l.ids) * l.stride % len(l.ids), true
-}
-
-func (l *claimLoad) giveBack(ctx context.Context, event, seat int, h engine.Hold) error {
-	l.taken[event].free(seat)
-	return l.engine.Release(ctx, engine.ReleaseRequest{HoldID: h.HoldID, FencingToken: h.FencingToken})
-}
-
-// note records an attempt, and reports whether it failed.
-func (l *claimLoad) note(s *claimShard, took time.Duration, won, double bool, err error) (failed bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	Record(s.latency, took)
-	return l.count(s, won, double, err)
-}
-
-// count is note without the latency, for a caller who holds the shard's lock.
-func (l *claimLoad) count(s *claimShard, won, double bool, err error) (failed bool) {
-	refused := isTaken(err) && !won
-	failed = err != nil && !refused
-	switch {
-	case failed:
-		s.errors++
-		first := err // the copy escapes to the heap, so that err does not
-		l.first.CompareAndSwap(nil, &first)
-	case refused:
-		s.refused++
-	}
-	if won {
-		s.wins++
-	}
-	if double {
-		s.doubles++
-	}
-	return failed
-}
-
-// isTaken is errors.Is for engine.ErrSeatsUnavailable, which alone would take a tenth as long as a claim that loses.
-func isTaken(err error) bool {
-	if _, ok := err.(*engine.SeatsUnavailableError); ok {
-		return true
-	}
-	return errors.Is(err, engine.ErrSeatsUnavailable)
-}
-
-// report sums up the shards.
-func (l *claimLoad) report(elapsed time.Duration) *claimsReport {
-	all := NewLatency()
-	r := &claimsReport{Bench: "claims", Clients: l.clients, Batch: l.batch, Hot: l.hot, Events: len(l.events), Duration: elapsed.Seconds()}
-	for _, s := range l.shards {
-		all.Merge(s.latency)
-		r.Wins += s.wins
-		r.Refused += s.refused
-		r.Errors += s.errors
-		r.DoubleAllocations += s.doubles
-	}
-	r.Attempts = all.TotalCount()
-	r.AttemptsPerSecond = math.Round(float64(r.Attempts) / r.Duration)
-	r.WinsPerSecond = math.Round(float64(r.Wins) / r.Duration)
-	r.P50, r.P99, r.Max = Quantile(all, 50), Quantile(all, 99), float64(all.Max())/1000
-	r.SoldOut = l.hot == 0 && l.next.Load() > int64(len(l.events)*len(l.ids))
-	if r.Wins > 0 {
-		r.CPUPerWin = math.Round(float64(l.cpu)/float64(r.Wins)/10) / 100
-	}
-	if p := l.first.Load(); p != nil {
-		r.FirstError = (*p).Error()
-	}
-	return r
+	return l.Seat(l.Take(1))
 }

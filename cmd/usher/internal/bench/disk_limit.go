@@ -7,8 +7,10 @@ import (
 	"os"
 	"time"
 
-	"github.com/HdrHistogram/hdrhistogram-go"
 	"golang.org/x/sys/unix"
+
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
 )
 
 const (
@@ -24,9 +26,9 @@ type diskLimit struct {
 	at      int64 // where the next append goes
 	conn    net.Conn
 	buf     [limitWrite]byte
-	latency *hdrhistogram.Histogram // microseconds
-	spent   time.Duration
-	err     error // the first one; nothing is measured after it
+	latency harness.Histogram
+
+	spent, cpu time.Duration // on measuring
 }
 
 // limitMeans says what the limit is.
@@ -39,7 +41,7 @@ func limitMeans(nodes int) string {
 
 // newDiskLimit creates the files in dir, or in the folder for temporary files. They have no names, and end with close.
 func newDiskLimit(dir string, nodes int) (*diskLimit, error) {
-	l := &diskLimit{latency: NewLatency()}
+	l := &diskLimit{latency: harness.NewHistogram()}
 	for i := range l.buf {
 		l.buf[i] = 1
 	}
@@ -90,17 +92,15 @@ func (l *diskLimit) follow(c net.Conn) {
 }
 
 // measure takes the limit limitTurn times.
-func (l *diskLimit) measure() {
-	begin := time.Now()
-	for range limitTurn {
-		if l.err != nil {
-			break
-		}
+func (l *diskLimit) measure() (err error) {
+	begin, used := time.Now(), term.CPUTime()
+	for i := 0; i < limitTurn && err == nil; i++ {
 		start := time.Now()
-		l.err = l.once()
-		Record(l.latency, time.Since(start))
+		err = l.once()
+		l.latency.Add(time.Since(start), 1)
 	}
-	l.spent += time.Since(begin)
+	l.spent, l.cpu = l.spent+time.Since(begin), l.cpu+term.CPUTime()-used
+	return err
 }
 
 func (l *diskLimit) once() error {

@@ -12,9 +12,8 @@ func TestDiskLimit(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		l.measure()
-		if l.err != nil || l.latency.TotalCount() != limitTurn || l.spent == 0 {
-			t.Errorf("%d nodes: %d measurements in %v, %v", nodes, l.latency.TotalCount(), l.spent, l.err)
+		if err := l.measure(); err != nil || l.latency.TotalCount() != limitTurn || l.spent == 0 {
+			t.Errorf("%d nodes: %d measurements in %v, %v", nodes, l.latency.TotalCount(), l.spent, err)
 		}
 		if err := l.close(); err != nil {
 			t.Error(err)

@@ -5,8 +5,11 @@ import (
 	"math/rand/v2"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -17,24 +20,30 @@ const (
 	// lateAfter is how long after the lease's end a late holder comes back, by its own clock.
 	// If the log's time shows that the lease had not ended yet, the call does not count as late.
 	lateAfter = 50 * time.Millisecond
-	// attemptsTaken is how many attempts a client takes from those that are left, and notes together. Clients would wait for
+	// attemptsTaken is how many attempts a client takes from those that are left at a time. Clients would wait for
 	// each other if they did so for each attempt.
 	attemptsTaken = 32
 )
 
+// leaseLoad simulates many clients that lease seats of one event.
+type leaseLoad struct {
+	harness.Load
+	*harness.Stage
+	cmd    *LeaseCmd
+	ledger *leaseLedger
+	start  time.Time
+	counts leaseCounts
+}
+
 // leaseClient is one caller. It claims seats, and renews or releases some of its leases.
 type leaseClient struct {
 	*leaseLoad
-	ctx       context.Context
-	no        int
-	figures   *leaseFigures
-	rng       *rand.Rand
-	schedule  schedule
-	counts    leaseCounts
-	now       time.Duration // when the last call was answered, counted from the start of the run
-	seen      int64         // the newest log time in an answer to this client
-	broken    bool          // a call failed
-	latencies leaseLatencies
+	*harness.Worker
+	ctx      context.Context
+	rng      *rand.Rand
+	schedule schedule
+	now      time.Duration // when the last call returned, counted from the start of the run
+	seen     int64         // the newest log time in a response to this client
 
 	// The requests of a call. They differ in their seats only.
 	seats    []int
@@ -42,42 +51,50 @@ type leaseClient struct {
 	requests []engine.HoldRequest
 }
 
-// work claims seats until no attempts are left. An error ends it, so that it does not repeat the error in a loop.
+func (l *leaseLoad) client(ctx context.Context, w *harness.Worker) *leaseClient {
+	n, holder := max(1, l.cmd.Batch), holderName(w)
+	c := &leaseClient{leaseLoad: l, Worker: w, ctx: ctx, rng: rand.New(rand.NewPCG(uint64(w.No), 43)), seats: make([]int, n), seatIDs: make([]string, n)}
+	for k := range n {
+		c.requests = append(c.requests, engine.HoldRequest{EventID: l.Events[0].ID, SeatIDs: c.seatIDs[k : k+1], HolderID: holder, TTL: leaseTTL, Mode: engine.ModeLease})
+	}
+	return c
+}
+
+// work claims seats until no attempts are left.
 func (c *leaseClient) work() {
 	c.now = time.Since(c.start)
-	for !c.broken && c.ctx.Err() == nil {
-		n := c.takeAttempts(max(attemptsTaken, c.batch))
-		if n == 0 {
+	for size := max(attemptsTaken, c.cmd.Batch); c.Running(); {
+		n := min(size, int(c.cmd.Attempts)-c.Take(size))
+		if n <= 0 {
 			return
 		}
-		for n > 0 && !c.broken {
+		for n > 0 && c.Running() {
 			n -= c.attempt(n)
 			c.keepDue()
 		}
-		c.figures.note(&c.latencies)
 	}
 }
 
 // keepDue makes the calls whose time has come.
 func (c *leaseClient) keepDue() {
-	if c.batch > 0 {
+	if c.cmd.Batch > 0 {
 		c.keepTogether()
 		return
 	}
-	for !c.broken && c.schedule.due(c.now) {
+	for c.schedule.due(c.now) {
 		c.keep(c.schedule.pop())
 		c.now = time.Since(c.start)
 	}
 }
 
 // keepTogether makes the calls whose time has come at once: a caller with many attempts in a call also has many leases. Each
-// call has a client of its own, whose figures and next appointments c takes over.
+// call has a client of its own, whose next appointments c takes over.
 func (c *leaseClient) keepTogether() {
 	var helpers []*leaseClient
 	var calls sync.WaitGroup
-	for !c.broken && c.schedule.due(c.now) {
+	for c.schedule.due(c.now) {
 		a := c.schedule.pop()
-		h := &leaseClient{leaseLoad: c.leaseLoad, ctx: c.ctx, no: c.no, rng: rand.New(rand.NewPCG(c.rng.Uint64(), 44)), seen: c.seen}
+		h := &leaseClient{leaseLoad: c.leaseLoad, ctx: c.ctx, Worker: c.Worker, rng: rand.New(rand.NewPCG(c.rng.Uint64(), 44)), seen: c.seen}
 		helpers = append(helpers, h)
 		calls.Go(func() { h.keep(a) })
 	}
@@ -87,35 +104,22 @@ func (c *leaseClient) keepTogether() {
 	calls.Wait()
 	c.now = time.Since(c.start)
 	for _, h := range helpers {
-		c.counts.add(&h.counts)
-		c.seen, c.broken = max(c.seen, h.seen), c.broken || h.broken
+		c.seen = max(c.seen, h.seen)
 		for _, a := range h.schedule {
 			c.schedule.add(a, a.do, a.at)
 		}
 	}
 }
 
-// finish runs the calls that are still in the schedule, each at its time, and adds up the figures.
+// finish runs the calls that are still in the schedule, each at its time.
 func (c *leaseClient) finish() {
 	for len(c.schedule) > 0 {
 		a := c.schedule.pop()
-		if !c.broken && c.sleep(a.at-time.Since(c.start)) {
+		if c.Err() == nil && term.Sleep(c.ctx, a.at-time.Since(c.start)) {
 			c.keep(a)
 		} else {
-			c.ledger.add(c.no, a.leaseRecord)
+			c.ledger.add(c.No, a.leaseRecord)
 		}
-	}
-	c.figures.count(&c.counts)
-}
-
-func (c *leaseClient) sleep(d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-c.ctx.Done():
-		return false
 	}
 }
 
@@ -124,37 +128,28 @@ func (c *leaseClient) sleep(d time.Duration) bool {
 func (c *leaseClient) attempt(most int) int {
 	n, began := min(most, len(c.requests)), c.now
 	for i := range n {
-		c.seats[i] = c.rng.IntN(len(c.ids))
+		c.seats[i] = c.rng.IntN(len(c.SeatIDs))
 		// The id is made here, as a real caller has just read it. One from the list would not be in the CPU's cache.
 		c.seatIDs[i] = strconv.Itoa(c.seats[i])
 	}
-	if c.batch == 0 {
+	if c.cmd.Batch == 0 {
 		// No deadline, as in claimLoad.client.
-		h, err := c.engine.Hold(context.Background(), c.requests[0])
+		h, err := c.Engine.Hold(context.Background(), c.requests[0])
 		c.now = time.Since(c.start)
-		c.answered(c.now-began, c.seats[0], &h, err)
+		if c.Fail(c.Record(c.now-began, err)); err == nil {
+			c.granted(c.now, c.seats[0], &h)
+		}
 		return 1
 	}
-	results := c.engine.HoldMany(context.Background(), c.requests[:n])
+	results := c.Engine.HoldMany(context.Background(), c.requests[:n])
 	c.now = time.Since(c.start)
+	c.Fail(c.RecordMany(c.now-began, results))
 	for i := range results {
-		c.answered(c.now-began, c.seats[i], results[i].Hold, results[i].Err)
+		if results[i].Err == nil {
+			c.granted(c.now, c.seats[i], results[i].Hold)
+		}
 	}
 	return n
-}
-
-// answered notes the answer to an attempt.
-func (c *leaseClient) answered(took time.Duration, seat int, h *engine.Hold, err error) {
-	switch {
-	case err == nil:
-		c.latencies.granted = append(c.latencies.granted, took)
-		c.granted(c.now, seat, h)
-	case isTaken(err):
-		c.latencies.refused = append(c.latencies.refused, took)
-	default:
-		c.latencies.failed++
-		c.failed(err)
-	}
 }
 
 // granted decides what happens to a new lease.
@@ -181,8 +176,8 @@ func (c *leaseClient) withinLease() time.Duration {
 
 // endUse records that the holder is done with a lease. If the holder is to come back too late, endUse schedules that first.
 func (c *leaseClient) endUse(l appointment, at time.Duration) {
-	if !l.late || c.broken {
-		c.ledger.add(c.no, l.leaseRecord)
+	if !l.late {
+		c.ledger.add(c.No, l.leaseRecord)
 		return
 	}
 	l.late = false
@@ -204,15 +199,15 @@ func (c *leaseClient) renew(l appointment) {
 // release gives a lease back early.
 func (c *leaseClient) release(l appointment) {
 	seen, asked := c.seen, micros(time.Since(c.start))
-	if err := c.engine.Release(context.Background(), engine.ReleaseRequest{HoldID: l.holdID, FencingToken: l.token}); err != nil {
-		c.failed(err)
-	} else if h, err := c.engine.HoldByID(c.ctx, l.holdID); err != nil {
-		c.failed(err)
+	if err := c.Engine.Release(context.Background(), engine.ReleaseRequest{HoldID: l.holdID, FencingToken: l.token}); err != nil {
+		c.Fail(err)
+	} else if h, err := c.Engine.HoldByID(c.ctx, l.holdID); err != nil {
+		c.Fail(err)
 	} else {
 		l.end = leaseEnd(l.end, seen, h.ExpiresAt.UnixMilli())
 		if h.Status == engine.HoldReleased {
 			l.releaseAskedAt = asked
-			c.counts.released++
+			atomic.AddInt64(&c.counts.Released, 1)
 		}
 	}
 	c.endUse(l, time.Since(c.start)+lateAfter)
@@ -221,27 +216,27 @@ func (c *leaseClient) release(l appointment) {
 // lateRenew tries to renew a lease that has ended.
 func (c *leaseClient) lateRenew(l appointment) {
 	c.extend(&l)
-	c.ledger.add(c.no, l.leaseRecord)
+	c.ledger.add(c.No, l.leaseRecord)
 }
 
 // lateRelease releases a lease that has ended. That is no error and must change nothing: if it
 // freed the seat of a later lease, the ledger would show that lease and the next as a double.
 func (c *leaseClient) lateRelease(l appointment) {
-	err := c.engine.Release(context.Background(), engine.ReleaseRequest{HoldID: l.holdID, FencingToken: l.token})
+	err := c.Engine.Release(context.Background(), engine.ReleaseRequest{HoldID: l.holdID, FencingToken: l.token})
 	switch {
 	case err == nil:
-		c.counts.lateIgnored++
-	case IsLate(err):
-		c.counts.lateRefused++
+		atomic.AddInt64(&c.counts.LateIgnored, 1)
+	case harness.IsLate(err):
+		atomic.AddInt64(&c.counts.LateRefused, 1)
 	default:
-		c.failed(err)
+		c.Fail(err)
 	}
-	c.ledger.add(c.no, l.leaseRecord)
+	c.ledger.add(c.No, l.leaseRecord)
 }
 
 // extend asks for a renewal of the lease.
 func (c *leaseClient) extend(l *appointment) {
-	h, err := c.engine.Extend(context.Background(), engine.ExtendRequest{HoldID: l.holdID, FencingToken: l.token, TTL: leaseTTL})
+	h, err := c.Engine.Extend(context.Background(), engine.ExtendRequest{HoldID: l.holdID, FencingToken: l.token, TTL: leaseTTL})
 	c.extended(l, h, err)
 }
 
@@ -250,23 +245,16 @@ func (c *leaseClient) extend(l *appointment) {
 func (c *leaseClient) extended(l *appointment, h engine.Hold, err error) {
 	switch {
 	case err == nil && h.ServerTime.UnixMilli() >= l.end:
-		c.counts.lateBelieved++
+		atomic.AddInt64(&c.counts.LateBelieved, 1)
 	case err == nil:
-		c.counts.renewed++
+		atomic.AddInt64(&c.counts.Renewed, 1)
 		c.noteLogTime(h.ServerTime)
 		l.end = h.ExpiresAt.UnixMilli()
-	case IsLate(err):
-		c.counts.lateRefused++
+	case harness.IsLate(err):
+		atomic.AddInt64(&c.counts.LateRefused, 1)
 	default:
-		c.failed(err)
+		c.Fail(err)
 	}
 }
 
 func (c *leaseClient) noteLogTime(log time.Time) { c.seen = max(c.seen, log.UnixMilli()) }
-
-// failed records the error of a call, and stops the client.
-func (c *leaseClient) failed(err error) {
-	c.broken = true
-	c.counts.errors++
-	c.leaseLoad.fail(err)
-}

@@ -1,9 +1,12 @@
 package bench
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 )
 
 // leaseRecord is one lease as its holder knows it. Log times are Unix milliseconds. The
@@ -66,58 +69,30 @@ func (l *leaseLedger) add(client int, r leaseRecord) {
 // and not after expires, the end of the lease without a release.
 func leaseEnd(expires, seen, word int64) int64 { return min(expires, max(seen, word)) }
 
-// leaseVerdict has the faults that the ledger found.
-type leaseVerdict struct {
-	leases  int64
-	doubles int64 // grants of a seat that an earlier lease still held, and repeated tokens
-	lost    int64 // tokens between the first and the last that no client received
-}
-
-// verify checks every lease once. Call it after all clients are done.
-func (l *leaseLedger) verify() leaseVerdict {
+// verify checks every lease once. Call it after all clients are done. A repeated token counts as a double allocation, and one
+// that no client received as a lost grant.
+func (l *leaseLedger) verify() (a harness.Audit) {
 	all := l.sorted()
-	v := leaseVerdict{leases: int64(len(all))}
+	a.DoubleAllocations, a.LostGrants = tokenFaults(all)
 	for i := 0; i < len(all); {
 		n := i + 1
 		for n < len(all) && all[n].seat == all[i].seat {
 			n++
 		}
-		v.doubles += seatDoubles(all[i:n])
+		a.DoubleAllocations += seatDoubles(all[i:n])
 		i = n
 	}
-	repeated, lost := tokenFaults(all)
-	v.doubles += repeated
-	v.lost = lost
-	return v
+	return a
 }
 
 // sorted returns all records in order of seat and token, and empties the ledger.
 func (l *leaseLedger) sorted() []leaseRecord {
-	n := 0
+	var chunks [][]leaseRecord
 	for i := range l.shards {
-		for _, c := range l.shards[i].chunks {
-			n += len(c)
-		}
+		chunks, l.shards[i].chunks = append(chunks, l.shards[i].chunks...), nil
 	}
-	all := make([]leaseRecord, 0, n)
-	for i := range l.shards {
-		for _, c := range l.shards[i].chunks {
-			all = append(all, c...)
-		}
-		l.shards[i].chunks = nil
-	}
-	slices.SortFunc(all, func(a, b leaseRecord) int {
-		if a.seat != b.seat {
-			return int(a.seat) - int(b.seat)
-		}
-		switch {
-		case a.token < b.token:
-			return -1
-		case a.token > b.token:
-			return 1
-		}
-		return 0
-	})
+	all := slices.Concat(chunks...)
+	slices.SortFunc(all, func(a, b leaseRecord) int { return cmp.Or(cmp.Compare(a.seat, b.seat), cmp.Compare(a.token, b.token)) })
 	return all
 }
 

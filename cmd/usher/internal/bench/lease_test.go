@@ -2,14 +2,12 @@ package bench
 
 import (
 	"errors"
-	"io"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -40,7 +38,7 @@ func goodLeases(rng *rand.Rand, seats, each int) []leaseRecord {
 	return all
 }
 
-func judge(rng *rand.Rand, all []leaseRecord) leaseVerdict {
+func judge(rng *rand.Rand, all []leaseRecord) harness.Audit {
 	l := newLeaseLedger(4)
 	for _, i := range rng.Perm(len(all)) { // clients report in no order
 		l.add(rng.IntN(100), all[i])
@@ -63,7 +61,7 @@ func TestLeaseLedger(t *testing.T) {
 	for seed := range uint64(50) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		all := goodLeases(rng, 20, 50)
-		if v := judge(rng, all); v != (leaseVerdict{leases: 1000}) {
+		if v := judge(rng, all); v != (harness.Audit{}) {
 			t.Fatalf("seed %d: what is right was judged %+v", seed, v)
 		}
 		for name, plant := range map[string]func(first, second *leaseRecord){
@@ -78,7 +76,7 @@ func TestLeaseLedger(t *testing.T) {
 			i := rng.IntN(200)
 			k := nextOf(bad, i)
 			bad[i].releaseAskedAt = 0
-			if plant(&bad[i], &bad[k]); judge(rng, bad).doubles == 0 {
+			if plant(&bad[i], &bad[k]); judge(rng, bad).DoubleAllocations == 0 {
 				t.Errorf("seed %d, %s: not found", seed, name)
 			}
 		}
@@ -94,7 +92,7 @@ func TestLeaseLedgerLooksBehindTheNext(t *testing.T) {
 		{token: 4, seat: 7, held: 600, end: 1600, learnedAt: 3},
 		{token: 5, seat: 7, held: 1600, end: 2600, learnedAt: 4},
 	}
-	if v := judge(rand.New(rand.NewPCG(1, 1)), all); v.doubles != 2 || v.lost != 0 {
+	if v := judge(rand.New(rand.NewPCG(1, 1)), all); v.DoubleAllocations != 2 || v.LostGrants != 0 {
 		t.Errorf("%+v, want the two grants within the first lease", v)
 	}
 }
@@ -103,18 +101,18 @@ func TestLeaseLedgerLooksBehindTheNext(t *testing.T) {
 func TestLeaseLedgerTokens(t *testing.T) {
 	rng := rand.New(rand.NewPCG(2, 2))
 	all := goodLeases(rng, 20, 50)
-	if v := judge(rng, slices.Delete(slices.Clone(all), 500, 503)); v.lost != 3 || v.doubles != 0 {
+	if v := judge(rng, slices.Delete(slices.Clone(all), 500, 503)); v.LostGrants != 3 || v.DoubleAllocations != 0 {
 		t.Errorf("three grants that nobody was told of: %+v", v)
 	}
 	twice := slices.Clone(all)
 	twice[600].token = twice[601].token
-	if v := judge(rng, twice); v.doubles == 0 || v.lost != 1 {
+	if v := judge(rng, twice); v.DoubleAllocations == 0 || v.LostGrants != 1 {
 		t.Errorf("a token for two: %+v", v)
 	}
-	if v := judge(rng, nil); v != (leaseVerdict{}) {
+	if v := judge(rng, nil); v != (harness.Audit{}) {
 		t.Errorf("no lease: %+v", v)
 	}
-	if v := judge(rng, []leaseRecord{{token: 1, seat: 1}, {token: 1 << 50, seat: 2}}); v.lost == 0 {
+	if v := judge(rng, []leaseRecord{{token: 1, seat: 1}, {token: 1 << 50, seat: 2}}); v.LostGrants == 0 {
 		t.Errorf("tokens far apart: %+v", v)
 	}
 }
@@ -160,41 +158,39 @@ func TestLateBelieved(t *testing.T) {
 		err  error
 		want leaseCounts
 	}{
-		{999, nil, leaseCounts{renewed: 1}},
-		{1000, nil, leaseCounts{lateBelieved: 1}},
-		{0, engine.ErrHoldExpired, leaseCounts{lateRefused: 1}},
-		{0, engine.ErrStaleFencingToken, leaseCounts{lateRefused: 1}},
-		{0, engine.ErrHoldReleased, leaseCounts{lateRefused: 1}},
-		{0, errors.New("broken"), leaseCounts{errors: 1}},
+		{999, nil, leaseCounts{Renewed: 1}},
+		{1000, nil, leaseCounts{LateBelieved: 1}},
+		{0, engine.ErrHoldExpired, leaseCounts{LateRefused: 1}},
+		{0, engine.ErrStaleFencingToken, leaseCounts{LateRefused: 1}},
+		{0, engine.ErrHoldReleased, leaseCounts{LateRefused: 1}},
+		{0, errors.New("broken"), leaseCounts{}},
 	} {
 		client := &leaseClient{leaseLoad: &leaseLoad{}}
 		l := &appointment{leaseRecord: leaseRecord{held: 0, end: 1000}}
 		client.extended(l, engine.Hold{ServerTime: time.UnixMilli(c.at), ExpiresAt: time.UnixMilli(c.at + 1000)}, c.err)
-		if client.counts != c.want {
+		if client.counts != c.want || (client.Err() != nil) != (c.want == leaseCounts{}) {
 			t.Errorf("answered at %d with %v: %+v", c.at, c.err, client.counts)
 		}
-		if c.want.renewed == 1 && l.end != c.at+1000 {
+		if c.want.Renewed == 1 && l.end != c.at+1000 {
 			t.Errorf("renewed until %d", l.end)
 		}
 	}
 }
 
 func TestLeaseVerdict(t *testing.T) {
-	verdict := func(r leaseReport) (string, error) {
-		var out strings.Builder
-		err := (&LeaseCmd{}).report(term.New(nil, &out, io.Discard), &r)
-		return out.String(), err
-	}
-	for name, r := range map[string]leaseReport{
-		"double": {DoubleAllocations: 1}, "lost": {LostGrants: 1}, "believed": {LateBelieved: 1},
-		"stuck": {StuckSeats: 1}, "failed": {Errors: 1, FirstError: "broken"},
+	for name, spoil := range map[string]func(*leaseReport){
+		"double":   func(r *leaseReport) { r.DoubleAllocations = 1 },
+		"lost":     func(r *leaseReport) { r.LostGrants = 1 },
+		"believed": func(r *leaseReport) { r.LateBelieved = 1 },
+		"stuck":    func(r *leaseReport) { r.StuckSeats = 1 },
+		"failed":   func(r *leaseReport) { r.Errors = 1 },
 	} {
-		if _, err := verdict(r); err == nil {
+		var r leaseReport
+		if spoil(&r); r.Verdict() == nil {
 			t.Errorf("%s: no error", name)
 		}
 	}
-	text, err := verdict(leaseReport{LateRefused: 12})
-	if err != nil || !strings.Contains(text, "refused 12") {
-		t.Errorf("%v: %s", err, text)
+	if err := (&leaseReport{leaseCounts: leaseCounts{LateRefused: 12}}).Verdict(); err != nil {
+		t.Error(err)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine/payment"
 )
 
@@ -53,15 +54,8 @@ func (t *provider) Capture(ctx context.Context, c payment.Call) (payment.Payment
 }
 
 func (t *provider) wait(ctx context.Context) error {
-	if t.delay == 0 {
-		return nil
-	}
-	timer := time.NewTimer(t.delay)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
+	if t.delay > 0 && !term.Sleep(ctx, t.delay) {
 		return ctx.Err()
 	}
+	return nil
 }

@@ -1,11 +1,11 @@
 package bench
 
 import (
+	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"time"
 
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
 )
@@ -13,9 +13,9 @@ import (
 // QueueCmd measures a waiting room: people join its lobby, places are drawn, some people are
 // admitted, and more join the line.
 type QueueCmd struct {
-	Replicas
+	harness.Flags
 
-	Tickets int `required:"" placeholder:"N" help:"How many people join before the opening, up to 50000000. A tenth as many join after the draw."`
+	Tickets int `json:"tickets" required:"" placeholder:"N" help:"How many people join before the opening, up to 50000000. A tenth as many join after the draw."`
 }
 
 // Help explains the figures.
@@ -29,27 +29,24 @@ bytes_per_ticket is the growth of the heap for each ticket and replica, measured
 The command fails if somebody in a sample joins again and gets another ticket, if there are more or fewer tickets than people, if replicas disagree about a place in a sample of 100,000, or if the draw, repeated from the published list, gives other places.`
 }
 
-// queueReport has the measured figures.
 type queueReport struct {
-	Bench           string  `json:"bench"`
-	JoinsPerSecond  float64 `json:"joins_per_second"`
-	BytesPerTicket  float64 `json:"bytes_per_ticket"`
-	PositionNS      float64 `json:"position_ns"`
-	DrawMS          float64 `json:"draw_ms"`
-	FirstAdmission  float64 `json:"first_admission_ms"`
-	LineJoins       float64 `json:"line_joins_per_second"`
-	StructureBytes  float64 `json:"structure_bytes_per_ticket"`
-	PositionShared  float64 `json:"position_shared_ns"`
-	VerifySeconds   float64 `json:"verify_s"`
-	Tickets         int     `json:"tickets"`
+	Bench          string  `json:"bench"`
+	JoinsPerSecond float64 `json:"joins_per_second"`
+	BytesPerTicket float64 `json:"bytes_per_ticket"`
+	PositionNS     float64 `json:"position_ns"`
+	DrawMS         float64 `json:"draw_ms"`
+	FirstAdmission float64 `json:"first_admission_ms"`
+	LineJoins      float64 `json:"line_joins_per_second"`
+	StructureBytes float64 `json:"structure_bytes_per_ticket"`
+	PositionShared float64 `json:"position_shared_ns"`
+	VerifySeconds  float64 `json:"verify_s"`
+	QueueCmd
 	LineTickets     int     `json:"line_tickets"`
 	SecondTickets   int     `json:"second_tickets"`     // people who got another ticket when they joined again
 	Disagreeing     int     `json:"disagreeing_places"` // places on which replicas differ
 	UnknownTickets  int     `json:"unknown_tickets"`    // tickets minus people
 	DrawDisagrees   string  `json:"draw_disagrees,omitempty"`
 	Sampled         int     `json:"sampled"`
-	Nodes           int     `json:"nodes"`
-	LogStore        string  `json:"log_store"`
 	JoiningSeconds  float64 `json:"joining_s"`
 	AdmittedAtCheck int     `json:"admitted"`
 }
@@ -69,38 +66,20 @@ const (
 
 // Run measures and reports. It fails on any error, and on any wrong place.
 func (c *QueueCmd) Run(ctx context.Context, t *term.Term) error {
-	if err := c.validate(); err != nil {
+	if err := harness.InRange("--tickets", c.Tickets, 1, maxQueueTickets); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, queueTime+time.Duration(c.Tickets)*time.Second/queueRate)
 	defer cancel()
-	clock := NewClock(time.Now())
-	var rep *queueReport
-	err := c.WithEngine(ctx, queueCallers, engine.Config{Clock: clock}, func(e *engine.Engine) (err error) {
-		rep, err = c.measure(ctx, e, clock)
-		return errors.Join(err, e.Err(), Problems(e))
+	clock := harness.NewClock(time.Now())
+	return harness.Run(ctx, t, &c.Flags, queueCallers, engine.Config{Clock: clock}, func(e *engine.Engine) (*queueReport, error) {
+		q, err := newQueueStage(ctx, e, clock)
+		if err != nil {
+			return nil, err
+		}
+		rep := &queueReport{Bench: "queue", QueueCmd: *c, LineTickets: c.Tickets / lineShare}
+		return rep, c.Profiled(func() error { return q.run(ctx, rep) })
 	})
-	if err != nil {
-		return err
-	}
-	return c.report(t, rep)
-}
-
-func (c *QueueCmd) validate() error {
-	if c.Tickets < 1 || c.Tickets > maxQueueTickets {
-		return fmt.Errorf("--tickets %d: want 1 to %d", c.Tickets, maxQueueTickets)
-	}
-	return c.Replicas.Check()
-}
-
-// measure creates the event, and runs all steps on it.
-func (c *QueueCmd) measure(ctx context.Context, e *engine.Engine, clock *Clock) (*queueReport, error) {
-	q, err := newQueueStage(ctx, e, clock)
-	if err != nil {
-		return nil, err
-	}
-	rep := &queueReport{Bench: "queue", Tickets: c.Tickets, LineTickets: c.Tickets / lineShare, Nodes: c.Nodes, LogStore: c.LogStore}
-	return rep, c.Profiled(func() error { return q.run(ctx, rep) })
 }
 
 // run takes the steps in order. Each fills in its part of the report.
@@ -116,25 +95,19 @@ func (q *queueStage) run(ctx context.Context, rep *queueReport) error {
 	return nil
 }
 
-func (c *QueueCmd) report(t *term.Term, r *queueReport) error {
-	if err := c.WriteReport(t, r, r.print); err != nil {
-		return err
-	}
-	switch {
-	case r.SecondTickets > 0:
-		return fmt.Errorf("%d of %d people who joined again got another ticket", r.SecondTickets, r.Sampled)
-	case r.UnknownTickets != 0:
-		return fmt.Errorf("the number of tickets minus the number of people is %+d, not 0", r.UnknownTickets)
-	case r.Disagreeing > 0:
-		return fmt.Errorf("replicas disagree about %s", term.Counted(int(r.Disagreeing), "place"))
-	case r.DrawDisagrees != "":
-		return fmt.Errorf("the draw, repeated from its published list, differs: %s", r.DrawDisagrees)
-	}
-	return nil
+// Verdict fails for any wrong ticket or place.
+func (r *queueReport) Verdict() error {
+	return cmp.Or(
+		harness.Fault(r.SecondTickets > 0, "%d of %d people who joined again got another ticket", r.SecondTickets, r.Sampled),
+		harness.Fault(r.UnknownTickets != 0, "the number of tickets minus the number of people is %+d, not 0", r.UnknownTickets),
+		harness.Fault(r.Disagreeing > 0, "replicas disagree about %s", term.Counted(r.Disagreeing, "place")),
+		harness.Fault(r.DrawDisagrees != "", "replaying the draw from its published list gives other places: %s", r.DrawDisagrees),
+	)
 }
 
-func (r *queueReport) print(t *term.Term) {
-	t.Printf("%d people in the lobby, %d after them, %s, log store %s\n", r.Tickets, r.LineTickets, term.Counted(r.Nodes, "node"), r.LogStore)
+// Print writes the report as text.
+func (r *queueReport) Print(t *term.Term) {
+	t.Printf("%d people in the lobby, %d after them, %s\n", r.Tickets, r.LineTickets, r.Setup())
 	t.Printf("  joins     %12.0f /s in the lobby, %.0f /s after the draw\n", r.JoinsPerSecond, r.LineJoins)
 	t.Printf("  memory    %12.1f bytes a ticket and replica; %.1f by its own count\n", r.BytesPerTicket, r.StructureBytes)
 	t.Printf("  position  %12.0f ns; %.0f in a query for many\n", r.PositionNS, r.PositionShared)

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/cmd/usher/internal/drawlist"
 	"github.com/usherhq/usher/engine"
 )
@@ -77,7 +78,7 @@ func (q *queueStage) compare(ctx context.Context, rep *queueReport) error {
 	for i := range looks {
 		looks[i] = 1 + rng.Uint32N(uint32(q.joined))
 	}
-	n, err := Settled(ctx, time.Now().Add(MaxLag), func(context.Context) (int64, error) { return q.differing(looks) })
+	n, err := harness.Settled(ctx, time.Now().Add(harness.MaxLag), func(context.Context) (int64, error) { return q.differing(looks) })
 	rep.Disagreeing = int(n)
 	return err
 }

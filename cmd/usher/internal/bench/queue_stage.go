@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -22,7 +22,7 @@ const (
 // queueStage is an event with a waiting room, and a sample of its tickets.
 type queueStage struct {
 	engine *engine.Engine
-	clock  *Clock
+	clock  *harness.Clock
 	event  string
 	line   *engine.Line
 	joined int    // people who came
@@ -33,20 +33,16 @@ type queueStage struct {
 }
 
 // newQueueStage creates an event whose room opens when its clock is stepped.
-func newQueueStage(ctx context.Context, e *engine.Engine, clock *Clock) (*queueStage, error) {
-	if _, _, err := e.PutChart(ctx, "bench", Chart(1000)); err != nil {
-		return nil, err
-	}
-	opens := clock.Wall().Add(queueLead)
-	ev, err := e.CreateEvent(ctx, engine.EventSpec{
-		VenueID: venue, EventDate: opens.AddDate(0, 1, 0).UTC().Format(time.DateOnly), ChartID: "bench", OnsaleAt: &opens,
-		WaitingRoom: &engine.WaitingRoom{MaxActive: queueActive, NewPerMinute: queuePerMinute, FirstUseSeconds: 300},
-	})
+func newQueueStage(ctx context.Context, e *engine.Engine, clock *harness.Clock) (*queueStage, error) {
+	stage, err := harness.NewStage(ctx, e, harness.Chart(1000), engine.EventSpec{
+		OnsaleAt:    new(clock.Wall().Add(queueLead)),
+		WaitingRoom: &engine.WaitingRoom{Scope: "event", MaxActive: queueActive, NewPerMinute: queuePerMinute, FirstUseSeconds: 300},
+	}, 1, 1)
 	if err != nil {
 		return nil, err
 	}
-	line, err := e.LineOf(ctx, ev.EventID)
-	return &queueStage{engine: e, clock: clock, event: ev.EventID, line: line, sample: map[int]string{}}, err
+	line, err := e.LineOf(ctx, stage.Events[0].ID)
+	return &queueStage{engine: e, clock: clock, event: stage.Events[0].ID, line: line, sample: map[int]string{}}, err
 }
 
 // nameAll names people as FanName does, in one block of memory, so that the time of the joins is what is measured.
@@ -64,30 +60,16 @@ func nameAll(rs []engine.JoinRequest, from int) {
 
 // join lets n people join, numbered from from on, and returns how long it took.
 func (q *queueStage) join(ctx context.Context, from, n int) (time.Duration, error) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	var next atomic.Int64
-	errs := make([]error, queueCallers)
-	var callers sync.WaitGroup
-	start := time.Now()
-	for c := range queueCallers {
-		callers.Go(func() {
-			rs := make([]engine.JoinRequest, 0, queueBatch)
-			for errs[c] == nil {
-				at := int(next.Add(queueBatch)) - queueBatch
-				if at >= n {
-					return
-				}
-				rs = rs[:min(queueBatch, n-at)]
-				if errs[c] = q.call(ctx, rs, from+at, n); errs[c] != nil {
-					cancel()
-				}
-			}
-		})
-	}
-	callers.Wait()
+	var l harness.Load
+	l.Run(ctx, queueCallers, time.Hour, func(ctx context.Context, _ *harness.Worker) (err error) { // ctx has the real limit
+		rs := make([]engine.JoinRequest, queueBatch)
+		for at := l.Take(queueBatch); at < n && err == nil; at = l.Take(queueBatch) {
+			err = q.call(ctx, rs[:min(queueBatch, n-at)], from+at, n)
+		}
+		return err
+	})
 	q.joined += n
-	return time.Since(start), errors.Join(errs...)
+	return l.Elapsed, l.Err()
 }
 
 // call joins one batch of people, out of n in all, and keeps a sample of their tickets.
@@ -118,7 +100,7 @@ func (q *queueStage) joinAgain(ctx context.Context, rep *queueReport) error {
 	var rs []engine.JoinRequest
 	var had []string
 	for i, ticket := range q.sample {
-		rs, had = append(rs, engine.JoinRequest{HolderID: FanName(uint32(i))}), append(had, ticket)
+		rs, had = append(rs, engine.JoinRequest{HolderID: harness.FanName(uint32(i))}), append(had, ticket)
 	}
 	places, err := q.engine.JoinMany(ctx, q.event, rs)
 	if err != nil {

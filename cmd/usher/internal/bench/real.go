@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/pricing"
@@ -24,16 +25,15 @@ const (
 )
 
 // realStage has events that are set up like a real on-sale: each has its own waiting room, prices, a fee, a ticket type, a
-// per-holder limit and the orphan rule. Call open, then pairs, then admit; each buyer can then make one claim.
+// per-holder limit and the orphan rule. Call Open, then pairs, then admit; each buyer can then make one claim.
 type realStage struct {
-	*stage
-	index  *chart.Index
+	*harness.Stage
 	buyers int // so far; numbers the holders
 }
 
 // buyer has what one real claim needs. The claim is the first use of the buyer's admission.
 type buyer struct {
-	event     int    // index in stage.events
+	event     *harness.Event
 	holder    string // unique on the stage, as is key
 	key       string // idempotency key
 	admission string // set by admit
@@ -44,23 +44,35 @@ type buyer struct {
 
 // newRealStage stores the chart. It creates no event yet. series is the number of events that are on sale at a time.
 func newRealStage(ctx context.Context, e *engine.Engine, c *chart.Chart, series int) (*realStage, error) {
-	s, err := newEmptyStage(ctx, e, c, series, realSpec(c))
-	return &realStage{stage: s, index: chart.NewIndex(c)}, err
+	s, err := harness.NewStage(ctx, e, c, realSpec(c), series, 0)
+	return &realStage{Stage: s}, err
+}
+
+// isFull reports whether more events would take too much memory.
+func (s *realStage) isFull() bool {
+	return len(s.Events) >= harness.MaxEvents || len(s.Events)*len(s.SeatIDs) >= maxRealSeats
+}
+
+// minSeats returns the size of the smallest event.
+func minSeats(real bool) int {
+	if real {
+		return stadiumRow
+	}
+	return 1
 }
 
 func realSpec(c *chart.Chart) engine.EventSpec {
-	euros := func(cents int64) engine.Money { return engine.Money{Amount: cents, Currency: "EUR"} }
 	full, reduced := map[string]engine.Money{}, map[string]engine.Money{}
 	for _, category := range c.Categories {
-		full[category.Name], reduced[category.Name] = euros(8000), euros(4000)
+		full[category.Name], reduced[category.Name] = inEuros(8000), inEuros(4000)
 	}
 	spec := engine.EventSpec{
 		Prices: full, Limits: &engine.Limits{PerHolder: 6}, Orphans: engine.OrphansAvoid,
 		WaitingRoom: &engine.WaitingRoom{
-			Scope: "event", MaxActive: 10_000_000, NewPerMinute: 10_000_000, FirstUseSeconds: int(admissionTime.Seconds()), SessionSeconds: int(HoldTTL.Seconds()),
+			Scope: "event", MaxActive: 10_000_000, NewPerMinute: 10_000_000, FirstUseSeconds: int(admissionTime.Seconds()), SessionSeconds: int(harness.HoldTTL.Seconds()),
 		},
 	}
-	spec.Fees = map[string]pricing.Fee{"service": {Per: pricing.PerTicket, Amount: new(euros(250))}}
+	spec.Fees = map[string]pricing.Fee{"service": {Per: pricing.PerTicket, Amount: new(inEuros(250))}}
 	spec.TicketTypes = map[string]map[string]engine.Money{childTicket: reduced}
 	return spec
 }
@@ -86,35 +98,35 @@ func stadium(seats int) *chart.Chart {
 }
 
 // pairsPerEvent is how many buyers of a pair an event gets: enough for four fifths of its seats, so that every claim can win.
-func (s *realStage) pairsPerEvent() int { return len(s.ids) / 2 * 4 / 5 }
+func (s *realStage) pairsPerEvent() int { return len(s.SeatIDs) / 2 * 4 / 5 }
 
 // pairs returns the buyers of the events from number first on, in the order in which they claim. The chart must be a stadium.
 // Each buyer wants two seats: the best available, or a pair that nobody else wants, far from that of the buyer before.
 func (s *realStage) pairs(first int, best bool) []buyer {
-	each, stride := s.pairsPerEvent(), coprime(len(s.ids)/2)
-	buyers := make([]buyer, each*(len(s.events)-first))
+	each, stride := s.pairsPerEvent(), harness.Coprime(len(s.SeatIDs)/2)
+	buyers := make([]buyer, each*(len(s.Events)-first))
 	for i := range buyers {
-		event := first + i/(s.series*each)*s.series + i%s.series // buyers take the events on sale in turns
+		event := s.Events[first+i/(s.Series*each)*s.Series+i%s.Series] // buyers take the events on sale in turns
 		if best {
 			buyers[i] = s.party(event, 2, "")
 			continue
 		}
-		seat := 2 * (i / s.series % each * stride % (len(s.ids) / 2))
+		seat := 2 * (i / s.Series % each * stride % (len(s.SeatIDs) / 2))
 		b := s.newBuyer(event)
-		b.seats, b.tickets[0].SeatID = s.ids[seat:seat+2], s.ids[seat]
+		b.seats, b.tickets[0].SeatID = s.SeatIDs[seat:seat+2], s.SeatIDs[seat]
 		buyers[i] = b
 	}
 	return buyers
 }
 
 // party returns a buyer who wants the best available seats of a category; "" means any.
-func (s *realStage) party(event, size int, category string) buyer {
+func (s *realStage) party(event *harness.Event, size int, category string) buyer {
 	b := s.newBuyer(event)
 	b.best = &engine.BestRequest{Quantity: size, Category: category}
 	return b
 }
 
-func (s *realStage) newBuyer(event int) buyer {
+func (s *realStage) newBuyer(event *harness.Event) buyer {
 	s.buyers++
 	n := strconv.Itoa(s.buyers)
 	return buyer{event: event, holder: "buyer-" + n, key: "order-" + n, tickets: []engine.TicketRequest{{Type: childTicket}}}
@@ -125,13 +137,13 @@ func (s *realStage) newBuyer(event int) buyer {
 func (s *realStage) admit(ctx context.Context, buyers []buyer) error {
 	ctx, cancel := context.WithTimeout(ctx, admissionTime/2)
 	defer cancel()
-	byEvent := map[int][]*buyer{}
+	byEvent := map[*harness.Event][]*buyer{}
 	for i := range buyers {
 		byEvent[buyers[i].event] = append(byEvent[buyers[i].event], &buyers[i])
 	}
 	rooms, ctx := errgroup.WithContext(ctx)
 	for event, waiting := range byEvent {
-		rooms.Go(func() error { return s.admitTo(ctx, s.events[event], waiting) })
+		rooms.Go(func() error { return s.admitTo(ctx, event.ID, waiting) })
 	}
 	if err := rooms.Wait(); err != nil {
 		return fmt.Errorf("admitting buyers: %w", err)
@@ -144,12 +156,12 @@ func (s *realStage) admitTo(ctx context.Context, eventID string, buyers []*buyer
 	for i, b := range buyers {
 		joins[i].HolderID = b.holder
 	}
-	joined, err := s.engine.JoinMany(ctx, eventID, joins)
+	joined, err := s.Engine.JoinMany(ctx, eventID, joins)
 	if err != nil {
 		return err
 	}
 	for i := 0; i < len(buyers); {
-		place, err := s.engine.QueuePlace(ctx, joined[i].Ticket)
+		place, err := s.Engine.QueuePlace(ctx, joined[i].Ticket)
 		switch {
 		case err != nil:
 			return err
@@ -166,18 +178,7 @@ func (s *realStage) admitTo(ctx context.Context, eventID string, buyers []*buyer
 // request returns the buyer's claim.
 func (s *realStage) request(b *buyer) engine.HoldRequest {
 	return engine.HoldRequest{
-		EventID: s.events[b.event], HolderID: b.holder, SeatIDs: b.seats, Best: b.best, Tickets: b.tickets,
-		AdmissionToken: b.admission, IdempotencyKey: b.key, TTL: HoldTTL,
+		EventID: b.event.ID, HolderID: b.holder, SeatIDs: b.seats, Best: b.best, Tickets: b.tickets,
+		AdmissionToken: b.admission, IdempotencyKey: b.key, TTL: harness.HoldTTL,
 	}
-}
-
-// grant records in the ledger the seats that a buyer got, and returns how many of them somebody else has. A seat that is not
-// on the chart counts as such.
-func (s *realStage) grant(event int, seatIDs []string) (doubles int64) {
-	for _, id := range seatIDs {
-		if seat, ok := s.index.Find(id); !ok || !s.taken[event].Grant(int(seat)) {
-			doubles++
-		}
-	}
-	return doubles
 }

@@ -9,7 +9,9 @@ import (
 	"runtime/pprof"
 	"time"
 
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
 )
 
 const (
@@ -31,90 +33,85 @@ var partySizes = []int{1, 1, 2, 2, 2, 2, 2, 3, 4, 4}
 type realLoad struct {
 	*claimLoad
 	sale *realStage
-	best bool
 
 	wave     []buyer
 	granted  [][]string    // the seats of each buyer of the wave; nil: refused, or the time was up
 	admitted time.Duration // time spent on joining and admitting
+	unsold   int           // seats that no party could get, such as accessible ones
 }
 
-// sellPairs sells pairs of seats for d. It reports whether it ran out of seats before.
-func (l *realLoad) sellPairs(ctx context.Context, d time.Duration) (soldOut bool, err error) {
-	for l.elapsed < d && l.first.Load() == nil {
-		if l.isFull() {
-			return true, nil
-		}
-		first := len(l.events)
-		if err := l.open(ctx, l.eventsOfWave(d)); err != nil {
-			return false, err
-		}
-		if err := l.sell(ctx, l.sale.pairs(first, l.best), min(d-l.elapsed, maxWaveTime)); err != nil {
-			return false, err
-		}
+func (claims *claimLoad) measureReal(ctx context.Context, e *engine.Engine, venue *chart.Chart, r *claimsReport) error {
+	sale, err := newRealStage(ctx, e, venue, claims.cmd.OnSale)
+	if err != nil {
+		return err
 	}
-	return false, nil
+	claims.Stage = sale.Stage
+	l := &realLoad{claimLoad: claims, sale: sale}
+	return l.cmd.Profiled(func() (err error) {
+		for rng := rand.New(rand.NewPCG(1, 42)); err == nil && l.Elapsed < l.cmd.Duration && l.Err() == nil; {
+			if r.SoldOut = sale.isFull(); r.SoldOut {
+				break
+			}
+			if l.cmd.Chart == "" {
+				err = l.sellPairs(ctx, l.cmd.Duration)
+			} else {
+				err = l.sellOut(ctx, rng)
+			}
+		}
+		r.Unsold, r.Admitting = l.unsold, l.admitted.Seconds()
+		return err
+	})
 }
 
-func (l *realLoad) isFull() bool {
-	return len(l.events) >= maxBenchEvents || len(l.events)*len(l.ids) >= maxRealSeats
+// sellPairs sells pairs of seats to one wave of buyers, until d is over in all.
+func (l *realLoad) sellPairs(ctx context.Context, d time.Duration) error {
+	first := len(l.Events)
+	if err := l.Open(ctx, l.eventsOfWave(d)); err != nil {
+		return err
+	}
+	return l.sell(ctx, l.sale.pairs(first, l.cmd.Best), min(d-l.Elapsed, maxWaveTime))
 }
 
 // eventsOfWave returns how many events fill the rest of d at the rate so far. Few large waves are best, because the clients
 // are not all busy at the start and the end of a wave.
 func (l *realLoad) eventsOfWave(d time.Duration) int {
-	if l.elapsed == 0 {
-		return l.series
+	if l.Elapsed == 0 {
+		return l.Series
 	}
-	events := float64(len(l.events)) * float64(d-l.elapsed) / float64(l.elapsed)
+	events := float64(len(l.Events)) * float64(d-l.Elapsed) / float64(l.Elapsed)
 	events = min(events, float64(maxWave/l.sale.pairsPerEvent()), 64)
-	return max(1, int(math.Ceil(events/float64(l.series)))) * l.series
-}
-
-// sellOut sells out one event after the other, and begins none after d. It returns how many seats no claim could get, such as
-// accessible seats, and whether it ran out of events before d.
-func (l *realLoad) sellOut(ctx context.Context, d time.Duration) (unsold int, soldOut bool, err error) {
-	rng := rand.New(rand.NewPCG(1, 42))
-	for l.elapsed < d && l.first.Load() == nil {
-		if l.isFull() {
-			return unsold, true, nil
-		}
-		if err := l.open(ctx, l.series); err != nil {
-			return 0, false, err
-		}
-		n, err := l.sellRest(ctx, rng, l.newStocks(len(l.events)-l.series))
-		if err != nil {
-			return 0, false, err
-		}
-		unsold += n
-	}
-	return unsold, false, nil
+	return max(1, int(math.Ceil(events/float64(l.Series)))) * l.Series
 }
 
 // stock is what is left of one category of one event.
 type stock struct {
-	event    int
+	event    *harness.Event
 	category string
 	free     int
 	largest  int // party size that has not been refused
 }
 
-func (l *realLoad) newStocks(first int) (stocks []*stock) {
+func (l *realLoad) newStocks(events []*harness.Event) (stocks []*stock) {
 	seats := map[string]int{}
-	for i := range uint32(len(l.ids)) {
-		seats[l.sale.index.Category(i)]++
+	for i := range uint32(len(l.SeatIDs)) {
+		seats[l.Index.Category(i)]++
 	}
-	for event := first; event < len(l.events); event++ {
-		for _, c := range l.sale.index.Chart().Categories {
+	for _, event := range events {
+		for _, c := range l.Index.Chart().Categories {
 			stocks = append(stocks, &stock{event, c.Name, seats[c.Name], math.MaxInt})
 		}
 	}
 	return stocks
 }
 
-// sellRest sends waves of parties who together want exactly the free seats, until no seat is left that a party could get. A
-// refused party leaves, and only smaller ones come for its category afterwards. It returns the number of unsold seats.
-func (l *realLoad) sellRest(ctx context.Context, rng *rand.Rand, stocks []*stock) (unsold int, err error) {
-	for l.first.Load() == nil {
+// sellOut opens the next events, and sends waves of parties who together want exactly the free seats, until no seat is left
+// that a party could get. A refused party leaves, and only smaller ones come for its category afterwards.
+func (l *realLoad) sellOut(ctx context.Context, rng *rand.Rand) error {
+	if err := l.Open(ctx, l.Series); err != nil {
+		return err
+	}
+	stocks := l.newStocks(l.Events[len(l.Events)-l.Series:])
+	for l.Err() == nil {
 		var wave []buyer
 		from := map[*engine.BestRequest]*stock{}
 		for _, s := range stocks {
@@ -129,7 +126,7 @@ func (l *realLoad) sellRest(ctx context.Context, rng *rand.Rand, stocks []*stock
 		}
 		rng.Shuffle(len(wave), func(i, j int) { wave[i], wave[j] = wave[j], wave[i] })
 		if err := l.sell(ctx, wave, maxWaveTime); err != nil {
-			return 0, err
+			return err
 		}
 		for i, b := range l.wave {
 			s := from[b.best]
@@ -140,9 +137,9 @@ func (l *realLoad) sellRest(ctx context.Context, rng *rand.Rand, stocks []*stock
 		}
 	}
 	for _, s := range stocks {
-		unsold += s.free
+		l.unsold += s.free
 	}
-	return unsold, nil
+	return nil
 }
 
 // sell admits the buyers, measures their claims for at most d, and records the seats in the ledger. Afterwards l.wave has
@@ -155,60 +152,51 @@ func (l *realLoad) sell(ctx context.Context, wave []buyer, d time.Duration) (err
 	}
 	l.admitted += time.Since(start)
 	l.wave, l.granted = wave, make([][]string, len(wave))
-	l.next.Store(0)
-	l.run(ctx, d, l.client)
-	l.wave = wave[:min(int(l.next.Load()), len(wave))]
+	l.Run(ctx, *l.cmd.Clients, d, l.client)
+	l.wave = wave[:min(l.Rewind(), len(wave))]
 	for i, b := range l.wave {
-		l.shards[0].doubles += l.sale.grant(b.event, l.granted[i])
+		l.Grant(b.event, l.granted[i])
 	}
-	return errors.Join(l.engine.Err(), ctx.Err())
+	return errors.Join(l.Engine.Err(), ctx.Err())
 }
 
-// client claims for the next buyers of the wave until none is left or the time is up. It stops at the first error.
-func (l *realLoad) client(ctx context.Context, i int) {
-	shard := l.shards[i%len(l.shards)]
-	size := max(1, l.batch)
+// client claims for the next buyers of the wave until none is left or the time is up.
+func (l *realLoad) client(_ context.Context, w *harness.Worker) error {
+	size := max(1, l.cmd.Batch)
 	var rs []engine.HoldRequest
-	for failed := false; !failed && !l.stop.Load() && ctx.Err() == nil; {
-		from := int(l.next.Add(int64(size))) - size
+	for l.Running() {
+		from := l.Take(size)
 		if from >= len(l.wave) {
-			return
+			break
 		}
-		// The parent is not ctx, whose mutex all clients would share.
+		// The parent is not the run's context, whose mutex all clients would share.
 		call, cancel := context.WithTimeout(context.Background(), callTimeout)
-		if l.batch == 0 {
+		if l.cmd.Batch == 0 {
 			start := time.Now()
-			h, err := l.engine.Hold(call, l.sale.request(&l.wave[from]))
-			failed = l.note(shard, time.Since(start), err == nil, false, l.keep(from, &h, err))
+			h, err := l.Engine.Hold(call, l.sale.request(&l.wave[from]))
+			l.Fail(w.Record(time.Since(start), err))
+			l.keep(from, &h, err)
 		} else {
 			rs = rs[:0]
 			for k := from; k < min(from+size, len(l.wave)); k++ {
 				rs = append(rs, l.sale.request(&l.wave[k]))
 			}
-			failed = l.claimMany(call, shard, from, rs)
+			start := time.Now()
+			results := l.Engine.HoldMany(call, rs)
+			l.Fail(w.RecordMany(time.Since(start), results))
+			for k, r := range results {
+				l.keep(from+k, r.Hold, r.Err)
+			}
 		}
 		cancel()
 	}
+	return nil
 }
 
-// claimMany makes the claims of the buyers from number from on in one call, and reports whether one failed.
-func (l *realLoad) claimMany(ctx context.Context, shard *claimShard, from int, rs []engine.HoldRequest) (failed bool) {
-	start := time.Now()
-	results := l.engine.HoldMany(ctx, rs)
-	took := time.Since(start)
-	shard.mu.Lock()
-	defer shard.mu.Unlock()
-	RecordMany(shard.latency, took, len(results))
-	for k, r := range results {
-		failed = l.count(shard, r.Err == nil, false, l.keep(from+k, r.Hold, r.Err)) || failed
-	}
-	return failed
-}
-
-// keep stores the seats that buyer i got. It returns the claim's error, or its own if the number of seats is wrong.
-func (l *realLoad) keep(i int, h *engine.Hold, err error) error {
+// keep stores the seats that buyer i got. The run fails if their number is wrong.
+func (l *realLoad) keep(i int, h *engine.Hold, err error) {
 	if err != nil {
-		return err
+		return
 	}
 	l.granted[i] = h.SeatIDs
 	want := len(l.wave[i].seats)
@@ -216,7 +204,6 @@ func (l *realLoad) keep(i int, h *engine.Hold, err error) error {
 		want = best.Quantity
 	}
 	if len(h.SeatIDs) != want {
-		return fmt.Errorf("a claim for %d seats got %d", want, len(h.SeatIDs))
+		l.Fail(fmt.Errorf("a claim for %d seats got %d", want, len(h.SeatIDs)))
 	}
-	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -20,7 +21,7 @@ func TestRealClaimsAreChecked(t *testing.T) {
 		t.Fatal(err)
 	}
 	for event, best := range []bool{false, true} {
-		if err := s.open(ctx, 1); err != nil {
+		if err := s.Open(ctx, 1); err != nil {
 			t.Fatal(err)
 		}
 		buyers := s.pairs(event, best)
@@ -30,11 +31,11 @@ func TestRealClaimsAreChecked(t *testing.T) {
 		for want, change := range map[error]func(*engine.HoldRequest){
 			engine.ErrAdmissionRequired: func(r *engine.HoldRequest) { r.AdmissionToken = "" },
 			engine.ErrAdmissionForeign:  func(r *engine.HoldRequest) { r.AdmissionToken = buyers[1].admission },
-			engine.ErrLimitExceeded:     func(r *engine.HoldRequest) { r.SeatIDs = s.ids[:8] },
-			engine.ErrOrphanSeats:       func(r *engine.HoldRequest) { r.SeatIDs = s.ids[1:3] },
+			engine.ErrLimitExceeded:     func(r *engine.HoldRequest) { r.SeatIDs = s.SeatIDs[:8] },
+			engine.ErrOrphanSeats:       func(r *engine.HoldRequest) { r.SeatIDs = s.SeatIDs[1:3] },
 		} {
 			r := s.request(&buyers[0])
-			r.SeatIDs, r.Best, r.Tickets, r.IdempotencyKey = s.ids[:2], nil, nil, ""
+			r.SeatIDs, r.Best, r.Tickets, r.IdempotencyKey = s.SeatIDs[:2], nil, nil, ""
 			change(&r)
 			if _, err := e.Hold(ctx, r); !errors.Is(err, want) {
 				t.Errorf("got %v, want %v", err, want)
@@ -42,15 +43,16 @@ func TestRealClaimsAreChecked(t *testing.T) {
 		}
 		for i := range buyers {
 			h, err := e.Hold(ctx, s.request(&buyers[i]))
-			if err != nil || len(h.SeatIDs) != 2 || h.Amount.Amount != 8000+4000+2*250 || s.grant(event, h.SeatIDs) != 0 {
+			if err != nil || len(h.SeatIDs) != 2 || h.Amount.Amount != 8000+4000+2*250 {
 				t.Fatalf("buyer %d: %+v, %v", i, h, err)
 			}
-			if again, err := e.Hold(ctx, s.request(&buyers[i])); err != nil || again.HoldID != h.HoldID || s.grant(event, again.SeatIDs) != 2 {
+			s.Grant(s.Events[event], h.SeatIDs)
+			if again, err := e.Hold(ctx, s.request(&buyers[i])); err != nil || again.HoldID != h.HoldID {
 				t.Fatalf("retry of buyer %d: %+v, %v", i, again, err)
 			}
 		}
 	}
-	if n, err := s.countDiffering(ctx, unavailable); n != 0 || err != nil {
-		t.Errorf("%d seats differ from the ledger, %v", n, err)
+	if a, err := s.Audit(ctx, harness.MaxLag, harness.Taken, s.Events...); a != (harness.Audit{}) || err != nil {
+		t.Errorf("%+v, %v", a, err)
 	}
 }

@@ -21,6 +21,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine/chart"
 )
 
@@ -136,19 +137,9 @@ func (a *API) Call(ctx context.Context, r Request) (int, json.RawMessage, error)
 			return 0, nil, err
 		}
 		status, raw, err := a.roundTrip(req)
-		if time.Since(start) > a.retryFor(err) || !Sleep(ctx, retryInterval) {
+		if time.Since(start) > a.retryFor(err) || !term.Sleep(ctx, retryInterval) {
 			return status, raw, err
 		}
-	}
-}
-
-// Sleep waits for d. It returns false if ctx ends first.
-func Sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
 	}
 }
 

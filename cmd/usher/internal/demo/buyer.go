@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -53,7 +54,7 @@ func (b *buyer) visit(ctx context.Context) {
 		b.crowd.add(func(t *crowdCounts) { t.Abandoned++ })
 		return
 	}
-	if !pause(ctx, b.think()) || b.crowd.limit.Wait(ctx) != nil {
+	if !term.Sleep(ctx, b.think()) || b.crowd.limit.Wait(ctx) != nil {
 		return
 	}
 	if mood < books {
@@ -84,7 +85,7 @@ func (b *buyer) hold(ctx context.Context, party int, ttl time.Duration) (engine.
 		}
 		r := b.request(m, closeGap(m, seats), ttl)
 		// Between looking and clicking, another buyer may take the seats.
-		if !pause(ctx, time.Duration(b.rng.IntN(900))*time.Millisecond) || b.crowd.limit.Wait(ctx) != nil {
+		if !term.Sleep(ctx, time.Duration(b.rng.IntN(900))*time.Millisecond) || b.crowd.limit.Wait(ctx) != nil {
 			return engine.Hold{}, false
 		}
 		h, err := b.crowd.engine.Hold(ctx, r)

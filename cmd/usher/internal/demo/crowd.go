@@ -12,6 +12,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/usherhq/usher/cmd/usher/internal/buyers"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -103,7 +104,7 @@ func (c *crowd) run(ctx context.Context) {
 	begun := time.Now()
 	for {
 		wait := time.Duration(rng.ExpFloat64() / c.rateAt(time.Since(begun)) * float64(time.Second))
-		if !pause(ctx, wait) {
+		if !term.Sleep(ctx, wait) {
 			return
 		}
 		select {
@@ -221,16 +222,4 @@ func soldShare(m *engine.SeatMap) float64 {
 		}
 	}
 	return float64(n) / float64(m.Seats)
-}
-
-// pause waits for d. It returns false if ctx ended first.
-func pause(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return false
-	case <-timer.C:
-		return true
-	}
 }

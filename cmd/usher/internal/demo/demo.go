@@ -43,11 +43,9 @@ func (c *Cmd) Run(ctx context.Context, t *term.Term) error {
 	if err != nil {
 		return err
 	}
-	dir, remove := c.Data, func() {}
-	if dir == "" {
-		if dir, remove, err = term.TemporaryFolder("usher-demo-"); err != nil {
-			return err
-		}
+	dir, remove, err := term.DirOrTemporary(c.Data, "usher-demo-")
+	if err != nil {
+		return err
 	}
 	defer remove()
 	talk := t.Out

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -52,7 +53,7 @@ func (l *demoLine) run(ctx context.Context) {
 	if wait := time.Until(l.opens); wait > time.Second {
 		rate = roomFans / wait.Seconds()
 	}
-	for pause(ctx, time.Second) {
+	for term.Sleep(ctx, time.Second) {
 		if time.Now().After(l.opens) {
 			rate = roomLate * l.crowd.currentPace()
 		}
@@ -115,7 +116,7 @@ func (l *demoLine) letIn(ctx context.Context) error {
 // shop runs the visit of an admitted person. At most roomInside people are in the shop at once.
 func (l *demoLine) shop(ctx context.Context, n uint32, name string) {
 	rng := rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64()))
-	if !pause(ctx, time.Duration((2+8*rng.Float64())*float64(time.Second))) {
+	if !term.Sleep(ctx, time.Duration((2+8*rng.Float64())*float64(time.Second))) {
 		return
 	}
 	p, err := l.line.Place(ctx, n)

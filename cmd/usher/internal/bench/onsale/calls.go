@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/bench"
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -91,7 +91,7 @@ func (s *onsale) call(ctx context.Context, x *engineCall) (err error) {
 			return engine.ErrAdmissionExpired
 		}
 		x.token = p.AdmissionToken
-		_, err = e.VerifyAdmission(ctx, engine.VerifyRequest{EventID: p.EventID, HolderID: bench.FanName(x.who[0]), Token: p.AdmissionToken, Start: true})
+		_, err = e.VerifyAdmission(ctx, engine.VerifyRequest{EventID: p.EventID, HolderID: harness.FanName(x.who[0]), Token: p.AdmissionToken, Start: true})
 	case claimCall:
 		x.hold, err = e.Hold(ctx, x.req)
 	case bookCall:

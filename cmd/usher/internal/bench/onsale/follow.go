@@ -3,7 +3,7 @@ package onsale
 import (
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/bench"
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -50,7 +50,7 @@ func (s *onsale) act(e entry, now int64) {
 		s.arrive(e.who, f, now)
 	case toGiveUp:
 		if f.state == fanInLobby && now < 0 {
-			s.leftLobby++
+			s.LeftLobby++
 			s.quit(e.who, f)
 		}
 	case toCome:
@@ -68,7 +68,7 @@ func (s *onsale) send(x *engineCall) { s.queue = append(s.queue, x) }
 
 func (s *onsale) arrive(who uint32, f *fan, now int64) {
 	if f.ticket == 0 {
-		s.people++
+		s.People++
 		s.perSec[int64(f.arrives)/second]++
 	}
 	if s.line != nil {
@@ -87,7 +87,7 @@ func (s *onsale) sendJoins() {
 		x := &engineCall{what: joinCall, who: append([]uint32(nil), s.pending[:n]...)}
 		for _, who := range x.who {
 			f := &s.fans[who]
-			r := engine.JoinRequest{HolderID: bench.FanName(who), Tier: fanTiers[f.tier]}
+			r := engine.JoinRequest{HolderID: harness.FanName(who), Tier: fanTiers[f.tier]}
 			for i := range onsaleNights {
 				if night, ok := f.wants(i); ok {
 					r.Nights = append(r.Nights, s.events[night])
@@ -144,7 +144,7 @@ func (s *onsale) stayOrLeave(who uint32, f *fan, eta *engine.Span, now int64) {
 		told = time.Duration(eta.Low+eta.High) * time.Second / 2
 	}
 	if s.rng.Float64() < leaves(told, every) {
-		s.leftLine++
+		s.LeftLine++
 		s.quit(who, f)
 		return
 	}
@@ -171,8 +171,8 @@ func (s *onsale) lookAtRoom(now int64) error {
 				}
 			}
 		}
-		s.insideMost = max(s.insideMost, v.Inside())
-		s.overActive = max(s.overActive, v.Inside()-s.room.MaxActive)
+		s.InsideMost = max(s.InsideMost, v.Inside())
+		s.OverActive = max(s.OverActive, v.Inside()-s.room.MaxActive)
 		v.Admitted(func(n uint32, deadline int64, started bool) {
 			if int(n) >= len(s.byNo) || started {
 				return
@@ -189,12 +189,11 @@ func (s *onsale) lookAtRoom(now int64) error {
 // recordAdmission records an admission at log time at, and schedules when the person comes.
 func (s *onsale) recordAdmission(who uint32, f *fan, at, now int64) {
 	f.state = fanAdmitted
-	s.admitted++
+	s.Admitted++
 	s.admissions = append(s.admissions, at)
 	if f.estimate > 0 {
 		if waited := at - s.opens.UnixMilli() - int64(f.estimatedAt); waited >= minute {
 			off := float64(int64(f.estimate)-waited) / float64(waited)
-			s.etas++
 			s.etaErrors = append(s.etaErrors, off)
 			if off >= -0.2 && off <= 0.2 {
 				s.etasWithin++
@@ -204,6 +203,6 @@ func (s *onsale) recordAdmission(who uint32, f *fan, at, now int64) {
 	if after, ok := reaction(s.rng); ok {
 		s.schedule.add(now+after, who, toCome)
 	} else {
-		s.lapsed++
+		s.Lapsed++
 	}
 }

@@ -3,13 +3,13 @@
 package onsale
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/bench"
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
 )
@@ -17,14 +17,14 @@ import (
 // Cmd holds an on-sale with a simulated crowd and the real engine, once with the
 // waiting room and once without.
 type Cmd struct {
-	bench.Replicas
+	harness.Flags
 
-	Scenario string        `enum:"coldplay" default:"coldplay" help:"What is on sale. coldplay: three nights of 90,000 seats, for 5.5 million people."`
-	Scale    float64       `default:"0.01" placeholder:"S" help:"Share of the scenario's seats, people and admissions to simulate: above 0, up to 1."`
-	Speed    float64       `default:"10" placeholder:"X" help:"How much faster than real time the sale runs, 1 to 40. Its first two minutes run at a third of that; after them, a sale without a waiting room runs twice as fast. The faster the sale, the fewer people the waiting room admits, above all beyond 20."`
-	Seed     uint64        `default:"1" placeholder:"N" help:"Random seed of the crowd."`
-	MaxTime  time.Duration `default:"8m" placeholder:"D" help:"End a sale after this real time, up to 1h."`
-	Only     string        `enum:"both,with,without" default:"both" help:"Which sales to simulate: with the waiting room, without it, or both."`
+	Scenario string        `json:"scenario" enum:"coldplay" default:"coldplay" help:"What is on sale. coldplay: three nights of 90,000 seats, for 5.5 million people."`
+	Scale    float64       `json:"scale" default:"0.01" placeholder:"S" help:"Share of the scenario's seats, people and admissions to simulate: above 0, up to 1."`
+	Speed    float64       `json:"speed" default:"10" placeholder:"X" help:"How much faster than real time the sale runs, 1 to 40. Its first two minutes run at a third of that; after them, a sale without a waiting room runs twice as fast. The faster the sale, the fewer people the waiting room admits, above all beyond 20."`
+	Seed     uint64        `json:"seed" default:"1" placeholder:"N" help:"Random seed of the crowd."`
+	MaxTime  time.Duration `json:"-" default:"8m" placeholder:"D" help:"End a sale after this real time, up to 1h."`
+	Only     string        `json:"-" enum:"both,with,without" default:"both" help:"Which sales to simulate: with the waiting room, without it, or both."`
 }
 
 // Help explains what is simulated.
@@ -43,31 +43,20 @@ func (c *Cmd) Run(ctx context.Context, t *term.Term) error {
 	if err := c.validate(); err != nil {
 		return err
 	}
-	clock := bench.NewClock(time.Now())
-	var rep *report
-	err := c.WithEngine(ctx, maxCalls, engine.Config{Clock: clock}, func(e *engine.Engine) (err error) {
-		rep, err = c.measure(ctx, t, e, clock)
-		return errors.Join(err, e.Err(), bench.Problems(e))
+	clock := harness.NewClock(time.Now())
+	return harness.Run(ctx, t, &c.Flags, maxCalls, engine.Config{Clock: clock}, func(e *engine.Engine) (*report, error) {
+		room := c.roomOf()
+		rep := &report{Bench: "onsale", Cmd: *c, Seats: onsaleNights * c.seats(), MaxActive: room.MaxActive, NewPerMinute: room.NewPerMinute}
+		return rep, c.Profiled(func() error { return c.holdSales(ctx, t, e, clock, rep) })
 	})
-	if err != nil {
-		return err
-	}
-	if err := c.WriteReport(t, rep, rep.print); err != nil {
-		return err
-	}
-	return rep.verdict()
 }
 
 func (c *Cmd) validate() error {
-	switch {
-	case !(c.Scale > 0 && c.Scale <= 1):
-		return fmt.Errorf("--scale %v: want more than 0 and at most 1", c.Scale)
-	case !(c.Speed >= 1 && c.Speed <= 40):
-		return fmt.Errorf("--speed %v: want 1 to 40", c.Speed)
-	case c.MaxTime <= 0 || c.MaxTime > time.Hour:
-		return fmt.Errorf("--max-time %v: want at most 1h", c.MaxTime)
-	}
-	return c.Replicas.Check()
+	return cmp.Or(
+		harness.Fault(!(c.Scale > 0 && c.Scale <= 1), "--scale %v: want more than 0 and at most 1", c.Scale),
+		harness.InRange("--speed", c.Speed, 1, 40),
+		harness.InRange("--max-time", c.MaxTime, 1, time.Hour),
+	)
 }
 
 func (c *Cmd) seats() int { return int(math.Ceil(onsaleSeats * c.Scale)) }
@@ -82,17 +71,8 @@ func (c *Cmd) roomOf() engine.WaitingRoom {
 	}
 }
 
-func (c *Cmd) measure(ctx context.Context, t *term.Term, e *engine.Engine, clock *bench.Clock) (*report, error) {
-	room := c.roomOf()
-	rep := &report{
-		Bench: "onsale", Scenario: c.Scenario, Scale: c.Scale, Speed: c.Speed, Seed: c.Seed, Nodes: c.Nodes, LogStore: c.LogStore,
-		Seats: onsaleNights * c.seats(), MaxActive: room.MaxActive, NewPerMinute: room.NewPerMinute,
-	}
-	return rep, c.Profiled(func() error { return c.holdSales(ctx, t, e, clock, rep) })
-}
-
 // holdSales holds the wanted sales one after the other, and fills in the report's columns.
-func (c *Cmd) holdSales(ctx context.Context, t *term.Term, e *engine.Engine, clock *bench.Clock, rep *report) error {
+func (c *Cmd) holdSales(ctx context.Context, t *term.Term, e *engine.Engine, clock *harness.Clock, rep *report) error {
 	for _, kind := range []struct {
 		name string
 		to   **column
@@ -108,7 +88,7 @@ func (c *Cmd) holdSales(ctx context.Context, t *term.Term, e *engine.Engine, clo
 		if err != nil {
 			return fmt.Errorf("%s the waiting room: %w", kind.name, err)
 		}
-		*kind.to = s.column()
+		*kind.to = s.sumUp()
 	}
 	return nil
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/bench"
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
 )
@@ -122,7 +122,7 @@ func TestMostWithin(t *testing.T) {
 
 // The sale's ledger counts each seat that is granted before an earlier hold of it has ended, and no others.
 func TestOnsaleLedger(t *testing.T) {
-	s := &onsale{index: chart.NewIndex(bench.Chart(10))}
+	s := &onsale{index: chart.NewIndex(harness.Chart(10))}
 	for night := range s.heldUntil {
 		s.heldUntil[night] = make([]int64, 10)
 	}
@@ -134,8 +134,8 @@ func TestOnsaleLedger(t *testing.T) {
 	}
 	want := func(n int64, what string) {
 		t.Helper()
-		if s.doubles != n {
-			t.Errorf("%s: %d double allocations, want %d", what, s.doubles, n)
+		if s.DoubleAllocations != n {
+			t.Errorf("%s: %d double allocations, want %d", what, s.DoubleAllocations, n)
 		}
 	}
 	grant(0, "3", 100, 200)
@@ -157,13 +157,13 @@ func TestOnsaleLedger(t *testing.T) {
 // Any fault in a report makes the command fail.
 func TestOnsaleVerdict(t *testing.T) {
 	for name, c := range map[string]column{
-		"double": {Doubles: 1}, "lost": {Lost: 1}, "active": {OverActive: 1}, "minute": {OverMinute: 1},
+		"double": {Audit: harness.Audit{DoubleAllocations: 1}}, "lost": {Audit: harness.Audit{LostGrants: 1}}, "active": {OverActive: 1}, "minute": {OverMinute: 1},
 	} {
-		if (&report{With: &c}).verdict() == nil || (&report{Without: &c}).verdict() == nil {
+		if (&report{With: &c}).Verdict() == nil || (&report{Without: &c}).Verdict() == nil {
 			t.Errorf("%s: no error", name)
 		}
 	}
-	if err := (&report{With: &column{}}).verdict(); err != nil {
+	if err := (&report{With: &column{}}).Verdict(); err != nil {
 		t.Error(err)
 	}
 }

@@ -17,7 +17,7 @@ func (s *onsale) printProgress(now int64) {
 	}
 	s.toldAt = time.Now()
 	sold := 0
-	for _, n := range s.sold {
+	for _, n := range s.Sold {
 		sold += n
 	}
 	fmt.Fprintf(s.progress, "%s, %s: %d of %d seats sold, %s\n", s.name(), sinceOpening(now), sold, onsaleNights*len(s.heldUntil[0]), s.crowdNow())
@@ -40,7 +40,7 @@ func sinceOpening(ms int64) string {
 }
 
 func (s *onsale) crowdNow() string {
-	said := fmt.Sprintf("%d people came", s.people)
+	said := fmt.Sprintf("%d people came", s.People)
 	if s.line != nil {
 		_ = s.line.View(func(v engine.LineView) { // the engine halted: the next step reports that
 			lobby, line := v.Crowd()

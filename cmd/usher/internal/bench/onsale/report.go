@@ -7,19 +7,14 @@ import (
 	"slices"
 	"text/tabwriter"
 
-	"github.com/usherhq/usher/cmd/usher/internal/bench"
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 )
 
 // report compares the two sales.
 type report struct {
-	Bench        string  `json:"bench"`
-	Scenario     string  `json:"scenario"`
-	Scale        float64 `json:"scale"`
-	Speed        float64 `json:"speed"`
-	Seed         uint64  `json:"seed"`
-	Nodes        int     `json:"nodes"`
-	LogStore     string  `json:"log_store"`
+	Bench string `json:"bench"`
+	Cmd
 	Seats        int     `json:"seats"`
 	MaxActive    int     `json:"max_active"`
 	NewPerMinute int     `json:"new_per_minute"`
@@ -29,53 +24,46 @@ type report struct {
 
 // column has the figures of one sale. Times are log time, except latencies and real_s.
 type column struct {
-	Ended        string  `json:"ended"`
-	People       int64   `json:"people"` // people who came before the sale ended
-	PeakArrivals int     `json:"peak_arrivals_per_second"`
-	Admitted     int64   `json:"admitted"`
-	AdmittedPeak int     `json:"admitted_peak_per_second"`
-	AdmittedMean float64 `json:"admitted_mean_per_second"`
-	MinuteMost   int     `json:"admitted_most_in_60_s"`
-	InsideMost   int     `json:"inside_most"`
-	OverActive   int     `json:"over_max_active"`
-	OverMinute   int     `json:"over_new_per_minute"`
-	P50          float64 `json:"hold_p50_ms"`
-	P99          float64 `json:"hold_p99_ms"`
-	Attempts     int64   `json:"attempts"`
-	Refused      int64   `json:"refused"`
-	Sold         []int   `json:"sold"` // by night
-	Buyers       int64   `json:"buyers"`
-	Doubles      int64   `json:"double_allocations"`
-	Lost         int64   `json:"lost_grants"`
-	ETAs         int     `json:"etas"`
-	ETAsWithin   float64 `json:"etas_within_20_percent"` // share
-	ETAMedian    float64 `json:"eta_median_error"`       // as a share of the real wait; positive if the estimate was too long
-	LeftLobby    int64   `json:"left_lobby"`
-	LeftLine     int64   `json:"left_line"`
-	Lapsed       int64   `json:"lapsed"`          // admitted, but did not come in time
-	Wasted       int64   `json:"left_shop_empty"` // entered the shop, and bought nothing
-	NoSeats      int64   `json:"nothing_left"`    // of those, because no seats were left
-	NoneFree     float64 `json:"none_free_s"`     // since the opening, when no seat was free for the first time; 0: never
-	SoldOut      float64 `json:"sold_out_s"`      // since the opening, when the last seat was booked; 0: never
-	Real         float64 `json:"real_s"`
+	Ended        string            `json:"ended"`
+	People       int64             `json:"people"` // people who came before the sale ended
+	PeakArrivals int               `json:"peak_arrivals_per_second"`
+	Admitted     int64             `json:"admitted"`
+	AdmittedPeak int               `json:"admitted_peak_per_second"`
+	AdmittedMean float64           `json:"admitted_mean_per_second"`
+	MinuteMost   int               `json:"admitted_most_in_60_s"`
+	InsideMost   int               `json:"inside_most"`
+	OverActive   int               `json:"over_max_active"`
+	OverMinute   int               `json:"over_new_per_minute"`
+	P50          float64           `json:"hold_p50_ms"`
+	P99          float64           `json:"hold_p99_ms"`
+	Attempts     int64             `json:"attempts"`
+	Refused      int64             `json:"refused"`
+	Sold         [onsaleNights]int `json:"sold"` // by night
+	Buyers       int64             `json:"buyers"`
+	harness.Audit
+	ETAs       int     `json:"etas"`
+	ETAsWithin float64 `json:"etas_within_20_percent"` // share
+	ETAMedian  float64 `json:"eta_median_error"`       // as a share of the real wait; positive if the estimate was too long
+	LeftLobby  int64   `json:"left_lobby"`
+	LeftLine   int64   `json:"left_line"`
+	Lapsed     int64   `json:"lapsed"`          // admitted, but did not come in time
+	Wasted     int64   `json:"left_shop_empty"` // entered the shop, and bought nothing
+	NoSeats    int64   `json:"nothing_left"`    // of those, because no seats were left
+	NoneFree   float64 `json:"none_free_s"`     // since the opening, when no seat was free for the first time; 0: never
+	SoldOut    float64 `json:"sold_out_s"`      // since the opening, when the last seat was booked; 0: never
+	Real       float64 `json:"real_s"`
 }
 
-// column sums up the sale.
-func (s *onsale) column() *column {
-	c := &column{
-		Ended: s.ended, People: s.people, Admitted: s.admitted, InsideMost: s.insideMost, OverActive: s.overActive,
-		P50: bench.Quantile(s.latency, 50), P99: bench.Quantile(s.latency, 99), Attempts: s.attempts, Refused: s.refused,
-		Sold: s.sold[:], Buyers: s.buyers, Doubles: s.doubles, Lost: s.lost, ETAs: s.etas,
-		LeftLobby: s.leftLobby, LeftLine: s.leftLine, Lapsed: s.lapsed, Wasted: s.wasted, NoSeats: s.noSeats,
-		NoneFree: float64(s.noneFree) / 1000, SoldOut: float64(s.soldOut) / 1000, Real: s.elapsed.Seconds(),
-	}
+// sumUp completes the results of the sale.
+func (s *onsale) sumUp() *column {
+	c, latency := s.column, s.latency.Latency()
+	c.P50, c.P99 = latency.P50, latency.P99
 	for _, n := range s.perSec {
 		c.PeakArrivals = max(c.PeakArrivals, n)
 	}
-	if s.etas > 0 {
+	if c.ETAs = len(s.etaErrors); c.ETAs > 0 {
 		slices.Sort(s.etaErrors)
-		c.ETAsWithin = float64(s.etasWithin) / float64(s.etas)
-		c.ETAMedian = s.etaErrors[len(s.etaErrors)/2]
+		c.ETAsWithin, c.ETAMedian = float64(s.etasWithin)/float64(c.ETAs), s.etaErrors[c.ETAs/2]
 	}
 	slices.Sort(s.admissions)
 	c.AdmittedPeak, c.MinuteMost = mostWithin(s.admissions, second), mostWithin(s.admissions, minute)
@@ -83,7 +71,7 @@ func (s *onsale) column() *column {
 		c.OverMinute = max(c.MinuteMost-s.room.NewPerMinute, 0)
 		c.AdmittedMean = float64(n) / (float64(max(s.admissions[n-1]-s.admissions[0], 1)) / 1000)
 	}
-	return c
+	return &c
 }
 
 // mostWithin returns how many of the sorted times lie, at most, in a span of this length, its end excluded.
@@ -98,28 +86,22 @@ func mostWithin(times []int64, span int64) (most int) {
 	return most
 }
 
-// verdict returns an error if the report shows a fault.
-func (r *report) verdict() error {
-	var errs []error
+// Verdict also fails if the waiting room exceeded a limit.
+func (r *report) Verdict() (err error) {
 	for _, c := range []*column{r.With, r.Without} {
-		switch {
-		case c == nil:
-		case c.Doubles > 0:
-			errs = append(errs, fmt.Errorf("%s allocated twice", term.Counted(int(c.Doubles), "seat")))
-		case c.Lost > 0:
-			errs = append(errs, fmt.Errorf("the buyers' ledger and the seat map differ in %s", term.Counted(int(c.Lost), "seat")))
-		case c.OverActive > 0:
-			errs = append(errs, fmt.Errorf("max_active was exceeded by %d people", c.OverActive))
-		case c.OverMinute > 0:
-			errs = append(errs, fmt.Errorf("new_per_minute was exceeded by %d people in 60 s", c.OverMinute))
+		if c != nil {
+			err = errors.Join(err, c.Audit.Verdict(),
+				harness.Fault(c.OverActive > 0, "max_active was exceeded by %d people", c.OverActive),
+				harness.Fault(c.OverMinute > 0, "new_per_minute was exceeded by %d people in 60 s", c.OverMinute))
 		}
 	}
-	return errors.Join(errs...)
+	return err
 }
 
-func (r *report) print(t *term.Term) {
-	t.Printf("%s at scale %g, seed %d: %d nights, %d seats in all; %g times real time, %s, log store %s\n",
-		r.Scenario, r.Scale, r.Seed, onsaleNights, r.Seats, r.Speed, term.Counted(r.Nodes, "node"), r.LogStore)
+// Print writes the report as text.
+func (r *report) Print(t *term.Term) {
+	t.Printf("%s at scale %g, seed %d: %d nights, %d seats in all; %g times real time, %s\n",
+		r.Scenario, r.Scale, r.Seed, onsaleNights, r.Seats, r.Speed, r.Setup())
 	t.Printf("The waiting room admits %d people a minute, and %d may be inside at once.\n\n", r.NewPerMinute, r.MaxActive)
 	w := tabwriter.NewWriter(t.Out, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, "\twith the room\twithout\t")
@@ -169,8 +151,8 @@ var onsaleRows = []struct {
 	{"sold, night 2", false, func(c *column) string { return fmt.Sprint(c.Sold[1]) }},
 	{"sold, night 3", false, func(c *column) string { return fmt.Sprint(c.Sold[2]) }},
 	{"buyers", false, func(c *column) string { return fmt.Sprint(c.Buyers) }},
-	{"double allocations", false, func(c *column) string { return fmt.Sprint(c.Doubles) }},
-	{"lost grants", false, func(c *column) string { return fmt.Sprint(c.Lost) }},
+	{"double allocations", false, func(c *column) string { return fmt.Sprint(c.DoubleAllocations) }},
+	{"lost grants", false, func(c *column) string { return fmt.Sprint(c.LostGrants) }},
 	{"estimated waits", true, func(c *column) string { return fmt.Sprint(c.ETAs) }},
 	{"of these within 20 %", true, func(c *column) string { return fmt.Sprintf("%.1f %%", 100*c.ETAsWithin) }},
 	{"median error of these", true, func(c *column) string { return fmt.Sprintf("%+.0f %%", 100*c.ETAMedian) }},

@@ -9,9 +9,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/HdrHistogram/hdrhistogram-go"
-
-	"github.com/usherhq/usher/cmd/usher/internal/bench"
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
@@ -34,7 +32,7 @@ const (
 // onsale is one sale of the three nights. One goroutine owns all its fields; only calls of the engine run in others.
 type onsale struct {
 	engine          *engine.Engine
-	clock           *bench.Clock
+	clock           *harness.Clock
 	cmd             *Cmd
 	opens           time.Time
 	events          []string     // by night
@@ -58,37 +56,23 @@ type onsale struct {
 	drawn           bool
 	room            engine.WaitingRoom
 	admissions      []int64 // when people were admitted, unix ms
-	latency         *hdrhistogram.Histogram
+	latency         harness.Histogram
 	perSec          map[int64]int // arrivals by second
 	progress        io.Writer
 	toldAt          time.Time // when progress was last printed
-	counts
+	etaErrors       []float64 // of each estimated wait, as a share of the real one
+	etasWithin      int
+	err             error // of the first call that failed
+	column
 }
 
-// counts has the figures of the sale.
-type counts struct {
-	attempts, refused, errors, doubles  int64
-	first                               error
-	sold                                [onsaleNights]int
-	leftLobby, leftLine, lapsed, wasted int64 // wasted: entered the shop, and bought nothing
-	noSeats                             int64 // of wasted: no seats were left
-	admitted, buyers, people            int64
-	insideMost, overActive              int
-	etas, etasWithin                    int
-	etaErrors                           []float64
-	noneFree, soldOut                   int64 // since the opening; 0: never
-	ended                               string
-	lost                                int64
-	elapsed                             time.Duration
-}
-
-func newOnsale(ctx context.Context, e *engine.Engine, clock *bench.Clock, c *Cmd, gated bool) (*onsale, error) {
+func newOnsale(ctx context.Context, e *engine.Engine, clock *harness.Clock, c *Cmd, gated bool) (*onsale, error) {
 	s := &onsale{
 		engine: e, clock: clock, cmd: c, rng: rand.New(rand.NewPCG(c.Seed, 2)), fans: newCrowdOf(c.Scale, c.Seed),
-		tokens: map[uint32]string{}, holds: map[uint32]*engineCall{}, latency: bench.NewLatency(), perSec: map[int64]int{}, byNo: make([]uint32, 1),
+		tokens: map[uint32]string{}, holds: map[uint32]*engineCall{}, latency: harness.NewHistogram(), perSec: map[int64]int{}, byNo: make([]uint32, 1),
 	}
 	seats := c.seats()
-	layout := bench.Chart(seats)
+	layout := harness.Chart(seats)
 	if _, _, err := e.PutChart(ctx, "onsale", layout); err != nil {
 		return nil, err
 	}
@@ -139,12 +123,12 @@ func (s *onsale) run(ctx context.Context) error {
 	start := time.Now()
 	tick := time.NewTicker(onsaleTick)
 	defer tick.Stop()
-	for s.ended == "" {
+	for s.Ended == "" {
 		if err := s.step(ctx); err != nil {
 			return err
 		}
-		if s.ended == "" && time.Since(start) > s.cmd.MaxTime {
-			s.ended = "the time was up"
+		if s.Ended == "" && time.Since(start) > s.cmd.MaxTime {
+			s.Ended = "the time was up"
 		}
 		if s.skipToOpening() {
 			continue
@@ -155,11 +139,8 @@ func (s *onsale) run(ctx context.Context) error {
 		case <-tick.C:
 		}
 	}
-	s.elapsed = time.Since(start)
-	if err := s.finish(ctx); err != nil {
-		return err
-	}
-	return s.first
+	s.Real = time.Since(start).Seconds()
+	return errors.Join(s.finish(ctx), s.err)
 }
 
 // skipToOpening steps the clock forward before the opening once all joins are answered, as nothing else happens then. It reports
@@ -188,10 +169,7 @@ func (s *onsale) speed(now int64) float64 {
 // step advances the sale to the current time.
 func (s *onsale) step(ctx context.Context) error {
 	s.collect()
-	if s.errors > 0 {
-		return fmt.Errorf("%d calls failed, the first with: %w", s.errors, s.first)
-	}
-	if err := errors.Join(ctx.Err(), s.engine.Err()); err != nil {
+	if err := errors.Join(s.err, ctx.Err(), s.engine.Err()); err != nil {
 		return err
 	}
 	now := s.now()
@@ -222,8 +200,8 @@ func (s *onsale) refreshViews(ctx context.Context, now int64) error {
 			s.maps[night], s.free[night] = m, countFree(m)
 		}
 		s.seenAt = time.Now()
-		if s.noneFree == 0 && s.free == [onsaleNights]int{} {
-			s.noneFree = now
+		if s.NoneFree == 0 && s.free == [onsaleNights]int{} {
+			s.NoneFree = float64(now) / 1000
 		}
 	}
 	if s.line == nil || time.Since(s.roomReadAt) < lookEvery {
@@ -245,16 +223,16 @@ func countFree(m *engine.SeatMap) (n int) {
 // endIfOver ends the sale if it is over.
 func (s *onsale) endIfOver(now int64) {
 	left := len(s.heldUntil[0]) * onsaleNights
-	for _, n := range s.sold {
+	for _, n := range s.Sold {
 		left -= n
 	}
 	switch {
 	case left == 0:
-		s.soldOut, s.ended = now, "all seats are sold"
+		s.SoldOut, s.Ended = float64(now)/1000, "all seats are sold"
 	case len(s.schedule) == 0 && s.callsInProgress == 0 && len(s.queue) == 0 && len(s.pending) == 0 && now > 0 && !s.hasWaiting():
-		s.ended = "nobody wants anything any more"
+		s.Ended = "nobody wants anything any more"
 	case now > saleEnds:
-		s.ended = "the sale was closed"
+		s.Ended = "the sale was closed"
 	}
 }
 
@@ -297,14 +275,14 @@ func (s *onsale) collect() {
 
 // finish waits for the calls in progress, and compares the ledger with the seat maps.
 func (s *onsale) finish(ctx context.Context) error {
-	for until := time.Now().Add(bench.AnswerTime); s.callsInProgress > 0 && time.Now().Before(until); time.Sleep(onsaleTick) {
+	for until := time.Now().Add(harness.CallTimeout); s.callsInProgress > 0 && time.Now().Before(until); time.Sleep(onsaleTick) {
 		s.collect()
 	}
 	if s.callsInProgress > 0 {
-		return fmt.Errorf("%s got no answer within %v", term.Counted(s.callsInProgress, "call"), bench.AnswerTime)
+		return fmt.Errorf("%s got no answer within %v", term.Counted(s.callsInProgress, "call"), harness.CallTimeout)
 	}
 	var err error
-	s.lost, err = bench.Settled(ctx, time.Now().Add(bench.MaxLag), s.differing)
+	s.LostGrants, err = harness.Settled(ctx, time.Now().Add(harness.MaxLag), s.differing)
 	return err
 }
 

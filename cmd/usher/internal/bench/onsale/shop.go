@@ -1,9 +1,10 @@
 package onsale
 
 import (
+	"cmp"
 	"errors"
 
-	"github.com/usherhq/usher/cmd/usher/internal/bench"
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -27,17 +28,13 @@ func (s *onsale) answered(x *engineCall) {
 	case bookCall:
 		s.bought(x, who, f)
 	case releaseCall, leaveCall:
-		if x.err != nil && !bench.IsLate(x.err) && !isOver(x.err) {
+		if x.err != nil && !harness.IsLate(x.err) && !isOver(x.err) {
 			s.failed(x.err)
 		}
 	}
 }
 
-func (s *onsale) failed(err error) {
-	if s.errors++; s.first == nil {
-		s.first = err
-	}
-}
+func (s *onsale) failed(err error) { s.err = cmp.Or(s.err, err) }
 
 // isOver reports whether a call was refused because the admission has ended.
 func isOver(err error) bool {
@@ -52,7 +49,7 @@ func (s *onsale) entered(x *engineCall, who uint32, f *fan, now int64) {
 		s.tokens[who] = x.token
 		s.schedule.add(now+think(s.rng, 25*second, 3*minute), who, toChoose)
 	case isOver(x.err):
-		s.lapsed++
+		s.Lapsed++
 		f.state = fanGone
 		if s.rng.Float64() < rejoins {
 			f.estimate = 0
@@ -77,18 +74,18 @@ func (s *onsale) choose(who uint32, f *fan, now int64) {
 			continue
 		}
 		x := &engineCall{what: claimCall, who: []uint32{who}, night: night}
-		x.req = engine.HoldRequest{EventID: s.events[night], HolderID: bench.FanName(who), AdmissionToken: s.tokens[who]}
+		x.req = engine.HoldRequest{EventID: s.events[night], HolderID: harness.FanName(who), AdmissionToken: s.tokens[who]}
 		if ids := s.pick(night, int(f.party)); ids != nil {
 			x.req.SeatIDs = ids
 		} else {
 			x.req.Best = &engine.BestRequest{Quantity: int(f.party), Apart: f.tries > 0}
 		}
-		s.attempts++
+		s.Attempts++
 		s.send(x)
 		return
 	}
-	s.noSeats++
-	s.wasted++
+	s.NoSeats++
+	s.Wasted++
 	s.quit(who, f)
 }
 
@@ -119,18 +116,18 @@ func (s *onsale) pick(night, party int) []string {
 
 // claimed handles the answer to a claim.
 func (s *onsale) claimed(x *engineCall, who uint32, f *fan, now int64) {
-	bench.Record(s.latency, x.took)
+	s.latency.Add(x.took, 1)
 	switch {
 	case x.err == nil:
 		s.note(x)
 		s.holds[who] = x
 		s.schedule.add(now+think(s.rng, 75*second, 7*minute), who, toDecide)
 	case errors.Is(x.err, engine.ErrSeatsUnavailable), errors.Is(x.err, engine.ErrNotOnSale):
-		s.refused++
+		s.Refused++
 		s.tryAgain(x, who, f, now)
 	case isOver(x.err):
-		s.refused++
-		s.wasted++
+		s.Refused++
+		s.Wasted++
 		f.state = fanGone
 		delete(s.tokens, who)
 	default:
@@ -143,7 +140,7 @@ func (s *onsale) note(x *engineCall) {
 	for _, id := range x.hold.SeatIDs {
 		seat, ok := s.index.Find(id)
 		if !ok || s.heldUntil[x.night][seat] > x.hold.HeldAt.UnixMilli() {
-			s.doubles++
+			s.DoubleAllocations++
 		}
 		if ok {
 			s.heldUntil[x.night][seat] = x.hold.ExpiresAt.UnixMilli()
@@ -163,7 +160,7 @@ func (s *onsale) mark(x *engineCall, until int64) {
 // and only while the map shows free seats.
 func (s *onsale) tryAgain(x *engineCall, who uint32, f *fan, now int64) {
 	if f.tries++; f.tries >= maxTries && s.line != nil || f.tries >= 4*maxTries {
-		s.wasted++
+		s.Wasted++
 		s.quit(who, f)
 		return
 	}
@@ -187,7 +184,7 @@ func (s *onsale) decide(who uint32, f *fan) {
 		s.send(&engineCall{what: releaseCall, who: x.who, night: x.night, hold: x.hold, ticket: f.ticket})
 	}
 	f.state = fanGone
-	s.wasted++
+	s.Wasted++
 }
 
 // bought handles the answer to a payment.
@@ -196,10 +193,10 @@ func (s *onsale) bought(x *engineCall, who uint32, f *fan) {
 	switch {
 	case x.err == nil:
 		s.mark(x, booked)
-		s.sold[x.night] += len(x.hold.SeatIDs)
-		s.buyers++
-	case bench.IsLate(x.err):
-		s.wasted++
+		s.Sold[x.night] += len(x.hold.SeatIDs)
+		s.Buyers++
+	case harness.IsLate(x.err):
+		s.Wasted++
 	default:
 		s.failed(x.err)
 	}

@@ -59,7 +59,7 @@ func (b *board) next(ctx context.Context, old *view) (*view, error) {
 	if old == nil {
 		return b.first(ctx)
 	}
-	changes, err := b.house.engine.Changes(ctx, b.event, old.seats.Version)
+	changes, err := b.house.Engine.Changes(ctx, b.event, old.seats.Version)
 	if err != nil {
 		return nil, err
 	}
@@ -81,7 +81,7 @@ func (b *board) next(ctx context.Context, old *view) (*view, error) {
 }
 
 func (b *board) first(ctx context.Context) (*view, error) {
-	m, err := b.house.engine.SeatMap(ctx, b.event, 0)
+	m, err := b.house.Engine.SeatMap(ctx, b.event, 0)
 	if err != nil {
 		return nil, err
 	}

@@ -6,9 +6,10 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"runtime"
+	"sync/atomic"
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/bench"
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -23,68 +24,62 @@ const (
 type buyer struct {
 	*sale
 	ctx    context.Context
-	no     int
+	worker *harness.Worker
 	holder string
 	party  int
 	rng    *rand.Rand
 	token  string // for the waiting room
 	viewer *engine.HeatViewer
-	life   visit
+	known  uint64 // the event's version in the last refusal
 }
 
-// visit has the figures of a buyer's visit.
-type visit struct {
-	attempts, refused, leasesLost int
-	seats                         int // that the buyer left with
-	substituted                   bool
-	foundNothing                  bool
-	doubles                       int
-	err                           error
-}
-
-func (s *sale) buyer(ctx context.Context, no int) *buyer {
-	b := &buyer{sale: s, ctx: ctx, no: no, holder: fmt.Sprintf("buyer-%d", no), rng: rand.New(rand.NewPCG(uint64(no), 77))}
+func (s *sale) buyer(ctx context.Context, w *harness.Worker, no int) *buyer {
+	b := &buyer{sale: s, ctx: ctx, worker: w, holder: fmt.Sprintf("buyer-%d", no), rng: rand.New(rand.NewPCG(uint64(no), 77))}
 	b.party = partyOf(b.rng)
 	return b
 }
 
 // shop runs the whole visit of a buyer.
-func (b *buyer) shop() {
+func (b *buyer) shop() (err error) {
+	atomic.AddInt64(&b.visits.buyers, 1)
 	if b.kind.mode == engine.ModeQueue {
 		b.places <- struct{}{}
-		b.token = b.gate.enter(b.event, b.holder)
+		b.token = b.gate.enter(b.event.ID, b.holder)
 		defer func() {
-			b.gate.leave(b.event, b.holder)
+			b.gate.leave(b.event.ID, b.holder)
 			<-b.places
 		}()
 	}
 	if b.kind.over > 0 {
-		if b.viewer, b.life.err = b.engine.HeatViewer(b.ctx, b.event); b.life.err != nil {
-			return
+		if b.viewer, err = b.Engine.HeatViewer(b.ctx, b.event.ID); err != nil {
+			return err
 		}
 		defer b.viewer.Close()
 	}
-	var known uint64 // the event's version in the last refusal
-	for range b.cmd.Tries {
-		seats, version, err := b.pick(known)
+	for try := range b.cmd.Tries {
+		seats, version, err := b.pick()
 		if err != nil {
-			b.life.err = err
-			return
+			return err
 		}
 		if seats == nil {
-			b.life.foundNothing = true
-			return
+			atomic.AddInt64(&b.visits.foundNothing, 1)
+			return nil
 		}
 		b.think()
-		if done := b.attempt(seats, version, &known); done {
-			return
+		seated, err := b.attempt(seats, version)
+		if seated && try == 0 {
+			atomic.AddInt64(&b.visits.firstTry, 1)
+		}
+		if seated || err != nil {
+			return err
 		}
 	}
+	return nil
 }
 
 // pick chooses seats and returns the version of the map they were chosen from.
-func (b *buyer) pick(known uint64) (seats []int, version uint64, err error) {
-	v, err := b.board.look(b.ctx, known)
+func (b *buyer) pick() (seats []int, version uint64, err error) {
+	v, err := b.board.look(b.ctx, b.known)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -103,7 +98,7 @@ func (b *buyer) lookAt(seats []int) error {
 func (b *buyer) names(seats []int) []string {
 	names := make([]string, len(seats))
 	for i, s := range seats {
-		names[i] = b.ids[s]
+		names[i] = b.SeatIDs[s]
 	}
 	return names
 }
@@ -118,9 +113,9 @@ func (b *buyer) think() {
 	}
 }
 
-// attempt claims the seats and pays. It returns true if the buyer leaves, with seats or because of an error.
-func (b *buyer) attempt(seats []int, version uint64, known *uint64) (done bool) {
-	r := engine.HoldRequest{EventID: b.event, SeatIDs: b.names(seats), HolderID: b.holder, TTL: bench.HoldTTL, Mode: b.kind.mode, AdmissionToken: b.token}
+// attempt claims the seats and pays. After a refusal, or a lease that ended too early, it returns false and no error.
+func (b *buyer) attempt(seats []int, version uint64) (seated bool, err error) {
+	r := engine.HoldRequest{EventID: b.event.ID, SeatIDs: b.names(seats), HolderID: b.holder, TTL: harness.HoldTTL, Mode: b.kind.mode, AdmissionToken: b.token}
 	switch b.kind.mode {
 	case engine.ModeLease:
 		r.TTL = leaseFor
@@ -130,63 +125,46 @@ func (b *buyer) attempt(seats []int, version uint64, known *uint64) (done bool) 
 		r.Accept = engine.AcceptSubstitute
 	}
 	start := time.Now()
-	h, err := b.engine.Hold(context.Background(), r) // no deadline, as in bench's claimLoad.client
-	b.shard.took(time.Since(start), err == nil)
-	b.life.attempts++
-	if err != nil {
-		return !b.isRefusal(err, known)
-	}
-	return b.pay(&h)
-}
-
-// isRefusal reports whether err is a refusal, after which the buyer tries again. Any other error ends the visit.
-func (b *buyer) isRefusal(err error, known *uint64) (refused bool) {
+	h, err := b.Engine.Hold(context.Background(), r) // no deadline, as in bench's claimLoad.client
+	took := time.Since(start)
 	var taken *engine.SeatsUnavailableError
 	var changed *engine.VersionConflictError
 	switch {
+	case err == nil:
+		b.worker.Count(took, 1, 0)
+		if err = b.pay(&h); b.kind.mode == engine.ModeLease && harness.IsLate(err) {
+			atomic.AddInt64(&b.visits.leasesLost, 1)
+			return false, nil
+		}
+		return err == nil, err
 	case errors.As(err, &taken):
-		*known = taken.Version
+		b.known = taken.Version
 	case errors.As(err, &changed):
-		*known = changed.Version
+		b.known = changed.Version
 	default:
-		b.life.err = err
-		return false
+		return false, err
 	}
-	b.life.refused++
-	return true
+	b.worker.Count(took, 0, 1)
+	return false, nil
 }
 
 // pay books the seats. A lease is renewed first, and may have ended by then.
-func (b *buyer) pay(h *engine.Hold) (done bool) {
+func (b *buyer) pay(h *engine.Hold) error {
 	if b.kind.mode == engine.ModeLease {
 		b.think()
-		_, err := b.engine.Extend(context.Background(), engine.ExtendRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, TTL: leaseFor})
-		if err != nil {
-			return b.handleLost(err)
+		if _, err := b.Engine.Extend(context.Background(), engine.ExtendRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, TTL: leaseFor}); err != nil {
+			return err
 		}
 		b.think()
 	}
-	_, err := b.engine.Book(context.Background(), engine.BookRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, PaymentMethod: "sandbox"})
-	if err != nil {
-		return b.handleLost(err)
+	if _, err := b.Engine.Book(context.Background(), engine.BookRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, PaymentMethod: "sandbox"}); err != nil {
+		return err
 	}
-	for _, id := range h.SeatIDs {
-		seat, ok := b.index.Find(id)
-		if !ok || !b.sold.Grant(int(seat)) {
-			b.life.doubles++
-		}
+	b.Grant(b.event, h.SeatIDs)
+	atomic.AddInt64(&b.visits.seated, 1)
+	atomic.AddInt64(&b.visits.seats, int64(len(h.SeatIDs)))
+	if len(h.Substituted) > 0 {
+		atomic.AddInt64(&b.visits.substituted, 1)
 	}
-	b.life.seats, b.life.substituted = len(h.SeatIDs), len(h.Substituted) > 0
-	return true
-}
-
-// handleLost handles a failed renewal or booking. After a lease that ended too early the buyer tries again. Any other error ends
-// the visit.
-func (b *buyer) handleLost(err error) (done bool) {
-	if b.kind.mode == engine.ModeLease && bench.IsLate(err) {
-		b.life.leasesLost++
-		return false
-	}
-	b.life.err = err
-	return true
+	return nil
 }

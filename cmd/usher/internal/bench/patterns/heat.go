@@ -3,7 +3,6 @@ package patterns
 import (
 	"context"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/buyers"
@@ -21,8 +20,8 @@ const (
 type heatBoard struct {
 	mu     sync.Mutex
 	read   time.Time
-	poor   atomic.Pointer[map[string]bool] // sections with less than the wanted chance
-	frames *engine.HeatFrames              // guarded by mu
+	poor   map[string]bool // sections with less than the wanted chance
+	frames *engine.HeatFrames
 }
 
 // sections returns the sections whose chance is smaller than the wanted one.
@@ -30,10 +29,10 @@ func (b *board) sections(ctx context.Context, chance float64) (map[string]bool, 
 	h := &b.heat
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if p := h.poor.Load(); p != nil && time.Since(h.read) < heatEvery {
-		return *p, nil
+	if time.Since(h.read) < heatEvery {
+		return h.poor, nil
 	}
-	r, err := b.house.engine.Heat(ctx, b.event, 0)
+	r, err := b.house.Engine.Heat(ctx, b.event, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -43,8 +42,7 @@ func (b *board) sections(ctx context.Context, chance float64) (map[string]bool, 
 			poor[s.Section] = true
 		}
 	}
-	h.read = time.Now()
-	h.poor.Store(&poor)
+	h.read, h.poor = time.Now(), poor
 	return poor, nil
 }
 
@@ -54,7 +52,7 @@ func (b *board) chance(ctx context.Context, at engine.HeatFocus) (float64, error
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.frames == nil {
-		f, err := b.house.engine.HeatFrames(ctx, b.event)
+		f, err := b.house.Engine.HeatFrames(ctx, b.event)
 		if err != nil {
 			return 0, err
 		}
@@ -74,7 +72,7 @@ func (b *buyer) chooseByHeat(v *view) (best []int, err error) {
 	if err != nil {
 		return nil, err
 	}
-	want := func(r buyers.Row) bool { return !poor[b.index.Section(uint32(r.From))] }
+	want := func(r buyers.Row) bool { return !poor[b.Index.Section(uint32(r.From))] }
 	highest := -1.0
 	for range heatPlaces {
 		seats := b.choose(b.rng, v, b.party, want)

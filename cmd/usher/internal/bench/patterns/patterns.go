@@ -3,12 +3,13 @@
 package patterns
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/bench"
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
 )
@@ -16,16 +17,16 @@ import (
 // Cmd holds the same flash sale of a real stadium once with each allocation
 // pattern. Help describes the buyers.
 type Cmd struct {
-	bench.Replicas
+	harness.Flags
 
-	Buyers     int           `default:"18000" placeholder:"N" help:"How many buyers come. Each wants 2.3 seats on average."`
-	Clients    int           `default:"1024" placeholder:"N" help:"How many buyers shop at once."`
-	Inside     int           `default:"64" placeholder:"N" help:"How many buyers the waiting room admits at once, in the sale that has one."`
-	Tries      int           `default:"5" placeholder:"N" help:"After how many attempts a buyer gives up."`
-	Stale      time.Duration `default:"10ms" placeholder:"D" help:"How old a buyer's seat map may be."`
-	Over       time.Duration `default:"12s" placeholder:"D" help:"How long each of the two sales takes that compare buyers with and without the heat map; 0s: leave them out."`
-	HeatChance float64       `default:"0.6" placeholder:"P" help:"The chance to get a seat below which buyers with the heat map look for other seats."`
-	Rounds     int           `default:"1" placeholder:"N" help:"How often to hold all sales. The report has the medians."`
+	Buyers     int           `json:"buyers" default:"18000" placeholder:"N" help:"How many buyers come. Each wants 2.3 seats on average."`
+	Clients    int           `json:"clients" default:"1024" placeholder:"N" help:"How many buyers shop at once."`
+	Inside     int           `json:"inside" default:"64" placeholder:"N" help:"How many buyers the waiting room admits at once, in the sale that has one."`
+	Tries      int           `json:"tries" default:"5" placeholder:"N" help:"After how many attempts a buyer gives up."`
+	Stale      time.Duration `json:"-" default:"10ms" placeholder:"D" help:"How old a buyer's seat map may be."`
+	Over       time.Duration `json:"-" default:"12s" placeholder:"D" help:"How long each of the two sales takes that compare buyers with and without the heat map; 0s: leave them out."`
+	HeatChance float64       `json:"heat_chance" default:"0.6" placeholder:"P" help:"The chance to get a seat below which buyers with the heat map look for other seats."`
+	Rounds     int           `json:"rounds" default:"1" placeholder:"N" help:"How often to hold all sales. The report has the medians."`
 }
 
 // Help describes how the buyers behave, because the figures mean nothing without that.
@@ -55,39 +56,26 @@ func (c *Cmd) Run(ctx context.Context, t *term.Term) error {
 		return err
 	}
 	gate := newAdmissions()
-	var rep *report
-	err := c.WithEngine(ctx, c.Clients, engine.Config{Admission: gate}, func(e *engine.Engine) error {
-		return c.Profiled(func() (err error) {
+	return harness.Run(ctx, t, &c.Flags, c.Clients, engine.Config{Admission: gate}, func(e *engine.Engine) (rep *report, err error) {
+		err = c.Profiled(func() (err error) {
 			rep, err = c.measure(ctx, e, gate)
 			return err
 		})
+		return rep, err
 	})
-	if err != nil {
-		return err
-	}
-	return c.report(t, rep)
 }
 
 func (c *Cmd) validate() error {
-	switch {
-	case c.Buyers < 1 || c.Buyers > 1_000_000:
-		return fmt.Errorf("--buyers %d: want 1 to 1000000", c.Buyers)
-	case c.Clients < 1 || c.Clients > bench.MaxClients:
-		return fmt.Errorf("--clients %d: want 1 to %d", c.Clients, bench.MaxClients)
-	case c.Inside < 1 || c.Inside > c.Clients:
-		return fmt.Errorf("--inside %d: want 1 to the %d --clients", c.Inside, c.Clients)
-	case c.Tries < 1 || c.Tries > 100:
-		return fmt.Errorf("--tries %d: want 1 to 100", c.Tries)
-	case c.Stale < 0 || c.Stale > time.Minute:
-		return fmt.Errorf("--stale %v: want at most 1m", c.Stale)
-	case c.Over < 0 || c.Over > bench.MaxDuration:
-		return fmt.Errorf("--over %v: want at most %v", c.Over, bench.MaxDuration)
-	case !(c.HeatChance >= 0 && c.HeatChance <= 1):
-		return fmt.Errorf("--heat-chance %v: want 0 to 1", c.HeatChance)
-	case c.Rounds < 1 || c.Rounds > 100:
-		return fmt.Errorf("--rounds %d: want 1 to 100", c.Rounds)
-	}
-	return c.Replicas.Check()
+	return cmp.Or(
+		harness.InRange("--buyers", c.Buyers, 1, 1_000_000),
+		harness.InRange("--clients", c.Clients, 1, harness.MaxClients),
+		harness.InRange("--inside", c.Inside, 1, c.Clients),
+		harness.InRange("--tries", c.Tries, 1, 100),
+		harness.InRange("--stale", c.Stale, 0, time.Minute),
+		harness.InRange("--over", c.Over, 0, harness.MaxDuration),
+		harness.InRange("--heat-chance", c.HeatChance, 0, 1),
+		harness.InRange("--rounds", c.Rounds, 1, 100),
+	)
 }
 
 // saleKinds returns the sales of a round, in order.
@@ -114,15 +102,15 @@ func (c *Cmd) measure(ctx context.Context, e *engine.Engine, gate *admissions) (
 		return nil, err
 	}
 	kinds := c.saleKinds()
-	held := make([][]saleResult, len(kinds))
-	for round := range c.Rounds {
+	held := make([][]line, len(kinds))
+	for range c.Rounds {
 		for i, k := range kinds {
-			s, err := house.open(ctx, c, k, round, gate)
+			s, err := house.open(ctx, c, k, gate)
 			if err != nil {
 				return nil, err
 			}
 			r, err := s.run(ctx)
-			if err = errors.Join(err, e.Err(), ctx.Err(), bench.Problems(e)); err != nil {
+			if err = errors.Join(err, e.Err(), ctx.Err()); err != nil {
 				return nil, fmt.Errorf("%s: %w", k.name, err)
 			}
 			held[i] = append(held[i], r)

@@ -3,7 +3,6 @@ package patterns
 import (
 	"context"
 	"errors"
-	"io"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -11,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/bench"
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/cmd/usher/internal/buyers"
-	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/charts"
 	"github.com/usherhq/usher/transport/charts/sample"
 )
@@ -25,12 +24,12 @@ func testHouse(t *testing.T) *stadium {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return layHouse(nil, c)
+	return layHouse(&harness.Stage{Index: chart.NewIndex(c)})
 }
 
 // emptyView returns the map before the sale begins.
 func emptyView(h *stadium) *view {
-	m := &engine.SeatMap{Seats: len(h.ids), Packed: make([]byte, (len(h.ids)+3)/4), Chart: h.index}
+	m := &engine.SeatMap{Seats: h.Index.Len(), Packed: make([]byte, (h.Index.Len()+3)/4), Chart: h.Index}
 	v := &view{seats: m}
 	for _, r := range h.rows {
 		v.room = append(v.room, longestRun(m, r))
@@ -82,7 +81,7 @@ func TestPatternRows(t *testing.T) {
 		t.Fatalf("%d seats in %d rows", seen, len(h.rows))
 	}
 	for _, r := range h.rows[:20] {
-		if c := h.index.Category(uint32(r.From)); c != "premium" {
+		if c := h.Index.Category(uint32(r.From)); c != "premium" {
 			t.Errorf("one of the best rows is %s", c)
 		}
 	}
@@ -137,10 +136,10 @@ func TestPatternChoiceWants(t *testing.T) {
 	h := testHouse(t)
 	v := emptyView(h)
 	rng := rand.New(rand.NewPCG(7, 8))
-	dear := func(r buyers.Row) bool { return h.index.Category(uint32(r.From)) == "premium" }
+	dear := func(r buyers.Row) bool { return h.Index.Category(uint32(r.From)) == "premium" }
 	not := 0
 	for range 1000 {
-		if at := h.choose(rng, v, 2, dear); h.index.Category(uint32(at[0])) != "premium" {
+		if at := h.choose(rng, v, 2, dear); h.Index.Category(uint32(at[0])) != "premium" {
 			not++
 		}
 	}
@@ -169,7 +168,7 @@ func TestPatternBoard(t *testing.T) {
 		t.Fatal(err)
 	}
 	cmd := &Cmd{Inside: 1, Clients: 1}
-	s, err := h.open(ctx, cmd, cmd.saleKinds()[0], 0, newAdmissions())
+	s, err := h.open(ctx, cmd, cmd.saleKinds()[0], newAdmissions())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -180,7 +179,7 @@ func TestPatternBoard(t *testing.T) {
 			v := s.board.view.Load()
 			at := h.choose(rng, v, 1+rng.IntN(4), anyRow)
 			b := &buyer{sale: s}
-			held, err := e.Hold(ctx, engine.HoldRequest{EventID: s.event, SeatIDs: b.names(at), HolderID: "x"})
+			held, err := e.Hold(ctx, engine.HoldRequest{EventID: s.event.ID, SeatIDs: b.names(at), HolderID: "x"})
 			if err == nil {
 				version = held.Version
 			} else if !errors.Is(err, engine.ErrSeatsUnavailable) {
@@ -226,18 +225,16 @@ func TestAdmissions(t *testing.T) {
 // makes the command fail.
 func TestPatternsReport(t *testing.T) {
 	cmd := &Cmd{Over: time.Second, Rounds: 3}
-	sale := func(attempts, seated, first int64) saleResult {
-		return saleResult{
-			saleCounts: saleCounts{attempts: attempts, buyers: 100, seated: seated, firstTry: first}, latency: bench.NewLatency(), granted: bench.NewLatency(), elapsed: time.Second,
-		}
+	sale := func(attempts, seated, first int64) line {
+		return lineOf(harness.Totals{Attempts: attempts, AttemptsPerSecond: float64(attempts)}, visits{buyers: 100, seated: seated, firstTry: first})
 	}
 	kinds := cmd.saleKinds()
-	held := make([][]saleResult, len(kinds))
+	held := make([][]line, len(kinds))
 	for i := range held {
-		held[i] = []saleResult{sale(300, 60, 50), sale(200, 90, 50), sale(250, 80, 50)}
+		held[i] = []line{sale(300, 60, 50), sale(200, 90, 50), sale(250, 80, 50)}
 	}
-	held[1] = []saleResult{sale(100, 95, 90), sale(100, 95, 90), sale(100, 95, 90)}
-	held[6] = []saleResult{sale(175, 90, 80), sale(175, 90, 80), sale(175, 90, 80)}
+	held[1] = []line{sale(100, 95, 90), sale(100, 95, 90), sale(100, 95, 90)}
+	held[6] = []line{sale(175, 90, 80), sale(175, 90, 80), sale(175, 90, 80)}
 	r := cmd.sumUp(testHouse(t), kinds, held)
 	if d := r.Patterns[0]; d.AttemptsPerBuyer != 2.5 || d.Conversion != 0.8 || d.AttemptsPerSecond != 250 || d.GaveUp != 20 {
 		t.Errorf("%+v", d)
@@ -245,16 +242,15 @@ func TestPatternsReport(t *testing.T) {
 	if r.FanOut != 0.15 || r.FanOutFirst != 0.4 || r.HeatRetries != 0.5 || r.HeatAdds != 0.1 {
 		t.Errorf("fan-out %v %v, heat %v %v", r.FanOut, r.FanOutFirst, r.HeatRetries, r.HeatAdds)
 	}
-	var out strings.Builder
-	if err := cmd.report(term.New(nil, &out, io.Discard), r); err != nil {
+	if err := r.Verdict(); err != nil {
 		t.Error(err)
 	}
-	held[4][2].doubles = 1
-	if err := cmd.report(term.New(nil, &out, io.Discard), cmd.sumUp(testHouse(t), kinds, held)); err == nil || !strings.Contains(err.Error(), "queue: 1 seat sold twice") {
+	held[4][2].DoubleAllocations = 1
+	if err := cmd.sumUp(testHouse(t), kinds, held).Verdict(); err == nil || !strings.Contains(err.Error(), "queue: 1 seat") {
 		t.Errorf("a seat sold twice: %v", err)
 	}
-	held[4][2].doubles, held[5][0].lost = 0, 2
-	if err := cmd.report(term.New(nil, &out, io.Discard), cmd.sumUp(testHouse(t), kinds, held)); err == nil {
+	held[4][2].DoubleAllocations, held[5][0].LostGrants = 0, 2
+	if err := cmd.sumUp(testHouse(t), kinds, held).Verdict(); err == nil {
 		t.Error("two seats that the map knows nothing of are no error")
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/usherhq/usher/cmd/usher/internal/bench"
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 )
 
@@ -24,17 +24,10 @@ type report struct {
 	HeatRetries float64 `json:"heat_takes_retries,omitempty"` // share of the attempts after the first that heat avoids
 	HeatAdds    float64 `json:"heat_adds_conversion,omitempty"`
 
-	Buyers  int     `json:"buyers"`
+	Cmd
 	Seats   int     `json:"seats"`
-	Clients int     `json:"clients"`
-	Inside  int     `json:"inside"`
-	Tries   int     `json:"tries"`
 	StaleMS float64 `json:"stale_ms"`
 	OverS   float64 `json:"over_s"`
-	Chance  float64 `json:"heat_chance"`
-	Rounds  int     `json:"rounds"`
-	Nodes   int     `json:"nodes"`
-	Log     string  `json:"log_store"`
 }
 
 // line has the figures of one kind of sale.
@@ -55,21 +48,17 @@ type line struct {
 	FoundNothing      float64 `json:"found_nothing"` // buyers who saw no room for their party
 	LeasesLost        float64 `json:"leases_lost"`
 	Duration          float64 `json:"duration_s"`
-	DoubleAllocations int64   `json:"double_allocations"`
-	LostGrants        int64   `json:"lost_grants"` // seats on which the buyers' ledger and the map differ
+	harness.Audit
 }
 
 // lineOf sums up one sale.
-func lineOf(name string, r *saleResult) line {
-	took := r.elapsed.Seconds()
+func lineOf(t harness.Totals, v visits) line {
 	return line{
-		Pattern: name, AttemptsPerSecond: float64(r.attempts) / took,
-		P50: bench.Quantile(r.latency, 50), P99: bench.Quantile(r.latency, 99), GrantedP50: bench.Quantile(r.granted, 50), GrantedP99: bench.Quantile(r.granted, 99),
-		Conversion: share(r.seated, r.buyers), FirstTry: share(r.firstTry, r.buyers),
-		AttemptsPerBuyer: share(r.attempts, r.buyers), Refused: share(r.refused, r.attempts),
-		SeatsSold: float64(r.seats), Substituted: float64(r.substituted), FoundNothing: float64(r.foundNothing),
-		GaveUp: float64(r.buyers - r.seated - r.foundNothing), LeasesLost: float64(r.leasesLost), Duration: took,
-		DoubleAllocations: r.doubles, LostGrants: r.lost,
+		AttemptsPerSecond: t.AttemptsPerSecond, P50: t.All.P50, P99: t.All.P99, GrantedP50: t.Won.P50, GrantedP99: t.Won.P99,
+		Conversion: share(v.seated, v.buyers), FirstTry: share(v.firstTry, v.buyers),
+		AttemptsPerBuyer: share(t.Attempts, v.buyers), Refused: share(t.Refused, t.Attempts),
+		SeatsSold: float64(v.seats), Substituted: float64(v.substituted), FoundNothing: float64(v.foundNothing),
+		GaveUp: float64(v.buyers - v.seated - v.foundNothing), LeasesLost: float64(v.leasesLost), Duration: t.Seconds,
 	}
 }
 
@@ -95,11 +84,9 @@ func (l *line) measured() []struct {
 }
 
 // medianLine returns the median of each figure, and the sums of the faults.
-func medianLine(name string, rounds []saleResult) line {
-	lines := make([]line, len(rounds))
+func medianLine(name string, lines []line) line {
 	out := line{Pattern: name}
-	for i := range rounds {
-		lines[i] = lineOf(name, &rounds[i])
+	for i := range lines {
 		out.DoubleAllocations += lines[i].DoubleAllocations
 		out.LostGrants += lines[i].LostGrants
 	}
@@ -124,11 +111,8 @@ func median(x []float64) float64 {
 }
 
 // sumUp makes the report of all rounds.
-func (c *Cmd) sumUp(h *stadium, kinds []saleKind, held [][]saleResult) *report {
-	r := &report{
-		Bench: "patterns", Buyers: c.Buyers, Seats: len(h.ids), Clients: c.Clients, Inside: c.Inside, Tries: c.Tries, StaleMS: float64(c.Stale.Microseconds()) / 1000,
-		OverS: c.Over.Seconds(), Chance: c.HeatChance, Rounds: c.Rounds, Nodes: c.Nodes, Log: c.LogStore,
-	}
+func (c *Cmd) sumUp(h *stadium, kinds []saleKind, held [][]line) *report {
+	r := &report{Bench: "patterns", Cmd: *c, Seats: h.Index.Len(), StaleMS: float64(c.Stale.Microseconds()) / 1000, OverS: c.Over.Seconds()}
 	for i, k := range kinds {
 		line := medianLine(k.name, held[i])
 		if k.over > 0 {
@@ -149,30 +133,26 @@ func (c *Cmd) sumUp(h *stadium, kinds []saleKind, held [][]saleResult) *report {
 	return r
 }
 
-func (c *Cmd) report(t *term.Term, r *report) error {
-	if err := c.WriteReport(t, r, r.print); err != nil {
-		return err
-	}
+// Verdict returns the first fault of any sale.
+func (r *report) Verdict() error {
 	for _, l := range slices.Concat(r.Patterns, r.Heat) {
-		switch {
-		case l.DoubleAllocations > 0:
-			return fmt.Errorf("%s: %s sold twice", l.Pattern, term.Counted(int(l.DoubleAllocations), "seat"))
-		case l.LostGrants > 0:
-			return fmt.Errorf("%s: the buyers' ledger and the engine's map differ in %s", l.Pattern, term.Counted(int(l.LostGrants), "seat"))
+		if err := l.Verdict(); err != nil {
+			return fmt.Errorf("%s: %w", l.Pattern, err)
 		}
 	}
 	return nil
 }
 
-func (r *report) print(t *term.Term) {
-	t.Printf("%d buyers for %d seats, %d at once (%d behind the waiting room), maps up to %v ms old, %d tries; %s, log store %s, %s\n",
-		r.Buyers, r.Seats, r.Clients, r.Inside, r.StaleMS, r.Tries, term.Counted(r.Nodes, "node"), r.Log, term.Counted(r.Rounds, "round"))
+// Print writes the report as text.
+func (r *report) Print(t *term.Term) {
+	t.Printf("%d buyers for %d seats, %d at once (%d behind the waiting room), maps up to %v ms old, %d tries; %s, %s\n",
+		r.Buyers, r.Seats, r.Clients, r.Inside, r.StaleMS, r.Tries, r.Setup(), term.Counted(r.Rounds, "round"))
 	printLines(t, r.Patterns)
 	t.Printf("  accepting other seats (skip_locked instead of direct) adds %.1f percentage points to the buyers who leave with seats, and %.1f to those who get them at the first attempt\n", 100*r.FanOut, 100*r.FanOutFirst)
 	if len(r.Heat) != 2 {
 		return
 	}
-	t.Printf("the same crowd over %v s, with direct; buyers with the heat map avoid seats with a chance below %v\n", r.OverS, r.Chance)
+	t.Printf("the same crowd over %v s, with direct; buyers with the heat map avoid seats with a chance below %v\n", r.OverS, r.HeatChance)
 	printLines(t, r.Heat)
 	for _, l := range r.Heat {
 		if l.Duration > r.OverS+paceSlack {

@@ -7,9 +7,8 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
-	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/bench"
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/cmd/usher/internal/buyers"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
@@ -19,19 +18,14 @@ import (
 
 // stadium is the chart of usher demo, with its rows ranked by how much buyers want them.
 type stadium struct {
-	engine *engine.Engine
-	index  *chart.Index
-	ids    []string     // of seats, in chart order
-	rows   []buyers.Row // the most wanted first
-	rowOf  []uint16     // of each seat, the rank of its row
+	*harness.Stage
+	rows  []buyers.Row // the most wanted first
+	rowOf []uint16     // of each seat, the rank of its row
 }
 
-const (
-	houseChart = "metalist"
-	// zipfShift flattens Zipf's law: rank r is drawn with a probability of 1/(r + zipfShift), so that not everybody
-	// wants the first row.
-	zipfShift = 20
-)
+// zipfShift flattens Zipf's law: rank r is drawn with a probability of 1/(r + zipfShift), so that not everybody wants the
+// first row.
+const zipfShift = 20
 
 // newStadium stores the stadium's chart.
 func newStadium(ctx context.Context, e *engine.Engine) (*stadium, error) {
@@ -39,23 +33,21 @@ func newStadium(ctx context.Context, e *engine.Engine) (*stadium, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the sample stadium: %w", err)
 	}
-	if _, _, err := e.PutChart(ctx, houseChart, c); err != nil {
+	stage, err := harness.NewStage(ctx, e, c, engine.EventSpec{}, 1, 0)
+	if err != nil {
 		return nil, err
 	}
-	return layHouse(e, c), nil
+	return layHouse(stage), nil
 }
 
-func layHouse(e *engine.Engine, c *chart.Chart) *stadium {
-	h := &stadium{engine: e, index: chart.NewIndex(c)}
-	for i := range uint32(h.index.Len()) {
-		h.ids = append(h.ids, h.index.ID(i))
-	}
-	for at := uint32(0); int(at) < h.index.Len(); {
-		_, to := h.index.RowRange(at)
+func layHouse(stage *harness.Stage) *stadium {
+	h := &stadium{Stage: stage}
+	for at := uint32(0); int(at) < h.Index.Len(); {
+		_, to := h.Index.RowRange(at)
 		h.rows = append(h.rows, buyers.Row{From: int(at), To: int(to)})
 		at = to
 	}
-	h.rank(c)
+	h.rank(h.Index.Chart())
 	return h
 }
 
@@ -67,14 +59,14 @@ func (h *stadium) rank(c *chart.Chart) {
 	}
 	far := func(r buyers.Row) float64 {
 		middle := uint32((r.From + r.To) / 2)
-		s := h.index.Seat(middle)
+		s := h.Index.Seat(middle)
 		if s.X == nil || s.Y == nil {
 			return float64(r.From)
 		}
 		return math.Hypot(*s.X-focus.X, *s.Y-focus.Y) / max(buyers.CategoryPull[s.Category], 1)
 	}
 	slices.SortStableFunc(h.rows, func(a, b buyers.Row) int { return cmp.Compare(far(a), far(b)) })
-	h.rowOf = make([]uint16, h.index.Len())
+	h.rowOf = make([]uint16, h.Index.Len())
 	for rank, r := range h.rows {
 		for i := r.From; i < r.To; i++ {
 			h.rowOf[i] = uint16(rank)
@@ -127,22 +119,18 @@ func (h *stadium) choose(rng *rand.Rand, v *view, party int, want func(row buyer
 func anyRow(buyers.Row) bool { return true }
 
 // open creates an event, and returns its sale.
-func (h *stadium) open(ctx context.Context, c *Cmd, k saleKind, round int, gate *admissions) (*sale, error) {
-	spec := engine.EventSpec{
-		VenueID: houseChart, ChartID: houseChart, Series: bench.Series, // one series: one group, so one hot log
-		EventDate: time.Date(2030, 1, 1+round, 0, 0, 0, 0, time.UTC).Format(time.DateOnly), ShowTime: k.showTime(c),
+func (h *stadium) open(ctx context.Context, c *Cmd, k saleKind, gate *admissions) (*sale, error) {
+	if h.Spec.WaitingRoom = nil; k.mode == engine.ModeQueue {
+		h.Spec.WaitingRoom = &engine.WaitingRoom{MaxActive: c.Inside, NewPerMinute: 1_000_000}
 	}
-	if k.mode == engine.ModeQueue {
-		spec.WaitingRoom = &engine.WaitingRoom{MaxActive: c.Inside, NewPerMinute: 1_000_000}
-	}
-	ev, err := h.engine.CreateEvent(ctx, spec)
-	if err != nil {
+	if err := h.Open(ctx, 1); err != nil {
 		return nil, err
 	}
+	event := h.Events[len(h.Events)-1]
 	s := &sale{
-		stadium: h, cmd: c, kind: k, event: ev.EventID, gate: gate, places: make(chan struct{}, c.Inside),
-		board: &board{house: h, event: ev.EventID, stale: c.Stale}, sold: bench.NewLedger(len(h.ids)), shards: bench.NewFigures(newSaleShard),
+		stadium: h, cmd: c, kind: k, event: event, gate: gate, places: make(chan struct{}, c.Inside),
+		board: &board{house: h, event: event.ID, stale: c.Stale},
 	}
-	_, err = s.board.look(ctx, 0)
+	_, err := s.board.look(ctx, 0)
 	return s, err
 }

@@ -27,7 +27,7 @@ func (c *eventCancelCmd) Run(ctx context.Context, t *term.Term) error {
 	var e engine.Event
 	raw, err := client.Send(ctx, c, client.Post(path+"/cancel", map[string]any{"reason": c.Reason, "refund": !c.NoRefund}), &e)
 	for err == nil && c.Wait && e.Refunds != nil && e.Refunds.Done+e.Refunds.Failed < e.Refunds.Total {
-		if !client.Sleep(ctx, refundsEvery) {
+		if !term.Sleep(ctx, refundsEvery) {
 			return ctx.Err()
 		}
 		raw, err = client.Send(ctx, c, client.Get(path), &e)

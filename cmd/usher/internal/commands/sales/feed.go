@@ -60,7 +60,7 @@ func (c *FeedCmd) Run(ctx context.Context, t *term.Term) error {
 			return nil
 		case err != nil && c.Follow && worthRetrying(err):
 			t.PrintError(err)
-			if !client.Sleep(ctx, pause) {
+			if !term.Sleep(ctx, pause) {
 				return nil
 			}
 			pause = min(2*pause, feedPatience)
