@@ -38,8 +38,8 @@ export class Connection {
   constructor({ base, key, attempts = 5, timeout = 20_000, fetch = (...a) => globalThis.fetch(...a), ...unknown }) {
     const [stray] = Object.keys(unknown);
     if (stray) throw new TypeError(`usher: unknown option ${stray}; use base for the server's URL, and key for the API key`);
-    if (!/^https?:\/\/[^/]/i.test(base) || !URL.canParse(base)) throw new TypeError('usher: base must be the server's URL, such as "https://tickets.example.com"');
-    if (key && !(typeof key === 'string' && /^[!-~]+$/.test(key.trim()))) throw new TypeError('usher: key must be an API key's secret without spaces, such as "usk_…"');
+    if (!/^https?:\/\/[^/]/i.test(base) || !URL.canParse(base)) throw new TypeError('usher: base must be the URL of the server, such as "https://tickets.example.com"');
+    if (key && !(typeof key === 'string' && /^[!-~]+$/.test(key.trim()))) throw new TypeError('usher: key must be the secret of an API key, without spaces, such as "usk_…"');
     this.#options = { base: base.trim().replace(/\/+$/, ''), key: key?.trim(), attempts, timeout, fetch };
   }
 
