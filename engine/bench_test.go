@@ -117,7 +117,7 @@ func onSale(b testing.TB, e *engine.Engine, rows, each, n int) (events []string)
 }
 
 // BenchmarkRefused measures claims of seats that are held, one by one from many callers, and many in one call. "cpu-ns"
-// is the processor time of a claim, which other load on the machine affects less than its speed.
+// is the CPU time of a claim, which other load on the machine affects less than its speed.
 func BenchmarkRefused(b *testing.B) {
 	const seats = 90_000
 	e, _ := open(b, engine.Config{Dir: b.TempDir(), Groups: 1, Replicas: 3})

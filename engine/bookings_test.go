@@ -262,7 +262,7 @@ func TestBookingsKeepTheShopsOrder(t *testing.T) {
 	}
 }
 
-// Late money buys the seats again in a new hold. The booking still has the order of the checkout.
+// A late payment buys the seats again in a new hold. The booking still has the order of the checkout.
 func TestLateMoneyKeepsTheOrder(t *testing.T) {
 	t.Parallel()
 	e, p, clock, short := shortLived(t)

@@ -116,7 +116,7 @@ func TestMovesCostTodaysPrice(t *testing.T) {
 	}{
 		{"a seat of the same price", "A-1", "B-1", 5000},
 		{"a cheaper place", "B-1", "pit", 2500},
-		{"a dearer seat", "pit", "C-1", 8000},
+		{"a more expensive seat", "pit", "C-1", 8000},
 	} {
 		c.clock.Advance(72 * time.Hour) // the checkouts are forgotten
 		if b = must(c.move(b, map[string]string{step.from: step.to}))(t); kept(b) != step.kept || b.Tickets[0].Price.Amount != step.kept {

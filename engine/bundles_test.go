@@ -152,7 +152,7 @@ func TestSameSeatsOnAllNights(t *testing.T) {
 	})
 }
 
-// TestSameSeatsOnTwoPlans: two nights have the same chart, but an older program created the first one with
+// TestSameSeatsOnTwoPlans: two nights have the same chart, but an older release created the first one with
 // a plan that has other aisles.
 func TestSameSeatsOnTwoPlans(t *testing.T) {
 	t.Parallel()

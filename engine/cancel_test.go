@@ -99,7 +99,7 @@ func TestCancelWhatIsNotOfIt(t *testing.T) {
 	}
 }
 
-// TestCancelIsRetried: a refund whose answer is lost is made only once.
+// TestCancelIsRetried: a refund whose response is lost is made only once.
 func TestCancelIsRetried(t *testing.T) {
 	t.Parallel()
 	e, id, p := withProvider(t)

@@ -67,7 +67,7 @@ func TestAnotherSumOfSeveralEvents(t *testing.T) {
 }
 
 // TestProviderNamesAnotherSum: an embedder's provider refuses with both amounts, or returns a payment with
-// another amount, which is voided before the caller gets an answer.
+// another amount, which is voided before the caller gets a response.
 func TestProviderNamesAnotherSum(t *testing.T) {
 	t.Parallel()
 	for name, authorize := range map[string]func(*provider) func(context.Context, payment.Charge) (payment.Payment, error){

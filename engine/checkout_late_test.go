@@ -54,7 +54,7 @@ func TestSameKeyWhileTheMoneyIsLate(t *testing.T) {
 	}
 }
 
-// TestSameKeyWhenTheMoneyComes: a repeated request finds the hold expired. Then the money arrives and buys
+// TestSameKeyWhenTheMoneyComes: a retried request finds the hold expired. Then the money arrives and buys
 // the seats before the request looks for its checkout.
 func TestSameKeyWhenTheMoneyComes(t *testing.T) {
 	t.Parallel()
@@ -117,7 +117,7 @@ func TestHoldEndsDuringCheckout(t *testing.T) {
 }
 
 // TestLateMoney: the money arrives after the hold has expired. If the seats are free, they are booked; if
-// not, the money is returned. The buyer gets the right answer in both cases.
+// not, the money is returned. The buyer gets the right response in both cases.
 func TestLateMoney(t *testing.T) {
 	t.Parallel()
 	for _, gone := range []bool{false, true} {
@@ -157,7 +157,7 @@ func TestLateMoney(t *testing.T) {
 	}
 }
 
-// answerLost is an external provider whose first answer is lost while the hold expires.
+// answerLost is an external provider whose first response is lost while the hold expires.
 type answerLost struct {
 	*payment.External
 	clock *enginetest.Clock

@@ -90,7 +90,7 @@ func TestRefundsHoldUpNoBuyer(t *testing.T) {
 	}
 }
 
-// TestProviderFails: after a lost answer the payment is looked up, and nothing is paid twice.
+// TestProviderFails: after a lost response the payment is looked up, and nothing is paid twice.
 func TestProviderFails(t *testing.T) {
 	t.Parallel()
 	e, id, p := withProvider(t)
@@ -199,7 +199,7 @@ func TestSilenceIsLogged(t *testing.T) {
 	}
 }
 
-// TestCaptureRefusedForGood: if the provider refuses a capture for good, the booking is cancelled and its
+// TestCaptureRefusedForGood: if the provider refuses a capture permanently, the booking is cancelled and its
 // seats are free again.
 func TestCaptureRefusedForGood(t *testing.T) {
 	t.Parallel()
@@ -243,7 +243,7 @@ func TestWrongAmount(t *testing.T) {
 }
 
 // TestHaltedGroupIsLeftAlone: the engine must not ask again and again about checkouts of a halted replica,
-// since nobody can record the answers.
+// since nobody can record the responses.
 func TestHaltedGroupIsLeftAlone(t *testing.T) {
 	t.Parallel()
 	e, id := open(t, engine.Config{Groups: 1})

@@ -109,7 +109,7 @@ func TestTwoBooksOfOneHold(t *testing.T) {
 	}
 }
 
-// TestSameKeyJoins: a repeated request waits for the checkout that the first one started.
+// TestSameKeyJoins: a retried request waits for the checkout that the first one started.
 func TestSameKeyJoins(t *testing.T) {
 	t.Parallel()
 	e, id, p := withProvider(t)
@@ -143,7 +143,7 @@ func TestSameKeyJoins(t *testing.T) {
 	}
 }
 
-// TestTwoMethodsOfOneHold: a second payment with another method is refused while the first is under way,
+// TestTwoMethodsOfOneHold: a second payment with another method is refused while the first is in flight,
 // and charges nothing.
 func TestTwoMethodsOfOneHold(t *testing.T) {
 	t.Parallel()

@@ -68,7 +68,7 @@ func TestSkipLocked(t *testing.T) {
 	if h.Routing != nil {
 		t.Errorf("routing %v without a router", h.Routing)
 	}
-	// The same key gives the same answer, whatever has changed since.
+	// The same key gives the same response, whatever has changed since.
 	hold(t, e, ids[1], "B-5")
 	r := engine.HoldRequest{EventID: ids[1], SeatIDs: []string{"B-5", "B-6"}, Mode: engine.ModeSkipLocked, IdempotencyKey: "k"}
 	first := claim(t, e, r)

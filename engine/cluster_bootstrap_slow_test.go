@@ -16,7 +16,7 @@ import (
 )
 
 // TestStartingNodeFoundsNothing: while a node with data is opening its logs, new nodes that ask it do not
-// found a second cluster. All three nodes have the same settings for a new cluster.
+// bootstrap a second cluster. All three nodes have the same settings for a new cluster.
 func TestStartingNodeFoundsNothing(t *testing.T) {
 	t.Parallel()
 	for _, folder := range []string{"old", "restored", "recovered"} {
@@ -74,7 +74,7 @@ func startBesideNewNodes(t *testing.T, folder string) {
 	}
 }
 
-// TestEmptyClusterStandsBack: new nodes founded a cluster while the node with the data was away. When it is
+// TestEmptyClusterStandsBack: new nodes bootstrapped a cluster while the node with the data was away. When it is
 // back, they report that they give way, and never that an event does not exist. The same holds after they
 // restart without it.
 func TestEmptyClusterStandsBack(t *testing.T) {

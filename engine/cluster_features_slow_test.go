@@ -16,7 +16,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// TestFirstAnswerAcrossTheStepToAKey proves that a request that was answered without a caller's key gets the same answer
+// TestFirstAnswerAcrossTheStepToAKey proves that a request that was answered without a caller's key gets the same response
 // when it is repeated with one, at every node and after the leader of its group has ended.
 func TestFirstAnswerAcrossTheStepToAKey(t *testing.T) {
 	t.Parallel()
@@ -110,7 +110,7 @@ func TestNightsAtAllNodes(t *testing.T) {
 }
 
 // TestHoldManyAtAllNodes: a call at any node of a cluster is for events that other nodes lead, also while
-// the lead moves. Any node can release what was held.
+// leadership moves. Any node can release what was held.
 func TestHoldManyAtAllNodes(t *testing.T) {
 	t.Parallel()
 	nodes := openCluster(t, 2)
@@ -208,7 +208,7 @@ func TestWaitingRoomOfACluster(t *testing.T) {
 	wantIs(t, "who has left", errOf(all[2].Hold(ctx, keyed(seat(event, "ada", ada.AdmissionToken, "C-1")))), engine.ErrAdmissionReplayed)
 }
 
-// TestPendingTellsTheBuyerAtAnyNode: this also works if the provider needs longer for its answer than
+// TestPendingTellsTheBuyerAtAnyNode: this also works if the provider needs longer for its response than
 // buyerWait. The other nodes ask the leader, not the provider: here each node has its own sandbox, which
 // does not know the payments of the others.
 func TestPendingTellsTheBuyerAtAnyNode(t *testing.T) {

@@ -70,7 +70,7 @@ func TestThreeEnginesAreOneCluster(t *testing.T) {
 	// One node stops; writes continue.
 	noError(t, all[0].Close())
 	must(hold(all[1], "A-4", "after"))(t)
-	// A fourth node joins. The lost node is removed with Force, because a sale is under way.
+	// A fourth node joins. The lost node is removed with Force, because a sale is in flight.
 	four := m.open(m.config("d", 0, "b", "c"))[0]
 	wantIs(t, "HoldByID", errOf(four.HoldByID(ctx, must(hold(all[2], "A-5", ""))(t).HoldID)), nil)
 	noError(t, four.RemoveNode(ctx, engine.NodeChange{NodeID: "a", DuringSales: true, Force: true}))
@@ -153,7 +153,7 @@ func TestDeadVoterIsReplaced(t *testing.T) {
 	m := newMembers(t, "a", "b", "c", "d")
 	var cfgs []engine.Config
 	for _, id := range []string{"a", "b", "c", "d"} {
-		cfg := m.config(id, 3, "a", "b", "c", "d") // which three of the four found the cluster depends on their ports
+		cfg := m.config(id, 3, "a", "b", "c", "d") // which three of the four bootstrap the cluster depends on their ports
 		cfg.Cluster.ReplaceAfter = 5 * time.Second // so that a short pause does not count as a dead node
 		cfgs = append(cfgs, cfg)
 	}
@@ -209,7 +209,7 @@ func TestUnknownKeysWithoutLeader(t *testing.T) {
 	for _, e := range nodes[1:] {
 		noError(t, e.Close())
 	}
-	// A leader that is left alone goes on leading for a moment, and its answer is right: nobody can have made a key elsewhere.
+	// A leader that is left alone goes on leading for a moment, and its response is right: nobody can have made a key elsewhere.
 	eventually(t, "the last node has no leader", func() bool { return nodes[0].Status()[0].Leader == "" })
 	unknown := strings.Replace(made.Secret, made.KeyID[len("key_"):], strings.Repeat("0", len(made.KeyID)-len("key_")), 1)
 	begun := time.Now()

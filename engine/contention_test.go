@@ -16,7 +16,7 @@ import (
 	"github.com/usherhq/usher/engine/enginetest"
 )
 
-// TestLostClaims proves that claims get the same answers before and after the engine begins to look for those that have
+// TestLostClaims proves that claims get the same responses before and after the engine begins to look for those that have
 // lost already, alone and in one call.
 func TestLostClaims(t *testing.T) {
 	e, ids := openHouse(t, engine.Config{Groups: 1, Replicas: 3}, engine.EventSpec{})

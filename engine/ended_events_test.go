@@ -15,7 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// years is a node with a data folder, and a clock that a test moves by weeks.
+// years is a node with a data directory, and a clock that a test moves by weeks.
 type years struct {
 	*engine.Engine
 	t     *testing.T
@@ -44,7 +44,7 @@ func (y *years) close() {
 	}
 }
 
-// endAll lets all events end, and then the time pass after which they leave memory.
+// endAll lets all events end, and then the time pass after which they are evicted.
 func (y *years) endAll() {
 	y.clock.Advance(5 * 24 * time.Hour)
 	y.clock.Advance(32 * 24 * time.Hour)
@@ -91,7 +91,7 @@ func (y *years) playNight(ctx context.Context, i int) (b engine.Booking, err err
 	return b, errors.Join(changed, moved, checkedIn)
 }
 
-// What has left memory is read and changed as before, also after a restore from a backup.
+// An evicted event is read and changed as before, also after a restore from a backup.
 func TestEndedEventsAreAsBefore(t *testing.T) {
 	t.Parallel()
 	ctx, clock := t.Context(), enginetest.NewClock(firstNight)

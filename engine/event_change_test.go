@@ -111,7 +111,7 @@ func wantBlocks(t *testing.T, e *engine.Engine, id, want string) {
 	}
 }
 
-// TestChannelsOfANewEvent: they are there from its first version on, a repeated creation gets the first answer, and no file has
+// TestChannelsOfANewEvent: they are there from its first version on, a retried creation gets the first response, and no file has
 // a key.
 func TestChannelsOfANewEvent(t *testing.T) {
 	t.Parallel()

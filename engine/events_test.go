@@ -103,7 +103,7 @@ func TestOffsaleAt(t *testing.T) {
 	}
 }
 
-// TestCreationAfterTheSale: a creation repeated with its idempotency key gets the same answer after the
+// TestCreationAfterTheSale: a creation repeated with its idempotency key gets the same response after the
 // event's sale and day have ended.
 func TestCreationAfterTheSale(t *testing.T) {
 	t.Parallel()

@@ -17,7 +17,7 @@ import (
 
 // BenchmarkHeat measures what counting contention costs a claim. It makes the same claims on one engine, in
 // turns with and without counting. "ratio" is the median time of a round with counting divided by that
-// without. "cpu-ratio" is the same for processor time, which other load on the machine affects less. One
+// without. "cpu-ratio" is the same for CPU time, which other load on the machine affects less. One
 // iteration is a round of each: use -benchtime 15x.
 func BenchmarkHeat(b *testing.B) {
 	b.Run("won", func(b *testing.B) {
@@ -70,7 +70,7 @@ func benchHeat(b *testing.B, claim func(h *heatHouse, n int) error) {
 	b.ReportMetric(heatRound/with, "with/s")
 }
 
-// cpuTime returns the processor time that the process has used, in seconds.
+// cpuTime returns the CPU time that the process has used, in seconds.
 func cpuTime(b *testing.B) float64 {
 	var u syscall.Rusage
 	noError(b, syscall.Getrusage(syscall.RUSAGE_SELF, &u))

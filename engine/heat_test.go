@@ -136,7 +136,7 @@ func TestHeatMetrics(t *testing.T) {
 	}
 }
 
-// TestAutoRoutes: a claim uses the mode that the router chose, and its answer says so. It gets other seats
+// TestAutoRoutes: a claim uses the mode that the router chose, and its response says so. It gets other seats
 // only if the request accepts them, and needs an admission only for an event with a waiting room.
 func TestAutoRoutes(t *testing.T) {
 	t.Parallel()

@@ -79,7 +79,7 @@ func TestHoldMany(t *testing.T) {
 			t.Errorf("%s: version %d after %d", c.name, h.Version, version)
 		}
 	}
-	// The same call again gives the first answers.
+	// The same call again gives the first responses.
 	for i, r := range e.HoldMany(t.Context(), rs) {
 		if holdID(r) != holdID(got[i]) || (r.Err == nil) != (got[i].Err == nil) {
 			t.Errorf("%s again: %+v, %v", all[i].name, r.Hold, r.Err)
@@ -96,7 +96,7 @@ func holdID(r engine.HoldResult) string {
 }
 
 // TestHoldManyOneSeat: of the requests of one call that want the same seat, one gets it, and a repeated
-// request gets its first answer.
+// request gets its first response.
 func TestHoldManyOneSeat(t *testing.T) {
 	t.Parallel()
 	withReplicas(t, func(t *testing.T, replicas int) {
@@ -221,8 +221,8 @@ func TestHoldManyOverload(t *testing.T) {
 	}
 }
 
-// TestHoldAsync: one goroutine keeps many calls under way. Each request is answered once, also those that
-// are under way when the engine is closed.
+// TestHoldAsync: one goroutine keeps many calls in flight. Each request is answered once, also those that
+// are in flight when the engine is closed.
 func TestHoldAsync(t *testing.T) {
 	t.Parallel()
 	e, id := open(t, engine.Config{Replicas: 3, Groups: 1})

@@ -76,7 +76,7 @@ func TestReplay(t *testing.T) {
 	}
 	first := make([]string, len(calls))
 	answer := func(v any, err error) string {
-		// A decline is an answer too. Its reason is not compared, because it comes from the provider, not
+		// A decline is a response too. Its reason is not compared, because it comes from the provider, not
 		// from the log.
 		if err != nil {
 			wantRefusal(t, "decline", err, engine.ErrPaymentDeclined)
@@ -114,7 +114,7 @@ func TestReplay(t *testing.T) {
 	wantRefusal(t, "another caller's event", err, engine.ErrEventExists)
 }
 
-// TestReplayOfCancelled: a repeated booking request gets the same answer, with tickets, even after the
+// TestReplayOfCancelled: a retried booking request gets the same response, with tickets, even after the
 // booking was cancelled. Only the versions of the other events may differ.
 func TestReplayOfCancelled(t *testing.T) {
 	t.Parallel()
@@ -145,7 +145,7 @@ func asJSON(t *testing.T, v any) string {
 	return string(raw)
 }
 
-// TestReplayOfDecline: a repeated request gets the same reason, as long as the provider knows it.
+// TestReplayOfDecline: a retried request gets the same reason, as long as the provider knows it.
 func TestReplayOfDecline(t *testing.T) {
 	t.Parallel()
 	e, id := open(t, engine.Config{Groups: 1})
@@ -219,7 +219,7 @@ func TestIDsCannotBeMade(t *testing.T) {
 	}
 }
 
-// TestReplayOfACreationShowsNoSales: the answer to a repeated creation shows all seats and places as free.
+// TestReplayOfACreationShowsNoSales: the response to a retried creation shows all seats and places as free.
 func TestReplayOfACreationShowsNoSales(t *testing.T) {
 	t.Parallel()
 	e, _ := openHouse(t, engine.Config{Groups: 1})
@@ -240,13 +240,13 @@ func webShop(ctx context.Context) context.Context {
 	return engine.WithCaller(ctx, engine.Caller{Name: "web-shop", MayRepeatKeyless: true})
 }
 
-// keyedCall is a request with an idempotency key, and what its answer says.
+// keyedCall is a request with an idempotency key, and what its response says.
 type keyedCall struct {
 	name string
 	do   func(ctx context.Context, e *engine.Engine) (any, error)
 }
 
-// holdCall is a claim whose answer is the hold's id, token and seats.
+// holdCall is a claim whose response is the hold's id, token and seats.
 func holdCall(name string, r engine.HoldRequest) keyedCall {
 	r.HolderID, r.IdempotencyKey = "ada", "k"
 	return keyedCall{name, func(ctx context.Context, e *engine.Engine) (any, error) {

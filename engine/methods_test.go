@@ -151,7 +151,7 @@ func TestEveryMethod(t *testing.T) {
 		select {
 		case <-e.Done():
 		default:
-			t.Errorf("%s: Done waits for ever", what)
+			t.Errorf("%s: Done waits forever", what)
 		}
 	}
 

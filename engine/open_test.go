@@ -183,7 +183,7 @@ func TestDamage(t *testing.T) {
 		replica := flipInLog(t, cfg.Dir)
 		_, err := engine.Open(t.Context(), cfg)
 		if !errors.Is(err, engine.ErrDamaged) || !strings.Contains(err.Error(), "group 1") || replicas > 1 && !strings.Contains(err.Error(), replica) {
-			t.Errorf("a damaged log: %v", err)
+			t.Errorf("a corrupt log: %v", err)
 		} else {
 			t.Log(err)
 		}
@@ -221,7 +221,7 @@ func flipInLog(t *testing.T, dir string) (replica string) {
 	return replica
 }
 
-// TestCloseWhileInside: every pending call gets an answer. Close can be called concurrently and repeatedly.
+// TestCloseWhileInside: every pending call gets a response. Close can be called concurrently and repeatedly.
 func TestCloseWhileInside(t *testing.T) {
 	t.Parallel()
 	withReplicas(t, func(t *testing.T, replicas int) {

@@ -44,7 +44,7 @@ func family(t *testing.T, e *engine.Engine, change func(*engine.EventSpec)) engi
 	return must(e.CreateEvent(t.Context(), spec))(t)
 }
 
-// TestTicketTypes: one adult and one child cost 60 euros, in the answer to the claim, when the hold is read, when it is paid, and on
+// TestTicketTypes: one adult and one child cost 60 euros, in the response to the claim, when the hold is read, when it is paid, and on
 // the tickets; a child's ticket that is given back brings what it cost.
 func TestTicketTypes(t *testing.T) {
 	t.Parallel()

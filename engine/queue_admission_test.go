@@ -61,7 +61,7 @@ func TestAdmissionForged(t *testing.T) {
 	}
 }
 
-// TestAdmissionClaims: an admission works for every kind of claim, until the session ends.
+// TestAdmissionClaims: an admission works forevery kind of claim, until the session ends.
 func TestAdmissionClaims(t *testing.T) {
 	t.Parallel()
 	e, ids := openHouse(t, engine.Config{Groups: 3}, engine.EventSpec{WaitingRoom: waitingRoom(nil)}, engine.EventSpec{})
@@ -158,7 +158,7 @@ func TestAdmissionOnce(t *testing.T) {
 	})
 }
 
-// TestAdmissionRetried: a claim repeated with its idempotency key gets its answer again, even after the
+// TestAdmissionRetried: a claim repeated with its idempotency key gets its response again, even after the
 // session has ended. A new claim is refused then.
 func TestAdmissionRetried(t *testing.T) {
 	t.Parallel()
@@ -185,10 +185,10 @@ func TestAdmissionTimes(t *testing.T) {
 	claim(t, e, seat(ids[0], "ada", ada.AdmissionToken, "A-1"))
 	clock.Advance(301 * time.Second)
 	turnedAway(t, "not used in time", e, seat(ids[0], "late", late.AdmissionToken, "A-2"), engine.ErrAdmissionExpired)
-	eventually(t, "it lapses", func() bool { return place(t, e, late.Ticket).State == engine.QueueExpired })
-	turnedAway(t, "lapsed", e, seat(ids[0], "late", late.AdmissionToken, "A-2"), engine.ErrAdmissionExpired)
+	eventually(t, "it expires", func() bool { return place(t, e, late.Ticket).State == engine.QueueExpired })
+	turnedAway(t, "expired", e, seat(ids[0], "late", late.AdmissionToken, "A-2"), engine.ErrAdmissionExpired)
 	if p := place(t, e, late.Ticket); p.Reason != "not_used" || p.AdmissionToken != "" {
-		t.Errorf("lapsed: %+v", p)
+		t.Errorf("expired: %+v", p)
 	}
 	claim(t, e, seat(ids[0], "ada", ada.AdmissionToken, "A-2")) // the time for the first use is over, but the session continues
 	clock.Advance(3000 * time.Second)

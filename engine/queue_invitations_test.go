@@ -108,7 +108,7 @@ func TestInvitationsThatCannotBe(t *testing.T) {
 	}
 }
 
-// TestInvitationsAgain: a repeated request for new codes gets the same ones.
+// TestInvitationsAgain: a retried request for new codes gets the same ones.
 func TestInvitationsAgain(t *testing.T) {
 	t.Parallel()
 	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{WaitingRoom: waitingRoom(invitedOnly)})

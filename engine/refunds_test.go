@@ -201,7 +201,7 @@ func refusing() *provider {
 }
 
 // cancelling cancels a booking or some of its seats, while the provider refuses the refund. CancelBooking
-// waits for the refund; told gets its answer.
+// waits for the refund; told gets its response.
 func cancelling(t *testing.T, e *engine.Engine, booking string, seats ...string) (told <-chan engine.Booking) {
 	answer := make(chan engine.Booking, 1)
 	ctx := t.Context()
@@ -242,7 +242,7 @@ func endPayment(t *testing.T, e *engine.Engine, id, want string) {
 }
 
 // TestPeopleEndARefund: an operator ends a refund that the provider refuses, first for one seat, then for
-// the rest. The waiting caller gets its answer, the feed reports the refund, and the operator's name and
+// the rest. The waiting caller gets its response, the feed reports the refund, and the operator's name and
 // reason are kept.
 func TestPeopleEndARefund(t *testing.T) {
 	t.Parallel()

@@ -167,10 +167,10 @@ func TestRestoreRefuses(t *testing.T) {
 	raw[len(raw)/2] ^= 1
 	dir := filepath.Join(t.TempDir(), "x")
 	if err := to(dir, engine.RestoreOptions{}); !errors.Is(err, engine.ErrBadBackup) || !strings.Contains(err.Error(), "at byte ") {
-		t.Errorf("a damaged backup: %v", err)
+		t.Errorf("a corrupt backup: %v", err)
 	}
 	wantIs(t, "it left a folder", errOf(os.Stat(dir)), os.ErrNotExist)
-	wantIs(t, "a damaged backup", errOf(engine.VerifyBackup(bytes.NewReader(raw))), engine.ErrBadBackup)
+	wantIs(t, "a corrupt backup", errOf(engine.VerifyBackup(bytes.NewReader(raw))), engine.ErrBadBackup)
 }
 
 // TestRestoreThatStopsHalfway: an incomplete data directory never opens.

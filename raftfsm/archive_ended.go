@@ -8,7 +8,8 @@ import (
 )
 
 const (
-	// archiveAfter is the default of Config.ArchiveAfter: by then refunds are rare, and who looks at an old event can wait for the disk.
+	// archiveAfter is the default of Config.ArchiveAfter: by then refunds are rare, and whoever reads an old event can
+	// wait for the disk.
 	archiveAfter = 30 * 24 * time.Hour
 	archiveEvery = time.Minute
 )

@@ -97,7 +97,7 @@ func TestRecoverFolderRefuses(t *testing.T) {
 	flipOne(t, filepath.Join(dirs[0], "groups", "01", "wal"))
 	f := newFolder(t, "")
 	if _, err := f.Recover(t.Context(), dirs[0]); !errors.Is(err, disk.ErrDamaged) || !strings.Contains(err.Error(), "group 1: entry") {
-		t.Errorf("of damaged data: %v", err)
+		t.Errorf("of corrupt data: %v", err)
 	}
 	wantIs(t, "refused, it left a folder", errOf(os.Stat(f.Dir)), os.ErrNotExist)
 }

@@ -22,8 +22,8 @@ const (
 	callLeader     = 24
 )
 
-// ask calls a node with a question and decodes its answer, both as JSON. With a nil question the body is empty;
-// with a nil answer the reply is ignored. Commands and indexes are frequent, so they do not use JSON.
+// ask calls a node with a request and decodes its response, both as JSON. With a nil question the body is empty; with a
+// nil answer the response is ignored. Commands and indexes are frequent, so they do not use JSON.
 func (n *Node) ask(ctx context.Context, id string, kind uint8, question, answer any) error {
 	var body []byte
 	var err error
@@ -37,7 +37,7 @@ func (n *Node) ask(ctx context.Context, id string, kind uint8, question, answer 
 		return err
 	}
 	if err := json.Unmarshal(raw, answer); err != nil {
-		return fmt.Errorf("usher: node %q sent an answer that cannot be read: %w", id, err)
+		return fmt.Errorf("usher: node %q sent a malformed response: %w", id, err)
 	}
 	return nil
 }
@@ -48,7 +48,7 @@ func jsonHandler[Q any](h func(ctx context.Context, from string, question Q) (an
 	return func(ctx context.Context, from string, body []byte) ([]byte, error) {
 		var q Q
 		if err := json.Unmarshal(body, &q); err != nil {
-			return nil, fmt.Errorf("usher: node %q sent a question that cannot be read: %w", from, err)
+			return nil, fmt.Errorf("usher: node %q sent a malformed request: %w", from, err)
 		}
 		a, err := h(ctx, from, q)
 		if err != nil || a == nil {
@@ -87,7 +87,7 @@ func (n *Node) AnswerAsLeader(h func(ctx context.Context, group int, question []
 }
 
 // AskLeader asks the leader of a group, which must be another node, for something that only the leader knows. It
-// returns ErrNotLeader if no leader is known or this node leads. Nodes of earlier versions answer with an error.
+// returns ErrNotLeader if no leader is known or this node leads. Nodes of earlier versions return an error.
 func (n *Node) AskLeader(ctx context.Context, group int, question, answer any) error {
 	leader := n.Group(group).Leader()
 	if leader == "" || leader == n.cfg.NodeID {

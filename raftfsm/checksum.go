@@ -20,16 +20,16 @@ const (
 	checksumEvery = time.Minute
 	// checksumVersion is the first cluster version that has OpChecksum.
 	checksumVersion = 2
-	// digestRounds and digestPause: how many times, and how far apart, a replica is asked for its digest while it
-	// has not applied the entry yet or does not answer.
+	// digestRounds and digestPause: how many times, and how far apart, a replica is asked for its digest while it has not
+	// applied the entry yet or does not respond.
 	digestRounds = 8
 	digestPause  = 500 * time.Millisecond
 	// tellRounds is how many times a node tries to tell a replica that it has diverged.
 	tellRounds = 3
 )
 
-// allRead reports whether all nodes can read what cluster version v introduced. Without a cluster that is always
-// so: all replicas are in one process and run the same program.
+// allRead reports whether all nodes can read what cluster version v introduced. Without a cluster that is always so:
+// all replicas are in one process and run the same binary.
 func (n *Node) allRead(v uint32) bool {
 	if n.cfg.Cluster == nil {
 		return true
@@ -57,7 +57,7 @@ func (g *Group) checksums(term *jobs.Runner) {
 			compared = index
 		} else if g.ctx.Err() == nil {
 			g.metrics.checksum(checksumFailed)
-			g.warn("the replicas of a group could not be compared: this node will try again", err)
+			g.warn("could not compare the replicas of a group; retrying", err)
 		}
 	}
 }
@@ -108,8 +108,8 @@ func missing(all []string, answers map[string]machine.Digest) (out []string) {
 	return out
 }
 
-// askDigests asks all other replicas for their digest at an entry. The result leaves out replicas that do not
-// answer or have no digest of that entry.
+// askDigests asks all other replicas for their digest at an entry. The result leaves out replicas that do not respond
+// or have no digest of that entry.
 func (g *Group) askDigests(ctx context.Context, index uint64, all []string) map[string]machine.Digest {
 	var mu sync.Mutex
 	var wg sync.WaitGroup
@@ -157,8 +157,8 @@ func (g *Group) digestOf(ctx context.Context, id string, index uint64) (a digest
 	return a, err
 }
 
-// haltDiverged halts the replicas that the verdict calls wrong. If this replica is one of them it halts first,
-// because its answers may be wrong from here on.
+// haltDiverged halts the replicas that the verdict calls wrong. If this replica is one of them it halts first, because
+// its responses may be wrong from here on.
 func (g *Group) haltDiverged(ctx context.Context, index uint64, v verdict, answers map[string]machine.Digest) error {
 	if len(v.wrong) == 0 {
 		return nil
@@ -223,8 +223,8 @@ type digestAnswer struct {
 type quarantineCall struct {
 	Group    int             `json:"group"`
 	Index    uint64          `json:"index"`
-	Digest   machine.Digest  `json:"digest"`             // the replica's own, as it answered
-	Majority *machine.Digest `json:"majority,omitempty"` // nil: no majority is right
+	Digest   machine.Digest  `json:"digest"`             // the replica's own, as it reported it
+	Majority *machine.Digest `json:"majority,omitempty"` // nil: there is no majority
 }
 
 // handleChecksums starts the comparisons and answers those of other nodes. All groups must be open.

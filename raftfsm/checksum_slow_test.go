@@ -21,7 +21,7 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// newMemberCluster starts a cluster of three founders, and a read replica that joins it.
+// newMemberCluster starts a cluster of three nodes, and a read replica that joins it.
 func newMemberCluster(t *testing.T) *testCluster {
 	t.Helper()
 	c := &testCluster{tb: t, calm: true}

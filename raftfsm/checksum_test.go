@@ -60,7 +60,7 @@ func TestDigestNotesKeepTheNewest(t *testing.T) {
 		t.Errorf("the newest is %+v", d)
 	}
 	if _, ok := n.At(20); ok {
-		t.Error("kept for ever")
+		t.Error("kept forever")
 	}
 	if d, ok := n.At(30); !ok || d != 3 {
 		t.Errorf("at 30: %v, %v", d, ok)
@@ -156,7 +156,7 @@ func TestLeaderComparesByItself(t *testing.T) {
 	if _, err := g.compare(t.Context()); err != nil { // so that the last applied entry is a checksum
 		t.Fatal(err)
 	}
-	eventually(t, "what has not changed is not compared again", func() bool { // retried, because a regular comparison may be under way
+	eventually(t, "what has not changed is not compared again", func() bool { // retried, because a regular comparison may be in flight
 		at, _ := g.fsm.Notes.Newest()
 		return !g.shouldCompare(at.Index)
 	})

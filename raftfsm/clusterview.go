@@ -35,10 +35,10 @@ type NodeView struct {
 	Leads       int // groups
 	Votes       int // groups
 	Since       time.Time
-	// Certificate is the one that the node shows to other nodes. It is absent when the node does not answer, has
-	// none, or runs an older program.
+	// Certificate is the one that the node shows to other nodes. It is absent when the node is unreachable, has none, or
+	// runs an older release.
 	Certificate *health.Certificate
-	// Warnings and Disk are those of NodeStatus; absent when the node does not answer.
+	// Warnings and Disk are those of NodeStatus; absent when the node is unreachable.
 	Warnings []string
 	Disk     *disk.SpaceStatus
 }
@@ -52,7 +52,7 @@ type GroupView struct {
 	Wanted []string // the voters planned by the directory, if they differ; the first should lead
 	Others []string
 	Commit uint64
-	// Lag is how many entries each answering node is behind the commit index.
+	// Lag is how many entries each reachable node is behind the commit index.
 	Lag     map[string]uint64
 	Selling bool
 	Quorum  bool // a majority of the voters follows the leader
@@ -110,7 +110,7 @@ func (n *Node) fixedMembers() (all []*directory.Member) {
 
 func sorted(s []string) []string { return slices.Sorted(slices.Values(s)) }
 
-// askAll returns the status of all nodes that answer, by id.
+// askAll returns the status of all reachable nodes, by id.
 func (n *Node) askAll(ctx context.Context, members []*directory.Member) map[string]*NodeStatus {
 	var mu sync.Mutex
 	var wg sync.WaitGroup

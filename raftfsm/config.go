@@ -16,7 +16,7 @@ import (
 
 // Config configures a Node.
 type Config struct {
-	// Dir is the node's data folder.
+	// Dir is the node's data directory.
 	Dir string
 	// InMemory keeps everything in memory, in place of Dir: when the node closes, all is lost. It is for tests, also those
 	// in a bubble of testing/synctest, and only for a node that is alone.
@@ -36,7 +36,7 @@ type Config struct {
 	// Cluster, if not nil, makes the node part of a cluster whose nodes may change. Its port replaces Listener and
 	// Resolve.
 	Cluster *ClusterConfig
-	// MustExist says that the folder was in use before, so a group that is missing in it was lost.
+	// MustExist says that the directory was in use before, so a group that is missing in it was lost.
 	MustExist bool
 	// Listener accepts the connections of the other nodes; nil when there are none. The node closes it.
 	Listener net.Listener
@@ -75,15 +75,15 @@ type Config struct {
 	// CommitLimit is how long a leader may fail to commit anything before it hands over its leadership. After half
 	// that time again the node stops. 0 means 20 s.
 	CommitLimit time.Duration
-	// DiskReserve is how many bytes should be free for the data folder. A node with less warns, and leads no group
-	// that another node can lead. 0 means 512 MiB, or a tenth of the file system if that is less. Negative means
-	// that nothing happens before a write fails.
+	// DiskReserve is how many bytes should be free for the data directory. A node with less warns, and leads no group that
+	// another node can lead. 0 means 512 MiB, or a tenth of the file system if that is less. Negative means that nothing
+	// happens before a write fails.
 	DiskReserve int64
-	// ArchiveAfter is how long after the end of its sale an event stays in memory. Then it is read from disk when somebody asks for
-	// it. 0 means 30 days, negative means for ever.
+	// ArchiveAfter is how long after the end of its sale an event stays in memory. Then it is read from disk when somebody
+	// asks for it. 0 means 30 days, negative means forever.
 	ArchiveAfter time.Duration
-	// spreadAfter is how long all nodes must have been up before the planner spreads the leads evenly.
-	// 0 means 30 s; tests set less.
+	// spreadAfter is how long all nodes must have been up before the planner spreads leadership evenly. 0 means 30 s;
+	// tests set less.
 	spreadAfter time.Duration
 	// fileSystem lets tests set the free space; nil asks the real file system.
 	fileSystem func(folder string) (disk.FileSystem, error)
@@ -92,15 +92,15 @@ type Config struct {
 func (c *Config) fill() error {
 	switch {
 	case c.InMemory && (c.Dir != "" || c.Cluster != nil || len(c.Voters) != 1):
-		return fmt.Errorf("usher: a node in memory has no data folder, and no other nodes")
+		return fmt.Errorf("usher: an in-memory node cannot have a data directory or peers")
 	case c.Dir == "" && !c.InMemory:
-		return fmt.Errorf("usher: no data folder given")
+		return fmt.Errorf("usher: a data directory is required")
 	case c.Cluster != nil && c.Cluster.Port == nil:
 		return fmt.Errorf("usher: a node of a cluster needs a port for its peers")
 	case c.NodeID == "" || len(c.Voters) == 0 && c.Cluster == nil:
 		return fmt.Errorf("usher: a node needs an id and voters: the id is %q, the voters are %q", c.NodeID, c.Voters)
 	case c.Groups < 1 || c.Groups > 64:
-		return fmt.Errorf("usher: %d shard groups: 1 to 64 are possible", c.Groups)
+		return fmt.Errorf("usher: %d shard groups: the number must be from 1 to 64", c.Groups)
 	case len(c.Voters) > 1 && (c.Listener == nil || c.Resolve == nil):
 		return fmt.Errorf("usher: %d voters need a listener and a resolver", len(c.Voters))
 	}
@@ -109,7 +109,7 @@ func (c *Config) fill() error {
 	}
 	if c.InMemory {
 		c.DiskReserve = -1
-		c.Heartbeat = cmp.Or(c.Heartbeat, 10*time.Second) // Stand elects it at once, and nobody can take the lead
+		c.Heartbeat = cmp.Or(c.Heartbeat, 10*time.Second) // Stand elects it at once, and no other node can take over
 		c.fileSystem = func(string) (disk.FileSystem, error) { return disk.FileSystem{}, nil }
 	}
 	if c.Logger == nil {

@@ -17,7 +17,7 @@ const (
 	checksumAlone    = "alone"     // no other replica has a digest to compare with
 	checksumDiverged = "diverged"  // a majority of the voters agrees, other replicas differ
 	checksumSplit    = "split"     // voters differ, and none of their digests has a majority
-	checksumUnclear  = "undecided" // only non-voters differ, and too few voters answered for a majority
+	checksumUnclear  = "undecided" // only non-voters differ, and too few voters responded for a majority
 	checksumFailed   = "failed"
 )
 
@@ -30,9 +30,9 @@ type verdict struct {
 	wrong  []string       // ids of the replicas that must halt, sorted
 }
 
-// judge compares the digests of replicas at one entry. The right digest is the one that a majority of all voters
-// has, counting voters that did not answer, because only a majority decides what is committed. When voters differ
-// and there is no such majority, all replicas that answered must halt.
+// judge compares the digests of replicas at one entry. The correct digest is the one that a majority of all voters has,
+// counting voters that did not respond, because only a majority decides what is committed. When voters differ and there
+// is no such majority, all replicas that responded must halt.
 func judge(voters []string, answers map[string]machine.Digest) verdict {
 	everyone := slices.Sorted(maps.Keys(answers))
 	votes := make(map[machine.Digest]int)
@@ -67,7 +67,7 @@ func allEqual(answers map[string]machine.Digest) bool {
 	return len(seen) == 1
 }
 
-// divergedError returns the error that a diverged replica answers from then on.
+// divergedError returns the error that a diverged replica returns from then on.
 func divergedError(index uint64, own machine.Digest, majority *machine.Digest) error {
 	if majority == nil {
 		return fmt.Errorf("%w: %w: at entry %d this replica has digest %s, and no majority agrees on one", outcome.ErrHalted, outcome.ErrDiverged, index, own)
@@ -75,8 +75,8 @@ func divergedError(index uint64, own machine.Digest, majority *machine.Digest) e
 	return fmt.Errorf("%w: %w: at entry %d this replica has digest %s, the majority has %s", outcome.ErrHalted, outcome.ErrDiverged, index, own, *majority)
 }
 
-// halt stops this replica from answering clients and other replicas, at once. The node itself goes on. It returns
-// false if the replica had already halted.
+// halt stops this replica from serving clients and other replicas, at once. The node itself goes on. It returns false
+// if the replica had already halted.
 func (g *Group) halt(err error) bool {
 	if !g.fsm.HaltQuietly(err) {
 		return false
@@ -86,8 +86,8 @@ func (g *Group) halt(err error) bool {
 	return true
 }
 
-// quarantine follows halt. If a majority has another digest, it marks the node's folder, so that the node cannot
-// start on it again, and stops the node. Without a majority, a node of a cluster goes on with its other groups,
+// quarantine follows halt. If a majority has another digest, it marks the node's data directory, so that the node
+// cannot start on it again, and stops the node. Without a majority, a node of a cluster goes on with its other groups,
 // and a node with a fixed list of voters stops.
 func (g *Group) quarantine(index uint64, own machine.Digest, majority *machine.Digest) error {
 	end := g.fsm.HaltedErr()
@@ -101,7 +101,7 @@ func (g *Group) quarantine(index uint64, own machine.Digest, majority *machine.D
 		NodeID: g.node.cfg.NodeID, Group: g.no, Index: index, Digest: own, Majority: *majority, Time: g.node.cfg.Clock.Wall().UTC(),
 	}.Write(g.node.cfg.Dir)
 	if err != nil {
-		err = fmt.Errorf("group %d: the data folder could not be marked as wrong: %w", g.no, err)
+		err = fmt.Errorf("group %d: could not quarantine the data directory: %w", g.no, err)
 	}
 	g.fail(errors.Join(end, err))
 	return err

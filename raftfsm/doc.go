@@ -3,7 +3,7 @@
 //
 // # Where to find what
 //
-//	disk       a data folder: its lock, files that outlast a power loss, its free space
+//	disk       a data directory: its lock, files that outlast a power loss, its free space
 //	store      a group's log, its term and vote, and its snapshots
 //	clock      a group's time, which goes on across restarts
 //	jobs       background work: leader-only, timed by the clock, drained by tests
@@ -12,14 +12,14 @@
 //	command    every command: its number, limits and encoding, and how it is applied
 //	directory  the state of group 0: charts, which event is in which group, the nodes
 //	machine    the state machine of each kind of group, and its adapter to raft
-//	archive    a file for the events that have left memory
+//	archive    a file for the events that were evicted from memory
 //	outcome    whether a failed write was applied, and errors sent between nodes
 //	propose    many callers, one log entry; claims that are refused without the log
 //	forward    commands forwarded to the leader, in one hop
-//	inspect    reads and checks data folders offline
-//	backup     a file with all groups at one moment, and data folders made from it
+//	inspect    reads and checks data directories offline
+//	backup     a file with all groups at one moment, and data directories made from it
 //	assembly   how nodes find each other, and found or join a cluster
-//	health     whether the other nodes answer, and when their certificates end
+//	health     whether the other nodes are reachable, and when their certificates end
 //	logging    writes raft's log lines to slog
 //	peer       connections and calls between nodes; peertls has the certificates
 //	placement  which nodes vote in a group, and which one leads it

@@ -17,7 +17,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// tally records the answers to claims of single seats.
+// tally records the responses to claims of single seats.
 type tally struct {
 	mu      sync.Mutex
 	granted map[uint32]uint32 // seat → hold number
@@ -216,7 +216,7 @@ func TestReadyShowsWhatWasDecidedBefore(t *testing.T) {
 }
 
 // TestStuckLeaderEndsItsNode: if a leader's state machine hangs and no other node can lead, the node stops, and
-// the waiting caller gets an answer.
+// the waiting caller gets a response.
 func TestStuckLeaderEndsItsNode(t *testing.T) {
 	t.Parallel()
 	c := newTestCluster(t, 1, 1, func(cfg *Config) { cfg.CommitLimit = 3 * time.Second }) // longer than a slow write to the disk

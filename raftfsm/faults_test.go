@@ -17,7 +17,7 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// TestReplicaHalts: an entry that cannot be applied stops the replica for good. After it, reads, waits for the
+// TestReplicaHalts: an entry that cannot be applied stops the replica permanently. After it, reads, waits for the
 // entry, proposals and snapshots fail, and the node reports the cause.
 func TestReplicaHalts(t *testing.T) {
 	t.Parallel()
@@ -67,7 +67,7 @@ func reseal(e []byte, version byte) []byte {
 	return wire.PutU32(out, crc32.Checksum(out, crc32.MakeTable(crc32.Castagnoli)))
 }
 
-// TestFailedNodeTellsItsCallers: if a node fails while raft hangs, its callers get their answers at once. For
+// TestFailedNodeTellsItsCallers: if a node fails while raft hangs, its callers get their responses at once. For
 // claims in the log the outcome is unknown; later ones were not applied.
 func TestFailedNodeTellsItsCallers(t *testing.T) {
 	t.Parallel()

@@ -49,14 +49,14 @@ func (n *Node) ProposeMany(ctx context.Context, group int, b *propose.Batch) {
 	n.forwards.ProposeMany(leader, group, b, forward.Deadline(ctx))
 }
 
-// Floor returns the highest index of a group's log that came with an answer of another node. Local state below
-// that index may be older than what this node's callers have already been told.
+// Floor returns the highest index of a group's log that came with a response from another node. Local state below that
+// index may be older than what this node's callers have already been told.
 func (n *Node) Floor(group int) uint64 { return n.forwards.Floor(group) }
 
 // ReadIndex returns an index of a group's log. A replica that has applied it shows everything that any replica has
 // shown before the call. With linearizable the leader also proves that it still leads; without, a leader deposed a
-// moment ago may answer. Errors wrap ErrNotLeader when no leader is known or it has changed, and ErrNoQuorum when
-// it cannot be reached.
+// moment ago may respond. Errors wrap ErrNotLeader when no leader is known or it has changed, and ErrNoQuorum when it
+// cannot be reached.
 func (n *Node) ReadIndex(ctx context.Context, group int, linearizable bool) (uint64, error) {
 	g := n.Group(group)
 	if g.IsLeader() {
@@ -98,8 +98,8 @@ func (g *Group) lastCommitted() uint64 {
 	return max(next, g.Applied())
 }
 
-// appliedInOwnTerm reports whether the leader has applied a command of its own term, and so everything committed
-// in earlier terms. A newly elected leader may be behind what its predecessor answered. The entry that raft itself
+// appliedInOwnTerm reports whether the leader has applied a command of its own term, and so everything committed in
+// earlier terms. A newly elected leader may be behind what its predecessor acknowledged. The entry that raft itself
 // adds at an election does not reach the state machine and does not count.
 func (g *Group) appliedInOwnTerm() bool { return g.fsm.AppliedTerm() == g.Term() }
 
@@ -145,7 +145,7 @@ func (n *Node) localLeader(group int) (*Group, error) {
 	return g, nil
 }
 
-// serveForward proposes all commands of a batch together and answers when all are decided.
+// serveForward proposes all commands of a batch together and responds when all are decided.
 func (n *Node) serveForward(ctx context.Context, _ string, body []byte) ([]byte, error) {
 	came := time.Now()
 	b, err := forward.ReadBatch(body)

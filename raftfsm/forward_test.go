@@ -177,7 +177,7 @@ func TestForwardCallersLeave(t *testing.T) {
 	t.Logf("%d granted, %d unknown, %d not applied", granted.Load(), unknown.Load(), not.Load())
 }
 
-// TestForwardLost: if the leader applies a forwarded command but its answer is lost, the caller gets an unknown
+// TestForwardLost: if the leader applies a forwarded command but its response is lost, the caller gets an unknown
 // outcome.
 func TestForwardLost(t *testing.T) {
 	t.Parallel()

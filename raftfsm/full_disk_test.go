@@ -67,7 +67,7 @@ func TestFullDisk(t *testing.T) {
 }
 
 // TestFullDiskOfLeader: a leader has sent a claim to the others when its own disk turns out to be full. Its callers get
-// an answer, the node closes, and the others have every acknowledged hold.
+// a response, the node closes, and the others have every acknowledged hold.
 func TestFullDiskOfLeader(t *testing.T) {
 	t.Parallel()
 	if !disktest.RunWithOwnMounts(t) {

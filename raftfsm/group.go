@@ -305,7 +305,7 @@ func (g *Group) warn(what string, err error) {
 // timeNotWritten is called every second while time.json cannot be written.
 func (g *Group) timeNotWritten(err error) {
 	if !g.node.disk.NoteWrite(fmt.Sprintf("the time of group %d", g.no), err, timeFailureStays) {
-		g.warn("a group's time could not be written to the data folder: after a crash its holds may last longer", err)
+		g.warn("could not write a group's time to the data directory: after a crash its holds may last longer", err)
 	}
 }
 
@@ -321,9 +321,9 @@ func (g *Group) unlessDiskFull(err error) error {
 // fail stops the node, because this replica cannot go on.
 func (g *Group) fail(err error) { g.node.fail(fmt.Errorf("group %d: %w", g.no, err)) }
 
-// fence stops everything that this replica sends, answers or reads, and then the node. The stores call it on
-// raft's own goroutine when stored data is damaged or cannot be written: from then on nothing from this replica
-// can be trusted. It must not read the log.
+// fence stops everything that this replica sends, serves or reads, and then the node. The stores call it on raft's own
+// goroutine when stored data is corrupt or cannot be written: from then on nothing from this replica can be trusted. It
+// must not read the log.
 func (g *Group) fence(err error) {
 	if g.fsm != nil {
 		g.fsm.Halt(fmt.Errorf("%w: %w: %w", outcome.ErrHalted, disk.ErrDamaged, err))
@@ -368,7 +368,7 @@ func (g *Group) ProposeMany(b *propose.Batch) {
 // ProposeHolds proposes holds, see propose.Proposer.ProposeHolds.
 func (g *Group) ProposeHolds(h *propose.Holds) bool { return g.proposer.ProposeHolds(h) }
 
-// FailHolds answers a batch of requests that were proposed as Holds, with the error of these.
+// FailHolds fails a batch of requests that were proposed as Holds, with the error of these.
 func (g *Group) FailHolds(b *propose.Batch, err error) {
 	b.Failed = g.node.cfg.Metrics.forwards.CountUnknown
 	b.Fail(b.Requests, err)
@@ -401,8 +401,8 @@ func (g *Group) ViewDirectory(f func(*directory.Directory)) error {
 // Now returns the group's time in unix milliseconds, as this replica knows it.
 func (g *Group) Now() int64 { return g.clock.Now() }
 
-// Applied returns the index of the last command in the state that View shows. It never decreases. Of several
-// replicas, the one with the highest index has every write that any of them has answered.
+// Applied returns the index of the last command in the state that View shows. It never decreases. Of several replicas,
+// the one with the highest index has every write that any of them has acknowledged.
 func (g *Group) Applied() uint64 { return g.fsm.Applied() }
 
 // Term returns the group's term, as this replica knows it.

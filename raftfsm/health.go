@@ -58,7 +58,7 @@ func (n *Node) watchNodes() {
 	}
 }
 
-// askHealth asks all nodes of the cluster in parallel. The answer for this node needs no call.
+// askHealth asks all nodes of the cluster in parallel. This node needs no call.
 func (n *Node) askHealth(ctx context.Context) map[string]health.Answer {
 	ctx, cancel := context.WithTimeout(ctx, healthWait)
 	defer cancel()
@@ -75,7 +75,7 @@ func (n *Node) askHealth(ctx context.Context) map[string]health.Answer {
 			var a health.Answer
 			a.Err = n.ask(ctx, m.NodeID, callHealth, nil, &a.Report)
 			if errors.Is(a.Err, peer.ErrUnknownCall) || errors.Is(a.Err, outcome.ErrOverload) {
-				a.Err = nil // it is there, but busy or an older program
+				a.Err = nil // it is there, but busy or an older release
 			}
 			mu.Lock()
 			defer mu.Unlock()

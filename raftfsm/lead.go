@@ -44,9 +44,8 @@ func (n *Node) answerTransfer(_ context.Context, _ string, t transferCall) (any,
 	return nil, g.transfer(t.To)
 }
 
-// transfer hands this replica's leadership to node to, or with "" to the most up-to-date one. It suspends the
-// evidence of leadership first: in a transfer, the new leader and its voters do not wait for the timeout on which
-// that evidence relies.
+// transfer hands this replica's leadership to node to, or with "" to the most up-to-date one. It suspends the leader
+// lease first: in a transfer, the new leader and its voters do not wait for the timeout on which the lease relies.
 func (g *Group) transfer(to string) error {
 	if !g.IsLeader() {
 		return fmt.Errorf("group %d: %w", g.no, outcome.ErrNotLeader)

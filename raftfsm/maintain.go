@@ -130,8 +130,8 @@ const (
 )
 
 // watchCommits runs the watchdog for a leader that commits nothing. The watchdog first tries to hand over the
-// leadership. That call into raft may hang for ever, so it has a goroutine of its own, for which nothing waits,
-// not even close.
+// leadership. That call into raft may hang forever, so it has a goroutine of its own, for which nothing waits, not even
+// close.
 func (g *Group) watchCommits() {
 	limit := g.node.cfg.CommitLimit
 	w := propose.Watchdog{Limit: limit, Step: limit / commitChecks}
@@ -148,7 +148,7 @@ func (g *Group) watchCommits() {
 				}
 			}()
 		case propose.EndNode:
-			err := fmt.Errorf("usher: this node leads but has committed nothing for %v, and could not transfer its leadership: start the node again", w.Stuck)
+			err := fmt.Errorf("usher: this node leads but has committed nothing for %v, and could not transfer its leadership: restart the node", w.Stuck)
 			g.fail(err)
 			g.proposer.Fail(err) // for the other groups maintain does this, but here it may hang too
 			return

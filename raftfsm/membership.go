@@ -21,17 +21,17 @@ import (
 // can read the next one. Until then no node writes what that version introduces.
 var ClusterVersion = max(opcode.Newest(), FloorsVersion)
 
-// The cluster versions that introduced something that earlier programs cannot read. Version 1 has everything up to
+// The cluster versions that introduced something that earlier releases cannot read. Version 1 has everything up to
 // holds over several groups, version 2 membership and checksums.
 const (
 	RoomsVersion       = 3 // waiting rooms
 	CheckoutsVersion   = 4 // checkouts, and the feed of bookings
-	AsideVersion       = 5 // feed changes that a subscriber refused are set aside (shard's snapshotVersion 5)
+	AsideVersion       = 5 // feed changes that a subscriber refused are dead-lettered (shard's snapshotVersion 5)
 	ReplacementVersion = 5 // all nodes accept the certificate of usher-0 for usher-0.2, which replaces it
 	LongHoldersVersion = 5 // holders of more than 128 bytes
 	SaleEndsVersion    = 6 // sales that end (shard's snapshotVersion 6 and 7)
 	KeysVersion        = 7 // callers' keys, and what operators did
-	InvitationsVersion = 7 // waiting rooms for invited people only
+	InvitationsVersion = 7 // invitation-only waiting rooms
 	BoxOfficeVersion   = 8 // what package boxoffice does, and events with channels
 	FloorsVersion      = 9 // charts with floors or views
 )
@@ -40,7 +40,7 @@ const (
 type ClusterConfig struct {
 	// Port must be open; the node closes it.
 	Port *assembly.Port
-	// Joined describes the cluster, as returned by Assemble or stored in the node's folder.
+	// Joined describes the cluster, as returned by Assemble or stored in the node's data directory.
 	Joined assembly.Joined
 	// Join lists addresses at which nodes may be found after their own addresses have changed.
 	Join []string
@@ -49,8 +49,8 @@ type ClusterConfig struct {
 	// Selling reports whether an event of a group is on sale now: such groups are not moved. It is called about
 	// every second.
 	Selling func(group int) bool
-	// OnSuspend, if not nil, is called when Ready begins to fail because another cluster takes precedence. From
-	// then on nothing may be answered from memory.
+	// OnSuspend, if not nil, is called when Ready begins to fail because another cluster takes precedence. From then on
+	// nothing may be served from memory.
 	OnSuspend func()
 }
 
@@ -75,8 +75,7 @@ func (n *Node) startMembership() {
 	n.jobs.WhileLeading(n.Group(0).Leadership(), func(term *jobs.Runner) { term.Go(func() { n.plan(term) }) })
 }
 
-// allow refuses connections of removed nodes, and of nodes whose data folder is not the one registered for their
-// id.
+// allow refuses connections of removed nodes, and of nodes whose data directory is not the one registered for their id.
 func (n *Node) allow(node string, incarnation [16]byte) error {
 	var m *directory.Member
 	if err := n.Group(0).ViewDirectory(func(d *directory.Directory) { m = d.Member(node) }); err != nil || m == nil {
@@ -103,9 +102,8 @@ func (n *Node) putMember(ctx context.Context, m directory.Member) error {
 	return n.ProposeDirectory(ctx, &directory.PutMember{Member: m})
 }
 
-// ProposeDirectory runs a command about nodes in group 0, on whichever node leads it. It retries during elections
-// until ctx ends. The command may be applied more than once, so it must be repeatable, as all commands about nodes
-// are.
+// ProposeDirectory runs a command about nodes in group 0, on whichever node leads it. It retries during elections until
+// ctx ends. The command may be applied more than once, so it must be idempotent, as all commands about nodes are.
 func (n *Node) ProposeDirectory(ctx context.Context, c command.Command) error {
 	for {
 		r := propose.NewRequest()
@@ -133,8 +131,8 @@ func (n *Node) certificateEnd() (time.Time, bool) {
 	return n.port.CertificateEnd()
 }
 
-// register keeps this node's entry in the directory up to date. It stops the node if the cluster has removed it,
-// has another folder under its id, or needs a newer program.
+// register keeps this node's entry in the directory up to date. It stops the node if the cluster has removed it, has
+// another data directory under its id, or needs a newer release.
 func (n *Node) register() {
 	ctx := n.life
 	for clock.Sleep(ctx, n.registerPause()) {
@@ -151,7 +149,7 @@ func (n *Node) register() {
 	}
 }
 
-// registerPause returns the pause before the next check; it is short until the node is in the directory.
+// registerPause returns the interval before the next check; it is short until the node is in the directory.
 func (n *Node) registerPause() time.Duration {
 	var known bool
 	err := n.Group(0).ViewDirectory(func(d *directory.Directory) { known = d.Member(n.cfg.NodeID) != nil })
@@ -174,7 +172,7 @@ func (n *Node) registerOnce(ctx context.Context) error {
 		return err
 	}
 	if version > ClusterVersion {
-		return fmt.Errorf("%w: the cluster is at version %d, this program reads up to version %d: start a newer program", directory.ErrOldProgram, version, ClusterVersion)
+		return fmt.Errorf("%w: the cluster is at version %d, but this binary supports only up to version %d: upgrade it", directory.ErrOldProgram, version, ClusterVersion)
 	}
 	j := &n.cfg.Cluster.Joined
 	switch {
@@ -198,8 +196,8 @@ func (n *Node) registerOnce(ctx context.Context) error {
 	return n.putMember(ctx, self)
 }
 
-// resolve returns the address of a node: where it last answered, else the directory's, else the one from the
-// founding of the cluster.
+// resolve returns the address of a node: where it last responded, else the directory's, else the one from the bootstrap
+// of the cluster.
 func (n *Node) resolve(id string) (string, error) {
 	if addr, ok := n.port.LastAddr(id); ok {
 		return addr, nil

@@ -16,7 +16,7 @@ type Metrics struct {
 	commit, store, size, snapshots               *prometheus.HistogramVec
 	leader, snapshotBytes                        *prometheus.GaugeVec
 	forwards                                     *forward.Metrics
-	replicas                                     *replicaFigures
+	replicas                                     *replicaCollector
 }
 
 // NewMetrics registers the metrics with reg. With nil they are not registered anywhere.

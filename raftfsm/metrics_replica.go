@@ -12,53 +12,53 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// replicaFigures collects metrics that are read from the replicas on each scrape, by group. If a process has
+// replicaCollector collects metrics that are read from the replicas on each scrape, by group. If a process has
 // several replicas of a group, it reports the largest lag, the newest term, and the leader's count of voters.
-type replicaFigures struct {
+type replicaCollector struct {
 	lag, term, voters, votersWanted, halted, checkouts *prometheus.Desc
 	certificate, certificates                          *prometheus.Desc // of this node; of all nodes
-	free, total, reserve, short                        *prometheus.Desc // of the data folder
-	rooms                                              roomFigures
+	free, total, reserve, short                        *prometheus.Desc // of the data directory
+	rooms                                              roomMetrics
 
 	mu     sync.Mutex
 	groups []*Group // the open ones
 }
 
-func newReplicaFigures() *replicaFigures {
+func newReplicaFigures() *replicaCollector {
 	desc := func(name, help string, labels ...string) *prometheus.Desc {
 		return prometheus.NewDesc(prometheus.BuildFQName("usher", "", name), help, labels, nil)
 	}
-	return &replicaFigures{
+	return &replicaCollector{
 		lag:          desc("group_apply_lag_entries", "Committed entries that this replica has not applied yet.", "group"),
 		term:         desc("group_term", "The group's term.", "group"),
 		voters:       desc("group_voters", "Nodes that vote in the group. Only its leader reports them.", "group"),
 		votersWanted: desc("group_voters_wanted", "Nodes that should vote in the group. Only its leader reports them.", "group"),
-		halted:       desc("group_halted", "1 once a replica of this process has stopped for good.", "group"),
+		halted:       desc("group_halted", "1 once a replica of this process has stopped permanently.", "group"),
 		certificate:  desc("peer_certificate_end_seconds", "Unix time at which this node's certificate for other nodes, or its CA, expires."),
 		certificates: desc("node_certificate_end_seconds", "Unix time at which a node's certificate for other nodes, or its CA, expires, as the node itself reports.", "node"),
 		checkouts:    desc("checkouts_open", "Checkouts about which the payment provider must still be asked. Only the group's leader reports them.", "group"),
-		free:         desc("data_free_bytes", "Free bytes in the data folder's file system."),
-		total:        desc("data_total_bytes", "Size of the data folder's file system."),
-		reserve:      desc("data_reserve_bytes", "Bytes that should stay free in the data folder's file system. 0 means that no reserve is wanted."),
-		short:        desc("data_short", "1 while the data folder has less free space than the reserve, or writes to it fail because the disk is full."),
+		free:         desc("data_free_bytes", "Free bytes in the data directory's file system."),
+		total:        desc("data_total_bytes", "Size of the data directory's file system."),
+		reserve:      desc("data_reserve_bytes", "Bytes that should stay free in the data directory's file system. 0 means that no reserve is wanted."),
+		short:        desc("data_short", "1 while the data directory has less free space than the reserve, or writes to it fail because the disk is full."),
 		rooms:        newRoomFigures(),
 	}
 }
 
-func (f *replicaFigures) add(g *Group) {
+func (f *replicaCollector) add(g *Group) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.groups = append(f.groups, g)
 }
 
-func (f *replicaFigures) remove(g *Group) {
+func (f *replicaCollector) remove(g *Group) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.groups = slices.DeleteFunc(f.groups, func(x *Group) bool { return x == g })
 }
 
 // Describe implements prometheus.Collector.
-func (f *replicaFigures) Describe(out chan<- *prometheus.Desc) {
+func (f *replicaCollector) Describe(out chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{f.lag, f.term, f.voters, f.votersWanted, f.halted, f.certificate, f.certificates, f.checkouts, f.free, f.total, f.reserve, f.short} {
 		out <- d
 	}
@@ -74,7 +74,7 @@ type seenReplicas struct {
 }
 
 // Collect implements prometheus.Collector. It reads nothing that could wait for a disk.
-func (f *replicaFigures) Collect(out chan<- prometheus.Metric) {
+func (f *replicaCollector) Collect(out chan<- prometheus.Metric) {
 	f.mu.Lock()
 	groups := slices.Clone(f.groups)
 	f.mu.Unlock()
@@ -144,15 +144,15 @@ func (n *Node) votersWanted() int {
 	return n.cfg.Cluster.Joined.Voters
 }
 
-// roomFigures are the metrics of the waiting rooms in the groups that this process leads. A group without rooms
+// roomMetrics are the metrics of the waiting rooms in the groups that this process leads. A group without rooms
 // has none.
-type roomFigures struct{ tickets, waiting, active, minute *prometheus.Desc }
+type roomMetrics struct{ tickets, waiting, active, minute *prometheus.Desc }
 
-func newRoomFigures() roomFigures {
+func newRoomFigures() roomMetrics {
 	desc := func(name, help string, labels ...string) *prometheus.Desc {
 		return prometheus.NewDesc(prometheus.BuildFQName("usher", "queue", name), help, append([]string{"group"}, labels...), nil)
 	}
-	return roomFigures{
+	return roomMetrics{
 		tickets: desc("tickets_total", "Queue tickets that the group's waiting rooms have issued."),
 		waiting: desc("waiting", "People who wait for admission, by place: in the lobby before the draw, or in line.", "where"),
 		active:  desc("active", "Admissions that count against max_active, by state: not used yet, or in session.", "state"),
@@ -160,13 +160,13 @@ func newRoomFigures() roomFigures {
 	}
 }
 
-func (f *roomFigures) describe(out chan<- *prometheus.Desc) {
+func (f *roomMetrics) describe(out chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{f.tickets, f.waiting, f.active, f.minute} {
 		out <- d
 	}
 }
 
-func (f *roomFigures) collect(out chan<- prometheus.Metric, group string, t *machine.RoomTotals) {
+func (f *roomMetrics) collect(out chan<- prometheus.Metric, group string, t *machine.RoomTotals) {
 	if t.Rooms == 0 {
 		return
 	}

@@ -56,8 +56,8 @@ type Node struct {
 	closed  sync.Once
 }
 
-// OpenNode opens the data folder, or creates it, and starts all groups. It returns before they are ready: see
-// Ready. An error names the group and, for damaged data, the place.
+// OpenNode opens the data directory, or creates it, and starts all groups. It returns before they are ready: see Ready.
+// An error names the group and, for corrupt data, the place.
 func OpenNode(cfg Config) (*Node, error) {
 	n := &Node{cfg: cfg, lock: cfg.Lock, started: time.Now(), done: make(chan struct{})}
 	n.life, n.endLife = context.WithCancel(context.Background())
@@ -84,7 +84,7 @@ func OpenNode(cfg Config) (*Node, error) {
 	return n, nil
 }
 
-// newSpace returns the watcher of the data folder's free space. Nodes with SameProcess share a disk, so only the
+// newSpace returns the watcher of the data directory's free space. Nodes with SameProcess share a disk, so only the
 // first of them logs its state.
 func (n *Node) newSpace() *disk.Space {
 	log := n.cfg.Logger
@@ -105,8 +105,8 @@ func (n *Node) openPort() {
 	n.calls = peer.NewCalls(n.mux, outcome.WireErrors{}, n.cfg.Logger)
 }
 
-// prepare checks the configuration, locks the data folder, and refuses a folder that is quarantined or
-// incompletely restored. Nothing is written before these checks pass.
+// prepare checks the configuration, locks the data directory, and refuses one that is quarantined or incompletely
+// restored. Nothing is written before these checks pass.
 func (n *Node) prepare() (err error) {
 	if err := n.cfg.fill(); err != nil {
 		return err
@@ -242,7 +242,7 @@ func (n *Node) Err() error {
 	return n.err
 }
 
-// Close stops every group and releases the data folder.
+// Close stops every group and releases the data directory.
 func (n *Node) Close() error {
 	var errs []error
 	n.closed.Do(func() {

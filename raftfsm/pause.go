@@ -117,7 +117,7 @@ type pauseCall struct {
 	Term  uint64 // for mark, held, resume: the term of the pause
 }
 
-// pauseReply is the leader's answer to a pauseCall.
+// pauseReply is the leader's response to a pauseCall.
 type pauseReply struct {
 	Term  uint64
 	Index uint64 // for mark: an entry after everything that was committed before the pause

@@ -100,7 +100,7 @@ func TestPauseEndsBeforeItBegan(t *testing.T) {
 		defer close(claimed)
 		c.do(1, seatOf(ev, 1))
 	}()
-	eventually(t, "a claim under way", func() bool { return g.proposer.Progress().InFlight > 0 })
+	eventually(t, "a claim in flight", func() bool { return g.proposer.Progress().InFlight > 0 })
 	wantIs(t, "told", errOf(g.Pause(t.Context(), time.Millisecond)), outcome.ErrPauseEnded)
 	resume()
 	<-claimed

@@ -14,19 +14,19 @@ import (
 
 const (
 	planEvery = time.Second
-	// spreadAfter is how long all nodes must have been up and ready before the planner spreads the leads evenly,
-	// so that nothing is moved during a rolling restart.
+	// spreadAfter is how long all nodes must have been up and ready before the planner spreads leadership evenly, so that
+	// nothing is moved during a rolling restart.
 	spreadAfter = 30 * time.Second
-	// leadRetry is how long the planner leaves a group alone after its lead could not be moved.
+	// leadRetry is how long the planner leaves a group alone after its leadership could not be moved.
 	leadRetry = 15 * time.Second
 )
 
 // planner is the planning state of the node that leads the directory.
 type planner struct {
 	*Node
-	lastAnswered map[string]time.Time // when each node last answered
+	lastAnswered map[string]time.Time // when each node last responded
 	up           map[string]uptime
-	moveFailed   map[int]time.Time // by group: when its lead could not be moved
+	moveFailed   map[int]time.Time // by group: when its leadership could not be moved
 }
 
 // plan is the job of the directory's leader. It asks all nodes for their status, and changes which nodes vote and lead,
@@ -37,7 +37,7 @@ func (n *Node) plan(term *jobs.Runner) {
 	p := &planner{Node: n, lastAnswered: map[string]time.Time{}, up: map[string]uptime{}, moveFailed: map[int]time.Time{}}
 	for term.Sleep(term.Context(), planEvery) {
 		if err := p.planOnce(n.life); err != nil && n.life.Err() == nil && !errors.Is(err, outcome.ErrNotLeader) {
-			n.cfg.Logger.Warn("usher: the voters and leaders of the groups could not be planned: this node will try again", "err", err)
+			n.cfg.Logger.Warn("usher: could not plan the voters and leaders of the groups; retrying", "err", err)
 		}
 	}
 }
@@ -50,7 +50,7 @@ type view struct {
 	votersPerGroup int
 	version        uint32
 	events         int
-	statuses       map[string]*NodeStatus // by id, of the nodes that answered
+	statuses       map[string]*NodeStatus // by id, of the nodes that responded
 }
 
 func (n *Node) viewCluster(ctx context.Context) (*view, error) {

@@ -22,8 +22,8 @@ import (
 
 const (
 	probeEvery = 3 * time.Second
-	// probeSoon is the pause between the first soonRounds rounds, so that nodes that start together find each
-	// other quickly.
+	// probeSoon is the interval between the first soonRounds rounds, so that nodes that start together find each other
+	// quickly.
 	probeSoon  = time.Second
 	soonRounds = 10
 	checkSoon  = 50 * time.Millisecond // how often a starting node checks whether its groups are ready
@@ -33,13 +33,13 @@ const (
 // node's.
 var ErrOtherCluster = errors.New("usher: the addresses lead to another cluster")
 
-// OtherClusterError says why a node is suspended: it answers no requests until an operator has decided. It matches
+// OtherClusterError says why a node is suspended: it serves no requests until an operator has decided. It matches
 // ErrOtherCluster and, because the node is not ready, ErrStarting.
 type OtherClusterError struct {
 	Cluster directory.ID128 `json:"cluster"` // this node's
 	Other   directory.ID128 `json:"other"`   // the one that takes precedence
 	NodeID  string          `json:"node_id"` // a node of the other cluster
-	Addr    string          `json:"addr"`    // the address at which it answered
+	Addr    string          `json:"addr"`    // the address at which it responded
 	Empty   bool            `json:"empty"`   // this node's cluster has neither charts nor events
 }
 
@@ -48,8 +48,8 @@ func (e *OtherClusterError) Error() string {
 	if e.Empty {
 		has = "which is empty"
 	}
-	return fmt.Sprintf("usher: this node is in cluster %s, %s, but node %q at %s is in cluster %s, which takes precedence: this node answers no requests. "+
-		"If it belongs to the other cluster, stop it, empty its data folder and start it again. If not, remove %s from its list of addresses",
+	return fmt.Sprintf("usher: this node is in cluster %s, %s, but node %q at %s is in cluster %s, which takes precedence: this node serves no requests. "+
+		"If it belongs to the other cluster, stop it, empty its data directory and start it again. If not, remove %s from its list of addresses",
 		e.Cluster, has, e.NodeID, e.Addr, e.Other, e.Addr)
 }
 
@@ -65,7 +65,7 @@ type otherClusters struct {
 	warning  atomic.Pointer[string]            // for operators: nodes on the list that belong to other clusters
 }
 
-// err returns nil if the node may answer requests.
+// err returns nil if the node may serve requests.
 func (l *otherClusters) err() error {
 	if e := l.precedes.Load(); e != nil {
 		return e
@@ -117,7 +117,7 @@ func (n *Node) probe() {
 	}
 }
 
-// probeOnce asks all addresses at which nodes may be, and updates the address book. It returns the answers of this
+// probeOnce asks all addresses at which nodes may be, and updates the address book. It returns the responses of this
 // cluster's nodes and of all addresses on the list.
 func (n *Node) probeOnce(ctx context.Context) (seen []assembly.Answer) {
 	where := map[string]string{} // address → id of the node last seen there, or ""
@@ -146,7 +146,7 @@ func (n *Node) probeOnce(ctx context.Context) (seen []assembly.Answer) {
 				return
 			}
 			if h.Cluster != n.cfg.Cluster.Joined.Cluster && !slices.Contains(n.cfg.Cluster.Join, addr) {
-				return // another cluster now uses an old address of one of our nodes: no mistake
+				return // another cluster now uses an old address of one of our nodes: not a misconfiguration
 			}
 			mu.Lock()
 			defer mu.Unlock()
@@ -179,9 +179,9 @@ func (n *Node) standing() assembly.Standing {
 	return s
 }
 
-// checkOtherClusters decides by the rule of assembly.Rival whether this node has to be suspended. It does nothing
-// until the groups are ready. fresh says that they were ready before the addresses were asked. Then a majority was
-// present, and a node that did not answer is really away. Without fresh, the node is never suspended.
+// checkOtherClusters decides by the rule of assembly.Rival whether this node has to be suspended. It does nothing until
+// the groups are ready. fresh says that they were ready before the addresses were asked. Then a majority was present,
+// and a node that did not respond is really away. Without fresh, the node is never suspended.
 func (n *Node) checkOtherClusters(seen []assembly.Answer, fresh bool) {
 	if n.groupsReady() != nil {
 		return
@@ -210,8 +210,8 @@ func (n *Node) checkOtherClusters(seen []assembly.Answer, fresh bool) {
 	n.otherClusters.allAsked.Store(true)
 }
 
-// otherClusterFile stores why the node is suspended. After a restart the other cluster may be away for a moment,
-// and the node must still not answer.
+// otherClusterFile stores why the node is suspended. After a restart the other cluster may be away for a moment, and
+// the node must still not serve requests.
 const otherClusterFile = "OTHER-CLUSTER"
 
 func (n *Node) suspend(e *OtherClusterError) {
@@ -227,22 +227,22 @@ func (n *Node) suspend(e *OtherClusterError) {
 		err = disk.ReplaceFile(filepath.Join(n.cfg.Dir, otherClusterFile), append(raw, '\n'), true)
 	}
 	if err != nil {
-		n.cfg.Logger.Warn("usher: it could not be saved that this node must not answer requests: after a restart it may answer", "err", err)
+		n.cfg.Logger.Warn("usher: could not record that this node is suspended: after a restart it may serve requests", "err", err)
 	}
 }
 
 // resume ends the suspension and removes the file.
 func (n *Node) resume() {
 	if n.otherClusters.precedes.Swap(nil) != nil {
-		n.cfg.Logger.Info("usher: no other cluster takes precedence now: this node answers requests again")
+		n.cfg.Logger.Info("usher: no other cluster takes precedence any more: this node serves requests again")
 	}
 	if err := os.Remove(filepath.Join(n.cfg.Dir, otherClusterFile)); err != nil && !errors.Is(err, os.ErrNotExist) {
-		n.cfg.Logger.Warn("usher: a file in the data folder could not be removed: after a restart this node may refuse requests for a moment", "err", err)
+		n.cfg.Logger.Warn("usher: could not remove a file in the data directory: after a restart this node may briefly refuse requests", "err", err)
 	}
 }
 
-// restoreSuspension suspends the node again if it was suspended before its restart. If the operator has taken the
-// other cluster's address off the list, the node answers again.
+// restoreSuspension suspends the node again if it was suspended before its restart. If the operator has taken the other
+// cluster's address off the list, the node serves requests again.
 func (n *Node) restoreSuspension() {
 	raw, err := os.ReadFile(filepath.Join(n.cfg.Dir, otherClusterFile))
 	if errors.Is(err, os.ErrNotExist) {
@@ -266,7 +266,7 @@ func (n *Node) warnOfOthers(text string) {
 		n.otherClusters.warning.Store(nil)
 		return
 	}
-	text = fmt.Sprintf("This node is in cluster %s, but %s. Remove wrong addresses from the list. To let a node join this cluster, stop it, empty its data folder and start it again.", n.cfg.Cluster.Joined.Cluster, text)
+	text = fmt.Sprintf("This node is in cluster %s, but %s. Remove wrong addresses from the list. To let a node join this cluster, stop it, empty its data directory and start it again.", n.cfg.Cluster.Joined.Cluster, text)
 	if was := n.otherClusters.warning.Swap(&text); (was == nil || *was != text) && n.otherClusters.precedes.Load() == nil {
 		n.cfg.Logger.Warn("usher: the list of addresses leads to another cluster", "problem", text)
 	}

@@ -40,7 +40,7 @@ func (n *Node) reconcileGroups() {
 			g.settled.Store(err == nil && step == "")
 			if err != nil {
 				if ctx.Err() == nil && g.IsLeader() { // otherwise the next leader does it
-					g.warn("the replicas or voters of a group could not be changed: this node will try again", err)
+					g.warn("could not change the replicas or voters of a group; retrying", err)
 				}
 			} else if step != "" {
 				n.cfg.Logger.Info("usher: the replicas or voters of a group change", "group", g.no, "step", step)
@@ -141,9 +141,9 @@ func (g *Group) reconcile(ctx context.Context, w *wanted) (string, error) {
 	return "", nil
 }
 
-// nextToPromote returns the next wanted voter that has caught up but has no vote yet. short is true if any wanted
-// voter has no vote. waits describes one that answers and is still catching up. For nodes that do not answer there
-// is no waits: the planner replaces them.
+// nextToPromote returns the next wanted voter that has caught up but has no vote yet. short is true if any wanted voter
+// has no vote. waits describes one that is reachable and is still catching up. For unreachable nodes there is no waits:
+// the planner replaces them.
 func (g *Group) nextToPromote(ctx context.Context, w *wanted, have *servers) (next, waits string, short bool) {
 	for _, id := range w.voters[g.no] {
 		if slices.Contains(have.voters, id) {
@@ -195,8 +195,8 @@ func (g *Group) nextLeader(ctx context.Context, w *wanted) string {
 	return ""
 }
 
-// hasCaughtUp reports whether a node follows this leader and has nearly all committed entries, and whether it answers
-// at all.
+// hasCaughtUp reports whether a node follows this leader and has nearly all committed entries, and whether it is
+// reachable.
 func (g *Group) hasCaughtUp(ctx context.Context, w *wanted, id string) (follows, answers bool) {
 	a, ok := w.asked[id]
 	if !ok {

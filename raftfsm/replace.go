@@ -12,18 +12,18 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// A node whose data was lost must not come back under its old id. It may have acknowledged entries that it no
-// longer has, and its vote could elect a leader without them. With assembly.Config.ReplaceLost the node joins as a
-// new member, usher-0 as usher-0.2, after the cluster has removed the lost member for good.
+// A node whose data was lost must not come back under its old id. It may have acknowledged entries that it no longer
+// has, and its vote could elect a leader without them. With assembly.Config.ReplaceLost the node joins as a new member,
+// usher-0 as usher-0.2, after the cluster has removed the lost member permanently.
 
 const (
-	// lostAfter is how long a member has to be silent to count as lost. If it still answers, two machines may have
-	// been given the same id.
+	// lostAfter is how long a member has to be silent to count as lost. If it still responds, two machines may have been
+	// given the same id.
 	lostAfter = 3 * time.Second
 	lostEvery = 500 * time.Millisecond // how often the members are asked
-	// lostPatience is how long a member may seem alive before the replacement is refused. Followers may still
-	// report a leader that was killed a moment ago.
-	lostPatience = 10 * time.Second
+	// lostTimeout is how long a member may seem alive before the replacement is refused. Followers may still report a
+	// leader that was killed a moment ago.
+	lostTimeout = 10 * time.Second
 )
 
 // replaceLost removes the members that the node was before it lost its data, and returns the id under which it can
@@ -48,7 +48,7 @@ func (n *Node) replaceLost(ctx context.Context, m directory.Member) (string, err
 		return "", fmt.Errorf("%w: the cluster's version is %d, but %d is needed to replace node %q: upgrade all nodes first", outcome.ErrStarting, version, ReplacementVersion, m.NodeID)
 	}
 	if len(as) > directory.MaxNodeName {
-		return "", fmt.Errorf("usher: the new id %s is longer than %d letters", as, directory.MaxNodeName)
+		return "", fmt.Errorf("usher: the new id %s is longer than %d characters", as, directory.MaxNodeName)
 	}
 	lost = slices.DeleteFunc(lost, func(id string) bool { return id == as })
 	if id, err := n.waitUntilSilent(ctx, lost); err != nil {
@@ -60,18 +60,18 @@ func (n *Node) replaceLost(ctx context.Context, m directory.Member) (string, err
 		if err := n.SetNode(ctx, id, directory.MemberRemoved, true, true); err != nil {
 			return "", err
 		}
-		n.cfg.Logger.Warn("usher: a node has lost its data: its old id is removed for good, and it joins under a new one", "removed", id, "joins_as", as)
+		n.cfg.Logger.Warn("usher: a node has lost its data: its old id is removed permanently, and it joins under a new one", "removed", id, "joins_as", as)
 	}
 	return as, nil
 }
 
-// waitUntilSilent waits until none of the members has answered for lostAfter, and returns "". If one is still
-// alive after lostPatience, it returns that member's id.
+// waitUntilSilent waits until none of the members has responded for lostAfter, and returns "". If one is still alive
+// after lostTimeout, it returns that member's id.
 func (n *Node) waitUntilSilent(ctx context.Context, ids []string) (string, error) {
 	begun := time.Now()
 	for quiet := begun; len(ids) > 0 && time.Since(quiet) < lostAfter; {
 		if at := slices.IndexFunc(ids, func(id string) bool { return n.isAlive(ctx, id) }); at >= 0 {
-			if quiet = time.Now(); quiet.Sub(begun) > lostPatience {
+			if quiet = time.Now(); quiet.Sub(begun) > lostTimeout {
 				return ids[at], nil
 			}
 		}
@@ -82,7 +82,7 @@ func (n *Node) waitUntilSilent(ctx context.Context, ids []string) (string, error
 	return "", nil
 }
 
-// isAlive reports whether a member answers this node, or other nodes report that it leads a group.
+// isAlive reports whether a member responds to this node, or other nodes report that it leads a group.
 func (n *Node) isAlive(ctx context.Context, id string) bool {
 	if _, err := n.statusOf(ctx, id); err == nil {
 		return true

@@ -52,7 +52,7 @@ func (n *Node) checkVotersWithout(id string, replaced bool) error {
 		}
 	})
 	if err == nil && left == 0 {
-		err = fmt.Errorf("usher: without node %q nobody is left to vote", id)
+		err = fmt.Errorf("usher: without node %q the cluster would have no voters", id)
 	}
 	if err == nil && replaced && votes && left < wanted {
 		err = fmt.Errorf("usher: each group needs %d voters, but without node %q the cluster has only %d: add a node first, or force the removal", wanted, id, left)

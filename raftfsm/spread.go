@@ -30,23 +30,22 @@ type LeadMove struct {
 	Problem string
 }
 
-// LeftOut is a node that could not be given its share of the leads.
+// LeftOut is a node that could not be given its share of the leaderships.
 type LeftOut struct {
 	NodeID string
 	Why    string
 }
 
 const (
-	// spreadPause is the pause between two moves, so that writes delayed by one are done before the next.
+	// spreadPause is the interval between two moves, so that writes delayed by one are done before the next.
 	spreadPause = 250 * time.Millisecond
 	// spreadTries is how many times a move of a group's lead is tried, because an election may interfere.
 	spreadTries = 3
-	// spreadPatience is how long after the last move SpreadLeads waits for nodes that do not follow the new
-	// leaders yet.
-	spreadPatience = 5 * time.Second
+	// spreadTimeout is how long after the last move SpreadLeads waits for nodes that do not follow the new leaders yet.
+	spreadTimeout = 5 * time.Second
 )
 
-// SpreadLeads spreads the leads over all nodes as evenly as possible. It also moves groups that are selling, whose
+// SpreadLeads spreads leadership over all nodes as evenly as possible. It also moves groups that are selling, whose
 // writes then wait for a moment. It may be called on any node.
 func (n *Node) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 	out := &LeadSpread{Moved: []LeadMove{}, NotMoved: []LeadMove{}}
@@ -64,7 +63,7 @@ func (n *Node) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 		}
 		g, to, ok := placement.NextLead(v.zones(), leads, true)
 		if !ok {
-			if soon := out.conclude(v); !soon || time.Since(last) > spreadPatience {
+			if soon := out.conclude(v); !soon || time.Since(last) > spreadTimeout {
 				return out, nil
 			}
 			if !clock.Sleep(ctx, spreadPause) {
@@ -81,7 +80,7 @@ func (n *Node) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 			out.NotMoved = append(out.NotMoved, move)
 		}
 		if !clock.Sleep(ctx, spreadPause) {
-			return out, fmt.Errorf("usher: the time ran out; groups that have a new leader: %d: %w", len(out.Moved), ctx.Err())
+			return out, fmt.Errorf("usher: timed out after moving the leadership of %d groups: %w", len(out.Moved), ctx.Err())
 		}
 	}
 }
@@ -94,7 +93,7 @@ func (s *LeadSpread) conclude(v *view) (soon bool) {
 	for g := range v.groups {
 		leader, r := v.leader(g)
 		if r == nil {
-			soon = true // an election is under way
+			soon = true // an election is in progress
 			continue
 		}
 		for _, id := range r.Voters {

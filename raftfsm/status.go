@@ -22,16 +22,16 @@ import (
 // NodeStatus is a node's report about itself.
 type NodeStatus struct {
 	NodeID  string   `json:"node_id"`
-	Version uint32   `json:"version"` // the highest cluster version that its program reads
+	Version uint32   `json:"version"` // the highest cluster version that its binary reads
 	Ready   bool     `json:"ready"`
 	Problem string   `json:"problem,omitempty"`
 	Groups  []Status `json:"groups"`
 	// Warnings are problems that an operator should solve, although the node works.
 	Warnings []string          `json:"warnings,omitempty"`
-	Disk     *disk.SpaceStatus `json:"disk,omitempty"` // absent from older programs
-	// Certificate is the one that the node shows to other nodes; absent without TLS, and from older programs.
+	Disk     *disk.SpaceStatus `json:"disk,omitempty"` // absent from older releases
+	// Certificate is the one that the node shows to other nodes; absent without TLS, and from older releases.
 	Certificate *health.Certificate `json:"certificate,omitempty"`
-	// Started is when the node was opened, in unix milliseconds by its own clock; 0 from older programs.
+	// Started is when the node was opened, in unix milliseconds by its own clock; 0 from older releases.
 	Started int64 `json:"started_ms,omitempty"`
 }
 
@@ -99,8 +99,8 @@ type toldWarnings struct {
 	texts map[string]string
 }
 
-// SetWarning adds a problem that the program around the node knows of to Warnings, or replaces the earlier one about the
-// same thing. The text "" removes it.
+// SetWarning adds a problem that the application around the node knows of to Warnings, or replaces the earlier one
+// about the same thing. The text "" removes it.
 func (n *Node) SetWarning(about, text string) {
 	n.told.mu.Lock()
 	defer n.told.mu.Unlock()
@@ -143,8 +143,8 @@ func (n *Node) answerStatus(context.Context, string, []byte) ([]byte, error) {
 	return json.Marshal(n.Status())
 }
 
-// ClaimLatency returns the 99th percentile of the time from a claim's arrival at this replica, which must lead, to
-// its answer, over the claims answered in the last 5 s; 0 if there were none.
+// ClaimLatency returns the 99th percentile of the time from a claim's arrival at this replica, which must lead, to its
+// result, over the claims decided in the last 5 s; 0 if there were none.
 func (g *Group) ClaimLatency() time.Duration { return g.proposer.ClaimLatency() }
 
 // lagEvery is how often the lag is measured; measuring may read the log.
@@ -211,8 +211,8 @@ func (g *Group) notApplied(index uint64) uint64 {
 const staleAfter = 3 * time.Second
 
 // Stale reports whether this replica's state may be old: it does not lead, and has not heard from a leader for
-// staleAfter. since is the last time it heard from one, at the earliest when the group was opened. On the leader
-// since is now: raft lets it lead only while a majority answers.
+// staleAfter. since is the last time it heard from one, at the earliest when the group was opened. On the leader since
+// is now: raft lets it lead only while a majority responds.
 func (g *Group) Stale() (since time.Time, stale bool) {
 	now := time.Now()
 	if g.IsLeader() && g.fsm.HaltedErr() == nil {
@@ -226,9 +226,9 @@ func (g *Group) Stale() (since time.Time, stale bool) {
 }
 
 // CheckVotes returns nil once this node is ready and votes in every group in which it should vote. After that it no
-// longer checks the votes, only Ready. Whoever restarts nodes one by one has to wait for the votes, but a node
-// that can answer must not be taken out of service because others have problems. Otherwise the error is an
-// ErrStarting, or the one from Ready.
+// longer checks the votes, only Ready. Whoever restarts nodes one by one has to wait for the votes, but a node that can
+// serve requests must not be taken out of service because others have problems. Otherwise the error is an ErrStarting,
+// or the one from Ready.
 func (n *Node) CheckVotes() error {
 	if err := n.Ready(); err != nil || n.cfg.Cluster == nil || n.voted.Load() {
 		return err

@@ -5,7 +5,7 @@
 //		clock := enginetest.NewClock(time.Date(2027, 5, 1, 18, 0, 0, 0, time.UTC))
 //		e := enginetest.Open(t, enginetest.WithClock(clock))
 //		hall := enginetest.Hall(t, e)
-//		// hold seats, then let the holds lapse:
+//		// hold seats, then let the holds expire:
 //		clock.Advance(8 * time.Minute)
 //	}
 //
@@ -13,7 +13,7 @@
 // To test what a restart keeps, or a cluster, call OpenOnDisk.
 //
 // The engine works inside a bubble of testing/synctest, too. There it needs no Clock, because its time is the bubble's:
-// time.Sleep(8 * time.Minute) returns at once, and the holds have lapsed after a synctest.Wait.
+// time.Sleep(8 * time.Minute) returns at once, and the holds have expired after a synctest.Wait.
 package enginetest
 
 import (

@@ -47,7 +47,7 @@ func TestHoldsLapse(t *testing.T) {
 	clock.Advance(time.Minute)
 	h2 := hold(t, two, enginetest.Hall(t, two), "A-1")
 	if !h1.ExpiresAt.Equal(start.Add(8*time.Minute)) || !h2.ExpiresAt.Equal(start.Add(9*time.Minute)) {
-		t.Errorf("they lapse at %v and %v", h1.ExpiresAt, h2.ExpiresAt)
+		t.Errorf("they expire at %v and %v", h1.ExpiresAt, h2.ExpiresAt)
 	}
 	clock.Advance(7*time.Minute - time.Millisecond)
 	wantStatus(t, one, h1, engine.HoldHeld)

@@ -82,7 +82,7 @@ func (c *Coordinator) advanceBundle(ctx context.Context, group int, b *shard.Bun
 
 func (c *Coordinator) logWait(group int, bundle uint32, err error) {
 	if c.ctx.Err() == nil {
-		c.log.Debug("usher: a reservation over several groups is not finished yet; it is tried again", "group", group, "bundle", bundle, "err", err)
+		c.log.Debug("usher: a reservation over several groups is not complete yet; retrying", "group", group, "bundle", bundle, "err", err)
 	}
 }
 

@@ -54,8 +54,7 @@ type Reservation struct {
 	Terms func(group int) *boxoffice.Terms
 	// Pass returns the admission for the claim in a group.
 	Pass func(group int) waitroom.Pass
-	// OnAnswer receives each group's answer. If the group refused, it returns the error for the
-	// caller.
+	// OnAnswer receives each group's result. If the group refused, it returns the error for the caller.
 	OnAnswer func(group int, res *shard.Result) error
 
 	// Granted holds what was granted for each item. Reserve sets it.
@@ -84,8 +83,8 @@ func (r *Reservation) Groups(withHome bool) []int {
 	return slices.Compact(all)
 }
 
-// Reserve holds all items or none. known reports that an earlier reservation with the same key got
-// the answer res, and that this call did nothing.
+// Reserve holds all items or none. known reports that an earlier reservation with the same key got the result res, and
+// that this call did nothing.
 func (c *Coordinator) Reserve(ctx context.Context, r *Reservation) (res shard.Result, known bool, err error) {
 	before, err := c.Begin(ctx, r)
 	switch {
@@ -103,8 +102,7 @@ func (c *Coordinator) Reserve(ctx context.Context, r *Reservation) (res shard.Re
 	return res, false, err
 }
 
-// Begin opens the bundle in its home. If the key was used before, known is the answer to that first
-// reservation.
+// Begin opens the bundle in its home. If the key was used before, known is the result of that first reservation.
 func (c *Coordinator) Begin(ctx context.Context, r *Reservation) (known *shard.Result, err error) {
 	r.parts, r.Granted = make([]shard.Part, len(r.Items)), make([]inventory.Granted, len(r.Items))
 	b := &shard.Begin{Event: r.Items[0].Event, Wait: WaitToDecide.Milliseconds(), Key: r.Key}
@@ -132,8 +130,8 @@ func (c *Coordinator) Begin(ctx context.Context, r *Reservation) (known *shard.R
 	return nil, nil
 }
 
-// Prepare holds the items of one group until the bundle is decided. It may be repeated, because the
-// group recognizes the bundle.
+// Prepare holds the items of one group until the bundle is decided. It is idempotent, because the group recognizes the
+// bundle.
 func (c *Coordinator) Prepare(ctx context.Context, r *Reservation, group int) error {
 	var at []int
 	var items []inventory.Item
@@ -187,7 +185,7 @@ func (c *Coordinator) giveUp(ctx context.Context, r *Reservation, why error) err
 	return replicas.NotApplied(why)
 }
 
-// Decide sends a decision to the bundle's home and returns the home's answer.
+// Decide sends a decision to the bundle's home and returns the home's result.
 func (c *Coordinator) Decide(ctx context.Context, home int, d *shard.Decide) (shard.Result, error) {
 	r := propose.NewRequest()
 	r.Cmd = d
@@ -207,7 +205,7 @@ func (c *Coordinator) commit(ctx context.Context, r *Reservation) (shard.Result,
 	if res.Err != nil {
 		why := res.Err
 		if errors.Is(why, shard.ErrBundleEnded) {
-			why = fmt.Errorf("%w: its groups did not answer within %v", outcome.ErrNoQuorum, WaitToDecide)
+			why = fmt.Errorf("%w: its groups did not respond within %v", outcome.ErrNoQuorum, WaitToDecide)
 		}
 		return shard.Result{}, c.giveUp(ctx, r, why)
 	}

@@ -38,7 +38,7 @@ type driver struct {
 	// Guarded by the worker's mu.
 	heapIndex int  // index in the worker's resting heap; -1: the driver works, or is queued
 	changed   bool // the checkout has changed since it was read
-	uncertain bool // this process lost the lead and regained it
+	uncertain bool // this process lost leadership and regained it
 	asked     shard.CheckoutState
 	cancel    context.CancelFunc // ends the call in progress; nil: there is none
 	buyer     json.RawMessage    // what the provider wants from the buyer, while it waits for the buyer
@@ -148,7 +148,7 @@ func (d *driver) step(info *shard.CheckoutInfo) bool {
 	v := saga.JudgeAnswer(info, &d.mem, step, answer, d.now())
 	d.publish()
 	if d.mem.Stuck != "" {
-		d.alarm(info, "a refund waits for operators", errors.New(d.mem.Stuck))
+		d.alarm(info, "a refund needs manual action", errors.New(d.mem.Stuck))
 	}
 	if v.Alarm != "" {
 		d.alarm(info, v.Alarm, v.Why)
@@ -220,13 +220,13 @@ func (d *driver) ask(info *shard.CheckoutInfo, step saga.Step) (a saga.Answer, a
 	return a, true
 }
 
-// logFailedCall logs a call without a clear answer. Such a failure usually affects every checkout of
-// the provider, so it is logged only once in failedCallLogEvery.
+// logFailedCall logs a call without a clear response. Such a failure usually affects every checkout of the provider, so
+// it is logged only once in failedCallLogEvery.
 func (s *Service) logFailedCall(method string, ask saga.Ask, err error) {
 	if errors.Is(err, payment.ErrRejected) || errors.Is(err, payment.ErrUnknownPayment) || !s.mayLogFailedCall(method) {
 		return
 	}
-	s.Logger.Warn("usher: checkout: a call to a payment provider failed; it is repeated", "method", method, "call", ask.String(), "err", err)
+	s.Logger.Warn("usher: checkout: a call to a payment provider failed; retrying", "method", method, "call", ask.String(), "err", err)
 }
 
 // noteCall stores cancel, so that the worker can end the call when the checkout leaves the state
@@ -255,8 +255,8 @@ func (s *Service) Ask(ctx context.Context, p payment.Provider, step saga.Step) (
 	return got, fmt.Errorf("usher: payment providers have no call %q", step.Ask)
 }
 
-// reserveIfLate completes the report of a checkout that has lapsed. It returns false if the report cannot be recorded yet. The
-// provider is then asked again.
+// reserveIfLate completes the report of a checkout that has expired. It returns false if the report cannot be recorded
+// yet. The provider is then asked again.
 func (d *driver) reserveIfLate(info *shard.CheckoutInfo, settle *shard.Settle) bool {
 	if info.State != shard.CheckoutLapsed {
 		return true
@@ -266,7 +266,7 @@ func (d *driver) reserveIfLate(info *shard.CheckoutInfo, settle *shard.Settle) b
 	defer cancel()
 	err := s.Shop.ReserveAgain(ctx, d.w.group, info, settle)
 	if err != nil {
-		s.Logger.Debug("usher: checkout: a payment came late, and it is not known yet whether its seats are still free", logAttrs(d.names, info, err)...)
+		s.Logger.Debug("usher: checkout: late payment; the availability of its seats is not known yet", logAttrs(d.names, info, err)...)
 	}
 	return err == nil
 }
@@ -286,7 +286,7 @@ func (d *driver) afterRecord() {
 	case errors.Is(r.res.Err, shard.ErrOtherPayment):
 		d.alarm(&r.before, OtherPayment, fmt.Errorf("it reports %q", r.settle.Payment))
 	case r.res.Err != nil:
-		d.alarm(&r.before, "the log refuses the provider's answer", r.res.Err)
+		d.alarm(&r.before, "the log rejected the provider's response", r.res.Err)
 	case r.res.Checkout != r.before.State:
 		d.afterStep(&r.before, &r.settle, &r.res)
 	}
@@ -302,7 +302,7 @@ func (d *driver) afterStep(info *shard.CheckoutInfo, settle *shard.Settle, res *
 		d.alarm(info, "a booking was cancelled because its payment could not be captured", d.whyRefused())
 	case shard.CheckoutFailed:
 		if !saga.KeptHold(&shard.CheckoutInfo{State: res.Checkout, Reason: string(settle.Reason)}) { // a declined card is no fault
-			s.Logger.Warn("usher: checkout: the payment could not be made", logAttrs(d.names, info, d.whyRefused())...)
+			s.Logger.Warn("usher: checkout: the payment failed", logAttrs(d.names, info, d.whyRefused())...)
 		}
 	}
 	if len(info.Parts) == 0 || s.ctx.Err() != nil {
@@ -328,9 +328,8 @@ func (d *driver) whyRefused() error {
 	return errors.New(d.mem.Refused)
 }
 
-// publish copies the provider's answer to the fields that others may read. If the provider wants
-// something from the buyer, the worker tells the waiters. It reads the checkout again for that,
-// because the answer may be out of date.
+// publish copies the provider's response to the fields that others may read. If the provider wants something from the
+// buyer, the worker tells the waiters. It reads the checkout again for that, because the response may be out of date.
 func (d *driver) publish() {
 	w := d.w
 	w.mu.Lock()
@@ -344,7 +343,7 @@ func (d *driver) publish() {
 
 // OtherPayment is the alarm for a provider that names another payment for a checkout than the log
 // does.
-const OtherPayment = "the provider reports another payment than before"
+const OtherPayment = "the provider reports a different payment than before"
 
 // alarm calls Service.Alarm, once for each text.
 func (d *driver) alarm(info *shard.CheckoutInfo, what string, err error) {

@@ -33,14 +33,14 @@ func (s *Service) Register(add func(...prometheus.Collector) error) error {
 	m := &s.metrics
 	m.checkouts = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Namespace: "usher", Name: "checkouts_total",
-		Help: "Checkouts that changed their state after a provider's answer, by the new state: booked, captured, unwinding, declined, failed, voided, refunding, refunded, uncollected, lapsed.",
+		Help: "Checkouts that changed their state after a provider's response, by the new state: booked, captured, unwinding, declined, failed, voided, refunding, refunded, uncollected, `lapsed`.",
 	}, []string{"result"})
 	m.calls = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Namespace: "usher", Name: "payment_calls_total",
-		Help: "Calls to payment providers, by call and outcome: the payment's status, unknown (no such payment), rejected, or failed (no answer, or no effect, for example because of a rate limit).",
+		Help: "Calls to payment providers, by call and outcome: the payment's status, unknown (no such payment), rejected, or failed (no response, or no effect, for example because of a rate limit).",
 	}, []string{"call", "outcome"})
 	m.seconds = prometheus.NewHistogramVec(prometheus.HistogramOpts{
-		Namespace: "usher", Name: "payment_call_seconds", Help: "How long payment providers took to answer.",
+		Namespace: "usher", Name: "payment_call_seconds", Help: "Response time of payment providers.",
 		Buckets: []float64{.001, .005, .01, .05, .1, .25, .5, 1, 2.5, 5, 10},
 	}, []string{"call"})
 	age := prometheus.NewGaugeFunc(prometheus.GaugeOpts{

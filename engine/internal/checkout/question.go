@@ -11,7 +11,7 @@ import (
 // Question is a request to the node that drives a checkout.
 type Question struct {
 	Checkout uint32 `json:"checkout"`
-	Look     bool   `json:"look,omitempty"` // the provider has news, so look the payment up now
+	Look     bool   `json:"look,omitempty"` // the provider has sent a webhook, so look the payment up now
 	// Refunds, in place of Checkout, asks about all refunds of the event with number Event.
 	Refunds bool   `json:"refunds,omitempty"`
 	Event   uint32 `json:"event,omitempty"`

@@ -81,8 +81,7 @@ func (r *recorder) record(batch []*driver, deadline time.Time) {
 	}
 }
 
-// Record writes a provider's response to the log, and waits until this process shows the result.
-// Repeating it changes nothing.
+// Record writes a provider's response to the log, and waits until this process shows the result. It is idempotent.
 func (s *Service) Record(ctx context.Context, group int, settle *shard.Settle) (shard.Result, error) {
 	res, err := s.Replicas.Propose(ctx, group, settleRequest(settle), true)
 	if err == nil {

@@ -30,7 +30,7 @@ const (
 	failedCallLogEvery = time.Minute
 )
 
-// Names holds the ids of a checkout's event and hold, as providers and people see them.
+// Names holds the ids of a checkout's event and hold, as providers and users see them.
 type Names struct {
 	Event, Hold string
 	KeepsHold   bool // the hold stays held after a payment was declined
@@ -38,12 +38,10 @@ type Names struct {
 
 // Shop is what this package needs from the engine.
 type Shop interface {
-	// CheckoutNames returns the ids of an event and one of its holds. After an error the caller
-	// tries again later.
+	// CheckoutNames returns the ids of an event and one of its holds. After an error the caller retries later.
 	CheckoutNames(ctx context.Context, group int, event, hold uint32) (Names, error)
-	// ReserveAgain handles a response for a checkout that has lapsed. If it is a payment for several events, it
-	// reserves the seats again and stores the result in word. An error means that the result is not
-	// known yet.
+	// ReserveAgain handles a response for a checkout that has expired. If it is a payment for several events, it reserves
+	// the seats again and stores the result in word. An error means that the result is not known yet.
 	ReserveAgain(ctx context.Context, group int, c *shard.CheckoutInfo, word *shard.Settle) error
 }
 
@@ -72,8 +70,8 @@ type Service struct {
 	providers map[string]*providerQueue
 }
 
-// providerQueue holds the drivers of one provider. A provider that does not answer so delays only
-// its own checkouts.
+// providerQueue holds the drivers of one provider. A provider that does not respond therefore delays only its own
+// checkouts.
 type providerQueue struct {
 	atWork       int // at most Service.atWork
 	withoutBuyer int // those of them for which no buyer waits: at most half
@@ -189,8 +187,8 @@ func (s *Service) share() float64 {
 	return float64(here) / float64(all)
 }
 
-// AwaitTurn waits until a provider with limits may be called. buyer says that a buyer waits for the
-// answer. waited reports whether the call had to wait.
+// AwaitTurn waits until a provider with limits may be called. buyer says that a buyer waits for the response. waited
+// reports whether the call had to wait.
 func (s *Service) AwaitTurn(ctx context.Context, method string, ask saga.Ask, buyer bool) (waited bool, err error) {
 	return s.turns[method].Wait(ctx, ask.String(), buyer)
 }

@@ -35,7 +35,7 @@ type Update struct {
 // the buyer, an update comes at once. End the wait with Leave.
 func (s *Service) Wait(group int, number uint32) *Waiter { return s.workers[group].wait(number) }
 
-// Updates returns a channel with the newest update that a call can answer with.
+// Updates returns a channel with the newest update that a call can return.
 func (a *Waiter) Updates() <-chan Update { return a.ch }
 
 // After is time.After without a new timer for each wait. It cancels the one before.
@@ -44,8 +44,8 @@ func (a *Waiter) After(d time.Duration) <-chan time.Time {
 	return a.timer.C
 }
 
-// put replaces an update that was not read yet. An update that no call can answer with only removes
-// it. The caller holds the worker's mu, or has removed the waiter.
+// put replaces an update that was not read yet. An update that no call can return only removes it. The caller holds the
+// worker's mu, or has removed the waiter.
 func (a *Waiter) put(u Update) {
 	select {
 	case <-a.ch:

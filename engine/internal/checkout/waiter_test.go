@@ -40,7 +40,7 @@ func TestOnlyAnswersWake(t *testing.T) {
 		want bool
 	}{
 		"paying":                  {[]Update{of(shard.CheckoutPaying)}, false},
-		"lapsed":                  {[]Update{of(shard.CheckoutLapsed)}, false},
+		"expired":                 {[]Update{of(shard.CheckoutLapsed)}, false},
 		"pending for the buyer":   {[]Update{{Info: shard.CheckoutInfo{State: shard.CheckoutPaying}, Buyer: buyer}}, true},
 		"no longer for the buyer": {[]Update{{Info: shard.CheckoutInfo{State: shard.CheckoutPaying}, Buyer: buyer}, of(shard.CheckoutLapsed)}, false},
 		"booked":                  {[]Update{of(shard.CheckoutPaying), of(shard.CheckoutBooked)}, true},

@@ -13,8 +13,7 @@ import (
 )
 
 const (
-	// scanEvery is how often a worker reads all open checkouts. This is a safety net: looks
-	// normally find every change.
+	// scanEvery is how often a worker reads all open checkouts. This is a safety net: polls normally find every change.
 	scanEvery = 5 * time.Second
 	// ScanAtOnce is how many checkouts a scan reads under one lock. Claims wait for that lock, and
 	// 100,000 checkouts may be open while a provider is down.
@@ -39,22 +38,22 @@ type worker struct {
 
 	oldest int64 // since when the oldest busy checkout has waited, unix ms, as of the last scan; 0: there is none
 
-	look lastLook // used only by the worker's goroutine
+	last pollState // used only by the worker's goroutine
 }
 
-// lastLook is what a worker remembers between looks.
-type lastLook struct {
+// pollState is what a worker remembers between polls.
+type pollState struct {
 	leads   bool
 	term    uint64
 	first   bool                      // term is the first in which this process leads
 	since   int64                     // log time when this process began to lead
-	seen    map[*raftfsm.Group]uint64 // by replica: shard.State.ChangeCount at the last look
+	seen    map[*raftfsm.Group]uint64 // by replica: shard.State.ChangeCount at the last poll
 	scanned time.Duration
 	open    []shard.CheckoutInfo // scan's buffer of busy checkouts
 	found
 }
 
-// found is the result of one look.
+// found is the result of one poll.
 type found struct {
 	numbers []uint32             // of checkouts that have changed
 	changed []shard.CheckoutInfo // their present state, as far as it matters here
@@ -67,7 +66,7 @@ func newWorker(s *Service, group int) *worker {
 	w := &worker{
 		s: s, group: group, sleep: s.Jobs.NewWaiter(),
 		drivers: make(map[uint32]*driver), waiting: make(map[uint32][]*Waiter),
-		look: lastLook{seen: make(map[*raftfsm.Group]uint64)},
+		last: pollState{seen: make(map[*raftfsm.Group]uint64)},
 	}
 	w.runners.jobs, w.recorder.w = s.Jobs, w
 	return w
@@ -76,8 +75,8 @@ func newWorker(s *Service, group int) *worker {
 // run works until the engine is closed.
 func (w *worker) run() {
 	for w.s.ctx.Err() == nil {
-		changed := w.s.Replicas.Changes.Group(w.group) // before the look, so that no change is missed
-		w.lookOnce()
+		changed := w.s.Replicas.Changes.Group(w.group) // before the poll, so that no change is missed
+		w.poll()
 		w.sleep.Wait(w.s.ctx, changed, w.nextDue())
 	}
 }
@@ -85,8 +84,8 @@ func (w *worker) run() {
 // nextDue returns when the worker must run even if nothing changes.
 func (w *worker) nextDue() time.Duration {
 	due := jobs.Never
-	if w.look.leads {
-		due = w.look.scanned + scanEvery
+	if w.last.leads {
+		due = w.last.scanned + scanEvery
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -96,10 +95,10 @@ func (w *worker) nextDue() time.Duration {
 	return due
 }
 
-// lookOnce does everything that is due.
-func (w *worker) lookOnce() {
+// poll does everything that is due.
+func (w *worker) poll() {
 	gained := w.checkLead()
-	l := &w.look
+	l := &w.last
 	toInform := w.takeToInform()
 	g := w.s.Replicas.Reader(w.group)
 	l.changed, l.waited, l.gone = l.changed[:0], l.waited[:0], l.gone[:0]
@@ -120,9 +119,9 @@ func (w *worker) lookOnce() {
 	w.resumeDue()
 }
 
-// checkLead updates whether this process leads the group. It returns true if a new lead has begun.
+// checkLead updates whether this process leads the group. It returns true if a new term has begun.
 func (w *worker) checkLead() (gained bool) {
-	l, g := &w.look, w.s.Replicas.Leader(w.group)
+	l, g := &w.last, w.s.Replicas.Leader(w.group)
 	if g == nil {
 		if l.leads {
 			l.leads = false
@@ -138,9 +137,9 @@ func (w *worker) checkLead() (gained bool) {
 	return false
 }
 
-// read collects the changes since the last look, and the states that waiters need.
+// read collects the changes since the last poll, and the states that waiters need.
 func (w *worker) read(g *raftfsm.Group, s *shard.State, toInform []uint32) {
-	l := &w.look
+	l := &w.last
 	since, known := l.seen[g]
 	count := s.ChangeCount()
 	l.numbers = l.numbers[:0]
@@ -167,20 +166,20 @@ func (w *worker) collect(s *shard.State, n uint32, buf []shard.CheckoutInfo) []s
 	case !ok && n > s.Checkouts():
 		return buf // another node reported the checkout before this replica has it
 	case !ok:
-		w.look.gone = append(w.look.gone, n)
+		w.last.gone = append(w.last.gone, n)
 		return buf
 	}
 	return append(buf, info)
 }
 
-// scan gives a driver to each busy checkout, and stores for the metrics since when the oldest has
-// waited. The next look finds whatever changes meanwhile.
+// scan gives a driver to each busy checkout, and stores for the metrics since when the oldest has waited. The next poll
+// finds whatever changes meanwhile.
 func (w *worker) scan(g *raftfsm.Group) {
-	l, oldest := &w.look, int64(0)
+	l, oldest := &w.last, int64(0)
 	onItsWay := w.onItsWay()
 	for after := uint32(0); ; after = l.open[ScanAtOnce-1].Number {
 		l.open = l.open[:0]
-		_ = g.View(func(s *shard.State) { // an error: the replica has halted, which the next look handles
+		_ = g.View(func(s *shard.State) { // an error: the replica has halted, which the next poll handles
 			for info := range s.OpenCheckouts(after) {
 				if since := s.OwedSince(&info); !onItsWay[info.Number] && (oldest == 0 || since < oldest) {
 					oldest = since
@@ -201,8 +200,8 @@ func (w *worker) scan(g *raftfsm.Group) {
 	w.oldest = oldest
 }
 
-// onItsWay returns the checkouts whose refunds were made but have not arrived. A bank may take
-// days, and meanwhile the provider owes no answer.
+// onItsWay returns the checkouts whose refunds were made but have not arrived. A bank may take days, and meanwhile the
+// provider owes no response.
 func (w *worker) onItsWay() map[uint32]bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -216,11 +215,11 @@ func (w *worker) onItsWay() map[uint32]bool {
 }
 
 // inherited returns the number of the last checkout for which the provider may have been called before this
-// process led the group. It is known if no other process can lead, and only during this process's first lead.
+// process led the group. It is known if no other process can lead, and only during this process's first term.
 // Call it after the checkouts were read: all that began here then have higher numbers.
 func (w *worker) inherited() uint32 {
-	if w.look.first && w.s.Replicas.Alone() {
-		if g := w.s.Replicas.Leader(w.group); g != nil && g.Term() == w.look.term {
+	if w.last.first && w.s.Replicas.Alone() {
+		if g := w.s.Replicas.Leader(w.group); g != nil && g.Term() == w.last.term {
 			if last, ready := g.Inherited(); ready {
 				return last
 			}
@@ -247,7 +246,7 @@ func (w *worker) drive(infos []shard.CheckoutInfo, changed bool) {
 			w.notifyDriver(d, info)
 		case d == nil && info.Busy():
 			d = &driver{w: w, number: info.Number, method: info.Method, began: info.Began, heapIndex: -1, mem: saga.New(), paying: info.State == shard.CheckoutPaying}
-			if info.State == shard.CheckoutPaying && (info.Number > inherited || info.Began > w.look.since) {
+			if info.State == shard.CheckoutPaying && (info.Number > inherited || info.Began > w.last.since) {
 				d.mem = saga.Fresh()
 			}
 			w.drivers[d.number] = d
@@ -266,7 +265,7 @@ func (w *worker) notifyDriver(d *driver, info *shard.CheckoutInfo) {
 	}
 	d.changed = true
 	if d.cancel != nil && d.asked != info.State {
-		d.cancel() // the answer no longer matters
+		d.cancel() // the response no longer matters
 	}
 }
 

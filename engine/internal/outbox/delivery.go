@@ -101,10 +101,10 @@ func (d *delivery) readNext() (era uint64) {
 	return era
 }
 
-// deliver sends one change until the receiver has taken it, no longer needs it, or has refused it
-// for so long that it was set aside. It returns false if ctx has ended or the receiver is gone.
+// deliver sends one change until the receiver has taken it, no longer needs it, or has refused it for so long that it
+// was dead-lettered. It returns false if ctx has ended or the receiver is gone.
 func (d *delivery) deliver(ctx context.Context, era uint64, f *inventory.FeedEntry) bool {
-	t := trial{d: d, era: era, change: f, patience: d.to.patience, probe: d.probe}
+	t := trial{d: d, era: era, change: f, setAsideAfter: d.to.setAsideAfter, probe: d.probe}
 	if d.takenEarly[f.Seq] {
 		delete(d.takenEarly, f.Seq)
 		t.result = resultTaken
@@ -117,7 +117,7 @@ func (d *delivery) deliver(ctx context.Context, era uint64, f *inventory.FeedEnt
 		return false
 	case resultTaken:
 		d.since++
-	case resultSetAside: // setting it aside has moved the position in the log
+	case resultSetAside: // dead-lettering has moved the position in the log
 		d.stored, d.storedAt, d.since = f.Seq, d.box.Jobs.Now(), 0
 	}
 	d.at = f.Seq
@@ -148,7 +148,7 @@ func (d *delivery) storeProgress(ctx context.Context) {
 	d.storedAt = d.box.Jobs.Now()
 	_, err := d.writeToLog(ctx, &shard.Deliver{Subscriber: d.to.id, Seq: d.at})
 	if err != nil {
-		d.box.Logger.Debug("usher: the progress of a webhook could not be stored", "hook", d.to.no, "group", d.group, "err", err)
+		d.box.Logger.Debug("usher: could not store the progress of a webhook", "hook", d.to.no, "group", d.group, "err", err)
 		return
 	}
 	d.stored, d.since = d.at, 0

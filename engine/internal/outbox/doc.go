@@ -6,10 +6,10 @@
 // the group. All deliveries to one receiver share its gate. While the receiver is down, only one of
 // them tries at a time. This does not delay other receivers.
 //
-// A receiver's position is stored in the group's log, but not after every delivery. After a
-// failover or a crash some messages are therefore sent again, and receivers recognize them by their
-// ids. A new leader always continues from the position in the log. A message that is refused for
-// good is set aside in the log, until operators have it sent again.
+// A receiver's position is stored in the group's log, but not after every delivery. After a failover or a crash some
+// messages are therefore sent again, and receivers recognize them by their ids. A new leader always continues from the
+// position in the log. A message that is rejected permanently is dead-lettered in the log, until operators have it sent
+// again.
 //
 // A hook that is no longer configured keeps its position in the logs. If it comes back, it
 // continues from there, and the nodes need not get a new hook at the same moment. If a log has no

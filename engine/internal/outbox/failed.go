@@ -12,7 +12,7 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// Failed is a message that was set aside.
+// Failed is a dead-lettered message.
 type Failed struct {
 	Hook int // index in Config.Hooks
 	Host string
@@ -61,9 +61,8 @@ func parseFailedPosition(text string) (p failedPosition, err error) {
 	return failedPosition{int64(binary.BigEndian.Uint64(b[2:])), int(b[0]), int(b[1]), binary.BigEndian.Uint64(b[10:])}, nil
 }
 
-// Failed returns up to limit messages that were set aside, oldest first. after is the value of next
-// from an earlier call, or empty to start. next is empty if there are no more. Failed returns
-// ErrNoPosition, or an error of the read.
+// Failed returns up to limit dead-lettered messages, oldest first. after is the value of next from an earlier call, or
+// empty to start. next is empty if there are no more. Failed returns ErrNoPosition, or an error of the read.
 func (o *Outbox) Failed(ctx context.Context, after string, limit int) (found []Failed, next string, err error) {
 	from, err := parseFailedPosition(after)
 	if err != nil {
@@ -96,15 +95,15 @@ func (o *Outbox) Failed(ctx context.Context, after string, limit int) (found []F
 	return found, next, nil
 }
 
-// Choice selects messages that were set aside.
+// Choice selects dead-lettered messages.
 type Choice struct {
 	Messages []MessageID // only these,
 	All      bool        // or all
 	Hook     *int        // only of this hook; nil: of every hook
 }
 
-// ResendOrDrop makes deliveries send messages again that were set aside, or drops these messages. It
-// returns how many it changed, and an error if a write fails.
+// ResendOrDrop has dead-lettered messages sent again, or drops them. It returns how many it changed, and an error if a
+// write fails.
 func (o *Outbox) ResendOrDrop(ctx context.Context, which *Choice, step shard.AsideStep) (changed int, err error) {
 	for group := 1; group < o.Replicas.Groups(); group++ {
 		if !which.All && !slices.ContainsFunc(which.Messages, func(m MessageID) bool { return m.Group == group }) {

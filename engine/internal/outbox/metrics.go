@@ -17,7 +17,7 @@ func (o *Outbox) register(add func(...prometheus.Collector) error) error {
 	}
 	v := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Namespace: "usher", Name: "hook_deliveries_total",
-		Help: "Attempts to deliver a message, by the number of the webhook in the configuration and by result: delivered, failed (is repeated), gone (410: nothing more is sent). set_aside counts messages that were set aside after failed attempts.",
+		Help: "Delivery attempts, by the webhook's index in the configuration and by result: delivered, failed (will be retried), gone (410: delivery has stopped). set_aside counts dead-lettered messages.",
 	}, []string{"hook", "result"})
 	all := []prometheus.Collector{v}
 	for _, r := range o.receivers {
@@ -29,7 +29,7 @@ func (o *Outbox) register(add func(...prometheus.Collector) error) error {
 			Help: "Changes that were not delivered to the webhook yet, in the groups that this process leads.",
 		}, func() float64 { return float64(r.lag(o.Replicas)) }), prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Namespace: "usher", Name: "hook_set_aside", ConstLabels: of,
-			Help: "Messages that the webhook's receiver refused and that wait for operators, in the groups that this process leads.",
+			Help: "Dead-lettered messages that wait for an operator, in the groups that this process leads.",
 		}, func() float64 { return float64(r.countSetAside(o.Replicas)) }))
 	}
 	return add(all...)

@@ -37,7 +37,7 @@ type Times struct {
 	Answer  time.Duration    // timeout for a receiver's answer
 	Note    time.Duration    // write the progress to the log after this time,
 	Every   int              // or after this many deliveries
-	Aside   int              // how many of a group's messages may be set aside for a receiver; 0: shard.MaxAside
+	Aside   int              // how many of a group's messages may be dead-lettered for a receiver; 0: shard.MaxAside
 }
 
 var usualTimes = Times{
@@ -48,7 +48,7 @@ var usualTimes = Times{
 // Message is the message to a receiver.
 type Message struct {
 	ID, Type       string
-	Event, Booking string // the ids that people see
+	Event, Booking string // the ids that users see
 	Body           []byte // JSON
 }
 
@@ -70,14 +70,14 @@ type receiver struct {
 
 	news, imported bool // as in webhooks.Hook
 
-	patience     time.Duration   // how long a message may be refused before it is set aside; negative: for ever
-	gone         atomic.Bool     // the receiver answered 410: send nothing more until the process restarts
-	taken        atomic.Uint64   // how many messages the receiver has taken from this process
-	lastSeq      []atomic.Uint64 // by group: Seq of the last change that the receiver has had; only for groups that are led here
-	delivers     []atomic.Bool   // by group: this process delivers it
-	delivering   []sync.Mutex    // by group: held by its delivery, so that a new term waits for the previous one
-	reportedFull []atomic.Bool   // by group: operators have been told that nothing more can be set aside
-	lastSetAside atomic.Pointer[setAsideRecord]
+	setAsideAfter time.Duration   // how long a message may be rejected before it is dead-lettered; negative: forever
+	gone          atomic.Bool     // the receiver responded with 410: send nothing more until the process restarts
+	taken         atomic.Uint64   // how many messages the receiver has taken from this process
+	lastSeq       []atomic.Uint64 // by group: Seq of the last change that the receiver has had; only for groups that are led here
+	delivers      []atomic.Bool   // by group: this process delivers it
+	delivering    []sync.Mutex    // by group: held by its delivery, so that a new term waits for the previous one
+	reportedFull  []atomic.Bool   // by group: operators have been told that nothing more can be dead-lettered
+	lastSetAside  atomic.Pointer[setAsideRecord]
 }
 
 // New returns an outbox and registers its metrics with add. The engine's nodes must exist. The
@@ -91,11 +91,11 @@ func New(cfg Config, add func(...prometheus.Collector) error) (*Outbox, error) {
 	for i, h := range cfg.Hooks {
 		r := &receiver{
 			no: i, id: h.ID(), host: h.Host(), sender: webhooks.NewSender(h, o.times.Answer), gate: webhooks.NewGate(o.times.Backoff, o.Jobs.Scheduler), news: h.News, imported: h.Imported,
-			patience: h.SetAsideAfter, lastSeq: make([]atomic.Uint64, groups), delivers: make([]atomic.Bool, groups), reportedFull: make([]atomic.Bool, groups),
+			setAsideAfter: h.SetAsideAfter, lastSeq: make([]atomic.Uint64, groups), delivers: make([]atomic.Bool, groups), reportedFull: make([]atomic.Bool, groups),
 			delivering: make([]sync.Mutex, groups),
 		}
-		if r.patience == 0 {
-			r.patience = webhooks.DefaultSetAsideAfter
+		if r.setAsideAfter == 0 {
+			r.setAsideAfter = webhooks.DefaultSetAsideAfter
 		}
 		o.receivers = append(o.receivers, r)
 	}
@@ -145,7 +145,7 @@ func (o *Outbox) markUp(r *receiver, pass webhooks.Pass) {
 	if !pass.Up() {
 		return
 	}
-	o.Logger.Info("usher: a webhook's receiver answers again", "hook", r.no, "host", r.host)
+	o.Logger.Info("usher: a webhook receiver is up again", "hook", r.no, "host", r.host)
 	for _, other := range o.receivers {
 		if other != r && other.host == r.host {
 			other.gate.Hurry()
@@ -153,12 +153,12 @@ func (o *Outbox) markUp(r *receiver, pass webhooks.Pass) {
 	}
 }
 
-// markDown tells the receiver's gate that the receiver did not answer, or answered as if it were down.
-// It returns true if the gate delays the next try long enough.
+// markDown tells the receiver's gate that the receiver did not respond, or responded as if it were down. It returns
+// true if the gate delays the next attempt long enough.
 func (o *Outbox) markDown(r *receiver, pass webhooks.Pass, wait time.Duration, err error) bool {
 	held, news := pass.Down(wait)
 	if news {
-		o.Logger.Warn("usher: a webhook's receiver is down: one message at a time is tried until it answers", "hook", r.no, "host", r.host, "err", err)
+		o.Logger.Warn("usher: a webhook receiver is down: one message at a time is retried until it responds", "hook", r.no, "host", r.host, "err", err)
 	}
 	return held
 }

@@ -16,7 +16,7 @@ type result uint8
 const (
 	resultOpen     result = iota
 	resultTaken           // the receiver has it, or no longer needs it
-	resultSetAside        // it was set aside
+	resultSetAside        // it was dead-lettered
 )
 
 // enoughTries is how often a change must fail, while the receiver takes others, before the change
@@ -25,16 +25,16 @@ const enoughTries = 4
 
 // trial sends one change to one receiver.
 type trial struct {
-	d        *delivery
-	era      uint64
-	change   *inventory.FeedEntry
-	patience time.Duration // how long it may fail before it is set aside; negative: for ever
-	again    bool          // it was set aside, and operators want it sent again
+	d             *delivery
+	era           uint64
+	change        *inventory.FeedEntry
+	setAsideAfter time.Duration // how long it may fail before it is dead-lettered; negative: forever
+	again         bool          // it was dead-lettered, and an operator wants it sent again
 	// probe sends another message, to find out whether the receiver takes any; nil: do not probe.
 	probe func(ctx context.Context, era uint64, blocking *inventory.FeedEntry)
 
 	result      result
-	failed      int           // number of failed tries
+	failed      int           // number of failed attempts
 	began       time.Duration // time of the first failed try
 	takenBefore uint64        // how many messages the receiver had taken when the last try began
 	failsAlone  bool          // it failed, the receiver took another message, and it failed again
@@ -62,7 +62,7 @@ func (t *trial) try(ctx context.Context) {
 	switch {
 	case err != nil:
 		pass.Drop()
-		d.box.Logger.Debug("usher: a booking for a webhook could not be read; it is tried again", "hook", d.to.no, "group", d.group, "seq", t.change.Seq, "err", err)
+		d.box.Logger.Debug("usher: could not read a booking for a webhook; retrying", "hook", d.to.no, "group", d.group, "seq", t.change.Seq, "err", err)
 		d.box.Jobs.Sleep(ctx, d.box.times.Backoff.Min)
 		return
 	case item == nil:
@@ -79,8 +79,8 @@ func (t *trial) try(ctx context.Context) {
 	}
 }
 
-// fail handles a change that the receiver did not take: it sets the change aside if that is due,
-// and otherwise waits.
+// fail handles a change that the receiver did not accept: it dead-letters the change if that is due, and otherwise
+// backs off.
 func (t *trial) fail(ctx context.Context, item *Message, had uint64, a *answer) {
 	alone := t.failed > 0 && had > t.takenBefore
 	t.failsAlone = t.failsAlone || alone
@@ -96,37 +96,37 @@ func (t *trial) fail(ctx context.Context, item *Message, had uint64, a *answer) 
 		t.result = resultSetAside
 		return
 	case a.refused && t.failed == 1:
-		t.d.box.Logger.Warn("usher: a webhook's receiver refuses a message: it is tried again, and later messages wait",
-			"hook", t.d.to.no, "host", t.d.to.host, "message", item.ID, "type", item.Type, "event", item.Event, "set_aside_after", t.patience, "err", a.err)
+		t.d.box.Logger.Warn("usher: a webhook receiver rejected a message: later messages wait while it is retried",
+			"hook", t.d.to.no, "host", t.d.to.host, "message", item.ID, "type", item.Type, "event", item.Event, "set_aside_after", t.setAsideAfter, "err", a.err)
 	}
 	if alone || !a.held {
-		t.d.box.Jobs.Sleep(ctx, t.pause())
+		t.d.box.Jobs.Sleep(ctx, t.backoff())
 	}
 }
 
-// mustSetAside reports whether to set the change aside. That is so if the receiver has refused it for long,
-// or fails on it but takes others. Nothing is set aside while the receiver is down.
+// mustSetAside reports whether to dead-letter the change: the receiver has rejected it for long, or fails on it but
+// accepts others. Nothing is dead-lettered while the receiver is down.
 func (t *trial) mustSetAside(a *answer) bool {
 	switch {
-	case t.patience < 0:
+	case t.setAsideAfter < 0:
 		return false
-	case a.refused && (t.now()-t.began >= t.patience || t.d.to.refusesSome(t.now(), t.patience)):
+	case a.refused && (t.now()-t.began >= t.setAsideAfter || t.d.to.refusesSome(t.now(), t.setAsideAfter)):
 		return true
 	}
 	return a.suspect && t.blocksTooLong() && t.failsAlone && t.failed >= enoughTries
 }
 
-// blocksTooLong reports whether the change has blocked the others for so long that the reason must be
-// found. If another change was set aside recently, that is so at once.
+// blocksTooLong reports whether the change has blocked the others for so long that the reason must be found. If another
+// change was dead-lettered recently, that is so at once.
 func (t *trial) blocksTooLong() bool {
-	return t.patience >= 0 && (t.now()-t.began >= t.patience || t.d.to.setAsideWithin(t.now(), t.patience))
+	return t.setAsideAfter >= 0 && (t.now()-t.began >= t.setAsideAfter || t.d.to.setAsideWithin(t.now(), t.setAsideAfter))
 }
 
-// pause returns how long the change waits before its next try, at most until it can be set aside.
-func (t *trial) pause() time.Duration {
+// backoff returns how long the change waits before its next attempt, at most until it can be dead-lettered.
+func (t *trial) backoff() time.Duration {
 	wait := t.d.box.times.Backoff.Next(t.pauses)
 	t.pauses++
-	if left := t.patience - (t.now() - t.began); left > 0 {
+	if left := t.setAsideAfter - (t.now() - t.began); left > 0 {
 		wait = min(wait, left)
 	}
 	return wait
@@ -139,7 +139,7 @@ type answer struct {
 	refused bool   // the receiver is up, and would refuse the message again
 	suspect bool   // the message itself may cause the failure
 	held    bool   // the receiver is down, and its gate delays the next try
-	status  uint16 // HTTP status; 0: there was no answer
+	status  uint16 // HTTP status; 0: there was no response
 	err     error
 }
 
@@ -164,7 +164,7 @@ func (d *delivery) send(ctx context.Context, pass webhooks.Pass, item *Message) 
 		d.to.counts.gone.Inc()
 		d.box.markUp(d.to, pass)
 		if !d.to.gone.Swap(true) {
-			d.box.Logger.Error("usher: a webhook's receiver answered 410 (gone): nothing more is sent to it until this process restarts", "hook", d.to.no, "host", d.to.host)
+			d.box.Logger.Error("usher: a webhook receiver responded with 410 (Gone): delivery stops until this process restarts", "hook", d.to.no, "host", d.to.host)
 		}
 	case ctx.Err() != nil:
 		pass.Drop()

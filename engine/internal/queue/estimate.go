@@ -118,8 +118,7 @@ func turnover(c *waitroom.Config) float64 {
 	return float64(c.MaxActive) * 60_000 / float64(max(c.Session, 1))
 }
 
-// PerMinute returns the room's pace as shown to people: the measured one, or else the one from the
-// settings.
+// PerMinute returns the room's pace as shown to buyers: the measured one, or else the one from the settings.
 func PerMinute(info *waitroom.RoomInfo) int {
 	f := estimateInput{
 		Admitted: int(info.AdmittedMinute), Measured: time.Duration(info.WindowMS) * time.Millisecond,

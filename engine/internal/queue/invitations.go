@@ -17,9 +17,9 @@ import (
 // MinCode is the smallest number of letters and digits in a code.
 const MinCode = 4
 
-// CleanCode returns a code in the form in which it is kept: ASCII, without blanks and dashes at its ends. People type codes
-// on all kinds of keyboards, so Cyrillic letters count as the Latin ones that look the same. problem says what is wrong with
-// a code that cannot be one; "" if nothing is.
+// CleanCode returns a code in the form in which it is kept: ASCII, without spaces and dashes at its ends. People type
+// codes on all kinds of keyboards, so Cyrillic letters count as the Latin ones that look the same. problem says what is
+// wrong with a code that cannot be one; "" if nothing is.
 func CleanCode(text string) (code, problem string) {
 	if len(text) > 10*waitroom.MaxCode {
 		return "", fmt.Sprintf("is longer than %d characters", waitroom.MaxCode)
@@ -48,11 +48,11 @@ func CleanCode(text string) (code, problem string) {
 	code = strings.Trim(code, " -")
 	switch {
 	case bad != 0:
-		return "", fmt.Sprintf("has %q, but only letters from A to Z, digits, blanks and - . _ / are possible", bad)
+		return "", fmt.Sprintf("contains %q, but only the letters A to Z, digits, spaces and - . _ / are allowed", bad)
 	case len(code) > waitroom.MaxCode:
 		return "", fmt.Sprintf("is longer than %d characters", waitroom.MaxCode)
 	case len(waitroom.CodeKey(code)) < MinCode:
-		return "", fmt.Sprintf("has less than %d letters and digits", MinCode)
+		return "", fmt.Sprintf("has fewer than %d letters and digits", MinCode)
 	}
 	return code, ""
 }
@@ -91,7 +91,7 @@ func (r *Room) MakeCodes(seed string, n int) []string {
 	return codes
 }
 
-// Invite adds invitations, or changes the seats of those that the room has. It can be repeated. It returns how many are
+// Invite adds invitations, or changes the seats of those that the room has. It is idempotent. It returns how many are
 // new. Errors: waitroom.ErrTooManyInvitations, and those of consensus.
 func (r *Room) Invite(ctx context.Context, list []waitroom.Invitation) (added int, err error) {
 	if err := r.checkRoomFor(ctx, list); err != nil {
@@ -139,7 +139,7 @@ func (r *Room) checkRoomFor(ctx context.Context, list []waitroom.Invitation) err
 func (r *Room) Withdraw(ctx context.Context, code string) error {
 	req := propose.NewRequest()
 	req.Cmd = &waitroom.Withdraw{Room: r.No, Code: code}
-	res, err := r.q.Replicas.Propose(ctx, r.Group, req, false) // repeated, it would return ErrUnknownInvitation
+	res, err := r.q.Replicas.Propose(ctx, r.Group, req, false) // a retry would return ErrUnknownInvitation
 	if err == nil {
 		err = res.Err
 	}

@@ -18,12 +18,12 @@ import (
 // entry.
 const maxSenders = 2
 
-var errJoinAnswer = fmt.Errorf("%w: the answer to some joins has the wrong length", disk.ErrDamaged)
+var errJoinAnswer = fmt.Errorf("%w: the result of a batch of joins has the wrong length", disk.ErrDamaged)
 
 // joiner is one call of Join.
 type joiner struct {
 	entrant waitroom.Entrant
-	code    string // this and holder: only in a room for invited people
+	code    string // this and holder: only in an invitation-only room
 	holder  string
 	got     waitroom.Joined
 	err     error
@@ -103,7 +103,7 @@ func (r *Room) Join(ctx context.Context, entrant waitroom.Entrant) (waitroom.Joi
 	return r.JoinInvited(ctx, waitroom.Guest{Entrant: entrant})
 }
 
-// JoinInvited is Join for a room for invited people.
+// JoinInvited is Join for an invitation-only room.
 func (r *Room) JoinInvited(ctx context.Context, guest waitroom.Guest) (waitroom.Joined, error) {
 	j := joiners.Get().(*joiner)
 	j.entrant, j.code, j.holder, j.got, j.err, j.state = guest.Entrant, guest.Code, guest.Holder, waitroom.Joined{}, nil, joinWaits

@@ -51,7 +51,7 @@ func (q *Queues) AwaitEnd() { q.joins.close() }
 // Forget clears the known rooms. They are read again when needed.
 func (q *Queues) Forget() { q.rooms.Clear() }
 
-// ForgetArchived clears the known rooms that have left memory.
+// ForgetArchived clears the known rooms that were evicted.
 func (q *Queues) ForgetArchived() {
 	for key := range q.rooms.Range {
 		at := key.(place)

@@ -16,22 +16,22 @@ const maxReturnURLLen = 500 // bytes
 // ParseReturnURL parses an address to which an admitted holder may be sent. The error says what is wrong with it.
 func ParseReturnURL(raw string) (*url.URL, error) {
 	if len(raw) > maxReturnURLLen {
-		return nil, fmt.Errorf("has %d bytes, at most %d are possible", len(raw), maxReturnURLLen)
+		return nil, fmt.Errorf("has %d bytes; at most %d are allowed", len(raw), maxReturnURLLen)
 	}
 	// Browsers treat backslashes as slashes, and drop control characters.
 	if strings.Contains(raw, "\\") || !utf8.ValidString(raw) || strings.ContainsFunc(raw, unicode.IsControl) {
-		return nil, errors.New("has characters that an address cannot have")
+		return nil, errors.New("contains characters that are not allowed in a URL")
 	}
 	u, err := url.Parse(raw)
 	switch {
 	case err != nil:
-		return nil, errors.New("is not an address")
+		return nil, errors.New("is not a URL")
 	case u.Hostname() == "" || u.Opaque != "" || u.User != nil || strings.Contains(raw, "#"):
-		return nil, errors.New("is not an absolute address with a host and without user or fragment")
+		return nil, errors.New("must be an absolute URL with a host, and without user or fragment")
 	case u.Scheme != "https" && !(u.Scheme == "http" && isLoopback(u.Hostname())):
 		return nil, errors.New("is not https; http is allowed only for localhost")
 	case u.Path != "" && strings.TrimSuffix(path.Clean(u.Path), "/") != strings.TrimSuffix(u.Path, "/") || u.RawPath != "":
-		return nil, errors.New("has a path with escapes, empty parts or dots as names")
+		return nil, errors.New("has a path with escapes, empty segments or dot segments")
 	}
 	return u, nil
 }

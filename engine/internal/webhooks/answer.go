@@ -19,26 +19,26 @@ const (
 	// MaxWait is the longest wait that a receiver can ask for with Retry-After. Without this limit, a
 	// receiver that asks for a year would get no message for a year.
 	MaxWait = time.Hour
-	// maxAnswerText is how many bytes of an answer's text an error includes.
+	// maxAnswerText is how many bytes of a response's text an error includes.
 	maxAnswerText = 200
 )
 
 // ErrGone means that the receiver wants no more messages (status 410).
-var ErrGone = errors.New("hooks: the receiver answered 410 (gone) and wants no more messages")
+var ErrGone = errors.New("hooks: the receiver responded with 410 (Gone) and wants no more messages")
 
-// AnswerError is the answer of a receiver that did not accept a message.
+// AnswerError is the response of a receiver that did not accept a message.
 type AnswerError struct {
 	Status int
 	// Wait is how long the receiver wants to get no messages (Retry-After), at most MaxWait. It is 0
 	// if the receiver does not say.
 	Wait time.Duration
-	// Said is the beginning of the answer's text, in one line. It is empty if the answer is not text.
+	// Said is the beginning of the response's body, in one line. It is empty if the body is not text.
 	Said string
 }
 
 // Error returns the status and what the receiver said.
 func (e *AnswerError) Error() string {
-	text := fmt.Sprintf("the receiver answered %d", e.Status)
+	text := fmt.Sprintf("the receiver responded with %d", e.Status)
 	if e.Status/100 == 3 {
 		text += " (redirects are not followed)"
 	}
@@ -48,8 +48,8 @@ func (e *AnswerError) Error() string {
 	return text
 }
 
-// Refuses reports whether the receiver refuses this message and would refuse it again. This is so for
-// 4xx, except 408, 409, 425, 429 and any answer with a Retry-After, which ask for a later try.
+// Refuses reports whether the receiver refuses this message and would refuse it again. This is so for 4xx, except 408,
+// 409, 425, 429 and any response with a Retry-After, which ask for a retry.
 func (e *AnswerError) Refuses() bool {
 	switch e.Status {
 	case http.StatusRequestTimeout, http.StatusConflict, http.StatusTooEarly, http.StatusTooManyRequests:
@@ -58,9 +58,9 @@ func (e *AnswerError) Refuses() bool {
 	return e.Status/100 == 4 && e.Wait == 0
 }
 
-// Fails reports whether the message may be the cause of a failure at the receiver. This is so for 5xx,
-// which a faulty receiver or a proxy sends, and for 408, 409 and 425. An answer that says how long to
-// wait (429, or any with a Retry-After) is about the receiver alone.
+// Fails reports whether the message may be the cause of a failure at the receiver. This is so for 5xx, which a faulty
+// receiver or a proxy sends, and for 408, 409 and 425. A response that says how long to wait (429, or any with a
+// Retry-After) is about the receiver alone.
 func (e *AnswerError) Fails() bool {
 	return e.Status/100 >= 4 && e.Status != http.StatusTooManyRequests && e.Wait == 0 && !e.Refuses()
 }
@@ -71,7 +71,7 @@ func Unreachable(err error) bool {
 	return errors.As(err, &op) && op.Op == "dial"
 }
 
-// errorOf returns the error that an answer means, or nil if the receiver accepted the message.
+// errorOf returns the error that a response means, or nil if the receiver accepted the message.
 func errorOf(res *http.Response, now time.Time) error {
 	switch {
 	case res.StatusCode/100 == 2:
@@ -82,8 +82,8 @@ func errorOf(res *http.Response, now time.Time) error {
 	return &AnswerError{Status: res.StatusCode, Wait: retryAfter(res.Header, now), Said: answerText(res)}
 }
 
-// retryAfter reads the Retry-After header: seconds, or a date. It compares a date with the answer's
-// own Date, because the receiver's clock may differ from this node's. It returns 0 for any other value.
+// retryAfter reads the Retry-After header: seconds, or a date. It compares a date with the response's own Date, because
+// the receiver's clock may differ from this node's. It returns 0 for any other value.
 func retryAfter(h http.Header, now time.Time) time.Duration {
 	text := strings.TrimSpace(h.Get("Retry-After"))
 	if seconds, err := strconv.ParseUint(text, 10, 64); err == nil || errors.Is(err, strconv.ErrRange) {
@@ -99,7 +99,7 @@ func retryAfter(h http.Header, now time.Time) time.Duration {
 	return min(max(until.Sub(now), 0), MaxWait)
 }
 
-// answerText returns the beginning of an answer's text, without what it repeats of the secrets that it was sent. It
+// answerText returns the beginning of a response's body, without what it echoes of the secrets that it was sent. It
 // skips HTML, whose first bytes say little.
 func answerText(res *http.Response) string {
 	switch kind, _, _ := mime.ParseMediaType(res.Header.Get("Content-Type")); kind {
@@ -133,8 +133,8 @@ const (
 
 var secretText = regexp.MustCompile(`whsec_[\w+/=]+`)
 
-// withoutSecrets hides what a text repeats of a request's URL behind the host, as many servers do for a path that they do
-// not know, and webhook secrets.
+// withoutSecrets hides what a text echoes of a request's URL behind the host, as many servers do for a path that they
+// do not know, and webhook secrets.
 func withoutSecrets(text string, r *http.Request) string {
 	text = secretText.ReplaceAllString(text, hidden)
 	if r == nil {

@@ -75,11 +75,11 @@ func TestAnswers(t *testing.T) {
 		}
 	}
 	for _, c := range []struct{ kind, text, want string }{
-		{"application/json", "{\"error\":\n\t\"no such event\"}\n", `the receiver answered 422: {"error":  "no such event"}`},
-		{"text/plain; charset=utf-8", "no \x1b[31msuch\x00 event \xff", "the receiver answered 422: no [31msuch event"},
-		{"text/html", "<!DOCTYPE html>", "the receiver answered 422"},
-		{"text/plain", strings.Repeat("x", 1000), "the receiver answered 422: " + strings.Repeat("x", 200) + "…"},
-		{"text/plain", strings.Repeat("é", 101) + "x", "the receiver answered 422: " + strings.Repeat("é", 100) + "…"},
+		{"application/json", "{\"error\":\n\t\"no such event\"}\n", `the receiver responded with 422: {"error":  "no such event"}`},
+		{"text/plain; charset=utf-8", "no \x1b[31msuch\x00 event \xff", "the receiver responded with 422: no [31msuch event"},
+		{"text/html", "<!DOCTYPE html>", "the receiver responded with 422"},
+		{"text/plain", strings.Repeat("x", 1000), "the receiver responded with 422: " + strings.Repeat("x", 200) + "…"},
+		{"text/plain", strings.Repeat("é", 101) + "x", "the receiver responded with 422: " + strings.Repeat("é", 100) + "…"},
 	} {
 		err := send(func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Type", c.kind)

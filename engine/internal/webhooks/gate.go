@@ -10,11 +10,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/jobs"
 )
 
-// Gate decides when messages may be sent to a receiver, for all goroutines that send to it. While the
-// receiver is up, all may send. While it is down, one message at a time is tried, with growing pauses.
-// A message that has not been tried yet comes first and skips the pause, because the failure may be due
-// to one message and not to the receiver. The first answer that shows that the receiver is up lets all
-// messages go at once.
+// Gate decides when messages may be sent to a receiver, for all goroutines that send to it. While the receiver is up,
+// all may send. While it is down, one message at a time is tried, with exponential backoff. A message that has not been
+// tried yet comes first and skips the backoff, because the failure may be due to one message and not to the receiver.
+// The first response that shows that the receiver is up lets all messages go at once.
 //
 // Its methods may be called from any goroutine.
 type Gate struct {
@@ -22,7 +21,7 @@ type Gate struct {
 	jobs  *jobs.Scheduler // of the tasks that call Enter
 
 	mu        sync.Mutex
-	failed    int           // tries in a row that found the receiver down; 0 if it is up
+	failed    int           // attempts in a row that found the receiver down; 0 if it is up
 	nextTry   time.Duration // while it is down: no message that was tried before is tried again earlier
 	notBefore time.Duration // the receiver wants to get no messages until then
 	trying    bool          // while it is down: a try is in progress
@@ -37,11 +36,11 @@ type waiter struct {
 	pass  Pass          // set when it may go on
 }
 
-// triesBeforeAlert is how many tries in a row must fail before people are told. A short disturbance, or one
-// message that fails, is not worth a notice.
+// triesBeforeAlert is how many attempts in a row must fail before a warning is logged. A short outage, or one message
+// that fails, is not worth one.
 const triesBeforeAlert = 4
 
-// Pass is the right to send one message. The caller must call exactly one of its methods, once.
+// Pass is permission to send one message. The caller must call exactly one of its methods, once.
 type Pass struct {
 	gate  *Gate
 	fresh bool
@@ -49,7 +48,7 @@ type Pass struct {
 	since uint64 // Gate.changes when the try began
 }
 
-// NewGate returns the gate of a receiver. pause has the pauses between tries while the receiver is down.
+// NewGate returns the gate of a receiver. pause is the backoff while the receiver is down.
 func NewGate(pause Backoff, s *jobs.Scheduler) *Gate { return &Gate{pause: pause, jobs: s} }
 
 // Enter waits until a message may be sent. fresh means that it has not been tried yet. Enter returns
@@ -81,8 +80,8 @@ func (g *Gate) Enter(ctx context.Context, fresh bool) (Pass, bool) {
 	return Pass{}, false
 }
 
-// Up tells the gate that the receiver answered as one that is up, whether it accepted the message or
-// not. back is true if people had been told that it was down.
+// Up tells the gate that the receiver responded as one that is up, whether it accepted the message or not. back is true
+// if a warning had said that it was down.
 func (p Pass) Up() (back bool) {
 	g := p.gate
 	g.mu.Lock()
@@ -90,7 +89,7 @@ func (p Pass) Up() (back bool) {
 	g.end(&p)
 	if p.since != g.changes && g.jobs.Now() < g.notBefore {
 		g.admit()
-		return false // the answer is older than the receiver's request to wait
+		return false // the response is older than the receiver's request to wait
 	}
 	back = g.failed >= triesBeforeAlert
 	g.failed, g.changes = 0, g.changes+1
@@ -98,10 +97,10 @@ func (p Pass) Up() (back bool) {
 	return back
 }
 
-// Down tells the gate that the receiver did not answer, or answered as one that is down. wait is how
-// long it wants to get no messages, or 0. If held is true, the next Enter waits as long as it should.
-// Otherwise the receiver has answered other messages meanwhile, and the caller must wait by itself.
-// alert is true when the receiver has been down for so long that people should be told.
+// Down tells the gate that the receiver did not respond, or responded as one that is down. wait is how long it wants to
+// get no messages, or 0. If held is true, the next Enter waits as long as it should. Otherwise the receiver has
+// responded to other messages meanwhile, and the caller must wait by itself. alert is true when the receiver has been
+// down for so long that operators should be warned.
 func (p Pass) Down(wait time.Duration) (held, alert bool) {
 	g := p.gate
 	g.mu.Lock()
@@ -133,8 +132,8 @@ func (p Pass) Drop() {
 	p.gate.admit()
 }
 
-// Hurry ends the pause between tries, because there is reason to believe that the receiver is back. It
-// does not shorten a wait that the receiver has asked for.
+// Hurry ends the backoff, because there is reason to believe that the receiver is back. It does not shorten a wait that
+// the receiver has asked for.
 func (g *Gate) Hurry() {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -32,10 +32,10 @@ type Hook struct {
 	Private bool
 	// RootCAs verify the receiver's certificate; nil means those of the system.
 	RootCAs *x509.CertPool
-	// SetAsideAfter is how long a message that the receiver refuses holds up the later ones before
-	// it is set aside. 0 means 10 min, and a negative value means for ever.
+	// SetAsideAfter is how long a message that the receiver rejects blocks the later ones before it is dead-lettered. 0
+	// means 10 min, and a negative value means forever.
 	SetAsideAfter time.Duration
-	// News sends news that is not about one booking, too.
+	// News also sends event notifications, which are not about one booking.
 	News bool
 	// Imported sends the import of a booking, too.
 	Imported bool

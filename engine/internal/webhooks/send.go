@@ -18,7 +18,7 @@ import (
 
 const (
 	dialTimeout = 10 * time.Second
-	// answerLimit is how many bytes of an answer are read, so that its connection can be used again.
+	// answerLimit is how many bytes of a response are read, so that its connection can be used again.
 	answerLimit = 64 << 10
 	// connections is how many idle connections to one receiver are kept. Each group has one delivery in
 	// progress, and there may be 64 groups.
@@ -59,9 +59,9 @@ func (s *Sender) Replace(secrets []signed.Secret) error {
 	return nil
 }
 
-// Send sends a message once. It returns nil if the receiver accepted the message (2xx), ErrGone if it
-// wants no more messages, and an *AnswerError for any other answer. After any other error there was no
-// answer, and the receiver may or may not have the message. Errors do not contain the URL.
+// Send sends a message once. It returns nil if the receiver accepted the message (2xx), ErrGone if it wants no more
+// messages, and an *AnswerError for any other response. After any other error there was no response, and the receiver
+// may or may not have the message. Errors do not contain the URL.
 func (s *Sender) Send(ctx context.Context, id string, at time.Time, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
@@ -74,9 +74,8 @@ func (s *Sender) Send(ctx context.Context, id string, at time.Time, body []byte)
 	}
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("User-Agent", "usher-webhooks/1")
-	// net/http repeats a POST on a new connection, if the receiver has closed the old one, only if this
-	// key exists. A repetition is harmless, because a message has an id. Without values the header
-	// itself is not sent.
+	// net/http retries a POST on a new connection, if the receiver has closed the old one, only if this key exists. A
+	// retry is harmless, because a message has an id. Without values the header itself is not sent.
 	req.Header["Idempotency-Key"] = nil
 	res, err := s.client.Do(req)
 	if err != nil {

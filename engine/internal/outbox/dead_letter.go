@@ -14,42 +14,41 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A message that its receiver refuses for good does not block the later ones. It is set aside in
-// the group's log until operators have it sent again. trial decides when to set it aside.
+// A message that its receiver keeps rejecting does not block the later ones. It is dead-lettered in the group's log
+// until an operator has it sent again. trial decides when.
 
-// asideAllowance is how many refused messages in a row are set aside without delay after the receiver
-// has taken another message. With a limit of one, a receiver that refuses most messages would delay
-// the rest for long. Without a limit, a receiver that refuses everything while it is being repaired
-// would have all its messages set aside.
+// asideAllowance is how many rejected messages in a row are dead-lettered without delay after the receiver has accepted
+// another message. With a limit of one, a receiver that rejects most messages would delay the rest for long. Without a
+// limit, a receiver that rejects everything during an outage would have all its messages dead-lettered.
 const asideAllowance = 10
 
-// setAsideRecord describes the last time that a receiver's message was set aside.
+// setAsideRecord describes the last time that a receiver's message was dead-lettered.
 type setAsideRecord struct {
 	at        time.Duration
 	taken     uint64 // how many messages the receiver had taken by then
-	allowance int    // how many more may be set aside without delay, even if the receiver takes none
+	allowance int    // how many more may be dead-lettered without delay, even if the receiver takes none
 }
 
-// setAsideWithin reports whether a message was set aside within the last patience.
-func (r *receiver) setAsideWithin(now, patience time.Duration) bool {
+// setAsideWithin reports whether a message was dead-lettered less than timeout ago.
+func (r *receiver) setAsideWithin(now, timeout time.Duration) bool {
 	m := r.lastSetAside.Load()
-	return m != nil && now-m.at < patience
+	return m != nil && now-m.at < timeout
 }
 
-// refusesSome reports whether the receiver recently refused a message for long but takes others.
-// The next message that it refuses then needs fewer tries.
-func (r *receiver) refusesSome(now, patience time.Duration) bool {
-	if !r.setAsideWithin(now, patience) {
+// refusesSome reports whether the receiver recently rejected a message for long but accepts others. The next message
+// that it rejects then needs fewer attempts.
+func (r *receiver) refusesSome(now, timeout time.Duration) bool {
+	if !r.setAsideWithin(now, timeout) {
 		return false
 	}
 	m := r.lastSetAside.Load()
 	return m.allowance > 0 || r.taken.Load() > m.taken
 }
 
-// noteSetAside stores that a message is set aside now.
-func (r *receiver) noteSetAside(now, patience time.Duration) {
+// noteSetAside records that a message is dead-lettered now.
+func (r *receiver) noteSetAside(now, timeout time.Duration) {
 	next := &setAsideRecord{at: now, taken: r.taken.Load()}
-	if m := r.lastSetAside.Load(); r.setAsideWithin(now, patience) && next.taken > m.taken {
+	if m := r.lastSetAside.Load(); r.setAsideWithin(now, timeout) && next.taken > m.taken {
 		next.allowance = asideAllowance
 	} else if m != nil {
 		next.allowance = max(m.allowance-1, 0)
@@ -57,7 +56,7 @@ func (r *receiver) noteSetAside(now, patience time.Duration) {
 	r.lastSetAside.Store(next)
 }
 
-// countSetAside returns how many changes are set aside in the groups that this process leads.
+// countSetAside returns how many changes are dead-lettered in the groups that this process leads.
 func (r *receiver) countSetAside(set *replicas.Set) (n int) {
 	for group := 1; group < len(r.delivers); group++ {
 		if r.delivers[group].Load() {
@@ -67,9 +66,8 @@ func (r *receiver) countSetAside(set *replicas.Set) (n int) {
 	return n
 }
 
-// canSetAside reports whether the log can set aside a change that the receiver refuses. All nodes
-// must support this, and the list must have room. again says that the change was sent again, so it
-// is already in the list.
+// canSetAside reports whether the log can dead-letter a change that the receiver refuses. All nodes must support this,
+// and the list must have room. again says that the change was sent again, so it is already in the list.
 func (d *delivery) canSetAside(ctx context.Context, again bool) bool {
 	ctx, cancel := context.WithTimeout(ctx, logTimeout)
 	defer cancel()
@@ -86,14 +84,13 @@ func (d *delivery) canSetAside(ctx context.Context, again bool) bool {
 		return true
 	}
 	if !d.to.reportedFull[d.group].Swap(true) {
-		d.box.Logger.Error("usher: a webhook's receiver refuses messages, and no more can be set aside: later messages wait. Repair the receiver, then run: usher hooks retry --all",
+		d.box.Logger.Error("usher: a webhook receiver rejects messages and the dead-letter list is full, so later messages are blocked. Fix the receiver, then run: usher hooks retry --all",
 			"hook", d.to.no, "host", d.to.host, "group", d.group, "set_aside", n)
 	}
 	return false
 }
 
-// setAside stores in the log that the receiver refuses a change, and moves the receiver's position
-// past it. It returns false if that fails.
+// setAside dead-letters a change in the log, and moves the receiver's position past it. It returns false if that fails.
 func (d *delivery) setAside(ctx context.Context, item *Message, t *trial, a *answer) bool {
 	if !d.canSetAside(ctx, t.again) {
 		return false
@@ -101,17 +98,17 @@ func (d *delivery) setAside(ctx context.Context, item *Message, t *trial, a *ans
 	before := d.to.countSetAside(d.box.Replicas)
 	_, err := d.writeToLog(ctx, &shard.SetAside{Subscriber: d.to.id, Seq: t.change.Seq, Step: shard.AsideSet, Status: a.status})
 	if err != nil {
-		d.box.Logger.Debug("usher: a message that a webhook's receiver refuses could not be set aside; it is tried again", "hook", d.to.no, "group", d.group, "err", err)
+		d.box.Logger.Debug("usher: could not dead-letter a rejected webhook message; retrying", "hook", d.to.no, "group", d.group, "err", err)
 		return false
 	}
-	d.to.noteSetAside(d.box.Jobs.Now(), d.to.patience)
+	d.to.noteSetAside(d.box.Jobs.Now(), d.to.setAsideAfter)
 	d.to.reportedFull[d.group].Store(false)
 	d.to.counts.setAside.Inc()
 	log := d.box.Logger.Warn
 	if before == 0 { // operators need to act once, however many messages follow
 		log = d.box.Logger.Error
 	}
-	log("usher: a webhook's receiver refuses a message: it was set aside, and later messages are sent. Repair the receiver, then run: usher hooks retry --all",
+	log("usher: a webhook receiver rejected a message: it was dead-lettered, and delivery continues. Fix the receiver, then run: usher hooks retry --all",
 		"hook", d.to.no, "host", d.to.host, "message", item.ID, "type", item.Type, "event", item.Event, "booking", item.Booking, "err", a.err)
 	return true
 }
@@ -180,8 +177,7 @@ func (d *delivery) changesToResend(before []*trial) (all []*trial) {
 	return all
 }
 
-// resend tries one change once. If the receiver takes it, resend removes it from the list of
-// messages that were set aside.
+// resend tries one change once. If the receiver takes it, resend removes it from the dead-letter list.
 func (d *delivery) resend(ctx context.Context, t *trial) {
 	if ctx.Err() != nil || d.to.gone.Load() {
 		return

@@ -59,7 +59,7 @@ func (v *view) whyNotLead(id string, g int) (why string, soon bool) {
 	case leader == id:
 		return "", false // it leads already
 	case s == nil:
-		return "it does not answer", false
+		return "it is unreachable", false
 	case !s.Ready:
 		return "it is not ready: " + s.Problem, false
 	case led == nil || g >= len(s.Groups):
@@ -117,9 +117,9 @@ type uptime struct {
 	ready   time.Time // when the planner last found it ready
 }
 
-// mayBalance reports whether all nodes that could lead have been up long enough to spread the leads evenly. It
-// does not wait for a node that has been away so long that its votes go to others. It returns false while any node
-// runs an older program: those nodes move leads by themselves, in another way.
+// mayBalance reports whether all nodes that could lead have been up long enough to spread leadership evenly. It does
+// not wait for a node that has been away so long that its votes go to others. It returns false while any node runs an
+// older release: those nodes move leadership by themselves, in another way.
 func (p *planner) mayBalance(v *view, now time.Time) bool {
 	all := true
 	for _, m := range v.members {
