@@ -1,16 +1,12 @@
 package transport
 
 import (
-	"bufio"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"hash/crc32"
 	"maps"
 	"net"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"slices"
 	"strings"
@@ -20,35 +16,12 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/enginetest"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// serveAPI starts the listener for the API of a server, and returns calls to it.
-func serveAPI(t *testing.T, h *testServer) *testServer {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	ctx, stop := context.WithCancel(context.Background())
-	ended := make(chan error, 1)
-	go func() { ended <- h.server.ServeAPI(ctx, l) }()
-	t.Cleanup(func() {
-		stop()
-		http.DefaultTransport.(*http.Transport).CloseIdleConnections()
-		if err := <-ended; err != nil {
-			t.Errorf("ServeAPI ended with %v", err)
-		}
-	})
-	port := *h
-	port.http = &httptest.Server{URL: "http://" + l.Addr().String()}
-	return &port
-}
-
-// sameAnswer makes a request of both listeners, and returns the answer.
-func sameAnswer(t *testing.T, main, port *testServer, method, path, body string, headers ...string) reply {
-	t.Helper()
+// sameOnBoth makes a request of both listeners, and returns the response.
+func sameOnBoth(main, port *testServer, method, path, body string, headers ...string) reply {
+	main.Helper()
 	want, got := main.call(method, path, body, headers...), port.call(method, path, body, headers...)
 	for _, a := range []reply{want, got} {
 		a.header.Del("Date")
@@ -57,30 +30,70 @@ func sameAnswer(t *testing.T, main, port *testServer, method, path, body string,
 	if want.code() == "internal" { // each has an id, under which the log tells more
 		want.body, got.body = []byte(steady(want.body)), []byte(steady(got.body))
 	}
-	if got.status != want.status || string(got.body) != string(want.body) || !maps.EqualFunc(got.header, want.header, slices.Equal) {
-		t.Errorf("%s %s %.200s %.200q:\ngot  %d, %d bytes, %v %.300s\nwant %d, %d bytes, %v %.300s", method, path, body, headers,
-			got.status, len(got.body), got.header, got.body, want.status, len(want.body), want.header, want.body)
+	got.about += fmt.Sprintf(" %.60s %.60q", body, headers)
+	return got.fails(want.status, want.code()).equals(string(want.body)).
+		require(maps.EqualFunc(got.header, want.header, slices.Equal), "the headers are %v, want %v", got.header, want.header)
+}
+
+// TestAPIPortRejectsWhatItCannotRead sends requests of which no route gets a body.
+func TestAPIPortRejectsWhatItCannotRead(t *testing.T) {
+	h := newServer(t)
+	port := h.apiPort()
+	post := "POST /v1/reservations HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\n"
+	for text, status := range map[string]int{
+		"nonsense\r\n\r\n": 400,
+		"GET /v1/events HTTP/1.1\r\nHost: x\r\nCookie: " + strings.Repeat("x", maxHeaderBytes) + "\r\n\r\n": 400,
+		post + "Content-Length: 7\r\nContent-Length: 8\r\n\r\n":                                             400,
+		post + "Content-Length: 3000000\r\n\r\n":                                                            413,
+		post + "Transfer-Encoding: chunked\r\n\r\n300000\r\n":                                               413,
+	} {
+		c := port.connect()
+		go fmt.Fprint(c, text)
+		a := readResponse(t, c).field("status", status)
+		a.require(a.status == status && a.raw.Close, "want %d and a closed connection after %.120q", status, text)
+		c.Close()
 	}
-	return got
+
+	var late fasthttp.RequestCtx
+	newAPIPort(h.server).unreadable(&late, &net.OpError{Op: "read", Err: os.ErrDeadlineExceeded})
+	if late.Response.StatusCode() != 408 {
+		t.Errorf("too late: %s", late.Response.Body())
+	}
+	var head fasthttp.RequestHeader
+	if head.SetContentLength(5); timeForBody(&head).ReadTimeout != request.BodyTimeout {
+		t.Error("a body has no timeout of its own")
+	}
+}
+
+func TestAPIPortNamesTheMainListener(t *testing.T) {
+	h := newServer(t)
+	port, main := h.apiPort(), h.mainPort()
+	main.get("/v1/events").is(200) // it is running
+	for _, call := range []string{
+		"GET /", "GET /metrics", "GET /v1/live", "POST /v1/batch", "PUT /v1/charts/hall", "GET " + testRoom + "/entrants",
+		"GET /v1/bookings?format=csv&event_id=" + testEventID,
+	} {
+		method, path, _ := strings.Cut(call, " ")
+		port.call(method, path, "").fails(404, "not_found").has(main.url)
+	}
 }
 
 // TestAPIPortReadsLikeTheMainListener sends the same requests to both, three times, so that the first is read by a route,
-// and the others are answered without that. Then the event changes.
+// and the others come from the cache. Then the event changes.
 func TestAPIPortReadsLikeTheMainListener(t *testing.T) {
-	h := newTestServer(t, 2000, func(c *Config) {
+	h := newServer(t, seats(300), config(func(c *Config) {
 		c.AllowedOrigins, c.Limits.VersionWait = []string{"https://shop.example"}, 10*time.Millisecond
-	})
-	port := serveAPI(t, h)
-	sum := h.call("GET", "/v1/events/"+enginetest.EventID, "").json["chart_sha256"]
-	event := "/v1/events/" + enginetest.EventID
+	}))
+	port := h.apiPort()
+	sum := h.get(testEvent).str("chart_sha256")
 	requests := [][]string{
-		{event}, {event + "?consistency=leader"}, {"/v1/events"}, {"/v1/events?limit=1&venue_id=hall"}, {"/v1/events?limit=0"},
+		{testEvent}, {testEvent + "?consistency=leader"}, {"/v1/events"}, {"/v1/events?limit=1&venue_id=hall"}, {"/v1/events?limit=0"},
 		{testSeats}, {testSeats, "Accept-Encoding: gzip"}, {testSeats, "Accept-Encoding: gzip, deflate, br, zstd"}, {testSeats + "?section=S1"},
 		{testSeats + "?format=packed"}, {testSeats, "Accept: " + packedType, "Accept-Encoding: gzip"}, {testSeats, "Accept: image/png"},
 		{testSeats + "?versions=1"}, {testSeats + "?min_version=1"}, {testSeats + "?unknown=1"}, {testSeats + "?section=S99"},
 		{testSeats + "?format=packed", "Origin: https://shop.example"}, {testSeats + "?format=packed", "Origin: https://evil.example"},
-		{"/v1/events/none/seats"}, {"/v1/events/%68all/seats"}, {event + "/heat"}, {event + "/heat?seats=1"},
-		{fmt.Sprint("/v1/charts/hall?sha256=", sum)}, {"/v1/charts/hall", "Accept-Encoding: zstd"}, {"/v1/charts/hall?format=compact"}, {"/v1/charts/none"},
+		{"/v1/events/none/seats"}, {"/v1/events/%68all/seats"}, {testHeat}, {testHeat + "?seats=1"},
+		{"/v1/charts/hall?sha256=" + sum}, {"/v1/charts/hall", "Accept-Encoding: zstd"}, {"/v1/charts/hall?format=compact"}, {"/v1/charts/none"},
 	}
 	for version := range 3 {
 		for _, r := range requests {
@@ -92,42 +105,39 @@ func TestAPIPortReadsLikeTheMainListener(t *testing.T) {
 						headers = append(slices.Clone(headers), "If-None-Match: "+tag)
 					}
 					if method == "HEAD" && tag == "" {
-						continue // a problem without a body is none
+						continue // an error has no ETag
 					}
-					got := sameAnswer(t, h, port, method, r[0], "", headers...)
+					got := sameOnBoth(h, port, method, r[0], "", headers...)
 					if method == "GET" && got.status == 200 {
 						tag = got.header.Get("ETag")
 					}
 				}
 			}
 		}
-		h.fake.Set(enginetest.EventID, engine.SeatHeld, uint32(version))
+		h.take(version)
 	}
 }
 
-// TestAPIPortClaimsLikeTheMainListener sends the same claims to both. The engine's answer follows from all that it is asked, so
-// that a header which one of them overlooks shows.
+// TestAPIPortClaimsLikeTheMainListener sends the same claims to both. The engine's result depends on the whole request, so a
+// header that one of them overlooks makes a difference.
 func TestAPIPortClaimsLikeTheMainListener(t *testing.T) {
 	for _, origins := range [][]string{nil, {"https://shop.example"}} {
-		h := newTestServer(t, 10, func(c *Config) { c.AllowedOrigins = origins })
-		refusals := map[string]error{
-			"s2": &engine.SeatsUnavailableError{EventID: enginetest.EventID, Version: 7, Conflicts: []engine.SeatConflict{{SeatID: "s2", Status: engine.SeatHeld}}},
+		h := newServer(t, seats(10), withFaults, allowOrigins(origins...))
+		errs := map[string]error{
+			"s2": &engine.SeatsUnavailableError{EventID: testEventID, Version: 7, Conflicts: []engine.SeatConflict{{SeatID: "s2", Status: engine.SeatHeld}}},
 			"s3": engine.ErrUnknownSeat, "s4": engine.ErrNoQuorum, "s5": errors.New("broken"), "s6": engine.ErrAdmissionRequired,
 		}
 		at := time.UnixMilli(1_800_000_000_123)
-		h.fake.Grant = func(r engine.HoldRequest) (engine.Hold, error) {
+		h.faults.stub("Hold", func(r engine.HoldRequest) (engine.Hold, error) {
 			if len(r.SeatIDs) > 0 && r.SeatIDs[0] == "s7" {
 				panic("a bug")
 			}
-			asked, _ := json.Marshal(r)
-			sum := crc32.ChecksumIEEE(asked)
+			sum := crc32.ChecksumIEEE(must(json.Marshal(r)))
 			hold := engine.Hold{HoldID: fmt.Sprint("hold_", sum), EventID: r.EventID, SeatIDs: r.SeatIDs, HolderID: r.HolderID, Status: engine.HoldHeld, ExpiresAt: at, ServerTime: at, Mode: r.Mode}
-			return hold, refusals[strings.Join(r.SeatIDs, "+")]
-		}
-		for seat := range uint32(10) { // so that no answer has other seats, which are searched for only now and then
-			h.fake.Set(enginetest.EventID, engine.SeatHeld, seat)
-		}
-		port := serveAPI(t, h)
+			return hold, errs[strings.Join(r.SeatIDs, "+")]
+		})
+		h.take(0, 1, 2, 3, 4, 5, 6, 7, 8, 9) // so that no response has alternatives, whose search is rate-limited
+		port := h.apiPort()
 		bodies := []string{
 			reservation("s1"), reservation("s1", "s8"), reservation("s2"), reservation("s3"), reservation("s4"), reservation("s5"), reservation("s6"), reservation("s7"),
 			wants(`"best":{"quantity":2}`), wants(`"seat_ids":["s1"],"mode":"lease","ttl_seconds":30`), wants(`"seat_ids":["s1"],"unknown":1`),
@@ -142,100 +152,46 @@ func TestAPIPortClaimsLikeTheMainListener(t *testing.T) {
 		}
 		for _, body := range bodies {
 			for _, more := range headers {
-				sameAnswer(t, h, port, "POST", "/v1/reservations", body, more...)
+				sameOnBoth(h, port, "POST", "/v1/reservations", body, more...)
 			}
 		}
-		sameAnswer(t, h, port, "POST", "/v1/reservations?holder_id=ann", reservation("s1"))
+		sameOnBoth(h, port, "POST", "/v1/reservations?holder_id=ann", reservation("s1"))
 		for _, method := range []string{"PUT", "PATCH", "DELETE", "OPTIONS", "SELL"} {
 			for _, more := range headers {
-				sameAnswer(t, h, port, method, "/v1/reservations", "", append([]string{"Access-Control-Request-Method: POST"}, more...)...)
+				sameOnBoth(h, port, method, "/v1/reservations", "", append([]string{"Access-Control-Request-Method: POST"}, more...)...)
 			}
 		}
 	}
 }
 
-// TestAPIPortRefusesLikeTheMainListener sends all mistakes that the other tests know.
-func TestAPIPortRefusesLikeTheMainListener(t *testing.T) {
-	h := newTestServer(t, 10)
-	port := serveAPI(t, h)
+// TestAPIPortRejectsLikeTheMainListener sends all invalid requests of badCalls.
+func TestAPIPortRejectsLikeTheMainListener(t *testing.T) {
+	h := newServer(t)
+	port := h.apiPort()
 	for _, c := range badCalls {
 		if c.method == "PUT" && strings.HasPrefix(c.path, "/v1/charts/") || strings.Contains(c.path, "/room/entrants") {
 			continue // only the main listener has these
 		}
-		if a := sameAnswer(t, h, port, c.method, c.path, c.body); a.status < 400 {
-			t.Errorf("%s %s %s: %d", c.method, c.path, c.body, a.status)
-		}
+		a := sameOnBoth(h, port, c.method, c.path, c.body)
+		a.require(a.status >= 400, "want an error")
 	}
 }
 
 func TestSaleOverTheAPIPort(t *testing.T) {
-	h := newRealServer(t, 20)
-	port := serveAPI(t, h)
-	held := port.want(port.call("POST", "/v1/reservations", reservation("s1"), "Idempotency-Key: order-1"), 201, "")
-	hold, token := held.header.Get("Location"), held.json["fencing_token"]
-	if again := h.call("POST", "/v1/reservations", reservation("s1"), "Idempotency-Key: order-1"); again.header.Get("Location") != hold {
-		t.Errorf("the key is another one on the main listener: %s", again.body)
-	}
-	port.want(port.call("POST", "/v1/reservations", reservation("s2"), "Idempotency-Key: order-1"), 422, "idempotency_mismatch")
-	port.want(port.call("POST", "/v1/reservations", reservation("s1")), 409, "seats_unavailable")
-	port.want(port.call("POST", hold+"/extend", fmt.Sprintf(`{"fencing_token":%v,"ttl_seconds":60}`, token)), 200, "")
-	booked := port.want(port.call("POST", "/v1/bookings", fmt.Sprintf(`{"hold_id":%q,"payment":{"method":"sandbox"}}`, held.json["hold_id"]), "Usher-Holder: ann"), 201, "")
-	booking := booked.header.Get("Location")
-	port.want(port.call("GET", booking, "", "Usher-Holder: someone"), 404, "unknown_booking")
-	port.want(port.call("DELETE", booking, "", "Usher-Holder: someone"), 404, "unknown_booking")
-	port.want(port.call("DELETE", booking, ""), 200, "")
-	other := port.want(port.call("POST", "/v1/reservations", reservation("s3")), 201, "")
-	port.want(port.call("DELETE", other.header.Get("Location"), ""), 204, "")
-}
-
-func TestAPIPortNamesTheMainListener(t *testing.T) {
-	h := newRealServer(t, 10)
-	port := serveAPI(t, h)
-	h.server.places.main.Store(&net.TCPAddr{Port: 8080})
-	for _, call := range []string{
-		"GET /", "GET /metrics", "GET /v1/live", "POST /v1/batch", "PUT /v1/charts/hall", "GET /v1/events/" + enginetest.EventID + "/room/entrants",
-		"GET /v1/bookings?format=csv&event_id=" + enginetest.EventID,
-	} {
-		method, path, _ := strings.Cut(call, " ")
-		a := port.want(port.call(method, path, ""), 404, "not_found")
-		if !strings.Contains(string(a.body), "main listener, http://127.0.0.1:8080") {
-			t.Errorf("%s: %s", call, a.body)
-		}
-	}
-}
-
-// TestAPIPortRefusesWhatItCannotRead sends requests of which no route gets a body.
-func TestAPIPortRefusesWhatItCannotRead(t *testing.T) {
-	h := newTestServer(t, 10)
-	port := serveAPI(t, h)
-	post := "POST /v1/reservations HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\n"
-	for text, status := range map[string]int{
-		"nonsense\r\n\r\n": 400,
-		"GET /v1/events HTTP/1.1\r\nHost: x\r\nCookie: " + strings.Repeat("x", maxHeaderBytes) + "\r\n\r\n": 400,
-		post + "Content-Length: 7\r\nContent-Length: 8\r\n\r\n":                                             400,
-		post + "Content-Length: 3000000\r\n\r\n":                                                            413,
-		post + "Transfer-Encoding: chunked\r\n\r\n300000\r\n":                                               413,
-	} {
-		c, err := net.Dial("tcp", strings.TrimPrefix(port.http.URL, "http://"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		go func() { _, _ = c.Write([]byte(text)) }()
-		a, err := http.ReadResponse(bufio.NewReader(c), nil)
-		if err != nil || a.StatusCode != status || a.Header.Get("Content-Type") != "application/problem+json" || !a.Close {
-			t.Errorf("%.120q: %+v, %v", text, a, err)
-		}
-		_ = c.Close()
-	}
-	var late fasthttp.RequestCtx
-	newAPIPort(h.server).unreadable(&late, &net.OpError{Op: "read", Err: os.ErrDeadlineExceeded})
-	if late.Response.StatusCode() != 408 {
-		t.Errorf("too late: %s", late.Response.Body())
-	}
-	var head fasthttp.RequestHeader
-	if head.SetContentLength(5); timeForBody(&head).ReadTimeout != request.BodyTimeout {
-		t.Error("a body has no time of its own")
-	}
+	h := newServer(t)
+	port := h.apiPort()
+	held := port.post("/v1/reservations", reservation("s1"), "Idempotency-Key: order-1").is(201)
+	hold, token := held.location(), held.at("fencing_token")
+	h.post("/v1/reservations", reservation("s1"), "Idempotency-Key: order-1").hasHeader("Location", hold)
+	port.post("/v1/reservations", reservation("s2"), "Idempotency-Key: order-1").fails(422, "idempotency_mismatch")
+	port.reserve("s1").fails(409, "seats_unavailable")
+	port.post(hold+"/extend", fmt.Sprintf(`{"fencing_token":%v,"ttl_seconds":60}`, token)).is(200)
+	booking := port.payWith(held.str("hold_id"), `{"method":"sandbox"}`, "Usher-Holder: ann").is(201).location()
+	port.get(booking, "Usher-Holder: someone").fails(404, "unknown_booking")
+	port.delete(booking, "Usher-Holder: someone").fails(404, "unknown_booking")
+	port.delete(booking).is(200)
+	other := port.reserve("s3").is(201)
+	port.delete(other.location()).is(204)
 }
 
 // Pages of the main listener may read, but not those of other ports.
@@ -255,6 +211,6 @@ func TestAPIPortKnowsTheServersPage(t *testing.T) {
 		}
 	}
 	if matters, _ := o.judge("http://localhost:3000", ""); matters {
-		t.Error("behind a proxy the answers must be the same for all origins")
+		t.Error("behind a proxy the responses must be the same for all origins")
 	}
 }

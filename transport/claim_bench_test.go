@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"context"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -10,31 +11,13 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/enginetest"
 )
-
-// discard is a ResponseWriter that keeps nothing.
-type discard struct{ header http.Header }
-
-func (w *discard) Header() http.Header             { return w.header }
-func (w *discard) WriteHeader(int)                 {}
-func (w *discard) Write(b []byte) (int, error)     { return len(b), nil }
-func (w *discard) SetReadDeadline(time.Time) error { return nil }
 
 // BenchmarkClaim is all that a claim over HTTP costs but for net/http and the engine.
 func BenchmarkClaim(b *testing.B) {
-	f := enginetest.NewFake()
-	f.AddEvent(enginetest.EventID, 10)
-	at := time.Now().Truncate(time.Millisecond)
-	f.Grant = func(r engine.HoldRequest) (engine.Hold, error) {
-		return engine.Hold{HoldID: "hold_04000000000036017ns2pryjme7dt", EventID: r.EventID, SeatIDs: r.SeatIDs, HolderID: r.HolderID, Status: "held", FencingToken: 7, Version: 31, ExpiresAt: at, ServerTime: at}, nil
-	}
-	s, err := New(Config{Engine: fakeEngine{Fake: f}})
-	if err != nil {
-		b.Fatal(err)
-	}
+	s := must(New(Config{Engine: grantsAll{at: time.Now().Truncate(time.Millisecond)}}))
 	defer s.Close()
-	const body = `{"event_id":"` + enginetest.EventID + `","seat_ids":["s1"],"holder_id":"ann"}`
+	const body = `{"event_id":"` + testEventID + `","seat_ids":["s1"],"holder_id":"ann"}`
 	u, _ := url.Parse("/v1/reservations")
 	header := http.Header{"Content-Type": {"application/json"}, "User-Agent": {"bench"}}
 	b.ReportAllocs()
@@ -48,3 +31,25 @@ func BenchmarkClaim(b *testing.B) {
 		b.Fatalf("%d %s", w.Code, w.Body)
 	}
 }
+
+// grantsAll grants every claim at once.
+type grantsAll struct {
+	ownEngine
+	at time.Time
+}
+
+func (e grantsAll) Hold(_ context.Context, r engine.HoldRequest) (engine.Hold, error) {
+	return engine.Hold{HoldID: "hold_04000000000036017ns2pryjme7dt", EventID: r.EventID, SeatIDs: r.SeatIDs, HolderID: r.HolderID,
+		Status: "held", FencingToken: 7, Version: 31, ExpiresAt: e.at, ServerTime: e.at}, nil
+}
+
+// discard is a ResponseWriter that keeps nothing.
+type discard struct{ header http.Header }
+
+func (w *discard) Header() http.Header { return w.header }
+
+func (w *discard) WriteHeader(int) {}
+
+func (w *discard) Write(b []byte) (int, error) { return len(b), nil }
+
+func (w *discard) SetReadDeadline(time.Time) error { return nil }

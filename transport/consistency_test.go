@@ -1,120 +1,104 @@
 package transport
 
 import (
-	"context"
-	"sync"
+	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/enginetest"
 	"github.com/usherhq/usher/transport/internal/live"
 )
 
-// levelRecorder is a fake engine that records, by method, with which consistency levels it was read.
-type levelRecorder struct {
-	fakeEngine
-	mu   sync.Mutex
-	seen map[string][]engine.Consistency
-}
-
-func (l *levelRecorder) note(ctx context.Context, method string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.seen[method] = append(l.seen[method], engine.ConsistencyFrom(ctx))
-}
-
-// take returns the levels of a method's calls, and clears all records.
-func (l *levelRecorder) take(method string) []engine.Consistency {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	seen := l.seen[method]
-	clear(l.seen)
-	return seen
-}
-
-func (l *levelRecorder) Event(ctx context.Context, id string) (engine.Event, error) {
-	l.note(ctx, "Event")
-	return l.Fake.Event(ctx, id)
-}
-
-func (l *levelRecorder) Events(ctx context.Context, f engine.EventFilter) (engine.EventPage, error) {
-	l.note(ctx, "Events")
-	return l.Fake.Events(ctx, f)
-}
-
-func (l *levelRecorder) SeatVersion(ctx context.Context, id string) (engine.Cursor, error) {
-	l.note(ctx, "SeatVersion")
-	return l.Fake.SeatVersion(ctx, id)
-}
-
-func (l *levelRecorder) Changes(ctx context.Context, id string, since ...uint64) (engine.Changes, error) {
-	l.note(ctx, "Changes")
-	return l.Fake.Changes(ctx, id, since...)
-}
-
-func (l *levelRecorder) HoldByID(ctx context.Context, id string) (engine.Hold, error) {
-	l.note(ctx, "HoldByID")
-	return l.Fake.HoldByID(ctx, id)
-}
-
-func (l *levelRecorder) BookingByID(ctx context.Context, id string) (engine.Booking, error) {
-	l.note(ctx, "BookingByID")
-	return l.Fake.BookingByID(ctx, id)
-}
-
-func newLevelRecorder(t *testing.T) (*testServer, *levelRecorder) {
-	f := enginetest.NewFake()
-	f.AddEvent(enginetest.EventID, 20)
-	l := &levelRecorder{fakeEngine: fakeEngine{Fake: f}, seen: map[string][]engine.Consistency{}}
-	h := serveEngine(t, l)
-	h.fake = f
-	return h, l
-}
-
 func TestReadsNameTheirConsistency(t *testing.T) {
-	h, l := newLevelRecorder(t)
+	h := newServer(t, withFaults)
 	for path, method := range map[string]string{
-		"/v1/events": "Events", "/v1/events/" + enginetest.EventID: "Event", testSeats: "SeatVersion",
-		"/v1/reservations/hold_1": "HoldByID", "/v1/bookings/book_1": "BookingByID",
+		"/v1/events": "Events", testEvent: "Event", testSeats: "SeatVersion", "/v1/reservations/hold_1": "HoldByID", "/v1/bookings/book_1": "BookingByID",
 	} {
 		for query, want := range map[string]engine.Consistency{
 			"": engine.Stale, "?consistency=stale": engine.Stale, "?consistency=leader": engine.Leader, "?consistency=linearizable": engine.Linearizable,
 		} {
-			l.take("")
-			a := h.call("GET", path+query, "")
+			h.faults.take(method)
+			a := h.get(path + query)
 			// What is read after the first call may come from this replica, which has caught up.
-			if seen := l.take(method); len(seen) == 0 || seen[0] != want {
-				t.Errorf("%s%s: %d, read at %v, want %v", path, query, a.status, seen, want)
-			}
+			calls := h.faults.take(method)
+			a.require(len(calls) > 0 && calls[0].level == want, "calls of %s: %v, want the level %v", method, calls, want)
 		}
 		for _, query := range []string{"?consistency=strong", "?consistency=", "?consistency=leader&consistency=stale", "?consistency=Leader"} {
-			a := h.want(h.call("GET", path+query, ""), 400, "bad_request")
-			if a.json["field"] != "consistency" {
-				t.Errorf("%s%s: %v", path, query, a.json)
-			}
+			h.get(path + query).invalid("consistency")
 		}
 	}
-	for query, want := range map[string]string{"": "public, max-age=1, stale-while-revalidate=5", "?consistency=leader": "no-cache"} {
-		if got := h.call("GET", testSeats+query, "").header.Get("Cache-Control"); got != want {
-			t.Errorf("%s%s may be cached: %s", testSeats, query, got)
-		}
-	}
+	h.get(testSeats+"?consistency=leader").hasHeader("Cache-Control", "no-cache")
 }
 
 // TestHubsReadTheirOwnReplica checks that hubs read this replica's memory, so that no follower waits for a leader.
 func TestHubsReadTheirOwnReplica(t *testing.T) {
-	h, l := newLevelRecorder(t)
-	c := h.dial(live.ProtocolJSON)
-	c.subscribe(1)
-	c.readFrame()
-	l.take("")
-	h.fake.Set(enginetest.EventID, engine.SeatHeld, 3)
-	var seen []engine.Consistency
-	for deadline := time.Now().Add(aWhile); len(seen) == 0 && time.Now().Before(deadline); time.Sleep(5 * time.Millisecond) {
-		seen = l.take("Changes")
+	h := newServer(t, withFaults)
+	h.follower(live.ProtocolJSON).until(h.take(3))
+	calls := h.faults.take("Changes")
+	if len(calls) == 0 || slices.ContainsFunc(calls, func(c engineCall) bool { return c.level != engine.Local }) {
+		t.Errorf("the hub's reads: %v", calls)
 	}
-	if len(seen) == 0 || seen[0] != engine.Local {
-		t.Errorf("the hub read at %v", seen)
+}
+
+// setStale makes the engine report that it may be behind by so much.
+func (h *testServer) setStale(d time.Duration) {
+	h.faults.stub("Stale", func(string) (time.Duration, error) { return d, nil })
+}
+
+// TestStaleIsMarked checks that header and body of a stale response say so. Stale and fresh responses must have different
+// ETags, so that a cache cannot mix them up.
+func TestStaleIsMarked(t *testing.T) {
+	h := newServer(t, withFaults)
+	for _, c := range []struct{ path, accept string }{
+		{testSeats, "application/json"}, {testSeats + "?section=S0", "application/json"}, {testSeats, packedType}, {testEvent, "application/json"},
+	} {
+		ask := func(behind time.Duration, tag string, status int, seconds string) string {
+			t.Helper()
+			h.setStale(behind)
+			a := h.get(c.path, "Accept: "+c.accept, "If-None-Match: "+tag).is(status).hasHeader("Usher-Stale", seconds)
+			a.require(a.json == nil || (a.at("stale") == true) == (behind > 0), "the engine is %v behind", behind)
+			return a.header.Get("ETag")
+		}
+		fresh := ask(0, `"none"`, 200, "")
+		ask(0, fresh, 304, "")
+		stale := ask(4200*time.Millisecond, fresh, 200, "4")
+		ask(100*time.Millisecond, stale, 304, "1")
+		if again, back := ask(9*time.Second, stale, 304, "9"), ask(0, stale, 200, ""); stale == fresh || again != stale || back != fresh {
+			t.Errorf("%s: the ETags are %s, %s, %s and %s", c.path, fresh, stale, again, back)
+		}
 	}
+}
+
+// TestStaleIsToldLive checks that followers are told when an event becomes stale and when it is fresh again. New
+// followers are told right after the seat map, and changes continue.
+func TestStaleIsToldLive(t *testing.T) {
+	bothProtocols(t, func(t *testing.T, protocol string) {
+		h := newServer(t, withFaults)
+		c := h.follower(protocol)
+		h.setStale(4 * time.Second)
+		c.next("stale").field("event_id", testEventID).field("seconds", 4)
+		h.follower(protocol).next("stale").field("event_id", testEventID)
+		c.until(h.take(3))
+		back := c.reconnect(2)
+		back.response(2, "recovered")
+		back.next("stale")
+
+		h.setStale(0)
+		c.next("fresh").field("event_id", testEventID)
+		c.checkQuiet()
+	})
+}
+
+// TestStaleWhileUnreadable checks that followers are told that an event is stale even if its replica has stopped and
+// cannot be read.
+func TestStaleWhileUnreadable(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newServer(t, withFaults)
+		c := h.follower(live.ProtocolJSON)
+		h.faults.fail("SeatVersion", engine.ErrHalted)
+		h.setStale(5 * time.Second)
+		c.next("stale")
+		h.get(testSeats).fails(503, "halted")
+	})
 }

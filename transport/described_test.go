@@ -19,22 +19,22 @@ import (
 	"github.com/usherhq/usher/transport/internal/apicheck"
 )
 
-// The descriptions of the API, against which every request, answer and text frame of these tests is checked.
+// The descriptions of the API, against which every request, response and text frame of these tests is checked.
 var (
 	described     = sync.OnceValue(func() *apicheck.Checker { return must(apicheck.New()) }) // fuzzing needs none of them
 	describedLive = sync.OnceValue(func() *apicheck.Live { return must(apicheck.NewLive()) })
 )
 
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
-}
-
 // asDescribed serves h, and fails the test if an exchange is not as the API's description says.
 func asDescribed(t testing.TB, h http.Handler) http.Handler {
-	return described().Handler(h, func(err error) { t.Errorf("openapi.json: %v", err) })
+	checked := described().Handler(h, func(err error) { t.Errorf("openapi.json: %v", err) })
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.URL.Path, "/debug/") || strings.HasPrefix(r.URL.Path, "/docs") {
+			h.ServeHTTP(w, r) // not part of the API
+		} else {
+			checked.ServeHTTP(w, r)
+		}
+	})
 }
 
 // allSeen fails the tests if something is described that none of them has seen. It is for [goleak.Cleanup], and ends the
@@ -55,23 +55,17 @@ func allSeen(code int) {
 	os.Exit(code)
 }
 
-// TestEveryRouteIsDescribed checks that the description has the calls that the server answers, and no others.
+// TestEveryRouteIsDescribed checks that the description has the calls that the server serves, and no others.
 func TestEveryRouteIsDescribed(t *testing.T) {
-	h := newRealServer(t, 1)
+	h := newServer(t)
 	served := []string{"GET /v1/live", "POST /v1/batch", "GET /doctor"} // package transport serves these itself
 	for _, route := range h.server.answers.Routes() {
 		served = append(served, route.Method+" "+route.Pattern)
 	}
 	pattern := regexp.MustCompile(`"((?:GET|POST) /[^"]*)"`)
-	files, err := filepath.Glob("internal/ops/*.go")
-	if err != nil {
-		t.Fatal(err)
-	}
+	files := must(filepath.Glob("internal/ops/*.go"))
 	for _, file := range files {
-		source, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		source := must(os.ReadFile(file))
 		for _, m := range pattern.FindAllStringSubmatch(string(source), -1) {
 			served = append(served, m[1])
 		}
@@ -83,19 +77,17 @@ func TestEveryRouteIsDescribed(t *testing.T) {
 	}
 }
 
-// TestRightsAreDescribed checks that the description names the right that each call needs.
-func TestRightsAreDescribed(t *testing.T) {
+// TestPermissionsAreDescribed checks that the description names the permission that each call needs.
+func TestPermissionsAreDescribed(t *testing.T) {
 	var api struct {
 		Paths map[string]map[string]struct {
 			Right access.Right `json:"x-right"`
 		}
 	}
-	if err := json.Unmarshal(apidocs.OpenAPI(), &api); err != nil {
-		t.Fatal(err)
-	}
-	for _, route := range newTestServer(t, 1).server.answers.Routes() {
+	check(json.Unmarshal(apidocs.OpenAPI(), &api))
+	for _, route := range newServer(t).server.answers.Routes() {
 		if got := api.Paths[route.Pattern][strings.ToLower(route.Method)].Right; got != route.Needs {
-			t.Errorf("%s %s needs the right %q, and its x-right is %q", route.Method, route.Pattern, route.Needs, got)
+			t.Errorf("%s %s needs the permission %q, and its x-right is %q", route.Method, route.Pattern, route.Needs, got)
 		}
 	}
 }
@@ -108,13 +100,11 @@ func TestErrorsAreDescribed(t *testing.T) {
 			Examples map[string]struct{ Value map[string]any }
 		}
 	}
-	if err := json.Unmarshal(apidocs.OpenAPI(), &api); err != nil {
-		t.Fatal(err)
-	}
+	check(json.Unmarshal(apidocs.OpenAPI(), &api))
 	examples := api.Components.Examples
 	kind := regexp.MustCompile(`\b[kK]ind\{(?:Status: )?(\d{3}), (?:Code: )?"([a-z_]+)", (?:Title: )?"([^"]+)", (?:Retryable: )?(true|false)\}`)
 	found := map[string]bool{}
-	err := filepath.WalkDir("internal", func(path string, _ fs.DirEntry, err error) error {
+	check(filepath.WalkDir("internal", func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
 			return err
 		}
@@ -127,10 +117,7 @@ func TestErrorsAreDescribed(t *testing.T) {
 			found[code] = true // hold_expired has two titles, and the first one counts
 		}
 		return err
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	}))
 	for code := range examples {
 		if !found[code] {
 			t.Errorf("%s is described, but the sources do not have it", code)

@@ -2,141 +2,100 @@ package transport
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"image/png"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
-	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/enginetest"
 )
 
-const testEvent = "/v1/events/" + enginetest.EventID
-
-// tickets books seats and returns the booking's path and its signed tickets.
+// tickets books seats, and returns the booking's path and its signed tickets.
 func (h *testServer) tickets(holder string, seats ...string) (booking string, signed []map[string]any) {
 	h.Helper()
-	a := h.want(h.claim(enginetest.EventID, holder, fmt.Sprintf(`"seat_ids":["%s"]`, strings.Join(seats, `","`))), 201, "")
-	a = h.want(h.call("POST", "/v1/bookings", fmt.Sprintf(`{"hold_id":%q,"payment":{"method":"sandbox"}}`, a.json["hold_id"])), 201, "")
-	booking = fmt.Sprint("/v1/bookings/", a.json["booking_id"])
-	h.awaitCapture(booking) // the feed has only a booking's last change, which is not to be the capture
-	a = h.want(h.call("GET", booking+"/tickets", "", "Usher-Holder: "+holder), 200, "")
-	for _, item := range a.json["items"].([]any) {
-		signed = append(signed, item.(map[string]any))
-	}
-	return booking, signed
+	held := h.claim(testEventID, holder, fmt.Sprintf(`"seat_ids":%s`, must(json.Marshal(seats)))).is(201)
+	booking = h.pay(held.str("hold_id")).is(201).location()
+	h.settled(booking) // the feed has only a booking's last change, which must not be the capture
+	var page struct{ Items []map[string]any }
+	h.get(booking+"/tickets", "Usher-Holder: "+holder).is(200).count("items", len(seats)).field("items.0.seat_id", seats[0]).decode(&page)
+	return booking, page.Items
 }
 
 func TestTheDoor(t *testing.T) {
-	h := newRealServer(t, 20)
+	h := newServer(t)
 	booking, tickets := h.tickets("ada", "s0", "s1")
-	h.want(h.call("GET", booking+"/tickets", "", "Usher-Holder: bob"), 404, "unknown_booking")
-	if len(tickets) != 2 || tickets[0]["seat_id"] != "s0" {
-		t.Fatalf("%v", tickets)
-	}
-	keys := h.want(h.call("GET", testEvent+"/ticket-keys", ""), 200, "")
-	if !strings.Contains(string(keys.body), `{"keys":[{"kty":"OKP","crv":"Ed25519",`) {
-		t.Errorf("%s", keys.body)
-	}
+	h.get(booking+"/tickets", "Usher-Holder: bob").fails(404, "unknown_booking")
+	h.get(testEvent + "/ticket-keys").is(200).has(`{"keys":[{"kty":"OKP","crv":"Ed25519",`)
 	scan := func(ticket any, more string, headers ...string) reply {
-		return h.call("POST", "/v1/checkins", fmt.Sprintf(`{"ticket":%q%s}`, ticket, more), headers...)
+		return h.post("/v1/checkins", fmt.Sprintf(`{"ticket":%q%s}`, ticket, more), headers...)
 	}
-	in := h.want(scan(tickets[0]["ticket"], `,"door":"north","event_id":"`+enginetest.EventID+`"`, "Idempotency-Key: scan-1"), 201, "")
-	path := "/v1/checkins/" + fmt.Sprint(in.json["checkin_id"])
-	if in.header.Get("Location") != path || in.json["seat_id"] != "s0" || in.json["door"] != "north" {
-		t.Errorf("%v %s", in.header, in.body)
-	}
-	if again := h.want(scan(tickets[0]["ticket"], `,"door":"north"`, "Idempotency-Key: scan-1"), 201, ""); again.json["checkin_id"] != in.json["checkin_id"] {
-		t.Errorf("the same scan again: %s", again.body)
-	}
-	h.want(scan(tickets[1]["ticket"], "", "Idempotency-Key: scan-1"), 422, "idempotency_mismatch")
-	if twice := h.want(scan(tickets[0]["ticket_id"], `,"door":"south"`), 409, "already_checked_in"); twice.json["door"] != "north" || twice.json["checked_in_at"] != in.json["checked_in_at"] {
-		t.Errorf("%s", twice.body)
-	}
-	counts := h.want(h.call("GET", testEvent+"/checkins", ""), 200, "")
-	if want := `{"event_id":"` + enginetest.EventID + `","tickets":2,"checked_in":1,"doors":[{"door":"north","checked_in":1}]}`; strings.TrimSpace(string(counts.body)) != want {
-		t.Errorf("%s", counts.body)
-	}
-	h.want(h.call("GET", path, ""), 200, "")
-	feed := h.want(h.call("GET", "/v1/feed", ""), 200, "")
-	if !strings.Contains(string(feed.body), `"type":"booking.checked_in"`) || strings.Count(string(feed.body), `"checked_in_at":`) != 1 {
-		t.Errorf("%s", feed.body)
-	}
+	in := scan(tickets[0]["ticket"], `,"door":"north","event_id":"`+testEventID+`"`, "Idempotency-Key: scan-1").is(201)
+	path := "/v1/checkins/" + in.str("checkin_id")
+	in.hasHeader("Location", path).field("seat_id", "s0").field("door", "north")
+	scan(tickets[0]["ticket"], `,"door":"north"`, "Idempotency-Key: scan-1").is(201).field("checkin_id", in.at("checkin_id"))
+	scan(tickets[1]["ticket"], "", "Idempotency-Key: scan-1").fails(422, "idempotency_mismatch")
+	scan(tickets[0]["ticket_id"], `,"door":"south"`).fails(409, "already_checked_in").
+		field("door", "north").field("checked_in_at", in.at("checked_in_at"))
+	h.get(testEvent + "/checkins").is(200).equals(`{"event_id":"` + testEventID + `","tickets":2,"checked_in":1,"doors":[{"door":"north","checked_in":1}]}` + "\n")
+	h.get(path).is(200)
+	h.get("/v1/feed").is(200).has(`"type":"booking.checked_in"`).occurs(`"checked_in_at":`, 1)
 	for range 2 {
-		if undone := h.want(h.call("DELETE", path, ""), 200, ""); undone.json["undone_at"] == nil {
-			t.Errorf("%s", undone.body)
-		}
+		h.delete(path).is(200).present("undone_at")
 	}
-	h.want(h.call("DELETE", "/v1/checkins/chk_0", ""), 404, "unknown_checkin")
-	h.want(scan(tickets[0]["ticket"], `,"scanned_at":"2029-01-01T10:00:00Z"`), 400, "bad_request")
-	h.want(scan("s0", ""), 422, "ticket_invalid")
-	h.want(scan(tickets[0]["ticket"], `,"event_id":"hall:2030-05-02"`), 409, "ticket_foreign")
-	h.want(h.call("DELETE", booking, ""), 200, "")
-	h.want(scan(tickets[0]["ticket"], ""), 409, "ticket_ended")
+	h.delete("/v1/checkins/chk_0").fails(404, "unknown_checkin")
+	scan(tickets[0]["ticket"], `,"scanned_at":"2029-01-01T10:00:00Z"`).fails(400, "bad_request")
+	scan("s0", "").fails(422, "ticket_invalid")
+	scan(tickets[0]["ticket"], `,"event_id":"hall:2030-05-02"`).fails(409, "ticket_foreign")
+	h.delete(booking).is(200)
+	scan(tickets[0]["ticket"], "").fails(409, "ticket_ended")
 }
 
 func TestCodesOfTickets(t *testing.T) {
-	h := newRealServer(t, 20)
+	h := newServer(t)
 	booking, tickets := h.tickets("ada", "s0")
 	path := "/v1/tickets/" + fmt.Sprint(tickets[0]["ticket_id"]) + "/code"
-	if svg := h.want(h.call("GET", path, ""), 200, ""); svg.header.Get("Content-Type") != "image/svg+xml" || !strings.HasPrefix(string(svg.body), "<svg ") {
-		t.Errorf("%v %.100s", svg.header, svg.body)
-	}
+	svg := h.get(path).is(200).hasHeader("Content-Type", "image/svg+xml")
+	svg.require(bytes.HasPrefix(svg.body, []byte("<svg ")), "want SVG")
 	for query, want := range map[string]int{"?format=png": 600, "?format=png&size=300": 300, "?format=png&size=1": 1} {
-		picture := h.want(h.call("GET", path+query, ""), 200, "")
-		img, err := png.Decode(bytes.NewReader(picture.body))
-		if err != nil {
-			t.Fatal(err)
-		}
+		picture := h.get(path + query).is(200)
+		img := must(png.Decode(bytes.NewReader(picture.body)))
 		if side := img.Bounds().Dx(); side > max(want, 80) || side < want*3/4 || side != img.Bounds().Dy() {
 			t.Errorf("%s: %v", query, img.Bounds())
 		}
 	}
-	h.want(h.call("GET", "/v1/tickets/"+url.PathEscape(fmt.Sprint(tickets[0]["ticket"]))+"/code", "", "Accept: image/png"), 200, "")
-	h.want(h.call("GET", path+"?format=gif", ""), 400, "bad_request")
-	h.want(h.call("GET", path, "", "Accept: text/plain"), 406, "not_acceptable")
-	h.want(h.call("GET", "/v1/tickets/tkt_1/code", ""), 422, "ticket_invalid")
-	h.want(h.call("DELETE", booking, ""), 200, "")
-	h.want(h.call("GET", path, ""), 409, "ticket_ended")
+	h.get("/v1/tickets/"+url.PathEscape(fmt.Sprint(tickets[0]["ticket"]))+"/code", "Accept: image/png").is(200)
+	h.get(path+"?format=gif").fails(400, "bad_request")
+	h.get(path, "Accept: text/plain").fails(406, "not_acceptable")
+	h.get("/v1/tickets/tkt_1/code").fails(422, "ticket_invalid")
+	h.delete(booking).is(200)
+	h.get(path).fails(409, "ticket_ended")
 }
 
 // TestTheListForTheDoor: it has all valid tickets in each format, and a spreadsheet runs none of their texts as formulas.
 func TestTheListForTheDoor(t *testing.T) {
-	h := newRealServer(t, 20)
+	h := newServer(t)
 	_, tickets := h.tickets("=<b>ada", "s0", "s1")
-	h.want(h.call("POST", "/v1/checkins", fmt.Sprintf(`{"ticket":%q,"door":"north"}`, tickets[0]["ticket"])), 201, "")
-	first := h.want(h.call("GET", testEvent+"/tickets?limit=1", ""), 200, "")
-	second := h.want(h.call("GET", testEvent+"/tickets?limit=1&after="+fmt.Sprint(first.json["next"]), ""), 200, "")
-	if !strings.Contains(string(first.body), `"door":"north"`) || !strings.Contains(string(second.body), `"seat_id":"s1"`) || second.json["next"] != nil {
-		t.Errorf("%s\n%s", first.body, second.body)
-	}
-	for format, has := range map[string]string{"csv": ",s1,,", "ndjson": `"seat_id":"s1"`, "html": "<td>1<td>=&lt;b&gt;ada"} {
-		list := h.want(h.call("GET", testEvent+"/tickets?format="+format, ""), 200, "")
-		if !strings.Contains(string(list.body), has) {
-			t.Errorf("%s: %s", format, list.body)
-		}
-		if format == "csv" && !strings.Contains(string(list.body), ",'=<b>ada,") {
-			t.Errorf("a formula: %s", list.body)
-		}
-	}
-	if none := h.want(h.call("GET", "/v1/events/"+h.event("2030-05-03", "")+"/tickets?format=ndjson", ""), 200, ""); len(none.body) != 0 {
-		t.Errorf("a list of nobody: %q", none.body)
-	}
-	h.want(h.call("GET", testEvent+"/tickets?sections=moon", ""), 404, "unknown_section")
-	h.want(h.call("GET", testEvent+"/tickets?format=csv&limit=1", ""), 400, "bad_request")
-	h.want(h.call("GET", testEvent+"/tickets?format=pdf", ""), 400, "bad_request")
-	h.want(h.call("GET", testEvent+"/tickets", "", "Accept: image/png"), 406, "not_acceptable")
+	h.post("/v1/checkins", fmt.Sprintf(`{"ticket":%q,"door":"north"}`, tickets[0]["ticket"])).is(201)
+	const list = testEvent + "/tickets"
+	next := h.get(list+"?limit=1").is(200).field("items.0.door", "north").str("next")
+	h.get(list+"?limit=1&after="+next).is(200).field("items.0.seat_id", "s1").field("next", nil)
+	h.get(list+"?format=csv").is(200).has(",s1,,", ",'=<b>ada,")
+	h.get(list + "?format=ndjson").is(200).has(`"seat_id":"s1"`)
+	h.get(list + "?format=html").is(200).has("<td>1<td>=&lt;b&gt;ada")
+	h.get("/v1/events/" + h.event("2030-05-03", "") + "/tickets?format=ndjson").is(200).equals("")
+	h.get(list+"?sections=moon").fails(404, "unknown_section")
+	h.get(list+"?format=csv&limit=1").fails(400, "bad_request")
+	h.get(list+"?format=pdf").fails(400, "bad_request")
+	h.get(list, "Accept: image/png").fails(406, "not_acceptable")
 }
 
 // TestADoorsKey: it makes the calls for the door, and of the others only those that everybody may make.
 func TestADoorsKey(t *testing.T) {
 	w := newRightsWorld(t)
-	made, err := w.e.Access().Create(w.Context(), access.NewKey{Name: "scanner", Role: access.Door})
-	if err != nil {
-		t.Fatal(err)
-	}
+	made := must(w.e.Access().Create(w.Context(), access.NewKey{Name: "scanner", Role: access.Door}))
 	key := "Authorization: Bearer " + made.Secret
 	atDoor := []string{"GET /v1/events/{event_id}/tickets", "GET /v1/events/{event_id}/checkins", "POST /v1/checkins", "GET /v1/checkins/{checkin_id}", "DELETE /v1/checkins/{checkin_id}"}
 	for _, row := range rights {
@@ -146,38 +105,9 @@ func TestADoorsKey(t *testing.T) {
 		}
 		w.nextHolder()
 		got := w.overHTTP(key, method, row.ask(w)).status
-		may := strings.HasPrefix(row.want, "200 ") // also without a key
-		for _, call := range atDoor {
-			may = may || call == row.call
-		}
+		may := strings.HasPrefix(row.want, "200 ") || slices.Contains(atDoor, row.call) // "200 " is for a caller without a key
 		if may != (got < 300) || !may && got != 403 {
 			t.Errorf("%s %s: %d", row.call, row.about, got)
 		}
 	}
-}
-
-// ticket returns the signed text of a new booking's ticket.
-func (w *rightsWorld) ticket() engine.SignedTicket {
-	w.Helper()
-	tickets, err := w.e.SignedTickets(w.Context(), w.newBooking().BookingID)
-	if err != nil {
-		w.Fatal(err)
-	}
-	return tickets[0]
-}
-
-func (w *rightsWorld) ticketCode() asked {
-	return asked{path: "/v1/tickets/" + w.ticket().TicketID + "/code"}
-}
-
-func (w *rightsWorld) scan() asked {
-	return asked{path: "/v1/checkins", body: fmt.Sprintf(`{"ticket":%q}`, w.ticket().Signed)}
-}
-
-func (w *rightsWorld) checkin() asked {
-	c, err := w.e.CheckIn(w.Context(), engine.CheckinRequest{Ticket: w.ticket().Signed})
-	if err != nil {
-		w.Fatal(err)
-	}
-	return asked{path: "/v1/checkins/" + c.CheckinID}
 }

@@ -2,18 +2,30 @@ package transport
 
 import (
 	"fmt"
-	"net/http/httptest"
 	"os"
 	"regexp"
 	"strings"
 	"testing"
 
-	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/payment/stripe"
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
 	"github.com/usherhq/usher/transport/charts/sample"
 )
+
+// newShop returns a server with the README's event, a club with standing room, and two nights at an inn.
+func newShop(t *testing.T) *testServer {
+	t.Helper()
+	h := newServer(t, noEvent, provider("external", must(payment.NewExternal())), provider("stripe", fakeStripe(t)))
+	h.put("/v1/charts/metalist", string(sample.Metalist), "Content-Type: text/csv").is(201)
+	h.put("/v1/charts/club", `{"categories":[{"name":"Standing"}],"areas":[{"area_id":"pit","name":"Pit","category":"Standing","capacity":200}]}`).is(201)
+	h.put("/v1/charts/inn", "seat_id,section,row,number\n204,Rooms,2,204\n", "Content-Type: text/csv").is(201)
+	for _, event := range [][2]string{
+		{"metalist", `"2030-05-01","show_time":"19:30","prices":{"premium":{"amount":12000,"currency":"EUR"}}`},
+		{"club", `"2030-05-01","show_time":"21:00"`}, {"inn", `"2030-05-01"`}, {"inn", `"2030-05-02"`},
+	} {
+		h.post("/v1/events", fmt.Sprintf(`{"chart_id":%q,"venue_id":%[1]q,"event_date":%s}`, event[0], event[1])).is(201)
+	}
+	return h
+}
 
 // httpExample is a request in the documentation: its first line, its headers and its body.
 var httpExample = regexp.MustCompile("(?s)```http\n([A-Z]+) (\\S+)\n(.*?)```")
@@ -21,83 +33,47 @@ var httpExample = regexp.MustCompile("(?s)```http\n([A-Z]+) (\\S+)\n(.*?)```")
 // TestExamplesOfASale sends the examples of the pages about charts, events, reservations, bookings and batches to a server
 // with the event that the README creates. All must succeed.
 func TestExamplesOfASale(t *testing.T) {
-	t.Parallel()
 	h := newShop(t)
 	for _, page := range []string{"charts", "events", "reservations", "bookings", "batch"} {
-		text, err := os.ReadFile("../docs/api/" + page + ".md")
-		if err != nil {
-			t.Fatal(err)
-		}
+		text := must(os.ReadFile("../docs/api/" + page + ".md"))
 		examples := httpExample.FindAllStringSubmatch(string(text), -1)
 		if len(examples) == 0 {
 			t.Errorf("%s.md has no examples", page)
 		}
 		for _, m := range examples {
-			h.try(m[1], m[2], m[3])
+			h.tryExample(m[1], m[2], m[3])
 		}
 	}
 }
 
-// newShop returns a server with the README's event, a club with standing room, and two nights at an inn.
-func newShop(t *testing.T) *testServer {
-	t.Helper()
-	fake := fakestripe.New(fakestripe.Config{})
-	t.Cleanup(fake.Close)
-	server := httptest.NewServer(fake)
-	t.Cleanup(server.Close)
-	cards, err := stripe.New(stripe.Config{APIKey: "sk_test_x", BaseURL: server.URL, HTTPClient: server.Client()})
-	if err != nil {
-		t.Fatal(err)
-	}
-	shop, err := payment.NewExternal()
-	if err != nil {
-		t.Fatal(err)
-	}
-	h := newRealServer(t, 4, func(c *engine.Config) {
-		c.Payments = map[string]payment.Provider{"sandbox": payment.NewSandbox(0), "external": shop, "stripe": cards}
-	})
-	h.want(h.call("PUT", "/v1/charts/metalist", string(sample.Metalist), "Content-Type: text/csv"), 201, "")
-	h.want(h.call("PUT", "/v1/charts/club", `{"categories":[{"name":"Standing"}],"areas":[{"area_id":"pit","name":"Pit","category":"Standing","capacity":200}]}`), 201, "")
-	h.want(h.call("PUT", "/v1/charts/inn", "seat_id,section,row,number\n204,Rooms,2,204\n", "Content-Type: text/csv"), 201, "")
-	for _, event := range []string{
-		`"venue_id":"metalist","event_date":"2030-05-01","show_time":"19:30","prices":{"premium":{"amount":12000,"currency":"EUR"}}`,
-		`"venue_id":"club","event_date":"2030-05-01","show_time":"21:00"`,
-		`"venue_id":"inn","event_date":"2030-05-01"`, `"venue_id":"inn","event_date":"2030-05-02"`,
-	} {
-		chart, _, _ := strings.Cut(strings.TrimPrefix(event, `"venue_id":"`), `"`)
-		h.want(h.call("POST", "/v1/events", `{"chart_id":"`+chart+`",`+event+`}`), 201, "")
-	}
-	return h
-}
-
-// try sends an example. The ids in it become those of a hold and a booking of the seats that the examples are about.
-func (h *testServer) try(method, path, rest string) {
+// tryExample sends an example. The ids in it become those of a hold and a booking of the seats that the examples are about.
+func (h *testServer) tryExample(method, path, rest string) {
 	h.Helper()
 	head, body, _ := strings.Cut("\n"+rest, "\n\n")
 	example := method + " " + path + head + body
 	if strings.Contains(example, "hold_7f3k") || strings.Contains(example, "book_9x2m") {
-		hold := h.want(h.call("POST", "/v1/reservations", `{"event_id":"metalist:2030-05-01:19:30","seat_ids":["west-1-1-1","west-1-1-2"],"holder_id":"ada"}`), 201, "")
-		id := hold.json["hold_id"].(string)
-		defer h.call("DELETE", "/v1/reservations/"+id, "")
-		ids := []string{"hold_7f3k", id, `"fencing_token": 7`, fmt.Sprintf(`"fencing_token": %v`, hold.json["fencing_token"]), "token=7", fmt.Sprint("token=", hold.json["fencing_token"])}
+		hold := h.post("/v1/reservations", `{"event_id":"metalist:2030-05-01:19:30","seat_ids":["west-1-1-1","west-1-1-2"],"holder_id":"ada"}`).is(201)
+		id := hold.str("hold_id")
+		defer h.delete("/v1/reservations/" + id)
+		ids := []string{"hold_7f3k", id, `"fencing_token": 7`, fmt.Sprintf(`"fencing_token": %v`, hold.at("fencing_token")), "token=7", fmt.Sprint("token=", hold.at("fencing_token"))}
 		if strings.Contains(example, "book_9x2m") {
-			booking := h.want(h.call("POST", "/v1/bookings", `{"hold_id":"`+id+`","payment":{"method":"sandbox"}}`), 201, "")
-			ids = append(ids, "book_9x2m", booking.json["booking_id"].(string))
+			booking := h.post("/v1/bookings", `{"hold_id":"`+id+`","payment":{"method":"sandbox"}}`).is(201)
+			ids = append(ids, "book_9x2m", booking.str("booking_id"))
 		}
 		real := strings.NewReplacer(ids...)
 		path, body = real.Replace(path), real.Replace(body)
 	}
 	if strings.Contains(head, "Admission-Token") { // a token that an event without a waiting room cannot have given
-		h.want(h.call(method, path, body), 403, "admission_required")
+		h.call(method, path, body).fails(403, "admission_required")
 		return
 	}
 	a := h.call(method, path, body, strings.FieldsFunc(head, func(c rune) bool { return c == '\n' })...)
 	if a.status >= 300 || path == "/v1/batch" && !strings.Contains(string(a.body), `"status":201`) {
-		h.Errorf("%s %s%s\n%s\nis answered with %d %s", method, path, head, body, a.status, a.body)
+		h.Errorf("%s %s%s\n%s\ngets %d %s", method, path, head, body, a.status, a.body)
 	}
-	if id, ok := a.json["booking_id"].(string); ok {
-		h.want(h.call("DELETE", "/v1/bookings/"+id, ""), 200, "")
+	if id := a.str("booking_id"); id != "" {
+		h.delete("/v1/bookings/" + id).is(200)
 	} else if strings.Contains(body, "west-1-1-1") {
-		h.want(h.call("DELETE", fmt.Sprint("/v1/reservations/", a.json["hold_id"]), ""), 204, "")
+		h.delete(fmt.Sprint("/v1/reservations/", a.at("hold_id"))).is(204)
 	}
 }

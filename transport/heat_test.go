@@ -2,246 +2,145 @@ package transport
 
 import (
 	"encoding/base64"
-	"encoding/json"
-	"fmt"
+	"errors"
 	"slices"
-	"strings"
+	"strconv"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/enginetest"
 	"github.com/usherhq/usher/transport/internal/live"
 )
 
-// heatMessage is a heat frame.
-type heatMessage struct {
-	EventID  string `json:"event_id"`
-	Classes  string
-	Seats    [][2]int
-	Sections json.RawMessage // a list of classes if Classes is set, otherwise of [index, class]
-	Viewers  *int
-	Focus    *engine.HeatLook
+// lose makes claims for seats that are taken. They count from the next full second on.
+func (h *testServer) lose(times int, seats ...int) {
+	claim := engine.HoldRequest{EventID: testEventID, SeatIDs: seatIDs(seats), HolderID: "zoe"}
+	for _, r := range h.engine.HoldMany(h.Context(), slices.Repeat([]engine.HoldRequest{claim}, times)) {
+		if !errors.Is(r.Err, engine.ErrSeatsUnavailable) {
+			h.Fatalf("a claim for taken seats: %v", r.Err)
+		}
+	}
 }
 
-const testHeat = "/v1/events/" + enginetest.EventID + "/heat"
-
-// newHeatServer returns a server that sends heat every few milliseconds.
-func newHeatServer(t *testing.T, n int, change ...func(*Config)) *testServer {
-	t.Helper()
-	h := newTestServer(t, n, change...)
-	h.server.live.Timing.Heat = 20 * time.Millisecond
-	return h
+// followHeat subscribes to the test event with its heat, and returns the first heat frame.
+func (c *client) followHeat(id int) reply {
+	c.Helper()
+	c.send(`{"id":%d,"subscribe":{"event_id":%q,"heat":true}}`, id, testEventID)
+	return c.heatWith("classes")
 }
 
-// readHeat reads frames until one about heat satisfies ok.
-func (c *client) readHeat(what string, ok func(m *heatMessage) bool) *heatMessage {
-	c.t.Helper()
+// heatWith applies frames until one about heat has this member.
+func (c *client) heatWith(name string) reply {
+	c.Helper()
 	for {
-		m, err := c.tryReadFrame(aWhile)
-		if err != nil {
-			c.t.Fatalf("%s: %v", what, err)
+		if m := c.read(); m.at("heat."+name) != nil {
+			return m.part("heat")
+		} else {
+			c.apply(m)
 		}
-		if m.Heat != nil && ok(m.Heat) {
-			return m.Heat
-		}
-		c.apply(m)
 	}
 }
 
-func (c *client) readAnswer(id uint64) message {
-	c.t.Helper()
-	for {
-		if m := c.readFrame(); m.ID != nil && *m.ID == id {
-			return m
-		}
-	}
+func (c *client) focus(id int, on string) {
+	c.Helper()
+	c.send(`{"id":%d,"focus":{"event_id":%q%s}}`, id, testEventID, on)
+	c.skipTo("id", id).field("ok", true)
 }
 
 func TestGetHeat(t *testing.T) {
-	h := newHeatServer(t, 250)
-	h.fake.Attempt(enginetest.EventID, false, 30, 101)
-	h.fake.Attempt(enginetest.EventID, true, 10, 7)
-	began := time.Now()
-	a := h.want(h.call("GET", testHeat, ""), 200, "")
-	var r engine.HeatReport
-	if err := json.Unmarshal(a.body, &r); err != nil {
-		t.Fatal(err)
-	}
-	if r.EventID != enginetest.EventID || r.HalfLifeSeconds != 30 || len(r.Sections) != 3 || r.Sections[1].Section != "S1" || r.Sections[1].Lost < 25 {
-		t.Errorf("report %s", a.body)
-	}
-	if len(r.Seats) != 2 || r.Seats[0].SeatID != "s101" || r.Seats[0].Chance >= r.Seats[1].Chance {
-		t.Errorf("seats %+v", r.Seats)
-	}
-	for name, want := range map[string]string{"Cache-Control": "public, max-age=1", "Content-Type": "application/json", "Vary": "Accept-Encoding"} {
-		if got := a.header.Get(name); got != want {
-			t.Errorf("%s: %q", name, got)
+	synctest.Test(t, func(t *testing.T) {
+		h := newServer(t, seats(250))
+		h.block(101)
+		h.lose(30, 101)
+		h.take(7)
+		time.Sleep(1500 * time.Millisecond)
+		a := h.get(testHeat).is(200).count("sections", 3).count("seats", 2).
+			fields(fields{"event_id": testEventID, "half_life_seconds": 30, "sections.1.section": "S1", "seats.0.seat_id": "s101", "seats.0.chance": 0}).
+			hasHeader("Cache-Control", "public, max-age=1").hasHeader("Content-Type", "application/json").hasHeader("Vary", "Accept-Encoding")
+		a.require(must(strconv.ParseFloat(a.str("sections.1.lost"), 64)) >= 25, "want about 30 lost claims in S1")
+
+		// All callers share one report for a second, so they do not see what the engine counts meanwhile.
+		h.take(8)
+		time.Sleep(900 * time.Millisecond)
+		for query, want := range map[string]int{"?seats=0": 0, "?seats=1": 1, "?seats=200": 2} {
+			h.get(testHeat+query).is(200).count("seats", want)
 		}
-	}
-	for query, want := range map[string]int{"?seats=0": 0, "?seats=1": 1, "?seats=200": 2} {
-		b := h.want(h.call("GET", testHeat+query, ""), 200, "")
-		if got, ok := b.json["seats"].([]any); !ok || len(got) != want {
-			t.Errorf("%s: %s", query, b.body)
+		time.Sleep(200 * time.Millisecond)
+		h.get(testHeat).count("seats", 3)
+
+		for _, bad := range []string{"?seats=201", "?seats=-1", "?seats=x", "?seats=", "?seat=1", "?seats=1&seats=2"} {
+			h.get(testHeat+bad).fails(400, "bad_request")
 		}
-	}
-	if n := h.fake.Heats.Reports; n > 1+int(time.Since(began)/time.Second) {
-		t.Errorf("%d reports were made within %v", n, time.Since(began))
-	}
-	for _, bad := range []string{"?seats=201", "?seats=-1", "?seats=x", "?seats=", "?seat=1", "?seats=1&seats=2"} {
-		h.want(h.call("GET", testHeat+bad, ""), 400, "bad_request")
-	}
-	h.want(h.call("GET", "/v1/events/none/heat", ""), 404, "unknown_event")
-	h.want(h.call("POST", testHeat, "{}"), 405, "method_not_allowed")
+		h.get("/v1/events/none/heat").fails(404, "unknown_event")
+		h.get("/v1/events/none:2030-01-01/heat").fails(404, "unknown_event")
+		h.post(testHeat, "{}").fails(405, "method_not_allowed")
+	})
 }
 
 // TestHeatFrames checks, in both subprotocols, that a client first gets all of the heat and then the changes.
 func TestHeatFrames(t *testing.T) {
 	bothProtocols(t, func(t *testing.T, protocol string) {
-		h := newHeatServer(t, 250)
-		h.fake.Attempt(enginetest.EventID, false, 30, 101)
+		h := newServer(t, seats(250))
+		h.block(3, 101, 200)
+		h.lose(30, 101)
+		time.Sleep(1500 * time.Millisecond)
 		c := h.dial(protocol)
-		c.send(`{"id":1,"subscribe":{"event_id":%q,"heat":true}}`, enginetest.EventID)
-		first := c.readHeat("all of it", func(*heatMessage) bool { return true })
-		classes, err := base64.StdEncoding.DecodeString(first.Classes)
-		if err != nil || len(classes) != 125 || classes[50] != 3<<4 || string(first.Sections) != "[0,2,0]" || *first.Viewers != 0 || first.EventID != enginetest.EventID {
-			t.Fatalf("first frame %+v, %s", first, first.Sections)
-		}
-		h.fake.Attempt(enginetest.EventID, false, 1000, 101, 3)
-		m := c.readHeat("a change", func(m *heatMessage) bool { return m.Seats != nil })
-		slices.SortFunc(m.Seats, func(a, b [2]int) int { return a[0] - b[0] })
-		if fmt.Sprint(m.Seats) != "[[3 5] [101 5]]" || m.Classes != "" || string(m.Sections) != "[[0,4],[1,4]]" {
-			t.Errorf("change %+v %s", m, m.Sections)
-		}
-		c.until(h.fake.Set(enginetest.EventID, engine.SeatHeld, 9)) // frames about seats continue
-		plain := h.dial(protocol)
-		plain.subscribe(1)
-		plain.apply(plain.readFrame())
-		h.fake.Attempt(enginetest.EventID, false, 5000, 200)
-		c.readHeat("another change", func(m *heatMessage) bool { return m.Seats != nil })
+		classes := make([]byte, 125) // four bits for each seat
+		classes[50] = 3 << 4
+		c.followHeat(1).fields(fields{"event_id": testEventID, "classes": base64.StdEncoding.EncodeToString(classes), "sections": "[0 2 0]", "viewers": 0})
+
+		h.lose(1000, 101, 3)
+		c.heatWith("seats").count("seats", 2).has("[3,5]", "[101,5]").field("classes", nil).field("sections", "[[0 4] [1 4]]")
+		c.until(h.take(9)) // frames about seats continue
+
+		plain := h.follower(protocol)
+		h.lose(1000, 200)
+		c.heatWith("seats")
 		plain.checkQuiet() // did not ask for heat
 	})
 }
 
 // TestFocus checks that clients that look at seats are counted, and are sent how contested these seats are.
 func TestFocus(t *testing.T) {
-	h := newHeatServer(t, 250)
-	crowd := make([]*client, 3)
-	for i := range crowd {
-		crowd[i] = h.dial(live.ProtocolJSON)
-		crowd[i].send(`{"id":1,"focus":{"event_id":%q,"seat_ids":["s5"]}}`, enginetest.EventID)
-		if m := crowd[i].readFrame(); !m.OK || *m.ID != 1 {
-			t.Fatalf("answer %+v", m)
+	synctest.Test(t, func(t *testing.T) {
+		h := newServer(t, seats(250))
+		crowd := make([]*client, 3)
+		for i := range crowd {
+			crowd[i] = h.dial(live.ProtocolJSON)
+			crowd[i].focus(1, `,"seat_ids":["s5"]`)
 		}
-	}
-	c := h.dial(live.ProtocolBin)
-	c.send(`{"id":1,"subscribe":{"event_id":%q,"heat":true}}`, enginetest.EventID)
-	first := c.readHeat("all of it", func(*heatMessage) bool { return true })
-	if *first.Viewers != 3 {
-		t.Errorf("first frame %+v", first)
-	}
-	look := func(id uint64, at string, viewers int, chance float64) {
-		t.Helper()
-		c.send(`{"id":%d,"focus":{"event_id":%q%s}}`, id, enginetest.EventID, at)
-		if m := c.readAnswer(id); !m.OK {
-			t.Fatalf("answer %+v", m)
+		c := h.dial(live.ProtocolBin)
+		c.followHeat(1).field("viewers", 3)
+		for i, step := range []struct{ on, want string }{
+			{`,"seat_ids":["s5"]`, "map[chance:0.25 viewers:4]"},
+			{`,"seat_ids":["s6"]`, "map[chance:1 viewers:1]"},
+			{`,"section":"S0"`, "map[chance:1 viewers:4]"},
+			{`,"seat_ids":["s6","s5"]`, "map[chance:0.25 viewers:4]"},
+		} {
+			c.focus(i+2, step.on)
+			c.heatWith("focus").field("focus", step.want)
 		}
-		m := c.readHeat("its focus", func(m *heatMessage) bool { return m.Focus != nil })
-		if *m.Focus != (engine.HeatLook{Viewers: viewers, Chance: chance}) {
-			t.Errorf("%s: %+v", at, m.Focus)
-		}
-	}
-	look(2, `,"seat_ids":["s5"]`, 4, 0.25)
-	look(3, `,"seat_ids":["s6"]`, 1, 1)
-	look(4, `,"section":"S0"`, 4, 1)
-	look(5, `,"seat_ids":["s6","s5"]`, 4, 0.25)
-	h.fake.Set(enginetest.EventID, engine.SeatHeld, 6)
-	c.readHeat("its chance", func(m *heatMessage) bool { return m.Focus != nil && m.Focus.Chance == 0 })
-	crowd[0].ws.Close()
-	crowd[1].send(`{"id":2,"unsubscribe":{"event_id":%q}}`, enginetest.EventID)
-	crowd[2].send(`{"id":2,"focus":{"event_id":%q}}`, enginetest.EventID)
-	c.readHeat("that the others left", func(m *heatMessage) bool { return m.Focus != nil && m.Focus.Viewers == 1 })
-	c.send(`{"id":6,"focus":{"event_id":%q}}`, enginetest.EventID)
-	c.readHeat("that nobody looks", func(m *heatMessage) bool { return m.Viewers != nil && *m.Viewers == 0 })
+		h.block(6)
+		c.skipTo("heat.focus.chance", 0)
+
+		crowd[0].ws.Close()
+		crowd[1].unsubscribe(2, "event_id", testEventID)
+		crowd[2].focus(2, "")
+		c.skipTo("heat.focus.viewers", 1)
+		c.focus(6, "")
+		c.skipTo("heat.viewers", 0)
+	})
 }
 
 // TestFocusBeforeSubscribing checks that a focus set before a subscription, or between two, stays in effect.
 func TestFocusBeforeSubscribing(t *testing.T) {
-	h := newHeatServer(t, 250)
-	c := h.dial(live.ProtocolJSON)
-	c.send(`{"id":1,"focus":{"event_id":%q,"section":"S1"}}`, enginetest.EventID)
-	for id := range 2 {
-		c.send(`{"id":%d,"subscribe":{"event_id":%q,"heat":true}}`, id+2, enginetest.EventID)
-		m := c.readHeat("its focus", func(m *heatMessage) bool { return m.Focus != nil })
-		if m.Focus.Viewers != 1 {
-			t.Errorf("focus %+v", m.Focus)
+	synctest.Test(t, func(t *testing.T) {
+		c := newServer(t, seats(250)).dial(live.ProtocolJSON)
+		c.focus(1, `,"section":"S1"`)
+		for id := range 2 {
+			c.send(`{"id":%d,"subscribe":{"event_id":%q,"heat":true}}`, id+2, testEventID)
+			c.heatWith("focus").field("focus.viewers", 1)
 		}
-	}
-}
-
-func TestRefusedFocus(t *testing.T) {
-	h := newHeatServer(t, 250, func(c *Config) { c.Limits.Subscriptions = 2 })
-	c := h.dial(live.ProtocolJSON)
-	many := `"s1"` + strings.Repeat(`,"s1"`, 64)
-	for _, x := range []struct{ frame, code string }{
-		{`{"id":5,"focus":{"event_id":"none"}}`, "unknown_event"},
-		{`{"id":5,"focus":{"event_id":"none","seat_ids":["s1"]}}`, "unknown_event"},
-		{`{"id":5,"focus":{"event_id":"` + enginetest.EventID + `","seat_ids":["x"]}}`, "unknown_seat"},
-		{`{"id":5,"focus":{"event_id":"` + enginetest.EventID + `","section":"x"}}`, "unknown_section"},
-		{`{"id":5,"focus":{}}`, "bad_request"},
-		{`{"id":5,"focus":[]}`, "bad_request"},
-		{`{"id":5,"focus":{"event_id":"` + enginetest.EventID + `","seat_ids":[]}}`, "bad_request"},
-		{`{"id":5,"focus":{"event_id":"` + enginetest.EventID + `","seat_ids":"s1"}}`, "bad_request"},
-		{`{"id":5,"focus":{"event_id":"` + enginetest.EventID + `","seat_ids":[` + many + `]}}`, "bad_request"},
-		{`{"id":5,"focus":{"event_id":"` + enginetest.EventID + `","seat_ids":["s1"],"section":"S0"}}`, "bad_request"},
-		{`{"id":5,"focus":{"event_id":"` + enginetest.EventID + `","section":""}}`, "bad_request"},
-		{`{"id":5,"focus":{"event_id":"` + enginetest.EventID + `","heat":true}}`, "bad_request"},
-		{`{"id":5,"focus":{"event_id":"a"},"subscribe":{"event_id":"a"}}`, "bad_request"},
-		{`{"id":5,"subscribe":{"event_id":"a","heat":1}}`, "bad_request"},
-		{`{"id":5,"subscribe":{"hold_id":"a","heat":true}}`, "bad_request"},
-		{`{"id":5,"unsubscribe":{"event_id":"a","heat":true}}`, "bad_request"},
-	} {
-		c.send("%s", x.frame)
-		if m := c.readFrame(); m.Error == nil || m.Error.Code != x.code || m.Error.Message == "" || *m.ID != 5 {
-			t.Errorf("%s: %+v", x.frame, m)
-		}
-	}
-	other := h.dial(live.ProtocolJSON)
-	for i := range 3 {
-		h.fake.AddEvent(fmt.Sprint("e", i), 100)
-		other.send(`{"id":%d,"focus":{"event_id":"e%d","section":"S0"}}`, i, i)
-		if m := other.readFrame(); (m.Error != nil) != (i == 2) || (i == 2 && m.Error.Code != "too_many_subscriptions") {
-			t.Errorf("focus %d: %+v", i, m)
-		}
-	}
-}
-
-func TestRealHeat(t *testing.T) {
-	t.Parallel()
-	h := newRealServer(t, 250)
-	h.server.live.Timing.Heat = 50 * time.Millisecond
-	h.want(h.call("POST", "/v1/reservations", reservation("s0")), 201, "")
-	for range 4 {
-		h.want(h.call("POST", "/v1/reservations", reservation("s0", "s1")), 409, "seats_unavailable")
-	}
-	c := h.dial(live.ProtocolBin)
-	c.send(`{"id":1,"subscribe":{"event_id":%q,"heat":true}}`, enginetest.EventID)
-	c.send(`{"id":2,"focus":{"event_id":%q,"seat_ids":["s1"]}}`, enginetest.EventID)
-	hot := false // seat 0 may be in any frame: claims count only from the next second on
-	looks := func(m *heatMessage) {
-		classes, _ := base64.StdEncoding.DecodeString(m.Classes)
-		hot = hot || slices.Contains(m.Seats, [2]int{0, 2}) || len(classes) > 0 && classes[0]&15 == 2
-	}
-	m := c.readHeat("its focus", func(m *heatMessage) bool { looks(m); return m.Focus != nil })
-	if m.Focus.Viewers != 1 || m.Focus.Chance <= 0 {
-		t.Errorf("focus %+v", m.Focus)
-	}
-	for !hot {
-		looks(c.readHeat("seat 0 is hot", func(*heatMessage) bool { return true }))
-	}
-	a := h.want(h.call("GET", testHeat+"?seats=1", ""), 200, "")
-	if got := fmt.Sprint(a.json["seats"]); !strings.Contains(got, "seat_id:s0") || !strings.Contains(got, "chance:0 ") {
-		t.Errorf("report %s", a.body)
-	}
-	h.want(h.call("GET", "/v1/events/none:2030-01-01/heat", ""), 404, "unknown_event")
+	})
 }

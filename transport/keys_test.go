@@ -3,211 +3,234 @@ package transport
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	realengine "github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/enginetest"
 )
-
-// newKeyedServer serves a real engine with an event of 30 seats, and returns the event's id.
-func newKeyedServer(t *testing.T, change ...func(*Config)) (*testServer, string) {
-	t.Helper()
-	e := realengine.Open(t)
-	return serveEngine(t, View(e), change...), realengine.Hall(t, e)
-}
 
 // key makes a key, and returns its id, the header that sends its secret, and its signing key.
 func (h *testServer) key(body string, headers ...string) (id, header, signing string) {
 	h.Helper()
-	a := h.want(h.call("POST", "/v1/keys", body, headers...), 201, "")
-	signing, _ = a.json["signing_key"].(string)
-	return a.json["key_id"].(string), "Authorization: Bearer " + a.json["secret"].(string), signing
+	a := h.post("/v1/keys", body, headers...).is(201)
+	return a.str("key_id"), "Authorization: Bearer " + a.str("secret"), a.str("signing_key")
 }
 
-func bearer(t *testing.T, keyID, signing string, claims jwt.MapClaims) string {
-	t.Helper()
+// bearer returns the header with a buyer's token. Unless more says otherwise, it is valid for an hour at the venue hall.
+func bearer(keyID, signing, holder string, more jwt.MapClaims) string {
+	claims := jwt.MapClaims{"sub": holder, "exp": time.Now().Add(time.Hour).Unix(), "venues": "hall"}
+	maps.Copy(claims, more)
+	maps.DeleteFunc(claims, func(_ string, v any) bool { return v == nil })
 	token := jwt.NewWithClaims(jwt.SigningMethodHS256, claims)
 	token.Header["kid"] = keyID
-	text, err := token.SignedString([]byte(signing))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return "Authorization: Bearer " + text
+	return "Authorization: Bearer " + must(token.SignedString([]byte(signing)))
 }
 
+// forTestEvent are the claims of a token that names the test event, and no venue.
+var forTestEvent = jwt.MapClaims{"events": []string{testEventID}, "venues": nil}
+
 func TestKeys(t *testing.T) {
-	h, event := newKeyedServer(t)
-	claim := fmt.Sprintf(`{"event_id":%q,"seat_ids":["A-1"],"holder_id":"ann"}`, event)
-	if a := h.want(h.call("GET", "/v1/caller", ""), 200, ""); a.json["trusted"] != true {
-		t.Errorf("without keys: %s", a.body)
-	}
+	h := newServer(t)
+	claim := reservation("s1")
+	h.get("/v1/caller").is(200).field("trusted", true)
 	_, admin, _ := h.key(`{"name":"ops","role":"admin","expires_at":"2999-12-31"}`)
 
 	// From now on, a caller without a key sees what everybody may see.
 	for _, header := range []string{"X-None: 1", "Authorization: Bearer nonsense", "Authorization: Basic YTpi"} {
-		h.want(h.call("GET", "/v1/events/"+event+"/seats", "", header), 200, "")
-		a := h.want(h.call("POST", "/v1/reservations", claim, header), 401, "unauthenticated")
-		if a.header.Get("WWW-Authenticate") != "Bearer" {
-			t.Error(a.header)
-		}
-		h.want(h.call("GET", "/v1/keys", "", header), 401, "unauthenticated")
+		h.get(testSeats, header).is(200)
+		h.post("/v1/reservations", claim, header).fails(401, "unauthenticated").hasHeader("WWW-Authenticate", "Bearer")
+		h.get("/v1/keys", header).fails(401, "unauthenticated")
 	}
-	if a := h.want(h.call("GET", "/v1/caller", ""), 200, ""); a.json["trusted"] != false || a.json["role"] != nil {
-		t.Errorf("without a key: %s", a.body)
-	}
-	shopID, shop, signing := h.key(`{"name":"web","role":"shop","venues":["`+strings.Split(event, ":")[0]+`"]}`, admin)
-	h.want(h.call("POST", "/v1/reservations", claim, shop), 201, "")
-	h.want(h.call("GET", "/v1/keys", "", shop), 403, "forbidden")
-	h.want(h.call("POST", "/v1/keys", `{"name":"x","role":"buyer"}`, admin), 400, "bad_request")
-	h.want(h.call("POST", "/v1/keys", `{"name":"x","role":"shop","expires_at":"soon"}`, admin), 400, "bad_request")
+	h.get("/v1/caller").is(200).field("trusted", false).field("role", nil)
+
+	shopID, shop, signing := h.key(`{"name":"web","role":"shop","venues":["hall"]}`, admin)
+	h.post("/v1/reservations", claim, shop).is(201)
+	h.get("/v1/keys", shop).fails(403, "forbidden")
+	h.post("/v1/keys", `{"name":"x","role":"buyer"}`, admin).invalid("role")
+	h.post("/v1/keys", `{"name":"x","role":"shop","expires_at":"soon"}`, admin).invalid("expires_at")
 
 	// A buyer acts for itself alone. Its token names the holder, so its claims need not.
-	bob := bearer(t, shopID, signing, jwt.MapClaims{"sub": "bob", "exp": time.Now().Add(time.Hour).Unix(), "events": []string{event}, "tier": "gold"})
-	if a := h.want(h.call("GET", "/v1/caller", "", bob), 200, ""); a.json["role"] != "buyer" || a.json["holder_id"] != "bob" || a.json["tier"] != "gold" {
-		t.Errorf("%s", a.body)
-	}
-	held := h.want(h.call("POST", "/v1/reservations", fmt.Sprintf(`{"event_id":%q,"seat_ids":["A-2"]}`, event), bob), 201, "")
-	if held.json["holder_id"] != "bob" {
-		t.Errorf("%s", held.body)
-	}
-	h.want(h.call("POST", "/v1/reservations", claim, bob), 403, "forbidden")
-	h.want(h.call("GET", "/v1/reservations/"+held.json["hold_id"].(string), "", bob), 200, "")
-	h.want(h.call("GET", "/v1/feed", "", bob), 403, "forbidden")
+	bob := bearer(shopID, signing, "bob", jwt.MapClaims{"events": []string{testEventID}, "venues": nil, "tier": "gold"})
+	h.get("/v1/caller", bob).is(200).fields(fields{"role": "buyer", "holder_id": "bob", "tier": "gold"})
+	held := h.post("/v1/reservations", `{"event_id":"`+testEventID+`","seat_ids":["s2"]}`, bob).is(201).field("holder_id", "bob")
+	h.post("/v1/reservations", claim, bob).fails(403, "forbidden")
+	h.get(held.location(), bob).is(200)
+	h.get("/v1/feed", bob).fails(403, "forbidden")
 
-	// What operators do is in the audit, and what buyers do is not.
-	h.want(h.call("POST", "/v1/events/"+event+"/seats", `{"action":"block","seat_ids":["B-1"],"reason":"camera"}`, shop), 200, "")
-	h.want(h.call("DELETE", "/v1/keys/"+shopID, "", admin, "Usher-Reason: UTF-8''f%C3%BCr%20immer"), 204, "")
-	h.want(h.call("DELETE", "/v1/keys/key_none", "", admin), 404, "unknown_key")
-	h.want(h.call("POST", "/v1/reservations", claim, shop), 401, "unauthenticated")
-	h.want(h.call("POST", "/v1/reservations", claim, bob), 401, "unauthenticated")
-	var items []any
-	for deadline := time.Now().Add(aWhile); ; time.Sleep(time.Millisecond) {
-		items = h.want(h.call("GET", "/v1/audit?limit=3&since=2020-01-01T00:00:00Z", "", admin), 200, "").json["items"].([]any)
-		if fmt.Sprint(items[0].(map[string]any)["status"]) == "404" && fmt.Sprint(items[1].(map[string]any)["status"]) == "204" {
-			break // how a call ended is stored a moment after its answer
+	// What operators do is in the audit log, and what buyers do is not.
+	h.post(testSeats, `{"action":"block","seat_ids":["s11"],"reason":"camera"}`, shop).is(200)
+	h.delete("/v1/keys/"+shopID, admin, "Usher-Reason: UTF-8''f%C3%BCr%20immer").is(204)
+	h.delete("/v1/keys/key_none", admin).fails(404, "unknown_key")
+	h.post("/v1/reservations", claim, shop).fails(401, "unauthenticated")
+	h.post("/v1/reservations", claim, bob).fails(401, "unauthenticated")
+	var audit reply
+	h.eventually("the statuses are stored, a moment after the responses", func() bool {
+		audit = h.get("/v1/audit?limit=3&since=2020-01-01T00:00:00Z", admin).is(200)
+		return audit.str("items.0.status") == "404" && audit.str("items.1.status") == "204"
+	})
+	audit.fields(fields{"items.1.reason": "für immer", "items.1.name": "ops", "items.1.address": "127.0.0.1"}).
+		fields(fields{"items.2.reason": "camera", "items.2.key_id": shopID, "items.2.action": "POST " + testSeats})
+	block := audit.at("items.2.number")
+	h.get("/v1/audit?key_id="+shopID+"&about="+testEventID, admin).is(200).count("items", 1).field("items.0.number", block).field("next", nil)
+	h.get("/v1/audit?limit=1&after="+h.get("/v1/audit?limit=2", admin).str("next"), admin).is(200).count("items", 1).field("items.0.number", block)
+	h.get("/v1/keys", admin).is(200).count("items", 2).lacks("usk_")
+}
+
+// TestTrustedWithoutKey: with TrustCallers, callers move over to keys one by one.
+func TestTrustedWithoutKey(t *testing.T) {
+	h := newServer(t, config(func(c *Config) { c.TrustCallers = true }))
+	_, shop, _ := h.key(`{"name":"web","role":"shop"}`)
+	for i, header := range []string{"X-None: 1", "Authorization: Basic YTpi", "Authorization: Bearer of-the-shop's-own", shop} {
+		h.post("/v1/reservations", reservation(fmt.Sprint("s", i)), header).is(201)
+	}
+	h.post("/v1/reservations", reservation("s9"), shop+"x").fails(401, "unauthenticated")
+}
+
+// TestClaimsInBatchesNeedPermission: claims that come together go to the engine without a route.
+func TestClaimsInBatchesNeedPermission(t *testing.T) {
+	h := newServer(t)
+	_, admin, _ := h.key(`{"name":"ops","role":"admin"}`)
+	_, viewer, _ := h.key(`{"name":"screen","role":"viewer"}`, admin)
+	h.inBatch("POST", "/v1/reservations", reservation("s1")).fails(401, "unauthenticated")
+	h.inBatch("POST", "/v1/reservations", reservation("s1"), viewer).fails(403, "forbidden")
+	h.inBatch("POST", "/v1/reservations", reservation("s1"), admin).is(201)
+}
+
+// TestOwnCheckOfCallersEverywhere: an application's Config.Callers decides who calls, on both listeners.
+func TestOwnCheckOfCallersEverywhere(t *testing.T) {
+	const ann, root = "Authorization: Bearer of-the-shop's-own", "X-User: root"
+	h := newServer(t, config(func(c *Config) {
+		c.Callers = func(r *http.Request) (engine.Caller, error) {
+			switch {
+			case r.Header.Get("X-User") == "root":
+				return engine.Caller{}, nil
+			case r.Header.Get("Authorization") == "Bearer of-the-shop's-own":
+				return engine.Caller{Name: "ann", Holder: "ann", Identity: &access.Identity{Role: access.Buyer, Holder: "ann"}}, nil
+			}
+			return engine.Caller{}, errors.New("no session")
 		}
-		if time.Now().After(deadline) {
-			t.Fatal(items)
+	}))
+	for i, port := range []*testServer{h, h.apiPort()} {
+		seat := fmt.Sprintf(`"seat_ids":["s%d"]`, i)
+		port.claim(testEventID, "ann", seat).fails(401, "unauthenticated")
+		port.claim(testEventID, "bob", seat, ann).fails(403, "forbidden")
+		port.claim(testEventID, "ann", seat, ann).is(201)
+		port.get("/v1/feed").fails(401, "unauthenticated")
+		port.get("/v1/feed", ann).fails(403, "forbidden")
+		port.get("/v1/caller", root).is(200)
+	}
+}
+
+// TestBuyerNamedInAnotherUnicodeForm: shops write the same holder in other Unicode forms, in tokens as in requests.
+func TestBuyerNamedInAnotherUnicodeForm(t *testing.T) {
+	h := newServer(t)
+	id, _, signing := h.key(`{"name":"web","role":"shop"}`)
+	forms := []string{"\u00c5sa", "A\u030asa"}
+	for i, sub := range forms {
+		buyer := bearer(id, signing, sub, nil)
+		for k, named := range forms {
+			a := h.claim(testEventID, named, fmt.Sprintf(`"seat_ids":["s%d"]`, 2*i+k), buyer).is(201)
+			h.get(a.location(), buyer).is(200)
+			h.get("/v1/bookings?holder_id=%C3%85sa", buyer).is(200)
 		}
 	}
-	if revoked := items[1].(map[string]any); revoked["reason"] != "für immer" || revoked["name"] != "ops" || revoked["address"] != "127.0.0.1" {
-		t.Errorf("%v", revoked)
-	}
-	if blocked := items[2].(map[string]any); blocked["reason"] != "camera" || blocked["key_id"] != shopID || !strings.Contains(blocked["action"].(string), event) {
-		t.Errorf("%v", blocked)
-	}
-	audit := func(query string) (numbers []any, next any) {
-		page := h.want(h.call("GET", "/v1/audit?"+query, "", admin), 200, "").json
-		for _, it := range page["items"].([]any) {
-			numbers = append(numbers, it.(map[string]any)["number"])
+}
+
+// TestKeyEndsWhileItsCallerWaits: a caller who waits for the feed gets nothing that happened after its key was revoked, or after
+// the first key was made.
+func TestKeyEndsWhileItsCallerWaits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newServer(t)
+		var admin string
+		waits := func(header, seat string, meanwhile func()) {
+			t.Helper()
+			next := h.get("/v1/feed", header).is(200).str("next")
+			waiting := later(func() reply { return h.get("/v1/feed?wait_seconds=30&after="+next, header) })
+			synctest.Wait()
+			meanwhile()
+			h.payWith(h.post("/v1/reservations", reservation(seat), admin).is(201).str("hold_id"), `{"method":"sandbox"}`, admin).is(201)
+			(<-waiting).fails(401, "unauthenticated")
+			enginetest.Drain(t, h.engine) // the capture must not end the next caller's wait
 		}
-		return numbers, page["next"]
+		waits("X-None: 1", "s0", func() { _, admin, _ = h.key(`{"name":"ops","role":"admin"}`) })
+		id, viewer, _ := h.key(`{"name":"board","role":"viewer"}`, admin)
+		waits(viewer, "s2", func() { h.delete("/v1/keys/"+id, admin).is(204) })
+	})
+}
+
+// TestTokenNamesChannels checks that a buyer gets a channel's seats without its key if the token names the channel.
+func TestTokenNamesChannels(t *testing.T) {
+	h := newServer(t)
+	id, shop, signing := h.key(`{"name":"web","role":"shop"}`)
+	h.post(testSeats, `{"action":"allot","seat_ids":["s1","s2"],"channel":"fans","channel_key":"fans-2030"}`, shop).is(200)
+	token := func(channels ...string) string {
+		return bearer(id, signing, "ann", jwt.MapClaims{"channels": channels})
 	}
-	block := items[2].(map[string]any)["number"]
-	if got, next := audit("key_id=" + shopID + "&about=" + event); len(got) != 1 || got[0] != block || next != nil {
-		t.Errorf("the shop's changes of the event are %v, then %v", got, next)
-	}
-	_, next := audit("limit=2")
-	if got, _ := audit(fmt.Sprintf("limit=1&after=%v", next)); len(got) != 1 || got[0] != block {
-		t.Errorf("after %v comes %v, not %v", next, got, block)
-	}
-	if a := h.want(h.call("GET", "/v1/keys", "", admin), 200, ""); strings.Contains(string(a.body), "usk_") || len(a.json["items"].([]any)) != 2 {
-		t.Errorf("%s", a.body)
+	h.post("/v1/reservations", reservation("s1"), token("press")).fails(409, "seats_unavailable")
+	h.post("/v1/reservations", reservation("s1"), token("press", "fans")).is(201)
+}
+
+// TestCachedResponsesAfterTheFirstKey: a response that was cached before there was a key is sent to those who may see it, in
+// the same form, and to no others.
+func TestCachedResponsesAfterTheFirstKey(t *testing.T) {
+	h := newServer(t, allowOrigins("https://shop.example"))
+	port := h.apiPort()
+	const blocks, bookings = testEvent + "/blocks", "/v1/bookings?event_id=" + testEventID
+	tag := port.get(testEvent).is(200).header.Get("ETag")
+	port.get(blocks).is(200)
+	port.get(bookings).is(200)
+	_, admin, _ := h.key(`{"name":"ops","role":"admin"}`)
+	for _, s := range []*testServer{h, port} {
+		for range 2 {
+			s.get(testEvent, "If-None-Match: "+tag).is(304)
+			s.get(blocks).fails(401, "unauthenticated")
+			s.get(bookings).fails(401, "unauthenticated")
+			s.get(blocks, admin).is(200).hasHeader("Cache-Control", "no-store")
+		}
+		a := s.call("OPTIONS", "/v1/reservations", "", "Origin: https://shop.example", "Access-Control-Request-Method: POST",
+			"Access-Control-Request-Headers: authorization,content-type").is(204)
+		a.require(strings.Contains(strings.ToLower(a.header.Get("Access-Control-Allow-Headers")), "authorization"), "pages may not send a token: %v", a.header)
 	}
 }
 
 // TestTooManyKeys fills the directory with keys. A key that is revoked makes room for another one.
 func TestTooManyKeys(t *testing.T) {
-	e := realengine.Open(t)
-	h := serveEngine(t, View(e))
+	h := newServer(t)
 	_, admin, _ := h.key(`{"name":"ops","role":"admin"}`)
 	var wg sync.WaitGroup
 	for range 64 {
 		wg.Go(func() {
-			for {
-				if _, err := e.Access().Create(t.Context(), accessKey(access.Viewer)); err != nil {
-					if !errors.Is(err, access.ErrTooManyKeys) {
-						t.Error(err)
-					}
-					return
-				}
+			var err error
+			for err == nil {
+				_, err = h.engine.Access().Create(t.Context(), accessKey(access.Viewer))
+			}
+			if !errors.Is(err, access.ErrTooManyKeys) {
+				t.Error(err)
 			}
 		})
 	}
 	wg.Wait()
-	h.want(h.call("POST", "/v1/keys", `{"name":"x","role":"shop"}`, admin), 409, "too_many_keys")
-	keys := h.want(h.call("GET", "/v1/keys", "", admin), 200, "").json["items"].([]any)
-	h.want(h.call("DELETE", "/v1/keys/"+keys[1].(map[string]any)["key_id"].(string), "", admin), 204, "")
-	h.want(h.call("POST", "/v1/keys", `{"name":"x","role":"shop"}`, admin), 201, "")
+	h.post("/v1/keys", `{"name":"x","role":"shop"}`, admin).fails(409, "too_many_keys")
+	h.delete("/v1/keys/"+h.get("/v1/keys", admin).is(200).str("items.1.key_id"), admin).is(204)
+	h.post("/v1/keys", `{"name":"x","role":"shop"}`, admin).is(201)
 }
 
-// TestTrustedWithoutKey: with TrustCallers, callers move over to keys one by one.
-func TestTrustedWithoutKey(t *testing.T) {
-	h, event := newKeyedServer(t, func(c *Config) { c.TrustCallers = true })
-	_, shop, _ := h.key(`{"name":"web","role":"shop"}`)
-	for i, header := range []string{"X-None: 1", "Authorization: Basic YTpi", "Authorization: Bearer of-the-shop's-own", shop} {
-		h.want(h.call("POST", "/v1/reservations", fmt.Sprintf(`{"event_id":%q,"seat_ids":["A-%d"],"holder_id":"ann"}`, event, i+1), header), 201, "")
-	}
-	h.want(h.call("POST", "/v1/reservations", fmt.Sprintf(`{"event_id":%q,"seat_ids":["A-9"],"holder_id":"ann"}`, event), shop+"x"), 401, "unauthenticated")
-}
-
-// TestClosedWithoutKeys: a server before the public answers nobody until it has a key.
+// TestClosedWithoutKeys: a public server serves nobody until it has a key.
 func TestClosedWithoutKeys(t *testing.T) {
-	e := realengine.Open(t)
-	h := serveEngine(t, View(e), func(c *Config) { c.ClosedWithoutKeys = true })
-	h.want(h.call("GET", "/v1/events", ""), 401, "unauthenticated")
-	if _, err := e.Access().Create(t.Context(), accessKey("admin")); err != nil {
-		t.Fatal(err)
-	}
-	h.want(h.call("GET", "/v1/events", ""), 200, "")
-	h.want(h.call("GET", "/v1/feed", ""), 401, "unauthenticated")
-}
-
-// TestOwnCheckOfCallers: an embedder decides itself who calls.
-func TestOwnCheckOfCallers(t *testing.T) {
-	h := newTestServer(t, 3, func(c *Config) {
-		c.Callers = func(r *http.Request) (engine.Caller, error) {
-			switch r.Header.Get("X-User") {
-			case "":
-				return engine.Caller{}, fmt.Errorf("no user")
-			case "ann":
-				return engine.Caller{Name: "ann", Holder: "ann", Identity: buyerNamed("ann")}, nil
-			}
-			return engine.Caller{}, nil
-		}
-	})
-	h.want(h.call("GET", "/v1/feed", ""), 401, "unauthenticated")
-	h.want(h.call("GET", "/v1/feed", "", "X-User: ann"), 403, "forbidden")
-	h.want(h.call("GET", "/v1/caller", "", "X-User: root"), 200, "")
-	h.want(h.call("GET", "/v1/keys", "", "X-User: root"), 404, "not_found")
-	h.want(h.call("GET", "/v1/audit", "", "X-User: root"), 404, "not_found")
-	h.want(h.call("POST", "/v1/keys", `{"name":"x","role":"shop"}`, "X-User: root"), 404, "not_found")
-	h.want(h.call("DELETE", "/v1/keys/x", "", "X-User: root"), 404, "not_found")
+	h := newServer(t, config(func(c *Config) { c.ClosedWithoutKeys = true }))
+	h.get("/v1/events").fails(401, "unauthenticated")
+	must(h.engine.Access().Create(t.Context(), accessKey("admin")))
+	h.get("/v1/events").is(200)
+	h.get("/v1/feed").fails(401, "unauthenticated")
 }
 
 func accessKey(role access.Role) access.NewKey { return access.NewKey{Name: string(role), Role: role} }
-
-func buyerNamed(holder string) *access.Identity {
-	return &access.Identity{Role: access.Buyer, Holder: holder}
-}
-
-// TestClaimsInBatchesNeedTheRight: claims that come together go to the engine without a route.
-func TestClaimsInBatchesNeedTheRight(t *testing.T) {
-	h, event := newKeyedServer(t)
-	_, admin, _ := h.key(`{"name":"ops","role":"admin"}`)
-	_, viewer, _ := h.key(`{"name":"screen","role":"viewer"}`, admin)
-	claims := fmt.Sprintf(`{"calls":[{"id":1,"call":"POST /v1/reservations","body":{"event_id":%q,"seat_ids":["A-1"],"holder_id":"ann"}}]}`, event)
-	for header, status := range map[string]string{"X-None: 1": "401", viewer: "403", admin: "201"} {
-		a := h.want(h.call("POST", "/v1/batch", claims, header), 200, "")
-		if got := fmt.Sprint(a.json["answers"].([]any)[0].(map[string]any)["status"]); got != status {
-			t.Errorf("%.30s: %s, want %s", header, got, status)
-		}
-	}
-}

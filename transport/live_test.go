@@ -1,476 +1,429 @@
 package transport
 
 import (
-	"fmt"
+	"context"
+	"maps"
 	"math/rand/v2"
-	"net/http"
+	"os"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/gorilla/websocket"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/enginetest"
 	"github.com/usherhq/usher/transport/internal/live"
 )
 
-func bothProtocols(t *testing.T, run func(t *testing.T, protocol string)) {
-	for _, p := range []string{live.ProtocolJSON, live.ProtocolBin} {
-		t.Run(p, func(t *testing.T) { run(t, p) })
-	}
-}
-
 func TestSnapshotThenDeltas(t *testing.T) {
 	bothProtocols(t, func(t *testing.T, protocol string) {
-		h := newTestServer(t, 30)
-		h.fake.Set(enginetest.EventID, engine.SeatBooked, 7)
+		h := newServer(t)
+		h.book("s7")
 		c := h.dial(protocol)
 		c.subscribe(9)
-		m := c.readFrame()
-		if !c.apply(m) || (m.bin == nil) != (protocol == live.ProtocolJSON) {
-			t.Fatalf("first frame %+v", m)
+		if m := c.readSeats(); protocol == live.ProtocolJSON {
+			m.field("id", 9)
+		} else {
+			m.require(m.bin != nil && m.bin.ID == 9, "want a binary frame with the id 9")
 		}
-		if id := m.ID; (id != nil && *id != 9) || (m.bin != nil && m.bin.ID != 9) {
-			t.Errorf("the answer's id: %+v", m)
-		}
-		c.checkSeats(h.fake)
-		c.until(h.fake.Set(enginetest.EventID, engine.SeatHeld, 17, 18, 0))
-		c.checkSeats(h.fake)
-		c.until(h.fake.Set(enginetest.EventID, engine.SeatAvailable, 17, 29))
-		c.checkSeats(h.fake)
-		c.send(`{"id":4,"unsubscribe":{"event_id":%q}}`, enginetest.EventID)
-		if m := c.readFrame(); !m.OK || *m.ID != 4 {
-			t.Errorf("unsubscribe: %+v", m)
-		}
-		h.fake.Set(enginetest.EventID, engine.SeatHeld, 1)
+		c.catchUp()
+		h.take(17, 18, 0)
+		h.block(5, 19)
+		c.catchUp()
+		h.unblock(5, 6)
+		c.catchUp()
+
+		c.unsubscribe(4, "event_id", testEventID)
+		h.take(1)
 		c.checkQuiet()
 	})
 }
 
 func TestNoSubprotocolIsJSON(t *testing.T) {
-	h := newTestServer(t, 4)
+	h := newServer(t)
 	c := h.dial("")
 	c.subscribe(0)
-	if m := c.readFrame(); m.Snapshot == nil || *m.ID != 0 {
-		t.Errorf("got %+v", m)
-	}
-	if _, res, err := h.tryDial("soap"); err == nil || res.StatusCode != 400 {
-		t.Errorf("an unknown subprotocol: %v", err)
-	}
+	c.response(0, "snapshot")
+	h.dialStatus(400, "soap")
 }
 
 func TestRecover(t *testing.T) {
 	bothProtocols(t, func(t *testing.T, protocol string) {
-		h := newTestServer(t, 30)
-		c := h.dial(protocol)
-		c.subscribe(1)
-		c.apply(c.readFrame())
-		h.fake.Set(enginetest.EventID, engine.SeatHeld, 3)
-		c.until(1)
+		h := newServer(t)
+		c := h.follower(protocol)
+		c.until(h.take(3))
 		c.ws.Close()
 
-		back := h.dial(protocol)
-		back.epoch, back.version, back.status = c.epoch, c.version, c.status
-		back.resume(2) // nothing has happened
-		if m := back.readFrame(); m.Recovered == nil || m.Recovered.Version != 1 || *m.ID != 2 || m.Recovered.Epoch != c.epoch {
-			t.Fatalf("recovered: %+v", m)
-		}
+		back := c.reconnect(2) // nothing has happened
+		back.response(2, "recovered").field("version", 1).field("epoch", c.epoch)
 		back.checkQuiet()
 
-		h.fake.Set(enginetest.EventID, engine.SeatBooked, 3, 4, 5)
-		again := h.dial(protocol)
-		again.epoch, again.version, again.status = c.epoch, c.version, c.status
-		again.resume(3)
-		if m := again.readFrame(); m.Recovered == nil || m.Recovered.Version != 4 {
-			t.Fatalf("recovered: %+v", m)
+		h.block(4, 5, 6)
+		again := c.reconnect(3)
+		again.response(3, "recovered").field("version", 4)
+		if again.readSeats(); again.version != 4 {
+			t.Errorf("one delta took the client to version %d, want 4", again.version)
 		}
-		if m := again.readFrame(); !again.apply(m) || again.version != 4 {
-			t.Fatalf("the delta since: %+v", m)
-		}
-		again.checkSeats(h.fake)
-		h.fake.Set(enginetest.EventID, engine.SeatBooked, 9)
-		again.until(5)
-		again.checkSeats(h.fake)
+		h.take(9)
+		again.catchUp()
 	})
 }
 
 func TestUnknownVersionGetsASnapshot(t *testing.T) {
-	h := newTestServer(t, 30)
-	h.fake.Set(enginetest.EventID, engine.SeatHeld, 3)
-	epoch := h.fake.EventsByID[enginetest.EventID].Event.Epoch
-	for name, since := range map[string]string{
-		"another epoch": `{"epoch":"` + strings.Repeat("ff", 16) + `","version":1}`,
-		"no epoch":      `{"epoch":"x","version":1}`,
-		"the future":    `{"epoch":"` + epoch + `","version":2}`,
-	} {
-		c := h.dial(live.ProtocolJSON)
-		c.send(`{"id":1,"subscribe":{"event_id":%q,"since":%s}}`, enginetest.EventID, since)
-		if m := c.readFrame(); m.Snapshot == nil || !c.apply(m) {
-			t.Errorf("%s: %+v", name, m)
+	synctest.Test(t, func(t *testing.T) {
+		h := newServer(t)
+		h.take(3)
+		for _, since := range []seatMap{{epoch: strings.Repeat("ff", 16), version: 1}, {epoch: "x", version: 1}, {epoch: h.cursor().Epoch, version: 2}} {
+			c := h.dial(live.ProtocolJSON)
+			c.seatMap = since
+			c.resume(1)
+			c.readSeats().present("snapshot")
+			c.catchUp()
 		}
-		c.checkSeats(h.fake)
-	}
+	})
 }
 
 // TestClientWaitsForAReplicaThatIsBehind checks a client that comes from a node with a newer version. It continues from
 // there once this replica has that version too, and is not sent an older seat map.
 func TestClientWaitsForAReplicaThatIsBehind(t *testing.T) {
-	h := newTestServer(t, 30)
-	h.server.live.Timing.Behind = 12000 // a minute
-	h.fake.Set(enginetest.EventID, engine.SeatHeld, 3)
-	c := h.dial(live.ProtocolJSON)
-	c.send(`{"id":1,"subscribe":{"event_id":%q,"since":{"epoch":%q,"version":3}}}`, enginetest.EventID, h.fake.EventsByID[enginetest.EventID].Event.Epoch)
-	c.send(`{"id":2,"unsubscribe":{"event_id":"x"}}`) // the answer comes at once; by then the hub has looked
-	c.readFrame()
-	h.fake.Set(enginetest.EventID, engine.SeatHeld, 4, 5)
-	h.fake.Set(enginetest.EventID, engine.SeatHeld, 6)
-	if m := c.readFrame(); m.Recovered == nil || m.Recovered.Version < 3 {
-		t.Fatalf("got %+v", m)
-	}
-}
-
-func TestRestoreIsASnapshotOfTheNewEpoch(t *testing.T) {
-	h := newTestServer(t, 30)
-	c := h.dial(live.ProtocolJSON)
-	c.subscribe(1)
-	c.apply(c.readFrame())
-	h.fake.Restore(enginetest.EventID)
-	if m := c.readFrame(); m.Snapshot == nil || *m.ID != 1 || !c.apply(m) {
-		t.Fatalf("got %+v", m)
-	}
-	c.checkSeats(h.fake)
-	h.fake.Set(enginetest.EventID, engine.SeatHeld, 2)
-	c.until(4)
-	c.checkSeats(h.fake)
+	synctest.Test(t, func(t *testing.T) {
+		h := newServer(t)
+		h.take(3)
+		c := h.dial(live.ProtocolJSON)
+		c.epoch, c.version = h.cursor().Epoch, 3
+		c.resume(1)
+		time.Sleep(500 * time.Millisecond)
+		h.take(4, 5, 6)
+		c.response(1, "recovered").field("version", 4)
+	})
 }
 
 // TestSubscribingAgainReplaces checks that a second subscription to an event replaces the first. Clients that notice a
 // gap do this.
 func TestSubscribingAgainReplaces(t *testing.T) {
-	h := newTestServer(t, 30)
-	c := h.dial(live.ProtocolBin)
-	c.subscribe(1)
-	c.apply(c.readFrame())
-	c.resume(2)
-	if m := c.readFrame(); m.Recovered == nil || *m.ID != 2 {
-		t.Fatalf("got %+v", m)
-	}
-	h.fake.Set(enginetest.EventID, engine.SeatHeld, 2)
-	if m := c.readFrame(); m.bin == nil || m.bin.ID != 2 || !c.apply(m) {
-		t.Errorf("got %+v", m)
-	}
-	c.checkQuiet()
+	synctest.Test(t, func(t *testing.T) {
+		h := newServer(t)
+		c := h.follower(live.ProtocolBin)
+		c.resume(2)
+		c.response(2, "recovered")
+		h.take(2)
+		m := c.readSeats()
+		m.require(m.bin.ID == 2, "want the id of the second subscription")
+		c.checkQuiet()
+	})
 }
 
 func TestAHoldIsFollowed(t *testing.T) {
-	h := newTestServer(t, 30)
-	hold := h.call("POST", "/v1/reservations", reservation("s1")).json["hold_id"].(string)
-	c := h.dial(live.ProtocolBin)
-	c.send(`{"id":3,"subscribe":{"hold_id":%q}}`, hold)
-	first := c.readFrame()
-	if first.Hold == nil || *first.ID != 3 || first.Hold.Status != "held" || first.Hold.HoldID != hold {
-		t.Fatalf("first %+v", first)
-	}
-	h.fake.Set(enginetest.EventID, engine.SeatHeld, 9) // changes the event, not the hold
-	c.checkQuietWithoutTimeout(h)
-	h.call("POST", "/v1/reservations/"+hold+"/extend", `{"fencing_token":1,"ttl_seconds":3000}`)
-	if m := c.readFrame(); m.ID != nil || m.Hold == nil || !m.Hold.ExpiresAt.After(first.Hold.ExpiresAt) || m.Hold.ServerTime.IsZero() {
-		t.Fatalf("extended %+v", m)
-	}
-	h.fake.Set(enginetest.EventID, engine.SeatHeld, 10) // nothing is told twice
-	c.checkQuietWithoutTimeout(h)
-	h.call("DELETE", "/v1/reservations/"+hold, "")
-	if m := c.readFrame(); m.Hold == nil || m.Hold.Status != "released" {
-		t.Fatalf("released %+v", m)
-	}
-	c.send(`{"id":4,"unsubscribe":{"hold_id":%q}}`, hold)
-	if m := c.readFrame(); !m.OK {
-		t.Errorf("unsubscribe %+v", m)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		h := newServer(t)
+		hold := h.hold("s1")
+		c := h.dial(live.ProtocolBin)
+		c.follow(3, "hold_id", hold).field("status", "held").field("hold_id", hold)
+		h.take(9) // changes the event, not the hold
+		c.checkQuiet()
+		extended := h.post("/v1/reservations/"+hold+"/extend", `{"fencing_token":1,"ttl_seconds":300}`).is(200)
+		c.next("hold").field("expires_at", extended.at("expires_at")).present("server_time")
+		h.take(10) // nothing is sent twice
+		c.checkQuiet()
+		h.delete("/v1/reservations/" + hold)
+		c.next("hold").field("status", "released")
+		c.unsubscribe(4, "hold_id", hold)
+	})
 }
 
-// checkQuietWithoutTimeout is like checkQuiet, but no read times out, after which gorilla could not read any more. It sends a request, whose
-// answer must be the next frame.
-func (c *client) checkQuietWithoutTimeout(h *testServer) {
-	c.t.Helper()
-	time.Sleep(40 * time.Millisecond)
-	c.send(`{"id":99,"unsubscribe":{"event_id":"none"}}`)
-	if m := c.readFrame(); !m.OK || *m.ID != 99 {
-		c.t.Errorf("heard %+v, want nothing", m)
+func TestInvalidFrames(t *testing.T) {
+	h := newServer(t, config(func(c *Config) { c.Limits.Subscriptions = 2 }))
+	const event = `"event_id":"` + testEventID + `"`
+	for code, requests := range map[string][]string{
+		"unknown_event":   {`,"subscribe":{"event_id":"none"}`, `,"focus":{"event_id":"none"}`, `,"focus":{"event_id":"none","seat_ids":["s1"]}`},
+		"unknown_hold":    {`,"subscribe":{"hold_id":"forged"}`},
+		"unknown_ticket":  {`,"subscribe":{"ticket":"t"}`},
+		"unknown_entry":   {`,"subscribe":{"entry_id":"wait_nobody"}`},
+		"unknown_seat":    {`,"focus":{` + event + `,"seat_ids":["x"]}`},
+		"unknown_section": {`,"focus":{` + event + `,"section":"x"}`},
+		"bad_request": {
+			``,
+			`,"subscribe":{}`,
+			`,"subscribe":{"event_id":"a","hold_id":"b"}`,
+			`,"subscribe":{"event_id":"a"},"unsubscribe":{"event_id":"a"}`,
+			`,"subscribe":{"event_id":"a","since":{"epoch":"e"}}`,
+			`,"subscribe":{"event_id":"a","since":{"epoch":"e","version":-1}}`,
+			`,"subscribe":{"event_id":"a","cold":true}`,
+			`,"subscribe":{"event_id":"a","heat":1}`,
+			`,"subscribe":{"hold_id":"a","heat":true}`,
+			`,"unsubscribe":{"event_id":"a","since":{"epoch":"e","version":1}}`,
+			`,"unsubscribe":{"event_id":"a","heat":true}`,
+			`,"focus":{}`,
+			`,"focus":[]`,
+			`,"focus":{` + event + `,"seat_ids":[]}`,
+			`,"focus":{` + event + `,"seat_ids":"s1"}`,
+			`,"focus":{` + event + `,"seat_ids":["s1"` + strings.Repeat(`,"s1"`, 64) + `]}`,
+			`,"focus":{` + event + `,"seat_ids":["s1"],"section":"S0"}`,
+			`,"focus":{` + event + `,"section":""}`,
+			`,"focus":{` + event + `,"heat":true}`,
+			`,"focus":{"event_id":"a"},"subscribe":{"event_id":"a"}`,
+		},
+	} {
+		for some := range slices.Chunk(requests, live.MaxMalformed-1) { // the websocket stays open for so many
+			c := h.dial(live.ProtocolJSON)
+			for _, request := range some {
+				c.send(`{"id":5%s}`, request)
+				c.rejected(5, code)
+			}
+		}
 	}
-}
 
-func TestRefusedFrames(t *testing.T) {
-	h := newTestServer(t, 30, func(c *Config) { c.Limits.Subscriptions = 2 })
-	c := h.dial(live.ProtocolJSON)
-	cases := []struct{ frame, code string }{
-		{`{"id":5,"subscribe":{"event_id":"none"}}`, "unknown_event"},
-		{`{"id":5,"subscribe":{"hold_id":"forged"}}`, "unknown_hold"},
-		{`{"id":5,"subscribe":{"ticket":"t"}}`, "unknown_ticket"},
-		{`{"id":5}`, "bad_request"},
-		{`{"id":5,"subscribe":{}}`, "bad_request"},
-		{`{"id":5,"subscribe":{"event_id":"a","hold_id":"b"}}`, "bad_request"},
-		{`{"id":5,"subscribe":{"event_id":"a"},"unsubscribe":{"event_id":"a"}}`, "bad_request"},
-		{`{"id":5,"subscribe":{"event_id":"a","since":{"epoch":"e"}}}`, "bad_request"},
-		{`{"id":5,"subscribe":{"event_id":"a","since":{"epoch":"e","version":-1}}}`, "bad_request"},
-		{`{"id":5,"unsubscribe":{"event_id":"a","since":{"epoch":"e","version":1}}}`, "bad_request"},
-		{`{"id":5,"subscribe":{"event_id":"a","cold":true}}`, "bad_request"},
-	}
-	for _, x := range cases {
-		c.send("%s", x.frame)
-		if m := c.readFrame(); m.Error == nil || m.Error.Code != x.code || m.Error.Message == "" || *m.ID != 5 {
-			t.Errorf("%s: %+v", x.frame, m)
+	events := []string{testEventID, h.event("2030-05-02", ""), h.event("2030-05-03", "")}
+	for request, response := range map[string]string{`"subscribe":{"event_id":%q}`: "snapshot", `"focus":{"event_id":%q,"section":"S0"}`: "ok"} {
+		c := h.dial(live.ProtocolJSON)
+		for i, event := range events {
+			if c.send(`{"id":%d,`+request+`}`, i, event); i < 2 {
+				c.response(i, response)
+			}
 		}
-	}
-	for i := range 3 {
-		h.fake.AddEvent(fmt.Sprint("e", i), 4)
-		c.send(`{"id":%d,"subscribe":{"event_id":"e%d"}}`, i, i)
-		if m := c.readFrame(); (m.Error != nil) != (i == 2) || (i == 2 && m.Error.Code != "too_many_subscriptions") {
-			t.Errorf("subscription %d: %+v", i, m)
-		}
+		c.rejected(2, "too_many_subscriptions")
 	}
 }
 
 func TestMisuseEndsTheConnection(t *testing.T) {
-	h := newTestServer(t, 30)
+	h := newServer(t)
 	c := h.dial(live.ProtocolJSON)
 	for range live.MaxMalformed {
 		c.send(`{"id":`)
 	}
-	if code := c.closeCode(); code != live.CloseMisuse {
-		t.Errorf("malformed frames: %d", code)
-	}
+	c.closedWith(live.CloseMisuse)
+
 	c = h.dial(live.ProtocolBin)
-	_ = c.ws.WriteMessage(websocket.BinaryMessage, []byte{2, 0, 1})
-	if code := c.closeCode(); code != live.CloseMisuse {
-		t.Errorf("binary frame: %d", code)
-	}
+	check(c.ws.WriteMessage(websocket.BinaryMessage, []byte{2, 0, 1}))
+	c.closedWith(live.CloseMisuse)
+
 	c = h.dial(live.ProtocolJSON)
 	c.send(`{"id":1,"subscribe":{"event_id":"%s"}}`, strings.Repeat("x", 3<<20))
-	if code := c.closeCode(); code != websocket.CloseMessageTooBig {
-		t.Errorf("a large frame: %d", code)
-	}
+	c.closedWith(websocket.CloseMessageTooBig)
 }
 
 func TestOriginsAndConnectionLimit(t *testing.T) {
-	h := newTestServer(t, 4, func(c *Config) { c.Limits.Connections = 1 })
-	if _, res, err := h.tryDial("", "Origin: https://evil.example"); err == nil || res.StatusCode != http.StatusForbidden {
-		t.Errorf("a foreign page: %v", err)
-	}
-	if _, res, err := h.tryDial("", "Origin: null"); err == nil || res.StatusCode != http.StatusForbidden {
-		t.Errorf("a page of no origin: %v", err)
-	}
-	c := h.dial("", "Origin: "+h.http.URL)
-	if _, res, err := h.tryDial(""); err == nil || res.StatusCode != http.StatusServiceUnavailable {
-		t.Errorf("one too many: %v", err)
-	}
+	h := newServer(t, config(func(c *Config) { c.Limits.Connections = 1 }))
+	h.dialStatus(403, "", "Origin: https://evil.example")
+	h.dialStatus(403, "", "Origin: null")
+	var c *client
+	connects := func() bool { c, _ = h.tryDial("", "Origin: "+h.url); return c != nil }
+	h.eventually("the server's own page can connect", connects)
+	h.dialStatus(503, "")
 	c.ws.Close()
-	for deadline := time.Now().Add(aWhile); ; time.Sleep(time.Millisecond) {
-		if _, _, err := h.tryDial(""); err == nil {
-			break
-		} else if time.Now().After(deadline) {
-			t.Fatal("the place of a client that left is not free")
-		}
-	}
+	h.eventually("a closed websocket no longer counts", connects)
 }
 
 // TestSlowReaderGetsOneSnapshotAndIsThenClosed stops reading for a while, twice. The first time the client gets a fresh
 // snapshot, the second time the websocket is closed.
 func TestSlowReaderGetsOneSnapshotAndIsThenClosed(t *testing.T) {
 	bothProtocols(t, func(t *testing.T, protocol string) {
-		h := newTestServer(t, 4000, func(c *Config) { c.Limits.QueueBytes = 4 << 10 })
-		h.server.live.Timing.Write = time.Minute // no write may time out here
-		c := h.pipeClient(protocol)
-		c.subscribe(1)
-		c.apply(c.readFrame())
-		// flood changes seats until the client's queue satisfies tooMuch.
-		flood := func(tooMuch func(q live.Queue) bool) {
-			t.Helper()
-			var seats []uint32
-			for i := range uint32(300) {
-				seats = append(seats, i*13)
-			}
-			began := time.Now()
-			for i := 0; !h.anyConn(tooMuch); i++ {
-				h.fake.Set(enginetest.EventID, engine.SeatStatus(1+i%2), seats...)
-				time.Sleep(7 * time.Millisecond) // so that each change has a tick of its own
-				if time.Since(began) > aWhile {
-					t.Fatalf("%d changes were not too much", i)
-				}
+		h := newServer(t, seats(4000), config(func(c *Config) { c.Limits.QueueBytes = 4 << 10 }))
+		c := h.follower(protocol)
+		many := make([]int, 600)
+		for i := range many {
+			many[i] = i * 6
+		}
+		// flood changes seats, once in each tick, until the client's queue has overflowed.
+		flood := func() {
+			for i := 0; !h.server.live.Queues()[0].Missed && !h.server.live.Queues()[0].Ending; i++ {
+				[]func(...int) uint64{h.block, h.unblock}[i%2](many...)
+				time.Sleep(100 * time.Millisecond)
 			}
 		}
+
 		// The writer must be blocked in writing one frame. Otherwise everything in the queue would be dropped at once,
-		// and the snapshot would be the first frame that does not fit. What the client has read may still be counted.
-		h.awaitConn("the snapshot is counted as sent", func(q live.Queue) bool { return q.Bytes == 0 })
-		h.fake.Set(enginetest.EventID, engine.SeatBooked, 3998)
-		h.awaitConn("a frame is being written", func(q live.Queue) bool { return q.Bytes > 0 && q.Frames == 0 })
-		flood(func(q live.Queue) bool { return q.Missed })
+		// and the snapshot would be the first frame that does not fit.
+		h.take(3998)
+		time.Sleep(100 * time.Millisecond)
+		flood()
 		for snapshot := false; !snapshot; {
-			m := c.readFrame()
-			snapshot = m.Snapshot != nil || (m.bin != nil && m.bin.Delta == nil)
-			c.apply(m) // the frame that was being written comes first, and fits
+			m := c.readSeats() // the frame that was being written comes first, and fits
+			snapshot = m.at("snapshot") != nil || m.bin != nil && m.bin.Delta == nil
 		}
-		v, _ := h.fake.SeatVersion(t.Context(), enginetest.EventID)
-		c.until(v.Version)
-		c.checkSeats(h.fake)
-		h.fake.Set(enginetest.EventID, engine.SeatBooked, 3999)
-		c.until(v.Version + 1) // deltas continue
-		c.checkSeats(h.fake)
-		flood(func(q live.Queue) bool { return q.Ending })
-		if code := c.closeCode(); code != live.CloseSlowReader {
-			t.Errorf("closed with %d", code)
+		c.catchUp()
+		h.take(3999) // deltas continue
+		c.catchUp()
+
+		flood()
+		c.closedWith(live.CloseSlowReader)
+	})
+}
+
+// TestAReaderThatVanishesIsDropped has a client whose connection is open, but which does not read. Its websocket
+// must be closed.
+func TestAReaderThatVanishesIsDropped(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newServer(t)
+		h.dial(live.ProtocolJSON).subscribe(1)
+		time.Sleep(10 * time.Second)
+		if conns, hubs := len(h.server.live.Queues()), h.server.live.HubCount(); conns+hubs > 0 {
+			t.Errorf("%d connections and %d hubs are left", conns, hubs)
 		}
 	})
 }
 
-// awaitConn waits until the queue of one of the server's websockets satisfies is.
-func (h *testServer) awaitConn(what string, is func(live.Queue) bool) {
-	h.Helper()
-	for end := time.Now().Add(aWhile); !h.anyConn(is); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			h.Fatalf("it never came to this: %s", what)
-		}
-	}
-}
-
-// anyConn reports whether the queue of any websocket satisfies is.
-func (h *testServer) anyConn(is func(live.Queue) bool) bool {
-	return slices.ContainsFunc(h.server.live.Queues(), is)
-}
-
-// TestAReaderThatVanishesIsDropped has a client whose TCP connection is open, but which does not read. Its websocket
-// must be closed.
-func TestAReaderThatVanishesIsDropped(t *testing.T) {
-	h := newTestServer(t, 40)
-	h.server.live.Timing.Write = 50 * time.Millisecond
-	c := h.pipeClient(live.ProtocolJSON)
-	c.subscribe(1)
-	deadline := time.Now().Add(aWhile)
-	for {
-		n, hubs := len(h.server.live.Queues()), h.server.live.HubCount()
-		if n == 0 && hubs == 0 {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("%d connections and %d hubs are left", n, hubs)
-		}
-		time.Sleep(time.Millisecond)
-	}
-}
-
 func TestPingsKeepAndLoseConnections(t *testing.T) {
-	t.Parallel()
-	h := newTestServer(t, 4)
-	h.server.live.Timing.Ping, h.server.live.Timing.Pong = 50*time.Millisecond, 4*time.Second // long, because a client on a busy machine may answer late
-	c := h.dial("")
-	go func() { // reading answers pings
-		time.Sleep(5 * time.Second)
-		h.fake.Set(enginetest.EventID, engine.SeatHeld, 1)
-	}()
-	c.subscribe(1)
-	c.apply(c.readFrame())
-	c.until(1)
-	silent := h.dial("")
-	silent.ws.SetPingHandler(func(string) error { return nil })
-	if _, err := silent.tryReadFrame(aWhile); err == nil {
-		t.Errorf("a client that answers no ping: %v", err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		h := newServer(t)
+		h.server.live.Timing.Ping, h.server.live.Timing.Pong = 4*time.Second, 5*time.Second
+		c := h.follower("")
+		time.AfterFunc(12*time.Second, func() { h.take(1) })
+		c.until(1) // reading responds to pings
+
+		silent := h.dial("")
+		silent.ws.SetPingHandler(func(string) error { return nil })
+		if _, err := silent.tryRead(); err == nil || os.IsTimeout(err) {
+			t.Errorf("a client that ignores pings got %v, want a closed connection", err)
+		}
+	})
+}
+
+// countsWatchers counts the watchers that are open.
+type countsWatchers struct {
+	Engine
+	open *atomic.Int32
+}
+
+type countedWatcher struct {
+	Watcher
+	open *atomic.Int32
+}
+
+func (e countsWatchers) Watch(ctx context.Context, id string, from engine.Cursor) (Watcher, error) {
+	e.open.Add(1)
+	return countedWatcher{must(e.Engine.Watch(ctx, id, from)), e.open}, nil
+}
+
+func (w countedWatcher) Close() {
+	w.open.Add(-1)
+	w.Watcher.Close()
 }
 
 func TestShutdownTellsClientsToReconnect(t *testing.T) {
-	h := newTestServer(t, 30)
-	c := h.dial(live.ProtocolJSON)
-	c.subscribe(1)
-	c.apply(c.readFrame())
-	done := make(chan struct{})
-	go func() { h.server.Close(); close(done) }()
-	if code := c.closeCode(); code != live.CloseRestart {
-		t.Errorf("closed with %d", code)
+	var open atomic.Int32
+	h := newServer(t, wrapped(func(e Engine) Engine { return countsWatchers{e, &open} }))
+	c := h.follower(live.ProtocolJSON)
+	var closing sync.WaitGroup
+	closing.Go(h.server.Close)
+	c.closedWith(live.CloseRestart)
+	if closing.Wait(); open.Load() != 0 {
+		t.Errorf("%d watchers are left", open.Load())
 	}
-	<-done
-	if n := len(h.fake.EventsByID[enginetest.EventID].Watchers); n != 0 {
-		t.Errorf("%d watchers are left", n)
-	}
-	if _, res, err := h.tryDial(""); err == nil || res.StatusCode != 503 {
-		t.Errorf("a websocket after the end: %v", err)
-	}
+	h.dialStatus(503, "")
 }
 
-func TestClosedEngineClosesWebsockets(t *testing.T) {
-	h := newTestServer(t, 30)
-	c := h.dial(live.ProtocolJSON)
-	c.subscribe(1)
-	c.apply(c.readFrame())
-	close(h.fake.Ended)
-	if code := c.closeCode(); code != live.CloseRestart {
-		t.Errorf("closed with %d", code)
-	}
+func TestClosingTheEngineClosesWebsockets(t *testing.T) {
+	h := newServer(t, withRoom)
+	ofSeats, ofTicket := h.follower(live.ProtocolJSON), h.dial(live.ProtocolJSON)
+	ofTicket.follow(1, "ticket", h.queueUp(1)[0])
+	check(h.engine.Close())
+	ofSeats.closedWith(live.CloseRestart)
+	ofTicket.closedWith(live.CloseRestart)
 }
 
 // TestNoClientMissesAChange has clients of both subprotocols connect, disconnect, resume and subscribe again while seats
 // change all the time, even between the hub's two reads. client.advance fails on any gap or repetition. At the end all
 // clients must have the true seat map.
 func TestNoClientMissesAChange(t *testing.T) {
-	h := newTestServer(t, 200, func(c *Config) { c.Limits.Tick = time.Millisecond })
-	var once sync.Mutex
-	h.fake.Before = func() {
-		once.Lock()
-		defer once.Unlock()
-		h.fake.Set(enginetest.EventID, engine.SeatStatus(rand.IntN(4)), uint32(rand.IntN(200)))
+	h := newServer(t, seats(200), withFaults)
+	change := func(context.Context) error {
+		[]func(...int) uint64{h.block, h.unblock}[rand.IntN(2)](rand.IntN(200))
+		return nil
 	}
-	stop := make(chan struct{})
+	h.faults.before("SeatMap", change)
+	ctx, stop := context.WithCancel(t.Context())
 	var writer, clients sync.WaitGroup
 	writer.Go(func() {
-		for {
-			select {
-			case <-stop:
-				return
-			default:
-				h.fake.Set(enginetest.EventID, engine.SeatStatus(rand.IntN(4)), uint32(rand.IntN(200)))
-				time.Sleep(100 * time.Microsecond)
-			}
+		for ctx.Err() == nil {
+			check(change(ctx))
 		}
 	})
 	all := make([]*client, 12)
 	for i := range all {
 		clients.Go(func() {
-			protocol := []string{live.ProtocolJSON, live.ProtocolBin}[i%2]
-			c := h.dial(protocol)
-			c.subscribe(1)
-			c.apply(c.readFrame())
+			c := h.follower([]string{live.ProtocolJSON, live.ProtocolBin}[i%2])
 			for round := range 20 {
 				for range 5 {
-					c.apply(c.readFrame())
+					c.apply(c.read())
 				}
 				if rand.IntN(2) == 0 {
-					old := c
-					old.ws.Close()
-					c = h.dial(protocol)
-					c.epoch, c.version, c.status = old.epoch, old.version, old.status
-					c.resume(round)
-				} else {
-					// First unsubscribe, and apply all deltas until the answer comes. If the client resumed while
-					// deltas are under way, the new subscription could repeat their changes.
-					c.send(`{"id":7,"unsubscribe":{"event_id":%q}}`, enginetest.EventID)
-					for m := c.readFrame(); !m.OK; m = c.readFrame() {
-						c.apply(m)
-					}
-					c.resume(round)
+					c.ws.Close()
+					c = c.reconnect(round)
+					continue
 				}
+				// First unsubscribe, and apply all deltas until the response comes. If the client resumed while
+				// deltas are in flight, the new subscription could repeat their changes.
+				c.send(`{"id":7,"unsubscribe":{"event_id":%q}}`, testEventID)
+				for m := c.read(); m.at("ok") == nil; m = c.read() {
+					c.apply(m)
+				}
+				c.resume(round)
 			}
 			all[i] = c
 		})
 	}
 	clients.Wait()
-	close(stop)
+	stop()
 	writer.Wait()
-	h.fake.Before = nil
-	cursor, _ := h.fake.SeatVersion(t.Context(), enginetest.EventID)
+	h.faults.before("SeatMap", nil)
 	for _, c := range all {
-		c.until(cursor.Version)
-		c.checkSeats(h.fake)
+		c.catchUp()
 	}
+}
+
+// TestAreasAreFollowed checks that both subprotocols send the free places of areas, with the seat map and with every
+// change, to new clients and to those that reconnect.
+func TestAreasAreFollowed(t *testing.T) {
+	bothProtocols(t, func(t *testing.T, protocol string) {
+		h := newServer(t, withAreas)
+		c := h.follower(protocol)
+		c.untilAreas(100, 20)
+		hill := h.claim(testEventID, "ann", `"areas":[{"area_id":"hill","quantity":5}]`).is(201)
+		c.untilAreas(100, 15)
+		h.take(3)
+		h.fill("pit", 100)
+		c.untilAreas(0, 15)
+
+		c.unsubscribe(2, "event_id", testEventID)
+		h.delete(hill.location()).is(204)
+		c.resume(3)
+		c.response(3, "recovered")
+		c.untilAreas(0, 20)
+		if protocol == live.ProtocolBin {
+			c.next("areas").field("from", nil).count("areas", 2) // the counts of all areas
+		}
+		c.catchUp()
+		c.checkQuiet()
+	})
+}
+
+// untilAreas applies frames until the areas of withAreas have so many free places.
+func (c *client) untilAreas(pit, hill int) {
+	c.Helper()
+	for !maps.Equal(c.areas, map[int]int{0: pit, 1: hill}) {
+		c.readSeats()
+	}
+}
+
+// TestLostAreaCountIsSentAgain checks that a client which lost its connection between a binary delta and the area counts
+// behind it gets the counts when it reconnects, although it already has the delta's version.
+func TestLostAreaCountIsSentAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newServer(t, withAreas)
+		c := h.follower(live.ProtocolBin)
+		c.untilAreas(100, 20)
+		if c.until(h.fill("hill", 5)); c.areas[1] != 20 { // does not read the frame behind the delta
+			t.Fatalf("the client already has the new counts: %v", c.areas)
+		}
+		again := c.reconnect(1)
+		again.response(1, "recovered")
+		again.untilAreas(100, 15)
+		again.catchUp()
+		again.checkQuiet()
+	})
 }

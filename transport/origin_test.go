@@ -3,22 +3,38 @@ package transport
 import (
 	"net/http"
 	"net/http/httptest"
+	"slices"
+	"strings"
 	"testing"
-
-	"github.com/usherhq/usher/transport/internal/enginetest"
 )
 
 // TestOwnPageMayConnect checks that a list of other origins never shuts out the server's own page.
 func TestOwnPageMayConnect(t *testing.T) {
-	h := newTestServer(t, 4, func(c *Config) { c.AllowedOrigins = []string{"https://shop.example"} })
-	h.dial("", "Origin: "+h.http.URL)
+	h := newServer(t, allowOrigins("https://shop.example"))
+	h.dial("", "Origin: "+h.url)
 	h.dial("", "Origin: https://Shop.example")
-	if _, _, err := h.tryDial("", "Origin: https://evil.example"); err == nil {
-		t.Error("a page that is on no list may open the websocket")
+	h.dialStatus(403, "", "Origin: https://evil.example")
+	h.post("/v1/reservations", reservation("s0"), "Origin: "+h.url).is(201)
+}
+
+func TestPagesOfListedOriginsMayCall(t *testing.T) {
+	const shop, allowed = "https://shop.example", "Access-Control-Allow-Origin"
+	h := newServer(t, allowOrigins(shop))
+	preflight := func(origin string) reply {
+		return h.call("OPTIONS", "/v1/reservations", "", "Origin: "+origin, "Access-Control-Request-Method: POST", "Access-Control-Request-Headers: content-type, idempotency-key")
 	}
-	if a := h.call("POST", "/v1/reservations", `{"event_id":"`+enginetest.EventID+`","seat_ids":["s0"],"holder_id":"ann"}`, "Origin: "+h.http.URL); a.status != 201 {
-		t.Errorf("a call of the own page: %d %s", a.status, a.body)
+	a := preflight(shop).is(204).hasHeader(allowed, shop)
+	a.require(strings.Contains(a.header.Get("Access-Control-Allow-Headers"), "Idempotency-Key"), "allowed are %v", a.header)
+	a = h.get(testSeats, "Origin: "+shop).is(200).hasHeader(allowed, shop)
+	a.require(strings.Join(a.header.Values("Vary"), ", ") == "Origin, Accept, Accept-Encoding", "Vary is %q", a.header["Vary"])
+	for _, origin := range []string{"https://evil.example", "https://shop.example.evil", "null", ""} {
+		preflight(origin).fails(405, "method_not_allowed").hasHeader(allowed, "")
 	}
+}
+
+func TestWithoutAllowedOriginsNoOtherPageMayCall(t *testing.T) {
+	a := newServer(t).get(testSeats, "Origin: https://shop.example").hasHeader("Access-Control-Allow-Origin", "")
+	a.require(slices.Equal(a.header.Values("Vary"), []string{"Accept", "Accept-Encoding"}), "Vary is %q", a.header["Vary"])
 }
 
 func TestOrigins(t *testing.T) {

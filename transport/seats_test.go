@@ -2,176 +2,113 @@ package transport
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
-	"encoding/json"
 	"fmt"
 	"io"
 	"strings"
 	"testing"
-	"time"
-
-	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/enginetest"
+	"testing/synctest"
 )
 
-// seatsBody is the JSON answer to GET seats.
-type seatsBody struct {
-	EventID string `json:"event_id"`
-	Epoch   string `json:"epoch"`
-	Version uint64 `json:"version"`
-	Seats   []struct {
-		SeatID   string `json:"seat_id"`
-		Section  string `json:"section"`
-		Row      string `json:"row"`
-		Number   string `json:"number"`
-		Category string `json:"category"`
-		Status   string `json:"status"`
-	} `json:"seats"`
-}
-
-func parseSeats(t *testing.T, data []byte) seatsBody {
-	t.Helper()
-	var b seatsBody
-	d := json.NewDecoder(bytes.NewReader(data))
-	d.DisallowUnknownFields()
-	if err := d.Decode(&b); err != nil {
-		t.Fatalf("%v in %.200s", err, data)
-	}
-	return b
-}
-
 func TestSeatsInJSON(t *testing.T) {
-	h := newTestServer(t, 250)
-	h.fake.Set(enginetest.EventID, engine.SeatHeld, 0, 101)
-	h.fake.Set(enginetest.EventID, engine.SeatBooked, 249)
-	a := h.want(h.call("GET", testSeats, ""), 200, "")
-	b := parseSeats(t, a.body)
-	if b.EventID != enginetest.EventID || b.Version != 3 || len(b.Epoch) != 32 || len(b.Seats) != 250 {
-		t.Fatalf("got %+v", b)
+	h := newServer(t, seats(250))
+	h.take(0, 101)
+	h.book("s249")
+	a := h.get(testSeats).is(200).members("epoch", "event_id", "seats", "version").count("seats", 250).
+		fields(fields{"event_id": testEventID, "version": 4, "epoch": h.cursor().Epoch}).
+		hasHeader("Cache-Control", "public, max-age=1, stale-while-revalidate=5").hasHeader("Usher-Version", "4").
+		hasHeader("Vary", "Accept") // and Accept-Encoding in a line of its own
+	for i := range 250 {
+		a.field(fmt.Sprint("seats.", i), fields{
+			"seat_id": fmt.Sprint("s", i), "section": fmt.Sprint("S", i/100), "row": string(rune('A' + i/10)), "number": i % 10,
+			"category": []string{"gold", "grey"}[i%2], "status": cmp.Or(map[int]string{0: "held", 101: "held", 249: "booked"}[i], "available"),
+		})
 	}
-	for i, s := range b.Seats {
-		status := map[int]string{0: "held", 101: "held", 249: "booked"}[i]
-		if status == "" {
-			status = "available"
-		}
-		want := fmt.Sprintf("{s%d S%d %d %d %s %s}", i, i/100, i/10%10, i%10, []string{"gold", "grey"}[i%2], status)
-		if got := fmt.Sprint(s); got != want {
-			t.Errorf("seat %d: got %s, want %s", i, got, want)
-		}
-	}
-	for name, want := range map[string]string{
-		"Cache-Control": "public, max-age=1, stale-while-revalidate=5",
-		"Vary":          "Accept", // and Accept-Encoding in a line of its own
-		"Usher-Version": "3",
-	} {
-		if got := a.header.Get(name); got != want {
-			t.Errorf("%s: %q", name, got)
-		}
-	}
-	section := parseSeats(t, h.call("GET", testSeats+"?section=S1", "").body)
-	if len(section.Seats) != 100 || section.Seats[1].SeatID != "s101" || section.Seats[1].Status != "held" {
-		t.Errorf("section: %d seats, %+v", len(section.Seats), section.Seats[1])
-	}
-	h.want(h.call("GET", testSeats+"?section=S9", ""), 404, "unknown_section")
-	h.want(h.call("GET", "/v1/events/none/seats", ""), 404, "unknown_event")
+	h.get(testSeats+"?section=S1").count("seats", 100).field("seats.1.seat_id", "s101").field("seats.1.status", "held")
+	h.get(testSeats+"?section=S9").fails(404, "unknown_section")
+	h.get("/v1/events/none/seats").fails(404, "unknown_event")
 }
 
 func TestSeatsPacked(t *testing.T) {
-	h := newTestServer(t, 10)
-	h.fake.Set(enginetest.EventID, engine.SeatBlocked, 1, 9)
-	a := h.want(h.call("GET", testSeats, "", "Accept: application/vnd.usher.seats"), 200, "")
-	if want := []byte{3 << 2, 0, 3 << 2}; !bytes.Equal(a.body, want) {
-		t.Errorf("map %v, want %v", a.body, want)
-	}
-	if a.header.Get("Content-Type") != packedType || a.header.Get("Usher-Version") != "2" || len(a.header.Get("Usher-Epoch")) != 32 {
-		t.Errorf("headers %v", a.header)
-	}
-	h.want(h.call("GET", testSeats+"?section=S0", "", "Accept: application/vnd.usher.seats"), 400, "bad_request")
-	h.want(h.call("GET", testSeats, "", "Accept: image/png"), 406, "not_acceptable")
+	h := newServer(t, seats(10))
+	h.block(1, 9)
+	h.get(testSeats, "Accept: "+packedType).is(200).equals(string([]byte{3 << 2, 0, 3 << 2})).
+		hasHeader("Content-Type", packedType).hasHeader("Usher-Version", "2").hasHeader("Usher-Epoch", h.cursor().Epoch)
+	h.get(testSeats+"?section=S0", "Accept: "+packedType).invalid("section")
+	h.get(testSeats+"?versions=1", "Accept: "+packedType).invalid("versions")
+	h.get(testSeats, "Accept: image/png").fails(406, "not_acceptable")
 }
 
 func TestSeatETags(t *testing.T) {
-	h := newTestServer(t, 250)
-	seen := map[string]string{}
-	for range 2 {
-		for _, form := range []string{"", "?section=S0", "?section=S1", "packed"} {
-			path, accept := testSeats+form, "Accept: */*"
-			if form == "packed" {
-				path, accept = testSeats, "Accept: "+packedType
-			}
-			tag := h.call("GET", path, "", accept).header.Get("ETag")
-			if other, twice := seen[tag]; twice {
-				t.Errorf("%q and %q share %s", form, other, tag)
-			}
-			seen[tag] = form
-			if a := h.call("GET", path, "", accept, "If-None-Match: "+tag); a.status != 304 || len(a.body) > 0 {
-				t.Errorf("%s: %d for its own tag", form, a.status)
+	h := newServer(t, seats(250))
+	seen := map[string]bool{}
+	for seat := range 2 {
+		for _, form := range [][2]string{{"", "*/*"}, {"?section=S0", "*/*"}, {"?section=S1", "*/*"}, {"?versions=1", "*/*"}, {"", packedType}} {
+			a := h.get(testSeats+form[0], "Accept: "+form[1])
+			tag := a.header.Get("ETag")
+			a.require(!seen[tag], "another form or version has the ETag %s too", tag)
+			seen[tag] = true
+			h.get(testSeats+form[0], "Accept: "+form[1], "If-None-Match: "+tag).is(304).equals("")
+			if form != [2]string{"", "*/*"} {
+				h.get(testSeats, "If-None-Match: "+tag).is(200)
 			}
 		}
-		h.fake.Set(enginetest.EventID, engine.SeatHeld, 5)
-	}
-	for tag := range seen {
-		if a := h.call("GET", testSeats, "", "If-None-Match: "+tag); a.status != 200 && seen[tag] != "" {
-			t.Errorf("%s of %q passes for all seats", tag, seen[tag])
-		}
+		h.take(seat)
 	}
 }
 
 func TestSeatsCompressed(t *testing.T) {
-	h := newTestServer(t, 500)
-	plain := h.call("GET", testSeats, "", "Accept-Encoding: identity")
-	zipped := h.call("GET", testSeats, "", "Accept-Encoding: br, gzip;q=0.5")
-	if plain.header.Get("Content-Encoding") != "" || zipped.header.Get("Content-Encoding") != "gzip" {
-		t.Fatalf("codings %q, %q", plain.header.Get("Content-Encoding"), zipped.header.Get("Content-Encoding"))
-	}
-	r, err := gzip.NewReader(bytes.NewReader(zipped.body))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got, err := io.ReadAll(r); err != nil || !bytes.Equal(got, plain.body) {
-		t.Errorf("%d bytes from gzip, %v; want %d", len(got), err, len(plain.body))
-	}
+	h := newServer(t, seats(500))
+	zipped := h.get(testSeats, "Accept-Encoding: br, gzip;q=0.5").hasHeader("Content-Encoding", "gzip")
+	unzipped := must(io.ReadAll(must(gzip.NewReader(bytes.NewReader(zipped.body)))))
+	h.get(testSeats, "Accept-Encoding: identity").hasHeader("Content-Encoding", "").equals(string(unzipped))
 }
 
 func TestMinVersionWaits(t *testing.T) {
-	h := newTestServer(t, 10)
-	h.want(h.call("GET", testSeats+"?min_version=1", ""), 503, "version_not_reached")
-	h = newTestServer(t, 10, func(c *Config) { c.Limits.VersionWait = aWhile })
-	go func() {
-		time.Sleep(20 * time.Millisecond)
-		h.fake.Set(enginetest.EventID, engine.SeatHeld, 1)
-	}()
-	if b := parseSeats(t, h.want(h.call("GET", testSeats+"?min_version=1", ""), 200, "").body); b.Version != 1 {
-		t.Errorf("version %d", b.Version)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		h := newServer(t)
+		read := func() reply { return h.get(testSeats + "?min_version=1") }
+		read().fails(503, "version_not_reached")
+		waiting := later(read)
+		synctest.Wait()
+		h.take(1)
+		(<-waiting).is(200).field("version", 1)
+	})
 }
 
 func TestBlockAndUnblock(t *testing.T) {
-	h := newTestServer(t, 10)
-	a := h.want(h.call("POST", testSeats, `{"action":"block","seat_ids":["s1","s2"],"reason":"wet paint"}`), 200, "")
-	if got := string(a.body); got != `{"event_id":"`+enginetest.EventID+`","changed":2,"version":2}`+"\n" {
-		t.Errorf("got %s", got)
-	}
-	h.fake.Set(enginetest.EventID, engine.SeatBooked, 3)
-	a = h.want(h.call("POST", testSeats, `{"action":"block","seat_ids":["s4","s3"]}`), 409, "seats_unavailable")
-	if got := fmt.Sprint(a.json["conflicts"]); got != "[map[seat_id:s3 status:booked]]" {
-		t.Errorf("conflicts %s", got)
-	}
-	h.want(h.call("POST", testSeats, `{"action":"unblock","seat_ids":["s1","s2"]}`), 200, "")
+	h := newServer(t)
+	h.post(testSeats, `{"action":"block","seat_ids":["s1","s2"],"reason":"wet paint"}`).is(200).
+		equals(`{"event_id":"` + testEventID + `","changed":2,"version":2}` + "\n")
+	h.get(testEvent + "/blocks").is(200).equals(`{"event_id":"` + testEventID + `","version":2,"items":[{"seat_ids":["s1","s2"],"reason":"wet paint"}]}` + "\n")
+	h.post(testSeats, `{"action":"unblock","seat_ids":["s1","s2"]}`).is(200)
+	h.get(testEvent+"/blocks").count("items", 0)
+}
+
+func TestVersionsAndAreasOfSeats(t *testing.T) {
+	h := newServer(t, seats(250), withAreas)
+	h.take(101)
+	h.take(249)
+	h.fill("hill", 5)
+	h.get(testSeats + "?versions=1").is(200).fields(fields{
+		"seats.0.version": 0, "seats.101.version": 1, "seats.249.version": 2,
+		"areas.0": `map[area_id:pit booked:0 capacity:100 category:gold free:100 held:0 name:Pit version:0]`,
+		"areas.1": `map[area_id:hill booked:0 capacity:20 category:grey free:15 held:5 name:The "Hill" version:3]`,
+	})
+	h.get(testSeats+"?versions=1&section=S1").is(200).count("seats", 100).field("areas", nil)
+	h.get(testSeats).fields(fields{"seats.101.version": nil, "areas.1.version": nil, "areas.1.free": 15})
 }
 
 // The body of one request has room for the largest block of seats, whatever their ids are.
 func TestLargestBlockOfSeats(t *testing.T) {
-	t.Parallel()
-	const seats = 20_000
-	h := newTestServer(t, seats)
-	ids := make([]string, seats)
+	const n = 20_000
+	h := newServer(t, seats(n))
+	ids := make([]string, n)
 	for i := range ids {
-		ids[i] = fmt.Sprintf("%q", fmt.Sprint("s", i))
+		ids[i] = fmt.Sprintf(`"s%d"`, i)
 	}
 	list := fmt.Sprintf(`{"action":"block","seat_ids":[%s]%s}`, strings.Join(ids, ","), strings.Repeat(" ", (64-len(ids[0]))*len(ids)))
-	if a := h.want(h.call("POST", testSeats, list), 200, ""); fmt.Sprint(a.json["changed"]) != fmt.Sprint(seats) {
-		t.Errorf("got %s", a.body)
-	}
-	h.want(h.call("POST", testSeats, strings.Repeat(" ", maxSeatList)+list), 413, "too_large")
+	h.post(testSeats, list).is(200).field("changed", n)
+	h.post(testSeats, strings.Repeat(" ", maxSeatList)+list).fails(413, "too_large")
 }

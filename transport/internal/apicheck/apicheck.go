@@ -1,5 +1,5 @@
-// Package apicheck holds what goes over the network against the descriptions of the API in package apidocs. The tests of
-// package transport send everything through it: a request that succeeds and an answer may have only what is described.
+// Package apicheck checks what goes over the network against the descriptions of the API in package apidocs. The tests of
+// package transport send everything through it: a request that succeeds and a response may have only what is described.
 // [Checker.Unseen] names what is described and was never sent, so that the descriptions promise nothing that does not
 // exist.
 package apicheck
@@ -22,6 +22,7 @@ type description struct {
 	name    string
 	root    map[string]any
 	schemas *jsonschema.Compiler
+	found   sync.Map // results of at, by pointer
 
 	mu       sync.Mutex
 	compiled map[string]*jsonschema.Schema // by pointer
@@ -35,7 +36,7 @@ func newDescription(name string, text []byte) (*description, error) {
 	}
 	root, ok := doc.(map[string]any)
 	if !ok {
-		return nil, fmt.Errorf("%s is no object", name)
+		return nil, fmt.Errorf("%s is not an object", name)
 	}
 	closeObjects(root)
 	d := &description{name: name, root: root, schemas: jsonschema.NewCompiler(), compiled: map[string]*jsonschema.Schema{}, seen: map[string]bool{}}
@@ -65,6 +66,9 @@ func closeObjects(v any) {
 
 // at returns what a pointer such as "#/components/schemas/Hold" names, nil if there is nothing.
 func (d *description) at(pointer string) map[string]any {
+	if m, ok := d.found.Load(pointer); ok {
+		return m.(map[string]any)
+	}
 	var v any = d.root
 	for part := range strings.SplitSeq(strings.TrimPrefix(pointer, "#/"), "/") {
 		if list, ok := v.([]any); ok {
@@ -77,6 +81,7 @@ func (d *description) at(pointer string) map[string]any {
 		v = m[unescape.Replace(part)]
 	}
 	m, _ := v.(map[string]any)
+	d.found.Store(pointer, m)
 	return m
 }
 

@@ -9,15 +9,15 @@ import (
 // Call checks a call that was no HTTP request of its own, but a part of a batch or a frame of a websocket, as if it had been
 // one. It returns whether the call was accepted.
 func (c *Checker) Call(sent, got []byte) (accepted bool, err error) {
-	var answer struct {
+	var response struct {
 		Status  int
 		Headers map[string]string
 		Body    json.RawMessage
 	}
-	if err := json.Unmarshal(got, &answer); err != nil {
+	if err := json.Unmarshal(got, &response); err != nil {
 		return false, err
 	}
-	accepted = answer.Status < http.StatusBadRequest
+	accepted = response.Status < http.StatusBadRequest
 	var call struct {
 		Call    string
 		Headers map[string]string
@@ -25,7 +25,7 @@ func (c *Checker) Call(sent, got []byte) (accepted bool, err error) {
 		Body    json.RawMessage
 	}
 	if err := json.Unmarshal(sent, &call); err != nil {
-		return accepted, nil // a mistake, which the answer names
+		return accepted, nil // an invalid call, which the response rejects
 	}
 	method, target, _ := strings.Cut(call.Call, " ")
 	r, err := http.NewRequest(method, target, nil)
@@ -42,15 +42,15 @@ func (c *Checker) Call(sent, got []byte) (accepted bool, err error) {
 	if !accepted {
 		header.Set("Content-Type", problemType)
 		var p struct{ Code string }
-		if json.Unmarshal(answer.Body, &p) == nil && p.Code == "http_only" {
+		if json.Unmarshal(response.Body, &p) == nil && p.Code == "http_only" {
 			c.see("#/components/examples/http_only")
-			return false, nil // the call itself never answers so
+			return false, nil // the route itself never returns this error
 		}
 	}
-	for name, value := range answer.Headers {
+	for name, value := range response.Headers {
 		header.Set(name, value)
 	}
-	return accepted, c.Check(&Exchange{Request: r, Sent: call.Body, Status: answer.Status, Header: header, Body: answer.Body})
+	return accepted, c.Check(&Exchange{Request: r, Sent: call.Body, Status: response.Status, Header: header, Body: response.Body})
 }
 
 // batch checks the calls of a batch. It takes those out that were refused, because what they contain is not checked.
@@ -67,8 +67,8 @@ func (c *Checker) batch(x *Exchange) error {
 	}
 	calls := sent.Calls
 	sent.Calls = []json.RawMessage{}
-	for i, answer := range got.Answers {
-		accepted, err := c.Call(calls[i], answer)
+	for i, response := range got.Answers {
+		accepted, err := c.Call(calls[i], response)
 		if err != nil {
 			return err
 		}

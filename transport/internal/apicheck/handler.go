@@ -15,7 +15,7 @@ func (c *Checker) Handler(h http.Handler, report func(error)) http.Handler {
 			r.Body = tee{io.TeeReader(r.Body, &sent), r.Body}
 		}
 		request := r.Clone(r.Context()) // h may change r
-		h.ServeHTTP(w, r)               // after a panic the answer is incomplete, and nothing is checked
+		h.ServeHTTP(w, r)               // after a panic the response is incomplete, and nothing is checked
 		if w.status == 0 {
 			w.status = http.StatusSwitchingProtocols // which a websocket writes to the connection itself
 		}
@@ -31,7 +31,7 @@ type tee struct {
 	io.Closer
 }
 
-// recorder keeps a copy of the answer.
+// recorder keeps a copy of the response.
 type recorder struct {
 	http.ResponseWriter
 	status int

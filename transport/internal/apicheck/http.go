@@ -18,7 +18,7 @@ import (
 	"github.com/usherhq/usher/transport/apidocs"
 )
 
-// Checker checks HTTP requests and their answers.
+// Checker checks HTTP requests and their responses.
 type Checker struct {
 	*description
 	calls *http.ServeMux // finds the call of a request; its handlers are not called
@@ -52,13 +52,13 @@ func (c *Checker) Calls() (list []string) {
 	return list
 }
 
-// Exchange is a request and its answer.
+// Exchange is a request and its response.
 type Exchange struct {
 	Request *http.Request
 	Sent    []byte // the request's body
 	Status  int
 	Header  http.Header
-	Body    []byte // the answer's
+	Body    []byte // the response's
 }
 
 // Check returns what of an exchange is not described, nil if all of it is. What a refused request contains is not
@@ -80,7 +80,7 @@ func (c *Checker) Check(x *Exchange) error {
 		if ofPage(x.Request.URL.Path) {
 			return nil
 		}
-		return fmt.Errorf("%s %s is not described, and the answer is %d", method, x.Request.URL.Path, x.Status)
+		return fmt.Errorf("%s %s is not described, and the response is %d", method, x.Request.URL.Path, x.Status)
 	}
 	method, path, _ := strings.Cut(call, " ")
 	at := below("#/paths", path, strings.ToLower(method))
@@ -89,8 +89,8 @@ func (c *Checker) Check(x *Exchange) error {
 			return fmt.Errorf("in a batch: %w", err)
 		}
 	}
-	if err := c.answer(at, x); err != nil {
-		return fmt.Errorf("%s: answer %d: %w\n%.1000s", call, x.Status, err, x.Body)
+	if err := c.response(at, x); err != nil {
+		return fmt.Errorf("%s: response %d: %w\n%.1000s", call, x.Status, err, x.Body)
 	}
 	if x.Status >= http.StatusBadRequest {
 		return nil
@@ -122,7 +122,7 @@ func (c *Checker) problem(body []byte) (code string, err error) {
 var plainHeaders = []string{"Content-Type", "Content-Length", "Content-Encoding", "Date", "Vary", "Cache-Control", "Connection", "Upgrade", "Www-Authenticate",
 	"X-Content-Type-Options", "Access-Control-Allow-Origin", "Access-Control-Expose-Headers"}
 
-func (c *Checker) answer(at string, x *Exchange) error {
+func (c *Checker) response(at string, x *Exchange) error {
 	at = below(at, "responses", strconv.Itoa(x.Status))
 	described := c.at(at)
 	if described == nil {
@@ -266,7 +266,7 @@ func (c *Checker) Webhook(name string, r *http.Request, sent []byte) error {
 	return c.request(below("#/webhooks", name, "post"), &Exchange{Request: r, Sent: sent})
 }
 
-// SeeError notes the code of an error that was sent in another way than as an HTTP answer. It returns false if the code is
+// SeeError notes the code of an error that was sent in another way than as an HTTP response. It returns false if the code is
 // not described.
 func (c *Checker) SeeError(code string) bool {
 	at := below("#/components/examples", code)

@@ -44,7 +44,7 @@ func NewLive() (*Live, error) {
 type Socket struct {
 	live *Live
 	mu   sync.Mutex
-	sent map[string][]byte // requests without an answer, by id
+	sent map[string][]byte // requests without a response, by id
 }
 
 // Open returns a Socket for a new websocket.

@@ -2,12 +2,13 @@ package live
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/heat"
-	"github.com/usherhq/usher/transport/internal/enginetest"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -23,7 +24,7 @@ func FuzzRequest(f *testing.F) {
 		req, id, err := parseRequest(request.ReadObject(data))
 		if err != nil {
 			if p := problem.Of(err); p.Code != "bad_request" || p.Extra["field"] == nil {
-				t.Fatalf("refused with %v", err)
+				t.Fatalf("rejected with %v", err)
 			}
 			errorFrame(id, err)
 			return
@@ -36,7 +37,7 @@ func FuzzRequest(f *testing.F) {
 
 // TestFramesAreCounted checks that the metrics have the label of each frame.
 func TestFramesAreCounted(t *testing.T) {
-	l := serve(t, enginetest.NewFake(), 1000)
+	l := serve(t, enginetest.Open(t), 1000)
 	for _, f := range []frame{holdFrame(nil, engine.Hold{HoldID: "h", Status: "held"}), errorFrame(nil, engine.ErrUnknownEvent)} {
 		if l.metrics.frames[f.label] == nil {
 			t.Errorf("%q is not counted", f.label)
@@ -45,36 +46,36 @@ func TestFramesAreCounted(t *testing.T) {
 }
 
 // benchHub returns a hub of an event of n seats, whose goroutine does not run.
-func benchHub(b *testing.B, n int) (*hub, *enginetest.Fake) {
-	b.Helper()
-	f := enginetest.NewFake()
-	f.AddEvent(enginetest.EventID, n)
-	l := serve(b, f, 1<<20)
-	cursor, _ := f.SeatVersion(b.Context(), enginetest.EventID)
-	w, _ := f.Watch(b.Context(), enginetest.EventID, cursor)
-	h := newHub(l, enginetest.EventID, cursor, w)
+func benchHub(b *testing.B, n int) (*hub, *engine.Engine) {
+	e := enginetest.Open(b)
+	if _, _, err := e.PutChart(b.Context(), "bench", enginetest.Chart(enginetest.Layout{Seats: n, PerRow: 100, PerSection: 100})); err != nil {
+		b.Fatal(err)
+	}
+	id := enginetest.Hall(b, e, func(s *engine.EventSpec) { s.ChartID, s.Prices = "bench", nil })
+	cursor := must(e.SeatVersion(b.Context(), id))
+	h := newHub(serve(b, e, 1<<20), id, cursor, must(e.Watch(b.Context(), id, cursor)))
 	b.Cleanup(h.stop)
-	return h, f
+	return h, e
 }
 
 // BenchmarkBroadcast measures one tick's delta of ten seats to 1,000 clients, half of them in each subprotocol, until
 // it is in their queues.
 func BenchmarkBroadcast(b *testing.B) {
-	h, f := benchHub(b, 1000)
+	h, e := benchHub(b, 1000)
 	conns := make([]*conn, 1000)
 	for i := range conns {
 		conns[i] = newConn(b.Context(), h.server, nil, i%2 == 0)
 		h.addFollower(&sub{conn: conns[i], id: 1, hub: h})
 	}
-	status := engine.SeatHeld
+	change := engine.BlockRequest{EventID: h.eventID, SeatIDs: strings.Fields("A-1 A-2 A-3 A-5 A-8 A-13 A-21 A-34 A-55 A-89")}
 	b.ReportAllocs()
 	for b.Loop() {
 		b.StopTimer()
 		for _, c := range conns {
 			c.queue, c.bytes = nil, 0
 		}
-		f.Set(enginetest.EventID, status, 1, 2, 3, 5, 8, 13, 21, 34, 55, 89)
-		status = 3 - status
+		must(e.Block(b.Context(), change))
+		change.Unblock = !change.Unblock
 		b.StartTimer()
 		start := time.Now()
 		if err := h.tick(); err != nil {
@@ -87,7 +88,7 @@ func BenchmarkBroadcast(b *testing.B) {
 // TestHeatGivesWay checks that a half-full queue takes no heat frames, and that a full queue drops them before any seat
 // frame. A client that missed some is then sent all of the heat.
 func TestHeatGivesWay(t *testing.T) {
-	l := serve(t, enginetest.NewFake(), 1000)
+	l := serve(t, enginetest.Open(t), 1000)
 	c := newConn(t.Context(), l, nil, false)
 	s := &sub{conn: c, heat: &heatFollow{}}
 	heat := func(size int, fresh bool) bool {
@@ -120,23 +121,40 @@ func TestHeatGivesWay(t *testing.T) {
 	}
 }
 
+// steppedHeat counts as an engine does, but its time passes only with Tick.
+type steppedHeat struct {
+	*heat.Heat
+	shape  *heat.Shape
+	frames *heat.Frames
+}
+
+func (s steppedHeat) Sections() int               { return s.shape.Sections() }
+func (s steppedHeat) Classes() engine.HeatClasses { return s.frames.Snapshot() }
+func (s steppedHeat) Next() engine.HeatChange {
+	return s.Heat.Next(heat.Key{}, s.frames, heat.FrameSeats)
+}
+
+func (s steppedHeat) Looks(foci []engine.HeatFocus) ([]engine.HeatLook, int, error) {
+	looks, viewers := s.Heat.Looks(heat.Key{}, s.shape, foci, func(uint32) bool { return true })
+	return looks, viewers, nil
+}
+
 // BenchmarkHeatRound measures one round of heat for 1,000 followers of an event, until it is in their queues. 200 seats
 // have changed, and each follower must be sent how contested the one of 50 seats is that it looks at.
 func BenchmarkHeatRound(b *testing.B) {
-	h, f := benchHub(b, 90_000)
+	h, e := benchHub(b, 90_000)
+	shape := must(heat.NewShape(90_000, must(e.SeatMap(b.Context(), h.eventID, 0)).Chart.SectionStarts()))
+	counts := steppedHeat{must(heat.New(heat.Config{})), shape, heat.NewFrames(shape)}
+	h.heat.frames = counts
 	defer h.heat.stop()
 	subs := make([]*sub, 1000)
 	for i := range subs {
 		c := newConn(b.Context(), h.server, nil, i%2 == 0)
-		v, _ := f.HeatViewer(b.Context(), enginetest.EventID)
-		if err := v.Look(engine.Sight{SeatIDs: []string{fmt.Sprint("s", i%50)}}); err != nil {
-			b.Fatal(err)
-		}
-		subs[i] = &sub{conn: c, heat: &heatFollow{focus: v.Focus(), hasFocus: true}}
+		focus := must(shape.OnSeats([]uint32{uint32(i % 50)}))
+		counts.Viewer(heat.Key{}, shape).Look(focus)
+		subs[i] = &sub{conn: c, heat: &heatFollow{focus: focus, hasFocus: true}}
 		h.heat.handleOp(op{verb: join, sub: subs[i]})
 	}
-	e := f.EventsByID[enginetest.EventID]
-	shape := e.Shape()
 	hot := make([]uint32, 200)
 	for i := range hot {
 		hot[i] = uint32(i * 449)
@@ -149,10 +167,10 @@ func BenchmarkHeatRound(b *testing.B) {
 		}
 		if round%2 == 0 {
 			for range 4 {
-				f.HeatState().Attempt(heat.Key{}, shape, hot, false)
+				counts.Attempt(heat.Key{}, shape, hot, false)
 			}
 		}
-		f.HeatState().Tick(time.Minute * time.Duration(round%2))
+		counts.Tick(time.Minute * time.Duration(round%2))
 		h.heat.due = true
 		b.StartTimer()
 		start := time.Now()

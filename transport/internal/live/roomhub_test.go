@@ -3,30 +3,53 @@ package live
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/enginetest"
+	"github.com/usherhq/usher/engine/enginetest"
 )
 
+// testRoom is a waiting room with a hub whose goroutine does not run.
+type testRoom struct {
+	*roomHub
+	engine *engine.Engine
+	clock  *enginetest.Clock
+	event  string
+}
+
+// newTestRoom lets n holders join, who get the ticket numbers 2 to n+1. They are in the lobby if the sale begins later.
+// Otherwise they wait, because the holder of ticket 1 has the only admission.
+func newTestRoom(t *testing.T, n int, saleIn time.Duration) testRoom {
+	r := testRoom{clock: enginetest.NewClock(time.Now())}
+	r.engine = enginetest.Open(t, enginetest.WithClock(r.clock))
+	r.event = enginetest.Hall(t, r.engine, func(s *engine.EventSpec) {
+		s.OnsaleAt, s.WaitingRoom = new(r.clock.Now().Add(saleIn)), &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 10_000_000}
+	})
+	r.clock.Advance(time.Second)
+	must(r.engine.Join(t.Context(), engine.JoinRequest{EventID: r.event, HolderID: "first"}))
+	joins := make([]engine.JoinRequest, n)
+	for i := range joins {
+		joins[i].HolderID = fmt.Sprint("h", i)
+	}
+	must(r.engine.JoinMany(t.Context(), r.event, joins))
+	r.roomHub = newRoomHub(serve(t, r.engine, 1<<30), hubLine{must(r.engine.LineOf(t.Context(), r.event))})
+	t.Cleanup(r.stop)
+	return r
+}
+
+// follower returns a subscription of c that has been sent the place of ticket number n.
+func (r testRoom) follower(c *conn, n int) *sub {
+	p := must(r.line.Place(r.ctx, uint32(n)))
+	f := &ticketFollow{hub: r.roomHub, ticket: p.Ticket, n: uint32(n), index: -1, first: sharedOf(p)}
+	f.noteSent(p)
+	return &sub{conn: c, id: uint64(n), ticket: f}
+}
+
 // TestChangeBeforeTheFirstLookIsSentAtOnce checks that a follower is told at once of a change between its first
-// frame and the hub's first look at the waiting room or at the follower.
+// frame and the hub's first poll of the waiting room or of the follower.
 func TestChangeBeforeTheFirstLookIsSentAtOnce(t *testing.T) {
-	for _, state := range []engine.QueueState{engine.QueueLobby, engine.QueueWaiting} {
-		f := enginetest.NewFake()
-		f.Put(func() { f.Add(state); f.Add(state); f.Order() })
-		l := serve(t, f, 1<<20)
-		h := newRoomHub(l, lineOfFake{f.Rooms.TheLine()})
-		defer h.stop()
-		follow := func(n uint32) (*conn, *sub) {
-			p, err := h.line.Place(t.Context(), n)
-			if err != nil {
-				t.Fatal(err)
-			}
-			fo := &ticketFollow{hub: h, ticket: p.Ticket, n: n, index: -1, first: sharedOf(p)}
-			fo.noteSent(p)
-			c := newConn(l.ctx, l, nil, false)
-			return c, &sub{conn: c, ticket: fo}
-		}
+	for state, saleIn := range map[engine.QueueState]time.Duration{engine.QueueLobby: time.Hour, engine.QueueWaiting: 0} {
+		h := newTestRoom(t, 2, saleIn)
 		aSecond := func() {
 			t.Helper()
 			h.handleOps()
@@ -36,10 +59,13 @@ func TestChangeBeforeTheFirstLookIsSentAtOnce(t *testing.T) {
 				}
 			}
 		}
-		first, s := follow(1)
-		other, late := follow(2)
+		first, other := newConn(h.ctx, h.server, nil, false), newConn(h.ctx, h.server, nil, false)
+		s, late := h.follower(first, 2), h.follower(other, 3)
+		if s.ticket.state != state {
+			t.Fatalf("the ticket is %s, want %s", s.ticket.state, state)
+		}
 		h.post(roomOp{sub: s})
-		f.Put(func() { f.Shared.Paused = true })
+		must(h.engine.SetRoom(h.ctx, h.event, engine.RoomChange{State: new("paused")}))
 		aSecond()
 		if n := len(first.queue); n == 0 {
 			t.Errorf("%s: the first follower does not hear of the pause", state)
@@ -55,16 +81,11 @@ func TestChangeBeforeTheFirstLookIsSentAtOnce(t *testing.T) {
 // TestUpdatesOfATickAreBounded checks that all followers are told when everybody moves at once, and that no tick
 // sends more than its limit.
 func TestUpdatesOfATickAreBounded(t *testing.T) {
-	f := enginetest.NewFake()
-	f.Rooms.QueueUp(2*placesPerTick + 10)
-	l := serve(t, f, 1<<30)
-	h := newRoomHub(l, lineOfFake{f.Rooms.TheLine()})
-	defer h.stop()
-	c := newConn(l.ctx, l, nil, false)
-	for i, p := range f.Tickets {
-		fo := &ticketFollow{hub: h, ticket: p.Ticket, n: uint32(i + 1), index: -1}
-		fo.noteSent(*p)
-		h.post(roomOp{sub: &sub{conn: c, id: uint64(i), ticket: fo}})
+	const all = 2*placesPerTick + 10
+	h := newTestRoom(t, all, 0)
+	c := newConn(h.ctx, h.server, nil, false)
+	for i := range all {
+		h.post(roomOp{sub: h.follower(c, i+2)})
 	}
 	h.handleOps()
 	step := func() int {
@@ -82,23 +103,16 @@ func TestUpdatesOfATickAreBounded(t *testing.T) {
 	for h.dirty > 0 || h.tick < 3 {
 		step()
 	}
-	all := make([]int, len(f.Tickets))
-	for i := range all {
-		all[i] = i + 1
-	}
-	f.Move(engine.QueueAdmitted, all...)
+	must(h.engine.SetRoom(h.ctx, h.event, engine.RoomChange{MaxActive: new(all + 1)}))
+	h.clock.Advance(5 * time.Second)
 	told := 0
 	for range 4 {
 		told += step()
 	}
-	if told != len(all) {
-		t.Errorf("%d of %d were told that they are admitted", told, len(all))
+	if told != all {
+		t.Errorf("%d of %d were told that they are admitted", told, all)
 	}
-	f.Put(func() {
-		for _, p := range f.Tickets {
-			p.State = engine.QueueLeft
-		}
-	})
+	h.clock.Advance(3 * time.Minute) // the admissions expire
 	for len(h.subs) > 0 {
 		if step() == 0 {
 			t.Fatalf("%d are left and hear nothing", len(h.subs))

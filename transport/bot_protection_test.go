@@ -1,0 +1,96 @@
+package transport
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	altcha "github.com/altcha-org/altcha-lib-go/v2"
+)
+
+// solve solves the challenge in a response, and returns the header with the solution.
+func solve(a reply) string {
+	a.t.Helper()
+	var asked struct {
+		Check struct{ Challenge altcha.Challenge }
+	}
+	a.fails(403, "check_required").field("check.kind", "work").decode(&asked)
+	// The server's numbers begin at 1500.
+	found := must(altcha.SolveChallenge(altcha.SolveChallengeOptions{Challenge: asked.Check.Challenge, DeriveKey: altcha.DeriveKeyPBKDF2(), CounterStart: 1500}))
+	return CheckHeader + ": " + base64.StdEncoding.EncodeToString(must(json.Marshal(altcha.Payload{Challenge: asked.Check.Challenge, Solution: *found})))
+}
+
+func TestChallenge(t *testing.T) {
+	protected := config(func(c *Config) { c.People = PeopleCheck{Hold: true} })
+	h := newServer(t, protected)
+	claim := func(h *testServer, holder, seat string, headers ...string) reply {
+		t.Helper()
+		return h.claim(testEventID, holder, `"seat_ids":["`+seat+`"]`, headers...)
+	}
+
+	// Without any key a shop's servers cannot be told from buyers, so all are challenged.
+	solution := solve(claim(h, "ann", "s1"))
+	claim(h, "ann", "s1", solution).is(201)
+	claim(h, "ann", "s2", solution).is(201)
+	claim(newServer(t, protected, onEngine(h.engine)), "ann", "s3", solution).is(201) // as after a restart
+	for _, bad := range []struct{ holder, header string }{
+		{"bob", solution}, {"ann", solution[:len(solution)-8]}, {"ann", CheckHeader + ": x"}, {"ann", CheckHeader + ": pass.AAAA"}, {"ann", CheckHeader + ": eyJ9"},
+	} {
+		claim(h, bad.holder, "s4", bad.header).fails(403, "check_required")
+	}
+	h.inBatch("POST", "/v1/reservations", reservation("s5")).fails(403, "check_required")
+	h.inBatch("POST", "/v1/reservations", reservation("s5"), solution).is(201)
+
+	// Once there are keys, a shop's server is not challenged, and its buyers are.
+	id, shop, signing := h.key(`{"name":"web","role":"shop"}`)
+	claim(h, "eve", "s11", shop).is(201)
+	eve := bearer(id, signing, "eve", forTestEvent)
+	claim(h, "eve", "s12", eve, solve(claim(h, "eve", "s12", eve))).is(201)
+}
+
+// TestVerifier has a service that accepts each response once, as real ones do, and that fails for a while.
+func TestVerifier(t *testing.T) {
+	var used sync.Map
+	var down atomic.Bool
+	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if down.Load() {
+			w.WriteHeader(502)
+			return
+		}
+		response := r.PostFormValue("response")
+		_, again := used.LoadOrStore(response, true)
+		good := !again && strings.HasPrefix(response, "human") && r.PostFormValue("secret") == "s3cret" && r.PostFormValue("remoteip") == "127.0.0.1"
+		fmt.Fprintf(w, `{"success":%t,"error-codes":[]}`, good)
+	}))
+	defer service.Close()
+	h := newServer(t, config(func(c *Config) {
+		c.People = PeopleCheck{Hold: true, Join: true, Verifier: Verifier{URL: service.URL, Name: "turnstile", SiteKey: "site", Secret: func() string { return "s3cret" }}}
+	}))
+	_, queued := h.roomEvent("2030-05-02", "", `{"max_active":10,"new_per_minute":60}`)
+	id, _, signing := h.key(`{"name":"web","role":"shop"}`)
+	ann := bearer(id, signing, "ann", nil)
+	hold := func(seat string, headers ...string) reply {
+		return h.post("/v1/reservations", reservation(seat), append(headers, ann)...)
+	}
+	passOf := func(a reply) string { return CheckHeader + ": " + a.header.Get(CheckHeader) }
+
+	hold("s1").fails(403, "check_required").field("check", "map[kind:verifier site_key:site verifier:turnstile]")
+	hold("s1", CheckHeader+": bot").fails(403, "check_required")
+	pass := passOf(hold("s1", CheckHeader+": human").is(201))
+	hold("s2", pass).is(201)
+	hold("s3", CheckHeader+": human").fails(403, "check_required")
+
+	h.post(queued+"/queue", `{}`, ann, pass).fails(403, "check_required") // that pass is for the other event
+	pass = passOf(h.post(queued+"/queue", `{}`, ann, CheckHeader+": human too").is(201))
+	h.post(queued+"/queue", `{}`, ann, pass).is(200)
+
+	// While the service is down, browsers solve a challenge instead.
+	down.Store(true)
+	hold("s3", solve(hold("s3", CheckHeader+": human"))).is(201)
+}

@@ -1,0 +1,70 @@
+package live
+
+import (
+	"context"
+	"log/slog"
+	"net/http"
+	"testing"
+	"time"
+
+	"go.uber.org/goleak"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+// hubEngine makes a real engine an [Engine] of this package.
+type hubEngine struct{ *engine.Engine }
+
+func (e hubEngine) Watch(ctx context.Context, eventID string, from engine.Cursor) (Watcher, error) {
+	return e.Engine.Watch(ctx, eventID, from)
+}
+
+func (e hubEngine) HeatViewer(ctx context.Context, eventID string) (HeatViewer, error) {
+	return e.Engine.HeatViewer(ctx, eventID)
+}
+
+func (e hubEngine) HeatFrames(ctx context.Context, eventID string) (HeatFrames, error) {
+	return e.Engine.HeatFrames(ctx, eventID)
+}
+
+func (e hubEngine) Line(ctx context.Context, ticket string) (Line, uint32, error) {
+	l, n, err := e.Engine.Line(ctx, ticket)
+	return hubLine{l}, n, err
+}
+
+type hubLine struct{ *engine.Line }
+
+func (l hubLine) View(fn func(LineView)) error {
+	return l.Line.View(func(v engine.LineView) { fn(&v) })
+}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+// trustAll are callers who may do everything.
+type trustAll struct{}
+
+func (trustAll) Opened(*http.Request) func(context.Context, string) (engine.Caller, error) {
+	return nil
+}
+func (trustAll) Now(ctx context.Context) (context.Context, error) { return ctx, nil }
+func (trustAll) May(context.Context, access.Right) error          { return nil }
+func (trustAll) Count(engine.Caller) (func(), error)              { return func() {}, nil }
+
+// serve returns a Server without any websocket.
+func serve(t testing.TB, e *engine.Engine, queueBytes int) *Server {
+	t.Helper()
+	l, err := New(hubEngine{e}, nil, trustAll{}, Limits{Connections: 10, Subscriptions: 64, QueueBytes: queueBytes, Tick: time.Millisecond}, slog.New(slog.DiscardHandler), nil, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(l.Close)
+	return l
+}

@@ -1,0 +1,359 @@
+package transport
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/gorilla/websocket"
+
+	"github.com/usherhq/usher/transport/apidocs"
+	"github.com/usherhq/usher/transport/internal/live"
+)
+
+func (w *rightsWorld) overHTTP(caller, method string, r asked) reply {
+	if r.path == "/v1/live" {
+		c, status := w.h.tryDial(live.ProtocolJSON, caller)
+		if c != nil {
+			c.ws.Close()
+		}
+		return reply{t: w.T, status: status}
+	}
+	return w.h.call(method, r.path, r.body, append(r.headers, caller)...)
+}
+
+func (w *rightsWorld) inBatch(caller, method string, r asked) reply {
+	return w.h.batch([]string{frameOf(1, method, r.path, r.body, r.headers...)}, caller)[0]
+}
+
+func (w *rightsWorld) overSocket(caller, method string, r asked) reply {
+	c := w.h.dial(live.ProtocolJSON, caller)
+	defer c.ws.Close()
+	check(c.ws.WriteMessage(websocket.TextMessage, []byte(frameOf(1, method, r.path, r.body, r.headers...))))
+	_, frame, err := c.ws.ReadMessage() // not checked against the description, which would take most of the time
+	return replyInFrame(w.T, must(frame, err))
+}
+
+// right has the response to one call for each caller.
+type right struct {
+	call  string // as the description names it
+	about string // what is special about this row; "" for the plain call
+	// ask makes a request that succeeds for a caller who may make it. Its objects are new, and belong to w.holder.
+	ask func(w *rightsWorld) asked
+	// want has the status for each of rightsColumns. "-" behind a 200 means that the list has nothing of the object.
+	want string
+	only string // the ways in which the call can be made, if not all
+}
+
+type asked struct {
+	path, body string
+	shows      string // what a list contains for callers who may see it
+	headers    []string
+}
+
+// rightsColumns are the callers of the table. Wrong are keys and tokens that are expired, revoked or never were any. A buyer asks
+// for its own objects, another for the same ones. The token of the buyer "elsewhere" names the holder, but is for other events or
+// of another venue's key. The last three are another venue's.
+var rightsColumns = strings.Fields("none wrong   buyer another elsewhere   viewer box-office shop admin   viewer' box-office' shop'")
+
+// Common rows of the table.
+const (
+	askers    = "200 401   200 200 200   200 200 200 200   200 200 200" // an invalid key is rejected
+	everybody = "200 200   200 200 200   200 200 200 200   200 200 200"
+	admins    = "401 401   403 403 403   403 403 403 %d   403 403 403"
+)
+
+var rights = []right{
+	{call: "GET /v1/live", ask: path("/v1/live"), want: strings.ReplaceAll(askers, "200", "101"), only: "http"},
+	{call: "POST /v1/batch", ask: func(*rightsWorld) asked { return asked{path: "/v1/batch", body: `{"calls":[]}`} }, want: askers, only: "http"},
+	{call: "GET /v1/caller", ask: path("/v1/caller"), want: askers},
+
+	{call: "GET /v1/charts/{chart_id}", ask: path("/v1/charts/hall"), want: everybody},
+	{call: "GET /v1/events", ask: path("/v1/events"), want: everybody},
+	{call: "GET /v1/events/{event_id}", ask: event(""), want: everybody},
+	{call: "GET /v1/events/{event_id}/seats", ask: event("/seats"), want: everybody},
+	{call: "GET /v1/events/{event_id}/heat", ask: event("/heat"), want: everybody},
+	{call: "GET /v1/events/{event_id}/room/draw", ask: func(w *rightsWorld) asked { return asked{path: "/v1/events/" + w.drawn + "/room/draw"} }, want: everybody},
+	{call: "GET /v1/events/{event_id}/room/entrants", ask: func(w *rightsWorld) asked { return asked{path: "/v1/events/" + w.drawn + "/room/entrants"} }, want: everybody, only: "http"},
+
+	{call: "PUT /v1/charts/{chart_id}", ask: (*rightsWorld).newChart, want: "401 401   403 403 403   403 403 201 201   403 403 403", only: "http"},
+	{call: "POST /v1/events", ask: (*rightsWorld).newEvent, want: "401 401   403 403 403   403 403 201 201   403 403 403"},
+	{call: "POST /v1/events/{event_id}/chart", ask: (*rightsWorld).changeChart, want: "401 401   403 403 403   403 403 200 200   403 403 404"},
+	{call: "PATCH /v1/events/{event_id}", ask: (*rightsWorld).changeEvent, want: "401 401   403 403 403   403 403 200 200   403 403 404"},
+	{call: "POST /v1/events/{event_id}/cancel", ask: (*rightsWorld).cancelEvent, want: "401 401   403 403 403   403 403 202 202   403 403 404"},
+	{call: "POST /v1/events/{event_id}/seats", ask: (*rightsWorld).block, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
+	{call: "GET /v1/events/{event_id}/vouchers", ask: event("/vouchers"), want: "401 401   403 403 403   403 200 200 200   403 404 404"},
+	{call: "GET /v1/events/{event_id}/blocks", ask: event("/blocks"), want: "401 401   403 403 403   200 200 200 200   404 404 404"},
+
+	{call: "POST /v1/reservations", ask: (*rightsWorld).claim, want: "401 401   201 403 404   403 201 201 201   403 404 404"},
+	{call: "POST /v1/reservations", about: "the header names the holder", ask: (*rightsWorld).claimByHeader, want: "401 401   201 403 404   403 201 201 201   403 404 404"},
+	{call: "POST /v1/reservations", about: "the best seat", ask: (*rightsWorld).claimBest, want: "401 401   201 403 404   403 201 201 201   403 404 404"},
+	{call: "POST /v1/reservations", about: "one of the events is another venue's", ask: (*rightsWorld).claimBoth, want: "401 401   404 403 404   403 404 404 201   403 404 404"},
+	{call: "GET /v1/reservations/{hold_id}", ask: hold("", ""), want: "401 401   200 404 404   200 200 200 200   404 404 404"},
+	{call: "DELETE /v1/reservations/{hold_id}", ask: hold("", ""), want: "401 401   204 404 404   403 204 204 204   403 404 404"},
+	{call: "POST /v1/reservations/{hold_id}/extend", ask: hold("/extend", `{"ttl_seconds":900,"fencing_token":%d}`), want: "401 401   200 404 404   403 200 200 200   403 404 404"},
+	{call: "GET /v1/reservations/{hold_id}/fence", ask: hold("/fence?token=%d", ""), want: "401 401   403 403 403   403 200 200 200   403 404 404"},
+
+	{call: "POST /v1/bookings", ask: pay(`{"method":"sandbox"}`), want: "401 401   201 404 404   403 201 201 201   403 404 404"},
+	{call: "POST /v1/bookings", about: "money that was taken elsewhere", ask: pay(`{"method":"external","reference":"cash"}`), want: "401 401   403 404 404   403 201 201 201   403 404 404"},
+	{call: "GET /v1/bookings", about: "of an event", ask: bookings("limit=1000&event_id={event}", ""), want: "401 401   200 200- 404   200 200 200 200   404 404 404"},
+	{call: "GET /v1/bookings", about: "of a holder", ask: bookings("limit=1000&holder_id={holder}", ""), want: "401 401   200 403 200-   200 200 200 200   200- 200- 200-"},
+	{call: "GET /v1/bookings", about: "of an event as CSV", ask: bookings("format=csv&event_id={event}", ""), want: "401 401   200 200- 404   200 200 200 200   404 404 404", only: "http"},
+	{call: "GET /v1/bookings", about: "of a holder as NDJSON", ask: bookings("holder_id={holder}", "application/x-ndjson"), want: "401 401   200 403 200-   200 200 200 200   200- 200- 200-", only: "http"},
+	{call: "GET /v1/reservations", ask: holdsOf, want: "401 401   200 403 200-   200 200 200 200   200- 200- 200-"},
+	{call: "PATCH /v1/bookings/{booking_id}", ask: correction, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
+	{call: "POST /v1/bookings/import", ask: anImport, want: "401 401   403 403 403   403 200 200 200   403 404 404", only: "http"},
+	{call: "GET /v1/bookings/{booking_id}", ask: booking(""), want: "401 401   200 404 404   200 200 200 200   404 404 404"},
+	{call: "DELETE /v1/bookings/{booking_id}", ask: booking(""), want: "401 401   403 403 403   403 200 200 200   403 404 404"},
+	{call: "POST /v1/bookings/{booking_id}/cancel", ask: booking("/cancel"), want: "401 401   403 403 403   403 200 200 200   403 404 404"},
+	{call: "GET /v1/bookings/{booking_id}/tickets", ask: booking("/tickets"), want: "401 401   200 404 404   200 200 200 200   404 404 404"},
+	{call: "GET /v1/tickets/{ticket}/code", ask: (*rightsWorld).ticketCode, want: everybody, only: "http"},
+	{call: "GET /v1/events/{event_id}/ticket-keys", ask: event("/ticket-keys"), want: everybody},
+	{call: "GET /v1/events/{event_id}/tickets", ask: event("/tickets"), want: "401 401   403 403 403   200 200 200 200   404 404 404", only: "http"},
+	{call: "GET /v1/events/{event_id}/checkins", ask: event("/checkins"), want: "401 401   403 403 403   200 200 200 200   404 404 404"},
+	{call: "POST /v1/checkins", ask: (*rightsWorld).scan, want: "401 401   403 403 403   403 201 201 201   403 409 409"},
+	{call: "GET /v1/checkins/{checkin_id}", ask: (*rightsWorld).checkin, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
+	{call: "DELETE /v1/checkins/{checkin_id}", ask: (*rightsWorld).checkin, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
+	{call: "POST /v1/bookings/{booking_id}/move", ask: (*rightsWorld).move, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
+	{call: "GET /v1/feed", ask: func(w *rightsWorld) asked { return asked{path: "/v1/feed?limit=5", shows: w.sold} }, want: "401 401   403 403 403   200 200 200 200   200- 200- 200-"},
+
+	{call: "POST /v1/events/{event_id}/queue", ask: (*rightsWorld).join, want: "401 401   201 403 404   403 201 201 201   403 404 404"},
+	// Who has a queue ticket may use it, as with one of paper.
+	{call: "GET /v1/queue/{ticket}", ask: (*rightsWorld).queueTicket, want: "401 401   200 200 404   403 200 200 200   403 404 404"},
+	{call: "DELETE /v1/queue/{ticket}", ask: (*rightsWorld).queueTicket, want: "401 401   204 204 404   403 204 204 204   403 404 404"},
+	{call: "POST /v1/admissions", ask: (*rightsWorld).admission, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
+	{call: "GET /v1/events/{event_id}/room", ask: func(w *rightsWorld) asked { return asked{path: "/v1/events/" + w.queued + "/room"} }, want: "401 401   403 403 403   200 200 200 200   404 404 404"},
+	{call: "PATCH /v1/events/{event_id}/room", ask: (*rightsWorld).changeRoom, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
+	{call: "POST /v1/events/{event_id}/room/invitations", ask: (*rightsWorld).invite, want: "401 401   403 403 403   403 200 200 200   403 404 404", only: "http"},
+	{call: "GET /v1/events/{event_id}/room/invitations", ask: func(w *rightsWorld) asked { return asked{path: "/v1/events/" + w.invited + "/room/invitations"} }, want: "401 401   403 403 403   403 200 200 200   403 404 404", only: "http"},
+	{call: "DELETE /v1/events/{event_id}/room/invitations/{code}", ask: (*rightsWorld).invitation, want: "401 401   403 403 403   403 204 204 204   403 404 404"},
+
+	{call: "POST /v1/events/{event_id}/waitlist", ask: (*rightsWorld).wait, want: "401 401   201 403 404   403 201 201 201   403 404 404"},
+	{call: "GET /v1/events/{event_id}/waitlist", ask: event("/waitlist"), want: "401 401   403 403 403   200 200 200 200   404 404 404"},
+	{call: "GET /v1/waitlist/{entry_id}", ask: (*rightsWorld).waiting, want: "401 401   200 404 404   200 200 200 200   404 404 404"},
+	{call: "DELETE /v1/waitlist/{entry_id}", ask: (*rightsWorld).waiting, want: "401 401   204 404 404   403 204 204 204   403 404 404"},
+	{call: "POST /v1/bookings/{booking_id}/resale", ask: booking("/resale"), want: "401 401   200 404 404   403 200 200 200   403 404 404"},
+	{call: "GET /v1/bookings/{booking_id}/resale", ask: (*rightsWorld).forResale, want: "401 401   200 404 404   200 200 200 200   404 404 404"},
+	{call: "DELETE /v1/bookings/{booking_id}/resale", ask: (*rightsWorld).forResale, want: "401 401   200 404 404   403 200 200 200   403 404 404"},
+
+	{call: "POST /v1/webhooks/{method}", ask: (*rightsWorld).notice, want: everybody, only: "http api"}, // its signature proves who sends it
+
+	{call: "GET /v1/keys", ask: path("/v1/keys"), want: fmt.Sprintf(admins, 200)},
+	{call: "POST /v1/keys", ask: func(*rightsWorld) asked { return asked{path: "/v1/keys", body: `{"name":"till","role":"viewer"}`} }, want: fmt.Sprintf(admins, 201)},
+	{call: "DELETE /v1/keys/{key_id}", ask: (*rightsWorld).oldKey, want: fmt.Sprintf(admins, 204)},
+	{call: "GET /v1/audit", ask: path("/v1/audit"), want: fmt.Sprintf(admins, 200)},
+}
+
+// TestWhoMayCall makes every call of the description for each caller, in each way in which calls can be made. Callers with
+// permission must succeed and have an effect, and for the others nothing may change.
+func TestWhoMayCall(t *testing.T) {
+	w := newRightsWorld(t)
+	ways := map[string]func(h string, method string, r asked) reply{
+		"http":   w.overHTTP,
+		"api":    w.overAPIPort,
+		"batch":  w.inBatch,
+		"socket": w.overSocket,
+	}
+	var rows []string
+	for _, row := range rights {
+		rows = append(rows, row.call)
+		want := strings.Fields(row.want)
+		if len(want) != len(rightsColumns) {
+			t.Fatalf("%s %s has %d columns", row.call, row.about, len(want))
+		}
+		method, _, _ := strings.Cut(row.call, " ")
+		for way, send := range ways {
+			if row.only != "" && !slices.Contains(strings.Fields(row.only), way) {
+				continue
+			}
+			for _, c := range w.callers {
+				if c.column == "wrong" && (way == "batch" || way == "socket") {
+					continue // it is rejected before the call is read: see their own rows
+				}
+				w.nextHolder()
+				r := row.ask(w)
+				before := w.state()
+				got := send(c.header(w.holder), method, r)
+				changed := w.state() != before
+				status, list := strings.CutSuffix(want[slices.Index(rightsColumns, c.column)], "-")
+				name := fmt.Sprintf("%s %s %s for %s (%s)", way, row.call, row.about, c.name, c.column)
+				if fmt.Sprint(got.status) != status {
+					t.Errorf("%s: %d, want %s: %.300s", name, got.status, status, got.body)
+					continue
+				}
+				if changes := got.status < 300 && method != "GET" && !strings.Contains("POST /v1/batch POST /v1/admissions POST /v1/webhooks/{method}", row.call); changed != changes {
+					t.Errorf("%s: %d, and something changed: %v", name, got.status, changed)
+				}
+				if got.status < 300 && method != "GET" && w.isAudited(method+" "+r.path) != inAudit(row.call) {
+					t.Errorf("%s: it is in the audit: %v", name, !inAudit(row.call))
+				}
+				if r.shows != "" && got.status == 200 && strings.Contains(string(got.body), r.shows) == list {
+					t.Errorf("%s: the list has the object: %v\n%.300s", name, !list, got.body)
+				}
+				if method == "GET" && way == "http" && got.status != 101 {
+					if head := w.overHTTP(c.header(w.holder), "HEAD", r).status; head != got.status {
+						t.Errorf("%s: HEAD gets %d", name, head)
+					}
+				}
+			}
+		}
+	}
+	slices.Sort(rows)
+	var all []string
+	for _, call := range described().Calls() {
+		if _, path, _ := strings.Cut(call, " "); strings.HasPrefix(path, "/v1/") {
+			all = append(all, call)
+		}
+	}
+	if rows = slices.Compact(rows); !slices.Equal(rows, all) {
+		t.Errorf("the table has rows for\n%q\nand described are\n%q", rows, all)
+	}
+}
+
+// inAudit reports whether operators decide something with a call. Most other calls are those of buyers.
+func inAudit(call string) bool {
+	for _, part := range []string{"/reservations", "/queue", "/waitlist", "/resale", "POST /v1/bookings ", "/admissions", "/webhooks", "/batch", "/checkins"} {
+		if strings.Contains(call+" ", part) {
+			return false
+		}
+	}
+	return true
+}
+
+func (w *rightsWorld) overAPIPort(caller, method string, r asked) reply {
+	return w.port.call(method, r.path, r.body, append(r.headers, caller)...)
+}
+
+// socketRights has the response to each frame of a client, for each of rightsColumns: "ok", or the code of the error.
+// The caller has sent its key or token over the websocket.
+var socketRights = map[string]struct {
+	frame func(w *rightsWorld) string
+	want  string
+}{
+	"subscribeEvent": {func(w *rightsWorld) string { return fmt.Sprintf(`{"id":7,"subscribe":{"event_id":%q}}`, w.event) }, allOK},
+	"focus": {func(w *rightsWorld) string {
+		return fmt.Sprintf(`{"id":7,"focus":{"event_id":%q,"section":"S1"}}`, w.event)
+	}, allOK},
+	"unsubscribe": {func(w *rightsWorld) string { return fmt.Sprintf(`{"id":7,"unsubscribe":{"event_id":%q}}`, w.event) }, allOK},
+	"subscribeHold": {
+		func(w *rightsWorld) string {
+			return fmt.Sprintf(`{"id":7,"subscribe":{"hold_id":%q}}`, w.newHold().HoldID)
+		},
+		"unauthenticated unauthenticated   ok unknown_hold unknown_hold   ok ok ok ok   unknown_hold unknown_hold unknown_hold",
+	},
+	"subscribeEntry": {
+		func(w *rightsWorld) string {
+			return fmt.Sprintf(`{"id":7,"subscribe":{"entry_id":%q}}`, strings.TrimPrefix(w.waiting().path, "/v1/waitlist/"))
+		},
+		"unauthenticated unauthenticated   ok unknown_entry unknown_entry   ok ok ok ok   unknown_entry unknown_entry unknown_entry",
+	},
+	"subscribeTicket": {
+		func(w *rightsWorld) string {
+			return fmt.Sprintf(`{"id":7,"subscribe":{"ticket":%q}}`, w.joinRoom(w.queued, w.holder).Ticket)
+		},
+		"unauthenticated unauthenticated   ok ok unknown_ticket   forbidden ok ok ok   forbidden unknown_ticket unknown_ticket",
+	},
+	// A client that sends a key is told whether it is valid. That is the first frame of every caller here.
+	"auth": {func(w *rightsWorld) string {
+		return fmt.Sprintf(`{"id":7,"auth":{"token":%q}}`, bearerOf(w.as("admin")))
+	}, allOK},
+	// TestWhoMayCall makes every call also over a websocket.
+	"call": {func(*rightsWorld) string { return `{"id":7,"call":"GET /v1/events"}` }, allOK},
+}
+
+const allOK = "ok ok   ok ok ok   ok ok ok ok   ok ok ok"
+
+func bearerOf(header string) string {
+	_, token, _ := strings.Cut(header, "Bearer ")
+	return token
+}
+
+// TestWhoMaySend sends every frame that the description has for each caller.
+func TestWhoMaySend(t *testing.T) {
+	w := newRightsWorld(t)
+	codeOf := func(c *client, id int) string { return cmp.Or(c.skipTo("id", id).str("error.code"), "ok") }
+	for name, row := range socketRights {
+		want := strings.Fields(row.want)
+		for _, c := range w.callers {
+			w.nextHolder()
+			s := w.h.dial(live.ProtocolJSON)
+			if token := bearerOf(c.header(w.holder)); token != "" {
+				s.send(`{"id":1,"auth":{"token":%q}}`, token)
+				if got := codeOf(s, 1); got != map[bool]string{true: "unauthenticated", false: "ok"}[c.column == "wrong"] {
+					t.Errorf("%s: its key gets %s", c.name, got)
+				}
+			}
+			s.send("%s", row.frame(w))
+			if got := codeOf(s, 7); got != want[slices.Index(rightsColumns, c.column)] {
+				t.Errorf("%s for %s: %s, want %s", name, c.name, got, want[slices.Index(rightsColumns, c.column)])
+			}
+			_ = s.ws.Close()
+		}
+	}
+	var api struct {
+		Operations map[string]struct {
+			Action   string
+			Messages []struct {
+				Ref string `json:"$ref"`
+			}
+		}
+	}
+	check(json.Unmarshal(apidocs.AsyncAPI(), &api))
+	var all []string
+	for _, operation := range api.Operations {
+		for _, m := range operation.Messages {
+			if operation.Action == "receive" {
+				all = append(all, m.Ref[strings.LastIndex(m.Ref, "/")+1:])
+			}
+		}
+	}
+	slices.Sort(all)
+	if rows := slices.Sorted(maps.Keys(socketRights)); !slices.Equal(rows, all) {
+		t.Errorf("the table has rows for\n%q\nand described are\n%q", rows, all)
+	}
+}
+
+// TestWhoMayOperate makes every call of the operations listener from this machine and from another one, with keys of each role.
+func TestWhoMayOperate(t *testing.T) {
+	w := newRightsWorld(t)
+	h := newServer(t, onEngine(w.e), withMetrics)
+	local, remote := h.opsFrom("127.0.0.1", h.server.OpsHandler()), h.remoteOps()
+	for _, call := range described().Calls() {
+		if _, path, _ := strings.Cut(call, " "); !strings.HasPrefix(path, "/v1/") && operatorRights[call] == "" {
+			t.Errorf("%s has no row", call)
+		}
+	}
+	for call, may := range operatorRights {
+		method, path, _ := strings.Cut(call, " ")
+		path = strings.NewReplacer("{event_id}", w.queued, "{node_id}", "none", "{key_id}", "none").Replace(path)
+		allowed := func(a reply, who string) { a.require(a.status != 401 && a.status != 403, "denied to %s", who) }
+		allowed(must(local.try(method, path, nil, asOperator)), "this machine")
+		for _, c := range w.callers {
+			switch a := must(remote.try(method, path, nil, asOperator, c.header("ann"))); {
+			case may == "everybody" || c.column == "admin":
+				allowed(a, c.name)
+			case c.column == "none" || c.column == "wrong":
+				a.fails(401, "unauthenticated")
+			default:
+				a.fails(403, "forbidden")
+			}
+		}
+	}
+}
+
+// operatorRights has every call of the operations listener that the description has. All but probes and metrics need an
+// admin's key, unless they come from this machine.
+var operatorRights = map[string]string{
+	"GET /livez": "everybody", "GET /readyz": "everybody", "GET /metrics": "everybody",
+	"GET /backup": "admins", "GET /doctor": "admins", "GET /rooms/{event_id}/keys": "admins",
+	"GET /cluster": "admins", "POST /cluster/transfer": "admins", "POST /cluster/spread": "admins",
+	"POST /cluster/nodes/{node_id}/add": "admins", "POST /cluster/nodes/{node_id}/drain": "admins", "POST /cluster/nodes/{node_id}/remove": "admins",
+	"GET /payments/open": "admins", "GET /payments/ended": "admins", "POST /payments/end": "admins",
+	"GET /hooks/failed": "admins", "POST /hooks/retry": "admins", "POST /hooks/drop": "admins",
+	"GET /v1/keys": "admins", "POST /v1/keys": "admins", "DELETE /v1/keys/{key_id}": "admins", "GET /v1/audit": "admins",
+	"GET /debug/pprof/": "admins", "GET /docs/": "admins", "GET /none": "admins", // not described, and closed all the same
+}

@@ -1,0 +1,418 @@
+package transport
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/golang-jwt/jwt/v5"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/payment/signed"
+)
+
+// move is about a booking that is to get another seat of the same price, which every other one is.
+func (w *rightsWorld) move() asked {
+	b := w.newBooking()
+	w.seat()
+	return asked{path: "/v1/bookings/" + b.BookingID + "/move", body: fmt.Sprintf(`{"seats":{%q:%q}}`, b.SeatIDs[0], w.seat())}
+}
+
+// ticket returns the signed text of a new booking's ticket.
+func (w *rightsWorld) ticket() engine.SignedTicket {
+	return must(w.e.SignedTickets(w.Context(), w.newBooking().BookingID))[0]
+}
+
+func (w *rightsWorld) ticketCode() asked {
+	return asked{path: "/v1/tickets/" + w.ticket().TicketID + "/code"}
+}
+
+func (w *rightsWorld) scan() asked {
+	return asked{path: "/v1/checkins", body: fmt.Sprintf(`{"ticket":%q}`, w.ticket().Signed)}
+}
+
+func (w *rightsWorld) checkin() asked {
+	c := must(w.e.CheckIn(w.Context(), engine.CheckinRequest{Ticket: w.ticket().Signed}))
+	return asked{path: "/v1/checkins/" + c.CheckinID}
+}
+
+func holdsOf(w *rightsWorld) asked {
+	return asked{shows: w.newHold().HoldID, path: "/v1/reservations?limit=1000&holder_id=" + w.holder}
+}
+
+func correction(w *rightsWorld) asked {
+	r := booking("")(w)
+	r.body = `{"email":"ann@example.org"}`
+	return r
+}
+
+func anImport(w *rightsWorld) asked {
+	return asked{path: "/v1/bookings/import", body: fmt.Sprintf(`{"items":[{"event_id":%q,"seat_ids":[%q],"order_reference":%q}]}`, w.event, w.seat(), w.holder)}
+}
+
+func newRightsWorld(t *testing.T) *rightsWorld {
+	secret := must(signed.ParseSecret("whsec_" + strings.Repeat("MTIz", 11)))
+	h := newServer(t, noEvent, withClock, provider("external", must(payment.NewExternal(secret))), config(func(c *Config) {
+		c.Limits.Callers.HolderCalls, c.Limits.Callers.AddressCalls = 100_000, 100_000 // one holder asks in many rows
+	}))
+	w := &rightsWorld{T: t, e: h.engine, clock: h.clock, secret: secret, made: 100}
+	w.h = h.unchecked() // other tests check responses against the description, which takes most of the time
+	w.port = h.apiPort()
+
+	h.putChart("hall", hallChart(seatsOfRights))
+	h.putChart("small", hallChart(2))
+	room := engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60}
+	w.event = w.create(engine.EventSpec{VenueID: "hall"})
+	w.arena = w.create(engine.EventSpec{VenueID: "arena"})
+	w.queued = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "21:00", WaitingRoom: &room})
+	w.drawn = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "22:00", ChartID: "small", OnsaleAt: new(w.clock.Now().Add(time.Minute)), WaitingRoom: &room})
+	w.invited = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "23:00", WaitingRoom: &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60, InvitedOnly: true}})
+	w.full = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "20:30", ChartID: "small"})
+	must(w.e.Block(t.Context(), engine.BlockRequest{EventID: w.full, SeatIDs: []string{"s0", "s1"}}))
+	first := w.joinRoom(w.queued, "first").Ticket
+	w.joinRoom(w.drawn, "first")
+	w.holder = "first"
+	w.sold = w.newBooking().BookingID
+
+	w.makeCallers()
+	w.clock.Advance(90 * time.Second)
+	w.admitted = must(w.e.QueuePlace(t.Context(), first)).AdmissionToken
+	return w
+}
+
+func (w *rightsWorld) create(spec engine.EventSpec) string {
+	spec.EventDate, spec.ChartID = "2099-12-31", cmp.Or(spec.ChartID, "hall")
+	return must(w.e.CreateEvent(w.Context(), spec)).EventID
+}
+
+// changeChart asks to give an event the chart that it has.
+func (w *rightsWorld) changeChart() asked {
+	w.changed = w.drawn
+	return asked{path: "/v1/events/" + w.drawn + "/chart", body: `{"chart_id":"small"}`}
+}
+
+// rightsWorld is a server of two venues, hall and arena, with callers of each kind.
+type rightsWorld struct {
+	*testing.T
+	h, port *testServer
+	e       *engine.Engine
+	clock   *enginetest.Clock
+	secret  signed.Secret // of provider webhooks about external payments
+	callers []caller
+
+	event, arena string // on sale, each at its venue
+	queued       string // has a waiting room, into which one holder is admitted
+	admitted     string // this one's token
+	drawn        string // has had its draw
+	invited      string // lets only invited people join
+	full         string // has no free seats
+	sold         string // the first booking
+
+	made    int    // numbers what is made, so that each thing is new
+	audited uint32 // the number of the audit's newest entry
+	holder  string // to whom the objects of the next request belong
+	hold    string // the newest hold, booking and chart; "" if the request has none
+	booking string
+	chart   string
+	changed string // the event whose settings the request is about; "" if it is about none
+}
+
+// caller is one kind of caller, who is in one of rightsColumns.
+type caller struct {
+	name, column string
+	header       func(holder string) string // proves who calls
+}
+
+const seatsOfRights = 12_000
+
+// makeCallers makes one caller or more for each column. Some of their keys expire within two minutes.
+func (w *rightsWorld) makeCallers() {
+	newKey := func(role access.Role, expires time.Time, venues ...string) access.Created {
+		return must(w.e.Access().Create(w.Context(), access.NewKey{Name: "n", Role: role, Venues: venues, Expires: expires}))
+	}
+	add := func(name, column string, header func(holder string) string) {
+		w.callers = append(w.callers, caller{name, column, header})
+	}
+	always := func(name, column, secret string) {
+		add(name, column, func(string) string { return "Authorization: Bearer " + secret })
+	}
+	token := func(k access.Created, claims jwt.MapClaims) func(string) string {
+		return func(holder string) string { return bearer(k.KeyID, k.SigningKey, holder, claims) }
+	}
+	soon := w.clock.Now().Add(time.Minute)
+
+	shop, ofArena, revoked := newKey(access.Shop, time.Time{}, "hall"), newKey(access.Shop, time.Time{}, "arena"), newKey(access.Shop, time.Time{})
+	expired, revokedAdmin := newKey(access.Shop, soon), newKey(access.Admin, time.Time{})
+	for _, k := range []access.Created{revoked, revokedAdmin} {
+		must(w.e.Access().Revoke(w.Context(), k.KeyID))
+	}
+	add("no key", "none", func(string) string { return "X-None: 1" })
+	always("an expired key", "wrong", expired.Secret)
+	always("an expired admin", "wrong", newKey(access.Admin, soon).Secret)
+	always("a revoked key", "wrong", revoked.Secret)
+	always("a revoked admin", "wrong", revokedAdmin.Secret)
+	always("a wrong secret", "wrong", shop.Secret[:len(shop.Secret)-1]+"0")
+	add("a token of an expired key", "wrong", token(expired, nil))
+	add("a token of a revoked key", "wrong", token(revoked, nil))
+	add("a token that is over", "wrong", token(shop, jwt.MapClaims{"exp": w.clock.Now().Unix()}))
+	add("a token for two days", "wrong", token(shop, jwt.MapClaims{"exp": w.clock.Now().Add(48 * time.Hour).Unix()}))
+	add("a token that another key has signed", "wrong", token(access.Created{Key: shop.Key, SigningKey: ofArena.SigningKey}, nil))
+	add("a token of a key of another venue", "wrong", token(ofArena, nil))
+
+	add("the buyer", "buyer", token(shop, nil))
+	add("another buyer", "another", token(shop, jwt.MapClaims{"sub": "somebody"}))
+	add("a token for another event", "elsewhere", token(shop, jwt.MapClaims{"events": []string{"hall:2099-12-30"}}))
+	add("a token for another venue", "elsewhere", token(ofArena, jwt.MapClaims{"venues": "arena"}))
+
+	always("the venue's viewer", "viewer", newKey(access.Viewer, time.Time{}, "hall").Secret)
+	always("the venue's box office", "box-office", newKey(access.BoxOffice, time.Time{}, "hall").Secret)
+	always("the venue's shop", "shop", shop.Secret)
+	always("an admin", "admin", newKey(access.Admin, time.Time{}).Secret)
+	always("another venue's viewer", "viewer'", newKey(access.Viewer, time.Time{}, "arena").Secret)
+	always("another venue's box office", "box-office'", newKey(access.BoxOffice, time.Time{}, "arena").Secret)
+	always("another venue's shop", "shop'", ofArena.Secret)
+}
+
+// as returns the header of the first caller in a column.
+func (w *rightsWorld) as(column string) string {
+	return w.callers[slices.IndexFunc(w.callers, func(c caller) bool { return c.column == column })].header(w.holder)
+}
+
+// state returns all that the requests of the table can change.
+func (w *rightsWorld) state() string {
+	ctx := engine.WithConsistency(w.Context(), engine.Local)
+	var out strings.Builder
+	note := func(v any, err error) {
+		data, _ := json.Marshal(v)
+		fmt.Fprintf(&out, "%s %v\n", data, err)
+	}
+	for _, id := range []string{w.event, w.arena} {
+		note(w.e.SeatVersion(ctx, id))
+		note(w.e.Checkins(ctx, id))
+	}
+	room, err := w.e.Room(ctx, w.queued)
+	room.ServerTime = time.Time{}
+	note(room, err)
+	if w.hold != "" {
+		h, err := w.e.HoldByID(ctx, w.hold)
+		note([]any{h.Status, h.ExpiresAt}, err)
+	}
+	if w.booking != "" {
+		b, err := w.e.BookingByID(ctx, w.booking)
+		note([]any{b.Status, b.Email}, err)
+	}
+	if w.changed != "" {
+		ev, err := w.e.Event(ctx, w.changed)
+		note([]any{ev.Status, ev.SettingsVersion}, err)
+	}
+	if w.chart != "" {
+		_, info, err := w.e.Chart(ctx, w.chart, "")
+		note(info, err)
+	}
+	note(w.e.Waitlist(ctx, engine.WaitlistQuery{EventID: w.full, Limit: 1000}))
+	note(w.e.Invitations(ctx, engine.InvitationQuery{EventID: w.invited}))
+	page, err := w.e.Events(ctx, engine.EventFilter{VenueID: "hall", From: "2100-01-01", Limit: 1000})
+	note(len(page.Items), err)
+	keys, err := w.e.Access().Keys(w.Context())
+	for _, k := range keys {
+		note(k.Status, err)
+	}
+	return out.String()
+}
+
+// isAudited reports whether the newest entry of the audit is about this call, and new.
+func (w *rightsWorld) isAudited(action string) bool {
+	page := must(w.e.Access().Audit(w.Context(), access.AuditQuery{Limit: 1}))
+	if len(page.Items) == 0 || page.Items[0].Number == w.audited {
+		return false
+	}
+	w.audited = page.Items[0].Number
+	return page.Items[0].Action == action
+}
+
+func (w *rightsWorld) nextHolder() {
+	w.made++
+	w.holder, w.hold, w.booking, w.chart, w.changed = fmt.Sprint("ann", w.made), "", "", "", ""
+}
+
+func (w *rightsWorld) seat() string {
+	w.made++
+	return fmt.Sprint("s", w.made%seatsOfRights)
+}
+
+func (w *rightsWorld) newHold() engine.Hold {
+	h := must(w.e.Hold(w.Context(), engine.HoldRequest{EventID: w.event, SeatIDs: []string{w.seat()}, HolderID: w.holder}))
+	w.hold = h.HoldID
+	return h
+}
+
+func (w *rightsWorld) newBooking() engine.Booking {
+	b := must(w.e.Book(w.Context(), engine.BookRequest{HoldID: w.newHold().HoldID, PaymentMethod: "sandbox", PaymentOptions: []byte(`{"method":"sandbox"}`)}))
+	w.booking = b.BookingID
+	return b
+}
+
+func (w *rightsWorld) joinRoom(eventID, holder string) engine.Place {
+	return must(w.e.Join(w.Context(), engine.JoinRequest{EventID: eventID, HolderID: holder}))
+}
+
+// What follows makes the requests of the table.
+
+func path(p string) func(*rightsWorld) asked {
+	return func(*rightsWorld) asked { return asked{path: p} }
+}
+
+func event(rest string) func(*rightsWorld) asked {
+	return func(w *rightsWorld) asked { return asked{path: "/v1/events/" + w.event + rest} }
+}
+
+// hold asks for a new hold. %d in rest or body is its fencing token.
+func hold(rest, body string) func(*rightsWorld) asked {
+	return func(w *rightsWorld) asked {
+		h := w.newHold()
+		with := func(text string) string { return strings.ReplaceAll(text, "%d", fmt.Sprint(h.FencingToken)) }
+		return asked{path: "/v1/reservations/" + h.HoldID + with(rest), body: with(body)}
+	}
+}
+
+func pay(options string) func(*rightsWorld) asked {
+	return func(w *rightsWorld) asked {
+		return asked{path: "/v1/bookings", body: fmt.Sprintf(`{"hold_id":%q,"payment":%s}`, w.newHold().HoldID, options)}
+	}
+}
+
+func bookings(query, accept string) func(*rightsWorld) asked {
+	return func(w *rightsWorld) asked {
+		r := asked{shows: w.newBooking().BookingID}
+		r.path = "/v1/bookings?" + strings.NewReplacer("{event}", url.QueryEscape(w.event), "{holder}", w.holder).Replace(query)
+		if accept != "" {
+			r.headers = []string{"Accept: " + accept}
+		}
+		return r
+	}
+}
+
+func booking(rest string) func(*rightsWorld) asked {
+	return func(w *rightsWorld) asked {
+		r := asked{path: "/v1/bookings/" + w.newBooking().BookingID + rest}
+		if rest != "" {
+			r.body = "{}"
+		}
+		return r
+	}
+}
+
+func (w *rightsWorld) newChart() asked {
+	w.made++
+	w.chart = fmt.Sprint("hall.", w.made)
+	return asked{path: "/v1/charts/" + w.chart, body: string(hallChart(3).Encode())}
+}
+
+func (w *rightsWorld) newEvent() asked {
+	w.made++
+	date := time.Date(2100, 1, 1, 0, 0, 0, 0, time.UTC).AddDate(0, 0, w.made).Format(time.DateOnly)
+	return asked{path: "/v1/events", body: fmt.Sprintf(`{"venue_id":"hall","event_date":%q,"chart_id":"hall"}`, date)}
+}
+
+func (w *rightsWorld) changeEvent() asked {
+	w.made++
+	w.changed = w.event
+	return asked{path: "/v1/events/" + w.event, body: fmt.Sprintf(`{"name":"Night %d"}`, w.made)}
+}
+
+func (w *rightsWorld) cancelEvent() asked {
+	w.made++
+	w.changed = w.create(engine.EventSpec{VenueID: "hall", ShowTime: fmt.Sprintf("%02d:%02d", w.made/60, w.made%60)})
+	return asked{path: "/v1/events/" + w.changed + "/cancel", body: `{"reason":"storm"}`}
+}
+
+func (w *rightsWorld) block() asked {
+	return asked{path: "/v1/events/" + w.event + "/seats", body: fmt.Sprintf(`{"action":"block","seat_ids":[%q]}`, w.seat())}
+}
+
+func (w *rightsWorld) claim() asked {
+	return asked{path: "/v1/reservations", body: fmt.Sprintf(`{"event_id":%q,"seat_ids":[%q],"holder_id":%q}`, w.event, w.seat(), w.holder)}
+}
+
+func (w *rightsWorld) claimByHeader() asked {
+	r := asked{path: "/v1/reservations", headers: []string{"Usher-Holder: " + w.holder}}
+	r.body = fmt.Sprintf(`{"event_id":%q,"seat_ids":[%q]}`, w.event, w.seat())
+	return r
+}
+
+// claimBest asks for one of the first hundred seats, which no other request names.
+func (w *rightsWorld) claimBest() asked {
+	return asked{path: "/v1/reservations", body: fmt.Sprintf(`{"event_id":%q,"best":{"quantity":1,"section":"S0"},"holder_id":%q}`, w.event, w.holder)}
+}
+
+func (w *rightsWorld) claimBoth() asked {
+	item := func(eventID string) string { return fmt.Sprintf(`{"event_id":%q,"seat_ids":[%q]}`, eventID, w.seat()) }
+	return asked{path: "/v1/reservations", body: fmt.Sprintf(`{"items":[%s,%s],"holder_id":%q}`, item(w.event), item(w.arena), w.holder)}
+}
+
+func (w *rightsWorld) join() asked {
+	return asked{path: "/v1/events/" + w.queued + "/queue", body: fmt.Sprintf(`{"holder_id":%q}`, w.holder)}
+}
+
+func (w *rightsWorld) queueTicket() asked {
+	return asked{path: "/v1/queue/" + w.joinRoom(w.queued, w.holder).Ticket}
+}
+
+func (w *rightsWorld) admission() asked {
+	return asked{path: "/v1/admissions", body: fmt.Sprintf(`{"event_id":%q,"admission_token":%q}`, w.queued, w.admitted)}
+}
+
+func (w *rightsWorld) changeRoom() asked {
+	w.made++
+	return asked{path: "/v1/events/" + w.queued + "/room", body: fmt.Sprintf(`{"new_per_minute":%d}`, w.made)}
+}
+
+func (w *rightsWorld) invite() asked {
+	w.made++
+	return asked{path: "/v1/events/" + w.invited + "/room/invitations", body: fmt.Sprintf(`[{"code":"season %d"}]`, w.made)}
+}
+
+func (w *rightsWorld) invitation() asked {
+	w.made++
+	code := fmt.Sprint("code", w.made)
+	must(w.e.Invite(w.Context(), engine.InviteRequest{EventID: w.invited, List: []engine.Invitation{{Code: code, Seats: 1}}}))
+	return asked{path: "/v1/events/" + w.invited + "/room/invitations/" + code}
+}
+
+func (w *rightsWorld) wait() asked {
+	return asked{path: "/v1/events/" + w.full + "/waitlist", body: fmt.Sprintf(`{"holder_id":%q,"quantity":2}`, w.holder)}
+}
+
+func (w *rightsWorld) waiting() asked {
+	entry := must(w.e.JoinWaitlist(w.Context(), engine.WaitRequest{EventID: w.full, HolderID: w.holder, Quantity: 2}))
+	return asked{path: "/v1/waitlist/" + entry.EntryID}
+}
+
+// forResale is about a booking whose only seat was given back.
+func (w *rightsWorld) forResale() asked {
+	given := must(w.e.GiveBack(w.Context(), engine.ResaleRequest{BookingID: w.newBooking().BookingID}))
+	return asked{path: "/v1/bookings/" + given.BookingID + "/resale"}
+}
+
+func (w *rightsWorld) notice() asked {
+	w.made++
+	body := fmt.Sprintf(`{"type":"payment.captured","hold_id":"hold_%d","reference":"A-17","amount":{"amount":5000,"currency":"EUR"}}`, w.made)
+	r := asked{path: "/v1/webhooks/external", body: body}
+	for name, values := range signed.Sign([]signed.Secret{w.secret}, fmt.Sprint("n", w.made), w.clock.Now(), []byte(body)) {
+		r.headers = append(r.headers, name+": "+values[0])
+	}
+	return r
+}
+
+func (w *rightsWorld) oldKey() asked {
+	k := must(w.e.Access().Create(w.Context(), access.NewKey{Name: "old", Role: access.Viewer}))
+	return asked{path: "/v1/keys/" + k.KeyID}
+}

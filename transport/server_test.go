@@ -1,0 +1,135 @@
+package transport
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/netip"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/transport/internal/live"
+)
+
+type badRegisterer struct{ prometheus.Registerer }
+
+func TestConfigIsChecked(t *testing.T) {
+	e, used := View(enginetest.Open(t)), prometheus.NewRegistry()
+	t.Cleanup(must(New(Config{Engine: e, Registerer: used})).Close)
+	for i, c := range []struct {
+		config Config
+		names  string // the error must name this
+	}{
+		{Config{}, "Config.Engine"},
+		{Config{Engine: View(nil)}, "Config.Engine"},
+		{Config{Engine: e, AllowedOrigins: []string{"shop.example"}}, "shop.example"},
+		{Config{Engine: e, AllowedOrigins: []string{"https://shop.example/"}}, "shop.example"},
+		{Config{Engine: e, Limits: Limits{QueueBytes: -1}}, "Limits"},
+		{Config{Engine: e, TLS: &tls.Config{}}, "Config.TLS"},
+		{Config{Engine: e, TrustedProxies: make([]netip.Prefix, 1)}, "Config.TrustedProxies"},
+		{Config{Engine: e, Registerer: used}, "metrics"},
+		{Config{Engine: e, Registerer: badRegisterer{}}, "Registerer"}, // it panics
+	} {
+		if _, err := New(c.config); err == nil || !strings.Contains(err.Error(), c.names) {
+			t.Errorf("config %d: got %v, want an error about %s", i, err, c.names)
+		}
+	}
+}
+
+// ownEngine is an application's implementation of Engine, without any engine.Engine behind it. The methods that it leaves to
+// the nil interface are not called.
+type ownEngine struct{ Engine }
+
+func (ownEngine) Ready() error { return nil }
+
+func (ownEngine) Stale(context.Context, string) (time.Duration, error) { return 0, nil }
+
+func (ownEngine) Hold(_ context.Context, r engine.HoldRequest) (engine.Hold, error) {
+	return engine.Hold{HoldID: "hold_own", EventID: r.EventID, SeatIDs: r.SeatIDs, HolderID: r.HolderID, Status: engine.HoldHeld}, nil
+}
+
+// TestOwnEngineIsServed checks that such an engine has the routes of the interface, and no newer ones.
+func TestOwnEngineIsServed(t *testing.T) {
+	h := newServer(t, noEvent, wrapped(func(Engine) Engine { return ownEngine{} }))
+	h.reserve("s1").is(201).field("hold_id", "hold_own")
+	h.inBatch("POST", "/v1/reservations", reservation("s1")).is(201).field("hold_id", "hold_own")
+	h.apiPort().reserve("s1").is(201).field("hold_id", "hold_own")
+	h.ops().get("/readyz").is(200)
+	h = h.unchecked()
+	for _, a := range []reply{
+		h.get(testEvent + "/checkins"), h.get(testEvent + "/waitlist"), h.get(testInvitations),
+		h.get("/v1/keys"), h.get("/v1/audit"), h.post("/v1/keys", `{"name":"x","role":"shop"}`), h.delete("/v1/keys/x"),
+	} {
+		a.fails(404, "not_found")
+	}
+	c := h.dial("")
+	c.send(`{"id":1,"subscribe":{"entry_id":"wait_1"}}`)
+	c.rejected(1, "unknown_entry")
+}
+
+// TestServeDrains stops a server that has a request in flight and an open websocket.
+func TestServeDrains(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newServer(t, withFaults)
+		entered, release := h.faults.stall("Hold")
+		l, served := listen(), make(chan error, 1)
+		ctx, stop := context.WithCancel(t.Context())
+		go func() { served <- h.server.Serve(ctx, l, listen()) }()
+		port := h.clientOf(l)
+		c := port.dial("")
+		inFlight := later(func() reply { return port.reserve("s1") })
+		<-entered
+
+		stop()
+		c.closedWith(live.CloseRestart)
+		h.ops().get("/readyz").is(503).field("status", "stopping")
+		if time.Sleep(2 * time.Second); len(served) > 0 {
+			t.Error("Serve returned before the request had its response")
+		}
+		release()
+		(<-inFlight).is(201)
+		if err := <-served; err != nil {
+			t.Errorf("Serve: %v", err)
+		}
+		if _, err := l.Accept(); !errors.Is(err, net.ErrClosed) {
+			t.Errorf("the listener is still open: %v", err)
+		}
+	})
+}
+
+func TestServeReturnsAListenersError(t *testing.T) {
+	s, closed := newServer(t).server, listen()
+	closed.Close()
+	if err := s.Serve(t.Context(), closed, listen()); err == nil {
+		t.Error("a closed listener is not an error")
+	}
+	if err := s.Serve(t.Context(), nil, nil); err == nil {
+		t.Error("a missing listener is not an error")
+	}
+}
+
+// TestHeadersAreBounded checks that a client cannot keep a connection by sending endless headers, or by never ending them.
+func TestHeadersAreBounded(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		port := newServer(t).mainPort()
+		long := port.connect()
+		go fmt.Fprint(long, "GET /v1/events HTTP/1.1\r\nHost: x\r\nX: "+strings.Repeat("a", 24<<10)+"\r\n\r\n")
+		readResponse(t, long).is(431)
+
+		slow, start := port.connect(), time.Now()
+		fmt.Fprint(slow, "GET /v1/events HTTP/1.1\r\n")
+		_, _ = io.ReadAll(slow)
+		if took := time.Since(start); took != readHeaderTimeout {
+			t.Errorf("the server waited %v for the end of the headers, want %v", took, readHeaderTimeout)
+		}
+	})
+}
