@@ -49,7 +49,7 @@ func (s *Seat) distance(t *Seat) float64 {
 	return math.Hypot(*s.X-*t.X, *s.Y-*t.Y)
 }
 
-// median returns the median of the gaps that are not 0 (the lower of two middle ones), or 0 if there is none. It sorts gaps.
+// median returns the median of the non-zero gaps (the lower of two middle ones), or 0 if there is none. It sorts gaps.
 func median(gaps []float64) float64 {
 	slices.Sort(gaps)
 	first, _ := slices.BinarySearch(gaps, math.SmallestNonzeroFloat64)

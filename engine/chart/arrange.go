@@ -1,11 +1,11 @@
 package chart
 
-// longestRow is the largest number of seats in a row that Arrange orders, because its time grows with their square. In charts of more than 100,000
-// seats the limit is lower, so that even the worst chart takes only a few seconds.
+// longestRow is the longest row that Arrange reorders, because the work is quadratic in the row's length. The limit is
+// lower in charts of more than 100,000 seats, so that even the worst chart takes only a few seconds.
 const longestRow = 1000
 
-// Arrange puts the seats of each row in the order in which they sit, from one end to the other. Imported lists often have another order: odd numbers
-// before even ones, or numbers sorted as text.
+// Arrange sorts the seats of each row into their physical order, from one end to the other. Imported lists often have
+// another order: odd numbers before even ones, or numbers sorted as text.
 //
 // A row keeps its order if that order already leads along the row, whatever its shape and direction. This includes curves, horseshoes and round
 // tables. The order changes only if that brings more neighbours together or, in a straight row, shortens the path. Seats in several lines follow each
@@ -35,7 +35,7 @@ type walk struct {
 	seats []Seat   // a copy of the row, for apply
 }
 
-// load loads a row. It reports whether another order could be better than the present one.
+// load loads a row. It reports whether another order could be better than the current one.
 func (w *walk) load(seats []Seat) bool {
 	if !w.place(seats) || straight(w.at) {
 		return false
@@ -66,7 +66,7 @@ func (w *walk) apply(seats []Seat) {
 	}
 }
 
-// gaps counts the seats that do not sit beside the seat before them. A nil order is the row's present one.
+// gaps counts the seats that do not sit beside the seat before them. A nil order is the row's current one.
 func (w *walk) gaps(order []int) (n int) {
 	for k := 1; k < len(w.at); k++ {
 		i, j := k-1, k

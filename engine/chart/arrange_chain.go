@@ -45,8 +45,8 @@ func (w *walk) turnsBack(a, b int) bool {
 	return out.dot(in) < sharp*math.Sqrt(out.dot(out)*in.dot(in))
 }
 
-// joinChains puts the chains one after another. It starts at one end of the row and continues each time with the closest remaining chain. The result runs
-// in the direction of the row's present order.
+// joinChains puts the chains one after another. It starts at one end of the row and continues each time with the
+// closest remaining chain. The result runs in the direction of the row's current order.
 func (w *walk) joinChains() {
 	var ends []int // of all chains
 	for i := range w.at {

@@ -6,7 +6,7 @@ import "slices"
 const (
 	MaxSeats    = 1_000_000 // seats in one chart: far more than any stadium has, and a seat number still fits in four bytes
 	MaxCapacity = 1_000_000 // people in one standing area
-	MaxWhole    = 1_000     // seats in a row that is sold whole: as many as a claim can have
+	MaxWhole    = 1_000     // seats in a row that is sold as a whole: the maximum size of a claim
 	MaxID       = 64        // bytes of a seat_id or area_id
 	MaxText     = 128       // runes of a name, a number or a category
 	// MaxCoordinate bounds |x| and |y|, so that a float64 keeps two decimals and rounding twice gives the same as rounding once.
@@ -19,8 +19,8 @@ type Chart struct {
 	Categories  []Category
 	Sections    []Section
 	Areas       []Area
-	FocalPoints []Point  // where people look: the pitch or the stage; the best seats are near the first one
-	Views       []string // the addresses of pictures: see View
+	FocalPoints []Point  // what the audience faces, such as the pitch or stage; the best seats are near the first one
+	Views       []string // image URLs: see View
 }
 
 // Category is a price level: the seats that share a price.
@@ -52,7 +52,7 @@ type Seat struct {
 	Number         string // as printed on the seat
 	Category       string // the name of one of the chart's categories
 	X, Y           *float64
-	Accessible     bool // for wheelchair users
+	Accessible     bool // a wheelchair space
 	Companion      bool // beside an accessible seat, for a wheelchair user's companion
 	RestrictedView bool
 	View           View
@@ -65,13 +65,13 @@ type Area struct {
 	Capacity int // people, 1…MaxCapacity
 	Category string
 	X, Y     *float64
-	Floor    string // as a section's
+	Floor    string // see Section.Floor
 }
 
 // Point is a position on the chart: X grows to the right, Y down.
 type Point struct{ X, Y float64 }
 
-// HasWhole reports whether a row of the chart is sold whole.
+// HasWhole reports whether any row of the chart is sold as a whole.
 func (c *Chart) HasWhole() bool {
 	return slices.ContainsFunc(c.Sections, func(s Section) bool {
 		return slices.ContainsFunc(s.Rows, func(r Row) bool { return r.Whole })

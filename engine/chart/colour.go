@@ -2,8 +2,8 @@ package chart
 
 import "strings"
 
-// hexColor converts a CSS colour name to "#rrggbb" and returns anything else unchanged. People write
-// names, but web pages compute with a map's colours.
+// hexColor converts a CSS colour name to "#rrggbb" and returns anything else unchanged. Authors write names, but the
+// seat map needs numeric colours to compute shades.
 func hexColor(color string) string {
 	words := strings.Fields(namedColors)
 	for i := 0; i < len(words); i += 2 {

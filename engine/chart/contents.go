@@ -1,6 +1,6 @@
 package chart
 
-// Contents sums up a chart in numbers, which people can compare with what they know of their venue.
+// Contents summarizes a chart in numbers that users can check against their venue.
 type Contents struct {
 	SeatCount
 	Rows       int                `json:"rows"`
@@ -39,7 +39,7 @@ type AreaContents struct {
 	Capacity int    `json:"capacity"`
 }
 
-// Contents returns the numbers of a valid chart.
+// Contents returns the summary of a valid chart.
 func (c *Chart) Contents() Contents {
 	all := Contents{
 		Sections:   make([]SectionContents, len(c.Sections)),

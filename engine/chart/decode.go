@@ -7,7 +7,8 @@ import (
 	"github.com/usherhq/usher/engine/chart/jsonread"
 )
 
-// The fields of usher's JSON form, object by object. Categories, sections and areas are optional: a hall may have no standing room, and a field no seats.
+// The fields of Usher's JSON format, by object. Categories, sections and areas are optional: a hall may have no
+// standing room, and a festival field no seats.
 var (
 	chartFields = []jsonread.Field[Chart]{
 		jsonread.May("name", func(r *jsonread.Reader, c *Chart) { c.Name = r.Text() }),
@@ -67,7 +68,7 @@ func readSeat(r *jsonread.Reader, s *Seat)         { jsonread.Object(r, seatFiel
 func readArea(r *jsonread.Reader, a *Area)         { jsonread.Object(r, areaFields, a) }
 func readPoint(r *jsonread.Reader, p *Point)       { jsonread.Object(r, pointFields, p) }
 
-// orZero returns 0 for a coordinate that could not be read. The reader has already noted that as a problem.
+// orZero returns 0 for a coordinate that could not be read. The reader has already recorded the problem.
 func orZero(v *float64) float64 {
 	if v == nil {
 		return 0
@@ -75,9 +76,10 @@ func orZero(v *float64) float64 {
 	return *v
 }
 
-// Decode reads usher's JSON form. If the form is correct, it returns the chart as written, not yet validated. Otherwise the error is a *BadChart. It
-// lists what is wrong with the form (unknown fields, wrong types, fields given twice or missing) and what Validate finds in the rest. Text that is
-// not JSON, or that continues after the chart, is one problem with its line and column. Decode does not keep data.
+// Decode parses Usher's JSON format. If the document is well formed, it returns the chart as written, without
+// validating it. Otherwise it returns a *BadChart that lists the structural errors (unknown, duplicate or missing
+// fields, and wrong types) and whatever Validate finds in the rest. Invalid JSON, or data after the chart, is reported
+// as one problem with its line and column. Decode does not retain data.
 func Decode(data []byte) (*Chart, error) {
 	r, p := jsonread.New(data, false)
 	if p != nil {
@@ -102,9 +104,10 @@ func Problems(noted []jsonread.Problem) []Problem {
 	return problems
 }
 
-// ValidateBeyond returns the problems that ValidateNaming finds in addition to form, the problems of form noted while the chart was read. Both must
-// name places in the same way. It leaves out problems at or inside a place that form already names, and problems that only follow from one of form: a
-// list of categories that could not be read leaves every seat without its category.
+// ValidateBeyond returns the problems that ValidateNaming finds in addition to form, the structural errors recorded
+// while the chart was parsed. Both must name locations in the same way. It omits problems at or inside a location that
+// form already names, and problems that merely follow from one in form: if the list of categories could not be read,
+// every seat would lack its category.
 func (c *Chart) ValidateBeyond(form []Problem, name func(Place) string) []Problem {
 	named, categories := map[string]bool{}, true
 	for _, p := range form {
@@ -120,7 +123,7 @@ func (c *Chart) ValidateBeyond(form []Problem, name func(Place) string) []Proble
 	})
 }
 
-// inside reports whether named contains path or one of the paths that lead to it.
+// inside reports whether named contains path or one of its ancestors.
 func inside(path string, named map[string]bool) bool {
 	for path != "" {
 		if named[path] {

@@ -1,11 +1,12 @@
-// Package chart models a seat map: which seats and standing areas a venue has, in which order the seats stand, and where they are drawn.
+// Package chart models a seat map: which seats and standing areas a venue has, the order of the seats, and where they
+// are drawn.
 //
 // A chart goes through five steps, each in its own file:
 //
-//	Decode    reads usher's JSON form strictly and reports every mistake with its place
-//	Validate  checks what the form alone cannot ensure: unique ids, known categories, sizes
+//	Decode    parses Usher's JSON format strictly and reports every error with its location
+//	Validate  checks what parsing cannot: unique ids, known categories, sizes
 //	Layout    adds coordinates to charts that have none
-//	Arrange   puts each row's seats in the order in which they sit
+//	Arrange   sorts each row's seats into their physical order
 //	Encode    writes the canonical bytes; their sha256 (Sum) identifies the chart
 //
 // An Index then maps seat ids to the numbers 0…N−1 in chart order, so that no string enters the hot path of claims or the log.

@@ -7,10 +7,11 @@ import (
 	"unicode/utf8"
 )
 
-// Encode returns the chart in its canonical form: usher's JSON without white space, with fields in a fixed order and coordinates rounded to two
-// decimals. Absent coordinates, floors and views, false flags and an empty list of focal points are left out. Equal charts give equal bytes on every machine, and
-// Decode(Encode(c)) encodes to the same bytes again, so the Sum of the bytes identifies the chart. The chart should be valid: a coordinate that is
-// not finite is left out, and invalid UTF-8 becomes U+FFFD.
+// Encode returns the chart in its canonical form: Usher's JSON without white space, with fields in a fixed order and
+// coordinates rounded to two decimals. Absent coordinates, floors and views, false flags and an empty list of focal
+// points are omitted. Equal charts give equal bytes on every machine, and Decode(Encode(c)) encodes to the same bytes
+// again, so the Sum of the bytes identifies the chart. The chart should be valid: a coordinate that is not finite is
+// omitted, and invalid UTF-8 becomes U+FFFD.
 func (c *Chart) Encode() []byte {
 	e := encoder(make([]byte, 0, 256+96*c.Seats()))
 	e.open('{')

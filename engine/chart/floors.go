@@ -1,7 +1,7 @@
 package chart
 
-// Floors returns the names of the chart's floors, in the order in which its sections and then its areas first name them. It returns nil for a chart
-// without floors. Floors may lie over each other: positions on different floors may be the same.
+// Floors returns the names of the chart's floors, in the order in which its sections and then its areas first name
+// them. It returns nil for a chart without floors. Floors may overlap, so positions on different floors can be equal.
 func (c *Chart) Floors() (floors []string) {
 	seen := map[string]bool{"": true}
 	c.eachFloor(func(_ Place, floor string) {
@@ -22,7 +22,8 @@ func (c *Chart) eachFloor(visit func(p Place, floor string)) {
 	}
 }
 
-// Floor returns the name of seat i's floor, or "" in a chart without floors. Like RowRange, it needs the index that Shown returns.
+// Floor returns the name of seat i's floor, or "" in a chart without floors. Like RowRange, it must be called on the
+// index that Shown returns.
 func (x *Index) Floor(i uint32) string { return x.chart.Sections[x.rowOf(i).section].Floor }
 
 // floors checks that all sections and areas name a floor, or none does. Buyers choose a floor by its name.
@@ -50,8 +51,8 @@ func byFloor(sections []*Section) (floors [][]*Section) {
 	return floors
 }
 
-// floorBounds returns a function that gives the box around all that has a position on a floor. For a floor on which nothing has one, that is the box
-// around the whole chart.
+// floorBounds returns a function that gives the bounding box of everything positioned on a floor. For a floor with no
+// positions, it gives the bounding box of the whole chart.
 func (c *Chart) floorBounds() func(floor string) box {
 	all, boxes := c.bounds(), map[string]*box{}
 	c.eachFloor(func(p Place, floor string) {

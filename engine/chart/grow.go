@@ -7,29 +7,29 @@ import (
 	"slices"
 )
 
-// Grown is the chart of an event that is on sale, with the numbers of its seats, areas, categories and sections. At first
-// these are their places in the chart. When the event gets another chart, whatever stays keeps its number, and what is new
-// gets numbers behind all others. So a number means the same seat for ever, also after the seat was taken out: bookings that
-// were cancelled still name it.
+// Grown is the chart of an event that is on sale, together with stable numbers for its seats, areas, categories and
+// sections. Initially, the numbers are their positions in the chart. When the event moves to another chart, existing
+// items keep their numbers and new ones are appended. A number therefore always identifies the same seat, even after
+// the seat is removed, because cancelled bookings still refer to it.
 type Grown struct {
-	shown *Index   // the chart as people see it
+	shown *Index   // the chart as displayed
 	seats []uint32 // the number of each seat, in chart order
-	areas []uint32 // likewise of each area
+	areas []uint32 // the number of each area
 	memory
 }
 
-// memory is what a chart does not say of itself.
+// memory is the state that cannot be derived from the chart.
 type memory struct {
-	Seats      uint32     `json:"seats"`                // how many numbers of seats there are
-	Areas      uint32     `json:"areas,omitempty"`      // likewise of areas
+	Seats      uint32     `json:"seats"`                // how many seat numbers have been assigned
+	Areas      uint32     `json:"areas,omitempty"`      // how many area numbers have been assigned
 	Order      []uint32   `json:"order,omitempty"`      // Grown.areas
-	Categories []string   `json:"categories,omitempty"` // by number, with those that are no longer in the chart
+	Categories []string   `json:"categories,omitempty"` // by number, including those no longer in the chart
 	Sections   []string   `json:"sections,omitempty"`   // likewise
 	GoneSeats  []goneSeat `json:"gone_seats,omitempty"` // ascending
 	GoneAreas  []goneArea `json:"gone_areas,omitempty"` // likewise
 }
 
-// goneSeat is a seat that was taken out, as it was then.
+// goneSeat is a removed seat, as it was when it was removed.
 type goneSeat struct {
 	Number   uint32 `json:"n"`
 	SeatID   string `json:"id"`
@@ -46,8 +46,7 @@ type goneArea struct {
 	Category string `json:"category"`
 }
 
-// NewGrown returns a chart whose seats, areas, categories and sections are numbered by their places, as those of a new event
-// are.
+// NewGrown numbers a chart's seats, areas, categories and sections by position, as for a new event.
 func NewGrown(x *Index) *Grown {
 	c := x.Chart()
 	g := &Grown{shown: x, memory: memory{Seats: uint32(x.Len()), Areas: uint32(len(c.Areas))}}
@@ -69,14 +68,14 @@ func counting(n uint32) []uint32 {
 	return all
 }
 
-// Errors of Grow, which say more.
+// Errors that Grow wraps with details.
 var (
 	ErrBadRename = errors.New("chart: a seat or area cannot be renamed")
 	ErrTooMany   = errors.New("chart: too many seats")
 )
 
-// Grow returns another chart, with the numbers of this one for the seats and areas that stay. These are the ones with the
-// same id, or the one that renamed has for their former id. A seat that was taken out and comes back gets its former number.
+// Grow returns the new chart, keeping the numbers of the seats and areas that remain. They are matched by id, after
+// mapping former ids through renamed. A seat that was removed and is added back gets its former number.
 func (g *Grown) Grow(x *Index, renamed map[string]string) (*Grown, error) {
 	old, to := g.Index(), x.Chart()
 	next := &Grown{shown: x, memory: memory{
@@ -141,7 +140,7 @@ func withName(names []string, name string) []string {
 	return append(names, name)
 }
 
-// known returns the numbers of seats and areas by their ids, also of those that were taken out.
+// known returns the numbers of seats and areas by id, including removed ones.
 func (g *Grown) known(x *Index) (seats, areas map[string]uint32) {
 	seats, areas = make(map[string]uint32, g.Seats), make(map[string]uint32, g.Areas)
 	for _, s := range g.GoneSeats {
@@ -150,7 +149,7 @@ func (g *Grown) known(x *Index) (seats, areas map[string]uint32) {
 	for _, a := range g.GoneAreas {
 		areas[a.AreaID] = a.Number
 	}
-	for _, n := range g.seats { // later, because an id may also have belonged to a seat that is gone
+	for _, n := range g.seats { // added last, because a removed seat may have had the same id
 		seats[x.ID(n)] = n
 	}
 	for i, n := range g.areas {
@@ -186,7 +185,7 @@ func rename(old, to *Index, renamed map[string]string, seats, areas map[string]u
 			newAreas[is] = uint32(area)
 		}
 	}
-	for was := range renamed { // what else has the former id in the new chart, is new
+	for was := range renamed { // anything else with the former id in the new chart is new
 		delete(seats, was)
 		delete(areas, was)
 	}
@@ -202,18 +201,18 @@ func rename(old, to *Index, renamed map[string]string, seats, areas map[string]u
 // Numbers returns the number of each seat, in chart order, and how many numbers there are. The caller must not change it.
 func (g *Grown) Numbers() (seats []uint32, count uint32) { return g.seats, g.Seats }
 
-// Memo returns what ReadGrown needs besides the chart and Numbers.
+// Memo returns the state that ReadGrown needs in addition to the chart and Numbers.
 func (g *Grown) Memo() []byte {
 	m := g.memory
 	m.Order = g.areas
 	doc, err := json.Marshal(m)
 	if err != nil {
-		panic(err) // unreachable: there are only numbers and texts
+		panic(err) // unreachable: there are only numbers and strings
 	}
 	return doc
 }
 
-// ReadGrown returns what Grow had returned, from an index of its chart, its Numbers and its Memo.
+// ReadGrown reconstructs a Grown from an index of its chart, its Numbers and its Memo.
 func ReadGrown(x *Index, seats []uint32, memo []byte) (*Grown, error) {
 	g := &Grown{shown: x, seats: seats}
 	if err := json.Unmarshal(memo, &g.memory); err != nil {

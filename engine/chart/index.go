@@ -14,7 +14,7 @@ type Index struct {
 	rows     []rowSpan // ascending; empty rows are left out
 	sections map[string]span
 	areas    map[string]int
-	numbered *numbering // nil: the seats are numbered by their places
+	numbered *numbering // nil if seats are numbered by position
 }
 
 // span is the range of seats from ≤ i < to.
@@ -25,7 +25,8 @@ type rowSpan struct {
 	section, row int
 }
 
-// NewIndex numbers the seats of a valid chart. If an id or name occurs twice, which a valid chart excludes, the first one counts.
+// NewIndex numbers the seats of a valid chart. If an id or name occurs twice, which a valid chart excludes, the first
+// one wins.
 func NewIndex(c *Chart) *Index {
 	n := c.Seats()
 	x := &Index{
@@ -72,11 +73,11 @@ func (x *Index) Len() int { return len(x.seats) }
 // Find returns the number of the seat with this id, or false if the chart has none. It costs one hash look-up and allocates nothing.
 func (x *Index) Find(seatID string) (uint32, bool) { return x.find.find(seatID) }
 
-// FindAll is Find for many ids. It writes their numbers to seats, which must be as long as ids, or NoSeat for ids that the chart does not
-// have. This is faster than one by one, because the processor waits for the memory of several seats at once.
+// FindAll is Find for many ids. It writes their numbers to seats, which must be as long as ids, and NoSeat for unknown
+// ids. This is faster than separate calls, because the CPU overlaps the cache misses.
 func (x *Index) FindAll(ids []string, seats []uint32) { x.find.findAll(ids, seats) }
 
-// NoSeat is the number of no seat.
+// NoSeat is the seat number that means "none".
 const NoSeat = math.MaxUint32
 
 // ID returns the seat_id of seat i. Like every method that takes a seat number, it panics unless i < Len().
@@ -107,14 +108,15 @@ func (x *Index) Row(i uint32) string {
 	return x.chart.Sections[r.section].Rows[r.row].Name
 }
 
-// SoldWhole reports whether seat i's row is sold only whole. Like RowRange, it is for an index that is its own Shown.
+// SoldWhole reports whether seat i's row is only sold as a whole. Like RowRange, it must be called on the index that
+// Shown returns.
 func (x *Index) SoldWhole(i uint32) bool {
 	r := x.rowOf(i)
 	return x.chart.Sections[r.section].Rows[r.row].Whole
 }
 
 // RowRange returns the seats, from ≤ s < to, of the row that contains seat i. Consecutive seats are neighbours. Like
-// SectionRange and SectionStarts, it is for an index that is its own Shown.
+// SectionRange and SectionStarts, it must be called on the index that Shown returns.
 func (x *Index) RowRange(i uint32) (from, to uint32) {
 	r := x.rowOf(i)
 	return r.from, r.to

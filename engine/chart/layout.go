@@ -11,12 +11,14 @@ const (
 
 // Layout fills in missing coordinates. The same chart always gets the same ones.
 //
-//   - A chart without any coordinates is drawn as a stadium if the names or the number of its sections suggest one (see sides), with the rows facing a
-//     pitch in the middle. Otherwise it is drawn as a hall with the stage at the top. A missing number within a row leaves an empty place.
+//   - A chart without any coordinates is drawn as a stadium if the names or the number of its sections suggest one (see
+//     sides), with the rows facing a pitch in the middle. Otherwise it is drawn as a hall with the stage at the top. A
+//     missing number within a row leaves a gap.
 //   - Sections without coordinates, in a chart where others have them, are drawn as a hall below the rest of their floor. A section in which only some seats have
 //     coordinates is not valid and stays as it is.
-//   - Areas without coordinates stand on the pitch, or below everything else on their floor.
-//   - In a hall each floor stands behind the one before it, as a balcony does, so that the distance from the stage still tells the better seat.
+//   - Areas without coordinates are placed on the pitch, or below everything else on their floor.
+//   - In a hall, each floor is placed behind the previous one, like a balcony, so that distance from the stage still
+//     ranks the seats.
 //   - A section's own x and y become the middle of its seats. A chart without a focal point gets one: the middle of the pitch, the stage, or, if the
 //     seats already had coordinates, the middle of everything.
 //
@@ -154,7 +156,7 @@ func coordinates(x, y float64) (*float64, *float64) {
 	return &x, &y
 }
 
-// box is the smallest upright rectangle around some points.
+// box is the axis-aligned bounding box of some points.
 type box struct{ left, top, right, bottom float64 }
 
 func emptyBox() box {

@@ -17,7 +17,8 @@ type block struct {
 	front    float64 // distance from the stadium's front line to the block's first row
 }
 
-// A line is one row. slots has the place of each seat, counted from 0 at the first seat. depth is counted in rows from the front of the block.
+// A line is one row. slots has the position of each seat, counted from 0 at the first seat. depth is counted in rows
+// from the front of the block.
 type line struct {
 	row    *Row
 	slots  []int
@@ -80,9 +81,9 @@ func (b *block) byNumber(first int) {
 	b.depth = last + 1
 }
 
-// slots returns the place of each seat in its row, counted from 0. If the numbers rise or fall throughout, missing numbers leave empty places. A
-// common step counts as one place, such as odd numbers on the left and even ones on the right. With any other numbers, or with more gaps than seats,
-// the seats stand without gaps.
+// slots returns the position of each seat in its row, counted from 0. If the numbers rise or fall throughout, missing
+// numbers leave gaps. A common step, as with odd numbers on the left and even ones on the right, counts as one
+// position. With any other numbering, or with more gaps than seats, the seats are placed without gaps.
 func slots(seats []Seat) []int {
 	numbers := make([]int, len(seats))
 	dense := make([]int, len(seats))

@@ -1,6 +1,6 @@
 package chart
 
-// A plan is an unfinished drawing: seats with their positions. writePositions writes the positions to the chart.
+// A plan is a layout in progress: seats with their positions. writePositions writes the positions to the chart.
 type plan struct {
 	seats []*Seat
 	at    []Point

@@ -117,7 +117,8 @@ func (h *neighbourhood) across(i, j, k int) bool {
 // touch reports whether two seats sit beside each other.
 func (h *neighbourhood) touch(i, j int) bool { return h.isPair[[2]int{min(i, j), max(i, j)}] }
 
-// straight reports whether the path leads from its first point to its last and no step turns aside by more than 45°. Such a path counts as the shortest.
+// straight reports whether the path leads from its first point to its last and no step deviates by more than 45°. Such
+// a path counts as the shortest.
 func straight(way []Point) bool {
 	ahead := way[0].to(way[len(way)-1])
 	for i := 1; i < len(way); i++ {
@@ -129,7 +130,8 @@ func straight(way []Point) bool {
 	return true
 }
 
-// Arithmetic on points gives the same results on every machine: the conversion to float64 rounds each product, so that no processor fuses it with the addition.
+// Arithmetic on points gives the same results on every machine: the conversion to float64 rounds each product, so that
+// no CPU fuses it with the addition.
 
 func (p Point) to(q Point) Point         { return Point{q.X - p.X, q.Y - p.Y} }
 func (p Point) dot(q Point) float64      { return float64(p.X*q.X) + float64(p.Y*q.Y) }

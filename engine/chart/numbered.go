@@ -2,18 +2,18 @@ package chart
 
 import "slices"
 
-// numbering is the part of an Index whose seats are not numbered by their places.
+// numbering is the part of an Index that is needed when seats are not numbered by position.
 type numbering struct {
 	shown      *Index
-	places     []uint32 // the place of each number; NoSeat: the seat was taken out
-	areaPlaces []uint32 // likewise of areas
-	numbers    []uint32 // the number of each place
+	places     []uint32 // the position of each number; NoSeat if the seat was removed
+	areaPlaces []uint32 // how many area numbers have been assigned
+	numbers    []uint32 // the number at each position
 	gone       []goneSeat
 }
 
-// Index returns an index of the chart by number. It has the seats and areas that were taken out too, but does not find them
-// by their ids. Areas, and the Categories and Sections of Chart, are in the order of their numbers; these sections have no
-// rows. Shown returns the chart as people see it.
+// Index returns an index of the chart by stable number. It includes removed seats and areas, but does not find them by
+// id. Areas, and the Categories and Sections of Chart, are ordered by number; these sections have no rows. Use Shown
+// for the chart as displayed.
 func (g *Grown) Index() *Index {
 	c := g.shown.chart
 	x := &Index{
@@ -59,8 +59,8 @@ func noSeats(n uint32) []uint32 {
 	return all
 }
 
-// Shown returns the index of the chart as people see it: its seats and areas are numbered by their places. It is x itself,
-// unless x is from Grown.Index.
+// Shown returns the index of the chart as displayed, in which seats and areas are numbered by position. It is x itself
+// unless x came from Grown.Index.
 func (x *Index) Shown() *Index {
 	if x.numbered == nil {
 		return x
@@ -68,7 +68,7 @@ func (x *Index) Shown() *Index {
 	return x.numbered.shown
 }
 
-// Place returns the place in Shown of the seat with this number; NoSeat: it was taken out.
+// Place returns the position in Shown of the seat with this number, or NoSeat if the seat was removed.
 func (x *Index) Place(number uint32) uint32 {
 	if x.numbered == nil {
 		return number
@@ -76,7 +76,7 @@ func (x *Index) Place(number uint32) uint32 {
 	return x.numbered.places[number]
 }
 
-// Number returns the number of the seat with this place in Shown.
+// Number returns the number of the seat at this position in Shown.
 func (x *Index) Number(place uint32) uint32 {
 	if x.numbered == nil {
 		return place
@@ -84,8 +84,8 @@ func (x *Index) Number(place uint32) uint32 {
 	return x.numbered.numbers[place]
 }
 
-// Places returns the places in Shown of seats with these numbers, in the same order, without those that were taken out.
-// Callers must not change it: it may be the given slice.
+// Places returns the positions in Shown of the seats with these numbers, in the same order, omitting removed seats. The
+// caller must not modify the result, which may be the given slice.
 func (x *Index) Places(numbers []uint32) []uint32 {
 	if x.numbered == nil {
 		return numbers
@@ -118,7 +118,7 @@ func (m *numbering) names(i uint32) (section, row string) {
 	return m.gone[at].Section, m.gone[at].Row
 }
 
-// goneSeat returns what is kept of a seat that is taken out.
+// goneSeat returns the data to keep about a removed seat.
 func (x *Index) goneSeat(i uint32) goneSeat {
 	s := x.seats[i]
 	return goneSeat{Number: i, SeatID: s.SeatID, Label: s.Number, Category: s.Category, Section: x.Section(i), Row: x.Row(i)}

@@ -5,7 +5,8 @@ import (
 	"strconv"
 )
 
-// Problem is one mistake in a chart and its place in the document that was read, such as "sections[3].rows[0].seats[7].category" or "line 17".
+// Problem is one error in a chart, with its location in the source document, such as
+// "sections[3].rows[0].seats[7].category" or "line 17".
 type Problem struct {
 	Where   string `json:"where"`
 	Problem string `json:"problem"`
@@ -13,7 +14,8 @@ type Problem struct {
 
 func (p Problem) String() string { return p.Where + ": " + p.Problem }
 
-// BadChart is the error for a chart that cannot be used. It lists at least one problem. Mistakes of form come before those that Validate finds.
+// BadChart is the error for an invalid chart. It lists at least one problem. Structural errors come before those that
+// Validate finds.
 type BadChart struct {
 	Problems []Problem
 }
@@ -51,14 +53,16 @@ const (
 	AFocalPoint             // I
 )
 
-// Place points at a part of a chart by its indexes I, J and K, counted from 0. Field is the name of a field in usher's JSON form, or empty if the whole part is meant.
+// Place points at a part of a chart by its indexes I, J and K, counted from 0. Field is the name of a field in Usher's
+// JSON format, or empty for the whole part.
 type Place struct {
 	Kind    Kind
 	I, J, K int
 	Field   string
 }
 
-// String returns the path of the place in usher's JSON form, e.g. "sections[3].rows[0].seats[7].category", or "chart" for the chart itself.
+// String returns the path of the place in Usher's JSON format, e.g. "sections[3].rows[0].seats[7].category", or "chart"
+// for the chart itself.
 func (p Place) String() string {
 	path := p.part()
 	switch {

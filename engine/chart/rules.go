@@ -37,7 +37,7 @@ func isColor(s string) bool {
 	return err == nil && s[1] != '+' && s[1] != '-'
 }
 
-// textFlaw returns what makes s unsuitable as a name on pages, in logs and on tickets, or "" if nothing does.
+// textFlaw returns why s is unsuitable as a name on pages, in logs and on tickets, or "" if it is fine.
 func textFlaw(s string) string {
 	if !utf8.ValidString(s) {
 		return "is not valid UTF-8"
@@ -67,7 +67,7 @@ func (s *Section) hasPositions() bool {
 	return false
 }
 
-// quoteShort quotes text from outside, cut to a length that suits a problem.
+// quoteShort quotes untrusted text, truncated to fit in a problem message.
 func quoteShort(s string) string {
 	if len(s) > MaxID+16 {
 		return fmt.Sprintf("%+q…", s[:MaxID])

@@ -5,24 +5,24 @@ import (
 	"math/bits"
 )
 
-// seatTable finds a seat's number by its id. It is an open-addressed hash table with linear probing. A crowd asks for
-// seats all over the chart, so what a look-up costs is how often it misses the CPU's cache. That is once here: a slot
-// has the id itself, or the end of a longer one. A Go map needs several accesses, the last one to the chart.
+// seatTable finds a seat's number by its id. It is an open-addressed hash table with linear probing. Under load,
+// requests are spread over the whole chart, so cache misses dominate the cost of a lookup. This table takes one miss,
+// because a slot holds the id itself, or the suffix of a longer one. A Go map takes several, the last one in the chart.
 type seatTable struct {
 	seed  maphash.Seed
 	seats []*Seat
 	slots []seatSlot
 }
 
-// seatSlot has 16 bytes, so that none is in two cache lines.
+// seatSlot is 16 bytes, so that no slot spans two cache lines.
 type seatSlot struct {
 	number uint32
 	length uint8    // of the id; 0: the slot is free
 	end    [11]byte // the last bytes of the id
 }
 
-// newSeatTable returns a table of seats with valid ids, which are numbered by their place in the slice. Of several
-// seats with one id it has the first. It leaves out those that are nil. At most three quarters of the slots are used.
+// newSeatTable returns a table of seats with valid ids, numbered by their index in the slice. If ids repeat, the first
+// seat wins. Nil entries are skipped. The load factor is at most three quarters.
 func newSeatTable(seats []*Seat) *seatTable {
 	t := &seatTable{seed: maphash.MakeSeed(), seats: seats, slots: make([]seatSlot, 1<<bits.Len(uint(len(seats)+len(seats)/3)))}
 	for i, s := range seats {
@@ -45,7 +45,7 @@ func (t *seatTable) find(id string) (uint32, bool) {
 
 const (
 	findAtOnce = 32 // how many seats findMany looks up together
-	fewToFind  = 4  // so many are not worth its stack frame
+	fewToFind  = 4  // this few are not worth its stack frame
 )
 
 // findAll writes the numbers of seats with these ids, see Index.FindAll.
@@ -63,7 +63,7 @@ func (t *seatTable) findAll(ids []string, numbers []uint32) {
 	}
 }
 
-// findMany is findAll in loops whose accesses to memory do not depend on each other.
+// findMany is findAll, split into loops whose memory accesses are independent.
 func (t *seatTable) findMany(ids []string, numbers []uint32) {
 	var at [findAtOnce]uint64
 	var slots [findAtOnce]seatSlot

@@ -9,17 +9,20 @@ import (
 	"github.com/usherhq/usher/engine/chart/jsonread"
 )
 
-// Validate checks what the JSON form alone cannot ensure: ids and names are well formed and unique, every category exists, sizes are within the
-// limits, a seat has both coordinates or none, floors are named everywhere or nowhere, and views are addresses.
+// Validate checks what parsing alone cannot ensure: ids and names are well formed and unique, every category exists,
+// sizes are within the limits, a seat has both coordinates or none, floors are named everywhere or nowhere, and views
+// are URLs.
 //
-// The error is a *BadChart with one problem for each wrong seat or field, in chart order. It lists the first 100,000 and counts the rest. Places
-// are paths in usher's JSON form.
+// The error is a *BadChart with one problem for each invalid seat or field, in chart order. It lists the first 100,000
+// and counts the rest. Locations are paths in Usher's JSON format.
 func (c *Chart) Validate() error { return bad(c.check(Place.String, true)) }
 
-// ValidateNaming is Validate for a chart read from another format. name returns the place in that document from which a part of the chart came.
+// ValidateNaming is Validate for a chart read from another format. name returns the location in that document from
+// which a part of the chart came.
 func (c *Chart) ValidateNaming(name func(Place) string) error { return bad(c.check(name, true)) }
 
-// check returns the problems. known is false if the categories could not be read; then it does not check the categories of seats and areas.
+// check returns the problems. known is false if the categories could not be read; the categories of seats and areas are
+// then not checked.
 func (c *Chart) check(name func(Place) string, known bool) []Problem {
 	v := &checker{
 		name:             name,
@@ -52,7 +55,7 @@ func (c *Chart) check(name func(Place) string, known bool) []Problem {
 	return v.problems
 }
 
-// A checker collects problems and remembers the first place of each id and name.
+// A checker collects problems and remembers the first location of each id and name.
 type checker struct {
 	name                      func(Place) string
 	problems                  []Problem
@@ -110,7 +113,8 @@ func (v *checker) row(p Place, r *Row, rows map[string]Place) {
 	rows[r.Name] = p
 }
 
-// seat checks a seat. drawn is true if its section has coordinates. Then all its seats need them, because invented ones would lie among the given ones.
+// seat checks a seat. drawn is true if its section has coordinates. Then all its seats need them, because generated
+// positions could collide with the given ones.
 func (v *checker) seat(p Place, s *Seat, drawn bool) {
 	v.id(p.of("seat_id"), s.SeatID)
 	v.text(p.of("number"), s.Number)

@@ -9,22 +9,22 @@ import (
 	"unicode/utf8"
 )
 
-// MaxView is the largest number of bytes in the address of a view.
+// MaxView is the maximum length of a view's URL, in bytes.
 const MaxView = 512
 
-// A View is a picture of what people see from a section, a row or a seat: 1 is the first address in the chart's Views, and 0 is no picture. A
-// seat's own view counts before its row's, and that before its section's.
+// A View identifies an image of the view from a section, a row or a seat: 1 is the first URL in the chart's Views, and
+// 0 means none. A seat's view overrides its row's, which overrides its section's.
 //
 // It is a number because that fits into the padding of Seat and Row, so a chart without views needs no memory for them.
 type View uint32
 
-// AddView adds the address of a picture to c.Views, and returns its number. Any number of sections, rows and seats can share it.
+// AddView adds an image URL to c.Views and returns its number. Any number of sections, rows and seats can share it.
 func (c *Chart) AddView(address string) View {
 	c.Views = append(c.Views, address)
 	return View(len(c.Views))
 }
 
-// Address returns the address of a view, or "" if the chart has no such view.
+// Address returns the URL of a view, or "" if the chart has no such view.
 func (c *Chart) Address(v View) string {
 	if v == 0 || int(v) > len(c.Views) {
 		return ""
@@ -32,13 +32,13 @@ func (c *Chart) Address(v View) string {
 	return c.Views[v-1]
 }
 
-// CheckView returns an error that says why a text cannot be the address of a view, or nil. An address begins with https:// or http://, or is a path on
-// the origin of the page that shows the chart. Only browsers fetch it.
+// CheckView returns an error if a string is not a valid view URL. A valid URL begins with https:// or http://, or is a
+// path on the origin of the page that shows the chart. Only browsers fetch it.
 func CheckView(address string) error {
 	if len(address) > MaxView {
 		return fmt.Errorf("has %d bytes; at most %d are allowed", len(address), MaxView)
 	}
-	// Browsers read a backslash as a slash and skip tabs, so "/\host" would be no path for them.
+	// Browsers read a backslash as a slash and skip tabs, so they would not treat "/\host" as a path.
 	plain := utf8.ValidString(address) && !strings.ContainsFunc(address, func(r rune) bool { return r == '\\' || unicode.IsControl(r) })
 	if u, err := url.Parse(address); plain && err == nil {
 		switch {

@@ -6,8 +6,8 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// A guarded provider has all optional interfaces of payment.Provider. Where the given provider lacks one, the
-// guarded one accepts every price, has no limits and knows of no failed refund.
+// A guarded provider implements all optional interfaces of payment.Provider. For those that the wrapped provider lacks,
+// it accepts every price, has no limits and reports no failed refunds.
 var (
 	_ payment.PriceChecker  = (*provider)(nil)
 	_ payment.Limited       = (*provider)(nil)

@@ -7,21 +7,21 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 )
 
-// Clock is the machine's time. Its methods may be called from any goroutine and at the same time.
+// Clock provides the machine's time. Its methods must be safe for concurrent use.
 //
 // A virtual machine that was paused and resumed may have clocks that did not count the pause, or a boot clock
 // that was set back. Even then nothing is sold twice and no acknowledged write is lost, because both depend on
 // a majority and not on clocks. Two things do depend on the machine's clocks:
 //
-//   - How long the machine answers from memory as if it still led its groups (refused claims, linearizable
-//     reads, Fence). If none of the three clocks counted the pause, these answers may be as old as the pause,
-//     until the machine hears from another node.
-//   - When holds end, if the machine is the only node. They never end early, but late by what Monotonic did
-//     not count.
+//   - How long the machine keeps serving from memory as if it still led its groups (rejected claims, linearizable
+//     reads, Fence). If none of the three clocks counted the pause, these results may be stale by the length of the
+//     pause, until the machine hears from another node.
+//   - When holds expire, if the machine is the only node. They never expire early, but are late by the time that
+//     Monotonic missed.
 type Clock interface {
 	// Wall returns the time of day. It may jump.
 	Wall() time.Time
-	// Monotonic returns the time since some moment of this process. It never goes back.
+	// Monotonic returns the time since an arbitrary moment in this process. It never decreases.
 	Monotonic() time.Duration
 	// Boot returns an id of this boot of the machine and the time since it, sleep included. An empty id means
 	// that it is unknown.

@@ -1,11 +1,11 @@
-// Package guard runs the code that an embedder passes to Usher: payment providers, a logger, a clock and so
-// on. Such code may panic. On one of Usher's goroutines a panic would end the process, and then each node that
-// takes over its work. This package turns the panic into an error, or into the result that the wrapper documents.
+// Package guard isolates panics in the code that an embedder passes to Usher, such as payment providers, a logger or a
+// clock. On one of Usher's goroutines, a panic would crash the process, and then each node that takes over its work.
+// This package turns the panic into an error, or into the result that the wrapper documents.
 //
 // Some faults cannot be caught and still end the process: os.Exit, a panic on a goroutine that the embedder's
 // code started, and fatal errors of the runtime, such as two goroutines that write to one map.
 //
-// Usher's own code does not run through this package, because its faults should be noticed.
+// Usher's own code does not run through this package, because its bugs should not be hidden.
 package guard
 
 import (
@@ -17,11 +17,11 @@ import (
 	"time"
 )
 
-// logEvery is how often, at most, a panic in the same code is logged, with its stack.
+// logEvery is the minimum interval between logging panics, with their stack, from the same code.
 const logEvery = time.Minute
 
-// Panic is the error that a panic is turned into. It does not wrap the panic's value, which must not pass for
-// an error that the code returned.
+// Panic is the error that a panic is turned into. It does not wrap the panic's value, which must not be mistaken for an
+// error that the code returned.
 type Panic struct {
 	In    string // the method that panicked, e.g. Config.Clock.Wall
 	Value any    // of the panic
@@ -30,7 +30,7 @@ type Panic struct {
 
 func (p *Panic) Error() string { return fmt.Sprintf("usher: %s panicked: %v", p.In, p.Value) }
 
-// Guard runs the code of one embedder. Its methods may be called from any goroutine.
+// Guard runs the code of one embedder. Its methods are safe for concurrent use.
 type Guard struct {
 	log   *slog.Logger
 	alarm func()
@@ -44,8 +44,8 @@ func New(log *slog.Logger, alarm func()) *Guard {
 	return &Guard{log: log, alarm: alarm, logged: make(map[string]time.Time)}
 }
 
-// Run calls f. In the log, f is called of.method, such as Config.Clock.Wall. If f panics, the error is a
-// *Panic. This is also so if f returns an error whose methods panic, such as a nil pointer in an error.
+// Run calls f. The log identifies f as of.method, such as Config.Clock.Wall. If f panics, the error is a *Panic. The
+// same applies if f returns an error whose methods panic, such as a nil pointer in an error.
 func (g *Guard) Run(of, method string, f func() error) error {
 	crash, err := catch(of, method, f)
 	if crash == nil {
@@ -67,7 +67,7 @@ func catch(of, method string, f func() error) (crash *Panic, err error) {
 	return nil, err
 }
 
-// callMethods calls the methods of an error that others call later, where nothing would catch a panic.
+// callMethods calls the methods of an error now, because a panic in a later call would not be caught.
 func callMethods(err error) {
 	var p *Panic
 	_, _ = errors.As(err, &p), err.Error()

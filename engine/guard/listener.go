@@ -7,9 +7,8 @@ import (
 	"time"
 )
 
-// Listener guards a listener and the connections that it accepts. name stands for it in errors and in the log.
-// TCP and Unix listeners, and TCP, Unix and TLS connections, are returned as they are, because servers check
-// for their types.
+// Listener guards a listener and the connections that it accepts. name identifies it in errors and in the log. TCP and
+// Unix listeners, and TCP, Unix and TLS connections, are returned as they are, because servers check for their types.
 func (g *Guard) Listener(name string, l net.Listener) net.Listener {
 	switch l.(type) {
 	case *net.TCPListener, *net.UnixListener:
@@ -77,8 +76,8 @@ func (c *conn) Close() error         { return c.run("Close", c.given.Close) }
 func (c *conn) LocalAddr() net.Addr  { return c.guard.addr(c.name, c.given.LocalAddr) }
 func (c *conn) RemoteAddr() net.Addr { return c.guard.addr(c.name, c.given.RemoteAddr) }
 
-// CloseWrite closes the sending side. net/http looks for this method, so that a client can read the answer
-// before the connection is reset.
+// CloseWrite closes the sending side. net/http looks for this method, so that a client can read the response before the
+// connection is reset.
 func (c *conn) CloseWrite() error {
 	half, ok := c.given.(interface{ CloseWrite() error })
 	if !ok {

@@ -8,8 +8,8 @@ import (
 	"sync"
 )
 
-// Logger guards a logger. If the logger panics over a line, the line is written to standard error. Before
-// the first such line, the panic is written there with its stack.
+// Logger guards a logger. If the logger panics on a line, that line goes to standard error instead. The first time, the
+// panic and its stack are written there too.
 func Logger(l *slog.Logger) *slog.Logger {
 	if l.Handler() == slog.DiscardHandler {
 		return l

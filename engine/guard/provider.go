@@ -10,8 +10,8 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// Provider guards a payment provider. Checkout treats a *Panic like a broken connection: the outcome is not
-// known, and the provider is asked again later. The result is a payment.Notifier or a payment.Believer if p is one.
+// Provider guards a payment provider. Checkout treats a *Panic like a broken connection: the outcome is unknown, and
+// the provider is queried again later. The result implements payment.Notifier or payment.Believer if p does.
 func (g *Guard) Provider(method string, p payment.Provider) payment.Provider {
 	guarded := provider{g, fmt.Sprintf("Config.Payments[%q]", method), p}
 	_, believes := p.(payment.Believer)
@@ -33,7 +33,8 @@ type provider struct {
 	given payment.Provider
 }
 
-// notifier is a separate type, because callers check for payment.Notifier to find out whether a provider sends notices.
+// notifier is a separate type, because callers check for payment.Notifier to find out whether a provider sends
+// webhooks.
 type notifier struct {
 	provider
 	given payment.Notifier

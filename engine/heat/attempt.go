@@ -1,10 +1,9 @@
 package heat
 
-// Attempt counts a claim. If the claim won, seats are those it won. If it lost, they are
-// those in its way or, if these are unknown, all that it asked for. Without seats it counts
-// only as a claim. Attempt waits for no tick, report or viewer, and allocates only when it
-// is the first in a page for a long time. At a high rate only a sample of claims is
-// counted, each for several.
+// Attempt counts a claim. For a successful claim, seats are those it won. For a failed one, they are the conflicting
+// seats or, if these are unknown, all requested seats. Without seats, only the claim is counted. Attempt never waits
+// for a tick, report or viewer, and allocates only for the first attempt in an idle page. At high rates, claims are
+// sampled and weighted.
 func (m *Map) Attempt(seats []uint32, won bool) { m.attempt(seats, won) }
 
 // attempt is Attempt. It returns how many claims were not counted at all of their seats,

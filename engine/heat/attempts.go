@@ -22,7 +22,7 @@ func (m *Map) attempts(claims int, seats []uint32, won bool) {
 		var pages [countTogether]*page
 		for i, s := range seats[:n] {
 			if pages[i] = m.page(s); pages[i] != nil {
-				pages[i].window[s%pageSeats].lost.Load() // so that the processor fetches the memory of all at once
+				pages[i].window[s%pageSeats].lost.Load() // so that the CPU overlaps the cache misses
 			}
 		}
 		for i, s := range seats[:n] {

@@ -3,7 +3,7 @@ package heat
 // PriorStrength is the weight, in attempts, of the prior of a success chance.
 const PriorStrength = 8
 
-// shrunk returns the share of attempts that won, pulled towards prior while there are few.
+// shrunk returns the share of attempts that won, shrunk towards prior when there are few.
 func shrunk(s sum, prior float64) float64 {
 	return (s.won + PriorStrength*prior) / (s.attempts() + PriorStrength)
 }

@@ -1,21 +1,18 @@
-// Package heat measures contention: where in an event buyers try to get seats, win, lose
-// and look. Its figures are approximate, cover only this node and are kept only in memory.
-// A claim never waits for them: its goroutine reports the outcome after the answer, by
-// atomic additions. The figures serve only as advice, for what a page shows and which
-// pattern the router prefers. An event without figures counts as quiet.
+// Package heat measures contention: where in an event buyers try to get seats, win, lose and look. The metrics are
+// approximate, local to this node and kept only in memory. A claim never waits for them: its goroutine records the
+// outcome with atomic additions after the response is ready. The metrics are only advisory, and affect what a page
+// shows and which pattern the router prefers. An event without data counts as quiet.
 //
 // # What is counted
 //
-// [Heat.Attempt] takes a claim's seats and whether it won. A claim that won counts as won
-// on each of its seats. A claim that lost counts as lost on the seats that were in its way,
-// if these are known, because the buyer did not lose the seats that were free. For an
-// optimistic claim, the seats in its way are those that changed after it read them. The
-// figures of seats, of sections (the sum of their seats) and the totals of a report (the
-// sum of the sections) therefore count seats. Only [Pulse], which the router reads, counts claims.
+// [Heat.Attempt] takes a claim's seats and whether it won. A successful claim counts as a win on each of its seats. A
+// failed claim counts as a loss on the conflicting seats, if these are known, because the buyer did not lose the seats
+// that were free. For an optimistic claim, the conflicting seats are those that changed after it read them. The counts
+// for seats, for sections (the sum of their seats) and for a whole report (the sum of the sections) are therefore in
+// seats. Only [Pulse], which the router reads, counts claims.
 //
-// Viewers are people who report what they look at: some seats, or a section. A viewer
-// counts once in the event, once in each section, and once on each seat named. A person
-// with two tabs is two viewers.
+// Viewers are people who report what they are viewing: some seats, or a section. A viewer counts once in the event,
+// once in each section, and once on each seat named. A person with two tabs is two viewers.
 //
 // # Decay
 //
@@ -26,24 +23,22 @@
 //
 //	count ← count · f + window · √f      f = 2^(−elapsed/half-life)
 //
-// Rates are the decayed claims divided by equally decayed seconds, so they are right from
-// an event's first seconds on. A seat whose decayed attempts fall below 1/64 is forgotten;
-// for a single attempt this takes six half-lives, 3 min. Viewers do not decay; they leave.
+// Rates are the decayed claims divided by equally decayed seconds, so they are accurate from an event's first seconds
+// on. A seat whose decayed attempts fall below 1/64 is forgotten; for a single attempt this takes six half-lives, 3
+// min. Viewers do not decay; they leave.
 //
 // # Crowds
 //
-// If an event has more than 4,096 claims a second, only a random sample of them is counted:
-// one claim in 2, in 4 or, from 16,384 on, in 8. Each counts for that many. The reason is
-// that cores that add to the same counters wait for each other, and this costs most when
-// precision matters least. Sums and shares are right on average. The figures of a seat with
-// n attempts are right to about √(8/n).
+// Above 4,096 claims a second in an event, claims are sampled at random: one in 2, one in 4 or, from 16,384 on, one in
+// 8, weighted accordingly. Cores contend when they add to the same counters, and that costs most when precision matters
+// least. Sums and shares are unbiased. For a seat with n attempts, the relative error is about √(8/n).
 //
 // # Score and class
 //
 //	score = won + lost + viewers     a viewer weighs as much as a new attempt
 //
-// [Map.Hottest] ranks by score; of equal seats the one with the lower number comes first.
-// Drawings use eight classes on a logarithmic scale of base 4:
+// [Map.Hottest] ranks by score; ties go to the lower seat number. Maps use eight classes on a logarithmic scale of base
+// 4:
 //
 //	class   0    1      2       3        4         5          6           7
 //	score   <1   1…<4   4…<16   16…<64   64…<256   256…<1024  1024…<4096  4096 and up
@@ -65,19 +60,17 @@
 //	chance in a section   = min(p_section, a_section/max(1, v_section))
 //	chance in the event   = min(p_event, a/max(1, v))
 //
-// Reasons: The plain estimate is the share of attempts that won, but a seat often has few
-// attempts or none. So its section, and for the section the event, serve as a Beta prior
-// worth k attempts. An event without attempts has refused nobody, hence the 1. Viewers
-// limit the chance, whatever the past says: of v people who look at one seat at most one
-// gets it, and none of them is known to be quicker, so nobody's chance is above 1/v. If
-// 1,842 people look at a seat, the chance is at most 1/1842 = 0.054 %.
+// Rationale: The plain estimate is the share of attempts that won, but a seat often has few attempts or none. So its
+// section, and for the section the event, serve as a Beta prior worth k attempts. An event without attempts has
+// rejected nobody, hence the 1. Viewers limit the chance, regardless of history: of v people who look at one seat at
+// most one gets it, and none of them is known to be quicker, so nobody's chance is above 1/v. If 1,842 people look at a
+// seat, the chance is at most 1/1842 = 0.054 %.
 //
-// Limits: An attempt from an old map on a seat that was sold long ago counts as lost, just
-// like an attempt that came a millisecond too late. So after a rush the estimate is too low
-// until the counts have decayed. A viewer may not want to buy, and a buyer may not report
-// where they look. Attempts and viewers of other nodes are not counted. A party of four
-// needs four seats, whose chances are neither independent nor equal; the formula is for one
-// seat. Use the figure to warn buyers, not to promise anything.
+// Limits: An attempt from a stale map on a seat that was sold long ago counts as lost, just like an attempt that came a
+// millisecond too late. So after a rush the estimate is too low until the counts have decayed. A viewer may not want to
+// buy, and a buyer may not report where they look. Attempts and viewers of other nodes are not counted. A party of four
+// needs four seats, whose chances are neither independent nor equal; the formula is for one seat. Use the estimate to
+// warn buyers, not to promise anything.
 //
 // # Memory
 //

@@ -5,14 +5,14 @@ import (
 	"slices"
 )
 
-// MaxFocus is the largest number of seats that one viewer may look at.
+// MaxFocus is the maximum number of seats in one viewer's focus.
 const MaxFocus = 64
 
-// Focus is what a viewer looks at: some seats, or a section. The zero Focus is nothing.
+// Focus is what a viewer is viewing: some seats, or a section. The zero Focus is empty.
 type Focus struct {
 	seats   []uint32 // ascending, each once
 	section int      // counted from 1; 0 for none
-	shape   *Shape   // that seats and section are of
+	shape   *Shape   // the shape that seats and section refer to
 }
 
 // OnSeats returns the focus on 1…MaxFocus seats.

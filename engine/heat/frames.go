@@ -8,10 +8,9 @@ import (
 // FrameSeats is the recommended limit of seats in a live frame.
 const FrameSeats = 512
 
-// Frames computes, frame by frame, which classes have changed, for the followers of an
-// event. It remembers what it has sent, one byte a seat, so each group of followers (a hub)
-// has its own Frames. Invariant: a follower who got a Snapshot and every Change after it
-// knows exactly sent and sections.
+// Frames computes, frame by frame, which classes have changed, for an event's subscribers. It remembers what it has
+// sent, one byte a seat, so each group of subscribers (a hub) has its own Frames. Invariant: a subscriber that received
+// a Snapshot and every Change after it knows exactly sent and sections.
 type Frames struct {
 	shape    *Shape
 	sent     []uint8 // the class last sent, by seat
@@ -47,7 +46,7 @@ func NewFrames(shape *Shape) *Frames {
 	}
 }
 
-// Snapshot returns the current state for a new follower.
+// Snapshot returns the current state for a new subscriber.
 func (f *Frames) Snapshot() Snapshot { return Snapshot{nibbles(f.sections), nibbles(f.sent)} }
 
 func nibbles(classes []uint8) []byte {

@@ -8,15 +8,14 @@ import (
 	"time"
 )
 
-// Key identifies an event with the shape that it has: if that changes, counting starts anew.
+// Key identifies an event and its current shape. If the shape changes, counting restarts.
 type Key struct {
 	Group int    // 1…64
-	Event uint32 // as the log numbers the group's events
-	Shape uint32 // tells the event's shapes apart; 0: the first one
+	Event uint32 // the event's number in its group's log
+	Shape uint32 // distinguishes the event's shapes; 0 is the first
 }
 
-// Heat has the maps of all events that are not quiet. Its methods may be called from any
-// goroutine.
+// Heat has the maps of all events that are not quiet. Its methods are safe for concurrent use.
 type Heat struct {
 	cfg    Config
 	budget *budget
@@ -107,14 +106,14 @@ func (h *Heat) Next(event Key, f *Frames, limit int) Change {
 	return f.next(h.find(event), max(limit, 1))
 }
 
-// Stats has figures for metrics.
+// Stats has the values for metrics.
 type Stats struct {
 	Events int    // events that are not quiet
 	Bytes  int64  // of pages
-	Missed uint64 // attempts and looks that were not fully counted because too many events or pages were in use
+	Missed uint64 // attempts and views that were not fully counted because too many events or pages were in use
 }
 
-// Stats returns the current figures.
+// Stats returns the current values.
 func (h *Heat) Stats() Stats {
 	return Stats{len(*h.maps.Load()), h.budget.used() * pageBytes, h.missed.Load()}
 }

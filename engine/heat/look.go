@@ -2,8 +2,8 @@ package heat
 
 import "slices"
 
-// Look is what a viewer may want to know about their focus. For several seats it describes
-// the most contested one, because a buyer who wants all of them is only as sure as of that one.
+// Look is the heat of a viewer's focus. For several seats it describes the most contested one, because that seat limits
+// the chance of getting them all.
 type Look struct {
 	Viewers int     `json:"viewers"` // of the seat with the most viewers, or of the section
 	Chance  float64 `json:"chance"`  // of the seat with the lowest chance, or of the section; 0…1, six decimals
@@ -26,8 +26,8 @@ func (m *Map) Looks(foci []Focus, available func(seat uint32) bool) (looks []Loo
 	return looks, r.viewers
 }
 
-// Looks returns a Look for each focus on one event, see [Map.Looks]. A focus on seats of another shape, which the event had
-// before, counts as the zero Focus.
+// Looks returns a Look for each focus on one event, see [Map.Looks]. A focus on seats of one of the event's earlier
+// shapes counts as the zero Focus.
 func (h *Heat) Looks(event Key, shape *Shape, foci []Focus, available func(seat uint32) bool) ([]Look, int) {
 	if slices.ContainsFunc(foci, func(f Focus) bool { return f.isOfOther(shape) }) {
 		foci = slices.Clone(foci)

@@ -23,8 +23,7 @@ func (h *Heat) makeRoom() {
 	h.maps.Store(&all)
 }
 
-// coldest orders events by claims and viewers, those with the fewest first. Of equal events
-// the newest comes first.
+// coldest orders events by claims and viewers, those with the fewest first. Ties go to the newest event.
 func coldest(all map[Key]*Map) []Key {
 	score := make(map[Key]float64, len(all))
 	for k, m := range all {

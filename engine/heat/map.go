@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// Map is the heat of one event. It starts without pages and allocates one where the first
-// attempt or viewer is. Its methods may be called from any goroutine.
+// Map is the heat of one event. It starts without pages and allocates one where the first attempt or viewer is. Its
+// methods are safe for concurrent use.
 type Map struct {
 	// A cache line that every attempt reads and only ticks write to.
 	shape    *Shape
@@ -39,8 +39,8 @@ type sum struct{ won, lost float64 }
 
 func (s sum) attempts() float64 { return s.won + s.lost }
 
-// stripes separates the counters of claims whose first seats are in different pages,
-// because two cores that add to one cache line wait for each other.
+// stripes separates the counters of claims whose first seats are in different pages, because two cores that add to one
+// cache line contend for it.
 const stripes = 8
 
 type stripe struct {

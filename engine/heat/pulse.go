@@ -1,11 +1,11 @@
 package heat
 
-// Pulse sums up an event's contention for the router. It counts claims, not seats.
+// Pulse summarizes an event's contention for the router. It counts claims, not seats.
 type Pulse struct {
 	Attempts float64 // decayed: won and lost
 	Lost     float64
-	// Contention is the share of attempts that lost, 0…1, pulled towards 0 while there are
-	// few of them: lost / (attempts + PriorStrength).
+	// Contention is the share of attempts that lost, 0…1, shrunk towards 0 when there are few: lost / (attempts +
+	// PriorStrength).
 	Contention float64
 	Rate       float64 // attempts a second
 	Viewers    int

@@ -6,12 +6,12 @@ import "math"
 // are decayed and rounded to two decimals. Chances are 0…1, rounded to six decimals.
 type Report struct {
 	EventID         string          `json:"event_id"`          // filled in by the caller
-	HalfLifeSeconds float64         `json:"half_life_seconds"` // after which an attempt counts half
+	HalfLifeSeconds float64         `json:"half_life_seconds"` // the time after which an attempt's weight halves
 	Attempts        float64         `json:"attempts"`          // on seats, won and lost
 	Won             float64         `json:"won"`
 	Lost            float64         `json:"lost"`
-	Viewers         int             `json:"viewers"`  // people who report what they look at
-	Chance          float64         `json:"chance"`   // that one more buyer gets a seat of the event: 0…1
+	Viewers         int             `json:"viewers"`  // people who have reported a focus
+	Chance          float64         `json:"chance"`   // the probability that one more buyer gets a seat: 0…1
 	Sections        []SectionReport `json:"sections"` // all, in chart order
 	Seats           []SeatReport    `json:"seats"`    // the hottest first
 }
@@ -33,7 +33,7 @@ type SeatReport struct {
 	SeatID   string  `json:"seat_id"` // filled in by the caller
 	Viewers  int     `json:"viewers"`
 	Attempts float64 `json:"attempts"` // won and lost
-	Chance   float64 `json:"chance"`   // that one more buyer gets the seat: 0…1
+	Chance   float64 `json:"chance"`   // the probability that one more buyer gets this seat: 0…1
 }
 
 // reading is a copy of the counts that a report needs, all as of one moment.

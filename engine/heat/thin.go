@@ -13,10 +13,9 @@ const (
 	maxThin = 3
 )
 
-// weight returns how much the present claim counts for. This is 1 while an event has few
-// claims. Otherwise most claims count for 0 and the others for all, so that sums stay right
-// on average. In a crowd, cores wait for each other at the same counters, and a sample is
-// precise enough.
+// weight returns the sampling weight of the current claim. It is 1 while an event has few claims. Otherwise most claims
+// get 0 and the sampled ones make up for them, so that sums stay unbiased. Under load, cores contend for the same
+// counters, and a sample is precise enough.
 func (m *Map) weight() uint32 {
 	thin := m.thin.Load()
 	if thin == 0 {

@@ -11,7 +11,7 @@ type Ranked struct {
 	Score float32 // see the package comment
 }
 
-// byScore orders the hottest seats first, and of equal ones the lower number.
+// byScore orders the hottest seats first, breaking ties by the lower number.
 func byScore(a, b Ranked) int {
 	return cmp.Or(cmp.Compare(b.Score, a.Score), cmp.Compare(a.Seat, b.Seat))
 }

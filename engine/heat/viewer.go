@@ -1,8 +1,7 @@
 package heat
 
-// Viewer is a person who looks at an event, for example through a websocket subscription.
-// It counts for one focus at a time, and for none after Close. Its methods may be called
-// repeatedly, but only by one goroutine at a time.
+// Viewer is a person who is viewing an event, for example through a websocket subscription. It counts for one focus at
+// a time, and for none after Close. Its methods may be called repeatedly, but only by one goroutine at a time.
 type Viewer struct {
 	heat      *Heat
 	event     Key
@@ -11,15 +10,14 @@ type Viewer struct {
 	focus     Focus
 }
 
-// Viewer returns a viewer of an event who does not look at anything yet.
+// Viewer returns a new viewer of an event, with no focus.
 func (h *Heat) Viewer(event Key, shape *Shape) *Viewer {
 	return &Viewer{heat: h, event: event, shape: shape}
 }
 
-// Look moves the viewer to a focus, which must have the viewer's shape. The zero Focus
-// means looking away. Look reports whether the focus is counted, which is not the case
-// while too many events or pages are in use. If the event was dropped as the coldest, the
-// viewer counts again from its next Look.
+// Look moves the viewer to a focus, which must have the viewer's shape. The zero Focus clears it. Look reports whether
+// the focus is counted, which is not the case while too many events or pages are in use. If the event was dropped as
+// the coldest, the viewer counts again from its next Look.
 func (v *Viewer) Look(f Focus) bool {
 	if v.countedIn != nil {
 		v.countedIn.removeViewer(v.focus)
@@ -41,7 +39,7 @@ func (v *Viewer) Look(f Focus) bool {
 	return false
 }
 
-// Focus returns what the viewer looks at.
+// Focus returns the viewer's current focus.
 func (v *Viewer) Focus() Focus { return v.focus }
 
 // Close stops counting the viewer.

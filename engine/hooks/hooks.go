@@ -1,4 +1,4 @@
-// Package hooks was how Usher sends webhooks. It is kept for programs that import it.
+// Package hooks is the former webhook API. It is kept for applications that import it.
 //
 // Deprecated: use [engine.Hook].
 package hooks
@@ -33,7 +33,7 @@ var (
 	ErrGone             = webhooks.ErrGone
 )
 
-// NewGate returns the gate of a receiver. pause has the pauses between tries while the receiver is down.
+// NewGate returns the gate of a receiver. pause is the backoff while the receiver is down.
 func NewGate(pause Backoff) *Gate { return webhooks.NewGate(pause, jobs.New(nil)) }
 
 // NewSender returns a sender for a hook that has passed Check. Each call of Send may take up to timeout.

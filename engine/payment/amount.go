@@ -6,9 +6,8 @@ import "fmt"
 // *AmountError holds both amounts.
 var ErrWrongAmount error = rejection("payment: the amount paid is not the amount due")
 
-// AmountError (a kind of ErrRejected) refuses a payment whose amount differs from the charge's. A
-// provider that returns it keeps none of the money. The buyer is told both amounts, and the hold
-// stays held.
+// AmountError (a kind of ErrRejected) rejects a payment whose amount differs from the charge's. A provider that returns
+// it must not keep any of the money. The buyer is told both amounts, and the seats stay held.
 type AmountError struct {
 	Paid Money
 	Due  Money // of the charge

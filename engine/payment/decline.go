@@ -1,10 +1,10 @@
 package payment
 
-// The reasons of a decline that a buyer can do something about. If a provider gives one as Payment.Reason, the API adds its
-// DeclineCode, and pages say it in the buyer's language. A lost or stolen card and suspected fraud have none, so that a thief
-// learns nothing.
+// Decline reasons that a buyer can act on. If a provider returns one as Payment.Reason, the API adds its DeclineCode,
+// and pages show it in the buyer's language. There is no reason for a lost or stolen card or suspected fraud, so that a
+// thief learns nothing.
 //
-// The log stores only these words, so they must never change.
+// The log stores these strings, so they must never change.
 const (
 	ReasonInsufficientFunds    = "the card has insufficient funds"
 	ReasonExpiredCard          = "the card has expired"

@@ -8,13 +8,12 @@ import (
 
 // Errors that providers return. After any other error the outcome of the call is unknown.
 var (
-	// ErrRejected: the provider refuses the call and would refuse it again. The call reserved, took
-	// and refunded nothing.
+	// ErrRejected: the provider rejected the call, and a retry would fail too. Nothing was authorized, captured or
+	// refunded.
 	ErrRejected = errors.New("payment: rejected by the provider")
 	// ErrUnknownPayment: the provider has no such payment.
 	ErrUnknownPayment = errors.New("payment: no such payment")
-	// ErrBadNotice: a notice was refused. The error that wraps it says why: signature, age or
-	// format.
+	// ErrBadNotice: a provider webhook was rejected. The wrapping error says why: signature, timestamp or format.
 	ErrBadNotice = errors.New("payment: invalid provider webhook")
 
 	// ErrBadOptions (a kind of ErrRejected): Charge.Options are invalid, see OptionError. Nothing
@@ -23,15 +22,14 @@ var (
 	// ErrWrongState (a kind of ErrRejected): the payment's state does not allow the call, e.g. the
 	// capture of a voided payment. Nothing changed.
 	ErrWrongState error = rejection("payment: the state of the payment does not allow this")
-	// ErrKeyReused (a kind of ErrRejected): the key was used before, for another amount. This call
-	// did nothing.
+	// ErrKeyReused (a kind of ErrRejected): the key was used before with a different amount. This call did nothing.
 	ErrKeyReused error = rejection("payment: the key was used for a different amount")
 )
 
-// NotDoneError says that a call had no effect: it was never sent, or the provider did not start on
-// it, e.g. because of a rate limit. The caller can repeat it unchanged, without a Lookup first.
+// NotDoneError reports that a call had no effect: it was never sent, or the provider did not process it, e.g. because
+// of a rate limit. The caller can retry it unchanged, without a Lookup first.
 type NotDoneError struct {
-	After time.Duration // how long the provider wants no further call; 0: it does not say
+	After time.Duration // how long the provider asks callers to back off; 0 if unspecified
 	Err   error         // why the call had no effect
 }
 
@@ -43,10 +41,9 @@ func (e *NotDoneError) Error() string {
 // Unwrap returns Err.
 func (e *NotDoneError) Unwrap() error { return e.Err }
 
-// BusyError says that the outcome of a call is unknown, and that the provider wants no further call
-// for a while.
+// BusyError reports that the outcome of a call is unknown, and that the provider asks callers to back off.
 type BusyError struct {
-	After time.Duration // how long the provider wants no further call
+	After time.Duration // how long to back off
 	Err   error
 }
 
@@ -58,13 +55,13 @@ func (e *BusyError) Error() string {
 // Unwrap returns Err.
 func (e *BusyError) Unwrap() error { return e.Err }
 
-// RefundFailedError (a kind of ErrRejected) says that a refund was made and then failed: the
-// buyer's bank returned the money, or the provider could not send it. The shop has the money, and
-// its staff must return it in another way: checkout does not repeat the refund.
+// RefundFailedError (a kind of ErrRejected) reports that a refund was issued and then failed, because the buyer's bank
+// bounced it or the provider could not send it. The shop still has the money, and its staff must refund the buyer some
+// other way. Checkout does not retry the refund.
 type RefundFailedError struct {
 	Refund string // the provider's id of the refund
 	Amount Money
-	Reason string // in the provider's words, for operators
+	Reason string // the provider's explanation, for operators
 }
 
 // Error names the refund, its amount and the reason.
@@ -75,10 +72,10 @@ func (e *RefundFailedError) Error() string {
 // Unwrap returns ErrRejected.
 func (e *RefundFailedError) Unwrap() error { return ErrRejected }
 
-// OptionError says what is wrong with a payment object. It wraps ErrBadOptions.
+// OptionError describes an invalid payment object. It wraps ErrBadOptions.
 type OptionError struct {
 	Field   string // of the object, e.g. "delay_ms"; "": the whole object
-	Problem string // e.g. "must be a whole number"
+	Problem string // e.g. "must be an integer"
 }
 
 // Error names the field and the problem.

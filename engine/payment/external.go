@@ -11,19 +11,17 @@ import (
 	"github.com/usherhq/usher/engine/payment/signed"
 )
 
-// External is the provider for shops that take the money themselves and confirm each payment with a
-// reference of their own. It stores nothing and calls no service, so it answers the same on every
-// node and after every restart:
+// External is the provider for shops that collect payments themselves and confirm each one with their own reference. It
+// stores nothing and calls no service, so it returns the same results on every node and after every restart:
 //
 //	Authorize  captured; the payment's id is the reference
 //	Capture    captured
-//	Void       ErrWrongState, as the money is taken; without an id voided, as nobody has confirmed a payment
-//	Refund     refunded: the shop returns the money, and learns from the change feed that it must
+//	Void       ErrWrongState, as the payment is captured; voided if there is no id, as none was confirmed
+//	Refund     refunded: the shop makes the refund, which it learns of from the change feed
 //	Lookup     captured, if PaymentID or Options has a valid reference; else ErrUnknownPayment
 //
-// External does not verify references, so only callers who are trusted to sell may use it. It
-// treats two charges with the same reference as two payments; the shop must know whether that is
-// right.
+// External does not verify references, so only callers who are trusted to sell may use it. It treats two charges with
+// the same reference as two payments; avoiding duplicates is up to the shop.
 type External struct{ notices noticeSecrets }
 
 var (
@@ -34,8 +32,8 @@ var (
 // BelievesCaller implements Believer.
 func (x *External) BelievesCaller() {}
 
-// NewExternal returns a provider that accepts notices signed with one of secrets (at most two).
-// Without secrets it refuses all notices.
+// NewExternal returns a provider that accepts webhooks signed with one of secrets (at most two). Without secrets, it
+// rejects all webhooks.
 func NewExternal(secrets ...signed.Secret) (*External, error) {
 	x := &External{}
 	if err := x.TakeNotices(secrets...); err != nil {
@@ -44,15 +42,15 @@ func NewExternal(secrets ...signed.Secret) (*External, error) {
 	return x, nil
 }
 
-// TakeNotices makes the provider accept notices signed with one of secrets (at most two), instead of those
-// that it accepted before. It may be called while the provider is in use, so that a secret can be replaced.
+// TakeNotices sets the secrets (at most two) that webhooks must be signed with, replacing the previous ones. It may be
+// called while the provider is in use, to rotate a secret.
 func (x *External) TakeNotices(secrets ...signed.Secret) error { return x.notices.replace(secrets) }
 
 // confirmation is External's payment object:
 // {"method":"external","reference":"1–64 printable ASCII characters","amount"?:{"amount":4500,"currency":"GBP"}}.
 type confirmation struct {
 	reference string
-	amount    *Money // what the shop took; nil: not given
+	amount    *Money // the amount that the shop collected; nil if not given
 }
 
 func parseConfirmation(raw json.RawMessage) (c confirmation, err error) {
@@ -93,15 +91,14 @@ func parseReference(value json.RawMessage) (string, error) {
 	return text, nil
 }
 
-// Check refuses options that External does not know. The error wraps ErrBadOptions and names the
-// field.
+// Check rejects unknown options. The error wraps ErrBadOptions and names the field.
 func (x *External) Check(options json.RawMessage) error {
 	_, err := parseConfirmation(options)
 	return err
 }
 
-// Authorize reports the payment as captured, as the shop confirms it. It returns an *AmountError if
-// the shop took another amount than is due.
+// Authorize reports the payment as captured, as the shop confirms it. It returns an *AmountError if the amount
+// collected differs from the amount due.
 func (x *External) Authorize(ctx context.Context, c Charge) (Payment, error) {
 	if err := ctx.Err(); err != nil {
 		return Payment{}, err
@@ -121,8 +118,8 @@ func (x *External) Capture(ctx context.Context, c Call) (Payment, error) {
 	return x.answer(ctx, c.PaymentID, Payment{ID: c.PaymentID, Status: Captured, Amount: c.Amount})
 }
 
-// Void returns ErrWrongState for a payment with an id: the shop has taken the money. Without an id
-// it reports a voided payment, but the shop can still confirm one later.
+// Void returns ErrWrongState for a payment with an id: the shop has already collected it. Without an id it reports a
+// voided payment, but the shop can still confirm one later.
 func (x *External) Void(ctx context.Context, c Call) (Payment, error) {
 	if err := ctx.Err(); err != nil {
 		return Payment{}, err
@@ -133,8 +130,8 @@ func (x *External) Void(ctx context.Context, c Call) (Payment, error) {
 	return Payment{Status: Voided, Amount: c.Amount}, nil
 }
 
-// Refund reports the money as refunded: the shop returns it. The Payment covers only the amount of
-// this call, because External does not know about others.
+// Refund reports the amount as refunded; the shop makes the actual refund. The Payment covers only this call's amount,
+// because External does not track earlier ones.
 func (x *External) Refund(ctx context.Context, c Call) (Payment, error) {
 	if c.Amount.Amount < 0 {
 		return Payment{}, fmt.Errorf("%w: a refund cannot be negative: %v", ErrRejected, c.Amount)
@@ -142,12 +139,12 @@ func (x *External) Refund(ctx context.Context, c Call) (Payment, error) {
 	return x.answer(ctx, c.PaymentID, Payment{ID: c.PaymentID, Status: Refunded, Amount: c.Amount, Refunded: c.Amount.Amount})
 }
 
-// Lookup answers as Authorize does. If only the id is given, Amount is the charge's, because
-// External stores none. Lookup never reports refunds.
+// Lookup returns the same as Authorize. If only the id is given, Amount is the charge's, because External stores none.
+// Lookup never reports refunds.
 func (x *External) Lookup(ctx context.Context, c Charge) (Payment, error) {
 	if c.PaymentID == "" && len(c.Options) > 0 {
 		p, err := x.Authorize(ctx, c)
-		if err != nil && ctx.Err() == nil { // Authorize refused these options too, so there is no payment
+		if err != nil && ctx.Err() == nil { // Authorize rejected these options too, so there is no payment
 			err = fmt.Errorf("%w: %w", ErrUnknownPayment, err)
 		}
 		return p, err

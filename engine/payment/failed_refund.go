@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// FailedRefund is a refund that the provider made and that failed later, perhaps long after it had
-// succeeded.
+// FailedRefund is a refund that the provider issued and that failed later, possibly long after it was reported as
+// successful.
 type FailedRefund struct {
 	RefundFailedError
 	PaymentID string
@@ -18,11 +18,9 @@ type FailedRefund struct {
 // RefundWatcher is a Provider that can list failed refunds.
 type RefundWatcher interface {
 	Provider
-	// FailedRefunds returns the failed refunds of the last weeks that staff still have to deal with,
-	// as far as the provider knows, oldest first.
+	// FailedRefunds returns the unresolved failed refunds of recent weeks that the provider knows of, oldest first.
 	FailedRefunds(ctx context.Context) ([]FailedRefund, error)
-	// SeeTo marks a failed refund as dealt with: staff returned the money without the provider, or
-	// decided not to. FailedRefunds then omits it. how is a note for people. Repeating the call is
-	// no error.
+	// SeeTo marks a failed refund as resolved: staff refunded the buyer without the provider, or decided not to.
+	// FailedRefunds then omits it. how is a human-readable note. The call is idempotent.
 	SeeTo(ctx context.Context, refund, how string) error
 }

@@ -14,13 +14,13 @@ import (
 )
 
 const (
-	maxSecrets   = 2    // so that a secret can be replaced without a gap
+	maxSecrets   = 2    // allows rotating a secret without downtime
 	maxReference = 64   // characters of a payment's reference or id
 	maxCharge    = 128  // characters of a charge's key
-	maxNotice    = 4096 // bytes of a notice's body
+	maxNotice    = 4096 // bytes of a webhook's body
 )
 
-// noticeSecrets are the secrets of a provider's notices. They can be replaced at any time.
+// noticeSecrets are a provider's webhook secrets. They can be replaced at any time.
 type noticeSecrets struct {
 	now atomic.Pointer[[]signed.Secret]
 }
@@ -41,7 +41,7 @@ func (s *noticeSecrets) present() []signed.Secret {
 	return nil
 }
 
-// checkSecrets refuses empty secrets, and more than maxSecrets.
+// checkSecrets rejects empty secrets, and more than maxSecrets.
 func checkSecrets(secrets []signed.Secret) error {
 	if len(secrets) > maxSecrets {
 		return fmt.Errorf("payment: there are %d webhook secrets; at most %d are allowed, the old one and the new one", len(secrets), maxSecrets)
@@ -54,8 +54,8 @@ func checkSecrets(secrets []signed.Secret) error {
 	return nil
 }
 
-// verifyNotice verifies a signed notice. It returns the message's id and the members of the body. The
-// error wraps ErrBadNotice.
+// verifyNotice verifies a signed webhook. It returns the message's id and the fields of the body. The error wraps
+// ErrBadNotice.
 func verifyNotice(secrets []signed.Secret, h http.Header, body []byte, now time.Time) (id string, members map[string]json.RawMessage, err error) {
 	if len(body) > maxNotice {
 		return "", nil, fmt.Errorf("%w: the body has %d bytes; at most %d are allowed", ErrBadNotice, len(body), maxNotice)
@@ -69,7 +69,7 @@ func verifyNotice(secrets []signed.Secret, h http.Header, body []byte, now time.
 	return id, members, nil
 }
 
-// noticeText reads a string field of a notice: 1 to max printable ASCII characters.
+// noticeText reads a string field of a webhook: 1 to max printable ASCII characters.
 func noticeText(name string, value json.RawMessage, max int) (string, error) {
 	text, ok := fields.Text(value)
 	if !ok || !fields.Printable(text, max) {

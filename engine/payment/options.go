@@ -14,19 +14,19 @@ type Outcome string
 // The outcomes of a sandbox payment.
 const (
 	OutcomeSuccess     Outcome = ""             // authorized after the delay
-	OutcomeDecline     Outcome = "decline"      // refused after the delay
-	OutcomeTimeout     Outcome = "timeout"      // no answer, and no payment is made
-	OutcomeLate        Outcome = "late"         // authorized at once, answered after the delay
+	OutcomeDecline     Outcome = "decline"      // declined after the delay
+	OutcomeTimeout     Outcome = "timeout"      // never responds, and makes no payment
+	OutcomeLate        Outcome = "late"         // authorized immediately, but responds after the delay
 	OutcomeTwice       Outcome = "twice"        // processed twice under one key; the result is still one payment
-	OutcomePending     Outcome = "pending"      // answered as pending at once, authorized after the delay
-	OutcomeCaptureFail Outcome = "capture_fail" // authorized after the delay; the capture is refused for good
+	OutcomePending     Outcome = "pending"      // pending at first, then authorized after the delay
+	OutcomeCaptureFail Outcome = "capture_fail" // authorized after the delay; the capture is permanently rejected
 )
 
 const (
 	maxDelay = 60 * time.Second
-	// defaultLate is longer than checkout waits for an answer (10 s).
+	// defaultLate is longer than checkout's timeout for a call (10 s).
 	defaultLate = 12 * time.Second
-	// defaultPending is long enough to see the page that waits.
+	// defaultPending is long enough to see the waiting page.
 	defaultPending = 3 * time.Second
 )
 
@@ -38,8 +38,8 @@ type Options struct {
 	Delay   time.Duration // see the Outcomes; at most 60 s
 }
 
-// ParseOptions reads a payment object and refuses unknown fields. Empty options mean success. The
-// error wraps ErrBadOptions and names the field.
+// ParseOptions reads a payment object and rejects unknown fields. Empty options mean success. The error wraps
+// ErrBadOptions and names the field.
 func ParseOptions(raw json.RawMessage) (Options, error) {
 	if len(raw) == 0 {
 		return Options{}, nil

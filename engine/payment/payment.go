@@ -15,11 +15,10 @@ type Money struct {
 
 // Charge is a request for money.
 type Charge struct {
-	// Key identifies the charge: the provider answers every call with the same key with the same
-	// payment. It is the hold's id, followed by ".1", ".2" … for the second, third … attempt to
-	// pay.
+	// Key is the charge's idempotency key: the provider returns the same payment for every call with the same key. It is
+	// the hold's id, followed by ".1", ".2" … for the second, third … payment attempt.
 	Key       string
-	Reference string          // the id of the hold that is paid
+	Reference string          // the id of the hold being paid for
 	Amount    Money           // zero when no seat has a price
 	Options   json.RawMessage // the provider's own fields; nil in a Lookup of a payment that was authorized long ago
 	PaymentID string          // for Lookup: the provider's id of the payment, if it is known
@@ -27,12 +26,11 @@ type Charge struct {
 
 // Call is a request to capture, void or refund a payment.
 type Call struct {
-	Key       string // identifies this step: a call with the same key is a repetition
+	Key       string // the idempotency key of this step: a call with the same key is a retry
 	Charge    string // the Key of the payment's Charge
 	PaymentID string // the provider's id; empty in a Void if it is unknown
-	// Amount is the part to refund in a Refund, and the charge's amount in a Capture or Void. A
-	// Void without PaymentID needs it, because a provider may have to repeat the charge to find the
-	// payment.
+	// Amount is the part to refund in a Refund, and the charge's amount in a Capture or Void. A Void without PaymentID
+	// needs it, because a provider may have to resend the charge to find the payment.
 	Amount Money
 }
 
@@ -42,10 +40,10 @@ type Status string
 // The states of a payment.
 const (
 	Pending    Status = "pending"    // the buyer or a bank must act first
-	Authorized Status = "authorized" // reserved, not yet taken
-	Captured   Status = "captured"   // taken; Refunded says what has gone back
-	Voided     Status = "voided"     // given up before the money was taken; final
-	Refunded   Status = "refunded"   // all of it went back
+	Authorized Status = "authorized" // authorized but not yet captured
+	Captured   Status = "captured"   // captured; Refunded is the amount refunded so far
+	Voided     Status = "voided"     // cancelled before capture; final
+	Refunded   Status = "refunded"   // fully refunded
 	Declined   Status = "declined"
 )
 
@@ -54,69 +52,67 @@ type Payment struct {
 	ID       string
 	Status   Status
 	Amount   Money
-	Refunded int64           // the part of Amount that has gone back
-	Reason   string          // why it was declined, or refused with ErrRejected, in words for buyers; may be empty. See DeclineCode
+	Refunded int64           // the part of Amount that has been refunded
+	Reason   string          // why it was declined, or rejected with ErrRejected, as shown to buyers; may be empty. See DeclineCode
 	Next     json.RawMessage // for Pending: a JSON object with what the buyer's page needs to continue
 	// Charge is the Key of the payment's Charge, if the provider knows it. With it, a Lookup by id
 	// alone finds the hold that was paid.
 	Charge string
-	// Returning is the part of Amount whose refund is under way and may still fail. Refunded does
-	// not include it.
+	// Returning is the part of Amount whose refund is in progress and may still fail. Refunded does not include it.
 	Returning int64
-	// Stuck says, for operators, why the money in Returning waits until they act, e.g. because the
-	// shop's balance is too low. Empty: nobody needs to act.
+	// Stuck tells operators why the refund in Returning needs their action, e.g. because the shop's balance is too low. It
+	// is empty if no action is needed.
 	Stuck string
 }
 
-// Provider is a payment provider. Its methods are called from many goroutines at once. They block
-// until the provider has answered, and return ctx's error if ctx ends first. After that error, and
-// after any error that does not wrap ErrRejected or ErrUnknownPayment, the outcome is unknown until
-// Lookup tells. (A NotDoneError had no effect.) A decline is a Payment with Status Declined, not an
-// error.
+// Provider is a payment provider. Its methods must be safe for concurrent use. They block until the provider responds,
+// and return ctx's error if ctx ends first. After that error, or any error that does not wrap ErrRejected or
+// ErrUnknownPayment, the outcome is unknown until a Lookup. (A NotDoneError means that the call had no effect.) A
+// decline is a Payment with Status Declined, not an error.
 type Provider interface {
-	// Check refuses malformed options before anything is charged. The error wraps ErrBadOptions.
+	// Check rejects malformed options before anything is charged. The error wraps ErrBadOptions.
 	Check(options json.RawMessage) error
-	// Authorize reserves the money. A provider that cannot reserve money takes it and returns
-	// Status Captured.
+	// Authorize reserves the funds. A provider without separate authorization charges immediately and returns Status
+	// Captured.
 	Authorize(ctx context.Context, c Charge) (Payment, error)
-	// Capture takes the authorized money. Repeating it is no error.
+	// Capture captures an authorized payment. It is idempotent.
 	Capture(ctx context.Context, c Call) (Payment, error)
-	// Void gives up an authorization and, where the provider can, prevents a later one under the
-	// same Charge. Repeating it is no error, nor is voiding a declined payment. ErrUnknownPayment:
-	// there is no payment, but one may still be made. ErrWrongState: the payment was captured.
+	// Void cancels an authorization and, if the provider supports it, prevents a later one for the same Charge. It is
+	// idempotent, and also succeeds for a declined payment. It returns ErrUnknownPayment if there is no payment but one
+	// may still be made, and ErrWrongState if the payment was captured.
 	Void(ctx context.Context, c Call) (Payment, error)
-	// Refund returns Call.Amount of captured money, once for each Call.Key. While the money is
-	// under way, Payment.Returning includes it; Lookup tells when it has arrived. ErrRejected: the
-	// amount is more than is left, or differs from the earlier one under the same Key.
-	// ErrWrongState: the payment was not captured. *RefundFailedError: the refund made under this
-	// Key has failed.
+	// Refund refunds Call.Amount of a captured payment, once per Call.Key. While the refund is in progress,
+	// Payment.Returning includes it; use Lookup to see when it completes. Refund returns ErrRejected if the amount exceeds
+	// what is left or differs from an earlier call with the same Key, ErrWrongState if the payment was not captured, and a
+	// *RefundFailedError if the refund with this Key has failed.
 	Refund(ctx context.Context, c Call) (Payment, error)
-	// Lookup finds a payment by its id or, without one, by the charge's key. ErrUnknownPayment:
-	// there is none.
+	// Lookup finds a payment by its id or, without one, by the charge's key. It returns ErrUnknownPayment if there is
+	// none.
 	Lookup(ctx context.Context, c Charge) (Payment, error)
 }
 
-// Notice is a message that a provider sends by itself: its webhook.
+// Notice is a provider webhook: a message that a provider sends on its own initiative.
 type Notice struct {
-	ID      string  // the same each time the notice is sent
+	ID      string  // the same for every delivery of the webhook
 	Charge  string  // the Key of the payment's Charge; empty: the payment is not Usher's
-	Payment Payment // the payment when the notice was made; it may have changed since
-	// RefundFailed says that a refund has failed, perhaps long after it had succeeded. nil: the
-	// notice is about something else. Charge may then be empty if Payment has the ID.
+	Payment Payment // the payment when the webhook was created; it may have changed since
+	// RefundFailed reports a failed refund, possibly long after it was reported as successful. It is nil for other
+	// webhooks. If it is set, Charge may be empty as long as Payment has the ID.
 	RefundFailed *RefundFailedError
 }
 
-// Believer is a Provider that does not verify that money was taken, but believes its caller. So buyers may not pay with it.
+// Believer is a Provider that trusts its caller instead of verifying that a payment was made. Buyers are therefore not
+// allowed to pay with it directly.
 type Believer interface {
 	Provider
-	// BelievesCaller only marks the provider, and does nothing.
+	// BelievesCaller is a marker method and does nothing.
 	BelievesCaller()
 }
 
-// Notifier is a Provider that sends notices.
+// Notifier is a Provider that sends webhooks.
 type Notifier interface {
 	Provider
-	// ReadNotice verifies and reads a notice. It compares the signature of the raw body in constant
-	// time, and accepts a timestamp at most five minutes from now. The error wraps ErrBadNotice.
+	// ReadNotice verifies and parses a webhook. It compares the signature of the raw body in constant time, and accepts a
+	// timestamp at most five minutes from now. The error wraps ErrBadNotice.
 	ReadNotice(h http.Header, body []byte, now time.Time) (Notice, error)
 }

@@ -2,8 +2,8 @@ package payment
 
 import "fmt"
 
-// PriceChecker is a Provider that cannot charge every amount. If no provider of an engine can
-// charge a price, the engine refuses it when the event is created, not when somebody wants to buy.
+// PriceChecker is a Provider that cannot charge every amount. If no provider of an engine can charge a price, the
+// engine rejects it when the event is created, not when somebody wants to buy.
 type PriceChecker interface {
 	Provider
 	// CheckPrice returns a *PriceError if price, which is more than 0, cannot be charged.

@@ -14,17 +14,16 @@ import (
 // MB, without refunds.
 const DefaultSandboxPayments = 1 << 17
 
-// ErrSandboxFull: the sandbox stores as many payments as it may, all of them open authorizations
-// less than an hour old. The call did nothing.
+// ErrSandboxFull: the sandbox is at capacity, and all its payments are open authorizations less than an hour old. The
+// call did nothing.
 var ErrSandboxFull = errors.New("payment: the sandbox is full of open authorizations")
 
 // Sandbox is a payment provider that moves no money and fails on request: see [Options]. It is safe
 // for use by many goroutines.
 //
-// A Sandbox keeps its payments in memory. A restart loses them, each node of a cluster has its own,
-// and a full sandbox drops those that were settled longest ago. Bookings outlive them. A payment's
-// id is derived from its charge's key, so a sandbox recognizes ids of the right form. It answers as
-// if such a payment had existed:
+// A Sandbox keeps its payments in memory. A restart loses them, each node of a cluster has its own, and a full sandbox
+// evicts those that were settled longest ago. Bookings outlive them. A payment's id is derived from its charge's key,
+// so a sandbox recognizes ids of the right form. It behaves as if such a payment had existed:
 //
 //	Authorize           authorized, as for any new key
 //	Capture, Void       captured; voided
@@ -57,16 +56,14 @@ func NewSandbox(max int) *Sandbox {
 	return &Sandbox{max: max, byID: map[string]*record{}, open: list.New(), settled: list.New(), begun: map[string]time.Time{}}
 }
 
-// Check refuses options that the sandbox does not know. The error wraps ErrBadOptions and names the
-// field.
+// Check rejects unknown options. The error wraps ErrBadOptions and names the field.
 func (s *Sandbox) Check(options json.RawMessage) error {
 	_, err := ParseOptions(options)
 	return err
 }
 
-// Authorize makes the payment in the way that the charge's options ask for. It returns
-// ErrBadOptions, ErrKeyReused, ErrSandboxFull, or ctx's error. After ctx's error, Lookup tells
-// whether a payment was made.
+// Authorize simulates the outcome that the charge's options select. It returns ErrBadOptions, ErrKeyReused,
+// ErrSandboxFull, or ctx's error. After ctx's error, Lookup tells whether a payment was made.
 func (s *Sandbox) Authorize(ctx context.Context, c Charge) (Payment, error) {
 	options, err := ParseOptions(c.Options)
 	if err != nil {
@@ -82,8 +79,8 @@ func (s *Sandbox) Authorize(ctx context.Context, c Charge) (Payment, error) {
 		return Payment{}, ctx.Err()
 	case OutcomeLate, OutcomePending:
 	default:
-		// The delay comes before the payment: a caller that gives up earlier has made none. With
-		// OutcomeLate the payment is made first, and only the answer is delayed.
+		// The delay comes before the payment: a caller that gives up earlier has made none. With OutcomeLate the payment is
+		// made first, and only the response is delayed.
 		if err := sleep(ctx, s.remainingDelay(id, options.Delay)); err != nil {
 			return Payment{}, err
 		}
@@ -98,8 +95,8 @@ func (s *Sandbox) Authorize(ctx context.Context, c Charge) (Payment, error) {
 	return p, sleep(ctx, time.Until(answerAt))
 }
 
-// process makes the payment of a charge, or finds the one made under the same key. It also returns
-// when Authorize may answer.
+// process makes the payment of a charge, or finds the one made under the same key. It also returns when Authorize may
+// return.
 func (s *Sandbox) process(id string, amount Money, options Options) (Payment, time.Time, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -129,8 +126,8 @@ func (s *Sandbox) process(id string, amount Money, options Options) (Payment, ti
 	return r.payment, r.answerAt, s.add(r)
 }
 
-// Lookup finds a payment by its id, or by its charge's key if there is no id. ErrUnknownPayment:
-// there is none.
+// Lookup finds a payment by its id, or by its charge's key if there is no id. It returns ErrUnknownPayment if there is
+// none.
 func (s *Sandbox) Lookup(ctx context.Context, c Charge) (Payment, error) {
 	if err := ctx.Err(); err != nil {
 		return Payment{}, err

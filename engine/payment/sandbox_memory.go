@@ -10,8 +10,8 @@ import (
 
 const (
 	sandboxPrefix = "sandbox_"
-	// openFor is the least time that an open authorization is kept. After it another node's sandbox
-	// may have captured the payment, so that it never gets settled here.
+	// openFor is the minimum time that an open authorization is kept. After it another node's sandbox may have captured
+	// the payment, so that it never gets settled here.
 	openFor = time.Hour
 	// maxRefunds bounds the refunds of one payment, because the sandbox stores the key of each.
 	maxRefunds = 1024
@@ -21,9 +21,9 @@ const (
 type record struct {
 	payment      Payment
 	made         time.Time
-	answerAt     time.Time        // Authorize answers no earlier than this
+	answerAt     time.Time        // Authorize returns no earlier than this
 	readyAt      time.Time        // when a pending payment becomes authorized
-	captureFails bool             // the capture is refused, and voids the payment
+	captureFails bool             // the capture is rejected, and voids the payment
 	voidedFirst  bool             // voided before it was authorized: its amount is unknown
 	refunds      map[string]int64 // refunded amounts by Call.Key
 	place        *list.Element    // in Sandbox.open or Sandbox.settled
@@ -40,8 +40,8 @@ func (s *Sandbox) find(id string, now time.Time) *record {
 	return r
 }
 
-// remainingDelay returns the rest of a charge's delay. The delay runs from the first request: checkout gives
-// up after 10 s and asks again, and would never see the end of a longer delay that started over.
+// remainingDelay returns the rest of a charge's delay. The delay runs from the first request: checkout times out after
+// 10 s and retries, and would never see the end of a longer delay that started over.
 func (s *Sandbox) remainingDelay(id string, delay time.Duration) time.Duration {
 	if delay <= 0 {
 		return 0
@@ -86,8 +86,8 @@ func (s *Sandbox) add(r *record) error {
 	return nil
 }
 
-// makeRoom drops the payment that was settled longest ago if the sandbox is full. If none is
-// settled it drops the oldest open one, but none younger than openFor.
+// makeRoom evicts the payment that was settled longest ago if the sandbox is full. If none is settled it evicts the
+// oldest open one, but none younger than openFor.
 func (s *Sandbox) makeRoom(now time.Time) error {
 	if len(s.byID) < s.max {
 		return nil

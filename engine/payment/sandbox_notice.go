@@ -13,12 +13,11 @@ import (
 
 const noticeType = "payment." // followed by a Status
 
-// TakeNotices makes the sandbox accept notices signed with one of secrets (at most two), instead of
-// those that it accepted before. Without this call it refuses all notices. It may be called while the
-// sandbox is in use, so that a secret can be replaced.
+// TakeNotices sets the secrets (at most two) that webhooks must be signed with, replacing the previous ones. Until it
+// is called, the sandbox rejects all webhooks. It may be called while the sandbox is in use, to rotate a secret.
 func (s *Sandbox) TakeNotices(secrets ...signed.Secret) error { return s.notices.replace(secrets) }
 
-// sandboxNotice is the body of a sandbox's notice.
+// sandboxNotice is the body of a sandbox webhook.
 type sandboxNotice struct {
 	Type      string `json:"type"`
 	Charge    string `json:"charge"`
@@ -28,8 +27,8 @@ type sandboxNotice struct {
 	Reason    string `json:"reason,omitempty"`
 }
 
-// SandboxNotice returns the body of a notice about a charge's payment, in the format that
-// ReadNotice reads. A Sandbox sends no notices: the caller signs and posts them.
+// SandboxNotice returns the body of a webhook about a charge's payment, in the format that ReadNotice reads. A Sandbox
+// sends no webhooks itself: the caller signs and posts them.
 //
 //	{"type":"payment.authorized","charge":"hold_…","payment_id":"sandbox_…","amount"?:{…},"refunded"?:0,"reason"?:""}
 func SandboxNotice(charge string, p Payment) []byte {
@@ -46,8 +45,7 @@ func SandboxNotice(charge string, p Payment) []byte {
 	return body
 }
 
-// ReadNotice verifies and reads a notice that is signed as package signed describes. The error
-// wraps ErrBadNotice.
+// ReadNotice verifies and parses a webhook that is signed as package signed describes. The error wraps ErrBadNotice.
 func (s *Sandbox) ReadNotice(h http.Header, body []byte, now time.Time) (Notice, error) {
 	id, members, err := verifyNotice(s.notices.present(), h, body, now)
 	if err != nil {

@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// Capture takes all of the authorized money. Repeating it returns the payment in its present state.
-// It returns ErrWrongState for a pending, declined or voided payment, and ErrRejected for another
-// amount. ErrRejected is also the answer for OutcomeCaptureFail, and the payment is then voided.
+// Capture captures the full authorized amount. A retry returns the payment in its current state. Capture returns
+// ErrWrongState for a pending, declined or voided payment, and ErrRejected for a different amount. With
+// OutcomeCaptureFail, it also returns ErrRejected and voids the payment.
 func (s *Sandbox) Capture(ctx context.Context, c Call) (Payment, error) {
 	return s.step(ctx, c, func(r *record, id string) (Payment, error) {
 		switch {
@@ -33,8 +33,8 @@ func (s *Sandbox) Capture(ctx context.Context, c Call) (Payment, error) {
 	})
 }
 
-// Void gives up an authorization. It returns ErrWrongState if the payment was captured. An unknown
-// charge is stored as voided, so that a later Authorize finds it voided.
+// Void cancels an authorization. It returns ErrWrongState if the payment was captured. An unknown charge is stored as
+// voided, so that a later Authorize finds it voided.
 func (s *Sandbox) Void(ctx context.Context, c Call) (Payment, error) {
 	return s.step(ctx, c, func(r *record, id string) (Payment, error) {
 		switch {
@@ -50,9 +50,9 @@ func (s *Sandbox) Void(ctx context.Context, c Call) (Payment, error) {
 	})
 }
 
-// Refund returns captured money, at most 1,024 times for one payment. It returns ErrWrongState if
-// the payment was not captured, ErrKeyReused, or ErrRejected for more than is left. A refund of 0
-// always succeeds for captured money.
+// Refund refunds a captured payment, at most 1,024 times per payment. It returns ErrWrongState if the payment was not
+// captured, ErrKeyReused, or ErrRejected if the amount exceeds what is left. A refund of 0 always succeeds for a
+// captured payment.
 func (s *Sandbox) Refund(ctx context.Context, c Call) (Payment, error) {
 	return s.step(ctx, c, func(r *record, id string) (Payment, error) {
 		if r == nil {
@@ -101,7 +101,7 @@ func (s *Sandbox) refund(r *record, c Call) {
 	}
 }
 
-// step calls do with the record that c is about, or with nil if there is none, while it holds mu.
+// step calls do, with mu held, on the record that c refers to, or on nil if there is none.
 func (s *Sandbox) step(ctx context.Context, c Call, do func(r *record, id string) (Payment, error)) (Payment, error) {
 	if err := ctx.Err(); err != nil {
 		return Payment{}, err

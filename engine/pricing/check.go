@@ -20,7 +20,7 @@ const (
 	maxFees   = 20
 )
 
-// Problem is what is wrong with a setting.
+// Problem describes an invalid setting.
 type Problem struct {
 	Field string // its path, such as ticket_types.child.stalls.amount
 	What  string
@@ -32,7 +32,7 @@ func bad(field, format string, args ...any) error {
 	return &Problem{field, fmt.Sprintf(format, args...)}
 }
 
-// Venue is what the settings must fit.
+// Venue is the chart data that the settings are validated against.
 type Venue struct {
 	Categories []string
 	HasSeat    func(id string) bool // whether the chart has a seat with this id
@@ -204,7 +204,7 @@ func (s *Settings) checkFees(*Venue) error {
 	return nil
 }
 
-// checkEither refuses a fee or voucher that does not have exactly one of the two.
+// checkEither rejects a fee or voucher unless it has exactly one of an amount and a percentage.
 func checkEither(field string, amount *Money, percent Percent) error {
 	switch {
 	case percent < 0 || percent > 100_00:
@@ -231,12 +231,12 @@ func (s *Settings) checkVouchers(*Venue) error {
 	return nil
 }
 
-// Code returns the form in which a voucher's code is stored, whatever way people type it.
+// Code normalizes a voucher code to its stored form.
 func Code(typed string) string { return strings.ToUpper(strings.TrimSpace(typed)) }
 
 func sorted[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
 
-// isName reports whether a name has no more bytes than that, nothing that cannot be seen, and something that can.
+// isName reports whether a name is within the byte limit, has no invisible characters, and is not blank.
 func isName(s string, most int) bool {
 	return s != "" && len(s) <= most && utf8.ValidString(s) && strings.TrimSpace(s) == s && !strings.ContainsFunc(s, unicode.IsControl)
 }

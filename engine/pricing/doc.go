@@ -1,9 +1,8 @@
-// Package pricing works out what places cost, from an event's settings. Package engine has aliases of its types. A program
-// needs it only to show a price before anything is held.
+// Package pricing computes prices from an event's settings. Package engine has aliases for its types. An application
+// needs this package only to show a price before anything is held.
 //
-// Everything is exact, in minor units (cents). What cannot be exact is rounded as follows: half a unit or more counts as a
-// whole one. A percentage of a place's price is rounded for each place; a voucher's percentage is rounded once, for all
-// places together.
+// Amounts are exact integers in minor units (cents), and percentages are rounded half up. A percentage of a place's
+// price is rounded per place; a voucher's percentage is rounded once, for all places together.
 //
 // Start reading at [Settings.Price].
 package pricing

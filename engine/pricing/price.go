@@ -9,11 +9,11 @@ type Place struct {
 	SeatID   string // empty: a place in an area
 	AreaID   string // empty: a seat
 	Category string
-	Channel  string // that the seat is kept for; empty: none
-	Type     string // of ticket; empty: none
+	Channel  string // the channel that the seat is allotted to, if any
+	Type     string // the ticket type, if any
 }
 
-// Price says what places cost together: the prices of all Places and the Fees, less the Discounts.
+// Price is the breakdown of a total: the prices of all Places and the Fees, minus the Discounts.
 type Price struct {
 	Places    []PlacePrice `json:"places"` // one for each: seats in the order of the chart, then places in areas
 	Fees      []FeePrice   `json:"fees,omitempty"`
@@ -29,14 +29,14 @@ type PlacePrice struct {
 	Price      Money  `json:"price"`
 }
 
-// FeePrice is what a fee comes to.
+// FeePrice is the amount charged for one fee.
 type FeePrice struct {
 	EventID string `json:"event_id,omitempty"` // as in PlacePrice
 	Name    string `json:"name"`
 	Amount  Money  `json:"amount"`
 }
 
-// Discount is what a voucher takes off.
+// Discount is the amount deducted by a voucher.
 type Discount struct {
 	EventID string `json:"event_id,omitempty"` // as in PlacePrice
 	Voucher string `json:"voucher"`
@@ -47,15 +47,15 @@ type Discount struct {
 type Bill struct {
 	Price
 	Amount Money   // of everything
-	Paid   []int64 // what each place costs with its fees, and less its share of the discount; fees per booking are not in it
+	Paid   []int64 // each place's price with its fees, minus its share of the discount; excludes per-booking fees
 }
 
-// Price works out what places cost that are bought together, with a voucher's code if it is not empty.
+// Price computes the price of places that are bought together, applying the voucher code if it is not empty.
 func (s *Settings) Price(places []Place, voucher string) *Bill {
 	return s.List().Price(places, voucher)
 }
 
-// List is Settings that are ready to price many claims. The Settings must not change while it is used.
+// List is Settings prepared for pricing many claims. The Settings must not change while it is in use.
 type List struct {
 	*Settings
 	currency string
@@ -94,7 +94,7 @@ func (s *List) Price(places []Place, voucher string) *Bill {
 		sum -= off
 	}
 	total := sum
-	prices := append(make([]int64, 0, 8), b.Paid...) // of which fees take their percentages
+	prices := append(make([]int64, 0, 8), b.Paid...) // the base for percentage fees
 	for _, fee := range s.fees {
 		charged := int64(0)
 		if fee.Per == PerBooking {
@@ -113,7 +113,8 @@ func (s *List) Price(places []Place, voucher string) *Bill {
 	return b
 }
 
-// newBill returns a bill for so many places, with room for the fees. The usual one, for a pair, takes one allocation.
+// newBill returns a bill for the given number of places, with room for the fees. The common case, a pair, takes one
+// allocation.
 func newBill(places, fees int) *Bill {
 	memory := new(struct {
 		Bill
@@ -129,8 +130,8 @@ func newBill(places, fees int) *Bill {
 	return b
 }
 
-// of returns the price of a place. A price for the seat itself comes first, then one for its ticket type, then one for its
-// category; of the last two, those of the seat's channel come before those for everybody.
+// of returns the price of a place. The seat's own price takes precedence, then its ticket type's, then its category's.
+// For the last two, the prices of the seat's channel take precedence over the general ones.
 func (s *Settings) of(p *Place) int64 {
 	if seat, ok := s.SeatPrices[p.SeatID]; ok && p.SeatID != "" {
 		if m, ok := seat.TicketTypes[p.Type]; ok {
@@ -147,7 +148,7 @@ func (s *Settings) of(p *Place) int64 {
 	return s.Prices[p.Category].Amount
 }
 
-// off returns what the voucher takes off a sum: never more than the sum.
+// off returns the voucher's discount on a sum, capped at the sum.
 func (v *Voucher) off(sum int64) int64 {
 	if v.Amount != nil {
 		return min(v.Amount.Amount, sum)
@@ -163,7 +164,7 @@ func (f *Fee) on(price int64) int64 {
 	return f.Percent.of(price)
 }
 
-// spread takes off from the amounts, whose sum is sum, in proportion. No amount becomes negative.
+// spread distributes the discount off proportionally over the amounts, which add up to sum. No amount becomes negative.
 func spread(amounts []int64, sum, off int64) {
 	if off == 0 {
 		return

@@ -27,7 +27,7 @@ func (s *Settings) checkRules(*Venue) error {
 	return nil
 }
 
-// Missing says which ticket type lacks company.
+// Missing identifies a ticket type whose required accompanying tickets are missing.
 type Missing struct {
 	Type string
 	Rule TicketRule
@@ -46,8 +46,8 @@ func (m *Missing) Error() string {
 	return text
 }
 
-// Company returns what one claim lacks by the event's rules, or nil. count has the number of tickets by type; the empty type
-// has those of none.
+// Company checks one claim against the event's ticket rules, and returns what is missing, or nil. count has the number
+// of tickets by type, with untyped tickets under the empty string.
 func (s *Settings) Company(count map[string]int) *Missing {
 	for _, name := range sorted(s.TicketRules) {
 		if count[name] == 0 {

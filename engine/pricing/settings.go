@@ -16,19 +16,19 @@ type Settings struct {
 	TicketRules   map[string]TicketRule       // by ticket type
 }
 
-// ChannelPrices are the prices of a channel's seats. What they leave open is as for all other seats.
+// ChannelPrices are the prices of a channel's seats. Anything they omit falls back to the general prices.
 type ChannelPrices struct {
 	Prices      map[string]Money            `json:"prices,omitempty"`       // by category
 	TicketTypes map[string]map[string]Money `json:"ticket_types,omitempty"` // by ticket type, then by category
 }
 
-// SeatPrice is the price of a single seat, in place of that of its category.
+// SeatPrice is the price of an individual seat, which overrides its category's.
 type SeatPrice struct {
 	Money
-	TicketTypes map[string]Money `json:"ticket_types,omitempty"` // for a type that costs something else here
+	TicketTypes map[string]Money `json:"ticket_types,omitempty"` // overrides for specific ticket types
 }
 
-// Fee is charged besides the prices: an Amount, or a Percent of what the places cost after the discount.
+// Fee is an additional charge: an Amount, or a Percent of the discounted price of the places.
 type Fee struct {
 	Per     Per     `json:"per"`
 	Amount  *Money  `json:"amount,omitempty"`
@@ -40,35 +40,35 @@ type Per string
 
 // The values of Per.
 const (
-	PerTicket  Per = "ticket"  // for each place; given back with it
-	PerBooking Per = "booking" // once; given back with the last place
+	PerTicket  Per = "ticket"  // per place; refunded with it
+	PerBooking Per = "booking" // once per booking; refunded with the last place
 )
 
-// Voucher makes the places of one hold cheaper, together by an Amount or by a Percent.
+// Voucher discounts the places of one hold by a total Amount or by a Percent.
 type Voucher struct {
 	Amount  *Money  `json:"amount,omitempty"`
 	Percent Percent `json:"percent,omitempty"`
-	// Uses is how many holds and bookings may use the voucher at a time; 0: any number.
+	// Uses is how many holds and bookings may use the voucher at once; 0 means unlimited.
 	Uses int `json:"uses,omitempty"`
 }
 
 // TicketRule says that tickets of one type are only sold together with others.
 type TicketRule struct {
-	// Needs has the ticket types of which one must be in the same claim for the same event. Empty: a ticket of no type, or
-	// of a type that has no rule.
+	// Needs lists ticket types, one of which must be in the same claim for the same event. If it is empty, any ticket with
+	// no type, or with a type that has no rule, qualifies.
 	Needs []string `json:"needs,omitempty"`
-	// PerNeeded is how many tickets of this type may come with each of those; 0: any number.
+	// PerNeeded is the maximum number of tickets of this type per required ticket; 0 means unlimited.
 	PerNeeded int `json:"per_needed,omitempty"`
 }
 
-// OnlyByPlace reports whether each place costs the same whatever else is in its hold, and whoever buys it.
+// OnlyByPlace reports whether each place's price is independent of the rest of its hold and of the buyer.
 func (s *Settings) OnlyByPlace() bool {
 	return len(s.Fees) == 0 && len(s.ChannelPrices) == 0 && len(s.TicketRules) == 0
 }
 
-// Currency returns the currency of the event's money; empty: nothing costs anything.
+// Currency returns the event's currency, or "" if nothing has a price.
 func (s *Settings) Currency() string {
-	for _, m := range s.Prices { // an event has one currency, so any price tells it, and nothing need be sorted
+	for _, m := range s.Prices { // an event has one currency, so any price will do and no sorting is needed
 		return m.Currency
 	}
 	for m := range s.money() {

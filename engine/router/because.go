@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// measure puts a signal's value, and a threshold for it, into words.
+// measure formats a signal's value and its threshold.
 type measure struct {
 	value func(x float64, in *Inputs) string
 	bound func(x float64) string

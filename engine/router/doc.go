@@ -17,15 +17,13 @@
 //     worthless, so all are claimed at once for a short time and then renewed. A series of
 //     shows (a residency) counts as contested early, and also when few seats are left. A
 //     stay (nights without a show time) counts as contested later.
-//  3. optimistic, for all other requests for several nights: the buyer reads seats with
-//     their versions, and a claim that finds other versions is refused with that reason.
-//     This is cheap while few claims are refused, and above all it is honest.
-//  4. skip_locked, for a request for one night that names its seats and accepts others, if
-//     the event is contested: seats that are gone are replaced in the same log entry. In a
-//     run (a series with many shows in the week around) an event counts as contested
-//     earlier, because a buyer without a seat may choose another evening instead. The
-//     party must be small enough to sit side by side elsewhere, and as many seats must be
-//     free.
+//  3. optimistic, for all other requests for several nights: the buyer reads seats with their versions, and a claim
+//     that finds other versions is rejected with a version conflict. This is cheap while conflicts are rare, and never
+//     gives the buyer anything other than what was shown.
+//  4. skip_locked, for a request for one night that names its seats and accepts others, if the event is contested:
+//     unavailable seats are replaced in the same log entry. In a run (a series with many shows in the week around) an
+//     event counts as contested earlier, because a buyer without a seat may choose another evening instead. The party
+//     must be small enough to sit side by side elsewhere, and as many seats must be free.
 //  5. direct: exactly the seats asked for, all or none.
 //
 // The router never changes the seats of a request that does not accept this. For a request
@@ -34,19 +32,17 @@
 //
 // # Thresholds of the default table
 //
-// A threshold has two values: a signal turns on at enter, and off only beyond leave. After
-// each turn it stays as it is for the dwell time. So a signal turns at most once per
-// dwell time, however much the measurement varies. [Table] explains each signal, and
-// [DefaultTable] has the values.
+// Thresholds have hysteresis: a signal turns on at enter, and off only beyond leave. After each change it keeps its
+// state for the dwell time. So a signal changes at most once per dwell time, however much the measurement varies.
+// [Table] explains each signal, and [DefaultTable] has the values.
 //
-// Reasons: A thousand attempts a second on one event is far below what the log can carry,
-// and far above what a page full of people causes by itself. It is the opening of a sale,
-// or a machine. When four of five attempts fail, waiting in line costs a buyer less than
-// trying again. Where a quarter of attempts is lost, a request for three equally contested
-// nights fails more often than not (0.75³ = 42 % succeed), and the nights of a residency
-// cannot be exchanged. A hotel has other rooms for the same nights, so a stay may be
-// optimistic for longer. Replacing seats costs nobody anything, so skip_locked begins
-// early. These values come from reasoning, not from measurements, and can be configured: see [Table].
+// Rationale: A thousand attempts a second on one event is far below what the log can carry, and far above what a page
+// full of people causes by itself. It is the opening of a sale, or a bot. When four of five attempts fail, waiting in
+// line costs a buyer less than trying again. Where a quarter of attempts is lost, a request for three equally contested
+// nights fails more often than not (0.75³ = 42 % succeed), and the nights of a residency cannot be exchanged. A hotel
+// has other rooms for the same nights, so a stay may be optimistic for longer. Replacing seats costs nobody anything,
+// so skip_locked begins early. These values come from reasoning, not from measurements, and can be configured: see
+// [Table].
 //
 // # State
 //

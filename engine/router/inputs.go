@@ -28,7 +28,7 @@ type Inputs struct {
 	Tier       string // of the holder; "" for none
 	Nights     int    // the number of events in the request
 	Party      int    // seats in each event
-	NamedSeats bool   // the request names its seats; otherwise the best available ones are searched
+	NamedSeats bool   // the request names its seats; otherwise it asks for the best available
 	Accept     string // Exact, Suggest or Substitute
 }
 

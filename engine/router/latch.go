@@ -27,7 +27,7 @@ func (b Band) left(x float64) bool {
 // Latch is the state of a signal, on or off, and since when.
 type Latch struct {
 	On    bool
-	Since int64 // unix milliseconds; 0 if the signal has never turned, so that it may turn at once
+	Since int64 // unix milliseconds; 0 if the signal has never changed, so it may change immediately
 }
 
 // next returns the latch after a measurement. If the clock has gone back, the dwell time starts again.

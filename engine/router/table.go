@@ -2,9 +2,9 @@ package router
 
 // Table has the thresholds. The package documentation explains how they are used.
 type Table struct {
-	// DwellSeconds is how long a signal stays as it is after it has turned; 0…3600.
+	// DwellSeconds is how long a signal keeps its state after a change; 0…3600.
 	DwellSeconds float64 `json:"dwell_seconds"`
-	// Nights is the number of events from which a request is one for several nights; at least 2.
+	// Nights is the minimum number of events that makes a request multi-night; at least 2.
 	Nights     int             `json:"nights"`
 	Queue      QueueTable      `json:"queue"`
 	Lease      LeaseTable      `json:"lease"`

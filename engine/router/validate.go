@@ -6,7 +6,7 @@ import (
 	"math"
 )
 
-// Validate returns everything that is wrong with the table. It names fields as JSON does.
+// Validate returns all errors in the table, using the JSON field names.
 func (t *Table) Validate() error {
 	share, most := 1.0, 1e9
 	return errors.Join(

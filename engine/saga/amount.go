@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// The log stores why a payment failed only as a text for people, which nodes of all versions can
-// show. WrongAmount therefore reads the amounts back from that text.
+// The log stores the reason for a failed payment only as human-readable text, which nodes of every version can show.
+// WrongAmount therefore parses the amounts out of that text, so its wording must not change.
 
 const overWords = "the payment is over "
 
@@ -54,7 +54,7 @@ func paidInMinorUnits(reason string, paid *payment.Money) bool {
 	return n == 4 && err == nil
 }
 
-// Reason returns why a checkout failed, in words for people.
+// Reason returns a human-readable reason why a checkout failed.
 func Reason(c *shard.CheckoutInfo) string {
 	if e := WrongAmount(c); e != nil {
 		return amountWords(c, e.Paid)

@@ -17,16 +17,16 @@ type Answer struct {
 	Err     error
 }
 
-// Verdict is what follows from an answer.
+// Verdict is the decision that follows from an Answer.
 type Verdict struct {
 	Settled bool         // Settle must be in the log before the next call
 	Settle  shard.Settle // without Key
-	Alarm   string       // if not empty, operators must look at this; the text is constant for each problem
-	Why     error        // for Alarm: what the provider said; nil: nothing
+	Alarm   string       // if not empty, operators must investigate; the text is constant for each problem
+	Why     error        // for Alarm: the provider's error, if any
 }
 
-// JudgeAnswer processes the answer to a step that Next returned. If there is nothing to settle, Next
-// tells how to go on, perhaps after a delay.
+// JudgeAnswer processes the result of a step that Next returned. If there is nothing to settle, Next says how to
+// continue, possibly after a delay.
 func JudgeAnswer(c *shard.CheckoutInfo, m *Memory, s Step, a Answer, now Times) Verdict {
 	m.Buyer, m.Other = nil, nil
 	if a.Err == nil && !canStore(&a.Payment) {
@@ -62,7 +62,7 @@ func JudgeAnswer(c *shard.CheckoutInfo, m *Memory, s Step, a Answer, now Times) 
 	return Verdict{}
 }
 
-// canStore reports whether the log can store the answer.
+// canStore reports whether the log can store the result.
 func canStore(p *payment.Payment) bool {
 	if p.Amount.Amount < 0 || p.Refunded < 0 || p.Returning < 0 || len(p.ID) > maxPaymentID {
 		return false
@@ -79,7 +79,7 @@ func canStore(p *payment.Payment) bool {
 // maxPaymentID leaves room for the provider's name before the id.
 const maxPaymentID = inventory.MaxPaymentLen - shard.MaxMethodLen - 1
 
-// judge has an answer, and what is needed to say what follows from it.
+// judge holds a call's result, and the state needed to reach a verdict.
 type judge struct {
 	c   *shard.CheckoutInfo
 	m   *Memory
@@ -88,7 +88,7 @@ type judge struct {
 	now Times
 }
 
-// afterCall handles a successful answer to any call but Lookup.
+// afterCall handles the successful result of any call but Lookup.
 func (h *judge) afterCall(ask Ask) Verdict {
 	switch {
 	case ask == Authorize, h.c.State == shard.CheckoutPaying:
@@ -112,14 +112,14 @@ func (h *judge) afterCall(ask Ask) Verdict {
 	return h.lookUpAgain("the provider reported success, but the payment is not in the expected state")
 }
 
-// lookUpAgain has the payment looked up after a delay.
+// lookUpAgain schedules a lookup of the payment after a delay.
 func (h *judge) lookUpAgain(refused string) Verdict {
 	h.m.Refused = refused
 	h.m.Later(h.now)
 	return Verdict{}
 }
 
-// afterLookup handles the present state of a payment.
+// afterLookup handles the current state of a payment.
 func (h *judge) afterLookup() Verdict {
 	h.m.Unknown = false
 	switch h.c.State {
@@ -137,8 +137,7 @@ func (h *judge) afterLookup() Verdict {
 	return h.afterEnd()
 }
 
-// moneyVerdict returns the verdict for a payment whose money is reserved or taken. there is false for all
-// other payments.
+// moneyVerdict returns the verdict for an authorized or captured payment. there is false for all other payments.
 func (h *judge) moneyVerdict() (v Verdict, there bool) {
 	switch h.p.Status {
 	case payment.Authorized:
@@ -171,9 +170,9 @@ func (h *judge) whilePaying() Verdict {
 	return v
 }
 
-// wrongAmount handles money of the wrong amount. The first time, the money is given up before the log
-// learns of it, so that the hold stays held. If that fails, known goes into the log, which then
-// remembers the money and releases the hold.
+// wrongAmount handles a payment of the wrong amount. The first time, the payment is voided or refunded before the log
+// learns of it, so that the seats stay held. If that fails, known goes into the log, which then records the payment and
+// releases the hold.
 func (h *judge) wrongAmount(known Verdict) Verdict {
 	if h.m.OtherSeen {
 		return known
@@ -195,7 +194,7 @@ func (h *judge) whileBooked() Verdict {
 		}
 		return v
 	}
-	// Authorized: capture now, or after a delay if the capture was refused before.
+	// Authorized: capture now, or after a delay if the capture was rejected before.
 	h.m.Doubt = false
 	if h.m.Refused == "" && h.p.Status == payment.Pending {
 		h.m.backOff(h.now)
@@ -221,7 +220,7 @@ func (h *judge) afterLapse() Verdict {
 // then the buyer may still pay in another way.
 func (h *judge) voidDeclined() Verdict {
 	if h.m.Refused != "" {
-		return h.report(shard.ReportVoided) // the provider refused to void it, as there is nothing to void
+		return h.report(shard.ReportVoided) // the provider rejected the void, as there is nothing to void
 	}
 	h.m.Doubt = false
 	return Verdict{}
@@ -245,13 +244,12 @@ func (h *judge) whileUnwinding() Verdict {
 		}
 		return h.report(shard.ReportVoided)
 	}
-	// Authorized or Pending: void now, or after a delay if that was refused before.
+	// Authorized or Pending: void now, or after a delay if that was rejected before.
 	h.m.Doubt = h.c.Taken
 	return h.tryAgain("")
 }
 
-// moneyReturned handles money that was taken and has gone back. The log must learn both, one after the
-// other.
+// moneyReturned handles a payment that was captured and then refunded. The log must record both, in that order.
 func (h *judge) moneyReturned() Verdict {
 	if h.c.Taken {
 		return h.report(shard.ReportRefunded)
@@ -259,8 +257,8 @@ func (h *judge) moneyReturned() Verdict {
 	return h.report(shard.ReportCaptured)
 }
 
-// tryAgain lets Next make the next call. If the provider refused that call before, tryAgain first
-// delays it, and raises alarm unless that is empty.
+// tryAgain lets Next make the next call. If the provider rejected that call before, tryAgain first delays it, and
+// raises alarm unless that is empty.
 func (h *judge) tryAgain(alarm string) Verdict {
 	if h.m.Refused == "" {
 		if h.m.Doubt {
@@ -284,7 +282,7 @@ func (h *judge) whileRefunding() Verdict {
 	return h.partlyRefunded()
 }
 
-// amountOwed returns how much of the money must have gone back after this step.
+// amountOwed returns the total that must have been refunded after this step.
 func (h *judge) amountOwed() int64 {
 	if h.c.State == shard.CheckoutRefunding {
 		return h.c.Returned + h.c.Refunding
@@ -292,8 +290,8 @@ func (h *judge) amountOwed() int64 {
 	return h.p.Amount.Amount
 }
 
-// partlyRefunded handles captured money of which too little has gone back. The rest may be under way,
-// may have failed, or must still be refunded.
+// partlyRefunded handles a captured payment that has not been refunded enough. The remaining refund may be in progress,
+// may have failed, or may not have been issued yet.
 func (h *judge) partlyRefunded() Verdict {
 	switch {
 	case h.p.Refunded+h.p.Returning >= h.amountOwed():
@@ -305,18 +303,18 @@ func (h *judge) partlyRefunded() Verdict {
 	h.noteLeft()
 	h.m.Doubt = false
 	if h.m.Refused != "" && !h.m.Short && h.m.Left < h.c.Refunding {
-		h.m.Short, h.m.Refused = true, "" // less is left than was asked for, which explains the refusal
+		h.m.Short, h.m.Refused = true, "" // less is left than was requested, which explains the rejection
 		return Verdict{}
 	}
 	return h.tryAgain("the refund was refused")
 }
 
-// noteLeft stores how much of the captured money has neither gone back nor is under way.
+// noteLeft records how much of the captured amount is neither refunded nor being refunded.
 func (h *judge) noteLeft() {
 	h.m.Left, h.m.LeftIn, h.m.LeftKnown = h.p.Amount.Amount-h.p.Refunded-h.p.Returning, h.p.Amount.Currency, true
 }
 
-// refundPending handles a refund that was made and has not arrived. A bank may take days.
+// refundPending handles a refund that was issued but has not arrived. A bank may take days.
 func (h *judge) refundPending() Verdict {
 	h.m.Stuck = h.p.Stuck
 	v := h.lookUpLater()
@@ -327,8 +325,8 @@ func (h *judge) refundPending() Verdict {
 // RefundFailed is the alarm for a failed refund.
 const RefundFailed = "a refund failed, and the buyer has not been refunded"
 
-// refundFailed handles a failed refund. Staff must return the money in another way. Until they
-// report that, the payment is looked up now and then.
+// refundFailed handles a failed refund. Staff must refund the buyer some other way. Until they report that, the payment
+// is polled occasionally.
 func (h *judge) refundFailed() Verdict {
 	v := h.lookUpLater()
 	h.m.Failed = true
@@ -343,7 +341,7 @@ func (h *judge) lookUpLater() Verdict {
 	return Verdict{}
 }
 
-// afterEnd handles money that turns up after the checkout is done.
+// afterEnd handles a payment that appears after the checkout is done.
 func (h *judge) afterEnd() Verdict {
 	v, _ := h.moneyVerdict()
 	return v
@@ -391,9 +389,8 @@ func (h *judge) lostPayment() Verdict {
 	return Verdict{}
 }
 
-// callRejected handles a call that the provider refuses for good. Another node may have made the same
-// call before, even one that does not know yet that it has lost the lead. So the payment is looked
-// up next.
+// callRejected handles a call that the provider has permanently rejected. Another node, possibly a deposed leader, may
+// have made the same call before, so the payment is looked up next.
 func (h *judge) callRejected(ask Ask, err error) Verdict {
 	if ask == Lookup {
 		return h.lookUpAgain("")
@@ -411,14 +408,14 @@ func (h *judge) paymentFailed() Verdict {
 	return Verdict{Settled: true, Settle: shard.Settle{Checkout: h.c.Number, Word: shard.ReportFailed, Reason: h.refusal()}}
 }
 
-// refusedWords tells buyers of a refusal that the provider does not explain to them. The provider's
-// error is technical and may contain confidential data.
+// refusedWords is shown to buyers for a rejection that has no buyer-facing reason. The provider's error is technical
+// and may contain confidential data.
 const refusedWords = "the payment provider refused it"
 
-// givenUpWords tells buyers that their payment was ended at the provider.
+// givenUpWords tells buyers that their payment was cancelled at the provider.
 const givenUpWords = "it was cancelled at the payment provider"
 
-// refusal returns why a call was refused, in words for people.
+// refusal returns a human-readable reason why a call was rejected.
 func (h *judge) refusal() []byte { return reason(cmp.Or(h.m.Words, refusedWords)) }
 
 func (h *judge) report(w shard.Report) Verdict {

@@ -29,8 +29,8 @@ func captureKey(charge string) string { return charge + ":capture" }
 
 func voidKey(charge string) string { return charge + ":void" }
 
-// ParseRefundKey returns how much had gone back before a refund, from the refund's key. ok is false
-// for any other key.
+// ParseRefundKey extracts from a refund's key the amount that had been refunded before it. ok is false for any other
+// key.
 func ParseRefundKey(key string) (returned int64, ok bool) {
 	_, step, ok := strings.Cut(key, ":refund:")
 	step, _, _ = strings.Cut(step, ":")
@@ -38,7 +38,7 @@ func ParseRefundKey(key string) (returned int64, ok bool) {
 	return returned, ok && err == nil && returned >= 0
 }
 
-// refundKey identifies each refund of a payment by how much had gone back before it.
+// refundKey identifies each refund of a payment by the amount refunded before it.
 func refundKey(charge string, c *shard.CheckoutInfo) string {
 	return charge + ":refund:" + strconv.FormatInt(c.Returned, 10)
 }

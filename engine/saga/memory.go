@@ -13,8 +13,8 @@ const (
 	backoffMax = 30 * time.Second
 	pollMin    = time.Second
 	pollMax    = 10 * time.Second
-	// For refunds under way: a bank takes seconds or days. Providers limit look-ups; Stripe allows
-	// 500 a month for each payment.
+	// For refunds in progress, which take a bank seconds or days. Providers limit lookups; Stripe allows 500 a month per
+	// payment.
 	slowPollMin = time.Minute
 	slowPollMax = 2 * time.Hour
 	// giveUpAfter is how long to wait for a payment that the provider does not know, in
@@ -26,45 +26,43 @@ const (
 type Times struct {
 	Log int64         // the group's log time, unix ms
 	Run time.Duration // the process's own clock, which never goes back
-	// Jitter in [0, 1) spreads out repeated calls.
+	// Jitter in [0, 1) spreads out retries.
 	Jitter float64
 }
 
 // Memory is what a driver knows about a checkout beyond its record. It may be lost at any time; a
 // driver then starts with New.
 type Memory struct {
-	// Doubt says that the outcome of the last call is unknown.
+	// Doubt is set if the outcome of the last call is unknown.
 	Doubt bool
-	// Refused is why the provider refused the last call, for operators. A look-up must confirm the
-	// refusal. Words is the explanation for buyers, if the provider has one.
+	// Refused is why the provider rejected the last call, for operators. A lookup must confirm the rejection. Words is the
+	// explanation for buyers, if the provider gave one.
 	Refused, Words string
-	// Unknown says that the provider did not know the payment at the last look-up.
+	// Unknown is set if the provider did not know the payment at the last look-up.
 	Unknown bool
-	// Left is how much of the captured money can still be refunded, and LeftIn its currency. Both
-	// are valid if LeftKnown.
+	// Left is how much of the captured amount can still be refunded, and LeftIn its currency. Both are valid if LeftKnown.
 	Left      int64
 	LeftIn    string
 	LeftKnown bool
-	// Short says that a refund was refused because less than its amount is left.
+	// Short is set if a refund was rejected because it exceeds the remaining amount.
 	Short bool
-	// OnItsWay says that a refund was made and has not arrived. Stuck says, for operators, why it
-	// cannot arrive until they act.
+	// OnItsWay is set if a refund was issued but has not arrived. Stuck tells operators why it cannot complete without
+	// their action.
 	OnItsWay bool
 	Stuck    string
-	// Failed says that a refund has failed. Staff must return that money; it is not refunded again.
+	// Failed is set if a refund has failed. It is not retried; staff must refund the buyer.
 	Failed bool
-	// Other is a payment of the wrong amount that must be given up. OtherSeen says that this was
-	// tried.
+	// Other is a payment of the wrong amount that must be voided or refunded. OtherSeen is set once that has been tried.
 	Other     *payment.Payment
 	OtherSeen bool
-	// Tries counts consecutive failed calls. Polls counts the look-ups that found the payment
-	// pending, or its refund under way.
+	// Tries counts consecutive failed calls. Polls counts the look-ups that found the payment pending, or its refund in
+	// progress.
 	Tries, Polls int
 	// At is the earliest time for the next call, in Times.Run.
 	At time.Duration
-	// Buyer is what the provider wants from the buyer while the payment is pending.
+	// Buyer is the action that the provider requires of the buyer while the payment is pending.
 	Buyer json.RawMessage
-	// Spoken says that a verdict had something to settle, and the record does not show it yet.
+	// Spoken is set if a verdict had something to settle that the record does not reflect yet.
 	Spoken bool
 
 	step  recordStep
@@ -100,7 +98,7 @@ func (m *Memory) follow(c *shard.CheckoutInfo) {
 	}
 }
 
-// Wake makes the next call due now, because the provider may have news.
+// Wake makes the next call due now, because the provider may have an update.
 func (m *Memory) Wake() { m.At = 0 }
 
 // backOff delays the next call after a failed one.
@@ -109,8 +107,8 @@ func (m *Memory) backOff(now Times) {
 	m.Tries++
 }
 
-// Later delays the next call after one that could not be made, or whose answer did not reach the
-// log. The payment is looked up then.
+// Later delays the next call after one that could not be made, or whose result did not reach the log. The payment is
+// looked up then.
 func (m *Memory) Later(now Times) {
 	m.Doubt = true
 	m.backOff(now)
@@ -122,13 +120,13 @@ func (m *Memory) poll(now Times) {
 	m.Polls++
 }
 
-// pollSlowly delays the next look-up while a bank or staff return money.
+// pollSlowly delays the next look-up while a bank or staff complete a refund.
 func (m *Memory) pollSlowly(now Times) {
 	m.At = now.Run + spread(slowPollMin<<min(m.Polls, 8), slowPollMax, now.Jitter)
 	m.Polls++
 }
 
-// putOff repeats a call that had no effect, no sooner than the provider allows.
+// putOff retries a call that had no effect, no sooner than the provider allows.
 func (m *Memory) putOff(now Times, after time.Duration) {
 	m.backOff(now)
 	m.notBefore(now, after)

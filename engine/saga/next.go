@@ -33,24 +33,23 @@ type Step struct {
 	Call   payment.Call   // for Capture, Void and Refund
 }
 
-// Next returns the next call for a checkout; hold is the hold's id as people see it. None means no
-// call before m.At, or none at all if the checkout is done.
+// Next returns the next call for a checkout; hold is the hold's public id. None means no call before m.At, or none at
+// all if the checkout is done.
 func Next(hold string, c *shard.CheckoutInfo, m *Memory, now Times) Step {
 	m.follow(c)
 	if !c.Busy() || now.Run < m.At {
 		return Step{}
 	}
 	if m.Spoken {
-		// The log was not reached, or the answer changes nothing there. Asking the same at once
-		// would not help.
+		// The log was unreachable, or the result changes nothing in it. Retrying immediately would not help.
 		m.Spoken = false
 		m.Later(now)
 		return Step{}
 	}
 	ask := m.ask(c)
 	if ask == Authorize && now.Log >= c.Until {
-		// The hold has run out but is not swept yet. Request no money for it: after a day nobody
-		// would wait for that payment.
+		// The hold has expired but has not been swept yet. Do not start a payment for it: after a day, nothing would be
+		// waiting for that payment.
 		m.backOff(now)
 		return Step{}
 	}
@@ -68,7 +67,7 @@ func Look(hold string, c *shard.CheckoutInfo) Step {
 	return Step{Ask: Lookup, Charge: charge(hold, c)}
 }
 
-// Wants returns the call that a busy checkout needs in the end, without the look-ups before it.
+// Wants returns the call that a busy checkout ultimately needs, ignoring any lookups before it.
 func Wants(c *shard.CheckoutInfo) Ask { return new(Memory).ask(c) }
 
 func (m *Memory) ask(c *shard.CheckoutInfo) Ask {
@@ -78,7 +77,7 @@ func (m *Memory) ask(c *shard.CheckoutInfo) Ask {
 	case m.Other != nil:
 		return Void
 	case c.State == shard.CheckoutUnwinding && !c.Taken && m.Refused == "":
-		return Void // it can be repeated, and its answer tells the payment's state
+		return Void // it is safe to retry, and its result gives the payment's state
 	case m.Doubt:
 		return Lookup
 	}
@@ -124,13 +123,13 @@ func (m *Memory) call(hold string, c *shard.CheckoutInfo, ask Ask) payment.Call 
 	return call
 }
 
-// refund returns the key and the amount of the next refund. At first that is the record's amount,
-// under the record's key, even if less is left at the provider. The provider may already have made
-// this refund, and it does not know about money that staff returned in another way.
+// refund returns the key and the amount of the next refund. At first that is the record's amount, under the record's
+// key, even if less is left at the provider. The provider may already have made this refund, and it does not know about
+// refunds that staff made some other way.
 //
-// All that is left is refunded instead if the provider refused the record's amount as too much, or
-// if everything must go back. That refund has a key of its own, because a key must not be used for
-// two amounts. It cannot happen twice, because nothing is left after it.
+// The whole remaining amount is refunded instead if the provider rejected the record's amount as too high, or if a full
+// refund is due. That refund has its own key, because a key must not be used for two amounts. It cannot happen twice,
+// because nothing remains after it.
 func (m *Memory) refund(charge string, c *shard.CheckoutInfo) (key string, amount int64) {
 	key, amount = refundKey(charge, c), c.Amount
 	if c.State == shard.CheckoutRefunding {

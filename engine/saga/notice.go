@@ -5,9 +5,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// JudgePayment returns the verdict on a payment's present state, for a caller that does not drive the
-// checkout. If there is nothing to report, the verdict has a word that changes nothing, so that the
-// log can store which notice brought it. If even that could do harm, the verdict is empty.
+// JudgePayment returns the verdict on a payment's current state, for a caller that is not driving the checkout. If
+// there is nothing to report, the verdict carries a no-op status, so that the log can still record the webhook that
+// delivered it. If even that could do harm, the verdict is empty.
 func JudgePayment(c *shard.CheckoutInfo, p payment.Payment) Verdict {
 	m := New()
 	m.follow(c)
@@ -25,9 +25,8 @@ func JudgePayment(c *shard.CheckoutInfo, p payment.Payment) Verdict {
 	return v
 }
 
-// RefusedFirst returns what the log must learn before word if word reports money of the wrong
-// amount: that this money pays for nothing. The hold then stays held. It returns nil for any other
-// word.
+// RefusedFirst returns the report to log before word if word is for a payment of the wrong amount. That report says
+// that the payment pays for nothing, so the seats stay held. RefusedFirst returns nil for any other word.
 func RefusedFirst(c *shard.CheckoutInfo, word *shard.Settle) *shard.Settle {
 	paid := payment.Money{Amount: word.Amount}
 	if word.Currency != [3]byte{} {

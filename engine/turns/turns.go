@@ -1,5 +1,5 @@
-// Package turns limits how often a payment provider is called. Each call waits for its turn, so that all nodes
-// together stay below the provider's limits. Each node may use its share of them.
+// Package turns rate-limits calls to a payment provider. Each call waits for its turn, and each node uses only its
+// share of the provider's limits, so that the cluster as a whole stays below them.
 package turns
 
 import (
@@ -16,8 +16,8 @@ import (
 const (
 	// shareEvery is the shortest time between two calls of Turns.share.
 	shareEvery = 100 * time.Millisecond
-	// leastShare is the smallest share of a node, even of one that should make no calls because notices tell
-	// it about payments.
+	// leastShare is the minimum share of a node, even one that should make no calls, because webhooks can still tell it
+	// about payments.
 	leastShare = 0.05
 	// While buyers wait, one in oneOf turns goes to other calls.
 	oneOf = 10
@@ -40,8 +40,8 @@ type Turns struct {
 	wake        *time.Timer
 }
 
-// line has the waiting calls by name. They are served in the order in which they came, but a call whose kinds
-// of requests are at their limit lets later calls go first.
+// line has the waiting calls by name. They are served in FIFO order, but a call whose kinds of requests are at their
+// limit lets later calls go first.
 type line map[string][]*call
 
 // call is a call that waits for its turn.
@@ -68,8 +68,8 @@ func New(l payment.Limits, share func() float64) *Turns {
 	return &Turns{limits: l, share: share, all: rate.NewLimiter(0, most), kinds: make(map[string]*rate.Limiter), buyers: make(line), others: make(line)}
 }
 
-// Wait waits until a call may be made. It returns whether the call had to wait, and ctx's error if ctx ends
-// first. buyer means that a buyer waits for the seats; such calls go first. Wait on a nil *Turns returns at once.
+// Wait waits until a call may be made. It returns whether the call had to wait, and ctx's error if ctx ends first.
+// buyer means that a buyer is waiting for the call; such calls go first. Wait on a nil *Turns returns at once.
 func (t *Turns) Wait(ctx context.Context, name string, buyer bool) (waited bool, err error) {
 	if t == nil {
 		return false, nil

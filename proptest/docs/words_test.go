@@ -50,8 +50,16 @@ var (
 	// uncheckedPath matches dependencies, bundles, data written by released versions, and this file.
 	uncheckedPath = regexp.MustCompile(`(^|/)(\.git|node_modules|dist|altcha|testdata/(released|fuzz)|LICENSE|docs/words_test\.go)$`)
 
-	// notProse matches code spans without spaces, link targets, HTML anchors and states in diagrams, which may quote a released name.
-	notProse = regexp.MustCompile("`[^`\\s]+`" + `|\]\([^)\s]+\)|<a id="[^"]*">|\w+ --> \w+`)
+	// notProse matches text that may quote a released name, such as the error code "damaged" or the status "lapsed".
+	notProse = regexp.MustCompile(strings.Join([]string{
+		"`[^`\\s]+`",                             // a code span without spaces
+		`"[\w.]+"|'[\w.]+'`,                      // a string that is a single name
+		`\]\([^)\s]+\)`,                          // a link target
+		`(enum|x-errors): \[[^\]\n]*\]`,          // a list of values in the API description
+		`(?m)^\w+:$`,                             // a key in errors.yaml
+		`[,|] ?lapsed[,|]|--> lapsed|lapsed -->`, // the status in a list of values, or in a state diagram
+		`\b(Lapsed?|Damaged|Mistakes|Founders?|Patience)\b`, // a Go identifier in a comment
+	}, "|"))
 
 	// lineBreak matches the end of a line with the next line's comment marker, so that wrapped phrases are found.
 	lineBreak = `(?: |\n[ \t]*(?://|#|\*)?[ \t]*)`

@@ -15,10 +15,10 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// fileName is the name of a new archive's file for the moment before it has none.
+// fileName is the name that a new archive's file has until it is unlinked.
 const fileName = "archive.new"
 
-// window is how far back, in bytes, the compression looks. It takes a few times as much memory.
+// window is the compression window, in bytes. Compression needs a few times as much memory.
 const window = 256 << 10
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
@@ -29,7 +29,7 @@ var packers, unpackers sync.Pool
 func pack(data []byte) []byte {
 	z, ok := packers.Get().(*zstd.Encoder)
 	if !ok {
-		z, _ = zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(window), zstd.WithLowerEncoderMem(true)) // fails only for wrong options
+		z, _ = zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(window), zstd.WithLowerEncoderMem(true)) // fails only for invalid options
 	}
 	defer packers.Put(z)
 	return slices.Clip(slices.Clone(z.EncodeAll(data, nil)))
@@ -44,9 +44,10 @@ func unpack(packed []byte) ([]byte, error) {
 	return z.DecodeAll(packed, nil)
 }
 
-// Archive is a frame.Archive. Its file has no name: when nobody refers to it any more, or the process ends, its space is free.
+// Archive is a frame.Archive. Its file is unlinked, so its space is freed when it is no longer referenced or the
+// process exits.
 type Archive struct {
-	dir    string // empty: there is no file, and everything stays in memory, compressed
+	dir    string // if empty, there is no file and the compressed data stays in memory
 	recent recent
 
 	mu   sync.Mutex // guards the two below
@@ -54,10 +55,10 @@ type Archive struct {
 	size int64
 }
 
-// In returns an empty archive in a folder. Without a folder, for engines that have none, it only compresses what it gets.
+// In returns an empty archive in a directory. Without a directory, for in-memory engines, it only compresses the data.
 func In(dir string) *Archive { return &Archive{dir: dir, recent: recent{limit: restoringBytes}} }
 
-// ForgetParsed frees what reads have left in memory.
+// ForgetParsed clears the cache of parsed values.
 func (a *Archive) ForgetParsed() { a.recent.forget() }
 
 func (a *Archive) open() error {
@@ -100,7 +101,7 @@ type inMemory struct {
 	packed []byte
 }
 
-// Load returns the data again.
+// Load returns the stored data.
 func (s *inMemory) Load() ([]byte, error) { return unpack(s.packed) }
 
 // Parsed implements frame.Stored.

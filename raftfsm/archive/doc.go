@@ -1,6 +1,6 @@
-// Package archive stores ended events outside of memory, for the state machines.
+// Package archive stores ended events on disk, for the state machines.
 //
-// An archive is a space to swap to, not a second copy that must last: the log and the snapshots have everything, and a start fills
-// a new archive from them. So nothing is synced, a crash at any moment loses nothing, and damage is found by checksums and
+// An archive is swap space, not a durable copy: the log and the snapshots contain everything, and a new archive is
+// filled from them at startup. Nothing is synced, and a crash loses nothing. Corruption is detected by checksums and
 // repaired by a restart.
 package archive

@@ -10,14 +10,14 @@ import (
 const (
 	// recentBytes limits the data whose parsed form stays in memory after a read.
 	recentBytes = 256 << 10
-	// restoringBytes is that limit at first, because a restore compares events with everything that refers to them.
+	// restoringBytes is the initial limit, because a restore checks events against everything that refers to them.
 	restoringBytes = 64 << 20
-	// alwaysKept is how many values stay whatever their size. One read needs an event and its records in the box office, and
-	// two readers must not take them from each other.
+	// alwaysKept is how many values are cached regardless of size. One read needs an event and its box office records, and
+	// two readers must not evict each other's.
 	alwaysKept = 4
 )
 
-// recent has the parsed form of what was read last.
+// recent caches the parsed form of the most recently read data.
 type recent struct {
 	mu    sync.Mutex
 	list  []parsed // the newest first
@@ -52,7 +52,7 @@ func (r *recent) get(from frame.Stored, parse func([]byte) (any, error)) (any, e
 	return value, nil
 }
 
-// shrink forgets the oldest values until the others fit into the limit.
+// shrink evicts the oldest values until the rest fit within the limit.
 func (r *recent) shrink() {
 	sum := 0
 	for i, p := range r.list {

@@ -15,37 +15,37 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// Config says how a node that is in no cluster finds one.
+// Config says how a node that is not in a cluster finds one.
 type Config struct {
 	// Join lists the addresses of nodes, this one's included. The list must be the same on every node.
 	Join []string
-	// Expect is how many nodes found a cluster. With 0 this node founds none and can only join.
+	// Expect is the number of nodes that bootstrap a new cluster. With 0, this node can only join an existing one.
 	Expect int
-	// ReplaceLost says that, if the node's id is registered for another data folder, that folder is lost. The node
-	// then joins as a new member.
+	// ReplaceLost means that if the node's id is registered to another data directory, that directory is assumed lost. The
+	// node then joins as a new member.
 	ReplaceLost bool
 	// Report is called with a description of what the node waits for, whenever that changes. It must not block.
 	Report func(string)
 }
 
-// askEvery is the pause between two rounds of asking all addresses.
+// askEvery is the interval between rounds of querying all addresses.
 const askEvery = 500 * time.Millisecond
 
-// Assemble waits until this node is in a cluster, and returns that cluster. The node joins a cluster found at an
-// address of the list, or founds one with the first Expect addresses in alphabetical order, which is the same on
-// all nodes. The caller stores the result in the node's folder, and then calls SetCluster, which tells other nodes.
-// These rules prevent two clusters, in whatever order nodes start, stop or fail:
+// Assemble waits until this node is in a cluster, and returns that cluster. The node joins a cluster found at one of
+// the listed addresses, or bootstraps one with the first Expect addresses in alphabetical order, which is the same on
+// all nodes. The caller stores the result in the node's directory, and then calls SetCluster to announce it. These
+// rules prevent a split into two clusters, regardless of the order in which nodes start, stop or fail:
 //
-//   - All founders must answer, and each must say that it is looking for a cluster now (Hello.Assembling). A
-//     node with data never says so: it names its cluster from its first answer on, and the others join that. A
-//     node of an older program never says so either. It may have data and still be starting, so new nodes
-//     wait until it names its cluster. If older nodes found a cluster, they name the new nodes among its
-//     founders, and these accept that.
-//   - Each founder computes the same cluster by itself: the cluster's id is a hash of its founders and of what
-//     determines its first log entries.
-//   - A founder that stops before it has stored the cluster is still the same node after its restart. The others
-//     name it as a founder, or are still waiting for it. A founder whose folder was made again is another node.
-//   - If the addresses lead to several clusters nevertheless, the rule in rivals.go decides.
+//   - All bootstrap nodes must respond, and each must report that it is looking for a cluster (Hello.Assembling). A
+//     node with data never does: it names its cluster from its first response, and the others join that. Neither does a
+//     node of an older release. It may have data and still be starting, so new nodes wait until it names its cluster.
+//     If older nodes bootstrap a cluster, they list the new nodes among its initial members, and those accept that.
+//   - Each bootstrap node computes the same cluster independently: the cluster id is a hash of the initial members and
+//     of everything that determines the first log entries.
+//   - A bootstrap node that stops before it has stored the cluster is still the same node after a restart. The others
+//     either list it as an initial member or are still waiting for it. If its directory was recreated, it is a
+//     different node.
+//   - If the addresses still lead to several clusters, the rule in rivals.go decides.
 func (p *Port) Assemble(ctx context.Context, cfg Config) (Joined, error) {
 	if err := cfg.check(); err != nil {
 		return Joined{}, err
@@ -111,7 +111,7 @@ func (p *Port) assembleOnce(ctx context.Context, cfg *Config) (j *Joined, why st
 			return nil, fmt.Sprintf("waiting for %s to report its cluster: it may still be starting, or it runs an older release that you can upgrade", s), nil
 		}
 	}
-	return p.foundCluster(addrs[:cfg.Expect], answers, errs)
+	return p.bootstrap(addrs[:cfg.Expect], answers, errs)
 }
 
 func (p *Port) askAll(ctx context.Context, addrs []string) ([]Hello, []error) {
@@ -145,8 +145,8 @@ func chooseCluster(seen []Answer) (r *Rival, why string) {
 	return r, why
 }
 
-// joinCluster makes this node part of an existing cluster: as a founder if the cluster's nodes name it as one,
-// else by asking to join.
+// joinCluster makes this node part of an existing cluster: as an initial member if the cluster's nodes list it as one,
+// otherwise by asking to join.
 func (p *Port) joinCluster(ctx context.Context, r *Rival, seen []Answer, replaceLost bool) (j *Joined, why string, err error) {
 	self := p.Self()
 	for _, s := range r.Nodes {
@@ -167,7 +167,7 @@ func (p *Port) joinCluster(ctx context.Context, r *Rival, seen []Answer, replace
 		switch {
 		case j != nil || err != nil && (!replaceLost || strings.Contains(err.Error(), StillAnswers)):
 			return j, "", err
-		case err != nil: // perhaps an older program, which cannot replace a node: another node may be able to
+		case err != nil: // perhaps an older release, which cannot replace a node; another node may be able to
 			refused = err
 		default:
 			all = append(all, why)
@@ -183,9 +183,9 @@ func isAmong(founders []directory.Member, m *directory.Member) bool {
 	return slices.ContainsFunc(founders, func(f directory.Member) bool { return sameNode(&f, m) })
 }
 
-// foundCluster founds a cluster if all its founders have answered and agree on its size. If it returns neither a
+// bootstrap forms a new cluster if all bootstrap nodes have responded and agree on its size. If it returns neither a
 // cluster nor an error, the text says what is missing.
-func (p *Port) foundCluster(addrs []string, answers []Hello, errs []error) (*Joined, string, error) {
+func (p *Port) bootstrap(addrs []string, answers []Hello, errs []error) (*Joined, string, error) {
 	mine := p.hello.Load()
 	var missing []string
 	among := false
@@ -217,7 +217,7 @@ func (p *Port) foundCluster(addrs []string, answers []Hello, errs []error) (*Joi
 	return newCluster(answers[:len(addrs)]), "", nil
 }
 
-// newCluster returns the cluster of these founders. Its id follows from them: see clusterID.
+// newCluster returns the cluster with these initial members, from which its id is derived. See clusterID.
 func newCluster(hellos []Hello) *Joined {
 	j := &Joined{Groups: hellos[0].Groups, Voters: hellos[0].Voters}
 	for i := range hellos {
@@ -234,8 +234,8 @@ func sameNode(a, b *directory.Member) bool {
 	return a.NodeID == b.NodeID && a.Incarnation == b.Incarnation
 }
 
-// joinAt asks the node at addr to let this node join. An error is final; a text says why the cluster does not let
-// the node in yet.
+// joinAt asks the node at addr to let this node join. An error is final; a text says why the cluster has not admitted
+// the node yet.
 func (p *Port) joinAt(ctx context.Context, addr string, q joinRequest) (*Joined, string, error) {
 	body, err := json.Marshal(q)
 	if err != nil {
@@ -258,9 +258,9 @@ func (p *Port) joinAt(ctx context.Context, addr string, q joinRequest) (*Joined,
 	if err := json.Unmarshal(raw, j); err != nil || j.Cluster.IsZero() || j.Groups < 1 {
 		return nil, "", fmt.Errorf("usher: %s sent an invalid response to the join request: %v", addr, err)
 	}
-	j.Founders = nil // founders begin a group's log; a node that joins later must not
+	j.Founders = nil // initial members start a group's log; a node that joins later must not
 	return j, "", nil
 }
 
-// joinWait limits a request to join: the directory has to commit an entry, perhaps after an election.
+// joinWait is the timeout of a join request. The directory has to commit an entry, possibly after an election.
 const joinWait = 10 * time.Second

@@ -5,12 +5,12 @@ import (
 	"sync"
 )
 
-// addrBook stores the address at which each node last answered. Such an address takes precedence over the
-// directory's. It needs no majority, so a cluster whose nodes all have new addresses can find itself again. Host
-// names are resolved at every dial.
+// addrBook stores the address at which each node last responded. Such an address takes precedence over the directory's.
+// It needs no quorum, so a cluster whose nodes all have new addresses can reconnect. Host names are resolved at every
+// dial.
 type addrBook struct {
 	mu    sync.Mutex
-	heard map[string]string // node id → HOST:PORT at which it answered
+	heard map[string]string // node id → HOST:PORT at which it responded
 }
 
 func newAddrBook() *addrBook { return &addrBook{heard: make(map[string]string)} }
@@ -22,7 +22,7 @@ func (b *addrBook) note(id, addr string) {
 	b.heard[id] = addr
 }
 
-// forget removes an address at which the node no longer answers.
+// forget removes an address at which the node no longer responds.
 func (b *addrBook) forget(id, addr string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -1,8 +1,8 @@
-// Package assembly is how nodes find each other, and found or join a cluster.
+// Package assembly lets nodes find each other, and bootstrap or join a cluster.
 //
-// A node first opens its Port, which answers who the node is and can ask others the same. A node without a cluster
-// then calls Port.Assemble. The Node itself is opened with the same port, and Port.Serve adds its answers. Rival
-// has the rule that decides between several clusters.
+// A node first opens its Port, which reports the node's identity and can query that of others. A node without a cluster
+// then calls Port.Assemble. The Node itself is opened with the same port, and Port.Serve adds its handlers. Rival
+// implements the rule that decides between several clusters.
 //
 // Begin reading at Port.Assemble.
 package assembly

@@ -7,8 +7,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// clusterID returns the id of a newly founded cluster. It is a hash of everything that determines the first log
-// entries, so founders whose logs would differ get different clusters.
+// clusterID returns the id of a newly bootstrapped cluster. It is a hash of everything that determines the first log
+// entries, so nodes whose logs would differ get different clusters.
 func clusterID(j *Joined) (id directory.ID128) {
 	h := sha256.New()
 	fmt.Fprintf(h, "%d groups, %d voters\n", j.Groups, j.Voters)

@@ -20,7 +20,7 @@ import (
 )
 
 // Port is the one port on which a node talks to other nodes. It opens before the node does, because nodes that
-// found or join a cluster must first ask each other who they are.
+// bootstrap or join a cluster must first ask each other who they are.
 type Port struct {
 	cfg   PortConfig
 	mux   *peer.Mux
@@ -31,12 +31,12 @@ type Port struct {
 	node  atomic.Pointer[Node]  // nil until the node's groups are open
 }
 
-// Node has the functions of the node that a port calls. While a field is nil, the port answers as if the node were
+// Node has the functions of the node that a port calls. While a field is nil, the port responds as if the node were
 // still starting.
 type Node struct {
 	// Join adds a node to the cluster.
 	Join func(context.Context, directory.Member) (Joined, error)
-	// Replace removes the lost member that a node was, and returns the id under which the node can join.
+	// Replace removes the node's lost former membership, and returns the id under which it can join.
 	Replace func(context.Context, directory.Member) (id string, err error)
 	// Find returns the address of a node.
 	Find func(id string) (addr string, err error)
@@ -44,7 +44,7 @@ type Node struct {
 	Standing func() Standing
 }
 
-// Serve sets the functions that answer calls from here on.
+// Serve sets the functions that handle calls from now on.
 func (p *Port) Serve(n Node) { p.node.Store(&n) }
 
 // portSecurity adapts peertls.Security to peer.Mux.
@@ -61,18 +61,18 @@ type PortConfig struct {
 	Logger   *slog.Logger
 	// Self describes the node: its id, incarnation and address.
 	Self directory.Member
-	// Joined is the cluster stored in the node's folder. If Cluster is zero, the node is in no cluster and will
-	// call Assemble; Groups and Voters are then those of a cluster that it would found.
+	// Joined is the cluster stored in the node's directory. If Cluster is zero, the node is in no cluster and will call
+	// Assemble; Groups and Voters are then those of a cluster that it would bootstrap.
 	Joined
 }
 
-// Hello is what a node says about itself. Older programs send only Self and Joined.
+// Hello is what a node reports about itself. Older releases send only Self and Joined.
 type Hello struct {
 	Self directory.Member
-	// Joined is the node's cluster. It is known from the first answer on, even while the node still opens its
-	// logs. Cluster is zero if the node is in no cluster, or runs an older program that is still starting.
+	// Joined is the node's cluster. It is known from the first response on, even while the node still opens its logs.
+	// Cluster is zero if the node is in no cluster, or runs an older release that is still starting.
 	Joined
-	// Assembling is true while the node looks for a cluster and can be one of its founders.
+	// Assembling is true while the node is looking for a cluster and can take part in bootstrapping one.
 	Assembling bool `json:",omitempty"`
 	// Standing is what the rule of Rival needs.
 	Standing Standing
@@ -81,7 +81,7 @@ type Hello struct {
 // Joined is what a node has to know of its cluster.
 type Joined struct {
 	Cluster  directory.ID128
-	Founders []directory.Member // sorted by id, the same on all founders
+	Founders []directory.Member // sorted by id, the same on all initial members
 	Groups   int
 	Voters   int // per group
 	// NodeID is set if the node joined under another id than its own: see Config.ReplaceLost.
@@ -91,7 +91,7 @@ type Joined struct {
 // Listen listens for other nodes. plain means without TLS, which is for loopback only.
 func Listen(addr string, plain bool) (net.Listener, error) { return peer.Listen(addr, plain) }
 
-// Open opens a port, which from then on answers who this node is.
+// Open opens a port, which starts reporting this node's identity.
 func Open(cfg PortConfig) *Port {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
@@ -113,7 +113,7 @@ func Open(cfg PortConfig) *Port {
 	return p
 }
 
-// dial connects to a node at its present address.
+// dial connects to a node at its current address.
 func (p *Port) dial(ctx context.Context, id string) (net.Conn, error) {
 	find := p.node.Load().Find
 	if find == nil {
@@ -129,7 +129,7 @@ func (p *Port) dial(ctx context.Context, id string) (net.Conn, error) {
 // Close closes the port and its connections.
 func (p *Port) Close() error { return errors.Join(p.calls.Close(), p.mux.Close()) }
 
-// CertificateEnd returns when the port's certificate or its CA ends, whichever is first; false without TLS.
+// CertificateEnd returns when the port's certificate or its CA expires, whichever is first; false without TLS.
 func (p *Port) CertificateEnd() (time.Time, bool) {
 	if p.cfg.Security == nil {
 		return time.Time{}, false
@@ -158,21 +158,21 @@ func (p *Port) Calls() *peer.Calls { return p.calls }
 // Security returns the port's TLS; nil means plaintext.
 func (p *Port) Security() *peertls.Security { return p.cfg.Security }
 
-// LastAddr returns the address at which a node last answered; false if it has not answered, or no longer answers
+// LastAddr returns the address at which a node last responded; false if it has not responded, or no longer responds
 // there.
 func (p *Port) LastAddr(id string) (addr string, ok bool) { return p.book.find(id) }
 
-// LastAddrs returns the addresses at which nodes last answered, by id.
+// LastAddrs returns the addresses at which nodes last responded, by id.
 func (p *Port) LastAddrs() map[string]string { return p.book.all() }
 
-// ForgetAddr records that a node no longer answers at an address.
+// ForgetAddr records that a node no longer responds at an address.
 func (p *Port) ForgetAddr(id, addr string) { p.book.forget(id, addr) }
 
 // Self returns the node as it introduces itself to others.
 func (p *Port) Self() directory.Member { return p.hello.Load().Self }
 
 // SetCluster makes the port part of a cluster and lets that cluster's nodes connect. The caller must already have
-// stored the cluster in the node's folder, because other nodes may join as soon as they hear of it.
+// stored the cluster in the node's directory, because other nodes may join as soon as they hear of it.
 func (p *Port) SetCluster(j Joined) {
 	p.changeHello(func(h *Hello) {
 		if j.NodeID != "" {
@@ -192,7 +192,7 @@ func (p *Port) answerHello(_ context.Context, _ string, _ []byte) ([]byte, error
 	return json.Marshal(&h)
 }
 
-// answerJoin lets the calling node join. The connection has already checked the node's certificate against its id.
+// answerJoin handles a join request. The connection has already checked the node's certificate against its id.
 func (p *Port) answerJoin(ctx context.Context, from string, body []byte) ([]byte, error) {
 	n := p.node.Load()
 	if n.Join == nil {
@@ -212,14 +212,14 @@ func (p *Port) answerJoin(ctx context.Context, from string, body []byte) ([]byte
 	return json.Marshal(j)
 }
 
-// The kinds of calls that a port answers; package raftfsm has the others. Any node with a valid certificate may
-// make them.
+// The kinds of calls that a port handles; package raftfsm has the others. Any node with a valid certificate may make
+// them.
 const (
 	CallWho  = 16 // asks for the Hello
 	CallJoin = 17 // asks to join the cluster
 )
 
-// helloWait limits one question to an address.
+// helloWait is the timeout for querying one address.
 const helloWait = 2 * time.Second
 
 // Ask returns the Hello of the node at an address, and updates the address book.

@@ -9,25 +9,25 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// All addresses of a list should lead to one cluster. Sometimes they lead to several: new nodes founded a cluster
-// while the one with the data was away, a machine came back with another one's volume, or a backup was restored
-// twice. Then only one cluster may answer requests, because the nodes of the others would deny holds and bookings
-// that exist. Every node decides by the same rule which cluster takes precedence:
+// All addresses of a list should lead to one cluster. Sometimes they lead to several: new nodes bootstrapped a cluster
+// while the one with the data was down, a machine came back with another one's volume, or a backup was restored twice.
+// Then only one cluster may serve requests, because the nodes of the others would deny holds and bookings that exist.
+// Every node decides by the same rule which cluster takes precedence:
 //
-//  1. A cluster that has charts or events, then one of which that is unknown, then an empty one. So nodes
-//     without data never answer in place of those that have it.
-//  2. The cluster with more answering nodes. So a single stray node, whatever data it has, puts no cluster out
-//     of service.
+//  1. A cluster that has charts or events, then one for which this is unknown, then an empty one. Nodes without data
+//     therefore never serve in place of those that have it.
+//  2. The cluster with more reachable nodes. A single stray node, whatever its data, therefore cannot take a cluster
+//     out of service.
 //  3. The cluster that already serves requests.
 //  4. The older cluster.
 
-// Standing is what a node knows of its cluster, as far as the rule needs it. Older programs send none of it.
+// Standing is what a node knows of its cluster, as far as the rule needs it. Older releases send none of it.
 type Standing struct {
 	Data    Data    `json:",omitempty"`
 	Serving Serving `json:",omitempty"`
-	// Since is when the cluster was founded, in unix milliseconds by its log's time; 0 if unknown.
+	// Since is when the cluster was bootstrapped, in unix milliseconds by its log's time; 0 if unknown.
 	Since int64 `json:",omitempty"`
-	// Suspended is true if the node has found a cluster that takes precedence, and answers no requests.
+	// Suspended is true if the node has discovered a cluster that takes precedence, and serves no requests.
 	Suspended bool `json:"StandsBack,omitempty"`
 }
 
@@ -41,7 +41,7 @@ const (
 	DataThere   Data = 2
 )
 
-// Serving says how far a node has started.
+// Serving says how far a node's startup has progressed.
 type Serving uint8
 
 // The values of Serving.
@@ -59,7 +59,7 @@ type Answer struct {
 
 func (s Answer) String() string { return fmt.Sprintf("node %q at %s", s.Self.NodeID, s.Addr) }
 
-// Rival is one of the clusters found at the addresses, combined from its nodes' answers.
+// Rival is one of the clusters found at the addresses, combined from its nodes' responses.
 type Rival struct {
 	Cluster   directory.ID128
 	Nodes     []Answer // one for each node id
@@ -69,7 +69,7 @@ type Rival struct {
 	Suspended bool
 }
 
-// Rivals groups the answers by cluster, in the order of each cluster's first answer. It leaves out nodes that are
+// Rivals groups the responses by cluster, in the order of each cluster's first response. It leaves out nodes that are
 // in no cluster.
 func Rivals(seen []Answer) (all []*Rival) {
 	for _, s := range seen {
@@ -110,11 +110,11 @@ func (r *Rival) outweighs(o *Rival) int {
 func (r *Rival) Precedes(o *Rival) bool {
 	older := cmp.Compare(o.since, r.since)
 	if r.since == 0 || o.since == 0 {
-		older = -older // a known age goes before an unknown one
+		older = -older // a known age takes precedence over an unknown one
 	}
 	return cmp.Or(r.outweighs(o), cmp.Compare(r.serving, o.serving), older, bytes.Compare(o.Cluster[:], r.Cluster[:])) > 0
 }
 
-// Known reports whether the answer says to which cluster the node belongs, or that it is in none. A node that is
-// starting with an older program says neither, and may belong to the cluster that takes precedence.
+// Known reports whether the response says to which cluster the node belongs, or that it is in none. A node that is
+// starting with an older release says neither, and may belong to the cluster that takes precedence.
 func (s *Answer) Known() bool { return !s.Cluster.IsZero() || s.Assembling }

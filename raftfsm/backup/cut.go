@@ -16,16 +16,15 @@ import (
 )
 
 const (
-	// PauseLimit is the longest time for which a backup may pause the groups. Normally some
-	// milliseconds are enough.
+	// PauseLimit is the longest time for which a backup may pause the groups. It normally takes a few milliseconds.
 	PauseLimit = 5 * time.Second
 	// cutTries is the number of attempts. One fails, for example, if a group loses its leader meanwhile.
 	cutTries = 5
 	cutPause = 500 * time.Millisecond // between two attempts
 )
 
-// Group is the present leader of a group that is backed up, on this or another node. Take
-// calls Pause, then Open, then Resume, one after the other.
+// Group is the current leader of a group that is backed up, on this or another node. Take calls Pause, then Open, then
+// Resume, one after the other.
 type Group interface {
 	// Pause stops the group's proposals until Resume, or until the lease ends. It returns when
 	// all earlier proposals have been applied.
@@ -44,9 +43,9 @@ type Cut struct {
 	streams []io.ReadCloser
 }
 
-// Take freezes the states of all groups at one moment. The groups continue before the states are
-// read. find returns the present leaders by group number, so the directory's is the first. Take calls
-// find again for each attempt. The caller must close the Cut.
+// Take freezes the states of all groups at one moment. The groups continue before the states are read. find returns the
+// current leaders by group number, so the directory's is the first. Take calls find again for each attempt. The caller
+// must close the Cut.
 func Take(ctx context.Context, find func() ([]Group, error)) (*Cut, error) {
 	var last error
 	for try := range cutTries {
@@ -93,8 +92,8 @@ func cutOnce(ctx context.Context, groups []Group) (*Cut, error) {
 	return c, nil
 }
 
-// pauseAll pauses all groups. It waits for all answers even if one group fails: Resume needs a group's
-// answer to Pause, and without it the group would stay paused until the lease ends.
+// pauseAll pauses all groups. It waits for all responses even if one group fails: Resume needs a group's response to
+// Pause, and without it the group would stay paused until the lease ends.
 func pauseAll(ctx context.Context, groups []Group) error {
 	var all errgroup.Group
 	for _, g := range groups {

@@ -1,9 +1,9 @@
-// Package backup writes the state of all groups at one moment to one file. It also creates data folders from such a file, or from
-// the folder of one stopped node.
+// Package backup writes the state of all groups at one moment to one file. It also creates data directories from such a
+// file, or from the directory of one stopped node.
 //
-// Take pauses all groups together and freezes their states. Cut.Write writes these states while the groups continue. Verify checks a
-// whole backup. NewFolder.Restore and NewFolder.Recover create data folders for a cluster of one node. RenameVoter changes the name of
-// the only node in a folder.
+// Take pauses all groups together and freezes their states. Cut.Write writes these states while the groups continue.
+// Verify checks a whole backup. NewFolder.Restore and NewFolder.Recover create data directories for a cluster of one
+// node. RenameVoter changes the name of the only node in a directory.
 //
 // Begin reading at Take in cut.go. The format is described in write.go.
 package backup

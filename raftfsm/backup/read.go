@@ -19,23 +19,23 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// ErrBadBackup is wrapped by errors about a damaged backup. Their text says what is wrong, and where.
+// ErrBadBackup is wrapped by errors about a corrupt backup. Their text says what is wrong, and where.
 var ErrBadBackup = errors.New("usher: corrupt backup")
 
 // maxWindow limits the window, in bytes, that a compressed stream can make the decoder allocate.
 const maxWindow = 32 << 20
 
-// reader decodes a backup. After the first error, which it keeps, it reads nothing more.
+// reader decodes a backup. Errors are sticky.
 type reader struct {
 	r     *bufio.Reader
 	sha   hash.Hash
 	crc   uint32
 	off   int64
-	group int // the present group; -1 before the first and after the last
+	group int // the current group; -1 before the first and after the last
 	err   error
 
 	small       [64]byte // buffer for everything but chunks
-	chunk       []byte   // the part of the present chunk that Read has not returned yet
+	chunk       []byte   // the part of the current chunk that Read has not returned yet
 	chunkBuffer []byte   // buffer for chunks
 	bytes       uint64   // bytes of the group's snapshot so far
 	ended       bool     // the group's trailer has been read
@@ -92,7 +92,7 @@ func (b *reader) failReading(err error) {
 // readSummed reads n bytes and adds them to the checksum. It returns nil after an error.
 func (b *reader) readSummed(n int) []byte {
 	if b.err != nil {
-		return nil // n may be a damaged length
+		return nil // n may be a corrupt length
 	}
 	into := b.small[:min(n, len(b.small))]
 	if n > len(into) {

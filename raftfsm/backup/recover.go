@@ -12,11 +12,11 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
-// RecoverReport describes what Recover copied from a node's folder.
+// RecoverReport describes what Recover copied from a node's directory.
 type RecoverReport struct {
 	From     string
 	LogStore store.Kind
-	Voters   []string // of group 0, according to the folder
+	Voters   []string // of group 0, according to the data directory
 	Groups   []RecoverGroup
 	// Warnings lists what may be lost, and bundles of which groups have different states.
 	Warnings []string
@@ -31,11 +31,10 @@ type RecoverGroup struct {
 	Time  int64
 }
 
-// Recover creates a data folder from that of one stopped node, for a cluster that has lost the
-// majority of its nodes for good. It replays snapshot and log to the end of the log. Entries that
-// the other nodes acknowledged and this node never received are lost, so the new folder begins a
-// new era. The old folder is not changed. If it is damaged, Recover fails: use another node's
-// folder or a backup. Errors: *disk.DirInUseError, disk.ErrDamaged, ErrFolderInUse.
+// Recover creates a data directory from that of one stopped node, for a cluster that has permanently lost its quorum.
+// It replays the snapshot and the whole log. Entries that other nodes acknowledged but this node never received are
+// lost, so the new directory begins a new era. The old directory is not modified. If it is corrupt, Recover fails; use
+// another node's directory or a backup. Errors: *disk.DirInUseError, disk.ErrDamaged, ErrFolderInUse.
 func (f NewFolder) Recover(ctx context.Context, from string) (*RecoverReport, error) {
 	asked := f.LogStore
 	if err := f.check(); err != nil {
@@ -81,7 +80,7 @@ func isInside(a, b string) bool {
 	return errors.Join(err1, err2, err3) == nil && rel != ".." && !strings.HasPrefix(rel, ".."+string(filepath.Separator))
 }
 
-// recovered returns the report for the folder old. It also deactivates lost events in old's directory.
+// recovered returns the report for the data directory old. It also deactivates lost events in its directory group.
 func recovered(old *inspect.Folder) *RecoverReport {
 	rep := &RecoverReport{From: old.Dir, LogStore: old.Groups[0].LogStore, Voters: old.Groups[0].Voters, Warnings: []string{}}
 	for _, g := range old.Groups {

@@ -14,10 +14,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
-// RenameVoter makes nodeID the only voter of all groups in a folder of a one-node cluster. It appends a
-// configuration entry to the log of each group, as if the leader had changed the configuration. groups is
-// the number of shard groups. The caller must hold the folder's lock. After a crash, call RenameVoter again:
-// it does no harm to groups that were already renamed.
+// RenameVoter makes nodeID the only voter of all groups in a directory of a one-node cluster. It appends a
+// configuration entry to the log of each group, as if the leader had changed the configuration. groups is the number of
+// shard groups. The caller must hold the directory's lock. After a crash, call RenameVoter again: it does no harm to
+// groups that were already renamed.
 func RenameVoter(dir string, groups int, kind store.Kind, nodeID string) error {
 	for g := range groups + 1 {
 		if err := renameVoter(filepath.Join(dir, "groups", fmt.Sprintf("%02d", g)), kind, nodeID); err != nil {

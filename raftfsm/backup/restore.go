@@ -21,28 +21,27 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
-// NewFolder describes a data folder that Restore or Recover will create.
+// NewFolder describes a data directory that Restore or Recover will create.
 type NewFolder struct {
-	// Dir is the path of the folder. It must not exist, or be empty.
+	// Dir is the path of the directory. It must not exist, or be empty.
 	Dir string
 	// NodeID is the only voter of all groups.
 	NodeID string
-	// LogStore is the kind of store for the logs. Empty means WAL for Restore, and the old folder's kind for Recover.
+	// LogStore is the kind of store for the logs. Empty means WAL for Restore, and the old directory's kind for Recover.
 	LogStore store.Kind
 	// Seed must be random and new for each restore. Later epochs and ids are derived from it.
 	Seed [32]byte
 	// At is the time of the restore. New fencing tokens are higher than those of an earlier
 	// restore of the same backup, if that was at least 20 minutes before.
 	At time.Time
-	// Finish writes further files into the folder. It is called after the groups are written,
-	// while nodes still refuse to open the folder. groups is the number of shard groups. It may be nil.
+	// Finish writes further files into the directory. It is called after the groups are written, while nodes still refuse
+	// to open the directory. groups is the number of shard groups. It may be nil.
 	Finish func(groups int, store store.Kind) error
 }
 
-// Restore creates a data folder from a backup, for a cluster of one node. It verifies the
-// whole backup before it writes anything. The restored state begins a new era, see
-// shard.State.BeginEra. If the restore fails or the machine crashes meanwhile, nodes refuse to
-// open the folder. Errors: ErrBadBackup, *disk.DirInUseError, ErrFolderInUse.
+// Restore creates a data directory from a backup, for a cluster of one node. It verifies the whole backup before it
+// writes anything. The restored state begins a new era, see shard.State.BeginEra. If the restore fails or the machine
+// crashes meanwhile, nodes refuse to open the directory. Errors: ErrBadBackup, *disk.DirInUseError, ErrFolderInUse.
 func (f NewFolder) Restore(ctx context.Context, file io.ReadSeeker) (*Report, error) {
 	if err := f.check(); err != nil {
 		return nil, err
@@ -82,10 +81,11 @@ func (r *ctxReader) Read(b []byte) (int, error) {
 	return r.r.Read(b)
 }
 
-// ErrFolderInUse is returned if a folder that is to be created already has something in it.
+// ErrFolderInUse is returned if the directory to be created is not empty.
 var ErrFolderInUse = errors.New("usher: the directory is not empty")
 
-// check sets LogStore if it is empty. It returns an error if a field is missing or invalid, or if the folder is not empty.
+// check sets LogStore if it is empty. It returns an error if a field is missing or invalid, or if the directory is not
+// empty.
 func (f *NewFolder) check() error {
 	switch {
 	case f.Dir == "":
@@ -100,7 +100,8 @@ func (f *NewFolder) check() error {
 	return f.checkEmpty()
 }
 
-// checkEmpty returns an error if the folder has anything but a lock file, and lost+found, which is in the root of a file system.
+// checkEmpty returns an error if the directory has anything but a lock file, and lost+found, which is in the root of a
+// file system.
 func (f *NewFolder) checkEmpty() error {
 	list, err := os.ReadDir(f.Dir)
 	if errors.Is(err, os.ErrNotExist) {
@@ -117,7 +118,7 @@ func (f *NewFolder) checkEmpty() error {
 	return nil
 }
 
-// write creates the folder. all writes the groups, including the directory; groups is the number of shard groups.
+// write creates the data directory. all writes the groups, including group 0; groups is the number of shard groups.
 func (f *NewFolder) write(groups int, all func() error) (err error) {
 	lock, err := disk.LockDir(f.Dir)
 	if err != nil {
@@ -159,8 +160,8 @@ func (f *NewFolder) beginEra(m machine.Machine) error {
 	return nil
 }
 
-// writeGroup writes a group's folder: an empty log, a term, and a snapshot of the state with NodeID as
-// the only voter.
+// writeGroup writes a group's directory: an empty log, a term, and a snapshot of the state with NodeID as the only
+// voter.
 func (f *NewFolder) writeGroup(no int, index uint64, m machine.Machine) error {
 	dir := filepath.Join(f.Dir, "groups", fmt.Sprintf("%02d", no))
 	s, err := store.Open(dir, f.LogStore, 0, false)
@@ -193,8 +194,8 @@ func (f *NewFolder) writeSnapshot(dir string, index uint64, m machine.Machine) e
 	return errors.Join(machine.Persist(sink, m), trans.Close())
 }
 
-// writeClock writes the group's time. When a node opens the folder, the group's clock continues from there and adds the time that has
-// passed on the wall clock, as after any stop.
+// writeClock writes the group's time. When a node opens the directory, the group's clock continues from there and adds
+// the time that has passed on the wall clock, as after any stop.
 func (f *NewFolder) writeClock(dir string, index uint64, logical int64) error {
 	raw, err := clock.File{Index: index, Logical: logical, Wall: logical}.Encode()
 	if err != nil {

@@ -25,16 +25,16 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 //     its snapshot (8), sum (4);
 //   - endMagic, and the SHA-256 of everything before the SHA-256 (32).
 //
-// Each sum is the CRC-32C of the whole stream up to there, without the earlier sums. So a chunk
-// that is lost, repeated or misplaced is detected at its place, and the SHA-256 proves that the file
-// is unchanged as a whole. Integers are little-endian.
+// Each sum is the CRC-32C of the whole stream up to there, without the earlier sums. So a chunk that is lost, repeated
+// or misplaced is detected where it occurs, and the SHA-256 proves that the file is unchanged as a whole. Integers are
+// little-endian.
 const (
 	magic    = "USHERBAK"
 	endMagic = "USHEREND"
 	version  = 1
 
 	chunkBytes = 256 << 10 // size of the chunks that Write makes; less than maxChunk
-	// maxChunk and maxManifest limit the memory that a damaged length can make the reader allocate.
+	// maxChunk and maxManifest limit the memory that a corrupt length can make the reader allocate.
 	maxChunk       = 1 << 20
 	maxManifest    = 1 << 20
 	maxShardGroups = 64
@@ -44,7 +44,7 @@ const (
 type Manifest struct {
 	ClusterID string                  `json:"cluster_id,omitempty"`
 	MadeAt    time.Time               `json:"made_at"`
-	Usher     string                  `json:"usher"`  // version of the program that made the backup
+	Usher     string                  `json:"usher"`  // version of the release that made the backup
 	Groups    []machine.GroupManifest `json:"groups"` // by group number; the first is the directory
 }
 
@@ -87,7 +87,7 @@ func Write(w io.Writer, m Manifest, groups []io.WriterTo) error {
 	return b.end()
 }
 
-// writer writes snapshots in chunks. After the first error, which it keeps, it writes nothing more.
+// writer writes snapshots in chunks. Errors are sticky.
 type writer struct {
 	w     *bufio.Writer
 	sha   hash.Hash
@@ -101,7 +101,7 @@ func newWriter(w io.Writer) *writer {
 	return &writer{w: bufio.NewWriterSize(w, 64<<10), sha: sha256.New(), chunk: make([]byte, 0, chunkBytes)}
 }
 
-// Write appends data to the present group's snapshot.
+// Write appends data to the current group's snapshot.
 func (b *writer) Write(data []byte) (int, error) {
 	n := len(data)
 	for len(data) > 0 && b.err == nil {

@@ -1,5 +1,5 @@
-// Package calmlog keeps a repeated fault from filling a log. The fault is logged once, and after that only
-// now and then, with the number of lines that were left out.
+// Package calmlog keeps a recurring fault from flooding the log. The fault is logged once, and then only occasionally,
+// with the number of suppressed lines.
 package calmlog
 
 import (
@@ -12,21 +12,20 @@ import (
 )
 
 const (
-	firstPause = time.Minute // after the first line of a fault; it grows while the fault goes on
+	firstPause = time.Minute // after a fault's first line; it grows while the fault persists
 	lastPause  = time.Hour
 	pauseGrows = 10
-	endedAfter = 10 * time.Minute // after this time without it, a fault counts as new
+	endedAfter = 10 * time.Minute // a fault counts as new after this time without an occurrence
 	maxFaults  = 1024             // how many are remembered; with more, all are forgotten and logged again
 )
 
 // varying has the attributes that may differ between two lines about the same fault.
 var varying = []string{"err", "error", "remote", "for", "after", "retry_in"}
 
-// New returns a logger over l that logs repeated warnings and errors at level Debug. At its own level, a
-// repeated line appears again after a minute, after ten more, and then once an hour. Then it has the
-// attribute "repeated": how many lines were left out since the last one. Two lines are the same if level,
-// message and attributes are, except for the cause (err, error) and for what differs each time (remote, for,
-// after, retry_in). Lines below Warn are not changed.
+// New returns a logger over l that logs repeated warnings and errors at level Debug. At its own level, a repeated line
+// appears again after a minute, after ten more, and then once an hour. Then it has the attribute "repeated": how many
+// lines were suppressed since the last one. Two lines are the same if level, message and attributes are, except for the
+// cause (err, error) and for what differs each time (remote, for, after, retry_in). Lines below Warn are not changed.
 func New(l *slog.Logger) *slog.Logger {
 	if _, ok := l.Handler().(*handler); ok {
 		return l
@@ -98,7 +97,7 @@ func appendAttr(key *strings.Builder, a slog.Attr) {
 	key.WriteByte(0)
 }
 
-// faults has the faults that were logged lately.
+// faults has the faults that were logged recently.
 type faults struct {
 	now func() time.Time
 
@@ -110,11 +109,10 @@ type fault struct {
 	pause time.Duration
 	until time.Time // no line before this time
 	last  time.Time // when it last occurred
-	left  int       // lines left out since the last one
+	left  int       // lines suppressed since the last one
 }
 
-// meet notes that a fault occurred. It returns whether to log it now, and how many lines were left out
-// before.
+// meet notes that a fault occurred. It returns whether to log it now, and how many lines were suppressed before.
 func (f *faults) meet(key string) (left int, tell bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -134,8 +132,8 @@ func (f *faults) meet(key string) (left int, tell bool) {
 	return left, true
 }
 
-// begin notes a fault that is new, or comes again after endedAfter, and returns how many of its lines were
-// left out before.
+// begin notes a fault that is new, or recurs after endedAfter, and returns how many of its lines were suppressed
+// before.
 func (f *faults) begin(key string, now time.Time) (left int) {
 	if e := f.seen[key]; e != nil {
 		left = e.left

@@ -8,26 +8,26 @@ import (
 const (
 	// bootTrust is how long a reading of the boot clock is extended by the other clocks.
 	bootTrust = time.Millisecond
-	// bootSlack is how much less than the others the boot clock may count and still be right: they are not
-	// read at the same moment. Evidence has a larger safety margin.
+	// bootSlack is how much less than the others the boot clock may count and still be correct, since they are not read at
+	// the same moment. The leader lease has a larger safety margin.
 	bootSlack = 10 * time.Millisecond
-	// bootLost is added when the boot clock was slower than the monotonic clock, as a correct one never is.
-	// Evidence never lasts that long.
+	// bootLost is added when the boot clock was slower than the monotonic clock, which a correct one never is. No leader
+	// lease lasts that long.
 	bootLost = time.Minute
 )
 
 // Boot measures the time since boot, mostly with clocks that a process reads without a system call: where
 // those are slow, one costs more than a claim.
 //
-// Only sleep makes boot clock and monotonic clock differ. It moves the wall clock too, by the same amount and
-// in the same step of the kernel, before any process runs again. So while wall and monotonic clock advance
-// alike, the machine has not slept, unless somebody also set the wall clock back by just as long, both within
-// bootTrust of a reading. Whenever they do not advance alike, Boot reads the boot clock. The result is never
-// behind it, except by what passes while the clocks are read.
+// Only sleep makes the boot clock and the monotonic clock differ. It moves the wall clock too, by the same amount and
+// in the same kernel step, before any process runs again. So as long as the wall and monotonic clocks advance together,
+// the machine has not slept, unless the wall clock was also set back by exactly as much, with both happening within
+// bootTrust of a reading. Whenever they diverge, Boot reads the boot clock. The result is never behind it, except by
+// the time it takes to read the clocks.
 //
-// A virtual machine may have been paused while its boot clock did not count, or was set back. Boot then
-// advances by the clock that counted most, and by bootLost besides if the boot clock was slower than the
-// monotonic one. A pause that no clock counted cannot be noticed; see Clock.
+// A virtual machine may have been paused while its boot clock did not count, or was set back. Boot then advances by the
+// clock that counted most, and additionally by bootLost if the boot clock was slower than the monotonic one. A pause
+// that no clock counted cannot be detected; see Clock.
 type Boot struct {
 	clock Clock
 	last  atomic.Pointer[bootReading]
@@ -37,7 +37,7 @@ type Boot struct {
 // NewBoot returns a boot clock over the machine's clocks.
 func NewBoot(c Clock) *Boot { return &Boot{clock: c} }
 
-// bootReading is read in this order. Time that passes in between makes boot late and evidence look old, which
+// bootReading is read in this order. Time that passes in between makes boot late and the leader lease look older, which
 // is safe.
 type bootReading struct {
 	mono  time.Duration
@@ -46,7 +46,7 @@ type bootReading struct {
 	boot  time.Duration // given + ahead
 }
 
-// Latest returns a time since boot that is never before the present, to say how long ago something was.
+// Latest returns an upper bound on the time since boot, for measuring how long ago something happened.
 func (c *Boot) Latest() time.Duration {
 	r := c.last.Load() // read first, so that the clocks below are read after it
 	mono, wall := c.clock.Monotonic(), c.clock.Wall()
@@ -66,8 +66,8 @@ func (c *Boot) Latest() time.Duration {
 	return boot
 }
 
-// catchUp adds time that the boot clock has not counted since the last reading. Two callers may both add it.
-// Then evidence seems older than it is, which is safe.
+// catchUp adds time that the boot clock has not counted since the last reading. Two callers may both add it. The leader
+// lease then seems older than it is, which is safe.
 func (c *Boot) catchUp(mono, wall, boot time.Duration) {
 	var lost time.Duration
 	if mono-boot > bootSlack {
@@ -81,7 +81,7 @@ func (c *Boot) catchUp(mono, wall, boot time.Duration) {
 	}
 }
 
-// Earliest returns a time since boot that is never after the present, to note when something began.
+// Earliest returns a lower bound on the time since boot, for recording when something began.
 func (c *Boot) Earliest() time.Duration {
 	ahead := c.ahead.Load() // read first, so that a catchUp in between cannot make the result late
 	_, given := c.clock.Boot()

@@ -9,24 +9,23 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Clock is the machine's time. An embedder can replace it. Its methods may be called from any goroutine and
-// at the same time.
+// Clock provides the machine's time. An embedder can replace it. Its methods must be safe for concurrent use.
 //
 // A virtual machine that was paused and resumed may have clocks that did not count the pause, or a boot clock
 // that was set back. Even then nothing is sold twice and no acknowledged write is lost, because both depend
 // on a majority and not on clocks. The groups that the machine led get another leader within seconds, and
 // their time continues there. Two things do depend on the machine's clocks:
 //
-//   - How long the machine answers from memory as if it still led (refused claims, linearizable reads,
-//     Fence). If any of the three clocks counted the pause, or the boot clock went back, that is no longer
-//     than without a pause. Otherwise these answers may be as old as the pause, until the machine hears from
+//   - How long the machine keeps serving from memory as if it were still the leader (rejected claims, linearizable
+//     reads, Fence). If any of the three clocks counted the pause, or the boot clock went back, this is no longer than
+//     without a pause. Otherwise, these results may be stale by the length of the pause, until the machine hears from
 //     another node or 0.9 of a heartbeat timeout has passed.
-//   - When holds end, if the machine is the only node. They never end early, but late by what the monotonic
-//     clock did not count. If the boot clock went back while the node was down, the time down does not count.
+//   - When holds expire, if the machine is the only node. They never expire early, but are late by the time that the
+//     monotonic clock missed. If the boot clock went back while the node was down, the downtime does not count.
 type Clock interface {
 	// Wall returns the time of day. It may jump.
 	Wall() time.Time
-	// Monotonic returns the time since some moment of this process. It never goes back.
+	// Monotonic returns the time since an arbitrary moment in this process. It never decreases.
 	Monotonic() time.Duration
 	// Boot returns an id of this boot of the machine and the time since it, sleep included. An empty id means
 	// that it is unknown.
@@ -99,16 +98,15 @@ func NewLogical(c Clock, start int64) *Logical {
 	return l
 }
 
-// EndReplay must be called when the entries that were in the log at the start have been applied. The next
-// entry has the cluster's time. If the time from Load is more than a second ahead of it (the wall clock was wrong
-// while this machine was down), the entry's time replaces it. Otherwise this replica would expire everybody's
-// holds once it leads. Only here can Now go back.
+// EndReplay must be called when the entries that were in the log at the start have been applied. The next entry has the
+// cluster's time. If the time from Load is more than a second ahead of it (the wall clock was wrong while this machine
+// was down), the entry's time replaces it. Otherwise this replica would expire everybody's holds once it becomes the
+// leader. Only here can Now go back.
 func (l *Logical) EndReplay() { l.adopt.Store(true) }
 
-// Applied takes over the time of an entry that was just applied, in unix milliseconds. One from before this
-// clock's own time changes nothing, except the first after EndReplay: an entry is always older than the present.
-// If its time were taken for the present, its age would be lost with every entry, on a busy leader as fast as
-// time passes.
+// Applied advances the clock to the time of an entry that was just applied, in unix milliseconds. An earlier time
+// changes nothing, except for the first entry after EndReplay. An entry is always older than the present, so treating
+// its time as the present would lose its age with every entry, and on a busy leader the clock would stand still.
 func (l *Logical) Applied(stamp int64) {
 	adopt := l.adopt.Load() && l.adopt.CompareAndSwap(true, false)
 	mono := l.clock.Monotonic()

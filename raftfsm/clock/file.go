@@ -15,8 +15,8 @@ const (
 	FileName      = "time.json"
 	timeFileEvery = time.Second
 
-	// maxDowntime bounds what a wall clock can add to logical time over a restart, since it may be wrong by
-	// years. After a longer stop holds end late.
+	// maxDowntime bounds what a wall clock can add to logical time over a restart, since it may be wrong by years. After a
+	// longer stop holds expire late.
 	maxDowntime = 24 * time.Hour
 )
 
@@ -48,10 +48,10 @@ func (f File) Encode() ([]byte, error) {
 	return append(raw, '\n'), err
 }
 
-// ReadFile reads path. The error is disk.ErrDamaged for a damaged file and os.ErrNotExist for a missing one.
+// ReadFile reads path. The error is disk.ErrDamaged for a corrupt file and os.ErrNotExist for a missing one.
 //
-// This node's log or snapshot must reach at least the file's Index. If it does not, acknowledged entries are
-// lost. raft-wal loses them silently when a bit flips in a frame header of the last segment.
+// This node's log or snapshot must extend at least to the file's Index. If it does not, acknowledged entries are lost.
+// raft-wal loses them silently when a bit flips in a frame header of the last segment.
 func ReadFile(path string) (File, error) {
 	var f File
 	raw, err := os.ReadFile(path)

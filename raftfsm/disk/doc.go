@@ -1,4 +1,3 @@
-// Package disk looks after a node's data folder. LockDir lets one process at a time use it. MakeDir,
-// ReplaceFile and CreateAtomically write files that survive a power loss. Space watches how much space is
-// left.
+// Package disk manages a node's data directory. LockDir restricts it to one process at a time. MakeDir, ReplaceFile and
+// CreateAtomically write files that survive a power loss. Space monitors the free space.
 package disk

@@ -6,11 +6,11 @@ import (
 	"path/filepath"
 )
 
-// ErrDamaged says that stored data is damaged, or that a part of it is missing.
+// ErrDamaged means that stored data is corrupt or partly missing.
 var ErrDamaged = errors.New("usher: stored data is corrupt")
 
-// CreateAtomically creates path under a temporary name first, unless it exists. So a crash leaves no
-// half-made database, which bbolt would refuse for ever.
+// CreateAtomically creates path under a temporary name and then renames it, unless it exists. A crash therefore leaves
+// no partial database, which bbolt could never open.
 func CreateAtomically(path string, create func(tmp string) error) error {
 	if ok, err := Exists(path); ok || err != nil {
 		return err
@@ -28,8 +28,8 @@ func CreateAtomically(path string, create func(tmp string) error) error {
 	return SyncDir(filepath.Dir(path))
 }
 
-// MakeDir creates dir and its missing parents, with mode 0700. It also syncs each parent: a file's fsync does
-// not save the folder that the file is in.
+// MakeDir creates dir and its missing parents, with mode 0700. It also syncs each parent: a file's fsync does not save
+// the directory that the file is in.
 func MakeDir(dir string) error {
 	dir = filepath.Clean(dir)
 	ok, err := Exists(dir)
@@ -48,7 +48,7 @@ func MakeDir(dir string) error {
 	return SyncDir(parent)
 }
 
-// SyncDir makes the file names in a folder survive a power loss.
+// SyncDir makes the file names in a directory survive a power loss.
 func SyncDir(dir string) error {
 	f, err := os.Open(dir)
 	if err != nil {

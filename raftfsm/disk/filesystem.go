@@ -20,7 +20,7 @@ type FileSystem struct {
 	FreeInodes, Inodes uint64 // Inodes is 0 where there is no limit
 }
 
-// ReadFileSystem returns the space of the file system that holds folder.
+// ReadFileSystem returns the space of the file system that holds directory.
 func ReadFileSystem(folder string) (FileSystem, error) {
 	var s unix.Statfs_t
 	if err := unix.Statfs(folder, &s); err != nil {

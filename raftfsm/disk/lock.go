@@ -11,11 +11,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// LockFile is the file in a data folder that LockDir locks.
+// LockFile is the file in a data directory that LockDir locks.
 const LockFile = "LOCK"
 
-// DirInUseError is the error of LockDir if another node, in this process or another one, has the data folder
-// open.
+// DirInUseError is the error of LockDir if another node, in this process or another one, has the data directory open.
 type DirInUseError struct {
 	Dir string
 	PID int // 0 if that process has not written its id yet
@@ -28,12 +27,11 @@ func (e *DirInUseError) Error() string {
 	return fmt.Sprintf("usher: data directory %s is in use by process %d", e.Dir, e.PID)
 }
 
-// DirLock is an exclusive lock on a data folder. The kernel releases it when the process dies, so no stale
-// lock can remain.
+// DirLock is an exclusive lock on a data directory. The kernel releases it when the process dies, so no stale lock can
+// remain.
 type DirLock struct{ f *os.File }
 
-// LockDir creates dir, 0700, if it is missing, and locks it. It never waits: a folder in use is an
-// *DirInUseError.
+// LockDir creates dir, 0700, if it is missing, and locks it. It never waits: a directory in use is an *DirInUseError.
 func LockDir(dir string) (*DirLock, error) {
 	if err := MakeDir(dir); err != nil {
 		return nil, err
@@ -45,7 +43,7 @@ func LockDir(dir string) (*DirLock, error) {
 	if err != nil {
 		return nil, err
 	}
-	// flock, not fcntl: a flock belongs to the open file, so it also keeps out a second node in this process.
+	// flock, not fcntl: a flock belongs to the open file, so it also excludes a second node in this process.
 	if err := flock(f); err != nil {
 		if errors.Is(err, unix.EWOULDBLOCK) {
 			err = &DirInUseError{Dir: dir, PID: readPID(f)}

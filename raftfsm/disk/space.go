@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// defaultReserve is what the groups of a usual node write next: a new segment of the log each, 72 MiB
-	// together, and a snapshot each.
+	// defaultReserve covers the next writes of a typical node's groups: a new log segment each, 72 MiB in total, and a
+	// snapshot each.
 	defaultReserve = 512 << 20
 	// reserveShare: the default reserve is at most a tenth of the file system, and leastInodes at most a
 	// tenth of its inodes, so that a small one is not short of space from the beginning.
@@ -23,7 +23,7 @@ const (
 	spaceEvery = time.Second
 )
 
-// SpaceStatus reports how much space a node's data folder has.
+// SpaceStatus reports how much space a node's data directory has.
 type SpaceStatus struct {
 	Folder string `json:"folder"`
 	Free   uint64 `json:"free_bytes"` // what this process may use, as the file system reports it
@@ -35,10 +35,10 @@ type SpaceStatus struct {
 	Problem string `json:"problem,omitempty"`
 }
 
-// Space watches how much space a data folder has. The file system's figures may be wrong (quotas, copy on
-// write). So a write that failed because the disk was full is a problem, whatever they say.
+// Space monitors the free space of a data directory. The file system's numbers can be misleading (quotas,
+// copy-on-write), so a write that failed on a full disk counts as a problem regardless.
 //
-// Its methods may be called from any goroutine.
+// Its methods are safe for concurrent use.
 type Space struct {
 	folder  string
 	reserve int64 // as given to NewSpace
@@ -67,9 +67,9 @@ const (
 	spaceFailing
 )
 
-// NewSpace reads the folder's free space once; Watch keeps reading it. reserve is how many bytes should stay
-// free: 0 means 512 MiB or a tenth of the file system, whichever is less, and a negative number means none.
-// read replaces ReadFileSystem, unless it is nil.
+// NewSpace reads the directory's free space once; Watch keeps reading it. reserve is how many bytes should stay free: 0
+// means 512 MiB or a tenth of the file system, whichever is less, and a negative number means none. read replaces
+// ReadFileSystem, unless it is nil.
 func NewSpace(folder string, reserve int64, read func(folder string) (FileSystem, error), log *slog.Logger) *Space {
 	s := &Space{folder: folder, reserve: reserve, read: read, log: log, failed: map[string]failedWrite{}}
 	if s.read == nil {
@@ -93,12 +93,12 @@ func (s *Space) Watch(ctx context.Context) {
 	}
 }
 
-// refresh reads the free space and drops failures whose time is over.
+// refresh reads the free space and drops failures that have expired.
 func (s *Space) refresh() {
 	now, err := s.read(s.folder)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if err == nil { // otherwise the old figures stay
+	if err == nil { // otherwise keep the old numbers
 		s.fs = now
 		s.short = s.shortage()
 	}
@@ -114,7 +114,7 @@ func (s *Space) refresh() {
 func (s *Space) shortage() string {
 	want := s.wanted()
 	if s.short != "" {
-		want += want / 8 // so that the warning does not come and go with every file
+		want += want / 8 // hysteresis, so that the warning does not flap with every file
 	}
 	switch fs := &s.fs; {
 	case fs.Free < want:
@@ -137,9 +137,8 @@ func (s *Space) wanted() uint64 {
 	return min(defaultReserve, s.fs.Total/reserveShare)
 }
 
-// NoteWrite records the result of writing something that is written again and again. If WhyFull knows why it
-// failed, that has been logged, and NoteWrite returns true. It is a problem until the same thing can be
-// written, or for as long as stays.
+// NoteWrite records the result of a recurring write. If WhyFull knows why it failed, the failure is logged and
+// NoteWrite returns true. It remains a problem until the same write succeeds, or for the duration stays.
 func (s *Space) NoteWrite(what string, err error, stays time.Duration) (full bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -181,8 +180,8 @@ func (s *Space) problem() string {
 	return s.short
 }
 
-// remedy returns what is wrong with the data folder and what to do. why is a result of WhyFull. The caller
-// holds s.mu.
+// remedy returns what is wrong with the data directory and what to do. why is a result of WhyFull. The caller holds
+// s.mu.
 func (s *Space) remedy(why string) string {
 	switch why {
 	case ReadOnly:
@@ -212,7 +211,7 @@ func (s *Space) Explain(err error) error {
 	return fmt.Errorf("%w: %s, then start the node again", err, s.remedy(why))
 }
 
-// ExplainFull does the same as Space.Explain for an error of opening a data folder.
+// ExplainFull does the same as Space.Explain for an error of opening a data directory.
 func ExplainFull(folder string, err error) error {
 	s := &Space{folder: folder}
 	s.fs, _ = ReadFileSystem(folder) // if it cannot be read, the message says that 0 B are left

@@ -4,11 +4,11 @@ import (
 	"time"
 )
 
-// Certificate is how long the certificate that a node shows to other nodes is valid, as that node reports it.
+// Certificate is the validity of a node's peer certificate, as reported by that node.
 type Certificate struct {
 	NotAfter   time.Time `json:"not_after"`
-	CANotAfter time.Time `json:"ca_not_after"` // end of the CA that signed it; after that, a new certificate of the same CA does not help
-	// State is the state at the earlier of both ends, as of the time of the request.
+	CANotAfter time.Time `json:"ca_not_after"` // when the issuing CA expires; after that, a new certificate from the same CA does not help
+	// State is the state according to the earlier of the two expiry times, as of the request.
 	State CertificateState `json:"state"`
 }
 
@@ -20,7 +20,7 @@ const (
 	CertificateGood    CertificateState = "good"
 	CertificateSoon    CertificateState = "ends_soon" // in 14 days or less: renew it
 	CertificateNow     CertificateState = "ends_now"  // in 2 days or less
-	CertificateExpired CertificateState = "expired"   // open connections go on, but a restarted node cannot connect
+	CertificateExpired CertificateState = "expired"   // open connections continue, but a restarted node cannot connect
 )
 
 const (
@@ -28,7 +28,7 @@ const (
 	renewNow  = 2 * 24 * time.Hour
 )
 
-// stateOf returns the state at now of a certificate that ends at end.
+// stateOf returns the state at now of a certificate that expires at end.
 func stateOf(end, now time.Time) CertificateState {
 	switch left := end.Sub(now); {
 	case left <= 0:
@@ -41,7 +41,7 @@ func stateOf(end, now time.Time) CertificateState {
 	return CertificateGood
 }
 
-// End returns the earlier of both ends.
+// End returns the earlier of the two expiry times.
 func (c *Certificate) End() time.Time {
 	if c.CANotAfter.Before(c.NotAfter) {
 		return c.CANotAfter

@@ -1,5 +1,5 @@
-// Package health is what a node knows of the other nodes of its cluster: whether they answer, and when their
-// certificates end. A Watcher logs each change once.
+// Package health tracks the other nodes of a cluster: whether they are reachable, and when their certificates expire. A
+// Watcher logs each change once.
 //
 // Begin reading at Watcher.
 package health

@@ -21,21 +21,21 @@ const (
 type Node struct {
 	NodeID  string    `json:"node_id"`
 	Answers bool      `json:"answers"`
-	Since   time.Time `json:"since"`             // since when it answers, or does not; at the earliest this process's start
-	Problem string    `json:"problem,omitempty"` // why it does not answer
-	// Certificate is what the node last reported of its own; nil if it has none or runs an older program.
+	Since   time.Time `json:"since"`             // when it last became reachable or unreachable; no earlier than this process's start
+	Problem string    `json:"problem,omitempty"` // why it is unreachable
+	// Certificate is what the node last reported about its own certificate; nil if it has none or runs an older release.
 	Certificate *Certificate `json:"certificate,omitempty"`
 }
 
-// Report is what a node reports of itself when another one asks whether it is there.
+// Report is a node's response to a health check.
 type Report struct {
 	Certificate *Certificate `json:"certificate,omitempty"`
 }
 
-// Answer is the result of asking a node whether it is there.
+// Answer is the result of a health check.
 type Answer struct {
 	Report Report
-	Err    error // not nil if the node does not answer
+	Err    error // non-nil if the node is unreachable
 }
 
 // Watcher logs changes in the health of the cluster: each one once, and not once for each group and connection.
@@ -52,7 +52,7 @@ type Watcher struct {
 
 type watched struct {
 	Node
-	missed int // rounds in a row without an answer
+	missed int // rounds in a row without a response
 }
 
 // New returns a Watcher that writes to log.
@@ -124,7 +124,7 @@ func (w *Watcher) logLeaderless(now time.Time, leaderless []int) {
 // severity orders the states of a certificate.
 var severity = map[CertificateState]int{CertificateGood: 0, CertificateSoon: 1, CertificateNow: 2, CertificateExpired: 3}
 
-// logCertificates logs which certificates end soon or have expired: at once when one becomes more urgent, else every
+// logCertificates logs which certificates expire soon or have expired: at once when one becomes more urgent, else every
 // remindAfter.
 func (w *Watcher) logCertificates(now time.Time, all []Node) {
 	ends, worst, news := map[string]CertificateState{}, CertificateGood, false

@@ -62,7 +62,7 @@ func bundleProblems(states []*shard.State) (problems []string) {
 	return problems
 }
 
-// homeProblem checks that the other groups have their holds of a held or booked bundle. "" means all is well.
+// homeProblem checks that the other groups have their holds of a held or booked bundle. It returns "" if they do.
 func homeProblem(states []*shard.State, home int, b *shard.BundleInfo) string {
 	if b.State != shard.BundleHeld && b.State != shard.BundleBooked {
 		return ""
@@ -80,8 +80,8 @@ func homeProblem(states []*shard.State, home int, b *shard.BundleInfo) string {
 	return ""
 }
 
-// guestProblem checks a group's part of a bundle with its home in another group. The states must be
-// equal, unless the home has yet to tell this group. "" means all is well.
+// guestProblem checks a group's part of a bundle with its home in another group. The states must be equal, unless the
+// home has yet to tell this group. It returns "" if there is no problem.
 func guestProblem(states []*shard.State, group int, b *shard.BundleInfo) string {
 	if int(b.Home) >= len(states) || states[b.Home] == nil {
 		return ""

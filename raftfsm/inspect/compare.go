@@ -111,9 +111,8 @@ func marksAt(same []*storedGroup, i uint64) (equal, sameTerm, all bool) {
 	return equal, sameTerm, all
 }
 
-// checkPlacements checks that each event that is active in the directory exists in its group. It needs
-// the folders of a majority of the voters, because on a single replica the directory may be ahead of
-// the other groups.
+// checkPlacements checks that each event that is active in the directory group exists in its own group. It needs the
+// data of a majority of the voters, because on a single replica the directory group may be ahead of the others.
 func (in *inspection) checkPlacements() {
 	for _, r := range in.replicas {
 		if len(r.groups) == 0 || 2*len(in.replicas) <= voters(r.groups[0].config) {

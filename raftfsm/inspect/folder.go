@@ -9,15 +9,15 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// Folder is the data folder of one stopped node, with the state of each of its groups. It is locked until Close.
+// Folder is the data directory of one stopped node, with the state of each of its groups. It is locked until Close.
 type Folder struct {
 	ReplicaReport
 	Machines []machine.Machine // by group, each at its GroupReport.Applied
 	in       *inspection
 }
 
-// Replay reads one data folder as Folders does. Any problem in the folder is an error that wraps disk.ErrDamaged. The other errors are
-// those of Folders.
+// Replay reads one data directory as Folders does. Any problem in the directory is an error that wraps disk.ErrDamaged.
+// The other errors are those of Folders.
 func Replay(ctx context.Context, dir string) (*Folder, error) {
 	in := &inspection{report: &Report{Problems: []string{}}}
 	r, err := in.readFolder(ctx, dir)
@@ -45,11 +45,11 @@ func (in *inspection) readFolder(ctx context.Context, dir string) (*Folder, erro
 	return r, nil
 }
 
-// Close unlocks the folder. The report and the machines stay valid.
+// Close unlocks the directory. The report and the machines stay valid.
 func (r *Folder) Close() { r.in.close() }
 
-// DropMissingEvents deactivates, in the directory, the events that are missing in their groups. That can happen because the groups of
-// one node may be at different moments. It returns a warning for each event.
+// DropMissingEvents deactivates, in the directory group, the events that are missing in their groups. That can happen
+// because the groups of one node may be at different moments. It returns a warning for each event.
 func (r *Folder) DropMissingEvents() (warnings []string) {
 	m, ok := r.Machines[0].(*machine.Directory)
 	if !ok {

@@ -16,17 +16,17 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
-// Report is the result of Folders for the data folders of one cluster's replicas.
+// Report is the result of Folders for the data directories of one cluster's replicas.
 type Report struct {
 	Replicas []ReplicaReport `json:"replicas"`
 	// Compared has, for each group of several replicas, the digests at an entry that all
 	// of them have.
 	Compared []Comparison `json:"compared,omitempty"`
-	// Problems lists everything that is wrong, each with its place. Empty means that all is well.
+	// Problems lists every error found, with its location. It is empty if the data is intact.
 	Problems []string `json:"problems"`
 }
 
-// ReplicaReport describes one data folder.
+// ReplicaReport describes one data directory.
 type ReplicaReport struct {
 	Dir    string        `json:"dir"`
 	Groups []GroupReport `json:"groups"`
@@ -70,11 +70,10 @@ type Comparison struct {
 
 var groupFolder = regexp.MustCompile(`^[0-9]{2}$`)
 
-// Folders reads the data folders of some or all replicas of one cluster, without changing
-// their data. It locks the folders, verifies every entry and every snapshot, replays the logs,
-// checks all invariants, and compares the replicas. Report.Problems lists what is wrong with the
-// data. An error means that the folders could not be read: one does not exist or is in use
-// (*disk.DirInUseError), or ctx has ended.
+// Folders reads the data directories of some or all replicas of one cluster, without changing their data. It locks the
+// directories, verifies every entry and every snapshot, replays the logs, checks all invariants, and compares the
+// replicas. Report.Problems lists what is wrong with the data. An error means that the directories could not be read:
+// one does not exist or is in use (*disk.DirInUseError), or ctx has ended.
 func Folders(ctx context.Context, dirs ...string) (*Report, error) {
 	in := &inspection{report: &Report{Problems: []string{}}}
 	defer in.close()
@@ -102,7 +101,7 @@ type inspection struct {
 	replicas []*storedReplica
 }
 
-// storedReplica is one data folder, locked.
+// storedReplica is one data directory, locked.
 type storedReplica struct {
 	dir    string
 	label  string // prefix of a problem's place if there are several replicas
@@ -110,7 +109,7 @@ type storedReplica struct {
 	groups []*storedGroup
 }
 
-// storedGroup is one group in the folder of a stopped node.
+// storedGroup is one group in the directory of a stopped node.
 type storedGroup struct {
 	no       int
 	groups   int // shard groups of the node
@@ -154,8 +153,8 @@ func (in *inspection) open(dir string) error {
 	return nil
 }
 
-// groupFolders returns the names of the groups' folders, ascending. Call it before
-// disk.LockDir, which would create a missing folder.
+// groupFolders returns the names of the groups' directories, ascending. Call it before disk.LockDir, which would create
+// a missing directory.
 func groupFolders(dir string) ([]string, error) {
 	list, err := os.ReadDir(filepath.Join(dir, "groups"))
 	if errors.Is(err, os.ErrNotExist) {
@@ -176,7 +175,7 @@ func groupFolders(dir string) ([]string, error) {
 	return names, nil
 }
 
-// readReplica reads all groups of one folder. It returns an error only if ctx ends.
+// readReplica reads all groups of one directory. It returns an error only if ctx ends.
 func (in *inspection) readReplica(ctx context.Context, r *storedReplica) error {
 	if len(in.replicas) > 1 {
 		r.label = filepath.Base(r.dir) + ", "

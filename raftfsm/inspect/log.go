@@ -15,9 +15,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
-// entryMark identifies an entry, to compare the logs of replicas. If two logs have the same term
-// at an index, all their entries up to it must be equal (Raft's log matching). The sum is no CRC,
-// because the CRC of data that ends in its own CRC depends only on the length.
+// entryMark identifies an entry, to compare the logs of replicas. If two logs have the same term at an index, all their
+// entries up to it must be equal (Raft's log matching). The sum is not a CRC, because the CRC of data that ends in its
+// own CRC depends only on the length.
 type entryMark struct {
 	term uint64
 	kind raft.LogType
@@ -35,7 +35,7 @@ func (g *storedGroup) openLog() {
 		g.problem("%v", err)
 		return
 	}
-	// The log is never started, so that a damaged entry is only an error of Read.
+	// The log is never started, so that a corrupt entry is only an error of Read.
 	g.log = store.NewSealedLog(g.stores.Log, command.CheckEntry, nil)
 	g.readStable()
 }
@@ -58,8 +58,8 @@ func (g *storedGroup) readStable() {
 	}
 }
 
-// readEntries reads the log and verifies each entry. It stops at the first damaged entry,
-// because no later one can be applied. It returns an error only if ctx ends.
+// readEntries reads the log and verifies each entry. It stops at the first corrupt entry, because no later one can be
+// applied. It returns an error only if ctx ends.
 func (g *storedGroup) readEntries(ctx context.Context) error {
 	if len(g.snaps) > 0 {
 		g.report.Last = g.snaps[0].Index

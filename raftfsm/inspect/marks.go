@@ -13,12 +13,13 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// A node does not open a data folder that has one of these files.
+// A node refuses to open a data directory that has one of these files.
 const (
-	// QuarantineFile marks the folder of a node whose state differed from the majority's. Nothing removes the file: such a
-	// folder is never used again.
+	// QuarantineFile marks the directory of a node whose state differed from the majority's. Nothing removes the file:
+	// such a directory is never used again.
 	QuarantineFile = "QUARANTINE"
-	// UnfinishedFile marks a folder while a restore writes it. Without the mark, a missing group would look like a new one.
+	// UnfinishedFile marks a directory while a restore writes it. Without the mark, a missing group would look like a new
+	// one.
 	UnfinishedFile = "RESTORING"
 )
 
@@ -32,7 +33,7 @@ type Quarantine struct {
 	Time     time.Time      `json:"time"`
 }
 
-// Write marks a data folder with q.
+// Write marks a data directory with q.
 func (q Quarantine) Write(dir string) error {
 	raw, err := json.MarshalIndent(q, "", "  ")
 	if err != nil {
@@ -41,7 +42,8 @@ func (q Quarantine) Write(dir string) error {
 	return disk.ReplaceFile(filepath.Join(dir, QuarantineFile), append(raw, '\n'), true)
 }
 
-// CheckQuarantine returns an error that wraps outcome.ErrDiverged if the folder has a QuarantineFile, even one with unreadable content.
+// CheckQuarantine returns an error that wraps outcome.ErrDiverged if the directory has a QuarantineFile, even one with
+// unreadable content.
 func CheckQuarantine(dir string) error {
 	path := filepath.Join(dir, QuarantineFile)
 	raw, err := os.ReadFile(path)
@@ -60,7 +62,7 @@ func CheckQuarantine(dir string) error {
 		"remove the node from the cluster, and start it with an empty directory under a new id", outcome.ErrDiverged, path, why)
 }
 
-// CheckFinished returns an error that wraps disk.ErrDamaged if the folder has an UnfinishedFile.
+// CheckFinished returns an error that wraps disk.ErrDamaged if the directory has an UnfinishedFile.
 func CheckFinished(dir string) error {
 	there, err := disk.Exists(filepath.Join(dir, UnfinishedFile))
 	if err == nil && there {

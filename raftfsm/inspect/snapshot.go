@@ -19,8 +19,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// storedSnapshot is raft's meta.json of a snapshot. raft's own snapshot store is not used,
-// because it writes to the folder when it is opened.
+// storedSnapshot is raft's meta.json of a snapshot. raft's own snapshot store is not used, because it writes to the
+// directory when it is opened.
 type storedSnapshot struct {
 	raft.SnapshotMeta
 	CRC []byte

@@ -59,9 +59,9 @@ func (b *slogBridge) Log(level hclog.Level, msg string, args ...any) {
 	}
 }
 
-// routine has the beginnings of raft's errors and warnings that every start and stop of a node causes,
-// once for each group and each try. seen.go of package raftfsm reports the same to operators: one line
-// for a node that is down, one for groups that stay without a leader.
+// routine lists the prefixes of raft's errors and warnings that every node start and stop causes, once per group and
+// attempt. Package health reports the same conditions to operators: one line for a node that is down, and one for
+// groups that stay without a leader.
 var routine = []string{
 	// a node is down, or its connections end
 	"failed to heartbeat to", "failed to appendEntries to", "failed to pipeline appendEntries", "failed to start pipeline replication to",
@@ -76,7 +76,7 @@ var routine = []string{
 	"clearing log suffix", "skipping application of old log",
 }
 
-// passing has the texts of errors that need no action: the next try succeeds, or the node is stopping.
+// passing lists transient errors that need no action: the next attempt succeeds, or the node is stopping.
 var passing = []string{raft.ErrRaftShutdown.Error(), raft.ErrTransportShutdown.Error(), "cannot take snapshot now"}
 
 func isRoutine(msg string, args []any) bool {

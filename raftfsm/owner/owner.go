@@ -24,7 +24,7 @@ type DeniedError struct {
 func (e *DeniedError) Error() string { return e.text }
 func (e *DeniedError) Unwrap() error { return e.err }
 
-// ExplainFolder explains a permission error in a data folder: whose files are in the way, and what to do. It
+// ExplainFolder explains a permission error in a data directory: who owns the offending files, and what to do. It
 // returns every other error unchanged.
 func ExplainFolder(dir string, err error) error {
 	var denied *fs.PathError
@@ -54,13 +54,12 @@ func ExplainFolder(dir string, err error) error {
 		dir, denied, what, nameOf(uidOf(first)), self(), withGroup(os.Geteuid(), os.Getegid()), quoted(dir)), denied}
 }
 
-// CheckReadable finds files in a folder that this process may not read. Its caller would take them for
-// damaged.
+// CheckReadable finds files in a directory that this process may not read. Its caller would mistake them for corrupt.
 func CheckReadable(dir string) error {
 	return ExplainFolder(dir, filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
-			return nil // a file may just have been deleted; a missing folder is reported by its reader
+			return nil // a file may just have been deleted; a missing directory is reported by its reader
 		case err != nil && filepath.Base(path) == "lost+found":
 			return fs.SkipDir
 		case err != nil || entry.IsDir():
@@ -79,7 +78,7 @@ func within(dir, path string) bool {
 	return err == nil && rel != ".." && !strings.HasPrefix(rel, "../")
 }
 
-// explainMissing explains why a folder cannot be created or reached.
+// explainMissing explains why a directory cannot be created or reached.
 func explainMissing(dir string, denied *fs.PathError) error {
 	above := filepath.Dir(filepath.Clean(dir))
 	for uidOf(above) < 0 && above != filepath.Dir(above) {
@@ -106,8 +105,8 @@ func ExplainFile(err error) error {
 	return &DeniedError{fmt.Sprintf("%v: the file belongs to user %s, but this process runs as %s", err, nameOf(uid), self()), err}
 }
 
-// Misplaced returns a warning if this process is root and the folder belongs to another user, who cannot use
-// what root writes there. Otherwise it returns "".
+// Misplaced returns a warning if this process is root and the directory belongs to another user, who cannot use what
+// root writes there. Otherwise it returns "".
 func Misplaced(dir string) string {
 	uid := uidOf(dir)
 	if os.Geteuid() != 0 || uid <= 0 {
@@ -117,7 +116,7 @@ func Misplaced(dir string) string {
 		nameOf(uid), nameOf(uid), withGroup(uid, gidOf(dir)), quoted(dir))
 }
 
-// foreign counts the files in a folder, itself included, that belong to another user than this process's.
+// foreign counts the files in a directory, itself included, that belong to another user than this process's.
 func foreign(dir string) (count int, first string) {
 	_ = filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
 		if uid := uidOf(path); uid >= 0 && uid != os.Geteuid() && filepath.Base(path) != "lost+found" {
@@ -126,7 +125,7 @@ func foreign(dir string) (count int, first string) {
 			}
 		}
 		if err != nil {
-			return fs.SkipDir // the folder cannot be read
+			return fs.SkipDir // the directory cannot be read
 		}
 		return nil
 	})

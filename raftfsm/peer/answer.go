@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// handle answers a request itself or starts its handler.
+// handle responds to a request directly or starts its handler.
 func (s *servedConn) handle(ctx context.Context, f *frame) error {
 	h := s.owner.handlers[f.kind].Load()
 	switch {
@@ -23,7 +23,7 @@ func (s *servedConn) handle(ctx context.Context, f *frame) error {
 	id, body := f.id, f.body
 	s.handlers.Go(func() {
 		reply, err := h.handle(ctx, s.conn.hello.from.Node, body)
-		release() // before the answer, or its caller's next call might find no room
+		release() // before responding, or the caller's next call might find no free slot
 		s.answer(id, reply, err)
 	})
 	return nil

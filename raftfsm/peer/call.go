@@ -15,7 +15,7 @@ import (
 const (
 	// callTimeout is the deadline of a call whose context has none.
 	callTimeout = 10 * time.Second
-	// callsOutstanding bounds the calls to one peer that have no answer yet.
+	// callsOutstanding bounds the calls in flight to one peer.
 	callsOutstanding = 4096
 
 	handlersOfNode = 256
@@ -27,7 +27,7 @@ const (
 var (
 	// ErrNotSent: the request has not left this node.
 	ErrNotSent = errors.New("the request was not sent")
-	// ErrBroken: the request was sent, and may have been handled; its answer is lost.
+	// ErrBroken: the request was sent, and may have been handled; its response is lost.
 	ErrBroken      = errors.New("the request was sent, but its response was lost")
 	errCallTooLong = errors.New("the request is too long")
 )
@@ -55,8 +55,7 @@ type Calls struct {
 	closed bool
 }
 
-// NewCalls returns the Calls of m; Serve starts to answer peers. A Mux has one Calls, which is closed before
-// it.
+// NewCalls returns the Calls of m; Serve starts serving peers. A Mux has one Calls, which is closed before it.
 func NewCalls(m *Mux, e Errors, logger *slog.Logger) *Calls {
 	cs := &Calls{
 		mux: m, errs: e, logger: logger, slots: make(chan struct{}, handlersOfNode), quiet: 1500 * time.Millisecond, silence: 4 * time.Second,
@@ -70,7 +69,7 @@ func NewCalls(m *Mux, e Errors, logger *slog.Logger) *Calls {
 // Context returns a context that ends with Close, for work that must end with the calls.
 func (cs *Calls) Context() context.Context { return cs.ctx }
 
-// Call sends a request to a node and waits for the answer. An error wraps ErrNotSent or ErrBroken, or is the
+// Call sends a request to a node and waits for the response. An error wraps ErrNotSent or ErrBroken, or is the
 // handler's own, as far as Errors preserves it. If ctx has no deadline, the call has one of 10 s.
 func (cs *Calls) Call(ctx context.Context, nodeID string, kind uint8, body []byte) ([]byte, error) {
 	if len(body) > maxCallBody {
@@ -151,8 +150,8 @@ func (cs *Calls) link(nodeID string) (*link, error) {
 	return l, nil
 }
 
-// Close ends all calls and waits. Calls from peers that are being handled are still answered, if their
-// handlers return when their context ends.
+// Close ends all calls and waits for them. Calls from peers that are being handled still get a response, provided that
+// their handlers return when their context ends.
 func (cs *Calls) Close() error {
 	cs.mu.Lock()
 	cs.closed = true

@@ -27,10 +27,10 @@ var (
 	errBadReply  = errors.New("the reply is not valid")
 )
 
-// pendingCall is a request that has no answer yet.
+// pendingCall is a request that is waiting for its response.
 type pendingCall struct {
 	state atomic.Uint32
-	done  chan struct{} // closed when reply and err are there
+	done  chan struct{} // closed when reply and err are set
 	reply []byte
 	err   error
 }
@@ -57,7 +57,7 @@ type callConn struct {
 	calls map[uint64]*pendingCall
 	last  uint64        // call id
 	err   error         // why it is closed
-	old   bool          // there are no new calls; it is closed when the last one is answered
+	old   bool          // accepts no new calls, and is closed after the last response
 	done  chan struct{} // closed with the connection
 }
 
@@ -87,7 +87,7 @@ func (c *callConn) call(ctx context.Context, kind uint8, body []byte) ([]byte, e
 		return nil, fmt.Errorf("%w: %w", ErrNotSent, ctx.Err())
 	}
 	select {
-	case <-call.done: // answered at the last moment
+	case <-call.done: // the response arrived at the last moment
 		return call.reply, call.err
 	default:
 		return nil, fmt.Errorf("%w: %w", ErrBroken, ctx.Err())
@@ -123,14 +123,14 @@ func (c *callConn) begin(kind uint8, body []byte) (uint64, *pendingCall, error) 
 	return id, call, nil
 }
 
-// retire has the connection closed once all its present calls are answered.
+// retire closes the connection once all its current calls have completed.
 func (c *callConn) retire() {
 	c.mu.Lock()
 	c.old = true
 	c.mu.Unlock()
 }
 
-// waiting reports whether calls wait for an answer, and whether a retired connection can be closed.
+// waiting reports whether calls are in flight, and whether a retired connection can be closed.
 func (c *callConn) waiting() (waiting, over bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -1,26 +1,25 @@
 // Package peer carries all traffic between nodes over one port: the Raft traffic of all groups, and calls
 // from node to node.
 //
-// A [Mux] is the port. Each connection begins with a TLS handshake, if TLS is configured, and a header that
-// names the calling and the called node (header.go). The Mux hands it to the [Layer] of a group, which is the
-// raft.StreamLayer of the group's Raft, or to the [Calls]. It refuses callers from outside the cluster and
-// those that want another node (identity.go). But handlers that are open to all answer calls from outside,
-// such as a request to join.
+// A [Mux] is the port. Each connection begins with a TLS handshake, if TLS is configured, and a header that names the
+// calling and the called node (header.go). The Mux hands it to the [Layer] of a group, which is the raft.StreamLayer of
+// the group's Raft, or to the [Calls]. It rejects callers from outside the cluster and those that want another node
+// (identity.go). Handlers that are open to all do accept calls from outside, such as a request to join.
 //
-// All calls to a peer share one connection, many at a time. The error of a failed call tells whether the call
-// can have been handled: after [ErrNotSent] it was not, after [ErrBroken] nobody knows. The package's user
-// decides how a handler's error is encoded, see [Errors].
+// All calls to a peer share one connection, many at a time. The error of a failed call says whether the call may have
+// been handled: after [ErrNotSent] it was not, and after [ErrBroken] this is unknown. The package's user decides how a
+// handler's error is encoded, see [Errors].
 //
 // # Goroutines
 //
-// Each ends with what it belongs to, and is waited for:
+// Each goroutine ends with its owner, which waits for it:
 //
-//   - Of a Mux: one that accepts, and one for each connection in its handshake, at most 256 for at most 5 s.
-//     Mux.Close ends them.
-//   - Of a connection to a peer: one that writes, one that reads, one that watches for silence; before them,
-//     one that dials. They end with the connection, at the latest by Calls.Close.
-//   - Of a connection from a peer: one that reads, one that writes, and one for each call that is handled.
-//     The reader waits for the others, and Calls.Close for the reader.
+//   - Per Mux: one that accepts, and one for each connection in its handshake, at most 256 for at most 5 s. Mux.Close
+//     ends them.
+//   - Per connection to a peer: one that writes, one that reads, one that watches for silence; before them, one that
+//     dials. They end with the connection, at the latest by Calls.Close.
+//   - Per connection from a peer: one that reads, one that writes, and one for each call that is handled. The reader
+//     waits for the others, and Calls.Close for the reader.
 //   - One that accepts the connections from peers, from Calls.Serve to Calls.Close.
 //   - Those of Calls.Go: Calls.Close ends Calls.Context and waits for them.
 //

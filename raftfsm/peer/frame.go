@@ -70,9 +70,9 @@ func frameSum(head, body []byte) uint32 {
 	return crc32.Update(crc32.Checksum(head, castagnoli), castagnoli, body)
 }
 
-// frameWriter sends the frames of many goroutines over one connection. One goroutine writes all queued
-// frames, and flushes when the queue is empty. The queue is bounded in frames and bytes: once it has more than
-// maxBytes, it takes nothing until it is written. So a reply of MaxReply always fits, also behind others.
+// frameWriter sends the frames of many goroutines over one connection. One goroutine writes all queued frames, and
+// flushes when the queue is empty. The queue is bounded in frames and bytes: once it has more than maxBytes, it accepts
+// nothing until it is written. So a reply of MaxReply always fits, even behind others.
 type frameWriter struct {
 	conn     net.Conn
 	out      *bufio.Writer

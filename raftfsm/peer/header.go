@@ -31,7 +31,7 @@ type route struct {
 // Identity is how a node identifies itself to its peers. Cluster is zero until the node has joined one.
 type Identity struct {
 	Cluster     [16]byte
-	Incarnation [16]byte // the id of the node's data folder: a wiped node has another
+	Incarnation [16]byte // the id of the node's data directory: a wiped node has another
 	Node        string
 }
 
@@ -51,7 +51,7 @@ func headerOf(h *hello) []byte {
 	return append(b, h.from.Incarnation[:]...)
 }
 
-// readHeader reads the header and nothing behind it.
+// readHeader reads the header and nothing after it.
 func readHeader(r io.Reader) (h hello, err error) {
 	var b [headerLen]byte
 	if _, err := io.ReadFull(r, b[:]); err != nil {

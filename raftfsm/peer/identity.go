@@ -12,22 +12,21 @@ import (
 type Security interface {
 	// Server does the handshake on an accepted connection.
 	Server(ctx context.Context, c net.Conn) (*tls.Conn, error)
-	// Client does the handshake on a connection that was dialed to a node. With an empty id any node may
-	// answer.
+	// Client does the handshake on a connection that was dialed to a node. With an empty id any node is accepted.
 	Client(ctx context.Context, c net.Conn, nodeID string) (*tls.Conn, error)
 	// Vouches returns an error unless the certificate at the other end names that node.
 	Vouches(c *tls.Conn, nodeID string) error
 }
 
-// AllowFunc returns an error if a node of this cluster may not talk to this one, because it was removed or
-// has come back with another data folder. It may be called from any goroutine.
+// AllowFunc returns an error if a node of this cluster may not talk to this one, because it was removed or has come
+// back with another data directory. It may be called from any goroutine.
 type AllowFunc func(node string, incarnation [16]byte) error
 
 // inbound is an accepted connection and its header.
 type inbound struct {
 	net.Conn
 	hello hello
-	// stranger is why only open handlers answer; nil for a node of this cluster.
+	// stranger is why only open handlers may be called; nil for a node of this cluster.
 	stranger error
 }
 

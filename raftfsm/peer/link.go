@@ -52,7 +52,7 @@ func (l *link) try() (*callConn, <-chan struct{}, error) {
 		if c.self == l.owner.mux.identity() && c.alive() {
 			return c, nil, nil
 		}
-		// The connection has ended, or belongs to an old identity. Calls under way may still be answered.
+		// The connection has ended, or belongs to an old identity. Calls in flight may still complete.
 		l.conn = nil
 		c.retire()
 	}

@@ -135,7 +135,7 @@ func (m *Mux) accept() {
 		if m.ctx.Err() != nil || errors.Is(err, net.ErrClosed) {
 			return
 		}
-		// Out of file descriptors, or a handshake in ln failed: both pass.
+		// Out of file descriptors, or a handshake in ln failed. Both are transient.
 		delay = min(max(5*time.Millisecond, 2*delay), time.Second)
 		m.logger.Error("usher: connections from other nodes cannot be accepted", "err", err, "retry_in", delay)
 		select {
@@ -189,8 +189,8 @@ func (m *Mux) refuse(c net.Conn, node string, err error) {
 	m.logger.Log(m.ctx, level, "usher: a connection from another node was refused", "peer", node, "from", from, "err", err)
 }
 
-// isRoutine reports whether a refusal is no fault: this node is still starting, or the caller only checked
-// whether the port is open.
+// isRoutine reports whether a rejection is expected: this node is still starting, or the caller only checked whether
+// the port is open.
 func isRoutine(err error) bool {
 	return errors.Is(err, errNoCluster) || errors.Is(err, ErrUnknownGroup) || errors.Is(err, io.EOF)
 }

@@ -43,7 +43,7 @@ type servedConn struct {
 	handlers sync.WaitGroup
 }
 
-// run answers calls until the connection ends or is drained.
+// run serves calls until the connection ends or is drained.
 func (s *servedConn) run() {
 	defer s.conn.Close()
 	if err := s.enter(); err != nil {
@@ -61,7 +61,7 @@ func (s *servedConn) run() {
 	go func() { // waited for below
 		defer close(written)
 		s.report(s.out.run())
-		s.conn.Close() // no call can be answered any more
+		s.conn.Close() // no more responses can be sent
 	}()
 	s.report(s.read(ctx))
 	cancel()
@@ -105,7 +105,7 @@ func (s *servedConn) leave() {
 	delete(s.owner.conns, s)
 }
 
-// drain accepts no more calls. Those that are being handled are still answered.
+// drain accepts no more calls. Those that are being handled still complete.
 func (s *servedConn) drain() {
 	if err := s.conn.SetReadDeadline(time.Unix(1, 0)); err != nil {
 		s.conn.Close()

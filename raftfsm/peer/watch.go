@@ -62,9 +62,9 @@ func (c *callConn) reply(f *frame) error {
 	return nil
 }
 
-// watch closes the connection if calls are waiting and the peer sends nothing, not even an answer to a ping.
-// The peer is gone or stopped, or nothing from it arrives. So callers need not wait for their deadlines, and
-// do not pile up until then.
+// watch closes the connection if calls are waiting and the peer sends nothing, not even a ping response. The peer is
+// gone or stopped, or nothing from it arrives. So callers need not wait for their deadlines, and do not pile up until
+// then.
 func (c *callConn) watch() {
 	s := silence{step: c.owner.quiet / 3}
 	tick := time.NewTicker(s.step)

@@ -34,8 +34,8 @@ const headStart = time.Hour
 // maxName bounds a subject's common name, in bytes (RFC 5280).
 const maxName = 64
 
-// NewCA creates a CA whose certificate is valid for life from now. It can sign nodes' certificates, but no
-// other CA. The name is for people, 1 to 64 bytes.
+// NewCA creates a CA whose certificate is valid for life from now. It can sign nodes' certificates, but no other CA.
+// The name is a display name of 1 to 64 bytes.
 func NewCA(name string, life time.Duration) (*CA, *Pair, error) {
 	if name == "" || len(name) > maxName {
 		return nil, nil, fmt.Errorf("the CA's name %q: want 1 to %d bytes", name, maxName)
@@ -97,7 +97,7 @@ func parseCA(certFile string, cert []byte, keyFile string, key []byte) (*CA, err
 // Cert returns the CA's certificate as PEM text. All nodes trust it.
 func (ca *CA) Cert() []byte { return ca.text }
 
-// NotAfter returns when the CA's certificate ends.
+// NotAfter returns when the CA's certificate expires.
 func (ca *CA) NotAfter() time.Time { return ca.cert.NotAfter }
 
 func newTemplate(name string, life time.Duration) (*x509.Certificate, error) {

@@ -2,7 +2,7 @@ package peertls
 
 import "errors"
 
-// The faults of a certificate, this node's own or a peer's.
+// The errors for an invalid certificate, whether this node's or a peer's.
 var (
 	ErrPeerName  = errors.New("the certificate does not name the node")
 	ErrUntrusted = errors.New("the certificate is not signed by the CA")

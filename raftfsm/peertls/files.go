@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// Files has the paths of a node's PEM files: its certificate, followed by intermediate ones if there are any;
-// its private key, not encrypted; and the CA's certificate, or several while one CA takes over from another.
+// Files has the paths of a node's PEM files: its certificate, followed by intermediate ones if there are any; its
+// private key, not encrypted; and the CA's certificate, or several while one CA is being rotated.
 type Files struct{ Cert, Key, CA string }
 
 func (f Files) paths() [3]string { return [3]string{f.Cert, f.Key, f.CA} }
@@ -54,8 +54,7 @@ func (f Files) read() (contents, error) {
 	return c, nil
 }
 
-// readFile reads a regular file of at most maxFile bytes, and refuses a pipe, on which it might wait for
-// ever.
+// readFile reads a regular file of at most maxFile bytes, and refuses a pipe, on which it might wait forever.
 func readFile(path string) ([]byte, error) {
 	info, err := os.Stat(path)
 	if err != nil {

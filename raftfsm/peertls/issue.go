@@ -15,7 +15,7 @@ import (
 // Request has what a node's certificate contains.
 type Request struct {
 	NodeID string        // it becomes the common name, a DNS name and usher:node:<id>
-	Hosts  []string      // further DNS names and IP addresses, for other programs that check them
+	Hosts  []string      // further DNS names and IP addresses, for other software that check them
 	Life   time.Duration // from now, but no longer than the CA's certificate
 }
 

@@ -14,8 +14,8 @@ type material struct {
 	own      tls.Certificate
 	leaf     *x509.Certificate
 	roots    *x509.CertPool
-	notAfter time.Time // when leaf or a certificate above it ends, whichever comes first
-	caEnd    time.Time // when the certificates above leaf end
+	notAfter time.Time // when leaf or a certificate above it expires, whichever comes first
+	caEnd    time.Time // when the certificates above leaf expire
 	server   *tls.Config
 }
 
@@ -73,7 +73,7 @@ func (m *material) checkChain(chain []*x509.Certificate, now time.Time) ([][]*x5
 	return m.verify(chain, x509.ExtKeyUsageServerAuth, now)
 }
 
-// checkDates checks the dates as verify does, but its error does not contain the present time.
+// checkDates checks the dates as verify does, but its error does not contain the current time.
 func checkDates(c *x509.Certificate, now time.Time) error {
 	switch {
 	case now.After(c.NotAfter):
@@ -121,9 +121,8 @@ func explain(err error, usage x509.ExtKeyUsage) error {
 	return fmt.Errorf("%w: %w", ErrUntrusted, err)
 }
 
-// endOf returns when the last of the chains ends. A chain ends when one of its certificates does, counted
-// from position from: 0 is the node's own, 1 the one that signed it. A CA that is its own node has one
-// certificate for both.
+// endOf returns when the last of the chains expires. A chain expires when any of its certificates does, counting from
+// position from: 0 is the node's own, and 1 its issuer. A CA that is its own node has one certificate for both.
 func endOf(chains [][]*x509.Certificate, from int) time.Time {
 	var last time.Time
 	for _, chain := range chains {

@@ -5,9 +5,8 @@ import (
 	"strings"
 )
 
-// A node whose data was lost comes back as a new member of the cluster, under its old name with a
-// number behind it: usher-0 as usher-0.2, after a second loss as usher-0.3. Its certificate stays
-// the one for usher-0.
+// A node whose data was lost comes back as a new member of the cluster, under its old name with a numeric suffix:
+// usher-0 as usher-0.2, after a second loss as usher-0.3. Its certificate stays the one for usher-0.
 
 // FirstReplacement is the number of a node's first replacement.
 const FirstReplacement = 2

@@ -8,12 +8,12 @@ import (
 	"time"
 )
 
-// Security does TLS on the connections between nodes. Its methods may be called from any goroutine. It has no
-// goroutine of its own and needs no Close.
+// Security does TLS on the connections between nodes. Its methods are safe for concurrent use. It has no goroutine of
+// its own and needs no Close.
 type Security struct {
 	files Files
 	log   *slog.Logger
-	every time.Duration // the least time between two checks of the files
+	every time.Duration // the minimum interval between checks of the files
 	inUse atomic.Pointer[material]
 
 	mu      sync.Mutex
@@ -23,8 +23,8 @@ type Security struct {
 	node    string    // the node that the certificate has to name; "" if not known yet
 }
 
-// lookEvery is the least time between two checks of the files by handshakes.
-const lookEvery = time.Second
+// checkInterval is the minimum interval between checks of the files by handshakes.
+const checkInterval = time.Second
 
 // Load reads and checks the files. An error names the faulty file and, where possible, wraps one of this
 // package's errors. With a nil log nothing is logged.
@@ -36,7 +36,7 @@ func Load(f Files, log *slog.Logger) (*Security, error) {
 		return nil, fmt.Errorf("peer security: certificate %q, key %q and CA %q: all three are needed", f.Cert, f.Key, f.CA)
 	}
 	now := time.Now()
-	s := &Security{files: f, log: log, every: lookEvery, looked: now, seen: f.stat(now)}
+	s := &Security{files: f, log: log, every: checkInterval, looked: now, seen: f.stat(now)}
 	c, err := f.read()
 	if err != nil {
 		return nil, fmt.Errorf("peer security: %w", err)
@@ -61,7 +61,7 @@ func (s *Security) BindTo(nodeID string) error {
 	return nil
 }
 
-// NotAfter returns when the certificate in use ends, or the CA's if that comes first.
+// NotAfter returns when the certificate in use expires, or the CA's if that comes first.
 func (s *Security) NotAfter() time.Time { return s.current().notAfter }
 
 // current returns what handshakes use. It checks the files first, if a check is due.

@@ -15,8 +15,8 @@ const (
 	certMode = 0o644
 )
 
-// Write stores the pair, each file whole or not at all, the key first. If one exists, the error is an
-// ErrExists that names it, and neither is written. With force it is replaced.
+// Write stores the pair, each file atomically, the key first. If one exists, the error is an ErrExists that names it,
+// and neither is written. With force it is replaced.
 func (p *Pair) Write(certFile, keyFile string, force bool) error {
 	if err := Absent(force, certFile, keyFile); err != nil {
 		return err
@@ -27,8 +27,8 @@ func (p *Pair) Write(certFile, keyFile string, force bool) error {
 	return writeFile(certFile, p.Cert, certMode, force)
 }
 
-// WriteCert writes a copy of the CA's certificate to path, so that a folder has all that a node needs. The
-// same one may be there already; another is an ErrExists without force.
+// WriteCert writes a copy of the CA's certificate to path, so that a directory has all that a node needs. The same one
+// may be there already; another is an ErrExists without force.
 func (ca *CA) WriteCert(path string, force bool) error {
 	if there, err := readFile(path); err == nil && bytes.Equal(there, ca.text) {
 		return nil
@@ -53,7 +53,7 @@ func Absent(force bool, paths ...string) error {
 	return nil
 }
 
-// writeFile writes a temporary file beside path, and gives it its name when it is complete.
+// writeFile writes a temporary file beside path, and renames it when it is complete.
 func writeFile(path string, text []byte, mode fs.FileMode, force bool) error {
 	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+"-*") // 0600
 	if err != nil {

@@ -8,19 +8,19 @@ import (
 // Lead has the leader of a group, and the nodes that could lead it.
 type Lead struct {
 	Leader string // "" while there is none: then the group is left alone
-	// Able has the voters that could lead the group now. If the leader is not among them, another node is to
-	// lead, even if the groups are evenly spread.
+	// Able has the voters that could lead the group now. If the leader is not among them, leadership must move, even if
+	// the groups are evenly spread.
 	Able []string
 	// Selling: an event of the group is on sale.
 	Selling bool
 }
 
-// NextLead returns the next group that another node should lead. In the end no node leads two groups more
-// than another that could lead one of them. ok is false if nothing is to be moved. Groups that are selling
-// are counted, but moved only with duringSales, and then last.
+// NextLead returns the next leadership transfer. Eventually, no node leads two more groups than another node that could
+// lead one of them. ok is false if there is nothing to move. Groups with an active sale are counted, but moved only
+// with duringSales, and then last.
 //
-// Repeated calls come to an end, after as few moves as possible. Between nodes that lead equally many groups,
-// the one whose zone leads fewer is chosen; a node without a zone is a zone of its own.
+// Repeated calls converge in as few moves as possible. Between nodes that lead equally many groups, the one whose zone
+// leads fewer is chosen; a node without a zone is a zone of its own.
 func NextLead(zones map[string]string, groups []Lead, duringSales bool) (group int, to string, ok bool) {
 	s := newSpread(zones, groups, duringSales)
 	if group, to, ok = s.relieve(); ok {
@@ -66,9 +66,9 @@ func (s *spread) relieve() (int, string, bool) {
 	return 0, "", false
 }
 
-// even finds a node that leads at least two groups more than another, and the next move to even that out. A
-// group may go directly, or each node on a way hands one on to the next. The last step of a way comes first,
-// so that no node on it ever leads more groups than the first.
+// even finds a node that leads at least two more groups than another, and the next move to balance them. A group may
+// move directly, or each node along a path passes one group to the next. The last step of a path comes first, so that
+// no node on it ever leads more groups than the first.
 func (s *spread) even() (int, string, bool) {
 	heavy := slices.SortedFunc(slices.Values(s.nodes), func(a, b string) int { return -s.lighter(a, b) })
 	for _, from := range heavy {
@@ -82,8 +82,7 @@ func (s *spread) even() (int, string, bool) {
 	return 0, "", false
 }
 
-// wayDown searches for the nearest node that leads two groups less than from, and returns the last step to
-// it.
+// wayDown searches for the nearest node that leads two fewer groups than from, and returns the last step to it.
 func (s *spread) wayDown(from string) (group int, to string, ok bool) {
 	before := map[string]string{from: ""} // for each node reached: the node that would hand it a group
 	for reached := []string{from}; len(reached) > 0; {

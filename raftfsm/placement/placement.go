@@ -1,6 +1,6 @@
-// Package placement decides which nodes vote in which groups (Next), and which of them lead (NextLead). It is
-// pure: it takes the present state and returns the next single move. The caller carries the move out, waits
-// until it is complete, and asks again.
+// Package placement decides which nodes vote in which groups (Next), and which of them lead (NextLead). It is pure: it
+// takes the current state and returns the next single move. The caller carries the move out, waits until it is
+// complete, and asks again.
 //
 // The rules for voters, in this order:
 //
@@ -9,9 +9,9 @@
 //  3. The voters of one group are in different zones, if there are enough zones.
 //  4. No node votes in two groups more than another.
 //
-// A group that is selling is left alone, with three exceptions: rule 2, which moves nothing; rule 1 for a
-// dead node; and a node that an operator wants moved at once. Rules 3 and 4 also leave a group alone while
-// one of its voters does not answer: during the move it could not lose another.
+// A group that is selling is left alone, with three exceptions: rule 2, which moves nothing; rule 1 for a dead node;
+// and a node that an operator wants moved at once. Rules 3 and 4 also leave a group alone while one of its voters is
+// unreachable: during the move it could not lose another.
 package placement
 
 import (
@@ -23,11 +23,11 @@ import (
 type Node struct {
 	ID   string
 	Zone string // each node with "" is in a zone of its own
-	// Eligible: the node may vote. It is active and no read replica.
+	// Eligible: the node may vote. It is active and not a read replica.
 	Eligible bool
-	// Dead: the node has not answered for so long that it is replaced.
+	// Dead: the node has been unreachable for so long that it is replaced.
 	Dead bool
-	// Answers: the node answers now. A node that does not gets no votes.
+	// Answers: the node is reachable. An unreachable node gets no votes.
 	Answers bool
 	// Urgent: an operator wants the node's votes moved, to it or away from it, even in groups that are
 	// selling.
@@ -36,14 +36,14 @@ type Node struct {
 
 // Group has the voters of a group.
 type Group struct {
-	// Voters are node ids. Their order no longer matters, but older programs have the first one lead.
+	// Voters are node ids. Their order no longer matters, but older releases have the first one lead.
 	Voters []string
 	// Selling: an event of the group is on sale.
 	Selling bool
 }
 
-// Initial returns the voters of a new cluster's groups, spread as evenly as possible, and so that no node
-// comes first in many. The result does not depend on the order of nodes, nor on the program's version.
+// Initial returns the voters of a new cluster's groups, spread as evenly as possible, and so that no node comes first
+// in many. The result does not depend on the order of nodes, nor on the release.
 func Initial(nodes []Node, groups, voters int) [][]string {
 	p := newPlan(nodes, make([]Group, groups))
 	firsts := map[string]int{}
@@ -70,8 +70,8 @@ func Initial(nodes []Node, groups, voters int) [][]string {
 	return out
 }
 
-// Next returns the next move: a group and its new voters, which differ from the present ones by one node. ok
-// is false if nothing is to be moved.
+// Next returns the next move: a group and its new voters, which differ from the current ones by one node. ok is false
+// if nothing is to be moved.
 func Next(nodes []Node, groups []Group, voters int) (group int, next []string, ok bool) {
 	p := newPlan(nodes, groups)
 	for _, rule := range []func(voters int) (int, []string){p.replace, p.fill, p.zones, p.balance} {
@@ -216,7 +216,7 @@ func (p *plan) crowded(g int) int {
 	return -1
 }
 
-// whole reports whether all voters of a group answer.
+// whole reports whether all voters of a group are reachable.
 func (p *plan) whole(g int) bool {
 	for _, id := range p.groups[g].Voters {
 		if n := p.byID[id]; n == nil || !n.Answers {
@@ -231,8 +231,8 @@ func (p *plan) movable(g int, to string) bool {
 	return !p.groups[g].Selling || p.byID[to].Urgent
 }
 
-// swapped returns the group's voters with the one at position at replaced by to. A new node never comes
-// first, because older programs would have it lead at once.
+// swapped returns the group's voters with the one at position at replaced by to. A new node never comes first, because
+// older releases would have it lead at once.
 func (p *plan) swapped(g, at int, to string) []string {
 	v := slices.Delete(slices.Clone(p.groups[g].Voters), at, at+1)
 	if at == 0 {

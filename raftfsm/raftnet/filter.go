@@ -14,8 +14,8 @@ const maxAppendEntries = 1024
 
 var (
 	errMalformed = errors.New("the Raft message is malformed")
-	// errOvertaken: after an election the old leader may still send entries from its log under its own, older
-	// term. By then the log may already have entries of the new leader.
+	// errOvertaken: after an election the old leader may still send entries from its log under its own, older term. By
+	// then the log may already contain entries of the new leader.
 	errOvertaken = errors.New("its leader has been replaced")
 )
 

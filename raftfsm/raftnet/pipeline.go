@@ -6,9 +6,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// pipelineAnswers bounds the answers that a pipeline keeps while Raft does not read them. Each belongs to a
-// request that Raft sent after it stopped reading. Raft sends very few of these, as it checks before each
-// whether to stop.
+// pipelineAnswers bounds the responses that a pipeline buffers while Raft is not reading them. Each belongs to a
+// request that Raft sent after it stopped reading. Raft sends very few of these, as it checks before each whether to
+// stop.
 const pipelineAnswers = 1024
 
 // AppendEntriesPipeline opens a pipeline that Fence cuts as well, and that cannot deadlock.
@@ -25,10 +25,10 @@ func (t *Transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAd
 	return p, nil
 }
 
-// safePipeline always reads the peer's answers. Raft's own pipeline hands each answer to Raft before it reads
-// the next one, and Raft stops reading after an answer with a newer term or a refusal. If Raft is sending at
-// that moment, sender, reader and Raft wait for each other for ever (hashicorp/raft #612): the peer gets no
-// more entries, and Shutdown never returns.
+// safePipeline always reads the peer's responses. Raft's own pipeline hands each response to Raft before it reads the
+// next one, and Raft stops reading after a response with a newer term or a rejection. If Raft is sending at that
+// moment, sender, reader and Raft deadlock (hashicorp/raft #612): the peer gets no more entries, and Shutdown never
+// returns.
 //
 // Raft calls AppendEntries from one goroutine and reads Consumer from another. The first of them to end calls
 // Close.
@@ -41,8 +41,7 @@ type safePipeline struct {
 	done    chan struct{} // closed when relay has ended
 }
 
-// AppendEntries sends unless fenced. An answer that is under way at the time of Fence is lost with its
-// connection.
+// AppendEntries sends unless fenced. A response that is in flight at the time of Fence is lost with its connection.
 func (p *safePipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	if err := p.t.fenced(); err != nil {
 		return nil, err
@@ -50,7 +49,7 @@ func (p *safePipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft
 	return p.AppendPipeline.AppendEntries(args, resp)
 }
 
-// Consumer returns the channel of the answers, in the order of the requests.
+// Consumer returns the channel of the responses, in the order of the requests.
 func (p *safePipeline) Consumer() <-chan raft.AppendFuture { return p.answers }
 
 // Close ends the connection.

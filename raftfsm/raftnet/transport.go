@@ -28,11 +28,10 @@ var (
 
 // TransportConfig configures a Transport.
 type TransportConfig struct {
-	// Heartbeat is Raft's HeartbeatTimeout. For that long after its start a node gives no vote. It must be
-	// the same on all nodes.
+	// Heartbeat is Raft's HeartbeatTimeout. For that long after its start a node does not vote. It must be the same on all
+	// nodes.
 	Heartbeat time.Duration
-	// Timeout bounds each send and each wait for an answer; 0 is 10 s. A snapshot gets that much time for
-	// every 256 KiB.
+	// Timeout bounds each send and each wait for a response; 0 is 10 s. A snapshot gets that much time for every 256 KiB.
 	Timeout time.Duration
 	// MaxPool is how many idle connections to keep for a peer; 0 is 3.
 	MaxPool int
@@ -72,11 +71,11 @@ func (c *TransportConfig) fill() {
 //
 //   - Heartbeats go through Raft's main loop. Raft's fast path for them lets one early heartbeat of the next
 //     term make an old leader log a write under the new term (hashicorp/raft #695): a double sale.
-//   - A node gives no vote for one HeartbeatTimeout after its start. A restarted follower knows no leader and
-//     would elect another at once, while the old leader still relies on its followers not to vote.
+//   - A node does not vote for one HeartbeatTimeout after its start. A restarted follower knows no leader and would
+//     elect another at once, while the old leader still relies on its followers not to vote.
 //   - Messages that would make Raft panic on its own goroutine, and end the embedder's process, never reach
 //     Raft.
-//   - A leader sends an entry while its own disk still writes it. A follower's answer reaches Raft only when both
+//   - A leader sends an entry while its own disk still writes it. A follower's response reaches Raft only when both
 //     disks have the entry. See store.AheadLog.
 //   - Fence cuts the replica off.
 //
@@ -87,7 +86,7 @@ type Transport struct {
 	cfg     TransportConfig
 	streams *streams
 	out     chan raft.RPC
-	votes   time.Time // no vote is given before this time
+	votes   time.Time // no votes are granted before this time
 
 	cut   atomic.Pointer[error]
 	cutCh chan struct{}
@@ -136,9 +135,9 @@ func (t *Transport) Close() error {
 	return err
 }
 
-// Fence cuts this replica off for good, because of err. It closes the connections before it returns, so that
-// not even the answer to the RPC being handled gets out. Each later call fails. Fence may be called from any
-// goroutine, Raft's own included.
+// Fence cuts this replica off permanently, because of err. It closes the connections before it returns, so that not
+// even the response to the RPC being handled gets out. Each later call fails. Fence may be called from any goroutine,
+// Raft's own included.
 func (t *Transport) Fence(err error) {
 	err = fmt.Errorf("%w: %w", errFenced, err)
 	if t.cut.CompareAndSwap(nil, &err) {
@@ -154,8 +153,7 @@ func (t *Transport) fenced() error {
 	return nil
 }
 
-// unfenced calls send and checks the fence before and after it: an answer that arrives after Fence does not
-// count.
+// unfenced calls send and checks the fence before and after it: a response that arrives after Fence does not count.
 func (t *Transport) unfenced(send func() error) error {
 	if err := t.fenced(); err != nil {
 		return err
@@ -273,9 +271,9 @@ func (t *Transport) admit(cmd any) error {
 	return nil
 }
 
-// refuse answers with err. A snapshot's bytes follow its request on the same connection. They must be read to
-// the end first, or they would be taken for the next request (hashicorp/raft #212). That can take long, so a
-// separate goroutine does it and other peers need not wait.
+// refuse responds with err. A snapshot's bytes follow its request on the same connection. They must be drained first,
+// or they would be parsed as the next request (hashicorp/raft #212). That can take long, so a separate goroutine does
+// it and other peers need not wait.
 func (t *Transport) refuse(rpc raft.RPC, err error) {
 	if !errors.Is(err, errVoteHeld) && !errors.Is(err, errOvertaken) {
 		t.cfg.Logger.Warn("a Raft message from another node was refused", "type", fmt.Sprintf("%T", rpc.Command), "error", err)
@@ -294,8 +292,8 @@ func (t *Transport) refuse(rpc raft.RPC, err error) {
 	}()
 }
 
-// Stand makes this replica start an election at once, without asking first whether it can win. It returns when Raft has
-// taken notice, so Raft must be running.
+// Stand makes this replica start an election at once, skipping the pre-vote. It returns when Raft has received the
+// request, so Raft must be running.
 func (t *Transport) Stand() {
 	req := raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
 	t.handle(raft.RPC{Command: &req, RespChan: make(chan raft.RPCResponse, 1)})

@@ -6,15 +6,15 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// AheadLog lets a leader send its commands to the other replicas while its own disk still writes them, as in
-// section 10.2.1 of Ongaro's thesis "Consensus: Bridging Theory and Practice". So a claim waits for two disk writes
-// at once, and not for one after the other.
+// AheadLog lets a leader send its commands to the other replicas while its own disk still writes them, as in section
+// 10.2.1 of Ongaro's thesis "Consensus: Bridging Theory and Practice". A claim therefore waits for two disk writes in
+// parallel instead of in sequence.
 //
-// Raft counts an entry as stored here as soon as StoreLogs returns. So the transport must keep the other replicas'
-// acknowledgements back until the entry is on this disk as well, see Storing. Then nothing is committed that is
-// not on the disks of a majority.
+// Raft counts an entry as stored here as soon as StoreLogs returns. So the transport must hold back the other replicas'
+// acknowledgements until the entry is on this disk as well, see Storing. Then nothing is committed that is not on the
+// disks of a majority.
 //
-// One write is under way at most. While it lasts, commands gather for the next entry.
+// At most one write is in flight. Meanwhile, commands accumulate for the next entry.
 type AheadLog struct {
 	raft.LogStore
 	canWait func() bool
@@ -90,13 +90,13 @@ func (a *AheadLog) areNewCommands(logs []*raft.Log) bool {
 	return len(logs) > 0 && a.canWait()
 }
 
-// Close waits for the write under way. The store stays open.
+// Close waits for the write in flight. The store stays open.
 func (a *AheadLog) Close() error {
 	_ = a.Flush() // the store has reported its error
 	return nil
 }
 
-// Flush waits for the write under way, and returns its error.
+// Flush waits for the write in flight, and returns its error.
 func (a *AheadLog) Flush() error {
 	w := a.last.Load()
 	if w == nil {
@@ -119,7 +119,7 @@ func (a *AheadLog) GetLog(index uint64, log *raft.Log) error {
 	return a.LogStore.GetLog(index, log)
 }
 
-// LastIndex returns the last index, after the write under way.
+// LastIndex returns the last index, after waiting for the write in flight.
 func (a *AheadLog) LastIndex() (uint64, error) {
 	if err := a.Flush(); err != nil {
 		return 0, err
@@ -127,7 +127,7 @@ func (a *AheadLog) LastIndex() (uint64, error) {
 	return a.LogStore.LastIndex()
 }
 
-// DeleteRange deletes entries, after the write under way.
+// DeleteRange deletes entries, after waiting for the write in flight.
 func (a *AheadLog) DeleteRange(minIndex, maxIndex uint64) error {
 	if err := a.Flush(); err != nil {
 		return err

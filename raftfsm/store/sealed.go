@@ -25,9 +25,9 @@ const (
 
 var errSealMissing = errors.New("entry has no seal")
 
-// SealedLog checks every entry that is written to the store or read from it. Neither raft-boltdb nor raft-wal
-// notices a flipped bit (measured). Raft calls it from its main goroutine, and GetLog also from the
-// replication goroutines, at the same time.
+// SealedLog checks every entry that is written to the store or read from it. Neither raft-boltdb nor raft-wal detects a
+// flipped bit. Raft calls it from its main goroutine, and GetLog also from the replication goroutines, at the same
+// time.
 type SealedLog struct {
 	inner raft.LogStore
 	check func(data []byte) error
@@ -50,9 +50,9 @@ func NewSealedLog(inner raft.LogStore, check func(data []byte) error, fence func
 	return &SealedLog{inner: inner, check: check, fence: fence}
 }
 
-// Started must be called when raft.NewRaft has returned. Until then GetLog returns an error for a damaged
-// entry, which keeps the group from opening. After that, such an error would make Raft panic on a goroutine
-// of its own and end the embedder's process, so GetLog calls fence instead.
+// Started must be called when raft.NewRaft has returned. Until then GetLog returns an error for a corrupt entry, which
+// keeps the group from opening. After that, such an error would make Raft panic on a goroutine of its own and end the
+// embedder's process, so GetLog calls fence instead.
 func (v *SealedLog) Started() { v.started.Store(true) }
 
 // FirstIndex returns the store's first index.
@@ -101,8 +101,8 @@ func (v *SealedLog) Read(index uint64, log *raft.Log) error {
 	return nil
 }
 
-// fetch reads an entry and turns a panic of the store's decoder into an error. A flipped bit can make a
-// length in raft-wal negative, and bbolt panics on damaged pages.
+// fetch reads an entry and turns a panic of the store's decoder into an error. A flipped bit can make a length in
+// raft-wal negative, and bbolt panics on corrupt pages.
 func (v *SealedLog) fetch(index uint64, log *raft.Log) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -115,9 +115,9 @@ func (v *SealedLog) fetch(index uint64, log *raft.Log) (err error) {
 // StoreLog stores one entry.
 func (v *SealedLog) StoreLog(log *raft.Log) error { return v.StoreLogs([]*raft.Log{log}) }
 
-// StoreLogs checks the entries and stores them. If one is damaged it stores none, so that a follower does not
-// acknowledge that entry and a leader does not send it. An entry without a seal is this leader's own: it gets
-// a seal, which is replicated with it.
+// StoreLogs checks the entries and stores them. If one is corrupt it stores none, so that a follower does not
+// acknowledge that entry and a leader does not send it. An entry without a seal is this leader's own: it gets a seal,
+// which is replicated with it.
 func (v *SealedLog) StoreLogs(logs []*raft.Log) error {
 	if err := v.brokenErr(); err != nil {
 		return err
@@ -133,8 +133,8 @@ func (v *SealedLog) StoreLogs(logs []*raft.Log) error {
 	return v.inner.StoreLogs(logs)
 }
 
-// DeleteRange deletes entries, both ends included. It refuses after the fence was raised: Raft may have read
-// a damaged entry and, because of its term, would delete good ones.
+// DeleteRange deletes entries, both ends included. It refuses after the fence was raised: Raft may have read a corrupt
+// entry and, because of its term, would delete good ones.
 func (v *SealedLog) DeleteRange(minIndex, maxIndex uint64) error {
 	if err := v.brokenErr(); err != nil {
 		return err
@@ -142,8 +142,8 @@ func (v *SealedLog) DeleteRange(minIndex, maxIndex uint64) error {
 	return v.inner.DeleteRange(minIndex, maxIndex)
 }
 
-// VerifyAll reads the whole log. Its error names the first entry that is damaged, missing (in a store without
-// gaps) or of a lower term than the one before.
+// VerifyAll reads the whole log. Its error names the first entry that is corrupt, missing (in a store without gaps) or
+// of a lower term than the one before.
 func (v *SealedLog) VerifyAll(ctx context.Context) error {
 	first, err := v.inner.FirstIndex()
 	if err != nil {
@@ -226,8 +226,8 @@ func CheckSeal(l *raft.Log) error {
 	return nil
 }
 
-// entrySum is no CRC-32C: the data of a command ends in its own, and the CRC of bytes followed by their CRC
-// is always the same.
+// entrySum is not a CRC-32C: the data of a command ends in its own, and the CRC of bytes followed by their CRC is
+// always the same.
 func entrySum(l *raft.Log) uint64 {
 	var head [17]byte
 	binary.LittleEndian.PutUint64(head[0:], l.Index)

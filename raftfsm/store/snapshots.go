@@ -20,16 +20,16 @@ const (
 	snapshotDataName   = "state.bin"
 )
 
-// SnapshotStore is raft's file store, with two additions. It removes unfinished snapshots, which raft leaves
-// behind for ever after a full disk or a crash, so that each attempt would fill the disk further. And it
-// passes the result of each snapshot to wrote, because raft only logs it.
+// SnapshotStore is raft's file store, with two additions. It removes unfinished snapshots, which raft never cleans up
+// after a full disk or a crash, so that each attempt would fill the disk further. And it passes the result of each
+// snapshot to wrote, because raft only logs it.
 type SnapshotStore struct {
 	*raft.FileSnapshotStore
-	dir   string // the folder of the snapshots
+	dir   string // the directory of the snapshots
 	wrote func(error)
 }
 
-// OpenSnapshots opens or creates the snapshots in a group's folder. wrote gets the result of each later one.
+// OpenSnapshots opens or creates the snapshots in a group's directory. wrote gets the result of each later one.
 func OpenSnapshots(groupDir string, logger hclog.Logger, wrote func(error)) (*SnapshotStore, error) {
 	s := &SnapshotStore{dir: filepath.Join(groupDir, snapshotsDirName), wrote: wrote}
 	if err := s.remove("*"); err != nil {
@@ -87,8 +87,8 @@ func (s *snapshotSink) Close() error {
 	return err
 }
 
-// Cancel removes the unfinished snapshot. Raft's own gives up at its first error, and on a full disk that is
-// the one for which raft cancels.
+// Cancel removes the unfinished snapshot. Raft's own Cancel stops at its first error, which on a full disk is the very
+// error that caused the cancellation.
 func (s *snapshotSink) Cancel() error {
 	err := s.SnapshotSink.Cancel()
 	if removeErr := s.store.remove(s.ID()); removeErr != nil {

@@ -18,9 +18,8 @@ var crcTable = crc32.MakeTable(crc32.Castagnoli)
 // change.
 var ErrNotFound = errors.New("not found")
 
-// sealedStable appends a CRC-32C of key and value to each value of the stable store. bbolt does not notice a
-// flipped bit in a page, and a wrong term or vote would let a voter vote twice. Raft calls it from its main
-// goroutine.
+// sealedStable appends a CRC-32C of key and value to each value of the stable store. bbolt does not detect a flipped
+// bit in a page, and a wrong term or vote would let a voter vote twice. Raft calls it from its main goroutine.
 type sealedStable struct{ inner raft.StableStore }
 
 // Set durably stores the value.

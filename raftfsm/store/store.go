@@ -30,8 +30,7 @@ const (
 	minSegmentBytes     = 64 << 10
 	maxSegmentBytes     = 1 << 30
 
-	// boltOpenTimeout bounds the wait for another process's lock on a bbolt file. By default bbolt waits for
-	// ever.
+	// boltOpenTimeout bounds the wait for another process's lock on a bbolt file. By default bbolt waits forever.
 	boltOpenTimeout = time.Second
 
 	walDirName     = "wal"
@@ -62,10 +61,9 @@ func WithLogger(l hclog.Logger) Option {
 // Open opens the stores in dir, and creates them unless readOnly is set. segmentBytes is the size of a
 // raft-wal segment; 0 means 8 MiB. A larger entry or batch still fits, and makes its segment larger.
 //
-// Open fails if the folder was made with the other kind. It also fails if there is a stable store without a
-// log, or a log with entries without a stable store: a voter that comes back with an empty log or without its
-// vote loses acknowledged entries (measured: 5 of 15). If the files are in use elsewhere, Open fails after a
-// second.
+// Open fails if the directory was made with the other kind. It also fails if there is a stable store without a log, or
+// a log with entries without a stable store: a voter that comes back with an empty log or without its vote loses
+// acknowledged entries . If the files are in use elsewhere, Open fails after a second.
 func Open(dir string, kind Kind, segmentBytes int, readOnly bool, opts ...Option) (*Stores, error) {
 	cfg := storeConfig{logger: hclog.NewNullLogger()}
 	for _, o := range opts {
@@ -105,8 +103,8 @@ func Open(dir string, kind Kind, segmentBytes int, readOnly bool, opts ...Option
 	return s, nil
 }
 
-// open opens the log before the stable store. A crash between the two leaves an empty log and no stable
-// store, which counts as a fresh folder.
+// open opens the log before the stable store. A crash between the two leaves an empty log and no stable store, which
+// counts as a fresh directory.
 func (s *Stores) open(dir string, kind Kind, segmentBytes int, readOnly, hasStable bool, logger hclog.Logger) error {
 	var err error
 	if kind == WAL {
@@ -179,7 +177,7 @@ func checkKind(dir string, kind Kind) (bool, error) {
 	return hasWAL || hasBolt, nil
 }
 
-// KindOf returns the kind of the log in a group's folder, or WAL if there is none.
+// KindOf returns the kind of the log in a group's directory, or WAL if there is none.
 func KindOf(dir string) Kind {
 	if ok, _ := disk.Exists(filepath.Join(dir, boltLogName)); ok {
 		return Bolt

@@ -13,9 +13,9 @@ import (
 // defaultHangLimit is how long one write to the log may take before the disk counts as hung.
 const defaultHangLimit = 10 * time.Second
 
-// WatchedLog times the writes to a log store. A leader whose disk hangs keeps sending heartbeats and leads
-// for ever (hashicorp/raft #503). A follower whose disk hangs stalls the pipeline (#612). Raft can notice
-// neither, because its main goroutine is the one that hangs.
+// WatchedLog times the writes to a log store. A leader whose disk hangs keeps sending heartbeats and never steps down
+// (hashicorp/raft #503). A follower whose disk hangs stalls the pipeline (#612). Raft can detect neither, because its
+// main goroutine is the one that hangs.
 //
 // An error of StoreLogs is final. After a failed fsync the kernel has forgotten which pages were dirty, so a
 // retry would succeed without the data. Besides, raft-wal then has entries in memory that its file lacks.
@@ -31,7 +31,7 @@ type WatchedLog struct {
 	epoch   time.Time    // storing and pruning count from here
 	storing atomic.Int64 // when the current StoreLogs began, in nanoseconds since epoch; 0: none
 	mu      sync.Mutex
-	pruning []int64 // the same for each DeleteRange under way
+	pruning []int64 // the same for each DeleteRange in flight
 	hung    sync.Once
 	failed  atomic.Pointer[error]
 
@@ -42,7 +42,7 @@ type WatchedLog struct {
 
 var _ raft.MonotonicLogStore = (*WatchedLog)(nil)
 
-// WatchOption says who hears of what a WatchedLog stores.
+// WatchOption registers an observer of a WatchedLog.
 type WatchOption func(*WatchedLog)
 
 // OnFail calls f with the first error of StoreLogs, on Raft's goroutine, before Raft gets the error.
@@ -54,8 +54,8 @@ func OnStored(f func(d time.Duration, entries, bytes int)) WatchOption {
 	return func(w *WatchedLog) { w.observe = f }
 }
 
-// NewWatchedLog wraps inner and starts the goroutine that watches it; Close ends it. If a write takes longer
-// than limit (0 means 10 s), that goroutine calls onHang while the write is still under way, and only once.
+// NewWatchedLog wraps inner and starts the goroutine that watches it; Close ends it. If a write takes longer than limit
+// (0 means 10 s), that goroutine calls onHang while the write is still in flight, and only once.
 func NewWatchedLog(inner raft.LogStore, limit time.Duration, onHang func(error), opts ...WatchOption) *WatchedLog {
 	if limit <= 0 {
 		limit = defaultHangLimit
@@ -114,7 +114,7 @@ func (w *WatchedLog) DeleteRange(minIndex, maxIndex uint64) error {
 	return w.LogStore.DeleteRange(minIndex, maxIndex)
 }
 
-// oldestPruning returns when the DeleteRange began that has been under way for longest, or 0 if there is none.
+// oldestPruning returns the start time of the longest-running DeleteRange, or 0 if there is none.
 func (w *WatchedLog) oldestPruning() int64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -124,7 +124,7 @@ func (w *WatchedLog) oldestPruning() int64 {
 	return slices.Min(w.pruning)
 }
 
-// Close ends the watching. The store stays open.
+// Close stops the watchdog. The store stays open.
 func (w *WatchedLog) Close() error {
 	w.once.Do(func() { close(w.stop) })
 	<-w.done

@@ -59,7 +59,7 @@ func (l *Log) Lines(text string) (found []string) {
 	return found
 }
 
-// Fingerprint returns the names, sizes and hashes of all files in a folder.
+// Fingerprint returns the names, sizes and hashes of all files in a directory.
 func Fingerprint(t testing.TB, dir string) string {
 	t.Helper()
 	var b strings.Builder

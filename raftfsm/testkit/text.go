@@ -5,7 +5,7 @@ import (
 	"sync"
 )
 
-// Text collects what is written to it, such as a log or a program's output. It can be read while others write.
+// Text collects what is written to it, such as a log or a process's output. It can be read while others write.
 type Text struct {
 	mu   sync.Mutex
 	text strings.Builder

@@ -5,9 +5,8 @@ import (
 	"strconv"
 )
 
-// Waiting lets more tests run in parallel than there are processors. It is for packages whose tests mostly
-// wait: for an election, a timeout, a worker's next look. The flag -parallel takes precedence. Call it in
-// TestMain.
+// Waiting lets more tests run in parallel than there are CPUs. It is for packages whose tests mostly wait: for an
+// election, a timeout, a worker's next poll. The flag -parallel takes precedence. Call it in TestMain.
 func Waiting(parallel int) {
 	flag.Parse()
 	given := false

@@ -13,36 +13,36 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// signs has the currencies that a sign can stand for. The first is taken if nothing else tells, unless it is empty.
+// signs lists the currencies that each symbol can stand for. The first is the default, unless it is empty.
 var signs = map[string][]string{
 	"€": {"EUR"}, "£": {"GBP", "EGP"}, "¥": {"JPY", "CNY"}, "₹": {"INR"}, "₴": {"UAH"}, "ZŁ": {"PLN"}, "KČ": {"CZK"}, "FR": {"CHF"}, "KR": {"", "SEK", "NOK", "DKK", "ISK"},
 	"$": {"", "USD", "CAD", "AUD", "NZD", "SGD", "HKD", "MXN", "ARS", "CLP", "COP", "TWD"}, "US$": {"USD"}, "R$": {"BRL"},
 }
 
 var (
-	// amountForm matches a currency, a number with its marks, and a currency. "42,-" has no cents.
+	// amountForm matches a currency, a number with its separators, and a currency. "42,-" has no cents.
 	amountForm = regexp.MustCompile(`^([\pL\p{Sc}]*)\.? ?([0-9](?:[0-9.,' ]*[0-9])?)(?:[.,][-–—]+)? ?([\pL\p{Sc}]*)\.?$`)
-	// wholeForm matches what is before the decimals, with marks between thousands, also as India sets them.
+	// wholeForm matches the integer part with thousands separators, including Indian grouping.
 	wholeForm = regexp.MustCompile(`^(?:[0-9]+|[0-9]{1,3}(?:[.,' ][0-9]{2,3})*[.,' ][0-9]{3})$`)
 )
 
-// splitAmount returns the number of an amount such as "1.234,50 €", and its sign or code, which may be empty.
+// splitAmount returns the number of an amount such as "1.234,50 €", and its symbol or code, which may be empty.
 func splitAmount(text string) (number, unit string, ok bool) {
-	if n, err := strconv.ParseFloat(text, 64); err == nil && n >= 0 && strings.ContainsAny(text, "Ee") { // a cell in the scientific format
+	if n, err := strconv.ParseFloat(text, 64); err == nil && n >= 0 && strings.ContainsAny(text, "Ee") { // a cell in scientific notation
 		text = strconv.FormatFloat(n, 'f', 4, 64)
 	}
 	parts := amountForm.FindStringSubmatch(strings.ReplaceAll(norm.NFKC.String(text), "’", "'"))
 	if parts == nil {
 		return "", "", false
 	}
-	if unit = parts[3]; unit == "" { // of "$42 USD" the code tells more
+	if unit = parts[3]; unit == "" { // in "$42 USD", the code is more specific
 		unit = parts[1]
 	}
 	return parts[2], strings.ToUpper(unit), true
 }
 
-// decimalMark returns the mark before the decimals of a number, or the other one if it shows the mark between thousands. It
-// returns 0 if the number does not tell, as "42" and "1.234" do not.
+// decimalMark returns a number's decimal separator, inferring it from the thousands separator if necessary. It returns
+// 0 if the number is ambiguous, like "42" and "1.234".
 func decimalMark(number string) byte {
 	last := strings.LastIndexAny(number, ".,")
 	if last < 0 {
@@ -57,8 +57,8 @@ func decimalMark(number string) byte {
 	return 0
 }
 
-// readAmount reads an amount such as "1.234,50 €", "EUR 42" or "1'234.5" to minor units. currency is that of the line or
-// file, and may be empty. mark is the decimalMark of the file's other amounts, for those that do not tell.
+// readAmount parses an amount such as "1.234,50 €", "EUR 42" or "1'234.5" into minor units. currency is that of the
+// line or file, and may be empty. mark is the decimalMark of the file's other amounts, used for ambiguous ones.
 func readAmount(text, currency string, mark byte) (m payment.Money, err error) {
 	notAmount := fmt.Errorf("%q is not an amount, such as 42.50", text)
 	number, unit, ok := splitAmount(text)
@@ -89,7 +89,7 @@ func readAmount(text, currency string, mark byte) (m payment.Money, err error) {
 	return m, nil
 }
 
-// currencyOf returns the currency of an amount from its own sign or code, and from that of its line or file.
+// currencyOf returns the currency of an amount from its own symbol or code, and from that of its line or file.
 func currencyOf(amount, unit, given string) (string, error) {
 	given = strings.TrimSuffix(strings.ToUpper(norm.NFKC.String(given)), ".")
 	if meant := signs[given]; meant != nil {

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// A column is what a column of the file says about a booking.
+// A column is the meaning of one of the file's columns.
 type column int
 
 const (
@@ -36,8 +36,8 @@ const (
 	columns // the number of columns above
 )
 
-// names has Usher's names of the columns, and the words that other systems use. Letter case, accents, blanks and
-// punctuation do not matter. If a file has two columns of one meaning, the one that comes first here counts.
+// names lists Usher's column names and the synonyms that other systems use. Case, accents, spaces and punctuation are
+// ignored. If a file has two columns with the same meaning, the one listed first here wins.
 var names = [columns][]string{
 	colOrder: {
 		"order_reference", "order", "order id", "order no", "order number", "order code", "order ref", "booking", "booking id", "booking no", "booking number", "booking ref",
@@ -72,7 +72,7 @@ var names = [columns][]string{
 	colStatus:   {"status", "order status", "booking status", "ticket status", "state", "Bestellstatus", "statut", "état", "estado"},
 }
 
-// A meaning is what a heading says. The lower its rank, the surer it is.
+// A meaning is the interpretation of a heading. A lower rank is more certain.
 type meaning struct {
 	column column
 	rank   int
@@ -91,7 +91,7 @@ var meanings = func() map[string]meaning {
 // inBrackets matches the unit of a heading: Price (EUR).
 var inBrackets = regexp.MustCompile(` ?[(\[](.*)[)\]]$`)
 
-// meaningOf returns what a heading says, and its unit.
+// meaningOf returns a heading's meaning, and its unit.
 func meaningOf(heading string) (m meaning, unit string, known bool) {
 	if found := inBrackets.FindStringSubmatch(heading); found != nil {
 		heading, unit = strings.TrimSuffix(heading, found[0]), found[1]
@@ -100,7 +100,7 @@ func meaningOf(heading string) (m meaning, unit string, known bool) {
 	return m, unit, known
 }
 
-// notSold has the statuses of lines whose seats were given back or never paid, as folded returns them.
+// notSold has the statuses of lines whose seats were cancelled or never paid, as folded returns them.
 var notSold = []string{
 	"cancelled", "canceled", "refunded", "expired", "void", "voided", "deleted", "failed", "returned", "storniert", "storno", "erstattet", "abgelaufen",
 	"annule", "annulee", "rembourse", "remboursee", "cancelado", "cancelada", "anulado", "anulada", "reembolsado", "reembolsada",
@@ -116,7 +116,7 @@ func folded(s string) string {
 	}, norm.NFKD.String(strings.ReplaceAll(s, "ß", "ss")))
 }
 
-// countNamed returns how many columns a row names. A row without an order's number is no header.
+// countNamed returns how many columns a row names. A row without an order number column is not a header.
 func countNamed(cells []string) int {
 	var named [columns]bool
 	n := 0

@@ -19,7 +19,7 @@ const (
 	monthFirst
 )
 
-// dateForms are the forms of dates that can be read in one way only.
+// dateForms are the unambiguous date formats.
 var dateForms = []string{
 	"2006-1-2", "2006/1/2", "2006.1.2", "20060102", "2 Jan 2006", "2 January 2006", "2. Jan 2006", "2. January 2006", "2-Jan-2006", "2-Jan-06", "Jan 2, 2006", "January 2, 2006",
 }
@@ -61,7 +61,7 @@ func readDate(text string, order dayOrder, zone *time.Location) (time.Time, erro
 			if err != nil {
 				continue
 			}
-			// Package time takes an abbreviation that the zone does not have for UTC.
+			// Package time treats an abbreviation that the zone does not know as UTC.
 			if name, _ := t.Zone(); strings.HasSuffix(clock, "MST") && t.Location() != zone && name != "UTC" && name != "GMT" {
 				return time.Time{}, fmt.Errorf("%q is in the time zone %s: specify that zone with --timezone, e.g. Europe/Berlin", text, name)
 			}
@@ -86,7 +86,7 @@ func threeNumbers(text string) (a, b int, ok bool) {
 	return a, b, errA == nil && errB == nil && errC == nil
 }
 
-// orderOf returns in which order a column writes its dates, as far as one of them tells.
+// orderOf returns the day and month order of a column's dates, if any of them is unambiguous.
 func orderOf(dates []string) (order dayOrder) {
 	for _, text := range dates {
 		a, b, ok := threeNumbers(text)
@@ -95,7 +95,7 @@ func orderOf(dates []string) (order dayOrder) {
 			return dayFirst
 		case ok && b > 12:
 			return monthFirst
-		case ok && strings.Contains(strings.Fields(text)[0], "."): // nobody writes months first with points
+		case ok && strings.Contains(strings.Fields(text)[0], "."): // dates with dots never put the month first
 			return dayFirst
 		}
 	}

@@ -1,3 +1,3 @@
-// Package bookinglist reads bookings of other systems from spreadsheets as people have them: CSV in any usual encoding, XLSX
-// and ODS. docs/reference/booking-files.md says which columns it understands.
+// Package bookinglist imports other systems' bookings from spreadsheets: CSV in any common encoding, XLSX and ODS.
+// docs/reference/booking-files.md lists the supported columns.
 package bookinglist

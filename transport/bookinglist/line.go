@@ -14,7 +14,7 @@ import (
 
 // What one line adds to its booking: places, people, money and date.
 
-// places adds the line's seats or, if it has none, its places in an area. It returns how many they are.
+// places adds the line's seats or, if it has none, its places in an area. It returns their number.
 func (r *reader) places(row table.Row, b *Booking) (int, error) {
 	var seats []string
 	if text := r.cell(row, colSeat); text != "" {
@@ -50,7 +50,7 @@ func (r *reader) places(row table.Row, b *Booking) (int, error) {
 	return len(seats), nil
 }
 
-// area adds the line's places in an area, and returns how many they are.
+// area adds the line's places in an area, and returns their number.
 func (r *reader) area(row table.Row, b *Booking) (int, error) {
 	area := r.cell(row, colArea)
 	if area == "" {
@@ -67,11 +67,12 @@ func (r *reader) area(row table.Row, b *Booking) (int, error) {
 		b.Areas = append(b.Areas, engine.AreaRequest{AreaID: strings.Clone(area)})
 	}
 	b.Areas[at].Quantity += n
-	r.freeField(row, b, "name", r.name(row)) // only seats have names
+	r.addMetadata(row, b, "name", r.name(row)) // only seats have names
 	return n, nil
 }
 
-// name returns who will use the line's seats. Beside a column of first names, the one called "name" often has last names.
+// name returns the attendee's name for the line's seats. Next to a column of first names, the one called "name" often
+// holds last names.
 func (r *reader) name(row table.Row) string {
 	first, name := r.cell(row, colFirstName), cmp.Or(r.cell(row, colName), r.cell(row, colLastName))
 	if r.cell(row, colName) != "" && (r.at[colLastName] >= 0 || strings.HasPrefix(name, first+" ") || strings.HasSuffix(name, " "+first)) {
@@ -80,7 +81,7 @@ func (r *reader) name(row table.Row) string {
 	return strings.TrimSpace(first + " " + name)
 }
 
-// people adds who has bought. Lines of an order may leave out what its first line says.
+// people adds the buyer's details. An order's later lines may omit what its first line says.
 func (r *reader) people(row table.Row, b *Booking) error {
 	for _, f := range []struct {
 		column column
@@ -89,7 +90,7 @@ func (r *reader) people(row table.Row, b *Booking) error {
 		text := r.cell(row, f.column)
 		switch {
 		case text == "" || text == *f.to:
-		case *f.to != "" && f.column != colEmail: // guests have addresses of their own; the first is the buyer's
+		case *f.to != "" && f.column != colEmail: // guests may have their own addresses; the first is the buyer's
 			return fmt.Errorf("order %s has two values in column %s: %s and %s", b.OrderReference, r.table.Header.Cells[r.at[f.column]], *f.to, text)
 		case *f.to == "":
 			*f.to = strings.Clone(text)
@@ -98,7 +99,7 @@ func (r *reader) people(row table.Row, b *Booking) error {
 	return nil
 }
 
-// money adds the price of the line, which has so many places, or takes the order's total.
+// money adds the line's price for the given number of places, or takes the order's total.
 func (r *reader) money(row table.Row, b *Booking, places int) error {
 	whole := r.cell(row, colTotal)
 	text, times := cmp.Or(whole, r.cell(row, colPrice)), 1

@@ -15,32 +15,33 @@ import (
 	"github.com/usherhq/usher/transport/internal/table"
 )
 
-// Options has what a file may leave out.
+// Options provides defaults for what a file omits.
 type Options struct {
-	EventID  string         // of lines without an event
-	Currency string         // of amounts without one
-	Zone     *time.Location // of times without one; nil: UTC
-	// Dates is "day" or "month": what comes first in 03/04/2029. If empty, the file's other dates tell, or reading fails.
+	EventID  string         // for lines without an event
+	Currency string         // for amounts without a currency
+	Zone     *time.Location // for times without a zone; nil means UTC
+	// Dates is "day" or "month": which comes first in 03/04/2029. If it is empty, the order is inferred from the file's
+	// other dates, or reading fails.
 	Dates string
-	// Seats returns the seats of an event, for lines that name section, row and number. If it is nil or returns none, a seat's id
-	// is these three, joined by hyphens. Its error ends the reading.
+	// Seats returns the seats of an event, for lines that name section, row and number. If it is nil or returns no seats,
+	// a seat's id is these three joined by hyphens. An error aborts the read.
 	Seats func(eventID string) ([]Seat, error)
 }
 
 // Booking is a booking in a file.
 type Booking struct {
-	Where string // its first line, for people
+	Where string // its first line, for messages
 	engine.ImportItem
 }
 
 // A List has the bookings of a file, in the order of their first lines.
 type List struct {
 	Bookings []Booking
-	Problems []chart.Problem // lines that could not be read. Their bookings are left out
-	Warnings []chart.Problem // what was uncertain
+	Problems []chart.Problem // lines that could not be read; their bookings are omitted
+	Warnings []chart.Problem // ambiguities that did not prevent reading
 }
 
-// Read reads a file. Lines with the same order and event are one booking. The error says why nothing could be read.
+// Read reads a file. Lines with the same order and event are one booking. An error means that nothing could be read.
 func Read(data []byte, o Options) (*List, error) {
 	t, err := table.Read(data, table.Options{Header: countNamed})
 	if bad := (*chart.BadChart)(nil); errors.As(err, &bad) && len(bad.Problems) > 0 {
@@ -84,17 +85,17 @@ type reader struct {
 	list  *List
 
 	at        [columns]int // the index of each column; −1: it does not exist
-	nextOrder int          // of the column for lines that have nothing in that of colOrder; −1: none
-	free      []int        // columns that become free fields
+	nextOrder int          // the fallback column for lines with an empty colOrder; −1 if none
+	free      []int        // columns that become metadata
 	currency  string       // of amounts that name none
 	dates     dayOrder
-	mark      byte                  // before the decimals of amounts; 0: none of them tells
+	mark      byte                  // the decimal separator of amounts; 0 if all are ambiguous
 	charts    map[string]*seatIndex // by event
 
 	byKey  map[[2]string]int    // bookings by event and order
 	bad    map[int]bool         // bookings with a problem
-	seats  map[[2]string]string // where each seat was first, by event and seat
-	differ map[string]bool      // free fields that were warned of
+	seats  map[[2]string]string // where each seat first appeared, by event and seat
+	differ map[string]bool      // metadata keys that already have a warning
 
 	notSold, firstNotSold int // how many lines were left out for their status, and the number of the first
 }
@@ -138,7 +139,7 @@ func (r *reader) header() error {
 	return nil
 }
 
-// survey finds out what no single line tells: how the file writes dates and amounts, and which seats its events have.
+// survey determines what no single line reveals: the file's date and amount formats, and the seats of its events.
 func (r *reader) survey() error {
 	var dates []string
 	events := make(map[string]bool)
@@ -243,12 +244,12 @@ func (r *reader) row(row table.Row) {
 		return
 	}
 	for _, at := range r.free {
-		r.freeField(row, b, strings.TrimSpace(strings.ReplaceAll(r.table.Header.Cells[at], ":", "")), cellAt(row, at))
+		r.addMetadata(row, b, strings.TrimSpace(strings.ReplaceAll(r.table.Header.Cells[at], ":", "")), cellAt(row, at))
 	}
 }
 
-// freeField stores a cell with the booking. A booking has one value for each key, which is that of its first line.
-func (r *reader) freeField(row table.Row, b *Booking, key, text string) {
+// addMetadata stores a cell in the booking's metadata. A booking has one value per key, taken from its first line.
+func (r *reader) addMetadata(row table.Row, b *Booking, key, text string) {
 	switch first, known := b.Metadata[key]; {
 	case text == "" || key == "":
 	case !known:
@@ -271,7 +272,7 @@ func (r *reader) problem(booking, row int, text string) {
 	r.list.Problems = append(r.list.Problems, chart.Problem{Where: r.table.Place(row), Problem: text})
 }
 
-// dropBad leaves out the bookings with a problem: half of a booking would keep the rest out.
+// dropBad omits bookings with a problem, because importing half a booking would block importing the rest later.
 func (r *reader) dropBad() {
 	kept := r.list.Bookings[:0]
 	for i, b := range r.list.Bookings {

@@ -32,7 +32,7 @@ func indexSeats(seats []Seat) *seatIndex {
 	return x
 }
 
-// label returns a name without what spreadsheets and people vary: letter case, zeros before a number, and ".0" behind it.
+// label normalizes a name by removing differences in letter case, leading zeros and a trailing ".0".
 func label(text string) string {
 	text = strings.TrimSuffix(strings.ToLower(norm.NFKC.String(text)), ".0")
 	if short := strings.TrimLeft(text, "0"); short != "" {
@@ -41,8 +41,8 @@ func label(text string) string {
 	return text
 }
 
-// find returns the id of a seat. The section may be empty if only one has such a seat. If the event's seats are not known, it
-// joins the three as charts do whose files name no ids.
+// find returns the id of a seat. The section may be empty if only one has such a seat. If the event's seats are not
+// known, it joins the three, as the chart importer does for files without ids.
 func (x *seatIndex) find(section, row, number string) (string, error) {
 	named := slices.DeleteFunc([]string{section, row, number}, func(s string) bool { return s == "" })
 	id := strings.ReplaceAll(strings.Join(named, "-"), " ", "_")

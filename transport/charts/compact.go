@@ -9,10 +9,10 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// compactChart has the same content as a chart in Usher's own form, in a tenth of the bytes. What the seats of a row
-// have in common is written once. Coordinates are whole hundredths. Each is written as its difference from the point
-// that the two seats before it predict, which is nearly always 0 along a straight or evenly curved row. client/chart.js
-// of the page reads this form.
+// compactChart has the same content as a chart in Usher's own format, in a tenth of the bytes. What the seats of a row
+// have in common is written once. Coordinates are integers in hundredths. Each is written as its difference from the
+// point that the two seats before it predict, which is nearly always 0 along a straight or evenly curved row.
+// client/chart.js of the page reads this format.
 type compactChart struct {
 	Name        string            `json:"name"`
 	Categories  []compactCategory `json:"categories"`
@@ -69,9 +69,9 @@ type compactRow struct {
 	Views map[string]string `json:"views,omitempty"`
 }
 
-// Compact returns a chart in the compact form that the web page reads. canonical must be the chart's canonical bytes;
-// Compact panics if they are not a valid chart. A chart's compact bytes never change, because browsers keep them for a year
-// and other programs read them. Another form needs another name in ?format=.
+// Compact returns a chart in the compact format that the web page reads. canonical must be the chart's canonical bytes;
+// Compact panics if they are not a valid chart. A chart's compact bytes never change, because browsers cache them for a
+// year and other clients read them. A new format needs a new name in ?format=.
 func Compact(canonical []byte) []byte {
 	c, err := chart.Decode(canonical)
 	if err != nil {
@@ -98,7 +98,7 @@ func Compact(canonical []byte) []byte {
 	}
 	text, err := json.Marshal(out)
 	if err != nil {
-		panic(err) // cannot happen: out has only strings and finite numbers
+		panic(err) // unreachable: out has only strings and finite numbers
 	}
 	return text
 }

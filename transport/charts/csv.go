@@ -17,8 +17,8 @@ const onlySection = "Main"
 const onlyCategory = "Standard"
 
 // readTable reads a spreadsheet, as text or a workbook. The header is near the top, and each row below it has a seat or
-// a range of seats. docs/reference/chart-files.md says what is understood. charset is the text's encoding as the sender names it; it
-// may be empty.
+// a range of seats. docs/reference/chart-files.md describes the supported layouts. charset is the text's encoding as
+// the sender names it; it may be empty.
 //
 // Seats are in the order of the lines. The lines of a section or row need not be together. Numbers that a spreadsheet
 // has sorted as text are put in order (csv_order.go). Categories are in the order of their first seats, and get their
@@ -107,7 +107,7 @@ type markColumn struct {
 	meaning column
 }
 
-// A repeated warning is given once, with its first line and the number of lines.
+// A repeated warning is reported once, with its first line and the number of lines.
 type repeated struct {
 	line, count int
 	text        string
@@ -238,7 +238,7 @@ func (in *sheetReader) addProblem(line int, format string, args ...any) {
 	in.add(in.table.Place(line), format, args...)
 }
 
-// noteCell is like note, for a mistake in one column.
+// noteCell is like note, for an error in one column.
 func (in *sheetReader) noteCell(line, at int, format string, args ...any) {
 	in.add(in.table.Cell(line, at), format, args...)
 }

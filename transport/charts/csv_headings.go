@@ -7,8 +7,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/table"
 )
 
-// findHeadings finds out whether a table without a column of sections names them in headings. A heading is a line with
-// one cell and seats below. The first heading may be above the header.
+// findHeadings detects whether a table without a section column names its sections in headings. A heading is a line
+// with a single cell and seats below it. The first heading may be above the header.
 func (in *sheetReader) findHeadings() {
 	above, heading := "", table.Row{}
 	for row := range in.table.Rows() {

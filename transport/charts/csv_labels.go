@@ -7,8 +7,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// label reads a cell with a printed name or number. Spreadsheets take some labels for numbers or dates, and save the
-// changed text.
+// label reads a cell with a printed name or number. Spreadsheets interpret some labels as numbers or dates, and save
+// the converted text.
 func (in *sheetReader) label(line int, c column, cell string) string {
 	if cell == in.plain[c] {
 		return cell

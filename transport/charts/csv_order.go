@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// order sorts sections, rows and seats by number where the order of the lines means nothing. That is so if lines of
-// others came between them, or if a spreadsheet sorted numbers as text (1, 10, 11, 2). It does not sort seats with
+// order sorts sections, rows and seats by number where the order of the lines is not meaningful: if their lines are
+// interleaved with others, or if a spreadsheet sorted numbers as text (1, 10, 11, 2). It does not sort seats with
 // positions; the chart arranges these later.
 func (in *sheetReader) order() {
 	in.orderSeats()
@@ -85,7 +85,7 @@ func (in *sheetReader) seatsAreInOrder() bool {
 // A sequence has the names of things that are listed side by side: the sections, a section's rows or a row's seats.
 type sequence struct {
 	names []string
-	apart bool // lines of others came between
+	apart bool // its lines are interleaved with others
 	fixed bool // positions give the order, not names
 }
 
@@ -127,8 +127,8 @@ func (s *sequence) monotone() bool {
 	return slices.IsSortedFunc(s.names, compareNatural) || slices.IsSortedFunc(s.names, func(a, b string) int { return compareNatural(b, a) })
 }
 
-// hasSides reports whether all odd numbers come before all even ones, or after them. Many theatres number their rows
-// so, from the middle to both sides.
+// hasSides reports whether all odd numbers come before all even ones, or after them. Many theatres number their seats
+// this way, from the middle to both sides.
 func (s *sequence) hasSides() bool {
 	changes, before := 0, byte(0)
 	for i, name := range s.names {

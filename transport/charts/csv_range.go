@@ -25,7 +25,7 @@ type seatRange struct {
 	prefix      string
 	first, last int // last is less than first if the numbers go down
 	step        int
-	digits      int // numbers have at least so many digits, with zeros in front
+	digits      int // the minimum number of digits, padded with zeros
 }
 
 func parseRange(s string) (seatRange, bool) {
@@ -177,7 +177,7 @@ func parseRanges(cell string) []seatRange {
 	return ranges
 }
 
-// rangesAreLabels reports whether numbers such as 5-2 name single seats, by row and seat. That is so if, read as
+// rangesAreLabels reports whether numbers such as 5-2 name single seats, by row and seat. This is the case if, read as
 // ranges, at least half of them would overlap within their rows.
 func (in *sheetReader) rangesAreLabels() bool {
 	if in.guesses.labels != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/table"
 )
 
-// guesses has what a single cell cannot show. Each guess is made from the whole column, when a cell first needs it.
+// guesses holds what a single cell cannot reveal. Each guess is made from the whole column, when a cell first needs it.
 type guesses struct {
 	decimals map[column]bool // numbers in this column of labels have decimals other than zero
 	comma    commaMeaning    // in the coordinates
@@ -81,7 +81,7 @@ func (in *sheetReader) coordinate(row table.Row, c column) *float64 {
 	return &v
 }
 
-// spreadsheetNumber reads a number with a decimal comma, or with signs between its thousands.
+// spreadsheetNumber reads a number with a decimal comma, or with thousands separators.
 func (in *sheetReader) spreadsheetNumber(line int, c column, cell string) float64 {
 	number := strings.NewReplacer(" ", "", "'", "", "’", "", "−", "-").Replace(norm.NFKC.String(cell)) // NFKC turns full-width digits into ASCII
 	if in.guesses.comma == unasked {

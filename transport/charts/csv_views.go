@@ -9,12 +9,12 @@ import (
 	"github.com/usherhq/usher/transport/internal/table"
 )
 
-// viewWords name the column with the address of a picture. They are not among columnWords: many tables have a column "View" with remarks,
-// which must not make a line a header, nor the table wrong.
+// viewWords name the column with image URLs. They are not among columnWords, because many tables have a "View" column
+// with remarks, which must neither make a line a header nor make the table invalid.
 var viewWords = wordSet("view, seat view, view from seat, view from the seat, view URL, picture, photo, image, Sicht, Ansicht, Blick, Bild, Foto, vue, vista, imagen")
 
-// findView returns the column with the views, or −1. Of several with such a name it takes the one that first has an address, because
-// remarks below "View" may stand beside addresses below "Photo".
+// findView returns the column with the views, or −1. If several have such a name, it picks the first to contain a URL,
+// because remarks under "View" may appear next to URLs under "Photo".
 func (in *sheetReader) findView(filled []bool) int {
 	var named []int
 	for at, name := range in.table.Header.Cells {
@@ -36,7 +36,7 @@ func (in *sheetReader) findView(filled []bool) int {
 	return named[0]
 }
 
-// viewOf returns the view of a line's seats. A cell that is no address is left out with a warning.
+// viewOf returns the view of a line's seats. A cell that is not a URL is ignored with a warning.
 func (in *sheetReader) viewOf(row table.Row) chart.View {
 	cell := cellAt(row, in.viewAt)
 	if view, known := in.views[cell]; known || cell == "" {
@@ -62,7 +62,7 @@ func shareViews(c *chart.Chart) {
 	}
 }
 
-// takeShared returns the view that all parts have, and takes it from them. It returns 0 if they differ.
+// takeShared returns the view that all parts have, and clears it on them. It returns 0 if they differ.
 func takeShared[T any](parts []T, of func(*T) *chart.View) (shared chart.View) {
 	for i := range parts {
 		view := *of(&parts[i])

@@ -8,7 +8,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// A column is what a column of a spreadsheet can say about a seat.
+// A column is the meaning of a spreadsheet column.
 type column int
 
 const (

@@ -20,7 +20,7 @@ var Formats = []string{"usher", "csv", "tsv", "xlsx", "ods", "pretix", "seatsio"
 // second case the error is also a *chart.BadChart, which says what the bytes are.
 var ErrUnknownFormat = errors.New("unknown chart format")
 
-// forms says, for people, what Usher reads.
+// forms describes the supported formats, for error messages.
 const forms = "Usher reads spreadsheets, pretix's seating plans, seats.io's charts and its own JSON"
 
 // reader returns the function that reads a format.
@@ -37,9 +37,9 @@ func reader(format, contentType string) func([]byte) (*draft, error) {
 	return func(data []byte) (*draft, error) { return readTable(data, params["charset"]) }
 }
 
-// detect returns the format of the bytes. What the sender calls them does not count, because a wrong file name makes a
-// wrong content type. named is the format that the caller asked for, if any. If the bytes are certainly in another
-// format, the error says so.
+// detect returns the format of the bytes. It ignores the content type, because a wrong file name produces a wrong one.
+// named is the format that the caller requested, if any. If the bytes are definitely in another format, the error says
+// so.
 func detect(data []byte, named string) (string, error) {
 	if other := otherFile(data); other != "" {
 		return "", noChart("is " + other)

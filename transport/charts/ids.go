@@ -23,7 +23,7 @@ type idOrigin uint8
 const (
 	idsBrought idOrigin = iota // from the document: the text is changed to an id, with a warning
 	idsMade                    // made by seatID from labels: the text is changed to an id
-	idsOwn                     // from a document in Usher's own form: the text is refused
+	idsOwn                     // from a document in Usher's own format: the text is rejected
 )
 
 // seatID joins the labels of a seat or area, outermost first, as seats.io does: with "-" between them and "_" for white
@@ -49,7 +49,7 @@ func (d *draft) safeIDs() {
 	var first chart.Place
 	eachID(d.chart, func(p chart.Place, id *string) {
 		if chart.IsID(*id) || *id == "" || !utf8.ValidString(*id) {
-			return // validation refuses the last two: nothing can be made of them
+			return // validation rejects the last two, since no id can be derived from them
 		}
 		if len(unfit) == 0 {
 			first = p
@@ -117,13 +117,13 @@ func assignIDs(ids map[string]string, taken map[string]bool) {
 	}
 }
 
-// An alphabet remembers how letters are written in ASCII.
+// An alphabet caches the ASCII transliterations of letters.
 type alphabet map[rune]string
 
 const cutDigits = 6 // of the hash in an id that was too long
 
-// id writes a text as an id, with so many digits of the text's hash in it. If the result is too long, its middle is
-// left out, because the ends name the section and the seat.
+// id converts a text to an id that includes the given number of digits of the text's hash. If the result is too long,
+// its middle is cut, because the ends name the section and the seat.
 func (a alphabet) id(text string, digits int) string {
 	id := a.ascii(text)
 	if digits == 0 && len(id) <= chart.MaxID {
@@ -139,8 +139,8 @@ func (a alphabet) id(text string, digits int) string {
 	return id[:keep/2] + "." + hash + "." + id[len(id)-(keep+1)/2:]
 }
 
-// ascii writes a text with the characters that ids may have. Letters become letters that sound alike ("Парте́р" becomes
-// "Parter"). Each run of other characters becomes "_".
+// ascii transliterates a text into the characters allowed in ids ("Парте́р" becomes "Parter"). Each run of other
+// characters becomes "_".
 func (a alphabet) ascii(text string) string {
 	out := make([]byte, 0, len(text))
 	apart := false // a syllable or word has ended; "_" comes before the next one
@@ -170,7 +170,7 @@ func (a alphabet) ascii(text string) string {
 	return string(out)
 }
 
-// spelling writes one character with those that ids may have. A space in the result separates syllables.
+// spelling transliterates one character. A space in the result separates syllables.
 func spelling(r rune) string {
 	if r < utf8.RuneSelf {
 		if chart.IsID(string(r)) {

@@ -9,22 +9,21 @@ import (
 	"github.com/usherhq/usher/engine/chart/jsonread"
 )
 
-// A Reading is what Read understood of a seat map.
+// A Reading is the result of importing a seat map.
 type Reading struct {
-	Chart  *chart.Chart // valid; every seat has coordinates, and each row is in the order in which people sit; chart.Sum of its Encode identifies it
+	Chart  *chart.Chart // valid; every seat has coordinates, and each row is in physical order; chart.Sum of its Encode identifies it
 	Format string       // the format that was read, one of Formats
-	// Warnings lists probable mistakes, each with its place in the document. They do not prevent the chart from being
-	// sold.
+	// Warnings lists likely errors, each with its location in the document. They do not prevent the chart from being sold.
 	Warnings []chart.Problem
 }
 
-// Read reads a seat map in the given format, one of Formats. If format is empty, Read finds the format from the bytes.
-// contentType may be empty; only its charset counts, for text that is not Unicode.
+// Read reads a seat map in the given format, one of Formats. If format is empty, Read detects it from the content.
+// contentType may be empty; only its charset is used, for text that is not Unicode.
 //
 // If format is not one of Formats, the error wraps [ErrUnknownFormat]. Every other error is a *chart.BadChart that
-// lists all problems with their places in the document ("line 17", "zones[0].rows[3].seats[2].seat_guid"). It also
-// wraps ErrUnknownFormat if the document is not a chart. Read does not keep data. data may have any size, so the caller
-// must limit it.
+// lists all problems with their locations in the document ("line 17", "zones[0].rows[3].seats[2].seat_guid"). It also
+// wraps ErrUnknownFormat if the document is not a chart. Read does not retain data. data may have any size, so the
+// caller must limit it.
 func Read(data []byte, format, contentType string) (*Reading, error) {
 	if format != "" && !slices.Contains(Formats, format) {
 		return nil, fmt.Errorf("%w %q: it is one of %s", ErrUnknownFormat, format, strings.Join(Formats, ", "))
@@ -68,7 +67,7 @@ type draft struct {
 	chart    *chart.Chart
 	name     func(chart.Place) string // returns where in the document a part of the chart came from
 	problems []chart.Problem          // what could not be read
-	warnings []chart.Problem          // probable mistakes
+	warnings []chart.Problem          // likely errors
 	ids      idOrigin                 // who wrote the ids
 	lines    bool                     // places are whole lines, not single fields, so one place may have several problems
 }
@@ -82,7 +81,7 @@ func (d *draft) check() []chart.Problem {
 	return append(d.problems, d.chart.ValidateBeyond(told, d.name)...)
 }
 
-// readJSON returns a reader for another program's document. It skips fields that Usher does not use.
+// readJSON returns a reader for a third-party document. It skips fields that Usher does not use.
 func readJSON(data []byte) (*jsonread.Reader, error) {
 	r, p := jsonread.New(data, true)
 	if p != nil {

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// compareNatural compares names as people count: 2 before 10, A before AA, A2 before B1. Letter case does not matter.
+// compareNatural compares names in natural order: 2 before 10, A before AA, A2 before B1. It ignores case.
 func compareNatural(a, b string) int {
 	if a != "" && b != "" && a[0] != '0' && b[0] != '0' && isDigits(a) && isDigits(b) { // the usual case
 		return cmp.Or(cmp.Compare(len(a), len(b)), strings.Compare(a, b))

@@ -98,7 +98,7 @@ func oldOffice(data []byte) string {
 	return "an old Office document" + listSeats
 }
 
-// archive says what a ZIP file is. The documents of many programs are ZIP files.
+// archive says what a ZIP file is. The documents of many applications are ZIP files.
 func archive(data []byte) string {
 	r, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
@@ -159,7 +159,7 @@ func markup(text []byte) string {
 	}
 }
 
-// webPage says what to do with a web page. Some programs save one as .xls.
+// webPage says what to do with a web page. Some applications save one as .xls.
 func webPage(text []byte) string {
 	if bytes.Contains(bytes.ToLower(text), []byte("<table")) {
 		return "a web page with a table: open it in a spreadsheet application and save it as .xlsx or CSV. " + forms

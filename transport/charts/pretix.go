@@ -84,7 +84,7 @@ func readPretixZone(r *jsonread.Reader, z *pretixZone) { jsonread.Object(r, pret
 func readPretixRow(r *jsonread.Reader, w *pretixRow)   { jsonread.Object(r, pretixRowFields, w) }
 func readPretixSeat(r *jsonread.Reader, s *pretixSeat) { jsonread.Object(r, pretixSeatFields, s) }
 
-// readText reads a text for people, without invisible white space. The document may have a number instead.
+// readText reads a display string, without invisible white space. The document may have a number instead.
 func readText(r *jsonread.Reader) string { return table.Clean(r.Label()) }
 
 func readPosition(r *jsonread.Reader) position {

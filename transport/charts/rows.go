@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// A rowCollector adds the rows of another program's plan to a section of the chart. Many plans draw one row as several,
+// A rowCollector adds the rows of a third-party plan to a section of the chart. Many plans draw one row as several,
 // left and right of an aisle, all called "A". These become one row again, as on tickets; the positions show where its
 // aisles are. If two of them have a seat number in common, they are different rows with the same name, and the second
 // one becomes "A (2)".

@@ -64,8 +64,8 @@ type (
 	}
 )
 
-// sioView is the field with the picture of what people see. No public chart or document shows a value other than null,
-// so Usher cannot know how it names an address.
+// sioView is the field for the image of the view from a seat. No public chart or document shows a value other than
+// null, so its URL format is unknown.
 const sioView = "viewFromYourSeatImage"
 
 // sioPicture returns the field sioView of a T. It only sets the flag that pictured points to.

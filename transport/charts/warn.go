@@ -15,7 +15,7 @@ import (
 // maxWarnings is how many warnings about a chart are listed. Further ones are only counted.
 const maxWarnings = 100
 
-// A warner collects probable mistakes in a valid chart.
+// A warner collects likely errors in a valid chart.
 type warner struct {
 	list []chart.Problem
 	more int
@@ -160,7 +160,7 @@ func (w *warner) farSeats(i, j int, seats []chart.Seat) {
 	}
 }
 
-// sameText finds texts that people take for the same.
+// sameText finds texts that look the same to a reader.
 type sameText map[string]int
 
 // addText remembers the index of a text. If an earlier text differs from it only in white space, letter case or punctuation
@@ -191,7 +191,7 @@ func isPlain(text string) bool {
 	return true
 }
 
-// leftOut counts the fields of another program's document that Usher's charts do not have.
+// leftOut counts the fields of a third-party document that Usher's charts do not have.
 type leftOut []leftField
 
 type leftField struct {

@@ -16,12 +16,14 @@ import (
 
 const keyHeader = "Idempotency-Key"
 
-// Option changes one call. Options are [IdempotencyKey], [Header], and the parameters of the call's query, such as [FeedParams].
+// Option modifies one call. The options are [IdempotencyKey], [Header], and the call's query parameters, such as
+// [FeedParams].
 type Option interface {
 	apply(*call) error
 }
 
-// IdempotencyKey repeats the write that had this key, such as the number of your order. Without it each call gets a new key.
+// IdempotencyKey sets the write's idempotency key, such as your order number, so that you can retry it safely. Without
+// this option, each call gets a new key.
 func IdempotencyKey(key string) Option { return Header(keyHeader, key) }
 
 // Header adds a header, such as Admission-Token, Usher-Holder or Usher-Reason. The last two may be in any language.
@@ -47,11 +49,11 @@ func isPrintable(text string) bool {
 	return !strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r > '~' })
 }
 
-// call is one call of the API, with all its tries.
+// call is one API call, including its retries.
 type call struct {
 	method, path string
 	ids          []string // one for each {name} in path
-	keyed        bool     // it takes an Idempotency-Key
+	keyed        bool     // it accepts an Idempotency-Key
 	streamed     bool     // the caller reads the answer
 	body         any      // is sent as JSON, unless there is a fileType
 	file         []byte
@@ -92,12 +94,12 @@ func (k *call) wait() time.Duration {
 
 var placeholder = regexp.MustCompile(`\{\w+\}`)
 
-// request returns what each try sends.
+// request returns what each attempt sends.
 func (k *call) request(config Config, options []Option) (*http.Request, error) {
 	path := k.path
 	for _, id := range k.ids {
 		name := placeholder.FindString(path)
-		if id == "" || id == "." || id == ".." { // these would name another call
+		if id == "" || id == "." || id == ".." { // these would address a different route
 			return nil, fmt.Errorf("usher: %s must be an id, not %q", strings.Trim(name, "{}"), id)
 		}
 		path = strings.Replace(path, name, url.PathEscape(id), 1)

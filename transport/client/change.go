@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// Change is an item of the feed, or what a webhook tells. One of Booking, Event and Offer is set, as it stands now. News of a kind
-// that this package does not know has none of them.
+// Change is a feed item or a webhook payload. One of Booking, Event and Offer is set, to its current state. None is set
+// for a notification type that this package does not know.
 type Change struct {
-	ID        string          `json:"id"`   // the same in the feed and in a webhook, and each time the change is told
-	Type      string          `json:"type"` // what changed last, such as "booking.captured"
+	ID        string          `json:"id"`   // the same in the feed and in webhooks, and for every delivery of the change
+	Type      string          `json:"type"` // the type of the latest change, such as "booking.captured"
 	Timestamp time.Time       `json:"timestamp"`
-	Data      json.RawMessage `json:"data"` // as it came
+	Data      json.RawMessage `json:"data"` // as received
 
 	Booking *Booking       `json:"-"` // for the types "booking.…"
 	Event   *Event         `json:"-"` // for the types "event.…"

@@ -15,18 +15,18 @@ import (
 	"time"
 )
 
-// Config says where the server is, and who calls it.
+// Config holds the server's URL and the caller's credentials.
 type Config struct {
 	Server string // such as https://tickets.example.com
-	Key    string // the secret of a key. A server without keys needs none
+	Key    string // an API key's secret; not needed for a server without keys
 
-	Attempts int           // how often a call is tried, the first time included; 5 if 0
-	Timeout  time.Duration // for each try, on top of a call's WaitSeconds; 20 s if 0
+	Attempts int           // the maximum number of attempts per call, including the first; 5 if 0
+	Timeout  time.Duration // per attempt, in addition to a call's WaitSeconds; 20 s if 0
 
 	Transport http.RoundTripper // http.DefaultTransport if nil
 }
 
-// Client makes the calls of the API. Many goroutines may use it at once.
+// Client calls the API. It is safe for concurrent use.
 type Client struct {
 	config Config
 	http   *http.Client
@@ -47,8 +47,9 @@ func New(config Config) (*Client, error) {
 	return &Client{config, &http.Client{Transport: config.Transport, CheckRedirect: stay}}, nil
 }
 
-// Download reads an answer that is no JSON, or whose headers you need. An example of target is
-// "/v1/bookings?event_id=hall:2030-05-01&format=csv". The timeout ends when the answer begins. The caller closes the body.
+// Download requests a response that is not JSON, or whose headers you need. An example target is
+// "/v1/bookings?event_id=hall:2030-05-01&format=csv". The timeout applies only until the response begins. The caller
+// must close the body.
 func (c *Client) Download(ctx context.Context, target string, options ...Option) (*http.Response, error) {
 	u, err := url.Parse(target)
 	if err != nil || !strings.HasPrefix(target, "/") {
@@ -100,10 +101,10 @@ func decode[T any](k *call, response *http.Response) (*T, error) {
 	return v, nil
 }
 
-// longestWait is the longest Retry-After that the client waits for. After a longer one the caller gets the error.
+// longestWait is the longest Retry-After that the client waits for. A longer one returns the error to the caller.
 const longestWait = 30 * time.Second
 
-// send tries a call until it succeeds, or until another try would be unsafe or cannot help.
+// send retries a call until it succeeds, or until another attempt would be unsafe or pointless.
 func (c *Client) send(ctx context.Context, k *call, options []Option) (*http.Response, error) {
 	request, err := k.request(c.config, options)
 	if err != nil {
@@ -126,7 +127,7 @@ func (c *Client) send(ctx context.Context, k *call, options []Option) (*http.Res
 		if !safe || !helps || buyerDecides || e.RetryAfter > longestWait || tries >= c.config.Attempts {
 			return nil, e
 		}
-		// At random, so that backends do not all come back at the same moment.
+		// Add jitter, so that backends do not all retry at the same moment.
 		wait := max(e.RetryAfter, rand.N(125*time.Millisecond<<min(tries, 6)))
 		select {
 		case <-time.After(wait):
@@ -137,7 +138,8 @@ func (c *Client) send(ctx context.Context, k *call, options []Option) (*http.Res
 	}
 }
 
-// try sends the request once. Unless the call is streamed, it reads all of the answer, so that one that breaks off counts as lost.
+// try sends the request once. Unless the call is streamed, it reads the whole response, so that a truncated one counts
+// as lost.
 func (c *Client) try(ctx context.Context, k *call, request *http.Request) (*http.Response, *Error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	timer := time.AfterFunc(c.config.Timeout+k.wait(), func() { cancel(context.DeadlineExceeded) })

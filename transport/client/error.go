@@ -11,15 +11,16 @@ import (
 	"time"
 )
 
-// Error says why a call failed. Programs decide by Code: one of the API, such as "seats_unavailable", or one of the client's own.
-// Those are "network", "timeout", "bad_answer", and "http_502" or the like if something else than Usher answered.
+// Error describes a failed call. Branch on Code, which is either an API code such as "seats_unavailable", or one of the
+// client's own: "network", "timeout", "bad_answer", or a code like "http_502" if the response did not come from Usher.
 //
-// After a failed write, read Outcome. If it is [ProblemOutcomeUnknown], repeat the call with its [IdempotencyKey] within 24 hours.
+// After a failed write, check Outcome. If it is [ProblemOutcomeUnknown], retry the call with the same [IdempotencyKey]
+// within 24 hours.
 type Error struct {
-	Problem                      // Status is 0 if no answer came
+	Problem                      // Status is 0 if there was no response
 	IdempotencyKey string        // of the write; "" if it had none
-	RetryAfter     time.Duration // how long the server asks to wait
-	Err            error         // the cause if no answer came, or if the context has ended; else nil
+	RetryAfter     time.Duration // how long the server asks the client to wait
+	Err            error         // the cause if there was no response or the context ended; otherwise nil
 }
 
 func (e *Error) Error() string {
@@ -48,16 +49,16 @@ func (e *Error) of(k *call) *Error {
 	return e
 }
 
-// turnedAway reports whether a try was refused before Usher looked at its idempotency key, or by a proxy. Such an answer says nothing
-// about an earlier try whose answer was lost.
+// turnedAway reports whether an attempt was rejected by a proxy, or before Usher checked its idempotency key. Such a
+// response says nothing about an earlier attempt whose response was lost.
 func (e *Error) turnedAway() bool {
 	return e.Retryable || e.Status == http.StatusUnauthorized || strings.HasPrefix(e.Code, proxyPrefix)
 }
 
-// proxyPrefix and the status make the code of an answer that is not Usher's.
+// proxyPrefix plus the status is the code for a response that did not come from Usher.
 const proxyPrefix = "http_"
 
-// noAnswerError returns the error of a try whose answer did not arrive. ctx is that of the try.
+// noAnswerError returns the error for an attempt that got no response. ctx is the attempt's context.
 func noAnswerError(ctx context.Context, err error) *Error {
 	p := Problem{Code: "network", Detail: "no response was received", Retryable: true, Outcome: ProblemOutcomeUnknown}
 	if errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
@@ -66,7 +67,7 @@ func noAnswerError(ctx context.Context, err error) *Error {
 	return &Error{Problem: p, Err: err}
 }
 
-// errorOf reads an answer that is an error. A proxy may have answered instead of Usher. Then the status alone must do.
+// errorOf parses an error response. If it came from a proxy instead of Usher, only the status is used.
 func errorOf(response *http.Response, body []byte, server string) *Error {
 	status := response.StatusCode
 	var p Problem

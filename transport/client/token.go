@@ -11,20 +11,20 @@ import (
 	"time"
 )
 
-// Buyer is what a token says. It needs HolderID, and Events or Venues. With both, both must fit.
+// Buyer holds a token's claims. It requires HolderID, and Events or Venues. If both are set, both must match.
 type Buyer struct {
-	HolderID string   `json:"sub"`                // whoever the buyer is in your shop
-	Events   []string `json:"events,omitempty"`   // the events for which the token is good
-	Venues   []string `json:"venues,omitempty"`   // the venues for which it is good
+	HolderID string   `json:"sub"`                // your shop's id for the buyer
+	Events   []string `json:"events,omitempty"`   // the events that the token is valid for
+	Venues   []string `json:"venues,omitempty"`   // the venues that the token is valid for
 	Tier     string   `json:"tier,omitempty"`     // the tier of the waiting room that the buyer may join
-	Channels []string `json:"channels,omitempty"` // the channels whose seats the buyer may have
-	Origin   string   `json:"origin,omitempty"`   // the website whose pages alone may send the token, such as https://shop.example
+	Channels []string `json:"channels,omitempty"` // the channels whose seats the buyer may claim
+	Origin   string   `json:"origin,omitempty"`   // the only web origin allowed to send the token, such as https://shop.example
 
-	For time.Duration `json:"-"` // how long the token is good: an hour if 0, and 24 hours at most
+	For time.Duration `json:"-"` // the token's lifetime: one hour if 0, and at most 24 hours
 }
 
-// BuyerToken signs a token with which a buyer's browser calls Usher. It asks no server. keyID and signingKey are those of a key
-// with the role shop.
+// BuyerToken signs a token that a buyer's browser uses to call Usher. It does not contact the server. keyID and
+// signingKey must belong to a key with the shop role.
 func BuyerToken(keyID, signingKey string, buyer Buyer) (string, error) {
 	keyID, signingKey, buyer.For = strings.TrimSpace(keyID), strings.TrimSpace(signingKey), cmp.Or(buyer.For, time.Hour)
 	switch {

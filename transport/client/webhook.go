@@ -12,16 +12,17 @@ import (
 	"time"
 )
 
-// ErrBadWebhook is wrapped by the errors about a message that Usher has not signed, or not just now.
+// ErrBadWebhook is wrapped by the errors for a message with an invalid or outdated signature.
 var ErrBadWebhook = errors.New("usher: the webhook was rejected")
 
 // tolerance is how far a message's timestamp may be from now.
 const tolerance = 5 * time.Minute
 
-// VerifyWebhook returns the change that a webhook tells of, if Usher has signed the message within 5 minutes of now. The same change
-// can come again, with the same ID.
+// VerifyWebhook returns the change in a webhook, provided that Usher signed the message within 5 minutes of now. The
+// same change can be delivered more than once, with the same ID.
 //
-// secret is "whsec_…", as in the server's --hook-secret-file. Of several lines any one will do. body must be the bytes as they came.
+// secret is "whsec_…", as in the server's --hook-secret-file. If it has several lines, any of them may match. body must
+// be the raw request body.
 func VerifyWebhook(secret string, header http.Header, body []byte) (*Change, error) {
 	keys, err := webhookKeys(secret)
 	if err != nil {

@@ -1,9 +1,9 @@
-// Package web has the page that buyers see, and the JavaScript client and the web components that other pages import.
-// All are built into the binary. The folder is also the npm package @usherhq/usher.
+// Package web serves the buyer's page, and the JavaScript client and web components that other pages import. All are
+// embedded in the binary. The directory is also the npm package @usherhq/usher.
 //
-// The sources are ES modules in static. Browsers load the files in dist, which are the same modules bundled into a few
-// small files. `go generate` makes them, and they are checked in, so that a build needs only Go. So are the types in
-// types, for programs in TypeScript, which `.ci/run generate` makes.
+// The sources are ES modules in static. Browsers load the files in dist, which bundle those modules into a few small
+// files. `.ci/run generate` builds them and the TypeScript declarations in types. Both are checked in, so that a build
+// needs only Go.
 package web
 
 import (
@@ -28,11 +28,12 @@ var tree embed.FS
 
 var pageFiles = sync.OnceValue(func() map[string]*files.File { return load(tree) })
 
-// policy also allows the views from seats, which are pictures on the venue's own servers.
+// policy also allows seat view images, which are hosted on the venue's own servers.
 var policy = strings.Replace(files.Policy, "img-src 'self'", "img-src 'self' https:", 1)
 
-// stripePolicy also allows what Stripe's elements need (https://docs.stripe.com/security/guide#content-security-policy).
-// Stripe's script adds scripts and frames by their addresses, which trusted types would forbid.
+// stripePolicy also allows what Stripe's elements need
+// (https://docs.stripe.com/security/guide#content-security-policy). Stripe's script adds scripts and frames by URL,
+// which Trusted Types would forbid.
 var stripePolicy = strings.NewReplacer(
 	"script-src 'self'", "script-src 'self' https://js.stripe.com https://*.js.stripe.com",
 	"connect-src 'self'", "connect-src 'self' https://api.stripe.com",
@@ -53,8 +54,8 @@ func Handler() http.Handler {
 
 var publishableKey = regexp.MustCompile(`^pk_\w+$`)
 
-// HandlerWithStripe is like [Handler], but buyers pay by card at Stripe. Everybody can read the key, so any other than a
-// publishable one is an error.
+// HandlerWithStripe is like [Handler], but buyers pay by card through Stripe. The key is public, so anything other than
+// a publishable key is an error.
 func HandlerWithStripe(key string) (http.Handler, error) {
 	if !publishableKey.MatchString(key) {
 		return nil, errors.New(`the key is not a Stripe publishable key, which begins with "pk_"`)
@@ -76,7 +77,7 @@ func (page) First(eventID, chartID, chartSHA256 string) []string {
 	}
 }
 
-// ReadingFrom returns the page, which may then also read from another origin.
+// ReadingFrom returns a page that is also allowed to read from another origin.
 func (p page) ReadingFrom(origin string) http.Handler {
 	return page{p.files, strings.Replace(p.policy, "connect-src 'self'", "connect-src 'self' "+origin, 1)}
 }

@@ -1,4 +1,4 @@
-// Makes calls.js and index.d.ts of transport/web/backend. The schemas are not repeated: transport/web/types/usher.d.ts has them.
+// Generates calls.js and index.d.ts of transport/web/backend. The schemas are not repeated: transport/web/types/usher.d.ts has them.
 //
 //   node typescript.mjs DESCRIPTION DIR   from the project's directory
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -53,7 +53,7 @@ type Settings struct {
 	Voters int
 }
 
-// MismatchError reports a setting that is invalid, or that does not fit the data directory.
+// MismatchError reports a setting that is invalid, or that does not match the data directory.
 type MismatchError struct {
 	Field   string // of engine.Config
 	Problem string

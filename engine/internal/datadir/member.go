@@ -61,7 +61,7 @@ func LoadMember(w *Settings) (*Identity, error) {
 		}
 		return id, nil
 	case hasData(w.Dir):
-		return id, id.foundCluster(w, voters)
+		return id, id.bootstrapCluster(w, voters)
 	}
 	return id, id.becomeNewMember(w, voters)
 }
@@ -95,8 +95,8 @@ func (id *Identity) becomeNewMember(w *Settings, voters int) error {
 	return id.Save(w.Dir)
 }
 
-// foundCluster makes a single node the first node of a new cluster.
-func (id *Identity) foundCluster(w *Settings, voters int) error {
+// bootstrapCluster makes a single node the first node of a new cluster.
+func (id *Identity) bootstrapCluster(w *Settings, voters int) error {
 	if w.NodeID != "" && w.NodeID != id.NodeIDs[0] {
 		w.Logger.Info("usher: a single node starts a cluster and gets a new name", "was", id.NodeIDs[0], "node", w.NodeID)
 		if err := id.rename(w.Dir, w.NodeID); err != nil {

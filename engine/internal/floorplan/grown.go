@@ -5,8 +5,9 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Grown returns the plan of an event whose chart has changed: with the numbers that g has given to seats, areas, categories
-// and sections. It returns nil if Plan would, or if those that were taken out make them too many.
+// Grown returns the plan of an event whose chart has changed, using the stable numbers that g has assigned to seats,
+// areas, categories and sections. It returns nil if Plan would, or if the removed items take their count over the
+// limit.
 func Grown(g *chart.Grown) *seating.PlanSpec {
 	x := g.Index()
 	c, spec := x.Chart(), Plan(x.Shown())

@@ -38,9 +38,9 @@ func (g seatGroup) compare(h seatGroup) int {
 	return -1
 }
 
-// Neighbours returns the first seats of up to max groups, each of as many free seats as are wanted: side by side in one row,
-// and of the category of the first wanted seat. The nearest groups come first, and those of other floors last.
-// apart says of each seat whether it is not adjacent to the one before it.
+// Neighbours returns the first seats of up to max groups of free seats. Each group has as many seats as were requested,
+// adjacent in one row and in the category of the first requested seat. The nearest groups come first, and those on
+// other floors last. apart reports for each seat whether it is separated from the previous one.
 func Neighbours(x *chart.Index, apart []bool, free func(seat uint32) bool, wanted []uint32, max int) (first []uint32) {
 	s := &neighbourSearch{chart: x, free: free, apart: apart, size: uint32(len(wanted)), max: max, category: x.Category(wanted[0]), floor: x.Floor(wanted[0])}
 	for _, i := range wanted {
@@ -65,7 +65,8 @@ func (s *neighbourSearch) run() []seatGroup {
 	return s.found
 }
 
-// row searches seats from…to-1, which are one row in order. The seats of a whole table are side by side wherever they stand.
+// row searches seats from…to-1, which are one row in order. The seats of a whole table are adjacent regardless of
+// position.
 func (s *neighbourSearch) row(from, to uint32, whole bool) {
 	together := uint32(0)
 	otherFloor := s.floor != "" && s.chart.Floor(from) != s.floor // Floor has to search, so it is only called if there are floors

@@ -44,7 +44,8 @@ type planMaker struct {
 	apart    []bool // by seat: apart from the seat before it
 }
 
-// row adds the next n seats. Those of a row that is sold whole are side by side, wherever they are around the table.
+// row adds the next n seats. The seats of a row that is sold as a whole count as adjacent, wherever they are around the
+// table.
 func (m *planMaker) row(section uint16, n uint32, whole bool) {
 	from := uint32(len(m.spec.Seats))
 	for i := from; i < from+n; i++ {

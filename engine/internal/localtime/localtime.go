@@ -13,9 +13,9 @@ var localTimes = []string{"2006-01-02 15:04", "2006-01-02 15:04:05"}
 
 var errNoTime = errors.New("is not a time such as 2026-12-01T10:00:00Z, or 2026-12-01 10:00 in the event's time zone")
 
-// Parse reads a time with an offset, as in RFC 3339, or a local time in timezone (an IANA name; empty means
-// UTC). It returns an error for a local time that clocks skip or show twice. Errors say what is wrong with
-// text, without repeating it.
+// Parse reads a time with an offset, as in RFC 3339, or a local time in timezone (an IANA name; empty means UTC). It
+// returns an error for a local time that daylight saving skips or makes ambiguous. Errors say what is wrong with text,
+// without repeating it.
 func Parse(text, timezone string) (time.Time, error) {
 	text = strings.TrimSpace(text)
 	if at, err := time.Parse(time.RFC3339, text); err == nil {

@@ -15,7 +15,7 @@ import (
 // Counts counts what the engine's methods return.
 type Counts struct {
 	Claims []Claims             // by the number of the pattern: a map would slow down every claim
-	routes []prometheus.Counter // likewise, the patterns that the router chose
+	routes []prometheus.Counter // the patterns that the router chose, indexed in the same way
 
 	fresh, known, refused, failed prometheus.Counter // joins
 	admitted                      prometheus.Counter
@@ -30,7 +30,7 @@ type admissionResult struct {
 	err  error
 }
 
-// admissionResults are the names of the refusals. The other results are granted and failed.
+// admissionResults are the names of the rejections. The other results are granted and failed.
 var admissionResults = []admissionResult{
 	{"required", inventory.ErrAdmissionRequired}, {"invalid", queue.ErrInvalid}, {"foreign", waitroom.ErrOtherEvent},
 	{"expired", waitroom.ErrLapsed}, {"replayed", waitroom.ErrSessionOver},
@@ -98,7 +98,7 @@ func (c *Counts) Claim(pattern int, err error) {
 	}
 }
 
-// isFailure reports whether an error is the engine's fault, and not a refusal.
+// isFailure reports whether an error is the engine's fault, and not a rejection.
 func isFailure(err error) bool {
 	return errors.Is(err, outcome.ErrNoQuorum) || errors.Is(err, outcome.ErrOverload) || outcome.Of(err) == outcome.Unknown
 }
@@ -116,8 +116,8 @@ func (c *Counts) Joins(n, fresh int, err error) {
 	}
 }
 
-// AdmissionOfClaim counts the admission of a claim that ended with err. It is granted, unless the log has refused the admission
-// itself, or the claim was to begin the session and has failed.
+// AdmissionOfClaim counts the admission of a claim that ended with err. It is granted, unless the log has rejected the
+// admission itself, or the claim was to begin the session and has failed.
 func (c *Counts) AdmissionOfClaim(err error, begins bool) {
 	ofAdmission := func(r admissionResult) bool { return errors.Is(err, r.err) }
 	if err != nil && !slices.ContainsFunc(admissionResults, ofAdmission) && !(begins && isFailure(err)) {

@@ -6,11 +6,11 @@ import (
 	"strings"
 )
 
-// maxNamed is how many names a text lists.
+// maxNamed is how many names a message lists.
 const maxNamed = 20
 
-// Category returns the problem text for a name that is none of a chart's categories: it suggests the one that was probably
-// meant, and lists the others.
+// Category returns the error message for a name that is not one of a chart's categories. It suggests the likely
+// intended name, and lists the others.
 func Category(name string, categories []string) string {
 	return suggest(name, categories, "the chart has no category", "the chart has no categories")
 }
@@ -20,7 +20,7 @@ func TicketType(name string, types []string) string {
 	return suggest(name, types, "the event has no ticket type", "the event has no ticket types")
 }
 
-// suggest begins with no if there are names, and returns none if there are not.
+// suggest builds the message. It starts with the text in no if there are names, and is the text in none otherwise.
 func suggest(name string, known []string, no, none string) string {
 	if len(known) == 0 {
 		return none

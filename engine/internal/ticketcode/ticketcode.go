@@ -1,8 +1,8 @@
-// Package ticketcode makes and checks the signed text in a ticket's code (QR), which scanners also check without a network.
+// Package ticketcode signs and verifies the text in a ticket's QR code, which scanners can also verify offline.
 //
-// The text is a JWT with an Ed25519 signature (JWS, RFC 7515 and RFC 8037). Any library for JWT can check it with the event's
-// public key, which is a JWK (RFC 7517). A QR code of it has 61 to 69 modules a side. A form of our own would have 41, but then
-// each scanner would need our code.
+// The text is a JWT with an Ed25519 signature (JWS, RFC 7515 and RFC 8037). Any JWT library can verify it with the
+// event's public key, which is a JWK (RFC 7517). Its QR code is 61 to 69 modules wide. A custom format would need only
+// 41, but every scanner would then need custom code.
 //
 // The signature is deterministic: all nodes give a ticket the same text, also after a restart.
 package ticketcode
@@ -24,7 +24,7 @@ type Key struct {
 	id      string
 }
 
-// New returns the key that belongs to a secret.
+// New derives the key from a secret.
 func New(secret [32]byte) Key {
 	k := Key{private: ed25519.NewKeyFromSeed(secret[:])}
 	sum := sha256.Sum256(k.public())
@@ -34,7 +34,7 @@ func New(secret [32]byte) Key {
 
 func (k *Key) public() ed25519.PublicKey { return k.private.Public().(ed25519.PublicKey) }
 
-// JWK is a public key as RFC 7517 and RFC 8037 write it.
+// JWK is a public key in the format of RFC 7517 and RFC 8037.
 type JWK struct {
 	KeyType   string `json:"kty"`
 	Curve     string `json:"crv"`
@@ -49,7 +49,7 @@ func (k *Key) JWK() JWK {
 	return JWK{KeyType: "OKP", Curve: "Ed25519", X: base64.RawURLEncoding.EncodeToString(k.public()), KeyID: k.id, Algorithm: "EdDSA", Use: "sig"}
 }
 
-// Said is what the signed text says. Its names are short, because each character makes the code larger.
+// Said is the payload of the signed text. Its JSON names are short, because each character makes the code larger.
 type Said struct {
 	TicketID string `json:"jti"`
 	EventID  string `json:"aud"`
@@ -81,10 +81,10 @@ func (k *Key) Sign(said Said) (string, error) {
 	return text + "." + base64.RawURLEncoding.EncodeToString(signature), nil
 }
 
-// ErrForged means that a text is no signed ticket, or that this key did not sign it.
+// ErrForged means that a text is not a signed ticket, or that this key did not sign it.
 var ErrForged = errors.New("the text is not signed with the event's key")
 
-// TicketID returns the id of the ticket that a text is for. It checks no signature: see Check.
+// TicketID returns the ticket id in a signed text, without verifying the signature. Use Check for that.
 func TicketID(text string) (string, error) {
 	var said jwt.RegisteredClaims
 	if _, _, err := jwt.NewParser().ParseUnverified(text, &said); err != nil {

@@ -1,6 +1,6 @@
-// Package watch wakes those who follow the seats of events.
+// Package watch notifies subscribers when an event's seats change.
 //
-//	Table  is told by the state machines what has changed
+//	Table  receives the changes from the state machines
 //	One    follows one event
 //	All    follows every event, and collects which ones have changed
 package watch
@@ -17,8 +17,8 @@ type Event struct {
 	No    uint32
 }
 
-// Table has all who follow events. The state machines call Changed for every batch, so it must cost almost nothing
-// while nobody does.
+// Table holds all subscriptions. The state machines call Changed for every batch, so it must cost almost nothing when
+// there are none.
 type Table struct {
 	count atomic.Int64
 	mu    sync.RWMutex
@@ -80,7 +80,7 @@ func (t *Table) DropAll(a *All) {
 	t.count.Add(-1)
 }
 
-// Changed wakes those who follow these events of a group; nil means all of its events.
+// Changed wakes the subscribers of these events of a group; nil means all its events.
 func (t *Table) Changed(group int, events []uint32) {
 	if t.count.Load() == 0 {
 		return
@@ -103,7 +103,7 @@ func (t *Table) Changed(group int, events []uint32) {
 	}
 }
 
-// WakeAll wakes everybody, so that they notice the end of the engine.
+// WakeAll wakes all subscribers, so that they see that the engine has closed.
 func (t *Table) WakeAll() {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
@@ -128,8 +128,8 @@ func wake(signal chan struct{}) {
 	}
 }
 
-// All collects the events that have changed, each once until it is taken. So it never has more than there are, however
-// slow its reader is.
+// All is the set of events that have changed and not been taken yet. Its size is bounded by the number of events,
+// however slow the reader is.
 type All struct {
 	Signal chan struct{} // gets a value when there is something to take
 	count  func(group int) uint32
@@ -163,8 +163,8 @@ func (a *All) add(ev Event) {
 	}
 }
 
-// Take returns the event whose change has waited longest, or false if there is none. Look at the event afterwards: a
-// later change brings it back.
+// Take returns the event with the oldest pending change, or false if there is none. Read the event after taking it, so
+// that a later change queues it again.
 func (a *All) Take() (ev Event, ok bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -176,5 +176,5 @@ func (a *All) Take() (ev Event, ok bool) {
 	return ev, true
 }
 
-// Return brings back an event that was taken, but could not be read.
+// Return requeues an event that was taken but could not be read.
 func (a *All) Return(ev Event) { a.note(ev.Group, []uint32{ev.No}) }

@@ -27,8 +27,8 @@ type Charges struct {
 	Broken json.RawMessage
 }
 
-// patience bounds the time of one test.
-const patience = 20 * time.Second
+// testTimeout bounds the duration of one test.
+const testTimeout = 20 * time.Second
 
 var (
 	price = payment.Money{Amount: 4500, Currency: "EUR"}
@@ -75,7 +75,7 @@ type suite struct {
 }
 
 func begin(t *testing.T, p payment.Provider, c Charges) *suite {
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	t.Cleanup(cancel)
 	return &suite{t, p, c, ctx}
 }
@@ -89,7 +89,7 @@ func step(c payment.Charge, id, name string, m payment.Money) payment.Call {
 	return payment.Call{Key: c.Key + ":" + name, Charge: c.Key, PaymentID: id, Amount: m}
 }
 
-// checkPayment checks the status and the refunded amount of an answer.
+// checkPayment checks the status and the refunded amount of a result.
 func (s *suite) checkPayment(what string, p payment.Payment, err error, want payment.Status, refunded int64) {
 	s.Helper()
 	if err != nil || p.Status != want || p.Refunded != refunded {

@@ -8,11 +8,10 @@
 //	webhook-id         the message's id, the same each time it is sent
 //	webhook-timestamp  when it was sent this time, in seconds since 1970
 //	webhook-signature  "v1," and the base64 of the HMAC; several, separated by spaces,
-//	                   while a secret is being replaced
+//	                   while a secret is being rotated
 //
-// To replace a secret, first let the receiver accept both the old and the new one. Then sign with
-// the new one, and let the receiver drop the old one. A sender that does not know when its
-// receivers switch signs with both for a while.
+// To rotate a secret, first let the receiver accept both the old and the new one. Then sign with the new one, and let
+// the receiver drop the old one. A sender that does not know when its receivers switch signs with both for a while.
 //
 // An attacker who has seen a message can replay it within [Tolerance], so receivers must remember
 // ids.

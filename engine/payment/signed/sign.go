@@ -19,10 +19,9 @@ const (
 
 const version = "v1,"
 
-// Sign returns the headers for sending a message at the time at, with one signature for each
-// secret. id is 1 to 256 printable ASCII characters without spaces and full stops, the same each
-// time the message is sent. Without a secret there is no signature, and receivers refuse the
-// message.
+// Sign returns the headers for sending a message at the time at, with one signature for each secret. id is 1 to 256
+// printable ASCII characters without spaces and full stops, the same each time the message is sent. Without a secret
+// there is no signature, and receivers reject the message.
 func Sign(secrets []Secret, id string, at time.Time, body []byte) http.Header {
 	timestamp := strconv.FormatInt(at.Unix(), 10)
 	signatures := make([]string, 0, len(secrets))

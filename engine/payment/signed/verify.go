@@ -20,7 +20,7 @@ const (
 	maxSignatures = 16 // Verify ignores any further ones
 )
 
-// Why Verify refuses a message.
+// The reasons why Verify rejects a message.
 var (
 	ErrNoSecret  = errors.New("signed: no secret is configured")
 	ErrHeader    = errors.New("signed: bad header") // wrapped with the header's name
@@ -28,10 +28,9 @@ var (
 	ErrSignature = errors.New("signed: no signature matches a configured secret")
 )
 
-// Verify returns the id of a message if one of the secrets signed it and it was sent within
-// Tolerance of now. body must be the received bytes, unchanged. Signatures are compared in constant
-// time. Errors wrap ErrNoSecret, ErrHeader, ErrAge or ErrSignature, and contain neither a secret
-// nor the right signature.
+// Verify returns the id of a message if one of the secrets signed it and it was sent within Tolerance of now. body must
+// be the received bytes, unchanged. Signatures are compared in constant time. Errors wrap ErrNoSecret, ErrHeader,
+// ErrAge or ErrSignature, and contain neither a secret nor the expected signature.
 func Verify(secrets []Secret, h http.Header, body []byte, now time.Time) (id string, err error) {
 	if id, err = singleHeader(h, HeaderID); err != nil {
 		return "", err
@@ -52,8 +51,8 @@ func Verify(secrets []Secret, h http.Header, body []byte, now time.Time) (id str
 	return id, nil
 }
 
-// singleHeader returns the value of a header that must occur exactly once: of two values another reader
-// might use the other one.
+// singleHeader returns the value of a header that must occur exactly once, because with two values, another reader
+// might pick the other one.
 func singleHeader(h http.Header, name string) (string, error) {
 	values := h.Values(name)
 	if len(values) != 1 || values[0] == "" {
@@ -62,8 +61,8 @@ func singleHeader(h http.Header, name string) (string, error) {
 	return values[0], nil
 }
 
-// validID refuses full stops, because they separate the signed parts: "a.1" + "2" would sign the
-// same bytes as "a" + "1.2".
+// validID rejects full stops, because they separate the signed parts: "a.1" + "2" would sign the same bytes as "a" +
+// "1.2".
 func validID(id string) bool {
 	for i := range len(id) {
 		if c := id[i]; c <= ' ' || c > '~' || c == '.' {
@@ -85,8 +84,8 @@ func checkTimestamp(timestamp string, now time.Time) error {
 	return nil
 }
 
-// checkSignatures checks that a signature matches a secret. It compares all pairs, so that the time does not
-// tell which one matched.
+// checkSignatures checks that a signature matches a secret. It compares all pairs, so that timing does not reveal which
+// one matched.
 func checkSignatures(secrets []Secret, headers []string, id, timestamp string, body []byte) error {
 	var sums [][]byte
 	for _, s := range secrets {

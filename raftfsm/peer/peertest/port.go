@@ -19,9 +19,8 @@ func Reserve(t testing.TB) string {
 	return addr
 }
 
-// reserve binds a port and never listens on it. Linux does not give such a port to a program that asks for
-// any free one. A program that names it can still listen on it, if both sockets reuse addresses, as those of
-// package net do.
+// reserve binds a port and never listens on it. Linux does not give such a port to a process that asks for any free
+// one. A process that names it can still listen on it, if both sockets reuse addresses, as those of package net do.
 func reserve() (addr string, free func(), err error) {
 	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
 	if err != nil {

@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// Proxy stands between two nodes. A test can cut its connections, and have it drop what comes back. Its
-// methods may be called from any goroutine.
+// Proxy sits between two nodes. A test can cut its connections, or make it drop responses. Its methods are safe for
+// concurrent use.
 type Proxy struct {
 	ln   net.Listener
 	to   atomic.Value // string: where connections go; empty: nowhere
@@ -51,7 +51,7 @@ func NewProxy(t testing.TB) *Proxy {
 // Lead sets the address to which new connections go. If it is empty, they end at once.
 func (p *Proxy) Lead(to string) { p.to.Store(to) }
 
-// Mute drops what comes back, from now on.
+// Mute drops all responses from now on.
 func (p *Proxy) Mute() { p.mute.Store(true) }
 
 // Addr returns the address at which the proxy accepts connections.

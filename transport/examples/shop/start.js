@@ -14,11 +14,11 @@ const AFTER_CTRL_C = 10_000;
 const server = createServer();
 let stopping = false;
 
-/** @param {number} status @param {number} patience  see stopPrograms */
-async function stop(status, patience = 0) {
+/** @param {number} status @param {number} timeout  see stopPrograms */
+async function stop(status, timeout = 0) {
   if (stopping) return;
   stopping = true;
-  await stopPrograms(patience); // Usher first: it may be sending a webhook
+  await stopPrograms(timeout); // Usher first: it may be sending a webhook
   process.exit(status);
 }
 
@@ -38,7 +38,7 @@ async function listen(port) {
 
 async function start() {
   const options = readOptions(process.argv.slice(2), process.env);
-  /** @type {import('node:http').RequestListener} Usher sends a webhook again after this answer. */
+  /** @type {import('node:http').RequestListener} Usher retries a webhook after this response. */
   let answer = (_, response) => void response.writeHead(503, { 'Retry-After': '1' }).end('The shop is starting.');
   server.on('request', (request, response) => answer(request, response));
   const origin = await listen(options.port);

@@ -1,5 +1,5 @@
-// Package problem turns errors into problem documents (RFC 9457): a status, a code, and whether to try again. This file
-// has the table of all codes. refusal.go adds the details of typed errors, such as the seats that are taken.
+// Package problem turns errors into problem documents (RFC 9457): a status, a code, and whether to retry. This file has
+// the table of all codes. refusal.go adds the details of typed errors, such as the seats that are taken.
 package problem
 
 import (
@@ -211,8 +211,8 @@ func OfPanic(v any) *Problem {
 	return &Problem{Kind: Internal, Detail: "the error has been logged", Cause: &Panic{v, debug.Stack()}}
 }
 
-// maxProblems bounds the answer to a chart that has only mistakes. That answer would be three times as long as the
-// chart.
+// maxProblems bounds the response for a chart that is wrong throughout, which would otherwise be three times as long as
+// the chart.
 const maxProblems = 10_000
 
 func chartProblem(bad *chart.BadChart) *Problem {
@@ -269,22 +269,22 @@ func (p *Problem) json(outcome engine.Outcome) []byte {
 		body[name] = value
 	}
 	data, err := json.Marshal(body)
-	if err != nil { // a bug in Extra, but the client must get an answer
+	if err != nil { // a bug in Extra, but the client must get a response
 		data = []byte(`{"type":"about:blank","title":"Internal server error","status":500,"code":"internal","help":"` + Help + `internal","retryable":false}`)
 	}
 	return data
 }
 
-// Write answers with the problem. outcome is empty for a read.
+// Write sends the problem as the response. outcome is empty for a read.
 func (p *Problem) Write(w http.ResponseWriter, outcome engine.Outcome) {
 	data := p.Document
 	if data == nil {
 		data = p.json(outcome)
 	}
-	data = append(data, '\n') // as all other answers end: in a terminal the prompt stands below
+	data = append(data, '\n') // like all other responses, so that a shell prompt starts on a new line
 	h := w.Header()
 	for _, name := range []string{"ETag", "Content-Encoding", "Location", "Usher-Version", "Usher-Epoch", NextHeader, "Link"} {
-		h.Del(name) // these belong to the answer that failed
+		h.Del(name) // these belong to the response that failed
 	}
 	h.Set("Content-Type", "application/problem+json")
 	h.Set("Content-Length", strconv.Itoa(len(data)))

@@ -4,22 +4,22 @@ import { UsherError, newKey } from '@usherhq/usher';
 
 /**
  * @typedef {object} BackendOptions
- * @property {string} base      where the server is, such as `https://tickets.example.com`
- * @property {string} [key]     the `secret` of a key. A server without keys needs none
- * @property {number} [attempts]  how often a call is tried, the first time included; 5
- * @property {number} [timeout]   milliseconds for each try, on top of a call's `wait_seconds`; 20,000
- * @property {typeof fetch} [fetch]  instead of the runtime's own
+ * @property {string} base      the server's URL, such as `https://tickets.example.com`
+ * @property {string} [key]     an API key's `secret`; not needed for a server without keys
+ * @property {number} [attempts]  the maximum number of attempts per call, including the first; default 5
+ * @property {number} [timeout]   milliseconds per attempt, in addition to a call's `wait_seconds`; default 20,000
+ * @property {typeof fetch} [fetch]  replaces the global `fetch`
  */
 
 /**
  * @typedef {object} CallOptions
  * @property {AbortSignal} [signal]  aborts the call, which then rejects with the signal's reason. A write may have taken effect
- * @property {number} [attempts]     instead of the client's
- * @property {number} [timeout]      instead of the client's
+ * @property {number} [attempts]     overrides the client's setting
+ * @property {number} [timeout]      overrides the client's setting
  * @property {Record<string, string>} [headers]  such as `Admission-Token`, `Usher-Holder` or `Usher-Reason`
  */
 
-/** @typedef {CallOptions & {idempotencyKey?: string}} WriteOptions  `idempotencyKey` repeats the write that had this key; default: a new one */
+/** @typedef {CallOptions & {idempotencyKey?: string}} WriteOptions  `idempotencyKey` makes a retry safe; by default, each call gets a new key */
 
 /** Only the buyer may decide to pay again after these errors. */
 const NOT_RETRIED = new Set(['payment_failed', 'payment_in_progress']);
@@ -30,7 +30,7 @@ const LONGEST_WAIT = 30_000;
 /** A day, in milliseconds. A timer for Infinity would fire at once. */
 const LONGEST_TIMEOUT = 86_400_000;
 
-/** What all calls share: the address, the key, and the rules for trying again. */
+/** The state that all calls share: the URL, the key, and the retry policy. */
 export class Connection {
   #options;
 
@@ -44,11 +44,11 @@ export class Connection {
   }
 
   /**
-   * Reads an answer that is no JSON, or whose headers you need: `download('/v1/bookings', { event_id, format: 'csv' })`.
-   * The timeout ends when the answer begins.
+   * Requests a response that is not JSON, or whose headers you need: `download('/v1/bookings', { event_id, format: 'csv' })`. The
+   * timeout applies only until the response begins.
    *
    * @param {string} path
-   * @param {CallOptions & Record<string, unknown>} [options]  with the parameters of the query
+   * @param {CallOptions & Record<string, unknown>} [options]  including the query parameters
    * @returns {Promise<Response>} with a status of 2xx, or 304 after `If-None-Match`
    */
   async download(path, options = {}) {
@@ -56,13 +56,13 @@ export class Connection {
   }
 
   /**
-   * Makes a call whose answer is JSON or empty.
+   * Makes a call whose response is JSON or empty.
    *
    * @internal
    * @param {string} method
    * @param {string} path
    * @param {WriteOptions & Record<string, unknown>} [options]
-   * @param {{body?: unknown, keyed?: boolean, fileType?: string}} [call]  `keyed`: it takes an Idempotency-Key; `fileType`: that of a body of text or bytes
+   * @param {{body?: unknown, keyed?: boolean, fileType?: string}} [call]  `keyed`: it accepts an Idempotency-Key; `fileType`: the content type of a text or binary body
    */
   async call(method, path, options = {}, call = {}) {
     return this.#send(method, path, options, call, async (response) => (response.status === 204 || response.status === 304 ? undefined : response.json()));
@@ -74,7 +74,7 @@ export class Connection {
    * @param {string} path
    * @param {WriteOptions & Record<string, unknown>} options
    * @param {{body?: unknown, keyed?: boolean, fileType?: string}} call
-   * @param {(response: Response) => Promise<T>} receive  is part of a try, so an answer that breaks off counts as lost
+   * @param {(response: Response) => Promise<T>} receive  runs within the attempt, so a truncated response counts as lost
    */
   async #send(method, path, { signal, attempts = this.#options.attempts, timeout = this.#options.timeout, headers, idempotencyKey, ...query }, call, receive) {
     if (!path.startsWith('/')) throw new TypeError('usher: a path must begin with a slash, such as "/v1/bookings"');
@@ -95,7 +95,7 @@ export class Connection {
       const safe = method === 'GET' || call.keyed || error.outcome === 'not_applied';
       const helps = (error.retryable || (inDoubt && error.status !== 401)) && !NOT_RETRIED.has(error.code) && error.retryAfter <= LONGEST_WAIT;
       if (!(safe && helps && tries < attempts)) throw error;
-      // At random, so that backends do not all come back at the same moment.
+      // Add jitter, so that backends do not all retry at the same moment.
       await sleep(Math.max(error.retryAfter, Math.random() * Math.min(8000, 125 * 2 ** tries)), undefined, { signal }).catch(() => signal?.throwIfAborted());
     }
   }
@@ -148,19 +148,19 @@ export class Connection {
 }
 
 /**
- * Tells whether a try was refused before Usher looked at its idempotency key, or by a proxy. Such an answer says nothing about an
- * earlier try whose answer was lost.
+ * Reports whether an attempt was rejected by a proxy, or before Usher checked its idempotency key. Such a response says nothing about
+ * an earlier attempt whose response was lost.
  *
  * @param {UsherError} error
  */
 const turnedAway = (error) => error.retryable || error.status === 401 || error.code.startsWith('http_');
 
-/** Returns an answer whose body fails when the signal aborts. @param {Response} response @param {AbortSignal|undefined} signal */
+/** Returns a response whose body fails when the signal aborts. @param {Response} response @param {AbortSignal|undefined} signal */
 function abortable(response, signal) {
   return signal && response.body ? new Response(response.body.pipeThrough(new TransformStream(), { signal }), response) : response;
 }
 
-/** A proxy may have answered instead of Usher. Then the status alone must do. @param {Response} response @param {string} base */
+/** If the response came from a proxy instead of Usher, only the status is used. @param {Response} response @param {string} base */
 async function errorOf(response, base) {
   const { status } = response;
   const body = await response.json().catch(() => null);
@@ -185,15 +185,15 @@ export function segment(name, id) {
   return encodeURIComponent(id).replaceAll('%3A', ':');
 }
 
-/** Headers are ASCII, so other text is written by RFC 8187. @param {string} text */
+/** Headers are ASCII, so other text is encoded as in RFC 8187. @param {string} text */
 function headerText(text) {
   if (/^([!-~]([ -~]*[!-~])?)?$/.test(text) && !/^utf-8'/i.test(text)) return text;
   return `UTF-8''${Buffer.from(text).toString('hex').replace(/../g, '%$&')}`;
 }
 
 /**
- * Adds parameters to a path, which may have some already. An empty one is sent, and the server refuses it. If an empty `holder_id` were
- * left out, the call would be about all holders.
+ * Adds parameters to a path, which may have some already. An empty one is sent, and the server rejects it, because omitting an empty
+ * `holder_id` would make the call apply to all holders.
  *
  * @param {string} path @param {Record<string, unknown>} query
  */

@@ -4,51 +4,51 @@ import type { Api, Operations } from "@usherhq/usher";
 
 export { UsherError } from "@usherhq/usher";
 
-/** What all calls share: the address, the key, and the rules for trying again. */
+/** The state that all calls share: the URL, the key, and the retry policy. */
 declare class Connection {
     /** @param {BackendOptions} options */
     constructor({ base, key, attempts, timeout, fetch, ...unknown }: BackendOptions);
     /**
-     * Reads an answer that is no JSON, or whose headers you need: `download('/v1/bookings', { event_id, format: 'csv' })`.
-     * The timeout ends when the answer begins.
+     * Requests a response that is not JSON, or whose headers you need: `download('/v1/bookings', { event_id, format: 'csv' })`. The
+     * timeout applies only until the response begins.
      *
      * @param {string} path
-     * @param {CallOptions & Record<string, unknown>} [options]  with the parameters of the query
+     * @param {CallOptions & Record<string, unknown>} [options]  including the query parameters
      * @returns {Promise<Response>} with a status of 2xx, or 304 after `If-None-Match`
      */
     download(path: string, options?: CallOptions & Record<string, unknown>): Promise<Response>;
 }
 export type BackendOptions = {
-    /** where the server is, such as `https://tickets.example.com` */
+    /** the server's URL, such as `https://tickets.example.com` */
     base: string;
-    /** the `secret` of a key. A server without keys needs none */
+    /** an API key's `secret`; not needed for a server without keys */
     key?: string | undefined;
-    /** how often a call is tried, the first time included; 5 */
+    /** the maximum number of attempts per call, including the first; default 5 */
     attempts?: number | undefined;
-    /** milliseconds for each try, on top of a call's `wait_seconds`; 20,000 */
+    /** milliseconds per attempt, in addition to a call's `wait_seconds`; default 20,000 */
     timeout?: number | undefined;
-    /** instead of the runtime's own */
+    /** replaces the global `fetch` */
     fetch?: typeof fetch | undefined;
 };
 export type CallOptions = {
     /** aborts the call, which then rejects with the signal's reason. A write may have taken effect */
     signal?: AbortSignal | undefined;
-    /** instead of the client's */
+    /** overrides the client's setting */
     attempts?: number | undefined;
-    /** instead of the client's */
+    /** overrides the client's setting */
     timeout?: number | undefined;
     /** such as `Admission-Token`, `Usher-Holder` or `Usher-Reason` */
     headers?: Record<string, string> | undefined;
 };
-/** `idempotencyKey` repeats the write that had this key; default: a new one */
+/** `idempotencyKey` makes a retry safe; by default, each call gets a new key */
 export type WriteOptions = CallOptions & {
     idempotencyKey?: string;
 };
 
 /**
- * Signs a token with which a buyer's browser calls Usher. It asks no server.
+ * Signs a token that a buyer's browser uses to call Usher. It does not contact the server.
  *
- * @param {{key_id: string, signing_key?: string}} key  one with the role `shop`
+ * @param {{key_id: string, signing_key?: string}} key  a key with the `shop` role
  * @param {Buyer} buyer
  * @returns {string}
  */
@@ -57,29 +57,29 @@ export function buyerToken({ key_id, signing_key }: {
     signing_key?: string;
 }, { holder_id, events, venues, tier, channels, origin, seconds, ...unknown }: Buyer): string;
 export type Buyer = {
-    /** whoever the buyer is in your shop */
+    /** your shop's id for the buyer */
     holder_id: string;
-    /** the events for which the token is good. This or `venues` is needed; with both, both must fit */
+    /** the events that the token is valid for. This or `venues` is required; if both are set, both must match */
     events?: string[] | undefined;
-    /** the venues for which it is good */
+    /** the venues that the token is valid for */
     venues?: string[] | undefined;
     /** the tier of the waiting room that the buyer may join */
     tier?: string | undefined;
-    /** the channels whose seats the buyer may have */
+    /** the channels whose seats the buyer may claim */
     channels?: string[] | undefined;
-    /** the website whose pages alone may send the token, such as `https://shop.example` */
+    /** the only web origin allowed to send the token, such as `https://shop.example` */
     origin?: string | undefined;
-    /** for how long the token is good: 3,600 by default, 86,400 at most */
+    /** the token's lifetime: 3,600 by default, 86,400 at most */
     seconds?: number | undefined;
 };
 
 /**
- * Returns the change that a webhook tells of, as the feed has it. It throws an `UsherError` with the code `bad_webhook` unless Usher has
- * signed the message within 5 minutes of now. The same change can come again, with the same `id`.
+ * Verifies a webhook and returns its change, in the same format as the feed. Throws an `UsherError` with the code `bad_webhook` unless
+ * Usher signed the message within 5 minutes of now. The same change can be delivered more than once, with the same `id`.
  *
- * @param {string} secret  `whsec_…`, as in the server's `--hook-secret-file`. Of several lines any one will do
- * @param {Headers|Record<string, string|string[]|undefined>} headers  of the request
- * @param {string|Uint8Array|ArrayBuffer} body  as it came, not parsed
+ * @param {string} secret  `whsec_…`, as in the server's `--hook-secret-file`. If it has several lines, any of them may match
+ * @param {Headers|Record<string, string|string[]|undefined>} headers  the request's headers
+ * @param {string|Uint8Array|ArrayBuffer} body  the raw, unparsed body
  * @returns {import('@usherhq/usher').Api['FeedItem'|'NewsItem'|'OfferItem']}
  */
 export function verifyWebhook(secret: string, headers: Headers | Record<string, string | string[] | undefined>, body: string | Uint8Array | ArrayBuffer): import("@usherhq/usher").Api["FeedItem" | "NewsItem" | "OfferItem"];

@@ -3,21 +3,21 @@ import { createHmac } from 'node:crypto';
 
 /**
  * @typedef {object} Buyer
- * @property {string} holder_id   whoever the buyer is in your shop
- * @property {string[]} [events]  the events for which the token is good. This or `venues` is needed; with both, both must fit
- * @property {string[]} [venues]  the venues for which it is good
+ * @property {string} holder_id   your shop's id for the buyer
+ * @property {string[]} [events]  the events that the token is valid for. This or `venues` is required; if both are set, both must match
+ * @property {string[]} [venues]  the venues that the token is valid for
  * @property {string} [tier]      the tier of the waiting room that the buyer may join
- * @property {string[]} [channels]  the channels whose seats the buyer may have
- * @property {string} [origin]    the website whose pages alone may send the token, such as `https://shop.example`
- * @property {number} [seconds]   for how long the token is good: 3,600 by default, 86,400 at most
+ * @property {string[]} [channels]  the channels whose seats the buyer may claim
+ * @property {string} [origin]    the only web origin allowed to send the token, such as `https://shop.example`
+ * @property {number} [seconds]   the token's lifetime: 3,600 by default, 86,400 at most
  */
 
 const LONGEST = 86_400;
 
 /**
- * Signs a token with which a buyer's browser calls Usher. It asks no server.
+ * Signs a token that a buyer's browser uses to call Usher. It does not contact the server.
  *
- * @param {{key_id: string, signing_key?: string}} key  one with the role `shop`
+ * @param {{key_id: string, signing_key?: string}} key  a key with the `shop` role
  * @param {Buyer} buyer
  * @returns {string}
  */

@@ -6,12 +6,12 @@ import { UsherError } from '@usherhq/usher';
 const TOLERANCE = 300;
 
 /**
- * Returns the change that a webhook tells of, as the feed has it. It throws an `UsherError` with the code `bad_webhook` unless Usher has
- * signed the message within 5 minutes of now. The same change can come again, with the same `id`.
+ * Verifies a webhook and returns its change, in the same format as the feed. Throws an `UsherError` with the code `bad_webhook` unless
+ * Usher signed the message within 5 minutes of now. The same change can be delivered more than once, with the same `id`.
  *
- * @param {string} secret  `whsec_…`, as in the server's `--hook-secret-file`. Of several lines any one will do
- * @param {Headers|Record<string, string|string[]|undefined>} headers  of the request
- * @param {string|Uint8Array|ArrayBuffer} body  as it came, not parsed
+ * @param {string} secret  `whsec_…`, as in the server's `--hook-secret-file`. If it has several lines, any of them may match
+ * @param {Headers|Record<string, string|string[]|undefined>} headers  the request's headers
+ * @param {string|Uint8Array|ArrayBuffer} body  the raw, unparsed body
  * @returns {import('@usherhq/usher').Api['FeedItem'|'NewsItem'|'OfferItem']}
  */
 export function verifyWebhook(secret, headers, body) {

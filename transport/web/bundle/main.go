@@ -1,10 +1,11 @@
-// Command bundle makes ../dist from ../static, so that browsers load a few small files and not one for each module.
-// `go generate ./transport/web` runs it. It is a Go module of its own, so that programs that embed Usher do not need esbuild.
+// Command bundle builds ../dist from ../static, so that browsers load a few small files instead of one per module.
+// `go generate ./transport/web` runs it. It is a separate Go module, so that applications that embed Usher do not need
+// esbuild.
 //
 //	app.js       the page with everything that it imports
 //	elements.js  the web components with everything that they import, for a <script>
 //	package/*.js the web components and those for React, for a shop's bundler. They import the client, so it has only one
-//	texts/*.js   the languages. All but English are loaded when they are wanted
+//	texts/*.js   the languages. All but English are loaded on demand
 //	usher.js     the client with everything that it imports
 //	client/*.js  the client's modules at the URLs that they had before there were bundles. They re-export what
 //	             usher.js has, so that a class is the same one whichever address it was imported from

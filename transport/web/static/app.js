@@ -11,7 +11,7 @@ import { Usher, UsherError } from './usher.js';
 /** @typedef {import('./usher.js').EventInfo} EventInfo */
 /** @typedef {import('./texts/words.js').Words} Words */
 
-/** How long the page waits before it looks again, if there is no event yet or the server does not answer, milliseconds. */
+/** The polling interval while there is no event or the server is not responding, in milliseconds. */
 const LOOK_AGAIN = 3000;
 
 const DAY = 86_400_000;

@@ -27,7 +27,7 @@ export { decodeFrame } from './client/frames.js';
 export { newKey } from './client/backoff.js';
 
 /**
- * What the API takes and answers. These types are made from its description: docs/api says what each field means, and so does your editor.
+ * The API's request and response types, generated from its OpenAPI description. docs/api and your editor show what each field means.
  *
  * @typedef {import('../types/api').components['schemas']} Api
  * @typedef {import('../types/api').operations} Operations
@@ -75,45 +75,46 @@ export { newKey } from './client/backoff.js';
  */
 
 /**
- * What only the client has.
+ * Types specific to the client.
  *
  * @typedef {object} ClientOptions
- * @property {string} [base]       where the server is, such as `https://tickets.example.com`; default: the page's own server
+ * @property {string} [base]       the server's URL, such as `https://tickets.example.com`; default: the page's own server
  * @property {string} [holderId]   the holder for whom all calls are made. They then see and cancel only that holder's bookings
- * @property {string|(() => string|Promise<string>)} [token]  proves who makes the calls: a buyer's token, or what returns a fresh one. It is asked
- *   again before the old one ends, and after a refusal. The holder is then the one that the token names
- * @property {(error: UsherError) => void} [onTokenEnd]  is called when the token has ended and `token` gives no fresh one
+ * @property {string|(() => string|Promise<string>)} [token]  a buyer's token, or a function that returns a fresh one. The function is
+ *   called again before the token expires, and after a rejection. The token determines the holder
+ * @property {(error: UsherError) => void} [onTokenEnd]  called when the token has expired and `token` returns no fresh one
  * @property {() => Record<string, string>} [headers]  returns headers for every call, such as `Authorization`. All calls then go over HTTP
- * @property {string} [reads]      where charts, events and seats are read: the origin of `--api-listen`, or of a cache before it; default: `base`
- * @property {number} [attempts]   how often a call is tried, the first time included; 5
- * @property {number} [timeout]    milliseconds for each try; 20,000 (a payment may take 10,000)
- * @property {{base?: number, cap?: number, random?: () => number}} [backoff]  waits between tries, in milliseconds: at random up to `base` (250),
- *   which doubles with each try up to `cap` (8,000)
- * @property {(check: import('./client/solve.js').Check) => Promise<string>} [check]  shows the widget of the service that tells people from programs, if
- *   the server has one, and returns what it gives. Without a service, the client proves by itself that it is no program
- * @property {typeof fetch} [fetch]          instead of the runtime's own
- * @property {typeof WebSocket} [WebSocket]  the same. Node 20 has none: pass that of the package ws
+ * @property {string} [reads]      where charts, events and seats are read: the origin of `--api-listen`, or of a cache in front of it; default: `base`
+ * @property {number} [attempts]   the maximum number of attempts per call, including the first; default 5
+ * @property {number} [timeout]    milliseconds per attempt; default 20,000 (a payment may take 10,000)
+ * @property {{base?: number, cap?: number, random?: () => number}} [backoff]  retry backoff in milliseconds: a random delay up to
+ *   `base` (250), which doubles with each attempt up to `cap` (8,000)
+ * @property {(check: import('./client/solve.js').Check) => Promise<string>} [check]  shows the widget of the server's bot protection
+ *   service, if it has one, and returns the widget's token. Without a service, the client solves a proof-of-work challenge
+ *   automatically
+ * @property {typeof fetch} [fetch]          replaces the global `fetch`
+ * @property {typeof WebSocket} [WebSocket]  replaces the global `WebSocket`. Node 20 has none, so pass the one from the ws package
  *
  * @typedef {object} ReadOptions
  * @property {AbortSignal} [signal]  aborts the call, which then rejects with the signal's reason
- * @property {number} [attempts]     instead of the client's
+ * @property {number} [attempts]     overrides the client's setting
  *
  * @typedef {object} WriteOptions
  * @property {AbortSignal} [signal]  aborts the call, which then rejects with the signal's reason. It may have taken effect
- * @property {number} [attempts]     instead of the client's
- * @property {string} [idempotencyKey]  repeats the write that had this key; default: a new one
+ * @property {number} [attempts]     overrides the client's setting
+ * @property {string} [idempotencyKey]  makes a retry safe; by default, each call gets a new key
  * @property {string} [admissionToken]  for `reserve`, if the event has a waiting room: `token` of a `Queue`, `admission_token` of a place
  *
  * @typedef {object} PackedSeats
  * @property {Uint8Array} packed  for `new PackedMap(n, packed)`
  * @property {number} version
- * @property {string} epoch       what `version` belongs to: another one after a restore from a backup
+ * @property {string} epoch       the epoch of `version`; it changes after a restore from a backup
  * @property {string} etag        for the option `etag` of the next call
  * @property {number} stale       for how many seconds the server has had no contact with the cluster's leader, else 0
  *
- * @typedef {{hold_id: string, fencing_token?: number, fencing_tokens?: Record<string, number>}} HeldBy  a hold, or as much of it as proves that it
- *   is the caller's. `fencing_tokens`: one for each of several events
- * @typedef {Partial<Hold> & {status: "paying", hold_id: string}} PendingHold  a hold whose payment goes on
+ * @typedef {{hold_id: string, fencing_token?: number, fencing_tokens?: Record<string, number>}} HeldBy  a hold, or just the fields that
+ *   prove ownership. `fencing_tokens` has one token per event of a multi-event hold
+ * @typedef {Partial<Hold> & {status: "paying", hold_id: string}} PendingHold  a hold whose payment is in progress
  */
 
 const PACKED = 'application/vnd.usher.seats';
@@ -124,13 +125,13 @@ const mayPayAgain = (/** @type {UsherError} */ error) => !NOT_RETRIED_BY_BOOK.ha
 const segment = (/** @type {string} */ id) => encodeURIComponent(id).replaceAll('%3A', ':');
 
 /**
- * The calls of the API.
+ * The API client.
  *
- * All of them are asynchronous. A call that fails rejects with an `UsherError`. Before that the client has tried it `attempts` times, if another
- * try could help. All tries of a write have one idempotency key, so it takes effect at most once. A wrong argument is a mistake in the program:
- * nothing is sent, and the call rejects with a `TypeError` that names the argument.
+ * All methods are asynchronous. A failed call is retried, up to `attempts` in total, if that could help, and then rejects with an
+ * `UsherError`. All attempts of a write share one idempotency key, so it takes effect at most once. An invalid argument is a bug in the
+ * caller: nothing is sent, and the call rejects with a `TypeError` that names the argument.
  *
- * The last argument `o` has options of this one call.
+ * The last argument, `o`, holds per-call options.
  */
 export class Usher {
   #http;
@@ -144,7 +145,7 @@ export class Usher {
   constructor(o = {}) {
     check('new Usher(o)', [o, CLIENT]);
     this.#options = o;
-    /** The server's address, without a slash at its end; '' is the page's own. */
+    /** The server's URL, without a trailing slash; '' means the page's own origin. */
     this.base = (o.base ?? '').replace(/\/+$/, '');
     if (o.token) this.#token = new Token(o.token, o.onTokenEnd);
     this.#http = new Http({
@@ -157,12 +158,12 @@ export class Usher {
       headers: () => withHolder(o.headers?.() ?? {}, o.holderId),
       backoff: o.backoff ?? {},
       check: o.check,
-      // A proxy that wants headers of the program's own, such as Authorization, does not see calls on the websocket.
+      // A proxy that needs the application's own headers, such as Authorization, cannot see calls on the websocket.
       calls: () => (o.headers ? undefined : this.#live?.calls),
     });
   }
 
-  /** Where this client reads: the option `reads`, or what the server has told its own page; '' if that is `base`. */
+  /** Where this client reads: the option `reads`, or the origin that the server advertises to its own page; '' if that is `base`. */
   get reads() {
     return this.#http.reads;
   }
@@ -173,7 +174,7 @@ export class Usher {
    * Returns a chart: the seat map of a venue, with its sections, rows, seats and standing areas.
    *
    * @param {string} chartId  `chart_id` of the event
-   * @param {ReadOptions & {sha256?: string}} [o]  with `sha256`, the event's `chart_sha256`, browsers keep the chart for good
+   * @param {ReadOptions & {sha256?: string}} [o]  with `sha256`, the event's `chart_sha256`, browsers cache the chart indefinitely
    * @returns {Promise<Chart>}
    */
   async chart(chartId, o = {}) {
@@ -192,9 +193,9 @@ export class Usher {
    * Stores a chart. For operators.
    *
    * @param {string} chartId
-   * @param {Chart|string} chart  in Usher's own form, or text in the form that `format` names
+   * @param {Chart|string} chart  in Usher's own format, or text in the format that `format` names
    * @param {WriteOptions & {format?: "usher"|"csv"|"pretix"|"seatsio"}} [o]
-   * @returns {Promise<ChartReport>} what was understood; read its `warnings`
+   * @returns {Promise<ChartReport>} a summary of the import; check its `warnings`
    */
   async putChart(chartId, chart, o = {}) {
     check('putChart(chartId, chart, o)', [chartId, CHART_ID], [chart, CHART], [o, OPTIONS]);
@@ -225,7 +226,7 @@ export class Usher {
   }
 
   /**
-   * Returns an event as it stands, with how many seats are free.
+   * Returns the current state of an event, including how many seats are free.
    *
    * @param {string} eventId
    * @param {ReadOptions} [o]
@@ -254,7 +255,7 @@ export class Usher {
   }
 
   /**
-   * Changes an event's settings, also while people buy. What is not named stays, and `null` removes. For operators.
+   * Updates an event's settings, even during a sale. Omitted fields are unchanged, and `null` removes a setting. For operators.
    *
    *     await usher.changeEvent(event_id, { event_date: '2030-05-08', channels: { fanclub: null } });
    *
@@ -269,12 +270,12 @@ export class Usher {
   }
 
   /**
-   * Cancels an event for good, and gives all money back unless `refund` is false. For operators.
+   * Permanently cancels an event, and refunds all bookings unless `refund` is false. For operators.
    *
    * @param {string} eventId
    * @param {{reason: string, refund?: boolean}} why
    * @param {WriteOptions} [o]
-   * @returns {Promise<EventInfo>} its `refunds` go on: `event` shows how far they are
+   * @returns {Promise<EventInfo>} refunds continue in the background; `event` reports their progress in `refunds`
    */
   async cancelEvent(eventId, why, o = {}) {
     check('cancelEvent(eventId, why, o)', [eventId, EVENT_ID], [why, OBJECT], [o, OPTIONS]);
@@ -282,11 +283,12 @@ export class Usher {
   }
 
   /**
-   * Returns the states of all seats, two bits each. `PackedMap` reads them. `watchEvent` does the same, and tells every change.
+   * Returns the states of all seats, two bits each. Decode them with `PackedMap`, or use `watchEvent` to receive every change as well.
    *
    * @param {string} eventId
-   * @param {ReadOptions & {etag?: string, minVersion?: number, format?: "packed"}} [o]  `etag` of an earlier answer: null is returned if nothing has
-   *   changed since; `minVersion`: waits until the event has this version; `format` changes nothing but the URL, so that a page can preload it
+   * @param {ReadOptions & {etag?: string, minVersion?: number, format?: "packed"}} [o]  `etag` of an earlier response: null is returned
+   *   if nothing has changed since; `minVersion`: waits until the event has this version; `format` changes nothing but the URL, so that
+   *   a page can preload it
    * @returns {Promise<PackedSeats|null>}
    */
   async seats(eventId, o = {}) {
@@ -322,7 +324,7 @@ export class Usher {
   }
 
   /**
-   * Takes seats off sale: all of them, or none if one is held or booked. For operators.
+   * Takes seats off sale, atomically: nothing changes if any of them is held or booked. For operators.
    *
    * @param {string} eventId
    * @param {string[]} seatIds
@@ -350,7 +352,8 @@ export class Usher {
   }
 
   /**
-   * Keeps seats for buyers who know a key, such as a fan club: `reserve` takes it as `channel_key`. To all others they are blocked. For operators.
+   * Reserves seats for buyers who know a key, such as a fan club. They pass it to `reserve` as `channel_key`; to everyone else, the
+   * seats are blocked. For operators.
    *
    * @param {string} eventId
    * @param {string[]} seatIds
@@ -376,7 +379,7 @@ export class Usher {
   }
 
   /**
-   * Returns how contested each section is, and the most contested seats. `onHeat` of `watchEvent` tells changes.
+   * Returns how contested each section is, and the most contested seats. `onHeat` of `watchEvent` reports changes.
    *
    * @param {string} eventId
    * @param {ReadOptions & {seats?: number}} [o]  `seats`: how many, at most 200
@@ -391,14 +394,15 @@ export class Usher {
   // ---- reservations
 
   /**
-   * Holds seats for a few minutes, while their buyer pays: all that was asked for, or nothing.
+   * Holds seats for a few minutes while the buyer pays. You get everything you requested, or nothing.
    *
    *     await usher.reserve({ event_id, seat_ids: ['west-1-1-1', 'west-1-1-2'], holder_id });   // these
    *     await usher.reserve({ event_id, best: { quantity: 4, category: 'premium' }, holder_id }); // the best that are free
    *     await usher.reserve({ items: [{ event_id: friday, best }, { event_id: saturday, best }], holder_id }); // both nights, or none
    *     await usher.reserve({ event_id, best: { quantity: 2, ticket_types: { child: 1 } }, voucher: 'SUMMER', holder_id }); // `amount` is what it costs
    *
-   * If seats are gone it rejects with the code `seats_unavailable`: `error.conflicts` says which, and `error.alternatives` has others.
+   * If seats are unavailable, it rejects with the code `seats_unavailable`. `error.conflicts` lists them, and `error.alternatives`
+   * suggests others.
    *
    * @param {HoldRequest} reservation
    * @param {WriteOptions} [o]
@@ -425,7 +429,7 @@ export class Usher {
   }
 
   /**
-   * Lists the holds that a holder has now, so that a buyer finds them again on another device.
+   * Lists a holder's active holds, so that a buyer can find them again on another device.
    *
    * @param {HoldsQuery} [query]  with `holder_id`, unless the client's token or `holderId` names the holder
    * @param {ReadOptions} [o]
@@ -451,10 +455,10 @@ export class Usher {
   }
 
   /**
-   * Makes a hold last `ttlSeconds` from now.
+   * Extends a hold to expire `ttlSeconds` from now.
    *
-   * @param {HeldBy} hold  as `reserve` answered it
-   * @param {number} ttlSeconds  at most 3,600; for who runs sales 45 days
+   * @param {HeldBy} hold  as `reserve` returned it
+   * @param {number} ttlSeconds  at most 3,600, or 45 days with permission to run sales
    * @param {WriteOptions} [o]
    * @returns {Promise<Hold>}
    */
@@ -465,9 +469,9 @@ export class Usher {
   }
 
   /**
-   * Gives the seats of a hold back. To release it twice is no error.
+   * Releases a hold's seats. Releasing it again succeeds.
    *
-   * @param {HeldBy} hold  as `reserve` answered it
+   * @param {HeldBy} hold  as `reserve` returned it
    * @param {WriteOptions} [o]
    * @returns {Promise<null>}
    */
@@ -481,16 +485,16 @@ export class Usher {
   // ---- bookings
 
   /**
-   * Pays a hold and books its seats.
+   * Pays for a hold and books its seats.
    *
-   *     const answer = await usher.book({ hold_id: hold.hold_id, payment: { method: 'stripe', payment_method: 'pm_…' } });
-   *     if (answer.status === 'paying') usher.live().watchHold(answer.hold_id, follow); // the payment goes on
-   *     else showTickets(answer.tickets);
+   *     const result = await usher.book({ hold_id: hold.hold_id, payment: { method: 'stripe', payment_method: 'pm_…' } });
+   *     if (result.status === 'paying') usher.live().watchHold(result.hold_id, follow); // the payment is in progress
+   *     else showTickets(result.tickets);
    *
-   * If the provider takes long, or the buyer has to do something first, the answer is the hold, with `status: "paying"` and perhaps `payment.next`.
+   * If the provider is slow or the buyer has to act first, the result is the hold, with `status: "paying"` and possibly `payment.next`.
    *
-   * A failed payment (`payment_failed`) is not tried again: no money was taken, the hold stands, and the buyer decides whether to pay again. After
-   * `payment_declined` the seats are on sale again, unless the error has `still_held`.
+   * A failed payment (`payment_failed`) is not retried: nothing was charged, the seats are still held, and the buyer decides whether to
+   * pay again. After `payment_declined`, the seats are back on sale unless the error has `still_held`.
    *
    * @param {BookRequest} order  with the hold's `fencing_token` if its `mode` is `lease`. It can have the shop's `order_reference`, `names`, `email` and `metadata`
    * @param {WriteOptions} [o]
@@ -517,12 +521,12 @@ export class Usher {
   }
 
   /**
-   * Cancels a booking, or a part of it. The money goes back by itself.
+   * Cancels all or part of a booking. The refund is automatic.
    *
    * @param {string} bookingId
    * @param {WriteOptions & {seatIds?: string[], areas?: {area_id: string, quantity: number}[], holderId?: string}} [o]  `seatIds`, `areas`: only these;
    *   `holderId`: only if the booking is theirs
-   * @returns {Promise<Booking>} with what is left of it
+   * @returns {Promise<Booking>} with its remaining seats
    */
   async cancel(bookingId, o = {}) {
     check('cancel(bookingId, o)', [bookingId, BOOKING_ID], [o, OPTIONS]);
@@ -534,7 +538,7 @@ export class Usher {
   }
 
   /**
-   * Corrects what the shop has said of an order. What is not named stays, and `null` removes. For operators.
+   * Updates a booking's order details. Omitted fields are unchanged, and `null` removes a field. For operators.
    *
    * @param {string} bookingId
    * @param {OrderChange} change
@@ -547,17 +551,17 @@ export class Usher {
   }
 
   /**
-   * Gives a booking other seats, all or none. For operators.
+   * Moves a booking to other seats, atomically. For operators.
    *
    *     await usher.move(booking_id, { seats: { 'A-1': 'C-7' }, payment: { method: 'sandbox' } });
    *
-   * If they cost more and there is no `payment`, it rejects with the code `payment_required`, and `error.amount` is the difference. If they cost
-   * less, the difference goes back.
+   * If they cost more and there is no `payment`, it rejects with the code `payment_required`, and `error.amount` is the difference. If
+   * they cost less, the difference is refunded.
    *
    * @param {string} bookingId
    * @param {MoveRequest} to
    * @param {WriteOptions} [o]
-   * @returns {Promise<Booking & {pending?: true}>} with `pending` the payment goes on, and the booking still has its old seats
+   * @returns {Promise<Booking & {pending?: true}>} with `pending` the payment is in progress, and the booking still has its old seats
    */
   async move(bookingId, to, o = {}) {
     check('move(bookingId, to, o)', [bookingId, BOOKING_ID], [to, OBJECT], [o, OPTIONS]);
@@ -579,7 +583,7 @@ export class Usher {
   }
 
   /**
-   * Returns what has changed of all bookings, oldest first. For operators. Keep `next`, and pass it as `after` next time.
+   * Returns the changes to all bookings, oldest first. For operators. Store `next`, and pass it as `after` next time.
    *
    * @param {{after?: string, limit?: number, wait_seconds?: number}} [query]  `wait_seconds`: how long to wait if there is nothing new. It must be
    *   shorter than the client's `timeout`
@@ -594,12 +598,13 @@ export class Usher {
   // ---- the waiting list, and resale
 
   /**
-   * Puts a party on the waiting list of an event that has no seats for it. When some come back, they are held for the party.
+   * Adds a party to the waiting list of an event that has no seats for it. When matching seats become free, they are held for the
+   * party.
    *
    *     const entry = await usher.joinWaitlist(event_id, { quantity: 2, holder_id });
    *     usher.live().watchEntry(entry.entry_id, ({ status, hold_id }) => status === 'offered' && offer(hold_id));
    *
-   * If there are seats that suit, it rejects with the code `seats_left`.
+   * If matching seats are available, it rejects with the code `seats_left`.
    *
    * @param {string} eventId
    * @param {WaitRequest} party
@@ -612,7 +617,7 @@ export class Usher {
   }
 
   /**
-   * Returns a party's entry of a waiting list.
+   * Returns a party's waiting list entry.
    *
    * @param {string} entryId
    * @param {ReadOptions & {holderId?: string}} [o]  `holderId`: only if it is theirs
@@ -638,7 +643,7 @@ export class Usher {
   }
 
   /**
-   * Gives the tickets of a booking back for resale. The money for a seat goes back when somebody else has bought it.
+   * Lists a booking's tickets for resale. Each seat is refunded when someone else buys it.
    *
    * @param {string} bookingId
    * @param {WriteOptions & {seatIds?: string[], areas?: {area_id: string, quantity: number}[], holderId?: string}} [o]  as for `cancel`
@@ -651,7 +656,7 @@ export class Usher {
   }
 
   /**
-   * Returns what was given back of a booking, and what has become of it.
+   * Returns the tickets that a booking has listed for resale, with their status.
    *
    * @param {string} bookingId
    * @param {ReadOptions & {holderId?: string}} [o]  `holderId`: only if it is theirs
@@ -664,7 +669,7 @@ export class Usher {
   }
 
   /**
-   * Takes back what was given back for resale, as long as nobody holds it.
+   * Withdraws tickets from resale, provided that nobody is holding their seats.
    *
    * @param {string} bookingId
    * @param {WriteOptions & {seatId?: string, areaId?: string, holderId?: string}} [o]  `seatId`, `areaId`: only this seat, or one place there
@@ -679,7 +684,7 @@ export class Usher {
   // ---- the door
 
   /**
-   * Returns the tickets of a booking. `ticket` is the signed text for the code: `/v1/tickets/{ticket}/code` is its picture.
+   * Returns the tickets of a booking. `ticket` is the signed text for the QR code, and `/v1/tickets/{ticket}/code` returns its image.
    *
    * @param {string} bookingId
    * @param {ReadOptions & {holderId?: string}} [o]  `holderId`: only if it is theirs
@@ -692,7 +697,7 @@ export class Usher {
   }
 
   /**
-   * Returns the public keys with which a scanner checks an event's tickets without a network.
+   * Returns the public keys that a scanner uses to verify an event's tickets offline.
    *
    * @param {string} eventId
    * @param {ReadOptions} [o]
@@ -704,7 +709,7 @@ export class Usher {
   }
 
   /**
-   * Lets somebody in with a ticket. For the door. A second time it rejects with the code `already_checked_in`: `error.checked_in_at` and
+   * Checks a ticket in. For door staff. A second check-in rejects with the code `already_checked_in`; `error.checked_in_at` and
    * `error.door` say when and where.
    *
    * @param {CheckinRequest} scan
@@ -717,7 +722,7 @@ export class Usher {
   }
 
   /**
-   * Undoes a check-in, so that its ticket can be used again. For the door.
+   * Undoes a check-in, so that its ticket can be used again. For door staff.
    *
    * @param {string} checkinId
    * @param {WriteOptions} [o]
@@ -731,7 +736,7 @@ export class Usher {
   // ---- the waiting room
 
   /**
-   * Takes a place in the queue of a waiting room. Whoever has a place already gets the same one again.
+   * Joins a waiting room's queue. A holder who already has a place keeps it.
    *
    *     const place = await usher.joinQueue(event_id, { holder_id });
    *     const watch = usher.live().watchTicket(place.ticket, ({ state, position, admission_token }) => {
@@ -766,7 +771,7 @@ export class Usher {
   }
 
   /**
-   * Gives up a place in the queue, or ends the session of an admitted buyer. To leave twice is no error.
+   * Gives up a place in the queue, or ends the session of an admitted buyer. Leaving again succeeds.
    *
    * @param {string} ticket  of the place
    * @param {WriteOptions} [o]
@@ -778,7 +783,8 @@ export class Usher {
   }
 
   /**
-   * Checks an admission, for a shop of your own behind the waiting room. If it is not good, it rejects with a code such as `admission_expired`.
+   * Verifies an admission, for your own shop behind the waiting room. If it is invalid, the call rejects with a code such as
+   * `admission_expired`.
    *
    * @param {VerifyRequest} shown  with `start`, the buyer's session begins
    * @param {WriteOptions} [o]
@@ -790,7 +796,7 @@ export class Usher {
   }
 
   /**
-   * Returns the figures and settings of a waiting room. For operators.
+   * Returns the statistics and settings of a waiting room. For operators.
    *
    * @param {string} eventId
    * @param {ReadOptions} [o]
@@ -829,7 +835,8 @@ export class Usher {
   }
 
   /**
-   * Returns whom the server takes the client for: what its token or key allows, and until when. `trusted` callers may do everything, without one.
+   * Returns the identity that the server has authenticated: what the token or key allows, and until when. `trusted` callers have full
+   * access without one.
    *
    * @param {ReadOptions} [o]
    * @returns {Promise<Caller>}

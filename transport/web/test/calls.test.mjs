@@ -47,7 +47,7 @@ test('a call goes over the websocket when it is open', async () => {
   assert.equal(fetched.length, 0);
 });
 
-test('many calls are under way at once, and answers come in any order', async () => {
+test('many calls are in flight at once, and responses come in any order', async () => {
   const all = connected();
   await known(all);
   const { usher, socket } = all;

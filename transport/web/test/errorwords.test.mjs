@@ -22,7 +22,7 @@ test('buyers read sentences, whatever the developers are told', () => {
   }
 });
 
-test('what a buyer cannot mend is in the console, once', () => {
+test('what a buyer cannot fix is in the console, once', () => {
   const error = new UsherError({ code: 'bad_request', status: 400, detail: 'seat_ids: is missing' });
   words.explain(error, false);
   words.explain(error, false);

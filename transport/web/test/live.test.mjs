@@ -6,7 +6,7 @@ import { Socket, deltaFrame, later, pack, snapshotFrame, until } from './encode.
 const EPOCH = new Array(16).fill(0xab);
 const EPOCH_TEXT = 'ab'.repeat(16);
 
-/** Closes every connection, because one that a failed test leaves open would reconnect for ever. */
+/** Closes every connection, because one that a failed test leaves open would reconnect forever. */
 const opened = [];
 test.afterEach(() => opened.splice(0).forEach((live) => live.close()));
 

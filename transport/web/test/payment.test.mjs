@@ -92,7 +92,7 @@ test('a payment that another tab makes is waited for', async () => {
   assert.equal(c.phase, 'paying');
 });
 
-test('late money that could still be booked', async () => {
+test('a late payment that could still be booked', async () => {
   const { c, watches, said } = await paying({ booking: (id) => ({ booking_id: id, seat_ids: ['s0'], amount: EUR(100), status: 'booked', tickets: [{ ticket_id: 't', seat_id: 's0' }] }) });
   watches[0](told('expired', { status: 'late' }));
   assert.deepEqual([c.phase, c.held.seats, c.marks().size], ['late', [0], 0]);
@@ -104,7 +104,7 @@ test('late money that could still be booked', async () => {
   assert.deepEqual(c.tickets, [{ booking_id: 'book_7', seats: ['s0'], amount: EUR(100) }]);
 });
 
-test('late money that goes back', async () => {
+test('a late payment that is refunded', async () => {
   const { c, watches } = await paying();
   watches[0](told('expired', { status: 'late' }));
   watches[0](told('expired', { status: 'returning' }));

@@ -30,7 +30,7 @@ export class Store extends Map {
 
 const made = [];
 
-// Otherwise a payment that is followed would be polled for ever.
+// Otherwise a payment that is followed would be polled forever.
 afterEach(() => {
   for (const c of made.splice(0)) {
     c.paying.stop();

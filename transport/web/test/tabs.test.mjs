@@ -63,7 +63,7 @@ test('what one tab books is the other’s ticket too, once', async () => {
   assert.deepEqual([first.c.tickets.length, second.c.tickets.length, store.size], [1, 1, 1]);
 });
 
-test('a payment under way is followed in a new tab, and not made again', async () => {
+test('a payment in progress is followed in a new tab, and not made again', async () => {
   const { tab, server } = browser({ book: () => new Promise(() => {}) });
   const first = tab();
   first.c.choosing.toggle(2);

@@ -7,7 +7,7 @@ export type { TextKey };
 /** A text with `{values}`, or its plural forms, of which `count` chooses one. */
 export type Text = string | ({ other: string } & Partial<Record<Intl.LDMLPluralRule, string>>);
 
-/** Texts in place of Usher's own, and what buyers read in place of the names of ticket types and fees. */
+/** Overrides for Usher's own texts, and display names for ticket types and fees. */
 export type Texts = Partial<Record<TextKey, Text> & Record<`${'type' | 'fee'}.${string}`, string>>;
 
 /** Options of the elements' client. */
@@ -17,8 +17,8 @@ export type Options = Omit<ClientOptions, 'base' | 'token' | 'onTokenEnd' | 'hol
 export type Payment = BookRequest['payment'];
 
 /**
- * Takes the money for a hold. It returns how Usher is to book the hold, or nothing if the shop's server has booked it. The buyer reads the
- * message of an error that it throws.
+ * Collects the payment for a hold. It returns how Usher should book the hold, or nothing if the shop's server has booked it. If it
+ * throws, the error's message is shown to the buyer.
  */
 export type Pay = (hold: Hold) => Payment | void | Promise<Payment | void>;
 
@@ -26,25 +26,25 @@ export type Pay = (hold: Hold) => Payment | void | Promise<Payment | void>;
 export interface Details {
   /** The event is loaded, or its settings have changed. */
   'usher-event': EventInfo;
-  /** The choice has changed. This is the body of the request that would hold it. */
+  /** The selection has changed. This is the body of the request that would hold it. */
   'usher-select': HoldRequest;
-  /** Seats are held, or held for longer. */
+  /** Seats were held, or the hold was extended. */
   'usher-hold': Hold;
-  /** The hold was given up, or its payment was declined. */
+  /** The hold was released, or its payment was declined. */
   'usher-release': Hold;
-  /** The hold's time has run out. */
+  /** The hold has expired. */
   'usher-expire': Hold;
   /** It is the buyer's turn. */
   'usher-admit': Place;
   /** The seats are booked. */
   'usher-book': Booking;
-  /** Loading or a request has failed. The buyer is told by the elements. */
+  /** Loading or a request has failed. The elements inform the buyer themselves. */
   'usher-error': UsherError;
 }
 
 type UsherEventMap = { [Name in keyof Details]: CustomEvent<Details[Name]> };
 
-/** What all three elements have. Elements with the same `server` and `event` share their other settings. */
+/** The properties common to all three elements. Elements with the same `server` and `event` share their other settings. */
 export interface UsherElement extends HTMLElement {
   /** Such as `https://tickets.example.com`. Default: the page's own server. */
   server: string;
@@ -55,13 +55,13 @@ export interface UsherElement extends HTMLElement {
   /** Default: the page's `color-scheme`. `auto` follows the device. */
   theme: 'light' | 'dark' | 'auto' | '';
   texts: Texts | undefined;
-  /** Is read once, when the elements begin to load. */
+  /** Read once, when the elements start loading. */
   options: Options | undefined;
-  /** Holds what is chosen. Null if that failed, or nothing is chosen. */
+  /** Holds the selected seats. Null if that failed or nothing is selected. */
   hold(): Promise<Hold | null>;
-  /** Gives the held seats back. */
+  /** Releases the held seats. */
   release(): Promise<void>;
-  /** Books the held seats. Null if that failed, or the payment goes on: `usher-book` tells when it has succeeded. */
+  /** Books the held seats. Null if that failed, or if the payment is still in progress; `usher-book` fires when it succeeds. */
   book(payment: Payment): Promise<Booking | null>;
 }
 
@@ -70,7 +70,7 @@ export interface UsherSeatMap extends UsherElement {}
 export interface UsherQueue extends UsherElement {}
 
 export interface UsherCheckout extends UsherElement {
-  /** Default: `sandbox`. It does not count while there is `pay`. */
+  /** Default: `sandbox`. Ignored while `pay` is set. */
   payment: 'sandbox' | 'stripe' | '';
   /** Stripe's publishable key, `pk_…`. */
   stripeKey: string;

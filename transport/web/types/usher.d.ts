@@ -1,22 +1,22 @@
 // Made by `.ci/run generate`. Do not edit.
 
 /**
- * The names of a seat's states by their numbers, which maps and changes have: `STATES[map.get(i)]` is `'held'`.
+ * The names of the seat states, indexed by the numbers used in maps and deltas: `STATES[map.get(i)]` is `'held'`.
  *
  * @type {readonly SeatState[]}
  */
 export declare const STATES: readonly SeatState[];
-/** The number of a free seat. */
+/** The state of a free seat. */
 export declare const AVAILABLE = 0;
-/** The number of a seat that somebody holds. */
+/** The state of a held seat. */
 export declare const HELD = 1;
-/** The number of a sold seat. */
+/** The state of a sold seat. */
 export declare const BOOKED = 2;
-/** The number of a seat that is not for sale, or only for buyers with a channel's key. */
+/** The state of a seat that is not for sale, or is reserved for a channel. */
 export declare const BLOCKED = 3;
 export type SeatState = "available" | "held" | "booked" | "blocked";
 /**
- * The states of all seats of an event. Seats have numbers from 0 on, in the order of the chart: section by section, row by row.
+ * The states of all seats of an event. Seats are numbered from 0 in chart order: section by section, row by row.
  *
  *     const chart = await usher.chart(event.chart_id);
  *     const seats = chart.sections.flatMap((section) => section.rows).flatMap((row) => row.seats);
@@ -24,8 +24,8 @@ export type SeatState = "available" | "held" | "booked" | "blocked";
  *     const map = new PackedMap(seats.length, packed);
  *     seats.forEach((seat, i) => draw(seat, STATES[map.get(i)]));
  *
- * It has two bits a seat: seat i is in byte ⌊i/4⌋, from bit 2·(i mod 4) up. Invariant: bytes.length === ⌈n/4⌉, and the unused bits of the
- * last byte are zero.
+ * It uses two bits per seat: seat i is in byte ⌊i/4⌋, from bit 2·(i mod 4) up. Invariant: bytes.length === ⌈n/4⌉, and the unused bits
+ * of the last byte are zero.
  */
 export declare class PackedMap {
 	/** How many seats there are. */
@@ -37,7 +37,7 @@ export declare class PackedMap {
 	constructor(n: number, bytes?: Uint8Array);
 	/** Returns the state of a seat: `STATES` has its name. @param {number} i @returns {0|1|2|3} */
 	get(i: number): 0 | 1 | 2 | 3;
-	/** Changes the state of a seat, as `onDelta` tells it. @param {number} i @param {number} state  0…3 */
+	/** Changes the state of a seat, as reported by `onDelta`. @param {number} i @param {number} state  0…3 */
 	set(i: number, state: number): void;
 	/** Counts the seats in each state. @returns {{total: number, available: number, held: number, booked: number, blocked: number}} */
 	counts(): {
@@ -55,8 +55,8 @@ export declare class PackedMap {
 /** The hottest class; 0 is quiet. Each class is four times as contested as the one below it. */
 export declare const MAX_CLASS = 7;
 /**
- * How contested an event's seats and sections are, made from the `heat` frames of the websocket: the first has all classes, the later ones
- * only changes. You need it only for a websocket of your own. Else `onHeat` of `watchEvent` tells the same.
+ * The heat of an event's seats and sections, built from the websocket's `heat` frames: the first has all classes, and later ones only
+ * changes. You need this only if you manage the websocket yourself; otherwise use `onHeat` of `watchEvent`.
  */
 export declare class HeatMap {
 	/** Whether a message with all classes has arrived. Changes are ignored before that. */
@@ -65,9 +65,9 @@ export declare class HeatMap {
 	classes: Uint8Array<ArrayBuffer>;
 	/** The class of each section in chart order. */
 	sections: Uint8Array<ArrayBuffer>;
-	/** The number of connections that look at the event. */
+	/** The number of connections viewing the event. */
 	viewers: number;
-	/** @type {{viewers: number, chance: number}|null} of what this connection looks at; null: not known (yet) */
+	/** @type {{viewers: number, chance: number}|null} the heat of this connection's focus; null if not known yet */
 	focus: {
 		viewers: number;
 		chance: number;
@@ -3599,7 +3599,7 @@ export interface operations {
 	};
 }
 /**
- * @typedef {import('../../types/api').components['schemas']['Problem']} Problem  the answer of a call that failed
+ * @typedef {import('../../types/api').components['schemas']['Problem']} Problem  the body of an error response
  *
  * @typedef {'applied'|'not_applied'|'unknown'} Outcome
  *
@@ -3622,54 +3622,55 @@ export type ErrorFields = Partial<Omit<Problem, "outcome">> & {
 };
 declare const ApiError: new (message?: string, options?: ErrorOptions) => Error & Partial<Omit<Problem, "outcome">>;
 /**
- * Why a call failed. It has all fields of the API's answer (RFC 9457), and some of its own. `message` is text for developers.
+ * The error for a failed call. It has all the fields of the API's error response (RFC 9457), and some of its own. `message` is meant
+ * for developers.
  *
  *     try {
  *       await usher.reserve(wish);
  *     } catch (error) {
- *       if (!(error instanceof UsherError)) throw error; // a mistake in the program
+ *       if (!(error instanceof UsherError)) throw error; // a bug in the caller
  *       if (error.code === 'seats_unavailable') offer(error.alternatives);
  *       else console.error(error.message, error.help);
  *     }
  *
- * After a failed write, read `outcome` before you tell a person anything.
+ * After a failed write, check `outcome` before you tell the user anything.
  */
 export declare class UsherError extends ApiError {
 	/**
-	 * What went wrong, for programs: a code of the API such as `seats_unavailable`, or one of the client's own: `network`, `timeout`,
-	 * `bad_answer`, and `http_502` or the like when something else than Usher answered.
+	 * A machine-readable code: either an API code such as `seats_unavailable`, or one of the client's own: `network`, `timeout`,
+	 * `bad_answer`, or a code like `http_502` if the response did not come from Usher.
 	 */
 	code: string;
-	/** The HTTP status; 0 when no answer arrived. */
+	/** The HTTP status; 0 if there was no response. */
 	status: number;
-	/** Whether the same call may succeed in a moment. The client has tried several times already. */
+	/** Whether the same call may succeed shortly. The client has already retried it several times. */
 	retryable: boolean;
 	/**
-	 * What became of a write; null for reads.
+	 * Whether a write took effect; null for reads.
 	 *
-	 *   - `not_applied`: it had no effect. Another try is a new write;
-	 *   - `applied`: it took effect, in spite of the error;
-	 *   - `unknown`: not known yet. Repeat the call with the option `idempotencyKey: error.idempotencyKey`: it takes effect at most once, and
-	 *     you get its answer.
+	 *   - `not_applied`: it had no effect. Sending it again is a new write;
+	 *   - `applied`: it took effect despite the error;
+	 *   - `unknown`: not known yet. Retry the call with the option `idempotencyKey: error.idempotencyKey`. It takes effect at most
+	 *     once, and you get its result.
 	 *
 	 * @type {Outcome|null}
 	 */
 	outcome: Outcome | null;
-	/** The same sentence for each `code`. */
+	/** A short summary, fixed for each `code`. */
 	title: string;
-	/** What happened in this case, for people. */
+	/** A human-readable explanation of this occurrence. */
 	detail: string;
-	/** The absolute address of the page that explains this `code`, with its cause and the way out; '' if the server named none. */
+	/** The absolute URL of the documentation for this `code`, with its cause and what to do; '' if the server sent none. */
 	help: string;
-	/** The seats in the way, and their states. */
+	/** The conflicting seats, with their states. */
 	conflicts: {
 		seat_id: string;
 		status: "available" | "held" | "booked" | "blocked";
 		version?: number;
 	}[];
-	/** Groups of free seats that could be had instead, the nearest first. */
+	/** Alternative groups of free seats, nearest first. */
 	alternatives: string[][];
-	/** Free seats that could replace those that are gone, one by one. */
+	/** A free substitute for each unavailable seat. */
 	suggested: {
 		wanted: string;
 		got: string;
@@ -3680,14 +3681,14 @@ export declare class UsherError extends ApiError {
 		left?: number;
 		version?: number;
 	}[];
-	/** What is wrong in a chart, and where. */
+	/** The errors in a chart, with their locations. */
 	problems: {
 		where: string;
 		problem: string;
 	}[];
-	/** For how many milliseconds the server asks to wait before the next try. */
+	/** How long the server asks the client to wait before retrying, in milliseconds. */
 	retryAfter: number;
-	/** The key of the failed write, to repeat that write with; '' for reads. */
+	/** The idempotency key of the failed write, for retrying it; '' for reads. */
 	idempotencyKey: string;
 	/** @param {ErrorFields} p */
 	constructor(p: ErrorFields);
@@ -3714,7 +3715,7 @@ export type KeptHold = {
  * @property {number} until  when this entry can be deleted, unix milliseconds of this device's clock
  */
 /**
- * A buyer's holds at one event, stored in the browser. All tabs share them, and they outlast a closed tab:
+ * A buyer's holds at one event, stored in the browser. All tabs share them, and they survive a closed tab:
  *
  *     const kept = new KeptHolds({ usher, eventId, onChange: showBasket });
  *     kept.add(await usher.reserve({ event_id: eventId, seat_ids, holder_id }));
@@ -3764,7 +3765,7 @@ export type Place = components["schemas"]["Place"] & {
  *   in the queue. `milestone` is in messages of the websocket only: one that was just reached
  */
 /**
- * One buyer's place in the queue of a waiting room, for a page of your own. It joins, follows and leaves the queue, and shows nothing itself:
+ * One buyer's place in a waiting room's queue, for a custom page. It joins, tracks and leaves the queue, and renders nothing itself:
  *
  *     const queue = new Queue({ usher, eventId, holderId, onChange: () => show(queue) });
  *     await queue.restore();                          // the place that this browser has already
@@ -3773,18 +3774,18 @@ export type Place = components["schemas"]["Place"] & {
  *     await queue.begin();
  *     await usher.reserve({ event_id: eventId, seat_ids, holder_id: holderId }, { admissionToken: queue.token });
  *
- * The ticket is stored in the browser, and all tabs share it: it outlasts a closed tab, and another tab has the same place.
- * Invariant: only the stored ticket is followed, and without a stored ticket nothing is.
+ * The ticket is stored in the browser, and all tabs share it: it survives a closed tab, and another tab has the same place. Invariant:
+ * only the stored ticket is followed, and without a stored ticket nothing is.
  *
- * Its methods do not reject with an UsherError: it is in `error`.
+ * Its methods do not reject with an UsherError; they store it in `error`.
  */
 export declare class Queue {
 	#private;
-	/** The place, as the server told it last; null without one. @type {Place|null} */
+	/** The place, as last reported by the server; null if there is none. @type {Place|null} */
 	place: Place | null;
-	/** The last milestone on the way: `next_1000`, `next_100`, `next_10`, `next`, or ''. */
+	/** The last milestone reached: `next_1000`, `next_100`, `next_10`, `next`, or ''. */
 	milestone: string;
-	/** Whether a request is under way that the buyer waits for. */
+	/** Whether a request that the buyer is waiting for is in flight. */
 	busy: boolean;
 	/** Why the last request failed; null if it did not. @type {UsherError|null} */
 	error: UsherError | null;
@@ -3797,8 +3798,8 @@ export declare class Queue {
 	 * @param {string} [o.room]       the key under which the place is stored, the same for all events of a series; default: `eventId`
 	 * @param {import('./kept.js').Store} [o.store]     default: `localStorage`
 	 * @param {string} [o.returnUrl]  where an admitted buyer is sent, if the event's `return_urls` allow it
-	 * @param {() => void} o.onChange called after every change of what this object has
-	 * @param {number} [o.pollEvery]  how often the place is asked for while there is no websocket, milliseconds; 5,000
+	 * @param {() => void} o.onChange called after every state change
+	 * @param {number} [o.pollEvery]  the polling interval while there is no websocket, in milliseconds; default 5,000
 	 */
 	constructor(o: {
 		usher: Usher;
@@ -3815,13 +3816,13 @@ export declare class Queue {
 	get state(): "none" | Place["state"];
 	/** Whether the buyer is in the lobby or in line. */
 	get waits(): boolean;
-	/** What lets the buyer buy, for the option `admissionToken` of `reserve`; '' while not admitted. */
+	/** The admission token, for the `admissionToken` option of `reserve`; '' until admitted. */
 	get token(): string;
-	/** The part of the way done, 0…1: 0 at the first position that was seen, 1 when admitted. */
+	/** The progress through the queue, 0…1: 0 at the first position that was seen, 1 when admitted. */
 	get progress(): number;
 	/** Continues with the place that the browser has stored, if there is one. */
 	restore(): Promise<void>;
-	/** Takes a place, or returns to the one that the holder has already. @param {{tier?: string, nights?: string[], invitation?: string}} [wish]  `tier`: the buyer's lane; `nights`: the wanted events of a series, the most wanted first; `invitation`: the code, where only invited people may join */
+	/** Joins the queue, or resumes the holder's existing place. @param {{tier?: string, nights?: string[], invitation?: string}} [wish]  `tier`: the buyer's lane; `nights`: the events of a series, in order of preference; `invitation`: the code for an invitation-only room */
 	join({ tier, nights, invitation }?: {
 		tier?: string;
 		nights?: string[];
@@ -3831,46 +3832,46 @@ export declare class Queue {
 	leave(): Promise<void>;
 	/** Begins the session of an admission. Otherwise the time to begin it would run out while the buyer chooses seats. */
 	begin(): Promise<void>;
-	/** Asks for the place over HTTP, in case the websocket has missed a change. @param {string} [ticket]  default: that of the place */
+	/** Polls the place over HTTP, in case the websocket has missed a change. @param {string} [ticket]  default: that of the place */
 	ask(ticket?: string): Promise<void>;
 	/** Stops following the place. The buyer keeps it. */
 	close(): void;
 }
 export type EventHandlers = {
 	/**
-	 * the whole map: at first, and again when changes were missed for too long
+	 * the whole map: initially, and again after too many missed changes
 	 */
 	onSnapshot?: (snapshot: Snapshot) => void;
 	/**
-	 * what has changed since: in order, none missing, none twice
+	 * each change, in order, without gaps or duplicates
 	 */
 	onDelta?: (delta: Delta) => void;
 	/**
-	 * the free places of the standing areas, after each change of them
+	 * the free places of the standing areas, after each change
 	 */
 	onAreas?: (areas: AreaReport) => void;
 	/**
-	 * the map is up to date again: after each snapshot, and after each
-	 * broken connection
+	 * the map is up to date again: after each snapshot, and after
+	 * each reconnect
 	 */
 	onLive?: (live: {
 		event_id: string;
 		version: number;
 	}) => void;
 	/**
-	 * the connection is gone: the map may be out of date from now on, until `onLive`
+	 * the connection was lost: the map may be stale until `onLive`
 	 */
 	onStale?: (why: Interruption$1) => void;
 	/**
-	 * the server has lost the cluster's leader, or found it again
+	 * the server has lost or regained contact with the leader
 	 */
 	onDelayed?: (delay: Delay) => void;
 	/**
-	 * the server refuses to tell about this event. `onStale` follows
+	 * the server rejected the subscription. `onStale` follows
 	 */
 	onError?: (error: Refusal$1) => void;
 	/**
-	 * true: `onHeat` is wanted
+	 * set to true to receive `onHeat`
 	 */
 	heat?: boolean;
 	/**
@@ -3881,12 +3882,12 @@ export type EventHandlers = {
 export type Snapshot = {
 	event_id: string;
 	/**
-	 * what `version` belongs to: another one after a restore from a backup
+	 * the epoch of `version`; it changes after a restore from a backup
 	 */
 	epoch: string;
 	version: number;
 	/**
-	 * the state of every seat. It is your own copy, and does not change by itself: `onDelta` tells what to change
+	 * the state of every seat. This is your own copy; update it in `onDelta`
 	 */
 	map: PackedMap;
 	/**
@@ -3897,11 +3898,11 @@ export type Snapshot = {
 export type Delta = {
 	event_id: string;
 	/**
-	 * the version that you have
+	 * the version before the change
 	 */
 	from: number;
 	/**
-	 * the version that you have now
+	 * the version after the change
 	 */
 	to: number;
 	/**
@@ -3933,34 +3934,34 @@ export type Delay = {
 	 */
 	delayed: boolean;
 	/**
-	 * how old the data may be. It gets older until the next call
+	 * how old the data may be. It keeps ageing until the next callback
 	 */
 	seconds: number;
 };
 export type HeatReport = {
 	event_id: string;
 	/**
-	 * of each seat, 0 (quiet) to `MAX_CLASS`, in the order of the chart. All watchers share it, so do not change it
+	 * the class of each seat, 0 (quiet) to `MAX_CLASS`, in the order of the chart. All watchers share it, so do not modify it
 	 */
 	classes: Uint8Array;
 	/**
-	 * the same of each section
+	 * the class of each section
 	 */
 	sections: Uint8Array;
 	/**
-	 * how many connections look at the event
+	 * how many connections are viewing the event
 	 */
 	viewers: number;
 	/**
-	 * of what `focus()` named: who else looks there, and how likely one gets it, 0…1. Null
-	 * while that is not known
+	 * for the target of `focus()`: its viewers, and the chance of getting it,
+	 * 0…1. Null while unknown
 	 */
 	focus: {
 		viewers: number;
 		chance: number;
 	} | null;
 	/**
-	 * the numbers of those with another class than before; null: all may have one
+	 * the indexes whose class changed; null if all may have changed
 	 */
 	changed: {
 		seats: number[];
@@ -4003,8 +4004,8 @@ export type LiveOptions = {
 	 */
 	answerMs?: number;
 	/**
-	 * waits between attempts to connect, in milliseconds: at random up to
-	 * `base`, which doubles with each attempt up to `cap`
+	 * reconnection backoff in milliseconds: a random delay up
+	 * to `base`, which doubles with each attempt up to `cap`
 	 */
 	backoff?: {
 		base?: number;
@@ -4013,19 +4014,19 @@ export type LiveOptions = {
 	};
 };
 /**
- * One websocket that follows many events, holds and places in queues. `usher.live()` returns it:
+ * One websocket that carries subscriptions to many events, holds and queue places. `usher.live()` returns it:
  *
  *     const map = usher.live().watchEvent(event_id, { onSnapshot: ({ map }) => draw(map), onDelta: ({ seats }) => repaint(seats) });
  *     const hold = usher.live().watchHold(hold_id, ({ status }) => show(status));
  *     map.close(); // no longer needed
  *
- * It connects when something is watched for the first time. After a broken connection it connects again, as often as it takes, and only
- * fetches what was missed. Watching the same thing twice costs nothing: a later watcher of an event gets the map that is already here.
+ * It connects on the first subscription. After a disconnect it keeps reconnecting, and fetches only what it missed. Watching the same
+ * thing twice is free: a second watcher of an event gets the map that is already loaded.
  */
 export declare class Live {
 	#private;
 	/**
-	 * The connection's state now. `onState` tells its changes.
+	 * The connection's current state. `onState` reports changes.
 	 *
 	 * @type {LiveState}
 	 */
@@ -4033,7 +4034,7 @@ export declare class Live {
 	/** @param {LiveOptions} o */
 	constructor(o: LiveOptions);
 	/**
-	 * Follows an event's seats: `onSnapshot` gets the whole map, and `onDelta` each change of it.
+	 * Subscribes to an event's seats: `onSnapshot` receives the whole map, and `onDelta` each change.
 	 *
 	 *     const watch = usher.live().watchEvent(event_id, {
 	 *       onSnapshot: ({ map }) => draw(map.unpack()),
@@ -4048,8 +4049,8 @@ export declare class Live {
 	 */
 	watchEvent(eventId: string, handlers: EventHandlers): Watch;
 	/**
-	 * Tells the server which seats the buyer looks at. They then count among the viewers in the heat of all others, and `focus` of `onHeat` says
-	 * how likely the buyer gets these seats. There is one focus for each event: the next call replaces it.
+	 * Tells the server which seats the buyer is viewing. The buyer then counts as a viewer in everyone's heat, and `focus` in `onHeat`
+	 * gives the buyer's chance of getting these seats. There is one focus per event, which the next call replaces.
 	 *
 	 * @param {string} eventId
 	 * @param {{seat_ids?: string[], section?: string}|null} [at]  up to 64 seats, or a section; null: nothing
@@ -4059,46 +4060,47 @@ export declare class Live {
 		section?: string;
 	} | null): void;
 	/**
-	 * Follows a hold and its payment, also after the hold has ended: a payment may still be under way then.
+	 * Subscribes to a hold and its payment. The subscription continues after the hold has ended, because a payment may still be in
+	 * progress.
 	 *
 	 * @param {string} holdId
-	 * @param {(hold: HoldNews) => void} onHold  called at once, and whenever `status`, `expires_at` or `payment` changes
-	 * @param {(error: Refusal) => void} [onError]  there is no such hold
+	 * @param {(hold: HoldNews) => void} onHold  called immediately, and whenever `status`, `expires_at` or `payment` changes
+	 * @param {(error: Refusal) => void} [onError]  called if the hold does not exist
 	 * @returns {Watch}
 	 */
 	watchHold(holdId: string, onHold: (hold: HoldNews) => void, onError?: (error: Refusal$1) => void): Watch;
 	/**
-	 * Follows a party on a waiting list. When its `status` is `offered`, `hold_id` names the seats that are held for it.
+	 * Subscribes to a waiting list entry. When its `status` is `offered`, `hold_id` identifies the hold with the offered seats.
 	 *
 	 * @param {string} entryId
-	 * @param {(entry: import('../usher.js').WaitlistEntry) => void} onEntry  called at once, and whenever `status` changes
-	 * @param {(error: Refusal) => void} [onError]  there is no such entry
+	 * @param {(entry: import('../usher.js').WaitlistEntry) => void} onEntry  called immediately, and whenever `status` changes
+	 * @param {(error: Refusal) => void} [onError]  called if the entry does not exist
 	 * @returns {Watch}
 	 */
 	watchEntry(entryId: string, onEntry: (entry: WaitlistEntry) => void, onError?: (error: Refusal$1) => void): Watch;
 	/**
-	 * Follows a place in a queue until the buyer is admitted, and their session until its end. `Queue` does more: it also keeps the place for
-	 * the next visit, and asks over HTTP while there is no websocket.
+	 * Subscribes to a queue place until the buyer is admitted, and then to the session until it ends. `Queue` does more: it also stores
+	 * the place for the next visit, and polls over HTTP while there is no websocket.
 	 *
 	 *     const place = await usher.joinQueue(event_id, { holder_id });
 	 *     usher.live().watchTicket(place.ticket, ({ state, position }) => show(state, position));
 	 *
 	 * @param {string} ticket
-	 * @param {(place: PlaceNews) => void} onQueue  called at once, and at each change. In the lobby all buyers get the same message, which lacks
-	 *   `ticket`, `entrant` and `tier`
-	 * @param {(error: Refusal) => void} [onError]  there is no such ticket
+	 * @param {(place: PlaceNews) => void} onQueue  called immediately, and at each change. In the lobby all buyers get the same message,
+	 *   which lacks `ticket`, `entrant` and `tier`
+	 * @param {(error: Refusal) => void} [onError]  called if the ticket does not exist
 	 * @returns {Watch}
 	 */
 	watchTicket(ticket: string, onQueue: (place: PlaceNews) => void, onError?: (error: Refusal$1) => void): Watch;
 	/**
-	 * Follows the connection's state: `idle` until something is watched, then `connecting`, `live`, and `reconnecting` after a broken
-	 * connection. `closed` is for good.
+	 * Subscribes to the connection's state: `idle` until something is watched, then `connecting`, `live`, and `reconnecting` after a
+	 * disconnect. `closed` is final.
 	 *
-	 * @param {(state: LiveState) => void} fn  called at once, and at every change
-	 * @returns {() => void} ends that
+	 * @param {(state: LiveState) => void} fn  called immediately, and at every change
+	 * @returns {() => void} unsubscribes
 	 */
 	onState(fn: (state: LiveState) => void): () => void;
-	/** Closes the connection for good. Nothing that was watched is told any more. `usher.live()` makes another one. */
+	/** Permanently closes the connection and ends all subscriptions. The next `usher.live()` creates a new one. */
 	close(): void;
 }
 /**
@@ -4136,8 +4138,8 @@ export declare function decodeFrame(data: ArrayBuffer | Uint8Array): {
 	][];
 };
 /**
- * Returns a new random key (a version 4 UUID), for the option `idempotencyKey`. Store it before you send a write that must not happen twice
- * even if the page is reloaded: the same key repeats the same write.
+ * Returns a new random key (a version 4 UUID), for the option `idempotencyKey`. Store it before you send a write that must not happen
+ * twice even if the page is reloaded: a retry with the same key is not executed again.
  *
  * `crypto.randomUUID` exists only in secure contexts. A demo at http://192.168.… is not
  * one, so the same 122 random bits are formatted here.
@@ -4148,7 +4150,7 @@ export declare function newKey(): string;
 export type Check = {
 	kind: "work" | "verifier";
 	/**
-	 * with `work`: that of ALTCHA
+	 * with `work`: the ALTCHA challenge
 	 */
 	challenge?: any;
 	/**
@@ -4206,7 +4208,7 @@ export type Draw = Api["Draw"];
 export type Caller = Api["Caller"];
 export type ClientOptions = {
 	/**
-	 * where the server is, such as `https://tickets.example.com`; default: the page's own server
+	 * the server's URL, such as `https://tickets.example.com`; default: the page's own server
 	 */
 	base?: string;
 	/**
@@ -4214,12 +4216,12 @@ export type ClientOptions = {
 	 */
 	holderId?: string;
 	/**
-	 * proves who makes the calls: a buyer's token, or what returns a fresh one. It is asked
-	 * again before the old one ends, and after a refusal. The holder is then the one that the token names
+	 * a buyer's token, or a function that returns a fresh one. The function is
+	 * called again before the token expires, and after a rejection. The token determines the holder
 	 */
 	token?: string | (() => string | Promise<string>);
 	/**
-	 * is called when the token has ended and `token` gives no fresh one
+	 * called when the token has expired and `token` returns no fresh one
 	 */
 	onTokenEnd?: (error: UsherError) => void;
 	/**
@@ -4227,20 +4229,20 @@ export type ClientOptions = {
 	 */
 	headers?: () => Record<string, string>;
 	/**
-	 * where charts, events and seats are read: the origin of `--api-listen`, or of a cache before it; default: `base`
+	 * where charts, events and seats are read: the origin of `--api-listen`, or of a cache in front of it; default: `base`
 	 */
 	reads?: string;
 	/**
-	 * how often a call is tried, the first time included; 5
+	 * the maximum number of attempts per call, including the first; default 5
 	 */
 	attempts?: number;
 	/**
-	 * milliseconds for each try; 20,000 (a payment may take 10,000)
+	 * milliseconds per attempt; default 20,000 (a payment may take 10,000)
 	 */
 	timeout?: number;
 	/**
-	 * waits between tries, in milliseconds: at random up to `base` (250),
-	 * which doubles with each try up to `cap` (8,000)
+	 * retry backoff in milliseconds: a random delay up to
+	 * `base` (250), which doubles with each attempt up to `cap` (8,000)
 	 */
 	backoff?: {
 		base?: number;
@@ -4248,16 +4250,17 @@ export type ClientOptions = {
 		random?: () => number;
 	};
 	/**
-	 * shows the widget of the service that tells people from programs, if
-	 * the server has one, and returns what it gives. Without a service, the client proves by itself that it is no program
+	 * shows the widget of the server's bot protection
+	 * service, if it has one, and returns the widget's token. Without a service, the client solves a proof-of-work challenge
+	 * automatically
 	 */
 	check?: (check: Check) => Promise<string>;
 	/**
-	 * instead of the runtime's own
+	 * replaces the global `fetch`
 	 */
 	fetch?: typeof fetch;
 	/**
-	 * the same. Node 20 has none: pass that of the package ws
+	 * replaces the global `WebSocket`. Node 20 has none, so pass the one from the ws package
 	 */
 	WebSocket?: typeof WebSocket;
 };
@@ -4267,7 +4270,7 @@ export type ReadOptions = {
 	 */
 	signal?: AbortSignal;
 	/**
-	 * instead of the client's
+	 * overrides the client's setting
 	 */
 	attempts?: number;
 };
@@ -4277,11 +4280,11 @@ export type WriteOptions = {
 	 */
 	signal?: AbortSignal;
 	/**
-	 * instead of the client's
+	 * overrides the client's setting
 	 */
 	attempts?: number;
 	/**
-	 * repeats the write that had this key; default: a new one
+	 * makes a retry safe; by default, each call gets a new key
 	 */
 	idempotencyKey?: string;
 	/**
@@ -4296,7 +4299,7 @@ export type PackedSeats = {
 	packed: Uint8Array;
 	version: number;
 	/**
-	 * what `version` belongs to: another one after a restore from a backup
+	 * the epoch of `version`; it changes after a restore from a backup
 	 */
 	epoch: string;
 	/**
@@ -4318,27 +4321,27 @@ export type PendingHold = Partial<Hold> & {
 	hold_id: string;
 };
 /**
- * The calls of the API.
+ * The API client.
  *
- * All of them are asynchronous. A call that fails rejects with an `UsherError`. Before that the client has tried it `attempts` times, if another
- * try could help. All tries of a write have one idempotency key, so it takes effect at most once. A wrong argument is a mistake in the program:
- * nothing is sent, and the call rejects with a `TypeError` that names the argument.
+ * All methods are asynchronous. A failed call is retried, up to `attempts` in total, if that could help, and then rejects with an
+ * `UsherError`. All attempts of a write share one idempotency key, so it takes effect at most once. An invalid argument is a bug in the
+ * caller: nothing is sent, and the call rejects with a `TypeError` that names the argument.
  *
- * The last argument `o` has options of this one call.
+ * The last argument, `o`, holds per-call options.
  */
 export declare class Usher {
 	#private;
-	/** The server's address, without a slash at its end; '' is the page's own. */
+	/** The server's URL, without a trailing slash; '' means the page's own origin. */
 	base: string;
 	/** @param {ClientOptions} [o] */
 	constructor(o?: ClientOptions);
-	/** Where this client reads: the option `reads`, or what the server has told its own page; '' if that is `base`. */
+	/** Where this client reads: the option `reads`, or the origin that the server advertises to its own page; '' if that is `base`. */
 	get reads(): string;
 	/**
 	 * Returns a chart: the seat map of a venue, with its sections, rows, seats and standing areas.
 	 *
 	 * @param {string} chartId  `chart_id` of the event
-	 * @param {ReadOptions & {sha256?: string}} [o]  with `sha256`, the event's `chart_sha256`, browsers keep the chart for good
+	 * @param {ReadOptions & {sha256?: string}} [o]  with `sha256`, the event's `chart_sha256`, browsers cache the chart indefinitely
 	 * @returns {Promise<Chart>}
 	 */
 	chart(chartId: string, o?: ReadOptions & {
@@ -4348,9 +4351,9 @@ export declare class Usher {
 	 * Stores a chart. For operators.
 	 *
 	 * @param {string} chartId
-	 * @param {Chart|string} chart  in Usher's own form, or text in the form that `format` names
+	 * @param {Chart|string} chart  in Usher's own format, or text in the format that `format` names
 	 * @param {WriteOptions & {format?: "usher"|"csv"|"pretix"|"seatsio"}} [o]
-	 * @returns {Promise<ChartReport>} what was understood; read its `warnings`
+	 * @returns {Promise<ChartReport>} a summary of the import; check its `warnings`
 	 */
 	putChart(chartId: string, chart: Chart | string, o?: WriteOptions & {
 		format?: "usher" | "csv" | "pretix" | "seatsio";
@@ -4374,7 +4377,7 @@ export declare class Usher {
 		next?: string;
 	}>;
 	/**
-	 * Returns an event as it stands, with how many seats are free.
+	 * Returns the current state of an event, including how many seats are free.
 	 *
 	 * @param {string} eventId
 	 * @param {ReadOptions} [o]
@@ -4395,7 +4398,7 @@ export declare class Usher {
 	 */
 	createEvent(event: EventRequest, o?: WriteOptions): Promise<EventInfo>;
 	/**
-	 * Changes an event's settings, also while people buy. What is not named stays, and `null` removes. For operators.
+	 * Updates an event's settings, even during a sale. Omitted fields are unchanged, and `null` removes a setting. For operators.
 	 *
 	 *     await usher.changeEvent(event_id, { event_date: '2030-05-08', channels: { fanclub: null } });
 	 *
@@ -4406,23 +4409,24 @@ export declare class Usher {
 	 */
 	changeEvent(eventId: string, change: EventChange, o?: WriteOptions): Promise<EventInfo>;
 	/**
-	 * Cancels an event for good, and gives all money back unless `refund` is false. For operators.
+	 * Permanently cancels an event, and refunds all bookings unless `refund` is false. For operators.
 	 *
 	 * @param {string} eventId
 	 * @param {{reason: string, refund?: boolean}} why
 	 * @param {WriteOptions} [o]
-	 * @returns {Promise<EventInfo>} its `refunds` go on: `event` shows how far they are
+	 * @returns {Promise<EventInfo>} refunds continue in the background; `event` reports their progress in `refunds`
 	 */
 	cancelEvent(eventId: string, why: {
 		reason: string;
 		refund?: boolean;
 	}, o?: WriteOptions): Promise<EventInfo>;
 	/**
-	 * Returns the states of all seats, two bits each. `PackedMap` reads them. `watchEvent` does the same, and tells every change.
+	 * Returns the states of all seats, two bits each. Decode them with `PackedMap`, or use `watchEvent` to receive every change as well.
 	 *
 	 * @param {string} eventId
-	 * @param {ReadOptions & {etag?: string, minVersion?: number, format?: "packed"}} [o]  `etag` of an earlier answer: null is returned if nothing has
-	 *   changed since; `minVersion`: waits until the event has this version; `format` changes nothing but the URL, so that a page can preload it
+	 * @param {ReadOptions & {etag?: string, minVersion?: number, format?: "packed"}} [o]  `etag` of an earlier response: null is returned
+	 *   if nothing has changed since; `minVersion`: waits until the event has this version; `format` changes nothing but the URL, so that
+	 *   a page can preload it
 	 * @returns {Promise<PackedSeats|null>}
 	 */
 	seats(eventId: string, o?: ReadOptions & {
@@ -4444,7 +4448,7 @@ export declare class Usher {
 		versions?: boolean;
 	}): Promise<SeatList>;
 	/**
-	 * Takes seats off sale: all of them, or none if one is held or booked. For operators.
+	 * Takes seats off sale, atomically: nothing changes if any of them is held or booked. For operators.
 	 *
 	 * @param {string} eventId
 	 * @param {string[]} seatIds
@@ -4464,7 +4468,8 @@ export declare class Usher {
 	 */
 	unblock(eventId: string, seatIds: string[], reason?: string, o?: WriteOptions): Promise<SeatsChanged>;
 	/**
-	 * Keeps seats for buyers who know a key, such as a fan club: `reserve` takes it as `channel_key`. To all others they are blocked. For operators.
+	 * Reserves seats for buyers who know a key, such as a fan club. They pass it to `reserve` as `channel_key`; to everyone else, the
+	 * seats are blocked. For operators.
 	 *
 	 * @param {string} eventId
 	 * @param {string[]} seatIds
@@ -4486,7 +4491,7 @@ export declare class Usher {
 	 */
 	blocks(eventId: string, o?: ReadOptions): Promise<BlockList>;
 	/**
-	 * Returns how contested each section is, and the most contested seats. `onHeat` of `watchEvent` tells changes.
+	 * Returns how contested each section is, and the most contested seats. `onHeat` of `watchEvent` reports changes.
 	 *
 	 * @param {string} eventId
 	 * @param {ReadOptions & {seats?: number}} [o]  `seats`: how many, at most 200
@@ -4496,14 +4501,15 @@ export declare class Usher {
 		seats?: number;
 	}): Promise<Heat>;
 	/**
-	 * Holds seats for a few minutes, while their buyer pays: all that was asked for, or nothing.
+	 * Holds seats for a few minutes while the buyer pays. You get everything you requested, or nothing.
 	 *
 	 *     await usher.reserve({ event_id, seat_ids: ['west-1-1-1', 'west-1-1-2'], holder_id });   // these
 	 *     await usher.reserve({ event_id, best: { quantity: 4, category: 'premium' }, holder_id }); // the best that are free
 	 *     await usher.reserve({ items: [{ event_id: friday, best }, { event_id: saturday, best }], holder_id }); // both nights, or none
 	 *     await usher.reserve({ event_id, best: { quantity: 2, ticket_types: { child: 1 } }, voucher: 'SUMMER', holder_id }); // `amount` is what it costs
 	 *
-	 * If seats are gone it rejects with the code `seats_unavailable`: `error.conflicts` says which, and `error.alternatives` has others.
+	 * If seats are unavailable, it rejects with the code `seats_unavailable`. `error.conflicts` lists them, and `error.alternatives`
+	 * suggests others.
 	 *
 	 * @param {HoldRequest} reservation
 	 * @param {WriteOptions} [o]
@@ -4519,7 +4525,7 @@ export declare class Usher {
 	 */
 	reservation(holdId: string, o?: ReadOptions): Promise<Hold>;
 	/**
-	 * Lists the holds that a holder has now, so that a buyer finds them again on another device.
+	 * Lists a holder's active holds, so that a buyer can find them again on another device.
 	 *
 	 * @param {HoldsQuery} [query]  with `holder_id`, unless the client's token or `holderId` names the holder
 	 * @param {ReadOptions} [o]
@@ -4540,33 +4546,33 @@ export declare class Usher {
 	 */
 	fence(holdId: string, token: number, o?: ReadOptions): Promise<Fence>;
 	/**
-	 * Makes a hold last `ttlSeconds` from now.
+	 * Extends a hold to expire `ttlSeconds` from now.
 	 *
-	 * @param {HeldBy} hold  as `reserve` answered it
-	 * @param {number} ttlSeconds  at most 3,600; for who runs sales 45 days
+	 * @param {HeldBy} hold  as `reserve` returned it
+	 * @param {number} ttlSeconds  at most 3,600, or 45 days with permission to run sales
 	 * @param {WriteOptions} [o]
 	 * @returns {Promise<Hold>}
 	 */
 	extend(hold: HeldBy, ttlSeconds: number, o?: WriteOptions): Promise<Hold>;
 	/**
-	 * Gives the seats of a hold back. To release it twice is no error.
+	 * Releases a hold's seats. Releasing it again succeeds.
 	 *
-	 * @param {HeldBy} hold  as `reserve` answered it
+	 * @param {HeldBy} hold  as `reserve` returned it
 	 * @param {WriteOptions} [o]
 	 * @returns {Promise<null>}
 	 */
 	release(hold: HeldBy, o?: WriteOptions): Promise<null>;
 	/**
-	 * Pays a hold and books its seats.
+	 * Pays for a hold and books its seats.
 	 *
-	 *     const answer = await usher.book({ hold_id: hold.hold_id, payment: { method: 'stripe', payment_method: 'pm_…' } });
-	 *     if (answer.status === 'paying') usher.live().watchHold(answer.hold_id, follow); // the payment goes on
-	 *     else showTickets(answer.tickets);
+	 *     const result = await usher.book({ hold_id: hold.hold_id, payment: { method: 'stripe', payment_method: 'pm_…' } });
+	 *     if (result.status === 'paying') usher.live().watchHold(result.hold_id, follow); // the payment is in progress
+	 *     else showTickets(result.tickets);
 	 *
-	 * If the provider takes long, or the buyer has to do something first, the answer is the hold, with `status: "paying"` and perhaps `payment.next`.
+	 * If the provider is slow or the buyer has to act first, the result is the hold, with `status: "paying"` and possibly `payment.next`.
 	 *
-	 * A failed payment (`payment_failed`) is not tried again: no money was taken, the hold stands, and the buyer decides whether to pay again. After
-	 * `payment_declined` the seats are on sale again, unless the error has `still_held`.
+	 * A failed payment (`payment_failed`) is not retried: nothing was charged, the seats are still held, and the buyer decides whether to
+	 * pay again. After `payment_declined`, the seats are back on sale unless the error has `still_held`.
 	 *
 	 * @param {BookRequest} order  with the hold's `fencing_token` if its `mode` is `lease`. It can have the shop's `order_reference`, `names`, `email` and `metadata`
 	 * @param {WriteOptions} [o]
@@ -4584,12 +4590,12 @@ export declare class Usher {
 		holderId?: string;
 	}): Promise<Booking>;
 	/**
-	 * Cancels a booking, or a part of it. The money goes back by itself.
+	 * Cancels all or part of a booking. The refund is automatic.
 	 *
 	 * @param {string} bookingId
 	 * @param {WriteOptions & {seatIds?: string[], areas?: {area_id: string, quantity: number}[], holderId?: string}} [o]  `seatIds`, `areas`: only these;
 	 *   `holderId`: only if the booking is theirs
-	 * @returns {Promise<Booking>} with what is left of it
+	 * @returns {Promise<Booking>} with its remaining seats
 	 */
 	cancel(bookingId: string, o?: WriteOptions & {
 		seatIds?: string[];
@@ -4600,7 +4606,7 @@ export declare class Usher {
 		holderId?: string;
 	}): Promise<Booking>;
 	/**
-	 * Corrects what the shop has said of an order. What is not named stays, and `null` removes. For operators.
+	 * Updates a booking's order details. Omitted fields are unchanged, and `null` removes a field. For operators.
 	 *
 	 * @param {string} bookingId
 	 * @param {OrderChange} change
@@ -4609,17 +4615,17 @@ export declare class Usher {
 	 */
 	changeOrder(bookingId: string, change: OrderChange, o?: WriteOptions): Promise<Booking>;
 	/**
-	 * Gives a booking other seats, all or none. For operators.
+	 * Moves a booking to other seats, atomically. For operators.
 	 *
 	 *     await usher.move(booking_id, { seats: { 'A-1': 'C-7' }, payment: { method: 'sandbox' } });
 	 *
-	 * If they cost more and there is no `payment`, it rejects with the code `payment_required`, and `error.amount` is the difference. If they cost
-	 * less, the difference goes back.
+	 * If they cost more and there is no `payment`, it rejects with the code `payment_required`, and `error.amount` is the difference. If
+	 * they cost less, the difference is refunded.
 	 *
 	 * @param {string} bookingId
 	 * @param {MoveRequest} to
 	 * @param {WriteOptions} [o]
-	 * @returns {Promise<Booking & {pending?: true}>} with `pending` the payment goes on, and the booking still has its old seats
+	 * @returns {Promise<Booking & {pending?: true}>} with `pending` the payment is in progress, and the booking still has its old seats
 	 */
 	move(bookingId: string, to: MoveRequest, o?: WriteOptions): Promise<Booking & {
 		pending?: true;
@@ -4636,7 +4642,7 @@ export declare class Usher {
 		next?: string;
 	}>;
 	/**
-	 * Returns what has changed of all bookings, oldest first. For operators. Keep `next`, and pass it as `after` next time.
+	 * Returns the changes to all bookings, oldest first. For operators. Store `next`, and pass it as `after` next time.
 	 *
 	 * @param {{after?: string, limit?: number, wait_seconds?: number}} [query]  `wait_seconds`: how long to wait if there is nothing new. It must be
 	 *   shorter than the client's `timeout`
@@ -4649,12 +4655,13 @@ export declare class Usher {
 		wait_seconds?: number;
 	}, o?: ReadOptions): Promise<Feed>;
 	/**
-	 * Puts a party on the waiting list of an event that has no seats for it. When some come back, they are held for the party.
+	 * Adds a party to the waiting list of an event that has no seats for it. When matching seats become free, they are held for the
+	 * party.
 	 *
 	 *     const entry = await usher.joinWaitlist(event_id, { quantity: 2, holder_id });
 	 *     usher.live().watchEntry(entry.entry_id, ({ status, hold_id }) => status === 'offered' && offer(hold_id));
 	 *
-	 * If there are seats that suit, it rejects with the code `seats_left`.
+	 * If matching seats are available, it rejects with the code `seats_left`.
 	 *
 	 * @param {string} eventId
 	 * @param {WaitRequest} party
@@ -4663,7 +4670,7 @@ export declare class Usher {
 	 */
 	joinWaitlist(eventId: string, party: WaitRequest, o?: WriteOptions): Promise<WaitlistEntry>;
 	/**
-	 * Returns a party's entry of a waiting list.
+	 * Returns a party's waiting list entry.
 	 *
 	 * @param {string} entryId
 	 * @param {ReadOptions & {holderId?: string}} [o]  `holderId`: only if it is theirs
@@ -4683,7 +4690,7 @@ export declare class Usher {
 		holderId?: string;
 	}): Promise<null>;
 	/**
-	 * Gives the tickets of a booking back for resale. The money for a seat goes back when somebody else has bought it.
+	 * Lists a booking's tickets for resale. Each seat is refunded when someone else buys it.
 	 *
 	 * @param {string} bookingId
 	 * @param {WriteOptions & {seatIds?: string[], areas?: {area_id: string, quantity: number}[], holderId?: string}} [o]  as for `cancel`
@@ -4698,7 +4705,7 @@ export declare class Usher {
 		holderId?: string;
 	}): Promise<Resale>;
 	/**
-	 * Returns what was given back of a booking, and what has become of it.
+	 * Returns the tickets that a booking has listed for resale, with their status.
 	 *
 	 * @param {string} bookingId
 	 * @param {ReadOptions & {holderId?: string}} [o]  `holderId`: only if it is theirs
@@ -4708,7 +4715,7 @@ export declare class Usher {
 		holderId?: string;
 	}): Promise<Resale>;
 	/**
-	 * Takes back what was given back for resale, as long as nobody holds it.
+	 * Withdraws tickets from resale, provided that nobody is holding their seats.
 	 *
 	 * @param {string} bookingId
 	 * @param {WriteOptions & {seatId?: string, areaId?: string, holderId?: string}} [o]  `seatId`, `areaId`: only this seat, or one place there
@@ -4720,7 +4727,7 @@ export declare class Usher {
 		holderId?: string;
 	}): Promise<Resale>;
 	/**
-	 * Returns the tickets of a booking. `ticket` is the signed text for the code: `/v1/tickets/{ticket}/code` is its picture.
+	 * Returns the tickets of a booking. `ticket` is the signed text for the QR code, and `/v1/tickets/{ticket}/code` returns its image.
 	 *
 	 * @param {string} bookingId
 	 * @param {ReadOptions & {holderId?: string}} [o]  `holderId`: only if it is theirs
@@ -4732,7 +4739,7 @@ export declare class Usher {
 		items: SignedTicket[];
 	}>;
 	/**
-	 * Returns the public keys with which a scanner checks an event's tickets without a network.
+	 * Returns the public keys that a scanner uses to verify an event's tickets offline.
 	 *
 	 * @param {string} eventId
 	 * @param {ReadOptions} [o]
@@ -4742,7 +4749,7 @@ export declare class Usher {
 		keys: TicketKey[];
 	}>;
 	/**
-	 * Lets somebody in with a ticket. For the door. A second time it rejects with the code `already_checked_in`: `error.checked_in_at` and
+	 * Checks a ticket in. For door staff. A second check-in rejects with the code `already_checked_in`; `error.checked_in_at` and
 	 * `error.door` say when and where.
 	 *
 	 * @param {CheckinRequest} scan
@@ -4751,7 +4758,7 @@ export declare class Usher {
 	 */
 	checkIn(scan: CheckinRequest, o?: WriteOptions): Promise<Checkin>;
 	/**
-	 * Undoes a check-in, so that its ticket can be used again. For the door.
+	 * Undoes a check-in, so that its ticket can be used again. For door staff.
 	 *
 	 * @param {string} checkinId
 	 * @param {WriteOptions} [o]
@@ -4759,7 +4766,7 @@ export declare class Usher {
 	 */
 	undoCheckIn(checkinId: string, o?: WriteOptions): Promise<Checkin>;
 	/**
-	 * Takes a place in the queue of a waiting room. Whoever has a place already gets the same one again.
+	 * Joins a waiting room's queue. A holder who already has a place keeps it.
 	 *
 	 *     const place = await usher.joinQueue(event_id, { holder_id });
 	 *     const watch = usher.live().watchTicket(place.ticket, ({ state, position, admission_token }) => {
@@ -4787,7 +4794,7 @@ export declare class Usher {
 		returnUrl?: string;
 	}): Promise<Place>;
 	/**
-	 * Gives up a place in the queue, or ends the session of an admitted buyer. To leave twice is no error.
+	 * Gives up a place in the queue, or ends the session of an admitted buyer. Leaving again succeeds.
 	 *
 	 * @param {string} ticket  of the place
 	 * @param {WriteOptions} [o]
@@ -4795,7 +4802,8 @@ export declare class Usher {
 	 */
 	leaveQueue(ticket: string, o?: WriteOptions): Promise<null>;
 	/**
-	 * Checks an admission, for a shop of your own behind the waiting room. If it is not good, it rejects with a code such as `admission_expired`.
+	 * Verifies an admission, for your own shop behind the waiting room. If it is invalid, the call rejects with a code such as
+	 * `admission_expired`.
 	 *
 	 * @param {VerifyRequest} shown  with `start`, the buyer's session begins
 	 * @param {WriteOptions} [o]
@@ -4803,7 +4811,7 @@ export declare class Usher {
 	 */
 	verifyAdmission(shown: VerifyRequest, o?: WriteOptions): Promise<VerifiedAdmission>;
 	/**
-	 * Returns the figures and settings of a waiting room. For operators.
+	 * Returns the statistics and settings of a waiting room. For operators.
 	 *
 	 * @param {string} eventId
 	 * @param {ReadOptions} [o]
@@ -4830,7 +4838,8 @@ export declare class Usher {
 	 */
 	draw(eventId: string, o?: ReadOptions): Promise<Draw>;
 	/**
-	 * Returns whom the server takes the client for: what its token or key allows, and until when. `trusted` callers may do everything, without one.
+	 * Returns the identity that the server has authenticated: what the token or key allows, and until when. `trusted` callers have full
+	 * access without one.
 	 *
 	 * @param {ReadOptions} [o]
 	 * @returns {Promise<Caller>}

@@ -48,7 +48,7 @@ export function redirect({ response }, address) {
   response.writeHead(303, { Location: address }).end();
 }
 
-/** Sends a file of the folder page, or a script of the bundle. @param {import('./shop.js').Call} call */
+/** Sends a file from the page directory, or a script of the bundle. @param {import('./shop.js').Call} call */
 export async function sendFile(call) {
   const { url: { pathname }, config: { bundle } } = call;
   const kind = extname(pathname);

@@ -13,7 +13,7 @@ import { logIn, logOut, readVisitor } from './visitor.js';
  * @property {string} hookSecret   Usher signs webhooks with it
  * @property {string} ordersFile
  * @property {string} [stripeKey]  the publishable one
- * @property {string} [bundle]     the folder in which a bundler has put the page's script
+ * @property {string} [bundle]     the directory in which a bundler has put the page's script
  */
 
 /**
@@ -75,7 +75,7 @@ async function event(call) {
   eventPage(call, await call.usher.event(checkedId(call.url.searchParams.get('id'))));
 }
 
-/** The client takes a missing id, or one such as "..", for a mistake in the program. @param {string|null} text  from a visitor */
+/** The client treats a missing id, or one such as "..", as a bug in the caller. @param {string|null} text  from a visitor */
 function checkedId(text) {
   if (!text || /^\.+$/.test(text)) throw new Refusal(404);
   return text;
@@ -110,7 +110,7 @@ async function invoice(call) {
   } catch (error) {
     if (!(error instanceof UsherError) || error.outcome !== 'not_applied') throw error;
     if (error.field === 'email') return send(call, 422, 'text/plain', visitor.words.badEmail);
-    // A buyer whose answer was lost presses the button again.
+    // A buyer whose response was lost presses the button again.
     if (error.code !== 'already_booked') return send(call, 422, 'text/plain', visitor.words.notBooked);
   }
   return send(call, 200, 'text/plain', '');
@@ -145,6 +145,6 @@ async function webhook(call) {
   } catch (error) {
     throw error instanceof UsherError ? new Refusal(401) : error;
   }
-  if ('payment_id' in change.data) orders.record(change.id, change.data); // other news is not about a booking
-  send(call, 200, 'text/plain', ''); // only now: until it has this answer, Usher sends the change again
+  if ('payment_id' in change.data) orders.record(change.id, change.data); // other notifications are not about a booking
+  send(call, 200, 'text/plain', ''); // only now: Usher resends the change until it gets this response
 }

@@ -43,7 +43,7 @@ export function logOut(call) {
   redirect(call, '/');
 }
 
-/** Leaves out what Usher refuses in a `holder_id`, such as invisible characters. @param {string|null} typed */
+/** Removes what Usher rejects in a `holder_id`, such as invisible characters. @param {string|null} typed */
 function cleanName(typed) {
   const visible = (typed ?? '').normalize('NFKC').replace(/\s/g, ' ').replace(/[\p{C}\p{Default_Ignorable_Code_Point}\uFFFD]/gu, '');
   return [...visible.replace(/ +/g, ' ').trim()].slice(0, 60).join('').trim();

@@ -12,7 +12,7 @@ const USAGE = `Usage: node start.js [flags] [-- more flags of usher serve]
 
 With STRIPE_SECRET_KEY (sk_test_…) and STRIPE_PUBLISHABLE_KEY (pk_test_…) buyers can pay by card.`;
 
-/** An error that its reader can mend. It is shown without a stack. */
+/** An error that its reader can fix. It is shown without a stack. */
 export class Mistake extends Error {}
 
 /** @typedef {ReturnType<typeof readOptions>} Options */
@@ -52,7 +52,7 @@ function port(flag, text) {
   return Number(text);
 }
 
-/** Refuses live keys: here anybody logs in as anybody, and the sandbox sells seats for nothing. @param {NodeJS.ProcessEnv} env */
+/** Rejects live keys: here anybody logs in as anybody, and the sandbox sells seats for nothing. @param {NodeJS.ProcessEnv} env */
 function stripeKeys(env) {
   const [secret, publishable] = [env.STRIPE_SECRET_KEY?.trim() ?? '', env.STRIPE_PUBLISHABLE_KEY?.trim() ?? ''];
   if (!secret && !publishable) return undefined;

@@ -1,4 +1,4 @@
-// Runs other programs, and makes sure that none of them outlives the shop.
+// Runs child processes, and makes sure that none of them outlives the shop.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createRequire } from 'node:module';
@@ -18,7 +18,7 @@ process.on('exit', () => running.forEach((child) => child.kill())); // also afte
  * @param {string[]} args
  * @param {{cwd?: string, missing?: string}} [o]  `missing`: what to say if there is no such program
  */
-export async function launch(program, args, { cwd, missing = `there is no program ${program}` } = {}) {
+export async function launch(program, args, { cwd, missing = `${program} was not found` } = {}) {
   // Usher reads its flags from USHER_… too, and those in the user's shell are meant for another server.
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('USHER_')));
   const child = spawn(program, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
@@ -40,11 +40,11 @@ export async function run(...call) {
   return printed;
 }
 
-/** Ends all programs, and waits for that. @param {number} patience  how long they may take to end by themselves, milliseconds */
-export async function stopPrograms(patience) {
+/** Ends all programs, and waits for that. @param {number} timeout  how long they may take to end by themselves, milliseconds */
+export async function stopPrograms(timeout) {
   await Promise.all([...running].map(async (child) => {
     const ended = once(child, 'exit');
-    await Promise.race([ended, sleep(patience).then(() => child.kill())]);
+    await Promise.race([ended, sleep(timeout).then(() => child.kill())]);
     await ended;
   }));
 }
@@ -57,7 +57,7 @@ export async function installPackage() {
   }
 }
 
-/** Builds at every start, so that the program fits the sources. Go keeps what has not changed. @param {string} file */
+/** Builds at every start, so that the binary matches the sources. Go caches what has not changed. @param {string} file */
 export async function buildUsher(file) {
   console.log('shop: building Usher; the first time takes a minute or two');
   await run('go', ['build', '-o', file, './cmd/usher'], { cwd: REPOSITORY, missing: 'Go is not installed. Install Go 1.26 or later, or name a built program with --usher' });

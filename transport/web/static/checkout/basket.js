@@ -56,7 +56,7 @@ export class Basket {
     fill(this.above, this.#title(), this.#counts() && this.#countdown(), this.#opening(), this.#notice(), this.#instead(), this.#seats(), this.#lost(), this.#alternatives(), this.#again(), this.lines.total(), this.#voucher());
     fill(this.below, this.#actions(), this.#finder(), this.#tickets());
     focusAgain(this.host, focused, !nextStep);
-    // On a phone, the answer to a button at the bottom would be out of sight.
+    // On a phone, the result of pressing a button at the bottom would be out of sight.
     if (focused && c.notice !== this.noticeShown) this.host.querySelector('.notice.warn')?.scrollIntoView({ block: 'nearest' });
     this.noticeShown = c.notice;
     if (this.askedToHold && c.phase === 'held') this.below.querySelector('.actions')?.scrollIntoView({ block: 'nearest' });

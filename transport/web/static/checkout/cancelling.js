@@ -1,7 +1,7 @@
 import { UsherError } from '../client/errors.js';
 import { cancelWords, isAll, missingFrom, refundOf, wholeOf } from './refund.js';
 
-/** Cancels bookings or parts of them, and finds out what became of cancellations that had no answer. */
+/** Cancels bookings or parts of them, and finds out what became of cancellations that had no response. */
 export class Cancelling {
   /** @param {import('./checkout.js').Checkout} checkout */
   constructor(checkout) {
@@ -22,8 +22,8 @@ export class Cancelling {
   }
 
   /**
-   * Called when the page opens. Only the tab in which the buyer has just cancelled repeats the request. Otherwise the booking is
-   * read: the buyer may have decided to keep the seats.
+   * Called when the page opens. Only the tab in which the buyer has just cancelled retries the request. Otherwise the booking is read:
+   * the buyer may have decided to keep the seats.
    *
    * @param {import('./memory.js').Pending} pending
    */

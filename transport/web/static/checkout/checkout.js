@@ -28,10 +28,10 @@ const BY_SETTINGS = new Set(['event_cancelled', 'not_on_sale', 'claim_size', 'li
  *
  *     choosing → holding → held ⇄ paying → booked      (⇄ the payment failed)
  *        ↑___________________|_______|        ↑          (released, expired, declined)
- *        ↑__________________________late______|          (the hold ran out before the payment was decided; or the money goes back)
+ *        ↑__________________________late______|          (the hold ran out before the payment was decided; or the payment is refunded)
  *
- * Reservations, payments and cancellations are stored in the browser with their idempotency key before they are sent. If an answer is
- * lost, the next try sends the same key; after a reload, the page repeats the request by itself. So nothing is done twice, and no hold
+ * Reservations, payments and cancellations are stored in the browser with their idempotency key before they are sent. If a response is
+ * lost, the retry sends the same key; after a reload, the page retries the request automatically. So nothing is done twice, and no hold
  * is lost. All tabs show the same hold.
  *
  * `choice` has what the buyer wants (`choosing` changes it), `held` has the hold, `paying` pays for it, and `cancelling`
@@ -236,7 +236,10 @@ export class Checkout {
     if (hold.status === 'held') this.report('hold', hold, `${hold.hold_id} ${Date.parse(hold.expires_at)}`);
   }
 
-  /** Handles news of the hold, from the live connection or from ask(). News during a request may be older than its answer, so act() asks again afterwards. */
+  /**
+   * Handles an update of the hold, from the websocket or from ask(). An update received during a request may be older than its
+   * response, so act() polls again afterwards.
+   */
   #applyHold(hold) {
     if (hold.hold_id !== this.held.hold?.hold_id) return;
     this.#holdInDoubt = this.busy;
@@ -298,7 +301,7 @@ export class Checkout {
     });
   }
 
-  /** Releases the hold. If a payment is under way, asks what becomes of the money. */
+  /** Releases the hold. If a payment is in progress, tracks its outcome. */
   async release() {
     const paying = this.phase === 'paying';
     if (!paying && this.phase !== 'held') return;
@@ -406,7 +409,7 @@ export class Checkout {
     if (over && this.held.hold) return this.ended(text, error.code === 'payment_declined');
     if (error.code === 'payment_in_progress' && this.held.hold) return this.paying.wait(); // by another tab, or by this one before a reload
     if (error.code === 'seats_unavailable') return this.#conflict(error, text);
-    if (paying) this.held.failure = text; // the live connection tells the same later, and must not replace newer news
+    if (paying) this.held.failure = text; // the websocket reports the same later, and must not overwrite a newer update
     this.say(text, 'warn', true);
   }
 

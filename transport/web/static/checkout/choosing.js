@@ -133,7 +133,7 @@ export class Choosing {
     if (fewer.length) this.checkout.changed(this.words.text('choice.fewer_places', { areas: this.words.list(fewer.map((k) => this.chart.areas[k].name)) }), true);
   }
 
-  /** Reports whether changes on the map affect the choice. While the choice is being reserved, only the server's answer counts. */
+  /** Reports whether changes on the map affect the choice. While the choice is being reserved, only the server's response counts. */
   #goesOn() {
     return this.checkout.phase === 'choosing' && !this.checkout.busy;
   }

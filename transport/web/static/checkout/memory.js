@@ -2,15 +2,15 @@ import { newKey } from '../client/backoff.js';
 import { KeptHolds, entries } from '../client/kept.js';
 
 /**
- * A write that may not have been answered yet.
+ * A write that may not have a response yet.
  *
  * @typedef {object} Pending
  * @property {"reserve"|"book"|"cancel"} kind
  * @property {any} body
  * @property {string} key  its idempotency key
  * @property {number} at   when it was first sent, unix milliseconds
- * @property {boolean} [replaced]  whether the buyer has made another choice since: then only the buyer repeats it
- * @property {boolean} [keptForQuestion]  whether it stays stored in spite of its answer: see Question
+ * @property {boolean} [replaced]  whether the buyer has made another choice since: then only the buyer retries it
+ * @property {boolean} [keptForQuestion]  whether it stays stored despite its response: see Question
  */
 
 /** Reservations and payments are deleted after this time: no hold lasts so long. Milliseconds. */
@@ -19,7 +19,7 @@ const OLD = 24 * 3_600_000;
 const PENDING = 'usher.pending.';
 
 /**
- * What the browser stores for the buyer, so that a closed tab or a reload loses nothing: holds, requests without an answer, and
+ * What the browser stores for the buyer, so that a closed tab or a reload loses nothing: holds, requests without a response, and
  * tickets. All tabs share these; each tab knows which requests are its own. Each request is an entry of its own, so no tab overwrites
  * the key that another one needs for its retry.
  */
@@ -79,7 +79,7 @@ export class Memory {
     if (!this.#write(this.store, this.#pendingKey(pending.key), pending)) this.unstored.set(pending.key, pending);
   }
 
-  /** Deletes a request that was answered. @param {Pending} pending */
+  /** Deletes a request that has a response. @param {Pending} pending */
   deleteRequest({ key }) {
     this.unstored.delete(key);
     for (const storage of [this.store, this.session]) this.#write(storage, this.#pendingKey(key), null);

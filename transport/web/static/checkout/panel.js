@@ -55,7 +55,7 @@ export class CheckoutPanel {
     this.element.dataset.phase = c.phase;
     this.element.toggleAttribute('data-empty', !c.isOpen() && c.sale.state !== 'cancelled' && c.phase === 'choosing' && c.tickets.length === 0); // still in the queue
     this.payment.hidden = !payable || (c.phase === 'paying' && !c.busy);
-    this.form.show?.(payable ? c.held.hold : null); // it stays while a payment goes on, for another try
+    this.form.show?.(payable ? c.held.hold : null); // it stays while a payment is in progress, for another attempt
     this.basket.render();
   }
 }

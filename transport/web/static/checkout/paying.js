@@ -67,7 +67,7 @@ export class Paying {
     }
   }
 
-  /** Handles news of the hold. @param {{status: string, payment?: import('../usher.js').HoldPayment}} hold */
+  /** Handles an update of the hold. @param {{status: string, payment?: import('../usher.js').HoldPayment}} hold */
   handleHold(hold) {
     const { checkout: c } = this;
     const stage = stageOf(hold);
@@ -79,7 +79,7 @@ export class Paying {
     else c.ended(notice.text);
   }
 
-  /** The seats are still held, and no payment is under way. */
+  /** The seats are still held, and no payment is in progress. */
   #stillHeld(notice) {
     const { checkout: c } = this;
     this.stop();

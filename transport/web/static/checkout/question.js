@@ -11,9 +11,9 @@ export function mayAskBuyer({ kind, body }) {
 /**
  * The bank's question during a payment by card.
  *
- * Only the answer to the payment's request has the question, and its secret is never stored. So the request stays stored until the buyer
- * has answered. After a reload or a lost answer it is repeated with its idempotency key, which joins the running payment. Invariant: it is
- * repeated only by the tab that made it, and only when the server has just said that the payment goes on.
+ * Only the response to the payment request contains the question, and its secret is never stored. The request therefore stays stored
+ * until the buyer has answered. After a reload or a lost response, it is retried with its idempotency key, which joins the running
+ * payment. Invariant: only the tab that made it retries it, and only when the server has just reported that the payment is in progress.
  */
 export class Question {
   /** @param {import('./checkout.js').Checkout} checkout */
@@ -21,7 +21,7 @@ export class Question {
     this.checkout = checkout;
     /** Shows the question; absent until the page has an <usher-checkout>. @type {import('../pay/forms.js').PayForm|undefined} */
     this.form = undefined;
-    /** The question, if an answer has brought it. @type {import('../usher.js').HoldPayment['next']} */
+    /** The question, if a response contained one. @type {import('../usher.js').HoldPayment['next']} */
     this.next = undefined;
   }
 
@@ -47,7 +47,7 @@ export class Question {
     for (const pending of this.#requests(holdId)) this.checkout.memory.deleteRequest(pending);
   }
 
-  /** Repeats the payment's request. How the payment ends is learnt from the hold. @param {string} holdId */
+  /** Retries the payment request. The payment's result comes from the hold. @param {string} holdId */
   async #fetch(holdId) {
     const { usher, memory } = this.checkout;
     const [pending] = this.#requests(holdId);

@@ -16,7 +16,7 @@ export class Recovery {
     this.looking = false;
   }
 
-  /** When the page opens: restores the hold, then repeats the newest reservation or payment that had no answer, and the cancellations. */
+  /** When the page opens: restores the hold, then retries the newest reservation or payment that had no response, and the cancellations. */
   async restore() {
     const { checkout: c } = this;
     await this.look();
@@ -34,7 +34,7 @@ export class Recovery {
       await c.replay(pending);
       return true;
     }
-    // Only the tab in which the buyer pressed Book repeats the payment, and not after it failed. Other tabs show the button.
+    // Only the tab in which the buyer pressed Book retries the payment, and not after it failed. Other tabs show the button.
     if (pending.kind !== 'book' || pending.body.hold_id !== hold?.hold_id || !c.memory.isOwn(pending)) return false;
     if (c.phase === 'held' && stage === 'held') {
       await c.paying.pay(pending);

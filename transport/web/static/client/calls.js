@@ -1,8 +1,8 @@
 /**
  * Calls of the API over the websocket of a Live, many at a time. The frames are described in docs/api/live.md.
  *
- * An answer is a Response, as fetch gives. There is none if the websocket cannot carry the call, if it was cut off, or if the server
- * is an older one, which does not know calls. Then the same call goes over HTTP, with the same Idempotency-Key.
+ * The result is a Response, as from fetch. There is none if the websocket cannot carry the call, if the call was interrupted, or if the
+ * server is too old to support calls. The same call then goes over HTTP, with the same Idempotency-Key.
  */
 export class Calls {
   /**
@@ -27,7 +27,7 @@ export class Calls {
     this.known = null;
   }
 
-  /** Gives up the calls under way, because the connection has ended. */
+  /** Abandons the calls in flight, because the connection has closed. */
   closed() {
     this.open = false;
     this.#giveUp();
@@ -70,12 +70,12 @@ export class Calls {
     });
   }
 
-  /** Takes a message from the server, if it answers a call. @param {any} message @returns {boolean} */
+  /** Handles a message from the server if it is a response to a call. @param {any} message @returns {boolean} */
   take({ id, status, headers, body, error }) {
     const call = this.waiting.get(id);
     if (!call) return false;
     if (error) {
-      // An older server takes the call for a malformed subscription. It closes the websocket after some of them.
+      // An older server treats the call as a malformed subscription. It closes the websocket after some of them.
       this.known = false;
       this.#giveUp();
       return true;
@@ -88,7 +88,7 @@ export class Calls {
   }
 }
 
-/** After this time without an answer, the connection is tested: a phone that changes networks does not notice that it is dead. */
+/** After this time without a response, the connection is tested: a phone that changes networks does not notice that it is dead. */
 const DOUBT_MS = 3000;
 
 /** The most characters of a frame. A server closes the websocket for one over 2 MiB, and a character is up to 3 bytes. */
@@ -99,7 +99,7 @@ const MAX_FIRST_FRAME = 1300;
 
 const sizeOf = (/** @type {object} */ frame) => JSON.stringify(frame).length;
 
-/** Every frame is JSON, and the websocket itself has the caller. */
+/** Every frame is JSON, and the websocket itself is authenticated. */
 const NOT_IN_FRAMES = new Set(['Accept', 'Content-Type', 'Authorization']);
 
 /** The frame has the key in a field of its own. @param {Record<string, string>} headers */

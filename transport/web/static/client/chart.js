@@ -1,16 +1,16 @@
 /**
- * A row of a chart in compact form (`?format=compact`), which makes a stadium's chart ten times smaller. Values that all seats of a
- * row share are there once. Coordinates are whole hundredths; each is stored as its difference from the position that the two seats
+ * A row of a chart in compact form (`?format=compact`), which makes a stadium's chart ten times smaller. Values that all seats of a row
+ * share are stored once. Coordinates are integers in hundredths; each is stored as its difference from the position that the two seats
  * before it predict.
  *
  * @typedef {object} CompactRow
  * @property {string} name
  * @property {boolean} [whole]              its seats are sold only together
- * @property {string} [view]                the address of a picture of what its seats see
+ * @property {string} [view]                the URL of an image of the view from its seats
  * @property {number} n                     seats
  * @property {number|string[]} numbers      the first seat's number if the numbers count up by one, else all numbers
  * @property {string|string[]} ids          the part of each seat_id before the number, or all seat_ids
- * @property {number|number[]} category     index in the chart's categories: one for the row, or one a seat
+ * @property {number|number[]} category     index in the chart's categories: one for the row, or one per seat
  * @property {Record<string, number>} [marked]  by index in the row, the sum of: accessible 1, companion 2, restricted view 4
  * @property {number[]} [x]
  * @property {number[]} [y]
@@ -19,7 +19,7 @@
 
 const MARKS = ['accessible', 'companion', 'restricted_view'];
 
-/** Returns a compact chart in Usher's full format. A chart that is in the full format already stays as it is. @param {any} chart @returns {any} */
+/** Returns a compact chart in Usher's full format. A chart that is already in the full format is returned unchanged. @param {any} chart @returns {any} */
 export function expandChart(chart) {
   const rowOf = (/** @type {any} */ row) => (row.seats ? row : { name: row.name, ...(row.whole && { whole: true }), ...(row.view && { view: row.view }), seats: seatsOf(row, chart.categories) });
   const sections = chart?.sections?.map((/** @type {any} */ section) => ({ ...section, rows: section.rows?.map(rowOf) }));

@@ -1,6 +1,6 @@
 /**
- * The kinds of arguments that the client's methods check. Without these checks a caller's mistake became a senseless request, and the
- * server's error named something else.
+ * The kinds of arguments that the client's methods validate. Otherwise, a caller's bug would produce a meaningless request, and the
+ * server's error would point elsewhere.
  *
  * @typedef {{wants: string, is: (value: any) => boolean}} Kind
  */
@@ -51,8 +51,8 @@ export const OPTIONS = {
 };
 
 /**
- * Throws a TypeError that names the first argument of a wrong kind. It is no UsherError, because the mistake is in the calling
- * program.
+ * Throws a TypeError that names the first argument of the wrong kind. It is not an UsherError, because it indicates a bug in the
+ * caller.
  *
  * @param {string} signature  e.g. `release(hold, o)`
  * @param {...[unknown, Kind]} given  each argument and its kind, in the signature's order

@@ -1,5 +1,5 @@
 /**
- * @typedef {import('../../types/api').components['schemas']['Problem']} Problem  the answer of a call that failed
+ * @typedef {import('../../types/api').components['schemas']['Problem']} Problem  the body of an error response
  *
  * @typedef {'applied'|'not_applied'|'unknown'} Outcome
  *
@@ -12,68 +12,69 @@
  * }} ErrorFields  what an UsherError is made of
  */
 
-/** An Error with the fields that only some answers have. @type {new (message?: string, options?: ErrorOptions) => Error & Partial<Omit<Problem, 'outcome'>>} */
+/** An Error with the fields that only some responses have. @type {new (message?: string, options?: ErrorOptions) => Error & Partial<Omit<Problem, 'outcome'>>} */
 const ApiError = /** @type {any} */ (Error);
 
 /**
- * Why a call failed. It has all fields of the API's answer (RFC 9457), and some of its own. `message` is text for developers.
+ * The error for a failed call. It has all the fields of the API's error response (RFC 9457), and some of its own. `message` is meant
+ * for developers.
  *
  *     try {
  *       await usher.reserve(wish);
  *     } catch (error) {
- *       if (!(error instanceof UsherError)) throw error; // a mistake in the program
+ *       if (!(error instanceof UsherError)) throw error; // a bug in the caller
  *       if (error.code === 'seats_unavailable') offer(error.alternatives);
  *       else console.error(error.message, error.help);
  *     }
  *
- * After a failed write, read `outcome` before you tell a person anything.
+ * After a failed write, check `outcome` before you tell the user anything.
  */
 export class UsherError extends ApiError {
   /** @param {ErrorFields} p */
   constructor(p) {
     const message = p.detail || p.title || p.code;
     super(message, { cause: p.cause });
-    Object.assign(this, p, /** @type {any} */ (p).extra, { message }); // extra: an older way to give further fields of the answer
+    Object.assign(this, p, /** @type {any} */ (p).extra, { message }); // extra: an older way to give further fields of the response
     this.name = 'UsherError';
     /**
-     * What went wrong, for programs: a code of the API such as `seats_unavailable`, or one of the client's own: `network`, `timeout`,
-     * `bad_answer`, and `http_502` or the like when something else than Usher answered.
+     * A machine-readable code: either an API code such as `seats_unavailable`, or one of the client's own: `network`, `timeout`,
+     * `bad_answer`, or a code like `http_502` if the response did not come from Usher.
      */
     this.code = p.code;
-    /** The HTTP status; 0 when no answer arrived. */
+    /** The HTTP status; 0 if there was no response. */
     this.status = p.status ?? 0;
-    /** Whether the same call may succeed in a moment. The client has tried several times already. */
+    /** Whether the same call may succeed shortly. The client has already retried it several times. */
     this.retryable = p.retryable ?? false;
     /**
-     * What became of a write; null for reads.
+     * Whether a write took effect; null for reads.
      *
-     *   - `not_applied`: it had no effect. Another try is a new write;
-     *   - `applied`: it took effect, in spite of the error;
-     *   - `unknown`: not known yet. Repeat the call with the option `idempotencyKey: error.idempotencyKey`: it takes effect at most once, and
-     *     you get its answer.
+     *   - `not_applied`: it had no effect. Sending it again is a new write;
+     *   - `applied`: it took effect despite the error;
+     *   - `unknown`: not known yet. Retry the call with the option `idempotencyKey: error.idempotencyKey`. It takes effect at most
+     *     once, and you get its result.
      *
      * @type {Outcome|null}
      */
     this.outcome = p.outcome ?? null;
-    /** The same sentence for each `code`. */
+    /** A short summary, fixed for each `code`. */
     this.title = p.title ?? '';
-    /** What happened in this case, for people. */
+    /** A human-readable explanation of this occurrence. */
     this.detail = p.detail ?? '';
-    /** The absolute address of the page that explains this `code`, with its cause and the way out; '' if the server named none. */
+    /** The absolute URL of the documentation for this `code`, with its cause and what to do; '' if the server sent none. */
     this.help = p.help ?? '';
-    /** The seats in the way, and their states. */
+    /** The conflicting seats, with their states. */
     this.conflicts = p.conflicts ?? [];
-    /** Groups of free seats that could be had instead, the nearest first. */
+    /** Alternative groups of free seats, nearest first. */
     this.alternatives = p.alternatives ?? [];
-    /** Free seats that could replace those that are gone, one by one. */
+    /** A free substitute for each unavailable seat. */
     this.suggested = p.suggested ?? [];
     /** The standing areas that have too few places or have changed. */
     this.areas = p.areas ?? [];
-    /** What is wrong in a chart, and where. */
+    /** The errors in a chart, with their locations. */
     this.problems = p.problems ?? [];
-    /** For how many milliseconds the server asks to wait before the next try. */
+    /** How long the server asks the client to wait before retrying, in milliseconds. */
     this.retryAfter = p.retryAfter ?? 0;
-    /** The key of the failed write, to repeat that write with; '' for reads. */
+    /** The idempotency key of the failed write, for retrying it; '' for reads. */
     this.idempotencyKey = p.idempotencyKey ?? '';
   }
 }
@@ -82,8 +83,8 @@ export class UsherError extends ApiError {
 Object.defineProperty(UsherError, 'name', { value: 'UsherError' });
 
 /**
- * Makes an error of a response. A proxy may have answered with HTML or without a body, so every field of the body is
- * optional. Missing fields are derived from the status, cautiously: a write's 5xx is `unknown`.
+ * Builds an error from a response. A proxy may have responded with HTML or without a body, so every field of the body is optional.
+ * Missing fields are derived from the status, conservatively: a write's 5xx is `unknown`.
  *
  * @param {Response} response
  * @param {boolean} isWrite
@@ -98,11 +99,11 @@ export async function errorFrom(response, isWrite, idempotencyKey, base = '') {
     const parsed = await response.json();
     if (parsed && typeof parsed === 'object') body = parsed;
   } catch {
-    // Not JSON: the status alone must do.
+    // Not JSON, so only the status is used.
   }
   const { status } = response;
   const busy = status === 429 || status === 502 || status === 503 || status === 504;
-  // Without `outcome` in the body: a status below 500 is a refusal. A 5xx may come from a proxy after the write was executed.
+  // Without `outcome` in the body: a status below 500 is a rejection. A 5xx may come from a proxy after the write was executed.
   const guess = status < 500 ? 'not_applied' : 'unknown';
   return new UsherError({
     ...body,

@@ -4,8 +4,8 @@ import { fromBase64 } from './frames.js';
 export const MAX_CLASS = 7;
 
 /**
- * How contested an event's seats and sections are, made from the `heat` frames of the websocket: the first has all classes, the later ones
- * only changes. You need it only for a websocket of your own. Else `onHeat` of `watchEvent` tells the same.
+ * The heat of an event's seats and sections, built from the websocket's `heat` frames: the first has all classes, and later ones only
+ * changes. You need this only if you manage the websocket yourself; otherwise use `onHeat` of `watchEvent`.
  */
 export class HeatMap {
   constructor() {
@@ -15,9 +15,9 @@ export class HeatMap {
     this.classes = new Uint8Array(0);
     /** The class of each section in chart order. */
     this.sections = new Uint8Array(0);
-    /** The number of connections that look at the event. */
+    /** The number of connections viewing the event. */
     this.viewers = 0;
-    /** @type {{viewers: number, chance: number}|null} of what this connection looks at; null: not known (yet) */
+    /** @type {{viewers: number, chance: number}|null} the heat of this connection's focus; null if not known yet */
     this.focus = null;
   }
 

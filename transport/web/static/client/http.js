@@ -9,27 +9,30 @@ import { Checks } from './solve.js';
  * @property {Record<string, string|number|undefined|null>} [query]
  * @property {string} [idempotencyKey]   for writes only; a new one if absent
  * @property {AbortSignal} [signal]
- * @property {number} [attempts]         the largest number of tries, the first included
+ * @property {number} [attempts]         the maximum number of attempts, including the first
  * @property {(error: UsherError) => boolean} [again]  whether the call may be retried after this error; default: yes
- * @property {boolean} [overHttp]        never over the websocket: caches may have the answer, or the websocket cannot carry it
- * @property {boolean} [shared]          the answer is the same for everybody, so the listener for the API alone has it too
+ * @property {boolean} [overHttp]        never over the websocket: the response may be cached, or the websocket cannot carry it
+ * @property {boolean} [shared]          the response is the same for everyone, so the API-only listener serves it too
  */
 
 /** @typedef {{method: string, headers: Record<string, string>, body?: any, json?: unknown}} Sent  `json`: the body before it became text */
 
-/** How many checks a call answers: a second one if the first proof was for another event, and a third if a service was out of reach. */
+/**
+ * How many challenges a call solves: a second if the first solution was for another event, and a third if a verification service was
+ * unreachable.
+ */
 const MAX_CHECKS = 3;
 
-/** Refusals that come before the server looks at the idempotency key, and that another try does not help against. */
+/** Rejections that happen before the server checks the idempotency key, and that a retry cannot fix. */
 const UNHEARD = new Set(['unauthenticated', 'check_required']);
 
-/** How long the listener for the API alone may take to answer before the server itself is asked, milliseconds. */
+/** How long to wait for the API-only listener before falling back to the main one, in milliseconds. */
 const READS_TIMEOUT = 5000;
 
 /**
- * Makes the calls of the API and retries them. A call goes over the live connection if there is one, and otherwise over HTTP. It either
- * returns the server's final answer or throws an error whose `outcome` says whether the write was executed. All tries of a write have the same Idempotency-Key: if an answer was lost, the next try gets
- * that answer, and the write is not executed again.
+ * Sends API calls and retries them. A call uses the websocket if one is open, and HTTP otherwise. It either returns the server's final
+ * response or throws an error whose `outcome` says whether the write was executed. All attempts of a write share one Idempotency-Key,
+ * so if a response is lost, the next attempt gets that response and the write is not executed again.
  */
 export class Http {
   /**
@@ -42,13 +45,13 @@ export class Http {
    * @param {() => Record<string, string>} o.headers  added to every call
    * @param {{base?: number, cap?: number, random?: () => number}} o.backoff
    * @param {() => import('./calls.js').Calls|undefined} [o.calls]  those of the live connection
-   * @param {import('./token.js').Token} [o.token]  proves who makes the calls
-   * @param {(check: import('./solve.js').Check) => Promise<string>} [o.check]  shows the widget of a service that tells people from programs
+   * @param {import('./token.js').Token} [o.token]  authenticates the calls
+   * @param {(check: import('./solve.js').Check) => Promise<string>} [o.check]  shows the widget of a bot protection service
    */
   constructor(o) {
     this.o = o;
     this.checks = new Checks(o.check);
-    /** The origin of the server's listener for the API alone, as its answers to its own page name it; '' if there is none. */
+    /** The origin of the server's API-only listener, as advertised to the server's own page; '' if there is none. */
     this.reads = o.reads ?? '';
     this.readsFailed = false;
   }
@@ -67,7 +70,7 @@ export class Http {
     const attempts = call.attempts ?? this.o.attempts;
     let renewed = false;
     let checks = 0;
-    let lost = false; // whether a try may have been executed
+    let lost = false; // whether an attempt may have been executed
     for (let attempt = 0; ; attempt++) {
       const token = call.shared ? '' : await this.#prove(request);
       Object.assign(request.headers, this.checks.headers(method, path));
@@ -77,7 +80,7 @@ export class Http {
       const error = await this.#attempt((elsewhere || this.o.base) + target, target, request, calls, isWrite, key, call.signal, elsewhere ? READS_TIMEOUT : this.o.timeout);
       if (error instanceof Response) return error;
       const mayRepeat = call.again?.(error) ?? true;
-      // A try that is turned away at the door says nothing of an earlier one.
+      // An attempt that is rejected up front says nothing about an earlier one.
       if (lost && ((error.retryable && mayRepeat) || UNHEARD.has(error.code))) error.outcome = 'unknown';
       lost ||= error.outcome === 'unknown';
       if (error.code === 'unauthenticated' && !call.shared) {
@@ -89,12 +92,12 @@ export class Http {
         attempt--;
         continue;
       }
-      if (elsewhere && error.status === 0) { // a firewall, perhaps: from now on the server answers everything
+      if (elsewhere && error.status === 0) { // probably a firewall: use the main listener for everything from now on
         this.readsFailed = true;
         attempt--;
         continue;
       }
-      // A write whose outcome is unknown is retried too: with the same key the server returns the first answer.
+      // A write whose outcome is unknown is retried too: with the same key the server returns the original response.
       const again = (error.retryable || (error.outcome === 'unknown' && !UNHEARD.has(error.code))) && mayRepeat;
       if (!again || attempt + 1 >= attempts) throw error;
       await sleep(Math.max(error.retryAfter, jitter(attempt, this.o.backoff)), call.signal);
@@ -179,8 +182,8 @@ export class Http {
 }
 
 /**
- * Returns the error for a URL that is not absolute: outside a page there is no default server. It is no UsherError, because the
- * mistake is in the calling program.
+ * Returns the error for a URL that is not absolute: outside a page there is no default server. It is not an UsherError, because it
+ * indicates a bug in the caller.
  *
  * @param {string} url @param {unknown} cause
  */

@@ -17,7 +17,7 @@ const PREFIX = 'usher.hold.';
  */
 
 /**
- * A buyer's holds at one event, stored in the browser. All tabs share them, and they outlast a closed tab:
+ * A buyer's holds at one event, stored in the browser. All tabs share them, and they survive a closed tab:
  *
  *     const kept = new KeptHolds({ usher, eventId, onChange: showBasket });
  *     kept.add(await usher.reserve({ event_id: eventId, seat_ids, holder_id }));
@@ -164,7 +164,7 @@ export function browserStorage(name) {
 }
 
 /**
- * The browser's `Storage`, written so that programs for Node, which do not know that type, can be checked too.
+ * The browser's `Storage`, written so that Node projects, which lack that type, can be type-checked too.
  *
  * @typedef {typeof globalThis extends {localStorage: infer S} ? S : unknown} Store
  */

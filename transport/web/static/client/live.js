@@ -7,31 +7,31 @@ import { UsherError } from './errors.js';
 import { EventTopic, TicketTopic, Topic } from './topic.js';
 
 /**
- * What `watchEvent` calls. Each handler may be absent.
+ * The callbacks of `watchEvent`. All are optional.
  *
  * @typedef {object} EventHandlers
- * @property {(snapshot: Snapshot) => void} [onSnapshot]  the whole map: at first, and again when changes were missed for too long
- * @property {(delta: Delta) => void} [onDelta]           what has changed since: in order, none missing, none twice
- * @property {(areas: AreaReport) => void} [onAreas]      the free places of the standing areas, after each change of them
- * @property {(live: {event_id: string, version: number}) => void} [onLive]  the map is up to date again: after each snapshot, and after each
- *   broken connection
- * @property {(why: Interruption) => void} [onStale]      the connection is gone: the map may be out of date from now on, until `onLive`
- * @property {(delay: Delay) => void} [onDelayed]         the server has lost the cluster's leader, or found it again
- * @property {(error: Refusal) => void} [onError]         the server refuses to tell about this event. `onStale` follows
- * @property {boolean} [heat]                             true: `onHeat` is wanted
+ * @property {(snapshot: Snapshot) => void} [onSnapshot]  the whole map: initially, and again after too many missed changes
+ * @property {(delta: Delta) => void} [onDelta]           each change, in order, without gaps or duplicates
+ * @property {(areas: AreaReport) => void} [onAreas]      the free places of the standing areas, after each change
+ * @property {(live: {event_id: string, version: number}) => void} [onLive]  the map is up to date again: after each snapshot, and after
+ *   each reconnect
+ * @property {(why: Interruption) => void} [onStale]      the connection was lost: the map may be stale until `onLive`
+ * @property {(delay: Delay) => void} [onDelayed]         the server has lost or regained contact with the leader
+ * @property {(error: Refusal) => void} [onError]         the server rejected the subscription. `onStale` follows
+ * @property {boolean} [heat]                             set to true to receive `onHeat`
  * @property {(heat: HeatReport) => void} [onHeat]        how contested seats and sections are, at most once a second
  *
  * @typedef {object} Snapshot
  * @property {string} event_id
- * @property {string} epoch     what `version` belongs to: another one after a restore from a backup
+ * @property {string} epoch     the epoch of `version`; it changes after a restore from a backup
  * @property {number} version
- * @property {PackedMap} map    the state of every seat. It is your own copy, and does not change by itself: `onDelta` tells what to change
+ * @property {PackedMap} map    the state of every seat. This is your own copy; update it in `onDelta`
  * @property {number[]} [areas] the free places in each standing area, in the order of the chart
  *
  * @typedef {object} Delta
  * @property {string} event_id
- * @property {number} from      the version that you have
- * @property {number} to        the version that you have now
+ * @property {number} from      the version before the change
+ * @property {number} to        the version after the change
  * @property {[number, number][]} seats    pairs of a seat's number in the chart and its new state: `STATES` has the names
  * @property {[number, number][]} [areas]  pairs of an area's number in the chart and its free places
  *
@@ -42,22 +42,22 @@ import { EventTopic, TicketTopic, Topic } from './topic.js';
  * @typedef {object} Delay
  * @property {string} event_id
  * @property {boolean} delayed  false: the data is fresh again
- * @property {number} seconds   how old the data may be. It gets older until the next call
+ * @property {number} seconds   how old the data may be. It keeps ageing until the next callback
  *
  * @typedef {object} HeatReport
  * @property {string} event_id
- * @property {Uint8Array} classes   of each seat, 0 (quiet) to `MAX_CLASS`, in the order of the chart. All watchers share it, so do not change it
- * @property {Uint8Array} sections  the same of each section
- * @property {number} viewers       how many connections look at the event
- * @property {{viewers: number, chance: number}|null} focus  of what `focus()` named: who else looks there, and how likely one gets it, 0…1. Null
- *   while that is not known
- * @property {{seats: number[], sections: number[]}|null} changed  the numbers of those with another class than before; null: all may have one
+ * @property {Uint8Array} classes   the class of each seat, 0 (quiet) to `MAX_CLASS`, in the order of the chart. All watchers share it, so do not modify it
+ * @property {Uint8Array} sections  the class of each section
+ * @property {number} viewers       how many connections are viewing the event
+ * @property {{viewers: number, chance: number}|null} focus  for the target of `focus()`: its viewers, and the chance of getting it,
+ *   0…1. Null while unknown
+ * @property {{seats: number[], sections: number[]}|null} changed  the indexes whose class changed; null if all may have changed
  *
  * @typedef {Pick<import('../usher.js').Hold, 'hold_id'|'status'|'server_time'> & {expires_at?: string, payment?: import('../usher.js').HoldPayment}} HoldNews
  * @typedef {Omit<import('./queue.js').Place, 'ticket'|'entrant'> & {ticket?: string, entrant?: string}} PlaceNews
  *
- * @typedef {import('./topic.js').Interruption} Interruption  `reason` is for developers. With `final` the client does not connect again
- * @typedef {import('./topic.js').Refusal} Refusal            `code` is one of the API's, `message` for developers
+ * @typedef {import('./topic.js').Interruption} Interruption  `reason` is for developers. With `final` the client does not reconnect
+ * @typedef {import('./topic.js').Refusal} Refusal            `code` is an API error code, and `message` is for developers
  *
  * @typedef {{close: () => void}} Watch  `close()` ends it
  *
@@ -71,32 +71,32 @@ import { EventTopic, TicketTopic, Topic } from './topic.js';
  * @property {string[]} [protocols]  in order of preference
  * @property {number} [idleMs]       silence, in milliseconds, after which the connection is tested; browsers hide the server's pings
  * @property {number} [answerMs]     how long such a test, or an attempt to connect, may take, in milliseconds
- * @property {{base?: number, cap?: number, random?: () => number}} [backoff]  waits between attempts to connect, in milliseconds: at random up to
- *   `base`, which doubles with each attempt up to `cap`
+ * @property {{base?: number, cap?: number, random?: () => number}} [backoff]  reconnection backoff in milliseconds: a random delay up
+ *   to `base`, which doubles with each attempt up to `cap`
  */
 
 const PROTOCOLS = ['usher.v1.bin', 'usher.v1.json'];
 
 const NO_WEBSOCKET = `usher: this runtime has no WebSocket (browsers and Node 22 have one). Pass one in the WebSocket option, for example from the ws package: import { WebSocket } from 'ws'; new Usher({ base, WebSocket })`;
 
-/** After a connection that lasted this long, the waits between attempts start short again. */
+/** After a connection has lasted this long, the backoff is reset. */
 const GOOD_MS = 5000;
 
-/** Temporary errors: a subscription that was refused with one of these is repeated. */
+/** Transient errors: a subscription that was rejected with one of these is retried. */
 const PASSING = new Set(['starting', 'no_quorum', 'overloaded', 'closing']);
 
 /** Close codes from 4500 to 4999 mean: do not reconnect. After all others, the network's own included, the client reconnects. */
 const isFinal = (/** @type {number} */ code) => code >= 4500 && code <= 4999;
 
 /**
- * One websocket that follows many events, holds and places in queues. `usher.live()` returns it:
+ * One websocket that carries subscriptions to many events, holds and queue places. `usher.live()` returns it:
  *
  *     const map = usher.live().watchEvent(event_id, { onSnapshot: ({ map }) => draw(map), onDelta: ({ seats }) => repaint(seats) });
  *     const hold = usher.live().watchHold(hold_id, ({ status }) => show(status));
  *     map.close(); // no longer needed
  *
- * It connects when something is watched for the first time. After a broken connection it connects again, as often as it takes, and only
- * fetches what was missed. Watching the same thing twice costs nothing: a later watcher of an event gets the map that is already here.
+ * It connects on the first subscription. After a disconnect it keeps reconnecting, and fetches only what it missed. Watching the same
+ * thing twice is free: a second watcher of an event gets the map that is already loaded.
  */
 export class Live {
   // Subscriptions are kept here, not in the connection: a new connection subscribes to all of them again, to events with `since`.
@@ -107,7 +107,7 @@ export class Live {
     /** @internal */
     this.o = { protocols: PROTOCOLS, idleMs: 45_000, answerMs: 10_000, backoff: { base: 500, cap: 30_000 }, ...o, WebSocket: o.WebSocket ?? globalThis.WebSocket };
     /**
-     * The connection's state now. `onState` tells its changes.
+     * The connection's current state. `onState` reports changes.
      *
      * @type {LiveState}
      */
@@ -118,7 +118,7 @@ export class Live {
     this.byId = new Map();
     /** @internal @type {Set<(state: LiveState) => void>} */
     this.listeners = new Set();
-    /** @internal @type {Map<string, {id: number, body: object, answered: boolean}>} by event: what this client looks at */
+    /** @internal @type {Map<string, {id: number, body: object, answered: boolean}>} by event: this client's focus */
     this.foci = new Map();
     /** @internal */
     this.nextId = 1;
@@ -138,7 +138,7 @@ export class Live {
   }
 
   /**
-   * Follows an event's seats: `onSnapshot` gets the whole map, and `onDelta` each change of it.
+   * Subscribes to an event's seats: `onSnapshot` receives the whole map, and `onDelta` each change.
    *
    *     const watch = usher.live().watchEvent(event_id, {
    *       onSnapshot: ({ map }) => draw(map.unpack()),
@@ -163,8 +163,8 @@ export class Live {
   }
 
   /**
-   * Tells the server which seats the buyer looks at. They then count among the viewers in the heat of all others, and `focus` of `onHeat` says
-   * how likely the buyer gets these seats. There is one focus for each event: the next call replaces it.
+   * Tells the server which seats the buyer is viewing. The buyer then counts as a viewer in everyone's heat, and `focus` in `onHeat`
+   * gives the buyer's chance of getting these seats. There is one focus per event, which the next call replaces.
    *
    * @param {string} eventId
    * @param {{seat_ids?: string[], section?: string}|null} [at]  up to 64 seats, or a section; null: nothing
@@ -180,11 +180,12 @@ export class Live {
   }
 
   /**
-   * Follows a hold and its payment, also after the hold has ended: a payment may still be under way then.
+   * Subscribes to a hold and its payment. The subscription continues after the hold has ended, because a payment may still be in
+   * progress.
    *
    * @param {string} holdId
-   * @param {(hold: HoldNews) => void} onHold  called at once, and whenever `status`, `expires_at` or `payment` changes
-   * @param {(error: Refusal) => void} [onError]  there is no such hold
+   * @param {(hold: HoldNews) => void} onHold  called immediately, and whenever `status`, `expires_at` or `payment` changes
+   * @param {(error: Refusal) => void} [onError]  called if the hold does not exist
    * @returns {Watch}
    */
   watchHold(holdId, onHold, onError) {
@@ -194,11 +195,11 @@ export class Live {
   }
 
   /**
-   * Follows a party on a waiting list. When its `status` is `offered`, `hold_id` names the seats that are held for it.
+   * Subscribes to a waiting list entry. When its `status` is `offered`, `hold_id` identifies the hold with the offered seats.
    *
    * @param {string} entryId
-   * @param {(entry: import('../usher.js').WaitlistEntry) => void} onEntry  called at once, and whenever `status` changes
-   * @param {(error: Refusal) => void} [onError]  there is no such entry
+   * @param {(entry: import('../usher.js').WaitlistEntry) => void} onEntry  called immediately, and whenever `status` changes
+   * @param {(error: Refusal) => void} [onError]  called if the entry does not exist
    * @returns {Watch}
    */
   watchEntry(entryId, onEntry, onError) {
@@ -208,16 +209,16 @@ export class Live {
   }
 
   /**
-   * Follows a place in a queue until the buyer is admitted, and their session until its end. `Queue` does more: it also keeps the place for
-   * the next visit, and asks over HTTP while there is no websocket.
+   * Subscribes to a queue place until the buyer is admitted, and then to the session until it ends. `Queue` does more: it also stores
+   * the place for the next visit, and polls over HTTP while there is no websocket.
    *
    *     const place = await usher.joinQueue(event_id, { holder_id });
    *     usher.live().watchTicket(place.ticket, ({ state, position }) => show(state, position));
    *
    * @param {string} ticket
-   * @param {(place: PlaceNews) => void} onQueue  called at once, and at each change. In the lobby all buyers get the same message, which lacks
-   *   `ticket`, `entrant` and `tier`
-   * @param {(error: Refusal) => void} [onError]  there is no such ticket
+   * @param {(place: PlaceNews) => void} onQueue  called immediately, and at each change. In the lobby all buyers get the same message,
+   *   which lacks `ticket`, `entrant` and `tier`
+   * @param {(error: Refusal) => void} [onError]  called if the ticket does not exist
    * @returns {Watch}
    */
   watchTicket(ticket, onQueue, onError) {
@@ -227,11 +228,11 @@ export class Live {
   }
 
   /**
-   * Follows the connection's state: `idle` until something is watched, then `connecting`, `live`, and `reconnecting` after a broken
-   * connection. `closed` is for good.
+   * Subscribes to the connection's state: `idle` until something is watched, then `connecting`, `live`, and `reconnecting` after a
+   * disconnect. `closed` is final.
    *
-   * @param {(state: LiveState) => void} fn  called at once, and at every change
-   * @returns {() => void} ends that
+   * @param {(state: LiveState) => void} fn  called immediately, and at every change
+   * @returns {() => void} unsubscribes
    */
   onState(fn) {
     check('onState(fn)', [fn, FUNCTION]);
@@ -240,7 +241,7 @@ export class Live {
     return () => this.listeners.delete(fn);
   }
 
-  /** Closes the connection for good. Nothing that was watched is told any more. `usher.live()` makes another one. */
+  /** Permanently closes the connection and ends all subscriptions. The next `usher.live()` creates a new one. */
   close() {
     this.#setState('closed');
     this.#clearTimers();
@@ -308,7 +309,7 @@ export class Live {
     try {
       socket = new this.o.WebSocket(this.o.url, this.o.protocols);
     } catch (error) {
-      // The browser refuses this URL (mixed content, a bad address). Another try would not help.
+      // The browser rejects this URL (mixed content, a bad address). A retry would not help.
       this.#end(String(error), true);
       return;
     }
@@ -335,7 +336,7 @@ export class Live {
     this.#heard();
   }
 
-  // ---- who the client is
+  // ---- authentication
 
   /** @internal Sends this token on every connection, and each that replaces it. @param {import('./token.js').Token} token */
   identify(token) {
@@ -343,7 +344,7 @@ export class Live {
     token.onFresh = (fresh) => this.#prove(fresh);
   }
 
-  /** Says on a new connection who the client is. @returns {boolean} false if the token must be fetched first: what needs it follows then */
+  /** Authenticates a new connection. @returns {boolean} false if the token must be fetched first: requests that need it are sent afterwards */
   #greet() {
     const { token } = this;
     this.proof = { id: 0, token: '' };
@@ -353,7 +354,7 @@ export class Live {
     return Boolean(token.value);
   }
 
-  /** Sends the token. What was refused without it, or with an older one, is asked for again. @param {string} token */
+  /** Sends the token. Subscriptions that were rejected without it, or with an older one, are retried. @param {string} token */
   #prove(token) {
     if (this.socket?.readyState !== 1) return;
     this.proof = { id: this.nextId++, token };
@@ -362,7 +363,7 @@ export class Live {
     if (!this.calls.open) this.calls.opened();
   }
 
-  /** Gets another token, which is then sent. @param {Refusal} [refusal]  why the old one is no good; absent while it is */
+  /** Fetches and sends a new token. @param {Refusal} [refusal]  why the old one was rejected; absent if it is still valid */
   async #renew(refusal) {
     const { socket } = this;
     const { token } = this.proof;
@@ -372,7 +373,7 @@ export class Live {
     for (const topic of this.topics.values()) if (topic.awaiting && !(topic instanceof EventTopic)) topic.refused(refusal);
   }
 
-  /** The server says that the token ends soon, or has ended. Clients whose tokens end together do not renew them at the same moment. @param {{status: string, ends_in?: number, reason?: string}} auth */
+  /** Handles the server's warning that the token is expiring or has expired. Renewal is jittered, since many tokens may expire together. @param {{status: string, ends_in?: number, reason?: string}} auth */
   #tokenEnds({ status, ends_in = 0, reason = '' }) {
     if (status === 'ended') this.#renew({ code: 'unauthenticated', message: reason });
     else setTimeout(() => this.#renew(), Math.random() * Math.min(ends_in / 2, 20) * 1000);
@@ -425,7 +426,7 @@ export class Live {
     this.timers.idle = setTimeout(() => this.#probe(), this.o.idleMs);
   }
 
-  /** Tests the connection: subscribes again to something that is already watched, only to get an answer. */
+  /** Tests the connection by resubscribing to something that is already watched, just to get a response. */
   #probe() {
     const topic = [...this.topics.values()].find((t) => t instanceof EventTopic) ?? this.topics.values().next().value;
     if (!topic || this.socket?.readyState !== 1) return;
@@ -498,7 +499,7 @@ export class Live {
   /** @param {Topic|undefined} topic @param {Refusal} error */
   #refused(topic, error) {
     if (!topic) return;
-    // The token has ended, or another one is on its way: a fresh one asks again.
+    // The token has expired, or a new one is being fetched. The subscription is retried with the fresh one.
     if (error.code === 'unauthenticated' && this.token) return void (topic.awaiting = true);
     // An event or hold that was served before exists. A node that has just restarted may not know it yet, but soon will.
     if (!PASSING.has(error.code) && !(topic.served && topic.lasts)) return topic.refused(error);
@@ -513,7 +514,7 @@ export class Live {
     if (topic && !topic.awaiting && topic.version === to) topic.applyAreas(areas);
   }
 
-  /** Handles a heat message. Until the server has confirmed a new focus, focus figures are about the previous one and are dropped. @param {EventTopic|undefined} topic @param {any} body */
+  /** Handles a heat message. Until the server has confirmed a new focus, focus values refer to the previous one and are dropped. @param {EventTopic|undefined} topic @param {any} body */
   #heat(topic, { focus, ...body }) {
     topic?.applyHeat(focus && this.foci.get(topic.value)?.answered ? { ...body, focus } : body);
   }

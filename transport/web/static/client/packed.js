@@ -1,16 +1,16 @@
 /**
- * The names of a seat's states by their numbers, which maps and changes have: `STATES[map.get(i)]` is `'held'`.
+ * The names of the seat states, indexed by the numbers used in maps and deltas: `STATES[map.get(i)]` is `'held'`.
  *
  * @type {readonly SeatState[]}
  */
 export const STATES = Object.freeze(/** @type {SeatState[]} */ (['available', 'held', 'booked', 'blocked']));
-/** The number of a free seat. */
+/** The state of a free seat. */
 export const AVAILABLE = 0;
-/** The number of a seat that somebody holds. */
+/** The state of a held seat. */
 export const HELD = 1;
-/** The number of a sold seat. */
+/** The state of a sold seat. */
 export const BOOKED = 2;
-/** The number of a seat that is not for sale, or only for buyers with a channel's key. */
+/** The state of a seat that is not for sale, or is reserved for a channel. */
 export const BLOCKED = 3;
 
 /** @typedef {"available"|"held"|"booked"|"blocked"} SeatState */
@@ -25,7 +25,7 @@ const BYTE_COUNTS = (() => {
 })();
 
 /**
- * The states of all seats of an event. Seats have numbers from 0 on, in the order of the chart: section by section, row by row.
+ * The states of all seats of an event. Seats are numbered from 0 in chart order: section by section, row by row.
  *
  *     const chart = await usher.chart(event.chart_id);
  *     const seats = chart.sections.flatMap((section) => section.rows).flatMap((row) => row.seats);
@@ -33,8 +33,8 @@ const BYTE_COUNTS = (() => {
  *     const map = new PackedMap(seats.length, packed);
  *     seats.forEach((seat, i) => draw(seat, STATES[map.get(i)]));
  *
- * It has two bits a seat: seat i is in byte ⌊i/4⌋, from bit 2·(i mod 4) up. Invariant: bytes.length === ⌈n/4⌉, and the unused bits of the
- * last byte are zero.
+ * It uses two bits per seat: seat i is in byte ⌊i/4⌋, from bit 2·(i mod 4) up. Invariant: bytes.length === ⌈n/4⌉, and the unused bits
+ * of the last byte are zero.
  */
 export class PackedMap {
   /**
@@ -56,7 +56,7 @@ export class PackedMap {
     return /** @type {0|1|2|3} */ ((this.bytes[i >> 2] >> ((i & 3) << 1)) & 3);
   }
 
-  /** Changes the state of a seat, as `onDelta` tells it. @param {number} i @param {number} state  0…3 */
+  /** Changes the state of a seat, as reported by `onDelta`. @param {number} i @param {number} state  0…3 */
   set(i, state) {
     if (i < 0 || i >= this.n) throw new RangeError(`seat ${i} of ${this.n}`);
     const shift = (i & 3) << 1;

@@ -1,7 +1,7 @@
 import { UsherError } from './errors.js';
 import { browserStorage } from './kept.js';
 
-/** How often the place is requested while there is no live connection, milliseconds. */
+/** The polling interval while there is no websocket, in milliseconds. */
 const POLL_EVERY = 5000;
 
 /** Fields that belong to the ticket itself. They stay when a message for the whole lobby, which lacks them, replaces the place. */
@@ -13,7 +13,7 @@ const OWN = ['ticket', 'entrant', 'tier', 'event_id', 'events'];
  */
 
 /**
- * One buyer's place in the queue of a waiting room, for a page of your own. It joins, follows and leaves the queue, and shows nothing itself:
+ * One buyer's place in a waiting room's queue, for a custom page. It joins, tracks and leaves the queue, and renders nothing itself:
  *
  *     const queue = new Queue({ usher, eventId, holderId, onChange: () => show(queue) });
  *     await queue.restore();                          // the place that this browser has already
@@ -22,10 +22,10 @@ const OWN = ['ticket', 'entrant', 'tier', 'event_id', 'events'];
  *     await queue.begin();
  *     await usher.reserve({ event_id: eventId, seat_ids, holder_id: holderId }, { admissionToken: queue.token });
  *
- * The ticket is stored in the browser, and all tabs share it: it outlasts a closed tab, and another tab has the same place.
- * Invariant: only the stored ticket is followed, and without a stored ticket nothing is.
+ * The ticket is stored in the browser, and all tabs share it: it survives a closed tab, and another tab has the same place. Invariant:
+ * only the stored ticket is followed, and without a stored ticket nothing is.
  *
- * Its methods do not reject with an UsherError: it is in `error`.
+ * Its methods do not reject with an UsherError; they store it in `error`.
  */
 export class Queue {
   /**
@@ -37,8 +37,8 @@ export class Queue {
    * @param {string} [o.room]       the key under which the place is stored, the same for all events of a series; default: `eventId`
    * @param {import('./kept.js').Store} [o.store]     default: `localStorage`
    * @param {string} [o.returnUrl]  where an admitted buyer is sent, if the event's `return_urls` allow it
-   * @param {() => void} o.onChange called after every change of what this object has
-   * @param {number} [o.pollEvery]  how often the place is asked for while there is no websocket, milliseconds; 5,000
+   * @param {() => void} o.onChange called after every state change
+   * @param {number} [o.pollEvery]  the polling interval while there is no websocket, in milliseconds; default 5,000
    */
   constructor(o) {
     /** @internal */
@@ -59,13 +59,13 @@ export class Queue {
     this.onChange = o.onChange;
     /** @internal */
     this.pollEvery = o.pollEvery ?? POLL_EVERY;
-    /** The place, as the server told it last; null without one. @type {Place|null} */
+    /** The place, as last reported by the server; null if there is none. @type {Place|null} */
     this.place = null;
     /** @internal The first position that was seen. Progress is measured from here. */
     this.first = 0;
-    /** The last milestone on the way: `next_1000`, `next_100`, `next_10`, `next`, or ''. */
+    /** The last milestone reached: `next_1000`, `next_100`, `next_10`, `next`, or ''. */
     this.milestone = '';
-    /** Whether a request is under way that the buyer waits for. */
+    /** Whether a request that the buyer is waiting for is in flight. */
     this.busy = false;
     /** Why the last request failed; null if it did not. @type {UsherError|null} */
     this.error = null;
@@ -92,12 +92,12 @@ export class Queue {
     return this.state === 'lobby' || this.state === 'waiting';
   }
 
-  /** What lets the buyer buy, for the option `admissionToken` of `reserve`; '' while not admitted. */
+  /** The admission token, for the `admissionToken` option of `reserve`; '' until admitted. */
   get token() {
     return (this.state === 'admitted' && this.place?.admission_token) || '';
   }
 
-  /** The part of the way done, 0…1: 0 at the first position that was seen, 1 when admitted. */
+  /** The progress through the queue, 0…1: 0 at the first position that was seen, 1 when admitted. */
   get progress() {
     if (this.state === 'admitted') return 1;
     const { position } = this.place ?? {};
@@ -113,7 +113,7 @@ export class Queue {
     await this.ask(kept.ticket);
   }
 
-  /** Takes a place, or returns to the one that the holder has already. @param {{tier?: string, nights?: string[], invitation?: string}} [wish]  `tier`: the buyer's lane; `nights`: the wanted events of a series, the most wanted first; `invitation`: the code, where only invited people may join */
+  /** Joins the queue, or resumes the holder's existing place. @param {{tier?: string, nights?: string[], invitation?: string}} [wish]  `tier`: the buyer's lane; `nights`: the events of a series, in order of preference; `invitation`: the code for an invitation-only room */
   async join({ tier, nights, invitation } = {}) {
     await this.#act(async () => {
       const wish = { holder_id: this.holderId, tier: tier || undefined, nights: nights?.length ? nights : undefined, ...(invitation ? { invitation } : {}), return_url: this.returnUrl || undefined };
@@ -146,7 +146,7 @@ export class Queue {
     if (this.error?.status === 403) await this.ask();
   }
 
-  /** Asks for the place over HTTP, in case the websocket has missed a change. @param {string} [ticket]  default: that of the place */
+  /** Polls the place over HTTP, in case the websocket has missed a change. @param {string} [ticket]  default: that of the place */
   async ask(ticket = this.place?.ticket) {
     if (!ticket) return;
     try {
@@ -161,7 +161,7 @@ export class Queue {
     this.onChange();
   }
 
-  /** Reports whether an answer is about the current place. The place may have been given up while the answer was on its way. @param {string} ticket */
+  /** Reports whether a response is about the current place. The place may have been given up while the request was in flight. @param {string} ticket */
   #isOurs(ticket) {
     return !this.place || this.place.ticket === ticket;
   }
@@ -207,7 +207,7 @@ export class Queue {
 
   #followed = '';
 
-  /** Why `ask` failed last. News of the place settles that, but not the error of something that the buyer did. @type {UsherError|null} */
+  /** Why `ask` failed last. An update of the place clears this error, but not one from an action of the buyer. @type {UsherError|null} */
   #askError = null;
 
   #drop() {
@@ -217,7 +217,7 @@ export class Queue {
     this.watch = null;
   }
 
-  /** Keeps the error and, if it is retryable, asks again later. A ticket that is followed already has a poll for that. @param {UsherError} error @param {string} ticket */
+  /** Keeps the error and, if it is retryable, retries later. A ticket that is already tracked is polled anyway. @param {UsherError} error @param {string} ticket */
   #failed(error, ticket) {
     this.error = this.#askError = error;
     if (this.#followed || !error.retryable) return;
@@ -258,7 +258,7 @@ export class Queue {
     try {
       this.store.setItem(this.key, text);
     } catch {
-      // Storage is full or forbidden: the place does not outlast the tab. The holder can still find it with join().
+      // Storage is full or forbidden: the place does not survive the tab. The holder can still find it with join().
     }
   }
 

@@ -1,20 +1,20 @@
 import { deriveKey, solveChallenge } from '../altcha/altcha.js';
 
 /**
- * What the server wants to know before it holds seats or gives a place in a queue.
+ * The challenge that the server issues before it holds seats or grants a queue place.
  *
  * @typedef {object} Check
  * @property {'work'|'verifier'} kind
- * @property {any} [challenge]    with `work`: that of ALTCHA
+ * @property {any} [challenge]    with `work`: the ALTCHA challenge
  * @property {string} [verifier]  with `verifier`: the name of the service, such as `turnstile`
  * @property {string} [site_key]  what the service's widget needs
  */
 
 const HEADER = 'Usher-Check';
 
-/** Proves to the server that no program asks, and remembers the proof, which is good for some minutes. */
+/** Solves the server's bot protection challenge, and caches the solution, which is valid for a few minutes. */
 export class Checks {
-  /** @param {((check: Check) => Promise<string>)|undefined} show  shows a service's widget, and returns what that gives */
+  /** @param {((check: Check) => Promise<string>)|undefined} show  shows a service's widget, and returns its token */
   constructor(show) {
     this.show = show;
     this.proof = '';
@@ -22,21 +22,21 @@ export class Checks {
     this.under = null;
   }
 
-  /** Returns the headers of a call. Only some calls need the proof. @param {string} method @param {string} path @returns {Record<string, string>} */
+  /** Returns the headers of a call. Only some calls need the solution. @param {string} method @param {string} path @returns {Record<string, string>} */
   headers(method, path) {
     return this.proof && method === 'POST' && /\/(reservations|queue)$/.test(path) ? { [HEADER]: this.proof } : {};
   }
 
-  /** Takes the proof that an answer gives in place of the one that was sent. @param {Response} response */
+  /** Stores the replacement for the sent solution, if the response has one. @param {Response} response */
   take(response) {
     this.proof = response.headers?.get(HEADER) ?? this.proof;
   }
 
   /**
-   * Finds a proof. Calls that need one at the same time share the work. It goes on beside the page, which does not freeze.
+   * Solves a challenge. Concurrent calls share the work, which runs without blocking the page.
    *
    * @param {Check|undefined} check
-   * @returns {Promise<boolean>} false if this page cannot find one
+   * @returns {Promise<boolean>} false if this page cannot solve it
    */
   async answer(check) {
     if (!check) return false;

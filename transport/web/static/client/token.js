@@ -1,22 +1,21 @@
 import { UsherError } from './errors.js';
 
 /**
- * The token that proves who the client is, and where to get a fresh one. All who send it share this object, so a token is renewed once for
- * all of them.
+ * The client's authentication token, and the source of fresh ones. All senders share this object, so a token is renewed only once.
  */
 export class Token {
   /**
-   * @param {string|(() => string|Promise<string>)} source  the token itself, or what returns a fresh one
-   * @param {(error: UsherError) => void} [onEnd]  is told when the token has ended and there is no fresh one
+   * @param {string|(() => string|Promise<string>)} source  the token itself, or a function that returns a fresh one
+   * @param {(error: UsherError) => void} [onEnd]  called when the token has expired and there is no fresh one
    */
   constructor(source, onEnd) {
     this.source = source;
     this.onEnd = onEnd;
-    /** The token now; '' before the first, and after one that has ended. */
+    /** The current token; '' before the first one, and after one has expired. */
     this.value = '';
     /** When to ask for the next one, in milliseconds of this device's clock. */
     this.renewAt = Infinity;
-    /** Tokens that the server has refused. @type {Set<string>} */
+    /** Tokens that the server has rejected. @type {Set<string>} */
     this.refused = new Set();
     /** @type {Promise<void>|null} */
     this.asking = null;
@@ -26,17 +25,17 @@ export class Token {
     this.onFresh = undefined;
   }
 
-  /** Returns the token to send, '' if there is none. It gets a fresh one before the old one ends. @returns {Promise<string>} */
+  /** Returns the token to send, '' if there is none. It renews the token before it expires. @returns {Promise<string>} */
   async get() {
     if (!this.value || Date.now() >= this.renewAt) await this.#ask();
     return this.value;
   }
 
   /**
-   * Returns another token than this one, which the server has refused or soon will. It returns '' if there is none.
+   * Returns a replacement for this token, which the server has rejected or soon will. It returns '' if there is none.
    *
    * @param {string} old
-   * @param {UsherError} [refusal]  the server's answer; absent while the old one is still good
+   * @param {UsherError} [refusal]  the server's error; absent while the old token is still valid
    * @returns {Promise<string>}
    */
   async renew(old, refusal) {
@@ -50,7 +49,7 @@ export class Token {
     return '';
   }
 
-  /** Asks the source. All who wait share one question. */
+  /** Calls the source. Concurrent callers share one call. */
   #ask() {
     this.asking ??= this.#fetch().finally(() => (this.asking = null));
     return this.asking;
@@ -64,12 +63,12 @@ export class Token {
       if (typeof token !== 'string' || !token) throw new TypeError('usher: the token function must return a non-empty string, or a promise of one');
     } catch (error) {
       this.cause = error;
-      this.renewAt = Date.now() + RETRY_MS; // the old one may be good for a while
+      this.renewAt = Date.now() + RETRY_MS; // the old one may still be valid for a while
       return;
     }
     token = token.trim().replace(/^Bearer +/i, '');
     const left = endOf(token) - Date.now();
-    // A clock that is wrong can make a good token look old. Then the server's refusal decides.
+    // A wrong clock can make a valid token look expired, so the server's rejection decides.
     this.renewAt = left > 0 && typeof this.source === 'function' ? Date.now() + Math.max(left * 0.8, RETRY_MS) : Infinity;
     if (token === this.value || this.refused.has(token)) return;
     this.value = token;
@@ -77,10 +76,10 @@ export class Token {
   }
 }
 
-/** The least time between two questions for a token that is still good, milliseconds. */
+/** The minimum interval between renewals of a token that is still valid, in milliseconds. */
 const RETRY_MS = 5000;
 
-/** Returns when a token ends, in milliseconds since 1970; Infinity if it does not say so, as the secret of a key. @param {string} token */
+/** Returns when a token expires, in milliseconds since 1970; Infinity if it has no expiry, like an API key's secret. @param {string} token */
 function endOf(token) {
   try {
     const { exp } = JSON.parse(atob(token.split('.')[1].replaceAll('-', '+').replaceAll('_', '/')));

@@ -3,7 +3,7 @@ import { HeatMap } from './heat.js';
 import { PackedMap } from './packed.js';
 
 /**
- * @typedef {{code: string, message: string}} Refusal      why the server refuses to tell more
+ * @typedef {{code: string, message: string}} Refusal      why the server ended the subscription
  * @typedef {{reason: string, final: boolean}} Interruption
  * @typedef {{from: number, to: number, seats?: [number, number][], areas?: [number, number][]}} Change
  */
@@ -17,11 +17,14 @@ export class Topic {
     this.name = `${field.replace('_id', '')} ${value}`;
     this.id = 0;
     this.awaiting = false;
-    /** Whether a refusal after an answer is temporary: true of events, and of holds, which are reported for a day after they end. */
+    /**
+     * Whether a rejection after a successful response is temporary: true of events, and of holds, which are reported for a day after
+     * they end.
+     */
     this.lasts = field !== 'ticket';
     /** Whether the server has ever answered this subscription. */
     this.served = false;
-    /** Refusals since the last answer. */
+    /** Rejections since the last successful response. */
     this.refusals = 0;
     /** @type {Set<any>} */
     this.watchers = new Set();
@@ -170,7 +173,7 @@ export class EventTopic extends Topic {
     if (!wasCurrent) this.notify('onLive', { event_id: this.value, version: this.version });
   }
 
-  /** Marks the map as current. If the server's data is stale, a `stale` message follows its answer directly. */
+  /** Marks the map as current. If the server's data is stale, a `stale` message follows its response directly. */
   #markCurrent() {
     this.answered();
     this.current = true;

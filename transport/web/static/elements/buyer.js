@@ -3,7 +3,7 @@ import { later } from './dom.js';
 
 /** @typedef {string|(() => string|Promise<string>)} TokenSource */
 
-/** Returns the holder whom a token names; the token itself if it is no JWT. The server checks the signature. @param {string} token */
+/** Returns the holder whom a token names; the token itself if it is not a JWT. The server checks the signature. @param {string} token */
 export function holderIn(token) {
   try {
     return JSON.parse(atob(token.split('.')[1].replaceAll('-', '+').replaceAll('_', '/'))).sub ?? token;
@@ -16,14 +16,14 @@ export function holderIn(token) {
 const ASK_AGAIN = 3000;
 
 /**
- * Returns a function that gives the tokens of `source`, and calls `onOther` if one names another holder than the first answer did. A
- * source that fails as `fetch` does before its first token is asked again: else one lost request would make a buyer a guest.
+ * Returns a function that gets tokens from `source`, and calls `onOther` if one names a different holder than the first did. Until the
+ * first token arrives, network errors are retried; otherwise one lost request would turn a buyer into a guest.
  *
  * @param {() => string|Promise<string>} source @param {() => void} onOther @param {AbortSignal} [signal]  ends the asking
  * @returns {() => Promise<string>}
  */
 export function followBuyer(source, onOther, signal) {
-  /** '' if the first answer named nobody. @type {string|undefined} */
+  /** '' if the first token named nobody. @type {string|undefined} */
   let first;
   let wait = ASK_AGAIN;
   const ask = async () => {

@@ -85,7 +85,7 @@ export class Group {
     const buyer = typeof token === 'string' ? holderIn(token) : typeof token;
     const madeWith = JSON.stringify([settings, buyer]);
     const replacesEnded = this.visit?.visitor.state === 'ended' && typeof token === 'string' && token !== this.token;
-    if (this.visit?.checkout?.busy && madeWith !== this.madeWith) return void later(() => this.update(), 100, this.visit.signal); // a request is under way, and its answer must be shown
+    if (this.visit?.checkout?.busy && madeWith !== this.madeWith) return void later(() => this.update(), 100, this.visit.signal); // a request is in flight, and its result must be shown
     this.token = token;
     if (madeWith === this.madeWith && !replacesEnded) return;
     this.madeWith = madeWith;

@@ -14,7 +14,7 @@ import { later } from './dom.js';
 
 /** @typedef {{holderId: string, choice: import('../usher.js').HoldRequest, booking: import('../usher.js').Booking|null}} Progress */
 
-/** The wait before a server that does not answer is asked again, milliseconds. */
+/** The delay before retrying a server that is not responding, in milliseconds. */
 const ASK_AGAIN = 3000;
 /** Within how many milliseconds all pages load anew when an event gets another chart, so that they do not ask all at once. */
 const LOAD_ANEW = 3000;
@@ -119,7 +119,7 @@ export class Visit {
     this.live?.close();
   }
 
-  /** Begins anew for the other buyer. Not if the server refuses the tokens: a function that makes up holders would never stop. */
+  /** Restarts for the other buyer, unless the server rejects the tokens: a function that invents holders would loop forever. */
   async #buyerChanged() {
     if ((await this.whenOpen) && this.visitor.state !== 'ended') this.o.renew();
   }
@@ -224,7 +224,7 @@ export class Visit {
     });
   }
 
-  /** Repeats a call for as long as another try can help, and says so meanwhile. @template T @param {() => Promise<T>} call @returns {Promise<T>} */
+  /** Retries a call for as long as that can help, and tells the buyer meanwhile. @template T @param {() => Promise<T>} call @returns {Promise<T>} */
   async #retry(call) {
     for (;;) {
       try {
@@ -256,7 +256,7 @@ export class Visit {
       reportError(error);
       return this.#setTrouble({ title: words.text('load.failed'), text: words.text('failure.page'), final: true });
     }
-    // To a script, a refusal by CORS looks like a network that is down.
+    // To a script, a CORS rejection looks like a network that is down.
     if (error.code === 'network' && !this.trouble && this.o.base) console.warn(`usher: ${this.o.base} cannot be reached. If it is running, it needs --allowed-origin ${location.origin}`);
     this.o.report('error', error);
     return this.#setTrouble({ title: words.text(error.retryable ? 'load.no_answer' : 'load.failed'), text: words.explain(error), final: !error.retryable });

@@ -1,6 +1,6 @@
 /**
- * The server's time, estimated from its answers. It advances with the monotonic clock, so a countdown does not jump when the
- * device's clock is set.
+ * The server's time, estimated from its responses. It advances with the monotonic clock, so a countdown does not jump when the device's
+ * clock is set.
  */
 export class ServerClock {
   /** @param {() => number} [monotonic] milliseconds */
@@ -9,7 +9,7 @@ export class ServerClock {
     this.offset = Date.now() - monotonic();
   }
 
-  /** @param {string|undefined} serverTime when the answer was made, RFC 3339. It is taken as the present, so the time left is too long by at most one network delay */
+  /** @param {string|undefined} serverTime when the response was created, RFC 3339. It is taken as the present, so the time left is too long by at most one network delay */
   sync(serverTime) {
     const at = Date.parse(serverTime ?? '');
     if (Number.isFinite(at)) this.offset = at - this.monotonic();

@@ -17,7 +17,7 @@ export class Settings {
     this.onChange = onChange;
   }
 
-  /** Asks from time to time. @param {() => boolean} wanted  whether somebody looks at the answer now @param {AbortSignal} signal */
+  /** Polls periodically. @param {() => boolean} wanted  whether anyone needs the result now @param {AbortSignal} signal */
   follow(wanted, signal) {
     later(async () => {
       if (wanted()) await this.ask();
@@ -25,7 +25,7 @@ export class Settings {
     }, ASK_EVERY * (1 + Math.random()), signal);
   }
 
-  /** Asks now. Without an answer the page goes on with what it has: the server decides about every purchase anyway. */
+  /** Polls now. Without a response, the page continues with what it has, since the server decides every purchase anyway. */
   async ask() {
     const { event } = this;
     const now = await this.usher.event(event.event_id, { attempts: 1 }).catch(() => null);

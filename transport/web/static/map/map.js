@@ -21,7 +21,7 @@ const MOVE_MS = 420;
 const MAX_DPR = 2;
 /** For how long a frame may begin to paint tiles, milliseconds. The last tile and the browser need the rest of the 16. */
 const PAINT_MS = 2.5;
-/** A zoom by wheel or fingers counts as over after this pause, milliseconds. */
+/** A zoom by wheel or fingers counts as over after this idle time, milliseconds. */
 const ZOOM_PAUSE = 150;
 /** The map counts as moving for this long after the buyer has moved it, milliseconds. */
 const MOVE_PAUSE = 500;

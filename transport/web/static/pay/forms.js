@@ -67,7 +67,7 @@ function ownForm(element, words) {
       try {
         return await element.pay(structuredClone(hold));
       } catch (error) {
-        // Only a plain Error was written for buyers: not a TypeError of fetch, nor a SyntaxError of a broken answer.
+        // Only a plain Error was written for buyers: not a TypeError of fetch, nor a SyntaxError of a malformed response.
         if (error?.name === 'Error' && error.message) throw error;
         reportError(error);
         throw new Error(error?.name === 'UsherError' ? words.explain(error, true) : words.text('payment.unsure'), { cause: error });

@@ -97,7 +97,7 @@ export class StripeForm {
     return { method: 'stripe', confirmation_token: confirmationToken.id };
   }
 
-  /** Returns what Stripe answers, or throws an Error for the buyer. @param {() => Promise<any>} call */
+  /** Returns Stripe's result, or throws an Error for the buyer. @param {() => Promise<any>} call */
   async #answer(call) {
     let answer;
     try {

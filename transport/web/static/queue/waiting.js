@@ -73,7 +73,7 @@ export class WaitingRoom {
     return this.queue.token;
   }
 
-  /** The server refused the token: asks for the present state of the place. */
+  /** The server rejected the token, so fetch the place's current state. */
   refused() {
     this.queue.ask();
   }
@@ -81,7 +81,7 @@ export class WaitingRoom {
   // ---- changes of the queue
 
   #changed() {
-    if (this.signal.aborted) return this.queue.close(); // an answer came late, and would be followed
+    if (this.signal.aborted) return this.queue.close(); // a late response would otherwise be tracked
     this.#syncClock();
     if (this.queue.token) this.report('admit', this.queue.place, this.queue.place.ticket);
     if (this.queue.place && this.queue.place.phase !== this.phase) {
@@ -111,7 +111,7 @@ export class WaitingRoom {
       return this.openEvent(place.event_id);
     }
     if (queue.busy) return; // begin() would be ignored. The end of the request leads here again
-    if (!this.begins || this.begun === place.ticket) return; // the request is under way or answered; an error is shown
+    if (!this.begins || this.begun === place.ticket) return; // the request is in flight or has completed; an error is shown
     this.begun = place.ticket;
     queue.begin();
   }

@@ -166,7 +166,7 @@ export class Words {
   timeToBook(ms) {
     const s = Math.floor(ms / 1000);
     if (s < 90) return this.text('hold.seconds_left', { count: s });
-    return this.text('hold.minutes_left', { count: Math.floor((s + 1) / 60) }); // +1: a hold of 8 minutes has a little less left when its answer arrives
+    return this.text('hold.minutes_left', { count: Math.floor((s + 1) / 60) }); // +1: a hold of 8 minutes has a little less left when its response arrives
   }
 
   /** Returns the wait in a queue as a sentence: in whole minutes, from two hours on in hours. @param {{low: number, high: number}|undefined} eta  seconds @returns {string} '' if it is not known */
@@ -231,7 +231,7 @@ export class Words {
     return [flags & ACCESSIBLE && 'seat.accessible', flags & COMPANION && 'seat.companion', flags & RESTRICTED && 'seat.restricted'].filter(Boolean).map((key) => this.text(key));
   }
 
-  /** @param {{viewers: number, chance: number}|null} look @returns {string} e.g. `1,842 people look at this seat, chance 0.05 %` */
+  /** @param {{viewers: number, chance: number}|null} look @returns {string} e.g. `1,842 people are looking at this seat, chance 0.05 %` */
   look(look) {
     if (!look || look.viewers < 1) return '';
     const p = look.chance * 100;
@@ -250,7 +250,7 @@ function namesOf(chart, i) {
  * catalogue cannot be loaded, or if it has neither a catalogue nor texts in `replaced`.
  *
  * @param {string|null|undefined} lang  such as `de`, `de-CH` or `de_AT`
- * @param {Texts|null} [replaced]  a mistake in it is a warning in the console
+ * @param {Texts|null} [replaced]  errors in it produce a warning in the console
  * @returns {Promise<Words>}
  */
 export async function loadWords(lang, replaced = {}) {
