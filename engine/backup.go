@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/datadir"
+	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/raftfsm/backup"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/machine"
@@ -20,7 +21,7 @@ import (
 type Manifest struct {
 	ClusterID string          `json:"cluster_id,omitempty"` // as by ClusterID.String; empty without a cluster
 	MadeAt    time.Time       `json:"made_at"`
-	Usher     string          `json:"usher"`  // version of the program that made the backup
+	Usher     string          `json:"usher"`  // version of the release that made the backup
 	Groups    []GroupManifest `json:"groups"` // by number; the first is the directory
 }
 
@@ -90,7 +91,7 @@ func (e *Engine) Backup(ctx context.Context, w io.Writer) error {
 		return err
 	}
 	if w == nil {
-		return &InvalidError{"w", "is nil"}
+		return input.Invalid("w", "is nil")
 	}
 	if err := e.Ready(); err != nil {
 		return err
@@ -166,7 +167,7 @@ func programVersion() string {
 // VerifyBackup reads a whole backup and checks every checksum and invariant.
 func VerifyBackup(r io.Reader) (*BackupReport, error) {
 	if r == nil {
-		return nil, &InvalidError{"r", "is nil"}
+		return nil, input.Invalid("r", "is nil")
 	}
 	return backupReport(backup.Verify(r))
 }
@@ -213,7 +214,7 @@ func Restore(ctx context.Context, backup io.ReadSeeker, dir string, o RestoreOpt
 	case ctx == nil:
 		return nil, errNoContext
 	case backup == nil:
-		return nil, &InvalidError{"backup", "is nil"}
+		return nil, input.Invalid("backup", "is nil")
 	}
 	f, err := o.folder(dir)
 	if err != nil {
@@ -223,15 +224,15 @@ func Restore(ctx context.Context, backup io.ReadSeeker, dir string, o RestoreOpt
 }
 
 // Recover creates the data directory dir from the directory of one stopped node, for a cluster that has
-// lost the majority of its nodes for good. The result is like that of Restore; the report says what may be
-// missing. The old directory, from, is locked and read, but not changed. If it is damaged, the error is
+// lost the majority of its nodes permanently. The result is like that of Restore; the report says what may be
+// missing. The old directory, from, is locked and read, but not changed. If it is corrupt, the error is
 // ErrDamaged.
 func Recover(ctx context.Context, from, dir string, o RestoreOptions) (*RecoverReport, error) {
 	switch {
 	case ctx == nil:
 		return nil, errNoContext
 	case from == "":
-		return nil, &InvalidError{"from", "the folder of a stopped node is needed"}
+		return nil, input.Invalid("from", "is required: the data directory of a stopped node")
 	}
 	f, err := o.folder(dir)
 	if err != nil {
@@ -251,7 +252,7 @@ func Recover(ctx context.Context, from, dir string, o RestoreOptions) (*RecoverR
 
 func (o RestoreOptions) folder(dir string) (f backup.NewFolder, err error) {
 	if dir == "" {
-		return f, &InvalidError{"Dir", "a data folder is needed"}
+		return f, input.Invalid("Dir", "is required")
 	}
 	f = backup.NewFolder{Dir: dir, NodeID: o.NodeID, LogStore: store.Kind(o.LogStore), At: time.Now()}
 	if f.NodeID == "" {
@@ -260,10 +261,10 @@ func (o RestoreOptions) folder(dir string) (f backup.NewFolder, err error) {
 		}
 	}
 	if !datadir.IsNodeID(f.NodeID) {
-		return f, &InvalidError{"NodeID", fmt.Sprintf("%q is not the name of a node", o.NodeID)}
+		return f, input.Invalid("NodeID", "%q is not the name of a node", o.NodeID)
 	}
 	if o.LogStore != "" && o.LogStore != LogStoreWAL && o.LogStore != LogStoreBolt {
-		return f, &InvalidError{"LogStore", fmt.Sprintf("%q is neither %q nor %q", o.LogStore, LogStoreWAL, LogStoreBolt)}
+		return f, input.Invalid("LogStore", "%q is neither %q nor %q", o.LogStore, LogStoreWAL, LogStoreBolt)
 	}
 	if _, err := rand.Read(f.Seed[:]); err != nil {
 		return f, err

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/bundles"
+	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/raftfsm/backup"
 	"github.com/usherhq/usher/raftfsm/inspect"
 )
@@ -106,7 +107,7 @@ const (
 // stay is a holder who wants one of some seats, the same on all nights.
 type stay struct {
 	e    *Engine
-	refs []*eventRef
+	refs []*catalog.Event
 	no   uint32
 	rng  *rand.Rand
 	held *Hold
@@ -124,7 +125,7 @@ func (s *stay) step(ctx context.Context) {
 		}
 		r, seat := HoldRequest{HolderID: "ada"}, s.seat()
 		for _, ref := range s.refs {
-			r.Items = append(r.Items, ItemRequest{EventID: ref.id, SeatIDs: []string{ref.chart.ID(seat)}})
+			r.Items = append(r.Items, ItemRequest{EventID: ref.ID, SeatIDs: []string{ref.Chart.ID(seat)}})
 		}
 		if h, err := s.e.Hold(ctx, r); err == nil {
 			s.held = &h

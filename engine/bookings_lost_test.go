@@ -19,16 +19,16 @@ func TestListAroundALostBooking(t *testing.T) {
 	// sold makes the night's group believe that a bundle was booked in its home group.
 	sold := func(bundle, seat uint32) {
 		t.Helper()
-		txn := shard.Txn{Home: uint16(home.group), Bundle: bundle}
-		res, err := e.claimIn(t.Context(), night.group, &shard.Claim{
-			Items: []inventory.Item{{Event: night.no, Seats: []uint32{seat}}}, Txn: txn, TTL: time.Minute.Milliseconds(), Holder: []byte("bob"),
+		txn := shard.Txn{Home: uint16(home.Group), Bundle: bundle}
+		res, err := e.claimIn(t.Context(), night.Group, &shard.Claim{
+			Items: []inventory.Item{{Event: night.No, Seats: []uint32{seat}}}, Txn: txn, TTL: time.Minute.Milliseconds(), Holder: []byte("bob"),
 		})
-		if err != nil || res.Err != nil || !e.bundles.TellGroup(t.Context(), night.group, &shard.Resolve{Txn: txn, State: shard.BundleBooked}) {
+		if err != nil || res.Err != nil || !e.bundles.TellGroup(t.Context(), night.Group, &shard.Resolve{Txn: txn, State: shard.BundleBooked}) {
 			t.Fatal(err, res.Err)
 		}
 	}
 	h, err := e.Hold(t.Context(), HoldRequest{HolderID: "ada", Items: []ItemRequest{
-		{EventID: home.id, SeatIDs: []string{"1"}}, {EventID: refs[2].id, SeatIDs: []string{"1"}},
+		{EventID: home.ID, SeatIDs: []string{"1"}}, {EventID: refs[2].ID, SeatIDs: []string{"1"}},
 	}})
 	if err != nil {
 		t.Fatal(err)
@@ -38,7 +38,7 @@ func TestListAroundALostBooking(t *testing.T) {
 	}
 	sold(1, 1)
 	sold(99, 2)
-	h, err = e.Hold(t.Context(), HoldRequest{HolderID: "ada", EventID: night.id, SeatIDs: []string{"1"}})
+	h, err = e.Hold(t.Context(), HoldRequest{HolderID: "ada", EventID: night.ID, SeatIDs: []string{"1"}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,7 +46,7 @@ func TestListAroundALostBooking(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := e.Bookings(t.Context(), BookingQuery{EventID: night.id})
+	page, err := e.Bookings(t.Context(), BookingQuery{EventID: night.ID})
 	if err != nil || len(page.Items) != 1 || page.Items[0].BookingID != b.BookingID {
 		t.Errorf("%+v, %v; want %s alone", page, err, b.BookingID)
 	}

@@ -1,13 +1,21 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/claims"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/settings"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/router"
+	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
@@ -23,7 +31,7 @@ const MaxItems = shard.MaxItems // 64
 // the same steps: prepare turns names into numbers, Command makes the log's command, package claims gets the result, and respond
 // turns that into a Hold or an error.
 //
-// Thousands are in flight, and are out of the processor's cache when their result comes. So a plain claim has all its memory in
+// Thousands are in flight, and are out of the CPU cache when their result comes. So a plain claim has all its memory in
 // this struct, which is kept small.
 type claim struct {
 	e                *Engine
@@ -36,7 +44,7 @@ type claim struct {
 	asAsked          []string    // the request's seats, if the hold lists them in this order and not in chart order
 	admission        claimAdmission
 	key              inventory.Key
-	former           *[16]byte // see requestKey
+	former           *[16]byte // see txn.Key.Hash
 	index            int32     // of a batched claim's request
 	anyOf, sameSeats bool      // as in HoldRequest
 	approved         bool      // Config.Admission has admitted an earlier try, and may accept a token only once
@@ -50,7 +58,7 @@ type claim struct {
 
 // claimPart is what a claim asks of one event.
 type claimPart struct {
-	ref       *eventRef
+	ref       *catalog.Event
 	item      inventory.Item
 	terms     *boxoffice.EventTerms // what the places are to cost; nil: what they usually do
 	people    int32                 // seats and places
@@ -82,7 +90,7 @@ func (c *claim) reset(e *Engine) {
 }
 
 // setEvent makes the only part of a request without items. It returns the memory for the numbers of r.seatsToFind.
-func (c *claim) setEvent(ref *eventRef, r *HoldRequest) []uint32 {
+func (c *claim) setEvent(ref *catalog.Event, r *HoldRequest) []uint32 {
 	p, n := &c.firstPart[0], len(r.seatsToFind())
 	c.parts, p.ref, p.item.Seats = c.firstPart[:], ref, slices.Grow(c.fewSeats[:0], n)[:n]
 	return p.item.Seats
@@ -91,23 +99,23 @@ func (c *claim) setEvent(ref *eventRef, r *HoldRequest) []uint32 {
 // findEvents makes a part for each event of the request, and finds the seats of a request without items.
 func (c *claim) findEvents(ctx context.Context, r *HoldRequest) error {
 	if len(r.Items) == 0 {
-		ref, err := c.e.catalogue.event(ctx, r.EventID)
+		ref, err := c.e.catalog.Event(ctx, r.EventID)
 		if err != nil {
 			return err
 		}
-		ref.chart.FindAll(r.seatsToFind(), c.setEvent(ref, r))
+		ref.Chart.FindAll(r.seatsToFind(), c.setEvent(ref, r))
 		return nil
 	}
 	if err := r.checkItems(); err != nil {
 		return err
 	}
 	for i := range r.Items {
-		ref, err := c.e.catalogue.event(ctx, r.Items[i].EventID)
+		ref, err := c.e.catalog.Event(ctx, r.Items[i].EventID)
 		if err != nil {
 			return err
 		}
-		if j := slices.IndexFunc(c.parts, func(p claimPart) bool { return p.ref.id == ref.id }); j >= 0 {
-			return &InvalidError{fmt.Sprintf("items[%d].event_id", i), fmt.Sprintf("is that of items[%d] as well", j)}
+		if j := slices.IndexFunc(c.parts, func(p claimPart) bool { return p.ref.ID == ref.ID }); j >= 0 {
+			return input.Invalid(fmt.Sprintf("items[%d].event_id", i), "is that of items[%d] as well", j)
 		}
 		c.parts = append(c.parts, claimPart{ref: ref})
 	}
@@ -151,7 +159,7 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 		}
 		p.people = int32(n)
 		if people += n; !r.AnyOf && people > MaxSeatsPerHold {
-			return b.bad("seat_ids", "%d seats and places in all, at most %d are possible", people, MaxSeatsPerHold)
+			return b.bad("seat_ids", "%d seats and places in all, at most %d are allowed", people, MaxSeatsPerHold)
 		}
 		if err := c.admit(ctx, p.ref, r); err != nil {
 			return err
@@ -162,7 +170,7 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 		return err
 	}
 	if r.SameSeats && !c.sameBest() {
-		return &InvalidError{"same_seats", "needs the same best in every item, and events on the same chart"}
+		return input.Invalid("same_seats", "needs the same best in every item, and events on the same chart")
 	}
 	if r.IdempotencyKey != "" {
 		if err := c.makeKey(ctx, r, items); err != nil {
@@ -183,28 +191,22 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 // prepareCommon sets what all parts have in common: holder, mode and TTL.
 func (c *claim) prepareCommon(ctx context.Context, r *HoldRequest) (err error) {
 	c.anyOf, c.sameSeats = r.AnyOf, r.SameSeats
-	if c.holder = normalFormC(r.HolderID); len(c.holder) > shortHolder || r.TTL > longestHold || len(r.Channels) > 0 {
+	if c.holder = input.NFC(r.HolderID); len(c.holder) > shortHolder || r.TTL > longestHold || len(r.Channels) > 0 {
 		if c.slab != nil {
 			return errMustWait // for the cluster's version, or for this replica's channels
 		}
-		if _, err := c.e.holder(ctx, c.holder); err != nil {
-			return err
-		}
-		if err := c.e.checkLongHold(ctx, r.TTL); err != nil {
+		if err := c.awaitVersions(ctx, r); err != nil {
 			return err
 		}
 	}
-	if c.mode, c.routing, err = c.e.modes.mode(c.parts, r); err != nil {
+	if err := c.chooseMode(r); err != nil {
 		return err
 	}
-	if c.routing != nil {
-		c.memory().routedAt = time.Now()
-	}
 	if len(r.Items) == 0 && (r.AnyOf || r.SameSeats) {
-		return &InvalidError{"items", "are required with any_of and same_seats"}
+		return input.Invalid("items", "are required with any_of and same_seats")
 	}
-	if err = checkHolder(c.holder); err == nil && r.Orphans != "" {
-		err = r.Orphans.check()
+	if err = input.CheckHolder(c.holder); err == nil && r.Orphans != "" {
+		err = settings.CheckOrphans(r.Orphans)
 	}
 	if err != nil {
 		return err
@@ -216,7 +218,7 @@ func (c *claim) prepareCommon(ctx context.Context, r *HoldRequest) (err error) {
 	default:
 		// A lease chosen by the event or the router lasts as long as a normal hold: a caller that did not
 		// ask for a lease will not renew it.
-		c.ttl = time.Duration(c.parts[0].ref.settings.HoldSeconds) * time.Second
+		c.ttl = time.Duration(c.parts[0].ref.Settings.HoldSeconds) * time.Second
 	}
 	return checkTTL("ttl_seconds", c.ttl)
 }
@@ -239,10 +241,10 @@ func (c *claim) openChannels(ctx context.Context, channels []string) error {
 		if !p.byChannel {
 			continue
 		}
-		if err := c.e.replicas.AwaitFreshness(ctx, p.ref.group); err != nil {
+		if err := c.e.replicas.AwaitFreshness(ctx, p.ref.Group); err != nil {
 			return err
 		}
-		if err := c.e.replicas.Reader(p.ref.group).View(func(s *shard.State) { p.item.Channel = s.Event(p.ref.no).KeyFor(&p.item, channels) }); err != nil {
+		if err := txn.Group(c.e.replicas, p.ref.Group, func(s *shard.State) { p.item.Channel = s.Event(p.ref.No).KeyFor(&p.item, channels) }); err != nil {
 			return err
 		}
 	}
@@ -250,7 +252,7 @@ func (c *claim) openChannels(ctx context.Context, channels []string) error {
 }
 
 // group returns the group of the claim's home.
-func (c *claim) group() int { return c.parts[0].ref.group }
+func (c *claim) group() int { return c.parts[0].ref.Group }
 
 // Command makes the log's command for a claim whose events are all in one group. Seats and places that need no search and have no
 // conditions get the shorter command, which costs less on every replica.
@@ -304,4 +306,138 @@ func (c *claim) runInGroup(ctx context.Context, h *Hold) error {
 	err = c.respond(ctx, &r.Result.Result, h)
 	r.Free()
 	return err
+}
+
+// makeTerms makes the terms of part i, if it needs any. It rejects what the event's present settings do not allow.
+func (c *claim) makeTerms(i int, in *ItemRequest, path string) error {
+	p := &c.parts[i]
+	if err := checkClaimSize(p.ref, int(p.people)); err != nil || !p.ref.Prices.NeedsTerms && len(in.Tickets) == 0 && in.Voucher == "" {
+		return err
+	}
+	if m := c.memory(); i == 0 {
+		m.terms = boxoffice.EventTerms{HoldTerms: boxoffice.HoldTerms{Types: m.fewTypes[:0]}}
+		p.terms = &m.terms
+	} else {
+		p.terms = new(boxoffice.EventTerms)
+	}
+	p.terms.Event, p.terms.Settings = p.ref.No, p.ref.Version
+	b := termsBuilder{ref: p.ref, in: *in, path: path, terms: p.terms}
+	return b.build(int(p.people))
+}
+
+// termsIn returns the terms for a group; nil: there are none. They are valid until the next call.
+func (c *claim) termsIn(group int) (t *boxoffice.Terms) {
+	for i := range c.parts {
+		if p := &c.parts[i]; p.terms != nil && p.ref.Group == group {
+			if t == nil {
+				t = &c.memory().allTerms
+				t.Events = c.more.fewTerms[:0]
+			}
+			t.Events = append(t.Events, *p.terms)
+		}
+	}
+	return t
+}
+
+func checkTTL(field string, d time.Duration) error {
+	if d < time.Second || d > MaxLongHold || d%time.Millisecond != 0 {
+		return input.Invalid(field, "%v is not between 1 second and 1 hour, or 45 days with the permission to run sales, in whole milliseconds", d)
+	}
+	return nil
+}
+
+// longestHold is how long a hold may last that anybody may have.
+const longestHold = time.Hour
+
+// checkLongHold rejects a TTL beyond longestHold, unless the caller may run sales.
+func checkLongHold(ctx context.Context, d time.Duration) error {
+	if d <= longestHold {
+		return nil
+	}
+	if !CallerFrom(ctx).Identity.May(access.Run) {
+		return input.Invalid("ttl_seconds", "%v is more than 1 hour, which needs the permission to run sales", d)
+	}
+	return checkTTL("ttl_seconds", d)
+}
+
+// shortHolder is the longest holder_id, in bytes, that clusters below raftfsm.LongHoldersVersion accept.
+const shortHolder = 128
+
+// awaitVersions waits until all nodes accept a claim with a long holder_id or TTL. Other commands get this from
+// replicas.Set.Propose; claims skip it, since few of them need it.
+func (c *claim) awaitVersions(ctx context.Context, r *HoldRequest) error {
+	if err := cmp.Or(input.CheckHolder(c.holder), checkLongHold(ctx, r.TTL)); err != nil {
+		return err
+	}
+	switch {
+	case r.TTL > longestHold:
+		return c.e.replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "holds of more than an hour")
+	case len(c.holder) > shortHolder:
+		return c.e.replicas.AwaitVersion(ctx, raftfsm.LongHoldersVersion, fmt.Sprintf("holder_ids of more than %d bytes (this one has %d)", shortHolder, len(c.holder)))
+	}
+	return nil
+}
+
+// chooseMode sets the claim's mode: the request's, or else that of its first event, or the router's choice for ModeAuto.
+func (c *claim) chooseMode(r *HoldRequest) error {
+	mode := cmp.Or(r.Mode, c.parts[0].ref.Settings.Strategy)
+	if mode == ModeAuto {
+		return c.route(r)
+	}
+	if settings.ModeNumber(mode) < 0 {
+		return settings.CheckMode("mode", mode)
+	}
+	c.mode = mode
+	return nil
+}
+
+func (c *claim) route(r *HoldRequest) error {
+	events := func(yield func(*catalog.Event) bool) {
+		for i := 0; i < len(c.parts) && yield(c.parts[i].ref); i++ {
+		}
+	}
+	request := router.Inputs{Tier: r.Tier, Accept: string(r.Accept)}
+	if request.Accept == "" || r.hasVersions() {
+		request.Accept = string(AcceptExact)
+	}
+	request.Nights, request.Party, request.NamedSeats = r.shape()
+	d, err := c.e.router.Choose(events, request)
+	if err == nil {
+		c.mode = Mode(d.Pattern)
+		c.routing, c.memory().routedAt = &Routing{Pattern: c.mode, Because: d.Because}, time.Now()
+	}
+	return err
+}
+
+// hasVersions reports whether the claim has versions that its caller read. Such a claim takes no substitutes.
+func (r *HoldRequest) hasVersions() bool {
+	return r.Expected != nil || r.IfVersion != nil ||
+		slices.ContainsFunc(r.Items, func(it ItemRequest) bool { return it.Expected != nil || it.IfVersion != nil })
+}
+
+// shape returns what the router needs to know about a request.
+func (r *HoldRequest) shape() (nights, party int, named bool) {
+	one := func(seats []string, areas []AreaRequest, best *BestRequest) int {
+		n := len(seats)
+		for _, a := range areas {
+			n += a.Quantity
+		}
+		if best != nil {
+			n += best.Quantity
+		}
+		return n
+	}
+	if len(r.Items) == 0 {
+		return 1, one(r.SeatIDs, r.Areas, r.Best), r.Best == nil
+	}
+	named = true
+	for i := range r.Items {
+		it := &r.Items[i]
+		party = max(party, one(it.SeatIDs, it.Areas, it.Best))
+		named = named && it.Best == nil
+	}
+	if r.AnyOf {
+		return 1, party, named
+	}
+	return len(r.Items), party, named
 }

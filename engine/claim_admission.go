@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/queue"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/waitroom"
@@ -29,7 +30,7 @@ type claimAdmission struct {
 	begun  bool   // the session has begun, as far as this replica knows
 }
 
-// passFor returns the proof of admission that a claim sends to a group; empty for groups other than the
+// passFor returns the admission pass that a claim sends to a group; empty for groups other than the
 // waiting room's.
 func (a *claimAdmission) passFor(group int) waitroom.Pass {
 	if a.room == nil || a.room.Group != group {
@@ -40,21 +41,21 @@ func (a *claimAdmission) passFor(group int) waitroom.Pass {
 
 // admit checks the claim's admission token for an event, if the event or the mode needs one. It does not begin the session: the
 // log does, when it decides the claim.
-func (c *claim) admit(ctx context.Context, ref *eventRef, r *HoldRequest) (err error) {
-	if !ref.gated && c.mode != ModeQueue {
+func (c *claim) admit(ctx context.Context, ref *catalog.Event, r *HoldRequest) (err error) {
+	if !ref.Gated && c.mode != ModeQueue {
 		return nil
 	}
 	a, token := claimAdmission{ok: true, shown: true}, r.AdmissionToken
 	switch {
 	case token == "":
-		err = fmt.Errorf("%w: %s", ErrAdmissionRequired, ref.id)
-	case c.slab != nil && (c.e.cfg.Admission != nil || ref.room.Load() == nil):
+		err = fmt.Errorf("%w: %s", ErrAdmissionRequired, ref.ID)
+	case c.slab != nil && (c.e.cfg.Admission != nil || ref.Room.Load() == nil):
 		err = errMustWait
 	case c.e.cfg.Admission != nil && c.approved:
 	case c.e.cfg.Admission != nil:
-		err = c.e.cfg.Admission.Admitted(ctx, ref.id, c.holder, token)
-	case ref.settings.WaitingRoom == nil:
-		err = fmt.Errorf("%w: %s has no waiting room", ErrAdmissionInvalid, ref.id)
+		err = c.e.cfg.Admission.Admitted(ctx, ref.ID, c.holder, token)
+	case ref.Settings.WaitingRoom == nil:
+		err = fmt.Errorf("%w: %s has no waiting room", ErrAdmissionInvalid, ref.ID)
 	default:
 		a, err = c.readAdmission(ctx, ref, r)
 	}
@@ -67,20 +68,20 @@ func (c *claim) admit(ctx context.Context, ref *eventRef, r *HoldRequest) (err e
 }
 
 // readAdmission checks a token of the event's own waiting room. The log checks the ticket again when it decides the claim.
-func (c *claim) readAdmission(ctx context.Context, ref *eventRef, r *HoldRequest) (claimAdmission, error) {
-	room, err := c.e.roomOf(ctx, ref)
+func (c *claim) readAdmission(ctx context.Context, ref *catalog.Event, r *HoldRequest) (claimAdmission, error) {
+	room, err := c.e.events.Room(ctx, ref)
 	if err != nil {
 		return claimAdmission{}, err
 	}
 	var s queue.Admission
 	if c.slab == nil {
-		s, err = room.Read(ctx, ref.id, c.holder, r.AdmissionToken)
-	} else if s, err = room.ReadLocal(ref.id, c.holder, r.AdmissionToken); err != nil && errors.Is(err, replicas.ErrNotHere) {
+		s, err = room.Read(ctx, ref.ID, c.holder, r.AdmissionToken)
+	} else if s, err = room.ReadLocal(ref.ID, c.holder, r.AdmissionToken); err != nil && errors.Is(err, replicas.ErrNotHere) {
 		err = errMustWait
 	}
-	a := claimAdmission{ok: true, shown: true, room: room.Room, ticket: s.Ticket, event: ref.no, begun: s.InSession()}
+	a := claimAdmission{ok: true, shown: true, room: room.Room, ticket: s.Ticket, event: ref.No, begun: s.InSession()}
 	if (err == ErrAdmissionExpired || err == ErrAdmissionReplayed) && r.IdempotencyKey != "" {
-		// This may be the retry of a claim that was granted in time. The log knows that, and refuses all other claims.
+		// This may be the retry of a claim that was granted in time. The log knows that, and rejects all other claims.
 		a.begun, err = true, nil
 	}
 	return a, err
@@ -91,7 +92,7 @@ func (a *claimAdmission) mayBeginSession() bool { return a.room != nil && !a.beg
 
 // beginSession makes sure that the holder's session has begun, because a claim that loses, or is a retry, counts as the token's first use too.
 // Mostly the log has begun it with the claim. But the log checks the voucher and the idempotency key first, and leaders of earlier
-// releases refuse lost claims from memory whatever their session.
+// releases reject lost claims from memory whatever their session.
 func (c *claim) beginSession(ctx context.Context) error {
 	a := &c.admission
 	if !a.mayBeginSession() {
@@ -105,7 +106,7 @@ func (c *claim) beginSession(ctx context.Context) error {
 	return err
 }
 
-// checkOneRoom refuses items that are in the waiting room's group but belong to another room: a claim can
+// checkOneRoom rejects items that are in the waiting room's group but belong to another room: a claim can
 // carry only one admission for a group.
 func (c *claim) checkOneRoom() error {
 	room := c.admission.room
@@ -114,8 +115,8 @@ func (c *claim) checkOneRoom() error {
 	}
 	for i := range c.parts {
 		ref := c.parts[i].ref
-		if of := ref.room.Load(); ref.group == room.Group && (of == nil || of.Room != room) {
-			return fmt.Errorf("%w: %s does not belong to %s, and a claim can have only one admission", ErrAdmissionForeign, ref.id, room.ID)
+		if of := ref.Room.Load(); ref.Group == room.Group && (of == nil || of.Room != room) {
+			return fmt.Errorf("%w: %s does not belong to %s, and a claim can have only one admission", ErrAdmissionForeign, ref.ID, room.ID)
 		}
 	}
 	return nil

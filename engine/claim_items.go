@@ -8,13 +8,15 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine/internal/bundles"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/seating"
 )
 
 // This file has what only claims with several items need. If their events are in several groups, no single entry can decide them.
 
-// checkItems refuses fields that belong in the items.
+// checkItems rejects fields that belong in the items.
 func (r *HoldRequest) checkItems() error {
 	for _, f := range []struct {
 		name  string
@@ -25,29 +27,29 @@ func (r *HoldRequest) checkItems() error {
 		{"ticket_types", r.Tickets != nil}, {"voucher", r.Voucher != ""},
 	} {
 		if f.given {
-			return &InvalidError{f.name, "belongs into the items, where there are items"}
+			return input.Invalid(f.name, "cannot be combined with items: set it in each item")
 		}
 	}
 	switch {
 	case len(r.Items) > MaxItems:
-		return &InvalidError{"items", fmt.Sprintf("%d events, at most %d are possible", len(r.Items), MaxItems)}
+		return input.Invalid("items", "%d events, at most %d are allowed", len(r.Items), MaxItems)
 	case r.AnyOf && r.SameSeats:
-		return &InvalidError{"same_seats", "cannot be combined with any_of"}
+		return input.Invalid("same_seats", "cannot be combined with any_of")
 	}
 	return nil
 }
 
-// oneCurrency refuses items in different currencies that would be paid together.
+// oneCurrency rejects items in different currencies that would be paid together.
 func (c *claim) oneCurrency() error {
 	currency := ""
 	for i := range c.parts {
 		ref := c.parts[i].ref
-		own := ref.list.currency
+		own := ref.Prices.Currency
 		if own == "" {
 			continue
 		}
 		if currency != "" && own != currency {
-			return &InvalidError{fmt.Sprintf("items[%d].event_id", i), fmt.Sprintf("%s costs %s, another item %s", ref.id, own, currency)}
+			return input.Invalid(fmt.Sprintf("items[%d].event_id", i), "%s costs %s, another item %s", ref.ID, own, currency)
 		}
 		currency = own
 	}
@@ -57,14 +59,8 @@ func (c *claim) oneCurrency() error {
 func (c *claim) sameBest() bool {
 	first := &c.parts[0]
 	return first.item.Best != nil && !slices.ContainsFunc(c.parts, func(p claimPart) bool {
-		return p.item.Best == nil || *p.item.Best != *first.item.Best || !p.ref.numbersSeatsLike(first.ref)
+		return p.item.Best == nil || *p.item.Best != *first.item.Best || !p.ref.NumbersSeatsLike(first.ref)
 	})
-}
-
-// numbersSeatsLike reports whether both events have one chart, and the same numbers for its seats.
-func (ref *eventRef) numbersSeatsLike(other *eventRef) bool {
-	asDrawn := ref.chart.Shown() == ref.chart && other.chart.Shown() == other.chart
-	return ref.chartSum == other.chartSum && (asDrawn || ref.planSum == other.planSum)
 }
 
 // runItems is run for a claim with items. It chooses how the claim is decided.
@@ -88,7 +84,7 @@ func (c *claim) runItems(ctx context.Context, h *Hold) error {
 }
 
 func (c *claim) oneGroup() bool {
-	return !slices.ContainsFunc(c.parts, func(p claimPart) bool { return p.ref.group != c.group() })
+	return !slices.ContainsFunc(c.parts, func(p claimPart) bool { return p.ref.Group != c.group() })
 }
 
 // claimFirstPossible tries items in several groups one after the other. Each try has its own key, derived
@@ -137,11 +133,11 @@ func (c *claim) reservation() *bundles.Reservation {
 		TTL: c.ttl, Key: c.key, FormerKey: c.former, Command: c.claimOf, Terms: c.termsIn, Pass: c.admission.passFor,
 		OnAnswer: func(group int, res *shard.Result) error {
 			c.countAttempts(group, res, res.Granted)
-			return c.refusal(group, res)
+			return c.rejection(group, res)
 		},
 	}
 	for i := range c.parts {
-		r.Items = append(r.Items, bundles.Item{Group: c.parts[i].ref.group, Item: c.parts[i].item})
+		r.Items = append(r.Items, bundles.Item{Group: c.parts[i].ref.Group, Item: c.parts[i].item})
 	}
 	return r
 }
@@ -151,17 +147,17 @@ const sameTries = 3
 
 // haveOnePlan reports whether all events are in one group and share one seating plan there. The group
 // itself can then find seats that are free at all events. Events of one chart can have two plans if an
-// older program created some of them.
+// earlier release created some of them.
 func (c *claim) haveOnePlan() bool {
 	if !c.oneGroup() {
 		return false
 	}
 	one := true
 	// If this replica does not know an event yet, the group decides.
-	_ = c.e.replicas.Reader(c.group()).View(func(s *shard.State) {
+	_ = txn.Group(c.e.replicas, c.group(), func(s *shard.State) {
 		var plan *seating.Plan
 		for i := range c.parts {
-			if ev := s.Event(c.parts[i].ref.no); ev != nil {
+			if ev := s.Event(c.parts[i].ref.No); ev != nil {
 				one = one && (plan == nil || ev.Plan() == plan)
 				plan = ev.Plan()
 			}
@@ -197,11 +193,11 @@ func (c *claim) findSameSeats(ctx context.Context) ([]uint32, error) {
 	policy := seating.OrphansAllow
 	for i := range c.parts {
 		ref, it := c.parts[i].ref, &c.parts[i].item
-		if err := c.e.replicas.AwaitFreshness(ctx, ref.group); err != nil {
+		if err := c.e.replicas.AwaitFreshness(ctx, ref.Group); err != nil {
 			return nil, err
 		}
-		if err := c.e.replicas.Reader(ref.group).View(func(s *shard.State) {
-			ev := s.Event(ref.no)
+		if err := txn.Group(c.e.replicas, ref.Group, func(s *shard.State) {
+			ev := s.Event(ref.No)
 			free := ev.FreeForKey(it.Channel)
 			policy = max(policy, ev.Rules().Orphans, it.Orphans)
 			plan = ev.Plan()
@@ -220,7 +216,7 @@ func (c *claim) findSameSeats(ctx context.Context) ([]uint32, error) {
 	}
 	seats, ok := plan.FindBest(c.parts[0].item.Best, all, policy, nil)
 	if !ok {
-		return nil, &SeatsUnavailableError{EventID: c.parts[0].ref.id}
+		return nil, &SeatsUnavailableError{EventID: c.parts[0].ref.ID}
 	}
 	return seats, nil
 }

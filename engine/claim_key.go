@@ -8,6 +8,8 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"strconv"
+
+	"github.com/usherhq/usher/engine/internal/fingerprint"
 )
 
 // Fingerprints stay in the log for 24 hours, and a retry may reach another release. So their bytes must never change: a new field
@@ -16,21 +18,22 @@ import (
 // makeKey sets the idempotency key, whose fingerprint covers the whole request. Channels are the caller's, not the request's: when
 // they change, a retry is still the same request.
 func (c *claim) makeKey(ctx context.Context, r *HoldRequest, items []ItemRequest) error {
-	hash, former, err := keyHash(ctx, "hold", c.parts[0].ref, r.IdempotencyKey)
+	key := idempotencyKey(ctx, "hold", r.IdempotencyKey)
+	hash, former, err := key.Hash(ctx, c.parts[0].ref)
 	if err != nil {
 		return err
 	}
 	b := make([]byte, 0, 512)
 	if r.namesOnlySeats(c.mode) {
-		b = appendFields(appendFields(b, c.holder, strconv.FormatInt(int64(r.TTL), 10)), r.SeatIDs...)
+		b = fingerprint.Append(fingerprint.Append(b, c.holder, strconv.FormatInt(int64(r.TTL), 10)), r.SeatIDs...)
 		if r.Mode == ModeLease {
-			b = appendFields(b, string(r.Mode))
+			b = fingerprint.Append(b, string(r.Mode))
 		}
 	} else {
 		if b, err = appendRequest(b[:4], r, items, c.holder); err != nil {
 			return err
 		}
-		binary.LittleEndian.PutUint32(b, uint32(len(b)-4)) // as appendFields does
+		binary.LittleEndian.PutUint32(b, uint32(len(b)-4)) // as fingerprint.Append does
 	}
 	c.key.Hash, c.key.Print, c.former = hash, sha256.Sum256(b), former
 	return nil

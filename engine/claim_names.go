@@ -1,17 +1,25 @@
 package engine
 
 import (
+	"errors"
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/settings"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
 )
 
 // itemBuilder converts an ItemRequest to the log's form.
 type itemBuilder struct {
-	ref     *eventRef
+	ref     *catalog.Event
 	in      ItemRequest // a pointer would make every request escape to the heap
 	found   []uint32    // the result of chart.Index.FindAll for in.SeatIDs, which the item keeps; nil: they are not found yet
 	mode    Mode
@@ -22,13 +30,13 @@ type itemBuilder struct {
 }
 
 func (b *itemBuilder) bad(field, format string, args ...any) error {
-	return &InvalidError{b.path + field, fmt.Sprintf(format, args...)}
+	return input.Invalid(b.path+field, format, args...)
 }
 
 // build sets an empty item, and returns its number of seats and places.
 func (b *itemBuilder) build(it *inventory.Item) (people int, err error) {
-	if it.Event = b.ref.no; b.orphans != "" {
-		it.Orphans = orphanPolicies[b.orphans]
+	if it.Event = b.ref.No; b.orphans != "" {
+		it.Orphans = settings.OrphanPolicies[b.orphans]
 	}
 	if it.IfGone, err = b.fan(); err != nil {
 		return 0, err
@@ -45,18 +53,18 @@ func (b *itemBuilder) build(it *inventory.Item) (people int, err error) {
 	}
 	switch {
 	case people == 0:
-		return 0, b.bad("seat_ids", "is required, or best, or areas")
+		return 0, b.bad("seat_ids", "is required, unless the request has best or areas")
 	case people > MaxSeatsPerHold:
-		return 0, b.bad("seat_ids", "%d seats and places, at most %d are possible", people, MaxSeatsPerHold)
+		return 0, b.bad("seat_ids", "%d seats and places, at most %d are allowed", people, MaxSeatsPerHold)
 	}
 	if err := b.versions(it); err != nil {
 		return 0, err
 	}
 	if b.in.ChannelKey != "" {
-		if err := checkText(b.path+"channel_key", b.in.ChannelKey); err != nil {
+		if err := input.CheckText(b.path+"channel_key", b.in.ChannelKey); err != nil {
 			return 0, err
 		}
-		it.Channel = channelHash(b.ref.id, b.in.ChannelKey)
+		it.Channel = settings.ChannelHash(b.ref.ID, b.in.ChannelKey)
 	}
 	return people, nil
 }
@@ -74,18 +82,18 @@ func (b *itemBuilder) fan() (inventory.IfGone, error) {
 	case AcceptSuggest:
 		return inventory.GoneSuggest, nil
 	}
-	return 0, &InvalidError{"accept", fmt.Sprintf("%q is not one of exact, suggest, substitute", b.accept)}
+	return 0, input.Invalid("accept", "%q is not one of exact, suggest, substitute", b.accept)
 }
 
 // places returns the codes of the seats and areas in the log.
 func (b *itemBuilder) places() (codes []uint32, people int, err error) {
 	if b.in.SeatIDs != nil && b.in.Best != nil {
-		return nil, 0, b.bad("best", "is instead of seat_ids")
+		return nil, 0, b.bad("best", "cannot be combined with seat_ids")
 	}
 	if len(b.in.SeatIDs) > 0 {
-		codes, err = b.ref.resolveFound(b.in.SeatIDs, MaxSeatsPerHold, b.found)
+		codes, err = input.Seats(b.ref.Chart, b.in.SeatIDs, MaxSeatsPerHold, b.found)
 		if err != nil {
-			return nil, 0, withPath(b.path, err)
+			return nil, 0, input.WithPath(b.path, err)
 		}
 	}
 	if people = len(codes); len(b.in.Areas) == 0 {
@@ -93,7 +101,7 @@ func (b *itemBuilder) places() (codes []uint32, people int, err error) {
 	}
 	areas := make([]uint32, 0, len(b.in.Areas))
 	for i, a := range b.in.Areas {
-		no, ok := b.ref.chart.FindArea(a.AreaID)
+		no, ok := b.ref.Chart.FindArea(a.AreaID)
 		switch {
 		case !ok:
 			return nil, 0, fmt.Errorf("%w: %s", ErrUnknownArea, a.AreaID)
@@ -107,7 +115,7 @@ func (b *itemBuilder) places() (codes []uint32, people int, err error) {
 	for i := 1; i < len(areas); i++ {
 		before, _, _ := inventory.SplitCode(areas[i-1])
 		if a, _, _ := inventory.SplitCode(areas[i]); a == before {
-			return nil, 0, b.bad("areas", "area %s twice", b.ref.chart.Areas()[a].AreaID)
+			return nil, 0, b.bad("areas", "area %s is listed twice", b.ref.Chart.Areas()[a].AreaID)
 		}
 	}
 	return append(codes, areas...), people, nil
@@ -121,20 +129,20 @@ func (b *itemBuilder) versions(it *inventory.Item) error {
 	reads := b.in.Expected != nil || it.IfSince
 	switch {
 	case b.mode == ModeOptimistic && !b.routed && !reads && b.accept != "" && b.accept != AcceptExact:
-		return b.bad("accept", "mode optimistic takes what was read, or nothing")
+		return b.bad("accept", "must be exact in mode optimistic")
 	case reads && (it.Best != nil || it.IfGone == inventory.GoneReplace):
-		return b.bad("expected", "what was read is exactly what is taken: not with best, nor with substitutes")
+		return b.bad("expected", "cannot be combined with best or with substitutes")
 	case b.in.Expected == nil:
 		return nil
 	}
 	it.Versions = make([]uint64, len(it.Seats))
 	seats := len(it.Seats) - len(b.in.Areas)
 	if len(b.in.Expected) != seats || len(b.in.Areas) > 0 {
-		return b.bad("expected", "%d versions of %d seats; areas go with if_version", len(b.in.Expected), seats)
+		return b.bad("expected", "has %d versions for %d seats; use if_version for areas", len(b.in.Expected), seats)
 	}
 	known := make([]bool, seats)
 	for i, x := range b.in.Expected {
-		no, ok := b.ref.chart.Find(x.SeatID)
+		no, ok := b.ref.Chart.Find(x.SeatID)
 		at, among := slices.BinarySearch(it.Seats, no)
 		if !ok || !among || known[at] {
 			return b.bad(fmt.Sprintf("expected[%d].seat_id", i), "%q is not one of seat_ids, or is there twice", x.SeatID)
@@ -165,7 +173,7 @@ func (b *itemBuilder) best() (*seating.Best, error) {
 	if in.Apart && in.Quantity > inventory.MaxApart {
 		return nil, b.bad("best.quantity", "%d: a party that may sit apart has at most %d", in.Quantity, inventory.MaxApart)
 	}
-	c := b.ref.chart.Chart()
+	c := b.ref.Chart.Chart()
 	if in.Category != "" {
 		i := slices.IndexFunc(c.Categories, func(x chart.Category) bool { return x.Name == in.Category })
 		if i < 0 {
@@ -187,52 +195,130 @@ func (b *itemBuilder) near(out *seating.Best) error {
 	in := b.in.Best
 	switch {
 	case in.Near != "" && in.NearPoint != nil:
-		return b.bad("best.near", "is a seat or a point")
+		return b.bad("best.near", "must be a seat or a point, not both")
 	case in.Near != "":
-		no, ok := b.ref.chart.Find(in.Near)
+		no, ok := b.ref.Chart.Find(in.Near)
 		if !ok {
-			return &UnknownSeatError{[]string{in.Near}}
+			return &UnknownSeatError{SeatIDs: []string{in.Near}}
 		}
 		out.NearSeat = no + 1
 	case in.NearPoint != nil:
 		out.NearPoint = true
-		out.X, out.Y = b.ref.scale.ConvertNearest(in.NearPoint.X, in.NearPoint.Y)
+		out.X, out.Y = b.ref.Scale.ConvertNearest(in.NearPoint.X, in.NearPoint.Y)
 	}
 	return nil
 }
 
-// resolve converts up to limit seat ids to numbers in ascending order.
-func (ref *eventRef) resolve(ids []string, limit int) ([]uint32, error) {
-	return ref.resolveFound(ids, limit, nil)
+// termsBuilder makes the terms for the places of one item.
+type termsBuilder struct {
+	ref   *catalog.Event
+	in    ItemRequest
+	path  string // of the item in the request, with a final dot
+	terms *boxoffice.EventTerms
 }
 
-// resolveFound is resolve in the memory of seats, which has the result of chart.Index.FindAll for the ids, or is nil.
-func (ref *eventRef) resolveFound(ids []string, limit int, seats []uint32) ([]uint32, error) {
-	if len(ids) == 0 || len(ids) > limit {
-		return nil, &InvalidError{"seat_ids", fmt.Sprintf("%d seats, 1…%d are possible", len(ids), limit)}
-	}
-	if seats == nil {
-		seats = make([]uint32, len(ids))
-		ref.chart.FindAll(ids, seats)
-	}
-	var unknown []string
-	for i, n := range seats {
-		if n == chart.NoSeat {
-			unknown = append(unknown, ids[i])
+// build sets the ticket types and the voucher of empty terms.
+func (b *termsBuilder) build(people int) error {
+	list, t := b.ref.Prices, b.terms
+	for _, ticket := range b.in.Tickets {
+		ticket.Type, ticket.Count = strings.TrimSpace(ticket.Type), max(ticket.Count, 1)
+		if err := b.add(&ticket); err != nil {
+			return err
 		}
 	}
-	if unknown != nil {
-		return nil, &UnknownSeatError{unknown}
-	}
-	if !slices.IsSorted(seats) {
-		slices.Sort(seats)
-	}
-	for i := 1; i < len(seats); i++ {
-		if seats[i] == seats[i-1] {
-			id := ref.chart.ID(seats[i])
-			first := slices.Index(ids, id)
-			return nil, &InvalidError{fmt.Sprintf("seat_ids[%d]", first+1+slices.Index(ids[first+1:], id)), fmt.Sprintf("seat %s twice", id)}
+	if len(list.TicketRules) > 0 {
+		count := map[string]int{"": people}
+		for _, typed := range t.Types {
+			count[typed.Name] += int(typed.Count)
+			count[""] -= int(typed.Count)
+		}
+		if missing := list.Company(count); missing != nil {
+			return &TicketsMissingError{b.ref.ID, missing.Type, missing.Rule}
 		}
 	}
-	return seats, nil
+	if b.in.Voucher != "" {
+		t.Voucher = pricing.Code(b.in.Voucher)
+		v, ok := list.Vouchers[t.Voucher]
+		if !ok {
+			return ErrUnknownVoucher
+		}
+		t.VoucherUses = uint32(v.Uses)
+	}
+	return nil
+}
+
+// add checks a ticket request, and adds it to the types.
+func (b *termsBuilder) add(t *TicketRequest) error {
+	in := &b.in
+	out := boxoffice.TicketType{Name: t.Type, Count: uint32(t.Count)}
+	seat, area, places := -1, t.areaOf(in), 1
+	switch {
+	case t.SeatID != "":
+		if seat = slices.Index(in.SeatIDs, t.SeatID); seat < 0 {
+			return b.bad("seats", "seat %s has a ticket type, but is not in the request", t.SeatID)
+		}
+		out.OfSeat = true
+		out.Seat, _ = b.ref.Chart.Find(t.SeatID)
+	case area >= 0:
+		no, _ := b.ref.Chart.FindArea(in.Areas[area].AreaID)
+		out.OfSeat, out.Seat, places = true, inventory.AreaCode(uint32(no), 0), in.Areas[area].Quantity
+	case t.AreaID != "":
+		return b.bad("areas", "area %s has a ticket type, but is not in the request", t.AreaID)
+	case in.Best != nil:
+		places = in.Best.Quantity
+	default:
+		return b.bad("ticket_types", "must name a seat or an area")
+	}
+	left := places
+	for _, other := range b.terms.Types {
+		if other.OfSeat == out.OfSeat && other.Seat == out.Seat {
+			left -= int(other.Count)
+		}
+	}
+	unknown := b.ref.Prices.CheckType("", t.Type)
+	if unknown == nil && t.Count <= left {
+		b.terms.Types = append(b.terms.Types, out)
+		return nil
+	}
+	field := "best.ticket_types." + t.Type
+	if seat >= 0 {
+		field = fmt.Sprintf("seats[%d].ticket_type", seat)
+	} else if area >= 0 {
+		field = fmt.Sprintf("areas[%d].ticket_types.%s", area, t.Type)
+	}
+	if p, ok := errors.AsType[*pricing.Problem](unknown); ok {
+		return b.bad(field, "%s", p.What)
+	}
+	return b.bad(field, "more tickets have a type than there are places: %d", places)
+}
+
+func (b *termsBuilder) bad(field, format string, args ...any) error {
+	return input.Invalid(b.path+field, format, args...)
+}
+
+// areaOf returns the index of the area that is meant; -1: none. Places that are asked for in a single area need not name it.
+func (t *TicketRequest) areaOf(in *ItemRequest) int {
+	if t.AreaID == "" && t.SeatID == "" && in.Best == nil && len(in.SeatIDs) == 0 && len(in.Areas) == 1 {
+		return 0
+	}
+	return slices.IndexFunc(in.Areas, func(a AreaRequest) bool { return a.AreaID == t.AreaID })
+}
+
+// resolvePlaces returns the log's codes for the seats and places that a request about a booking names. There may be none.
+func resolvePlaces(ref *catalog.Event, seatIDs []string, areas []AreaRequest) ([]uint32, error) {
+	b := itemBuilder{ref: ref, in: ItemRequest{SeatIDs: seatIDs, Areas: areas}}
+	codes, people, err := b.places()
+	if people > MaxSeatsPerHold {
+		return nil, b.bad("seat_ids", "%d seats and places, at most %d are allowed", people, MaxSeatsPerHold)
+	}
+	return codes, err
+}
+
+// placeFields returns the fingerprint fields of a request that names places of a booking.
+func placeFields(bookingID string, codes []uint32) []string {
+	fields := []string{bookingID}
+	for _, code := range codes {
+		fields = append(fields, strconv.FormatUint(uint64(code), 10))
+	}
+	return fields
 }

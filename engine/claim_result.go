@@ -7,10 +7,13 @@ import (
 	"slices"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/billing"
+	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/publicid"
-	"github.com/usherhq/usher/engine/internal/queue"
 	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/internal/settings"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -26,7 +29,7 @@ func (c *claim) respond(ctx context.Context, res *shard.Result, h *Hold) error {
 		if err := c.beginSession(ctx); err != nil {
 			return err
 		}
-		return c.refusal(c.group(), res)
+		return c.rejection(c.group(), res)
 	case res.Replayed:
 		_ = c.beginSession(ctx) // a known key gets its first response, whatever has become of the admission
 		return c.replay(ctx, res, h)
@@ -36,13 +39,13 @@ func (c *claim) respond(ctx context.Context, res *shard.Result, h *Hold) error {
 
 // count counts the end of a claim in the metrics, and returns err.
 func (c *claim) count(err error) error {
-	c.e.metrics.Claim(c.mode.number(), err)
+	c.e.metrics.Claim(settings.ModeNumber(c.mode), err)
 	if c.admission.shown {
 		c.e.metrics.AdmissionOfClaim(err, c.admission.mayBeginSession())
 	}
 	if c.routing != nil {
-		c.e.metrics.Route(c.mode.number())
-		c.e.modes.latency.add(time.Since(c.more.routedAt))
+		c.e.metrics.Route(settings.ModeNumber(c.mode))
+		c.e.router.Observe(time.Since(c.more.routedAt))
 	}
 	return err
 }
@@ -50,7 +53,7 @@ func (c *claim) count(err error) error {
 // partOf finds a part by the group and number of its event.
 func (c *claim) partOf(group int, event uint32) *claimPart {
 	for i := range c.parts {
-		if p := &c.parts[i]; p.ref.group == group && p.ref.no == event {
+		if p := &c.parts[i]; p.ref.Group == group && p.ref.No == event {
 			return p
 		}
 	}
@@ -65,7 +68,7 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 	}
 	ref, g := home.ref, &granted[0]
 	id := (*[publicid.Len]byte)(c.shortHolder[:]) // the command has been applied, and a buffer of its own would escape
-	ref.ciphers.Put(id, publicid.Hold, ref.group, ref.no, res.Number)
+	ref.Ciphers.Put(id, publicid.Hold, ref.Group, ref.No, res.Number)
 	h.HoldID, h.SeatIDs = string(id[:]), slices.Clone(c.asAsked)
 	h.set(ref, &inventory.HoldInfo{
 		State: inventory.HoldHeld, HeldAt: res.Now, Expires: res.Expires, Lease: c.mode == ModeLease, Holder: c.holder, Seats: g.Seats,
@@ -76,13 +79,13 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 	}
 	for i := range granted {
 		p, g := &c.parts[i], &granted[i]
-		it := HoldItem{EventID: p.ref.id, FencingToken: g.Token, Version: g.Version, Substituted: p.substituted(g.Seats)}
-		it.SeatIDs, it.Areas = p.ref.places(g.Seats)
+		it := HoldItem{EventID: p.ref.ID, FencingToken: g.Token, Version: g.Version, Substituted: p.substituted(g.Seats)}
+		it.SeatIDs, it.Areas = placesOf(p.ref, g.Seats)
 		h.Items = append(h.Items, it)
 		if s, err := c.bill(ctx, p, false, g); err != nil {
 			return err
 		} else if s.Bill != nil {
-			h.Amount, h.parts.known = addPrice(h.Amount, h.parts.known, p.ref.id, s.Bill)
+			h.Amount, h.parts.known = billing.Add(h.Amount, h.parts.known, p.ref.ID, s.Bill)
 		}
 	}
 	return nil
@@ -94,7 +97,7 @@ func (c *claim) replay(ctx context.Context, res *shard.Result, h *Hold) error {
 	if c.anyOf && res.GrantedItem() < len(c.parts) {
 		p = &c.parts[res.GrantedItem()]
 	}
-	read, seats, err := c.e.readBack(ctx, p.ref, res.Number)
+	read, seats, err := readHoldBack(ctx, p.ref, res.Number)
 	if err != nil {
 		return replicas.Applied(err)
 	}
@@ -130,10 +133,10 @@ func (c *claim) replayOr(ctx context.Context, why error, h *Hold) error {
 	}
 	ref, known := c.parts[0].ref, false
 	var res shard.Result
-	g := c.e.replicas.Reader(ref.group)
+	g := c.e.replicas.Reader(ref.Group)
 	if err := g.View(func(s *shard.State) {
-		key := s.KnownKey(g.Now(), ref.no, c.key, c.former)
-		known = s.Replay(g.Now(), ref.no, &key, &res)
+		key := s.KnownKey(g.Now(), ref.No, c.key, c.former)
+		known = s.Replay(g.Now(), ref.No, &key, &res)
 	}); err != nil {
 		return err
 	}
@@ -143,14 +146,14 @@ func (c *claim) replayOr(ctx context.Context, why error, h *Hold) error {
 	return c.replay(ctx, &res, h)
 }
 
-// refusal converts a group's refusal to an error with seat ids and suggested seats. It returns nil for a grant.
-func (c *claim) refusal(group int, res *shard.Result) error {
+// rejection converts a group's rejection to an error with seat ids and suggested seats. It returns nil for a grant.
+func (c *claim) rejection(group int, res *shard.Result) error {
 	p := c.partOf(group, res.Event)
 	if res.Err != ErrSeatsUnavailable || len(res.Granted) == 0 {
-		return p.ref.refusal(res, c.asAsked)
+		return rejection(p.ref, res, c.asAsked)
 	}
-	taken := p.ref.unavailable(res, nil)
-	taken.Suggested = p.ref.substituted(p.item.Seats, res.Granted[0].Seats)
+	taken := unavailable(p.ref, res, nil)
+	taken.Suggested = substitutions(p.ref, p.item.Seats, res.Granted[0].Seats)
 	return taken
 }
 
@@ -158,16 +161,16 @@ func (p *claimPart) substituted(got []uint32) []Substitution {
 	if p.item.IfGone != inventory.GoneReplace {
 		return nil
 	}
-	return p.ref.substituted(p.item.Seats, got)
+	return substitutions(p.ref, p.item.Seats, got)
 }
 
-// substituted pairs the wanted seats that were not granted with the granted seats that were not wanted,
+// substitutions pairs the wanted seats that were not granted with the granted seats that were not wanted,
 // both in chart order.
-func (ref *eventRef) substituted(wanted, got []uint32) (out []Substitution) {
-	ref, got = ref.knowing(got)
+func substitutions(ref *catalog.Event, wanted, got []uint32) (out []Substitution) {
+	ref, got = ref.Covering(got)
 	gone, others := seatsWithout(wanted, got), seatsWithout(got, wanted)
 	for i := range min(len(gone), len(others)) {
-		out = append(out, Substitution{Wanted: ref.chart.ID(gone[i]), Got: ref.chart.ID(others[i])})
+		out = append(out, Substitution{Wanted: ref.Chart.ID(gone[i]), Got: ref.Chart.ID(others[i])})
 	}
 	return out
 }
@@ -183,88 +186,67 @@ func seatsWithout(a, b []uint32) (out []uint32) {
 	return out
 }
 
-// refusal converts the state machine's refusal to an error with names. ids are the requested seats, if the
-// caller has their ids.
-func (ref *eventRef) refusal(res *shard.Result, ids []string) error {
-	switch {
-	case res.Err == ErrSeatsUnavailable:
-		return ref.unavailable(res, ids)
-	case errors.Is(res.Err, ErrVersionConflict):
-		return ref.versionConflict(res)
-	case errors.Is(res.Err, ErrLimitExceeded):
-		limit := int(res.Number) // of the holder's invitation
-		if limit == 0 && ref.settings.Limits != nil {
-			limit = ref.settings.Limits.PerHolder
+// setPrice sets the price of a new hold on one event. The holder has the hold, even if this returns an error.
+func (c *claim) setPrice(ctx context.Context, p *claimPart, res *shard.Result, g *inventory.Granted, h *Hold) error {
+	// Without terms, only the result of a claim on one event tells which settings the log had: see Office.NoteSettings.
+	usual := p.terms == nil && len(c.parts) == 1 && res.PricedAtSettings() == p.ref.Version
+	if list := p.ref.Prices; usual && list.Seats != nil && len(h.Areas) == 0 {
+		for _, seat := range g.Seats {
+			h.Amount.Amount += list.Seats[seat]
 		}
-		return &LimitError{EventID: ref.id, Limit: limit, Has: res.HolderSeats()}
-	case errors.Is(res.Err, ErrOrphanSeats):
-		return &OrphanError{EventID: ref.id, SeatIDs: ref.conflictIDs(res)}
-	case errors.Is(res.Err, ErrPartOfWhole):
-		return &PartOfWholeError{EventID: ref.id, SeatIDs: ref.conflictIDs(res)}
-	case errors.Is(res.Err, ErrSaleOver):
-		return ref.saleOver(res.Now)
+		h.Amount.Currency, h.parts.usual = list.Currency, p.ref
+		return nil
+	} else if usual && list.Currency == "" {
+		return nil
 	}
-	return queue.AdmissionError(res.Err)
+	s, err := c.bill(ctx, p, usual, g)
+	if s.Bill != nil {
+		h.Amount, h.parts.known = s.Amount, &s.Price
+	}
+	return err
 }
 
-// saleOver says why the log found the sale over at now, in unix ms.
-func (ref *eventRef) saleOver(now int64) error {
-	c, err := ref.cancellation()
-	if unexplained := c.At == 0 && (ref.offsale == 0 || ref.offsale > now); err == nil && unexplained { // this replica is behind
-		ctx, cancel := context.WithTimeout(context.Background(), replicas.StaleWait)
-		defer cancel()
-		if ref.from.changedAtLeader(ctx, ref) {
-			if newer, err := ref.from.event(ctx, ref.id); err == nil {
-				ref = newer
+// bill returns the price of what a part was granted. It reads the log's state only if the claim does not tell the price. usual
+// means that the part has no terms, and was granted with its event's present settings.
+func (c *claim) bill(ctx context.Context, p *claimPart, usual bool, g *inventory.Granted) (s billing.Sale, err error) {
+	switch {
+	case usual:
+		s, err = billing.Compute(p.ref, g.Seats, &boxoffice.PriceTerms{Hold: g.Hold})
+	case p.terms != nil && p.terms.Settings != 0 && p.item.Channel == [16]byte{}: // the log has checked the settings
+		s, err = billing.Compute(p.ref, g.Seats, &boxoffice.PriceTerms{Hold: g.Hold, HoldTerms: p.terms.HoldTerms})
+	default:
+		if err = c.e.replicas.AwaitWrites(ctx, p.ref.Group); err == nil {
+			s, err = billing.OfHold(ctx, p.ref, g.Hold, g.Seats)
+		}
+	}
+	return s, replicas.Applied(err)
+}
+
+// countAttempts counts the attempts for the parts of one group. A wanted seat counts as lost if it was taken, and also if it has
+// changed since the caller read it, because another claim was first. Other errors say nothing about contention. A replayed
+// response was counted the first time.
+func (c *claim) countAttempts(group int, res *shard.Result, granted []inventory.Granted) {
+	switch {
+	case c.e.cfg.HeatOff || res.Replayed:
+	case res.Err == nil:
+		for i := range granted {
+			p, seats := c.partOf(group, granted[i].Event), granted[i].Seats
+			p.ref.Attempts.Attempt(p.ref.Chart.Places(billing.SeatsOf(seats)), true)
+			if p.item.IfGone != inventory.GoneReplace {
+				continue
+			}
+			if gone := seatsWithout(p.item.Seats, seats); len(gone) > 0 {
+				p.ref.Attempts.Attempt(p.ref.Chart.Places(gone), false)
 			}
 		}
-		c, err = ref.cancellation()
-	}
-	if err == nil && c.At != 0 {
-		return &EventCancelledError{EventID: ref.id, Reason: c.Reason}
-	}
-	return &SaleOverError{EventID: ref.id, OffsaleAt: unixMilli(ref.offsale)}
-}
-
-func (ref *eventRef) conflictIDs(res *shard.Result) []string {
-	seats := make([]uint32, len(res.Conflicts))
-	for i, c := range res.Conflicts {
-		seats[i] = c.Seat
-	}
-	return ref.ids(seats)
-}
-
-func (ref *eventRef) versionConflict(res *shard.Result) error {
-	out := &VersionConflictError{EventID: ref.id, Version: res.Version}
-	for _, c := range res.Conflicts {
-		if no, _, ok := inventory.SplitCode(c.Seat); ok {
-			out.Areas = append(out.Areas, AreaVersion{AreaID: ref.chart.Areas()[no].AreaID, Version: c.Version})
-		} else {
-			out.Seats = append(out.Seats, SeatAt{SeatID: ref.chart.ID(c.Seat), Version: c.Version, Status: SeatStatus(c.Status)})
+	case res.Err == ErrSeatsUnavailable || res.Err == ErrVersionConflict:
+		lost := make([]uint32, 0, 8)
+		for _, k := range res.Conflicts {
+			if _, _, area := inventory.SplitCode(k.Seat); !area {
+				lost = append(lost, k.Seat)
+			}
 		}
+		ref := c.partOf(group, res.Event).ref
+		ref.Attempts.Attempt(ref.Chart.Places(lost), false)
 	}
-	return out
-}
-
-// unavailable is refusal for an ErrSeatsUnavailable. In a rush most of these concern a single seat, whose id the caller has. That
-// needs one allocation, and no access to the chart, whose seats are spread over memory.
-func (ref *eventRef) unavailable(res *shard.Result, ids []string) *SeatsUnavailableError {
-	memory := new(struct {
-		SeatsUnavailableError
-		first [1]SeatConflict
-	})
-	out := &memory.SeatsUnavailableError
-	out.EventID, out.Version, out.Conflicts = ref.id, res.Version, memory.first[:0]
-	for _, c := range res.Conflicts {
-		out.Undecided = out.Undecided || c.Undecided
-		switch no, left, inArea := inventory.SplitCode(c.Seat); {
-		case inArea:
-			out.Areas = append(out.Areas, AreaConflict{AreaID: ref.chart.Areas()[no].AreaID, Left: int(left)})
-		case len(ids) == 1 && len(res.Conflicts) == 1:
-			out.Conflicts = append(out.Conflicts, SeatConflict{SeatID: ids[0], Status: SeatStatus(c.Status)})
-		default:
-			out.Conflicts = append(out.Conflicts, SeatConflict{SeatID: ref.chart.ID(c.Seat), Status: SeatStatus(c.Status)})
-		}
-	}
-	return out
 }

@@ -9,11 +9,12 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/shard"
 )
 
 // openWithEvent returns an engine with one event of ten seats.
-func openWithEvent(t *testing.T, cfg Config) (*Engine, *eventRef) {
+func openWithEvent(t *testing.T, cfg Config) (*Engine, *catalog.Event) {
 	t.Helper()
 	cfg.Dir, cfg.Groups = t.TempDir(), 1
 	e, err := Open(t.Context(), cfg)
@@ -34,7 +35,7 @@ func openWithEvent(t *testing.T, cfg Config) (*Engine, *eventRef) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ref, err := e.catalogue.event(t.Context(), ev.EventID)
+	ref, err := e.catalog.Event(t.Context(), ev.EventID)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,7 +50,7 @@ func TestClosedEngineLetsItsStateGo(t *testing.T) {
 	let := func(what string) { gone.Done() }
 	e := func() *Engine { // a function, so that nothing else here refers to the engine's state
 		e, ref := openWithEvent(t, Config{Replicas: 3})
-		if _, err := e.Hold(t.Context(), HoldRequest{EventID: ref.id, SeatIDs: []string{"A-1"}, HolderID: "ada", IdempotencyKey: "1"}); err != nil {
+		if _, err := e.Hold(t.Context(), HoldRequest{EventID: ref.ID, SeatIDs: []string{"A-1"}, HolderID: "ada", IdempotencyKey: "1"}); err != nil {
 			t.Fatal(err)
 		}
 		for _, n := range e.replicas.Nodes() {
@@ -62,8 +63,8 @@ func TestClosedEngineLetsItsStateGo(t *testing.T) {
 		}
 		gone.Add(3)
 		runtime.AddCleanup(ref, let, "event")
-		runtime.AddCleanup(ref.chart, let, "chart")
-		runtime.AddCleanup(ref.shape, let, "heat")
+		runtime.AddCleanup(ref.Chart, let, "chart")
+		runtime.AddCleanup(ref.Shape, let, "heat")
 		closeEngine(t, e)
 		return e
 	}()
@@ -88,7 +89,7 @@ func TestClosedEngineLetsItsStateGo(t *testing.T) {
 func TestCloseUnderCalls(t *testing.T) {
 	t.Parallel()
 	e, ref := openWithEvent(t, Config{})
-	w, err := e.Watch(t.Context(), ref.id, Cursor{})
+	w, err := e.Watch(t.Context(), ref.ID, Cursor{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -96,11 +97,11 @@ func TestCloseUnderCalls(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	frames, err := e.HeatFrames(t.Context(), ref.id)
+	frames, err := e.HeatFrames(t.Context(), ref.ID)
 	if err != nil {
 		t.Fatal(err)
 	}
-	viewer, err := e.HeatViewer(t.Context(), ref.id)
+	viewer, err := e.HeatViewer(t.Context(), ref.ID)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -108,7 +109,7 @@ func TestCloseUnderCalls(t *testing.T) {
 	begun := make(chan struct{}, 64)
 	for name, call := range map[string]func(context.Context) error{
 		"hold": func(ctx context.Context) error {
-			h, err := e.Hold(ctx, HoldRequest{EventID: ref.id, SeatIDs: []string{"A-1"}, HolderID: "ada"})
+			h, err := e.Hold(ctx, HoldRequest{EventID: ref.ID, SeatIDs: []string{"A-1"}, HolderID: "ada"})
 			if err == nil {
 				err = e.Release(ctx, ReleaseRequest{HoldID: h.HoldID, FencingToken: h.FencingToken})
 			}
@@ -117,11 +118,11 @@ func TestCloseUnderCalls(t *testing.T) {
 			}
 			return err
 		},
-		"map":     func(ctx context.Context) error { _, err := e.SeatMap(ctx, ref.id, 0); return err },
-		"changes": func(ctx context.Context) error { _, err := e.Changes(ctx, ref.id, 0); return err },
+		"map":     func(ctx context.Context) error { _, err := e.SeatMap(ctx, ref.ID, 0); return err },
+		"changes": func(ctx context.Context) error { _, err := e.Changes(ctx, ref.ID, 0); return err },
 		"events":  func(ctx context.Context) error { _, err := e.Events(ctx, EventFilter{}); return err },
 		"feed":    func(ctx context.Context) error { _, err := e.Feed(ctx, FeedQuery{}); return err },
-		"heat":    func(ctx context.Context) error { _, err := e.Heat(ctx, ref.id, 1); return err },
+		"heat":    func(ctx context.Context) error { _, err := e.Heat(ctx, ref.ID, 1); return err },
 		"watcher": func(ctx context.Context) error { _, err := w.Next(ctx); return err },
 		"all":     func(ctx context.Context) error { _, err := all.Next(ctx); return err },
 	} {

@@ -4,23 +4,22 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"time"
 
-	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/health"
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// OtherClusterError says why an engine gives way to another cluster: it answers no requests until an operator
+// OtherClusterError says why an engine gives way to another cluster: it serves no requests until an operator
 // has decided which of the two counts. Ready returns it.
 type OtherClusterError struct {
 	Cluster ClusterID `json:"cluster"` // the engine's own
 	Other   ClusterID `json:"other"`   // the one that has priority
 	NodeID  string    `json:"node_id"` // a node of the other cluster
-	Addr    string    `json:"addr"`    // the address in Cluster.Join at which that node answered
+	Addr    string    `json:"addr"`    // the address in Cluster.Join at which that node responded
 	Empty   bool      `json:"empty"`   // the engine's own cluster has neither charts nor events
 }
 
@@ -34,7 +33,7 @@ func (e *OtherClusterError) Error() string { return e.below().Error() }
 // Is makes errors.Is(err, ErrOtherCluster) and errors.Is(err, ErrStarting) true.
 func (e *OtherClusterError) Is(target error) bool { return e.below().Is(target) }
 
-// ClusterID is the random id that a cluster gets when it is founded. It is zero without a cluster.
+// ClusterID is the random id that a cluster gets when it is bootstrapped. It is zero without a cluster.
 type ClusterID [16]byte
 
 // String returns the id as 32 hexadecimal digits.
@@ -51,89 +50,12 @@ func (id *ClusterID) UnmarshalText(text []byte) error {
 	return (*directory.ID128)(id).UnmarshalText(text)
 }
 
-// Cluster makes an engine one node of a cluster. All nodes may have the same Join and BootstrapExpect, at
-// every start: a data directory that belongs to a cluster stays in it.
-type Cluster struct {
-	// NodeID is the node's permanent name, 1–64 of A-Z a-z 0-9 . _ -. Empty means a random name, kept in
-	// the data directory: after the loss of the directory the node gets another one.
-	NodeID string
-	// Listen is the HOST:PORT on which other nodes connect. Listener, if not nil, is used in its place; the
-	// engine closes it.
-	Listen   string
-	Listener net.Listener
-	// Advertise is the HOST:PORT under which other nodes reach this one; empty means Listen. Names are
-	// resolved again for every connection.
-	Advertise string
-	// API is the address of the node's HTTP API, shown to operators; may be empty.
-	API string
-	// Join are the addresses of the cluster's nodes; this node's own may be among them.
-	Join []string
-	// BootstrapExpect is the number of nodes that found a new cluster: the alphabetically first ones of
-	// Join, once all of them are reachable and none belongs to a cluster. 0 means that this node only joins
-	// or, if Join is empty too, founds a cluster alone (a read replica never does).
-	BootstrapExpect int
-	// Zone names a failure domain, e.g. a data centre. A group's voters are in different zones if possible.
-	Zone string
-	// ReadReplica makes a node that serves reads, seat maps and websockets, but never votes.
-	ReadReplica bool
-	// TLS has the certificates for Listen. Insecure means plaintext, allowed only on loopback.
-	TLS      PeerTLS
-	Insecure bool
-	// Voters is the number of voting nodes in each group, 1, 3 or 5; 0 means 3. Fixed when the cluster is
-	// founded.
-	Voters int
-	// ReplaceAfter is how long a voter may be unreachable before another node takes its place; 0 means 10
-	// min.
-	ReplaceAfter time.Duration
-	// ReplaceLost says how to treat an empty data directory under a NodeID that the cluster knows. If
-	// false, the node is refused with ErrNodeWiped. If true, the old node's data counts as lost: the
-	// cluster removes the old node for good, and this node joins under a new name, n1.2 after n1, then
-	// n1.3. It is refused all the same while the old node still answers.
-	ReplaceLost bool
-
-	beforeLogs func() // set by tests: called once the port is open, before the logs are opened
-	reads      uint32 // set by tests: the cluster version that the node claims to read; 0 means this program's
-}
-
-// PeerTLS names PEM files. They are read again when they change.
-type PeerTLS struct{ CertFile, KeyFile, CAFile string }
-
-func (c *Cluster) check() error {
-	switch {
-	case c.NodeID != "" && !chart.IsID(c.NodeID):
-		return badID("Cluster.NodeID", c.NodeID)
-	case c.Listen == "" && c.Listener == nil:
-		return &InvalidError{"Cluster.Listen", "an address for the other nodes is needed"}
-	case c.Zone != "" && !chart.IsID(c.Zone):
-		return badID("Cluster.Zone", c.Zone)
-	case c.Voters != 0 && c.Voters != 1 && c.Voters != 3 && c.Voters != 5:
-		return &InvalidError{"Cluster.Voters", fmt.Sprintf("%d is not 1, 3 or 5", c.Voters)}
-	case c.ReadReplica && c.BootstrapExpect > 0 && len(c.Join) == 0:
-		return &InvalidError{"Cluster.Join", "is required: a read replica cannot found a cluster"}
-	case c.Insecure && c.TLS != (PeerTLS{}):
-		return &InvalidError{"Cluster.Insecure", "cannot be combined with certificates"}
-	case !c.Insecure && (c.TLS.CertFile == "" || c.TLS.KeyFile == "" || c.TLS.CAFile == ""):
-		return &InvalidError{"Cluster.TLS", "needs a certificate, a key and a CA; on loopback, Insecure is possible instead"}
-	case c.ReplaceAfter < 0:
-		return &InvalidError{"Cluster.ReplaceAfter", fmt.Sprintf("%v is negative", c.ReplaceAfter)}
-	}
-	if host, port, err := net.SplitHostPort(c.Advertise); c.Advertise != "" && (err != nil || host == "" || port == "" || port == "0") {
-		return &InvalidError{"Cluster.Advertise", fmt.Sprintf("%q is not a HOST:PORT that other nodes can reach", c.Advertise)}
-	}
-	for _, addr := range c.Join {
-		if host, port, err := net.SplitHostPort(addr); err != nil || host == "" || port == "" {
-			return &InvalidError{"Cluster.Join", fmt.Sprintf("%q is not HOST:PORT", addr)}
-		}
-	}
-	return nil
-}
-
 // ClusterView is the state of a cluster as one node sees it after it has asked all others.
 type ClusterView struct {
 	Cluster ClusterID      `json:"cluster"`
 	Version uint32         `json:"version"`          // of the log's commands: the highest that every node reads
-	Voters  int            `json:"voters_per_group"` // as wanted: Cluster.Voters of the node that founded the cluster
-	SeenBy  string         `json:"seen_by"`          // the node that answered
+	Voters  int            `json:"voters_per_group"` // as wanted: Cluster.Voters of the node that bootstrapped the cluster
+	SeenBy  string         `json:"seen_by"`          // the node that responded
 	Nodes   []ClusterNode  `json:"nodes"`            // also removed ones
 	Groups  []ClusterGroup `json:"groups"`           // by number; the first is the directory
 	Problem string         `json:"problem,omitempty"`
@@ -148,14 +70,14 @@ type ClusterNode struct {
 	API         string    `json:"api,omitempty"`
 	Zone        string    `json:"zone,omitempty"`
 	ReadReplica bool      `json:"read_replica,omitempty"`
-	Version     uint32    `json:"version"` // of the log's commands: the highest that its program reads
+	Version     uint32    `json:"version"` // of the log's commands: the highest that its release reads
 	Leads       int       `json:"leads"`   // groups
 	Votes       int       `json:"votes"`   // groups
 	Since       time.Time `json:"since"`   // when the node joined
-	// Certificate is the one that the node shows to other nodes. It is nil when the node does not answer, has
-	// none, or runs an older program.
+	// Certificate is the one that the node shows to other nodes. It is nil when the node does not respond, has
+	// none, or runs an earlier release.
 	Certificate *Certificate `json:"certificate,omitempty"`
-	// Warnings are those of Engine.Warnings on that node. They and Disk are nil when it does not answer.
+	// Warnings are those of Engine.Warnings on that node. They and Disk are nil when it does not respond.
 	Warnings []string   `json:"warnings,omitempty"`
 	Disk     *DiskSpace `json:"disk,omitempty"`
 }
@@ -169,7 +91,7 @@ type ClusterGroup struct {
 	Wanted []string `json:"wanted,omitempty"` // the planned voters, if they differ; the first should lead
 	Others []string `json:"read_replicas,omitempty"`
 	Commit uint64   `json:"commit"` // index of the last committed log entry
-	// Lag is how many log entries each answering node is behind Commit, by node id.
+	// Lag is how many log entries each responding node is behind Commit, by node id.
 	Lag     map[string]uint64 `json:"lag"`
 	Selling bool              `json:"selling"` // an event of the group is on sale
 	Quorum  bool              `json:"quorum"`  // a majority of the voters follows the leader
@@ -243,7 +165,7 @@ func (e *Engine) DrainNode(ctx context.Context, c NodeChange) error {
 }
 
 // RemoveNode drains a node, waits until it votes in no group or ctx ends, and then removes it from the
-// cluster for good. If ctx ends first, the node stays drained, and the call can be repeated. Its errors are those of
+// cluster permanently. If ctx ends first, the node stays drained, and the call can be retried. Its errors are those of
 // AddNode.
 func (e *Engine) RemoveNode(ctx context.Context, c NodeChange) error {
 	if err := e.check(ctx); err != nil {
@@ -254,7 +176,7 @@ func (e *Engine) RemoveNode(ctx context.Context, c NodeChange) error {
 
 func (e *Engine) setNode(ctx context.Context, c NodeChange, s directory.MemberState) error {
 	if c.NodeID == "" {
-		return &InvalidError{"node_id", "is required"}
+		return input.Invalid("node_id", "is required")
 	}
 	return e.replicas.Node().SetNode(ctx, c.NodeID, s, c.DuringSales, c.Force)
 }
@@ -273,7 +195,7 @@ func (e *Engine) TransferLead(ctx context.Context, group int, from, to string) (
 		return []int{group}, nil
 	}
 	if from == "" {
-		return nil, &InvalidError{"group", "a group, or a node to take the lead from, is required"}
+		return nil, input.Invalid("group", "a group, or a node to move leadership away from, is required")
 	}
 	var errs []error
 	for g := range n.Groups() {
@@ -305,7 +227,7 @@ type ReplicaStatus struct {
 	Leader  string `json:"leader"`            // a node's id; empty while the replica knows none
 	Term    uint64 `json:"term"`              // grows with each election
 	Commit  uint64 `json:"commit"`            // index of the last log entry that the replica knows to be committed
-	Applied uint64 `json:"applied"`           // index of the last entry that was given to the state, and may still be under way
+	Applied uint64 `json:"applied"`           // index of the last entry that was given to the state, and may still be in progress
 	Last    uint64 `json:"last"`              // index of the log's last entry
 	Ready   bool   `json:"ready"`             // as in Engine.Ready, for this replica
 	Problem string `json:"problem,omitempty"` // why the replica cannot continue
@@ -422,7 +344,7 @@ func (e *Engine) Warnings() []string {
 	return all
 }
 
-// SetWarning adds a problem of the program around the engine to Warnings, here and in the cluster's status. The text
+// SetWarning adds a problem of the application that embeds the engine to Warnings, here and in the cluster's status. The text
 // is a sentence that says what to do. It replaces the earlier one about the same thing, and "" removes that.
 func (e *Engine) SetWarning(about, text string) {
 	if e.check(context.Background()) == nil {
@@ -434,9 +356,9 @@ func (e *Engine) SetWarning(about, text string) {
 type SeenNode struct {
 	NodeID  string    `json:"node_id"`
 	Answers bool      `json:"answers"`
-	Since   time.Time `json:"since"`             // since when it answers, or does not; at the earliest this process's start
-	Problem string    `json:"problem,omitempty"` // why it does not answer
-	// Certificate is what the node last reported of its own; nil if it has none or runs an older program.
+	Since   time.Time `json:"since"`             // since when it has been responding, or not; at the earliest this process's start
+	Problem string    `json:"problem,omitempty"` // why it does not respond
+	// Certificate is what the node last reported of its own; nil if it has none or runs an earlier release.
 	Certificate *Certificate `json:"certificate,omitempty"`
 }
 
@@ -490,16 +412,4 @@ func (e *Engine) Seen() []SeenNode {
 	return convert(e.replicas.Node().ClusterHealth(), func(n health.Node) SeenNode {
 		return SeenNode{n.NodeID, n.Answers, n.Since, n.Problem, certificate(n.Certificate)}
 	})
-}
-
-// convert returns the results of as for all elements; nil for nil.
-func convert[From, To any](all []From, as func(From) To) []To {
-	if all == nil {
-		return nil
-	}
-	out := make([]To, len(all))
-	for i, one := range all {
-		out[i] = as(one)
-	}
-	return out
 }

@@ -11,9 +11,15 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/usherhq/usher/engine/internal/publicid"
-	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/internal/billing"
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/tickets"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
 )
 
 // Errors at the door.
@@ -22,7 +28,7 @@ var (
 	ErrTicketEnded      = boxoffice.ErrTicketEnded      // its booking no longer has the seat or place
 	ErrUnknownCheckin   = boxoffice.ErrUnknownCheckin
 	// ErrTicketInvalid means that a text is neither a signed ticket nor a ticket's id, or that Usher did not make it.
-	ErrTicketInvalid = errors.New("usher: this is no ticket of Usher")
+	ErrTicketInvalid = tickets.ErrInvalid
 	// ErrTicketForeign means that the ticket is for another event than the door.
 	ErrTicketForeign = errors.New("usher: the ticket is for another event")
 )
@@ -41,19 +47,19 @@ func (e *CheckedInError) Error() string {
 // Is makes errors.Is(err, ErrAlreadyCheckedIn) true.
 func (e *CheckedInError) Is(target error) bool { return target == ErrAlreadyCheckedIn }
 
-// CheckinRequest asks to let somebody in.
+// CheckinRequest asks to check a ticket in.
 type CheckinRequest struct {
 	Ticket string // SignedTicket.Signed or Ticket.TicketID
 	Door   string // up to 64 characters; may be empty
-	// EventID, if set, is the event that the door is for. Tickets of others are refused.
+	// EventID, if set, is the event that the door is for. Tickets of others are rejected.
 	EventID string
 	// ScannedAt is when the ticket was scanned, if that was earlier, without a network. The zero time: now.
 	ScannedAt time.Time
-	// IdempotencyKey makes it safe to repeat the request. Without one, a repeated request is refused: the ticket is checked in.
+	// IdempotencyKey makes it safe to retry the request. Without one, a retry is rejected: the ticket is checked in.
 	IdempotencyKey string
 }
 
-// Checkin is a ticket with which somebody has come in.
+// Checkin records that a ticket was used to enter.
 type Checkin struct {
 	CheckinID string `json:"checkin_id"`
 	BookingID string `json:"booking_id"`
@@ -68,56 +74,49 @@ const maxDoorName = 64 // characters
 var _ [boxoffice.MaxDoor - maxDoorName*utf8.UTFMax]struct{}
 
 func checkDoor(name string) error {
-	if utf8.RuneCountInString(name) > maxDoorName || !utf8.ValidString(name) || strings.ContainsFunc(name, func(c rune) bool { return !allowedInNames(c) }) {
-		return &InvalidError{"door", fmt.Sprintf("must have at most %d letters, digits, blanks and signs", maxDoorName)}
+	if utf8.RuneCountInString(name) > maxDoorName || !utf8.ValidString(name) || strings.ContainsFunc(name, func(c rune) bool { return !input.AllowedInNames(c) }) {
+		return input.Invalid("door", "must have at most %d printable characters", maxDoorName)
 	}
 	return nil
 }
 
-// CheckIn lets somebody in with a ticket. Of several requests for one ticket, also at several doors at once, one succeeds.
+// CheckIn admits the holder of a ticket. Of several requests for one ticket, also at several doors at once, one succeeds.
 // Errors: ErrTicketInvalid, ErrTicketForeign, ErrTicketEnded, ErrEventCancelled, *CheckedInError, *InvalidError.
 func (e *Engine) CheckIn(ctx context.Context, r CheckinRequest) (Checkin, error) {
-	if err := e.check(ctx); err != nil {
-		return Checkin{}, err
-	}
-	r.Door = normalFormC(strings.TrimSpace(r.Door))
-	if err := cmp.Or(checkDoor(r.Door), e.checkScan(r.ScannedAt)); err != nil {
-		return Checkin{}, err
-	}
-	ref, t, err := e.readTicket(ctx, r.Ticket)
+	cmd := &boxoffice.CheckIn{Door: input.NFC(strings.TrimSpace(r.Door))}
+	ref, _, err := e.find(ctx, e.ticket(r.Ticket, &cmd.Ticket), checkDoor(cmd.Door))
 	if err != nil {
 		return Checkin{}, err
 	}
-	if r.EventID != "" && r.EventID != ref.id {
-		return Checkin{}, fmt.Errorf("%w: %s", ErrTicketForeign, ref.id)
-	}
-	cmd := &boxoffice.CheckIn{Ticket: t, Door: r.Door}
 	if !r.ScannedAt.IsZero() {
+		if age := e.cfg.Clock.Wall().Sub(r.ScannedAt); age > maxScanAge || age < -maxScanLead {
+			return Checkin{}, input.Invalid("scanned_at", "must be within the last %d days: %s", maxScanAge/(24*time.Hour), r.ScannedAt.UTC().Format(time.RFC3339))
+		}
 		cmd.At = r.ScannedAt.UnixMilli()
 	}
-	key, err := officeKey(ctx, "check-in", ref, r.IdempotencyKey)
-	if err != nil {
-		return Checkin{}, err
+	if r.EventID != "" && r.EventID != ref.ID {
+		return Checkin{}, fmt.Errorf("%w: %s", ErrTicketForeign, ref.ID)
 	}
-	cmd.Once = key.Hash
-	res, err := e.changeInOffice(ctx, ref, "check-ins", cmd)
-	switch {
-	case errors.Is(err, ErrAlreadyCheckedIn):
-		return Checkin{}, e.checkedIn(ctx, ref, res.Number)
-	case err != nil:
-		return Checkin{}, err
-	}
-	c, err := e.checkin(ctx, ref, res.Number)
-	return c, replicas.Applied(err)
+	return commit(ctx, txn.Op[Checkin]{
+		Event: ref, Key: idempotencyKey(ctx, "check-in", r.IdempotencyKey),
+		Command: func(_ *catalog.Event, key inventory.Key) (command.Command, error) {
+			cmd.Once = key.Hash
+			return cmd, nil
+		},
+		Rejected: func(ref *catalog.Event, res *shard.Result) error { return checkedInError(ctx, ref, res) },
+		ReadBack: func(ref *catalog.Event, res *shard.Result) (Checkin, error) {
+			return localCheckin(ctx, ref, res.Number)
+		},
+	})
 }
 
-// checkedIn returns the *CheckedInError for a check-in.
-func (e *Engine) checkedIn(ctx context.Context, ref *eventRef, n uint32) error {
-	c, err := e.checkin(ctx, ref, n)
-	if err != nil {
-		return err
+// checkedInError returns the *CheckedInError for a command that was rejected because of a check-in, and otherwise nil.
+func checkedInError(ctx context.Context, ref *catalog.Event, res *shard.Result) error {
+	if !errors.Is(res.Err, ErrAlreadyCheckedIn) {
+		return nil
 	}
-	return &CheckedInError{c}
+	c, err := localCheckin(ctx, ref, res.Number)
+	return cmp.Or[error](err, &CheckedInError{c})
 }
 
 const (
@@ -125,105 +124,51 @@ const (
 	maxScanLead = time.Minute // by which a scanner's clock may be ahead
 )
 
-func (e *Engine) checkScan(at time.Time) error {
-	if at.IsZero() {
-		return nil
-	}
-	if age := e.cfg.Clock.Wall().Sub(at); age > maxScanAge || age < -maxScanLead {
-		return &InvalidError{"scanned_at", fmt.Sprintf("must be within the last %d days: %s", maxScanAge/(24*time.Hour), at.UTC().Format(time.RFC3339))}
-	}
-	return nil
-}
-
-// UndoCheckin makes a ticket valid again that was checked in. Undoing twice is no error. Errors: ErrUnknownCheckin.
+// UndoCheckin makes a ticket valid again that was checked in. Undoing twice is not an error. Errors: ErrUnknownCheckin.
 func (e *Engine) UndoCheckin(ctx context.Context, checkinID string) (Checkin, error) {
-	if err := e.check(ctx); err != nil {
-		return Checkin{}, err
-	}
-	ref, n, c, err := e.findCheckin(ctx, checkinID)
+	cmd := new(boxoffice.UndoCheckIn)
+	ref, n, err := e.find(ctx, tickets.CheckinID(checkinID, &cmd.Booking))
 	if err != nil {
 		return Checkin{}, err
 	}
-	if _, err := e.changeInOffice(ctx, ref, "check-ins", &boxoffice.UndoCheckIn{Event: ref.no, Checkin: n, Booking: c.Ticket.Booking}); err != nil {
-		return Checkin{}, err
-	}
-	undone, err := e.checkin(ctx, ref, n)
-	return undone, replicas.Applied(err)
+	cmd.Event, cmd.Checkin = ref.No, n
+	return commit(ctx, txn.Op[Checkin]{
+		Event: ref, Command: txn.Fixed(cmd),
+		ReadBack: func(ref *catalog.Event, _ *shard.Result) (Checkin, error) { return localCheckin(ctx, ref, n) },
+	})
 }
 
 // CheckinByID returns a check-in. Errors: ErrUnknownCheckin, those of reads.
 func (e *Engine) CheckinByID(ctx context.Context, checkinID string) (Checkin, error) {
-	if err := e.check(ctx); err != nil {
-		return Checkin{}, err
-	}
-	ref, n, _, err := e.findCheckin(ctx, checkinID)
-	if err != nil {
-		return Checkin{}, err
-	}
-	return e.checkin(ctx, ref, n)
+	return read(ctx, e, tickets.CheckinID(checkinID, new(uint32)), checkinOf)
 }
 
-func (e *Engine) findCheckin(ctx context.Context, checkinID string) (ref *eventRef, n uint32, c boxoffice.Checkin, err error) {
-	id, ok := publicid.ParseCheckin(strings.TrimSpace(checkinID))
-	switch {
-	case checkinID == "":
-		return nil, 0, c, missing("checkin_id", ErrUnknownCheckin)
-	case !ok:
-		return nil, 0, c, ErrUnknownCheckin
-	}
-	ref, err = e.catalogue.eventByNumber(ctx, id.Group, id.Event)
-	if errors.Is(err, ErrUnknownEvent) {
-		err = ErrUnknownCheckin
-	}
-	if err != nil {
-		return nil, 0, c, err
-	}
-	if err := e.replicas.AwaitFreshness(ctx, id.Group); err != nil {
-		return nil, 0, c, err
-	}
-	err = e.replicas.RetryAfterCatchUp(ctx, id.Group, func() error {
-		known := false
-		if err := e.replicas.Reader(id.Group).ViewOffice(func(o *boxoffice.Office) { c, known = o.Checkin(id.Event, id.Number) }); err != nil {
-			return err
-		}
-		if !known || !id.Names(&ref.ciphers, c.Ticket.Booking, c.At) {
-			return ErrUnknownCheckin
-		}
-		return nil
-	})
-	return ref, id.Number, c, err
+func localCheckin(ctx context.Context, ref *catalog.Event, n uint32) (Checkin, error) {
+	return txn.Get(ctx, ref, func(v txn.View) (Checkin, error) { return checkinOf(v, n) })
 }
 
-// checkin reads a check-in that this replica has.
-func (e *Engine) checkin(ctx context.Context, ref *eventRef, n uint32) (out Checkin, err error) {
-	err = e.readPrice(ctx, ref, func(ref *eventRef, o *boxoffice.Office) (err error) {
-		c, known := o.Checkin(ref.no, n)
-		if !known {
-			return ErrUnknownCheckin
-		}
-		out = Checkin{
-			CheckinID: ref.ciphers.Checkin(ref.group, ref.no, n, c.Ticket.Booking, c.At), BookingID: ref.bookingID(c.Ticket.Booking),
-			Door: c.Door, CheckedInAt: unixMilli(c.At),
-		}
-		if c.Undone != 0 {
-			undone := unixMilli(c.Undone)
-			out.UndoneAt = &undone
-		}
-		out.Ticket, err = ref.ticketAtDoor(o, c.Ticket)
-		return err
-	})
+func checkinOf(v txn.View, n uint32) (out Checkin, err error) {
+	c, known := v.Office.Checkin(v.No, n)
+	if !known {
+		return out, ErrUnknownCheckin
+	}
+	out = Checkin{
+		CheckinID: v.Ciphers.Checkin(v.Group, v.No, n, c.Ticket.Booking, c.At), BookingID: v.BookingID(c.Ticket.Booking),
+		Door: c.Door, CheckedInAt: unixMilli(c.At), UndoneAt: optionalTime(c.Undone),
+	}
+	out.Ticket, err = ticketAtDoor(v, c.Ticket)
 	return out, err
 }
 
-// CheckinCounts says how many people have come in.
+// CheckinCounts counts an event's check-ins.
 type CheckinCounts struct {
 	EventID   string       `json:"event_id"`
 	Tickets   int          `json:"tickets"`    // that are valid now
-	CheckedIn int          `json:"checked_in"` // people who came in, also those whose tickets were cancelled since
+	CheckedIn int          `json:"checked_in"` // including tickets that were cancelled since
 	Doors     []DoorCounts `json:"doors"`      // by name
 }
 
-// DoorCounts says how many people have come in at a door.
+// DoorCounts counts the check-ins at one door.
 type DoorCounts struct {
 	Door      string `json:"door"`
 	CheckedIn int    `json:"checked_in"`
@@ -231,30 +176,64 @@ type DoorCounts struct {
 
 // Checkins returns how many people have come to an event. Errors: ErrUnknownEvent, those of reads.
 func (e *Engine) Checkins(ctx context.Context, eventID string) (CheckinCounts, error) {
-	if err := e.check(ctx); err != nil {
-		return CheckinCounts{}, err
-	}
-	ref, err := e.catalogue.event(ctx, eventID)
-	if err != nil {
-		return CheckinCounts{}, err
-	}
-	if err := e.replicas.AwaitFreshness(ctx, ref.group); err != nil {
-		return CheckinCounts{}, err
-	}
-	counts := CheckinCounts{EventID: ref.id, Doors: []DoorCounts{}}
-	if err := e.replicas.Reader(ref.group).ViewOffice(func(o *boxoffice.Office) {
-		ev := o.Seats().Event(ref.no)
-		counts.Tickets = int(ev.Counts().Booked)
+	return read(ctx, e, catalog.EventID(eventID), func(v txn.View, _ uint32) (CheckinCounts, error) {
+		ev := v.Inventory()
+		counts := CheckinCounts{EventID: v.ID, Tickets: int(ev.Counts().Booked), Doors: []DoorCounts{}}
 		for i := range ev.Areas() {
 			counts.Tickets += int(ev.Area(i).Booked)
 		}
-		for door, n := range o.Doors(ref.no) {
+		for door, n := range v.Office.Doors(v.No) {
 			counts.CheckedIn += int(n)
 			counts.Doors = append(counts.Doors, DoorCounts{door, int(n)})
 		}
-	}); err != nil {
-		return CheckinCounts{}, err
-	}
-	slices.SortFunc(counts.Doors, func(a, b DoorCounts) int { return strings.Compare(a.Door, b.Door) })
-	return counts, nil
+		slices.SortFunc(counts.Doors, func(a, b DoorCounts) int { return strings.Compare(a.Door, b.Door) })
+		return counts, nil
+	})
+}
+
+// GuestQuery selects a page of an event's list for the door.
+type GuestQuery struct {
+	EventID  string
+	Sections []string // names of sections and areas; empty: all
+	After    string   // GuestPage.Next of the page before
+	Limit    int      // 1…1000; 0 means 100
+}
+
+// Guest is a valid ticket in the list for the door.
+type Guest struct {
+	Ticket
+	BookingID      string `json:"booking_id"`
+	HolderID       string `json:"holder_id"`
+	OrderReference string `json:"order_reference,omitempty"` // as in OrderDetails
+	Door           string `json:"door,omitempty"`            // where the ticket was checked in
+}
+
+// GuestPage is one page of the list.
+type GuestPage struct {
+	Items []Guest `json:"items"`
+	Next  string  `json:"next,omitempty"` // empty on the last page
+}
+
+// Guests lists an event's valid tickets in the order of the chart, areas last. It is for scanners without a network, and for
+// paper. A cancelled event has none. Errors: ErrUnknownEvent, ErrUnknownSection, *InvalidError, those of reads.
+func (e *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
+	invalid := input.PageLimit(&q.Limit)
+	return read(ctx, e, catalog.EventID(q.EventID), func(v txn.View, _ uint32) (GuestPage, error) {
+		found, next, err := tickets.List(v, q.Sections, q.After, q.Limit)
+		page := GuestPage{Items: make([]Guest, len(found)), Next: next}
+		var places []boxoffice.Place
+		for i, t := range found {
+			if i == 0 || t.Booking != found[i-1].Booking {
+				if places, err = billing.PaidPlaces(v, t.Booking); err != nil {
+					break
+				}
+			}
+			in, _ := v.Office.CheckinOf(t)
+			page.Items[i] = Guest{
+				Ticket: ticketAmong(v, t, places), BookingID: v.BookingID(t.Booking), Door: in.Door,
+				HolderID: string(v.Inventory().BookingHolder(t.Booking)), OrderReference: v.Office.Order(t.Event, t.Booking).Reference,
+			}
+		}
+		return page, err
+	}, invalid)
 }

@@ -1,4 +1,4 @@
-// Package engine sells the seats of events, inside your program. Each seat is sold exactly once, however many buyers
+// Package engine sells the seats of events, inside your application. Each seat is sold exactly once, however many buyers
 // want it at the same instant.
 //
 //	e, err := engine.Open(ctx, engine.Config{Dir: dir}) // one durable node, no open port
@@ -44,24 +44,23 @@
 // # Calls and errors
 //
 // Methods are safe for concurrent use. They block until the outcome is known or the context ends. [OutcomeOf] tells from
-// an error whether a write took effect. If that is unknown, repeat the request with the same IdempotencyKey: it is
+// an error whether a write took effect. If that is unknown, retry the request with the same IdempotencyKey: it is
 // executed only once.
 //
 // Each method lists its own errors. Those of consensus are [ErrStarting], [ErrNoQuorum], [ErrOverloaded],
 // [ErrClosed] and [ErrHalted]; those of reads are the same without ErrOverloaded; those of idempotency keys are
-// [ErrIdempotencyMismatch] and [ErrIdempotencyFull]. An [InvalidError] is a mistake in the request.
+// [ErrIdempotencyMismatch] and [ErrIdempotencyFull]. An [InvalidError] means that the request is invalid.
 //
 // A read has everything that this process wrote before. It may miss what other nodes wrote in the last milliseconds;
 // [WithConsistency] asks for more.
 //
-// Your own code, such as a payment provider, may panic: the engine logs the panic and treats the call as unanswered.
+// Your own code, such as a payment provider, may panic: the engine logs the panic and treats the call's outcome as unknown.
 package engine
 
 import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -70,60 +69,74 @@ import (
 	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/engine/heat"
 	"github.com/usherhq/usher/engine/internal/bundles"
+	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/chartstore"
-	"github.com/usherhq/usher/engine/internal/checkout"
+	"github.com/usherhq/usher/engine/internal/events"
+	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/metrics"
 	"github.com/usherhq/usher/engine/internal/outbox"
+	"github.com/usherhq/usher/engine/internal/payments"
 	"github.com/usherhq/usher/engine/internal/queue"
 	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/internal/routing"
 	"github.com/usherhq/usher/engine/internal/watch"
-	"github.com/usherhq/usher/engine/internal/webhooks"
-	"github.com/usherhq/usher/engine/router"
-	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/jobs"
 )
 
-// For developers of this package: engine translates between users and the packages in engine/internal. It
-// defines requests, answers and errors as users see them. A call finds the event (catalogue.go), turns
-// names into numbers, calls an internal package, and turns the result into an answer. The internal packages
-// know no requests or answers.
+// For developers of this package: engine defines requests, responses and errors as users see them, in one file for each
+// feature. A method finds its event, turns names into numbers, and calls read or commit (call.go). Logic that needs none of
+// these types belongs in an internal package. door.go is a short example; hold.go begins the claim path.
 //
-// The internal packages:
+// What every operation uses:
 //
-//	replicas    finds the replica that answers a request, and takes commands to the leader
-//	claims      gets the results of claims, alone or in batches: from the leader's memory, or from the log
-//	bundles     reservations over several groups
-//	checkout    the calls to payment providers
-//	queue       the waiting rooms
-//	outbox      the feed of bookings, and its delivery to shops
-//	webhooks    sends a message to a shop
-//	chartstore  charts in the log
-//	floorplan   what the log needs of a chart to search for seats, and the search for free neighbours
-//	datadir     the identity of a data folder
-//	testhook    lets enginetest open an engine in memory, and drain its jobs
-//	publicid    the ids that people see
-//	ticketcode  the signed text of a ticket
-//	localtime   times as people write them
-//	suggest     what a user probably meant
-//	watch       wakes those who follow the seats of events
-//	metrics     counts the results of calls
+//	input        validates what callers send
+//	catalog      finds and caches events, with their charts and price lists
+//	txn          reads and commits: freshness, idempotency keys, version gates, retries
+//	replicas     finds the replica to read from, and takes commands to the leader
+//	fingerprint  hashes requests for idempotency keys
+//	publicid     the ids that people see
+//
+// Features:
+//
+//	settings     validates the settings of events
+//	events       creates, changes and ends events
+//	chartstore   charts in the log
+//	floorplan    what the log needs of a chart to search for seats, and the search for free neighbours
+//	claims       gets the results of claims, alone or in batches: from the leader's memory, or from the log
+//	routing      the inputs of the router
+//	bundles      holds over several groups
+//	records      lists of holds and bookings, and the parts of bundles
+//	billing      what holds cost, and what was paid for bookings
+//	orders       what shops store with bookings
+//	moves        plans the move of a booking
+//	checkout     the calls to payment providers
+//	payments     waits for checkouts; provider webhooks; payments that need an operator
+//	tickets      finds and lists tickets; ticketcode signs them
+//	queue        the waiting rooms
+//	outbox       the feed of bookings, and its delivery to shops; webhooks sends one message
+//	watch        wakes those who follow the seats of events
+//
+// Support:
+//
+//	nodes        opens the replicas; datadir has the identity of a data directory
+//	localtime    times as people write them
+//	suggest      what a user probably meant
+//	metrics      counts the results of calls
+//	testhook     lets enginetest open an engine in memory, and drain its jobs
 //
 // The packages beside internal do not import this one, so each can be read alone:
 //
-//	chart     seat maps
-//	pricing   what places cost
-//	payment   payment providers; saga decides what to ask them, turns how often
-//	heat      measures contention; router picks an allocation pattern by it
-//	guard     runs the embedder's code, and catches its panics
-//	access    keys, roles, and what operators did
+//	chart        seat maps
+//	eventspec    the settings of an event
+//	pricing      what places cost
+//	payment      payment providers; saga decides what to ask them, turns how often
+//	heat         measures contention; router picks an allocation pattern by it
+//	guard        runs the embedder's code, and catches its panics
+//	access       keys, roles, and the audit log
 //
-// enginetest has an engine in memory, for the tests of programs. examples/member is a program with a node built in.
-// hooks has only former names of the webhooks.
-//
-// Begin with hold.go, which has the shortest way from a call to the log and back. This file opens and
-// closes everything.
+// enginetest has an engine in memory, for the tests of applications. examples/member is an application with a node built
+// in. hooks has only deprecated names of the webhooks.
 
 // Engine is a running node, or several replicas in one process. Its methods are safe for concurrent use.
 type Engine struct {
@@ -131,21 +144,19 @@ type Engine struct {
 	replicas   *replicas.Set
 	bundles    *bundles.Coordinator
 	charts     *chartstore.Store
-	catalogue  catalogue
+	catalog    *catalog.Catalog
 	access     *access.Access
-	creator    eventCreator
-	modes      *modeRouter
+	events     *events.Manager
+	router     *routing.Router
 	lines      sync.Map // *queue.Room → *Line
 	watchers   *watch.Table
-	checkouts  *checkout.Service
-	refunds    *failedRefunds
+	payments   *payments.Service
 	queues     *queue.Queues
 	heat       *heat.Heat // counts nothing if Config.HeatOff is set
 	metrics    *metrics.Counts
 	backups    sync.Mutex // held while a backup is made
 	registered *metrics.Registry
 	guard      *guard.Guard // runs the embedder's code
-	sales      *sales
 	outbox     *outbox.Outbox
 
 	lock    *disk.DirLock   // on the data directory, if the nodes have directories of their own
@@ -160,135 +171,6 @@ type Engine struct {
 	closing sync.Once
 }
 
-// Open starts an engine and waits until it is ready. If ctx ends first, it closes the engine and returns an error.
-// Other errors: *InvalidError for a mistake in cfg, *DirInUseError, ErrDamaged, ErrNodeWiped, ErrNodeRemoved.
-func Open(ctx context.Context, cfg Config) (*Engine, error) {
-	e, err := Start(ctx, cfg)
-	if err != nil {
-		return nil, err
-	}
-	if err := e.WaitReady(ctx); err != nil {
-		return nil, errors.Join(err, e.Close())
-	}
-	return e, nil
-}
-
-// Start opens the data directory and starts the engine without waiting until it is ready; until then
-// methods may return ErrStarting. Only a new node of a cluster waits here, until it has joined or ctx ends.
-func Start(ctx context.Context, cfg Config) (*Engine, error) {
-	ctx = orBackground(ctx)
-	if err := cfg.checkDir(); err != nil {
-		return nil, err
-	}
-	if cfg.Logger == nil {
-		cfg.Logger = slog.New(slog.DiscardHandler)
-	}
-	if err := cfg.fillPayments(); err != nil {
-		return nil, err
-	}
-	if cfg.MaxInFlight < 0 {
-		return nil, &InvalidError{"MaxInFlight", fmt.Sprintf("%d is negative", cfg.MaxInFlight)}
-	}
-	if err := cfg.fillGrace(); err != nil {
-		return nil, err
-	}
-	if cfg.Router == nil {
-		cfg.Router = router.DefaultTable()
-	}
-	if err := cfg.Router.Validate(); err != nil {
-		return nil, &InvalidError{"Router", err.Error()}
-	}
-	if err := checkHooks(cfg.Hooks); err != nil {
-		return nil, err
-	}
-	if cfg.Cluster != nil {
-		if err := cfg.Cluster.check(); err != nil {
-			return nil, err
-		}
-		if cfg.Replicas > 1 {
-			return nil, &InvalidError{"Replicas", "cannot be more than 1 for a node of a cluster"}
-		}
-	}
-	alarms := metrics.NewAlarms()
-	g := cfg.guarded(alarms.Inc)
-	scheduler := jobs.New(cfg.Clock)
-	if cfg.Clock == nil {
-		cfg.Clock = clock.System()
-	}
-	e := &Engine{cfg: cfg, watchers: watch.NewTable(), registered: metrics.NewRegistry(cfg.Registerer, g), guard: g, opened: make(chan struct{}), done: make(chan struct{})}
-	e.replicas = replicas.New(e, cfg.Cluster == nil)
-	e.ctx, e.cancel = context.WithCancel(context.Background())
-	e.jobs = scheduler.NewRunner(e.ctx)
-	e.access = access.New(e.ctx, e.replicas, e.check, cfg.Clock.Wall)
-	e.bundles = bundles.New(e.ctx, e.replicas, cfg.Logger)
-	e.heat = newHeat()
-	e.charts = chartstore.New(e.replicas)
-	e.catalogue = catalogue{replicas: e.replicas, charts: e.charts, heat: e.heat, ready: e.Ready, finish: e.creator.finish}
-	e.creator = eventCreator{replicas: e.replicas, charts: e.charts, catalogue: &e.catalogue, providers: cfg.Payments}
-	e.sales = &sales{replicas: e.replicas, catalogue: &e.catalogue, opened: e.opened}
-	e.checkouts = checkout.New(checkout.Config{
-		Jobs: e.jobs, Replicas: e.replicas, Bundles: e.bundles, Shop: checkoutShop{e}, Providers: cfg.Payments, Logger: cfg.Logger, Wall: cfg.Clock.Wall, Alarms: alarms,
-	})
-	e.refunds = newFailedRefunds(e.checkouts, &e.catalogue)
-	e.queues = queue.New(e.ctx, queue.Config{Replicas: e.replicas, Ready: e.Ready, Logger: cfg.Logger, MaxWaiting: cfg.MaxInFlight})
-	if err := e.open(ctx); err != nil {
-		return nil, errors.Join(err, e.Close())
-	}
-	e.checkouts.Open()
-	close(e.opened)
-	for _, n := range e.replicas.Nodes() {
-		e.wg.Go(func() { e.endIfStopped(n) })
-	}
-	e.wg.Go(func() { e.heat.Run(e.ctx) })
-	e.jobs.Poll(endEvery, func() time.Duration {
-		e.queues.ForgetArchived()
-		return jobs.Never
-	})
-	e.replicas.WhileLeading(e.jobs, func(term *jobs.Runner, g *raftfsm.Group) {
-		e.bundles.Start(term, g)
-		e.queues.StartPacing(term, g)
-		e.watchEvents(term, g.No())
-		e.refunds.watch(term, g.No())
-		e.outbox.Start(term, g)
-	})
-	return e, nil
-}
-
-func (e *Engine) open(ctx context.Context) error {
-	var err error
-	if e.metrics, err = metrics.NewCounts(e.registered, patterns()); err != nil {
-		return fmt.Errorf("usher: metrics: %w", err)
-	}
-	e.modes = &modeRouter{
-		ctx: e.ctx, replicas: e.replicas, catalogue: &e.catalogue, heat: e.heat, clock: e.cfg.Clock, table: e.cfg.Router,
-	}
-	if err := e.heatMetrics(); err != nil {
-		return fmt.Errorf("usher: metrics: %w", err)
-	}
-	if err := errors.Join(e.checkouts.Register(e.registered.Add), e.refunds.register(e.registered.Add)); err != nil {
-		return fmt.Errorf("usher: metrics: %w", err)
-	}
-	if err := e.openNodes(ctx); err != nil {
-		return err
-	}
-	e.outbox, err = outbox.New(outbox.Config{
-		Jobs: e.jobs, Replicas: e.replicas, Hooks: convert(e.cfg.Hooks, func(h Hook) webhooks.Hook { return webhooks.Hook(h) }), Times: e.cfg.hookTimes, Logger: e.cfg.Logger, Wall: e.cfg.Clock.Wall, Message: e.hookMessage,
-	}, e.registered.Add)
-	if err != nil {
-		return fmt.Errorf("usher: metrics: %w", err)
-	}
-	return nil
-}
-
-// endIfStopped ends the engine if replica n stops.
-func (e *Engine) endIfStopped(n *raftfsm.Node) {
-	select {
-	case <-n.Done():
-		e.end(n.Err())
-	case <-e.ctx.Done():
-	}
-}
-
 // end closes Done. Only the first call counts: its err is the result of Err.
 func (e *Engine) end(err error) {
 	if e.err.CompareAndSwap(nil, &err) {
@@ -298,13 +180,13 @@ func (e *Engine) end(err error) {
 
 var (
 	errNotOpened = errors.New("usher: this Engine is not open: make one with Open or Start")
-	errNoContext = &InvalidError{"ctx", "is nil"}
+	errNoContext = input.Invalid("ctx", "is nil")
 	neverOpened  = make(chan struct{}) // closed: the result of Done for an Engine that was never opened
 )
 
 func init() { close(neverOpened) }
 
-// check is called first by every exported method. It refuses an engine that is closed or was never opened,
+// check is the first step of every exported method. It rejects an engine that is closed or was never opened,
 // and a nil context.
 func (e *Engine) check(ctx context.Context) error {
 	switch {
@@ -348,41 +230,6 @@ func (e *Engine) Err() error {
 	return nil
 }
 
-// Close stops the engine. Pending calls return an error with their outcome, later ones ErrClosed. When any
-// call of Close has returned, the data directory is unlocked and the engine's caches are freed. Further
-// calls do nothing.
-func (e *Engine) Close() (err error) {
-	if !e.isOpened() {
-		return errNotOpened
-	}
-	e.closed.Store(true)
-	e.closing.Do(func() { err = e.close() })
-	return err
-}
-
-func (e *Engine) close() error {
-	e.access.AwaitEnds()
-	e.end(ErrClosed)
-	e.cancel()
-	e.jobs.Close()
-	e.queues.AwaitEnd()
-	e.outbox.Close()
-	errs := make([]error, len(e.replicas.Nodes()))
-	var wg sync.WaitGroup
-	for i, n := range e.replicas.Nodes() {
-		wg.Go(func() { errs[i] = n.Close() })
-	}
-	wg.Wait()
-	e.wg.Wait()
-	if e.lock != nil {
-		errs = append(errs, e.lock.Close())
-	}
-	e.registered.Forget()
-	e.forgetEvents()
-	e.watchers.WakeAll()
-	return errors.Join(errs...)
-}
-
 // Ready returns nil once every group has applied all entries that were committed when the engine started.
 // Before that it returns ErrStarting, and after the engine's end the reason.
 func (e *Engine) Ready() error {
@@ -422,29 +269,16 @@ func (e *Engine) WaitReady(ctx context.Context) error {
 		return err
 	}
 	const longest = 5 * time.Millisecond
-	pause := longest / 16
-	tick := time.NewTicker(pause)
-	defer tick.Stop()
-	for {
+	for backoff := longest / 16; ; backoff = min(2*backoff, longest) {
 		err := e.Ready()
 		if err == nil || !errors.Is(err, ErrStarting) {
 			return err
 		}
 		select {
-		case <-tick.C:
-			pause = min(2*pause, longest)
-			tick.Reset(pause)
+		case <-time.After(backoff):
 		case <-e.done:
 		case <-ctx.Done():
 			return fmt.Errorf("%w: %w", err, ctx.Err())
 		}
 	}
-}
-
-// forgetEvents clears all caches of events, so that a closed engine keeps little memory and an engine that
-// is no longer ready does not answer from them.
-func (e *Engine) forgetEvents() {
-	e.catalogue.forget()
-	e.lines.Clear()
-	e.queues.Forget()
 }

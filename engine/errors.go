@@ -3,14 +3,13 @@ package engine
 import (
 	"encoding/json"
 	"errors"
-	"fmt"
-	"time"
 
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/events"
+	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/outbox"
 	"github.com/usherhq/usher/engine/internal/queue"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/backup"
 	"github.com/usherhq/usher/raftfsm/directory"
@@ -28,7 +27,7 @@ var (
 	ErrStarting = outcome.ErrStarting
 	// ErrNoQuorum means that there was no leader, or no majority of the voters, within the timeout. Try again.
 	ErrNoQuorum = outcome.ErrNoQuorum
-	// ErrOverloaded means that more requests are under way than Config.MaxInFlight allows. Try again later.
+	// ErrOverloaded means that more requests are in flight than Config.MaxInFlight allows. Try again later.
 	ErrOverloaded = outcome.ErrOverload
 	// ErrClosed means that Close was called.
 	ErrClosed = outcome.ErrClosed
@@ -36,8 +35,8 @@ var (
 	ErrForbidden = access.ErrForbidden
 	// ErrHalted means that this replica cannot continue. Another one can.
 	ErrHalted = outcome.ErrHalted
-	// ErrDamaged means that something in the data directory is missing or has another checksum than when it
-	// was written.
+	// ErrDamaged means that something in the data directory is missing or does not match its
+	// checksum.
 	ErrDamaged = disk.ErrDamaged
 )
 
@@ -58,23 +57,9 @@ var (
 	ErrUnknownSeat  = inventory.ErrUnknownSeat // *UnknownSeatError has the seats
 	ErrUnknownArea  = inventory.ErrUnknownArea
 	// ErrUnknownSection means that the event's chart has no such section.
-	ErrUnknownSection = errors.New("usher: unknown section")
+	ErrUnknownSection = input.ErrUnknownSection
 	// ErrEpochChanged means that a position in the event's changes is from before a restore.
 	ErrEpochChanged = errors.New("usher: the event was restored from a backup; read its seat map again")
-)
-
-// Errors of claims: no seat was taken.
-var (
-	ErrSeatsUnavailable = inventory.ErrSeatsUnavailable // *SeatsUnavailableError has the seats
-	ErrVersionConflict  = inventory.ErrVersionConflict  // seats have changed since the caller read them; *VersionConflictError has the versions
-	ErrLimitExceeded    = inventory.ErrLimitExceeded    // of EventSpec.Limits; *LimitError has the numbers
-	ErrPartOfWhole      = inventory.ErrPartOfWhole      // a table or box is sold only whole; *PartOfWholeError has its other seats
-	ErrOrphanSeats      = inventory.ErrOrphanSeats      // single free seats would be left over; *OrphanError has them
-	ErrNotOnSale        = inventory.ErrNotOnSale        // the sale has not begun, or is over
-	ErrSaleOver         = inventory.ErrSaleOver         // also an ErrNotOnSale; *SaleOverError has the time
-	ErrUnknownChannel   = inventory.ErrUnknownChannel   // HoldRequest.ChannelKey is none of the event's
-	ErrNoPlan           = inventory.ErrNoPlan           // no search for seats: the event is older than the search, or its chart is too large
-	ErrTooManyHolds     = inventory.ErrTooManyHolds     // the event has used up its 2³² − 1 hold numbers
 )
 
 // Errors about holds and bookings.
@@ -96,17 +81,17 @@ var (
 
 // Errors of payments.
 var (
-	ErrPaymentPending  = errors.New("usher: the payment provider has not answered yet") // *PaymentPendingError has what the buyer must do next
-	ErrPaymentDeclined = errors.New("usher: payment declined")                          // *PaymentDeclinedError has the reason
-	ErrPaymentFailed   = errors.New("usher: the payment could not be made")             // *PaymentFailedError has the reason
-	ErrPaymentOpen     = shard.ErrPaymentOpen                                           // another payment of the hold is under way
-	ErrRefundTooHigh   = shard.ErrRefundTooHigh                                         // more would be refunded than is left of the amount
-	ErrMoneyWanted     = shard.ErrMoneyWanted                                           // the payment cannot be ended by hand while its money may still buy seats
+	ErrPaymentPending  = errors.New("usher: the payment provider has not responded yet") // *PaymentPendingError has what the buyer must do next
+	ErrPaymentDeclined = errors.New("usher: payment declined")                           // *PaymentDeclinedError has the reason
+	ErrPaymentFailed   = errors.New("usher: the payment could not be made")              // *PaymentFailedError has the reason
+	ErrPaymentOpen     = shard.ErrPaymentOpen                                            // another payment of the hold is in flight
+	ErrRefundTooHigh   = shard.ErrRefundTooHigh                                          // more would be refunded than is left of the amount
+	ErrMoneyWanted     = shard.ErrMoneyWanted                                            // the payment cannot be ended by hand while its money may still buy seats
 )
 
 // Errors of waiting rooms.
 var (
-	ErrNoWaitingRoom = errors.New("usher: the event has no waiting room")
+	ErrNoWaitingRoom = events.ErrNoWaitingRoom
 	ErrUnknownTicket = waitroom.ErrUnknownTicket // no such queue ticket
 	ErrRoomClosed    = waitroom.ErrRoomClosed    // it takes nobody any more
 	ErrRoomFull      = waitroom.ErrRoomFull      // it has no more queue tickets
@@ -132,7 +117,7 @@ var (
 	// ErrNodeWiped means that the cluster knows Cluster.NodeID, but the data directory is not the one that the
 	// node had; see Cluster.ReplaceLost. Open returns it.
 	ErrNodeWiped = directory.ErrNodeWiped
-	// ErrNodeRemoved means that the node was removed from the cluster for good. Its engine stops.
+	// ErrNodeRemoved means that the node was removed from the cluster permanently. Its engine stops.
 	ErrNodeRemoved = directory.ErrNodeRemoved
 	// ErrUnknownNode means that the cluster has no node with the id in the call.
 	ErrUnknownNode = directory.ErrUnknownNode
@@ -144,7 +129,7 @@ var (
 
 // Errors of backups.
 var (
-	// ErrBadBackup means that a file is damaged, truncated, or no backup; the error says where.
+	// ErrBadBackup means that a file is corrupt, truncated, or not a backup; the error says where.
 	ErrBadBackup = backup.ErrBadBackup
 	// ErrFolderInUse means that the directory to create is not empty.
 	ErrFolderInUse = backup.ErrFolderInUse
@@ -193,165 +178,19 @@ type Outcome string
 // The outcomes of a write.
 const (
 	OutcomeNotApplied Outcome = "not_applied" // the write had no effect
-	OutcomeUnknown    Outcome = "unknown"     // this node cannot know: repeat the write with the same idempotency key
+	OutcomeUnknown    Outcome = "unknown"     // this node cannot know: retry the write with the same idempotency key
 	OutcomeApplied    Outcome = "applied"     // the write took effect
 )
 
 // OutcomeOf returns the outcome of the write that returned err. It is OutcomeApplied for nil.
 func OutcomeOf(err error) Outcome { return Outcome(outcome.Of(err)) }
 
-// InvalidError refuses a request that can never succeed: a field is missing, malformed or out of range.
-type InvalidError struct {
-	Field   string // its name in the HTTP API, e.g. "seat_ids[3]"
-	Problem string
-}
+// InvalidError rejects a request that can never succeed: a field is missing, malformed or out of range. Its Field is the
+// field's name in the HTTP API, such as "seat_ids[3]", and its Problem says what is wrong.
+type InvalidError = input.InvalidError
 
-func (e *InvalidError) Error() string { return fmt.Sprintf("usher: %s: %s", e.Field, e.Problem) }
-
-// withPath prepends path to the field of an *InvalidError.
-func withPath(path string, err error) error {
-	var bad *InvalidError
-	if path != "" && errors.As(err, &bad) {
-		return &InvalidError{path + bad.Field, bad.Problem}
-	}
-	return err
-}
-
-// missingID is the error for a required id that is empty: an *InvalidError that also matches the unknown
-// error, e.g. ErrUnknownHold.
-type missingID struct {
-	InvalidError
-	unknown error
-}
-
-func missing(field string, unknown error) error {
-	return &missingID{InvalidError{field, "is required"}, unknown}
-}
-
-func (e *missingID) Unwrap() []error { return []error{&e.InvalidError, e.unknown} }
-
-// UnknownSeatError lists the requested seats that the event's chart does not have.
-type UnknownSeatError struct{ SeatIDs []string }
-
-func (e *UnknownSeatError) Error() string {
-	return fmt.Sprintf("usher: unknown seat %q", e.SeatIDs)
-}
-
-// Is makes errors.Is(err, ErrUnknownSeat) true.
-func (e *UnknownSeatError) Is(target error) bool { return target == ErrUnknownSeat }
-
-// SeatConflict is a seat that was not available, with its status.
-type SeatConflict struct {
-	SeatID string     `json:"seat_id"`
-	Status SeatStatus `json:"-"`
-}
-
-// SeatsUnavailableError lists the seats and areas that were not available; no seat was taken. After a
-// search for the best seats both lists are empty.
-type SeatsUnavailableError struct {
-	EventID   string
-	Version   uint64 // the event's version
-	Conflicts []SeatConflict
-	Areas     []AreaConflict
-	// Suggested has free seats in place of the unavailable ones, if the request accepted suggestions.
-	Suggested []Substitution
-	// Undecided means that an unfinished hold over several groups has one of the seats and may still give
-	// it back: retry at once.
-	Undecided bool
-}
-
-// AreaConflict is an area with too few free places.
-type AreaConflict struct {
-	AreaID string `json:"area_id"`
-	Left   int    `json:"left"` // how many places are free
-}
-
-func (e *SeatsUnavailableError) Error() string {
-	switch {
-	case len(e.Conflicts) == 0 && len(e.Areas) > 0:
-		return fmt.Sprintf("usher: area %s of %s has too few free places: %d", e.Areas[0].AreaID, e.EventID, e.Areas[0].Left)
-	case len(e.Conflicts) == 0:
-		return fmt.Sprintf("usher: %s has no such seats available", e.EventID)
-	case len(e.Conflicts) == 1:
-		return fmt.Sprintf("usher: seat %s of %s is not available (%s)", e.Conflicts[0].SeatID, e.EventID, e.Conflicts[0].Status)
-	}
-	return fmt.Sprintf("usher: %d of the seats of %s are not available, first %s (%s)",
-		len(e.Conflicts), e.EventID, e.Conflicts[0].SeatID, e.Conflicts[0].Status)
-}
-
-// Is makes errors.Is(err, ErrSeatsUnavailable) true.
-func (e *SeatsUnavailableError) Is(target error) bool { return target == ErrSeatsUnavailable }
-
-// VersionConflictError lists the seats and areas that have changed since the caller read them, with their
-// current versions; no seat was taken.
-type VersionConflictError struct {
-	EventID string
-	Version uint64 // the event's version
-	Seats   []SeatAt
-	Areas   []AreaVersion
-}
-
-// SeatAt is a seat's status and version.
-type SeatAt struct {
-	SeatID  string
-	Version uint64
-	Status  SeatStatus
-}
-
-// AreaVersion is the event's version at the last change of an area.
-type AreaVersion struct {
-	AreaID  string `json:"area_id"`
-	Version uint64 `json:"version"`
-}
-
-func (e *VersionConflictError) Error() string {
-	if n := len(e.Seats) + len(e.Areas); n != 1 {
-		return fmt.Sprintf("usher: %d seats and areas of %s have changed since they were read", n, e.EventID)
-	}
-	return fmt.Sprintf("usher: a seat or area of %s has changed since it was read", e.EventID)
-}
-
-// Is makes errors.Is(err, ErrVersionConflict) true.
-func (e *VersionConflictError) Is(target error) bool { return target == ErrVersionConflict }
-
-// LimitError says that the holder would have more of an event than EventSpec.Limits allows; no seat was taken.
-type LimitError struct {
-	EventID    string
-	Limit, Has int // seats and places: those that each holder may have, and those that this one has
-}
-
-func (e *LimitError) Error() string {
-	return fmt.Sprintf("usher: the limit for each holder of %s is %d, and this holder has %d", e.EventID, e.Limit, e.Has)
-}
-
-// Is makes errors.Is(err, ErrLimitExceeded) true.
-func (e *LimitError) Is(target error) bool { return target == ErrLimitExceeded }
-
-// OrphanError lists the single free seats that the claim would have left between taken ones.
-type OrphanError struct {
-	EventID string
-	SeatIDs []string
-}
-
-func (e *OrphanError) Error() string {
-	return fmt.Sprintf("usher: single seats of %s would be left over: %q", e.EventID, e.SeatIDs)
-}
-
-// Is makes errors.Is(err, ErrOrphanSeats) true.
-func (e *OrphanError) Is(target error) bool { return target == ErrOrphanSeats }
-
-// PartOfWholeError lists the seats that a claim lacks of tables or boxes that are sold only whole; no seat was taken.
-type PartOfWholeError struct {
-	EventID string
-	SeatIDs []string
-}
-
-func (e *PartOfWholeError) Error() string {
-	return fmt.Sprintf("usher: a table or box of %s is sold only whole, and these of its seats are missing: %q", e.EventID, e.SeatIDs)
-}
-
-// Is makes errors.Is(err, ErrPartOfWhole) true.
-func (e *PartOfWholeError) Is(target error) bool { return target == ErrPartOfWhole }
+// UnknownSeatError lists, in SeatIDs, the requested seats that the event's chart does not have. It matches ErrUnknownSeat.
+type UnknownSeatError = input.UnknownSeatError
 
 // PaymentDeclinedError has the provider's reason. payment.DeclineCode tells the common ones apart.
 type PaymentDeclinedError struct {
@@ -396,23 +235,3 @@ func (e *PaymentFailedError) Unwrap() error {
 	}
 	return e.Amount
 }
-
-func paymentFailed(c *shard.CheckoutInfo) error {
-	if saga.KeptHold(c) {
-		return &PaymentDeclinedError{Reason: declineReason(&shard.CheckoutInfo{Reason: saga.Reason(c)}), StillHeld: true}
-	}
-	return &PaymentFailedError{Reason: saga.Reason(c), Amount: saga.WrongAmount(c)}
-}
-
-// SaleOverError says when the event's sale ended; no seat was taken.
-type SaleOverError struct {
-	EventID   string
-	OffsaleAt time.Time
-}
-
-func (e *SaleOverError) Error() string {
-	return fmt.Sprintf("usher: the sale of %s ended at %s", e.EventID, e.OffsaleAt.Format(time.RFC3339))
-}
-
-// Is makes errors.Is(err, ErrSaleOver) and errors.Is(err, ErrNotOnSale) true.
-func (e *SaleOverError) Is(target error) bool { return target == ErrSaleOver || target == ErrNotOnSale }

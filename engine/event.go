@@ -1,85 +1,65 @@
 package engine
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
-	"fmt"
+	"encoding/base64"
 	"maps"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/events"
+	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/localtime"
-	"github.com/usherhq/usher/raftfsm/directory"
-	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/engine/internal/settings"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
 )
 
-// EventSpec describes a new event: a venue, a date and, if the venue has several events a day, a time. The
-// event's id is venue_id:event_date[:show_time].
-type EventSpec struct {
-	VenueID   string `json:"venue_id"`
-	EventDate string `json:"event_date"`          // YYYY-MM-DD, a real date
-	ShowTime  string `json:"show_time,omitempty"` // HH:MM, 24 hours; empty for a hotel night
-	Timezone  string `json:"timezone,omitempty"`  // IANA name; empty means UTC
-	ChartID   string `json:"chart_id"`
-	Name      string `json:"name,omitempty"`
-	// Series groups events, for example the nights of a residency. All events of a series are in one group.
-	// Same alphabet as VenueID; empty means none.
-	Series string `json:"series,omitempty"`
-	// OnsaleAt is when the sale begins; nil or a past time means at once.
-	OnsaleAt *time.Time `json:"onsale_at,omitempty"`
-	// OffsaleAt is when the sale ends; seats held by then can still be paid. Nil means the end of EventDate
-	// in Timezone, or no end if that has already passed.
-	OffsaleAt *time.Time `json:"offsale_at,omitempty"`
-	// HoldSeconds is how long a hold without a TTL lasts, 1…3600; 0 means 480.
-	HoldSeconds int `json:"hold_seconds,omitempty"`
-	// Prices are by category name of the chart; a category without a price is free.
-	Prices map[string]Money `json:"prices,omitempty"`
-	PriceSettings
-	// KeepAfterDecline leaves the seats with the buyer until the hold expires after a payment was declined. Otherwise a decline
-	// releases them.
-	KeepAfterDecline bool `json:"keep_after_decline,omitempty"`
-	// Strategy is the mode of claims that name none; empty means direct.
-	Strategy Mode `json:"strategy,omitempty"`
-	// Orphans says whether claims may leave over single seats; empty means allow.
-	Orphans Orphans `json:"orphans,omitempty"`
-	Limits  *Limits `json:"limits,omitempty"`
-	// Channels are by name: 1–64 of A-Z a-z 0-9 . _ -. They are the same ones that Engine.Block makes and Engine.Blocks lists.
-	Channels map[string]Channel `json:"channels,omitempty"`
-	// WaitingRoom, if not nil, sells the event only to holders that it has admitted.
-	WaitingRoom *WaitingRoom `json:"waiting_room,omitempty"`
-	// IdempotencyKey is 1–128 printable ASCII characters, or empty. The same request with the same key
-	// returns the event that it created before; with another key it returns ErrEventExists.
-	IdempotencyKey string `json:"-"`
-}
+// The settings of an event. Package [eventspec] documents their fields.
+type (
+	// EventSpec describes a new event: a venue, a date and, if the venue has several events a day, a time. The
+	// event's id is venue_id:event_date[:show_time]. VenueID, EventDate and ChartID are required.
+	EventSpec = eventspec.Spec
+	// Limits restrict how many seats and places of an event one holder may have, and how many one claim may ask for.
+	Limits = eventspec.Limits
+	// WaitingRoom configures the queue before an event.
+	WaitingRoom = eventspec.WaitingRoom
+	// Channel reserves seats for buyers who know its key.
+	Channel = eventspec.Channel
+	// Mode is an allocation pattern: how a claim gets its seats.
+	Mode = eventspec.Mode
+	// Orphans is the policy on single free seats that a claim would leave between taken ones.
+	Orphans = eventspec.Orphans
+)
 
-// Limits restrict how many seats and places of an event one holder may have, and how many one claim may ask for. Each is 1…1000,
-// or 0 for no limit. A new event's Limits must have one.
-type Limits struct {
-	PerHolder   int `json:"per_holder,omitempty"`    // held plus booked
-	MinPerClaim int `json:"min_per_claim,omitempty"` // also of a party on the waiting list
-	MaxPerClaim int `json:"max_per_claim,omitempty"` // likewise
-}
+// The modes.
+const (
+	ModeDirect     = eventspec.ModeDirect     // exactly these seats, or none
+	ModeSkipLocked = eventspec.ModeSkipLocked // similar seats in place of taken ones
+	ModeOptimistic = eventspec.ModeOptimistic // only if the seats have not changed since they were read
+	ModeLease      = eventspec.ModeLease      // a short hold that is renewed; every later step needs its fencing token
+	ModeQueue      = eventspec.ModeQueue      // only for holders admitted by the waiting room
+	ModeAuto       = eventspec.ModeAuto       // the router chooses one of the others
+)
 
-// WaitingRoom configures the queue before an event.
-type WaitingRoom struct {
-	MaxActive       int               `json:"max_active"`                  // admitted holders at one time, with those who have not begun their session: 1…10,000,000
-	NewPerMinute    int               `json:"new_per_minute"`              // admissions in any 60 s: 1…10,000,000
-	SessionSeconds  int               `json:"session_seconds,omitempty"`   // how long an admitted holder may shop: 1…86,400; 0 means 600
-	FirstUseSeconds int               `json:"first_use_seconds,omitempty"` // how long an admitted holder has to begin the session: 1…300; 0 means 120
-	Lobby           *bool             `json:"lobby,omitempty"`             // nil means true: those who join before OnsaleAt wait for a draw; false: they stand in line as they came
-	Tiers           map[string]string `json:"tiers,omitempty"`             // general admissions to admissions of the tier, e.g. "platinum": "3:1"
-	Pace            string            `json:"pace,omitempty"`              // fixed: as NewPerMinute says; auto: slower while claims take long. Empty means fixed
-	// Scope is "event" for a waiting room of this event alone, or "series" for one room that all events of
-	// the series with this scope share; their settings must then be equal. Empty means series if the event
-	// has one, else event.
-	Scope string `json:"scope,omitempty"`
-	// ReturnURLs are where the queue page may send holders after admission, at most 16 of 500 bytes each:
-	// absolute https URLs (http on loopback only) without a query. Each also allows all paths below its
-	// own; see AllowsReturn.
-	ReturnURLs []string `json:"return_urls,omitempty"`
-	// InvitedOnly lets only holders join who have the code of an invitation; see Engine.Invite.
-	InvitedOnly bool `json:"invited_only,omitempty"`
-}
+// The policies on single free seats.
+const (
+	OrphansAllow  = eventspec.OrphansAllow
+	OrphansAvoid  = eventspec.OrphansAvoid  // leave one only if there is no other choice
+	OrphansForbid = eventspec.OrphansForbid // leave none
+)
+
+// The values of WaitingRoom.Scope.
+const (
+	ScopeEvent  = eventspec.ScopeEvent
+	ScopeSeries = eventspec.ScopeSeries
+)
 
 // AreaCount counts an area's places: Free + Held + Booked == Capacity.
 type AreaCount struct {
@@ -100,7 +80,7 @@ type SeatCounts struct {
 	Blocked   int `json:"blocked"`
 }
 
-// Event is an event in the state of the replica that answered.
+// Event is an event as the local replica has it.
 type Event struct {
 	EventID          string           `json:"event_id"`
 	VenueID          string           `json:"venue_id"`
@@ -133,94 +113,239 @@ type Event struct {
 	// Engine.Stale.
 	Stale  bool        `json:"stale,omitempty"`
 	Status EventStatus `json:"status"`
-	// CancelledAt, CancelReason and Refunds are set if Status is cancelled, Refunds only if the money goes back.
+	// CancelledAt, CancelReason and Refunds are set if Status is cancelled, Refunds only if bookings are refunded.
 	CancelledAt  *time.Time    `json:"cancelled_at,omitempty"`
 	CancelReason string        `json:"cancel_reason,omitempty"`
 	Refunds      *RefundCounts `json:"refunds,omitempty"`
 	// Channels counts the seats of each channel. Only CreateEvent and ChangeEvent set it, because everybody may see an event.
 	Channels map[string]ChannelCount `json:"channels,omitempty"`
-	// Warnings has probable mistakes, e.g. categories without a price. Only CreateEvent, ChangeEvent and ChangeChart set it.
+	// Warnings has probable errors, e.g. categories without a price. Only CreateEvent, ChangeEvent and ChangeChart set it.
 	Warnings []chart.Problem `json:"warnings,omitempty"`
-}
-
-// settings are an event's settings in the log, with the defaults filled in.
-type settings struct {
-	EventSpec
-	StartsAt time.Time `json:"starts_at"`
-	// FirstChannels are the channels of a new event, as encoded inventory.ChannelChanges. EventSpec.Channels is always nil
-	// here, because it has the keys.
-	FirstChannels []byte `json:"first_channels,omitempty"`
-}
-
-// readSettings reads the Meta of an event.
-func readSettings(eventID string, meta []byte) (s settings, err error) {
-	if err := json.Unmarshal(meta, &s); err != nil {
-		return s, fmt.Errorf("%w: settings of event %s: %w", ErrDamaged, eventID, err)
-	}
-	return s, nil
-}
-
-// firstSettings returns the settings that an event was created with.
-func firstSettings(l *directory.Listed) (settings, error) {
-	p, err := l.Placement()
-	if err != nil {
-		return settings{}, fmt.Errorf("%w: %w", ErrDamaged, err)
-	}
-	return readSettings(l.ID, p.Create.Meta)
 }
 
 // Event returns an event, read from the local replica. Errors: ErrUnknownEvent, those of reads.
 func (e *Engine) Event(ctx context.Context, eventID string) (Event, error) {
-	if err := e.check(ctx); err != nil {
-		return Event{}, err
-	}
-	ref, err := e.catalogue.event(ctx, eventID)
+	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return Event{}, err
 	}
-	if err := e.replicas.AwaitFreshness(ctx, ref.group); err != nil {
-		return Event{}, err
-	}
-	return e.describe(ref)
+	return e.describe(ctx, ref, txn.Read, false)
 }
 
-// describe combines an event's constants with its present state.
-func (e *Engine) describe(ref *eventRef) (Event, error) {
-	s := &ref.settings
-	ev := Event{
-		EventID: ref.id, VenueID: s.VenueID, EventDate: s.EventDate, ShowTime: s.ShowTime, Timezone: s.Timezone,
-		StartsAt: s.StartsAt, ChartID: s.ChartID, ChartSHA256: ref.chartSHA, Name: s.Name, Series: s.Series,
-		HoldSeconds: s.HoldSeconds, Prices: maps.Clone(s.Prices), Strategy: s.Strategy, Orphans: s.Orphans,
-		WaitingRoom:     s.WaitingRoom,
-		SettingsVersion: ref.version, CreatedAt: unixMilli(ref.created), Epoch: ref.epoch, Stale: e.replicas.StaleFor(ref.group) > 0,
+// describe returns an event with its present state. withChannels is for callers who may
+// change the event.
+func (e *Engine) describe(ctx context.Context, ref *catalog.Event, view txn.Reader, withChannels bool) (ev Event, err error) {
+	var cancelled boxoffice.Cancellation
+	now := e.cfg.Clock.Wall()
+	if err := view(ctx, ref, func(v txn.View) error {
+		ev, cancelled = eventOf(v, now), v.Office.Cancellation(v.No)
+		if withChannels {
+			ev.Channels = channelCounts(v.Inventory())
+		}
+		return nil
+	}); err != nil {
+		return Event{}, err
 	}
-	ev.PriceSettings, ev.KeepAfterDecline = s.PriceSettings.clone(), s.KeepAfterDecline
+	ev.Stale = e.replicas.StaleFor(ref.Group) > 0
+	if cancelled.At != 0 {
+		ev.Status, ev.CancelledAt, ev.CancelReason = EventCancelled, optionalTime(cancelled.At), cancelled.Reason
+	}
+	if cancelled.Refund {
+		refunds, err := events.CountRefunds(e.ctx, e.payments.Service, ref, cancelled.At)
+		if err != nil {
+			return Event{}, err
+		}
+		ev.Refunds = (*RefundCounts)(refunds)
+	}
+	return ev, nil
+}
+
+// eventOf returns an event's settings and counts. The caller gets copies, since the settings are shared.
+func eventOf(v txn.View, now time.Time) Event {
+	s, seats := &v.Settings, v.Inventory()
+	c, removed := seats.Counts(), seats.Seats()-seats.SeatsInChart()
+	ev := Event{
+		EventID: v.ID, VenueID: s.VenueID, EventDate: s.EventDate, ShowTime: s.ShowTime, Timezone: s.Timezone,
+		StartsAt: s.StartsAt, ChartID: s.ChartID, ChartSHA256: v.ChartSHA, Name: s.Name, Series: s.Series, OffsaleAt: optionalTime(v.Offsale),
+		HoldSeconds: s.HoldSeconds, Prices: maps.Clone(s.Prices), PriceSettings: settings.ClonePrices(&s.PriceSettings),
+		KeepAfterDecline: s.KeepAfterDecline, Strategy: s.Strategy, Orphans: s.Orphans, WaitingRoom: s.WaitingRoom,
+		SettingsVersion: v.Version, CreatedAt: unixMilli(v.Created), Epoch: v.Epoch, Status: statusAt(s.StartsAt, v.Offsale, now),
+		Version: seats.Version(), Areas: areaCounts(v.Event, seats),
+		Seats: SeatCounts{Total: int(seats.SeatsInChart()), Available: int(c.Available), Held: int(c.Held), Booked: int(c.Booked), Blocked: int(c.Blocked - removed)},
+	}
 	ev.Vouchers = nil
 	if s.Limits != nil {
 		ev.Limits = new(*s.Limits)
 	}
 	if s.OnsaleAt != nil {
-		t := *s.OnsaleAt // a copy for the caller, like the prices: the cache is shared
-		ev.OnsaleAt = &t
+		ev.OnsaleAt = new(*s.OnsaleAt)
 	}
-	if ref.offsale != 0 {
-		t := unixMilli(ref.offsale)
-		ev.OffsaleAt = &t
+	return ev
+}
+
+// statusAt returns the status of an event that was not cancelled. offsale is in unix ms.
+func statusAt(start time.Time, offsale int64, now time.Time) EventStatus {
+	if settings.HasEnded(start, offsale, now) {
+		return EventEnded
 	}
-	err := e.replicas.Reader(ref.group).View(func(s *shard.State) {
-		st := s.Event(ref.no)
-		c, gone := st.Counts(), st.Seats()-st.SeatsInChart()
-		ev.Version = st.Version()
-		ev.Areas = ref.areaCounts(st)
-		ev.Seats = SeatCounts{Total: int(st.SeatsInChart()), Available: int(c.Available), Held: int(c.Held), Booked: int(c.Booked), Blocked: int(c.Blocked - gone)}
-	})
-	if err == nil {
-		err = e.addStatus(ref, &ev)
+	return EventOpen
+}
+
+// channelCounts returns the event's channels by name; nil if it has none.
+func channelCounts(ev *inventory.Event) (counts map[string]ChannelCount) {
+	for name, c := range ev.ChannelSeats() {
+		if counts == nil {
+			counts = make(map[string]ChannelCount)
+		}
+		counts[name] = ChannelCount{int(c.Blocked + c.Held + c.Booked), int(c.Blocked), int(c.Held), int(c.Booked)}
 	}
-	return ev, err
+	return counts
 }
 
 // ParseTime parses a time with an offset, as in RFC 3339, or without one as local time in the time zone
-// (IANA name; empty means UTC). It refuses a local time that clocks skip or show twice. Its errors describe
+// (IANA name; empty means UTC). It rejects a local time that clocks skip or show twice. Its errors describe
 // the problem without repeating text.
 func ParseTime(text, timezone string) (time.Time, error) { return localtime.Parse(text, timezone) }
+
+// EventStatus says whether an event will take place.
+type EventStatus string
+
+// The states of an event.
+const (
+	EventOpen      EventStatus = "open"
+	EventCancelled EventStatus = "cancelled"
+	EventEnded     EventStatus = "ended" // it began a day ago, and its sale is over
+)
+
+// RefundCounts says how far the refunds of a cancelled event are. There is one for each booking with a price.
+type RefundCounts struct {
+	Total  int `json:"total"`  // without imported bookings, whose money another system must return
+	Done   int `json:"done"`   // all their money is back
+	Failed int `json:"failed"` // the provider rejects them, and an operator must act: OpenPayments says why. Usher keeps retrying
+}
+
+// ChannelCount counts a channel's seats: Available + Held + Booked == Total.
+type ChannelCount struct {
+	Total     int `json:"total"`
+	Available int `json:"available"` // to buyers who know the key
+	Held      int `json:"held"`
+	Booked    int `json:"booked"`
+}
+
+// EventFilter selects events; the zero value selects all. Results are sorted by date, then by show time
+// (events without one first), then by event id.
+type EventFilter struct {
+	Series  string
+	VenueID string
+	From    string      // YYYY-MM-DD, inclusive
+	To      string      // YYYY-MM-DD, inclusive
+	Status  EventStatus // empty: any
+	Query   string      // part of the name, venue or event id, case-insensitive
+	Limit   int         // 1…1000; 0 means 100
+	After   string      // EventPage.Next of the previous page
+}
+
+// EventPage is one page of events; Next is empty on the last page.
+type EventPage struct {
+	Items []Event `json:"items"`
+	Next  string  `json:"next,omitempty"`
+}
+
+// Events lists events by date, then by show time, then by id. Errors: *InvalidError, those of reads.
+func (e *Engine) Events(ctx context.Context, f EventFilter) (EventPage, error) {
+	if err := e.checkReady(ctx, f.check()); err != nil {
+		return EventPage{}, err
+	}
+	if err := e.replicas.AwaitFreshness(ctx, 0); err != nil {
+		return EventPage{}, err
+	}
+	list, err := e.catalog.List(f.listed())
+	if err != nil {
+		return EventPage{}, err
+	}
+	slices.SortFunc(list, func(a, b catalog.Listing) int { return strings.Compare(a.Key, b.Key) })
+	return e.firstMatching(ctx, list, &f)
+}
+
+// matches reports whether an event has the filter's name and status.
+func (f *EventFilter) matches(ctx context.Context, c *catalog.Catalog, l catalog.Listing, now time.Time) (bool, error) {
+	if f.finds(l.ID) && f.Status == "" {
+		return true, nil
+	}
+	s, err := c.Summary(ctx, l)
+	status := statusAt(s.StartsAt, s.Offsale, now)
+	if s.Cancelled {
+		status = EventCancelled
+	}
+	return (f.finds(l.ID) || f.finds(s.Name)) && (f.Status == "" || f.Status == status), err
+}
+
+// firstMatching returns the first page of those events of a list that have the filter's name and status.
+func (e *Engine) firstMatching(ctx context.Context, list []catalog.Listing, f *EventFilter) (EventPage, error) {
+	page, last := EventPage{Items: []Event{}}, ""
+	fresh := make(map[uint16]bool) // by group
+	for _, l := range list {
+		if !l.Active {
+			if _, err := e.catalog.Event(ctx, l.ID); err != nil {
+				continue // its creation is not complete, and cannot be completed now
+			}
+		}
+		if !fresh[l.Group] {
+			if err := e.replicas.AwaitFreshness(ctx, int(l.Group)); err != nil {
+				return EventPage{}, err
+			}
+			fresh[l.Group] = true
+		}
+		switch matches, err := f.matches(ctx, e.catalog, l, e.cfg.Clock.Wall()); {
+		case err != nil:
+			return EventPage{}, err
+		case !matches:
+			continue
+		case len(page.Items) == f.Limit:
+			page.Next = base64.RawURLEncoding.EncodeToString([]byte(last))
+			return page, nil
+		}
+		ref, err := e.catalog.Event(ctx, l.ID)
+		if err != nil {
+			return EventPage{}, err
+		}
+		ev, err := e.describe(ctx, ref, txn.Local, false)
+		if err != nil {
+			return EventPage{}, err
+		}
+		page.Items, last = append(page.Items, ev), l.Key
+	}
+	return page, nil
+}
+
+// check validates the filter, fills in its Limit, and decodes its After.
+func (f *EventFilter) check() error {
+	optionalDate := func(field, v string) (err error) {
+		if v != "" {
+			_, err = input.ParseDate(field, v)
+		}
+		return err
+	}
+	if err := cmp.Or(
+		input.PageLimit(&f.Limit), optionalDate("from", f.From), optionalDate("to", f.To),
+		input.CheckOptionalID("series", f.Series), input.CheckOptionalID("venue_id", f.VenueID),
+		input.OneOf("status", f.Status, EventOpen, EventCancelled, EventEnded), input.CheckPrintable("q", f.Query, settings.MaxName),
+	); err != nil {
+		return err
+	}
+	after, err := base64.RawURLEncoding.DecodeString(f.After)
+	if err != nil || f.After != "" && strings.Count(string(after), "!") != 2 {
+		return input.ErrCursor
+	}
+	f.After = string(after)
+	return nil
+}
+
+// listed returns the part of a checked filter that needs no settings.
+func (f *EventFilter) listed() catalog.Filter {
+	return catalog.Filter{Series: f.Series, VenueID: f.VenueID, From: f.From, To: f.To, After: f.After}
+}
+
+func (f *EventFilter) finds(text string) bool {
+	return strings.Contains(strings.ToLower(text), strings.ToLower(f.Query))
+}

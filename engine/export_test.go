@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/floorplan"
 	"github.com/usherhq/usher/engine/internal/outbox"
-	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/webhooks"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/propose"
@@ -22,7 +22,7 @@ func (e *Engine) SetHeatOff(off bool) { e.cfg.HeatOff = off }
 
 // FewAtWork limits the concurrent requests to each payment provider to n.
 func (e *Engine) FewAtWork(n int) {
-	e.checkouts.SetAtWork(n)
+	e.payments.SetAtWork(n)
 }
 
 // Halt stops the replicas of a group, with a command that is invalid there.
@@ -57,38 +57,34 @@ func (e *Engine) AwaitReplicas(ctx context.Context) error {
 
 // IsArchived reports whether an event has left memory.
 func (e *Engine) IsArchived(eventID string) (archived bool) {
-	if ref, err := e.catalogue.event(context.Background(), eventID); err == nil {
-		_ = e.replicas.Reader(ref.group).View(func(s *shard.State) { archived = s.Archived(ref.no) })
+	if ref, err := e.catalog.Event(context.Background(), eventID); err == nil {
+		_ = e.replicas.Reader(ref.Group).View(func(s *shard.State) { archived = s.Archived(ref.No) })
 	}
 	return archived
 }
 
 // Resting returns how many of a group's checkouts wait on this node for their next request to the provider.
-func (e *Engine) Resting(group int) int { return e.checkouts.Resting(group) }
+func (e *Engine) Resting(group int) int { return e.payments.Resting(group) }
 
 // Snapshot makes the leader's replica of a group write its state to disk.
 func (e *Engine) Snapshot(group int) error { return e.replicas.Leader(group).Snapshot() }
 
 // Waited returns how many of a group's checkouts have a caller waiting on this node.
-func (e *Engine) Waited(group int) int { return e.checkouts.Waited(group) }
+func (e *Engine) Waited(group int) int { return e.payments.Waited(group) }
 
 // BookOver is Book, with a call of happens after Book has read the hold.
 func (e *Engine) BookOver(ctx context.Context, r BookRequest, happens func()) (Booking, error) {
-	ref, n, err := e.catalogue.find(ctx, publicid.Hold, r.HoldID, ErrUnknownHold)
-	if err != nil {
-		return Booking{}, err
-	}
-	a, err := e.newAttempt(ctx, ref, n, &r)
+	a, err := e.newAttempt(ctx, &r)
 	if err != nil {
 		return Booking{}, err
 	}
 	err = a.checkHold(ctx)
 	happens()
-	return a.answerRefusal(ctx, err)
+	return a.rejected(ctx, err)
 }
 
 // LookForFailedRefunds does at once what a node does every 10 minutes.
-func (e *Engine) LookForFailedRefunds() { e.refunds.look(e.ctx) }
+func (e *Engine) LookForFailedRefunds() { e.payments.Refunds.Poll(e.ctx) }
 
 // Forgotten reports whether a checkout is no longer in its group's log.
 func (e *Engine) Forgotten(group int, checkout uint32) bool {
@@ -100,7 +96,7 @@ func (e *Engine) Forgotten(group int, checkout uint32) bool {
 // SpoilPlan gives new events on a chart another seating plan, with an aisle before each seat of the first
 // row, as if an older program had created them. end restores the correct plan.
 func (e *Engine) SpoilPlan(ctx context.Context, chartID string) (end func(), err error) {
-	sum, err := e.catalogue.chartSum(ctx, chartID, "")
+	sum, err := e.catalog.ChartSum(ctx, chartID, "")
 	if err != nil {
 		return nil, err
 	}
@@ -172,39 +168,39 @@ func (e *Engine) StoppedWaiting(ctx context.Context, event string) bool {
 
 // GroupOf returns the event's group.
 func (e *Engine) GroupOf(ctx context.Context, event string) int {
-	ref, err := e.catalogue.event(ctx, event)
+	ref, err := e.catalog.Event(ctx, event)
 	if err != nil {
 		panic(err)
 	}
-	return ref.group
+	return ref.Group
 }
 
 // LooksForLost reports whether claims of an event are checked before they are queued.
 func (e *Engine) LooksForLost(event string) bool {
-	ref, err := e.catalogue.event(context.Background(), event)
-	if err != nil || e.replicas.Leader(ref.group) == nil {
+	ref, err := e.catalog.Event(context.Background(), event)
+	if err != nil || e.replicas.Leader(ref.Group) == nil {
 		return false
 	}
-	_, ok := e.replicas.Leader(ref.group).EarlyCheck()
+	_, ok := e.replicas.Leader(ref.Group).EarlyCheck()
 	return ok
 }
 
 // KnowsKey reports whether an event stores a response under the key's hash, and whether it has the key's fingerprint.
 func (e *Engine) KnowsKey(event string, key inventory.Key) (known, same bool) {
-	ref, err := e.catalogue.event(context.Background(), event)
+	ref, err := e.catalog.Event(context.Background(), event)
 	if err != nil {
 		return false, false
 	}
-	g := e.replicas.Reader(ref.group)
-	_ = g.View(func(s *shard.State) { known, same = s.Event(ref.no).Answered(g.Now(), &key) })
+	g := e.replicas.Reader(ref.Group)
+	_ = g.View(func(s *shard.State) { known, same = s.Event(ref.No).Answered(g.Now(), &key) })
 	return known, same
 }
 
 // claimOfSeats returns a prepared claim for the same seats of several events.
-func (e *Engine) claimOfSeats(holder string, ttl time.Duration, refs []*eventRef, seats ...uint32) *claim {
+func (e *Engine) claimOfSeats(holder string, ttl time.Duration, refs []*catalog.Event, seats ...uint32) *claim {
 	c := &claim{e: e, holder: holder, mode: ModeDirect, ttl: ttl}
 	for _, ref := range refs {
-		c.parts = append(c.parts, claimPart{ref: ref, item: inventory.Item{Event: ref.no, Seats: seats}})
+		c.parts = append(c.parts, claimPart{ref: ref, item: inventory.Item{Event: ref.No, Seats: seats}})
 	}
 	return c
 }

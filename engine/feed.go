@@ -7,7 +7,10 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/outbox"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/payment/signed"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -19,7 +22,7 @@ type FeedQuery struct {
 	After string        // FeedPage.Next of the previous page; empty: start at the beginning
 	Limit int           // 1…1000; 0 means 100
 	Wait  time.Duration // how long to wait if nothing has changed yet, at most 30 s
-	News  bool          // also return news that is not about one booking; see FeedItem.News
+	News  bool          // also return event notifications; see FeedItem.News
 }
 
 // FeedItem is the latest change of a booking, with the booking's present state. Earlier changes of the same
@@ -29,7 +32,7 @@ type FeedItem struct {
 	Type    string    `json:"type"` // booking.created, booking.captured, …: the API's reference lists them
 	At      time.Time `json:"timestamp"`
 	Booking Booking   `json:"data"`
-	// News is set in place of Booking, and is the data in JSON, for news that only readers get who ask for it: an *Event for
+	// News is set in place of Booking, and is the data in JSON, for event notifications, which readers must ask for: an *Event for
 	// event.changed, event.cancelled and event.ended, as it is now. Of several such changes of an event only the last remains.
 	News any `json:"-"`
 	// EventID is the event that the item is about; for a booking its first one.
@@ -64,20 +67,18 @@ type FeedPage struct {
 // a position.
 //
 // Bookings from versions of Usher without checkouts in the log enter the feed with the next booking,
-// cancellation or provider's notice in their group.
+// cancellation or provider webhook in their group.
 func (e *Engine) Feed(ctx context.Context, q FeedQuery) (FeedPage, error) {
-	if err := e.check(ctx); err != nil {
-		return FeedPage{}, err
+	var invalid error
+	if q.Wait < 0 || q.Wait > maxFeedWait {
+		invalid = input.Invalid("wait", "%v is not between 0 and %v", q.Wait, maxFeedWait)
 	}
-	if err := q.check(); err != nil {
-		return FeedPage{}, err
-	}
-	if err := e.Ready(); err != nil {
+	if err := e.checkReady(ctx, input.PageLimit(&q.Limit), invalid); err != nil {
 		return FeedPage{}, err
 	}
 	r, err := outbox.NewReader(e.replicas, q.After)
 	if errors.Is(err, outbox.ErrNoPosition) {
-		err = &InvalidError{"after", "is not a value of next from this feed"}
+		err = input.ErrCursor
 	}
 	if err != nil {
 		return FeedPage{}, err
@@ -85,14 +86,22 @@ func (e *Engine) Feed(ctx context.Context, q FeedQuery) (FeedPage, error) {
 	if err := r.AwaitFreshness(ctx, q.Wait); err != nil {
 		return FeedPage{}, err
 	}
-	for end := time.Now().Add(q.Wait); ; {
+	timeout := time.NewTimer(q.Wait)
+	defer timeout.Stop()
+	for {
 		changed := e.replicas.Changes.AnyGroup()
 		page, err := e.feedPage(ctx, r, &q)
-		if err != nil || len(page.Items) > 0 || page.More {
+		if err != nil || len(page.Items) > 0 || page.More || q.Wait == 0 {
 			return page, err
 		}
-		if again, err := e.waitFeed(ctx, changed, time.Until(end)); err != nil || !again {
-			return page, err
+		select {
+		case <-changed:
+		case <-timeout.C:
+			return page, nil
+		case <-ctx.Done():
+			return page, ctx.Err()
+		case <-e.done:
+			return page, e.Err()
 		}
 	}
 }
@@ -113,86 +122,201 @@ func (e *Engine) feedPage(ctx context.Context, r *outbox.Reader, q *FeedQuery) (
 		}
 		if item != nil {
 			page.Items = append(page.Items, *item)
-		} else if e.changedSince(&entries[i]) {
-			page.More = true // r.Next looked before the later entry was there
+			continue
 		}
+		// The entry may have got a successor since r.Next. The error of a halted replica comes with the next read.
+		f := &entries[i]
+		_ = txn.Group(e.replicas, f.Group, func(s *shard.State) { page.More = page.More || s.NewestPlace(&f.FeedEntry) > f.Seq })
 	}
 	return page, nil
-}
-
-// changedSince reports whether what an entry is about has a later entry.
-func (e *Engine) changedSince(f *outbox.Entry) (later bool) {
-	_ = e.replicas.Reader(f.Group).View(func(s *shard.State) { later = s.NewestPlace(&f.FeedEntry) > f.Seq }) // the error of a halted replica comes with the next read
-	return later
-}
-
-func (q *FeedQuery) check() error {
-	if q.Limit == 0 {
-		q.Limit = defaultPage
-	}
-	switch {
-	case q.Limit < 1 || q.Limit > maxPage:
-		return &InvalidError{"limit", fmt.Sprintf("%d is not between 1 and %d", q.Limit, maxPage)}
-	case q.Wait < 0 || q.Wait > maxFeedWait:
-		return &InvalidError{"wait", fmt.Sprintf("%v is not between 0 and %v", q.Wait, maxFeedWait)}
-	}
-	return nil
-}
-
-// waitFeed waits for a change. It returns false if none came in time.
-func (e *Engine) waitFeed(ctx context.Context, changed <-chan struct{}, left time.Duration) (bool, error) {
-	if left <= 0 {
-		return false, nil
-	}
-	t := time.NewTimer(left)
-	defer t.Stop()
-	select {
-	case <-changed:
-		return true, nil
-	case <-t.C:
-		return false, nil
-	case <-ctx.Done():
-		return false, ctx.Err()
-	case <-e.done:
-		return false, e.Err()
-	}
 }
 
 // feedItem returns the feed's item for an entry. It returns nil if the booking has changed again, since a
 // later entry has that change, and for the parts of a booking whose first event is in another group.
 func (e *Engine) feedItem(ctx context.Context, f *outbox.Entry) (*FeedItem, error) {
-	stands := false
-	look := func(s *shard.State) {
-		stands = s.NewestPlace(&f.FeedEntry) == f.Seq && s.FeedEra() == f.Era && (f.Kind.IsNews() || s.BookingIsShown(f.Event, f.Booking))
+	latest := false
+	check := func(s *shard.State) {
+		latest = s.NewestPlace(&f.FeedEntry) == f.Seq && s.FeedEra() == f.Era && (f.Kind.IsNews() || s.BookingIsShown(f.Event, f.Booking))
 	}
-	if err := e.replicas.Reader(f.Group).View(look); err != nil || !stands {
+	if err := txn.Group(e.replicas, f.Group, check); err != nil || !latest {
 		return nil, err
 	}
-	ref, err := e.catalogue.eventByNumber(ctx, f.Group, f.Event)
+	ref, err := e.catalog.ByNumber(ctx, f.Group, f.Event)
 	if err != nil {
 		return nil, err
 	}
-	item := FeedItem{ID: f.ID(), Type: f.Type(), At: unixMilli(f.At), EventID: ref.id}
-	if f.Kind.IsNews() {
-		item.News, err = e.newsData(ctx, ref, f)
-	} else {
-		item.Booking, err = e.localBooking(ctx, ref, f.Booking, false)
+	item := FeedItem{ID: f.ID(), Type: f.Type(), At: unixMilli(f.At), EventID: ref.ID}
+	switch {
+	case !f.Kind.IsNews():
+		item.Booking, err = readBooking(ctx, ref, f.Booking, txn.Local, false)
+	case f.About == 0:
+		var ev Event
+		ev, err = e.describe(ctx, ref, txn.Local, false)
+		item.News = &ev
+	default: // an offer to a party of the waiting list
+		if item.News, err = txn.Get(ctx, ref, func(v txn.View) (WaitlistEntry, error) { return partyOf(v, f.About) }); errors.Is(err, ErrUnknownEntry) {
+			return nil, nil // it has left, and was forgotten
+		}
 	}
-	if err != nil || f.Kind.IsNews() && item.News == nil {
+	if err != nil {
 		return nil, err
 	}
 	// Replicas never go back. So if the entry is the last change now, it also was when the data was read.
-	if err := e.replicas.Reader(f.Group).View(look); err != nil || !stands {
+	if err := txn.Group(e.replicas, f.Group, check); err != nil || !latest {
 		return nil, err
 	}
 	return &item, nil
 }
 
-// newsData returns what an entry of news is about, as it is now; nil: nothing any more.
-func (e *Engine) newsData(ctx context.Context, ref *eventRef, f *outbox.Entry) (any, error) {
-	if f.About != 0 { // only offers are about something else than an event
-		return e.waitlistNews(ctx, ref, f.About)
+// hookBody is a FeedItem in the form of Standard Webhooks, which has the id in a header.
+type hookBody struct {
+	Type string    `json:"type"`
+	At   time.Time `json:"timestamp"`
+	Data any       `json:"data"`
+}
+
+// hookMessage returns the webhook message for an entry of the feed, or nil if feedItem does.
+func (e *Engine) hookMessage(ctx context.Context, f *outbox.Entry) (*outbox.Message, error) {
+	item, err := e.feedItem(ctx, f)
+	if err != nil || item == nil {
+		return nil, err
 	}
-	ev, err := e.describe(ref)
-	return &ev, err
+	data := item.News
+	if data == nil {
+		data = item.Booking
+	}
+	body, err := json.Marshal(hookBody{item.Type, item.At, data})
+	return &outbox.Message{ID: item.ID, Type: item.Type, Event: item.EventID, Booking: item.Booking.BookingID, Body: body}, err
+}
+
+// FailedMessage is a webhook message that its receiver rejected. It is dead-lettered, so that later messages are
+// still sent. It stays in the list until it is sent again, is dropped, or its booking changes: that change
+// has its own message.
+type FailedMessage struct {
+	Hook      int       `json:"hook"` // index in Config.Hooks
+	Host      string    `json:"host"`
+	MessageID string    `json:"message_id"` // FeedItem.ID
+	Type      string    `json:"type"`       // FeedItem.Type
+	EventID   string    `json:"event_id"`
+	BookingID string    `json:"booking_id,omitempty"` // empty for an event notification
+	Status    int       `json:"status,omitempty"`     // HTTP status of the last response; 0: no response
+	Since     time.Time `json:"set_aside_at"`
+	Retrying  bool      `json:"retrying,omitempty"` // it is being sent again now
+}
+
+// FailedMessageQuery selects a page of failed messages.
+type FailedMessageQuery struct {
+	After string // FailedMessagePage.Next of the previous page
+	Limit int    // 1…1000; 0 means 100
+}
+
+// FailedMessagePage is one page of failed messages, the oldest first.
+type FailedMessagePage struct {
+	Items []FailedMessage `json:"items"`
+	Next  string          `json:"next,omitempty"` // empty on the last page
+}
+
+// FailedMessageChoice selects failed messages.
+type FailedMessageChoice struct {
+	MessageIDs []string // these messages, 1…1000
+	All        bool     // all messages, in place of MessageIDs
+	Hook       *int     // only messages of this hook, by its index in Config.Hooks; nil: of every hook
+}
+
+// ReplaceHookSecrets signs messages to the hook with this URL with other secrets than those of its Hook: one, or
+// two while one is being replaced. This process alone changes, so call it on every node, and give the same secrets
+// to the next Open. The error is an *InvalidError, and contains neither the URL nor a secret.
+func (e *Engine) ReplaceHookSecrets(url string, secrets ...signed.Secret) error {
+	if err := e.check(context.Background()); err != nil {
+		return err
+	}
+	known, err := e.outbox.ReplaceSecrets((&Hook{URL: url}).ID(), secrets)
+	switch {
+	case err != nil:
+		return input.Invalid("secrets", "%s", err.Error())
+	case !known:
+		return input.Invalid("url", "is not one of Config.Hooks")
+	}
+	return nil
+}
+
+// FailedMessages lists the webhook messages that their receivers rejected. Errors: *InvalidError, those of
+// reads.
+func (e *Engine) FailedMessages(ctx context.Context, q FailedMessageQuery) (FailedMessagePage, error) {
+	var invalid error
+	if outbox.CheckFailedPosition(q.After) != nil {
+		invalid = input.ErrCursor
+	}
+	if err := e.checkReady(ctx, input.PageLimit(&q.Limit), invalid); err != nil {
+		return FailedMessagePage{}, err
+	}
+	found, next, err := e.outbox.Failed(ctx, q.After, q.Limit)
+	if err != nil {
+		return FailedMessagePage{}, err
+	}
+	page := FailedMessagePage{Items: []FailedMessage{}, Next: next}
+	for i := range found {
+		f := &found[i]
+		ref, err := e.catalog.ByNumber(ctx, f.Group, f.Event)
+		if err != nil {
+			return FailedMessagePage{}, err
+		}
+		m := FailedMessage{
+			Hook: f.Hook, Host: f.Host, MessageID: f.ID(), Type: f.Type(), EventID: ref.ID,
+			Status: int(f.Aside.Status), Since: unixMilli(f.Aside.Since), Retrying: f.Aside.Retry,
+		}
+		if f.Booking != 0 {
+			m.BookingID = ref.BookingID(f.Booking)
+		}
+		page.Items = append(page.Items, m)
+	}
+	return page, nil
+}
+
+// RetryMessages sends failed messages again. Each is sent once; while its receiver is unreachable, Usher
+// keeps trying. Messages that are rejected again return to the list. The result is the number of messages
+// that will be sent. It does not count messages that are not in the list or are already being sent, so the
+// call can be retried. Errors: *InvalidError, those of writes.
+func (e *Engine) RetryMessages(ctx context.Context, which FailedMessageChoice) (int, error) {
+	return e.changeFailedMessages(ctx, &which, shard.AsideRetry)
+}
+
+// DropMessages removes failed messages without sending them. It returns how many it removed. Errors:
+// *InvalidError, those of writes.
+func (e *Engine) DropMessages(ctx context.Context, which FailedMessageChoice) (int, error) {
+	return e.changeFailedMessages(ctx, &which, shard.AsideDrop)
+}
+
+func (e *Engine) changeFailedMessages(ctx context.Context, which *FailedMessageChoice, step shard.AsideStep) (int, error) {
+	if err := e.check(ctx); err != nil {
+		return 0, err
+	}
+	meant, err := which.check(e)
+	if err == nil {
+		err = e.Ready()
+	}
+	if err != nil {
+		return 0, err
+	}
+	return e.outbox.ResendOrDrop(ctx, meant, step)
+}
+
+func (c *FailedMessageChoice) check(e *Engine) (*outbox.Choice, error) {
+	switch {
+	case c.Hook != nil && (*c.Hook < 0 || *c.Hook >= len(e.cfg.Hooks)):
+		return nil, input.Invalid("hook", "%d does not exist: this node has %d, numbered from 0", *c.Hook, len(e.cfg.Hooks))
+	case c.All == (len(c.MessageIDs) > 0):
+		return nil, input.Invalid("message_ids", "give either message_ids or all")
+	case len(c.MessageIDs) > input.MaxPage:
+		return nil, input.Invalid("message_ids", "has %d messages, at most %d are allowed", len(c.MessageIDs), input.MaxPage)
+	}
+	out := &outbox.Choice{All: c.All, Hook: c.Hook}
+	for i, text := range c.MessageIDs {
+		m, ok := outbox.ParseMessageID(text)
+		if !ok || m.Seq == 0 || !e.replicas.Has(m.Group) {
+			return nil, input.Invalid(fmt.Sprintf("message_ids[%d]", i), "is not the id of a message, msg_…")
+		}
+		out.Messages = append(out.Messages, m)
+	}
+	return out, nil
 }

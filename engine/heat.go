@@ -2,7 +2,6 @@ package engine
 
 import (
 	"context"
-	"encoding/binary"
 	"fmt"
 	"slices"
 
@@ -10,8 +9,10 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/heat"
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/inventory"
 )
 
 func newHeat() *heat.Heat {
@@ -22,58 +23,19 @@ func newHeat() *heat.Heat {
 	return h
 }
 
-// countAttempts counts the attempts for the parts of one group. A wanted seat counts as lost if it was taken, and also if it has
-// changed since the caller read it, because another claim was first. Other errors say nothing about contention. A replayed
-// response was counted the first time.
-func (c *claim) countAttempts(group int, res *shard.Result, granted []inventory.Granted) {
-	switch {
-	case c.e.cfg.HeatOff || res.Replayed:
-	case res.Err == nil:
-		for i := range granted {
-			p, seats := c.partOf(group, granted[i].Event), granted[i].Seats
-			p.ref.attempts.Attempt(p.ref.chart.Places(seatsOf(seats)), true)
-			if p.item.IfGone != inventory.GoneReplace {
-				continue
-			}
-			if gone := seatsWithout(p.item.Seats, seats); len(gone) > 0 {
-				p.ref.attempts.Attempt(p.ref.chart.Places(gone), false)
-			}
-		}
-	case res.Err == ErrSeatsUnavailable || res.Err == ErrVersionConflict:
-		lost := make([]uint32, 0, 8)
-		for _, k := range res.Conflicts {
-			if _, _, area := inventory.SplitCode(k.Seat); !area {
-				lost = append(lost, k.Seat)
-			}
-		}
-		ref := c.partOf(group, res.Event).ref
-		ref.attempts.Attempt(ref.chart.Places(lost), false)
-	}
-}
-
-// seatsOf returns the codes without those of areas, which come last.
-func seatsOf(codes []uint32) []uint32 {
-	for i, c := range codes {
-		if _, _, area := inventory.SplitCode(c); area {
-			return codes[:i]
-		}
-	}
-	return codes
-}
-
-// heatMetrics registers metrics about the counting itself.
-func (e *Engine) heatMetrics() error {
-	return e.registered.Add(
+// heatMetrics returns metrics about the counting itself.
+func heatMetrics(h *heat.Heat) []prometheus.Collector {
+	return []prometheus.Collector{
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "usher_heat_events", Help: "Events whose contention is being counted.",
-		}, func() float64 { return float64(e.heat.Stats().Events) }),
+		}, func() float64 { return float64(h.Stats().Events) }),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "usher_heat_bytes", Help: "Memory of the contention counts.",
-		}, func() float64 { return float64(e.heat.Stats().Bytes) }),
+		}, func() float64 { return float64(h.Stats().Bytes) }),
 		prometheus.NewCounterFunc(prometheus.CounterOpts{
 			Name: "usher_heat_missed_total", Help: "Attempts and looks that were not fully counted, because there was no room for them.",
-		}, func() float64 { return float64(e.heat.Stats().Missed) }),
-	)
+		}, func() float64 { return float64(h.Stats().Missed) }),
+	}
 }
 
 // MaxFocus is the most seats that one viewer can look at.
@@ -92,7 +54,7 @@ type HeatFocus = heat.Focus
 // used concurrently.
 type HeatViewer struct {
 	e      *Engine
-	ref    *eventRef
+	ref    *catalog.Event
 	viewer *heat.Viewer
 	focus  HeatFocus
 }
@@ -100,14 +62,11 @@ type HeatViewer struct {
 // HeatViewer creates a viewer of an event that looks at nothing yet.
 func (e *Engine) HeatViewer(ctx context.Context, eventID string) (*HeatViewer, error) {
 	ctx = orBackground(ctx)
-	if err := e.check(ctx); err != nil {
-		return nil, err
-	}
-	ref, err := e.catalogue.event(ctx, eventID)
+	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return nil, err
 	}
-	return &HeatViewer{e: e, ref: ref, viewer: e.heat.Viewer(ref.heatKey(), ref.shape)}, nil
+	return &HeatViewer{e: e, ref: ref, viewer: e.heat.Viewer(ref.HeatKey(), ref.Shape)}, nil
 }
 
 // Look changes what the viewer looks at; after an error that stays the same. Errors: *InvalidError,
@@ -117,11 +76,11 @@ func (v *HeatViewer) Look(at Sight) error {
 	if v.e.closed.Load() {
 		return ErrClosed
 	}
-	if ref, err := v.e.catalogue.eventByNumber(context.Background(), v.ref.group, v.ref.no); err == nil && ref.heatKey() != v.ref.heatKey() {
+	if ref, err := v.e.catalog.ByNumber(context.Background(), v.ref.Group, v.ref.No); err == nil && ref.HeatKey() != v.ref.HeatKey() {
 		v.viewer.Close() // the event has moved to another chart
-		v.ref, v.viewer = ref, v.e.heat.Viewer(ref.heatKey(), ref.shape)
+		v.ref, v.viewer = ref, v.e.heat.Viewer(ref.HeatKey(), ref.Shape)
 	}
-	focus, err := v.ref.focus(at)
+	focus, err := focusOf(v.ref, at)
 	if err != nil {
 		return err
 	}
@@ -138,22 +97,22 @@ func (v *HeatViewer) Focus() HeatFocus { return v.focus }
 // Close removes the viewer from the event's heat.
 func (v *HeatViewer) Close() { v.viewer.Close() }
 
-func (ref *eventRef) focus(at Sight) (HeatFocus, error) {
+func focusOf(ref *catalog.Event, at Sight) (HeatFocus, error) {
 	switch {
 	case at.SeatIDs != nil && at.Section != "":
-		return HeatFocus{}, &InvalidError{"section", "cannot be combined with seat_ids"}
+		return HeatFocus{}, input.Invalid("section", "cannot be combined with seat_ids")
 	case at.Section != "":
-		i := slices.IndexFunc(ref.chart.Shown().Chart().Sections, func(s chart.Section) bool { return s.Name == at.Section })
+		i := slices.IndexFunc(ref.Chart.Shown().Chart().Sections, func(s chart.Section) bool { return s.Name == at.Section })
 		if i < 0 {
 			return HeatFocus{}, fmt.Errorf("%w: %q", ErrUnknownSection, at.Section)
 		}
-		return ref.shape.OnSection(i)
+		return ref.Shape.OnSection(i)
 	case at.SeatIDs != nil:
-		seats, err := ref.resolve(at.SeatIDs, MaxFocus)
+		seats, err := ref.Resolve(at.SeatIDs, MaxFocus)
 		if err != nil {
 			return HeatFocus{}, err
 		}
-		return ref.shape.OnSeats(ref.chart.Places(seats))
+		return ref.Shape.OnSeats(ref.Chart.Places(seats))
 	}
 	return HeatFocus{}, nil
 }
@@ -177,22 +136,19 @@ type (
 // new follower Classes, and every follower each Next. It must not be used concurrently, and needs no Close.
 type HeatFrames struct {
 	e      *Engine
-	ref    *eventRef
+	ref    *catalog.Event
 	frames *heat.Frames
 }
 
 // HeatFrames begins with the event's present heat.
 func (e *Engine) HeatFrames(ctx context.Context, eventID string) (*HeatFrames, error) {
 	ctx = orBackground(ctx)
-	if err := e.check(ctx); err != nil {
-		return nil, err
-	}
-	ref, err := e.catalogue.event(ctx, eventID)
+	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return nil, err
 	}
-	f := &HeatFrames{e: e, ref: ref, frames: heat.NewFrames(ref.shape)}
-	e.heat.Next(ref.heatKey(), f.frames, max(ref.shape.Seats(), ref.shape.Sections()))
+	f := &HeatFrames{e: e, ref: ref, frames: heat.NewFrames(ref.Shape)}
+	e.heat.Next(ref.HeatKey(), f.frames, max(ref.Shape.Seats(), ref.Shape.Sections()))
 	return f, nil
 }
 
@@ -202,7 +158,7 @@ func (f *HeatFrames) Classes() HeatClasses { return f.frames.Snapshot() }
 // Next returns the classes that have changed since the last frame. Its size is limited: the remaining
 // changes follow in later frames.
 func (f *HeatFrames) Next() HeatChange {
-	return f.e.heat.Next(f.ref.heatKey(), f.frames, heat.FrameSeats)
+	return f.e.heat.Next(f.ref.HeatKey(), f.frames, heat.FrameSeats)
 }
 
 // Looks returns the state of the viewers' foci, all at one moment, and the number of the event's viewers.
@@ -210,16 +166,16 @@ func (f *HeatFrames) Next() HeatChange {
 func (f *HeatFrames) Looks(foci []HeatFocus) (looks []HeatLook, viewers int, err error) {
 	var available func(uint32) bool
 	if len(foci) > 0 {
-		if available, err = f.e.available(f.ref); err != nil {
+		if available, err = availability(f.ref); err != nil {
 			return nil, 0, err
 		}
 	}
-	looks, viewers = f.e.heat.Looks(f.ref.heatKey(), f.ref.shape, foci, available)
+	looks, viewers = f.e.heat.Looks(f.ref.HeatKey(), f.ref.Shape, foci, available)
 	return looks, viewers, nil
 }
 
 // Sections returns the number of sections in Classes.
-func (f *HeatFrames) Sections() int { return f.ref.shape.Sections() }
+func (f *HeatFrames) Sections() int { return f.ref.Shape.Sections() }
 
 // MaxHeatSeats is the most seats in a HeatReport.
 const MaxHeatSeats = 200
@@ -243,46 +199,39 @@ type (
 // every seat: call it about once a second and share the result.
 func (e *Engine) Heat(ctx context.Context, eventID string, seats int) (HeatReport, error) {
 	ctx = orBackground(ctx)
-	if err := e.check(ctx); err != nil {
-		return HeatReport{}, err
-	}
-	ref, err := e.catalogue.event(ctx, eventID)
+	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return HeatReport{}, err
 	}
 	if seats < 0 || seats > MaxHeatSeats {
-		return HeatReport{}, &InvalidError{"seats", fmt.Sprintf("%d is not between 0 and %d", seats, MaxHeatSeats)}
+		return HeatReport{}, input.Invalid("seats", "%d is not between 0 and %d", seats, MaxHeatSeats)
 	}
-	available, err := e.available(ref)
+	available, err := availability(ref)
 	if err != nil {
 		return HeatReport{}, err
 	}
-	r := e.heat.Report(ref.heatKey(), ref.shape, seats, available)
-	r.EventID = ref.id
-	sections := ref.chart.Shown().Chart().Sections
+	r := e.heat.Report(ref.HeatKey(), ref.Shape, seats, available)
+	r.EventID = ref.ID
+	sections := ref.Chart.Shown().Chart().Sections
 	for i := range r.Sections {
 		r.Sections[i].Section = sections[r.Sections[i].Index].Name
 	}
 	for i := range r.Seats {
-		r.Seats[i].SeatID = ref.chart.Shown().ID(r.Seats[i].Index)
+		r.Seats[i].SeatID = ref.Chart.Shown().ID(r.Seats[i].Index)
 	}
 	return r, nil
 }
 
-// available returns a function that reports whether the seat at a place of the chart was available, for all seats at one
+// availability returns a function that reports whether the seat at a place of the chart was available, for all seats at one
 // moment.
-func (e *Engine) available(ref *eventRef) (func(place uint32) bool, error) {
+func availability(ref *catalog.Event) (func(place uint32) bool, error) {
 	var packed []byte
-	err := e.replicas.Reader(ref.group).View(func(s *shard.State) {
-		packed = s.Event(ref.no).Packed(make([]byte, 0, len256(ref.chart.Len())))
+	err := txn.Group(ref.Replicas, ref.Group, func(s *shard.State) {
+		packed = s.Event(ref.No).Packed(make([]byte, 0, len256(ref.Chart.Len())))
 	})
 	if err != nil {
 		return nil, err
 	}
 	m := SeatMap{Packed: packed}
-	return func(place uint32) bool { return m.Status(int(ref.chart.Number(place))) == SeatAvailable }, nil
-}
-
-func (ref *eventRef) heatKey() heat.Key {
-	return heat.Key{Group: ref.group, Event: ref.no, Shape: binary.LittleEndian.Uint32(ref.planSum[:])}
+	return func(place uint32) bool { return m.Status(int(ref.Chart.Number(place))) == SeatAvailable }, nil
 }

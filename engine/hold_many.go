@@ -17,8 +17,8 @@ type HoldResult struct {
 	Err  error
 }
 
-// HoldMany runs many independent requests at once, and returns one result for each, in their order. For a
-// program that has many claims at hand this is several times faster than a goroutine and a Hold for each.
+// HoldMany runs many independent requests at once, and returns one result for each, in their order. For an
+// application that has many claims at hand this is several times faster than a goroutine and a Hold for each.
 //
 // Each request is what it is for Hold: it gets everything that it asks for, or nothing, and it has its own
 // error and its own IdempotencyKey. The requests may be for different events. They are decided in no
@@ -26,7 +26,7 @@ type HoldResult struct {
 //
 // Requests are batched whatever their event's settings, and fastest if those of one event follow each other. A few kinds take as
 // long as by Hold: those with Items, Channels or a TTL of more than an hour, and those that Config.Admission must admit. A call may
-// have any number of requests, but those beyond Config.MaxInFlight are refused with ErrOverloaded; a few hundred are enough for the
+// have any number of requests, but those beyond Config.MaxInFlight are rejected with ErrOverloaded; a few hundred are enough for the
 // full speed.
 //
 // If ctx ends, HoldMany returns at once. OutcomeOf then tells of each error whether the claim took effect.
@@ -40,14 +40,14 @@ func (e *Engine) HoldMany(ctx context.Context, rs []HoldRequest) []HoldResult {
 	return results
 }
 
-// HoldAsync is HoldMany without waiting, for programs that must not block, such as a server that reads one
-// request after the other from a connection. Any number of calls may be under way, and a call with few
+// HoldAsync is HoldMany without waiting, for callers that must not block, such as a server that reads one
+// request after the other from a connection. Any number of calls may be in flight, and a call with few
 // requests costs little: pass on what has arrived.
 //
-// answer is called once for each request, with its index in rs, when that request has been decided. Some
-// answers may come before HoldAsync returns, and several at the same time on different goroutines. answer
-// should not block, because it delays other answers of the same call. rs and its slices must not change until
-// the last answer.
+// answer is called once for each request, with its index in rs, when that request has been decided. It may
+// be called before HoldAsync returns, and on several goroutines at the same time. It should not block, because
+// that delays the call's other results. rs and its slices must not change until the last
+// result.
 func (e *Engine) HoldAsync(ctx context.Context, rs []HoldRequest, answer func(i int, r HoldResult)) {
 	if answer == nil {
 		answer = func(int, HoldResult) {}
@@ -100,7 +100,7 @@ func (call *holdCall) start() *claims.Batch {
 	return call.last
 }
 
-// claimSlab has the claims of consecutive requests in consecutive memory, which the processor fetches ahead by itself.
+// claimSlab has the claims of consecutive requests in consecutive memory, which the CPU prefetches.
 type claimSlab struct {
 	call   *holdCall
 	claims []claim
@@ -137,10 +137,10 @@ func (s *claimSlab) release() {
 }
 
 // prepare makes claims of the requests from first on, which are all for one event, and adds those to a batch that can be
-// batched. Their seats are found together, so that the processor waits for the memory of many at once.
+// batched. Their seats are found together, so that the CPU waits for the memory of many at once.
 func (call *holdCall) prepare(s *claimSlab, block []claim, first int) {
 	rs := call.rs[first:][:len(block)]
-	ref := call.e.catalogue.cached(rs[0].EventID)
+	ref := call.e.catalog.Cached(rs[0].EventID)
 	if ref == nil {
 		for i := range rs {
 			call.alone(first + i)
@@ -152,7 +152,7 @@ func (call *holdCall) prepare(s *claimSlab, block []claim, first int) {
 		s.ids = append(s.ids, rs[i].seatsToFind()...)
 	}
 	s.seats = slices.Grow(s.seats[:0], len(s.ids))[:len(s.ids)]
-	ref.chart.FindAll(s.ids, s.seats)
+	ref.Chart.FindAll(s.ids, s.seats)
 	seats := s.seats
 	for i := range block {
 		c := &block[i]
@@ -172,7 +172,7 @@ func (call *holdCall) prepare(s *claimSlab, block []claim, first int) {
 		}
 	}
 	s.users.Add(int32(len(s.ready)))
-	call.add(ref.group, s.ready)
+	call.add(ref.Group, s.ready)
 }
 
 // add adds claims to the open batch of their group, and proposes that batch once it is full.

@@ -1,8 +1,13 @@
 package engine
 
 import (
-	"slices"
+	"encoding/json"
 	"time"
+
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
 )
 
 // HoldStatus is the state of a hold.
@@ -25,12 +30,12 @@ type HoldRequest struct {
 	Areas    []AreaRequest // places in areas, besides the seats
 	Best     *BestRequest  // instead of SeatIDs
 	HolderID string        // 1–128 characters: see CanonicalHolderID
-	TTL      time.Duration // 1 s…1 h, or MaxLongHold for who runs sales, in whole milliseconds; 0 means the event's HoldSeconds, or 30 s if Mode is ModeLease
+	TTL      time.Duration // 1 s…1 h, or MaxLongHold with the permission to run sales, in whole milliseconds; 0 means the event's HoldSeconds, or 30 s if Mode is ModeLease
 
 	Mode   Mode   // empty means the event's Strategy
 	Accept Accept // what to do if seats are taken; empty means the mode's default
 
-	// With Expected or IfVersion the claim is refused if one of the seats has changed since the caller read
+	// With Expected or IfVersion the claim is rejected if one of the seats has changed since the caller read
 	// it.
 	Expected  []SeatVersion // one for each of SeatIDs, in any order
 	IfVersion *uint64       // the event's version at which the caller read SeatIDs and Areas
@@ -55,7 +60,7 @@ type HoldRequest struct {
 	SameSeats bool
 
 	// IdempotencyKey is 1–128 printable ASCII characters, or empty. The same request with the same key gets
-	// the first answer again, for 24 h of log time.
+	// the first response again, for 24 h of log time.
 	IdempotencyKey string
 }
 
@@ -105,37 +110,14 @@ type SeatVersion struct {
 	Version uint64 `json:"version"`
 }
 
-// Mode is an allocation pattern: how a claim gets its seats.
-type Mode string
-
-// The modes.
-const (
-	ModeDirect     Mode = "direct"      // exactly these seats, or none
-	ModeSkipLocked Mode = "skip_locked" // similar seats in place of taken ones
-	ModeOptimistic Mode = "optimistic"  // only if the seats have not changed since they were read
-	ModeLease      Mode = "lease"       // a short hold that is renewed; every later step needs its fencing token
-	ModeQueue      Mode = "queue"       // only for holders admitted by the waiting room
-	ModeAuto       Mode = "auto"        // the router chooses one of the others
-)
-
 // Accept says what a claim does if wanted seats are taken.
 type Accept string
 
 // The values of Accept.
 const (
-	AcceptExact      Accept = "exact"      // refuse the claim
-	AcceptSuggest    Accept = "suggest"    // refuse it and suggest other seats
+	AcceptExact      Accept = "exact"      // reject the claim
+	AcceptSuggest    Accept = "suggest"    // reject it and suggest other seats
 	AcceptSubstitute Accept = "substitute" // take other seats
-)
-
-// Orphans is the policy on single free seats that a claim would leave over.
-type Orphans string
-
-// The policies.
-const (
-	OrphansAllow  Orphans = "allow"
-	OrphansAvoid  Orphans = "avoid"  // leave one only if there is no other choice
-	OrphansForbid Orphans = "forbid" // leave none
 )
 
 // Substitution is a seat that replaces a taken one.
@@ -157,7 +139,7 @@ type HoldItem struct {
 	Areas        []AreaRequest  `json:"areas,omitempty"`
 	FencingToken uint64         `json:"fencing_token"`
 	Version      uint64         `json:"version"`               // the event's version after this change
-	Substituted  []Substitution `json:"substituted,omitempty"` // only in the answer to a claim
+	Substituted  []Substitution `json:"substituted,omitempty"` // only in the response to a claim
 }
 
 // Hold is a set of seats that is reserved for one holder until ExpiresAt. In a hold over several events,
@@ -172,15 +154,15 @@ type Hold struct {
 	FencingToken uint64         `json:"fencing_token"` // grows with every grant of the event; below 2^53
 	HeldAt       time.Time      `json:"held_at"`
 	ExpiresAt    time.Time      `json:"expires_at,omitzero"` // if released or expired, when it ended; zero once booked
-	ServerTime   time.Time      `json:"server_time"`         // log time of the answer: a countdown runs from here to ExpiresAt
+	ServerTime   time.Time      `json:"server_time"`         // log time of the response: a countdown runs from here to ExpiresAt
 	Version      uint64         `json:"version"`             // the event's version after this change
 	Amount       Money          `json:"amount,omitzero"`     // what booking it costs, in all events; zero if none of them has prices. Price has its parts
 	BookingID    string         `json:"booking_id,omitempty"`
 	Payment      *HoldPayment   `json:"payment,omitempty"`     // the latest checkout, until 24 h after its end
 	Mode         Mode           `json:"mode,omitempty"`        // lease, or empty
 	Items        []HoldItem     `json:"items,omitempty"`       // one for each event, if there are several
-	Substituted  []Substitution `json:"substituted,omitempty"` // only in the answer to a claim
-	Routing      *Routing       `json:"routing,omitempty"`     // only in the answer to a claim
+	Substituted  []Substitution `json:"substituted,omitempty"` // only in the response to a claim
+	Routing      *Routing       `json:"routing,omitempty"`     // only in the response to a claim
 	parts        holdParts
 }
 
@@ -193,7 +175,7 @@ type ExtendRequest struct {
 	IdempotencyKey string
 }
 
-// ReleaseRequest gives a hold's seats back. Releasing it again is no error.
+// ReleaseRequest gives a hold's seats back. Releasing it again is not an error.
 type ReleaseRequest struct {
 	HoldID         string
 	FencingToken   uint64            // 0: not checked, unless the hold is a lease
@@ -201,40 +183,89 @@ type ReleaseRequest struct {
 	IdempotencyKey string
 }
 
-// BlockRequest takes seats off sale, or puts them back on sale; all or none.
-type BlockRequest struct {
-	EventID string
-	SeatIDs []string
-	Unblock bool   // put the seats back on sale, also those of a channel
-	Reason  string // for operators, stored with the event; at most 255 bytes
-	// Channel, with ChannelKey, reserves the seats for buyers who know the key, in place of blocking them
-	// for everyone. 1–64 of A-Z a-z 0-9 . _ -
-	Channel        string
-	ChannelKey     string // 8–128 printable ASCII characters
-	IdempotencyKey string
+// TicketRequest gives a ticket type to some places of a claim. Places without one cost what EventSpec.Prices says.
+type TicketRequest struct {
+	Type   string
+	SeatID string // one of SeatIDs. Empty, like AreaID: some of the best seats
+	AreaID string // an area of Areas
+	Count  int    // how many places, unless SeatID is set; 0 means 1
 }
 
-// BlockResult says how many seats changed. Seats already in the requested state do not count.
-type BlockResult struct {
-	EventID string `json:"event_id"`
-	Changed int    `json:"changed"` // seats
-	Version uint64 `json:"version"` // the event's version after this change
-}
-
-var modes = [...]Mode{ModeDirect, ModeSkipLocked, ModeOptimistic, ModeLease, ModeQueue, ModeAuto}
-
-// number returns the mode's index in modes, or -1 if it is unknown.
-func (m Mode) number() int { return slices.Index(modes[:], m) }
-
-// patterns returns the names of the modes, by number.
-func patterns() []string {
-	names := make([]string, len(modes))
-	for i, m := range modes {
-		names[i] = string(m)
+// placesOf splits codes of the log into seat ids and areas.
+func placesOf(r *catalog.Event, codes []uint32) (ids []string, areas []AreaRequest) {
+	r, codes = r.Covering(codes)
+	ids = make([]string, 0, len(codes))
+	for _, c := range codes {
+		if no, n, ok := inventory.SplitCode(c); ok {
+			areas = append(areas, AreaRequest{AreaID: r.Chart.Areas()[no].AreaID, Quantity: int(n)})
+		} else {
+			ids = append(ids, r.Chart.ID(c))
+		}
 	}
-	return names
+	return ids, areas
 }
 
-const modeNames = "direct, skip_locked, optimistic, lease, queue, auto"
+// holdParts are how a hold's amount is made up. Nearly all claims cost what their seats usually do, and few callers ask for
+// the parts: these are then worked out only when somebody does.
+type holdParts struct {
+	known *Price         // nil: usual has them
+	usual *catalog.Event // the event, if each seat costs what its price list says; nil: nothing costs anything
+}
 
-func (m Mode) known() bool { return m.number() >= 0 }
+// Price returns how the hold's Amount is made up; nil if none of its events has prices. The hold's SeatIDs must be as the
+// engine returned them.
+func (h *Hold) Price() *Price {
+	ref := h.parts.usual
+	if h.parts.known != nil || ref == nil {
+		return h.parts.known
+	}
+	p := &Price{Places: make([]PlacePrice, 0, len(h.SeatIDs))}
+	for _, id := range h.SeatIDs {
+		amount := h.Amount.Amount
+		if len(h.SeatIDs) > 1 {
+			n, _ := ref.Chart.Find(id)
+			amount = ref.Prices.Seats[n]
+		}
+		p.Places = append(p.Places, PlacePrice{SeatID: id, Price: Money{Amount: amount, Currency: ref.Prices.Currency}})
+	}
+	return p
+}
+
+// HasUsualPrice reports whether each seat of the hold costs what the event's price list says, so that the price of a single one is
+// the hold's Amount.
+func (h *Hold) HasUsualPrice() bool { return h.parts.usual != nil }
+
+// HoldPaymentStatus is the state of a hold's checkout.
+type HoldPaymentStatus string
+
+// The states of a hold's checkout.
+const (
+	HoldPaymentPending   HoldPaymentStatus = "pending"   // the provider has not responded yet, or waits for the buyer
+	HoldPaymentSucceeded HoldPaymentStatus = "succeeded" // the hold is booked; see the booking for its money
+	HoldPaymentDeclined  HoldPaymentStatus = "declined"
+	HoldPaymentFailed    HoldPaymentStatus = "failed"    // no money was reserved; the hold can still be paid
+	HoldPaymentLate      HoldPaymentStatus = "late"      // the hold expired before the payment was decided; Usher is finding out what happened to the money
+	HoldPaymentReturning HoldPaymentStatus = "returning" // there is no booking; the money is being returned
+	HoldPaymentReturned  HoldPaymentStatus = "returned"  // there is no booking; the money was returned, or none was taken
+)
+
+// HoldPayment is a hold's checkout. If the money came late but could still buy the seats, Status is
+// succeeded, Late is true and BookingID is set, though the hold itself has expired.
+type HoldPayment struct {
+	Status    HoldPaymentStatus `json:"status"`
+	Method    string            `json:"method"`           // as in BookRequest.PaymentMethod
+	Amount    *Money            `json:"amount,omitempty"` // nil: nothing is due
+	Reason    string            `json:"reason,omitempty"` // for people to read
+	Late      bool              `json:"late,omitempty"`
+	BookingID string            `json:"booking_id,omitempty"`
+	Next      json.RawMessage   `json:"next,omitempty"` // while pending: what the provider wants the buyer's page to do; only POST /v1/bookings returns it
+	// DeclineCode is the machine-readable form of Reason, if the buyer can act on it: see payment.DeclineCode.
+	DeclineCode string `json:"decline_code,omitempty"`
+}
+
+// Limits on requests.
+const (
+	MaxSeatsPerHold = seating.MaxSeatsPerHold                 // 1,000, with places in areas
+	MaxKeyLen       = input.MaxKeyLen                         // 128 characters of an IdempotencyKey
+	MaxLongHold     = inventory.MaxLongTTL * time.Millisecond // 45 days
+)

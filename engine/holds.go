@@ -2,14 +2,166 @@ package engine
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
-	"fmt"
 
-	"github.com/usherhq/usher/engine/internal/publicid"
+	"github.com/usherhq/usher/engine/internal/billing"
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/records"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
+
+// HoldByID returns a hold. An ended hold can be read for 24 hours of log time. Errors: ErrUnknownHold, those of reads.
+func (e *Engine) HoldByID(ctx context.Context, holdID string) (Hold, error) {
+	ref, n, err := e.find(ctx, catalog.HoldID(holdID))
+	if err != nil {
+		return Hold{}, err
+	}
+	h, _, err := readHold(ctx, ref, n)
+	return h, err
+}
+
+// readHoldBack is readHold for a hold that this process has just written.
+func readHoldBack(ctx context.Context, ref *catalog.Event, n uint32) (Hold, []uint32, error) {
+	if err := ref.Replicas.AwaitWrites(ctx, ref.Group); err != nil {
+		return Hold{}, nil, err
+	}
+	return readHold(ctx, ref, n)
+}
+
+// readHold returns a hold's present state, and the codes of its seats. For a bundle only the hold in its
+// first event can be read.
+func readHold(ctx context.Context, ref *catalog.Event, n uint32) (h Hold, seats []uint32, err error) {
+	var bundle shard.BundleInfo
+	err = txn.Read(ctx, ref, func(v txn.View) error {
+		s, ev := v.Seats(), v.Inventory()
+		info, found := ev.HoldInfo(n)
+		bundle, _ = s.Bundle(info.Bundle)
+		if !found || info.Bundle != 0 && (bundle.Home != 0 || bundle.State == shard.BundleOpen || len(bundle.Parts) == 0) {
+			return ErrUnknownHold
+		}
+		paid, pays := s.CheckoutOf(v.No, n)
+		if !pays && info.State == inventory.HoldBooked {
+			paid, pays = s.CheckoutOfBooking(v.No, info.Booking), true
+		}
+		if moved := s.PaidFor(v.No, paid.Booking); moved != 0 { // the hold has paid for a move, and its provider names it
+			info.Booking, paid.Booking = moved, moved
+		}
+		h, seats = Hold{HoldID: v.HoldID(n)}, info.Seats
+		if h.set(v.Event, &info, ev.Token(n), ev.Version(), v.Now); pays {
+			h.addPayment(v.Event, &paid)
+		}
+		return nil
+	})
+	if err == nil {
+		err = h.addPrice(ctx, ref, n, seats, &bundle)
+	}
+	if err != nil {
+		return Hold{}, nil, err
+	}
+	return h, seats, nil
+}
+
+// addPrice sets a hold's price from what the log has, and the items of a bundle.
+func (h *Hold) addPrice(ctx context.Context, ref *catalog.Event, n uint32, seats []uint32, bundle *shard.BundleInfo) error {
+	if bundle.Number == 0 {
+		s, err := billing.OfHold(ctx, ref, n, seats)
+		if s.Bill != nil {
+			h.Amount, h.parts.known = s.Amount, &s.Price
+		}
+		return err
+	}
+	parts, err := records.Parts(ctx, ref, bundle)
+	if err != nil {
+		return err
+	}
+	h.Items = convert(parts, holdItem)
+	if h.Amount, h.parts.known, _, err = billing.OfParts(ctx, parts); errors.Is(err, ErrUnknownHold) {
+		return nil // a part that ended long ago has no seats any more
+	}
+	return err
+}
+
+func holdItem(p records.Part) HoldItem {
+	it := HoldItem{EventID: p.Event.ID, FencingToken: p.Token, Version: p.Version}
+	it.SeatIDs, it.Areas = placesOf(p.Event, p.Seats)
+	return it
+}
+
+// set sets the fields that follow from the hold's record. It leaves HoldID, the payment and the price to the caller, and
+// SeatIDs if the caller has set them. now is the log time of the response, in unix ms.
+func (h *Hold) set(ref *catalog.Event, info *inventory.HoldInfo, token, version uint64, now int64) {
+	if h.SeatIDs == nil {
+		h.SeatIDs, h.Areas = placesOf(ref, info.Seats)
+	}
+	h.EventID, h.HolderID, h.Status, h.FencingToken, h.Version = ref.ID, info.Holder, holdStatus[info.State], token, version
+	h.HeldAt, h.ServerTime = unixMilli(info.HeldAt), unixMilli(now)
+	if info.State == inventory.HoldBooked {
+		h.BookingID = ref.BookingID(info.Booking)
+	} else {
+		h.ExpiresAt = unixMilli(info.Expires)
+	}
+	if info.Lease {
+		h.Mode = ModeLease
+	}
+}
+
+// asOfCommand sets a hold that was just read back to the state that a command left: the response leaves out
+// later changes.
+func (h *Hold) asOfCommand(res *shard.Result) {
+	h.Status, h.BookingID, h.Payment = HoldHeld, "", nil
+	h.ExpiresAt, h.ServerTime, h.Version = unixMilli(res.Expires), unixMilli(res.Now), res.Version
+}
+
+var holdStatus = [...]HoldStatus{
+	inventory.HoldHeld: HoldHeld, inventory.HoldBooked: HoldBooked, inventory.HoldReleased: HoldReleased, inventory.HoldExpired: HoldExpired,
+}
+
+// addPayment adds the latest checkout to a hold.
+func (h *Hold) addPayment(ref *catalog.Event, c *shard.CheckoutInfo) {
+	if h.Status == HoldHeld && c.State == shard.CheckoutPaying {
+		h.Status = HoldPaying
+	}
+	p := &HoldPayment{Status: holdPaymentStatus(c), Method: c.Method, Reason: saga.Reason(c), Late: c.Late, Amount: billing.Money(c.Amount, c.Currency)}
+	if p.Status == HoldPaymentDeclined {
+		p.DeclineCode = payment.DeclineCode(p.Reason)
+	}
+	if c.Booking != 0 {
+		p.BookingID = ref.BookingID(c.Booking)
+	}
+	h.Payment = p
+}
+
+// holdPaymentStatus converts a checkout's state to the status in Hold.Payment. If a booking was made, it is
+// succeeded: refunds after a cancellation show only in the booking.
+func holdPaymentStatus(c *shard.CheckoutInfo) HoldPaymentStatus {
+	switch c.State {
+	case shard.CheckoutPaying:
+		return HoldPaymentPending
+	case shard.CheckoutLapsed:
+		return HoldPaymentLate
+	case shard.CheckoutDeclined:
+		return HoldPaymentDeclined
+	case shard.CheckoutFailed:
+		if saga.KeptHold(c) {
+			return HoldPaymentDeclined
+		}
+		return HoldPaymentFailed
+	case shard.CheckoutUncollected:
+		return HoldPaymentReturned
+	}
+	switch {
+	case c.Booking != 0:
+		return HoldPaymentSucceeded
+	case c.State == shard.CheckoutUnwinding:
+		return HoldPaymentReturning
+	}
+	return HoldPaymentReturned
+}
 
 // HoldQuery selects the holds that a holder has now.
 type HoldQuery struct {
@@ -26,157 +178,23 @@ type HoldPage struct {
 }
 
 // Holds lists the holds that a holder has now, also those that are being paid. A hold over several events is in the list of
-// each event, and once in the list of all events. There is no index by holder: the list of all events looks at every hold
-// that anybody has, a few at a time. Errors: ErrUnknownEvent, *InvalidError, those of reads.
-func (e *Engine) Holds(ctx context.Context, q HoldQuery) (HoldPage, error) {
-	if err := e.check(ctx); err != nil {
+// each event, and once in the list of all events. There is no index by holder: the list of all events scans all
+// holds, a few at a time. Errors: ErrUnknownEvent, *InvalidError, those of reads.
+func (e *Engine) Holds(ctx context.Context, q HoldQuery) (page HoldPage, err error) {
+	q.HolderID, err = input.Holder(q.HolderID)
+	if err := e.checkReady(ctx, input.PageLimit(&q.Limit), err); err != nil {
 		return HoldPage{}, err
 	}
-	if q.Limit == 0 {
-		q.Limit = defaultPage
-	}
-	if q.Limit < 1 || q.Limit > maxPage {
-		return HoldPage{}, &InvalidError{"limit", fmt.Sprintf("%d is not between 1 and %d", q.Limit, maxPage)}
-	}
-	var err error
-	if q.HolderID, err = CanonicalHolderID(q.HolderID); err != nil {
-		return HoldPage{}, err
-	}
-	if err := e.Ready(); err != nil {
-		return HoldPage{}, err
-	}
-	w := holdWalk{e: e, q: &q, last: e.replicas.Groups() - 1, page: HoldPage{Items: []Hold{}}}
-	if err := w.begin(ctx); err != nil {
-		return HoldPage{}, err
-	}
-	for w.at.group <= w.last && w.page.Next == "" {
-		if err := w.walkGroup(ctx); err != nil {
-			return HoldPage{}, err
+	page.Items = []Hold{}
+	if page.Next, err = records.Holds(ctx, e.catalog, records.HoldQuery(q), func(r records.Ref) (bool, error) {
+		h, _, err := readHold(ctx, r.Event, r.Number)
+		if errors.Is(err, ErrUnknownHold) || err == nil && h.Status != HoldHeld && h.Status != HoldPaying {
+			return false, nil // it has ended since the scan
 		}
-	}
-	return w.page, nil
-}
-
-// holdWalk looks for the holds of one page. A position is a hold's; those up to at have been looked at.
-type holdWalk struct {
-	e    *Engine
-	q    *HoldQuery
-	only *eventRef // the query's event; nil: all events
-	last int       // the last group to look at
-	at   bookingAt // number is that of a hold
-	buf  []uint32
-	page HoldPage
-}
-
-// begin sets the position where the walk starts.
-func (w *holdWalk) begin(ctx context.Context) (err error) {
-	w.at.group = 1
-	if w.q.EventID != "" {
-		if w.only, err = w.e.catalogue.event(ctx, w.q.EventID); err != nil {
-			return err
-		}
-		w.last, w.at = w.only.group, bookingAt{group: w.only.group, event: w.only.no}
-	}
-	if w.q.After == "" {
-		return nil
-	}
-	b, ok := publicid.OpenPosition(w.q.After, w.scope()...)
-	if !ok || len(b) != 9 {
-		return &InvalidError{"after", "is not a value of next from this list"}
-	}
-	w.at = bookingAt{int(b[0]), binary.BigEndian.Uint32(b[1:]), binary.BigEndian.Uint32(b[5:])}
-	return nil
-}
-
-func (w *holdWalk) scope() []string { return []string{"holds", w.q.EventID, w.q.HolderID} }
-
-// walkGroup looks at the rest of a group, until the page is full.
-func (w *holdWalk) walkGroup(ctx context.Context) error {
-	group := w.at.group
-	if err := w.e.replicas.AwaitFreshness(ctx, group); err != nil {
-		return err
-	}
-	g := w.e.replicas.Reader(group)
-	for w.at.group == group {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		event := w.at.event
-		if err := g.View(func(s *shard.State) { event = w.scan(s, g.Now()) }); err != nil {
-			return err
-		}
-		for _, n := range w.buf {
-			if len(w.page.Items) == w.q.Limit {
-				b := binary.BigEndian.AppendUint32([]byte{byte(group)}, event)
-				w.page.Next = publicid.SealPosition(binary.BigEndian.AppendUint32(b, n-1), w.scope()...)
-				return nil
-			}
-			h, err := w.e.holdWith(ctx, group, event, n, w.only != nil)
-			if err != nil && !errors.Is(err, ErrUnknownHold) {
-				return err
-			}
-			if err == nil && (h.Status == HoldHeld || h.Status == HoldPaying) {
-				w.page.Items = append(w.page.Items, h)
-			}
-		}
-	}
-	return nil
-}
-
-// scan looks at some holds, at most of one event in which the holder has any. It returns that event; w.buf has its holds.
-func (w *holdWalk) scan(s *shard.State, now int64) (event uint32) {
-	w.buf = w.buf[:0]
-	for look := scanAtOnce; look > 0 && len(w.buf) == 0; look-- {
-		event = w.at.event
-		if int(event) >= s.Events() || w.only != nil && event != w.only.no {
-			w.at = bookingAt{group: w.at.group + 1}
-			return event
-		}
-		if s.Archived(event) { // it has no holds
-			w.at.event, w.at.number = event+1, 0
-			continue
-		}
-		ev := s.Event(event)
-		w.buf, w.at.number, look = ev.HoldsOf(w.q.HolderID, now, w.at.number, look, w.buf)
-		if w.at.number >= ev.LastHold() {
-			w.at.event, w.at.number = event+1, 0
-		}
-	}
-	return event
-}
-
-// holdWith returns the hold that has hold n of an event. That can be a hold over several events, which begins with another
-// one: the error is then ErrUnknownHold, unless parts is set.
-func (e *Engine) holdWith(ctx context.Context, group int, event, n uint32, parts bool) (Hold, error) {
-	var info inventory.HoldInfo
-	var b shard.BundleInfo
-	if err := e.replicas.Reader(group).View(func(s *shard.State) {
-		info, _ = s.Event(event).HoldInfo(n)
-		b, _ = s.Bundle(info.Bundle)
+		page.Items = append(page.Items, h)
+		return true, err
 	}); err != nil {
-		return Hold{}, err
+		return HoldPage{}, err
 	}
-	if b.Number != 0 {
-		home := group
-		if b.Home != 0 {
-			home = int(b.Home)
-			if err := e.replicas.Reader(home).View(func(s *shard.State) { b, _ = s.Bundle(b.At) }); err != nil {
-				return Hold{}, err
-			}
-		}
-		if len(b.Parts) == 0 {
-			return Hold{}, ErrUnknownHold
-		}
-		first := b.Parts[0]
-		if !parts && (home != group || first.Event != event || first.Hold != n) {
-			return Hold{}, ErrUnknownHold
-		}
-		group, event, n = home, first.Event, first.Hold
-	}
-	ref, err := e.catalogue.eventByNumber(ctx, group, event)
-	if err != nil {
-		return Hold{}, err
-	}
-	h, _, err := e.readHold(ctx, ref, n)
-	return h, err
+	return page, nil
 }

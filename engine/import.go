@@ -4,13 +4,15 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/orders"
 	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/fields"
@@ -65,7 +67,7 @@ type ImportResult struct {
 
 // ImportBookings stores bookings that another system has made, and returns one result for each, in their order. Each is
 // imported or not for itself, whatever the event's limits and times of sale. Items that were imported before are left as
-// they are, so an import can be repeated after any error.
+// they are, so an import can be retried after any error.
 //
 // Usher did not take the money of these bookings, so it cannot return it: a cancellation only frees the seats. The feed has
 // them as booking.imported. Claims go first: a large import takes its time.
@@ -76,10 +78,7 @@ func (e *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]ImportR
 		return nil, err
 	}
 	if len(r.Items) == 0 || len(r.Items) > MaxImport {
-		return nil, &InvalidError{"items", fmt.Sprintf("%d bookings, 1 to %d are possible", len(r.Items), MaxImport)}
-	}
-	if err := e.replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "imports"); err != nil {
-		return nil, err
+		return nil, input.Invalid("items", "%d bookings, 1 to %d are allowed", len(r.Items), MaxImport)
 	}
 	m := importer{e: e, results: make([]ImportResult, len(r.Items)), seen: make(map[[2]string]int)}
 	for i := range r.Items {
@@ -114,59 +113,46 @@ type importer struct {
 
 // importBatch has items of one event that the log takes together.
 type importBatch struct {
-	ref     *eventRef
+	ref     *catalog.Event
 	indexes []int // of the caller's items
 	items   []boxoffice.ImportedBooking
 	size    int
 }
 
 // prepare checks an item, and converts it to its form in the log.
-func (m *importer) prepare(ctx context.Context, i int, it *ImportItem) (*eventRef, *boxoffice.ImportedBooking, error) {
-	ref, err := m.e.catalogue.event(ctx, it.EventID)
+func (m *importer) prepare(ctx context.Context, i int, it *ImportItem) (*catalog.Event, *boxoffice.ImportedBooking, error) {
+	ref, err := m.e.catalog.Event(ctx, it.EventID)
 	if err != nil {
 		return nil, nil, err
 	}
-	if c, err := ref.cancellation(); err != nil || c.At != 0 {
-		return nil, nil, cmp.Or[error](err, &EventCancelledError{EventID: ref.id, Reason: c.Reason})
+	if c, err := ref.Cancellation(); err != nil || c.At != 0 {
+		return nil, nil, cmp.Or[error](err, &EventCancelledError{EventID: ref.ID, Reason: c.Reason})
 	}
-	places := itemBuilder{ref: ref, in: ItemRequest{EventID: ref.id, SeatIDs: it.SeatIDs, Areas: it.Areas}}
-	seats, people, err := places.places()
-	switch {
-	case err != nil:
+	seats, err := resolvePlaces(ref, it.SeatIDs, it.Areas)
+	if err = cmp.Or(err, input.Required("seat_ids", len(seats) > 0)); err != nil {
 		return nil, nil, err
-	case people == 0 || people > MaxSeatsPerHold:
-		return nil, nil, &InvalidError{"seat_ids", fmt.Sprintf("%d seats and places, 1 to %d are possible", people, MaxSeatsPerHold)}
 	}
 	b := &boxoffice.ImportedBooking{Import: shard.Import{Seats: seats}, BookedAt: it.BookedAt.UnixMilli()}
-	if b.Order, err = m.e.order(ctx, &it.OrderDetails, seatsToName(ref.id, it.SeatIDs, nil)); err != nil {
+	if b.Order, err = orders.Convert(ctx, m.e.catalog, (*orders.Details)(&it.OrderDetails), seatsToName(ref.ID, it.SeatIDs, nil)); err != nil {
 		return nil, nil, err
 	}
 	if b.Order.Reference == "" {
-		return nil, nil, &InvalidError{"order_reference", "is required"}
+		return nil, nil, input.Invalid("order_reference", "is required")
 	}
-	key := [2]string{ref.id, b.Order.Reference}
+	key := [2]string{ref.ID, b.Order.Reference}
 	if other, twice := m.seen[key]; twice {
-		return nil, nil, &InvalidError{"order_reference", fmt.Sprintf("%q is also that of item %d: put all seats of an order into one item for each event", b.Order.Reference, other)}
+		return nil, nil, input.Invalid("order_reference", "%q is also that of item %d: put all seats of an order into one item for each event", b.Order.Reference, other)
 	}
 	m.seen[key] = i
-	now := m.e.replicas.Reader(ref.group).Now()
+	now := m.e.replicas.Reader(ref.Group).Now()
 	if it.BookedAt.IsZero() {
 		b.BookedAt = now
 	}
 	if b.BookedAt < 0 || b.BookedAt > now+time.Hour.Milliseconds() {
-		return nil, nil, &InvalidError{"booked_at", fmt.Sprintf("%s is before 1970 or in the future", it.BookedAt.Format(time.RFC3339))}
+		return nil, nil, input.Invalid("booked_at", "%s is before 1970 or in the future", it.BookedAt.Format(time.RFC3339))
 	}
-	holder := it.HolderID
-	if holder == "" {
-		holder = b.Order.Email
-	}
-	if holder == "" {
-		holder = b.Order.Reference
-	}
-	if holder, err = CanonicalHolderID(holder); err != nil {
-		return nil, nil, err
-	}
-	if holder, err = m.e.holder(ctx, holder); err != nil {
+	holder, err := input.Holder(cmp.Or(it.HolderID, b.Order.Email, b.Order.Reference))
+	if err != nil {
 		return nil, nil, err
 	}
 	b.Holder = []byte(holder)
@@ -176,25 +162,25 @@ func (m *importer) prepare(ctx context.Context, i int, it *ImportItem) (*eventRe
 func (m *importer) money(it *ImportItem, b *boxoffice.ImportedBooking) error {
 	if a := it.Amount; a != nil {
 		if a.Amount < 0 || !payment.IsCurrency(a.Currency) {
-			return &InvalidError{"amount", fmt.Sprintf("%d %s is not an amount in minor units with a currency such as EUR", a.Amount, a.Currency)}
+			return input.Invalid("amount", "%d %s is not an amount in minor units with a currency such as EUR", a.Amount, a.Currency)
 		}
 		b.Sale.Amount = a.Amount
 		copy(b.Sale.Currency[:], a.Currency)
 	}
 	const limit = inventory.MaxPaymentLen - len(importedBy) - 1
-	if !printable(it.PaymentID, limit) {
-		return &InvalidError{"payment_id", fmt.Sprintf("is longer than %d bytes, or has characters that cannot be printed", limit)}
+	if !input.Printable(it.PaymentID, limit) {
+		return input.Invalid("payment_id", "is longer than %d bytes, or has characters that cannot be printed", limit)
 	}
 	b.Sale.Payment = []byte(importedBy + ":" + it.PaymentID)
 	return nil
 }
 
 // add adds an item to the last batch of its event, or to a new one.
-func (m *importer) add(ref *eventRef, i int, b *boxoffice.ImportedBooking) {
+func (m *importer) add(ref *catalog.Event, i int, b *boxoffice.ImportedBooking) {
 	size := len(fields.Append(nil, &boxoffice.ImportBookings{Items: []boxoffice.ImportedBooking{*b}}))
 	at := -1
 	for j, known := range m.batches {
-		if known.ref.id == ref.id {
+		if known.ref.ID == ref.ID {
 			at = j
 		}
 	}
@@ -210,8 +196,8 @@ func (m *importer) add(ref *eventRef, i int, b *boxoffice.ImportedBooking) {
 // the group's time.
 func (m *importer) run(ctx context.Context, b *importBatch) error {
 	began := time.Now()
-	res, err := m.e.proposeInOffice(ctx, b.ref.group, "imports", &boxoffice.ImportBookings{Event: b.ref.no, Items: b.items})
-	if err = cmp.Or(err, res.Err); err != nil {
+	res, err := m.e.replicas.Commit(ctx, b.ref.Group, &boxoffice.ImportBookings{Event: b.ref.No, Items: b.items})
+	if err != nil {
 		return err
 	}
 	for i, g := range res.Granted {
@@ -230,16 +216,12 @@ func (m *importer) run(ctx context.Context, b *importBatch) error {
 
 // try finds out what run would do with a batch.
 func (m *importer) try(ctx context.Context, b *importBatch) error {
-	if err := m.e.replicas.AwaitFreshness(ctx, b.ref.group); err != nil {
-		return err
-	}
-	g := m.e.replicas.Reader(b.ref.group)
-	return g.ViewOffice(func(o *boxoffice.Office) {
+	return txn.Read(ctx, b.ref, func(v txn.View) error {
 		for i := range b.items {
-			known, what := o.Known(b.ref.no, &b.items[i])
+			known, what := v.Office.Known(b.ref.No, &b.items[i])
 			var out shard.Result
 			if known == 0 {
-				out.Err = o.Seats().RefuseImport(g.Now(), b.ref.no, &b.items[i].Import, &out)
+				out.Err = v.Seats().RefuseImport(v.Now, b.ref.No, &b.items[i].Import, &out)
 			}
 			if m.note(b, i, known, what, out.Conflicts, out.Version); known == 0 && len(out.Conflicts) == 0 {
 				m.results[b.indexes[i]] = ImportResult{Status: ImportValid}
@@ -248,6 +230,7 @@ func (m *importer) try(ctx context.Context, b *importBatch) error {
 				}
 			}
 		}
+		return nil
 	})
 }
 
@@ -257,12 +240,12 @@ func (m *importer) note(b *importBatch, i int, booking uint32, what uint64, conf
 	switch {
 	case booking == 0:
 		taken := shard.Result{Outcome: inventory.Outcome{Err: ErrSeatsUnavailable, Version: version, Conflicts: conflicts}}
-		*r = ImportResult{Status: ImportFailed, Err: b.ref.refusal(&taken, nil)}
+		*r = ImportResult{Status: ImportFailed, Err: rejection(b.ref, &taken, nil)}
 	case what == boxoffice.ImportOther:
-		*r = ImportResult{Status: ImportFailed, Err: &InvalidError{"order_reference", fmt.Sprintf("%q was imported before, with other seats, as %s", b.items[i].Order.Reference, b.ref.bookingID(booking))}}
+		*r = ImportResult{Status: ImportFailed, Err: input.Invalid("order_reference", "%q was imported before, with other seats, as %s", b.items[i].Order.Reference, b.ref.BookingID(booking))}
 	case what == boxoffice.ImportKnown:
-		*r = ImportResult{Status: ImportKnown, BookingID: b.ref.bookingID(booking)}
+		*r = ImportResult{Status: ImportKnown, BookingID: b.ref.BookingID(booking)}
 	default:
-		*r = ImportResult{Status: ImportDone, BookingID: b.ref.bookingID(booking)}
+		*r = ImportResult{Status: ImportDone, BookingID: b.ref.BookingID(booking)}
 	}
 }

@@ -8,10 +8,12 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"time"
 
-	"github.com/usherhq/usher/engine/internal/publicid"
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/moves"
 	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
@@ -20,7 +22,7 @@ import (
 // Errors of moves.
 var (
 	ErrPaymentRequired = errors.New("usher: the new seats cost more") // *PaymentRequiredError has the difference
-	ErrBookingChanged  = boxoffice.ErrBookingChanged                  // while its move was being paid; the money goes back
+	ErrBookingChanged  = boxoffice.ErrBookingChanged                  // while its move was being paid; the payment is refunded
 )
 
 // PaymentRequiredError says how much more the new seats of a booking cost. Nothing was changed.
@@ -57,34 +59,87 @@ type AreaMove struct {
 // Ticket types, names and check-ins go with their seats. Limits for holders, orphans, and the times of the sale do not apply.
 //
 // Errors: *SeatsUnavailableError; *PaymentRequiredError if the new seats cost more and the request has no payment;
-// *PaymentDeclinedError, *PaymentFailedError and *PaymentPendingError as in Book (repeat the request with its idempotency
+// *PaymentDeclinedError, *PaymentFailedError and *PaymentPendingError as in Book (retry the request with its idempotency
 // key for the result of a pending one); ErrPaymentOpen while another move of the booking is being paid; ErrBookingChanged; ErrNotOfBooking; ErrUnknownBooking;
 // *UnknownSeatError; *InvalidError, also for a booking over several events, and for a part of a table that is sold whole; ErrEventCancelled; those of idempotency keys and consensus.
 func (e *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, error) {
-	if err := e.check(ctx); err != nil {
-		return Booking{}, err
-	}
-	ref, n, err := e.catalogue.find(ctx, publicid.Booking, r.BookingID, ErrUnknownBooking)
+	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
 	if err != nil {
 		return Booking{}, err
 	}
-	m := mover{e: e, r: &r, booking: n}
-	if m.key, err = officeKey(ctx, "move", ref, r.IdempotencyKey, r.fields()...); err != nil {
+	res, err := commit(ctx, txn.Op[shard.Result]{
+		Event: ref, Key: idempotencyKey(ctx, "move", r.IdempotencyKey), Fields: r.fields(), Optimistic: true,
+		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+			cmd := &boxoffice.MoveBooking{Event: ref.No, Booking: n, Key: key}
+			return cmd, e.planMove(ctx, ref, &r, cmd)
+		},
+		ReadBack: func(_ *catalog.Event, res *shard.Result) (shard.Result, error) { return *res, nil },
+	})
+	if move := res.PendingMove(); err == nil && move != 0 {
+		res.Version, err = 0, e.awaitMovePayment(ctx, ref, move)
+	}
+	if err != nil {
 		return Booking{}, err
 	}
-	var res shard.Result
-	for range changeTries {
-		if res, err = m.try(ctx, ref.id); !errors.Is(err, ErrSettingsChanged) && !errors.Is(err, ErrBookingChanged) {
-			break
+	b, err := e.afterRefund(ctx, ref, n, res.Version)
+	return b, replicas.Applied(err)
+}
+
+// planMove fills in the command of a move, with the payment of the difference.
+func (e *Engine) planMove(ctx context.Context, ref *catalog.Event, r *MoveRequest, cmd *boxoffice.MoveBooking) error {
+	var rejected shard.Result
+	request := moves.Request{Seats: r.Seats, Areas: convert(r.Areas, func(a AreaMove) moves.Area { return moves.Area(a) })}
+	err := txn.Local(ctx, ref, func(v txn.View) error {
+		ref, cmd.Settings = v.Event, v.Version
+		err := moves.Plan(v, &request, cmd)
+		if errors.Is(err, ErrEventCancelled) {
+			return &EventCancelledError{EventID: v.ID, Reason: v.Office.Cancellation(v.No).Reason}
+		}
+		if err == nil && cmd.Pay > 0 && r.PaymentMethod == "" {
+			rejected.Err = v.Office.RefuseMove(v.Now, cmd, &rejected)
+		}
+		return err
+	})
+	switch {
+	case err != nil || cmd.Pay == 0:
+		return err
+	case rejected.Err != nil: // taken seats are a more useful error than the missing payment
+		return rejection(ref, &rejected, nil)
+	case r.PaymentMethod == "":
+		return &PaymentRequiredError{Money{Amount: cmd.Pay, Currency: ref.Prices.Currency}}
+	}
+	copy(cmd.Currency[:], ref.Prices.Currency)
+	cmd.Method, cmd.Options = []byte(r.PaymentMethod), r.PaymentOptions
+	cmd.Grace, cmd.TTL = e.cfg.PaymentGrace.Milliseconds(), int64(ref.Settings.HoldSeconds)*1000
+	return e.payments.Check(CallerFrom(ctx).Identity, r.PaymentMethod, r.PaymentOptions)
+}
+
+// awaitMovePayment waits until this node's replica knows how a move ended that had to be paid. It returns nil if the move
+// was made.
+func (e *Engine) awaitMovePayment(ctx context.Context, ref *catalog.Event, move uint32) error {
+	var info boxoffice.MoveInfo
+	var outcome error
+	ended := func() bool {
+		outcome = txn.Local(ctx, ref, func(v txn.View) error {
+			switch info, _ = v.Office.Move(move); info.State {
+			case boxoffice.MoveNotNeeded:
+				return ErrBookingChanged
+			case boxoffice.MoveUnpaid:
+				if c, known := v.Seats().Checkout(info.Checkout); known {
+					return paymentError(&c)
+				}
+				return declined("", false)
+			}
+			return nil
+		})
+		return info.State == boxoffice.MoveDone || info.State == boxoffice.MoveNotNeeded || info.State == boxoffice.MoveUnpaid
+	}
+	if !ended() {
+		if _, pending := e.payments.Await(ctx, ref, info.Checkout, ended); pending != nil {
+			return pendingError(pending)
 		}
 	}
-	switch {
-	case err != nil:
-		return Booking{}, err
-	case res.PendingMove() != 0:
-		return m.awaitPayment(ctx, res.PendingMove())
-	}
-	return m.answer(ctx, &res)
+	return outcome
 }
 
 // fields returns the request in a canonical form, for its idempotency key.
@@ -97,134 +152,4 @@ func (r *MoveRequest) fields() []string {
 		out = append(out, a.AreaID, a.ToAreaID, strconv.Itoa(a.Quantity))
 	}
 	return out
-}
-
-// mover is one call of MoveBooking.
-type mover struct {
-	e       *Engine
-	r       *MoveRequest
-	ref     *eventRef
-	booking uint32
-	key     inventory.Key
-}
-
-// try works the move out and writes it to the log, unless the log knows the answer to the request.
-func (m *mover) try(ctx context.Context, eventID string) (res shard.Result, err error) {
-	if m.ref, err = m.e.newestEvent(ctx, eventID); err != nil {
-		return res, err
-	}
-	cmd := &boxoffice.MoveBooking{Event: m.ref.no, Booking: m.booking, Key: m.key}
-	err = m.e.readPrice(ctx, m.ref, func(ref *eventRef, o *boxoffice.Office) error {
-		m.ref, cmd.Settings = ref, ref.version
-		if o.Seats().Replay(o.Seats().Now(), ref.no, &m.key, &res) {
-			return nil
-		}
-		if err := ref.planMove(o, m.r, cmd); err != nil {
-			return err
-		}
-		if cmd.Pay > 0 && m.r.PaymentMethod == "" { // taken seats are the more useful answer
-			if res.Err = o.RefuseMove(m.e.replicas.Reader(ref.group).Now(), cmd, &res); res.Err == nil {
-				return &PaymentRequiredError{Money{Amount: cmd.Pay, Currency: ref.list.currency}}
-			}
-		}
-		return nil
-	})
-	switch {
-	case err != nil:
-		return res, err
-	case res.Err != nil:
-		return res, m.ref.refusal(&res, nil)
-	case res.Replayed:
-		return res, nil
-	case cmd.Pay > 0:
-		if err := m.addPayment(ctx, cmd); err != nil {
-			return res, err
-		}
-	}
-	return m.e.changeInOffice(ctx, m.ref, "moves of bookings", cmd)
-}
-
-// addPayment adds what the payment of the difference needs.
-func (m *mover) addPayment(ctx context.Context, cmd *boxoffice.MoveBooking) error {
-	if err := m.e.checkPayment(ctx, m.r.PaymentMethod, m.r.PaymentOptions); err != nil {
-		return err
-	}
-	if err := m.e.replicas.AwaitCheckouts(ctx); err != nil {
-		return err
-	}
-	copy(cmd.Currency[:], m.ref.list.currency)
-	cmd.Method, cmd.Options = []byte(m.r.PaymentMethod), m.r.PaymentOptions
-	cmd.Grace, cmd.TTL = m.e.cfg.PaymentGrace.Milliseconds(), int64(m.ref.settings.HoldSeconds)*1000
-	return nil
-}
-
-// answer returns the booking after the move.
-func (m *mover) answer(ctx context.Context, res *shard.Result) (Booking, error) {
-	if err := m.e.awaitRefund(ctx, m.ref, m.booking); err != nil {
-		return Booking{}, replicas.Applied(err)
-	}
-	b, err := m.e.readBooking(ctx, m.ref, m.booking, false)
-	if err != nil {
-		return Booking{}, replicas.Applied(err)
-	}
-	b.Version = res.Version
-	return b, nil
-}
-
-// awaitPayment waits until this node's replica knows how a move ended that has to be paid.
-func (m *mover) awaitPayment(ctx context.Context, move uint32) (Booking, error) {
-	checkout := m.look(move).Checkout
-	w := m.e.checkouts.Wait(m.ref.group, checkout)
-	defer w.Leave()
-	patience, ask := time.NewTimer(paymentWait), time.NewTicker(buyerWait)
-	defer patience.Stop()
-	defer ask.Stop()
-	payer := attempt{e: m.e, ref: m.ref}
-	for {
-		switch info := m.look(move); info.State {
-		case boxoffice.MoveDone:
-			return m.answer(ctx, &shard.Result{})
-		case boxoffice.MoveNotNeeded:
-			return Booking{}, ErrBookingChanged
-		case boxoffice.MoveUnpaid:
-			return Booking{}, m.unpaid(checkout)
-		}
-		select {
-		case u := <-w.Updates():
-			if len(u.Buyer) > 0 {
-				return Booking{}, pendingError(u.Buyer, nil)
-			}
-		case <-ask.C:
-			if next := payer.askBuyer(ctx, checkout); next != nil {
-				return Booking{}, pendingError(next, nil)
-			}
-		case <-patience.C:
-			return Booking{}, pendingError(nil, nil)
-		case <-ctx.Done():
-			return Booking{}, pendingError(nil, ctx.Err())
-		case <-m.e.done:
-			return Booking{}, pendingError(nil, m.e.Err())
-		}
-	}
-}
-
-func (m *mover) look(move uint32) (info boxoffice.MoveInfo) {
-	_ = m.e.replicas.Reader(m.ref.group).ViewOffice(func(o *boxoffice.Office) { info, _ = o.Move(move) }) // a halted replica: the wait ends
-	return info
-}
-
-// unpaid returns why a move was not paid.
-func (m *mover) unpaid(checkout uint32) error {
-	c := shard.CheckoutInfo{State: shard.CheckoutDeclined}
-	if err := m.e.replicas.Reader(m.ref.group).View(func(s *shard.State) {
-		if known, ok := s.Checkout(checkout); ok {
-			c = known
-		}
-	}); err != nil {
-		return err
-	}
-	if c.State == shard.CheckoutDeclined || c.State == shard.CheckoutUncollected {
-		return &PaymentDeclinedError{Reason: declineReason(&c)}
-	}
-	return paymentFailed(&c)
 }

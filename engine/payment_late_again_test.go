@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/engine/internal/publicid"
+	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/shard"
 )
@@ -22,13 +22,13 @@ func TestSeatsPaidLateAreReservedOnce(t *testing.T) {
 	defer e.Close()
 	var items []ItemRequest
 	for _, ref := range refs {
-		items = append(items, ItemRequest{EventID: ref.id, SeatIDs: []string{"1", "3"}})
+		items = append(items, ItemRequest{EventID: ref.ID, SeatIDs: []string{"1", "3"}})
 	}
 	h, err := e.Hold(t.Context(), HoldRequest{Items: items, HolderID: "ada", TTL: time.Minute})
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, number, err := e.catalogue.find(t.Context(), publicid.Hold, h.HoldID, ErrUnknownHold)
+	_, number, err := catalog.HoldID(h.HoldID)(t.Context(), e.catalog)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +44,7 @@ func TestSeatsPaidLateAreReservedOnce(t *testing.T) {
 		t.Helper()
 		clock.pass(2 * time.Minute)
 		inTime(t, func() error {
-			if got, _, err := e.readHold(t.Context(), refs[0], hold); err != nil || got.Status != HoldExpired {
+			if got, _, err := readHold(t.Context(), refs[0], hold); err != nil || got.Status != HoldExpired {
 				return fmt.Errorf("hold %d is %s, %v", hold, got.Status, err)
 			}
 			return nil
@@ -65,7 +65,7 @@ func TestSeatsPaidLateAreReservedOnce(t *testing.T) {
 	}
 	lapses(second.Anew)
 	inTime(t, func() error { // the third night's group must learn of the end first
-		_, err := e.Hold(t.Context(), HoldRequest{EventID: refs[2].id, SeatIDs: []string{"3"}, HolderID: "bob"})
+		_, err := e.Hold(t.Context(), HoldRequest{EventID: refs[2].ID, SeatIDs: []string{"3"}, HolderID: "bob"})
 		return err
 	})
 	if got := reserveAgain(); !got.Gone || got.Anew != 0 {
@@ -97,7 +97,7 @@ func TestWhoWaitsAgainHasAllTickets(t *testing.T) {
 	defer close(away.back)
 	var items []ItemRequest
 	for _, ref := range refs {
-		items = append(items, ItemRequest{EventID: ref.id, SeatIDs: []string{"1"}})
+		items = append(items, ItemRequest{EventID: ref.ID, SeatIDs: []string{"1"}})
 	}
 	h, err := e.Hold(t.Context(), HoldRequest{Items: items, HolderID: "ada", TTL: 30 * time.Minute})
 	if err != nil {
@@ -108,7 +108,7 @@ func TestWhoWaitsAgainHasAllTickets(t *testing.T) {
 	stands := func(want shard.CheckoutState) {
 		t.Helper()
 		inTime(t, func() error {
-			err := e.replicas.Reader(refs[0].group).View(func(s *shard.State) { c, _ = s.Checkout(1) })
+			err := e.replicas.Reader(refs[0].Group).View(func(s *shard.State) { c, _ = s.Checkout(1) })
 			if err == nil && c.State != want {
 				err = fmt.Errorf("the checkout is in state %d, not %d", c.State, want)
 			}
@@ -143,14 +143,14 @@ func TestWhoWaitsAgainHasAllTickets(t *testing.T) {
 		told <- b
 	}()
 	inTime(t, func() error {
-		if e.Waited(refs[0].group) == 0 {
+		if e.Waited(refs[0].Group) == 0 {
 			return errors.New("nobody waits")
 		}
 		return nil
 	})
 	word := &shard.Settle{Checkout: 1, Word: shard.ReportCaptured, Payment: []byte("pi_1")}
 	inTime(t, func() error { return e.reserveAgain(t.Context(), refs[0], &c, word) })
-	if res, err := e.checkouts.Record(t.Context(), refs[0].group, word); err != nil || res.Checkout != shard.CheckoutCaptured {
+	if res, err := e.payments.Record(t.Context(), refs[0].Group, word); err != nil || res.Checkout != shard.CheckoutCaptured {
 		t.Errorf("%+v, %v", res, err)
 	}
 	if b := <-told; len(b.Tickets) != len(refs) {

@@ -9,11 +9,12 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/queue"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm/outcome"
-	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -32,13 +33,10 @@ type JoinRequest struct {
 }
 
 // Join gives the holder a place in the event's waiting room, or returns the place that the holder has. It
-// can be repeated. Concurrent joins share log entries. Errors: *InvalidError, ErrUnknownEvent,
+// is safe to retry. Concurrent joins share log entries. Errors: *InvalidError, ErrUnknownEvent,
 // ErrNoWaitingRoom, ErrSaleOver, ErrRoomClosed, ErrRoomFull, ErrInvitationRequired, ErrInvitationInvalid,
 // ErrInvitationUsed, ErrOverloaded, and those of consensus.
 func (e *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
-	if err := e.check(ctx); err != nil {
-		return Place{}, err
-	}
 	_, room, err := e.eventRoom(ctx, r.EventID)
 	if err != nil {
 		return Place{}, err
@@ -47,9 +45,9 @@ func (e *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	if err != nil {
 		return Place{}, err
 	}
-	got, err := room.join(ctx, entrant, &r)
+	got, err := joinRoom(ctx, room, entrant, &r)
 	if err == nil && got.Ticket == 0 {
-		err = room.whyNoPlace(entrant.Nights) // the room takes no new holders for these events
+		err = joinRejection(room, entrant.Nights) // the room takes no new holders for these events
 	}
 	e.metrics.Joins(1, countIf(got.New), err)
 	if err != nil {
@@ -63,8 +61,8 @@ func (e *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	return p, replicas.Applied(err)
 }
 
-// join gives an entrant a place. In a room for invited people it checks the invitation.
-func (r *eventRoom) join(ctx context.Context, entrant waitroom.Entrant, q *JoinRequest) (waitroom.Joined, error) {
+// joinRoom gives an entrant a place. In a room for invited people it checks the invitation.
+func joinRoom(ctx context.Context, r *catalog.Room, entrant waitroom.Entrant, q *JoinRequest) (waitroom.Joined, error) {
 	if !r.Invited {
 		return r.Join(ctx, entrant)
 	}
@@ -72,18 +70,18 @@ func (r *eventRoom) join(ctx context.Context, entrant waitroom.Entrant, q *JoinR
 	if err != nil {
 		return waitroom.Joined{}, err
 	}
-	if err := r.checkGuest(ctx, &guest); err != nil {
+	if err := checkGuest(ctx, r, &guest); err != nil {
 		return waitroom.Joined{}, err
 	}
 	got, err := r.JoinInvited(ctx, guest)
 	if err == nil && got.Ticket == 0 { // perhaps somebody else has used the code meanwhile
-		err = r.checkGuest(ctx, &guest)
+		err = checkGuest(ctx, r, &guest)
 	}
 	return got, err
 }
 
 // checkGuest returns why a guest's code lets nobody in, or nil.
-func (r *eventRoom) checkGuest(ctx context.Context, g *waitroom.Guest) error {
+func checkGuest(ctx context.Context, r *catalog.Room, g *waitroom.Guest) error {
 	err := r.CheckInvitation(ctx, g.Code, g.Holder)
 	if errors.Is(err, ErrUnknownInvitation) {
 		return ErrInvitationInvalid
@@ -104,8 +102,8 @@ func guestOf(entrant waitroom.Entrant, q *JoinRequest) (waitroom.Guest, error) {
 	return waitroom.Guest{Entrant: entrant, Code: code, Holder: holder}, err
 }
 
-// whyNoPlace returns the reason why the room takes no new holders for these events.
-func (r *eventRoom) whyNoPlace(n waitroom.Nights) error {
+// joinRejection returns the reason why the room takes no new holders for these events.
+func joinRejection(r *catalog.Room, n waitroom.Nights) error {
 	why := ErrRoomClosed
 	if err := r.View(func(room *waitroom.Room, now int64) {
 		if room.SaleOver(n, now) {
@@ -126,15 +124,15 @@ func countIf(b bool) int {
 
 // entrant checks a request and hashes its holder. path is the request's position in a longer request, for
 // errors.
-func (e *Engine) entrant(ctx context.Context, room *eventRoom, q *JoinRequest, path string) (waitroom.Entrant, error) {
+func (e *Engine) entrant(ctx context.Context, room *catalog.Room, q *JoinRequest, path string) (waitroom.Entrant, error) {
 	holder, err := CanonicalHolderID(q.HolderID)
 	if err != nil {
-		return waitroom.Entrant{}, withPath(path, err)
+		return waitroom.Entrant{}, input.WithPath(path, err)
 	}
 	lane := 0
 	if q.Tier != "" {
 		if lane = slices.Index(room.Tiers, q.Tier) + 1; lane == 0 {
-			return waitroom.Entrant{}, &InvalidError{path + "tier", fmt.Sprintf("%q is not one of %q", q.Tier, room.Tiers)}
+			return waitroom.Entrant{}, input.Invalid(path+"tier", "%q is not one of %q", q.Tier, room.Tiers)
 		}
 	}
 	nights, err := e.nights(ctx, room, q.Nights, path)
@@ -143,9 +141,9 @@ func (e *Engine) entrant(ctx context.Context, room *eventRoom, q *JoinRequest, p
 
 const (
 	maxJoinMany = 1 << 20
-	// manyUnderWay is how many commands of one call are pending at once: one is being hashed while others
+	// manyInFlight is how many commands of one call are pending at once: one is being hashed while others
 	// are written to disk and applied.
-	manyUnderWay = 4
+	manyInFlight = 4
 )
 
 // Joined is the result of one join in JoinMany. It is a tenth of the size of a Place, because a million
@@ -160,18 +158,15 @@ type Joined struct {
 // EventID of each request must be empty or eventID. Results are in the order of rs; the order of these
 // holders in the line is not defined.
 //
-// After an error some holders may have joined, unless the outcome is OutcomeNotApplied. The call can be
-// repeated. With ErrRoomClosed the result is valid too: holders that got no place have an empty Ticket.
+// After an error some holders may have joined, unless the outcome is OutcomeNotApplied. The call is safe
+// to retry. With ErrRoomClosed the result is valid too: holders that got no place have an empty Ticket.
 func (e *Engine) JoinMany(ctx context.Context, eventID string, rs []JoinRequest) ([]Joined, error) {
-	if err := e.check(ctx); err != nil {
-		return nil, err
-	}
 	_, room, err := e.eventRoom(ctx, eventID)
 	if err != nil {
 		return nil, err
 	}
 	if len(rs) > maxJoinMany {
-		return nil, &InvalidError{"entrants", fmt.Sprintf("%d, at most %d are possible", len(rs), maxJoinMany)}
+		return nil, input.Invalid("entrants", "%d, at most %d are allowed", len(rs), maxJoinMany)
 	}
 	m := &manyJoins{e: e, room: room, eventID: eventID, rs: rs, places: make([]Joined, len(rs))}
 	// Check everything cheap before the first command is sent.
@@ -179,41 +174,41 @@ func (e *Engine) JoinMany(ctx context.Context, eventID string, rs []JoinRequest)
 		return nil, err
 	}
 	var wg sync.WaitGroup
-	for range min(manyUnderWay, m.commands()) {
+	for range min(manyInFlight, m.commands()) {
 		wg.Go(func() { m.work(ctx) })
 	}
 	wg.Wait()
 	if err := m.result(ctx); err != nil {
 		return nil, err
 	}
-	if m.someRefused.Load() {
-		return m.places, m.whyRefused()
+	if m.someRejected.Load() {
+		return m.places, m.rejection()
 	}
 	return m.places, nil
 }
 
 // manyJoins is the state of one call of JoinMany.
 type manyJoins struct {
-	e           *Engine
-	room        *eventRoom
-	eventID     string
-	rs          []JoinRequest
-	places      []Joined
-	next        atomic.Int64 // number of the next command
-	sent        atomic.Int64 // how many commands were applied
-	someRefused atomic.Bool  // some holder got no place
-	mu          sync.Mutex
-	err         error // the first error
-	unknown     bool  // a failed command may have been applied
+	e            *Engine
+	room         *catalog.Room
+	eventID      string
+	rs           []JoinRequest
+	places       []Joined
+	next         atomic.Int64 // number of the next command
+	sent         atomic.Int64 // how many commands were applied
+	someRejected atomic.Bool  // some holder got no place
+	mu           sync.Mutex
+	err          error // the first error
+	unknown      bool  // a failed command may have been applied
 }
 
-// whyRefused returns ErrRoomClosed, which is also an ErrSaleOver if the sale of all the room's events has
+// rejection returns ErrRoomClosed, which is also an ErrSaleOver if the sale of all the room's events has
 // ended.
-func (m *manyJoins) whyRefused() error {
+func (m *manyJoins) rejection() error {
 	if m.room.Invited {
 		return fmt.Errorf("%w, or some invitations are unknown or used", ErrRoomClosed)
 	}
-	if why := m.room.whyNoPlace(0); !errors.Is(why, ErrRoomClosed) {
+	if why := joinRejection(m.room, 0); !errors.Is(why, ErrRoomClosed) {
 		return fmt.Errorf("%w: %w", ErrRoomClosed, why)
 	}
 	return ErrRoomClosed
@@ -223,11 +218,11 @@ func (m *manyJoins) check() error {
 	for i := range m.rs {
 		r := &m.rs[i]
 		if r.EventID != "" && r.EventID != m.eventID {
-			return &InvalidError{fmt.Sprintf("entrants[%d].event_id", i), fmt.Sprintf("%q is another event than %s", r.EventID, m.eventID)}
+			return input.Invalid(fmt.Sprintf("entrants[%d].event_id", i), "%q is another event than %s", r.EventID, m.eventID)
 		}
-		if r.HolderID == "" || len(r.HolderID) > maxHolder {
+		if r.HolderID == "" || len(r.HolderID) > input.MaxHolder {
 			if _, err := CanonicalHolderID(r.HolderID); err != nil {
-				return withPath(fmt.Sprintf("entrants[%d].", i), err)
+				return input.WithPath(fmt.Sprintf("entrants[%d].", i), err)
 			}
 		}
 	}
@@ -261,7 +256,7 @@ func (m *manyJoins) send(ctx context.Context, from, to int) error {
 		r := &m.rs[from+i]
 		one, err := m.e.entrant(ctx, m.room, r, "")
 		if err != nil {
-			return withPath(fmt.Sprintf("entrants[%d].", from+i), err)
+			return input.WithPath(fmt.Sprintf("entrants[%d].", from+i), err)
 		}
 		entrants[i] = one
 	}
@@ -300,7 +295,7 @@ func (m *manyJoins) count(n int, joined []waitroom.Joined, err error) {
 	}
 	m.e.metrics.Joins(n-turned, fresh, err)
 	if turned > 0 {
-		m.someRefused.Store(true)
+		m.someRejected.Store(true)
 		m.e.metrics.Joins(turned, 0, ErrRoomClosed)
 	}
 }
@@ -365,21 +360,13 @@ func (m *manyJoins) result(ctx context.Context) error {
 	return &outcome.Error{Outcome: became, Err: err}
 }
 
-// LeaveQueue gives up a place in the queue, or ends an admission. It can be repeated. Errors:
+// LeaveQueue gives up a place in the queue, or ends an admission. It is safe to retry. Errors:
 // ErrUnknownTicket, and those of consensus.
 func (e *Engine) LeaveQueue(ctx context.Context, ticket string) error {
-	if err := e.check(ctx); err != nil {
-		return err
-	}
 	room, n, err := e.findTicket(ctx, ticket)
 	if err != nil {
 		return err
 	}
-	r := propose.NewRequest()
-	r.Cmd = &waitroom.Leave{Room: room.No, Ticket: n}
-	res, err := e.replicas.Propose(ctx, room.Group, r, true)
-	if err == nil {
-		err = res.Err
-	}
+	_, err = e.replicas.Commit(ctx, room.Group, &waitroom.Leave{Room: room.No, Ticket: n})
 	return err
 }

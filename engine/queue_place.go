@@ -7,7 +7,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/queue"
+	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/waitroom"
 )
@@ -68,9 +71,6 @@ type Span struct {
 
 // QueuePlace returns the state of a queue ticket. Errors: ErrUnknownTicket, and those of reads.
 func (e *Engine) QueuePlace(ctx context.Context, ticket string) (Place, error) {
-	if err := e.check(ctx); err != nil {
-		return Place{}, err
-	}
 	room, n, err := e.findTicket(ctx, ticket)
 	if err != nil {
 		return Place{}, err
@@ -90,13 +90,10 @@ func (e *Engine) placeOf(ctx context.Context, room *queue.Room, n uint32) (Place
 	t, info := &s.Ticket, &s.Room
 	p := Place{
 		Ticket: room.TicketID(n), Tier: room.Tier(t.Lane), RatePerMinute: queue.PerMinute(info), Entrant: hex.EncodeToString(t.Entrant[:]),
-		Drawn: int(t.Place), Phase: phaseNames[info.Phase], NothingLeft: !t.Possible, SaleOver: t.Over, ServerTime: unixMilli(s.Now),
+		Drawn: int(t.Place), Phase: phaseNames[info.Phase], NothingLeft: !t.Possible, SaleOver: t.Over, OpensAt: optionalTime(info.Config.OpensAt),
+		ServerTime: unixMilli(s.Now),
 	}
 	p.State, p.Reason = queueState(t.State)
-	if info.Config.OpensAt > 0 {
-		at := unixMilli(info.Config.OpensAt)
-		p.OpensAt = &at
-	}
 	if info.State == waitroom.Paused || info.State == waitroom.Closed {
 		p.Paused, p.PausedReason = true, info.Reason
 	}
@@ -152,9 +149,6 @@ type Line struct {
 // those of reads.
 func (e *Engine) Line(ctx context.Context, ticket string) (*Line, uint32, error) {
 	ctx = orBackground(ctx)
-	if err := e.check(ctx); err != nil {
-		return nil, 0, err
-	}
 	room, n, err := e.findTicket(ctx, ticket)
 	if err != nil {
 		return nil, 0, err
@@ -175,7 +169,7 @@ func (e *Engine) lineOf(room *queue.Room) *Line {
 // and must not keep v.
 func (l *Line) View(fn func(v LineView)) error {
 	if fn == nil {
-		return &InvalidError{"fn", "is nil"}
+		return input.Invalid("fn", "is nil")
 	}
 	return l.room.View(func(room *waitroom.Room, now int64) { fn(LineView{room, now}) })
 }
@@ -215,9 +209,6 @@ func (v *LineView) At(n uint32) (state QueueState, position int) {
 // of reads.
 func (e *Engine) LineOf(ctx context.Context, eventID string) (*Line, error) {
 	ctx = orBackground(ctx)
-	if err := e.check(ctx); err != nil {
-		return nil, err
-	}
 	_, room, err := e.eventRoom(ctx, eventID)
 	if err != nil {
 		return nil, err
@@ -283,33 +274,33 @@ func listNights(n waitroom.Nights, events int) []int {
 }
 
 // nights converts the ids of the wanted events to the log's form.
-func (e *Engine) nights(ctx context.Context, room *eventRoom, ids []string, path string) (waitroom.Nights, error) {
+func (e *Engine) nights(ctx context.Context, room *catalog.Room, ids []string, path string) (waitroom.Nights, error) {
 	if len(ids) == 0 {
 		return 0, nil
 	}
 	if len(ids) > waitroom.MaxNights {
-		return 0, &InvalidError{path + "nights", fmt.Sprintf("%d events, at most %d are possible", len(ids), waitroom.MaxNights)}
+		return 0, input.Invalid(path+"nights", "%d events, at most %d are allowed", len(ids), waitroom.MaxNights)
 	}
 	wanted := make([]int, 0, len(ids))
 	for i, id := range ids {
 		field := fmt.Sprintf("%snights[%d]", path, i)
-		ref, err := e.catalogue.event(ctx, id)
+		ref, err := e.catalog.Event(ctx, id)
 		if err != nil {
 			return 0, err
 		}
-		if ref.settings.WaitingRoom == nil {
-			return 0, &InvalidError{field, fmt.Sprintf("%s has no waiting room", id)}
+		if ref.Settings.WaitingRoom == nil {
+			return 0, input.Invalid(field, "%s has no waiting room", id)
 		}
-		other, err := e.roomOf(ctx, ref)
+		other, err := e.events.Room(ctx, ref)
 		switch {
 		case err != nil:
 			return 0, err
 		case other.Room != room.Room:
-			return 0, &InvalidError{field, fmt.Sprintf("%s has another waiting room", id)}
-		case slices.Contains(wanted, other.night):
-			return 0, &InvalidError{field, fmt.Sprintf("%s twice", id)}
+			return 0, input.Invalid(field, "%s has another waiting room", id)
+		case slices.Contains(wanted, other.Night):
+			return 0, input.Invalid(field, "%s is listed twice", id)
 		}
-		wanted = append(wanted, other.night)
+		wanted = append(wanted, other.Night)
 	}
 	n, ok := waitroom.Prefer(wanted...)
 	if !ok {
@@ -324,7 +315,7 @@ func (e *Engine) wantedNights(ctx context.Context, room *queue.Room, info *waitr
 	list := listNights(n, len(info.Events))
 	open, now := -1, e.replicas.Reader(room.Group).Now()
 	if len(list) > 1 {
-		err = e.replicas.Reader(room.Group).View(func(s *shard.State) {
+		err = txn.Group(e.replicas, room.Group, func(s *shard.State) {
 			open = slices.IndexFunc(list, func(i int) bool {
 				ev := s.Event(info.Events[i])
 				return ev != nil && !ev.SaleOver(now) && ev.HasSeatsLeft()
@@ -335,11 +326,11 @@ func (e *Engine) wantedNights(ctx context.Context, room *queue.Room, info *waitr
 		}
 	}
 	for _, i := range list {
-		ref, err := e.catalogue.eventByNumber(ctx, room.Group, info.Events[i])
+		ref, err := e.catalog.ByNumber(ctx, room.Group, info.Events[i])
 		if err != nil {
 			return "", nil, err
 		}
-		ids = append(ids, ref.id)
+		ids = append(ids, ref.ID)
 	}
 	if len(ids) == 0 {
 		return "", nil, fmt.Errorf("%w: waiting room %s has no events", ErrDamaged, room.ID)
@@ -395,14 +386,14 @@ func (e *Engine) verifyAdmission(ctx context.Context, r *VerifyRequest) (v Verif
 	if err := e.replicas.AwaitFreshness(ctx, room.Group); err != nil {
 		return v, err
 	}
-	s, err := room.Read(ctx, ref.id, r.HolderID, r.Token)
+	s, err := room.Read(ctx, ref.ID, r.HolderID, r.Token)
 	if err != nil {
 		return v, err
 	}
 	until, started := s.Deadline, s.State == waitroom.InShop
 	switch {
 	case r.Start && !s.InSession():
-		if until, err = room.Enter(ctx, s.Ticket, ref.no); err != nil {
+		if until, err = room.Enter(ctx, s.Ticket, ref.No); err != nil {
 			return v, err
 		}
 		started = true
@@ -412,7 +403,7 @@ func (e *Engine) verifyAdmission(ctx context.Context, r *VerifyRequest) (v Verif
 		return v, ErrAdmissionExpired
 	}
 	return VerifiedAdmission{
-		Ticket: room.TicketID(s.Ticket), EventID: ref.id, Entrant: hex.EncodeToString(s.Entrant[:]), Tier: room.Tier(s.Lane),
+		Ticket: room.TicketID(s.Ticket), EventID: ref.ID, Entrant: hex.EncodeToString(s.Entrant[:]), Tier: room.Tier(s.Lane),
 		SessionStarted: started, ExpiresAt: unixMilli(until), ServerTime: unixMilli(s.Now),
 	}, nil
 }

@@ -2,77 +2,45 @@ package engine
 
 import (
 	"bufio"
-	"cmp"
 	"context"
-	"crypto/rand"
 	"encoding/csv"
 	"encoding/hex"
-	"errors"
-	"fmt"
 	"io"
 	"strconv"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/queue"
-	"github.com/usherhq/usher/engine/internal/replicas"
-	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/propose"
+	"github.com/usherhq/usher/engine/internal/settings"
+	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/waitroom"
 )
 
-// eventRoom is an event's waiting room, with the event's index among the room's events.
-type eventRoom struct {
-	*queue.Room
-	night int
-}
-
-// roomOf returns the waiting room of an event. If the event was created before Usher had waiting rooms,
-// roomOf creates the room.
-func (e *Engine) roomOf(ctx context.Context, ref *eventRef) (*eventRoom, error) {
-	if room := ref.room.Load(); room != nil {
-		return room, nil
-	}
-	if ref.settings.WaitingRoom == nil {
-		return nil, fmt.Errorf("%w: %s", ErrNoWaitingRoom, ref.id)
-	}
-	room, night, err := e.queues.RoomOfEvent(ctx, ref.group, ref.no)
-	if errors.Is(err, replicas.ErrNotHere) {
-		if err = e.creator.openRoom(ctx, ref.group, ref.no, ref.id, &ref.settings); err != nil {
-			return nil, err
-		}
-		if err = e.replicas.AwaitWrites(ctx, ref.group); err == nil {
-			room, night, err = e.queues.RoomOfEvent(ctx, ref.group, ref.no)
-		}
-	}
-	if err != nil {
-		return nil, err
-	}
-	found := &eventRoom{room, night}
-	ref.room.Store(found)
-	return found, nil
-}
-
-// eventRoom returns an event and its waiting room by the event's id.
-func (e *Engine) eventRoom(ctx context.Context, eventID string) (*eventRef, *eventRoom, error) {
-	ref, err := e.catalogue.event(ctx, eventID)
+// eventRoom is find for an operation on the waiting room of an event.
+func (e *Engine) eventRoom(ctx context.Context, eventID string) (*catalog.Event, *catalog.Room, error) {
+	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return nil, nil, err
 	}
-	room, err := e.roomOf(ctx, ref)
+	room, err := e.events.Room(ctx, ref)
 	return ref, room, err
 }
 
-// findTicket resolves a queue ticket's id. A malformed or forged id gives ErrUnknownTicket.
+// findTicket is find for an operation on a queue ticket. A malformed or forged id gives ErrUnknownTicket.
 func (e *Engine) findTicket(ctx context.Context, ticket string) (*queue.Room, uint32, error) {
+	if err := e.check(ctx); err != nil {
+		return nil, 0, err
+	}
 	if ticket == "" {
-		return nil, 0, missing(publicid.QueueTicket.Field(), ErrUnknownTicket)
+		return nil, 0, input.Missing(publicid.QueueTicket.Field(), ErrUnknownTicket)
 	}
 	return e.queues.RoomOfTicket(ctx, ticket)
 }
 
-// Room has a waiting room's figures, for operators.
+// Room has a waiting room's counts and settings, for operators.
 // InLobby + Waiting + Admitted + InShop + Over == Joined.
 type Room struct {
 	RoomID string     `json:"room_id"`            // event/… or series/…
@@ -94,7 +62,7 @@ type Room struct {
 	Waiting        int               `json:"waiting"`               // in line
 	Possible       int               `json:"possible"`              // of Waiting: those for whom seats may be left
 	Admitted       int               `json:"admitted"`              // but have not begun their session
-	InShop         int               `json:"in_shop"`               // with a session under way
+	InShop         int               `json:"in_shop"`               // with an active session
 	Over           int               `json:"over"`                  // have left, or have used up their time
 	Invitations    *InvitationCounts `json:"invitations,omitempty"` // nil: the waiting room is not for invited people only
 	AdmittedMinute int               `json:"admitted_last_minute"`  // admissions of the last 60 s
@@ -125,12 +93,9 @@ type RoomKey struct {
 	Key []byte `json:"key"` // secret
 }
 
-// Room returns the figures of an event's waiting room. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and those
+// Room returns the counts and settings of an event's waiting room. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and those
 // of reads.
 func (e *Engine) Room(ctx context.Context, eventID string) (Room, error) {
-	if err := e.check(ctx); err != nil {
-		return Room{}, err
-	}
 	_, room, err := e.eventRoom(ctx, eventID)
 	if err != nil {
 		return Room{}, err
@@ -139,47 +104,36 @@ func (e *Engine) Room(ctx context.Context, eventID string) (Room, error) {
 	if err != nil {
 		return Room{}, err
 	}
-	return e.roomFigures(ctx, room.Room, &info, now)
-}
-
-func (e *Engine) roomFigures(ctx context.Context, room *queue.Room, info *waitroom.RoomInfo, now int64) (Room, error) {
 	out := Room{
-		RoomID: room.ID, State: roomStates[info.State], Reason: info.Reason, Phase: phaseNames[info.Phase],
+		RoomID: room.ID, State: roomStates[info.State], Reason: info.Reason, Phase: phaseNames[info.Phase], Opens: optionalTime(info.Config.OpensAt),
 		MaxActive: int(info.Config.MaxActive), NewPerMinute: int(info.Config.NewPerMinute), Pace: int(info.Pace), PaceMode: "fixed",
 		SessionSeconds: int(info.Config.Session / 1000), FirstUseSeconds: int(info.Config.FirstUse / 1000),
 		Joined: int(info.Joined), InLobby: int(info.InLobby), Waiting: int(info.Waiting), Possible: int(info.Possible),
 		Admitted: int(info.Admitted), InShop: int(info.InShop), Over: int(info.Over),
-		AdmittedMinute: int(info.AdmittedMinute), GaveUpMinute: int(info.GaveUpMinute), RatePerMinute: queue.PerMinute(info),
+		AdmittedMinute: int(info.AdmittedMinute), GaveUpMinute: int(info.GaveUpMinute), RatePerMinute: queue.PerMinute(&info),
 		Epoch: hex.EncodeToString(info.Epoch[:]), KeyNo: int(info.KeyNo), Version: info.Version, ServerTime: unixMilli(now),
 	}
 	if info.Config.Auto {
 		out.PaceMode = "auto"
 	}
-	if info.Config.OpensAt > 0 {
-		at := unixMilli(info.Config.OpensAt)
-		out.Opens = &at
-	}
 	if info.Config.Invited {
 		out.Invitations = &InvitationCounts{Total: int(info.Invitations), Used: int(info.Invited)}
 	}
 	for _, no := range info.Events {
-		ref, err := e.catalogue.eventByNumber(ctx, room.Group, no)
+		ref, err := e.catalog.ByNumber(ctx, room.Group, no)
 		if err != nil {
 			return Room{}, err
 		}
-		out.Events = append(out.Events, ref.id)
+		out.Events = append(out.Events, ref.ID)
 	}
 	return out, nil
 }
 
-// SetRoom changes an event's waiting room and returns its new figures. Errors: *InvalidError,
-// ErrUnknownEvent, ErrNoWaitingRoom, and those of consensus. Do not repeat a call with RotateKey whose
+// SetRoom changes an event's waiting room and returns its new state. Errors: *InvalidError,
+// ErrUnknownEvent, ErrNoWaitingRoom, and those of consensus. Do not retry a call with RotateKey whose
 // outcome is unknown: it could rotate the keys twice.
 func (e *Engine) SetRoom(ctx context.Context, eventID string, c RoomChange) (Room, error) {
-	if err := e.check(ctx); err != nil {
-		return Room{}, err
-	}
-	_, room, err := e.eventRoom(ctx, eventID)
+	ref, room, err := e.eventRoom(ctx, eventID)
 	if err != nil {
 		return Room{}, err
 	}
@@ -188,28 +142,16 @@ func (e *Engine) SetRoom(ctx context.Context, eventID string, c RoomChange) (Roo
 		return Room{}, err
 	}
 	set, err := c.command(room.No, &info)
-	if err != nil {
+	switch {
+	case err != nil:
 		return Room{}, err
+	case set.Mask == 0:
+		return e.Room(ctx, eventID)
 	}
-	if set.Mask != 0 {
-		r := propose.NewRequest()
-		r.Cmd = set
-		res, err := e.replicas.Propose(ctx, room.Group, r, !c.RotateKey)
-		if err == nil {
-			err = res.Err
-		}
-		if err != nil {
-			return Room{}, err
-		}
-		if err := e.replicas.AwaitWrites(ctx, room.Group); err != nil {
-			return Room{}, replicas.Applied(err)
-		}
-	}
-	out, err := e.Room(ctx, eventID)
-	if set.Mask != 0 {
-		err = replicas.Applied(err)
-	}
-	return out, err
+	return commit(ctx, txn.Op[Room]{
+		Event: ref, Command: txn.Fixed(set), AtMostOnce: c.RotateKey,
+		ReadBack: func(*catalog.Event, *shard.Result) (Room, error) { return e.Room(ctx, eventID) },
+	})
 }
 
 // command checks a change and turns it into the log's command. info is the room's present state.
@@ -228,8 +170,8 @@ func (c *RoomChange) command(room uint32, info *waitroom.RoomInfo) (*waitroom.Se
 		if f.v == nil {
 			continue
 		}
-		if *f.v < 1 || *f.v > maxRoom {
-			return nil, &InvalidError{f.name, fmt.Sprintf("%d is not between 1 and %d", *f.v, maxRoom)}
+		if err := input.InRange(f.name, *f.v, 1, settings.MaxRoomLimit); err != nil {
+			return nil, err
 		}
 		set.Mask |= f.bit
 		*f.to = uint32(*f.v)
@@ -244,13 +186,13 @@ func (c *RoomChange) checkRest(set *waitroom.Set, info *waitroom.RoomInfo) error
 	}
 	switch {
 	case c.Pace != nil && !info.Config.Auto:
-		return &InvalidError{"pace", "applies only to rooms with pace auto; for others, change new_per_minute"}
+		return input.Invalid("pace", "applies only to rooms with pace auto; for others, change new_per_minute")
 	case c.Pace != nil && set.Pace > most:
-		return &InvalidError{"pace", fmt.Sprintf("%d is above new_per_minute, which is %d", set.Pace, most)}
+		return input.Invalid("pace", "%d is above new_per_minute, which is %d", set.Pace, most)
 	case c.Reason != "" && c.State == nil:
-		return &InvalidError{"reason", "can only be given with state"}
-	case !printable(c.Reason, waitroom.MaxReason):
-		return &InvalidError{"reason", fmt.Sprintf("has control characters, or more than %d bytes", waitroom.MaxReason)}
+		return input.Invalid("reason", "can only be given with state")
+	case !input.Printable(c.Reason, waitroom.MaxReason):
+		return input.Invalid("reason", "has control characters, or more than %d bytes", waitroom.MaxReason)
 	}
 	if c.RotateKey {
 		set.Mask |= waitroom.SetNewKey
@@ -260,7 +202,7 @@ func (c *RoomChange) checkRest(set *waitroom.Set, info *waitroom.RoomInfo) error
 	}
 	for s, name := range roomStates {
 		if name == *c.State && c.Reason != "" && s != int(waitroom.Paused) && s != int(waitroom.Closed) {
-			return &InvalidError{"reason", "can only be given for paused and closed rooms"}
+			return input.Invalid("reason", "can only be given for paused and closed rooms")
 		}
 		if name == *c.State {
 			set.Mask |= waitroom.SetState
@@ -268,15 +210,12 @@ func (c *RoomChange) checkRest(set *waitroom.Set, info *waitroom.RoomInfo) error
 			return nil
 		}
 	}
-	return &InvalidError{"state", fmt.Sprintf("%q is not one of %q", *c.State, roomStates)}
+	return input.Invalid("state", "%q is not one of %q", *c.State, roomStates)
 }
 
 // RoomKeys returns the keys that can have signed a valid token, the current one first. With them a shop can
 // verify tokens itself. Keep them secret: they also allow anyone to create tokens.
 func (e *Engine) RoomKeys(ctx context.Context, eventID string) ([]RoomKey, error) {
-	if err := e.check(ctx); err != nil {
-		return nil, err
-	}
 	_, room, err := e.eventRoom(ctx, eventID)
 	if err != nil {
 		return nil, err
@@ -307,9 +246,6 @@ type Draw struct {
 // DrawOf returns the draw of an event's waiting room. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and those
 // of reads.
 func (e *Engine) DrawOf(ctx context.Context, eventID string) (Draw, error) {
-	if err := e.check(ctx); err != nil {
-		return Draw{}, err
-	}
 	_, room, err := e.eventRoom(ctx, eventID)
 	if err != nil {
 		return Draw{}, err
@@ -340,7 +276,7 @@ func (e *Engine) WriteEntrants(ctx context.Context, eventID string, w io.Writer)
 		return err
 	}
 	if w == nil {
-		return &InvalidError{"w", "is nil"}
+		return input.Invalid("w", "is nil")
 	}
 	d, err := e.DrawOf(ctx, eventID)
 	if err != nil {
@@ -383,178 +319,3 @@ func (e *Engine) WriteEntrants(ctx context.Context, eventID string, w io.Writer)
 }
 
 var phaseNames = map[waitroom.Phase]string{waitroom.Before: "before", waitroom.Drawing: "drawing", waitroom.Line: "line"}
-
-// Limits of invitations.
-const (
-	MaxInvitations     = waitroom.MaxInvitations // 500,000 in a waiting room
-	MaxInvitationSeats = waitroom.MaxSeats       // 1,000 seats and places for an invitation
-)
-
-// Invitation is a code that lets one holder into a waiting room with InvitedOnly. The first holder who joins with it
-// keeps it.
-type Invitation struct {
-	// Code is compared without regard to case, blanks and dashes. It has 4–40 letters, digits, and characters of "- ._/".
-	Code string `json:"code"`
-	// Seats is the most seats and places that the holder may have in each of the waiting room's events, held plus
-	// booked: 1…1000. 0 means no limit but that of the event. The Seats of several invitations of a holder add up.
-	Seats int `json:"seats,omitempty"`
-
-	// These are only in the answers of Invitations.
-	HolderID    string `json:"holder_id,omitempty"`    // who has used it; empty: nobody yet
-	HolderSeats int    `json:"holder_seats,omitempty"` // what the holder has in the event now, held plus booked
-}
-
-// InvitationCounts counts the invitations of a waiting room.
-type InvitationCounts struct {
-	Total int `json:"total"` // at most 500,000
-	Used  int `json:"used"`  // those of Total that have a holder
-}
-
-// InviteRequest adds invitations to an event's waiting room.
-type InviteRequest struct {
-	EventID string
-	List    []Invitation // one without a Code gets a new one that nobody can guess
-	// IdempotencyKey makes it safe to repeat a request that needs new codes: it gets the same ones again.
-	IdempotencyKey string
-}
-
-// Invited is the result of Invite.
-type Invited struct {
-	Added   int          `json:"added"`   // how many are new
-	Changed int          `json:"changed"` // were there already: they keep their holders, and have the new Seats
-	Made    []Invitation `json:"made"`    // those that got a new code, in the order of the request; never nil
-}
-
-// Invite adds invitations to a waiting room for invited people. Errors: *InvalidError, ErrUnknownEvent,
-// ErrNoWaitingRoom, ErrTooManyInvitations, and those of consensus.
-func (e *Engine) Invite(ctx context.Context, r InviteRequest) (Invited, error) {
-	room, err := e.invitedRoom(ctx, r.EventID)
-	if err != nil {
-		return Invited{}, err
-	}
-	if len(r.List) > MaxInvitations {
-		return Invited{}, fmt.Errorf("%w: the request has %d, and the limit is %d", ErrTooManyInvitations, len(r.List), MaxInvitations)
-	}
-	list, made, err := room.invitations(ctx, &r)
-	if err != nil {
-		return Invited{}, err
-	}
-	if err := e.replicas.AwaitVersion(ctx, raftfsm.InvitationsVersion, "invitations"); err != nil {
-		return Invited{}, err
-	}
-	added, err := room.Invite(ctx, list)
-	return Invited{Added: added, Changed: len(list) - added, Made: made}, err
-}
-
-// invitedRoom returns the event's waiting room, which must be for invited people only.
-func (e *Engine) invitedRoom(ctx context.Context, eventID string) (*eventRoom, error) {
-	if err := e.check(ctx); err != nil {
-		return nil, err
-	}
-	_, room, err := e.eventRoom(ctx, eventID)
-	if err == nil && !room.Invited {
-		err = &InvalidError{"event_id", fmt.Sprintf("the waiting room of %s is open to everybody: only one that was made with invited_only has invitations", eventID)}
-	}
-	return room, err
-}
-
-// invitations checks the request's list, and gives a code to each invitation that has none.
-func (r *eventRoom) invitations(ctx context.Context, q *InviteRequest) (list []waitroom.Invitation, made []Invitation, err error) {
-	missing := 0
-	for i := range q.List {
-		missing += countIf(q.List[i].Code == "")
-	}
-	seed := rand.Text()
-	if q.IdempotencyKey != "" {
-		seed = CallerFrom(ctx).Name + "\x00" + q.IdempotencyKey
-	}
-	codes := r.MakeCodes(seed, missing)
-	list, made = make([]waitroom.Invitation, len(q.List)), make([]Invitation, 0, missing)
-	known := make(map[string]bool, len(q.List))
-	for i, v := range q.List {
-		problem := ""
-		if v.Code == "" {
-			v.Code = codes[len(made)]
-			made = append(made, Invitation{Code: v.Code, Seats: v.Seats})
-		} else if v.Code, problem = queue.CleanCode(v.Code); problem != "" {
-			return nil, nil, &InvalidError{fmt.Sprintf("invitations[%d].code", i), problem}
-		}
-		if v.Seats < 0 || v.Seats > MaxInvitationSeats {
-			return nil, nil, &InvalidError{fmt.Sprintf("invitations[%d].seats", i), fmt.Sprintf("%d is not between 1 and %d", v.Seats, MaxInvitationSeats)}
-		}
-		key := waitroom.CodeKey(v.Code)
-		if known[key] {
-			return nil, nil, &InvalidError{fmt.Sprintf("invitations[%d].code", i), fmt.Sprintf("%q is in the list twice", v.Code)}
-		}
-		known[key] = true
-		list[i] = waitroom.Invitation{Code: v.Code, Seats: uint32(v.Seats)}
-	}
-	return list, made, nil
-}
-
-// WithdrawInvitation removes an invitation. If its holder has used no other one, the holder's place in the queue or
-// admission ends. What the holder has held or booked stays. Errors: ErrUnknownInvitation, and those of Invite.
-func (e *Engine) WithdrawInvitation(ctx context.Context, eventID, code string) error {
-	room, err := e.invitedRoom(ctx, eventID)
-	if err != nil {
-		return err
-	}
-	code, problem := queue.CleanCode(code)
-	if problem != "" {
-		return fmt.Errorf("%w: it %s", ErrUnknownInvitation, problem)
-	}
-	return room.Withdraw(ctx, code)
-}
-
-// InvitationQuery selects a page of a waiting room's invitations.
-type InvitationQuery struct {
-	EventID string
-	After   string // InvitationPage.Next of the page before; empty: the first page
-	Limit   int    // 1…1000; 0 means 100
-}
-
-// InvitationPage is a page of invitations, in the order in which they were added.
-type InvitationPage struct {
-	Items []Invitation `json:"items"`
-	Next  string       `json:"next,omitempty"` // empty: there are no more
-}
-
-const maxInvitationPage = 1000
-
-// Invitations returns a page of a waiting room's invitations. Errors: *InvalidError, ErrUnknownEvent,
-// ErrNoWaitingRoom, and those of reads.
-func (e *Engine) Invitations(ctx context.Context, q InvitationQuery) (InvitationPage, error) {
-	room, err := e.invitedRoom(ctx, q.EventID)
-	if err != nil {
-		return InvitationPage{}, err
-	}
-	from, err := strconv.ParseUint(cmp.Or(q.After, "1"), 10, 32)
-	switch {
-	case err != nil:
-		return InvitationPage{}, &InvalidError{"after", "is not the next of another page"}
-	case q.Limit < 0 || q.Limit > maxInvitationPage:
-		return InvitationPage{}, &InvalidError{"limit", fmt.Sprintf("%d is not between 1 and %d", q.Limit, maxInvitationPage)}
-	}
-	if err := e.replicas.AwaitFreshness(ctx, room.Group); err != nil {
-		return InvitationPage{}, err
-	}
-	page, next, event := InvitationPage{Items: []Invitation{}}, uint32(0), uint32(0)
-	if err := room.View(func(line *waitroom.Room, now int64) {
-		event = line.Info(now).Events[room.night]
-		next = line.Invitations(uint32(from), cmp.Or(q.Limit, 100), func(v waitroom.InvitationInfo) {
-			page.Items = append(page.Items, Invitation{Code: v.Code, Seats: int(v.Seats), HolderID: v.Holder})
-		})
-	}); err != nil {
-		return InvitationPage{}, err
-	}
-	if next != 0 {
-		page.Next = strconv.Itoa(int(next))
-	}
-	return page, e.replicas.Reader(room.Group).View(func(s *shard.State) {
-		for i := range page.Items {
-			if v := &page.Items[i]; v.HolderID != "" {
-				v.HolderSeats = int(s.Event(event).HolderSeats(v.HolderID))
-			}
-		}
-	})
-}

@@ -2,14 +2,15 @@ package engine
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
-	"github.com/usherhq/usher/engine/internal/publicid"
-	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/internal/billing"
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
@@ -32,9 +33,9 @@ type ResaleStatus string
 // The states of a seat for resale.
 const (
 	ResaleOnSale    ResaleStatus = "on_sale"
-	ResaleSold      ResaleStatus = "sold" // its money goes back
+	ResaleSold      ResaleStatus = "sold" // its price is refunded
 	ResaleTakenBack ResaleStatus = "taken_back"
-	ResaleCancelled ResaleStatus = "cancelled" // with its booking, before it was sold; all of the booking's money goes back
+	ResaleCancelled ResaleStatus = "cancelled" // with its booking, before it was sold; the whole booking is refunded
 )
 
 var resaleStatus = map[boxoffice.ResaleStatus]ResaleStatus{
@@ -46,7 +47,7 @@ type ResaleItem struct {
 	SeatID  string       `json:"seat_id,omitempty"`
 	AreaID  string       `json:"area_id,omitempty"`
 	Status  ResaleStatus `json:"status"`
-	Amount  *Money       `json:"amount,omitempty"` // what goes back when it is sold; nil: nothing was paid
+	Amount  *Money       `json:"amount,omitempty"` // what is refunded when it is sold; nil: nothing was paid
 	GivenAt time.Time    `json:"given_at"`
 	EndedAt time.Time    `json:"ended_at,omitzero"` // when it was sold, taken back or cancelled
 }
@@ -59,28 +60,26 @@ type Resale struct {
 
 // GiveBack puts seats of a booking on sale again, all or none. They go to the event's waiting list first. What was paid for
 // a seat is refunded when somebody has bought it. Errors: *InvalidError, also for a booking over several events, and for a part of
-// a table that is sold whole; *CheckedInError if somebody has come in with one of the tickets; ErrPaymentOpen while a move of the
+// a table that is sold whole; *CheckedInError if one of the tickets was checked in; ErrPaymentOpen while a move of the
 // booking is being paid; ErrUnknownBooking, ErrNotOfBooking, *UnknownSeatError, ErrUnknownArea, ErrSaleOver, those of idempotency
 // keys, and those of consensus.
 func (e *Engine) GiveBack(ctx context.Context, r ResaleRequest) (Resale, error) {
-	return e.changeResale(ctx, &r, "resale", func(ref *eventRef, n uint32, codes []uint32, key inventory.Key) (boxoffice.Command, error) {
-		cmd := &boxoffice.GiveBack{Event: ref.no, Booking: n, Seats: codes, Key: key}
-		return cmd, e.readPrice(ctx, ref, func(ref *eventRef, o *boxoffice.Office) (err error) {
-			if cmd.Has, err = ref.paidPlaces(o, n); err != nil {
-				return err
-			}
-			ev := o.Seats().Event(ref.no)
-			has := ev.BookingSeats(n)
-			switch {
-			case ev.Booking(n).Bundle != 0:
-				return &InvalidError{"booking_id", "is a booking over several events, which cannot give tickets back. Cancel it"}
-			case len(has) == 0:
-				return fmt.Errorf("%w: it has no seats left", ErrNotOfBooking)
-			case len(codes) == 0:
-				cmd.Seats = slices.Clone(has)
-			}
-			return ref.refusePartOfTable("seat_ids", ev, cmd.Seats, func(seat uint32) bool { return slices.Contains(has, seat) })
-		})
+	return e.changeResale(ctx, &r, "resale", func(v txn.View, n uint32, codes []uint32, key inventory.Key) (_ command.Command, err error) {
+		cmd := &boxoffice.GiveBack{Event: v.No, Booking: n, Seats: codes, Key: key}
+		if cmd.Has, err = billing.PaidPlaces(v, n); err != nil {
+			return nil, err
+		}
+		ev := v.Inventory()
+		has := ev.BookingSeats(n)
+		switch {
+		case ev.Booking(n).Bundle != 0:
+			return nil, input.Invalid("booking_id", "is a booking over several events, whose tickets cannot be resold. Cancel it instead")
+		case len(has) == 0:
+			return nil, fmt.Errorf("%w: it has no seats left", ErrNotOfBooking)
+		case len(codes) == 0:
+			cmd.Seats = slices.Clone(has)
+		}
+		return cmd, v.CheckWholeTables("seat_ids", ev, cmd.Seats, func(seat uint32) bool { return slices.Contains(has, seat) })
 	})
 }
 
@@ -88,117 +87,64 @@ func (e *Engine) GiveBack(ctx context.Context, r ResaleRequest) (Resale, error) 
 // works after the sale has ended. Errors: *SeatsUnavailableError while somebody holds one of the seats; ErrNotForResale,
 // ErrPaymentOpen, *InvalidError, ErrUnknownBooking, *UnknownSeatError, ErrUnknownArea, those of idempotency keys, and those of consensus.
 func (e *Engine) TakeBack(ctx context.Context, r ResaleRequest) (Resale, error) {
-	return e.changeResale(ctx, &r, "take-back", func(ref *eventRef, n uint32, codes []uint32, key inventory.Key) (boxoffice.Command, error) {
-		return &boxoffice.TakeBack{Event: ref.no, Booking: n, Seats: codes, Key: key}, e.readPrice(ctx, ref, func(ref *eventRef, o *boxoffice.Office) error {
-			return ref.refusePartOfTable("seat_ids", o.Seats().Event(ref.no), codes, func(seat uint32) bool {
-				return slices.ContainsFunc(o.Resales(ref.no, n), func(r boxoffice.Resale) bool { return r.Seat == seat && r.Status == boxoffice.ResaleOpen })
-			})
-		})
+	return e.changeResale(ctx, &r, "take-back", func(v txn.View, n uint32, codes []uint32, key inventory.Key) (command.Command, error) {
+		onSale := func(seat uint32) bool {
+			return slices.ContainsFunc(v.Office.Resales(v.No, n), func(r boxoffice.Resale) bool { return r.Seat == seat && r.Status == boxoffice.ResaleOpen })
+		}
+		return &boxoffice.TakeBack{Event: v.No, Booking: n, Seats: codes, Key: key}, v.CheckWholeTables("seat_ids", v.Inventory(), codes, onSale)
 	})
 }
 
-// changeResale runs the command that a request makes.
-func (e *Engine) changeResale(ctx context.Context, r *ResaleRequest, op string, command func(ref *eventRef, n uint32, codes []uint32, key inventory.Key) (boxoffice.Command, error)) (Resale, error) {
-	if err := e.check(ctx); err != nil {
-		return Resale{}, err
-	}
-	ref, n, err := e.catalogue.find(ctx, publicid.Booking, r.BookingID, ErrUnknownBooking)
+// changeResale commits the command that plan builds for the places of a request.
+func (e *Engine) changeResale(ctx context.Context, r *ResaleRequest, operation string, plan func(v txn.View, n uint32, codes []uint32, key inventory.Key) (command.Command, error)) (Resale, error) {
+	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
 	if err != nil {
 		return Resale{}, err
 	}
-	b := itemBuilder{ref: ref, in: ItemRequest{EventID: ref.id, SeatIDs: r.SeatIDs, Areas: r.Areas}}
-	codes, people, err := b.places()
-	switch {
-	case err != nil:
-		return Resale{}, err
-	case people > MaxSeatsPerHold:
-		return Resale{}, &InvalidError{"seat_ids", fmt.Sprintf("%d seats and places, at most %d are possible", people, MaxSeatsPerHold)}
-	}
-	fields := []string{r.BookingID}
-	for _, code := range codes {
-		fields = append(fields, strconv.FormatUint(uint64(code), 10))
-	}
-	key, err := officeKey(ctx, op, ref, r.IdempotencyKey, fields...)
+	codes, err := resolvePlaces(ref, r.SeatIDs, r.Areas)
 	if err != nil {
 		return Resale{}, err
 	}
-	run := func() (res shard.Result, err error) {
-		if ref, err = e.newestEvent(ctx, ref.id); err != nil {
-			return res, err
-		}
-		if known, err := e.wasAnswered(ref, &key); known || err != nil {
-			return res, err
-		}
-		cmd, err := command(ref, n, codes, key)
-		if err != nil {
-			return res, err
-		}
-		return e.changeInOffice(ctx, ref, "resale", cmd)
-	}
-	res, err := run()
-	for try := 1; try < changeTries && errors.Is(err, ErrBookingChanged); try++ {
-		res, err = run()
-	}
-	switch {
-	case errors.Is(err, ErrAlreadyCheckedIn):
-		return Resale{}, e.checkedIn(ctx, ref, res.Number)
-	case err != nil:
-		return Resale{}, err
-	}
-	s, err := e.resale(ctx, ref, n)
-	return s, replicas.Applied(err)
+	return commit(ctx, txn.Op[Resale]{
+		Event: ref, Key: idempotencyKey(ctx, operation, r.IdempotencyKey), Fields: placeFields(r.BookingID, codes), Optimistic: true,
+		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+			return txn.Get(ctx, ref, func(v txn.View) (command.Command, error) { return plan(v, n, codes, key) })
+		},
+		Rejected: func(ref *catalog.Event, res *shard.Result) error { return checkedInError(ctx, ref, res) },
+		ReadBack: func(ref *catalog.Event, _ *shard.Result) (Resale, error) {
+			return txn.Get(ctx, ref, func(v txn.View) (Resale, error) { return resaleOf(v, n) })
+		},
+	})
 }
 
 // Resale returns what a booking has given back for resale. Errors: ErrUnknownBooking, those of reads.
 func (e *Engine) Resale(ctx context.Context, bookingID string) (Resale, error) {
-	if err := e.check(ctx); err != nil {
-		return Resale{}, err
-	}
-	ref, n, err := e.catalogue.find(ctx, publicid.Booking, bookingID, ErrUnknownBooking)
-	if err != nil {
-		return Resale{}, err
-	}
-	if err := e.replicas.AwaitFreshness(ctx, ref.group); err != nil {
-		return Resale{}, err
-	}
-	return e.resale(ctx, ref, n)
+	return read(ctx, e, catalog.BookingID(bookingID), resaleOf)
 }
 
-func (e *Engine) resale(ctx context.Context, ref *eventRef, n uint32) (Resale, error) {
-	s := Resale{BookingID: ref.bookingID(n), Items: []ResaleItem{}}
-	err := e.replicas.RetryAfterCatchUp(ctx, ref.group, func() error {
-		known := false
-		if err := e.replicas.Reader(ref.group).ViewOffice(func(o *boxoffice.Office) {
-			if known = o.Seats().BookingIsShown(ref.no, n); !known {
-				return
-			}
-			b := o.Seats().Event(ref.no).Booking(n)
-			for _, r := range o.Resales(ref.no, n) {
-				s.Items = append(s.Items, ref.resaleItem(&r, b))
-			}
-		}); err != nil {
-			return err
-		}
-		if !known {
-			return ErrUnknownBooking
-		}
-		return nil
-	})
-	return s, err
+func resaleOf(v txn.View, booking uint32) (Resale, error) {
+	if !v.Seats().BookingIsShown(v.No, booking) {
+		return Resale{}, ErrUnknownBooking
+	}
+	s := Resale{BookingID: v.BookingID(booking), Items: []ResaleItem{}}
+	for _, r := range v.Office.Resales(v.No, booking) {
+		s.Items = append(s.Items, resaleItem(v.Event, &r, v.Inventory().Booking(booking)))
+	}
+	return s, nil
 }
 
-func (ref *eventRef) resaleItem(r *boxoffice.Resale, b *inventory.Booking) ResaleItem {
+func resaleItem(ref *catalog.Event, r *boxoffice.Resale, b *inventory.Booking) ResaleItem {
 	it := ResaleItem{Status: resaleStatus[r.Status], GivenAt: unixMilli(r.GivenAt)}
 	if b.State == inventory.BookingCancelled && (r.Status == boxoffice.ResaleOpen || r.Status == boxoffice.ResaleCancelled) {
 		it.Status, r.EndedAt = ResaleCancelled, b.CancelledAt
 	}
 	if no, _, area := inventory.SplitCode(r.Seat); area {
-		it.AreaID = ref.chart.Areas()[no].AreaID
+		it.AreaID = ref.Chart.Areas()[no].AreaID
 	} else {
-		it.SeatID = ref.chart.ID(r.Seat)
+		it.SeatID = ref.Chart.ID(r.Seat)
 	}
 	if r.Amount > 0 {
-		it.Amount = moneyOf(r.Amount, b.Currency)
+		it.Amount = billing.Money(r.Amount, b.Currency)
 	}
 	if r.EndedAt > 0 {
 		it.EndedAt = unixMilli(r.EndedAt)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/bundles"
+	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
@@ -96,18 +97,18 @@ func TestPrepareComesLate(t *testing.T) {
 	t.Cleanup(func() { closeEngine(t, e) })
 	home, other := refs[0], refs[1]
 	r := propose.NewRequest()
-	r.Cmd = &shard.Begin{Event: home.no, Groups: []uint16{uint16(other.group)}, Wait: 1000}
-	res, err := e.replicas.Propose(t.Context(), home.group, r, true)
+	r.Cmd = &shard.Begin{Event: home.No, Groups: []uint16{uint16(other.Group)}, Wait: 1000}
+	res, err := e.replicas.Propose(t.Context(), home.Group, r, true)
 	if err != nil || res.Err != nil {
 		t.Fatal(err, res.Err)
 	}
-	if _, err := e.bundles.Decide(t.Context(), home.group, &shard.Decide{Bundle: res.Number}); err != nil {
+	if _, err := e.bundles.Decide(t.Context(), home.Group, &shard.Decide{Bundle: res.Number}); err != nil {
 		t.Fatal(err)
 	}
-	e.bundles.TellGroups(t.Context(), home.group, res.Number)
-	late, err := e.claimIn(t.Context(), other.group, &shard.Claim{
-		Items: []inventory.Item{{Event: other.no, Seats: []uint32{1}}}, TTL: 60_000, Holder: []byte("ada"),
-		Txn: shard.Txn{Home: uint16(home.group), Bundle: res.Number},
+	e.bundles.TellGroups(t.Context(), home.Group, res.Number)
+	late, err := e.claimIn(t.Context(), other.Group, &shard.Claim{
+		Items: []inventory.Item{{Event: other.No, Seats: []uint32{1}}}, TTL: 60_000, Holder: []byte("ada"),
+		Txn: shard.Txn{Home: uint16(home.Group), Bundle: res.Number},
 	})
 	if err != nil || late.Err != nil {
 		t.Fatal(err, late.Err)
@@ -119,12 +120,12 @@ func TestPrepareComesLate(t *testing.T) {
 }
 
 // openNights opens an engine with three nights of four seats, each in its own group.
-func openNights(t *testing.T, cfg Config) (*Engine, []*eventRef) {
+func openNights(t *testing.T, cfg Config) (*Engine, []*catalog.Event) {
 	t.Helper()
 	return openNightsOf(t, cfg, 4)
 }
 
-func openNightsOf(t *testing.T, cfg Config, seats int) (*Engine, []*eventRef) {
+func openNightsOf(t *testing.T, cfg Config, seats int) (*Engine, []*catalog.Event) {
 	t.Helper()
 	e, err := Open(t.Context(), cfg)
 	if err != nil {
@@ -133,7 +134,7 @@ func openNightsOf(t *testing.T, cfg Config, seats int) (*Engine, []*eventRef) {
 	return nightsIn(t, e, seats)
 }
 
-func nightsIn(t *testing.T, e *Engine, seats int) (*Engine, []*eventRef) {
+func nightsIn(t *testing.T, e *Engine, seats int) (*Engine, []*catalog.Event) {
 	t.Helper()
 	c := &chart.Chart{Name: "Hall", Categories: []chart.Category{{Name: "a"}}, Sections: []chart.Section{{Name: "s", Rows: []chart.Row{{Name: "1"}}}}}
 	for i := range seats {
@@ -144,19 +145,19 @@ func nightsIn(t *testing.T, e *Engine, seats int) (*Engine, []*eventRef) {
 	if _, _, err := e.PutChart(t.Context(), "hall", c); err != nil {
 		t.Fatal(err)
 	}
-	var refs []*eventRef
+	var refs []*catalog.Event
 	for _, day := range []string{"2099-01-01", "2099-01-02", "2099-01-03"} {
 		ev, err := e.CreateEvent(t.Context(), EventSpec{VenueID: "hall", EventDate: day, ChartID: "hall"})
 		if err != nil {
 			t.Fatal(err)
 		}
-		ref, err := e.catalogue.event(t.Context(), ev.EventID)
+		ref, err := e.catalog.Event(t.Context(), ev.EventID)
 		if err != nil {
 			t.Fatal(err)
 		}
 		refs = append(refs, ref)
 	}
-	if refs[0].group == refs[1].group || refs[1].group == refs[2].group {
+	if refs[0].Group == refs[1].Group || refs[1].Group == refs[2].Group {
 		t.Fatal("the nights are not in groups of their own")
 	}
 	return e, refs
@@ -178,15 +179,15 @@ func closeEngine(t *testing.T, e *Engine) {
 	}
 }
 
-func awaitHeld(t *testing.T, e *Engine, ref *eventRef, want int) {
+func awaitHeld(t *testing.T, e *Engine, ref *catalog.Event, want int) {
 	t.Helper()
 	held := -1
 	for deadline := time.Now().Add(time.Minute); held != want; time.Sleep(5 * time.Millisecond) {
-		if err := e.replicas.Reader(ref.group).View(func(s *shard.State) { held = int(s.Event(ref.no).Counts().Held) }); err != nil {
+		if err := e.replicas.Reader(ref.Group).View(func(s *shard.State) { held = int(s.Event(ref.No).Counts().Held) }); err != nil {
 			t.Fatal(err)
 		}
 		if time.Now().After(deadline) {
-			t.Fatalf("%d seats of %s are held, want %d", held, ref.id, want)
+			t.Fatalf("%d seats of %s are held, want %d", held, ref.ID, want)
 		}
 	}
 }

@@ -17,7 +17,7 @@ func TestExpiredNightsAreToldAtTheFirstLook(t *testing.T) {
 	defer closeEngine(t, e)
 	var items []ItemRequest
 	for _, ref := range refs {
-		items = append(items, ItemRequest{EventID: ref.id, SeatIDs: []string{"1"}})
+		items = append(items, ItemRequest{EventID: ref.ID, SeatIDs: []string{"1"}})
 	}
 	if _, err := e.Hold(t.Context(), HoldRequest{HolderID: "ada", Items: items, TTL: time.Minute}); err != nil {
 		t.Fatal(err)
@@ -27,8 +27,8 @@ func TestExpiredNightsAreToldAtTheFirstLook(t *testing.T) {
 	e.jobs.CatchUp()
 	for _, ref := range refs[1:] {
 		held := -1
-		if err := e.replicas.Reader(ref.group).View(func(s *shard.State) { held = int(s.Event(ref.no).Counts().Held) }); err != nil || held != 0 {
-			t.Errorf("%s: %d seats are held, %v", ref.id, held, err)
+		if err := e.replicas.Reader(ref.Group).View(func(s *shard.State) { held = int(s.Event(ref.No).Counts().Held) }); err != nil || held != 0 {
+			t.Errorf("%s: %d seats are held, %v", ref.ID, held, err)
 		}
 	}
 }

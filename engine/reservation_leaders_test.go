@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/bundles"
+	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm/peer/peertest"
 	"github.com/usherhq/usher/shard"
@@ -137,7 +138,7 @@ func TestLeadersDieBetweenSteps(t *testing.T) {
 			_, refs := nightsIn(t, tr.all[0], 64)
 			seat := uint32(0)
 			for stop := 1; stop <= 5; stop++ {
-				dies := tr.leads(refs[victim].group)
+				dies := tr.leads(refs[victim].Group)
 				coordinator := tr.all[tr.other(dies)]
 				x := stayOf(t, coordinator, refs, seat)
 				seat++
@@ -174,7 +175,7 @@ func TestLeadersChangeBeforeEachStep(t *testing.T) {
 	x := stayOf(t, tr.all[0], refs, 3)
 	for _, step := range reservationSteps(tr.all[0].bundles, x) {
 		for _, ref := range refs {
-			tr.moveLead(ref.group)
+			tr.moveLead(ref.Group)
 		}
 		if err := step.do(t.Context()); err != nil {
 			t.Fatalf("%s: %v", step.name, err)
@@ -189,11 +190,11 @@ func TestLeadersChangeBeforeEachStep(t *testing.T) {
 	awaitQuiet(t, tr.all[1])
 }
 
-func stayOf(t *testing.T, e *Engine, refs []*eventRef, seat uint32) *bundles.Reservation {
+func stayOf(t *testing.T, e *Engine, refs []*catalog.Event, seat uint32) *bundles.Reservation {
 	t.Helper()
-	var nights []*eventRef
+	var nights []*catalog.Event
 	for _, ref := range refs {
-		own, err := e.catalogue.event(t.Context(), ref.id)
+		own, err := e.catalog.Event(t.Context(), ref.ID)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -202,20 +203,20 @@ func stayOf(t *testing.T, e *Engine, refs []*eventRef, seat uint32) *bundles.Res
 	return e.claimOfSeats("ada", 50*time.Minute, nights, seat).reservation()
 }
 
-func awaitSeat(t *testing.T, e *Engine, ref *eventRef, seat uint32, held bool) {
+func awaitSeat(t *testing.T, e *Engine, ref *catalog.Event, seat uint32, held bool) {
 	t.Helper()
 	var is inventory.Status
 	for deadline := time.Now().Add(time.Minute); (is == inventory.Held) != held || is == 255; time.Sleep(5 * time.Millisecond) {
-		if err := e.replicas.Reader(ref.group).View(func(s *shard.State) {
+		if err := e.replicas.Reader(ref.Group).View(func(s *shard.State) {
 			is = 255
-			if ev := s.Event(ref.no); ev != nil {
+			if ev := s.Event(ref.No); ev != nil {
 				is = ev.Status(seat)
 			}
 		}); err != nil {
 			t.Fatal(err)
 		}
 		if time.Now().After(deadline) {
-			t.Fatalf("seat %d of %s is %d at %s, held is to be %v", seat, ref.id, is, e.replicas.Node().ID(), held)
+			t.Fatalf("seat %d of %s is %d at %s, held is to be %v", seat, ref.ID, is, e.replicas.Node().ID(), held)
 		}
 	}
 }

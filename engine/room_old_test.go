@@ -6,9 +6,11 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/settings"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/propose"
+	"github.com/usherhq/usher/shard"
 )
 
 // TestRoomOfOldEvent: an event from an older program has a waiting room in its settings, but none in the
@@ -29,19 +31,22 @@ func TestRoomOfOldEvent(t *testing.T) {
 		t.Fatal(err)
 	}
 	spec := EventSpec{VenueID: "hall", EventDate: "2027-05-01", ChartID: "one", Series: "run", WaitingRoom: &WaitingRoom{MaxActive: 1, NewPerMinute: 60}}
-	set, err := spec.normalize()
+	set, err := settings.New(&spec)
 	if err != nil {
 		t.Fatal(err)
 	}
 	set.WaitingRoom.Scope = "" // this field did not exist then
-	sum, err := e.catalogue.chartSum(ctx, "one", "")
+	sum, err := e.catalog.ChartSum(ctx, "one", "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	place, err := e.creator.newPlacement(ctx, &set, sum)
+	meta, err := set.Encode()
 	if err != nil {
 		t.Fatal(err)
 	}
+	place := &directory.PlaceEvent{Series: set.Series, ChartID: set.ChartID, Create: shard.CreateEvent{
+		ID: set.EventID(), Chart: sum, Meta: meta, Rules: set.Rules(), Epoch: [16]byte{1}, Secret: [32]byte{2},
+	}}
 	propose := func(group int, c command.Command) {
 		t.Helper()
 		r := propose.NewRequest()
@@ -51,12 +56,10 @@ func TestRoomOfOldEvent(t *testing.T) {
 		}
 	}
 	propose(0, place)
-	p, err := e.catalogue.placement(ctx, place.Create.ID)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var create = p.Create
+	var p *directory.Placement
+	var create shard.CreateEvent
 	if err := e.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+		p = d.Placement(place.Create.ID)
 		create = d.CreationOf(p)
 		if err = e.charts.Send(ctx, int(p.Group), d.Chart(sum)); err != nil {
 			t.Error(err)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/events"
 )
 
 // TestSelling: a group counts as selling from the start of a sale until its end, or until the event begins
@@ -35,11 +36,11 @@ func TestSelling(t *testing.T) {
 		t.Fatal(err)
 	}
 	group := func(id string) int {
-		ref, err := e.catalogue.event(ctx, id)
+		ref, err := e.catalog.Event(ctx, id)
 		if err != nil {
 			t.Fatal(err)
 		}
-		return ref.group
+		return ref.Group
 	}
 	for _, c := range []struct {
 		event string
@@ -49,7 +50,7 @@ func TestSelling(t *testing.T) {
 		{ev.EventID, begins.Add(-time.Second), false}, {ev.EventID, begins, true}, {ev.EventID, ends.Add(-time.Second), true}, {ev.EventID, ends, false},
 		{past.EventID, past.StartsAt.Add(-time.Second), true}, {past.EventID, past.StartsAt, false},
 	} {
-		if got, err := e.sales.sellingGroups(c.at); err != nil || got[group(c.event)] != c.want {
+		if got, err := (&events.Sales{Catalog: e.catalog}).Groups(c.at); err != nil || got[group(c.event)] != c.want {
 			t.Errorf("%s at %s: selling is %v, %v", c.event, c.at, got, err)
 		}
 	}

@@ -2,14 +2,14 @@ package engine
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/usherhq/usher/engine/internal/publicid"
+	"github.com/usherhq/usher/engine/internal/billing"
+	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/ticketcode"
+	"github.com/usherhq/usher/engine/internal/tickets"
+	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -31,7 +31,7 @@ type Ticket struct {
 	// if the booking was imported, and at the door.
 	Price *Money `json:"price,omitempty"`
 
-	CheckedInAt *time.Time `json:"checked_in_at,omitempty"` // nil: nobody has come in with it
+	CheckedInAt *time.Time `json:"checked_in_at,omitempty"` // nil: not checked in
 }
 
 // SignedTicket is a ticket with the text of its code.
@@ -53,90 +53,69 @@ type TicketKey struct {
 }
 
 // ticketsOf returns the tickets of one event's booking, without their names.
-func (e *Engine) ticketsOf(ctx context.Context, ref *eventRef, booking uint32) (tickets []Ticket, err error) {
-	err = e.readPrice(ctx, ref, func(ref *eventRef, o *boxoffice.Office) error {
-		tickets, err = ref.tickets(o, booking)
-		return err
-	})
-	return tickets, err
-}
-
-func (ref *eventRef) tickets(o *boxoffice.Office, booking uint32) ([]Ticket, error) {
-	places, err := ref.paidPlaces(o, booking)
+func ticketsOf(v txn.View, booking uint32) ([]Ticket, error) {
+	places, err := billing.PaidPlaces(v, booking)
 	if err != nil {
 		return nil, err
 	}
-	b := o.Seats().Event(ref.no).Booking(booking)
-	list, err := ref.pricesAt(b.Hold)
+	b := v.Office.Seats().Event(v.No).Booking(booking)
+	list, err := v.PricesAt(b.Hold)
 	if err != nil {
 		return nil, err
 	}
-	tickets := make([]Ticket, len(places))
+	out := make([]Ticket, len(places))
 	for i, p := range places {
-		tickets[i] = ref.ticket(o, boxoffice.TicketRef{Event: ref.no, Booking: booking, Code: p.Seat})
-		if tickets[i].TicketType = p.Type; list.currency != "" && b.Money != inventory.MoneyElsewhere {
-			tickets[i].Price = &Money{Amount: p.Amount, Currency: list.currency}
+		out[i] = ticketOf(v, boxoffice.TicketRef{Event: v.No, Booking: booking, Code: p.Seat})
+		if out[i].TicketType = p.Type; list.Currency != "" && b.Money != inventory.MoneyElsewhere {
+			out[i].Price = &Money{Amount: p.Amount, Currency: list.Currency}
 		}
 	}
-	return tickets, nil
+	return out, nil
 }
 
-// ticket returns a ticket without its type, name and price.
-func (ref *eventRef) ticket(o *boxoffice.Office, t boxoffice.TicketRef) Ticket {
-	out := Ticket{TicketID: ref.ciphers.Ticket(ref.group, ref.no, t.Booking, t.Code), EventID: ref.id}
+// ticketOf returns a ticket without its type, name and price.
+func ticketOf(v txn.View, t boxoffice.TicketRef) Ticket {
+	out := Ticket{TicketID: v.Ciphers.Ticket(v.Group, v.No, t.Booking, t.Code), EventID: v.ID}
 	if no, _, inArea := inventory.SplitCode(t.Code); inArea {
-		a := &ref.chart.Areas()[no]
+		a := &v.Chart.Areas()[no]
 		out.AreaID, out.Category = a.AreaID, a.Category
 	} else {
-		s := ref.chart.Seat(t.Code)
-		out.SeatID, out.Section, out.Row, out.Number, out.Category = s.SeatID, ref.chart.Section(t.Code), ref.chart.Row(t.Code), s.Number, s.Category
+		s := v.Chart.Seat(t.Code)
+		out.SeatID, out.Section, out.Row, out.Number, out.Category = s.SeatID, v.Chart.Section(t.Code), v.Chart.Row(t.Code), s.Number, s.Category
 	}
-	if c, in := o.CheckinOf(t); in {
-		at := unixMilli(c.At)
-		out.CheckedInAt = &at
+	if c, in := v.Office.CheckinOf(t); in {
+		out.CheckedInAt = new(unixMilli(c.At))
 	}
 	return out
 }
 
 // ticketAtDoor returns a ticket with what the staff at a door checks: its type and its name.
-func (ref *eventRef) ticketAtDoor(o *boxoffice.Office, t boxoffice.TicketRef) (Ticket, error) {
-	places, err := ref.paidPlaces(o, t.Booking)
+func ticketAtDoor(v txn.View, t boxoffice.TicketRef) (Ticket, error) {
+	places, err := billing.PaidPlaces(v, t.Booking)
 	if err != nil {
 		return Ticket{}, err
 	}
-	return ref.ticketAmong(o, t, places), nil
+	return ticketAmong(v, t, places), nil
 }
 
 // ticketAmong is ticketAtDoor for a caller that has the places of the ticket's booking.
-func (ref *eventRef) ticketAmong(o *boxoffice.Office, t boxoffice.TicketRef, places []boxoffice.Place) Ticket {
-	out := ref.ticket(o, t)
+func ticketAmong(v txn.View, t boxoffice.TicketRef, places []boxoffice.Place) Ticket {
+	out := ticketOf(v, t)
 	if i := slices.IndexFunc(places, func(p boxoffice.Place) bool { return p.Seat == t.Code }); i >= 0 {
 		out.TicketType = places[i].Type
 	}
-	out.Name = o.NameOn(t)
+	out.Name = v.Office.NameOn(t)
 	return out
-}
-
-// ticketKey returns the key that signs an event's tickets.
-func (e *Engine) ticketKey(ctx context.Context, eventID string) (ticketcode.Key, error) {
-	secret, known, err := e.access.EventSecret(ctx, eventID, "ticket signature")
-	if err == nil && !known {
-		err = fmt.Errorf("%w: %s", ErrUnknownEvent, eventID)
-	}
-	return ticketcode.New(secret), err
 }
 
 // TicketKeys returns the public keys that check an event's signed tickets. They never change. Errors: ErrUnknownEvent, those
 // of reads.
 func (e *Engine) TicketKeys(ctx context.Context, eventID string) ([]TicketKey, error) {
-	if err := e.check(ctx); err != nil {
-		return nil, err
-	}
-	ref, err := e.catalogue.event(ctx, eventID)
+	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return nil, err
 	}
-	key, err := e.ticketKey(ctx, ref.id)
+	key, err := tickets.Key(ctx, e.access, ref.ID)
 	return []TicketKey{TicketKey(key.JWK())}, err
 }
 
@@ -149,13 +128,13 @@ func (e *Engine) SignedTickets(ctx context.Context, bookingID string) ([]SignedT
 	return e.sign(ctx, b.Tickets)
 }
 
-func (e *Engine) sign(ctx context.Context, tickets []Ticket) ([]SignedTicket, error) {
-	out := make([]SignedTicket, len(tickets))
+func (e *Engine) sign(ctx context.Context, list []Ticket) ([]SignedTicket, error) {
+	out := make([]SignedTicket, len(list))
 	var key ticketcode.Key
-	for i, t := range tickets {
-		if i == 0 || t.EventID != tickets[i-1].EventID {
+	for i, t := range list {
+		if i == 0 || t.EventID != list[i-1].EventID {
 			var err error
-			if key, err = e.ticketKey(ctx, t.EventID); err != nil {
+			if key, err = tickets.Key(ctx, e.access, t.EventID); err != nil {
 				return nil, err
 			}
 		}
@@ -171,23 +150,14 @@ func (e *Engine) sign(ctx context.Context, tickets []Ticket) ([]SignedTicket, er
 // TicketByText returns the ticket that a signed text or a ticket's id names. Errors: ErrTicketInvalid, ErrTicketEnded,
 // ErrEventCancelled, those of reads.
 func (e *Engine) TicketByText(ctx context.Context, text string) (SignedTicket, error) {
-	if err := e.check(ctx); err != nil {
-		return SignedTicket{}, err
-	}
-	ref, t, err := e.readTicket(ctx, text)
-	if err != nil {
-		return SignedTicket{}, err
-	}
-	if err := e.replicas.AwaitFreshness(ctx, ref.group); err != nil {
-		return SignedTicket{}, err
-	}
-	var found Ticket
-	if err := e.readPrice(ctx, ref, func(ref *eventRef, o *boxoffice.Office) (err error) {
-		if err = o.RefuseTicket(t); err == nil {
-			found, err = ref.ticketAtDoor(o, t)
+	var t boxoffice.TicketRef
+	found, err := read(ctx, e, e.ticket(text, &t), func(v txn.View, _ uint32) (Ticket, error) {
+		if err := v.Office.RefuseTicket(t); err != nil {
+			return Ticket{}, err
 		}
-		return err
-	}); err != nil {
+		return ticketAtDoor(v, t)
+	})
+	if err != nil {
 		return SignedTicket{}, err
 	}
 	signed, err := e.sign(ctx, []Ticket{found})
@@ -197,39 +167,10 @@ func (e *Engine) TicketByText(ctx context.Context, text string) (SignedTicket, e
 	return signed[0], nil
 }
 
-// readTicket finds the event of a signed ticket or a ticket's id, and checks that Usher made it.
-func (e *Engine) readTicket(ctx context.Context, text string) (*eventRef, boxoffice.TicketRef, error) {
-	none := boxoffice.TicketRef{}
-	text = strings.TrimSpace(text) // scanners end a text as a keyboard does
-	if text == "" {
-		return nil, none, missing("ticket", ErrTicketInvalid)
+// ticket is the target for a signed ticket or a ticket's id. It writes the ticket to t.
+func (e *Engine) ticket(text string, t *boxoffice.TicketRef) catalog.Target {
+	return func(ctx context.Context, c *catalog.Catalog) (ref *catalog.Event, _ uint32, err error) {
+		ref, *t, err = tickets.Find(ctx, c, e.access, text)
+		return ref, t.Booking, err
 	}
-	signed, id := strings.Contains(text, "."), strings.ToLower(text) // people type ids in capitals
-	if signed {
-		var err error
-		if id, err = ticketcode.TicketID(text); err != nil {
-			return nil, none, ErrTicketInvalid
-		}
-	}
-	raw, ok := publicid.ParseTicket(id)
-	if !ok {
-		return nil, none, ErrTicketInvalid
-	}
-	ref, err := e.catalogue.eventByNumber(ctx, raw.Group, raw.Event)
-	if errors.Is(err, ErrUnknownEvent) || err == nil && !raw.MadeWith(&ref.ciphers) {
-		return nil, none, ErrTicketInvalid
-	}
-	if err != nil {
-		return nil, none, err
-	}
-	if signed {
-		key, err := e.ticketKey(ctx, ref.id)
-		if err != nil {
-			return nil, none, err
-		}
-		if key.Check(text) != nil {
-			return nil, none, ErrTicketInvalid
-		}
-	}
-	return ref, boxoffice.TicketRef{Event: ref.no, Booking: raw.Booking, Code: raw.Code}, nil
 }

@@ -1,16 +1,19 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"strconv"
 	"strings"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/publicid"
-	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
@@ -111,47 +114,44 @@ type WaitlistPage struct {
 // ErrSeatsLeft, *WaitingError, *LimitError, ErrWaitlistFull, ErrNotOnSale, ErrNoPlan, those of idempotency keys, and those of
 // consensus.
 func (e *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEntry, error) {
-	if err := e.check(ctx); err != nil {
-		return WaitlistEntry{}, err
-	}
-	ref, err := e.catalogue.event(ctx, r.EventID)
+	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
 	if err != nil {
 		return WaitlistEntry{}, err
 	}
-	if r.HolderID, err = e.holder(ctx, r.HolderID); err == nil {
-		err = checkHolder(r.HolderID)
+	holder, err := input.Holder(r.HolderID)
+	if err != nil {
+		return WaitlistEntry{}, err
+	}
+	cmd := &boxoffice.JoinWaitlist{Event: ref.No, Holder: []byte(holder), Offer: int64(ref.Settings.HoldSeconds) * 1000}
+	w := &cmd.Wish
+	if *w, err = waitCriteria(ref, &r); err == nil {
+		err = txn.Local(ctx, ref, func(v txn.View) error { return checkParty(v, &r, w) })
 	}
 	if err != nil {
 		return WaitlistEntry{}, err
 	}
-	cmd := &boxoffice.JoinWaitlist{Event: ref.no, Holder: []byte(r.HolderID), Offer: int64(ref.settings.HoldSeconds) * 1000}
-	if cmd.Wish, err = ref.wish(&r); err != nil {
-		return WaitlistEntry{}, err
+	entry := func(ref *catalog.Event, res *shard.Result) (WaitlistEntry, error) {
+		return txn.Get(ctx, ref, func(v txn.View) (WaitlistEntry, error) { return partyOf(v, res.Number) })
 	}
-	if err := e.checkPossible(ref, &r, &cmd.Wish); err != nil {
-		return WaitlistEntry{}, err
-	}
-	if cmd.Key, err = officeKey(ctx, "waitlist", ref, r.IdempotencyKey, r.HolderID, fmt.Sprint(cmd.Wish)); err != nil {
-		return WaitlistEntry{}, err
-	}
-	res, refused := e.changeInOffice(ctx, ref, "waiting lists", cmd)
-	if refused != nil && !errors.Is(refused, ErrAlreadyWaiting) {
-		return WaitlistEntry{}, refused
-	}
-	p, err := e.party(ctx, ref, res.Number)
-	switch {
-	case refused == nil:
-		return ref.waitlistEntry(&p), replicas.Applied(err)
-	case err != nil:
-		return WaitlistEntry{}, err
-	}
-	return WaitlistEntry{}, &WaitingError{ref.id, ref.waitlistEntry(&p).EntryID}
+	return commit(ctx, txn.Op[WaitlistEntry]{
+		Event: ref, Key: idempotencyKey(ctx, "waitlist", r.IdempotencyKey),
+		Fields:  []string{holder, fmt.Sprintf("{%d %d %d %d %t}", w.Quantity, w.Category, w.Accessible, w.Companion, w.Apart)},
+		Command: txn.Keyed(cmd, &cmd.Key),
+		Rejected: func(ref *catalog.Event, res *shard.Result) error {
+			if !errors.Is(res.Err, ErrAlreadyWaiting) {
+				return nil
+			}
+			known, err := entry(ref, res)
+			return cmp.Or[error](err, &WaitingError{ref.ID, known.EntryID})
+		},
+		ReadBack: entry,
+	})
 }
 
-// wish converts what a party wants to the log's form.
-func (ref *eventRef) wish(r *WaitRequest) (boxoffice.Wish, error) {
-	if r.Quantity < 1 || r.Quantity > MaxParty {
-		return boxoffice.Wish{}, &InvalidError{"quantity", fmt.Sprintf("%d is not between 1 and %d", r.Quantity, MaxParty)}
+// waitCriteria converts what a party wants to the log's form.
+func waitCriteria(ref *catalog.Event, r *WaitRequest) (boxoffice.Wish, error) {
+	if err := input.InRange("quantity", r.Quantity, 1, MaxParty); err != nil {
+		return boxoffice.Wish{}, err
 	}
 	b := itemBuilder{ref: ref, in: ItemRequest{Best: &BestRequest{
 		Quantity: r.Quantity, Category: r.Category, Apart: r.Apart, Accessible: r.Accessible, Companion: r.Companion,
@@ -159,110 +159,79 @@ func (ref *eventRef) wish(r *WaitRequest) (boxoffice.Wish, error) {
 	best, err := b.best()
 	var bad *InvalidError
 	if errors.As(err, &bad) {
-		return boxoffice.Wish{}, &InvalidError{strings.TrimPrefix(bad.Field, "best."), bad.Problem}
+		return boxoffice.Wish{}, input.Invalid(strings.TrimPrefix(bad.Field, "best."), "%s", bad.Problem)
 	}
 	if err != nil {
 		return boxoffice.Wish{}, err
 	}
 	return boxoffice.Wish{
 		Quantity: uint32(best.Quantity), Category: uint32(best.Category), Accessible: uint32(best.Accessible), Companion: uint32(best.Companion), Apart: best.Apart,
-	}, ref.checkClaimSize(r.Quantity)
+	}, checkClaimSize(ref, r.Quantity)
 }
 
-// checkPossible refuses a party that no seats of the event could ever suit.
-func (e *Engine) checkPossible(ref *eventRef, r *WaitRequest, w *boxoffice.Wish) error {
-	possible := true
-	err := e.replicas.Reader(ref.group).ViewOffice(func(o *boxoffice.Office) {
-		if ev := o.Seats().Event(ref.no); ev.Plan() != nil {
-			possible = w.Possible(ev.Plan())
-		}
-	})
-	if err != nil || possible {
-		return err
+// checkParty rejects a party that no seats of the event could ever suit.
+func checkParty(v txn.View, r *WaitRequest, w *boxoffice.Wish) error {
+	if plan := v.Inventory().Plan(); plan == nil || w.Possible(plan) {
+		return nil
 	}
 	what := "has"
 	if r.Category != "" {
 		what = fmt.Sprintf("has in category %q", r.Category)
 	}
 	if r.Apart {
-		return &InvalidError{"quantity", fmt.Sprintf("is %d, more than the event %s for such a party", r.Quantity, what)}
+		return input.Invalid("quantity", "is %d, more than the event %s for such a party", r.Quantity, what)
 	}
-	return &InvalidError{"quantity", fmt.Sprintf("is %d, more than the event %s side by side; with apart the party can be split up", r.Quantity, what)}
+	return input.Invalid("quantity", "is %d, more than the event %s side by side; with apart the party can be split up", r.Quantity, what)
 }
 
 // WaitlistEntry returns an entry of a waiting list. Errors: ErrUnknownEntry, those of reads.
 func (e *Engine) WaitlistEntry(ctx context.Context, entryID string) (WaitlistEntry, error) {
-	if err := e.check(ctx); err != nil {
-		return WaitlistEntry{}, err
-	}
-	ref, p, err := e.findParty(ctx, entryID)
-	if err != nil {
-		return WaitlistEntry{}, err
-	}
-	return ref.waitlistEntry(&p), nil
+	return read(ctx, e, partyID(entryID), partyOf)
 }
 
-// LeaveWaitlist takes a party off its waiting list. Seats that were offered to it go to the next party. Repeated, it is no
-// error. Errors: ErrAlreadyBooked, ErrPaymentOpen while the offer is being paid, ErrUnknownEntry, those of consensus.
+// LeaveWaitlist takes a party off its waiting list. Seats that were offered to it go to the next party. Leaving again is not
+// an error. Errors: ErrAlreadyBooked, ErrPaymentOpen while the offer is being paid, ErrUnknownEntry, those of consensus.
 func (e *Engine) LeaveWaitlist(ctx context.Context, entryID string) error {
-	if err := e.check(ctx); err != nil {
-		return err
+	ref, n, err := e.find(ctx, partyID(entryID))
+	if err == nil {
+		_, err = commit(ctx, txn.Op[struct{}]{Event: ref, Command: txn.Fixed(&boxoffice.LeaveWaitlist{Event: ref.No, Party: n})})
 	}
-	ref, p, err := e.findParty(ctx, entryID)
-	if err != nil {
-		return err
-	}
-	_, err = e.changeInOffice(ctx, ref, "waiting lists", &boxoffice.LeaveWaitlist{Event: ref.no, Party: p.Number})
 	return err
 }
 
 // Waitlist lists the parties who wait for seats of an event, or have waited for some. Errors: ErrUnknownEvent,
 // *InvalidError, those of reads.
 func (e *Engine) Waitlist(ctx context.Context, q WaitlistQuery) (WaitlistPage, error) {
-	if err := e.check(ctx); err != nil {
-		return WaitlistPage{}, err
-	}
-	if q.Limit == 0 {
-		q.Limit = defaultPage
-	}
-	if q.Limit < 1 || q.Limit > maxPage {
-		return WaitlistPage{}, &InvalidError{"limit", fmt.Sprintf("%d is not between 1 and %d", q.Limit, maxPage)}
-	}
-	if err := q.Status.check(); err != nil {
-		return WaitlistPage{}, err
-	}
-	ref, err := e.catalogue.event(ctx, q.EventID)
+	ref, _, err := e.find(ctx, catalog.EventID(q.EventID),
+		input.PageLimit(&q.Limit), input.OneOf("status", q.Status, WaitWaiting, WaitOffered, WaitBooked, WaitLapsed, WaitLeft))
 	if err != nil {
 		return WaitlistPage{}, err
 	}
-	scope := []string{"waitlist", ref.id, string(q.Status)}
+	scope := []string{"waitlist", ref.ID, string(q.Status)}
 	after := uint32(0)
 	if q.After != "" {
 		b, ok := publicid.OpenPosition(q.After, scope...)
 		if !ok || len(b) != 4 {
-			return WaitlistPage{}, &InvalidError{"after", "is not a value of next from this list"}
+			return WaitlistPage{}, input.ErrCursor
 		}
 		after = binary.BigEndian.Uint32(b)
 	}
-	if err := e.replicas.AwaitFreshness(ctx, ref.group); err != nil {
-		return WaitlistPage{}, err
-	}
 	page := WaitlistPage{Items: []WaitlistEntry{}}
-	for more := true; more && page.Next == ""; {
-		if err := e.replicas.Reader(ref.group).ViewOffice(func(o *boxoffice.Office) {
-			found := o.Parties(ref.no, after, maxPage)
-			more = len(found) == maxPage
+	for more, view := true, txn.Read; more && page.Next == ""; view = txn.Local { // the lock is released between steps
+		if err := view(ctx, ref, func(v txn.View) error {
+			found := v.Office.Parties(v.No, after, input.MaxPage)
+			more = len(found) == input.MaxPage
 			for _, p := range found {
-				if q.Status != "" && waitStatus[p.Status] != q.Status {
-					after = p.Number
-					continue
+				if q.Status == "" || waitStatus[p.Status] == q.Status {
+					if len(page.Items) == q.Limit {
+						page.Next = publicid.SealPosition(binary.BigEndian.AppendUint32(nil, after), scope...)
+						break
+					}
+					page.Items = append(page.Items, waitlistEntry(v.Event, &p))
 				}
-				if len(page.Items) == q.Limit {
-					page.Next = publicid.SealPosition(binary.BigEndian.AppendUint32(nil, after), scope...)
-					return
-				}
-				page.Items, after = append(page.Items, ref.waitlistEntry(&p)), p.Number
+				after = p.Number
 			}
+			return nil
 		}); err != nil {
 			return WaitlistPage{}, err
 		}
@@ -270,88 +239,55 @@ func (e *Engine) Waitlist(ctx context.Context, q WaitlistQuery) (WaitlistPage, e
 	return page, nil
 }
 
-func (s WaitStatus) check() error {
-	switch s {
-	case "", WaitWaiting, WaitOffered, WaitBooked, WaitLapsed, WaitLeft:
-		return nil
-	}
-	return &InvalidError{"status", fmt.Sprintf("%s is not one of waiting, offered, booked, lapsed, left", strconv.Quote(string(s)))}
-}
-
-func (e *Engine) party(ctx context.Context, ref *eventRef, n uint32) (p boxoffice.Party, err error) {
-	err = e.replicas.RetryAfterCatchUp(ctx, ref.group, func() error {
-		found := false
-		err := e.replicas.Reader(ref.group).ViewOffice(func(o *boxoffice.Office) { p, found = o.Party(ref.no, n) })
-		if err == nil && !found {
-			err = ErrUnknownEntry
+// partyID is the target for the id of an entry.
+func partyID(id string) catalog.Target {
+	return func(ctx context.Context, c *catalog.Catalog) (*catalog.Event, uint32, error) {
+		if id == "" {
+			return nil, 0, input.Missing(publicid.Party.Field(), ErrUnknownEntry)
 		}
-		return err
-	})
-	return p, err
+		raw, ok := publicid.Parse(publicid.Party, id)
+		ref, err := c.Owner(ctx, raw.Group, raw.Event, ok, ErrUnknownEntry)
+		if err != nil {
+			return nil, 0, err
+		}
+		return ref, raw.Number, txn.Read(ctx, ref, func(v txn.View) error {
+			if p, found := v.Office.Party(v.No, raw.Number); !found || !raw.MadeWith(new(v.Ciphers.At(p.FirstHold))) {
+				return ErrUnknownEntry
+			}
+			return nil
+		})
+	}
 }
 
-// findParty returns the party with this id, and its event.
-func (e *Engine) findParty(ctx context.Context, entryID string) (*eventRef, boxoffice.Party, error) {
-	raw, ok := publicid.Parse(publicid.Party, entryID)
-	switch {
-	case entryID == "":
-		return nil, boxoffice.Party{}, missing(publicid.Party.Field(), ErrUnknownEntry)
-	case !ok:
-		return nil, boxoffice.Party{}, ErrUnknownEntry
+func partyOf(v txn.View, n uint32) (WaitlistEntry, error) {
+	p, found := v.Office.Party(v.No, n)
+	if !found {
+		return WaitlistEntry{}, ErrUnknownEntry
 	}
-	ref, err := e.catalogue.eventByNumber(ctx, raw.Group, raw.Event)
-	if errors.Is(err, ErrUnknownEvent) {
-		err = ErrUnknownEntry
-	}
-	if err == nil {
-		err = e.replicas.AwaitFreshness(ctx, ref.group)
-	}
-	if err != nil {
-		return nil, boxoffice.Party{}, err
-	}
-	p, err := e.party(ctx, ref, raw.Number)
-	if err != nil {
-		return nil, boxoffice.Party{}, err
-	}
-	if ciphers := ref.ciphers.At(p.FirstHold); !raw.MadeWith(&ciphers) {
-		return nil, boxoffice.Party{}, ErrUnknownEntry
-	}
-	return ref, p, nil
+	return waitlistEntry(v.Event, &p), nil
 }
 
-func (ref *eventRef) waitlistEntry(p *boxoffice.Party) WaitlistEntry {
-	ciphers := ref.ciphers.At(p.FirstHold)
+func waitlistEntry(ref *catalog.Event, p *boxoffice.Party) WaitlistEntry {
+	ciphers := ref.Ciphers.At(p.FirstHold)
 	w := WaitlistEntry{
-		EntryID: ciphers.ID(publicid.Party, ref.group, ref.no, p.Number), EventID: ref.id, HolderID: p.Holder,
+		EntryID: ciphers.ID(publicid.Party, ref.Group, ref.No, p.Number), EventID: ref.ID, HolderID: p.Holder,
 		Quantity: int(p.Wish.Quantity), Apart: p.Wish.Apart, Accessible: int(p.Wish.Accessible), Companion: int(p.Wish.Companion),
 		Status: waitStatus[p.Status], JoinedAt: unixMilli(p.JoinedAt),
 	}
 	if p.Wish.Category > 0 {
-		w.Category = ref.chart.Chart().Categories[p.Wish.Category-1].Name
+		w.Category = ref.Chart.Chart().Categories[p.Wish.Category-1].Name
 	}
 	if p.Status == boxoffice.PartyWaiting {
 		w.Ahead = &p.Ahead
 	}
 	if p.Hold > 0 {
-		w.HoldID = ref.holdID(p.Hold)
+		w.HoldID = ref.HoldID(p.Hold)
 	}
 	if p.Expires > 0 {
 		w.ExpiresAt = unixMilli(p.Expires)
 	}
 	if p.Booking > 0 {
-		w.BookingID = ref.bookingID(p.Booking)
+		w.BookingID = ref.BookingID(p.Booking)
 	}
 	return w
-}
-
-// waitlistNews returns what the feed shows of a party that was offered seats.
-func (e *Engine) waitlistNews(ctx context.Context, ref *eventRef, party uint32) (any, error) {
-	p, err := e.party(ctx, ref, party)
-	if errors.Is(err, ErrUnknownEntry) {
-		return nil, nil // it left, and was forgotten
-	}
-	if err != nil {
-		return nil, err
-	}
-	return ref.waitlistEntry(&p), nil
 }

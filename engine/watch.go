@@ -9,6 +9,9 @@ import (
 	"sync"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/engine/internal/watch"
 	"github.com/usherhq/usher/shard"
 )
@@ -17,7 +20,7 @@ import (
 // larger delta. It must not be used concurrently, except for Close.
 type Watcher struct {
 	e       *Engine
-	ref     *eventRef
+	ref     *catalog.Event
 	at      uint64
 	changed *watch.One
 	closed  chan struct{}
@@ -29,21 +32,18 @@ type Watcher struct {
 // watcher.
 func (e *Engine) Watch(ctx context.Context, eventID string, from Cursor) (*Watcher, error) {
 	ctx = orBackground(ctx)
-	if err := e.check(ctx); err != nil {
-		return nil, err
-	}
-	ref, err := e.catalogue.event(ctx, eventID)
+	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return nil, err
 	}
-	if from.Epoch != "" && from.Epoch != ref.epoch {
+	if from.Epoch != "" && from.Epoch != ref.Epoch {
 		return nil, ErrEpochChanged
 	}
 	return e.watch(ref, from.Version), nil
 }
 
-func (e *Engine) watch(ref *eventRef, at uint64) *Watcher {
-	return &Watcher{e: e, ref: ref, at: at, changed: e.watchers.Follow(watch.Event{Group: ref.group, No: ref.no}), closed: make(chan struct{})}
+func (e *Engine) watch(ref *catalog.Event, at uint64) *Watcher {
+	return &Watcher{e: e, ref: ref, at: at, changed: e.watchers.Follow(watch.Event{Group: ref.Group, No: ref.No}), closed: make(chan struct{})}
 }
 
 // Next waits until the event has changed since the last delta, and returns the net change. It returns an
@@ -51,16 +51,16 @@ func (e *Engine) watch(ref *eventRef, at uint64) *Watcher {
 // has moved to another chart: read its SeatMap, and watch it from there.
 func (w *Watcher) Next(ctx context.Context) (Delta, error) {
 	for {
-		now, err := w.e.cursor(w.ref)
+		now, err := w.cursor()
 		if err != nil {
 			return Delta{}, err
 		}
-		if now.Epoch != w.ref.epoch {
+		if now.Epoch != w.ref.Epoch {
 			return Delta{}, ErrEpochChanged
 		}
 		if now.Version > w.at {
-			c, err := w.e.changes(ctx, w.ref, []uint64{w.at})
-			if err == nil && c.Epoch != w.ref.epoch {
+			_, c, err := changesSince(ctx, w.ref, txn.Local, w.at)
+			if err == nil && c.Epoch != w.ref.Epoch {
 				err = ErrEpochChanged
 			}
 			if err != nil {
@@ -73,6 +73,19 @@ func (w *Watcher) Next(ctx context.Context) (Delta, error) {
 			return Delta{}, err
 		}
 	}
+}
+
+// cursor returns the event's present epoch and version.
+func (w *Watcher) cursor() (c Cursor, err error) {
+	var epoch [16]byte
+	err = txn.Group(w.e.replicas, w.ref.Group, func(s *shard.State) {
+		ev := s.Event(w.ref.No)
+		epoch, c.Version = ev.Epoch(), ev.Version()
+	})
+	if c.Epoch = w.ref.Epoch; epoch != w.ref.RawEpoch {
+		c.Epoch = hex.EncodeToString(epoch[:])
+	}
+	return c, err
 }
 
 // wait blocks until the event may have changed.
@@ -163,15 +176,12 @@ func (e *Engine) WatchAll(ctx context.Context, filter EventFilter, from map[stri
 		return nil, err
 	}
 	if filter.Limit != 0 || filter.After != "" {
-		return nil, &InvalidError{"limit", "and after select a page, but a watcher has none"}
+		return nil, input.Invalid("limit", "cannot be used for a watcher, and neither can after")
 	}
 	if filter.Status != "" {
-		return nil, &InvalidError{"status", "changes with time, and a watcher selects its events once"}
+		return nil, input.Invalid("status", "cannot be used for a watcher, which selects its events only once")
 	}
-	if err := filter.check(); err != nil {
-		return nil, err
-	}
-	if err := e.Ready(); err != nil {
+	if err := e.checkReady(ctx, filter.check()); err != nil {
 		return nil, err
 	}
 	return &AllWatcher{
@@ -182,7 +192,7 @@ func (e *Engine) WatchAll(ctx context.Context, filter EventFilter, from map[stri
 
 // countEvents returns how many events a group has.
 func (e *Engine) countEvents(group int) (n uint32) {
-	_ = e.replicas.Reader(group).View(func(s *shard.State) { n = uint32(s.Events()) }) // a group that has halted has none to tell of
+	_ = txn.Group(e.replicas, group, func(s *shard.State) { n = uint32(s.Events()) }) // a group that has halted has none to tell of
 	return n
 }
 
@@ -216,13 +226,13 @@ func (w *AllWatcher) Next(ctx context.Context) (EventDelta, error) {
 func (w *AllWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, error) {
 	var version uint64
 	var epoch [16]byte
-	err := w.e.replicas.Reader(ev.Group).View(func(s *shard.State) { version, epoch = s.Facts(ev.No).Version, s.Facts(ev.No).Epoch })
+	err := txn.Group(w.e.replicas, ev.Group, func(s *shard.State) { version, epoch = s.Facts(ev.No).Version, s.Facts(ev.No).Epoch })
 	at, known := w.at[ev]
 	moved := known && at != notSelected && epoch != w.epochs[ev] // to another chart
 	if err != nil || version <= at && !moved {
 		return nil, err
 	}
-	ref, err := w.e.catalogue.eventByNumber(ctx, ev.Group, ev.No)
+	ref, err := w.e.catalog.ByNumber(ctx, ev.Group, ev.No)
 	if err != nil {
 		return nil, err
 	}
@@ -236,25 +246,25 @@ func (w *AllWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, err
 		}
 	}
 	var c Changes
-	if ref, c, err = w.e.changesIn(ctx, ref, []uint64{at}); err != nil {
+	if ref, c, err = changesSince(ctx, ref, txn.Local, at); err != nil {
 		return nil, err
 	}
-	if !moved && known && ref.rawEpoch != w.epochs[ev] { // the event moved after the look at its epoch
-		if ref, c, err = w.e.changesIn(ctx, ref, []uint64{0}); err != nil {
+	if !moved && known && ref.RawEpoch != w.epochs[ev] { // the event moved after its epoch was read
+		if ref, c, err = changesSince(ctx, ref, txn.Local, 0); err != nil {
 			return nil, err
 		}
 	}
-	w.at[ev], w.epochs[ev] = c.Version, ref.rawEpoch
-	return &EventDelta{EventID: ref.id, Cursor: Cursor{Epoch: ref.epoch, Version: c.Version}, Delta: c.Deltas[0], Chart: ref.chart.Shown()}, nil
+	w.at[ev], w.epochs[ev] = c.Version, ref.RawEpoch
+	return &EventDelta{EventID: ref.ID, Cursor: Cursor{Epoch: ref.Epoch, Version: c.Version}, Delta: c.Deltas[0], Chart: ref.Chart.Shown()}, nil
 }
 
 // begin returns the version from which on an event is told.
-func (w *AllWatcher) begin(ref *eventRef) uint64 {
-	if !w.filter.selects(ref) {
+func (w *AllWatcher) begin(ref *catalog.Event) uint64 {
+	if f := &w.filter; !f.listed().Selects(ref) || !f.finds(ref.ID) && !f.finds(ref.Settings.Name) {
 		return notSelected
 	}
-	c := w.from[ref.id]
-	if c.Epoch != "" && c.Epoch != ref.epoch {
+	c := w.from[ref.ID]
+	if c.Epoch != "" && c.Epoch != ref.Epoch {
 		return 0
 	}
 	return c.Version
@@ -271,26 +281,19 @@ func (w *AllWatcher) Close() {
 // Cursors returns the cursors of all events at present, by event id. Give them to WatchAll to be told only of what
 // changes from now on.
 func (e *Engine) Cursors(ctx context.Context) (map[string]Cursor, error) {
-	if err := e.check(ctx); err != nil {
-		return nil, err
-	}
-	if err := e.Ready(); err != nil {
+	if err := e.checkReady(ctx); err != nil {
 		return nil, err
 	}
 	all := make(map[string]Cursor)
-	for group := 1; group < e.replicas.Groups(); group++ {
-		if err := e.replicas.AwaitFreshness(ctx, group); err != nil {
-			return nil, err
-		}
-		err := e.replicas.Reader(group).View(func(s *shard.State) {
+	if err := txn.EachGroup(ctx, e.replicas, func(group int) error {
+		return txn.Group(e.replicas, group, func(s *shard.State) {
 			for no := range s.Events() {
 				ev := s.Facts(uint32(no))
 				all[ev.ID] = Cursor{Epoch: hex.EncodeToString(ev.Epoch[:]), Version: ev.Version}
 			}
 		})
-		if err != nil {
-			return nil, err
-		}
+	}); err != nil {
+		return nil, err
 	}
 	return all, nil
 }

@@ -135,7 +135,7 @@ func TestBuyersToken(t *testing.T) {
 		{"no sub", shop.KeyID, shop.SigningKey, jwt.SigningMethodHS256, jwt.MapClaims{"exp": soon, "venues": "hall"}},
 		{"no exp", shop.KeyID, shop.SigningKey, jwt.SigningMethodHS256, jwt.MapClaims{"sub": "ann", "venues": "hall"}},
 		{"24 hours", shop.KeyID, shop.SigningKey, jwt.SigningMethodHS256, jwt.MapClaims{"sub": "ann", "exp": today.Add(25 * time.Hour).Unix(), "venues": "hall"}},
-		{"neither events nor venues", shop.KeyID, shop.SigningKey, jwt.SigningMethodHS256, jwt.MapClaims{"sub": "ann", "exp": soon}},
+		{"no events or venues", shop.KeyID, shop.SigningKey, jwt.SigningMethodHS256, jwt.MapClaims{"sub": "ann", "exp": soon}},
 		{"venues that its key does not have", shop.KeyID, shop.SigningKey, jwt.SigningMethodHS256, jwt.MapClaims{"sub": "ann", "exp": soon, "venues": []string{"o2"}}},
 	} {
 		refused(t, a, sign(c.kid, c.key, c.method, c.claims), c.why)
@@ -146,7 +146,7 @@ func TestBuyersToken(t *testing.T) {
 		t.Errorf("%+v %v", i, err)
 	}
 	clock.Advance(time.Hour)
-	refused(t, a, good, "its time was up")
+	refused(t, a, good, "expired at")
 	late := sign(shop.KeyID, shop.SigningKey, jwt.SigningMethodHS256, jwt.MapClaims{"sub": "ann", "exp": clock.Now().Add(time.Hour).Unix(), "venues": "hall"})
 	if _, err := a.Recognise(t.Context(), late); err != nil {
 		t.Error(err)

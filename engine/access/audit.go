@@ -23,7 +23,7 @@ type AuditEntry struct {
 	Address string `json:"address,omitempty"`
 	Action  string `json:"action"` // the call's method and path
 	Reason  string `json:"reason,omitempty"`
-	// Status is that of the answer. 0 means that there was none: the call is under way, or its node ended.
+	// Status is the HTTP status of the response. 0 means that there was none: the call is in flight, or its node ended.
 	Status int `json:"status,omitempty"`
 	// Made is the path of what the call made.
 	Made string `json:"made,omitempty"`
@@ -68,8 +68,8 @@ func (a *Access) Begin(ctx context.Context, e AuditEntry) (number uint32, err er
 	return a.store(ctx, record{KeyID: e.KeyID, Name: e.Name, Address: e.Address, Action: e.Action, Reason: e.Reason})
 }
 
-// End stores how it ended: the status of the answer, and the path of what was made, if anything. It does not wait, because the
-// answer is the same without it. It does nothing for the number 0.
+// End stores how it ended: the status of the response, and the path of what was made, if anything. It does not wait, because the
+// response is the same without it. It does nothing for the number 0.
 func (a *Access) End(number uint32, status int, made string) {
 	if number == 0 {
 		return
@@ -132,7 +132,7 @@ func (a *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
 	page := AuditPage{Items: []AuditEntry{}}
 	before, err := strconv.ParseUint("0"+q.After, 10, 32)
 	if err != nil {
-		return page, &FieldError{"after", "must be the next of the page before"}
+		return page, &FieldError{"after", "is not a cursor from the next field of this list"}
 	}
 	if q.Limit < 0 || q.Limit > maxPage {
 		return page, &FieldError{"limit", fmt.Sprintf("%d is not between 1 and %d", q.Limit, maxPage)}

@@ -4,8 +4,8 @@
 //	role          what each role may do
 //	key           a key and its secrets
 //	keys          makes, lists and revokes keys
-//	recognise     finds out by a key or a token who calls
-//	identity      a caller that has been recognised
+//	recognise     authenticates a caller by a key or a token
+//	identity      an authenticated caller
 //	token         the tokens of buyers
 //	token_fast    verifies the usual tokens without the JWT library
 //	ring          the keys in memory, which are read for each call

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Identity is a caller that has been recognised. A nil Identity is trusted with everything.
+// Identity is an authenticated caller. A nil Identity is trusted with everything.
 type Identity struct {
 	Role  Role
 	KeyID string
@@ -22,11 +22,11 @@ type Identity struct {
 	Channels []string // names of the channels whose seats the buyer may have
 	Origin   string   // whose pages alone may send the token; "": all
 
-	// Expires is when the caller is no longer recognised; zero: never.
+	// Expires is when the caller's credential expires; zero: never.
 	Expires time.Time
 }
 
-// May reports whether the caller has the right, at least for some objects.
+// May reports whether the caller has the permission, at least for some objects.
 func (i *Identity) May(right Right) bool { return i == nil || i.Role.May(right) }
 
 // ActsFor reports whether the caller may act for the holder.
@@ -34,7 +34,7 @@ func (i *Identity) ActsFor(holderID string) bool {
 	return i == nil || i.Role != Buyer || holderID == i.Holder
 }
 
-// Reaches reports whether the caller may do more with the event than to see what everybody may see.
+// Reaches reports whether the event is in the caller's scope. Outside it, the caller sees only what is public.
 func (i *Identity) Reaches(eventID string) bool {
 	if !i.Limited() {
 		return true

@@ -28,7 +28,7 @@ type Key struct {
 	CreatedAt time.Time `json:"created_at"`
 	ExpiresAt time.Time `json:"expires_at,omitzero"` // zero: never
 	RevokedAt time.Time `json:"revoked_at,omitzero"`
-	// LastUsedAt is when this node last recognised a caller by the key, since the node started. Each node has its own.
+	// LastUsedAt is when this node last authenticated a caller with the key, since the node started. Each node has its own.
 	LastUsedAt time.Time `json:"last_used_at,omitzero"`
 }
 
@@ -41,8 +41,8 @@ const (
 
 // NewKey asks for a key.
 type NewKey struct {
-	// Name says who has the key. A key that replaces another one has the same name: then requests that are repeated with the
-	// new key find their first answer.
+	// Name says who has the key. A key that replaces another one has the same name: a retry with the new key then gets its first
+	// response.
 	Name string
 	Role Role
 	// Venues limits the key to these venues; empty: all.
@@ -59,7 +59,7 @@ type Created struct {
 	SigningKey string `json:"signing_key,omitempty"`
 }
 
-// FieldError is a mistake in what a caller asked for.
+// FieldError reports an invalid field in a request.
 type FieldError struct{ Field, Problem string }
 
 func (e *FieldError) Error() string { return "usher: " + e.Field + " " + e.Problem }
@@ -68,7 +68,7 @@ const (
 	maxName = 64 // characters; a key has room for them in UTF-8
 
 	idPrefix      = "key_"
-	secretPrefix  = "usk_" // programs that search for leaked secrets find it
+	secretPrefix  = "usk_" // secret scanners find it
 	signingPrefix = "usig_"
 	idLength      = 12 // letters of an id after its prefix: 60 random bits
 )
@@ -79,9 +79,9 @@ func (n NewKey) make(now time.Time) (*directory.Key, Created, error) {
 	role, known := roleNamed(string(n.Role))
 	switch {
 	case name == "":
-		return nil, Created{}, &FieldError{"name", "is missing: say who gets the key"}
+		return nil, Created{}, &FieldError{"name", "is required: name the key's owner"}
 	case !utf8.ValidString(name) || utf8.RuneCountInString(name) > maxName || len(name) > directory.MaxKeyText || strings.ContainsFunc(name, isHidden):
-		return nil, Created{}, &FieldError{"name", fmt.Sprintf("must have 1 to %d letters, digits, blanks and signs", maxName)}
+		return nil, Created{}, &FieldError{"name", fmt.Sprintf("must have 1 to %d printable characters", maxName)}
 	case role == Buyer:
 		return nil, Created{}, &FieldError{"role", "cannot be buyer: make a key with the role shop, and sign the tokens of buyers with its signing key"}
 	case !known:
@@ -89,7 +89,7 @@ func (n NewKey) make(now time.Time) (*directory.Key, Created, error) {
 	case role == Admin && len(n.Venues) > 0:
 		return nil, Created{}, &FieldError{"venues", "cannot limit an admin: give the role shop"}
 	case len(n.Venues) > directory.MaxKeyVenues:
-		return nil, Created{}, &FieldError{"venues", fmt.Sprintf("has %d venues; at most %d are possible", len(n.Venues), directory.MaxKeyVenues)}
+		return nil, Created{}, &FieldError{"venues", fmt.Sprintf("has %d venues; at most %d are allowed", len(n.Venues), directory.MaxKeyVenues)}
 	case !n.Expires.IsZero() && !n.Expires.After(now):
 		return nil, Created{}, &FieldError{"expires_at", "is over: " + n.Expires.UTC().Format(time.RFC3339)}
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 const (
-	// answersKept is how long the log keeps the answer to an idempotency key.
+	// answersKept is how long the log keeps the response for an idempotency key.
 	answersKept = 24 * time.Hour
 	// noteEvery is how often NoteKeyless writes.
 	noteEvery = time.Hour
@@ -34,8 +34,8 @@ func (a *Access) NoteKeyless() {
 	}()
 }
 
-// FollowsKeyless reports whether a request that comes with a key may be the repetition of one that came without. That is so
-// until all answers to calls without a key are forgotten.
+// FollowsKeyless reports whether a request that comes with a key may be the retry of one that came without. That is so until
+// all responses to calls without a key are forgotten.
 func (a *Access) FollowsKeyless() (bool, error) {
 	r, err := a.present()
 	if err != nil || len(r.keys) == 0 {

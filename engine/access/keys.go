@@ -17,9 +17,9 @@ import (
 
 var (
 	// ErrUnauthenticated means that a key or a token is not valid, or not any more. The error's text says why.
-	ErrUnauthenticated = errors.New("usher: the caller was not recognised")
+	ErrUnauthenticated = errors.New("usher: the caller could not be authenticated")
 	// ErrForbidden means that the caller is known, but may not do what it asks for.
-	ErrForbidden = errors.New("usher: the caller may not do this")
+	ErrForbidden = errors.New("usher: the caller does not have the permission for this")
 	// ErrUnknownKey means that no key has this id.
 	ErrUnknownKey = directory.ErrUnknownKey
 	// ErrTooManyKeys means that there are 10,000 keys, and that none of them is revoked.
@@ -38,11 +38,11 @@ type Access struct {
 	tokens  tokens
 	signers signers
 
-	catching sync.Mutex   // held while the replica catches up for callers whose key it does not know
-	caught   time.Time    // the last such catch-up is also for callers who came before this time; guarded by catching
-	behind   error        // how it ended; guarded by catching
-	noted    atomic.Int64 // unix ms: when NoteKeyless last wrote
-	ending   atomic.Int64 // how many calls of End still write
+	syncMu      sync.Mutex   // held while the replica catches up for callers whose key it does not know
+	lastSync    time.Time    // the last such catch-up is also for callers who came before this time; guarded by syncMu
+	lastSyncErr error        // how it ended; guarded by syncMu
+	noted       atomic.Int64 // unix ms: when NoteKeyless last wrote
+	ending      atomic.Int64 // how many calls of End still write
 }
 
 // cluster is what Access needs of the engine's replicas, a [replicas.Set].
@@ -85,7 +85,7 @@ func (a *Access) Create(ctx context.Context, n NewKey) (Created, error) {
 	return made, err
 }
 
-// Revoke ends a key for good. Calls with it are refused as soon as a node has heard of that. Repeating it changes nothing.
+// Revoke ends a key permanently. A node rejects calls with it as soon as it has applied the revocation. Revoke is idempotent.
 // Errors: [ErrUnknownKey], those of consensus.
 func (a *Access) Revoke(ctx context.Context, keyID string) (Key, error) {
 	if err := a.ready(ctx); err != nil {
@@ -136,7 +136,7 @@ func (a *Access) awaitVersion(ctx context.Context) error {
 	return a.replicas.AwaitVersion(ctx, raftfsm.KeysVersion, "keys")
 }
 
-// propose runs a command of the directory that may be repeated.
+// propose runs a command of the directory that is safe to retry.
 func (a *Access) propose(ctx context.Context, c command.Command) (shard.Result, error) {
 	r := propose.NewRequest()
 	r.Cmd = c

@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// Recognise returns who has sent a secret or a buyer's token. Errors: [ErrUnauthenticated], those of reads.
+// Recognise authenticates a key's secret or a buyer's token. Errors: [ErrUnauthenticated], those of reads.
 func (a *Access) Recognise(ctx context.Context, token string) (*Identity, error) {
 	if !strings.HasPrefix(token, secretPrefix) {
 		return a.buyer(ctx, token)
@@ -37,8 +37,8 @@ func (a *Access) Recognise(ctx context.Context, token string) (*Identity, error)
 	return i, nil
 }
 
-// StillValid returns an error if the caller would not be recognised any more: its key is revoked, or its time is up. It is
-// for connections that last.
+// StillValid returns an error if the caller is no longer authenticated: its key is revoked or has expired. It is for long-lived
+// connections.
 func (a *Access) StillValid(i *Identity) error {
 	if i == nil || i.KeyID == "" {
 		return nil
@@ -55,7 +55,7 @@ func (a *Access) StillValid(i *Identity) error {
 		return err
 	}
 	if !i.Expires.IsZero() && !a.now().Before(i.Expires) {
-		return fmt.Errorf("%w: its time was up at %s", ErrUnauthenticated, i.Expires.UTC().Format(time.RFC3339))
+		return fmt.Errorf("%w: it expired at %s", ErrUnauthenticated, i.Expires.UTC().Format(time.RFC3339))
 	}
 	return nil
 }

@@ -29,7 +29,7 @@ func (a *Access) KnowsKeys() error {
 	if _, ready := a.replicas.Reader(0).Inherited(); ready {
 		return nil
 	}
-	return fmt.Errorf("%w: this node has not read yet which keys there are", outcome.ErrStarting)
+	return fmt.Errorf("%w: this node has not loaded the API keys yet", outcome.ErrStarting)
 }
 
 // key returns the key with this id, nil if there is none. A replica that does not know it first catches up, because the key
@@ -55,7 +55,7 @@ func (a *Access) present() (*ring, error) {
 	r := &ring{applied: applied}
 	if err := a.view(func(d *directory.Directory) { r.keys, r.keyless = d.Keys(), d.Keyless() }); err != nil {
 		if old != nil {
-			return old, nil // a replica that has stopped still answers from memory, to the callers that it knew
+			return old, nil // a replica that has stopped still serves the callers that it knew from memory
 		}
 		return r, err
 	}
@@ -87,15 +87,15 @@ func (a *Access) catchUp(ctx context.Context) error {
 
 func (a *Access) catchUpTogether() error {
 	came := time.Now()
-	a.catching.Lock()
-	defer a.catching.Unlock()
-	if a.caught.After(came) {
-		return a.behind
+	a.syncMu.Lock()
+	defer a.syncMu.Unlock()
+	if a.lastSync.After(came) {
+		return a.lastSyncErr
 	}
 	begun := time.Now()
-	a.behind = a.replicas.CatchUp(a.life, 0, replicas.Leader)
-	if a.caught = begun; a.behind != nil {
-		a.caught = time.Now() // there was no leader for those either who came meanwhile
+	a.lastSyncErr = a.replicas.CatchUp(a.life, 0, replicas.Leader)
+	if a.lastSync = begun; a.lastSyncErr != nil {
+		a.lastSync = time.Now() // there was no leader for those either who came meanwhile
 	}
-	return a.behind
+	return a.lastSyncErr
 }

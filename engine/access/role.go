@@ -22,25 +22,25 @@ const (
 // Roles lists the roles that a key can have. Buyers have no keys: a shop signs tokens for them.
 var Roles = []Role{Door, Viewer, BoxOffice, Shop, Admin}
 
-// Right is what a call needs.
+// Right is a permission that a call needs.
 type Right string
 
-// The rights.
+// The permissions.
 const (
 	See      Right = "see"       // published events, seat maps, charts and draws; also with a key or token that has ended
 	Ask      Right = "ask"       // open to callers without a key, but not with a wrong one
 	Buy      Right = "buy"       // hold, extend and release seats, join a queue, pay through a provider
 	ReadOwn  Right = "read-own"  // a holder's bookings and holds
-	Read     Right = "read"      // everybody's bookings, the feed, figures
-	ReadDoor Right = "read-door" // an event's valid tickets, and who has come in
+	Read     Right = "read"      // everybody's bookings, the feed, metrics
+	ReadDoor Right = "read-door" // an event's valid tickets, and its check-ins
 	CheckIn  Right = "check-in"  // let people in with their tickets
 	Run      Right = "run"       // block seats, cancel and refund, take money elsewhere, run waiting rooms, verify admissions
 	Make     Right = "make"      // charts and events
 	Govern   Right = "govern"    // keys, the cluster, backups, the audit, payments that are ended by hand
 )
 
-// holders has the roles with each right. Buyers have theirs only for themselves: see [Identity.ActsFor].
-var holders = map[Right][]Role{
+// rolesByPermission has the roles with each permission. Buyers have theirs only for themselves: see [Identity.ActsFor].
+var rolesByPermission = map[Right][]Role{
 	See:      {Nobody, Buyer, Door, Viewer, BoxOffice, Shop, Admin},
 	Ask:      {Nobody, Buyer, Door, Viewer, BoxOffice, Shop, Admin},
 	Buy:      {Buyer, BoxOffice, Shop, Admin},
@@ -53,11 +53,11 @@ var holders = map[Right][]Role{
 	Govern:   {Admin},
 }
 
-// May reports whether the role has the right.
-func (r Role) May(right Right) bool { return slices.Contains(holders[right], r) }
+// May reports whether the role has the permission.
+func (r Role) May(right Right) bool { return slices.Contains(rolesByPermission[right], r) }
 
-// RolesWith returns the roles that have the right, from the weakest to the strongest.
-func RolesWith(right Right) []Role { return slices.Clone(holders[right]) }
+// RolesWith returns the roles that have the permission, from the weakest to the strongest.
+func RolesWith(right Right) []Role { return slices.Clone(rolesByPermission[right]) }
 
 // roleNamed returns the role that people mean by a text, such as "Box Office".
 func roleNamed(text string) (Role, bool) {

@@ -73,7 +73,7 @@ func (t *tokens) put(token string, i *Identity) {
 	t.now[token] = i
 }
 
-// buyer recognises the buyer for whom a shop has signed a token.
+// buyer authenticates the buyer for whom a shop has signed a token.
 func (a *Access) buyer(ctx context.Context, token string) (*Identity, error) {
 	i := a.verifyFast(token)
 	if i == nil {
@@ -95,7 +95,7 @@ func (a *Access) buyer(ctx context.Context, token string) (*Identity, error) {
 // verify checks a token's signature and what it says.
 func (a *Access) verify(ctx context.Context, token string) (*Identity, error) {
 	if len(token) > MaxToken {
-		return nil, fmt.Errorf("%w: the token has %d characters, at most %d are possible", ErrUnauthenticated, len(token), MaxToken)
+		return nil, fmt.Errorf("%w: the token has %d characters, at most %d are allowed", ErrUnauthenticated, len(token), MaxToken)
 	}
 	var said claims
 	var k *directory.Key
@@ -128,7 +128,7 @@ func (a *Access) verify(ctx context.Context, token string) (*Identity, error) {
 	return identity, nil
 }
 
-// explained says in words of this API why a token is refused. It never has parts of the token.
+// explained says in this API's terms why a token is rejected. It never contains parts of the token.
 func explained(err error) string {
 	switch {
 	case errors.Is(err, jwt.ErrTokenMalformed):
@@ -136,11 +136,11 @@ func explained(err error) string {
 	case errors.Is(err, jwt.ErrTokenSignatureInvalid):
 		return "the token is not signed with HS256 and the signing_key of its kid; the HMAC key is the text as it was printed, not decoded"
 	case errors.Is(err, jwt.ErrTokenExpired):
-		return "the token's exp is over"
+		return "the token has expired"
 	case errors.Is(err, jwt.ErrTokenRequiredClaimMissing):
 		return "the token has no exp"
 	case errors.Is(err, jwt.ErrTokenNotValidYet), errors.Is(err, jwt.ErrTokenUsedBeforeIssued):
-		return "the token is not valid yet: does the shop's clock go right?"
+		return "the token is not valid yet: check the shop's clock"
 	case errors.Is(err, jwt.ErrTokenUnverifiable):
 		_, why, _ := strings.Cut(err.Error(), "keyfunc: ")
 		return "the token cannot be verified: " + why
@@ -156,7 +156,7 @@ func (c *claims) identity(k *directory.Key, now time.Time) (*Identity, error) {
 	case c.ExpiresAt.After(now.Add(longest + clockSkew)):
 		return nil, errors.New("the token's exp is more than 24 hours ahead")
 	case len(c.Events) == 0 && len(c.Venues) == 0:
-		return nil, errors.New("the token has neither events nor venues for which it is good")
+		return nil, errors.New("the token has no events or venues in its scope")
 	case max(len(c.Events), len(c.Venues), len(c.Channels)) > maxScope:
 		return nil, fmt.Errorf("the token has a list of more than %d events, venues or channels", maxScope)
 	}

@@ -92,7 +92,7 @@ func (a *Access) verifyFast(token string) *Identity {
 	return i
 }
 
-// signedPayload returns the decoded payload of a token whose header has this length, "" unless the signature is right.
+// signedPayload returns the decoded payload of a token whose header has this length, "" unless the signature is valid.
 func (s *signer) signedPayload(token string, header int) string {
 	v := s.verifiers.Get().(*verifier)
 	defer s.verifiers.Put(v)

@@ -105,7 +105,7 @@ func TestFastPathSeesExpiryAndRevocation(t *testing.T) {
 		}
 	}
 	s.clock.Advance(time.Minute)
-	refused(t, s.Access, short, "its time was up")
+	refused(t, s.Access, short, "expired at")
 	if _, err := s.Revoke(t.Context(), s.key.KeyID); err != nil {
 		t.Fatal(err)
 	}

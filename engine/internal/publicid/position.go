@@ -7,7 +7,7 @@ import (
 )
 
 // Clients get positions in lists and in the feed as opaque text. It has a version, numbers, and a
-// checksum of these and the list's name, so that a position in another list is refused.
+// checksum of these and the list's name, so that a position in another list is rejected.
 const positionVersion = 1
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)

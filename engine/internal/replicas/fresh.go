@@ -93,7 +93,7 @@ func (s *Set) awaitApplied(ctx context.Context, group int, index uint64) error {
 	return err
 }
 
-// readIndex asks the group's leader, on any node, until one answers or ctx ends.
+// readIndex asks the group's leader, on any node, until one responds or ctx ends.
 func (s *Set) readIndex(ctx context.Context, group int, linearizable bool) (uint64, error) {
 	for {
 		index, err := s.leaderNode(group).ReadIndex(ctx, group, linearizable)
@@ -101,12 +101,12 @@ func (s *Set) readIndex(ctx context.Context, group int, linearizable bool) (uint
 			return index, nil
 		}
 		if ctx.Err() != nil {
-			return 0, fmt.Errorf("%w: the leader of group %d does not answer: %w", outcome.ErrNoQuorum, group, err)
+			return 0, fmt.Errorf("%w: the leader of group %d does not respond: %w", outcome.ErrNoQuorum, group, err)
 		}
-		if !mayRepeat(err, true) {
+		if !mayRetry(err, true) {
 			return 0, err
 		}
-		if !s.pause(ctx) {
+		if !s.backOff(ctx) {
 			if err := s.owner.Err(); err != nil {
 				return 0, err
 			}
@@ -115,18 +115,18 @@ func (s *Set) readIndex(ctx context.Context, group int, linearizable bool) (uint
 	}
 }
 
-// RetryAfterCatchUp calls look. If look returns an error that may be due to a replica that is
-// behind, RetryAfterCatchUp catches up with the leader and calls look once more. If no leader
-// answers, it returns that error and not look's.
-func (s *Set) RetryAfterCatchUp(ctx context.Context, group int, look func() error) error {
-	err := look()
+// RetryAfterCatchUp calls read. If read returns an error that may be due to a replica that is
+// behind, RetryAfterCatchUp catches up with the leader and calls read once more. If no leader
+// responds, it returns that error and not read's.
+func (s *Set) RetryAfterCatchUp(ctx context.Context, group int, read func() error) error {
+	err := read()
 	if err == nil || s.alone || !mayBeBehind(err) || LevelOf(ctx) == Local {
 		return err
 	}
 	if behind := s.CatchUp(ctx, group, Leader); behind != nil {
 		return behind
 	}
-	return look()
+	return read()
 }
 
 // mayBeBehind reports whether err may be due to a replica that is behind.

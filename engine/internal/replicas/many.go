@@ -47,15 +47,15 @@ func (s *Set) FailedHolds(group int, rs []*propose.Request, err error) *Many {
 	return m
 }
 
-// Wait waits until each command has its result or its error, see Err. Like Propose it waits out elections, and repeats
-// commands without an answer. A command whose outcome is unknown is repeated only if repeatable says that this is safe.
-func (m *Many) Wait(ctx context.Context, repeatable func(*propose.Request) bool) {
+// Wait waits until each command has its result or its error, see Err. Like Propose it waits out elections, and retries
+// commands without a result. A command whose outcome is unknown is retried only if retryable says that this is safe.
+func (m *Many) Wait(ctx context.Context, retryable func(*propose.Request) bool) {
 	m.batch.Await(ctx, nil)
 	var until time.Time
 	for {
 		var again []*propose.Request
 		for _, r := range m.batch.Requests {
-			if err := r.Err(); err != nil && mayRepeat(err, repeatable(r)) {
+			if err := r.Err(); err != nil && mayRetry(err, retryable(r)) {
 				again = append(again, r)
 			}
 		}
@@ -65,7 +65,7 @@ func (m *Many) Wait(ctx context.Context, repeatable func(*propose.Request) bool)
 		if until.IsZero() {
 			until = time.Now().Add(ElectionWait)
 		}
-		if time.Now().After(until) || !m.set.pause(ctx) {
+		if time.Now().After(until) || !m.set.backOff(ctx) {
 			return
 		}
 		for _, r := range again {
@@ -82,7 +82,7 @@ func (m *Many) Err(r *propose.Request) error {
 	if err == nil {
 		return nil
 	}
-	if ended := m.set.owner.Err(); ended != nil && mayRepeat(err, false) {
+	if ended := m.set.owner.Err(); ended != nil && mayRetry(err, false) {
 		return NotApplied(ended) // as in proposeOnce
 	}
 	return asNoQuorum(err)

@@ -1,6 +1,7 @@
 package replicas
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,17 +15,22 @@ import (
 )
 
 // Propose runs a command in a group and returns the state machine's result. The caller must not use
-// the request afterwards. Propose waits out elections. It repeats a command whose outcome is
-// unknown only if repeatable says that this is safe: the command has an idempotency key, or is
+// the request afterwards. Propose waits out elections. It retries a command whose outcome is
+// unknown only if retryable says that this is safe: the command has an idempotency key, or is
 // idempotent by nature.
-func (s *Set) Propose(ctx context.Context, group int, r *propose.Request, repeatable bool) (shard.Result, error) {
-	res, err := s.ProposeFull(ctx, group, r, repeatable)
+func (s *Set) Propose(ctx context.Context, group int, r *propose.Request, retryable bool) (shard.Result, error) {
+	res, err := s.ProposeFull(ctx, group, r, retryable)
 	return res.Result, err
 }
 
 // ProposeFull is Propose for commands whose result has more than shard.Result, such as joins.
-func (s *Set) ProposeFull(ctx context.Context, group int, r *propose.Request, repeatable bool) (command.Result, error) {
-	r, err := s.Decide(ctx, group, r, repeatable)
+func (s *Set) ProposeFull(ctx context.Context, group int, r *propose.Request, retryable bool) (command.Result, error) {
+	if since := r.Since(); since > 1 { // a node halts at a command that it does not know
+		if err := s.AwaitVersion(ctx, since, "requests of this kind"); err != nil {
+			return command.Result{}, err
+		}
+	}
+	r, err := s.Decide(ctx, group, r, retryable)
 	if err != nil {
 		return command.Result{}, err
 	}
@@ -36,19 +42,19 @@ func (s *Set) ProposeFull(ctx context.Context, group int, r *propose.Request, re
 
 // Decide is Propose without a copy of the result: it is in the request that Decide returns, which the caller must free. That
 // may be another request than r.
-func (s *Set) Decide(ctx context.Context, group int, r *propose.Request, repeatable bool) (*propose.Request, error) {
+func (s *Set) Decide(ctx context.Context, group int, r *propose.Request, retryable bool) (*propose.Request, error) {
 	if err := s.proposeOnce(ctx, group, r); err != nil {
-		return s.repeat(ctx, group, r, repeatable, err)
+		return s.retry(ctx, group, r, retryable, err)
 	}
 	return r, nil
 }
 
-// repeat continues Decide after the first attempt has failed with err.
-func (s *Set) repeat(ctx context.Context, group int, r *propose.Request, repeatable bool, err error) (*propose.Request, error) {
+// retry continues Decide after the first attempt has failed with err.
+func (s *Set) retry(ctx context.Context, group int, r *propose.Request, retryable bool, err error) (*propose.Request, error) {
 	deadline := time.Now().Add(ElectionWait)
 	unknown := false // whether an earlier attempt may have been applied
 	for err != nil {
-		if !mayRepeat(err, repeatable) || time.Now().After(deadline) || !s.pause(ctx) {
+		if !mayRetry(err, retryable) || time.Now().After(deadline) || !s.backOff(ctx) {
 			if unknown {
 				err = &outcome.Error{Outcome: outcome.Unknown, Err: err}
 			}
@@ -70,18 +76,18 @@ func (s *Set) proposeOnce(ctx context.Context, group int, r *propose.Request) er
 		return g.Propose(ctx, r)
 	}
 	err := s.nodes[0].Propose(ctx, group, r)
-	// The command reached no node. This check comes last, because a checkout may still get an
-	// answer while the engine is being closed.
-	if err != nil && mayRepeat(err, false) && s.owner.Err() != nil {
+	// The command reached no node. This check comes last, because a checkout may still get a
+	// result while the engine is being closed.
+	if err != nil && mayRetry(err, false) && s.owner.Err() != nil {
 		return NotApplied(s.owner.Err())
 	}
 	return err
 }
 
-// mayRepeat reports whether a command that failed with err may be proposed again.
-func mayRepeat(err error, repeatable bool) bool {
+// mayRetry reports whether a command that failed with err may be proposed again.
+func mayRetry(err error, retryable bool) bool {
 	if errors.Is(err, outcome.ErrNotLeader) || errors.Is(err, outcome.ErrNoQuorum) {
-		return repeatable || outcome.Of(err) == outcome.NotApplied
+		return retryable || outcome.Of(err) == outcome.NotApplied
 	}
 	return false
 }
@@ -110,4 +116,12 @@ func NotApplied(err error) error {
 // MaybeApplied marks an error of a write that may have taken effect.
 func MaybeApplied(err error) error {
 	return &outcome.Error{Outcome: outcome.Unknown, Err: err}
+}
+
+// Commit proposes a command that is safe to retry, and returns a rejection as the error.
+func (s *Set) Commit(ctx context.Context, group int, cmd command.Command) (shard.Result, error) {
+	r := propose.NewRequest()
+	r.Cmd = cmd
+	res, err := s.Propose(ctx, group, r, true)
+	return res, cmp.Or(err, res.Err)
 }

@@ -17,7 +17,7 @@ const (
 	// ElectionWait bounds how long a call waits for a leader. An election takes one to three
 	// seconds, and many clients give up after ten without learning why.
 	ElectionWait = 8 * time.Second
-	routePause   = 20 * time.Millisecond
+	backoff      = 20 * time.Millisecond
 )
 
 // Owner is the engine that owns the replicas. Set uses it only after an error, or while waiting.
@@ -65,8 +65,8 @@ func (s *Set) Has(group int) bool { return group >= 1 && group < s.Groups() }
 func (s *Set) Alone() bool { return s.alone }
 
 // Reader returns this process's replica of a group that has applied most. Its state never goes back
-// in time. It has every write that any replica of this process has answered. Writes that another
-// node answered may arrive a moment later, see AwaitFreshness.
+// in time. It has every write that any replica of this process has acknowledged. Writes that another
+// node acknowledged may arrive a moment later, see AwaitFreshness.
 func (s *Set) Reader(group int) *raftfsm.Group {
 	best := s.nodes[0].Group(group)
 	for _, n := range s.nodes[1:] {
@@ -77,8 +77,8 @@ func (s *Set) Reader(group int) *raftfsm.Group {
 	return best
 }
 
-// Leader returns this process's replica that leads a group, or nil. A replica that has lost the
-// lead may not know it yet, so the highest term decides.
+// Leader returns this process's replica that leads a group, or nil. A replica that has lost
+// leadership may not know it yet, so the highest term decides.
 func (s *Set) Leader(group int) *raftfsm.Group {
 	var best *raftfsm.Group
 	for _, n := range s.nodes {
@@ -128,10 +128,10 @@ func (s *Set) WhileLeading(r *jobs.Runner, start func(term *jobs.Runner, g *raft
 	}
 }
 
-// pause waits a moment before the next try, with jitter so that callers do not all return at once.
+// backOff waits a moment before the next try, with jitter so that callers do not all return at once.
 // It returns false if ctx or the engine has ended.
-func (s *Set) pause(ctx context.Context) bool {
-	t := time.NewTimer(routePause/2 + rand.N(routePause))
+func (s *Set) backOff(ctx context.Context) bool {
+	t := time.NewTimer(backoff/2 + rand.N(backoff))
 	defer t.Stop()
 	select {
 	case <-t.C:

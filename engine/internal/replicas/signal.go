@@ -17,7 +17,7 @@ func (s *Signal) Raise(group int) {
 }
 
 // Group returns a channel that the next Raise of the group closes. Take the channel first, then
-// look at the group, then wait. A change after the look then closes the channel.
+// read the group, then wait. A change after the read then closes the channel.
 func (s *Signal) Group(group int) <-chan struct{} { return s.groups[group].wait() }
 
 // AnyGroup returns a channel that the next Raise of any group closes.

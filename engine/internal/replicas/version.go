@@ -10,11 +10,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// AwaitCheckouts is AwaitVersion for checkouts.
-func (s *Set) AwaitCheckouts(ctx context.Context) error {
-	return s.AwaitVersion(ctx, raftfsm.CheckoutsVersion, "checkouts")
-}
-
 // KnowFormerKeys reports whether all nodes support commands with a former idempotency key. It waits for no update of the
 // cluster: without callers' keys, which need the same version, no request was made under a former one.
 func (s *Set) KnowFormerKeys(ctx context.Context) (bool, error) {
@@ -23,7 +18,7 @@ func (s *Set) KnowFormerKeys(ctx context.Context) (bool, error) {
 }
 
 // AwaitVersion waits up to ElectionWait until all nodes of the cluster support the version want. A
-// cluster that was just founded, or is being updated, needs a moment. If the wait fails, the error
+// cluster that was just bootstrapped, or is being upgraded, needs a moment. If the wait fails, the error
 // is an ErrStarting that names the feature what.
 func (s *Set) AwaitVersion(ctx context.Context, want uint32, what string) error {
 	for end := time.Now().Add(ElectionWait); ; {
@@ -31,8 +26,8 @@ func (s *Set) AwaitVersion(ctx context.Context, want uint32, what string) error 
 		if err != nil || version >= want {
 			return err
 		}
-		if time.Now().After(end) || !s.pause(ctx) {
-			return fmt.Errorf("%w: %s need cluster version %d, and the cluster has %d: some nodes are not updated, or have not reported their version yet", outcome.ErrStarting, what, want, version)
+		if time.Now().After(end) || !s.backOff(ctx) {
+			return fmt.Errorf("%w: %s need cluster version %d, and the cluster has %d: some nodes are not upgraded, or have not reported their version yet", outcome.ErrStarting, what, want, version)
 		}
 	}
 }
@@ -47,11 +42,11 @@ func (s *Set) Version(ctx context.Context, want uint32) (version uint32, err err
 	if version = s.version.Load(); version >= want {
 		return version, nil
 	}
-	look := func(d *directory.Directory) { version = d.ClusterVersion() }
-	err = s.Reader(0).ViewDirectory(look)
+	read := func(d *directory.Directory) { version = d.ClusterVersion() }
+	err = s.Reader(0).ViewDirectory(read)
 	if err == nil && version < want {
 		if err = s.CatchUp(ctx, 0, Leader); err == nil {
-			err = s.Reader(0).ViewDirectory(look)
+			err = s.Reader(0).ViewDirectory(read)
 		}
 	}
 	if err != nil {

@@ -1,0 +1,144 @@
+package engine
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/billing"
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/orders"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// CancelRequest cancels a booking or some of its seats. The seats become available again, and their price
+// is refunded.
+type CancelRequest struct {
+	BookingID      string
+	SeatIDs        []string      // seats still booked; without SeatIDs and Areas the whole booking is cancelled
+	Areas          []AreaRequest // how many places in each area
+	IdempotencyKey string
+}
+
+// CancelBooking cancels a booking or some of its seats: the seats become available again, and their money
+// is refunded. It waits up to 10 s for the provider; PaymentStatus says whether the refund is done.
+// Cancelling a whole booking again is not an error. Errors: *InvalidError (also for some of the seats of a
+// booking over several events, or of a table that is sold whole), ErrUnknownBooking, ErrNotOfBooking, *UnknownSeatError, ErrUnknownArea. If
+// the error comes after the seats were freed, its outcome is OutcomeApplied.
+func (e *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, error) {
+	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
+	if err != nil {
+		return Booking{}, err
+	}
+	codes, err := resolvePlaces(ref, r.SeatIDs, r.Areas)
+	if err != nil {
+		return Booking{}, err
+	}
+	whole := len(codes) == 0
+	return commit(ctx, txn.Op[Booking]{
+		Event: ref, Key: idempotencyKey(ctx, "cancel", r.IdempotencyKey), Fields: placeFields(r.BookingID, codes),
+		Idempotent: whole, Optimistic: !whole,
+		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+			cancel := &shard.CancelSeats{Event: ref.No, Booking: n, Seats: codes, Key: key}
+			if whole {
+				return cancel, nil
+			}
+			return txn.Get(ctx, ref, func(v txn.View) (command.Command, error) { return partialCancellation(v, cancel, len(r.Areas) > 0) })
+		},
+		ReadBack: func(ref *catalog.Event, res *shard.Result) (Booking, error) {
+			e.bundles.TellOfBooking(ctx, ref.Group, ref.No, n)
+			return e.afterRefund(ctx, ref, n, res.Version)
+		},
+	})
+}
+
+// partialCancellation checks the cancellation of some places, and adds their refund.
+func partialCancellation(v txn.View, cancel *shard.CancelSeats, inAreas bool) (command.Command, error) {
+	ev, n := v.Inventory(), cancel.Booking
+	switch {
+	case !v.Seats().BookingIsShown(v.No, n):
+		return nil, ErrUnknownBooking
+	case ev.Booking(n).Bundle != 0:
+		return nil, input.Invalid("seat_ids", "cannot be used: a booking over several events can only be cancelled as a whole")
+	}
+	if err := v.CheckWholeTables("seat_ids", ev, cancel.Seats, func(seat uint32) bool { return slices.Contains(ev.BookingSeats(n), seat) }); err != nil {
+		return nil, err
+	}
+	paid, err := billing.PaidPlaces(v, n)
+	if cancel.Refund = billing.Refund(paid, cancel.Seats); inAreas && billing.DifferInArea(paid) {
+		return &boxoffice.CancelPlaces{Cancel: *cancel, Has: boxoffice.SeatsOf(paid)}, err // the refund depends on which places are left
+	}
+	return cancel, err
+}
+
+// afterRefund returns a booking once the provider has made the refunds of a change, or has taken too long.
+func (e *Engine) afterRefund(ctx context.Context, ref *catalog.Event, n uint32, version uint64) (Booking, error) {
+	if err := e.payments.AwaitRefund(ctx, ref, n); err != nil {
+		return Booking{}, err
+	}
+	b, err := readBooking(ctx, ref, n, txn.Read, false)
+	b.Version = version
+	return b, err
+}
+
+// BookingChange corrects what a shop has stored with a booking. What is nil or absent stays.
+type BookingChange struct {
+	BookingID      string
+	OrderReference *string           // empty: remove it
+	Email          *string           // likewise
+	Names          map[string]string // by seat_id; an empty name is removed
+	NoNames        bool              // remove all names that are there before
+	Metadata       map[string]any    // a field with the value nil is removed
+	NoMetadata     bool              // remove all fields that are there before
+	IdempotencyKey string
+}
+
+// ChangeBooking corrects what a shop has stored with a booking. The feed then shows the booking as changed. Errors:
+// ErrUnknownBooking, *InvalidError, those of idempotency keys, and those of consensus.
+func (e *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking, error) {
+	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
+	if err != nil {
+		return Booking{}, err
+	}
+	b, err := readBooking(ctx, ref, n, txn.Read, false)
+	if err != nil {
+		return Booking{}, err
+	}
+	cmd := &boxoffice.ChangeOrder{Event: ref.No, Booking: n}
+	c, d := &cmd.Change, orders.Details{Names: r.Names, Metadata: r.Metadata}
+	if c.SetReference = r.OrderReference != nil; c.SetReference {
+		d.OrderReference = *r.OrderReference
+	}
+	if c.SetEmail = r.Email != nil; c.SetEmail {
+		d.Email = *r.Email
+	}
+	c.NoNames, c.NoFree = r.NoNames, r.NoMetadata
+	if c.Order, err = orders.Convert(ctx, e.catalog, &d, seatsToName(b.EventID, b.SeatIDs, b.Items)); err != nil {
+		return Booking{}, err
+	}
+	request, err := json.Marshal(r)
+	if err != nil {
+		return Booking{}, err
+	}
+	return commit(ctx, txn.Op[Booking]{
+		Event: ref, Key: idempotencyKey(ctx, "change order", r.IdempotencyKey), Fields: []string{string(request)},
+		Command: txn.Keyed(cmd, &cmd.Key),
+		Rejected: func(_ *catalog.Event, res *shard.Result) error {
+			if errors.Is(res.Err, inventory.ErrBadRequest) {
+				return orders.ErrTooLarge
+			}
+			return nil
+		},
+		ReadBack: func(ref *catalog.Event, res *shard.Result) (Booking, error) {
+			b, err := readBooking(ctx, ref, n, txn.Local, false)
+			b.Version = res.Version
+			return b, err
+		},
+	})
+}

@@ -1,0 +1,180 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"net/netip"
+	"time"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/shard"
+)
+
+// find is the first step of an operation on an event. It rejects a closed engine, then the first of the errors that the
+// caller has found in its request, and then resolves the request's id.
+func (e *Engine) find(ctx context.Context, target catalog.Target, invalid ...error) (*catalog.Event, uint32, error) {
+	if err := cmp.Or(e.check(ctx), cmp.Or(invalid...)); err != nil {
+		return nil, 0, err
+	}
+	return target(ctx, e.catalog)
+}
+
+// checkReady is the first step of an operation on all events, as find is for one.
+func (e *Engine) checkReady(ctx context.Context, invalid ...error) error {
+	return cmp.Or(e.check(ctx), cmp.Or(invalid...), e.Ready())
+}
+
+// read is an operation that reads an event: see txn.Read. fn gets the number of the record that the target names.
+func read[T any](ctx context.Context, e *Engine, target catalog.Target, fn func(v txn.View, n uint32) (T, error), invalid ...error) (T, error) {
+	var out, none T
+	ref, n, err := e.find(ctx, target, invalid...)
+	if err == nil {
+		err = txn.Read(ctx, ref, func(v txn.View) (err error) {
+			out, err = fn(v, n)
+			return err
+		})
+	}
+	if err != nil {
+		return none, err
+	}
+	return out, nil
+}
+
+// commit is an operation that changes an event: see txn.Op.
+func commit[T any](ctx context.Context, op txn.Op[T]) (T, error) {
+	return txn.Commit(ctx, op, func(ref *catalog.Event, res *shard.Result) error { return rejection(ref, res, nil) })
+}
+
+// idempotencyKey returns the caller's key for an operation. The operation's name is hashed into the log, so it never changes.
+func idempotencyKey(ctx context.Context, operation, key string) txn.Key {
+	c := CallerFrom(ctx)
+	return txn.Key{Caller: c.Name, Operation: operation, Value: key, MayRetryAnonymous: c.MayRepeatKeyless}
+}
+
+// Caller identifies who makes a request. The engine trusts it: package transport checks keys and permissions.
+type Caller struct {
+	// Name separates idempotency keys: two callers with different names may use the same key.
+	Name string
+	// Holder restricts the caller to the bookings of one holder; empty means an operator, who may see all
+	// bookings. The HTTP API enforces this, not the engine. It does not separate idempotency keys.
+	Holder string
+	// Identity is who the caller has proved to be, and limits what it may do through package transport. A caller without
+	// one is trusted with everything.
+	Identity *access.Identity
+	// Address is where the request came from; the zero value if that is unknown.
+	Address netip.Addr
+	// MayRepeatKeyless means that the request may be the retry of one that came without an API key. It then gets that one's
+	// response.
+	MayRepeatKeyless bool
+}
+
+// Access returns the keys of the engine's callers, and the audit of what operators did.
+func (e *Engine) Access() *access.Access {
+	if e == nil {
+		return nil
+	}
+	return e.access
+}
+
+type callerKey struct{}
+
+// WithCaller returns a context that carries the caller c.
+func WithCaller(ctx context.Context, c Caller) context.Context {
+	return context.WithValue(ctx, callerKey{}, c)
+}
+
+// CallerFrom returns the caller in the context, or the zero Caller.
+func CallerFrom(ctx context.Context) Caller {
+	c, _ := ctx.Value(callerKey{}).(Caller)
+	return c
+}
+
+// Consistency sets how recent the data of a read must be.
+type Consistency int
+
+// The levels of consistency. At all levels but Local, a read sees this process's own earlier writes.
+const (
+	// Local reads this replica's present state without waiting. Watchers use it.
+	Local Consistency = -1
+	// Stale, the default, may miss recent writes made through other nodes. It needs no quorum: if the
+	// replica makes no progress for half a second, the read returns what the replica has.
+	Stale Consistency = 0
+	// Leader sees everything that the group's leader had when it was asked. A leader that was just deposed
+	// and does not know it yet can still respond.
+	Leader Consistency = 1
+	// Linearizable sees every write that was committed before the read began.
+	Linearizable Consistency = 2
+)
+
+var consistencyNames = map[string]Consistency{"stale": Stale, "leader": Leader, "linearizable": Linearizable}
+
+// ParseConsistency returns the level with this name: stale, leader or linearizable.
+func ParseConsistency(name string) (Consistency, error) {
+	c, ok := consistencyNames[name]
+	if !ok {
+		return Stale, input.Invalid("consistency", "%q is not stale, leader or linearizable", name)
+	}
+	return c, nil
+}
+
+// WithConsistency sets the level of the reads made with the context. Above Stale, reads fail with
+// ErrNoQuorum after 8 seconds without a leader.
+func WithConsistency(ctx context.Context, c Consistency) context.Context {
+	return replicas.WithLevel(ctx, replicas.Level(c))
+}
+
+// ConsistencyFrom returns the level of the reads made with the context.
+func ConsistencyFrom(ctx context.Context) Consistency {
+	return Consistency(replicas.LevelOf(ctx))
+}
+
+// Stale returns for how long this process has heard of no leader of the event's group: its data of the
+// event may be that old. 0 means that there is a leader. It needs no quorum. Error: ErrUnknownEvent.
+func (e *Engine) Stale(ctx context.Context, eventID string) (time.Duration, error) {
+	ctx = orBackground(ctx)
+	if report, ok := ctx.Value((*Engine)(nil)).(func(*Engine)); ok {
+		report(e) // package transport searches for the engine behind a wrapper, to enforce its keys
+	}
+	ref, _, err := e.find(ctx, catalog.EventID(eventID))
+	if err != nil {
+		return 0, err
+	}
+	return e.replicas.StaleFor(ref.Group), nil
+}
+
+// CanonicalHolderID returns a holder_id as Usher stores, compares and returns it: 1–128 characters in
+// Unicode normal form C, so that the same name is equal whichever system it was typed on. Letters, marks,
+// digits, punctuation, symbols and spaces of all languages are allowed, and so are the two joiners that
+// some scripts need. Error: *InvalidError.
+//
+// A holder_id must not have characters that could make two different names look the same, or whose normal form may change
+// with another version of Unicode: control characters, line and paragraph separators, invisible characters
+// (also those that change the direction of writing), private and unassigned ones. U+FFFD is rejected because
+// it replaces lost data: half a surrogate pair, or bytes that are not UTF-8.
+func CanonicalHolderID(id string) (string, error) { return input.Holder(id) }
+
+func unixMilli(ms int64) time.Time { return time.UnixMilli(ms).UTC() }
+
+// optionalTime converts a time in the log, where 0 means none.
+func optionalTime(ms int64) *time.Time {
+	if ms == 0 {
+		return nil
+	}
+	return new(unixMilli(ms))
+}
+
+// convert returns the results of as for all elements; nil for nil.
+func convert[From, To any](all []From, as func(From) To) []To {
+	if all == nil {
+		return nil
+	}
+	out := make([]To, len(all))
+	for i, one := range all {
+		out[i] = as(one)
+	}
+	return out
+}

@@ -1,0 +1,120 @@
+package engine
+
+import (
+	"context"
+	"encoding/hex"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/chartstore"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/directory"
+)
+
+// ChartInfo describes a stored chart.
+type ChartInfo struct {
+	ChartID    string `json:"chart_id"`
+	Seats      int    `json:"seats"`
+	Sections   int    `json:"sections"`
+	Categories int    `json:"categories"`
+	Areas      int    `json:"areas"`
+	SHA256     string `json:"sha256"` // hex, of the canonical JSON
+}
+
+// PutChart validates a chart and stores it under chartID, in place of an earlier one; existing events keep
+// their chart. Before that it adds a layout if the chart has none, and sorts the seats of each row by
+// position (chart.Arrange); both change c. created is false if chartID already has this very chart. The
+// error for an invalid chart is a *chart.BadChart with every problem.
+func (e *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart) (info ChartInfo, created bool, err error) {
+	if err := e.check(ctx); err != nil {
+		return ChartInfo{}, false, err
+	}
+	canonical, sum, err := prepareChart(chartID, c)
+	if err != nil {
+		return info, false, err
+	}
+	if c.HasWhole() {
+		if err := e.replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "charts with tables that are sold whole"); err != nil {
+			return info, false, err
+		}
+	}
+	if len(c.Views) > 0 || len(c.Floors()) > 0 { // an older node rejects fields that it does not know, and could not sell the chart
+		if err := e.replicas.AwaitVersion(ctx, raftfsm.FloorsVersion, "charts with floors or views"); err != nil {
+			return info, false, err
+		}
+	}
+	if err := e.charts.Send(ctx, 0, chartstore.Pack(sum, uint32(c.Seats()), canonical)); err != nil {
+		return info, false, err
+	}
+	res, err := e.replicas.Commit(ctx, 0, &directory.NameChart{ChartID: chartID, Sum: sum})
+	return chartInfo(chartID, c, sum), res.Changed() > 0, err
+}
+
+// CheckChart does what PutChart does except for storing the chart, and needs no engine. It returns the same
+// info, and the same error for a chart that can never be stored. It changes c as PutChart does.
+func CheckChart(chartID string, c *chart.Chart) (ChartInfo, error) {
+	_, sum, err := prepareChart(chartID, c)
+	if err != nil {
+		return ChartInfo{}, err
+	}
+	return chartInfo(chartID, c, sum), nil
+}
+
+// prepareChart validates a chart, adds a layout, sorts its rows, and returns its canonical JSON with the
+// SHA-256.
+func prepareChart(chartID string, c *chart.Chart) (canonical []byte, sum [32]byte, err error) {
+	if err := input.CheckID("chart_id", chartID); err != nil {
+		return nil, sum, err
+	}
+	if c == nil {
+		return nil, sum, input.Invalid("chart", "is nil")
+	}
+	if err := c.Validate(); err != nil {
+		return nil, sum, err
+	}
+	c.Layout()
+	c.Arrange()
+	canonical = c.Encode()
+	return canonical, chart.Sum(canonical), nil
+}
+
+func chartInfo(id string, c *chart.Chart, sum [32]byte) ChartInfo {
+	return ChartInfo{
+		ChartID: id, Seats: c.Seats(), Sections: len(c.Sections), Categories: len(c.Categories),
+		Areas: len(c.Areas), SHA256: hex.EncodeToString(sum[:]),
+	}
+}
+
+// Chart returns the canonical JSON of the chart that chartID names now or, with sha256 (hex), of an earlier
+// one with this id. The caller may change the bytes. Errors: ErrUnknownChart, those of reads.
+func (e *Engine) Chart(ctx context.Context, chartID, sha256 string) (canonical []byte, info ChartInfo, err error) {
+	info, sum, err := e.findChart(ctx, chartID, sha256)
+	if err != nil {
+		return nil, info, err
+	}
+	canonical, err = e.charts.Document(sum)
+	return canonical, info, err
+}
+
+// FindChart is Chart without the document, which it does not read.
+func (e *Engine) FindChart(ctx context.Context, chartID, sha256 string) (ChartInfo, error) {
+	info, _, err := e.findChart(ctx, chartID, sha256)
+	return info, err
+}
+
+func (e *Engine) findChart(ctx context.Context, chartID, sha256 string) (info ChartInfo, sum [32]byte, err error) {
+	if err := e.check(ctx); err != nil {
+		return info, sum, err
+	}
+	if chartID == "" {
+		return info, sum, input.Missing("chart_id", ErrUnknownChart)
+	}
+	if sum, err = e.catalog.ChartSum(ctx, chartID, sha256); err != nil {
+		return info, sum, err
+	}
+	x, err := e.charts.Index(sum)
+	if err != nil {
+		return info, sum, err
+	}
+	return chartInfo(chartID, x.Chart(), sum), sum, nil
+}

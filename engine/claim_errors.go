@@ -1,0 +1,320 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/queue"
+	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/internal/settings"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Errors of claims: no seat was taken.
+var (
+	ErrSeatsUnavailable = inventory.ErrSeatsUnavailable // *SeatsUnavailableError has the seats
+	ErrVersionConflict  = inventory.ErrVersionConflict  // seats have changed since the caller read them; *VersionConflictError has the versions
+	ErrLimitExceeded    = inventory.ErrLimitExceeded    // of EventSpec.Limits; *LimitError has the numbers
+	ErrPartOfWhole      = inventory.ErrPartOfWhole      // a table or box is sold only whole; *PartOfWholeError has its other seats
+	ErrOrphanSeats      = inventory.ErrOrphanSeats      // single free seats would be left over; *OrphanError has them
+	ErrNotOnSale        = inventory.ErrNotOnSale        // the sale has not begun, or is over
+	ErrSaleOver         = inventory.ErrSaleOver         // also an ErrNotOnSale; *SaleOverError has the time
+	ErrUnknownChannel   = inventory.ErrUnknownChannel   // HoldRequest.ChannelKey is none of the event's
+	ErrNoPlan           = inventory.ErrNoPlan           // no search for seats: the event is older than the search, or its chart is too large
+	ErrTooManyHolds     = inventory.ErrTooManyHolds     // the event has used up its 2³² − 1 hold numbers
+)
+
+// SeatConflict is a seat that was not available, with its status.
+type SeatConflict struct {
+	SeatID string     `json:"seat_id"`
+	Status SeatStatus `json:"-"`
+}
+
+// SeatsUnavailableError lists the seats and areas that were not available; no seat was taken. After a
+// search for the best seats both lists are empty.
+type SeatsUnavailableError struct {
+	EventID   string
+	Version   uint64 // the event's version
+	Conflicts []SeatConflict
+	Areas     []AreaConflict
+	// Suggested has free seats in place of the unavailable ones, if the request accepted suggestions.
+	Suggested []Substitution
+	// Undecided means that an unfinished hold over several groups has one of the seats and may still give
+	// it back: retry at once.
+	Undecided bool
+}
+
+func (e *SeatsUnavailableError) Error() string {
+	switch {
+	case len(e.Conflicts) == 0 && len(e.Areas) > 0:
+		return fmt.Sprintf("usher: area %s of %s has too few free places: %d", e.Areas[0].AreaID, e.EventID, e.Areas[0].Left)
+	case len(e.Conflicts) == 0:
+		return fmt.Sprintf("usher: %s has no such seats available", e.EventID)
+	case len(e.Conflicts) == 1:
+		return fmt.Sprintf("usher: seat %s of %s is not available (%s)", e.Conflicts[0].SeatID, e.EventID, e.Conflicts[0].Status)
+	}
+	return fmt.Sprintf("usher: %d of the seats of %s are not available, first %s (%s)",
+		len(e.Conflicts), e.EventID, e.Conflicts[0].SeatID, e.Conflicts[0].Status)
+}
+
+// Is makes errors.Is(err, ErrSeatsUnavailable) true.
+func (e *SeatsUnavailableError) Is(target error) bool { return target == ErrSeatsUnavailable }
+
+// AreaConflict is an area with too few free places.
+type AreaConflict struct {
+	AreaID string `json:"area_id"`
+	Left   int    `json:"left"` // how many places are free
+}
+
+// VersionConflictError lists the seats and areas that have changed since the caller read them, with their
+// current versions; no seat was taken.
+type VersionConflictError struct {
+	EventID string
+	Version uint64 // the event's version
+	Seats   []SeatAt
+	Areas   []AreaVersion
+}
+
+func (e *VersionConflictError) Error() string {
+	if n := len(e.Seats) + len(e.Areas); n != 1 {
+		return fmt.Sprintf("usher: %d seats and areas of %s have changed since they were read", n, e.EventID)
+	}
+	return fmt.Sprintf("usher: a seat or area of %s has changed since it was read", e.EventID)
+}
+
+// Is makes errors.Is(err, ErrVersionConflict) true.
+func (e *VersionConflictError) Is(target error) bool { return target == ErrVersionConflict }
+
+// SeatAt is a seat's status and version.
+type SeatAt struct {
+	SeatID  string
+	Version uint64
+	Status  SeatStatus
+}
+
+// AreaVersion is the event's version at the last change of an area.
+type AreaVersion struct {
+	AreaID  string `json:"area_id"`
+	Version uint64 `json:"version"`
+}
+
+// LimitError says that the holder would have more of an event than EventSpec.Limits allows; no seat was taken.
+type LimitError struct {
+	EventID    string
+	Limit, Has int // seats and places: those that each holder may have, and those that this one has
+}
+
+func (e *LimitError) Error() string {
+	return fmt.Sprintf("usher: the limit for each holder of %s is %d, and this holder has %d", e.EventID, e.Limit, e.Has)
+}
+
+// Is makes errors.Is(err, ErrLimitExceeded) true.
+func (e *LimitError) Is(target error) bool { return target == ErrLimitExceeded }
+
+// OrphanError lists the single free seats that the claim would have left between taken ones.
+type OrphanError struct {
+	EventID string
+	SeatIDs []string
+}
+
+func (e *OrphanError) Error() string {
+	return fmt.Sprintf("usher: single seats of %s would be left over: %q", e.EventID, e.SeatIDs)
+}
+
+// Is makes errors.Is(err, ErrOrphanSeats) true.
+func (e *OrphanError) Is(target error) bool { return target == ErrOrphanSeats }
+
+// PartOfWholeError lists the seats that a claim lacks of tables or boxes that are sold only whole; no seat was taken.
+type PartOfWholeError struct {
+	EventID string
+	SeatIDs []string
+}
+
+func (e *PartOfWholeError) Error() string {
+	return fmt.Sprintf("usher: a table or box of %s is sold only whole, and these of its seats are missing: %q", e.EventID, e.SeatIDs)
+}
+
+// Is makes errors.Is(err, ErrPartOfWhole) true.
+func (e *PartOfWholeError) Is(target error) bool { return target == ErrPartOfWhole }
+
+// SaleOverError says when the event's sale ended; no seat was taken.
+type SaleOverError struct {
+	EventID   string
+	OffsaleAt time.Time
+}
+
+func (e *SaleOverError) Error() string {
+	return fmt.Sprintf("usher: the sale of %s ended at %s", e.EventID, e.OffsaleAt.Format(time.RFC3339))
+}
+
+// Is makes errors.Is(err, ErrSaleOver) and errors.Is(err, ErrNotOnSale) true.
+func (e *SaleOverError) Is(target error) bool { return target == ErrSaleOver || target == ErrNotOnSale }
+
+// ErrEventCancelled means that the event was cancelled. *EventCancelledError has the reason.
+var ErrEventCancelled = boxoffice.ErrEventCancelled
+
+// EventCancelledError says why an event was cancelled; no seat was taken.
+type EventCancelledError struct{ EventID, Reason string }
+
+func (e *EventCancelledError) Error() string {
+	return fmt.Sprintf("usher: %s was cancelled: %s", e.EventID, e.Reason)
+}
+
+// Is makes errors.Is true for ErrEventCancelled, and for ErrSaleOver and ErrNotOnSale, since the sale has ended, too.
+func (e *EventCancelledError) Is(target error) bool {
+	return target == ErrEventCancelled || target == ErrSaleOver || target == ErrNotOnSale
+}
+
+// ErrClaimSize means that a claim is for fewer or more seats than the event allows in one. *ClaimSizeError has the numbers.
+var ErrClaimSize = errors.New("usher: the claim is for too few or too many seats")
+
+// ClaimSizeError says that a claim, or a party of a waiting list, is outside an event's Limits.MinPerClaim and MaxPerClaim; no
+// seat was taken.
+type ClaimSizeError struct {
+	EventID  string
+	Quantity int // seats and places that were asked for
+	Min, Max int // that one claim may have
+}
+
+func (e *ClaimSizeError) Error() string {
+	allowed := fmt.Sprintf("at most %d", e.Max)
+	switch {
+	case e.Min == e.Max:
+		allowed = fmt.Sprintf("exactly %d", e.Min)
+	case e.Quantity < e.Min:
+		allowed = fmt.Sprintf("at least %d", e.Min)
+	}
+	return fmt.Sprintf("usher: %s is sold %s at a time, and this claim is for %d", e.EventID, allowed, e.Quantity)
+}
+
+// Is makes errors.Is(err, ErrClaimSize) true.
+func (e *ClaimSizeError) Is(target error) bool { return target == ErrClaimSize }
+
+// checkClaimSize returns a *ClaimSizeError unless a claim of the event may be for so many seats and places.
+func checkClaimSize(ref *catalog.Event, people int) error {
+	l := ref.Settings.Limits
+	if settings.AllowsClaim(l, people) {
+		return nil
+	}
+	err := &ClaimSizeError{EventID: ref.ID, Quantity: people, Min: max(l.MinPerClaim, 1), Max: l.MaxPerClaim}
+	if err.Max == 0 {
+		err.Max = MaxSeatsPerHold
+	}
+	return err
+}
+
+// Errors about what tickets cost: no seat was taken.
+var (
+	// ErrUnknownVoucher means that the event has no voucher with the code in the request.
+	ErrUnknownVoucher = errors.New("usher: the event has no voucher with this code")
+	// ErrVoucherUsedUp means that as many holds and bookings use the voucher as Voucher.Uses allows.
+	ErrVoucherUsedUp = boxoffice.ErrVoucherUsedUp
+	// ErrTicketsMissing means that a ticket type is only sold together with others; *TicketsMissingError says with which.
+	ErrTicketsMissing = errors.New("usher: some ticket types are sold only together with others")
+)
+
+// TicketsMissingError says which ticket type a claim has without those that it needs by EventSpec.TicketRules.
+type TicketsMissingError struct {
+	EventID    string
+	TicketType string
+	Rule       TicketRule
+}
+
+func (e *TicketsMissingError) Error() string {
+	return fmt.Sprintf("usher: %s: %v", e.EventID, &pricing.Missing{Type: e.TicketType, Rule: e.Rule})
+}
+
+// Is makes errors.Is(err, ErrTicketsMissing) true.
+func (e *TicketsMissingError) Is(target error) bool { return target == ErrTicketsMissing }
+
+// rejection converts the state machine's rejection to an error with names. ids are the requested seats, if the
+// caller has their ids.
+func rejection(ref *catalog.Event, res *shard.Result, ids []string) error {
+	switch {
+	case res.Err == ErrSeatsUnavailable:
+		return unavailable(ref, res, ids)
+	case errors.Is(res.Err, ErrVersionConflict):
+		return versionConflict(ref, res)
+	case errors.Is(res.Err, ErrLimitExceeded):
+		limit := int(res.Number) // of the holder's invitation
+		if limit == 0 && ref.Settings.Limits != nil {
+			limit = ref.Settings.Limits.PerHolder
+		}
+		return &LimitError{EventID: ref.ID, Limit: limit, Has: res.HolderSeats()}
+	case errors.Is(res.Err, ErrOrphanSeats):
+		return &OrphanError{EventID: ref.ID, SeatIDs: conflictIDs(ref, res)}
+	case errors.Is(res.Err, ErrPartOfWhole):
+		return &PartOfWholeError{EventID: ref.ID, SeatIDs: conflictIDs(ref, res)}
+	case errors.Is(res.Err, ErrSaleOver):
+		return saleOver(ref, res.Now)
+	}
+	return queue.AdmissionError(res.Err)
+}
+
+// saleOver says why the log found the sale over at now, in unix ms.
+func saleOver(ref *catalog.Event, now int64) error {
+	c, err := ref.Cancellation()
+	if unexplained := c.At == 0 && (ref.Offsale == 0 || ref.Offsale > now); err == nil && unexplained { // this replica is behind
+		ctx, cancel := context.WithTimeout(context.Background(), replicas.StaleWait)
+		defer cancel()
+		if ref.Catalog.ChangedAtLeader(ctx, ref) {
+			if newer, err := ref.Catalog.Event(ctx, ref.ID); err == nil {
+				ref = newer
+			}
+		}
+		c, err = ref.Cancellation()
+	}
+	if err == nil && c.At != 0 {
+		return &EventCancelledError{EventID: ref.ID, Reason: c.Reason}
+	}
+	return &SaleOverError{EventID: ref.ID, OffsaleAt: unixMilli(ref.Offsale)}
+}
+
+func conflictIDs(ref *catalog.Event, res *shard.Result) []string {
+	seats := make([]uint32, len(res.Conflicts))
+	for i, c := range res.Conflicts {
+		seats[i] = c.Seat
+	}
+	return ref.SeatIDs(seats)
+}
+
+func versionConflict(ref *catalog.Event, res *shard.Result) error {
+	out := &VersionConflictError{EventID: ref.ID, Version: res.Version}
+	for _, c := range res.Conflicts {
+		if no, _, ok := inventory.SplitCode(c.Seat); ok {
+			out.Areas = append(out.Areas, AreaVersion{AreaID: ref.Chart.Areas()[no].AreaID, Version: c.Version})
+		} else {
+			out.Seats = append(out.Seats, SeatAt{SeatID: ref.Chart.ID(c.Seat), Version: c.Version, Status: SeatStatus(c.Status)})
+		}
+	}
+	return out
+}
+
+// unavailable is rejection for an ErrSeatsUnavailable. In a rush most of these concern a single seat, whose id the caller has. That
+// needs one allocation, and no access to the chart, whose seats are spread over memory.
+func unavailable(ref *catalog.Event, res *shard.Result, ids []string) *SeatsUnavailableError {
+	memory := new(struct {
+		SeatsUnavailableError
+		first [1]SeatConflict
+	})
+	out := &memory.SeatsUnavailableError
+	out.EventID, out.Version, out.Conflicts = ref.ID, res.Version, memory.first[:0]
+	for _, c := range res.Conflicts {
+		out.Undecided = out.Undecided || c.Undecided
+		switch no, left, inArea := inventory.SplitCode(c.Seat); {
+		case inArea:
+			out.Areas = append(out.Areas, AreaConflict{AreaID: ref.Chart.Areas()[no].AreaID, Left: int(left)})
+		case len(ids) == 1 && len(res.Conflicts) == 1:
+			out.Conflicts = append(out.Conflicts, SeatConflict{SeatID: ids[0], Status: SeatStatus(c.Status)})
+		default:
+			out.Conflicts = append(out.Conflicts, SeatConflict{SeatID: ref.Chart.ID(c.Seat), Status: SeatStatus(c.Status)})
+		}
+	}
+	return out
+}

@@ -1,0 +1,212 @@
+package engine
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/internal/settings"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// CreateEvent creates an event on a chart, in three steps: the directory places it, which makes its id
+// unique; its group creates it; the directory marks it active. The next call that needs the event completes
+// an interrupted creation. Errors: *InvalidError, ErrUnknownChart, ErrEventExists, ErrIdempotencyMismatch,
+// and those of consensus. OutcomeApplied means that the event is placed. A retry gets the first response or, if the
+// event has been changed or cancelled since, the event as it is.
+func (e *Engine) CreateEvent(ctx context.Context, spec EventSpec) (Event, error) {
+	if err := e.check(ctx); err != nil {
+		return Event{}, err
+	}
+	set, warnings, err := e.events.Create(ctx, &spec, idempotencyKey(ctx, "", spec.IdempotencyKey))
+	if err != nil {
+		return Event{}, err
+	}
+	var ev Event
+	ref, err := e.catalog.Event(ctx, set.EventID())
+	if err == nil {
+		ev, err = e.describe(ctx, ref, txn.Read, true)
+	}
+	if err == nil && ev.SettingsVersion == 1 && ev.Status != EventCancelled {
+		ev.Warnings = warnings
+		err = ev.undoSales(set)
+	}
+	if err != nil {
+		return Event{}, replicas.Applied(err) // the event is placed, and the next call that needs it completes it
+	}
+	return ev, nil
+}
+
+// undoSales sets an event back to what it was when it was created with these settings, so that a retry gets the same
+// response.
+func (ev *Event) undoSales(set *settings.Settings) error {
+	first, err := set.InitialChannels()
+	kept := 0
+	ev.Channels, kept = asCreated(first)
+	ev.Version, ev.Seats = uint64(kept), SeatCounts{Total: ev.Seats.Total, Available: ev.Seats.Total - kept, Blocked: kept}
+	for i := range ev.Areas {
+		a := &ev.Areas[i]
+		a.Free, a.Held, a.Booked = a.Capacity, 0, 0
+	}
+	if ev.Status == EventEnded && !settings.HasEnded(ev.StartsAt, ev.OffsaleAt.UnixMilli(), ev.CreatedAt) {
+		ev.Status = EventOpen
+	}
+	return err
+}
+
+// ErrSettingsChanged means that an event's settings are no longer of the version that a change requires.
+var ErrSettingsChanged = boxoffice.ErrSettingsChanged
+
+// ErrTooManyChanges means that an event's prices were changed too often to keep all of them for its bookings.
+var ErrTooManyChanges = boxoffice.ErrTooManySettings
+
+// EventChange changes an event's settings.
+type EventChange struct {
+	EventID   string
+	IfVersion uint32 // the Event.SettingsVersion that the change is for; 0: any
+	// Change gets the present settings and changes them. VenueID, ChartID, Timezone, Series, Strategy and WaitingRoom must stay.
+	// Channels is never nil, and has an empty Channel for each one of the event: deleting that ends the channel.
+	// It may be called several times, if others change the event at the same moment. Its error is returned as it is.
+	Change         func(*EventSpec) error
+	IdempotencyKey string // as in EventSpec; a retry returns the event as it is then
+	Fingerprint    string // describes the change, so that another one with the same IdempotencyKey is rejected
+}
+
+// ChangeEvent changes an event's settings. Holds and bookings keep the prices that they were made with. A new EventDate or
+// ShowTime postpones the event: its id stays, and an end of the sale that was not given moves along. All of the
+// change takes effect, or none. Errors: ErrUnknownEvent, *InvalidError, ErrSettingsChanged, ErrTooManyChanges, ErrEventCancelled,
+// ErrEventExists if another event has the new date and time, *UnknownSeatError and *SeatsUnavailableError for the seats of
+// channels, those of idempotency keys, and those of consensus.
+func (e *Engine) ChangeEvent(ctx context.Context, r EventChange) (Event, error) {
+	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), input.Required("change", r.Change != nil))
+	if err != nil {
+		return Event{}, err
+	}
+	var warnings []chart.Problem
+	return commit(ctx, txn.Op[Event]{
+		Event: ref, Key: idempotencyKey(ctx, "change", r.IdempotencyKey), Fields: []string{r.Fingerprint, fmt.Sprint(r.IfVersion)},
+		Optimistic: true, IfVersion: r.IfVersion,
+		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+			cmd, found, err := e.events.PlanChange(ctx, ref, r.Change)
+			if err == nil {
+				cmd.Key, warnings = key, found
+			}
+			return cmd, err
+		},
+		Rejected: func(_ *catalog.Event, res *shard.Result) error {
+			if errors.Is(res.Err, inventory.ErrChannelsClash) {
+				return input.Invalid("channels", "a key is that of another channel of the event, or there would be more than %d channels", inventory.MaxChannels)
+			}
+			return nil
+		},
+		ReadBack: func(ref *catalog.Event, _ *shard.Result) (Event, error) {
+			ev, err := e.describe(ctx, ref, txn.Read, true)
+			ev.Warnings = warnings
+			return ev, err
+		},
+	})
+}
+
+// ChartChange moves an event to another chart, or to the one that its chart id stands for now.
+type ChartChange struct {
+	EventID string
+	ChartID string
+	// Renamed has the new ids of seats and areas by their ids until now. All others are known by their ids: one that the new
+	// chart lacks is taken out.
+	Renamed map[string]string
+	// Prices are by category name, for categories of the new chart. All others keep theirs.
+	Prices         map[string]Money
+	IfVersion      uint32 // the Event.SettingsVersion that the change is for; 0: any
+	IdempotencyKey string // as in EventSpec; a retry returns the event as it is then
+}
+
+// ChangeChart gives an event another chart, also while people buy. Holds and bookings keep their seats and what they cost. The
+// event gets a new Epoch, because its seats are numbered anew: read the seat map again. Errors: ErrUnknownEvent,
+// ErrUnknownChart, *InvalidError, ErrSettingsChanged, ErrTooManyChanges, ErrEventCancelled, those of idempotency keys, and those of consensus. If
+// the chart lacks seats that are held, booked or for resale, the error is a *SeatsUnavailableError that lists them, and nothing has
+// changed. It also lists the areas that would be smaller than what is held and booked there, with how many places are left.
+func (e *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error) {
+	request, err := json.Marshal([]any{r.ChartID, r.Renamed, r.Prices, r.IfVersion})
+	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), err)
+	if err != nil {
+		return Event{}, err
+	}
+	var warnings []chart.Problem
+	return commit(ctx, txn.Op[Event]{
+		Event: ref, Key: idempotencyKey(ctx, "chart", r.IdempotencyKey), Fields: []string{string(request)},
+		Optimistic: true, IfVersion: r.IfVersion,
+		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+			cmd, found, err := e.events.PlanChart(ctx, ref, r.ChartID, r.Renamed, r.Prices)
+			if err == nil {
+				cmd.Key, warnings = key, found
+			}
+			return cmd, err
+		},
+		ReadBack: func(ref *catalog.Event, _ *shard.Result) (Event, error) {
+			ev, err := e.describe(ctx, ref, txn.Read, false)
+			ev.Warnings = warnings
+			return ev, err
+		},
+	})
+}
+
+// EventCancellation cancels an event.
+type EventCancellation struct {
+	EventID string
+	Reason  string // for people to read: 1…500 bytes
+	// KeepBookings leaves bookings and money as they are. Bookings can then be cancelled singly, or all of them by another call
+	// without KeepBookings.
+	KeepBookings bool
+}
+
+// CancelEvent cancels an event permanently. From then on it sells nothing. Its holds are released, and its bookings cancelled and
+// refunded, which goes on after CancelEvent has returned, also after a crash: Event.Refunds shows how far it is. A booking over
+// several events is cancelled as a whole. Cancelling again is not an error; the first reason stays. Errors: *InvalidError,
+// ErrUnknownEvent, those of writes.
+func (e *Engine) CancelEvent(ctx context.Context, r EventCancellation) (Event, error) {
+	r.Reason = strings.TrimSpace(r.Reason)
+	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), input.CheckReason(r.Reason, boxoffice.MaxReason))
+	if err != nil {
+		return Event{}, err
+	}
+	return commit(ctx, txn.Op[Event]{
+		Event:    ref,
+		Command:  txn.Fixed(&boxoffice.CancelEvent{Event: ref.No, Reason: r.Reason, Refund: !r.KeepBookings}),
+		ReadBack: func(ref *catalog.Event, _ *shard.Result) (Event, error) { return e.describe(ctx, ref, txn.Read, false) },
+	})
+}
+
+// asCreated returns the counts that an event's first channels had when it was created, and the number of their seats.
+func asCreated(first inventory.ChannelChanges) (counts map[string]ChannelCount, seats int) {
+	if len(first) == 0 {
+		return nil, 0
+	}
+	owner := make(map[uint32]string)
+	counts = make(map[string]ChannelCount)
+	for _, c := range first {
+		counts[c.Name] = ChannelCount{}
+		for seat := range c.IfFree.All() {
+			owner[seat] = c.Name
+		}
+	}
+	for _, c := range first { // a seat that is named goes before its section
+		for seat := range c.Seats.All() {
+			owner[seat] = c.Name
+		}
+	}
+	for _, name := range owner {
+		n := counts[name].Total + 1
+		counts[name] = ChannelCount{Total: n, Available: n}
+	}
+	return counts, len(owner)
+}

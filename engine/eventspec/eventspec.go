@@ -1,0 +1,146 @@
+// Package eventspec defines the settings of an event. Package engine has an alias for each of its names, so applications
+// need not import it: engine.Spec is [Spec].
+package eventspec
+
+import (
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/pricing"
+)
+
+// Spec describes a new event: a venue, a date and, if the venue has several events a day, a time. The
+// event's id is venue_id:event_date[:show_time].
+type Spec struct {
+	VenueID   string `json:"venue_id"`
+	EventDate string `json:"event_date"`          // YYYY-MM-DD, a real date
+	ShowTime  string `json:"show_time,omitempty"` // HH:MM, 24 hours; empty for a hotel night
+	Timezone  string `json:"timezone,omitempty"`  // IANA name; empty means UTC
+	ChartID   string `json:"chart_id"`
+	Name      string `json:"name,omitempty"`
+	// Series groups events, for example the nights of a residency. All events of a series are in one group.
+	// Same alphabet as VenueID; empty means none.
+	Series string `json:"series,omitempty"`
+	// OnsaleAt is when the sale begins; nil or a past time means at once.
+	OnsaleAt *time.Time `json:"onsale_at,omitempty"`
+	// OffsaleAt is when the sale ends; seats held by then can still be paid. Nil means the end of EventDate
+	// in Timezone, or no end if that has already passed.
+	OffsaleAt *time.Time `json:"offsale_at,omitempty"`
+	// HoldSeconds is how long a hold without a TTL lasts, 1…3600; 0 means 480.
+	HoldSeconds int `json:"hold_seconds,omitempty"`
+	// Prices are by category name of the chart; a category without a price is free.
+	Prices map[string]payment.Money `json:"prices,omitempty"`
+	PriceSettings
+	// KeepAfterDecline leaves the seats with the buyer until the hold expires after a payment was declined. Otherwise a decline
+	// releases them.
+	KeepAfterDecline bool `json:"keep_after_decline,omitempty"`
+	// Strategy is the mode of claims that name none; empty means direct.
+	Strategy Mode `json:"strategy,omitempty"`
+	// Orphans says whether claims may leave single free seats; empty means allow.
+	Orphans Orphans `json:"orphans,omitempty"`
+	Limits  *Limits `json:"limits,omitempty"`
+	// Channels are by name: 1–64 of A-Z a-z 0-9 . _ -. They are the same ones that Engine.Block makes and Engine.Blocks lists.
+	Channels map[string]Channel `json:"channels,omitempty"`
+	// WaitingRoom, if not nil, sells the event only to holders that it has admitted.
+	WaitingRoom *WaitingRoom `json:"waiting_room,omitempty"`
+	// IdempotencyKey is 1–128 printable ASCII characters, or empty. A retry with the same key returns the
+	// event that the first request created. With another key the error is ErrEventExists.
+	IdempotencyKey string `json:"-"`
+}
+
+// Limits restrict how many seats and places of an event one holder may have, and how many one claim may ask for. Each is 1…1000,
+// or 0 for no limit. A new event's Limits must have one.
+type Limits struct {
+	PerHolder   int `json:"per_holder,omitempty"`    // held plus booked
+	MinPerClaim int `json:"min_per_claim,omitempty"` // also of a party on the waiting list
+	MaxPerClaim int `json:"max_per_claim,omitempty"` // likewise
+}
+
+// WaitingRoom configures the queue before an event.
+type WaitingRoom struct {
+	MaxActive       int               `json:"max_active"`                  // admitted holders at one time, with those who have not begun their session: 1…10,000,000
+	NewPerMinute    int               `json:"new_per_minute"`              // admissions in any 60 s: 1…10,000,000
+	SessionSeconds  int               `json:"session_seconds,omitempty"`   // how long an admitted holder may shop: 1…86,400; 0 means 600
+	FirstUseSeconds int               `json:"first_use_seconds,omitempty"` // how long an admitted holder has to begin the session: 1…300; 0 means 120
+	Lobby           *bool             `json:"lobby,omitempty"`             // nil means true: those who join before OnsaleAt wait for a draw; false: they stand in line as they came
+	Tiers           map[string]string `json:"tiers,omitempty"`             // general admissions to admissions of the tier, e.g. "platinum": "3:1"
+	Pace            string            `json:"pace,omitempty"`              // fixed: as NewPerMinute says; auto: slower while claims take long. Empty means fixed
+	// Scope is "event" for a waiting room of this event alone, or "series" for one room that all events of
+	// the series with this scope share; their settings must then be equal. Empty means series if the event
+	// has one, else event.
+	Scope string `json:"scope,omitempty"`
+	// ReturnURLs are where the queue page may send holders after admission, at most 16 of 500 bytes each:
+	// absolute https URLs (http on loopback only) without a query. Each also allows all paths below its
+	// own; see AllowsReturn.
+	ReturnURLs []string `json:"return_urls,omitempty"`
+	// InvitedOnly lets only holders join who have the code of an invitation; see Engine.Invite.
+	InvitedOnly bool `json:"invited_only,omitempty"`
+}
+
+// The values of WaitingRoom.Scope.
+const (
+	ScopeEvent  = "event"
+	ScopeSeries = "series"
+)
+
+// AllowsReturn reports whether an admitted holder may be sent to the address raw: its scheme, host and port
+// must be those of one of ReturnURLs, and its path must be equal to that URL's or below it.
+func (w *WaitingRoom) AllowsReturn(raw string) bool {
+	return w != nil && input.AllowsReturn(w.ReturnURLs, raw)
+}
+
+// Channel reserves seats for buyers who know its key. A new channel needs Key, and SeatIDs or Sections.
+//
+// In a change, omitted fields keep their values: an empty Key keeps the key, and nil for both SeatIDs and Sections keeps the
+// seats. Otherwise the two lists replace the channel's seats. Seats that leave the channel go on general sale; held and booked
+// ones do so when they are freed.
+type Channel struct {
+	Key string `json:"key,omitempty"` // 8–128 printable ASCII characters. Only its hash is stored
+	// SeatIDs are seats that the channel must get, even if they are blocked or in another channel. They must not be held or
+	// booked, unless they are in this channel already.
+	SeatIDs []string `json:"seat_ids,omitzero"`
+	// Sections are names of sections. The channel gets their seats that are on general sale, and keeps those that it has.
+	Sections []string `json:"sections,omitzero"`
+}
+
+// PriceSettings are the settings of an event's prices besides Spec.Prices, which are the prices by category. All of an
+// event's prices are in one currency.
+type PriceSettings struct {
+	// TicketTypes has prices by ticket type, such as child, and then by category. A category without a price there costs what
+	// Prices says.
+	TicketTypes map[string]map[string]payment.Money `json:"ticket_types,omitempty"`
+	// ChannelPrices are by the name of the channel that a seat is kept for.
+	ChannelPrices map[string]pricing.ChannelPrices `json:"channel_prices,omitempty"`
+	// SeatPrices are by seat id.
+	SeatPrices map[string]pricing.SeatPrice `json:"seat_prices,omitempty"`
+	// Fees are by name. Each is in the price of a hold under this name.
+	Fees map[string]pricing.Fee `json:"fees,omitempty"`
+	// Vouchers are by code, in capital letters. Buyers' input is matched case-insensitively.
+	Vouchers map[string]pricing.Voucher `json:"vouchers,omitempty"`
+	// TicketRules say which ticket types are only sold together with others.
+	TicketRules map[string]pricing.TicketRule `json:"ticket_rules,omitempty"`
+}
+
+// Mode is an allocation pattern: how a claim gets its seats.
+type Mode string
+
+// The modes.
+const (
+	ModeDirect     Mode = "direct"      // exactly these seats, or none
+	ModeSkipLocked Mode = "skip_locked" // similar seats in place of taken ones
+	ModeOptimistic Mode = "optimistic"  // only if the seats have not changed since they were read
+	ModeLease      Mode = "lease"       // a short hold that is renewed; every later step needs its fencing token
+	ModeQueue      Mode = "queue"       // only for holders admitted by the waiting room
+	ModeAuto       Mode = "auto"        // the router chooses one of the others
+)
+
+// Orphans is the policy on single free seats that a claim would leave between taken ones.
+type Orphans string
+
+// The policies.
+const (
+	OrphansAllow  Orphans = "allow"
+	OrphansAvoid  Orphans = "avoid"  // leave one only if there is no other choice
+	OrphansForbid Orphans = "forbid" // leave none
+)

@@ -1,0 +1,54 @@
+package engine_test
+
+import (
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// TestOperationFingerprints pins what each operation hashes for an idempotency key. The hashes stay in the log for 24 hours,
+// so a change would turn a retry across an upgrade into ErrIdempotencyMismatch.
+func TestOperationFingerprints(t *testing.T) {
+	t.Parallel()
+	e, event := open(t, engine.Config{})
+	ctx := engine.WithCaller(t.Context(), engine.Caller{Name: "shop"})
+	want := func(err error, operation string, fields ...string) {
+		t.Helper()
+		if err != nil {
+			t.Fatalf("%s: %v", operation, err)
+		}
+		hash := goldenSum("shop", operation, event, "k")
+		if known, same := e.KnowsKey(event, inventory.Key{Hash: [16]byte(hash[:]), Print: goldenSum(fields...)}); !known || !same {
+			t.Errorf("%s: the key's hash is the same: %v; its fingerprint: %v", operation, known, same)
+		}
+	}
+
+	h := hold(t, e, event, "C-1")
+	token := strconv.FormatUint(h.FencingToken, 10)
+	_, err := e.Extend(ctx, engine.ExtendRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, TTL: 90 * time.Second, IdempotencyKey: "k"})
+	want(err, "extend", h.HoldID, token, "1m30s")
+	want(e.Release(ctx, engine.ReleaseRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, IdempotencyKey: "k"}), "release", h.HoldID, token)
+
+	id := book(t, e, hold(t, e, event, "A-1", "A-2", "A-3", "A-4")).BookingID
+	_, err = e.CancelBooking(ctx, engine.CancelRequest{BookingID: id, SeatIDs: []string{"A-4", "A-3"}, IdempotencyKey: "k"})
+	want(err, "cancel", id, "2", "3")
+	_, err = e.MoveBooking(ctx, engine.MoveRequest{BookingID: id, Seats: map[string]string{"A-2": "A-5"}, IdempotencyKey: "k"})
+	want(err, "move", id, "", "", "A-2", "A-5")
+	resale := engine.ResaleRequest{BookingID: id, SeatIDs: []string{"A-5"}, IdempotencyKey: "k"}
+	want(errOf(e.GiveBack(ctx, resale)), "resale", id, "4")
+	want(errOf(e.TakeBack(ctx, resale)), "take-back", id, "4")
+	_, err = e.ChangeBooking(ctx, engine.BookingChange{BookingID: id, Email: new("a@b.c"), Names: map[string]string{"A-1": "Al"}, IdempotencyKey: "k"})
+	want(err, "change order", `{"BookingID":"`+id+`","OrderReference":null,"Email":"a@b.c","Names":{"A-1":"Al"},"NoNames":false,"Metadata":null,"NoMetadata":false,"IdempotencyKey":"k"}`)
+
+	_, err = e.Block(ctx, engine.BlockRequest{EventID: event, SeatIDs: []string{"A-8"}, Reason: "press", Channel: "vip", ChannelKey: "12345678", IdempotencyKey: "k"})
+	want(err, "block", "false", "press", "A-8", "vip", "12345678")
+	_, err = e.JoinWaitlist(ctx, engine.WaitRequest{EventID: event, HolderID: "bo", Quantity: 9, Category: "stalls", Apart: true, IdempotencyKey: "k"})
+	want(err, "waitlist", "bo", "{9 1 0 0 true}")
+	rename := func(s *engine.EventSpec) error { s.Name = "Gala"; return nil }
+	want(errOf(e.ChangeEvent(ctx, engine.EventChange{EventID: event, IfVersion: 1, Change: rename, Fingerprint: "name", IdempotencyKey: "k"})), "change", "name", "1")
+	_, err = e.ChangeChart(ctx, engine.ChartChange{EventID: event, ChartID: "small", Prices: map[string]engine.Money{"circle": euros(100)}, IdempotencyKey: "k"})
+	want(err, "chart", `["small",null,{"circle":{"amount":100,"currency":"EUR"}},0]`)
+}

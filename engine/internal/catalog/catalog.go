@@ -1,0 +1,274 @@
+// Package catalog finds events, and caches what follows from their settings: chart, prices and the keys of their ids.
+// Every operation on an event begins here, with a [Target], and continues with numbers in place of names.
+package catalog
+
+import (
+	"context"
+	"encoding/hex"
+	"fmt"
+	"sync"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/heat"
+	"github.com/usherhq/usher/engine/internal/chartstore"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/publicid"
+	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/internal/settings"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Catalog finds and caches events. Set its exported fields before the first call.
+type Catalog struct {
+	Replicas *replicas.Set
+	Charts   *chartstore.Store
+	Heat     *heat.Heat
+	Ready    func() error                                      // returns nil once the engine is ready
+	Finish   func(context.Context, *directory.Placement) error // completes an event whose creation was interrupted
+
+	events sync.Map // event id → *Event
+	byNo   sync.Map // Key → *Event
+
+	changedDates changedDates
+}
+
+// Key identifies an event by its group and its number there.
+type Key struct {
+	Group int
+	No    uint32
+}
+
+// Forget clears all caches.
+func (c *Catalog) Forget() {
+	c.events.Clear()
+	c.byNo.Clear()
+	c.changedDates.forget()
+	c.Charts.Forget()
+}
+
+// SettingsChanged forgets events whose settings have changed in a group; nil: all events of the group. It is called while no
+// entry is applied, and does not block.
+func (c *Catalog) SettingsChanged(group int, events []uint32) {
+	for _, no := range events {
+		if ref, ok := c.byNo.LoadAndDelete(Key{group, no}); ok {
+			c.events.Delete(ref.(*Event).ID)
+		}
+	}
+	if events != nil {
+		return
+	}
+	c.byNo.Range(func(k, ref any) bool {
+		if k.(Key).Group == group {
+			c.byNo.Delete(k)
+			c.events.Delete(ref.(*Event).ID)
+		}
+		return true
+	})
+}
+
+// Reload returns the current version of an Event that the caller has found to be stale. The catalog itself is notified of
+// changes only at the end of a batch of entries.
+func (c *Catalog) Reload(ctx context.Context, old *Event) (*Event, error) {
+	c.events.CompareAndDelete(old.ID, old)
+	c.byNo.CompareAndDelete(Key{old.Group, old.No}, old)
+	return c.Event(ctx, old.ID)
+}
+
+// Current returns an event with the settings that its group's leader has, once this replica has caught up.
+func (c *Catalog) Current(ctx context.Context, ref *Event) (*Event, error) {
+	if err := c.Replicas.CatchUp(ctx, ref.Group, replicas.Leader); err != nil {
+		return nil, err
+	}
+	version := ref.Version
+	if err := c.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) { version = o.SettingsVersion(ref.No) }); err != nil || version == ref.Version {
+		return ref, err
+	}
+	return c.Reload(ctx, ref)
+}
+
+// Cached returns an event if it is in the cache, and otherwise nil.
+func (c *Catalog) Cached(id string) *Event {
+	known, _ := c.events.Load(id)
+	ref, _ := known.(*Event)
+	return ref
+}
+
+// Event finds an event by its id. If the event's creation was interrupted, Event completes it.
+func (c *Catalog) Event(ctx context.Context, id string) (*Event, error) {
+	if ref := c.Cached(id); ref != nil {
+		return ref, nil
+	}
+	if id == "" {
+		return nil, input.Missing("event_id", shard.ErrUnknownEvent)
+	}
+	// Only a ready engine puts events into the cache.
+	if err := c.Ready(); err != nil {
+		return nil, err
+	}
+	p, err := c.placement(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	if !p.Active {
+		if err := c.Finish(ctx, p); err != nil {
+			return nil, err
+		}
+	}
+	return c.load(ctx, p)
+}
+
+// placement returns an event's entry in the directory, or shard.ErrUnknownEvent.
+func (c *Catalog) placement(ctx context.Context, id string) (p *directory.Placement, err error) {
+	err = c.Replicas.RetryAfterCatchUp(ctx, 0, func() error {
+		if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { p = d.Placement(id) }); err != nil {
+			return err
+		}
+		if p == nil {
+			return fmt.Errorf("%w: %s", shard.ErrUnknownEvent, id)
+		}
+		return nil
+	})
+	return p, err
+}
+
+// All returns all events in the directory, also those not yet completely created.
+func (c *Catalog) All() (all []*directory.Listed, err error) {
+	viewErr := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { all = d.Events() })
+	return all, viewErr
+}
+
+// ByNumber finds an event by its group and number. The ids of holds and bookings contain both.
+func (c *Catalog) ByNumber(ctx context.Context, group int, no uint32) (*Event, error) {
+	if ref, ok := c.byNo.Load(Key{group, no}); ok {
+		return ref.(*Event), nil
+	}
+	if err := c.Ready(); err != nil {
+		return nil, err
+	}
+	if group < 1 || group >= c.Replicas.Groups() {
+		return nil, shard.ErrUnknownEvent
+	}
+	var id string
+	err := c.Replicas.RetryAfterCatchUp(ctx, group, func() error {
+		if err := c.Replicas.Reader(group).View(func(s *shard.State) {
+			if ev := s.Event(no); ev != nil {
+				id = ev.ID()
+			}
+		}); err != nil {
+			return err
+		}
+		if id == "" {
+			return shard.ErrUnknownEvent
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return c.Event(ctx, id)
+}
+
+// load reads an active event from its group, and again if its settings change meanwhile.
+func (c *Catalog) load(ctx context.Context, p *directory.Placement) (*Event, error) {
+	for {
+		ref, err := c.loadOnce(ctx, p)
+		if err != nil {
+			return nil, err
+		}
+		version := uint32(0)
+		if err := c.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) { version = o.SettingsVersion(ref.No) }); err != nil {
+			return nil, err
+		}
+		if version == ref.Version {
+			return ref, nil
+		}
+		c.SettingsChanged(ref.Group, []uint32{ref.No}) // the change came before ref was in the cache
+	}
+}
+
+func (c *Catalog) loadOnce(ctx context.Context, p *directory.Placement) (*Event, error) {
+	ref := &Event{Replicas: c.Replicas, Catalog: c, ID: p.Create.ID, Group: int(p.Group)}
+	var secret [32]byte
+	var eras []inventory.Era
+	if err := c.Replicas.RetryAfterCatchUp(ctx, ref.Group, ref.fromGroup(c.Replicas, &secret, &eras)); err != nil {
+		return nil, err
+	}
+	ref.Gated = ref.Settings.Rules().Gated
+	var err error
+	if ref.Ciphers, err = publicid.NewCiphers(secret, eras); err != nil {
+		return nil, err
+	}
+	if ref.Chart, err = c.Charts.Numbered(ref.Group, ref.ChartSum, ref.PlanSum); err != nil {
+		return nil, err
+	}
+	if ref.Shape, err = c.Charts.Shape(ref.Chart.Shown()); err != nil {
+		return nil, err
+	}
+	ref.Scale = c.Charts.Scale(ref.Chart.Shown())
+	ref.Attempts = c.Heat.Counter(ref.HeatKey(), ref.Shape)
+	ref.Prices, ref.pastLists = newPriceList(&ref.Settings, ref.Chart), make(pastPrices, len(ref.past))
+	ref.pastCharts = make([]*chart.Index, len(ref.past))
+	for i := range ref.past {
+		if ref.pastCharts[i], err = c.Charts.Numbered(ref.Group, ref.past[i].Chart, ref.past[i].Plan); err != nil {
+			return nil, err
+		}
+	}
+	actual, _ := c.events.LoadOrStore(ref.ID, ref)
+	ref = actual.(*Event)
+	c.byNo.Store(Key{ref.Group, ref.No}, ref)
+	if err := c.Ready(); err != nil { // the engine may have called Forget in the meantime
+		c.Forget()
+		return nil, err
+	}
+	return ref, nil
+}
+
+// fromGroup returns a function that reads the event's constants from its group.
+func (ref *Event) fromGroup(set *replicas.Set, secret *[32]byte, eras *[]inventory.Era) func() error {
+	return func() error {
+		found := false
+		var meta []byte
+		if err := set.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) {
+			s := o.Seats()
+			if ref.No, found = s.Find(ref.ID); found {
+				ev := s.Event(ref.No)
+				meta, ref.Version, ref.past = ev.Meta(), o.SettingsVersion(ref.No), o.PastSettings(ref.No)
+				ref.RawEpoch, ref.ChartSum, ref.PlanSum, ref.Created = ev.Epoch(), ev.Chart(), ev.PlanSum(), ev.CreatedAt()
+				ref.Offsale = ev.OffsaleAt()
+				*secret, *eras = ev.Secret(), ev.Eras()
+			}
+		}); err != nil {
+			return err
+		}
+		if !found {
+			return fmt.Errorf("%w: %s", replicas.ErrNotHere, ref.ID)
+		}
+		ref.Epoch, ref.ChartSHA = hex.EncodeToString(ref.RawEpoch[:]), hex.EncodeToString(ref.ChartSum[:])
+		var err error
+		ref.Settings, err = settings.Read(ref.ID, meta)
+		return err
+	}
+}
+
+// ChartSum returns the SHA-256 of a chart, found by its id and, if given, its hash in hex.
+func (c *Catalog) ChartSum(ctx context.Context, chartID, hexSum string) (sum [32]byte, err error) {
+	if err := c.Ready(); err != nil {
+		return sum, err
+	}
+	return c.Charts.Find(ctx, chartID, hexSum)
+}
+
+// ChangedAtLeader reports whether the leader has newer settings of an event. The catalog then has them too. If no leader
+// responds within replicas.StaleWait, the settings count as unchanged.
+func (c *Catalog) ChangedAtLeader(ctx context.Context, ref *Event) bool {
+	if c.Replicas.Alone() {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, replicas.StaleWait)
+	defer cancel()
+	now, err := c.Current(ctx, ref)
+	return err == nil && now != ref
+}

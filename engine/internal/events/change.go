@@ -1,0 +1,164 @@
+package events
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/settings"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// PlanChange returns the command that applies change to an event's settings, and warnings about new prices. The caller
+// sets the command's key.
+func (m *Manager) PlanChange(ctx context.Context, ref *catalog.Event, change func(*eventspec.Spec) error) (*boxoffice.ChangeEvent, []chart.Problem, error) {
+	cmd := &boxoffice.ChangeEvent{Event: ref.No, IfVersion: ref.Version}
+	next, err := m.changed(ctx, ref, change, &cmd.Channels)
+	if err != nil {
+		return nil, nil, err
+	}
+	if cmd.Meta, err = next.Encode(); err != nil {
+		return nil, nil, err
+	}
+	if cmd.OffsaleAt, err = saleEndAfter(ref, next); err != nil {
+		return nil, nil, err
+	}
+	cmd.OnsaleAt, cmd.Rules, cmd.Priced = next.Onsale(), next.Rules(), !ref.Settings.SamePrices(next)
+	switch {
+	case len(fields.Append(nil, cmd)) > boxoffice.MaxCommand:
+		return nil, nil, settings.ErrChannelsTooLarge
+	case maps.Equal(next.Prices, ref.Settings.Prices):
+		return cmd, nil, nil
+	}
+	return cmd, next.PriceWarnings(ref.Chart.Shown().Chart()), nil
+}
+
+// changed returns the checked settings after a change, and writes the changes of channels to channels.
+func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*eventspec.Spec) error, channels *inventory.ChannelChanges) (*settings.Settings, error) {
+	spec, err := ref.Settings.DeepCopy()
+	if err != nil {
+		return nil, err
+	}
+	spec.Channels = make(map[string]eventspec.Channel)
+	if err := txn.Group(m.Replicas, ref.Group, func(s *shard.State) {
+		for name := range s.Event(ref.No).ChannelSeats() {
+			spec.Channels[name] = eventspec.Channel{}
+		}
+	}); err != nil {
+		return nil, err
+	}
+	has := input.SortedKeys(spec.Channels)
+	if err := change(&spec); err != nil {
+		return nil, err
+	}
+	if spec.Limits != nil && *spec.Limits == (eventspec.Limits{}) {
+		spec.Limits = nil // its last limit was removed
+	}
+	next, err := settings.New(&spec)
+	if err != nil {
+		return nil, err
+	}
+	if err := cmp.Or(ref.Settings.CheckImmutable(next), next.CheckPrices(ref.Chart.Shown())); err != nil {
+		return nil, err
+	}
+	if *channels, err = settings.ChannelChanges(ref.ID, ref.Chart, has, spec.Channels); err != nil {
+		return nil, err
+	}
+	return next, m.checkChange(ctx, ref, next)
+}
+
+// checkChange rejects valid settings that this event cannot change to. It checks only what differs, so that a new name is not rejected
+// because of a price that the present payment methods do not accept.
+func (m *Manager) checkChange(ctx context.Context, ref *catalog.Event, next *settings.Settings) error {
+	was := &ref.Settings
+	if ref.PlanSum == [32]byte{} && next.Orphans != was.Orphans && settings.OrphanPolicies[next.Orphans] != settings.OrphanPolicies[eventspec.OrphansAllow] {
+		return input.Invalid("orphans", "needs to know which seats are adjacent, and an earlier release created the event without that: change the event's chart to the same chart first")
+	}
+	if !was.SamePrices(next) {
+		if err := checkCurrency(ref, next.Pricing().Currency()); err != nil {
+			return err
+		}
+		if err := m.checkCharges(next.Pricing()); err != nil {
+			return err
+		}
+	}
+	if next.EventID() == was.EventID() {
+		return nil
+	}
+	return checkTimeIsFree(ctx, m.Catalog, next, ref.ID)
+}
+
+// checkCurrency rejects a currency other than the one that holds or bookings of the event are in, because moves and resale set
+// the price of one seat against that of another.
+func checkCurrency(ref *catalog.Event, currency string) error {
+	if currency == "" || currency == ref.Prices.Currency {
+		return nil
+	}
+	inUse, err := ref.CurrencyInUse()
+	if err == nil && inUse != "" && inUse != currency {
+		err = input.Invalid("prices", "cannot be in %s while the event has holds or bookings in %s", currency, inUse)
+	}
+	return err
+}
+
+// PlanChart writes a chart and its seating plan to an event's group. It returns the command that moves the event to that
+// chart, and warnings about prices. The caller sets the command's key. The arguments are as in engine.ChartChange.
+func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, chartID string, renamed map[string]string, prices map[string]payment.Money) (_ *boxoffice.ChangeChart, warnings []chart.Problem, err error) {
+	// Older nodes cannot read the plan either, and it is written before the command.
+	if err := m.Replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "chart changes"); err != nil {
+		return nil, nil, err
+	}
+	cmd := &boxoffice.ChangeChart{Event: ref.No, IfVersion: ref.Version, From: ref.PlanSum}
+	randomize(cmd.Epoch[:])
+	if cmd.Chart, err = m.Catalog.ChartSum(ctx, chartID, ""); err != nil {
+		return nil, nil, err
+	}
+	var x *chart.Index // by number
+	switch cmd.Plan, x, err = m.Charts.Grow(ctx, ref.Group, ref.ChartSum, ref.PlanSum, cmd.Chart, renamed); {
+	case errors.Is(err, chart.ErrBadRename):
+		return nil, nil, input.Invalid("renamed", "%v", err)
+	case errors.Is(err, chart.ErrTooMany):
+		return nil, nil, input.Invalid("chart_id", "%v", err)
+	case err != nil:
+		return nil, nil, err
+	case x == nil:
+		return nil, nil, input.Invalid("chart_id", "has too many sections, categories or areas, counted together with those of the event's earlier charts")
+	}
+	next := ref.Settings.OnChart(chartID, x, renamed, prices)
+	if err := next.CheckPrices(x.Shown()); err != nil {
+		return nil, nil, err
+	}
+	if err := m.checkCharges(next.Pricing()); err != nil {
+		return nil, nil, err
+	}
+	cmd.Priced = !ref.Settings.SamePrices(next) || !sameCategories(ref.Chart, x)
+	cmd.Meta, err = next.Encode()
+	return cmd, next.PriceWarnings(x.Shown().Chart()), err
+}
+
+// sameCategories reports whether all seats and areas of the old chart have the same categories in the new one, both given by
+// number.
+func sameCategories(old, x *chart.Index) bool {
+	for n := range uint32(old.Len()) {
+		if old.Category(n) != x.Category(n) {
+			return false
+		}
+	}
+	for n := range old.Areas() {
+		if old.Areas()[n].Category != x.Areas()[n].Category {
+			return false
+		}
+	}
+	return true
+}

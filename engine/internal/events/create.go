@@ -1,0 +1,264 @@
+// Package events manages the life of an event: its creation with its waiting room, changes of its settings, date and
+// chart, and its end. Package settings has the checks that need no state.
+package events
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"log/slog"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/bundles"
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/chartstore"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/queue"
+	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/internal/settings"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/shard"
+)
+
+// Manager creates events and plans their changes.
+type Manager struct {
+	Replicas  *replicas.Set
+	Charts    *chartstore.Store
+	Catalog   *catalog.Catalog
+	Queues    *queue.Queues
+	Bundles   *bundles.Coordinator
+	Logger    *slog.Logger
+	Wall      func() time.Time
+	Providers map[string]payment.Provider // by method: at least one must accept each price of an event
+}
+
+// Create checks an event's settings and places the event in the directory, which makes its id unique. Finish does the rest,
+// when the catalog first looks the event up. Create returns the settings as they are stored, and warnings about the prices.
+func (m *Manager) Create(ctx context.Context, spec *eventspec.Spec, key txn.Key) (*settings.Settings, []chart.Problem, error) {
+	set, err := settings.New(spec)
+	if err != nil {
+		return nil, nil, err
+	}
+	sum, err := m.Catalog.ChartSum(ctx, spec.ChartID, "")
+	if err != nil {
+		return nil, nil, err
+	}
+	x, err := m.Charts.Index(sum)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := cmp.Or(set.CheckPrices(x), set.SetInitialChannels(spec.Channels, x)); err != nil {
+		return nil, nil, err
+	}
+	if err := m.checkPossible(ctx, set); err != nil {
+		return nil, nil, err
+	}
+	place, err := newPlacement(set, sum, key)
+	if err != nil {
+		return nil, nil, err
+	}
+	if place.Create.OffsaleAt, err = m.saleEnd(ctx, set); err != nil {
+		return nil, nil, err
+	}
+	if place.Create.Plan, err = m.Charts.PutPlan(ctx, x); err != nil {
+		return nil, nil, err
+	}
+	id := place.Create.ID
+	_, err = m.Replicas.Commit(ctx, 0, place) // safe to retry: a second placement with the same epoch finds the first one's event
+	if errors.Is(err, shard.ErrEventExists) && key.MayRetryAnonymous && key.Value != "" {
+		// The caller may have created the event before its requests counted as retries of anonymous ones.
+		place.Create.Epoch = keyEpoch(key.Caller, id, key.Value)
+		_, err = m.Replicas.Commit(ctx, 0, place)
+	}
+	if errors.Is(err, shard.ErrEventExists) {
+		err = existsError(ctx, m.Catalog, id)
+	}
+	return set, set.PriceWarnings(x.Chart()), err
+}
+
+// newPlacement returns the command that places the event in the directory. The epoch is derived from the idempotency key,
+// if there is one, so a retry is recognised however late it comes.
+func newPlacement(set *settings.Settings, sum [32]byte, key txn.Key) (*directory.PlaceEvent, error) {
+	meta, err := set.Encode()
+	if err != nil {
+		return nil, err
+	}
+	p := &directory.PlaceEvent{Series: set.Series, ChartID: set.ChartID}
+	p.Create = shard.CreateEvent{ID: set.EventID(), Chart: sum, Meta: meta, Rules: set.Rules(), OnsaleAt: set.Onsale()}
+	randomize(p.Create.Secret[:], p.Create.Epoch[:])
+	if key.MayRetryAnonymous {
+		key.Caller = "" // the same request gives the same event, with or without a caller's name
+	}
+	if key.Value != "" {
+		p.Create.Epoch = keyEpoch(key.Caller, p.Create.ID, key.Value)
+	}
+	return p, nil
+}
+
+func randomize(fields ...[]byte) {
+	for _, b := range fields {
+		_, _ = rand.Read(b) // it never fails
+	}
+}
+
+// checkPossible rejects a new event that conflicts with the payment methods, the cluster's version or other events.
+func (m *Manager) checkPossible(ctx context.Context, set *settings.Settings) error {
+	if err := m.checkCharges(set.Pricing()); err != nil {
+		return err
+	}
+	if what := set.NeedsBoxOffice(); what != "" {
+		if err := m.Replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, what); err != nil {
+			return err
+		}
+	}
+	if err := m.checkRoom(ctx, set); err != nil {
+		return err
+	}
+	err := checkTimeIsFree(ctx, m.Catalog, set, set.EventID())
+	if errors.Is(err, shard.ErrEventExists) {
+		if placed, placedErr := m.isPlaced(ctx, set.EventID()); placed || placedErr != nil {
+			return placedErr // this may be a retry
+		}
+	}
+	return err
+}
+
+// keyEpoch returns the epoch of an event that a caller creates with an idempotency key.
+func keyEpoch(caller, eventID, key string) (epoch [16]byte) {
+	h := sha256.Sum256([]byte("epoch\x00" + caller + "\x00" + eventID + "\x00" + key))
+	copy(epoch[:], h[:])
+	return epoch
+}
+
+// Finish creates a placed event in its group, opens its waiting room, and marks it active in the directory.
+func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
+	var packed *shard.Chart
+	var create shard.CreateEvent
+	if err := m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { packed, create = d.Chart(p.Create.Chart), d.CreationOf(p) }); err != nil {
+		return err
+	}
+	if packed == nil {
+		return fmt.Errorf("%w: %s", directory.ErrUnknownChart, p.ChartID)
+	}
+	group := int(p.Group)
+	if err := m.Charts.Send(ctx, group, packed); err != nil {
+		return err
+	}
+	if err := m.Charts.SendPlan(ctx, group, p.Create.Plan); err != nil {
+		return err
+	}
+	set, err := settings.Read(create.ID, create.Meta)
+	if err != nil {
+		return err
+	}
+	if create.Channels, err = set.InitialChannels(); err != nil {
+		return fmt.Errorf("%w: channels of event %s: %w", disk.ErrDamaged, create.ID, err)
+	}
+	res, err := m.Replicas.Commit(ctx, group, &create)
+	if err != nil {
+		return fmt.Errorf("usher: cannot create event %s in group %d: %w", create.ID, group, err)
+	}
+	if set.WaitingRoom != nil {
+		// While the cluster has nodes without waiting rooms, the room is left for Room to open.
+		if err := m.openRoom(ctx, group, res.Event, create.ID, &set); err != nil && !errors.Is(err, ErrNoWaitingRoom) {
+			return err
+		}
+	}
+	_, err = m.Replicas.Commit(ctx, 0, &directory.ActivateEvent{EventID: create.ID})
+	return err
+}
+
+// saleEnd returns when a new event's sale ends, in unix ms; 0 means never. Without OffsaleAt it is the end
+// of the event's day, unless that has passed or the sale begins only after it.
+func (m *Manager) saleEnd(ctx context.Context, set *settings.Settings) (int64, error) {
+	over, err := set.EndOfDay()
+	if err != nil {
+		return 0, err
+	}
+	now := time.UnixMilli(m.Replicas.Reader(0).Now())
+	if set.OffsaleAt == nil {
+		if !now.Before(over) || set.OnsaleAt != nil && !set.OnsaleAt.Before(over) {
+			return 0, nil
+		}
+		if reads, err := m.readsSaleEnds(ctx); err != nil || !reads {
+			return 0, err
+		}
+		return over.UnixMilli(), nil
+	}
+	if now.Before(over) && !now.Before(*set.OffsaleAt) {
+		placed, err := m.isPlaced(ctx, set.EventID()) // if so, this may be a retry
+		if err == nil && !placed {
+			err = input.Invalid("offsale_at", "%s has passed, and event_date %s has not: nothing could be sold", set.OffsaleAt.Format(time.RFC3339), set.EventDate)
+		}
+		if err != nil {
+			return 0, err
+		}
+	}
+	return max(set.OffsaleAt.UnixMilli(), 1), m.Replicas.AwaitVersion(ctx, raftfsm.SaleEndsVersion, "events with offsale_at")
+}
+
+// readsSaleEnds reports whether all nodes can read ends of sales. A cluster that was just bootstrapped has no
+// version yet, so readsSaleEnds waits for that briefly. It does not wait for an upgrade to finish.
+func (m *Manager) readsSaleEnds(ctx context.Context) (bool, error) {
+	version, err := m.Replicas.Version(ctx, raftfsm.SaleEndsVersion)
+	if err == nil && version == 0 {
+		if err = m.Replicas.AwaitVersion(ctx, 1, "ends of sales"); errors.Is(err, outcome.ErrStarting) {
+			return false, nil
+		}
+		if err == nil {
+			version, err = m.Replicas.Version(ctx, raftfsm.SaleEndsVersion)
+		}
+	}
+	return version >= raftfsm.SaleEndsVersion, err
+}
+
+// isPlaced reports whether the directory has the event.
+func (m *Manager) isPlaced(ctx context.Context, eventID string) (there bool, err error) {
+	if err := m.Replicas.AwaitWrites(ctx, 0); err != nil {
+		return false, err
+	}
+	err = m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { there = d.Placement(eventID) != nil })
+	return there, err
+}
+
+// checkCharges rejects a price that no payment method accepts, since a buyer can buy a single seat.
+func (m *Manager) checkCharges(s *pricing.Settings) error {
+	for price, field := range s.ForPlaces() {
+		if price.Amount > 0 {
+			if why := m.whyNotCharged(price); why != "" {
+				return input.Invalid(field+".amount", "%s", why)
+			}
+		}
+	}
+	return nil
+}
+
+// whyNotCharged says why no payment method accepts a price; empty if one does.
+func (m *Manager) whyNotCharged(price payment.Money) string {
+	var why []string
+	for _, method := range input.SortedKeys(m.Providers) {
+		p, ok := m.Providers[method].(payment.PriceChecker)
+		if !ok {
+			return ""
+		}
+		err := p.CheckPrice(price)
+		var refused *payment.PriceError
+		if !errors.As(err, &refused) {
+			return "" // the provider could not say, so the price is allowed
+		}
+		why = append(why, fmt.Sprintf("%s does not take %v", method, refused))
+	}
+	return strings.Join(why, "; ")
+}

@@ -1,0 +1,68 @@
+package input
+
+import (
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// MaxHolder is the maximum length of a holder_id, in characters.
+const MaxHolder = 128
+
+var _ [inventory.MaxHolderLen - MaxHolder*utf8.UTFMax]struct{}
+
+// Holder returns a holder_id in normal form C, and checks it.
+func Holder(id string) (string, error) {
+	id = NFC(id)
+	return id, CheckHolder(id)
+}
+
+// NFC returns v in normal form C. ASCII, the common case, costs no conversion.
+func NFC(v string) string {
+	if isASCII(v) {
+		return v
+	}
+	return norm.NFC.String(v)
+}
+
+func isASCII(v string) bool {
+	for i := range len(v) {
+		if v[i] >= utf8.RuneSelf {
+			return false
+		}
+	}
+	return true
+}
+
+// CheckHolder checks a holder_id that is in normal form C.
+func CheckHolder(v string) error {
+	if v == "" {
+		return Invalid("holder_id", "is required")
+	}
+	at := 0
+	for _, c := range v {
+		at++
+		if ' ' <= c && c <= '~' {
+			continue
+		}
+		if c == utf8.RuneError {
+			return Invalid("holder_id", "has a character at position %d that is not valid UTF-8, or half of a surrogate pair", at)
+		}
+		if !AllowedInNames(c) {
+			return Invalid("holder_id", "has %U at position %d: control characters, line breaks, and characters that are invisible, private or unassigned are not allowed", c, at)
+		}
+	}
+	if at > MaxHolder {
+		return Invalid("holder_id", "has %d characters, at most %d are allowed", at, MaxHolder)
+	}
+	return nil
+}
+
+// AllowedInNames reports whether a character is visible, a space, or one of the joiners that some scripts need.
+func AllowedInNames(c rune) bool {
+	const nonJoiner, joiner = '\u200c', '\u200d'
+	return unicode.IsGraphic(c) || c == nonJoiner || c == joiner
+}

@@ -1,0 +1,71 @@
+package input
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"path"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+const maxReturnURLLen = 500 // bytes
+
+// ParseReturnURL parses an address to which an admitted holder may be sent. The error says what is wrong with it.
+func ParseReturnURL(raw string) (*url.URL, error) {
+	if len(raw) > maxReturnURLLen {
+		return nil, fmt.Errorf("has %d bytes; at most %d are allowed", len(raw), maxReturnURLLen)
+	}
+	// Browsers treat backslashes as slashes, and drop control characters.
+	if strings.Contains(raw, "\\") || !utf8.ValidString(raw) || strings.ContainsFunc(raw, unicode.IsControl) {
+		return nil, errors.New("contains characters that are not allowed in a URL")
+	}
+	u, err := url.Parse(raw)
+	switch {
+	case err != nil:
+		return nil, errors.New("is not a URL")
+	case u.Hostname() == "" || u.Opaque != "" || u.User != nil || strings.Contains(raw, "#"):
+		return nil, errors.New("must be an absolute URL with a host, and without user or fragment")
+	case u.Scheme != "https" && !(u.Scheme == "http" && isLoopback(u.Hostname())):
+		return nil, errors.New("is not https; http is allowed only for localhost")
+	case u.Path != "" && strings.TrimSuffix(path.Clean(u.Path), "/") != strings.TrimSuffix(u.Path, "/") || u.RawPath != "":
+		return nil, errors.New("has a path with escapes, empty segments or dot segments")
+	}
+	return u, nil
+}
+
+// AllowsReturn reports whether an admitted holder may be sent to the address raw: its scheme, host and port must be those
+// of an allowed one, and its path must be equal to that one's or below it.
+func AllowsReturn(allowed []string, raw string) bool {
+	u, err := ParseReturnURL(raw)
+	if err != nil {
+		return false
+	}
+	for _, text := range allowed {
+		a, err := ParseReturnURL(text)
+		if err == nil && origin(a) == origin(u) && isBelow(u.Path, a.Path) {
+			return true
+		}
+	}
+	return false
+}
+
+func isLoopback(host string) bool {
+	ip := net.ParseIP(host)
+	return strings.EqualFold(host, "localhost") || ip != nil && ip.IsLoopback()
+}
+
+func origin(u *url.URL) string {
+	port := u.Port()
+	if port == "" {
+		port = map[string]string{"https": "443", "http": "80"}[u.Scheme]
+	}
+	return u.Scheme + "://" + net.JoinHostPort(strings.ToLower(u.Hostname()), port)
+}
+
+func isBelow(p, prefix string) bool {
+	prefix = strings.TrimSuffix(prefix, "/")
+	return p == prefix || strings.HasPrefix(p, prefix+"/")
+}

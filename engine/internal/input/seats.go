@@ -1,0 +1,40 @@
+package input
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/engine/chart"
+)
+
+// Seats converts up to limit seat ids to their numbers in a chart, in ascending order. seats is nil, or has the result of
+// x.FindAll for the ids; its memory is reused.
+func Seats(x *chart.Index, ids []string, limit int, seats []uint32) ([]uint32, error) {
+	if len(ids) == 0 || len(ids) > limit {
+		return nil, Invalid("seat_ids", "has %d seats, but must have 1 to %d", len(ids), limit)
+	}
+	if seats == nil {
+		seats = make([]uint32, len(ids))
+		x.FindAll(ids, seats)
+	}
+	var unknown []string
+	for i, n := range seats {
+		if n == chart.NoSeat {
+			unknown = append(unknown, ids[i])
+		}
+	}
+	if unknown != nil {
+		return nil, &UnknownSeatError{unknown}
+	}
+	if !slices.IsSorted(seats) {
+		slices.Sort(seats)
+	}
+	for i := 1; i < len(seats); i++ {
+		if seats[i] == seats[i-1] {
+			id := x.ID(seats[i])
+			first := slices.Index(ids, id)
+			return nil, Invalid(fmt.Sprintf("seat_ids[%d]", first+1+slices.Index(ids[first+1:], id)), "seat %s is listed twice", id)
+		}
+	}
+	return seats, nil
+}

@@ -1,0 +1,145 @@
+package input
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/usherhq/usher/engine/chart"
+)
+
+// MaxKeyLen is the maximum length of an idempotency key, in characters.
+const MaxKeyLen = 128
+
+// MaxPage is the maximum number of items in a page of any list.
+const MaxPage = 1000
+
+// ErrCursor rejects a cursor that the list did not issue.
+var ErrCursor = Invalid("after", "is not a cursor from the next field of this list")
+
+// PageLimit checks a page size, and replaces 0 with the default.
+func PageLimit(limit *int) error {
+	*limit = cmp.Or(*limit, 100)
+	return InRange("limit", *limit, 1, MaxPage)
+}
+
+// Required rejects a field that is not given.
+func Required(field string, given bool) error {
+	if !given {
+		return Invalid(field, "is required")
+	}
+	return nil
+}
+
+// InRange checks that low ≤ v ≤ high.
+func InRange(field string, v, low, high int) error {
+	if v < low || v > high {
+		return Invalid(field, "%d is not between %d and %d", v, low, high)
+	}
+	return nil
+}
+
+// OneOf checks that v is empty or one of the allowed values.
+func OneOf[T ~string](field string, v T, allowed ...T) error {
+	if v == "" || slices.Contains(allowed, v) {
+		return nil
+	}
+	names := make([]string, len(allowed))
+	for i, name := range allowed {
+		names[i] = string(name)
+	}
+	return Invalid(field, "%q is not one of %s", v, strings.Join(names, ", "))
+}
+
+// CheckID checks a required id, such as that of a venue or a chart.
+func CheckID(field, v string) error {
+	switch {
+	case v == "":
+		return Invalid(field, "is required")
+	case !chart.IsID(v):
+		return Invalid(field, "%q is not 1–64 of A-Z a-z 0-9 . _ -", v)
+	}
+	return nil
+}
+
+// CheckOptionalID is CheckID for an id that may be empty.
+func CheckOptionalID(field, v string) error {
+	if v == "" {
+		return nil
+	}
+	return CheckID(field, v)
+}
+
+// CheckPrintable checks an optional text for people to read. limit is in bytes.
+func CheckPrintable(field, v string, limit int) error {
+	if !Printable(v, limit) {
+		return Invalid(field, "must have at most %d bytes, and no control characters", limit)
+	}
+	return nil
+}
+
+// CheckReason checks the reason that an operator must give for a change. limit is in bytes.
+func CheckReason(v string, limit int) error {
+	if v == "" {
+		return Invalid("reason", "is required")
+	}
+	return CheckPrintable("reason", v, limit)
+}
+
+// CheckText allows only 1–128 printable ASCII characters.
+func CheckText(field, v string) error {
+	if v == "" {
+		return Invalid(field, "is required")
+	}
+	return CheckOptionalText(field, v)
+}
+
+// CheckOptionalText is CheckText for a text that may be empty.
+func CheckOptionalText(field, v string) error {
+	if len(v) > MaxKeyLen {
+		return Invalid(field, "has %d characters, at most %d are allowed", len(v), MaxKeyLen)
+	}
+	for i := range len(v) {
+		if v[i] < ' ' || v[i] > '~' {
+			return Invalid(field, "has a character that is not printable ASCII at position %d", i+1)
+		}
+	}
+	return nil
+}
+
+// Printable reports whether s is valid UTF-8 of at most limit bytes without control characters.
+func Printable(s string, limit int) bool {
+	if len(s) > limit || !utf8.ValidString(s) {
+		return false
+	}
+	for _, r := range s {
+		if unicode.IsControl(r) {
+			return false
+		}
+	}
+	return true
+}
+
+// ParseDate parses an existing day in the form YYYY-MM-DD.
+func ParseDate(field, v string) (time.Time, error) {
+	t, err := time.Parse(time.DateOnly, v)
+	if err != nil || len(v) != len(time.DateOnly) {
+		if v == "" {
+			return t, Invalid(field, "is required")
+		}
+		return t, Invalid(field, "%q is not a real date as YYYY-MM-DD", v)
+	}
+	return t, nil
+}
+
+// SortedKeys returns the keys of a map in order. It does not allocate for an empty map.
+func SortedKeys[V any](m map[string]V) []string {
+	var keys []string
+	keys = slices.AppendSeq(slices.Grow(keys, len(m)), maps.Keys(m))
+	slices.Sort(keys)
+	return keys
+}

@@ -1,0 +1,188 @@
+// Package orders validates what a shop stores with a booking (reference, e-mail, names and metadata), and converts it to
+// its form in the log.
+package orders
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// Details has the fields of engine.OrderDetails.
+type Details struct {
+	OrderReference string
+	Names          map[string]string
+	Email          string
+	Metadata       map[string]any
+}
+
+// IsZero reports whether no field is set.
+func (d *Details) IsZero() bool {
+	return d.OrderReference == "" && d.Email == "" && len(d.Names) == 0 && len(d.Metadata) == 0
+}
+
+// Seats are the seats of a hold or a booking in one of its events.
+type Seats struct {
+	EventID string
+	SeatIDs []string
+}
+
+// Convert returns the details in their form in the log. seats are those that can have names, by event.
+// Empty names, and metadata without a value, remove what is there.
+func Convert(ctx context.Context, c *catalog.Catalog, d *Details, seats []Seats) (o boxoffice.Order, err error) {
+	if o.Reference, err = orderText("order_reference", d.OrderReference, boxoffice.MaxOrderReference); err != nil {
+		return o, err
+	}
+	if o.Email, err = orderText("email", d.Email, boxoffice.MaxOrderEmail); err != nil {
+		return o, err
+	}
+	if user, host, _ := strings.Cut(o.Email, "@"); o.Email != "" && (user == "" || host == "" || strings.Contains(o.Email, " ")) {
+		return o, input.Invalid("email", "%q is not an e-mail address, such as ann@example.org", o.Email)
+	}
+	if o.Names, err = seatNames(ctx, c, d.Names, seats); err != nil {
+		return o, err
+	}
+	if len(d.Metadata) > boxoffice.MaxOrderFields {
+		return o, input.Invalid("metadata", "has %d fields, at most %d are allowed", len(d.Metadata), boxoffice.MaxOrderFields)
+	}
+	for _, k := range input.SortedKeys(d.Metadata) {
+		f, err := metadataField(k, d.Metadata[k])
+		if err != nil {
+			return o, err
+		}
+		o.Free = append(o.Free, f)
+	}
+	if !o.Fits() {
+		return o, ErrTooLarge
+	}
+	return o, nil
+}
+
+// ErrTooLarge means that a booking would have more names or metadata than fit.
+var ErrTooLarge = input.Invalid("metadata", "the booking would have more than %d fields, or with its names more than %d KB", boxoffice.MaxOrderFields, boxoffice.MaxOrder>>10)
+
+// orderText returns a text as it is stored.
+func orderText(field, v string, limit int) (string, error) {
+	if v = input.NFC(v); hasOddSpace(v) {
+		v = strings.Join(strings.Fields(v), " ")
+	}
+	if !input.Printable(v, limit) {
+		return "", input.Invalid(field, "is longer than %d bytes, or has characters that cannot be printed", limit)
+	}
+	return v, nil
+}
+
+// hasOddSpace reports whether a text has any white space other than single spaces between words.
+func hasOddSpace(v string) bool {
+	last := ' '
+	for _, r := range v {
+		if unicode.IsSpace(r) && (r != ' ' || last == ' ') {
+			return true
+		}
+		last = r
+	}
+	return last == ' ' && v != ""
+}
+
+// seatNames finds the seats that are named. Seats of several events can have the same id, and then the same name.
+func seatNames(ctx context.Context, c *catalog.Catalog, names map[string]string, seats []Seats) (list []boxoffice.SeatName, err error) {
+	list = slices.Grow(list, len(names))
+	for _, id := range input.SortedKeys(names) {
+		name, err := orderText("names."+id, names[id], boxoffice.MaxOrderName)
+		if err != nil {
+			return nil, err
+		}
+		known := false
+		for part, it := range seats {
+			if !slices.Contains(it.SeatIDs, id) {
+				continue
+			}
+			ref, err := c.Event(ctx, it.EventID)
+			if err != nil {
+				return nil, err
+			}
+			if seat, ok := ref.Chart.Find(id); ok {
+				list, known = append(list, boxoffice.SeatName{Part: uint32(part), Seat: seat, Name: name}), true
+			}
+		}
+		if !known {
+			return nil, input.Invalid("names."+id, "is not one of the seats")
+		}
+	}
+	slices.SortFunc(list, boxoffice.CompareSeats)
+	return list, nil
+}
+
+// metadataField converts a field of the metadata. Without a value it is to be removed.
+func metadataField(key string, v any) (f boxoffice.OrderField, err error) {
+	field := "metadata." + key
+	if f.Key, err = orderText(field, key, boxoffice.MaxOrderKey); err != nil {
+		return f, err
+	}
+	if f.Key != key || key == "" || strings.Contains(key, ":") {
+		return f, input.Invalid(field, "has a key that is empty, has a colon, or has leading, trailing or repeated spaces")
+	}
+	switch v := v.(type) {
+	case nil:
+		return f, nil
+	case string:
+		f.Kind, f.Value = boxoffice.FreeText, input.NFC(v)
+	default:
+		text, err := json.Marshal(v)
+		if err != nil || len(text) == 0 || strings.ContainsAny(string(text[:1]), `{["n`) {
+			return f, input.Invalid(field, "must be a string, a number or a boolean")
+		}
+		f.Kind, f.Value = boxoffice.FreeJSON, string(text)
+	}
+	if len(f.Value) > boxoffice.MaxOrderValue {
+		return f, input.Invalid(field, "has %d bytes, at most %d are allowed", len(f.Value), boxoffice.MaxOrderValue)
+	}
+	return f, nil
+}
+
+// Fingerprint returns the text that stands for an order in a fingerprint. Fingerprints are in the log, so it never changes.
+func Fingerprint(o *boxoffice.Order) string {
+	b := make([]byte, 0, 256)
+	add := func(texts ...string) {
+		for _, s := range texts {
+			b = append(b, s...)
+		}
+	}
+	add("{", o.Reference, " ", o.Email, " [")
+	for _, n := range o.Names {
+		add("{", strconv.FormatUint(uint64(n.Part), 10), " ", strconv.FormatUint(uint64(n.Seat), 10), " ", n.Name, "} ")
+	}
+	b = bytes.TrimSuffix(b, []byte(" "))
+	add("] [")
+	for _, f := range o.Free {
+		add("{", f.Key, " ", strconv.Itoa(int(f.Kind)), " ", f.Value, "} ")
+	}
+	b = bytes.TrimSuffix(b, []byte(" "))
+	add("]}")
+	return string(b)
+}
+
+// Query normalizes a search for orders. metadata is KEY:VALUE.
+func Query(reference, email, name, metadata string) (o boxoffice.OrderQuery, err error) {
+	o = boxoffice.OrderQuery{Reference: input.NFC(reference), Email: input.NFC(email), Name: input.NFC(name)}
+	for _, f := range [][2]string{{"order_reference", o.Reference}, {"email", o.Email}, {"name", o.Name}} {
+		if f[1] != "" && strings.TrimSpace(f[1]) == "" {
+			return o, input.Invalid(f[0], "has only white space")
+		}
+	}
+	if metadata != "" {
+		var ok bool
+		if o.Key, o.Value, ok = strings.Cut(input.NFC(metadata), ":"); !ok || o.Key == "" {
+			return o, input.Invalid("metadata", "%q is not a key and a value with a colon between them, such as crm_id:4711", metadata)
+		}
+	}
+	return o, nil
+}

@@ -1,0 +1,250 @@
+package payments
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+
+	"github.com/usherhq/usher/engine/internal/billing"
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/checkout"
+	"github.com/usherhq/usher/engine/internal/fingerprint"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// WebhookResult has the fields of engine.NoticeResult.
+type WebhookResult struct{ Known, Repeated bool }
+
+// HandleWebhook verifies a provider's webhook, asks the provider for the payment's state, and records that in the log.
+func (s *Service) HandleWebhook(ctx context.Context, method string, h http.Header, body []byte) (WebhookResult, error) {
+	p, ok := s.Providers[method].(payment.Notifier)
+	if !ok {
+		return WebhookResult{}, input.Invalid("provider", "%q is not a payment provider that sends webhooks", method)
+	}
+	n, err := p.ReadNotice(h, body, s.Wall())
+	if err != nil {
+		return WebhookResult{}, err
+	}
+	if n.RefundFailed != nil {
+		return s.handleRefundFailure(ctx, method, p, &n)
+	}
+	key := webhookKey(method, &n)
+	for turn := false; ; turn = true {
+		ref, c, err := s.checkoutOf(ctx, method, n.Charge)
+		switch {
+		case err != nil:
+			return WebhookResult{}, err
+		case ref == nil:
+			s.Logger.Debug("usher: ignored a webhook about a payment that this shop does not have", "method", method, "notice", n.ID, "charge", n.Charge)
+			return WebhookResult{}, nil
+		}
+		if seen, err := s.isHandled(ctx, ref, key); err != nil || seen {
+			return WebhookResult{Known: true, Repeated: seen}, err
+		}
+		if !turn {
+			s.alarmIfSumsDiffer(ref, c, &n.Payment)
+		}
+		if s.isExpected(ctx, ref, c, &n.Payment) {
+			return WebhookResult{Known: true}, nil
+		}
+		if !turn {
+			waited, err := s.awaitLookupTurn(ctx, c.Method, c.State == shard.CheckoutPaying)
+			if err != nil {
+				return WebhookResult{Known: true}, err
+			}
+			if waited {
+				continue // the checkout may have changed during the wait
+			}
+		}
+		report, err := s.lookUpPayment(ctx, p, ref, c, &n.Payment)
+		if err != nil || report == nil {
+			return WebhookResult{Known: true}, err
+		}
+		if refused := saga.RefusedFirst(c, report); refused != nil {
+			if _, err := s.Record(ctx, ref.Group, refused); err != nil {
+				return WebhookResult{Known: true}, err
+			}
+		}
+		report.Key = key
+		res, err := s.Record(ctx, ref.Group, report)
+		if err == nil && errors.Is(res.Err, shard.ErrUnknownCheckout) { // the checkout was completed in the meantime
+			if _, now, err := s.catalog.Checkout(ctx, n.Charge); err == nil {
+				c = now
+			}
+		}
+		return s.webhookResult(ref, c, report, &res, err)
+	}
+}
+
+// handleRefundFailure handles a webhook that a refund has failed.
+func (s *Service) handleRefundFailure(ctx context.Context, method string, p payment.Provider, n *payment.Notice) (WebhookResult, error) {
+	charge := n.Charge
+	if charge == "" { // an operator made this refund at the provider, perhaps to replace a failed one
+		var err error
+		if charge, err = s.chargeOf(ctx, method, p, n.Payment.ID); err != nil {
+			return WebhookResult{}, err
+		}
+	}
+	failed := payment.FailedRefund{RefundFailedError: *n.RefundFailed, PaymentID: n.Payment.ID, Charge: charge, At: s.Wall()}
+	f, late, err := s.Refunds.convert(ctx, method, &failed)
+	switch {
+	case err != nil:
+		return WebhookResult{}, err
+	case late:
+		s.Refunds.alarm(&f)
+		s.Refunds.invalidate()
+		return WebhookResult{Known: true}, nil
+	}
+	ref, c, err := s.checkoutOf(ctx, method, charge)
+	if err != nil || ref == nil {
+		return WebhookResult{}, err
+	}
+	// Without this request, the leader would look the payment up only in two hours.
+	told, err := s.AskDriver(ctx, ref.Group, checkout.Question{Checkout: c.Number, Look: true})
+	if (err != nil || !told.Driven) && s.Refunds.isFirstAlarm(n.RefundFailed.Refund) {
+		s.raiseAlarm(ref, c, saga.RefundFailed, n.RefundFailed)
+	}
+	return WebhookResult{Known: true}, nil
+}
+
+// chargeOf asks the provider for the charge of a payment. It is empty if the provider does not know it.
+func (s *Service) chargeOf(ctx context.Context, method string, p payment.Provider, paymentID string) (string, error) {
+	if _, err := s.awaitLookupTurn(ctx, method, false); err != nil {
+		return "", err
+	}
+	ctx, cancel := context.WithTimeout(ctx, checkout.CallTimeout)
+	defer cancel()
+	got, err := s.Ask(ctx, p, saga.Step{Ask: saga.Lookup, Charge: payment.Charge{PaymentID: paymentID}})
+	if err != nil && !errors.Is(err, payment.ErrUnknownPayment) {
+		return "", fmt.Errorf("usher: payment provider %s: %w", method, err)
+	}
+	return got.Charge, nil
+}
+
+// alarmIfSumsDiffer raises an alarm if a webhook has another amount than was booked: the seats are sold, but
+// the provider took another sum. Old sales are not compared, because their checkouts are forgotten.
+func (s *Service) alarmIfSumsDiffer(ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) {
+	due := billing.Money(c.Amount, c.Currency)
+	if c.Number == 0 || c.Booking == 0 || due == nil || reported.ID != c.Payment || reported.Amount == (payment.Money{}) || reported.Amount.Matches(*due) {
+		return
+	}
+	s.raiseAlarm(ref, c, "the provider's webhook has a different amount than the booking", &payment.AmountError{Paid: reported.Amount, Due: *due})
+}
+
+// awaitLookupTurn waits until the limit on requests allows a lookup for a webhook. buyer means that a buyer
+// is waiting for it.
+func (s *Service) awaitLookupTurn(ctx context.Context, method string, buyer bool) (waited bool, err error) {
+	ctx, cancel := context.WithTimeout(ctx, checkout.CallTimeout)
+	defer cancel()
+	waited, err = s.AwaitTurn(ctx, method, saga.Lookup, buyer)
+	if err != nil {
+		err = fmt.Errorf("usher: payment provider %s: too many calls are waiting: %w", method, err)
+	}
+	return waited, err
+}
+
+// isExpected reports whether a webhook reports nothing new: providers send several for each sale and refund. If the
+// log does not have its content yet, the leader that executes the checkout looks the payment up.
+func (s *Service) isExpected(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) bool {
+	if reported.ID != c.Payment {
+		return false
+	}
+	switch {
+	case c.Number == 0:
+		return true // the money was captured, and nothing is left to do
+	case c.State == shard.CheckoutBooked && reported.Status == payment.Authorized, c.State == shard.CheckoutRefunded && reported.Status == payment.Refunded:
+		return true
+	case c.State == shard.CheckoutBooked && reported.Status == payment.Captured, c.State == shard.CheckoutRefunding:
+		told, err := s.AskDriver(ctx, ref.Group, checkout.Question{Checkout: c.Number, Look: true})
+		return err == nil && told.Driven
+	}
+	return false
+}
+
+// webhookKey returns the key under which the log remembers a webhook.
+func webhookKey(method string, n *payment.Notice) (k inventory.Key) {
+	k.Print = fingerprint.Sum("payment notice", method, n.ID)
+	copy(k.Hash[:], k.Print[:])
+	return k
+}
+
+// checkoutOf returns the checkout of a charge. ref is nil if the charge does not belong to this shop.
+func (s *Service) checkoutOf(ctx context.Context, method, charge string) (*catalog.Event, *shard.CheckoutInfo, error) {
+	ref, c, err := s.catalog.Checkout(ctx, charge)
+	switch {
+	case errors.Is(err, inventory.ErrUnknownHold), err == nil && c.Method != method:
+		return nil, nil, nil
+	case err != nil:
+		return nil, nil, err
+	}
+	return ref, c, nil
+}
+
+// isHandled reports whether the log already has a webhook.
+func (s *Service) isHandled(ctx context.Context, ref *catalog.Event, key inventory.Key) (seen bool, err error) {
+	g := s.Replicas.Reader(ref.Group)
+	err = g.View(func(st *shard.State) {
+		var res shard.Result
+		seen = st.Replay(g.Now(), ref.No, &key, &res)
+	})
+	return seen, err
+}
+
+// lookUpPayment asks the provider for a payment's state, and returns what to record, or nil. The webhook may
+// be the first to name the payment, or may name another one than the log has. In these cases the webhook's
+// amount counts.
+func (s *Service) lookUpPayment(ctx context.Context, p payment.Provider, ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) (*shard.Settle, error) {
+	ctx, cancel := context.WithTimeout(ctx, checkout.CallTimeout)
+	defer cancel()
+	lookup := saga.Look(ref.HoldID(c.Hold), c)
+	another := c.Payment != "" && reported.ID != "" && reported.ID != c.Payment
+	if another || c.Payment == "" {
+		lookup.Charge.PaymentID = reported.ID
+	}
+	got, err := s.Ask(ctx, p, lookup)
+	switch {
+	case errors.Is(err, payment.ErrUnknownPayment):
+		return nil, nil
+	case err != nil:
+		return nil, fmt.Errorf("usher: payment provider %s: %w", c.Method, err)
+	case another && got.Status != payment.Authorized && got.Status != payment.Captured:
+		return nil, nil // no money was taken, so there is nothing to return
+	case (another || c.Payment == "") && reported.Amount != payment.Money{}:
+		got.Amount = reported.Amount // it is checked when it is recorded
+	}
+	v := saga.JudgePayment(c, got)
+	if v.Alarm != "" {
+		s.raiseAlarm(ref, c, v.Alarm, v.Why)
+	}
+	if !v.Settled {
+		return nil, nil
+	}
+	if ref.Settings.KeepAfterDecline {
+		saga.KeepHold(&v.Settle)
+	}
+	return &v.Settle, nil
+}
+
+// webhookResult returns the result of a webhook after its payment was recorded.
+func (s *Service) webhookResult(ref *catalog.Event, c *shard.CheckoutInfo, report *shard.Settle, res *shard.Result, err error) (WebhookResult, error) {
+	switch {
+	case err != nil:
+		return WebhookResult{Known: true}, err
+	case errors.Is(res.Err, shard.ErrUnknownCheckout) && string(report.Payment) == c.Payment:
+		return WebhookResult{Known: true}, nil // the checkout was completed long ago
+	case errors.Is(res.Err, shard.ErrOtherPayment), errors.Is(res.Err, shard.ErrUnknownCheckout):
+		s.raiseAlarm(ref, c, checkout.OtherPayment, fmt.Errorf("it names payment %q", report.Payment))
+		return WebhookResult{Known: true}, nil
+	case res.Err != nil:
+		return WebhookResult{Known: true}, replicas.NotApplied(res.Err)
+	case !res.Replayed && res.Checkout != c.State:
+		s.CountStep(res.Checkout)
+	}
+	return WebhookResult{Known: true, Repeated: res.Replayed}, nil
+}

@@ -1,0 +1,152 @@
+package settings
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/pricing"
+)
+
+// onlyByCategory reports whether only Prices decide what places cost.
+func (s *Settings) onlyByCategory() bool {
+	p := &s.PriceSettings
+	return len(p.TicketTypes)+len(p.ChannelPrices)+len(p.SeatPrices)+len(p.Fees)+len(p.Vouchers)+len(p.TicketRules) == 0
+}
+
+// ClonePrices returns a copy whose maps the caller may change, but not what is in them.
+func ClonePrices(p *eventspec.PriceSettings) eventspec.PriceSettings {
+	return eventspec.PriceSettings{
+		maps.Clone(p.TicketTypes), maps.Clone(p.ChannelPrices), maps.Clone(p.SeatPrices), maps.Clone(p.Fees), maps.Clone(p.Vouchers),
+		maps.Clone(p.TicketRules),
+	}
+}
+
+// Pricing returns the settings that decide what places cost.
+func (s *Settings) Pricing() *pricing.Settings {
+	return &pricing.Settings{
+		Prices: s.Prices, TicketTypes: s.TicketTypes, ChannelPrices: s.ChannelPrices, SeatPrices: s.SeatPrices, Fees: s.Fees,
+		Vouchers: s.Vouchers, TicketRules: s.TicketRules,
+	}
+}
+
+// SamePrices reports whether the same seats cost the same with both settings.
+func (s *Settings) SamePrices(t *Settings) bool {
+	if s.onlyByCategory() && t.onlyByCategory() {
+		return maps.Equal(s.Prices, t.Prices)
+	}
+	return sameJSON(s.Pricing(), t.Pricing())
+}
+
+// CheckPrices rejects prices that do not fit the chart, and prices in different currencies. It stores the codes of vouchers in
+// their usual form.
+func (s *Settings) CheckPrices(c *chart.Index) error {
+	if len(s.Vouchers) > 0 {
+		vouchers := make(map[string]pricing.Voucher, len(s.Vouchers))
+		for _, code := range input.SortedKeys(s.Vouchers) {
+			if _, twice := vouchers[pricing.Code(code)]; twice {
+				return input.Invalid("vouchers."+code, "is listed twice: codes are case-insensitive")
+			}
+			vouchers[pricing.Code(code)] = s.Vouchers[code]
+		}
+		s.Vouchers = vouchers
+	}
+	venue := pricing.Venue{HasSeat: func(id string) bool { _, ok := c.Find(id); return ok }}
+	for _, cat := range c.Chart().Categories {
+		venue.Categories = append(venue.Categories, cat.Name)
+	}
+	err := s.Pricing().Check(&venue)
+	var bad *pricing.Problem
+	if errors.As(err, &bad) {
+		return input.Invalid(bad.Field, "%s", bad.What)
+	}
+	return err
+}
+
+// PriceWarnings returns warnings about probable errors: an unknown currency, and categories without a
+// price. An explicit price of 0 gives no warning.
+func (s *Settings) PriceWarnings(c *chart.Chart) (warnings []chart.Problem) {
+	for _, category := range input.SortedKeys(s.Prices) {
+		if code := s.Prices[category].Currency; !payment.IsCurrency(code) {
+			warnings = append(warnings, chart.Problem{Where: "prices." + category + ".currency", Problem: fmt.Sprintf("%s is no currency of today (ISO 4217)", code)})
+			break // all prices of an event have the same currency
+		}
+	}
+	for _, cat := range c.Contents().Categories {
+		if _, priced := s.Prices[cat.Name]; priced || cat.Seats+cat.Standing == 0 {
+			continue
+		}
+		var free []string
+		if cat.Seats > 0 {
+			free = append(free, countText(cat.Seats, "seat"))
+		}
+		if cat.Standing > 0 {
+			free = append(free, countText(cat.Standing, "standing place"))
+		}
+		warnings = append(warnings, chart.Problem{Where: "prices." + cat.Name, Problem: "has no price, so all of it is free: " + strings.Join(free, ", ")})
+	}
+	return warnings
+}
+
+func countText(n int, what string) string {
+	if n != 1 {
+		what += "s"
+	}
+	return fmt.Sprintf("%d %s", n, what)
+}
+
+// OnChart returns the settings for an event that moves to a chart, given by number. Prices of what the chart lacks are left out.
+func (s *Settings) OnChart(chartID string, x *chart.Index, renamed map[string]string, newPrices map[string]payment.Money) *Settings {
+	next := *s
+	next.ChartID, next.PriceSettings = chartID, ClonePrices(&s.PriceSettings)
+	fit := func(prices map[string]payment.Money) map[string]payment.Money {
+		prices = maps.Clone(prices)
+		maps.DeleteFunc(prices, func(category string, _ payment.Money) bool {
+			return !slices.ContainsFunc(x.Shown().Chart().Categories, func(c chart.Category) bool { return c.Name == category })
+		})
+		return prices
+	}
+	fitTypes := func(types map[string]map[string]payment.Money) map[string]map[string]payment.Money {
+		types = maps.Clone(types)
+		for name, prices := range types {
+			types[name] = fit(prices)
+		}
+		return types
+	}
+	next.TicketTypes = fitTypes(s.TicketTypes)
+	for channel, c := range next.ChannelPrices {
+		next.ChannelPrices[channel] = pricing.ChannelPrices{Prices: fit(c.Prices), TicketTypes: fitTypes(c.TicketTypes)}
+	}
+	next.renameSeatPrices(renamed, x)
+	if next.Prices = fit(s.Prices); next.Prices == nil && len(newPrices) > 0 {
+		next.Prices = make(map[string]payment.Money)
+	}
+	maps.Copy(next.Prices, newPrices)
+	return &next
+}
+
+// renameSeatPrices gives the prices of single seats the ids that these have in a chart.
+func (s *Settings) renameSeatPrices(renamed map[string]string, x *chart.Index) {
+	old := s.SeatPrices
+	if old == nil {
+		return
+	}
+	s.SeatPrices = make(map[string]pricing.SeatPrice, len(old))
+	for id, price := range old {
+		if _, stays := x.Find(id); stays && renamed[id] == "" {
+			s.SeatPrices[id] = price
+		}
+	}
+	for was, is := range renamed { // last, because a seat may get the id of one that was taken out
+		delete(s.SeatPrices, is)
+		if price, ok := old[was]; ok {
+			s.SeatPrices[is] = price
+		}
+	}
+}

@@ -1,0 +1,54 @@
+package txn
+
+import (
+	"context"
+	"crypto/rand"
+
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/fingerprint"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Key is a request's idempotency key, with its scope.
+type Key struct {
+	Caller    string // callers with different names may use the same key
+	Operation string // likewise. It is hashed into the log, so an operation's name never changes
+	Value     string // empty: the request has no key
+	// MayRetryAnonymous means that the request may be the retry of one that was sent without a caller's name.
+	MayRetryAnonymous bool
+}
+
+// Hash returns the key's hash in the log. former is the hash for a caller without a name if the request may have been
+// sent under that, and otherwise nil. The key must not be empty.
+func (k *Key) Hash(ctx context.Context, ref *catalog.Event) (hash [16]byte, former *[16]byte, err error) {
+	if err := input.CheckOptionalText("Idempotency-Key", k.Value); err != nil {
+		return hash, nil, err
+	}
+	if k.MayRetryAnonymous && k.Caller != "" {
+		known, err := ref.Replicas.KnowFormerKeys(ctx)
+		if err != nil {
+			return hash, nil, err
+		}
+		if known {
+			former = new(fingerprint.Half("", k.Operation, ref.ID, k.Value))
+		}
+	}
+	return fingerprint.Half(k.Caller, k.Operation, ref.ID, k.Value), former, nil
+}
+
+// For returns the key as commands carry it, with the fingerprint of the request's fields. An empty key gives the zero Key.
+func (k *Key) For(ctx context.Context, ref *catalog.Event, fields ...string) (key inventory.Key, former *[16]byte, err error) {
+	if k.Value == "" {
+		return key, nil, nil
+	}
+	key.Print = fingerprint.Sum(fields...)
+	key.Hash, former, err = k.Hash(ctx, ref)
+	return key, former, err
+}
+
+// Random returns a key for a request that has none, so that its command can be proposed again if the result is lost.
+func Random() (key inventory.Key) {
+	_, _ = rand.Read(key.Hash[:]) // it never fails
+	return key
+}

@@ -1,0 +1,183 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"fmt"
+	"strconv"
+
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/queue"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// Limits of invitations.
+const (
+	MaxInvitations     = waitroom.MaxInvitations // 500,000 in a waiting room
+	MaxInvitationSeats = waitroom.MaxSeats       // 1,000 seats and places for an invitation
+)
+
+// Invitation is a code that lets one holder into a waiting room with InvitedOnly. The first holder who joins with it
+// keeps it.
+type Invitation struct {
+	// Code is compared without regard to case, spaces and dashes. It has 4–40 letters, digits, and characters of "- ._/".
+	Code string `json:"code"`
+	// Seats is the most seats and places that the holder may have in each of the waiting room's events, held plus
+	// booked: 1…1000. 0 means no limit but that of the event. The Seats of several invitations of a holder add up.
+	Seats int `json:"seats,omitempty"`
+
+	// These are only in the results of Invitations.
+	HolderID    string `json:"holder_id,omitempty"`    // who has used it; empty: nobody yet
+	HolderSeats int    `json:"holder_seats,omitempty"` // what the holder has in the event now, held plus booked
+}
+
+// InvitationCounts counts the invitations of a waiting room.
+type InvitationCounts struct {
+	Total int `json:"total"` // at most 500,000
+	Used  int `json:"used"`  // those of Total that have a holder
+}
+
+// InviteRequest adds invitations to an event's waiting room.
+type InviteRequest struct {
+	EventID string
+	List    []Invitation // one without a Code gets a new one that nobody can guess
+	// IdempotencyKey makes it safe to retry a request that needs new codes: it gets the same ones again.
+	IdempotencyKey string
+}
+
+// Invited is the result of Invite.
+type Invited struct {
+	Added   int          `json:"added"`   // how many are new
+	Changed int          `json:"changed"` // were there already: they keep their holders, and have the new Seats
+	Made    []Invitation `json:"made"`    // those that got a new code, in the order of the request; never nil
+}
+
+// Invite adds invitations to a waiting room for invited people. Errors: *InvalidError, ErrUnknownEvent,
+// ErrNoWaitingRoom, ErrTooManyInvitations, and those of consensus.
+func (e *Engine) Invite(ctx context.Context, r InviteRequest) (Invited, error) {
+	room, err := e.invitedRoom(ctx, r.EventID)
+	if err != nil {
+		return Invited{}, err
+	}
+	if len(r.List) > MaxInvitations {
+		return Invited{}, fmt.Errorf("%w: the request has %d, and the limit is %d", ErrTooManyInvitations, len(r.List), MaxInvitations)
+	}
+	list, made, err := newInvitations(ctx, room, &r)
+	if err != nil {
+		return Invited{}, err
+	}
+	added, err := room.Invite(ctx, list)
+	return Invited{Added: added, Changed: len(list) - added, Made: made}, err
+}
+
+// invitedRoom returns the event's waiting room, which must be for invited people only.
+func (e *Engine) invitedRoom(ctx context.Context, eventID string) (*catalog.Room, error) {
+	_, room, err := e.eventRoom(ctx, eventID)
+	if err == nil && !room.Invited {
+		err = input.Invalid("event_id", "the waiting room of %s is open to everyone: invitations need a waiting room with invited_only", eventID)
+	}
+	return room, err
+}
+
+// newInvitations checks the request's list, and gives a code to each invitation that has none.
+func newInvitations(ctx context.Context, r *catalog.Room, q *InviteRequest) (list []waitroom.Invitation, made []Invitation, err error) {
+	missing := 0
+	for i := range q.List {
+		missing += countIf(q.List[i].Code == "")
+	}
+	seed := rand.Text()
+	if q.IdempotencyKey != "" {
+		seed = CallerFrom(ctx).Name + "\x00" + q.IdempotencyKey
+	}
+	codes := r.MakeCodes(seed, missing)
+	list, made = make([]waitroom.Invitation, len(q.List)), make([]Invitation, 0, missing)
+	known := make(map[string]bool, len(q.List))
+	for i, v := range q.List {
+		problem := ""
+		if v.Code == "" {
+			v.Code = codes[len(made)]
+			made = append(made, Invitation{Code: v.Code, Seats: v.Seats})
+		} else if v.Code, problem = queue.CleanCode(v.Code); problem != "" {
+			return nil, nil, input.Invalid(fmt.Sprintf("invitations[%d].code", i), "%s", problem)
+		}
+		if v.Seats < 0 || v.Seats > MaxInvitationSeats {
+			return nil, nil, input.Invalid(fmt.Sprintf("invitations[%d].seats", i), "%d is not between 1 and %d", v.Seats, MaxInvitationSeats)
+		}
+		key := waitroom.CodeKey(v.Code)
+		if known[key] {
+			return nil, nil, input.Invalid(fmt.Sprintf("invitations[%d].code", i), "%q is in the list twice", v.Code)
+		}
+		known[key] = true
+		list[i] = waitroom.Invitation{Code: v.Code, Seats: uint32(v.Seats)}
+	}
+	return list, made, nil
+}
+
+// WithdrawInvitation removes an invitation. If its holder has used no other one, the holder's place in the queue or
+// admission ends. What the holder has held or booked stays. Errors: ErrUnknownInvitation, and those of Invite.
+func (e *Engine) WithdrawInvitation(ctx context.Context, eventID, code string) error {
+	room, err := e.invitedRoom(ctx, eventID)
+	if err != nil {
+		return err
+	}
+	code, problem := queue.CleanCode(code)
+	if problem != "" {
+		return fmt.Errorf("%w: it %s", ErrUnknownInvitation, problem)
+	}
+	return room.Withdraw(ctx, code)
+}
+
+// InvitationQuery selects a page of a waiting room's invitations.
+type InvitationQuery struct {
+	EventID string
+	After   string // InvitationPage.Next of the page before; empty: the first page
+	Limit   int    // 1…1000; 0 means 100
+}
+
+// InvitationPage is a page of invitations, in the order in which they were added.
+type InvitationPage struct {
+	Items []Invitation `json:"items"`
+	Next  string       `json:"next,omitempty"` // empty: there are no more
+}
+
+// Invitations returns a page of a waiting room's invitations. Errors: *InvalidError, ErrUnknownEvent,
+// ErrNoWaitingRoom, and those of reads.
+func (e *Engine) Invitations(ctx context.Context, q InvitationQuery) (InvitationPage, error) {
+	room, err := e.invitedRoom(ctx, q.EventID)
+	if err != nil {
+		return InvitationPage{}, err
+	}
+	from, err := strconv.ParseUint(cmp.Or(q.After, "1"), 10, 32)
+	if err != nil {
+		return InvitationPage{}, input.ErrCursor
+	}
+	if err := input.PageLimit(&q.Limit); err != nil {
+		return InvitationPage{}, err
+	}
+	if err := e.replicas.AwaitFreshness(ctx, room.Group); err != nil {
+		return InvitationPage{}, err
+	}
+	page, next, event := InvitationPage{Items: []Invitation{}}, uint32(0), uint32(0)
+	if err := room.View(func(line *waitroom.Room, now int64) {
+		event = line.Info(now).Events[room.Night]
+		next = line.Invitations(uint32(from), q.Limit, func(v waitroom.InvitationInfo) {
+			page.Items = append(page.Items, Invitation{Code: v.Code, Seats: int(v.Seats), HolderID: v.Holder})
+		})
+	}); err != nil {
+		return InvitationPage{}, err
+	}
+	if next != 0 {
+		page.Next = strconv.Itoa(int(next))
+	}
+	return page, txn.Group(e.replicas, room.Group, func(s *shard.State) {
+		for i := range page.Items {
+			if v := &page.Items[i]; v.HolderID != "" {
+				v.HolderSeats = int(s.Event(event).HolderSeats(v.HolderID))
+			}
+		}
+	})
+}

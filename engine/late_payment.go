@@ -1,0 +1,151 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"strconv"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/billing"
+	"github.com/usherhq/usher/engine/internal/bundles"
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/checkout"
+	"github.com/usherhq/usher/engine/internal/records"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// lateTTL is how long seats that a late payment has reserved again wait to be booked.
+const lateTTL = time.Minute
+
+// checkoutShop implements checkout.Shop for package checkout.
+type checkoutShop struct{ e *Engine }
+
+// CheckoutNames implements checkout.Shop.
+func (s checkoutShop) CheckoutNames(ctx context.Context, group int, event, hold uint32) (checkout.Names, error) {
+	ref, err := s.e.catalog.ByNumber(ctx, group, event)
+	if err != nil {
+		return checkout.Names{}, err
+	}
+	return checkout.Names{Event: ref.ID, Hold: ref.HoldID(hold), KeepsHold: ref.Settings.KeepAfterDecline}, nil
+}
+
+// ReserveAgain implements checkout.Shop.
+func (s checkoutShop) ReserveAgain(ctx context.Context, group int, c *shard.CheckoutInfo, report *shard.Settle) error {
+	ref, err := s.e.catalog.ByNumber(ctx, group, c.Event)
+	if err != nil {
+		return err
+	}
+	return s.e.reserveAgain(ctx, ref, c, report)
+}
+
+// reserveAgain handles money that arrived after its hold over several events had expired. It reserves the seats
+// again, in one or more groups, and writes the result to s. After an error the result is not known yet, and
+// the provider's response must be recorded later.
+//
+// The process may crash before s is in the log. The next call then finds the same hold by its key, or makes
+// a new one if that has expired.
+func (e *Engine) reserveAgain(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, s *shard.Settle) error {
+	money := s.Word == shard.ReportAuthorized || s.Word == shard.ReportCaptured
+	if c.State != shard.CheckoutLapsed || !money {
+		return nil
+	}
+	again, err := e.claimAgain(ctx, ref, c.Hold)
+	if errors.Is(err, ErrUnknownHold) {
+		s.Gone = true
+		return nil
+	}
+	if err != nil || again == nil {
+		return err
+	}
+	for n := 0; ; n++ {
+		key := txn.Key{Operation: "late money", Value: strconv.Itoa(int(c.Number)) + "." + strconv.Itoa(n)} // wording:keep. The same for every caller
+		if again.key, _, err = key.For(ctx, ref, ""); err != nil {
+			return err
+		}
+		var h Hold
+		err := again.count(again.run(ctx, &h))
+		switch {
+		case bundles.IsRefusal(err) && !undecided(err), errors.Is(err, ErrIdempotencyFull): // a full store of idempotency keys may stay full for a day
+			s.Gone = true
+			return nil
+		case err != nil:
+			return err
+		}
+		_, number, err := catalog.HoldID(h.HoldID)(ctx, e.catalog)
+		if err != nil {
+			return err
+		}
+		if h, _, err = readHoldBack(ctx, ref, number); err != nil {
+			return err
+		}
+		switch {
+		case h.Status == HoldHeld && !h.ExpiresAt.After(h.ServerTime): // after a restart, for example
+			return errors.New("usher: the new hold for a late payment has expired, and its seats are not free yet")
+		case h.Status != HoldReleased && h.Status != HoldExpired:
+			s.Anew = number
+			return nil
+		}
+		if _, _, err := e.readEndedHold(ctx, ref, number); err != nil {
+			return err
+		}
+	}
+}
+
+// undecided reports whether taken seats may become free again in a moment.
+func undecided(err error) bool {
+	var gone *SeatsUnavailableError
+	return errors.As(err, &gone) && gone.Undecided
+}
+
+// claimAgain returns a claim for the seats of an ended hold over several events, or nil if the hold was for
+// one event. The error is ErrUnknownHold if the hold's record is gone.
+func (e *Engine) claimAgain(ctx context.Context, ref *catalog.Event, hold uint32) (*claim, error) {
+	info, b, err := e.readEndedHold(ctx, ref, hold)
+	if err != nil || info.Number != 0 && info.Bundle == 0 {
+		return nil, err
+	}
+	if len(b.Parts) == 0 {
+		return nil, ErrUnknownHold
+	}
+	parts, err := records.Parts(ctx, ref, &b)
+	if err != nil {
+		return nil, err
+	}
+	c := &claim{e: e, holder: info.Holder, mode: ModeDirect, ttl: lateTTL, admission: claimAdmission{ok: true}}
+	if info.Lease {
+		c.mode = ModeLease
+	}
+	for _, p := range parts {
+		if len(p.Seats) == 0 {
+			return nil, ErrUnknownHold
+		}
+		terms, err := billing.TermsForLatePayment(ctx, p.Event, p.Hold)
+		if err != nil {
+			return nil, err
+		}
+		c.parts = append(c.parts, claimPart{ref: p.Event, item: inventory.Item{Event: p.Event.No, Seats: p.Seats}, terms: terms})
+	}
+	return c, nil
+}
+
+// readEndedHold reads an ended hold and its bundle. It returns an error while some group does not know of
+// the end yet, since the seats are still held there.
+func (e *Engine) readEndedHold(ctx context.Context, ref *catalog.Event, hold uint32) (info inventory.HoldInfo, b shard.BundleInfo, err error) {
+	read := func(s *shard.State) {
+		info, _ = s.Event(ref.No).HoldInfo(hold)
+		b, _ = s.Bundle(info.Bundle)
+	}
+	if err := txn.Group(e.replicas, ref.Group, read); err != nil || len(b.Pending) == 0 {
+		return info, b, err
+	}
+	e.bundles.TellGroups(ctx, ref.Group, b.Number)
+	if err := errors.Join(e.replicas.AwaitWrites(ctx, ref.Group), txn.Group(e.replicas, ref.Group, read)); err != nil {
+		return info, b, err
+	}
+	if len(b.Pending) > 0 {
+		return info, b, errors.New("usher: not all groups know yet that the hold has ended")
+	}
+	return info, b, nil
+}

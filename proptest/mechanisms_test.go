@@ -1,0 +1,84 @@
+package proptest
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// mechanisms lists code that has one home, so that a new feature cannot bring a second way to do the same thing.
+var mechanisms = []struct {
+	in, pattern string   // a glob of source files, and what they must not contain
+	except      []string // files that may
+	instead     string
+}{
+	{
+		"engine/*.go", `propose\.NewRequest\(`, []string{"claim.go", "hold_change.go", "book.go"},
+		"call commit, which owns version gates, idempotency keys and retries",
+	},
+	{
+		"engine/*.go", `\.View(Office|Rooms)?\(func\(\w+ \*(shard|boxoffice)\.`, []string{"claim_result.go"},
+		"call read, or txn.Local for a later step",
+	},
+	{
+		"engine/*.go", `time\.NewTicker\(`, nil,
+		"start a job in startJobs, so that it follows the engine's clock and tests can drain it",
+	},
+	{"engine/internal/*/*.go", `time\.NewTicker\(`, nil, "start a job in startJobs"},
+}
+
+func TestOneMechanism(t *testing.T) {
+	for _, m := range mechanisms {
+		pattern := regexp.MustCompile(m.pattern)
+		for file, src := range sourceFiles(t, m.in) {
+			if found := pattern.FindString(src); found != "" && !slices.Contains(m.except, filepath.Base(file)) {
+				t.Errorf("%s has %q: %s", file, found, m.instead)
+			}
+		}
+	}
+}
+
+// TestPackagesStaySmall keeps new features out of the packages that are most tempting to add to.
+func TestPackagesStaySmall(t *testing.T) {
+	for _, p := range listPackages(t) {
+		limit := 32
+		if p.ImportPath == module+"/engine" {
+			limit = 44
+		}
+		if len(p.GoFiles) > limit {
+			t.Errorf("%s has %d source files, at most %d are allowed: give the feature a package of its own", p.ImportPath, len(p.GoFiles), limit)
+		}
+	}
+	const limit = 55
+	private, methods := regexp.MustCompile(`(?m)^func \(\w+ \*Engine\) [a-z]`), 0
+	for _, src := range sourceFiles(t, "engine/*.go") {
+		methods += len(private.FindAllString(src, -1))
+	}
+	if methods == 0 || methods > limit {
+		t.Errorf("Engine has %d private methods, 1 to %d are allowed: put the logic into a package in engine/internal", methods, limit)
+	}
+}
+
+// sourceFiles returns the content of the files that match a glob from the module's root, without tests.
+func sourceFiles(t *testing.T, glob string) map[string]string {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join("..", glob))
+	if err != nil || len(files) == 0 {
+		t.Fatalf("%s matches no file: %v", glob, err)
+	}
+	all := make(map[string]string)
+	for _, file := range files {
+		if strings.HasSuffix(file, "_test.go") {
+			continue
+		}
+		src, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all[file] = string(src)
+	}
+	return all
+}
