@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -13,7 +14,7 @@ import (
 // is pending.
 func TestUpdateIsNotOverwritten(t *testing.T) {
 	t.Parallel()
-	w := newWorker(new(Service), 1)
+	w := newWorker(New(Config{Jobs: jobs.New(nil).NewRunner(t.Context())}), 1)
 	a := w.wait(7)
 	defer a.Leave()
 	d := &driver{w: w, number: 7, mem: saga.Memory{Buyer: json.RawMessage(`{}`)}}
