@@ -34,7 +34,7 @@ func feedPrograms(t *testing.T) (follower, receiver string) {
 		}
 		writeText(t, filepath.Join(dir, name, "main.go"), found[i])
 	}
-	runProgram(t, dir, nil, "go", "build", "-mod=mod", "-o", dir+"/bin/", "./follower", "./receiver")
+	runProgram(t, dir, "go", "build", "-mod=mod", "-o", dir+"/bin/", "./follower", "./receiver")
 	return filepath.Join(dir, "bin", "follower"), filepath.Join(dir, "bin", "receiver")
 }
 

@@ -22,11 +22,11 @@ import (
 )
 
 // runProgram runs a program to its end, and returns its output.
-func runProgram(t *testing.T, dir string, env []string, name string, args ...string) string {
+func runProgram(t *testing.T, dir, name string, args ...string) string {
 	t.Helper()
 	var out, wrong bytes.Buffer
 	c := exec.CommandContext(t.Context(), name, args...)
-	c.Dir, c.Env, c.Stdout, c.Stderr = dir, append(os.Environ(), env...), &out, &wrong
+	c.Dir, c.Stdout, c.Stderr = dir, &out, &wrong
 	c.WaitDelay = 20 * time.Second
 	if err := c.Run(); err != nil {
 		t.Fatalf("%s %s: %v\n%s%s", name, strings.Join(args, " "), err, out.Bytes(), wrong.Bytes())
@@ -45,7 +45,7 @@ func TestReadmeProgram(t *testing.T) {
 	prints := outputs[1] // the first one belongs to the server
 	dir := newModule(t)
 	writeText(t, filepath.Join(dir, "main.go"), program[0])
-	got := runProgram(t, dir, nil, "go", "run", "-mod=mod", ".")
+	got := runProgram(t, dir, "go", "run", "-mod=mod", ".")
 	if got != prints {
 		t.Errorf("the program prints\n%s\nthe README says\n%s", got, prints)
 	}
@@ -84,7 +84,7 @@ func TestReadmeNode(t *testing.T) {
 	}
 	dir, addr := readme.Dir, readme.Address(guides.API)
 	// The event of docs/guides/waiting-room.md, which lets everybody in at once.
-	runProgram(t, dir, nil, "./usher", "event", "create", "--server", addr, "--chart-id", "metalist", "--venue-id", "metalist",
+	runProgram(t, dir, "./usher", "event", "create", "--server", addr, "--chart-id", "metalist", "--venue-id", "metalist",
 		"--event-date", "2030-06-01", "--waiting-room", "500,3000")
 
 	// Deltas may arrive together with the snapshot. The example's second run, below, must find the seat taken that this
@@ -141,7 +141,7 @@ func runScript(t *testing.T, dir, addr, script string, lines ...string) {
 	script = strings.Replace(script, "http://"+addr+"/usher.js", filepath.Join(root, "transport/web/static/usher.js"), 1)
 	// The script would not end by itself, because its watcher keeps it running.
 	writeText(t, filepath.Join(dir, "shop.mjs"), fmt.Sprintf(endsWhenSaid, strings.Join(lines, "/ms, /"))+script)
-	out := runProgram(t, dir, nil, "node", "--no-warnings", "--experimental-websocket", "shop.mjs")
+	out := runProgram(t, dir, "node", "--no-warnings", "--experimental-websocket", "shop.mjs")
 	for _, want := range lines {
 		if !regexp.MustCompile(`(?ms)` + want).MatchString(out) {
 			t.Errorf("the script said\n%swithout %q", out, want)
@@ -205,7 +205,7 @@ func TestManualCluster(t *testing.T) {
 	}
 	// Kill all nodes at the end, whatever happens.
 	end := "trap 'kill -9 $(jobs -p) 2>/dev/null; wait' EXIT\n"
-	out := runProgram(t, dir, nil, "bash", "-euo", "pipefail", "-mc", end+strings.NewReplacer(ports...).Replace(script[0]))
+	out := runProgram(t, dir, "bash", "-euo", "pipefail", "-mc", end+strings.NewReplacer(ports...).Replace(script[0]))
 	if !strings.Contains(out, `"status":"held"`) || strings.Count(out, "active") != 3 {
 		logs, _ := filepath.Glob(filepath.Join(dir, "node-*.log"))
 		for _, log := range logs {
