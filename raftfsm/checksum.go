@@ -18,7 +18,7 @@ import (
 
 const (
 	checksumEvery = time.Minute
-	// checksumVersion is the first cluster version that has OpChecksum.
+	// checksumVersion is the first cluster version that has shard.Checksum.
 	checksumVersion = 2
 	// digestRounds and digestPause: how many times, and how far apart, a replica is asked for its digest while it has not
 	// applied the entry yet or does not respond.

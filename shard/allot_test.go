@@ -51,7 +51,7 @@ func TestChannelSeatsComeBackBlocked(t *testing.T) {
 	w.ok(w.claimWith(fans, 0, 1, 2))
 }
 
-// A lapsed hold on a channel's seat does not stop the next claim with the channel's key, even before a sweep.
+// An expired hold on a channel's seat does not stop the next claim with the channel's key, even before a sweep.
 func TestChannelSeatLapsed(t *testing.T) {
 	w := theatre(t, inventory.Rules{}, 1, "......")
 	w.ok(w.allot("fans", fans, 0))

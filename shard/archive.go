@@ -12,9 +12,9 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Events that nobody changes any more leave memory: their frames, as in a snapshot, go to an Archive, and an archivedEvent of a few
-// hundred bytes stays. Reads get the event from there, and the first command that changes it brings it back. So no result, digest
-// or snapshot depends on what is archived, and each replica decides for itself.
+// Events that no longer change are evicted: their frames, as in a snapshot, go to an Archive, and an archivedEvent of a
+// few hundred bytes stays. Reads load the event from there, and the first command that changes it reloads it
+// permanently. So no result, digest or snapshot depends on what is archived, and each replica decides for itself.
 
 // archiveVersion is the version of the frames in an archive. A state with archived events is written in it, too: its feed has
 // begun, and some of its sales have an end.
@@ -41,7 +41,7 @@ func factsOf(e *inventory.Event) EventFacts {
 	return EventFacts{e.ID(), e.Epoch(), e.Version(), e.OffsaleAt()}
 }
 
-// Facts returns what is known of event no, which must exist, without a look into the archive.
+// Facts returns what is known of event no, which must exist, without reading the archive.
 func (s *State) Facts(no uint32) EventFacts {
 	if a := s.archive.get(no); a != nil {
 		return a.EventFacts
@@ -57,7 +57,8 @@ func (s *State) Meta(no uint32) []byte {
 	return s.events[no].Meta()
 }
 
-// Archived reports whether event no is archived. Then its sale is over, it has no holds, and nothing will happen to it by itself.
+// Archived reports whether event no is archived. Then its sale is over, it has no holds, and nothing is scheduled for
+// it.
 func (s *State) Archived(no uint32) bool { return s.archive.get(no) != nil }
 
 // ArchivedEvents returns the numbers of all archived events.
@@ -192,8 +193,8 @@ type Eviction struct {
 	into *archivedEvent
 }
 
-// EvictableEvents returns up to limit events whose sales ended before endedBefore (unix ms), and for which nothing is left to do. It
-// counts as a write. Store them, which may take place beside commands, and then call Leave.
+// EvictableEvents returns up to limit events whose sales ended before endedBefore (unix ms), and for which nothing is
+// left to do. It counts as a write. Store them, which may run concurrently with commands, and then call Evict.
 func (s *State) EvictableEvents(endedBefore int64, limit int) (list []Eviction) {
 	if s.archive.to == nil || !s.feed.begun {
 		return nil
@@ -213,7 +214,7 @@ func (s *State) EvictableEvents(endedBefore int64, limit int) (list []Eviction) 
 	return list
 }
 
-// evictable reports whether nothing will happen to an event by itself.
+// evictable reports whether nothing is scheduled or pending for an event.
 func evictable(e *inventory.Event, endedBefore int64) bool {
 	if at := e.OffsaleAt(); at == 0 || at > endedBefore || e.Due() != never || e.ActiveHolds() > 0 {
 		return false

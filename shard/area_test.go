@@ -57,7 +57,7 @@ func TestAreaIsFull(t *testing.T) {
 	w.ok(w.hold(0, inventory.AreaCode(1, 1)))
 }
 
-// Places have no numbers, so a claim of places first ends all lapsed holds of the event.
+// Places have no numbers, so a claim of places first ends all expired holds of the event.
 func TestAreaOfALapsedHold(t *testing.T) {
 	w := theatre(t, inventory.Rules{}, 1, "....")
 	w.ok(w.holdFor(inventory.MinTTL, 0, inventory.AreaCode(1, 3)))

@@ -87,7 +87,7 @@ func BenchmarkHoldAfterFreeze(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
 		s.Freeze()
-		now += inventory.MinTTL // the previous hold has lapsed
+		now += inventory.MinTTL // the previous hold has expired
 		if s.Apply(now, c, &out); out.Err != nil {
 			b.Fatal(out.Err)
 		}

@@ -72,7 +72,7 @@ func TestBlockLargest(t *testing.T) {
 	}
 }
 
-// Seats with a lapsed hold can be blocked. The block ends the hold.
+// Seats with an expired hold can be blocked. The block ends the hold.
 func TestBlockOverLapsedHold(t *testing.T) {
 	w := newWorld(t, 3)
 	h := w.ok(w.holdFor(inventory.MinTTL, 0, 1))

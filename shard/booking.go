@@ -115,8 +115,8 @@ func (c *Book) valid() bool {
 	return len(c.Payment) <= inventory.MaxPaymentLen && c.Amount >= 0 && len(c.Parts) <= MaxItems
 }
 
-// apply frees the booking's seats. Repeating it changes nothing and is no error. It refunds the money only
-// if a checkout sold the booking, as CancelSeats does.
+// apply frees the booking's seats. It is idempotent. It refunds the money only if a checkout sold the booking, as
+// CancelSeats does.
 func (c *Cancel) apply(s *State, now int64, out *Result) {
 	e, ok := s.startCommand(now, c.Event, &c.Key, out)
 	if !ok {
@@ -153,14 +153,14 @@ func (s *State) cancelBooking(now int64, e *inventory.Event, n uint32, kind inve
 	s.cancelExtraPayments(now, e.No(), n)
 }
 
-// BookingScan is a scan of an event's bookings in the order of their numbers, a bounded piece at a time.
+// BookingScan is a scan of an event's bookings in the order of their numbers, in bounded steps.
 type BookingScan struct {
 	Event  uint32
-	After  uint32                 // start after this number; ScanBookings sets it to the last number it looked at
+	After  uint32                 // start after this number; ScanBookings sets it to the last number it scanned
 	Holder string                 // empty: any holder
 	State  inventory.BookingState // 0: any
 	Parts  bool                   // also bookings that only take part in a bundle
-	Look   int                    // how many bookings to look at, at most; ScanBookings counts it down
+	Look   int                    // the largest number of bookings to scan; ScanBookings counts it down
 	Most   int                    // how many bookings to return, at most
 }
 
@@ -184,8 +184,8 @@ func (s *State) ScanBookings(c *BookingScan, buf []uint32) []uint32 {
 	return buf
 }
 
-// BookingIsShown reports whether a booking is shown to callers: it is no extra payment, and in no bundle, or the first of its
-// bundle in the home group.
+// BookingIsShown reports whether a booking is shown to callers: it is not an extra payment, and is either outside a
+// bundle or the first of its bundle in the home group.
 func (s *State) BookingIsShown(event, n uint32) bool {
 	e := s.Event(event)
 	return e != nil && n > 0 && n <= e.Bookings() && s.bookingIsShown(e, n)
@@ -222,7 +222,7 @@ func (s *State) Import(now int64, event uint32, c *Import, out *Result) (uint32,
 	return n, nil
 }
 
-// RefuseImport returns why Import would refuse a booking, or nil. It is a read.
+// RefuseImport returns why Import would refuse a booking, or nil. Read-only.
 func (s *State) RefuseImport(now int64, event uint32, c *Import, out *Result) error {
 	e := s.Event(event)
 	t := inventory.Terms{Channel: e.ChannelIn(c.Seats)}

@@ -18,7 +18,7 @@ type BundleState uint8
 const (
 	BundleOpen      BundleState = 1 // the home has not yet decided whether its holds stay
 	BundleHeld      BundleState = 2
-	BundleEnded     BundleState = 3 // given up, released or expired
+	BundleEnded     BundleState = 3 // aborted, released or expired
 	BundleBooked    BundleState = 4
 	BundleCancelled BundleState = 5
 )
@@ -40,7 +40,7 @@ type BundleInfo struct {
 	At      uint32 // the bundle's number in the home group
 	Parts   []Part // in the home group: all parts, the home's own first; elsewhere: this group's parts
 	Pending []uint16
-	Since   int64 // of an open bundle, unix ms: in the home group when it may be given up, elsewhere when it began
+	Since   int64 // of an open bundle, unix ms: in the home group when it may be aborted, elsewhere when it began
 }
 
 // bundle is the stored record. Its slices are replaced, never changed in place.
@@ -55,7 +55,7 @@ type bundle struct {
 	pending []uint16 // groups that have not yet acknowledged the bundle's state
 }
 
-// bundles has the bundles of a group. Booked ones are kept for ever, like bookings.
+// bundles has the bundles of a group. Booked ones are kept forever, like bookings.
 type bundles struct {
 	bundleTable
 	busy  map[uint32]struct{} // numbers of the bundles for which busy is true; derived
@@ -105,7 +105,7 @@ func (b *bundles) reindex(n uint32, r *bundle) {
 	}
 }
 
-// busy reports whether the bundle is undecided, or some group has not yet been told its state.
+// busy reports whether the bundle is undecided, or some group has not yet been notified of its state.
 func (r *bundle) busy() bool { return r.state == BundleOpen || len(r.pending) > 0 }
 
 func (r *bundle) Sum(n uint32) uint64 {
@@ -147,8 +147,7 @@ func (s *State) Bundle(n uint32) (BundleInfo, bool) {
 // JoinedBundle returns this group's part of a bundle that another group decides.
 func (s *State) JoinedBundle(t Txn) (BundleInfo, bool) { return s.Bundle(s.bundles.index[t]) }
 
-// BusyBundles appends the bundles that must be decided or reported to other groups, in no particular order. It is a
-// read.
+// BusyBundles appends the bundles that must be decided or reported to other groups, in no particular order. Read-only.
 func (s *State) BusyBundles(buf []BundleInfo) []BundleInfo {
 	for n := range s.bundles.busy {
 		if info, ok := s.Bundle(n); ok {

@@ -14,7 +14,7 @@ import (
 //  1. The home group logs Begin.
 //  2. Every group that takes part reserves its seats with a Claim that names the Txn.
 //  3. The home group logs Decide, which commits only while the bundle is open.
-//  4. Resolve tells the other groups the result, and Ack records in the home group that they know it.
+//  4. Resolve notifies the other groups of the result, and Ack records in the home group that they know it.
 //
 // A node that finds an old undecided bundle asks the home group with Decide.
 
@@ -29,7 +29,7 @@ type Txn struct {
 type Begin struct {
 	Event  uint32   // the home event, which remembers the key
 	Groups []uint16 // the other groups that take part, ascending
-	Wait   int64    // milliseconds after which the bundle may be given up, 1…MaxTTL
+	Wait   int64    // milliseconds after which the bundle may be aborted, 1…MaxTTL
 	Key    inventory.Key
 }
 
@@ -50,7 +50,7 @@ func (c *Begin) Fields(f *fields.Fields) {
 type Decide struct {
 	Bundle uint32
 	Commit bool
-	Late   bool   // give up only if the bundle's Wait is over
+	Late   bool   // abort only if the bundle's Wait is over
 	TTL    int64  // of a commit: milliseconds, MinTTL…MaxLongTTL
 	Parts  []Part // of a commit: all parts, the home's first
 }
@@ -77,7 +77,7 @@ func partFields(f *fields.Fields, p *Part) {
 	fields.Fixed64(f, &p.Amount)
 }
 
-// Resolve tells a group that takes part the bundle's state in the home group.
+// Resolve sends the bundle's state in the home group to a participating group.
 type Resolve struct {
 	Txn      Txn
 	State    BundleState // BundleHeld, BundleEnded, BundleBooked or BundleCancelled
@@ -101,11 +101,11 @@ func (c *Resolve) Fields(f *fields.Fields) {
 	fields.FixedList(f, fields.Len8, &c.Parts, MaxItems, partFields)
 }
 
-// Ack records in the home group that another group has been told the bundle's state.
+// Ack records in the home group that another group has received the bundle's state.
 type Ack struct {
 	Bundle uint32
 	Group  uint16
-	State  BundleState // the state that it was told; if this is outdated, the group must be told again
+	State  BundleState // the state that it received; if this is outdated, the group must be notified again
 }
 
 var opAck = opcode.Define[Ack](opcode.Op{Number: 16, Since: 1})
@@ -118,8 +118,7 @@ func (c *Ack) Fields(f *fields.Fields) {
 	fields.Fixed8(f, &c.State)
 }
 
-// apply opens a bundle and returns its number. Repeated with its key, it returns the same bundle, or the
-// result of that.
+// apply opens a bundle and returns its number. A retry with its key returns the same bundle, or that bundle's result.
 func (c *Begin) apply(s *State, now int64, out *Result) {
 	e, ok := s.startCommand(now, c.Event, &c.Key, out)
 	if !ok {
@@ -150,7 +149,7 @@ func (c *Begin) valid() bool {
 	return c.Wait > 0 && c.Wait <= inventory.MaxTTL
 }
 
-// replayTxn answers a transaction's claim that was already granted, or that arrives after the decision.
+// replayTxn writes the result of a transaction's claim that was already granted, or that arrives after the decision.
 func (s *State) replayTxn(c *Claim, out *Result) bool {
 	if c.Txn == (Txn{}) {
 		return false
@@ -213,8 +212,8 @@ func (s *State) addParts(n uint32, parts []Part) {
 	s.putBundle(n, r)
 }
 
-// apply returns the bundle's state in out.Bundle; a repeated commit gets the first answer again. The error
-// is ErrBundleEnded if it is too late to commit.
+// apply returns the bundle's state in out.Bundle; a retried commit gets the first result again. The error is
+// ErrBundleEnded if it is too late to commit.
 func (c *Decide) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
 	r := s.bundles.Get(c.Bundle)
@@ -331,8 +330,7 @@ func (c *Resolve) apply(s *State, now int64, out *Result) {
 	out.Bundle = s.bundles.Get(n).state
 }
 
-// apply removes a group from those that must still be told, unless the bundle is open or has another state by
-// now.
+// apply removes a group from those that must still be notified, unless the bundle is open or has another state by now.
 func (c *Ack) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
 	p := s.bundles.Get(c.Bundle)

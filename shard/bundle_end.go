@@ -6,8 +6,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// The other holds of a bundle follow its first hold: those of this group in the same command, those of other
-// groups when their groups are told.
+// The other holds of a bundle follow its first hold: those of this group in the same command, those of other groups
+// when their groups are notified.
 
 // holdIsShown reports whether a caller may use hold n directly. Of a bundle's holds only the first one in the home
 // group may be used, and only once the bundle is complete.

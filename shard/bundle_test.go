@@ -94,7 +94,7 @@ func TestBundleIsReleased(t *testing.T) {
 	w.wantError(inventory.ErrHoldReleased, w.extend(a.Number, a.Token, inventory.MinTTL))
 }
 
-// After a bundle has lapsed, a claim of any of its seats frees all of them.
+// After a bundle has expired, a claim of any of its seats frees all of them.
 func TestBundleLapses(t *testing.T) {
 	for ev := range uint32(3) {
 		w, a := threeNights(t)

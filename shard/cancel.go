@@ -30,9 +30,9 @@ func (c *CancelSeats) Fields(f *fields.Fields) {
 	f.Require(len(c.Seats) <= seating.MaxSeatsPerHold, "the cancellation has too many seats")
 }
 
-// apply cancels a booking or some of its seats, and records how much to refund. A bundle can only be
-// cancelled as a whole. Repeating a whole cancel changes nothing and is no error. out.Number is the booking;
-// out.Checkout is the state of the checkout that refunds the money, or 0 if there is none.
+// apply cancels a booking or some of its seats, and records how much to refund. A bundle can only be cancelled as a
+// whole. Cancelling a whole booking is idempotent. out.Number is the booking; out.Checkout is the state of the checkout
+// that refunds the money, or 0 if there is none.
 func (c *CancelSeats) apply(s *State, now int64, out *Result) {
 	e, ok := s.startCommand(now, c.Event, &c.Key, out)
 	if !ok {
@@ -63,7 +63,7 @@ func (c *CancelSeats) apply(s *State, now int64, out *Result) {
 }
 
 // cancelSeats cancels a booking, or reduces it to the seats in left if there are any. A booking with seats for resale
-// outlasts its last seat, because their money goes back only when they are sold.
+// outlasts its last seat, because they are refunded only when they are sold.
 func (s *State) cancelSeats(now int64, c *CancelSeats, left []uint32) {
 	e := s.own(c.Event)
 	if len(left) == 0 && (len(c.Seats) == 0 || !s.office.Resells(c.Event, c.Booking)) {
@@ -189,7 +189,7 @@ func (s *State) addRefund(now int64, e *inventory.Event, n uint32, amount int64)
 	switch next.state {
 	case CheckoutCaptured:
 		next.state, next.endedAt, next.refunding = CheckoutRefunding, 0, amount
-	default: // not yet captured, or another refund is under way
+	default: // not yet captured, or another refund is in progress
 		next.next += amount
 	}
 	s.putCheckout(number, next)
@@ -208,7 +208,7 @@ func (s *State) checkoutFrom(now int64, e *inventory.Event, n uint32) checkout {
 }
 
 // CheckoutOfBooking returns the checkout that made a booking. It is rebuilt from the booking, because captured
-// checkouts are soon forgotten. It is a read.
+// checkouts are soon forgotten. Read-only.
 func (s *State) CheckoutOfBooking(event, booking uint32) CheckoutInfo {
 	r := s.checkoutFrom(0, s.at(event), booking)
 	return r.info(0)

@@ -140,7 +140,7 @@ func TestCancelWithoutACheckout(t *testing.T) {
 	w.ok(w.trim(3, 0, 7))
 	w.wantCheckout(3, CheckoutRefunding)
 	w.reload()
-	w.ok(w.cancel(2)) // also with the command of older programs
+	w.ok(w.cancel(2)) // also with the command of older releases
 	w.wantBooking(2, inventory.BookingCancelled, inventory.MoneyReturning, 0)
 }
 

@@ -33,8 +33,8 @@ type Charts struct {
 // another checksum than announced.
 var ErrBadChunk = errors.New("usher: the chart's bytes are out of order or do not match its checksum")
 
-// ChartChunk is one piece of a chart's document. The first piece (Offset 0) announces the chart. Repeated
-// pieces are ignored, so a sender may retry.
+// ChartChunk is one chunk of a chart's document. The first chunk (Offset 0) announces the chart. Duplicates are
+// ignored, so a sender may retry.
 type ChartChunk struct {
 	Sum, Blob [32]byte
 	Seats     uint32

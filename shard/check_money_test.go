@@ -11,8 +11,8 @@ import (
 )
 
 // fourCheckouts returns a world with one event and four checkouts. Checkout 1 is paying for seat 0. Checkout 2 has
-// booked seat 1 and is not yet captured (booking 1). Checkout 3 was captured for seats 2 and 3, and is
-// refunding seat 3 (booking 2). Checkout 4, for seat 4, has lapsed.
+// booked seat 1 and is not yet captured (booking 1). Checkout 3 was captured for seats 2 and 3, and is refunding seat 3
+// (booking 2). Checkout 4, for seat 4, has expired.
 func fourCheckouts(tb testing.TB) *world {
 	w := newWorld(tb, 6)
 	for i, seats := range [][]uint32{{0}, {1}, {2, 3}, {4}} {

@@ -16,12 +16,12 @@ const (
 	CheckoutPaying      CheckoutState = 1  // the hold lasts until Until; the provider is asked to authorize the payment
 	CheckoutBooked      CheckoutState = 2  // the seats are sold, and the reserved money must be captured
 	CheckoutCaptured    CheckoutState = 3  // done
-	CheckoutLapsed      CheckoutState = 4  // the hold expired before the provider answered; a late answer still counts
+	CheckoutLapsed      CheckoutState = 4  // the hold expired before the provider responded; a late response still counts
 	CheckoutUnwinding   CheckoutState = 5  // the payment is unwanted: void it, or refund it if it was captured
 	CheckoutDeclined    CheckoutState = 6  // done: the hold was released
 	CheckoutFailed      CheckoutState = 7  // done: no money was reserved, and the hold has its old expiry again
 	CheckoutVoided      CheckoutState = 8  // done: no money is reserved, and none was captured
-	CheckoutRefunding   CheckoutState = 9  // a refund of Refunding is under way
+	CheckoutRefunding   CheckoutState = 9  // a refund of Refunding is in progress
 	CheckoutRefunded    CheckoutState = 10 // done: everything was refunded
 	CheckoutUncollected CheckoutState = 11 // done: the reserved money could not be captured; the booking was cancelled
 )
@@ -46,7 +46,7 @@ type CheckoutInfo struct {
 	Returned  int64         // how much was refunded before; it also identifies the current refund
 	Refunding int64         // of CheckoutRefunding: the amount of the current refund
 	Taken     bool          // of CheckoutUnwinding: the money was captured
-	Late      bool          // the money arrived after the hold had ended
+	Late      bool          // the payment succeeded after the hold had ended
 	Key       inventory.Key // while the state is CheckoutPaying or CheckoutLapsed
 	Reason    string        // why the payment was declined, failed or is not wanted
 }
@@ -161,7 +161,7 @@ type adjacentTries struct{ older, newer uint32 }
 type checkouts struct {
 	checkoutTable
 	busy  int                      // how many checkouts are busy; derived
-	keys  map[[16]byte]uint32      // checkouts that are paying or have lapsed, by the hash of their key; derived
+	keys  map[[16]byte]uint32      // checkouts that are paying or have expired, by the hash of their key; derived
 	index map[holdRef]uint32       // the newest stored checkout of each hold; derived
 	tries map[uint32]adjacentTries // only checkouts of holds with several; derived
 	step  step                     // scratch memory of applyReport
@@ -253,8 +253,8 @@ func (t *checkouts) setAdjacent(n uint32, b adjacentTries) {
 }
 
 // KeptUntil returns when the record may be forgotten, in unix ms. A captured checkout may go at once, because its
-// booking has everything needed. But if its money came late, only the record leads from the hold that the
-// buyer knows to the booking.
+// booking has everything needed. But if its payment was late, only the record leads from the hold that the buyer knows
+// to the booking.
 func (r *checkout) KeptUntil() int64 {
 	switch {
 	case r.state.busy():
@@ -304,10 +304,10 @@ func (s *State) CheckoutTry(event, hold, try uint32) (CheckoutInfo, bool) {
 	return CheckoutInfo{}, false
 }
 
-// CountOpenCheckouts returns how many checkouts are busy, without a scan. It is a read.
+// CountOpenCheckouts returns how many checkouts are busy, without a scan. Read-only.
 func (s *State) CountOpenCheckouts() int { return s.checkouts.busy }
 
-// OpenCheckouts returns the busy checkouts with numbers above after, in order. It is a read.
+// OpenCheckouts returns the busy checkouts with numbers above after, in order. Read-only.
 func (s *State) OpenCheckouts(after uint32) iter.Seq[CheckoutInfo] {
 	return func(yield func(CheckoutInfo) bool) {
 		t := &s.checkouts

@@ -8,8 +8,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// twins has a state and a second one, which is sometimes replaced by a restored snapshot of the first. Both
-// get the same commands, and must give the same answers and have the same digest.
+// twins has a state and a second one, which is sometimes replaced by a restored snapshot of the first. Both get the
+// same commands, and must give the same results and have the same digest.
 type twins struct {
 	*world
 	b *State

@@ -89,8 +89,8 @@ type pick struct {
 	seats []uint32
 }
 
-// apply grants the seats, or refuses with the reason. A refusal changes nothing, except that lapsed holds may
-// have ended. out.Number is the first hold; with Any, out.Count is the index of the granted item.
+// apply grants the seats, or refuses with the reason. A refusal changes nothing, except that expired holds may have
+// ended. out.Number is the first hold; with Any, out.Count is the index of the granted item.
 func (c *Claim) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
 	if out.Err = s.checkClaim(c); out.Err != nil {
@@ -138,7 +138,7 @@ func (s *State) RefuseClaim(now int64, c *Claim, out *Result) bool {
 	}
 	for i := range c.Items {
 		if e := s.at(c.Items[i].Event); e.Due() <= now && e.MustSweepFirstFor(&c.Items[i]) {
-			return false // lapsed holds must end first, here and in other events
+			return false // expired holds must end first, here and in other events
 		}
 	}
 	for i := range c.Items {
@@ -152,13 +152,13 @@ func (s *State) RefuseClaim(now int64, c *Claim, out *Result) bool {
 			return true
 		}
 		if e.MayRefuseLater(it) {
-			return false // Claim may still refuse this item, and then does not look at later ones
+			return false // Claim may still refuse this item, and then does not check later ones
 		}
 	}
 	return false
 }
 
-// replayClaim answers from the idempotency table; with Any, out.Event is the granted item's.
+// replayClaim replays a result from the idempotency table; with Any, out.Event is the granted item's.
 func (s *State) replayClaim(now int64, c *Claim, out *Result) bool {
 	if !s.at(c.Items[0].Event).Replay(now, &c.Key, &out.Outcome) {
 		return false

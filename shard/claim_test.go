@@ -140,7 +140,7 @@ func TestClaimFansOut(t *testing.T) {
 	w.wantGranted(w.claim(items(it)), []uint32{4, inventory.AreaCode(0, 1)})
 }
 
-// The search for substitutes counts the seats of lapsed holds as free.
+// The search for substitutes counts the seats of expired holds as free.
 func TestClaimFansOutIntoWhatHasLapsed(t *testing.T) {
 	w := theatre(t, inventory.Rules{}, 1, "...")
 	w.ok(w.holdFor(inventory.MinTTL, 2))
@@ -245,8 +245,8 @@ func TestClaimRefusals(t *testing.T) {
 	w.wantError(inventory.ErrBadRequest, w.claim(items(night(0, inventory.AreaCode(0, 500)), night(1, inventory.AreaCode(0, 501)))))
 }
 
-// RefuseClaim gives the same answer as Claim, even if the first item needs a search and only the second
-// cannot be granted.
+// RefuseClaim gives the same result as Claim, even if the first item needs a search and only the second cannot be
+// granted.
 func TestClaimSettledInOrder(t *testing.T) {
 	w := theatre(t, inventory.Rules{PerHolder: 4}, 2, "....")
 	w.ok(w.hold(1))
@@ -256,7 +256,7 @@ func TestClaimSettledInOrder(t *testing.T) {
 	w.claim(items(night(0, 2), night(1, 0, 5)))
 }
 
-// The same, if lapsed holds of one event end holds of another.
+// The same, if expired holds of one event end holds of another.
 func TestClaimSettledWithACascade(t *testing.T) {
 	w := theatre(t, inventory.Rules{}, 2, "....")
 	w.ok(w.hold(0))

@@ -79,13 +79,13 @@ func (r *Result) Reset(now int64) {
 // same names.
 var (
 	ErrUnknownEvent    = errors.New("usher: no such event")
-	ErrEventExists     = errors.New("usher: the event exists already")
+	ErrEventExists     = errors.New("usher: the event already exists")
 	ErrUnknownChart    = errors.New("usher: the event's chart has not arrived in its group")
 	ErrUnknownBundle   = errors.New("usher: no such bundle")
-	ErrBundleEnded     = errors.New("usher: the bundle was given up")
-	ErrPaymentOpen     = errors.New("usher: another payment of the hold is under way")
+	ErrBundleEnded     = errors.New("usher: the bundle was aborted")
+	ErrPaymentOpen     = errors.New("usher: another payment for the hold is in progress")
 	ErrUnknownCheckout = errors.New("usher: no such checkout")
 	ErrOtherPayment    = errors.New("usher: the checkout has another payment")
 	ErrMoneyWanted     = errors.New("usher: the payment is still needed for seats")
-	ErrRefundTooHigh   = errors.New("usher: the refund is higher than what is left of the amount")
+	ErrRefundTooHigh   = errors.New("usher: the refund exceeds the remaining amount")
 )

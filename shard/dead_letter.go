@@ -12,22 +12,22 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// AsideStep says what to do with a change that a subscriber refuses.
+// AsideStep says what to do with a dead letter: a change that a subscriber has rejected.
 type AsideStep uint8
 
 // The steps. Numbers are in logs: they never change.
 const (
-	AsideSet   AsideStep = 1 // put the change into the subscriber's list, and go on with the next change
-	AsideRetry AsideStep = 2 // send the change again, as somebody has asked for
+	AsideSet   AsideStep = 1 // dead-letter the change, and continue with the next one
+	AsideRetry AsideStep = 2 // send the change again, at an operator's request
 	AsideDrop  AsideStep = 3 // remove the change from the list: the subscriber has it now, or does not need it
 )
 
-// SetAside lets a subscriber receive later changes although it refuses this one.
+// SetAside changes a subscriber's dead letters, so that it receives later changes although it rejects this one.
 type SetAside struct {
 	Subscriber [16]byte // the subscriber; not zero
 	Seq        uint64   // FeedEntry.Seq of the change; for AsideRetry and AsideDrop 0 means all changes in the list
 	Step       AsideStep
-	Status     uint16 // of AsideSet: the HTTP status of the subscriber's answer; 0: there was none
+	Status     uint16 // of AsideSet: the HTTP status of the subscriber's response; 0: there was none
 }
 
 var opSetAside = opcode.Define[SetAside](opcode.Op{Number: 43, Since: 5})
@@ -43,7 +43,7 @@ func (c *SetAside) Fields(f *fields.Fields) {
 	f.Require(AsideSet <= c.Step && c.Step <= AsideDrop, "the dead-letter action is unknown")
 }
 
-// aside is a refused change. It leaves the list once its booking has a newer change in the feed.
+// aside is a dead letter. It leaves the list once its booking has a newer change in the feed.
 type aside struct {
 	seq    uint64
 	at     int64 // unix ms of the last refusal
@@ -51,17 +51,17 @@ type aside struct {
 	retry  bool // it must be sent again
 }
 
-// AsideInfo describes a change that a subscriber refused.
+// AsideInfo describes a dead letter.
 type AsideInfo struct {
 	inventory.FeedEntry
 	Since  int64  // unix ms of the last refusal
-	Status uint16 // HTTP status of the answer; 0: there was none
-	Retry  bool   // somebody has asked to send it again
+	Status uint16 // HTTP status of the response; 0: there was none
+	Retry  bool   // an operator has asked to send it again
 }
 
-// apply applies a step to one change, or to a subscriber's whole list. out.Count is how many changes it
-// affected; repeated retries and drops affect none. The error is ErrBadRequest for a Seq beyond the feed's
-// end, more than MaxSubscribers subscribers, or more than MaxAside changes set aside.
+// apply applies a step to one change, or to a subscriber's whole list. out.Count is how many changes it affected;
+// duplicate retries and drops affect none. The error is ErrBadRequest for a Seq beyond the feed's end, more than
+// MaxSubscribers subscribers, or more than MaxAside dead letters.
 func (c *SetAside) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
 	at := s.feed.indexOf(c.Subscriber)
@@ -159,7 +159,7 @@ func (s *State) isNewestChange(seq uint64) bool {
 	return len(next) > 0 && next[0].Seq == seq
 }
 
-// AsideChanges returns the changes that a subscriber refused, in the order of the feed. It is a read.
+// AsideChanges returns a subscriber's dead letters, in the order of the feed. Read-only.
 func (s *State) AsideChanges(id [16]byte) iter.Seq[AsideInfo] {
 	return func(yield func(AsideInfo) bool) {
 		at := s.feed.indexOf(id)
@@ -175,7 +175,7 @@ func (s *State) AsideChanges(id [16]byte) iter.Seq[AsideInfo] {
 	}
 }
 
-// AsideCount returns how many changes of a subscriber are set aside.
+// AsideCount returns the number of a subscriber's dead letters.
 func (s *State) AsideCount(id [16]byte) int {
 	if at := s.feed.indexOf(id); at >= 0 {
 		return len(s.feed.subscribers[at].aside)
@@ -191,7 +191,7 @@ func (a *aside) sum(h uint64) uint64 {
 	return frame.Mix(frame.Mix(h, a.seq^frame.K2), uint64(a.at)<<17|flags)
 }
 
-// hasDeadLetters reports whether any subscriber has changes set aside.
+// hasDeadLetters reports whether any subscriber has dead letters.
 func (f *feed) hasDeadLetters() bool {
 	return slices.ContainsFunc(f.subscribers, func(h subscriber) bool { return len(h.aside) > 0 })
 }
@@ -209,7 +209,7 @@ func (h *subscriber) writeDeadLetters(f *frame.Writer) {
 func (h *subscriber) readDeadLetters(f *frame.Reader) {
 	n := f.U16()
 	if n > MaxAside {
-		f.Fail("subscriber %x has %d changes set aside", h.id, n)
+		f.Fail("subscriber %x has %d dead letters", h.id, n)
 	}
 	for ; n > 0 && f.Err == nil; n-- {
 		h.aside = append(h.aside, aside{f.U64(), f.I64(), f.U16(), f.Flag()})
@@ -219,12 +219,12 @@ func (h *subscriber) readDeadLetters(f *frame.Reader) {
 // checkDeadLetters verifies that a subscriber's list has only changes before its position, each once and in order.
 func (s *State) checkDeadLetters(h *subscriber) error {
 	if len(h.aside) > MaxAside {
-		return fmt.Errorf("subscriber %x has %d changes set aside", h.id, len(h.aside))
+		return fmt.Errorf("subscriber %x has %d dead letters", h.id, len(h.aside))
 	}
 	last := uint64(0)
 	for _, a := range h.aside {
 		if a.seq <= last || a.seq > h.seq || a.at < 0 || a.at > maxStamp || !s.isNewestChange(a.seq) {
-			return fmt.Errorf("subscriber %x has received %d changes, but has change %d set aside after change %d, at %d", h.id, h.seq, a.seq, last, a.at)
+			return fmt.Errorf("subscriber %x has received %d changes, but has the dead letter %d after change %d, at %d", h.id, h.seq, a.seq, last, a.at)
 		}
 		last = a.seq
 	}

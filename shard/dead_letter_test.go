@@ -25,7 +25,7 @@ func (w *world) wantAside(id byte, want ...uint64) {
 		got = append(got, a.Seq)
 	}
 	if !slices.Equal(got, want) || w.s.AsideCount([16]byte{id}) != len(want) {
-		w.Fatalf("%v are set aside (%d), want %v", got, w.s.AsideCount([16]byte{id}), want)
+		w.Fatalf("%v are dead letters (%d), want %v", got, w.s.AsideCount([16]byte{id}), want)
 	}
 }
 
@@ -76,7 +76,7 @@ func TestWhatIsRefusedIsSetAside(t *testing.T) {
 	}
 	if len(got) != 2 || got[0].Booking != 3 || got[0].Since != start+20 || got[0].Status != 400 || got[0].Retry ||
 		got[1].Booking != 5 || got[1].Since != start+10 || got[1].Status != 0 || !got[1].Retry {
-		t.Errorf("set aside are %+v", got)
+		t.Errorf("the dead letters are %+v", got)
 	}
 	w.wantCount(1, w.stepAside(1, 5, AsideDrop))
 	w.wantAside(1, 3)
@@ -141,19 +141,19 @@ func TestSetAsideIsBounded(t *testing.T) {
 	w.unchanged(func() { w.wantError(inventory.ErrBadRequest, w.addDeadLetter(MaxSubscribers+1, 1, 400)) })
 }
 
-// Only snapshots with changes set aside need version 5, so that older programs can read the others.
+// Only snapshots with dead letters need version 5, so that older releases can read the others.
 func TestSnapshotVersionFollowsWhatIsSetAside(t *testing.T) {
 	w := soldSeats(t, 2)
 	version := func() uint16 { return versionFor(w.s.events, &w.s.feed) }
 	if v := version(); v != 4 {
-		t.Errorf("version %d with nothing set aside, want 4", v)
+		t.Errorf("version %d without dead letters, want 4", v)
 	}
 	w.wantCount(1, w.addDeadLetter(1, 1, 400))
 	if v := version(); v != 5 {
-		t.Errorf("version %d with something set aside, want 5", v)
+		t.Errorf("version %d with dead letters, want 5", v)
 	}
 	w.ok(w.cancel(1))
 	if v := version(); v != 4 {
-		t.Errorf("version %d once nothing is set aside any more, want 4", v)
+		t.Errorf("version %d once no dead letters are left, want 4", v)
 	}
 }

@@ -8,10 +8,11 @@
 //
 // # Shape
 //
-// A [State] has charts and events. Package inventory implements one event. Package seating has the geometry
-// of a chart and the search for its best seats. Package frame writes and reads the frames of snapshots.
-// Package table stores records in pages, and package dense indexes them by hold. Package boxoffice has what happens to events
-// besides their sale, and package fields its encoding. Ended events leave memory: see archive.go.
+// A [State] has charts and events. Package inventory implements one event. Package seating has the geometry of a chart
+// and the search for its best seats. Package frame writes and reads the frames of snapshots. Package table stores
+// records in pages, and package dense indexes them by hold. Package opcode says what a command is, and package fields
+// encodes it. Package boxoffice manages events beyond their sale, and package group joins seats, box office and waiting
+// rooms. Ended events are evicted: see archive.go.
 //
 // Bundles and checkouts belong to the group, because a bundle ties holds of several events together. Both are
 // stored in pages of 64 records. The feed lists bookings in the order of their last change. [State.Freeze]
@@ -33,5 +34,5 @@
 // One goroutine writes. Methods that are documented as reads may run together with each other, but not
 // together with a write. The owner of the State holds the lock.
 //
-// Start reading at [State.Hold], the claim of named seats.
+// Start reading at [Hold], the claim of named seats.
 package shard

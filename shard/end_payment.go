@@ -34,7 +34,7 @@ func (c *EndPayment) Fields(f *fields.Fields) {
 	f.Require(len(c.Reason) > 0, "the reason is empty")
 }
 
-// EndingInfo describes an EndPayment that ended something. It is kept for ever.
+// EndingInfo describes an EndPayment that ended something. It is kept forever.
 type EndingInfo struct {
 	Number   uint32
 	At       int64         // unix ms
@@ -68,9 +68,9 @@ func (r *checkout) endedAs() Report {
 // would give the seats away.
 func (r *checkout) wantsMoney() bool { return r.state == CheckoutPaying || r.state == CheckoutBooked }
 
-// apply ends the current refund or void as if the provider had reported it done, and records who ended
-// it and why. out.Count is 1 if this ended something; repeated, it changes nothing. The error is
-// ErrMoneyWanted while the money is still to pay for seats.
+// apply ends the current refund or void as if the provider had reported it done, and records who ended it and why.
+// out.Count is 1 if this ended something; it is idempotent. The error is ErrMoneyWanted while the money is still to pay
+// for seats.
 func (c *EndPayment) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
 	r := s.checkouts.Get(c.Checkout)
@@ -155,7 +155,7 @@ func (r *ending) Write(f *frame.Writer) {
 // frame.
 func (s *State) readEndings(f *frame.Reader, kind frame.Kind) frame.Kind {
 	if kind != frameEndings {
-		f.Fail("a frame of kind %d where payments that people ended were expected", kind)
+		f.Fail("expected a frame of manually ended payments, found kind %d", kind)
 		return 0
 	}
 	s.endings.Last = f.U32()
@@ -182,12 +182,12 @@ func (r *ending) read(f *frame.Reader) {
 // endingProblem describes what is wrong with a record; "" means that its values are in range.
 func (s *State) endingProblem(r *ending) string {
 	if int(r.event) >= len(s.events) {
-		return fmt.Sprintf("somebody ended a payment of event %d", r.event)
+		return fmt.Sprintf("a manually ended payment refers to event %d", r.event)
 	}
 	e := s.at(r.event)
 	switch {
 	case r.hold == 0 || r.hold > e.LastHold() || r.booking > e.Bookings():
-		return fmt.Sprintf("event %s: somebody ended a payment of hold %d of %d, booking %d of %d", e.ID(), r.hold, e.LastHold(), r.booking, e.Bookings())
+		return fmt.Sprintf("event %s: a manually ended payment refers to hold %d of %d, booking %d of %d", e.ID(), r.hold, e.LastHold(), r.booking, e.Bookings())
 	case r.at < 0 || r.at > maxStamp || r.step < 0 || r.amount < 0 || r.by == "" || r.reason == "":
 		return fmt.Sprintf("event %s: %q ended a payment of %d at %d for %q", e.ID(), r.by, r.amount, r.at, r.reason)
 	}
@@ -195,7 +195,7 @@ func (s *State) endingProblem(r *ending) string {
 	case CheckoutVoided, CheckoutRefunded, CheckoutCaptured, CheckoutRefunding:
 		return ""
 	}
-	return fmt.Sprintf("event %s: somebody ended a payment to state %d", e.ID(), r.state)
+	return fmt.Sprintf("event %s: a manually ended payment has state %d", e.ID(), r.state)
 }
 
 func (s *State) checkEndings() error {
@@ -245,8 +245,8 @@ func (p Place) Compare(q Place) int {
 	return cmp.Or(cmp.Compare(p.At, q.At), cmp.Compare(p.Number, q.Number))
 }
 
-// OwedSince returns since when the provider owes an answer, in unix ms: when the busy checkout began, or its
-// booking last changed. The money may have been captured long before a refund began.
+// OwedSince returns since when the provider owes a response, in unix ms: when the busy checkout began, or its booking
+// last changed. The money may have been captured long before a refund began.
 func (s *State) OwedSince(c *CheckoutInfo) int64 {
 	if c.Booking == 0 {
 		return c.Began
@@ -254,8 +254,8 @@ func (s *State) OwedSince(c *CheckoutInfo) int64 {
 	return max(c.Began, s.at(c.Event).Booking(c.Booking).ChangedAt)
 }
 
-// Owes returns how much money is now to be refunded or released. It is 0 for a lapsed checkout, because
-// nobody knows whether money was reserved.
+// Owes returns how much money is now to be refunded or released. It is 0 for an expired checkout, because it is unknown
+// whether money was reserved.
 func (c *CheckoutInfo) Owes() int64 {
 	switch c.State {
 	case CheckoutUnwinding:

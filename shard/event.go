@@ -112,8 +112,8 @@ func (s *State) addEvent(e *inventory.Event) {
 	s.byID[e.ID()] = e.No()
 }
 
-// planFor returns the plan with this checksum, decoded once for all events. The zero checksum means no plan,
-// and is no error.
+// planFor returns the plan with this checksum, decoded once for all events. The zero checksum means no plan, and is not
+// an error.
 func (s *State) planFor(sum [32]byte, seats uint32) (*seating.Plan, error) {
 	if sum == [32]byte{} {
 		return nil, nil

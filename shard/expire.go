@@ -6,9 +6,8 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// Expire ends lapsed holds and forgets old records, at most Limit holds and pages of records. The leader
-// proposes it when NextDue has passed. Claims do not wait for it: they end the lapsed holds in their way
-// themselves.
+// Expire ends expired holds and forgets old records, at most Limit holds and pages of records. The leader proposes it
+// when NextDue has passed. Claims do not wait for it: they end the expired holds in their way themselves.
 type Expire struct{ Limit uint32 }
 
 var opExpire = opcode.Define[Expire](opcode.Op{Number: 7, Since: 1, LeaderOnly: true})
@@ -16,7 +15,7 @@ var opExpire = opcode.Define[Expire](opcode.Op{Number: 7, Since: 1, LeaderOnly: 
 func (*Expire) Op() *opcode.Op            { return opExpire }
 func (c *Expire) Fields(f *fields.Fields) { fields.Fixed32(f, &c.Limit) }
 
-// NextDue returns a time, in unix milliseconds, before which nothing expires or is forgotten. It is a read.
+// NextDue returns a time, in unix milliseconds, before which nothing expires or is forgotten. Read-only.
 func (s *State) NextDue() int64 {
 	due := int64(never)
 	for _, e := range s.events {
@@ -54,8 +53,8 @@ func (c *Expire) apply(s *State, now int64, out *Result) {
 	out.More = left <= 0 && s.NextDue() <= now
 }
 
-// endAllExpired ends all lapsed holds of an event, so that the stored state is the current one. It looks only
-// at what is due, and each hold lapses once.
+// endAllExpired ends all expired holds of an event, so that the stored state is the current one. It visits only what is
+// due, and each hold expires once.
 func (s *State) endAllExpired(now int64, e *inventory.Event) *inventory.Event {
 	if e.Due() > now {
 		return e

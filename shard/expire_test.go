@@ -134,7 +134,7 @@ func TestPurgeWaits(t *testing.T) {
 	}
 	w.wantHold(holdsInPage+3, inventory.HoldReleased)
 	if due := w.s.NextDue(); due != never {
-		t.Fatalf("next due is %d: an idle event would be swept for ever", due)
+		t.Fatalf("next due is %d: an idle event would be swept forever", due)
 	}
 }
 

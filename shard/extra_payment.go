@@ -7,23 +7,23 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// An extra payment is what a buyer pays when a booking is moved to dearer seats. It is a booking record of its own, so that
-// its money is captured and returned like any other, under the provider's id of this payment. But it belongs to the booking
-// that is moved, and callers see only that one. It has the new seats until its money is captured; then package boxoffice
-// gives them to the booking.
+// An extra payment is what a buyer pays when a booking is moved to more expensive seats. It is a booking record of its
+// own, so that it is captured and refunded like any other, under the provider's id of this payment. But it belongs to
+// the booking that is moved, and callers see only that one. It has the new seats until it is captured; then package
+// boxoffice gives them to the booking.
 //
 // The box office's records say which payments are extra. They are therefore in no snapshot of the seats.
 
-// extraPayments tells the box office of the checkouts that pay for moves.
+// extraPayments notifies the box office of the checkouts that pay for moves.
 type extraPayments struct {
-	followed map[uint32]bool // checkouts that TakeFollowed tells of
+	followed map[uint32]bool // checkouts that TakeFollowed reports
 	changed  []uint32        // those of them that have changed
 }
 
-// PaidFor returns the booking that an extra payment is for; 0: the record is no extra payment. It is a read.
+// PaidFor returns the booking that an extra payment is for; 0: the record is not an extra payment. Read-only.
 func (s *State) PaidFor(event, booking uint32) uint32 { return s.office.PaidFor(event, booking) }
 
-// ExtraPayments returns the extra payments for the seats of a booking, the oldest first. It is a read.
+// ExtraPayments returns the extra payments for the seats of a booking, the oldest first. Read-only.
 func (s *State) ExtraPayments(event, booking uint32) (paid []uint32) {
 	for _, n := range s.office.PaymentsOf(event, booking) {
 		if len(s.at(event).BookingSeats(n)) == 0 { // otherwise the booking was not moved, or not yet
@@ -58,9 +58,9 @@ func (s *State) TakeFollowed() (n uint32, ok bool) {
 	return n, true
 }
 
-// HoldAndPay grants seats to a holder and begins the checkout that pays for them. The hold ends ttl + c.Grace from now, or
-// as soon as its payment fails. out.Number is the checkout. The caller has ended lapsed holds, and checked that the seats are
-// available.
+// HoldAndPay grants seats to a holder and begins the checkout that pays for them. The hold ends ttl + c.Grace from now,
+// or as soon as its payment fails. out.Number is the checkout. The caller has ended expired holds, and checked that the
+// seats are available.
 func (s *State) HoldAndPay(now int64, c *Pay, seats []uint32, holder []byte, ttl int64, out *Result) {
 	e := s.own(c.Event)
 	switch {
@@ -81,7 +81,7 @@ func (s *State) HoldAndPay(now int64, c *Pay, seats []uint32, holder []byte, ttl
 	s.writePayResult(e, n, out)
 }
 
-// CancelRecord cancels a booking or an extra payment, and returns its money.
+// CancelRecord cancels a booking or an extra payment, and refunds it.
 func (s *State) CancelRecord(now int64, event, booking uint32) {
 	s.beginFeed()
 	s.cancelAndRefund(now, s.own(event), booking)
@@ -101,8 +101,8 @@ func (s *State) cancelExtraPayments(now int64, event, booking uint32) {
 	}
 }
 
-// Refundable returns how much of the money for a booking, with its extra payments and its bundle, can still be refunded. It
-// is a read.
+// Refundable returns how much of the money for a booking, with its extra payments and its bundle, can still be
+// refunded. Read-only.
 func (s *State) Refundable(event, booking uint32) int64 {
 	e := s.at(event)
 	left := s.refundable(e.Booking(booking))
@@ -112,7 +112,7 @@ func (s *State) Refundable(event, booking uint32) int64 {
 	return left
 }
 
-// Refund refunds an amount, at most Refundable. The last payment is the first to go back.
+// Refund refunds an amount, at most Refundable. The last payment is refunded first.
 func (s *State) Refund(now int64, event, booking uint32, amount int64) {
 	s.beginFeed()
 	e := s.own(event)

@@ -107,11 +107,11 @@ func (s *State) feedEnd() uint64 {
 	return end
 }
 
-// Feed appends up to limit changes after seq, in order. It is a read.
+// Feed appends up to limit changes after seq, in order. Read-only.
 func (s *State) Feed(seq uint64, limit int, buf []inventory.FeedEntry) []inventory.FeedEntry {
 	end := len(buf) + limit
 	notifications, archived := s.feed.notifications.after(seq), s.archivedEntries(seq, limit)
-	// tell appends the news, and the changes of archived events, before a place.
+	// tell appends the notifications, and the changes of archived events, before a place.
 	tell := func(place uint64) {
 		for len(buf) < end {
 			switch {
@@ -174,7 +174,7 @@ type feed struct {
 // subscriber receives the changes of the feed, for example a webhook.
 type subscriber struct {
 	id    [16]byte
-	seq   uint64  // it has received everything up to here, except the changes in aside
+	seq   uint64  // it has received everything up to here, except its dead letters
 	aside []aside // changes that it refused, in the order of the feed; replaced, never changed in place
 }
 

@@ -50,7 +50,7 @@ func TestFeedHasEachBookingOnceAfterItsNewestChange(t *testing.T) {
 	w := worldIn(t, CheckoutPaying)
 	w.ok(w.report(1, ReportAuthorized))
 	w.wantFeed(0, entry(1, inventory.ChangeBooked, 1))
-	w.ok(w.book(w.ok(w.hold(5)).Number, 0)) // with the command of older programs
+	w.ok(w.book(w.ok(w.hold(5)).Number, 0)) // with the command of older releases
 	w.ok(w.report(1, ReportCaptured))
 	w.wantFeed(0, entry(2, inventory.ChangeBooked, 2), entry(3, inventory.ChangeCaptured, 1))
 	w.wantFeed(2, entry(3, inventory.ChangeCaptured, 1))

@@ -66,8 +66,8 @@ func joinFrames(fs []snapFrame) (b []byte) {
 
 var recomputed = regexp.MustCompile(`recomputed ([0-9a-f]{16})`)
 
-// forge writes the frames with correct checksums and, if Restore gets as far as comparing it, the correct
-// digest. Only a faulty or malicious program can produce such a snapshot.
+// forge writes the frames with correct checksums and, if Restore gets as far as comparing it, the correct digest. Only
+// a faulty or malicious release can produce such a snapshot.
 func forge(fs []snapFrame) []byte {
 	b := joinFrames(fs)
 	_, err := Restore(bytes.NewReader(b), nil, 0)

@@ -90,9 +90,9 @@ func (c *Hold) apply(s *State, now int64, out *Result) {
 	e.Remember(now, &c.Key, &out.Outcome)
 }
 
-// RefuseHold reports whether Hold, at the time now, would refuse the claim or answer it from the idempotency
-// table; out is then that answer. It is a read, with which the leader keeps lost claims out of the log. If it
-// returns false, the claim must go through Hold.
+// RefuseHold reports whether applying c at the time now would reject it or replay its first result; out is then that
+// result. The leader uses it to keep lost claims out of the log. If it returns false, the claim must be proposed.
+// Read-only.
 func (s *State) RefuseHold(now int64, c *Hold, out *Result) bool {
 	out.Reset(now)
 	e := s.Event(c.Event)
@@ -104,7 +104,7 @@ func (s *State) RefuseHold(now int64, c *Hold, out *Result) bool {
 		return true
 	}
 	if e.Due() <= now && e.MustSweepFirst(c.Seats) {
-		return false // lapsed holds must end first, which is a write
+		return false // expired holds must end first, which is a write
 	}
 	t := c.terms()
 	t.MaxSeats = s.allowed(e, c.Holder)
@@ -114,7 +114,7 @@ func (s *State) RefuseHold(now int64, c *Hold, out *Result) bool {
 	return out.Err != nil
 }
 
-// endExpiredOn ends the lapsed holds on seats that are about to be granted or blocked.
+// endExpiredOn ends the expired holds on seats that are about to be granted or blocked.
 func (s *State) endExpiredOn(e *inventory.Event, now int64, seats []uint32) {
 	e.EndExpiredOn(now, seats)
 	if e.HasEnded() {
@@ -232,8 +232,8 @@ func (c *Release) apply(s *State, now int64, out *Result) {
 	e.Remember(now, &c.Key, &out.Outcome)
 }
 
-// CheckUsable returns nil if hold n is held at the time now with this token (0: not checked). Otherwise it says
-// why not; for a hold that has ended, this never changes. It is a read.
+// CheckUsable returns nil if hold n is held at the time now with this token (0: not checked). Otherwise it says why
+// not; for a hold that has ended, this never changes. Read-only.
 //
 // Of a bundle's holds only the first one in the home group is usable, and only once the bundle is complete.
 func (s *State) CheckUsable(now int64, no, n uint32, token uint64) error {
@@ -247,7 +247,7 @@ func (s *State) CheckUsable(now int64, no, n uint32, token uint64) error {
 	return e.CheckUsable(now, n, token)
 }
 
-// checkUsable is CheckUsable, and also ends the hold if it has lapsed, so that the state agrees with the answer.
+// checkUsable is CheckUsable, and also ends the hold if it has expired, so that the state agrees with the result.
 func (s *State) checkUsable(now int64, e *inventory.Event, n uint32, token uint64, out *Result) error {
 	err := s.CheckUsable(now, e.No(), n, token)
 	if h, _ := e.Hold(n); err == inventory.ErrHoldExpired && h.State() == inventory.HoldHeld {
@@ -259,9 +259,10 @@ func (s *State) checkUsable(now int64, e *inventory.Event, n uint32, token uint6
 	return err
 }
 
-// Touch reads the memory that a claim needs: of its seats, its holder and its key. In a large event it is rarely in the processor's
-// cache. A caller with many claims touches some of them before it applies the first, so that the processor fetches all that memory at
-// once. The result has no meaning, but the caller must store it, or the compiler may leave the reads out.
+// Touch reads the memory that a claim needs: of its seats, its holder and its key. In a large event it is rarely in the
+// CPU's cache. A caller with many claims touches some of them before it applies the first, so that the CPU fetches all
+// that memory at once. The result has no meaning, but the caller must store it, or the compiler may leave the reads
+// out.
 func (s *State) Touch(event uint32, seats []uint32, holder []byte, key *inventory.Key) uint64 {
 	if e := s.Event(event); e != nil {
 		return e.Touch(seats, holder, key)

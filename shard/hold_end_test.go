@@ -145,7 +145,7 @@ func TestReleaseRefusals(t *testing.T) {
 	}
 }
 
-// A lapsed hold that is released counts as expired.
+// An expired hold that is released counts as expired.
 func TestReleaseAfterTheEnd(t *testing.T) {
 	w := newWorld(t, 2)
 	h := w.ok(w.holdFor(inventory.MinTTL, 0))
@@ -177,7 +177,7 @@ func TestReleaseOfADeclinedPayment(t *testing.T) {
 	w.wantSeats("00")
 }
 
-// CheckUsable gives the same answer as Extend, but changes nothing.
+// CheckUsable gives the same result as Extend, but changes nothing.
 func TestUsableIsARead(t *testing.T) {
 	w := newWorld(t, 2)
 	h := w.ok(w.holdFor(inventory.MinTTL, 0))

@@ -137,7 +137,7 @@ func TestExpiryIsAtTheMoment(t *testing.T) {
 	w.wantHold(1, inventory.HoldExpired)
 }
 
-// A claim ends every lapsed hold in its way completely. Each changed seat raises the version by one.
+// A claim ends every expired hold in its way completely. Each changed seat raises the version by one.
 func TestClaimEndsTheLapsedHold(t *testing.T) {
 	w := newWorld(t, 4)
 	w.ok(w.holdFor(inventory.MinTTL, 0, 1, 2))
@@ -153,7 +153,7 @@ func TestClaimEndsTheLapsedHold(t *testing.T) {
 	}
 }
 
-// A refused claim does not end lapsed holds.
+// A refused claim does not end expired holds.
 func TestRefusedClaimLeavesTheLapsedHold(t *testing.T) {
 	w := newWorld(t, 4)
 	w.ok(w.holdFor(inventory.MinTTL, 0))

@@ -21,8 +21,8 @@ func keyField(f *fields.Fields, k *inventory.Key) {
 	}
 }
 
-// startCommand finds the event, and answers a known key from the idempotency table. It returns false if out
-// is complete.
+// startCommand finds the event, and replays the result of a known key from the idempotency table. It returns false if
+// out is complete.
 func (s *State) startCommand(now int64, no uint32, key *inventory.Key, out *Result) (*inventory.Event, bool) {
 	out.Reset(now)
 	e := s.Event(no)
@@ -41,17 +41,16 @@ func (s *State) startCommand(now int64, no uint32, key *inventory.Key, out *Resu
 	return e, true
 }
 
-// Replay copies the event's answer to a known key into out; false: the key is unknown at the time now. It is
-// a read.
+// Replay copies the event's result for a known key into out; false: the key is unknown at the time now. Read-only.
 func (s *State) Replay(now int64, event uint32, k *inventory.Key, out *Result) bool {
 	out.Reset(now)
 	e := s.Event(event)
 	return e != nil && e.Replay(now, k, &out.Outcome)
 }
 
-// A caller who begins to identify itself gets a scope of its own for idempotency keys. A request that it repeats across this
-// step has another hash than before, its former one. These functions see to it that it still gets its first answer, in
-// whichever order the two arrive.
+// A caller that begins to authenticate gets a scope of its own for idempotency keys. A request that it retries across
+// this change has another hash than before, its former one. These functions ensure that the retry still gets the first
+// result, in whichever order the two arrive.
 
 // ApplyRetried applies a command that may have been applied before with the hash former. apply applies it, with the key *k,
 // which ApplyRetried may replace.
@@ -64,9 +63,9 @@ func (s *State) ApplyRetried(now int64, event uint32, k *inventory.Key, former [
 	}
 }
 
-// KnownKey returns the idempotency key under which the state knows a command: k or, if the same command came before with the
-// hash former, the key with that hash. If the state knows neither, it returns k. Another command with the hash former does
-// not count. A nil former means that there is none. It is a read.
+// KnownKey returns the idempotency key under which the state knows a command: k or, if the same command came before
+// with the hash former, the key with that hash. If the state knows neither, it returns k. Another command with the hash
+// former does not count. A nil former means that there is none. Read-only.
 func (s *State) KnownKey(now int64, event uint32, k inventory.Key, former *[16]byte) inventory.Key {
 	e := s.Event(event)
 	if e == nil {
@@ -86,7 +85,8 @@ func (s *State) KnownKey(now int64, event uint32, k inventory.Key, former *[16]b
 	return k
 }
 
-// findKey reports whether there is an answer, a payment or a bundle with this key, and whether it is of the same command.
+// findKey reports whether there is a result, a payment or a bundle with this key, and whether it is of the same
+// command.
 func (s *State) findKey(now int64, e *inventory.Event, k *inventory.Key) (known, same bool) {
 	if known, same = e.Answered(now, k); known {
 		return known, same

@@ -45,7 +45,7 @@ func TestReplay(t *testing.T) {
 			w.unchanged(func() {
 				op.run(w, key(1, 1), &again)
 				want := first
-				want.Replayed = true // Now is that of the first answer
+				want.Replayed = true // Now is that of the first result
 				if !sameResult(again, want) {
 					t.Errorf("first %+v\nagain %+v", first, again)
 				}
@@ -75,7 +75,7 @@ func TestReplayFromRefuseHold(t *testing.T) {
 	}
 }
 
-// An answer is kept for exactly Retention. After that the key counts as new.
+// A result is kept for exactly Retention. After that the key counts as new.
 func TestAnswersAreKeptForRetention(t *testing.T) {
 	for _, swept := range []bool{false, true} {
 		t.Run(fmt.Sprintf("swept=%v", swept), func(t *testing.T) {
@@ -96,7 +96,7 @@ func TestAnswersAreKeptForRetention(t *testing.T) {
 			if out := w.ok(hold(2)); out.Replayed || out.Number != 2 {
 				t.Fatalf("answer is %+v", out)
 			}
-			w.expire(10) // drops the old answer, but not the new one with the same key
+			w.expire(10) // drops the old result, but not the new one with the same key
 			if out := w.ok(hold(2)); !out.Replayed || out.Number != 2 || w.event().Keys() != 1 {
 				t.Fatalf("answer is %+v, %d keys", out, w.event().Keys())
 			}
@@ -155,7 +155,7 @@ func TestFullTable(t *testing.T) {
 	}
 }
 
-// The remembered answers fill several pages, and are dropped from the oldest on.
+// The remembered results fill several pages, and are dropped from the oldest on.
 func TestKeyPages(t *testing.T) {
 	w := newWorld(t, 2)
 	const n = 3*keysInPage + 7

@@ -82,7 +82,7 @@ func TestBundleEndsWhilePaying(t *testing.T) {
 	}
 }
 
-// lateThreeNights returns a stay that was paid after its holds had lapsed or were declined, and its original claim.
+// lateThreeNights returns a stay that was paid after its holds had expired or were declined, and its original claim.
 func lateThreeNights(t *testing.T, declined bool) (*world, Claim) {
 	t.Helper()
 	w := payingThreeNights(t)
@@ -103,7 +103,7 @@ func lateThreeNights(t *testing.T, declined bool) (*world, Claim) {
 }
 
 func TestLateMoneyForSeveralEvents(t *testing.T) {
-	for name, declined := range map[string]bool{"lapsed": false, "declined": true} {
+	for name, declined := range map[string]bool{"expired": false, "declined": true} {
 		t.Run(name, func(t *testing.T) {
 			w, again := lateThreeNights(t, declined)
 			anew := w.ok(w.claim(again)).Number
@@ -122,7 +122,7 @@ func TestLateMoneyForSeveralEvents(t *testing.T) {
 	}
 }
 
-// Late money buys only a hold that is still held by the same holder and has the same seats.
+// A late payment buys only a hold that is still held by the same holder and has the same seats.
 func TestLateMoneyWantsTheSameOfSeveralEvents(t *testing.T) {
 	for name, anew := range map[string]func(w *world, c Claim) uint32{
 		"somebody else's": func(w *world, c Claim) uint32 { c.Holder = []byte("bob"); return w.ok(w.claim(c)).Number },
@@ -135,7 +135,7 @@ func TestLateMoneyWantsTheSameOfSeveralEvents(t *testing.T) {
 		"one event":     func(w *world, c Claim) uint32 { c.Items = c.Items[:1]; return w.ok(w.claim(c)).Number },
 		"the old one":   func(*world, Claim) uint32 { return 1 },
 		"none there is": func(*world, Claim) uint32 { return 99 },
-		"lapsed": func(w *world, c Claim) uint32 {
+		"expired": func(w *world, c Claim) uint32 {
 			n := w.ok(w.claim(c)).Number
 			w.wait(15_000)
 			return n

@@ -7,12 +7,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Late money arrives after its hold has ended. If the holder may still have all the seats, they are granted
-// again and sold at once; otherwise the money is returned. Seats of several events may be in several groups.
-// The driver of the checkout (engine/internal/checkout) then reserves them again, and reports the result in
-// Settle.Anew or Settle.Gone.
+// A late payment succeeds after its hold has ended. If the holder may still have all the seats, they are granted again
+// and sold at once; otherwise the payment is refunded. Seats of several events may be in several groups. The driver of
+// the checkout (engine/internal/checkout) then reserves them again, and reports the result in Settle.Anew or
+// Settle.Gone.
 
-// sellLate books the seats again, or starts to return the money.
+// sellLate books the seats again, or starts the refund.
 func (s *State) sellLate(t *step) {
 	hold, why := s.grantAgain(t)
 	if hold == 0 && why == "" {

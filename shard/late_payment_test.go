@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// lapsedCheckout returns a world whose checkout 1, of hold 1 with seats 0 and 1, has lapsed.
+// lapsedCheckout returns a world whose checkout 1, of hold 1 with seats 0 and 1, has expired.
 func lapsedCheckout(t *testing.T, key inventory.Key) *world {
 	t.Helper()
 	w := tenSeats(t)
@@ -81,7 +81,7 @@ func (w *world) forgetHold1() {
 	}
 }
 
-// Lapsed holds of others do not stop late money from getting the seats, whether or not they were swept.
+// Expired holds of others do not stop a late payment from getting the seats, whether or not they were swept.
 func TestLateMoneyTakesWhatHasLapsedSince(t *testing.T) {
 	w := lapsedCheckout(t, inventory.Key{})
 	w.ok(w.holdFor(1000, 1))
@@ -96,7 +96,7 @@ func TestLateMoneyObeysTheLimit(t *testing.T) {
 	w := theatre(t, inventory.Rules{PerHolder: 3}, 1, "......")
 	w.ok(w.claim(items(night(0, 0, 1, inventory.AreaCode(1, 1)))))
 	w.ok(w.pay(1))
-	w.ok(w.release(1, 0)) // released, not lapsed: the money is returned even if the seats are free
+	w.ok(w.release(1, 0)) // released, not expired: the money is returned even if the seats are free
 	w.ok(w.report(1, ReportCaptured))
 	w.wantCheckout(1, CheckoutUnwinding)
 
@@ -114,7 +114,7 @@ func TestLateMoneyObeysTheLimit(t *testing.T) {
 	w.ok(w.claim(items(night(0, 0, 1, inventory.AreaCode(1, 1)))))
 	w.ok(w.pay(4))
 	w.wait(15_000)
-	w.ok(w.report(3, ReportAuthorized)) // without a sweep: lapsed holds end first
+	w.ok(w.report(3, ReportAuthorized)) // without a sweep: expired holds end first
 	w.wantCheckout(3, CheckoutBooked)
 	if a := w.event().Area(1); a.Booked != 1 || a.Held != 0 || w.event().HolderSeats("ann") != 3 {
 		t.Errorf("the area is %+v, ann has %d", a, w.event().HolderSeats("ann"))
@@ -158,7 +158,7 @@ func TestLateMoneyFindsNoPlaceInTheArea(t *testing.T) {
 	w.ok(w.pay(1))
 	w.wait(15_000)
 	w.ok(w.claim(items(night(0, inventory.AreaCode(1, 2)))))
-	w.wantCheckout(1, CheckoutLapsed) // a claim of places ends all lapsed holds
+	w.wantCheckout(1, CheckoutLapsed) // a claim of places ends all expired holds
 	w.ok(w.report(1, ReportAuthorized))
 	w.wantCheckout(1, CheckoutUnwinding)
 }
@@ -175,7 +175,7 @@ func TestReleaseWhilePaying(t *testing.T) {
 	w.wantError(ErrOtherPayment, w.reportWith(Settle{Checkout: 1, Word: ReportAuthorized, Payment: []byte("pi_2")}))
 }
 
-// The checkout lapses in every way in which its hold can expire.
+// The checkout expires in every way in which its hold can expire.
 func TestEveryWayToLapse(t *testing.T) {
 	for name, end := range map[string]func(w *world){
 		"sweep":             func(w *world) { w.ok(w.expire(100)) },

@@ -41,7 +41,7 @@ func TestLimitIsOneHolders(t *testing.T) {
 	w.wantHolderSeats("eve", 0)
 }
 
-// A lapsed hold does not count toward its holder's limit, even before a sweep.
+// An expired hold does not count toward its holder's limit, even before a sweep.
 func TestLimitForgetsWhatHasLapsed(t *testing.T) {
 	w := theatre(t, inventory.Rules{PerHolder: 2}, 1, "......")
 	w.ok(w.holdFor(inventory.MinTTL, 0, 1))

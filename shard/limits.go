@@ -17,7 +17,7 @@ const (
 	MaxPaymentIDLen = inventory.MaxPaymentLen - MaxMethodLen - 1
 	MaxOptionsLen   = 2048  // bytes of the provider's own fields of a payment
 	MaxSubscribers  = 16    // subscribers of a group's feed
-	MaxAside        = 1_000 // changes that one subscriber of a group's feed has set aside
+	MaxAside        = 1_000 // dead letters of one subscriber of a group's feed
 
 	never = math.MaxInt64
 	// maxStamp is the end of the year 9999, in unix milliseconds. Later times have no RFC 3339 form,

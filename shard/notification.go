@@ -9,26 +9,26 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// The feed also has news that is not about one booking: about an event, or about an entry of its waiting list. Like a
-// booking, each subject has one place, that of its newest news.
+// The feed also has notifications that are not about one booking: about an event, or about an entry of its waiting
+// list. Like a booking, each subject has one place, that of its newest notification.
 
-// maxNotifications is the most subjects in a snapshot: one for each event, and those of the waiting lists.
+// maxNotifications is the maximum number of subjects in a snapshot: one for each event, and those of the waiting lists.
 const maxNotifications = 64 << 20
 
-// subject is what news is about.
+// subject is what a notification is about.
 type subject struct{ event, about uint32 }
 
 func subjectOf(f *inventory.FeedEntry) subject { return subject{f.Event, f.About} }
 
-// notifications is the news in the feed.
+// notifications has the notifications in the feed.
 type notifications struct {
 	list   []inventory.FeedEntry // ascending by Seq; old places stay until there are many. Snapshots share it: it only grows, or is replaced
-	newest map[subject]uint64    // Seq of the newest news about it; derived
+	newest map[subject]uint64    // Seq of the subject's newest notification; derived
 	sum    uint64                // of the newest ones
 }
 
-// Notify puts news at the end of the feed, in place of older news about the same subject. about is the number of a record that
-// the event has for this kind of news, or 0 for the event itself.
+// Notify appends a notification to the feed, replacing an older one about the same subject. about is the number of the
+// event's record that it refers to, or 0 for the event itself.
 func (s *State) Notify(now int64, event uint32, kind inventory.ChangeKind, about uint32) {
 	s.beginFeed()
 	s.feed.seq++
@@ -38,7 +38,8 @@ func (s *State) Notify(now int64, event uint32, kind inventory.ChangeKind, about
 	s.changes.add(0)
 }
 
-// ForgetOffers takes all news about an event's waiting list out of the feed. The event has had news of its own.
+// ForgetOffers removes all notifications about an event's waiting list from the feed. The event must have a
+// notification of its own.
 func (s *State) ForgetOffers(event uint32) {
 	w := &s.feed.notifications
 	kept := notifications{}
@@ -71,7 +72,7 @@ func notificationSum(f *inventory.FeedEntry) uint64 {
 	return frame.Mix(frame.Mix(f.Seq^frame.K2, uint64(f.At)<<8|uint64(f.Kind)), uint64(f.Event)<<32|uint64(f.About))
 }
 
-// after returns the news after seq, with old places.
+// after returns the notifications after seq, with old places.
 func (w *notifications) after(seq uint64) []inventory.FeedEntry {
 	at, _ := slices.BinarySearchFunc(w.list, seq, func(f inventory.FeedEntry, seq uint64) int {
 		if f.Seq <= seq {
@@ -82,7 +83,7 @@ func (w *notifications) after(seq uint64) []inventory.FeedEntry {
 	return w.list[at:]
 }
 
-// isNewest reports whether there is no newer news about the subject.
+// isNewest reports whether there is no newer notification about the subject.
 func (w *notifications) isNewest(f *inventory.FeedEntry) bool { return w.newest[subjectOf(f)] == f.Seq }
 
 // live returns those entries of a part of the list that are the newest about their subjects.
@@ -96,12 +97,12 @@ func (w *notifications) live(part []inventory.FeedEntry) iter.Seq[inventory.Feed
 	}
 }
 
-// freeze returns the news for writing to a snapshot.
+// freeze returns the notifications for writing to a snapshot.
 func (w *notifications) freeze() notifications {
 	return notifications{list: slices.Clip(w.list), sum: w.sum}
 }
 
-// write writes the news to a snapshot, if there is any. w is frozen.
+// write writes the notifications to a snapshot, if there are any. w is frozen.
 func (w *notifications) write(f *frame.Writer) {
 	if len(w.list) == 0 {
 		return
@@ -122,19 +123,19 @@ func (w *notifications) write(f *frame.Writer) {
 	f.End()
 }
 
-// readNotifications reads the news, whose frame has already been read, and returns the kind of the next frame.
+// readNotifications reads the notifications, whose frame has already been read, and returns the kind of the next frame.
 func (s *State) readNotifications(f *frame.Reader) frame.Kind {
 	w := &s.feed.notifications
 	n := f.U32()
 	if n == 0 || n > maxNotifications {
-		f.Fail("%d pieces of news", n)
+		f.Fail("%d notifications", n)
 		return 0
 	}
 	last := uint64(0)
 	for ; n > 0 && f.Err == nil; n-- {
 		it := inventory.FeedEntry{Seq: f.U64(), Kind: inventory.ChangeKind(f.U8()), At: f.I64(), Event: f.U32(), About: f.U32()}
 		if f.Err == nil && (it.Seq <= last || it.Seq > s.feed.seq || !it.Kind.IsNews() || it.At < 0 || it.At > maxStamp || int(it.Event) >= len(s.events) || w.newest[subjectOf(&it)] != 0) {
-			f.Fail("news %+v after place %d of %d, of %d events", it, last, s.feed.seq, len(s.events))
+			f.Fail("notification %+v after place %d of %d, of %d events", it, last, s.feed.seq, len(s.events))
 			return 0
 		}
 		last = it.Seq
@@ -144,24 +145,24 @@ func (s *State) readNotifications(f *frame.Reader) frame.Kind {
 	return f.Read()
 }
 
-// checkNotifications verifies that the news is in the order of the feed, and adds its places to seen.
+// checkNotifications verifies that the notifications are in the order of the feed, and adds their places to seen.
 func (s *State) checkNotifications(seen map[uint64]bool) error {
 	w := &s.feed.notifications
 	last, sum, found := uint64(0), uint64(0), 0
 	for f := range w.live(w.list) {
 		if f.Seq <= last || f.Seq > s.feed.seq || seen[f.Seq] || !f.Kind.IsNews() || int(f.Event) >= len(s.events) {
-			return fmt.Errorf("news %+v has a place after %d in a feed of %d", f, last, s.feed.seq)
+			return fmt.Errorf("notification %+v has a place after %d in a feed of %d", f, last, s.feed.seq)
 		}
 		last, sum, found = f.Seq, sum+notificationSum(&f), found+1
 		seen[f.Seq] = true
 	}
 	if found != len(w.newest) || sum != w.sum {
-		return fmt.Errorf("%d pieces of news, %d are indexed; their digest is %x, recomputed %x", found, len(w.newest), w.sum, sum)
+		return fmt.Errorf("%d notifications, %d are indexed; their digest is %x, recomputed %x", found, len(w.newest), w.sum, sum)
 	}
 	return nil
 }
 
-// NewestNews returns the newest news about an event itself; the zero value: there is none. It is a read.
+// NewestNews returns the newest notification about an event itself; the zero value: there is none. Read-only.
 func (s *State) NewestNews(event uint32) inventory.FeedEntry {
 	w := &s.feed.notifications
 	if seq := w.newest[subject{event: event}]; seq != 0 {
@@ -170,7 +171,7 @@ func (s *State) NewestNews(event uint32) inventory.FeedEntry {
 	return inventory.FeedEntry{}
 }
 
-// NewestPlace returns the newest place in the feed of what an entry is about; 0: it has none. It is a read.
+// NewestPlace returns the newest place in the feed of what an entry is about; 0: it has none. Read-only.
 func (s *State) NewestPlace(f *inventory.FeedEntry) uint64 {
 	if f.Kind.IsNews() {
 		return s.feed.notifications.newest[subjectOf(f)]

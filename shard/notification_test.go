@@ -39,12 +39,12 @@ func TestNewsCanBeSetAside(t *testing.T) {
 	var out Result
 	w.s.Apply(w.now, &SetAside{Subscriber: [16]byte{1}, Seq: 1, Step: AsideSet, Status: 400}, &out)
 	if out.Err != nil || w.s.AsideCount([16]byte{1}) != 1 {
-		t.Fatalf("%v, %d set aside", out.Err, w.s.AsideCount([16]byte{1}))
+		t.Fatalf("%v, %d dead letters", out.Err, w.s.AsideCount([16]byte{1}))
 	}
 	w.reload()
 	w.tell(inventory.NewsEventEnded, 0)
 	if n := w.s.AsideCount([16]byte{1}); n != 0 {
-		t.Errorf("%d outdated pieces of news are set aside", n)
+		t.Errorf("%d outdated notifications are dead letters", n)
 	}
 	w.reload()
 }

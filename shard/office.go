@@ -5,13 +5,14 @@ import "github.com/usherhq/usher/shard/inventory"
 // The methods in this file are for package boxoffice, whose commands change events, holds and bookings in ways that a
 // sale does not need.
 
-// Office answers what a sale must know of the box office. It is replicated by the same log as the state, and locked with it.
+// Office provides what a sale must know of the box office. It is replicated by the same log as the state, and locked
+// with it.
 type Office interface {
 	// PaidFor returns the booking that a record is an extra payment for; 0: it is none.
 	PaidFor(event, record uint32) uint32
 	// PaymentsOf returns the extra payments of a booking, the oldest first.
 	PaymentsOf(event, booking uint32) []uint32
-	// Resells reports whether a booking has seats for resale that nobody has bought.
+	// Resells reports whether a booking has seats for resale that are still unsold.
 	Resells(event, booking uint32) bool
 	// VoucherIsGone reports whether an ended hold had a voucher that others have used up since.
 	VoucherIsGone(event, hold uint32) bool
@@ -28,8 +29,8 @@ func (noOffice) VoucherIsGone(_, _ uint32) bool  { return false }
 // SetOffice sets whom the state asks. From then on it lists its sales for TakeSales, which must be called after each command.
 func (s *State) SetOffice(o Office) { s.office, s.watchSales = o, true }
 
-// Once runs a command about an event, unless the event already knows the answer to its idempotency key. do gets the event
-// for writing, and writes the answer to out. An answer without an error is remembered.
+// Once runs a command about an event, unless the event already has a result for its idempotency key. do gets the event
+// for writing, and writes the result to out. A result without an error is remembered.
 func (s *State) Once(now int64, event uint32, key *inventory.Key, out *Result, do func(e *inventory.Event)) {
 	if _, ok := s.startCommand(now, event, key, out); !ok {
 		return
@@ -44,7 +45,7 @@ func (s *State) Once(now int64, event uint32, key *inventory.Key, out *Result, d
 // Own returns an event for writing, until the next snapshot. The event must exist.
 func (s *State) Own(event uint32) *inventory.Event { return s.own(event) }
 
-// EndExpired ends all holds of an event that have lapsed, so that their seats are free.
+// EndExpired ends all holds of an event that have expired, so that their seats are free.
 func (s *State) EndExpired(now int64, event uint32) { s.endAllExpired(now, s.at(event)) }
 
 // SetExpiry sets when a hold expires, with all other holds of its bundle in this group. The hold must be in state
@@ -99,7 +100,7 @@ func (s *State) GiveBack(now int64, event, booking uint32, seats, left []uint32)
 	s.noteChange(now, e, booking, inventory.ChangeResale, nil)
 }
 
-// TakeBack undoes a GiveBack for some of its seats, which nobody must hold or have booked. The booking gets a new hold,
+// TakeBack undoes a GiveBack for some of its seats, which must not be held or booked. The booking gets a new hold,
 // because others may have held the seats meanwhile, and fencing tokens only grow.
 func (s *State) TakeBack(now int64, event, booking uint32, seats []uint32) {
 	s.beginFeed()
@@ -124,9 +125,9 @@ func (s *State) EndSale(now int64, event uint32) {
 	}
 }
 
-// ReleaseNext releases the first hold of an event after a number, with the holds of other events that it is bundled with. A
-// payment of it that is under way is returned. The result is the hold's number; 0: there is none. Holds about which another
-// group decides, and those of bundles that are not complete yet, stay: they can still be booked.
+// ReleaseNext releases the first hold of an event after a number, with the holds of other events that it is bundled
+// with. A payment for it that is in progress is refunded. The result is the hold's number; 0: there is none. Holds
+// about which another group decides, and those of bundles that are not complete yet, stay: they can still be booked.
 func (s *State) ReleaseNext(now int64, event, after uint32) uint32 {
 	for {
 		e := s.own(event)

@@ -72,7 +72,7 @@ func TestSaleOver(t *testing.T) {
 	w.ok(w.expire(100))
 	w.ok(w.report(pay, ReportCaptured))
 	if c := w.wantCheckout(pay, CheckoutUnwinding); !strings.Contains(c.Reason, "the event's sale is over") {
-		t.Errorf("the money goes back as it was %s", c.Reason)
+		t.Errorf("the payment is refunded because it was %s", c.Reason)
 	}
 }
 

@@ -68,7 +68,7 @@ func TestEndingsAfterAnyPlace(t *testing.T) {
 	}
 }
 
-// TestMissingEndings: endings are kept for ever, so a snapshot without a page of them is refused.
+// TestMissingEndings: endings are kept forever, so a snapshot without a page of them is refused.
 func TestMissingEndings(t *testing.T) {
 	z := manyEndings(t).s.Freeze()
 	for n, r := range z.endings.All() {

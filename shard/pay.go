@@ -46,10 +46,9 @@ func (c *Pay) Fields(f *fields.Fields) {
 	f.Require(c.Grace <= inventory.MaxTTL, "the grace period is too long")
 }
 
-// apply begins a checkout. out.Number is its number, out.Expires the hold's postponed expiry. Repeated with its
-// key, Pay answers with the same checkout or its result. While another checkout pays the hold, the error is
-// ErrPaymentOpen, and out.Number is that checkout. Amount is what the provider is asked for: with Parts,
-// their sum.
+// apply begins a checkout. out.Number is its number, out.Expires the hold's postponed expiry. A retry with its key
+// returns the same checkout or its result. While another checkout pays the hold, the error is ErrPaymentOpen, and
+// out.Number is that checkout. Amount is what the provider is asked for: with Parts, their sum.
 func (c *Pay) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
 	e := s.Event(c.Event)
@@ -193,8 +192,8 @@ func (s *State) writePayResult(e *inventory.Event, n uint32, out *Result) {
 	out.Number, out.Checkout = n, r.state
 }
 
-// updateUnpaidCheckouts updates the checkouts of holds that ended while being paid. An expired hold's checkout
-// lapses; a released one's is unwound.
+// updateUnpaidCheckouts updates the checkouts of holds that ended while being paid. An expired hold's checkout expires;
+// a released one's is unwound.
 func (s *State) updateUnpaidCheckouts(now int64, e *inventory.Event) {
 	for hold, ok := e.TakeUnpaid(); ok; hold, ok = e.TakeUnpaid() {
 		n := s.checkouts.index[holdRef{e.No(), hold}]

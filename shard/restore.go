@@ -7,10 +7,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Restore reads a snapshot. It verifies each frame's checksum and order and the range of every number,
-// compares the digest with the recomputed one, and calls Check on the whole state. Checksums alone are not
-// enough: they find accidents, but a faulty program writes valid ones. Restore returns the state that was
-// frozen, or an error that wraps ErrBadSnapshot and says where the fault is.
+// Restore reads a snapshot. It verifies each frame's checksum and order and the range of every number, compares the
+// digest with the recomputed one, and calls Check on the whole state. Checksums alone are not enough: they detect
+// corruption, but a bug writes valid ones. Restore returns the state that was frozen, or an error that wraps
+// ErrBadSnapshot and says where the fault is.
 //
 // Events whose sales ended endedFor ms before the state's time go to the archive one by one, so that they are never in memory
 // together. With a nil archive all events stay in memory.
@@ -20,7 +20,7 @@ func Restore(r io.Reader, to frame.Archive, endedFor int64) (*State, error) {
 		f.Fail("this is not a snapshot")
 	}
 	if f.Version = f.U16(); f.Err == nil && (f.Version < 2 || f.Version > snapshotVersion) {
-		f.Fail("version %d, this program reads 2 to %d", f.Version, snapshotVersion)
+		f.Fail("version %d, this release reads 2 to %d", f.Version, snapshotVersion)
 	}
 	s := New()
 	s.SetArchive(to)

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// forged has snapshots with correct checksums and digests, but with content that this program never writes.
+// forged has snapshots with correct checksums and digests, but with content that this release never writes.
 var forged = map[string]func(fs []snapFrame) []snapFrame{
 	"no events counted":    func(fs []snapFrame) []snapFrame { fs[0].body[22] = 0; return fs },
 	"a later version":      func(fs []snapFrame) []snapFrame { fs[0].body[8]++; return fs },
@@ -104,8 +104,8 @@ func soundOrRefused(t *testing.T, b []byte) bool {
 	return true
 }
 
-// FuzzRestore: damaged bytes never cause a panic, and are never accepted. The test also recomputes the
-// checksums and the digest, because otherwise the fuzzer would not get past them.
+// FuzzRestore: corrupt bytes never cause a panic, and are never accepted. The test also recomputes the checksums and
+// the digest, because otherwise the fuzzer would not get past them.
 func FuzzRestore(f *testing.F) {
 	f.Add(smallSnapshot(f))
 	f.Add(snapshotOf(f, New()))

@@ -36,7 +36,7 @@ func TestOrphansThatCannotBeHelped(t *testing.T) {
 	w.ok(w.hold(2))
 }
 
-// Seats of a lapsed hold count as free, before and after a sweep.
+// Seats of an expired hold count as free, before and after a sweep.
 func TestOrphansBesideALapsedHold(t *testing.T) {
 	w := theatre(t, inventory.Rules{Orphans: seating.OrphansForbid}, 1, "....")
 	w.ok(w.holdFor(inventory.MinTTL, 2, 3))
@@ -57,7 +57,7 @@ func TestOrphansOfAClaim(t *testing.T) {
 	w.wantError(inventory.ErrOrphanSeats, w.claim(items(night(0, 1))))
 }
 
-// The same for a claim with a policy of its own, on an event without one: lapsed holds end first.
+// The same for a claim with a policy of its own, on an event without one: expired holds end first.
 func TestOrphansOfAClaimBesideALapsedHold(t *testing.T) {
 	w := theatre(t, inventory.Rules{}, 1, "....")
 	w.ok(w.holdFor(inventory.MinTTL, 1, 2, 3))

@@ -31,13 +31,13 @@ type Settle struct {
 	Amount   int64   // of ReportAuthorized and ReportCaptured
 	Currency [3]byte // likewise; zero: no amount
 	Step     int64   // of ReportRefunded: CheckoutInfo.Returned when the refund was requested
-	Reason   []byte  // of a refusal: text for people, ≤ MaxReasonLen
+	Reason   []byte  // of a refusal: human-readable text, ≤ MaxReasonLen
 	// Anew and Gone are for money that arrives after the holds of several events have ended. The
 	// seats must then be reserved again before they can be sold. Anew is the hold that has them all now;
 	// Gone means that some are taken. With neither, the checkout waits as CheckoutLapsed.
 	Anew uint32
 	Gone bool
-	Key  inventory.Key // of the provider's notice, so that each notice counts once; zero: not from a notice
+	Key  inventory.Key // of the provider's webhook, so that each delivery counts once; zero: not from a webhook
 }
 
 var opSettle = opcode.Define[Settle](opcode.Op{Number: 29, Since: 4})
@@ -141,7 +141,7 @@ func (r *checkout) isOtherPayment(payment []byte) bool {
 	return false
 }
 
-// applyReport applies the report. A hold that has lapsed ends first.
+// applyReport applies the report. A hold that has expired ends first.
 func (s *State) applyReport(now int64, c *Settle) {
 	if r := s.checkouts.Get(c.Checkout); r.state == CheckoutPaying && r.until <= now {
 		e := s.own(r.event)
@@ -188,7 +188,7 @@ func currencyText(c [3]byte) string {
 
 // The functions that apply provider reports; the table effects says which one applies when.
 
-// sellPaid books the seats of a hold that was paid, or returns the money if the amount is wrong.
+// sellPaid books the seats of a hold that was paid, or refunds the payment if the amount is wrong.
 func (s *State) sellPaid(t *step) {
 	if !t.matches() {
 		t.notePayment()
@@ -223,7 +223,7 @@ func (s *State) bookPaid(t *step, hold uint32) {
 	e.Remember(t.now, &key, &answer) // also if the idempotency table is full: paid seats are never refused
 }
 
-// rememberResult returns the key under which the event remembers the answer.
+// rememberResult returns the key under which the event remembers the result.
 func (p *pendingPayment) rememberResult() inventory.Key {
 	if p == nil {
 		return inventory.Key{}
@@ -320,7 +320,7 @@ func (s *State) finishVoided(t *step) {
 	s.setMoney(t, inventory.ChangeRefunded, func(b *inventory.Booking) { b.Money = inventory.MoneyReturned })
 }
 
-// finishUnpaid ends a lapsed checkout, unless money has arrived since. The report is then outdated, and the
+// finishUnpaid ends an expired checkout, unless money has arrived since. The report is then outdated, and the
 // checkout's driver is trying to reserve the seats again.
 func (s *State) finishUnpaid(t *step) {
 	if t.r.payment == "" {

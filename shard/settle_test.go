@@ -226,7 +226,7 @@ func TestFailureGivesTheHoldBack(t *testing.T) {
 	w.wantHold(1, inventory.HoldExpired)
 }
 
-// A report that arrives after the hold's expiry, but before a sweep, finds the checkout lapsed.
+// A report that arrives after the hold's expiry, but before a sweep, finds the checkout expired.
 func TestWordsOfAHoldThatLapsedUnseen(t *testing.T) {
 	w := worldIn(t, CheckoutPaying)
 	w.wait(15_000)

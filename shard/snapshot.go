@@ -9,18 +9,18 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// snapshotVersion is the newest version. A state is written in the oldest version that can hold it, so that
-// older programs can read as many snapshots as possible; versionFor chooses. What each version can hold:
+// snapshotVersion is the newest version. A state is written in the oldest version that can hold it, so that older
+// releases can read as many snapshots as possible; versionFor chooses. What each version can hold:
 //
 //	2  charts, events and bundles
 //	3  also events that were restored from a backup
 //	4  also the feed and checkouts
-//	5  also changes that a subscriber has set aside
+//	5  also dead letters
 //	6  as version 3, and events whose sale has an end
 //	7  everything
 const snapshotVersion = 7
 
-// versionHasDeadLetters reports whether a version can hold changes that subscribers have set aside.
+// versionHasDeadLetters reports whether a version can hold dead letters.
 func versionHasDeadLetters(version uint16) bool { return version > 4 && version != 6 }
 
 // Frozen is a state at one moment. One goroutine may read it and write it out while the original changes.
@@ -277,16 +277,16 @@ const (
 	frameFeed          frame.Kind = 10 // since version 4
 	frameCheckouts     frame.Kind = 11 // since version 4: checkouts
 	frameEndings       frame.Kind = 12 // since version 4: payments that operators ended
-	frameNotifications frame.Kind = 13 // only if there is news, which programs before package boxoffice cannot read
+	frameNotifications frame.Kind = 13 // only if there are notifications, which releases without the box office cannot read
 )
 
 const maxFrame = MaxChartBytes + 1024
 
 // ErrBadSnapshot is wrapped by the errors of Restore, which say what is wrong and where.
-var ErrBadSnapshot = errors.New("usher: damaged snapshot")
+var ErrBadSnapshot = errors.New("usher: corrupt snapshot")
 
-// Digest returns a hash that is equal on replicas with equal states. It is a read, of a few operations for
-// each event.
+// Digest returns a hash that is equal on replicas with equal states. Read-only; it takes a few operations for each
+// event.
 func (s *State) Digest() uint64 {
 	return digest(s.now, s.Charts.list, s.events, s.archive.events, &s.bundles.bundleTable, &s.checkouts.checkoutTable, &s.endings, &s.feed)
 }

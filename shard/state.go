@@ -14,7 +14,7 @@ type State struct {
 	byID   map[string]uint32
 	dirty  []uint32 // numbers of the events that were written since TakeDirty, each once
 
-	archive archive // events that have left memory: they are nil in events
+	archive archive // evicted events: they are nil in events
 
 	allowances Allowances // nil: there are none
 	office     Office
@@ -47,7 +47,8 @@ func New() *State {
 // Allowances says how many seats single holders may have. It is replicated by the same log as the state, and locked with
 // it. Commands and reads call it.
 type Allowances interface {
-	// SeatsAllowed returns the most seats and places that a holder may have in an event; 0: there is no limit of its own.
+	// SeatsAllowed returns the maximum number of seats and places that a holder may have in an event; 0: there is no limit
+	// of its own.
 	SeatsAllowed(event uint32, holder []byte) uint32
 }
 
@@ -149,7 +150,7 @@ func (m *changeLog) restart(now int64, digest uint64) {
 func (s *State) ChangeCount() uint64 { return s.changes.count }
 
 // ChangedCheckouts appends the checkouts that changed after ChangeCount returned since, in the order of the changes,
-// some perhaps repeatedly. It returns false if there are too many: the caller must look at all checkouts.
+// some perhaps repeatedly. It returns false if there are too many: the caller must scan all checkouts.
 func (s *State) ChangedCheckouts(since uint64, buf []uint32) ([]uint32, bool) {
 	m := &s.changes
 	switch {

@@ -67,8 +67,8 @@ func theatre(tb testing.TB, rules inventory.Rules, nights int, rows ...string) *
 	return w
 }
 
-// claim makes a claim, by default for ann and ten seconds. It calls RefuseClaim first: if that refuses, Claim
-// must give the same answer.
+// claim makes a claim, by default for ann and ten seconds. It calls RefuseClaim first: if that refuses, Claim must give
+// the same result.
 func (w *world) claim(c Claim) (out Result) {
 	w.Helper()
 	c.TTL = max(c.TTL, 10_000)

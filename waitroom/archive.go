@@ -8,8 +8,8 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// A room whose events have all left memory follows them to the archive. Reads get it from there, and the first command that
-// changes it brings it back. So no result, digest or snapshot depends on what is archived.
+// A room whose events have all been evicted follows them to the archive. Reads load it from there, and the first
+// command that changes it reloads it permanently. So no result, digest or snapshot depends on what is archived.
 
 // archivedRoom is what stays in memory of an archived room. It never changes.
 type archivedRoom struct {
@@ -46,7 +46,7 @@ func (rs *Rooms) load(no uint32) *Room {
 	})
 }
 
-// own returns a room that exists, for a command. It brings the room back from the archive.
+// own returns a room that exists, for a command. It reloads the room from the archive.
 func (rs *Rooms) own(no uint32) *Room {
 	if rs.list[no] == nil {
 		rs.list[no], rs.archived[no] = rs.load(no), nil
@@ -54,7 +54,7 @@ func (rs *Rooms) own(no uint32) *Room {
 	return rs.list[no]
 }
 
-// Reload brings an event's room back from the archive. It must be called when the event's sale may go on again.
+// Reload loads an event's room from the archive. It must be called when the event's sale may resume.
 func (rs *Rooms) Reload(event uint32) {
 	if no, ok := rs.byEvent[event]; ok {
 		rs.own(no)
@@ -78,8 +78,9 @@ type Eviction struct {
 	into archivedRoom
 }
 
-// EvictableRooms returns up to limit rooms that can follow their events to the archive. archived says which events are there; their
-// sales are over. It counts as a command. Store the rooms, which may take place beside commands, and then call Evict.
+// EvictableRooms returns up to limit rooms that can follow their events to the archive. archived says which events are
+// there; their sales are over. It counts as a command. Store the rooms, which may run concurrently with commands, and
+// then call Evict.
 func (rs *Rooms) EvictableRooms(archived func(event uint32) bool, limit int) (list []Eviction) {
 	for r := range rs.inMemory() {
 		if len(list) < limit && r.evictable(archived) {

@@ -6,8 +6,7 @@ import (
 	"maps"
 )
 
-// Check recomputes everything that is derived, and returns an error about the first difference. It
-// looks at every ticket.
+// Check recomputes everything that is derived, and returns an error about the first difference. It scans every ticket.
 func (rs *Rooms) Check() error {
 	if len(rs.byID) != len(rs.list) {
 		return fmt.Errorf("%d ids of %d rooms", len(rs.byID), len(rs.list))

@@ -29,9 +29,8 @@ type Result struct {
 // Apply applies a command at the time now.
 func (rs *Rooms) Apply(now int64, c Command) Result { return c.apply(rs, now) }
 
-// OpenRoom makes a room for an event of the group. If there is a room with that ID, the event is
-// added to it, and its settings stay. Repeating the command changes nothing. All values, also the
-// random ones, come from the log entry.
+// OpenRoom makes a room for an event of the group. If there is a room with that ID, the event is added to it, and its
+// settings stay. It is idempotent. All values, also the random ones, come from the log entry.
 type OpenRoom struct {
 	ID     string // id of the event or series
 	Event  uint32 // the event's number in the group; it has at most one room
@@ -126,14 +125,14 @@ type Entrant struct {
 // each, from the lowest on. An empty set means all events, without an order.
 type Nights uint32
 
-// Joined is the answer to an entrant. Ticket is 0 if there is none: the room takes nobody, the
-// sales of all wanted nights have ended, or the room has no such lane or night.
+// Joined is the result for an entrant. Ticket is 0 if there is none: the room takes nobody, the sales of all wanted
+// nights have ended, or the room has no such lane or night.
 type Joined struct {
 	Ticket uint32
 	New    bool // false: the entrant had the ticket already
 }
 
-// Leave gives up a place, or ends an admission. Repeating it changes nothing.
+// Leave gives up a place, or ends an admission. It is idempotent.
 type Leave struct{ Room, Ticket uint32 }
 
 var opLeave = opcode.Define[Leave](opcode.Op{Number: 23, Since: 3})
@@ -207,7 +206,7 @@ type Set struct {
 	NewPerMinute uint32
 	Pace         uint32 // admissions a minute to aim at for now, 1…NewPerMinute; only with Config.Auto
 	State        State
-	Reason       string // for people; only with Paused or Closed
+	Reason       string // human-readable; only with Paused or Closed
 	// SetNewKey needs no value: a new key signs tokens, and the one before stays valid.
 }
 
@@ -227,7 +226,7 @@ func (c *Set) Fields(f *fields.Fields) {
 
 func (c *Set) apply(rs *Rooms, now int64) Result { return Result{Err: rs.Set(now, c)} }
 
-// Inventory answers what rooms ask about seats. Commands and reads call it.
+// Inventory gives rooms the information about seats that they need. Commands and reads call it.
 type Inventory interface {
 	// Left reports whether a claim of the event could get anything at now.
 	Left(event uint32, now int64) bool

@@ -20,10 +20,10 @@ type Config struct {
 	NewPerMinute uint32 // most admissions in any 60 s; at least 1
 	FirstUse     int64  // ms from the admission within which the session must begin
 	Session      int64  // length of a session, ms
-	OpensAt      int64  // unix ms; 0: at once
+	OpensAt      int64  // unix ms; 0: immediately
 	Lobby        bool   // a draw orders those who come before OpensAt; false: they queue by arrival
 	Auto         bool   // the engine adapts the pace to measurements, see Set.Pace
-	Invited      bool   // only who has the code of an invitation may join, see JoinInvited
+	Invited      bool   // joining needs an invitation code, see JoinInvited
 	Tiers        []Tier // tier i has lane i+1; lane 0 is the general lane
 }
 
@@ -57,7 +57,7 @@ type State uint8
 const (
 	Open     State = 0
 	Paused   State = 1 // nobody is admitted, but holders may join
-	Closed   State = 2 // nobody is admitted, nobody may join; sessions go on
+	Closed   State = 2 // nobody is admitted, nobody may join; sessions continue
 	Draining State = 3 // nobody may join, but those who wait are admitted
 )
 
@@ -66,6 +66,6 @@ type Phase uint8
 
 const (
 	Before  Phase = 0 // until OpensAt
-	Drawing Phase = 1 // the draw is under way: some tickets have their places already
+	Drawing Phase = 1 // the draw is in progress: some tickets have their places already
 	Line    Phase = 2
 )

@@ -65,7 +65,7 @@ func (r *Room) continueDraw() {
 	}
 }
 
-// listEntrants looks for entrants among the next tickets, as many as piece says.
+// listEntrants scans the next tickets for entrants, as many as piece says.
 func (r *Room) listEntrants(piece uint32) {
 	d := &r.draw
 	if d.hash == nil {
@@ -123,9 +123,9 @@ func (r *Room) drawPlaces(piece uint32) {
 	}
 }
 
-// shuffle does the steps from…to-1 of the draw. It draws some numbers ahead of their steps, and
-// reads the list where they lead, because the processor can do such reads at the same time. The
-// result only keeps the compiler from dropping these reads.
+// shuffle does the steps from…to-1 of the draw. It draws some numbers ahead of their steps, and reads the list where
+// they lead, because the CPU can do such reads at the same time. The result only keeps the compiler from dropping these
+// reads.
 func shuffle(rng *rand.ChaCha8, list []uint32, from, to uint32) (sink uint32) {
 	var with [readAhead]uint32
 	for from < to {
@@ -200,9 +200,9 @@ type DrawEntry struct {
 	Place uint32 // in its lane, from 1
 }
 
-// Entrants calls each with the draw's entrants in the order of their tickets, beginning with ticket
-// from (1 at first). It looks at no more than limit tickets, and returns the one to continue with;
-// 0: this was the end. Before the draw is done there are no entrants.
+// Entrants calls each with the draw's entrants in the order of their tickets, beginning with ticket from (1 at first).
+// It scans at most limit tickets, and returns the one to continue with; 0: this was the end. Before the draw is done
+// there are no entrants.
 func (r *Room) Entrants(from uint32, limit int, each func(DrawEntry)) (next uint32) {
 	if r.phase != Line || r.drawAt == 0 || from == 0 {
 		return 0

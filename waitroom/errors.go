@@ -5,21 +5,21 @@ import "errors"
 // Reasons for refusing a command. A refused command changes nothing, except what was due at its
 // time.
 var (
-	ErrBadRequest    = errors.New("usher: the waiting room cannot do that")
+	ErrBadRequest    = errors.New("usher: invalid request for the waiting room")
 	ErrUnknownRoom   = errors.New("usher: unknown waiting room")
 	ErrUnknownTicket = errors.New("usher: unknown ticket")
-	ErrRoomClosed    = errors.New("usher: the waiting room takes nobody any more")
+	ErrRoomClosed    = errors.New("usher: the waiting room is closed to new arrivals")
 	ErrRoomFull      = errors.New("usher: the waiting room is full")
-	ErrTooManyNights = errors.New("usher: the waiting room can have no more events")
+	ErrTooManyNights = errors.New("usher: the waiting room has reached its limit of events")
 	ErrNotAdmitted   = errors.New("usher: not admitted yet")
 	ErrLapsed        = errors.New("usher: the admission was not used in time")
 	ErrSessionOver   = errors.New("usher: the session is over")
 	ErrOtherEvent    = errors.New("usher: the admission is for other events")
 	// ErrTooManyInvitations means that the room would have more than MaxInvitations.
-	ErrTooManyInvitations = errors.New("usher: the waiting room can have no more invitations")
+	ErrTooManyInvitations = errors.New("usher: the waiting room has reached its limit of invitations")
 	ErrUnknownInvitation  = errors.New("usher: unknown invitation")
 	ErrInvitationUsed     = errors.New("usher: another holder has used the invitation")
-	ErrInvitationRequired = errors.New("usher: the waiting room is for invited people only")
+	ErrInvitationRequired = errors.New("usher: the waiting room is by invitation only")
 
-	ErrBadSnapshot = errors.New("usher: damaged snapshot of waiting rooms")
+	ErrBadSnapshot = errors.New("usher: corrupt waiting room snapshot")
 )

@@ -61,8 +61,8 @@ func (g *guestList) own(gen uint64, n uint32) *invitation {
 	return &g.pages[at].recs[(n-1)%invitationsInPage]
 }
 
-// eachInvitation calls do with the invitations from…last that are not withdrawn, until do returns false. After a restore there
-// are no pages behind the last one of these.
+// eachInvitation calls do with the invitations from…last that are not withdrawn, until do returns false. After a
+// restore there are no pages after the last one of these.
 func eachInvitation(pages []*invitationPage, from, last uint32, do func(n uint32, v *invitation) bool) {
 	for n := from; n <= last && int((n-1)/invitationsInPage) < len(pages); n++ {
 		p := pages[(n-1)/invitationsInPage]

@@ -20,11 +20,11 @@ type index struct {
 	sink   uint64                // keeps the reads of preload from being optimized away
 }
 
-// indexLine is the slots of one cache line. They are filled from the first on. If a line is full, the
-// search goes on in the next one.
+// indexLine is the slots of one cache line. They are filled from the first on. If a line is full, the search continues
+// in the next one.
 type indexLine [lineSlots]uint64
 
-// indexPage is large enough that the processor's cache has the pointers to all pages.
+// indexPage is large enough that the CPU's cache has the pointers to all pages.
 type indexPage [pageLines]indexLine // 4 KiB
 
 // indexTable consists of pages, so that its memory can be used again when it grows: fresh memory is
@@ -118,8 +118,8 @@ func (e *entry) set(ticket uint32) {
 	*e.slot = uint64(e.tag)<<32 | uint64(ticket)
 }
 
-// preload finds the lines where the searches for these entrants begin, and reads what the searches will look
-// at. The processor can do these reads at the same time, but not those of one search after the other.
+// preload finds the lines where the searches for these entrants begin, and reads what the searches will need. The CPU
+// can do these reads at the same time, but not those of one search after the other.
 func (ix *index) preload(entrants []Entrant) {
 	for i := range entrants {
 		ix.ahead[i] = nil

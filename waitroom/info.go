@@ -24,7 +24,7 @@ type RoomInfo struct {
 	Possible uint32 // those of Waiting with something left of a wanted night
 	Admitted uint32 // session not begun
 	InShop   uint32
-	Over     uint32 // the rest: lapsed, timed out, left, finished
+	Over     uint32 // the rest: expired, timed out, left, finished
 
 	Invitations uint32 // not withdrawn
 	Invited     uint32 // those of Invitations that have a holder

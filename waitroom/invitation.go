@@ -19,12 +19,12 @@ const (
 type Invitation struct {
 	// Code is printable ASCII, at most MaxCode bytes. Codes are compared by CodeKey.
 	Code string
-	// Seats is the most seats and places that the holder may have in each of the room's events, held plus
+	// Seats is the maximum number of seats and places that the holder may have in each of the room's events, held plus
 	// booked; 0: no limit. The Seats of several invitations of a holder add up.
 	Seats uint32
 }
 
-// CodeKey returns what codes are compared by: letters are the same in both cases, and blanks and dashes do not count.
+// CodeKey returns what codes are compared by: case, spaces and dashes are ignored.
 func CodeKey(code string) string {
 	same := func(r rune) rune {
 		switch {
@@ -216,9 +216,9 @@ func (rs *Rooms) Withdraw(now int64, c *Withdraw) error {
 	return nil
 }
 
-// JoinInvited gives tickets to guests, and returns them in the same order. Beside the reasons of Join, a guest gets none
-// whose code is unknown, or was used by another holder. A code is used when its holder gets or has a ticket. Errors:
-// ErrUnknownRoom, ErrBadRequest, ErrRoomFull; then no guest got one.
+// JoinInvited gives tickets to guests, and returns them in the same order. Besides the reasons of Join, a guest gets
+// none if the code is unknown, or was used by another holder. A code is used when its holder gets or has a ticket.
+// Errors: ErrUnknownRoom, ErrBadRequest, ErrRoomFull; then no guest got one.
 func (rs *Rooms) JoinInvited(now int64, c *JoinInvited) ([]Joined, error) {
 	r, err := rs.room(c.Room)
 	if err != nil {
@@ -259,8 +259,8 @@ func (r *Room) joinInvited(g *Guest, all, onSale uint16) Joined {
 	return got
 }
 
-// SeatsAllowed returns the most seats and places that a holder may have in the event by the invitations that the holder
-// has used; 0: they set no limit. It is a read.
+// SeatsAllowed returns the maximum number of seats and places that a holder may have in the event by the invitations
+// that the holder has used; 0: they set no limit. Read-only.
 func (rs *Rooms) SeatsAllowed(event uint32, holder []byte) uint32 {
 	no, ok := rs.byEvent[event]
 	if !ok || !rs.Room(no).cfg.Invited {

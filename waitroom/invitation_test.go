@@ -27,7 +27,8 @@ func addInvited(t testing.TB, rs *Rooms) *Room {
 	return rs.Room(no)
 }
 
-// TestRoomsWithoutInvitationsStayTheSame proves that a room without invitations is written as by programs that did not know them.
+// TestRoomsWithoutInvitationsStayTheSame checks that a room without invitations is written as by releases that did not
+// know them.
 func TestRoomsWithoutInvitationsStayTheSame(t *testing.T) {
 	rs := New(newStock())
 	if _, err := rs.Open(1, &OpenRoom{ID: "event/a", Config: wide()}); err != nil {
@@ -85,7 +86,7 @@ func TestManyInvitations(t *testing.T) {
 	}
 }
 
-// TestNoInvitationIsLeft proves that a room whose invitations are all withdrawn can be restored, and goes on.
+// TestNoInvitationIsLeft checks that a room whose invitations are all withdrawn can be restored, and goes on.
 func TestNoInvitationIsLeft(t *testing.T) {
 	for _, n := range []int{1, invitationsInPage, invitationsInPage + 1, 2*invitationsInPage + 1} {
 		rs := New(newStock())

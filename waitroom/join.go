@@ -1,6 +1,6 @@
 package waitroom
 
-// admitOnTheWay is the most tickets that a command with another purpose admits.
+// admitOnTheWay is the maximum number of tickets that a command with another purpose admits.
 const admitOnTheWay = 64
 
 // Join gives tickets to the entrants, and returns them in the same order. Errors: ErrUnknownRoom,

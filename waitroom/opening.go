@@ -1,7 +1,7 @@
 package waitroom
 
-// MoveOpening changes when the room of an event opens, in unix ms; 0: at once. It changes nothing if the event has no room, or
-// one that has opened: nobody could go back to its lobby.
+// MoveOpening changes when the room of an event opens, in unix ms; 0: immediately. It changes nothing if the event has
+// no room, or one that has opened: nobody could go back to its lobby.
 func (rs *Rooms) MoveOpening(now int64, event uint32, opensAt int64) {
 	no, ok := rs.ForEvent(event)
 	if !ok {

@@ -11,7 +11,7 @@ const (
 	creditPerAdmission = minuteMS              // credit that one admission takes; a pace of n earns n each ms
 )
 
-// creditCap returns the most credit there can be: that of one second, and at least one admission.
+// creditCap returns the maximum credit there can be: that of one second, and at least one admission.
 func creditCap(pace uint32) int64 { return max(creditPerAdmission, int64(pace)*1000) }
 
 // creditNow returns the credit at now.

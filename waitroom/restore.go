@@ -8,9 +8,9 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// Restore reads a snapshot, and nothing behind it. It verifies every frame's checksum and order, every
-// number's range and the digest, and every invariant. It returns either the rooms that were frozen or an
-// error that wraps ErrBadSnapshot and says where.
+// Restore reads a snapshot, and nothing after it. It verifies every frame's checksum and order, every number's range
+// and the digest, and every invariant. It returns either the rooms that were frozen or an error that wraps
+// ErrBadSnapshot and says where.
 //
 // Rooms whose events are all archived go to the archive one by one, so that they are never in memory together. With a nil archive
 // all rooms stay in memory, and archived is not called.
@@ -20,7 +20,7 @@ func Restore(in io.Reader, inv Inventory, to frame.Archive, archived func(event 
 		f.Fail("this is not a snapshot of waiting rooms")
 	}
 	if f.Version = f.U16(); f.Err == nil && f.Version != snapshotVersion {
-		f.Fail("version %d, this program reads %d", f.Version, snapshotVersion)
+		f.Fail("version %d, this release reads %d", f.Version, snapshotVersion)
 	}
 	rs := New(inv)
 	count := f.U32()
@@ -145,7 +145,7 @@ func (h *head) read(f *frame.Reader) {
 	}
 }
 
-// valid reports whether the head's values are possible, without a look at the tickets.
+// valid reports whether the head's values are possible, without reading the tickets.
 func (h *head) valid() bool {
 	return h.id != "" && len(h.events) > 0 && h.cfg.valid() && len(h.eras) > 0 && h.eras[0] == Era{} &&
 		h.state <= Draining && h.phase <= Line && h.tickets <= maxTickets && h.pace >= 1 && h.pace <= h.cfg.NewPerMinute && h.keyNo >= 1 &&
@@ -167,7 +167,7 @@ func (c *Config) read(f *frame.Reader) {
 
 func (m *minute) read(f *frame.Reader) {
 	if m.newest = f.I64(); m.newest < 0 || m.newest > bucketOf(1<<63-1) {
-		f.Fail("something happened in tenth of a second %d", m.newest)
+		f.Fail("invalid admission count in tenth of a second %d", m.newest)
 		return
 	}
 	sum := uint64(0)

@@ -116,7 +116,7 @@ func (r *Room) resumeDraw(f *frame.Reader) {
 		return
 	}
 	if [32]byte(d.hash.Sum(nil)) != r.digest {
-		f.Fail("the entrants in the draw of room %s are others", r.id)
+		f.Fail("the entrants in the draw of room %s do not match", r.id)
 		return
 	}
 	r.seedDraw()

@@ -92,8 +92,8 @@ func use(t *testing.T, rs *Rooms) {
 	check("a late step")
 }
 
-// FuzzRestore: damaged bytes never cause a panic, and are never accepted as rooms that fail Check. The
-// fuzzer's changes also get matching checksums and digests, because Restore refuses all others early.
+// FuzzRestore: corrupt bytes never cause a panic, and are never accepted as rooms that fail Check. The fuzzer's changes
+// also get matching checksums and digests, because Restore refuses all others early.
 func FuzzRestore(f *testing.F) {
 	f.Add(small(f))
 	f.Add(freeze(f, New(newStock())))

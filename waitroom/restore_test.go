@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// small returns a snapshot with frames of every kind: of a room whose draw is under way, of one with a
-// session that has holds, and of one for invited people.
+// small returns a snapshot with frames of every kind: of a room whose draw is in progress, of one with a session that
+// has holds, and of one for invited people.
 func small(t testing.TB) []byte {
 	inv := newStock()
 	rs := New(inv)
@@ -84,7 +84,7 @@ func framesOf(b []byte) (fs []snapFrame) {
 		fs = append(fs, snapFrame{b[0], slices.Clone(b[5 : 5+n])})
 		b = b[9+n:]
 		if fs[len(fs)-1].kind == byte(frameTrailer) {
-			return fs // the bytes behind it belong to the caller
+			return fs // the bytes after it belong to the caller
 		}
 	}
 	return fs

@@ -1,14 +1,14 @@
 package waitroom
 
-// readAhead is how many reads all over a room's memory are made before their results are needed.
-// The processor can do several at the same time, if none depends on another.
+// readAhead is how many reads all over a room's memory are made before their results are needed. The CPU can do several
+// at the same time, if none depends on another.
 const readAhead = 64
 
 // Room is one waiting room. Its exported methods are reads.
 //
 // Invariants, with n tickets:
 //
-//	InLobby + Waiting + Admitted + InShop + Lapsed + TimedOut + GaveUp + Finished == n
+//	the counts of the ticket states add up to n
 //	a ticket waits == its bit in its lane's line is set, except for places not drawn yet
 //	a ticket is Admitted or InShop == it has a record in active
 //	admissions in any 60 s <= NewPerMinute; after an admission len(active) <= MaxActive

@@ -86,7 +86,7 @@ func (rs *Rooms) add(r *Room) {
 	}
 }
 
-// Due reports whether Step would change anything at now. It is a read.
+// Due reports whether Step would change anything at now. Read-only.
 func (rs *Rooms) Due(now int64) bool {
 	for r := range rs.inMemory() {
 		if r.due(now) {
@@ -97,7 +97,7 @@ func (rs *Rooms) Due(now int64) bool {
 }
 
 // NextDue returns a time, in unix milliseconds, before which Due stays false if no command comes. While a room admits
-// tickets bit by bit, that is now. It is a read.
+// tickets bit by bit, that is now. Read-only.
 func (rs *Rooms) NextDue(now int64) int64 {
 	next := int64(math.MaxInt64)
 	for r := range rs.inMemory() {

@@ -55,7 +55,7 @@ func TestStepsEndTheSameSessionsAfterARestore(t *testing.T) {
 	}
 }
 
-// A repeated claim gets the first answer again, with the same hold. NoteHold must note this hold once.
+// A repeated claim gets the first result again, with the same hold. NoteHold must note this hold once.
 func TestAHoldIsNotedOnce(t *testing.T) {
 	inv := newStock()
 	rs, r := newRoomOf(t, inv, wide())

@@ -39,7 +39,7 @@ const (
 	ticketStates  = 8
 
 	noSlot = 1<<32 - 1
-	// inDraw is set for good on a ticket that is in the draw.
+	// inDraw is set permanently on a ticket that is in the draw.
 	inDraw    = 0x80
 	stateMask = 0x7f
 )

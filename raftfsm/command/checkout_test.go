@@ -13,8 +13,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// TestCheckoutCommandsAreStrict proves that invalid fields are reported as damage when a command is
-// decoded, and so are missing and additional bytes.
+// TestCheckoutCommandsAreStrict checks that invalid fields are reported as damage when a command is decoded, and so are
+// missing and additional bytes.
 func TestCheckoutCommandsAreStrict(t *testing.T) {
 	long := make([]byte, 255)
 	pay := func(change func(*shard.Pay)) *Envelope {
@@ -60,7 +60,8 @@ func TestCheckoutCommandsAreStrict(t *testing.T) {
 	}
 }
 
-// TestCheckoutCommandsAtTheirBounds proves that commands with the largest allowed fields are accepted and decoded unchanged.
+// TestCheckoutCommandsAtTheirBounds checks that commands with the largest allowed fields are accepted and decoded
+// unchanged.
 func TestCheckoutCommandsAtTheirBounds(t *testing.T) {
 	var parts []int64
 	for i := range int64(shard.MaxItems) {

@@ -155,7 +155,7 @@ func fits(e *Envelope) bool { return (&Buffer{Envelope: *e}).Prepare() }
 // numberOf returns the byte that follows a command's prefixes.
 func numberOf(e Envelope) uint8 { return AppendCommand(nil, &Envelope{Cmd: e.Cmd})[0] }
 
-// TestEntryGolden proves that the encoding of version 1 has not changed, and is still decoded to the same commands.
+// TestEntryGolden checks that the encoding of version 1 has not changed, and is still decoded to the same commands.
 func TestEntryGolden(t *testing.T) {
 	for i, want := range everyCommand() {
 		name := filepath.Join("testdata", fmt.Sprintf("entry_v1_%02d_op%d.hex", i, numberOf(want)))
@@ -193,7 +193,7 @@ func TestEntryGolden(t *testing.T) {
 	}
 }
 
-// TestEntryFlips proves that every flipped bit and every missing byte of an entry is detected.
+// TestEntryFlips checks that every flipped bit and every missing byte of an entry is detected.
 func TestEntryFlips(t *testing.T) {
 	data := entryOf(everyCommand()...)
 	for i := range data {
@@ -245,8 +245,8 @@ func FuzzEntry(f *testing.F) {
 	})
 }
 
-// TestJoinsAreRead proves that NextBlock decodes joins without allocations, that Next returns each in its own memory, and that a join
-// with too many entrants is refused.
+// TestJoinsAreRead checks that NextBlock decodes joins without allocations, that Next returns each in its own memory,
+// and that a join with too many entrants is refused.
 func TestJoinsAreRead(t *testing.T) {
 	full := Envelope{Cmd: &waitroom.Join{Room: 1, Entrants: make([]waitroom.Entrant, waitroom.MaxJoin)}}
 	for i := range full.Cmd.(*waitroom.Join).Entrants {
@@ -284,8 +284,8 @@ func TestJoinsAreRead(t *testing.T) {
 	}
 }
 
-// TestPassIsOneCommands proves that an admission does not stay in a reused Command when the next
-// command is decoded into it.
+// TestPassIsOneCommands checks that an admission does not stay in a reused Command when the next command is decoded
+// into it.
 func TestPassIsOneCommands(t *testing.T) {
 	hold := Envelope{Cmd: &shard.Hold{Seats: []uint32{2}, Holder: []byte("ann"), Admitted: true}, Admission: waitroom.Pass{Ticket: 1}}
 	claim := Envelope{Cmd: &shard.Claim{Items: []inventory.Item{{Seats: []uint32{3}}}, Admitted: true}, Admission: waitroom.Pass{Ticket: 2}}
@@ -313,8 +313,8 @@ func TestPassIsOneCommands(t *testing.T) {
 	}
 }
 
-// TestLongestInvitedJoins proves that commands about invitations stay within MaxCommand with the longest texts, and that
-// longer lists may not be proposed.
+// TestLongestInvitedJoins checks that commands about invitations stay within MaxCommand with the longest texts, and
+// that longer lists may not be proposed.
 func TestLongestInvitedJoins(t *testing.T) {
 	guest := waitroom.Guest{Code: strings.Repeat("c", waitroom.MaxCode), Holder: strings.Repeat("h", waitroom.MaxGuest)}
 	joins := Envelope{Cmd: &waitroom.JoinInvited{}}
@@ -340,8 +340,8 @@ func TestLongestInvitedJoins(t *testing.T) {
 	}
 }
 
-// TestFormerKeyIsOneCommands proves that a former key does not stay in a reused Command, that a hold's bytes are the same
-// whichever function writes them, and that no command without an idempotency key has a former one.
+// TestFormerKeyIsOneCommands checks that a former key does not stay in a reused Command, that a hold's bytes are the
+// same whichever function writes them, and that no command without an idempotency key has a former one.
 func TestFormerKeyIsOneCommands(t *testing.T) {
 	key := inventory.Key{Hash: [16]byte{1}, Print: [32]byte{2}}
 	repeated := Envelope{Cmd: &shard.Hold{Seats: []uint32{2}, Holder: []byte("ann"), Key: key}, FormerKey: &[16]byte{9}}

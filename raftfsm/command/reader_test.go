@@ -11,8 +11,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// TestNextBlockReadsWhatNextReads proves that an entry has the same commands, and the same error, whether NextBlock or Next reads it:
-// also when it is cut off or has a flipped bit.
+// TestNextBlockReadsWhatNextReads checks that an entry has the same commands, and the same error, whether NextBlock or
+// Next reads it: also when it is truncated or has a flipped bit.
 func TestNextBlockReadsWhatNextReads(t *testing.T) {
 	cmds := everyCommand()[:2]
 	for _, holder := range []int{1, 254, 255, 512} {
@@ -54,6 +54,6 @@ func TestNextBlockReadsWhatNextReads(t *testing.T) {
 		same(fmt.Sprint("cut off at ", i), buf[:i])
 		damaged := bytes.Clone(buf)
 		damaged[i] ^= 1 << (i % 8)
-		same(fmt.Sprint("damaged at ", i), damaged)
+		same(fmt.Sprint("corrupt at ", i), damaged)
 	}
 }

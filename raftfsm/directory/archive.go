@@ -62,8 +62,8 @@ type Eviction struct {
 // evictedTogether is how many placements are stored together.
 const evictedTogether = 32
 
-// EvictablePlacements returns up to limit batches of events that were created before a time, in unix ms. It is a read. Store them,
-// which may take place beside commands, and then call Leave.
+// EvictablePlacements returns up to limit batches of events that were created before a time, in unix ms. Read-only.
+// Store them, which may run concurrently with commands, and then call Evict.
 func (d *Directory) EvictablePlacements(createdBefore int64, limit int) (list []Eviction) {
 	var old []*Placement
 	for _, l := range d.events {
@@ -77,7 +77,7 @@ func (d *Directory) EvictablePlacements(createdBefore int64, limit int) (list []
 	return list
 }
 
-// Store writes the placements to an archive. Only this process reads them again, so their encoding is no format to keep.
+// Store writes the placements to an archive. Only this process reads them again, so their encoding need not be stable.
 func (l *Eviction) Store(to frame.Archive) (err error) {
 	var data bytes.Buffer
 	if err = gob.NewEncoder(&data).Encode(l.was); err == nil {

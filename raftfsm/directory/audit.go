@@ -71,7 +71,7 @@ func (c *Audit) apply(d *Directory, now int64, out *shard.Result) {
 	a.bytes += size
 	for a.bytes > MaxAudit {
 		a.bytes -= len(a.chunks[0].Data)
-		a.chunks = slices.Clone(a.chunks[1:]) // lets go of the memory
+		a.chunks = slices.Clone(a.chunks[1:]) // releases the memory
 	}
 	out.Number = a.last
 }
@@ -96,7 +96,7 @@ type AuditRecord struct {
 	Text   []byte
 }
 
-// AuditLog returns all records that there are now. They can be read while the directory goes on.
+// AuditLog returns all records that there are now. They can be read while the directory changes.
 func (d *Directory) AuditLog() AuditLog { return AuditLog{d.audit.freeze()} }
 
 // AuditLog has the records of a moment.

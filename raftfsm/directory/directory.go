@@ -178,8 +178,8 @@ func (d *Directory) addName(v ChartVersion) {
 	d.names = append(d.names, v)
 }
 
-// apply returns the event's group in out.Number. If the id is taken, the epoch tells a repeated creation (by
-// its idempotency key, or after an unknown outcome) from another one.
+// apply returns the event's group in out.Number. If the id is taken, the epoch distinguishes a retry (by its
+// idempotency key, or after an unknown outcome) from another creation.
 func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 	if c.Create.ID == "" || len(c.Create.Meta) > inventory.MaxMetaLen {
 		out.Err = inventory.ErrBadRequest
@@ -228,7 +228,7 @@ func (d *Directory) addPlacement(p *Placement) {
 	}
 }
 
-// apply notes that the group of an event has it. It may be repeated.
+// apply notes that the event's group has created it. It is idempotent.
 func (c *ActivateEvent) apply(d *Directory, _ int64, out *shard.Result) {
 	i, ok := d.byID[c.EventID]
 	if !ok {

@@ -31,7 +31,7 @@ func (d *Directory) Freeze() *Frozen {
 	return z
 }
 
-// FreezeListed is Freeze without a look into the archive, so that it takes no time: it leaves Frozen.Events empty.
+// FreezeListed is a fast Freeze that does not read the archive: it leaves Frozen.Events empty.
 func (d *Directory) FreezeListed() *Frozen {
 	return &Frozen{
 		Groups: d.groups, Time: d.time, Charts: d.charts.Freeze(),

@@ -15,7 +15,7 @@ import (
 var ErrUnknownKey = errors.New("usher: no such key")
 
 // ErrTooManyKeys: there are MaxKeys keys, and none of them is revoked.
-var ErrTooManyKeys = errors.New("usher: there are too many keys: revoke some that are not used any more")
+var ErrTooManyKeys = errors.New("usher: there are too many keys: revoke those that are no longer used")
 
 // The limits of keys.
 const (
@@ -24,8 +24,8 @@ const (
 	MaxKeyVenues = 100
 )
 
-// Key proves who makes a request. The directory does not know its secret, only the hash. It has signing keys in full, because
-// every node must verify what was signed with them.
+// Key authenticates a caller. The directory does not know its secret, only the hash. It has signing keys in full,
+// because every node must verify what was signed with them.
 type Key struct {
 	ID      string // public
 	Name    string // several keys may have one, so that a key can be replaced
@@ -68,7 +68,7 @@ func (c *PutKey) Fields(f *fields.Fields) {
 	fields.Fixed64(f, &c.Revoked)
 }
 
-// RevokeKey ends a key for good.
+// RevokeKey revokes a key permanently.
 type RevokeKey struct{ ID string }
 
 var opRevokeKey = opcode.Define[RevokeKey](opcode.Op{Number: 47, Since: 7})
@@ -93,7 +93,7 @@ func (d *Directory) Keys() []*Key { return slices.Clip(d.ring.keys) }
 // Keyless returns when calls without a key were last accepted although there were keys, in unix ms; 0 for never.
 func (d *Directory) Keyless() int64 { return d.ring.keyless }
 
-// apply adds a key. Repeating it changes nothing.
+// apply adds a key. It is idempotent.
 func (c *PutKey) apply(d *Directory, now int64, out *shard.Result) {
 	k := Key(*c)
 	if old := d.ring.byID[k.ID]; old != nil {
@@ -143,7 +143,7 @@ func (d *Directory) dropRevokedKey() bool {
 	return true
 }
 
-// apply ends a key. Repeating it changes nothing. out.Count is 1 if the key worked before.
+// apply is idempotent. out.Count is 1 if the key was valid before.
 func (c *RevokeKey) apply(d *Directory, now int64, out *shard.Result) {
 	old := d.ring.byID[c.ID]
 	if old == nil {

@@ -10,19 +10,19 @@ import (
 
 // The errors of commands about nodes.
 var (
-	// ErrNodeWiped: the id belongs to another data folder. A node that lost its data may have acknowledged
-	// entries that it no longer has, so it must come back under another id.
-	ErrNodeWiped = errors.New("usher: the node id belongs to another data folder, which this one cannot replace: give the node a new id")
-	// ErrNodeRemoved: the node was removed from the cluster for good.
+	// ErrNodeWiped: the id belongs to another data directory. A node that lost its data may have acknowledged entries that
+	// it no longer has, so it must come back under another id.
+	ErrNodeWiped = errors.New("usher: the node id belongs to another data directory: give this node a new id")
+	// ErrNodeRemoved: the node was removed from the cluster permanently.
 	ErrNodeRemoved = errors.New("usher: the node was removed from the cluster")
-	// ErrOldProgram: the cluster's logs may have entries that this program cannot apply.
+	// ErrOldProgram: the cluster's logs may have entries that this release cannot apply.
 	ErrOldProgram  = errors.New("usher: the cluster needs a newer version of Usher than this node has")
 	ErrUnknownNode = errors.New("usher: no such node")
 	// ErrConflict: the state on which the change was based has changed. Read it again.
 	ErrConflict = errors.New("usher: the cluster has changed since the request was made")
 )
 
-// ID128 is the random id of a cluster or of a node's data folder.
+// ID128 is the random id of a cluster or of a node's data directory.
 type ID128 [16]byte
 
 func (id ID128) String() string { return hex.EncodeToString(id[:]) }
@@ -51,7 +51,7 @@ type MemberState uint8
 const (
 	MemberActive   MemberState = 1
 	MemberDraining MemberState = 2 // serves, but no longer votes or leads
-	MemberRemoved  MemberState = 3 // for good: its id is never used again
+	MemberRemoved  MemberState = 3 // permanent: its id is never used again
 )
 
 func (s MemberState) String() string {
@@ -69,12 +69,12 @@ func (s MemberState) String() string {
 // Member is a node's entry in the directory. It is replaced, never changed.
 type Member struct {
 	NodeID      string
-	Incarnation ID128  // the id of its data folder
+	Incarnation ID128  // the id of its data directory
 	Addr        string // where other nodes reach it: HOST:PORT
 	API         string // where clients reach it, only for display; may be empty
 	Zone        string // nodes in one zone may fail together; may be empty
 	ReadReplica bool   // never votes
-	Version     uint32 // the highest cluster version that its program supports
+	Version     uint32 // the highest cluster version that its release supports
 	State       MemberState
 	Urgent      bool  // votes move to or from it even in groups that are selling
 	Since       int64 // unix ms of log time: when it joined

@@ -19,7 +19,7 @@ type Membership struct {
 	Cluster ID128
 	PerVote int // how many voters a group should have
 	Members []*Member
-	Voters  [][]string // by group; older programs have the first one lead
+	Voters  [][]string // by group; older releases make the first one the leader
 	Version uint32
 }
 
@@ -78,8 +78,8 @@ func (n *Membership) at(id string) int {
 	return slices.IndexFunc(n.Members, func(m *Member) bool { return m.NodeID == id })
 }
 
-// CreateCluster creates the cluster: its id, its first members, and how many nodes vote in a group. It is the
-// cluster's first entry. Repeating it changes nothing.
+// CreateCluster creates the cluster: its id, its first members, and how many nodes vote in a group. It is the cluster's
+// first entry. It is idempotent.
 type CreateCluster struct {
 	Cluster ID128
 	Voters  uint16
@@ -97,7 +97,7 @@ func (c *CreateCluster) Fields(f *fields.Fields) {
 	f.Limit(len(c.Members) <= MaxMembers)
 }
 
-// apply creates the cluster. A new leader repeats the command if it does not know that the cluster exists.
+// apply creates the cluster. A new leader retries the command if it does not know that the cluster exists.
 func (c *CreateCluster) apply(d *Directory, now int64, out *shard.Result) {
 	if !d.nodes.Cluster.IsZero() {
 		if d.nodes.Cluster != c.Cluster {
@@ -124,7 +124,7 @@ func (c *CreateCluster) apply(d *Directory, now int64, out *shard.Result) {
 	d.nodes.Voters = InitialVoters(c.Members, d.groups+1, d.nodes.PerVote)
 }
 
-// InitialVoters returns the voters of each group of a new cluster. Every founding node computes the same.
+// InitialVoters returns the voters of each group of a new cluster. All bootstrap nodes compute the same result.
 func InitialVoters(members []Member, groups, voters int) [][]string {
 	nodes := make([]placement.Node, len(members))
 	for i := range members {
@@ -190,7 +190,7 @@ func (c *SetMember) Fields(f *fields.Fields) {
 	f.Flags(&c.Urgent)
 }
 
-// apply changes the state of a node. Who was removed stays so.
+// apply changes the state of a node. A removed node stays removed.
 func (c *SetMember) apply(d *Directory, _ int64, out *shard.Result) {
 	at := d.nodes.at(c.NodeID)
 	switch {
@@ -271,8 +271,7 @@ func (c *PlaceVoters) apply(d *Directory, _ int64, out *shard.Result) {
 	d.nodes.Voters[g] = slices.Clone(c.Voters)
 }
 
-// RaiseVersion sets the cluster's version. From then on, entries may hold what only programs of that version
-// can read.
+// RaiseVersion sets the cluster's version. From then on, entries may hold what only releases of that version can read.
 type RaiseVersion struct{ Version uint32 }
 
 var opRaiseVersion = opcode.Define[RaiseVersion](opcode.Op{Number: 40, Since: 2})
@@ -300,17 +299,17 @@ func (d *Directory) forgetCluster() { d.nodes = Membership{Version: d.nodes.Vers
 // checkMembers verifies the invariants that the commands about nodes keep.
 func (d *Directory) checkMembers() error {
 	if d.nodes.Cluster.IsZero() && (len(d.nodes.Members) > 0 || len(d.nodes.Voters) > 0) {
-		return errors.New("members of no cluster")
+		return errors.New("there are members, but no cluster")
 	}
 	for i, m := range d.nodes.Members {
 		if !m.valid() || m.State < MemberActive || m.State > MemberRemoved || d.nodes.at(m.NodeID) != i {
-			return errors.New("member " + m.NodeID + " is unsound or there twice")
+			return errors.New("member " + m.NodeID + " is invalid or listed twice")
 		}
 	}
 	for _, v := range d.nodes.Voters {
 		for _, id := range v {
 			if m := d.Member(id); m == nil || m.State == MemberRemoved {
-				return errors.New("voter " + id + " is no member")
+				return errors.New("voter " + id + " is not a member")
 			}
 		}
 	}

@@ -16,8 +16,8 @@ import (
 // (4), for each command the time that its caller still waits, in milliseconds (4), the commands.
 // Integers are little-endian.
 //
-// Layout of the answer: the leader's applied index, which is not before the entries of these commands
-// (8), number of commands (4), and for each command, in order, 0 and its result, or 1 and its error.
+// Layout of the response: the leader's applied index, which is not before the entries of these commands (8), number of
+// commands (4), and for each command, in order, 0 and its result, or 1 and its error.
 const (
 	batchHeader    = 2 + 4
 	batchCommands  = 4096
@@ -28,7 +28,7 @@ const (
 )
 
 var (
-	errBadResponse = errors.New("usher: the answer to forwarded commands cannot be read")
+	errBadResponse = errors.New("usher: the response to forwarded commands is corrupt")
 )
 
 // Batch is a batch of commands that a leader has received.
@@ -67,7 +67,7 @@ func ReadBatch(body []byte) (*Batch, error) {
 	for range n {
 		d := time.Duration(rd.U32()) * time.Millisecond
 		if d == 0 || d > maxForwardTime {
-			return nil, fmt.Errorf("%w: the time left for a command is %v, which is not possible", outcome.ErrBadBatch, d)
+			return nil, fmt.Errorf("%w: a command has the invalid timeout %v", outcome.ErrBadBatch, d)
 		}
 		b.budgets = append(b.budgets, d)
 	}
@@ -91,7 +91,7 @@ func ReadBatch(body []byte) (*Batch, error) {
 	return b, nil
 }
 
-// Free frees the requests of a batch that will not be answered.
+// Free frees the requests of a batch that will not be proposed.
 func (b *Batch) Free() {
 	for _, r := range b.requests {
 		r.Free()
@@ -110,7 +110,7 @@ func appendResponse(buf []byte, res *command.Result, err error) []byte {
 	return appendResult(append(buf, responseResult), res)
 }
 
-// responseReader decodes the answers to a batch one by one.
+// responseReader decodes the responses to a batch one by one.
 type responseReader struct {
 	index uint64 // the leader's applied index
 	rd    resultReader
@@ -123,14 +123,14 @@ func (a *responseReader) open(reply []byte, commands int) error {
 	a.index = binary.LittleEndian.Uint64(reply)
 	n := binary.LittleEndian.Uint32(reply[8:])
 	if int64(n) != int64(commands) {
-		return fmt.Errorf("%w: %d answers to %d commands", errBadResponse, n, commands)
+		return fmt.Errorf("%w: %d responses to %d commands", errBadResponse, n, commands)
 	}
 	a.rd = resultReader{wire.Reader{Buf: reply[responseHeader:]}}
 	return nil
 }
 
-// next decodes the answer to the next command: its result into out, or the error callErr. If bad is not
-// nil, neither this answer nor a later one can be decoded.
+// next decodes the response to the next command: its result into out, or the error callErr. If bad is not nil, neither
+// this response nor a later one can be decoded.
 func (a *responseReader) next(out *command.Result) (callErr, bad error) {
 	rd := &a.rd
 	rd.At++
@@ -147,7 +147,7 @@ func (a *responseReader) next(out *command.Result) (callErr, bad error) {
 		}
 		rd.Buf = rest
 	default:
-		rd.Fail("an answer of kind %d", kind)
+		rd.Fail("unknown response kind %d", kind)
 	}
 	if rd.Err != nil {
 		return nil, fmt.Errorf("%w: %w", errBadResponse, rd.Err)

@@ -192,7 +192,7 @@ func FuzzForwardBatch(f *testing.F) {
 	})
 }
 
-// FuzzForwardResult checks that any input that decodes as an answer is encoded to the same bytes again.
+// FuzzForwardResult checks that any input that decodes as a response is encoded to the same bytes again.
 func FuzzForwardResult(f *testing.F) {
 	for _, r := range sampleResults() {
 		f.Add(appendResponse(make([]byte, responseHeader), &r, nil))

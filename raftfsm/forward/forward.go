@@ -46,12 +46,14 @@ func (f *Forwarder) ProposeMany(leader string, group int, b *propose.Batch, unti
 	f.lane(leader, group).proposeMany(b, until)
 }
 
-// ReadIndex asks the leader of a group for the group's index. If linearizable is true, the leader first proves that it still leads.
+// ReadIndex asks the leader of a group for the group's index. If linearizable is true, the leader first confirms that
+// it still leads.
 func (f *Forwarder) ReadIndex(ctx context.Context, leader string, group int, linearizable bool) (uint64, error) {
 	return f.indexes.readIndex(ctx, indexKey{leader, group, linearizable})
 }
 
-// Floor returns the highest index of a group's log in any answer to a batch. State older than that may lack what callers were told.
+// Floor returns the highest index of a group's log in any response to a batch. State older than that may lack writes
+// that were acknowledged to callers.
 func (f *Forwarder) Floor(group int) uint64 { return f.floors[group].Load() }
 
 func (f *Forwarder) lane(node string, group int) *lane {

@@ -15,8 +15,8 @@ import (
 // indexTimeout is the timeout of one index request to a leader.
 const indexTimeout = 5 * time.Second
 
-// indexRequests lets many readers share one index request. Readers that come while a request is in flight
-// share the next one, because the leader may have answered the present one before they came.
+// indexRequests lets many readers share one index request. Readers that arrive while a request is in flight share the
+// next one, because the leader may have responded to the current one before they arrived.
 type indexRequests struct {
 	calls *peer.Calls
 	mu    sync.Mutex
@@ -40,7 +40,7 @@ func newIndexRequests(calls *peer.Calls) *indexRequests {
 	return &indexRequests{calls: calls, next: make(map[indexKey]*indexRequest), busy: make(map[indexKey]bool)}
 }
 
-// readIndex returns the answer to an index request that is sent after this call.
+// readIndex returns the response to an index request that is sent after this call.
 func (s *indexRequests) readIndex(ctx context.Context, k indexKey) (uint64, error) {
 	a, err := s.join(k)
 	if err != nil {
@@ -97,15 +97,15 @@ func (s *indexRequests) send(ctx context.Context, k indexKey) (uint64, error) {
 		return 0, lostBatch(k.node, err)
 	}
 	if len(reply) != 8 {
-		return 0, fmt.Errorf("%w: node %q answered with an index of %d bytes", outcome.ErrNoQuorum, k.node, len(reply))
+		return 0, fmt.Errorf("%w: node %q responded with an index of %d bytes", outcome.ErrNoQuorum, k.node, len(reply))
 	}
 	return binary.LittleEndian.Uint64(reply), nil
 }
 
-// ReadIndexRequest decodes the request that ReadIndex sends. The answer to it is the index, 8 bytes, little-endian.
+// ReadIndexRequest decodes the request that ReadIndex sends. The response to it is the index, 8 bytes, little-endian.
 func ReadIndexRequest(body []byte) (group int, linearizable bool, err error) {
 	if len(body) != 3 || body[2] > 1 {
-		return 0, false, fmt.Errorf("usher: a question for an index has %d bytes, which is not possible", len(body))
+		return 0, false, fmt.Errorf("usher: an index request has the invalid length %d", len(body))
 	}
 	return int(binary.LittleEndian.Uint16(body)), body[2] == 1, nil
 }

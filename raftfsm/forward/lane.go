@@ -20,7 +20,7 @@ const (
 	batchesInFlight = 4
 	// maxCallers limits how many requests may wait for one node.
 	maxCallers = 65536
-	// responseGrace is how much longer than its commands a batch may wait for its answer.
+	// responseGrace is how much longer than its commands a batch may wait for its response.
 	responseGrace = time.Second
 )
 
@@ -109,7 +109,7 @@ func (l *lane) carry() {
 	}
 }
 
-// failPending answers all pending requests with err. They have not been sent.
+// failPending fails all pending requests with err. They have not been sent.
 func (l *lane) failPending(err error) {
 	l.mu.Lock()
 	all := l.pending
@@ -164,7 +164,7 @@ func (b *outBatch) fill(all []forwarded) (rest []forwarded) {
 		}
 		budget := f.until.Sub(now)
 		if budget <= 0 {
-			// The caller's deadline has passed. Answer the request here in case its caller still waits.
+			// The caller's deadline has passed. Fail the request here in case its caller still waits.
 			if f.Take() {
 				f.Finish(&outcome.Error{Outcome: outcome.NotApplied, Err: context.DeadlineExceeded})
 			}
@@ -180,7 +180,7 @@ func (b *outBatch) fill(all []forwarded) (rest []forwarded) {
 	return nil
 }
 
-// send sends a batch to the leader, waits for the answer, and answers the callers.
+// send sends a batch to the leader, waits for the response, and completes the requests.
 func (l *lane) send(b *outBatch) {
 	// body must be a new slice, because the connection's writer keeps it.
 	body := append(appendBatch(make([]byte, 0, batchHeader+4*len(b.budgets)+len(b.commands)), l.group, b.budgets), b.commands...)
@@ -197,7 +197,7 @@ func (l *lane) send(b *outBatch) {
 	clear(b.requests)
 }
 
-// deliver gives each request its answer. It returns how many requests were answered.
+// deliver completes each request with its result. It returns how many it completed.
 func (l *lane) deliver(b *outBatch, reply []byte) (answered int, err error) {
 	var a responseReader
 	if err := a.open(reply, len(b.requests)); err != nil {

@@ -31,7 +31,7 @@ func NewMetrics() *Metrics {
 		failures: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Namespace: "usher", Name: "forward_failures_total", Help: "Forwarded commands that failed without a result, by kind of error."}, []string{"kind"}),
 		took: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Namespace: "usher", Name: "forward_seconds", Help: "Time from sending a batch of commands to its answer.", Buckets: prometheus.ExponentialBuckets(0.0001, 2, 18)}),
+			Namespace: "usher", Name: "forward_seconds", Help: "Time from sending a batch of commands to its response.", Buckets: prometheus.ExponentialBuckets(0.0001, 2, 18)}),
 	}
 }
 

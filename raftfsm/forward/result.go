@@ -104,7 +104,7 @@ func versioned(cs []inventory.Conflict) bool {
 }
 
 func putConflicts(buf []byte, cs []inventory.Conflict, versions bool) []byte {
-	cs = cs[:min(len(cs), math.MaxUint16)] // never cut off: no command lists that many seats
+	cs = cs[:min(len(cs), math.MaxUint16)] // never truncated: no command lists that many seats
 	buf = wire.PutU16(buf, uint16(len(cs)))
 	for _, c := range cs {
 		buf = wire.PutU16(append(wire.PutU32(buf, c.Seat), byte(c.Status)|wire.Bit(c.Undecided, conflictUndecided)), c.Item)

@@ -60,7 +60,7 @@ func (r *resultReader) result(out *command.Result) {
 	}
 	if has(resultBundle) {
 		if out.Bundle = shard.BundleState(r.nonZero(uint64(r.U8()))); out.Bundle > shard.BundleCancelled {
-			r.Fail("a bundle's state of %d", out.Bundle)
+			r.Fail("invalid bundle state %d", out.Bundle)
 		}
 	}
 	if has(resultJoined) {
@@ -79,7 +79,7 @@ func (r *resultReader) extended(out *command.Result) {
 	}
 	if r.Err == nil && bits&resultCheckout != 0 {
 		if out.Checkout = shard.CheckoutState(r.nonZero(uint64(r.U8()))); out.Checkout > shard.CheckoutUncollected {
-			r.Fail("a checkout's state of %d", out.Checkout)
+			r.Fail("invalid checkout state %d", out.Checkout)
 		}
 	}
 }
@@ -96,7 +96,7 @@ func (r *resultReader) Numbered() error {
 	no := r.U16()
 	err := outcome.Numbered[no]
 	if err == nil {
-		r.Fail("error %d is unknown to this program", no)
+		r.Fail("error %d is unknown to this release", no)
 		return fmt.Errorf("%w: error %d", wire.ErrBadEntry, no)
 	}
 	return err
@@ -109,7 +109,7 @@ func (r *resultReader) conflicts(room []inventory.Conflict, versions bool) []inv
 		status := r.U8()
 		c.Status, c.Undecided = inventory.Status(status&^conflictUndecided), status&conflictUndecided != 0
 		if c.Status > inventory.Blocked {
-			r.Fail("a seat's status of %d", c.Status)
+			r.Fail("invalid seat status %d", c.Status)
 		}
 		c.Item = r.U16()
 		if versions {
@@ -151,7 +151,7 @@ func (r *resultReader) joined() []waitroom.Joined {
 		js[i] = waitroom.Joined{Ticket: binary.LittleEndian.Uint32(tickets[4*i:]), New: news[i/8]>>(i%8)&1 != 0}
 	}
 	if n%8 != 0 && news[n/8]>>(n%8) != 0 {
-		r.Fail("more are new than have joined")
+		r.Fail("there are more new tickets than entrants")
 	}
 	return js
 }

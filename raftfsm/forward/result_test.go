@@ -11,8 +11,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// TestOldResultsKeepTheirBytes proves that a result without a checkout has the same encoding as in programs
-// without checkouts, and that a checkout adds two bytes.
+// TestOldResultsKeepTheirBytes checks that a result without a checkout has the same encoding as in releases without
+// checkouts, and that a checkout adds two bytes.
 func TestOldResultsKeepTheirBytes(t *testing.T) {
 	r := command.Result{Result: shard.Result{Outcome: inventory.Outcome{Event: 1, Number: 2, Now: 3}, Bundle: shard.BundleHeld}}
 	old := []byte{0x26, 0x20, 1, 0, 0, 0, 2, 0, 0, 0, 3, 0, 0, 0, 0, 0, 0, 0, 2}
@@ -26,8 +26,7 @@ func TestOldResultsKeepTheirBytes(t *testing.T) {
 	}
 }
 
-// TestExtendedResultIsStrict proves that a result with an encoded zero field or with an unknown field
-// is refused.
+// TestExtendedResultIsStrict checks that a result with an encoded zero field or with an unknown field is refused.
 func TestExtendedResultIsStrict(t *testing.T) {
 	for name, raw := range map[string][]byte{
 		"no further field":   {0, 0x80, 0},

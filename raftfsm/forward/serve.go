@@ -13,8 +13,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/wire"
 )
 
-// Answer proposes the commands of a batch together, and returns the encoded answer when all have a result or their time is over. came
-// is when the batch arrived. applied returns the index of the last entry that the group has applied. The batch must not be used again.
+// Answer proposes the commands of a batch together, and returns the encoded response when all have a result or have
+// timed out. came is when the batch arrived. applied returns the index of the last entry that the group has applied.
+// The batch must not be used again.
 func (b *Batch) Answer(ctx context.Context, came time.Time, p *propose.Proposer, applied func() uint64) []byte {
 	many := propose.NewBatch(b.requests)
 	p.ProposeMany(many)
@@ -30,7 +31,7 @@ func (b *Batch) Answer(ctx context.Context, came time.Time, p *propose.Proposer,
 			err = &outcome.Error{Outcome: outcome.Of(err), Err: outcome.ErrClosed} // ctx ends with this node
 		}
 		if len(reply) > peer.MaxReply/2 {
-			err = &outcome.Error{Outcome: outcome.Unknown, Err: fmt.Errorf("%w: the answers are too long", outcome.ErrNoQuorum)}
+			err = &outcome.Error{Outcome: outcome.Unknown, Err: fmt.Errorf("%w: the response is too long", outcome.ErrNoQuorum)}
 		}
 		reply = appendResponse(reply, &r.Result, RemoteError(err))
 		r.Free()
@@ -46,5 +47,5 @@ func RemoteError(err error) error {
 	if err == nil || !errors.Is(err, outcome.ErrClosed) && !errors.Is(err, outcome.ErrHalted) && !errors.Is(err, outcome.ErrStarting) {
 		return err
 	}
-	return &outcome.Error{Outcome: outcome.Of(err), Err: fmt.Errorf("%w: the leader cannot answer: %v", outcome.ErrNoQuorum, err)}
+	return &outcome.Error{Outcome: outcome.Of(err), Err: fmt.Errorf("%w: the leader cannot respond: %v", outcome.ErrNoQuorum, err)}
 }

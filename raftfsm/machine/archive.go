@@ -21,8 +21,8 @@ const evictAtOnce = 64
 
 // Archiving says where the ended events of a group go.
 type Archiving struct {
-	Dir   string        // the folder for the archive; empty: compressed, in memory
-	After time.Duration // how long after the end of its sale an event stays; negative: for ever
+	Dir   string        // the directory for the archive; empty: compressed, in memory
+	After time.Duration // how long after the end of its sale an event stays; negative: forever
 }
 
 // newArchive returns an empty archive, or nil if events stay.
@@ -81,7 +81,7 @@ func (f *FSM) ArchiveEnded(now int64) (done int, err error) {
 		}
 	})
 	if len(archived) > 0 && f.onSettingsChanged != nil {
-		f.onSettingsChanged(archived) // the engine keeps nothing either of events that nobody asks for
+		f.onSettingsChanged(archived) // the engine then drops what it has cached about these events
 	}
 	return done, cmp.Or(eventsErr, filesErr, roomsErr, viewErr)
 }
@@ -92,7 +92,7 @@ type archiver interface{ archiveTo() frame.Archive }
 func (m *Seats) archiveTo() frame.Archive     { return m.State.ArchiveTo() }
 func (m *Directory) archiveTo() frame.Archive { return m.archive }
 
-// eviction is something that is about to leave memory.
+// eviction is something that is about to be moved to the archive.
 type eviction[L any] interface {
 	*L
 	Store(frame.Archive) error
@@ -134,8 +134,8 @@ func changeArchived[M archiver](f *FSM, do func(M)) (err error) {
 	return nil
 }
 
-// recoverArchive is deferred. It halts the replica if an archived event could not be read, and sets err to the reason. A restart makes
-// the archive anew.
+// recoverArchive is deferred. It halts the replica if an archived event could not be read, and sets err to the reason.
+// A restart rebuilds the archive.
 func (f *FSM) recoverArchive(err *error) {
 	switch p := recover().(type) {
 	case nil:
@@ -149,5 +149,5 @@ func (f *FSM) recoverArchive(err *error) {
 
 func (f *FSM) haltForArchive(err error) {
 	f.Halt(fmt.Errorf("%w: group %d: %w: %w", outcome.ErrHalted, f.group, disk.ErrDamaged, err))
-	f.signal.raise() // whoever waits for an entry learns that the replica has halted
+	f.signal.raise() // wakes the waiters, which then see that the replica has halted
 }

@@ -15,9 +15,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// BenchmarkApply measures claims of one free seat each, a thousand in an entry, on three replicas in one process. The seats of a
-// claim and the next are far apart, as real buyers' seats are. When an event is sold out, the next goes on sale, with memory that no
-// processor has in its cache. One operation is one claim on one replica.
+// BenchmarkApply measures claims of one free seat each, a thousand in an entry, on three replicas in one process. The
+// seats of a claim and the next are far apart, as real buyers' seats are. When an event is sold out, the next goes on
+// sale, with memory that no CPU has in its cache. One operation is one claim on one replica.
 func BenchmarkApply(b *testing.B) {
 	const replicas, events, seats, claims = 3, 32, 90_000, 1000
 	entries := claimEntries(events, seats, claims)
@@ -58,7 +58,7 @@ func BenchmarkApply(b *testing.B) {
 	b.ReportMetric(float64(busy)/float64(b.N), "cpu-ns/op")
 }
 
-// cpuTime returns the processor time that the process has used. It is steadier than the time that passes on a shared machine.
+// cpuTime returns the CPU time that the process has used. It is steadier than the time that passes on a shared machine.
 func cpuTime(b *testing.B) time.Duration {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {

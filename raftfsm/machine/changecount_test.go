@@ -29,8 +29,8 @@ func (m *countingMachine) Apply(now int64, c *command.Envelope, out *command.Res
 	return m.Machine.Apply(now, c, out)
 }
 
-// TestChangeCountIsReported proves that FSMConfig.OnCheckoutsChanged is called once after each batch that changed the change
-// count, and after every restore, without the lock.
+// TestChangeCountIsReported checks that FSMConfig.OnCheckoutsChanged is called once after each batch that changed the
+// change count, and after every restore, without the lock.
 func TestChangeCountIsReported(t *testing.T) {
 	m := &countingMachine{Machine: NewSeats()}
 	told := 0

@@ -30,7 +30,7 @@ func (m *roomMachine) pays(event, hold uint32) uint32 {
 	return res.Number
 }
 
-// says applies the provider's answer w, and requires the checkout to be in the state want afterwards.
+// says applies the provider's response w, and requires the checkout to be in the state want afterwards.
 func (m *roomMachine) says(checkout uint32, w shard.Report, want shard.CheckoutState) {
 	m.Helper()
 	if res := m.ok(commandtest.Report(checkout, w)); res.Checkout != want {
@@ -38,8 +38,8 @@ func (m *roomMachine) says(checkout uint32, w shard.Report, want shard.CheckoutS
 	}
 }
 
-// TestSessionEndsWithTheMoney proves that a session lasts while one of its holds is being paid, and ends when
-// the provider's answer books the last one. Later answers do not affect a session.
+// TestSessionEndsWithTheMoney checks that a session lasts while one of its holds is being paid, and ends when the
+// provider's response books the last one. Later answers do not affect a session.
 func TestSessionEndsWithTheMoney(t *testing.T) {
 	for _, inOne := range []bool{false, true} {
 		m, first := shopping(t)
@@ -61,7 +61,7 @@ func TestSessionEndsWithTheMoney(t *testing.T) {
 	}
 }
 
-// TestSessionOutlivesADecline proves that a declined payment does not end the session.
+// TestSessionOutlivesADecline checks that a declined payment does not end the session.
 func TestSessionOutlivesADecline(t *testing.T) {
 	m, hold := shopping(t)
 	n := m.pays(0, hold.Number)
@@ -74,8 +74,8 @@ func TestSessionOutlivesADecline(t *testing.T) {
 	m.stands(1, waitroom.Finished)
 }
 
-// TestSessionEndsWithLateMoney proves that a late payment ends the session. The seats are then in a new hold, but
-// the room is notified of the original one, which it knows.
+// TestSessionEndsWithLateMoney checks that a late payment ends the session. The seats are then in a new hold, but the
+// room is notified of the original one, which it knows.
 func TestSessionEndsWithLateMoney(t *testing.T) {
 	m := newRoomMachine(t, commandtest.TightRoom())
 	m.ok(commandtest.Join(1))
@@ -94,7 +94,8 @@ func TestSessionEndsWithLateMoney(t *testing.T) {
 	m.stands(1, waitroom.Finished)
 }
 
-// TestSessionOutlivesUnwantedMoney proves that a payment of the wrong amount books nothing and does not end the session.
+// TestSessionOutlivesUnwantedMoney checks that a payment of the wrong amount books nothing and does not end the
+// session.
 func TestSessionOutlivesUnwantedMoney(t *testing.T) {
 	m, hold := shopping(t)
 	n := m.pays(0, hold.Number)
@@ -108,7 +109,7 @@ func TestSessionOutlivesUnwantedMoney(t *testing.T) {
 	m.stands(1, waitroom.InShop)
 }
 
-// TestSessionEndsWithABundlesMoney proves that the payment of a bundle books all its parts and ends the session.
+// TestSessionEndsWithABundlesMoney checks that the payment of a bundle books all its parts and ends the session.
 func TestSessionEndsWithABundlesMoney(t *testing.T) {
 	m := newRoomMachine(t, commandtest.TightRoom())
 	m.ok(commandtest.Join(1))
@@ -122,7 +123,7 @@ func TestSessionEndsWithABundlesMoney(t *testing.T) {
 	m.stands(1, waitroom.Finished)
 }
 
-// TestWordOfNoCheckout proves that an answer about an unknown checkout is refused.
+// TestWordOfNoCheckout checks that a result about an unknown checkout is refused.
 func TestWordOfNoCheckout(t *testing.T) {
 	m, _ := shopping(t)
 	if res := m.do(commandtest.Report(9, shard.ReportAuthorized)); !errors.Is(res.Err, shard.ErrUnknownCheckout) {
@@ -131,8 +132,8 @@ func TestWordOfNoCheckout(t *testing.T) {
 	m.stands(1, waitroom.InShop)
 }
 
-// TestSnapshotWithCheckouts proves that a restored machine continues like the original, with its rooms, and
-// that its change count differs, so that observers notice the restore.
+// TestSnapshotWithCheckouts checks that a restored machine continues like the original, with its rooms, and that its
+// change count differs, so that observers notice the restore.
 func TestSnapshotWithCheckouts(t *testing.T) {
 	m, hold := shopping(t)
 	n := m.pays(0, hold.Number)
@@ -156,7 +157,7 @@ func TestSnapshotWithCheckouts(t *testing.T) {
 	}
 }
 
-// TestOpenCheckoutsAreCounted proves that a checkout counts as open until its payment has been captured.
+// TestOpenCheckoutsAreCounted checks that a checkout counts as open until its payment has been captured.
 func TestOpenCheckoutsAreCounted(t *testing.T) {
 	m, hold := shopping(t)
 	wants := func(n int) {

@@ -86,8 +86,7 @@ func (n *DigestNotes) Newest() (NotedDigest, bool) {
 // HexDigest returns a digest as 16 hexadecimal digits.
 func HexDigest(d uint64) string { return Digest(d).String() }
 
-// CatchPanic calls f and turns a panic into an error that wraps disk.ErrDamaged: a state that a
-// faulty program wrote may be so damaged that reading it panics.
+// CatchPanic calls f and turns a panic into an error that wraps disk.ErrDamaged: reading a corrupt state may panic.
 func CatchPanic(f func() error) (err error) {
 	defer func() {
 		if p := recover(); p != nil {

@@ -123,7 +123,7 @@ func restoreDirectory(r io.Reader, groups int) (*directory.Directory, error) {
 	in := &directoryReader{r: r, h: h}
 	magic := string(in.take(len(directoryMagic)))
 	if magic != directoryMagic && magic != directoryMagicEra {
-		return nil, in.bad(errors.New("this is not a directory snapshot, or this program cannot read its version"))
+		return nil, in.bad(errors.New("this is not a directory snapshot, or this release cannot read its version"))
 	}
 	if n := in.u32(); in.err == nil && int(n) != groups {
 		return nil, in.bad(fmt.Errorf("it is from a node with %d groups, this node has %d", n, groups))
@@ -186,7 +186,7 @@ func (in *directoryReader) take(n int) []byte {
 // end returns an error unless the input ends here.
 func (in *directoryReader) end() error {
 	if n, err := io.ReadFull(in.r, make([]byte, 1)); n != 0 || err != io.EOF {
-		return fmt.Errorf("something follows the digest: %v", err)
+		return fmt.Errorf("there is data after the digest: %v", err)
 	}
 	return nil
 }

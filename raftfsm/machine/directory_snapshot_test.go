@@ -107,8 +107,8 @@ func TestDirectorySnapshot(t *testing.T) {
 	}
 }
 
-// TestDirectorySnapshotDamage proves that every flipped byte and every truncation is an error,
-// after which the directory is unchanged.
+// TestDirectorySnapshotDamage checks that every flipped byte and every truncation is an error, after which the
+// directory is unchanged.
 func TestDirectorySnapshotDamage(t *testing.T) {
 	t.Parallel()
 	raw := directoryBytes(t, fullDirectory(t, 30))

@@ -11,8 +11,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// TestDirectoryEra proves that events which are not active in a restored directory, or are placed
-// later, differ from those the old cluster may have created, also after a snapshot.
+// TestDirectoryEra checks that events which are not active in a restored directory, or are placed later, differ from
+// those the old cluster may have created, also after a snapshot.
 func TestDirectoryEra(t *testing.T) {
 	m := fullDirectory(t, 30)
 	p := m.Dir.Placement("hall:2026-01-04")
@@ -55,7 +55,8 @@ func TestDirectoryEra(t *testing.T) {
 	}
 }
 
-// TestDirectoryKeepsGroupsOfRuledEvents proves that a restored snapshot keeps an event's group and does not choose it again.
+// TestDirectoryKeepsGroupsOfRuledEvents checks that a restored snapshot keeps an event's group and does not choose it
+// again.
 func TestDirectoryKeepsGroupsOfRuledEvents(t *testing.T) {
 	create := shard.CreateEvent{ID: "ruled", Chart: [32]byte{1}, Rules: inventory.Rules{PerHolder: 2}}
 	for _, name := range []string{"without an end", "with an end"} {

@@ -113,7 +113,7 @@ func (f *FSM) applyOne(l *raft.Log) (err error) {
 		err = f.ApplyEntry(l)
 		f.dirty, f.changed = f.machine.takeDirty(f.dirty), f.machine.takeChanged(f.changed)
 		if err != nil {
-			f.signal.raise() // whoever waits for the entry learns that the replica has halted
+			f.signal.raise() // wakes the waiters, which then see that the replica has halted
 			return err
 		}
 		if f.digestAsked {
@@ -180,7 +180,8 @@ func (f *FSM) haltAt(l *raft.Log, err error) error {
 	return err
 }
 
-// Halt halts the replica: it applies and answers nothing more. It then calls FSMConfig.OnHalt, unless the replica had already halted.
+// Halt halts the replica: it applies no more entries and serves no more reads. It then calls FSMConfig.OnHalt, unless
+// the replica had already halted.
 func (f *FSM) Halt(err error) {
 	if f.HaltQuietly(err) {
 		f.onHalt(err)

@@ -41,7 +41,7 @@ func invitedHold(seats ...uint32) command.Envelope {
 	return c
 }
 
-// TestLateMoneyKeepsToTheInvitation proves that money which comes after the end of its hold buys no more seats than the
+// TestLateMoneyKeepsToTheInvitation checks that money which comes after the end of its hold buys no more seats than the
 // holder's invitation allows, also on a replica that was restored from a snapshot.
 func TestLateMoneyKeepsToTheInvitation(t *testing.T) {
 	for _, restored := range []bool{false, true} {
@@ -66,7 +66,7 @@ func TestLateMoneyKeepsToTheInvitation(t *testing.T) {
 	}
 }
 
-// TestEarlyRefusalKeepsToTheInvitation proves that a claim above the limit is refused without the log, with the limit.
+// TestEarlyRefusalKeepsToTheInvitation checks that a claim above the limit is refused without the log, with the limit.
 func TestEarlyRefusalKeepsToTheInvitation(t *testing.T) {
 	m := newInvitedMachine(t)
 	c := invitedHold(1, 2, 3, 4)

@@ -23,7 +23,7 @@ type Machine interface {
 	BeginEra(seed [32]byte, at int64) error
 	Digest() uint64
 	Check() error
-	// SetArchiving lets what belongs to ended events leave memory from now on. It must be called before the machine is used.
+	// SetArchiving enables the eviction of ended events. It must be called before the machine is used.
 	SetArchiving(Archiving)
 	// takeDirty appends to buf the numbers of the events that changed since the last call.
 	takeDirty(buf []uint32) []uint32

@@ -122,7 +122,8 @@ func TestVersionWaitsForTheLastNode(t *testing.T) {
 	}
 }
 
-// TestForgetCluster proves that a restored directory belongs to no cluster, and that a new cluster can be founded in it.
+// TestForgetCluster checks that a restored directory belongs to no cluster, and that a new cluster can be founded in
+// it.
 func TestForgetCluster(t *testing.T) {
 	m, do := roster(t)
 	if err := m.BeginEra([32]byte{}, 0); err != nil {
@@ -136,8 +137,8 @@ func TestForgetCluster(t *testing.T) {
 	}
 }
 
-// TestReplacementOfALostNode proves that a node that repeats its request gets the same id again, that a node
-// that has lost its data once more gets the next id, and that no id is given twice.
+// TestReplacementOfALostNode checks that a node that repeats its request gets the same id again, that a node that has
+// lost its data once more gets the next id, and that no id is given twice.
 func TestReplacementOfALostNode(t *testing.T) {
 	m, do := roster(t)
 	expect := func(incarnation byte, as string, lost ...string) {

@@ -11,8 +11,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// TestRoomOfASaleThatEnds proves that after the end of the sale the people in line are not admitted and
-// see the reason, that nobody can join, and that people who have joined keep their queue tickets.
+// TestRoomOfASaleThatEnds checks that after the end of the sale the people in line are not admitted and see the reason,
+// that nobody can join, and that people who have joined keep their queue tickets.
 func TestRoomOfASaleThatEnds(t *testing.T) {
 	m := newRoomMachine(t, commandtest.TightRoom())
 	event := m.ok(command.Envelope{Cmd: &shard.CreateEvent{

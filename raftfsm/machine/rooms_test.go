@@ -101,7 +101,8 @@ func (m *roomMachine) stands(ticket uint32, want waitroom.TicketState) {
 	}
 }
 
-// TestPassedClaim proves that admitted people can claim, and that a booking ends the session, so that the next person is admitted.
+// TestPassedClaim checks that admitted people can claim, and that a booking ends the session, so that the next person
+// is admitted.
 func TestPassedClaim(t *testing.T) {
 	m := newRoomMachine(t, commandtest.TightRoom())
 	m.refused(inventory.ErrAdmissionRequired, command.Envelope{Cmd: &shard.Hold{Seats: []uint32{1}, TTL: inventory.MaxTTL, Holder: []byte("h")}})
@@ -134,7 +135,7 @@ func TestPassedClaim(t *testing.T) {
 	m.stands(3, waitroom.Admitted)
 }
 
-// TestPassedClaimAfterTheSession proves that a claim after the end of its session is refused.
+// TestPassedClaimAfterTheSession checks that a claim after the end of its session is refused.
 func TestPassedClaimAfterTheSession(t *testing.T) {
 	cfg := commandtest.TightRoom()
 	m := newRoomMachine(t, cfg)
@@ -154,8 +155,8 @@ func TestPassedClaimAfterTheSession(t *testing.T) {
 	}
 }
 
-// TestPassedClaimAgain proves that a claim with the same idempotency key gets its first answer again, even
-// after the session has ended, and that a claim with a new key is refused then.
+// TestPassedClaimAgain checks that a claim with the same idempotency key gets its first result again, even after the
+// session has ended, and that a claim with a new key is refused then.
 func TestPassedClaimAgain(t *testing.T) {
 	m := newRoomMachine(t, commandtest.TightRoom())
 	m.ok(commandtest.Join(1))
@@ -172,8 +173,8 @@ func TestPassedClaimAgain(t *testing.T) {
 	m.refused(waitroom.ErrSessionOver, claim)
 }
 
-// TestPassedBundle proves that the admission of a claim of several events is checked for each event,
-// and that all its holds are booked together.
+// TestPassedBundle checks that the admission of a claim of several events is checked for each event, and that all its
+// holds are booked together.
 func TestPassedBundle(t *testing.T) {
 	m := newRoomMachine(t, commandtest.TightRoom())
 	m.ok(commandtest.Join(1, 2))
@@ -194,7 +195,7 @@ func TestPassedBundle(t *testing.T) {
 	m.stands(2, waitroom.Finished)
 }
 
-// TestRoomSeesTheSeats proves that nobody is admitted while an event has no seats left.
+// TestRoomSeesTheSeats checks that nobody is admitted while an event has no seats left.
 func TestRoomSeesTheSeats(t *testing.T) {
 	m := newRoomMachine(t, waitroom.Config{MaxActive: 5, NewPerMinute: 6000, FirstUse: 60_000, Session: 600_000})
 	var all []uint32
@@ -212,7 +213,7 @@ func TestRoomSeesTheSeats(t *testing.T) {
 	m.stands(1, waitroom.Admitted)
 }
 
-// TestOpenRoomOfNoEvent proves that a room for an unknown event is refused.
+// TestOpenRoomOfNoEvent checks that a room for an unknown event is refused.
 func TestOpenRoomOfNoEvent(t *testing.T) {
 	m := newRoomMachine(t, commandtest.TightRoom())
 	m.refused(shard.ErrUnknownEvent, commandtest.OpenRoom(3, commandtest.TightRoom()))
@@ -222,7 +223,7 @@ func TestOpenRoomOfNoEvent(t *testing.T) {
 	}
 }
 
-// TestSetRoomAndLeave proves that OpSetRoom and OpLeave take effect in the room.
+// TestSetRoomAndLeave checks that Set and Leave take effect in the room.
 func TestSetRoomAndLeave(t *testing.T) {
 	m := newRoomMachine(t, commandtest.TightRoom())
 	m.ok(command.Envelope{Cmd: &waitroom.Set{Mask: waitroom.SetState, State: waitroom.Paused, Reason: "a storm"}})
@@ -245,7 +246,7 @@ func machineBytes(t testing.TB, z io.WriterTo) []byte {
 	return b.Bytes()
 }
 
-// TestSnapshotWithRooms proves that a restored machine equals the original, also after further commands.
+// TestSnapshotWithRooms checks that a restored machine equals the original, also after further commands.
 func TestSnapshotWithRooms(t *testing.T) {
 	m := newRoomMachine(t, commandtest.TightRoom())
 	m.ok(commandtest.Join(1, 2, 3, 4))
@@ -278,7 +279,7 @@ func TestSnapshotWithRooms(t *testing.T) {
 	}
 }
 
-// TestSnapshotWithoutRooms proves that a snapshot without rooms has only the seats, as in older programs.
+// TestSnapshotWithoutRooms checks that a snapshot without rooms has only the seats, as in older releases.
 func TestSnapshotWithoutRooms(t *testing.T) {
 	m := newRoomMachine(t, commandtest.TightRoom())
 	old := machineBytes(t, m.State.Freeze())
@@ -291,8 +292,8 @@ func TestSnapshotWithoutRooms(t *testing.T) {
 	}
 }
 
-// TestSnapshotWithRoomsDamaged proves that every flipped byte, every truncation and any additional data is
-// an error, after which the machine's state is unchanged.
+// TestSnapshotWithRoomsDamaged checks that every flipped byte, every truncation and any additional data is an error,
+// after which the machine's state is unchanged.
 func TestSnapshotWithRoomsDamaged(t *testing.T) {
 	t.Parallel()
 	m := newRoomMachine(t, commandtest.TightRoom())
@@ -322,7 +323,7 @@ func TestSnapshotWithRoomsDamaged(t *testing.T) {
 	}
 }
 
-// TestRestoredRooms proves that BeginEra begins a new era of both seats and rooms.
+// TestRestoredRooms checks that BeginEra begins a new era of both seats and rooms.
 func TestRestoredRooms(t *testing.T) {
 	m := newRoomMachine(t, commandtest.TightRoom())
 	m.ok(commandtest.Join(1))

@@ -8,7 +8,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// TestVoteMissing proves that only nodes that should become voters are reported as waiting for a vote, not surplus nodes.
+// TestVoteMissing checks that only nodes that should become voters are reported as waiting for a vote, not surplus
+// nodes.
 func TestVoteMissing(t *testing.T) {
 	m, do := roster(t)
 	must := func(c command.Envelope) {
@@ -33,7 +34,7 @@ func TestVoteMissing(t *testing.T) {
 	must(put("n4", 4, 2))
 	expect("n4", none, "")
 
-	// One of the three voters is lost for good, so the fourth node must replace it.
+	// One of the three voters is lost permanently, so the fourth node must replace it.
 	must(set("n3", directory.MemberRemoved))
 	expect("n4", none, "group 0 has too few voters")
 	expect("n1", all, "")

@@ -18,8 +18,8 @@ var (
 	// ErrDiverged: replicas of a group that have applied the same entries differ.
 	ErrDiverged = errors.New("usher: replicas of a group differ")
 	// ErrPaused: the group is already paused by another caller.
-	ErrPaused = errors.New("usher: the group is paused already")
-	// ErrPauseEnded: the pause ended, or the group's leader lost the lead, before the state was frozen.
+	ErrPaused = errors.New("usher: the group is already paused")
+	// ErrPauseEnded: the pause ended, or the group's leader lost leadership, before the state was frozen.
 	ErrPauseEnded = errors.New("usher: the group's pause has ended")
 	// ErrBadBatch: commands that another node forwarded cannot be read.
 	ErrBadBatch = errors.New("the batch of forwarded commands cannot be read")

@@ -123,7 +123,7 @@ func Append(buf []byte, err error) []byte {
 
 var errBadError = errors.New("the error that the other node sent cannot be read")
 
-// Read reads what Append wrote. It returns that error and the bytes behind it.
+// Read reads what Append wrote. It returns that error and the bytes after it.
 func Read(b []byte) (told error, rest []byte, err error) {
 	if len(b) < 5 {
 		return nil, nil, fmt.Errorf("%w: %d bytes", errBadError, len(b))

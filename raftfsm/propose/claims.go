@@ -48,7 +48,7 @@ func (p *Proposer) isClaimed(c *command.Envelope) bool {
 	return false
 }
 
-// claim marks the seats that a claim needs, until raft has answered its entry.
+// claim marks the seats that a claim needs, until raft has completed its entry.
 func (p *Proposer) claim(e *entry, c *command.Envelope) {
 	for i := range c.ClaimedItems() {
 		p.mark(e, c.ClaimedEvent(i), c.NeededSeats(i))
@@ -69,7 +69,7 @@ func (p *Proposer) mark(e *entry, event uint32, seats []uint32) {
 	}
 }
 
-// unclaim removes the marks of an entry that raft has answered.
+// unclaim removes the marks of an entry that raft has completed.
 func (p *Proposer) unclaim(e *entry) {
 	for _, m := range e.marks {
 		c := p.claimed[m.event]

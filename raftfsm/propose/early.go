@@ -7,10 +7,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// earlyYield: after every earlyYield early refusals, the caller's goroutine yields the
-// processor. Callers that retry at once must not starve raft's heartbeats. But each switch to
-// another of thousands of callers costs more than several refusals, because that caller's memory
-// is not in the processor's cache.
+// earlyYield: after every earlyYield early refusals, the caller's goroutine yields the CPU. Callers that retry at once
+// must not starve raft's heartbeats. But each switch to another of thousands of callers costs more than several
+// refusals, because that caller's memory is not in the CPU's cache.
 const earlyYield = 16
 
 // The early check compares claims with committed state before they are queued. This pays off only where

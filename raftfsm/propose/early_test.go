@@ -29,8 +29,7 @@ func (b *bench) refuseEarly(r *Request) bool {
 	return ok && runCheck(check, r) && r.Result.Err != nil
 }
 
-// TestDoor proves that a claim is refused on its caller's goroutine only while the evidence is
-// fresh.
+// TestDoor checks that a claim is refused on its caller's goroutine only while the evidence is fresh.
 func TestDoor(t *testing.T) {
 	b := newBench(t)
 	if b.refuseEarly(claimOf(1)) {
@@ -63,14 +62,15 @@ func TestDoor(t *testing.T) {
 	}
 }
 
-// TestEarlyCheckSkipped proves that claims are queued when the early check would have to wait, or must not use the state.
+// TestEarlyCheckSkipped checks that claims are queued when the early check would have to wait, or must not use the
+// state.
 func TestEarlyCheckSkipped(t *testing.T) {
 	for name, shut := range map[string]func(*bench){
 		"applying": applying,
 		"deposed":  func(b *bench) { b.leads = false },
 		"transfer": func(b *bench) { b.lease.suspend() },
 		"closed":   func(b *bench) { b.stopTaking(outcome.ErrClosed) },
-		"halted":   func(b *bench) { err := errors.New("damaged"); b.fsm.HaltQuietly(err) },
+		"halted":   func(b *bench) { err := errors.New("corrupt"); b.fsm.HaltQuietly(err) },
 	} {
 		b := newBench(t)
 		b.commit(b.fly(claimOf(1)))
@@ -83,7 +83,7 @@ func TestEarlyCheckSkipped(t *testing.T) {
 	}
 }
 
-// TestEarlyCredit proves that the early check stops while no claims lose, and starts again when some do.
+// TestEarlyCredit checks that the early check stops while no claims lose, and starts again when some do.
 func TestEarlyCredit(t *testing.T) {
 	b := newBench(t)
 	b.commit(b.fly(claimOf(1)))
@@ -110,7 +110,7 @@ func applying(b *bench) {
 	<-locked
 }
 
-// TestEarlyTogether proves that claims are decided together exactly when each alone would be.
+// TestEarlyTogether checks that claims are decided together exactly when each alone would be.
 func TestEarlyTogether(t *testing.T) {
 	all := func() (rs []*Request) {
 		for i := range 64 {
@@ -122,7 +122,7 @@ func TestEarlyTogether(t *testing.T) {
 		"open": func(*bench) {}, "deposed": func(b *bench) { b.leads = false },
 		"old evidence": func(b *bench) { b.boot += time.Minute }, "behind": func(b *bench) { b.ahead = 1 },
 		"transfer": func(b *bench) { b.lease.suspend() }, "closed": func(b *bench) { b.stopTaking(outcome.ErrClosed) },
-		"halted": func(b *bench) { b.fsm.HaltQuietly(errors.New("damaged")) }, "no entry in this term": func(b *bench) { b.term++ },
+		"halted": func(b *bench) { b.fsm.HaltQuietly(errors.New("corrupt")) }, "no entry in this term": func(b *bench) { b.term++ },
 	} {
 		b := newBench(t)
 		b.commit(b.fly(claimOf(1, 3), claimOf(9)))
@@ -144,7 +144,7 @@ func TestEarlyTogether(t *testing.T) {
 	}
 }
 
-// TestCheckLater proves that a claim may wait for an entry and be checked again, but not after another term.
+// TestCheckLater checks that a claim may wait for an entry and be checked again, but not after another term.
 func TestCheckLater(t *testing.T) {
 	b := newBench(t)
 	b.commit(b.fly(claimOf(1)))
@@ -164,7 +164,7 @@ func TestCheckLater(t *testing.T) {
 	}
 }
 
-// TestMark proves that only one caller at a time marks a seat, and that a claim marks all of its seats or none.
+// TestMark checks that only one caller at a time marks a seat, and that a claim marks all of its seats or none.
 func TestMark(t *testing.T) {
 	var all wanted
 	var one, other Marks
@@ -184,8 +184,8 @@ func TestMark(t *testing.T) {
 	mark(&one, true, 0)
 }
 
-// TestRefusalsOfAGoroutineThatStoodStill proves that nothing is refused from state that was read before another node led,
-// although this replica leads again, and has new evidence, when its goroutine runs on.
+// TestRefusalsOfAGoroutineThatStoodStill checks that nothing is refused from state that was read before another node
+// led, although this replica leads again, and has new evidence, when its goroutine runs on.
 func TestRefusalsOfAGoroutineThatStoodStill(t *testing.T) {
 	refuse := map[string]func(b *bench) bool{
 		"early": func(b *bench) bool { return b.refuseEarly(claimOf(1)) },

@@ -18,13 +18,12 @@ func (p *Proposer) Close() {
 	close(p.stop)
 }
 
-// futuresWait is how long Wait waits for raft's last answers after raft has ended.
+// futuresWait is how long Wait waits for raft's last futures after raft has ended.
 const futuresWait = 2 * time.Second
 
-// Wait waits until the proposer's goroutines have ended. It is called after raft has ended. raft
-// never answers an entry that was committed but not yet applied when raft ended. The callers
-// of such an entry get an error with outcome.Unknown, and the goroutine of awaitEntries, which waits for
-// raft's answer, never ends.
+// Wait waits until the proposer's goroutines have ended. It is called after raft has shut down. raft never completes
+// the future of an entry that was committed but not yet applied at shutdown. The callers of such an entry get an error
+// with outcome.Unknown, and the goroutine of awaitEntries, which waits for that future, never ends.
 func (p *Proposer) Wait() {
 	<-p.runEnded
 	landed := make(chan struct{})
@@ -62,7 +61,7 @@ func (p *Proposer) stopTaking(err error) {
 	}
 }
 
-// failInFlight answers the callers of entries in flight with outcome.Unknown.
+// failInFlight fails the callers of entries in flight with outcome.Unknown.
 func (p *Proposer) failInFlight(reason error) {
 	p.requestsMu.Lock()
 	defer p.requestsMu.Unlock()
@@ -85,8 +84,8 @@ func (p *Proposer) failAll(rs []*Request, err error) {
 	}
 }
 
-// failQueued answers all requests that are pending or parked with outcome.NotApplied. Those in flight
-// are answered by awaitEntries when raft ends them.
+// failQueued fails all requests that are pending or parked with outcome.NotApplied. Those in flight are completed by
+// awaitEntries when raft ends them.
 func (p *Proposer) failQueued(reason error) {
 	err := &outcome.Error{Outcome: outcome.NotApplied, Err: reason}
 	p.mu.Lock()

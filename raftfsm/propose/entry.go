@@ -49,7 +49,7 @@ func (e *entry) encode(h command.Head) (data []byte, results [][]command.Result)
 	return command.End(data, h), results
 }
 
-// forget removes the requests, which have been answered.
+// forget removes the requests, which are complete.
 func (e *entry) forget() {
 	clear(e.requests)
 	clear(e.holds)

@@ -6,9 +6,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
-// Holds are claims that are proposed as one request. They are in one entry of the log, so either all have a
-// result or all have the same error. Each consists of its bytes in the log and its result. A Request for each takes
-// so much memory that a crowd's requests do not fit into the processor's cache.
+// Holds are claims that are proposed as one request. They are in one entry of the log, so either all have a result or
+// all have the same error. Each consists of its bytes in the log and its result. A Request for each takes so much
+// memory that a crowd's requests do not fit into the CPU's cache.
 //
 // Holds are not compared with committed state or with entries in flight: the state machine refuses those that have lost. That
 // pays while few lose. Else an EarlyCheck finds most of them before.

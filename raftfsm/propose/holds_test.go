@@ -23,7 +23,7 @@ func holdsOf(seats ...uint32) *Holds {
 	return h
 }
 
-// TestHoldsShareAnEntry proves that each command of an entry gets its own result, whether it came alone or with others.
+// TestHoldsShareAnEntry checks that each command of an entry gets its own result, whether it came alone or with others.
 func TestHoldsShareAnEntry(t *testing.T) {
 	b := newBench(t)
 	first, second, alone := holdsOf(1, 2, 3), holdsOf(4, 3), claimOf(5, 6)
@@ -31,7 +31,7 @@ func TestHoldsShareAnEntry(t *testing.T) {
 		t.Fatal("not queued")
 	}
 	if b.queued != 6 || b.outstanding.Load() != 5 {
-		t.Errorf("%d commands are queued, %d holds under way", b.queued, b.outstanding.Load())
+		t.Errorf("%d commands are queued, %d holds in progress", b.queued, b.outstanding.Load())
 	}
 	e := b.fly(b.pending...)
 	if e.head.Count != 6 || e.work != 6 {
@@ -61,7 +61,7 @@ func TestHoldsShareAnEntry(t *testing.T) {
 		t.Errorf("the holds have the numbers %v", numbers)
 	}
 	if b.outstanding.Load() != 0 {
-		t.Errorf("%d holds are still under way", b.outstanding.Load())
+		t.Errorf("%d holds are still in progress", b.outstanding.Load())
 	}
 	b.earlyCredit.Store(0)
 	if second.Reset(); b.earlyCredit.Load() != creditPerRefusal || len(second.Results) != 0 {
@@ -69,7 +69,7 @@ func TestHoldsShareAnEntry(t *testing.T) {
 	}
 }
 
-// TestHoldsFail proves that holds without a result have the outcome of a request.
+// TestHoldsFail checks that holds without a result have the outcome of a request.
 func TestHoldsFail(t *testing.T) {
 	over, cancel := context.WithCancel(context.Background())
 	cancel()
@@ -94,7 +94,7 @@ func TestHoldsFail(t *testing.T) {
 		c.fail(b)
 		err := h.Await(c.ctx)
 		if !errors.Is(err, c.err) || outcome.Of(err) != c.want || b.outstanding.Load() != 0 {
-			t.Errorf("%s: %v (%v), %d under way", name, err, outcome.Of(err), b.outstanding.Load())
+			t.Errorf("%s: %v (%v), %d in progress", name, err, outcome.Of(err), b.outstanding.Load())
 		}
 		if name == "withdrawn in the queue" && b.fly(b.pending...) != nil {
 			t.Errorf("%s: they went into an entry", name)
@@ -102,7 +102,7 @@ func TestHoldsFail(t *testing.T) {
 	}
 }
 
-// TestHoldsNotQueued proves that holds that cannot all be queued leave no trace.
+// TestHoldsNotQueued checks that holds that cannot all be queued leave no trace.
 func TestHoldsNotQueued(t *testing.T) {
 	for name, stop := range map[string]func(b *bench){
 		"too many in progress": func(b *bench) { b.outstanding.Store(99) },
@@ -114,12 +114,12 @@ func TestHoldsNotQueued(t *testing.T) {
 		stop(b)
 		was := b.outstanding.Load()
 		if b.ProposeHolds(holdsOf(1, 2)) || b.outstanding.Load() != was || len(b.pending) != 0 {
-			t.Errorf("%s: %d under way, %d pending", name, b.outstanding.Load(), len(b.pending))
+			t.Errorf("%s: %d in progress, %d pending", name, b.outstanding.Load(), len(b.pending))
 		}
 	}
 }
 
-// TestHoldsFitAnEntry proves that claims are not packed beyond the room that an entry keeps for one request.
+// TestHoldsFitAnEntry checks that claims are not packed beyond the room that an entry keeps for one request.
 func TestHoldsFitAnEntry(t *testing.T) {
 	var h Holds
 	large := claimOf(make([]uint32, seating.MaxSeatsPerHold)...)

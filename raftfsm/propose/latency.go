@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// latencyWindow is how far back ClaimLatency looks.
+	// latencyWindow is the period that ClaimLatency covers.
 	latencyWindow = 5 * time.Second
 	// latencyEvery is the minimum time between the arrivals of two claims that are timed.
 	latencyEvery = 2 * time.Millisecond
@@ -28,9 +28,8 @@ type latencies struct {
 
 type latency struct{ at, took time.Duration }
 
-// timed reports whether a claim may be timed; n is the number of requests in progress. With many callers
-// the choice is random, as n may keep the same few values: callers may send their next request as soon as
-// they have an answer.
+// timed reports whether a claim may be timed; n is the number of requests in progress. With many callers the choice is
+// random, as n may keep the same few values: callers may send their next request as soon as they have a result.
 func timed(n int64) bool { return n < timedEvery || rand.Uint32N(timedEvery) == 0 }
 
 // sample returns now if the claim that has just come is to be timed, else 0.
@@ -42,7 +41,7 @@ func (l *latencies) sample(now time.Duration) time.Duration {
 	return now
 }
 
-// record records the latency of a claim right before it is answered. came is the result of begin.
+// record records the latency of a claim right before it completes. came is the result of begin.
 func (l *latencies) record(came, now time.Duration) {
 	if came == 0 {
 		return
@@ -71,7 +70,7 @@ func (l *latencies) p99(now time.Duration) time.Duration {
 	return took[(len(took)*99+99)/100-1]
 }
 
-// ClaimLatency returns the 99th percentile of the time from a claim's arrival at this leader to its
-// answer, over a sample of the claims answered in the last 5 s, or 0 if there was none. Claims refused
-// early do not count, because they never wait.
+// ClaimLatency returns the 99th percentile of the time from a claim's arrival at this leader to its result, over a
+// sample of the claims completed in the last 5 s, or 0 if there was none. Claims refused early do not count, because
+// they never wait.
 func (p *Proposer) ClaimLatency() time.Duration { return p.latency.p99(p.bootNow()) }

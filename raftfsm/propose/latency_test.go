@@ -40,13 +40,13 @@ func TestLatencies(t *testing.T) {
 	}
 }
 
-// TestSomeOfEveryCrowdAreTimed proves that some claims are timed even if the number of requests in progress
-// stays constant.
+// TestSomeOfEveryCrowdAreTimed checks that some claims are timed even if the number of requests in progress stays
+// constant.
 func TestSomeOfEveryCrowdAreTimed(t *testing.T) {
 	const claims = 10_000
 	for _, n := range []int64{1, timedEvery - 1} {
 		if !timed(n) {
-			t.Errorf("of %d under way one is not timed", n)
+			t.Errorf("of %d in progress one is not timed", n)
 		}
 	}
 	for _, n := range []int64{timedEvery, timedEvery + 1, 2*timedEvery - 1, 100_001} {
@@ -57,12 +57,12 @@ func TestSomeOfEveryCrowdAreTimed(t *testing.T) {
 			}
 		}
 		if got < claims/timedEvery/2 || got > claims/timedEvery*2 { // six standard deviations
-			t.Errorf("with %d under way %d of %d are timed", n, got, claims)
+			t.Errorf("with %d in progress %d of %d are timed", n, got, claims)
 		}
 	}
 }
 
-// TestClaimsAreTimed proves that claims are timed whether the log or memory answers them.
+// TestClaimsAreTimed checks that claims are timed whether the log or memory answers them.
 func TestClaimsAreTimed(t *testing.T) {
 	b := newBench(t)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute) // no answered claim takes that long

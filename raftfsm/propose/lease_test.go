@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock/clocktest"
 )
 
-// TestEvidenceOfAMachineThatStoodStill proves that a leader whose machine was paused does not answer from memory before
+// TestEvidenceOfAMachineThatStoodStill checks that a leader whose machine was paused does not answer from memory before
 // it has heard from a majority again, whatever its clocks show. Another node may lead by then.
 func TestEvidenceOfAMachineThatStoodStill(t *testing.T) {
 	t.Parallel()

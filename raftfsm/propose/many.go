@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Batch has requests that are proposed together. Their caller is woken once, when all are answered.
+// Batch has requests that are proposed together. Their caller is woken once, when all are complete.
 type Batch struct {
 	Requests []*Request
 	// Failed is called by Await with each error, for metrics. It may be nil.
@@ -45,7 +45,7 @@ func (b *Batch) Enter(outstanding *atomic.Int64, limit int) []*Request {
 	return b.Requests[:n-over]
 }
 
-// Refuse answers requests of the batch that were not queued.
+// Refuse fails requests of the batch that were not queued.
 func (b *Batch) Refuse(rs []*Request, why error) {
 	b.Fail(rs, &outcome.Error{Outcome: outcome.NotApplied, Err: why})
 }
@@ -57,14 +57,14 @@ func (b *Batch) Fail(rs []*Request, err error) {
 	}
 }
 
-// finishUnqueued answers a request that was not queued.
+// finishUnqueued completes a request that was not queued.
 func (r *Request) finishUnqueued(err error) {
 	r.state.Store(requestTaken)
 	r.Finish(err)
 }
 
-// Await waits until all requests are answered, and returns then, or when ctx ends. A request that has no answer by
-// then is withdrawn. until has a deadline for each request; nil means that there is none.
+// Await waits until all requests are complete or ctx ends. A request that has no result by then is withdrawn. until has
+// a deadline for each request; nil means that there is none.
 func (b *Batch) Await(ctx context.Context, until []time.Time) {
 	b.await(ctx, until)
 	if b.outstanding != nil {
@@ -117,7 +117,7 @@ func (b *Batch) nextDeadline(until []time.Time) (next time.Time) {
 	return next
 }
 
-// withdraw gives up the unanswered requests that which selects.
+// withdraw abandons the incomplete requests that which selects.
 func (b *Batch) withdraw(why error, which func(i int) bool) {
 	for i, r := range b.Requests {
 		if !r.isOver() && which(i) && r.abandon(why) {

@@ -18,7 +18,7 @@ func wantOutcome(t *testing.T, what string, r *Request, err error, became outcom
 	}
 }
 
-// TestBatchWithdrawn proves that a caller who stops waiting for a batch learns of each request what became of it.
+// TestBatchWithdrawn checks that a caller who stops waiting for a batch learns of each request what became of it.
 func TestBatchWithdrawn(t *testing.T) {
 	for name, end := range map[string]struct {
 		err   error
@@ -39,7 +39,7 @@ func TestBatchWithdrawn(t *testing.T) {
 		many := NewBatch([]*Request{done, flying, queued})
 		b.ProposeMany(many)
 		if len(b.pending) != 3 || b.outstanding.Load() != 3 {
-			t.Fatalf("%s: %d pending, %d under way", name, len(b.pending), b.outstanding.Load())
+			t.Fatalf("%s: %d pending, %d in progress", name, len(b.pending), b.outstanding.Load())
 		}
 		b.pending = nil
 		b.commit(b.fly(done))
@@ -51,13 +51,13 @@ func TestBatchWithdrawn(t *testing.T) {
 		wantOutcome(t, name+", in flight", flying, end.err, outcome.Unknown)
 		wantOutcome(t, name+", queued", queued, end.err, outcome.NotApplied)
 		if b.outstanding.Load() != 0 || queued.Take() {
-			t.Errorf("%s: %d are still under way, or a withdrawn request can be taken", name, b.outstanding.Load())
+			t.Errorf("%s: %d are still in progress, or a withdrawn request can be taken", name, b.outstanding.Load())
 		}
 		b.commit(late)
 	}
 }
 
-// TestBatchRefused proves that each request of a batch is checked, and that those beyond the limit are refused.
+// TestBatchRefused checks that each request of a batch is checked, and that those beyond the limit are refused.
 func TestBatchRefused(t *testing.T) {
 	b := newBench(t)
 	b.limit = 2
@@ -85,7 +85,7 @@ func TestBatchRefused(t *testing.T) {
 }
 
 // TestBatchLeftWhileAnswered: a caller whose time is up frees a request that is being answered at that moment, and
-// another one gets it from the pool. The answer must not reach that one.
+// another one gets it from the pool. The result must not reach that one.
 func TestBatchLeftWhileAnswered(t *testing.T) {
 	left, leave := context.WithCancel(t.Context())
 	leave()
@@ -109,7 +109,7 @@ func TestBatchLeftWhileAnswered(t *testing.T) {
 	}
 }
 
-// TestRequestAgain proves that a request that may have been applied stays so, whatever becomes of its repetition.
+// TestRequestAgain checks that a request that may have been applied stays so, whatever becomes of its repetition.
 func TestRequestAgain(t *testing.T) {
 	b := newBench(t)
 	b.leads = false

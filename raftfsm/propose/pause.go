@@ -27,7 +27,7 @@ func (p *Proposer) Pause(lease time.Duration) (*Pause, error) {
 	return m, nil
 }
 
-// Quiet returns a channel that is closed when raft has answered all entries in flight, if the pause lasts until then.
+// Quiet returns a channel that is closed when raft has completed all entries in flight, if the pause lasts until then.
 func (m *Pause) Quiet() <-chan struct{} { return m.quiet }
 
 // Ended returns a channel that is closed when the pause ends.

@@ -9,8 +9,8 @@ import (
 
 // Progress has counts of a Proposer's work, for a watchdog.
 type Progress struct {
-	Callers  int64  // callers that wait for an answer
-	InFlight int64  // entries that raft has not answered yet
+	Callers  int64  // callers that wait for a result
+	InFlight int64  // entries that raft has not completed yet
 	Done     uint64 // entries that were committed and applied
 	Refused  uint64 // entries that raft refused although it leads, or did not accept in time
 }
@@ -27,7 +27,7 @@ type progress struct {
 	refused     atomic.Uint64
 }
 
-// answered counts an entry that raft has answered with err.
+// answered counts an entry that raft has completed with err.
 func (p *progress) answered(err error) {
 	p.outstanding.Add(-1)
 	switch {

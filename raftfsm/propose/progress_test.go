@@ -6,7 +6,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// TestProgress proves that only entries that raft refused although it leads count as refused, because the watchdog ends a leader for them.
+// TestProgress checks that only entries that raft refused although it leads count as refused, because the watchdog ends
+// a leader for them.
 func TestProgress(t *testing.T) {
 	var p Proposer
 	for _, err := range []error{nil, raft.ErrLeadershipTransferInProgress, raft.ErrEnqueueTimeout, raft.ErrNotLeader, raft.ErrLeadershipLost} {

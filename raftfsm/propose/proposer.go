@@ -51,7 +51,8 @@ type Observer interface {
 	Refused(claims int)
 	// Entry reports an entry that was proposed, with its size in bytes and its number of commands.
 	Entry(bytes, commands int)
-	// Answered reports that raft has answered an entry, and the time since its proposal. err is nil if the entry was applied.
+	// Answered reports that raft has completed an entry, and the time since its proposal. err is nil if the entry was
+	// applied.
 	Answered(took time.Duration, err error)
 }
 
@@ -89,7 +90,7 @@ type Proposer struct {
 	_           [64]byte     // likewise for the fields below, which the proposer's goroutine writes
 
 	submitted  chan *entry // entries given to raft, in order; capacity entriesInFlight
-	answered   chan *entry // entries that raft has answered
+	answered   chan *entry // entries that raft has completed
 	stop       chan struct{}
 	runEnded   chan struct{} // closed when run has ended
 	failed     chan error    // the error of Fail; capacity 1
@@ -195,7 +196,7 @@ func (p *Proposer) run() {
 		case <-wake:
 		}
 		if len(p.inFlight) > 0 {
-			// An entry that was just answered woke many callers. Let them run, so that their next requests share one entry.
+			// An entry that has just completed woke many callers. Let them run, so that their next requests share one entry.
 			runtime.Gosched()
 		}
 		for len(p.inFlight) < entriesInFlight && p.proposeNext() {
@@ -253,9 +254,9 @@ func (p *Proposer) buildEntry(batch []*Request) *entry {
 	return e
 }
 
-// refuseLost answers the claims that committed state has already decided, and sets their places in the batch to nil. It finds
-// those that came from other nodes, were parked, or were not checked early. A claim is parked if the state lacks entries that were
-// committed when the claim came, because its caller may have seen them on a follower.
+// refuseLost completes the claims that committed state has already decided, and sets their places in the batch to nil.
+// It finds those that came from other nodes, were parked, or were not checked early. A claim is parked if the state
+// lacks entries that were committed when the claim arrived, because its caller may have seen them on a follower.
 func (p *Proposer) refuseLost(batch []*Request) {
 	if !slices.ContainsFunc(batch, (*Request).mayHaveLost) {
 		return
@@ -278,7 +279,7 @@ func (p *Proposer) refuseLost(batch []*Request) {
 			continue
 		case renew:
 			renew = false
-			continue // one claim goes through the log, which renews the evidence before it expires
+			continue // one claim goes through the log, which renews the lease before it expires
 		case r.commitIndex <= s.applied:
 			p.refused = append(p.refused, r)
 		case len(p.inFlight) > 0:
@@ -357,7 +358,7 @@ func (p *Proposer) submit(e *entry) {
 	p.submitted <- e
 }
 
-// awaitEntries waits for raft's answer to each entry, in order, wakes the callers, and returns the entry to run.
+// awaitEntries waits for each entry's future, in order, wakes the callers, and returns the entry to run.
 func (p *Proposer) awaitEntries() {
 	defer p.wg.Done()
 	for e := range p.submitted {
@@ -371,7 +372,7 @@ func (p *Proposer) awaitEntries() {
 	}
 }
 
-// answer gives the entry's callers their results or the error, unless failInFlight has already answered them.
+// answer gives the entry's callers their results or the error, unless failInFlight has already failed them.
 func (p *Proposer) answer(e *entry, err error) {
 	p.requestsMu.Lock()
 	defer p.requestsMu.Unlock()
@@ -388,7 +389,7 @@ func (p *Proposer) answer(e *entry, err error) {
 	e.forget()
 }
 
-// deliver answers the requests of an applied entry with their results.
+// deliver completes the requests of an applied entry with their results.
 func (p *Proposer) deliver(e *entry) error {
 	if err, ok := e.future.Response().(error); ok {
 		return err
@@ -413,10 +414,10 @@ func (p *Proposer) deliver(e *entry) error {
 	return nil
 }
 
-// finishEntry removes the marks of the seats that an answered entry claimed, and queues the claims again
-// that were parked on it. The entry's holds are committed state now, from which those claims can be refused.
+// finishEntry removes the marks of the seats that a completed entry claimed, and queues the claims again that were
+// parked on it. The entry's holds are committed state now, from which those claims can be refused.
 func (p *Proposer) finishEntry(e *entry) {
-	p.inFlight = slices.Delete(p.inFlight, 0, 1) // raft answers entries in order
+	p.inFlight = slices.Delete(p.inFlight, 0, 1) // raft completes entries in order
 	p.unclaim(e)
 	p.requeue(e.parked)
 	clear(e.parked)
@@ -447,8 +448,8 @@ func (p *Proposer) requeue(rs []*Request) {
 	p.signal()
 }
 
-// Current reports whether this replica certainly leads the group. What a caller reads afterwards has everything that was decided
-// before the call. See evidence.
+// Current reports whether this replica certainly leads the group. What a caller reads afterwards has everything that
+// was decided before the call. See lease.
 func (p *Proposer) Current() bool { return p.leads() && p.lease.valid(p.bootNow()) }
 
 // SuspendEvidence makes all claims go through the log until resume is called. A leadership transfer needs this, because followers then

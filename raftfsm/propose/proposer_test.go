@@ -25,7 +25,7 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// deadFuture is a raft future with the answer err.
+// deadFuture is a raft future with the result err.
 type deadFuture struct{ err error }
 
 func (f deadFuture) Error() error  { return f.err }
@@ -121,8 +121,8 @@ func (b *bench) settle(e *entry, f raft.ApplyFuture) {
 
 func answered(r *Request) bool { return len(r.done) == 1 }
 
-// TestProposerParksLosers proves that a claim of a seat that an entry in flight also claims is
-// answered after that entry, from the state it led to.
+// TestProposerParksLosers checks that a claim of a seat that an entry in flight also claims is answered after that
+// entry, from the state it led to.
 func TestProposerParksLosers(t *testing.T) {
 	b := newBench(t)
 	win, lose, other := claimOf(1, 2), claimOf(2, 3), claimOf(4)
@@ -152,8 +152,8 @@ func TestProposerParksLosers(t *testing.T) {
 	}
 }
 
-// TestProposerRefusesByAllThatIsCommitted proves that no claim is refused from state that lacks a committed
-// release, because the buyer may have seen the free seat on a follower.
+// TestProposerRefusesByAllThatIsCommitted checks that no claim is refused from state that lacks a committed release,
+// because the buyer may have seen the free seat on a follower.
 func TestProposerRefusesByAllThatIsCommitted(t *testing.T) {
 	b := newBench(t)
 	b.commit(b.fly(claimOf(1)))
@@ -188,12 +188,12 @@ func TestProposerRefusesByAllThatIsCommitted(t *testing.T) {
 	}
 }
 
-// TestProposerHalted proves that a halted replica refuses no claims from its state, because its
-// last entry may be half applied.
+// TestProposerHalted checks that a halted replica refuses no claims from its state, because its last entry may be half
+// applied.
 func TestProposerHalted(t *testing.T) {
 	b := newBench(t)
 	b.commit(b.fly(claimOf(1)))
-	err := errors.New("damaged")
+	err := errors.New("corrupt")
 	b.fsm.HaltQuietly(err)
 	loser := claimOf(1)
 	if b.refuseLost([]*Request{loser}); answered(loser) {
@@ -251,8 +251,8 @@ func TestProposerRefusesOnlyWithEvidence(t *testing.T) {
 	}
 }
 
-// TestProposerFailedEntry proves that the callers of a failed entry get the error, and that claims
-// parked on it are tried again and not refused.
+// TestProposerFailedEntry checks that the callers of a failed entry get the error, and that claims parked on it are
+// tried again and not refused.
 func TestProposerFailedEntry(t *testing.T) {
 	b := newBench(t)
 	first, second := claimOf(1), claimOf(1)
@@ -290,8 +290,8 @@ func TestFailureOutcomes(t *testing.T) {
 	}
 }
 
-// TestProposerCancel proves that a caller that stops waiting gets NotApplied if its request has
-// not been taken yet, and else Unknown.
+// TestProposerCancel checks that a caller that stops waiting gets NotApplied if its request has not been taken yet, and
+// else Unknown.
 func TestProposerCancel(t *testing.T) {
 	b := newBench(t)
 	ctx, cancel := context.WithCancel(context.Background())
@@ -331,7 +331,7 @@ func TestProposerCancel(t *testing.T) {
 	}
 }
 
-// TestProposerOverload proves that Config.Limit counts all waiting requests, including parked ones.
+// TestProposerOverload checks that Config.Limit counts all waiting requests, including parked ones.
 func TestProposerOverload(t *testing.T) {
 	b := newBench(t)
 	b.limit = 10
@@ -364,8 +364,7 @@ func TestProposerOverload(t *testing.T) {
 	}
 }
 
-// TestProposerForgetsClaims proves that the marks of claimed seats use memory only while there
-// are entries in flight.
+// TestProposerForgetsClaims checks that the marks of claimed seats use memory only while there are entries in flight.
 func TestProposerForgetsClaims(t *testing.T) {
 	b := newBench(t)
 	b.lease.suspend() // otherwise all claims but the first would be refused from memory
@@ -417,8 +416,8 @@ func (m *slowMachine) Apply(now int64, c *command.Envelope, out *command.Result)
 	return m.Machine.Apply(now, c, out)
 }
 
-// TestProposeRefusesWhatDoesNotFit proves that a command whose encoding would be truncated is
-// refused. In the log it would halt every replica.
+// TestProposeRefusesWhatDoesNotFit checks that a command whose encoding would be truncated is refused. In the log it
+// would halt every replica.
 func TestProposeRefusesWhatDoesNotFit(t *testing.T) {
 	b := newBench(t)
 	long := make([]byte, 256)
@@ -473,7 +472,7 @@ func TestProposeRefusesWhatDoesNotFit(t *testing.T) {
 	}
 }
 
-// silentFuture is a raft future without an answer until the test ends.
+// silentFuture is a raft future without a result until the test ends.
 type silentFuture struct {
 	raft.ApplyFuture
 	end chan struct{}
@@ -484,8 +483,8 @@ func (f silentFuture) Error() error {
 	return raft.ErrRaftShutdown
 }
 
-// TestProposerEndsWithoutAnswers proves that Wait returns, and that callers get an error, if raft ends without
-// an answer to an entry that was committed but not applied.
+// TestProposerEndsWithoutAnswers checks that Wait returns, and that callers get an error, if raft ends without a result
+// of an entry that was committed but not applied.
 func TestProposerEndsWithoutAnswers(t *testing.T) {
 	b := newBench(t)
 	b.runEnded, b.submitted = make(chan struct{}), make(chan *entry, entriesInFlight)
@@ -508,8 +507,7 @@ func TestProposerEndsWithoutAnswers(t *testing.T) {
 	}
 }
 
-// TestLargestEntry proves that entries never exceed command.MaxEntry, even with the largest
-// commands.
+// TestLargestEntry checks that entries never exceed command.MaxEntry, even with the largest commands.
 func TestLargestEntry(t *testing.T) {
 	b := newBench(t)
 	b.limit = 1 << 20
@@ -528,7 +526,7 @@ func TestLargestEntry(t *testing.T) {
 	}
 }
 
-// TestFreedRequestHasNoAdmission proves that a request from the pool has no admission of an earlier caller.
+// TestFreedRequestHasNoAdmission checks that a request from the pool has no admission of an earlier caller.
 func TestFreedRequestHasNoAdmission(t *testing.T) {
 	q := NewRequest()
 	q.Envelope = command.Envelope{Cmd: &shard.Hold{Seats: []uint32{2}, Admitted: true}, Admission: waitroom.Pass{Ticket: 1}}

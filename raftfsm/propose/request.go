@@ -105,8 +105,8 @@ func (r *Request) OwnHold() {
 	}
 }
 
-// Free returns the request to the pool. The caller must not use it afterwards. A request whose caller
-// stopped waiting before the answer does not go to the pool, because the proposer may still use it.
+// Free returns the request to the pool. The caller must not use it afterwards. A request whose caller stopped waiting
+// early does not go to the pool, because the proposer may still use it.
 func (r *Request) Free() {
 	if r.state.Load() == requestAbandoned {
 		return
@@ -124,7 +124,7 @@ func (r *Request) Free() {
 	requests.Put(r)
 }
 
-// Await waits until the request is answered or ctx ends.
+// Await waits until the request is complete or ctx ends.
 func (r *Request) Await(ctx context.Context) error {
 	if ctx.Done() == nil {
 		<-r.done // much cheaper than a select
@@ -136,14 +136,14 @@ func (r *Request) Await(ctx context.Context) error {
 	case <-ctx.Done():
 	}
 	if !r.abandon(ctx.Err()) {
-		<-r.done // it was answered at the last moment
+		<-r.done // it completed at the last moment
 		return r.err
 	}
 	return r.withdrawn
 }
 
-// fetch returns the error of a request that was answered. Another core has just written the result, so fetch reads each of its cache
-// lines now: the processor then waits for all at once, and not for one after the other.
+// fetch returns the error of a request that is complete. Another core has just written the result, so fetch reads each
+// of its cache lines now: the CPU then waits for all at once, and not for one after the other.
 func (r *Request) fetch() error {
 	if res := &r.Result; res.Err != nil || res.Now+int64(cap(res.Conflicts)+len(res.Joined))+int64(r.Admission.Room) != 0 {
 		r.fetched++
@@ -151,7 +151,7 @@ func (r *Request) fetch() error {
 	return r.err
 }
 
-// abandon ends the wait for a request, and reports false if it was answered already. A request that has not been taken
+// abandon ends the wait for a request, and reports false if it has already completed. A request that has not been taken
 // yet never will be: it is NotApplied.
 func (r *Request) abandon(why error) bool {
 	withdrawn := &outcome.Error{Outcome: outcome.NotApplied, Err: why}
@@ -168,10 +168,10 @@ func (r *Request) abandon(why error) bool {
 // Take marks the request as taken from its queue. It returns false if the caller has stopped waiting. After true, Finish must be called.
 func (r *Request) Take() bool { return r.state.CompareAndSwap(requestQueued, requestTaken) }
 
-// Finish answers a request that was taken, and wakes its caller.
+// Finish completes a request that was taken, and wakes its caller.
 func (r *Request) Finish(err error) {
 	r.err = err
-	batch := r.batch // read now: once it is answered, a caller who leaves a batch may free the request
+	batch := r.batch // read now: once it is complete, a caller who leaves a batch may free the request
 	if !r.state.CompareAndSwap(requestTaken, requestDone) {
 		return // its caller has left
 	}

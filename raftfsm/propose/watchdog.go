@@ -2,10 +2,9 @@ package propose
 
 import "time"
 
-// Watchdog detects a leader that commits nothing: its raft hangs while its heartbeats go on
-// (hashicorp/raft #503), or it refuses all writes after an interrupted leadership transfer (#696).
-// Time counts only while there are requests. It is measured in calls of Look, so that the sleep
-// of a machine does not count as a hang.
+// Watchdog detects a leader that commits nothing: its raft hangs while its heartbeats continue (hashicorp/raft #503),
+// or it refuses all writes after an interrupted leadership transfer (#696). Time counts only while there are requests.
+// It is measured in calls of Look, so that the sleep of a machine does not count as a hang.
 type Watchdog struct {
 	Limit time.Duration // how long a leader may commit nothing
 	Step  time.Duration // the time between two calls of Look

@@ -7,7 +7,7 @@ import (
 )
 
 // ErrBadEntry wraps what is wrong with an entry.
-var ErrBadEntry = errors.New("usher: damaged log entry")
+var ErrBadEntry = errors.New("usher: corrupt log entry")
 
 // PutU16 appends 2 bytes.
 func PutU16(buf []byte, v uint16) []byte { return binary.LittleEndian.AppendUint16(buf, v) }
@@ -26,7 +26,7 @@ func PutBool(buf []byte, v bool) []byte {
 	return append(buf, 0)
 }
 
-// PutU32s appends a list of at most 65,535 numbers, behind its length in 2 bytes.
+// PutU32s appends a list of at most 65,535 numbers, preceded by its length in 2 bytes.
 func PutU32s(buf []byte, v []uint32) []byte {
 	buf = binary.LittleEndian.AppendUint16(buf, uint16(len(v)))
 	for _, x := range v {
@@ -54,7 +54,7 @@ func (r *Reader) Fail(format string, args ...any) {
 // Take reads n bytes. They are a part of Buf.
 func (r *Reader) Take(n int) []byte {
 	if r.Err != nil || n > len(r.Buf) {
-		r.Fail("it is cut off")
+		r.Fail("it is truncated")
 		return nil
 	}
 	b := r.Buf[:n:n]
@@ -74,7 +74,7 @@ func (r *Reader) U8() uint8 {
 func (r *Reader) Bool() bool {
 	v := r.U8()
 	if v > 1 {
-		r.Fail("%d is neither yes nor no", v)
+		r.Fail("invalid boolean %d", v)
 	}
 	return v == 1
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// The file of an event that has left memory follows it to the archive, in the same way: reads get it from there, and the first
-// command that changes it brings it back. So no result, digest or snapshot depends on what is archived.
+// The file of an evicted event follows it to the archive, in the same way: reads load it from there, and the first
+// command that changes it reloads it permanently. So no result, digest or snapshot depends on what is archived.
 
 // archivedFile is what stays in memory of an archived file: enough for the questions that are asked about all events. It never
 // changes.
@@ -39,7 +39,7 @@ func (o *Office) load(event uint32, a *archivedFile) *file {
 	})
 }
 
-// evictable reports whether a file's event has left memory, and nothing will happen to the file by itself.
+// evictable reports whether a file's event was evicted, and nothing is scheduled for the file.
 func (o *Office) evictable(f *file) bool {
 	if !o.seats.Archived(f.event) || f.due() != never {
 		return false
@@ -56,8 +56,8 @@ type Eviction struct {
 	into  archivedFile
 }
 
-// EvictableFiles returns up to limit files that can follow their events to the archive. It counts as a write. Store them, which may
-// take place beside commands, and then call Leave.
+// EvictableFiles returns up to limit files that can follow their events to the archive. It counts as a write. Store
+// them, which may run concurrently with commands, and then call Evict.
 func (o *Office) EvictableFiles(limit int) (list []Eviction) {
 	for f := range o.inMemory() {
 		if len(list) == limit {

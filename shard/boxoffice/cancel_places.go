@@ -10,8 +10,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// CancelPlaces is shard.CancelSeats for a booking whose places in one area have different prices. It gives up the last of them
-// first, so the refund is right only as long as the booking has the places that it was worked out for.
+// CancelPlaces is shard.CancelSeats for a booking whose places in one area have different prices. It cancels the last
+// of them first, so the refund is right only as long as the booking has the places that it was computed for.
 type CancelPlaces struct {
 	Cancel shard.CancelSeats
 	Has    []uint32 // the booking's seats and places, as in shard.Hold
@@ -30,10 +30,10 @@ func (c *CancelPlaces) Fields(f *fields.Fields) {
 	key(f, &c.Cancel.Key)
 }
 
-// apply answers like shard.State.CancelSeats, or with ErrBookingChanged if the booking has other places than c.Has.
+// apply has the result of shard.CancelSeats, or ErrBookingChanged if the booking has other places than c.Has.
 func (c *CancelPlaces) apply(o *Office, now int64, out *shard.Result) {
 	cancel := c.Cancel
-	cancel.Key = inventory.Key{} // Once remembers the answer
+	cancel.Key = inventory.Key{} // Once remembers the result
 	o.seats.Once(now, cancel.Event, &c.Cancel.Key, out, func(e *inventory.Event) {
 		booked := o.seats.BookingIsShown(cancel.Event, cancel.Booking) && e.Booking(cancel.Booking).State == inventory.BookingBooked
 		if booked && !slices.Equal(c.Has, e.BookingSeats(cancel.Booking)) {

@@ -12,28 +12,28 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// An event is cancelled in one entry of the log, which also ends its sale, so that claims need no check of their own. Step
-// then releases the holds and cancels the bookings, a few at a time, so that other events of the group can sell meanwhile.
-// Package engine has the money returned, as for every booking that is cancelled.
+// An event is cancelled in one entry of the log, which also ends its sale, so that claims need no check of their own.
+// Step then releases the holds and cancels the bookings, a few at a time, so that other events of the group can sell
+// meanwhile. Package engine starts the refunds, as for every booking that is cancelled.
 
 // ErrEventCancelled means that an event was cancelled.
 var ErrEventCancelled = errors.New("usher: the event was cancelled")
 
 const (
-	// MaxReason is the most bytes of the reason for which an event was cancelled.
+	// MaxReason is the maximum size in bytes of the reason for which an event was cancelled.
 	MaxReason = 500
 	// cancelledAtOnce is how many holds and bookings one command ends.
 	cancelledAtOnce = 512
-	// maxElsewhere is the most bookings of an event about which another group decides.
+	// maxElsewhere is the maximum number of bookings of an event whose bundles another group decides.
 	maxElsewhere = 1 << 20
 )
 
-// CancelEvent cancels an event for good.
+// CancelEvent cancels an event permanently.
 type CancelEvent struct {
 	Event  uint32
 	Reason string
-	// Refund cancels all bookings and refunds their money. Without it they stay as they are, until they are cancelled singly or
-	// the command comes again with Refund.
+	// Refund cancels all bookings and refunds their money. Without it they stay as they are, until they are cancelled one
+	// by one or the command is sent again with Refund.
 	Refund bool
 }
 
@@ -47,7 +47,7 @@ func (c *CancelEvent) Fields(f *fields.Fields) {
 	f.Bool(&c.Refund)
 }
 
-// apply cancels the event. Repeating it is no error: the first reason stays, and Refund may be added.
+// apply cancels the event. A retry is not an error: the first reason stays, and Refund may be added.
 func (c *CancelEvent) apply(o *Office, now int64, out *shard.Result) {
 	e := o.find(c.Event, out)
 	if e == nil {
@@ -81,7 +81,7 @@ type cancellation struct {
 	At     int64 // unix ms; 0: it was not
 	Reason string
 	Refund bool
-	// Holds up to DoneHold of LastHold have been looked at, and with Refund bookings up to DoneBooking of LastBooking.
+	// Holds up to DoneHold of LastHold have been processed, and with Refund bookings up to DoneBooking of LastBooking.
 	DoneHold, LastHold       uint32
 	DoneBooking, LastBooking uint32
 	Elsewhere                []uint32 // bookings that another group must cancel, or has cancelled
@@ -118,7 +118,7 @@ func (f *file) cancelled() bool { return f.header.cancellation.At != 0 }
 
 func (f *file) setCancellation(r cancellation) { f.setHeader(header{f.header.settings, r}) }
 
-// IsCancelled reports whether an event was cancelled, without a look into the archive. It is a read.
+// IsCancelled reports whether an event was cancelled, without reading the archive. Read-only.
 func (o *Office) IsCancelled(event uint32) bool {
 	if a := o.slot(event).archived; a != nil {
 		return a.cancelled
@@ -135,7 +135,8 @@ func (f *file) cancelToo(booking uint32) {
 	}
 }
 
-// endCancelled looks at up to limit holds and bookings of a cancelled event, and ends them. It returns how many it looked at.
+// endCancelled scans up to limit holds and bookings of a cancelled event, and ends them. It returns how many it
+// scanned.
 func (o *Office) endCancelled(now int64, f *file, limit int) (done int) {
 	r := f.header.cancellation
 	for ; done < limit && r.DoneHold < r.LastHold; done++ {
@@ -160,10 +161,10 @@ type Cancellation struct {
 	At     int64 // unix ms; 0: it was not
 	Reason string
 	Refund bool // all bookings are cancelled and refunded
-	Done   bool // no holds or bookings are left to end here; refunds may be under way
+	Done   bool // no holds or bookings are left to end here; refunds may be in progress
 }
 
-// Cancellation returns whether an event was cancelled. It is a read.
+// Cancellation returns whether an event was cancelled. Read-only.
 func (o *Office) Cancellation(event uint32) Cancellation {
 	if !o.IsCancelled(event) {
 		return Cancellation{}
@@ -172,8 +173,8 @@ func (o *Office) Cancellation(event uint32) Cancellation {
 	return Cancellation{At: r.At, Reason: r.Reason, Refund: r.Refund, Done: !r.open()}
 }
 
-// CancelElsewhere returns the bookings of cancelled events, by event, that another group must cancel because it decides about
-// their bundles. Some may be cancelled already. It is a read.
+// CancelElsewhere returns the bookings of cancelled events, by event, that another group must cancel because it decides
+// about their bundles. Some may be cancelled already. Read-only.
 func (o *Office) CancelElsewhere() iter.Seq2[uint32, uint32] {
 	return func(yield func(uint32, uint32) bool) {
 		for f := range o.inMemory() { // a file is archived only when all of them are cancelled

@@ -59,7 +59,7 @@ func TestCancelledEventSellsNothingAndRefundsAll(t *testing.T) {
 		t.Errorf("the hold is in state %d; free: %+v", h.State(), e.Counts())
 	}
 	if c, _ := w.s.Checkout(pending); c.State != shard.CheckoutUnwinding {
-		t.Errorf("the payment under way is in state %d", c.State)
+		t.Errorf("the payment in progress is in state %d", c.State)
 	}
 	if c, _ := w.s.Checkout(checkout); c.State != shard.CheckoutRefunding || c.Refunding != 7 || e.Booking(booking).State != inventory.BookingCancelled {
 		t.Errorf("the booking is %+v, its checkout %+v", e.Booking(booking), c)

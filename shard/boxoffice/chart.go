@@ -10,7 +10,7 @@ import (
 )
 
 // ErrChartChanged means that an event has another plan than the one that a command continues.
-var ErrChartChanged = errors.New("usher: the event's chart was changed a moment ago")
+var ErrChartChanged = errors.New("usher: the event's chart was changed concurrently")
 
 // ChangeChart moves an event to another chart while it is on sale. The event's group already has the chart and the plan.
 type ChangeChart struct {

@@ -121,7 +121,7 @@ func TestChartKeepsWhatIsSold(t *testing.T) {
 	if w.s.Event(0).Chart() != [32]byte{1} || !w.o.Empty() || w.s.Event(0).SeatsInChart() != 10 || before == 0 {
 		t.Error("the refused change has changed something")
 	}
-	w.now += 60_000 // the hold has lapsed
+	w.now += 60_000 // the hold has expired
 	if out := w.change(1, 10, []uint32{0, 2, 3}, 30); out.Err != nil {
 		t.Fatal(out.Err)
 	}

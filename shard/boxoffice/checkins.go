@@ -10,15 +10,15 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// MaxDoor is the most bytes of a door's name.
+// MaxDoor is the maximum size in bytes of a door's name.
 const MaxDoor = 256
 
 // Errors of check-ins.
 var (
-	// ErrAlreadyCheckedIn means that somebody has come in with the ticket. Outcome.Number is that check-in.
+	// ErrAlreadyCheckedIn means that the ticket has been used. Outcome.Number is that check-in.
 	ErrAlreadyCheckedIn = errors.New("usher: the ticket is already checked in")
 	// ErrTicketEnded means that the ticket's booking no longer has its seat or place.
-	ErrTicketEnded = errors.New("usher: the ticket is no longer valid: it was cancelled, moved or given back")
+	ErrTicketEnded = errors.New("usher: the ticket is no longer valid: it was cancelled, moved or returned for resale")
 	// ErrUnknownCheckin means that there is no such check-in.
 	ErrUnknownCheckin = errors.New("usher: unknown check-in")
 )
@@ -37,7 +37,7 @@ func (t *TicketRef) list(f *fields.Fields) {
 	f.U32(&t.Code)
 }
 
-// RefuseTicket returns why nobody can come in with a ticket, even if nobody has yet; or nil. It is a read.
+// RefuseTicket returns why a ticket is invalid, regardless of whether it has been used, or nil. Read-only.
 func (o *Office) RefuseTicket(t TicketRef) error {
 	switch {
 	case o.IsCancelled(t.Event):
@@ -56,7 +56,7 @@ func stands(e *inventory.Event, t TicketRef) bool {
 	return hasPlace(e.BookingSeats(t.Booking), t.Code)
 }
 
-// Checkin is a ticket with which somebody has come in.
+// Checkin records that a ticket was used to enter.
 type Checkin struct {
 	Ticket TicketRef
 	At     int64 // when the ticket was scanned, unix ms
@@ -115,7 +115,8 @@ func (c *checkins) undo(gen uint64, now int64, n uint32) {
 	c.put(gen, n, r)
 }
 
-// move gives the check-ins of a booking's tickets to the tickets that it gets for them, so that nobody else comes in with those.
+// move transfers the check-ins of a booking's tickets to their replacements, so that those cannot be used to enter
+// again.
 func (c *checkins) move(gen uint64, now int64, event, booking uint32, pairs []Pair) {
 	type moving struct {
 		n uint32
@@ -139,7 +140,7 @@ func (c *checkins) move(gen uint64, now int64, event, booking uint32, pairs []Pa
 	}
 }
 
-// CheckIn notes that somebody comes in with a ticket. Each ticket is checked in once.
+// CheckIn records that a ticket is used to enter. Each ticket is checked in once.
 type CheckIn struct {
 	Ticket TicketRef
 	Door   string
@@ -186,7 +187,7 @@ func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.NoteChange(now, c.Ticket.Event, c.Ticket.Booking, inventory.ChangeCheckedIn, nil)
 }
 
-// UndoCheckIn makes a ticket valid again that was checked in. Repeating it changes nothing.
+// UndoCheckIn makes a checked-in ticket valid again. It is idempotent.
 type UndoCheckIn struct {
 	Event   uint32
 	Checkin uint32
@@ -215,7 +216,7 @@ func (c *UndoCheckIn) apply(o *Office, now int64, out *shard.Result) {
 	}
 }
 
-// Checkin returns one of an event's check-ins; ok is false if there is none. It is a read.
+// Checkin returns one of an event's check-ins; ok is false if there is none. Read-only.
 func (o *Office) Checkin(event, n uint32) (c Checkin, ok bool) {
 	if r := o.read(event).checkins.get(n); r != nil {
 		return *r, true
@@ -223,12 +224,12 @@ func (o *Office) Checkin(event, n uint32) (c Checkin, ok bool) {
 	return Checkin{}, false
 }
 
-// CheckinOf returns the check-in that counts for a ticket; ok is false if nobody has come in with it. It is a read.
+// CheckinOf returns a ticket's current check-in; ok is false if the ticket is unused. Read-only.
 func (o *Office) CheckinOf(t TicketRef) (c Checkin, ok bool) {
 	return o.Checkin(t.Event, o.read(t.Event).checkins.byTicket[t])
 }
 
-// Doors returns how many tickets were checked in at each door of an event. Callers must not change the map. It is a read.
+// Doors returns how many tickets were checked in at each door of an event. Callers must not change the map. Read-only.
 func (o *Office) Doors(event uint32) map[string]uint32 { return o.read(event).checkins.doors }
 
 func (c *checkins) check(e *inventory.Event) error {

@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// MaxCommand is the most bytes that the fields of a command take. Longer lists are sent in several commands.
+// MaxCommand is the maximum size in bytes of the fields of a command. Longer lists are sent in several commands.
 const MaxCommand = 96 << 10
 
 // Command is a command of the box office. Package opcode says how to write one; its Op has Office set.

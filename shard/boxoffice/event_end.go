@@ -10,8 +10,8 @@ import (
 // MaxEnded is how many events one EndEvents can name.
 const MaxEnded = 1_000
 
-// EndEvents tells readers of the feed that events have ended. The log does not know when they do, because that is in their
-// settings.
+// EndEvents notifies readers of the feed that events have ended. The log does not know when they do, because that is in
+// their settings.
 type EndEvents struct{ Events []uint32 }
 
 var opEndEvents = opcode.Define[EndEvents](opcode.Op{Number: 4, Since: 8, Office: true})
@@ -22,7 +22,7 @@ func (c *EndEvents) Fields(f *fields.Fields) {
 	fields.List(f, &c.Events, MaxEnded, (*fields.Fields).U32)
 }
 
-// apply sets out.Count to how many of the events have news.
+// apply sets out.Count to the number of notifications that it published.
 func (c *EndEvents) apply(o *Office, now int64, out *shard.Result) {
 	for _, event := range c.Events {
 		if o.NeedsEndedNotification(now, event) {
@@ -32,8 +32,8 @@ func (c *EndEvents) apply(o *Office, now int64, out *shard.Result) {
 	}
 }
 
-// publishEnded tells the feed that an event has ended or was cancelled. Offers to its waiting list leave the feed: they are of no use
-// any more, and would stay in memory.
+// publishEnded notifies the feed that an event has ended or was cancelled. It removes the offers to the event's waiting
+// list from the feed: they are obsolete, and would stay in memory.
 func (o *Office) publishEnded(now int64, event uint32, kind inventory.ChangeKind) {
 	o.seats.Notify(now, event, kind, 0)
 	if len(o.read(event).waitlist.byHold) > 0 {
@@ -41,8 +41,8 @@ func (o *Office) publishEnded(now int64, event uint32, kind inventory.ChangeKind
 	}
 }
 
-// NeedsEndedNotification reports whether an event's sale is over, and the feed does not say yet that the event has ended or was cancelled. It
-// is a read.
+// NeedsEndedNotification reports whether an event's sale is over, and the feed does not say yet that the event has
+// ended or was cancelled. Read-only.
 func (o *Office) NeedsEndedNotification(now int64, event uint32) bool {
 	if o.IsCancelled(event) || o.seats.NewestNews(event).Kind == inventory.NewsEventEnded {
 		return false // asked first, because the event itself may have to be read from the disk

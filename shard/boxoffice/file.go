@@ -31,7 +31,7 @@ type header struct {
 	cancellation cancellation
 }
 
-// Fields lists the fields of the cover.
+// Fields lists the fields of the header.
 func (c *header) Fields(f *fields.Fields) {
 	c.settings.list(f)
 	c.cancellation.list(f)

@@ -14,13 +14,14 @@ import (
 // MaxImport is how many bookings a command may import. Each waits as long as a claim of as many seats.
 const MaxImport = shard.MaxItems
 
-// ImportBookings stores bookings that another system has made. Their money is not Usher's: it can return none of it.
+// ImportBookings stores bookings that another system has made. Usher did not take their payments, so it cannot refund
+// them.
 type ImportBookings struct {
 	Event uint32
 	Items []ImportedBooking
 }
 
-// ImportedBooking is a booking as the other system knows it. Its number there, Order.Reference, tells whether it was
+// ImportedBooking is a booking as the other system knows it. Its number there, Order.Reference, shows whether it was
 // imported before.
 type ImportedBooking struct {
 	shard.Import
@@ -45,7 +46,7 @@ func (c *ImportBookings) Fields(f *fields.Fields) {
 	})
 }
 
-// What Token says of an item in the answer to ImportBookings.
+// The values of Token for an item in the result of ImportBookings.
 const (
 	ImportNew   = 0
 	ImportKnown = 1 // the booking had been imported before
@@ -83,7 +84,7 @@ func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
 				out.Conflicts[at].Item = uint16(i)
 			}
 		case err != nil:
-			out.Err = err // also for all later ones; a repeated import goes on here
+			out.Err = err // also for all later ones; a retried import resumes here
 			return
 		default:
 			g.Hold = n
@@ -93,14 +94,14 @@ func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
 	out.Granted, out.Version = granted, o.seats.Event(c.Event).Version()
 }
 
-// importedOther reports whether a booking that is as it was imported has other seats than the item. It is a read.
+// importedOther reports whether a booking that is as it was imported has other seats than the item. Read-only.
 func (o *Office) importedOther(booking, event uint32, b *ImportedBooking) bool {
 	e := o.seats.Event(event)
 	return e.Booking(booking).Kind == inventory.ChangeImported && !slices.Equal(e.BookingSeats(booking), b.Seats)
 }
 
 // Known returns the booking of an event that was imported with this item's number, 0 if there is none, and what
-// ImportBookings would say of it. It is a read.
+// ImportBookings would say of it. Read-only.
 func (o *Office) Known(event uint32, b *ImportedBooking) (booking uint32, what uint64) {
 	if booking = o.read(event).orders.imported(b.Order.Reference); booking == 0 {
 		return 0, ImportNew

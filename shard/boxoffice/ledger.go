@@ -13,7 +13,7 @@ import (
 
 const never = math.MaxInt64
 
-// maxRecord is the most bytes that the fields of a record take.
+// maxRecord is the maximum size in bytes of the fields of a record.
 const maxRecord = 8 << 20
 
 // record is the constraint for what a ledger stores. A record's slices are replaced, never changed in place, because

@@ -15,10 +15,10 @@ import (
 // A booking can be moved to other seats. Its old seats stay until the move succeeds, and the move succeeds as a whole or
 // not at all.
 //
-// Seats that cost the same or less are exchanged in one command, which also begins the refund. For dearer ones the buyer
-// pays the difference first: the new seats are held and paid like any others, see shard.State.ExtraPayments. The command that
-// records that this money was captured also completes the move. If the booking has changed meanwhile so that it cannot be
-// moved, the money goes back.
+// Seats that cost the same or less are exchanged in one command, which also begins the refund. For more expensive ones
+// the buyer pays the difference first: the new seats are held and paid like any others, see shard.State.ExtraPayments.
+// The command that records the capture also completes the move. If the booking has changed meanwhile so that it cannot
+// be moved, the payment is refunded.
 
 // ErrBookingChanged means that a booking was changed since its move was worked out.
 var ErrBookingChanged = errors.New("usher: the booking has changed")
@@ -72,7 +72,7 @@ type MoveBooking struct {
 	Hold     uint32 // the booking's hold as the caller knows it; it changes with each move
 	Settings uint32 // version of the event's settings by which the prices were worked out
 	Exchange
-	Refund   int64 // what goes back, minor units
+	Refund   int64 // the amount to refund, minor units
 	Pay      int64 // what is to be paid first, minor units; 0: nothing. The next four are as in shard.Pay
 	Currency [3]byte
 	Method   []byte
@@ -129,7 +129,7 @@ func (c *MoveBooking) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
-// RefuseMove returns why a booking cannot be moved at now, or nil. It is a read.
+// RefuseMove returns why a booking cannot be moved at now, or nil. Read-only.
 func (o *Office) RefuseMove(now int64, c *MoveBooking, out *shard.Result) error {
 	e := o.seats.Event(c.Event)
 	free, take := c.Seats()

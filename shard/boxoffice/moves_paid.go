@@ -31,8 +31,8 @@ type MoveState uint8
 const (
 	MovePaying    MoveState = 1
 	MoveDone      MoveState = 2
-	MoveUnpaid    MoveState = 3 // the payment has failed; money that still comes goes back
-	MoveNotNeeded MoveState = 4 // the booking was changed before the money was captured; the money goes back
+	MoveUnpaid    MoveState = 3 // the payment has failed; if it still succeeds later, it is refunded
+	MoveNotNeeded MoveState = 4 // the booking was changed before the capture; the payment is refunded
 )
 
 // MoveInfo describes a move that has to be paid.
@@ -42,7 +42,7 @@ type MoveInfo struct {
 	State          MoveState
 }
 
-// Move returns a move; false: there is none, or it was forgotten. It is a read.
+// Move returns a move; false: there is none, or it was forgotten. Read-only.
 func (o *Office) Move(n uint32) (MoveInfo, bool) {
 	r := o.moves.get(n)
 	if r == nil {
@@ -55,7 +55,7 @@ type moveRecord struct {
 	Event, Booking uint32
 	Checkout       uint32 // that the buyer pays with
 	State          MoveState
-	EndedAt        int64 // unix ms; 0: it goes on
+	EndedAt        int64 // unix ms; 0: still in progress
 	Exchange
 }
 
@@ -69,7 +69,7 @@ func (r *moveRecord) Fields(f *fields.Fields) {
 	r.Exchange.list(f)
 }
 
-// keptUntil is later than that of the checkout, which late money could still revive.
+// keptUntil is later than that of the checkout, which a late payment could still revive.
 func (r *moveRecord) keptUntil() int64 {
 	if r.EndedAt == 0 {
 		return never
@@ -127,7 +127,7 @@ func (o *Office) followMove(now int64, n uint32, paid *shard.CheckoutInfo) {
 		return // only refunds follow
 	}
 	switch paid.State {
-	case shard.CheckoutPaying, shard.CheckoutLapsed: // a lapsed payment can still come late
+	case shard.CheckoutPaying, shard.CheckoutLapsed: // an expired payment can still succeed late
 		return
 	case shard.CheckoutBooked, shard.CheckoutCaptured:
 		o.completeMove(now, &r, paid)
@@ -139,8 +139,8 @@ func (o *Office) followMove(now int64, n uint32, paid *shard.CheckoutInfo) {
 	o.moves.put(o.gen, n, r)
 }
 
-// completeMove gives the booking its new seats once their money is captured. If the booking cannot be moved any more, the
-// money goes back.
+// completeMove gives the booking its new seats once their payment is captured. If the booking can no longer be moved,
+// the payment is refunded.
 func (o *Office) completeMove(now int64, r *moveRecord, paid *shard.CheckoutInfo) {
 	e := o.seats.Event(r.Event)
 	switch {

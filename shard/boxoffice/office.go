@@ -43,7 +43,7 @@ func New(seats *shard.State) *Office {
 // Seats returns the seats of the office's group.
 func (o *Office) Seats() *shard.State { return o.seats }
 
-// Empty reports whether nobody has ever used the office. It then is in no snapshot and no digest.
+// Empty reports whether the office has never been used. It is then left out of snapshots and digests.
 func (o *Office) Empty() bool {
 	return len(o.slots) == 0 && o.unpaid.last() == 0 && o.moves.last() == 0
 }
@@ -72,7 +72,7 @@ func (o *Office) read(event uint32) *file {
 	return noFile
 }
 
-// write returns an event's file for writing. It makes the file, or brings it back from the archive. The event must exist.
+// write returns an event's file for writing. It creates the file, or reloads it from the archive. The event must exist.
 func (o *Office) write(event uint32) *file {
 	if f := o.slot(event).file; f != nil {
 		return f
@@ -123,7 +123,7 @@ func (o *Office) After(now int64) {
 			continue
 		}
 		f, e := o.write(sale.Event), o.seats.Event(sale.Event)
-		paidHold := sale.Hold // after late money another hold was sold in its place
+		paidHold := sale.Hold // after a late payment another hold was sold in its place
 		if c, ok := o.seats.Checkout(e.Booking(sale.Booking).Checkout); ok && e.Booking(sale.Booking).Bundle == 0 && c.Hold != paidHold {
 			paidHold = c.Hold
 			o.storeTerms(now, sale.Hold, &EventTerms{Event: sale.Event, HoldTerms: o.PriceTerms(sale.Event, paidHold).HoldTerms, Instead: paidHold})
@@ -137,7 +137,7 @@ func (o *Office) After(now int64) {
 	o.serveFreed(now)
 }
 
-// NextDue returns a time, in unix ms, before which Step has nothing to do. It is a read.
+// NextDue returns a time, in unix ms, before which Step has nothing to do. Read-only.
 func (o *Office) NextDue() int64 {
 	due := min(o.unpaid.due(), o.moves.due())
 	for f := range o.inMemory() { // nothing is due in an archived file
@@ -148,7 +148,7 @@ func (o *Office) NextDue() int64 {
 
 // Step does work that is due. The group's leader proposes it when NextDue has passed.
 type Step struct {
-	Limit uint32 // the most records to handle
+	Limit uint32 // the maximum number of records to handle
 }
 
 var opStep = opcode.Define[Step](opcode.Op{Number: 1, Since: 8, Office: true})

@@ -13,10 +13,10 @@ const (
 	MaxOrderReference = 128
 	MaxOrderEmail     = 254
 	MaxOrderName      = 128
-	MaxOrderFields    = 50  // free fields
-	MaxOrderKey       = 64  // of a free field
-	MaxOrderValue     = 512 // of a free field
-	// MaxOrder is for all names and free fields of an order together.
+	MaxOrderFields    = 50  // metadata fields
+	MaxOrderKey       = 64  // of a metadata field
+	MaxOrderValue     = 512 // of a metadata field
+	// MaxOrder is for all names and metadata fields of an order together.
 	MaxOrder = 32 << 10
 )
 
@@ -35,17 +35,17 @@ type SeatName struct {
 	Name string // in a change, empty: remove it
 }
 
-// OrderField is a free field.
+// OrderField is a metadata field.
 type OrderField struct {
 	Key   string
 	Kind  FreeKind
 	Value string // a text, or JSON
 }
 
-// FreeKind says what the value of a free field is.
+// FreeKind says what the value of a metadata field is.
 type FreeKind uint8
 
-// The kinds of free fields. The numbers are in the log and never change.
+// The kinds of metadata fields. The numbers are in the log and never change.
 const (
 	FreeNone FreeKind = 0 // in a change: remove the field
 	FreeText FreeKind = 1

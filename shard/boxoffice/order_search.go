@@ -11,18 +11,18 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// OrderQuery finds bookings by what their orders have. All that is set must match. Letter case and blanks do not matter.
+// OrderQuery finds bookings by their orders. All fields that are set must match. Case and whitespace are ignored.
 type OrderQuery struct {
 	Reference string
 	Email     string
 	Name      string // each word of it must be in the same name
-	Key       string // a free field; empty: none is asked for
-	Value     string // of the free field; numbers and bools as in JSON
-	// After is the booking after which to start; the zero value: at the beginning. FindOrders sets it to the last booking that
-	// it looked at, and Done when there are no more.
+	Key       string // the key of a metadata field; empty: any
+	Value     string // of the metadata field; numbers and bools as in JSON
+	// After is the booking after which to start; the zero value: at the beginning. FindOrders sets it to the last booking
+	// that it scanned, and Done when there are no more.
 	After  OrderAt
 	Done   bool
-	Budget int // how many bookings to look at, at most
+	Budget int // the largest number of bookings to scan
 }
 
 // OrderAt is a booking that has an order.
@@ -33,10 +33,10 @@ func (q *OrderQuery) IsZero() bool {
 	return q.Reference == "" && q.Email == "" && q.Name == "" && q.Key == ""
 }
 
-// archiveScanCost is how many bookings a look at the words of an archived file counts as.
+// archiveScanCost is charged to the scan budget for the index of each archived file.
 const archiveScanCost = 256
 
-// FindOrders appends the bookings that match, by event, oldest first. It is a read.
+// FindOrders appends the bookings that match, by event, oldest first. Read-only.
 func (o *Office) FindOrders(q *OrderQuery, buf []OrderAt) []OrderAt {
 	words := slices.Collect(q.words())
 	for ; int(q.After.Event) < len(o.slots); q.After = (OrderAt{Event: q.After.Event + 1}) {
@@ -61,8 +61,8 @@ func (o *Office) FindOrders(q *OrderQuery, buf []OrderAt) []OrderAt {
 	return buf
 }
 
-// find appends the matching bookings of the event that the query has come to. It looks at one at least, so that a search always
-// gets on.
+// find appends the matching bookings of the query's current event. It scans at least one, so that a search always makes
+// progress.
 func (s *orders) find(q *OrderQuery, words []word, buf []OrderAt) (found []OrderAt, done bool) {
 	var rarest []uint32
 	for i, w := range words {
@@ -119,7 +119,8 @@ const (
 	ofMetadata
 )
 
-// word is the hash of a text that an order can be found by. Different texts may have the same, so each find is checked.
+// word is the hash of a text that an order can be found by. Different texts may have the same hash, so each match is
+// verified.
 type word uint64
 
 func newWord(of uint64, text string) word { return word(frame.MixBytes(of, []byte(text))) }
@@ -128,7 +129,7 @@ func metadataWord(key, value string) word {
 	return newWord(frame.MixBytes(ofMetadata, []byte(key)), joined(value))
 }
 
-// words yields the words by which the order can be found. Some may come twice.
+// words yields the words by which the order can be found. Some may occur twice.
 func (r *Order) words(yield func(word) bool) {
 	if r.Reference != "" && !yield(newWord(ofReference, joined(r.Reference))) ||
 		r.Email != "" && !yield(newWord(ofEmail, joined(r.Email))) {

@@ -185,8 +185,8 @@ func (s *orders) moveNames(gen uint64, booking uint32, pairs []Pair) {
 	}
 }
 
-// storeOrder gives a booking the order that its checkout had. After late money the checkout's hold is another one than the
-// hold that was sold, so only the checkout's number tells.
+// storeOrder gives a booking the order of its checkout. After a late payment the hold that was sold is not the
+// checkout's hold, so only the checkout's number identifies the order.
 func (o *Office) storeOrder(sale shard.Sale) {
 	if len(o.unpaid.byCheckout) == 0 || !o.seats.BookingIsShown(sale.Event, sale.Booking) {
 		return
@@ -203,14 +203,14 @@ type OrderInfo struct {
 	BookedAt int64 // of an imported booking: when the other system sold it, unix ms
 }
 
-// Order returns the order of a booking; the zero value: it has none. Callers must not change its lists. It is a read.
+// Order returns the order of a booking; the zero value: it has none. Callers must not change its lists. Read-only.
 func (o *Office) Order(event, booking uint32) OrderInfo {
 	r := o.read(event).orders.of(booking)
 	return OrderInfo{r.Order, r.Imported, r.BookedAt}
 }
 
-// NameOn returns the name of who will use a ticket; empty: it has none. A booking over several events has its names with the first
-// event, so they are not found if that is in another group. It is a read.
+// NameOn returns the attendee's name on a ticket; empty: it has none. A booking over several events has its names with
+// the first event, so they are not found if that is in another group. Read-only.
 func (o *Office) NameOn(t TicketRef) string {
 	lead, part := OrderAt{t.Event, t.Booking}, 0
 	if b, ok := o.seats.Bundle(o.seats.Event(t.Event).Booking(t.Booking).Bundle); ok && b.Home == 0 {

@@ -8,14 +8,15 @@ import (
 
 const (
 	day = 24 * 3_600_000 // ms
-	// unpaidKept is how long the order of a checkout that has made no booking is kept, because its money may come late.
+	// unpaidKept is how long the order of a checkout that has made no booking is kept, because its payment may succeed
+	// late.
 	unpaidKept = 30 * day
 )
 
 // endOfDay returns the next multiple of a day, so that many records are due together.
 func endOfDay(at int64) int64 { return (at/day + 1) * day }
 
-// unpaidOrder is the order of a checkout that has made no booking yet. The zero value has made one, or was given up.
+// unpaidOrder is the order of a checkout that has made no booking yet. The zero value has made one, or was discarded.
 type unpaidOrder struct {
 	Checkout uint32
 	Until    int64 // when it is removed, unix ms
@@ -31,8 +32,8 @@ func (r *unpaidOrder) Fields(f *fields.Fields) {
 
 func (r *unpaidOrder) keptUntil() int64 { return r.Until }
 
-// unpaidOrders has the orders of checkouts that have made no booking yet. Records are forgotten by the page, and a page may
-// take long to fill. So this ledger empties its records as soon as they are due: they have people's names.
+// unpaidOrders has the orders of checkouts that have made no booking yet. Records are forgotten by the page, and a page
+// may take long to fill. So this ledger empties its records as soon as they are due: they contain personal data.
 type unpaidOrders struct {
 	*ledger[unpaidOrder, *unpaidOrder]
 	byCheckout map[uint32]uint32 // record numbers

@@ -13,7 +13,7 @@ import (
 // What a booking has paid for each place follows from the terms of its hold, until the booking is moved or gives tickets back for
 // resale. From then on the office keeps a list.
 
-// maxExtraPayments limits the payments of one booking. Nobody moves a booking so often.
+// maxExtraPayments limits the payments of one booking. No real booking is moved that often.
 const maxExtraPayments = 10_000
 
 // Place is what was paid for one place of a booking.
@@ -54,7 +54,7 @@ func LastOf(places []Place, code uint32) int {
 	return -1
 }
 
-// WithPlace adds a place to an ascending list, behind the others of its area. It returns the list and the place's code.
+// WithPlace adds a place to an ascending list, after the others of its area. It returns the list and the place's code.
 func WithPlace(places []Place, p Place) ([]Place, uint32) {
 	if p.Seat = onePlace(p.Seat); inArea(p.Seat) {
 		if last := LastOf(places, p.Seat); last >= 0 {
@@ -150,8 +150,8 @@ func (m *paid) addPayment(gen uint64, booking, extra uint32) {
 	}
 }
 
-// Places returns what was paid for each place that a booking has, in a new list. ok is false if that follows from the terms of
-// the booking's hold. It is a read.
+// Places returns what was paid for each place that a booking has, in a new list. ok is false if that follows from the
+// terms of the booking's hold. Read-only.
 func (o *Office) Places(event, booking uint32) (places []Place, ok bool) {
 	r := o.read(event).paid.of(booking)
 	if !r.Listed {
@@ -168,7 +168,7 @@ func hasPlace(seats []uint32, code uint32) bool {
 	return found || inArea && ordinal > 0 && i < len(seats) && onePlace(seats[i]) == onePlace(code)
 }
 
-// extras returns the ledger in which an event's extra payments are, without a look into the archive if it has none.
+// extras returns the ledger in which an event's extra payments are, without reading the archive if it has none.
 func (o *Office) extras(event uint32) *paid {
 	if a := o.slot(event).archived; a != nil && !a.hasExtras {
 		return &noFile.paid

@@ -13,8 +13,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Buyers can give seats back for resale. The seats leave the booking and are on sale again, but the buyer gets the money
-// for a seat only when somebody else has bought it. Until then the buyer can take the seat back.
+// Buyers can give seats back for resale. The seats leave the booking and are on sale again, but the buyer is refunded
+// for a seat only when it has been sold again. Until then the buyer can take the seat back.
 //
 // Places in an area have no numbers. There the organizer's own places are sold first: of the places that were given back,
 // only as many are unsold as the area has unsold places at all, and the first to be given back is the first to be sold.
@@ -43,8 +43,9 @@ func (c *GiveBack) Fields(f *fields.Fields) {
 	key(f, &c.Key)
 }
 
-// apply puts all of the seats on sale, or none. out.Number is the booking. The error is ErrBookingChanged if the booking has
-// other places than c.Has, and ErrAlreadyCheckedIn, with the check-in as out.Number, if somebody has come in with a ticket.
+// apply puts all of the seats on sale, or none. out.Number is the booking. The error is ErrBookingChanged if the
+// booking has other places than c.Has, and ErrAlreadyCheckedIn, with the check-in as out.Number, if a ticket has been
+// used.
 func (c *GiveBack) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		if out.Err = c.refuse(o, now, e); out.Err != nil {
@@ -121,8 +122,8 @@ func (c *TakeBack) Fields(f *fields.Fields) {
 	key(f, &c.Key)
 }
 
-// apply takes all of the seats back, or none. If somebody holds one of them, the error is inventory.ErrSeatsUnavailable,
-// and out.Conflicts has these seats.
+// apply takes all of the seats back, or none. If one of them is held, the error is inventory.ErrSeatsUnavailable, and
+// out.Conflicts has these seats.
 func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		if !o.seats.BookingIsShown(c.Event, c.Booking) {
@@ -192,7 +193,8 @@ func (o *Office) noteResold(now int64, f *file, seats []uint32) {
 	}
 }
 
-// resell ends a resale because its seat is sold. A booking that was cancelled meanwhile has all its money already.
+// resell ends a resale because its seat is sold. A booking that was cancelled meanwhile has already been refunded in
+// full.
 func (o *Office) resell(now int64, f *file, n uint32) {
 	r := *f.resale.get(n)
 	r.Status, r.EndedAt = ResaleCancelled, now
@@ -217,7 +219,7 @@ const (
 // Resale is a seat, or a place in an area, that was given back for resale.
 type Resale struct {
 	Booking  uint32
-	Place          // its Amount goes back once it is sold; a place in an area has the ordinal 1
+	Place          // its Amount is refunded once it is sold; a place in an area has the ordinal 1
 	Refunded int64 // what has gone back, or is on its way
 	GivenAt  int64 // unix ms
 	EndedAt  int64 // unix ms; 0: it is on sale
@@ -241,7 +243,7 @@ func (r *Resale) keptUntil() int64 {
 	return never
 }
 
-// Resales returns what a booking has given back for resale, in the order in which it was given. It is a read.
+// Resales returns what a booking has given back for resale, in the order in which it was given. Read-only.
 func (o *Office) Resales(event, booking uint32) (all []Resale) {
 	t := &o.read(event).resale
 	for _, n := range t.byBooking[booking] {
@@ -274,7 +276,7 @@ func (t *resale) init() {
 	}, func(n uint32, r *Resale) { removeFrom(t.byBooking, r.Booking, n) })
 }
 
-// openOf returns the records of what a booking has given back and nobody has bought, in the order in which it was given.
+// openOf returns the records of what a booking has given back and is still unsold, in the order in which it was given.
 func (t *resale) openOf(booking uint32) []uint32 {
 	return slices.DeleteFunc(slices.Clone(t.byBooking[booking]), func(n uint32) bool { return t.get(n).Status != ResaleOpen })
 }

@@ -81,14 +81,15 @@ func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
-// noteNewSettings counts a change of an event's settings, tells everybody of it, and returns the new version.
+// noteNewSettings counts a change of an event's settings, notifies the feed and the engine, and returns the new
+// version.
 func (o *Office) noteNewSettings(now int64, event uint32, r settings) uint32 {
 	f := o.write(event)
 	r.Changes++
 	f.setHeader(header{r, f.header.cancellation})
 	o.changed = append(o.changed, event)
 	o.seats.Notify(now, event, inventory.NewsEventChanged, 0)
-	o.seats.Own(event).NoteFreed() // free seats may suit a waiting party now, under other limits or in a sale that goes on again
+	o.seats.Own(event).NoteFreed() // free seats may suit a waiting party now, under other limits or in a sale that resumes
 	return r.version()
 }
 
@@ -149,7 +150,7 @@ func (r *settings) check(e *inventory.Event) error {
 	return nil
 }
 
-// SettingsVersion returns the version of an event's settings. It begins at 1, and grows with each change. It is a read.
+// SettingsVersion returns the version of an event's settings. It begins at 1, and grows with each change. Read-only.
 func (o *Office) SettingsVersion(event uint32) uint32 {
 	switch s := o.slot(event); {
 	case s.file != nil:
@@ -160,16 +161,16 @@ func (o *Office) SettingsVersion(event uint32) uint32 {
 	return 1
 }
 
-// NoteSettings adds to the result of a claim how often the settings of its event had been changed when it was granted, as
-// out.Count. The caller then knows the hold's price without another read. It is a read.
+// NoteSettings adds to the result of a claim how often the settings of its event had been changed when it was granted,
+// as out.Count. The caller then knows the hold's price without another read. Read-only.
 func (o *Office) NoteSettings(event uint32, out *shard.Result) {
 	if out.Err == nil && !out.Replayed {
 		out.Count = o.SettingsVersion(event) - 1
 	}
 }
 
-// PastSettings returns the settings that an event had before and that holds were made with, the oldest first. Callers must
-// not change them. It is a read.
+// PastSettings returns the settings that an event had before and that holds were made with, the oldest first. Callers
+// must not change them. Read-only.
 func (o *Office) PastSettings(event uint32) []PastSettings { return o.read(event).header.settings.Past }
 
 // refusesChannels reports whether an event cannot have the channels that a change gives it, and then sets out.Err.

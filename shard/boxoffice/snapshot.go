@@ -28,11 +28,11 @@ const Magic = "USHERBOX"
 
 const snapshotVersion = 1
 
-// maxFrame is the most bytes of a frame, which has a page of records.
+// maxFrame is the maximum size in bytes of a frame, which has a page of records.
 const maxFrame = 1 << 30
 
 // ErrBadSnapshot is wrapped by the errors of Restore, which say what is wrong and where.
-var ErrBadSnapshot = errors.New("usher: damaged snapshot of the box office")
+var ErrBadSnapshot = errors.New("usher: corrupt box office snapshot")
 
 // ofGroup returns the ledgers that are in no file.
 func (o *Office) ofGroup() []anyLedger { return []anyLedger{o.unpaid.ledger, o.moves.ledger} }
@@ -93,15 +93,15 @@ func (z *Frozen) WriteTo(to io.Writer) (int64, error) {
 	return w.Written(), w.Err
 }
 
-// Restore reads the office of a group with these seats. It reads nothing behind the snapshot. The files of archived events go to
-// the archive one after the other, so that they are never in memory together.
+// Restore reads the office of a group with these seats. It reads nothing after the snapshot. The files of archived
+// events go to the archive one after the other, so that they are never in memory together.
 func Restore(from io.Reader, seats *shard.State) (*Office, error) {
 	r := frame.NewReader(from, maxFrame, ErrBadSnapshot)
 	if r.Read() != frameHeader || string(r.Take(len(Magic))) != Magic {
 		r.Fail("it does not begin with %s", Magic)
 	}
 	if v := r.U16(); r.Err == nil && v != snapshotVersion {
-		r.Fail("version %d, this program reads %d", v, snapshotVersion)
+		r.Fail("version %d, this release reads %d", v, snapshotVersion)
 	}
 	r.Done()
 	o := New(seats)

@@ -69,7 +69,7 @@ func (t *HoldTerms) list(f *fields.Fields) {
 	f.Text(&t.Voucher, MaxVoucher)
 }
 
-// Refuse returns why a claim with these terms cannot be granted, or nil. It is a read.
+// Refuse returns why a claim with these terms cannot be granted, or nil. Read-only.
 func (o *Office) Refuse(t *Terms) error {
 	for i := range t.Events {
 		e := &t.Events[i]
@@ -149,7 +149,8 @@ type PriceTerms struct {
 	Channel ChannelSeats
 }
 
-// PriceTerms returns what the price of a hold and of its booking is worked out from. Callers must not change it. It is a read.
+// PriceTerms returns what the price of a hold and of its booking is computed from. Callers must not change it.
+// Read-only.
 func (o *Office) PriceTerms(event, hold uint32) PriceTerms {
 	r := o.read(event).terms.of(hold)
 	switch {
@@ -161,7 +162,7 @@ func (o *Office) PriceTerms(event, hold uint32) PriceTerms {
 	return PriceTerms{r.HoldTerms, hold, r.Seats, r.Channel}
 }
 
-// VoucherUses returns how many holds and bookings of an event use a voucher now. It is a read.
+// VoucherUses returns how many holds and bookings of an event use a voucher now. Read-only.
 func (o *Office) VoucherUses(event uint32, code string) uint32 {
 	return o.read(event).terms.uses(o.seats.Event(event), code)
 }

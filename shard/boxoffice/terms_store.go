@@ -12,8 +12,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// recheckDelay is after how many milliseconds the office looks whether the terms of a hold are still needed: not before the
-// hold itself is forgotten, if it has ended by then.
+// recheckDelay is the time, in ms, after which the office checks whether a hold's terms are still needed. A hold that
+// has ended is remembered that long.
 const recheckDelay = inventory.Retention + inventory.MaxTTL
 
 // termsRecord has the terms of a hold, and then of its booking. It is empty once they are forgotten.
@@ -21,7 +21,7 @@ type termsRecord struct {
 	Hold    uint32
 	Booking uint32 // that the hold became; 0: none yet
 	HoldTerms
-	RecheckAt   int64    // when to look whether they are still needed, unix ms; 0: they are, for good
+	RecheckAt   int64    // when to check whether they are still needed, unix ms; 0: never
 	Seats       []uint32 // of the booking, when it was made
 	Instead     uint32   // as in EventTerms, like the next one
 	VoucherUses uint32
@@ -111,7 +111,7 @@ func (t *terms) isUsedUp(e *inventory.Event, code string, most uint32) bool {
 	return len(t.byVoucher[code]) >= int(most) && t.uses(e, code) >= most
 }
 
-// recheck is a time at which to look at a record.
+// recheck is a time at which to check a record.
 type recheck struct {
 	at int64
 	n  uint32
@@ -140,8 +140,8 @@ func (t *terms) nextRecheck() int64 {
 	return t.rechecks[0].at
 }
 
-// forgetEnded empties the records of holds that have ended without a booking and are forgotten themselves. It looks at up to
-// limit records, and returns at how many.
+// forgetEnded empties the records of holds that have ended without a booking and are forgotten themselves. It checks up
+// to limit records, and returns how many it checked.
 func (t *terms) forgetEnded(gen uint64, e *inventory.Event, now int64, limit int) (done int) {
 	for t.nextRecheck() <= now && done < limit {
 		next := heap.Pop(&t.rechecks).(recheck)

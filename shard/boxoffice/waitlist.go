@@ -20,7 +20,7 @@ import (
 // Errors of waiting lists.
 var (
 	ErrSeatsLeft      = errors.New("usher: there are free seats that suit the party")
-	ErrAlreadyWaiting = errors.New("usher: the holder is on the event's waiting list already")
+	ErrAlreadyWaiting = errors.New("usher: the holder is already on the event's waiting list")
 	ErrWaitlistFull   = errors.New("usher: the event's waiting list is full")
 	ErrUnknownParty   = errors.New("usher: no such party on a waiting list")
 )
@@ -28,7 +28,7 @@ var (
 const (
 	// MaxWaiting is how many parties can wait for seats of an event at a time.
 	MaxWaiting = 100_000
-	// MaxParty is the most seats and places that a party can wait for.
+	// MaxParty is the maximum number of seats and places that a party can wait for.
 	MaxParty = inventory.MaxApart
 	// MaxOffer is how long an offer can last, in milliseconds.
 	MaxOffer = 7 * 24 * 3_600_000
@@ -93,15 +93,14 @@ func (c *JoinWaitlist) refuse(o *Office, now int64, e *inventory.Event, out *sha
 		return ErrWaitlistFull
 	}
 	o.seats.EndExpired(now, c.Event)
-	o.serveFreed(now) // those who came before have the first choice
+	o.serveFreed(now) // earlier parties have the first choice
 	if o.suits(now, o.seats.Event(c.Event), &c.Wish, c.Holder) {
 		return ErrSeatsLeft
 	}
 	return nil
 }
 
-// LeaveWaitlist takes a party off its waiting list. What it was offered goes to the next party. Repeated, it changes
-// nothing.
+// LeaveWaitlist takes a party off its waiting list. What it was offered goes to the next party. It is idempotent.
 type LeaveWaitlist struct {
 	Event uint32
 	Party uint32
@@ -152,7 +151,7 @@ type partyRecord struct {
 	JoinedAt  int64 // unix ms, like the next two
 	LeftAt    int64 // 0: it did not leave
 	OfferedAt int64
-	LastHold  uint32 // number of the event's newest hold when the party came
+	LastHold  uint32 // number of the event's newest hold when the party joined
 	Hold      uint32 // that it was offered; 0: none yet
 	Booking   uint32 // that the hold became; 0: none
 }
@@ -250,8 +249,8 @@ type Party struct {
 	Hold      uint32 // that it was offered; 0: none
 	Expires   int64  // PartyOffered: when the offer ends, unix ms
 	Booking   uint32 // that it has made; 0: none
-	Ahead     int    // PartyWaiting: how many parties came before and still wait
-	FirstHold uint32 // the first hold after the party came would have at least this number
+	Ahead     int    // PartyWaiting: how many parties joined earlier and still wait
+	FirstHold uint32 // the first hold after the party joined would have at least this number
 }
 
 func (r *partyRecord) status(e *inventory.Event, now int64) PartyStatus {
@@ -271,7 +270,7 @@ func (r *partyRecord) status(e *inventory.Event, now int64) PartyStatus {
 	return PartyLapsed
 }
 
-// Party returns one of an event's parties by its number; false if there is none, or it was forgotten. It is a read.
+// Party returns one of an event's parties by its number; false if there is none, or it was forgotten. Read-only.
 func (o *Office) Party(event, n uint32) (Party, bool) {
 	w := &o.read(event).waitlist
 	r := w.get(n)
@@ -296,7 +295,8 @@ func (o *Office) Party(event, n uint32) (Party, bool) {
 	return p, true
 }
 
-// Parties returns up to most parties of an event with numbers above after, in the order in which they came. It is a read.
+// Parties returns up to most parties of an event with numbers above after, in the order in which they joined.
+// Read-only.
 func (o *Office) Parties(event, after uint32, most int) (parties []Party) {
 	last := o.read(event).waitlist.last()
 	for n := after; n < last && len(parties) < most; n++ {

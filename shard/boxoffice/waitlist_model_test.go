@@ -149,7 +149,7 @@ func (w *waitingWorld) claim() {
 	if rapid.IntRange(0, 4).Draw(w.T, "standing") == 0 {
 		seats = []uint32{inventory.AreaCode(0, count)}
 	}
-	for _, h := range w.s.Event(0).Holds() { // the seats of a lapsed hold are what a waiting party may lose to a claim
+	for _, h := range w.s.Event(0).Holds() { // the seats of an expired hold are what a waiting party may lose to a claim
 		if h.State() == inventory.HoldHeld && h.Expires() <= w.now {
 			seats = slices.Clone(h.Seats())
 		}

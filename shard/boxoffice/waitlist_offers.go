@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Wish is what a party wants. Seats must be side by side, unless Apart.
+// Wish has a party's criteria. Seats must be side by side, unless Apart.
 type Wish struct {
 	Quantity   uint32 // 1…MaxParty, with Accessible and Companion
 	Category   uint32 // as in seating.Best
@@ -35,7 +35,7 @@ func (w *Wish) best() *seating.Best {
 	return &seating.Best{Quantity: uint16(w.Quantity), Category: uint16(w.Category), Accessible: uint16(w.Accessible), Companion: uint16(w.Companion), Apart: w.Apart}
 }
 
-// Possible reports whether the wish could be satisfied if nobody had a seat.
+// Possible reports whether the criteria could be met if all seats were free.
 func (w *Wish) Possible(p *seating.Plan) bool {
 	if w.Accessible+w.Companion == 0 {
 		for _, a := range p.Areas() {
@@ -52,8 +52,8 @@ func (w *Wish) Possible(p *seating.Plan) bool {
 	return ok
 }
 
-// items returns the claims that would satisfy the wish, the best one first: seats, then places in each area with enough of
-// them. It leaves out what cannot succeed.
+// items returns the claims that would meet the criteria, the best one first: seats, then places in each area with
+// enough of them. It leaves out what cannot succeed.
 func (w *Wish) items(e *inventory.Event) (items []inventory.Item) {
 	if e.Counts().Available >= w.Quantity {
 		items = append(items, inventory.Item{Event: e.No(), Best: w.best()})
@@ -70,7 +70,7 @@ func (w *Wish) items(e *inventory.Event) (items []inventory.Item) {
 	return items
 }
 
-// suits reports whether there are free seats for a party. All lapsed holds of the event have ended.
+// suits reports whether there are free seats for a party. All expired holds of the event have ended.
 func (o *Office) suits(now int64, e *inventory.Event, w *Wish, holder []byte) bool {
 	items := w.items(e)
 	return slices.ContainsFunc(items, func(it inventory.Item) bool {
@@ -87,7 +87,7 @@ func (o *Office) isAwaited(now int64, event uint32) bool {
 	return f != nil && len(f.waitlist.lines) > 0 && !o.seats.Event(event).SaleOver(now)
 }
 
-// BeforeClaim offers seats whose holds have lapsed to those who wait for them, so that the claim does not get them. It
+// BeforeClaim offers seats whose holds have expired to those who wait for them, so that the claim does not get them. It
 // must be called before each claim.
 func (o *Office) BeforeClaim(now int64, event uint32) {
 	if o.isAwaited(now, event) {
@@ -106,9 +106,9 @@ func (o *Office) serveFreed(now int64) {
 	}
 }
 
-// serve offers free seats of an event to the parties that they suit, in the order in which the parties came. A search that
-// fails for one party fails for all who wait for the same, so the number of searches depends on how many different wishes
-// there are, and not on how long the list is.
+// serve offers free seats of an event to the parties that they suit, in the order in which the parties joined. A search
+// that fails for one party fails for all with the same criteria, so the number of searches depends on the number of
+// distinct criteria, and not on how long the list is.
 func (o *Office) serve(now int64, f *file) {
 	lines := f.waitlist.lines
 	passed := make(map[Wish]int, len(lines)) // how many parties at the head of a line get nothing now
@@ -125,10 +125,10 @@ func (o *Office) serve(now int64, f *file) {
 		switch err := o.offer(now, f, next); err {
 		case nil: // the party has left its line
 		case inventory.ErrLimitExceeded:
-			passed[wish]++ // the holder has bought seats since it came
+			passed[wish]++ // the holder has bought seats since it joined
 		case inventory.ErrNotOnSale, inventory.ErrTooManyHolds:
 			return
-		default: // nothing that is free suits the wish
+		default: // no free seats meet the criteria
 			passed[wish] = len(lines[wish])
 		}
 	}

@@ -136,7 +136,7 @@ func TestSeatsGoToTheFirstPartyTheySuit(t *testing.T) {
 	}
 }
 
-// The search for the first party ends lapsed holds. What that frees is the first party's too.
+// The search for the first party ends expired holds. What that frees is the first party's too.
 func TestPlacesOfALapsedHoldGoToTheFirstParty(t *testing.T) {
 	w := newHall(t, inventory.Rules{})
 	w.claim("eve", inventory.AreaCode(0, 3))
@@ -158,7 +158,7 @@ func TestLapsedOfferGoesToTheNextPartyBeforeAnyClaim(t *testing.T) {
 	if out := w.try("eve", 0); !errors.Is(out.Err, inventory.ErrSeatsUnavailable) {
 		t.Errorf("a claim got a seat that somebody waits for: %v", out.Err)
 	}
-	w.want("the offer has lapsed", map[uint32]PartyStatus{first: PartyLapsed, second: PartyOffered})
+	w.want("the offer has expired", map[uint32]PartyStatus{first: PartyLapsed, second: PartyOffered})
 	if out := w.do(&LeaveWaitlist{Event: 1, Party: second}); out.Err != nil {
 		t.Fatal(out.Err)
 	}

@@ -67,7 +67,6 @@ func (f *Fields) readAll(data []byte, v Value) {
 	}
 }
 
-
 // Fail ends reading with an error. The first one is kept.
 func (f *Fields) Fail(format string, args ...any) {
 	if f.err == nil {
@@ -87,7 +86,7 @@ func (f *Fields) number(v, most uint64) uint64 {
 	}
 	v, n := binary.Uvarint(f.buf)
 	if n <= 0 || v > most || n > 1 && f.buf[n-1] == 0 {
-		f.Fail("a number that is cut off, or above %d", most)
+		f.Fail("a number is truncated, or above %d", most)
 		return 0
 	}
 	f.buf = f.buf[n:]

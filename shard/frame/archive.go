@@ -11,7 +11,7 @@ type Archive interface {
 	Store(data []byte) (Stored, error)
 }
 
-// Stored is something in an Archive. It can be read for as long as somebody refers to it.
+// Stored is something in an Archive. It can be read for as long as it is referenced.
 type Stored interface {
 	Load() ([]byte, error)
 	// Parsed returns what parse makes of the data. It may return the value of an earlier call, also to several callers at once.

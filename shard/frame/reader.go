@@ -46,7 +46,7 @@ func (f *Reader) Read() Kind {
 	f.off = f.next
 	var head [5]byte
 	if _, err := io.ReadFull(f.r, head[:]); err != nil {
-		f.Fail("it ends here: %v", err)
+		f.Fail("it is truncated: %v", err)
 		return 0
 	}
 	n := binary.LittleEndian.Uint32(head[1:])
@@ -77,7 +77,7 @@ func (f *Reader) fill(n int) bool {
 		at := len(f.all)
 		f.all = append(f.all, make([]byte, step)...)
 		if _, err := io.ReadFull(f.r, f.all[at:]); err != nil {
-			f.Fail("it ends within a frame: %v", err)
+			f.Fail("it is truncated within a frame: %v", err)
 			return false
 		}
 	}
@@ -133,7 +133,7 @@ func (f *Reader) U64() uint64 {
 func (f *Reader) Flag() bool {
 	v := f.U8()
 	if v > 1 {
-		f.Fail("%d where yes or no was expected", v)
+		f.Fail("invalid boolean %d", v)
 	}
 	return v == 1
 }

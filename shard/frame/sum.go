@@ -35,7 +35,7 @@ func MixBytes(h uint64, b []byte) uint64 {
 		for ; len(b) >= 8; b = b[8:] {
 			h = Mix(h, binary.LittleEndian.Uint64(b))
 		}
-		return Mix(h^last>>(64-8*rest), K3) // the bytes behind the last whole word
+		return Mix(h^last>>(64-8*rest), K3) // the bytes after the last whole word
 	}
 	var tail uint64
 	for i, c := range b {

@@ -2,8 +2,8 @@ package inventory
 
 import "github.com/usherhq/usher/shard/seating"
 
-// Places in a standing area have no numbers. A list of seats (of a claim, hold or booking)
-// names them by one code for each area, behind all seat numbers: see AreaCode.
+// Places in a standing area have no numbers. A list of seats (of a claim, hold or booking) names them by one code for
+// each area, after all seat numbers: see AreaCode.
 
 const (
 	areaBit   = 1 << 31
@@ -108,7 +108,7 @@ func countPeople(seats []uint32) uint32 {
 	return n
 }
 
-// seatsOnly returns the seat numbers of a list, without the area codes behind them.
+// seatsOnly returns the seat numbers of a list, without the area codes after them.
 func seatsOnly(seats []uint32) []uint32 {
 	n := len(seats)
 	for n > 0 && seats[n-1] >= areaBit {

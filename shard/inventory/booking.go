@@ -35,12 +35,12 @@ type ChangeKind uint8
 const (
 	ChangeBooked      ChangeKind = 1
 	ChangeCaptured    ChangeKind = 2
-	ChangeCancelled   ChangeKind = 3 // all seats were cancelled; a refund may be under way
-	ChangeTrimmed     ChangeKind = 4 // some seats were cancelled; a refund may be under way
+	ChangeCancelled   ChangeKind = 3 // all seats were cancelled; a refund may be in progress
+	ChangeTrimmed     ChangeKind = 4 // some seats were cancelled; a refund may be in progress
 	ChangeRefunded    ChangeKind = 5
 	ChangeUncollected ChangeKind = 6
 	ChangeMoved       ChangeKind = 7 // it has other seats
-	ChangeDetails     ChangeKind = 8 // the order's number, names, e-mail or free fields
+	ChangeDetails     ChangeKind = 8 // the order's number, names, e-mail or metadata fields
 	ChangeCheckedIn   ChangeKind = 9 // a ticket was checked in, or its check-in undone
 	ChangeImported    ChangeKind = 10
 	ChangeResale      ChangeKind = 11 // tickets are given back for resale, or no longer
@@ -48,7 +48,7 @@ const (
 	lastChange = ChangeResale
 )
 
-// The kinds of news that are not about one booking. The numbers are in snapshots and never change.
+// The kinds of notifications, which are not about one booking. The numbers are in snapshots and never change.
 const (
 	NewsEventChanged   ChangeKind = 64
 	NewsEventCancelled ChangeKind = 65
@@ -56,7 +56,7 @@ const (
 	NewsOffered        ChangeKind = 67 // to a party of the waiting list
 )
 
-// IsNews reports whether the kind is one of news, and not of a booking's change.
+// IsNews reports whether the kind is that of a notification, and not of a booking's change.
 func (k ChangeKind) IsNews() bool { return k >= NewsEventChanged }
 
 // MoneyState is the state of a booking's money.
@@ -66,19 +66,19 @@ type MoneyState uint8
 const (
 	MoneyTaken       MoneyState = 0 // captured, or booked before checkouts were in the log
 	MoneyReserved    MoneyState = 1
-	MoneyReturning   MoneyState = 2 // a refund of some or all of it is under way
+	MoneyReturning   MoneyState = 2 // a refund of some or all of it is in progress
 	MoneyReturned    MoneyState = 3 // all of it went back; Refunded is 0 if it was only reserved
 	MoneyUncollected MoneyState = 4 // the provider could not collect it
 )
 
-// FeedEntry is a place in the feed, of a booking or of news.
+// FeedEntry is a place in the feed, of a booking or of a notification.
 type FeedEntry struct {
 	Seq     uint64 // counts the changes in the group's feed, from 1
 	Kind    ChangeKind
 	At      int64 // unix ms, log time
 	Event   uint32
-	Booking uint32 // 0: it is news
-	About   uint32 // of news: what it is about; 0: the event
+	Booking uint32 // 0: it is a notification
+	About   uint32 // of a notification: what it is about; 0: the event
 }
 
 const bookingsInPage = 64

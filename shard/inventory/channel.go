@@ -29,9 +29,9 @@ func (e *Event) channelNamed(name string) uint8 {
 	return 0
 }
 
-// KeyFor returns the hash of the key that an item needs, if it may have seats of these channels without knowing their keys;
-// zero: it needs none, or no such channel helps it. A claim has only one key. For named seats it is that of the first one's
-// channel, and for a search that of the first channel with which the search finds seats. It is a read.
+// KeyFor returns the hash of the key that an item needs, if it may have seats of these channels without knowing their
+// keys; zero: it needs none, or no such channel helps it. A claim has only one key. For named seats it is that of the
+// first one's channel, and for a search that of the first channel with which the search finds seats. Read-only.
 func (e *Event) KeyFor(it *Item, names []string) [16]byte {
 	for _, seat := range seatsOnly(it.Seats) {
 		if seat < e.seats && slices.Contains(names, e.KeptFor(seat)) {

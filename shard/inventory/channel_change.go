@@ -14,7 +14,7 @@ import (
 // to everybody, when it comes back. The number of an ended channel without seats is used again.
 
 // ErrChannelsClash means that two channels would have one key, or that there would be more than MaxChannels.
-var ErrChannelsClash = errors.New("usher: two channels have one key, or there are too many")
+var ErrChannelsClash = errors.New("usher: two channels have the same key, or there are too many channels")
 
 // ChannelChanges change several channels of an event at once, each of them once.
 type ChannelChanges []ChannelChange
@@ -104,8 +104,8 @@ func (c *ChannelChanges) Fields(f *fields.Fields) {
 // ended reports whether the channel has ended.
 func (c *channel) ended() bool { return c.hash == [16]byte{} }
 
-// RefuseChannels returns why the changes are impossible, or nil. It is a read. It adds to out as conflicts the Seats that were
-// held or booked outside their new channel. The caller has ended lapsed holds.
+// RefuseChannels returns why the changes are impossible, or nil. Read-only. It adds to out as conflicts the Seats that
+// were held or booked outside their new channel. The caller has ended expired holds.
 func (e *Event) RefuseChannels(changes ChannelChanges, out *Outcome) error {
 	if len(changes) == 0 {
 		return nil
@@ -176,7 +176,7 @@ func (e *Event) hasNumbersFor(changes ChannelChanges) bool {
 	return spare >= 0
 }
 
-// ChangeChannels makes changes that RefuseChannels has allowed. Seats that a channel gives up are on sale to everybody.
+// ChangeChannels makes changes that RefuseChannels has allowed. Seats that a channel loses are on sale to everybody.
 func (e *Event) ChangeChannels(changes ChannelChanges) {
 	// Each step is taken for all channels before the next, so that seats can go from one to another in any order.
 	for i := range changes {
@@ -292,8 +292,8 @@ func (e *Event) channelCounts() (counts [MaxChannels + 1]Counts) {
 	return counts
 }
 
-// ChannelSeats counts the seats of each channel that has not ended, by its name. Those that its buyers can have are Blocked. It
-// is a read.
+// ChannelSeats counts the seats of each channel that has not ended, by its name. Those that its buyers can have are
+// Blocked. Read-only.
 func (e *Event) ChannelSeats() map[string]Counts {
 	if len(e.channels) == 0 {
 		return nil

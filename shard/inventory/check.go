@@ -236,7 +236,7 @@ func (c *checker) keys() error {
 		c.sum += a.sum(seq)
 		kept[a.key.Hash] = seq
 		if seq > t.head && a.at < t.at(seq-1).at {
-			return fmt.Errorf("idempotent answer %d is older than the one before it", seq)
+			return fmt.Errorf("idempotency record %d is older than the one before it", seq)
 		}
 	}
 	if len(kept) != t.index.len() {
@@ -244,7 +244,7 @@ func (c *checker) keys() error {
 	}
 	for h, seq := range kept {
 		if at, ok := t.newest(&h); !ok || at != seq {
-			return fmt.Errorf("idempotency key %x is answer %d, but indexed as %d", h, seq, at)
+			return fmt.Errorf("idempotency key %x is record %d, but indexed as %d", h, seq, at)
 		}
 	}
 	if c.e.due > t.due() {

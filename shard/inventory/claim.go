@@ -87,7 +87,7 @@ type IfGone uint8
 const (
 	GoneRefuse  IfGone = 0 // the claim is refused
 	GoneReplace IfGone = 1 // other seats replace them, see Plan.Substitute
-	GoneSuggest IfGone = 2 // the claim is refused, and the answer suggests other seats
+	GoneSuggest IfGone = 2 // the claim is refused, and the result suggests other seats
 )
 
 // chosen returns how many seats a search has to find.
@@ -145,7 +145,7 @@ func (e *Event) RefuseItem(now int64, it *Item, t *Terms, s *Scratch, out *Outco
 	return err
 }
 
-// ChooseItem returns the seats that an item gets, or why it gets none. The caller has ended lapsed holds, see
+// ChooseItem returns the seats that an item gets, or why it gets none. The caller has ended expired holds, see
 // MustSweepFirstFor. together, if not nil, are seats that the caller has already found. The result is valid until the
 // scratch is next used for this event.
 func (e *Event) ChooseItem(now int64, it *Item, t *Terms, together []uint32, s *Scratch, out *Outcome) (seats []uint32, err error) {
@@ -166,8 +166,8 @@ func (e *Event) ChooseItem(now int64, it *Item, t *Terms, together []uint32, s *
 	return seats, err
 }
 
-// refuseSoldOut refuses an item whose search wants more seats than are available. It looks for changed
-// versions first; an item with Best names none.
+// refuseSoldOut refuses an item whose search wants more seats than are available. It checks for changed versions first;
+// an item with Best names none.
 func (e *Event) refuseSoldOut(now int64, it *Item, out *Outcome) error {
 	if err := e.refuseChanged(it, out); err != nil {
 		return err

@@ -1,17 +1,16 @@
-// Package inventory is one event: its seats and standing areas, their holds and bookings, the rules for claims,
-// and the remembered answers to commands that may be repeated. It knows nothing of other events, bundles or
-// payments: package shard decides about several events.
+// Package inventory is one event: its seats and standing areas, their holds and bookings, the rules for claims, and the
+// stored results of idempotent commands. It knows nothing of other events, bundles or payments: package shard decides
+// about several events.
 //
 // An [Event] is a deterministic state machine, like the group that owns it. It has no clock, goroutine, random
 // source or I/O, and nothing depends on the order of a map.
 //
 // # Shape
 //
-// Seats are stored in pages of 256 (status in two bits, number of the last hold, version), holds in pages of 64
-// by hold number, bookings and remembered answers likewise. Each page has the generation in which it was last
-// written. [Event.Own] returns the event for writing in a generation, and the event copies a page of an older
-// generation before it writes to it. So a snapshot copies one slice of pointers, and a claim copies only the
-// pages that it changes.
+// Seats are stored in pages of 256 (status in two bits, number of the last hold, version), holds in pages of 64 by hold
+// number, bookings and remembered results likewise. Each page has the generation in which it was last written.
+// [Event.Own] returns the event for writing in a generation, and the event copies a page of an older generation before
+// it writes to it. So a snapshot copies one slice of pointers, and a claim copies only the pages that it changes.
 //
 // Searches for seats keep their rankings in the group's [Scratch], outside the event. They follow the event's ring of changes,
 // so a command that changes seats knows nothing of them.

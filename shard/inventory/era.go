@@ -14,8 +14,8 @@ import (
 const (
 	// MaxEras is the largest number of eras of an event.
 	MaxEras = 4096
-	// eraTokens is the number of tokens in an era. It is the number of possible hold numbers,
-	// because nobody knows how many were used after the backup.
+	// eraTokens is the number of tokens in an era. It is the number of possible hold numbers, because it is unknown how
+	// many were used after the backup.
 	eraTokens = 1 << 32
 	// The same backup can be restored twice, each time with the same last base. So the next
 	// base also depends on the time, in slots of eraSlot ms. There are 2^21 slots.
@@ -24,7 +24,7 @@ const (
 )
 
 // ErrNoEras means that a state was restored too often, or that the clock is far off.
-var ErrNoEras = errors.New("usher: no fencing tokens are left: the data was restored too often, or the clock is far off")
+var ErrNoEras = errors.New("usher: no fencing tokens are left: the data was restored too often, or the clock is wrong")
 
 // Era is the time from one restore to the next. It says how to read the numbers given in it.
 // The first era starts when the event is created, and has zero Hold, Booking and Salt.

@@ -2,9 +2,8 @@ package inventory
 
 import "errors"
 
-// Reasons for refusing a command about an event. Other packages use these same values, so that
-// errors.Is works at every layer. A refused command changes nothing, except that it may end
-// holds that have lapsed.
+// Reasons for refusing a command about an event. Other packages use these same values, so that errors.Is works at every
+// layer. A refused command changes nothing, except that it may end holds that have expired.
 var (
 	ErrUnknownSeat         = errors.New("usher: no such seat")
 	ErrSeatsUnavailable    = errors.New("usher: seats are not available")
@@ -24,9 +23,9 @@ var (
 	ErrUnknownArea         = errors.New("usher: no such area")
 	ErrVersionConflict     = errors.New("usher: seats have changed since they were read")
 	ErrAdmissionRequired   = errors.New("usher: admission is required")
-	ErrLimitExceeded       = errors.New("usher: the holder would have more seats of the event than allowed")
+	ErrLimitExceeded       = errors.New("usher: the holder would exceed the event's seat limit")
 	ErrOrphanSeats         = errors.New("usher: single seats would be left over")
-	ErrPartOfWhole         = errors.New("usher: a table or box is sold only whole")
+	ErrPartOfWhole         = errors.New("usher: a table or box is sold only as a whole")
 	ErrUnknownChannel      = errors.New("usher: no such channel key")
 	ErrNoPlan              = errors.New("usher: the event has no seating plan")
 	ErrTokenRequired       = errors.New("usher: the fencing token is required")

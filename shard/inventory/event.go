@@ -19,7 +19,7 @@ type Event struct {
 	era         Era      // the current one
 	pastEras    []Era    // earlier ones, oldest first; replaced, never written in place
 	created     int64    // unix ms
-	onsale      int64    // unix ms; 0: at once
+	onsale      int64    // unix ms; 0: immediately
 	offsale     int64    // unix ms when the sale ends; never: no end
 	maxKeys     uint32
 	meta        []byte // opaque settings; never written in place
@@ -42,7 +42,7 @@ type Event struct {
 	reasons      map[uint32]string // why seats are blocked; clone copies it
 	ring         []uint32          // the seat that version v changed is at v % len(ring); derived, see recordChange
 	ringFrom     uint64            // the ring holds versions above this one
-	history      *history          // derived; tells finders whether the ring has all changes of the free seats
+	history      *history          // derived; shows finders whether the ring has all changes of the free seats
 	holders      *holderCounts     // derived; nil without Rules.PerHolder
 	ended        endedHolds        // ended holds that the group has yet to handle; empty between commands
 	freed        *[]uint32         // where to note that seats have come back on sale; nil: nowhere
@@ -55,7 +55,7 @@ type Spec struct {
 	Epoch     [16]byte
 	Secret    [32]byte
 	TokenBase uint64   // all fencing tokens are above it
-	OnsaleAt  int64    // unix ms; 0: at once
+	OnsaleAt  int64    // unix ms; 0: immediately
 	OffsaleAt int64    // unix ms; 0: the sale has no end
 	MaxKeys   uint32   // 0: DefaultMaxKeys
 	Meta      []byte   // opaque settings
@@ -106,8 +106,8 @@ func (e *Event) MarkDirty() bool {
 // ClearDirty removes the mark.
 func (e *Event) ClearDirty() { e.dirty = false }
 
-// clone copies the slices that are written in place, so that the old event can still be read.
-// Derived indexes now belong to the copy, because nobody asks a frozen event for them.
+// clone copies the slices that are written in place, so that the old event can still be read. Derived indexes now
+// belong to the copy, because a frozen event does not use them.
 func (e *Event) clone(gen uint64) *Event {
 	n := *e
 	n.gen = gen
@@ -153,7 +153,7 @@ func (e *Event) Counts() Counts { return e.counts }
 // CreatedAt returns when the event was created, in unix milliseconds.
 func (e *Event) CreatedAt() int64 { return e.created }
 
-// OnsaleAt returns when the sale begins, in unix milliseconds; 0: at once.
+// OnsaleAt returns when the sale begins, in unix milliseconds; 0: immediately.
 func (e *Event) OnsaleAt() int64 { return e.onsale }
 
 // OffsaleAt returns when the sale ends, in unix milliseconds; 0: never.

@@ -28,9 +28,9 @@ func (e *Event) SeatsInChart() uint32 {
 // offers reports whether the event's chart has a seat with this number, which is below Seats().
 func (e *Event) offers(seat uint32) bool { return e.plan == nil || e.plan.Has(seat) }
 
-// RefuseChart returns why the event cannot move to a plan, or nil. It is a read. It adds to out as conflicts the seats that
-// are held or booked and have no place in the plan, and the areas that have more such places than the plan allows, with their free places. The caller
-// has ended lapsed holds.
+// RefuseChart returns why the event cannot move to a plan, or nil. Read-only. It adds to out as conflicts the seats
+// that are held or booked and have no place in the plan, and the areas that have more such places than the plan allows,
+// with their free places. The caller has ended expired holds.
 func (e *Event) RefuseChart(p *seating.Plan, out *Outcome) error {
 	if p.Numbers() == nil || p.Count() < e.seats || len(p.Areas()) < len(e.areas) {
 		return ErrBadRequest

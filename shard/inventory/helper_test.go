@@ -40,7 +40,7 @@ func (d *desk) holdWith(k Key, seats ...uint32) (out Outcome) {
 	return out
 }
 
-// ok fails the test if the answer is an error, else returns it.
+// ok fails the test if the result is an error, else returns it.
 func (d *desk) ok(out Outcome) Outcome {
 	d.Helper()
 	if out.Err != nil {

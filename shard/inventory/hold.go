@@ -105,7 +105,7 @@ func (e *Event) hold(n uint32) (*holdPage, uint32) {
 	return e.holdBlocks[b].pages[pg], i
 }
 
-// holdPages iterates over the pages of holds, each with the number of its first hold. It is a read.
+// holdPages iterates over the pages of holds, each with the number of its first hold. Read-only.
 func (e *Event) holdPages() iter.Seq2[uint32, *holdPage] {
 	return func(yield func(uint32, *holdPage) bool) {
 		for b, k := range e.holdBlocks {
@@ -159,9 +159,9 @@ type Terms struct {
 	orphansChecked bool   // a search chose the seats, and has applied the policy about orphans
 }
 
-// Refuse returns why a claim of exactly these seats cannot be granted at now, or nil. The caller has
-// ended lapsed holds, see MustSweepFirst. Without a scratch Refuse is a read, and does not look for
-// orphans: then nil does not promise a grant.
+// Refuse returns why a claim of exactly these seats cannot be granted at now, or nil. The caller has ended expired
+// holds, see MustSweepFirst. Without a scratch Refuse is read-only, and does not check for orphans: then nil does not
+// promise a grant.
 func (e *Event) Refuse(now int64, seats []uint32, t *Terms, key *Key, s *Scratch, out *Outcome) error {
 	out.Event, out.Version = e.no, e.version
 	if err := e.CheckSeats(seats, seating.MaxSeatsPerHold); err != nil {
@@ -261,9 +261,8 @@ func (e *Event) CheckSeats(seats []uint32, limit int) error {
 	return nil
 }
 
-// statusAt returns a seat's status at now. A lapsed hold no longer counts, even if no sweep
-// has ended it yet. In a large event the hold is in cold memory, so event and block are asked
-// first whether anything is due.
+// statusAt returns a seat's status at now. An expired hold no longer counts, even if no sweep has ended it yet. In a
+// large event the hold is in cold memory, so event and block are asked first whether anything is due.
 func (e *Event) statusAt(now int64, seat uint32) Status {
 	st := e.Status(seat)
 	if st == Held && e.due <= now {
@@ -276,8 +275,8 @@ func (e *Event) statusAt(now int64, seat uint32) Status {
 	return st
 }
 
-// Grant makes a hold of the seats, in a bundle (0: none). The caller has checked the claim, and ended
-// lapsed holds on the seats. Until its bundle is decided a hold does not expire: its TTL has no end.
+// Grant makes a hold of the seats, in a bundle (0: none). The caller has checked the claim, and ended expired holds on
+// the seats. Until its bundle is decided a hold does not expire: its TTL has no end.
 func (e *Event) Grant(now int64, seats []uint32, t *Terms, bundle uint32, out *Outcome) {
 	e.lastHold++
 	n := e.lastHold
@@ -310,11 +309,11 @@ func (e *Event) AnswerHold(n uint32, expires int64, out *Outcome) {
 	out.Number, out.Token, out.Version, out.Expires = n, e.Token(n), e.version, expires
 }
 
-// MoneyElsewhere is the state of money that another system has taken. Usher can return none of it.
+// MoneyElsewhere is the state of money that another system has taken. Usher cannot refund it.
 const MoneyElsewhere MoneyState = 5
 
-// RefuseSold returns why seats that another system has sold cannot be booked here, or nil. t.Channel is the channel that
-// they are allotted to. It is a read.
+// RefuseSold returns why seats that another system has sold cannot be booked here, or nil. t.Channel is the channel
+// that they are allotted to. Read-only.
 func (e *Event) RefuseSold(now int64, seats []uint32, t *Terms, out *Outcome) error {
 	if err := e.CheckSeats(seats, seating.MaxSeatsPerHold); err != nil {
 		return err

@@ -1,7 +1,7 @@
 package inventory
 
 // CheckUsable returns nil if hold n is held at now and the token is its fencing token (0: not checked), else the
-// reason. It is a read. A hold that has ended never becomes usable again.
+// reason. Read-only. A hold that has ended never becomes usable again.
 func (e *Event) CheckUsable(now int64, n uint32, token uint64) error {
 	p, i := e.hold(n)
 	switch {
@@ -69,7 +69,7 @@ func popLast(list *[]uint32) (n uint32, ok bool) {
 }
 
 // EndExpiredOn ends the holds on these seats, before the seats are granted or blocked. The caller knows that all of
-// these holds have lapsed.
+// these holds have expired.
 func (e *Event) EndExpiredOn(now int64, seats []uint32) {
 	for _, seat := range seats {
 		if seat < areaBit && e.Status(seat) == Held {
@@ -135,8 +135,8 @@ func (e *Event) SetPaying(n uint32, on bool) {
 	e.sum += p.sum(i, n)
 }
 
-// Sweep ends lapsed holds and forgets old holds and answers, at most limit things in all, and returns how many
-// it did. It adds the number of holds that it ended to out.Count.
+// Sweep ends expired holds and forgets old holds and results, at most limit things in all, and returns how many it did.
+// It adds the number of holds that it ended to out.Count.
 func (e *Event) Sweep(now int64, limit int, out *Outcome) int {
 	done := e.forgetKeys(now, limit)
 	due := e.keys.due()
@@ -174,8 +174,8 @@ func (e *Event) sweepBlock(b uint32, now int64, limit int, out *Outcome) int {
 	return done
 }
 
-// sweepPage ends the page's lapsed holds and sets when the page is due next. It drops a full
-// page Retention after the last of its holds has ended.
+// sweepPage ends the page's expired holds and sets when the page is due next. It drops a full page Retention after the
+// last of its holds has ended.
 func (e *Event) sweepPage(b, pg uint32, now int64, limit int, out *Outcome) int {
 	first := b<<(pageShift+blockShift) + pg<<pageShift + 1
 	p, _ := e.ownHold(first)
@@ -226,7 +226,7 @@ func (e *Event) lowerDue(n uint32, at int64) {
 	e.due = min(e.due, k.due)
 }
 
-// ActiveHolds returns the number of holds in state HoldHeld. It is a read that looks at every page of holds.
+// ActiveHolds returns the number of holds in state HoldHeld. Read-only; it scans every page of holds.
 func (e *Event) ActiveHolds() int {
 	n := 0
 	for _, k := range e.holdBlocks {

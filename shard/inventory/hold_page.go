@@ -7,8 +7,8 @@ const (
 	pagesInBlock = 1 << blockShift
 )
 
-// holdPage has 64 holds, at 24 bytes each beside their seats and holders. A full page is dropped
-// Retention after the last of its holds has ended.
+// holdPage has 64 holds, at 24 bytes each plus their seats and holders. A full page is dropped Retention after the last
+// of its holds has ended.
 type holdPage struct {
 	gen       uint64
 	due       int64 // unix ms; the page needs no sweep earlier

@@ -1,7 +1,7 @@
 package inventory
 
-// HoldsOf appends the numbers of the holds after number after that a holder has at now. It looks at up to look holds; pages
-// without any that is held count as one. It returns the last number that it has looked at: LastHold at the end. It is a read.
+// HoldsOf appends the numbers above after of the holds that a holder has at now. It scans up to budget holds; a page
+// without an active hold counts as one. It returns the last number that it has scanned: LastHold at the end. Read-only.
 func (e *Event) HoldsOf(holder string, now int64, after uint32, budget int, buf []uint32) (found []uint32, last uint32, left int) {
 	next := uint64(after) + 1
 	for next <= uint64(e.lastHold) && budget > 0 {
@@ -27,8 +27,8 @@ func (e *Event) HoldsOf(holder string, now int64, after uint32, budget int, buf 
 	return buf, uint32(min(next-1, uint64(e.lastHold))), max(budget, 0)
 }
 
-// NextHeld returns the first hold after number n in state HoldHeld; 0: there is none. It is a read that skips pages in which
-// no hold is active.
+// NextHeld returns the first hold after number n in state HoldHeld; 0: there is none. It skips pages in which no hold
+// is active. Read-only.
 func (e *Event) NextHeld(n uint32) uint32 {
 	for n < e.lastHold {
 		b, pg, slot := locateHold(n + 1)
@@ -57,7 +57,7 @@ func (e *Event) NextHeld(n uint32) uint32 {
 	return 0
 }
 
-// lastOf returns a count of holds as the number of the last one. Behind the last block the count is 0 again.
+// lastOf returns a count of holds as the number of the last one. After the last block the count is 0 again.
 func lastOf(count uint32) uint32 {
 	if count == 0 {
 		return ^uint32(0)

@@ -2,8 +2,8 @@ package inventory
 
 import "encoding/binary"
 
-// Key makes a command repeatable: for Retention of log time, a command with the same hash and
-// fingerprint gets the first answer again. The zero Key turns this off.
+// Key makes a command idempotent: for Retention of log time, a command with the same hash and fingerprint gets the
+// first result again. The zero Key turns this off.
 type Key struct {
 	Hash  [16]byte // of caller, operation, event and the client's key
 	Print [32]byte // SHA-256 of the canonical request
@@ -14,8 +14,8 @@ func (k *Key) IsZero() bool { return k.Hash == [16]byte{} }
 
 const keysInPage = 64
 
-// keyRecord is the answer to the first command with a key. Errors are not remembered, because a refused
-// command may succeed later.
+// keyRecord is the result of the first command with a key. Errors are not remembered, because a refused command may
+// succeed later.
 type keyRecord struct {
 	key     Key
 	at      int64
@@ -31,21 +31,20 @@ type keyPage struct {
 	recs [keysInPage]keyRecord
 }
 
-// keyTable is a queue of answers, oldest first, with an index. The answer with number seq is
-// in pages[seq/64 − base].
+// keyTable is a queue of results, oldest first, with an index. The result with number seq is in pages[seq/64 − base].
 type keyTable struct {
 	pages []*keyPage
 	base  uint64     // number of pages already dropped
-	head  uint64     // number of the oldest answer
-	next  uint64     // number of the next answer
-	index *hashIndex // derived: the lower half of the number of each key's newest answer; nil: there never was one
+	head  uint64     // number of the oldest result
+	next  uint64     // number of the next result
+	index *hashIndex // derived: the lower half of the number of each key's newest result; nil: there never was one
 }
 
 func (t *keyTable) at(seq uint64) *keyRecord {
 	return &t.pages[seq/keysInPage-t.base].recs[seq%keysInPage]
 }
 
-// number returns the number of the answer that the index calls record.
+// number returns the number of the result that the index calls record.
 func (t *keyTable) number(record uint32) uint64 { return t.head + uint64(record-uint32(t.head)) }
 
 func (t *keyTable) find(key *[16]byte, hash uint32) *indexSlot {
@@ -55,7 +54,7 @@ func (t *keyTable) find(key *[16]byte, hash uint32) *indexSlot {
 	})
 }
 
-// newest returns the number of the newest answer under a Key.Hash.
+// newest returns the number of the newest result under a Key.Hash.
 func (t *keyTable) newest(key *[16]byte) (seq uint64, ok bool) {
 	if s := t.find(key, hashKey(key[:])); s != nil {
 		return t.number(s.record), true
@@ -63,12 +62,12 @@ func (t *keyTable) newest(key *[16]byte) (seq uint64, ok bool) {
 	return 0, false
 }
 
-// KeysFull reports whether there is no room to remember the answer to a command with this key.
+// KeysFull reports whether there is no room to remember the result of a command with this key.
 func (e *Event) KeysFull(k *Key) bool {
 	return !k.IsZero() && e.keys.next-e.keys.head >= uint64(e.maxKeys)
 }
 
-// due returns when the oldest answer may be forgotten, in unix milliseconds.
+// due returns when the oldest result may be forgotten, in unix milliseconds.
 func (t *keyTable) due() int64 {
 	if t.head == t.next {
 		return never
@@ -76,15 +75,15 @@ func (t *keyTable) due() int64 {
 	return t.at(t.head).at + Retention
 }
 
-// maxKeyRecords returns the largest possible number of answers. A payment's answer is remembered
-// even beyond maxKeys, at most one for each hold.
+// maxKeyRecords returns the largest possible number of results. A payment's result is remembered even beyond maxKeys,
+// at most one for each hold.
 func (e *Event) maxKeyRecords() uint64 { return uint64(e.maxKeys) + uint64(e.lastHold) }
 
-// Keys returns how many answers the event remembers.
+// Keys returns how many results the event remembers.
 func (e *Event) Keys() int { return int(e.keys.next - e.keys.head) }
 
-// Replay writes the first answer to a command with this key to out, which the caller has cleared. If the fingerprint
-// differs, that is ErrIdempotencyMismatch. Replay returns false if the key is not known at now. It is a read.
+// Replay writes the first result of a command with this key to out, which the caller has cleared. If the fingerprint
+// differs, that is ErrIdempotencyMismatch. Replay returns false if the key is not known at now. Read-only.
 func (e *Event) Replay(now int64, k *Key, out *Outcome) bool {
 	if k.IsZero() {
 		return false
@@ -116,14 +115,14 @@ func (e *Event) Replay(now int64, k *Key, out *Outcome) bool {
 // isLink is the count of a link. No command counts so many seats.
 const isLink = 1 << 31
 
-// target returns the hash under which a link's answer is stored.
+// target returns the hash under which a link's result is stored.
 func (a *keyRecord) target() (hash [16]byte) {
 	binary.LittleEndian.PutUint64(hash[:], a.token)
 	binary.LittleEndian.PutUint64(hash[8:], a.version)
 	return hash
 }
 
-// recordOf returns the answer under this hash, or nil. It follows no links.
+// recordOf returns the result under this hash, or nil. It follows no links.
 func (e *Event) recordOf(now int64, hash [16]byte) *keyRecord {
 	seq, ok := e.keys.newest(&hash)
 	if !ok {
@@ -135,16 +134,16 @@ func (e *Event) recordOf(now int64, hash [16]byte) *keyRecord {
 	return nil
 }
 
-// Answered reports whether the event knows the answer to a command with this key, and whether that command was the same.
-// Links do not count.
+// Answered reports whether the event knows the result of a command with this key, and whether that command was the
+// same. Links do not count.
 func (e *Event) Answered(now int64, k *Key) (known, same bool) {
 	a := e.recordOf(now, k.Hash)
 	return a != nil, a != nil && a.key.Print == k.Print
 }
 
-// LinkKey notes that the command with the key k may come again with the hash from. It then gets the answer under k. Other
-// commands with that hash are not concerned. Nothing happens if the hash is in use, or if the table is half full: the rest
-// is for answers.
+// LinkKey notes that the command with the key k may come again with the hash from. It then gets the result under k.
+// Other commands with that hash are not concerned. Nothing happens if the hash is in use, or if the table is half full:
+// the rest is for results.
 func (e *Event) LinkKey(now int64, from [16]byte, k *Key) {
 	if seq, ok := e.keys.newest(&from); ok && e.keys.at(seq).at+Retention > now || e.keys.next-e.keys.head >= uint64(e.maxKeys)/2 {
 		return
@@ -154,7 +153,8 @@ func (e *Event) LinkKey(now int64, from [16]byte, k *Key) {
 	})
 }
 
-// FollowLink returns the key under which the answer to a command is or will be stored: k, or the one that it is linked to.
+// FollowLink returns the key under which the result of a command is or will be stored: k, or the one that it is linked
+// to.
 func (e *Event) FollowLink(now int64, k Key) Key {
 	if seq, ok := e.keys.newest(&k.Hash); ok {
 		if a := e.keys.at(seq); a.count == isLink && a.at+Retention > now && a.key.Print == k.Print {
@@ -164,7 +164,7 @@ func (e *Event) FollowLink(now int64, k Key) Key {
 	return k
 }
 
-// Remember stores the answer in out under the key. The caller has checked that there is room.
+// Remember stores the result in out under the key. The caller has checked that there is room.
 func (e *Event) Remember(now int64, k *Key, out *Outcome) {
 	if k.IsZero() {
 		return
@@ -200,7 +200,7 @@ func (t *keyTable) reindex(key *[16]byte, seq uint64) {
 	}
 }
 
-// forgetKeys drops up to limit answers that are older than Retention, and returns their number.
+// forgetKeys drops up to limit results that are older than Retention, and returns their number.
 func (e *Event) forgetKeys(now int64, limit int) int {
 	t := &e.keys
 	done := 0
@@ -210,7 +210,7 @@ func (e *Event) forgetKeys(now int64, limit int) int {
 			break
 		}
 		e.sum -= a.sum(t.head)
-		t.index.remove(hashKey(a.key.Hash[:]), uint32(t.head)) // unless the key has a newer answer
+		t.index.remove(hashKey(a.key.Hash[:]), uint32(t.head)) // unless the key has a newer result
 		t.head++
 		done++
 		if t.head%keysInPage == 0 {

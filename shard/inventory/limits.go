@@ -20,8 +20,8 @@ const (
 	// MaxLongTTL is for holds that are paid by invoice, in milliseconds. Before clusters of version 8 it was MaxTTL.
 	MaxLongTTL     = 45 * 24 * 3_600_000
 	DefaultMaxKeys = 1 << 20 // idempotency keys that an event remembers at once
-	// Retention is how long, in milliseconds of log time, the answers to idempotency keys are
-	// kept. Ended holds are kept at least as long.
+	// Retention is how long, in milliseconds of log time, the results for idempotency keys are kept. Ended holds are kept
+	// at least as long.
 	Retention = 24 * 3_600_000
 	// MaxToken is the highest fencing token. Up to here a JSON number is exact.
 	MaxToken = 1<<53 - 1

@@ -1,7 +1,8 @@
 package inventory
 
-// Rebook gives a booking other seats, under a new hold, so that fencing tokens only grow. It returns the hold's number. The
-// caller has checked that the seats which the booking does not have yet are available, and has ended lapsed holds on them.
+// Rebook gives a booking other seats, under a new hold, so that fencing tokens only grow. It returns the hold's number.
+// The caller has checked that the seats which the booking does not have yet are available, and has ended expired holds
+// on them.
 func (e *Event) Rebook(now int64, booking uint32, seats []uint32) uint32 {
 	e.Vacate(booking, e.BookingSeats(booking))
 	holder := e.BookingHolder(booking)
@@ -30,8 +31,8 @@ func (e *Event) Rebook(now int64, booking uint32, seats []uint32) uint32 {
 	return n
 }
 
-// Unavailable appends to out the seats and places that nobody can be granted at now. If there are any, it returns
-// ErrSeatsUnavailable. It is a read.
+// Unavailable appends to out the seats and places that cannot be granted at now. If there are any, it returns
+// ErrSeatsUnavailable. Read-only.
 func (e *Event) Unavailable(now int64, seats []uint32, out *Outcome) error {
 	return e.conflicts(now, seats, 0, out)
 }

@@ -178,7 +178,7 @@ func (e *Event) readSeats(f *frame.Reader) {
 		p.last[i].owner = owner
 	}
 	if p.last == [seatsInPage]seatChange{} {
-		f.Fail("seat page %d says nothing", no)
+		f.Fail("seat page %d is empty", no)
 	}
 }
 

@@ -20,8 +20,8 @@ type Granted struct {
 	Seats   []uint32 // ascending
 }
 
-// Outcome is an event's answer to a command. It refers to nothing in the event, so the caller may keep it.
-// Conflicts is appended to, so a caller that reuses an Outcome needs no new memory.
+// Outcome is the result of a command on an event. It refers to nothing in the event, so the caller may keep it. Conflicts is
+// appended to, so a caller that reuses an Outcome needs no new memory.
 type Outcome struct {
 	Err       error // nil, or an error of this package or of package shard
 	Event     uint32
@@ -31,9 +31,8 @@ type Outcome struct {
 	Now       int64  // log time of the command, unix ms
 	Expires   int64  // when the hold expires, unix ms
 	Count     uint32 // depends on the command: see the methods of shard.Result
-	Replayed  bool   // this repeats the first answer to the idempotency key
+	Replayed  bool   // this repeats the first result for the idempotency key
 	Conflicts []Conflict
-	// Granted has the hold of each item; nil if the answer is a repeated one. The caller owns
-	// its memory.
+	// Granted has the hold of each item; nil if the result is replayed. The caller owns its memory.
 	Granted []Granted
 }

@@ -26,16 +26,15 @@ func (r Rules) needWholeEvent() bool { return r.PerHolder > 0 || r.Orphans != se
 // Rules returns the event's rules.
 func (e *Event) Rules() Rules { return e.rules }
 
-// MustSweepFirst reports whether the answer to a claim of these seats depends on the whole event.
-// Then the caller has to end all lapsed holds of the event first. Claims of places in an area are
-// such a case: places are only counted, so nobody can tell which lapsed holds have some.
+// MustSweepFirst reports whether the result of a claim of these seats depends on the whole event. Then the caller has
+// to end all expired holds of the event first. Claims of places in an area are such a case: places are only counted, so
+// it is unknown which expired holds have some.
 func (e *Event) MustSweepFirst(seats []uint32) bool {
 	return e.rules.needWholeEvent() || len(seats) > 0 && seats[len(seats)-1] >= areaBit
 }
 
-// refuseRules returns why the rules forbid a claim of exactly these seats, which are free, or
-// nil. The caller has ended lapsed holds, see MustSweepFirst. Without a scratch the call is a
-// read, and does not look for orphans.
+// refuseRules returns why the rules forbid a claim of exactly these seats, which are free, or nil. The caller has ended
+// expired holds, see MustSweepFirst. Without a scratch the call is read-only, and does not check for orphans.
 func (e *Event) refuseRules(t *Terms, seats []uint32, s *Scratch, out *Outcome) error {
 	if err := e.refusePart(seats, out); err != nil {
 		return err
@@ -67,7 +66,7 @@ func (e *Event) refuseRules(t *Terms, seats []uint32, s *Scratch, out *Outcome) 
 	return nil
 }
 
-// limitOf returns the most seats and places that a claim's holder may have, held plus booked; 0: no limit.
+// limitOf returns the maximum number of seats and places that a claim's holder may have, held plus booked; 0: no limit.
 func (e *Event) limitOf(t *Terms) uint32 {
 	if t.MaxSeats > 0 {
 		return min(t.MaxSeats, e.rules.PerHolder)
@@ -81,8 +80,8 @@ func (e *Event) isFreeFor(seat uint32, channel uint8) bool {
 	return st == Available || st == Blocked && channel != 0 && e.seatChannel(seat) == channel
 }
 
-// FreeFor returns the set of seats that a claim with this channel (0: none) may have, in buf if buf is large
-// enough. It is a read.
+// FreeFor returns the set of seats that a claim with this channel (0: none) may have, in buf if buf is large enough.
+// Read-only.
 func (e *Event) FreeFor(buf seating.SeatSet, channel uint8) seating.SeatSet {
 	buf = e.available(buf)
 	if channel == 0 {
@@ -98,8 +97,8 @@ func (e *Event) FreeFor(buf seating.SeatSet, channel uint8) seating.SeatSet {
 	return buf
 }
 
-// FreeForKey returns the set of seats that a claim with this channel's key (hash; zero: none) may
-// have: seat s is bit s%64 of word s/64. It is a read. The caller owns the result.
+// FreeForKey returns the set of seats that a claim with this channel's key (hash; zero: none) may have: seat s is bit
+// s%64 of word s/64. Read-only. The caller owns the result.
 func (e *Event) FreeForKey(channel [16]byte) []uint64 {
 	return e.FreeFor(nil, e.channelOf(channel))
 }
@@ -107,8 +106,8 @@ func (e *Event) FreeForKey(channel [16]byte) []uint64 {
 // hasWhole reports whether the event has tables or boxes that are sold only whole.
 func (e *Event) hasWhole() bool { return e.plan != nil && e.plan.HasWhole() }
 
-// refusePart returns ErrPartOfWhole if the seats are only a part of a table or box that is sold whole, and adds its other seats to
-// out as conflicts. It is a read.
+// refusePart returns ErrPartOfWhole if the seats are only a part of a table or box that is sold whole, and adds its
+// other seats to out as conflicts. Read-only.
 func (e *Event) refusePart(seats []uint32, out *Outcome) error {
 	if !e.hasWhole() {
 		return nil

@@ -118,7 +118,7 @@ func (c *Counts) of(s Status) *uint32 {
 	return &c.Available
 }
 
-// available returns the set of available seats, in buf if buf is large enough. It is a read.
+// available returns the set of available seats, in buf if buf is large enough. Read-only.
 func (e *Event) available(buf seating.SeatSet) seating.SeatSet {
 	m := buf.Sized(len(e.seatPages) * seatsInPage / 64)
 	for i, p := range e.seatPages {
@@ -174,10 +174,9 @@ func (e *Event) ringHas(version uint64) bool {
 	return e.ring != nil && version >= e.ringFrom && e.version-version <= ringSize
 }
 
-// ChangedSince appends the seats that changed after a version, each once, ascending,
-// with their present status. It is a read. The list is exact for any version, because
-// each seat has the version of its last change. For recent versions the cost is the
-// number of changes, for others one look at every seat.
+// ChangedSince appends the seats that changed after a version, each once, ascending, with their present status.
+// Read-only. The list is exact for any version, because each seat has the version of its last change. For recent
+// versions the cost is the number of changes, for others a scan of all seats.
 func (e *Event) ChangedSince(version uint64, buf []Change) []Change {
 	if version >= e.version {
 		return buf
@@ -207,8 +206,7 @@ func (e *Event) scanSince(version uint64, buf []Change) []Change {
 	return buf
 }
 
-// AreasChangedSince appends the numbers of the areas that changed after a version,
-// ascending. It is a read.
+// AreasChangedSince appends the numbers of the areas that changed after a version, ascending. Read-only.
 func (e *Event) AreasChangedSince(version uint64, buf []uint32) []uint32 {
 	for i := range e.areas {
 		if e.areas[i].version > version {

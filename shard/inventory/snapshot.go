@@ -166,8 +166,8 @@ func (r *Booking) writeMoney(f *frame.Writer) {
 	f.U32(r.Checkout)
 }
 
-// write writes the remembered answers, at most 64 a frame. Frames end at multiples of 64 in the
-// answers' numbers, so equal events have equal frames.
+// write writes the remembered results, at most 64 a frame. Frames end at multiples of 64 in the results' numbers, so
+// equal events have equal frames.
 func (t *keyTable) write(f *frame.Writer) {
 	for seq := t.head; seq < t.next; {
 		stop := min((seq/keysInPage+1)*keysInPage, t.next)

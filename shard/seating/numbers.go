@@ -6,15 +6,15 @@ import (
 	"sort"
 )
 
-// Numbers are the numbers that seats have in an event whose chart has changed. There a seat keeps its number for ever: new
-// seats get numbers behind the old ones, and the numbers of seats that were taken out stay unused. So a plan's seats, which
-// are in the order of the chart, no longer have their places as numbers.
+// Numbers are the numbers that seats have in an event whose chart has changed. There a seat keeps its number forever:
+// new seats get numbers after the old ones, and the numbers of seats that were taken out stay unused. So a plan's
+// seats, which are in the order of the chart, no longer have their places as numbers.
 //
 // Only this file knows of both. The rest of the package counts seats by their places.
 type Numbers struct {
 	Count uint32 // how many numbers there are, with unused ones
 	Runs  []Run  // together as many as the plan has seats, in their order
-	Memo  []byte // a document of whoever made the plan. Callers must not write to it
+	Memo  []byte // opaque data of the plan's creator. Callers must not write to it
 }
 
 // Run is a series of seats whose numbers are consecutive.

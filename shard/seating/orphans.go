@@ -37,8 +37,9 @@ func (p *Plan) newOrphans(free func(place uint32) bool, taken []uint32, o Orphan
 	return buf
 }
 
-// freeRun returns the run of free neighbours, from ≤ s < to, that the first taken seat belongs to, and how many taken seats it
-// has. It cuts the run behind two seats that stay free: they are no orphans, and make every orphan of the run avoidable.
+// freeRun returns the run of free neighbours, from ≤ s < to, that the first taken seat belongs to, and how many taken
+// seats it has. It cuts the run after two seats that stay free: they are not orphans, and make every orphan of the run
+// avoidable.
 func (p *Plan) freeRun(free func(place uint32) bool, taken []uint32) (from, to uint32, n int) {
 	for from = taken[0]; taken[0]-from < 2 && p.besidePrevious(from) && free(from-1); {
 		from--

@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// maxRankedSize is the size of the largest group that is ranked. A group and the two seats behind it must end in the word
-// after the one in which it begins.
+// maxRankedSize is the size of the largest group that is ranked. A group and the two seats after it must end in the
+// word after the one in which it begins.
 const maxRankedSize = 62
 
 // criteria are what decides the order of groups.

@@ -47,7 +47,7 @@ func (p *Plan) replaceTaken(wanted []uint32, free SeatSet, o Orphans, s *Buffers
 		return nil, false
 	}
 	if slices.ContainsFunc(wanted, func(seat uint32) bool { _, whole := p.wholeWith(seat); return whole }) {
-		return nil, false // the rest of a table is sold to nobody
+		return nil, false // the rest of a table cannot be sold
 	}
 	p.removeWhole(s.free, 0)
 	d.findBorder()

@@ -37,7 +37,7 @@ const (
 )
 
 // ErrBadPlan is wrapped by the errors of DecodePlan, which say what is wrong and where.
-var ErrBadPlan = errors.New("usher: damaged plan")
+var ErrBadPlan = errors.New("usher: corrupt seating plan")
 
 // lastSeat has the values of the last seat that was written or read.
 type lastSeat struct {
@@ -269,7 +269,7 @@ func (r *planReader) position(at *lastSeat, differs bool) {
 	if differs {
 		dx, dy := r.distance(), r.distance()
 		if dx == 0 && dy == 0 {
-			r.fail("a distance of nothing")
+			r.fail("a distance of zero")
 		}
 		x, y = x+dx, y+dy
 	}
@@ -281,7 +281,7 @@ func (r *planReader) position(at *lastSeat, differs bool) {
 
 func (r *planReader) byte() byte {
 	if len(r.rest) == 0 {
-		r.fail("it ends here")
+		r.fail("it is truncated")
 		return 0
 	}
 	b := r.rest[0]
@@ -293,7 +293,7 @@ func (r *planReader) byte() byte {
 func (r *planReader) varint() uint64 {
 	v, n := binary.Uvarint(r.rest)
 	if n <= 0 || n > 1 && r.rest[n-1] == 0 {
-		r.fail("no number here")
+		r.fail("a number is missing")
 		return 0
 	}
 	r.rest = r.rest[n:]

@@ -100,8 +100,9 @@ func (t *Table[R, P]) Put(n uint32, r R, gen uint64) P {
 	return p
 }
 
-// droppableAfterPut is droppableAt for a page in which only record n has changed. No other record is kept longer than the
-// page was due, so the scan ends at the first that is kept as long. It begins behind n, because records mostly change in order.
+// droppableAfterPut is droppableAt for a page in which only record n has changed. No other record is kept longer than
+// the page was due, so the scan ends at the first that is kept as long. It begins after n, because records mostly
+// change in order.
 func (t *Table[R, P]) droppableAfterPut(p *recordPage[R], n uint32) int64 {
 	if p.used < RecordsInPage {
 		return forever

@@ -54,7 +54,7 @@ func TestOnlyFullPagesAreForgotten(t *testing.T) {
 	table.Write(w, 1)
 	w.Begin(2)
 	w.End()
-	r, again := frame.NewReader(&b, 1<<20, errors.New("damaged")), &Table[note, *note]{Last: table.Last, Due: forever}
+	r, again := frame.NewReader(&b, 1<<20, errors.New("corrupt")), &Table[note, *note]{Last: table.Last, Due: forever}
 	next := again.Read(r, 1, 1, func(_ uint32, n *note) { *n = note(r.I64()) })
 	if err := errors.Join(r.Err, again.Check()); err != nil || next != 2 || again.Sum != table.Sum || again.Get(1) != nil {
 		t.Errorf("read again: %v, with the sum %d of %d", err, again.Sum, table.Sum)

@@ -45,7 +45,7 @@ func Pay(event, hold uint32) command.Envelope {
 	return command.Envelope{Cmd: &shard.Pay{Event: event, Hold: hold, Amount: 9000, Currency: [3]byte{'E', 'U', 'R'}, Method: []byte("sandbox"), Grace: 30_000}}
 }
 
-// Report returns the command that records the provider's answer w about a checkout.
+// Report returns the command that records the provider's response w about a checkout.
 func Report(checkout uint32, w shard.Report) command.Envelope {
 	s := &shard.Settle{Checkout: checkout, Word: w}
 	if w == shard.ReportAuthorized || w == shard.ReportCaptured {
