@@ -90,7 +90,7 @@ func TestFieldsThatCannotBe(t *testing.T) {
 	for want, read := range map[string]func(r *Reader){
 		"too short":             func(r *Reader) { r.U64(); r.U64() },
 		"bytes too many":        func(r *Reader) { r.U8(); r.Done() },
-		"where yes or no":       func(r *Reader) { r.Flag() },
+		"invalid boolean":       func(r *Reader) { r.Flag() },
 		"bytes where 2":         func(r *Reader) { r.Str(2) },
 		"numbers where 2":       func(r *Reader) { r.U32s(2) },
 		"frame 5 of kind 9 aft": func(r *Reader) { r.InOrder(5); r.InOrder(5) },

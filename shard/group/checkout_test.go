@@ -1,27 +1,28 @@
-package machine
+package group_test
 
 import (
 	"bytes"
 	"errors"
 	"testing"
 
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/command/commandtest"
+	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
 )
 
 // shopping returns a machine in which queue ticket 1 is in its session and holds seat 1 of event 0.
-func shopping(t *testing.T) (*roomMachine, command.Result) {
-	m := newRoomMachine(t, commandtest.TightRoom())
+func shopping(t *testing.T) (*world, group.Result) {
+	m := newWorld(t, commandtest.TightRoom())
 	m.ok(commandtest.Join(1, 2, 3))
 	m.admit()
 	return m, m.ok(commandtest.PassedHold(1, 0, 1))
 }
 
 // pays begins the checkout of a hold, and returns the checkout's number.
-func (m *roomMachine) pays(event, hold uint32) uint32 {
+func (m *world) pays(event, hold uint32) uint32 {
 	m.Helper()
 	res := m.ok(commandtest.Pay(event, hold))
 	if res.Checkout != shard.CheckoutPaying {
@@ -31,7 +32,7 @@ func (m *roomMachine) pays(event, hold uint32) uint32 {
 }
 
 // says applies the provider's response w, and requires the checkout to be in the state want afterwards.
-func (m *roomMachine) says(checkout uint32, w shard.Report, want shard.CheckoutState) {
+func (m *world) says(checkout uint32, w shard.Report, want shard.CheckoutState) {
 	m.Helper()
 	if res := m.ok(commandtest.Report(checkout, w)); res.Checkout != want {
 		m.Fatalf("after word %d the checkout is in state %d, want %d", w, res.Checkout, want)
@@ -77,7 +78,7 @@ func TestSessionOutlivesADecline(t *testing.T) {
 // TestSessionEndsWithLateMoney checks that a late payment ends the session. The seats are then in a new hold, but the
 // room is notified of the original one, which it knows.
 func TestSessionEndsWithLateMoney(t *testing.T) {
-	m := newRoomMachine(t, commandtest.TightRoom())
+	m := newWorld(t, commandtest.TightRoom())
 	m.ok(commandtest.Join(1))
 	m.admit()
 	short := commandtest.PassedHold(1, 0, 1)
@@ -85,7 +86,7 @@ func TestSessionEndsWithLateMoney(t *testing.T) {
 	hold := m.ok(short)
 	n := m.pays(0, hold.Number)
 	m.at += inventory.MinTTL + 30_000
-	m.ok(command.Envelope{Cmd: &shard.Expire{Limit: 10}})
+	m.ok(group.Envelope{Cmd: &shard.Expire{Limit: 10}})
 	if p, ok := m.State.Checkout(n); !ok || p.State != shard.CheckoutLapsed {
 		t.Fatalf("%+v", p)
 	}
@@ -111,7 +112,7 @@ func TestSessionOutlivesUnwantedMoney(t *testing.T) {
 
 // TestSessionEndsWithABundlesMoney checks that the payment of a bundle books all its parts and ends the session.
 func TestSessionEndsWithABundlesMoney(t *testing.T) {
-	m := newRoomMachine(t, commandtest.TightRoom())
+	m := newWorld(t, commandtest.TightRoom())
 	m.ok(commandtest.Join(1))
 	m.admit()
 	res := m.ok(commandtest.PassedClaim(1, inventory.Item{Event: 0, Seats: []uint32{1}}, inventory.Item{Event: 1, Seats: []uint32{1}}))
@@ -138,17 +139,17 @@ func TestSnapshotWithCheckouts(t *testing.T) {
 	m, hold := shopping(t)
 	n := m.pays(0, hold.Number)
 	raw := machineBytes(t, m.Freeze())
-	back := &roomMachine{NewSeats(), t, m.at}
-	if err := back.Restore(bytes.NewReader(raw)); err != nil {
+	back := &world{new(group.New()), t, m.at}
+	if err := back.Restore(bytes.NewReader(raw), nil, 0); err != nil {
 		t.Fatal(err)
 	}
 	if back.Digest() != m.Digest() || !bytes.Equal(machineBytes(t, back.Freeze()), raw) {
 		t.Fatal("what was restored is another state")
 	}
-	if _, ok := back.State.ChangedCheckouts(m.changeCount(), nil); ok {
+	if _, ok := back.State.ChangedCheckouts(m.State.ChangeCount(), nil); ok {
 		t.Error("the restored state claims to know what moved before it")
 	}
-	for _, x := range []*roomMachine{m, back} {
+	for _, x := range []*world{m, back} {
 		x.says(n, shard.ReportAuthorized, shard.CheckoutBooked)
 		x.stands(1, waitroom.Finished)
 	}
@@ -162,29 +163,29 @@ func TestOpenCheckoutsAreCounted(t *testing.T) {
 	m, hold := shopping(t)
 	wants := func(n int) {
 		t.Helper()
-		if got := TotalsOf(m.Seats).Checkouts; got != n {
+		if got := machine.TotalsOf(&machine.Seats{Group: *m.Group}).Checkouts; got != n {
 			t.Errorf("%d checkouts are open, want %d", got, n)
 		}
 	}
 	wants(0)
-	before := m.changeCount()
+	before := m.State.ChangeCount()
 	n := m.pays(0, hold.Number)
 	wants(1)
-	if m.changeCount() == before {
+	if m.State.ChangeCount() == before {
 		t.Error("a checkout began, and nothing has moved")
 	}
 	m.says(n, shard.ReportAuthorized, shard.CheckoutBooked)
 	wants(1)
-	before = m.changeCount()
-	m.ok(command.Envelope{Cmd: &shard.Tick{}})
-	if m.changeCount() != before {
+	before = m.State.ChangeCount()
+	m.ok(group.Envelope{Cmd: &shard.Tick{}})
+	if m.State.ChangeCount() != before {
 		t.Error("a tick has moved something")
 	}
 	m.says(n, shard.ReportCaptured, shard.CheckoutCaptured)
 	wants(0)
 }
 
-func (m *roomMachine) held(event, hold uint32) bool {
+func (m *world) held(event, hold uint32) bool {
 	st, _, ok := m.State.Event(event).HoldState(hold)
 	return ok && st == inventory.HoldHeld
 }

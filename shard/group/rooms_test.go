@@ -1,4 +1,4 @@
-package machine
+package group_test
 
 import (
 	"bytes"
@@ -7,30 +7,30 @@ import (
 	"io"
 	"testing"
 
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
 )
 
-// roomMachine is a shard machine with its own clock. It has three events of 20 seats with waiting
+// world is a group with its own clock. It has three events of 20 seats with waiting
 // rooms; the first two share a room. Its invariants are checked at the end of the test.
-type roomMachine struct {
-	*Seats
+type world struct {
+	*group.Group
 	testing.TB
 	at int64
 }
 
 const roomStart = 1_700_000_000_000
 
-func newRoomMachine(t testing.TB, cfg waitroom.Config) *roomMachine {
+func newWorld(t testing.TB, cfg waitroom.Config) *world {
 	t.Helper()
-	m := &roomMachine{NewSeats(), t, roomStart}
+	m := &world{new(group.New()), t, roomStart}
 	blob := []byte("chart")
-	m.ok(command.Envelope{Cmd: &shard.ChartChunk{Sum: [32]byte{1}, Blob: sha256.Sum256(blob), Seats: 20, Size: uint32(len(blob)), Data: blob}})
+	m.ok(group.Envelope{Cmd: &shard.ChartChunk{Sum: [32]byte{1}, Blob: sha256.Sum256(blob), Seats: 20, Size: uint32(len(blob)), Data: blob}})
 	for _, id := range []string{"a:2026-01-01", "a:2026-01-02", "a:2026-01-03"} {
-		m.ok(command.Envelope{Cmd: &shard.CreateEvent{ID: id, Chart: [32]byte{1}, Rules: inventory.Rules{Gated: true}}})
+		m.ok(group.Envelope{Cmd: &shard.CreateEvent{ID: id, Chart: [32]byte{1}, Rules: inventory.Rules{Gated: true}}})
 	}
 	for event := range uint32(2) {
 		if res := m.ok(commandtest.OpenRoom(event, cfg)); res.Number != 0 || res.Event != event {
@@ -45,19 +45,19 @@ func newRoomMachine(t testing.TB, cfg waitroom.Config) *roomMachine {
 	return m
 }
 
-func (m *roomMachine) do(c command.Envelope) (out command.Result) {
+func (m *world) do(c group.Envelope) (out group.Result) {
 	m.Helper()
 	if !commandtest.Fits(c) {
 		m.Fatalf("command %d does not fit", c.Cmd.Op().Number)
 	}
 	m.at = m.Advance(m.at + 1)
 	if !m.Apply(m.at, &c, &out) {
-		m.Fatalf("command %d is none of the machine's", c.Cmd.Op().Number)
+		m.Fatalf("command %d is not for shard groups", c.Cmd.Op().Number)
 	}
 	return out
 }
 
-func (m *roomMachine) ok(c command.Envelope) command.Result {
+func (m *world) ok(c group.Envelope) group.Result {
 	m.Helper()
 	out := m.do(c)
 	if out.Err != nil {
@@ -67,7 +67,7 @@ func (m *roomMachine) ok(c command.Envelope) command.Result {
 }
 
 // refused applies c, and requires the error want and unchanged seats.
-func (m *roomMachine) refused(want error, c command.Envelope) {
+func (m *world) refused(want error, c group.Envelope) {
 	m.Helper()
 	before := m.counts()
 	if out := m.do(c); !errors.Is(out.Err, want) || out.Number != 0 || len(out.Granted) != 0 {
@@ -78,7 +78,7 @@ func (m *roomMachine) refused(want error, c command.Envelope) {
 	}
 }
 
-func (m *roomMachine) counts() (c [3]inventory.Counts) {
+func (m *world) counts() (c [3]inventory.Counts) {
 	for i := range c {
 		c[i] = m.State.Event(uint32(i)).Counts()
 	}
@@ -86,15 +86,15 @@ func (m *roomMachine) counts() (c [3]inventory.Counts) {
 }
 
 // admit lets five seconds pass, in which the rooms do their due work.
-func (m *roomMachine) admit() {
+func (m *world) admit() {
 	m.Helper()
 	for range 50 {
 		m.at += 100
-		m.ok(command.Envelope{Cmd: &waitroom.Admit{Limit: 4096}})
+		m.ok(group.Envelope{Cmd: &waitroom.Admit{Limit: 4096}})
 	}
 }
 
-func (m *roomMachine) stands(ticket uint32, want waitroom.TicketState) {
+func (m *world) stands(ticket uint32, want waitroom.TicketState) {
 	m.Helper()
 	if info, ok := m.Rooms.Room(0).Ticket(ticket, m.Now()); !ok || info.State != want {
 		m.Errorf("ticket %d is %+v, want state %d", ticket, info, want)
@@ -104,8 +104,8 @@ func (m *roomMachine) stands(ticket uint32, want waitroom.TicketState) {
 // TestPassedClaim checks that admitted people can claim, and that a booking ends the session, so that the next person
 // is admitted.
 func TestPassedClaim(t *testing.T) {
-	m := newRoomMachine(t, commandtest.TightRoom())
-	m.refused(inventory.ErrAdmissionRequired, command.Envelope{Cmd: &shard.Hold{Seats: []uint32{1}, TTL: inventory.MaxTTL, Holder: []byte("h")}})
+	m := newWorld(t, commandtest.TightRoom())
+	m.refused(inventory.ErrAdmissionRequired, group.Envelope{Cmd: &shard.Hold{Seats: []uint32{1}, TTL: inventory.MaxTTL, Holder: []byte("h")}})
 	res := m.ok(commandtest.Join(1, 2, 3))
 	if len(res.Joined) != 3 || res.Joined[2] != (waitroom.Joined{Ticket: 3, New: true}) {
 		t.Fatalf("%+v", res.Joined)
@@ -119,16 +119,16 @@ func TestPassedClaim(t *testing.T) {
 	m.refused(waitroom.ErrNotAdmitted, commandtest.PassedHold(3, 0, 1))
 	m.refused(waitroom.ErrUnknownTicket, commandtest.PassedHold(4, 0, 1))
 	m.refused(waitroom.ErrOtherEvent, commandtest.PassedHold(1, 2, 1))
-	m.refused(waitroom.ErrUnknownRoom, command.Envelope{Cmd: commandtest.PassedHold(1, 0, 1).Cmd, Admission: waitroom.Pass{Room: 1, Ticket: 1}})
+	m.refused(waitroom.ErrUnknownRoom, group.Envelope{Cmd: commandtest.PassedHold(1, 0, 1).Cmd, Admission: waitroom.Pass{Room: 1, Ticket: 1}})
 
 	hold := m.ok(commandtest.PassedHold(1, 0, 1))
 	m.stands(1, waitroom.InShop)
 	m.refused(inventory.ErrSeatsUnavailable, commandtest.PassedHold(2, 0, 1))
 	m.stands(2, waitroom.InShop) // the refused claim has begun the session
 	more := m.ok(commandtest.PassedHold(1, 1, 5, 6))
-	m.ok(command.Envelope{Cmd: &shard.Book{Event: 0, Hold: hold.Number}})
+	m.ok(group.Envelope{Cmd: &shard.Book{Event: 0, Hold: hold.Number}})
 	m.stands(1, waitroom.InShop)
-	m.ok(command.Envelope{Cmd: &shard.Book{Event: 1, Hold: more.Number}})
+	m.ok(group.Envelope{Cmd: &shard.Book{Event: 1, Hold: more.Number}})
 	m.stands(1, waitroom.Finished)
 	m.refused(waitroom.ErrSessionOver, commandtest.PassedHold(1, 0, 7))
 	m.admit()
@@ -138,10 +138,10 @@ func TestPassedClaim(t *testing.T) {
 // TestPassedClaimAfterTheSession checks that a claim after the end of its session is refused.
 func TestPassedClaimAfterTheSession(t *testing.T) {
 	cfg := commandtest.TightRoom()
-	m := newRoomMachine(t, cfg)
+	m := newWorld(t, cfg)
 	m.ok(commandtest.Join(1, 2))
 	m.admit()
-	res := m.ok(command.Envelope{Cmd: &waitroom.Enter{Pass: waitroom.Pass{Ticket: 1}, Event: 0}})
+	res := m.ok(group.Envelope{Cmd: &waitroom.Enter{Pass: waitroom.Pass{Ticket: 1}, Event: 0}})
 	if res.Expires != m.at+cfg.Session {
 		t.Errorf("the session ends at %d, it began at %d", res.Expires, m.at)
 	}
@@ -149,7 +149,7 @@ func TestPassedClaimAfterTheSession(t *testing.T) {
 	m.ok(commandtest.PassedHold(1, 0, 1))
 	m.refused(waitroom.ErrSessionOver, commandtest.PassedHold(1, 0, 2))
 	m.refused(waitroom.ErrLapsed, commandtest.PassedClaim(2, inventory.Item{Event: 0, Seats: []uint32{2}}))
-	m.refused(waitroom.ErrSessionOver, command.Envelope{Cmd: &waitroom.Enter{Pass: waitroom.Pass{Ticket: 1}, Event: 0}})
+	m.refused(waitroom.ErrSessionOver, group.Envelope{Cmd: &waitroom.Enter{Pass: waitroom.Pass{Ticket: 1}, Event: 0}})
 	if st := m.State.Event(0).Status(1); st != inventory.Held {
 		t.Errorf("the seat that was taken in time is %v", st)
 	}
@@ -158,13 +158,13 @@ func TestPassedClaimAfterTheSession(t *testing.T) {
 // TestPassedClaimAgain checks that a claim with the same idempotency key gets its first result again, even after the
 // session has ended, and that a claim with a new key is refused then.
 func TestPassedClaimAgain(t *testing.T) {
-	m := newRoomMachine(t, commandtest.TightRoom())
+	m := newWorld(t, commandtest.TightRoom())
 	m.ok(commandtest.Join(1))
 	m.admit()
 	claim := commandtest.PassedHold(1, 0, 1)
 	claim.Cmd.(*shard.Hold).Key = inventory.Key{Hash: [16]byte{1}, Print: [32]byte{1}}
 	first := m.ok(claim)
-	m.ok(command.Envelope{Cmd: &shard.Book{Event: 0, Hold: first.Number}})
+	m.ok(group.Envelope{Cmd: &shard.Book{Event: 0, Hold: first.Number}})
 	m.stands(1, waitroom.Finished)
 	if again := m.ok(claim); !again.Replayed || again.Number != first.Number || again.Token != first.Token {
 		t.Errorf("%+v, and again %+v", first, again)
@@ -176,46 +176,46 @@ func TestPassedClaimAgain(t *testing.T) {
 // TestPassedBundle checks that the admission of a claim of several events is checked for each event, and that all its
 // holds are booked together.
 func TestPassedBundle(t *testing.T) {
-	m := newRoomMachine(t, commandtest.TightRoom())
+	m := newWorld(t, commandtest.TightRoom())
 	m.ok(commandtest.Join(1, 2))
 	m.admit()
 	seat := func(event uint32, seats ...uint32) inventory.Item { return inventory.Item{Event: event, Seats: seats} }
 	m.refused(waitroom.ErrOtherEvent, commandtest.PassedClaim(1, seat(0, 1), seat(2, 1)))
 	res := m.ok(commandtest.PassedClaim(1, seat(0, 1), seat(1, 1)))
-	m.ok(command.Envelope{Cmd: &shard.Book{Event: 0, Hold: res.Number, Parts: []int64{1, 2}}})
+	m.ok(group.Envelope{Cmd: &shard.Book{Event: 0, Hold: res.Number, Parts: []int64{1, 2}}})
 	m.stands(1, waitroom.Finished)
 
 	txn := shard.Txn{Home: 2, Bundle: 1}
 	guest := commandtest.PassedClaim(2, seat(1, 3))
 	guest.Cmd.(*shard.Claim).Txn = txn
 	m.ok(guest)
-	m.ok(command.Envelope{Cmd: &shard.Resolve{Txn: txn, State: shard.BundleHeld}})
+	m.ok(group.Envelope{Cmd: &shard.Resolve{Txn: txn, State: shard.BundleHeld}})
 	m.stands(2, waitroom.InShop)
-	m.ok(command.Envelope{Cmd: &shard.Resolve{Txn: txn, State: shard.BundleBooked}})
+	m.ok(group.Envelope{Cmd: &shard.Resolve{Txn: txn, State: shard.BundleBooked}})
 	m.stands(2, waitroom.Finished)
 }
 
 // TestRoomSeesTheSeats checks that nobody is admitted while an event has no seats left.
 func TestRoomSeesTheSeats(t *testing.T) {
-	m := newRoomMachine(t, waitroom.Config{MaxActive: 5, NewPerMinute: 6000, FirstUse: 60_000, Session: 600_000})
+	m := newWorld(t, waitroom.Config{MaxActive: 5, NewPerMinute: 6000, FirstUse: 60_000, Session: 600_000})
 	var all []uint32
 	for seat := range uint32(20) {
 		all = append(all, seat)
 	}
 	for event := range uint32(2) {
-		m.ok(command.Envelope{Cmd: &shard.Hold{Event: event, Seats: all, TTL: inventory.MaxTTL, Holder: []byte("box office"), Admitted: true}})
+		m.ok(group.Envelope{Cmd: &shard.Hold{Event: event, Seats: all, TTL: inventory.MaxTTL, Holder: []byte("box office"), Admitted: true}})
 	}
 	m.ok(commandtest.Join(1))
 	m.admit()
 	m.stands(1, waitroom.Waiting)
-	m.ok(command.Envelope{Cmd: &shard.Release{Event: 1, Hold: 1, Token: m.State.Event(1).Token(1)}})
+	m.ok(group.Envelope{Cmd: &shard.Release{Event: 1, Hold: 1, Token: m.State.Event(1).Token(1)}})
 	m.admit()
 	m.stands(1, waitroom.Admitted)
 }
 
 // TestOpenRoomOfNoEvent checks that a room for an unknown event is refused.
 func TestOpenRoomOfNoEvent(t *testing.T) {
-	m := newRoomMachine(t, commandtest.TightRoom())
+	m := newWorld(t, commandtest.TightRoom())
 	m.refused(shard.ErrUnknownEvent, commandtest.OpenRoom(3, commandtest.TightRoom()))
 	m.ok(commandtest.OpenRoom(0, commandtest.TightRoom()))
 	if m.Rooms.Len() != 1 {
@@ -225,15 +225,15 @@ func TestOpenRoomOfNoEvent(t *testing.T) {
 
 // TestSetRoomAndLeave checks that Set and Leave take effect in the room.
 func TestSetRoomAndLeave(t *testing.T) {
-	m := newRoomMachine(t, commandtest.TightRoom())
-	m.ok(command.Envelope{Cmd: &waitroom.Set{Mask: waitroom.SetState, State: waitroom.Paused, Reason: "a storm"}})
+	m := newWorld(t, commandtest.TightRoom())
+	m.ok(group.Envelope{Cmd: &waitroom.Set{Mask: waitroom.SetState, State: waitroom.Paused, Reason: "a storm"}})
 	m.ok(commandtest.Join(1))
 	m.admit()
 	m.stands(1, waitroom.Waiting)
 	if info := m.Rooms.Room(0).Info(m.at); info.State != waitroom.Paused || info.Reason != "a storm" {
 		t.Errorf("%+v", info)
 	}
-	m.ok(command.Envelope{Cmd: &waitroom.Leave{Ticket: 1}})
+	m.ok(group.Envelope{Cmd: &waitroom.Leave{Ticket: 1}})
 	m.stands(1, waitroom.GaveUp)
 }
 
@@ -248,14 +248,14 @@ func machineBytes(t testing.TB, z io.WriterTo) []byte {
 
 // TestSnapshotWithRooms checks that a restored machine equals the original, also after further commands.
 func TestSnapshotWithRooms(t *testing.T) {
-	m := newRoomMachine(t, commandtest.TightRoom())
+	m := newWorld(t, commandtest.TightRoom())
 	m.ok(commandtest.Join(1, 2, 3, 4))
 	m.admit()
 	m.ok(commandtest.PassedHold(1, 0, 1))
 	frozen := m.Freeze()
 	raw := machineBytes(t, m.Freeze())
-	back := &roomMachine{NewSeats(), t, m.at}
-	if err := back.Restore(bytes.NewReader(raw)); err != nil {
+	back := &world{new(group.New()), t, m.at}
+	if err := back.Restore(bytes.NewReader(raw), nil, 0); err != nil {
 		t.Fatal(err)
 	}
 	if back.Digest() != m.Digest() || !bytes.Equal(machineBytes(t, back.Freeze()), raw) {
@@ -264,8 +264,8 @@ func TestSnapshotWithRooms(t *testing.T) {
 	if back.Digest() == back.State.Digest() {
 		t.Error("the digest has nothing of the rooms")
 	}
-	for _, x := range []*roomMachine{m, back} {
-		x.ok(command.Envelope{Cmd: &shard.Book{Event: 0, Hold: 1}})
+	for _, x := range []*world{m, back} {
+		x.ok(group.Envelope{Cmd: &shard.Book{Event: 0, Hold: 1}})
 		x.stands(1, waitroom.Finished)
 		x.admit()
 		x.stands(3, waitroom.Admitted)
@@ -281,10 +281,10 @@ func TestSnapshotWithRooms(t *testing.T) {
 
 // TestSnapshotWithoutRooms checks that a snapshot without rooms has only the seats, as in older releases.
 func TestSnapshotWithoutRooms(t *testing.T) {
-	m := newRoomMachine(t, commandtest.TightRoom())
+	m := newWorld(t, commandtest.TightRoom())
 	old := machineBytes(t, m.State.Freeze())
-	back := NewSeats()
-	if err := back.Restore(bytes.NewReader(old)); err != nil {
+	back := new(group.New())
+	if err := back.Restore(bytes.NewReader(old), nil, 0); err != nil {
 		t.Fatal(err)
 	}
 	if back.Rooms.Len() != 0 || back.Digest() != m.State.Digest() || !bytes.Equal(machineBytes(t, back.Freeze()), old) {
@@ -292,32 +292,32 @@ func TestSnapshotWithoutRooms(t *testing.T) {
 	}
 }
 
-// TestSnapshotWithRoomsDamaged checks that every flipped byte, every truncation and any additional data is an error,
+// TestSnapshotWithRoomsCorrupt checks that every flipped byte, every truncation and any additional data is an error,
 // after which the machine's state is unchanged.
-func TestSnapshotWithRoomsDamaged(t *testing.T) {
+func TestSnapshotWithRoomsCorrupt(t *testing.T) {
 	t.Parallel()
-	m := newRoomMachine(t, commandtest.TightRoom())
+	m := newWorld(t, commandtest.TightRoom())
 	m.ok(commandtest.Join(1, 2, 3))
 	m.admit()
 	raw, seats := machineBytes(t, m.Freeze()), len(machineBytes(t, m.State.Freeze()))
-	back := NewSeats()
+	back := new(group.New())
 	empty := back.Digest()
-	damaged := func(what string, at int, raw []byte) {
-		if err := back.Restore(bytes.NewReader(raw)); !errors.Is(err, waitroom.ErrBadSnapshot) {
+	corrupt := func(what string, at int, raw []byte) {
+		if err := back.Restore(bytes.NewReader(raw), nil, 0); !errors.Is(err, waitroom.ErrBadSnapshot) {
 			t.Fatalf("%s at %d of %d: %v", what, at, len(raw), err)
 		}
 	}
 	for i := seats; i < len(raw); i++ {
 		raw[i] ^= 0x11
-		damaged("flipped", i, raw)
+		corrupt("flipped", i, raw)
 		raw[i] ^= 0x11
 		if i > seats {
-			damaged("cut off", i, raw[:i])
+			corrupt("truncated", i, raw[:i])
 		}
 	}
-	damaged("a byte more", len(raw), append(bytes.Clone(raw), 0))
-	damaged("twice the rooms", len(raw), append(bytes.Clone(raw), raw[seats:]...))
-	damaged("other seats' rooms", 0, append(machineBytes(t, shard.New().Freeze()), raw[seats:]...))
+	corrupt("a byte more", len(raw), append(bytes.Clone(raw), 0))
+	corrupt("twice the rooms", len(raw), append(bytes.Clone(raw), raw[seats:]...))
+	corrupt("other seats' rooms", 0, append(machineBytes(t, shard.New().Freeze()), raw[seats:]...))
 	if back.Digest() != empty || back.Rooms.Len() != 0 {
 		t.Error("a refused snapshot left something")
 	}
@@ -325,7 +325,7 @@ func TestSnapshotWithRoomsDamaged(t *testing.T) {
 
 // TestRestoredRooms checks that BeginEra begins a new era of both seats and rooms.
 func TestRestoredRooms(t *testing.T) {
-	m := newRoomMachine(t, commandtest.TightRoom())
+	m := newWorld(t, commandtest.TightRoom())
 	m.ok(commandtest.Join(1))
 	before := m.Rooms.Room(0).Info(m.at).Eras
 	if err := m.BeginEra([32]byte{9}, m.at); err != nil {
@@ -335,8 +335,8 @@ func TestRestoredRooms(t *testing.T) {
 	if eras := m.Rooms.Room(0).Info(m.at).Eras; len(eras) != len(before)+1 {
 		t.Errorf("eras %+v, before %+v", eras, before)
 	}
-	back := NewSeats()
-	if err := back.Restore(bytes.NewReader(machineBytes(t, m.Freeze()))); err != nil || back.Digest() != m.Digest() {
+	back := new(group.New())
+	if err := back.Restore(bytes.NewReader(machineBytes(t, m.Freeze())), nil, 0); err != nil || back.Digest() != m.Digest() {
 		t.Errorf("%v", err)
 	}
 }

@@ -1,41 +1,41 @@
-package machine
+package group_test
 
 import (
 	"bytes"
 	"testing"
 
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
 )
 
 // newInvitedMachine returns a machine with one event of 20 seats, whose waiting room is for invited people. Ann, who has
 // ticket 1, may have three seats.
-func newInvitedMachine(t *testing.T) *roomMachine {
+func newInvitedMachine(t *testing.T) *world {
 	t.Helper()
-	m := newRoomMachine(t, commandtest.TightRoom())
+	m := newWorld(t, commandtest.TightRoom())
 	cfg := commandtest.TightRoom()
 	cfg.Invited = true
-	made := m.ok(command.Envelope{Cmd: &shard.CreateEvent{ID: "b:2026-01-01", Chart: [32]byte{1}, Rules: inventory.Rules{Gated: true, PerHolder: inventory.CountHolders}}})
+	made := m.ok(group.Envelope{Cmd: &shard.CreateEvent{ID: "b:2026-01-01", Chart: [32]byte{1}, Rules: inventory.Rules{Gated: true, PerHolder: inventory.CountHolders}}})
 	open := commandtest.OpenRoom(made.Event, cfg)
 	open.Cmd.(*waitroom.OpenRoom).ID = "event/b"
 	if res := m.ok(open); made.Event != 3 || res.Number != 1 {
 		t.Fatalf("event %d, room %d", made.Event, res.Number)
 	}
-	m.ok(command.Envelope{Cmd: &waitroom.Invite{Room: 1, List: []waitroom.Invitation{{Code: "three", Seats: 3}}}})
+	m.ok(group.Envelope{Cmd: &waitroom.Invite{Room: 1, List: []waitroom.Invitation{{Code: "three", Seats: 3}}}})
 	ann := commandtest.Join(1).Cmd.(*waitroom.Join).Entrants[0]
-	res := m.ok(command.Envelope{Cmd: &waitroom.JoinInvited{Room: 1, Guests: []waitroom.Guest{{Entrant: ann, Code: "THREE", Holder: "ann"}}}})
+	res := m.ok(group.Envelope{Cmd: &waitroom.JoinInvited{Room: 1, Guests: []waitroom.Guest{{Entrant: ann, Code: "THREE", Holder: "ann"}}}})
 	if len(res.Joined) != 1 || res.Joined[0].Ticket != 1 {
 		t.Fatalf("%+v", res.Joined)
 	}
-	m.refused(waitroom.ErrInvitationRequired, command.Envelope{Cmd: &waitroom.Join{Room: 1, Entrants: []waitroom.Entrant{ann}}})
+	m.refused(waitroom.ErrInvitationRequired, group.Envelope{Cmd: &waitroom.Join{Room: 1, Entrants: []waitroom.Entrant{ann}}})
 	m.admit()
 	return m
 }
 
-func invitedHold(seats ...uint32) command.Envelope {
+func invitedHold(seats ...uint32) group.Envelope {
 	c := commandtest.PassedHold(1, 3, seats...)
 	c.Admission.Room, c.Cmd.(*shard.Hold).TTL = 1, inventory.MinTTL
 	return c
@@ -50,13 +50,13 @@ func TestLateMoneyKeepsToTheInvitation(t *testing.T) {
 			hold := m.ok(invitedHold(1, 2))
 			n := m.pays(3, hold.Number)
 			m.at += inventory.MinTTL + 30_000
-			m.ok(command.Envelope{Cmd: &shard.Expire{Limit: 10}})
+			m.ok(group.Envelope{Cmd: &shard.Expire{Limit: 10}})
 			if restored {
 				var b bytes.Buffer
 				if _, err := m.Freeze().WriteTo(&b); err != nil {
 					t.Fatal(err)
 				}
-				if err := m.Restore(&b); err != nil {
+				if err := m.Restore(&b, nil, 0); err != nil {
 					t.Fatal(err)
 				}
 			}

@@ -1,18 +1,18 @@
-package machine
+package group_test
 
 import (
 	"testing"
 
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
 )
 
 func TestRoomOpensWithTheFirstSaleOfItsEvents(t *testing.T) {
 	cfg := waitroom.Config{MaxActive: 1, NewPerMinute: 60, FirstUse: 1000, Session: 1000, Lobby: true, OpensAt: roomStart + 10_000}
-	m := newRoomMachine(t, cfg) // room 0 is that of events 0 and 1, which are on sale
-	m.ok(command.Envelope{Cmd: &waitroom.OpenRoom{ID: "event/c", Event: 2, Config: cfg, Secret: [32]byte{1}, Seed: [32]byte{2}, Epoch: [16]byte{3}}})
+	m := newWorld(t, cfg) // room 0 is that of events 0 and 1, which are on sale
+	m.ok(group.Envelope{Cmd: &waitroom.OpenRoom{ID: "event/c", Event: 2, Config: cfg, Secret: [32]byte{1}, Seed: [32]byte{2}, Epoch: [16]byte{3}}})
 	for _, c := range []struct {
 		about     string
 		event     uint32
@@ -26,7 +26,7 @@ func TestRoomOpensWithTheFirstSaleOfItsEvents(t *testing.T) {
 		{"it has opened", 2, roomStart + 40_000, 1, roomStart + 16_000, roomStart + 15_000},
 	} {
 		m.at = max(m.at, c.now)
-		m.ok(command.Envelope{Cmd: &boxoffice.ChangeEvent{Event: c.event, Meta: []byte("x"), OnsaleAt: c.sale, Rules: inventory.Rules{Gated: true}}})
+		m.ok(group.Envelope{Cmd: &boxoffice.ChangeEvent{Event: c.event, Meta: []byte("x"), OnsaleAt: c.sale, Rules: inventory.Rules{Gated: true}}})
 		if at := m.Rooms.Room(c.room).Info(m.at).Config.OpensAt; at != c.want {
 			t.Errorf("%s: the room opens at %d, want %d", c.about, at-roomStart, c.want-roomStart)
 		}

@@ -1,12 +1,12 @@
-package machine
+package group_test
 
 import (
 	"errors"
 	"testing"
 
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
 )
@@ -14,8 +14,8 @@ import (
 // TestRoomOfASaleThatEnds checks that after the end of the sale the people in line are not admitted and see the reason,
 // that nobody can join, and that people who have joined keep their queue tickets.
 func TestRoomOfASaleThatEnds(t *testing.T) {
-	m := newRoomMachine(t, commandtest.TightRoom())
-	event := m.ok(command.Envelope{Cmd: &shard.CreateEvent{
+	m := newWorld(t, commandtest.TightRoom())
+	event := m.ok(group.Envelope{Cmd: &shard.CreateEvent{
 		ID: "b:2026-01-01", Chart: [32]byte{1}, Rules: inventory.Rules{Gated: true}, OffsaleAt: m.at + 10_000,
 	}}).Event
 	open := commandtest.OpenRoom(event, commandtest.TightRoom())
@@ -35,7 +35,7 @@ func TestRoomOfASaleThatEnds(t *testing.T) {
 		t.Fatalf("during the sale: %+v", info)
 	}
 	m.at += 10_000
-	m.ok(command.Envelope{Cmd: &waitroom.Leave{Room: room, Ticket: 1}})
+	m.ok(group.Envelope{Cmd: &waitroom.Leave{Room: room, Ticket: 1}})
 	if info := stands(3); info.State != waitroom.Waiting || info.Possible || !info.Over || m.Rooms.Due(m.at) {
 		t.Errorf("after the sale: %+v, due: %v", info, m.Rooms.Due(m.at))
 	}

@@ -1,14 +1,14 @@
-package machine
+package group_test
 
 import (
 	"math/rand/v2"
 	"slices"
 	"testing"
 
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
 )
@@ -19,7 +19,7 @@ func TestDecidedAgreesWithApply(t *testing.T) {
 	decided := map[error]int{}
 	for seed := range uint64(40) {
 		rng := rand.New(rand.NewPCG(seed, 1))
-		m := newRoomMachine(t, commandtest.TightRoom())
+		m := newWorld(t, commandtest.TightRoom())
 		m.ok(commandtest.Join(1, 2, 3, 4, 5, 6))
 		m.admit()
 		for range 300 {
@@ -30,7 +30,7 @@ func TestDecidedAgreesWithApply(t *testing.T) {
 			case 1:
 				m.admit()
 			case 2:
-				m.do(command.Envelope{Cmd: &shard.Book{Event: event, Hold: 1 + seat}})
+				m.do(group.Envelope{Cmd: &shard.Book{Event: event, Hold: 1 + seat}})
 			}
 			c := commandtest.PassedHold(ticket, event, seat)
 			if rng.IntN(2) == 0 {
