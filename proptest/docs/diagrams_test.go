@@ -122,11 +122,8 @@ func TestDocsDiagrams(t *testing.T) {
 	pages := manualPages(t)
 	diagrams := 0
 	for _, page := range pages {
-		raw, err := os.ReadFile(page)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, m := range regexp.MustCompile("(?ms)^```mermaid\nsequenceDiagram\n(.*?)^```$").FindAllStringSubmatch(string(raw), -1) {
+		raw := readFile(t, page)
+		for _, m := range regexp.MustCompile("(?ms)^```mermaid\nsequenceDiagram\n(.*?)^```$").FindAllStringSubmatch(raw, -1) {
 			diagrams++
 			if strings.Contains(m[1], ";") {
 				t.Errorf("%s has a sequence diagram with a semicolon:\n%s", page, m[1])

@@ -19,11 +19,8 @@ func TestDocsLinks(t *testing.T) {
 	pages := manualPages(t)
 	texts, headings := map[string]string{}, map[string][]string{}
 	for _, page := range pages {
-		raw, err := os.ReadFile(page)
-		if err != nil {
-			t.Fatal(err)
-		}
-		texts[page] = fence.ReplaceAllString(string(raw), "")
+		raw := readFile(t, page)
+		texts[page] = fence.ReplaceAllString(raw, "")
 		for _, m := range regexp.MustCompile(`(?m)^#+ (.+)$`).FindAllStringSubmatch(texts[page], -1) {
 			headings[page] = append(headings[page], anchorOf(m[1]))
 		}

@@ -19,16 +19,13 @@ func TestDocsNameWhatThereIs(t *testing.T) {
 	fileName := regexp.MustCompile(`\b(?:shard|waitroom|raftfsm|engine|transport|cmd|proptest|docs|deploy)/[A-Za-z0-9_./*-]*[A-Za-z0-9]\b`)
 	served := regexp.MustCompile(`(?:[^.]|^)/docs/\S*`) // a URL on a running server
 	for _, doc := range manualPages(t) {
-		text, err := os.ReadFile(doc)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, name := range testName.FindAllString(string(text), -1) {
-			if !tests[name] && !strings.Contains(string(text), "func "+name) {
+		text := readFile(t, doc)
+		for _, name := range testName.FindAllString(text, -1) {
+			if !tests[name] && !strings.Contains(text, "func "+name) {
 				t.Errorf("%s names %s, which does not exist", doc, name)
 			}
 		}
-		for _, name := range fileName.FindAllString(served.ReplaceAllString(string(text), " "), -1) {
+		for _, name := range fileName.FindAllString(served.ReplaceAllString(text, " "), -1) {
 			if found, err := filepath.Glob(filepath.Join(repository, name)); err != nil || len(found) == 0 {
 				t.Errorf("%s names %s, which does not exist", doc, name)
 			}
@@ -64,11 +61,8 @@ func TestDocsTestCommands(t *testing.T) {
 	declared := regexp.MustCompile(`(?m)^func ((?:Test|Fuzz|Benchmark)\w+)\(`)
 	selected := 0
 	for _, page := range manualPages(t) {
-		text, err := os.ReadFile(page)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, call := range command.FindAllStringSubmatch(string(text), -1) {
+		text := readFile(t, page)
+		for _, call := range command.FindAllStringSubmatch(text, -1) {
 			if strings.HasSuffix(call[1], "...") {
 				continue // TestDocsNameWhatThereIs looks for the name
 			}
@@ -79,11 +73,8 @@ func TestDocsTestCommands(t *testing.T) {
 			}
 			var names []string
 			for _, file := range files {
-				source, err := os.ReadFile(file)
-				if err != nil {
-					t.Fatal(err)
-				}
-				for _, m := range declared.FindAllStringSubmatch(string(source), -1) {
+				source := readFile(t, file)
+				for _, m := range declared.FindAllStringSubmatch(source, -1) {
 					names = append(names, m[1])
 				}
 			}
