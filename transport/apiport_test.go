@@ -114,7 +114,7 @@ func TestAPIPortReadsLikeTheMainListener(t *testing.T) {
 				}
 			}
 		}
-		h.take(version)
+		h.block(version) // unlike a hold, this leaves the heat as it is
 	}
 }
 

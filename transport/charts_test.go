@@ -14,7 +14,7 @@ import (
 )
 
 func TestChartLifecycle(t *testing.T) {
-	h := newServer(t, noEvent)
+	h := newServer(t, noEvent, withFaults) // a wrapper has no FindChart, so the server reads the chart to find it
 	const path, csv = "/v1/charts/hall", "seat_id,section,row,number,category\nA1,A,1,1,gold\nA2,A,1,2,gold\n"
 	sum := h.put(path, csv, "Content-Type: text/csv; charset=utf-8").is(201).
 		members("areas", "categories", "chart_id", "contents", "format", "rows", "seats", "sections", "sha256", "warnings").str("sha256")

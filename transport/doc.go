@@ -37,6 +37,6 @@ package transport
 //	charts             importers of seat maps
 //	web                the page, the web components and the npm package
 //
-// Tests use the fake engine of internal/enginetest.
+// Tests serve the in-memory engine of engine/enginetest; see fixture_test.go.
 //
 // Begin with routes.go, then internal/api/reservations.go.

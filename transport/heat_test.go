@@ -53,12 +53,13 @@ func TestGetHeat(t *testing.T) {
 		h := newServer(t, seats(250))
 		h.block(101)
 		h.lose(30, 101)
-		h.take(7)
+		h.delete("/v1/reservations/" + h.hold("s7")).is(204)
 		time.Sleep(1500 * time.Millisecond)
 		a := h.get(testHeat).is(200).count("sections", 3).count("seats", 2).
 			fields(fields{"event_id": testEventID, "half_life_seconds": 30, "sections.1.section": "S1", "seats.0.seat_id": "s101", "seats.0.chance": 0}).
 			hasHeader("Cache-Control", "public, max-age=1").hasHeader("Content-Type", "application/json").hasHeader("Vary", "Accept-Encoding")
 		a.require(must(strconv.ParseFloat(a.str("sections.1.lost"), 64)) >= 25, "want about 30 lost claims in S1")
+		a.require(a.str("seats.1.chance") != "0", "want a chance for the free seat")
 
 		// All callers share one report for a second, so they do not see what the engine counts meanwhile.
 		h.take(8)
@@ -121,6 +122,7 @@ func TestFocus(t *testing.T) {
 			c.focus(i+2, step.on)
 			c.heatWith("focus").field("focus", step.want)
 		}
+		c.checkQuiet() // an unchanged focus is not sent again
 		h.block(6)
 		c.skipTo("heat.focus.chance", 0)
 

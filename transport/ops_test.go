@@ -31,7 +31,7 @@ func (a reply) lacksOperator() reply {
 // their browser cannot. A malformed request gets an error that names its field.
 func TestOperatorsEndPayments(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := newServer(t, provider("sandbox", refusesRefunds{payment.NewSandbox(0)}))
+		h := newServer(t, provider("sandbox", rejectsRefunds{payment.NewSandbox(0)}))
 		ops := h.ops()
 		ops.get("/payments/open").is(200).equals(`{"items":[]}` + "\n")
 		path := h.book("s0")
@@ -61,10 +61,10 @@ func TestOperatorsEndPayments(t *testing.T) {
 	})
 }
 
-// refusesRefunds is a payment provider that rejects all refunds.
-type refusesRefunds struct{ *payment.Sandbox }
+// rejectsRefunds is a payment provider that rejects all refunds.
+type rejectsRefunds struct{ *payment.Sandbox }
 
-func (refusesRefunds) Refund(context.Context, payment.Call) (payment.Payment, error) {
+func (rejectsRefunds) Refund(context.Context, payment.Call) (payment.Payment, error) {
 	return payment.Payment{}, fmt.Errorf("%w: the card is closed", payment.ErrRejected)
 }
 

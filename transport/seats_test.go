@@ -27,6 +27,8 @@ func TestSeatsInJSON(t *testing.T) {
 	}
 	h.get(testSeats+"?section=S1").count("seats", 100).field("seats.1.seat_id", "s101").field("seats.1.status", "held")
 	h.get(testSeats+"?section=S9").fails(404, "unknown_section")
+	h.putChart("hall", hallChart(3))
+	h.get("/v1/events/"+h.event("2030-05-02", "")+"/seats").count("seats", 3) // each chart has its own cached text
 	h.get("/v1/events/none/seats").fails(404, "unknown_event")
 }
 

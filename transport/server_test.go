@@ -36,6 +36,7 @@ func TestConfigIsChecked(t *testing.T) {
 		{Config{Engine: e, Limits: Limits{QueueBytes: -1}}, "Limits"},
 		{Config{Engine: e, TLS: &tls.Config{}}, "Config.TLS"},
 		{Config{Engine: e, TrustedProxies: make([]netip.Prefix, 1)}, "Config.TrustedProxies"},
+		{Config{Engine: ownEngine{}, People: PeopleCheck{Hold: true}}, "Config.People"},
 		{Config{Engine: e, Registerer: used}, "metrics"},
 		{Config{Engine: e, Registerer: badRegisterer{}}, "Registerer"}, // it panics
 	} {
@@ -63,7 +64,8 @@ func TestOwnEngineIsServed(t *testing.T) {
 	h.reserve("s1").is(201).field("hold_id", "hold_own")
 	h.inBatch("POST", "/v1/reservations", reservation("s1")).is(201).field("hold_id", "hold_own")
 	h.apiPort().reserve("s1").is(201).field("hold_id", "hold_own")
-	h.ops().get("/readyz").is(200)
+	h.remoteOps().get("/readyz").is(200)
+	h.remoteOps().get("/debug/pprof/cmdline").is(200) // there are no keys to ask for
 	h = h.unchecked()
 	for _, a := range []reply{
 		h.get(testEvent + "/checkins"), h.get(testEvent + "/waitlist"), h.get(testInvitations),
@@ -74,6 +76,28 @@ func TestOwnEngineIsServed(t *testing.T) {
 	c := h.dial("")
 	c.send(`{"id":1,"subscribe":{"entry_id":"wait_1"}}`)
 	c.rejected(1, "unknown_entry")
+}
+
+// sloppyEngine returns times that are not in UTC, and nil for empty lists.
+type sloppyEngine struct{ Engine }
+
+var localNoon = time.Date(2030, 5, 1, 12, 0, 0, 0, time.FixedZone("", 3600))
+
+func (sloppyEngine) DrawOf(context.Context, string) (engine.Draw, error) {
+	return engine.Draw{Done: true, At: &localNoon}, nil
+}
+
+func (sloppyEngine) Room(context.Context, string) (engine.Room, error) { return engine.Room{}, nil }
+
+func (sloppyEngine) Feed(context.Context, engine.FeedQuery) (engine.FeedPage, error) {
+	return engine.FeedPage{Items: []engine.FeedItem{{At: localNoon}}}, nil
+}
+
+func TestResultsOfAnEngineAreNormalized(t *testing.T) {
+	h := newServer(t, wrapped(func(e Engine) Engine { return sloppyEngine{e} })).unchecked()
+	h.get(testRoom+"/draw").is(200).field("at", "2030-05-01T11:00:00Z")
+	h.get("/v1/feed").is(200).field("items.0.timestamp", "2030-05-01T11:00:00Z")
+	h.get(testRoom).is(200).count("events", 0)
 }
 
 // TestServeDrains stops a server that has a request in flight and an open websocket.

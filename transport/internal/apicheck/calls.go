@@ -53,7 +53,7 @@ func (c *Checker) Call(sent, got []byte) (accepted bool, err error) {
 	return accepted, c.Check(&Exchange{Request: r, Sent: call.Body, Status: response.Status, Header: header, Body: response.Body})
 }
 
-// batch checks the calls of a batch. It takes those out that were refused, because what they contain is not checked.
+// batch checks the calls of a batch. It takes those out that were rejected, because what they contain is not checked.
 func (c *Checker) batch(x *Exchange) error {
 	var sent struct {
 		Calls []json.RawMessage `json:"calls"`

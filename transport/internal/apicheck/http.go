@@ -61,7 +61,7 @@ type Exchange struct {
 	Body    []byte // the response's
 }
 
-// Check returns what of an exchange is not described, nil if all of it is. What a refused request contains is not
+// Check returns what of an exchange is not described, nil if all of it is. What a rejected request contains is not
 // checked.
 func (c *Checker) Check(x *Exchange) error {
 	method := x.Request.Method

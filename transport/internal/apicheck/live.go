@@ -69,11 +69,11 @@ func (s *Socket) Got(frame []byte) error {
 	id := idOf(frame)
 	request := s.sent[id]
 	delete(s.sent, id)
-	var refused struct {
+	var rejected struct {
 		Error  json.RawMessage
 		Status int
 	}
-	if request == nil || json.Unmarshal(frame, &refused) != nil || refused.Error != nil || refused.Status >= 400 {
+	if request == nil || json.Unmarshal(frame, &rejected) != nil || rejected.Error != nil || rejected.Status >= 400 {
 		return nil
 	}
 	if err := s.live.one(s.live.ask, request); err != nil {

@@ -68,12 +68,12 @@ func TestChangeBeforeTheFirstLookIsSentAtOnce(t *testing.T) {
 		must(h.engine.SetRoom(h.ctx, h.event, engine.RoomChange{State: new("paused")}))
 		aSecond()
 		if n := len(first.queue); n == 0 {
-			t.Errorf("%s: the first follower does not hear of the pause", state)
+			t.Errorf("%s: the first follower is not told of the pause", state)
 		}
 		h.post(roomOp{sub: late})
 		aSecond()
 		if n := len(other.queue); n == 0 {
-			t.Errorf("%s: who was on the way when it was told does not hear of the pause", state)
+			t.Errorf("%s: a follower that subscribed meanwhile is not told of the pause", state)
 		}
 	}
 }
@@ -115,7 +115,7 @@ func TestUpdatesOfATickAreBounded(t *testing.T) {
 	h.clock.Advance(3 * time.Minute) // the admissions expire
 	for len(h.subs) > 0 {
 		if step() == 0 {
-			t.Fatalf("%d are left and hear nothing", len(h.subs))
+			t.Fatalf("%d are left and get no frame", len(h.subs))
 		}
 	}
 }
@@ -161,7 +161,7 @@ func TestHowOftenPositionsAreSent(t *testing.T) {
 		t.Errorf("the room has changed a little: %v", v)
 	}
 	if v := still.compare(waiting, 5, 1, 9, 1); v != sendNow {
-		t.Errorf("what all are to hear: %v", v)
+		t.Errorf("a change for all followers: %v", v)
 	}
 }
 
@@ -170,18 +170,18 @@ func TestMilestonesComeOnce(t *testing.T) {
 	place := func(position int) engine.Place {
 		return engine.Place{State: engine.QueueWaiting, Position: &position}
 	}
-	var heard []string
+	var sent []string
 	for _, position := range []int{5000, 1001, 1000, 999, 1002, 980, 70, 100, 101, 3, 2, 1, 2, 1} {
 		tellIt := f.compare(engine.QueueWaiting, position, 0, 0, 0) == sendNow
 		name := f.noteSent(place(position))
 		if name != "" {
-			heard = append(heard, fmt.Sprint(position, " ", name))
+			sent = append(sent, fmt.Sprint(position, " ", name))
 		}
 		if name != "" && !tellIt {
 			t.Errorf("%s waited", name)
 		}
 	}
-	if got := fmt.Sprint(heard); got != "[1000 next_1000 70 next_100 3 next_10 1 next]" {
-		t.Errorf("heard %s", got)
+	if got := fmt.Sprint(sent); got != "[1000 next_1000 70 next_100 3 next_10 1 next]" {
+		t.Errorf("got %s", got)
 	}
 }
