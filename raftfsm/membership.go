@@ -25,7 +25,6 @@ var ClusterVersion = max(opcode.Newest(), FloorsVersion)
 // holds over several groups, version 2 membership and checksums.
 const (
 	RoomsVersion       = 3 // waiting rooms
-	CheckoutsVersion   = 4 // checkouts, and the feed of bookings
 	AsideVersion       = 5 // feed changes that a subscriber refused are dead-lettered (shard's snapshotVersion 5)
 	ReplacementVersion = 5 // all nodes accept the certificate of usher-0 for usher-0.2, which replaces it
 	LongHoldersVersion = 5 // holders of more than 128 bytes

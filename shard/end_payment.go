@@ -218,9 +218,6 @@ func (s *State) checkEndings() error {
 	return nil
 }
 
-// Endings returns how many payments operators have ended. They are numbered 1…Endings().
-func (s *State) Endings() uint32 { return s.endings.Last }
-
 // Ending returns ending n.
 func (s *State) Ending(n uint32) (EndingInfo, bool) {
 	r := s.endings.Get(n)

@@ -61,7 +61,7 @@ func TestPeopleEndPayments(t *testing.T) {
 					t.Errorf("ended again: %+v", out)
 				}
 			})
-			if !open && w.s.Endings() != 0 {
+			if !open && w.s.endings.Last != 0 {
 				t.Error("something is remembered where nothing was ended")
 			}
 		})
@@ -101,7 +101,7 @@ func TestPeopleEndOneStep(t *testing.T) {
 	w.unchanged(func() { w.ok(w.endPayment(EndPayment{})) })
 	w.ok(w.endPayment(EndPayment{Step: 5_00}))
 	w.wantCheckout(1, CheckoutRefunded)
-	if e, _ := w.s.Ending(2); e.Amount != 7_50 || w.s.Endings() != 2 {
+	if e, _ := w.s.Ending(2); e.Amount != 7_50 || w.s.endings.Last != 2 {
 		t.Errorf("remembered is %+v", e)
 	}
 }

@@ -52,16 +52,16 @@ func TestEndingsAfterAnyPlace(t *testing.T) {
 	if first := w.s.EndingsAfter(Place{}, 3); len(first) != 3 || first[2].Number != 3 {
 		t.Errorf("the first three are %+v", first)
 	}
-	for n := uint32(1); n <= w.s.Endings(); n++ {
+	for n := uint32(1); n <= w.s.endings.Last; n++ {
 		e, _ := w.s.Ending(n)
 		for _, after := range []Place{{e.At, n - 1}, {e.At - 1, ^uint32(0)}, {e.At, n}, {e.At, ^uint32(0)}, {e.At + 1, 0}} {
 			want := uint32(1)
-			for ; want <= w.s.Endings(); want++ {
+			for ; want <= w.s.endings.Last; want++ {
 				if e, _ := w.s.Ending(want); (Place{e.At, want}).Compare(after) > 0 {
 					break
 				}
 			}
-			if got := w.s.EndingsAfter(after, 1); len(got) != min(1, int(w.s.Endings()+1-want)) || len(got) == 1 && got[0].Number != want {
+			if got := w.s.EndingsAfter(after, 1); len(got) != min(1, int(w.s.endings.Last+1-want)) || len(got) == 1 && got[0].Number != want {
 				t.Fatalf("after %+v comes %+v, want ending %d", after, got, want)
 			}
 		}

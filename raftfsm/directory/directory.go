@@ -144,15 +144,6 @@ func (d *Directory) Placement(eventID string) *Placement {
 	return nil
 }
 
-// Placements returns all events in order of creation. It reads the old ones from the archive; Events does not.
-func (d *Directory) Placements() []*Placement {
-	all := make([]*Placement, len(d.events))
-	for i, l := range d.events {
-		all[i] = l.mustPlacement()
-	}
-	return all
-}
-
 // Events returns all events in order of creation. The slice must not be written to.
 func (d *Directory) Events() []*Listed { return d.events[:len(d.events):len(d.events)] }
 

@@ -15,7 +15,6 @@ type Frozen struct {
 	Charts []*shard.Chart
 	Names  []ChartVersion // in order of naming
 	Listed []*Listed      // all events, in order of creation
-	Events []*Placement   // as in Listed; nil after FreezeListed
 	Nodes  Membership
 	Era    Era
 	Keys   []*Key // in order of creation
@@ -24,15 +23,8 @@ type Frozen struct {
 	Keyless int64
 }
 
-// Freeze returns the directory's present state. Later changes do not affect it.
+// Freeze returns the directory's present state. Later changes do not affect it. It does not read the archive.
 func (d *Directory) Freeze() *Frozen {
-	z := d.FreezeListed()
-	z.Events = d.Placements()
-	return z
-}
-
-// FreezeListed is a fast Freeze that does not read the archive: it leaves Frozen.Events empty.
-func (d *Directory) FreezeListed() *Frozen {
 	return &Frozen{
 		Groups: d.groups, Time: d.time, Charts: d.charts.Freeze(),
 		Names: slices.Clip(d.names), Listed: slices.Clip(d.events), Nodes: d.nodes, Era: d.era,

@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/raftfsm/wire"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
 )
 
 // Layout of a batch of commands for the leader of their group: group (2 bytes), number of commands
@@ -99,7 +102,7 @@ func (b *Batch) Free() {
 }
 
 // appendResponse appends the result or the error of one command.
-func appendResponse(buf []byte, res *command.Result, err error) []byte {
+func appendResponse(buf []byte, f *fields.Fields, res *command.Result, err error) []byte {
 	if err == nil && res.Err != nil && outcome.Number(res.Err) == 0 {
 		// This refusal has no number, so it cannot be encoded. Unknown is the only outcome that is not wrong.
 		err = &outcome.Error{Outcome: outcome.Unknown, Err: res.Err}
@@ -107,13 +110,15 @@ func appendResponse(buf []byte, res *command.Result, err error) []byte {
 	if err != nil {
 		return outcome.Append(append(buf, responseError), err)
 	}
-	return appendResult(append(buf, responseResult), res)
+	buf, _ = f.Encode(append(buf, responseResult), (*result)(res), 0) // no command has a result beyond the limits
+	return buf
 }
 
 // responseReader decodes the responses to a batch one by one.
 type responseReader struct {
-	index uint64 // the leader's applied index
-	rd    resultReader
+	index  uint64 // the leader's applied index
+	rd     wire.Reader
+	fields fields.Fields
 }
 
 func (a *responseReader) open(reply []byte, commands int) error {
@@ -125,7 +130,7 @@ func (a *responseReader) open(reply []byte, commands int) error {
 	if int64(n) != int64(commands) {
 		return fmt.Errorf("%w: %d responses to %d commands", errBadResponse, n, commands)
 	}
-	a.rd = resultReader{wire.Reader{Buf: reply[responseHeader:]}}
+	a.rd = wire.Reader{Buf: reply[responseHeader:]}
 	return nil
 }
 
@@ -137,7 +142,10 @@ func (a *responseReader) next(out *command.Result) (callErr, bad error) {
 	switch kind := rd.U8(); {
 	case rd.Err != nil:
 	case kind == responseResult:
-		rd.result(out)
+		*out = command.Result{Result: shard.Result{Outcome: inventory.Outcome{Conflicts: out.Conflicts[:0]}}}
+		if rd.Buf, bad = a.fields.Decode(rd.Buf, (*result)(out), 0); bad != nil {
+			rd.Fail("%v", bad)
+		}
 	case kind == responseError:
 		var rest []byte
 		callErr, rest, bad = outcome.Read(rd.Buf)

@@ -12,8 +12,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/outcome"
-	"github.com/usherhq/usher/raftfsm/wire"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
 	"github.com/usherhq/usher/waitroom"
@@ -40,10 +40,9 @@ func sampleResults() (all []command.Result) {
 
 func TestResultsTravelWhole(t *testing.T) {
 	for _, want := range sampleResults() {
-		rd := resultReader{wire.Reader{Buf: appendResult(nil, &want)}}
 		got := command.Result{Result: shard.Result{Outcome: inventory.Outcome{Err: errors.New("old"), Number: 99, Conflicts: make([]inventory.Conflict, 3), Granted: make([]inventory.Granted, 1)}}, Joined: make([]waitroom.Joined, 1)}
-		if rd.result(&got); rd.Err != nil || len(rd.Buf) != 0 {
-			t.Errorf("%+v: %v, %d bytes left", want, rd.Err, len(rd.Buf))
+		if err := readResult(encodeResult(&want), &got); err != nil {
+			t.Errorf("%+v: %v", want, err)
 		}
 		if len(got.Conflicts) == 0 {
 			got.Conflicts = nil
@@ -58,7 +57,7 @@ func TestResultsTravelWhole(t *testing.T) {
 func TestResultFieldsAllTravel(t *testing.T) {
 	for typ, want := range map[reflect.Type]int{reflect.TypeFor[command.Result](): 2, reflect.TypeFor[shard.Result](): 4, reflect.TypeFor[inventory.Outcome](): 11, reflect.TypeFor[waitroom.Joined](): 2, reflect.TypeFor[inventory.Conflict](): 5, reflect.TypeFor[inventory.Granted](): 5} {
 		if got := typ.NumField(); got != want {
-			t.Errorf("%v has %d fields, result_wire.go knows of %d", typ, got, want)
+			t.Errorf("%v has %d fields, result.go knows of %d", typ, got, want)
 		}
 	}
 }
@@ -195,9 +194,9 @@ func FuzzForwardBatch(f *testing.F) {
 // FuzzForwardResult checks that any input that decodes as a response is encoded to the same bytes again.
 func FuzzForwardResult(f *testing.F) {
 	for _, r := range sampleResults() {
-		f.Add(appendResponse(make([]byte, responseHeader), &r, nil))
+		f.Add(appendResponse(make([]byte, responseHeader), new(fields.Fields), &r, nil))
 	}
-	f.Add(appendResponse(make([]byte, responseHeader), nil, &outcome.Error{Outcome: outcome.Unknown, Err: outcome.ErrNoQuorum}))
+	f.Add(appendResponse(make([]byte, responseHeader), new(fields.Fields), nil, &outcome.Error{Outcome: outcome.Unknown, Err: outcome.ErrNoQuorum}))
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		if len(raw) < responseHeader {
 			return
@@ -221,7 +220,7 @@ func FuzzForwardResult(f *testing.F) {
 		if told != nil {
 			return // errors are tested by FuzzPeerError
 		}
-		if again := appendResponse(bytes.Clone(raw[:responseHeader]), &res, nil); !bytes.Equal(again, raw) {
+		if again := appendResponse(bytes.Clone(raw[:responseHeader]), new(fields.Fields), &res, nil); !bytes.Equal(again, raw) {
 			t.Fatalf("%x was read as %+v", raw, res)
 		}
 	})

@@ -2,10 +2,13 @@ package forward
 
 import (
 	"math"
+	"slices"
 
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/wire"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
 )
@@ -31,108 +34,121 @@ const (
 	resultExtended // one more byte with a bit for each further field, then these fields in the order of its bits
 )
 
-// The bits of the byte of resultExtended. Its last bit is reserved for another such extension.
-const (
-	resultCheckout = 1 << iota
-
-	resultMoreBits = 1<<1 - 1
-)
+// resultCheckout is the only bit of the byte of resultExtended so far. Its last bit is reserved for another such extension.
+const resultCheckout = 1
 
 // conflictUndecided is set in the status byte of a conflict that is undecided.
 const conflictUndecided = 0x80
 
-// appendResult appends a result. Its error must be nil or have a number, see outcome.Number.
-func appendResult(buf []byte, r *command.Result) []byte {
-	at, bits := len(buf), uint16(0)
-	buf = append(buf, 0, 0)
-	has := func(there bool, bit uint16) bool {
-		if there {
-			bits |= bit
-		}
-		return there
-	}
-	if has(r.Err != nil, resultErr) {
-		buf = wire.PutU16(buf, outcome.Number(r.Err))
-	}
-	for _, f := range [...]struct {
-		v   uint32
-		bit uint16
-	}{{r.Event, resultEvent}, {r.Number, resultNumber}} {
-		if has(f.v != 0, f.bit) {
-			buf = wire.PutU32(buf, f.v)
-		}
-	}
-	for _, f := range [...]struct {
-		v   uint64
-		bit uint16
-	}{{r.Token, resultToken}, {r.Version, resultVersion}, {uint64(r.Now), resultNow}, {uint64(r.Expires), resultExpires}} {
-		if has(f.v != 0, f.bit) {
-			buf = wire.PutU64(buf, f.v)
-		}
-	}
-	if has(r.Count != 0, resultCount) {
-		buf = wire.PutU32(buf, r.Count)
-	}
-	has(r.More, resultMore)
-	has(r.Replayed, resultReplayed)
-	if has(len(r.Conflicts) > 0, resultConflicts) {
-		buf = putConflicts(buf, r.Conflicts, has(versioned(r.Conflicts), resultVersions))
-	}
-	if has(r.Granted != nil, resultGranted) {
-		buf = putGranted(buf, r.Granted)
-	}
-	if has(r.Bundle != 0, resultBundle) {
-		buf = append(buf, byte(r.Bundle))
-	}
-	if has(len(r.Joined) > 0, resultJoined) {
-		buf = putJoined(buf, r.Joined)
-	}
-	if has(r.Checkout != 0, resultExtended) {
-		buf = append(buf, resultCheckout, byte(r.Checkout))
-	}
-	buf[at], buf[at+1] = byte(bits), byte(bits>>8)
-	return buf
+// result is a command.Result as it is sent. Its error must be nil or have a number, see outcome.Number.
+type result command.Result
+
+// present returns the bits of the fields that are not zero.
+func (r *result) present() uint16 {
+	versions := slices.ContainsFunc(r.Conflicts, func(c inventory.Conflict) bool { return c.Version != 0 })
+	low := fields.Pack(r.Err != nil, r.Event != 0, r.Number != 0, r.Token != 0, r.Version != 0, r.Now != 0, r.Expires != 0, r.Count != 0)
+	high := fields.Pack(r.More, r.Replayed, len(r.Conflicts) > 0, versions, r.Granted != nil, r.Bundle != 0, len(r.Joined) > 0, r.Checkout != 0)
+	return uint16(high)<<8 | uint16(low)
 }
 
-func versioned(cs []inventory.Conflict) bool {
-	for i := range cs {
-		if cs[i].Version != 0 {
-			return true
+func (r *result) Fields(f *fields.Fields) {
+	bits := r.present()
+	fields.Fixed16(f, &bits)
+	has := func(bit uint16) bool { return bits&bit != 0 }
+	if has(resultErr) {
+		errorField(f, &r.Err)
+	}
+	if has(resultEvent) {
+		fields.Fixed32(f, &r.Event)
+	}
+	if has(resultNumber) {
+		fields.Fixed32(f, &r.Number)
+	}
+	if has(resultToken) {
+		fields.Fixed64(f, &r.Token)
+	}
+	if has(resultVersion) {
+		fields.Fixed64(f, &r.Version)
+	}
+	if has(resultNow) {
+		fields.Fixed64(f, &r.Now)
+	}
+	if has(resultExpires) {
+		fields.Fixed64(f, &r.Expires)
+	}
+	if has(resultCount) {
+		fields.Fixed32(f, &r.Count)
+	}
+	if has(resultConflicts) {
+		fields.FixedList(f, fields.Len16, &r.Conflicts, math.MaxUint16, func(f *fields.Fields, c *inventory.Conflict) {
+			if conflictFields(f, c); has(resultVersions) {
+				fields.Fixed64(f, &c.Version)
+			}
+		})
+	}
+	if has(resultGranted) {
+		if f.Reading() {
+			r.Granted = []inventory.Granted{} // nil would mean that the result is replayed
+		}
+		fields.FixedList(f, fields.Len8, &r.Granted, shard.MaxItems, grantedFields)
+	}
+	if has(resultBundle) {
+		fields.Fixed8(f, &r.Bundle)
+		f.Require(r.Bundle <= shard.BundleCancelled, "the bundle's state is unknown")
+	}
+	if has(resultJoined) {
+		joinedFields(f, &r.Joined)
+	}
+	if has(resultExtended) {
+		more := uint8(resultCheckout)
+		fields.Fixed8(f, &more)
+		fields.Fixed8(f, &r.Checkout)
+		f.Require(more == resultCheckout && r.Checkout <= shard.CheckoutUncollected, "a field, or the checkout's state, is unknown")
+	}
+	if f.Reading() {
+		r.More, r.Replayed = has(resultMore), has(resultReplayed)
+		f.Require(r.present() == bits, "a field is zero, which is never sent")
+	}
+}
+
+func errorField(f *fields.Fields, err *error) {
+	var number uint16
+	if !f.Reading() {
+		number = outcome.Number(*err)
+	}
+	if fields.Fixed16(f, &number); f.Reading() {
+		if *err = outcome.Numbered[number]; *err == nil {
+			f.Fail("error %d is unknown to this release", number)
 		}
 	}
-	return false
 }
 
-func putConflicts(buf []byte, cs []inventory.Conflict, versions bool) []byte {
-	cs = cs[:min(len(cs), math.MaxUint16)] // never truncated: no command lists that many seats
-	buf = wire.PutU16(buf, uint16(len(cs)))
-	for _, c := range cs {
-		buf = wire.PutU16(append(wire.PutU32(buf, c.Seat), byte(c.Status)|wire.Bit(c.Undecided, conflictUndecided)), c.Item)
-		if versions {
-			buf = wire.PutU64(buf, c.Version)
+func conflictFields(f *fields.Fields, c *inventory.Conflict) {
+	fields.Fixed32(f, &c.Seat)
+	status := uint8(c.Status) | wire.Bit(c.Undecided, conflictUndecided)
+	if fields.Fixed8(f, &status); f.Reading() {
+		c.Status, c.Undecided = inventory.Status(status&^conflictUndecided), status&conflictUndecided != 0
+		f.Require(c.Status <= inventory.Blocked, "a seat's status is unknown")
+	}
+	fields.Fixed16(f, &c.Item)
+}
+
+func grantedFields(f *fields.Fields, g *inventory.Granted) {
+	fields.Fixed32(f, &g.Event)
+	fields.Fixed32(f, &g.Hold)
+	fields.Fixed64(f, &g.Token)
+	fields.Fixed64(f, &g.Version)
+	f.Seats(&g.Seats, math.MaxUint16)
+}
+
+// joinedFields lists the queue tickets, and then a bit for each that is set if the ticket is new.
+func joinedFields(f *fields.Fields, joined *[]waitroom.Joined) {
+	fields.FixedList(f, fields.Len16, joined, waitroom.MaxJoin, func(f *fields.Fields, j *waitroom.Joined) { fields.Fixed32(f, &j.Ticket) })
+	for eight := range slices.Chunk(*joined, 8) {
+		var isNew [8]*bool
+		for i := range eight {
+			isNew[i] = &eight[i].New
 		}
+		f.Flags(isNew[:len(eight)]...)
 	}
-	return buf
-}
-
-func putGranted(buf []byte, gs []inventory.Granted) []byte {
-	buf = append(buf, byte(len(gs))) // one for each item of a claim, at most 64
-	for _, g := range gs {
-		buf = wire.PutU32s(wire.PutU64(wire.PutU64(wire.PutU32(wire.PutU32(buf, g.Event), g.Hold), g.Token), g.Version), g.Seats)
-	}
-	return buf
-}
-
-// putJoined appends the queue tickets, and then a bit for each that is set if the ticket is new.
-func putJoined(buf []byte, js []waitroom.Joined) []byte {
-	buf = wire.PutU16(buf, uint16(len(js))) // one for each entrant of a command, at most waitroom.MaxJoin
-	for _, j := range js {
-		buf = wire.PutU32(buf, j.Ticket)
-	}
-	at := len(buf)
-	buf = append(buf, make([]byte, (len(js)+7)/8)...)
-	for i, j := range js {
-		buf[at+i/8] |= wire.Bit(j.New, 1<<(i%8))
-	}
-	return buf
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/peer"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/raftfsm/wire"
+	"github.com/usherhq/usher/shard/fields"
 )
 
 // Answer proposes the commands of a batch together, and returns the encoded response when all have a result or have
@@ -25,6 +26,7 @@ func (b *Batch) Answer(ctx context.Context, came time.Time, p *propose.Proposer,
 	}
 	many.Await(ctx, until)
 	reply := wire.PutU32(make([]byte, 8, responseHeader+64*len(b.requests)), uint32(len(b.requests)))
+	f := new(fields.Fields)
 	for _, r := range b.requests {
 		err := r.Err()
 		if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
@@ -33,7 +35,7 @@ func (b *Batch) Answer(ctx context.Context, came time.Time, p *propose.Proposer,
 		if len(reply) > peer.MaxReply/2 {
 			err = &outcome.Error{Outcome: outcome.Unknown, Err: fmt.Errorf("%w: the response is too long", outcome.ErrNoQuorum)}
 		}
-		reply = appendResponse(reply, &r.Result, RemoteError(err))
+		reply = appendResponse(reply, f, &r.Result, RemoteError(err))
 		r.Free()
 	}
 	// The index is read last, so that it covers the entries of all decided commands.

@@ -28,7 +28,7 @@ const (
 func (m *Directory) Digest() uint64 {
 	h := xxhash.New()
 	w := &entryWriter{w: h}
-	if writeDirectory(m.Dir.FreezeListed(), w); w.err != nil {
+	if writeDirectory(m.Dir.Freeze(), w); w.err != nil {
 		panic(w.err) // a *frame.ArchiveError, since a hash takes everything
 	}
 	return h.Sum64()
@@ -36,7 +36,7 @@ func (m *Directory) Digest() uint64 {
 
 func (m *Directory) Check() error { return m.Dir.Check() }
 
-func (m *Directory) Freeze() io.WriterTo { return frozenDirectory{m.Dir.FreezeListed()} }
+func (m *Directory) Freeze() io.WriterTo { return frozenDirectory{m.Dir.Freeze()} }
 
 // frozenDirectory is a directory's state that can be written as a snapshot.
 type frozenDirectory struct{ *directory.Frozen }

@@ -40,8 +40,6 @@ type Reader struct {
 	Buf []byte // the bytes that are not read yet
 	At  uint32 // the number of the command in its entry, from 1 on, for the error
 	Err error  // the first error; it wraps ErrBadEntry
-
-	numbers []uint32 // what U32s returned last
 }
 
 // Fail sets Err, unless an earlier error is there.
@@ -70,23 +68,6 @@ func (r *Reader) U8() uint8 {
 	return 0
 }
 
-// Bool reads what PutBool wrote.
-func (r *Reader) Bool() bool {
-	v := r.U8()
-	if v > 1 {
-		r.Fail("invalid boolean %d", v)
-	}
-	return v == 1
-}
-
-// U16 reads what PutU16 wrote.
-func (r *Reader) U16() uint16 {
-	if b := r.Take(2); b != nil {
-		return binary.LittleEndian.Uint16(b)
-	}
-	return 0
-}
-
 // U32 reads what PutU32 wrote.
 func (r *Reader) U32() uint32 {
 	if b := r.Take(4); b != nil {
@@ -95,41 +76,13 @@ func (r *Reader) U32() uint32 {
 	return 0
 }
 
-// U64 reads what PutU64 wrote.
-func (r *Reader) U64() uint64 {
-	if b := r.Take(8); b != nil {
-		return binary.LittleEndian.Uint64(b)
-	}
-	return 0
-}
-
-// I64 reads what PutU64 wrote of a number with a sign.
-func (r *Reader) I64() int64 { return int64(r.U64()) }
-
-// Bytes reads what PutBytes wrote. The bytes are a part of Buf.
+// Bytes reads a length of 4 bytes, and that many bytes. They are a part of Buf.
 func (r *Reader) Bytes() []byte { return r.Take(int(r.U32())) }
 
 // Hash reads 16 bytes.
 func (r *Reader) Hash() (h [16]byte) {
 	copy(h[:], r.Take(16))
 	return h
-}
-
-// U32s returns a slice that the next call of U32s overwrites.
-func (r *Reader) U32s() []uint32 {
-	b := r.Take(2)
-	if b == nil {
-		return nil
-	}
-	n := int(binary.LittleEndian.Uint16(b))
-	if b = r.Take(4 * n); b == nil {
-		return nil
-	}
-	r.numbers = r.numbers[:0]
-	for i := range n {
-		r.numbers = append(r.numbers, binary.LittleEndian.Uint32(b[4*i:]))
-	}
-	return r.numbers
 }
 
 // Bit returns b if on, else 0.
