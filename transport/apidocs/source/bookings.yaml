@@ -24,7 +24,7 @@ tags:
 
     With `external`, the shop collects the payment first, and then books with its own payment `reference`. Refund the buyer if the
     response is a 4xx error, or if the payment ends as `returned`. After a cancellation, the booking's `refunded` is the amount to
-    refund. Usher trusts this request, so [only your own servers](/docs/operations/payments#payment-providers) may be allowed to
+    refund. Usher trusts this request, so allow [only your own servers](/docs/operations/payments#payment-providers) to
     send it.
 
     ```http

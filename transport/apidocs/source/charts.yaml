@@ -278,7 +278,7 @@ components:
             properties:
               name: {type: string, description: Unique within the section. Can be empty.}
               whole: {type: boolean, description: 'The seats are only sold together, as a table or box of at most 1,000 seats. Absent when false.'}
-              view: {type: string, description: 'Overrides the section''s value.'}
+              view: {type: string, description: 'Overrides the section''s view.'}
               seats:
                 type: array
                 description: In order from one end of the row to the other.
@@ -292,11 +292,11 @@ components:
         number: {type: string, description: The number shown on the seat.}
         category: {type: string, description: One of `categories`.}
         x: {type: number, description: 'Increases to the right, in any unit. Within a section, either all seats have `x` and `y`, or none does. Without coordinates, the layout is generated.'}
-        y: {type: number, description: Down.}
+        y: {type: number, description: Increases downwards.}
         accessible: {type: boolean, description: A wheelchair space. This flag and the following ones are absent when false.}
         companion: {type: boolean, description: Next to an accessible seat.}
         restricted_view: {type: boolean}
-        view: {type: string, description: 'Overrides the row''s and section''s value.'}
+        view: {type: string, description: 'Overrides the row''s and section''s view.'}
     ChartArea:
       type: object
       additionalProperties: false
@@ -305,7 +305,7 @@ components:
         area_id: {type: string, description: Same format as a `seat_id`.}
         name: {type: string}
         category: {type: string, description: One of `categories`.}
-        capacity: {type: integer, format: int64, minimum: 1, maximum: 1000000, description: People.}
+        capacity: {type: integer, format: int64, minimum: 1, maximum: 1000000, description: The number of people it can hold.}
         floor: {type: string, description: 'The same as for a section.'}
         x: {type: number, description: The position of its center.}
         y: {type: number}

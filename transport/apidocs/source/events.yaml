@@ -735,7 +735,7 @@ components:
         version: {type: integer, format: int64, description: 'Increases with each change to the seats.'}
         seats:
           type: object
-          description: The total number.
+          description: Seat counts by status.
           required: [total, available, held, booked, blocked]
           properties:
             total: {type: integer, format: int64}

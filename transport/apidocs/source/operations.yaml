@@ -373,7 +373,7 @@ components:
       name: Usher-Operator
       in: header
       required: true
-      description: Anything.
+      description: Any value.
       schema: {type: string, minLength: 1}
       example: ann
     DuringSales:

@@ -8,7 +8,7 @@ import { Mistake, readOptions } from './launch/options.js';
 import { buildUsher, installPackage, stopPrograms } from './launch/programs.js';
 import { hookSecret, runUsher, shopKey } from './launch/usher.js';
 
-/** A terminal sends Ctrl-C to Usher too, and a second signal would end it at once. So it gets this long to stop, milliseconds. */
+/** A terminal sends Ctrl-C to Usher too, and a second signal would kill it immediately. So it gets this long to stop, milliseconds. */
 const AFTER_CTRL_C = 10_000;
 
 const server = createServer();

@@ -65,7 +65,7 @@ function addressOf(eventId) {
 async function start() {
   const session = browserStorage('sessionStorage');
   const token = takeToken(session);
-  // A link of the shop to the page that is open already changes only what is behind the #.
+  // A shop's link to the page that is already open changes only the fragment.
   addEventListener('hashchange', () => takeToken(session) !== token && location.reload());
 
   const whenWorded = loadWords(parameters.get('lang') || chooseLanguage(navigator.languages)).then((words) => {

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 
 const FIRST_NUMBER = 1001;
 
-/** The shop's own books, one order for each booking. A file stands in for your database. */
+/** The shop's own records, with one order per booking. A file stands in for your database. */
 export class Orders {
   /** @param {string} file */
   constructor(file) {
@@ -19,7 +19,7 @@ export class Orders {
   }
 
   /**
-   * Stores a booking as a webhook tells it. A change can come twice, or after a later one; the ids of one booking's changes grow.
+   * Stores a booking from a webhook. A change can arrive twice or out of order; the ids of one booking's changes increase.
    *
    * @param {string} change @param {Order['booking']} booking
    */

@@ -1,4 +1,4 @@
-// The shop's routes. Begin here: `token`, `invoice`, `tickets` and `webhook` are all that a shop's backend has to do with Usher.
+// The shop's routes. Start here: `token`, `invoice`, `tickets` and `webhook` are all that a shop's backend has to do with Usher.
 import { Backend, UsherError, buyerToken, verifyWebhook } from '@usherhq/usher/backend';
 import { Refusal, readBody, redirect, send, sendFile } from './http.js';
 import { Orders } from './orders.js';
@@ -81,7 +81,7 @@ function checkedId(text) {
   return text;
 }
 
-/** Signs a token for the buyer who has logged in. The elements ask again before it ends. @param {Call} call */
+/** Signs a token for the buyer who has logged in. The elements request a new one before it expires. @param {Call} call */
 function token(call) {
   const { visitor: { holderId }, config: { key, origin } } = call;
   if (!holderId) throw new Refusal(401);
@@ -89,8 +89,8 @@ function token(call) {
 }
 
 /**
- * The shop's own payment: it books the hold, and sends an invoice later. Usher takes no money for the method `external`, so only
- * the shop's key may use it, and a buyer's token may not.
+ * The shop's own payment: it books the hold, and sends an invoice later. Usher collects nothing for the method `external`, so only the
+ * shop's key may use it, and a buyer's token may not.
  *
  * @param {Call} call
  */
@@ -136,7 +136,7 @@ async function tickets(call) {
   }))));
 }
 
-/** Learns what was sold. The page's `usher-book` is not enough for that: a tab can be closed, and a page can lie. @param {Call} call */
+/** Records what was sold. The page's `usher-book` is not enough for that: a tab can be closed, and a page can lie. @param {Call} call */
 async function webhook(call) {
   const { request, config, orders } = call;
   let change;

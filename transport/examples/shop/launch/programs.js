@@ -29,7 +29,7 @@ export async function launch(program, args, { cwd, missing = `${program} was not
   return child;
 }
 
-/** Runs a program to its end, and returns what it printed. @param {Parameters<typeof launch>} call */
+/** Runs a command to completion, and returns its output. */
 export async function run(...call) {
   const child = await launch(...call);
   let [printed, complaints] = ['', ''];
@@ -40,7 +40,7 @@ export async function run(...call) {
   return printed;
 }
 
-/** Ends all programs, and waits for that. @param {number} timeout  how long they may take to end by themselves, milliseconds */
+/** Stops all child processes, and waits for them to exit. @param {number} timeout  how long they may take to end by themselves, milliseconds */
 export async function stopPrograms(timeout) {
   await Promise.all([...running].map(async (child) => {
     const ended = once(child, 'exit');

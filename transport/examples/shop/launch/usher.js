@@ -49,7 +49,7 @@ function paymentFlags({ stripe, data }) {
   return ['--payments', 'sandbox,external,stripe', '--stripe-key-file', file];
 }
 
-/** Returns the secret with which Usher signs webhooks, and makes it at the first start. @param {string} data */
+/** Returns the secret with which Usher signs webhooks, and creates it on the first start. @param {string} data */
 export function hookSecret(data) {
   const file = join(data, 'hook.secret');
   if (!existsSync(file)) writeFileSync(file, `whsec_${randomBytes(32).toString('base64')}`, OWNER_ONLY);
@@ -57,7 +57,7 @@ export function hookSecret(data) {
 }
 
 /**
- * Returns the shop's key, and makes it at the first start. Usher shows a key's secrets only once, so they are kept in a file.
+ * Returns the shop's key, and creates it on the first start. Usher shows a key's secrets only once, so they are kept in a file.
  *
  * @param {string} program @param {string} operations @param {string} data
  * @returns {Promise<import('@usherhq/usher/backend').NewKey>}

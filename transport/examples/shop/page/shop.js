@@ -28,7 +28,7 @@ async function fetchToken() {
   return answer.text();
 }
 
-/** Returns nothing, because the shop's backend books the hold. The buyer reads the message of an error. @type {import('@usherhq/usher/elements').Pay} */
+/** Returns nothing, because the shop's backend books the hold. An error's message is shown to the buyer. @type {import('@usherhq/usher/elements').Pay} */
 async function payByInvoice({ hold_id }) {
   const email = /** @type {HTMLInputElement} */ (invoice.control).value;
   const answer = await fetch('/invoice', { method: 'POST', body: new URLSearchParams({ hold_id, email }) }).catch(() => null);

@@ -240,7 +240,7 @@ export class Basket {
     return tickets.length > 0 && h('details.numbers', { open: this.numbersOpen, ontoggle: (e) => (this.numbersOpen = e.target.open) }, h('summary', {}, this.words.text('booking.tickets', { count: tickets.length })), h('ul', {}, ...tickets.map((t) => h('li', {}, h('span', {}, where(t)), ' ', h('code', {}, t.ticket_id)))));
   }
 
-  /** Names seats by their ids. Only a seat that the chart has no longer is shown as its id. @param {string[]} ids */
+  /** Names seats by their ids. Only a seat that the chart no longer has is shown as its id. @param {string[]} ids */
   #seatNames(ids) {
     const { chart, words } = this.checkout;
     return words.groups([words.together(chart, chart.seatsOf(ids)), ...ids.filter((id) => chart.indexOf(id) < 0)]);

@@ -20,7 +20,7 @@ const LONGEST = 3600;
 
 /** Errors after which the hold does not exist any more. */
 const OVER = new Set(['hold_expired', 'unknown_hold', 'stale_fencing_token', 'payment_declined']);
-/** Errors that the page could have foreseen, if it had the event's present settings. */
+/** Errors that the page could have foreseen, if it had the event's current settings. */
 const BY_SETTINGS = new Set(['event_cancelled', 'not_on_sale', 'claim_size', 'limit_exceeded']);
 
 /**
@@ -38,7 +38,7 @@ const BY_SETTINGS = new Set(['event_cancelled', 'not_on_sale', 'claim_size', 'li
  * cancels what was booked. Invariant: nothing is chosen in the phases held, paying, late and booked.
  */
 export class Checkout {
-  /** Whether the hold may have changed during the present request, so that the server must be asked afterwards. */
+  /** Whether the hold may have changed during the current request, so that the server must be asked afterwards. */
   #holdInDoubt = false;
 
   /**
@@ -145,7 +145,7 @@ export class Checkout {
     return this.phase === 'booked' ? this.booking : null;
   }
 
-  /** Takes over the choice and the booking of the visit before, as after a change of language. @param {import('../usher.js').HoldRequest} choice @param {import('../usher.js').Booking|null} booking */
+  /** Carries over the selection and the booking from the previous visit, as after a language change. */
   resume(choice, booking) {
     this.choice.restore(choice);
     this.bookings.last = booking;
@@ -207,7 +207,7 @@ export class Checkout {
     this.recovery.look();
   }
 
-  /** Shows a hold that this browser had already. @param {import('../usher.js').Hold} hold @param {boolean} open  whether the hold or its payment can still change */
+  /** Shows a hold that this browser already had. @param {import('../usher.js').Hold} hold @param {boolean} open  whether the hold or its payment can still change */
   adopt(hold, open) {
     if (open) this.#take(hold);
     else this.held.show(hold);
@@ -250,7 +250,7 @@ export class Checkout {
     this.onChange();
   }
 
-  /** Called when the countdown reaches zero on this device. Asks the server, because its clock counts. */
+  /** Called when the countdown reaches zero on this device. Checks with the server, whose clock is authoritative. */
   async ranOut() {
     if ((this.phase !== 'held' && this.phase !== 'paying') || this.busy) return;
     await this.ask();
@@ -388,7 +388,7 @@ export class Checkout {
     }
   }
 
-  /** The buyer's token has ended: says what becomes of what they have. */
+  /** Tells the buyer what happens to their seats now that their token has expired. */
   #tokenEnded() {
     const { words } = this;
     const key = { held: 'sale.ended_held', paying: 'sale.ended_paying', late: 'sale.ended_paying' }[this.phase];

@@ -111,7 +111,7 @@ export class Choice {
     return gone;
   }
 
-  /** Applies a rejected reservation: removes what is gone, and keeps the server's offers. @param {import('../client/errors.js').UsherError} error */
+  /** Applies a rejected reservation: removes the unavailable seats, and keeps the server's offers. @param {import('../client/errors.js').UsherError} error */
   refused({ conflicts, areas, alternatives, suggested }) {
     for (const i of this.chart.seatsOf(conflicts.map((c) => c.seat_id))) this.#lose(i);
     this.seats.setFree(this.chart.areas.map(({ id }) => areas.find((a) => a.area_id === id)?.left));

@@ -106,7 +106,7 @@ export class Choosing {
     this.choose([]);
   }
 
-  /** Chooses the server's replacements for the seats that are gone. */
+  /** Chooses the server's replacements for the unavailable seats. */
   takeSuggested() {
     this.choose(this.choice.withSuggested());
   }

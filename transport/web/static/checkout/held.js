@@ -2,8 +2,8 @@ import { stageOf } from '../client/stage.js';
 import { countPlaces, placesOf } from './standing.js';
 
 /**
- * The buyer's hold, if any: stores it, follows it and describes it.
- * Invariant: without a hold there are no seats, no places and no watch.
+ * The buyer's hold, if any: stores it, subscribes to it and describes it. Invariant: without a hold there are no seats, no places and
+ * no watch.
  */
 export class Held {
   /**

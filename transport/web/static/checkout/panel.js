@@ -37,7 +37,7 @@ export class CheckoutPanel {
     this.choosePayForm();
   }
 
-  /** Takes up the element's `payment`, `stripe-key` and `pay`. */
+  /** Applies the element's `payment`, `stripe-key` and `pay`. */
   choosePayForm() {
     const name = payFormName(this.element);
     if (!this.basket || name === this.formName) return;

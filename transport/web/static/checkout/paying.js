@@ -5,7 +5,7 @@ import { stageWords } from './payment.js';
 import { Question, mayAskBuyer } from './question.js';
 import { countPlaces, placesOf } from './standing.js';
 
-/** How often an unfinished payment is requested, besides the live messages, milliseconds. */
+/** The polling interval for an unfinished payment, in addition to live updates, in milliseconds. */
 const PAYING_EVERY = 2000;
 
 /** Pays for the hold, and follows the payment until its outcome is known. Invariant: the server is polled only in paying and late. */
@@ -103,7 +103,7 @@ export class Paying {
     this.#follow('late', notice);
   }
 
-  /** Polls the hold, besides the live messages. */
+  /** Polls the hold, in addition to live updates. */
   #follow(phase, notice) {
     const { checkout: c } = this;
     c.phase = phase;

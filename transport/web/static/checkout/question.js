@@ -9,7 +9,7 @@ export function mayAskBuyer({ kind, body }) {
 }
 
 /**
- * The bank's question during a payment by card.
+ * The bank's authentication challenge (the "question") during a card payment.
  *
  * Only the response to the payment request contains the question, and its secret is never stored. The request therefore stays stored
  * until the buyer has answered. After a reload or a lost response, it is retried with its idempotency key, which joins the running

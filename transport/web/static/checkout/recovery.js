@@ -5,10 +5,10 @@ import { mayAskBuyer } from './question.js';
 
 /** A hold that ended longer ago than this is not mentioned any more, milliseconds. */
 const OLD_NEWS = 10 * 60_000;
-/** The wait before the server is asked again after an error, milliseconds. */
+/** The delay before retrying after an error, in milliseconds. */
 const AGAIN = 3000;
 
-/** Finds what this buyer has already: after a reload, or in another tab. */
+/** Finds what this buyer already has: after a reload, or in another tab. */
 export class Recovery {
   /** @param {import('./checkout.js').Checkout} checkout */
   constructor(checkout) {

@@ -12,7 +12,7 @@ export function holderIn(token) {
   }
 }
 
-/** The first wait before a function that could not reach the shop is asked again, milliseconds. It doubles each time. */
+/** The initial backoff before retrying a token function that could not reach the shop, in milliseconds. It doubles each time. */
 const ASK_AGAIN = 3000;
 
 /**
@@ -78,7 +78,7 @@ function isPartOf(key, name) {
   return dotted(key).includes(dotted(name));
 }
 
-/** Returns the 32 bits of FNV-1a. The holder may be an e-mail address, which is not to stay in the browser. @param {string} text */
+/** Returns the 32 bits of FNV-1a. The holder may be an e-mail address, which must not be stored in the browser. @param {string} text */
 function digest(text) {
   return String([...text].reduce((hash, letter) => Math.imul(hash ^ letter.codePointAt(0), 0x01000193), 0x811c9dc5) >>> 0);
 }

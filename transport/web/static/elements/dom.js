@@ -13,7 +13,7 @@
 const PARTS = new Set('frame hint notice countdown actions primary quiet tools legend pane stage zoom heat-box banner status floors filter view view-button tip queue position basket chosen total voucher finder payment confirmation'.split(' '));
 
 /**
- * Makes an element. Strings are added as text, never as HTML, because names of sections and events are foreign input.
+ * Makes an element. Strings are added as text, never as HTML, because names of sections and events are untrusted input.
  *
  * @template {string} T
  * @param {T} tag  may carry classes: `div.a.b`
@@ -82,7 +82,7 @@ export function announcer(polite, urgent) {
   };
 }
 
-/** Returns a function that runs `fn` at most once in `ms`. Calls in between cause one more run at the end. @param {() => void} fn @param {number} ms */
+/** Returns a throttled function that runs `fn` at most once per `ms`. Calls in between cause one more run at the end. @param {() => void} fn @param {number} ms */
 export function throttled(fn, ms) {
   let timer = null;
   let again = false;

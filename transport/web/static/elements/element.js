@@ -25,7 +25,7 @@ export class UsherElement extends Base {
   #texts;
   /** @type {import('../../types/elements').Options|undefined} */
   #options;
-  /** Ends all that the present panel does. @type {AbortController|undefined} */
+  /** Aborts everything that the current panel is doing. */
   #shown;
   /** The live regions. @type {HTMLElement[]} */
   #spoken;
@@ -69,7 +69,7 @@ export class UsherElement extends Base {
     this.reflect('theme', name);
   }
 
-  /** The property is not written to the attribute, where tools that record pages would see it. Of the two, the one that was set last counts. */
+  /** The property is not written to the attribute, where tools that record pages would see it. Of the two, the one set last wins. */
   get token() {
     return this.#token;
   }
@@ -104,7 +104,7 @@ export class UsherElement extends Base {
     else this.removeAttribute(name);
   }
 
-  /** Takes over properties that the page has set before this element was defined: they would hide the accessors. @param {string[]} names */
+  /** Upgrades properties that the page set before this element was defined, which would otherwise shadow the accessors. @param {string[]} names */
   upgrade(...names) {
     for (const name of names.filter((n) => Object.hasOwn(this, n))) {
       const value = this[name];

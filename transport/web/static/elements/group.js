@@ -34,7 +34,7 @@ export class Group {
     this.visit = null;
     /** The settings that the visit was made with, as text. */
     this.madeWith = '';
-    /** What the page has heard last, by the event's name. A new visit finds the same hold, and must not report it again. @type {Record<string, string>} */
+    /** The last value reported to the page, by DOM event name. A new visit finds the same hold, and must not report it again. */
     this.reported = { select: JSON.stringify({ event_id: eventId }) };
     if (!/^(https?:\/\/|\/|$)/i.test(base)) console.error(`usher: server="${base}" must begin with https:// or http://`);
     this.pageLanguage = new MutationObserver(() => this.update());
@@ -81,7 +81,7 @@ export class Group {
       texts: this.#setting((e) => e.texts),
       returnUrl: this.#setting((e) => e.getAttribute('return-url')),
     };
-    // A fresh token of the same buyer is taken up without a new visit, unless the old one has ended already.
+    // A fresh token of the same buyer is applied without a new visit, unless the old one has already expired.
     const buyer = typeof token === 'string' ? holderIn(token) : typeof token;
     const madeWith = JSON.stringify([settings, buyer]);
     const replacesEnded = this.visit?.visitor.state === 'ended' && typeof token === 'string' && token !== this.token;

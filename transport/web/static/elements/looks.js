@@ -16,7 +16,8 @@ function sheetOf(text) {
 }
 
 /**
- * Gives an element its styles, light or dark, and sends `change` when its colours may have changed, because a canvas must then be drawn anew.
+ * Gives an element its styles, light or dark, and sends `change` when its colours may have changed, because a canvas must then be
+ * redrawn.
  *
  * Browsers do not tell scripts that a page has changed its `color-scheme` or a variable. So a hidden probe has these colours, and a
  * transition, whose end they do tell.

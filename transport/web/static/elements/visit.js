@@ -16,7 +16,7 @@ import { later } from './dom.js';
 
 /** The delay before retrying a server that is not responding, in milliseconds. */
 const ASK_AGAIN = 3000;
-/** Within how many milliseconds all pages load anew when an event gets another chart, so that they do not ask all at once. */
+/** The window over which pages spread their reloads when an event gets another chart, in milliseconds. */
 const LOAD_ANEW = 3000;
 
 /** @type {Partial<Record<"localStorage"|"sessionStorage", Storage>>} */
@@ -76,12 +76,12 @@ export class Visit {
     this.link = 'connecting';
     /** Whether the server has no contact with the cluster's leader. */
     this.delayed = false;
-    /** Why nothing can be shown; `final` if it is not tried again. @type {{title: string, text: string, final: boolean}|null} */
+    /** Why nothing can be shown; `final` if it is not retried. @type {{title: string, text: string, final: boolean}|null} */
     this.trouble = null;
-    // All that can be asked at once is, because on a phone each round trip takes half a second.
+    // Requests run in parallel where possible, because on a phone each round trip takes half a second.
     this.whenWorded = loadWords(o.lang, o.texts).then((words) => (this.words = words));
     this.whenLoaded = this.#retry(() => this.usher.event(o.eventId, { signal: this.signal }));
-    /** Resolves with true once `event`, `holderId` and `room` are there, and with false if they cannot be had. */
+    /** Resolves with true once `event`, `holderId` and `room` are available, and with false if they cannot be loaded. */
     this.whenOpen = this.#loadStep(() => this.#open());
   }
 
@@ -144,7 +144,7 @@ export class Visit {
 
   async #openSale() {
     const { usher, signal, o } = this;
-    const first = usher.seats(o.eventId, { format: 'packed', attempts: 1, signal }).catch(() => null); // here before a live connection can be
+    const first = usher.seats(o.eventId, { format: 'packed', attempts: 1, signal }).catch(() => null); // arrives before a websocket could connect
     const { chart_id, chart_sha256 } = await this.whenLoaded;
     this.chart = readChart(await this.#retry(() => usher.chart(chart_id, { sha256: chart_sha256, signal })));
     if (!(await this.whenOpen)) return false;

@@ -21,7 +21,7 @@ import { rescale, ROW_PITCH, SEAT_PITCH, unitOf } from './units.js';
  * @property {{id: string, name: string, capacity: number, category: number, floor: number, box: Box}[]} areas
  * @property {{x: number, y: number}[]} focalPoints
  * @property {{name: string, box: Box, focalPoints: {x: number, y: number}[]}[]} floors  at least one; `box` has all that is drawn on it
- * @property {(seat: number) => string} viewOf  the address of a picture of what people see there, or ''
+ * @property {(seat: number) => string} viewOf  the URL of an image of the view from the seat, or ''
  * @property {(seatId: string) => number} indexOf  −1 if there is no such seat
  * @property {(seatIds: string[]) => number[]} seatsOf  unknown seats are left out
  *

@@ -2,7 +2,7 @@ import { later } from '../elements/dom.js';
 
 /** @typedef {"live"|"connecting"|"reconnecting"|"polling"|"stale"|"closed"} Link  how the seats are kept current */
 
-/** How often the map is fetched while there is no live connection, milliseconds. The requests are conditional and cacheable. */
+/** The polling interval for the map while there is no websocket, in milliseconds. The requests are conditional and cacheable. */
 const POLL_EVERY = 2500;
 /** How long to wait for a new live connection before the map is fetched, milliseconds. */
 const PATIENCE = 1500;

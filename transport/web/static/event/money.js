@@ -10,7 +10,7 @@ const decimals = { CLF: 4, UYW: 4 };
 for (const c of 'BHD IQD JOD KWD LYD OMR TND'.split(' ')) decimals[c] = 3;
 for (const c of 'BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX UYI VND VUV XAF XOF XPF'.split(' ')) decimals[c] = 0;
 
-/** Returns how many decimals a currency's minor unit is. @param {string} currency @returns {number} */
+/** Returns the number of decimals of a currency's minor unit. */
 export function decimalsOf(currency) {
   return decimals[currency] ?? 2;
 }

@@ -29,7 +29,7 @@ export class Prices {
   }
 }
 
-/** Looks a name up that an operator has chosen, which may be `constructor`. */
+/** Looks up an operator-chosen name, which may be `constructor`. */
 function entry(map, name) {
   return map && Object.hasOwn(map, name) ? map[name] : undefined;
 }

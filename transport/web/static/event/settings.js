@@ -1,6 +1,6 @@
 import { later } from '../elements/dom.js';
 
-/** The page asks for the event's settings after 1 to 2 times this many milliseconds, at random, so that pages do not ask all at once. */
+/** The page polls the event's settings at a random interval of 1 to 2 times this many milliseconds, so that pages do not all poll at once. */
 const ASK_EVERY = 30_000;
 
 /** Keeps the page's event up to date: its date, prices and rules can change, and it can be cancelled. The live connection has only its seats. */

@@ -13,7 +13,7 @@ const NEAR_ENOUGH = 1.3;
 const PAIRS = 5000;
 
 /**
- * Returns the factor for a chart's coordinates: 1 if the seat distance is right already, or cannot be measured.
+ * Returns the factor for a chart's coordinates: 1 if the seat distance is already correct, or cannot be measured.
  *
  * @param {{n: number, x: Float32Array, y: Float32Array, row: Int32Array}} chart
  * @returns {number}

@@ -2,8 +2,8 @@
 const KEY = 'usher.token';
 
 /**
- * Takes the buyer's token out of the page's address (`#token=…`), so that it is in no link which people copy. It is kept until the tab is closed:
- * a reload finds it again, and the next person at a shared computer does not.
+ * Takes the buyer's token out of the page's address (`#token=…`), so that it does not end up in copied links. It is kept until the tab
+ * is closed: a reload finds it again, and the next person at a shared computer does not.
  *
  * @param {Storage} session  storage of this tab
  * @returns {string} the token; '' without one
@@ -23,7 +23,7 @@ export function takeToken(session) {
   return token;
 }
 
-/** Who looks at the page, and what they may do. */
+/** Who is viewing the page, and what they may do. */
 export class Visitor {
   constructor() {
     /**
@@ -40,7 +40,7 @@ export class Visitor {
     this.onEnd = () => {};
   }
 
-  /** Asks the server who it takes the visitor for. @param {import('../usher.js').Usher} usher @param {string} eventId */
+  /** Asks the server which identity it has authenticated. */
   async learn(usher, eventId) {
     const caller = await usher.caller().catch((error) => {
       if (error.code === 'unauthenticated') return null; // end() was called
@@ -54,7 +54,7 @@ export class Visitor {
     this.holderId = holder_id;
   }
 
-  /** The token has ended, and only the shop can give another one. */
+  /** The token has expired, and only the shop can issue another one. */
   end() {
     if (this.state === 'ended') return;
     this.state = 'ended';

@@ -41,7 +41,7 @@ export class AreaList {
       line.left.textContent = this.words.facts([this.words.left(left), !this.range.hasArea(k) && this.words.text('filter.outside')]);
       line.price.textContent = this.words.money(this.checkout.prices.area(k));
       const count = this.words.number(n);
-      if (line.wanted.textContent !== count) line.wanted.textContent = count; // screen readers say whatever is written there
+      if (line.wanted.textContent !== count) line.wanted.textContent = count; // screen readers announce whatever is written there
       line.item.classList.toggle('none-left', left === 0 || !this.range.hasArea(k));
       const focused = [line.fewer, line.more].find((button) => button === focusedBeside(button));
       line.fewer.disabled = busy || phase !== 'choosing' || n === 0;

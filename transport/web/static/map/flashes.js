@@ -5,7 +5,7 @@ import { SEAT_RADIUS } from './seatlayer.js';
 
 /** The most rings at once. More are a blur, and each is a layer for the browser. */
 const MOST = 60;
-/** The seat distance below which the map is seen from afar, CSS pixels. Rings then keep off the labels. */
+/** The seat distance below which the map counts as zoomed out, CSS pixels. Rings then keep off the labels. */
 const FAR_PITCH = 4;
 
 /**

@@ -54,7 +54,7 @@ export class Floor {
     labels.draw(g, view, dpr, 1 - seen, look);
   }
 
-  /** Paints what nobody will see. It has labels of its own, so that those on the screen keep their places. */
+  /** Paints offscreen. It has labels of its own, so that those on the screen keep their places. */
   rehearse(g, view, dpr, look) {
     this.paint(g, view, dpr, look, new Labels(this.sale, this.grid, this.ground));
   }

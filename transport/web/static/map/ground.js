@@ -6,9 +6,9 @@ import { outline, toPath } from './shapes.js';
 export const RIM = 9;
 
 /**
- * What is drawn under the seats: the stage, the standing areas, and the sections as fills. From afar a fill shows how many seats are
- * left: the category's colour fades to grey. One whose free seats all have other prices than the buyer wants is hollow. Close up a fill is
- * only a tint that groups the seats.
+ * What is drawn under the seats: the stage, the standing areas, and the sections as fills. Zoomed out, a fill shows how many seats are
+ * left: the category's colour fades to grey. One whose free seats all have other prices than the buyer wants is hollow. Zoomed in, a
+ * fill is only a tint that groups the seats.
  */
 export class Ground {
   /** @param {import('./floor.js').Sale} sale @param {number} floor @param {import('./grid.js').Grid} grid  has the floor's seats */

@@ -6,8 +6,8 @@ const FADED = 0.22;
 const TAKEN = 0.6;
 
 /**
- * How contested seats and sections are, and how that is drawn. A free seat has the colour of its class. Other seats have a shade of
- * it under their usual mark. From afar, sections are filled with the colour of their class. Quiet ones fade.
+ * How contested seats and sections are, and how that is drawn. A free seat has the colour of its class. Other seats have a shade of it
+ * under their usual mark. Zoomed out, sections are filled with the colour of their class. Quiet ones fade.
  */
 export class HeatLayer {
   /** @param {import('../event/chart.js').Chart} chart */

@@ -2,7 +2,7 @@ import { h } from '../elements/dom.js';
 
 const KEPT = 'usher.heat';
 
-/** The button that shows the heat, and the key to its colours. While it is off, the server sends no heat. */
+/** The button that shows the heat, and its colour legend. While it is off, the server sends no heat. */
 export class HeatSwitch {
   /**
    * @param {HTMLElement} host

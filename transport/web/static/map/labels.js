@@ -12,10 +12,10 @@ const ROWS_FROM = 14;
 const ROW_NAME_ROOM = 150;
 /** The largest font for a section's name, CSS pixels. */
 const LARGEST_NAME = 15;
-/** So many sections, spread over the floor, decide between full names and short ones. */
+/** The number of sections, sampled across the floor, that decide between full and short names. */
 const SAMPLE = 40;
 
-/** The texts on the map: from afar the sections and how much is left of them, close up row names and seat numbers. */
+/** The texts on the map: when zoomed out, the sections and their availability; when zoomed in, row names and seat numbers. */
 export class Labels {
   /** Where the sections' labels stand at one scale. Each is decided once, so that all tiles agree on it. */
   #plan = { scale: 0, full: true, /** @type {Map<number, {name: string, size: number, two: boolean}|null>} */ labels: new Map() };

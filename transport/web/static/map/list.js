@@ -6,7 +6,7 @@ export function floorName({ name }, words) {
   return /^-?\d+$/.test(name) ? words.text('map.floor_number', { number: name }) : name;
 }
 
-/** Returns a name without what people type in different ways: case, accents, spaces and punctuation. Capitals, because ß is SS there. */
+/** Normalizes a name for search by removing case, accents, spaces and punctuation. It uses upper case, which maps ß to SS. */
 function searchable(name) {
   return name.normalize('NFKD').toUpperCase().replace(/[\p{M}\p{P}\s]/gu, '');
 }

@@ -45,7 +45,7 @@ export class SeatMap {
   #floors = [];
   #zoomedAt = -Infinity;
   #movedAt = -Infinity;
-  /** Seat distances that are painted once in advance. The first time takes ten times as long: fonts are loaded, and code is compiled. */
+  /** Seat distances that are painted once as a warm-up. The first time takes ten times as long: fonts are loaded, and code is compiled. */
   #rehearsals = [COMFORTABLE, TOUCHABLE, SEATS_ABOVE];
   /** `view`: the map is not yet painted sharp where it now is. `pointed`: its rings are out of date. */
   dirty = { view: true, pointed: true };
@@ -321,7 +321,7 @@ export class SeatMap {
     const { view, dpr, dirty } = this;
     const start = performance.now();
     if (this.move) this.#step(now);
-    // A flight to another scale paints where it will end. One at the same scale paints what it passes.
+    // An animation to another scale paints where it will end. One at the same scale paints what it passes.
     const goal = this.move && this.move.goal.scale !== view.scale ? this.move.goal : view;
     const zooming = !this.move && start - this.#zoomedAt < ZOOM_PAUSE;
     const { sharp, more } = this.tiles.show({ view, goal, dpr, moving: this.#moving, zooming, until: start + PAINT_MS });

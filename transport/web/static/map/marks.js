@@ -3,7 +3,7 @@ import { SEAT_RADIUS } from './seatlayer.js';
 
 /** @typedef {"selected"|"mine"|"booked"|"lost"} Mark */
 
-/** Returns the radius of a marked seat, CSS pixels. From afar it is larger than the seat. @param {import('./viewport.js').Viewport} view */
+/** Returns the radius of a marked seat, CSS pixels. Zoomed out, it is larger than the seat. @param {import('./viewport.js').Viewport} view */
 export function markRadius(view) {
   return Math.max(4.5, SEAT_RADIUS * view.scale);
 }

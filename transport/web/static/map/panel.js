@@ -12,11 +12,11 @@ import { SeatView } from './seatview.js';
 import { Status } from './status.js';
 import { Tooltip } from './tooltip.js';
 
-/** The width from which the list has room beside the map, and the key needs no folding, CSS pixels. map.css has the same. */
+/** The width from which the list has room beside the map, and the legend need not collapse, CSS pixels. map.css has the same. */
 const WIDE = 640;
 /** What a press on + or − changes the size by. */
 const ZOOM_STEP = 1.7;
-/** For how long the map says how it is moved, after the page has scrolled in its place, milliseconds. */
+/** How long the map shows its gesture hint after the page has scrolled instead of the map, in milliseconds. */
 const ADVICE_MS = 1500;
 
 /** The inside of <usher-seat-map>: builds its parts, and connects them with each other and with the visit. */
@@ -126,7 +126,7 @@ export class MapPanel {
     fit();
   }
 
-  /** The filter and the key cover the map, so they fold at Escape and when the buyer turns to something else. */
+  /** The filter and the legend cover the map, so they collapse on Escape and when the buyer turns to something else. */
   #foldWhenLeft() {
     const unfolded = () => [this.filterBox, !this.wide && this.key].filter((box) => box && box.open);
     const leave = (event) => unfolded().forEach((box) => (box.open = event.composedPath().includes(box)));
@@ -302,7 +302,7 @@ export class MapPanel {
     this.#reprice();
   }
 
-  /** Says over the map that it is out of date. In a page without a checkout it also says why a click has done nothing. */
+  /** Shows a banner over the map when it is out of date. In a page without a checkout it also says why a click has done nothing. */
   #showBanner() {
     const { visit, words } = this;
     const outdated = visit.lost ? words.text('status.lost') : visit.delayed && words.text('status.delayed');
@@ -310,7 +310,7 @@ export class MapPanel {
     this.banner.hidden = !this.banner.textContent;
   }
 
-  /** Shows the state of the connection, and a curtain until there are seats. */
+  /** Shows the state of the connection, and an overlay until the seats have loaded. */
   #showLink() {
     const { link, trouble, seats } = this.visit;
     const ready = Boolean(this.map && seats.known);

@@ -10,7 +10,7 @@ export class PriceFilter {
     this.words = words;
     this.onChange = onChange;
     this.summary = h('summary', { 'data-key': 'prices' });
-    // The one that was changed counts: the other gives way if it would leave no price between them.
+    // The one that was changed wins: the other gives way if it would leave no price between them.
     this.low = h('select', { id: 'price-low', onchange: () => this.#set(Number(this.low.value), Number(this.low.value) > range.high ? Infinity : range.high) });
     this.high = h('select', { id: 'price-high', onchange: () => this.#set(Number(this.high.value) < range.low ? -Infinity : range.low, Number(this.high.value)) });
     this.found = h('p.hint', { role: 'status' });

@@ -4,8 +4,8 @@ import { AVAILABLE } from '../client/packed.js';
 const MOST_STEPS = 24;
 
 /**
- * The prices that the buyer looks for, from `low` to `high` in minor units, and the seats that have others. These only recede: they can
- * still be chosen. What has no price counts as free of charge.
+ * The prices that the buyer looks for, from `low` to `high` in minor units, and the seats outside that range. These are only dimmed;
+ * they can still be chosen. What has no price counts as free of charge.
  */
 export class PriceRange {
   low = -Infinity;

@@ -1,6 +1,6 @@
 import { h } from '../elements/dom.js';
 
-/** Shows the picture of what people see from a seat, in a dialog. It is loaded only then, and its server is not told from which page. */
+/** Shows the picture of what people see from a seat, in a dialog. It is loaded only then, and without a referrer. */
 export class SeatView {
   /** @param {HTMLElement} host @param {import('./floor.js').Sale} sale */
   constructor(host, { chart, words }) {

@@ -16,7 +16,7 @@ export class Status {
     host.replaceChildren(this.light, ...STATES.map((name, state) => h(`span.count.is-${name}`, {}, h('span.key', { 'aria-hidden': 'true' }), this.counts[state])));
     this.set('connecting');
     this.#count();
-    /** Shows the present counts, at once or soon. */
+    /** Shows the current counts, throttled. */
     this.show = throttled(() => this.#count(), COUNT_EVERY);
     for (const change of ['online', 'offline']) addEventListener(change, () => this.set(this.state), { signal });
   }

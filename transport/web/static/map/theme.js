@@ -13,15 +13,15 @@ const MINE = { names: ['mine', 'mine-2', 'selected'], apart: 160 };
 let pixel;
 
 /**
- * Reads the canvas's colours from the stylesheet, so that light and dark are decided in one place. Held seats are amber and own ones green,
- * unless a category has such a colour. The key and the list are then given the other colours too.
+ * Reads the canvas's colours from the stylesheet, so that light and dark are decided in one place. Held seats are amber and own ones
+ * green, unless a category has such a colour. The legend and the list are then given the other colours too.
  *
  * @param {HTMLElement} map  is exempt from forced colours, which would all be the same
  * @param {number[]} categories  their colours
  * @returns {Theme}
  */
 export function readTheme(map, categories) {
-  const { style } = map.closest('section'); // around the map, the key and the list
+  const { style } = map.closest('section'); // around the map, the legend and the list
   for (const name of ['held', 'held-ink', 'mine']) style.removeProperty(`--_map-${name}`);
   const ground = ['Canvas', 'var(--_surface)', 'var(--_map-ground)'].reduce((under, colour) => colourOver(map, colour, under), 0xffffff);
   const colour = (name) => colourOver(map, `var(--_map-${name})`, ground);

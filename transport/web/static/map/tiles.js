@@ -54,7 +54,7 @@ export class Tiles {
     this.#keep([]);
   }
 
-  /** The seat distance on the tiles that are being painted, CSS pixels. During a flight it is that of its end. */
+  /** The seat distance on the tiles that are being painted, CSS pixels. During an animation, it is the final value. */
   get pitch() {
     return (this.#sheets.at(-1)?.scale ?? 0) * SEAT_PITCH;
   }
@@ -109,7 +109,7 @@ export class Tiles {
     return { sharp, more: !sharp || wanted.some(unpainted) };
   }
 
-  /** Paints a tile that nobody sees. @param {number} dpr @param {(g: OffscreenCanvasRenderingContext2D, view: Viewport) => void} paint  gets a view of the tile's size */
+  /** Paints an offscreen tile. */
   rehearse(dpr, paint) {
     paint(this.#easel, Object.assign(new Viewport(null), { width: TILE / dpr, height: TILE / dpr }));
     this.#easel.canvas.transferToImageBitmap().close();

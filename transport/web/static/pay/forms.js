@@ -10,11 +10,11 @@ import { StripeForm } from './stripe.js';
  *
  * @typedef {object} PayForm
  * @property {HTMLElement} element
- * @property {(hold: Hold) => Payment|void|Promise<Payment|void>} collect  is called when Book is pressed. It returns nothing if the shop has booked
- *   the hold. The buyer reads the message of an Error that it throws
+ * @property {(hold: Hold) => Payment|void|Promise<Payment|void>} collect  is called when Book is pressed. It returns nothing if the
+ *   shop has booked the hold. If it throws an Error, its message is shown to the buyer
  * @property {(hold: Hold|null) => void} [show]  is called at each change, with the hold that can be paid
- * @property {(next: NonNullable<import('../usher.js').HoldPayment['next']>) => Promise<boolean>} [next]  lets the buyer do what the provider asks for. It
- *   resolves with false if that could not be shown, and is to be tried again
+ * @property {(next: NonNullable<import('../usher.js').HoldPayment['next']>) => Promise<boolean>} [next]  lets the buyer do what the
+ *   provider asks for. It resolves with false if that could not be shown, and should be retried
  */
 
 /** How long the sandbox's slow card takes, milliseconds. */
@@ -76,7 +76,7 @@ function ownForm(element, words) {
   };
 }
 
-/** Stands in for a form that the page has set up wrongly. @param {string} mistake  for the developer @returns {PayForm} */
+/** A placeholder for a form that the page has misconfigured. */
 function brokenForm(words, mistake) {
   console.error(`usher-checkout: ${mistake}`);
   return {

@@ -71,7 +71,7 @@ export class StripeForm {
     try {
       await this.#load();
       if (form !== this.form) return;
-      // The way of capturing and the types must be those of the payment that Usher makes.
+      // The capture method and payment method types must match those of the payment that Usher creates.
       form.elements = this.stripe.elements({
         mode: 'payment', amount: Math.round(amount * (UNITS[currency] ?? 1)), currency: currency.toLowerCase(), captureMethod: 'manual', paymentMethodTypes: ['card'],
         appearance: { theme: this.host.looks.dark ? 'night' : 'stripe' },
@@ -86,11 +86,11 @@ export class StripeForm {
 
   /** @param {import('../usher.js').Hold} hold @returns {Promise<import('./forms.js').Payment>} */
   async collect(hold) {
-    if (!(hold.amount?.amount > 0)) return { method: 'stripe', payment_method: 'pm_none' }; // Usher does not ask Stripe for what is free
+    if (!(hold.amount?.amount > 0)) return { method: 'stripe', payment_method: 'pm_none' }; // Usher does not call Stripe for a free booking
     if (this.form?.failed) this.show(null); // another try
     this.show(hold);
     const { form } = this;
-    if (!form.card) await form.mounted; // else no waiting: wallets open only directly upon a click
+    if (!form.card) await form.mounted; // no other await: wallets open only in direct response to a click
     if (form.failed) throw new Error(this.words.text('payment.unavailable'));
     await this.#answer(() => form.elements.submit());
     const { confirmationToken } = await this.#answer(() => this.stripe.createConfirmationToken({ elements: form.elements }));
@@ -111,7 +111,7 @@ export class StripeForm {
     throw new Error(this.words.text('payment.unavailable'));
   }
 
-  /** Shows the bank's question. Its outcome comes from Usher. @param {{client_secret?: string}} next */
+  /** Shows the bank's authentication challenge. Its outcome comes from Usher. @param {{client_secret?: string}} next */
   async next({ client_secret }) {
     try {
       await this.#load(); // after a reload the script may not be here yet

@@ -181,7 +181,7 @@ export class QueueView {
     return [this.#button('stay', 'queue.stay', () => this.#ask(false), 'primary'), this.#button('leave-now', 'queue.leave_now', () => this.#leave(), 'quiet')];
   }
 
-  /** Shows or hides the question before leaving: one wrong click must not lose a place that took an hour to reach. */
+  /** Shows or hides the confirmation before leaving: one wrong click must not lose a place that took an hour to reach. */
   #ask(leaving) {
     this.leaving = leaving;
     this.render();

@@ -28,7 +28,7 @@ export function titleWords(words, { state, place }) {
   return words.text('queue.title.none');
 }
 
-/** Returns the queue's present state for screen readers. @param {Words} words @param {Queue} queue */
+/** Returns the queue's current state for screen readers. @param {Words} words @param {Queue} queue */
 export function spoken(words, queue) {
   const { state, place } = queue;
   const title = titleWords(words, queue);

@@ -92,7 +92,7 @@ export class WaitingRoom {
     return this.#enter();
   }
 
-  /** Sets the clock by each of the server's times only once: later, that time would set all countdowns back. */
+  /** Applies each server timestamp to the clock only once. Applying it again later would set all countdowns back. */
   #syncClock() {
     const time = this.queue.place?.server_time;
     if (time !== this.syncedTo) this.clock.sync(time);

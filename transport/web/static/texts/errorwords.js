@@ -47,8 +47,8 @@ function declineText(words, { decline_code, still_held }) {
 }
 
 /**
- * Returns an error in plain words, and logs it for developers. An unknown outcome is called unknown: "nothing has changed" could be
- * false.
+ * Returns an error in plain words, and logs it for developers. An unknown outcome is reported as unknown, because "nothing has changed"
+ * could be false.
  *
  * @param {Words} words
  * @param {UsherError} error

@@ -7,7 +7,7 @@ import { explain } from './errorwords.js';
  * @typedef {string|(Partial<Record<Intl.LDMLPluralRule, string>> & {other: string})} Text  a string with `{values}`, or its plural forms
  * @typedef {Record<string, Text>} Texts  by key
  * @typedef {Record<string, string|number|undefined>} Values  `count` chooses the plural form
- * @typedef {string|false|null|undefined} Part  of a list; one that is empty or no string is left out
+ * @typedef {string|false|null|undefined} Part  of a list; one that is empty or not a string is left out
  * @typedef {import('../event/chart.js').Chart} Chart
  */
 
@@ -44,7 +44,7 @@ export class Words {
     /** @readonly @type {'ltr'|'rtl'} */
     this.dir = RIGHT_TO_LEFT.includes(new Intl.Locale(lang).maximize().script) ? 'rtl' : 'ltr';
     this.#texts = { ...texts };
-    this.#locales = [lang, 'en']; // else Intl takes the device's language for one that it does not know
+    this.#locales = [lang, 'en']; // otherwise Intl falls back to the device's language for one that it does not know
     this.#plurals = new Intl.PluralRules(this.#locales);
     this.#numbers = new Intl.NumberFormat(this.#locales, { maximumFractionDigits: 6 });
     this.#twoDigits = new Intl.NumberFormat(this.#locales, { minimumIntegerDigits: 2 });
@@ -89,7 +89,7 @@ export class Words {
     });
   }
 
-  /** Keeps a name or an amount in one piece within text from right to left, where `A-12` would else be reordered with its neighbours. */
+  /** Keeps a name or an amount in one piece within text from right to left, where `A-12` would otherwise be reordered with its neighbours. */
   #isolate(text) {
     return this.dir === 'rtl' ? `\u2068${text}\u2069` : text;
   }
