@@ -30,7 +30,7 @@ type GroupManifest struct {
 	Group  int    `json:"group"`
 	Index  uint64 `json:"index"`       // of the last log entry in the state
 	Term   uint64 `json:"term"`        // of that entry
-	Time   int64  `json:"log_time_ms"` // unix ms; holds end by this time
+	Time   int64  `json:"log_time_ms"` // unix ms; the clock by which holds expire
 	Digest string `json:"digest"`      // checksum of the state, 16 hexadecimal digits
 }
 
@@ -47,7 +47,7 @@ type GroupTotals struct {
 	Totals
 }
 
-// Totals counts what is in a group. Of the directory it has only Charts and Events.
+// Totals counts what is in a group. For the directory group, only Charts and Events are set.
 type Totals struct {
 	Charts    int    `json:"charts"`
 	Events    int    `json:"events"`
@@ -60,7 +60,7 @@ type Totals struct {
 	Bookings  uint64 `json:"bookings"`           // not cancelled
 	Cancelled uint64 `json:"cancelled_bookings"` // bookings
 	Keys      uint64 `json:"idempotency_keys"`
-	Checkouts int    `json:"open_checkouts"` // those about which Usher must still ask the provider
+	Checkouts int    `json:"open_checkouts"` // those that still need a call to the provider
 	Rooms     int    `json:"waiting_rooms"`
 	Tickets   uint64 `json:"tickets"`  // queue tickets given since the waiting rooms opened
 	Waiting   uint64 `json:"waiting"`  // holders in line or in the lobby
@@ -82,10 +82,10 @@ func groupTotals(t backup.GroupTotals) GroupTotals {
 	return GroupTotals{t.Group, t.Index, Totals(t.Totals)}
 }
 
-// Backup writes a consistent copy of all data to w, with everything that was acknowledged before the call.
-// To get it, all groups pause together for some milliseconds (in a cluster up to about 100), in which
-// requests wait. Writing then goes on beside normal work. Only one backup can run at a time; another call
-// returns ErrOverloaded. Errors before the first byte are those of consensus.
+// Backup writes a consistent copy of all data to w, including everything that was acknowledged before the call. To take
+// it, all groups pause together for a few milliseconds (up to about 100 in a cluster), during which requests wait. The
+// copy is then written while normal work continues. Only one backup can run at a time; another call returns
+// ErrOverloaded. Errors before the first byte are consensus errors.
 func (e *Engine) Backup(ctx context.Context, w io.Writer) error {
 	if err := e.check(ctx); err != nil {
 		return err
@@ -97,7 +97,7 @@ func (e *Engine) Backup(ctx context.Context, w io.Writer) error {
 		return err
 	}
 	if !e.backups.TryLock() {
-		return fmt.Errorf("%w: a backup is being made", ErrOverloaded)
+		return fmt.Errorf("%w: a backup is in progress", ErrOverloaded)
 	}
 	defer e.backups.Unlock()
 	cut, err := backup.Take(ctx, e.cutGroups)
@@ -117,7 +117,7 @@ func backupError(err error) error {
 	return fmt.Errorf("%w: %w", ErrNoQuorum, err)
 }
 
-// cutGroups returns the present leader of each group.
+// cutGroups returns the current leader of each group.
 func (e *Engine) cutGroups() ([]backup.Group, error) {
 	if err := e.Err(); err != nil {
 		return nil, err
@@ -189,7 +189,7 @@ type RecoverGroup struct {
 	// Known is the index of the last log entry that is known to be committed. Later entries were recovered
 	// too, although they may never have been acknowledged.
 	Known uint64 `json:"known_committed_index"`
-	Time  int64  `json:"log_time_ms"` // unix ms; holds end by this time
+	Time  int64  `json:"log_time_ms"` // unix ms; the clock by which holds expire
 }
 
 // RestoreOptions configure the data directory that Restore or Recover creates.
@@ -223,10 +223,9 @@ func Restore(ctx context.Context, backup io.ReadSeeker, dir string, o RestoreOpt
 	return backupReport(f.Restore(ctx, backup))
 }
 
-// Recover creates the data directory dir from the directory of one stopped node, for a cluster that has
-// lost the majority of its nodes permanently. The result is like that of Restore; the report says what may be
-// missing. The old directory, from, is locked and read, but not changed. If it is corrupt, the error is
-// ErrDamaged.
+// Recover creates the data directory dir from the directory of one stopped node, for a cluster that has permanently
+// lost its quorum. The result is like that of Restore; the report says what may be missing. The old directory, from, is
+// locked and read, but not changed. If it is corrupt, the error is ErrDamaged.
 func Recover(ctx context.Context, from, dir string, o RestoreOptions) (*RecoverReport, error) {
 	switch {
 	case ctx == nil:

@@ -16,11 +16,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// BlockRequest takes seats off sale, or puts them back on sale; all or none.
+// BlockRequest takes seats off sale, or puts them back on sale, atomically.
 type BlockRequest struct {
 	EventID string
 	SeatIDs []string
-	Unblock bool   // put the seats back on sale, also those of a channel
+	Unblock bool   // put the seats back on sale, including those of a channel
 	Reason  string // for operators, stored with the event; at most 255 bytes
 	// Channel, with ChannelKey, reserves the seats for buyers who know the key, in place of blocking them
 	// for everyone. 1–64 of A-Z a-z 0-9 . _ -
@@ -36,8 +36,8 @@ type BlockResult struct {
 	Version uint64 `json:"version"` // the event's version after this change
 }
 
-// Block takes seats off sale, reserves them for a channel, or puts them back on sale; all or none. If one
-// of them is held or booked, nothing changes and the error is a *SeatsUnavailableError.
+// Block takes seats off sale, reserves them for a channel, or puts them back on sale, atomically. If one of them is
+// held or booked, nothing changes and the error is a *SeatsUnavailableError.
 func (e *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
 	if err = cmp.Or(err, input.CheckPrintable("reason", r.Reason, inventory.MaxReasonLen), r.checkChannel()); err != nil {

@@ -26,24 +26,23 @@ import (
 type BookRequest struct {
 	HoldID         string
 	FencingToken   uint64            // 0: not checked, unless the hold is a lease
-	FencingTokens  map[string]uint64 // for a hold over several events, by event id, in place of FencingToken
+	FencingTokens  map[string]uint64 // for a multi-event hold, by event id, in place of FencingToken
 	PaymentMethod  string            // a key of Config.Payments, e.g. "sandbox"
 	PaymentOptions json.RawMessage   // the whole payment object of the API, with the provider's own fields
 	IdempotencyKey string
 	OrderDetails   // stored with the booking
 }
 
-// Book pays for a hold and turns it into a booking. The checkout enters the log before the provider gets a
-// request, and the group's leader executes it in this order: authorize the payment, book the seats, capture
-// the money. Money is captured only for booked seats. During the checkout the hold lasts until
-// Config.PaymentGrace after its own end.
+// Book pays for a hold and turns it into a booking. The checkout enters the log before the provider gets a request, and
+// the group's leader executes it in this order: authorize the payment, book the seats, capture the payment. A payment
+// is captured only for booked seats. During the checkout, the hold is extended by up to Config.PaymentGrace.
 //
-// Errors: *PaymentDeclinedError (the hold is then released, unless the event has KeepAfterDecline); *PaymentFailedError (the hold stays held, and
-// can be paid in another way or with the right amount); *PaymentPendingError if the buyer must do
-// something, or the provider has not responded within 10 s (the checkout continues, see HoldByID);
-// ErrPaymentOpen if another payment of the hold is in flight; ErrHoldExpired, ErrHoldReleased,
-// ErrStaleFencingToken, ErrTokenRequired (for a lease), ErrAlreadyBooked, ErrUnknownHold, *InvalidError,
-// those of idempotency keys, and those of consensus.
+// Errors: *PaymentDeclinedError (the hold is then released, unless the event has KeepAfterDecline); *PaymentFailedError
+// (the hold stays held, and can be paid by another method or with the correct amount); *PaymentPendingError if the
+// buyer must do something, or the provider has not responded within 10 s (the checkout continues, see HoldByID);
+// ErrPaymentOpen if another payment of the hold is in flight; ErrHoldExpired, ErrHoldReleased, ErrStaleFencingToken,
+// ErrTokenRequired (for a lease), ErrAlreadyBooked, ErrUnknownHold, *InvalidError, idempotency errors, and consensus
+// errors.
 func (e *Engine) Book(ctx context.Context, r BookRequest) (Booking, error) {
 	a, err := e.newAttempt(ctx, &r)
 	if err != nil {
@@ -67,7 +66,7 @@ func (e *Engine) Book(ctx context.Context, r BookRequest) (Booking, error) {
 	return a.awaitOutcome(ctx, res.Number)
 }
 
-// attempt is one call of Book. It does without commit, because its result comes from the payment provider, and not from
+// attempt is one call of Book. It does not use commit, because its result comes from the payment provider, and not from
 // its command.
 type attempt struct {
 	e      *Engine
@@ -281,7 +280,7 @@ func (a *attempt) respondToEnd(ctx context.Context, booking uint32) (Booking, er
 			return nil
 		case hold.State == inventory.HoldReleased:
 			return ErrHoldReleased
-		case hold.State == inventory.HoldHeld: // the payment failed; money that arrived all the same is refunded
+		case hold.State == inventory.HoldHeld: // the payment failed; anything that was charged anyway is refunded
 			paid, _ := v.Seats().CheckoutOf(v.No, a.cmd.Hold)
 			return paymentFailed(&paid)
 		}

@@ -29,17 +29,17 @@ const (
 	BookingCancelled BookingStatus = "cancelled"
 )
 
-// PaymentStatus is the state of a booking's money.
+// PaymentStatus is the state of a booking's payment.
 type PaymentStatus string
 
-// The states of a booking's money.
+// The states of a booking's payment.
 const (
-	PaymentAuthorized  PaymentStatus = "authorized" // reserved; the capture is in flight
+	PaymentAuthorized  PaymentStatus = "authorized" // authorized; the capture is in flight
 	PaymentCaptured    PaymentStatus = "captured"
-	PaymentRefunding   PaymentStatus = "refunding" // some or all of it is being returned
-	PaymentRefunded    PaymentStatus = "refunded"  // all of it was returned
+	PaymentRefunding   PaymentStatus = "refunding" // a partial or full refund is in progress
+	PaymentRefunded    PaymentStatus = "refunded"  // fully refunded
 	PaymentUncollected PaymentStatus = "uncollected"
-	PaymentElsewhere   PaymentStatus = "elsewhere" // another system took it: Usher can return none of it
+	PaymentElsewhere   PaymentStatus = "elsewhere" // collected by another system; Usher cannot refund it
 )
 
 // Booking is a paid hold.
@@ -55,20 +55,20 @@ type Booking struct {
 	PaymentMethod string        `json:"payment_method,omitempty"` // as in BookRequest
 	PaymentStatus PaymentStatus `json:"payment_status,omitempty"` // empty for bookings of versions without checkouts in the log
 	Amount        *Money        `json:"amount,omitempty"`         // the original price of all items; nil when no seat has a price
-	Refunded      *Money        `json:"refunded,omitempty"`       // the part of Amount that was returned; nil: none
+	Refunded      *Money        `json:"refunded,omitempty"`       // the refunded part of Amount; nil if none
 	Tickets       []Ticket      `json:"tickets,omitempty"`        // for the seats and places that are not cancelled
 	Status        BookingStatus `json:"status"`
 	BookedAt      time.Time     `json:"booked_at"`
 	CancelledAt   *time.Time    `json:"cancelled_at,omitempty"` // nil unless Status is cancelled
 	Version       uint64        `json:"version,omitempty"`      // the event's version after this change; 0 when read
-	// Imported means that another system made the booking. If it is cancelled, ToReturn is what the buyer has paid there: Usher
-	// did not take this money, so whoever did must return it.
+	// Imported means that the booking came from another system. If it is cancelled, ToReturn is what the buyer paid there.
+	// Usher did not collect that payment, so the other system must refund it.
 	Imported bool   `json:"imported,omitempty"`
 	ToReturn *Money `json:"to_return,omitempty"`
 	OrderDetails
 }
 
-// BookingByID returns a booking. Errors: ErrUnknownBooking, those of reads.
+// BookingByID returns a booking. Errors: ErrUnknownBooking, read errors.
 func (e *Engine) BookingByID(ctx context.Context, bookingID string) (Booking, error) {
 	ref, n, err := e.find(ctx, catalog.BookingID(bookingID))
 	if err != nil {
@@ -77,7 +77,7 @@ func (e *Engine) BookingByID(ctx context.Context, bookingID string) (Booking, er
 	return readBooking(ctx, ref, n, txn.Read, false)
 }
 
-// readBooking returns a booking's present state. With sold, it has its tickets even if it was cancelled.
+// readBooking returns a booking's current state. With sold, it has its tickets even if it was cancelled.
 func readBooking(ctx context.Context, ref *catalog.Event, n uint32, view txn.Reader, sold bool) (b Booking, err error) {
 	var bundle shard.BundleInfo
 	var order boxoffice.OrderInfo
@@ -134,7 +134,7 @@ var paymentStatus = map[inventory.MoneyState]PaymentStatus{
 	inventory.MoneyElsewhere: PaymentElsewhere,
 }
 
-// addParts adds the items, tickets and amounts of all events to a booking over several events.
+// addParts adds the items, tickets and amounts of all events to a multi-event booking.
 func (b *Booking) addParts(ctx context.Context, ref *catalog.Event, bundle *shard.BundleInfo, sold bool) error {
 	parts, err := records.Parts(ctx, ref, bundle)
 	if err != nil {
@@ -164,13 +164,13 @@ func (b *Booking) addParts(ctx context.Context, ref *catalog.Event, bundle *shar
 	return nil
 }
 
-// OrderDetails is what a shop stores with a booking, for itself. Usher only stores it, and finds bookings by it. Leading and
-// trailing white space is removed.
+// OrderDetails is a shop's own data about a booking. Usher only stores and searches it. Leading and trailing white
+// space is removed.
 type OrderDetails struct {
-	OrderReference string            `json:"order_reference,omitempty"` // the shop's own number, up to 128 bytes; several bookings may have the same
-	Names          map[string]string `json:"names,omitempty"`           // who will use the seats, by seat_id; up to 128 bytes each
+	OrderReference string            `json:"order_reference,omitempty"` // the shop's order number, up to 128 bytes; need not be unique
+	Names          map[string]string `json:"names,omitempty"`           // attendee names by seat_id; up to 128 bytes each
 	Email          string            `json:"email,omitempty"`           // up to 254 bytes
-	Metadata       map[string]any    `json:"metadata,omitempty"`        // up to 50 texts, numbers and bools, with keys of up to 64 bytes and values of up to 512
+	Metadata       map[string]any    `json:"metadata,omitempty"`        // up to 50 strings, numbers and bools, with keys of up to 64 bytes and values of up to 512
 }
 
 // seatsToName returns the seats of a hold or a booking that can have names, by event.
@@ -225,8 +225,8 @@ func (b *Booking) addOrder(ctx context.Context, c *catalog.Catalog, o *boxoffice
 	return nil
 }
 
-// BookingQuery selects bookings. All that is set must match, and something besides Status must be set. Order details are matched
-// regardless of letter case and white space.
+// BookingQuery selects bookings. All fields that are set must match, and at least one besides Status is required. Order
+// details are matched regardless of letter case and white space.
 type BookingQuery struct {
 	EventID  string
 	HolderID string
@@ -234,8 +234,8 @@ type BookingQuery struct {
 
 	OrderReference string
 	Email          string
-	Name           string // some words of one of the names
-	Metadata       string // KEY:VALUE of a field
+	Name           string // one or more words from one of the names
+	Metadata       string // KEY:VALUE of a metadata entry
 
 	After string // BookingPage.Next of the previous page of the same query
 	Limit int    // 1…1000; 0 means 100
@@ -247,13 +247,12 @@ type BookingPage struct {
 	Next  string    `json:"next,omitempty"` // empty on the last page
 }
 
-// Bookings lists the bookings of an event, of a holder, or of a holder for one event. A booking over
-// several events is in the list of each event, and once in a holder's list; it always has all its items.
-// The pages together contain every booking that existed when the first page was read, none twice, and some
-// newer ones.
+// Bookings lists the bookings of an event, of a holder, or of a holder for one event. A multi-event booking is in the
+// list of each event, and once in a holder's list; it always has all its items. The pages together contain every
+// booking that existed when the first page was read, none twice, and some newer ones.
 //
-// There is no index by holder: a holder's list over all events scans every booking. Errors:
-// ErrUnknownEvent, *InvalidError, those of reads.
+// There is no index by holder: a holder's list over all events scans every booking. Errors: ErrUnknownEvent,
+// *InvalidError, read errors.
 func (e *Engine) Bookings(ctx context.Context, q BookingQuery) (BookingPage, error) {
 	query, err := q.check()
 	if err := e.checkReady(ctx, err); err != nil {

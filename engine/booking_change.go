@@ -26,11 +26,11 @@ type CancelRequest struct {
 	IdempotencyKey string
 }
 
-// CancelBooking cancels a booking or some of its seats: the seats become available again, and their money
-// is refunded. It waits up to 10 s for the provider; PaymentStatus says whether the refund is done.
-// Cancelling a whole booking again is not an error. Errors: *InvalidError (also for some of the seats of a
-// booking over several events, or of a table that is sold whole), ErrUnknownBooking, ErrNotOfBooking, *UnknownSeatError, ErrUnknownArea. If
-// the error comes after the seats were freed, its outcome is OutcomeApplied.
+// CancelBooking cancels a booking or some of its seats: the seats become available again, and their price is refunded.
+// It waits up to 10 s for the provider; PaymentStatus says whether the refund is done. Cancelling a whole booking again
+// is not an error. Errors: *InvalidError (also for some of the seats of a multi-event booking, or of a table that is
+// sold as a whole), ErrUnknownBooking, ErrNotOfBooking, *UnknownSeatError, ErrUnknownArea. If the error comes after the
+// seats were freed, its outcome is OutcomeApplied.
 func (e *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, error) {
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
 	if err != nil {
@@ -77,7 +77,7 @@ func partialCancellation(v txn.View, cancel *shard.CancelSeats, inAreas bool) (c
 	return cancel, err
 }
 
-// afterRefund returns a booking once the provider has made the refunds of a change, or has taken too long.
+// afterRefund returns a booking once the provider has completed a change's refunds, or has timed out.
 func (e *Engine) afterRefund(ctx context.Context, ref *catalog.Event, n uint32, version uint64) (Booking, error) {
 	if err := e.payments.AwaitRefund(ctx, ref, n); err != nil {
 		return Booking{}, err
@@ -87,20 +87,20 @@ func (e *Engine) afterRefund(ctx context.Context, ref *catalog.Event, n uint32, 
 	return b, err
 }
 
-// BookingChange corrects what a shop has stored with a booking. What is nil or absent stays.
+// BookingChange updates a booking's order details. Nil and absent fields are unchanged.
 type BookingChange struct {
 	BookingID      string
 	OrderReference *string           // empty: remove it
 	Email          *string           // likewise
 	Names          map[string]string // by seat_id; an empty name is removed
-	NoNames        bool              // remove all names that are there before
+	NoNames        bool              // remove all existing names first
 	Metadata       map[string]any    // a field with the value nil is removed
-	NoMetadata     bool              // remove all fields that are there before
+	NoMetadata     bool              // remove all existing metadata first
 	IdempotencyKey string
 }
 
-// ChangeBooking corrects what a shop has stored with a booking. The feed then shows the booking as changed. Errors:
-// ErrUnknownBooking, *InvalidError, those of idempotency keys, and those of consensus.
+// ChangeBooking updates a booking's order details. The feed then shows the booking as changed. Errors:
+// ErrUnknownBooking, *InvalidError, idempotency errors, and consensus errors.
 func (e *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking, error) {
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
 	if err != nil {

@@ -62,17 +62,17 @@ type Caller struct {
 	// Holder restricts the caller to the bookings of one holder; empty means an operator, who may see all
 	// bookings. The HTTP API enforces this, not the engine. It does not separate idempotency keys.
 	Holder string
-	// Identity is who the caller has proved to be, and limits what it may do through package transport. A caller without
-	// one is trusted with everything.
+	// Identity is the authenticated identity, and limits what it may do through package transport. A caller without one is
+	// trusted with everything.
 	Identity *access.Identity
 	// Address is where the request came from; the zero value if that is unknown.
 	Address netip.Addr
-	// MayRepeatKeyless means that the request may be the retry of one that came without an API key. It then gets that one's
-	// response.
+	// MayRepeatKeyless means that the request may be the retry of one that came without an API key. It then gets the
+	// original response.
 	MayRepeatKeyless bool
 }
 
-// Access returns the keys of the engine's callers, and the audit of what operators did.
+// Access returns the engine's API keys and audit log.
 func (e *Engine) Access() *access.Access {
 	if e == nil {
 		return nil
@@ -98,7 +98,7 @@ type Consistency int
 
 // The levels of consistency. At all levels but Local, a read sees this process's own earlier writes.
 const (
-	// Local reads this replica's present state without waiting. Watchers use it.
+	// Local reads this replica's current state without waiting. Watchers use it.
 	Local Consistency = -1
 	// Stale, the default, may miss recent writes made through other nodes. It needs no quorum: if the
 	// replica makes no progress for half a second, the read returns what the replica has.
@@ -132,8 +132,8 @@ func ConsistencyFrom(ctx context.Context) Consistency {
 	return Consistency(replicas.LevelOf(ctx))
 }
 
-// Stale returns for how long this process has heard of no leader of the event's group: its data of the
-// event may be that old. 0 means that there is a leader. It needs no quorum. Error: ErrUnknownEvent.
+// Stale returns how long it has been since this process heard from a leader of the event's group, which bounds how old
+// its data may be. 0 means that there is a leader. It needs no quorum. Error: ErrUnknownEvent.
 func (e *Engine) Stale(ctx context.Context, eventID string) (time.Duration, error) {
 	ctx = orBackground(ctx)
 	if report, ok := ctx.Value((*Engine)(nil)).(func(*Engine)); ok {

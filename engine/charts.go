@@ -21,10 +21,10 @@ type ChartInfo struct {
 	SHA256     string `json:"sha256"` // hex, of the canonical JSON
 }
 
-// PutChart validates a chart and stores it under chartID, in place of an earlier one; existing events keep
-// their chart. Before that it adds a layout if the chart has none, and sorts the seats of each row by
-// position (chart.Arrange); both change c. created is false if chartID already has this very chart. The
-// error for an invalid chart is a *chart.BadChart with every problem.
+// PutChart validates a chart and stores it under chartID, replacing any earlier one; existing events keep their chart.
+// Before that it adds a layout if the chart has none, and sorts the seats of each row by position (chart.Arrange); both
+// change c. created is false if chartID already has an identical chart. The error for an invalid chart is a
+// *chart.BadChart with every problem.
 func (e *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart) (info ChartInfo, created bool, err error) {
 	if err := e.check(ctx); err != nil {
 		return ChartInfo{}, false, err
@@ -85,8 +85,8 @@ func chartInfo(id string, c *chart.Chart, sum [32]byte) ChartInfo {
 	}
 }
 
-// Chart returns the canonical JSON of the chart that chartID names now or, with sha256 (hex), of an earlier
-// one with this id. The caller may change the bytes. Errors: ErrUnknownChart, those of reads.
+// Chart returns the canonical JSON of the chart that chartID names now or, with sha256 (hex), of an earlier one with
+// this id. The caller may change the bytes. Errors: ErrUnknownChart, read errors.
 func (e *Engine) Chart(ctx context.Context, chartID, sha256 string) (canonical []byte, info ChartInfo, err error) {
 	info, sum, err := e.findChart(ctx, chartID, sha256)
 	if err != nil {

@@ -47,7 +47,7 @@ type claim struct {
 	former           *[16]byte // see txn.Key.Hash
 	index            int32     // of a batched claim's request
 	anyOf, sameSeats bool      // as in HoldRequest
-	approved         bool      // Config.Admission has admitted an earlier try, and may accept a token only once
+	approved         bool      // Config.Admission has admitted an earlier attempt, and may accept a token only once
 	shared           bool      // the proposer may still read the claim's memory, so it must not be reused
 
 	firstPart   [1]claimPart
@@ -115,7 +115,7 @@ func (c *claim) findEvents(ctx context.Context, r *HoldRequest) error {
 			return err
 		}
 		if j := slices.IndexFunc(c.parts, func(p claimPart) bool { return p.ref.ID == ref.ID }); j >= 0 {
-			return input.Invalid(fmt.Sprintf("items[%d].event_id", i), "is that of items[%d] as well", j)
+			return input.Invalid(fmt.Sprintf("items[%d].event_id", i), "duplicates that of items[%d]", j)
 		}
 		c.parts = append(c.parts, claimPart{ref: ref})
 	}
@@ -216,8 +216,8 @@ func (c *claim) prepareCommon(ctx context.Context, r *HoldRequest) (err error) {
 	case r.Mode == ModeLease:
 		c.ttl = defaultLease
 	default:
-		// A lease chosen by the event or the router lasts as long as a normal hold: a caller that did not
-		// ask for a lease will not renew it.
+		// A lease chosen by the event or the router lasts as long as a normal hold: a caller that did not ask for a lease
+		// will not renew it.
 		c.ttl = time.Duration(c.parts[0].ref.Settings.HoldSeconds) * time.Second
 	}
 	return checkTTL("ttl_seconds", c.ttl)
@@ -308,7 +308,7 @@ func (c *claim) runInGroup(ctx context.Context, h *Hold) error {
 	return err
 }
 
-// makeTerms makes the terms of part i, if it needs any. It rejects what the event's present settings do not allow.
+// makeTerms makes the terms of part i, if it needs any. It rejects what the event's current settings do not allow.
 func (c *claim) makeTerms(i int, in *ItemRequest, path string) error {
 	p := &c.parts[i]
 	if err := checkClaimSize(p.ref, int(p.people)); err != nil || !p.ref.Prices.NeedsTerms && len(in.Tickets) == 0 && in.Voucher == "" {
@@ -346,7 +346,7 @@ func checkTTL(field string, d time.Duration) error {
 	return nil
 }
 
-// longestHold is how long a hold may last that anybody may have.
+// longestHold is the longest TTL that needs no special permission.
 const longestHold = time.Hour
 
 // checkLongHold rejects a TTL beyond longestHold, unless the caller may run sales.

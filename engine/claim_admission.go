@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// Admission decides in place of the waiting rooms whether a holder is admitted to an event. It is called
+// Admission replaces the built-in waiting rooms in deciding whether a holder is admitted to an event. It is called
 // concurrently, before the claim enters the log.
 type Admission interface {
 	// Admitted returns nil if the token admits the holder to the event now. The holder sees errors that

@@ -21,12 +21,12 @@ var (
 	ErrSeatsUnavailable = inventory.ErrSeatsUnavailable // *SeatsUnavailableError has the seats
 	ErrVersionConflict  = inventory.ErrVersionConflict  // seats have changed since the caller read them; *VersionConflictError has the versions
 	ErrLimitExceeded    = inventory.ErrLimitExceeded    // of EventSpec.Limits; *LimitError has the numbers
-	ErrPartOfWhole      = inventory.ErrPartOfWhole      // a table or box is sold only whole; *PartOfWholeError has its other seats
-	ErrOrphanSeats      = inventory.ErrOrphanSeats      // single free seats would be left over; *OrphanError has them
+	ErrPartOfWhole      = inventory.ErrPartOfWhole      // a table or box is only sold as a whole; *PartOfWholeError has its other seats
+	ErrOrphanSeats      = inventory.ErrOrphanSeats      // single free seats would be left isolated; *OrphanError has them
 	ErrNotOnSale        = inventory.ErrNotOnSale        // the sale has not begun, or is over
 	ErrSaleOver         = inventory.ErrSaleOver         // also an ErrNotOnSale; *SaleOverError has the time
-	ErrUnknownChannel   = inventory.ErrUnknownChannel   // HoldRequest.ChannelKey is none of the event's
-	ErrNoPlan           = inventory.ErrNoPlan           // no search for seats: the event is older than the search, or its chart is too large
+	ErrUnknownChannel   = inventory.ErrUnknownChannel   // HoldRequest.ChannelKey matches none of the event's channels
+	ErrNoPlan           = inventory.ErrNoPlan           // best-available search is unsupported: the event predates it, or its chart is too large
 	ErrTooManyHolds     = inventory.ErrTooManyHolds     // the event has used up its 2³² − 1 hold numbers
 )
 
@@ -43,10 +43,10 @@ type SeatsUnavailableError struct {
 	Version   uint64 // the event's version
 	Conflicts []SeatConflict
 	Areas     []AreaConflict
-	// Suggested has free seats in place of the unavailable ones, if the request accepted suggestions.
+	// Suggested has free substitutes for the unavailable seats, if the request accepted suggestions.
 	Suggested []Substitution
-	// Undecided means that an unfinished hold over several groups has one of the seats and may still give
-	// it back: retry at once.
+	// Undecided means that an unfinished multi-group hold has one of the seats and may still release it, so retry
+	// immediately.
 	Undecided bool
 }
 
@@ -55,7 +55,7 @@ func (e *SeatsUnavailableError) Error() string {
 	case len(e.Conflicts) == 0 && len(e.Areas) > 0:
 		return fmt.Sprintf("usher: area %s of %s has too few free places: %d", e.Areas[0].AreaID, e.EventID, e.Areas[0].Left)
 	case len(e.Conflicts) == 0:
-		return fmt.Sprintf("usher: %s has no such seats available", e.EventID)
+		return fmt.Sprintf("usher: %s has no matching seats available", e.EventID)
 	case len(e.Conflicts) == 1:
 		return fmt.Sprintf("usher: seat %s of %s is not available (%s)", e.Conflicts[0].SeatID, e.EventID, e.Conflicts[0].Status)
 	}
@@ -104,10 +104,10 @@ type AreaVersion struct {
 	Version uint64 `json:"version"`
 }
 
-// LimitError says that the holder would have more of an event than EventSpec.Limits allows; no seat was taken.
+// LimitError reports that the holder would exceed the event's EventSpec.Limits; no seat was taken.
 type LimitError struct {
 	EventID    string
-	Limit, Has int // seats and places: those that each holder may have, and those that this one has
+	Limit, Has int // seats and places: the limit per holder, and how many this holder has
 }
 
 func (e *LimitError) Error() string {
@@ -124,20 +124,21 @@ type OrphanError struct {
 }
 
 func (e *OrphanError) Error() string {
-	return fmt.Sprintf("usher: single seats of %s would be left over: %q", e.EventID, e.SeatIDs)
+	return fmt.Sprintf("usher: single seats of %s would be left isolated: %q", e.EventID, e.SeatIDs)
 }
 
 // Is makes errors.Is(err, ErrOrphanSeats) true.
 func (e *OrphanError) Is(target error) bool { return target == ErrOrphanSeats }
 
-// PartOfWholeError lists the seats that a claim lacks of tables or boxes that are sold only whole; no seat was taken.
+// PartOfWholeError lists the seats that a claim needs to complete tables or boxes that are only sold as a whole; no
+// seat was taken.
 type PartOfWholeError struct {
 	EventID string
 	SeatIDs []string
 }
 
 func (e *PartOfWholeError) Error() string {
-	return fmt.Sprintf("usher: a table or box of %s is sold only whole, and these of its seats are missing: %q", e.EventID, e.SeatIDs)
+	return fmt.Sprintf("usher: a table or box of %s is only sold as a whole, and these of its seats are missing: %q", e.EventID, e.SeatIDs)
 }
 
 // Is makes errors.Is(err, ErrPartOfWhole) true.
@@ -178,8 +179,8 @@ var ErrClaimSize = errors.New("usher: the claim is for too few or too many seats
 // seat was taken.
 type ClaimSizeError struct {
 	EventID  string
-	Quantity int // seats and places that were asked for
-	Min, Max int // that one claim may have
+	Quantity int // seats and places requested
+	Min, Max int // the limits per claim
 }
 
 func (e *ClaimSizeError) Error() string {
@@ -209,17 +210,18 @@ func checkClaimSize(ref *catalog.Event, people int) error {
 	return err
 }
 
-// Errors about what tickets cost: no seat was taken.
+// Pricing errors: no seat was taken.
 var (
 	// ErrUnknownVoucher means that the event has no voucher with the code in the request.
 	ErrUnknownVoucher = errors.New("usher: the event has no voucher with this code")
-	// ErrVoucherUsedUp means that as many holds and bookings use the voucher as Voucher.Uses allows.
+	// ErrVoucherUsedUp means that the voucher has reached its Voucher.Uses limit of holds and bookings.
 	ErrVoucherUsedUp = boxoffice.ErrVoucherUsedUp
 	// ErrTicketsMissing means that a ticket type is only sold together with others; *TicketsMissingError says with which.
 	ErrTicketsMissing = errors.New("usher: some ticket types are sold only together with others")
 )
 
-// TicketsMissingError says which ticket type a claim has without those that it needs by EventSpec.TicketRules.
+// TicketsMissingError identifies a ticket type in a claim that lacks the accompanying tickets required by
+// EventSpec.TicketRules.
 type TicketsMissingError struct {
 	EventID    string
 	TicketType string

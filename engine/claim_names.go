@@ -145,7 +145,7 @@ func (b *itemBuilder) versions(it *inventory.Item) error {
 		no, ok := b.ref.Chart.Find(x.SeatID)
 		at, among := slices.BinarySearch(it.Seats, no)
 		if !ok || !among || known[at] {
-			return b.bad(fmt.Sprintf("expected[%d].seat_id", i), "%q is not one of seat_ids, or is there twice", x.SeatID)
+			return b.bad(fmt.Sprintf("expected[%d].seat_id", i), "%q is not one of seat_ids, or is listed twice", x.SeatID)
 		}
 		known[at], it.Versions[at] = true, x.Version
 	}

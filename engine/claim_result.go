@@ -206,8 +206,8 @@ func (c *claim) setPrice(ctx context.Context, p *claimPart, res *shard.Result, g
 	return err
 }
 
-// bill returns the price of what a part was granted. It reads the log's state only if the claim does not tell the price. usual
-// means that the part has no terms, and was granted with its event's present settings.
+// bill returns the price of what a part was granted. It reads the log's state only if the claim does not tell the
+// price. usual means that the part has no terms, and was granted with its event's current settings.
 func (c *claim) bill(ctx context.Context, p *claimPart, usual bool, g *inventory.Granted) (s billing.Sale, err error) {
 	switch {
 	case usual:

@@ -13,8 +13,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// OtherClusterError says why an engine gives way to another cluster: it serves no requests until an operator
-// has decided which of the two counts. Ready returns it.
+// OtherClusterError explains why an engine has yielded to another cluster. It serves no requests until an operator
+// decides which of the two to keep. Ready returns it.
 type OtherClusterError struct {
 	Cluster ClusterID `json:"cluster"` // the engine's own
 	Other   ClusterID `json:"other"`   // the one that has priority
@@ -53,10 +53,10 @@ func (id *ClusterID) UnmarshalText(text []byte) error {
 // ClusterView is the state of a cluster as one node sees it after it has asked all others.
 type ClusterView struct {
 	Cluster ClusterID      `json:"cluster"`
-	Version uint32         `json:"version"`          // of the log's commands: the highest that every node reads
-	Voters  int            `json:"voters_per_group"` // as wanted: Cluster.Voters of the node that bootstrapped the cluster
+	Version uint32         `json:"version"`          // the cluster version: the highest that every node supports
+	Voters  int            `json:"voters_per_group"` // the configured number: Cluster.Voters of the node that bootstrapped the cluster
 	SeenBy  string         `json:"seen_by"`          // the node that responded
-	Nodes   []ClusterNode  `json:"nodes"`            // also removed ones
+	Nodes   []ClusterNode  `json:"nodes"`            // including removed ones
 	Groups  []ClusterGroup `json:"groups"`           // by number; the first is the directory
 	Problem string         `json:"problem,omitempty"`
 }
@@ -70,12 +70,12 @@ type ClusterNode struct {
 	API         string    `json:"api,omitempty"`
 	Zone        string    `json:"zone,omitempty"`
 	ReadReplica bool      `json:"read_replica,omitempty"`
-	Version     uint32    `json:"version"` // of the log's commands: the highest that its release reads
+	Version     uint32    `json:"version"` // the highest cluster version that its release supports
 	Leads       int       `json:"leads"`   // groups
 	Votes       int       `json:"votes"`   // groups
 	Since       time.Time `json:"since"`   // when the node joined
-	// Certificate is the one that the node shows to other nodes. It is nil when the node does not respond, has
-	// none, or runs an earlier release.
+	// Certificate is the node's peer certificate. It is nil when the node does not respond, has none, or runs an earlier
+	// release.
 	Certificate *Certificate `json:"certificate,omitempty"`
 	// Warnings are those of Engine.Warnings on that node. They and Disk are nil when it does not respond.
 	Warnings []string   `json:"warnings,omitempty"`
@@ -87,7 +87,7 @@ type ClusterGroup struct {
 	Group  int      `json:"group"`
 	Leader string   `json:"leader"`           // a node's id; empty while there is none
 	Term   uint64   `json:"term"`             // grows with each election
-	Voters []string `json:"voters"`           // the present ones, as the leader reports them
+	Voters []string `json:"voters"`           // the current ones, as the leader reports them
 	Wanted []string `json:"wanted,omitempty"` // the planned voters, if they differ; the first should lead
 	Others []string `json:"read_replicas,omitempty"`
 	Commit uint64   `json:"commit"` // index of the last committed log entry
@@ -102,8 +102,7 @@ type DiskSpace struct {
 	Folder string `json:"folder"`
 	Free   uint64 `json:"free_bytes"`  // what the node's process may use
 	Total  uint64 `json:"total_bytes"` // the size of the file system
-	// Reserve is how much should stay free; see Config.DiskReserve. With 0 no warning comes before a write
-	// fails.
+	// Reserve is how much should stay free; see Config.DiskReserve. With 0, there is no warning before a write fails.
 	Reserve uint64 `json:"reserve_bytes"`
 	// Problem says what is wrong and what to do; empty while there is enough space.
 	Problem string `json:"problem,omitempty"`
@@ -127,7 +126,7 @@ func clusterView(v *raftfsm.ClusterView) *ClusterView {
 // NodeChange is an operator's request to add, drain or remove a node.
 type NodeChange struct {
 	NodeID string
-	// DuringSales allows voters to move also in groups with an event on sale.
+	// DuringSales also allows moving voters in groups with an event on sale.
 	DuringSales bool
 	// Force removes a node even if no other node can replace it: its groups then have fewer voters.
 	Force bool
@@ -146,8 +145,8 @@ func (e *Engine) ClusterStatus(ctx context.Context) (*ClusterView, error) {
 	return clusterView(v), nil
 }
 
-// AddNode makes a node vote that has joined or was drained: it gets its share of the groups. Groups with an
-// event on sale change only with DuringSales. Errors: ErrUnknownNode, ErrNodeRemoved, and those of consensus.
+// AddNode makes a newly joined or drained node a voter in its share of the groups. Groups with an event on sale change
+// only with DuringSales. Errors: ErrUnknownNode, ErrNodeRemoved, and consensus errors.
 func (e *Engine) AddNode(ctx context.Context, c NodeChange) error {
 	if err := e.check(ctx); err != nil {
 		return err
@@ -155,8 +154,8 @@ func (e *Engine) AddNode(ctx context.Context, c NodeChange) error {
 	return e.setNode(ctx, c, directory.MemberActive)
 }
 
-// DrainNode takes all votes and leads away from a node, which continues to serve reads. It returns before
-// that is done. Its errors are those of AddNode.
+// DrainNode moves all votes and leadership off a node, which continues to serve reads. It returns before that is done.
+// Its errors are those of AddNode.
 func (e *Engine) DrainNode(ctx context.Context, c NodeChange) error {
 	if err := e.check(ctx); err != nil {
 		return err
@@ -181,8 +180,8 @@ func (e *Engine) setNode(ctx context.Context, c NodeChange, s directory.MemberSt
 	return e.replicas.Node().SetNode(ctx, c.NodeID, s, c.DuringSales, c.Force)
 }
 
-// TransferLead makes the node to the leader of a group or, with group −1, of all groups that the node from
-// leads. An empty to means the most up-to-date node. It returns the groups whose leader changed.
+// TransferLead transfers the leadership of a group to the node named by to. With group −1, it transfers all groups led
+// by the node named by from. An empty to means the most up-to-date node. It returns the groups whose leader changed.
 func (e *Engine) TransferLead(ctx context.Context, group int, from, to string) (moved []int, err error) {
 	if err := e.check(ctx); err != nil {
 		return nil, err
@@ -239,8 +238,8 @@ type ReplicaStatus struct {
 	// FSM is the index of the last entry in the replica's state. Lag is how many committed ones are not in it.
 	FSM uint64 `json:"fsm_applied"`
 	Lag uint64 `json:"lag"`
-	// Checksum is the latest one that the replica has noted. It is nil if none was noted since the replica
-	// started or received a snapshot.
+	// Checksum is the latest one that the replica has recorded. It is nil if none was recorded since the replica started
+	// or received a snapshot.
 	Checksum *StateChecksum `json:"checksum,omitempty"`
 	// Settled is true if the replica leads and the group has the voters that it should have.
 	Settled bool `json:"settled"`
@@ -308,15 +307,15 @@ type LeadMove struct {
 	Problem string `json:"problem,omitempty"` // why the leader did not change
 }
 
-// LeftOut is a node that did not get its share of the leads, and why.
+// LeftOut is a node that did not get its share of the leadership, and why.
 type LeftOut struct {
 	NodeID string `json:"node_id"`
 	Why    string `json:"why"`
 }
 
-// SpreadLeads makes all nodes lead equally many groups. Writes of a group pause for a moment while its
-// leader changes, also during a sale. Without this call, leads are evened out some time after all nodes are
-// back, except in groups with an event on sale.
+// SpreadLeads distributes leadership evenly across the nodes. A group's writes pause briefly while its leader changes,
+// even during a sale. Without this call, leadership is rebalanced some time after all nodes are back, except in groups
+// with an event on sale.
 func (e *Engine) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 	if err := e.check(ctx); err != nil {
 		return nil, err
@@ -344,8 +343,8 @@ func (e *Engine) Warnings() []string {
 	return all
 }
 
-// SetWarning adds a problem of the application that embeds the engine to Warnings, here and in the cluster's status. The text
-// is a sentence that says what to do. It replaces the earlier one about the same thing, and "" removes that.
+// SetWarning adds a problem of the application that embeds the engine to Warnings, here and in the cluster's status.
+// The text is a sentence that says what to do. It replaces the earlier one with the same subject, and "" removes that.
 func (e *Engine) SetWarning(about, text string) {
 	if e.check(context.Background()) == nil {
 		e.replicas.Node().SetWarning(about, text)
@@ -356,16 +355,16 @@ func (e *Engine) SetWarning(about, text string) {
 type SeenNode struct {
 	NodeID  string    `json:"node_id"`
 	Answers bool      `json:"answers"`
-	Since   time.Time `json:"since"`             // since when it has been responding, or not; at the earliest this process's start
+	Since   time.Time `json:"since"`             // when it last became reachable or unreachable; no earlier than this process's start
 	Problem string    `json:"problem,omitempty"` // why it does not respond
-	// Certificate is what the node last reported of its own; nil if it has none or runs an earlier release.
+	// Certificate is what the node last reported about its own certificate; nil if it has none or runs an earlier release.
 	Certificate *Certificate `json:"certificate,omitempty"`
 }
 
-// Certificate says how long the TLS certificate that a node shows to other nodes is valid.
+// Certificate is the validity of a node's peer TLS certificate.
 type Certificate struct {
 	NotAfter   time.Time        `json:"not_after"`
-	CANotAfter time.Time        `json:"ca_not_after"` // end of the CA that signed it; after that, a new certificate of the same CA does not help
+	CANotAfter time.Time        `json:"ca_not_after"` // when the issuing CA expires; after that, a new certificate from the same CA does not help
 	State      CertificateState `json:"state"`        // at End, as of the time of the request
 }
 
@@ -377,7 +376,7 @@ const (
 	CertificateGood    CertificateState = "good"
 	CertificateSoon    CertificateState = "ends_soon" // in 14 days or less
 	CertificateNow     CertificateState = "ends_now"  // in 2 days or less
-	CertificateExpired CertificateState = "expired"   // open connections go on, but a restarted node cannot connect
+	CertificateExpired CertificateState = "expired"   // open connections continue, but a restarted node cannot connect
 )
 
 func certificate(c *health.Certificate) *Certificate {
@@ -394,7 +393,7 @@ func (c *Certificate) below() *health.Certificate {
 	return &health.Certificate{NotAfter: c.NotAfter, CANotAfter: c.CANotAfter, State: health.CertificateState(c.State)}
 }
 
-// End returns the earlier of both ends.
+// End returns the earlier of the two expiry times.
 func (c *Certificate) End() time.Time { return c.below().End() }
 
 // AsOf returns a copy with the State at now; nil for nil.

@@ -52,9 +52,9 @@ type Config struct {
 	Groups int
 	// LogStore is the storage of the log; empty means LogStoreWAL. Fixed when Dir is first used.
 	LogStore LogStore
-	// Logger gets the messages for operators; nil means no logging.
+	// Logger receives operational log messages; nil disables logging.
 	Logger *slog.Logger
-	// Registerer gets the metrics; nil means no metrics.
+	// Registerer receives the metrics; nil disables them.
 	Registerer prometheus.Registerer
 	// Clock replaces the system's clock; nil means the system's.
 	Clock Clock
@@ -63,9 +63,9 @@ type Config struct {
 	// PaymentGrace is how long a hold outlives its ExpiresAt while its checkout is in flight. 0 means 30 s,
 	// at most 1 h; negative means not at all.
 	PaymentGrace time.Duration
-	// Hooks are the webhooks that receive every change of a booking, in the order of the group's feed. Each
-	// change arrives at least once; of several quick changes of one booking only the last may arrive. At
-	// most 16. All nodes of a cluster need the same hooks, but need not change them at the same moment.
+	// Hooks are the webhooks that receive every change of a booking, in the order of the group's feed. Delivery is at
+	// least once, and rapid changes to one booking may be coalesced into the last. At most 16. All nodes of a cluster need
+	// the same hooks, but need not change them at the same moment.
 	Hooks []Hook
 	// Admission verifies admission tokens; nil means that the events' waiting rooms do.
 	Admission Admission
@@ -162,24 +162,24 @@ type Hook struct {
 	// URL receives the POST requests: https, or http on this machine, without user and fragment, at most 2,048
 	// bytes. It identifies the hook: another URL is another receiver, which gets everything from the beginning.
 	URL string
-	// Secrets sign the messages. There is one, or two while one is being replaced.
+	// Secrets sign the messages. There is one, or two while one is being rotated.
 	Secrets []signed.Secret
 	// Private allows an https URL that leads to this machine or into a private network. Without it, the address
 	// is checked at every connection, after the name was resolved.
 	Private bool
 	// RootCAs verify the receiver's certificate; nil means those of the system.
 	RootCAs *x509.CertPool
-	// SetAsideAfter is how long a message that the receiver rejects holds up the later ones before it is
-	// dead-lettered; see Engine.FailedMessages. 0 means 10 min, and a negative value means forever.
+	// SetAsideAfter is how long a rejected message blocks later ones before it is dead-lettered; see
+	// Engine.FailedMessages. 0 means 10 min, and a negative value means forever.
 	SetAsideAfter time.Duration
 	// News also sends event notifications: event.changed, event.cancelled, event.ended and waitlist.offered. Their
 	// data is that of FeedItem.News.
 	News bool
-	// Imported sends booking.imported, too. Later changes of an imported booking are sent in any case.
+	// Imported sends booking.imported, too. Later changes of an imported booking are sent regardless.
 	Imported bool
 }
 
-// Check returns what is wrong with the hook. The error does not contain the URL's path, which may be secret.
+// Check validates the hook. The error does not contain the URL's path, which may be secret.
 func (h *Hook) Check() error { return (*webhooks.Hook)(h).Check() }
 
 // Host returns the part of the URL that may be shown: host and port.
@@ -282,10 +282,10 @@ type Cluster struct {
 	// ReplaceAfter is how long a voter may be unreachable before another node takes its place; 0 means 10
 	// min.
 	ReplaceAfter time.Duration
-	// ReplaceLost says how to treat an empty data directory under a NodeID that the cluster knows. If
-	// false, the node is rejected with ErrNodeWiped. If true, the old node's data counts as lost: the
-	// cluster removes the old node permanently, and this node joins under a new name, n1.2 after n1, then
-	// n1.3. It is rejected all the same while the old node still responds.
+	// ReplaceLost says how to treat an empty data directory under a NodeID that the cluster knows. If false, the node is
+	// rejected with ErrNodeWiped. If true, the old node's data counts as lost: the cluster removes the old node
+	// permanently, and this node joins under a new name, n1.2 after n1, then n1.3. It is rejected anyway while the old
+	// node still responds.
 	ReplaceLost bool
 
 	beforeLogs func() // set by tests: called once the port is open, before the logs are opened

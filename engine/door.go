@@ -27,13 +27,14 @@ var (
 	ErrAlreadyCheckedIn = boxoffice.ErrAlreadyCheckedIn // *CheckedInError says when and where
 	ErrTicketEnded      = boxoffice.ErrTicketEnded      // its booking no longer has the seat or place
 	ErrUnknownCheckin   = boxoffice.ErrUnknownCheckin
-	// ErrTicketInvalid means that a text is neither a signed ticket nor a ticket's id, or that Usher did not make it.
+	// ErrTicketInvalid means that the text is neither a signed ticket nor a ticket id, or that this server did not issue
+	// it.
 	ErrTicketInvalid = tickets.ErrInvalid
-	// ErrTicketForeign means that the ticket is for another event than the door.
-	ErrTicketForeign = errors.New("usher: the ticket is for another event")
+	// ErrTicketForeign means that the ticket is not for the event that the door admits to.
+	ErrTicketForeign = errors.New("usher: the ticket is for a different event")
 )
 
-// CheckedInError has the check-in that a ticket already has.
+// CheckedInError holds the ticket's existing check-in.
 type CheckedInError struct{ Checkin Checkin }
 
 func (e *CheckedInError) Error() string {
@@ -47,15 +48,16 @@ func (e *CheckedInError) Error() string {
 // Is makes errors.Is(err, ErrAlreadyCheckedIn) true.
 func (e *CheckedInError) Is(target error) bool { return target == ErrAlreadyCheckedIn }
 
-// CheckinRequest asks to check a ticket in.
+// CheckinRequest is a request to check a ticket in.
 type CheckinRequest struct {
 	Ticket string // SignedTicket.Signed or Ticket.TicketID
 	Door   string // up to 64 characters; may be empty
-	// EventID, if set, is the event that the door is for. Tickets of others are rejected.
+	// EventID, if set, is the event that the door admits to. Tickets for other events are rejected.
 	EventID string
-	// ScannedAt is when the ticket was scanned, if that was earlier, without a network. The zero time: now.
+	// ScannedAt is the time of an earlier offline scan. The zero time means now.
 	ScannedAt time.Time
-	// IdempotencyKey makes it safe to retry the request. Without one, a retry is rejected: the ticket is checked in.
+	// IdempotencyKey makes it safe to retry the request. Without one, a retry is rejected because the ticket is already
+	// checked in.
 	IdempotencyKey string
 }
 
@@ -66,7 +68,7 @@ type Checkin struct {
 	Ticket
 	Door        string     `json:"door,omitempty"`
 	CheckedInAt time.Time  `json:"checked_in_at"`
-	UndoneAt    *time.Time `json:"undone_at,omitempty"` // nil: it counts
+	UndoneAt    *time.Time `json:"undone_at,omitempty"` // nil unless it was undone
 }
 
 const maxDoorName = 64 // characters
@@ -80,8 +82,9 @@ func checkDoor(name string) error {
 	return nil
 }
 
-// CheckIn admits the holder of a ticket. Of several requests for one ticket, also at several doors at once, one succeeds.
-// Errors: ErrTicketInvalid, ErrTicketForeign, ErrTicketEnded, ErrEventCancelled, *CheckedInError, *InvalidError.
+// CheckIn admits the holder of a ticket. If one ticket is checked in concurrently, even at different doors, exactly one
+// request succeeds. Errors: ErrTicketInvalid, ErrTicketForeign, ErrTicketEnded, ErrEventCancelled, *CheckedInError,
+// *InvalidError.
 func (e *Engine) CheckIn(ctx context.Context, r CheckinRequest) (Checkin, error) {
 	cmd := &boxoffice.CheckIn{Door: input.NFC(strings.TrimSpace(r.Door))}
 	ref, _, err := e.find(ctx, e.ticket(r.Ticket, &cmd.Ticket), checkDoor(cmd.Door))
@@ -121,10 +124,10 @@ func checkedInError(ctx context.Context, ref *catalog.Event, res *shard.Result) 
 
 const (
 	maxScanAge  = 7 * 24 * time.Hour
-	maxScanLead = time.Minute // by which a scanner's clock may be ahead
+	maxScanLead = time.Minute // how far a scanner's clock may be ahead
 )
 
-// UndoCheckin makes a ticket valid again that was checked in. Undoing twice is not an error. Errors: ErrUnknownCheckin.
+// UndoCheckin makes a checked-in ticket usable again. Undoing twice is not an error. Errors: ErrUnknownCheckin.
 func (e *Engine) UndoCheckin(ctx context.Context, checkinID string) (Checkin, error) {
 	cmd := new(boxoffice.UndoCheckIn)
 	ref, n, err := e.find(ctx, tickets.CheckinID(checkinID, &cmd.Booking))
@@ -138,7 +141,7 @@ func (e *Engine) UndoCheckin(ctx context.Context, checkinID string) (Checkin, er
 	})
 }
 
-// CheckinByID returns a check-in. Errors: ErrUnknownCheckin, those of reads.
+// CheckinByID returns a check-in. Errors: ErrUnknownCheckin, read errors.
 func (e *Engine) CheckinByID(ctx context.Context, checkinID string) (Checkin, error) {
 	return read(ctx, e, tickets.CheckinID(checkinID, new(uint32)), checkinOf)
 }
@@ -163,7 +166,7 @@ func checkinOf(v txn.View, n uint32) (out Checkin, err error) {
 // CheckinCounts counts an event's check-ins.
 type CheckinCounts struct {
 	EventID   string       `json:"event_id"`
-	Tickets   int          `json:"tickets"`    // that are valid now
+	Tickets   int          `json:"tickets"`    // the currently valid ones
 	CheckedIn int          `json:"checked_in"` // including tickets that were cancelled since
 	Doors     []DoorCounts `json:"doors"`      // by name
 }
@@ -174,7 +177,7 @@ type DoorCounts struct {
 	CheckedIn int    `json:"checked_in"`
 }
 
-// Checkins returns how many people have come to an event. Errors: ErrUnknownEvent, those of reads.
+// Checkins counts an event's check-ins. Errors: ErrUnknownEvent, read errors.
 func (e *Engine) Checkins(ctx context.Context, eventID string) (CheckinCounts, error) {
 	return read(ctx, e, catalog.EventID(eventID), func(v txn.View, _ uint32) (CheckinCounts, error) {
 		ev := v.Inventory()
@@ -191,15 +194,15 @@ func (e *Engine) Checkins(ctx context.Context, eventID string) (CheckinCounts, e
 	})
 }
 
-// GuestQuery selects a page of an event's list for the door.
+// GuestQuery selects a page of an event's door list.
 type GuestQuery struct {
 	EventID  string
 	Sections []string // names of sections and areas; empty: all
-	After    string   // GuestPage.Next of the page before
+	After    string   // GuestPage.Next of the previous page
 	Limit    int      // 1…1000; 0 means 100
 }
 
-// Guest is a valid ticket in the list for the door.
+// Guest is a valid ticket in the door list.
 type Guest struct {
 	Ticket
 	BookingID      string `json:"booking_id"`
@@ -214,8 +217,8 @@ type GuestPage struct {
 	Next  string  `json:"next,omitempty"` // empty on the last page
 }
 
-// Guests lists an event's valid tickets in the order of the chart, areas last. It is for scanners without a network, and for
-// paper. A cancelled event has none. Errors: ErrUnknownEvent, ErrUnknownSection, *InvalidError, those of reads.
+// Guests lists an event's valid tickets in chart order, areas last. It is for offline scanners and printed lists. A
+// cancelled event has none. Errors: ErrUnknownEvent, ErrUnknownSection, *InvalidError, read errors.
 func (e *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
 	invalid := input.PageLimit(&q.Limit)
 	return read(ctx, e, catalog.EventID(q.EventID), func(v txn.View, _ uint32) (GuestPage, error) {

@@ -31,9 +31,9 @@
 //     types, fees and vouchers.
 //   - Serve buyers: [Engine.MoveBooking], [Engine.ChangeBooking], [Engine.ImportBookings], [Engine.JoinWaitlist],
 //     [Engine.GiveBack].
-//   - Let them in: [Engine.SignedTickets], [Engine.CheckIn], [Engine.Guests].
+//   - Check tickets in: [Engine.SignedTickets], [Engine.CheckIn], [Engine.Guests].
 //   - Follow what was sold: [Engine.Bookings] and [Engine.Feed], or [Config.Hooks], which sends each change to a shop.
-//   - Let a crowd wait: with [EventSpec.WaitingRoom], an event sells only to holders that it has admitted. [Engine.Join]
+//   - Queue buyers: with [EventSpec.WaitingRoom], an event sells only to holders that it has admitted. [Engine.Join]
 //     gives a place in the queue, and [Engine.QueuePlace] the token that a claim must carry.
 //   - Operate: [Engine.Ready], [Engine.Warnings], [Engine.ClusterStatus], [Engine.Backup], [Restore],
 //     [Engine.OpenPayments], [Engine.FailedMessages].
@@ -47,12 +47,12 @@
 // an error whether a write took effect. If that is unknown, retry the request with the same IdempotencyKey: it is
 // executed only once.
 //
-// Each method lists its own errors. Those of consensus are [ErrStarting], [ErrNoQuorum], [ErrOverloaded],
-// [ErrClosed] and [ErrHalted]; those of reads are the same without ErrOverloaded; those of idempotency keys are
-// [ErrIdempotencyMismatch] and [ErrIdempotencyFull]. An [InvalidError] means that the request is invalid.
+// Each method lists its own errors, and refers to these groups. The consensus errors are [ErrStarting], [ErrNoQuorum],
+// [ErrOverloaded], [ErrClosed] and [ErrHalted]. The read errors are the same except for ErrOverloaded. The idempotency
+// errors are [ErrIdempotencyMismatch] and [ErrIdempotencyFull]. An [InvalidError] means that the request is invalid.
 //
-// A read has everything that this process wrote before. It may miss what other nodes wrote in the last milliseconds;
-// [WithConsistency] asks for more.
+// A read sees all earlier writes of this process. It may miss what other nodes wrote in the last few milliseconds; use
+// [WithConsistency] for stronger guarantees.
 //
 // Your own code, such as a payment provider, may panic: the engine logs the panic and treats the call's outcome as unknown.
 package engine
@@ -95,7 +95,7 @@ import (
 //	txn          reads and commits: freshness, idempotency keys, version gates, retries
 //	replicas     finds the replica to read from, and takes commands to the leader
 //	fingerprint  hashes requests for idempotency keys
-//	publicid     the ids that people see
+//	publicid     public ids
 //
 // Features:
 //
@@ -171,7 +171,7 @@ type Engine struct {
 	closing sync.Once
 }
 
-// end closes Done. Only the first call counts: its err is the result of Err.
+// end closes Done. Only the first call has an effect: its err is the result of Err.
 func (e *Engine) end(err error) {
 	if e.err.CompareAndSwap(nil, &err) {
 		close(e.done)
@@ -179,7 +179,7 @@ func (e *Engine) end(err error) {
 }
 
 var (
-	errNotOpened = errors.New("usher: this Engine is not open: make one with Open or Start")
+	errNotOpened = errors.New("usher: this Engine is not open: create one with Open or Start")
 	errNoContext = input.Invalid("ctx", "is nil")
 	neverOpened  = make(chan struct{}) // closed: the result of Done for an Engine that was never opened
 )

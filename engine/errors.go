@@ -20,39 +20,38 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// Errors of consensus. Every method can return them; reads return ErrNoQuorum only above the level Stale. Compare
-// them, as all errors here, with errors.Is. OutcomeOf tells whether a write took effect all the same.
+// Consensus errors. Every method can return them; reads return ErrNoQuorum only above the level Stale. Compare them
+// with errors.Is, like all errors here. OutcomeOf reports whether a write took effect despite the error.
 var (
-	// ErrStarting means that the engine still applies what was committed before its start. Try again.
+	// ErrStarting means that the engine is still applying what was committed before it started. Retry.
 	ErrStarting = outcome.ErrStarting
-	// ErrNoQuorum means that there was no leader, or no majority of the voters, within the timeout. Try again.
+	// ErrNoQuorum means that no leader or quorum was available before the timeout. Retry.
 	ErrNoQuorum = outcome.ErrNoQuorum
-	// ErrOverloaded means that more requests are in flight than Config.MaxInFlight allows. Try again later.
+	// ErrOverloaded means that more requests are in flight than Config.MaxInFlight allows. Retry later.
 	ErrOverloaded = outcome.ErrOverload
 	// ErrClosed means that Close was called.
 	ErrClosed = outcome.ErrClosed
 	// ErrForbidden means that the caller's Identity does not allow the request.
 	ErrForbidden = access.ErrForbidden
-	// ErrHalted means that this replica cannot continue. Another one can.
+	// ErrHalted means that this replica cannot continue. Use another one.
 	ErrHalted = outcome.ErrHalted
 	// ErrDamaged means that something in the data directory is missing or does not match its
 	// checksum.
 	ErrDamaged = disk.ErrDamaged
 )
 
-// Errors of idempotency keys. Every method whose request has an IdempotencyKey can return them.
+// Idempotency errors. Every method whose request has an IdempotencyKey can return them.
 var (
 	// ErrIdempotencyMismatch means that the key was used for another request.
 	ErrIdempotencyMismatch = inventory.ErrIdempotencyMismatch
-	// ErrIdempotencyFull means that no more keys can be remembered for this event at the moment. Try again with
-	// the same key.
+	// ErrIdempotencyFull means that the event's idempotency key store is temporarily full. Retry with the same key.
 	ErrIdempotencyFull = inventory.ErrIdempotencyFull
 )
 
 // Errors about events and charts.
 var (
 	ErrUnknownEvent = shard.ErrUnknownEvent
-	ErrEventExists  = shard.ErrEventExists // there is another event at this venue, date and time
+	ErrEventExists  = shard.ErrEventExists // an event with this venue, date and time already exists
 	ErrUnknownChart = directory.ErrUnknownChart
 	ErrUnknownSeat  = inventory.ErrUnknownSeat // *UnknownSeatError has the seats
 	ErrUnknownArea  = inventory.ErrUnknownArea
@@ -64,7 +63,7 @@ var (
 
 // Errors about holds and bookings.
 var (
-	// ErrUnknownHold also comes for a forged id, and for a hold that ended more than 24 hours ago.
+	// ErrUnknownHold is also returned for a forged id, and for a hold that ended more than 24 hours ago.
 	ErrUnknownHold   = inventory.ErrUnknownHold
 	ErrHoldExpired   = inventory.ErrHoldExpired
 	ErrHoldReleased  = inventory.ErrHoldReleased
@@ -79,34 +78,34 @@ var (
 	ErrFeedReset = outbox.ErrReset
 )
 
-// Errors of payments.
+// Payment errors.
 var (
 	ErrPaymentPending  = errors.New("usher: the payment provider has not responded yet") // *PaymentPendingError has what the buyer must do next
 	ErrPaymentDeclined = errors.New("usher: payment declined")                           // *PaymentDeclinedError has the reason
 	ErrPaymentFailed   = errors.New("usher: the payment could not be made")              // *PaymentFailedError has the reason
 	ErrPaymentOpen     = shard.ErrPaymentOpen                                            // another payment of the hold is in flight
-	ErrRefundTooHigh   = shard.ErrRefundTooHigh                                          // more would be refunded than is left of the amount
-	ErrMoneyWanted     = shard.ErrMoneyWanted                                            // the payment cannot be ended by hand while its money may still buy seats
+	ErrRefundTooHigh   = shard.ErrRefundTooHigh                                          // the refund would exceed what is left of the payment
+	ErrMoneyWanted     = shard.ErrMoneyWanted                                            // the payment cannot be resolved manually while it may still result in a booking
 )
 
-// Errors of waiting rooms.
+// Waiting room errors.
 var (
 	ErrNoWaitingRoom = events.ErrNoWaitingRoom
 	ErrUnknownTicket = waitroom.ErrUnknownTicket // no such queue ticket
-	ErrRoomClosed    = waitroom.ErrRoomClosed    // it takes nobody any more
+	ErrRoomClosed    = waitroom.ErrRoomClosed    // it no longer accepts new holders
 	ErrRoomFull      = waitroom.ErrRoomFull      // it has no more queue tickets
-	ErrDrawNotDone   = errors.New("usher: the draw has not been done yet")
+	ErrDrawNotDone   = errors.New("usher: the draw is not complete yet")
 
-	// Errors of waiting rooms for invited people.
+	// Errors of invitation-only waiting rooms.
 	ErrInvitationRequired = waitroom.ErrInvitationRequired // the request to join has no code
 	ErrInvitationInvalid  = errors.New("usher: the waiting room has no invitation with this code")
 	ErrInvitationUsed     = waitroom.ErrInvitationUsed     // another holder has used it
 	ErrTooManyInvitations = waitroom.ErrTooManyInvitations // a room can have 500,000
-	ErrUnknownInvitation  = waitroom.ErrUnknownInvitation  // of WithdrawInvitation: there is none, or no longer
+	ErrUnknownInvitation  = waitroom.ErrUnknownInvitation  // from WithdrawInvitation: the invitation does not exist, or was already withdrawn
 
-	// A claim of an event with a waiting room gives one of these if it has no valid admission token.
+	// A claim on an event with a waiting room returns one of these if it has no valid admission token.
 	ErrAdmissionRequired = inventory.ErrAdmissionRequired // there is no token
-	ErrAdmissionInvalid  = queue.ErrInvalid               // malformed, forged, or signed with a key that was replaced twice
+	ErrAdmissionInvalid  = queue.ErrInvalid               // malformed, forged, or signed with a key from before the last two rotations
 	ErrAdmissionForeign  = waitroom.ErrOtherEvent         // for another waiting room, or another holder
 	ErrAdmissionExpired  = waitroom.ErrLapsed             // not used in time
 	ErrAdmissionReplayed = waitroom.ErrSessionOver        // the session that it began is over
@@ -145,7 +144,7 @@ type DirInUseError struct {
 // Error names the directory and the process.
 func (e *DirInUseError) Error() string { return (*disk.DirInUseError)(e).Error() }
 
-// ownError lets errors.As find this package's type in place of the one from below. The text stays the same.
+// ownError lets errors.As find this package's type instead of a lower layer's. The text stays the same.
 func ownError(err error) error {
 	var own, below error
 	var inUse *disk.DirInUseError
@@ -164,7 +163,7 @@ func ownError(err error) error {
 	return &wrappedOwn{err, own}
 }
 
-// wrappedOwn is an error that has one of this package's errors in it, and says more.
+// wrappedOwn wraps one of this package's errors with more detail.
 type wrappedOwn struct {
 	error
 	own error
@@ -214,11 +213,11 @@ func (e *PaymentPendingError) Error() string { return ErrPaymentPending.Error() 
 // Is makes errors.Is(err, ErrPaymentPending) true.
 func (e *PaymentPendingError) Is(target error) bool { return target == ErrPaymentPending }
 
-// PaymentFailedError says why a payment cannot be made. A retry of the same payment would fail again. No
-// money was reserved, and the hold stays held, so the holder can pay in another way.
+// PaymentFailedError says why a payment cannot be made. A retry of the same payment would fail again. Nothing was
+// charged and the seats stay held, so the holder can use another payment method.
 type PaymentFailedError struct {
 	Reason string
-	Amount *payment.AmountError // both sums, if the payment's amount differs from the amount due
+	Amount *payment.AmountError // both amounts, if the payment's amount differs from the amount due
 }
 
 func (e *PaymentFailedError) Error() string {

@@ -26,7 +26,7 @@ type (
 	// EventSpec describes a new event: a venue, a date and, if the venue has several events a day, a time. The
 	// event's id is venue_id:event_date[:show_time]. VenueID, EventDate and ChartID are required.
 	EventSpec = eventspec.Spec
-	// Limits restrict how many seats and places of an event one holder may have, and how many one claim may ask for.
+	// Limits restrict how many seats and places of an event one holder may have, and how many one claim may request.
 	Limits = eventspec.Limits
 	// WaitingRoom configures the queue before an event.
 	WaitingRoom = eventspec.WaitingRoom
@@ -41,7 +41,7 @@ type (
 // The modes.
 const (
 	ModeDirect     = eventspec.ModeDirect     // exactly these seats, or none
-	ModeSkipLocked = eventspec.ModeSkipLocked // similar seats in place of taken ones
+	ModeSkipLocked = eventspec.ModeSkipLocked // substitutes similar seats for unavailable ones
 	ModeOptimistic = eventspec.ModeOptimistic // only if the seats have not changed since they were read
 	ModeLease      = eventspec.ModeLease      // a short hold that is renewed; every later step needs its fencing token
 	ModeQueue      = eventspec.ModeQueue      // only for holders admitted by the waiting room
@@ -109,21 +109,21 @@ type Event struct {
 	Version         uint64      `json:"version"` // grows with each change of seats
 	Seats           SeatCounts  `json:"seats"`
 	Areas           []AreaCount `json:"areas,omitempty"` // in chart order
-	// Stale means that this process has heard of no leader of the event's group for some seconds; see
-	// Engine.Stale.
+	// Stale means that this process has not heard from a leader of the event's group for a few seconds; see Engine.Stale.
 	Stale  bool        `json:"stale,omitempty"`
 	Status EventStatus `json:"status"`
 	// CancelledAt, CancelReason and Refunds are set if Status is cancelled, Refunds only if bookings are refunded.
 	CancelledAt  *time.Time    `json:"cancelled_at,omitempty"`
 	CancelReason string        `json:"cancel_reason,omitempty"`
 	Refunds      *RefundCounts `json:"refunds,omitempty"`
-	// Channels counts the seats of each channel. Only CreateEvent and ChangeEvent set it, because everybody may see an event.
+	// Channels counts the seats of each channel. Only CreateEvent and ChangeEvent set it, because events are public.
 	Channels map[string]ChannelCount `json:"channels,omitempty"`
-	// Warnings has probable errors, e.g. categories without a price. Only CreateEvent, ChangeEvent and ChangeChart set it.
+	// Warnings lists likely configuration errors, e.g. categories without a price. Only CreateEvent, ChangeEvent and
+	// ChangeChart set it.
 	Warnings []chart.Problem `json:"warnings,omitempty"`
 }
 
-// Event returns an event, read from the local replica. Errors: ErrUnknownEvent, those of reads.
+// Event returns an event, read from the local replica. Errors: ErrUnknownEvent, read errors.
 func (e *Engine) Event(ctx context.Context, eventID string) (Event, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
@@ -132,8 +132,7 @@ func (e *Engine) Event(ctx context.Context, eventID string) (Event, error) {
 	return e.describe(ctx, ref, txn.Read, false)
 }
 
-// describe returns an event with its present state. withChannels is for callers who may
-// change the event.
+// describe returns an event with its current state. withChannels is for callers who may change the event.
 func (e *Engine) describe(ctx context.Context, ref *catalog.Event, view txn.Reader, withChannels bool) (ev Event, err error) {
 	var cancelled boxoffice.Cancellation
 	now := e.cfg.Clock.Wall()
@@ -202,9 +201,9 @@ func channelCounts(ev *inventory.Event) (counts map[string]ChannelCount) {
 	return counts
 }
 
-// ParseTime parses a time with an offset, as in RFC 3339, or without one as local time in the time zone
-// (IANA name; empty means UTC). It rejects a local time that clocks skip or show twice. Its errors describe
-// the problem without repeating text.
+// ParseTime parses a time with an offset, as in RFC 3339, or without one as local time in the time zone (IANA name;
+// empty means UTC). It rejects a local time that daylight saving skips or makes ambiguous. Its errors describe the
+// problem without repeating text.
 func ParseTime(text, timezone string) (time.Time, error) { return localtime.Parse(text, timezone) }
 
 // EventStatus says whether an event will take place.
@@ -214,13 +213,13 @@ type EventStatus string
 const (
 	EventOpen      EventStatus = "open"
 	EventCancelled EventStatus = "cancelled"
-	EventEnded     EventStatus = "ended" // it began a day ago, and its sale is over
+	EventEnded     EventStatus = "ended" // it began at least a day ago, and its sale is over
 )
 
-// RefundCounts says how far the refunds of a cancelled event are. There is one for each booking with a price.
+// RefundCounts is the refund progress of a cancelled event, counting one refund per priced booking.
 type RefundCounts struct {
-	Total  int `json:"total"`  // without imported bookings, whose money another system must return
-	Done   int `json:"done"`   // all their money is back
+	Total  int `json:"total"`  // excludes imported bookings, which another system must refund
+	Done   int `json:"done"`   // fully refunded
 	Failed int `json:"failed"` // the provider rejects them, and an operator must act: OpenPayments says why. Usher keeps retrying
 }
 
@@ -251,7 +250,7 @@ type EventPage struct {
 	Next  string  `json:"next,omitempty"`
 }
 
-// Events lists events by date, then by show time, then by id. Errors: *InvalidError, those of reads.
+// Events lists events by date, then by show time, then by id. Errors: *InvalidError, read errors.
 func (e *Engine) Events(ctx context.Context, f EventFilter) (EventPage, error) {
 	if err := e.checkReady(ctx, f.check()); err != nil {
 		return EventPage{}, err

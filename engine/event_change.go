@@ -19,11 +19,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// CreateEvent creates an event on a chart, in three steps: the directory places it, which makes its id
-// unique; its group creates it; the directory marks it active. The next call that needs the event completes
-// an interrupted creation. Errors: *InvalidError, ErrUnknownChart, ErrEventExists, ErrIdempotencyMismatch,
-// and those of consensus. OutcomeApplied means that the event is placed. A retry gets the first response or, if the
-// event has been changed or cancelled since, the event as it is.
+// CreateEvent creates an event on a chart, in three steps: the directory places it, which makes its id unique; its
+// group creates it; the directory marks it active. The next call that needs the event completes an interrupted
+// creation. Errors: *InvalidError, ErrUnknownChart, ErrEventExists, ErrIdempotencyMismatch, and consensus errors.
+// OutcomeApplied means that the event is placed. A retry gets the first response or, if the event has been changed or
+// cancelled since, the event as it is.
 func (e *Engine) CreateEvent(ctx context.Context, spec EventSpec) (Event, error) {
 	if err := e.check(ctx); err != nil {
 		return Event{}, err
@@ -74,19 +74,20 @@ var ErrTooManyChanges = boxoffice.ErrTooManySettings
 type EventChange struct {
 	EventID   string
 	IfVersion uint32 // the Event.SettingsVersion that the change is for; 0: any
-	// Change gets the present settings and changes them. VenueID, ChartID, Timezone, Series, Strategy and WaitingRoom must stay.
-	// Channels is never nil, and has an empty Channel for each one of the event: deleting that ends the channel.
-	// It may be called several times, if others change the event at the same moment. Its error is returned as it is.
+	// Change gets the current settings and changes them. VenueID, ChartID, Timezone, Series, Strategy and WaitingRoom must
+	// not change. Channels is never nil, and has an empty Channel for each one of the event: deleting an entry removes the
+	// channel. It may be called several times, if others change the event at the same moment. Its error is returned
+	// unchanged.
 	Change         func(*EventSpec) error
 	IdempotencyKey string // as in EventSpec; a retry returns the event as it is then
-	Fingerprint    string // describes the change, so that another one with the same IdempotencyKey is rejected
+	Fingerprint    string // describes the change, so that a different change with the same IdempotencyKey is rejected
 }
 
-// ChangeEvent changes an event's settings. Holds and bookings keep the prices that they were made with. A new EventDate or
-// ShowTime postpones the event: its id stays, and an end of the sale that was not given moves along. All of the
-// change takes effect, or none. Errors: ErrUnknownEvent, *InvalidError, ErrSettingsChanged, ErrTooManyChanges, ErrEventCancelled,
-// ErrEventExists if another event has the new date and time, *UnknownSeatError and *SeatsUnavailableError for the seats of
-// channels, those of idempotency keys, and those of consensus.
+// ChangeEvent changes an event's settings. Holds and bookings keep the prices they were created with. A new EventDate
+// or ShowTime postpones the event: its id stays, and a default end of sale moves with it. The change is atomic. Errors:
+// ErrUnknownEvent, *InvalidError, ErrSettingsChanged, ErrTooManyChanges, ErrEventCancelled, ErrEventExists if another
+// event has the new date and time, *UnknownSeatError and *SeatsUnavailableError for the seats of channels, idempotency
+// errors, and consensus errors.
 func (e *Engine) ChangeEvent(ctx context.Context, r EventChange) (Event, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), input.Required("change", r.Change != nil))
 	if err != nil {
@@ -117,24 +118,25 @@ func (e *Engine) ChangeEvent(ctx context.Context, r EventChange) (Event, error) 
 	})
 }
 
-// ChartChange moves an event to another chart, or to the one that its chart id stands for now.
+// ChartChange moves an event to another chart, or to the current version of its chart.
 type ChartChange struct {
 	EventID string
 	ChartID string
-	// Renamed has the new ids of seats and areas by their ids until now. All others are known by their ids: one that the new
-	// chart lacks is taken out.
+	// Renamed maps old seat and area ids to new ones. All others are matched by id, and removed if the new chart lacks
+	// them.
 	Renamed map[string]string
-	// Prices are by category name, for categories of the new chart. All others keep theirs.
+	// Prices are by category name, for categories of the new chart. Other categories keep their prices.
 	Prices         map[string]Money
 	IfVersion      uint32 // the Event.SettingsVersion that the change is for; 0: any
 	IdempotencyKey string // as in EventSpec; a retry returns the event as it is then
 }
 
-// ChangeChart gives an event another chart, also while people buy. Holds and bookings keep their seats and what they cost. The
-// event gets a new Epoch, because its seats are numbered anew: read the seat map again. Errors: ErrUnknownEvent,
-// ErrUnknownChart, *InvalidError, ErrSettingsChanged, ErrTooManyChanges, ErrEventCancelled, those of idempotency keys, and those of consensus. If
-// the chart lacks seats that are held, booked or for resale, the error is a *SeatsUnavailableError that lists them, and nothing has
-// changed. It also lists the areas that would be smaller than what is held and booked there, with how many places are left.
+// ChangeChart moves an event to another chart, even during a sale. Holds and bookings keep their seats and prices. The
+// event gets a new Epoch, because its seats are renumbered: read the seat map again. Errors: ErrUnknownEvent,
+// ErrUnknownChart, *InvalidError, ErrSettingsChanged, ErrTooManyChanges, ErrEventCancelled, idempotency errors, and
+// consensus errors. If the chart lacks seats that are held, booked or for resale, the error is a *SeatsUnavailableError
+// that lists them, and nothing has changed. It also lists the areas that would be smaller than what is held and booked
+// there, with how many places are left.
 func (e *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error) {
 	request, err := json.Marshal([]any{r.ChartID, r.Renamed, r.Prices, r.IfVersion})
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), err)
@@ -163,16 +165,16 @@ func (e *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error) 
 // EventCancellation cancels an event.
 type EventCancellation struct {
 	EventID string
-	Reason  string // for people to read: 1…500 bytes
-	// KeepBookings leaves bookings and money as they are. Bookings can then be cancelled singly, or all of them by another call
-	// without KeepBookings.
+	Reason  string // human-readable, 1…500 bytes
+	// KeepBookings leaves bookings as they are, without refunds. They can then be cancelled individually, or all at once
+	// by another call without KeepBookings.
 	KeepBookings bool
 }
 
-// CancelEvent cancels an event permanently. From then on it sells nothing. Its holds are released, and its bookings cancelled and
-// refunded, which goes on after CancelEvent has returned, also after a crash: Event.Refunds shows how far it is. A booking over
-// several events is cancelled as a whole. Cancelling again is not an error; the first reason stays. Errors: *InvalidError,
-// ErrUnknownEvent, those of writes.
+// CancelEvent permanently cancels an event, which then sells nothing. Its holds are released, and its bookings are
+// cancelled and refunded. That continues in the background and survives a crash; Event.Refunds shows the progress. A
+// multi-event booking is cancelled as a whole. Cancelling again is not an error, and keeps the original reason. Errors:
+// *InvalidError, ErrUnknownEvent, and write errors.
 func (e *Engine) CancelEvent(ctx context.Context, r EventCancellation) (Event, error) {
 	r.Reason = strings.TrimSpace(r.Reason)
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), input.CheckReason(r.Reason, boxoffice.MaxReason))
@@ -199,7 +201,7 @@ func asCreated(first inventory.ChannelChanges) (counts map[string]ChannelCount, 
 			owner[seat] = c.Name
 		}
 	}
-	for _, c := range first { // a seat that is named goes before its section
+	for _, c := range first { // an explicitly named seat takes precedence over its section
 		for seat := range c.Seats.All() {
 			owner[seat] = c.Name
 		}

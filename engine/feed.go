@@ -25,15 +25,16 @@ type FeedQuery struct {
 	News  bool          // also return event notifications; see FeedItem.News
 }
 
-// FeedItem is the latest change of a booking, with the booking's present state. Earlier changes of the same
-// booking are left out.
+// FeedItem is the latest change of a booking, with the booking's current state. Earlier changes of the same booking are
+// left out.
 type FeedItem struct {
 	ID      string    `json:"id"`   // of this change, the same for every reader
 	Type    string    `json:"type"` // booking.created, booking.captured, …: the API's reference lists them
 	At      time.Time `json:"timestamp"`
 	Booking Booking   `json:"data"`
-	// News is set in place of Booking, and is the data in JSON, for event notifications, which readers must ask for: an *Event for
-	// event.changed, event.cancelled and event.ended, as it is now. Of several such changes of an event only the last remains.
+	// News is set instead of Booking for event notifications, which readers must opt in to, and is the item's data in
+	// JSON. It is the current *Event for event.changed, event.cancelled and event.ended. Only an event's latest such
+	// change is kept.
 	News any `json:"-"`
 	// EventID is the event that the item is about; for a booking its first one.
 	EventID string `json:"-"`
@@ -223,9 +224,9 @@ type FailedMessageChoice struct {
 	Hook       *int     // only messages of this hook, by its index in Config.Hooks; nil: of every hook
 }
 
-// ReplaceHookSecrets signs messages to the hook with this URL with other secrets than those of its Hook: one, or
-// two while one is being replaced. This process alone changes, so call it on every node, and give the same secrets
-// to the next Open. The error is an *InvalidError, and contains neither the URL nor a secret.
+// ReplaceHookSecrets replaces the secrets that sign messages to the hook with this URL: one secret, or two during a
+// rotation. It affects only this process, so call it on every node, and pass the same secrets to the next Open. The
+// error is an *InvalidError, and contains neither the URL nor a secret.
 func (e *Engine) ReplaceHookSecrets(url string, secrets ...signed.Secret) error {
 	if err := e.check(context.Background()); err != nil {
 		return err
@@ -240,8 +241,7 @@ func (e *Engine) ReplaceHookSecrets(url string, secrets ...signed.Secret) error 
 	return nil
 }
 
-// FailedMessages lists the webhook messages that their receivers rejected. Errors: *InvalidError, those of
-// reads.
+// FailedMessages lists the webhook messages that their receivers rejected. Errors: *InvalidError, read errors.
 func (e *Engine) FailedMessages(ctx context.Context, q FailedMessageQuery) (FailedMessagePage, error) {
 	var invalid error
 	if outbox.CheckFailedPosition(q.After) != nil {
@@ -273,16 +273,16 @@ func (e *Engine) FailedMessages(ctx context.Context, q FailedMessageQuery) (Fail
 	return page, nil
 }
 
-// RetryMessages sends failed messages again. Each is sent once; while its receiver is unreachable, Usher
-// keeps trying. Messages that are rejected again return to the list. The result is the number of messages
-// that will be sent. It does not count messages that are not in the list or are already being sent, so the
-// call can be retried. Errors: *InvalidError, those of writes.
+// RetryMessages resends dead-lettered messages. Each is sent once; while its receiver is unreachable, Usher keeps
+// trying. Messages that are rejected again return to the list. The result is the number of messages that will be sent.
+// It does not count messages that are not in the list or are already being sent, so the call can be retried. Errors:
+// *InvalidError, write errors.
 func (e *Engine) RetryMessages(ctx context.Context, which FailedMessageChoice) (int, error) {
 	return e.changeFailedMessages(ctx, &which, shard.AsideRetry)
 }
 
-// DropMessages removes failed messages without sending them. It returns how many it removed. Errors:
-// *InvalidError, those of writes.
+// DropMessages removes failed messages without sending them. It returns how many it removed. Errors: *InvalidError,
+// write errors.
 func (e *Engine) DropMessages(ctx context.Context, which FailedMessageChoice) (int, error) {
 	return e.changeFailedMessages(ctx, &which, shard.AsideDrop)
 }

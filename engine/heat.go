@@ -33,15 +33,15 @@ func heatMetrics(h *heat.Heat) []prometheus.Collector {
 			Name: "usher_heat_bytes", Help: "Memory of the contention counts.",
 		}, func() float64 { return float64(h.Stats().Bytes) }),
 		prometheus.NewCounterFunc(prometheus.CounterOpts{
-			Name: "usher_heat_missed_total", Help: "Attempts and looks that were not fully counted, because there was no room for them.",
+			Name: "usher_heat_missed_total", Help: "Attempts and views that were not fully counted because the memory limit was reached.",
 		}, func() float64 { return float64(h.Stats().Missed) }),
 	}
 }
 
-// MaxFocus is the most seats that one viewer can look at.
+// MaxFocus is the maximum number of seats in one viewer's focus.
 const MaxFocus = heat.MaxFocus // 64
 
-// Sight is what a viewer looks at: 1…MaxFocus seats, or a section. The zero Sight is nothing.
+// Sight is what a viewer is viewing: 1…MaxFocus seats, or a section. The zero Sight is nothing.
 type Sight struct {
 	SeatIDs []string
 	Section string
@@ -50,8 +50,8 @@ type Sight struct {
 // HeatFocus is what a HeatViewer looks at, ready for HeatFrames.Looks. It is immutable and can be shared.
 type HeatFocus = heat.Focus
 
-// HeatViewer is a person who looks at an event. It counts in the event's heat until Close. It must not be
-// used concurrently.
+// HeatViewer is a person who is viewing an event. It counts in the event's heat until Close. It must not be used
+// concurrently.
 type HeatViewer struct {
 	e      *Engine
 	ref    *catalog.Event
@@ -59,7 +59,7 @@ type HeatViewer struct {
 	focus  HeatFocus
 }
 
-// HeatViewer creates a viewer of an event that looks at nothing yet.
+// HeatViewer creates a viewer of an event, with no focus yet.
 func (e *Engine) HeatViewer(ctx context.Context, eventID string) (*HeatViewer, error) {
 	ctx = orBackground(ctx)
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
@@ -69,9 +69,8 @@ func (e *Engine) HeatViewer(ctx context.Context, eventID string) (*HeatViewer, e
 	return &HeatViewer{e: e, ref: ref, viewer: e.heat.Viewer(ref.HeatKey(), ref.Shape)}, nil
 }
 
-// Look changes what the viewer looks at; after an error that stays the same. Errors: *InvalidError,
-// *UnknownSeatError, ErrUnknownSection, ErrClosed. If too many events are active, the look is not counted,
-// without an error.
+// Look sets the viewer's focus, which is unchanged after an error. Errors: *InvalidError, *UnknownSeatError,
+// ErrUnknownSection, ErrClosed. If too many events are active, the focus is silently not counted.
 func (v *HeatViewer) Look(at Sight) error {
 	if v.e.closed.Load() {
 		return ErrClosed
@@ -91,7 +90,7 @@ func (v *HeatViewer) Look(at Sight) error {
 	return nil
 }
 
-// Focus returns what the viewer looks at.
+// Focus returns the viewer's current focus.
 func (v *HeatViewer) Focus() HeatFocus { return v.focus }
 
 // Close removes the viewer from the event's heat.
@@ -132,15 +131,15 @@ type (
 	HeatLook = heat.Look
 )
 
-// HeatFrames produces frames that say how contested an event's seats are, for a group of followers. Send a
-// new follower Classes, and every follower each Next. It must not be used concurrently, and needs no Close.
+// HeatFrames produces frames that say how contested an event's seats are, for a group of subscribers. Send Classes to
+// each new subscriber, and each result of Next to all of them. It must not be used concurrently, and needs no Close.
 type HeatFrames struct {
 	e      *Engine
 	ref    *catalog.Event
 	frames *heat.Frames
 }
 
-// HeatFrames begins with the event's present heat.
+// HeatFrames begins with the event's current heat.
 func (e *Engine) HeatFrames(ctx context.Context, eventID string) (*HeatFrames, error) {
 	ctx = orBackground(ctx)
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
@@ -162,7 +161,7 @@ func (f *HeatFrames) Next() HeatChange {
 }
 
 // Looks returns the state of the viewers' foci, all at one moment, and the number of the event's viewers.
-// Errors are those of reading the event's seats.
+// It returns the errors of SeatMap.
 func (f *HeatFrames) Looks(foci []HeatFocus) (looks []HeatLook, viewers int, err error) {
 	var available func(uint32) bool
 	if len(foci) > 0 {

@@ -10,11 +10,11 @@ import (
 	"github.com/usherhq/usher/engine/internal/txn"
 )
 
-// Hold reserves everything in the request, or nothing. When it returns, a majority of replicas has the hold
-// in its log. Errors: *InvalidError, *UnknownSeatError, *SeatsUnavailableError (with the unavailable
-// seats), *VersionConflictError, *LimitError, *ClaimSizeError, *OrphanError, *PartOfWholeError, ErrUnknownEvent, ErrUnknownArea, ErrNotOnSale,
-// ErrAdmissionRequired, ErrAdmissionInvalid, ErrAdmissionForeign, ErrAdmissionExpired,
-// ErrAdmissionReplayed, ErrUnknownChannel, ErrNoPlan, those of idempotency keys, and those of consensus.
+// Hold reserves everything in the request, or nothing. When it returns, a majority of replicas has the hold in its log.
+// Errors: *InvalidError, *UnknownSeatError, *SeatsUnavailableError (with the unavailable seats), *VersionConflictError,
+// *LimitError, *ClaimSizeError, *OrphanError, *PartOfWholeError, ErrUnknownEvent, ErrUnknownArea, ErrNotOnSale,
+// ErrAdmissionRequired, ErrAdmissionInvalid, ErrAdmissionForeign, ErrAdmissionExpired, ErrAdmissionReplayed,
+// ErrUnknownChannel, ErrNoPlan, idempotency errors, and consensus errors.
 func (e *Engine) Hold(ctx context.Context, r HoldRequest) (h Hold, err error) {
 	if err := e.check(ctx); err != nil {
 		return h, err

@@ -16,9 +16,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Release gives a hold's seats back. If the hold is being paid, the money is returned. Releasing a released
-// or expired hold is not an error. Errors: ErrAlreadyBooked if it was booked; ErrStaleFencingToken if the token
-// is not the hold's; ErrTokenRequired for a lease without its token.
+// Release frees a hold's seats. If the hold is being paid for, the payment is refunded. Releasing a released or expired
+// hold is not an error. Errors: ErrAlreadyBooked if it was booked; ErrStaleFencingToken if the token is not the hold's;
+// ErrTokenRequired for a lease without its token.
 func (e *Engine) Release(ctx context.Context, r ReleaseRequest) error {
 	ref, cmd, req, err := e.releaseRequest(ctx, &r)
 	if err != nil {
@@ -31,8 +31,8 @@ func (e *Engine) Release(ctx context.Context, r ReleaseRequest) error {
 	return err
 }
 
-// releaseRequest checks the request, and resolves its names to numbers. Releases are as frequent as claims, so they do without
-// commit, whose command would be an allocation.
+// releaseRequest checks the request, and resolves its names to numbers. Releases are as frequent as claims, so they
+// bypass commit, whose command would be an allocation.
 func (e *Engine) releaseRequest(ctx context.Context, r *ReleaseRequest) (ref *catalog.Event, cmd shard.Release, req *propose.Request, err error) {
 	if ref, cmd.Hold, err = e.find(ctx, catalog.HoldID(r.HoldID)); err != nil {
 		return nil, cmd, nil, err

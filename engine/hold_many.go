@@ -20,16 +20,16 @@ type HoldResult struct {
 // HoldMany runs many independent requests at once, and returns one result for each, in their order. For an
 // application that has many claims at hand this is several times faster than a goroutine and a Hold for each.
 //
-// Each request is what it is for Hold: it gets everything that it asks for, or nothing, and it has its own
-// error and its own IdempotencyKey. The requests may be for different events. They are decided in no
-// particular order: if two of them want the same seat, either may get it.
+// Each request behaves as in Hold: it gets everything that it asks for, or nothing, and it has its own error and its
+// own IdempotencyKey. The requests may be for different events. They are decided in no particular order: if two of them
+// want the same seat, either may get it.
 //
-// Requests are batched whatever their event's settings, and fastest if those of one event follow each other. A few kinds take as
-// long as by Hold: those with Items, Channels or a TTL of more than an hour, and those that Config.Admission must admit. A call may
-// have any number of requests, but those beyond Config.MaxInFlight are rejected with ErrOverloaded; a few hundred are enough for the
-// full speed.
+// Requests are batched regardless of their event's settings, and fastest if those of one event are adjacent. A few
+// kinds are no faster than with Hold: those with Items, Channels or a TTL of more than an hour, and those that
+// Config.Admission must admit. A call may have any number of requests, but those beyond Config.MaxInFlight are rejected
+// with ErrOverloaded; a few hundred are enough for the full speed.
 //
-// If ctx ends, HoldMany returns at once. OutcomeOf then tells of each error whether the claim took effect.
+// If ctx ends, HoldMany returns at once. For each error, OutcomeOf then reports whether the claim took effect.
 func (e *Engine) HoldMany(ctx context.Context, rs []HoldRequest) []HoldResult {
 	results := make([]HoldResult, len(rs))
 	call := &holdCall{e: e, ctx: ctx, rs: rs, deliver: func(i int, r HoldResult) { results[i] = r }}
@@ -235,7 +235,7 @@ func (c *claim) deliver(h *Hold, err error) {
 	}
 }
 
-// alone lets request i take the way of Hold.
+// alone sends request i through the unbatched path of Hold.
 func (call *holdCall) alone(i int) {
 	call.later(func() {
 		if h, err := call.e.Hold(call.ctx, call.rs[i]); err != nil {

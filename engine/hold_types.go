@@ -46,12 +46,12 @@ type HoldRequest struct {
 	// channel of an event: that of the first seat named, or for Best the first of Channels that has enough seats.
 	Channels       []string
 	Tickets        []TicketRequest // which places are of which ticket type; the others are of none
-	Voucher        string          // a code of EventSpec.Vouchers, typed in any way; empty: none
+	Voucher        string          // a code of EventSpec.Vouchers, case-insensitive; empty: none
 	AdmissionToken string          // needed for an event with a waiting room, and in ModeQueue
 	Tier           string          // the holder's tier, for the router
 
-	// Items are the parts of a hold over several events, 1…MaxItems, each for another event. They replace
-	// EventID, SeatIDs, Areas, Best, Expected, IfVersion, ChannelKey, Tickets and Voucher.
+	// Items are the parts of a multi-event hold, 1…MaxItems, each for a different event. They replace EventID, SeatIDs,
+	// Areas, Best, Expected, IfVersion, ChannelKey, Tickets and Voucher.
 	Items []ItemRequest
 	// AnyOf asks for only one of the items: the first that is available.
 	AnyOf bool
@@ -59,8 +59,8 @@ type HoldRequest struct {
 	// same Best, and all events the same chart.
 	SameSeats bool
 
-	// IdempotencyKey is 1–128 printable ASCII characters, or empty. The same request with the same key gets
-	// the first response again, for 24 h of log time.
+	// IdempotencyKey is 1–128 printable ASCII characters, or empty. The same request with the same key returns the
+	// original response, for 24 h of log time.
 	IdempotencyKey string
 }
 
@@ -88,16 +88,16 @@ type BestRequest struct {
 	Quantity int    // 1…MaxSeatsPerHold
 	Category string // empty: any
 	Section  string // empty: any
-	// Near is a seat id; NearPoint, in its place, is a point in the chart's coordinates. Without either,
-	// the chart's first focal point counts, or else its middle.
+	// Near is a seat id; NearPoint, alternatively, is a point in the chart's coordinates. Without either, the chart's
+	// first focal point is used, or else its middle.
 	Near      string
 	NearPoint *Point
-	// Apart allows a group of up to 100 to be split if there are not enough seats side by side.
+	// Apart allows a group of up to 100 to be split if there are not enough adjacent seats.
 	Apart bool
 	// AcrossAisle allows an aisle between the seats.
 	AcrossAisle bool
-	// Accessible and Companion are how many of Quantity must be accessible and companion seats. Such seats
-	// are never assigned without being asked for.
+	// Accessible and Companion are how many of Quantity must be accessible and companion seats. Such seats are never
+	// assigned unless requested.
 	Accessible, Companion int
 }
 
@@ -129,7 +129,7 @@ type Substitution struct {
 // Routing says which mode the router chose for a claim, and why.
 type Routing struct {
 	Pattern Mode   `json:"pattern"`
-	Because string `json:"because"` // the measurement that decided, for people to read
+	Because string `json:"because"` // a human-readable account of the deciding measurement
 }
 
 // HoldItem is the part of a hold for one event.
@@ -142,8 +142,8 @@ type HoldItem struct {
 	Substituted  []Substitution `json:"substituted,omitempty"` // only in the response to a claim
 }
 
-// Hold is a set of seats that is reserved for one holder until ExpiresAt. In a hold over several events,
-// EventID, SeatIDs and FencingToken are those of the first item.
+// Hold is a set of seats that is reserved for one holder until ExpiresAt. In a multi-event hold, EventID, SeatIDs and
+// FencingToken are those of the first item.
 type Hold struct {
 	HoldID       string         `json:"hold_id"`
 	EventID      string         `json:"event_id"`
@@ -156,7 +156,7 @@ type Hold struct {
 	ExpiresAt    time.Time      `json:"expires_at,omitzero"` // if released or expired, when it ended; zero once booked
 	ServerTime   time.Time      `json:"server_time"`         // log time of the response: a countdown runs from here to ExpiresAt
 	Version      uint64         `json:"version"`             // the event's version after this change
-	Amount       Money          `json:"amount,omitzero"`     // what booking it costs, in all events; zero if none of them has prices. Price has its parts
+	Amount       Money          `json:"amount,omitzero"`     // what booking it costs, in all events; zero if none of them has prices. Price is the breakdown
 	BookingID    string         `json:"booking_id,omitempty"`
 	Payment      *HoldPayment   `json:"payment,omitempty"`     // the latest checkout, until 24 h after its end
 	Mode         Mode           `json:"mode,omitempty"`        // lease, or empty
@@ -170,16 +170,16 @@ type Hold struct {
 type ExtendRequest struct {
 	HoldID         string
 	FencingToken   uint64
-	FencingTokens  map[string]uint64 // for a hold over several events, by event id, in place of FencingToken
+	FencingTokens  map[string]uint64 // for a multi-event hold, by event id, in place of FencingToken
 	TTL            time.Duration     // as in HoldRequest
 	IdempotencyKey string
 }
 
-// ReleaseRequest gives a hold's seats back. Releasing it again is not an error.
+// ReleaseRequest frees a hold's seats. Releasing it again is not an error.
 type ReleaseRequest struct {
 	HoldID         string
 	FencingToken   uint64            // 0: not checked, unless the hold is a lease
-	FencingTokens  map[string]uint64 // for a hold over several events, by event id, in place of FencingToken
+	FencingTokens  map[string]uint64 // for a multi-event hold, by event id, in place of FencingToken
 	IdempotencyKey string
 }
 
@@ -205,15 +205,15 @@ func placesOf(r *catalog.Event, codes []uint32) (ids []string, areas []AreaReque
 	return ids, areas
 }
 
-// holdParts are how a hold's amount is made up. Nearly all claims cost what their seats usually do, and few callers ask for
-// the parts: these are then worked out only when somebody does.
+// holdParts is the price breakdown of a hold. Nearly all claims cost the list price of their seats, and few callers ask
+// for the breakdown, so it is computed lazily.
 type holdParts struct {
-	known *Price         // nil: usual has them
+	known *Price         // if nil, it is computed from the price list in usual
 	usual *catalog.Event // the event, if each seat costs what its price list says; nil: nothing costs anything
 }
 
-// Price returns how the hold's Amount is made up; nil if none of its events has prices. The hold's SeatIDs must be as the
-// engine returned them.
+// Price returns the breakdown of the hold's Amount; nil if none of its events has prices. The hold's SeatIDs must be as
+// the engine returned them.
 func (h *Hold) Price() *Price {
 	ref := h.parts.usual
 	if h.parts.known != nil || ref == nil {
@@ -241,21 +241,21 @@ type HoldPaymentStatus string
 // The states of a hold's checkout.
 const (
 	HoldPaymentPending   HoldPaymentStatus = "pending"   // the provider has not responded yet, or waits for the buyer
-	HoldPaymentSucceeded HoldPaymentStatus = "succeeded" // the hold is booked; see the booking for its money
+	HoldPaymentSucceeded HoldPaymentStatus = "succeeded" // the hold is booked; see the booking for its payment status
 	HoldPaymentDeclined  HoldPaymentStatus = "declined"
-	HoldPaymentFailed    HoldPaymentStatus = "failed"    // no money was reserved; the hold can still be paid
-	HoldPaymentLate      HoldPaymentStatus = "late"      // the hold expired before the payment was decided; Usher is finding out what happened to the money
-	HoldPaymentReturning HoldPaymentStatus = "returning" // there is no booking; the money is being returned
-	HoldPaymentReturned  HoldPaymentStatus = "returned"  // there is no booking; the money was returned, or none was taken
+	HoldPaymentFailed    HoldPaymentStatus = "failed"    // nothing was charged; the hold can still be paid for
+	HoldPaymentLate      HoldPaymentStatus = "late"      // the hold expired before the payment was decided; Usher is determining its result
+	HoldPaymentReturning HoldPaymentStatus = "returning" // there is no booking; a refund is in progress
+	HoldPaymentReturned  HoldPaymentStatus = "returned"  // there is no booking; the payment was refunded, or nothing was charged
 )
 
-// HoldPayment is a hold's checkout. If the money came late but could still buy the seats, Status is
-// succeeded, Late is true and BookingID is set, though the hold itself has expired.
+// HoldPayment is a hold's checkout. If a late payment could still buy the seats, Status is succeeded, Late is true and
+// BookingID is set, though the hold itself has expired.
 type HoldPayment struct {
 	Status    HoldPaymentStatus `json:"status"`
 	Method    string            `json:"method"`           // as in BookRequest.PaymentMethod
 	Amount    *Money            `json:"amount,omitempty"` // nil: nothing is due
-	Reason    string            `json:"reason,omitempty"` // for people to read
+	Reason    string            `json:"reason,omitempty"` // human-readable
 	Late      bool              `json:"late,omitempty"`
 	BookingID string            `json:"booking_id,omitempty"`
 	Next      json.RawMessage   `json:"next,omitempty"` // while pending: what the provider wants the buyer's page to do; only POST /v1/bookings returns it

@@ -15,7 +15,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// HoldByID returns a hold. An ended hold can be read for 24 hours of log time. Errors: ErrUnknownHold, those of reads.
+// HoldByID returns a hold. An ended hold can be read for 24 hours of log time. Errors: ErrUnknownHold, read errors.
 func (e *Engine) HoldByID(ctx context.Context, holdID string) (Hold, error) {
 	ref, n, err := e.find(ctx, catalog.HoldID(holdID))
 	if err != nil {
@@ -33,8 +33,8 @@ func readHoldBack(ctx context.Context, ref *catalog.Event, n uint32) (Hold, []ui
 	return readHold(ctx, ref, n)
 }
 
-// readHold returns a hold's present state, and the codes of its seats. For a bundle only the hold in its
-// first event can be read.
+// readHold returns a hold's current state, and the codes of its seats. For a bundle only the hold in its first event
+// can be read.
 func readHold(ctx context.Context, ref *catalog.Event, n uint32) (h Hold, seats []uint32, err error) {
 	var bundle shard.BundleInfo
 	err = txn.Read(ctx, ref, func(v txn.View) error {
@@ -163,7 +163,7 @@ func holdPaymentStatus(c *shard.CheckoutInfo) HoldPaymentStatus {
 	return HoldPaymentReturned
 }
 
-// HoldQuery selects the holds that a holder has now.
+// HoldQuery selects a holder's active holds.
 type HoldQuery struct {
 	HolderID string
 	EventID  string // empty: of all events
@@ -177,9 +177,9 @@ type HoldPage struct {
 	Next  string `json:"next,omitempty"` // empty on the last page
 }
 
-// Holds lists the holds that a holder has now, also those that are being paid. A hold over several events is in the list of
-// each event, and once in the list of all events. There is no index by holder: the list of all events scans all
-// holds, a few at a time. Errors: ErrUnknownEvent, *InvalidError, those of reads.
+// Holds lists a holder's active holds, including those being paid for. A multi-event hold is in the list of each event,
+// and once in the list of all events. There is no index by holder: the list of all events scans all holds, a few at a
+// time. Errors: ErrUnknownEvent, *InvalidError, read errors.
 func (e *Engine) Holds(ctx context.Context, q HoldQuery) (page HoldPage, err error) {
 	q.HolderID, err = input.Holder(q.HolderID)
 	if err := e.checkReady(ctx, input.PageLimit(&q.Limit), err); err != nil {

@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	// MaxImport is how many bookings ImportBookings takes at once.
+	// MaxImport is the maximum number of bookings per call of ImportBookings.
 	MaxImport = 1000
 	// importedBy is the payment method of imported bookings.
 	importedBy = "imported"
@@ -28,14 +28,14 @@ const (
 	importBytes = boxoffice.MaxCommand / 2
 )
 
-// ImportRequest has bookings that another system has made.
+// ImportRequest has bookings from another system.
 type ImportRequest struct {
 	Items  []ImportItem // 1…MaxImport
-	DryRun bool         // only check them
+	DryRun bool         // validate the items without importing them
 }
 
-// ImportItem is a booking as another system knows it. OrderReference is required: with the event it tells whether the
-// booking was imported before.
+// ImportItem is a booking as another system knows it. OrderReference is required: together with the event, it
+// identifies a booking that was already imported.
 type ImportItem struct {
 	EventID   string
 	SeatIDs   []string
@@ -65,14 +65,15 @@ type ImportResult struct {
 	Err       error  // nil unless Status is ImportFailed
 }
 
-// ImportBookings stores bookings that another system has made, and returns one result for each, in their order. Each is
-// imported or not for itself, whatever the event's limits and times of sale. Items that were imported before are left as
-// they are, so an import can be retried after any error.
+// ImportBookings imports bookings from another system, and returns one result for each, in order. Each succeeds or
+// fails independently, regardless of the event's limits and sale period. Items that were already imported are left
+// unchanged, so an import can be retried after any error.
 //
-// Usher did not take the money of these bookings, so it cannot return it: a cancellation only frees the seats. The feed has
-// them as booking.imported. Claims go first: a large import takes its time.
+// Usher did not collect the payments for these bookings and cannot refund them, so a cancellation only frees the seats.
+// They appear in the feed as booking.imported. Imports are throttled to give claims priority.
 //
-// The error is for all items: *InvalidError for their number, those of consensus. Items before it may have been imported.
+// The returned error applies to the whole call: *InvalidError for their number, consensus errors. Items before it may
+// have been imported.
 func (e *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]ImportResult, error) {
 	if err := e.check(ctx); err != nil {
 		return nil, err

@@ -21,8 +21,8 @@ const (
 	MaxInvitationSeats = waitroom.MaxSeats       // 1,000 seats and places for an invitation
 )
 
-// Invitation is a code that lets one holder into a waiting room with InvitedOnly. The first holder who joins with it
-// keeps it.
+// Invitation is a code that admits one holder to an InvitedOnly waiting room. It is bound to the first holder who joins
+// with it.
 type Invitation struct {
 	// Code is compared without regard to case, spaces and dashes. It has 4–40 letters, digits, and characters of "- ._/".
 	Code string `json:"code"`
@@ -44,7 +44,7 @@ type InvitationCounts struct {
 // InviteRequest adds invitations to an event's waiting room.
 type InviteRequest struct {
 	EventID string
-	List    []Invitation // one without a Code gets a new one that nobody can guess
+	List    []Invitation // an unguessable Code is generated for each one that has none
 	// IdempotencyKey makes it safe to retry a request that needs new codes: it gets the same ones again.
 	IdempotencyKey string
 }
@@ -52,12 +52,12 @@ type InviteRequest struct {
 // Invited is the result of Invite.
 type Invited struct {
 	Added   int          `json:"added"`   // how many are new
-	Changed int          `json:"changed"` // were there already: they keep their holders, and have the new Seats
+	Changed int          `json:"changed"` // already existed: they keep their holders and take the new Seats
 	Made    []Invitation `json:"made"`    // those that got a new code, in the order of the request; never nil
 }
 
-// Invite adds invitations to a waiting room for invited people. Errors: *InvalidError, ErrUnknownEvent,
-// ErrNoWaitingRoom, ErrTooManyInvitations, and those of consensus.
+// Invite adds invitations to an invitation-only waiting room. Errors: *InvalidError, ErrUnknownEvent, ErrNoWaitingRoom,
+// ErrTooManyInvitations, and consensus errors.
 func (e *Engine) Invite(ctx context.Context, r InviteRequest) (Invited, error) {
 	room, err := e.invitedRoom(ctx, r.EventID)
 	if err != nil {
@@ -134,7 +134,7 @@ func (e *Engine) WithdrawInvitation(ctx context.Context, eventID, code string) e
 // InvitationQuery selects a page of a waiting room's invitations.
 type InvitationQuery struct {
 	EventID string
-	After   string // InvitationPage.Next of the page before; empty: the first page
+	After   string // InvitationPage.Next of the previous page; empty: the first page
 	Limit   int    // 1…1000; 0 means 100
 }
 
@@ -144,8 +144,8 @@ type InvitationPage struct {
 	Next  string       `json:"next,omitempty"` // empty: there are no more
 }
 
-// Invitations returns a page of a waiting room's invitations. Errors: *InvalidError, ErrUnknownEvent,
-// ErrNoWaitingRoom, and those of reads.
+// Invitations returns a page of a waiting room's invitations. Errors: *InvalidError, ErrUnknownEvent, ErrNoWaitingRoom,
+// and read errors.
 func (e *Engine) Invitations(ctx context.Context, q InvitationQuery) (InvitationPage, error) {
 	room, err := e.invitedRoom(ctx, q.EventID)
 	if err != nil {

@@ -40,9 +40,9 @@ func (s checkoutShop) ReserveAgain(ctx context.Context, group int, c *shard.Chec
 	return s.e.reserveAgain(ctx, ref, c, report)
 }
 
-// reserveAgain handles money that arrived after its hold over several events had expired. It reserves the seats
-// again, in one or more groups, and writes the result to s. After an error the result is not known yet, and
-// the provider's response must be recorded later.
+// reserveAgain handles a payment that arrived after its hold over several events had expired. It reserves the seats
+// again, in one or more groups, and writes the result to s. After an error the result is not known yet, and the
+// provider's response must be recorded later.
 //
 // The process may crash before s is in the log. The next call then finds the same hold by its key, or makes
 // a new one if that has expired.

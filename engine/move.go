@@ -29,16 +29,16 @@ var (
 type PaymentRequiredError struct{ Amount Money }
 
 func (e *PaymentRequiredError) Error() string {
-	return fmt.Sprintf("%v: %v are to be paid", ErrPaymentRequired, e.Amount)
+	return fmt.Sprintf("%v: %v is due", ErrPaymentRequired, e.Amount)
 }
 
 // Is makes errors.Is(err, ErrPaymentRequired) true.
 func (e *PaymentRequiredError) Is(target error) bool { return target == ErrPaymentRequired }
 
-// MoveRequest gives a booking other seats in place of some or all that it has.
+// MoveRequest replaces some or all of a booking's seats.
 type MoveRequest struct {
 	BookingID string
-	Seats     map[string]string // by seat_id that the booking has: the seat_id that it gets for that. An area_id in place of either means one place there
+	Seats     map[string]string // maps each old seat_id to its replacement. An area_id on either side means one place in that area
 	Areas     []AreaMove        // more places of areas
 	// PaymentMethod and PaymentOptions pay the difference, as in BookRequest. They are not used if the new seats cost no more.
 	PaymentMethod  string
@@ -53,15 +53,17 @@ type AreaMove struct {
 	Quantity int    `json:"quantity"`
 }
 
-// MoveBooking gives a booking other seats: all that the request names, or none. The booking keeps its old seats until the
-// move has succeeded. A new seat costs what it costs today, less what a voucher has taken off the old one. The buyer pays the
-// difference to what the old seat has cost, or gets it back. If both seats have the same price today, no money changes hands.
-// Ticket types, names and check-ins go with their seats. Limits for holders, orphans, and the times of the sale do not apply.
+// MoveBooking moves a booking to other seats, atomically. The booking keeps its old seats until the move succeeds. A
+// new seat costs its current price, minus any voucher discount on the old one. The buyer pays the difference from what
+// the old seat cost, or is refunded it. If both seats have the same current price, nothing is charged or refunded.
+// Ticket types, names and check-ins carry over to the new seats. Per-holder limits, the orphan policy and the sale
+// period do not apply.
 //
 // Errors: *SeatsUnavailableError; *PaymentRequiredError if the new seats cost more and the request has no payment;
-// *PaymentDeclinedError, *PaymentFailedError and *PaymentPendingError as in Book (retry the request with its idempotency
-// key for the result of a pending one); ErrPaymentOpen while another move of the booking is being paid; ErrBookingChanged; ErrNotOfBooking; ErrUnknownBooking;
-// *UnknownSeatError; *InvalidError, also for a booking over several events, and for a part of a table that is sold whole; ErrEventCancelled; those of idempotency keys and consensus.
+// *PaymentDeclinedError, *PaymentFailedError and *PaymentPendingError as in Book (retry the request with its
+// idempotency key for the result of a pending one); ErrPaymentOpen while another move of the booking is being paid;
+// ErrBookingChanged; ErrNotOfBooking; ErrUnknownBooking; *UnknownSeatError; *InvalidError, also for a multi-event
+// booking, and for a part of a table that is sold as a whole; ErrEventCancelled; idempotency and consensus errors.
 func (e *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, error) {
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
 	if err != nil {

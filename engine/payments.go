@@ -37,11 +37,11 @@ type OpenPayment struct {
 	Wants    string    `json:"wants"`               // the provider's next step: authorize, capture, void or refund
 	Amount   *Money    `json:"amount,omitempty"`    // the whole price; nil: none
 	ToReturn *Money    `json:"to_return,omitempty"` // the amount to refund now, or to write off; nil: none, or none known
-	Since    time.Time `json:"since"`               // since when it waits for this step
-	// Problem is the latest alarm about this payment. Only the leader of the event's group knows it.
+	Since    time.Time `json:"since"`               // when it began waiting for this step
+	// Problem is the latest alarm about this payment. Only the leader of the event's group reports it.
 	Problem string `json:"problem,omitempty"`
-	// OnItsWay means that the refund was made but has not arrived; a bank may take days. Only the leader of
-	// the event's group knows it.
+	// OnItsWay means that the refund was issued but has not arrived; a bank may take days. Only the leader of the event's
+	// group reports it.
 	OnItsWay bool `json:"on_its_way,omitempty"`
 }
 
@@ -49,31 +49,31 @@ type OpenPayment struct {
 type OpenPaymentPage struct {
 	Items []OpenPayment `json:"items"`
 	Next  string        `json:"next,omitempty"` // empty on the last page
-	// FailedRefunds lists refunds that failed after their payments were completed: someone must return this
-	// money in another way. Only the first page has them, and it has all of them.
+	// FailedRefunds lists refunds that failed after their payments were completed: the buyers must be refunded some other
+	// way. Only the first page has them, and it has all of them.
 	FailedRefunds []FailedRefund `json:"failed_refunds,omitempty"`
 	// FailedRefundsProblem says why FailedRefunds may be incomplete; empty if it is complete.
 	FailedRefundsProblem string `json:"failed_refunds_problem,omitempty"`
 }
 
-// EndedPayment is a payment that an operator ended. State is its state since then.
+// EndedPayment is a payment that an operator resolved manually. State is its state since then.
 type EndedPayment struct {
 	Payment
-	Returned *Money    `json:"returned,omitempty"` // the refund that the provider no longer has to make
+	Returned *Money    `json:"returned,omitempty"` // the refund that the provider no longer needs to make
 	By       string    `json:"by"`                 // as in EndPaymentRequest, like Reason
 	Reason   string    `json:"reason"`
 	At       time.Time `json:"ended_at"`
 }
 
-// EndedPaymentPage is one page of ended payments, the oldest first.
+// EndedPaymentPage is one page of manually resolved payments, the oldest first.
 type EndedPaymentPage struct {
 	Items []EndedPayment `json:"items"`
 	Next  string         `json:"next,omitempty"` // empty on the last page
 }
 
-// OpenPayments lists the payments that need another step by their provider. A payment that takes a step
-// while the pages are read may be listed twice. Providers that can list failed refunds are asked for them,
-// for at most 5 s. Errors: *InvalidError, those of reads.
+// OpenPayments lists the payments that need another step by their provider. A payment that takes a step while the pages
+// are read may be listed twice. Providers that can list failed refunds are asked for them, for at most 5 s. Errors:
+// *InvalidError, read errors.
 func (e *Engine) OpenPayments(ctx context.Context, q PaymentQuery) (page OpenPaymentPage, err error) {
 	if err := e.checkReady(ctx, input.PageLimit(&q.Limit)); err != nil {
 		return OpenPaymentPage{}, err
@@ -102,8 +102,8 @@ func (e *Engine) OpenPayments(ctx context.Context, q PaymentQuery) (page OpenPay
 	return page, nil
 }
 
-// EndedPayments lists the payments that operators ended with EndPayment. They are kept forever. Errors:
-// *InvalidError, those of reads.
+// EndedPayments lists the payments that operators resolved with EndPayment. They are kept forever. Errors:
+// *InvalidError, read errors.
 func (e *Engine) EndedPayments(ctx context.Context, q PaymentQuery) (page EndedPaymentPage, err error) {
 	if err := e.checkReady(ctx, input.PageLimit(&q.Limit)); err != nil {
 		return EndedPaymentPage{}, err
@@ -121,22 +121,21 @@ func (e *Engine) EndedPayments(ctx context.Context, q PaymentQuery) (page EndedP
 	return page, err
 }
 
-// EndPaymentRequest says that money was returned without its provider, or written off.
+// EndPaymentRequest records that a refund was made without the provider, or written off.
 type EndPaymentRequest struct {
 	CheckoutID string // Payment.CheckoutID
 	By         string // the operator's name, 1–128 characters
 	Reason     string // 1–255 bytes
 }
 
-// EndPayment ends a refund, or the release of reserved money, that the provider may never make: the caller
-// has returned the money in another way, or has written it off. Usher no longer asks the provider for this
-// money; a failed refund is marked as settled at the provider. Seats do not change, and the feed reports
-// the money as if the provider had returned it.
+// EndPayment manually resolves a refund or void that the provider may never complete, after the caller has refunded the
+// buyer some other way or written the amount off. Usher stops calling the provider for it, and marks a failed refund as
+// settled at the provider. Seats do not change, and the feed reports the refund as if the provider had made it.
 //
-// It returns the payment's present state. The call is safe to retry: it changes nothing if the money that
-// CheckoutID names is not open.
+// It returns the payment's current state. The call is safe to retry: it changes nothing if the payment that CheckoutID
+// names is not open.
 //
-// Errors: *InvalidError, ErrUnknownHold, and ErrMoneyWanted while the money may still pay for seats.
+// Errors: *InvalidError, ErrUnknownHold, and ErrMoneyWanted while the payment may still result in a booking.
 func (e *Engine) EndPayment(ctx context.Context, r EndPaymentRequest) (Payment, error) {
 	if err := e.check(ctx); err != nil {
 		return Payment{}, err
@@ -150,8 +149,7 @@ func (e *Engine) EndPayment(ctx context.Context, r EndPaymentRequest) (Payment, 
 	return Payment(p), err
 }
 
-// FailedRefund is a refund that the provider had made and that failed later: someone must return the money
-// in another way.
+// FailedRefund is a refund that the provider issued and that failed later. The buyer must be refunded some other way.
 type FailedRefund struct {
 	Payment
 	RefundID string    `json:"refund_id"` // the provider's id
@@ -170,7 +168,7 @@ type NoticeResult struct {
 // once what the webhook reports is in the log. Errors: *InvalidError for a method without webhooks; one that wraps
 // payment.ErrBadNotice if the webhook is not authentic. After any other error, the provider should send it again.
 //
-// A webhook is only a hint: Usher asks the provider for the payment's present state. Webhooks may therefore be
+// A webhook is only a hint: Usher asks the provider for the payment's current state. Webhooks may therefore be
 // duplicated, reordered or lost without harm.
 func (e *Engine) PaymentNotice(ctx context.Context, method string, h http.Header, body []byte) (NoticeResult, error) {
 	if err := e.check(ctx); err != nil {

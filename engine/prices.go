@@ -15,13 +15,13 @@ import (
 type (
 	// PriceSettings has all of them besides EventSpec.Prices, which are the prices by category.
 	PriceSettings = eventspec.PriceSettings
-	// ChannelPrices are the prices of a channel's seats. What they leave open is as for all other seats.
+	// ChannelPrices are the prices of a channel's seats. Anything they omit falls back to the general prices.
 	ChannelPrices = pricing.ChannelPrices
-	// SeatPrice is the price of a single seat, in place of that of its category.
+	// SeatPrice is the price of an individual seat, which overrides its category's.
 	SeatPrice = pricing.SeatPrice
-	// Fee is charged besides the prices: an Amount, or a Percent of what the places cost after the discount.
+	// Fee is an additional charge: an Amount, or a Percent of the discounted price of the places.
 	Fee = pricing.Fee
-	// Voucher makes the places of one hold cheaper, together by an Amount or by a Percent.
+	// Voucher discounts the places of one hold by a total Amount or by a Percent.
 	Voucher = pricing.Voucher
 	// TicketRule says that tickets of one type are only sold together with others.
 	TicketRule = pricing.TicketRule
@@ -31,30 +31,30 @@ type (
 
 // The values of Fee.Per.
 const (
-	PerTicket  = pricing.PerTicket  // for each place; given back with it
-	PerBooking = pricing.PerBooking // once; given back with the last place
+	PerTicket  = pricing.PerTicket  // per place; refunded with it
+	PerBooking = pricing.PerBooking // once per booking; refunded with the last place
 )
 
 // The parts of a hold's amount.
 type (
-	// Price says how an amount is made up: the prices of all Places and the Fees, less the Discounts.
+	// Price is the breakdown of an amount: the prices of all Places and the Fees, minus the Discounts.
 	Price = pricing.Price
 	// PlacePrice is the price of one place, before fees and discount.
 	PlacePrice = pricing.PlacePrice
-	// FeePrice is what a fee comes to.
+	// FeePrice is the amount charged for one fee.
 	FeePrice = pricing.FeePrice
-	// Discount is what a voucher takes off.
+	// Discount is the amount deducted by a voucher.
 	Discount = pricing.Discount
 )
 
-// VoucherUse is a voucher of an event, and how much it is used.
+// VoucherUse is an event's voucher with its usage.
 type VoucherUse struct {
 	Code string `json:"code"`
 	Voucher
-	Used int `json:"used"` // by so many holds and bookings now; one that ends gives its use back
+	Used int `json:"used"` // the number of holds and bookings that currently use it; a use is freed when one ends
 }
 
-// Vouchers returns an event's vouchers, ordered by code. Errors: ErrUnknownEvent, those of reads.
+// Vouchers returns an event's vouchers, ordered by code. Errors: ErrUnknownEvent, read errors.
 func (e *Engine) Vouchers(ctx context.Context, eventID string) ([]VoucherUse, error) {
 	return read(ctx, e, catalog.EventID(eventID), func(v txn.View, _ uint32) (list []VoucherUse, _ error) {
 		for _, code := range input.SortedKeys(v.Settings.Vouchers) {

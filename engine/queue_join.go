@@ -32,10 +32,10 @@ type JoinRequest struct {
 	Invitation string
 }
 
-// Join gives the holder a place in the event's waiting room, or returns the place that the holder has. It
-// is safe to retry. Concurrent joins share log entries. Errors: *InvalidError, ErrUnknownEvent,
-// ErrNoWaitingRoom, ErrSaleOver, ErrRoomClosed, ErrRoomFull, ErrInvitationRequired, ErrInvitationInvalid,
-// ErrInvitationUsed, ErrOverloaded, and those of consensus.
+// Join gives the holder a place in the event's waiting room, or returns the place that the holder has. It is safe to
+// retry. Concurrent joins share log entries. Errors: *InvalidError, ErrUnknownEvent, ErrNoWaitingRoom, ErrSaleOver,
+// ErrRoomClosed, ErrRoomFull, ErrInvitationRequired, ErrInvitationInvalid, ErrInvitationUsed, ErrOverloaded, and
+// consensus errors.
 func (e *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	_, room, err := e.eventRoom(ctx, r.EventID)
 	if err != nil {
@@ -61,7 +61,7 @@ func (e *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	return p, replicas.Applied(err)
 }
 
-// joinRoom gives an entrant a place. In a room for invited people it checks the invitation.
+// joinRoom gives an entrant a place. In an invitation-only room it checks the invitation.
 func joinRoom(ctx context.Context, r *catalog.Room, entrant waitroom.Entrant, q *JoinRequest) (waitroom.Joined, error) {
 	if !r.Invited {
 		return r.Join(ctx, entrant)
@@ -80,7 +80,7 @@ func joinRoom(ctx context.Context, r *catalog.Room, entrant waitroom.Entrant, q 
 	return got, err
 }
 
-// checkGuest returns why a guest's code lets nobody in, or nil.
+// checkGuest returns why a guest's code is rejected, or nil.
 func checkGuest(ctx context.Context, r *catalog.Room, g *waitroom.Guest) error {
 	err := r.CheckInvitation(ctx, g.Code, g.Holder)
 	if errors.Is(err, ErrUnknownInvitation) {
@@ -218,7 +218,7 @@ func (m *manyJoins) check() error {
 	for i := range m.rs {
 		r := &m.rs[i]
 		if r.EventID != "" && r.EventID != m.eventID {
-			return input.Invalid(fmt.Sprintf("entrants[%d].event_id", i), "%q is another event than %s", r.EventID, m.eventID)
+			return input.Invalid(fmt.Sprintf("entrants[%d].event_id", i), "%q is not the event %s", r.EventID, m.eventID)
 		}
 		if r.HolderID == "" || len(r.HolderID) > input.MaxHolder {
 			if _, err := CanonicalHolderID(r.HolderID); err != nil {
@@ -360,8 +360,8 @@ func (m *manyJoins) result(ctx context.Context) error {
 	return &outcome.Error{Outcome: became, Err: err}
 }
 
-// LeaveQueue gives up a place in the queue, or ends an admission. It is safe to retry. Errors:
-// ErrUnknownTicket, and those of consensus.
+// LeaveQueue gives up a place in the queue, or ends an admission. It is safe to retry. Errors: ErrUnknownTicket, and
+// consensus errors.
 func (e *Engine) LeaveQueue(ctx context.Context, ticket string) error {
 	room, n, err := e.findTicket(ctx, ticket)
 	if err != nil {

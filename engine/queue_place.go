@@ -27,9 +27,9 @@ const (
 	QueueLeft     QueueState = "left"    // Reason: left, booked
 )
 
-// Place is the present state of a queue ticket.
+// Place is the current state of a queue ticket.
 type Place struct {
-	Ticket  string `json:"ticket"`   // the queue ticket's id: a secret, since it opens the admission
+	Ticket  string `json:"ticket"`   // the queue ticket's id: a secret, since it gives access to the admission
 	EventID string `json:"event_id"` // the event to buy: the first wanted event with something left, or else the first wanted one
 	// Events are the wanted events in order of preference. Only for the waiting room of a series.
 	Events []string   `json:"events,omitempty"`
@@ -50,7 +50,7 @@ type Place struct {
 	OpensAt      *time.Time `json:"opens_at,omitempty"`      // when the sale begins, and with it the draw; nil: the waiting room is open since it was made
 	Phase        string     `json:"phase"`                   // before, drawing, line
 	Paused       bool       `json:"paused,omitempty"`        // nobody is admitted at the moment
-	PausedReason string     `json:"paused_reason,omitempty"` // the operator's, for people to read
+	PausedReason string     `json:"paused_reason,omitempty"` // the operator's message to buyers
 	NothingLeft  bool       `json:"nothing_left,omitempty"`  // nothing is left of the wanted events at the moment
 	SaleOver     bool       `json:"sale_over,omitempty"`     // the sale of all wanted events has ended: nobody is admitted for them any more
 	InLobby      int        `json:"in_lobby,omitempty"`      // how many holders wait for the draw
@@ -69,7 +69,7 @@ type Span struct {
 	High int `json:"high"`
 }
 
-// QueuePlace returns the state of a queue ticket. Errors: ErrUnknownTicket, and those of reads.
+// QueuePlace returns the state of a queue ticket. Errors: ErrUnknownTicket, and read errors.
 func (e *Engine) QueuePlace(ctx context.Context, ticket string) (Place, error) {
 	room, n, err := e.findTicket(ctx, ticket)
 	if err != nil {
@@ -145,8 +145,7 @@ type Line struct {
 	room *queue.Room
 }
 
-// Line returns the line of a queue ticket, and the ticket's number in it. Errors: ErrUnknownTicket, and
-// those of reads.
+// Line returns the line of a queue ticket, and the ticket's number in it. Errors: ErrUnknownTicket, and read errors.
 func (e *Engine) Line(ctx context.Context, ticket string) (*Line, uint32, error) {
 	ctx = orBackground(ctx)
 	room, n, err := e.findTicket(ctx, ticket)
@@ -205,8 +204,7 @@ func (v *LineView) At(n uint32) (state QueueState, position int) {
 	return state, int(at)
 }
 
-// LineOf returns the line of an event's waiting room. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and those
-// of reads.
+// LineOf returns the line of an event's waiting room. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
 func (e *Engine) LineOf(ctx context.Context, eventID string) (*Line, error) {
 	ctx = orBackground(ctx)
 	_, room, err := e.eventRoom(ctx, eventID)
@@ -358,9 +356,9 @@ type VerifiedAdmission struct {
 	ServerTime     time.Time `json:"server_time"`
 }
 
-// VerifyAdmission checks whether an admission token is valid now. Errors: ErrAdmissionRequired,
-// ErrAdmissionInvalid, ErrAdmissionForeign, ErrAdmissionExpired, ErrAdmissionReplayed, ErrNoWaitingRoom,
-// ErrUnknownEvent, and those of reads; with Start also those of consensus.
+// VerifyAdmission checks whether an admission token is valid now. Errors: ErrAdmissionRequired, ErrAdmissionInvalid,
+// ErrAdmissionForeign, ErrAdmissionExpired, ErrAdmissionReplayed, ErrNoWaitingRoom, ErrUnknownEvent, and read errors;
+// with Start also consensus errors.
 func (e *Engine) VerifyAdmission(ctx context.Context, r VerifyRequest) (VerifiedAdmission, error) {
 	if err := e.check(ctx); err != nil {
 		return VerifiedAdmission{}, err

@@ -64,10 +64,10 @@ type Room struct {
 	Admitted       int               `json:"admitted"`              // but have not begun their session
 	InShop         int               `json:"in_shop"`               // with an active session
 	Over           int               `json:"over"`                  // have left, or have used up their time
-	Invitations    *InvitationCounts `json:"invitations,omitempty"` // nil: the waiting room is not for invited people only
+	Invitations    *InvitationCounts `json:"invitations,omitempty"` // nil unless the waiting room is invitation-only
 	AdmittedMinute int               `json:"admitted_last_minute"`  // admissions of the last 60 s
 	GaveUpMinute   int               `json:"gave_up_last_minute"`   // left while waiting
-	RatePerMinute  int               `json:"rate_per_minute"`       // how fast the line moves: as measured or, before that, as the settings allow
+	RatePerMinute  int               `json:"rate_per_minute"`       // how fast the line moves: the measured rate or, until there is one, the configured rate
 
 	Epoch      string    `json:"epoch"`   // 32 hex digits; changes only after a restore from a backup
 	KeyNo      int       `json:"key_no"`  // number of the key that signs new tokens
@@ -93,8 +93,8 @@ type RoomKey struct {
 	Key []byte `json:"key"` // secret
 }
 
-// Room returns the counts and settings of an event's waiting room. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and those
-// of reads.
+// Room returns the counts and settings of an event's waiting room. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read
+// errors.
 func (e *Engine) Room(ctx context.Context, eventID string) (Room, error) {
 	_, room, err := e.eventRoom(ctx, eventID)
 	if err != nil {
@@ -129,9 +129,9 @@ func (e *Engine) Room(ctx context.Context, eventID string) (Room, error) {
 	return out, nil
 }
 
-// SetRoom changes an event's waiting room and returns its new state. Errors: *InvalidError,
-// ErrUnknownEvent, ErrNoWaitingRoom, and those of consensus. Do not retry a call with RotateKey whose
-// outcome is unknown: it could rotate the keys twice.
+// SetRoom changes an event's waiting room and returns its new state. Errors: *InvalidError, ErrUnknownEvent,
+// ErrNoWaitingRoom, and consensus errors. Do not retry a call with RotateKey whose outcome is unknown: it could rotate
+// the keys twice.
 func (e *Engine) SetRoom(ctx context.Context, eventID string, c RoomChange) (Room, error) {
 	ref, room, err := e.eventRoom(ctx, eventID)
 	if err != nil {
@@ -154,7 +154,7 @@ func (e *Engine) SetRoom(ctx context.Context, eventID string, c RoomChange) (Roo
 	})
 }
 
-// command checks a change and turns it into the log's command. info is the room's present state.
+// command checks a change and turns it into the log's command. info is the room's current state.
 func (c *RoomChange) command(room uint32, info *waitroom.RoomInfo) (*waitroom.Set, error) {
 	set := &waitroom.Set{Room: room}
 	for _, f := range []struct {
@@ -231,9 +231,9 @@ func (e *Engine) RoomKeys(ctx context.Context, eventID string) ([]RoomKey, error
 	return keys, nil
 }
 
-// Draw has the public data of a waiting room's draw, with which anyone can repeat it: Commitment is
-// SHA-256(Seed), and Digest is the SHA-256 of all entrants' 16 bytes in the order of WriteEntrants. Before
-// the draw only Commitment is set.
+// Draw has the public data of a waiting room's draw, with which anyone can verify it: Commitment is SHA-256(Seed), and
+// Digest is the SHA-256 of all entrants' 16 bytes in the order of WriteEntrants. Before the draw only Commitment is
+// set.
 type Draw struct {
 	Commitment string     `json:"commitment"` // hex; public from the beginning
 	Done       bool       `json:"done"`
@@ -243,8 +243,7 @@ type Draw struct {
 	At         *time.Time `json:"at,omitempty"`     // when the draw began
 }
 
-// DrawOf returns the draw of an event's waiting room. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and those
-// of reads.
+// DrawOf returns the draw of an event's waiting room. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
 func (e *Engine) DrawOf(ctx context.Context, eventID string) (Draw, error) {
 	_, room, err := e.eventRoom(ctx, eventID)
 	if err != nil {

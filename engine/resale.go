@@ -16,10 +16,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// ErrNotForResale means that a booking has not given a seat back for resale, or that the seat has been sold since.
+// ErrNotForResale means that the booking has not listed the seat for resale, or that it has already been sold.
 var ErrNotForResale = boxoffice.ErrNotForResale
 
-// ResaleRequest names seats and places of a booking. None mean all.
+// ResaleRequest names seats and places of a booking. If none are given, it means all of them.
 type ResaleRequest struct {
 	BookingID      string
 	SeatIDs        []string
@@ -27,7 +27,7 @@ type ResaleRequest struct {
 	IdempotencyKey string
 }
 
-// ResaleStatus is the state of a seat that was given back for resale.
+// ResaleStatus is the state of a seat that was listed for resale.
 type ResaleStatus string
 
 // The states of a seat for resale.
@@ -42,27 +42,27 @@ var resaleStatus = map[boxoffice.ResaleStatus]ResaleStatus{
 	boxoffice.ResaleOpen: ResaleOnSale, boxoffice.ResaleSold: ResaleSold, boxoffice.ResaleTakenBack: ResaleTakenBack,
 }
 
-// ResaleItem is a seat, or a place in an area, that was given back for resale.
+// ResaleItem is a seat, or a place in an area, that was listed for resale.
 type ResaleItem struct {
 	SeatID  string       `json:"seat_id,omitempty"`
 	AreaID  string       `json:"area_id,omitempty"`
 	Status  ResaleStatus `json:"status"`
 	Amount  *Money       `json:"amount,omitempty"` // what is refunded when it is sold; nil: nothing was paid
 	GivenAt time.Time    `json:"given_at"`
-	EndedAt time.Time    `json:"ended_at,omitzero"` // when it was sold, taken back or cancelled
+	EndedAt time.Time    `json:"ended_at,omitzero"` // when it was sold, withdrawn or cancelled
 }
 
-// Resale has what a booking has given back for resale, in the order in which it was given.
+// Resale has the tickets that a booking has listed for resale, in the order in which they were listed.
 type Resale struct {
 	BookingID string       `json:"booking_id"`
 	Items     []ResaleItem `json:"items"`
 }
 
-// GiveBack puts seats of a booking on sale again, all or none. They go to the event's waiting list first. What was paid for
-// a seat is refunded when somebody has bought it. Errors: *InvalidError, also for a booking over several events, and for a part of
-// a table that is sold whole; *CheckedInError if one of the tickets was checked in; ErrPaymentOpen while a move of the
-// booking is being paid; ErrUnknownBooking, ErrNotOfBooking, *UnknownSeatError, ErrUnknownArea, ErrSaleOver, those of idempotency
-// keys, and those of consensus.
+// GiveBack lists a booking's seats for resale, atomically. They are offered to the event's waiting list first. Each
+// seat is refunded when someone else buys it. Errors: *InvalidError, also for a multi-event booking, and for a part of
+// a table that is sold as a whole; *CheckedInError if one of the tickets was checked in; ErrPaymentOpen while a move of
+// the booking is being paid; ErrUnknownBooking, ErrNotOfBooking, *UnknownSeatError, ErrUnknownArea, ErrSaleOver,
+// idempotency errors, and consensus errors.
 func (e *Engine) GiveBack(ctx context.Context, r ResaleRequest) (Resale, error) {
 	return e.changeResale(ctx, &r, "resale", func(v txn.View, n uint32, codes []uint32, key inventory.Key) (_ command.Command, err error) {
 		cmd := &boxoffice.GiveBack{Event: v.No, Booking: n, Seats: codes, Key: key}
@@ -83,9 +83,10 @@ func (e *Engine) GiveBack(ctx context.Context, r ResaleRequest) (Resale, error) 
 	})
 }
 
-// TakeBack gives seats that were given back, and that nobody has bought yet, to their booking again, all or none. It also
-// works after the sale has ended. Errors: *SeatsUnavailableError while somebody holds one of the seats; ErrNotForResale,
-// ErrPaymentOpen, *InvalidError, ErrUnknownBooking, *UnknownSeatError, ErrUnknownArea, those of idempotency keys, and those of consensus.
+// TakeBack withdraws unsold seats from resale and restores them to their booking, atomically. It also works after the
+// sale has ended. Errors: *SeatsUnavailableError while somebody holds one of the seats; ErrNotForResale,
+// ErrPaymentOpen, *InvalidError, ErrUnknownBooking, *UnknownSeatError, ErrUnknownArea, idempotency errors, and
+// consensus errors.
 func (e *Engine) TakeBack(ctx context.Context, r ResaleRequest) (Resale, error) {
 	return e.changeResale(ctx, &r, "take-back", func(v txn.View, n uint32, codes []uint32, key inventory.Key) (command.Command, error) {
 		onSale := func(seat uint32) bool {
@@ -117,7 +118,7 @@ func (e *Engine) changeResale(ctx context.Context, r *ResaleRequest, operation s
 	})
 }
 
-// Resale returns what a booking has given back for resale. Errors: ErrUnknownBooking, those of reads.
+// Resale returns the tickets that a booking has listed for resale. Errors: ErrUnknownBooking, read errors.
 func (e *Engine) Resale(ctx context.Context, bookingID string) (Resale, error) {
 	return read(ctx, e, catalog.BookingID(bookingID), resaleOf)
 }

@@ -42,7 +42,7 @@ type SeatMap struct {
 
 	Areas []AreaCount // in chart order; empty for events created before areas were counted
 
-	// Stale is the result of Engine.Stale at the time of the read: 0 unless the map may be old.
+	// Stale is the result of Engine.Stale at the time of the read: 0 unless the map may be stale.
 	Stale time.Duration
 
 	// Versions has the event's version at the last change of each seat, AreaVersions that of each area; 0
@@ -88,8 +88,8 @@ type Changes struct {
 	Deltas  []Delta // one for each version in the request, in the same order
 }
 
-// SeatMap returns the status of every seat from the local replica; it works without a quorum. With
-// minVersion > 0 it waits until the event has this version, or ctx ends. Errors: ErrUnknownEvent, those of reads.
+// SeatMap returns the status of every seat from the local replica; it works without a quorum. With minVersion > 0 it
+// waits until the event has this version, or ctx ends. Errors: ErrUnknownEvent, read errors.
 func (e *Engine) SeatMap(ctx context.Context, eventID string, minVersion uint64) (*SeatMap, error) {
 	return e.seatMap(ctx, eventID, minVersion, func(*catalog.Event, *SeatMap, *inventory.Event) {})
 }
@@ -145,7 +145,7 @@ func (e *Engine) awaitVersion(ctx context.Context, ref *catalog.Event, version u
 			return err
 		}
 		if err := w.wait(ctx); err != nil {
-			return fmt.Errorf("usher: event %s is at version %d, %d was asked for: %w", ref.ID, at.Version, version, err)
+			return fmt.Errorf("usher: event %s is at version %d, but %d was requested: %w", ref.ID, at.Version, version, err)
 		}
 	}
 }
@@ -194,7 +194,7 @@ func changesSince(ctx context.Context, ref *catalog.Event, view txn.Reader, sinc
 	return ref, out, nil
 }
 
-// areaCounts returns the present counts of all areas.
+// areaCounts returns the current counts of all areas.
 func areaCounts(ref *catalog.Event, ev *inventory.Event) []AreaCount {
 	if ev.Areas() == 0 {
 		return nil
@@ -228,10 +228,9 @@ func areasSince(ref *catalog.Event, ev *inventory.Event, version uint64) []AreaF
 // MaxAlternatives is the most groups that Alternatives returns.
 const MaxAlternatives = 10
 
-// Alternatives proposes up to max groups of as many seats as seatIDs has. Each group is side by side in one
-// row, in the price category of the first wanted seat; the nearest groups come first. All were free at one
-// moment on the local replica, and none is reserved. It scans every seat, so call it when a buyer
-// asks, not for every rejection.
+// Alternatives proposes up to max groups of as many seats as seatIDs has. Each group is adjacent in one row, in the
+// price category of the first wanted seat; the nearest groups come first. All were free at one moment on the local
+// replica, and none is reserved. It scans every seat, so call it when a buyer asks, not for every rejection.
 func (e *Engine) Alternatives(ctx context.Context, eventID string, seatIDs []string, max int) ([][]string, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 
 // Ticket admits to one seat of a booking, or to one place in an area. Shops print it.
 type Ticket struct {
-	TicketID string `json:"ticket_id"` // cannot be guessed, not even from another ticket of the booking
+	TicketID string `json:"ticket_id"` // unguessable, even from another ticket of the booking
 	EventID  string `json:"event_id"`
 	SeatID   string `json:"seat_id,omitempty"` // empty for a place in an area
 	AreaID   string `json:"area_id,omitempty"` // empty for a seat
@@ -26,9 +26,9 @@ type Ticket struct {
 	Category string `json:"category,omitempty"`
 	// TicketType is that of the claim, such as child; empty: none.
 	TicketType string `json:"ticket_type,omitempty"`
-	Name       string `json:"name,omitempty"` // of who will use the seat, from OrderDetails.Names
-	// Price is what was paid for the ticket, with its fees and less its share of a discount. It is nil if the event has no prices,
-	// if the booking was imported, and at the door.
+	Name       string `json:"name,omitempty"` // the attendee's name, from OrderDetails.Names
+	// Price is what was paid for the ticket, with its fees and minus its share of a discount. It is nil if the event has
+	// no prices, if the booking was imported, and at the door.
 	Price *Money `json:"price,omitempty"`
 
 	CheckedInAt *time.Time `json:"checked_in_at,omitempty"` // nil: not checked in
@@ -37,17 +37,17 @@ type Ticket struct {
 // SignedTicket is a ticket with the text of its code.
 type SignedTicket struct {
 	Ticket
-	// Signed is the text for the ticket's code (QR): a JWT that scanners can check with the event's TicketKeys, also without a
-	// network.
+	// Signed is the text for the ticket's QR code: a JWT that scanners can verify with the event's TicketKeys, even
+	// offline.
 	Signed string `json:"ticket"`
 }
 
-// TicketKey is a public key that checks signed tickets: a JWK of RFC 7517 and RFC 8037.
+// TicketKey is a public key that verifies signed tickets: a JWK of RFC 7517 and RFC 8037.
 type TicketKey struct {
 	KeyType   string `json:"kty"` // OKP
 	Curve     string `json:"crv"` // Ed25519
 	X         string `json:"x"`   // the key in base64url
-	KeyID     string `json:"kid"` // as in the header of the tickets that it checks
+	KeyID     string `json:"kid"` // matches the kid in the header of the tickets that it verifies
 	Algorithm string `json:"alg"` // EdDSA
 	Use       string `json:"use"` // sig
 }
@@ -108,8 +108,8 @@ func ticketAmong(v txn.View, t boxoffice.TicketRef, places []boxoffice.Place) Ti
 	return out
 }
 
-// TicketKeys returns the public keys that check an event's signed tickets. They never change. Errors: ErrUnknownEvent, those
-// of reads.
+// TicketKeys returns the public keys that verify an event's signed tickets. They never change. Errors: ErrUnknownEvent,
+// read errors.
 func (e *Engine) TicketKeys(ctx context.Context, eventID string) ([]TicketKey, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
@@ -148,7 +148,7 @@ func (e *Engine) sign(ctx context.Context, list []Ticket) ([]SignedTicket, error
 }
 
 // TicketByText returns the ticket that a signed text or a ticket's id names. Errors: ErrTicketInvalid, ErrTicketEnded,
-// ErrEventCancelled, those of reads.
+// ErrEventCancelled, read errors.
 func (e *Engine) TicketByText(ctx context.Context, text string) (SignedTicket, error) {
 	var t boxoffice.TicketRef
 	found, err := read(ctx, e, e.ticket(text, &t), func(v txn.View, _ uint32) (Ticket, error) {

@@ -19,13 +19,13 @@ import (
 
 // Errors of waiting lists.
 var (
-	// ErrSeatsLeft means that there are free seats that suit the party. Claim them.
+	// ErrSeatsLeft means that matching seats are still available. Claim them instead.
 	ErrSeatsLeft = boxoffice.ErrSeatsLeft
-	// ErrAlreadyWaiting means that the holder waits for seats of the event already, or was offered some. *WaitingError has the
-	// entry.
+	// ErrAlreadyWaiting means that the holder is already on the event's waiting list, or has an open offer. *WaitingError
+	// has the entry.
 	ErrAlreadyWaiting = boxoffice.ErrAlreadyWaiting
 	ErrWaitlistFull   = boxoffice.ErrWaitlistFull // MaxWaiting parties wait
-	// ErrUnknownEntry also comes for a forged id, and for an entry that was left more than 24 hours ago.
+	// ErrUnknownEntry is also returned for a forged id, and for an entry that left the list more than 24 hours ago.
 	ErrUnknownEntry = boxoffice.ErrUnknownParty
 )
 
@@ -40,7 +40,7 @@ const (
 type WaitingError struct{ EventID, EntryID string }
 
 func (e *WaitingError) Error() string {
-	return fmt.Sprintf("usher: the holder is on the waiting list of %s already, as %s", e.EventID, e.EntryID)
+	return fmt.Sprintf("usher: the holder is already on the waiting list of %s, as %s", e.EventID, e.EntryID)
 }
 
 // Is makes errors.Is(err, ErrAlreadyWaiting) true.
@@ -52,7 +52,7 @@ type WaitRequest struct {
 	HolderID string
 	Quantity int    // seats and places: 1…MaxParty
 	Category string // empty: any
-	// Apart lets the party be offered seats that are not side by side.
+	// Apart lets the party be offered seats that are not adjacent.
 	Apart bool
 	// Accessible and Companion are how many of Quantity must be accessible and companion seats.
 	Accessible, Companion int
@@ -88,7 +88,7 @@ type WaitlistEntry struct {
 	Companion  int        `json:"companion,omitempty"`
 	Status     WaitStatus `json:"status"`
 	JoinedAt   time.Time  `json:"joined_at"`
-	Ahead      *int       `json:"ahead,omitempty"`           // while it waits: how many waiting parties came before
+	Ahead      *int       `json:"ahead,omitempty"`           // while it is waiting: how many waiting parties joined earlier
 	HoldID     string     `json:"hold_id,omitempty"`         // that the party was offered
 	ExpiresAt  time.Time  `json:"offer_expires_at,omitzero"` // while it is offered seats
 	BookingID  string     `json:"booking_id,omitempty"`      // that the offer became
@@ -102,17 +102,17 @@ type WaitlistQuery struct {
 	Limit   int        // 1…1000; 0 means 100
 }
 
-// WaitlistPage is one page of a waiting list, in the order in which the parties came.
+// WaitlistPage is one page of a waiting list, in the order in which the parties joined.
 type WaitlistPage struct {
 	Items []WaitlistEntry `json:"items"`
 	Next  string          `json:"next,omitempty"` // empty on the last page
 }
 
-// JoinWaitlist puts a party on the waiting list of an event. When enough seats that suit the party come back, and suit
-// nobody who came before, they are held for its holder for the event's HoldSeconds, at most until the sale ends. Such a hold needs no
-// admission. If the holder does not book it, the seats go to the next party. Errors: *InvalidError, ErrUnknownEvent,
-// ErrSeatsLeft, *WaitingError, *LimitError, ErrWaitlistFull, ErrNotOnSale, ErrNoPlan, those of idempotency keys, and those of
-// consensus.
+// JoinWaitlist puts a party on the waiting list of an event. When enough matching seats become free, and match no
+// earlier party, they are held for its holder for the event's HoldSeconds, at most until the sale ends. Such a hold
+// needs no admission. If the holder does not book it, the seats go to the next party. Errors: *InvalidError,
+// ErrUnknownEvent, ErrSeatsLeft, *WaitingError, *LimitError, ErrWaitlistFull, ErrNotOnSale, ErrNoPlan, idempotency
+// errors, and consensus errors.
 func (e *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEntry, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
 	if err != nil {
@@ -184,13 +184,14 @@ func checkParty(v txn.View, r *WaitRequest, w *boxoffice.Wish) error {
 	return input.Invalid("quantity", "is %d, more than the event %s side by side; with apart the party can be split up", r.Quantity, what)
 }
 
-// WaitlistEntry returns an entry of a waiting list. Errors: ErrUnknownEntry, those of reads.
+// WaitlistEntry returns an entry of a waiting list. Errors: ErrUnknownEntry, read errors.
 func (e *Engine) WaitlistEntry(ctx context.Context, entryID string) (WaitlistEntry, error) {
 	return read(ctx, e, partyID(entryID), partyOf)
 }
 
-// LeaveWaitlist takes a party off its waiting list. Seats that were offered to it go to the next party. Leaving again is not
-// an error. Errors: ErrAlreadyBooked, ErrPaymentOpen while the offer is being paid, ErrUnknownEntry, those of consensus.
+// LeaveWaitlist takes a party off its waiting list. Seats that were offered to it go to the next party. Leaving again
+// is not an error. Errors: ErrAlreadyBooked, ErrPaymentOpen while the offer is being paid, ErrUnknownEntry, consensus
+// errors.
 func (e *Engine) LeaveWaitlist(ctx context.Context, entryID string) error {
 	ref, n, err := e.find(ctx, partyID(entryID))
 	if err == nil {
@@ -200,7 +201,7 @@ func (e *Engine) LeaveWaitlist(ctx context.Context, entryID string) error {
 }
 
 // Waitlist lists the parties who wait for seats of an event, or have waited for some. Errors: ErrUnknownEvent,
-// *InvalidError, those of reads.
+// *InvalidError, read errors.
 func (e *Engine) Waitlist(ctx context.Context, q WaitlistQuery) (WaitlistPage, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(q.EventID),
 		input.PageLimit(&q.Limit), input.OneOf("status", q.Status, WaitWaiting, WaitOffered, WaitBooked, WaitLapsed, WaitLeft))

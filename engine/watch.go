@@ -75,7 +75,7 @@ func (w *Watcher) Next(ctx context.Context) (Delta, error) {
 	}
 }
 
-// cursor returns the event's present epoch and version.
+// cursor returns the event's current epoch and version.
 func (w *Watcher) cursor() (c Cursor, err error) {
 	var epoch [16]byte
 	err = txn.Group(w.e.replicas, w.ref.Group, func(s *shard.State) {
@@ -165,10 +165,10 @@ type AllWatcher struct {
 // notSelected is the version in AllWatcher.at of an event that the filter leaves out.
 const notSelected = math.MaxUint64
 
-// WatchAll follows the seats of all events that the filter selects, also of those created later. from has the
-// cursors up to which the caller knows the events, by event id: from EventDelta.Cursor, or from Cursors for the
-// present. The first delta of any other event has every seat that ever changed, and From 0. So has the first of
-// an event whose cursor is of another epoch: replace what you know of it. The caller must close the watcher.
+// WatchAll follows the seats of all events that the filter selects, including those created later. from has the cursors
+// up to which the caller knows the events, by event id: from EventDelta.Cursor, or from Cursors for the present. The
+// first delta of any other event has every seat that ever changed, and From 0. The same applies to an event whose
+// cursor is from another epoch, so replace your state for it. The caller must close the watcher.
 //
 // Errors: *InvalidError, for a filter with Limit, After or Status, too.
 func (e *Engine) WatchAll(ctx context.Context, filter EventFilter, from map[string]Cursor) (*AllWatcher, error) {
@@ -192,7 +192,7 @@ func (e *Engine) WatchAll(ctx context.Context, filter EventFilter, from map[stri
 
 // countEvents returns how many events a group has.
 func (e *Engine) countEvents(group int) (n uint32) {
-	_ = txn.Group(e.replicas, group, func(s *shard.State) { n = uint32(s.Events()) }) // a group that has halted has none to tell of
+	_ = txn.Group(e.replicas, group, func(s *shard.State) { n = uint32(s.Events()) }) // a halted group has none to report
 	return n
 }
 
@@ -258,7 +258,7 @@ func (w *AllWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, err
 	return &EventDelta{EventID: ref.ID, Cursor: Cursor{Epoch: ref.Epoch, Version: c.Version}, Delta: c.Deltas[0], Chart: ref.Chart.Shown()}, nil
 }
 
-// begin returns the version from which on an event is told.
+// begin returns the version from which an event's changes are reported.
 func (w *AllWatcher) begin(ref *catalog.Event) uint64 {
 	if f := &w.filter; !f.listed().Selects(ref) || !f.finds(ref.ID) && !f.finds(ref.Settings.Name) {
 		return notSelected
@@ -278,8 +278,7 @@ func (w *AllWatcher) Close() {
 	})
 }
 
-// Cursors returns the cursors of all events at present, by event id. Give them to WatchAll to be told only of what
-// changes from now on.
+// Cursors returns the current cursors of all events, by event id. Pass them to WatchAll to receive only future changes.
 func (e *Engine) Cursors(ctx context.Context) (map[string]Cursor, error) {
 	if err := e.checkReady(ctx); err != nil {
 		return nil, err

@@ -136,7 +136,7 @@ func TestBuyersToken(t *testing.T) {
 		{"no exp", shop.KeyID, shop.SigningKey, jwt.SigningMethodHS256, jwt.MapClaims{"sub": "ann", "venues": "hall"}},
 		{"24 hours", shop.KeyID, shop.SigningKey, jwt.SigningMethodHS256, jwt.MapClaims{"sub": "ann", "exp": today.Add(25 * time.Hour).Unix(), "venues": "hall"}},
 		{"no events or venues", shop.KeyID, shop.SigningKey, jwt.SigningMethodHS256, jwt.MapClaims{"sub": "ann", "exp": soon}},
-		{"venues that its key does not have", shop.KeyID, shop.SigningKey, jwt.SigningMethodHS256, jwt.MapClaims{"sub": "ann", "exp": soon, "venues": []string{"o2"}}},
+		{"venues outside its key's scope", shop.KeyID, shop.SigningKey, jwt.SigningMethodHS256, jwt.MapClaims{"sub": "ann", "exp": soon, "venues": []string{"o2"}}},
 	} {
 		refused(t, a, sign(c.kid, c.key, c.method, c.claims), c.why)
 	}

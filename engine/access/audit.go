@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// AuditEntry is something that an operator did. It is stored before it is done, so nothing can be done without an entry.
+// AuditEntry records an operator's action. It is stored before the action runs, so no action can go unrecorded.
 type AuditEntry struct {
 	Number uint32    `json:"number"` // counts from 1
 	At     time.Time `json:"at"`
@@ -25,26 +25,26 @@ type AuditEntry struct {
 	Reason  string `json:"reason,omitempty"`
 	// Status is the HTTP status of the response. 0 means that there was none: the call is in flight, or its node ended.
 	Status int `json:"status,omitempty"`
-	// Made is the path of what the call made.
+	// Made is the path of the resource that the call created.
 	Made string `json:"made,omitempty"`
 }
 
-// AuditQuery asks for a page of the audit, the newest entries first.
+// AuditQuery selects a page of the audit log, newest first.
 type AuditQuery struct {
-	KeyID string    // only what this key did
+	KeyID string    // only actions made with this key
 	About string    // only entries with this text in their action, such as an event_id
 	Since time.Time // only later entries
-	After string    // AuditPage.Next of the page before; "" for the first page
+	After string    // AuditPage.Next of the previous page; "" for the first page
 	Limit int       // 1 to 1000; 0 means 100
 }
 
-// AuditPage is a page of the audit.
+// AuditPage is a page of the audit log.
 type AuditPage struct {
 	Items []AuditEntry `json:"items"` // never null
 	Next  string       `json:"next,omitempty"`
 }
 
-// record is an entry in the log: what is asked for, or, with Of, how that ended.
+// record is an entry in the log: a requested action or, with Of, its result.
 type record struct {
 	KeyID   string `json:"k,omitempty"`
 	Name    string `json:"n,omitempty"`
@@ -59,8 +59,9 @@ type record struct {
 // longestText is how long a text in an entry may be, in bytes. Longer ones are cut.
 const longestText = 1024
 
-// Begin stores what an operator is about to do, and returns its number for End. While a cluster is being updated from a
-// version without an audit, it stores nothing and returns 0. Errors: those of consensus; then it must not be done.
+// Begin records an action that an operator is about to take, and returns its number for End. While a cluster is being
+// upgraded from a version without an audit log, it stores nothing and returns 0. It can return consensus errors, in
+// which case the action must not be taken.
 func (a *Access) Begin(ctx context.Context, e AuditEntry) (number uint32, err error) {
 	if version, err := a.replicas.Version(ctx, raftfsm.KeysVersion); err != nil || version < raftfsm.KeysVersion {
 		return 0, err
@@ -68,8 +69,8 @@ func (a *Access) Begin(ctx context.Context, e AuditEntry) (number uint32, err er
 	return a.store(ctx, record{KeyID: e.KeyID, Name: e.Name, Address: e.Address, Action: e.Action, Reason: e.Reason})
 }
 
-// End stores how it ended: the status of the response, and the path of what was made, if anything. It does not wait, because the
-// response is the same without it. It does nothing for the number 0.
+// End records an action's result: the response status, and the path of the created resource, if any. It does not wait,
+// because the response does not depend on it. It does nothing for the number 0.
 func (a *Access) End(number uint32, status int, made string) {
 	if number == 0 {
 		return
@@ -83,7 +84,7 @@ func (a *Access) End(number uint32, status int, made string) {
 	}()
 }
 
-// AwaitEnds waits up to a second until what End was told is stored. The engine calls it before it closes.
+// AwaitEnds waits up to a second for pending End records to be stored. The engine calls it before it closes.
 func (a *Access) AwaitEnds() {
 	for end := time.Now().Add(time.Second); a.ending.Load() > 0 && time.Now().Before(end); {
 		time.Sleep(time.Millisecond)
@@ -111,7 +112,7 @@ func (r record) text() ([]byte, error) {
 	}
 }
 
-// cut returns at most max bytes of a text, all whole letters.
+// cut truncates a string to at most max bytes, at a character boundary.
 func cut(text string, max int) string {
 	if len(text) <= max {
 		return text
@@ -127,7 +128,7 @@ const (
 	maxPage   = 1000
 )
 
-// Audit returns what operators did, the newest first. Errors: *[FieldError], those of reads.
+// Audit returns the audit log, newest first. Errors: *[FieldError], read errors.
 func (a *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
 	page := AuditPage{Items: []AuditEntry{}}
 	before, err := strconv.ParseUint("0"+q.After, 10, 32)

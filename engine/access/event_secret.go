@@ -8,8 +8,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// EventSecret returns a secret that all nodes have for an event and a purpose, also after a restore. It differs for each purpose,
-// and tells nothing of the others. known is false if there is no such event. Errors: those of reads.
+// EventSecret returns a secret that all nodes have for an event and a purpose, also after a restore. It differs for
+// each purpose, and reveals nothing about the others. known is false if there is no such event. Errors: read errors.
 func (a *Access) EventSecret(ctx context.Context, eventID, purpose string) (secret [32]byte, known bool, err error) {
 	look := func(d *directory.Directory) {
 		if p := d.Placement(eventID); p != nil {

@@ -11,16 +11,16 @@ type Identity struct {
 	Role  Role
 	KeyID string
 	Name  string // the key's
-	// Venues limits the caller to these venues, and Events to these events; empty: no such limit. What everybody may see is
-	// not limited.
+	// Venues and Events restrict the caller to these venues and events; empty means unrestricted. Public data is always
+	// readable.
 	Venues, Events []string
 
-	// The next fields are only those of buyers.
+	// The remaining fields apply only to buyers.
 
-	Holder   string   // for whom alone the buyer may act
+	Holder   string   // the only holder that the buyer may act for
 	Tier     string   // the waiting room's tier that the buyer may join
-	Channels []string // names of the channels whose seats the buyer may have
-	Origin   string   // whose pages alone may send the token; "": all
+	Channels []string // names of the channels whose seats the buyer may claim
+	Origin   string   // the only web origin allowed to send the token; "" allows all
 
 	// Expires is when the caller's credential expires; zero: never.
 	Expires time.Time

@@ -18,7 +18,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// Key describes a key. It has no secret.
+// Key describes an API key, without its secret.
 type Key struct {
 	KeyID     string    `json:"key_id"`
 	Name      string    `json:"name"`
@@ -39,23 +39,24 @@ const (
 	Revoked = "revoked"
 )
 
-// NewKey asks for a key.
+// NewKey is a request to create a key.
 type NewKey struct {
-	// Name says who has the key. A key that replaces another one has the same name: a retry with the new key then gets its first
-	// response.
+	// Name identifies the key's owner. A replacement key should have the same name, so that a retry with the new key still
+	// gets the original response.
 	Name string
 	Role Role
 	// Venues limits the key to these venues; empty: all.
 	Venues []string
-	// Expires is when the key ends; zero: never.
+	// Expires is when the key expires; zero means never.
 	Expires time.Time
 }
 
-// Created is a new key with its secrets, which nobody can read again.
+// Created is a new key with its secrets, which cannot be retrieved again.
 type Created struct {
 	Key
 	Secret string `json:"secret"`
-	// SigningKey signs the tokens of buyers. The HMAC key is this text itself, not decoded. Only keys of the role shop have one.
+	// SigningKey signs buyer tokens. The HMAC key is this string itself, not decoded. Only keys with the shop role have
+	// one.
 	SigningKey string `json:"signing_key,omitempty"`
 }
 
@@ -68,7 +69,7 @@ const (
 	maxName = 64 // characters; a key has room for them in UTF-8
 
 	idPrefix      = "key_"
-	secretPrefix  = "usk_" // secret scanners find it
+	secretPrefix  = "usk_" // lets secret scanners find it
 	signingPrefix = "usig_"
 	idLength      = 12 // letters of an id after its prefix: 60 random bits
 )
@@ -83,20 +84,20 @@ func (n NewKey) make(now time.Time) (*directory.Key, Created, error) {
 	case !utf8.ValidString(name) || utf8.RuneCountInString(name) > maxName || len(name) > directory.MaxKeyText || strings.ContainsFunc(name, isHidden):
 		return nil, Created{}, &FieldError{"name", fmt.Sprintf("must have 1 to %d printable characters", maxName)}
 	case role == Buyer:
-		return nil, Created{}, &FieldError{"role", "cannot be buyer: make a key with the role shop, and sign the tokens of buyers with its signing key"}
+		return nil, Created{}, &FieldError{"role", "cannot be buyer: create a key with the shop role, and sign buyer tokens with its signing key"}
 	case !known:
 		return nil, Created{}, &FieldError{"role", fmt.Sprintf("%q is not one of %s", n.Role, joined(Roles))}
 	case role == Admin && len(n.Venues) > 0:
-		return nil, Created{}, &FieldError{"venues", "cannot limit an admin: give the role shop"}
+		return nil, Created{}, &FieldError{"venues", "cannot restrict an admin key: use the shop role"}
 	case len(n.Venues) > directory.MaxKeyVenues:
 		return nil, Created{}, &FieldError{"venues", fmt.Sprintf("has %d venues; at most %d are allowed", len(n.Venues), directory.MaxKeyVenues)}
 	case !n.Expires.IsZero() && !n.Expires.After(now):
-		return nil, Created{}, &FieldError{"expires_at", "is over: " + n.Expires.UTC().Format(time.RFC3339)}
+		return nil, Created{}, &FieldError{"expires_at", "is in the past: " + n.Expires.UTC().Format(time.RFC3339)}
 	}
 	venues := make([]string, 0, len(n.Venues))
 	for i, v := range n.Venues {
 		if v = strings.TrimSpace(v); !chart.IsID(v) {
-			return nil, Created{}, &FieldError{fmt.Sprintf("venues[%d]", i), fmt.Sprintf("%q is no venue_id: 1 to 64 of A-Z a-z 0-9 . _ -", v)}
+			return nil, Created{}, &FieldError{fmt.Sprintf("venues[%d]", i), fmt.Sprintf("%q is not a valid venue_id: use 1 to 64 of A-Z a-z 0-9 . _ -", v)}
 		}
 		if !slices.Contains(venues, v) {
 			venues = append(venues, v)
@@ -141,7 +142,7 @@ func hasSecret(k *directory.Key, secret string) bool {
 	return subtle.ConstantTimeCompare(sum[:], k.Secret[:]) == 1
 }
 
-// shown returns what may be told about a key.
+// shown returns the public description of a key.
 func shown(k *directory.Key, now time.Time, used time.Time) Key {
 	out := Key{
 		KeyID: k.ID, Name: k.Name, Role: Role(k.Role), Venues: k.Venues, Status: Active,
@@ -169,7 +170,7 @@ func timeOf(ms int64) time.Time {
 	return time.UnixMilli(ms).UTC()
 }
 
-// ParseExpiry returns when a key ends. A date alone means the end of that day in UTC.
+// ParseExpiry parses a key's expiry time. A date without a time means the end of that day in UTC.
 func ParseExpiry(text string) (time.Time, error) {
 	text = strings.TrimSpace(text)
 	if day, err := time.Parse(time.DateOnly, text); err == nil {

@@ -34,8 +34,8 @@ func (a *Access) NoteKeyless() {
 	}()
 }
 
-// FollowsKeyless reports whether a request that comes with a key may be the retry of one that came without. That is so until
-// all responses to calls without a key are forgotten.
+// FollowsKeyless reports whether a request with a key may be the retry of one without. This holds until all stored
+// responses to keyless calls have expired.
 func (a *Access) FollowsKeyless() (bool, error) {
 	r, err := a.present()
 	if err != nil || len(r.keys) == 0 {

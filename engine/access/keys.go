@@ -16,17 +16,17 @@ import (
 )
 
 var (
-	// ErrUnauthenticated means that a key or a token is not valid, or not any more. The error's text says why.
+	// ErrUnauthenticated means that a key or token is invalid, expired or revoked. The error's text says which.
 	ErrUnauthenticated = errors.New("usher: the caller could not be authenticated")
-	// ErrForbidden means that the caller is known, but may not do what it asks for.
-	ErrForbidden = errors.New("usher: the caller does not have the permission for this")
+	// ErrForbidden means that the caller is authenticated but lacks permission.
+	ErrForbidden = errors.New("usher: the caller does not have permission for this")
 	// ErrUnknownKey means that no key has this id.
 	ErrUnknownKey = directory.ErrUnknownKey
 	// ErrTooManyKeys means that there are 10,000 keys, and that none of them is revoked.
 	ErrTooManyKeys = directory.ErrTooManyKeys
 )
 
-// Access has the keys of an engine, and the audit. Its methods are safe for concurrent use.
+// Access holds an engine's keys and its audit log. Its methods are safe for concurrent use.
 type Access struct {
 	life     context.Context // ends when the engine is closed
 	replicas cluster
@@ -61,7 +61,7 @@ func New(life context.Context, set cluster, ready func(context.Context) error, n
 	return &Access{life: life, replicas: set, ready: ready, now: now}
 }
 
-// Create makes a key. Errors: *[FieldError], [ErrTooManyKeys], those of consensus.
+// Create creates a key. Errors: *[FieldError], [ErrTooManyKeys], consensus errors.
 func (a *Access) Create(ctx context.Context, n NewKey) (Created, error) {
 	if err := a.ready(ctx); err != nil {
 		return Created{}, err
@@ -85,8 +85,8 @@ func (a *Access) Create(ctx context.Context, n NewKey) (Created, error) {
 	return made, err
 }
 
-// Revoke ends a key permanently. A node rejects calls with it as soon as it has applied the revocation. Revoke is idempotent.
-// Errors: [ErrUnknownKey], those of consensus.
+// Revoke permanently invalidates a key. A node rejects calls with it as soon as it has applied the revocation. Revoke
+// is idempotent. Errors: [ErrUnknownKey], consensus errors.
 func (a *Access) Revoke(ctx context.Context, keyID string) (Key, error) {
 	if err := a.ready(ctx); err != nil {
 		return Key{}, err

@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// Recognise authenticates a key's secret or a buyer's token. Errors: [ErrUnauthenticated], those of reads.
+// Recognise authenticates a key's secret or a buyer's token. Errors: [ErrUnauthenticated], read errors.
 func (a *Access) Recognise(ctx context.Context, token string) (*Identity, error) {
 	if !strings.HasPrefix(token, secretPrefix) {
 		return a.buyer(ctx, token)
@@ -49,7 +49,7 @@ func (a *Access) StillValid(i *Identity) error {
 	}
 	k := r.byID[i.KeyID]
 	if k == nil {
-		return fmt.Errorf("%w: the key %s is gone", ErrUnauthenticated, i.KeyID)
+		return fmt.Errorf("%w: the key %s no longer exists", ErrUnauthenticated, i.KeyID)
 	}
 	if err := a.use(k); err != nil {
 		return err

@@ -46,7 +46,7 @@ func (a *Access) key(ctx context.Context, id string) (*directory.Key, error) {
 	return r.byID[id], err
 }
 
-// present returns the keys that this replica has now.
+// present returns the keys currently on this replica.
 func (a *Access) present() (*ring, error) {
 	old, applied := a.ring.Load(), a.replicas.Reader(0).Applied()
 	if old != nil && old.applied == applied {
@@ -71,9 +71,9 @@ func (a *Access) present() (*ring, error) {
 	return r, nil
 }
 
-// catchUp waits until this replica has everything that the leader had when catchUp was called. All who wait share the next
-// question to the leader and its outcome. So many wrong keys do not become many questions, and without a leader nobody waits
-// for the failures of others.
+// catchUp waits until this replica has everything that the leader had when catchUp was called. Concurrent callers share
+// the next request to the leader and its result. Many invalid keys therefore cause few requests, and without a leader,
+// callers do not queue behind each other's timeouts.
 func (a *Access) catchUp(ctx context.Context) error {
 	ended := make(chan error, 1)
 	go func() { ended <- a.catchUpTogether() }()
@@ -95,7 +95,7 @@ func (a *Access) catchUpTogether() error {
 	begun := time.Now()
 	a.lastSyncErr = a.replicas.CatchUp(a.life, 0, replicas.Leader)
 	if a.lastSync = begun; a.lastSyncErr != nil {
-		a.lastSync = time.Now() // there was no leader for those either who came meanwhile
+		a.lastSync = time.Now() // callers that arrived meanwhile had no leader either
 	}
 	return a.lastSyncErr
 }

@@ -5,14 +5,14 @@ import (
 	"strings"
 )
 
-// Role is what a key is for.
+// Role determines a key's permissions.
 type Role string
 
 // The roles, from the weakest to the strongest. Nobody is the role of a caller without a key.
 const (
 	Nobody    Role = ""
 	Buyer     Role = "buyer"
-	Door      Role = "door" // for scanners: checks tickets in, and sees the list for the door
+	Door      Role = "door" // for scanners: checks tickets in, and sees the door list
 	Viewer    Role = "viewer"
 	BoxOffice Role = "box-office"
 	Shop      Role = "shop"
@@ -27,16 +27,16 @@ type Right string
 
 // The permissions.
 const (
-	See      Right = "see"       // published events, seat maps, charts and draws; also with a key or token that has ended
-	Ask      Right = "ask"       // open to callers without a key, but not with a wrong one
+	See      Right = "see"       // published events, seat maps, charts and draws; even with an expired key or token
+	Ask      Right = "ask"       // open to callers without a key, but not with an invalid one
 	Buy      Right = "buy"       // hold, extend and release seats, join a queue, pay through a provider
 	ReadOwn  Right = "read-own"  // a holder's bookings and holds
 	Read     Right = "read"      // everybody's bookings, the feed, metrics
 	ReadDoor Right = "read-door" // an event's valid tickets, and its check-ins
-	CheckIn  Right = "check-in"  // let people in with their tickets
-	Run      Right = "run"       // block seats, cancel and refund, take money elsewhere, run waiting rooms, verify admissions
+	CheckIn  Right = "check-in"  // check tickets in
+	Run      Right = "run"       // block seats, cancel and refund, record external payments, run waiting rooms, verify admissions
 	Make     Right = "make"      // charts and events
-	Govern   Right = "govern"    // keys, the cluster, backups, the audit, payments that are ended by hand
+	Govern   Right = "govern"    // keys, the cluster, backups, the audit log, manually resolved payments
 )
 
 // rolesByPermission has the roles with each permission. Buyers have theirs only for themselves: see [Identity.ActsFor].
@@ -59,7 +59,7 @@ func (r Role) May(right Right) bool { return slices.Contains(rolesByPermission[r
 // RolesWith returns the roles that have the permission, from the weakest to the strongest.
 func RolesWith(right Right) []Role { return slices.Clone(rolesByPermission[right]) }
 
-// roleNamed returns the role that people mean by a text, such as "Box Office".
+// roleNamed parses a role name leniently, accepting "Box Office" for example.
 func roleNamed(text string) (Role, bool) {
 	role := Role(strings.NewReplacer(" ", "-", "_", "-").Replace(strings.ToLower(strings.TrimSpace(text))))
 	return role, slices.Contains(Roles, role)

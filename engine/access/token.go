@@ -24,7 +24,7 @@ const (
 	maxScope  = 100         // events, venues or channels in a token
 )
 
-// claims are what a buyer's token says.
+// claims is the payload of a buyer's token.
 type claims struct {
 	jwt.RegisteredClaims
 	Events   texts  `json:"events"`
@@ -46,8 +46,8 @@ func (t *texts) UnmarshalJSON(data []byte) error {
 	return json.Unmarshal(data, (*[]string)(t))
 }
 
-// tokens remembers secrets, and tokens that the library has verified: those of verifyFast cost less to verify again than to
-// keep. Of the oldest half it forgets all at once.
+// tokens remembers secrets, and tokens that the library has verified: those of verifyFast cost less to verify again
+// than to keep. It evicts the older half all at once.
 type tokens struct {
 	mu       sync.RWMutex
 	now, old map[string]*Identity
@@ -148,7 +148,7 @@ func explained(err error) string {
 	return "the token has claims of a wrong type"
 }
 
-// identity returns the buyer whom the claims describe. A buyer is never stronger than the key that signed.
+// identity returns the buyer whom the claims describe. A buyer never has more access than the signing key.
 func (c *claims) identity(k *directory.Key, now time.Time) (*Identity, error) {
 	switch {
 	case c.Subject == "":
@@ -170,14 +170,14 @@ func (c *claims) identity(k *directory.Key, now time.Time) (*Identity, error) {
 		if len(i.Venues) == 0 {
 			i.Venues = k.Venues
 		} else if i.Venues = slices.DeleteFunc(slices.Clone(i.Venues), func(v string) bool { return !own(v) }); len(i.Venues) == 0 {
-			return nil, errors.New("the token is for venues that its key does not have")
+			return nil, errors.New("the token names venues outside its key's scope")
 		}
 	}
 	return i, nil
 }
 
-// IsOurs reports whether a bearer's token may be a key's secret or a buyer's token of Usher, valid or not. Other systems use
-// the same header.
+// IsOurs reports whether a bearer token looks like an Usher key's secret or buyer token, valid or not. Other systems
+// use the same header.
 func IsOurs(token string) bool {
 	if strings.HasPrefix(token, secretPrefix) {
 		return true

@@ -125,7 +125,7 @@ func (p *payload) read(c *claims) (exp, nbf time.Time, ok bool) {
 	for more := true; more; more = p.skip(",") {
 		name := p.string()
 		p.need(":")
-		switch name { // of a claim given twice the last one counts, as for encoding/json
+		switch name { // for a duplicate claim the last one wins, as in encoding/json
 		case "sub":
 			c.Subject = p.string()
 		case "events":

@@ -1,5 +1,5 @@
 // Package eventspec defines the settings of an event. Package engine has an alias for each of its names, so applications
-// need not import it: engine.Spec is [Spec].
+// need not import it: engine.EventSpec is [Spec].
 package eventspec
 
 import (
@@ -22,7 +22,7 @@ type Spec struct {
 	// Series groups events, for example the nights of a residency. All events of a series are in one group.
 	// Same alphabet as VenueID; empty means none.
 	Series string `json:"series,omitempty"`
-	// OnsaleAt is when the sale begins; nil or a past time means at once.
+	// OnsaleAt is when the sale begins; nil or a past time means immediately.
 	OnsaleAt *time.Time `json:"onsale_at,omitempty"`
 	// OffsaleAt is when the sale ends; seats held by then can still be paid. Nil means the end of EventDate
 	// in Timezone, or no end if that has already passed.
@@ -35,12 +35,13 @@ type Spec struct {
 	// KeepAfterDecline leaves the seats with the buyer until the hold expires after a payment was declined. Otherwise a decline
 	// releases them.
 	KeepAfterDecline bool `json:"keep_after_decline,omitempty"`
-	// Strategy is the mode of claims that name none; empty means direct.
+	// Strategy is the default mode for claims; empty means direct.
 	Strategy Mode `json:"strategy,omitempty"`
 	// Orphans says whether claims may leave single free seats; empty means allow.
 	Orphans Orphans `json:"orphans,omitempty"`
 	Limits  *Limits `json:"limits,omitempty"`
-	// Channels are by name: 1–64 of A-Z a-z 0-9 . _ -. They are the same ones that Engine.Block makes and Engine.Blocks lists.
+	// Channels are by name: 1–64 of A-Z a-z 0-9 . _ -. They are the same ones that Engine.Block creates and Engine.Blocks
+	// lists.
 	Channels map[string]Channel `json:"channels,omitempty"`
 	// WaitingRoom, if not nil, sells the event only to holders that it has admitted.
 	WaitingRoom *WaitingRoom `json:"waiting_room,omitempty"`
@@ -49,8 +50,8 @@ type Spec struct {
 	IdempotencyKey string `json:"-"`
 }
 
-// Limits restrict how many seats and places of an event one holder may have, and how many one claim may ask for. Each is 1…1000,
-// or 0 for no limit. A new event's Limits must have one.
+// Limits restrict how many seats and places of an event one holder may have, and how many one claim may request. Each
+// is 1…1000, or 0 for no limit. A new event's Limits must set at least one.
 type Limits struct {
 	PerHolder   int `json:"per_holder,omitempty"`    // held plus booked
 	MinPerClaim int `json:"min_per_claim,omitempty"` // also of a party on the waiting list
@@ -63,7 +64,7 @@ type WaitingRoom struct {
 	NewPerMinute    int               `json:"new_per_minute"`              // admissions in any 60 s: 1…10,000,000
 	SessionSeconds  int               `json:"session_seconds,omitempty"`   // how long an admitted holder may shop: 1…86,400; 0 means 600
 	FirstUseSeconds int               `json:"first_use_seconds,omitempty"` // how long an admitted holder has to begin the session: 1…300; 0 means 120
-	Lobby           *bool             `json:"lobby,omitempty"`             // nil means true: those who join before OnsaleAt wait for a draw; false: they stand in line as they came
+	Lobby           *bool             `json:"lobby,omitempty"`             // nil means true: those who join before OnsaleAt wait for a draw; false: they queue in order of arrival
 	Tiers           map[string]string `json:"tiers,omitempty"`             // general admissions to admissions of the tier, e.g. "platinum": "3:1"
 	Pace            string            `json:"pace,omitempty"`              // fixed: as NewPerMinute says; auto: slower while claims take long. Empty means fixed
 	// Scope is "event" for a waiting room of this event alone, or "series" for one room that all events of
@@ -74,7 +75,7 @@ type WaitingRoom struct {
 	// absolute https URLs (http on loopback only) without a query. Each also allows all paths below its
 	// own; see AllowsReturn.
 	ReturnURLs []string `json:"return_urls,omitempty"`
-	// InvitedOnly lets only holders join who have the code of an invitation; see Engine.Invite.
+	// InvitedOnly admits only holders with an invitation code; see Engine.Invite.
 	InvitedOnly bool `json:"invited_only,omitempty"`
 }
 
@@ -107,14 +108,14 @@ type Channel struct {
 // PriceSettings are the settings of an event's prices besides Spec.Prices, which are the prices by category. All of an
 // event's prices are in one currency.
 type PriceSettings struct {
-	// TicketTypes has prices by ticket type, such as child, and then by category. A category without a price there costs what
-	// Prices says.
+	// TicketTypes has prices by ticket type, such as child, and then by category. Categories not listed fall back to
+	// Prices.
 	TicketTypes map[string]map[string]payment.Money `json:"ticket_types,omitempty"`
-	// ChannelPrices are by the name of the channel that a seat is kept for.
+	// ChannelPrices are keyed by the name of the seat's channel.
 	ChannelPrices map[string]pricing.ChannelPrices `json:"channel_prices,omitempty"`
 	// SeatPrices are by seat id.
 	SeatPrices map[string]pricing.SeatPrice `json:"seat_prices,omitempty"`
-	// Fees are by name. Each is in the price of a hold under this name.
+	// Fees are by name. Each appears under this name in a hold's price breakdown.
 	Fees map[string]pricing.Fee `json:"fees,omitempty"`
 	// Vouchers are by code, in capital letters. Buyers' input is matched case-insensitively.
 	Vouchers map[string]pricing.Voucher `json:"vouchers,omitempty"`
@@ -128,7 +129,7 @@ type Mode string
 // The modes.
 const (
 	ModeDirect     Mode = "direct"      // exactly these seats, or none
-	ModeSkipLocked Mode = "skip_locked" // similar seats in place of taken ones
+	ModeSkipLocked Mode = "skip_locked" // substitutes similar seats for unavailable ones
 	ModeOptimistic Mode = "optimistic"  // only if the seats have not changed since they were read
 	ModeLease      Mode = "lease"       // a short hold that is renewed; every later step needs its fencing token
 	ModeQueue      Mode = "queue"       // only for holders admitted by the waiting room

@@ -66,8 +66,8 @@ func OfHold(ctx context.Context, ref *catalog.Event, hold uint32, seats []uint32
 	return s, err
 }
 
-// OfParts returns the price of a hold over several events, and the amount of each part. The error is ErrUnknownHold if a
-// part ended so long ago that its seats are unknown.
+// OfParts returns the price of a multi-event hold, and the amount of each part. The error is ErrUnknownHold if a part
+// ended so long ago that its seats are unknown.
 func OfParts(ctx context.Context, parts []records.Part) (total payment.Money, price *pricing.Price, amounts []int64, err error) {
 	amounts = make([]int64, len(parts))
 	for i, p := range parts {

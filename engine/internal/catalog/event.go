@@ -170,7 +170,7 @@ func (ref *Event) Cancellation() (c boxoffice.Cancellation, err error) {
 	return c, err
 }
 
-// HeatKey identifies the event with its present chart in package heat.
+// HeatKey identifies the event with its current chart in package heat.
 func (ref *Event) HeatKey() heat.Key {
 	return heat.Key{Group: ref.Group, Event: ref.No, Shape: binary.LittleEndian.Uint32(ref.PlanSum[:])}
 }

@@ -78,8 +78,8 @@ func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*
 	return next, m.checkChange(ctx, ref, next)
 }
 
-// checkChange rejects valid settings that this event cannot change to. It checks only what differs, so that a new name is not rejected
-// because of a price that the present payment methods do not accept.
+// checkChange rejects valid settings that this event cannot change to. It checks only what differs, so that a new name
+// is not rejected because of a price that the current payment methods do not accept.
 func (m *Manager) checkChange(ctx context.Context, ref *catalog.Event, next *settings.Settings) error {
 	was := &ref.Settings
 	if ref.PlanSum == [32]byte{} && next.Orphans != was.Orphans && settings.OrphanPolicies[next.Orphans] != settings.OrphanPolicies[eventspec.OrphansAllow] {

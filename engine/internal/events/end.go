@@ -101,7 +101,7 @@ func (m *Manager) cancelElsewhere(ctx context.Context, group int) {
 	}
 }
 
-// cancelBundle cancels a booking over several events in the group that decides about it.
+// cancelBundle cancels a multi-event booking in the group that decides about it.
 func (m *Manager) cancelBundle(ctx context.Context, home int, bundle uint32) error {
 	if err := m.Replicas.CatchUp(ctx, home, replicas.Leader); err != nil {
 		return err

@@ -1,5 +1,4 @@
-// Package publicid makes and reads the ids that people see, and the positions in lists that they
-// send back.
+// Package publicid encodes and parses public ids, and the cursors of lists.
 //
 // An id contains the place of a thing (group, event, number), so that any node finds it. Ten more
 // bytes make ids impossible to guess, because only the event's secret can produce them. They are

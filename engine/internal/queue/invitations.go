@@ -92,7 +92,7 @@ func (r *Room) MakeCodes(seed string, n int) []string {
 }
 
 // Invite adds invitations, or changes the seats of those that the room has. It is idempotent. It returns how many are
-// new. Errors: waitroom.ErrTooManyInvitations, and those of consensus.
+// new. Errors: waitroom.ErrTooManyInvitations, and consensus errors.
 func (r *Room) Invite(ctx context.Context, list []waitroom.Invitation) (added int, err error) {
 	if err := r.checkRoomFor(ctx, list); err != nil {
 		return 0, err

@@ -15,8 +15,8 @@ type HoldQuery struct {
 	Limit                    int
 }
 
-// Holds offers the active holds of a holder to add, until add has accepted q.Limit of them. It returns the cursor of the
-// next page, or "". A hold over several events is offered for each event's list, and once for the list of all events.
+// Holds offers the active holds of a holder to add, until add has accepted q.Limit of them. It returns the cursor of
+// the next page, or "". A multi-event hold is offered for each event's list, and once for the list of all events.
 func Holds(ctx context.Context, c *catalog.Catalog, q HoldQuery, add func(Ref) (accepted bool, err error)) (next string, err error) {
 	w, err := newWalk(ctx, c, q.EventID)
 	if err != nil {

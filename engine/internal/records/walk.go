@@ -74,7 +74,7 @@ func (w *walk) run(ctx context.Context, step func(*raftfsm.Group) (more bool, er
 	return nil
 }
 
-// leaveGroup moves on to the next group and returns true, if the present one has no more events to scan.
+// leaveGroup moves on to the next group and returns true, if the current one has no more events to scan.
 func (w *walk) leaveGroup(s *shard.State) bool {
 	done := int(w.at.event) >= s.Events() || w.only != nil && w.at.event != w.only.No
 	if done {

@@ -27,7 +27,7 @@ type channelEditor struct {
 }
 
 // ChannelChanges returns the changes that give an event the wanted channels and no others. has are the names of its
-// present channels, in order.
+// current channels, in order.
 func ChannelChanges(eventID string, x *chart.Index, has []string, want map[string]eventspec.Channel) (inventory.ChannelChanges, error) {
 	d := channelEditor{eventID: eventID, chart: x, has: has, keys: map[string]string{}, sections: map[string]string{}, seats: map[uint32]string{}}
 	return d.changes(want)

@@ -363,7 +363,7 @@ components:
               reason: {type: string, description: 'A human-readable reason. Only with `ended`.'}
       examples:
       - {name: ending, payload: {auth: {status: ending, ends_in: 60}}}
-      - {name: ended, payload: {auth: {status: ended, reason: 'the caller was not recognised: the key key_d2f6k3x7q4ma (web-shop) is revoked'}}}
+      - {name: ended, payload: {auth: {status: ended, reason: 'the caller could not be authenticated: the key key_d2f6k3x7q4ma (web-shop) is revoked'}}}
     call:
       title: A call
       summary: Makes an API call.

@@ -370,7 +370,7 @@ components:
           items: {type: integer, format: int64}
         y:
           type: array
-          description: Likewise.
+          description: Encoded in the same way as `x`.
           items: {type: integer, format: int64}
         views:
           type: object
