@@ -798,7 +798,7 @@ type ChartArea struct {
 	// AreaID Same format as a `seat_id`.
 	AreaID string `json:"area_id"`
 
-	// Capacity People.
+	// Capacity The number of people it can hold.
 	Capacity int64 `json:"capacity"`
 
 	// Category One of `categories`.
@@ -926,13 +926,13 @@ type ChartSeat struct {
 	// SeatID 1 to 64 characters from `A-Z a-z 0-9 . _ -`. Unique among the chart's seats and areas.
 	SeatID string `json:"seat_id"`
 
-	// View Overrides the row's and section's value.
+	// View Overrides the row's and section's view.
 	View string `json:"view,omitzero"`
 
 	// X Increases to the right, in any unit. Within a section, either all seats have `x` and `y`, or none does. Without coordinates, the layout is generated.
 	X *float64 `json:"x,omitempty"`
 
-	// Y Down.
+	// Y Increases downwards.
 	Y *float64 `json:"y,omitempty"`
 }
 
@@ -961,7 +961,7 @@ type ChartSectionRows struct {
 	// Seats In order from one end of the row to the other.
 	Seats []ChartSeat `json:"seats"`
 
-	// View Overrides the section's value.
+	// View Overrides the section's view.
 	View string `json:"view,omitzero"`
 
 	// Whole The seats are only sold together, as a table or box of at most 1,000 seats. Absent when false.
@@ -1118,7 +1118,7 @@ type Event struct {
 	Refunds    *EventRefunds        `json:"refunds,omitempty"`
 	SeatPrices map[string]SeatPrice `json:"seat_prices,omitzero"`
 
-	// Seats The total number.
+	// Seats Seat counts by status.
 	Seats  EventSeats `json:"seats"`
 	Series string     `json:"series,omitzero"`
 
@@ -1181,7 +1181,7 @@ type EventRefunds struct {
 	Total  int64 `json:"total"`
 }
 
-// EventSeats The total number.
+// EventSeats Seat counts by status.
 type EventSeats struct {
 	Available int64 `json:"available"`
 	Blocked   int64 `json:"blocked"`

@@ -1204,7 +1204,7 @@ export interface components {
                 name: string;
                 /** The seats are only sold together, as a table or box of at most 1,000 seats. Absent when false. */
                 whole?: boolean;
-                /** Overrides the section's value. */
+                /** Overrides the section's view. */
                 view?: string;
                 /** In order from one end of the row to the other. */
                 seats: components["schemas"]["ChartSeat"][];
@@ -1219,14 +1219,14 @@ export interface components {
             category: string;
             /** Increases to the right, in any unit. Within a section, either all seats have `x` and `y`, or none does. Without coordinates, the layout is generated. */
             x?: number;
-            /** Down. */
+            /** Increases downwards. */
             y?: number;
             /** A wheelchair space. This flag and the following ones are absent when false. */
             accessible?: boolean;
             /** Next to an accessible seat. */
             companion?: boolean;
             restricted_view?: boolean;
-            /** Overrides the row's and section's value. */
+            /** Overrides the row's and section's view. */
             view?: string;
         };
         ChartArea: {
@@ -1235,7 +1235,7 @@ export interface components {
             name: string;
             /** One of `categories`. */
             category: string;
-            /** People. */
+            /** The number of people it can hold. */
             capacity: number;
             /** The same as for a section. */
             floor?: string;
@@ -1283,7 +1283,7 @@ export interface components {
             };
             /** Integers in hundredths, delta-of-delta encoded. The first number is the first seat's `x`, and the second is the distance to the next seat. Each further number is the difference between a distance and the previous one. */
             x?: number[];
-            /** Likewise. */
+            /** Encoded in the same way as `x`. */
             y?: number[];
             /** Per-seat views, keyed by index in the row. */
             views?: {
@@ -1646,7 +1646,7 @@ export interface components {
             epoch: string;
             /** Increases with each change to the seats. */
             version: number;
-            /** The total number. */
+            /** Seat counts by status. */
             seats: {
                 total: number;
                 available: number;
@@ -3148,7 +3148,7 @@ export interface components {
         QueueTicket: string;
         /** Any value. Required only on the operations listener. */
         OperatorThere: string;
-        /** Anything. */
+        /** Any value. */
         Operator: string;
         /** Also move votes in groups with an active sale. */
         DuringSales: boolean;
@@ -4310,7 +4310,7 @@ export interface operations {
                 during_sales?: components["parameters"]["DuringSales"];
             };
             header: {
-                /** Anything. */
+                /** Any value. */
                 "Usher-Operator": components["parameters"]["Operator"];
             };
             path: {
@@ -4328,7 +4328,7 @@ export interface operations {
                 during_sales?: components["parameters"]["DuringSales"];
             };
             header: {
-                /** Anything. */
+                /** Any value. */
                 "Usher-Operator": components["parameters"]["Operator"];
             };
             path: {
@@ -4348,7 +4348,7 @@ export interface operations {
                 force?: boolean;
             };
             header: {
-                /** Anything. */
+                /** Any value. */
                 "Usher-Operator": components["parameters"]["Operator"];
             };
             path: {
@@ -4370,7 +4370,7 @@ export interface operations {
                 to?: string;
             };
             header: {
-                /** Anything. */
+                /** Any value. */
                 "Usher-Operator": components["parameters"]["Operator"];
             };
             path?: never;
@@ -4383,7 +4383,7 @@ export interface operations {
         parameters: {
             query?: never;
             header: {
-                /** Anything. */
+                /** Any value. */
                 "Usher-Operator": components["parameters"]["Operator"];
             };
             path?: never;
@@ -4424,7 +4424,7 @@ export interface operations {
         parameters: {
             query?: never;
             header: {
-                /** Anything. */
+                /** Any value. */
                 "Usher-Operator": components["parameters"]["Operator"];
             };
             path?: never;
@@ -4451,7 +4451,7 @@ export interface operations {
         parameters: {
             query?: never;
             header: {
-                /** Anything. */
+                /** Any value. */
                 "Usher-Operator": components["parameters"]["Operator"];
             };
             path?: never;
@@ -4464,7 +4464,7 @@ export interface operations {
         parameters: {
             query?: never;
             header: {
-                /** Anything. */
+                /** Any value. */
                 "Usher-Operator": components["parameters"]["Operator"];
             };
             path?: never;
@@ -4477,7 +4477,7 @@ export interface operations {
         parameters: {
             query?: never;
             header: {
-                /** Anything. */
+                /** Any value. */
                 "Usher-Operator": components["parameters"]["Operator"];
             };
             path: {
