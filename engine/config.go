@@ -14,7 +14,6 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/outbox"
 	"github.com/usherhq/usher/engine/internal/webhooks"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/signed"
@@ -86,8 +85,7 @@ type Config struct {
 	// then see every event as quiet.
 	HeatOff bool
 
-	hookTimes outbox.Times // set by tests; the zero value has the normal times
-	inMemory  bool         // set by enginetest: the engine has no data directory
+	inMemory bool // set by enginetest: the engine has no data directory
 }
 
 // fill checks the configuration, and fills in the defaults.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/internal/events"
 	"github.com/usherhq/usher/engine/payment"
 )
 
@@ -296,6 +297,29 @@ func TestEventTimes(t *testing.T) {
 		}
 		if ev.EventID != id || ev.HoldSeconds != 480 || ev.Strategy != "direct" {
 			t.Errorf("event is %+v", ev)
+		}
+	}
+}
+
+// TestSelling: a group counts as selling from the start of a sale until its end, or until the event begins
+// if the sale has no end.
+func TestSelling(t *testing.T) {
+	t.Parallel()
+	ctx, e := t.Context(), start(t, engine.Config{Groups: 2})
+	putChart(t, e, "one", smallChart(1))
+	begins, ends := time.Date(2099, 5, 1, 10, 0, 0, 0, time.UTC), time.Date(2099, 6, 1, 19, 0, 0, 0, time.UTC)
+	ev := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2099-06-01", ShowTime: "20:00", ChartID: "one", OnsaleAt: &begins, OffsaleAt: &ends}))(t)
+	past := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2020-06-01", ShowTime: "20:00", ChartID: "one"}))(t)
+	for _, c := range []struct {
+		event string
+		at    time.Time
+		want  bool
+	}{
+		{ev.EventID, begins.Add(-time.Second), false}, {ev.EventID, begins, true}, {ev.EventID, ends.Add(-time.Second), true}, {ev.EventID, ends, false},
+		{past.EventID, past.StartsAt.Add(-time.Second), true}, {past.EventID, past.StartsAt, false},
+	} {
+		if got, err := (&events.Sales{Catalog: e.Parts().Catalog}).Groups(c.at); err != nil || got[refOf(t, e, c.event).Group] != c.want {
+			t.Errorf("%s at %s: selling is %v, %v", c.event, c.at, got, err)
 		}
 	}
 }

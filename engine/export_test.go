@@ -3,13 +3,16 @@ package engine
 import (
 	"context"
 	"errors"
-	"testing"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/bundles"
 	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/chartstore"
 	"github.com/usherhq/usher/engine/internal/floorplan"
 	"github.com/usherhq/usher/engine/internal/outbox"
-	"github.com/usherhq/usher/engine/internal/webhooks"
+	"github.com/usherhq/usher/engine/internal/payments"
+	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/raftfsm/backup"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
@@ -33,12 +36,6 @@ func (e *Engine) Halt(ctx context.Context, group int) error {
 	return err
 }
 
-// CatchUp does at once what an engine with one node does by itself as time passes.
-func (e *Engine) CatchUp(t testing.TB) {
-	t.Helper()
-	e.jobs.CatchUp()
-}
-
 // AwaitReplicas waits until all replicas of this process have what any of them has applied. A write waits only for a majority.
 func (e *Engine) AwaitReplicas(ctx context.Context) error {
 	for group := range e.replicas.Groups() {
@@ -55,7 +52,7 @@ func (e *Engine) AwaitReplicas(ctx context.Context) error {
 	return nil
 }
 
-// IsArchived reports whether an event has left memory.
+// IsArchived reports whether an event was evicted from memory.
 func (e *Engine) IsArchived(eventID string) (archived bool) {
 	if ref, err := e.catalog.Event(context.Background(), eventID); err == nil {
 		_ = e.replicas.Reader(ref.Group).View(func(s *shard.State) { archived = s.Archived(ref.No) })
@@ -94,7 +91,7 @@ func (e *Engine) Forgotten(group int, checkout uint32) bool {
 }
 
 // SpoilPlan gives new events on a chart another seating plan, with an aisle before each seat of the first
-// row, as if an older program had created them. end restores the correct plan.
+// row, as if an older release had created them. end restores the correct plan.
 func (e *Engine) SpoilPlan(ctx context.Context, chartID string) (end func(), err error) {
 	sum, err := e.catalog.ChartSum(ctx, chartID, "")
 	if err != nil {
@@ -116,18 +113,7 @@ func (e *Engine) SpoilPlan(ctx context.Context, chartID string) (end func(), err
 // slow start.
 func (c *Cluster) BeforeLogs(f func()) { c.beforeLogs = f }
 
-// HurryHooks shortens the webhook timeouts of an engine that will be opened.
-func HurryHooks(cfg *Config, answer time.Duration) {
-	cfg.hookTimes = outbox.Times{
-		Backoff: webhooks.Backoff{Min: 5 * time.Millisecond, Max: 20 * time.Millisecond}, Answer: answer,
-		Note: 10 * time.Millisecond, Every: 3,
-	}
-}
-
-// FewAside lets HurryHooks' engine set aside only n messages, so that the list is full sooner.
-func FewAside(cfg *Config, n int) { cfg.hookTimes.Aside = n }
-
-// Reads makes a node claim to read only commands up to a cluster version, like an older program.
+// Reads makes a node claim to read only commands up to a cluster version, like an older release.
 func (c *Cluster) Reads(version uint32) { c.reads = version }
 
 // Deliver records in the log that a webhook has received a group's feed up to seq.
@@ -163,16 +149,8 @@ func FeedAhead(place string, by uint64) string {
 // StoppedWaiting reports whether a read of an event's group once gave up waiting for this process's own
 // writes.
 func (e *Engine) StoppedWaiting(ctx context.Context, event string) bool {
-	return e.replicas.GaveUp(e.GroupOf(ctx, event))
-}
-
-// GroupOf returns the event's group.
-func (e *Engine) GroupOf(ctx context.Context, event string) int {
 	ref, err := e.catalog.Event(ctx, event)
-	if err != nil {
-		panic(err)
-	}
-	return ref.Group
+	return err == nil && e.replicas.GaveUp(ref.Group)
 }
 
 // LooksForLost reports whether claims of an event are checked before they are queued.
@@ -196,18 +174,30 @@ func (e *Engine) KnowsKey(event string, key inventory.Key) (known, same bool) {
 	return known, same
 }
 
-// claimOfSeats returns a prepared claim for the same seats of several events.
-func (e *Engine) claimOfSeats(holder string, ttl time.Duration, refs []*catalog.Event, seats ...uint32) *claim {
+// Parts are the internal packages of an engine, for tests that stop a protocol between two of its steps.
+type Parts struct {
+	Replicas *replicas.Set
+	Bundles  *bundles.Coordinator
+	Catalog  *catalog.Catalog
+	Payments *payments.Service
+	Charts   *chartstore.Store
+}
+
+func (e *Engine) Parts() Parts { return Parts{e.replicas, e.bundles, e.catalog, e.payments, e.charts} }
+
+// Reservation returns a reservation of the same seats of several events, for which no step was taken yet.
+func (e *Engine) Reservation(holder string, ttl time.Duration, refs []*catalog.Event, seats ...uint32) *bundles.Reservation {
 	c := &claim{e: e, holder: holder, mode: ModeDirect, ttl: ttl}
 	for _, ref := range refs {
 		c.parts = append(c.parts, claimPart{ref: ref, item: inventory.Item{Event: ref.No, Seats: seats}})
 	}
-	return c
+	return c.reservation()
 }
 
-// claimIn proposes a claim as it is.
-func (e *Engine) claimIn(ctx context.Context, group int, cmd *shard.Claim) (shard.Result, error) {
-	r := propose.NewRequest()
-	r.Cmd = cmd
-	return e.replicas.Propose(ctx, group, r, false)
+// ReserveAgain is the step that holds the seats of an expired hold again when its payment arrives late.
+func (e *Engine) ReserveAgain(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, report *shard.Settle) error {
+	return e.reserveAgain(ctx, ref, c, report)
 }
+
+// Manifest returns the beginning of a backup's manifest, without groups.
+func (e *Engine) Manifest() backup.Manifest { return e.manifest() }

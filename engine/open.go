@@ -117,7 +117,7 @@ func (e *Engine) open(ctx context.Context) error {
 		return ownError(err)
 	}
 	e.outbox, err = outbox.New(outbox.Config{
-		Jobs: e.jobs, Replicas: e.replicas, Hooks: convert(e.cfg.Hooks, func(h Hook) webhooks.Hook { return webhooks.Hook(h) }), Times: e.cfg.hookTimes,
+		Jobs: e.jobs, Replicas: e.replicas, Hooks: convert(e.cfg.Hooks, func(h Hook) webhooks.Hook { return webhooks.Hook(h) }),
 		Logger: e.cfg.Logger, Wall: e.cfg.Clock.Wall, Message: e.hookMessage,
 	}, add)
 	if err != nil {

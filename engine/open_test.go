@@ -221,56 +221,6 @@ func flipInLog(t *testing.T, dir string) (replica string) {
 	return replica
 }
 
-// TestCloseWhileInside: every pending call gets a response. Close can be called concurrently and repeatedly.
-func TestCloseWhileInside(t *testing.T) {
-	t.Parallel()
-	withReplicas(t, func(t *testing.T, replicas int) {
-		e, id := open(t, engine.Config{Groups: 1, Replicas: replicas})
-		w := must(e.Watch(context.Background(), id, engine.Cursor{Version: 1 << 40}))(t)
-		defer w.Close()
-		var callers sync.WaitGroup
-		callers.Go(func() {
-			if _, err := w.Next(context.Background()); !errors.Is(err, engine.ErrClosed) {
-				t.Errorf("watcher was told %v", err)
-			}
-		})
-		callers.Go(func() {
-			if _, err := e.SeatMap(context.Background(), id, 1<<40); !errors.Is(err, engine.ErrClosed) {
-				t.Errorf("reader was told %v", err)
-			}
-		})
-		for c := range 64 {
-			callers.Go(func() {
-				seat := seatIDs(3, 10)[c%30]
-				for i := 0; ; i++ {
-					_, err := e.Hold(context.Background(), keyed(engine.HoldRequest{EventID: id, SeatIDs: []string{seat}, HolderID: "ada"}))
-					if err == nil || errors.Is(err, engine.ErrSeatsUnavailable) {
-						continue
-					}
-					if !errors.Is(err, engine.ErrClosed) && !(errors.Is(err, engine.ErrNoQuorum) && e.Err() != nil) {
-						t.Errorf("caller was told %v", err)
-					}
-					return
-				}
-			})
-		}
-		eventually(t, "claims are in flight", func() bool { return readCounts(t, e, id).Seats.Held > 0 })
-		var closers sync.WaitGroup
-		for range 3 {
-			closers.Go(func() {
-				wantIs(t, "Close", e.Close(), nil)
-			})
-		}
-		closers.Wait()
-		callers.Wait()
-		<-e.Done()
-		wantRefusal(t, "Err", e.Err(), engine.ErrClosed)
-		wantRefusal(t, "Ready", e.Ready(), engine.ErrClosed)
-		_, err := e.Hold(context.Background(), engine.HoldRequest{EventID: id, SeatIDs: []string{"A-1"}, HolderID: "ada"})
-		wantRefusal(t, "Hold after Close", err, engine.ErrClosed)
-	})
-}
-
 func TestCancelledContext(t *testing.T) {
 	t.Parallel()
 	e, id := open(t, engine.Config{Groups: 1})

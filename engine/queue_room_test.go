@@ -12,6 +12,9 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/internal/settings"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
 )
 
 func TestOperateRoom(t *testing.T) {
@@ -347,5 +350,41 @@ func TestRoomMetrics(t *testing.T) {
 	}, "\n")
 	if got.String() != want {
 		t.Errorf("metrics:\n%swant:\n%s", got.String(), want)
+	}
+}
+
+// TestRoomOfOldEvent: an event from an older release has a waiting room in its settings, but none in the
+// log. The first call that needs the room creates it.
+func TestRoomOfOldEvent(t *testing.T) {
+	t.Parallel()
+	ctx, e := t.Context(), start(t, engine.Config{Groups: 1})
+	putChart(t, e, "one", smallChart(1))
+	spec := engine.EventSpec{VenueID: "hall", EventDate: "2027-05-01", ChartID: "one", Series: "run", WaitingRoom: &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60}}
+	set := must(settings.New(&spec))(t)
+	set.WaitingRoom.Scope = "" // this field did not exist then
+	sum := must(e.Parts().Catalog.ChartSum(ctx, "one", ""))(t)
+	meta := must(set.Encode())(t)
+	place := &directory.PlaceEvent{Series: set.Series, ChartID: set.ChartID, Create: shard.CreateEvent{
+		ID: set.EventID(), Chart: sum, Meta: meta, Rules: set.Rules(), Epoch: [16]byte{1}, Secret: [32]byte{2},
+	}}
+	commit(t, e, 0, place)
+	var p *directory.Placement
+	var create shard.CreateEvent
+	noError(t, e.Parts().Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+		p = d.Placement(place.Create.ID)
+		create = d.CreationOf(p)
+		wantIs(t, "Send", e.Parts().Charts.Send(ctx, int(p.Group), d.Chart(sum)), nil)
+	}))
+	commit(t, e, int(p.Group), &create)
+	commit(t, e, 0, &directory.ActivateEvent{EventID: create.ID})
+	got, err := e.Join(ctx, engine.JoinRequest{EventID: create.ID, HolderID: "ada"})
+	if err != nil || got.State != engine.QueueAdmitted {
+		t.Fatalf("%+v, %v", got, err)
+	}
+	if r, err := e.Room(ctx, create.ID); err != nil || r.RoomID != "event/"+create.ID || r.MaxActive != 1 {
+		t.Errorf("%+v, %v", r, err)
+	}
+	if _, err := e.Hold(ctx, engine.HoldRequest{EventID: create.ID, SeatIDs: []string{"A-1"}, HolderID: "ada", AdmissionToken: got.AdmissionToken}); err != nil {
+		t.Error(err)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,9 +14,11 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/internal/payments"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/stripe"
 	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/shard"
 )
 
 // soldOver sells a seat for 50.00 and waits until the money is captured.
@@ -395,4 +398,45 @@ func TestOpenPaymentsInPages(t *testing.T) {
 	wantInvalid(t, "limit", err, "limit")
 	_, err = e.OpenPayments(t.Context(), engine.PaymentQuery{After: "x"})
 	wantInvalid(t, "after", err, "after")
+}
+
+// TestOpenPaymentsInPieces: every open checkout is listed once, in the order of its waiting time, whatever
+// the page size and the number of checkouts read under one lock.
+func TestOpenPaymentsInPieces(t *testing.T) {
+	t.Parallel()
+	clock := enginetest.NewRunningClock()
+	e, refs := openNights(t, engine.Config{Clock: jumping{clock}})
+	ref, eur := refs[0], [3]byte{'E', 'U', 'R'}
+	for n := range uint32(7) {
+		must(e.Hold(t.Context(), engine.HoldRequest{EventID: ref.ID, SeatIDs: []string{ref.Chart.ID(n)}, HolderID: "ada"}))(t)
+		commit(t, e, ref.Group, &shard.Pay{Event: ref.No, Hold: n + 1, Amount: 12_50, Currency: eur, Method: []byte("none")}) // the payment method is unknown, so the checkout stays open
+	}
+	for _, n := range []uint32{1, 4} { // the first one sold is the last to wait for its refund
+		word := &shard.Settle{Checkout: n, Word: shard.ReportCaptured, Payment: []byte("pi"), Amount: 12_50, Currency: eur}
+		if res, err := e.Parts().Payments.Record(t.Context(), ref.Group, word); err != nil || res.Checkout != shard.CheckoutCaptured {
+			t.Fatalf("%+v, %v", res, err)
+		}
+	}
+	clock.Advance(time.Second)
+	commit(t, e, ref.Group, &shard.CancelSeats{Event: ref.No, Booking: 1})
+	for most := 1; most < 8; most++ {
+		for atOnce := 1; atOnce < 8; atOnce++ {
+			var got []uint32
+			for after := (shard.Place{}); ; {
+				page, err := payments.LongestWaiting(e.Parts().Replicas.Reader(ref.Group), after, most, atOnce)
+				if err != nil || len(page) > most {
+					t.Fatal(page, err)
+				}
+				if len(page) == 0 {
+					break
+				}
+				for _, c := range page {
+					got, after = append(got, c.Number), c.Place()
+				}
+			}
+			if !slices.Equal(got, []uint32{2, 3, 5, 6, 7, 1}) {
+				t.Errorf("pages of %d, %d looked at together: %d", most, atOnce, got)
+			}
+		}
+	}
 }

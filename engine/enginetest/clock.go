@@ -39,8 +39,11 @@ func NewRunningClock() *Clock { return &Clock{start: time.Now(), running: true} 
 func (c *Clock) Attach(e *engine.Engine) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.engines = append(c.engines, e)
+	c.engines = append(slices.DeleteFunc(c.engines, hasEnded), e)
 }
+
+// hasEnded reports whether an engine has nothing due any more. Its own methods tell the test why.
+func hasEnded(e *engine.Engine) bool { return e.Err() != nil }
 
 // Advance lets d go by, and returns when the engines have done all that became due: holds have expired, sales have begun,
 // waiting rooms have admitted at their pace, sessions have ended. Things happen in their order, each at its own time.
@@ -62,8 +65,7 @@ func (c *Clock) Advance(d time.Duration) {
 // catchUp lets the engines do what is due now. It returns in how long something is due next.
 func (c *Clock) catchUp() (next time.Duration) {
 	c.mu.Lock()
-	// An engine that has ended has nothing due. Its own methods tell the test why it ended.
-	c.engines = slices.DeleteFunc(c.engines, func(e *engine.Engine) bool { return e.Err() != nil })
+	c.engines = slices.DeleteFunc(c.engines, hasEnded)
 	engines := slices.Clone(c.engines)
 	c.mu.Unlock()
 	next = jobs.Never

@@ -28,15 +28,15 @@ const (
 func (c *Coordinator) Start(term *jobs.Runner, g *raftfsm.Group) {
 	var seen map[uint32]bool
 	term.Poll(finishEvery, func() (next time.Duration) {
-		seen, next = c.finish(term.Context(), g, seen)
+		seen, next = c.Finish(term.Context(), g, seen)
 		return next
 	})
 }
 
-// finish takes the next step for each unfinished bundle of a group, and returns the numbers of all of them. before is the
+// Finish takes the next step for each unfinished bundle of a group, and returns the numbers of all of them. before is the
 // result of the previous call. A bundle that is not in before is usually skipped, because its coordinator is probably
 // still at work; next is then 0.
-func (c *Coordinator) finish(ctx context.Context, g *raftfsm.Group, before map[uint32]bool) (seen map[uint32]bool, next time.Duration) {
+func (c *Coordinator) Finish(ctx context.Context, g *raftfsm.Group, before map[uint32]bool) (seen map[uint32]bool, next time.Duration) {
 	var busy []shard.BundleInfo
 	_ = g.View(func(s *shard.State) { busy = s.BusyBundles(nil) }) // a halted replica has none
 	seen, next = make(map[uint32]bool, len(busy)), jobs.Never
@@ -53,7 +53,7 @@ func (c *Coordinator) finish(ctx context.Context, g *raftfsm.Group, before map[u
 }
 
 // endedAfterCommit reports whether a bundle was committed and has ended since. If it expired, only the job
-// tells the other groups, which keep its seats until then, so finish does not skip it. If it was
+// tells the other groups, which keep its seats until then, so Finish does not skip it. If it was
 // given up before the commit, its coordinator tells them. Such a bundle lists only the holds of its
 // home.
 func endedAfterCommit(b *shard.BundleInfo) bool {

@@ -1,7 +1,6 @@
 package outbox
 
 import (
-	"cmp"
 	"context"
 	"math/rand/v2"
 	"slices"
@@ -77,10 +76,9 @@ func (d *delivery) canSetAside(ctx context.Context, again bool) bool {
 	if again {
 		return true
 	}
-	most := cmp.Or(d.box.times.Aside, shard.MaxAside)
-	n := most
+	n := shard.MaxAside
 	_ = d.box.Replicas.Reader(d.group).View(func(s *shard.State) { n = s.AsideCount(d.to.id) })
-	if n < most {
+	if n < shard.MaxAside {
 		return true
 	}
 	if !d.to.reportedFull[d.group].Swap(true) {
@@ -188,6 +186,6 @@ func (d *delivery) resend(ctx context.Context, t *trial) {
 		if err == nil {
 			return
 		}
-		d.box.Jobs.Sleep(ctx, d.box.times.Backoff.Min) // without the entry in the log it would be sent once more
+		d.box.Jobs.Sleep(ctx, retryBackoff.Min) // without the entry in the log it would be sent once more
 	}
 }

@@ -86,7 +86,7 @@ func (d *delivery) findPosition(ctx context.Context) bool {
 			d.to.lastSeq[d.group].Store(d.at)
 			return true
 		}
-		d.box.Jobs.Sleep(ctx, d.box.times.Backoff.Min)
+		d.box.Jobs.Sleep(ctx, retryBackoff.Min)
 	}
 	return false
 }
@@ -122,7 +122,7 @@ func (d *delivery) deliver(ctx context.Context, era uint64, f *inventory.FeedEnt
 	}
 	d.at = f.Seq
 	d.to.lastSeq[d.group].Store(d.at)
-	if d.since >= d.box.times.Every || d.box.Jobs.Now()-d.storedAt >= d.box.times.Note {
+	if d.since >= progressMessages || d.box.Jobs.Now()-d.storedAt >= progressEvery {
 		d.storeProgress(ctx)
 	}
 	return true
@@ -132,7 +132,7 @@ func (d *delivery) deliver(ctx context.Context, era uint64, f *inventory.FeedEnt
 func (d *delivery) awaitChange(ctx context.Context, idle *jobs.Waiter, changed <-chan struct{}) {
 	due := jobs.Never
 	if d.at > d.stored {
-		due = d.storedAt + d.box.times.Note
+		due = d.storedAt + progressEvery
 	}
 	if idle.Wait(ctx, changed, due); ctx.Err() == nil && d.box.Jobs.Now() >= due {
 		d.storeProgress(ctx)

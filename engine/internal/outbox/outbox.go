@@ -23,7 +23,6 @@ type Config struct {
 	Jobs     *jobs.Runner // ends when the engine is closed
 	Replicas *replicas.Set
 	Hooks    []webhooks.Hook
-	Times    Times // the zero value means usualTimes
 	Logger   *slog.Logger
 	Wall     func() time.Time
 	// Message returns the message for a change. It returns nil if the booking has changed since,
@@ -31,19 +30,14 @@ type Config struct {
 	Message func(context.Context, *Entry) (*Message, error)
 }
 
-// Times holds the delays and limits of deliveries. Tests use shorter ones.
-type Times struct {
-	Backoff webhooks.Backoff // between tries
-	Answer  time.Duration    // timeout for a receiver's answer
-	Note    time.Duration    // write the progress to the log after this time,
-	Every   int              // or after this many deliveries
-	Aside   int              // how many of a group's messages may be dead-lettered for a receiver; 0: shard.MaxAside
-}
+const (
+	responseTimeout = 15 * time.Second
+	// A delivery writes its progress to the log after this time, or after this many messages.
+	progressEvery    = time.Second
+	progressMessages = 100
+)
 
-var usualTimes = Times{
-	Backoff: webhooks.Backoff{Min: time.Second, Max: 5 * time.Minute},
-	Answer:  15 * time.Second, Note: time.Second, Every: 100,
-}
+var retryBackoff = webhooks.Backoff{Min: time.Second, Max: 5 * time.Minute}
 
 // Message is the message to a receiver.
 type Message struct {
@@ -55,7 +49,6 @@ type Message struct {
 // Outbox delivers the feeds of the groups that this process leads to all receivers.
 type Outbox struct {
 	Config
-	times     Times
 	receivers []*receiver // in the order of Config.Hooks
 }
 
@@ -83,14 +76,11 @@ type receiver struct {
 // New returns an outbox and registers its metrics with add. The engine's nodes must exist. The
 // outbox delivers nothing before Start.
 func New(cfg Config, add func(...prometheus.Collector) error) (*Outbox, error) {
-	o := &Outbox{Config: cfg, times: cfg.Times}
-	if o.times == (Times{}) {
-		o.times = usualTimes
-	}
+	o := &Outbox{Config: cfg}
 	groups := cfg.Replicas.Groups()
 	for i, h := range cfg.Hooks {
 		r := &receiver{
-			no: i, id: h.ID(), host: h.Host(), sender: webhooks.NewSender(h, o.times.Answer), gate: webhooks.NewGate(o.times.Backoff, o.Jobs.Scheduler), news: h.News, imported: h.Imported,
+			no: i, id: h.ID(), host: h.Host(), sender: webhooks.NewSender(h, responseTimeout), gate: webhooks.NewGate(retryBackoff, o.Jobs.Scheduler), news: h.News, imported: h.Imported,
 			setAsideAfter: h.SetAsideAfter, lastSeq: make([]atomic.Uint64, groups), delivers: make([]atomic.Bool, groups), reportedFull: make([]atomic.Bool, groups),
 			delivering: make([]sync.Mutex, groups),
 		}

@@ -63,7 +63,7 @@ func (t *trial) try(ctx context.Context) {
 	case err != nil:
 		pass.Drop()
 		d.box.Logger.Debug("usher: could not read a booking for a webhook; retrying", "hook", d.to.no, "group", d.group, "seq", t.change.Seq, "err", err)
-		d.box.Jobs.Sleep(ctx, d.box.times.Backoff.Min)
+		d.box.Jobs.Sleep(ctx, retryBackoff.Min)
 		return
 	case item == nil:
 		pass.Drop()
@@ -124,7 +124,7 @@ func (t *trial) blocksTooLong() bool {
 
 // backoff returns how long the change waits before its next attempt, at most until it can be dead-lettered.
 func (t *trial) backoff() time.Duration {
-	wait := t.d.box.times.Backoff.Next(t.pauses)
+	wait := retryBackoff.Next(t.pauses)
 	t.pauses++
 	if left := t.setAsideAfter - (t.now() - t.began); left > 0 {
 		wait = min(wait, left)
@@ -177,7 +177,7 @@ func (d *delivery) send(ctx context.Context, pass webhooks.Pass, item *Message) 
 		if said != nil {
 			wait = said.Wait
 			if said.Status == http.StatusTooManyRequests {
-				wait = max(wait, d.box.times.Backoff.Min)
+				wait = max(wait, retryBackoff.Min)
 			}
 		}
 		a.held = d.box.markDown(d.to, pass, wait, err)

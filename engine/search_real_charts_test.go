@@ -1,4 +1,4 @@
-package engine
+package engine_test
 
 import (
 	"cmp"
@@ -30,10 +30,7 @@ func realCharts(t *testing.T) map[string]*chart.Chart {
 		files = append(files, found...)
 	}
 	for _, f := range files {
-		data, err := os.ReadFile(f)
-		if err != nil {
-			t.Fatal(err)
-		}
+		data := must(os.ReadFile(f))(t)
 		documents[filepath.Base(f)] = data
 	}
 	// Some seats in this file share an id.
@@ -79,10 +76,7 @@ func TestBestOfRealChartsTouches(t *testing.T) {
 				}
 				c.Arrange()
 				x := chart.NewIndex(c)
-				plan, err := seating.DecodePlan(floorplan.Plan(x).Encode())
-				if err != nil {
-					t.Fatal(err)
-				}
+				plan := must(seating.DecodePlan(floorplan.Plan(x).Encode()))(t)
 				house := &soldHouse{Index: x, plan: plan, touch: newAdjacency(x)}
 				for n := 2; n <= 4; n++ {
 					groups, left := house.sellOut(t, n)

@@ -1,4 +1,4 @@
-package engine
+package engine_test
 
 import (
 	"bytes"
@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/internal/bundles"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/raftfsm/backup"
@@ -23,7 +25,7 @@ import (
 // must agree with the bundle's home group.
 func TestBackupCutsNoReservation(t *testing.T) {
 	t.Parallel()
-	backups, clock := backupsOfABusyEngine(t, 5, func(e *Engine, w io.Writer) error { return e.Backup(t.Context(), w) })
+	backups, clock := backupsOfABusyEngine(t, 5, func(e *engine.Engine, w io.Writer) error { return e.Backup(t.Context(), w) })
 	for i, raw := range backups {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
 			t.Parallel()
@@ -38,12 +40,12 @@ func TestBackupCutsNoReservation(t *testing.T) {
 // groups that are each correct but from different moments.
 func TestACutThroughMomentsIsNoticed(t *testing.T) {
 	t.Parallel()
-	backups, clock := backupsOfABusyEngine(t, 4, func(e *Engine, w io.Writer) error {
-		m := e.manifest()
+	backups, clock := backupsOfABusyEngine(t, 4, func(e *engine.Engine, w io.Writer) error {
+		m := e.Manifest()
 		var states []io.WriterTo
-		last := e.replicas.Groups() - 1
+		last := e.Parts().Replicas.Groups() - 1
 		for group := range last + 1 {
-			p, err := e.replicas.Leader(group).Pause(t.Context(), time.Minute)
+			p, err := e.Parts().Replicas.Leader(group).Pause(t.Context(), time.Minute)
 			if err != nil {
 				return err
 			}
@@ -54,8 +56,8 @@ func TestACutThroughMomentsIsNoticed(t *testing.T) {
 			}
 			m.Groups, states = append(m.Groups, z.GroupManifest), append(states, z)
 			// Let the holders make some changes before the next group is copied.
-			for from := e.replicas.Leader(last).Applied(); group < last && e.replicas.Leader(last).Applied() < from+20; {
-				time.Sleep(5 * time.Millisecond)
+			if group < last {
+				awaitEntries(t, e, last, 20)
 			}
 		}
 		return backup.Write(w, m, states)
@@ -69,12 +71,12 @@ func TestACutThroughMomentsIsNoticed(t *testing.T) {
 }
 
 // backupsOfABusyEngine makes n backups while holders are active.
-func backupsOfABusyEngine(t *testing.T, n int, backup func(*Engine, io.Writer) error) (all [][]byte, clock aheadClock) {
-	clock = newAheadClock()
-	e, refs := openNightsOf(t, Config{Dir: t.TempDir(), Groups: 3, Clock: clock}, holders*seatsEach)
+func backupsOfABusyEngine(t *testing.T, n int, backup func(*engine.Engine, io.Writer) error) (all [][]byte, clock *enginetest.Clock) {
+	clock = enginetest.NewRunningClock()
+	e, refs := openNights(t, engine.Config{Dir: t.TempDir(), Clock: jumping{clock}})
 	ctx, cancel := context.WithCancel(t.Context())
 	var wg sync.WaitGroup
-	for no := range uint32(holders) {
+	for no := range uint32(busyHolders) {
 		wg.Go(func() {
 			s := &stay{e: e, refs: refs, no: no, rng: rand.New(rand.NewPCG(uint64(no), 9))}
 			for ctx.Err() == nil {
@@ -83,8 +85,8 @@ func backupsOfABusyEngine(t *testing.T, n int, backup func(*Engine, io.Writer) e
 		})
 	}
 	for range n {
-		time.Sleep(time.Duration(30+rand.IntN(40)) * time.Millisecond) // so that the backup comes at a random point of their work
-		clock.pass(bundles.WaitToAsk / 2)
+		awaitEntries(t, e, 1, 30+rand.Uint64N(40)) // so that the backup comes at a random point of their work
+		clock.Advance(bundles.WaitToAsk / 2)
 		var b bytes.Buffer
 		if err := backup(e, &b); err != nil {
 			t.Error(err)
@@ -94,23 +96,23 @@ func backupsOfABusyEngine(t *testing.T, n int, backup func(*Engine, io.Writer) e
 	}
 	cancel()
 	wg.Wait()
-	closeEngine(t, e)
-	clock.pass(bundles.WaitToAsk + time.Second)
+	noError(t, e.Close())
+	clock.Advance(bundles.WaitToAsk + time.Second)
 	return all, clock
 }
 
 const (
-	holders   = 6
-	seatsEach = 10
+	busyHolders = 6
+	seatsEach   = 10
 )
 
 // stay is a holder who wants one of some seats, the same on all nights.
 type stay struct {
-	e    *Engine
+	e    *engine.Engine
 	refs []*catalog.Event
 	no   uint32
 	rng  *rand.Rand
-	held *Hold
+	held *engine.Hold
 }
 
 func (s *stay) seat() uint32 { return s.no*seatsEach + s.rng.Uint32N(seatsEach) }
@@ -123,9 +125,9 @@ func (s *stay) step(ctx context.Context) {
 			s.crash(ctx)
 			return
 		}
-		r, seat := HoldRequest{HolderID: "ada"}, s.seat()
+		r, seat := engine.HoldRequest{HolderID: "ada"}, s.seat()
 		for _, ref := range s.refs {
-			r.Items = append(r.Items, ItemRequest{EventID: ref.ID, SeatIDs: []string{ref.Chart.ID(seat)}})
+			r.Items = append(r.Items, engine.ItemRequest{EventID: ref.ID, SeatIDs: []string{ref.Chart.ID(seat)}})
 		}
 		if h, err := s.e.Hold(ctx, r); err == nil {
 			s.held = &h
@@ -135,15 +137,15 @@ func (s *stay) step(ctx context.Context) {
 	h := s.held
 	switch s.rng.IntN(4) {
 	case 0:
-		_, _ = s.e.Extend(ctx, ExtendRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, TTL: 5 * time.Minute})
+		_, _ = s.e.Extend(ctx, engine.ExtendRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, TTL: 5 * time.Minute})
 	case 1:
 		s.held = nil
-		_ = s.e.Release(ctx, ReleaseRequest{HoldID: h.HoldID, FencingToken: h.FencingToken})
+		_ = s.e.Release(ctx, engine.ReleaseRequest{HoldID: h.HoldID, FencingToken: h.FencingToken})
 	default:
 		s.held = nil
-		b, err := s.e.Book(ctx, BookRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, PaymentMethod: "sandbox"})
+		b, err := s.e.Book(ctx, engine.BookRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, PaymentMethod: "sandbox"})
 		if err == nil && s.rng.IntN(8) > 0 {
-			_, _ = s.e.CancelBooking(ctx, CancelRequest{BookingID: b.BookingID})
+			_, _ = s.e.CancelBooking(ctx, engine.CancelRequest{BookingID: b.BookingID})
 		}
 	}
 }
@@ -151,8 +153,7 @@ func (s *stay) step(ctx context.Context) {
 // crash plays a coordinator that crashes after a random step.
 func (s *stay) crash(ctx context.Context) {
 	seat := s.seat()
-	c := s.e.claimOfSeats("bob", time.Minute, s.refs, seat)
-	steps := reservationSteps(s.e.bundles, c.reservation())
+	steps := reservationSteps(s.e.Parts().Bundles, s.e.Reservation("bob", time.Minute, s.refs, seat))
 	for _, step := range steps[:s.rng.IntN(len(steps)+1)] {
 		if step.do(ctx) != nil {
 			return
@@ -162,21 +163,14 @@ func (s *stay) crash(ctx context.Context) {
 
 // partlySoldStays restores a backup, lets Usher finish open bundles, and reports seats that are not the same on
 // all nights.
-func partlySoldStays(t *testing.T, raw []byte, clock aheadClock) (problems []string) {
-	cfg := Config{Dir: filepath.Join(t.TempDir(), "restored"), Clock: clock}
-	if _, err := Restore(t.Context(), bytes.NewReader(raw), cfg.Dir, RestoreOptions{}); err != nil {
-		t.Fatal(err)
-	}
-	e, err := Open(t.Context(), cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
+func partlySoldStays(t *testing.T, raw []byte, clock *enginetest.Clock) (problems []string) {
+	cfg := engine.Config{Dir: filepath.Join(t.TempDir(), "restored"), Clock: jumping{clock}}
+	must(engine.Restore(t.Context(), bytes.NewReader(raw), cfg.Dir, engine.RestoreOptions{}))(t)
+	e := start(t, cfg)
 	awaitQuiet(t, e)
-	var maps [3]*SeatMap
+	var maps [3]*engine.SeatMap
 	for i, day := range []string{"2099-01-01", "2099-01-02", "2099-01-03"} {
-		if maps[i], err = e.SeatMap(t.Context(), "hall:"+day, 0); err != nil {
-			t.Fatal(err)
-		}
+		maps[i] = must(e.SeatMap(t.Context(), "hall:"+day, 0))(t)
 	}
 	for seat := range maps[0].Seats {
 		a, b, c := maps[0].Status(seat), maps[1].Status(seat), maps[2].Status(seat)
@@ -184,10 +178,15 @@ func partlySoldStays(t *testing.T, raw []byte, clock aheadClock) (problems []str
 			problems = append(problems, fmt.Sprintf("seat %d is %v, %v and %v on the three nights", seat, a, b, c))
 		}
 	}
-	closeEngine(t, e)
-	rep, err := inspect.Folders(t.Context(), cfg.Dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	noError(t, e.Close())
+	rep := must(inspect.Folders(t.Context(), cfg.Dir))(t)
 	return append(problems, rep.Problems...)
+}
+
+// awaitEntries waits until a group has applied n more entries.
+func awaitEntries(t *testing.T, e *engine.Engine, group int, n uint64) {
+	t.Helper()
+	g := e.Parts().Replicas.Reader(group)
+	n += g.Applied()
+	eventually(t, "more entries", func() bool { return g.Applied() >= n })
 }
