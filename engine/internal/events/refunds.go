@@ -46,8 +46,8 @@ func CountRefunds(ctx context.Context, checkouts *checkout.Service, ref *catalog
 // askRefunds is how long to wait for the node that refunds.
 const askRefunds = time.Second
 
-// add counts a booking with the payments for its moves, unless Usher has taken no money for it, or it was cancelled before the
-// event.
+// add counts a booking with the payments for its moves, unless Usher collected no payment for it, or it was cancelled
+// before the event.
 func (c *Refunds) add(s *shard.State, ev *inventory.Event, n uint32, at int64) {
 	b := ev.Booking(n)
 	cancelled := b.State == inventory.BookingCancelled

@@ -74,7 +74,7 @@ func CheckOptionalID(field, v string) error {
 	return CheckID(field, v)
 }
 
-// CheckPrintable checks an optional text for people to read. limit is in bytes.
+// CheckPrintable checks optional human-readable text. limit is in bytes.
 func CheckPrintable(field, v string, limit int) error {
 	if !Printable(v, limit) {
 		return Invalid(field, "must have at most %d bytes, and no control characters", limit)

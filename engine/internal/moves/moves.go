@@ -38,7 +38,7 @@ func Plan(v txn.View, r *Request, cmd *boxoffice.MoveBooking) (err error) {
 	case o.IsCancelled(ref.No):
 		return boxoffice.ErrEventCancelled
 	case info.Bundle != 0:
-		return input.Invalid("seats", "cannot be moved: the booking is over several events. Cancel it, and book again")
+		return input.Invalid("seats", "cannot be moved, because it is a multi-event booking. Cancel it and book again")
 	case info.State != inventory.BookingBooked:
 		return inventory.ErrNotOfBooking
 	}

@@ -128,7 +128,7 @@ func (o *opener) assemble(ctx context.Context, port *assembly.Port, id *datadir.
 		return err
 	}
 	if o.Node.Groups != 0 && o.Node.Groups != j.Groups {
-		o.Node.Logger.Warn("usher: the cluster has a different number of groups than this node asked for; the cluster's number counts", "groups", j.Groups, "groups_asked", o.Node.Groups)
+		o.Node.Logger.Warn("usher: the cluster has a different number of groups than this node asked for; the cluster's number applies", "groups", j.Groups, "groups_asked", o.Node.Groups)
 	}
 	if j.NodeID != "" {
 		o.Node.Logger.Info("usher: this node has lost its data, so it joins the cluster under a new name", "was", id.NodeIDs[0], "node", j.NodeID)

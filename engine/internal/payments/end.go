@@ -67,7 +67,7 @@ func (s *Service) endOpen(ctx context.Context, r *EndRequest, charge string, ste
 	}
 	p.State = checkout.StateName(res.Checkout)
 	if res.Changed() > 0 {
-		s.Logger.Warn("usher: checkout: an operator ended a payment without its provider", "event", ref.ID, "checkout", r.CheckoutID,
+		s.Logger.Warn("usher: checkout: an operator resolved a payment without its provider", "event", ref.ID, "checkout", r.CheckoutID,
 			"method", c.Method, "payment", c.Payment, "state", p.State, "by", r.By, "reason", r.Reason)
 	}
 	return p, replicas.Applied(s.Replicas.AwaitWrites(ctx, ref.Group))
@@ -76,5 +76,5 @@ func (s *Service) endOpen(ctx context.Context, r *EndRequest, charge string, ste
 // wantedFor says what must happen before a payment in this state can be ended.
 var wantedFor = map[shard.CheckoutState]string{
 	shard.CheckoutPaying: "the hold is being paid; release it, or wait until it ends",
-	shard.CheckoutBooked: "its seats are booked, and its money will be captured; cancel the booking first",
+	shard.CheckoutBooked: "its seats are booked, and the payment will be captured; cancel the booking first",
 }

@@ -73,7 +73,7 @@ func newFailedRefunds(checkouts *checkout.Service, c *catalog.Catalog) *FailedRe
 // Register creates the metric and registers it with add.
 func (f *FailedRefunds) Register(add func(...prometheus.Collector) error) error {
 	return add(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Namespace: "usher", Name: "refunds_failed", Help: "Refunds that failed after they were made: somebody must return the money in another way. Only the node that leads group 1 counts them, up to 10 minutes late.",
+		Namespace: "usher", Name: "refunds_failed", Help: "Refunds that failed after they were issued; the buyers must be refunded some other way. Only the leader of group 1 counts them, up to 10 minutes late.",
 	}, f.last))
 }
 
@@ -252,8 +252,8 @@ func (f *FailedRefunds) invalidate() {
 	f.outdated = true
 }
 
-// end tells the provider that the money of a failed refund was returned in another way. seen is nil if
-// there is no failed refund for this CheckoutID.
+// end tells the provider that a failed refund was made some other way. seen is nil if there is no failed refund for
+// this CheckoutID.
 func (f *FailedRefunds) end(ctx context.Context, r *EndRequest) (seen *Payment, err error) {
 	if len(f.watchers) == 0 {
 		return nil, nil

@@ -115,7 +115,7 @@ func parseCheckoutID(id string) (charge string, returned int64, ok bool) {
 	return charge, returned, err == nil && returned > 0
 }
 
-// raiseAlarm tells operators that money and seats may not match.
+// raiseAlarm tells operators that payments and bookings may be inconsistent.
 func (s *Service) raiseAlarm(ref *catalog.Event, c *shard.CheckoutInfo, what string, err error) {
 	s.Alarm(ref.Group, checkout.Names{Event: ref.ID, Hold: ref.HoldID(c.Hold)}, c, what, err)
 }

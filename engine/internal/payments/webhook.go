@@ -157,7 +157,7 @@ func (s *Service) isExpected(ctx context.Context, ref *catalog.Event, c *shard.C
 	}
 	switch {
 	case c.Number == 0:
-		return true // the money was captured, and nothing is left to do
+		return true // the payment was captured, and nothing is left to do
 	case c.State == shard.CheckoutBooked && reported.Status == payment.Authorized, c.State == shard.CheckoutRefunded && reported.Status == payment.Refunded:
 		return true
 	case c.State == shard.CheckoutBooked && reported.Status == payment.Captured, c.State == shard.CheckoutRefunding:
@@ -169,7 +169,7 @@ func (s *Service) isExpected(ctx context.Context, ref *catalog.Event, c *shard.C
 
 // webhookKey returns the key under which the log remembers a webhook.
 func webhookKey(method string, n *payment.Notice) (k inventory.Key) {
-	k.Print = fingerprint.Sum("payment notice", method, n.ID)
+	k.Print = fingerprint.Sum("payment notice", method, n.ID) // wording:keep, since it is hashed into the log
 	copy(k.Hash[:], k.Print[:])
 	return k
 }
@@ -214,7 +214,7 @@ func (s *Service) lookUpPayment(ctx context.Context, p payment.Provider, ref *ca
 	case err != nil:
 		return nil, fmt.Errorf("usher: payment provider %s: %w", c.Method, err)
 	case another && got.Status != payment.Authorized && got.Status != payment.Captured:
-		return nil, nil // no money was taken, so there is nothing to return
+		return nil, nil // nothing was charged, so there is nothing to refund
 	case (another || c.Payment == "") && reported.Amount != payment.Money{}:
 		got.Amount = reported.Amount // it is checked when it is recorded
 	}

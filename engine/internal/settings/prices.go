@@ -74,7 +74,7 @@ func (s *Settings) CheckPrices(c *chart.Index) error {
 func (s *Settings) PriceWarnings(c *chart.Chart) (warnings []chart.Problem) {
 	for _, category := range input.SortedKeys(s.Prices) {
 		if code := s.Prices[category].Currency; !payment.IsCurrency(code) {
-			warnings = append(warnings, chart.Problem{Where: "prices." + category + ".currency", Problem: fmt.Sprintf("%s is no currency of today (ISO 4217)", code)})
+			warnings = append(warnings, chart.Problem{Where: "prices." + category + ".currency", Problem: fmt.Sprintf("%s is not a current ISO 4217 currency", code)})
 			break // all prices of an event have the same currency
 		}
 	}
