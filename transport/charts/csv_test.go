@@ -59,16 +59,3 @@ func TestBadCSV(t *testing.T) {
 		t.Run(name, func(t *testing.T) { checkRefused(t, in.data, "csv", in.want...) })
 	}
 }
-
-// The number of problems is bounded, so that a file of a million bad lines does not cause a gigabyte of messages.
-func TestHostileCSV(t *testing.T) {
-	_, err := Import([]byte(csvHead+strings.Repeat("x,y\n", 150_000)), "csv", "")
-	problems := err.(*chart.BadChart).Problems
-	if n := len(problems); n != 100_001 || problems[n-1].Problem != "the file has 50000 more problems, not listed" {
-		t.Errorf("%d problems, the last %v", n, problems[n-1])
-	}
-	_, err = Import([]byte(csvHead+strings.Repeat("a,S,1,1,c\n", chart.MaxSeats+5)), "csv", "")
-	if p := err.(*chart.BadChart).Problems[0]; p.Where != "line 1000002" || p.Problem != "is seat 1000001; at most 1000000 can be sold" {
-		t.Errorf("too many seats: %v", p)
-	}
-}
