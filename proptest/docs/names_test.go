@@ -56,7 +56,7 @@ func testNames(t *testing.T) map[string]bool {
 // TestDocsTestCommands checks that the `go test` commands in the documents select something: go test passes
 // if its -run or -bench matches nothing.
 func TestDocsTestCommands(t *testing.T) {
-	command := regexp.MustCompile(`\bgo test \./(\S+)(.*)`)
+	command := regexp.MustCompile(`\bgo test (?:-tags slow )?\./(\S+)(.*)`)
 	selector := regexp.MustCompile(`-(run|bench) ('[^']*'|[\w/$]+)`)
 	declared := regexp.MustCompile(`(?m)^func ((?:Test|Fuzz|Benchmark)\w+)\(`)
 	selected := 0
@@ -74,6 +74,9 @@ func TestDocsTestCommands(t *testing.T) {
 			var names []string
 			for _, file := range files {
 				source := readFile(t, file)
+				if strings.HasPrefix(source, "//go:build slow") && !strings.Contains(call[0], "-tags slow") {
+					continue
+				}
 				for _, m := range declared.FindAllStringSubmatch(source, -1) {
 					names = append(names, m[1])
 				}
