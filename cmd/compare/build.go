@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 )
 
-// checkout returns the folder of Usher's source: the working folder, or one above it.
+// checkout returns the directory of Usher's source: the working directory, or one above it.
 func checkout() (string, error) {
 	dir, err := os.Getwd()
 	for ; err == nil; dir = filepath.Dir(dir) {
@@ -19,7 +19,7 @@ func checkout() (string, error) {
 			return dir, nil
 		}
 		if dir == filepath.Dir(dir) {
-			err = errors.New("this is no checkout of Usher: name the binary with --usher")
+			err = errors.New("this is not a checkout of Usher: name the binary with --usher")
 		}
 	}
 	return "", err

@@ -1,5 +1,5 @@
 // Command compare measures Usher beside Redis, PostgreSQL, etcd and nginx, in turns on the same machine, and writes tables and
-// pictures. It is a module of its own, so that programs that embed the engine inherit none of its libraries. From a checkout:
+// pictures. It is a module of its own, so that applications that embed the engine inherit none of its libraries. From a checkout:
 //
 //	go -C cmd/compare run .                      # everything, three rounds, in about twelve minutes
 //	go -C cmd/compare run . --quick              # one short round
@@ -33,12 +33,12 @@ type flags struct {
 	Quick       bool     `help:"One round, with short measurements."`
 	Large       bool     `help:"Measure 48 million attempts at leases and a lobby of 10 million people, as in a large on-sale. It takes some minutes more a round."`
 	Out         string   `placeholder:"DIR" help:"Write the tables and pictures here, as compare.md and *.svg."`
-	JSON        string   `name:"json" placeholder:"FILE" help:"Write all figures here."`
+	JSON        string   `name:"json" placeholder:"FILE" help:"Write all results here."`
 	From        []string `placeholder:"FILE" help:"Measure nothing: take the rounds from files that --json wrote."`
 	Usher       string   `placeholder:"FILE" help:"The usher binary to measure. Default: built from this checkout."`
-	Programs    []string `placeholder:"DIR" help:"Folders with the other programs, searched before PATH."`
+	Programs    []string `placeholder:"DIR" help:"Directories with the other programs, searched before PATH."`
 	SkipMissing bool     `help:"Leave out what needs a program that is not installed."`
-	Data        string   `default:"/var/tmp" placeholder:"DIR" help:"A folder on the disk to measure. All data in it is temporary (${default})."`
+	Data        string   `default:"/var/tmp" placeholder:"DIR" help:"A directory on the disk to measure. All data in it is temporary (${default})."`
 }
 
 func main() {
@@ -93,7 +93,7 @@ func (f *flags) run(ctx context.Context, out, progress io.Writer) error {
 	return errors.Join(failed, err)
 }
 
-// measure prepares the lab, and runs all rounds. failed says what had no figures in some round.
+// measure prepares the lab, and runs all rounds. failed says what had no results in some round.
 func (f *flags) measure(ctx context.Context, p *plan, progress io.Writer) (r *results, failed, err error) {
 	lab, remove, err := process.NewLab(f.Data)
 	if err != nil {

@@ -29,7 +29,7 @@ type row struct {
 	maxBytes float64
 }
 
-// value is the figure that a row compares.
+// value is the number that a row compares.
 type value int
 
 const (
@@ -43,7 +43,7 @@ type rival struct {
 	name      string
 	load      *load.Load
 	published float64
-	// goal is the ratio of Usher's figure to this one: at least so much for a rate, at most for a latency.
+	// goal is the ratio of Usher's number to this one: at least so much for a rate, at most for a latency.
 	goal float64
 }
 

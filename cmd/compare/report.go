@@ -28,7 +28,7 @@ func p50(f load.Figures) float64       { return f.P50 }
 func p99(f load.Figures) float64       { return f.P99 }
 func memory(f load.Figures) float64    { return f.Bytes }
 
-// of returns the compared figure, and its unit.
+// of returns the compared number, and its unit.
 func (v value) of(f load.Figures) float64 {
 	if v == latency {
 		return f.P50
@@ -43,7 +43,7 @@ func (v value) unit() string {
 	return " /s"
 }
 
-// figure returns the rival's figure in a round, or 0 if it has none.
+// figure returns the rival's number in a round, or 0 if it has none.
 func (o rival) figure(r row, round map[string]load.Figures) float64 {
 	switch {
 	case o.load != nil:
@@ -119,7 +119,7 @@ func (r *results) compared(p *plan) (lines [][]string) {
 	return lines
 }
 
-// against returns the rival's figures, and the ratio of Usher's figure to them in each round.
+// against returns the rival's results, and the ratio of Usher's number to them in each round.
 func (r *results) against(row row, o rival) (theirs, ratios report.Spread) {
 	var figures, quotients []float64
 	for _, round := range r.Rounds {
@@ -147,7 +147,7 @@ func (o rival) verdict(r row, ratio float64) string {
 	return text
 }
 
-// pictures returns the pictures by their ids, those without any figure left out.
+// pictures returns the pictures by their ids, those without any number left out.
 func (r *results) pictures(p *plan) map[string]report.Picture {
 	all := map[string]report.Picture{}
 	for _, from := range p.pictures {
@@ -191,7 +191,7 @@ func (r *results) ratios(p *plan) (all []report.Ratio) {
 	return all
 }
 
-// writeOut writes the tables and the pictures to a folder.
+// writeOut writes the tables and the pictures to a directory.
 func (r *results) writeOut(dir, text string, p *plan) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err

@@ -20,7 +20,7 @@ type results struct {
 	Started  time.Time         `json:"started"`
 	Machine  string            `json:"machine"`
 	Programs map[string]string `json:"programs"` // versions of the other systems
-	// Rounds have the figures by the names of the loads. A load that failed has none.
+	// Rounds have the results by the names of the loads. A load that failed has none.
 	Rounds []map[string]load.Figures `json:"rounds"`
 }
 
@@ -45,7 +45,7 @@ func readResults(paths []string) (*results, error) {
 			return nil, fmt.Errorf("%s: %w", path, err)
 		}
 		if len(r.Rounds) == 0 {
-			return nil, errors.New(path + " has no figures")
+			return nil, errors.New(path + " has no results")
 		}
 		if all == nil {
 			all = &r
@@ -56,9 +56,9 @@ func readResults(paths []string) (*results, error) {
 	return all, nil
 }
 
-// thisMachine names the processor, the memory and the kernel.
+// thisMachine names the CPU, the memory and the kernel.
 func thisMachine() string {
-	model := "an unknown processor"
+	model := "an unknown CPU"
 	cpu, _ := os.ReadFile("/proc/cpuinfo")
 	for line := range bytes.Lines(cpu) {
 		if name, value, _ := strings.Cut(string(line), ":"); strings.TrimSpace(name) == "model name" {

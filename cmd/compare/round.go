@@ -57,7 +57,7 @@ func (r *runner) round(ctx context.Context, n int) (map[string]load.Figures, err
 	return found, nil
 }
 
-// measure runs a load in a folder of its own, which it removes. It limits the time, so that a run ends also if a program hangs.
+// measure runs a load in a directory of its own, which it removes. It limits the time, so that a run ends also if a program hangs.
 func (r *runner) measure(ctx context.Context, l timedLoad) (f load.Figures, err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, maxTime, fmt.Errorf("not done after %v", maxTime))
 	defer cancel()

@@ -15,7 +15,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// backupCmd saves the answer of GET /backup on the operations listener.
+// backupCmd saves the response of GET /backup on the operations listener.
 type backupCmd struct {
 	Out   string `placeholder:"FILE" help:"File to write; - is standard output. Default: usher-TIME.backup."`
 	Force bool   `help:"Replace the file if it exists."`
@@ -66,7 +66,7 @@ func (c *backupCmd) checkOverwrite() error {
 		return nil
 	}
 	if _, err := os.Lstat(c.Out); !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s exists: give --force to replace it", c.Out)
+		return fmt.Errorf("%s exists: use --force to replace it", c.Out)
 	}
 	return nil
 }
@@ -113,10 +113,10 @@ func (c *backupCmd) save(body io.Reader) (rep *backupReport, err error) {
 	if err := os.Rename(f.Name(), c.Out); err != nil {
 		return nil, err
 	}
-	return rep, syncFolder(dir)
+	return rep, syncDir(dir)
 }
 
-func syncFolder(dir string) error {
+func syncDir(dir string) error {
 	d, err := os.Open(dir)
 	if err != nil {
 		return err

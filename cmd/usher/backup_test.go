@@ -90,7 +90,7 @@ func TestBackupKeepsOnlyWhatIsWhole(t *testing.T) {
 		t.Errorf("%d bytes of %d, %v", len(kept), len(raw), err)
 	}
 
-	// A backup can be read from a pipe. Restoring it leaves only the data folder.
+	// A backup can be read from a pipe. Restoring it leaves only the data directory.
 	dir := t.TempDir()
 	for _, args := range [][]string{{"restore", "--file", "-", "--verify"}, {"restore", "--file", "-", "--data", filepath.Join(dir, "data")}} {
 		if code := run(t.Context(), args, bytes.NewReader(raw), &said, &said); code != 0 {

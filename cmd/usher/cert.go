@@ -13,25 +13,25 @@ import (
 
 // certCmd groups the commands that make certificates.
 type certCmd struct {
-	CA   certCACmd   `cmd:"" name:"ca" help:"Make a CA: ca.pem, which all nodes trust, and ca-key.pem, which signs their certificates."`
-	Node certNodeCmd `cmd:"" help:"Make a key and a certificate for each node, signed by the CA."`
+	CA   certCACmd   `cmd:"" name:"ca" help:"Create a CA: ca.pem, which all nodes trust, and ca-key.pem, which signs their certificates."`
+	Node certNodeCmd `cmd:"" help:"Create a key and a certificate for each node, signed by the CA."`
 }
 
 // Help is shown below the commands.
 func (c *certCmd) Help() string {
-	return `The nodes of a cluster use TLS between them, and each shows a certificate with its node id. A first cluster needs:
+	return `The nodes of a cluster use TLS between them, and each presents a certificate with its node id. A first cluster needs:
 
   usher cert ca --dir ca
   usher cert node n1 n2 n3 --ca ca/ca.pem --dir certs
 
-Each node gets ca.pem and its own two files from certs (--peer-ca, --peer-cert, --peer-key). It notices new files without a restart. Keep ca-key.pem off the nodes: whoever has it can join the cluster. In production use your own PKI, with the node's id as a DNS name or as the URI usher:node:<id> in each certificate. The certificates must be valid for servers and for clients.`
+Each node gets ca.pem and its own two files from certs (--peer-ca, --peer-cert, --peer-key). It reloads changed files without a restart. Keep ca-key.pem off the nodes: whoever has it can join the cluster. In production use your own PKI, with the node's id as a DNS name or as the URI usher:node:<id> in each certificate. The certificates must be valid for servers and for clients.`
 }
 
 // certFlags are the flags of both commands.
 type certFlags struct {
-	Dir   string `default:"." placeholder:"DIR" help:"Folder to write to. It is made if it does not exist."`
-	Force bool   `xor:"there" help:"Replace files that exist."`
-	Keep  bool   `xor:"there" help:"Keep files that exist, if they are valid: for scripts that run more than once. A node's certificate that ends within 30 days is replaced."`
+	Dir   string `default:"." placeholder:"DIR" help:"Directory to write to. It is created if it does not exist."`
+	Force bool   `xor:"there" help:"Replace existing files."`
+	Keep  bool   `xor:"there" help:"Keep existing files if they are valid, for scripts that run more than once. A node certificate that expires within 30 days is replaced."`
 	term.JSONFlag
 }
 
@@ -58,12 +58,12 @@ type issuedCert struct {
 func (m *issuedCert) print(t *term.Term) {
 	said := "written"
 	if m.Kept {
-		said = "was there already"
+		said = "already exists"
 	}
 	t.Printf("%s, %s: %s, valid until %s\n", m.Certificate, m.Key, said, term.Time(m.NotAfter))
 }
 
-// makeDir makes the folder, readable for everybody. The key files have modes of their own.
+// makeDir creates the directory, readable for everybody. The key files have modes of their own.
 func (c *certFlags) makeDir() error { return os.MkdirAll(c.Dir, 0o755) }
 
 // keptPair reports whether both files of a pair exist and --keep keeps them. One file without the other is an error.

@@ -17,7 +17,7 @@ type certNodeCmd struct {
 	Host   []string `placeholder:"NAME-OR-IP" help:"A DNS name or IP address to put into the certificate. Repeatable, for one node only. Usher's nodes do not check it."`
 	CA     string   `name:"ca" placeholder:"FILE" help:"The CA's certificate (ca.pem in --dir). A copy of it goes to --dir."`
 	CAKey  string   `name:"ca-key" placeholder:"FILE" help:"The CA's private key (ca-key.pem beside --ca)."`
-	Days   int      `default:"365" placeholder:"N" help:"How many days the certificates are valid (${default}), at most until the CA ends."`
+	Days   int      `default:"365" placeholder:"N" help:"How many days the certificates are valid (${default}), at most until the CA expires."`
 	certFlags
 }
 
@@ -98,7 +98,7 @@ func (c *certNodeCmd) plan() (*certNodes, error) {
 		m := &issuedCert{NodeID: id, Certificate: filepath.Join(c.Dir, id+".pem"), Key: filepath.Join(c.Dir, id+"-key.pem")}
 		for _, path := range []string{m.Certificate, m.Key} {
 			if whose, ok := taken[path]; ok {
-				return nil, fmt.Errorf("node id %q: its file %s would be that of %s", id, path, whose)
+				return nil, fmt.Errorf("node id %q: its file %s would overwrite that of %s", id, path, whose)
 			}
 			taken[path] = "node " + id
 		}

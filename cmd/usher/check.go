@@ -19,9 +19,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/owner"
 )
 
-// checkCmd verifies data folders that no node has open.
+// checkCmd verifies data directories that no node has open.
 type checkCmd struct {
-	Data []string `required:"" sep:"none" placeholder:"DIR" help:"Data folder of serve, demo or bench. Nothing in it is changed. Repeat the flag to compare the folders of several nodes of one cluster."`
+	Data []string `required:"" sep:"none" placeholder:"DIR" help:"Data directory of serve, demo or bench. It is not modified. Repeat the flag to compare the directories of several nodes of one cluster."`
 	term.JSONFlag
 }
 
@@ -57,7 +57,7 @@ func (c *checkCmd) Run(ctx context.Context, t *term.Term) error {
 	return err
 }
 
-// replicaDirs lists the folders of the replicas in a data folder: the folder itself, or, if several replicas ran in one
+// replicaDirs lists the directories of the replicas in a data directory: the directory itself, or, if several replicas ran in one
 // process, those below it.
 func replicaDirs(dir string) ([]string, error) {
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {

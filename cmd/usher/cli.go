@@ -36,33 +36,33 @@ type cli struct {
 	Demo     demo.Cmd          `cmd:"" help:"Try Usher: a stadium on sale, with three replicas in this process and simulated buyers."`
 	Chart    events.ChartCmd   `cmd:"" help:"Seat maps."`
 	Event    events.EventCmd   `cmd:"" help:"Events."`
-	Holds    sales.HoldsCmd    `cmd:"" help:"Seats that are kept for somebody, and not yet paid."`
+	Holds    sales.HoldsCmd    `cmd:"" help:"Holds: seats that are reserved but not yet paid."`
 	Bookings sales.BookingsCmd `cmd:"" help:"Bookings."`
-	Resale   sales.ResaleCmd   `cmd:"" help:"Tickets of buyers who cannot come."`
-	Waitlist sales.WaitlistCmd `cmd:"" help:"Handle the waiting lists of sold-out events."`
+	Resale   sales.ResaleCmd   `cmd:"" help:"Resell the tickets of buyers who cannot come."`
+	Waitlist sales.WaitlistCmd `cmd:"" help:"Manage the waiting lists of sold-out events."`
 	Tickets  door.TicketsCmd   `cmd:"" help:"Signed tickets, and lists of them for the doors."`
-	Checkin  door.CheckinCmd   `cmd:"" help:"Let people in with their tickets."`
-	Payments admin.PaymentsCmd `cmd:"" help:"Handle payments that do not finish by themselves."`
-	Hooks    admin.HooksCmd    `cmd:"" help:"Handle webhook messages that a shop has refused."`
-	Feed     sales.FeedCmd     `cmd:"" help:"Print the changes of all bookings, and wait for new ones if asked to."`
+	Checkin  door.CheckinCmd   `cmd:"" help:"Check tickets in at the door."`
+	Payments admin.PaymentsCmd `cmd:"" help:"Resolve payments that are stuck."`
+	Hooks    admin.HooksCmd    `cmd:"" help:"Manage dead-lettered webhook messages."`
+	Feed     sales.FeedCmd     `cmd:"" help:"Print the change feed of all bookings, and optionally follow it."`
 	Bench    struct {
-		Claims   bench.ClaimsCmd   `cmd:"" help:"Measure how many claims of seats a second this machine decides."`
+		Claims   bench.ClaimsCmd   `cmd:"" help:"Measure how many seat claims per second this machine handles."`
 		API      bench.APICmd      `cmd:"" name:"api" help:"Measure claims through the API: HTTP requests, batches, and calls over a websocket."`
 		Checkout bench.CheckoutCmd `cmd:"" help:"Measure bookings through the whole checkout, against an instant payment provider."`
 		Lease    bench.LeaseCmd    `cmd:"" help:"Measure short leases of random seats, with renewals and with holders who come back too late."`
-		Queue    bench.QueueCmd    `cmd:"" help:"Measure a waiting room: joins, the draw, and queries for a place."`
+		Queue    bench.QueueCmd    `cmd:"" help:"Measure a waiting room: joins, the draw, and position queries."`
 		Onsale   onsale.Cmd        `cmd:"" help:"Simulate an on-sale from the first arrival to sold out, with and without a waiting room."`
 		Patterns patterns.Cmd      `cmd:"" help:"Simulate the same flash sale of a stadium with each allocation pattern, and compare them."`
-	} `cmd:"" help:"Measure this machine."`
-	Doctor  admin.DoctorCmd      `cmd:"" help:"Tell what is still open before the public may reach a running node."`
-	Key     admin.KeyCmd         `cmd:"" help:"Make, list and end the keys of callers."`
-	Audit   admin.AuditCmd       `cmd:"" help:"List what operators have changed: when, with which key, and why."`
+	} `cmd:"" help:"Run benchmarks on this machine."`
+	Doctor  admin.DoctorCmd      `cmd:"" help:"Check whether a running node is ready for production."`
+	Key     admin.KeyCmd         `cmd:"" help:"Create, list and revoke API keys."`
+	Audit   admin.AuditCmd       `cmd:"" help:"Show the audit log: what operators changed, when, with which key, and why."`
 	Cluster clusterCmd           `cmd:"" help:"Operate a cluster."`
-	Check   checkCmd             `cmd:"" help:"Verify a data folder that no running node uses."`
+	Check   checkCmd             `cmd:"" help:"Verify the data directory of a stopped node."`
 	Backup  backupCmd            `cmd:"" help:"Save all data of a running server to a file."`
-	Restore restoreCmd           `cmd:"" help:"Make a data folder from a backup, or only verify the backup."`
-	Verify  events.VerifyDrawCmd `cmd:"" name:"verify-draw" help:"Repeat the draw of a waiting room, and compare it with the published one."`
-	Cert    certCmd              `cmd:"" help:"Make a small certificate authority (CA), and certificates for the nodes of a cluster."`
+	Restore restoreCmd           `cmd:"" help:"Create a data directory from a backup, or only verify the backup."`
+	Verify  events.VerifyDrawCmd `cmd:"" name:"verify-draw" help:"Replay the draw of a waiting room, and compare it with the published result."`
+	Cert    certCmd              `cmd:"" help:"Create a small certificate authority (CA), and certificates for the nodes of a cluster."`
 
 	Version versionFlag `help:"Print the version." env:"-"`
 }
@@ -94,7 +94,7 @@ func parse(args []string, t *term.Term) (r runner, code int, done bool) {
 		kong.PostBuild(anyCase),
 	)
 	if err != nil {
-		panic(err) // a mistake in the cli struct
+		panic(err) // a bug in the cli struct
 	}
 	ctx, err := parser.Parse(args)
 	if err != nil {

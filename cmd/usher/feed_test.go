@@ -48,11 +48,11 @@ func TestFeedOfLargeBookings(t *testing.T) {
 	}
 }
 
-// TestFeedEndsAtATooLongChange: no retry makes a single change shorter, so usher feed --follow fails instead of asking for ever.
+// TestFeedEndsAtATooLongChange: no retry makes a single change shorter, so usher feed --follow fails instead of asking forever.
 func TestFeedEndsAtATooLongChange(t *testing.T) {
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
-		fmt.Fprintf(w, `{"items":[{"pad":"%s"}],"next":"p1"}`, strings.Repeat("x", client.MaxAnswer))
+		fmt.Fprintf(w, `{"items":[{"pad":"%s"}],"next":"p1"}`, strings.Repeat("x", client.MaxResponse))
 	}))
 	defer srv.Close()
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)

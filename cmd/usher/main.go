@@ -1,22 +1,23 @@
 // Command usher runs Usher: it serves the API and the page, shows a demo, measures the machine, operates a cluster, and
 // verifies stored data.
 //
-// cli.go lists the commands. Most have a file here, the larger ones a package:
+// cli.go lists the commands. Those that work on this machine's files, and serve, have a file here. The others are in packages:
 //
-//	internal/bench     usher bench; its packages onsale and patterns simulate whole sales
+//	internal/commands  the commands that call a server, by feature: events, sales, door, admin
+//	internal/bench     usher bench; its package harness has what all benchmarks share
 //	internal/demo      usher demo
-//	internal/doctor    usher doctor: checks whether a node is fit to stand before the public
 //
-// These packages serve several commands:
+// The commands use these packages:
 //
-//	internal/node      runs an engine with the HTTP server
-//	internal/https     certificates for HTTPS, from files or from an ACME authority
-//	internal/settings  turns the flags of usher serve into an engine's configuration
-//	internal/client    calls a running server
+//	internal/client    calls a running server, and prints the response
 //	internal/term      input and output of a command
-//	internal/values    reads values of the command line
+//	internal/values    parses values of the command line
+//	internal/node      runs an engine with the HTTP server
+//	internal/settings  turns the flags of usher serve into an engine's configuration
+//	internal/https     certificates for HTTPS, from files or by ACME
+//	internal/doctor    checks whether a node is ready for production
 //	internal/buyers    which seats simulated buyers like
-//	internal/drawlist  repeats the draw of a waiting room
+//	internal/drawlist  replays the draw of a waiting room
 //	internal/scanner   checks tickets at a door without a network
 //	internal/version   identifies the running build
 package main

@@ -23,7 +23,7 @@ const (
 	// memoryShare is the part of the machine's memory beyond which the collector runs as often as necessary.
 	memoryShare = 0.6
 
-	gcLook = 500 * time.Millisecond
+	gcInterval = 500 * time.Millisecond
 )
 
 // tuneMemory lets the heap grow for speed, within the machine's memory, until ctx ends. It leaves GOGC and GOMEMLIMIT
@@ -41,7 +41,7 @@ func tuneMemory(ctx context.Context) {
 
 // followHeap adjusts the allowed growth of the heap to the live data.
 func followHeap(ctx context.Context) {
-	tick := time.NewTicker(gcLook)
+	tick := time.NewTicker(gcInterval)
 	defer tick.Stop()
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	for percent := gcPercent; ; {

@@ -19,13 +19,13 @@ import (
 // nobody is the id of a user without rights, on every Linux.
 const nobody = 65534
 
-// otherUser runs usher as a user who owns nothing but the folder data.
+// otherUser runs usher as a user who owns nothing but the directory data.
 type otherUser struct {
 	binary, data string
 	uid          int
 }
 
-// newOtherUser makes a folder that other users can reach. The tests' own folders are closed to them.
+// newOtherUser makes a directory that other users can reach. The tests' own directories are closed to them.
 func newOtherUser(t *testing.T) *otherUser {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "usher-owner")
@@ -102,7 +102,7 @@ func runAdvice(t *testing.T, said string) {
 	}
 }
 
-// TestFolderOfAnotherUser: if a data folder cannot be used, the error has the reason, and a command that fixes it.
+// TestFolderOfAnotherUser: if a data directory cannot be used, the error has the reason, and a command that fixes it.
 func TestFolderOfAnotherUser(t *testing.T) {
 	s := newOtherUser(t)
 	expect := func(uid int, words ...string) string {

@@ -9,10 +9,10 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// recoverCmd makes a new data folder from that of one stopped node.
+// recoverCmd makes a new data directory from that of one stopped node.
 type recoverCmd struct {
-	Data string `required:"" placeholder:"DIR" help:"Data folder of a stopped node of the old cluster. Nothing in it is changed."`
-	Into string `required:"" placeholder:"DIR" help:"Data folder to make. It must not exist yet, or be empty."`
+	Data string `required:"" placeholder:"DIR" help:"Data directory of a stopped node of the old cluster. It is not modified."`
+	Into string `required:"" placeholder:"DIR" help:"Data directory to create. It must be new or empty."`
 	term.JSONFlag
 	newNodeFlags
 }
@@ -42,6 +42,6 @@ func (c *recoverCmd) Run(ctx context.Context, t *term.Term) error {
 	for _, w := range rep.Warnings {
 		t.Printf("WARNING: %s\n", w)
 	}
-	t.Printf("Never start another node of the old cluster beside it.\n")
+	t.Printf("Never start a node of the old cluster again.\n")
 	return nil
 }

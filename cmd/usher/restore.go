@@ -14,9 +14,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// newNodeFlags describe the node that a new data folder is for.
+// newNodeFlags describe the node that a new data directory is for.
 type newNodeFlags struct {
-	NodeID   string `name:"node-id" placeholder:"ID" help:"Id of the one node that will use the new folder. Default: a new id."`
+	NodeID   string `name:"node-id" placeholder:"ID" help:"Id of the one node that will use the new directory. Default: a new id."`
 	LogStore string `enum:",wal,bolt" default:"" placeholder:"wal|bolt" help:"How the node's Raft logs will be stored."`
 }
 
@@ -24,10 +24,10 @@ func (f *newNodeFlags) options() engine.RestoreOptions {
 	return engine.RestoreOptions{NodeID: f.NodeID, LogStore: engine.LogStore(f.LogStore)}
 }
 
-// restoreCmd makes a data folder from a backup, or verifies one.
+// restoreCmd makes a data directory from a backup, or verifies one.
 type restoreCmd struct {
 	File   string `required:"" placeholder:"FILE" help:"The backup; - reads standard input, and needs space for a copy of it beside --data."`
-	Data   string `placeholder:"DIR" help:"Data folder to make. It must not exist yet, or be empty."`
+	Data   string `placeholder:"DIR" help:"Data directory to create. It must be new or empty."`
 	Verify bool   `help:"Only check the backup: every checksum and every invariant."`
 	term.JSONFlag
 	newNodeFlags

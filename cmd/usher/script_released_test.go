@@ -22,7 +22,7 @@ import (
 // ofTheMoment are fields whose value depends on the time of the request.
 var ofTheMoment = []string{"server_time", "eta_seconds", "rate_per_minute"}
 
-// answersAsBefore compares a server's answers with those in a file of testdata/released. A line of the file
+// answersAsBefore compares a server's responses with those in a file of testdata/released. A line of the file
 // has api or ops, the path, and the JSON. Every field has to exist with its old value, but the value of the
 // named fields may differ. New fields are allowed.
 func answersAsBefore(ts *testscript.TestScript, neg bool, args []string) {
@@ -105,7 +105,7 @@ func noDowntime(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// firstLost returns the first part of an old answer that a new one lacks or changes, or "" if there is none.
+// firstLost returns the first part of an old response that a new one lacks or changes, or "" if there is none.
 func firstLost(old, now any, but []string) string {
 	switch old := old.(type) {
 	case map[string]any:

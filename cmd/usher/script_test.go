@@ -25,7 +25,7 @@ import (
 
 func TestMain(m *testing.M) { testscript.Main(moreInParallel{m}, map[string]func(){"usher": main}) }
 
-// moreInParallel runs more tests at once than there are processors, because the tests mostly wait for servers.
+// moreInParallel runs more tests at once than there are CPUs, because the tests mostly wait for servers.
 type moreInParallel struct{ *testing.M }
 
 // Run is called only in the tests' own process, and not where the test binary runs as usher.
@@ -43,7 +43,7 @@ func (w moreInParallel) Run() int {
 //	ended NAME           wait until it ends by itself with a failure; its error output is in stderr
 //	interrupt NAME       send SIGINT, wait, want exit status 0; its error output is in stderr
 //	kill9 NAME           send SIGKILL and wait
-//	[!] http METHOD URL [BODY]   the answer is in stdout; ! wants a status of 400 or more
+//	[!] http METHOD URL [BODY]   the response is in stdout; ! wants a status of 400 or more
 //	shop NAME SECRETS    start a receiver of webhooks, $NAME is its address; see startShop
 //	answers NAME FILE [FIELD…]  compare answers with those of an earlier release; see answersAsBefore
 //	retries NAME FILE    retry the claims that an earlier release has granted; see retriesAsBefore

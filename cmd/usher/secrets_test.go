@@ -27,7 +27,7 @@ import (
 )
 
 // secretShop is a node whose provider and receivers of webhooks answer wrongly in all ways. shown has all that people can
-// see of it: its output, and its answers.
+// see of it: its output, and its responses.
 type secretShop struct {
 	t        *testing.T
 	dir      string
@@ -62,7 +62,7 @@ func rudeProvider(t *testing.T) string {
 	return s.URL
 }
 
-// rudeReceiver refuses messages, and repeats where they were sent to. After the first ones, which are then set aside, it
+// rudeReceiver refuses messages, and repeats where they were sent to. After the first ones, which are then dead-lettered, it
 // answers in other ways, too.
 func rudeReceiver(t *testing.T) string {
 	var asked atomic.Int64
@@ -88,7 +88,7 @@ func (s *secretShop) write(name, text string) string {
 	return path
 }
 
-// call sends a request, and keeps the answer among what is shown, except for what only the caller may see.
+// call sends a request, and keeps the response among what is shown, except for what only the caller may see.
 func (s *secretShop) call(method, url, body string, headers ...string) string {
 	s.t.Helper()
 	ctx, cancel := context.WithTimeout(s.t.Context(), 2*time.Second)
@@ -105,7 +105,7 @@ func (s *secretShop) call(method, url, body string, headers ...string) string {
 	}
 	res, err := http.DefaultClient.Do(req)
 	if err != nil {
-		return "" // a checkout that gets no answer from its provider
+		return "" // a checkout that gets no response from its provider
 	}
 	defer res.Body.Close()
 	raw, _ := io.ReadAll(res.Body) // what came counts
@@ -115,7 +115,7 @@ func (s *secretShop) call(method, url, body string, headers ...string) string {
 	return string(raw)
 }
 
-// until repeats a request until its answer has a text.
+// until repeats a request until its response has a text.
 func (s *secretShop) until(url, text string) {
 	s.t.Helper()
 	for end := time.Now().Add(30 * time.Second); !strings.Contains(s.call(http.MethodGet, url, ""), text); time.Sleep(50 * time.Millisecond) {

@@ -18,17 +18,17 @@ import (
 
 // serveCmd runs one durable node.
 type serveCmd struct {
-	Data          string   `required:"" placeholder:"DIR" help:"Data folder; made if it does not exist."`
+	Data          string   `required:"" placeholder:"DIR" help:"Data directory; created if it does not exist."`
 	Listen        string   `default:"127.0.0.1:8080" placeholder:"ADDR" help:"Address of the API and the page; port 0 chooses one."`
-	APIListen     string   `name:"api-listen" placeholder:"ADDR" help:"Address of a faster listener for calls of the API alone, for busy callers. It has no page, websockets, batches, streams and uploads of charts."`
+	APIListen     string   `name:"api-listen" placeholder:"ADDR" help:"Address of a faster, API-only listener. It does not serve the page, websockets, batches, streams or chart uploads."`
 	ReadURL       string   `name:"read-url" placeholder:"URL" help:"Where browsers reach --api-listen, e.g. https://reads.example.com, if not directly or at the page's own address. Pages read from there."`
 	AdminListen   string   `default:"127.0.0.1:9090" placeholder:"ADDR" help:"Address of the operations listener, for operators only: backups, the cluster, payments, probes, metrics, profiles. \"off\" for none. If the default port is taken, another one is chosen."`
 	MonitorListen string   `placeholder:"ADDR" help:"Address for probes and monitoring: /livez, /readyz, /metrics, and nothing else."`
-	TrustCallers  bool     `help:"Let callers without a key do everything, also at a --listen or --api-listen address that other machines can reach. Whoever reaches it can act for any holder. Without this flag such an address needs HTTPS, and answers nobody until there is a key."`
+	TrustCallers  bool     `help:"Give callers without a key full access, even on a --listen or --api-listen address that other machines can reach. Anyone who reaches it can act for any holder. Without this flag, such an address needs HTTPS and refuses all requests until a key exists."`
 	AllowedOrigin []string `placeholder:"ORIGIN" help:"Origin whose pages may call the API and open the websocket, e.g. https://shop.example. Repeatable. Default: only pages of this host."`
-	NoCalls       bool     `name:"no-calls" help:"Refuse calls over websockets and in batches, because a proxy cannot see what they ask for. Needed behind one that lets only some addresses of the API through."`
-	Groups        int      `placeholder:"N" help:"Number of groups that the events are spread over, 1 to 64 (8). Each has its own Raft log. Fixed when the folder is first used."`
-	LogStore      string   `enum:",wal,bolt" default:"" placeholder:"wal|bolt" help:"How the Raft logs are stored (wal). Fixed when the folder is first used."`
+	NoCalls       bool     `name:"no-calls" help:"Refuse calls over websockets and in batches, because a proxy cannot see what they ask for. Required behind a proxy that allows only some paths of the API."`
+	Groups        int      `placeholder:"N" help:"Number of groups that the events are spread over, 1 to 64 (8). Each has its own Raft log. Fixed when the directory is first used."`
+	LogStore      string   `enum:",wal,bolt" default:"" placeholder:"wal|bolt" help:"How the Raft logs are stored (wal). Fixed when the directory is first used."`
 	settings.HTTPSFlags
 	settings.PeopleFlags
 	settings.DiskFlags
@@ -106,7 +106,7 @@ func (c *serveCmd) Run(ctx context.Context, t *term.Term) error {
 		}
 		t.Printf("usher: serving %s\nusher: documentation at %sdocs\n", s.Addresses(), s.URL())
 		if c.public {
-			tellFirstKey(ctx, t, s)
+			explainFirstKey(ctx, t, s)
 		}
 	})
 	err = s.Serve(ctx)
@@ -115,8 +115,8 @@ func (c *serveCmd) Run(ctx context.Context, t *term.Term) error {
 	return errors.Join(err, s.Close())
 }
 
-// tellFirstKey says how to make the first key, if there is none. It waits until the node has read its log, which may have keys.
-func tellFirstKey(ctx context.Context, t *term.Term, s *node.Node) {
+// explainFirstKey says how to make the first key, if there is none. It waits until the node has read its log, which may have keys.
+func explainFirstKey(ctx context.Context, t *term.Term, s *node.Node) {
 	if s.Engine.WaitReady(ctx) != nil {
 		return
 	}
@@ -135,7 +135,7 @@ func originOf(given string) string {
 	return client.WithoutUser(strings.TrimSuffix(strings.TrimSpace(given), "/"))
 }
 
-// checkTrust refuses addresses that other machines can reach if what callers send could be read on its way, unless
+// checkTrust refuses addresses that other machines can reach if what callers send could be read in transit, unless
 // --trust-callers is set: then callers have no secrets.
 func (c *serveCmd) checkTrust(log *slog.Logger) error {
 	for _, api := range []struct{ flag, name, addr string }{{"--listen", "listen", c.Listen}, {"--api-listen", "api_listen", c.APIListen}} {

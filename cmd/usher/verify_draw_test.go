@@ -66,7 +66,7 @@ func TestVerifyDraw(t *testing.T) {
 		"commitment": {draw: func(d *engine.Draw) { d.Commitment = d.Seed }, want: "seed does not match the commitment"},
 		"digest":     {draw: func(d *engine.Draw) { d.Digest = d.Seed }, want: "list does not match the draw"},
 		"not hex":    {draw: func(d *engine.Draw) { d.Seed = "x" + d.Seed[1:] }, want: "seed"},
-		"undone":     {draw: func(d *engine.Draw) { d.Done = false }, want: "not been done"},
+		"undone":     {draw: func(d *engine.Draw) { d.Done = false }, want: "not taken place"},
 		"one less":   {list: func(l []string) []string { return slices.Delete(l, 9, 10) }, want: "299 entrants, the draw had 300"},
 		"swapped":    {list: func(l []string) []string { l[1], l[2] = l[2], l[1]; return l }, want: "list does not match the draw"},
 		"twice":      {list: func(l []string) []string { l[5] = l[6]; return l }, want: "twice"},

@@ -20,7 +20,7 @@ const (
 // Config describes the Stripe account. Only APIKey is required. A Config never prints its secrets.
 type Config struct {
 	APIKey         string        // secret or restricted: "sk_…" or "rk_…"
-	WebhookSecrets []string      // "whsec_…", at most two, so that one can be replaced; none: all notices are refused
+	WebhookSecrets []string      // "whsec_…", at most two, so that one can be replaced; none: all provider webhooks are refused
 	BaseURL        string        // of the API; empty means Stripe's
 	HTTPClient     *http.Client  // nil: a new one
 	Timeout        time.Duration // for one call of a Provider's method, even if its context allows more; 0 means 10 s

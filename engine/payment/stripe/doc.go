@@ -1,33 +1,33 @@
 // Package stripe is the payment provider for Stripe. It uses PaymentIntents with manual capture.
 //
 // Authorize creates an intent, with the charge's key as Stripe's idempotency key, and confirms it
-// in a second request. Creating an intent moves no money. For at least a day Stripe answers the
-// same key with the same intent, so repeating the creation finds the intent of a charge. Lookup and
+// in a second request. Creating an intent moves no money. For at least a day Stripe responds to the
+// same key with the same intent, so retrying the creation finds the intent of a charge. Lookup and
 // Void do that when they have no id. The parameters of the creation therefore depend only on key
 // and amount:
 //
 //	Authorize   POST /v1/payment_intents               Idempotency-Key: <charge>
 //	            POST /v1/payment_intents/<id>/confirm  Idempotency-Key: <charge>:confirm
 //	Capture     POST /v1/payment_intents/<id>/capture  Idempotency-Key: <call>
-//	Void        (without an id: repeat the creation)
+//	Void        (without an id: retry the creation)
 //	            POST /v1/payment_intents/<id>/cancel   Idempotency-Key: <call>: it cannot be confirmed any more
 //	Refund      GET  /v1/payment_intents/<id>, to see that it was captured
 //	            POST /v1/refunds                       Idempotency-Key: <call>
-//	Lookup      (without an id: repeat the creation)
+//	Lookup      (without an id: retry the creation)
 //	            GET  /v1/payment_intents/<id>
 //
 // An intent's status becomes a payment's status:
 //
 //	requires_payment_method, requires_confirmation   with a last_payment_error: declined, for its
 //	                                                 reason; without one it was never confirmed: Lookup
-//	                                                 answers payment.ErrUnknownPayment
+//	                                                 returns payment.ErrUnknownPayment
 //	requires_action                                  pending; Next is {"type","client_secret","url"?}
 //	processing                                       pending
 //	requires_capture                                 authorized
 //	succeeded                                        captured, or refunded if all of it went back
 //	canceled                                         voided; Stripe cancels uncaptured intents after 7 days
 //
-// After a decline, a buyer's page with the client_secret can try another card. A notice reports
+// After a decline, a buyer's page with the client_secret can try another card. A provider webhook reports
 // such a late authorization. Void prevents further ones.
 //
 // Stripe's errors become errors of package payment:
@@ -41,20 +41,20 @@
 //	key in use, Stripe's own          payment.BusyError or any other error: the outcome
 //	failures, broken connections      is unknown
 //
-// If a buyer can do something about a refused charge, the answer's Reason says what. No error
+// If a buyer can do something about a refused charge, the response's Reason says what. No error
 // contains the API key or a client_secret.
 //
 // A refund has arrived once its status is succeeded; while it is pending, payment.Payment.Returning
-// includes it. A failed refund is not repeated, even after Stripe has forgotten its key: the
+// includes it. A failed refund is not retried, even after Stripe has forgotten its key: the
 // refund's metadata names the call that made it.
 //
-// Stripe stores its own failures under the idempotency key and repeats them for a day. Steps that
-// are harmless to repeat, because of the intent's status, then continue under <key>~2, ~3 and ~4. A
+// Stripe stores its own failures under the idempotency key and replays them for a day. Steps that
+// are safe to retry, because of the intent's status, then continue under <key>~2, ~3 and ~4. A
 // refund does so too, after a check that it was not made.
 //
 // Amounts are those of package payment, in the minor units of ISO 4217, also in the currencies that
 // Stripe counts differently (ISK, UGX, MGA, and those with three decimals).
 //
-// Stripe refuses charges of 0. The provider answers them itself, with an id that begins with
+// Stripe refuses charges of 0. The provider handles them itself, with an id that begins with
 // "free_", and sends no request.
 package stripe

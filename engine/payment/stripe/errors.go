@@ -21,9 +21,9 @@ var errState = fmt.Errorf("stripe: unexpected state (%w)", payment.ErrWrongState
 func asError(what string, err error) error {
 	var e *stripego.Error
 	if !errors.As(err, &e) {
-		err = fmt.Errorf("stripe: %s: %w", what, censored{err}) // stripe-go quotes an answer that it cannot parse
+		err = fmt.Errorf("stripe: %s: %w", what, censored{err}) // stripe-go quotes a response that it cannot parse
 		if dial := (*net.OpError)(nil); errors.As(err, &dial) && dial.Op == "dial" {
-			return &payment.NotDoneError{Err: err} // safe to repeat: the idempotency key makes both one call
+			return &payment.NotDoneError{Err: err} // safe to retry: the idempotency key makes both one call
 		}
 		return err
 	}
@@ -54,14 +54,14 @@ func nothingDone(e *stripego.Error) bool {
 	return e.Code == stripego.ErrorCodeLockTimeout || e.Code == stripego.ErrorCodeBalanceInsufficient
 }
 
-// balancePause is how long a refund waits when the balance is too low. Stripe repeats that refusal
+// balanceBackoff is how long a refund waits when the balance is too low. Stripe replays that refusal
 // for a day under the same key, so each attempt uses up one of the refund's maxKeys keys.
-const balancePause = time.Hour
+const balanceBackoff = time.Hour
 
 // retryAfter returns how long to wait before the next request; 0: Stripe does not say.
 func retryAfter(e *stripego.Error) time.Duration {
 	if e.Code == stripego.ErrorCodeBalanceInsufficient {
-		return balancePause
+		return balanceBackoff
 	}
 	if e.LastResponse == nil {
 		return 0
@@ -104,7 +104,7 @@ func serverError(e *stripego.Error) bool {
 	return e.HTTPStatusCode >= http.StatusInternalServerError || e.Type == stripego.ErrorTypeAPI
 }
 
-// replayed reports whether an answer is a copy that Stripe stored under the idempotency key. The
+// replayed reports whether a response is a copy that Stripe stored under the idempotency key. The
 // intent may have changed since.
 func replayed(r *stripego.APIResponse) bool {
 	return r != nil && r.Header.Get("Idempotent-Replayed") == "true"

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// maxFailed bounds the payments in the answer of FailedRefunds, newest first, because each one
+	// maxFailed bounds the payments in the response of FailedRefunds, newest first, because each one
 	// needs a request.
 	maxFailed = 100
 	// maxSeenTo is the longest metadata value that Stripe accepts, in characters.
@@ -24,7 +24,7 @@ const (
 var _ payment.RefundWatcher = (*Provider)(nil)
 
 // FailedRefunds reads Stripe's events, which Stripe keeps for 30 days. A restricted key needs
-// permission to read them. The answer omits refunds after SeeTo, and those for which staff made
+// permission to read them. The response omits refunds after SeeTo, and those for which staff made
 // another refund in the Dashboard.
 func (p *Provider) FailedRefunds(ctx context.Context) ([]payment.FailedRefund, error) {
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)
@@ -57,7 +57,7 @@ func (p *Provider) failures(ctx context.Context) (map[string]map[string]time.Tim
 		}
 		var r stripego.Refund
 		if e.Data == nil || json.Unmarshal(e.Data.Raw, &r) != nil || r.PaymentIntent == nil || r.Metadata[metaCall] == "" {
-			continue // made in the Dashboard, or by another program
+			continue // made in the Dashboard, or by another application
 		}
 		id := r.PaymentIntent.ID
 		if since[id] == nil {

@@ -43,7 +43,7 @@ func call(c payment.Charge, id, step string) payment.Call {
 	return payment.Call{Key: c.Key + ":" + step, Charge: c.Key, PaymentID: id, Amount: c.Amount}
 }
 
-// brief returns a context for a call that gets no answer.
+// brief returns a context for a call that gets no response.
 func brief(t testing.TB) context.Context {
 	ctx, cancel := context.WithTimeout(t.Context(), 400*time.Millisecond)
 	t.Cleanup(cancel)

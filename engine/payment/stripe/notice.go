@@ -16,7 +16,7 @@ import (
 
 const (
 	signatureHeader = "Stripe-Signature"
-	// tolerance is the largest accepted difference between a notice's timestamp and now, in
+	// tolerance is the largest accepted difference between a webhook's timestamp and now, in
 	// seconds.
 	tolerance = 300
 	maxNotice = 1 << 20 // bytes

@@ -74,12 +74,12 @@ func (p *Provider) Authorize(ctx context.Context, c payment.Charge) (payment.Pay
 	case err == nil && !replayed(confirmed.LastResponse):
 		return asPayment(confirmed)
 	case err == nil, errors.As(err, &declined) && declined.Type == stripego.ErrorTypeCard, errors.Is(classifyAny(err), errState):
-		return p.retrieve(ctx, made.ID) // the present state; the answer may be old
+		return p.retrieve(ctx, made.ID) // the present state; the response may be old
 	}
 	return refused(asError("confirm", err))
 }
 
-// Lookup finds an intent by its id or, without one, by repeating its creation.
+// Lookup finds an intent by its id or, without one, by retrying its creation.
 func (p *Provider) Lookup(ctx context.Context, c payment.Charge) (payment.Payment, error) {
 	switch {
 	case ctx.Err() != nil:

@@ -67,7 +67,7 @@ func TestOptionsAreReadStrictly(t *testing.T) {
 	}
 }
 
-// TestCurrenciesThatStripeCountsOtherwise: Stripe charges the right amount, and its answer is
+// TestCurrenciesThatStripeCountsOtherwise: Stripe charges the right amount, and its response is
 // converted back to ISO 4217's units.
 func TestCurrenciesThatStripeCountsOtherwise(t *testing.T) {
 	for currency, asked := range map[string]int64{"EUR": 9000, "JPY": 9000, "KWD": 9000, "ISK": 900000, "UGX": 900000, "MGA": 90} {
@@ -117,7 +117,7 @@ func TestRefusalsHaveWordsForBuyers(t *testing.T) {
 }
 
 // TestWhatCannotBeMadeWasNotMade: Stripe refuses amounts below its minimum. A later Lookup must
-// then report that there is no payment, or checkout would look for it for ever.
+// then report that there is no payment, or checkout would look for it forever.
 func TestWhatCannotBeMadeWasNotMade(t *testing.T) {
 	p, _ := start(t, fakestripe.Config{})
 	c := charge("hold_1", "pm_card_visa")
@@ -277,7 +277,7 @@ func TestSecretsDoNotPrintThemselves(t *testing.T) {
 	}
 }
 
-// TestAnswersThatDoNotParseKeepTheSecret: stripe-go's error quotes an answer that it cannot parse.
+// TestAnswersThatDoNotParseKeepTheSecret: stripe-go's error quotes a response that it cannot parse.
 // Our error must not contain the client_secret from it.
 func TestAnswersThatDoNotParseKeepTheSecret(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

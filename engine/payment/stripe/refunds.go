@@ -11,7 +11,7 @@ import (
 )
 
 // Refund returns captured money. A refund may take days, and may fail even after it had succeeded:
-// https://docs.stripe.com/refunds. A failed or canceled refund is not repeated.
+// https://docs.stripe.com/refunds. A failed or canceled refund is not retried.
 func (p *Provider) Refund(ctx context.Context, c payment.Call) (payment.Payment, error) {
 	if c.Amount.Amount < 0 {
 		return payment.Payment{}, fmt.Errorf("stripe: refund: %w: the amount cannot be negative: %v", payment.ErrRejected, c.Amount)
@@ -37,7 +37,7 @@ func (p *Provider) Refund(ctx context.Context, c payment.Call) (payment.Payment,
 		if made, err = p.makeRefund(ctx, id, c); err != nil {
 			return payment.Payment{}, err
 		}
-		if replayed(made.LastResponse) { // the answer may be old
+		if replayed(made.LastResponse) { // the response may be old
 			if now, refunds, err = p.retrieveWhole(ctx, id); err != nil {
 				return payment.Payment{}, err
 			}
@@ -86,7 +86,7 @@ func failure(r *stripego.Refund) *payment.RefundFailedError {
 	return &payment.RefundFailedError{Refund: r.ID, Amount: fromStripe(r.Amount, r.Currency), Reason: fmt.Sprintf("%s (%s)", r.Status, cmp.Or(string(r.FailureReason), "unknown"))}
 }
 
-// setRefunded sets how much has gone back and how much is still under way. The charge's amount_refunded
+// setRefunded sets how much is refunded and how much is still pending. The charge's amount_refunded
 // does not tell them apart.
 func setRefunded(now *payment.Payment, refunds []*stripego.Refund) {
 	now.Status, now.Refunded, now.Returning, now.Stuck = payment.Captured, 0, 0, ""
@@ -107,7 +107,7 @@ func setRefunded(now *payment.Payment, refunds []*stripego.Refund) {
 	}
 }
 
-// makeRefund makes the refund of a call. If Stripe repeats a stored failure, it tries again under
+// makeRefund makes the refund of a call. If Stripe replays a stored failure, it tries again under
 // another key, after checking that the refund was not made.
 func (p *Provider) makeRefund(ctx context.Context, id string, c payment.Call) (*stripego.Refund, error) {
 	amount, err := toStripe(c.Amount)

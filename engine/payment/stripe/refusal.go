@@ -17,7 +17,7 @@ type refusal struct {
 
 func (r *refusal) Unwrap() error { return r.error }
 
-// refused returns the answer to a refused charge. Reason tells what the buyer can do, if that is
+// refused returns the response to a refused charge. Reason tells what the buyer can do, if that is
 // known.
 func refused(err error) (payment.Payment, error) {
 	var known *refusal
@@ -36,9 +36,9 @@ func refused(err error) (payment.Payment, error) {
 func buyerText(e *stripego.Error) string {
 	switch {
 	case e.Code == stripego.ErrorCodeAmountTooSmall:
-		return "the sum is too small to be charged"
+		return "the amount is too small to be charged"
 	case e.Code == stripego.ErrorCodeAmountTooLarge:
-		return "the sum is too large to be charged at once"
+		return "the amount is too large to be charged at once"
 	case e.Param == "currency":
 		return "this currency is not accepted"
 	case strings.HasPrefix(e.Param, "payment_method"), e.Param == "confirmation_token":

@@ -17,14 +17,14 @@ const (
 	metaCharge = "usher_charge" // Charge.Key
 	metaHold   = "hold_id"
 	metaCall   = "usher_call"    // Call.Key of a refund
-	metaSeenTo = "usher_seen_to" // of a failed refund: how the money went back, if it did
+	metaSeenTo = "usher_seen_to" // of a failed refund: how the buyer was refunded, if at all
 )
 
 // maxKeys bounds the idempotency keys of one step.
 const maxKeys = 4
 
-// withFreshKeys makes a request under key, or under further keys while Stripe repeats a stored failure. The
-// request must be harmless to repeat.
+// withFreshKeys makes a request under key, or under further keys while Stripe replays a stored failure. The
+// request must be safe to retry.
 func withFreshKeys[T any](key string, request func(key string) (T, error)) (out T, err error) {
 	for n := 1; n <= maxKeys; n++ {
 		if out, err = request(nthKey(key, n)); err == nil || !keptFailure(err) {

@@ -17,7 +17,7 @@ type secrets struct {
 
 func (p *Provider) api() *api { return p.secrets.client.Load() }
 
-// UseAPIKey makes all later requests with another key of the same account. Requests under way end with the
+// UseAPIKey makes all later requests with another key of the same account. Requests in flight end with the
 // key that they began with, so end that key at Stripe some minutes later. A test key cannot take the place
 // of a live one, nor the other way round, because neither finds the other's payments.
 func (p *Provider) UseAPIKey(key string) error {
@@ -36,7 +36,7 @@ func (p *Provider) UseAPIKey(key string) error {
 // TestMode reports whether the API key is one for tests, with which no money moves.
 func (p *Provider) TestMode() bool { return isTestKey(p.cfg.APIKey) }
 
-// TakeNotices makes the provider accept notices signed with one of these secrets (at most two), instead of
+// TakeNotices makes the provider accept provider webhooks signed with one of these secrets (at most two), instead of
 // those that it accepted before.
 func (p *Provider) TakeNotices(webhookSecrets ...string) error {
 	if err := checkWebhookSecrets(webhookSecrets); err != nil {
@@ -69,7 +69,7 @@ func checkWebhookSecrets(all []string) error {
 }
 
 // secretText matches what no message may contain: a client_secret, an API key, a webhook secret, and the user
-// in a URL. A server that answers wrongly, such as a proxy, may repeat what it was sent.
+// in a URL. A misbehaving server, such as a proxy, may echo what it was sent.
 var secretText = regexp.MustCompile(`(_secret_|\b[sr]k_(?:live_|test_)?|\bwhsec_)[\w+/=]+|(://)[^/\s"]*@`)
 
 func withoutSecrets(text string) string {

@@ -49,7 +49,7 @@ func (p *Provider) Void(ctx context.Context, c payment.Call) (payment.Payment, e
 }
 
 // outcome returns the result of a step that must end in one of the states want. If Stripe refused
-// the step because of the intent's state, or repeated a stored answer, outcome retrieves the
+// the step because of the intent's state, or replayed a stored response, outcome retrieves the
 // intent.
 func (p *Provider) outcome(ctx context.Context, what, id string, pi *stripego.PaymentIntent, err error, want ...payment.Status) (payment.Payment, error) {
 	switch {

@@ -20,7 +20,7 @@ import (
 const etcdConnections = 8
 
 // EtcdClaims has callers who claim seats, each by a transaction that writes the seat's key if there is none. Each claim is on
-// the disks of a majority of the nodes before it is answered.
+// the disks of a majority of the nodes before it is acknowledged.
 func EtcdClaims(name string, nodes, callers int) *Load {
 	return &Load{
 		Name: name, Programs: []string{"etcd"},
@@ -47,7 +47,7 @@ func etcd(ctx context.Context, lab *process.Lab, nodes, callers int, d time.Dura
 		if err != nil {
 			return Figures{}, err
 		}
-		// The nodes answer once all are there, so only the clients wait for them.
+		// The nodes respond once all are there, so only the clients wait for them.
 		started := func(context.Context) error { return nil }
 		server, startErr := lab.Start(ctx, syscall.SIGTERM, started, "etcd", "--name", fmt.Sprint("n", i), "--data-dir", dir,
 			"--listen-client-urls", clients[i], "--advertise-client-urls", clients[i],
@@ -66,7 +66,7 @@ func etcd(ctx context.Context, lab *process.Lab, nodes, callers int, d time.Dura
 		}
 		defer c.clients[i].Close()
 		if err := c.await(ctx, i); err != nil {
-			return Figures{}, fmt.Errorf("etcd does not answer: %w", err)
+			return Figures{}, fmt.Errorf("etcd does not respond: %w", err)
 		}
 	}
 	return c.run(ctx, callers, d)

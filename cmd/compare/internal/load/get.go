@@ -18,7 +18,7 @@ const readers = 64
 // packedBytes returns the size of a packed seat map.
 func packedBytes(seats int) int { return (seats + 3) / 4 }
 
-// get has clients who get a URL, whose answer must have so many bytes.
+// get has clients who get a URL, whose response must have so many bytes.
 func get(ctx context.Context, lab *process.Lab, url string, size int, d time.Duration) (Figures, error) {
 	if err := checkSize(ctx, url, size); err != nil {
 		return Figures{}, err

@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/process"
 )
 
-// nginxConfig is what Debian ships, without what a single file does not need. It keeps connections for ever, as Usher does,
+// nginxConfig is what Debian ships, without what a single file does not need. It keeps connections forever, as Usher does,
 // and writes no access log.
 const nginxConfig = `worker_processes auto;
 daemon off;
@@ -62,7 +62,7 @@ func nginx(ctx context.Context, lab *process.Lab, seats int, d time.Duration) (F
 	if err := os.Chmod(dir, 0o755); err != nil { // nginx reads files as another user than root
 		return Figures{}, err
 	}
-	server, err := lab.Start(ctx, syscall.SIGTERM, process.Answers(port), "nginx", "-e", "stderr", "-p", dir, "-c", config)
+	server, err := lab.Start(ctx, syscall.SIGTERM, process.Listening(port), "nginx", "-e", "stderr", "-p", dir, "-c", config)
 	return with(server, err, func() (Figures, error) {
 		return get(ctx, lab, fmt.Sprintf("http://127.0.0.1:%d/map", port), packedBytes(seats), d)
 	})

@@ -26,7 +26,7 @@ UPDATE seats SET holder = 12, until = now() + interval '10 minutes' WHERE seat =
 `
 
 // PostgresClaims has clients who claim random seats by a conditional update, with PostgreSQL's default settings: each claim
-// is on disk before it is answered. There may be 90 clients, because the default is 100 connections.
+// is on disk before it is acknowledged. There may be 90 clients, because the default is 100 connections.
 func PostgresClaims(name string, clients int) *Load {
 	return &Load{
 		Name: name, Programs: []string{"initdb", "postgres", "pg_isready", "psql", "pgbench"},

@@ -19,7 +19,7 @@ import (
 const lease = `if redis.call("set",KEYS[1],ARGV[1],"NX","PX",ARGV[2]) then return redis.call("incr","token") end return 0`
 
 // RedisLease has callers who lease random seats, each with one request at a time. They share connections: each sends up to
-// pipeline requests at once. Every write is on disk before it is answered.
+// pipeline requests at once. Every write is on disk before it is acknowledged.
 type RedisLease struct {
 	Callers  int
 	Pipeline int
@@ -47,7 +47,7 @@ func startRedis(ctx context.Context, lab *process.Lab, flags ...string) (server 
 		return nil, 0, err
 	}
 	args := []string{"--port", strconv.Itoa(port), "--bind", "127.0.0.1", "--dir", dir, "--save", "", "--appendonly", "yes", "--appendfsync", "always"}
-	server, err = lab.Start(ctx, syscall.SIGTERM, process.Answers(port), "redis-server", append(args, flags...)...)
+	server, err = lab.Start(ctx, syscall.SIGTERM, process.Listening(port), "redis-server", append(args, flags...)...)
 	return server, port, err
 }
 
@@ -100,7 +100,7 @@ func grants(ctx context.Context, lab *process.Lab, port int) (int, error) {
 	return 0, err
 }
 
-// parseRedis reads the table that redis-benchmark --csv prints: a line of names and a line of figures. Latencies are in
+// parseRedis reads the table that redis-benchmark --csv prints: a line of names and a line of results. Latencies are in
 // milliseconds.
 func parseRedis(out []byte) (Figures, error) {
 	lines, err := csv.NewReader(bytes.NewReader(out)).ReadAll()

@@ -20,7 +20,7 @@ type UsherBench struct {
 	Args []string
 	// Timed benchmarks run for --duration. Others run for a number of attempts that Args has.
 	Timed bool
-	// Part names the part of the report that has the figures. "": the whole report.
+	// Part names the part of the report that has the results. "": the whole report.
 	Part string
 	// Rate names the field with the rate, such as attempts_per_second.
 	Rate string
@@ -93,7 +93,7 @@ func usherMap(ctx context.Context, lab *process.Lab, seats int, apiPort bool, d 
 		from = fmt.Sprintf("127.0.0.1:%d", port)
 		args = append(args, "--api-listen", from)
 	}
-	server, err := lab.Start(ctx, syscall.SIGTERM, process.Answers(port), "usher", args...)
+	server, err := lab.Start(ctx, syscall.SIGTERM, process.Listening(port), "usher", args...)
 	return with(server, err, func() (Figures, error) {
 		event, err := createEvent(ctx, lab, "http://"+address, seats)
 		if err != nil {

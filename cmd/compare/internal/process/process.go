@@ -21,13 +21,13 @@ import (
 )
 
 const (
-	startTime = 30 * time.Second // for a server to answer
+	startTime = 30 * time.Second // for a server to respond
 	stopTime  = 20 * time.Second // for a program that was asked to end, before it is killed
 )
 
 // Lab is where programs are found, and where they keep their data.
 type Lab struct {
-	// Dir is a temporary folder on the disk to measure.
+	// Dir is a temporary directory on the disk to measure.
 	Dir string
 	// Usher is the binary to measure.
 	Usher string
@@ -35,26 +35,26 @@ type Lab struct {
 	Folders []string
 }
 
-// NewLab makes a temporary folder below parent, which must be on a real disk. remove deletes it.
+// NewLab makes a temporary directory below parent, which must be on a real disk. remove deletes it.
 func NewLab(parent string) (lab *Lab, remove func() error, err error) {
 	var fs unix.Statfs_t
 	if err := unix.Statfs(parent, &fs); err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", parent, err)
 	}
 	if fs.Type == unix.TMPFS_MAGIC || fs.Type == unix.RAMFS_MAGIC {
-		return nil, nil, fmt.Errorf("%s is in memory, and durable writes need a disk: name another folder with --data", parent)
+		return nil, nil, fmt.Errorf("%s is in memory, and durable writes need a disk: name another directory with --data", parent)
 	}
 	return (&Lab{Dir: parent}).Room()
 }
 
-// Room returns a lab with the same programs and a new folder below this one's. remove deletes the folder.
+// Room returns a lab with the same programs and a new directory below this one's. remove deletes the directory.
 func (l *Lab) Room() (room *Lab, remove func() error, err error) {
 	dir, err := os.MkdirTemp(l.Dir, "usher-compare-")
 	if err != nil {
 		return nil, nil, err
 	}
 	remove = func() error { return os.RemoveAll(dir) }
-	// Servers that run as another user reach their folders in it.
+	// Servers that run as another user reach their directories in it.
 	if err := os.Chmod(dir, 0o755); err != nil {
 		return nil, nil, errors.Join(err, remove())
 	}
@@ -63,7 +63,7 @@ func (l *Lab) Room() (room *Lab, remove func() error, err error) {
 	return &part, remove, nil
 }
 
-// Folder makes a new folder. If this process is root's, the folder belongs to the user of programs that refuse to run as
+// Folder makes a new directory. If this process is root's, the directory belongs to the user of programs that refuse to run as
 // root.
 func (l *Lab) Folder(name string) (string, error) {
 	dir, err := os.MkdirTemp(l.Dir, name+"-")
@@ -214,7 +214,7 @@ func (s *Server) await(ctx context.Context, ready func(context.Context) error) e
 		case <-s.ended:
 			return fmt.Errorf("%s did not start", s.name) // Stop adds why
 		case <-ctx.Done():
-			return fmt.Errorf("%s does not answer: %w", s.name, err)
+			return fmt.Errorf("%s does not respond: %w", s.name, err)
 		case <-time.After(10 * time.Millisecond):
 		}
 	}
@@ -227,7 +227,7 @@ func (s *Server) Stop() error {
 	case <-s.ended:
 		s.cancel()
 		messages, _ := os.ReadFile(s.log)
-		return fmt.Errorf("%s ended by itself (%v): %s", s.name, s.err, end(messages))
+		return fmt.Errorf("%s exited unexpectedly (%v): %s", s.name, s.err, end(messages))
 	default:
 	}
 	s.cancel()
@@ -245,8 +245,8 @@ func Port() (int, error) {
 	return l.Addr().(*net.TCPAddr).Port, nil
 }
 
-// Answers returns a function that reports whether something accepts connections at the port.
-func Answers(port int) func(context.Context) error {
+// Listening returns a function that reports whether something accepts connections at the port.
+func Listening(port int) func(context.Context) error {
 	return func(ctx context.Context) error {
 		c, err := new(net.Dialer).DialContext(ctx, "tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
 		if err != nil {

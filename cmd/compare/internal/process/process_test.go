@@ -14,7 +14,7 @@ import (
 func newLab(t *testing.T) *Lab {
 	lab, remove, err := NewLab(os.TempDir()) // other users may not enter t.TempDir
 	if err != nil {
-		t.Skip(err) // the temporary folder is in memory
+		t.Skip(err) // the temporary directory is in memory
 	}
 	t.Cleanup(func() {
 		if err := remove(); err != nil {

@@ -1,4 +1,4 @@
-// Package report turns measured figures into a table and pictures for the manual.
+// Package report turns measured results into a table and pictures for the manual.
 package report
 
 import (

@@ -22,7 +22,7 @@ type APICmd struct {
 
 	Over     []string      `json:"-" enum:"http,api-port,batch,websocket" default:"http,api-port,batch,websocket" placeholder:"WAY" help:"What to measure, one after the other: http, api-port (the same requests to --api-listen), batch, websocket. Default: all."`
 	Clients  int           `json:"clients" default:"64" placeholder:"N" help:"HTTP connections, each with one claim at a time."`
-	InFlight int           `json:"in_flight" default:"1000" placeholder:"N" help:"Claims in one batch, and claims under way on the websocket."`
+	InFlight int           `json:"in_flight" default:"1000" placeholder:"N" help:"Claims in one batch, and claims in flight on the websocket."`
 	Seats    int           `json:"seats" default:"90000" placeholder:"N" help:"Seats of an event. When one event is sold out, the next goes on sale."`
 	Duration time.Duration `json:"-" default:"5s" placeholder:"D" help:"How long to measure each, up to 1m."`
 	WithKey  bool          `json:"with_key,omitempty" name:"with-key" help:"Call as a shop with a key. To see what keys cost, run with and without it in turns."`
@@ -186,7 +186,7 @@ func (r *apiReport) Print(t *term.Term) {
 		{term.Counted(r.Clients, "HTTP connection"), r.HTTP},
 		{"the same to --api-listen", r.APIPort},
 		{fmt.Sprintf("2 × batches of %d", r.InFlight), r.Batch},
-		{fmt.Sprintf("1 websocket, %d under way", r.InFlight), r.Websocket},
+		{fmt.Sprintf("1 websocket, %d in flight", r.InFlight), r.Websocket},
 	} {
 		if s := way.speed; s != nil {
 			t.Printf("  %-28s %9.0f /s   %s, CPU %.1f µs\n", way.name, s.ClaimsPerSecond, s.Latency.Text(), s.CPUPerClaim)

@@ -17,7 +17,7 @@ import (
 )
 
 // apiLoad simulates clients of the API. They cost as little as possible: requests are put together from prepared text,
-// and of an answer only the id and the status are read. Each client is one goroutine with one connection.
+// and of a response only the id and the status are read. Each client is one goroutine with one connection.
 type apiLoad struct {
 	*harness.Stage
 	*harness.Load // of the way that is being measured
@@ -100,7 +100,7 @@ func (l *apiLoad) connect(ctx context.Context, d time.Duration, secure *tls.Conf
 	return use(c)
 }
 
-// apiClaim is a claim under way.
+// apiClaim is a claim in flight.
 type apiClaim struct {
 	event *harness.Event
 	seat  int
@@ -133,10 +133,10 @@ func (l *apiLoad) claim(to []byte) ([]byte, apiClaim, bool) {
 	return to, apiClaim{event: event, seat: seat, begun: time.Now()}, true
 }
 
-// granted notes the answer to a claim.
-func (l *apiLoad) granted(c apiClaim, status int, answer []byte, w *harness.Worker) error {
+// granted records the response to a claim.
+func (l *apiLoad) granted(c apiClaim, status int, response []byte, w *harness.Worker) error {
 	if status != 201 {
-		return fmt.Errorf("%d: %.300s", status, answer)
+		return fmt.Errorf("%d: %.300s", status, response)
 	}
 	w.Count(time.Since(c.begun), 1, 0)
 	if b := c.buyer; b != nil {
@@ -147,7 +147,7 @@ func (l *apiLoad) granted(c apiClaim, status int, answer []byte, w *harness.Work
 	return nil
 }
 
-// httpCaller sends each claim as a request, and waits for its answer.
+// httpCaller sends each claim as a request, and waits for its response.
 type httpCaller struct {
 	once bool // each claim has a new connection
 }
@@ -169,11 +169,11 @@ func (h httpCaller) call(l *apiLoad, c net.Conn, w *harness.Worker) error {
 		if _, err := c.Write(out); err != nil {
 			return err
 		}
-		status, answer, err := readHTTP(in)
+		status, response, err := readHTTP(in)
 		if err != nil {
 			return err
 		}
-		if err := l.granted(claim, status, answer, w); err != nil || h.once {
+		if err := l.granted(claim, status, response, w); err != nil || h.once {
 			return err
 		}
 	}
@@ -187,7 +187,7 @@ func appendPost(to []byte, path, headers string, body []byte) []byte {
 	return append(append(to, "\r\n\r\n"...), body...)
 }
 
-// readHTTP reads an answer that has a Content-Length.
+// readHTTP reads a response that has a Content-Length.
 func readHTTP(in *bufio.Reader) (status int, body []byte, err error) {
 	length := 0
 	for first := true; ; first = false {
@@ -222,8 +222,8 @@ func (l *apiLoad) appendCall(to []byte, id int) ([]byte, apiClaim, bool) {
 
 var idField, statusField = []byte(`{"id":`), []byte(`,"status":`)
 
-// readAnswer reads the id and the status of the first answer in text.
-func readAnswer(text []byte) (id, status int, ok bool) {
+// readResponse reads the id and the status of the first response in text.
+func readResponse(text []byte) (id, status int, ok bool) {
 	at := bytes.Index(text, idField)
 	if at < 0 {
 		return 0, 0, false
@@ -264,25 +264,25 @@ func (b batchCaller) call(l *apiLoad, c net.Conn, w *harness.Worker) error {
 		if _, err := c.Write(out); err != nil {
 			return err
 		}
-		status, answers, err := readHTTP(in)
+		status, responses, err := readHTTP(in)
 		if err != nil {
 			return err
 		}
 		for i, claim := range claims {
-			at := bytes.Index(answers, idField)
-			id, one, ok := readAnswer(answers)
+			at := bytes.Index(responses, idField)
+			id, one, ok := readResponse(responses)
 			if !ok || id != i {
-				return fmt.Errorf("%d: %.300s", status, answers)
+				return fmt.Errorf("%d: %.300s", status, responses)
 			}
-			if err := l.granted(claim, one, answers, w); err != nil {
+			if err := l.granted(claim, one, responses, w); err != nil {
 				return err
 			}
-			answers = answers[at+len(idField):]
+			responses = responses[at+len(idField):]
 		}
 	}
 }
 
-// socketCaller keeps a number of claims under way on a websocket. For each answer it sends another claim.
+// socketCaller keeps a number of claims in flight on a websocket. For each response it sends another claim.
 type socketCaller struct{ inFlight int }
 
 func (s socketCaller) call(l *apiLoad, c net.Conn, w *harness.Worker) error {
@@ -313,9 +313,9 @@ func (s socketCaller) call(l *apiLoad, c net.Conn, w *harness.Worker) error {
 		if err != nil {
 			return err
 		}
-		id, status, ok := readAnswer(text)
+		id, status, ok := readResponse(text)
 		if !ok || id >= len(claims) {
-			return fmt.Errorf("not an answer: %.300s", text)
+			return fmt.Errorf("not a response: %.300s", text)
 		}
 		if err := l.granted(claims[id], status, text, w); err != nil {
 			return err

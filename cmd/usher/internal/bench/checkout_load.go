@@ -52,9 +52,9 @@ func (l *checkoutLoad) pay(ctx context.Context, h engine.Hold, buyer int) error 
 	case err != nil:
 		return err
 	case b.HoldID != h.HoldID || b.Status != engine.BookingBooked:
-		return errors.New("the answer to Book is no booking of this hold")
+		return errors.New("Book did not return a booking of this hold")
 	case b.Email != r.Email || b.Names[seat] != r.Names[seat]:
-		return errors.New("the booking has another order than the one that was sent")
+		return errors.New("the booking's order differs from the one that was sent")
 	}
 	return nil
 }

@@ -39,7 +39,7 @@ func limitMeans(nodes int) string {
 	return "two writes to this disk, one after the other, and a round trip"
 }
 
-// newDiskLimit creates the files in dir, or in the folder for temporary files. They have no names, and end with close.
+// newDiskLimit creates the files in dir, or in the directory for temporary files. They have no names, and end with close.
 func newDiskLimit(dir string, nodes int) (*diskLimit, error) {
 	l := &diskLimit{latency: harness.NewHistogram()}
 	for i := range l.buf {
@@ -74,7 +74,7 @@ func newDiskLimit(dir string, nodes int) (*diskLimit, error) {
 	return l, nil
 }
 
-// follow appends what comes, and answers, until the connection ends.
+// follow appends what it receives and acknowledges it, until the connection ends.
 func (l *diskLimit) follow(c net.Conn) {
 	defer c.Close()
 	var buf [limitWrite]byte

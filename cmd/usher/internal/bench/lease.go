@@ -19,7 +19,7 @@ type LeaseCmd struct {
 
 	Attempts int64 `json:"-" required:"" placeholder:"N" help:"How many leases to attempt. It ends after 10 minutes in any case."`
 	Clients  *int  `json:"clients" placeholder:"N" help:"Callers, each with one call at a time. Default: 4096, or 64 with --batch."`
-	Batch    int   `json:"batch,omitempty" placeholder:"N" help:"Attempts in each call, for programs that embed the engine. Default: each is a call of its own."`
+	Batch    int   `json:"batch,omitempty" placeholder:"N" help:"Attempts in each call, for applications that embed the engine. Default: each is a call of its own."`
 	Seats    int   `json:"seats" default:"90000" placeholder:"N" help:"Seats of the event."`
 }
 
@@ -43,7 +43,7 @@ type leaseCounts struct {
 	Renewed      int64 `json:"renewed"`
 	Released     int64 `json:"released"`
 	LateRefused  int64 `json:"late_refused"`  // extensions with an old token that were refused
-	LateIgnored  int64 `json:"late_ignored"`  // releases of ended leases: they change nothing, and are no error
+	LateIgnored  int64 `json:"late_ignored"`  // releases of ended leases: they change nothing, and are not errors
 	LateBelieved int64 `json:"late_believed"` // calls with the token of an ended lease that succeeded
 }
 
@@ -125,6 +125,6 @@ func (r *leaseReport) Print(t *term.Term) {
 	t.Printf("  latency   of a granted lease p50 %.3f ms, p99 %.3f ms\n", r.P50, r.P99)
 	t.Printf("            of all attempts    %s\n", r.All.Text())
 	t.Printf("  renewed %d, released early %d\n", r.Renewed, r.Released)
-	t.Printf("  came back late: refused %d, without effect %d, accepted by mistake %d\n", r.LateRefused, r.LateIgnored, r.LateBelieved)
+	t.Printf("  came back late: refused %d, without effect %d, wrongly accepted %d\n", r.LateRefused, r.LateIgnored, r.LateBelieved)
 	t.Printf("  double allocations %d, lost grants %d, stuck seats %d\n", r.DoubleAllocations, r.LostGrants, r.StuckSeats)
 }

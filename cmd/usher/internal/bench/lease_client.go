@@ -219,7 +219,7 @@ func (c *leaseClient) lateRenew(l appointment) {
 	c.ledger.add(c.No, l.leaseRecord)
 }
 
-// lateRelease releases a lease that has ended. That is no error and must change nothing: if it
+// lateRelease releases a lease that has ended. That is not an error and must change nothing: if it
 // freed the seat of a later lease, the ledger would show that lease and the next as a double.
 func (c *leaseClient) lateRelease(l appointment) {
 	err := c.Engine.Release(context.Background(), engine.ReleaseRequest{HoldID: l.holdID, FencingToken: l.token})
@@ -240,8 +240,8 @@ func (c *leaseClient) extend(l *appointment) {
 	c.extended(l, h, err)
 }
 
-// extended evaluates the answer to a renewal. A renewal that succeeds although the lease had
-// ended or was released, by the log time of the answer, is a fault.
+// extended evaluates the response to a renewal. A renewal that succeeds although the lease had
+// ended or was released, by the log time of the response, is a fault.
 func (c *leaseClient) extended(l *appointment, h engine.Hold, err error) {
 	switch {
 	case err == nil && h.ServerTime.UnixMilli() >= l.end:

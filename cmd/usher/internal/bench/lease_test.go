@@ -56,7 +56,7 @@ func nextOf(all []leaseRecord, i int) int {
 	return -1
 }
 
-// The ledger must find every double allocation that is planted, and no others.
+// The ledger must find every double allocation that is injected, and no others.
 func TestLeaseLedger(t *testing.T) {
 	for seed := range uint64(50) {
 		rng := rand.New(rand.NewPCG(seed, 1))
@@ -150,7 +150,7 @@ func TestLeaseSchedule(t *testing.T) {
 	}
 }
 
-// A late holder whose token is accepted is counted. Only the log time of the answer
+// A late holder whose token is accepted is counted. Only the log time of the response
 // decides who is late.
 func TestLateBelieved(t *testing.T) {
 	for _, c := range []struct {

@@ -18,15 +18,15 @@ type QueueCmd struct {
 	Tickets int `json:"tickets" required:"" placeholder:"N" help:"How many people join before the opening, up to 50000000. A tenth as many join after the draw."`
 }
 
-// Help explains the figures.
+// Help explains the results.
 func (*QueueCmd) Help() string {
-	return `People join with engine.JoinMany: 16,384 in a call, four calls at once, each person under another name. joins_per_second is measured from the first call to the last answer. A join is answered once it is in the log of a majority. line_joins_per_second is the same for people who join after the draw, while others are admitted.
+	return `People join with engine.JoinMany: 16,384 in a call, four calls at once, each person under another name. joins_per_second is measured from the first call to the last response. A join returns once it is in the log of a majority. line_joins_per_second is the same for people who join after the draw, while others are admitted.
 
 The benchmark steps the clock forward to the opening. draw_ms is the time from there until every place is drawn, first_admission_ms until somebody is admitted.
 
 bytes_per_ticket is the growth of the heap for each ticket and replica, measured after garbage collections; it includes Raft's caches of the newest entries. structure_bytes_per_ticket is what the line itself counts. position_ns is the time to find the place of a random ticket with a query of its own, position_shared_ns with a query for many tickets, as the websockets use it.
 
-The command fails if somebody in a sample joins again and gets another ticket, if there are more or fewer tickets than people, if replicas disagree about a place in a sample of 100,000, or if the draw, repeated from the published list, gives other places.`
+The command fails if somebody in a sample joins again and gets another ticket, if there are more or fewer tickets than people, if replicas disagree about a place in a sample of 100,000, or if the draw, replayed from the published list, gives other places.`
 }
 
 type queueReport struct {
@@ -114,6 +114,6 @@ func (r *queueReport) Print(t *term.Term) {
 	t.Printf("  draw      %12.1f ms; the first person was admitted after %.1f ms\n", r.DrawMS, r.FirstAdmission)
 	t.Printf("  second tickets %d, tickets without people %d, places that replicas disagree about %d\n", r.SecondTickets, r.UnknownTickets, r.Disagreeing)
 	if r.DrawDisagrees == "" {
-		t.Printf("  The draw was repeated from its published list in %.1f s, with the same places.\n", r.VerifySeconds)
+		t.Printf("  The draw was replayed from its published list in %.1f s, with the same places.\n", r.VerifySeconds)
 	}
 }

@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	positionLooks  = 200_000
-	positionShared = 1000 // looks at a time, as readers block the room's writers
-	placesCompared = 100_000
+	positionLookups = 200_000
+	positionShared  = 1000 // lookups at a time, as readers block the room's writers
+	placesCompared  = 100_000
 )
 
 // heapInUse returns the bytes of reachable objects. It collects twice, because the memory of objects
@@ -39,7 +39,7 @@ func (q *queueStage) measureMemory(_ context.Context, rep *queueReport) error {
 // timePositions measures how long it takes to find a random ticket's place.
 func (q *queueStage) timePositions(_ context.Context, rep *queueReport) error {
 	rng := rand.New(rand.NewPCG(1, 1))
-	looks := make([]uint32, positionLooks)
+	looks := make([]uint32, positionLookups)
 	for i := range looks {
 		looks[i] = 1 + rng.Uint32N(uint32(q.joined))
 	}
@@ -54,9 +54,9 @@ func (q *queueStage) timePositions(_ context.Context, rep *queueReport) error {
 			return err
 		}
 	}
-	rep.PositionNS = float64(time.Since(start).Nanoseconds()) / positionLooks
+	rep.PositionNS = float64(time.Since(start).Nanoseconds()) / positionLookups
 	start = time.Now()
-	for at := 0; at < positionLooks; at += positionShared {
+	for at := 0; at < positionLookups; at += positionShared {
 		err := q.line.View(func(v engine.LineView) {
 			for _, n := range looks[at : at+positionShared] {
 				one(&v, n)
@@ -66,7 +66,7 @@ func (q *queueStage) timePositions(_ context.Context, rep *queueReport) error {
 			return err
 		}
 	}
-	rep.PositionShared = float64(time.Since(start).Nanoseconds()) / positionLooks
+	rep.PositionShared = float64(time.Since(start).Nanoseconds()) / positionLookups
 	runtime.KeepAlive(sum) // otherwise the compiler could leave the look-ups out
 	return nil
 }
@@ -108,7 +108,7 @@ func (q *queueStage) differing(looks []uint32) (n int64, err error) {
 	return n, nil
 }
 
-// redraw repeats the draw from its published list, and compares the results.
+// redraw replays the draw from its published list, and compares the results.
 func (q *queueStage) redraw(ctx context.Context, rep *queueReport) error {
 	start := time.Now()
 	draw, err := q.engine.DrawOf(ctx, q.event)

@@ -83,7 +83,7 @@ func (q *queueStage) call(ctx context.Context, rs []engine.JoinRequest, from, n 
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for i := (stride - from%stride) % stride; i < len(places); i += stride {
-		q.sample[from+i] = strings.Clone(places[i].Ticket) // a substring would keep the whole answer in memory
+		q.sample[from+i] = strings.Clone(places[i].Ticket) // a substring would keep the whole response in memory
 	}
 	return nil
 }
@@ -117,7 +117,7 @@ func (q *queueStage) joinAgain(ctx context.Context, rep *queueReport) error {
 // open steps the clock to the opening, and waits until all places are drawn and somebody is admitted.
 func (q *queueStage) open(ctx context.Context, rep *queueReport) error {
 	start := time.Now()
-	q.clock.Reach(q.clock.Monotonic() + queueLead)
+	q.clock.AdvanceTo(q.clock.Monotonic() + queueLead)
 	for drawn := false; !drawn || rep.FirstAdmission == 0; {
 		if err := errors.Join(ctx.Err(), q.engine.Err()); err != nil {
 			return err

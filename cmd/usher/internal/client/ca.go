@@ -8,7 +8,7 @@ import (
 
 // CAFlag has the CA of a server whose certificate this machine does not trust by itself.
 type CAFlag struct {
-	ServerCA string `name:"server-ca" placeholder:"FILE" help:"The CA of the server's HTTPS certificate, if this machine does not trust it."`
+	ServerCA string `name:"server-ca" placeholder:"FILE" help:"The CA of the server's HTTPS certificate, if the system does not trust it."`
 }
 
 // Trust makes all clients of this process trust the CA. A process runs one command.

@@ -27,7 +27,7 @@ import (
 
 const (
 	apiTimeout  = 3 * time.Minute // the server may take two minutes for a chart
-	MaxAnswer   = 16 << 20
+	MaxResponse = 16 << 20
 	wrongServer = "is this an usher server?"
 
 	startTimeout  = 10 * time.Second // as long as a server waits for a leader
@@ -37,8 +37,8 @@ const (
 	listenTimeout = 2 * time.Second
 )
 
-// ErrLongAnswer means that an answer is longer than MaxAnswer. Ask for less.
-var ErrLongAnswer = fmt.Errorf("it is longer than %d MiB", MaxAnswer>>20)
+// ErrResponseTooLong means that a response is longer than MaxResponse. Ask for less.
+var ErrResponseTooLong = fmt.Errorf("it is longer than %d MiB", MaxResponse>>20)
 
 // API calls one server.
 type API struct {
@@ -89,7 +89,7 @@ var userInURL = regexp.MustCompile(`(://)[^/?#\s]*@`)
 // WithoutUser returns a URL without its user, who may have a password, for messages.
 func WithoutUser(url string) string { return userInURL.ReplaceAllString(url, "$1") }
 
-// Problem is an error as the server answers it (RFC 9457).
+// Problem is an error response (RFC 9457).
 type Problem struct {
 	Status    int             `json:"status"`
 	Code      string          `json:"code"`
@@ -163,11 +163,11 @@ func (a *API) request(ctx context.Context, r Request) (req *http.Request, err er
 	return req, nil
 }
 
-// Streaming limits how long an answer takes to begin, but not how long it takes in all. The server pauses its groups
+// Streaming limits how long a response takes to begin, but not how long it takes in all. The server pauses its groups
 // for a moment before a backup begins, and ends a connection that makes no progress.
 var Streaming = &http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, ResponseHeaderTimeout: 2 * time.Minute}}
 
-// Open requests something of any length, and returns its body, which the caller closes. An answer of another media type is an
+// Open requests something of any length, and returns its body, which the caller closes. A response of another media type is an
 // error; "" stands for any.
 func (a *API) Open(ctx context.Context, path, mediaType string) (io.ReadCloser, error) {
 	req, err := a.request(ctx, Get(path))
@@ -179,7 +179,7 @@ func (a *API) Open(ctx context.Context, path, mediaType string) (io.ReadCloser, 
 	}
 	res, err := Streaming.Do(req)
 	if err != nil {
-		return nil, fmt.Errorf("no answer from %s: %w", a.Name(), UnwrapURL(err))
+		return nil, fmt.Errorf("no response from %s: %w", a.Name(), UnwrapURL(err))
 	}
 	kind, _, _ := mime.ParseMediaType(res.Header.Get("Content-Type"))
 	switch {
@@ -216,20 +216,20 @@ func (a *API) roundTrip(req *http.Request) (int, json.RawMessage, error) {
 	if err != nil {
 		hint := ""
 		if errors.Is(err, syscall.ECONNREFUSED) {
-			hint = "no server runs there, and usher serve starts one: "
+			hint = "no server is listening there (usher serve starts one): "
 		}
 		if errors.As(err, new(x509.UnknownAuthorityError)) {
-			hint = "--server-ca names the CA of its certificate: "
+			hint = "use --server-ca to trust the CA of its certificate: "
 		}
-		return 0, nil, fmt.Errorf("no answer from %s: %s%w", a.Name(), hint, UnwrapURL(err))
+		return 0, nil, fmt.Errorf("no response from %s: %s%w", a.Name(), hint, UnwrapURL(err))
 	}
 	defer res.Body.Close()
-	raw, err := io.ReadAll(io.LimitReader(res.Body, MaxAnswer+1))
-	if err == nil && len(raw) > MaxAnswer {
-		err = ErrLongAnswer
+	raw, err := io.ReadAll(io.LimitReader(res.Body, MaxResponse+1))
+	if err == nil && len(raw) > MaxResponse {
+		err = ErrResponseTooLong
 	}
 	if err != nil {
-		return 0, nil, fmt.Errorf("reading the answer of %s: %w", a.Name(), err)
+		return 0, nil, fmt.Errorf("reading the response of %s: %w", a.Name(), err)
 	}
 	kind, _, _ := mime.ParseMediaType(res.Header.Get("Content-Type"))
 	switch {
@@ -251,12 +251,12 @@ func problemFrom(raw []byte) error {
 	return p
 }
 
-// ProblemIn returns the error in an answer that is not 2xx: its [*Problem], or its status if it has none.
+// ProblemIn returns the error in a response that is not 2xx: its [*Problem], or its status if it has none.
 func ProblemIn(res *http.Response) error {
 	if kind, _, _ := mime.ParseMediaType(res.Header.Get("Content-Type")); kind != "application/problem+json" {
-		return fmt.Errorf("answered %s", res.Status)
+		return fmt.Errorf("unexpected status %s", res.Status)
 	}
-	raw, err := io.ReadAll(io.LimitReader(res.Body, MaxAnswer))
+	raw, err := io.ReadAll(io.LimitReader(res.Body, MaxResponse))
 	if err != nil {
 		return err
 	}

@@ -17,7 +17,7 @@ import (
 
 // KeyFlag has the key that a command shows to the server.
 type KeyFlag struct {
-	KeyFile string `placeholder:"FILE" help:"File with the secret of a key, as usher key create prints it. Needed when the server asks for a key."`
+	KeyFile string `placeholder:"FILE" help:"File with the secret of a key, as usher key create prints it. Required once the server has keys."`
 }
 
 const maxKeyFile = 64 << 10
@@ -52,7 +52,7 @@ func readKey(path string) (string, error) {
 	}
 	defer file.Close()
 	if info, err := file.Stat(); err == nil && info.IsDir() {
-		return "", fmt.Errorf("%s is a folder", path)
+		return "", fmt.Errorf("%s is a directory", path)
 	}
 	// The decoder obeys a byte order mark. Some shells write UTF-16 when they redirect output.
 	raw, err := io.ReadAll(io.LimitReader(transform.NewReader(file, unicode.BOMOverride(unicode.UTF8.NewDecoder())), maxKeyFile))
@@ -71,11 +71,11 @@ func readKey(path string) (string, error) {
 	case text == "":
 		return "", fmt.Errorf("%s is empty", path)
 	case signingForm.MatchString(text):
-		return "", fmt.Errorf("%s has only a signing_key, which signs tokens of buyers: want the secret, which begins with usk_", path)
+		return "", fmt.Errorf("%s has only a signing_key, which signs buyers' tokens: want the secret, which begins with usk_", path)
 	case strings.ContainsFunc(text, func(c rune) bool { return c <= ' ' || c > '~' }):
-		return "", fmt.Errorf("%s has no secret of a key: that begins with usk_", path)
+		return "", fmt.Errorf("%s contains no key secret, which begins with usk_", path)
 	}
-	return text, nil // a token of a buyer, or of the program around an embedded Usher
+	return text, nil // a token of a buyer, or of the application that embeds Usher
 }
 
 // refusal is a problem with the key of a command. Its text says what to do.
@@ -99,11 +99,11 @@ func (a *API) explained(err error) error {
 	case strings.Contains(p.Detail, "usher key create"): // the server has no keys yet, and says what to do
 		text = why
 	case a.keyFile == "":
-		text = a.Name() + " asks for a key: give --key-file FILE, or set USHER_KEY_FILE. To make a key, run usher key create on the server's machine"
+		text = a.Name() + " requires a key: use --key-file FILE, or set USHER_KEY_FILE. To create a key, run usher key create on the server's machine"
 	case p.Code == "forbidden":
 		text = fmt.Sprintf("the key in %s does not allow this: %s", a.keyFile, why)
 	default:
-		text = fmt.Sprintf("%s refuses the key in %s: %s. To make another key, run usher key create on the server's machine", a.Name(), a.keyFile, why)
+		text = fmt.Sprintf("%s refuses the key in %s: %s. To create another key, run usher key create on the server's machine", a.Name(), a.keyFile, why)
 	}
 	return &refusal{fmt.Sprintf("%s (%d %s)", text, p.Status, p.Code), p}
 }

@@ -40,7 +40,7 @@ func TestKeyFileAsPeopleSaveIt(t *testing.T) {
 		"eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOiJhIn0.x-Y_z\n": "eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOiJhIn0.x-Y_z",
 		"": "is empty", "\n": "is empty",
 		"usig_ABC":                   "only a signing_key",
-		"two words":                  "no secret of a key",
+		"two words":                  "no key secret",
 		secret + "\n" + secret + "B": "secrets of 2 keys",
 	} {
 		path := filepath.Join(dir, "key")
@@ -58,7 +58,7 @@ func TestKeyFileAsPeopleSaveIt(t *testing.T) {
 			t.Errorf("%q: %q, want %q", text, got, want)
 		}
 	}
-	for path, want := range map[string]string{dir: "is a folder", filepath.Join(dir, "none"): "no such file", secret: "not the secret itself"} {
+	for path, want := range map[string]string{dir: "is a directory", filepath.Join(dir, "none"): "no such file", secret: "not the secret itself"} {
 		if _, err := readKey(path); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "ABC") {
 			t.Errorf("%s: %v, want %s", path, err, want)
 		}
@@ -79,9 +79,9 @@ func TestRefusedKey(t *testing.T) {
 	}))
 	defer server.Close()
 	for _, c := range []struct{ file, answer, want string }{
-		{"", `{"status":401,"code":"unauthenticated","detail":"send a key"}`, "give --key-file FILE"},
+		{"", `{"status":401,"code":"unauthenticated","detail":"send a key"}`, "use --key-file FILE"},
 		{"", `{"status":401,"code":"unauthenticated","detail":"this server has no keys yet: make the first one on its own machine, with usher key create"}`, "this server has no keys yet"},
-		{path, `{"status":401,"code":"unauthenticated","detail":"the key key_x (web) is revoked"}`, "refuses the key in " + path + ": the key key_x (web) is revoked. To make another key"},
+		{path, `{"status":401,"code":"unauthenticated","detail":"the key key_x (web) is revoked"}`, "refuses the key in " + path + ": the key key_x (web) is revoked. To create another key"},
 		{path, `{"status":403,"code":"forbidden","detail":"it needs one of admin"}`, "the key in " + path + " does not allow this: it needs one of admin (403 forbidden)"},
 	} {
 		answer = c.answer

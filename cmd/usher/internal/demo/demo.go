@@ -27,7 +27,7 @@ type Cmd struct {
 	Listen          string        `default:"127.0.0.1:8080" placeholder:"ADDR" help:"Address of the page and the API. If the default is taken, another port is chosen."`
 	AdminListen     string        `default:"127.0.0.1:9090" placeholder:"ADDR" help:"Address of the operations listener. If the default is taken, another port is chosen. \"off\" for none."`
 	Chart           values.File   `placeholder:"FILE" help:"A seat map of your own instead of the stadium, in any form that usher chart import reads."`
-	Data            string        `placeholder:"DIR" help:"Keep the data in this folder, and continue with it the next time. Default: a temporary folder."`
+	Data            string        `placeholder:"DIR" help:"Keep the data in this directory, and continue with it next time. Default: a temporary directory."`
 	BuyersPerSecond float64       `default:"30" placeholder:"N" help:"How many buyers come a second on average, after the first rush, up to 1000. Fewer come while the whole demo needs more than about one core."`
 	NoBuyers        bool          `help:"Simulate no buyers, and have the stadium to yourself."`
 	Duration        time.Duration `placeholder:"D" help:"End after this time. Default: run until Ctrl-C."`
@@ -184,7 +184,7 @@ func (d *demo) watch(ctx context.Context) {
 	}
 }
 
-// report has the figures of the demo.
+// report has the results of the demo.
 type report struct {
 	Demo     string  `json:"demo"`
 	Duration float64 `json:"duration_s"`

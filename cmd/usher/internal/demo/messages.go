@@ -46,18 +46,18 @@ Try these commands in another terminal:
   # Hold two seats. The page shows them at once; after two minutes they are free again.
   HOLD=$(curl -s {{.URL}}v1/reservations -H 'Content-Type: application/json' -d '{"event_id":"{{.Event}}","seat_ids":["{{.A}}","{{.B}}"],"holder_id":"me"}' | tee /dev/stderr | sed 's/.*"hold_id":"\([^"]*\)".*/\1/')
 
-  # Somebody else wants one of them. The answer is an error (409) that names the taken seat.
+  # Somebody else wants one of them. The response is an error (409) that names the taken seat.
   curl -s {{.URL}}v1/reservations -H 'Content-Type: application/json' -d '{"event_id":"{{.Event}}","seat_ids":["{{.B}}"],"holder_id":"somebody-else"}'
 
-  # Buy them. If you repeat this, the answer says that they are already booked.
+  # Buy them. If you run this again, the response says that they are already booked.
   curl -s {{.URL}}v1/bookings -H 'Content-Type: application/json' -d '{"hold_id":"'$HOLD'","payment":{"method":"sandbox"}}'
 
   # Hold two other seats, and pay with a card that is declined: the seats go back on sale.
-  # With "outcome":"pending" the answer is 202, and says where to ask for the result.
+  # With "outcome":"pending" the response is 202, and says where to poll for the result.
   HOLD=$(curl -s {{.URL}}v1/reservations -H 'Content-Type: application/json' -d '{"event_id":"{{.Event}}","best":{"quantity":2},"holder_id":"me"}' | sed 's/.*"hold_id":"\([^"]*\)".*/\1/')
   curl -s {{.URL}}v1/bookings -H 'Content-Type: application/json' -d '{"hold_id":"'$HOLD'","payment":{"method":"sandbox","outcome":"decline"}}'
 
-  # How many claims a second can this machine decide? Stop the demo first for a good figure.
+  # How many claims a second can this machine handle? Stop the demo first for an accurate result.
   {{.Usher}} bench claims --real
 {{if .Kept}}
   # Kill the demo, and start it again with --data {{.Dir}}: all sold seats are still sold.
@@ -120,7 +120,7 @@ func (v *messages) crowd(now crowdCounts) string {
 	seconds := time.Since(v.at).Seconds()
 	then := v.lastCounts
 	v.at, v.lastCounts = time.Now(), now
-	text := fmt.Sprintf("%.0f buyers/s, %d too late, %d payments declined, %d slow, %d given back",
+	text := fmt.Sprintf("%.0f buyers/s, %d too late, %d payments declined, %d slow, %d cancelled",
 		float64(now.Buyers-then.Buyers)/seconds, now.TooLate-then.TooLate, now.Declined-then.Declined, now.Slow-then.Slow, now.Cancelled-then.Cancelled)
 	if n := now.Errors - then.Errors; n > 0 {
 		text += fmt.Sprintf(", %d errors (%s)", n, now.LastError)

@@ -95,7 +95,7 @@ func (h *demoHall) openNight(ctx context.Context, e *engine.Engine, b *billed) (
 			return ev, err
 		}
 	}
-	return engine.Event{}, fmt.Errorf("%d nights are sold out: give a new --data folder", maxNights)
+	return engine.Event{}, fmt.Errorf("%d nights are sold out: use a new --data directory", maxNights)
 }
 
 // spareSeats returns two free neighbours in the last row, where buyers do not go. If there

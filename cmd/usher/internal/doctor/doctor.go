@@ -1,5 +1,5 @@
-// Package doctor checks whether a node is fit to stand before the public, and says what is still open. [Look] collects what the
-// node knows of itself, and each check turns a part of that into a finding. What a node cannot know is said so, not passed.
+// Package doctor checks whether a node is ready for production, and says what is left to do. [Node.Examine] collects what the
+// node knows about itself, and each check turns a part of that into a finding. What it cannot know is reported as unknown.
 package doctor
 
 import (
@@ -16,21 +16,21 @@ type Settings struct {
 	Public         bool // other machines can reach the API
 	OpenOperations bool // other machines can reach the operations listener
 	TrustCallers   bool
-	HTTPS          bool // the node speaks HTTPS itself
+	HTTPS          bool // the node serves HTTPS itself
 	HTTPSByProxy   bool
 	TrustedProxies int
 
 	Payments      []string // names of the methods
 	StripeTestKey bool
-	Unsigned      []string // methods that could send notices, but have no secret for them
+	Unsigned      []string // methods whose provider webhooks have no signing secret
 
 	PeersInsecure bool
 
 	LimitsOff     []string // names of the limits on callers that are off
-	PeopleChecked bool     // buyers have to prove that they are people
+	PeopleChecked bool     // bot protection is on
 }
 
-// Facts are what the checks look at.
+// Facts are the input of the checks.
 type Facts struct {
 	Settings
 	Now     time.Time
@@ -39,7 +39,7 @@ type Facts struct {
 	Keys    []access.Key
 	Keyless int // calls without a key that were trusted although there are keys, since Started
 
-	Certificate time.Time // when that of HTTPS ends; zero: there is none
+	Certificate time.Time // when the HTTPS certificate expires; zero: there is none
 
 	Cluster    *engine.ClusterView
 	Warnings   []string  // Engine.Warnings
@@ -52,7 +52,7 @@ type Facts struct {
 	Unknown map[string]error
 }
 
-// check looks at one thing.
+// check examines one thing.
 type check func(*Facts) transport.Finding
 
 // checks are in order of importance.
@@ -61,7 +61,7 @@ var checks = []check{
 	certificate, backup, cluster, zones, proxies, limits, people, notices, endingKeys, endlessKeys, unusedKeys, disk, clock, files, warnings,
 }
 
-// Examine returns what the checks find: first what must not stay open, then what else is open, what is unknown, and what is done.
+// Examine returns what the checks find: first what must be fixed, then what else is open, what is unknown, and what is done.
 func Examine(f *Facts) transport.Checkup {
 	c := transport.Checkup{Fit: true, Findings: []transport.Finding{}}
 	for _, look := range checks {
@@ -88,7 +88,7 @@ func rank(f *transport.Finding) int {
 	return 3
 }
 
-// The findings of a check. must says that the public must not reach the node while it is open.
+// The findings of a check. must is for a problem that has to be fixed before production.
 func must(check, text, do string) transport.Finding {
 	return transport.Finding{Check: check, State: transport.FindingOpen, Required: true, Text: text, Do: do}
 }

@@ -62,9 +62,9 @@ func TestWhatIsOpen(t *testing.T) {
 		change           func(*Facts)
 		check, is, words string
 	}{
-		"closed without keys":     {func(f *Facts) { f.Keys = nil }, "keys", mustNot, "health checks alone"},
+		"closed without keys":     {func(f *Facts) { f.Keys = nil }, "keys", mustNot, "only health checks"},
 		"open without keys":       {func(f *Facts) { f.Keys, f.Public = nil, false }, "keys", mustNot, "every caller may do everything"},
-		"all keys ended":          {func(f *Facts) { f.Keys[0].Status, f.Keys[1].Status = access.Expired, access.Revoked }, "keys", mustNot, "have ended"},
+		"all keys ended":          {func(f *Facts) { f.Keys[0].Status, f.Keys[1].Status = access.Expired, access.Revoked }, "keys", mustNot, "expired or revoked"},
 		"keys cannot be read":     {func(f *Facts) { f.Keys, f.Unknown["keys"] = nil, broken }, "keys", unknown, "broken"},
 		"no admin":                {func(f *Facts) { f.Keys = f.Keys[:1] }, "admin_key", open, "--role admin"},
 		"calls without a key":     {func(f *Facts) { f.TrustCallers, f.Keyless = true, 17 }, "trust_callers", mustNot, "17 calls without a key came"},
@@ -73,15 +73,15 @@ func TestWhatIsOpen(t *testing.T) {
 		"a key never ends":        {func(f *Facts) { f.Keys[0].ExpiresAt = time.Time{} }, "endless_keys", open, "web (shop)"},
 		"a key is not used":       {func(f *Facts) { f.Keys[0].LastUsedAt = time.Time{} }, "unused_keys", unknown, "may have been on others"},
 		"a node that just began":  {func(f *Facts) { f.Started = now.Add(-time.Hour) }, "unused_keys", unknown, "has run for a week"},
-		"the sandbox":             {func(f *Facts) { f.Payments = []string{"stripe", "sandbox"} }, "sandbox", mustNot, "for nothing"},
+		"the sandbox":             {func(f *Facts) { f.Payments = []string{"stripe", "sandbox"} }, "sandbox", mustNot, "for free"},
 		"a test key":              {func(f *Facts) { f.StripeTestKey = true }, "stripe_key", mustNot, "test key"},
 		"no secret for notices":   {func(f *Facts) { f.Unsigned = []string{"stripe"} }, "notices", open, "--stripe-webhook-secret-file"},
 		"HTTP in public":          {func(f *Facts) { f.HTTPS = false }, "https", mustNot, "--acme-domain"},
 		"HTTP on this machine":    {func(f *Facts) { f.HTTPS, f.Public = false, false }, "https", unknown, "does not know whether a proxy"},
 		"no certificate":          {func(f *Facts) { f.Certificate = time.Time{} }, "certificate", mustNot, "no HTTPS certificate yet"},
-		"a certificate ended":     {func(f *Facts) { f.Certificate = now }, "certificate", mustNot, "ended on 2030-05-01"},
-		"a certificate ends":      {func(f *Facts) { f.Certificate = now.Add(2 * day) }, "certificate", mustNot, "ends on"},
-		"a certificate ends soon": {func(f *Facts) { f.Certificate = now.Add(14 * day) }, "certificate", open, "ends on"},
+		"a certificate ended":     {func(f *Facts) { f.Certificate = now }, "certificate", mustNot, "expired on 2030-05-01"},
+		"a certificate ends":      {func(f *Facts) { f.Certificate = now.Add(2 * day) }, "certificate", mustNot, "expires on"},
+		"a certificate ends soon": {func(f *Facts) { f.Certificate = now.Add(14 * day) }, "certificate", open, "expires on"},
 		"a proxy is not trusted":  {func(f *Facts) { f.HTTPS, f.HTTPSByProxy = false, true }, "trusted_proxy", open, "--trusted-proxy"},
 		"a limit is off":          {func(f *Facts) { f.LimitsOff = []string{"holder-calls"} }, "limits", open, "--limit holder-calls=off"},
 		"nobody is checked":       {func(f *Facts) { f.PeopleChecked = false }, "people", open, "--check-people join"},
@@ -98,12 +98,12 @@ func TestWhatIsOpen(t *testing.T) {
 		"no disk is known": {func(f *Facts) {
 			f.Cluster.Nodes = []engine.ClusterNode{{NodeID: "a", State: "active", Health: "ready", Zone: "x"}, {NodeID: "b", State: "active", Health: "ready", Zone: "y"}, {NodeID: "c", State: "active", Health: "ready", Zone: "z"}}
 		}, "disk", unknown, "could not be read"},
-		"a free clock":        {func(f *Facts) { f.Clock = Clock{} }, "clock", open, "nothing keeps its clock right"},
+		"a free clock":        {func(f *Facts) { f.Clock = Clock{} }, "clock", open, "not synchronized"},
 		"a clock that is off": {func(f *Facts) { f.Clock.Error = time.Minute }, "clock", open, "1m0s"},
 		"an unknown clock":    {func(f *Facts) { f.Clock = Clock{err: broken} }, "clock", unknown, "broken"},
 		"few files":           {func(f *Facts) { f.Files = 1024 }, "open_files", open, "1024"},
 		"unknown files":       {func(f *Facts) { f.Files = 0 }, "open_files", unknown, "could not be read"},
-		"a warning":           {func(f *Facts) { f.Warnings = []string{"Mend it."} }, "warnings", open, "Mend it."},
+		"a warning":           {func(f *Facts) { f.Warnings = []string{"Fix it."} }, "warnings", open, "Fix it."},
 	} {
 		f := fit()
 		c.change(f)

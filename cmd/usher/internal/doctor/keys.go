@@ -21,11 +21,11 @@ func someKey(f *Facts) transport.Finding {
 	case f.Unknown[id] != nil:
 		return cannotTell(id, fmt.Sprintf("The keys could not be read: %v", f.Unknown[id]), "")
 	case len(f.Keys) == 0 && f.Public && !f.TrustCallers:
-		return must(id, "There is no key yet, so the node answers health checks alone.", makeOne)
+		return must(id, "There is no key yet, so the node serves only health checks.", makeOne)
 	case len(f.Keys) == 0:
 		return must(id, "There is no key, so every caller may do everything.", makeOne)
 	case len(f.active()) == 0:
-		return must(id, "All keys have ended, so no shop can sell.", makeOne)
+		return must(id, "All keys are expired or revoked, so no shop can sell.", makeOne)
 	}
 	return done(id, fmt.Sprintf("Callers need a key: %s.", named(f.active())))
 }
@@ -42,9 +42,9 @@ func adminKey(f *Facts) transport.Finding {
 		return none // see someKey
 	}
 	if !slices.ContainsFunc(active, func(k access.Key) bool { return k.Role == access.Admin }) {
-		return should(id, "No key is an admin's, so keys, backups and the audit can be had on this machine alone.", f.makeAdmin())
+		return should(id, "There is no admin key, so keys, backups and the audit log are available only on this machine.", f.makeAdmin())
 	}
-	return done(id, "There is an admin's key.")
+	return done(id, "There is an admin key.")
 }
 
 func trustedCallers(f *Facts) transport.Finding {
@@ -53,9 +53,9 @@ func trustedCallers(f *Facts) transport.Finding {
 	case !f.TrustCallers:
 		return done(id, "--trust-callers is off.")
 	case len(f.Keys) == 0:
-		return must(id, "--trust-callers is on: callers without a key may do everything, also once there are keys.", off+" when the shop sends its key.")
+		return must(id, "--trust-callers is on: callers without a key may do everything, even once there are keys.", off+" when the shop sends its key.")
 	case f.Keyless > 0:
-		return must(id, fmt.Sprintf("--trust-callers is on: callers without a key may do everything. %s without a key came to this node since %s.", term.Counted(f.Keyless, "call"), when(f.Started)), "Give keys to those who still call without one. "+off+" when the number stays the same.")
+		return must(id, fmt.Sprintf("--trust-callers is on: callers without a key may do everything. %s without a key came to this node since %s.", term.Counted(f.Keyless, "call"), when(f.Started)), "Issue keys to the remaining callers. "+off+" once this number stops growing.")
 	}
 	return must(id, fmt.Sprintf("--trust-callers is on: callers without a key may do everything. None came to this node since %s.", when(f.Started)), off+".")
 }
@@ -77,10 +77,10 @@ func endingKeys(f *Facts) transport.Finding {
 	}
 	if len(ending) > 0 {
 		k := ending[0]
-		return should(id, fmt.Sprintf("Keys end within 14 days, and none of the same name follows: %s.", named(ending)),
-			fmt.Sprintf("usher key create --name %q --role %s --expires %s, with the same --venue, and give it to who has the old one", k.Name, k.Role, k.ExpiresAt.AddDate(1, 0, 0).Format(time.DateOnly)))
+		return should(id, fmt.Sprintf("These keys expire within 14 days, and have no replacement of the same name: %s.", named(ending)),
+			fmt.Sprintf("usher key create --name %q --role %s --expires %s, with the same --venue, and deploy it wherever the old one is used", k.Name, k.Role, k.ExpiresAt.AddDate(1, 0, 0).Format(time.DateOnly)))
 	}
-	return done(id, "No key ends within 14 days without one that follows.")
+	return done(id, "No key expires within 14 days without a replacement.")
 }
 
 func endlessKeys(f *Facts) transport.Finding {
@@ -91,9 +91,9 @@ func endlessKeys(f *Facts) transport.Finding {
 	}
 	endless := slices.DeleteFunc(active, func(k access.Key) bool { return !k.ExpiresAt.IsZero() })
 	if len(endless) > 0 {
-		return should(id, fmt.Sprintf("Keys never end, so one that leaks unnoticed stays good: %s.", named(endless)), "Make others with --expires, and revoke these when nobody uses them.")
+		return should(id, fmt.Sprintf("These keys never expire, so a leaked one would stay valid: %s.", named(endless)), "Create replacements with --expires, and revoke these once they are unused.")
 	}
-	return done(id, "Every key has an end.")
+	return done(id, "Every key has an expiry date.")
 }
 
 // unusedAfter is how long a node has to run before it says that nobody uses a key.
@@ -106,7 +106,7 @@ func unusedKeys(f *Facts) transport.Finding {
 		return none
 	}
 	if f.Now.Sub(f.Started) < unusedAfter {
-		return cannotTell(id, "Which keys nobody uses can be told when the node has run for a week.", "")
+		return cannotTell(id, "Unused keys can be detected once the node has run for a week.", "")
 	}
 	unused := slices.DeleteFunc(active, func(k access.Key) bool {
 		return !k.LastUsedAt.IsZero() || f.Now.Sub(k.CreatedAt) < unusedAfter

@@ -20,9 +20,9 @@ func backup(f *Facts) transport.Finding {
 	const id, do = "backup", "usher backup --out FILE, every hour, and copy the file to another building"
 	switch {
 	case f.Unknown[id] != nil:
-		return cannotTell(id, fmt.Sprintf("When the last backup was made could not be read: %v", f.Unknown[id]), do)
+		return cannotTell(id, fmt.Sprintf("The time of the last backup could not be read: %v", f.Unknown[id]), do)
 	case f.LastBackup.IsZero():
-		return should(id, "No backup was made in the time that the audit knows.", do)
+		return should(id, "The audit log records no backup.", do)
 	case f.Now.Sub(f.LastBackup) > backupEvery:
 		return should(id, fmt.Sprintf("The last backup was made on %s. What was sold since would be lost with the disks.", when(f.LastBackup)), do)
 	}
@@ -50,15 +50,15 @@ func cluster(f *Facts) transport.Finding {
 	case len(silent) > 0:
 		return should(id, fmt.Sprintf("Node %s is not ready: %s.", silent[0].NodeID, silent[0].Health), "usher cluster status")
 	case len(nodes) == 1:
-		return should(id, "There is one node. While it is down nothing is sold, and its disk has the only copy of what came after the last backup.", more)
+		return should(id, "There is one node. While it is down nothing is sold, and its disk has the only copy of everything since the last backup.", more)
 	case len(nodes) == 2 || f.Cluster.Voters < 3:
 		return should(id, "If one node fails, events are not sold until it is back.", more)
 	}
-	return done(id, fmt.Sprintf("There are %d nodes that vote, and all are ready.", len(nodes)))
+	return done(id, fmt.Sprintf("There are %d voting nodes, and all are ready.", len(nodes)))
 }
 
 func zones(f *Facts) transport.Finding {
-	const id, name = "zones", "Start each node with --zone and the name of what fails together, such as its rack."
+	const id, name = "zones", "Start each node with --zone and the name of its failure domain, such as its rack."
 	if f.Cluster == nil || len(f.voters()) < 3 {
 		return none
 	}
@@ -86,9 +86,9 @@ func peers(f *Facts) transport.Finding {
 	case f.Cluster == nil || f.Cluster.Cluster.IsZero():
 		return none
 	case f.PeersInsecure:
-		return should(id, "The nodes talk without TLS, and are all on this machine.", "usher cert makes the files for --peer-cert, --peer-key and --peer-ca. Start the nodes with them, on machines of their own.")
+		return should(id, "The nodes communicate without TLS, and are all on this machine.", "usher cert creates the files for --peer-cert, --peer-key and --peer-ca. Start the nodes with them, on machines of their own.")
 	}
-	return done(id, "The nodes talk over TLS, and know each other by their certificates.")
+	return done(id, "The nodes communicate over mutual TLS.")
 }
 
 func disk(f *Facts) transport.Finding {
@@ -101,62 +101,62 @@ func disk(f *Facts) transport.Finding {
 		switch d := n.Disk; {
 		case d == nil:
 		case d.Problem != "":
-			return should(id, fmt.Sprintf("Node %s: %s", n.NodeID, d.Problem), "Delete what is not Usher's, or give the folder a larger disk.")
+			return should(id, fmt.Sprintf("Node %s: %s", n.NodeID, d.Problem), "Delete other files, or move the data directory to a larger disk.")
 		case least == nil || d.Free < least.Free:
 			least = d
 		}
 	}
 	if least == nil {
-		return cannotTell(id, "How much room the disk has could not be read.", "")
+		return cannotTell(id, "The free disk space could not be read.", "")
 	}
-	return done(id, fmt.Sprintf("At least %.1f GiB are free for the data folder.", float64(least.Free)/(1<<30)))
+	return done(id, fmt.Sprintf("At least %.1f GiB are free for the data directory.", float64(least.Free)/(1<<30)))
 }
 
 func files(f *Facts) transport.Finding {
 	const id = "open_files"
 	switch {
 	case f.Files == 0:
-		return cannotTell(id, "How many files the node may open could not be read.", "")
+		return cannotTell(id, "The limit on open files could not be read.", "")
 	case f.Files < node.FilesWanted:
-		return should(id, fmt.Sprintf("The node may open %d files, so fewer callers than 50000 can be connected.", f.Files), fmt.Sprintf("Raise the limit to %d: systemd LimitNOFILE=, containers ulimits, shell ulimit -n.", node.FilesWanted))
+		return should(id, fmt.Sprintf("The node may open %d files, so fewer than 50000 callers can be connected.", f.Files), fmt.Sprintf("Raise the limit to %d: systemd LimitNOFILE=, containers ulimits, shell ulimit -n.", node.FilesWanted))
 	}
 	return done(id, fmt.Sprintf("The node may open %d files.", f.Files))
 }
 
-// Clock says whether something keeps the machine's clock right.
+// Clock says whether the system clock is synchronized.
 type Clock struct {
 	Kept  bool
 	Error time.Duration // the greatest error that the kernel expects
 	err   error
 }
 
-// readClock asks the kernel, which a time service such as chrony tells.
+// readClock asks the kernel, which a time service such as chrony keeps informed.
 func readClock() Clock {
 	var t unix.Timex // without modes it only reads
 	state, err := unix.Adjtimex(&t)
 	return Clock{Kept: state != unix.TIME_ERROR && t.Status&unix.STA_UNSYNC == 0, Error: time.Duration(t.Maxerror) * time.Microsecond, err: err}
 }
 
-// clockMayBeOff is the greatest error with which tokens and notices, which are good for minutes, are judged rightly.
+// clockMayBeOff is the greatest error at which tokens and provider webhooks, which are valid for minutes, are still judged correctly.
 const clockMayBeOff = 10 * time.Second
 
 func clock(f *Facts) transport.Finding {
-	const id, keep = "clock", "Run a time service, such as chrony. Sales begin, and notices and buyers' tokens end, by this clock."
+	const id, keep = "clock", "Run a time service, such as chrony. The start of sales, provider webhooks and buyers' tokens depend on this clock."
 	switch {
 	case f.Clock.err != nil:
-		return cannotTell(id, fmt.Sprintf("The system does not say whether its clock is right: %v.", f.Clock.err), keep)
+		return cannotTell(id, fmt.Sprintf("The system does not report whether its clock is synchronized: %v.", f.Clock.err), keep)
 	case !f.Clock.Kept:
-		return should(id, "The system says that nothing keeps its clock right.", keep)
+		return should(id, "The system clock is not synchronized.", keep)
 	case f.Clock.Error > clockMayBeOff:
 		return should(id, fmt.Sprintf("The system's clock may be off by %v.", f.Clock.Error.Round(time.Second)), keep)
 	}
-	return done(id, "A time service keeps the system's clock right.")
+	return done(id, "The system clock is synchronized.")
 }
 
 func warnings(f *Facts) transport.Finding {
 	const id = "warnings"
 	if len(f.Warnings) > 0 {
-		return should(id, strings.Join(f.Warnings, " "), "/readyz?verbose shows this until it is mended.")
+		return should(id, strings.Join(f.Warnings, " "), "/readyz?verbose shows this until it is fixed.")
 	}
 	return done(id, "The node has no warnings.")
 }

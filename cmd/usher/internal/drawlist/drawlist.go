@@ -1,4 +1,4 @@
-// Package drawlist reads the published list of a waiting room's draw, and repeats the draw.
+// Package drawlist reads the published list of a waiting room's draw, and replays the draw.
 package drawlist
 
 import (
@@ -34,7 +34,7 @@ func Read(r io.Reader, about int) (*List, error) {
 	in.ReuseRecord, in.FieldsPerRecord = true, len(drawColumns)
 	head, err := in.Read()
 	if err != nil || !slices.Equal(head, drawColumns) {
-		return nil, fmt.Errorf("line 1 is not %q: this is no list of a draw: %w", drawColumns, cmp.Or(err, errNoDrawList))
+		return nil, fmt.Errorf("line 1 is not %q: this is not the list of a draw: %w", drawColumns, cmp.Or(err, errNoDrawList))
 	}
 	about = min(max(about, 0), 1<<24) // the number may come from a server: limit the memory for it
 	d := &List{Entrants: make([]waitroom.DrawEntry, 0, about), places: make([]uint32, 0, about)}
@@ -71,7 +71,7 @@ func (d *List) add(fields []string) error {
 	}
 	place, err := strconv.ParseUint(fields[2], 10, 32)
 	if err != nil {
-		return fmt.Errorf("place %q is no number", fields[2])
+		return fmt.Errorf("place %q is not a number", fields[2])
 	}
 	e.Lane, e.Place = uint8(lane), uint32(place)
 	d.Entrants = append(d.Entrants, e)
@@ -79,10 +79,10 @@ func (d *List) add(fields []string) error {
 	return nil
 }
 
-// Verify repeats the draw. It returns nil if the results are the published ones.
+// Verify replays the draw. It returns nil if the results are the published ones.
 func (d *List) Verify(draw *engine.Draw) error {
 	if !draw.Done {
-		return errors.New("the draw has not been done yet")
+		return errors.New("the draw has not taken place yet")
 	}
 	var seed, commitment, digest [32]byte
 	for _, f := range []struct {

@@ -35,12 +35,12 @@ type Authority struct {
 
 // ACME has certificates that an authority issues. It proves on the node's own HTTPS port that the domains lead there.
 type ACME struct {
-	log     *slog.Logger
-	manager *autocert.Manager
-	answers *answers
-	domains []string
-	have    map[string]*issued // by domain
-	tried   chan struct{}      // closed when each domain has a certificate, or its first order has failed
+	log      *slog.Logger
+	manager  *autocert.Manager
+	recorder *problemRecorder
+	domains  []string
+	have     map[string]*issued // by domain
+	tried    chan struct{}      // closed when each domain has a certificate, or its first order has failed
 }
 
 // issued is the certificate of one domain.
@@ -61,20 +61,20 @@ func OpenACME(a Authority, log *slog.Logger) (*ACME, error) {
 		return nil, fmt.Errorf("--acme-directory %q: want the https address of an ACME directory", a.Directory)
 	}
 	if a.Email != "" && !strings.Contains(a.Email, "@") {
-		return nil, fmt.Errorf("--acme-email %q is no address", a.Email)
+		return nil, fmt.Errorf("--acme-email %q is not an e-mail address", a.Email)
 	}
-	heard := &answers{next: http.DefaultTransport.(*http.Transport).Clone()}
+	recorder := &problemRecorder{next: http.DefaultTransport.(*http.Transport).Clone()}
 	if a.CA != "" {
-		if heard.next.TLSClientConfig, err = Trusting("--acme-ca", a.CA); err != nil {
+		if recorder.next.TLSClientConfig, err = Trusting("--acme-ca", a.CA); err != nil {
 			return nil, err
 		}
 	}
 	// Certificates of a test authority must not be used when another one is named.
 	kept := autocert.DirCache(filepath.Join(a.Folder, strings.ReplaceAll(directory.Host, ":", "_")))
-	m := &ACME{log: log, answers: heard, domains: domains, have: map[string]*issued{}, tried: make(chan struct{})}
+	m := &ACME{log: log, recorder: recorder, domains: domains, have: map[string]*issued{}, tried: make(chan struct{})}
 	m.manager = &autocert.Manager{
 		Prompt: autocert.AcceptTOS, Cache: kept, HostPolicy: autocert.HostWhitelist(domains...), Email: a.Email,
-		Client: &acme.Client{DirectoryURL: a.Directory, UserAgent: "usher", HTTPClient: &http.Client{Transport: heard, Timeout: time.Minute}},
+		Client: &acme.Client{DirectoryURL: a.Directory, UserAgent: "usher", HTTPClient: &http.Client{Transport: recorder, Timeout: time.Minute}},
 	}
 	for _, d := range domains {
 		m.have[d] = &issued{}
@@ -100,9 +100,9 @@ func (a *Authority) domains() (all []string, err error) {
 		name, err := idna.Lookup.ToASCII(strings.TrimSuffix(name, "."))
 		switch {
 		case strings.Contains(given, "*"):
-			return nil, fmt.Errorf("--acme-domain %q: the authority would want a DNS entry for that: name each domain, or get such a certificate by another program and give --tls-cert", given)
+			return nil, fmt.Errorf("--acme-domain %q: wildcards need a DNS challenge: name each domain, or get the certificate with another tool and use --tls-cert", given)
 		case net.ParseIP(name) != nil || err != nil || !strings.Contains(name, "."):
-			return nil, fmt.Errorf("--acme-domain %q is no domain such as shop.example.com", given)
+			return nil, fmt.Errorf("--acme-domain %q is not a domain such as shop.example.com", given)
 		case a.Directory == "" && slices.ContainsFunc(privateNames, func(end string) bool { return strings.HasSuffix(name, end) }):
 			return nil, fmt.Errorf("--acme-domain %q: no public authority issues certificates for that: give --acme-directory for your own, or --tls-cert", given)
 		case !slices.Contains(all, name):
@@ -132,7 +132,7 @@ func (m *ACME) TLS() *tls.Config {
 	}}
 }
 
-// InUse returns the certificate that ends first, nil if one is missing.
+// InUse returns the certificate that expires first, nil if one is missing.
 func (m *ACME) InUse() (first *x509.Certificate) {
 	for _, d := range m.domains {
 		cert := m.have[d].cert.Load()
@@ -158,12 +158,12 @@ func (m *ACME) Wait(ctx context.Context) {
 	}
 }
 
-// pauses are the times between failed orders. Authorities allow few an hour, and package autocert needs a minute.
-var pauses = []time.Duration{70 * time.Second, 5 * time.Minute, 15 * time.Minute, 30 * time.Minute, time.Hour}
+// backoff has the waits after failed orders. Authorities allow few an hour, and package autocert needs a minute.
+var backoff = []time.Duration{70 * time.Second, 5 * time.Minute, 15 * time.Minute, 30 * time.Minute, time.Hour}
 
 // Run orders the certificates that are missing, and renews all when a third of their time is left.
 func (m *ACME) Run(ctx context.Context, warn func(text string)) {
-	m.answers.until = ctx
+	m.recorder.until = ctx
 	var first sync.WaitGroup
 	for _, d := range m.domains {
 		first.Add(1)
@@ -173,7 +173,7 @@ func (m *ACME) Run(ctx context.Context, warn func(text string)) {
 		first.Wait()
 		close(m.tried)
 	}()
-	t := teller{m.log, warn, ""}
+	t := warner{m.log, warn, ""}
 	every(ctx, func() { t.tell(m.warning(time.Now())) })
 }
 
@@ -182,7 +182,7 @@ func (m *ACME) keep(ctx context.Context, domain string, tried func()) {
 	defer tried()
 	of := m.have[domain]
 	if of.cert.Load() == nil {
-		m.log.Info("usher: asking for an HTTPS certificate. The authority looks for this node at port 443 of the domain", "domain", domain, "authority", m.manager.Client.DirectoryURL)
+		m.log.Info("usher: requesting an HTTPS certificate. The certificate authority must reach this node on port 443 of the domain", "domain", domain, "authority", m.manager.Client.DirectoryURL)
 	}
 	failed, next := 0, time.Time{}
 	every(ctx, func() {
@@ -197,9 +197,9 @@ func (m *ACME) keep(ctx context.Context, domain string, tried func()) {
 		}
 		defer tried()
 		if err != nil {
-			pause := pauses[min(failed, len(pauses)-1)]
+			pause := backoff[min(failed, len(backoff)-1)]
 			failed, next = failed+1, time.Now().Add(pause)
-			why := cmp.Or(m.answers.problem(), err.Error())
+			why := cmp.Or(m.recorder.problem(), err.Error())
 			of.problem.Store(&why)
 			m.log.Warn("usher: no HTTPS certificate was issued", "domain", domain, "cause", why, "next_try_in", pause)
 			return
@@ -221,7 +221,7 @@ func (m *ACME) warning(now time.Time) string {
 			return fmt.Sprintf("There is no HTTPS certificate for %s: %s", d, *problem)
 		case cert != nil:
 			if text := ending(cert.Leaf, now); text != "" {
-				return text + ", and was not renewed: " + cmp.Or(m.answers.problem(), "the authority has not said why")
+				return text + ", and was not renewed: " + cmp.Or(m.recorder.problem(), "the certificate authority gave no reason")
 			}
 		}
 	}

@@ -15,11 +15,11 @@ func TestDomains(t *testing.T) {
 		{"bücher.test", own, "xn--bcher-kva.test", ""},
 		{"shop.example", "", "", "no public authority"},
 		{"usher.default.svc.cluster.local", "", "", "no public authority"},
-		{"*.shop.test", own, "", "DNS entry"},
-		{"127.0.0.1", own, "", "is no domain"},
-		{"localhost", own, "", "is no domain"},
-		{"shop test", own, "", "is no domain"},
-		{"shop.test:443", own, "", "is no domain"},
+		{"*.shop.test", own, "", "DNS challenge"},
+		{"127.0.0.1", own, "", "is not a domain"},
+		{"localhost", own, "", "is not a domain"},
+		{"shop test", own, "", "is not a domain"},
+		{"shop.test:443", own, "", "is not a domain"},
 	} {
 		a := Authority{Domains: strings.Split(c.given, ","), Directory: c.directory}
 		got, err := a.domains()

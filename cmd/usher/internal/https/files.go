@@ -19,7 +19,7 @@ type Files struct {
 	inUse     atomic.Pointer[tls.Certificate]
 
 	used    string // the text of the files that is in use
-	last    string // what the last look found: the files' text, or an error's
+	last    string // what the last poll found: the files' text, or an error's
 	problem error  // why the files cannot be used
 }
 
@@ -84,16 +84,16 @@ func (f *Files) Host(ip string) string {
 // Wait returns at once.
 func (f *Files) Wait(context.Context) {}
 
-// Run looks at the files every second.
+// Run polls the files every second.
 func (f *Files) Run(ctx context.Context, warn func(text string)) {
-	t := teller{f.log, warn, ""}
+	t := warner{f.log, warn, ""}
 	every(ctx, func() {
 		now := time.Now()
-		f.look(now)
+		f.poll(now)
 		text := ending(f.InUse(), now)
 		switch {
 		case f.problem != nil:
-			text = fmt.Sprintf("The files of the HTTPS certificate cannot be used, so the old one stays in use, and the node would not start again: %v", f.problem)
+			text = fmt.Sprintf("The files of the HTTPS certificate cannot be used, so the old one stays in use, and the node will not restart: %v", f.problem)
 		case text != "":
 			text += ": put a new one into " + f.cert
 		}
@@ -101,9 +101,9 @@ func (f *Files) Run(ctx context.Context, warn func(text string)) {
 	})
 }
 
-// look takes up what is in the files if the look before found the same: while files are replaced, they may not fit, or
+// poll loads the files if the previous poll found the same: while files are being replaced, they may not match, or
 // have only a part of their text.
-func (f *Files) look(now time.Time) {
+func (f *Files) poll(now time.Time) {
 	text, pair, err := f.read()
 	found := text
 	if err != nil {

@@ -1,4 +1,4 @@
-// Package https keeps the certificates with which a node speaks HTTPS: those in files ([OpenFiles]), or those that an ACME
+// Package https keeps the certificates with which a node serves HTTPS: those in files ([OpenFiles]), or those that an ACME
 // authority issues ([OpenACME]). Both replace certificates while connections go on.
 package https
 
@@ -15,7 +15,7 @@ import (
 type Certificates interface {
 	// TLS returns the configuration for listeners.
 	TLS() *tls.Config
-	// InUse returns the certificate that ends first, nil if there is none yet.
+	// InUse returns the certificate that expires first, nil if there is none yet.
 	InUse() *x509.Certificate
 	// Host returns the name under which callers find a listener at the address ip.
 	Host(ip string) string
@@ -26,12 +26,12 @@ type Certificates interface {
 	Wait(ctx context.Context)
 }
 
-// lookEvery is the time between two looks for new certificates.
-const lookEvery = time.Second
+// pollInterval is the time between two polls for new certificates.
+const pollInterval = time.Second
 
 // every calls f until ctx ends.
 func every(ctx context.Context, f func()) {
-	tick := time.NewTicker(lookEvery)
+	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
 	for {
 		f()
@@ -43,14 +43,14 @@ func every(ctx context.Context, f func()) {
 	}
 }
 
-// teller gives each warning to operators once.
-type teller struct {
+// warner passes each warning on to operators once.
+type warner struct {
 	log  *slog.Logger
 	warn func(text string)
 	told string
 }
 
-func (t *teller) tell(text string) {
+func (t *warner) tell(text string) {
 	if text == t.told {
 		return
 	}
@@ -77,15 +77,15 @@ func Trusting(flag, path string) (*tls.Config, error) {
 	return &tls.Config{RootCAs: roots}, nil
 }
 
-// ending returns what to tell operators if a certificate has ended or ends soon, "" if it does not. Soon means within 14 days,
+// ending returns what to tell operators if a certificate has expired or expires soon, "" if it does not. Soon means within 14 days,
 // or within a fifth of the certificate's life if that is less.
 func ending(c *x509.Certificate, now time.Time) string {
 	soon := min(14*24*time.Hour, c.NotAfter.Sub(c.NotBefore)/5)
 	switch left := c.NotAfter.Sub(now); {
 	case left < 0:
-		return fmt.Sprintf("The HTTPS certificate of %s ended on %s, so browsers refuse it", nameOf(c), c.NotAfter.UTC().Format(time.RFC3339))
+		return fmt.Sprintf("The HTTPS certificate of %s expired on %s, so browsers refuse it", nameOf(c), c.NotAfter.UTC().Format(time.RFC3339))
 	case left < soon:
-		return fmt.Sprintf("The HTTPS certificate of %s ends on %s", nameOf(c), c.NotAfter.UTC().Format(time.RFC3339))
+		return fmt.Sprintf("The HTTPS certificate of %s expires on %s", nameOf(c), c.NotAfter.UTC().Format(time.RFC3339))
 	}
 	return ""
 }

@@ -102,19 +102,19 @@ func TestFilesAsPeopleHaveThem(t *testing.T) {
 		"text before the blocks":   {"subject=CN=shop\n" + shop.text, "Bag Attributes\n" + shop.pem, ""},
 		"a key of openssl ecparam": {shop.text, params + pemOf("EC PRIVATE KEY", ec), ""},
 
-		"the key of another":   {shop.text, other.pem, "does not fit the certificate of shop.example"},
+		"the key of another":   {shop.text, other.pem, "does not match the certificate of shop.example"},
 		"swapped":              {shop.pem, shop.text, "swapped"},
 		"twice the cert":       {shop.text, shop.text, "swapped"},
 		"an encrypted key":     {shop.text, pemOf("ENCRYPTED PRIVATE KEY", []byte("x")), "encrypted"},
 		"an old encrypted":     {shop.text, "-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-256-CBC,00\n\nAAAA\n-----END RSA PRIVATE KEY-----\n", "encrypted"},
-		"DER":                  {string(shop.cert.Raw), shop.pem, "no PEM file"},
-		"an empty file":        {"", shop.pem, "no PEM file"},
-		"cut off":              {shop.text[:300], shop.pem, "cut off"},
-		"a key cut off":        {shop.text, shop.pem[:100], "cut off"},
-		"a damaged key":        {shop.text, pemOf("PRIVATE KEY", []byte("x")), "damaged"},
-		"a damaged cert":       {pemOf("CERTIFICATE", []byte("x")), shop.pem, "certificate 1 is damaged"},
+		"DER":                  {string(shop.cert.Raw), shop.pem, "not a PEM file"},
+		"an empty file":        {"", shop.pem, "not a PEM file"},
+		"cut off":              {shop.text[:300], shop.pem, "truncated"},
+		"a key cut off":        {shop.text, shop.pem[:100], "truncated"},
+		"a damaged key":        {shop.text, pemOf("PRIVATE KEY", []byte("x")), "corrupt"},
+		"a damaged cert":       {pemOf("CERTIFICATE", []byte("x")), shop.pem, "certificate 1 is corrupt"},
 		"a request":            {pemOf("CERTIFICATE REQUEST", []byte("x")), shop.pem, "request"},
-		"a longer file by far": {shop.text + strings.Repeat("x", maxFile), shop.pem, "no PEM file"},
+		"a longer file by far": {shop.text + strings.Repeat("x", maxFile), shop.pem, "not a PEM file"},
 	} {
 		dir := t.TempDir()
 		f, err := OpenFiles(write(t, filepath.Join(dir, "cert"), c.cert), write(t, filepath.Join(dir, "key"), c.key), slog.New(slog.DiscardHandler))
@@ -141,12 +141,12 @@ func TestFilesAsPeopleHaveThem(t *testing.T) {
 func TestFaults(t *testing.T) {
 	ca := issue(t, "ca", nil)
 	for want, change := range map[string]func(*x509.Certificate){
-		"":                     func(*x509.Certificate) {},
-		"it ended on":          func(c *x509.Certificate) { c.NotAfter = time.Now().Add(-time.Minute) },
-		"it begins on":         func(c *x509.Certificate) { c.NotBefore = time.Now().Add(time.Minute) },
-		"it names no host":     func(c *x509.Certificate) { c.DNSNames = nil },
-		"it is not for server": func(c *x509.Certificate) { c.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth} },
-		"the chain is missing": func(c *x509.Certificate) { c.IssuingCertificateURL = []string{"http://ca.example/ca.der"} },
+		"":                       func(*x509.Certificate) {},
+		"it expired on":          func(c *x509.Certificate) { c.NotAfter = time.Now().Add(-time.Minute) },
+		"it is not valid before": func(c *x509.Certificate) { c.NotBefore = time.Now().Add(time.Minute) },
+		"it names no host":       func(c *x509.Certificate) { c.DNSNames = nil },
+		"it is not for server":   func(c *x509.Certificate) { c.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth} },
+		"the chain is missing":   func(c *x509.Certificate) { c.IssuingCertificateURL = []string{"http://ca.example/ca.der"} },
 	} {
 		c := issue(t, "shop.example", ca, change)
 		dir := t.TempDir()
@@ -194,7 +194,7 @@ func TestFilesChange(t *testing.T) {
 	look := func(times int, want string) {
 		t.Helper()
 		for range times {
-			f.look(time.Now())
+			f.poll(time.Now())
 		}
 		if got := f.InUse().DNSNames[0]; got != want {
 			t.Errorf("the certificate of %s is in use, want %s (%v)", got, want, f.problem)
@@ -229,7 +229,7 @@ func TestFilesChange(t *testing.T) {
 		t.Errorf("half a change: %v", f.problem)
 	}
 	look(1, "third.example")
-	if f.problem == nil || !strings.Contains(f.problem.Error(), "does not fit") {
+	if f.problem == nil || !strings.Contains(f.problem.Error(), "does not match") {
 		t.Errorf("a key that does not fit: %v", f.problem)
 	}
 	write(t, key, fourth.pem)
@@ -240,7 +240,7 @@ func TestFilesChange(t *testing.T) {
 	write(t, cert, old.text)
 	write(t, key, old.pem)
 	look(2, "fourth.example")
-	if f.problem == nil || !strings.Contains(f.problem.Error(), "it ended on") {
+	if f.problem == nil || !strings.Contains(f.problem.Error(), "it expired on") {
 		t.Error(f.problem)
 	}
 	if got := strings.Count(log.String(), "is in use"); got != 3 {
@@ -267,7 +267,7 @@ func TestRunWarnsOnce(t *testing.T) {
 		f.Run(ctx, func(text string) { warned <- text })
 		close(ended)
 	}()
-	if text := <-warned; !strings.Contains(text, "shop.example ends on") {
+	if text := <-warned; !strings.Contains(text, "shop.example expires on") {
 		t.Errorf("warned %q", text)
 	}
 	write(t, key, "")
@@ -294,10 +294,10 @@ func TestEnding(t *testing.T) {
 		want       string
 	}{
 		{365 * 24 * time.Hour, 15 * 24 * time.Hour, ""},
-		{365 * 24 * time.Hour, 13 * 24 * time.Hour, "ends on"},
+		{365 * 24 * time.Hour, 13 * 24 * time.Hour, "expires on"},
 		{24 * time.Hour, 5 * time.Hour, ""},
-		{24 * time.Hour, 4 * time.Hour, "ends on"},
-		{24 * time.Hour, -time.Hour, "ended on"},
+		{24 * time.Hour, 4 * time.Hour, "expires on"},
+		{24 * time.Hour, -time.Hour, "expired on"},
 	} {
 		got := ending(&x509.Certificate{DNSNames: []string{"shop.example"}, NotBefore: now.Add(c.left - c.life), NotAfter: now.Add(c.left)}, now)
 		if c.want == "" && got != "" || !strings.Contains(got, c.want) {

@@ -34,9 +34,9 @@ func readFile(flag, path string) ([]byte, error) {
 	text, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), raw)
 	switch {
 	case err != nil || len(raw) > maxFile:
-		return nil, fmt.Errorf("%s: %s is no PEM file", flag, path)
+		return nil, fmt.Errorf("%s: %s is not a PEM file", flag, path)
 	case !bytes.Contains(text, []byte("-----BEGIN ")):
-		return nil, fmt.Errorf("%s: %s is no PEM file, which would have a line -----BEGIN …-----. OpenSSL converts others: openssl x509 -inform DER for a certificate, openssl pkcs12 -nodes for a .pfx or .p12", flag, path)
+		return nil, fmt.Errorf("%s: %s is not a PEM file, which would have a line -----BEGIN …-----. OpenSSL converts others: openssl x509 -inform DER for a certificate, openssl pkcs12 -nodes for a .pfx or .p12", flag, path)
 	}
 	return text, nil
 }
@@ -54,7 +54,7 @@ func parsePair(certPath string, certText []byte, keyPath string, keyText []byte)
 	}
 	own := slices.IndexFunc(chain, func(c *x509.Certificate) bool { return isKeyOf(key, c) })
 	if own < 0 {
-		return nil, fmt.Errorf("--tls-key: %s does not fit the certificate of %s in %s: it belongs to another one", keyPath, nameOf(chain[0]), certPath)
+		return nil, fmt.Errorf("--tls-key: %s does not match the certificate of %s in %s: it belongs to another one", keyPath, nameOf(chain[0]), certPath)
 	}
 	pair := &tls.Certificate{PrivateKey: key, Leaf: chain[own]}
 	if own > 0 {
@@ -75,11 +75,11 @@ func certificates(path string, text []byte) (all []*x509.Certificate, err error)
 		case block.Type == "CERTIFICATE":
 			c, err := x509.ParseCertificate(block.Bytes)
 			if err != nil {
-				return nil, fmt.Errorf("--tls-cert: %s: certificate %d is damaged: %w", path, len(all)+1, err)
+				return nil, fmt.Errorf("--tls-cert: %s: certificate %d is corrupt: %w", path, len(all)+1, err)
 			}
 			all = append(all, c)
 		case block.Type == "CERTIFICATE REQUEST":
-			return nil, fmt.Errorf("--tls-cert: %s has a request for a certificate: the authority makes the certificate of it", path)
+			return nil, fmt.Errorf("--tls-cert: %s contains a certificate signing request, not a certificate", path)
 		}
 	}
 	switch {
@@ -88,7 +88,7 @@ func certificates(path string, text []byte) (all []*x509.Certificate, err error)
 	case keys > 0:
 		return nil, fmt.Errorf("--tls-cert: %s has a private key but no certificate: are --tls-cert and --tls-key swapped?", path)
 	}
-	return nil, fmt.Errorf("--tls-cert: %s has no whole certificate: it may be cut off", path)
+	return nil, fmt.Errorf("--tls-cert: %s has no complete certificate: it may be truncated", path)
 }
 
 func privateKey(path string, text []byte) (crypto.Signer, error) {
@@ -99,7 +99,7 @@ func privateKey(path string, text []byte) (crypto.Signer, error) {
 			hasCert = true
 		case !strings.HasSuffix(block.Type, "PRIVATE KEY"): // such as EC PARAMETERS
 		case strings.HasPrefix(block.Type, "ENCRYPTED") || strings.Contains(block.Headers["Proc-Type"], "ENCRYPTED"):
-			return nil, fmt.Errorf("--tls-key: the key in %s is encrypted, and nobody is there to type its passphrase: openssl pkey -in FILE -out FILE2 writes it without", path)
+			return nil, fmt.Errorf("--tls-key: the key in %s is encrypted: remove the passphrase with openssl pkey -in FILE -out FILE2", path)
 		default:
 			key, err := parseKey(block.Bytes)
 			if err != nil {
@@ -111,7 +111,7 @@ func privateKey(path string, text []byte) (crypto.Signer, error) {
 	if hasCert {
 		return nil, fmt.Errorf("--tls-key: %s has a certificate but no private key: are --tls-cert and --tls-key swapped?", path)
 	}
-	return nil, fmt.Errorf("--tls-key: %s has no whole private key: it may be cut off", path)
+	return nil, fmt.Errorf("--tls-key: %s has no complete private key: it may be truncated", path)
 }
 
 func parseKey(der []byte) (crypto.Signer, error) {
@@ -123,7 +123,7 @@ func parseKey(der []byte) (crypto.Signer, error) {
 	}
 	any, err := x509.ParsePKCS8PrivateKey(der)
 	if err != nil {
-		return nil, errors.New("the private key is damaged, or of a kind that browsers do not know")
+		return nil, errors.New("the private key is corrupt, or of a type that browsers do not support")
 	}
 	key, ok := any.(crypto.Signer)
 	if !ok {
@@ -168,16 +168,16 @@ func fault(pair *tls.Certificate, now time.Time) string {
 	c := pair.Leaf
 	switch {
 	case now.After(c.NotAfter):
-		return "it ended on " + c.NotAfter.UTC().Format(time.RFC3339)
+		return "it expired on " + c.NotAfter.UTC().Format(time.RFC3339)
 	case now.Before(c.NotBefore):
-		return "it begins on " + c.NotBefore.UTC().Format(time.RFC3339)
+		return "it is not valid before " + c.NotBefore.UTC().Format(time.RFC3339)
 	case len(c.DNSNames)+len(c.IPAddresses) == 0:
 		return "it names no host: its subject does not count"
 	case len(c.ExtKeyUsage) > 0 && !slices.Contains(c.ExtKeyUsage, x509.ExtKeyUsageServerAuth) && !slices.Contains(c.ExtKeyUsage, x509.ExtKeyUsageAny):
 		return "it is not for servers"
 	case len(pair.Certificate) == 1 && len(c.IssuingCertificateURL) > 0:
 		// Authorities that sign with their root have no such URL.
-		return fmt.Sprintf("the chain is missing: put the certificate of its signer, %q, behind it. Many authorities call that file fullchain.pem", c.Issuer)
+		return fmt.Sprintf("the chain is missing: append the certificate of its issuer, %q. Many authorities call that file fullchain.pem", c.Issuer)
 	}
 	return ""
 }

@@ -27,7 +27,7 @@ func boundConnections(log *slog.Logger, all ...net.Listener) []net.Listener {
 		return all
 	}
 	callers := connectionsWithin(int(limit.Cur))
-	log.Warn("usher: the limit of open files is low, so fewer callers can be connected at once: raise it (systemd: LimitNOFILE=, containers: ulimits, shell: ulimit -n)",
+	log.Warn("usher: the limit on open files is low, so fewer callers can be connected at once: raise it (systemd: LimitNOFILE=, containers: ulimits, shell: ulimit -n)",
 		"limit", limit.Cur, "wanted", FilesWanted, "callers", callers)
 	files := &openFiles{most: callers, count: countFiles}
 	for i, ln := range all {
@@ -75,8 +75,8 @@ func countFiles() int {
 	return len(names)
 }
 
-// lookAgain is how long callers wait between two looks for room.
-const lookAgain = 50 * time.Millisecond
+// pollInterval is how long callers wait between two polls for room.
+const pollInterval = 50 * time.Millisecond
 
 // boundedListener leaves callers in the kernel's queue while there is no room for them.
 type boundedListener struct {
@@ -101,7 +101,7 @@ func (l *boundedListener) Accept() (net.Conn, error) {
 		select {
 		case <-l.closed:
 			return nil, net.ErrClosed
-		case <-time.After(lookAgain):
+		case <-time.After(pollInterval):
 		}
 	}
 	return l.Listener.Accept()

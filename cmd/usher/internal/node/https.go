@@ -34,11 +34,11 @@ func (n *Node) urlOf(ln net.Listener) string {
 	return "https://" + strings.TrimSuffix(at, ":443") + "/"
 }
 
-// certificateEnd returns a metric that tells when the certificates for HTTPS end.
+// certificateEnd returns a metric that tells when the HTTPS certificates expire.
 func certificateEnd(c https.Certificates) prometheus.Collector {
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "usher_https_certificate_end_seconds",
-		Help: "Unix time when the certificate for HTTPS ends, the first of several. 0 while one is missing.",
+		Help: "Unix time when the HTTPS certificate expires, or the earliest of several. 0 while one is missing.",
 	}, func() float64 {
 		if inUse := c.InUse(); inUse != nil {
 			return float64(inUse.NotAfter.Unix())

@@ -22,17 +22,17 @@ func IsLoopback(addr string) (bool, error) {
 	return ip != nil && ip.IsLoopback(), nil
 }
 
-// portPatience is how long a port may take to become free. After kill -9 the kernel releases the process's memory before
+// portTimeout is how long a port may take to become free. After kill -9 the kernel releases the process's memory before
 // its ports, so a node that is started right away finds them taken.
-const portPatience = 2 * time.Second
+const portTimeout = 2 * time.Second
 
-// listen opens addr. If the port is in use, it keeps trying for patience. Errors begin with what, the flag's name.
-func listen(what, addr string, patience time.Duration) (net.Listener, error) {
+// listen opens addr. If the port is in use, it retries until the timeout. Errors begin with what, the flag's name.
+func listen(what, addr string, timeout time.Duration) (net.Listener, error) {
 	if _, _, err := net.SplitHostPort(addr); err != nil {
 		return nil, fmt.Errorf("%s: address %q: want HOST:PORT", what, addr)
 	}
 	ln, err := net.Listen("tcp", addr)
-	for end := time.Now().Add(patience); errors.Is(err, syscall.EADDRINUSE) && time.Now().Before(end); {
+	for end := time.Now().Add(timeout); errors.Is(err, syscall.EADDRINUSE) && time.Now().Before(end); {
 		time.Sleep(10 * time.Millisecond)
 		ln, err = net.Listen("tcp", addr)
 	}
@@ -40,7 +40,7 @@ func listen(what, addr string, patience time.Duration) (net.Listener, error) {
 		return nil, fmt.Errorf("%s: %s is in use by another process", what, addr)
 	}
 	if errors.Is(err, syscall.EACCES) {
-		return nil, fmt.Errorf("%s: this user may not open the port of %s: docs/operations/server.md says under HTTPS how to allow it", what, addr)
+		return nil, fmt.Errorf("%s: this user may not open the port of %s: docs/operations/server.md explains how to allow it, under HTTPS", what, addr)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", what, err)
@@ -54,11 +54,11 @@ func ListenAdmin(addr string, say func(string)) (net.Listener, error) {
 	if addr == "" || addr == "off" {
 		return nil, nil
 	}
-	return ListenNear("--admin-listen", addr, usualAdmin, say)
+	return ListenNear("--admin-listen", addr, defaultAdmin, say)
 }
 
-// usualAdmin is the default of --admin-listen.
-const usualAdmin = "127.0.0.1:9090"
+// defaultAdmin is the default of --admin-listen.
+const defaultAdmin = "127.0.0.1:9090"
 
 // ListenNear opens addr. If addr is the default, usual, and taken, it chooses any free port and says so: a demo may run
 // beside a server.

@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/peer/peertest"
 )
 
-// The port of a killed node stays in use for a moment. The next node waits for it, but not for ever.
+// The port of a killed node stays in use for a moment. The next node waits for it, but not forever.
 func TestListenWaitsForThePortOfTheDead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		addr := peertest.Reserve(t) // so that no other process takes the port when it is free
@@ -18,12 +18,12 @@ func TestListenWaitsForThePortOfTheDead(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := listen("--listen", addr, portPatience); err == nil || !strings.Contains(err.Error(), "--listen: "+addr+" is in use") {
+		if _, err := listen("--listen", addr, portTimeout); err == nil || !strings.Contains(err.Error(), "--listen: "+addr+" is in use") {
 			t.Errorf("a port that stays in use: %v", err)
 		}
 		got := make(chan error)
 		go func() {
-			ln, err := listen("--listen", addr, portPatience)
+			ln, err := listen("--listen", addr, portTimeout)
 			if err == nil {
 				err = ln.Close()
 			}

@@ -11,13 +11,13 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// monitor answers probes and serves metrics on --monitor-listen, from before the engine starts until after it has
+// monitor serves probes and metrics on --monitor-listen, from before the engine starts until after it has
 // stopped. A nil monitor does nothing.
 type monitor struct {
 	ln      net.Listener
 	server  *http.Server
 	handler atomic.Pointer[http.Handler]
-	why     atomic.Pointer[string] // the answer to probes while there is no engine
+	why     atomic.Pointer[string] // the response to probes while there is no engine
 	ended   chan struct{}
 }
 
@@ -25,7 +25,7 @@ func openMonitor(addr string, log *slog.Logger) (*monitor, error) {
 	if addr == "" || addr == "off" {
 		return nil, nil
 	}
-	ln, err := listen("--monitor-listen", addr, portPatience)
+	ln, err := listen("--monitor-listen", addr, portTimeout)
 	if err != nil {
 		return nil, err
 	}
@@ -50,7 +50,7 @@ func openMonitor(addr string, log *slog.Logger) (*monitor, error) {
 func (m *monitor) serve(log *slog.Logger) {
 	defer close(m.ended)
 	if err := m.server.Serve(m.ln); !errors.Is(err, http.ErrServerClosed) {
-		log.Error("usher: probes and monitoring are not answered any more: restart the node", "monitor_listen", m.ln.Addr().String(), "err", err)
+		log.Error("usher: the monitoring listener has failed: restart the node", "monitor_listen", m.ln.Addr().String(), "err", err)
 	}
 }
 
@@ -61,7 +61,7 @@ func (m *monitor) note(why string) {
 	}
 }
 
-// serveFrom lets s answer from now on.
+// serveFrom hands the listener over to s.
 func (m *monitor) serveFrom(s *transport.Server) {
 	if m != nil {
 		h := s.MonitorHandler()

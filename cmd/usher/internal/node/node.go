@@ -1,5 +1,5 @@
-// Package node runs an engine with the HTTP server before it. [Listen] opens the listeners, [Node.Open] starts the engine,
-// [Node.Serve] answers requests until it has to end, and [Node.Close] stops the engine. Probes are answered all the time,
+// Package node runs an engine with its HTTP server. [Listen] opens the listeners, [Node.Open] starts the engine,
+// [Node.Serve] serves requests until it has to end, and [Node.Close] stops the engine. Probes are served all the time,
 // also while a new node waits for its cluster and while the engine stops.
 package node
 
@@ -44,7 +44,7 @@ type Node struct {
 	// Checkup examines this node for usher doctor; nil: nobody can ask. It is called only after Open.
 	Checkup func(context.Context) transport.Checkup
 
-	HTTPS          https.Certificates // of Listener and API; nil: they speak plain HTTP
+	HTTPS          https.Certificates // of Listener and API; nil: they serve plain HTTP
 	TrustedProxies []netip.Prefix
 
 	Registry *prometheus.Registry
@@ -52,17 +52,17 @@ type Node struct {
 	server   *transport.Server
 }
 
-// Listen opens all listeners before the data folder is touched. So a port in use is reported first,
-// and a caller who connects during a long start waits for an answer instead of being refused. An
+// Listen opens all listeners before the data directory is touched. So a port in use is reported first,
+// and a caller who connects during a long start waits for a response instead of being refused. An
 // empty address means no listener, except for main.
 func Listen(log *slog.Logger, main, api, operators, monitoring string) (*Node, error) {
 	n := &Node{Log: log}
 	var err error
-	if n.Listener, err = listen("--listen", main, portPatience); err != nil {
+	if n.Listener, err = listen("--listen", main, portTimeout); err != nil {
 		return nil, err
 	}
 	if api != "" {
-		if n.API, err = listen("--api-listen", api, portPatience); err != nil {
+		if n.API, err = listen("--api-listen", api, portTimeout); err != nil {
 			CloseListeners(n.Listener)
 			return nil, err
 		}
@@ -108,12 +108,12 @@ func (n *Node) Open(ctx context.Context, cfg engine.Config) error {
 
 func (n *Node) closeListeners() { CloseListeners(n.Listener, n.API, n.Operators) }
 
-// start starts the engine. Until the other nodes of a new cluster answer, requests get a 503 with the reason.
+// start starts the engine. Until the other nodes of a new cluster respond, requests get a 503 with the reason.
 func (n *Node) start(ctx context.Context, cfg engine.Config) (*engine.Engine, error) {
 	if cfg.Cluster == nil {
 		return engine.Start(ctx, cfg)
 	}
-	l := answerStarting(n.tls(), n.Listener, n.API, n.Operators)
+	l := serveStarting(n.tls(), n.Listener, n.API, n.Operators)
 	cfg.Assembling = func(why string) {
 		l.note(why)
 		n.monitor.note(why)
@@ -129,7 +129,7 @@ func (n *Node) start(ctx context.Context, cfg engine.Config) (*engine.Engine, er
 	return e, err
 }
 
-// Serve answers requests until ctx ends or the engine has to stop, then closes the listeners. The error says why the
+// Serve serves requests until ctx ends or the engine has to stop, then closes the listeners. The error says why the
 // engine had to stop, or what failed. The caller still has to close the node.
 func (n *Node) Serve(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
@@ -163,11 +163,11 @@ func (n *Node) Serve(ctx context.Context) error {
 	return errors.Join(n.Engine.Err(), err)
 }
 
-// closePatience is how long the engine may take to stop. With a disk that hangs it would never stop, and the process
+// closeTimeout is how long the engine may take to stop. With a disk that hangs it would never stop, and the process
 // could not be restarted.
-const closePatience = 20 * time.Second
+const closeTimeout = 20 * time.Second
 
-// Close stops the engine, then the answers to probes. It returns an error if the engine does not stop in time; the process
+// Close stops the engine, then the monitoring listener. It returns an error if the engine does not stop in time; the process
 // should exit even then.
 func (n *Node) Close() error {
 	closed := make(chan error, 1)
@@ -175,8 +175,8 @@ func (n *Node) Close() error {
 	select {
 	case err := <-closed:
 		return errors.Join(err, n.monitor.close())
-	case <-time.After(closePatience):
-		return errors.Join(fmt.Errorf("the engine has not stopped in %v: does its disk hang?", closePatience), n.monitor.close())
+	case <-time.After(closeTimeout):
+		return errors.Join(fmt.Errorf("the engine has not stopped in %v: is its disk hanging?", closeTimeout), n.monitor.close())
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// starting answers requests with transport.Starting until the engine runs.
+// starting serves requests with transport.Starting until the engine runs.
 type starting struct {
 	why     atomic.Pointer[string]
 	servers []*http.Server
@@ -20,8 +20,8 @@ type starting struct {
 	done    chan error
 }
 
-// answerStarting answers on all listeners, and with secure speaks HTTPS to the callers of the API.
-func answerStarting(secure *tls.Config, main, api, ops net.Listener) *starting {
+// serveStarting serves all listeners. With secure, those of the API use HTTPS.
+func serveStarting(secure *tls.Config, main, api, ops net.Listener) *starting {
 	l := &starting{done: make(chan error, 3)}
 	l.note("starting")
 	ofAPI, ofOps := transport.Starting(func() string { return *l.why.Load() })
@@ -48,7 +48,7 @@ func answerStarting(secure *tls.Config, main, api, ops net.Listener) *starting {
 
 func (l *starting) note(why string) { l.why.Store(&why) }
 
-// close stops answering and leaves the listeners open for the next server.
+// close stops serving and leaves the listeners open for the next server.
 func (l *starting) close() error {
 	var errs []error
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)

@@ -19,10 +19,10 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// The files in a scanner's folder.
+// The files in a scanner's directory.
 const (
-	KeysFile  = "keys.json"      // the answer of GET /v1/events/{event_id}/ticket-keys
-	ListFile  = "tickets.ndjson" // the answer of GET /v1/events/{event_id}/tickets
+	KeysFile  = "keys.json"      // the response of GET /v1/events/{event_id}/ticket-keys
+	ListFile  = "tickets.ndjson" // the response of GET /v1/events/{event_id}/tickets
 	scansFile = "scans.ndjson"
 )
 
@@ -41,7 +41,7 @@ type Scanner struct {
 	now     func() time.Time
 }
 
-// Open reads a folder. It must have been downloaded.
+// Open reads a directory. It must have been downloaded.
 func Open(folder string) (*Scanner, error) {
 	s := &Scanner{keys: map[string]ed25519.PublicKey{}, tickets: map[string]*engine.Guest{}, now: time.Now}
 	if err := errors.Join(s.readKeys(filepath.Join(folder, KeysFile)), s.readList(filepath.Join(folder, ListFile))); err != nil {
@@ -75,7 +75,7 @@ func (s *Scanner) readKeys(path string) error {
 	for _, k := range set.Keys {
 		x, err := base64.RawURLEncoding.DecodeString(k.X)
 		if err != nil || len(x) != ed25519.PublicKeySize {
-			return fmt.Errorf("%s: the key %s is no Ed25519 key", path, k.KeyID)
+			return fmt.Errorf("%s: the key %s is not an Ed25519 key", path, k.KeyID)
 		}
 		s.keys[k.KeyID] = x
 	}
@@ -89,7 +89,7 @@ func (s *Scanner) readList(path string) error {
 	return eachLine(path, func(g *engine.Guest) { s.tickets[g.TicketID] = g })
 }
 
-// Scans returns the scans that a folder has, in order.
+// Scans returns the scans that a directory has, in order.
 func Scans(folder string) (all []Scan, err error) {
 	err = eachLine(filepath.Join(folder, scansFile), func(scan *Scan) { all = append(all, *scan) })
 	if errors.Is(err, os.ErrNotExist) {
@@ -137,7 +137,7 @@ func (s *Scanner) idIn(text string) (string, error) {
 	case errors.Is(err, jwt.ErrTokenUnverifiable) && len(said.Audience) == 1:
 		return "", &RefusedError{"the ticket is for another event: " + said.Audience[0]}
 	case err != nil:
-		return "", &RefusedError{"this is no ticket of the event"}
+		return "", &RefusedError{"this is not a ticket for the event"}
 	}
 	return said.ID, nil
 }
@@ -158,7 +158,7 @@ func (s *Scanner) CheckIn(text, door string) (*engine.Guest, error) {
 		if g.Door != "" {
 			where = " at " + g.Door
 		}
-		return nil, &RefusedError{fmt.Sprintf("somebody came in with it%s, %s", where, g.CheckedInAt.Local().Format(time.TimeOnly))}
+		return nil, &RefusedError{fmt.Sprintf("already checked in%s, %s", where, g.CheckedInAt.Local().Format(time.TimeOnly))}
 	}
 	scan := Scan{Ticket: text, Door: door, At: s.now().UTC()}
 	line, err := json.Marshal(scan)

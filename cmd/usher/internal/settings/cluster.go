@@ -16,16 +16,16 @@ import (
 // ClusterFlags make the node part of a cluster. --join and --bootstrap-expect may be the same on all nodes, and at
 // every start.
 type ClusterFlags struct {
-	NodeID          string        `name:"node-id" placeholder:"ID" help:"The node's id in the cluster, which never changes. Default: a random one. A node that lost its data folder needs a new id: see --replace-lost."`
-	RaftListen      string        `placeholder:"ADDR" help:"Address for the other nodes of the cluster. It makes this node part of a cluster; all other flags of a cluster need it."`
+	NodeID          string        `name:"node-id" placeholder:"ID" help:"The node's id in the cluster, which never changes. Default: a random one. A node that lost its data directory needs a new id: see --replace-lost."`
+	RaftListen      string        `placeholder:"ADDR" help:"Address for the other nodes of the cluster. It makes this node part of a cluster; all other cluster flags need it."`
 	RaftAdvertise   string        `placeholder:"HOST:PORT" help:"Address at which other nodes reach this one. Default: --raft-listen. A name is resolved again for every connection."`
-	BootstrapExpect int           `placeholder:"N" help:"How many nodes found a new cluster: the first N addresses of --join in alphabetical order, once all N nodes are up."`
+	BootstrapExpect int           `placeholder:"N" help:"How many nodes bootstrap a new cluster: the first N addresses of --join in alphabetical order, once all N nodes are up."`
 	Join            []string      `placeholder:"ADDR,…" help:"The --raft-listen addresses of the cluster's nodes, this one included. Give the same list on every node."`
-	Zone            string        `placeholder:"NAME" help:"Name of what fails together, e.g. a rack. The voters of a group are placed in different zones if possible."`
+	Zone            string        `placeholder:"NAME" help:"The node's failure domain, e.g. a rack. The voters of a group are placed in different zones if possible."`
 	ReadReplica     bool          `help:"Serve seat maps, websockets and other reads, but never vote or lead."`
-	Voters          int           `placeholder:"N" help:"How many nodes vote in a group: 1, 3 or 5 (3). Fixed when the cluster is founded."`
-	ReplaceAfter    time.Duration `placeholder:"D" help:"How long a voter may be silent before another node takes its place (10m)."`
-	ReplaceLost     bool          `help:"Replace a node that lost its data. If the data folder is empty and the cluster knows the --node-id, the node joins under a new id, e.g. n1.2 for n1, and the old one is removed for good. Refused while the old node still answers."`
+	Voters          int           `placeholder:"N" help:"How many nodes vote in a group: 1, 3 or 5 (3). Fixed when the cluster is bootstrapped."`
+	ReplaceAfter    time.Duration `placeholder:"D" help:"How long a voter may be unreachable before another node replaces it (10m)."`
+	ReplaceLost     bool          `help:"Replace a node that lost its data. If the data directory is empty and the cluster knows the --node-id, the node joins under a new id, e.g. n1.2 for n1, and the old one is removed permanently. Refused while the old node is still reachable."`
 	PeerCert        string        `placeholder:"FILE" help:"This node's certificate for connections between nodes. It names the node id. The file is read again when it changes. See usher cert."`
 	PeerKey         string        `placeholder:"FILE" help:"The private key of --peer-cert."`
 	PeerCA          string        `name:"peer-ca" placeholder:"FILE" help:"The CA that signed the certificates of all nodes."`
@@ -36,7 +36,7 @@ type ClusterFlags struct {
 func (f *ClusterFlags) Config() (*engine.Cluster, error) {
 	if f.RaftListen == "" {
 		if !reflect.ValueOf(*f).IsZero() {
-			return nil, errors.New("--raft-listen is missing: the other flags of a cluster need it")
+			return nil, errors.New("--raft-listen is missing: the other cluster flags need it")
 		}
 		return nil, nil
 	}

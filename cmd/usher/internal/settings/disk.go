@@ -13,8 +13,8 @@ import (
 
 // DiskFlags set how much of the disk has to stay free, and what is on the disk alone.
 type DiskFlags struct {
-	DiskReserve  reserve `placeholder:"SIZE" help:"Free space to keep on the data folder's disk, e.g. 2GiB; 0 for none. With less, the node warns and lets other nodes lead (512MiB, or a tenth of the disk if that is less)."`
-	ArchiveAfter period  `placeholder:"TIME" help:"How long after the end of its sale an event stays in memory, e.g. 30d or 12h; off: for ever. Afterwards it is read from the data folder (30d)."`
+	DiskReserve  reserve `placeholder:"SIZE" help:"Free space to keep on the data directory's disk, e.g. 2GiB; 0 for none. With less, the node warns and lets other nodes lead (512MiB, or a tenth of the disk if that is less)."`
+	ArchiveAfter period  `placeholder:"TIME" help:"How long after the end of its sale an event stays in memory, e.g. 30d or 12h; off: forever. Afterwards it is read from the data directory (30d)."`
 }
 
 // reserve is the value of engine.Config.DiskReserve: a number of bytes, or -1 for no reserve.
@@ -27,7 +27,7 @@ func (r *reserve) UnmarshalText(text []byte) error {
 	n, err := humanize.ParseBytes(size)
 	switch {
 	case err != nil || n > math.MaxInt64:
-		return fmt.Errorf("%q is no size: want e.g. 2GiB, or 0 for no reserve", s)
+		return fmt.Errorf("%q is not a size: want e.g. 2GiB, or 0 for no reserve", s)
 	case n == 0 || negative:
 		*r = -1
 	default:
@@ -36,7 +36,7 @@ func (r *reserve) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// period is the value of engine.Config.ArchiveAfter: a time, or -1 for ever.
+// period is the value of engine.Config.ArchiveAfter: a time, or -1 forever.
 type period time.Duration
 
 // UnmarshalText reads a values.Period, or "off".
@@ -48,7 +48,7 @@ func (p *period) UnmarshalText(text []byte) error {
 	}
 	var d values.Period
 	if d.UnmarshalText(text) != nil {
-		return fmt.Errorf("%q is no time: want e.g. 30d, 12h or off", strings.TrimSpace(string(text)))
+		return fmt.Errorf("%q is not a duration: want e.g. 30d, 12h or off", strings.TrimSpace(string(text)))
 	}
 	*p = period(max(d, 1)) // 0 is the default in engine.Config
 	return nil

@@ -32,7 +32,7 @@ func InFlags(err error) error {
 		return &flagError{strings.Replace(text, origins, "--allowed-origin", 1), err}
 	}
 	if errors.Is(err, engine.ErrNodeWiped) && !strings.Contains(err.Error(), assembly.StillAnswers) {
-		return &flagError{err.Error() + "; if that folder is lost for good, give --replace-lost", err}
+		return &flagError{err.Error() + "; if that directory is permanently lost, use --replace-lost", err}
 	}
 	var invalid *engine.InvalidError
 	if !errors.As(err, &invalid) || FlagOf[invalid.Field] == "" {

@@ -11,19 +11,19 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/https"
 )
 
-// HTTPSFlags say how callers reach the API without others reading along.
+// HTTPSFlags configure TLS for the API.
 type HTTPSFlags struct {
-	TLSCert       string   `name:"tls-cert" placeholder:"FILE" help:"Speak HTTPS on --listen and --api-listen with this certificate, followed by its chain (fullchain.pem). New files are taken up while the node runs."`
+	TLSCert       string   `name:"tls-cert" placeholder:"FILE" help:"Serve HTTPS on --listen and --api-listen with this certificate, followed by its chain (fullchain.pem). Changed files are reloaded without a restart."`
 	TLSKey        string   `name:"tls-key" placeholder:"FILE" help:"The private key of --tls-cert."`
-	ACMEDomain    []string `name:"acme-domain" placeholder:"DOMAIN" help:"Speak HTTPS with a certificate for this domain, which the node gets and renews by itself. Port 443 of the domain has to lead to --listen. Repeatable. Whoever gives this flag accepts the terms of service of Let's Encrypt, or of --acme-directory."`
-	ACMEDirectory string   `name:"acme-directory" placeholder:"URL" help:"The directory of another ACME authority than Let's Encrypt."`
-	ACMEEmail     string   `name:"acme-email" placeholder:"ADDRESS" help:"Where the ACME authority can reach you."`
+	ACMEDomain    []string `name:"acme-domain" placeholder:"DOMAIN" help:"Serve HTTPS with a certificate for this domain, which the node obtains and renews automatically. Port 443 of the domain must be routed to --listen. Repeatable. By using this flag you accept the terms of service of Let's Encrypt, or of --acme-directory."`
+	ACMEDirectory string   `name:"acme-directory" placeholder:"URL" help:"The directory URL of an ACME server other than Let's Encrypt."`
+	ACMEEmail     string   `name:"acme-email" placeholder:"ADDRESS" help:"Your contact address for the certificate authority."`
 	ACMECA        string   `name:"acme-ca" placeholder:"FILE" help:"The CA of --acme-directory's own certificate, if this machine does not trust it."`
-	HTTPSByProxy  bool     `name:"https-by-proxy" help:"Callers come through a proxy that speaks HTTPS, so this node need not."`
-	TrustedProxy  []string `name:"trusted-proxy" placeholder:"CIDR" help:"Address or network of proxies before this node, e.g. 10.0.0.0/8. Their X-Forwarded-For or Forwarded tells from which address a request comes. Repeatable. Default: no header is believed."`
+	HTTPSByProxy  bool     `name:"https-by-proxy" help:"A proxy in front of this node terminates TLS, so the node serves plain HTTP."`
+	TrustedProxy  []string `name:"trusted-proxy" placeholder:"CIDR" help:"Address or network of proxies in front of this node, e.g. 10.0.0.0/8. The client address is taken from their X-Forwarded-For or Forwarded header. Repeatable. Default: these headers are ignored."`
 }
 
-// Certificates returns those for the API, nil if the node speaks plain HTTP. dir is the data folder.
+// Certificates returns those for the API, nil if the node serves plain HTTP. dir is the data directory.
 func (f *HTTPSFlags) Certificates(dir string, log *slog.Logger) (https.Certificates, error) {
 	switch {
 	case f.TLSCert == "" && f.TLSKey != "":
@@ -44,13 +44,13 @@ func (f *HTTPSFlags) Certificates(dir string, log *slog.Logger) (https.Certifica
 	return nil, nil
 }
 
-// CheckPublic refuses an address that other machines can reach if what they send could be read on its way. flag is the one
+// CheckPublic refuses an address that other machines can reach if what they send could be read in transit. flag is the one
 // with the address.
 func (f *HTTPSFlags) CheckPublic(flag, addr string) error {
 	if f.TLSCert != "" || len(f.ACMEDomain) > 0 || f.HTTPSByProxy {
 		return nil
 	}
-	return fmt.Errorf("%s %s can be reached from other machines, and without HTTPS others can read keys and tickets on their way: give --tls-cert and --tls-key, or --acme-domain, or --https-by-proxy if a proxy before this node speaks HTTPS. With --trust-callers callers need no key, and whoever reaches the address can act for any holder", flag, addr)
+	return fmt.Errorf("%s %s can be reached from other machines, and without HTTPS keys and tickets can be read in transit: use --tls-cert and --tls-key, or --acme-domain, or --https-by-proxy if a proxy terminates TLS. With --trust-callers callers need no key, and whoever reaches the address can act for any holder", flag, addr)
 }
 
 // Proxies returns the networks of --trusted-proxy.
@@ -69,7 +69,7 @@ func (f *HTTPSFlags) Proxies() (all []netip.Prefix, err error) {
 		case err != nil:
 			return nil, fmt.Errorf("--trusted-proxy %q: want an address or a network such as 10.0.0.0/8", given)
 		case p.Bits() == 0:
-			return nil, fmt.Errorf("--trusted-proxy %s: that is everybody, who could then pretend to be at any address", given)
+			return nil, fmt.Errorf("--trusted-proxy %s: that trusts every client, which could then spoof any address", given)
 		}
 		all = append(all, p.Masked())
 	}

@@ -27,21 +27,21 @@ const (
 // PaymentFlags set the payment methods and the webhooks. Secrets come only from files, because
 // every user of the machine can see command lines.
 type PaymentFlags struct {
-	Payments                  []string      `placeholder:"NAME" help:"Payment methods, separated by commas: sandbox (takes no money), external (the shop takes it), stripe. Default: sandbox. If you name others, name sandbox too to keep it."`
-	PaymentGrace              time.Duration `default:"30s" placeholder:"D" help:"How long a hold is kept after its end while its payment is in progress (30s), at most 1h; 0: not at all."`
-	StripeKeyFile             string        `placeholder:"FILE" help:"File with Stripe's secret key, sk_… or rk_…. It is read again when it changes, like all files of secrets."`
+	Payments                  []string      `placeholder:"NAME" help:"Payment methods, separated by commas: sandbox (charges nothing), external (the shop collects the payment), stripe. Default: sandbox. If you name others, name sandbox too to keep it."`
+	PaymentGrace              time.Duration `default:"30s" placeholder:"D" help:"How long a hold is kept after it expires while its payment is in progress (30s), at most 1h; 0: not at all."`
+	StripeKeyFile             string        `placeholder:"FILE" help:"File with Stripe's secret key, sk_… or rk_…. It is read again when it changes, like all secret files."`
 	StripePublishableKey      string        `placeholder:"KEY" help:"Stripe's publishable key, pk_…. With it, buyers pay by card on Usher's own page; without, in the sandbox."`
-	StripeWebhookSecretFile   string        `placeholder:"FILE" help:"File with Stripe's signing secret for the endpoint /v1/webhooks/stripe, whsec_…. Two lines while the secret is being replaced."`
+	StripeWebhookSecretFile   string        `placeholder:"FILE" help:"File with Stripe's signing secret for the endpoint /v1/webhooks/stripe, whsec_…. Two lines while the secret is being rotated."`
 	StripeRate                int           `placeholder:"N" help:"How many requests a second all nodes together send to Stripe, at most 10000. Give the same number on every node. Default: 80, or 20 with a test key."`
 	StripeURL                 string        `name:"stripe-url" hidden:"" help:"Address of Stripe's API; for tests."`
-	ExternalWebhookSecretFile string        `placeholder:"FILE" help:"File with the secret that signs notices for the method external, whsec_…. Two lines while the secret is being replaced."`
+	ExternalWebhookSecretFile string        `placeholder:"FILE" help:"File with the secret that signs provider webhooks for the method external, whsec_…. Two lines while the secret is being rotated."`
 	SandboxWebhookSecretFile  string        `placeholder:"FILE" help:"The same for the method sandbox."`
-	Hook                      []string      `sep:"none" placeholder:"URL" help:"URL that changes of bookings are posted to, signed (Standard Webhooks). It is https, or http on this machine. Repeatable. Give the same URLs on every node."`
-	HookSecretFile            []string      `sep:"none" placeholder:"FILE" help:"File with the secret that signs messages to a --hook, whsec_…. Give one file for each --hook in the same order, or one for all. Two lines while the secret is being replaced."`
+	Hook                      []string      `sep:"none" placeholder:"URL" help:"Webhook URL that booking changes are posted to, signed by Standard Webhooks. It must be https, or http on loopback. Repeatable. Give the same URLs on every node."`
+	HookSecretFile            []string      `sep:"none" placeholder:"FILE" help:"File with the secret that signs messages to a --hook, whsec_…. Give one file for each --hook in the same order, or one for all. Two lines while the secret is being rotated."`
 	HookPrivate               bool          `help:"Allow a --hook at a private address."`
-	HookNews                  bool          `help:"Also post news that is not about one booking: changes of events, and offers to waiting lists."`
+	HookNews                  bool          `help:"Also post event notifications: changes to events, and waiting-list offers."`
 	HookImported              bool          `help:"Also post bookings when they are imported from another system."`
-	HookSetAsideAfter         time.Duration `default:"10m" placeholder:"D" help:"How long a message that the receiver refuses is retried before it is set aside (10m); 0: for ever. Later messages wait until then. See usher hooks."`
+	HookSetAsideAfter         time.Duration `default:"10m" placeholder:"D" help:"How long a message that the receiver refuses is retried before it is dead-lettered (10m); 0: forever. Later messages wait until then. See usher hooks."`
 }
 
 // Fill copies the flags into an engine's configuration. It reads the files of secrets with secrets, which can then bring
@@ -126,7 +126,7 @@ func (f *PaymentFlags) provider(name string, secrets *Secrets) (payment.Provider
 	return nil, fmt.Errorf("--payments: %q is not %s, %s or %s", name, methodSandbox, methodExternal, methodStripe)
 }
 
-// takeNotices makes a provider accept notices signed with the secrets in a file, if there is one.
+// takeNotices makes a provider accept provider webhooks signed with the secrets in a file, if there is one.
 func takeNotices(p interface{ TakeNotices(...signed.Secret) error }, flag, path string, secrets *Secrets) error {
 	if path == "" {
 		return nil

@@ -11,11 +11,11 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// PeopleFlags set what each caller may do, and when it must prove that it is no program.
+// PeopleFlags set per-caller limits and bot protection.
 type PeopleFlags struct {
-	Limit           []string `env:"USHER_LIMITS" placeholder:"NAME=N" help:"What each caller may do, such as holder-calls=50, or holder-calls=off. Repeatable. docs/operations/rate-limits.md lists the names."`
-	CheckPeople     []string `placeholder:"join,hold" help:"What buyers may do only after a proof that they are no program: join queues, hold seats. Their browsers work for that, or --check-url decides."`
-	CheckURL        string   `name:"check-url" placeholder:"URL" help:"Where Turnstile, hCaptcha, reCAPTCHA or a service that answers like them checks what its widget gave a buyer."`
+	Limit           []string `env:"USHER_LIMITS" placeholder:"NAME=N" help:"A per-caller limit, such as holder-calls=50, or holder-calls=off. Repeatable. docs/operations/rate-limits.md lists the names."`
+	CheckPeople     []string `placeholder:"join,hold" help:"Bot protection: require a challenge before buyers join queues, hold seats, or both. The challenge is a proof of work in the browser, or the one that --check-url verifies."`
+	CheckURL        string   `name:"check-url" placeholder:"URL" help:"The verification endpoint of Turnstile, hCaptcha, reCAPTCHA or a compatible service."`
 	CheckName       string   `placeholder:"NAME" help:"Name of that service for pages, such as turnstile."`
 	CheckSiteKey    string   `placeholder:"KEY" help:"Its public key, for pages."`
 	CheckSecretFile string   `placeholder:"FILE" help:"File with its secret."`
@@ -24,10 +24,10 @@ type PeopleFlags struct {
 // Limits returns the limits of callers.
 func (f *PeopleFlags) Limits() (l transport.CallerLimits, err error) {
 	for _, given := range f.Limit {
-		name, figure, _ := strings.Cut(given, "=")
-		figure = strings.TrimSpace(figure)
-		off := strings.EqualFold(figure, "off")
-		n, err := strconv.Atoi(figure)
+		name, value, _ := strings.Cut(given, "=")
+		value = strings.TrimSpace(value)
+		off := strings.EqualFold(value, "off")
+		n, err := strconv.Atoi(value)
 		if off {
 			n, err = -1, nil
 		}
@@ -41,17 +41,17 @@ func (f *PeopleFlags) Limits() (l transport.CallerLimits, err error) {
 	return l, nil
 }
 
-// LimitsOff returns the names of the limits that are turned off. [PeopleFlags.Limits] has found no mistake.
+// LimitsOff returns the names of the limits that are turned off. [PeopleFlags.Limits] has accepted them.
 func (f *PeopleFlags) LimitsOff() (names []string) {
 	for _, given := range f.Limit {
-		if name, figure, _ := strings.Cut(given, "="); strings.EqualFold(strings.TrimSpace(figure), "off") {
+		if name, value, _ := strings.Cut(given, "="); strings.EqualFold(strings.TrimSpace(value), "off") {
 			names = append(names, strings.ToLower(strings.TrimSpace(name)))
 		}
 	}
 	return names
 }
 
-// People returns when callers are asked for a proof. It reads the service's secret with secrets, which can bring a new one
+// People returns the settings of bot protection. It reads the service's secret with secrets, which can bring a new one
 // into use.
 func (f *PeopleFlags) People(secrets *Secrets) (p transport.PeopleCheck, err error) {
 	for _, given := range f.CheckPeople {
@@ -68,7 +68,7 @@ func (f *PeopleFlags) People(secrets *Secrets) (p transport.PeopleCheck, err err
 	case named == "":
 		return p, nil
 	case !p.Join && !p.Hold:
-		return p, errors.New("--check-url needs --check-people, which says what buyers are checked for")
+		return p, errors.New("--check-url needs --check-people, which says which actions are protected")
 	case f.CheckURL == "" || f.CheckSecretFile == "":
 		return p, errors.New("--check-url and --check-secret-file need each other")
 	}

@@ -21,7 +21,7 @@ type flagFile struct {
 	use        func(lines []string, e *engine.Engine) error // replaces the secrets in use
 
 	inUse   []string
-	last    string // what the last look found: the lines, or an error's text
+	last    string // what the last poll found: the lines, or an error's text
 	problem string // why the file's present content is not in use; "" if it is
 }
 
@@ -46,16 +46,16 @@ func (f *flagFile) lines() ([]string, fs.FileMode, error) {
 	mode := info.Mode()
 	switch {
 	case mode.IsDir():
-		return nil, 0, fmt.Errorf("%s: %s is a folder", f.flag, f.path)
+		return nil, 0, fmt.Errorf("%s: %s is a directory", f.flag, f.path)
 	case mode.IsRegular() && mode.Perm()&0o002 != 0:
-		return nil, 0, fmt.Errorf("%s: anybody can write to %s (mode %04o)", f.flag, f.path, mode.Perm())
+		return nil, 0, fmt.Errorf("%s: everybody can write to %s (mode %04o)", f.flag, f.path, mode.Perm())
 	}
 	raw, err := io.ReadAll(io.LimitReader(file, maxSecretFile+1))
 	if err != nil {
 		return nil, 0, fmt.Errorf("%s: %w", f.flag, err)
 	}
 	if len(raw) > maxSecretFile {
-		return nil, 0, fmt.Errorf("%s: %s has more than %d bytes, so it is no file of secrets", f.flag, f.path, maxSecretFile)
+		return nil, 0, fmt.Errorf("%s: %s has more than %d bytes, so it is not a secret file", f.flag, f.path, maxSecretFile)
 	}
 	var lines []string
 	for line := range strings.Lines(strings.TrimPrefix(string(raw), "\ufeff")) {
@@ -69,7 +69,7 @@ func (f *flagFile) lines() ([]string, fs.FileMode, error) {
 	return lines, mode, nil
 }
 
-// linesAgain is lines for a file that was a regular one. It does not open a pipe, on which it might wait for ever.
+// linesAgain is lines for a file that was a regular one. It does not open a pipe, on which it might wait forever.
 func (f *flagFile) linesAgain() ([]string, fs.FileMode, error) {
 	if info, err := os.Stat(f.path); err == nil && !info.Mode().IsRegular() && !info.IsDir() {
 		return nil, 0, fmt.Errorf("%s: %s is not a regular file any more", f.flag, f.path)
@@ -81,5 +81,5 @@ func errSecretCount(most int) error {
 	if most == 1 {
 		return errors.New("want one line")
 	}
-	return errors.New("want one line, or two while the secret is being replaced")
+	return errors.New("want one line, or two while the secret is being rotated")
 }

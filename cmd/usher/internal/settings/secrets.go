@@ -16,7 +16,7 @@ import (
 // into use without a restart.
 type Secrets struct {
 	log   *slog.Logger
-	every time.Duration // between two looks at the files
+	every time.Duration // between two polls at the files
 	files []*flagFile
 }
 
@@ -40,7 +40,7 @@ func (s *Secrets) read(flag, path string, most int, use func(lines []string, e *
 	return lines, nil
 }
 
-// warnIfOpen logs a warning if everybody can read a file. That is no error, because containers get their secrets that way.
+// warnIfOpen logs a warning if everybody can read a file. That is not an error, because containers get their secrets that way.
 func (s *Secrets) warnIfOpen(f *flagFile, mode fs.FileMode) {
 	if mode.IsRegular() && mode.Perm()&0o004 != 0 {
 		s.log.Warn("anybody on this machine can read a secret", "flag", f.flag, "file", f.path, "mode", fmt.Sprintf("%04o", mode.Perm()))
@@ -62,14 +62,14 @@ func (s *Secrets) Watch(ctx context.Context, e *engine.Engine) {
 			return
 		}
 		for _, f := range s.files {
-			s.look(f, e)
+			s.poll(f, e)
 		}
 	}
 }
 
-// look reads a file, and uses what it finds if the look before found the same: a file that is edited in place is empty or
+// poll reads a file, and uses its content if the previous poll found the same: a file that is edited in place is empty or
 // half written for a moment.
-func (s *Secrets) look(f *flagFile, e *engine.Engine) {
+func (s *Secrets) poll(f *flagFile, e *engine.Engine) {
 	lines, mode, err := f.linesAgain()
 	found := strings.Join(lines, "\n")
 	if err != nil {
@@ -95,10 +95,10 @@ func (s *Secrets) look(f *flagFile, e *engine.Engine) {
 	}
 	f.problem = problem
 	if err == nil {
-		s.log.Info("usher: a file of secrets can be used again", "flag", f.flag, "file", f.path)
+		s.log.Info("usher: a secret file can be used again", "flag", f.flag, "file", f.path)
 		e.SetWarning(f.flag+" "+f.path, "")
 		return
 	}
-	s.log.Warn("usher: a file of secrets cannot be used: what was read from it before stays in use. Mend it: the node would not start again", "flag", f.flag, "file", f.path, "cause", err)
-	e.SetWarning(f.flag+" "+f.path, "A file of secrets cannot be used, so the node goes on with the old content and would not start again. Mend it: "+problem)
+	s.log.Warn("usher: a secret file cannot be used: the previous secret stays in use. Fix the file, or the node will not restart", "flag", f.flag, "file", f.path, "cause", err)
+	e.SetWarning(f.flag+" "+f.path, "A secret file cannot be used. The node keeps the previous secret, but will not restart until this is fixed: "+problem)
 }

@@ -97,7 +97,7 @@ func TestNewSecretsAreUsed(t *testing.T) {
 		s.takesOnly(false, true)
 	})
 	t.Run("a volume of Kubernetes", func(t *testing.T) {
-		// The file is a link to ..data/secret, and ..data a link to a folder, which the kubelet replaces at once.
+		// The file is a link to ..data/secret, and ..data a link to a directory, which the kubelet replaces at once.
 		dir := t.TempDir()
 		for version, text := range map[string]string{"..1": oldSecret, "..2": nextSecret} {
 			must(t, os.Mkdir(filepath.Join(dir, version), 0o700), os.WriteFile(filepath.Join(dir, version, "secret"), []byte(text), 0o600))
@@ -119,9 +119,9 @@ func TestUnusableFileKeepsTheOldSecret(t *testing.T) {
 		"has 0 secrets":       func() error { return os.WriteFile(s.path, nil, 0o600) },
 		"has 3 secrets":       func() error { return os.WriteFile(s.path, []byte(strings.Repeat(nextSecret+"\n", 3)), 0o600) },
 		"must begin with":     func() error { return os.WriteFile(s.path, []byte("hunter2hunter2"), 0o600) },
-		"anybody can write":   func() error { return os.Chmod(s.path, 0o666) },
+		"everybody can write": func() error { return os.Chmod(s.path, 0o666) },
 		"not a regular file":  func() error { _ = os.Remove(s.path); return syscall.Mkfifo(s.path, 0o600) },
-		"is a folder":         func() error { _ = os.Remove(s.path); return os.Mkdir(s.path, 0o700) },
+		"is a directory":      func() error { _ = os.Remove(s.path); return os.Mkdir(s.path, 0o700) },
 		"more than 4096 byte": func() error { return os.WriteFile(s.path, []byte(strings.Repeat(nextSecret, 200)), 0o600) },
 	} {
 		// Earlier lines do not count: while the file was replaced, it may have been seen missing or empty.

@@ -103,7 +103,7 @@ func (t *Term) PrintError(err error) {
 	}
 	line := strings.Join(slices.Compact(parts), "; ")
 	if t.LogsJSON {
-		slog.New(slog.NewJSONHandler(t.Err, nil)).Error("usher: the process ends", "err", line)
+		slog.New(slog.NewJSONHandler(t.Err, nil)).Error("usher: exiting", "err", line)
 		return
 	}
 	t.Notef("%s", line)

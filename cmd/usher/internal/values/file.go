@@ -62,7 +62,7 @@ func (f File) Read(t *term.Term) ([]byte, error) {
 		}
 		defer file.Close()
 		if info, err := file.Stat(); err == nil && info.IsDir() {
-			return nil, fmt.Errorf("%s is a folder", string(f))
+			return nil, fmt.Errorf("%s is a directory", string(f))
 		}
 		in = file
 	}

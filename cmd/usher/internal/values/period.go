@@ -20,7 +20,7 @@ func (p *Period) UnmarshalText(text []byte) error {
 		d = time.Duration(n) * 24 * time.Hour
 	}
 	if err != nil || d < 0 {
-		return fmt.Errorf("%q is no time: want e.g. 30d, 12h or 10m", strings.TrimSpace(string(text)))
+		return fmt.Errorf("%q is not a duration: want e.g. 30d, 12h or 10m", strings.TrimSpace(string(text)))
 	}
 	*p = Period(d)
 	return nil

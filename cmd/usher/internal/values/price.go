@@ -50,9 +50,9 @@ func parseAmount(text string) (m engine.Money, problem string) {
 		whole := digits + "." + strings.Repeat("0", decimals)
 		return m, fmt.Sprintf("write %s%s, or %s%s for minor units", whole, m.Currency, digits, m.Currency)
 	case len(parts[3]) > decimals:
-		return m, fmt.Sprintf("%s has %d decimals: write e.g. %v, without a separator of thousands", m.Currency, decimals, engine.Money{Amount: 2500 * int64(math.Pow10(decimals)), Currency: m.Currency})
+		return m, fmt.Sprintf("%s has %d decimals: write e.g. %v, without a thousands separator", m.Currency, decimals, engine.Money{Amount: 2500 * int64(math.Pow10(decimals)), Currency: m.Currency})
 	case parts[2] == "," && len(parts[3]) == 3:
-		return m, fmt.Sprintf("write %s.%s%s or %s%s.%s%s: a comma may part thousands", parts[1], parts[3], m.Currency, parts[1], parts[3], strings.Repeat("0", decimals), m.Currency)
+		return m, fmt.Sprintf("write %s.%s%s or %s%s.%s%s: a comma could be a thousands separator", parts[1], parts[3], m.Currency, parts[1], parts[3], strings.Repeat("0", decimals), m.Currency)
 	case parts[2] != "":
 		digits = parts[1] + parts[3] + strings.Repeat("0", decimals-len(parts[3]))
 	}

@@ -101,7 +101,7 @@ func (b Build) String() string {
 // Metric returns a gauge of 1 whose labels identify the build.
 func (b Build) Metric() prometheus.Collector {
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Namespace: "usher", Name: "build_info", Help: "1; its labels say which build runs.",
+		Namespace: "usher", Name: "build_info", Help: "Always 1; the labels identify the build.",
 		ConstLabels: prometheus.Labels{"version": b.version, "revision": b.revision, "go_version": b.goVersion},
 	}, func() float64 { return 1 })
 }

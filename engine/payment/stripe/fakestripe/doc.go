@@ -2,7 +2,7 @@
 // produces faults on request. (stripe-mock is the opposite: it checks the format of requests and
 // keeps no state.)
 //
-// As at Stripe, a repeated idempotency key gets the same answer, errors included, and a key with
+// As at Stripe, a repeated idempotency key gets the same response, errors included, and a key with
 // other parameters is refused. Intents have manual capture, and can be canceled or refunded in
 // parts. Unlike Stripe, a Server handles one request at a time, so a key is never in use (request a
 // Busy fault for that), and it forgets keys only in ForgetKeys.

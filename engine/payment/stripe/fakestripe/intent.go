@@ -37,7 +37,7 @@ func (s *Server) nextID(prefix string) string {
 }
 
 // execute handles a request. The caller holds s.mu.
-func (s *Server) execute(c Call, r *http.Request) answer {
+func (s *Server) execute(c Call, r *http.Request) response {
 	switch c.Op {
 	case Create:
 		return s.create(r.PostForm)
@@ -71,7 +71,7 @@ func (s *Server) execute(c Call, r *http.Request) answer {
 
 var threeDecimals = map[string]bool{"bhd": true, "jod": true, "kwd": true, "omr": true, "tnd": true}
 
-func (s *Server) create(form url.Values) answer {
+func (s *Server) create(form url.Values) response {
 	amount, err := strconv.ParseInt(form.Get("amount"), 10, 64)
 	switch {
 	case err != nil || amount <= 0:
@@ -91,7 +91,7 @@ func (s *Server) create(form url.Values) answer {
 	return done(pi.id, pi.object(chargeID))
 }
 
-func (s *Server) confirm(pi *intent, form url.Values) answer {
+func (s *Server) confirm(pi *intent, form url.Values) response {
 	method := form.Get("payment_method")
 	if name, ok := strings.CutPrefix(form.Get("confirmation_token"), "ctoken_"); ok {
 		method = "pm_" + name
@@ -143,7 +143,7 @@ func (s *Server) decline(pi *intent, e apiError) {
 	s.sendEvent("payment_intent.payment_failed", pi)
 }
 
-func (s *Server) capture(pi *intent) answer {
+func (s *Server) capture(pi *intent) response {
 	if pi.status != requiresCapture {
 		return pi.unexpected("capture")
 	}
@@ -158,7 +158,7 @@ func (s *Server) capture(pi *intent) answer {
 	return done(pi.id, pi.object(chargeItself))
 }
 
-func (s *Server) cancel(pi *intent) answer {
+func (s *Server) cancel(pi *intent) response {
 	if pi.status == succeeded || pi.status == canceled {
 		return pi.unexpected("cancel")
 	}
@@ -167,7 +167,7 @@ func (s *Server) cancel(pi *intent) answer {
 	return done(pi.id, pi.object(chargeItself))
 }
 
-func (pi *intent) unexpected(what string) answer {
+func (pi *intent) unexpected(what string) response {
 	return failed(http.StatusBadRequest, apiError{
 		Type: invalid, Code: "payment_intent_unexpected_state", PaymentIntent: pi.object(chargeID),
 		Message: fmt.Sprintf("You cannot %s this PaymentIntent because it has a status of %s.", what, pi.status),
@@ -184,7 +184,7 @@ func metadataOf(form url.Values) map[string]string {
 	return m
 }
 
-// expansion is how much of an intent's charge an answer includes.
+// expansion is how much of an intent's charge a response includes.
 type expansion int
 
 const (

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Limits bounds the requests; a Server answers 429 to those beyond it. 0 means no limit. The rates
+// Limits bounds the requests; a Server returns 429 to those beyond it. 0 means no limit. The rates
 // are counted over the last second.
 type Limits struct {
 	PerSecond   int // of all requests

@@ -38,7 +38,7 @@ func (pi *intent) refunded() (sum int64) {
 	return sum
 }
 
-func (s *Server) refund(pi *intent, form url.Values) answer {
+func (s *Server) refund(pi *intent, form url.Values) response {
 	amount, err := strconv.ParseInt(form.Get("amount"), 10, 64)
 	left := pi.amount - pi.refunded()
 	switch {
@@ -76,7 +76,7 @@ func (s *Server) newRefund(pi *intent, amount int64, metadata map[string]string)
 }
 
 // updateRefund adds to a refund's metadata. Stripe allows no other change.
-func (s *Server) updateRefund(id string, form url.Values) answer {
+func (s *Server) updateRefund(id string, form url.Values) response {
 	for _, pi := range s.order {
 		for _, r := range pi.refunds {
 			if r.id != id {

@@ -57,13 +57,13 @@ type Fault struct {
 type Kind int
 
 // The kinds of faults. With a fault from Config.Before the request has no effect. With one from
-// Config.After it has its full effect, and only the answer is lost.
+// Config.After it has its full effect, and only the response is lost.
 const (
 	None     Kind = iota
-	Hang          // no answer until the client disconnects
+	Hang          // no response until the client disconnects
 	Fail          // 500, not stored
-	FailKept      // 500, stored under the idempotency key and repeated
-	Drop          // the connection is closed without an answer
+	FailKept      // 500, stored under the idempotency key and replayed
+	Drop          // the connection is closed without a response
 	Busy          // 409: another request uses the key
 	Limited       // 429 of a rate limiter
 	Locked        // 429: another request works on the object
@@ -78,16 +78,16 @@ type Server struct {
 	mu      sync.Mutex
 	calls   int64
 	ids     int64
-	intents map[string]*intent       // by id
-	order   []*intent                // oldest first
-	keys    map[string]*storedAnswer // by idempotency key
+	intents map[string]*intent         // by id
+	order   []*intent                  // oldest first
+	keys    map[string]*storedResponse // by idempotency key
 	usage   usage
 	failed  []map[string]any // events of failed refunds, newest first
 }
 
 // New returns a server without payments.
 func New(cfg Config) *Server {
-	s := &Server{cfg: cfg, closed: make(chan struct{}), intents: map[string]*intent{}, keys: map[string]*storedAnswer{}}
+	s := &Server{cfg: cfg, closed: make(chan struct{}), intents: map[string]*intent{}, keys: map[string]*storedResponse{}}
 	s.usage = usage{endpoints: map[Op][]time.Time{}, refused: map[string]int{}}
 	if cfg.Webhook.URL != "" {
 		s.outbox = newOutbox(cfg.Webhook)
@@ -141,7 +141,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if s.cfg.Before != nil && s.applyFault(w, r, c, s.cfg.Before(c)) {
 		return
 	}
-	a, again := s.answerOnce(c, r)
+	a, again := s.respondOnce(c, r)
 	if s.cfg.After != nil {
 		if c.Intent == "" {
 			c.Intent = a.intent
@@ -153,7 +153,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	a.write(w, again)
 }
 
-// applyFault applies a fault. It returns true if the fault replaces the answer.
+// applyFault applies a fault. It returns true if the fault replaces the response.
 func (s *Server) applyFault(w http.ResponseWriter, r *http.Request, c Call, f Fault) bool {
 	if f.Delay > 0 {
 		timer := time.NewTimer(f.Delay)
@@ -187,7 +187,7 @@ func (s *Server) applyFault(w http.ResponseWriter, r *http.Request, c Call, f Fa
 	case Fail, FailKept:
 		a := failed(http.StatusInternalServerError, apiError{Type: "api_error", Message: "something went wrong"})
 		if f.Kind == FailKept {
-			s.storeAnswer(c.Key, r, a)
+			s.storeResponse(c.Key, r, a)
 		}
 		a.write(w, false)
 	default:

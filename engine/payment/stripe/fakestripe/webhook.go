@@ -32,7 +32,7 @@ const (
 	// maxOutbox bounds the waiting events. Any beyond it are lost, and counted.
 	maxOutbox = 1 << 17
 	senders   = 8
-	// If the receiver does not answer 2xx, the event is sent again, with a growing delay.
+	// If the receiver does not return 2xx, the event is sent again, with a growing delay.
 	maxTries   = 6
 	retryAfter = 20 * time.Millisecond
 )
@@ -207,7 +207,7 @@ func (o *outbox) close() {
 	o.hook.Client.CloseIdleConnections()
 }
 
-// LostEvents returns the number of sendings that were given up: the receiver never answered 2xx, or
+// LostEvents returns the number of sendings that were given up: the receiver never returned 2xx, or
 // the outbox was full.
 func (s *Server) LostEvents() int64 {
 	if s.outbox == nil {

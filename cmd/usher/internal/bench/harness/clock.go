@@ -53,8 +53,8 @@ func (c *Clock) Run(rate float64) {
 	c.rate = max(rate, 1)
 }
 
-// Reach steps the clock forward to the monotonic time at. It never goes back.
-func (c *Clock) Reach(at time.Duration) {
+// AdvanceTo steps the clock forward to the monotonic time at. It never goes back.
+func (c *Clock) AdvanceTo(at time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.passed = max(c.count(), at)

@@ -9,11 +9,11 @@ import (
 func TestBenchClock(t *testing.T) {
 	start := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 	c := NewClock(start)
-	c.Reach(time.Hour)
+	c.AdvanceTo(time.Hour)
 	if at := c.Monotonic(); at < time.Hour {
 		t.Errorf("stepped to %v", at)
 	}
-	c.Reach(time.Minute)
+	c.AdvanceTo(time.Minute)
 	before := c.Monotonic()
 	if _, boot := c.Boot(); boot < before || before < time.Hour {
 		t.Errorf("%v after %v", boot, before)

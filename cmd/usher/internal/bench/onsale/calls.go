@@ -17,7 +17,7 @@ const (
 	joinsAtOnce = 8192
 )
 
-// engineCall is one call of the engine for a person in the sale, with its answer.
+// engineCall is one call of the engine for a person in the sale, with its response.
 type engineCall struct {
 	what   callKind
 	who    []uint32 // one person, or several for joinCall
@@ -76,7 +76,7 @@ func (r *callers) close() {
 	r.wg.Wait()
 }
 
-// call makes one call, and stores its answer in x.
+// call makes one call, and stores its response in x.
 func (s *onsale) call(ctx context.Context, x *engineCall) (err error) {
 	e := s.engine
 	switch x.what {

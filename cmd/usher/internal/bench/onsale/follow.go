@@ -160,8 +160,8 @@ func (s *onsale) quit(who uint32, f *fan) {
 	}
 }
 
-// lookAtRoom handles new admissions, and checks the room's limits.
-func (s *onsale) lookAtRoom(now int64) error {
+// pollRoom handles new admissions, and checks the room's limits.
+func (s *onsale) pollRoom(now int64) error {
 	return s.line.View(func(v engine.LineView) {
 		if !s.drawn && v.Drawn() {
 			s.drawn = true
@@ -177,7 +177,7 @@ func (s *onsale) lookAtRoom(now int64) error {
 			if int(n) >= len(s.byNo) || started {
 				return
 			}
-			// A person may be admitted before the answer to their join is here: the next look finds them.
+			// A person may be admitted before the response to their join is here: the next poll finds them.
 			who := s.byNo[n]
 			if f := &s.fans[who]; f.ticket == n && (f.state == fanWaits || f.state == fanInLobby) {
 				s.recordAdmission(who, f, deadline-firstUse*second, now)

@@ -29,7 +29,7 @@ type Cmd struct {
 
 // Help explains what is simulated.
 func (*Cmd) Help() string {
-	return `The engine is real: its replicas, disks, and log. The crowd is a model; docs/internals/performance.md describes it with its numbers. The clock of the sale runs --speed times as fast as real time, but Raft's own timers do not. Before the opening, the clock is stepped forward as fast as joins are answered.
+	return `The engine is real: its replicas, disks, and log. The crowd is a model; docs/internals/performance.md describes it with its numbers. The clock of the sale runs --speed times as fast as real time, but Raft's own timers do not. Before the opening, the clock is stepped forward as fast as joins complete.
 
 Three nights of one series share one waiting room. 2.1, 1.8 and 1.6 million people prefer night 1, 2 and 3; 35 % would take any other night, 15 % one other. 65 % come in the 45 minutes before the opening, 15 % within seconds of it, 20 % later. The waiting room admits enough people a minute for the sale to take about half an hour. Then the same crowd comes to three nights without a waiting room: everybody tries to get seats at once, and tries again while the map shows free ones.
 

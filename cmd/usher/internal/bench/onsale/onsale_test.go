@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// The crowd has the scenario's figures, and is the same for the same seed.
+// The crowd has the scenario's results, and is the same for the same seed.
 func TestOnsaleCrowd(t *testing.T) {
 	fans, same, other := newCrowdOf(0.01, 7), newCrowdOf(0.01, 7), newCrowdOf(0.01, 8)
 	if len(fans) != 55_000 {

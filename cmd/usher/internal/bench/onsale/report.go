@@ -22,7 +22,7 @@ type report struct {
 	Without      *column `json:"without,omitempty"`
 }
 
-// column has the figures of one sale. Times are log time, except latencies and real_s.
+// column has the results of one sale. Times are log time, except latencies and real_s.
 type column struct {
 	Ended        string            `json:"ended"`
 	People       int64             `json:"people"` // people who came before the sale ended
@@ -121,7 +121,7 @@ func (c *column) printEnd(t *term.Term, name string) {
 	}
 }
 
-// cell formats a figure of a sale. It returns "-" if none is set, or if the sale was not held.
+// cell formats a number of a sale. It returns "-" if none is set, or if the sale was not held.
 func (c *column) cell(of func(*column) string, none bool) string {
 	if c == nil || none {
 		return "-"

@@ -16,13 +16,13 @@ import (
 )
 
 const (
-	onsaleTick = 10 * time.Millisecond
-	lookEvery  = 40 * time.Millisecond  // between looks at the room
-	mapEvery   = 200 * time.Millisecond // between reads of the seat maps that people see
-	lobbyStep  = 10 * second            // of the clock, until shortly before the opening
-	saleEnds   = 3 * 60 * minute        // even if seats are left
-	checkEvery = minute                 // how often a waiting person thinks about leaving; less often in a large crowd
-	checkCrowd = 500_000
+	onsaleTick   = 10 * time.Millisecond
+	pollInterval = 40 * time.Millisecond  // between polls of the room
+	mapEvery     = 200 * time.Millisecond // between reads of the seat maps that people see
+	lobbyStep    = 10 * second            // of the clock, until shortly before the opening
+	saleEnds     = 3 * 60 * minute        // even if seats are left
+	checkEvery   = minute                 // how often a waiting person thinks about leaving; less often in a large crowd
+	checkCrowd   = 500_000
 	// openingTakes is how long after the opening the clock runs slower.
 	openingTakes = 2 * minute
 	booked       = math.MaxInt64 // the value of until for a booked seat
@@ -52,7 +52,7 @@ type onsale struct {
 	maps            [onsaleNights]*engine.SeatMap
 	free            [onsaleNights]int // on the map
 	seenAt          time.Time         // when the maps were read
-	roomReadAt      time.Time         // when the room was looked at
+	roomReadAt      time.Time         // when the room was polled
 	drawn           bool
 	room            engine.WaitingRoom
 	admissions      []int64 // when people were admitted, unix ms
@@ -143,14 +143,14 @@ func (s *onsale) run(ctx context.Context) error {
 	return errors.Join(s.finish(ctx), s.err)
 }
 
-// skipToOpening steps the clock forward before the opening once all joins are answered, as nothing else happens then. It reports
+// skipToOpening steps the clock forward before the opening once all joins have returned, as nothing else happens then. It reports
 // whether it did.
 func (s *onsale) skipToOpening() bool {
 	now := s.now()
 	if now > -2*lobbyStep || s.callsInProgress > 0 || len(s.queue) > 0 {
 		return false
 	}
-	s.clock.Reach(s.clock.Monotonic() + time.Duration(lobbyStep)*time.Millisecond)
+	s.clock.AdvanceTo(s.clock.Monotonic() + time.Duration(lobbyStep)*time.Millisecond)
 	return true
 }
 
@@ -189,7 +189,7 @@ func (s *onsale) step(ctx context.Context) error {
 	return nil
 }
 
-// refreshViews refreshes the seat maps that people see, and looks at the waiting room.
+// refreshViews refreshes the seat maps that people see, and polls the waiting room.
 func (s *onsale) refreshViews(ctx context.Context, now int64) error {
 	if time.Since(s.seenAt) >= mapEvery {
 		for night, id := range s.events {
@@ -204,11 +204,11 @@ func (s *onsale) refreshViews(ctx context.Context, now int64) error {
 			s.NoneFree = float64(now) / 1000
 		}
 	}
-	if s.line == nil || time.Since(s.roomReadAt) < lookEvery {
+	if s.line == nil || time.Since(s.roomReadAt) < pollInterval {
 		return nil
 	}
 	s.roomReadAt = time.Now()
-	return s.lookAtRoom(now)
+	return s.pollRoom(now)
 }
 
 func countFree(m *engine.SeatMap) (n int) {
@@ -230,7 +230,7 @@ func (s *onsale) endIfOver(now int64) {
 	case left == 0:
 		s.SoldOut, s.Ended = float64(now)/1000, "all seats are sold"
 	case len(s.schedule) == 0 && s.callsInProgress == 0 && len(s.queue) == 0 && len(s.pending) == 0 && now > 0 && !s.hasWaiting():
-		s.Ended = "nobody wants anything any more"
+		s.Ended = "no buyers are left"
 	case now > saleEnds:
 		s.Ended = "the sale was closed"
 	}
@@ -266,7 +266,7 @@ func (s *onsale) collect() {
 		select {
 		case x := <-s.callers.done:
 			s.callsInProgress--
-			s.answered(x)
+			s.returned(x)
 		default:
 			return
 		}
@@ -279,7 +279,7 @@ func (s *onsale) finish(ctx context.Context) error {
 		s.collect()
 	}
 	if s.callsInProgress > 0 {
-		return fmt.Errorf("%s got no answer within %v", term.Counted(s.callsInProgress, "call"), harness.CallTimeout)
+		return fmt.Errorf("%s got no response within %v", term.Counted(s.callsInProgress, "call"), harness.CallTimeout)
 	}
 	var err error
 	s.LostGrants, err = harness.Settled(ctx, time.Now().Add(harness.MaxLag), s.differing)

@@ -10,8 +10,8 @@ import (
 
 const rowsSearched = 16
 
-// answered handles the answer to a call.
-func (s *onsale) answered(x *engineCall) {
+// returned handles the response to a call.
+func (s *onsale) returned(x *engineCall) {
 	who, now := x.who[0], s.now()
 	f := &s.fans[who]
 	switch x.what {
@@ -114,7 +114,7 @@ func (s *onsale) pick(night, party int) []string {
 	return nil
 }
 
-// claimed handles the answer to a claim.
+// claimed handles the response to a claim.
 func (s *onsale) claimed(x *engineCall, who uint32, f *fan, now int64) {
 	s.latency.Add(x.took, 1)
 	switch {
@@ -187,7 +187,7 @@ func (s *onsale) decide(who uint32, f *fan) {
 	s.Wasted++
 }
 
-// bought handles the answer to a payment.
+// bought handles the response to a payment.
 func (s *onsale) bought(x *engineCall, who uint32, f *fan) {
 	f.state = fanBooked
 	switch {

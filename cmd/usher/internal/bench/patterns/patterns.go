@@ -29,7 +29,7 @@ type Cmd struct {
 	Rounds     int           `json:"rounds" default:"1" placeholder:"N" help:"How often to hold all sales. The report has the medians."`
 }
 
-// Help describes how the buyers behave, because the figures mean nothing without that.
+// Help describes how the buyers behave, because the results mean nothing without that.
 func (*Cmd) Help() string {
 	return `All sales are in the stadium of usher demo, with 39,616 seats in 1,453 rows. Each sale is a new event, and the same crowd comes to it: buyer 7 wants the same seats in every sale.
 

@@ -221,7 +221,7 @@ func TestAdmissions(t *testing.T) {
 	}
 }
 
-// The report has the medians of the measured figures, and the sums of the faults. One fault
+// The report has the medians of the measured results, and the sums of the faults. One fault
 // makes the command fail.
 func TestPatternsReport(t *testing.T) {
 	cmd := &Cmd{Over: time.Second, Rounds: 3}

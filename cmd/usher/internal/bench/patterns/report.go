@@ -30,13 +30,13 @@ type report struct {
 	OverS   float64 `json:"over_s"`
 }
 
-// line has the figures of one kind of sale.
+// line has the results of one kind of sale.
 type line struct {
 	Pattern           string  `json:"pattern"`
 	AttemptsPerSecond float64 `json:"attempts_per_second"`
 	P50               float64 `json:"p50_ms"` // of an attempt, won or lost
 	P99               float64 `json:"p99_ms"`
-	GrantedP50        float64 `json:"granted_p50_ms"` // of granted attempts: refusals are often answered from memory
+	GrantedP50        float64 `json:"granted_p50_ms"` // of granted attempts: refusals often come from memory
 	GrantedP99        float64 `json:"granted_p99_ms"`
 	Conversion        float64 `json:"conversion"` // share of buyers who leave with seats
 	FirstTry          float64 `json:"first_try"`  // share of buyers who got seats with the first attempt
@@ -69,7 +69,7 @@ func share(n, of int64) float64 {
 	return float64(n) / float64(of)
 }
 
-// measured lists the figures that are medians, with their number of decimals.
+// measured lists the results that are medians, with their number of decimals.
 func (l *line) measured() []struct {
 	v        *float64
 	decimals int
@@ -83,7 +83,7 @@ func (l *line) measured() []struct {
 	}
 }
 
-// medianLine returns the median of each figure, and the sums of the faults.
+// medianLine returns the median of each number, and the sums of the faults.
 func medianLine(name string, lines []line) line {
 	out := line{Pattern: name}
 	for i := range lines {

@@ -15,9 +15,9 @@ import (
 
 // AuditCmd lists what operators did.
 type AuditCmd struct {
-	About string `placeholder:"TEXT" help:"Only changes with this text in their path, e.g. an event's id."`
-	Key   string `placeholder:"KEY_ID" help:"Only what this key did."`
-	Since string `placeholder:"TIME" help:"Only later changes: 24h for those of the last day, or a date or time in UTC, e.g. 2030-05-01."`
+	About string `placeholder:"TEXT" help:"Only changes whose path contains this text, e.g. an event id."`
+	Key   string `placeholder:"KEY_ID" help:"Only changes made with this key."`
+	Since string `placeholder:"TIME" help:"Only changes since this time: a duration such as 24h, or a date or time in UTC, e.g. 2030-05-01."`
 	client.AdminList
 }
 

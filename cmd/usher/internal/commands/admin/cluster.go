@@ -19,9 +19,9 @@ import (
 // ClusterCmd groups the commands that operate a cluster. They call the operations listener of any node.
 type ClusterCmd struct {
 	Status   clusterStatusCmd   `cmd:"" help:"Show the nodes, and the leader and the voters of each group."`
-	Add      clusterAddCmd      `cmd:"" help:"Give a node its share of the votes, after it has joined or was drained."`
-	Drain    clusterDrainCmd    `cmd:"" help:"Move all votes and leaderships to other nodes. The node still serves reads."`
-	Remove   clusterRemoveCmd   `cmd:"" help:"Drain a node, wait until that is done, and remove it for good. Its id cannot be used again."`
+	Add      clusterAddCmd      `cmd:"" help:"Assign voters to a node that has joined or was drained."`
+	Drain    clusterDrainCmd    `cmd:"" help:"Move a node's voters and leaderships to other nodes. The node still serves reads."`
+	Remove   clusterRemoveCmd   `cmd:"" help:"Drain a node, wait until that is done, and remove it permanently. Its id cannot be reused."`
 	Transfer clusterTransferCmd `cmd:"" help:"Make another node the leader of a group, or of all groups that a node leads."`
 	Spread   clusterSpreadCmd   `cmd:"" help:"Spread the leaders evenly over the nodes, e.g. after a restart."`
 }
@@ -42,7 +42,7 @@ func printCluster(t *term.Term, v *engine.ClusterView) {
 	case len(v.Nodes) > 1:
 		t.Printf("%d replicas of one process, seen by %s.\n\n", len(v.Nodes), v.SeenBy)
 	default:
-		t.Printf("Node %s is alone.\n\n", v.SeenBy)
+		t.Printf("Node %s is not part of a cluster.\n\n", v.SeenBy)
 	}
 	nodes := term.Table{Header: "NODE\tSTATE\tHEALTH\tLEADS\tVOTES\tZONE\tVERSION\tCERTIFICATE UNTIL\tRAFT ADDRESS\tAPI"}
 	for _, n := range v.Nodes {
@@ -130,7 +130,7 @@ type clusterDrainCmd struct{ nodeChange }
 
 // Run moves the node's votes to others.
 func (c *clusterDrainCmd) Run(ctx context.Context, t *term.Term) error {
-	return c.run(ctx, t, "drain", "is draining; its votes move away, group by group (see usher cluster status)", false)
+	return c.run(ctx, t, "drain", "is draining; its voters move to other nodes, group by group (see usher cluster status)", false)
 }
 
 type clusterRemoveCmd struct {
@@ -138,9 +138,9 @@ type clusterRemoveCmd struct {
 	nodeChange
 }
 
-// Run removes the node for good.
+// Run removes the node permanently.
 func (c *clusterRemoveCmd) Run(ctx context.Context, t *term.Term) error {
-	return c.run(ctx, t, "remove", "is removed; its process ends by itself, and its data folder cannot be used again", c.Force)
+	return c.run(ctx, t, "remove", "is removed; its process exits, and its data directory cannot be reused", c.Force)
 }
 
 type clusterTransferCmd struct {
@@ -179,7 +179,7 @@ func (c *clusterSpreadCmd) Run(ctx context.Context, t *term.Term) error {
 
 func printSpread(t *term.Term, s *engine.LeadSpread) {
 	for _, m := range s.Moved {
-		t.Printf("Group %s: %s leads in place of %s.\n", term.GroupName(m.Group), m.To, m.From)
+		t.Printf("Group %s: %s is the leader instead of %s.\n", term.GroupName(m.Group), m.To, m.From)
 	}
 	for _, m := range s.NotMoved {
 		t.Printf("Group %s stays with %s, as it could not move to %s: %s\n", term.GroupName(m.Group), m.From, m.To, m.Problem)

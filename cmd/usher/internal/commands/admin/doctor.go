@@ -10,12 +10,12 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// DoctorCmd asks a node what is still open before the public may reach it.
+// DoctorCmd asks a node whether it is ready for production.
 type DoctorCmd struct {
 	client.AdminRead
 }
 
-// Run prints the list. It returns an error if something is open that must not be.
+// Run prints the list. It fails if a finding must be fixed.
 func (c *DoctorCmd) Run(ctx context.Context, t *term.Term) error {
 	found, err := client.ShowAndReturn(ctx, t, c, client.Get("/doctor"), printCheckup)
 	if err == nil && !found.Fit {
@@ -24,7 +24,7 @@ func (c *DoctorCmd) Run(ctx context.Context, t *term.Term) error {
 	return err
 }
 
-// required counts the findings that must not stay open.
+// required counts the findings that must be fixed.
 func required(c *transport.Checkup) (n int) {
 	for _, f := range c.Findings {
 		if f.Required && f.State == transport.FindingOpen {
@@ -56,9 +56,9 @@ func titleOf(f *transport.Finding) string {
 	case f.State == transport.FindingDone:
 		return "Done"
 	case f.State == transport.FindingUnknown:
-		return "Cannot tell"
+		return "Unknown"
 	case f.Required:
-		return "Mend this before the public comes"
+		return "Fix before going live"
 	}
-	return "Mend this soon"
+	return "Fix soon"
 }

@@ -12,9 +12,9 @@ import (
 
 // HooksCmd groups the commands for messages that a shop's webhook refuses. They call the operations listener of any node.
 type HooksCmd struct {
-	Failed hooksFailedCmd `cmd:"" help:"List the messages that were set aside because a receiver refused them."`
-	Retry  hooksRetryCmd  `cmd:"" help:"Retry messages that were set aside."`
-	Drop   hooksDropCmd   `cmd:"" help:"Give up messages that were set aside."`
+	Failed hooksFailedCmd `cmd:"" help:"List the messages that were dead-lettered because a receiver refused them."`
+	Retry  hooksRetryCmd  `cmd:"" help:"Retry dead-lettered messages."`
+	Drop   hooksDropCmd   `cmd:"" help:"Drop dead-lettered messages."`
 }
 
 type hooksFailedCmd struct{ client.AdminList }
@@ -27,27 +27,27 @@ func (c *hooksFailedCmd) Run(ctx context.Context, t *term.Term) error {
 func printFailedMessages(t *term.Term, page *engine.FailedMessagePage) {
 	table := term.Table{Next: page.Next, Empty: "No dead-lettered messages.", Header: "SINCE\tHOOK\tHOST\tRESPONSE\tMESSAGE\tTYPE\tEVENT\tBOOKING"}
 	for _, m := range page.Items {
-		table.Add(m.Since, m.Hook, m.Host, lastAnswer(&m), m.MessageID, m.Type, m.EventID, m.BookingID)
+		table.Add(m.Since, m.Hook, m.Host, lastResponse(&m), m.MessageID, m.Type, m.EventID, m.BookingID)
 	}
 	table.Print(t)
 }
 
-// lastAnswer returns the status of the receiver's last answer, with a note if the message is being sent again.
-func lastAnswer(m *engine.FailedMessage) string {
+// lastResponse returns the status of the receiver's last response, with a note if the message is being sent again.
+func lastResponse(m *engine.FailedMessage) string {
 	text := "none"
 	if m.Status != 0 {
 		text = strconv.Itoa(m.Status)
 	}
 	if m.Retrying {
-		text += ", sent again"
+		text += ", retrying"
 	}
 	return text
 }
 
-// chosenMessages selects messages among those that were set aside.
+// chosenMessages selects dead-lettered messages.
 type chosenMessages struct {
 	Message []string `arg:"" optional:"" help:"Ids of the messages, as usher hooks failed lists them (msg_…)."`
-	All     bool     `help:"All messages that are set aside."`
+	All     bool     `help:"All dead-lettered messages."`
 	Hook    *int     `env:"-" placeholder:"N" help:"Only messages of this webhook. N is its number in the order of --hook, from 0."`
 	client.AdminWrite
 }
@@ -75,10 +75,10 @@ type hooksRetryCmd struct{ chosenMessages }
 
 // Help is shown below the flags.
 func (c *hooksRetryCmd) Help() string {
-	return `Each message is sent with its old id and with the present state of the booking. If it is refused again, usher hooks failed lists it again.`
+	return `Each message is sent with its old id and with the current state of the booking. If it is refused again, usher hooks failed lists it again.`
 }
 
-// Run sends the messages again. Repeating it changes nothing.
+// Run sends the messages again. It is idempotent.
 func (c *hooksRetryCmd) Run(ctx context.Context, t *term.Term) error {
 	return c.run(ctx, t, "/hooks/retry", "queued for retry")
 }
@@ -90,7 +90,7 @@ func (c *hooksDropCmd) Help() string {
 	return `The receiver will not learn of these changes. If such a booking changes again, a new message is sent.`
 }
 
-// Run gives the messages up. Repeating it changes nothing.
+// Run drops the messages. It is idempotent.
 func (c *hooksDropCmd) Run(ctx context.Context, t *term.Term) error {
 	return c.run(ctx, t, "/hooks/drop", "dropped")
 }

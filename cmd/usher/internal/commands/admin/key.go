@@ -16,25 +16,25 @@ import (
 
 // KeyCmd groups the commands for the keys of callers. They call the operations listener of any node, or the API.
 type KeyCmd struct {
-	Create keyCreateCmd `cmd:"" help:"Make a key for a caller. Its secrets are shown once."`
-	List   keyListCmd   `cmd:"" help:"List all keys, also those that have ended."`
-	Revoke keyRevokeCmd `cmd:"" help:"End a key for good, and all tokens that were signed with it."`
+	Create keyCreateCmd `cmd:"" help:"Create an API key. Its secrets are shown only once."`
+	List   keyListCmd   `cmd:"" help:"List all keys, including expired and revoked ones."`
+	Revoke keyRevokeCmd `cmd:"" help:"Revoke a key permanently, along with all tokens that it signed."`
 }
 
 type keyCreateCmd struct {
 	Name    string   `required:"" help:"Who gets the key, e.g. web-shop. A key that replaces another has the same name."`
-	Role    string   `required:"" help:"What the key allows: door, viewer, box-office, shop or admin."`
-	Venue   []string `placeholder:"ID" help:"The venue for which alone the key is good. Repeatable. Default: all."`
-	Expires string   `placeholder:"DATE" help:"When the key ends: a date such as 2030-12-31, whose end in UTC is meant, or a time. Default: never."`
+	Role    string   `required:"" help:"The key's role: door, viewer, box-office, shop or admin."`
+	Venue   []string `placeholder:"ID" help:"Restrict the key to this venue. Repeatable. Default: all venues."`
+	Expires string   `placeholder:"DATE" help:"When the key expires: a time, or a date such as 2030-12-31, which means the end of that day in UTC. Default: never."`
 	Out     string   `placeholder:"FILE" help:"Write the secret to this new file, which only its owner can read, and do not print it."`
 	client.AdminWrite
 }
 
 // Help is shown below the flags.
 func (c *keyCreateCmd) Help() string {
-	return `A server's first key is made on its own machine: the operations listener asks programs there for no key. From then on, callers need a key, unless usher serve has --trust-callers.
+	return `Create a server's first key on the server's own machine: the operations listener needs no key from local callers. From then on, callers need a key, unless usher serve has --trust-callers.
 
-To replace a key without a gap, make another one with the same name, give it to all who have the old one, and end that with usher key revoke.`
+To rotate a key without downtime, create another one with the same name, deploy it wherever the old one is used, and then run usher key revoke.`
 }
 
 // Run makes the key. The file for its secret is opened first, as nobody can read the secret again.
@@ -59,7 +59,7 @@ func (c *keyCreateCmd) Run(ctx context.Context, t *term.Term) error {
 	if out != nil {
 		_, err := fmt.Fprintln(out, made.Secret)
 		if err = errors.Join(err, out.Sync(), out.Close()); err != nil {
-			return fmt.Errorf("the secret was not saved, so end the key with usher key revoke %s: %w", made.KeyID, err)
+			return fmt.Errorf("the secret was not saved, so revoke the key with usher key revoke %s: %w", made.KeyID, err)
 		}
 		made.Secret = ""
 	}
@@ -142,7 +142,7 @@ type keyRevokeCmd struct {
 	client.AdminChange
 }
 
-// Run revokes the key. Repeating it changes nothing.
+// Run revokes the key. It is idempotent.
 func (c *keyRevokeCmd) Run(ctx context.Context, t *term.Term) error {
 	id := strings.TrimSpace(c.Key)
 	if _, err := client.Send(ctx, c, client.Delete("/v1/keys/"+url.PathEscape(id)), nil); err != nil {

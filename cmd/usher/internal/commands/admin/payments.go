@@ -12,9 +12,9 @@ import (
 // PaymentsCmd groups the commands for payments that a provider does not finish. They call the operations listener of any
 // node.
 type PaymentsCmd struct {
-	Open  paymentsOpenCmd  `cmd:"" help:"List the payments that a provider has not finished, the oldest first, and refunds that have failed."`
-	End   paymentsEndCmd   `cmd:"" help:"Record that a refund was settled without the provider, and end the payment."`
-	Ended paymentsEndedCmd `cmd:"" help:"List the payments that people ended with usher payments end, and why."`
+	Open  paymentsOpenCmd  `cmd:"" help:"List unfinished payments, oldest first, and failed refunds."`
+	End   paymentsEndCmd   `cmd:"" help:"Record that a refund was settled manually, and close the payment."`
+	Ended paymentsEndedCmd `cmd:"" help:"List the payments that were closed with usher payments end, and why."`
 }
 
 type paymentsOpenCmd struct{ client.AdminList }
@@ -47,14 +47,14 @@ func whatIsOpen(p *engine.OpenPayment) string {
 		return "to be captured"
 	case "refund":
 		if p.OnItsWay {
-			return "refund on its way"
+			return "refund pending"
 		}
 		return "to be refunded"
 	}
 	if p.State == "lapsed" {
 		return "not paid in time"
 	}
-	return "to be given up"
+	return "to be voided"
 }
 
 type paymentsEndedCmd struct{ client.AdminList }
@@ -75,23 +75,23 @@ func printEndedPayments(t *term.Term, page *engine.EndedPaymentPage) {
 type paymentsEndCmd struct {
 	Checkout string `arg:"" help:"The checkout's id, as usher payments open lists it."`
 	By       string `required:"" placeholder:"NAME" help:"Who ends the payment, for the record."`
-	Reason   string `required:"" placeholder:"TEXT" help:"How the money was returned, or why it was not, for the record."`
+	Reason   string `required:"" placeholder:"TEXT" help:"How the buyer was refunded, or why not, for the record."`
 	client.AdminRead
 }
 
 // Help is shown below the flags.
 func (c *paymentsEndCmd) Help() string {
-	return `Usher stops asking the provider about this payment. The command itself returns no money: return the money first, then run it.
+	return `Usher stops asking the provider about this payment. The command does not refund anything: refund the buyer first, then run it.
 A payment that still pays for seats cannot be ended: release the hold or cancel the booking first.`
 }
 
 // returnedText explains the states in which a booking may be afterwards.
 var returnedText = map[string]string{
-	"captured":  ": the booking stands, and no money has to be returned any more",
-	"refunding": ": other money of this payment still has to be returned, see usher payments open",
+	"captured":  ": the booking stands, and nothing more is to be refunded",
+	"refunding": ": another refund of this payment is still open, see usher payments open",
 }
 
-// Run ends the payment. Repeating it changes nothing.
+// Run ends the payment. It is idempotent.
 func (c *paymentsEndCmd) Run(ctx context.Context, t *term.Term) error {
 	body := map[string]string{"checkout_id": c.Checkout, "by": c.By, "reason": c.Reason}
 	return client.Show(ctx, t, c, client.Post("/payments/end", body), func(t *term.Term, p *engine.Payment) {

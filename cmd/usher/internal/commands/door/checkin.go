@@ -22,20 +22,20 @@ import (
 
 // CheckinCmd groups the commands for the doors of a venue.
 type CheckinCmd struct {
-	Scan  checkinScanCmd  `cmd:"" help:"Let people in: read tickets line by line, as scanners type them."`
-	Send  checkinSendCmd  `cmd:"" help:"Tell the server who came in while there was no network."`
-	Undo  checkinUndoCmd  `cmd:"" help:"Make a ticket valid again that was checked in."`
-	Count checkinCountCmd `cmd:"" help:"Tell how many people came in, and at which doors."`
+	Scan  checkinScanCmd  `cmd:"" help:"Check tickets in, reading them line by line, as scanners type them."`
+	Send  checkinSendCmd  `cmd:"" help:"Upload the check-ins that were scanned offline."`
+	Undo  checkinUndoCmd  `cmd:"" help:"Undo a check-in, so that the ticket is valid again."`
+	Count checkinCountCmd `cmd:"" help:"Show how many people have checked in, by door."`
 }
 
 type checkinScanCmd struct {
-	Event   string `placeholder:"ID" help:"The event that the door is for. Tickets for others are refused."`
-	Door    string `placeholder:"NAME" help:"Which door it is."`
-	Offline string `placeholder:"DIR" help:"Ask no server: use the folder that usher tickets download has made."`
+	Event   string `placeholder:"ID" help:"The event at this door. Tickets for other events are refused."`
+	Door    string `placeholder:"NAME" help:"The name of this door."`
+	Offline string `placeholder:"DIR" help:"Work without a server, from the directory that usher tickets download created."`
 	client.ServerFlag
 }
 
-// Run reads tickets until the input ends. A ticket that is refused is no error of the command.
+// Run reads tickets until the input ends. A ticket that is refused is not an error of the command.
 func (c *checkinScanCmd) Run(ctx context.Context, t *term.Term) error {
 	checkIn, err := c.online()
 	if c.Offline != "" {
@@ -81,7 +81,7 @@ func (c *checkinScanCmd) Run(ctx context.Context, t *term.Term) error {
 // withCheckin adds the id that usher checkin undo needs to a line, if there is one.
 func withCheckin(line, id string) string { return strings.TrimSpace(line + "  " + id) }
 
-// online returns a function that checks a ticket in at the server. A request whose answer is lost is repeated with its key.
+// online returns a function that checks a ticket in at the server. A request whose response is lost is retried with its idempotency key.
 func (c *checkinScanCmd) online() (func(context.Context, string) (*engine.Checkin, error), error) {
 	server, err := c.API()
 	if err != nil {
@@ -108,7 +108,7 @@ func postCheckin(ctx context.Context, server *client.API, b checkinBody) (*engin
 	return &in, err
 }
 
-// placeOf says where a ticket's holder sits or stands. It adds the ticket's type and name, for which the door may want a proof.
+// placeOf says where a ticket's holder sits or stands. It adds the ticket's type and name, which the door may want to verify.
 func placeOf(t *engine.Ticket) string {
 	var parts []string
 	for _, p := range [][2]string{{"", t.AreaID}, {"", t.Section}, {"row ", t.Row}, {"seat ", t.Number}, {"", t.TicketType}, {"", t.Name}} {
@@ -124,11 +124,11 @@ func placeOf(t *engine.Ticket) string {
 }
 
 type checkinSendCmd struct {
-	Folder string `arg:"" help:"The folder of usher checkin scan --offline."`
+	Folder string `arg:"" help:"The directory of usher checkin scan --offline."`
 	client.ServerFlag
 }
 
-// Run sends all scans of the folder. It can be repeated: each scan has the same key every time.
+// Run sends all scans of the directory. It is safe to retry: each scan has the same key every time.
 func (c *checkinSendCmd) Run(ctx context.Context, t *term.Term) error {
 	server, err := c.API()
 	if err != nil {
@@ -155,7 +155,7 @@ func (c *checkinSendCmd) Run(ctx context.Context, t *term.Term) error {
 }
 
 type checkinUndoCmd struct {
-	Checkin string `arg:"" name:"checkin-id" help:"The check-in's id, as usher checkin scan has printed it."`
+	Checkin string `arg:"" name:"checkin-id" help:"The check-in's id, as printed by usher checkin scan."`
 	client.ServerFlag
 }
 

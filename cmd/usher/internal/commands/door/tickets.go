@@ -17,14 +17,14 @@ import (
 
 // TicketsCmd groups the commands for signed tickets.
 type TicketsCmd struct {
-	Show     ticketsShowCmd     `cmd:"" help:"Print the tickets of a booking, and save their codes (QR) as pictures if asked to."`
-	List     ticketsListCmd     `cmd:"" help:"Write all valid tickets of an event: CSV, JSON, or a page to print."`
-	Download ticketsDownloadCmd `cmd:"" help:"Save what a scanner needs without a network: the keys, and the list of valid tickets."`
+	Show     ticketsShowCmd     `cmd:"" help:"Print the tickets of a booking, and optionally save their QR codes as images."`
+	List     ticketsListCmd     `cmd:"" help:"Export all valid tickets of an event as CSV, JSON, or a printable page."`
+	Download ticketsDownloadCmd `cmd:"" help:"Download what an offline scanner needs: the keys, and the list of valid tickets."`
 }
 
 type ticketsShowCmd struct {
 	Booking string `arg:"" name:"booking-id" help:"The booking's id."`
-	Out     string `placeholder:"DIR" help:"Save each ticket's code in this folder, as TICKET_ID.png."`
+	Out     string `placeholder:"DIR" help:"Save each ticket's code in this directory, as TICKET_ID.png."`
 	client.ServerFlag
 }
 
@@ -52,7 +52,7 @@ func (c *ticketsShowCmd) Run(ctx context.Context, t *term.Term) error {
 	return nil
 }
 
-// save writes an answer to a file. An incomplete file is removed.
+// save writes a response to a file. An incomplete file is removed.
 func save(ctx context.Context, server *client.API, from, mediaType, path string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
@@ -75,7 +75,7 @@ func save(ctx context.Context, server *client.API, from, mediaType, path string)
 
 type ticketsListCmd struct {
 	Event    string `required:"" placeholder:"ID" help:"The event's id."`
-	Sections string `placeholder:"NAMES" help:"Only these sections and areas, with commas between them."`
+	Sections string `placeholder:"NAMES" help:"Only these sections and areas, separated by commas."`
 	Format   string `enum:"csv,ndjson,html" default:"csv" placeholder:"csv|ndjson|html" help:"csv, ndjson with one line of JSON for each ticket, or html to print (csv)."`
 	client.ServerFlag
 }
@@ -89,7 +89,7 @@ func ticketsPath(event string) string { return client.EventPath(event) + "/ticke
 
 type ticketsDownloadCmd struct {
 	Event  string `required:"" placeholder:"ID" help:"The event's id."`
-	Folder string `arg:"" help:"Where to save it. The scans in the folder stay."`
+	Folder string `arg:"" help:"The directory to save to. Scans that are already there are kept."`
 	client.ServerFlag
 }
 

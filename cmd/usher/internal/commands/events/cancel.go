@@ -12,9 +12,9 @@ import (
 // eventCancelCmd cancels an event with POST /v1/events/{event_id}/cancel.
 type eventCancelCmd struct {
 	Event    string `arg:"" placeholder:"ID" help:"The event."`
-	Reason   string `required:"" placeholder:"TEXT" help:"Why, for people to read. Everybody who may see the event sees it."`
-	NoRefund bool   `help:"Leave bookings and money as they are."`
-	Wait     bool   `help:"Wait until all money has gone back, or only refunds are left that the provider refuses."`
+	Reason   string `required:"" placeholder:"TEXT" help:"The reason. Everybody who can see the event can read it."`
+	NoRefund bool   `help:"Do not cancel or refund the bookings."`
+	Wait     bool   `help:"Wait until every refund has either succeeded or been refused by the provider."`
 	client.ReadFlags
 }
 

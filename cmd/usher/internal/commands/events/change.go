@@ -21,10 +21,10 @@ type eventChangeCmd struct {
 	HoldSeconds int      `placeholder:"N" help:"How long a hold lasts, 1 to 3600."`
 	Price       []string `sep:"none" placeholder:"CATEGORY=AMOUNT" help:"New price of a category, e.g. 'Stalls=25.00 EUR'. Repeatable. Other categories keep theirs."`
 	Orphans     string   `placeholder:"POLICY" help:"Whether a claim may leave a single free seat between others: allow, avoid or forbid."`
-	PerHolder   int      `placeholder:"N" help:"How many seats and places a holder may have, 1 to 1000."`
+	PerHolder   int      `placeholder:"N" help:"How many seats and standing places one holder may have, 1 to 1000."`
 	accessFlags
 	Remove    []string `sep:"none" placeholder:"SETTING" help:"Remove a setting, e.g. onsale_at, or one entry of it: vouchers.SUMMER. Repeatable."`
-	Settings  string   `placeholder:"JSON" help:"Any settings, as in the body of PATCH /v1/events/{event_id}. Flags win over them."`
+	Settings  string   `placeholder:"JSON" help:"Any settings, as in the body of PATCH /v1/events/{event_id}. Flags take precedence."`
 	IfVersion uint32   `placeholder:"N" help:"Change nothing unless the event's settings_version is N."`
 	client.WriteFlags
 }

@@ -12,7 +12,7 @@ import (
 // eventChartCmd moves an event to another chart with POST /v1/events/{event_id}/chart.
 type eventChartCmd struct {
 	Event     string   `arg:"" placeholder:"ID" help:"The event."`
-	ChartID   string   `required:"" placeholder:"ID" help:"The chart that it is to have. Store it first, with usher chart import."`
+	ChartID   string   `required:"" placeholder:"ID" help:"The new chart. Store it first, with usher chart import."`
 	Rename    []string `sep:"none" placeholder:"OLD=NEW" help:"A seat or area that has another id in the new chart, e.g. A-1=A-101. Repeatable."`
 	Price     []string `sep:"none" placeholder:"CATEGORY=AMOUNT" help:"Price of a new category, e.g. 'Box=60.00 EUR'. Repeatable. Other categories keep theirs."`
 	IfVersion uint32   `placeholder:"N" help:"Change nothing unless the event's settings_version is N."`

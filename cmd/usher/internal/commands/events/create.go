@@ -27,10 +27,10 @@ type eventCreateCmd struct {
 	Price       []string `sep:"none" placeholder:"CATEGORY=AMOUNT" help:"Price of a category, e.g. 'Stalls=25.00 EUR'. A whole number is in minor units: 2500EUR. Repeatable. A category without a price is free."`
 	Strategy    string   `placeholder:"NAME" help:"Allocation pattern for claims that do not name one: direct, skip_locked, optimistic, lease, queue or auto (direct)."`
 	Orphans     string   `placeholder:"POLICY" help:"Whether a claim may leave a single free seat between others: allow, avoid or forbid (allow)."`
-	PerHolder   int      `placeholder:"N" help:"How many seats and places a holder may have, 1 to 1000. Default: any number."`
+	PerHolder   int      `placeholder:"N" help:"How many seats and standing places one holder may have, 1 to 1000. Default: any number."`
 	accessFlags
-	Settings    string `placeholder:"JSON" help:"More settings, as in the body of POST /v1/events, e.g. ticket_types, fees or vouchers. Flags win over them."`
-	WaitingRoom string `placeholder:"MAX,PER-MINUTE" help:"Put a waiting room before the sale. It admits at most MAX people at once, and PER-MINUTE new ones a minute, e.g. 5000,1200."`
+	Settings    string `placeholder:"JSON" help:"More settings, as in the body of POST /v1/events, e.g. ticket_types, fees or vouchers. Flags take precedence."`
+	WaitingRoom string `placeholder:"MAX,PER-MINUTE" help:"Put a waiting room in front of the sale. It admits at most MAX people at once, and PER-MINUTE new ones a minute, e.g. 5000,1200."`
 	roomFlags   `embed:"" prefix:"room-"`
 	term.JSONFlag
 	client.ServerChange

@@ -21,8 +21,8 @@ import (
 type chartImportCmd struct {
 	File    values.File `arg:"" help:"The seat map: a spreadsheet, a seating plan of pretix, a chart of seats.io, or Usher's own JSON; - for standard input."`
 	ChartID string      `placeholder:"ID" help:"Id to store the seat map under. Not needed with --dry-run."`
-	DryRun  bool        `help:"Show how the seat map is read, and store nothing. No server is needed; if --server names one, it does the reading."`
-	Format  string      `enum:",usher,csv,tsv,xlsx,ods,pretix,seatsio" default:"" placeholder:"FORMAT" help:"usher, csv, tsv, xlsx, ods, pretix or seatsio. Default: recognized from the file's content."`
+	DryRun  bool        `help:"Show how the seat map is read, and store nothing. No server is needed; with --server, that server parses the file."`
+	Format  string      `enum:",usher,csv,tsv,xlsx,ods,pretix,seatsio" default:"" placeholder:"FORMAT" help:"usher, csv, tsv, xlsx, ods, pretix or seatsio. Default: detected from the file's content."`
 	term.JSONFlag
 	client.ServerChange
 }
@@ -82,7 +82,7 @@ func (c *chartImportCmd) refused(t *term.Term, raw json.RawMessage, bad *client.
 	return fmt.Errorf("%s: %s, nothing was stored (%d %s)", c.File.Name(), term.Counted(len(bad.Problems), "problem"), bad.Status, bad.Code)
 }
 
-// dryServer starts a server without data in this process. It can answer dry runs only, and answers them as any other server
+// dryServer starts a server without data in this process. It serves dry runs only, and treats them as any other server
 // would. end stops it.
 func dryServer() (addr string, end func() error, err error) {
 	s, err := transport.New(transport.Config{Engine: transport.View(new(engine.Engine))})

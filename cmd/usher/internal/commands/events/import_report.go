@@ -26,7 +26,7 @@ func (c *chartImportCmd) report(t *term.Term, status int, raw json.RawMessage) e
 	}
 	var a transport.ChartReport
 	if err := json.Unmarshal(raw, &a); err != nil {
-		return fmt.Errorf("the server's answer: %w", err)
+		return fmt.Errorf("the server's response: %w", err)
 	}
 	if a.Format != "" { // older servers do not describe the chart
 		c.printContents(t, &a)
@@ -41,7 +41,7 @@ func (c *chartImportCmd) report(t *term.Term, status int, raw json.RawMessage) e
 	}
 	said := "stored"
 	if status == http.StatusOK {
-		said = "was there already"
+		said = "already exists"
 	}
 	t.Printf("chart %s %s: %d seats in %d sections, %d categories, %d areas, sha256 %s\n",
 		a.ChartID, said, a.Seats, a.Sections, a.ChartInfo.Categories, a.ChartInfo.Areas, a.SHA256)

@@ -19,8 +19,8 @@ import (
 type eventInviteCmd struct {
 	Event string      `arg:"" placeholder:"ID" help:"The event, whose waiting room is for invited people only."`
 	File  values.File `arg:"" optional:"" help:"The codes: a spreadsheet or CSV file with the columns code and seats, or JSON; - for standard input."`
-	Count int         `placeholder:"N" help:"Make N new codes instead, 1 to 500000. They are printed as CSV."`
-	Seats int         `placeholder:"N" help:"How many seats a code is good for, 1 to 1000, unless the file says it. Default: no limit but that of the event."`
+	Count int         `placeholder:"N" help:"Generate N new codes instead, 1 to 500000. They are printed as CSV."`
+	Seats int         `placeholder:"N" help:"How many seats a code is good for, 1 to 1000, unless the file specifies it. Default: only the event's limit applies."`
 	Out   string      `placeholder:"FILE" help:"Write the new codes to this file, which must not exist."`
 	client.ServerFlag
 }
@@ -38,7 +38,7 @@ func (c *eventInviteCmd) Validate() error {
 	return nil
 }
 
-// codesAtOnce keeps a response shorter than client.MaxAnswer.
+// codesAtOnce keeps a response shorter than client.MaxResponse.
 const codesAtOnce = 100_000
 
 // Run sends the file, or has codes made.
@@ -58,7 +58,7 @@ func (c *eventInviteCmd) Run(ctx context.Context, t *term.Term) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.File.Name(), err)
 	}
-	t.Printf("%s added, %d were there already\n", term.Counted(got.Added, "invitation"), got.Changed)
+	t.Printf("%s added, %d already existed\n", term.Counted(got.Added, "invitation"), got.Changed)
 	return nil
 }
 
@@ -72,7 +72,7 @@ func (c *eventInviteCmd) send(ctx context.Context, server *client.API, body []by
 	return got, err
 }
 
-// makeCodes writes each part of the codes as soon as the server has it, because nobody could tell them later without its list.
+// makeCodes writes each part of the codes as soon as the server has it, so that the codes made so far are not lost after an error.
 func (c *eventInviteCmd) makeCodes(ctx context.Context, t *term.Term, server *client.API) error {
 	if err := c.checkRoomFor(ctx, server); err != nil {
 		return err

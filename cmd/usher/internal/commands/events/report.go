@@ -18,7 +18,7 @@ func printSettings(t *term.Term, e *engine.Event, prices []string) {
 	printWarnings(t, e, prices)
 }
 
-// printWarnings prints the probable mistakes in an event's settings, and in the values of --price.
+// printWarnings prints the probable errors in an event's settings, and in the values of --price.
 func printWarnings(t *term.Term, e *engine.Event, prices []string) {
 	for _, w := range e.Warnings {
 		t.Notef("warning: %s: %s", w.Where, w.Problem)
@@ -33,7 +33,7 @@ func printWarnings(t *term.Term, e *engine.Event, prices []string) {
 // saleWords describes when an event is on sale.
 func saleWords(e *engine.Event, now time.Time) string {
 	if e.OffsaleAt != nil && !now.Before(*e.OffsaleAt) {
-		return "not on sale: that ended " + term.Time(*e.OffsaleAt)
+		return "not on sale: sales ended " + term.Time(*e.OffsaleAt)
 	}
 	words := "on sale now"
 	if e.OnsaleAt != nil && e.OnsaleAt.After(now) {

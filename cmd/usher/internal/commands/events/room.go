@@ -14,13 +14,13 @@ import (
 
 // roomFlags are the settings of a waiting room, except its size and its admissions a minute.
 type roomFlags struct {
-	Scope       string   `placeholder:"SCOPE" help:"Whose waiting room it is: event, or series, whose events share one (series, if the event is part of one)."`
+	Scope       string   `placeholder:"SCOPE" help:"Scope of the waiting room: event, or series for one that all events of the series share (series, if the event is part of one)."`
 	Session     int      `placeholder:"SECONDS" help:"How long people may shop once they are admitted, 1 to 86400 (600)."`
-	FirstUse    int      `placeholder:"SECONDS" help:"How soon people have to come once they are admitted, 1 to 300 (120)."`
-	Tier        []string `sep:"none" placeholder:"NAME=A:B" help:"A separate line for some people: B of them are admitted for every A others, e.g. gold=3:1. Repeatable."`
+	FirstUse    int      `placeholder:"SECONDS" help:"How soon people must start shopping once they are admitted, 1 to 300 (120)."`
+	Tier        []string `sep:"none" placeholder:"NAME=A:B" help:"A priority tier with its own line: B of its people are admitted for every A others, e.g. gold=3:1. Repeatable."`
 	Pace        string   `placeholder:"PACE" help:"Pace of admissions: fixed, or auto, which admits fewer people while claims are slow (fixed)."`
 	NoLobby     bool     `help:"No draw: people who come before sales open stand in line by arrival."`
-	InvitedOnly bool     `help:"Only people with the code of an invitation may join. See usher event invite."`
+	InvitedOnly bool     `help:"Only people with an invitation code may join. See usher event invite."`
 	ReturnURL   []string `sep:"none" placeholder:"URL" help:"URL to which people may be sent back with their admission. Repeatable."`
 }
 

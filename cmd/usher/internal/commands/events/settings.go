@@ -18,7 +18,7 @@ import (
 type accessFlags struct {
 	MinPerClaim int      `placeholder:"N" help:"The fewest seats and places in one hold, 1 to 1000."`
 	MaxPerClaim int      `placeholder:"N" help:"The most seats and places in one hold, 1 to 1000."`
-	Channel     []string `sep:"none" env:"-" placeholder:"NAME=SECTION" help:"Keep a section for buyers who know a key, e.g. fanclub=Balcony. Repeatable. The sections replace all seats that the channel had."`
+	Channel     []string `sep:"none" env:"-" placeholder:"NAME=SECTION" help:"Reserve a section for buyers who have the channel's key, e.g. fanclub=Balcony. Repeatable. The sections replace all seats that the channel had."`
 	ChannelKey  []string `sep:"none" env:"-" placeholder:"NAME=KEY" help:"The key of a channel, 8 to 128 characters. A new channel needs one. Repeatable."`
 }
 
@@ -48,7 +48,7 @@ func (f *accessFlags) addAccess(body map[string]any) error {
 	return nil
 }
 
-// printChannels prints how many seats each channel has, if the answer says so.
+// printChannels prints how many seats each channel has, if the response says so.
 func printChannels(t *term.Term, e *engine.Event) {
 	for _, name := range slices.Sorted(maps.Keys(e.Channels)) {
 		t.Line("channel %s has %s, %d of them free", name, term.Counted(e.Channels[name].Total, "seat"), e.Channels[name].Available)

@@ -18,10 +18,10 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// VerifyDrawCmd repeats the draw of a waiting room from its published seed and list.
+// VerifyDrawCmd replays the draw of a waiting room from its published seed and list.
 type VerifyDrawCmd struct {
-	Draw     string `placeholder:"FILE|URL" help:"The answer of GET /v1/events/{event_id}/room/draw: commitment, seed, digest."`
-	Entrants string `placeholder:"FILE|URL" help:"The answer of GET /v1/events/{event_id}/room/entrants: the list, as CSV."`
+	Draw     string `placeholder:"FILE|URL" help:"The response of GET /v1/events/{event_id}/room/draw: commitment, seed, digest."`
+	Entrants string `placeholder:"FILE|URL" help:"The response of GET /v1/events/{event_id}/room/entrants: the list, as CSV."`
 	Entrant  string `placeholder:"HEX" help:"Also print the place of this entrant. The page of a queue ticket shows the entrant's id."`
 	Server   string `placeholder:"URL" help:"Read the draw and the list of --event from this server, instead of --draw and --entrants."`
 	Event    string `placeholder:"ID" help:"An event of the waiting room, with --server."`
@@ -36,7 +36,7 @@ type VerifyDrawCmd struct {
 func (*VerifyDrawCmd) Help() string {
 	return `Before the opening, the waiting room publishes a commitment: the SHA-256 of a seed. After the draw, it publishes the seed and the list of everybody who was in the lobby, as hashes of their names.
 
-This command checks that the seed matches the commitment, that the list matches the digest that went into the draw, and that nobody is listed twice. Then it repeats the draw and compares every place with the list. It needs nothing but these two files.
+This command checks that the seed matches the commitment, that the list matches the digest that went into the draw, and that nobody is listed twice. Then it replays the draw and compares every place with the list. It needs nothing but these two files.
 
 Save the commitment before the opening, and compare it yourself: the command cannot know whether it was changed.`
 }
@@ -118,7 +118,7 @@ func (c *VerifyDrawCmd) locate() (id [16]byte, err error) {
 func (c *VerifyDrawCmd) read(ctx context.Context) (*engine.Draw, *drawlist.List, error) {
 	draw, list := &engine.Draw{}, &drawlist.List{}
 	err := c.readFrom(ctx, c.Draw, func(r io.Reader) error {
-		return json.NewDecoder(io.LimitReader(r, client.MaxAnswer)).Decode(draw)
+		return json.NewDecoder(io.LimitReader(r, client.MaxResponse)).Decode(draw)
 	})
 	if err == nil {
 		err = c.readFrom(ctx, c.Entrants, func(r io.Reader) (err error) {

@@ -19,18 +19,18 @@ import (
 // BookingsCmd groups the commands for what was sold.
 type BookingsCmd struct {
 	Create bookingsCreateCmd `cmd:"" help:"Book a hold, e.g. when its invoice was paid."`
-	List   bookingsListCmd   `cmd:"" help:"Find bookings by event, holder, order number, name, e-mail or free field."`
-	Show   bookingsShowCmd   `cmd:"" help:"Show a booking: order, money and tickets."`
-	Change bookingsChangeCmd `cmd:"" help:"Correct a booking's order number, names, e-mail or free fields."`
-	Move   bookingsMoveCmd   `cmd:"" help:"Give a booking other seats, and pay or refund the difference."`
-	Cancel bookingsCancelCmd `cmd:"" help:"Cancel a booking or some of its seats, and give their money back."`
-	Export bookingsExportCmd `cmd:"" help:"Write all bookings of an event or a holder, as CSV or JSON."`
-	Import bookingsImportCmd `cmd:"" help:"Store the bookings of another system, from CSV, XLSX or ODS."`
+	List   bookingsListCmd   `cmd:"" help:"Find bookings by event, holder, order number, name, e-mail or metadata."`
+	Show   bookingsShowCmd   `cmd:"" help:"Show a booking: order, payment and tickets."`
+	Change bookingsChangeCmd `cmd:"" help:"Correct a booking's order number, names, e-mail or metadata."`
+	Move   bookingsMoveCmd   `cmd:"" help:"Move a booking to other seats, and charge or refund the difference."`
+	Cancel bookingsCancelCmd `cmd:"" help:"Cancel a booking or some of its seats, and refund them."`
+	Export bookingsExportCmd `cmd:"" help:"Export all bookings of an event or a holder, as CSV or JSON."`
+	Import bookingsImportCmd `cmd:"" help:"Import bookings from another system, as CSV, XLSX or ODS."`
 }
 
 // paymentFlags say how something is paid.
 type paymentFlags struct {
-	Paid    string `xor:"payment" placeholder:"REFERENCE" help:"You have taken the money, and know it by this name, e.g. 'invoice 4711'. The server needs --payments external."`
+	Paid    string `xor:"payment" placeholder:"REFERENCE" help:"Your reference for a payment that you collected yourself, e.g. 'invoice 4711'. The server needs --payments external."`
 	Payment string `xor:"payment" placeholder:"JSON" help:"Any other payment, as in POST /v1/bookings, e.g. '{\"method\":\"sandbox\"}'."`
 }
 
@@ -50,10 +50,10 @@ func (f *paymentFlags) addPayment(body map[string]any) error {
 
 // orderFlags have what a shop stores with a booking. They have no variables, which would put one buyer on all bookings.
 type orderFlags struct {
-	Order *string  `env:"-" placeholder:"NUMBER" help:"Your own number of the order."`
+	Order *string  `env:"-" placeholder:"NUMBER" help:"Your own order number."`
 	Email *string  `env:"-" placeholder:"ADDRESS" help:"The buyer's e-mail address."`
 	Name  []string `env:"-" sep:"none" placeholder:"SEAT=NAME" help:"Who will use a seat, e.g. 'A-1=Ada Lovelace'. Repeatable."`
-	Field []string `env:"-" sep:"none" placeholder:"KEY=VALUE" help:"A free field, e.g. school=Northside. Repeatable."`
+	Field []string `env:"-" sep:"none" placeholder:"KEY=VALUE" help:"A metadata entry, e.g. school=Northside. Repeatable."`
 }
 
 // order returns the flags as fields of a request. What is given as empty becomes null, which removes it.
@@ -103,7 +103,7 @@ func (c *bookingsCreateCmd) Run(ctx context.Context, t *term.Term) error {
 		return err
 	}
 	if body["payment"] == nil {
-		return errors.New("--paid or --payment is needed: how is the hold paid?")
+		return errors.New("--paid or --payment is required")
 	}
 	body["hold_id"] = c.Hold
 	return client.Show(ctx, t, c, client.Post("/v1/bookings", body), func(t *term.Term, b *engine.Booking) {
@@ -120,8 +120,8 @@ type bookingsListCmd struct {
 	Holder string `placeholder:"ID" help:"Bookings of this holder."`
 	Order  string `placeholder:"NUMBER" help:"Bookings with this order number."`
 	Email  string `placeholder:"ADDRESS" help:"Bookings with this e-mail address."`
-	Name   string `placeholder:"WORDS" help:"Bookings with a name that has these words."`
-	Field  string `placeholder:"KEY=VALUE" help:"Bookings with this free field."`
+	Name   string `placeholder:"WORDS" help:"Bookings with a name that contains these words."`
+	Field  string `placeholder:"KEY=VALUE" help:"Bookings with this metadata entry."`
 	Status string `enum:",booked,cancelled" default:"" placeholder:"booked|cancelled" help:"Only bookings with this status."`
 	client.ListFlags
 }
@@ -129,7 +129,7 @@ type bookingsListCmd struct {
 // Run prints a page of the bookings that match all flags.
 func (c *bookingsListCmd) Run(ctx context.Context, t *term.Term) error {
 	if c.Event+c.Holder+c.Order+c.Email+c.Name+c.Field == "" {
-		return errors.New("which bookings? Give --event, --holder, --order, --email, --name or --field")
+		return errors.New("a filter is required: --event, --holder, --order, --email, --name or --field")
 	}
 	field := c.Field
 	if field != "" {
@@ -164,7 +164,7 @@ func (c *bookingsShowCmd) Run(ctx context.Context, t *term.Term) error {
 }
 
 type bookingsChangeCmd struct {
-	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…). What no flag names stays. An empty value removes: --email '', --name A-1=."`
+	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…). Fields without a flag are unchanged. An empty value clears the field: --email '', --name A-1=."`
 	orderFlags
 	client.WriteFlags
 }
@@ -216,7 +216,7 @@ func printBooking(t *term.Term, b *engine.Booking) {
 			event = ticket.EventID
 		}
 		if ticket.CheckedInAt != nil {
-			in = "came in " + term.Time(*ticket.CheckedInAt)
+			in = "checked in " + term.Time(*ticket.CheckedInAt)
 		}
 		place := cmp.Or(ticket.SeatID, ticket.AreaID)
 		t.Field("ticket", term.Joined(event, place, ticket.TicketType, values.MoneyText(ticket.Price), ticket.Name, in))

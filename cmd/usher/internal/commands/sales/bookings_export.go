@@ -20,7 +20,7 @@ type bookingsExportCmd struct {
 // Run copies the list to the output.
 func (c *bookingsExportCmd) Run(ctx context.Context, t *term.Term) error {
 	if c.Event == "" && c.Holder == "" {
-		return fmt.Errorf("--event or --holder is needed: whose bookings?")
+		return fmt.Errorf("--event or --holder is required")
 	}
 	filters := client.Query{"event_id": c.Event, "holder_id": c.Holder, "status": c.Status}
 	return client.Download(ctx, t, c, filters.On("/v1/bookings"), c.Format)

@@ -18,10 +18,10 @@ import (
 // bookingsImportCmd sends the bookings of a file with POST /v1/bookings/import.
 type bookingsImportCmd struct {
 	File     values.File `arg:"" help:"The bookings: CSV, XLSX or ODS with a line for each seat; - for standard input."`
-	Event    string      `placeholder:"ID" help:"The event of lines that name none."`
-	Currency string      `placeholder:"EUR" help:"The currency of amounts that name none."`
-	Timezone string      `default:"UTC" placeholder:"ZONE" help:"The time zone of dates that name none, such as Europe/Berlin (UTC)."`
-	Dates    string      `enum:",day,month" default:"" placeholder:"day|month" help:"What comes first in a date such as 03/04/2029. Default: what the file's other dates tell."`
+	Event    string      `placeholder:"ID" help:"The event for lines that do not name one."`
+	Currency string      `placeholder:"EUR" help:"The currency for amounts without one."`
+	Timezone string      `default:"UTC" placeholder:"ZONE" help:"The time zone for dates without one, such as Europe/Berlin (UTC)."`
+	Dates    string      `enum:",day,month" default:"" placeholder:"day|month" help:"What comes first in a date such as 03/04/2029. Default: inferred from the file's other dates."`
 	DryRun   bool        `help:"Only check the bookings against the server, and store nothing."`
 	JSON     bool        `name:"json" help:"Report each booking as a line of JSON."`
 	client.ServerChange
@@ -42,7 +42,7 @@ type importItem struct {
 	engine.OrderDetails
 }
 
-// importedItem is an item of the answer, with its place in the file.
+// importedItem is an item of the response, with its place in the file.
 type importedItem struct {
 	Where          string              `json:"where"`
 	OrderReference string              `json:"order_reference"`
@@ -54,7 +54,7 @@ type importedItem struct {
 	} `json:"error,omitempty"`
 }
 
-// Run imports the file. What was imported before is left as it is, so the command can be repeated after any error.
+// Run imports the file. What was imported before is left as it is, so the command can be retried after any error.
 func (c *bookingsImportCmd) Run(ctx context.Context, t *term.Term) error {
 	zone, err := time.LoadLocation(c.Timezone)
 	if err != nil {
@@ -83,7 +83,7 @@ func (c *bookingsImportCmd) Run(ctx context.Context, t *term.Term) error {
 	for rest := list.Bookings; len(rest) > 0; {
 		n := min(importAtOnce, len(rest))
 		if err := c.send(ctx, t, server, rest[:n], counts); err != nil {
-			return fmt.Errorf("%w; %s before it. Repeat the command: what was imported stays as it is", err, c.summary(counts))
+			return fmt.Errorf("%w; %s up to then. It is safe to run the command again", err, c.summary(counts))
 		}
 		rest = rest[n:]
 	}
@@ -124,15 +124,15 @@ func (c *bookingsImportCmd) send(ctx context.Context, t *term.Term, server *clie
 			items[i].BookedAt = &b.BookedAt
 		}
 	}
-	var answer struct{ Items []importedItem }
-	if _, err := server.Do(ctx, client.Post("/v1/bookings/import", map[string]any{"items": items, "dry_run": c.DryRun}), &answer); err != nil {
+	var response struct{ Items []importedItem }
+	if _, err := server.Do(ctx, client.Post("/v1/bookings/import", map[string]any{"items": items, "dry_run": c.DryRun}), &response); err != nil {
 		return err
 	}
-	if len(answer.Items) != len(some) {
-		return server.Unexpected(fmt.Sprintf("%d of %d bookings", len(answer.Items), len(some)))
+	if len(response.Items) != len(some) {
+		return server.Unexpected(fmt.Sprintf("%d of %d bookings", len(response.Items), len(some)))
 	}
-	for i := range answer.Items {
-		it := &answer.Items[i]
+	for i := range response.Items {
+		it := &response.Items[i]
 		it.Where = some[i].Where
 		counts[it.Status]++
 		switch {
@@ -152,5 +152,5 @@ func (c *bookingsImportCmd) summary(counts map[engine.ImportStatus]int) string {
 	if c.DryRun {
 		return fmt.Sprintf("%s can be imported, %d were imported before", term.Counted(counts[engine.ImportValid], "booking"), counts[engine.ImportKnown])
 	}
-	return fmt.Sprintf("%s imported, %d were there before", term.Counted(counts[engine.ImportDone], "booking"), counts[engine.ImportKnown])
+	return fmt.Sprintf("%s imported, %d already existed", term.Counted(counts[engine.ImportDone], "booking"), counts[engine.ImportKnown])
 }

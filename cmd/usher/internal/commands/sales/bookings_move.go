@@ -12,7 +12,7 @@ import (
 // bookingsMoveCmd gives a booking other seats with POST /v1/bookings/{booking_id}/move.
 type bookingsMoveCmd struct {
 	Booking string   `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
-	Seats   []string `arg:"" sep:"none" placeholder:"FROM=TO" help:"A seat that the booking gives back, and the one that it gets for that, e.g. A-1=C-7. If the new ones cost more, give --paid or --payment."`
+	Seats   []string `arg:"" sep:"none" placeholder:"FROM=TO" help:"A seat of the booking and the seat that replaces it, e.g. A-1=C-7. If the new ones cost more, give --paid or --payment."`
 	paymentFlags
 	client.WriteFlags
 }

@@ -15,77 +15,77 @@ import (
 )
 
 const (
-	feedLimit = 200 // changes per page; halved while an answer is too long
+	feedLimit = 200 // changes per page; halved while a response is too long
 	feedWait  = 20 * time.Second
-	// feedPatience is the longest pause between two requests to a server that does not answer.
-	feedPatience = 30 * time.Second
+	// feedMaxBackoff is the longest wait between retries while the server is unavailable.
+	feedMaxBackoff = 30 * time.Second
 )
 
 // FeedCmd reads GET /v1/feed page by page.
 type FeedCmd struct {
-	After  string `placeholder:"PLACE" help:"Where to continue, as the last run printed it. Default: the beginning."`
-	Follow bool   `help:"Wait for new changes until interrupted, even while the server is away."`
-	News   bool   `help:"Also print news that is not about one booking: changes of events, and offers to waiting lists."`
+	After  string `placeholder:"PLACE" help:"Continue from this cursor, which the previous run printed. Default: the beginning."`
+	Follow bool   `help:"Wait for new changes until interrupted, and reconnect if the server is unavailable."`
+	News   bool   `help:"Also print event notifications: changes to events, and waiting-list offers."`
 	JSON   bool   `name:"json" help:"Print each change as one line of JSON."`
 	client.ServerFlag
 }
 
-// feedPage is one answer. Its items stay raw, so that --json prints them unchanged.
+// feedPage is one response. Its items stay raw, so that --json prints them unchanged.
 type feedPage struct {
 	Items []json.RawMessage `json:"items"`
 	Next  string            `json:"next"`
 	More  bool              `json:"more"`
 }
 
-// Run prints the changes. At its end, also after an interrupt, it writes the place to continue from to the error output:
-// all changes before that place have been printed.
+// Run prints the changes. At its end, also after an interrupt, it writes the cursor to continue from to the error output:
+// all changes before that cursor have been printed.
 func (c *FeedCmd) Run(ctx context.Context, t *term.Term) error {
 	server, err := c.API()
 	if err != nil {
 		return err
 	}
-	place, limit := c.After, feedLimit
+	cursor, limit := c.After, feedLimit
 	defer func() {
-		if place != "" {
-			t.Notef("continue with --after %s", place)
+		if cursor != "" {
+			t.Notef("continue with --after %s", cursor)
 		}
 	}()
-	for pause := time.Second; ; {
-		page, err := c.page(ctx, server, place, limit)
+	for backoff := time.Second; ; {
+		page, err := c.page(ctx, server, cursor, limit)
 		switch {
-		case errors.Is(err, client.ErrLongAnswer) && limit > 1:
+		case errors.Is(err, client.ErrResponseTooLong) && limit > 1:
 			limit /= 2
 			continue
 		case ctx.Err() != nil && c.Follow:
 			return nil
 		case err != nil && c.Follow && worthRetrying(err):
 			t.PrintError(err)
-			if !term.Sleep(ctx, pause) {
+			if !term.Sleep(ctx, backoff) {
 				return nil
 			}
-			pause = min(2*pause, feedPatience)
+			backoff = min(2*backoff, feedMaxBackoff)
 			continue
 		case err != nil:
 			return err
 		}
-		pause = time.Second
+		backoff = time.Second
 		for _, raw := range page.Items {
 			if err := c.print(t, raw); err != nil {
 				return err
 			}
 		}
 		if t.Out.Failed() {
-			return errors.New("nobody reads the output any more")
+			return errors.New("the output was closed")
 		}
-		place = page.Next
+		cursor = page.Next
 		if !page.More && !c.Follow {
 			return nil
 		}
 	}
 }
 
-func (c *FeedCmd) page(ctx context.Context, server *client.API, place string, limit int) (*feedPage, error) {
-	q := client.Query{"limit": strconv.Itoa(limit), "after": place, "news": client.IfSet(c.News)}
+func (c *FeedCmd) page(ctx context.Context, server *client.API, cursor string, limit int) (*feedPage, error) {
+	q := client.Query{"limit": strconv.Itoa(limit), "after": cursor, "news": client.IfSet(c.News)}
 	if c.Follow {
 		q["wait_seconds"] = strconv.Itoa(int(feedWait.Seconds()))
 	}
@@ -144,14 +144,14 @@ func whatIsBooked(b *engine.Booking) string {
 		words = append(words, fmt.Sprintf("%d×%s", a.Quantity, a.AreaID))
 	}
 	if n := len(b.Items); n > 1 {
-		words = append(words, fmt.Sprintf("and %d events more", n-1))
+		words = append(words, fmt.Sprintf("and %d more events", n-1))
 	}
 	return strings.Join(words, " ")
 }
 
 // worthRetrying reports whether the same request may succeed later.
 func worthRetrying(err error) bool {
-	if errors.Is(err, client.ErrLongAnswer) {
+	if errors.Is(err, client.ErrResponseTooLong) {
 		return false
 	}
 	var p *client.Problem

@@ -14,23 +14,23 @@ import (
 
 // HoldsCmd groups the commands for seats that are kept for somebody, and not yet paid.
 type HoldsCmd struct {
-	Create  holdsCreateCmd  `cmd:"" help:"Keep seats for somebody: for minutes, or for days until an invoice is paid."`
-	List    holdsListCmd    `cmd:"" help:"List the holds that a holder has now."`
-	Extend  holdsExtendCmd  `cmd:"" help:"Let a hold last longer."`
-	Release holdsReleaseCmd `cmd:"" help:"Put the seats of a hold on sale again."`
+	Create  holdsCreateCmd  `cmd:"" help:"Hold seats: for minutes, or for days until an invoice is paid."`
+	List    holdsListCmd    `cmd:"" help:"List a holder's active holds."`
+	Extend  holdsExtendCmd  `cmd:"" help:"Extend a hold."`
+	Release holdsReleaseCmd `cmd:"" help:"Release a hold, which puts its seats back on sale."`
 }
 
 type holdsCreateCmd struct {
 	Event    string   `arg:"" placeholder:"ID" help:"The event."`
 	Seats    []string `arg:"" optional:"" placeholder:"SEAT[=TYPE]" help:"The seats, each with its ticket type if it has one, e.g. A-1 A-2=child."`
 	Holder   string   `required:"" placeholder:"ID" help:"Whom the seats are for."`
-	Best     int      `placeholder:"N" help:"The best N seats, in place of named ones."`
+	Best     int      `placeholder:"N" help:"Hold the N best available seats instead of named ones."`
 	Category string   `placeholder:"NAME" help:"The category of the best seats. Default: any."`
 	areaFlag
 	TicketType []string      `sep:"none" placeholder:"TYPE=N" help:"How many of the best seats, or of the places in one area, are of a ticket type, e.g. child=1. Repeatable."`
 	Voucher    string        `placeholder:"CODE" help:"The code of a voucher."`
 	ChannelKey string        `placeholder:"KEY" help:"The key of a channel, for its seats."`
-	For        values.Period `placeholder:"TIME" help:"How long the hold lasts, e.g. 30m or 14d, at most 45d. Default: as the event says."`
+	For        values.Period `placeholder:"TIME" help:"How long the hold lasts, e.g. 30m or 14d, at most 45d. Default: the event's setting."`
 	client.WriteFlags
 }
 
@@ -83,7 +83,7 @@ func (c *holdsCreateCmd) Run(ctx context.Context, t *term.Term) error {
 func (c *holdsCreateCmd) request() (r holdRequest, err error) {
 	switch {
 	case len(c.Seats) == 0 && c.Best == 0 && len(c.Area) == 0:
-		return r, errors.New("which seats? Name them, or give --best or --area")
+		return r, errors.New("no seats given: name them, or use --best or --area")
 	case len(c.Seats) > 0 && c.Best != 0:
 		return r, errors.New("name seats or give --best, not both")
 	case c.Category != "" && c.Best == 0:
@@ -152,7 +152,7 @@ type holdsExtendCmd struct {
 	client.WriteFlags
 }
 
-// Run sets the hold's end. It looks up the fencing token, which is to keep out programs that come back late, not operators.
+// Run sets the hold's end. It looks up the fencing token, which is to fence off stale clients, not operators.
 func (c *holdsExtendCmd) Run(ctx context.Context, t *term.Term) error {
 	var h engine.Hold
 	if _, err := client.Send(ctx, c.ServerFlag, client.Get(client.HoldPath(c.Hold)), &h); err != nil {
@@ -167,7 +167,7 @@ type holdsReleaseCmd struct {
 	client.ServerChange
 }
 
-// Run releases the hold. Repeating it changes nothing.
+// Run releases the hold. It is idempotent.
 func (c *holdsReleaseCmd) Run(ctx context.Context, t *term.Term) error {
 	if _, err := client.Send(ctx, c, client.Delete(client.HoldPath(c.Hold)), nil); err != nil {
 		return err

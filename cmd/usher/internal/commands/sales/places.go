@@ -26,7 +26,7 @@ func (f *areaFlag) areas() (areas []engine.AreaRequest, err error) {
 // someSeats names seats and places of a booking.
 type someSeats struct {
 	Booking string   `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
-	Seats   []string `arg:"" optional:"" placeholder:"SEAT" help:"Some of its seats. Without seats and --area: all that it has."`
+	Seats   []string `arg:"" optional:"" placeholder:"SEAT" help:"Some of its seats. Without seats and --area: the whole booking."`
 	areaFlag
 }
 

@@ -12,9 +12,9 @@ import (
 
 // ResaleCmd groups the commands for tickets that buyers give back.
 type ResaleCmd struct {
-	GiveBack resaleGiveBackCmd `cmd:"" help:"Put seats of a booking on sale again. Their money goes back when they are sold."`
-	Show     resaleShowCmd     `cmd:"" help:"Tell which of the seats that a booking gave back are sold."`
-	TakeBack resaleTakeBackCmd `cmd:"" help:"Return seats to their booking that nobody has bought."`
+	GiveBack resaleGiveBackCmd `cmd:"" help:"Offer seats of a booking for resale. They are refunded when they are sold."`
+	Show     resaleShowCmd     `cmd:"" help:"Show which of a booking's resale seats are sold."`
+	TakeBack resaleTakeBackCmd `cmd:"" help:"Withdraw unsold seats from resale."`
 }
 
 type resaleGiveBackCmd struct {
@@ -43,7 +43,7 @@ func (c *resaleShowCmd) Run(ctx context.Context, t *term.Term) error {
 
 type resaleTakeBackCmd struct {
 	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
-	Seat    string `arg:"" optional:"" placeholder:"SEAT" help:"One seat. Without it and --area: all that is not sold."`
+	Seat    string `arg:"" optional:"" placeholder:"SEAT" help:"One seat. Without it and --area: all unsold seats."`
 	Area    string `env:"-" placeholder:"AREA" help:"One place in this standing area."`
 	client.WriteFlags
 }

@@ -11,10 +11,10 @@ import (
 
 // WaitlistCmd groups the commands for the waiting lists of sold-out events.
 type WaitlistCmd struct {
-	List  waitlistListCmd  `cmd:"" help:"List who waits for seats of an event, and what has become of them."`
+	List  waitlistListCmd  `cmd:"" help:"List the entries of an event's waiting list, with their status."`
 	Join  waitlistJoinCmd  `cmd:"" help:"Put a party on the waiting list of an event."`
-	Show  waitlistShowCmd  `cmd:"" help:"Tell whether there are seats for a party."`
-	Leave waitlistLeaveCmd `cmd:"" help:"Take a party off its waiting list. What it was offered goes to the next one."`
+	Show  waitlistShowCmd  `cmd:"" help:"Show an entry's status, and any offer."`
+	Leave waitlistLeaveCmd `cmd:"" help:"Remove a party from its waiting list. Its offer goes to the next party."`
 }
 
 type waitlistListCmd struct {
@@ -82,7 +82,7 @@ type waitlistLeaveCmd struct {
 	client.ServerFlag
 }
 
-// Run takes the party off the list. Repeating it changes nothing.
+// Run takes the party off the list. It is idempotent.
 func (c *waitlistLeaveCmd) Run(ctx context.Context, t *term.Term) error {
 	if _, err := client.Send(ctx, c, client.Delete("/v1/waitlist/"+url.PathEscape(c.Entry)), nil); err != nil {
 		return err

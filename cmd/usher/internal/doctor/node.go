@@ -19,7 +19,7 @@ type Node struct {
 	Engine      *engine.Engine
 	Metrics     prometheus.Gatherer
 	Started     time.Time
-	Certificate func() time.Time // when the HTTPS certificate ends, zero if there is none yet; nil: the node speaks HTTP
+	Certificate func() time.Time // when the HTTPS certificate expires, zero if there is none yet; nil: the node serves HTTP
 }
 
 // Examine examines the node as it is now.

@@ -10,9 +10,9 @@ import (
 	"sync"
 )
 
-// answers carries requests to an authority, and remembers what went wrong with them. Package autocert does not tell that if
+// problemRecorder carries requests to an authority, and remembers what went wrong with them. Package autocert does not report it when
 // the check of a domain or a renewal fails.
-type answers struct {
+type problemRecorder struct {
 	next  *http.Transport
 	until context.Context // ends all requests, since those of autocert go on for minutes
 
@@ -21,13 +21,13 @@ type answers struct {
 }
 
 // problem returns the last thing that went wrong, "" for nothing.
-func (a *answers) problem() string {
+func (a *problemRecorder) problem() string {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.last
 }
 
-func (a *answers) note(problem string) {
+func (a *problemRecorder) note(problem string) {
 	if problem != "" {
 		a.mu.Lock()
 		defer a.mu.Unlock()
@@ -35,8 +35,8 @@ func (a *answers) note(problem string) {
 	}
 }
 
-// RoundTrip sends a request and reads its answer to the end.
-func (a *answers) RoundTrip(r *http.Request) (*http.Response, error) {
+// RoundTrip sends a request and reads its response to the end.
+func (a *problemRecorder) RoundTrip(r *http.Request) (*http.Response, error) {
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
 	defer context.AfterFunc(a.until, cancel)()
@@ -56,7 +56,7 @@ func (a *answers) RoundTrip(r *http.Request) (*http.Response, error) {
 	return res, nil
 }
 
-// problemIn returns what an ACME answer complains about: it is a problem document, or a check that has failed (RFC 8555, 6.7
+// problemIn returns what an ACME response complains about: it is a problem document, or a check that has failed (RFC 8555, 6.7
 // and 7.1.4).
 func problemIn(body []byte) string {
 	type problem struct{ Type, Detail string }

@@ -12,7 +12,7 @@ const (
 	idempotency = "idempotency_error"
 )
 
-// apiError is the error object of an answer.
+// apiError is the error object of a response.
 type apiError struct {
 	Type          string `json:"type"`
 	Code          string `json:"code,omitempty"`
@@ -22,29 +22,29 @@ type apiError struct {
 	PaymentIntent any    `json:"payment_intent,omitempty"`
 }
 
-// answer is the response to a request. Repeating the request under the same key returns it again.
-type answer struct {
+// response is the result of a request. A retry under the same key returns it again.
+type response struct {
 	status int
 	body   []byte
 	intent string // the id of the intent in question
-	// stored: Stripe stores the answer under the key. It does not do so for requests that it refused
+	// stored: Stripe stores the response under the key. It does not do so for requests that it refused
 	// at once.
 	stored bool
 }
 
-// storedAnswer is a stored answer.
-type storedAnswer struct {
-	request string // method, path and parameters
-	answer  answer
+// storedResponse is a stored response.
+type storedResponse struct {
+	request  string // method, path and parameters
+	response response
 }
 
-func done(intentID string, body any) answer {
-	return answer{http.StatusOK, encode(body), intentID, true}
+func done(intentID string, body any) response {
+	return response{http.StatusOK, encode(body), intentID, true}
 }
 
-// failed returns an error answer. Errors about a parameter are not stored under the key.
-func failed(status int, e apiError) answer {
-	return answer{status: status, body: encode(map[string]any{"error": e}), stored: e.Param == ""}
+// failed returns an error response. Errors about a parameter are not stored under the key.
+func failed(status int, e apiError) response {
+	return response{status: status, body: encode(map[string]any{"error": e}), stored: e.Param == ""}
 }
 
 func encode(v any) []byte {
@@ -55,7 +55,7 @@ func encode(v any) []byte {
 	return raw
 }
 
-func (a answer) write(w http.ResponseWriter, again bool) {
+func (a response) write(w http.ResponseWriter, again bool) {
 	w.Header().Set("Content-Type", "application/json")
 	if again {
 		w.Header().Set("Idempotent-Replayed", "true")
@@ -69,14 +69,14 @@ func requestOf(r *http.Request) string {
 	return r.Method + " " + r.URL.Path + "?" + r.Form.Encode()
 }
 
-// storeAnswer stores an answer under a key.
-func (s *Server) storeAnswer(key string, r *http.Request, a answer) {
+// storeResponse stores a response under a key.
+func (s *Server) storeResponse(key string, r *http.Request, a response) {
 	if key == "" {
 		return
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.keys[key] = &storedAnswer{requestOf(r), a}
+	s.keys[key] = &storedResponse{requestOf(r), a}
 }
 
 // ForgetKeys deletes all idempotency keys. Stripe may do so after a day.
@@ -86,21 +86,21 @@ func (s *Server) ForgetKeys() {
 	clear(s.keys)
 }
 
-// answerOnce does what a request asks for, once for each key. again: the answer was stored before.
-func (s *Server) answerOnce(c Call, r *http.Request) (a answer, again bool) {
+// respondOnce does what a request asks for, once for each key. again: the response was stored before.
+func (s *Server) respondOnce(c Call, r *http.Request) (a response, again bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	keyed := r.Method == http.MethodPost && c.Key != ""
 	if keyed {
 		if k := s.keys[c.Key]; k != nil && k.request == requestOf(r) {
-			return k.answer, true
+			return k.response, true
 		} else if k != nil {
 			return failed(http.StatusBadRequest, apiError{Type: idempotency, Message: "the key was used with other parameters"}), false
 		}
 	}
 	a = s.execute(c, r)
 	if keyed && a.stored {
-		s.keys[c.Key] = &storedAnswer{requestOf(r), a}
+		s.keys[c.Key] = &storedResponse{requestOf(r), a}
 	}
 	return a, false
 }
