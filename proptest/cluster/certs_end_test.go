@@ -10,6 +10,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/proptest/process"
+	"github.com/usherhq/usher/raftfsm/peertls"
 )
 
 // certificateStates returns an error unless every running node shows the right state of each node's certificate
@@ -73,7 +74,7 @@ func TestClusterCertificateEnds(t *testing.T) {
 	c.Eventually(func() error {
 		return c.certificateStates(map[string]engine.CertificateState{"n1": soon, "n2": soon, "n3": soon})
 	})
-	wantTold("level=WARN", "expire soon", "n1: ", "n2: ", "n3: ")
+	wantTold("level=WARN", "ends=", "n1: ", "n2: ", "n3: ")
 
 	c.Certs.Life = 100 * 24 * time.Hour
 	c.Renew()
@@ -96,7 +97,7 @@ func TestClusterCertificateEnds(t *testing.T) {
 	from := n.LogSize()
 	n.Stop(t)
 	n.Start(t)
-	if said := n.AwaitRefusal(t, from); !strings.Contains(said, "the certificate has expired") {
+	if said := n.AwaitRefusal(t, from); !strings.Contains(said, peertls.ErrExpired.Error()) {
 		t.Errorf("it does not say why it cannot start: %s", said)
 	}
 	c.Certs.Life = 100 * 24 * time.Hour

@@ -7,7 +7,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/usherhq/usher/proptest/process"
@@ -29,7 +31,7 @@ func TestClusterFullDisk(t *testing.T) {
 	l.hotGroup(c)
 	c.giveAll(full)
 
-	from := full.LogSize()
+	from, errs := full.LogSize(), c.logged("ERROR")
 	disktest.Fill(t, ballast, 1<<20)
 	c.Eventually(func() error {
 		v, err := c.Status(c.Nodes[1])
@@ -38,8 +40,8 @@ func TestClusterFullDisk(t *testing.T) {
 		}
 		return err
 	})
-	if got := strings.Count(full.LogFrom(from), "level=ERROR"); got != 1 || !strings.Contains(full.LogFrom(from), "the data directory "+disk) {
-		t.Errorf("a full disk must be logged once at level ERROR, but there are %d lines: %s", got, full.LogFrom(from))
+	if got := slices.DeleteFunc(errs(), func(l logLine) bool { return l.node != full.ID }); len(got) != 1 || !strings.Contains(got[0].text, disk) {
+		t.Errorf("a full disk must be logged once at level ERROR, but the log has %v", got)
 	}
 	if s := c.spread(full.ID); len(s.Moved) > 0 {
 		t.Errorf("the groups were spread evenly, but some were moved: %+v", s)
@@ -48,12 +50,12 @@ func TestClusterFullDisk(t *testing.T) {
 	// Now nothing can be written any more, and the node is restarted.
 	disktest.Fill(t, ballast, 0)
 	c.Eventually(func() error {
-		if !strings.Contains(full.LogFrom(from), "no space left on device") {
+		if !strings.Contains(full.LogFrom(from), syscall.ENOSPC.Error()) {
 			return errors.New("the node has not logged that its disk is full")
 		}
 		return nil
 	})
-	full.Signal(t, 15)
+	full.Signal(t, syscall.SIGTERM)
 	_ = full.AwaitEnd(process.Timeout) // fails, as the time of its groups could not be written
 	full.Start(t)
 	if err := os.Remove(ballast); err != nil {

@@ -45,7 +45,7 @@ func TestClusterHalfUpgraded(t *testing.T) {
 	for _, w := range calls {
 		waiting.Go(func() {
 			a, err := upgraded.Public().Do(w)
-			if err != nil || a.Status != http.StatusServiceUnavailable || !strings.Contains(a.Body, "not updated") || !strings.Contains(a.Body, `"outcome":"not_applied"`) {
+			if err != nil || a.Status != http.StatusServiceUnavailable || field(a, "code") != "starting" || field(a, "outcome") != "not_applied" {
 				t.Errorf("%s %s %s beside released nodes: %d %.300s, %v", w.Method, w.Path, w.Body, a.Status, a.Body, err)
 			}
 		})

@@ -83,20 +83,20 @@ func TestClusterNodeDownInTheLog(t *testing.T) {
 	faults, all := c.logged("WARN", "ERROR"), c.logged("INFO", "WARN", "ERROR")
 	down := c.Nodes[1]
 	down.Kill(t)
-	wantEach := func(words string) {
+	wantEach := func(level, attribute string) {
 		t.Helper()
 		c.Eventually(func() error {
-			if n := len(linesWith(all(), words, "peer="+down.ID)); n < 2 {
-				return fmt.Errorf("%d of 2 nodes say %q of node %s", n, words, down.ID)
+			if n := len(linesWith(all(), level, attribute, "peer="+down.ID)); n < 2 {
+				return fmt.Errorf("%d of 2 nodes logged a line with %s and %s about node %s", n, level, attribute, down.ID)
 			}
 			return nil
 		})
 	}
-	wantEach("a node is unreachable")
+	wantEach("level=WARN", "since=")
 	time.Sleep(time.Duration(chance.FromEnv(t, "USHER_PROPTEST_DOWN", 5)) * time.Second)
 	down.Start(t)
 	c.WaitReady(down)
-	wantEach("a node is reachable again")
+	wantEach("level=INFO", "after=")
 	l.stop()
 	checkFew(t, 0, "a node that was away", linesWith(faults(), "level=ERROR"))
 	checkFew(t, 10, "a node that was away", faults()) // two, and more if the machine stalls

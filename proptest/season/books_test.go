@@ -3,8 +3,9 @@
 package season
 
 import (
+	"encoding/json"
+	"fmt"
 	"net/http"
-	"strings"
 
 	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
 )
@@ -88,8 +89,9 @@ func (th *theatre) findUpgrades(payments []fakestripe.Payment) map[string]string
 func (th *theatre) waitForPayments() {
 	th.cluster.AwaitApplied(th.cluster.Nodes)
 	waitFor("all payments to end", func() (any, bool) {
-		out, err := th.cluster.Usher("payments", "open", "--admin", th.cluster.Nodes[0].Ops)
-		return []any{out, err}, strings.HasPrefix(out, "No open payments")
+		var open struct{ Items []json.RawMessage }
+		err := th.cluster.Nodes[0].Admin().Read("/payments/open", &open)
+		return fmt.Sprintf("%s, %v", open.Items, err), err == nil && len(open.Items) == 0
 	})
 }
 
