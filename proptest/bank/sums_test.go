@@ -41,16 +41,12 @@ func (s *sums) read(n *process.Node, event string) error {
 		}
 		s.bookings[b.BookingID] = b
 	}
-	var m struct {
-		Seats []struct {
-			Status string `json:"status"`
-		} `json:"seats"`
-	}
-	if err := n.Public().Read("/v1/events/"+event+"/seats", &m); err != nil {
+	seats, err := n.Public().Seats(event)
+	if err != nil {
 		return err
 	}
 	s.seats[event] = map[string]int{}
-	for _, seat := range m.Seats {
+	for _, seat := range seats {
 		s.seats[event][seat.Status]++
 	}
 	return nil

@@ -467,7 +467,7 @@ func (p *browserPage) awaitServerStatus(i int, want string) {
 	id := p.id(i)
 	process.Eventually(p.t, func() error {
 		got := p.s.seats().Seats[i]
-		return process.Unless(got == seatRow{id, want}, "the server has %+v, want seat %s with status %s", got, id, want)
+		return process.Unless(got == (process.SeatStatus{SeatID: id, Status: want}), "the server has %+v, want seat %s with status %s", got, id, want)
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/process"
 )
 
 // TestCrowdOverHTTP has 200 clients that claim the same 500 seats of the stadium, one or two
@@ -81,7 +82,7 @@ func (c *crowd) checkLoss(wanted []string, data []byte) {
 	var p struct {
 		Code      string
 		Outcome   string
-		Conflicts []seatRow
+		Conflicts []process.SeatStatus
 	}
 	if err := json.Unmarshal(data, &p); err != nil || p.Code != "seats_unavailable" || p.Outcome != "not_applied" || len(p.Conflicts) == 0 {
 		c.s.t.Errorf("a refusal must name the taken seats, but is %s (error: %v)", data, err)

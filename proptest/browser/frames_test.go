@@ -112,7 +112,7 @@ func summary(ms []float64) string {
 // rivals are the other buyers. They hold pairs of seats all over the stadium, each pair once.
 type rivals struct {
 	s      *stadium
-	seats  []seatRow
+	seats  []process.SeatStatus
 	claims int // made so far
 }
 

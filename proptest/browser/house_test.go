@@ -89,16 +89,10 @@ func (s *stadium) must(method, path, mediaType string, body []byte, status int) 
 	return out
 }
 
-// seatRow is a seat in the response to GET …/seats.
-type seatRow struct {
-	SeatID string `json:"seat_id"`
-	Status string `json:"status"`
-}
-
 type seatList struct {
-	Epoch   string    `json:"epoch"`
-	Version uint64    `json:"version"`
-	Seats   []seatRow `json:"seats"`
+	Epoch   string               `json:"epoch"`
+	Version uint64               `json:"version"`
+	Seats   []process.SeatStatus `json:"seats"`
 }
 
 func (s *stadium) seats() (out seatList) {

@@ -185,25 +185,17 @@ func (s *killShop) read(t *testing.T, path string, into any) bool {
 
 // verifySeats checks that each seat has the status of its owner's hold, and that all others are available.
 func (s *killShop) verifySeats(t *testing.T, eventID string) {
-	var m struct {
-		Seats []struct {
-			SeatID string `json:"seat_id"`
-			Status string `json:"status"`
-		} `json:"seats"`
+	seats, err := seatsAt(s.api, eventID)
+	if err != nil {
+		t.Error(err)
 	}
-	if !s.read(t, "/v1/events/"+eventID+"/seats", &m) {
-		return
-	}
-	if len(m.Seats) != process.Rows*process.Seats {
-		t.Errorf("event %s has %d seats", eventID, len(m.Seats))
-	}
-	for _, seat := range m.Seats {
+	for seat, status := range seats {
 		want := "available"
-		if h := s.holds[s.owner[eventID+" "+seat.SeatID]]; h != nil {
+		if h := s.holds[s.owner[seat]]; h != nil {
 			want = h.Status
 		}
-		if seat.Status != want {
-			t.Errorf("seat %s of %s is %s, it was acknowledged as %s", seat.SeatID, eventID, seat.Status, want)
+		if status != want {
+			t.Errorf("seat %s is %s, but was acknowledged as %s", seat, status, want)
 		}
 	}
 }

@@ -32,7 +32,7 @@ func (x *census) take() error {
 	}
 	orphans := map[string]string{}
 	for _, event := range x.l.events {
-		seats, err := x.c.seats(x.node, event)
+		seats, err := seatsAt(x.node.Public(), event)
 		if err != nil {
 			return err
 		}

@@ -79,10 +79,6 @@ func TestClusterFullDisk(t *testing.T) {
 	c.spread()
 	l.waitAccepted(c, full.ID, at)
 	l.stop()
-	for i, call := range l.history.failures(0) {
-		if i < 10 {
-			t.Errorf("a client was left without a response: %v", call)
-		}
-	}
+	l.checkAllAnswered()
 	c.verify(l)
 }

@@ -50,11 +50,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 		l.waitAccepted(c, n.ID, at)
 	}
 	l.stop()
-	for i, call := range l.history.failures(0) {
-		if i < 10 {
-			t.Errorf("a client was left without a response: %v", call)
-		}
-	}
+	l.checkAllAnswered()
 	c.verify(l)
 }
 

@@ -131,8 +131,6 @@ func TestClusterCertificatesRenewed(t *testing.T) {
 	}
 	l.stop()
 	checkFew(t, 0, "the change of all certificates, at ERROR,", errors())
-	for _, call := range l.history.failures(0) {
-		t.Errorf("a client was left without a response: %v", call)
-	}
+	l.checkAllAnswered()
 	c.verify(l)
 }

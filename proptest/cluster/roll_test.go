@@ -35,10 +35,6 @@ func TestClusterRollingRestart(t *testing.T) {
 	c.spread()
 	l.stop()
 	checkFew(t, 5, "a rolling restart, at ERROR,", errors())
-	for i, call := range l.history.failures(0) {
-		if i < 10 {
-			t.Errorf("a client was left without a response: %v", call)
-		}
-	}
+	l.checkAllAnswered()
 	c.verify(l)
 }

@@ -50,11 +50,7 @@ func upgradeFrom(t *testing.T, released string) {
 	c.sellAtAllNodes(l)
 	c.spread()
 	l.stop()
-	for i, call := range l.history.failures(0) {
-		if i < 10 {
-			t.Errorf("a client was left without a response: %v", call)
-		}
-	}
+	l.checkAllAnswered()
 	c.verify(l)
 	if l.sale == nil {
 		return

@@ -47,12 +47,12 @@ func (c *cluster) awaitSameMaps(l *load, nodes []*process.Node) map[string]strin
 	final := map[string]string{}
 	for _, event := range l.events {
 		c.Eventually(func() error {
-			first, err := c.seats(nodes[0], event)
+			first, err := seatsAt(nodes[0].Public(), event)
 			if err != nil {
 				return err
 			}
 			for _, n := range nodes[1:] {
-				other, err := c.seats(n, event)
+				other, err := seatsAt(n.Public(), event)
 				if err != nil {
 					return err
 				}
@@ -67,24 +67,26 @@ func (c *cluster) awaitSameMaps(l *load, nodes []*process.Node) map[string]strin
 	return final
 }
 
-func (c *cluster) seats(n *process.Node, event string) (map[string]string, error) {
-	var m struct {
-		Seats []struct {
-			SeatID string `json:"seat_id"`
-			Status string `json:"status"`
-		} `json:"seats"`
+// seatsAt returns the status of each seat of an event, by event and seat.
+func seatsAt(api process.API, event string) (map[string]string, error) {
+	seats, err := api.Seats(event)
+	if err == nil && len(seats) != process.Rows*process.Seats {
+		err = fmt.Errorf("event %s has %d seats at %s", event, len(seats), api.Base)
 	}
-	if err := n.Public().Read("/v1/events/"+event+"/seats", &m); err != nil {
-		return nil, err
+	statuses := map[string]string{}
+	for _, s := range seats {
+		statuses[event+" "+s.SeatID] = s.Status
 	}
-	if len(m.Seats) != process.Rows*process.Seats {
-		return nil, fmt.Errorf("event %s has %d seats at node %s", event, len(m.Seats), n.ID)
+	return statuses, err
+}
+
+// checkAllAnswered checks that every call of the stopped load got a definite response.
+func (l *load) checkAllAnswered() {
+	l.t.Helper()
+	failures := l.history.failures(0)
+	for _, call := range failures[:min(10, len(failures))] {
+		l.t.Errorf("a client was left without a response: %v", call)
 	}
-	out := map[string]string{}
-	for _, s := range m.Seats {
-		out[event+" "+s.SeatID] = s.Status
-	}
-	return out, nil
 }
 
 // checkNoDoubles checks that no two holds have the same seat, and no two the same token.

@@ -136,6 +136,19 @@ func (a API) Read(path string, into any) error {
 	return err
 }
 
+// SeatStatus is a seat in an event's seat map.
+type SeatStatus struct {
+	SeatID string `json:"seat_id"`
+	Status string `json:"status"`
+}
+
+// Seats gets the seat map of an event.
+func (a API) Seats(event string) ([]SeatStatus, error) {
+	var m struct{ Seats []SeatStatus }
+	err := a.Read("/v1/events/"+event+"/seats", &m)
+	return m.Seats, err
+}
+
 // ErrBadBatch means that a server accepted a batch, but did not return one response for each call.
 var ErrBadBatch = errors.New("the response to a batch is malformed")
 
