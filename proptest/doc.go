@@ -13,41 +13,28 @@
 //	season     a theatre's season on three nodes: no cent and no seat is lost or doubled
 //	browser    the page in a real browser
 //	guides     the pages of docs/guides, followed word for word
-//	docs       linters of the documents: links, diagrams, names, doc comments
+//	docs       links, names and wording of the documents
+//	released   this source against the last release: API, flags, frames and metrics
+//	mutation   the model tests themselves, against mutants of the source
 //
-// The first five are simulations: they start no process and wait for no clock. These packages help all of
-// them:
+// The first five are simulations: they start no process and wait for no clock. Two packages help the others:
 //
-//	chance     random numbers, and how long tests run
-//	plant      puts bugs into source code, to see whether a test notices them
-//	gate       the program that runs the tests of the first five with such a bug
+//	chance     random numbers, and how many rounds a test runs
 //	process    starts the real binary as nodes, kills and disconnects them, and sends requests
 //
-// This directory itself tests the imports between packages, and that the documents are true.
+// This directory itself tests the imports between packages, and runs the commands and programs of the README and the manual.
 //
-// # Documents and the page
+// # Fast and slow tests
 //
-// The tests run the commands and programs of the README and of the manual, and check that everything which
-// the documents name exists. If the machine has a browser, it goes through a buyer's steps on the
-// page; USHER_SHOTS names a directory for screenshots.
+// Plain `go test` runs the models with few rounds, and the playbook. The build tag slow gives the models their full rounds,
+// which .ci/rounds lists, and adds all tests that start nodes, a browser or the compiler. `.ci/run all` runs them.
 //
-//	TestReadmeNode, TestReadmeProgram, TestManualCluster, TestFeedPrograms
-//	TestBrowser, TestBrowserClaims, TestBrowserQueue, TestBrowserHeat, TestBrowserRedirect
-//	TestBrowserCheckout     slow, declined, failed, late and stopped payments, and cancels
+// # Mutation tests
 //
-// # Planted bugs
-//
-// A test that cannot fail proves nothing. So seats, bundles, checkout, rooms and claims plant bugs, and fail unless
-// each one is noticed. Some bugs are in the input of the state machines, e.g. a lost grant, or a sweep that
-// one replica skips. Others are in the source code: testdata/bugs.diff lists them in the format of package
-// plant, and each run builds another one. TestBugsCanBePlanted finds and compiles all of them within
-// seconds.
-//
-// # Slow tests
-//
-// Slow tests begin with chance.SkipSlow: those with clusters of nodes, all browser tests but one, and the bugs
-// in the source code. They run if USHER_PROOFS is "all", as in .ci/run, or if -run names them. .ci/run also
-// fails if a proof runs shorter than .ci/proofs says.
+// A test that cannot fail checks nothing, so each model must kill mutants. Some change the input of a state machine, such as a
+// lost grant, or a sweep that one replica skips; they are in the suite's mutants_test.go. Others change the source code; they
+// are in the suite's testdata/mutants.diff. Package mutation checks that all of these compile, and builds and runs one of
+// each suite.
 //
 // # Running for longer
 //
@@ -59,9 +46,9 @@
 //	USHER_PROPTEST_SEEDS=5000 go test ./proptest/... -run 'Replicas|FromSeeds'
 //	USHER_PROPTEST_SEED=N go test ./proptest/seats -run TestReplicas  repeats a failure
 //	USHER_PROPTEST_SEED=100000 USHER_PROPTEST_SEEDS=50000 go test ./proptest/checkout -run SagasFromSeeds   starts at that seed
-//	USHER_PROPTEST_MUTANTS=999 go test ./proptest/... -run 'SourceBugs|RoomBugs|SagaBugs|ClaimBugs'
+//	USHER_PROPTEST_MUTANTS=999 go test -tags slow -timeout 0 ./proptest/mutation -run MutantsAreKilled
 //	USHER_PROPTEST_SALES=1000 go test ./proptest/claims -run ClaimsAgainstModel
-//	go test ./proptest/checkout -run SagasEveryDeath -v     prints the table
+//	go test -tags slow ./proptest/checkout -run SagasEveryDeath -v     prints the table
 //	USHER_PROPTEST_DEPTH=6 USHER_PROPTEST_MERGED_DEPTH=20 USHER_PROPTEST_TILL_DEPTH=12 go test ./proptest/seats -run Tiny
 //	go test ./proptest/seats -run XXX -fuzz FuzzShard -fuzzminimizetime 1x
 //

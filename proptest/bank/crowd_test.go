@@ -22,7 +22,7 @@ import (
 // TestTenThousandCheckouts lets a crowd pay at a cluster of three nodes, with a provider that has many
 // faults. At the end provider, bookings, seats and feed agree to the cent. At full size:
 //
-//	USHER_PROPTEST_CHECKOUTS=10000 go test ./proptest/bank -run TenThousandCheckouts -v -timeout 20m
+//	USHER_PROPTEST_CHECKOUTS=10000 go test -tags slow ./proptest/bank -run TenThousandCheckouts -v -timeout 20m
 func TestTenThousandCheckouts(t *testing.T) {
 	t.Parallel()
 	n := chance.Rounds(t, "USHER_PROPTEST_CHECKOUTS", 150, 500)

@@ -7,13 +7,12 @@
 //
 //	TestCheckoutKilledAtEveryStep   SIGKILL at each step of a checkout: of a single node, and of the leader of three
 //	TestTenThousandCheckouts        a crowd, and a provider with many faults; 500 checkouts by default
-//	TestSumsNoticeEveryFault, TestBankThatForgetsIsNoticed   the checks of these two notice faults
+//	TestSumsDetectEveryFault, TestBankThatForgetsIsDetected   the checks of these two detect faults
 //
 // For longer:
 //
-//	USHER_PROPTEST_KILLS=20 go test ./proptest/bank -v -run CheckoutKilled   kills; the tables
-//	USHER_PROPTEST_STRIDE=1 go test ./proptest/bank -v -run CheckoutKilledAtEveryStep   at every step of a cluster too
-//	USHER_PROPTEST_CHECKOUTS=10000 go test ./proptest/bank -v -run TenThousandCheckouts -timeout 20m
+//	USHER_PROPTEST_KILLS=20 go test -tags slow ./proptest/bank -v -run CheckoutKilled   kills; the tables
+//	USHER_PROPTEST_CHECKOUTS=10000 go test -tags slow ./proptest/bank -v -run TenThousandCheckouts -timeout 20m
 //
 // Begin reading at stage_test.go.
 package bank

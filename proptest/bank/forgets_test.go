@@ -11,10 +11,10 @@ import (
 	"github.com/usherhq/usher/proptest/process"
 )
 
-// TestBankThatForgetsIsNoticed runs one step of TestCheckoutKilledAtEveryStep with a provider that
+// TestBankThatForgetsIsDetected runs one step of TestCheckoutKilledAtEveryStep with a provider that
 // forgets its idempotency keys. The restarted node finds no payment for its checkout and makes another,
 // so the buyer's money is reserved twice. Both the final state and the sums have to show that.
-func TestBankThatForgetsIsNoticed(t *testing.T) {
+func TestBankThatForgetsIsDetected(t *testing.T) {
 	t.Parallel()
 	s := newKillStage(t, 1, process.Config{Alone: true})
 	s.provider.forgetsKeys.Store(true)

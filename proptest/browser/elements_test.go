@@ -49,7 +49,7 @@ func TestElements(t *testing.T) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, m := range p.console {
-		if m.IsException() && !strings.Contains(m.Text, "planted") {
+		if m.IsException() && !strings.Contains(m.Text, "injected") {
 			t.Errorf("console: %s (%s:%d)", m.Text, m.URL, m.Line)
 		}
 	}
@@ -209,7 +209,7 @@ func paysTheShopsWay(p *ownPage) {
 	p.want(`[$('#own').checkVisibility(), $('#payment')]`, `[true,null]`)
 	p.press("book")
 	p.until(`$('.notice')?.textContent === 'Please give your <address>.'`)
-	p.run(`$('usher-checkout').pay = () => { throw new TypeError('planted'); }`)
+	p.run(`$('usher-checkout').pay = () => { throw new TypeError('injected'); }`)
 	p.press("book")
 	p.until(`$('.notice')?.textContent.startsWith('We do not know whether')`)
 

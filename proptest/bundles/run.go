@@ -22,7 +22,7 @@ type Run struct {
 
 	accounts map[checkoutKey]*account // at the provider
 
-	changeOp func(op seats.Op) seats.Op // changes commands to plant a bug; a nil result means that the command is lost, but answered
+	changeOp func(op seats.Op) seats.Op // changes commands to make a mutant; a nil result means that the command is lost, but answered
 }
 
 // pendingCommand is a command on its way to a group.

@@ -13,7 +13,8 @@
 //	TestClaimsAgainstModel        one node with a clock that the test moves
 //	TestClaimsOnThreeNodes        followers forward, and leaders shut down while claims are in flight
 //	TestLostClaimsStayOutOfTheLog what is rejected from memory, and what must not be
-//	TestClaimBugsAreNoticed       mutants of testdata/bugs.diff
+//
+// Package mutation runs the first and the last with the mutants of testdata/mutants.diff.
 //
 // USHER_PROPTEST_SALES is the number of sales, and USHER_PROPTEST_SEED the seed of the first. A seed repeats the steps, but not the
 // order in which simultaneous claims are decided.

@@ -20,7 +20,7 @@
 //	TestClusterGrowsAndShrinks   a fourth and a fifth node join, the first is removed: every client gets a response
 //	TestClusterLaggingFollowerGetsSnapshot
 //	TestClusterWipedNode         refused under its old id, accepted under a new one
-//	TestSeatModelNoticesEveryBug, TestUnansweredTriesStayOpen   the checker itself
+//	TestSeatModelDetectsEveryFault, TestUnansweredTriesStayOpen   the checker itself
 //
 // For stays of several nights, each night's event is in another group. The groups' leaders are killed in turn, the nodes'
 // TLS certificates change, and backups are made at the same time. Groups learn of a decision one after the other, so a
@@ -28,7 +28,7 @@
 // one owner, who asked for it and has all the nights, on every node and in the last backup.
 //
 //	TestClusterStaysSurviveLeaders
-//	TestCensusNoticesEveryBug   the census itself
+//	TestCensusDetectsEveryFault   the census itself
 //
 // For a lobby of 2,000 people, the group's leader is killed while they wait, during the draw, and while people are admitted.
 // Everybody keeps the acknowledged place, the first of each lane were admitted, people who left stay out, and the published
@@ -38,14 +38,14 @@
 //
 // For longer:
 //
-//	USHER_PROPTEST_KILLS=20 go test ./proptest/cluster -v -run ClusterLeaderKilled   kills; the log has the times
-//	USHER_PROPTEST_KILLS=20 go test ./proptest/cluster -v -run ClusterStays          likewise
-//	USHER_PROPTEST_RACE=1 GORACE=halt_on_error=1 go test ./proptest/cluster -race    nodes with the race detector
-//	USHER_PROPTEST_PAUSE=10 go test ./proptest/cluster -v -run ClusterLeaderPaused   seconds
-//	USHER_PROPTEST_CUT=20 go test ./proptest/cluster -v -run ClusterOneWay           seconds for each direction
-//	USHER_PROPTEST_ROLLS=5 go test ./proptest/cluster -v -run ClusterRolling         times around
-//	USHER_PROPTEST_ENTRIES=20000 go test ./proptest/cluster -v -run ClusterLagging   entries that are missed
-//	USHER_PROPTEST_KEEP=/tmp/nodes go test ./proptest/cluster -run Cluster           data and logs stay there
+//	USHER_PROPTEST_KILLS=20 go test -tags slow ./proptest/cluster -v -run ClusterLeaderKilled   kills; the log has the times
+//	USHER_PROPTEST_KILLS=20 go test -tags slow ./proptest/cluster -v -run ClusterStays          likewise
+//	GORACE=halt_on_error=1 go test -tags slow ./proptest/cluster -race    nodes with the race detector
+//	USHER_PROPTEST_PAUSE=10 go test -tags slow ./proptest/cluster -v -run ClusterLeaderPaused   seconds
+//	USHER_PROPTEST_CUT=20 go test -tags slow ./proptest/cluster -v -run ClusterOneWay           seconds for each direction
+//	USHER_PROPTEST_ROLLS=5 go test -tags slow ./proptest/cluster -v -run ClusterRolling         times around
+//	USHER_PROPTEST_ENTRIES=20000 go test -tags slow ./proptest/cluster -v -run ClusterLagging   entries that are missed
+//	USHER_PROPTEST_KEEP=/tmp/nodes go test -tags slow ./proptest/cluster -run Cluster           data and logs stay there
 //
 // Begin reading at alone_test.go (one node), then kill_test.go (a cluster).
 package cluster

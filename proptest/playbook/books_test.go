@@ -76,8 +76,8 @@ func (b *books) soldTwice() []string {
 	return slices.Clone(b.double)
 }
 
-// The books must notice every second sale of a seat, and nothing else.
-func TestBooksNoticeDoubles(t *testing.T) {
+// The books must detect every second sale of a seat, and nothing else.
+func TestBooksDetectDoubleSales(t *testing.T) {
 	b := newBooks()
 	ada := engine.Hold{HoldID: "ada", EventID: "fri", SeatIDs: []string{"1", "2"}}
 	b.add(ada)

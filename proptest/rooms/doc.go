@@ -6,7 +6,6 @@
 // admitted too early, and not too many are.
 //
 //	TestRoomsAgainstModel, TestRoomsFromSeeds, FuzzRooms
-//	TestRoomsDrawnInSmallPieces   a draw of many steps, with commands and crashes in between
 //
 // Begin with run.go.
 package rooms

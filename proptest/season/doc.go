@@ -5,11 +5,11 @@
 // bookings, the feed, the seat maps and the lists for the doors must agree on every cent and every seat.
 //
 //	TestSeason                    30 events, from the import of old bookings to the check-in
-//	TestAuditNoticesEveryFault    the comparison at the end notices a lost cent, a doubled seat, and more
+//	TestAuditDetectsEveryFault    the comparison at the end detects a lost cent, a doubled seat, and more
 //
 // With a larger cancelled event:
 //
-//	USHER_PROPTEST_REFUNDS=20000 go test ./proptest/season -v -run Season
+//	USHER_PROPTEST_REFUNDS=20000 go test -tags slow ./proptest/season -v -run Season
 //
 // Begin reading at season_test.go, which lists the acts. Each act has a file.
 package season

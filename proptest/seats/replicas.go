@@ -23,7 +23,7 @@ type Replicas struct {
 	results   [][]shard.Result // results of each entry's commands
 }
 
-// follower is one replica. Tests replace feed to plant bugs.
+// follower is one replica. Tests replace feed to make mutants.
 type follower struct {
 	id       int
 	s        *shard.State
@@ -112,7 +112,7 @@ func (f *follower) apply(e Entry) (results []shard.Result) {
 }
 
 // agree compares a follower with the leader, and its results with those of the first follower at this
-// index. A follower's results are not returned to callers, so a missing one (a planted bug) must show in
+// index. A follower's results are not returned to callers, so a missing one (a mutant) must show in
 // the state.
 func (r *Replicas) agree(f *follower, results []shard.Result) error {
 	i := f.index - 1
@@ -196,14 +196,14 @@ func (r *Replicas) CatchUp() error {
 	return r.leader.Thaw()
 }
 
-// Simulate runs a group for a number of steps. If plant is not nil, it is called before the first step.
-func Simulate(seed uint64, followers, steps int, plant func(*Replicas)) error {
+// Simulate runs a group for a number of steps. If mutate is not nil, it is called before the first step.
+func Simulate(seed uint64, followers, steps int, mutate func(*Replicas)) error {
 	r, err := NewReplicas(chance.Seeded(seed), followers)
 	if err != nil {
 		return err
 	}
-	if plant != nil {
-		plant(r)
+	if mutate != nil {
+		mutate(r)
 	}
 	for i := range steps {
 		if err := r.Step(); err != nil {

@@ -6,7 +6,7 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// Subject is the tested state machine. [Real] is the real one. Other implementations wrap it and add a bug
+// Subject is the tested state machine. [Real] is the real one. Other implementations wrap it and add a mutation
 // each, to see whether the comparison notices.
 type Subject interface {
 	// Advance moves time to an entry's timestamp, and returns the time at which its commands run.

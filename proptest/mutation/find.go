@@ -1,4 +1,4 @@
-package plant
+package mutation
 
 import (
 	"fmt"
@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// place is a place in the source that matches a bug's code.
+// place is a place in the source that matches a mutant's code.
 type place struct {
 	file  *file
 	in    string // name of the declaration
@@ -17,18 +17,18 @@ type place struct {
 	err   error // set if the new code does not fit here
 }
 
-// find returns the one place that matches the bug's code. A match must have the same form, and at least
+// find returns the one place that matches the mutant's code. A match must have the same form, and at least
 // half of its names must be equal; the function's name counts as one. If there are several matches:
-// - Matches in the function that the bug names come first.
+// - Matches in the function that the mutant names come first.
 // - If that function exists without a match, a match elsewhere needs all names equal: the code was moved.
 // - If that function does not exist, it was renamed, and all matches count.
 // - The match with the most equal names is used. A tie is an error.
-func (m *Module) find(b Bug) (place, error) {
+func (m *Module) find(b Mutant) (place, error) {
 	pairs, err := b.parse()
 	if err != nil {
 		return place{}, err
 	}
-	files, err := m.files(b.Folder)
+	files, err := m.files(b.Dir)
 	if err != nil {
 		return place{}, err
 	}
@@ -41,7 +41,7 @@ func (m *Module) find(b Bug) (place, error) {
 			return place{}, fmt.Errorf("the code was found in several places, %s:\n%s", list(found), b.Code)
 		}
 	}
-	return place{}, fmt.Errorf("the code of this bug was not found in %s, nor elsewhere in %s:\n%s", b.In, b.Folder, b.Code)
+	return place{}, fmt.Errorf("the code of this mutant was not found in %s, nor elsewhere in %s:\n%s", b.In, b.Dir, b.Code)
 }
 
 func list(all []place) string {

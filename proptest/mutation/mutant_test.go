@@ -1,4 +1,4 @@
-package plant
+package mutation
 
 import (
 	"os"
@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// shop is the source code that the tests plant bugs in.
+// shop is the source code that the tests apply mutants to.
 const shop = `package shop
 
 type Shop struct{ left, sold int }
@@ -32,9 +32,9 @@ var words = map[string]func(*Shop, int){"back": (*Shop).back, "": nil}
 `
 
 var (
-	oneMore = Bug{Folder: "shop", In: "Shop.sell", Name: "one more is sold", Code: "n > s.left", Becomes: "n > s.left+1"}
-	forgets = Bug{Folder: "shop", In: "Shop.sell", Name: "what is sold is not counted", Code: "s.left -= n\ns.sold += n", Becomes: "s.left -= n"}
-	lost    = Bug{Folder: "shop", In: "words", Name: "a word is lost", Code: `"back": (*Shop).back`, Becomes: ""}
+	oneMore = Mutant{Dir: "shop", In: "Shop.sell", Name: "one more is sold", Code: "n > s.left", Becomes: "n > s.left+1"}
+	forgets = Mutant{Dir: "shop", In: "Shop.sell", Name: "what is sold is not counted", Code: "s.left -= n\ns.sold += n", Becomes: "s.left -= n"}
+	lost    = Mutant{Dir: "shop", In: "words", Name: "a word is lost", Code: `"back": (*Shop).back`, Becomes: ""}
 )
 
 // module creates a module with these files and opens it.
@@ -61,10 +61,10 @@ func module(t *testing.T, files map[string]string) *Module {
 	return m
 }
 
-// TestBugsFollowTheCode plants bugs in code that has changed since the bugs were written.
-func TestBugsFollowTheCode(t *testing.T) {
+// TestMutantsFollowTheCode applies mutants to code that has changed since the mutants were written.
+func TestMutantsFollowTheCode(t *testing.T) {
 	for name, tc := range map[string]struct {
-		bug          Bug
+		mutant       Mutant
 		change, want []string // change: pairs of old and new texts; want: texts in the changed file
 	}{
 		"as it was":               {oneMore, nil, []string{"if n > s.left+1 {"}},
@@ -74,11 +74,11 @@ func TestBugsFollowTheCode(t *testing.T) {
 		"all of it is exported":   {forgets, []string{"sell", "Sell", "left", "Left", "sold", "Sold"}, []string{"s.Left -= n\n\treturn true"}},
 		"it moves to a new one":   {oneMore, []string{"if n > s.left {", "if s.lacks(n) {", "var words", "func (s *Shop) lacks(n int) bool { return n > s.left }\n\nvar words"}, []string{"return n > s.left+1 }"}},
 		"an element is taken out": {lost, nil, []string{`int){ "": nil}`}},
-		"a weaker expression":     {Bug{Folder: "shop", In: "Shop.sell", Name: "", Code: "s.left", Becomes: "n - s.left"}, []string{"n > s.left", "n > -s.left", "s.left -= n", ""}, []string{"n > -(n - s.left)"}},
+		"a weaker expression":     {Mutant{Dir: "shop", In: "Shop.sell", Name: "", Code: "s.left", Becomes: "n - s.left"}, []string{"n > s.left", "n > -s.left", "s.left -= n", ""}, []string{"n > -(n - s.left)"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := module(t, map[string]string{"shop/other/name.go": strings.NewReplacer(tc.change...).Replace(shop)})
-			changed, err := m.Plant(tc.bug)
+			changed, err := m.Apply(tc.mutant)
 			if err != nil || len(changed) != 1 {
 				t.Fatalf("%d files, %v", len(changed), err)
 			}
@@ -93,23 +93,23 @@ func TestBugsFollowTheCode(t *testing.T) {
 	}
 }
 
-// TestRead reads a valid file of bugs, and checks that invalid ones are refused.
+// TestRead reads a valid file of mutants, and checks that invalid ones are refused.
 func TestRead(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "bugs.diff")
-	read := func(text string) ([]Bug, error) {
+	path := filepath.Join(t.TempDir(), "mutants.diff")
+	read := func(text string) ([]Mutant, error) {
 		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		return Read(path)
 	}
-	bugs, err := read("# Why.\n\n--- shop\n\n@@ Shop.sell: it: is wrong\n-a()\n+if x {\n+\ta()\n+}\n b()\n\n@@ most\n-9\n+8\n")
-	want := Bug{Folder: "shop", In: "Shop.sell", Name: "it: is wrong", Code: "a()\nb()\n", Becomes: "if x {\n\ta()\n}\nb()\n", Also: []Bug{{Folder: "shop", In: "most", Code: "9\n", Becomes: "8\n"}}}
-	if err != nil || !reflect.DeepEqual(bugs, []Bug{want}) {
-		t.Errorf("got %+v, %v", bugs, err)
+	mutants, err := read("# Why.\n\n--- shop\n\n@@ Shop.sell: it: is wrong\n-a()\n+if x {\n+\ta()\n+}\n b()\n\n@@ most\n-9\n+8\n")
+	want := Mutant{Dir: "shop", In: "Shop.sell", Name: "it: is wrong", Code: "a()\nb()\n", Becomes: "if x {\n\ta()\n}\nb()\n", Also: []Mutant{{Dir: "shop", In: "most", Code: "9\n", Becomes: "8\n"}}}
+	if err != nil || !reflect.DeepEqual(mutants, []Mutant{want}) {
+		t.Errorf("got %+v, %v", mutants, err)
 	}
-	for _, text := range []string{"", "--- shop\n", "@@ F: no folder\n-a\n", "--- shop\n@@ no function\n-a\n", "--- shop\n-a\n", "--- shop\n@@ F: x\na\n"} {
-		if bugs, err := read(text); err == nil {
-			t.Errorf("%q: %+v", text, bugs)
+	for _, text := range []string{"", "--- shop\n", "@@ F: no dir\n-a\n", "--- shop\n@@ no function\n-a\n", "--- shop\n-a\n", "--- shop\n@@ F: x\na\n"} {
+		if mutants, err := read(text); err == nil {
+			t.Errorf("%q: %+v", text, mutants)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-package plant
+package mutation
 
 import (
 	"encoding/json"
@@ -19,19 +19,19 @@ import (
 	"strings"
 )
 
-// Build builds a program of the module with bugs in it. It writes further files beside bin.
-func (m *Module) Build(bin, pkg string, bugs ...Bug) error {
-	return m.compile([]string{"build"}, bin, pkg, bugs)
+// Build builds a program of the module with mutants in it. It writes further files beside bin.
+func (m *Module) Build(bin, pkg string, mutants ...Mutant) error {
+	return m.compile([]string{"build"}, bin, pkg, mutants)
 }
 
 // BuildTests is Build for the tests of a package.
-func (m *Module) BuildTests(bin, pkg string, bugs ...Bug) error {
-	return m.compile([]string{"test", "-c", "-vet=off"}, bin, pkg, bugs)
+func (m *Module) BuildTests(bin, pkg string, mutants ...Mutant) error {
+	return m.compile([]string{"test", "-c", "-vet=off"}, bin, pkg, mutants)
 }
 
 // compile runs a command of go with the changed files in place of those on disk.
-func (m *Module) compile(command []string, bin, pkg string, bugs []Bug) error {
-	changed, err := m.Plant(bugs...)
+func (m *Module) compile(command []string, bin, pkg string, mutants []Mutant) error {
+	changed, err := m.Apply(mutants...)
 	if err != nil {
 		return err
 	}
@@ -57,22 +57,22 @@ func (m *Module) compile(command []string, bin, pkg string, bugs []Bug) error {
 	return nil
 }
 
-// Check reports the bugs that cannot be planted or do not compile. To be fast, it first tries many bugs
+// Check reports the mutants that cannot be applied or do not compile. To be fast, it first tries many mutants
 // together, each in another declaration. Only if that fails does it try them one by one.
-func (m *Module) Check(bugs ...Bug) error {
+func (m *Module) Check(mutants ...Mutant) error {
 	var wrong []error
-	var rounds []map[string]Bug
-	var found []Bug
-	for _, b := range bugs {
+	var rounds []map[string]Mutant
+	var found []Mutant
+	for _, b := range mutants {
 		p, err := m.find(b)
 		if err != nil {
 			wrong = append(wrong, fmt.Errorf("%s: %w", b.Name, err))
 			continue
 		}
 		at := p.file.path + " " + p.in
-		i := slices.IndexFunc(rounds, func(r map[string]Bug) bool { _, taken := r[at]; return !taken })
+		i := slices.IndexFunc(rounds, func(r map[string]Mutant) bool { _, taken := r[at]; return !taken })
 		if i < 0 {
-			i, rounds = len(rounds), append(rounds, map[string]Bug{})
+			i, rounds = len(rounds), append(rounds, map[string]Mutant{})
 		}
 		rounds[i][at] = b
 		found = append(found, b)
@@ -94,17 +94,17 @@ func (m *Module) Check(bugs ...Bug) error {
 	return errors.Join(wrong...)
 }
 
-// checker type-checks single packages with bugs, and uses all other packages unchanged.
+// checker type-checks single packages with mutants, and uses all other packages unchanged.
 type checker struct {
 	m       *Module
 	set     *token.FileSet
 	imports types.Importer
 }
 
-func (m *Module) newChecker(bugs []Bug) (*checker, error) {
+func (m *Module) newChecker(mutants []Mutant) (*checker, error) {
 	args := []string{"list", "-export", "-deps", "-f", "{{.ImportPath}} {{.Export}}"}
-	for _, b := range bugs {
-		if pkgs := "./" + b.Folder + "/..."; !slices.Contains(args, pkgs) {
+	for _, b := range mutants {
+		if pkgs := "./" + b.Dir + "/..."; !slices.Contains(args, pkgs) {
 			args = append(args, pkgs)
 		}
 	}
@@ -124,23 +124,23 @@ func (m *Module) newChecker(bugs []Bug) (*checker, error) {
 	return &checker{m, set, importer.ForCompiler(set, "gc", open)}, nil
 }
 
-func (c *checker) check(bugs ...Bug) error {
-	changed, err := c.m.Plant(bugs...)
+func (c *checker) check(mutants ...Mutant) error {
+	changed, err := c.m.Apply(mutants...)
 	if err != nil {
 		return err
 	}
-	folders := map[string]bool{}
+	dirs := map[string]bool{}
 	for path := range changed {
-		folders[filepath.Dir(path)] = true
+		dirs[filepath.Dir(path)] = true
 	}
-	for folder := range folders {
-		pkg, err := build.ImportDir(folder, 0)
+	for dir := range dirs {
+		pkg, err := build.ImportDir(dir, 0)
 		if err != nil {
 			return err
 		}
 		var files []*ast.File
 		for _, name := range pkg.GoFiles {
-			path := filepath.Join(folder, name)
+			path := filepath.Join(dir, name)
 			var src any // nil: read the file from disk
 			if text, ok := changed[path]; ok {
 				src = text

@@ -1,4 +1,4 @@
-package plant
+package mutation
 
 import (
 	"bytes"
@@ -16,9 +16,9 @@ import (
 
 // Module is the source code of a Go module, without its tests. It must not be used concurrently.
 type Module struct {
-	root    string // absolute
-	set     *token.FileSet
-	folders map[string][]*file // the files below each directory that was searched
+	root string // absolute
+	set  *token.FileSet
+	dirs map[string][]*file // the files below each directory that was searched
 }
 
 type file struct {
@@ -40,16 +40,16 @@ func Open(root string) (*Module, error) {
 	if err == nil {
 		_, err = os.Stat(filepath.Join(root, "go.mod"))
 	}
-	return &Module{root: root, set: token.NewFileSet(), folders: map[string][]*file{}}, err
+	return &Module{root: root, set: token.NewFileSet(), dirs: map[string][]*file{}}, err
 }
 
 // files returns the source files below a directory.
-func (m *Module) files(folder string) ([]*file, error) {
-	if all, ok := m.folders[folder]; ok {
+func (m *Module) files(dir string) ([]*file, error) {
+	if all, ok := m.dirs[dir]; ok {
 		return all, nil
 	}
 	var all []*file
-	err := filepath.WalkDir(filepath.Join(m.root, filepath.FromSlash(folder)), func(path string, d fs.DirEntry, err error) error {
+	err := filepath.WalkDir(filepath.Join(m.root, filepath.FromSlash(dir)), func(path string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
@@ -65,7 +65,7 @@ func (m *Module) files(folder string) ([]*file, error) {
 	if err != nil {
 		return nil, err
 	}
-	m.folders[folder] = all
+	m.dirs[dir] = all
 	return all, nil
 }
 
@@ -131,11 +131,11 @@ func receiver(f *ast.FuncDecl) string {
 	}
 }
 
-// Plant returns the changed files by absolute path, with all bugs in them.
-func (m *Module) Plant(bugs ...Bug) (map[string][]byte, error) {
+// Apply returns the changed files by absolute path, with all mutants in them.
+func (m *Module) Apply(mutants ...Mutant) (map[string][]byte, error) {
 	edits := map[*file][]edit{}
-	for _, b := range bugs {
-		for _, c := range append([]Bug{b}, b.Also...) {
+	for _, b := range mutants {
+		for _, c := range append([]Mutant{b}, b.Also...) {
 			p, err := m.find(c)
 			if err != nil {
 				return nil, fmt.Errorf("%s: %w", b.Name, err)
@@ -166,7 +166,7 @@ func apply(text []byte, edits []edit) ([]byte, error) {
 	at := 0
 	for _, e := range edits {
 		if e.from < at {
-			return nil, fmt.Errorf("two bugs change the same code: %q", text[e.from:e.to])
+			return nil, fmt.Errorf("two mutants change the same code: %q", text[e.from:e.to])
 		}
 		out.Write(text[at:e.from])
 		out.WriteString(e.text)

@@ -1,4 +1,4 @@
-package plant
+package mutation
 
 import (
 	"fmt"
@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// kind is a kind of code in a bug. before and after complete the code to a file that can be parsed.
+// kind is a kind of code in a mutant. before and after complete the code to a file that can be parsed.
 type kind struct {
 	name, before, after string
 	list                func(*ast.File) []ast.Node
@@ -71,8 +71,8 @@ func (k kind) parse(text string) (*code, error) {
 	return c, nil
 }
 
-// parse returns a bug's old and new code, for every kind as which both can be parsed.
-func (b Bug) parse() (all []pair, err error) {
+// parse returns a mutant's old and new code, for every kind as which both can be parsed.
+func (b Mutant) parse() (all []pair, err error) {
 	for _, k := range kinds {
 		is, e := k.parse(b.Code)
 		if e != nil || len(is.nodes) == 0 {

@@ -19,9 +19,9 @@ func changeResolve(change func(c *shard.Resolve) seats.Op) func(op seats.Op) sea
 	}
 }
 
-// groupBugs are bugs in the coordinator or the driver. Each group follows its commands, so only the
-// checks over all groups can notice them.
-var groupBugs = map[string]func(op seats.Op) seats.Op{
+// groupMutants are mutants of the coordinator or the driver. Each group follows its commands, so only the
+// checks over all groups can kill them.
+var groupMutants = map[string]func(op seats.Op) seats.Op{
 	"the home group always tells that the bundle ended": changeResolve(func(c *shard.Resolve) seats.Op { c.State = shard.BundleEnded; return c }),
 	"the home group always tells that it was booked":    changeResolve(func(c *shard.Resolve) seats.Op { c.State = shard.BundleBooked; return c }),
 	"the home group always tells that it is held":       changeResolve(func(c *shard.Resolve) seats.Op { c.State = shard.BundleHeld; return c }),
@@ -72,34 +72,34 @@ func changeReport(is, becomes shard.Report) func(op seats.Op) seats.Op {
 }
 
 func init() {
-	groupBugs["reserved money is reported as captured"] = changeReport(shard.ReportAuthorized, shard.ReportCaptured)
-	groupBugs["captured money is reported as voided"] = changeReport(shard.ReportCaptured, shard.ReportVoided)
-	groupBugs["reserved money is reported as failed"] = changeReport(shard.ReportAuthorized, shard.ReportFailed)
-	groupBugs["a capture is reported as failed"] = changeReport(shard.ReportCaptured, shard.ReportFailed)
-	groupBugs["a refund is reported as authorized"] = changeReport(shard.ReportRefunded, shard.ReportAuthorized)
-	groupBugs["money that could not be captured is reported as captured"] = changeReport(shard.ReportUncollected, shard.ReportCaptured)
+	groupMutants["reserved money is reported as captured"] = changeReport(shard.ReportAuthorized, shard.ReportCaptured)
+	groupMutants["captured money is reported as voided"] = changeReport(shard.ReportCaptured, shard.ReportVoided)
+	groupMutants["reserved money is reported as failed"] = changeReport(shard.ReportAuthorized, shard.ReportFailed)
+	groupMutants["a capture is reported as failed"] = changeReport(shard.ReportCaptured, shard.ReportFailed)
+	groupMutants["a refund is reported as authorized"] = changeReport(shard.ReportRefunded, shard.ReportAuthorized)
+	groupMutants["money that could not be captured is reported as captured"] = changeReport(shard.ReportUncollected, shard.ReportCaptured)
 }
 
-// groupSeeds is the number of runs in which a bug must be noticed. The test stops at the first run that
-// notices it, so a high limit costs little.
+// groupSeeds is the number of runs in which a mutant must be killed. The test stops at the first run that
+// kills it, so a high limit costs little.
 const groupSeeds = 400
 
-func TestGroupsNoticeEveryBug(t *testing.T) {
+func TestGroupsKillEveryMutant(t *testing.T) {
 	t.Parallel()
-	for name, plant := range groupBugs {
+	for name, mutate := range groupMutants {
 		t.Run(name, func(t *testing.T) {
 			for seed := range uint64(groupSeeds) {
 				x, err := NewRun(chance.Seeded(seed))
 				if err == nil {
-					x.changeOp = plant
+					x.changeOp = mutate
 					err = chance.Play(200, x.Step, x.Finish)
 				}
 				if err != nil {
-					t.Logf("noticed with seed %d: %.300v", seed, err)
+					t.Logf("killed with seed %d: %.300v", seed, err)
 					return
 				}
 			}
-			t.Fatalf("%d runs did not notice this bug", groupSeeds)
+			t.Fatalf("%d runs did not kill this mutant", groupSeeds)
 		})
 	}
 }

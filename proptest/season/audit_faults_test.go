@@ -45,13 +45,13 @@ func soundBooks() *books {
 	}
 }
 
-func TestAuditNoticesEveryFault(t *testing.T) {
+func TestAuditDetectsEveryFault(t *testing.T) {
 	if f := soundBooks().audit(); len(f) > 0 {
 		t.Fatalf("sound books have faults: %q", f)
 	}
 	for _, c := range []struct {
 		name, book string
-		plant      func(*books)
+		inject     func(*books)
 	}{
 		{"a cent is not taken", "provider", func(b *books) { b.payments[1].Amount-- }},
 		{"a cent is not returned", "provider", func(b *books) { b.payments[2].Refunded-- }},
@@ -77,7 +77,7 @@ func TestAuditNoticesEveryFault(t *testing.T) {
 		{"two places have one ticket", "doors", func(b *books) { b.guests["e"][1].TicketID = "t1" }},
 	} {
 		b := soundBooks()
-		c.plant(b)
+		c.inject(b)
 		if f := b.audit(); len(f) == 0 || slices.ContainsFunc(f, func(line string) bool { return !strings.HasPrefix(line, c.book+": ") }) {
 			t.Errorf("%s: the audit says %q, want faults of the book %q alone", c.name, f, c.book)
 		}

@@ -70,8 +70,8 @@ func (b *smallBooks) change(id string, edit func(*booking)) {
 	b.shop.db[id] = change{Data: bk}
 }
 
-// TestSumsNoticeEveryFault: records that agree cause no error, and any single fault causes one.
-func TestSumsNoticeEveryFault(t *testing.T) {
+// TestSumsDetectEveryFault: records that agree cause no error, and any single fault causes one.
+func TestSumsDetectEveryFault(t *testing.T) {
 	t.Parallel()
 	if c := newSmallBooks().complaints(); len(c) > 0 {
 		t.Fatalf("books that agree: %q", c)

@@ -9,9 +9,9 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// TestSeatModelNoticesEveryBug gives the checker histories of one seat: correct ones, and ones
+// TestSeatModelDetectsEveryFault gives the checker histories of one seat: correct ones, and ones
 // that only a broken cluster could produce.
-func TestSeatModelNoticesEveryBug(t *testing.T) {
+func TestSeatModelDetectsEveryFault(t *testing.T) {
 	ok := func(v verb, token uint64, from, to int) *clusterCall { return callOnce(v, token, wasDone, from, to) }
 	open := func(v verb, token uint64, from int) *clusterCall { return callOnce(v, token, unknown, from, from+1) }
 	taken := func(status string, from, to int) *clusterCall {

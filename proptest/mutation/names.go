@@ -1,4 +1,4 @@
-package plant
+package mutation
 
 import (
 	"fmt"
@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// names maps the names in a bug's code to the names at one place of the source.
+// names maps the names in a mutant's code to the names at one place of the source.
 type names struct {
 	imports   map[string]bool
 	all, same int // number of names, and how many of them are equal, ignoring the case of letters
@@ -33,7 +33,7 @@ func (m *names) note(role, was, is, last string) {
 	m.now[role+was] = is
 }
 
-// matches reports whether a bug's code has the same form as the source, with any names.
+// matches reports whether a mutant's code has the same form as the source, with any names.
 func (m *names) matches(code, src ast.Node) bool {
 	code, src = withoutParens(code), withoutParens(src)
 	switch c := code.(type) {

@@ -22,8 +22,8 @@ type censusCase struct {
 	wrong  string // part of the error that the census returns; empty: none
 }
 
-// TestCensusNoticesEveryBug: the census must find every planted fault, or a census without an error would prove nothing.
-func TestCensusNoticesEveryBug(t *testing.T) {
+// TestCensusDetectsEveryFault: the census must find every injected fault, or a census without an error would mean nothing.
+func TestCensusDetectsEveryFault(t *testing.T) {
 	one, two := process.Events[0], process.Events[1]
 	has := func(status string) map[string]string {
 		return map[string]string{one + " 0-1": status, two + " 0-1": status}

@@ -1,0 +1,66 @@
+package mutation
+
+import (
+	"fmt"
+	"os"
+	"strings"
+)
+
+// Mutant is a change that makes code wrong.
+type Mutant struct {
+	Dir     string   // directory in the module, e.g. "engine/saga"
+	In      string   // the function, e.g. "New" or "Event.refuseRules", or the constant, variable or type
+	Name    string   // what the mutant breaks
+	Code    string   // the code to replace: an expression, or a list of statements, cases or elements
+	Becomes string   // the wrong code, of the same kind; a list may be empty
+	Also    []Mutant // further changes that belong to this mutant
+}
+
+// Read reads a file of mutants, in the format that the package's documentation describes.
+func Read(path string) ([]Mutant, error) {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	var mutants []Mutant
+	var now *Mutant // the mutant to which the next lines of code belong
+	dir := ""
+	for i, line := range strings.Split(string(text), "\n") {
+		if line == "" || line[0] == '#' {
+			continue
+		}
+		if name, ok := strings.CutPrefix(line, "--- "); ok {
+			dir = name
+			continue
+		}
+		if head, ok := strings.CutPrefix(line, "@@ "); ok {
+			in, name, named := strings.Cut(head, ": ")
+			if dir == "" || !named && len(mutants) == 0 {
+				return nil, fmt.Errorf("%s:%d: want a directory before, and \"@@ function: what goes wrong\"", path, i+1)
+			}
+			b := Mutant{Dir: dir, In: in, Name: name}
+			if named {
+				mutants = append(mutants, b)
+				now = &mutants[len(mutants)-1]
+			} else {
+				last := &mutants[len(mutants)-1]
+				last.Also = append(last.Also, b)
+				now = &last.Also[len(last.Also)-1]
+			}
+			continue
+		}
+		if now == nil || !strings.Contains("-+ ", line[:1]) {
+			return nil, fmt.Errorf("%s:%d: a line of code begins with -, + or a space", path, i+1)
+		}
+		if line[0] != '+' {
+			now.Code += line[1:] + "\n"
+		}
+		if line[0] != '-' {
+			now.Becomes += line[1:] + "\n"
+		}
+	}
+	if len(mutants) == 0 {
+		return nil, fmt.Errorf("%s has no mutant", path)
+	}
+	return mutants, nil
+}

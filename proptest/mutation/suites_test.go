@@ -1,0 +1,113 @@
+//go:build slow && !race
+
+package mutation
+
+import (
+	"errors"
+	"math/rand/v2"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	"github.com/usherhq/usher/proptest/chance"
+)
+
+// suite is a package of proptest that must kill the mutants in its testdata/mutants.diff.
+type suite struct {
+	name string
+
+	// seeds is the most runs that the gate makes. It stops at the first run that fails, so a high limit costs little. With 40
+	// runs, a mutant that one run in thirty kills would survive one time in four.
+	seeds string
+
+	// tests, if set, selects tests of the suite to run in place of the gate. It is for models that need an engine, which
+	// would make every build of the gate much slower.
+	tests string
+}
+
+var suites = []suite{
+	{name: "seats", seeds: "2000"},
+	{name: "boxoffice", seeds: "2000"},
+	{name: "rooms", seeds: "2000"},
+	{name: "checkout", seeds: "40000"},
+	{name: "claims", tests: "^Test(ClaimsAgainstModel|LostClaimsStayOutOfTheLog)$"},
+}
+
+func openRepository(t *testing.T) *Module {
+	m, err := Open("../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return m
+}
+
+// eachSuite runs a subtest with the mutants of each suite.
+func eachSuite(t *testing.T, test func(*testing.T, suite, []Mutant)) {
+	t.Parallel()
+	for _, s := range suites {
+		t.Run(s.name, func(t *testing.T) {
+			t.Parallel()
+			mutants, err := Read(filepath.Join("..", s.name, "testdata", "mutants.diff"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			test(t, s, mutants)
+		})
+	}
+}
+
+// run builds a suite with a mutant, and runs it. It returns the output, and whether the suite failed.
+func (s suite) run(t *testing.T, mutant Mutant) (out []byte, failed bool) {
+	m, bin := openRepository(t), filepath.Join(t.TempDir(), s.name)
+	build, pkg, args := m.Build, "./proptest/mutation/gate", []string{"-seeds", s.seeds, s.name}
+	if s.tests != "" {
+		build, pkg, args = m.BuildTests, "./proptest/"+s.name, []string{"-test.run", s.tests, "-test.failfast", "-test.timeout", "3m"}
+	}
+	if err := build(bin, pkg, mutant); err != nil {
+		t.Fatal(err)
+	}
+	out, err := exec.Command(bin, args...).CombinedOutput()
+	if _, exited := errors.AsType[*exec.ExitError](err); err != nil && !exited {
+		t.Fatal(err)
+	}
+	return out, err != nil
+}
+
+// TestMutantsCompile finds the code of every mutant in the source, and type-checks the result.
+func TestMutantsCompile(t *testing.T) {
+	eachSuite(t, func(t *testing.T, _ suite, mutants []Mutant) {
+		if err := openRepository(t).Check(mutants...); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+// TestMutantsAreKilled fails if a suite passes with a mutant. A build takes seconds, so it tries one random mutant of each
+// suite, or as many as USHER_PROPTEST_MUTANTS says.
+func TestMutantsAreKilled(t *testing.T) {
+	eachSuite(t, func(t *testing.T, s suite, mutants []Mutant) {
+		n := min(len(mutants), chance.FromEnv(t, "USHER_PROPTEST_MUTANTS", 1))
+		for _, i := range rand.Perm(len(mutants))[:n] {
+			t.Run(mutants[i].Name, func(t *testing.T) {
+				out, killed := s.run(t, mutants[i])
+				if !killed {
+					t.Fatal("the mutant survived")
+				}
+				t.Logf("%.300s", out)
+			})
+		}
+	})
+}
+
+// TestRoomsDrawnInSmallPieces makes even a small draw take many steps, so that commands come in between. That is an
+// equivalent mutant, so the model must accept it.
+func TestRoomsDrawnInSmallPieces(t *testing.T) {
+	t.Parallel()
+	smallPieces := Mutant{
+		Dir: "waitroom", In: "scanPiece", Code: "1 << 18", Becomes: "5",
+		Also: []Mutant{{Dir: "waitroom", In: "drawPiece", Code: "1 << 16", Becomes: "3"}},
+	}
+	if out, failed := (suite{name: "rooms", seeds: "40"}).run(t, smallPieces); failed {
+		t.Fatalf("%.1500s", out)
+	}
+}
