@@ -4,6 +4,8 @@ package bank
 
 import (
 	"strings"
+
+	"github.com/usherhq/usher/proptest/process"
 )
 
 // checkoutEnd is the final state of a checkout, as the API, the provider and the feed report it.
@@ -72,12 +74,7 @@ func (d *checkoutCase) endState() (e checkoutEnd, err error) {
 }
 
 func (s *killStage) seatsOf(d *checkoutCase) (string, error) {
-	var m struct {
-		Seats []struct {
-			SeatID string `json:"seat_id"`
-			Status string `json:"status"`
-		} `json:"seats"`
-	}
+	var m struct{ Seats []process.SeatStatus }
 	if err := s.ask("/v1/events/"+d.event+"/seats", &m); err != nil {
 		return "", err
 	}

@@ -78,7 +78,7 @@ func (o *operatorShell) run(commands string) {
 // it. At the end each node is restarted, and works with the new files alone.
 func TestClusterCertificatesRenewed(t *testing.T) {
 	t.Parallel()
-	renew, change := docCommands(t, "Renew certificates"), docCommands(t, "Replace the CA")
+	renew, change := docCommands(t, "Renew certificates"), docCommands(t, "Change the CA")
 	if len(renew) != 1 || len(change) != 3 {
 		t.Fatalf("docs/operations/cluster.md must have 1 block of commands to renew certificates and 3 to change the CA, but has %d and %d", len(renew), len(change))
 	}
