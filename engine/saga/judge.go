@@ -322,8 +322,8 @@ func (h *judge) refundPending() Verdict {
 	return v
 }
 
-// RefundFailed is the alarm for a failed refund.
-const RefundFailed = "a refund failed, and the buyer has not been refunded"
+// RefundFailed is the alarm for a failed refund. Its value is part of the released API.
+const RefundFailed = "a refund has failed, and the buyer has not got the money back"
 
 // refundFailed handles a failed refund. Staff must refund the buyer some other way. Until they report that, the payment
 // is polled occasionally.
