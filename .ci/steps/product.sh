@@ -12,9 +12,11 @@ build() {
 
 # released checks that what users built on a release keeps working, and upgrades a cluster of each release.
 released() {
-	go_test_slow ./proptest/released
-	go_test_slow ./cmd/usher -run '^TestReleasedData$'
-	go_test_slow ./proptest/cluster -run '^TestCluster(RollingUpgrade|HalfUpgraded)$'
+	local rc=0
+	go_test_slow ./proptest/released || rc=1
+	go_test_slow ./cmd/usher -run '^TestReleasedData$' || rc=1
+	go_test_slow ./proptest/cluster -run '^TestCluster(RollingUpgrade|HalfUpgraded)$' || rc=1
+	return "$rc"
 }
 
 # embedder builds and runs the program in the README as a user would, in a module of its own: the replace and exclude
