@@ -67,7 +67,12 @@ func flock(f *os.File) error {
 
 // Close releases the lock. The file stays: if it were removed, two processes could each lock a file of this
 // name.
-func (l *DirLock) Close() error { return l.f.Close() }
+func (l *DirLock) Close() error {
+	// Closing alone is not enough: a child process shares the lock from fork until exec. If unlocking fails, closing
+	// still releases it.
+	_ = unix.Flock(int(l.f.Fd()), unix.LOCK_UN)
+	return l.f.Close()
+}
 
 func writePID(f *os.File) error {
 	if err := f.Truncate(0); err != nil {
