@@ -15,7 +15,6 @@ import (
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/internal/bundles"
 	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/raftfsm/backup"
 	"github.com/usherhq/usher/raftfsm/inspect"
 )
 
@@ -34,40 +33,6 @@ func TestBackupCutsNoReservation(t *testing.T) {
 			}
 		})
 	}
-}
-
-// TestACutThroughMomentsIsNoticed proves that partlySoldStays works: it must find problems in copies of the
-// groups that are each correct but from different moments.
-func TestACutThroughMomentsIsNoticed(t *testing.T) {
-	t.Parallel()
-	backups, clock := backupsOfABusyEngine(t, 4, func(e *engine.Engine, w io.Writer) error {
-		m := e.Manifest()
-		var states []io.WriterTo
-		last := e.Parts().Replicas.Groups() - 1
-		for group := range last + 1 {
-			p, err := e.Parts().Replicas.Leader(group).Pause(t.Context(), time.Minute)
-			if err != nil {
-				return err
-			}
-			z, err := p.Freeze(t.Context())
-			p.Resume()
-			if err != nil {
-				return err
-			}
-			m.Groups, states = append(m.Groups, z.GroupManifest), append(states, z)
-			// Let the holders make some changes before the next group is copied.
-			if group < last {
-				awaitEntries(t, e, last, 20)
-			}
-		}
-		return backup.Write(w, m, states)
-	})
-	for _, raw := range backups {
-		if len(partlySoldStays(t, raw, clock)) > 0 {
-			return
-		}
-	}
-	t.Error("none of them had half a stay: this test proves nothing")
 }
 
 // backupsOfABusyEngine makes n backups while holders are active.

@@ -3,6 +3,7 @@
 package engine_test
 
 import (
+	"io"
 	"slices"
 	"testing"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/bundles"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/raftfsm/backup"
 )
 
 // leaderOf waits until one of the running nodes leads a group, and returns its index.
@@ -92,4 +94,38 @@ func TestLeadersChangeBeforeEachStep(t *testing.T) {
 		awaitSeat(t, e, refs, 3, true)
 	}
 	awaitQuiet(t, nodes[1])
+}
+
+// TestACutThroughMomentsIsNoticed proves that partlySoldStays works: it must find problems in copies of the
+// groups that are each correct but from different moments.
+func TestACutThroughMomentsIsNoticed(t *testing.T) {
+	t.Parallel()
+	backups, clock := backupsOfABusyEngine(t, 4, func(e *engine.Engine, w io.Writer) error {
+		m := e.Manifest()
+		var states []io.WriterTo
+		last := e.Parts().Replicas.Groups() - 1
+		for group := range last + 1 {
+			p, err := e.Parts().Replicas.Leader(group).Pause(t.Context(), time.Minute)
+			if err != nil {
+				return err
+			}
+			z, err := p.Freeze(t.Context())
+			p.Resume()
+			if err != nil {
+				return err
+			}
+			m.Groups, states = append(m.Groups, z.GroupManifest), append(states, z)
+			// Let the holders make some changes before the next group is copied.
+			if group < last {
+				awaitEntries(t, e, last, 20)
+			}
+		}
+		return backup.Write(w, m, states)
+	})
+	for _, raw := range backups {
+		if len(partlySoldStays(t, raw, clock)) > 0 {
+			return
+		}
+	}
+	t.Error("none of them had half a stay: this test proves nothing")
 }

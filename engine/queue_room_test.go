@@ -225,8 +225,9 @@ func TestLineInside(t *testing.T) {
 	t.Parallel()
 	clock := enginetest.NewRunningClock()
 	room := waitingRoom(func(w *engine.WaitingRoom) { w.MaxActive, w.FirstUseSeconds, w.SessionSeconds = 2, 300, 1200 })
+	opened := onsaleIn(clock, time.Hour)
 	e, ids := openHouse(t, engine.Config{Replicas: 3, Groups: 1, Clock: clock},
-		engine.EventSpec{WaitingRoom: room, OnsaleAt: onsaleIn(clock, time.Hour)}, engine.EventSpec{})
+		engine.EventSpec{WaitingRoom: room, OnsaleAt: opened}, engine.EventSpec{})
 	ctx := t.Context()
 	line := must(e.LineOf(ctx, ids[0]))(t)
 	wantIs(t, "the line of an event without a room", errOf(e.LineOf(ctx, ids[1])), engine.ErrNoWaitingRoom)
@@ -271,7 +272,6 @@ func TestLineInside(t *testing.T) {
 		}
 	}
 	clock.Advance(time.Hour)
-	opened := clock.Wall()
 	for r := range line.Replicas() {
 		eventually(t, "two are inside", func() bool {
 			drawn, inside, _, told, _, _ := look(r)
