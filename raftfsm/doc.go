@@ -8,10 +8,10 @@
 //	clock      a group's time, which goes on across restarts
 //	jobs       background work: leader-only, timed by the clock, drained by tests
 //	raftnet    raft's transport between nodes
-//	wire       the encoding of fields as bytes
-//	command    every command: its number, limits and encoding, and how it is applied
+//	wire       the encoding of messages between nodes
+//	command    the encoding of log entries; the commands belong to their state machines, see shard/opcode
 //	directory  the state of group 0: charts, which event is in which group, the nodes
-//	machine    the state machine of each kind of group, and its adapter to raft
+//	machine    the adapter between raft and a group's state machine
 //	archive    a file for the events that were evicted from memory
 //	outcome    whether a failed write was applied, and errors sent between nodes
 //	propose    many callers, one log entry; claims that are refused without the log
@@ -30,7 +30,7 @@
 //
 //	Node.Propose → Group.Propose, here or, in one hop, at the node that leads (forward.go)
 //	  → propose.Proposer: many callers, one entry → raft.Apply → store (fsync)
-//	  → replicated → committed → machine.FSM.ApplyBatch → shard.State, waitroom.Rooms → each caller gets its result
+//	  → replicated → committed → machine.FSM.ApplyBatch → group.Group.Apply → each caller gets its result
 //
 // A claim that is already lost may be refused before all these steps, from committed state: see package propose.
 //

@@ -1,7 +1,7 @@
 // Package waitroom is the queue before an event or a series. It puts a crowd in order, and
 // admits it at a set pace, never one holder more.
 //
-// It is a deterministic state machine that uses the standard library and package frame only,
+// It is a deterministic state machine that uses only the standard library and the encoding packages of shard,
 // without goroutines, clock, random source or I/O. Equal commands at equal times make equal rooms
 // on every replica. The rooms ask an [Inventory], replicated by the same log, which seats are left.
 //
