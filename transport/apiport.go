@@ -8,12 +8,9 @@ import (
 	"net/http"
 	"os"
 	"sync"
-	"time"
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -33,10 +30,9 @@ func (s *Server) ServeAPI(ctx context.Context, l net.Listener) error {
 	s.places.api.Store(tcpAddr(l))
 	defer s.places.api.Store(nil)
 	var open sync.Map // of net.Conn
-	port := newAPIPort(s)
 	server := &fasthttp.Server{
-		Handler:        port.answer,
-		ErrorHandler:   port.unreadable,
+		Handler:        s.serveFast,
+		ErrorHandler:   s.unreadable,
 		HeaderReceived: timeForBody,
 		Logger:         debugLog{s},
 		ConnState: func(c net.Conn, state fasthttp.ConnState) {
@@ -108,44 +104,6 @@ func (l debugLog) Printf(format string, args ...any) {
 	l.s.log.Debug("the listener for the API: " + fmt.Sprintf(format, args...))
 }
 
-// apiPort answers the requests of ServeAPI.
-type apiPort struct {
-	*Server
-	routes  http.Handler
-	claimed func(status int, took time.Duration)
-}
-
-func newAPIPort(s *Server) *apiPort {
-	return &apiPort{s, s.apiRoutes(s.answers.Routes()), s.metrics.claims()}
-}
-
-// apiRoutes returns the handler of the listener for the API.
-func (s *Server) apiRoutes(routes []api.Route) http.Handler {
-	mux := http.NewServeMux()
-	all := resources{"/v1/live": {"GET": s.notHere}, "/v1/batch": {"POST": s.notHere}}
-	for _, call := range routes {
-		switch {
-		case call.FromServers:
-			mux.Handle(call.Pattern, s.measured(call.Pattern, map[string]handler{call.Method: proven(call)}))
-		case call.Long:
-			all.add(call.Method, call.Pattern, s.notHere)
-		default:
-			all.add(call.Method, call.Pattern, s.recognised(call.Needs, call.Serve))
-		}
-	}
-	for pattern, methods := range all {
-		mux.Handle(pattern, s.withCORS(pattern, methods, s.places.mainFor))
-	}
-	mux.Handle("/v1/", s.withCORS("unknown", nil, s.places.mainFor))
-	mux.Handle("/", s.withCORS("page", map[string]handler{"GET": s.notHere}, s.places.mainFor))
-	return mux
-}
-
-// notHere refuses a request that only the listener of Serve answers.
-func (s *Server) notHere(_ http.ResponseWriter, r *http.Request) error {
-	return s.toMain(problem.NotFound, "this listener only answers calls of the API, and none that is a stream, a batch or a websocket", r.Host)
-}
-
 // toMain refuses a request that has come to host, and names the main listener if the client can know it.
 func (s *Server) toMain(kind problem.Kind, why, host string) *problem.Problem {
 	detail := why + "; send it to the main listener"
@@ -156,7 +114,7 @@ func (s *Server) toMain(kind problem.Kind, why, host string) *problem.Problem {
 }
 
 // unreadable answers a request that could not be read to its end. fasthttp then closes the connection.
-func (s *apiPort) unreadable(c *fasthttp.RequestCtx, err error) {
+func (s *Server) unreadable(c *fasthttp.RequestCtx, err error) {
 	p := &problem.Problem{Kind: problem.BadRequest, Detail: "the request is not valid HTTP, or its headers are too long"}
 	switch {
 	case errors.Is(err, fasthttp.ErrBodyTooLarge):
@@ -164,7 +122,7 @@ func (s *apiPort) unreadable(c *fasthttp.RequestCtx, err error) {
 	case errors.Is(err, os.ErrDeadlineExceeded):
 		p = &problem.Problem{Kind: problem.BodyTooSlow, Detail: "the request did not arrive in time"}
 	}
-	w := newRecorder()
-	p.Write(w, engine.OutcomeNotApplied)
-	w.writeTo(c)
+	f := &fastConn{server: s, c: c}
+	f.Conn, f.Method = f, http.MethodPost // the method is not known, so the response has an outcome
+	s.pipeline.Fail(&f.Request, p)
 }

@@ -55,7 +55,7 @@ func TestAPIPortRejectsWhatItCannotRead(t *testing.T) {
 	}
 
 	var late fasthttp.RequestCtx
-	newAPIPort(h.server).unreadable(&late, &net.OpError{Op: "read", Err: os.ErrDeadlineExceeded})
+	h.server.unreadable(&late, &net.OpError{Op: "read", Err: os.ErrDeadlineExceeded})
 	if late.Response.StatusCode() != 408 {
 		t.Errorf("too late: %s", late.Response.Body())
 	}

@@ -12,14 +12,13 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/backend"
-	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/sender"
 )
 
 // ReasonHeader is a header in which operators can say why they change something. The audit keeps it.
-const ReasonHeader = api.ReasonHeader // "Usher-Reason"
+const ReasonHeader = dispatch.ReasonHeader // "Usher-Reason"
 
 // callers decides who makes a request. Nothing else in this package does.
 type callers struct {
@@ -32,15 +31,27 @@ type callers struct {
 	keyless prometheus.Counter
 }
 
-func newCallers(cfg *Config, b *backend.Backend) (*callers, error) {
-	c := &callers{backend: b, access: b.Keys, check: cfg.Callers, trust: cfg.TrustCallers, closed: cfg.ClosedWithoutKeys, proxies: cfg.TrustedProxies, keyless: prometheus.NewCounter(prometheus.CounterOpts{
+func newCallers(cfg *Config, b *backend.Backend) *callers {
+	return &callers{backend: b, access: b.Keys, check: cfg.Callers, trust: cfg.TrustCallers, closed: cfg.ClosedWithoutKeys, proxies: cfg.TrustedProxies, keyless: prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "usher_keyless_calls_total",
 		Help: "Calls without a key that were trusted although there are keys.",
 	})}
-	if cfg.Registerer == nil {
-		return c, nil
+}
+
+// authenticate returns the request's context with its caller.
+func (c *callers) authenticate(r *http.Request) (context.Context, error) {
+	caller, err := c.of(r)
+	return engine.WithCaller(r.Context(), caller), err
+}
+
+// describe gives r the pattern and path values of its route, as an http.ServeMux would, for middleware and Config.Callers.
+func (c *callers) describe(r *http.Request, matched *dispatch.Request) {
+	r.Pattern = matched.Resource.Pattern
+	if c.check != nil {
+		for _, name := range matched.Resource.Params {
+			r.SetPathValue(name, matched.Path(name))
+		}
 	}
-	return c, cfg.Registerer.Register(c.keyless)
 }
 
 // of returns who makes a request. With an error, the caller has only its address.
@@ -132,48 +143,6 @@ func (c *callers) withoutKey() engine.Caller {
 	c.keyless.Inc()
 	c.access.NoteKeyless()
 	return engine.Caller{}
-}
-
-// mayCall returns an error if the caller does not have the right that a call needs.
-func mayCall(ctx context.Context, needs access.Right) error {
-	i := engine.CallerFrom(ctx).Identity
-	switch {
-	case i.May(needs):
-		return nil
-	case i.Role == access.Nobody:
-		return fmt.Errorf("%w: send a key or a buyer's token, as Authorization: Bearer …", access.ErrUnauthenticated)
-	}
-	return &problem.Problem{Kind: problem.Forbidden, Detail: fmt.Sprintf("a caller with the role %s may not do this; it needs one of %s", i.Role, rolesWith(needs))}
-}
-
-func rolesWith(needs access.Right) string {
-	var names []string
-	for _, role := range access.RolesWith(needs) {
-		names = append(names, string(role))
-	}
-	return strings.Join(names, ", ")
-}
-
-// recognised answers with h, which finds the caller in the request's context. What everybody may see is answered to callers
-// who are not recognised, too: a page whose token has ended still shows the seats.
-func (s *Server) recognised(needs access.Right, h handler) handler {
-	return func(w http.ResponseWriter, r *http.Request) error {
-		caller, err := s.callers.of(r)
-		if err := s.count(caller, err); err != nil {
-			return err
-		}
-		if err != nil && needs == access.See && !s.callers.shut() {
-			caller, err = engine.Caller{Identity: &access.Identity{Role: access.Nobody}, Address: caller.Address}, nil
-		}
-		if err != nil {
-			return err
-		}
-		ctx := engine.WithCaller(r.Context(), caller)
-		if err := mayCall(ctx, needs); err != nil {
-			return err
-		}
-		return h(w, r.WithContext(s.people.With(ctx, w, r)))
-	}
 }
 
 // shut reports whether the server answers nobody, because it has no keys yet.

@@ -9,7 +9,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/https"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/sender"
@@ -45,22 +45,18 @@ func (s *Server) secured(l net.Listener, protocols ...string) net.Listener {
 	return https.Listener(l, c, answerPlain)
 }
 
-// answerPlain answers a request that was sent to an HTTPS port without TLS. Browsers are sent to the right address. Programs
-// get an error, since a redirect would hide that they send their secrets for all to read.
+// answerPlain responds to a request that was sent to an HTTPS port without TLS. Browsers are redirected. Other clients get an
+// error, since a redirect would hide that they send their secrets in the clear.
 func answerPlain(r *http.Request) *http.Response {
-	w := newRecorder()
+	header := http.Header{"Cache-Control": {"no-store"}}
 	if r.Method == http.MethodGet && strings.Contains(r.Header.Get("Accept"), "text/html") && r.Host != "" {
-		w.header.Set("Location", "https://"+r.Host+r.URL.RequestURI())
-		w.header.Set("Cache-Control", "no-store")
-		w.WriteHeader(http.StatusTemporaryRedirect)
-	} else {
-		outcome := engine.OutcomeNotApplied
-		if r.Method == http.MethodGet || r.Method == http.MethodHead {
-			outcome = ""
-		}
-		(&problem.Problem{Kind: problem.BadRequest, Detail: "this port speaks HTTPS: use https://" + r.Host}).Write(w, outcome)
+		header.Set("Location", "https://"+r.Host+r.URL.RequestURI())
+		return &http.Response{StatusCode: http.StatusTemporaryRedirect, Header: header, Body: http.NoBody}
 	}
-	return &http.Response{StatusCode: w.status, Header: w.header, ContentLength: int64(w.body.Len()), Body: io.NopCloser(bytes.NewReader(w.body.Bytes()))}
+	p := &problem.Problem{Kind: problem.BadRequest, Detail: "this port speaks HTTPS: use https://" + r.Host}
+	body := p.Body(dispatch.Outcome(r.Method, p))
+	header.Set("Content-Type", problem.Type)
+	return &http.Response{StatusCode: p.Status, Header: header, ContentLength: int64(len(body)), Body: io.NopCloser(bytes.NewReader(body))}
 }
 
 // front is what Serve puts before Handler. It is not part of Handler, because embedders put that behind what they like.

@@ -3,8 +3,6 @@ package transport
 import (
 	"fmt"
 
-	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/limits"
 )
 
@@ -46,13 +44,4 @@ func (l CallerLimits) values() (v limits.Values) {
 		v[limit] = *figure
 	}
 	return v
-}
-
-// count counts a request of a caller, and returns an error if there were too many. refused is why the caller was not recognised,
-// nil if it was: whoever tries tokens is counted like one who has none.
-func (s *Server) count(caller engine.Caller, refused error) error {
-	if refused != nil {
-		caller.Identity = &access.Identity{Role: access.Nobody}
-	}
-	return s.limiter.Call(caller)
 }

@@ -1,21 +1,23 @@
 package transport
 
 import (
+	"context"
 	"net/http"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/ops"
 	"github.com/usherhq/usher/transport/internal/sender"
 )
 
 // forOperators answers operators with h. Others get only probes and metrics, without the names of nodes.
-func (s *Server) forOperators(h http.Handler) handler {
-	return func(w http.ResponseWriter, r *http.Request) error {
+func (s *Server) forOperators(h http.Handler) http.Handler {
+	serve := func(w http.ResponseWriter, r *http.Request) error {
 		caller, err := s.callers.operator(r)
 		ctx := engine.WithCaller(r.Context(), caller)
 		if err == nil {
-			err = mayCall(ctx, access.Govern)
+			err = dispatch.Authorize(ctx, caller.Identity, access.Govern)
 		}
 		switch {
 		case err == nil:
@@ -28,6 +30,10 @@ func (s *Server) forOperators(h http.Handler) handler {
 		h.ServeHTTP(w, r)
 		return nil
 	}
+	stream := func(*dispatch.Request) (dispatch.Response, error) { return dispatch.Response{Stream: serve}, nil }
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		s.pipeline.Run(&newHTTPConn(w, r, nil).Request, stream) // errors and panics become problem documents
+	})
 }
 
 // withoutQuery removes ?verbose from a request for /readyz, because that answer names the nodes.
@@ -75,26 +81,24 @@ func (c *callers) knowsKeys() error {
 	return unread
 }
 
-// withKeyRoutes serves the routes for keys and for the audit beside h, since a new server has its first key made here.
+// withKeyRoutes serves the routes for keys and for the audit log beside h, since a new server's first key is made here. They have
+// no rate limit, so that a stolen key cannot keep its owner from revoking it.
 func (s *Server) withKeyRoutes(h http.Handler) http.Handler {
-	all := resources{}
-	for _, route := range s.answers.KeyRoutes() {
-		all.add(route.Method, route.Pattern, func(w http.ResponseWriter, r *http.Request) error {
-			if route.Method != http.MethodGet {
-				if err := ops.CheckHeader(r); err != nil {
-					return err
-				}
-			}
-			if err := mayCall(r.Context(), route.Needs); err != nil {
-				return err
-			}
-			return route.Serve(w, r)
-		})
+	unlimited := s.pipeline.Config
+	unlimited.Limiter = nil
+	keys := dispatch.New(unlimited)
+	keys.Add(s.answers.KeyRoutes()...)
+	operator := func(r *http.Request) (context.Context, error) { // forOperators has authenticated the caller
+		if r.Method == http.MethodGet || r.Method == http.MethodHead {
+			return r.Context(), nil
+		}
+		return r.Context(), ops.CheckHeader(r)
 	}
-	mux := http.NewServeMux()
-	mux.Handle("/", h)
-	for pattern, methods := range all {
-		mux.Handle(pattern, s.measured(pattern, methods))
-	}
-	return mux
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if c := newHTTPConn(w, r, operator); keys.Match(&c.Request) {
+			c.serve(keys)
+		} else {
+			h.ServeHTTP(w, r)
+		}
+	})
 }

@@ -7,7 +7,9 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/transport/internal/calls"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/people"
+	"github.com/usherhq/usher/transport/internal/request"
 )
 
 // origins decides which pages may call the API and open the websocket: those of this server's own host, and those of
@@ -83,10 +85,10 @@ const (
 	corsMaxAge  = "600" // seconds a browser may remember a preflight
 )
 
-var corsAnswer = strings.Join(calls.AnswerHeaders, ", ")
+var corsResponse = strings.Join(calls.ResponseHeaders, ", ")
 
 // judge decides on a request's origin, "" for none. page is the origin of the server's own page if that is not the
-// request's own, else "". Unless matters is true, the answer is the same for all origins.
+// request's host, and otherwise "". Unless matters is true, the response is the same for all origins.
 func (o *origins) judge(origin, page string) (matters, allowed bool) {
 	if len(o.listed) == 0 && page == "" {
 		return false, false
@@ -94,27 +96,26 @@ func (o *origins) judge(origin, page string) (matters, allowed bool) {
 	return true, origin != "" && (origin == page || o.listed[canonicalOrigin(origin)])
 }
 
-// cors lets pages of the listed origins call the API, and the server's own page, see judge. It returns true if the request
-// was a preflight, which it has answered.
-func (o *origins) cors(w http.ResponseWriter, r *http.Request, page string) bool {
-	origin := r.Header.Get("Origin")
-	matters, allowed := o.judge(origin, page)
-	if !matters {
+// cors adds the headers that let pages of the allowed origins call the API; see judge. It returns true for a preflight, to
+// which the caller responds with 204.
+func (s *Server) cors(r *dispatch.Request, page string, add func(name, value string)) (preflight bool) {
+	origin := request.First(r.Header.Values("Origin"))
+	matters, allowed := s.origins.judge(origin, page)
+	if !matters || r.Resource.FromServers {
 		return false
 	}
-	h := w.Header()
-	h.Add("Vary", "Origin") // also without an allowed origin, so that caches keep the answers apart
+	add("Vary", "Origin") // also without an allowed origin, so that caches keep the responses apart
 	if !allowed {
 		return false
 	}
-	h.Set("Access-Control-Allow-Origin", origin)
-	h.Set("Access-Control-Expose-Headers", corsAnswer)
-	if r.Method != http.MethodOptions || r.Header.Get("Access-Control-Request-Method") == "" {
+	add("Access-Control-Allow-Origin", origin)
+	add("Access-Control-Expose-Headers", corsResponse)
+	if r.Method != http.MethodOptions || request.First(r.Header.Values("Access-Control-Request-Method")) == "" {
 		return false
 	}
-	h.Set("Access-Control-Allow-Methods", corsMethods)
-	h.Set("Access-Control-Allow-Headers", corsRequest)
-	h.Set("Access-Control-Max-Age", corsMaxAge)
-	w.WriteHeader(http.StatusNoContent)
+	add("Access-Control-Allow-Methods", corsMethods)
+	add("Access-Control-Allow-Headers", corsRequest)
+	add("Access-Control-Max-Age", corsMaxAge)
+	s.pipeline.Measure(r.Resource, r.Method, http.StatusNoContent, 0)
 	return true
 }

@@ -59,14 +59,11 @@ func (s *Server) readURL(r *http.Request) string {
 	return s.places.readsFor(r.Host)
 }
 
-// withReadURL serves h, and tells the server's page where to read. Pages of other origins cannot see the header.
-func (s *Server) withReadURL(h http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if reads := s.readURL(r); reads != "" {
-			w.Header().Set("Usher-Reads", reads)
-		}
-		h.ServeHTTP(w, r)
-	})
+// announceReadURL tells the server's page where to read. Pages of other origins cannot see the header.
+func (s *Server) announceReadURL(w http.ResponseWriter, r *http.Request) {
+	if reads := s.readURL(r); reads != "" {
+		w.Header().Set("Usher-Reads", reads)
+	}
 }
 
 // nearEvents is how many coming events are searched for the one that the page shows.

@@ -1,71 +1,61 @@
 package transport
 
 import (
-	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 
-	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/apidocs"
 	"github.com/usherhq/usher/transport/internal/api"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/files"
-	"github.com/usherhq/usher/transport/internal/problem"
 )
-
-// handler answers a request. If it returns an error, it has written nothing, and the caller answers with that error.
-type handler func(w http.ResponseWriter, r *http.Request) error
-
-// resources has handlers by pattern and method.
-type resources map[string]map[string]handler
-
-func (all resources) add(method, pattern string, h handler) {
-	if all[pattern] == nil {
-		all[pattern] = map[string]handler{}
-	}
-	all[pattern][method] = h
-}
 
 // documentation lists what [apidocs.Handler] serves. The errors of both listeners link there.
 var documentation = []string{"/docs", "/docs/", "/openapi.json", "/asyncapi.json"}
 
-// routes returns the handler of the public listener: the API, the websocket, and the page or else the documentation.
-func (s *Server) routes(routes []api.Route, page http.Handler) http.Handler {
-	mux := http.NewServeMux()
-	ownHost := func(string) string { return "" } // the page is of the host that it calls
-	all := resources{
-		"/v1/live": {"GET": s.recognised(access.Ask, func(w http.ResponseWriter, r *http.Request) error {
-			return s.live.Open(w, r, s.origins.allow)
-		})},
-	}
+// addRoutes gives the pipeline the routes of the API, and those for websockets and batches.
+func (s *Server) addRoutes(page http.Handler) {
+	s.pipeline.Add(s.answers.Routes()...)
+	s.pipeline.Add(takeover("/v1/live", access.Ask, func(w http.ResponseWriter, r *http.Request) error {
+		return s.live.Open(w, r, s.origins.allow)
+	}))
 	if s.calls != nil {
-		all.add("POST", "/v1/batch", s.recognised(access.Ask, s.calls.Batch)) // each call needs the rights of its own
+		s.pipeline.Add(s.calls.BatchRoute())
 	}
-	for _, call := range routes {
-		if call.FromServers {
-			mux.Handle(call.Pattern, s.measured(call.Pattern, map[string]handler{call.Method: proven(call)}))
-			continue
-		}
-		all.add(call.Method, call.Pattern, s.recognised(call.Needs, call.Serve))
+	if s.onlyDocs = page == nil; s.onlyDocs {
+		page = apidocs.Handler()
 	}
-	for pattern, methods := range all {
-		h := s.withCORS(pattern, methods, ownHost)
-		if pattern == "/v1/events" {
-			h = s.withReadURL(h)
-		}
-		mux.Handle(pattern, h)
+	s.page = dispatch.NewResource(takeover("page", access.See, s.servePage(page)))
+
+	// Dashboards need the time series of claims before the first one.
+	claim := dispatch.Request{URL: url.URL{Path: api.ClaimPath}}
+	s.pipeline.Match(&claim)
+	for status := http.StatusOK; status < 600; status += 100 {
+		s.pipeline.Series(claim.Resource, http.MethodPost, status)
 	}
-	mux.Handle("/v1/", s.withCORS("unknown", nil, ownHost))
-	if page == nil {
-		mux.Handle("/", s.withCORS("unknown", nil, ownHost))
-		for _, path := range documentation {
-			mux.Handle(path, s.withCORS("page", map[string]handler{"GET": s.recognised(access.See, s.servePage(apidocs.Handler()))}, ownHost))
-		}
-	} else {
-		mux.Handle("/", s.withCORS("page", map[string]handler{"GET": s.recognised(access.See, s.servePage(page))}, ownHost))
-	}
-	return mux
+}
+
+// handler serves a request itself. If it returns an error, it has written nothing, and that error becomes the response.
+type handler func(w http.ResponseWriter, r *http.Request) error
+
+// takeover makes a public route whose handler gets the connection. The request's context has the caller.
+func takeover(pattern string, permission access.Right, h handler) dispatch.Route {
+	return dispatch.Public(pattern, permission, func(c *dispatch.Request) (dispatch.Response, error) {
+		return dispatch.Response{Stream: func(w http.ResponseWriter, r *http.Request) error { return h(w, r.WithContext(c.Context())) }}, nil
+	}).Long()
+}
+
+// outsideAPI reports whether a request without a route is for a path that is not under /v1.
+func outsideAPI(r *dispatch.Request) bool {
+	return !strings.HasPrefix(r.URL.Path+"/", "/v1/")
+}
+
+// isPage reports whether a request without a route is for the page or, if there is none, for the documentation.
+func (s *Server) isPage(r *dispatch.Request) bool {
+	return outsideAPI(r) && (!s.onlyDocs || slices.Contains(documentation, r.URL.Path) || strings.HasPrefix(r.URL.Path, "/docs/"))
 }
 
 // withDocumentation serves the documentation beside the operators' routes. Its examples then call these.
@@ -82,66 +72,4 @@ func besideDocumentation(routes http.Handler) *http.ServeMux {
 		mux.Handle(path, apidocs.Handler())
 	}
 	return mux
-}
-
-// callRoutes returns the handler of calls that come over a websocket or in a batch.
-func (s *Server) callRoutes(routes []api.Route) http.Handler {
-	mux := http.NewServeMux()
-	all := resources{
-		"/v1/live":  {"GET": onlyHTTP("a websocket is opened over HTTP")},
-		"/v1/batch": {"POST": onlyHTTP("a batch is sent over HTTP, and has no other batch in it: send its calls")},
-	}
-	for _, call := range routes {
-		h := s.mayCallHere(call)
-		if call.Long {
-			h = onlyHTTP("what it sends or gets is too long for a frame: make this call over HTTP")
-		}
-		all.add(call.Method, call.Pattern, h)
-	}
-	for pattern, methods := range all {
-		mux.Handle(pattern, s.measured(pattern, methods))
-	}
-	mux.Handle("/", s.measured("unknown", nil))
-	return mux
-}
-
-func onlyHTTP(why string) handler {
-	return func(http.ResponseWriter, *http.Request) error {
-		return &problem.Problem{Kind: problem.OnlyHTTP, Detail: why}
-	}
-}
-
-// proven answers with a route for providers, who prove by a signature who they are.
-func proven(t api.Route) handler {
-	return func(w http.ResponseWriter, r *http.Request) error {
-		return t.Serve(w, r.WithContext(engine.WithCaller(r.Context(), engine.Caller{})))
-	}
-}
-
-// handlerFor returns the handler of a method, or one that refuses the method. HEAD has the handler of GET; net/http
-// leaves out the body.
-func handlerFor(method string, methods map[string]handler) handler {
-	if len(methods) == 0 {
-		return func(_ http.ResponseWriter, r *http.Request) error {
-			return &problem.Problem{Kind: problem.NotFound, Detail: fmt.Sprintf("no resource at %s", r.URL.Path)}
-		}
-	}
-	if method == http.MethodHead {
-		method = http.MethodGet
-	}
-	if h, ok := methods[method]; ok {
-		return h
-	}
-	allowed := make([]string, 0, len(methods)+1)
-	for m := range methods {
-		allowed = append(allowed, m)
-		if m == http.MethodGet {
-			allowed = append(allowed, http.MethodHead)
-		}
-	}
-	slices.Sort(allowed)
-	return func(w http.ResponseWriter, r *http.Request) error {
-		w.Header().Set("Allow", strings.Join(allowed, ", "))
-		return &problem.Problem{Kind: problem.MethodNotAllowed, Detail: r.Method + " is not allowed here; use " + strings.Join(allowed, " or ")}
-	}
 }

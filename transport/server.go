@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -13,41 +14,44 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/usherhq/usher/engine/access"
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/transport/internal/api"
+	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/calls"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/live"
 	"github.com/usherhq/usher/transport/internal/ops"
-	"github.com/usherhq/usher/transport/internal/people"
 )
 
 // Server serves one engine over the network. Call Serve. Or mount Handler and OpsHandler in a server of your own, and
 // Close the Server afterwards.
 type Server struct {
-	engine  Engine
-	limits  Limits
-	log     *slog.Logger
-	guard   *guard.Guard
-	metrics *metrics
-	live    *live.Server
-	calls   *calls.Server // nil with Config.NoCalls
-	origins *origins
-	callers *callers
-	limiter *limits.Limiter
-	people  *people.Checker
-	answers *api.API
-	places  places
+	engine   Engine
+	limits   Limits
+	log      *slog.Logger
+	guard    *guard.Guard
+	pipeline *dispatch.Pipeline
+	live     *live.Server
+	calls    *calls.Server // nil with Config.NoCalls
+	origins  *origins
+	callers  *callers
+	answers  *api.API
+	places   places
 
 	givenReadURL string // Config.ReadURL
 	tls          *tls.Config
 	trusted      []netip.Prefix // Config.TrustedProxies
 	proxyNoted   atomic.Bool
 
-	public, ops http.Handler
-	stopping    chan struct{} // closed when the Server starts to stop
-	stop        func()
+	authenticate func(*http.Request) (context.Context, error) // callers.authenticate, bound once
+	page         *dispatch.Resource
+	onlyDocs     bool // Config.Page is nil
+	public, ops  http.Handler
+	stopping     chan struct{} // closed when the Server starts to stop
+	stop         func()
 }
 
 // New returns a Server, which starts no goroutine yet. The errors are those of Config.Validate and of the Registerer.
@@ -62,12 +66,6 @@ func New(cfg Config) (*Server, error) {
 		cfg.Logger.Warn("Config.Engine has no API keys and Config.Callers is not set: every caller may do everything")
 	}
 	g := guard.New(cfg.Logger, func() {})
-	register := func(metrics func() error) error {
-		if err := g.Run("Config", "Registerer", metrics); err != nil {
-			return fmt.Errorf("transport: metrics: %w", err)
-		}
-		return nil
-	}
 	s := &Server{
 		engine:   cfg.Engine,
 		limits:   cfg.Limits,
@@ -80,64 +78,62 @@ func New(cfg Config) (*Server, error) {
 		tls:          cfg.TLS,
 		trusted:      cfg.TrustedProxies,
 	}
-	s.places.secure = cfg.TLS != nil
-	if err := register(func() (err error) {
-		if s.metrics, err = newMetrics(cfg.Registerer); err != nil {
-			return err
-		}
-		if s.callers, err = newCallers(&cfg, b); err != nil {
-			return err
-		}
-		if s.limiter, err = limits.New(cfg.Limits.Callers.values(), cfg.Logger, cfg.Registerer); err != nil {
-			return err
-		}
-		s.people, err = newPeople(&cfg, s.callers.access, cfg.Logger)
-		return err
-	}); err != nil {
-		return nil, err
-	}
-	ofEngine := g
-	if _, ours := cfg.Engine.(view); ours {
-		ofEngine = nil
-	}
-	onSockets := socketCallers{s.callers, s.limiter}
-	s.answers = api.New(cfg.Engine, s.callers.access, api.Limits{
-		CacheBytes:   cfg.Limits.CacheBytes,
-		ChartUploads: cfg.Limits.ChartUploads,
-		Exports:      cfg.Limits.Exports,
-		FeedWaits:    cfg.Limits.FeedWaits,
-		VersionWait:  cfg.Limits.VersionWait,
-		Core:         b.Core,
-		Callers:      s.limiter,
-		People:       s.people,
-		StillCaller:  onSockets.still,
-	}, cfg.Logger, s.stopping)
-	if !cfg.NoCalls {
-		s.calls = &calls.Server{
-			Routes: s.callRoutes(s.answers.Routes()), API: s.answers, Problem: s.answerProblem, Measure: s.metrics.claims(),
-			MayClaim: func(ctx context.Context) error { return onSockets.mayCallNow(ctx, access.Buy) },
-		}
-	}
-	if err := register(func() (err error) {
-		s.live, err = live.New(forLive{cfg.Engine, b.Core}, s.calls, onSockets, live.Limits{
-			Connections:   cfg.Limits.Connections,
-			Subscriptions: cfg.Limits.Subscriptions,
-			QueueBytes:    cfg.Limits.QueueBytes,
-			Tick:          cfg.Limits.Tick,
-			Drain:         cfg.Limits.Drain,
-		}, cfg.Logger, ofEngine, cfg.Registerer)
-		return err
-	}); err != nil {
-		return nil, err
-	}
 	s.stop = sync.OnceFunc(func() { close(s.stopping) })
-	operators := ops.New(cfg.Engine, b.Core, s.answers.Audit, cfg.Logger, s.stopping)
-	if err := register(func() error { return s.showReadiness(cfg.Registerer, operators.NotReady) }); err != nil {
-		return nil, err
+	s.places.secure = cfg.TLS != nil
+	// The parts register their metrics, and an application's Registerer may panic.
+	if err := g.Run("Config", "Registerer", func() error { return s.assemble(&cfg, b) }); err != nil {
+		return nil, fmt.Errorf("transport: metrics: %w", err)
 	}
-	s.public = s.routes(s.answers.Routes(), cfg.Page)
-	s.ops = s.withProblems(s.forOperators(withDocumentation(s.withKeyRoutes(withCheckup(cfg.Checkup, operators.Handler(cfg.Gatherer))))))
 	return s, nil
+}
+
+// assemble makes the server's parts. The only errors are the Registerer's.
+func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
+	s.callers = newCallers(cfg, b)
+	s.authenticate = s.callers.authenticate
+	limiter, err := limits.New(s.limits.Callers.values(), s.log, cfg.Registerer)
+	if err != nil {
+		return err
+	}
+	checker, err := newPeople(cfg, b.Keys, s.log)
+	if err != nil {
+		return err
+	}
+	onSockets := socketCallers{s.callers, limiter}
+	s.pipeline = dispatch.New(dispatch.Config{Engine: b, Log: s.log, Latency: dispatch.NewLatency(), Limiter: limiter, Closed: s.callers.shut})
+	s.answers = api.New(api.Config{
+		Engine: b, Log: s.log, Limiter: limiter, People: checker, Stopping: s.stopping, Reauthenticate: onSockets.still,
+
+		CacheBytes:   s.limits.CacheBytes,
+		ChartUploads: s.limits.ChartUploads,
+		Exports:      s.limits.Exports,
+		FeedWaits:    s.limits.FeedWaits,
+		VersionWait:  s.limits.VersionWait,
+	})
+	if !cfg.NoCalls {
+		s.calls = &calls.Server{Pipeline: s.pipeline, API: s.answers, Resumed: onSockets.resumed}
+	}
+	ofEngine := s.guard
+	if cfg.Engine == View(b.Core) {
+		ofEngine = nil // Usher's own panics should be noticed
+	}
+	if s.live, err = live.New(b, s.calls, onSockets, live.Limits{
+		Connections:   s.limits.Connections,
+		Subscriptions: s.limits.Subscriptions,
+		QueueBytes:    s.limits.QueueBytes,
+		Tick:          s.limits.Tick,
+		Drain:         s.limits.Drain,
+	}, s.log, ofEngine, cfg.Registerer); err != nil {
+		return err
+	}
+	s.addRoutes(cfg.Page)
+	operators := ops.New(b, s.log, s.stopping)
+	s.public = http.HandlerFunc(s.serveHTTP)
+	s.ops = s.forOperators(withDocumentation(s.withKeyRoutes(withCheckup(cfg.Checkup, operators.Handler(cfg.Gatherer)))))
+	if r := cfg.Registerer; r != nil {
+		return cmp.Or(r.Register(s.pipeline.Latency), r.Register(s.callers.keyless), r.Register(s.readiness(operators.NotReady)))
+	}
+	return nil
 }
 
 // Handler serves the API and the page. Without a page it serves the documentation at /docs.
@@ -235,4 +231,16 @@ func (s *Server) httpServer(h http.Handler, write time.Duration) *http.Server {
 		MaxHeaderBytes: maxHeaderBytes,
 		ErrorLog:       slog.NewLogLogger(s.log.Handler(), slog.LevelDebug),
 	}
+}
+
+// readiness returns a metric that is 1 while /readyz responds with 200.
+func (s *Server) readiness(notReady func() error) prometheus.Collector {
+	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "usher_ready", Help: "1 while /readyz is 200."}, func() (ready float64) {
+		s.live.RunGuarded(func() { // called on the goroutine that gathers the metrics
+			if notReady() == nil {
+				ready = 1
+			}
+		})
+		return ready
+	})
 }

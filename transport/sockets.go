@@ -9,7 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/api"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/sender"
 )
@@ -49,13 +49,11 @@ func (c socketCallers) Opened(r *http.Request) func(context.Context, string) (en
 // Now returns ctx if its caller is still recognised. Otherwise it returns a context whose caller may do only what everybody
 // may, and the reason.
 func (c socketCallers) Now(ctx context.Context) (context.Context, error) {
-	caller := engine.CallerFrom(ctx)
-	err := c.stillIs(ctx, caller.Identity)
+	err := c.stillIs(ctx, engine.CallerFrom(ctx).Identity)
 	if !errors.Is(err, access.ErrUnauthenticated) {
 		return ctx, nil // after other errors the engine has stopped, which the next call will find out
 	}
-	nobody := engine.Caller{Identity: &access.Identity{Role: access.Nobody}, Address: caller.Address}
-	return context.WithValue(engine.WithCaller(ctx, nobody), endedKey{}, err), err
+	return dispatch.Expired(ctx, err), err
 }
 
 // still returns an error if the caller in the context is not recognised any more.
@@ -83,35 +81,15 @@ func (c socketCallers) stillIs(ctx context.Context, i *access.Identity) error {
 	return err
 }
 
-// endedKey is the key of a context's value that says why its caller is not recognised any more.
-type endedKey struct{}
-
-// May returns an error if the caller in the context does not have the right that a call needs.
+// May returns an error if the caller in the context lacks a permission.
 func (c socketCallers) May(ctx context.Context, needs access.Right) error {
+	c.resumed(ctx)
+	return dispatch.Authorize(ctx, engine.CallerFrom(ctx).Identity, needs)
+}
+
+// resumed counts a call without a key over a websocket or in a batch, if there are keys.
+func (c socketCallers) resumed(ctx context.Context) {
 	if c.trust && c.check == nil && engine.CallerFrom(ctx).Identity == nil {
-		_, _ = c.with(ctx, "", "") // counts the call if there are keys
-	}
-	err := mayCall(ctx, needs)
-	if ended, _ := ctx.Value(endedKey{}).(error); err != nil && ended != nil {
-		return ended
-	}
-	return err
-}
-
-// mayCallNow counts a call over a websocket or in a batch, and is May for it.
-func (c socketCallers) mayCallNow(ctx context.Context, needs access.Right) error {
-	if err := c.limiter.Call(engine.CallerFrom(ctx)); err != nil {
-		return err
-	}
-	return c.May(ctx, needs)
-}
-
-// mayCallHere answers with a route, for a caller whom the request's context has already: that of the websocket or the batch.
-func (s *Server) mayCallHere(t api.Route) handler {
-	return func(w http.ResponseWriter, r *http.Request) error {
-		if err := (socketCallers{s.callers, s.limiter}).mayCallNow(r.Context(), t.Needs); err != nil {
-			return err
-		}
-		return t.Serve(w, r.WithContext(s.people.With(r.Context(), w, r)))
+		_, _ = c.with(ctx, "", "")
 	}
 }

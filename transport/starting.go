@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	operators "github.com/usherhq/usher/transport/internal/ops" // ops is a result here
 	"github.com/usherhq/usher/transport/internal/problem"
 )
@@ -13,13 +14,9 @@ import (
 // code "starting" and the text that why returns. why is called for each request, from many goroutines.
 func Starting(why func() string) (api, ops http.Handler) {
 	starting := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		outcome := engine.OutcomeNotApplied
-		if r.Method == http.MethodGet || r.Method == http.MethodHead {
-			outcome = ""
-		}
 		p := *problem.Of(engine.ErrStarting)
 		p.Detail = why()
-		p.Write(w, outcome)
+		p.Write(w, dispatch.Outcome(r.Method, engine.ErrStarting))
 	})
 	return besideDocumentation(starting), withDocumentation(operators.Starting(why, starting))
 }

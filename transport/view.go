@@ -5,7 +5,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/backend"
-	"github.com/usherhq/usher/transport/internal/live"
 )
 
 var (
@@ -63,46 +62,32 @@ func (l engineLine) Place(ctx context.Context, n uint32) (engine.Place, error) {
 	return l.line.Place(ctx, n)
 }
 
-// forLive converts an Engine to a live.Engine. The two differ only in the interfaces that their methods return. Those
+// streams converts an Engine to a backend.Streams. The two differ only in the interfaces that their methods return. Those
 // of Engine are defined in this package, where users look for them.
-type forLive struct {
-	Engine
-	core *engine.Engine
-}
+type streams struct{ Engine }
 
-func (e forLive) Watch(ctx context.Context, eventID string, from engine.Cursor) (live.Watcher, error) {
+func (e streams) Watch(ctx context.Context, eventID string, from engine.Cursor) (backend.Watcher, error) {
 	return e.Engine.Watch(ctx, eventID, from)
 }
 
-func (e forLive) HeatViewer(ctx context.Context, eventID string) (live.HeatViewer, error) {
+func (e streams) HeatViewer(ctx context.Context, eventID string) (backend.HeatViewer, error) {
 	return e.Engine.HeatViewer(ctx, eventID)
 }
 
-func (e forLive) HeatFrames(ctx context.Context, eventID string) (live.HeatFrames, error) {
+func (e streams) HeatFrames(ctx context.Context, eventID string) (backend.HeatFrames, error) {
 	return e.Engine.HeatFrames(ctx, eventID)
 }
 
-// WaitlistEntry knows no entry if the engine has no waiting lists.
-func (e forLive) WaitlistEntry(ctx context.Context, entryID string) (engine.WaitlistEntry, error) {
-	own, ok := backend.As[interface {
-		WaitlistEntry(ctx context.Context, entryID string) (engine.WaitlistEntry, error)
-	}](e.Engine, e.core)
-	if !ok {
-		return engine.WaitlistEntry{}, engine.ErrUnknownEntry
-	}
-	return own.WaitlistEntry(ctx, entryID)
-}
-
-func (e forLive) Line(ctx context.Context, ticket string) (live.Line, uint32, error) {
+func (e streams) Line(ctx context.Context, ticket string) (backend.Line, uint32, error) {
 	line, n, err := e.Engine.Line(ctx, ticket)
 	if err != nil {
 		return nil, 0, err
 	}
-	return lineForLive{line}, n, nil
+	return backendLine{line}, n, nil
 }
 
-type lineForLive struct{ Line }
+type backendLine struct{ Line }
 
-func (l lineForLive) View(fn func(live.LineView)) error {
+func (l backendLine) View(fn func(backend.LineView)) error {
 	return l.Line.View(func(v LineView) { fn(v) })
 }

@@ -4,7 +4,6 @@
 package answer
 
 import (
-	"bytes"
 	"encoding/json"
 	"math"
 	"net/http"
@@ -17,16 +16,13 @@ const (
 	TypeJSON   = "application/json"
 	TypeNDJSON = "application/x-ndjson" // one JSON value on each line
 	TypeCSV    = "text/csv"
+	TypeHTML   = "text/html"
+	TypeSVG    = "image/svg+xml"
+	TypePNG    = "image/png"
 )
-
-// Text is JSON that is written already.
-type Text []byte
 
 // Marshal returns v as the body of an answer.
 func Marshal(v any) ([]byte, error) {
-	if text, ok := v.(Text); ok {
-		return append(text, '\n'), nil
-	}
 	data, err := json.Marshal(v)
 	return append(data, '\n'), err // readable in a terminal
 }
@@ -54,29 +50,5 @@ func Itoa(n uint64) string { return strconv.FormatUint(n, 10) }
 // leader.
 const StaleHeader = "Usher-Stale"
 
-func SetStale(h http.Header, stale time.Duration) {
-	if stale > 0 {
-		h.Set(StaleHeader, Itoa(WholeSeconds(stale)))
-	}
-}
-
 // WholeSeconds rounds to seconds, but to at least 1.
 func WholeSeconds(d time.Duration) uint64 { return uint64(max(1, math.Round(d.Seconds()))) }
-
-// Lines answers with one JSON value on each line.
-func Lines[T any](w http.ResponseWriter, items []T) error {
-	var body bytes.Buffer
-	lines := json.NewEncoder(&body)
-	for i := range items {
-		if err := lines.Encode(&items[i]); err != nil {
-			return err
-		}
-	}
-	h := w.Header()
-	h.Set("Content-Type", TypeNDJSON)
-	h.Set("Cache-Control", "no-store")
-	h.Set("Content-Length", Itoa(uint64(body.Len())))
-	w.WriteHeader(http.StatusOK)
-	_, _ = w.Write(body.Bytes()) // an error means that the client has gone
-	return nil
-}

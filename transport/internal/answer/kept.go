@@ -3,10 +3,13 @@ package answer
 import (
 	"context"
 	"net/http"
+	"net/url"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/usherhq/usher/transport/internal/accept"
+	"github.com/usherhq/usher/transport/internal/request"
 )
 
 // State says what an answer shows. Within one Name a higher Version is newer.
@@ -68,51 +71,24 @@ func (c *Cache) Answer(ctx context.Context, want *Wanted, coding string, has []s
 	return e.to(coding, has), now.Stale, nil
 }
 
-// Send answers with f, and with the headers that w has already.
-func (f *Form) Send(w http.ResponseWriter, stale time.Duration) {
-	h := w.Header()
-	for name, values := range f.Header {
-		if others := h[name]; others != nil {
-			values = append(others, values...)
-		}
-		h[name] = values
-	}
-	SetStale(h, stale)
-	w.WriteHeader(f.Status)
-	_, _ = w.Write(f.Body) // an error means that the client has gone
-}
-
-// Key is everything in a GET request that its answer depends on, but for If-None-Match.
-type Key struct{ Path, Query, Accept, AcceptEncoding string }
+// Key is everything in a GET request that its response depends on, except If-None-Match. Path is unescaped, so only Pattern
+// tells "a%2Fb" from "a/b".
+type Key struct{ Pattern, Path, Query, Accept, AcceptEncoding string }
 
 // maxKey bounds a Key, in bytes. Those of browsers are a quarter of that.
 const maxKey = 1 << 10
 
 // KeyOf returns a request's key. It returns false if the request is too long or too unusual to have one.
-func KeyOf(r *http.Request) (Key, bool) {
-	types, codings := r.Header["Accept"], r.Header["Accept-Encoding"]
-	if len(types) > 1 || len(codings) > 1 {
-		return Key{}, false
-	}
-	k := Key{Path: r.URL.Path, Query: r.URL.RawQuery}
-	if len(types) == 1 {
-		k.Accept = types[0]
-	}
-	if len(codings) == 1 {
-		k.AcceptEncoding = codings[0]
-	}
-	return k, k.Short()
-}
-
-func (k *Key) Short() bool {
-	return len(k.Path)+len(k.Query)+len(k.Accept)+len(k.AcceptEncoding) <= maxKey
+func KeyOf(pattern string, u *url.URL, h request.Header) (Key, bool) {
+	types, codings := h.Values("Accept"), h.Values("Accept-Encoding")
+	k := Key{pattern, u.Path, u.RawQuery, request.First(types), request.First(codings)}
+	return k, len(types) <= 1 && len(codings) <= 1 && len(k.Path)+len(k.Query)+len(k.Accept)+len(k.AcceptEncoding) <= maxKey
 }
 
 // Asked is a request that was read.
 type Asked struct {
-	Pattern string // of the route
-	Want    *Wanted
-	Coding  string // the best one that the client accepts
+	Want   *Wanted
+	Coding string // the best one that the client accepts
 }
 
 // Requests remembers what requests ask for. So a request like an earlier one need not be read again.
@@ -138,5 +114,6 @@ func (q *Requests) Keep(k Key, asked *Asked) {
 	if q.by == nil || len(q.by) >= maxRequests {
 		q.by = map[Key]*Asked{}
 	}
+	k.Accept, k.AcceptEncoding = strings.Clone(k.Accept), strings.Clone(k.AcceptEncoding) // they may be parts of a long header
 	q.by[k] = asked
 }

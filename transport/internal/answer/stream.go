@@ -3,6 +3,7 @@ package answer
 import (
 	"errors"
 	"log/slog"
+	"maps"
 	"net/http"
 	"time"
 )
@@ -14,13 +15,14 @@ const streamStall = time.Minute
 type Stream struct {
 	w       http.ResponseWriter
 	control *http.ResponseController
-	kind    string            // Content-Type
-	Header  func(http.Header) // sets further headers; may be nil
+	kind    string      // Content-Type
+	header  http.Header // further ones; may be nil
 	Bytes   int64
 }
 
-func NewStream(w http.ResponseWriter, kind string) *Stream {
-	return &Stream{w: w, control: http.NewResponseController(w), kind: kind}
+// NewStream returns a stream of this content type. It may not be cached, unless header says otherwise.
+func NewStream(w http.ResponseWriter, kind string, header http.Header) *Stream {
+	return &Stream{w: w, control: http.NewResponseController(w), kind: kind, header: header}
 }
 
 func (b *Stream) Write(data []byte) (int, error) {
@@ -31,9 +33,7 @@ func (b *Stream) Write(data []byte) (int, error) {
 	if b.Bytes == 0 {
 		b.w.Header().Set("Content-Type", b.kind)
 		b.w.Header().Set("Cache-Control", "no-store")
-		if b.Header != nil {
-			b.Header(b.w.Header())
-		}
+		maps.Copy(b.w.Header(), b.header)
 	}
 	n, err := b.w.Write(data)
 	b.Bytes += int64(n)

@@ -1,86 +1,52 @@
-// Package api answers the HTTP calls under /v1. [API.Routes] lists them. Each resource has a file, which defines each
-// of its routes by three functions: one reads the request, one asks the engine, one builds the answer. See define in
-// route.go. To follow a claim, start in claims.go.
+// Package api has the routes under /v1, in a file for each resource. Package dispatch runs them, and [dispatch.Define] explains
+// the parts of a route. To follow a claim, start in claims.go.
 //
-// To add a route, write its three functions in the resource's file and list the route there. A new error gets its
-// status and code in package problem.
-//
-// Package live serves the websocket. Package transport serves the routes of both packages, checks origins, and answers
-// errors as problem documents.
+// To add a route, list it in its resource's file. A new error gets its status and code in package problem.
 package api
 
 import (
 	"context"
 	"log/slog"
-	"slices"
 	"time"
 
 	"golang.org/x/time/rate"
 
-	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/people"
 )
 
-// API answers the calls for one engine. Its routes may be served from many goroutines at once.
+// API has the routes for one engine. They may be served from many goroutines at once.
 type API struct {
-	engine   withinReach
-	access   *access.Access // nil if the engine has no keys
-	limits   Limits
-	log      *slog.Logger
-	stopping <-chan struct{}
+	Config
+	routes []Route
 
 	bodies  *answer.Cache
 	asked   answer.Requests
 	heat    heatReports
-	texts   seatTexts
-	uploads chan struct{} // one element for each chart that is being read
-	exports chan struct{} // one element for each booking list that is being streamed
-	waits   chan struct{} // one element for each caller that waits for the feed
+	texts   answer.SeatTexts
+	uploads chan struct{} // a semaphore for charts and lists that are being read
+	exports chan struct{} // a semaphore for lists that are being streamed
+	waits   chan struct{} // a semaphore for callers that wait for the feed
 
 	alternatives *rate.Limiter // limits the searches for free seats to suggest
 }
 
-// Limits bounds what callers may use, all together and each for itself. All values must be positive.
-type Limits struct {
-	CacheBytes   int            // of rendered seat maps, charts and heat reports
-	ChartUploads int            // charts that are read at the same time
-	Exports      int            // booking lists that are streamed at the same time
-	FeedWaits    int            // callers that wait for the feed at the same time
-	VersionWait  time.Duration  // how long a request waits for its min_version
-	Core         *engine.Engine // behind all wrappers; may be nil
-	Callers      *limits.Limiter
-	People       *people.Checker
-	// StillCaller returns an error if the caller in the context would not be recognised any more. Calls that wait ask it.
-	StillCaller func(context.Context) error
-}
+// Config has what the routes need. All numbers must be positive.
+type Config struct {
+	Engine  *backend.Backend
+	Log     *slog.Logger
+	Limiter *limits.Limiter
+	People  *people.Checker
+	// Stopping is closed when the server stops. That ends the waits for the feed.
+	Stopping <-chan struct{}
+	// Reauthenticate returns an error if the credentials of the caller in the context are no longer valid.
+	Reauthenticate func(context.Context) error
 
-// New returns an API. When stopping is closed, callers that wait for the feed are refused.
-// keys has the engine's keys and its audit; it may be nil.
-func New(e Engine, keys *access.Access, l Limits, log *slog.Logger, stopping <-chan struct{}) *API {
-	return &API{
-		engine:   withinReach{e, l.Callers, l.People},
-		access:   keys,
-		limits:   l,
-		log:      log,
-		stopping: stopping,
-		bodies:   answer.NewCache(l.CacheBytes),
-		uploads:  make(chan struct{}, l.ChartUploads),
-		exports:  make(chan struct{}, l.Exports),
-		waits:    make(chan struct{}, l.FeedWaits),
-
-		alternatives: rate.NewLimiter(alternativesPerSecond, alternativesAtOnce),
-	}
-}
-
-// Routes returns all routes under /v1 except the websocket's.
-func (a *API) Routes() []Route {
-	return a.audited(slices.Concat(
-		a.chartRoutes(), a.eventRoutes(), a.seatRoutes(), a.blockRoutes(), a.heatRoutes(),
-		a.reservationRoutes(), a.bookingRoutes(), a.orderRoutes(), a.feedRoutes(),
-		a.queueRoutes(), a.roomRoutes(), a.invitationRoutes(), a.waitlistRoutes(),
-		a.doorRoutes(), a.noticeRoutes(), a.KeyRoutes(), []Route{a.callerRoute()},
-	)...)
+	CacheBytes   int           // of rendered seat maps, charts and heat reports
+	ChartUploads int           // charts that are read at the same time
+	Exports      int           // lists that are streamed at the same time
+	FeedWaits    int           // callers that wait for the feed at the same time
+	VersionWait  time.Duration // how long a request waits for its min_version
 }

@@ -1,24 +1,24 @@
 package api
 
 import (
-	"context"
-
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/scope"
 )
 
 // blockRoutes returns the operators' routes for seats that are not on general sale.
 func (a *API) blockRoutes() []Route {
 	return []Route{
-		define("POST", "/v1/events/{event_id}/seats", readBlock, a.engine.Block, ok).needs(access.Run),
-		define("GET", "/v1/events/{event_id}/blocks", readBlocksOf, a.blockList, ok).needs(access.Read),
+		dispatch.Define("POST", "/v1/events/{event_id}/seats", access.Run, scope.Event, readBlock, a.Engine.Block, ok),
+		dispatch.Define("GET", "/v1/events/{event_id}/blocks", access.Read, scope.Event, readEventOnly, a.Engine.Blocks, blockList),
 	}
 }
 
 // readBlock reads which seats to block, to unblock, or to give to a channel.
-func readBlock(c *Call) engine.BlockRequest {
+func readBlock(c *Request) engine.BlockRequest {
 	body := c.BodyOf(request.MaxList)
 	action := body.Text("action")
 	r := engine.BlockRequest{
@@ -40,11 +40,8 @@ func readBlock(c *Call) engine.BlockRequest {
 	return r
 }
 
-func readBlocksOf(c *Call) string { return c.Path("event_id") }
-
-// blockList returns the seats that are not on general sale, grouped by reason.
-func (a *API) blockList(ctx context.Context, eventID string) (engine.BlockList, error) {
-	list, err := a.engine.Blocks(ctx, eventID)
+// blockList responds with the seats that are not on general sale, grouped by reason.
+func blockList(list engine.BlockList) Response {
 	list.Items = answer.NeverNull(list.Items)
-	return list, err
+	return ok(list)
 }

@@ -8,20 +8,28 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/bodies"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/scope"
 )
 
 func (a *API) bookingRoutes() []Route {
-	return append(a.moveRoutes(), []Route{
-		define("POST", "/v1/bookings", readBook, a.book, bookReply).needs(access.Buy),
-		handle("GET", "/v1/bookings", a.listBookings).needs(access.ReadOwn),
-		define("GET", "/v1/bookings/{booking_id}", readBookingID, a.ownBooking, ok).needs(access.ReadOwn),
-		define("DELETE", "/v1/bookings/{booking_id}", readCancelAll, a.cancel, ok).needs(access.Run),
-		define("POST", "/v1/bookings/{booking_id}/cancel", readCancel, a.cancel, ok).needs(access.Run),
-	}...)
+	e := a.Engine
+	return []Route{
+		dispatch.Define("POST", "/v1/bookings", access.Buy, holdToBook, readBook, a.book, bookReply),
+		dispatch.Define("GET", "/v1/bookings", access.ReadOwn, bookingsInScope, a.readBookingQuery, a.listBookings, asIs),
+		dispatch.Define("GET", "/v1/bookings/{booking_id}", access.ReadOwn, scope.Booking, readBookingID, e.BookingByID, bookingReply),
+		dispatch.Define("DELETE", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readCancelAll, e.CancelBooking, bookingReply),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel", access.Run, scope.Booking, readCancel, e.CancelBooking, bookingReply),
+	}
 }
 
-func readBook(c *Call) engine.BookRequest {
+func bookingReply(b engine.Booking) Response { return ok(answer.Booking(b)) }
+
+func holdToBook(c *Request, r engine.BookRequest) error { return scope.HoldByID(c, r.HoldID) }
+
+func readBook(c *Request) engine.BookRequest {
 	body := c.Body()
 	r := engine.BookRequest{HoldID: body.Text("hold_id"), IdempotencyKey: c.IdempotencyKey()}
 	r.FencingToken, r.FencingTokens = body.FencingTokens(false)
@@ -41,13 +49,14 @@ type booked struct {
 }
 
 func (a *API) book(ctx context.Context, r engine.BookRequest) (booked, error) {
-	b, err := a.engine.Book(ctx, r)
+	b, err := a.Engine.Book(ctx, r)
 	if errors.Is(err, engine.ErrPaymentPending) {
 		return booked{holdID: r.HoldID, hold: a.payingHold(ctx, r.HoldID, err)}, nil
 	}
 	if err != nil {
 		return booked{}, err
 	}
+	a.Limiter.Booked(r.HoldID)
 	if r.FencingTokens != nil && len(b.Items) == 0 { // see inItems
 		b.Items = []engine.HoldItem{{EventID: b.EventID, SeatIDs: b.SeatIDs, Areas: b.Areas, FencingToken: r.FencingTokens[b.EventID], Version: b.Version}}
 	}
@@ -57,7 +66,7 @@ func (a *API) book(ctx context.Context, r engine.BookRequest) (booked, error) {
 // payingHold returns the hold, with the next step that the payment provider wants from the buyer's page. No other
 // answer contains that step.
 func (a *API) payingHold(ctx context.Context, holdID string, cause error) any {
-	h, err := a.engine.HoldByID(ctx, holdID)
+	h, err := a.holdByID(ctx, holdID)
 	if err != nil { // the hold's id is enough for the client to ask again
 		return map[string]any{"hold_id": holdID}
 	}
@@ -70,43 +79,31 @@ func (a *API) payingHold(ctx context.Context, holdID string, cause error) any {
 }
 
 // bookReply answers 201 with the booking, or 202 with the hold that is being paid.
-func bookReply(b booked) Reply {
+func bookReply(b booked) Response {
 	if b.holdID == "" {
 		return created("/v1/bookings/"+b.booking.BookingID, b.booking)
 	}
-	return Reply{
+	return Response{
 		Status:   http.StatusAccepted,
 		Location: "/v1/reservations/" + b.holdID,
 		Header:   http.Header{"Retry-After": {"1"}},
-		Body:     b.hold,
+		Value:    b.hold,
 	}
 }
 
-func readBookingID(c *Call) string {
+func readBookingID(c *Request) string {
 	c.ActFor(c.Query().Text("holder_id"))
 	c.Consistency()
 	return c.Path("booking_id")
 }
 
-// ownBooking returns the booking if the caller acts for its holder or is an operator. Any other caller gets
-// ErrUnknownBooking, and so cannot find valid booking ids by trying.
-func (a *API) ownBooking(ctx context.Context, bookingID string) (engine.Booking, error) {
-	b, err := a.engine.BookingByID(ctx, bookingID)
-	if err != nil {
-		return engine.Booking{}, err
-	}
-	if holder := engine.CallerFrom(ctx).Holder; holder != "" && holder != b.HolderID {
-		return engine.Booking{}, engine.ErrUnknownBooking
-	}
-	return answer.Booking(b), nil
-}
-
-func readCancelAll(c *Call) engine.CancelRequest {
+func readCancelAll(c *Request) engine.CancelRequest {
 	c.ActFor(c.Query().Text("holder_id"))
 	return engine.CancelRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
 }
 
-func readCancel(c *Call) engine.CancelRequest {
+// readCancel reads which seats and area places to cancel and refund. A request that names none is about the whole booking.
+func readCancel(c *Request) engine.CancelRequest {
 	holder := c.Query().Text("holder_id")
 	body := c.Body()
 	r := engine.CancelRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
@@ -115,7 +112,7 @@ func readCancel(c *Call) engine.CancelRequest {
 			body.Refuse("seat_ids", "must not be empty; leave it out to cancel all")
 		}
 	}
-	r.Areas = request.OptionalObjects(body, "areas", readArea)
+	r.Areas = request.OptionalObjects(body, "areas", bodies.Area)
 	if named := body.OptionalText("holder_id"); holder == "" {
 		holder = named
 	} else if named != "" && named != holder {
@@ -123,14 +120,4 @@ func readCancel(c *Call) engine.CancelRequest {
 	}
 	c.ActFor(holder)
 	return r
-}
-
-// cancel cancels and refunds the seats and area places that r names, or the whole booking if r names none.
-func (a *API) cancel(ctx context.Context, r engine.CancelRequest) (engine.Booking, error) {
-	// A booking's holder never changes, so this read may be stale.
-	if _, err := a.ownBooking(ctx, r.BookingID); err != nil {
-		return engine.Booking{}, err
-	}
-	b, err := a.engine.CancelBooking(ctx, r)
-	return answer.Booking(b), err
 }

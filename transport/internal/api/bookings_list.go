@@ -1,87 +1,91 @@
 package api
 
 import (
+	"cmp"
+	"context"
 	"fmt"
-	"net/http"
+	"io"
 	"slices"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/accept"
 	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/exports"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/scope"
 )
-
-var listFormats = map[string]string{"json": answer.TypeJSON, "ndjson": answer.TypeNDJSON, "csv": answer.TypeCSV}
 
 var bookingStates = []engine.BookingStatus{engine.BookingBooked, engine.BookingCancelled}
 
-// listBookings answers with a page of an event's or a holder's bookings as JSON, or with all of them as NDJSON or CSV.
-func (a *API) listBookings(w http.ResponseWriter, r *http.Request) error {
-	q := request.ReadQuery(r)
-	named := q.Text("holder_id")
+func (a *API) readBookingQuery(c *Request) listRequest[engine.BookingQuery] {
+	q := c.Query()
+	valid := c.ActFor(q.Text("holder_id"))
 	query := engine.BookingQuery{
-		EventID: q.Text("event_id"),
-		Status:  engine.BookingStatus(q.Text("status")),
-		After:   q.TextOrEmpty("after"),
-
+		EventID:        q.Text("event_id"),
+		HolderID:       c.Caller.Holder,
+		Status:         engine.BookingStatus(q.Text("status")),
 		OrderReference: q.Text("order_reference"),
 		Email:          q.Text("email"),
 		Name:           q.Text("name"),
 		Metadata:       q.Text("metadata"),
-		Limit:          int(q.Integer("limit", 1, 1000)),
 	}
+	query.After, query.Limit = q.Page()
 	if query.Status != "" && !slices.Contains(bookingStates, query.Status) {
 		q.Refuse("status", fmt.Sprintf("%q is not one of %s", query.Status, request.Joined(bookingStates)))
 	}
-	format := q.Text("format")
-	ctx, err := actingFor(r, named)
-	if err != nil {
-		return err
-	}
-	query.HolderID = engine.CallerFrom(ctx).Holder
-	if query.EventID == "" && query.HolderID == "" && query.OrderReference == "" && query.Email == "" && query.Name == "" && query.Metadata == "" {
+	if valid && cmp.Or(query.EventID, query.HolderID, query.OrderReference, query.Email, query.Name, query.Metadata) == "" {
 		q.Refuse("event_id", "is missing, and so are holder_id, order_reference, email, name and metadata: one of them is needed")
 	}
-	media, err := listFormat(w, r, q, format)
-	if err != nil {
-		return err
-	}
-	if media != answer.TypeJSON && query.Limit != 0 {
-		q.Refuse("limit", "cannot be used with "+media)
-	}
-	if ctx, err = request.ReadLevel(ctx, q); err != nil {
-		return err
-	}
-	r = r.WithContext(ctx)
+	media := c.Format(answer.TypeJSON, answer.TypeNDJSON, answer.TypeCSV)
+	c.Consistency()
 	if media != answer.TypeJSON {
-		return a.exportBookings(w, r, media, query)
+		if query.Limit != 0 {
+			q.Refuse("limit", "cannot be used with "+media)
+		}
+		c.Acquire(a.exports, tooManyExports)
 	}
-	page, err := a.engine.Bookings(ctx, query)
-	if err != nil {
-		return err
-	}
-	items := make([]engine.Booking, len(page.Items)) // never null in JSON
-	for i, b := range page.Items {
-		items[i] = answer.Booking(b)
-	}
-	page.Items = items
-	return answer.JSON(w, http.StatusOK, page)
+	return listRequest[engine.BookingQuery]{query, media}
 }
 
-// listFormat returns the media type that ?format= names or, without it, the one that the Accept header prefers.
-func listFormat(w http.ResponseWriter, r *http.Request, q *request.Query, format string) (string, error) {
-	if format != "" {
-		media, ok := listFormats[format]
-		if !ok {
-			q.Refuse("format", "must be one of json, ndjson, csv")
+// bookingsInScope checks the query. bookingPage filters the result.
+func bookingsInScope(c *Request, r listRequest[engine.BookingQuery]) error {
+	return scope.CheckFilter(c.Caller.Identity, r.query.EventID)
+}
+
+// exportPage is how many bookings of an export are in memory at once. Each may have 1,000 tickets.
+const exportPage = 100
+
+// listBookings responds with a page of bookings as JSON, or with all of them as NDJSON or CSV. Bookings that are made during
+// an export may or may not be in it.
+func (a *API) listBookings(ctx context.Context, r listRequest[engine.BookingQuery]) (Response, error) {
+	if r.media == answer.TypeJSON {
+		page, err := a.bookingPage(ctx, r.query)
+		return ok(page), err
+	}
+	kind := r.media
+	if kind == answer.TypeCSV {
+		kind = csvWithHeader
+	}
+	open := func(w io.Writer) (exports.Writer[engine.Booking], error) {
+		return exports.Bookings(r.media, w, r.query.EventID)
+	}
+	return a.download("bookings", kind, attachment("bookings", r.media), func(w io.Writer) error {
+		return exports.Pages(w, open, func(after string) ([]engine.Booking, string, error) {
+			r.query.After, r.query.Limit = cmp.Or(after, r.query.After), exportPage
+			page, err := a.bookingPage(ctx, r.query)
+			return page.Items, page.Next, err
+		})
+	}), nil
+}
+
+// bookingPage leaves out what is out of scope, so a page can have fewer bookings than its limit although there are more.
+func (a *API) bookingPage(ctx context.Context, q engine.BookingQuery) (engine.BookingPage, error) {
+	page, err := a.Engine.Bookings(ctx, q)
+	caller, shown := scope.Of(ctx), make([]engine.Booking, 0, len(page.Items)) // never null in JSON
+	for _, b := range page.Items {
+		if scope.Covers(caller, b.HolderID, b.EventID, b.Items) {
+			shown = append(shown, answer.Booking(b))
 		}
-		return media, nil
 	}
-	w.Header().Add("Vary", "Accept")
-	media, ok := accept.Type(r.Header.Values("Accept"), answer.TypeJSON, answer.TypeNDJSON, answer.TypeCSV)
-	if !ok {
-		return "", &problem.Problem{Kind: problem.NotAcceptable, Detail: "the available formats are " + answer.TypeJSON + ", " + answer.TypeNDJSON + " and " + answer.TypeCSV}
-	}
-	return media, nil
+	page.Items = shown
+	return page, err
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 	"time"
@@ -13,21 +14,16 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/charts"
 	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
 func (a *API) chartRoutes() []Route {
-	routes := []Route{
-		long(handle("PUT", "/v1/charts/{chart_id}", a.putChart)).needs(access.Make),
-		a.keep("/v1/charts/{chart_id}", a.wantChart),
+	return []Route{
+		dispatch.Define("PUT", "/v1/charts/{chart_id}", access.Make, chartInScope, a.readChartUpload, a.putChart, chartReply).Long(),
+		a.cached("/v1/charts/{chart_id}", a.wantChart),
 	}
-	if own, can := backend.As[chartMover](a.engine.Engine, a.limits.Core); can {
-		e := reachableMover{own, a.engine}
-		routes = append(routes, define("POST", "/v1/events/{event_id}/chart", readChartChange, e.ChangeChart, movedEvent).needs(access.Make))
-	}
-	return routes
 }
 
 const (
@@ -44,6 +40,8 @@ type chartReport struct {
 	Warnings []chart.Problem `json:"warnings"` // never null
 	Contents chart.Contents  `json:"contents"`
 	DryRun   bool            `json:"dry_run,omitempty"` // nothing was stored
+
+	created bool
 }
 
 // maxListed bounds each list in a report. No venue has as many sections. Without the bound, the report on a chart with
@@ -64,53 +62,67 @@ func reportOn(info engine.ChartInfo, read *charts.Reading) *chartReport {
 	return r
 }
 
-// putChart stores a chart. It answers 201, or 200 if the same chart is stored already. With ?dry_run=true it only
-// reports what it would store, which works without a leader.
-func (a *API) putChart(w http.ResponseWriter, r *http.Request) error {
-	q := request.ReadQuery(r)
-	format, dry := q.Text("format"), q.Flag("dry_run")
-	if err := q.Done(); err != nil {
-		return err
+type chartUpload struct {
+	chartID string
+	dryRun  bool
+	*charts.Reading
+}
+
+func (a *API) readChartUpload(c *Request) chartUpload {
+	format := c.Query().Text("format")
+	r := chartUpload{chartID: c.Path("chart_id"), dryRun: c.Query().Flag("dry_run")}
+	if r.dryRun {
+		c.SkipAudit()
 	}
-	if _, err := request.IdempotencyKey(r.Header); err != nil { // checked, but not used: sending the same chart again changes nothing
-		return err
+	c.IdempotencyKey() // checked, but not used: sending the same chart again changes nothing
+	c.Acquire(a.uploads, "too many charts are being read; try again later")
+	kind := request.First(c.Header.Values("Content-Type"))
+	if strings.HasPrefix(kind, "multipart/") {
+		c.Reject(&problem.Problem{Kind: problem.UnsupportedMedia, Detail: "the body is a form with a file in it; send the file alone, as curl -T does"})
 	}
-	select {
-	case a.uploads <- struct{}{}:
-		defer func() { <-a.uploads }()
-	default:
-		return &problem.Problem{Kind: problem.Overloaded, Detail: "too many charts are being read; try again later"}
+	c.Reject(request.CheckContentType(c.Header, chartTypes...))
+	if data, ok := c.RawBody(maxChart, chartTimeout); ok {
+		var err error
+		r.Reading, err = parseChart(data, format, kind)
+		c.Reject(err)
 	}
-	read, err := readChart(w, r, format)
+	return r
+}
+
+func chartInScope(c *Request, r chartUpload) error {
+	if i := c.Caller.Identity; !r.dryRun && !i.OwnsChart(r.chartID) {
+		return fmt.Errorf("%w: the key stores only charts whose chart_id is one of its venues, or begins with one and a dot: %q", engine.ErrForbidden, i.Venues)
+	}
+	return nil
+}
+
+// putChart stores a chart. A dry run only reports what would be stored, which works without a leader.
+func (a *API) putChart(ctx context.Context, r chartUpload) (_ *chartReport, err error) {
+	var info engine.ChartInfo
+	var created bool
+	if r.dryRun {
+		info, err = engine.CheckChart(r.chartID, r.Chart)
+	} else {
+		info, created, err = a.Engine.PutChart(ctx, r.chartID, r.Chart)
+	}
 	if err != nil {
-		return err
+		return nil, err
 	}
-	id, status := r.PathValue("chart_id"), http.StatusOK
-	if dry {
-		info, err := engine.CheckChart(id, read.Chart)
-		if err != nil {
-			return err
-		}
-		report := reportOn(info, read)
-		report.DryRun = true
-		return answer.JSON(w, status, report)
+	report := reportOn(info, r.Reading)
+	report.DryRun, report.created = r.dryRun, created
+	return report, nil
+}
+
+// chartReply responds with 201, or with 200 for a dry run or if the same chart is stored already.
+func chartReply(report *chartReport) Response {
+	res := ok(report)
+	if report.created {
+		res = created("/v1/charts/"+report.ChartID, report)
 	}
-	number, err := beginAudit(a.access, r, "")
-	if err != nil {
-		return err
+	if !report.DryRun {
+		res.Header = http.Header{"Etag": {`"` + report.SHA256 + `"`}}
 	}
-	info, created, err := a.engine.PutChart(r.Context(), id, read.Chart)
-	if err != nil {
-		a.access.End(number, problem.Of(err).Status, "")
-		return err
-	}
-	if created {
-		status = http.StatusCreated
-		w.Header().Set("Location", "/v1/charts/"+info.ChartID)
-	}
-	a.access.End(number, status, w.Header().Get("Location"))
-	w.Header().Set("ETag", `"`+info.SHA256+`"`)
-	return answer.JSON(w, status, reportOn(info, read))
+	return res
 }
 
 // chartTypes are the content types that clients send with a chart. Windows gives CSV files Excel's type. The chart's
@@ -121,23 +133,13 @@ var chartTypes = []string{
 	"application/octet-stream", // from clients that do not know the type
 }
 
-// readChart reads a request's body as a chart.
-func readChart(w http.ResponseWriter, r *http.Request, format string) (*charts.Reading, error) {
-	if strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/") {
-		return nil, &problem.Problem{Kind: problem.UnsupportedMedia, Detail: "the body is a form with a file in it; send the file alone, as curl -T does"}
-	}
-	if _, err := request.ContentType(r, chartTypes...); err != nil {
-		return nil, err
-	}
-	data, err := request.ReadBody(w, r, maxChart, chartTimeout)
-	if err != nil {
-		return nil, err
-	}
-	read, err := charts.Read(data, format, r.Header.Get("Content-Type"))
+// parseChart parses a body of the content type kind.
+func parseChart(data []byte, format, kind string) (*charts.Reading, error) {
+	read, err := charts.Read(data, format, kind)
 	if bad := (*chart.BadChart)(nil); errors.Is(err, charts.ErrUnknownFormat) && !errors.As(err, &bad) {
 		return nil, problem.BadField("format", "must be one of "+strings.Join(charts.Formats, ", "))
 	}
-	if err != nil && r.Header.Get("Content-Type") == request.CurlType && !bytes.HasPrefix(data, []byte("{")) && !bytes.ContainsAny(data, "\r\n") {
+	if err != nil && kind == request.CurlType && !bytes.HasPrefix(data, []byte("{")) && !bytes.ContainsAny(data, "\r\n") {
 		return nil, problem.BadField("body", "is a single line: curl -d takes the line ends out of a file, curl -T does not")
 	}
 	return read, err
@@ -146,16 +148,13 @@ func readChart(w http.ResponseWriter, r *http.Request, format string) (*charts.R
 // wantChart reads a request for a chart's canonical bytes or, with ?format=compact, for a form that is quicker to send. The
 // ETag is the chart's sha256, whether the answer is compressed or not. Compressed and plain bytes may share it because
 // ranges are not served.
-func (a *API) wantChart(r *http.Request) (*answer.Wanted, error) {
-	q := request.ReadQuery(r)
+func (a *API) wantChart(c *Request) *answer.Wanted {
+	q := c.Query()
 	sum, format := q.Text("sha256"), q.Text("format")
 	if format != "" && format != "usher" && format != "compact" {
 		q.Refuse("format", "must be one of usher, compact")
 	}
-	if err := q.Done(); err != nil {
-		return nil, err
-	}
-	id, suffix := r.PathValue("chart_id"), ""
+	id, suffix := c.Path("chart_id"), ""
 	want := &answer.Wanted{
 		Type:    answer.TypeJSON,
 		Vary:    []string{"Accept-Encoding"},
@@ -163,11 +162,11 @@ func (a *API) wantChart(r *http.Request) (*answer.Wanted, error) {
 		Codings: asJSON,
 		Long:    true,
 		Now: func(ctx context.Context) (answer.State, error) {
-			info, err := a.findChart(ctx, id, sum)
+			info, err := a.Engine.FindChart(ctx, id, sum)
 			return answer.State{Name: info.SHA256}, err
 		},
 		Read: func(ctx context.Context) ([]byte, answer.State, error) {
-			body, info, err := a.engine.Chart(ctx, id, sum)
+			body, info, err := a.Engine.Chart(ctx, id, sum)
 			if err == nil && format == "compact" {
 				body = charts.Compact(body)
 			}
@@ -182,18 +181,5 @@ func (a *API) wantChart(r *http.Request) (*answer.Wanted, error) {
 	}
 	want.Name = "chart " + id + " " + sum + suffix
 	want.Head = func(h http.Header, at answer.State) { h.Set("ETag", `"`+at.Name+suffix+`"`) }
-	return want, nil
-}
-
-// chartFinder is an engine that can find a chart without reading all of it.
-type chartFinder interface {
-	FindChart(ctx context.Context, chartID, sha256 string) (engine.ChartInfo, error)
-}
-
-func (a *API) findChart(ctx context.Context, chartID, sha256 string) (engine.ChartInfo, error) {
-	if e, ok := a.engine.Engine.(chartFinder); ok {
-		return e.FindChart(ctx, chartID, sha256)
-	}
-	_, info, err := a.engine.Chart(ctx, chartID, sha256)
-	return info, err
+	return want
 }

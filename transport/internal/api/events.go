@@ -1,10 +1,8 @@
 package api
 
 import (
-	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
+	"math"
 	"net/http"
 	"net/url"
 	"slices"
@@ -14,157 +12,116 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/bodies"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/scope"
 )
 
 func (a *API) eventRoutes() []Route {
-	routes := []Route{
-		define("POST", "/v1/events", readSpec, a.createEvent, eventCreated).needs(access.Make),
-		a.keep("/v1/events", a.wantEvents),
-		a.keep("/v1/events/{event_id}", a.wantEvent),
+	e := a.Engine
+	change := backend.Method(e, "ChangeEvent", e.Core.ChangeEvent)
+	changeChart := backend.Method(e, "ChangeChart", e.Core.ChangeChart)
+	cancel := backend.Method(e, "CancelEvent", e.Core.CancelEvent)
+	vouchers := backend.Method(e, "Vouchers", e.Core.Vouchers)
+	return []Route{
+		a.cached("/v1/events", a.wantEvents),
+		a.cached("/v1/events/{event_id}", a.wantEvent),
+		dispatch.Define("POST", "/v1/events", access.Make, specInScope, readSpec, e.CreateEvent, eventCreated),
+		dispatch.Define("PATCH", "/v1/events/{event_id}", access.Make, scope.Event, readChange, change, eventChanged),
+		dispatch.Define("POST", "/v1/events/{event_id}/chart", access.Make, scope.Event, readChartChange, changeChart, chartChanged),
+		dispatch.Define("POST", "/v1/events/{event_id}/cancel", access.Make, scope.Event, readCancellation, cancel, eventCancelled),
+		// A voucher's code is worth money, so it takes more than the permission to read.
+		dispatch.Define("GET", "/v1/events/{event_id}/vouchers", access.Run, scope.Event, readID("event_id"), vouchers, items),
 	}
-	if own, ok := backend.As[eventChanger](a.engine.Engine, a.limits.Core); ok {
-		e := reachableChanger{own, a.engine}
-		routes = append(routes, define("PATCH", "/v1/events/{event_id}", readChange, e.ChangeEvent, changedEvent).needs(access.Make))
-	}
-	return slices.Concat(routes, a.cancelRoutes(), a.voucherRoutes())
 }
 
-// newEvent is the answer to a created event: the event, and warnings to read before its sale begins.
-type newEvent struct {
+// readSpec reads the description of a new event.
+func readSpec(c *Request) engine.EventSpec {
+	spec := bodies.EventSpec(c.BodyOf(request.MaxList))
+	if spec.Limits != nil && *spec.Limits == (engine.Limits{}) {
+		c.Body().Refuse("limits.per_holder", "is missing, and so are min_per_claim and max_per_claim: one of them is needed")
+	}
+	spec.IdempotencyKey = c.IdempotencyKey()
+	return spec
+}
+
+// specInScope rejects an event at another venue. It also rejects a series of another venue, whose events share a waiting room.
+func specInScope(c *Request, spec engine.EventSpec) error {
+	i := c.Caller.Identity
+	if !i.Reaches(spec.VenueID) {
+		return fmt.Errorf("%w: the key is not for the venue %q", engine.ErrForbidden, spec.VenueID)
+	}
+	if !i.Limited() || spec.Series == "" {
+		return nil
+	}
+	page, err := c.Engine.Events(c.Context(), engine.EventFilter{Series: spec.Series, Limit: 1000})
+	if slices.ContainsFunc(page.Items, func(other engine.Event) bool { return !i.Reaches(other.EventID) }) {
+		return fmt.Errorf("%w: the series %q has events of other venues", engine.ErrForbidden, spec.Series)
+	}
+	return err
+}
+
+// warnedEvent is an event with the warnings to read before its sale begins.
+type warnedEvent struct {
 	engine.Event
 	Warnings []chart.Problem `json:"warnings"` // never null
 }
 
-func (a *API) createEvent(ctx context.Context, spec engine.EventSpec) (newEvent, error) {
-	e, err := a.engine.CreateEvent(ctx, spec)
-	return newEvent{answer.Event(e), answer.NeverNull(e.Warnings)}, err
+func withWarnings(e engine.Event) warnedEvent {
+	return warnedEvent{answer.Event(e), answer.NeverNull(e.Warnings)}
 }
 
-func eventCreated(e newEvent) Reply { return created("/v1/events/"+url.PathEscape(e.EventID), e) }
-
-// wantEvents reads a request for a page of events, by date.
-func (a *API) wantEvents(r *http.Request) (*answer.Wanted, error) {
-	c := newCall(nil, r)
-	q := c.Query()
-	c.Consistency()
-	filter := engine.EventFilter{
-		Series:  q.Text("series"),
-		VenueID: q.Text("venue_id"),
-		From:    q.Text("from"),
-		To:      q.Text("to"),
-		Status:  engine.EventStatus(q.Text("status")),
-		Query:   q.TextOrEmpty("q"),
-		Limit:   int(q.Integer("limit", 1, 1000)),
-		After:   q.TextOrEmpty("after"),
-	}
-	if err := c.done(); err != nil {
-		return nil, err
-	}
-	level := engine.ConsistencyFrom(c.ctx)
-	want := eventsWanted(fmt.Sprintf("events %d %#v", level, filter))
-	want.Now = func(ctx context.Context) (answer.State, error) {
-		page, err := a.engine.Events(engine.WithConsistency(ctx, level), filter)
-		return answer.State{Name: nameOf(&page)}, err
-	}
-	want.Read = func(ctx context.Context) ([]byte, answer.State, error) {
-		page, err := a.engine.Events(ctx, filter)
-		if err != nil {
-			return nil, answer.State{}, err
-		}
-		at := answer.State{Name: nameOf(&page)}
-		items := make([]engine.Event, len(page.Items)) // never null in JSON
-		for i, e := range page.Items {
-			items[i] = answer.Event(e)
-		}
-		page.Items = items
-		body, err := answer.Marshal(page)
-		return body, at, err
-	}
-	want.Head = func(h http.Header, at answer.State) { h.Set("ETag", `"`+at.Name+`"`) }
-	return want, nil
+func eventCreated(e engine.Event) Response {
+	return created("/v1/events/"+url.PathEscape(e.EventID), withWarnings(e))
 }
 
-// nameOf returns a name for what a page of events shows.
-func nameOf(page *engine.EventPage) string {
-	d := sha256.New()
-	for i := range page.Items {
-		e := &page.Items[i]
-		fmt.Fprintf(d, "%s %s %d %t\n", e.EventID, settledName(e), e.Version, e.Stale)
-	}
-	fmt.Fprint(d, page.Next)
-	return hex.EncodeToString(d.Sum(nil)[:16])
+// readChange reads a change of an event's settings: a JSON merge patch (RFC 7396) with if_version beside the settings.
+func readChange(c *Request) engine.EventChange {
+	body := c.BodyOf(request.MaxList)
+	r := engine.EventChange{EventID: c.Path("event_id"), IdempotencyKey: c.IdempotencyKey()}
+	r.IfVersion = uint32(body.OptionalInteger("if_version", 1, math.MaxUint32))
+	patch := bodies.EventPatch(body)
+	r.Change, r.Fingerprint = patch.Apply, string(patch.Text())
+	return r
 }
 
-// settledName returns a name for what an event's answer shows besides its seats. Everything else follows from these fields.
-func settledName(e *engine.Event) string {
-	name := e.Epoch
-	if e.SettingsVersion > 1 {
-		name += "." + answer.Itoa(uint64(e.SettingsVersion))
+func eventChanged(e engine.Event) Response { return ok(answer.Event(e)) }
+
+// readChartChange reads which chart an event moves to.
+func readChartChange(c *Request) engine.ChartChange {
+	body := c.Body()
+	r := engine.ChartChange{
+		EventID: c.Path("event_id"), ChartID: body.Text("chart_id"),
+		IfVersion: uint32(body.OptionalInteger("if_version", 1, math.MaxUint32)), IdempotencyKey: c.IdempotencyKey(),
 	}
-	if e.Status != engine.EventOpen && e.Status != "" {
-		name += "." + string(e.Status)
+	if body.Has("renamed") {
+		renamed := body.Object("renamed")
+		r.Renamed = make(map[string]string)
+		for _, id := range renamed.Names() {
+			r.Renamed[id] = renamed.Text(id)
+		}
+		_ = renamed.Done() // the whole body's Done returns this mistake too
 	}
-	if r := e.Refunds; r != nil {
-		name += fmt.Sprintf(".%d.%d.%d", r.Total, r.Done, r.Failed)
+	if body.Has("prices") {
+		r.Prices = bodies.Prices(body.Object("prices"))
 	}
-	return name
+	return r
 }
 
-// eventsWanted returns what requests for events and for lists of them have in common.
-func eventsWanted(name string) *answer.Wanted {
-	return &answer.Wanted{
-		Name:    name,
-		Type:    answer.TypeJSON,
-		Vary:    []string{"Accept-Encoding"},
-		Caching: "no-cache",
-		Codings: asJSON,
-	}
+func chartChanged(e engine.Event) Response { return ok(withWarnings(e)) }
+
+func readCancellation(c *Request) engine.EventCancellation {
+	r := engine.EventCancellation{EventID: c.Path("event_id")}
+	body := c.Body()
+	r.Reason = body.Text("reason")
+	r.KeepBookings = !body.Flag("refund", true)
+	c.IdempotencyKey() // any is accepted, because a retry changes nothing
+	c.Because(r.Reason)
+	return r
 }
 
-// readEventID reads a request that contains only an event id and a consistency level.
-func readEventID(c *Call) string {
-	c.Consistency()
-	return c.Path("event_id")
-}
-
-// wantEvent reads a request for one event.
-func (a *API) wantEvent(r *http.Request) (*answer.Wanted, error) {
-	c := newCall(nil, r)
-	eventID := readEventID(c)
-	if err := c.done(); err != nil {
-		return nil, err
-	}
-	level := engine.ConsistencyFrom(c.ctx)
-	want := eventsWanted(fmt.Sprint("event ", level, " ", eventID))
-	want.Now = func(ctx context.Context) (answer.State, error) {
-		if level != engine.Stale {
-			ctx = engine.WithConsistency(ctx, level)
-		}
-		e, err := a.engine.Event(ctx, eventID)
-		if err != nil {
-			return answer.State{}, err
-		}
-		return a.withStale(ctx, eventID, answer.State{Name: settledName(&e), Version: e.Version})
-	}
-	want.Read = func(ctx context.Context) ([]byte, answer.State, error) {
-		e, err := a.engine.Event(ctx, eventID)
-		if err != nil {
-			return nil, answer.State{}, err
-		}
-		at, err := a.withStale(ctx, eventID, answer.State{Name: settledName(&e), Version: e.Version})
-		if err != nil {
-			return nil, at, err
-		}
-		e.Stale = at.Stale > 0
-		body, err := answer.Marshal(answer.Event(e))
-		return body, at, err
-	}
-	want.Head = func(h http.Header, at answer.State) {
-		stale := ""
-		if at.Stale > 0 {
-			stale = ".stale"
-		}
-		h.Set("ETag", `"`+at.Name+"."+answer.Itoa(at.Version)+".event"+stale+`"`)
-	}
-	return want, nil
+// eventCancelled responds with 202, because the refunds are still in flight.
+func eventCancelled(e engine.Event) Response {
+	return Response{Status: http.StatusAccepted, Value: answer.Event(e)}
 }

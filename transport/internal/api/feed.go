@@ -1,80 +1,79 @@
 package api
 
 import (
+	"bytes"
 	"context"
 	"net/http"
 	"net/url"
+	"strconv"
 	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/accept"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/exports"
 	"github.com/usherhq/usher/transport/internal/problem"
-	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/scope"
 )
 
 const maxFeedWait = 30 // seconds
 
 func (a *API) feedRoutes() []Route {
-	return []Route{handle("GET", "/v1/feed", a.getFeed).needs(access.Read)}
+	return []Route{dispatch.Define("GET", "/v1/feed", access.Read, scope.Filtered, readFeedQuery, a.getFeed, asIs)}
 }
 
-// getFeed answers with the bookings that have changed, for shops that keep a copy of them. With wait_seconds it waits
-// that long for a change.
-func (a *API) getFeed(w http.ResponseWriter, r *http.Request) error {
-	if err := operatorsOnly(r); err != nil {
-		return err
+func readFeedQuery(c *Request) listRequest[engine.FeedQuery] {
+	if c.ActFor("") && c.Caller.Holder != "" {
+		c.Reject(&problem.Problem{Kind: problem.Forbidden, Detail: "the list has the bookings of all holders, but " + dispatch.HolderHeader + " names one"})
 	}
-	q := request.ReadQuery(r)
-	query := engine.FeedQuery{
-		After: q.TextOrEmpty("after"),
-		Limit: int(q.Integer("limit", 1, 1000)),
-		Wait:  time.Duration(q.Integer("wait_seconds", 0, maxFeedWait)) * time.Second,
-		News:  q.Flag("news"),
-	}
-	if err := q.Done(); err != nil {
-		return err
-	}
-	w.Header().Add("Vary", "Accept")
-	media, ok := accept.Type(r.Header.Values("Accept"), answer.TypeJSON, answer.TypeNDJSON)
-	if !ok {
-		return &problem.Problem{Kind: problem.NotAcceptable, Detail: "the available formats are " + answer.TypeJSON + " and " + answer.TypeNDJSON}
-	}
-	page, err := a.feed(r.Context(), query)
+	q := c.Query()
+	query := engine.FeedQuery{Wait: time.Duration(q.Integer("wait_seconds", 0, maxFeedWait)) * time.Second, News: q.Flag("news")}
+	query.After, query.Limit = q.Page()
+	c.ResponseHeader().Add("Vary", "Accept")
+	return listRequest[engine.FeedQuery]{query, c.Accepted(answer.TypeJSON, answer.TypeNDJSON)}
+}
+
+// getFeed responds with the bookings that have changed, for shops that keep a copy of them. It leaves out what is out of scope.
+func (a *API) getFeed(ctx context.Context, r listRequest[engine.FeedQuery]) (Response, error) {
+	page, err := a.feed(ctx, r.query)
 	if err != nil {
-		return err
+		return Response{}, err
 	}
-	items := make([]engine.FeedItem, len(page.Items)) // never null in JSON
-	for i, it := range page.Items {
+	caller, shown := scope.Of(ctx), make([]engine.FeedItem, 0, len(page.Items)) // never null in JSON
+	for _, it := range page.Items {
+		b := &it.Booking
+		if it.News != nil && !caller.Reaches(it.EventID) || it.News == nil && !scope.Covers(caller, b.HolderID, b.EventID, b.Items) {
+			continue
+		}
 		it.At, it.Booking = it.At.UTC(), answer.Booking(it.Booking)
 		if e, ok := it.News.(*engine.Event); ok {
-			shown := answer.Event(*e)
-			it.News = &shown
+			it.News = new(answer.Event(*e))
 		}
-		items[i] = it
+		shown = append(shown, it)
 	}
-	page.Items = items
+	page.Items = shown
 	next := url.Values{"after": {page.Next}}
-	if limit := r.URL.Query().Get("limit"); limit != "" {
-		next.Set("limit", limit)
+	if r.query.Limit != 0 {
+		next.Set("limit", strconv.Itoa(r.query.Limit))
 	}
-	if query.News {
+	if r.query.News {
 		next.Set("news", "true")
 	}
-	w.Header().Set(problem.NextHeader, page.Next)
-	w.Header().Set("Link", "</v1/feed?"+next.Encode()+`>; rel="next"`)
-	if media == answer.TypeNDJSON {
-		return answer.Lines(w, page.Items)
+	header := http.Header{problem.NextHeader: {page.Next}, "Link": {"</v1/feed?" + next.Encode() + `>; rel="next"`}}
+	if r.media == answer.TypeJSON {
+		return Response{Status: http.StatusOK, Header: header, Value: page}, nil
 	}
-	return answer.JSON(w, http.StatusOK, page)
+	var lines bytes.Buffer
+	err = exports.NDJSON[engine.FeedItem](&lines).Write(page.Items)
+	return Response{Status: http.StatusOK, Header: header, Type: r.media, Body: lines.Bytes()}, err
 }
 
-// feed asks the engine for a page. At most Limits.FeedWaits callers wait at once. When the server stops, waiting
+// feed asks the engine for a page. At most FeedWaits callers wait at once. When the server stops, waiting
 // callers get engine.ErrClosed.
 func (a *API) feed(ctx context.Context, query engine.FeedQuery) (engine.FeedPage, error) {
 	if query.Wait == 0 {
-		return a.engine.Feed(ctx, query)
+		return a.Engine.Feed(ctx, query)
 	}
 	select {
 	case a.waits <- struct{}{}:
@@ -88,23 +87,23 @@ func (a *API) feed(ctx context.Context, query engine.FeedQuery) (engine.FeedPage
 	go func() { // ends with the call
 		defer close(ended)
 		select {
-		case <-a.stopping:
+		case <-a.Stopping:
 			cancel()
 		case <-waiting.Done():
 		}
 	}()
-	page, err := a.engine.Feed(waiting, query)
+	page, err := a.Engine.Feed(waiting, query)
 	cancel()
 	<-ended
 	select {
-	case <-a.stopping:
+	case <-a.Stopping:
 		if err != nil {
 			return engine.FeedPage{}, engine.ErrClosed
 		}
 	default:
 	}
 	if err == nil {
-		err = a.limits.StillCaller(ctx) // its key may have ended meanwhile
+		err = a.Reauthenticate(ctx) // its key may have expired meanwhile
 	}
 	if err != nil {
 		return engine.FeedPage{}, err

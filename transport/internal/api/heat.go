@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"sync"
@@ -10,7 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 const (
@@ -23,23 +22,20 @@ const (
 )
 
 func (a *API) heatRoutes() []Route {
-	return []Route{a.keep("/v1/events/{event_id}/heat", a.wantHeat)}
+	return []Route{a.cached("/v1/events/{event_id}/heat", a.wantHeat)}
 }
 
 // wantHeat reads a request for how contested an event's seats are. All callers share one report, which is made at most
 // once a second. Caches may keep the answer for a second. It has no ETag, because other nodes have other counts at the same
 // moment.
-func (a *API) wantHeat(r *http.Request) (*answer.Wanted, error) {
-	q := request.ReadQuery(r)
+func (a *API) wantHeat(c *Request) *answer.Wanted {
+	q := c.Query()
 	given := q.Has("seats")
 	seats := int(q.Integer("seats", 0, engine.MaxHeatSeats))
-	if err := q.Done(); err != nil {
-		return nil, err
-	}
 	if !given {
 		seats = heatSeats
 	}
-	eventID := r.PathValue("event_id")
+	eventID := c.Path("event_id")
 	return &answer.Wanted{
 		Name:    fmt.Sprint("heat ", seats, " ", eventID),
 		Type:    answer.TypeJSON,
@@ -47,30 +43,20 @@ func (a *API) wantHeat(r *http.Request) (*answer.Wanted, error) {
 		Caching: "public, max-age=1",
 		Codings: asJSON,
 		Now: func(ctx context.Context) (answer.State, error) {
-			_, made, err := a.heat.get(ctx, a.engine, eventID)
+			_, made, err := a.heat.get(ctx, a.Engine, eventID)
 			return answer.State{Version: uint64(made.UnixNano())}, err
 		},
 		Read: func(ctx context.Context) ([]byte, answer.State, error) {
-			report, made, err := a.heat.get(ctx, a.engine, eventID)
+			report, made, err := a.heat.get(ctx, a.Engine, eventID)
 			if err != nil {
 				return nil, answer.State{}, err
 			}
-			report.Seats = report.Seats[:min(seats, len(report.Seats))]
-			return renderHeat(report), answer.State{Version: uint64(made.UnixNano())}, nil
+			report.Seats = answer.NeverNull(report.Seats[:min(seats, len(report.Seats))])
+			body, err := answer.Marshal(report)
+			return body, answer.State{Version: uint64(made.UnixNano())}, err
 		},
 		Head: func(http.Header, answer.State) {},
-	}, nil
-}
-
-func renderHeat(report engine.HeatReport) []byte {
-	if report.Seats == nil {
-		report.Seats = []engine.HeatSeat{} // never null in JSON
 	}
-	data, err := json.Marshal(report)
-	if err != nil { // cannot happen: all values are strings and finite numbers
-		panic(err)
-	}
-	return append(data, '\n')
 }
 
 // heatReports has the latest report of each event, with as many seats as a request may ask for.
@@ -89,7 +75,7 @@ type heatReport struct {
 
 // get returns a report that is at most heatFresh old, and when it was made. Callers share the report and must not
 // change it.
-func (h *heatReports) get(ctx context.Context, e Engine, eventID string) (engine.HeatReport, time.Time, error) {
+func (h *heatReports) get(ctx context.Context, e backend.Engine, eventID string) (engine.HeatReport, time.Time, error) {
 	slot := h.slot(eventID)
 	slot.mu.Lock()
 	defer slot.mu.Unlock()

@@ -8,13 +8,14 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 const hotEvent = "hall:2030-05-01"
 
 // hotEngine reports on every event but those whose id begins with "none". It counts the reports on hotEvent.
 type hotEngine struct {
-	Engine
+	backend.Engine
 	reports int
 }
 

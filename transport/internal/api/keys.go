@@ -2,50 +2,43 @@ package api
 
 import (
 	"context"
-	"net/http"
 	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// KeyRoutes returns the routes for keys and for the audit. The operators' listener serves them, too.
+// KeyRoutes returns the routes for API keys and for the audit log. The operators' listener serves them too.
 func (a *API) KeyRoutes() []Route {
-	return a.audited(
-		define("GET", "/v1/keys", readNothing, a.listKeys, ok).needs(access.Govern),
-		define("POST", "/v1/keys", readNewKey, a.createKey, keyCreated).needs(access.Govern),
-		define("DELETE", "/v1/keys/{key_id}", readKeyID, a.revokeKey, noContent).needs(access.Govern),
-		define("GET", "/v1/audit", readAuditQuery, a.readAudit, ok).needs(access.Govern),
-	)
+	return []Route{
+		dispatch.Define("GET", "/v1/keys", access.Govern, scope.None, readNothing, a.listKeys, items),
+		dispatch.Define("POST", "/v1/keys", access.Govern, scope.None, readNewKey, a.createKey, keyCreated),
+		dispatch.Define("DELETE", "/v1/keys/{key_id}", access.Govern, scope.None, readKeyID, a.revokeKey, noContent),
+		dispatch.Define("GET", "/v1/audit", access.Govern, scope.None, readAuditQuery, a.readAudit, ok),
+	}
 }
 
 // keys returns the keys of the engine. The engine of an embedder may have none.
 func (a *API) keys() (*access.Access, error) {
-	if a.access == nil {
-		return nil, &problem.Problem{Kind: problem.NotFound, Detail: "this server has no keys of its own: the program around it decides who may call"}
+	if a.Engine.Keys == nil {
+		return nil, &problem.Problem{Kind: problem.NotFound, Detail: "this server has no API keys: the application that embeds it authenticates callers"}
 	}
-	return a.access, nil
+	return a.Engine.Keys, nil
 }
 
-func readNothing(*Call) none { return none{} }
-
-// keyList is the answer to GET /v1/keys.
-type keyList struct {
-	Items []access.Key `json:"items"`
-}
-
-func (a *API) listKeys(ctx context.Context, _ none) (keyList, error) {
+func (a *API) listKeys(ctx context.Context, _ none) ([]access.Key, error) {
 	keys, err := a.keys()
 	if err != nil {
-		return keyList{}, err
+		return nil, err
 	}
-	all, err := keys.Keys(ctx)
-	return keyList{all}, err
+	return keys.Keys(ctx)
 }
 
 // readNewKey reads a request for a key. It needs no idempotency key: a key that was made twice can be revoked.
-func readNewKey(c *Call) access.NewKey {
+func readNewKey(c *Request) access.NewKey {
 	body := c.Body()
 	n := access.NewKey{Name: body.Text("name"), Role: access.Role(body.Text("role"))}
 	if body.Has("venues") {
@@ -70,13 +63,9 @@ func (a *API) createKey(ctx context.Context, n access.NewKey) (access.Created, e
 	return keys.Create(ctx, n)
 }
 
-func keyCreated(k access.Created) Reply {
-	r := created("/v1/keys/"+k.KeyID, k)
-	r.Header = http.Header{"Cache-Control": {"no-store"}}
-	return r
-}
+func keyCreated(k access.Created) Response { return created("/v1/keys/"+k.KeyID, k) }
 
-func readKeyID(c *Call) string {
+func readKeyID(c *Request) string {
 	c.IdempotencyKey() // checked, but not used: revoking twice changes nothing
 	return c.Path("key_id")
 }
@@ -89,14 +78,10 @@ func (a *API) revokeKey(ctx context.Context, keyID string) (none, error) {
 	return none{}, err
 }
 
-func readAuditQuery(c *Call) access.AuditQuery {
+func readAuditQuery(c *Request) access.AuditQuery {
 	q := c.Query()
-	query := access.AuditQuery{
-		KeyID: q.TextOrEmpty("key_id"),
-		About: q.TextOrEmpty("about"),
-		After: q.TextOrEmpty("after"),
-		Limit: int(q.Integer("limit", 1, 1000)),
-	}
+	query := access.AuditQuery{KeyID: q.TextOrEmpty("key_id"), About: q.TextOrEmpty("about")}
+	query.After, query.Limit = q.Page()
 	if since := q.Text("since"); since != "" {
 		var err error
 		if query.Since, err = time.Parse(time.RFC3339, since); err != nil {
@@ -114,9 +99,8 @@ func (a *API) readAudit(ctx context.Context, q access.AuditQuery) (access.AuditP
 	return keys.Audit(ctx, q)
 }
 
-// callerRoute tells callers who they are.
-func (a *API) callerRoute() Route {
-	return define("GET", "/v1/caller", readNothing, a.caller, ok).needs(access.Ask)
+func callerRoutes() []Route {
+	return []Route{dispatch.Public("/v1/caller", access.Ask, func(c *Request) (Response, error) { return ok(CallerShown(c.Context())), c.Decoded() })}
 }
 
 // callerShown is the answer to GET /v1/caller.
@@ -141,9 +125,8 @@ func utcOrZero(t time.Time) time.Time {
 	return t.UTC()
 }
 
-func (a *API) caller(ctx context.Context, _ none) (callerShown, error) { return shownCaller(ctx), nil }
-
-func shownCaller(ctx context.Context) callerShown {
+// CallerShown returns the response to GET /v1/caller for the caller in the context.
+func CallerShown(ctx context.Context) any {
 	c := engine.CallerFrom(ctx)
 	i := c.Identity
 	if i == nil {

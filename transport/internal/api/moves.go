@@ -9,25 +9,26 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// bookingMover is an engine whose bookings can be moved.
-type bookingMover interface {
-	MoveBooking(ctx context.Context, r engine.MoveRequest) (engine.Booking, error)
-}
-
 func (a *API) moveRoutes() []Route {
-	mover, ok := backend.As[bookingMover](a.engine.Engine, a.limits.Core)
-	if !ok {
-		return nil
+	moveBooking := backend.Method(a.Engine, "MoveBooking", a.Engine.Core.MoveBooking)
+	move := func(ctx context.Context, r engine.MoveRequest) (moved, error) {
+		b, err := moveBooking(ctx, r)
+		pending, paying := errors.AsType[*engine.PaymentPendingError](err)
+		if !paying {
+			return moved{Booking: answer.Booking(b)}, err
+		}
+		b, err = a.Engine.BookingByID(ctx, r.BookingID)
+		return moved{answer.Booking(b), &engine.HoldPayment{Status: engine.HoldPaymentPending, Method: r.PaymentMethod, Next: pending.Next}}, err
 	}
-	return []Route{define("POST", "/v1/bookings/{booking_id}/move", readMove, func(ctx context.Context, r engine.MoveRequest) (moved, error) {
-		return a.move(ctx, mover, r)
-	}, movedReply).needs(access.Run)}
+	return []Route{dispatch.Define("POST", "/v1/bookings/{booking_id}/move", access.Run, scope.Booking, readMove, move, movedReply).If(moveBooking != nil)}
 }
 
-func readMove(c *Call) engine.MoveRequest {
+func readMove(c *Request) engine.MoveRequest {
 	holder := c.Query().Text("holder_id")
 	body := c.Body()
 	r := engine.MoveRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
@@ -57,26 +58,10 @@ type moved struct {
 	Payment *engine.HoldPayment `json:"payment,omitempty"` // nil unless the payment goes on
 }
 
-func (a *API) move(ctx context.Context, mover bookingMover, r engine.MoveRequest) (moved, error) {
-	// A booking's holder and event never change, so this read may be stale.
-	if _, err := a.ownBooking(engine.WithConsistency(ctx, engine.Stale), r.BookingID); err != nil {
-		return moved{}, err
-	}
-	b, err := mover.MoveBooking(ctx, r)
-	var pending *engine.PaymentPendingError
-	if !errors.As(err, &pending) {
-		return moved{Booking: answer.Booking(b)}, err
-	}
-	if b, err = a.engine.BookingByID(ctx, r.BookingID); err != nil {
-		return moved{}, err
-	}
-	return moved{answer.Booking(b), &engine.HoldPayment{Status: engine.HoldPaymentPending, Method: r.PaymentMethod, Next: pending.Next}}, nil
-}
-
 // movedReply answers 200 with the booking, or 202 while the payment goes on.
-func movedReply(b moved) Reply {
+func movedReply(b moved) Response {
 	if b.Payment == nil {
 		return ok(b)
 	}
-	return Reply{Status: http.StatusAccepted, Header: http.Header{"Retry-After": {"1"}}, Body: b}
+	return Response{Status: http.StatusAccepted, Header: http.Header{"Retry-After": {"1"}}, Value: b}
 }

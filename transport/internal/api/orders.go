@@ -8,90 +8,23 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/bodies"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// orderKeeper is an engine that stores what shops say of their orders, and takes bookings of other systems.
-type orderKeeper interface {
-	ChangeBooking(ctx context.Context, r engine.BookingChange) (engine.Booking, error)
-	ImportBookings(ctx context.Context, r engine.ImportRequest) ([]engine.ImportResult, error)
-	Holds(ctx context.Context, q engine.HoldQuery) (engine.HoldPage, error)
-}
-
-// reachableKeeper refuses what is out of the caller's reach.
-type reachableKeeper struct {
-	orderKeeper
-	reach withinReach
-}
-
-func (e reachableKeeper) ChangeBooking(ctx context.Context, r engine.BookingChange) (engine.Booking, error) {
-	if !seesAll(ctx) {
-		if _, err := e.reach.BookingByID(engine.WithConsistency(ctx, engine.Stale), r.BookingID); err != nil {
-			return engine.Booking{}, err
-		}
-	}
-	return e.orderKeeper.ChangeBooking(ctx, r)
-}
-
-func (e reachableKeeper) ImportBookings(ctx context.Context, r engine.ImportRequest) ([]engine.ImportResult, error) {
-	for _, it := range r.Items {
-		if err := e.reach.event(ctx, it.EventID); err != nil {
-			return nil, err
-		}
-	}
-	return e.orderKeeper.ImportBookings(ctx, r)
-}
-
-// Holds leaves out what is out of reach, as Bookings does.
-func (e reachableKeeper) Holds(ctx context.Context, q engine.HoldQuery) (engine.HoldPage, error) {
-	if err := e.reach.holder(ctx, q.HolderID); err != nil {
-		return engine.HoldPage{}, err
-	}
-	if q.EventID != "" {
-		if err := e.reach.event(ctx, q.EventID); err != nil {
-			return engine.HoldPage{}, err
-		}
-	}
-	page, err := e.orderKeeper.Holds(ctx, q)
-	items := make([]engine.Hold, 0, len(page.Items)) // never null in JSON
-	for _, h := range page.Items {
-		if seesAll(ctx) || e.reach.sees(ctx, h.HolderID, h.EventID, h.Items) {
-			items = append(items, answer.Hold(h))
-		}
-	}
-	page.Items = items
-	return page, err
-}
-
-// maxTTLSeconds is how long a hold may last at most. The engine grants more than an hour only to who runs sales.
-const maxTTLSeconds = int64(engine.MaxLongHold / time.Second)
-
+// orderRoutes returns the routes for what shops store with their orders, and for the bookings of other systems.
 func (a *API) orderRoutes() []Route {
-	own, has := backend.As[orderKeeper](a.engine.Engine, a.limits.Core)
-	if !has {
-		return nil
-	}
-	e := reachableKeeper{own, a.engine}
+	e := a.Engine
+	change := backend.Method(e, "ChangeBooking", e.Core.ChangeBooking)
+	importer := importer(backend.Method(e, "ImportBookings", e.Core.ImportBookings))
 	return []Route{
-		define("GET", "/v1/reservations", readHoldQuery, e.Holds, ok).needs(access.ReadOwn),
-		define("PATCH", "/v1/bookings/{booking_id}", readOrderChange, e.ChangeBooking, func(b engine.Booking) Reply { return ok(answer.Booking(b)) }).needs(access.Run),
-		long(define("POST", "/v1/bookings/import", readImport, e.importAll, ok)).needs(access.Run),
+		dispatch.Define("PATCH", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readOrderChange, change, bookingReply),
+		dispatch.Define("POST", "/v1/bookings/import", access.Run, importInScope, readImport, importer.importAll, items).Long().If(importer != nil),
 	}
-}
-
-func readHoldQuery(c *Call) engine.HoldQuery {
-	q := c.Query()
-	named := q.Text("holder_id")
-	r := engine.HoldQuery{EventID: q.Text("event_id"), After: q.TextOrEmpty("after"), Limit: int(q.Integer("limit", 1, 1000))}
-	c.Consistency()
-	c.ActFor(named)
-	if r.HolderID = engine.CallerFrom(c.ctx).Holder; r.HolderID == "" {
-		q.Refuse("holder_id", "is missing")
-	}
-	return r
 }
 
 // readOrder reads what a shop stores with a booking.
@@ -149,7 +82,7 @@ func textOrNull(f *request.Fields, name string) (text string) {
 }
 
 // readOrderChange reads a JSON merge patch (RFC 7396).
-func readOrderChange(c *Call) engine.BookingChange {
+func readOrderChange(c *Request) engine.BookingChange {
 	body := c.Body()
 	r := engine.BookingChange{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
 	r.OrderReference, r.Email = textChange(body, "order_reference"), textChange(body, "email")
@@ -170,7 +103,7 @@ func textChange(body *request.Fields, name string) *string {
 // maxImportBody is the most bytes of an import: 1,000 bookings with long orders.
 const maxImportBody = 8 << 20
 
-func readImport(c *Call) engine.ImportRequest {
+func readImport(c *Request) engine.ImportRequest {
 	body := c.BodyOf(maxImportBody)
 	r := engine.ImportRequest{DryRun: body.Flag("dry_run", false), Items: request.Objects(body, "items", readImportItem)}
 	_ = c.IdempotencyKey() // the order references make an import repeatable
@@ -182,7 +115,7 @@ func readImportItem(body *request.Fields) engine.ImportItem {
 	if body.Has("seat_ids") || !body.Has("areas") {
 		it.SeatIDs = body.Texts("seat_ids")
 	}
-	it.Areas = request.OptionalObjects(body, "areas", readArea)
+	it.Areas = request.OptionalObjects(body, "areas", bodies.Area)
 	if at := body.OptionalText("booked_at"); at != "" {
 		t, err := time.Parse(time.RFC3339, at)
 		if err != nil {
@@ -192,16 +125,11 @@ func readImportItem(body *request.Fields) engine.ImportItem {
 	}
 	if body.Has("amount") {
 		amount := body.Object("amount")
-		it.Amount = &engine.Money{Amount: amount.Integer("amount", 0, request.MaxExact), Currency: amount.Text("currency")}
+		it.Amount = new(bodies.Money(amount))
 		_ = amount.Done()
 	}
 	it.OrderDetails = readOrder(body)
 	return it
-}
-
-// imported is the answer to an import: a result for each item, in their order.
-type imported struct {
-	Items []importedItem `json:"items"`
 }
 
 type importedItem struct {
@@ -217,17 +145,30 @@ type importError struct {
 	Detail string `json:"detail"`
 }
 
-func (e reachableKeeper) importAll(ctx context.Context, r engine.ImportRequest) (imported, error) {
-	results, err := e.ImportBookings(ctx, r)
-	if err != nil {
-		return imported{}, err
+func importInScope(c *Request, r engine.ImportRequest) error {
+	for i := range r.Items {
+		if err := scope.CheckEvents(c.Caller.Identity, r.Items[i].EventID); err != nil {
+			return err
+		}
 	}
-	list := imported{Items: make([]importedItem, len(results))}
+	return nil
+}
+
+// importer is the engine's ImportBookings.
+type importer func(context.Context, engine.ImportRequest) ([]engine.ImportResult, error)
+
+// importAll returns a result for each item, in their order.
+func (do importer) importAll(ctx context.Context, r engine.ImportRequest) ([]importedItem, error) {
+	results, err := do(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	list := make([]importedItem, len(results))
 	for i, it := range results {
-		list.Items[i] = importedItem{OrderReference: r.Items[i].OrderReference, Status: it.Status, BookingID: it.BookingID}
+		list[i] = importedItem{OrderReference: r.Items[i].OrderReference, Status: it.Status, BookingID: it.BookingID}
 		if it.Err != nil {
 			p := problem.Of(it.Err)
-			list.Items[i].Error = &importError{p.Code, p.Detail}
+			list[i].Error = &importError{p.Code, p.Detail}
 		}
 	}
 	return list, nil

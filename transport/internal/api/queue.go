@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"net/url"
@@ -9,15 +10,18 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/people"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/scope"
 )
 
 func (a *API) queueRoutes() []Route {
 	return []Route{
-		define("POST", "/v1/events/{event_id}/queue", readJoin, a.join, joinReply).needs(access.Buy),
-		define("GET", "/v1/queue/{ticket}", readTicket, a.place, ok).needs(access.Buy),
-		define("DELETE", "/v1/queue/{ticket}", readLeave, a.leave, noContent).needs(access.Buy),
-		define("POST", "/v1/admissions", readAdmission, a.verifyAdmission, ok).needs(access.Run).withoutAudit(),
+		dispatch.Define("POST", "/v1/events/{event_id}/queue", access.Buy, joinInScope, readJoin, a.join, joinReply),
+		dispatch.Define("GET", "/v1/queue/{ticket}", access.Buy, scope.QueueTicket, readTicket, a.place, ok),
+		dispatch.Define("DELETE", "/v1/queue/{ticket}", access.Buy, scope.QueueTicket, readLeave, withoutResult(a.Engine.LeaveQueue), noContent),
+		dispatch.Define("POST", "/v1/admissions", access.Run, admissionInScope, readAdmission, a.verifyAdmission, ok).Unaudited(),
 	}
 }
 
@@ -42,14 +46,10 @@ type joinRequest struct {
 
 // readJoin reads a request to join the queue. It needs no idempotency key: a holder who joins again keeps the same
 // place.
-func readJoin(c *Call) joinRequest {
+func readJoin(c *Request) joinRequest {
 	body := c.Body()
-	r := joinRequest{JoinRequest: engine.JoinRequest{EventID: c.Path("event_id"), HolderID: c.knownHolder()}}
-	if r.HolderID == "" || body.Has("holder_id") {
-		r.HolderID = body.Text("holder_id")
-	}
-	r.Tier, r.Invitation = body.OptionalText("tier"), body.TextOrEmpty("invitation")
-	c.ClaimFor(r.HolderID)
+	r := joinRequest{JoinRequest: engine.JoinRequest{EventID: c.Path("event_id"), HolderID: c.Claimant()}}
+	r.Tier, r.Invitation = scope.Tier(c.Caller.Identity, body.OptionalText("tier")), body.TextOrEmpty("invitation")
 	if body.Has("nights") {
 		r.Nights = body.Texts("nights")
 	}
@@ -57,16 +57,27 @@ func readJoin(c *Call) joinRequest {
 	return r
 }
 
+func joinInScope(c *Request, r joinRequest) error {
+	i := c.Caller.Identity
+	return cmp.Or(scope.CheckEvents(i, r.EventID), scope.CheckEvents(i, r.Nights...), scope.CheckHolder(i, r.HolderID), scope.CheckTier(i, r.Tier))
+}
+
 func (a *API) join(ctx context.Context, r joinRequest) (placed, error) {
 	if err := a.checkReturn(ctx, r.EventID, r.returnURL); err != nil {
 		return placed{}, err
 	}
-	p, err := a.engine.Join(ctx, r.JoinRequest)
+	if err := a.People.Check(ctx, people.Join, r.HolderID, r.EventID); err != nil {
+		return placed{}, err
+	}
+	if err := a.Limiter.Join(engine.CallerFrom(ctx)); err != nil {
+		return placed{}, err
+	}
+	p, err := a.Engine.Join(ctx, r.JoinRequest)
 	return placedOf(p, r.returnURL), err
 }
 
 // joinReply answers 201 with a new place, or 200 with the place that the holder already has.
-func joinReply(p placed) Reply {
+func joinReply(p placed) Response {
 	r := created("/v1/queue/"+p.Ticket, p)
 	if !p.New {
 		r.Status = http.StatusOK
@@ -78,14 +89,14 @@ type ticketRequest struct {
 	ticket, returnURL string
 }
 
-func readTicket(c *Call) ticketRequest {
+func readTicket(c *Request) ticketRequest {
 	c.Consistency()
 	return ticketRequest{c.Path("ticket"), c.Query().Text("return_url")}
 }
 
 // place returns how a queue ticket stands. Anyone who has the ticket gets its admission token too.
 func (a *API) place(ctx context.Context, r ticketRequest) (placed, error) {
-	p, err := a.engine.QueuePlace(ctx, r.ticket)
+	p, err := a.Engine.QueuePlace(ctx, r.ticket)
 	if err != nil {
 		return placed{}, err
 	}
@@ -95,18 +106,13 @@ func (a *API) place(ctx context.Context, r ticketRequest) (placed, error) {
 	return placedOf(p, r.returnURL), nil
 }
 
-func readLeave(c *Call) string {
+func readLeave(c *Request) string {
 	c.IdempotencyKey() // checked, but not used: leaving twice changes nothing
 	return c.Path("ticket")
 }
 
-// leave gives up a place in the queue, or ends an admission. Repeating it changes nothing.
-func (a *API) leave(ctx context.Context, ticket string) (none, error) {
-	return none{}, a.engine.LeaveQueue(ctx, ticket)
-}
-
 // readAdmission reads an admission to verify. It needs no idempotency key: a session begins only once.
-func readAdmission(c *Call) engine.VerifyRequest {
+func readAdmission(c *Request) engine.VerifyRequest {
 	body := c.Body()
 	return engine.VerifyRequest{
 		EventID:  body.Text("event_id"),
@@ -114,6 +120,10 @@ func readAdmission(c *Call) engine.VerifyRequest {
 		Token:    body.Text("admission_token"),
 		Start:    body.Flag("start", false),
 	}
+}
+
+func admissionInScope(c *Request, r engine.VerifyRequest) error {
+	return scope.CheckEvents(c.Caller.Identity, r.EventID)
 }
 
 // verified is the answer about a valid admission. The answer about any other is a problem.
@@ -125,7 +135,7 @@ type verified struct {
 // verifyAdmission tells a shop that uses Usher's waiting room whether an admission is valid now. It asks the log and
 // does not rely on what the token says. With start, the admission's session begins.
 func (a *API) verifyAdmission(ctx context.Context, r engine.VerifyRequest) (verified, error) {
-	v, err := a.engine.VerifyAdmission(ctx, r)
+	v, err := a.Engine.VerifyAdmission(ctx, r)
 	v.ExpiresAt, v.ServerTime = v.ExpiresAt.UTC(), v.ServerTime.UTC()
 	return verified{true, v}, err
 }
@@ -135,7 +145,7 @@ func (a *API) checkReturn(ctx context.Context, eventID, returnURL string) error 
 	if returnURL == "" {
 		return nil
 	}
-	event, err := a.engine.Event(engine.WithConsistency(ctx, engine.Stale), eventID) // the allowed URLs never change, so this read may be stale
+	event, err := a.Engine.Event(engine.WithConsistency(ctx, engine.Stale), eventID) // the allowed URLs never change, so this read may be stale
 	if err != nil {
 		return err
 	}

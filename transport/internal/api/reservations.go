@@ -1,55 +1,61 @@
 package api
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/bodies"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/scope"
 )
 
 func (a *API) reservationRoutes() []Route {
+	const path = "/v1/reservations/{hold_id}"
+	holds := holdLister(backend.Method(a.Engine, "Holds", a.Engine.Core.Holds))
 	return []Route{
-		define("POST", ClaimPath, readHold, a.Hold, holdCreated).needs(access.Buy),
-		define("GET", "/v1/reservations/{hold_id}", readHoldID, a.holdByID, ok).needs(access.ReadOwn),
-		define("DELETE", "/v1/reservations/{hold_id}", readRelease, a.release, noContent).needs(access.Buy),
-		define("POST", "/v1/reservations/{hold_id}/extend", readExtend, a.extend, ok).needs(access.Buy),
-		define("GET", "/v1/reservations/{hold_id}/fence", readFence, a.fence, ok).needs(access.Run),
+		dispatch.Define("GET", "/v1/reservations", access.ReadOwn, holdsInScope, readHoldQuery, holds.list, ok).If(holds != nil),
+		dispatch.Define("GET", path, access.ReadOwn, scope.Hold, readID("hold_id"), a.holdByID, holdReply),
+		dispatch.Define("DELETE", path, access.Buy, scope.Hold, readRelease, withoutResult(a.Engine.Release), noContent),
+		dispatch.Define("POST", path+"/extend", access.Buy, scope.Hold, readExtend, a.extend, holdReply),
+		dispatch.Define("GET", path+"/fence", access.Run, scope.Hold, readFence, a.fence, ok),
 	}
 }
 
-func readHold(c *Call) engine.HoldRequest {
-	r, holder, err := readClaim(engine.CallerFrom(c.ctx).Holder, c.r.Header, c.Body())
-	c.note(err)
-	if err == nil && holder != engine.CallerFrom(c.ctx).Holder {
-		c.ActFor(holder)
+func readHoldQuery(c *Request) engine.HoldQuery {
+	q := c.Query()
+	if c.ActFor(q.Text("holder_id")) && c.Caller.Holder == "" {
+		q.Refuse("holder_id", "is missing")
 	}
+	r := engine.HoldQuery{HolderID: c.Caller.Holder, EventID: q.Text("event_id")}
+	r.After, r.Limit = q.Page()
+	c.Consistency()
 	return r
 }
 
-// Hold makes a hold of everything that was asked for, or of nothing.
-func (a *API) Hold(ctx context.Context, r engine.HoldRequest) (engine.Hold, error) {
-	h, err := a.engine.Hold(ctx, r)
-	if err != nil {
-		return h, a.Refusal(ctx, r, err, a.MaySearch(r, err))
-	}
-	asRequested(&r, &h)
-	return h, nil
+func holdsInScope(c *Request, q engine.HoldQuery) error {
+	return cmp.Or(scope.CheckHolder(c.Caller.Identity, q.HolderID), scope.CheckFilter(c.Caller.Identity, q.EventID))
 }
 
-// asRequested gives a new hold items if its request has them.
-func asRequested(r *engine.HoldRequest, h *engine.Hold) {
-	if len(r.Items) > 0 && !r.AnyOf {
-		h.Items = inItems(*h)
-	}
-}
+// holdLister is the engine's Holds.
+type holdLister func(context.Context, engine.HoldQuery) (engine.HoldPage, error)
 
-func holdCreated(h engine.Hold) Reply {
-	return created(ClaimPath+"/"+h.HoldID, answer.Text(AppendGranted(make([]byte, 0, UsualResponse), &h)))
+// list leaves out what is out of scope.
+func (holds holdLister) list(ctx context.Context, q engine.HoldQuery) (engine.HoldPage, error) {
+	page, err := holds(ctx, q)
+	caller, shown := scope.Of(ctx), make([]engine.Hold, 0, len(page.Items)) // never null in JSON
+	for _, h := range page.Items {
+		if scope.Covers(caller, h.HolderID, h.EventID, h.Items) {
+			shown = append(shown, answer.Hold(h))
+		}
+	}
+	page.Items = shown
+	return page, err
 }
 
 // inItems returns the hold's items, for callers whose request has items. For a hold of a single event the engine
@@ -63,87 +69,43 @@ func inItems(h engine.Hold) []engine.HoldItem {
 	}}
 }
 
-// A search for alternatives looks at every seat, which takes about a millisecond for a stadium. When many callers are
-// refused at once, only some get alternatives, because most of these would be taken a moment later.
-const (
-	alternativesGiven     = 3 // groups of seats in one answer
-	alternativesPerSecond = 50
-	alternativesAtOnce    = 10
-)
-
-// MaySearch reports whether a claim that was refused with err is answered with other seats. A search waits for the
-// engine. Each call that returns true counts as a search.
-func (a *API) MaySearch(r engine.HoldRequest, err error) bool {
-	var taken *engine.SeatsUnavailableError
-	return len(r.SeatIDs) > 0 && errors.As(err, &taken) && len(taken.Conflicts) > 0 && a.alternatives.Allow()
-}
-
-// Refusal returns the error that answers a refused claim. To the error about taken seats it adds the groups of seats that
-// could be held instead. The list is empty if there are none, or if search is false. Any other error is returned
-// unchanged.
-func (a *API) Refusal(ctx context.Context, r engine.HoldRequest, err error, search bool) error {
-	var taken *engine.SeatsUnavailableError
-	if !errors.As(err, &taken) {
-		return err
-	}
-	groups := [][]string{} // never null in JSON
-	if !search {
-		if document, ok := AppendTaken(nil, err); ok {
-			return &problem.Problem{Kind: problem.SeatsTaken, Detail: problem.Trimmed(err), Cause: err, Document: document}
-		}
-	} else {
-		found, ferr := a.engine.Alternatives(ctx, r.EventID, r.SeatIDs, alternativesGiven)
-		if ferr == nil && found != nil {
-			groups = found
-		}
-	}
-	p := problem.Of(err)
-	p.Extra["alternatives"] = groups
-	return p
-}
-
-func readHoldID(c *Call) string {
-	c.Consistency()
-	return c.Path("hold_id")
-}
-
 // pricedHold is a hold with the parts of its amount.
 type pricedHold struct {
 	engine.Hold
 	Price *engine.Price `json:"price,omitempty"`
 }
 
-func (a *API) holdByID(ctx context.Context, holdID string) (pricedHold, error) {
-	h, err := a.engine.HoldByID(ctx, holdID)
-	return pricedHold{answer.Hold(h), h.Price()}, err
+func holdReply(h engine.Hold) Response { return ok(pricedHold{answer.Hold(h), h.Price()}) }
+
+func (a *API) holdByID(ctx context.Context, holdID string) (engine.Hold, error) {
+	h, err := a.Engine.HoldByID(ctx, holdID)
+	if h.Status == engine.HoldBooked {
+		a.Limiter.Booked(h.HoldID) // a payment can end without a call
+	}
+	return h, err
 }
 
-func readExtend(c *Call) engine.ExtendRequest {
+func readExtend(c *Request) engine.ExtendRequest {
 	body := c.Body()
 	r := engine.ExtendRequest{HoldID: c.Path("hold_id"), IdempotencyKey: c.IdempotencyKey()}
 	r.FencingToken, r.FencingTokens = body.FencingTokens(true)
-	r.TTL = time.Duration(body.Integer("ttl_seconds", 1, maxTTLSeconds)) * time.Second
+	r.TTL = time.Duration(body.Integer("ttl_seconds", 1, bodies.MaxTTLSeconds)) * time.Second
 	return r
 }
 
 // extend makes the hold expire ttl_seconds from now.
-func (a *API) extend(ctx context.Context, r engine.ExtendRequest) (pricedHold, error) {
-	h, err := a.engine.Extend(ctx, r)
+func (a *API) extend(ctx context.Context, r engine.ExtendRequest) (engine.Hold, error) {
+	h, err := a.Engine.Extend(ctx, r)
 	if r.FencingTokens != nil {
 		h.Items = inItems(h)
 	}
-	return pricedHold{answer.Hold(h), h.Price()}, err
+	return h, err
 }
 
-func readRelease(c *Call) engine.ReleaseRequest {
+func readRelease(c *Request) engine.ReleaseRequest {
 	r := engine.ReleaseRequest{HoldID: c.Path("hold_id"), IdempotencyKey: c.IdempotencyKey()}
 	r.FencingToken, r.FencingTokens = c.Query().FencingTokens()
 	return r
-}
-
-// release gives the hold's seats back. Repeating it changes nothing.
-func (a *API) release(ctx context.Context, r engine.ReleaseRequest) (none, error) {
-	return none{}, a.engine.Release(ctx, r)
 }
 
 type fenceRequest struct {
@@ -151,7 +113,7 @@ type fenceRequest struct {
 	token  uint64
 }
 
-func readFence(c *Call) fenceRequest {
+func readFence(c *Request) fenceRequest {
 	token := c.Query().Integer("token", 1, request.MaxExact)
 	if token == 0 {
 		c.Query().Refuse("token", "is missing")
@@ -174,7 +136,7 @@ type fenced struct {
 // belong to the hold with this token. It checks the log, not this replica's memory. The answer is true only for the
 // moment and is never cached.
 func (a *API) fence(ctx context.Context, r fenceRequest) (fenced, error) {
-	h, err := a.engine.Fence(ctx, r.holdID, r.token)
+	h, err := a.Engine.Fence(ctx, r.holdID, r.token)
 	if err != nil {
 		return fenced{}, err
 	}

@@ -7,7 +7,6 @@ import (
 	"net/http"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/accept"
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -16,7 +15,7 @@ import (
 const packedType = "application/vnd.usher.seats"
 
 func (a *API) seatRoutes() []Route {
-	return []Route{a.keep("/v1/events/{event_id}/seats", a.wantSeats)}
+	return []Route{a.cached("/v1/events/{event_id}/seats", a.wantSeats)}
 }
 
 // seatsRequest is a request for an event's seats.
@@ -31,11 +30,8 @@ type seatsRequest struct {
 
 // wantSeats reads the call that browsers make most often. Unless the request asks for a stricter consistency than stale,
 // caches may keep the answer for a second.
-func (a *API) wantSeats(r *http.Request) (*answer.Wanted, error) {
-	req, err := readSeatsRequest(r)
-	if err != nil {
-		return nil, err
-	}
+func (a *API) wantSeats(c *Request) *answer.Wanted {
+	req := readSeatsRequest(c)
 	want := &answer.Wanted{
 		Type: answer.TypeJSON,
 		Vary: []string{"Accept", "Accept-Encoding"}, // one header line for each value: tests compare the first one
@@ -65,13 +61,13 @@ func (a *API) wantSeats(r *http.Request) (*answer.Wanted, error) {
 		h.Set("Usher-Epoch", at.Name)
 		h.Set("Usher-Version", version)
 	}
-	return want, nil
+	return want
 }
 
-func readSeatsRequest(r *http.Request) (seatsRequest, error) {
-	q := request.ReadQuery(r)
+func readSeatsRequest(c *Request) seatsRequest {
+	q := c.Query()
 	req := seatsRequest{
-		eventID:    r.PathValue("event_id"),
+		eventID:    c.Path("event_id"),
 		section:    q.Text("section"),
 		minVersion: q.Integer("min_version", 0, request.MaxExact),
 		versions:   q.Integer("versions", 1, 1) == 1,
@@ -80,22 +76,16 @@ func readSeatsRequest(r *http.Request) (seatsRequest, error) {
 	if format != "" && format != "packed" {
 		q.Refuse("format", "must be packed, or absent")
 	}
-	_, req.level = q.Consistency(r.Context())
-	if err := q.Done(); err != nil {
-		return req, err
-	}
-	media, ok := accept.Type(r.Header.Values("Accept"), answer.TypeJSON, packedType)
-	if !ok {
-		return req, &problem.Problem{Kind: problem.NotAcceptable, Detail: "the available formats are " + answer.TypeJSON + " and " + packedType}
-	}
-	req.packed = media == packedType || format == "packed"
+	c.Consistency()
+	req.level = engine.ConsistencyFrom(c.Context())
+	req.packed = c.Accepted(answer.TypeJSON, packedType) == packedType || format == "packed"
 	if req.packed && req.section != "" {
-		return req, problem.BadField("section", "the packed map is of all seats; ask for JSON")
+		q.Refuse("section", "the packed map is of all seats; ask for JSON")
 	}
 	if req.packed && req.versions {
-		return req, problem.BadField("versions", "the packed map has none; ask for JSON")
+		q.Refuse("versions", "the packed map has none; ask for JSON")
 	}
-	return req, nil
+	return req
 }
 
 // form names the representation, and its section if it has only one. Both are part of its ETag.
@@ -117,16 +107,16 @@ func (a *API) seatsState(ctx context.Context, req *seatsRequest) (answer.State, 
 	if req.level == engine.Stale && req.minVersion == 0 {
 		return a.eventState(ctx, req.eventID, req.level)
 	}
-	within, cancel := context.WithTimeout(ctx, a.limits.VersionWait)
+	within, cancel := context.WithTimeout(ctx, a.VersionWait)
 	defer cancel()
 	at, err := a.eventState(within, req.eventID, req.level)
 	if err != nil || at.Version >= req.minVersion {
 		return at, err
 	}
-	m, err := a.engine.SeatMap(within, req.eventID, req.minVersion)
+	m, err := a.Engine.SeatMap(within, req.eventID, req.minVersion)
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 		return at, &problem.Problem{Kind: problem.NotReached, Detail: fmt.Sprintf("version %d has not been reached within %v; the event is at %d",
-			req.minVersion, a.limits.VersionWait, at.Version), Cause: err}
+			req.minVersion, a.VersionWait, at.Version), Cause: err}
 	}
 	if err != nil {
 		return at, err
@@ -136,9 +126,9 @@ func (a *API) seatsState(ctx context.Context, req *seatsRequest) (answer.State, 
 
 // readSeats reads this replica's memory, and makes the answer's body.
 func (a *API) readSeats(ctx context.Context, req *seatsRequest) ([]byte, answer.State, error) {
-	read := a.engine.SeatMap
+	read := a.Engine.SeatMap
 	if req.versions {
-		read = a.engine.SeatVersions
+		read = a.Engine.SeatVersions
 	}
 	m, err := read(ctx, req.eventID, 0)
 	if err != nil {
@@ -156,5 +146,5 @@ func (a *API) readSeats(ctx context.Context, req *seatsRequest) ([]byte, answer.
 		return m.Packed, at, err
 	}
 	m.Stale = at.Stale
-	return a.texts.forChart(m.Chart).render(m, from, to, req.section == ""), at, nil
+	return a.texts.Render(m, from, to, req.section == ""), at, nil
 }

@@ -1,43 +1,101 @@
 // Package backend resolves what an application has passed as Config.Engine: Usher's engine, a wrapper around it, or an
-// implementation of its own.
+// implementation of its own. No other package examines an engine's type.
 package backend
 
 import (
 	"context"
 	"errors"
-	"time"
+	"reflect"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 )
 
-// Engine is the part of transport.Engine that this package calls.
-type Engine interface {
-	Stale(ctx context.Context, eventID string) (time.Duration, error)
-}
-
-// Backend is a resolved engine.
+// Backend is a resolved engine. Its methods may be called from many goroutines at once.
 type Backend struct {
+	Engine
+	Streams
 	// Core is the engine behind all wrappers. It is nil if there is none, or more than one.
 	Core *engine.Engine
 	// Keys has the API keys and the audit log. It is nil for an engine without them.
 	Keys *access.Access
+	// WaitlistEntry is nil for an engine without waiting lists.
+	WaitlistEntry func(ctx context.Context, entryID string) (engine.WaitlistEntry, error)
+
+	// The next three are faster or stricter forms of Hold, Chart and Ready. They are not taken from Core, because that would
+	// bypass a wrapper's own Hold, Chart or Ready.
+
+	// HoldAsync is nil if the engine decides claims only one by one.
+	HoldAsync func(ctx context.Context, rs []engine.HoldRequest, done func(i int, r engine.HoldResult))
+	FindChart func(ctx context.Context, chartID, sha256 string) (engine.ChartInfo, error)
+	Voting    func() error
 
 	several []*engine.Engine // if it is not known whose keys count
 }
 
-// Resolve examines e.
-func Resolve(e Engine) *Backend {
-	b, cores := &Backend{}, unwrap(e)
+// These methods are on hot paths, and a call through [Method] allocates.
+type (
+	batcher interface {
+		HoldAsync(ctx context.Context, rs []engine.HoldRequest, done func(i int, r engine.HoldResult))
+	}
+	chartFinder interface {
+		FindChart(ctx context.Context, chartID, sha256 string) (engine.ChartInfo, error)
+	}
+)
+
+// Resolve examines e. streams has its remaining methods.
+func Resolve(e Engine, streams Streams) *Backend {
+	b, cores := &Backend{Engine: e, Streams: streams}, unwrap(e)
 	if len(cores) == 1 {
 		b.Core = cores[0]
 	}
-	if own, ok := e.(interface{ Access() *access.Access }); ok {
-		b.Keys = own.Access()
-	} else if b.Keys = b.Core.Access(); b.Core == nil {
+	if keys := Method(b, "Access", b.Core.Access); keys != nil {
+		b.Keys = keys()
+	} else {
 		b.several = cores
 	}
+	b.WaitlistEntry = Method(b, "WaitlistEntry", b.Core.WaitlistEntry)
+	if own, ok := e.(batcher); ok {
+		b.HoldAsync = own.HoldAsync
+	}
+	b.FindChart = b.findByReading
+	if own, ok := e.(chartFinder); ok {
+		b.FindChart = own.FindChart
+	}
+	b.Voting = ownOr(e, "Voting", b.readyAndVoting)
 	return b
+}
+
+// Method returns an engine method that transport.Engine does not list: that of the application's engine or outermost wrapper
+// if it has one, or else core, which must be b.Core's method of that name. It returns nil if there is neither.
+func Method[F any](b *Backend, name string, core F) F {
+	if m := reflect.ValueOf(b.Core).MethodByName(name); !m.IsValid() || m.Type() != reflect.TypeFor[F]() {
+		panic("backend: engine.Engine has no such method " + name)
+	}
+	if b.Core == nil {
+		core = *new(F)
+	}
+	return ownOr(b.Engine, name, core)
+}
+
+// ownOr returns e's method of this name and type, or else fallback.
+func ownOr[F any](e Engine, name string, fallback F) F {
+	if m := reflect.ValueOf(e).MethodByName(name); m.IsValid() && m.Type() == reflect.TypeFor[F]() {
+		return m.Interface().(F)
+	}
+	return fallback
+}
+
+func (b *Backend) findByReading(ctx context.Context, chartID, sha256 string) (engine.ChartInfo, error) {
+	_, info, err := b.Chart(ctx, chartID, sha256)
+	return info, err
+}
+
+func (b *Backend) readyAndVoting() error {
+	if err := b.Ready(); err != nil || b.Core == nil {
+		return err
+	}
+	return b.Core.Voting()
 }
 
 // ErrAmbiguousKeys is the error of [Backend.CheckKeys].
@@ -54,13 +112,4 @@ func (b *Backend) CheckKeys() error {
 		}
 	}
 	return nil
-}
-
-// As returns e as a T, or else the engine that it wraps.
-func As[T any](e any, core *engine.Engine) (T, bool) {
-	own, ok := e.(T)
-	if !ok && core != nil {
-		own, ok = any(core).(T)
-	}
-	return own, ok
 }

@@ -4,13 +4,17 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/jsonw"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/scope"
 )
 
 // The limits of a batch.
@@ -22,44 +26,41 @@ const (
 	batchTime      = 20 * time.Second // within which a call must begin: the whole answer may take a minute
 )
 
-// Batch answers POST /v1/batch: many calls in one request, each of which stands for itself.
-func (s *Server) Batch(w http.ResponseWriter, r *http.Request) error {
-	if err := request.NoQuery(r); err != nil {
-		return err
+// BatchRoute returns POST /v1/batch: many independent calls in one request. Each needs its own permission and scope.
+func (s *Server) BatchRoute() dispatch.Route {
+	return dispatch.Define("POST", "/v1/batch", access.Ask, scope.None, s.readBatch, runBatch, batchReply).Long()
+}
+
+func (s *Server) readBatch(r *dispatch.Request) *batch {
+	body := r.BodyOf(maxBatchBytes)
+	if r.IdempotencyKey() != "" {
+		body.Refuse("Idempotency-Key", "belongs to a call: give each its own idempotency_key")
 	}
-	body, key, err := request.ReadJSONBody(w, r, maxBatchBytes)
-	if err != nil {
-		return err
+	b := &batch{server: s, texts: body.Elements("calls"), inherited: Inherited(r.Header)}
+	if len(b.texts) > maxBatch {
+		body.Refuse("calls", fmt.Sprintf("has %d calls; at most %d are possible", len(b.texts), maxBatch))
 	}
-	if key != "" {
-		return problem.BadField("Idempotency-Key", "belongs to a call: give each its own idempotency_key")
-	}
-	texts := body.Elements("calls")
-	if len(texts) > maxBatch {
-		body.Refuse("calls", fmt.Sprintf("has %d calls; at most %d are possible", len(texts), maxBatch))
-	}
-	if err := body.Done(); err != nil {
-		return err
-	}
-	b := batch{server: s, begun: time.Now(), answers: make([][]byte, len(texts))}
-	b.run(r.Context(), r.Header, texts)
-	return b.write(w)
+	return b
 }
 
 // batch is a batch that is being answered.
 type batch struct {
-	server  *Server
-	begun   time.Time
-	answers [][]byte // in the order of the calls
-	bytes   atomic.Int64
+	server    *Server
+	texts     []string // the calls
+	inherited []string
+	begun     time.Time
+	answers   [][]byte // in the order of the calls
+	bytes     atomic.Int64
 }
 
-// run makes all calls, and returns when they are answered.
-func (b *batch) run(ctx context.Context, opened http.Header, texts []string) {
+// runBatch makes all calls, and returns their responses.
+func runBatch(ctx context.Context, b *batch) ([][]byte, error) {
+	texts := b.texts
+	b.begun, b.answers = time.Now(), make([][]byte, len(texts))
 	calls, claims := make([]*Call, len(texts)), make([]*Call, 0, len(texts))
 	places, others := make([]int, 0, len(texts)), []int(nil)
 	for i, text := range texts {
-		if calls[i] = ReadCall(request.ReadObject(text), opened); b.server.IsClaim(calls[i]) {
+		if calls[i] = ReadCall(request.ReadObject(text), b.inherited); b.server.IsClaim(calls[i]) {
 			claims, places = append(claims, calls[i]), append(places, i)
 		} else {
 			others = append(others, i)
@@ -67,8 +68,8 @@ func (b *batch) run(ctx context.Context, opened http.Header, texts []string) {
 	}
 	var open sync.WaitGroup
 	open.Add(len(claims))
-	b.server.Decide(ctx, claims, func(i int, answer []byte) {
-		b.answers[places[i]] = answer
+	b.server.Decide(ctx, claims, func(i int, frame []byte) {
+		b.answers[places[i]] = frame
 		open.Done()
 	})
 	var next atomic.Int64
@@ -82,6 +83,7 @@ func (b *batch) run(ctx context.Context, opened http.Header, texts []string) {
 		})
 	}
 	open.Wait()
+	return b.answers, nil
 }
 
 func (b *batch) do(ctx context.Context, c *Call) []byte {
@@ -94,24 +96,14 @@ func (b *batch) do(ctx context.Context, c *Call) []byte {
 	return b.server.Do(ctx, c)
 }
 
-func (b *batch) write(w http.ResponseWriter) error {
+func batchReply(responses [][]byte) dispatch.Response {
 	size := len(`{"answers":[]}`) + 1
-	for _, a := range b.answers {
-		size += len(a) + 1
+	for _, frame := range responses {
+		size += len(frame) + 1
 	}
 	text := append(make([]byte, 0, size), `{"answers":[`...)
-	for i, a := range b.answers {
-		if i > 0 {
-			text = append(text, ',')
-		}
-		text = append(text, a...)
+	for _, frame := range responses {
+		text = append(append(text, frame...), ',')
 	}
-	text = append(text, "]}\n"...)
-	h := w.Header()
-	h.Set("Content-Type", "application/json")
-	h.Set("Cache-Control", "no-store")
-	h.Set("Content-Length", strconv.Itoa(len(text)))
-	w.WriteHeader(http.StatusOK)
-	_, _ = w.Write(text) // an error means that the client has gone
-	return nil
+	return dispatch.Response{Status: http.StatusOK, Type: answer.TypeJSON, Body: append(jsonw.CloseList(text), "}\n"...)}
 }

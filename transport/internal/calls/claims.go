@@ -4,37 +4,44 @@ import (
 	"bytes"
 	"context"
 	"net/http"
-	"net/url"
 	"sync/atomic"
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/api"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/people"
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// IsClaim reports whether a call is for Decide. All others are for Do.
+// IsClaim reports whether a call is for Decide. All others are for Do. So is a claim with a solution to a challenge, because
+// verifying that may wait for another service.
 func (s *Server) IsClaim(c *Call) bool {
-	return c.err == nil && c.Method == http.MethodPost && c.target == api.ClaimPath && !api.NeedsRoute(c, len(c.body)) && s.API.HoldsMany()
+	return c.err == nil && c.Method == http.MethodPost && c.target == api.ClaimPath && s.API.Engine.HoldAsync != nil && c.header.Values(people.Header) == nil
 }
 
 // claims are claims that came together. The engine decides them at once, and each gets its answer as soon as it is decided.
 type claims struct {
 	*Server
 	ctx      context.Context
+	resource *dispatch.Resource
 	begun    time.Time
 	calls    []*Call
 	done     []atomic.Bool // after a panic the engine may still decide some
-	answered func(i int, answer []byte)
+	answered func(i int, frame []byte)
 }
 
 // Decide gives claims to the engine, and does not wait. ctx has the caller, and ends the claims that are not decided. Decide calls
 // answered once for each claim, from any goroutine. answered must not block.
-func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int, answer []byte)) {
+func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int, frame []byte)) {
 	if len(calls) == 0 {
 		return
 	}
-	c := &claims{s, ctx, time.Now(), calls, make([]atomic.Bool, len(calls)), answered}
+	x := &exchange{server: s, ctx: ctx} // for all claims in turn
+	x.begin(calls[0])
+	s.Pipeline.Match(&x.Request)
+	c := &claims{s, ctx, x.Resource, time.Now(), calls, make([]atomic.Bool, len(calls)), answered}
 	defer func() {
 		if v := recover(); v != nil {
 			err := problem.OfPanic(v)
@@ -45,9 +52,10 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 	}()
 	rs, places := make([]engine.HoldRequest, len(calls)), make([]int, 0, len(calls))
 	for i, call := range calls {
-		err := s.MayClaim(ctx)
+		x.begin(call)
+		err := s.Pipeline.Admit(&x.Request, api.ClaimPermission)
 		if err == nil {
-			rs[len(places)], err = api.ReadClaim(ctx, call, call.body)
+			rs[len(places)], err = api.ReadClaim(&x.Request)
 		}
 		if err != nil {
 			c.refuse(i, err)
@@ -55,28 +63,27 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 			places = append(places, i)
 		}
 	}
-	s.API.HoldAsync(ctx, rs[:len(places)], func(k int, r *engine.HoldRequest, res engine.HoldResult) { c.answer(places[k], r, res) })
+	s.API.HoldAsync(ctx, rs[:len(places)], func(k int, r *engine.HoldRequest, res engine.HoldResult) { c.decided(places[k], r, res) })
 }
 
-// answer answers claim i, which has been decided.
-func (c *claims) answer(i int, r *engine.HoldRequest, res engine.HoldResult) {
+// decided responds to claim i.
+func (c *claims) decided(i int, r *engine.HoldRequest, res engine.HoldResult) {
 	if res.Err != nil && c.API.MaySearch(*r, res.Err) {
 		go c.refuseWithSeats(i, *r, res.Err) // at most a few each second
 		return
 	}
-	to, status := appendHead(make([]byte, 0, api.UsualResponse), c.calls[i].ID), http.StatusCreated
+	to, status := make([]byte, 0, answer.UsualResponse), http.StatusCreated
 	if res.Err == nil {
-		to = append(append(to, `201,"headers":{"Location":"`+api.ClaimPath+`/`...), res.Hold.HoldID...)
-		to = api.AppendGranted(append(to, `"},"body":`...), res.Hold)
-	} else if taken, ok := api.AppendTaken(append(to, `409,"body":`...), res.Err); ok {
+		to = append(append(appendHead(to, c.calls[i].ID, status), `,"headers":{"Location":"`+api.ClaimPath+`/`...), res.Hold.HoldID...)
+		to = answer.AppendGranted(append(to, `"},"body":`...), res.Hold)
+	} else if taken, ok := answer.AppendTaken(append(appendHead(to, c.calls[i].ID, http.StatusConflict), `,"body":`...), res.Err); ok {
 		to, status = taken, http.StatusConflict
 	} else {
 		c.refuse(i, c.API.Refusal(c.ctx, *r, res.Err, false))
 		return
 	}
 	if !c.done[i].Swap(true) {
-		c.Measure(status, time.Since(c.begun))
-		c.answered(i, bytes.Clone(append(to, '}'))) // so that the buffer stays on the stack
+		c.respond(i, status, bytes.Clone(append(to, '}'))) // so that the buffer stays on the stack
 	}
 }
 
@@ -91,11 +98,12 @@ func (c *claims) refuseWithSeats(i int, r engine.HoldRequest, err error) {
 }
 
 func (c *claims) refuse(i int, err error) {
-	if c.done[i].Swap(true) {
-		return
+	if !c.done[i].Swap(true) {
+		c.respond(i, problem.Of(err).Status, c.Refuse(c.calls[i], err))
 	}
-	w := newReply(c.calls[i].ID, http.MethodPost)
-	c.Problem(w, &http.Request{Method: http.MethodPost, URL: &url.URL{Path: api.ClaimPath}}, err)
-	c.Measure(w.status, time.Since(c.begun))
-	c.answered(i, w.done())
+}
+
+func (c *claims) respond(i, status int, frame []byte) {
+	c.Pipeline.Measure(c.resource, http.MethodPost, status, time.Since(c.begun))
+	c.answered(i, frame)
 }

@@ -7,19 +7,20 @@ import (
 	"fmt"
 	"hash/crc32"
 	"log/slog"
-	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/api"
-	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
 // oracle decides a claim by its fields alone, so the same claim always gets the same answer.
-type oracle struct{ api.Engine }
+type oracle struct{ backend.Engine }
 
 var refusals = []error{
 	nil, nil, engine.ErrUnknownEvent, engine.ErrNoQuorum, errors.New("broken"), engine.ErrIdempotencyMismatch,
@@ -58,23 +59,47 @@ func (oracle) Alternatives(context.Context, string, []string, int) ([][]string, 
 	return nil, errors.New("too busy")
 }
 
-func newOracle() *Server {
-	s := &Server{API: api.New(oracle{}, nil, api.Limits{CacheBytes: 1 << 20}, slog.New(slog.DiscardHandler), nil)}
-	s.Problem = func(w http.ResponseWriter, _ *http.Request, err error) {
-		problem.Of(err).Write(w, problem.OutcomeOf(err))
+// anonymous hides the id that an internal error has in the log.
+var anonymous = regexp.MustCompile(`"id":"\w{13}"`)
+
+func serverOf(e backend.Engine) *Server {
+	b, log := backend.Resolve(e, nil), slog.New(slog.DiscardHandler)
+	s := &Server{
+		Pipeline: dispatch.New(dispatch.Config{Engine: b, Log: log, Latency: dispatch.NewLatency()}),
+		API:      api.New(api.Config{Engine: b, Log: log, CacheBytes: 1 << 20}),
+		Resumed:  func(context.Context) {},
 	}
-	s.Measure = func(int, time.Duration) {}
-	s.MayClaim = func(context.Context) error { return nil }
-	mux := http.NewServeMux()
-	for _, route := range s.API.Routes() {
-		mux.HandleFunc(route.Method+" "+route.Pattern, func(w http.ResponseWriter, r *http.Request) {
-			if err := route.Serve(w, r); err != nil {
-				s.Problem(w, r, err)
-			}
-		})
-	}
-	s.Routes = mux
+	s.Pipeline.Add(s.API.Routes()...)
 	return s
+}
+
+// recorded grants every hold, and keeps the last request.
+type recorded struct {
+	backend.Engine
+	asked engine.HoldRequest
+}
+
+func (e *recorded) Hold(_ context.Context, r engine.HoldRequest) (engine.Hold, error) {
+	e.asked = r
+	return engine.Hold{HoldID: "hold_1", SeatIDs: r.SeatIDs}, nil
+}
+
+func TestRoutesNeedNoListener(t *testing.T) {
+	e := &recorded{}
+	call := func(body string) string {
+		frame := `{"call":"POST /v1/reservations","idempotency_key":"k","body":` + body + `}`
+		return string(serverOf(e).Do(t.Context(), ReadCall(request.ReadObject(frame), nil)))
+	}
+	got := call(`{"event_id":"e","seat_ids":["s1"],"holder_id":"ann","ttl_seconds":5}`)
+	if !strings.HasPrefix(got, `{"status":201,"headers":{"Location":"/v1/reservations/hold_1"},"body":{"hold_id":"hold_1",`) {
+		t.Errorf("got %s", got)
+	}
+	if e.asked.TTL != 5*time.Second || e.asked.IdempotencyKey != "k" {
+		t.Errorf("the engine was asked %+v", e.asked)
+	}
+	if got := call(`{"event_id":"e","seat":1}`); !strings.HasPrefix(got, `{"status":400,`) {
+		t.Errorf("invalid input: %s", got)
+	}
 }
 
 // FuzzFrame checks that Decide answers a claim with the same bytes as its route. All other frames get an answer, too.
@@ -97,7 +122,7 @@ func FuzzFrame(f *testing.F) {
 	} {
 		f.Add([]byte(text))
 	}
-	s := newOracle()
+	s := serverOf(oracle{})
 	f.Fuzz(func(t *testing.T, data []byte) {
 		call := ReadCall(request.ReadObject(data), nil)
 		general := string(s.Do(t.Context(), call)) // the oracle panics in all other calls, which is an answer too
@@ -109,7 +134,7 @@ func FuzzFrame(f *testing.F) {
 		}
 		answer := make(chan string, 1)
 		s.Decide(t.Context(), []*Call{call}, func(_ int, text []byte) { answer <- string(text) })
-		if got := <-answer; got != general {
+		if got := <-answer; anonymous.ReplaceAllString(got, "") != anonymous.ReplaceAllString(general, "") {
 			t.Fatalf("%s\nas a claim %s\nas a call  %s", data, got, general)
 		}
 	})
@@ -121,10 +146,10 @@ var realFrame = `{"id":7,"call":"POST /v1/reservations","idempotency_key":"order
 	`"},"body":{"event_id":"hall:2027-05-01","seats":[{"seat_id":"A-11"},{"seat_id":"A-12","ticket_type":"child"}],"holder_id":"ann"}}`
 
 func TestRealClaimsAreDecidedTogether(t *testing.T) {
-	s := newOracle()
-	for _, opened := range []http.Header{nil, {holderHeader: {"ann"}}} {
+	s := serverOf(oracle{})
+	for _, opened := range [][]string{nil, {"ann"}} {
 		if !s.IsClaim(ReadCall(request.ReadObject(realFrame), opened)) {
-			t.Errorf("over a connection with the header %v, a real claim goes to its route", opened)
+			t.Errorf("over a connection that acts for %q, a real claim goes to its route", opened)
 		}
 	}
 }
@@ -136,8 +161,7 @@ func BenchmarkClaims(b *testing.B) {
 		err         error
 	}{{"granted", plainFrame, nil}, {"taken", plainFrame, refusals[6]}, {"real", realFrame, nil}} {
 		b.Run(x.name, func(b *testing.B) {
-			s := newOracle()
-			s.API = api.New(decided{err: x.err}, nil, api.Limits{CacheBytes: 1 << 20}, slog.New(slog.DiscardHandler), nil)
+			s := serverOf(decided{err: x.err})
 			frame := []byte(x.frame)
 			b.ReportAllocs()
 			for n := 0; n < b.N; n += 256 {

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -21,62 +23,54 @@ type Call struct {
 	ID     ID
 	Method string
 
-	target  string // path and query
-	headers []header
-	body    string // JSON; "" if there is none
-	err     error  // a mistake in the frame itself
-
-	room [3]header // for the usual headers
+	target string // path and query
+	header request.HeaderList
+	body   string // JSON; "" if there is none
+	err    error  // a mistake in the frame itself
 }
 
-// header is one line of a call's header. A list of a few is much cheaper than an [http.Header].
-type header struct {
-	name  string // in canonical form
-	value [1]string
-}
-
-func (c *Call) add(name, value string) { c.headers = append(c.headers, header{name, [1]string{value}}) }
-
-// Values returns the values of a header, whose name must be in canonical form.
-func (c *Call) Values(name string) (values []string) {
-	for i := range c.headers {
-		switch h := &c.headers[i]; {
-		case h.name != name:
-		case values == nil:
-			values = h.value[:]
-		default:
-			values = append(values, h.value[0])
-		}
-	}
-	return values
-}
-
-// ReadCall reads a call, and frees f. A mistake becomes its answer. opened is the header of the request that opened the
-// websocket, or that brought the batch. If it names a holder, as a proxy does that knows its callers, the call acts for that holder.
-func ReadCall(f *request.Fields, opened http.Header) *Call {
+// ReadCall reads a call, and frees f. Invalid input becomes its response. If the request for the websocket or the batch
+// names a holder, as an authenticating proxy does, the call acts for that holder; see Inherited.
+func ReadCall(f *request.Fields, inherited []string) *Call {
 	defer f.Free()
 	f.Share()
 	c := &Call{Method: http.MethodPost}
-	c.headers = c.room[:0]
 	if f.Has("id") {
 		n := f.Integer("id", 0, request.MaxExact)
 		c.ID = ID{uint64(n), f.Failed() == nil}
 	}
 	c.readRoute(f)
 	if c.body = f.AnyText("body"); c.body != "" {
-		c.add("Content-Type", "application/json")
+		c.header.Add("Content-Type", "application/json")
 	}
 	if f.Has("idempotency_key") {
-		c.add("Idempotency-Key", f.TextOrEmpty("idempotency_key"))
+		c.header.Add("Idempotency-Key", f.TextOrEmpty("idempotency_key"))
 	}
 	if f.Has("headers") {
 		c.readHeaders(f.Object("headers"))
 	}
 	if c.err = f.Done(); c.err == nil {
-		c.err = c.inherit(opened[holderHeader])
+		c.err = c.inherit(inherited)
 	}
 	return c
 }
+
+// inherit makes the call act for the holder that the opening request names.
+func (c *Call) inherit(named []string) error {
+	if len(named) == 0 {
+		return nil
+	}
+	own := c.header.Values(dispatch.HolderHeader)
+	if len(own) > 0 && (len(own) > 1 || own[0] != named[0]) {
+		return problem.BadField(dispatch.HolderHeader, "is not the holder that this connection or batch acts for")
+	}
+	for _, holder := range named[len(own):] {
+		c.header.Add(dispatch.HolderHeader, holder)
+	}
+	return nil
+}
+
+const badRoute = `must be a method and a path, such as "GET /v1/events"`
 
 // readRoute reads the method and the target. A method is checked like that of an HTTP request: one that no route has is
 // refused there.
@@ -87,7 +81,7 @@ func (c *Call) readRoute(f *request.Fields) {
 		return
 	}
 	if !ok || !isToken(method) || !strings.HasPrefix(target, "/") || !request.Printable(target) {
-		f.Refuse("call", `must be a method and a path, such as "GET /v1/events"`)
+		f.Refuse("call", badRoute)
 		return
 	}
 	c.Method, c.target = method, target
@@ -101,7 +95,7 @@ func (c *Call) readHeaders(f *request.Fields) {
 		case !isToken(name) || !request.Printable(value) && strings.ContainsFunc(value, unicode.IsControl):
 			f.Refuse(name, "is not a header")
 		case !strings.EqualFold(name, "Accept-Encoding"):
-			c.add(http.CanonicalHeaderKey(name), strings.TrimSpace(value))
+			c.header.Add(http.CanonicalHeaderKey(name), strings.TrimSpace(value))
 		}
 	}
 	_ = f.Done() // the call's Done returns this mistake too

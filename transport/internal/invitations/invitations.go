@@ -210,3 +210,6 @@ func (w Writer) Write(list []engine.Invitation) error {
 	w.to.Flush()
 	return w.to.Error()
 }
+
+// Close does nothing, because Write leaves nothing buffered.
+func (Writer) Close() error { return nil }

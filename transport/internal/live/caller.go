@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/scope"
 )
 
 // Callers says who uses websockets. Its methods may be called from many goroutines at once.
@@ -125,8 +126,8 @@ func (c *conn) followableHold(ctx context.Context, holdID string) (engine.Hold, 
 		return engine.Hold{}, err
 	}
 	h, err := c.server.engine.HoldByID(ctx, holdID)
-	if err == nil {
-		err = api.FollowableHold(ctx, h)
+	if err == nil && !scope.Covers(scope.Of(ctx), h.HolderID, h.EventID, h.Items) {
+		err = engine.ErrUnknownHold
 	}
 	return h, err
 }

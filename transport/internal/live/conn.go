@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"net/http"
 	"sync"
 	"time"
 
@@ -13,6 +12,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -31,7 +31,7 @@ type conn struct {
 	binary bool
 	life   context.Context // ends when the connection does
 	cancel func()          // ends life
-	opened http.Header     // of the request that opened the websocket: what its calls inherit
+	opened []string        // the holder that the opening request names; see calls.Inherited
 
 	// recognise returns who sends a token.
 	recognise func(ctx context.Context, token string) (engine.Caller, error)
@@ -41,9 +41,9 @@ type conn struct {
 	subs      map[string]*sub // by clientFrame.key
 
 	// Used only by the reader.
-	uncount   func()                // says that the websocket has ended, or has another caller
-	ctx       context.Context       // life with the caller
-	viewers   map[string]HeatViewer // by event; only events that the client looks at
+	uncount   func()                        // says that the websocket has ended, or has another caller
+	ctx       context.Context               // life with the caller
+	viewers   map[string]backend.HeatViewer // by event; only events that the client looks at
 	malformed int
 	inFrame   bool // the rest of a frame is being read
 	hurried   bool // that has a deadline of its own
@@ -97,7 +97,7 @@ func newConn(ctx context.Context, l *Server, ws *websocket.Conn, binary bool) *c
 		ws:          ws,
 		binary:      binary,
 		subs:        map[string]*sub{},
-		viewers:     map[string]HeatViewer{},
+		viewers:     map[string]backend.HeatViewer{},
 		wake:        make(chan struct{}, 1),
 		readerEnded: make(chan struct{}),
 		uncount:     func() {},

@@ -11,33 +11,34 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// hubEngine makes a real engine an [Engine] of this package.
+// hubEngine makes a real engine a [backend.Streams].
 type hubEngine struct{ *engine.Engine }
 
-func (e hubEngine) Watch(ctx context.Context, eventID string, from engine.Cursor) (Watcher, error) {
+func (e hubEngine) Watch(ctx context.Context, eventID string, from engine.Cursor) (backend.Watcher, error) {
 	return e.Engine.Watch(ctx, eventID, from)
 }
 
-func (e hubEngine) HeatViewer(ctx context.Context, eventID string) (HeatViewer, error) {
+func (e hubEngine) HeatViewer(ctx context.Context, eventID string) (backend.HeatViewer, error) {
 	return e.Engine.HeatViewer(ctx, eventID)
 }
 
-func (e hubEngine) HeatFrames(ctx context.Context, eventID string) (HeatFrames, error) {
+func (e hubEngine) HeatFrames(ctx context.Context, eventID string) (backend.HeatFrames, error) {
 	return e.Engine.HeatFrames(ctx, eventID)
 }
 
-func (e hubEngine) Line(ctx context.Context, ticket string) (Line, uint32, error) {
+func (e hubEngine) Line(ctx context.Context, ticket string) (backend.Line, uint32, error) {
 	l, n, err := e.Engine.Line(ctx, ticket)
 	return hubLine{l}, n, err
 }
 
 type hubLine struct{ *engine.Line }
 
-func (l hubLine) View(fn func(LineView)) error {
+func (l hubLine) View(fn func(backend.LineView)) error {
 	return l.Line.View(func(v engine.LineView) { fn(&v) })
 }
 
@@ -61,7 +62,7 @@ func (trustAll) Count(engine.Caller) (func(), error)              { return func(
 // serve returns a Server without any websocket.
 func serve(t testing.TB, e *engine.Engine, queueBytes int) *Server {
 	t.Helper()
-	l, err := New(hubEngine{e}, nil, trustAll{}, Limits{Connections: 10, Subscriptions: 64, QueueBytes: queueBytes, Tick: time.Millisecond}, slog.New(slog.DiscardHandler), nil, nil)
+	l, err := New(backend.Resolve(e, hubEngine{e}), nil, trustAll{}, Limits{Connections: 10, Subscriptions: 64, QueueBytes: queueBytes, Tick: time.Millisecond}, slog.New(slog.DiscardHandler), nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

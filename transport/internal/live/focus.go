@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -57,7 +58,7 @@ func (c *conn) focus(req clientFrame) error {
 }
 
 // viewer returns the connection's viewer of an event, or a new one that looks at nothing yet.
-func (c *conn) viewer(ctx context.Context, eventID string) (HeatViewer, error) {
+func (c *conn) viewer(ctx context.Context, eventID string) (backend.HeatViewer, error) {
 	if v := c.viewers[eventID]; v != nil {
 		return v, nil
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/live/wire"
 )
 
@@ -19,7 +20,7 @@ type heatFeed struct {
 	waiting map[*sub]struct{} // those of subs that have joined, or have a new focus, and were not served yet
 
 	// Set while there are subs.
-	frames  HeatFrames
+	frames  backend.HeatFrames
 	ticker  *time.Ticker
 	viewers int // how many look at the event, as last sent
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 const (
@@ -49,7 +50,7 @@ func (w *holdSweep) remove(s *sub) {
 
 // sweep reads up to holdsPerTick of the holds that are marked. If more are left it calls again, which wakes the hub.
 // After an error the next call starts with the hold that failed.
-func (w *holdSweep) sweep(ctx context.Context, e Engine, again func()) error {
+func (w *holdSweep) sweep(ctx context.Context, e *backend.Backend, again func()) error {
 	for range min(w.dirty, holdsPerTick) {
 		if w.next >= len(w.subs) {
 			w.next = 0
@@ -66,7 +67,7 @@ func (w *holdSweep) sweep(ctx context.Context, e Engine, again func()) error {
 	return nil
 }
 
-func (w *holdSweep) read(ctx context.Context, e Engine, s *sub) error {
+func (w *holdSweep) read(ctx context.Context, e *backend.Backend, s *sub) error {
 	ctx, cancel := context.WithTimeout(ctx, holdTimeout)
 	defer cancel()
 	if s.entryID != "" {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 const (
@@ -34,7 +35,7 @@ var errMoved = errors.New("live: the event has another epoch now")
 type hub struct {
 	server  *Server
 	eventID string
-	watcher Watcher
+	watcher backend.Watcher
 	ctx     context.Context
 	stop    context.CancelFunc
 	refs    int // guarded by Server.mu
@@ -72,7 +73,7 @@ const (
 	look // the client has a new focus
 )
 
-func newHub(l *Server, eventID string, cursor engine.Cursor, w Watcher) *hub {
+func newHub(l *Server, eventID string, cursor engine.Cursor, w backend.Watcher) *hub {
 	h := &hub{
 		server:  l,
 		eventID: eventID,

@@ -31,6 +31,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/guard"
+	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/calls"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -61,7 +62,7 @@ const (
 
 // Server has all websockets, and the hubs of the events and waiting rooms that they follow.
 type Server struct {
-	engine  Engine
+	engine  *backend.Backend
 	calls   *calls.Server
 	callers Callers
 	limits  Limits
@@ -80,8 +81,8 @@ type Server struct {
 	closed  bool
 	sockets int // open websockets and upgrades under way, <= limits.Connections
 	conns   map[*conn]struct{}
-	events  map[string]*hub   // by event, those with refs > 0
-	rooms   map[Line]*roomHub // by waiting room, those with refs > 0
+	events  map[string]*hub           // by event, those with refs > 0
+	rooms   map[backend.Line]*roomHub // by waiting room, those with refs > 0
 }
 
 // timing has the timeouts and intervals. Tests set shorter ones.
@@ -100,7 +101,7 @@ type timing struct {
 
 // New returns a Server. It starts no goroutine. answers answers the calls of clients. g guards the calls to an embedder's
 // engine; it is nil if the engine is Usher's own. The only errors are the Registerer's.
-func New(e Engine, answers *calls.Server, callers Callers, limits Limits, log *slog.Logger, g *guard.Guard, r prometheus.Registerer) (*Server, error) {
+func New(e *backend.Backend, answers *calls.Server, callers Callers, limits Limits, log *slog.Logger, g *guard.Guard, r prometheus.Registerer) (*Server, error) {
 	m, err := newMetrics(r)
 	if err != nil {
 		return nil, err
@@ -117,7 +118,7 @@ func New(e Engine, answers *calls.Server, callers Callers, limits Limits, log *s
 		buffers: &sync.Pool{},
 		conns:   map[*conn]struct{}{},
 		events:  map[string]*hub{},
-		rooms:   map[Line]*roomHub{},
+		rooms:   map[backend.Line]*roomHub{},
 	}
 	l.ctx, l.cancel = context.WithCancel(context.Background())
 	return l, nil

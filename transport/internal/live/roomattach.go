@@ -5,7 +5,8 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/api"
+	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/scope"
 )
 
 // subscribeTicket starts to follow a queue ticket, in place of an earlier subscription to it. The ticket is its
@@ -27,8 +28,8 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 	if err != nil {
 		return err
 	}
-	if err := api.FollowableTicket(ctx, p); err != nil {
-		return err
+	if !scope.Of(ctx).Reaches(p.EventID) {
+		return engine.ErrUnknownTicket
 	}
 	c.unsubscribe(req.key())
 	f := &ticketFollow{hub: c.server.attachRoom(line), ticket: req.ticket, n: n, index: -1, first: sharedOf(p)}
@@ -46,7 +47,7 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 
 // attachRoom returns a waiting room's hub, starts it if necessary, and counts the caller in. detachRoom counts the
 // caller out. Only a conn's reader may call attachRoom; see attach.
-func (l *Server) attachRoom(line Line) *roomHub {
+func (l *Server) attachRoom(line backend.Line) *roomHub {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	h := l.rooms[line]

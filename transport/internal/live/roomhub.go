@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 const (
@@ -21,7 +22,7 @@ const (
 // is true.
 type roomHub struct {
 	server *Server
-	line   Line
+	line   backend.Line
 	ctx    context.Context
 	stop   context.CancelFunc
 	refs   int // guarded by Server.mu
@@ -45,7 +46,7 @@ type roomOp struct {
 	leave bool // false: the follower joins
 }
 
-func newRoomHub(l *Server, line Line) *roomHub {
+func newRoomHub(l *Server, line backend.Line) *roomHub {
 	h := &roomHub{server: l, line: line, inbox: newInbox[roomOp](), facts: map[string]*roomFacts{}}
 	// The hub reads this replica's memory, even while there is no leader.
 	h.ctx, h.stop = context.WithCancel(engine.WithConsistency(l.ctx, engine.Local))

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 const (
@@ -31,7 +32,7 @@ func (h *roomHub) advance() error {
 		return nil
 	}
 	version := h.version
-	if err := h.line.View(func(v LineView) { version = v.Version() }); err != nil {
+	if err := h.line.View(func(v backend.LineView) { version = v.Version() }); err != nil {
 		return err
 	}
 	moved := version != h.version
@@ -74,7 +75,7 @@ func (h *roomHub) sweep() error {
 // lookAtNext reads how the tickets of the next n followers stand, all at one moment.
 func (h *roomHub) lookAtNext(n int) (int, error) {
 	h.statuses = h.statuses[:0]
-	err := h.line.View(func(v LineView) {
+	err := h.line.View(func(v backend.LineView) {
 		for range n {
 			if h.next >= len(h.subs) {
 				h.next = 0

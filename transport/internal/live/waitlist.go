@@ -6,7 +6,8 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/api"
+	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/scope"
 )
 
 // isSwept reports whether the subscription follows a hold or an entry of a waiting list, which are read again after each
@@ -18,20 +19,19 @@ func (c *conn) followableEntry(ctx context.Context, entryID string) (engine.Wait
 	if err := c.server.callers.May(ctx, access.ReadOwn); err != nil {
 		return engine.WaitlistEntry{}, err
 	}
-	e, ok := c.server.engine.(waitlister)
-	if !ok {
+	if c.server.engine.WaitlistEntry == nil {
 		return engine.WaitlistEntry{}, engine.ErrUnknownEntry
 	}
-	w, err := e.WaitlistEntry(ctx, entryID)
-	if err == nil {
-		err = api.FollowableEntry(ctx, w)
+	w, err := c.server.engine.WaitlistEntry(ctx, entryID)
+	if err == nil && !scope.Covers(scope.Of(ctx), w.HolderID, w.EventID, nil) {
+		err = engine.ErrUnknownEntry
 	}
 	return w, err
 }
 
 // readEntry sends an entry whose status differs from what its client was last sent.
-func readEntry(ctx context.Context, e Engine, s *sub) error {
-	w, err := e.(waitlister).WaitlistEntry(ctx, s.entryID)
+func readEntry(ctx context.Context, e *backend.Backend, s *sub) error {
+	w, err := e.WaitlistEntry(ctx, s.entryID)
 	if errors.Is(err, engine.ErrUnknownEntry) {
 		return nil // the party left so long ago that the engine forgot it
 	}

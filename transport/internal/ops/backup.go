@@ -10,25 +10,21 @@ import (
 // backup streams a backup. If it fails before the first byte, it answers 503. If it fails later, it drops the
 // connection, so that the client sees that the backup is incomplete.
 func (o *Ops) backup(w http.ResponseWriter, r *http.Request) {
-	body := answer.NewStream(w, "application/octet-stream")
-	ended, err := o.audit(r, "")
+	body := answer.NewStream(w, "application/octet-stream", nil)
+	entry, err := o.beginAudit(r, "")
 	if err == nil {
 		err = o.engine.Backup(r.Context(), body)
 	}
 	switch {
 	case err == nil:
-		ended(http.StatusOK)
+		o.engine.Keys.End(entry, http.StatusOK, "")
 		o.log.Info("usher: a backup was made", "bytes", body.Bytes)
 	case body.Bytes > 0:
-		o.log.Warn("usher: a backup was not completed", "bytes", body.Bytes, "err", err)
-		panic(http.ErrAbortHandler)
+		body.BreakOff(o.log, r, "usher: a backup was not completed", err)
 	default:
 		o.log.Warn("usher: a backup failed", "err", err)
-		p := *problem.Of(err)
-		if p.Status != http.StatusServiceUnavailable {
-			p.Kind = problem.Kind{Status: http.StatusServiceUnavailable, Code: p.Code, Title: p.Title, Retryable: true}
-		}
-		ended(p.Status)
+		p := problem.Unavailable(err)
+		o.engine.Keys.End(entry, p.Status, "")
 		p.Detail = problem.Trimmed(err) // operators may see every error
 		p.Write(w, "")
 	}

@@ -3,11 +3,13 @@
 package ops
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
 	"net/http/pprof"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
@@ -17,22 +19,18 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-// Ops answers the operators of one node.
+// Ops serves the operators of one node.
 type Ops struct {
-	engine   Engine
-	core     *engine.Engine
+	engine   *backend.Backend
 	log      *slog.Logger
 	stopping <-chan struct{}
-	audit    Audit
+	warnings func() []string          // nil if the engine has none
+	seen     func() []engine.SeenNode // nil if the engine does not know the other nodes
 }
 
-// Audit stores what a request is about to do, and why. If reason is "", it is that of the request's header. ended stores the
-// status of the answer. After an error the request must not be answered.
-type Audit func(r *http.Request, reason string) (ended func(status int), err error)
-
 // New returns an Ops. Once stopping is closed, the node is not ready.
-func New(e Engine, core *engine.Engine, audit Audit, log *slog.Logger, stopping <-chan struct{}) *Ops {
-	return &Ops{engine: e, core: core, audit: audit, log: log, stopping: stopping}
+func New(e *backend.Backend, log *slog.Logger, stopping <-chan struct{}) *Ops {
+	return &Ops{e, log, stopping, backend.Method(e, "Warnings", e.Core.Warnings), backend.Method(e, "Seen", e.Core.Seen)}
 }
 
 // Handler serves everything on the operators' listener. /metrics shows gatherer; it does not exist if gatherer is nil.
@@ -47,7 +45,7 @@ func (o *Ops) Handler(gatherer prometheus.Gatherer) http.Handler {
 	o.clusterRoutes(mux)
 	o.paymentRoutes(mux)
 	o.hookRoutes(mux)
-	mux.HandleFunc("GET /rooms/{event_id}/keys", withOperatorHeader(o.roomKeys))
+	mux.HandleFunc("GET /rooms/{event_id}/keys", o.write(10*time.Second, o.roomKeys))
 	mux.HandleFunc("/debug/pprof/", pprof.Index)
 	mux.HandleFunc("/debug/pprof/cmdline", commandLine)
 	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)
@@ -78,16 +76,6 @@ type readiness struct {
 	Nodes    []engine.SeenNode    `json:"nodes,omitempty"`
 }
 
-// observer is an engine that has warnings for operators, and knows the state of other nodes. These methods are not part
-// of Engine, so that the engines of embedders need not have them.
-type observer interface {
-	Warnings() []string
-	Seen() []engine.SeenNode
-}
-
-// voter is an engine whose node can vote in a cluster. Its method is not part of Engine either.
-type voter interface{ Voting() error }
-
 var errStopping = errors.New("stopping")
 
 // NotReady returns why this node should get no requests and no other node should be stopped now, nil if it is ready.
@@ -99,13 +87,7 @@ func (o *Ops) NotReady() error {
 		return errStopping
 	default:
 	}
-	if v, ok := o.engine.(voter); ok {
-		return v.Voting()
-	}
-	if err := o.engine.Ready(); err != nil || o.core == nil {
-		return err
-	}
-	return o.core.Voting()
+	return o.engine.Voting()
 }
 
 // readyz answers 200 if NotReady returns nil, otherwise 503. With ?verbose it adds the state of every group, warnings,
@@ -117,8 +99,8 @@ func (o *Ops) readyz(w http.ResponseWriter, r *http.Request) {
 	}
 	if r.URL.Query().Has("verbose") {
 		state.Groups = o.engine.Status()
-		if e, ok := backend.As[observer](o.engine, o.core); ok {
-			state.Warnings, state.Nodes = e.Warnings(), e.Seen()
+		if o.warnings != nil && o.seen != nil {
+			state.Warnings, state.Nodes = o.warnings(), o.seen()
 		}
 	}
 	_ = answer.JSON(w, status, state) // strings and numbers cannot fail
@@ -134,4 +116,13 @@ func Starting(why func() string, rest http.Handler) http.Handler {
 	})
 	mux.Handle("/", rest)
 	return mux
+}
+
+// roomKeys reads a request for the keys by which shops verify admissions themselves. Anyone who has a key can make admissions,
+// so it is audited like a write.
+func (o *Ops) roomKeys(_ http.ResponseWriter, r *http.Request) (action, error) {
+	return action{do: func(ctx context.Context) (any, error) {
+		keys, err := o.engine.RoomKeys(ctx, r.PathValue("event_id"))
+		return answer.NeverNull(keys), err
+	}}, nil
 }

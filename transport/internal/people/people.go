@@ -88,14 +88,13 @@ type exchange struct {
 
 type exchangeKey struct{}
 
-// With returns a context that has the request's answer to a check. In a batch, only claims without an answer of their
-// own have the batch's.
-func (c *Checker) With(ctx context.Context, w http.ResponseWriter, r *http.Request) context.Context {
-	if c == nil || len(r.Header[Header]) == 0 && ctx.Value(exchangeKey{}) == nil {
-		return ctx
-	}
-	return context.WithValue(ctx, exchangeKey{}, &exchange{r.Header.Get(Header), w.Header()})
+// With returns a context with the solution that a request has sent, and the headers of its response.
+func With(ctx context.Context, solution string, response http.Header) context.Context {
+	return context.WithValue(ctx, exchangeKey{}, &exchange{solution, response})
 }
+
+// InContext reports whether ctx comes from With. In a batch, only the claims without a solution of their own inherit the batch's.
+func InContext(ctx context.Context) bool { return ctx.Value(exchangeKey{}) != nil }
 
 // Asks reports whether the caller must prove something before it does this. A shop's server, with a key, need not.
 func (c *Checker) Asks(caller engine.Caller, to Action) bool {

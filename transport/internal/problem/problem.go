@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"net/http"
 	"runtime/debug"
@@ -275,26 +276,53 @@ func (p *Problem) json(outcome engine.Outcome) []byte {
 	return data
 }
 
-// Write sends the problem as the response. outcome is empty for a read.
-func (p *Problem) Write(w http.ResponseWriter, outcome engine.Outcome) {
+// Type is the content type of problem documents.
+const Type = "application/problem+json"
+
+// Body returns the problem document. outcome is empty for a read.
+func (p *Problem) Body(outcome engine.Outcome) []byte {
 	data := p.Document
 	if data == nil {
 		data = p.json(outcome)
 	}
-	data = append(data, '\n') // like all other responses, so that a shell prompt starts on a new line
-	h := w.Header()
-	for _, name := range []string{"ETag", "Content-Encoding", "Location", "Usher-Version", "Usher-Epoch", NextHeader, "Link"} {
-		h.Del(name) // these belong to the response that failed
+	return append(data, '\n') // like all other responses, so that a terminal's prompt begins on a new line
+}
+
+// Header returns the headers that only some problems have. It is nil for most.
+func (p *Problem) Header() http.Header {
+	switch {
+	case p.Status == http.StatusServiceUnavailable || p.RetryAfter > 0:
+		return http.Header{"Retry-After": {strconv.Itoa(max(1, int(math.Ceil(p.RetryAfter.Seconds()))))}}
+	case p.Status == http.StatusUnauthorized:
+		return http.Header{"Www-Authenticate": {"Bearer"}}
 	}
-	h.Set("Content-Type", "application/problem+json")
+	return nil
+}
+
+// ResetHeader removes the headers of a response that has failed, and forbids caching.
+func ResetHeader(h http.Header) {
+	for _, name := range [...]string{"Etag", "Content-Encoding", "Location", "Usher-Version", "Usher-Epoch", NextHeader, "Link"} {
+		delete(h, name)
+	}
+	h["Cache-Control"] = []string{"no-store"}
+}
+
+// Write sends the problem, for handlers outside of package dispatch.
+func (p *Problem) Write(w http.ResponseWriter, outcome engine.Outcome) {
+	data, h := p.Body(outcome), w.Header()
+	ResetHeader(h)
+	maps.Copy(h, p.Header())
+	h.Set("Content-Type", Type)
 	h.Set("Content-Length", strconv.Itoa(len(data)))
-	h.Set("Cache-Control", "no-store")
-	if p.Status == http.StatusServiceUnavailable || p.RetryAfter > 0 {
-		h.Set("Retry-After", strconv.Itoa(max(1, int(math.Ceil(p.RetryAfter.Seconds())))))
-	}
-	if p.Status == http.StatusUnauthorized {
-		h.Set("WWW-Authenticate", "Bearer")
-	}
 	w.WriteHeader(p.Status)
 	_, _ = w.Write(data) // an error means that the client has gone
+}
+
+// Unavailable returns an error's problem as a 503, for clients that should retry whatever the cause.
+func Unavailable(err error) *Problem {
+	p := *Of(err)
+	if p.Status != http.StatusServiceUnavailable {
+		p.Kind = Kind{Status: http.StatusServiceUnavailable, Code: p.Code, Title: p.Title, Retryable: true}
+	}
+	return &p
 }

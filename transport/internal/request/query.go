@@ -19,17 +19,12 @@ type Query struct {
 	err    error
 }
 
-func ReadQuery(r *http.Request) *Query {
-	q := QueryOf(r)
-	return &q
-}
-
-// QueryOf is like ReadQuery, but returns the Query by value, which saves an allocation.
-func QueryOf(r *http.Request) Query {
-	if r.URL.RawQuery == "" {
+// ParseQuery parses a query string.
+func ParseQuery(raw string) Query {
+	if raw == "" {
 		return Query{}
 	}
-	values, err := url.ParseQuery(r.URL.RawQuery)
+	values, err := url.ParseQuery(raw)
 	if err != nil {
 		return Query{err: problem.BadField("query", "is malformed")}
 	}
@@ -96,6 +91,11 @@ func (q *Query) Integer(name string, min, max uint64) uint64 {
 	return n
 }
 
+// Page returns the parameters of a paged list: the cursor after, and the limit, 0 if it is not given.
+func (q *Query) Page() (after string, limit int) {
+	return q.TextOrEmpty("after"), int(q.Integer("limit", 1, 1000))
+}
+
 // Done returns the first mistake, nil if there is none. A parameter that nothing has read is a mistake.
 func (q *Query) Done() error {
 	if q.err != nil || len(q.values) == 0 {
@@ -106,10 +106,8 @@ func (q *Query) Done() error {
 
 // NoQuery returns an error if the request has any query parameter.
 func NoQuery(r *http.Request) error {
-	if r.URL.RawQuery == "" {
-		return nil
-	}
-	return ReadQuery(r).Done()
+	q := ParseQuery(r.URL.RawQuery)
+	return q.Done()
 }
 
 // Consistency returns ctx with the consistency level that ?consistency= names. Without the parameter, reads are stale.
@@ -123,10 +121,4 @@ func (q *Query) Consistency(ctx context.Context) (context.Context, engine.Consis
 		q.Refuse("consistency", "must be stale, leader or linearizable")
 	}
 	return engine.WithConsistency(ctx, level), level
-}
-
-// ReadLevel reads the consistency level as the last parameter, and returns the query's first mistake.
-func ReadLevel(ctx context.Context, q *Query) (context.Context, error) {
-	ctx, _ = q.Consistency(ctx)
-	return ctx, q.Done()
 }

@@ -1,9 +1,8 @@
 package wire
 
 import (
-	"strconv"
-
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/jsonw"
 )
 
 // In live frames a standing area is a pair: its index and its free places. JSON frames have these pairs beside the
@@ -25,17 +24,12 @@ func appendAreasFree(b []byte, areas []engine.AreaFree) []byte {
 		return b
 	}
 	b = append(b, `,"areas":[`...)
-	for i, a := range areas {
-		if i > 0 {
-			b = append(b, ',')
-		}
-		b = append(b, '[')
-		b = strconv.AppendUint(b, uint64(a.Index), 10)
-		b = append(b, ',')
-		b = strconv.AppendInt(b, int64(a.Free), 10)
-		b = append(b, ']')
+	for _, a := range areas {
+		b = jsonw.Uint(b, `[`, a.Index)
+		b = jsonw.Int(b, `,`, a.Free)
+		b = append(b, `],`...)
 	}
-	return append(b, ']')
+	return jsonw.CloseList(b)
 }
 
 // AreasFrame returns the text frame that follows a binary one, nil if there are no areas in it. from is nil if areas
@@ -44,10 +38,10 @@ func AreasFrame(eventID string, from *uint64, to uint64, areas []engine.AreaFree
 	if len(areas) == 0 {
 		return nil
 	}
-	b := append([]byte(`{"areas":{"event_id":`), appendQuoted(nil, eventID)...)
+	b := jsonw.String(nil, `{"areas":{"event_id":`, eventID)
 	if from != nil {
-		b = strconv.AppendUint(append(b, `,"from":`...), *from, 10)
+		b = jsonw.Uint(b, `,"from":`, *from)
 	}
-	b = strconv.AppendUint(append(b, `,"to":`...), to, 10)
+	b = jsonw.Uint(b, `,"to":`, to)
 	return append(appendAreasFree(b, areas), `}}`...)
 }

@@ -2,9 +2,9 @@ package wire
 
 import (
 	"encoding/base64"
-	"strconv"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/jsonw"
 )
 
 // AppendHeatClasses appends the text frame that gives a new follower all of an event's heat.
@@ -14,14 +14,10 @@ func AppendHeatClasses(b []byte, eventID string, c engine.HeatClasses, sections,
 	b = base64.StdEncoding.AppendEncode(b, c.Seats)
 	b = append(b, `","sections":[`...)
 	for i := range sections {
-		if i > 0 {
-			b = append(b, ',')
-		}
-		b = append(b, '0'+c.Sections[i/2]>>(4*(i%2))&0xf)
+		b = append(b, '0'+c.Sections[i/2]>>(4*(i%2))&0xf, ',')
 	}
-	b = append(b, ']')
-	b = appendViewers(b, viewers)
-	return append(b, `}}`...)
+	b = jsonw.CloseList(b)
+	return append(jsonw.Int(b, `,"viewers":`, viewers), `}}`...)
 }
 
 // AppendHeatChange appends the text frame with the seats and sections whose heat class has changed. Empty lists are
@@ -30,13 +26,11 @@ func AppendHeatChange(b []byte, eventID string, c engine.HeatChange, viewers int
 	b = appendHeat(b, eventID)
 	b = appendClasses(b, "seats", c.Seats)
 	b = appendClasses(b, "sections", c.Sections)
-	b = appendViewers(b, viewers)
-	return append(b, `}}`...)
+	return append(jsonw.Int(b, `,"viewers":`, viewers), `}}`...)
 }
 
 func appendHeat(b []byte, eventID string) []byte {
-	b = append(b, `{"heat":{"event_id":`...)
-	return appendQuoted(b, eventID)
+	return jsonw.String(b, `{"heat":{"event_id":`, eventID)
 }
 
 func appendClasses(b []byte, name string, list []engine.HeatClass) []byte {
@@ -44,18 +38,9 @@ func appendClasses(b []byte, name string, list []engine.HeatClass) []byte {
 		return b
 	}
 	b = append(b, `,"`+name+`":[`...)
-	for i, c := range list {
-		if i > 0 {
-			b = append(b, ',')
-		}
-		b = append(b, '[')
-		b = strconv.AppendUint(b, uint64(c.Index), 10)
-		b = append(b, ',', '0'+c.Class, ']')
+	for _, c := range list {
+		b = jsonw.Uint(b, `[`, c.Index)
+		b = append(b, ',', '0'+c.Class, ']', ',')
 	}
-	return append(b, ']')
-}
-
-func appendViewers(b []byte, viewers int) []byte {
-	b = append(b, `,"viewers":`...)
-	return strconv.AppendInt(b, int64(viewers), 10)
+	return jsonw.CloseList(b)
 }

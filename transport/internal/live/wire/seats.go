@@ -5,10 +5,9 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"encoding/hex"
-	"encoding/json"
-	"strconv"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/jsonw"
 )
 
 // The kinds of binary frames. The kind is a frame's first byte.
@@ -21,14 +20,10 @@ const EpochBytes = 16
 
 // AppendJSONSnapshot appends the text frame that answers subscription id with a seat map.
 func AppendJSONSnapshot(b []byte, id uint64, m *engine.SeatMap) []byte {
-	b = append(b, `{"id":`...)
-	b = strconv.AppendUint(b, id, 10)
-	b = append(b, `,"snapshot":{"event_id":`...)
-	b = appendQuoted(b, m.EventID)
-	b = append(b, `,"epoch":`...)
-	b = appendQuoted(b, m.Epoch)
-	b = append(b, `,"version":`...)
-	b = strconv.AppendUint(b, m.Version, 10)
+	b = jsonw.Uint(b, `{"id":`, id)
+	b = jsonw.String(b, `,"snapshot":{"event_id":`, m.EventID)
+	b = jsonw.String(b, `,"epoch":`, m.Epoch)
+	b = jsonw.Uint(b, `,"version":`, m.Version)
 	b = append(b, `,"seats":"`...)
 	b = base64.StdEncoding.AppendEncode(b, m.Packed)
 	b = append(b, '"')
@@ -37,28 +32,16 @@ func AppendJSONSnapshot(b []byte, id uint64, m *engine.SeatMap) []byte {
 
 // AppendJSONDelta appends the text frame of a delta. It is the same for all followers of the event.
 func AppendJSONDelta(b []byte, eventID string, d engine.Delta) []byte {
-	b = append(b, `{"delta":{"event_id":`...)
-	b = appendQuoted(b, eventID)
-	b = append(b, `,"from":`...)
-	b = strconv.AppendUint(b, d.From, 10)
-	b = append(b, `,"to":`...)
-	b = strconv.AppendUint(b, d.To, 10)
+	b = jsonw.String(b, `{"delta":{"event_id":`, eventID)
+	b = jsonw.Uint(b, `,"from":`, d.From)
+	b = jsonw.Uint(b, `,"to":`, d.To)
 	b = append(b, `,"seats":[`...)
-	for i, c := range d.Seats {
-		if i > 0 {
-			b = append(b, ',')
-		}
-		b = append(b, '[')
-		b = strconv.AppendUint(b, uint64(c.Seat), 10)
-		b = append(b, ',', '0'+byte(c.Status&3), ']')
+	for _, c := range d.Seats {
+		b = jsonw.Uint(b, `[`, c.Seat)
+		b = append(b, ',', '0'+byte(c.Status&3), ']', ',')
 	}
-	b = append(b, ']')
+	b = jsonw.CloseList(b)
 	return append(appendAreasFree(b, d.Areas), `}}`...)
-}
-
-func appendQuoted(b []byte, s string) []byte {
-	quoted, _ := json.Marshal(s) // cannot fail for a string
-	return append(b, quoted...)
 }
 
 // AppendBinSnapshot appends the binary frame that answers subscription id with a seat map: 1, id, version, number of

@@ -1,0 +1,116 @@
+package transport
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"net"
+	"net/http"
+	"time"
+
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+// httpConn is the [dispatch.Conn] of a request of net/http.
+type httpConn struct {
+	dispatch.Request
+	w            http.ResponseWriter
+	r            *http.Request
+	authenticate func(*http.Request) (context.Context, error)
+}
+
+func newHTTPConn(w http.ResponseWriter, r *http.Request, authenticate func(*http.Request) (context.Context, error)) *httpConn {
+	c := &httpConn{w: w, r: r, authenticate: authenticate}
+	c.Conn, c.Method, c.URL, c.Header = c, r.Method, *r.URL, r.Header
+	return c
+}
+
+// serve serves a request that has its Resource.
+func (c *httpConn) serve(p *dispatch.Pipeline) {
+	c.w.Header().Set("X-Content-Type-Options", "nosniff")
+	if c.r.ContentLength != 0 {
+		// The deadline is for a body that the route does not read: net/http drains it afterwards.
+		_ = http.NewResponseController(c.w).SetReadDeadline(time.Now().Add(request.BodyTimeout))
+	}
+	p.Serve(&c.Request)
+}
+
+// serveHTTP serves the main listener.
+func (s *Server) serveHTTP(w http.ResponseWriter, r *http.Request) {
+	c := newHTTPConn(w, r, s.authenticate)
+	if s.pipeline.Match(&c.Request) {
+		s.callers.describe(r, &c.Request)
+	} else if s.isPage(&c.Request) {
+		c.Resource = s.page
+	}
+	if c.Resource.Pattern == "/v1/events" {
+		s.announceReadURL(w, r)
+	}
+	if s.cors(&c.Request, "", func(name, value string) { addHeader(w.Header(), name, value) }) {
+		w.WriteHeader(http.StatusNoContent)
+		return
+	}
+	c.serve(s.pipeline)
+}
+
+func (c *httpConn) BaseContext() context.Context { return c.r.Context() }
+
+func (c *httpConn) Authenticate() (context.Context, error) { return c.authenticate(c.r) }
+
+func (c *httpConn) ReadBody(limit int64, timeout time.Duration) ([]byte, error) {
+	return request.ReadBody(c.w, c.r, limit, timeout)
+}
+
+func (*httpConn) CanStream() error { return nil }
+
+func (c *httpConn) Send() error {
+	res := &c.Response
+	if res.Type == problem.Type {
+		problem.ResetHeader(c.w.Header())
+	}
+	c.CopyHeaders(c.w.Header())
+	if res.Stream != nil {
+		return res.Stream(statusWriter{c.w, &c.Sent}, c.r)
+	}
+	c.Sent = res.Status
+	c.w.WriteHeader(res.Status)
+	if len(res.Body) > 0 {
+		_, _ = c.w.Write(res.Body) // an error means that the client has gone
+	}
+	return nil
+}
+
+// statusWriter notes the status that a stream has sent.
+type statusWriter struct {
+	http.ResponseWriter
+	status *int
+}
+
+func (w statusWriter) WriteHeader(status int) {
+	*w.status = cmp.Or(*w.status, status)
+	w.ResponseWriter.WriteHeader(status)
+}
+
+func (w statusWriter) Write(b []byte) (int, error) {
+	*w.status = cmp.Or(*w.status, http.StatusOK)
+	return w.ResponseWriter.Write(b)
+}
+
+// Unwrap gives http.ResponseController the inner writer.
+func (w statusWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+// Hijack is for the websocket library, which does not use Unwrap.
+func (w statusWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
+	*w.status = http.StatusSwitchingProtocols
+	return http.NewResponseController(w.ResponseWriter).Hijack()
+}
+
+// addHeader adds to Vary, and replaces any other header that an application's middleware has set.
+func addHeader(h http.Header, name, value string) {
+	if name != "Vary" {
+		h.Del(name)
+	}
+	h.Add(name, value)
+}

@@ -1,0 +1,64 @@
+package api
+
+import (
+	"context"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/accept"
+	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+)
+
+// cached makes a public GET route whose response is rendered once for each state of its resource. read is not called for a
+// request that equals an earlier one.
+func (a *API) cached(pattern string, read func(*Request) *answer.Wanted) Route {
+	return dispatch.Public(pattern, access.See, func(c *Request) (Response, error) {
+		key, usual := answer.KeyOf(pattern, &c.URL, c.Header)
+		var asked *answer.Asked
+		if usual {
+			asked = a.asked.Find(key)
+		}
+		ctx, known := c.Context(), asked != nil // read's consistency level is for Wanted.Now alone
+		if !known {
+			want := read(c)
+			if err := c.Decoded(); err != nil {
+				return Response{}, err
+			}
+			asked = &answer.Asked{Want: want, Coding: accept.Encoding(c.Header.Values("Accept-Encoding"), want.Codings...)}
+		}
+		form, stale, err := a.bodies.Answer(ctx, asked.Want, asked.Coding, c.Header.Values("If-None-Match"))
+		if err != nil {
+			return Response{}, err
+		}
+		if usual && !known && !asked.Want.Once {
+			a.asked.Keep(key, asked)
+		}
+		if stale > 0 {
+			c.ResponseHeader().Set(answer.StaleHeader, answer.Itoa(answer.WholeSeconds(stale)))
+		}
+		return Response{Status: form.Status, Header: form.Header, Body: form.Body}, nil
+	})
+}
+
+// asJSON are the codings of JSON bodies.
+var asJSON = []string{answer.Zstd, answer.Gzip}
+
+// eventState returns the state of an event's seats at a consistency level.
+func (a *API) eventState(ctx context.Context, eventID string, level engine.Consistency) (answer.State, error) {
+	if level != engine.Stale {
+		ctx = engine.WithConsistency(ctx, level)
+	}
+	at, err := a.Engine.SeatVersion(ctx, eventID)
+	if err != nil {
+		return answer.State{}, err
+	}
+	return a.withStale(ctx, eventID, answer.State{Name: at.Epoch, Version: at.Version})
+}
+
+// withStale adds to an event's state whether this node may be behind.
+func (a *API) withStale(ctx context.Context, eventID string, at answer.State) (answer.State, error) {
+	var err error
+	at.Stale, err = a.Engine.Stale(ctx, eventID)
+	return at, err
+}

@@ -1,0 +1,45 @@
+package api
+
+import (
+	"io"
+	"net/http"
+	"strings"
+
+	"github.com/usherhq/usher/transport/internal/answer"
+)
+
+// listRequest is a request for one page of a list as JSON, or for all of it in another format.
+type listRequest[Query any] struct {
+	query Query
+	media string
+}
+
+const tooManyExports = "too many lists are being sent; try again later"
+
+// download returns a response that streams a file. If write fails after the first byte, the connection is dropped, so that the
+// client sees that the file is incomplete. what names the content in the log.
+func (a *API) download(what, kind string, header http.Header, write func(io.Writer) error) Response {
+	return Response{Type: kind, Stream: func(w http.ResponseWriter, r *http.Request) error {
+		body := answer.NewStream(w, kind, header)
+		err := write(body)
+		switch {
+		case err == nil && body.Bytes == 0:
+			_, err = body.Write(nil) // an empty list: send only the headers
+		case err != nil && body.Bytes > 0:
+			body.BreakOff(a.Log, r, "usher: a list of "+what+" was not completed", err)
+		}
+		return err
+	}}
+}
+
+// attachment returns the header that makes a browser save a CSV or NDJSON file under this name.
+func attachment(name, media string) http.Header {
+	extension := ".ndjson"
+	if media == answer.TypeCSV {
+		extension = ".csv"
+	}
+	return http.Header{"Content-Disposition": {`attachment; filename="` + strings.ReplaceAll(name, ":", "-") + extension + `"`}}
+}
+
+// csvWithHeader is the content type of CSV whose first line names the columns.
+const csvWithHeader = answer.TypeCSV + "; charset=utf-8; header=present"

@@ -1,0 +1,124 @@
+package api
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"net/http"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/answer"
+)
+
+// wantEvents reads a request for a page of events, by date.
+func (a *API) wantEvents(c *Request) *answer.Wanted {
+	q := c.Query()
+	c.Consistency()
+	filter := engine.EventFilter{
+		Series:  q.Text("series"),
+		VenueID: q.Text("venue_id"),
+		From:    q.Text("from"),
+		To:      q.Text("to"),
+		Status:  engine.EventStatus(q.Text("status")),
+		Query:   q.TextOrEmpty("q"),
+	}
+	filter.After, filter.Limit = q.Page()
+	level := engine.ConsistencyFrom(c.Context())
+	want := eventsWanted(fmt.Sprintf("events %d %#v", level, filter))
+	want.Now = func(ctx context.Context) (answer.State, error) {
+		page, err := a.Engine.Events(engine.WithConsistency(ctx, level), filter)
+		return answer.State{Name: nameOf(&page)}, err
+	}
+	want.Read = func(ctx context.Context) ([]byte, answer.State, error) {
+		page, err := a.Engine.Events(ctx, filter)
+		if err != nil {
+			return nil, answer.State{}, err
+		}
+		at := answer.State{Name: nameOf(&page)}
+		items := make([]engine.Event, len(page.Items)) // never null in JSON
+		for i, e := range page.Items {
+			items[i] = answer.Event(e)
+		}
+		page.Items = items
+		body, err := answer.Marshal(page)
+		return body, at, err
+	}
+	want.Head = func(h http.Header, at answer.State) { h.Set("ETag", `"`+at.Name+`"`) }
+	return want
+}
+
+// nameOf returns a name for what a page of events shows.
+func nameOf(page *engine.EventPage) string {
+	d := sha256.New()
+	for i := range page.Items {
+		e := &page.Items[i]
+		fmt.Fprintf(d, "%s %s %d %t\n", e.EventID, settledName(e), e.Version, e.Stale)
+	}
+	fmt.Fprint(d, page.Next)
+	return hex.EncodeToString(d.Sum(nil)[:16])
+}
+
+// settledName returns a name for what an event's answer shows besides its seats. Everything else follows from these fields.
+func settledName(e *engine.Event) string {
+	name := e.Epoch
+	if e.SettingsVersion > 1 {
+		name += "." + answer.Itoa(uint64(e.SettingsVersion))
+	}
+	if e.Status != engine.EventOpen && e.Status != "" {
+		name += "." + string(e.Status)
+	}
+	if r := e.Refunds; r != nil {
+		name += fmt.Sprintf(".%d.%d.%d", r.Total, r.Done, r.Failed)
+	}
+	return name
+}
+
+// eventsWanted returns what requests for events and for lists of them have in common.
+func eventsWanted(name string) *answer.Wanted {
+	return &answer.Wanted{
+		Name:    name,
+		Type:    answer.TypeJSON,
+		Vary:    []string{"Accept-Encoding"},
+		Caching: "no-cache",
+		Codings: asJSON,
+	}
+}
+
+// wantEvent reads a request for one event.
+func (a *API) wantEvent(c *Request) *answer.Wanted {
+	eventID := readID("event_id")(c)
+	level := engine.ConsistencyFrom(c.Context())
+	want := eventsWanted(fmt.Sprint("event ", level, " ", eventID))
+	want.Now = func(ctx context.Context) (answer.State, error) {
+		if level != engine.Stale {
+			ctx = engine.WithConsistency(ctx, level)
+		}
+		e, err := a.Engine.Event(ctx, eventID)
+		if err != nil {
+			return answer.State{}, err
+		}
+		return a.withStale(ctx, eventID, answer.State{Name: settledName(&e), Version: e.Version})
+	}
+	want.Read = func(ctx context.Context) ([]byte, answer.State, error) {
+		e, err := a.Engine.Event(ctx, eventID)
+		if err != nil {
+			return nil, answer.State{}, err
+		}
+		at, err := a.withStale(ctx, eventID, answer.State{Name: settledName(&e), Version: e.Version})
+		if err != nil {
+			return nil, at, err
+		}
+		e.Stale = at.Stale > 0
+		body, err := answer.Marshal(answer.Event(e))
+		return body, at, err
+	}
+	want.Head = func(h http.Header, at answer.State) {
+		stale := ""
+		if at.Stale > 0 {
+			stale = ".stale"
+		}
+		h.Set("ETag", `"`+at.Name+"."+answer.Itoa(at.Version)+".event"+stale+`"`)
+	}
+	return want
+}

@@ -1,0 +1,43 @@
+package api
+
+import (
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/scope"
+)
+
+// resaleRoutes returns the routes by which buyers give tickets back for resale.
+func (a *API) resaleRoutes() []Route {
+	e := a.Engine
+	giveBack := backend.Method(e, "GiveBack", e.Core.GiveBack)
+	resale := backend.Method(e, "Resale", e.Core.Resale)
+	takeBack := backend.Method(e, "TakeBack", e.Core.TakeBack)
+	const path = "/v1/bookings/{booking_id}/resale"
+	return []Route{
+		dispatch.Define("POST", path, access.Buy, scope.Booking, readGiveBack, giveBack, ok),
+		dispatch.Define("GET", path, access.ReadOwn, scope.Booking, readBookingID, resale, ok),
+		dispatch.Define("DELETE", path, access.Buy, scope.Booking, readTakeBack, takeBack, ok),
+	}
+}
+
+func readGiveBack(c *Request) engine.ResaleRequest {
+	return engine.ResaleRequest(readCancel(c)) // names the seats in the same way
+}
+
+// readTakeBack reads which seat or place to take back. A request without a body names at most one; without any, it is about
+// all.
+func readTakeBack(c *Request) engine.ResaleRequest {
+	q := c.Query()
+	r := engine.ResaleRequest{BookingID: c.Path("booking_id")}
+	if seat := q.Text("seat_id"); seat != "" {
+		r.SeatIDs = []string{seat}
+	}
+	if area := q.Text("area_id"); area != "" {
+		r.Areas = []engine.AreaRequest{{AreaID: area, Quantity: 1}}
+	}
+	c.ActFor(q.Text("holder_id"))
+	r.IdempotencyKey = c.IdempotencyKey()
+	return r
+}

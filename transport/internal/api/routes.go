@@ -1,0 +1,32 @@
+package api
+
+import (
+	"slices"
+
+	"golang.org/x/time/rate"
+
+	"github.com/usherhq/usher/transport/internal/answer"
+)
+
+// New returns the API of an engine.
+func New(c Config) *API {
+	a := &API{
+		Config:  c,
+		bodies:  answer.NewCache(c.CacheBytes),
+		uploads: make(chan struct{}, c.ChartUploads),
+		exports: make(chan struct{}, c.Exports),
+		waits:   make(chan struct{}, c.FeedWaits),
+
+		alternatives: rate.NewLimiter(alternativesPerSecond, alternativesAtOnce),
+	}
+	a.routes = slices.DeleteFunc(slices.Concat(
+		a.chartRoutes(), a.eventRoutes(), a.seatRoutes(), a.blockRoutes(), a.heatRoutes(),
+		a.claimRoutes(), a.reservationRoutes(), a.bookingRoutes(), a.moveRoutes(), a.orderRoutes(), a.feedRoutes(),
+		a.queueRoutes(), a.roomRoutes(), a.invitationRoutes(), a.waitlistRoutes(), a.resaleRoutes(),
+		a.doorRoutes(), a.webhookRoutes(), a.KeyRoutes(), callerRoutes(),
+	), func(t Route) bool { return !t.Served() })
+	return a
+}
+
+// Routes returns the routes under /v1 that the engine supports, except those for websockets and batches.
+func (a *API) Routes() []Route { return a.routes }

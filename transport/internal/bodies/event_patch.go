@@ -1,0 +1,140 @@
+package bodies
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	jsonpatch "github.com/evanphx/json-patch/v5"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+// settingNames are the fields that EventSpec reads. TestSettingNames compares them with engine.EventSpec.
+var settingNames = strings.Fields(`venue_id event_date show_time timezone chart_id name series onsale_at offsale_at hold_seconds prices
+	ticket_types channel_prices seat_prices fees vouchers ticket_rules keep_after_decline strategy orphans limits channels waiting_room`)
+
+// Document is a JSON object whose numbers are json.Number, so that they stay exact.
+type Document map[string]any
+
+// Text returns the same JSON for equal documents, whatever order and blanks they came with.
+func (d Document) Text() []byte {
+	text, _ := json.Marshal(d) // cannot fail: all values come from JSON
+	return text
+}
+
+func decodeExactly(text []byte, to any) error {
+	d := json.NewDecoder(bytes.NewReader(text))
+	d.UseNumber()
+	return d.Decode(to)
+}
+
+// documentOf returns an event's settings as the body that would create it.
+func documentOf(spec *engine.EventSpec) (d Document, err error) {
+	text, err := json.Marshal(spec)
+	if err == nil {
+		err = decodeExactly(text, &d)
+	}
+	fillNulls(d)
+	return d, err
+}
+
+// fillNulls writes Go's nil maps, such as a ticket type without prices, as empty objects.
+func fillNulls(object map[string]any) {
+	for name, value := range object {
+		if value == nil {
+			object[name] = map[string]any{}
+		} else if inner, ok := value.(map[string]any); ok {
+			fillNulls(inner)
+		}
+	}
+}
+
+// EventPatch reads the settings in a merge patch. It leaves other fields unread, so that they are refused even if they are null.
+func EventPatch(body *request.Fields) Document {
+	patch := Document{}
+	for _, name := range settingNames {
+		if raw := body.Any(name); raw != nil {
+			var value any
+			_ = decodeExactly(raw, &value) // cannot fail: the body is well formed
+			patch[name] = value
+		}
+	}
+	return patch
+}
+
+// Apply applies a merge patch to an event's settings. What it names is then read as for a new event. The rest is not read
+// again, because a program may have given the event more than a request can.
+func (d Document) Apply(spec *engine.EventSpec) error {
+	if err := d.checkChannels(); err != nil {
+		return err
+	}
+	all, err := documentOf(spec)
+	if err != nil {
+		return err
+	}
+	named := Document{"venue_id": spec.VenueID, "event_date": spec.EventDate, "chart_id": spec.ChartID, "timezone": spec.Timezone}
+	for name := range d {
+		if value, has := all[name]; has {
+			named[name] = value
+		}
+	}
+	merged, err := jsonpatch.MergePatch(named.Text(), d.withCodesOf(spec).Text())
+	if err != nil {
+		return fmt.Errorf("usher: the change cannot be applied to the event: %w", err)
+	}
+	body := request.ReadObject(merged)
+	read := EventSpec(body)
+	if err := body.Done(); err != nil {
+		return err
+	}
+	changed, err := documentOf(&read)
+	if err != nil {
+		return err
+	}
+	for name := range d {
+		all[name] = changed[name]
+	}
+	*spec = engine.EventSpec{}
+	return json.Unmarshal(all.Text(), spec)
+}
+
+// withCodesOf returns the patch with the event's vouchers spelled as they are stored, because case does not count in a code.
+func (d Document) withCodesOf(spec *engine.EventSpec) Document {
+	vouchers, ok := d["vouchers"].(map[string]any)
+	if !ok {
+		return d
+	}
+	spelled := make(map[string]any, len(vouchers))
+	for _, code := range slices.Sorted(maps.Keys(vouchers)) {
+		stored := strings.ToUpper(strings.TrimSpace(code))
+		_, known := spec.Vouchers[stored]
+		if _, twice := spelled[stored]; !known || twice {
+			stored = code
+		}
+		spelled[stored] = vouchers[code]
+	}
+	out := maps.Clone(d)
+	out["vouchers"] = spelled
+	return out
+}
+
+// checkChannels refuses null for a channel's key or seats. The merge would take it for a field that was left out, which stays.
+func (d Document) checkChannels() error {
+	channels, _ := d["channels"].(map[string]any)
+	for _, name := range slices.Sorted(maps.Keys(channels)) {
+		c, _ := channels[name].(map[string]any)
+		for _, field := range []string{"key", "seat_ids", "sections"} {
+			replaced := field != "key" && (c["seat_ids"] != nil || c["sections"] != nil)
+			if value, named := c[field]; named && value == nil && !replaced {
+				return problem.BadField("channels."+name+"."+field, "cannot be removed: null for the whole channel ends it, and an empty seat_ids takes all its seats")
+			}
+		}
+	}
+	return nil
+}

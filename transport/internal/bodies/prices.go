@@ -1,0 +1,121 @@
+package bodies
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+// maxUses is how many holds and bookings a voucher can be limited to.
+const maxUses = 10_000
+
+// readPriceSettings reads the settings of an event that decide what its places cost, besides prices.
+func readPriceSettings(body *request.Fields) engine.PriceSettings {
+	return engine.PriceSettings{
+		TicketTypes:   named(body, "ticket_types", Prices),
+		ChannelPrices: named(body, "channel_prices", readChannelPrices),
+		SeatPrices:    named(body, "seat_prices", readSeatPrice),
+		Fees:          named(body, "fees", readFee),
+		Vouchers:      named(body, "vouchers", readVoucher),
+		TicketRules:   named(body, "ticket_rules", readTicketRule),
+	}
+}
+
+// named reads an object whose field names the sender chooses, and whose values are objects; nil if it is not given.
+func named[T any](body *request.Fields, name string, read func(*request.Fields) T) map[string]T {
+	if !body.Has(name) {
+		return nil
+	}
+	all, fields := map[string]T{}, body.Object(name)
+	for _, key := range fields.Names() {
+		value := fields.Object(key)
+		all[key] = read(value)
+		_ = value.Done() // the whole body's Done returns this mistake too
+	}
+	return all
+}
+
+// Money reads an amount in minor units, and its currency.
+func Money(body *request.Fields) engine.Money {
+	return engine.Money{Amount: body.Integer("amount", 0, request.MaxExact), Currency: body.Text("currency")}
+}
+
+func readChannelPrices(body *request.Fields) engine.ChannelPrices {
+	return engine.ChannelPrices{Prices: named(body, "prices", Money), TicketTypes: named(body, "ticket_types", Prices)}
+}
+
+func readSeatPrice(body *request.Fields) engine.SeatPrice {
+	return engine.SeatPrice{Money: Money(body), TicketTypes: named(body, "ticket_types", Money)}
+}
+
+func readFee(body *request.Fields) engine.Fee {
+	fee := engine.Fee{Per: request.Choice(body, "per", engine.PerTicket, engine.PerBooking)}
+	if fee.Per == "" {
+		body.Refuse("per", "is missing: ticket or booking")
+	}
+	fee.Amount, fee.Percent = readShare(body)
+	return fee
+}
+
+func readVoucher(body *request.Fields) engine.Voucher {
+	v := engine.Voucher{Uses: int(body.OptionalInteger("uses", 1, maxUses))}
+	v.Amount, v.Percent = readShare(body)
+	return v
+}
+
+// readShare reads an amount of money, or a percentage.
+func readShare(body *request.Fields) (*engine.Money, engine.Percent) {
+	if body.Has("amount") {
+		body.Forbid("cannot be used with amount", "percent")
+		amount := body.Object("amount")
+		m := Money(amount)
+		_ = amount.Done()
+		return &m, 0
+	}
+	var p engine.Percent
+	raw := body.Any("percent")
+	if raw == nil {
+		body.Refuse("percent", "is missing, and so is amount: one of them is needed")
+	} else if err := p.UnmarshalJSON(raw); err != nil {
+		body.Refuse("percent", err.Error())
+	}
+	return nil, p
+}
+
+func readTicketRule(body *request.Fields) engine.TicketRule {
+	rule := engine.TicketRule{PerNeeded: int(body.OptionalInteger("per_needed", 1, engine.MaxSeatsPerHold))}
+	if body.Has("needs") {
+		rule.Needs = body.Texts("needs")
+	}
+	return rule
+}
+
+// readSeats reads seats with their ticket types.
+func readSeats(body *request.Fields, it *engine.ItemRequest) {
+	seats := request.Objects(body, "seats", func(seat *request.Fields) engine.TicketRequest {
+		return engine.TicketRequest{SeatID: seat.Text("seat_id"), Type: seat.OptionalText("ticket_type")}
+	})
+	it.SeatIDs = make([]string, len(seats))
+	for i := range seats {
+		it.SeatIDs[i] = seats[i].SeatID
+	}
+	if seats = slices.DeleteFunc(seats, func(s engine.TicketRequest) bool { return s.Type == "" }); len(seats) > 0 {
+		it.Tickets = seats
+	}
+}
+
+// readTicketTypes reads how many places of an area, of the best seats, or of either, are of which ticket type.
+func readTicketTypes(body *request.Fields, areaID string) (tickets []engine.TicketRequest) {
+	if !body.Has("ticket_types") {
+		return nil
+	}
+	types := body.Object("ticket_types")
+	for _, name := range types.Names() {
+		if n := int(types.Integer(name, 0, engine.MaxSeatsPerHold)); n > 0 {
+			tickets = append(tickets, engine.TicketRequest{Type: strings.TrimSpace(name), AreaID: areaID, Count: n})
+		}
+	}
+	return tickets
+}

@@ -1,0 +1,108 @@
+package bodies
+
+import (
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+// MaxTTLSeconds is the longest that a hold may last. The engine grants more than an hour only to operators.
+const MaxTTLSeconds = int64(engine.MaxLongHold / time.Second)
+
+var (
+	modes = []engine.Mode{engine.ModeDirect, engine.ModeSkipLocked, engine.ModeOptimistic, engine.ModeLease, engine.ModeQueue, engine.ModeAuto}
+
+	acceptances    = []engine.Accept{engine.AcceptExact, engine.AcceptSuggest, engine.AcceptSubstitute}
+	orphanPolicies = []engine.Orphans{engine.OrphansAllow, engine.OrphansAvoid, engine.OrphansForbid}
+)
+
+// ofOneEvent names the fields that are about one event. If a request has items, these fields are in each item.
+var ofOneEvent = []string{"event_id", "seat_ids", "seats", "best", "areas", "ticket_types", "voucher", "expected", "if_version", "channel_key"}
+
+// Reservation reads a claim. claimant reads its holder.
+func Reservation(body *request.Fields, claimant func() string) engine.HoldRequest {
+	var req engine.HoldRequest
+	if body.Has("items") {
+		body.Forbid("must be in each of items instead", ofOneEvent...)
+		req.Items = request.Objects(body, "items", readItem)
+		req.AnyOf = body.Flag("any_of", false)
+		req.SameSeats = body.Flag("same_seats", false)
+	} else {
+		body.Forbid("is for requests with items only", "any_of", "same_seats")
+		it := readItem(body)
+		req.EventID, req.SeatIDs, req.Areas, req.Best = it.EventID, it.SeatIDs, it.Areas, it.Best
+		req.Expected, req.IfVersion, req.ChannelKey = it.Expected, it.IfVersion, it.ChannelKey
+		req.Tickets, req.Voucher = it.Tickets, it.Voucher
+	}
+	req.HolderID = claimant()
+	req.TTL = time.Duration(body.OptionalInteger("ttl_seconds", 1, MaxTTLSeconds)) * time.Second
+	req.Mode = request.Choice(body, "mode", modes...)
+	req.Accept = request.Choice(body, "accept", acceptances...)
+	req.Orphans = request.Choice(body, "orphans", orphanPolicies...)
+	req.Tier = body.OptionalText("tier")
+	return req
+}
+
+// readItem reads what is wanted of one event: seats by id or the best free ones, with or without places in areas, or
+// only places in areas.
+func readItem(body *request.Fields) engine.ItemRequest {
+	it := engine.ItemRequest{EventID: body.Text("event_id")}
+	switch {
+	case body.Has("best"):
+		body.Forbid("cannot be used with best", "seat_ids", "seats", "expected")
+		best := body.Object("best")
+		it.Tickets = readTicketTypes(best, "")
+		it.Best = readBest(best)
+	case body.Has("seats"):
+		if body.Has("seat_ids") {
+			body.Refuse("seats", "is instead of seat_ids")
+		}
+		readSeats(body, &it)
+	case body.Has("seat_ids") || !body.Has("areas"):
+		it.SeatIDs = body.Texts("seat_ids")
+	}
+	it.Areas = request.OptionalObjects(body, "areas", func(area *request.Fields) engine.AreaRequest {
+		a := Area(area)
+		it.Tickets = append(it.Tickets, readTicketTypes(area, a.AreaID)...)
+		return a
+	})
+	it.Tickets = append(it.Tickets, readTicketTypes(body, "")...)
+	it.Voucher = body.OptionalText("voucher")
+	it.Expected = request.OptionalObjects(body, "expected", readExpected)
+	it.IfVersion = body.OptionalVersion("if_version")
+	it.ChannelKey = body.OptionalText("channel_key")
+	return it
+}
+
+// Area reads a number of places in a standing area.
+func Area(body *request.Fields) engine.AreaRequest {
+	return engine.AreaRequest{AreaID: body.Text("area_id"), Quantity: int(body.Integer("quantity", 1, engine.MaxSeatsPerHold))}
+}
+
+func readExpected(body *request.Fields) engine.SeatVersion {
+	return engine.SeatVersion{SeatID: body.Text("seat_id"), Version: uint64(body.Integer("version", 0, request.MaxExact))}
+}
+
+func readBest(body *request.Fields) *engine.BestRequest {
+	best := &engine.BestRequest{
+		Quantity:    int(body.Integer("quantity", 1, engine.MaxSeatsPerHold)),
+		Category:    body.OptionalText("category"),
+		Section:     body.OptionalText("section"),
+		Apart:       !body.Flag("adjacent", true),
+		AcrossAisle: body.Flag("across_aisle", false),
+		Accessible:  int(body.OptionalInteger("accessible", 0, engine.MaxSeatsPerHold)),
+		Companion:   int(body.OptionalInteger("companion", 0, engine.MaxSeatsPerHold)),
+	}
+	switch {
+	case !body.Has("near"):
+	case body.IsText("near"):
+		best.Near = body.Text("near")
+	default:
+		near := body.Object("near")
+		best.NearPoint = &engine.Point{X: near.Number("x"), Y: near.Number("y")}
+		_ = near.Done() // the whole body's Done returns this mistake too; the same holds for best
+	}
+	_ = body.Done()
+	return best
+}

@@ -1,0 +1,10 @@
+// Package dispatch is the pipeline that every API request passes, whether it came over net/http or fasthttp, in a batch or
+// in a websocket frame:
+//
+//	authenticate, rate-limit, authorize    Pipeline.Admit
+//	decode, audit, check the scope, call   Define
+//	encode, send, measure                  Pipeline.Serve
+//
+// An adapter fills in a [Request], implements [Conn], and calls [Pipeline.Match] and [Pipeline.Serve]. The adapters are in
+// packages transport and calls, and the routes in package api. Begin with pipeline.go.
+package dispatch

@@ -1,0 +1,188 @@
+package dispatch
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/limits"
+	"github.com/usherhq/usher/transport/internal/people"
+	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+// Config has what a pipeline needs besides its routes.
+type Config struct {
+	Engine  *backend.Backend
+	Log     *slog.Logger
+	Latency *prometheus.HistogramVec
+	Limiter *limits.Limiter // nil for no rate limits
+	// Closed reports whether even public routes are refused, because the server waits for its first key.
+	Closed func() bool
+}
+
+// Pipeline serves requests. Once its routes are added, it may be used from many goroutines at once.
+type Pipeline struct {
+	Config
+	root    node
+	unknown Resource
+}
+
+// New returns a pipeline without routes.
+func New(c Config) *Pipeline { return &Pipeline{Config: c, unknown: Resource{Pattern: "unknown"}} }
+
+// Serve serves a request that has its Resource, and sends the response.
+func (p *Pipeline) Serve(r *Request) {
+	start := time.Now()
+	defer r.release()
+	p.Run(r, p.respond)
+	p.Measure(r.Resource, r.Method, cmp.Or(r.Sent, http.StatusOK), time.Since(start))
+}
+
+func (p *Pipeline) respond(r *Request) (Response, error) {
+	if r.redirect != "" {
+		return Response{Status: http.StatusTemporaryRedirect, Location: r.redirect}, nil
+	}
+	t := r.Resource.route(r.Method)
+	if t == nil {
+		return Response{}, r.noRoute()
+	}
+	if t.long {
+		if err := r.Conn.CanStream(); err != nil {
+			return Response{}, err
+		}
+	}
+	if t.FromServers && !r.Nested {
+		r.ctx, r.Engine = engine.WithCaller(r.Conn.BaseContext(), engine.Caller{}), p.Engine // the route verifies a signature instead
+	} else if err := p.Admit(r, t.Needs); err != nil {
+		return Response{}, err
+	}
+	if solution := r.Header.Values(people.Header); len(solution) > 0 || people.InContext(r.ctx) {
+		r.ctx = people.With(r.ctx, request.First(solution), r.ResponseHeader())
+	}
+	r.audited = t.audited
+	return t.handle(r)
+}
+
+// Admit authenticates, rate-limits and authorizes a request. Every request passes it before its body is parsed.
+func (p *Pipeline) Admit(r *Request, needs access.Right) error {
+	ctx, rejected := r.Conn.Authenticate()
+	r.ctx, r.Caller, r.Engine = ctx, engine.CallerFrom(ctx), p.Engine
+	if rejected != nil { // whoever tries tokens is limited like a caller without one
+		r.Caller, r.acting = engine.Caller{Identity: &access.Identity{Role: access.Nobody}, Address: r.Caller.Address}, true
+	}
+	if err := p.Limiter.Call(r.Caller); err != nil {
+		return err
+	}
+	if rejected != nil && (needs != access.See || p.Closed()) { // a page whose token has expired still shows the seats
+		return rejected
+	}
+	return Authorize(ctx, r.Caller.Identity, needs)
+}
+
+// Authorize returns an error if the caller lacks a permission.
+func Authorize(ctx context.Context, i *access.Identity, needs access.Right) error {
+	if i.May(needs) {
+		return nil
+	}
+	if why, expired := ctx.Value(expiredKey{}).(error); expired {
+		return why
+	}
+	if i.Role == access.Nobody {
+		return fmt.Errorf("%w: send a key or a buyer's token, as Authorization: Bearer …", access.ErrUnauthenticated)
+	}
+	return &problem.Problem{Kind: problem.Forbidden, Detail: fmt.Sprintf("a caller with the role %s may not do this; it needs one of %s", i.Role, request.Joined(access.RolesWith(needs)))}
+}
+
+type expiredKey struct{}
+
+// Expired returns a context whose caller has lost its credentials, as on a websocket that outlives its token. That caller may
+// do only what everybody may, and Authorize returns why for the rest.
+func Expired(ctx context.Context, why error) context.Context {
+	nobody := engine.Caller{Identity: &access.Identity{Role: access.Nobody}, Address: engine.CallerFrom(ctx).Address}
+	return context.WithValue(engine.WithCaller(ctx, nobody), expiredKey{}, why)
+}
+
+// Run sends the response that respond returns. An error or a panic becomes a problem document.
+func (p *Pipeline) Run(r *Request, respond func(*Request) (Response, error)) {
+	if err := r.try(respond); err != nil {
+		p.Fail(r, err)
+	}
+}
+
+func (r *Request) try(respond func(*Request) (Response, error)) (err error) {
+	defer func() {
+		v := recover()
+		if v == http.ErrAbortHandler && r.Conn.CanStream() == nil {
+			panic(v) // net/http's way to drop a connection
+		}
+		if v != nil {
+			err = problem.OfPanic(v)
+		}
+	}()
+	if r.Response, err = respond(r); err != nil {
+		return err
+	}
+	if err := r.Response.encode(); err != nil {
+		return err
+	}
+	return r.Conn.Send()
+}
+
+// Fail sends an error's problem document. An internal error gets an id, under which the log has the details that clients
+// must not see.
+func (p *Pipeline) Fail(r *Request, err error) {
+	doc := problem.Of(err)
+	cause := cmp.Or(doc.Cause, err) // doc itself has only what clients may see
+	if doc.Status == http.StatusInternalServerError {
+		id := rand.Text()[:13]
+		doc.Extra = map[string]any{"id": id}
+		p.Log.Error("a request failed", "id", id, "method", r.Method, "path", r.loggedPath(), "error", cause)
+	}
+	if r.Sent != 0 {
+		p.Log.Error("a request failed after its response had begun", "path", r.loggedPath(), "error", cause)
+		return
+	}
+	r.Response = Response{Status: doc.Status, Type: problem.Type, Header: doc.Header(), Body: doc.Body(Outcome(r.Method, err))}
+	_ = r.Conn.Send() // every transport can send a problem document
+}
+
+// loggedPath returns a request's path without tickets. Anyone who has a queue ticket gets its admission token.
+func (r *Request) loggedPath() string {
+	if r.Resource != nil && slices.Contains(r.Resource.Params, "ticket") {
+		return r.Resource.Pattern
+	}
+	return r.URL.Path
+}
+
+// Outcome says whether a failed write was applied; "" for a read.
+func Outcome(method string, err error) engine.Outcome {
+	if method == http.MethodGet || method == http.MethodHead {
+		return ""
+	}
+	if _, panicked := errors.AsType[*problem.Panic](err); panicked {
+		return engine.OutcomeUnknown
+	}
+	return problem.OutcomeOf(err)
+}
+
+// release gives back what the request has held.
+func (r *Request) release() {
+	if r.slots != nil {
+		<-r.slots
+	}
+	if r.Response.buffer != nil {
+		buffers.Put(r.Response.buffer)
+	}
+}

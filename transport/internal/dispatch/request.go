@@ -1,0 +1,94 @@
+package dispatch
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+// Conn is what differs between the transports. One goroutine calls it, for one request.
+type Conn interface {
+	// BaseContext returns the context of the connection, without authenticating anybody.
+	BaseContext() context.Context
+	// Authenticate returns that context with the caller. After an error, that caller has only its address.
+	Authenticate() (context.Context, error)
+	// ReadBody returns a body of at most limit bytes, which must arrive within the timeout.
+	ReadBody(limit int64, timeout time.Duration) ([]byte, error)
+	// CanStream returns nil if the transport carries streams and long bodies, and otherwise the error for the client.
+	CanStream() error
+	// Send sends the request's Response and sets its Sent. If it fails without setting Sent, it is called again with a
+	// problem document.
+	Send() error
+}
+
+// Request is one API call. An adapter sets the first group of fields, and the pipeline sets the others.
+type Request struct {
+	Conn   Conn
+	Method string
+	URL    url.URL
+	Header request.Header
+	Text   string // the body, if the adapter has it as a string: that saves copying it
+	Nested bool   // the call is in a batch or a websocket frame
+
+	Resource *Resource
+	Caller   engine.Caller
+	Engine   *backend.Backend // for scope checks
+	Response Response
+	Sent     int // the status that was sent; 0 until then
+
+	ctx      context.Context
+	acting   bool // Caller.Holder has changed, and ctx does not have it yet
+	params   [maxParams]string
+	redirect string // the canonical form of a path that has "//" or ".."
+	header   http.Header
+	slots    chan struct{} // the semaphore that the request holds; see Acquire
+
+	query  request.Query
+	parsed bool            // query is set
+	body   *request.Fields // nil until Body or BodyOf is called
+	key    string
+	err    error // the first invalid input outside of the query and the JSON body
+
+	audited bool
+	reason  string
+}
+
+// SetTarget sets URL from a path and query. It returns false if they are malformed.
+func (r *Request) SetTarget(target string) bool {
+	if strings.HasPrefix(target, "/") && !strings.Contains(target, "%") && request.Printable(target) {
+		r.URL.Path, r.URL.RawQuery, _ = strings.Cut(target, "?")
+		return true
+	}
+	u, err := url.ParseRequestURI(target)
+	if err == nil {
+		r.URL = *u
+	}
+	return err == nil
+}
+
+// Context returns the context for engine calls. It has the caller and the consistency level.
+func (r *Request) Context() context.Context {
+	if r.acting {
+		r.ctx, r.acting = engine.WithCaller(r.ctx, r.Caller), false
+	}
+	return r.ctx
+}
+
+// Path returns the path segment that the route's pattern calls name. It panics if there is none, so that a scope check
+// cannot pass by examining nothing.
+func (r *Request) Path(name string) string { return r.params[slices.Index(r.Resource.Params, name)] }
+
+// ResponseHeader returns the headers that are sent whether the call succeeds or fails.
+func (r *Request) ResponseHeader() http.Header {
+	if r.header == nil {
+		r.header = http.Header{}
+	}
+	return r.header
+}

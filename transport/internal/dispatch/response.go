@@ -1,0 +1,72 @@
+package dispatch
+
+import (
+	"net/http"
+	"strconv"
+	"sync"
+
+	"github.com/usherhq/usher/transport/internal/answer"
+)
+
+// Response is what a route returns. It has at most one of Value, Body and Stream.
+type Response struct {
+	Status   int
+	Type     string      // Content-Type. If it is set, so is Cache-Control: no-store, unless Header has another.
+	Location string      // "" for none
+	Header   http.Header // further headers; may be nil, and is never modified
+
+	Value any    // is encoded as JSON
+	Body  []byte // must not change afterwards
+	// Stream takes the connection over, for a download or a websocket. Only the main listener supports it. It sets its own
+	// headers. An error that it returns before it has written anything becomes the response.
+	Stream func(w http.ResponseWriter, r *http.Request) error
+
+	buffer *buffer // that Body was appended to
+}
+
+type buffer [answer.UsualResponse]byte
+
+var buffers = sync.Pool{New: func() any { return new(buffer) }}
+
+// Rendered returns a response with the JSON that render appends to a pooled buffer.
+func Rendered(status int, location string, render func([]byte) []byte) Response {
+	b := buffers.Get().(*buffer)
+	return Response{Status: status, Type: answer.TypeJSON, Location: location, Body: append(render(b[:0]), '\n'), buffer: b}
+}
+
+// Pooled reports whether Body is reused after Send returns.
+func (res *Response) Pooled() bool { return res.buffer != nil }
+
+func (res *Response) encode() (err error) {
+	if res.Value != nil {
+		res.Type = answer.TypeJSON
+		res.Body, err = answer.Marshal(res.Value)
+	}
+	return err
+}
+
+// Headers returns the response's headers other than those in its fields Type and Location. Either may be nil.
+func (r *Request) Headers() [2]http.Header { return [...]http.Header{r.header, r.Response.Header} }
+
+// CopyHeaders adds the response's headers to h, which may already have those of an application's middleware.
+func (r *Request) CopyHeaders(h http.Header) {
+	for _, from := range r.Headers() {
+		for name, values := range from {
+			if name == "Vary" && h[name] != nil {
+				values = append(h[name], values...)
+			}
+			h[name] = values
+		}
+	}
+	res := &r.Response
+	if res.Location != "" {
+		h["Location"] = []string{res.Location}
+	}
+	if res.Type == "" || res.Stream != nil {
+		return
+	}
+	h["Content-Type"], h["Content-Length"] = []string{res.Type}, []string{strconv.Itoa(len(res.Body))}
+	if h["Cache-Control"] == nil {
+		h["Cache-Control"] = []string{"no-store"}
+	}
+}

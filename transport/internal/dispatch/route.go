@@ -1,0 +1,101 @@
+package dispatch
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/problem"
+)
+
+// Route is one call that clients can make. Only Define and Public make routes.
+type Route struct {
+	Method  string
+	Pattern string       // a path, in which {name} stands for one segment
+	Needs   access.Right // "" if FromServers
+	// FromServers marks a webhook. Its signature authenticates the sender, and pages of other origins may not call it.
+	FromServers bool
+
+	long    bool
+	audited bool
+	handle  func(*Request) (Response, error) // nil if the engine lacks the operation
+}
+
+// Signed is the permission of a route that verifies the sender's signature itself. In a batch or over a websocket, only
+// callers who are trusted with everything may use it.
+const Signed access.Right = "signed"
+
+// Define makes a route.
+//
+//   - permission says which roles may call it, and scope which events, holds or bookings; see package scope.
+//   - read decodes everything that a request may contain.
+//   - call is the engine's method, and knows nothing of HTTP. If it is nil, the route is not served.
+//   - reply makes the response.
+//
+// A write that needs an operator's permission is recorded in the audit log. Define panics if permission or scope is missing.
+func Define[In, Out any](method, pattern string, permission access.Right, scope func(*Request, In) error,
+	read func(*Request) In, call func(context.Context, In) (Out, error), reply func(Out) Response) Route {
+	if scope == nil || permission != Signed && len(access.RolesWith(permission)) == 0 {
+		panic("dispatch: " + method + " " + pattern + " needs a permission and a scope")
+	}
+	t := Route{Method: method, Pattern: pattern, Needs: permission}
+	t.audited = method != http.MethodGet && (permission == access.Run || permission == access.Make || permission == access.Govern)
+	if permission == Signed {
+		t.Needs, t.FromServers = "", true
+	}
+	t.handle = func(r *Request) (Response, error) {
+		in := read(r)
+		if err := r.Decoded(); err != nil {
+			return Response{}, err
+		}
+		entry, err := r.beginAudit() // before the scope check, so that the log has rejected attempts too
+		if err != nil {
+			return Response{}, err
+		}
+		var out Out
+		if err = scope(r, in); err == nil {
+			out, err = call(r.Context(), in)
+		}
+		if err != nil {
+			if entry != 0 {
+				r.Engine.Keys.End(entry, problem.Of(err).Status, "")
+			}
+			return Response{}, err
+		}
+		res := reply(out)
+		r.Engine.Keys.End(entry, res.Status, res.Location)
+		return res, nil
+	}
+	return t.If(call != nil)
+}
+
+// Public makes a GET route that is open to everybody, and so has no scope. It panics for a permission that needs a key.
+func Public(pattern string, permission access.Right, handle func(*Request) (Response, error)) Route {
+	if !access.Nobody.May(permission) {
+		panic("dispatch: GET " + pattern + " is not public: use Define")
+	}
+	return Route{Method: http.MethodGet, Pattern: pattern, Needs: permission, handle: handle}
+}
+
+// If returns a route that is served only if the engine has all the methods that it calls.
+func (t Route) If(supported bool) Route {
+	if !supported {
+		t.handle = nil
+	}
+	return t
+}
+
+// Served reports whether the engine supports the route.
+func (t Route) Served() bool { return t.handle != nil }
+
+// Long marks a route whose request or response can be a long stream. Only the main listener serves it.
+func (t Route) Long() Route {
+	t.long = true
+	return t
+}
+
+// Unaudited marks an operators' route that changes nothing that they decide.
+func (t Route) Unaudited() Route {
+	t.audited = false
+	return t
+}

@@ -1,0 +1,55 @@
+// Package exports writes whole lists of bookings and tickets, in the formats that applications, spreadsheets and printers take.
+package exports
+
+import (
+	"bufio"
+	"encoding/json"
+	"io"
+)
+
+// Writer writes a list page by page.
+type Writer[T any] interface {
+	Write(page []T) error
+	Close() error // writes the end of the list
+}
+
+const bufferSize = 32 << 10
+
+// Pages writes all pages of a list. open writes its head. read returns the page after a cursor, and the next cursor. Nothing
+// reaches w until the first buffer is full, so an early error can still become a problem document.
+func Pages[T any](w io.Writer, open func(io.Writer) (Writer[T], error), read func(after string) (page []T, next string, err error)) error {
+	buffer := bufio.NewWriterSize(w, bufferSize)
+	list, err := open(buffer)
+	if err != nil {
+		return err
+	}
+	for after, more := "", true; more; more = after != "" {
+		var page []T
+		if page, after, err = read(after); err != nil {
+			return err
+		}
+		if err := list.Write(page); err != nil {
+			return err
+		}
+	}
+	if err := list.Close(); err != nil {
+		return err
+	}
+	return buffer.Flush()
+}
+
+// NDJSON returns a writer of one JSON value a line.
+func NDJSON[T any](to io.Writer) Writer[T] { return ndjson[T]{json.NewEncoder(to)} }
+
+type ndjson[T any] struct{ to *json.Encoder }
+
+func (n ndjson[T]) Write(page []T) error {
+	for i := range page {
+		if err := n.to.Encode(&page[i]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (ndjson[T]) Close() error { return nil }

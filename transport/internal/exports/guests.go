@@ -1,0 +1,97 @@
+package exports
+
+import (
+	"encoding/csv"
+	"html/template"
+	"io"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/formula"
+)
+
+// Guests writes the head of an event's list for the door, and returns a writer for its tickets.
+func Guests(media string, to io.Writer, eventID string) (Writer[engine.Guest], error) {
+	switch media {
+	case answer.TypeCSV:
+		c := lines{csv.NewWriter(to)}
+		return c, c.to.Write(columns)
+	case answer.TypeHTML:
+		return page{to}, top.Execute(to, eventID)
+	}
+	return NDJSON[engine.Guest](to), nil
+}
+
+// columns of the CSV. New ones come at the end, because some applications read columns by position.
+var columns = []string{
+	"ticket_id", "section", "row", "number", "seat_id", "area_id", "category", "holder_id", "booking_id", "checked_in_at", "door",
+	"ticket_type", "name", "order_reference",
+}
+
+type lines struct{ to *csv.Writer }
+
+func (l lines) Write(guests []engine.Guest) error {
+	for i := range guests {
+		g := &guests[i]
+		at := ""
+		if g.CheckedInAt != nil {
+			at = g.CheckedInAt.UTC().Format(time.RFC3339)
+		}
+		line := []string{g.TicketID, g.Section, g.Row, g.Number, g.SeatID, g.AreaID, g.Category, g.HolderID, g.BookingID, at, g.Door, g.TicketType, g.Name, g.OrderReference}
+		for i := range line {
+			line[i] = formula.Harmless(line[i])
+		}
+		if err := l.to.Write(line); err != nil {
+			return err
+		}
+	}
+	l.to.Flush()
+	return l.to.Error()
+}
+
+func (l lines) Close() error {
+	l.to.Flush()
+	return l.to.Error()
+}
+
+// page is a table with a box to tick for each ticket. Printers repeat its head on each sheet.
+type page struct{ to io.Writer }
+
+// GuestsPolicy allows the page its own style, and nothing else.
+const GuestsPolicy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+
+var top = template.Must(template.New("top").Parse(`<!doctype html>
+<html lang="en"><meta charset="utf-8"><title>{{.}}</title>
+<style>
+body { font: 10pt sans-serif; margin: 1cm }
+table { border-collapse: collapse; width: 100% }
+td, th { border-bottom: 1px solid #999; padding: 3pt 6pt; text-align: left }
+tr { break-inside: avoid }
+.in { text-decoration: line-through }
+@page { margin: 1cm }
+</style>
+<h1>{{.}}</h1>
+<table><thead><tr><th>In<th>Section<th>Row<th>Seat<th>Holder<th>Type<th>Name<th>Order<th>Ticket</thead>
+`))
+
+var rows = template.Must(template.New("rows").Parse(`{{range .}}<tr{{if .CheckedInAt}} class="in"{{end}}><td>{{if .CheckedInAt}}☑{{else}}☐{{end}}<td>{{or .Section .AreaID}}<td>{{.Row}}<td>{{.Number}}<td>{{.HolderID}}<td>{{.TicketType}}<td>{{.Name}}<td>{{.OrderReference}}<td>…{{.Tail}}
+{{end}}`))
+
+type row struct{ *engine.Guest }
+
+// Tail returns the end of the ticket's id, which is enough to tell the tickets of a seat apart. The whole id admits people.
+func (r row) Tail() string { return r.TicketID[max(0, len(r.TicketID)-6):] }
+
+func (p page) Write(guests []engine.Guest) error {
+	list := make([]row, len(guests))
+	for i := range guests {
+		list[i] = row{&guests[i]}
+	}
+	return rows.Execute(p.to, list)
+}
+
+func (p page) Close() error {
+	_, err := io.WriteString(p.to, "</table>\n</html>\n")
+	return err
+}

@@ -1,0 +1,115 @@
+package ops
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+// OperatorHeader is described at transport.OperatorHeader.
+const OperatorHeader = "Usher-Operator"
+
+// CheckHeader returns an error if a request that changes something lacks OperatorHeader.
+func CheckHeader(r *http.Request) error {
+	if r.Header.Get(OperatorHeader) == "" {
+		return &problem.Problem{Kind: problem.BadRequest, Detail: "the header " + OperatorHeader + " is missing: use the usher command, or set it to anything"}
+	}
+	return nil
+}
+
+// read makes a handler that responds with the result of do as JSON.
+func read(timeout time.Duration, do func(ctx context.Context, r *http.Request) (any, error)) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		ctx, cancel := context.WithTimeout(r.Context(), timeout)
+		defer cancel()
+		result, err := do(ctx, r)
+		if err == nil {
+			err = answer.JSON(w, http.StatusOK, result)
+		}
+		if err != nil {
+			problemOf(err).Write(w, "")
+		}
+	}
+}
+
+// list makes a handler that responds with a page of a list. The query may have after and limit.
+func list[Query engine.PaymentQuery | engine.FailedMessageQuery, Page any](page func(context.Context, Query) (Page, error)) http.HandlerFunc {
+	return read(writeTimeout, func(ctx context.Context, r *http.Request) (any, error) {
+		q := request.ParseQuery(r.URL.RawQuery)
+		after, limit := q.Page()
+		if err := q.Done(); err != nil {
+			return nil, err
+		}
+		return page(ctx, Query(engine.PaymentQuery{After: after, Limit: limit}))
+	})
+}
+
+// writeTimeout bounds an operator's request. A write may have to wait for an election or for a rolling upgrade.
+const writeTimeout = 30 * time.Second
+
+// action is a decoded write.
+type action struct {
+	do     func(context.Context) (result any, err error)
+	reason string // for the audit log; "" for that of the request's header
+}
+
+// write makes a handler that requires OperatorHeader, and records in the audit log who asked for what, why, and how it ended.
+func (o *Ops) write(timeout time.Duration, decode func(http.ResponseWriter, *http.Request) (action, error)) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		var a action
+		err := CheckHeader(r)
+		if err == nil {
+			a, err = decode(w, r)
+		}
+		if err != nil {
+			problemOf(err).Write(w, "")
+			return
+		}
+		read(timeout, func(ctx context.Context, r *http.Request) (any, error) {
+			entry, err := o.beginAudit(r, a.reason)
+			if err != nil {
+				return nil, err
+			}
+			result, err := a.do(ctx)
+			status := http.StatusOK
+			if err != nil {
+				status = problemOf(err).Status
+			}
+			o.engine.Keys.End(entry, status, "")
+			return result, err
+		})(w, r)
+	}
+}
+
+func (o *Ops) beginAudit(r *http.Request, reason string) (entry uint32, err error) {
+	return dispatch.BeginAudit(r.Context(), o.engine.Keys, r.Method+" "+r.URL.RequestURI(), r.Header, reason)
+}
+
+// jsonBody returns the JSON object of a request without a query. Its Done returns any error.
+func jsonBody(w http.ResponseWriter, r *http.Request) *request.Fields {
+	_, badKey := request.IdempotencyKey(r.Header)
+	if err := cmp.Or(request.NoQuery(r), badKey, request.CheckContentType(r.Header, answer.TypeJSON)); err != nil {
+		return request.Unreadable(err)
+	}
+	text, err := request.ReadBody(w, r, request.MaxBody, request.BodyTimeout)
+	if err != nil {
+		return request.Unreadable(err)
+	}
+	return request.ReadObject(text)
+}
+
+// problemOf returns the answer to an error. It has the text also of internal errors, because operators must repair their cause.
+func problemOf(err error) *problem.Problem {
+	p := problem.Of(err)
+	if p.Code == problem.Internal.Code {
+		p = &problem.Problem{Kind: problem.ClusterRefused, Detail: problem.Trimmed(err), Cause: err}
+	}
+	return p
+}

@@ -1,0 +1,105 @@
+package request
+
+import (
+	"fmt"
+	"net/http"
+
+	"github.com/usherhq/usher/transport/internal/problem"
+)
+
+const (
+	idempotencyHeader = "Idempotency-Key"
+	MaxKey            = 128 // characters
+)
+
+// Header has the headers of a request, however it came. An [http.Header] is one.
+type Header interface {
+	Values(name string) []string
+}
+
+// First returns the first of a header's values, "" if there is none.
+func First(values []string) string {
+	if len(values) == 0 {
+		return ""
+	}
+	return values[0]
+}
+
+// HeaderList is a Header that is much cheaper than an [http.Header] while it has only a few lines. It must not be copied.
+type HeaderList struct {
+	lines []headerLine
+	room  [3]headerLine // for the usual headers of a frame
+}
+
+type headerLine struct {
+	name  string
+	value [1]string
+}
+
+// Add adds a line. Here and in Values, name must be in canonical form.
+func (h *HeaderList) Add(name, value string) {
+	if h.lines == nil {
+		h.lines = h.room[:0]
+	}
+	h.lines = append(h.lines, headerLine{name, [1]string{value}})
+}
+
+// Values returns the values of a header.
+func (h *HeaderList) Values(name string) (values []string) {
+	for i := range h.lines {
+		switch line := &h.lines[i]; {
+		case line.name != name:
+		case values == nil:
+			values = line.value[:]
+		default:
+			values = append(values, line.value[0])
+		}
+	}
+	return values
+}
+
+// Reset removes all lines, and keeps their memory.
+func (h *HeaderList) Reset() {
+	clear(h.lines)
+	h.lines = h.lines[:0]
+}
+
+// HTTPHeader returns h, which is an http.Header or a *HeaderList, as an http.Header.
+func HTTPHeader(h Header) http.Header {
+	list, ok := h.(*HeaderList)
+	if !ok {
+		return h.(http.Header)
+	}
+	all := make(http.Header, len(list.lines))
+	for _, line := range list.lines {
+		all.Add(line.name, line.value[0])
+	}
+	return all
+}
+
+// IdempotencyKey returns the request's idempotency key, "" if it has none.
+func IdempotencyKey(h Header) (string, error) {
+	return HeaderText(h, idempotencyHeader, MaxKey)
+}
+
+// HeaderText returns the value of a header, 1 to max printable characters, or "" if the header is absent.
+func HeaderText(h Header, name string, max int) (string, error) {
+	given := h.Values(name)
+	if len(given) == 0 {
+		return "", nil
+	}
+	text := given[0]
+	if len(given) > 1 || len(text) < 1 || len(text) > max || !Printable(text) {
+		return "", problem.BadField(name, fmt.Sprintf("must be given once, 1 to %d printable ASCII characters", max))
+	}
+	return text, nil
+}
+
+func Printable(s string) bool {
+	for i := range len(s) {
+		if s[i] < ' ' || s[i] > '~' {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,67 @@
+package scope
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+)
+
+// Of returns the identity of the caller in the context, nil for one without limits.
+func Of(ctx context.Context) *access.Identity { return engine.CallerFrom(ctx).Identity }
+
+// Unlimited reports whether all holds and bookings are in scope, so that none has to be read.
+func Unlimited(i *access.Identity) bool { return i == nil || i.Role != access.Buyer && !i.Limited() }
+
+// Covers reports whether a hold, a booking or an entry of a waiting list is in scope.
+func Covers(i *access.Identity, holderID, eventID string, items []engine.HoldItem) bool {
+	return i.ActsFor(holderID) && i.Reaches(eventID) &&
+		!slices.ContainsFunc(items, func(it engine.HoldItem) bool { return !i.Reaches(it.EventID) })
+}
+
+// CheckEvents returns ErrUnknownEvent if one of the events is out of scope.
+func CheckEvents(i *access.Identity, eventIDs ...string) error {
+	for _, id := range eventIDs {
+		if !i.Reaches(id) {
+			return fmt.Errorf("%w: %s", engine.ErrUnknownEvent, id)
+		}
+	}
+	return nil
+}
+
+// CheckFilter is CheckEvents for a list's optional event_id.
+func CheckFilter(i *access.Identity, eventID string) error {
+	if eventID == "" {
+		return nil
+	}
+	return CheckEvents(i, eventID)
+}
+
+// CheckHolder returns ErrForbidden if the caller may not act for the holder.
+func CheckHolder(i *access.Identity, holderID string) error {
+	if i.ActsFor(holderID) {
+		return nil
+	}
+	if id, err := engine.CanonicalHolderID(holderID); err == nil && i.ActsFor(id) {
+		return nil
+	}
+	return fmt.Errorf("%w: the token is for another holder", engine.ErrForbidden)
+}
+
+// Tier returns the tier in which a caller joins or claims: the one that the request names, or else that of a buyer's token.
+func Tier(i *access.Identity, named string) string {
+	if named == "" && i != nil && i.Role == access.Buyer {
+		return i.Tier
+	}
+	return named
+}
+
+// CheckTier returns ErrForbidden if a buyer's token does not name the tier.
+func CheckTier(i *access.Identity, tier string) error {
+	if i != nil && i.Role == access.Buyer && tier != i.Tier {
+		return fmt.Errorf("%w: the token does not name the tier %q", engine.ErrForbidden, tier)
+	}
+	return nil
+}

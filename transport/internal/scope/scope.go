@@ -1,0 +1,75 @@
+// Package scope limits a caller to its own objects: a buyer to its holds and bookings, and a key of some venues to their
+// events. Everything else looks as if it did not exist. A caller without an identity has no such limit.
+//
+// Every route names a scope check. This file has the usual ones, which examine the route's path. A route whose subject is in
+// its body or query makes its own from the functions in checks.go.
+package scope
+
+import (
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+)
+
+// None is for a route whose permission alone decides: its subject is public, or belongs to no event and no holder.
+func None[In any](*dispatch.Request, In) error { return nil }
+
+// Filtered is for a list whose call removes the items that are out of scope.
+func Filtered[In any](*dispatch.Request, In) error { return nil }
+
+// Event checks {event_id}.
+func Event[In any](r *dispatch.Request, _ In) error {
+	return CheckEvents(r.Caller.Identity, r.Path("event_id"))
+}
+
+// Hold checks {hold_id}.
+func Hold[In any](r *dispatch.Request, _ In) error { return HoldByID(r, r.Path("hold_id")) }
+
+// HoldByID returns ErrUnknownHold if a hold is out of scope. Its holder and events never change, so the check cannot race
+// with the call that follows.
+func HoldByID(r *dispatch.Request, holdID string) error {
+	if Unlimited(r.Caller.Identity) {
+		return nil
+	}
+	h, err := r.Engine.HoldByID(r.Context(), holdID)
+	if err == nil && !Covers(r.Caller.Identity, h.HolderID, h.EventID, h.Items) {
+		return engine.ErrUnknownHold
+	}
+	return err
+}
+
+// Booking checks {booking_id}. A request that acts for a holder also finds only that holder's bookings.
+func Booking[In any](r *dispatch.Request, _ In) error {
+	if Unlimited(r.Caller.Identity) && r.Caller.Holder == "" {
+		return nil
+	}
+	b, err := r.Engine.BookingByID(r.Context(), r.Path("booking_id"))
+	if err == nil && !(actsFor(r, b.HolderID) && Covers(r.Caller.Identity, b.HolderID, b.EventID, b.Items)) {
+		return engine.ErrUnknownBooking
+	}
+	return err
+}
+
+// WaitlistEntry checks {entry_id}, as Booking does.
+func WaitlistEntry[In any](r *dispatch.Request, _ In) error {
+	w, err := r.Engine.WaitlistEntry(r.Context(), r.Path("entry_id"))
+	if err == nil && !(actsFor(r, w.HolderID) && Covers(r.Caller.Identity, w.HolderID, w.EventID, nil)) {
+		return engine.ErrUnknownEntry
+	}
+	return err
+}
+
+// QueueTicket checks the event of {ticket}. It does not check the holder: whoever has a queue ticket may use it.
+func QueueTicket[In any](r *dispatch.Request, _ In) error {
+	if !r.Caller.Identity.Limited() {
+		return nil
+	}
+	p, err := r.Engine.QueuePlace(r.Context(), r.Path("ticket"))
+	if err == nil && !r.Caller.Identity.Reaches(p.EventID) {
+		return engine.ErrUnknownTicket
+	}
+	return err
+}
+
+func actsFor(r *dispatch.Request, holderID string) bool {
+	return r.Caller.Holder == "" || r.Caller.Holder == holderID
+}

@@ -1,0 +1,138 @@
+package transport
+
+import (
+	"cmp"
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/transport/apidocs"
+)
+
+// scopedObjects makes one object of each kind at the venue hall. It returns their ids by the names that paths and bodies use.
+// A route with a new kind of id needs a line here.
+func scopedObjects(t *testing.T, e *engine.Engine) map[string]string {
+	ctx, check := t.Context(), func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	event := enginetest.Hall(t, e)
+	queued := enginetest.Hall(t, e, func(s *engine.EventSpec) {
+		s.ShowTime, s.WaitingRoom = "21:00", &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60}
+	})
+	place, err := e.Join(ctx, engine.JoinRequest{EventID: queued, HolderID: "ada"})
+	check(err)
+	sold, err := e.Hold(ctx, engine.HoldRequest{EventID: event, HolderID: "ada", SeatIDs: []string{"A-1", "A-2"}})
+	check(err)
+	booking, err := e.Book(ctx, engine.BookRequest{HoldID: sold.HoldID, PaymentMethod: "sandbox", PaymentOptions: []byte(`{"method":"sandbox"}`)})
+	check(err)
+	hold, err := e.Hold(ctx, engine.HoldRequest{EventID: event, HolderID: "ada", Best: &engine.BestRequest{Quantity: 28, Apart: true}})
+	check(err)
+	entry, err := e.JoinWaitlist(ctx, engine.WaitRequest{EventID: event, HolderID: "ada", Quantity: 1, Category: "seated"})
+	check(err)
+	tickets, err := e.SignedTickets(ctx, booking.BookingID)
+	check(err)
+	checkin, err := e.CheckIn(ctx, engine.CheckinRequest{Ticket: tickets[0].Signed})
+	check(err)
+	return map[string]string{
+		"venue_id": "hall", "chart_id": "hall", "event_id": event, "hold_id": hold.HoldID, "booking_id": booking.BookingID,
+		"entry_id": entry.EntryID, "checkin_id": checkin.CheckinID, "code": "SEASON-1",
+		"ticket": place.Ticket, "ticket in a body": tickets[1].Signed,
+	}
+}
+
+// documentedCall is an operation of the OpenAPI description.
+type documentedCall struct {
+	Parameters []struct {
+		Name, In string
+		Required bool
+		Example  json.RawMessage
+	}
+	RequestBody struct {
+		Content map[string]struct{ Example json.RawMessage }
+	}
+}
+
+// example returns the documented example of a request, with these ids.
+func (c documentedCall) example(t *testing.T, pattern string, ids map[string]string) (target, body string) {
+	target = regexp.MustCompile(`\{\w+\}`).ReplaceAllStringFunc(pattern, func(wildcard string) string {
+		id := ids[strings.Trim(wildcard, "{}")]
+		if id == "" {
+			t.Fatalf("scopedObjects has no %s", wildcard)
+		}
+		return id
+	}) + "?"
+	for _, p := range c.Parameters {
+		if p.In == "query" && p.Required {
+			target += p.Name + "=" + strings.Trim(string(p.Example), `"`) + "&"
+		}
+	}
+	field := regexp.MustCompile(`"(\w+)":\s*"[^"]*"`)
+	return target, field.ReplaceAllStringFunc(string(c.RequestBody.Content["application/json"].Example), func(member string) string {
+		name := field.FindStringSubmatch(member)[1]
+		if id := cmp.Or(ids[name+" in a body"], ids[name]); id != "" && name != "code" {
+			return `"` + name + `":"` + id + `"`
+		}
+		return member
+	})
+}
+
+// TestEveryRouteHidesOtherVenues sends each route's documented example, about objects of one venue, with a key of another venue
+// and then with a key of that venue. Only the second may get anywhere. It covers a new route without a change.
+func TestEveryRouteHidesOtherVenues(t *testing.T) {
+	var documented struct {
+		Paths map[string]map[string]documentedCall
+	}
+	if err := json.Unmarshal(apidocs.OpenAPI(), &documented); err != nil {
+		t.Fatal(err)
+	}
+	serve := func(e *engine.Engine) *Server {
+		s, err := New(Config{Engine: View(e)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(s.Close)
+		return s
+	}
+	for _, route := range serve(new(engine.Engine)).answers.Routes() {
+		if access.Nobody.May(route.Needs) || route.FromServers || route.Needs == access.Govern {
+			continue // these belong to no venue
+		}
+		t.Run(route.Method+" "+route.Pattern, func(t *testing.T) {
+			e := enginetest.Open(t)
+			s, ids := serve(e), scopedObjects(t, e)
+			target, body := documented.Paths[route.Pattern][strings.ToLower(route.Method)].example(t, route.Pattern, ids)
+			call := func(venue string) (status int, code, text string) {
+				key, err := e.Access().Create(t.Context(), access.NewKey{Name: venue, Role: access.Shop, Venues: []string{venue}})
+				if err != nil {
+					t.Fatal(err)
+				}
+				r, w := httptest.NewRequest(route.Method, target, strings.NewReader(body)), httptest.NewRecorder()
+				r.Header.Set("Authorization", "Bearer "+key.Secret)
+				if route.Needs == access.ReadOwn {
+					r.Header.Set("Usher-Holder", "ada") // lists need a filter
+				}
+				s.Handler().ServeHTTP(w, r)
+				var problem struct{ Code string }
+				_ = json.Unmarshal(w.Body.Bytes(), &problem) // a success need not be JSON
+				return w.Code, problem.Code, w.Body.String()
+			}
+			status, code, text := call("arena")
+			_, ownCode, ownText := call("hall")
+			rejected := (status == http.StatusForbidden || status == http.StatusNotFound || code == "ticket_foreign") && code != ownCode
+			filtered := route.Method == http.MethodGet && status == http.StatusOK &&
+				!strings.Contains(text, ids["event_id"]) && strings.Contains(ownText, ids["event_id"])
+			if !rejected && !filtered {
+				t.Errorf("%s %s\nanother venue gets %d %.300s\nits own venue gets %.300s", target, body, status, text, ownText)
+			}
+		})
+	}
+}
