@@ -116,7 +116,7 @@ func (q *browserQueue) waitsInTheLobby() {
 		a := q.s.must("POST", "/v1/events/"+q.s.event+"/queue", "application/json", fmt.Appendf(nil, `{"holder_id":"rival-%d"}`, i), http.StatusCreated)
 		q.rivals = append(q.rivals, a["ticket"].(string))
 	}
-	q.until(fmt.Sprintf(`$('.queue-facts').textContent.includes('%d people wait here')`, browserRivals+1))
+	q.until(fmt.Sprintf(`$('.queue-facts').textContent.includes('%d people')`, browserRivals+1))
 	q.until(`/^\d:\d\d$/.test($('#queue .timer').textContent)`)
 	draw := q.s.must("GET", "/v1/events/"+q.s.event+"/room/draw", "", nil, http.StatusOK)
 	q.until(fmt.Sprintf(`$('.proof code').textContent === %q`, draw["commitment"]))

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/proptest/process"
-	"github.com/usherhq/usher/raftfsm/directory"
 )
 
 // TestClusterWipedNode deletes a node's directory. Under its old id the node is refused, because it may have
@@ -27,7 +26,7 @@ func TestClusterWipedNode(t *testing.T) {
 	}
 	from := wiped.LogSize()
 	wiped.Start(t)
-	if said := wiped.AwaitRefusal(t, from); !strings.Contains(said, directory.ErrNodeWiped.Error()) || !strings.Contains(said, `"n3"`) {
+	if said := wiped.AwaitRefusal(t, from); !strings.Contains(said, "--replace-lost") || !strings.Contains(said, `"n3"`) {
 		t.Errorf("a node without its data must say so in its log, but it says: %s", said)
 	}
 	l.use(rest...)
