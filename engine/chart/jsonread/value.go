@@ -1,9 +1,10 @@
 package jsonread
 
 import (
-	"encoding/json"
 	"strconv"
 	"strings"
+
+	"github.com/usherhq/usher/engine/chart/jsonread/scan"
 )
 
 // Text reads a string.
@@ -133,7 +134,7 @@ func (r *Reader) literal(want string) (string, bool) {
 		return "", false
 	}
 	start := r.at
-	r.skipLiteral()
+	r.Skip()
 	literal := string(r.data[start:r.at])
 	if r.lenient {
 		literal = strings.TrimSuffix(literal, ".0")
@@ -145,13 +146,8 @@ func (r *Reader) literal(want string) (string, bool) {
 func (r *Reader) quoted() string {
 	r.next()
 	start := r.at
-	escaped := r.skipText()
-	if !escaped {
-		return string(r.data[start+1 : r.at-1])
-	}
-	var s string
-	_ = json.Unmarshal(r.data[start:r.at], &s) // well formed, so it cannot fail
-	return s
+	r.at = scan.String(r.text(), start)
+	return strings.Clone(scan.Unquote(r.text()[start:r.at]))
 }
 
 // wrong notes that the next value does not have the wanted type, and skips it.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart/jsonread"
+	"github.com/usherhq/usher/engine/chart/jsonread/scan"
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
@@ -39,7 +40,7 @@ type member struct {
 	raw  string // one JSON value, trimmed; "" once it has been read
 }
 
-func nameBit(name string) uint64 { return 1 << ((uint(len(name))*5 + uint(byteAt(name, 0))) % 64) }
+func nameBit(name string) uint64 { return 1 << ((uint(len(name))*5 + uint(scan.ByteAt(name, 0))) % 64) }
 
 // document is what the objects of one body share.
 type document struct {
@@ -57,7 +58,7 @@ func ReadObject[T string | []byte](text T) *Fields {
 	s, d := string(text), documents.Get().(*document)
 	d.size = len(s)
 	f := d.object(nil, "body", noIndex)
-	if end := f.split(s, skipSpace(s, 0)); skipSpace(s, end) != len(s) || !utf8.ValidString(s) {
+	if end := f.split(s, scan.Space(s, 0)); scan.Space(s, end) != len(s) || !utf8.ValidString(s) {
 		if err := wellFormed([]byte(s)); err != nil {
 			d.err, f.members = err, nil
 		}
@@ -115,47 +116,41 @@ func wellFormed(text []byte) error {
 	return problem.BadField("body", "is not valid JSON")
 }
 
-// split finds the members of the object that begins at text[at]. It returns the position after the object, or malformed if it
+// split finds the members of the object that begins at text[at]. It returns the position after the object, or scan.Malformed if it
 // has not read that far.
 func (f *Fields) split(text string, at int) int {
-	if c := byteAt(text, at); c != '{' {
+	if c := scan.ByteAt(text, at); c != '{' {
 		f.fail(f.path(), "must be an object, not "+jsonread.Kind(c))
-		return malformed
+		return scan.Malformed
 	}
 	d, first := f.doc, len(f.doc.members)
-	at, more := firstElement(text, at, '}')
+	at, more := scan.First(text, at, '}')
 	for more {
-		nameEnd := skipString(text, at)
-		value := skipColon(text, nameEnd)
-		end := skipValue(text, value)
-		if end == malformed {
-			return malformed
+		nameEnd := scan.String(text, at)
+		value := scan.Colon(text, nameEnd)
+		end := scan.Value(text, value, maxDepth)
+		if end == scan.Malformed {
+			return scan.Malformed
 		}
-		name := unquote(text[at:nameEnd])
+		name := scan.Unquote(text[at:nameEnd])
 		if f.Has(name) {
 			f.Refuse(name, "is given twice")
 		}
 		d.members, f.names = append(d.members, member{name, text[value:end]}), f.names|nameBit(name)
 		if f.members = d.members[first:]; len(f.members) > maxMembers {
 			f.fail(f.path(), fmt.Sprintf("has more than %d fields", maxMembers))
-			return malformed
+			return scan.Malformed
 		}
-		at, more = nextElement(text, end, '}')
+		at, more = scan.Next(text, end, '}')
 	}
 	return at
 }
 
+// maxDepth is that of a body's field: the limit of encoding/json includes the body itself.
+const maxDepth = scan.MaxDepth - 1
+
 // maxMembers bounds the search for fields given twice, whose time is quadratic.
 const maxMembers = 1000
-
-func unquote(literal string) string {
-	if body := literal[1 : len(literal)-1]; strings.IndexByte(body, '\\') < 0 {
-		return body
-	}
-	var s string
-	_ = json.Unmarshal([]byte(literal), &s) // cannot fail: literal is well formed
-	return s
-}
 
 // path returns how errors name the object.
 func (f *Fields) path() string {
@@ -250,7 +245,7 @@ func (f *Fields) string(name string, index int, raw string, empty bool) string {
 	case raw == `""` && !empty:
 		f.Refuse(name, "must not be empty")
 	default:
-		return f.keep(unquote(raw))
+		return f.keep(scan.Unquote(raw))
 	}
 	return ""
 }

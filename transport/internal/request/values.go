@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine/chart/jsonread"
+	"github.com/usherhq/usher/engine/chart/jsonread/scan"
 )
 
 // MaxExact is the largest integer that is exact in every JSON reader.
@@ -27,13 +28,13 @@ func (f *Fields) list(name, of string) iter.Seq2[int, string] {
 			f.Refuse(name, "must be a list of "+of+", not "+jsonread.Kind(raw[0]))
 			return
 		}
-		at, more := firstElement(raw, 0, ']')
+		at, more := scan.First(raw, 0, ']')
 		for i := 0; more; i++ {
-			end := skipValue(raw, at)
+			end := scan.Value(raw, at, maxDepth)
 			if !yield(i, raw[at:end]) {
 				return
 			}
-			at, more = nextElement(raw, end, ']')
+			at, more = scan.Next(raw, end, ']')
 		}
 	}
 }

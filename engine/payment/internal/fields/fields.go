@@ -3,47 +3,47 @@
 package fields
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"strconv"
+
+	"github.com/usherhq/usher/engine/chart/jsonread/scan"
 )
+
+var errSyntax = errors.New("not valid JSON")
 
 // Members splits a JSON object into its members. Decoding into a struct would accept duplicate
 // fields, and names in another case.
 func Members(raw json.RawMessage) (map[string]json.RawMessage, error) {
-	d := json.NewDecoder(bytes.NewReader(raw))
-	if open, err := d.Token(); err != nil || open != json.Delim('{') {
+	text := string(raw)
+	at := scan.Space(text, 0)
+	if scan.ByteAt(text, at) != '{' {
 		return nil, errors.New("not a JSON object")
 	}
 	members := map[string]json.RawMessage{}
-	for d.More() {
-		key, err := d.Token()
-		if err != nil {
-			return nil, err
+	at, more := scan.First(text, at, '}')
+	for more {
+		nameEnd := scan.String(text, at)
+		value := scan.Colon(text, nameEnd)
+		end := scan.Value(text, value, scan.MaxDepth)
+		if end == scan.Malformed {
+			return nil, errSyntax
 		}
-		var value json.RawMessage
-		if err := d.Decode(&value); err != nil {
-			return nil, err
-		}
-		name, ok := key.(string)
-		if !ok {
-			return nil, fmt.Errorf("%v is not a field name", key)
-		}
-		if name == "" { // callers could not say which field they refuse
+		name := scan.Unquote(text[at:nameEnd])
+		if name == "" { // callers could not say which field they reject
 			return nil, errors.New("a field has an empty name")
 		}
 		if _, twice := members[name]; twice {
 			return nil, fmt.Errorf("%s is given twice", name)
 		}
-		members[name] = value
+		members[name] = json.RawMessage(text[value:end])
+		at, more = scan.Next(text, end, '}')
 	}
-	if _, err := d.Token(); err != nil {
-		return nil, err
+	if at == scan.Malformed {
+		return nil, errSyntax
 	}
-	if _, err := d.Token(); !errors.Is(err, io.EOF) {
+	if scan.Space(text, at) != len(text) {
 		return nil, errors.New("there is more text after the object")
 	}
 	return members, nil

@@ -1,0 +1,186 @@
+// Package scan is Usher's JSON tokenizer, for charts, request bodies and payment options. It steps through a text and checks
+// its syntax, several times faster than encoding/json, and does not allocate. It does not check UTF-8.
+//
+// Most functions take a position and return the position after what they have skipped, or Malformed. They accept Malformed as
+// a position, so a sequence of calls needs only one check. FuzzSyntax in transport/internal/request compares them with
+// encoding/json.
+package scan
+
+import (
+	"encoding/json"
+	"math/bits"
+	"strings"
+)
+
+// Malformed is the position after invalid JSON.
+const Malformed = -1
+
+// MaxDepth is how deeply encoding/json lets arrays and objects nest.
+const MaxDepth = 10_000
+
+// ByteAt returns the byte at a position, 0 if there is none.
+func ByteAt(text string, at int) byte {
+	if uint(at) < uint(len(text)) {
+		return text[at]
+	}
+	return 0
+}
+
+// Space skips white space.
+func Space(text string, at int) int {
+	for ; uint(at) < uint(len(text)); at++ {
+		if c := text[at]; c > ' ' || c != ' ' && c != '\n' && c != '\t' && c != '\r' {
+			break
+		}
+	}
+	return at
+}
+
+// Value skips a value that nests at most maxDepth levels. It does not recurse, because the sender chooses the depth.
+func Value(text string, at, maxDepth int) int {
+	open := make([]byte, 0, 16) // the closing brackets that are due
+	for {
+		more := false
+		switch c := ByteAt(text, at); c {
+		case '"':
+			at = String(text, at)
+		case '{', '[':
+			if len(open) == maxDepth {
+				return Malformed
+			}
+			closing := c + ('}' - '{')
+			if at, more = First(text, at, closing); more {
+				open = append(open, closing)
+			}
+		default:
+			at = skipLiteral(text, at)
+		}
+		for !more {
+			if at == Malformed || len(open) == 0 {
+				return at
+			}
+			if at, more = Next(text, at, open[len(open)-1]); !more {
+				open = open[:len(open)-1]
+			}
+		}
+		if open[len(open)-1] == '}' {
+			at = Colon(text, String(text, at))
+		}
+	}
+}
+
+// First skips an opening bracket, and the closing one if nothing is between them.
+func First(text string, at int, closing byte) (_ int, more bool) {
+	if at = Space(text, at+1); ByteAt(text, at) == closing {
+		return at + 1, false
+	}
+	return at, true
+}
+
+// Next skips the comma or the closing bracket after an element.
+func Next(text string, at int, closing byte) (_ int, more bool) {
+	switch at = Space(text, at); ByteAt(text, at) {
+	case ',':
+		return Space(text, at+1), true
+	case closing:
+		return at + 1, false
+	}
+	return Malformed, false
+}
+
+// Colon skips a colon, and the white space around it.
+func Colon(text string, at int) int {
+	if at = Space(text, at); ByteAt(text, at) != ':' {
+		return Malformed
+	}
+	return Space(text, at+1)
+}
+
+// String skips a string.
+func String(text string, at int) int {
+	if ByteAt(text, at) != '"' {
+		return Malformed
+	}
+	for at++; ; at++ {
+		for ; at+8 <= len(text); at += 8 {
+			if special := specialBytes(word(text[at : at+8])); special != 0 {
+				at += bits.TrailingZeros64(special) / 8
+				break
+			}
+		}
+		switch c := ByteAt(text, at); {
+		case c == '"':
+			return at + 1
+		case c < ' ':
+			return Malformed
+		case c != '\\':
+		case strings.IndexByte(`"\/bfnrt`, ByteAt(text, at+1)) >= 0:
+			at++
+		case ByteAt(text, at+1) != 'u' || at+6 > len(text) || strings.Trim(text[at+2:at+6], "0123456789abcdefABCDEF") != "":
+			return Malformed
+		}
+	}
+}
+
+// word returns eight bytes in little-endian order. The compiler makes one load of it.
+func word(s string) uint64 {
+	return uint64(s[7])<<56 | uint64(s[6])<<48 | uint64(s[5])<<40 | uint64(s[4])<<32 | uint64(s[3])<<24 | uint64(s[2])<<16 | uint64(s[1])<<8 | uint64(s[0])
+}
+
+// specialBytes returns a word whose lowest set bit is in the first quote, backslash or control character of w; 0 if there is none.
+// A subtraction sets a byte's high bit if the byte was too small, and the borrow affects only later bytes.
+func specialBytes(w uint64) uint64 {
+	const each = 0x0101010101010101
+	return ((w ^ '"'*each - each) | (w ^ '\\'*each - each) | (w - ' '*each)) &^ w & (0x80 * each)
+}
+
+// skipLiteral skips a number, true, false or null.
+func skipLiteral(text string, at int) int {
+	switch c := ByteAt(text, at); {
+	case c == '-':
+		at++
+	case c > '9':
+		for _, literal := range [...]string{"true", "false", "null"} {
+			if strings.HasPrefix(text[at:], literal) {
+				return at + len(literal)
+			}
+		}
+	}
+	if ByteAt(text, at) == '0' {
+		at++
+	} else {
+		at = skipDigits(text, at)
+	}
+	if ByteAt(text, at) == '.' {
+		at = skipDigits(text, at+1)
+	}
+	if c := ByteAt(text, at); c != 'e' && c != 'E' {
+		return at
+	}
+	if c := ByteAt(text, at+1); c == '+' || c == '-' {
+		at++
+	}
+	return skipDigits(text, at+1)
+}
+
+// skipDigits skips one digit or more.
+func skipDigits(text string, at int) int {
+	end := at
+	for ByteAt(text, end)-'0' <= 9 {
+		end++
+	}
+	if end == at {
+		return Malformed
+	}
+	return end
+}
+
+// Unquote returns the text of a string that String has accepted. Without escapes it shares the memory of literal.
+func Unquote(literal string) string {
+	if body := literal[1 : len(literal)-1]; strings.IndexByte(body, '\\') < 0 {
+		return body
+	}
+	var s string
+	_ = json.Unmarshal([]byte(literal), &s) // cannot fail: literal is well formed
+	return s
+}
