@@ -31,7 +31,7 @@ const changed = Buffer.from(JSON.stringify({ ...JSON.parse(Buffer.from(claims, '
 const bad = {
   changed: [`${head}.${changed}.${signature}`, /not signed with HS256 and the signing_key/],
   'signed by another shop': [sign({}, {}, other.signing_key), /not signed with HS256 and the signing_key/],
-  late: [sign({}, { expiresIn: '-2m' }), /\bexp\b/],
+  late: [sign({}, { expiresIn: '-2m' }), /expired/],
   'too long': [sign({}, { expiresIn: '25h' }), /more than 24 hours/],
   unsigned: [sign({}, { algorithm: 'none' }, ''), /not signed with HS256/],
   'without kid': [jsonwebtoken.sign({ sub: 'kim', events: [event] }, key.signing_key, { expiresIn: '1h' }), /no kid/],
