@@ -111,8 +111,8 @@ func TestFilesAsPeopleHaveThem(t *testing.T) {
 		"an empty file":        {"", shop.pem, "not a PEM file"},
 		"cut off":              {shop.text[:300], shop.pem, "truncated"},
 		"a key cut off":        {shop.text, shop.pem[:100], "truncated"},
-		"a damaged key":        {shop.text, pemOf("PRIVATE KEY", []byte("x")), "corrupt"},
-		"a damaged cert":       {pemOf("CERTIFICATE", []byte("x")), shop.pem, "certificate 1 is corrupt"},
+		"a corrupt key":        {shop.text, pemOf("PRIVATE KEY", []byte("x")), "corrupt"},
+		"a corrupt cert":       {pemOf("CERTIFICATE", []byte("x")), shop.pem, "certificate 1 is corrupt"},
 		"a request":            {pemOf("CERTIFICATE REQUEST", []byte("x")), shop.pem, "request"},
 		"a longer file by far": {shop.text + strings.Repeat("x", maxFile), shop.pem, "not a PEM file"},
 	} {

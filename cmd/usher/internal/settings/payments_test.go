@@ -66,7 +66,7 @@ func TestPaymentFlags(t *testing.T) {
 		t.Errorf("%d and %d secrets, grace %v, %v", len(cfg.Hooks[0].Secrets), len(cfg.Hooks[1].Secrets), cfg.PaymentGrace, err)
 	}
 	if after := cfg.Hooks[0].SetAsideAfter; after >= 0 {
-		t.Errorf("--hook-set-aside-after 0 is %v, want for ever", after)
+		t.Errorf("--hook-set-aside-after 0 is %v, want forever", after)
 	}
 	flags.HookSetAsideAfter = time.Hour
 	if err := flags.Fill(&cfg, NewSecrets(log)); err != nil || cfg.Hooks[1].SetAsideAfter != time.Hour {
