@@ -15,18 +15,18 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// ServeAPI answers calls of the API on l until ctx ends or l fails. It takes less time for each than Serve, because it uses
-// package fasthttp in place of net/http. Rules, limits and answers are those of Handler, so whoever reaches l is trusted as
-// much. It does not serve the page, websockets, batches, lists that are streamed, and the upload of charts: a request for one
-// of these gets a problem document that names the listener of Serve. A call goes on when its client has gone.
+// ServeAPI serves the API on l until ctx ends or l fails. It is faster per request than Serve, because it uses fasthttp
+// instead of net/http. Its rules, limits and responses are the same as Handler's, so it needs the same protection. It
+// does not serve the page, websockets, batches, streamed lists or chart uploads; a request for one of these gets a
+// problem document that names the listener of Serve. A call is not cancelled when its client disconnects.
 //
-// When ctx ends, requests under way get up to Limits.Drain. When ServeAPI returns, the listener and all connections are
+// When ctx ends, requests in flight get up to Limits.Drain. When ServeAPI returns, the listener and all connections are
 // closed. It returns nil if ctx ended, otherwise the listener's error.
 func (s *Server) ServeAPI(ctx context.Context, l net.Listener) error {
 	if l == nil {
 		return errors.New("transport: ServeAPI: l is nil: it needs a listener")
 	}
-	l = s.guard.Listener("the listener for the API", l)
+	l = s.guard.Listener("the API-only listener", l)
 	s.places.api.Store(tcpAddr(l))
 	defer s.places.api.Store(nil)
 	var open sync.Map // of net.Conn
@@ -70,7 +70,7 @@ func (s *Server) ServeAPI(ctx context.Context, l net.Listener) error {
 	}
 }
 
-// endAPI waits up to Limits.Drain for requests under way, then cuts the rest off.
+// endAPI waits up to Limits.Drain for requests in flight, then cuts the rest off.
 func (s *Server) endAPI(server *fasthttp.Server, open *sync.Map) error {
 	ctx, cancel := context.WithTimeout(context.Background(), s.limits.Drain)
 	defer cancel()
@@ -101,7 +101,7 @@ const chunked = -1
 type debugLog struct{ s *Server }
 
 func (l debugLog) Printf(format string, args ...any) {
-	l.s.log.Debug("the listener for the API: " + fmt.Sprintf(format, args...))
+	l.s.log.Debug("the API-only listener: " + fmt.Sprintf(format, args...))
 }
 
 // toMain refuses a request that has come to host, and names the main listener if the client can know it.
@@ -113,7 +113,7 @@ func (s *Server) toMain(kind problem.Kind, why, host string) *problem.Problem {
 	return &problem.Problem{Kind: kind, Detail: detail}
 }
 
-// unreadable answers a request that could not be read to its end. fasthttp then closes the connection.
+// unreadable responds to a request that could not be read completely. fasthttp then closes the connection.
 func (s *Server) unreadable(c *fasthttp.RequestCtx, err error) {
 	p := &problem.Problem{Kind: problem.BadRequest, Detail: "the request is not valid HTTP, or its headers are too long"}
 	switch {

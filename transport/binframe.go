@@ -45,7 +45,7 @@ func ParseBinFrame(data []byte) (BinFrame, error) {
 	return f, nil
 }
 
-// binReader reads from the front of data. After the first mistake it returns only zeros.
+// binReader reads from the front of data. After the first error it returns only zeros.
 type binReader struct {
 	data []byte
 	bad  bool

@@ -17,7 +17,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/sender"
 )
 
-// ReasonHeader is a header in which operators can say why they change something. The audit keeps it.
+// ReasonHeader is a header in which operators can say why they change something. It is recorded in the audit log.
 const ReasonHeader = dispatch.ReasonHeader // "Usher-Reason"
 
 // callers decides who makes a request. Nothing else in this package does.
@@ -92,7 +92,7 @@ func (c *callers) with(ctx context.Context, authorization, origin string) (engin
 	case !has && unread != nil:
 		return engine.Caller{}, unread
 	case !has && c.closed:
-		return engine.Caller{}, fmt.Errorf("%w: this server has no keys yet: make the first one on its own machine, with usher key create", access.ErrUnauthenticated)
+		return engine.Caller{}, fmt.Errorf("%w: this server has no keys yet: create the first one on its own machine, with usher key create", access.ErrUnauthenticated)
 	case !has:
 		return engine.Caller{}, nil
 	}
@@ -145,7 +145,7 @@ func (c *callers) withoutKey() engine.Caller {
 	return engine.Caller{}
 }
 
-// shut reports whether the server answers nobody, because it has no keys yet.
+// shut reports whether the server rejects all requests because it has no keys yet.
 func (c *callers) shut() bool {
 	if !c.closed || c.access == nil {
 		return false

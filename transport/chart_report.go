@@ -5,8 +5,8 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// ChartReport is the answer to PUT /v1/charts/{chart_id}: what Usher understood of a chart, whether it was stored or
-// only checked.
+// ChartReport is the response to PUT /v1/charts/{chart_id}: a summary of the imported chart, whether it was stored or
+// only validated.
 type ChartReport struct {
 	engine.ChartInfo
 	Rows     int             `json:"rows"` // of all sections

@@ -21,42 +21,41 @@ import (
 
 // Config configures a Server. Only Engine is required.
 type Config struct {
-	// Engine answers the requests. View makes one from an [engine.Engine]. A wrapper around that keeps the engine's API keys
-	// and all routes; see [Engine].
+	// Engine handles the requests. View creates one from an [engine.Engine]. A wrapper around that keeps the engine's API
+	// keys and all routes; see [Engine].
 	Engine Engine
-	// Page is served at /. If it is nil, there is only the documentation, at /docs. A page of your own has that address,
+	// Page is served at /. If it is nil, there is only the documentation, at /docs. A custom page takes over that path
 	// too, and can serve it with [apidocs.Handler].
 	Page http.Handler
-	// Logger gets messages for operators. If it is nil, they are dropped.
+	// Logger receives operational log messages. If it is nil, they are dropped.
 	Logger *slog.Logger
 	// AllowedOrigins lists the origins ("https://shop.example") whose pages may call the API and open the websocket.
 	// Pages of this host always may. Clients that are not browsers send no origin and are always accepted.
 	AllowedOrigins []string
-	// Callers decides who makes a request, in place of Usher's own keys. An error refuses the request with a 401, and one that
-	// is an [engine.ErrForbidden] with a 403. An [engine.Caller] without an Identity may do everything.
+	// Callers authenticates requests instead of Usher's own keys. An error rejects the request with a 401, or with a 403
+	// if it is an [engine.ErrForbidden]. An [engine.Caller] without an Identity has full access.
 	Callers func(r *http.Request) (engine.Caller, error)
-	// TrustCallers lets callers without a key do everything also when there are keys, so that a shop can move over call by
-	// call. Without any key they always may, unless ClosedWithoutKeys is set.
+	// TrustCallers gives callers without a key full access even when keys exist, so that a shop can migrate gradually.
+	// While there are no keys they always have it, unless ClosedWithoutKeys is set.
 	TrustCallers bool
-	// ClosedWithoutKeys refuses all requests until there is a key. It is for a server that the public can reach.
+	// ClosedWithoutKeys rejects all requests until a key exists. Use it for a publicly reachable server.
 	ClosedWithoutKeys bool
 	// ReadURL is the origin at which browsers reach the listener of ServeAPI, such as "https://reads.example.com". The page
 	// then reads from there, so its own origin must be one of AllowedOrigins. If ReadURL is "", the page does so only where
 	// it was reached without a proxy.
 	ReadURL string
-	// NoCalls refuses calls in frames of a websocket, and in batches. It is for a server behind a proxy that lets only
-	// some addresses of the API through, because a proxy cannot see these calls.
+	// NoCalls rejects calls in websocket frames and in batches. Use it behind a proxy that allows only some API paths,
+	// because a proxy cannot see these calls.
 	NoCalls bool
-	// TLS makes Serve and ServeAPI speak HTTPS. It needs a certificate, or a function that returns one. The operators' listener
-	// goes on to speak HTTP.
+	// TLS makes Serve and ServeAPI speak HTTPS. It needs a certificate, or a function that returns one. The operations
+	// listener still uses plain HTTP.
 	TLS *tls.Config
-	// TrustedProxies are the networks of the proxies before this server. Their headers X-Forwarded-For and Forwarded tell
-	// from which address a request comes. Those of others are not believed.
+	// TrustedProxies are the networks of the proxies in front of this server. Their X-Forwarded-For and Forwarded headers
+	// determine a request's client address. These headers are ignored from other peers.
 	TrustedProxies []netip.Prefix
-	// People makes buyers prove that they are no program. By default nobody is asked.
+	// People configures bot protection. It is off by default.
 	People PeopleCheck
-	// Checkup examines what is still open before the public may reach this server, for GET /doctor of the operators' listener.
-	// If it is nil, that does not exist.
+	// Checkup runs the go-live checks for GET /doctor on the operations listener. If it is nil, that route does not exist.
 	Checkup func(context.Context) Checkup
 	// Registerer gets the metrics. If it is nil, there are none. Gatherer is what /metrics shows. If it is nil, there
 	// is no /metrics.
@@ -70,13 +69,13 @@ type Config struct {
 type Limits struct {
 	// Connections is how many websockets may be open. Further ones get a 503.
 	Connections int
-	// Subscriptions is how many subscriptions a websocket may have, and at how many events it may look.
+	// Subscriptions is how many subscriptions a websocket may have, and in how many events it may have a focus.
 	Subscriptions int
 	// QueueBytes is how many bytes may wait to be sent to one websocket. When the queue is full, frames about heat are
 	// dropped first. Then frames about seats are dropped, and a fresh snapshot replaces them. If the queue is full
 	// again within a minute, the websocket is closed.
 	QueueBytes int
-	// Tick is the least time between two frames about the same event.
+	// Tick is the minimum interval between two frames about the same event.
 	Tick time.Duration
 	// CacheBytes is how many bytes of rendered JSON are kept, for seat maps, charts and heat reports.
 	CacheBytes int
@@ -86,7 +85,7 @@ type Limits struct {
 	Exports int
 	// FeedWaits is how many callers may wait for the feed at the same time. Further ones get a 503.
 	FeedWaits int
-	// Drain is how long Serve waits for requests under way when it stops.
+	// Drain is how long Serve waits for requests in flight when it stops.
 	Drain time.Duration
 	// VersionWait is how long a request with ?min_version= waits for that version.
 	VersionWait time.Duration
@@ -150,12 +149,12 @@ func checkOrigin(field, origin string) error {
 		return fmt.Errorf("transport: Config.%s: %q is not an origin such as https://shop.example", field, origin)
 	}
 	if !request.Printable(u.Host) {
-		return fmt.Errorf("transport: Config.%s: %q: browsers send a name with such letters in Punycode (https://xn--…): write it so", field, origin)
+		return fmt.Errorf("transport: Config.%s: %q: browsers send non-ASCII host names in Punycode (https://xn--…): use that form", field, origin)
 	}
 	return nil
 }
 
-// Validate returns an error that names a wrong field and quotes its value, nil if all are right.
+// Validate returns an error that names an invalid field and quotes its value, or nil if all are valid.
 func (c Config) Validate() error {
 	_, err := c.resolve()
 	return err
@@ -173,7 +172,7 @@ func (c Config) resolve() (*backend.Backend, error) {
 		}
 		if c.ClosedWithoutKeys && b.Keys == nil {
 			return nil, errors.New("transport: Config.ClosedWithoutKeys needs API keys, but Config.Engine has none: " +
-				"make it with View, give it a method Access() *access.Access, or set Config.Callers")
+				"create it with View, give it a method Access() *access.Access, or set Config.Callers")
 		}
 	}
 	return b, cmp.Or(c.People.validate(b.Keys != nil), c.validateOptions())

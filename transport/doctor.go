@@ -7,21 +7,20 @@ import (
 	"github.com/usherhq/usher/transport/internal/answer"
 )
 
-// Checkup says what is still open before the public may reach a node. See Config.Checkup.
+// Checkup is the result of a node's go-live checks. See Config.Checkup.
 type Checkup struct {
-	// Fit is false if a finding is open that must not be.
+	// Fit is false if a required finding is open.
 	Fit bool `json:"fit"`
-	// Findings has what must not stay open first, then what else is open, what is unknown, and what is done; each in order of
-	// importance.
+	// Findings is sorted by state (open and required, other open, unknown, done), then by importance.
 	Findings []Finding `json:"findings"`
 }
 
-// Finding is what a check has found.
+// Finding is the result of one check.
 type Finding struct {
-	Check    string       `json:"check"` // its name, which stays the same
+	Check    string       `json:"check"` // the check's name, which is stable
 	State    FindingState `json:"state"`
 	Required bool         `json:"required,omitempty"` // while it is open, the public should not reach the node
-	Text     string       `json:"text"`               // what was found, for people
+	Text     string       `json:"text"`               // a human-readable description of the finding
 	Do       string       `json:"do,omitempty"`       // what to do: a command, or a flag of usher serve
 }
 
@@ -31,11 +30,11 @@ type FindingState string
 // The states.
 const (
 	FindingOpen    FindingState = "open"
-	FindingUnknown FindingState = "unknown" // the node cannot know it
+	FindingUnknown FindingState = "unknown" // the node cannot determine the result
 	FindingDone    FindingState = "done"
 )
 
-// withCheckup answers GET /doctor with what examine finds, if there is one, and all else with next.
+// withCheckup serves GET /doctor with the findings of examine, if it is set, and passes all other requests to next.
 func withCheckup(examine func(context.Context) Checkup, next http.Handler) http.Handler {
 	if examine == nil {
 		return next

@@ -13,8 +13,9 @@ import (
 // Engine lists the engine's methods that every Server needs. [engine.Engine] says what they do and return. They are
 // called from many goroutines at once.
 //
-// No method will be added here, because that would break programs that implement Engine. Newer routes need further
-// methods of [engine.Engine]. The Server has these routes if its engine has the methods. Engines made by [View] have all.
+// No method will be added here, because that would break applications that implement Engine. Newer routes need further
+// methods of [engine.Engine]. The Server has these routes if its engine has the methods. Engines made by [View] have
+// all.
 //
 // An Engine may wrap another one, as for tracing. [New] finds the [engine.Engine] behind it, in its fields or else by one call
 // of Stale, and uses that engine's API keys. Newer methods are called on the outermost wrapper if it has them, and otherwise
@@ -90,7 +91,7 @@ type Watcher interface {
 	Close()
 }
 
-// HeatViewer is a client that looks at an event; see [engine.HeatViewer]. It is used by one goroutine at a time.
+// HeatViewer is a client that is viewing an event; see [engine.HeatViewer]. It is used by one goroutine at a time.
 type HeatViewer interface {
 	Look(at engine.Sight) error
 	Focus() engine.HeatFocus
@@ -124,7 +125,7 @@ type Line interface {
 type LineView interface {
 	// Version changes whenever the waiting room or one of its tickets changes.
 	Version() uint64
-	// At returns how ticket number n stands. If there is no such ticket, state is engine.QueueLeft. If the ticket does
+	// At returns the state of ticket number n. If there is no such ticket, state is engine.QueueLeft. If the ticket does
 	// not wait, position is 0.
 	At(n uint32) (state engine.QueueState, position int)
 }

@@ -70,8 +70,8 @@ func (s *Server) front(h http.Handler) http.Handler {
 	})
 }
 
-// strictTransport makes browsers use only HTTPS for this host, for 30 days after each visit. That includes its other ports, so
-// it is right only where the host's usual port for HTTPS is ours.
+// strictTransport makes browsers use only HTTPS for this host, for 30 days after each visit. That includes its other
+// ports, so it is safe only where the host's usual port for HTTPS is ours.
 const strictTransport = "max-age=2592000"
 
 // onUsualPort reports whether a Host header has a domain without a port. Browsers ignore the header for IP addresses.
@@ -88,5 +88,5 @@ func (s *Server) noteProxy(r *http.Request) {
 	if known || !addr.IsValid() || sender.Within(s.trusted, addr) || s.proxyNoted.Swap(true) {
 		return
 	}
-	s.log.Warn("a request came through a proxy that is not trusted, or its client pretends that: all clients of such a proxy count as one address", "proxy", addr)
+	s.log.Warn("a request came through an untrusted proxy, or its client claims so: all clients of such a proxy count as one address", "proxy", addr)
 }

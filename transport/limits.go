@@ -6,11 +6,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/limits"
 )
 
-// CallerLimits bounds what each caller may do, so that some cannot take from all others. Zero means the default, and a negative
-// value no limit. Each process counts for itself. A caller who is trusted with everything is not limited.
+// CallerLimits sets the rate limits per caller, so that a few callers cannot starve the rest. Zero means the default,
+// and a negative value means no limit. The limits are per process. Fully trusted callers are not limited.
 //
-// Calls are those in one second, and a caller may save up those of ten. Holds and joins are those in one hour, and may all come
-// at once. A hold that is booked does not count, so the limit is for holds that are let go.
+// Calls are limited per second, with a burst of ten seconds' worth. Holds and joins are limited per hour, and may all
+// come at once. A hold that is booked does not count, so the limit applies to abandoned holds.
 type CallerLimits struct {
 	HolderCalls, AddressCalls     int // 20 and 1,000 a second
 	KeyCalls                      int // a second, for a key that is not a buyer's; by default there is no limit

@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/sender"
 )
 
-// forOperators answers operators with h. Others get only probes and metrics, without the names of nodes.
+// forOperators serves operators with h. Others get only probes and metrics, without the names of nodes.
 func (s *Server) forOperators(h http.Handler) http.Handler {
 	serve := func(w http.ResponseWriter, r *http.Request) error {
 		caller, err := s.callers.operator(r)
@@ -36,15 +36,15 @@ func (s *Server) forOperators(h http.Handler) http.Handler {
 	})
 }
 
-// withoutQuery removes ?verbose from a request for /readyz, because that answer names the nodes.
+// withoutQuery removes ?verbose from a request for /readyz, because that response names the nodes.
 func withoutQuery(r *http.Request) *http.Request {
 	plain := r.Clone(r.Context())
 	plain.URL.RawQuery = ""
 	return plain
 }
 
-// operator returns who makes a request on the operators' listener. A program on this machine is an admin. It is named by its
-// key, if it has sent one. TrustCallers does not count: it is for callers of the API.
+// operator returns who makes a request on the operations listener. A process on this machine is an admin. It is named
+// by its key, if it has sent one. TrustCallers does not count: it is for callers of the API.
 func (c *callers) operator(r *http.Request) (engine.Caller, error) {
 	if sender.Local(r) {
 		return c.admin(r), nil

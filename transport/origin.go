@@ -77,8 +77,8 @@ func canonicalOrigin(origin string) string {
 
 var defaultPorts = map[string]string{"http": "80", "https": "443"}
 
-// What pages of the listed origins may send and read. If a resource does not have a method, the resource itself answers
-// 405.
+// What pages of the listed origins may send and read. If a resource does not have a method, the resource itself
+// responds with 405.
 const (
 	corsMethods = "GET, HEAD, POST, PUT, PATCH, DELETE"
 	corsRequest = "Authorization, Content-Type, Idempotency-Key, If-None-Match, Admission-Token, Usher-Holder, " + people.Header

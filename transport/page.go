@@ -16,7 +16,7 @@ type eagerPage interface {
 	First(eventID, chartID, chartSHA256 string) []string
 }
 
-// readingPage is a page that can read from the listener for the API.
+// readingPage is a page that can read from the API-only listener.
 type readingPage interface {
 	// ReadingFrom returns the page, whose headers then allow that to its scripts.
 	ReadingFrom(origin string) http.Handler
@@ -51,7 +51,7 @@ func (s *Server) servePage(page http.Handler) handler {
 // eventList is the first call of the page. From its answer the page learns where to make the others.
 const eventList = "/v1/events?"
 
-// readURL returns the origin at which the server's page finds the listener for the API, "" if there is none.
+// readURL returns the origin at which the server's page finds the API-only listener, "" if there is none.
 func (s *Server) readURL(r *http.Request) string {
 	if s.givenReadURL != "" {
 		return s.givenReadURL

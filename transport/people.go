@@ -11,26 +11,28 @@ import (
 	"github.com/usherhq/usher/transport/internal/people"
 )
 
-// CheckHeader is the header in which a client sends the answer to a check.
+// CheckHeader is the header in which a client sends the solution to a challenge.
 const CheckHeader = people.Header // "Usher-Check"
 
-// PeopleCheck makes buyers prove that they are no program before they join a queue or hold seats. Their browsers do some
-// work for that, or a service that the operator names decides. Callers with a shop's key are not asked, and with
-// Config.Callers neither are those without an Identity. It needs the engine of [View].
+// PeopleCheck configures bot protection for joining a queue and holding seats. The buyer's browser either does a proof
+// of work, or passes a verification service chosen by the operator. Callers with a shop's key are exempt, and with
+// Config.Callers so are those without an Identity. It needs the engine of [View].
 type PeopleCheck struct {
-	// Join and Hold say for what callers are asked.
+	// Join and Hold select the operations that require a challenge.
 	Join, Hold bool
-	// Verifier is the service. Without one, browsers work.
+	// Verifier is the verification service. Without one, browsers do a proof of work.
 	Verifier Verifier
 }
 
-// Verifier is a service such as Turnstile, hCaptcha or reCAPTCHA. While it does not answer, browsers work instead.
+// Verifier is a service such as Turnstile, hCaptcha or reCAPTCHA. While it is unreachable, browsers do a proof of work
+// instead.
 type Verifier struct {
-	// URL is where the service checks answers. It gets a form with secret, response and remoteip, and answers {"success":true}.
+	// URL is the service's verification endpoint. It receives a form with secret, response and remoteip, and returns
+	// {"success":true}.
 	URL string
-	// Name and SiteKey are told to the buyer's page, which shows the service's widget.
+	// Name and SiteKey are sent to the buyer's page, which shows the service's widget.
 	Name, SiteKey string
-	// Secret returns what proves to the service that the shop asks. It is called for each answer.
+	// Secret returns the shop's secret for the service. It is called for each verification.
 	Secret func() string
 }
 
@@ -46,12 +48,12 @@ func (p PeopleCheck) validate(hasKeys bool) error {
 		}
 	}
 	if !hasKeys && (p.Join || p.Hold) {
-		return errors.New("transport: Config.People needs an engine that View has made")
+		return errors.New("transport: Config.People needs an engine created by View")
 	}
 	return nil
 }
 
-// newPeople returns what asks callers. Its metric exists also if nobody is asked.
+// newPeople returns the bot protection checker. Its metric exists even if it is disabled.
 func newPeople(cfg *Config, keys *access.Access, log *slog.Logger) (*people.Checker, error) {
 	p := cfg.People
 	asks := slices.DeleteFunc(slices.Clone(people.Actions), func(a people.Action) bool {

@@ -22,8 +22,8 @@ func tcpAddr(l net.Listener) *net.TCPAddr {
 // if the client did not come directly: then it knows neither port.
 func (p *places) mainFor(host string) string { return p.beside(host, p.api.Load(), p.main.Load()) }
 
-// readsFor returns the origin of the listener for the API, for a client that has reached the main one as host. It returns ""
-// if the client did not come directly, or if not all who reach the main listener can reach the other one.
+// readsFor returns the origin of the API-only listener, for a client that has reached the main one as host. It returns
+// "" if the client did not come directly, or if not all who reach the main listener can reach the other one.
 func (p *places) readsFor(host string) string {
 	main, api := p.main.Load(), p.api.Load()
 	if main == nil || api == nil || !api.IP.IsUnspecified() && !api.IP.Equal(main.IP) {

@@ -140,7 +140,7 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 func (s *Server) Handler() http.Handler { return s.public }
 
 // OperatorHeader is a header that must be sent, with any value, with every request that changes something on the
-// operators' listener. A page in an operator's browser can send requests to this machine's ports, but a browser adds
+// operations listener. A page in an operator's browser can send requests to this machine's ports, but a browser adds
 // such a header only after a preflight, which is refused.
 const OperatorHeader = ops.OperatorHeader // "Usher-Operator"
 
@@ -159,15 +159,15 @@ func (s *Server) MonitorHandler() http.Handler {
 	return mux
 }
 
-// Close closes the websockets, tells their clients to reconnect, and returns when their goroutines have ended. Calls that
-// are under way on them have up to Limits.Drain. From now on /readyz answers 503. The engine stays open.
+// Close closes the websockets, tells their clients to reconnect, and returns when their goroutines have ended. Calls in
+// flight on them get up to Limits.Drain. From then on, /readyz returns 503. The engine stays open.
 func (s *Server) Close() {
 	s.stop()
 	s.live.Close()
 }
 
-// Serve answers requests on l, and those of operators on ops unless that is nil, until ctx ends or a listener fails. It
-// then stops accepting connections, closes the websockets, and waits up to Limits.Drain for the requests under way.
+// Serve serves requests on l, and those of operators on ops unless that is nil, until ctx ends or a listener fails. It
+// then stops accepting connections, closes the websockets, and waits up to Limits.Drain for the requests in flight.
 // When it returns, the listeners are closed and all goroutines have ended. It returns nil if ctx ended, otherwise the
 // listener's error. With Config.TLS it speaks HTTPS on l, in HTTP/2 or HTTP/1.1.
 func (s *Server) Serve(ctx context.Context, l, ops net.Listener) error {
@@ -180,7 +180,7 @@ func (s *Server) Serve(ctx context.Context, l, ops net.Listener) error {
 	if ops != nil {
 		// A profile takes as long as the operator asks, and is sent only at its end.
 		servers = append(servers, s.httpServer(s.ops, 5*time.Minute))
-		listeners = append(listeners, s.guard.Listener("the operators' listener", ops))
+		listeners = append(listeners, s.guard.Listener("the operations listener", ops))
 	}
 	s.places.main.Store(tcpAddr(l))
 	defer s.places.main.Store(nil)
@@ -224,8 +224,8 @@ func (s *Server) httpServer(h http.Handler, write time.Duration) *http.Server {
 	return &http.Server{
 		Handler:           h,
 		ReadHeaderTimeout: readHeaderTimeout,
-		// No ReadTimeout: it would also run while the request is answered, and cancel its context. request.ReadBody and
-		// the middleware set deadlines for requests with a body.
+		// No ReadTimeout: it would also run while the request is served, and cancel its context. request.ReadBody and the
+		// middleware set deadlines for requests with a body.
 		WriteTimeout:   write,
 		IdleTimeout:    idleTimeout,
 		MaxHeaderBytes: maxHeaderBytes,

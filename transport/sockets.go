@@ -25,7 +25,7 @@ func (c socketCallers) Count(caller engine.Caller) (ended func(), err error) {
 	return c.limiter.Open(caller)
 }
 
-// Opened returns a function that recognises who sends a key or a buyer's token over the websocket that r opens.
+// Opened returns a function that authenticates a key or a buyer's token over the websocket that r opens.
 func (c socketCallers) Opened(r *http.Request) func(context.Context, string) (engine.Caller, error) {
 	if c.check != nil {
 		opening := r.Clone(context.Background())
@@ -46,8 +46,8 @@ func (c socketCallers) Opened(r *http.Request) func(context.Context, string) (en
 	}
 }
 
-// Now returns ctx if its caller is still recognised. Otherwise it returns a context whose caller may do only what everybody
-// may, and the reason.
+// Now returns ctx if its caller is still authenticated. Otherwise it returns a context whose caller may do only what
+// everybody may, and the reason.
 func (c socketCallers) Now(ctx context.Context) (context.Context, error) {
 	err := c.stillIs(ctx, engine.CallerFrom(ctx).Identity)
 	if !errors.Is(err, access.ErrUnauthenticated) {
@@ -56,7 +56,7 @@ func (c socketCallers) Now(ctx context.Context) (context.Context, error) {
 	return dispatch.Expired(ctx, err), err
 }
 
-// still returns an error if the caller in the context is not recognised any more.
+// still returns an error if the caller in the context is no longer authenticated.
 func (c socketCallers) still(ctx context.Context) error {
 	_, err := c.Now(ctx)
 	return err
@@ -69,14 +69,14 @@ func (c socketCallers) stillIs(ctx context.Context, i *access.Identity) error {
 	case i != nil && i.KeyID != "" && c.access != nil && c.check == nil:
 		return c.access.StillValid(i)
 	case i != nil && !i.Expires.IsZero() && !time.Now().Before(i.Expires):
-		return fmt.Errorf("%w: its time was up at %s", access.ErrUnauthenticated, i.Expires.UTC().Format(time.RFC3339))
+		return fmt.Errorf("%w: it expired at %s", access.ErrUnauthenticated, i.Expires.UTC().Format(time.RFC3339))
 	case i != nil || c.check != nil || c.trust:
 		return nil
 	}
 	// The websocket was opened, or the call began, without a key. There may be keys now.
 	now, err := c.with(ctx, "", "")
 	if err == nil && now.Identity != nil {
-		err = fmt.Errorf("%w: there are keys now: send one, or a buyer's token", access.ErrUnauthenticated)
+		err = fmt.Errorf("%w: API keys now exist: send one, or a buyer's token", access.ErrUnauthenticated)
 	}
 	return err
 }

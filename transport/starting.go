@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// Starting returns handlers that answer in place of a Server while there is no engine yet, because a new node waits for
-// the others of its cluster. /livez answers 200, and the documentation can be read. Everything else answers 503 with the
+// Starting returns handlers that stand in for a Server while there is no engine yet, because a new node waits for the
+// others of its cluster. /livez returns 200, and the documentation can be read. Everything else returns 503 with the
 // code "starting" and the text that why returns. why is called for each request, from many goroutines.
 func Starting(why func() string) (api, ops http.Handler) {
 	starting := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

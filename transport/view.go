@@ -12,7 +12,7 @@ var (
 	_ Watcher = (*engine.Watcher)(nil)
 )
 
-// View makes an [Engine] from an [engine.Engine].
+// View creates an [Engine] from an [engine.Engine].
 func View(e *engine.Engine) Engine { return view{e} }
 
 // view converts the engine's watchers, viewers, heat frames and lines to this package's interfaces. All other methods

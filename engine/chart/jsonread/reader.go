@@ -16,8 +16,8 @@ const (
 	MaxProblems = 100_000   // listed; further ones are only counted
 )
 
-// Problem is one mistake and its place: a path ("zones[0].rows[3].seats[2].seat_guid"), "chart" for the whole document, or the line and column at
-// which the text is not valid JSON.
+// Problem is one error and its location: a path ("zones[0].rows[3].seats[2].seat_guid"), "chart" for the whole
+// document, or the line and column at which the text is not valid JSON.
 type Problem struct{ Where, Problem string }
 
 // Reader reads one document. It is not safe for concurrent use.
@@ -49,7 +49,7 @@ func New(data []byte, lenient bool) (*Reader, *Problem) {
 	return &Reader{data: data, lenient: lenient}, nil
 }
 
-// Problems returns the mistakes noted so far, in document order.
+// Problems returns the errors noted so far, in document order.
 func (r *Reader) Problems() []Problem {
 	if r.unlisted == 0 {
 		return r.problems
@@ -58,7 +58,7 @@ func (r *Reader) Problems() []Problem {
 	return append(r.problems[:len(r.problems):len(r.problems)], more)
 }
 
-// Note records a mistake at the value being read.
+// Note records an error at the value being read.
 func (r *Reader) Note(problem string) {
 	if len(r.problems) >= MaxProblems {
 		r.unlisted++
@@ -134,17 +134,17 @@ func wellFormed(data []byte) *Problem {
 	return &Problem{lineAndColumn(data, where), fmt.Sprintf("is not valid JSON: %v%s", err, remedy(err.Error()))}
 }
 
-// remedy returns advice for common mistakes in hand-written JSON, chosen by the text of encoding/json's error.
+// remedy returns advice for common errors in hand-written JSON, chosen by the text of encoding/json's error.
 func remedy(err string) string {
 	switch {
 	case strings.Contains(err, "'}' looking for beginning of object key"), strings.Contains(err, "']' looking for beginning of value"):
-		return ": leave out the comma before it"
+		return ": remove the comma before it"
 	case strings.Contains(err, "after object key:value pair"), strings.Contains(err, "after array element"):
 		return ": is a comma missing before it?"
 	case strings.Contains(err, `'\'' looking for`):
 		return ": put text in double quotes"
 	case strings.Contains(err, "unexpected end"):
-		return ": the file was cut off, or a bracket at its end is missing"
+		return ": the file is truncated, or a closing bracket is missing"
 	}
 	return ""
 }

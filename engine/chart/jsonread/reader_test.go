@@ -91,13 +91,13 @@ func TestElementsAreBounded(t *testing.T) {
 // People who write JSON by hand are told what to do, not only what the parser expected.
 func TestSlipsOfTheHand(t *testing.T) {
 	for text, want := range map[string]string{
-		"{\"a\":1,\n}":     "line 2, column 1: leave out the comma before it",
-		"[1,2,]":           "line 1, column 6: leave out the comma before it",
+		"{\"a\":1,\n}":     "line 2, column 1: remove the comma before it",
+		"[1,2,]":           "line 1, column 6: remove the comma before it",
 		`{"a":1 "b":2}`:    "line 1, column 8: is a comma missing before it?",
 		`{"a":[1 2]}`:      "line 1, column 9: is a comma missing before it?",
 		`{'a':1}`:          "line 1, column 2: put text in double quotes",
 		`{"a":'b'}`:        "line 1, column 6: put text in double quotes",
-		`{"a":{"b":[1,2]}`: "line 1, column 16: the file was cut off",
+		`{"a":{"b":[1,2]}`: "line 1, column 16: the file is truncated",
 		`{"a":NaN}`:        "line 1, column 6: invalid character 'N'",
 	} {
 		_, problem := New([]byte(text), true)

@@ -117,8 +117,8 @@ func (r *Reader) Whole() int {
 	return v
 }
 
-// literal returns a number as it is written. A lenient Reader also accepts a number in quotes, and drops the ".0" that some programs
-// append to whole numbers.
+// literal returns a number as it is written. A lenient Reader also accepts a number in quotes, and drops the ".0" that
+// some applications append to whole numbers.
 func (r *Reader) literal(want string) (string, bool) {
 	c := r.next()
 	if r.lenient && c == '"' {

@@ -1,5 +1,5 @@
-// Package accept reads the request headers that say which form of an answer a client can use, and which one it already
-// has. It knows nothing of the engine, so the web page's package can use it, too.
+// Package accept reads the request headers that say which representation of a response a client can use, and which one
+// it already has. It knows nothing of the engine, so the web page's package can use it, too.
 package accept
 
 import (
@@ -129,7 +129,7 @@ func parseElement(part string) (weighted, bool) {
 	return w, w.name != ""
 }
 
-// NotModified sets the ETag, and answers 304 if the client already has the representation that etag names.
+// NotModified sets the ETag, and responds with 304 if the client already has the representation that etag names.
 func NotModified(w http.ResponseWriter, r *http.Request, etag string) bool {
 	w.Header().Set("ETag", etag)
 	if !Has(r.Header.Values("If-None-Match"), etag) {
@@ -150,7 +150,7 @@ func Has(header []string, etag string) bool {
 }
 
 // hasTag reports whether an If-None-Match list has our strong tag. It compares weakly (RFC 9110, 8.8.3.2), because
-// proxies that compress an answer mark its tag as weak.
+// proxies that compress a response mark its tag as weak.
 func hasTag(header, etag string) bool {
 	for i := 0; i < len(header); {
 		switch c := header[i]; {

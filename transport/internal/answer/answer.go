@@ -1,6 +1,6 @@
-// Package answer writes answers: JSON, answers that a [Cache] keeps, and long ones as a [Stream]. To see how an answer is
-// made only once for each state of a resource, begin with [Wanted]. plain.go prepares holds, bookings and other values for
-// JSON, over HTTP and websockets alike.
+// Package answer writes responses: JSON, cached responses in a [Cache], and long ones as a [Stream]. To see how a
+// response is rendered only once per state of a resource, start with [Wanted]. plain.go prepares holds, bookings and
+// other values for JSON, over HTTP and websockets alike.
 package answer
 
 import (
@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// The content types that several resources can answer with.
+// The content types that several resources can respond with.
 const (
 	TypeJSON   = "application/json"
 	TypeNDJSON = "application/x-ndjson" // one JSON value on each line
@@ -21,13 +21,13 @@ const (
 	TypePNG    = "image/png"
 )
 
-// Marshal returns v as the body of an answer.
+// Marshal returns v as the body of a response.
 func Marshal(v any) ([]byte, error) {
 	data, err := json.Marshal(v)
 	return append(data, '\n'), err // readable in a terminal
 }
 
-// JSON answers with v. Unless the Cache-Control header is set already, the answer may not be cached.
+// JSON responds with v. Unless the Cache-Control header is set already, the response may not be cached.
 func JSON(w http.ResponseWriter, status int, v any) error {
 	data, err := Marshal(v)
 	if err != nil {
@@ -46,7 +46,7 @@ func JSON(w http.ResponseWriter, status int, v any) error {
 
 func Itoa(n uint64) string { return strconv.FormatUint(n, 10) }
 
-// StaleHeader is a header of answers that may be old. Its value is for how many seconds this node has heard of no
+// StaleHeader marks a response that may be stale. Its value is the number of seconds since this node last heard from a
 // leader.
 const StaleHeader = "Usher-Stale"
 

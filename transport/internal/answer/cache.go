@@ -10,8 +10,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/accept"
 )
 
-// Cache keeps answers, the latest of each representation of a resource. Its size in bytes is bounded: the least recently
-// used answer is dropped first.
+// Cache stores the latest response for each representation of a resource. Its size in bytes is bounded, and the least
+// recently used response is evicted first.
 type Cache struct {
 	renders chan struct{} // one element for each long body that is being made, since each may take 10 MB
 
@@ -22,14 +22,14 @@ type Cache struct {
 	recent  *list.List // of *Entry, most recently used first
 }
 
-// Entry is the answer with one representation, at one state of the resource.
+// Entry is the response with one representation, at one state of the resource.
 type Entry struct {
 	cache *Cache
 	want  *Wanted
 	at    State
 	head  http.Header // of all forms, without those of the body; never changes
 	plain *Form
-	tried atomic.Bool // whether the answer was asked for in a coding
+	tried atomic.Bool // whether the response was asked for in a coding
 	coded [len(codings)]atomic.Pointer[Form]
 	code  sync.Mutex // held while a coding is made
 
@@ -38,7 +38,7 @@ type Entry struct {
 	place *list.Element // nil once the entry has left the cache
 }
 
-// Form is an answer ready to be sent. It is shared, and never changes.
+// Form is a response ready to be sent. It is shared, and never changes.
 type Form struct {
 	Status int
 	Header http.Header
@@ -49,7 +49,7 @@ func NewCache(max int) *Cache {
 	return &Cache{renders: make(chan struct{}, 2), max: max, entries: map[string]*Entry{}, recent: list.New()}
 }
 
-// find returns the kept answer that is as new as the resource's present state, nil if there is none.
+// find returns the cached response for the resource's current state, or nil if there is none.
 func (c *Cache) find(want *Wanted, now State) *Entry {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -61,8 +61,8 @@ func (c *Cache) find(want *Wanted, now State) *Entry {
 	return e
 }
 
-// get is like find, but if there is no such answer it makes one, and keeps it in place of the older one. Of callers who
-// wait for the same long body, all but the first get what one of the others has made.
+// get is like find, but on a miss it renders the response and caches it, replacing the older one. Concurrent callers
+// for the same long body share one rendering.
 func (c *Cache) get(ctx context.Context, want *Wanted, now State) (*Entry, error) {
 	if e := c.find(want, now); e != nil {
 		return e, nil
@@ -122,9 +122,9 @@ func (c *Cache) drop(e *Entry) {
 // worthCoding is the size in bytes below which compressing costs more than it saves: about one packet.
 const worthCoding = 1400
 
-// in returns the answer in a coding, "" for none. A long body is compressed when it is first asked for, any other only
-// when it is asked for again: while an event changes faster than it is read, compressing its map for one reader would cost
-// more than all else that is done for them.
+// in returns the response in a coding, "" for none. A long body is compressed when it is first asked for, any other
+// only when it is asked for again: while an event changes faster than it is read, compressing its map for one reader
+// would cost more than all else that is done for them.
 func (e *Entry) in(coding string) *Form {
 	i := codingIndex(coding)
 	if i < 0 || len(e.plain.Body) < worthCoding {
@@ -163,7 +163,7 @@ func (e *Entry) form(coding string, body []byte) *Form {
 	return &Form{http.StatusOK, h, body}
 }
 
-// to returns the answer to a client that accepts this coding, and has what its If-None-Match header lists.
+// to returns the response to a client that accepts this coding, and has what its If-None-Match header lists.
 func (e *Entry) to(coding string, has []string) *Form {
 	if len(has) > 0 && accept.Has(has, e.head.Get("ETag")) {
 		return &Form{http.StatusNotModified, e.head, nil}

@@ -12,24 +12,24 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// State says what an answer shows. Within one Name a higher Version is newer.
+// State says what a response shows. Within one Name a higher Version is newer.
 type State struct {
 	Name    string // of what Version counts, such as an event's epoch; or of the content, such as a chart's SHA-256
 	Version uint64
-	Stale   time.Duration // for how long this node has heard of no leader; 0 if it hears of one
+	Stale   time.Duration // the time since this node last heard from a leader; 0 if it has one
 }
 
-// covers reports whether an answer of state s may be given while the resource is in state now.
+// covers reports whether a response of state s may be given while the resource is in state now.
 func (s State) covers(now State) bool {
 	return s.Name == now.Name && s.Version >= now.Version && (s.Stale > 0) == (now.Stale > 0)
 }
 
-// Wanted is what a request asks for: one representation of a resource. Its answer is made once for each state of the
-// resource. Like requests share a Wanted.
+// Wanted is what a request asks for: one representation of a resource. Its response is rendered once per state of the
+// resource. Equivalent requests share a Wanted.
 type Wanted struct {
 	Name    string   // of the representation, in the cache
 	Type    string   // Content-Type
-	Vary    []string // the request's headers that the answer depends on
+	Vary    []string // the request's headers that the response depends on
 	Caching string   // Cache-Control
 	Codings []string // in which the body can be sent, best first
 	Long    bool     // the body may take megabytes, or long to make
@@ -49,9 +49,9 @@ func (want *Wanted) header(at State) http.Header {
 	return h
 }
 
-// Answer returns the answer to a request for want. coding is one that the client accepts, "" for none; has is its
-// If-None-Match header. A client that has the present state gets a 304, and nothing is read or compressed. The answer does
-// not have the state's Stale, which Answer returns too.
+// Answer returns the response to a request for want. coding is one that the client accepts, "" for none; has is its
+// If-None-Match header. A client that has the current state gets a 304, and nothing is read or compressed. The response
+// does not have the state's Stale, which Answer returns too.
 func (c *Cache) Answer(ctx context.Context, want *Wanted, coding string, has []string) (*Form, time.Duration, error) {
 	now, err := want.Now(ctx)
 	if err != nil {

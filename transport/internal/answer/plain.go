@@ -15,7 +15,7 @@ func Hold(h engine.Hold) engine.Hold {
 	return h
 }
 
-// Payment returns a hold's payment. next is the next step for the buyer's page; only the answer to the buyer who pays
+// Payment returns a hold's payment. next is the next step for the buyer's page; only the response to the buyer who pays
 // may contain it. It is left out unless the payment is pending.
 func Payment(p *engine.HoldPayment, next []byte) *engine.HoldPayment {
 	if p == nil {
@@ -56,7 +56,7 @@ func Booking(b engine.Booking) engine.Booking {
 	return b
 }
 
-// Room returns a waiting room's figures as JSON shows them: times in UTC, and no list null.
+// Room returns a waiting room's statistics as JSON shows them: times in UTC, and no list null.
 func Room(room engine.Room) engine.Room {
 	room.Opens, room.ServerTime = UTC(room.Opens), room.ServerTime.UTC()
 	room.Events = NeverNull(room.Events)
@@ -82,7 +82,7 @@ func UTC(t *time.Time) *time.Time {
 func Event(e engine.Event) engine.Event {
 	e.StartsAt, e.CreatedAt = e.StartsAt.UTC(), e.CreatedAt.UTC()
 	e.OnsaleAt, e.OffsaleAt, e.CancelledAt = UTC(e.OnsaleAt), UTC(e.OffsaleAt), UTC(e.CancelledAt)
-	if e.Status == "" { // from a program's own engine, whose events neither change nor end
+	if e.Status == "" { // from an application's own engine, whose events neither change nor end
 		e.Status, e.SettingsVersion = engine.EventOpen, max(e.SettingsVersion, 1)
 	}
 	return e

@@ -8,10 +8,10 @@ import (
 	"time"
 )
 
-// streamStall is how long the client may take for each write of a long answer.
+// streamStall is how long the client may take for each write of a long response.
 const streamStall = time.Minute
 
-// Stream is the body of a long answer. Its headers are sent with the first byte.
+// Stream is the body of a long response. Its headers are sent with the first byte.
 type Stream struct {
 	w       http.ResponseWriter
 	control *http.ResponseController
@@ -40,8 +40,8 @@ func (b *Stream) Write(data []byte) (int, error) {
 	return n, err
 }
 
-// BreakOff drops the connection after a part of the answer, so that the client sees that the answer is incomplete. It
-// logs err with the message what, at debug level if the client has hung up. It does not return: it panics with
+// BreakOff drops the connection after a part of the response, so that the client sees that the response is incomplete.
+// It logs err with the message what, at debug level if the client has hung up. It does not return: it panics with
 // [http.ErrAbortHandler].
 func (b *Stream) BreakOff(log *slog.Logger, r *http.Request, what string, err error) {
 	level := slog.LevelWarn

@@ -41,7 +41,7 @@ func readBook(c *Request) engine.BookRequest {
 }
 
 // booked is the result of POST /v1/bookings: the booking, or the hold while its payment is pending. The payment then
-// goes on, and the hold shows how it ends.
+// continues, and the hold shows how it ends.
 type booked struct {
 	booking engine.Booking
 	holdID  string // set only while the payment is pending
@@ -64,7 +64,7 @@ func (a *API) book(ctx context.Context, r engine.BookRequest) (booked, error) {
 }
 
 // payingHold returns the hold, with the next step that the payment provider wants from the buyer's page. No other
-// answer contains that step.
+// response contains that step.
 func (a *API) payingHold(ctx context.Context, holdID string, cause error) any {
 	h, err := a.holdByID(ctx, holdID)
 	if err != nil { // the hold's id is enough for the client to ask again
@@ -78,7 +78,7 @@ func (a *API) payingHold(ctx context.Context, holdID string, cause error) any {
 	return shown
 }
 
-// bookReply answers 201 with the booking, or 202 with the hold that is being paid.
+// bookReply responds 201 with the booking, or 202 with the hold that is being paid.
 func bookReply(b booked) Response {
 	if b.holdID == "" {
 		return created("/v1/bookings/"+b.booking.BookingID, b.booking)
@@ -109,7 +109,7 @@ func readCancel(c *Request) engine.CancelRequest {
 	r := engine.CancelRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
 	if body.Has("seat_ids") {
 		if r.SeatIDs = body.Texts("seat_ids"); len(r.SeatIDs) == 0 {
-			body.Refuse("seat_ids", "must not be empty; leave it out to cancel all")
+			body.Refuse("seat_ids", "must not be empty; omit it to cancel everything")
 		}
 	}
 	r.Areas = request.OptionalObjects(body, "areas", bodies.Area)

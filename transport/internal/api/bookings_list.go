@@ -33,7 +33,7 @@ func (a *API) readBookingQuery(c *Request) listRequest[engine.BookingQuery] {
 		q.Refuse("status", fmt.Sprintf("%q is not one of %s", query.Status, request.Joined(bookingStates)))
 	}
 	if valid && cmp.Or(query.EventID, query.HolderID, query.OrderReference, query.Email, query.Name, query.Metadata) == "" {
-		q.Refuse("event_id", "is missing, and so are holder_id, order_reference, email, name and metadata: one of them is needed")
+		q.Refuse("event_id", "is missing, and so are holder_id, order_reference, email, name and metadata: one of them is required")
 	}
 	media := c.Format(answer.TypeJSON, answer.TypeNDJSON, answer.TypeCSV)
 	c.Consistency()

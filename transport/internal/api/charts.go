@@ -31,8 +31,8 @@ const (
 	chartTimeout = 2 * time.Minute // for the body to arrive
 )
 
-// chartReport is the JSON of transport.ChartReport: what Usher understood of a chart, whether it was stored or only
-// checked.
+// chartReport is the JSON of transport.ChartReport: a summary of the imported chart, whether it was stored or only
+// validated.
 type chartReport struct {
 	engine.ChartInfo
 	Rows     int             `json:"rows"`
@@ -91,7 +91,7 @@ func (a *API) readChartUpload(c *Request) chartUpload {
 
 func chartInScope(c *Request, r chartUpload) error {
 	if i := c.Caller.Identity; !r.dryRun && !i.OwnsChart(r.chartID) {
-		return fmt.Errorf("%w: the key stores only charts whose chart_id is one of its venues, or begins with one and a dot: %q", engine.ErrForbidden, i.Venues)
+		return fmt.Errorf("%w: the key may only store charts whose chart_id is one of its venues, or begins with one and a dot: %q", engine.ErrForbidden, i.Venues)
 	}
 	return nil
 }
@@ -140,14 +140,14 @@ func parseChart(data []byte, format, kind string) (*charts.Reading, error) {
 		return nil, problem.BadField("format", "must be one of "+strings.Join(charts.Formats, ", "))
 	}
 	if err != nil && kind == request.CurlType && !bytes.HasPrefix(data, []byte("{")) && !bytes.ContainsAny(data, "\r\n") {
-		return nil, problem.BadField("body", "is a single line: curl -d takes the line ends out of a file, curl -T does not")
+		return nil, problem.BadField("body", "is a single line: curl -d strips line breaks from a file, so use curl -T")
 	}
 	return read, err
 }
 
-// wantChart reads a request for a chart's canonical bytes or, with ?format=compact, for a form that is quicker to send. The
-// ETag is the chart's sha256, whether the answer is compressed or not. Compressed and plain bytes may share it because
-// ranges are not served.
+// wantChart reads a request for a chart's canonical bytes or, with ?format=compact, for a form that is quicker to send.
+// The ETag is the chart's sha256, whether the response is compressed or not. Compressed and plain bytes may share it
+// because ranges are not served.
 func (a *API) wantChart(c *Request) *answer.Wanted {
 	q := c.Query()
 	sum, format := q.Text("sha256"), q.Text("format")

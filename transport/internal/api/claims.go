@@ -147,21 +147,20 @@ func asRequested(r *engine.HoldRequest, h *engine.Hold) {
 // A search for alternatives looks at every seat, which takes about a millisecond for a stadium. When many callers are
 // refused at once, only some get alternatives, because most of these would be taken a moment later.
 const (
-	alternativesGiven     = 3 // groups of seats in one answer
+	alternativesGiven     = 3 // groups of seats in one response
 	alternativesPerSecond = 50
 	alternativesAtOnce    = 10
 )
 
-// MaySearch reports whether a claim that was refused with err is answered with other seats. A search waits for the
+// MaySearch reports whether a claim that was refused with err gets alternatives in its response. A search waits for the
 // engine. Each call that returns true counts as a search.
 func (a *API) MaySearch(r engine.HoldRequest, err error) bool {
 	var taken *engine.SeatsUnavailableError
 	return len(r.SeatIDs) > 0 && errors.As(err, &taken) && len(taken.Conflicts) > 0 && a.alternatives.Allow()
 }
 
-// Refusal returns the error that answers a refused claim. To the error about taken seats it adds the groups of seats that
-// could be held instead. The list is empty if there are none, or if search is false. Any other error is returned
-// unchanged.
+// Refusal returns the error for a rejected claim. To the error about taken seats it adds the groups of seats that could
+// be held instead. The list is empty if there are none, or if search is false. Any other error is returned unchanged.
 func (a *API) Refusal(ctx context.Context, r engine.HoldRequest, err error, search bool) error {
 	var taken *engine.SeatsUnavailableError
 	if !errors.As(err, &taken) {

@@ -81,7 +81,7 @@ func (d door) checkinInScope(c *Request, checkinID string) error {
 	return err
 }
 
-// ticketKeys answers with a JWK set. The keys of an event never change.
+// ticketKeys responds with a JWK set. The keys of an event never change.
 func ticketKeys(keys []engine.TicketKey) Response {
 	return Response{Status: http.StatusOK, Header: http.Header{"Cache-Control": {"public, max-age=3600"}}, Value: map[string]any{"keys": keys}}
 }

@@ -40,7 +40,7 @@ func (a *API) eventRoutes() []Route {
 func readSpec(c *Request) engine.EventSpec {
 	spec := bodies.EventSpec(c.BodyOf(request.MaxList))
 	if spec.Limits != nil && *spec.Limits == (engine.Limits{}) {
-		c.Body().Refuse("limits.per_holder", "is missing, and so are min_per_claim and max_per_claim: one of them is needed")
+		c.Body().Refuse("limits.per_holder", "is missing, and so are min_per_claim and max_per_claim: one of them is required")
 	}
 	spec.IdempotencyKey = c.IdempotencyKey()
 	return spec
@@ -101,7 +101,7 @@ func readChartChange(c *Request) engine.ChartChange {
 		for _, id := range renamed.Names() {
 			r.Renamed[id] = renamed.Text(id)
 		}
-		_ = renamed.Done() // the whole body's Done returns this mistake too
+		_ = renamed.Done() // the whole body's Done returns this error too
 	}
 	if body.Has("prices") {
 		r.Prices = bodies.Prices(body.Object("prices"))

@@ -59,7 +59,8 @@ func nameOf(page *engine.EventPage) string {
 	return hex.EncodeToString(d.Sum(nil)[:16])
 }
 
-// settledName returns a name for what an event's answer shows besides its seats. Everything else follows from these fields.
+// settledName returns a name for what an event's response shows besides its seats. Everything else follows from these
+// fields.
 func settledName(e *engine.Event) string {
 	name := e.Epoch
 	if e.SettingsVersion > 1 {

@@ -79,7 +79,7 @@ func (a *API) feed(ctx context.Context, query engine.FeedQuery) (engine.FeedPage
 	case a.waits <- struct{}{}:
 		defer func() { <-a.waits }()
 	default:
-		return engine.FeedPage{}, &problem.Problem{Kind: problem.Overloaded, Detail: "too many callers wait for the feed; ask without wait_seconds"}
+		return engine.FeedPage{}, &problem.Problem{Kind: problem.Overloaded, Detail: "too many callers are waiting for the feed; retry without wait_seconds"}
 	}
 	waiting, cancel := context.WithCancel(ctx)
 	defer cancel()

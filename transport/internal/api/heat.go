@@ -26,8 +26,8 @@ func (a *API) heatRoutes() []Route {
 }
 
 // wantHeat reads a request for how contested an event's seats are. All callers share one report, which is made at most
-// once a second. Caches may keep the answer for a second. It has no ETag, because other nodes have other counts at the same
-// moment.
+// once a second. Caches may keep the response for a second. It has no ETag, because other nodes have other counts at
+// the same moment.
 func (a *API) wantHeat(c *Request) *answer.Wanted {
 	q := c.Query()
 	given := q.Has("seats")

@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// KeyRoutes returns the routes for API keys and for the audit log. The operators' listener serves them too.
+// KeyRoutes returns the routes for API keys and for the audit log. The operations listener serves them too.
 func (a *API) KeyRoutes() []Route {
 	return []Route{
 		dispatch.Define("GET", "/v1/keys", access.Govern, scope.None, readNothing, a.listKeys, items),
@@ -103,7 +103,7 @@ func callerRoutes() []Route {
 	return []Route{dispatch.Public("/v1/caller", access.Ask, func(c *Request) (Response, error) { return ok(CallerShown(c.Context())), c.Decoded() })}
 }
 
-// callerShown is the answer to GET /v1/caller.
+// callerShown is the response to GET /v1/caller.
 type callerShown struct {
 	// Trusted callers may do everything, without a key.
 	Trusted   bool        `json:"trusted"`

@@ -55,10 +55,10 @@ func readAreaMove(o *request.Fields) engine.AreaMove {
 // moved is the result of a move: the booking with its new seats or, while the difference is being paid, as it still is.
 type moved struct {
 	engine.Booking
-	Payment *engine.HoldPayment `json:"payment,omitempty"` // nil unless the payment goes on
+	Payment *engine.HoldPayment `json:"payment,omitempty"` // nil unless the payment is in progress
 }
 
-// movedReply answers 200 with the booking, or 202 while the payment goes on.
+// movedReply responds 200 with the booking, or 202 while the payment is in progress.
 func movedReply(b moved) Response {
 	if b.Payment == nil {
 		return ok(b)

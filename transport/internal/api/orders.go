@@ -57,7 +57,7 @@ func readMetadata(body *request.Fields) (fields map[string]any, none bool) {
 		d := json.NewDecoder(bytes.NewReader(inner.Any(key)))
 		d.UseNumber()
 		var v any
-		if err := d.Decode(&v); err == nil { // the body was checked, unless there is a mistake already
+		if err := d.Decode(&v); err == nil { // the body was checked, unless there is an error already
 			fields[key] = v
 		}
 	}
@@ -106,7 +106,7 @@ const maxImportBody = 8 << 20
 func readImport(c *Request) engine.ImportRequest {
 	body := c.BodyOf(maxImportBody)
 	r := engine.ImportRequest{DryRun: body.Flag("dry_run", false), Items: request.Objects(body, "items", readImportItem)}
-	_ = c.IdempotencyKey() // the order references make an import repeatable
+	_ = c.IdempotencyKey() // the order references make an import safe to retry
 	return r
 }
 

@@ -76,7 +76,7 @@ func (a *API) join(ctx context.Context, r joinRequest) (placed, error) {
 	return placedOf(p, r.returnURL), err
 }
 
-// joinReply answers 201 with a new place, or 200 with the place that the holder already has.
+// joinReply responds 201 with a new place, or 200 with the place that the holder already has.
 func joinReply(p placed) Response {
 	r := created("/v1/queue/"+p.Ticket, p)
 	if !p.New {
@@ -94,7 +94,7 @@ func readTicket(c *Request) ticketRequest {
 	return ticketRequest{c.Path("ticket"), c.Query().Text("return_url")}
 }
 
-// place returns how a queue ticket stands. Anyone who has the ticket gets its admission token too.
+// place returns the state of a queue ticket. Anyone who has the ticket gets its admission token too.
 func (a *API) place(ctx context.Context, r ticketRequest) (placed, error) {
 	p, err := a.Engine.QueuePlace(ctx, r.ticket)
 	if err != nil {

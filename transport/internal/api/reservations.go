@@ -123,7 +123,7 @@ func readFence(c *Request) fenceRequest {
 
 // fenced tells another system that the fencing token it was shown is the newest one.
 type fenced struct {
-	Valid        bool              `json:"valid"` // always true: otherwise the answer is a problem
+	Valid        bool              `json:"valid"` // always true: otherwise the response is a problem
 	HoldID       string            `json:"hold_id"`
 	EventID      string            `json:"event_id"`
 	Status       engine.HoldStatus `json:"status"`
@@ -133,7 +133,7 @@ type fenced struct {
 }
 
 // fence is for systems that are about to act for a holder (print, ship, open a gate). It confirms that the seats still
-// belong to the hold with this token. It checks the log, not this replica's memory. The answer is true only for the
+// belong to the hold with this token. It checks the log, not this replica's memory. The response is true only for the
 // moment and is never cached.
 func (a *API) fence(ctx context.Context, r fenceRequest) (fenced, error) {
 	h, err := a.Engine.Fence(ctx, r.holdID, r.token)

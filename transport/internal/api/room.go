@@ -33,7 +33,7 @@ type roomChange struct {
 	engine.RoomChange
 }
 
-// readRoomChange reads which settings to change. Repeating a request changes nothing, except that rotate_key makes
+// readRoomChange reads which settings to change. Retrying a request changes nothing, except that rotate_key makes
 // another key.
 func readRoomChange(c *Request) roomChange {
 	body := c.Body()

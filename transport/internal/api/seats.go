@@ -28,8 +28,8 @@ type seatsRequest struct {
 	level      engine.Consistency
 }
 
-// wantSeats reads the call that browsers make most often. Unless the request asks for a stricter consistency than stale,
-// caches may keep the answer for a second.
+// wantSeats reads the call that browsers make most often. Unless the request asks for a stricter consistency than
+// stale, caches may keep the response for a second.
 func (a *API) wantSeats(c *Request) *answer.Wanted {
 	req := readSeatsRequest(c)
 	want := &answer.Wanted{
@@ -80,10 +80,10 @@ func readSeatsRequest(c *Request) seatsRequest {
 	req.level = engine.ConsistencyFrom(c.Context())
 	req.packed = c.Accepted(answer.TypeJSON, packedType) == packedType || format == "packed"
 	if req.packed && req.section != "" {
-		q.Refuse("section", "the packed map is of all seats; ask for JSON")
+		q.Refuse("section", "the packed map always has all seats; request JSON instead")
 	}
 	if req.packed && req.versions {
-		q.Refuse("versions", "the packed map has none; ask for JSON")
+		q.Refuse("versions", "the packed map has none; request JSON instead")
 	}
 	return req
 }
@@ -102,7 +102,7 @@ func (req *seatsRequest) form() (form, section string) {
 	return "json", section
 }
 
-// seatsState returns the present state of the seats. It first waits for the version that the request names.
+// seatsState returns the current state of the seats. It first waits for the version that the request names.
 func (a *API) seatsState(ctx context.Context, req *seatsRequest) (answer.State, error) {
 	if req.level == engine.Stale && req.minVersion == 0 {
 		return a.eventState(ctx, req.eventID, req.level)
@@ -124,7 +124,7 @@ func (a *API) seatsState(ctx context.Context, req *seatsRequest) (answer.State, 
 	return a.withStale(ctx, req.eventID, answer.State{Name: m.Epoch, Version: m.Version})
 }
 
-// readSeats reads this replica's memory, and makes the answer's body.
+// readSeats reads this replica's memory, and makes the response's body.
 func (a *API) readSeats(ctx context.Context, req *seatsRequest) ([]byte, answer.State, error) {
 	read := a.Engine.SeatMap
 	if req.versions {

@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// Backend is a resolved engine. Its methods may be called from many goroutines at once.
+// Backend is a resolved engine. Its methods are safe for concurrent use.
 type Backend struct {
 	Engine
 	Streams

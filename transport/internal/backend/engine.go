@@ -86,7 +86,7 @@ type Watcher interface {
 	Close()
 }
 
-// HeatViewer is a client that looks at an event; see [engine.HeatViewer]. Only the connection's reader calls it.
+// HeatViewer is a client that is viewing an event; see [engine.HeatViewer]. Only the connection's reader calls it.
 type HeatViewer interface {
 	Look(at engine.Sight) error
 	Focus() engine.HeatFocus
@@ -114,7 +114,7 @@ type Line interface {
 type LineView interface {
 	// Version changes whenever the waiting room or one of its tickets changes.
 	Version() uint64
-	// At returns how ticket number n stands. If there is no such ticket, state is engine.QueueLeft. If the ticket does
+	// At returns the state of ticket number n. If there is no such ticket, state is engine.QueueLeft. If the ticket does
 	// not wait, position is 0.
 	At(n uint32) (state engine.QueueState, position int)
 }

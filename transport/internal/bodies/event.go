@@ -49,7 +49,7 @@ func readLimits(body *request.Fields) *engine.Limits {
 		MinPerClaim: int(body.OptionalInteger("min_per_claim", 1, engine.MaxSeatsPerHold)),
 		MaxPerClaim: int(body.OptionalInteger("max_per_claim", 1, engine.MaxSeatsPerHold)),
 	}
-	_ = body.Done() // the whole body's Done returns this mistake too; the same holds below
+	_ = body.Done() // the whole body's Done returns this error too; the same holds below
 	return limits
 }
 

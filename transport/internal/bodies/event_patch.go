@@ -22,7 +22,7 @@ var settingNames = strings.Fields(`venue_id event_date show_time timezone chart_
 // Document is a JSON object whose numbers are json.Number, so that they stay exact.
 type Document map[string]any
 
-// Text returns the same JSON for equal documents, whatever order and blanks they came with.
+// Text returns the same JSON for equal documents, whatever order and spaces they came with.
 func (d Document) Text() []byte {
 	text, _ := json.Marshal(d) // cannot fail: all values come from JSON
 	return text
@@ -68,8 +68,8 @@ func EventPatch(body *request.Fields) Document {
 	return patch
 }
 
-// Apply applies a merge patch to an event's settings. What it names is then read as for a new event. The rest is not read
-// again, because a program may have given the event more than a request can.
+// Apply applies a merge patch to an event's settings. What it names is then read as for a new event. The rest is not
+// read again, because an application may have given the event more than a request can.
 func (d Document) Apply(spec *engine.EventSpec) error {
 	if err := d.checkChannels(); err != nil {
 		return err
@@ -132,7 +132,7 @@ func (d Document) checkChannels() error {
 		for _, field := range []string{"key", "seat_ids", "sections"} {
 			replaced := field != "key" && (c["seat_ids"] != nil || c["sections"] != nil)
 			if value, named := c[field]; named && value == nil && !replaced {
-				return problem.BadField("channels."+name+"."+field, "cannot be removed: null for the whole channel ends it, and an empty seat_ids takes all its seats")
+				return problem.BadField("channels."+name+"."+field, "cannot be removed: set the whole channel to null to remove it, or seat_ids to an empty list to remove its seats")
 			}
 		}
 	}

@@ -32,7 +32,7 @@ func named[T any](body *request.Fields, name string, read func(*request.Fields) 
 	for _, key := range fields.Names() {
 		value := fields.Object(key)
 		all[key] = read(value)
-		_ = value.Done() // the whole body's Done returns this mistake too
+		_ = value.Done() // the whole body's Done returns this error too
 	}
 	return all
 }
@@ -77,7 +77,7 @@ func readShare(body *request.Fields) (*engine.Money, engine.Percent) {
 	var p engine.Percent
 	raw := body.Any("percent")
 	if raw == nil {
-		body.Refuse("percent", "is missing, and so is amount: one of them is needed")
+		body.Refuse("percent", "is missing, and so is amount: one of them is required")
 	} else if err := p.UnmarshalJSON(raw); err != nil {
 		body.Refuse("percent", err.Error())
 	}

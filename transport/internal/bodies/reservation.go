@@ -56,7 +56,7 @@ func readItem(body *request.Fields) engine.ItemRequest {
 		it.Best = readBest(best)
 	case body.Has("seats"):
 		if body.Has("seat_ids") {
-			body.Refuse("seats", "is instead of seat_ids")
+			body.Refuse("seats", "cannot be combined with seat_ids")
 		}
 		readSeats(body, &it)
 	case body.Has("seat_ids") || !body.Has("areas"):
@@ -101,7 +101,7 @@ func readBest(body *request.Fields) *engine.BestRequest {
 	default:
 		near := body.Object("near")
 		best.NearPoint = &engine.Point{X: near.Number("x"), Y: near.Number("y")}
-		_ = near.Done() // the whole body's Done returns this mistake too; the same holds for best
+		_ = near.Done() // the whole body's Done returns this error too; the same holds for best
 	}
 	_ = body.Done()
 	return best

@@ -23,7 +23,7 @@ const (
 	maxBatchBytes  = 8 << 20 // of the request
 	maxAnswerBytes = 64 << 20
 	batchAtOnce    = 64               // calls that are in flight; claims that are decided together are not counted
-	batchTime      = 20 * time.Second // within which a call must begin: the whole answer may take a minute
+	batchTime      = 20 * time.Second // within which a call must begin: the whole response may take a minute
 )
 
 // BatchRoute returns POST /v1/batch: many independent calls in one request. Each needs its own permission and scope.
@@ -43,7 +43,7 @@ func (s *Server) readBatch(r *dispatch.Request) *batch {
 	return b
 }
 
-// batch is a batch that is being answered.
+// batch is a batch that is being served.
 type batch struct {
 	server    *Server
 	texts     []string // the calls
@@ -89,9 +89,9 @@ func runBatch(ctx context.Context, b *batch) ([][]byte, error) {
 func (b *batch) do(ctx context.Context, c *Call) []byte {
 	switch {
 	case time.Since(b.begun) > batchTime:
-		return b.server.Refuse(c, &problem.Problem{Kind: problem.Overloaded, Detail: "the calls before this one took too long: send it again"})
+		return b.server.Refuse(c, &problem.Problem{Kind: problem.Overloaded, Detail: "the calls before this one took too long: retry it"})
 	case b.bytes.Load() > maxAnswerBytes:
-		return b.server.Refuse(c, &problem.Problem{Kind: problem.Overloaded, Detail: "the answers before this one are too long: send it again, with fewer others"})
+		return b.server.Refuse(c, &problem.Problem{Kind: problem.Overloaded, Detail: "the responses before this one are too long: retry it in a smaller batch"})
 	}
 	return b.server.Do(ctx, c)
 }

@@ -22,7 +22,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// Server serves calls. Its methods may be called from many goroutines at once.
+// Server serves calls. Its methods are safe for concurrent use.
 type Server struct {
 	Pipeline *dispatch.Pipeline
 	API      *api.API

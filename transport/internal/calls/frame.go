@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// ID is the number that a client gave a call. Its answer repeats it.
+// ID is the number that a client gave a call. Its response echoes it.
 type ID struct {
 	N     uint64
 	Given bool
@@ -26,7 +26,7 @@ type Call struct {
 	target string // path and query
 	header request.HeaderList
 	body   string // JSON; "" if there is none
-	err    error  // a mistake in the frame itself
+	err    error  // an error in the frame itself
 }
 
 // ReadCall reads a call, and frees f. Invalid input becomes its response. If the request for the websocket or the batch
@@ -98,7 +98,7 @@ func (c *Call) readHeaders(f *request.Fields) {
 			c.header.Add(http.CanonicalHeaderKey(name), strings.TrimSpace(value))
 		}
 	}
-	_ = f.Done() // the call's Done returns this mistake too
+	_ = f.Done() // the call's Done returns this error too
 }
 
 // isToken reports whether HTTP allows s as a method or as a header's name.

@@ -1,4 +1,4 @@
-// Package files serves files that are part of the program. Each is hashed and compressed once; a request only copies
+// Package files serves files that are embedded in the binary. Each is hashed and compressed once; a request only copies
 // bytes.
 package files
 
@@ -28,9 +28,9 @@ const Policy = "default-src 'self'; script-src 'self'; style-src 'self'; img-src
 //go:embed icon.svg
 var Icon []byte
 
-// A browser may keep a file but must ask before it uses it; the answer is a 304 of a few bytes. Pages name their own
-// files with their version (/app.js?v=…), and browsers keep those for good. The version is not part of the path. So any
-// node can answer while nodes are updated one by one.
+// A browser may cache a file but must revalidate it, which costs a 304 of a few bytes. Pages refer to their own files
+// with a version (/app.js?v=…), and browsers cache those indefinitely. The version is not part of the path, so any node
+// can serve it during a rolling upgrade.
 const (
 	caching     = "no-cache"
 	keptForGood = "public, max-age=31536000, immutable"
@@ -137,7 +137,8 @@ func typeOf(name string) string {
 	return "application/octet-stream"
 }
 
-// tagOf returns 128 bits of SHA-256 as an ETag. A file has the same tag on every node, so that any node can answer 304.
+// tagOf returns 128 bits of SHA-256 as an ETag. A file has the same tag on every node, so that any node can respond
+// with 304.
 func tagOf(content []byte) string {
 	sum := sha256.Sum256(content)
 	return `"` + base64.RawURLEncoding.EncodeToString(sum[:16]) + `"`

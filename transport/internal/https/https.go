@@ -1,5 +1,5 @@
-// Package https makes a listener speak TLS. Clients that speak plain HTTP to it get an answer too, instead of a connection
-// that ends without a word.
+// Package https makes a listener speak TLS. Clients that speak plain HTTP to it get an explanation instead of a closed
+// connection.
 package https
 
 import (
@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// Listener returns l with TLS. plain answers requests that come without it. Their connection then ends.
+// Listener returns l with TLS. plain handles requests that come without it. Their connection then ends.
 func Listener(l net.Listener, cfg *tls.Config, plain func(*http.Request) *http.Response) net.Listener {
 	return tls.NewListener(&listener{l, plain}, cfg)
 }
@@ -49,8 +49,8 @@ func (c *conn) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// CloseWrite closes the sending side. net/http looks for this method, so that a client can read the answer to a request that
-// was not read to its end.
+// CloseWrite closes the sending side. net/http looks for this method, so that a client can read the response to a
+// request that was not read to its end.
 func (c *conn) CloseWrite() error {
 	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
 		return half.CloseWrite()
@@ -65,8 +65,8 @@ const (
 	patience   = 2 * time.Second
 )
 
-// refuse answers a request that begins with begun. It reads what else is on its way, because a connection that is closed
-// before that is reset, and the client may then not see the answer.
+// refuse responds to a request that begins with begun. It reads what else is on its way, because a connection that is
+// closed before that is reset, and the client may then not see the response.
 func (c *conn) refuse(begun []byte, plain func(*http.Request) *http.Response) error {
 	if err := c.SetDeadline(time.Now().Add(patience)); err != nil {
 		return err

@@ -32,7 +32,7 @@ var Types = []string{
 // List is a list that was read.
 type List struct {
 	Invitations []engine.Invitation
-	place       func(i int) string // where invitation i is, for people; nil: its index says that
+	place       func(i int) string // where invitation i is, for messages; nil: its index says that
 }
 
 // Read reads a list, whose format shows in its bytes. charset is the text's encoding as the sender names it; it may be

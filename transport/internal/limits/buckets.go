@@ -5,15 +5,15 @@ import (
 	"time"
 )
 
-// buckets has a bucket of tokens for each caller and limit, in memory of a fixed size. Of a bucket it keeps only when that
-// will be full again. A bucket that is full needs no memory. When there is no room for another one, the fullest is forgotten,
-// so that whoever has used most is remembered longest.
+// buckets has a token bucket for each caller and limit, in a fixed amount of memory. It stores only the time at which a
+// bucket will be full again, so a full bucket needs no memory. When there is no room, the fullest bucket is evicted, so
+// that the heaviest users are remembered longest.
 type buckets struct {
 	locks [stripes]sync.Mutex
 	rows  []row
 }
 
-// row has the buckets whose ids begin with the same bits. It fills two lines of a processor's cache.
+// row has the buckets whose ids begin with the same bits. It fills two CPU cache lines.
 type row [8]bucket
 
 type bucket struct {

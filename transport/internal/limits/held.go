@@ -16,8 +16,8 @@ type held struct {
 
 const heldKept = 65_536 // in each half
 
-// Hold counts a claim before it is decided, and returns a function that must be told the hold, "" if the claim was refused. A
-// refused claim costs nothing, and a hold costs nothing more when it is booked: so what counts are the holds that are let go.
+// Hold counts a claim before it is decided, and returns a function that must be told the hold, "" if the claim was
+// refused. A refused claim costs nothing, and a hold costs nothing more when it is booked: only abandoned holds count.
 func (l *Limiter) Hold(c engine.Caller) (decided func(holdID string), err error) {
 	if !l.Limits(c) || c.Identity.Role != access.Buyer {
 		return func(string) {}, nil
@@ -40,7 +40,7 @@ func (l *Limiter) Booked(holdID string) {
 	}
 }
 
-// put remembers what a hold has cost. It returns false if that is known: then the claim was a repetition of an earlier one.
+// put remembers what a hold has cost. It returns false if that is known: then the claim was a retry of an earlier one.
 func (h *held) put(hold uint64, s spent) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()

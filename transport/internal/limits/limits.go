@@ -1,6 +1,6 @@
-// Package limits slows down callers who ask for more than buyers do: for calls, for holds that are let go again and again, for
-// places in queues, and for websockets. A shop's key is limited only if the operator wants that, since it calls for all its
-// buyers. A caller who is trusted with everything is not limited.
+// Package limits rate-limits callers who do more than real buyers would: calls, abandoned holds, queue joins, and
+// websockets. A shop's key is limited only if the operator configures that, since it calls on behalf of all its buyers.
+// Fully trusted callers are not limited.
 //
 //	rules    what the limits are, and their defaults
 //	limits   decides whose calls count for which limit
@@ -8,7 +8,7 @@
 //	held     remembers who has paid for a hold, to give it back when that is booked
 //	sockets  counts open websockets
 //
-// Each process counts for itself.
+// The limits are per process.
 package limits
 
 import (
@@ -27,7 +27,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// Limiter counts what callers do. Its methods may be called from many goroutines at once.
+// Limiter counts what callers do. Its methods are safe for concurrent use.
 type Limiter struct {
 	figures Values // 0 means no limit
 	log     *slog.Logger
@@ -44,7 +44,7 @@ type Limiter struct {
 func New(v Values, log *slog.Logger, r prometheus.Registerer) (*Limiter, error) {
 	l := &Limiter{log: log, seed: maphash.MakeSeed(), begun: time.Now(), buckets: sync.OnceValue(newBuckets), sockets: sockets{open: map[uint64]int{}}}
 	refused := prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "usher_limited_total", Help: "Calls and websockets that were refused because their caller had used up a limit, by limit.",
+		Name: "usher_limited_total", Help: "Calls and websockets that were rejected because their caller exceeded a rate limit, by limit.",
 	}, []string{"limit"})
 	for i, given := range v {
 		if given == 0 {
@@ -65,7 +65,7 @@ const logEvery = time.Minute
 
 func (l *Limiter) now() int64 { return int64(time.Since(l.begun)) }
 
-// Call counts a call. Its error is the answer to a caller who has made too many.
+// Call counts a call. Its error is the response to a caller who has made too many.
 func (l *Limiter) Call(c engine.Caller) error {
 	if !l.Limits(c) {
 		return nil
@@ -162,11 +162,11 @@ func hidden(a netip.Addr) bool {
 	return !a.IsValid() || a.IsLoopback() || a.IsPrivate() || a.IsLinkLocalUnicast()
 }
 
-// refuse returns the answer to a caller who must wait.
+// refuse returns the response to a caller who must wait.
 func (l *Limiter) refuse(c engine.Caller, limit Limit, figure int, wait time.Duration) error {
 	l.refused[limit].Inc()
 	if now, last := l.now(), l.logged[limit].Load(); now-last >= int64(logEvery) && l.logged[limit].CompareAndSwap(last, now) {
-		l.log.Warn("a caller is refused because of a limit; this is logged at most once a minute for each limit", "limit", limit.String(),
+		l.log.Warn("a caller exceeded a rate limit; this is logged at most once a minute for each limit", "limit", limit.String(),
 			"key", c.Identity.Name, "holder", c.Identity.Holder, "address", c.Address)
 	}
 	return &problem.Problem{Kind: problem.RateLimited, Detail: limit.String() + ": " + fmt.Sprintf(rules[limit].what, figure), RetryAfter: wait}

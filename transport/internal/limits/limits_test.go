@@ -122,7 +122,7 @@ func TestHolds(t *testing.T) {
 			decided(fmt.Sprint("hold", made))
 			return ""
 		}
-		for range 1000 { // who buys may go on for ever
+		for range 1000 { // who buys may go on forever
 			if by := hold(); by != "" {
 				t.Fatal(by)
 			}

@@ -22,10 +22,10 @@ const (
 	count
 )
 
-// Values has the figure of each limit, in the unit of its rule. 0 means the default, and a negative one no limit.
+// Values has the value of each limit, in the unit of its rule. 0 means the default, and a negative one no limit.
 type Values [count]int
 
-// rules says what each limit is. docs/operations/rate-limits.md gives the reasons for the figures.
+// rules says what each limit is. docs/operations/rate-limits.md gives the reasons for the values.
 var rules = [count]struct {
 	name     string        // in errors, metrics and flags
 	usual    int           // the default; 0 means no limit
@@ -36,8 +36,8 @@ var rules = [count]struct {
 	HolderCalls:    {"holder-calls", 20, "a holder may make %d calls a second", time.Second, 10 * time.Second},
 	AddressCalls:   {"address-calls", 1000, "an address may make %d calls a second", time.Second, 10 * time.Second},
 	KeyCalls:       {"key-calls", 0, "a key may make %d calls a second", time.Second, 10 * time.Second},
-	HolderHolds:    {"holder-holds", 60, "a holder may let go %d holds an hour", time.Hour, time.Hour},
-	AddressHolds:   {"address-holds", 5000, "the holders at an address may let go %d holds an hour", time.Hour, time.Hour},
+	HolderHolds:    {"holder-holds", 60, "a holder may abandon %d holds an hour", time.Hour, time.Hour},
+	AddressHolds:   {"address-holds", 5000, "the holders at an address may abandon %d holds an hour", time.Hour, time.Hour},
 	HolderJoins:    {"holder-joins", 60, "a holder may join queues %d times an hour", time.Hour, time.Hour},
 	AddressJoins:   {"address-joins", 20_000, "the holders at an address may join queues %d times an hour", time.Hour, time.Hour},
 	HolderSockets:  {"holder-sockets", 50, "a holder may have %d websockets", 0, 0},

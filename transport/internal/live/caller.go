@@ -14,15 +14,15 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// Callers says who uses websockets. Its methods may be called from many goroutines at once.
+// Callers says who uses websockets. Its methods are safe for concurrent use.
 type Callers interface {
-	// Opened returns a function that recognises who sends a key or a buyer's token over the websocket that r opens. Its
-	// errors are for the client.
+	// Opened returns a function that authenticates a key or a buyer's token over the websocket that r opens. Its errors
+	// are for the client.
 	Opened(r *http.Request) func(ctx context.Context, token string) (engine.Caller, error)
-	// Now returns ctx if its caller is still recognised. Otherwise it returns a context whose caller may do only what
+	// Now returns ctx if its caller is still authenticated. Otherwise it returns a context whose caller may do only what
 	// everybody may, and the reason.
 	Now(ctx context.Context) (context.Context, error)
-	// May returns an error if the caller in the context does not have the right.
+	// May returns an error if the caller in the context does not have the permission.
 	May(ctx context.Context, needs access.Right) error
 	// Count counts a websocket of the caller, and returns an error if it has too many. ended must be called when the websocket
 	// has ended, or has another caller.
@@ -40,7 +40,7 @@ func (req *clientFrame) readToken(body *request.Fields) {
 	if req.token = token; token == "" {
 		body.Refuse("token", "must be a key's secret or a buyer's token")
 	}
-	_ = body.Done() // the frame's Done returns this mistake too
+	_ = body.Done() // the frame's Done returns this error too
 }
 
 // asNow returns the context for what the client asks for now. If its token has ended, it may do only what everybody may. Only
@@ -84,7 +84,7 @@ func (c *conn) authenticate(req clientFrame) error {
 	return nil
 }
 
-// keepsReach reports whether a caller reaches all holds and queue tickets that it reached as another one.
+// keepsReach reports whether a caller's scope covers all holds and queue tickets that the previous caller's did.
 func keepsReach(before, now *access.Identity) bool {
 	if now == nil || now.Role != access.Buyer && now.May(access.Buy) && !now.Limited() {
 		return true
@@ -92,7 +92,8 @@ func keepsReach(before, now *access.Identity) bool {
 	return before != nil && before.Role == now.Role && before.Scope() == now.Scope() && slices.Equal(before.Venues, now.Venues) && slices.Equal(before.Events, now.Events)
 }
 
-// tokenEnded tells the client that its token has ended, and ends what it follows by that. The caller holds following.
+// tokenEnded tells the client that its token has expired, and ends the subscriptions that needed it. The caller holds
+// following.
 func (c *conn) tokenEnded(why error) {
 	c.server.tokens.forget(c)
 	c.send(authFrame(AuthBody{Status: "ended", Reason: errorBody(why).Message}))

@@ -15,17 +15,17 @@ import (
 
 // The limits of a websocket's calls.
 const (
-	callsAtOnce    = 1024    // calls under way; also answers that are not sent
-	callBytes      = 4 << 20 // of these calls; also of these answers
+	callsAtOnce    = 1024    // calls in flight, including responses that are not sent yet
+	callBytes      = 4 << 20 // of these calls, or of these responses
 	claimsTogether = 256     // claims that the engine gets at once
 )
 
-// connCalls has the calls of one connection. When too many are under way, the reader waits. If none of them ends within
+// connCalls has the calls of one connection. When too many are in flight, the reader waits. If none of them ends within
 // Timing.Calls, it refuses further ones until one does: so pings and subscriptions never wait for long.
 type connCalls struct {
 	claims []*calls.Call   // used only by the reader: claims that were read, and not given to the engine yet
 	caller context.Context // used only by the reader: who made these claims
-	room   chan struct{}   // capacity 1: wakes the reader when a call ends, or answers are sent
+	room   chan struct{}   // capacity 1: wakes the reader when a call ends, or responses are sent
 
 	// Guarded by conn.mu.
 	underWay map[uint64]int // the bytes of each call, by id
@@ -33,10 +33,10 @@ type connCalls struct {
 	stuck    bool           // the reader has waited in vain
 	waits    bool           // the reader waits for room
 	answers  [][]byte       // not sent
-	unsent   int            // answers that are not sent, or being sent
+	unsent   int            // responses that are queued or being sent
 	size     int            // bytes of these
-	closing  *closeFrame    // not nil: the connection ends when all calls under way are answered
-	closed   bool           // they are, and nothing else is answered
+	closing  *closeFrame    // if not nil, the connection ends when all calls in flight have a response
+	closed   bool           // all calls have a response, and no more are sent
 }
 
 // callsOf returns the connection's calls. Only the reader calls it.
@@ -81,7 +81,7 @@ func (c *conn) decideClaims() {
 	c.server.calls.Decide(c.calls.caller, claims, func(i int, answer []byte) { c.answered(claims[i].ID.N, answer) })
 }
 
-// refuseCall answers a call with an error.
+// refuseCall responds to a call with an error.
 func (c *conn) refuseCall(call *calls.Call, err error) {
 	text := c.server.calls.Refuse(call, err)
 	c.mu.Lock()
@@ -103,7 +103,7 @@ func (c *conn) begin(id *calls.ID, size int) error {
 }
 
 // tryBegin is begin without waiting. It returns false if there is no room yet. If the id cannot be used, it takes it
-// away from the call, since the answer could be taken for that to another call.
+// away from the call, since the response could be taken for that to another call.
 func (c *conn) tryBegin(id *calls.ID, size int, waited bool) (begun bool, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -113,12 +113,12 @@ func (c *conn) tryBegin(id *calls.ID, size int, waited bool) (begun bool, err er
 	case c.ending != nil:
 		return false, engine.ErrClosed // nobody gets this
 	case q.unsent >= callsAtOnce || q.size >= callBytes:
-		// The client does not read. It gets no further answers, not even refusals, until it does or the writer gives up.
+		// The client does not read. It gets no further responses, not even rejections, until it does or the writer gives up.
 	case !id.Given:
 		return false, problem.BadField("id", "is missing")
 	case used:
 		*id = calls.ID{}
-		return false, problem.BadField("id", "is that of a call under way")
+		return false, problem.BadField("id", "is already used by a call in flight")
 	case q.closing != nil:
 		return false, engine.ErrClosed
 	case len(q.underWay) < callsAtOnce && (q.bytes == 0 || q.bytes+size <= callBytes):
@@ -127,13 +127,13 @@ func (c *conn) tryBegin(id *calls.ID, size int, waited bool) (begun bool, err er
 		return true, nil
 	case waited || q.stuck:
 		q.stuck = true
-		return false, &problem.Problem{Kind: problem.Overloaded, Detail: fmt.Sprintf("%d calls of this websocket are under way", len(q.underWay))}
+		return false, &problem.Problem{Kind: problem.Overloaded, Detail: fmt.Sprintf("%d calls are already in flight on this websocket", len(q.underWay))}
 	}
 	q.waits = true
 	return false, nil
 }
 
-// awaitRoom waits until a call has ended or answers were sent. It returns false if the time is up before.
+// awaitRoom waits until a call has ended or responses were sent. It returns false if the time is up before.
 func (q *connCalls) awaitRoom(within time.Duration) bool {
 	timer := time.NewTimer(within)
 	defer timer.Stop()
@@ -156,7 +156,7 @@ func (q *connCalls) signalRoom() {
 	}
 }
 
-// answered counts a call out, and queues its answer. Any goroutine may call it.
+// answered counts a call out, and queues its response. Any goroutine may call it.
 func (c *conn) answered(id uint64, answer []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -169,7 +169,7 @@ func (c *conn) answered(id uint64, answer []byte) {
 	q.closed = q.closing != nil && len(q.underWay) == 0
 }
 
-// queueAnswer queues an answer. The caller holds mu.
+// queueAnswer queues a response. The caller holds mu.
 func (c *conn) queueAnswer(answer []byte) {
 	if c.ending != nil || c.calls.closed {
 		return
@@ -180,8 +180,8 @@ func (c *conn) queueAnswer(answer []byte) {
 	c.wakeWriter()
 }
 
-// writeAnswers writes the answers that are queued, each as a frame of its own. Only the writer calls it. It returns how
-// many there were, and their bytes, for answersSent.
+// writeAnswers writes the responses that are queued, each as a frame of its own. Only the writer calls it. It returns
+// how many there were, and their bytes, for answersSent.
 func (c *conn) writeAnswers() (n, size int, err error) {
 	c.mu.Lock()
 	var answers [][]byte
@@ -195,7 +195,7 @@ func (c *conn) writeAnswers() (n, size int, err error) {
 	c.server.metrics.frames["answer"].Add(float64(len(answers))) // before the write, so that no client is ahead of the metric
 	for _, answer := range answers {
 		if len(answer) > len(buffer{}) {
-			// A long answer has more time: so much that 64 KiB a second are enough.
+			// A long response gets more time: enough for a client that reads 64 KiB a second.
 			_ = c.ws.SetWriteDeadline(time.Now().Add(c.server.Timing.Write + time.Duration(len(answer)>>16)*time.Second))
 		}
 		if err := c.ws.WriteMessage(websocket.TextMessage, answer); err != nil {
@@ -206,7 +206,7 @@ func (c *conn) writeAnswers() (n, size int, err error) {
 	return len(answers), size, nil
 }
 
-// answersSent counts answers out. If the connection was to end after them, it does.
+// answersSent counts responses out. If the connection was to end after them, it does.
 func (c *conn) answersSent(n, size int) {
 	if n == 0 {
 		return
@@ -221,7 +221,7 @@ func (c *conn) answersSent(n, size int) {
 	c.endIfAnswered()
 }
 
-// closeAfterCalls ends the connection once all calls under way are answered. Further ones are refused.
+// closeAfterCalls ends the connection once all calls in flight have a response. Further calls are rejected.
 func (c *conn) closeAfterCalls(code int, reason string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -233,7 +233,7 @@ func (c *conn) closeAfterCalls(code int, reason string) {
 	c.endIfAnswered()
 }
 
-// endIfAnswered ends the connection if that only waits for calls which are all answered. The caller holds mu.
+// endIfAnswered ends the connection if it was only waiting for calls that have now completed. The caller holds mu.
 func (c *conn) endIfAnswered() {
 	if q := c.calls; q.closed && q.unsent == 0 {
 		c.end(q.closing.code, q.closing.reason)

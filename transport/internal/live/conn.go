@@ -33,7 +33,7 @@ type conn struct {
 	cancel func()          // ends life
 	opened []string        // the holder that the opening request names; see calls.Inherited
 
-	// recognise returns who sends a token.
+	// recognise authenticates a token.
 	recognise func(ctx context.Context, token string) (engine.Caller, error)
 
 	// following is held while subs is used.
@@ -134,7 +134,7 @@ func (c *conn) read() {
 			return
 		}
 		switch {
-		case c.ended(): // read on until the client answers the close frame
+		case c.ended(): // read on until the client acknowledges the close frame
 		case kind != websocket.TextMessage:
 			c.close(CloseMisuse, "requests must be text frames")
 		case !c.takeFrame(frame.Bytes()) && pace.Wait(c.ctx) != nil:
@@ -146,7 +146,7 @@ func (c *conn) read() {
 	}
 }
 
-// takeFrame answers a frame, and reports whether that is a call.
+// takeFrame handles a frame, and reports whether that is a call.
 func (c *conn) takeFrame(data []byte) (isCall bool) {
 	if !c.server.RunGuarded(func() { isCall = c.handle(data) }) {
 		c.close(CloseRestart, reasonCrashed)

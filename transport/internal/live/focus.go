@@ -23,13 +23,13 @@ func (req *clientFrame) readFocus(body *request.Fields) {
 			body.Refuse("section", "cannot be used with seat_ids")
 		}
 	}
-	_ = body.Done() // the frame's Done returns this mistake too
+	_ = body.Done() // the frame's Done returns this error too
 }
 
 // hasFocus reports whether the client looks at anything.
 func (req *clientFrame) hasFocus() bool { return req.sight.SeatIDs != nil || req.sight.Section != "" }
 
-// focus sets what the client looks at in an event. A connection has one focus for each event. The answer follows all
+// focus sets what the client looks at in an event. A connection has one focus for each event. The response follows all
 // frames about the old focus.
 func (c *conn) focus(req clientFrame) error {
 	ctx, cancel := context.WithTimeout(c.ctx, askTimeout)
@@ -63,7 +63,7 @@ func (c *conn) viewer(ctx context.Context, eventID string) (backend.HeatViewer, 
 		return v, nil
 	}
 	if len(c.viewers) >= c.server.limits.Subscriptions {
-		return nil, &problem.Problem{Kind: tooManySubscriptions, Detail: fmt.Sprintf("a websocket may look at %d events", c.server.limits.Subscriptions)}
+		return nil, &problem.Problem{Kind: tooManySubscriptions, Detail: fmt.Sprintf("a websocket may have a focus in %d events", c.server.limits.Subscriptions)}
 	}
 	return c.server.engine.HeatViewer(ctx, eventID)
 }

@@ -22,7 +22,7 @@ type frame struct {
 	message *websocket.PreparedMessage
 	size    int    // bytes of the payload
 	label   string // for the metrics
-	sub     *sub   // the subscription that it is for; nil for answers, which are never dropped
+	sub     *sub   // the subscription that it is for; nil for responses, which are never dropped
 	seats   bool   // a snapshot or delta, which may be dropped and replaced by a fresh snapshot
 	fresh   bool   // complete: it makes up for all frames that were dropped before
 	heat    bool   // about heat: dropped first
@@ -38,7 +38,7 @@ func binaryFrame(label string, payload []byte) frame {
 
 func makeFrame(kind int, label string, payload []byte) frame {
 	message, err := websocket.NewPreparedMessage(kind, payload)
-	if err != nil { // cannot happen: the kind is valid, and it writes to memory
+	if err != nil { // unreachable: the kind is valid, and it writes to memory
 		panic(err)
 	}
 	return frame{message: message, size: len(payload), label: label}
@@ -47,7 +47,7 @@ func makeFrame(kind int, label string, payload []byte) frame {
 // jsonFrame makes a text frame of v's JSON.
 func jsonFrame(label string, v any) frame {
 	payload, err := json.Marshal(v)
-	if err != nil { // cannot happen: v has only strings, numbers and times
+	if err != nil { // unreachable: v has only strings, numbers and times
 		panic(err)
 	}
 	return textFrame(label, payload)
@@ -58,7 +58,7 @@ type (
 		ID uint64 `json:"id"`
 		OK bool   `json:"ok"`
 	}
-	// recognisedMessage answers a client that has sent its token.
+	// recognisedMessage is the response to a client that has sent its token.
 	recognisedMessage struct {
 		ID     uint64 `json:"id"`
 		OK     bool   `json:"ok"`
@@ -67,7 +67,7 @@ type (
 	authMessage struct {
 		Auth AuthBody `json:"auth"`
 	}
-	// AuthBody says that the client's token ends soon, or has ended.
+	// AuthBody says that the client's token expires soon, or has expired.
 	AuthBody struct {
 		Status string `json:"status"`            // ending or ended
 		EndsIn int    `json:"ends_in,omitempty"` // seconds; only for ending
@@ -91,11 +91,11 @@ type (
 		Version uint64 `json:"version"`
 	}
 	holdMessage struct {
-		ID   *uint64  `json:"id,omitempty"` // only in the first frame, which answers the client's request
+		ID   *uint64  `json:"id,omitempty"` // only in the first frame, which responds to the client's request
 		Hold HoldBody `json:"hold"`
 	}
 	waitlistMessage struct {
-		ID    *uint64              `json:"id,omitempty"` // only in the first frame, which answers the client's request
+		ID    *uint64              `json:"id,omitempty"` // only in the first frame, which responds to the client's request
 		Entry engine.WaitlistEntry `json:"waitlist"`
 	}
 	HoldBody struct {

@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/live/wire"
 )
 
-// heatEvery is the least time between two frames about an event's heat, and between two about a client's focus.
+// heatEvery is the minimum interval between two frames about an event's heat, and between two about a client's focus.
 const heatEvery = time.Second
 
 // heatFeed sends an event's heat to the followers that asked for it. A hub owns it. Invariant between ticks: a

@@ -147,7 +147,7 @@ func (h *hub) closeAll(reason string) {
 	}
 }
 
-// tick brings all subscriptions to the event's present version.
+// tick brings all subscriptions to the event's current version.
 func (h *hub) tick() error {
 	h.handleOps()
 	if err := h.stale.look(h); err != nil { // first, because the reads that follow may fail

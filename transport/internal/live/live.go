@@ -1,11 +1,10 @@
-// Package live tells browsers and shops over websockets how an event's seats, a hold or a queue ticket stand, as soon as
-// something changes.
+// Package live pushes changes to an event's seats, a hold or a queue ticket to browsers and shops over websockets.
 //
 //	live       the server, which has all websockets and hubs and closes them
 //	conn       one websocket: a reader, a writer (writer), and a queue of frames to send, bounded in bytes
 //	socket     the connection below it, which reads and sends many frames at once
 //	caller     who the client is: it can send another token at any time
-//	tokens     ends what a client follows by a token when that token ends
+//	tokens     ends the subscriptions that need a token when that token expires
 //	calls      the calls of the API that come over it
 //	subscribe  reads the client's other requests; focus: the request that says what the client looks at
 //	hub        one goroutine for each event: reads each change once (advance) and sends it to all followers
@@ -49,8 +48,8 @@ type Limits struct {
 	Connections   int           // open websockets
 	Subscriptions int           // subscriptions of one websocket, and events that it may look at
 	QueueBytes    int           // bytes that may wait to be sent to one websocket
-	Tick          time.Duration // the least time between two frames about the same event
-	Drain         time.Duration // how long Close waits for calls under way
+	Tick          time.Duration // the minimum interval between two frames about the same event
+	Drain         time.Duration // how long Close waits for calls in flight
 }
 
 const (
@@ -79,7 +78,7 @@ type Server struct {
 
 	mu      sync.Mutex
 	closed  bool
-	sockets int // open websockets and upgrades under way, <= limits.Connections
+	sockets int // open websockets and upgrades in flight, <= limits.Connections
 	conns   map[*conn]struct{}
 	events  map[string]*hub           // by event, those with refs > 0
 	rooms   map[backend.Line]*roomHub // by waiting room, those with refs > 0
@@ -92,15 +91,15 @@ type timing struct {
 	forgive           time.Duration // a queue that is full again within this time ends the connection
 	Heat              time.Duration // between two heat frames
 	Stale             time.Duration // between two checks whether an event is stale
-	Room              time.Duration // between two looks at a waiting room
+	Room              time.Duration // between two polls of a waiting room
 	Crowd             time.Duration // between two frames about how many are in a lobby
 	Calls             time.Duration // that a client's calls wait for room, before they are refused
 	Behind            int           // ticks that a client with a newer version than this replica's waits for the replica
-	Tokens            time.Duration // between two looks at the clients' tokens
+	Tokens            time.Duration // between two checks of the clients' tokens
 }
 
-// New returns a Server. It starts no goroutine. answers answers the calls of clients. g guards the calls to an embedder's
-// engine; it is nil if the engine is Usher's own. The only errors are the Registerer's.
+// New returns a Server. It starts no goroutine. answers serves the calls of clients. g guards the calls to an
+// embedder's engine; it is nil if the engine is Usher's own. The only errors are the Registerer's.
 func New(e *backend.Backend, answers *calls.Server, callers Callers, limits Limits, log *slog.Logger, g *guard.Guard, r prometheus.Registerer) (*Server, error) {
 	m, err := newMetrics(r)
 	if err != nil {
@@ -266,8 +265,8 @@ func (l *Server) RunGuarded(f func()) bool {
 	return l.guard.Run("Config", "Engine", func() error { f(); return nil }) == nil
 }
 
-// Close closes all websockets, tells their clients to reconnect, and returns when all goroutines have ended. Calls under
-// way are answered first. Those that take longer than Limits.Drain are cut off, which their answers say.
+// Close closes all websockets, tells their clients to reconnect, and returns when all goroutines have ended. Calls in
+// flight are completed first. Those that take longer than Limits.Drain are cut off, which their responses say.
 func (l *Server) Close() {
 	l.mu.Lock()
 	l.closed = true
@@ -279,7 +278,7 @@ func (l *Server) Close() {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		for c := range l.conns {
-			c.cancel() // the answers to its calls say whether they had an effect
+			c.cancel() // the responses to its calls say whether they had an effect
 		}
 	})
 	l.running.Wait()

@@ -26,17 +26,17 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 			Name: "usher_live_subscriptions", Help: "Subscriptions of all websockets, by what they follow.",
 		}, []string{"kind"}),
 		hubs: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "usher_live_hubs", Help: "Events that somebody follows.",
+			Name: "usher_live_hubs", Help: "Events that have subscribers.",
 		}),
 		rooms: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "usher_live_rooms", Help: "Waiting rooms of which somebody follows a ticket.",
+			Name: "usher_live_rooms", Help: "Waiting rooms with at least one subscribed ticket.",
 		}),
 		frames: map[string]prometheus.Counter{},
 		sentBytes: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "usher_live_sent_bytes_total", Help: "Bytes of frames sent to websockets.",
 		}),
 		dropped: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "usher_live_dropped_frames_total", Help: "Frames that were taken out of full queues.",
+			Name: "usher_live_dropped_frames_total", Help: "Frames dropped from full queues.",
 		}),
 		resyncs: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "usher_live_resyncs_total", Help: "Slow readers that got a fresh snapshot in place of what they missed.",
@@ -46,13 +46,13 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 		}, []string{"code"}),
 		tick: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name:    "usher_live_tick_duration_seconds",
-			Help:    "Time to read an event's changes and queue them for all who follow it.",
+			Help:    "Time to read an event's changes and queue them for all its subscribers.",
 			Buckets: []float64{.00005, .0001, .00025, .0005, .001, .0025, .005, .01, .025, .05, .1, .25},
 		}),
 	}
 	m.roomTick = prometheus.NewHistogram(prometheus.HistogramOpts{
 		Name:    "usher_live_room_tick_duration_seconds",
-		Help:    "Time to read a waiting room and queue its changes for all who follow its tickets.",
+		Help:    "Time to read a waiting room and queue its changes for all subscribers of its tickets.",
 		Buckets: []float64{.00005, .0001, .00025, .0005, .001, .0025, .005, .01, .025, .05, .1, .25},
 	})
 	frames := prometheus.NewCounterVec(prometheus.CounterOpts{

@@ -32,7 +32,7 @@ func sharedOf(p engine.Place) shared {
 }
 
 // compareFacts compares the facts in a new follower's first frame with those that the other followers have. The waiting
-// room may have changed since that frame was made, or before the hub's first look.
+// room may have changed since that frame was made, or before the hub's first poll.
 func (h *roomHub) compareFacts(f *ticketFollow) {
 	known := h.facts[f.eventID]
 	switch {
@@ -67,7 +67,7 @@ func (h *roomHub) readFacts() error {
 			return err
 		}
 		if p.State != s.ticket.state {
-			continue // sweep sends it the new state, and the next look reads another follower's place
+			continue // sweep sends it the new state, and the next poll reads another follower's place
 		}
 		h.noteFacts(eventID, p)
 	}

@@ -9,7 +9,7 @@ import (
 
 type (
 	queueMessage struct {
-		ID    *uint64   `json:"id,omitempty"` // only in the first frame, which answers the client's request
+		ID    *uint64   `json:"id,omitempty"` // only in the first frame, which responds to the client's request
 		Queue QueueBody `json:"queue"`
 	}
 	QueueBody struct {

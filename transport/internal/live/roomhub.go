@@ -10,16 +10,16 @@ import (
 )
 
 const (
-	// roomEvery is the time between two looks at a waiting room.
+	// roomEvery is the polling interval of a waiting room.
 	roomEvery = 250 * time.Millisecond
-	// crowdEvery is the least time between two frames about how many are in a lobby.
+	// crowdEvery is the minimum interval between two frames about how many are in a lobby.
 	crowdEvery = 2 * time.Second
 )
 
-// roomHub tells the followers of one waiting room's tickets how their tickets stand. One goroutine looks at the waiting
-// room several times a second, and checks all followers after every change. Invariant between ticks: a follower that
-// has not been sent everything is one of the dirty ones, which begin at next, or its update is not due yet and deferred
-// is true.
+// roomHub tells the followers of one waiting room's tickets their tickets' state. One goroutine polls the waiting room
+// several times a second, and checks all followers after every change. Invariant between ticks: a follower that has not
+// been sent everything is one of the dirty ones, which begin at next, or its update is not due yet and deferred is
+// true.
 type roomHub struct {
 	server *Server
 	line   backend.Line

@@ -16,14 +16,14 @@ const (
 	placesPerTick = 4_096
 )
 
-// ticketStatus is how a follower's ticket stands.
+// ticketStatus is the state of a follower's ticket.
 type ticketStatus struct {
 	sub      *sub
 	state    engine.QueueState
 	position int
 }
 
-// advance is one tick: it looks at the waiting room and sends what has changed.
+// advance is one tick: it polls the waiting room and sends what has changed.
 func (h *roomHub) advance() error {
 	start := time.Now()
 	defer func() { h.server.metrics.roomTick.Observe(time.Since(start).Seconds()) }()

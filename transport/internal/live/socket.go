@@ -163,7 +163,7 @@ func (s *socket) send(data []byte) error {
 	return err
 }
 
-// SetWriteDeadline sets the deadline of the next write. It does not change that of a write under way on another
+// SetWriteDeadline sets the deadline of the next write. It does not change that of a write in flight on another
 // goroutine.
 func (s *socket) SetWriteDeadline(t time.Time) error {
 	s.mu.Lock()

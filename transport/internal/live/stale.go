@@ -37,7 +37,7 @@ func newStaleFeed(every time.Duration) staleFeed {
 	return staleFeed{ticker: time.NewTicker(every), due: true} // due at once, for the first follower
 }
 
-// look asks the engine if a check is due, and tells all followers if something has changed. The engine answers from
+// look asks the engine if a check is due, and tells all followers if something has changed. The engine serves this from
 // memory, even when the event itself cannot be read.
 func (f *staleFeed) look(h *hub) error {
 	if !f.due {

@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// askTimeout bounds how long the engine may take to answer a subscription.
+// askTimeout bounds how long the engine may take to handle a subscription.
 const askTimeout = 5 * time.Second
 
 var tooManySubscriptions = problem.Kind{Status: 429, Code: "too_many_subscriptions", Title: "Too many subscriptions", Retryable: false}
@@ -90,7 +90,7 @@ func (req *clientFrame) readSubject(body *request.Fields, verb string) {
 		if subject.Has("since") {
 			since := subject.Object("since")
 			req.since = &knownVersion{epoch: since.Text("epoch"), version: uint64(since.Integer("version", 0, request.MaxExact))}
-			_ = since.Done() // the body's Done returns this mistake too
+			_ = since.Done() // the body's Done returns this error too
 		}
 		req.heat = subject.Flag("heat", false)
 	}
@@ -110,7 +110,7 @@ func (req *clientFrame) key() string {
 	return "event " + req.eventID
 }
 
-// handle answers one frame from the client, and reports whether it is a call.
+// handle processes one frame from the client, and reports whether it is a call.
 func (c *conn) handle(data []byte) (isCall bool) {
 	body := request.ReadObject(data)
 	if body.Has("call") && c.server.calls != nil {

@@ -10,15 +10,15 @@ import (
 )
 
 const (
-	// tokensEvery is the time between two looks at the tokens.
+	// tokensEvery is the interval between checks of the tokens.
 	tokensEvery = time.Second
-	// warnBefore is how long before its end a client is told that its token ends. Of a short token it is a fifth of the time
-	// that is left at first, so that a client which always gets short ones does not renew them all the time.
+	// warnBefore is how long before expiry a client is warned about its token. For a short-lived token it is a fifth of
+	// the initial lifetime, so that a client that always gets short tokens does not renew them constantly.
 	warnBefore = time.Minute
 )
 
-// tokenWatch tells clients shortly before their token ends, and ends what they follow by it when it has ended. One goroutine
-// does that for all websockets: fifty thousand tokens cost no timer each.
+// tokenWatch warns clients shortly before their token expires, and ends the subscriptions that need it once it has. One
+// goroutine does that for all websockets, so fifty thousand tokens need no timer each.
 type tokenWatch struct {
 	once    sync.Once
 	running sync.WaitGroup // the goroutine
@@ -34,8 +34,8 @@ type heldToken struct {
 	warn    time.Time       // when the client is told; zero: not any more
 }
 
-// watchToken begins to look after the client's token, in place of an earlier one. A client without a token is looked after
-// while it follows what not everybody may: with the first key that ends. The caller holds following.
+// watchToken starts tracking the client's token, replacing an earlier one. A client without a token is tracked while it
+// has private subscriptions, since those end when the first key is created. The caller holds following.
 func (c *conn) watchToken() {
 	w := &c.server.tokens
 	h := &heldToken{ctx: c.ctx}
@@ -89,7 +89,7 @@ func (l *Server) watchTokens() {
 	}
 }
 
-// lookAtTokens looks at all tokens once.
+// lookAtTokens checks all tokens once.
 func (l *Server) lookAtTokens(now time.Time) {
 	ended := map[*conn]*heldToken{}
 	ending := map[*conn]time.Duration{}
@@ -111,7 +111,7 @@ func (l *Server) lookAtTokens(now time.Time) {
 	}
 }
 
-// endToken ends what the client follows by a token that has ended. If the reader is busy, the next look does it.
+// endToken ends the subscriptions that need an expired token. If the reader is busy, the next check does it.
 func (c *conn) endToken(h *heldToken) {
 	if !c.following.TryLock() {
 		return

@@ -38,7 +38,7 @@ func (c *conn) write() {
 // never empty would delay them.
 const framesPerFlush = 64
 
-// flush sends the queued frames in order, and then the answers to calls, with as few system calls as possible. It
+// flush sends the queued frames in order, and then the responses to calls, with as few system calls as possible. It
 // returns false when the connection is over.
 func (c *conn) flush() bool {
 	_ = c.ws.SetWriteDeadline(time.Now().Add(c.server.Timing.Write))
@@ -117,8 +117,8 @@ func (c *conn) askForSnapshots() {
 	}
 }
 
-// sendClose sends the close frame and waits a moment for the client's answer, so that the client reads the code before
-// the socket closes.
+// sendClose sends the close frame and waits a moment for the client's response, so that the client reads the code
+// before the socket closes.
 func (c *conn) sendClose(f *closeFrame) {
 	c.server.metrics.closes.WithLabelValues(strconv.Itoa(f.code)).Inc()
 	message := websocket.FormatCloseMessage(f.code, f.reason)

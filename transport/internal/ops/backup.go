@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// backup streams a backup. If it fails before the first byte, it answers 503. If it fails later, it drops the
+// backup streams a backup. If it fails before the first byte, it responds with 503. If it fails later, it drops the
 // connection, so that the client sees that the backup is incomplete.
 func (o *Ops) backup(w http.ResponseWriter, r *http.Request) {
 	body := answer.NewStream(w, "application/octet-stream", nil)

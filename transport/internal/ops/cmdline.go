@@ -13,7 +13,7 @@ var urlSecrets = regexp.MustCompile(`(?i)(https?://)(?:[^/?#\s]*@)?([^/?#\s]*)[/
 // urlUser matches the user in a URL that has nothing behind the host.
 var urlUser = regexp.MustCompile(`(://)[^/?#\s]*@`)
 
-// commandLine answers as pprof.Cmdline does, the arguments separated by NUL bytes, but without the secrets in URLs.
+// commandLine responds as pprof.Cmdline does, the arguments separated by NUL bytes, but without the secrets in URLs.
 func commandLine(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	shown := make([]string, len(os.Args))

@@ -105,7 +105,8 @@ func jsonBody(w http.ResponseWriter, r *http.Request) *request.Fields {
 	return request.ReadObject(text)
 }
 
-// problemOf returns the answer to an error. It has the text also of internal errors, because operators must repair their cause.
+// problemOf returns the response to an error. It has the text also of internal errors, because operators must repair
+// their cause.
 func problemOf(err error) *problem.Problem {
 	p := problem.Of(err)
 	if p.Code == problem.Internal.Code {

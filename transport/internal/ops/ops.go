@@ -1,5 +1,5 @@
-// Package ops answers operators on a listener that only they can reach. It serves probes, metrics and backups, and
-// shows and changes nodes, payments and webhooks.
+// Package ops serves operators on a listener that only they can reach. It serves probes, metrics and backups, and shows
+// and changes nodes, payments and webhooks.
 package ops
 
 import (
@@ -33,7 +33,7 @@ func New(e *backend.Backend, log *slog.Logger, stopping <-chan struct{}) *Ops {
 	return &Ops{e, log, stopping, backend.Method(e, "Warnings", e.Core.Warnings), backend.Method(e, "Seen", e.Core.Seen)}
 }
 
-// Handler serves everything on the operators' listener. /metrics shows gatherer; it does not exist if gatherer is nil.
+// Handler serves everything on the operations listener. /metrics shows gatherer; it does not exist if gatherer is nil.
 func (o *Ops) Handler(gatherer prometheus.Gatherer) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /livez", o.livez)
@@ -54,7 +54,7 @@ func (o *Ops) Handler(gatherer prometheus.Gatherer) http.Handler {
 	return mux
 }
 
-// livez answers 200 while the process should live, and 503 once the engine had to stop.
+// livez responds with 200 while the process should live, and 503 once the engine had to stop.
 func (o *Ops) livez(w http.ResponseWriter, _ *http.Request) {
 	if err := o.engine.Err(); err != nil {
 		http.Error(w, fmt.Sprintf("the engine has stopped: %v", err), http.StatusServiceUnavailable)
@@ -68,7 +68,7 @@ func writeAlive(w http.ResponseWriter) {
 	_, _ = fmt.Fprintln(w, "ok")
 }
 
-// readiness is the answer of /readyz.
+// readiness is the response of /readyz.
 type readiness struct {
 	Status   string               `json:"status"` // "ready", or why the node is not ready
 	Warnings []string             `json:"warnings,omitempty"`
@@ -90,8 +90,8 @@ func (o *Ops) NotReady() error {
 	return o.engine.Voting()
 }
 
-// readyz answers 200 if NotReady returns nil, otherwise 503. With ?verbose it adds the state of every group, warnings,
-// and how this node sees the others. These do not change the status.
+// readyz responds with 200 if NotReady returns nil, otherwise 503. With ?verbose it adds the state of every group,
+// warnings, and how this node sees the others. These do not change the status.
 func (o *Ops) readyz(w http.ResponseWriter, r *http.Request) {
 	status, state := http.StatusOK, readiness{Status: "ready"}
 	if err := o.NotReady(); err != nil {
@@ -106,7 +106,7 @@ func (o *Ops) readyz(w http.ResponseWriter, r *http.Request) {
 	_ = answer.JSON(w, status, state) // strings and numbers cannot fail
 }
 
-// Starting answers operators while there is no engine yet. The node is alive but not ready. rest answers all other
+// Starting serves operators while there is no engine yet. The node is alive but not ready. rest handles all other
 // requests.
 func Starting(why func() string, rest http.Handler) http.Handler {
 	mux := http.NewServeMux()

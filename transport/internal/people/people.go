@@ -1,12 +1,12 @@
-// Package people asks whoever joins a queue or holds seats to prove that it is no program, or that it has at least worked for
-// what it wants.
+// Package people implements bot protection: whoever joins a queue or holds seats must pass a verification service, or
+// at least do a proof of work.
 //
-//	people    decides who is asked, and reads the answers
-//	work      a proof of work, which the buyer's browser does by itself
+//	people    decides who is challenged, and checks the solutions
+//	work      a proof of work, which the buyer's browser solves automatically
 //	verifier  a service that the operator names, such as Turnstile
 //
-// An answer is good for one holder and one event, on all nodes: it is signed with a secret of the event, which they all have.
-// So nothing is remembered about it.
+// A solution is valid for one holder and one event, on all nodes, because it is signed with an event secret that they
+// share. Nothing has to be stored about it.
 package people
 
 import (
@@ -25,16 +25,17 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// Header has the answer to a check. The server's answer has it, too, if the client must send another one from then on.
+// Header carries the solution to a challenge. The response has it too if the client must send a different value from
+// then on.
 const Header = "Usher-Check"
 
-// maxAnswer is how long an answer may be, in characters. Turnstile's have up to 2,048.
+// maxAnswer is the maximum length of a solution, in characters. Turnstile's tokens have up to 2,048.
 const maxAnswer = 4096
 
-// goodFor is how long an answer is good.
+// goodFor is how long a solution is valid.
 const goodFor = 10 * time.Minute
 
-// Action is what a caller can be asked for.
+// Action is an operation that can require a challenge.
 type Action string
 
 // The actions.
@@ -49,7 +50,7 @@ var Actions = []Action{Join, Hold}
 // Secrets returns the secret of an event that is for this purpose alone. known is false if there is no such event.
 type Secrets func(ctx context.Context, eventID, purpose string) (secret [32]byte, known bool, err error)
 
-// Checker asks for proofs. A nil Checker asks nobody. Its methods may be called from many goroutines at once.
+// Checker issues challenges. A nil Checker challenges nobody. Its methods are safe for concurrent use.
 type Checker struct {
 	asks     []Action
 	trusted  bool // callers without an identity are not asked
@@ -62,7 +63,7 @@ type Checker struct {
 // only errors are the Registerer's, which may be nil.
 func New(asks []Action, trusted bool, secrets Secrets, verifier *Verifier, r prometheus.Registerer) (*Checker, error) {
 	c := &Checker{asks: asks, trusted: trusted, secrets: secrets, verifier: verifier, outcomes: prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "usher_checks_total", Help: "Holds and joins that needed a proof that no program asks, by how that ended.",
+		Name: "usher_checks_total", Help: "Holds and joins that required a bot check, by result.",
 	}, []string{"outcome"})}
 	for _, outcome := range []string{passed, asked, refused} {
 		c.outcomes.WithLabelValues(outcome)
@@ -73,17 +74,17 @@ func New(asks []Action, trusted bool, secrets Secrets, verifier *Verifier, r pro
 	return c, r.Register(c.outcomes)
 }
 
-// How a check ended: with a good answer, without any, with a wrong one.
+// The results of a check: a valid solution, none, or an invalid one.
 const (
 	passed  = "passed"
 	asked   = "asked"
 	refused = "refused"
 )
 
-// exchange is what a request brings and its answer takes.
+// exchange holds a request's solution and its response's headers.
 type exchange struct {
 	answer string
-	header http.Header // of the answer
+	header http.Header // of the response
 }
 
 type exchangeKey struct{}
@@ -96,7 +97,7 @@ func With(ctx context.Context, solution string, response http.Header) context.Co
 // InContext reports whether ctx comes from With. In a batch, only the claims without a solution of their own inherit the batch's.
 func InContext(ctx context.Context) bool { return ctx.Value(exchangeKey{}) != nil }
 
-// Asks reports whether the caller must prove something before it does this. A shop's server, with a key, need not.
+// Asks reports whether the caller must solve a challenge for this action. A shop's server, which has a key, need not.
 func (c *Checker) Asks(caller engine.Caller, to Action) bool {
 	if c == nil || !slices.Contains(c.asks, to) {
 		return false
@@ -105,7 +106,7 @@ func (c *Checker) Asks(caller engine.Caller, to Action) bool {
 	return i == nil && !c.trusted || i != nil && (i.Role == access.Buyer || i.Role == access.Nobody)
 }
 
-// Check returns nil if the caller may do this for the holder. Its error says how to prove that no program asks.
+// Check returns nil if the caller may do this for the holder. Its error contains the challenge to solve.
 func (c *Checker) Check(ctx context.Context, to Action, holderID, eventID string) error {
 	caller := engine.CallerFrom(ctx)
 	if !c.Asks(caller, to) {
@@ -133,13 +134,13 @@ func (c *Checker) Check(ctx context.Context, to Action, holderID, eventID string
 }
 
 var (
-	errNone    = errors.New("the request needs a proof that no program sends it: answer the check, and send the request again with the answer in the header " + Header)
-	errForeign = errors.New("the answer in " + Header + " is not for this holder and event, or was changed: answer the new check")
-	errLate    = errors.New("the answer in " + Header + " is too old: answer the new check")
-	errWrong   = errors.New("the answer in " + Header + " is wrong: answer the new check")
+	errNone    = errors.New("the request must pass a bot check: solve the challenge, and retry with the solution in the header " + Header)
+	errForeign = errors.New("the solution in " + Header + " is not for this holder and event, or was modified: solve the new challenge")
+	errLate    = errors.New("the solution in " + Header + " has expired: solve the new challenge")
+	errWrong   = errors.New("the solution in " + Header + " is wrong: solve the new challenge")
 )
 
-// judge returns nil if the answer is good, and else why not.
+// judge returns nil if the solution is valid, and otherwise the reason.
 func (c *Checker) judge(ctx context.Context, secret [32]byte, caller engine.Caller, with *exchange) error {
 	switch {
 	case len(with.answer) > maxAnswer:
@@ -154,12 +155,12 @@ func (c *Checker) judge(ctx context.Context, secret [32]byte, caller engine.Call
 	if err := c.verifier.verify(ctx, with.answer, caller.Address); err != nil {
 		return err
 	}
-	// The service accepts its answers only once, so the client gets one that it can send again.
+	// The service accepts each of its tokens only once, so the client gets one that it can reuse.
 	with.header.Set(Header, newPass(secret, time.Now().Add(goodFor)))
 	return nil
 }
 
-// check is what the client needs to answer.
+// check is the challenge that the client must solve.
 type check struct {
 	Kind      string          `json:"kind"`                // work or verifier
 	Challenge json.RawMessage `json:"challenge,omitempty"` // for work: of ALTCHA

@@ -15,7 +15,7 @@ import (
 	"time"
 )
 
-// Verifier is a service that tells people from programs: Turnstile, hCaptcha, reCAPTCHA, or one that answers as they do.
+// Verifier is a bot protection service: Turnstile, hCaptcha, reCAPTCHA, or one with the same API.
 type Verifier struct {
 	Name    string // for the page, which shows its widget
 	URL     string
@@ -28,7 +28,7 @@ type Verifier struct {
 
 const (
 	verifyTimeout = 3 * time.Second
-	// silentFor is how long a verifier is left alone after it has not answered. Buyers do the proof of work meanwhile.
+	// silentFor is how long a verifier is skipped after it failed to respond. Buyers get the proof of work meanwhile.
 	silentFor = 30 * time.Second
 )
 
@@ -39,9 +39,9 @@ var verifying = &http.Client{
 
 func (v *Verifier) silent() bool { return time.Now().UnixMilli() < v.silentUntil.Load() }
 
-var errSilent = errors.New("the service that checks answers is out of reach: answer the new check instead")
+var errSilent = errors.New("the verification service is unreachable: solve the new challenge instead")
 
-// verify asks the service about an answer. It returns nil if that is good, and else why not.
+// verify checks a token with the service. It returns nil if the token is valid, and otherwise the reason.
 func (v *Verifier) verify(ctx context.Context, answer string, address netip.Addr) error {
 	if v.silent() {
 		return errSilent
@@ -52,7 +52,7 @@ func (v *Verifier) verify(ctx context.Context, answer string, address netip.Addr
 		return ctx.Err()
 	case err != nil:
 		v.silentUntil.Store(time.Now().Add(silentFor).UnixMilli())
-		v.Log.Warn("the service that tells people from programs does not answer; buyers do the proof of work instead", "for", silentFor, "error", err)
+		v.Log.Warn("the bot protection service is not responding; buyers get a proof-of-work challenge instead", "for", silentFor, "error", err)
 		return errSilent
 	case !good:
 		return errWrong

@@ -38,7 +38,7 @@ func newWork(secret [32]byte, expires time.Time) ([]byte, error) {
 	return json.Marshal(challenge)
 }
 
-// isWork reports whether an answer is that to a challenge: JSON in base64.
+// isWork reports whether a solution is for a proof-of-work challenge: JSON in base64.
 func isWork(answer string) bool { return strings.HasPrefix(answer, "eyJ") }
 
 func judgeWork(secret [32]byte, answer string) error {
@@ -78,7 +78,7 @@ func signature(secret [32]byte, text []byte) []byte {
 	return h.Sum(nil)
 }
 
-// A pass says until when its holder need not answer another check.
+// A pass exempts its holder from further challenges until it expires.
 const passPrefix = "pass."
 
 func isPass(answer string) bool { return strings.HasPrefix(answer, passPrefix) }

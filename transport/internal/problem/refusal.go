@@ -105,7 +105,7 @@ type changedSeat struct {
 	Status  string `json:"status"`
 }
 
-// versionsOf returns the seats and areas that have changed, with their present versions.
+// versionsOf returns the seats and areas that have changed, with their current versions.
 func versionsOf(e *engine.VersionConflictError) map[string]any {
 	seats := make([]changedSeat, len(e.Seats))
 	for i, s := range e.Seats {

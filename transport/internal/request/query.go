@@ -12,8 +12,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// Query reads a query string, each parameter by name and once. Done returns the first mistake. A parameter given twice,
-// or one that nothing has read, is a mistake.
+// Query reads a query string, each parameter by name and once. Done returns the first error. A parameter given twice,
+// or one that nothing has read, is an error.
 type Query struct {
 	values url.Values
 	err    error
@@ -96,7 +96,7 @@ func (q *Query) Page() (after string, limit int) {
 	return q.TextOrEmpty("after"), int(q.Integer("limit", 1, 1000))
 }
 
-// Done returns the first mistake, nil if there is none. A parameter that nothing has read is a mistake.
+// Done returns the first error, nil if there is none. A parameter that nothing has read is an error.
 func (q *Query) Done() error {
 	if q.err != nil || len(q.values) == 0 {
 		return q.err

@@ -1,5 +1,5 @@
 // Package request reads what clients send, strictly. A field or parameter that is unknown, given twice or of the wrong
-// type is a mistake, and the error names it. [Fields] reads a JSON object, [Query] a query string.
+// type is an error, and the error names it. [Fields] reads a JSON object, [Query] a query string.
 package request
 
 import (
@@ -73,7 +73,7 @@ func ReadBody(w http.ResponseWriter, r *http.Request, limit int64, within time.D
 	case err != nil:
 		return nil, problem.BadField("body", "ended before it was complete")
 	}
-	// The deadline would otherwise cancel the request's context while the request is answered.
+	// The deadline would otherwise cancel the request's context while the request is served.
 	_ = control.SetReadDeadline(time.Time{})
 	return text, nil
 }

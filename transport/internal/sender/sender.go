@@ -16,13 +16,13 @@ import (
 
 // Of returns the address of the client that sent a request, and whether it is known to be that of one client.
 //
-// If the peer is no trusted proxy, the address is the peer's. It is known unless the request has headers of a proxy: then
-// many clients may share the address, or the client has made the headers up. So a limit for an address that is not known
-// must have room for many clients, but there must be one.
+// If the peer is not a trusted proxy, the address is the peer's. It is known unless the request has headers of a proxy:
+// then many clients may share the address, or the client has made the headers up. So a limit for an address that is not
+// known must have room for many clients, but there must be one.
 //
-// If the peer is a trusted proxy, the address is the last one in X-Forwarded-For that is no trusted proxy's. Forwarded (RFC
-// 7239) counts only if there is no X-Forwarded-For. Where the list cannot be read further, the address is that of the last
-// proxy, and not known. Without either header the proxy itself has sent the request.
+// If the peer is a trusted proxy, the address is the last one in X-Forwarded-For that does not belong to a trusted
+// proxy. Forwarded (RFC 7239) counts only if there is no X-Forwarded-For. Where the list cannot be read further, the
+// address is that of the last proxy, and not known. Without either header the proxy itself has sent the request.
 //
 // The address is invalid, and not known, if the peer has none, as on a Unix socket.
 func Of(r *http.Request, trusted []netip.Prefix) (addr netip.Addr, known bool) {
@@ -79,8 +79,9 @@ func Forwarded(r *http.Request) bool {
 // ofProxies are the headers that proxies add.
 var ofProxies = [...]string{"X-Forwarded-For", "Forwarded", "Via", "X-Real-Ip", "X-Forwarded-Proto", "X-Forwarded-Host"}
 
-// Local reports whether a program on this machine sent the request to it directly. It is false for requests that a proxy on
-// this machine has marked as forwarded, and for a browser's page whose host name someone has made to lead to this machine.
+// Local reports whether a process on this machine sent the request to it directly. It is false for requests that a
+// proxy on this machine has marked as forwarded, and for a browser's page whose host name someone has made to lead to
+// this machine.
 func Local(r *http.Request) bool {
 	peer, err := netip.ParseAddrPort(r.RemoteAddr)
 	if err != nil || Forwarded(r) || !namesMachine(r.Host) {

@@ -29,7 +29,7 @@ type archive map[string]*zip.File
 func openArchive(data []byte) (archive, error) {
 	r, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
-		return nil, fmt.Errorf("is a damaged ZIP archive: %w", err)
+		return nil, fmt.Errorf("is a corrupt ZIP archive: %w", err)
 	}
 	a := make(archive, len(r.File))
 	for _, f := range r.File {
@@ -59,7 +59,7 @@ func (a archive) walk(part string, limit int64, visit func(*xml.Decoder) error) 
 	defer in.Close()
 	err = visit(xml.NewDecoder(in))
 	if err != nil && !errors.Is(err, errTooLarge) {
-		return fmt.Errorf("%s is damaged: %w", part, err)
+		return fmt.Errorf("%s is corrupt: %w", part, err)
 	}
 	return err
 }
@@ -126,7 +126,7 @@ func readWorkbook(data []byte, o Options) (*Table, error) {
 		return nil, checkRefused("workbook", "has no sheet")
 	}
 	if found.Header.Number > 0 && len(others) > 0 {
-		found.Warnings = append(found.Warnings, chart.Problem{Where: "sheet " + found.Sheet, Problem: "was read; the other sheets were not, so all seats must stand in this one: " + List(others)})
+		found.Warnings = append(found.Warnings, chart.Problem{Where: "sheet " + found.Sheet, Problem: "was read; the other sheets were not, so all seats must be in this one: " + List(others)})
 	}
 	return found, nil
 }

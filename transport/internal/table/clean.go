@@ -12,8 +12,8 @@ import (
 var invisible = strings.NewReplacer("\ufeff", "", "\u200b", "", "\u2060", "", "\u00ad", "")
 
 // Clean removes the white space around a cell's text, and makes that within it single spaces. It combines letters with
-// their accents, so that a name is the same whichever program wrote it. A formula that is only a text, ="007", becomes
-// that text. Programs write such formulas so that spreadsheets do not read the text as a number.
+// their accents, so that a name is the same whichever application wrote it. A formula that is only a text, ="007",
+// becomes that text. Applications write such formulas so that spreadsheets do not read the text as a number.
 func Clean(cell string) string {
 	if isClean(cell) {
 		return cell

@@ -31,7 +31,7 @@ func UTF8(data []byte, charset string) ([]byte, []chart.Problem, error) {
 	}
 	name, guessed := "Windows-1252", charmap.Windows1252
 	if !bytes.ContainsRune(data, '\n') {
-		name, guessed = "Mac OS Roman", charmap.Macintosh // only old Mac programs end lines with CR alone
+		name, guessed = "Mac OS Roman", charmap.Macintosh // only old Mac applications end lines with CR alone
 	}
 	if at := foreignWord(data); at >= 0 {
 		return nil, nil, checkRefused(lineOf(data, at), "the text is neither UTF-8 nor in a Western encoding: save it as \"CSV UTF-8\" or .xlsx, or name its charset in the content type")
@@ -100,7 +100,7 @@ func utf16Of(data []byte) encoding.Encoding {
 func decode(data []byte, from encoding.Encoding) []byte {
 	text, err := from.NewDecoder().Bytes(data)
 	if err != nil {
-		return data // cannot happen: a decoder returns only the errors of its destination
+		return data // unreachable: a decoder returns only the errors of its destination
 	}
 	return text
 }

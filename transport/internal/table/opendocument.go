@@ -38,7 +38,7 @@ func (d *document) element(x *xml.Decoder, start xml.StartElement) error {
 		d.sheets = append(d.sheets, unread{name: attribute(start, "name"), read: func() (*grid, error) { return g, g.merge() }})
 	case "table-row":
 		if d.grid == nil {
-			return errors.New("a row stands outside of all sheets")
+			return errors.New("a row is outside of all sheets")
 		}
 		return d.row(x, start)
 	}

@@ -51,7 +51,7 @@ func attribute(e xml.StartElement, name string) string {
 // cell reads a cell into the current row. A cell without a reference follows the one before it.
 func (s *sheet) cell(d *xml.Decoder, e xml.StartElement) error {
 	if len(s.rows) == 0 {
-		return errors.New("a cell stands outside of all rows")
+		return errors.New("a cell is outside of all rows")
 	}
 	column := len(s.rows[len(s.rows)-1].Cells)
 	if ref := attribute(e, "r"); ref != "" {

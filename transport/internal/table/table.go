@@ -75,7 +75,7 @@ func (r Row) blank() bool {
 	return r.Flaw == ""
 }
 
-// Place returns where a row is, for people: "line 17", "sheet Plan, row 17".
+// Place returns where a row is, for messages: "line 17", "sheet Plan, row 17".
 func (t *Table) Place(row int) string {
 	if t.Sheet == "" {
 		return "line " + strconv.Itoa(row)
@@ -83,7 +83,7 @@ func (t *Table) Place(row int) string {
 	return fmt.Sprintf("sheet %s, row %d", t.Sheet, row)
 }
 
-// Cell returns where a cell is, for people: "sheet Plan, row 17, column C". column counts from 0. For text it returns
+// Cell returns where a cell is, for messages: "sheet Plan, row 17, column C". column counts from 0. For text it returns
 // only the line, because text shows no columns.
 func (t *Table) Cell(row, column int) string {
 	if t.Sheet == "" {

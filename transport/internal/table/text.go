@@ -85,7 +85,7 @@ func separated(text []byte, separator rune, skipped int) func(func(Row) bool) {
 					return
 				}
 			case errors.As(err, &parse):
-				if !yield(mended(text[start:r.InputOffset()], separator, parse, skipped)) {
+				if !yield(reparse(text[start:r.InputOffset()], separator, parse, skipped)) {
 					return
 				}
 			default:
@@ -101,9 +101,9 @@ func newReader(text []byte, separator rune, lazy bool) *csv.Reader {
 	return r
 }
 
-// mended reads a row again that has a quote inside a cell that does not begin with one (Balcony "B"). Here the meaning
-// is certain. Any other mistake with quotes may have swallowed further rows, and becomes the row's Flaw.
-func mended(text []byte, separator rune, err *csv.ParseError, skipped int) Row {
+// reparse rereads a row that has a quote inside a cell that does not begin with one (Balcony "B"). Here the meaning is
+// certain. Any other error with quotes may have swallowed further rows, and becomes the row's Flaw.
+func reparse(text []byte, separator rune, err *csv.ParseError, skipped int) Row {
 	if errors.Is(err.Err, csv.ErrBareQuote) && err.StartLine == err.Line {
 		if cells, again := newReader(text, separator, true).Read(); again == nil {
 			return cleaned(err.Line+skipped, cells)

@@ -126,7 +126,7 @@ func TestSheetWithAHeader(t *testing.T) {
 	if err != nil || got.Sheet != "Seats" || got.Header.Number != 1 || got.Cell(7, 27) != "sheet Seats, row 7, column AB" {
 		t.Fatalf("%+v, %v", got, err)
 	}
-	if len(got.Warnings) != 1 || !strings.HasSuffix(got.Warnings[0].Problem, `must stand in this one: "Old"`) {
+	if len(got.Warnings) != 1 || !strings.HasSuffix(got.Warnings[0].Problem, `must be in this one: "Old"`) {
 		t.Errorf("warnings %v", got.Warnings)
 	}
 }
@@ -145,8 +145,8 @@ func TestDamagedWorkbooks(t *testing.T) {
 		"is a binary workbook (.xlsb)":           {"_rels/.rels": relations("officeDocument=xl/workbook.bin")},
 		"but not a workbook":                     {"_rels/.rels": relations("officeDocument=word/document.xml")},
 		`has no part "xl/worksheets/sheet1.xml"`: {},
-		"xl/worksheets/sheet1.xml is damaged":    sheet(`<worksheet><sheetData><row><c><v>1</row>`),
-		"a cell stands outside of all rows":      sheet(`<worksheet><c><v>1</v></c></worksheet>`),
+		"xl/worksheets/sheet1.xml is corrupt":    sheet(`<worksheet><sheetData><row><c><v>1</row>`),
+		"a cell is outside of all rows":      sheet(`<worksheet><c><v>1</v></c></worksheet>`),
 		"has no sheet":                           {"xl/workbook.xml": `<workbook/>`},
 		"is larger than a chart can be":          {"xl/workbook.xml": strings.Repeat(" ", maxIndex+1)},
 	} {
@@ -238,7 +238,7 @@ func TestOpenDocument(t *testing.T) {
 		}
 	}
 	full := `<table:table table:name="Plan"><table:table-row table:number-rows-repeated="1048576"><table:table-cell table:number-columns-repeated="256"><text:p>x</text:p></table:table-cell></table:table-row></table:table>`
-	for content, want := range map[string]string{head: "without a sheet", head + full: "is larger than a chart can be", `<table:table-row>`: "outside of all sheets", head + `<table:table><table:table-row>`: "is damaged"} {
+	for content, want := range map[string]string{head: "without a sheet", head + full: "is larger than a chart can be", `<table:table-row>`: "outside of all sheets", head + `<table:table><table:table-row>`: "is corrupt"} {
 		if _, err := Read(documentOf(t, content), Options{Header: seatHeader}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %s", err, want)
 		}

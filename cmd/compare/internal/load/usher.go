@@ -63,7 +63,7 @@ func (u UsherBench) parse(out []byte) (Figures, error) {
 	return f, nil
 }
 
-// UsherMap has clients who get the packed map of an event with so many seats from usher serve: from its listener for the API
+// UsherMap has clients who get the packed map of an event with so many seats from usher serve: from its API-only listener
 // alone, or from the one for everything.
 func UsherMap(name string, seats int, apiPort bool) *Load {
 	return &Load{

@@ -80,7 +80,7 @@ func TestRefusedKey(t *testing.T) {
 	defer server.Close()
 	for _, c := range []struct{ file, answer, want string }{
 		{"", `{"status":401,"code":"unauthenticated","detail":"send a key"}`, "use --key-file FILE"},
-		{"", `{"status":401,"code":"unauthenticated","detail":"this server has no keys yet: make the first one on its own machine, with usher key create"}`, "this server has no keys yet"},
+		{"", `{"status":401,"code":"unauthenticated","detail":"this server has no keys yet: create the first one on its own machine, with usher key create"}`, "this server has no keys yet"},
 		{path, `{"status":401,"code":"unauthenticated","detail":"the key key_x (web) is revoked"}`, "refuses the key in " + path + ": the key key_x (web) is revoked. To create another key"},
 		{path, `{"status":403,"code":"forbidden","detail":"it needs one of admin"}`, "the key in " + path + " does not allow this: it needs one of admin (403 forbidden)"},
 	} {

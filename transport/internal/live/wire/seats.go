@@ -18,7 +18,7 @@ const (
 
 const EpochBytes = 16
 
-// AppendJSONSnapshot appends the text frame that answers subscription id with a seat map.
+// AppendJSONSnapshot appends the text frame that responds to subscription id with a seat map.
 func AppendJSONSnapshot(b []byte, id uint64, m *engine.SeatMap) []byte {
 	b = jsonw.Uint(b, `{"id":`, id)
 	b = jsonw.String(b, `,"snapshot":{"event_id":`, m.EventID)
@@ -44,8 +44,8 @@ func AppendJSONDelta(b []byte, eventID string, d engine.Delta) []byte {
 	return append(appendAreasFree(b, d.Areas), `}}`...)
 }
 
-// AppendBinSnapshot appends the binary frame that answers subscription id with a seat map: 1, id, version, number of
-// seats, the epoch's 16 bytes, the packed map. If the engine's epoch is not 32 hex digits, the frame has zeros, with
+// AppendBinSnapshot appends the binary frame that responds to subscription id with a seat map: 1, id, version, number
+// of seats, the epoch's 16 bytes, the packed map. If the engine's epoch is not 32 hex digits, the frame has zeros, with
 // which clients cannot resume.
 func AppendBinSnapshot(b []byte, id uint64, m *engine.SeatMap) []byte {
 	b = append(b, BinSnapshot)
