@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/people"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/sender"
@@ -100,10 +101,19 @@ func (f *fastConn) Authenticate() (context.Context, error) {
 		return callers.authenticate(f.httpRequest())
 	}
 	caller, err := callers.with(context.Background(), request.First(f.header.Values("Authorization")), request.First(f.header.Values("Origin")))
-	if addr, known := sender.OfFast(f.c, callers.proxies); known {
-		caller.Address = addr
+	if err != nil || f.needsAddress(caller) {
+		if addr, known := sender.OfFast(f.c, callers.proxies); known {
+			caller.Address = addr
+		}
 	}
 	return engine.WithCaller(context.Background(), caller), err
+}
+
+// needsAddress is false for the most frequent requests, because finding the address would add a tenth to their cost. Only rate
+// limits, the audit log and the verification of a challenge use it.
+func (f *fastConn) needsAddress(caller engine.Caller) bool {
+	frequent := f.Method == http.MethodGet || f.Resource.Pattern == api.ClaimPath
+	return !frequent || f.server.pipeline.Limiter.Limits(caller) || f.header.Values(people.Header) != nil
 }
 
 // httpRequest converts the request, for Config.Callers.

@@ -98,6 +98,9 @@ func cleanPath(target string) string {
 	if !strings.HasPrefix(target, "/") {
 		target = "/" + target
 	}
+	if !strings.Contains(target, "//") && !strings.Contains(target, "/.") {
+		return target // as nearly all paths, and much faster than path.Clean
+	}
 	clean := path.Clean(target)
 	if clean != "/" && strings.HasSuffix(target, "/") {
 		return clean + "/"
