@@ -306,7 +306,7 @@ func (a *attempt) respond(ctx context.Context, res *shard.Result) (Booking, erro
 	if err := a.e.replicas.AwaitWrites(ctx, a.ref.Group); err != nil {
 		return Booking{}, replicas.Applied(err)
 	}
-	b, err := readBooking(ctx, a.ref, res.Number, txn.Read, true)
+	b, err := readBooking(ctx, a.ref, res.Number, txn.Fresh, true)
 	if err != nil {
 		return Booking{}, replicas.Applied(err)
 	}

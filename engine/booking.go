@@ -74,14 +74,14 @@ func (e *Engine) BookingByID(ctx context.Context, bookingID string) (Booking, er
 	if err != nil {
 		return Booking{}, err
 	}
-	return readBooking(ctx, ref, n, txn.Read, false)
+	return readBooking(ctx, ref, n, txn.Fresh, false)
 }
 
 // readBooking returns a booking's current state. With sold, it has its tickets even if it was cancelled.
-func readBooking(ctx context.Context, ref *catalog.Event, n uint32, view txn.Reader, sold bool) (b Booking, err error) {
+func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader, sold bool) (b Booking, err error) {
 	var bundle shard.BundleInfo
 	var order boxoffice.OrderInfo
-	err = view(ctx, ref, func(v txn.View) (err error) {
+	err = reader.View(ctx, ref, func(v txn.View) (err error) {
 		s := v.Seats()
 		info, found := v.Inventory().BookingInfo(n)
 		bundle, _ = s.Bundle(info.Bundle)
@@ -267,11 +267,11 @@ func (e *Engine) Bookings(ctx context.Context, q BookingQuery) (BookingPage, err
 		var b Booking
 		whole, err := records.WholeBooking(ctx, r)
 		if err == nil {
-			view := txn.Local // the scan has waited for this group
+			reader := txn.AsIs // the scan has waited for this group
 			if whole.Event.Group != r.Event.Group {
-				view = txn.Read
+				reader = txn.Fresh
 			}
-			b, err = readBooking(ctx, whole.Event, whole.Number, view, false)
+			b, err = readBooking(ctx, whole.Event, whole.Number, reader, false)
 		}
 		switch {
 		case errors.Is(err, ErrUnknownBooking): // the first event's group has lost it, or does not know it yet

@@ -82,7 +82,7 @@ func (e *Engine) afterRefund(ctx context.Context, ref *catalog.Event, n uint32, 
 	if err := e.payments.AwaitRefund(ctx, ref, n); err != nil {
 		return Booking{}, err
 	}
-	b, err := readBooking(ctx, ref, n, txn.Read, false)
+	b, err := readBooking(ctx, ref, n, txn.Fresh, false)
 	b.Version = version
 	return b, err
 }
@@ -106,7 +106,7 @@ func (e *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking, e
 	if err != nil {
 		return Booking{}, err
 	}
-	b, err := readBooking(ctx, ref, n, txn.Read, false)
+	b, err := readBooking(ctx, ref, n, txn.Fresh, false)
 	if err != nil {
 		return Booking{}, err
 	}
@@ -136,7 +136,7 @@ func (e *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking, e
 			return nil
 		},
 		ReadBack: func(ref *catalog.Event, res *shard.Result) (Booking, error) {
-			b, err := readBooking(ctx, ref, n, txn.Local, false)
+			b, err := readBooking(ctx, ref, n, txn.AsIs, false)
 			b.Version = res.Version
 			return b, err
 		},

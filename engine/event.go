@@ -129,14 +129,14 @@ func (e *Engine) Event(ctx context.Context, eventID string) (Event, error) {
 	if err != nil {
 		return Event{}, err
 	}
-	return e.describe(ctx, ref, txn.Read, false)
+	return e.describe(ctx, ref, txn.Fresh, false)
 }
 
 // describe returns an event with its current state. withChannels is for callers who may change the event.
-func (e *Engine) describe(ctx context.Context, ref *catalog.Event, view txn.Reader, withChannels bool) (ev Event, err error) {
+func (e *Engine) describe(ctx context.Context, ref *catalog.Event, reader txn.Reader, withChannels bool) (ev Event, err error) {
 	var cancelled boxoffice.Cancellation
 	now := e.cfg.Clock.Wall()
-	if err := view(ctx, ref, func(v txn.View) error {
+	if err := reader.View(ctx, ref, func(v txn.View) error {
 		ev, cancelled = eventOf(v, now), v.Office.Cancellation(v.No)
 		if withChannels {
 			ev.Channels = channelCounts(v.Inventory())
@@ -308,7 +308,7 @@ func (e *Engine) firstMatching(ctx context.Context, list []catalog.Listing, f *E
 		if err != nil {
 			return EventPage{}, err
 		}
-		ev, err := e.describe(ctx, ref, txn.Local, false)
+		ev, err := e.describe(ctx, ref, txn.AsIs, false)
 		if err != nil {
 			return EventPage{}, err
 		}

@@ -35,7 +35,7 @@ func (e *Engine) CreateEvent(ctx context.Context, spec EventSpec) (Event, error)
 	var ev Event
 	ref, err := e.catalog.Event(ctx, set.EventID())
 	if err == nil {
-		ev, err = e.describe(ctx, ref, txn.Read, true)
+		ev, err = e.describe(ctx, ref, txn.Fresh, true)
 	}
 	if err == nil && ev.SettingsVersion == 1 && ev.Status != EventCancelled {
 		ev.Warnings = warnings
@@ -111,7 +111,7 @@ func (e *Engine) ChangeEvent(ctx context.Context, r EventChange) (Event, error) 
 			return nil
 		},
 		ReadBack: func(ref *catalog.Event, _ *shard.Result) (Event, error) {
-			ev, err := e.describe(ctx, ref, txn.Read, true)
+			ev, err := e.describe(ctx, ref, txn.Fresh, true)
 			ev.Warnings = warnings
 			return ev, err
 		},
@@ -155,7 +155,7 @@ func (e *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error) 
 			return cmd, err
 		},
 		ReadBack: func(ref *catalog.Event, _ *shard.Result) (Event, error) {
-			ev, err := e.describe(ctx, ref, txn.Read, false)
+			ev, err := e.describe(ctx, ref, txn.Fresh, false)
 			ev.Warnings = warnings
 			return ev, err
 		},
@@ -184,7 +184,7 @@ func (e *Engine) CancelEvent(ctx context.Context, r EventCancellation) (Event, e
 	return commit(ctx, txn.Op[Event]{
 		Event:    ref,
 		Command:  txn.Fixed(&boxoffice.CancelEvent{Event: ref.No, Reason: r.Reason, Refund: !r.KeepBookings}),
-		ReadBack: func(ref *catalog.Event, _ *shard.Result) (Event, error) { return e.describe(ctx, ref, txn.Read, false) },
+		ReadBack: func(ref *catalog.Event, _ *shard.Result) (Event, error) { return e.describe(ctx, ref, txn.Fresh, false) },
 	})
 }
 

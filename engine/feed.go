@@ -149,10 +149,10 @@ func (e *Engine) feedItem(ctx context.Context, f *outbox.Entry) (*FeedItem, erro
 	item := FeedItem{ID: f.ID(), Type: f.Type(), At: unixMilli(f.At), EventID: ref.ID}
 	switch {
 	case !f.Kind.IsNews():
-		item.Booking, err = readBooking(ctx, ref, f.Booking, txn.Local, false)
+		item.Booking, err = readBooking(ctx, ref, f.Booking, txn.AsIs, false)
 	case f.About == 0:
 		var ev Event
-		ev, err = e.describe(ctx, ref, txn.Local, false)
+		ev, err = e.describe(ctx, ref, txn.AsIs, false)
 		item.News = &ev
 	default: // an offer to a party of the waiting list
 		if item.News, err = txn.Get(ctx, ref, func(v txn.View) (WaitlistEntry, error) { return partyOf(v, f.About) }); errors.Is(err, ErrUnknownEntry) {

@@ -167,15 +167,15 @@ func (e *Engine) Changes(ctx context.Context, eventID string, since ...uint64) (
 	if err != nil {
 		return Changes{}, err
 	}
-	_, changes, err := changesSince(ctx, ref, txn.Read, since...)
+	_, changes, err := changesSince(ctx, ref, txn.Fresh, since...)
 	return changes, err
 }
 
 // changesSince returns the changes since each version, and the event with the chart that they refer to.
-func changesSince(ctx context.Context, ref *catalog.Event, view txn.Reader, since ...uint64) (*catalog.Event, Changes, error) {
+func changesSince(ctx context.Context, ref *catalog.Event, reader txn.Reader, since ...uint64) (*catalog.Event, Changes, error) {
 	out := Changes{Deltas: make([]Delta, len(since))}
 	raw := make([][]inventory.Change, len(since))
-	if err := view(ctx, ref, func(v txn.View) error {
+	if err := reader.View(ctx, ref, func(v txn.View) error {
 		ev := v.Inventory()
 		ref, out.Epoch, out.Version = v.Event, v.Epoch, ev.Version()
 		for i, from := range since {

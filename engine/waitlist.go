@@ -218,8 +218,8 @@ func (e *Engine) Waitlist(ctx context.Context, q WaitlistQuery) (WaitlistPage, e
 		after = binary.BigEndian.Uint32(b)
 	}
 	page := WaitlistPage{Items: []WaitlistEntry{}}
-	for more, view := true, txn.Read; more && page.Next == ""; view = txn.Local { // the lock is released between steps
-		if err := view(ctx, ref, func(v txn.View) error {
+	for more, reader := true, txn.Fresh; more && page.Next == ""; reader = txn.AsIs { // the lock is released between steps
+		if err := reader.View(ctx, ref, func(v txn.View) error {
 			found := v.Office.Parties(v.No, after, input.MaxPage)
 			more = len(found) == input.MaxPage
 			for _, p := range found {

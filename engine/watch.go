@@ -59,7 +59,7 @@ func (w *Watcher) Next(ctx context.Context) (Delta, error) {
 			return Delta{}, ErrEpochChanged
 		}
 		if now.Version > w.at {
-			_, c, err := changesSince(ctx, w.ref, txn.Local, w.at)
+			_, c, err := changesSince(ctx, w.ref, txn.AsIs, w.at)
 			if err == nil && c.Epoch != w.ref.Epoch {
 				err = ErrEpochChanged
 			}
@@ -246,11 +246,11 @@ func (w *AllWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, err
 		}
 	}
 	var c Changes
-	if ref, c, err = changesSince(ctx, ref, txn.Local, at); err != nil {
+	if ref, c, err = changesSince(ctx, ref, txn.AsIs, at); err != nil {
 		return nil, err
 	}
 	if !moved && known && ref.RawEpoch != w.epochs[ev] { // the event moved after its epoch was read
-		if ref, c, err = changesSince(ctx, ref, txn.Local, 0); err != nil {
+		if ref, c, err = changesSince(ctx, ref, txn.AsIs, 0); err != nil {
 			return nil, err
 		}
 	}

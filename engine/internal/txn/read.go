@@ -76,8 +76,23 @@ func Get[T any](ctx context.Context, ref *catalog.Event, fn func(View) (T, error
 	return out, err
 }
 
-// Reader is Read or Local, for code that serves as a whole read and as a step of another operation.
-type Reader func(context.Context, *catalog.Event, func(View) error) error
+// Reader chooses between Read and Local, for code that serves both as a whole read and as a step of another operation. It is
+// not a function type, because a call through one would move what fn captures to the heap.
+type Reader bool
+
+// The readers.
+const (
+	Fresh Reader = true  // Read
+	AsIs  Reader = false // Local
+)
+
+// View calls Read or Local.
+func (r Reader) View(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
+	if r == Fresh {
+		return Read(ctx, ref, fn)
+	}
+	return Local(ctx, ref, fn)
+}
 
 // Group is Local for what concerns a whole group, or does not depend on an event's settings. Its error means that the
 // replica has stopped.
