@@ -129,6 +129,7 @@ import (
 //
 //	chart        seat maps
 //	eventspec    the settings of an event
+//	invalid      the errors for invalid requests
 //	pricing      what places cost
 //	payment      payment providers; saga decides what to ask them, turns how often
 //	heat         measures contention; router picks an allocation pattern by it

@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/outbox"
 	"github.com/usherhq/usher/engine/internal/queue"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/backup"
@@ -186,10 +187,10 @@ func OutcomeOf(err error) Outcome { return Outcome(outcome.Of(err)) }
 
 // InvalidError rejects a request that can never succeed: a field is missing, malformed or out of range. Its Field is the
 // field's name in the HTTP API, such as "seat_ids[3]", and its Problem says what is wrong.
-type InvalidError = input.InvalidError
+type InvalidError = invalid.FieldError
 
 // UnknownSeatError lists, in SeatIDs, the requested seats that the event's chart does not have. It matches ErrUnknownSeat.
-type UnknownSeatError = input.UnknownSeatError
+type UnknownSeatError = invalid.UnknownSeatError
 
 // PaymentDeclinedError has the provider's reason. payment.DeclineCode tells the common ones apart.
 type PaymentDeclinedError struct {

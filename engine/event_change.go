@@ -182,9 +182,11 @@ func (e *Engine) CancelEvent(ctx context.Context, r EventCancellation) (Event, e
 		return Event{}, err
 	}
 	return commit(ctx, txn.Op[Event]{
-		Event:    ref,
-		Command:  txn.Fixed(&boxoffice.CancelEvent{Event: ref.No, Reason: r.Reason, Refund: !r.KeepBookings}),
-		ReadBack: func(ref *catalog.Event, _ *shard.Result) (Event, error) { return e.describe(ctx, ref, txn.Fresh, false) },
+		Event:   ref,
+		Command: txn.Fixed(&boxoffice.CancelEvent{Event: ref.No, Reason: r.Reason, Refund: !r.KeepBookings}),
+		ReadBack: func(ref *catalog.Event, _ *shard.Result) (Event, error) {
+			return e.describe(ctx, ref, txn.Fresh, false)
+		},
 	})
 }
 

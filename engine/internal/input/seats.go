@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/invalid"
 )
 
 // Seats converts up to limit seat ids to their numbers in a chart, in ascending order. seats is nil, or has the result of
@@ -24,7 +25,7 @@ func Seats(x *chart.Index, ids []string, limit int, seats []uint32) ([]uint32, e
 		}
 	}
 	if unknown != nil {
-		return nil, &UnknownSeatError{unknown}
+		return nil, &invalid.UnknownSeatError{SeatIDs: unknown}
 	}
 	if !slices.IsSorted(seats) {
 		slices.Sort(seats)

@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
@@ -112,7 +113,7 @@ func onePlace(ref *catalog.Event, id string) (uint32, error) {
 	if area, ok := ref.Chart.FindArea(id); ok {
 		return inventory.AreaCode(uint32(area), 1), nil
 	}
-	return 0, &input.UnknownSeatError{SeatIDs: []string{id}}
+	return 0, &invalid.UnknownSeatError{SeatIDs: []string{id}}
 }
 
 // exchange turns x.Places from what a booking has into what it will have, and gives the places of areas in x.Pairs their ordinals.

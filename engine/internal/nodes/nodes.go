@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/datadir"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/owner"
@@ -41,7 +42,7 @@ func Open(ctx context.Context, cfg Config, set *replicas.Set) (*disk.DirLock, er
 	o := opener{Config: cfg, set: set}
 	err := o.open(ctx)
 	if m, ok := err.(*datadir.MismatchError); ok {
-		err = (*input.InvalidError)(m)
+		err = (*invalid.FieldError)(m)
 	}
 	return o.lock, owner.ExplainFolder(cfg.Node.Dir, disk.ExplainFull(cfg.Node.Dir, err))
 }
