@@ -1,5 +1,5 @@
-// Package enginetest has an engine for the tests of programs that embed Usher: a whole engine in memory, which opens in
-// milliseconds, and a clock that the test moves.
+// Package enginetest has an engine for the tests of applications that embed Usher: a whole engine in memory, which
+// opens in milliseconds, and a clock that the test moves.
 //
 //	func TestShop(t *testing.T) {
 //		clock := enginetest.NewClock(time.Date(2027, 5, 1, 18, 0, 0, 0, time.UTC))

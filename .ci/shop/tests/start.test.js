@@ -69,7 +69,7 @@ test('what keeps it from starting is said in one line', async (t) => {
     [[...built, '--port', used], {}, `port ${used} is in use. Choose another one with --port`],
     [[...built, '--usher-port', used], {}, `port ${used} is in use. Choose another one with --usher-port`],
     [['--port', 'http'], {}, '--port must be a number from 0 to 65535, not "http"'],
-    [['--data', process.execPath], {}, `the folder ${process.execPath} cannot be made (EEXIST). Choose another one with --data`],
+    [['--data', process.execPath], {}, `the directory ${process.execPath} cannot be created (EEXIST). Choose another one with --data`],
     [['--usher', './nothing'], {}, './nothing was not found'],
     [built, { STRIPE_SECRET_KEY: 'sk_live_1', STRIPE_PUBLISHABLE_KEY: 'pk_live_1' }, 'STRIPE_SECRET_KEY must be a test key of Stripe: sk_test_…'],
     [built, { STRIPE_SECRET_KEY: 'sk_test_1' }, 'STRIPE_PUBLISHABLE_KEY must be a test key of Stripe: pk_test_…'],

@@ -44,7 +44,7 @@ async function start() {
   const origin = await listen(options.port);
 
   await mkdir(options.data, { recursive: true, mode: 0o700 }).catch((error) => {
-    throw new Mistake(`the folder ${options.data} cannot be made (${error.code}). Choose another one with --data`);
+    throw new Mistake(`the directory ${options.data} cannot be created (${error.code}). Choose another one with --data`);
   });
   await installPackage();
   const program = options.usher ?? (await buildUsher(join(options.data, 'usher')));

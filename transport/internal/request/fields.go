@@ -17,10 +17,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// Fields reads a JSON object, each field by name and once. Done returns the first mistake, which names the field by its
-// path ("seat_ids[3]"). A field that nothing has read is a mistake too. After a mistake every read returns a zero
-// value, so a request can be read in one go and checked once. encoding/json alone would accept a field given twice or
-// in another case, and could not say which element is wrong.
+// Fields reads a JSON object, each field by name and once. Done returns the first error, which names the field by its
+// path ("seat_ids[3]"). A field that nothing has read is an error too. After an error every read returns a zero value,
+// so a request can be read in one go and checked once. encoding/json alone would accept a field given twice or in
+// another case, and could not say which element is wrong.
 type Fields struct {
 	doc     *document
 	members []member
@@ -177,7 +177,7 @@ func (f *Fields) fail(field, what string) {
 	}
 }
 
-// Refuse records a mistake in a field of this object.
+// Refuse records an error in a field of this object.
 func (f *Fields) Refuse(name, what string) { f.fail(f.pathOf(name, noIndex), what) }
 
 // find returns the member of that name if it has not been read, otherwise nil.
@@ -193,7 +193,7 @@ func (f *Fields) find(name string) *member {
 	return nil
 }
 
-// take returns a member's value, once. It returns "" if there is no such member, or after a mistake.
+// take returns a member's value, once. It returns "" if there is no such member, or after an error.
 func (f *Fields) take(name string, required bool) string {
 	if f.doc.err != nil {
 		return ""
@@ -218,7 +218,7 @@ func (f *Fields) Names() []string {
 	return names
 }
 
-// Failed returns the first mistake so far, nil if there is none.
+// Failed returns the first error so far, nil if there is none.
 func (f *Fields) Failed() error { return f.doc.err }
 
 // Has reports whether a field is given and has not been read.
@@ -327,7 +327,7 @@ func (f *Fields) Raw(name string) []byte {
 	return raw
 }
 
-// Done returns the first mistake, nil if there is none. A field that nothing has read is a mistake.
+// Done returns the first error, nil if there is none. A field that nothing has read is an error.
 func (f *Fields) Done() error {
 	if f.doc.err == nil {
 		for i := range f.members {

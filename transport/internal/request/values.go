@@ -45,7 +45,7 @@ func Objects[T any](f *Fields, name string, read func(*Fields) T) []T {
 	for i, raw := range f.list(name, "objects") {
 		inner := f.inner(name, i, raw)
 		list = append(list, read(inner))
-		if inner.Done() != nil { // f's Done returns this mistake too
+		if inner.Done() != nil { // f's Done returns this error too
 			break
 		}
 	}
