@@ -146,7 +146,7 @@ func TestDamagedWorkbooks(t *testing.T) {
 		"but not a workbook":                     {"_rels/.rels": relations("officeDocument=word/document.xml")},
 		`has no part "xl/worksheets/sheet1.xml"`: {},
 		"xl/worksheets/sheet1.xml is corrupt":    sheet(`<worksheet><sheetData><row><c><v>1</row>`),
-		"a cell is outside of all rows":      sheet(`<worksheet><c><v>1</v></c></worksheet>`),
+		"a cell is outside of all rows":          sheet(`<worksheet><c><v>1</v></c></worksheet>`),
 		"has no sheet":                           {"xl/workbook.xml": `<workbook/>`},
 		"is larger than a chart can be":          {"xl/workbook.xml": strings.Repeat(" ", maxIndex+1)},
 	} {
