@@ -78,6 +78,7 @@ javascript() {
 	$tools/typescript7/bin/tsc -p .ci/weblint/client.json || rc=1
 	$tools/.bin/eslint --config .ci/weblint/eslint.config.mjs --max-warnings 0 transport/web transport/apidocs || rc=1
 	$tools/.bin/eslint --config .ci/weblint/shop.config.mjs --max-warnings 0 transport/examples .ci/shop || rc=1
+	.ci/shop/project "$WORK/shop" || rc=1
 	node_tests || rc=1
 	return "$rc"
 }

@@ -29,7 +29,7 @@ export async function launch(program, args, { cwd, missing = `${program} was not
   return child;
 }
 
-/** Runs a command to completion, and returns its output. */
+/** Runs a command to completion, and returns its output. @param {Parameters<typeof launch>} call */
 export async function run(...call) {
   const child = await launch(...call);
   let [printed, complaints] = ['', ''];
