@@ -11,7 +11,6 @@ import (
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
-	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -53,7 +52,7 @@ type cluster interface {
 	AwaitVersion(ctx context.Context, want uint32, what string) error
 	AwaitFreshness(ctx context.Context, group int) error
 	CatchUp(ctx context.Context, group int, l replicas.Level) error
-	Propose(ctx context.Context, group int, r *propose.Request, repeatable bool) (shard.Result, error)
+	Commit(ctx context.Context, group int, cmd command.Command) (shard.Result, error)
 }
 
 // New returns the Access of an engine. Only package engine calls it.
@@ -138,11 +137,5 @@ func (a *Access) awaitVersion(ctx context.Context) error {
 
 // propose runs a command of the directory that is safe to retry.
 func (a *Access) propose(ctx context.Context, c command.Command) (shard.Result, error) {
-	r := propose.NewRequest()
-	r.Cmd = c
-	res, err := a.replicas.Propose(ctx, 0, r, true)
-	if err == nil {
-		err = res.Err
-	}
-	return res, err
+	return a.replicas.Commit(ctx, 0, c)
 }

@@ -180,7 +180,7 @@ func FuzzForwardBatch(f *testing.F) {
 		again := appendBatch(nil, b.Group, b.budgets)
 		for _, r := range b.requests {
 			if !commandtest.Fits(r.Envelope) || !command.Forwardable(r.Cmd, b.Group) {
-				t.Fatalf("command %d was let through", r.Cmd.Op)
+				t.Fatalf("command %T was let through", r.Cmd)
 			}
 			again = command.AppendCommand(again, &r.Envelope)
 		}

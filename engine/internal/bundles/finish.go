@@ -160,12 +160,7 @@ func fillState(s *shard.State, b *shard.BundleInfo, out *shard.Resolve) {
 
 // TellGroup tells one group the state of a bundle. It returns false if the group did not store it.
 func (c *Coordinator) TellGroup(ctx context.Context, group int, msg *shard.Resolve) bool {
-	r := propose.NewRequest()
-	r.Cmd = msg
-	res, err := c.replicas.Propose(ctx, group, r, true)
-	if err == nil {
-		err = res.Err
-	}
+	_, err := c.replicas.Commit(ctx, group, msg)
 	if err != nil {
 		c.logWait(group, msg.Txn.Bundle, err)
 	}

@@ -21,7 +21,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
-	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -69,14 +68,9 @@ func (s *Store) Send(ctx context.Context, group int, c *shard.Chart) error {
 		if s.hasDocument(group, c.Sum) {
 			return nil
 		}
-		r := propose.NewRequest()
-		r.Cmd = &shard.ChartChunk{
+		_, err := s.replicas.Commit(ctx, group, &shard.ChartChunk{
 			Sum: c.Sum, Blob: c.Blob, Seats: c.Seats, Size: c.Size, Offset: off, Data: c.Data[off:min(off+chunkBytes, c.Size)],
-		}
-		res, err := s.replicas.Propose(ctx, group, r, true)
-		if err == nil {
-			err = res.Err
-		}
+		})
 		if err != nil {
 			return fmt.Errorf("usher: chart %x could not be sent to group %d: %w", c.Sum[:4], group, err)
 		}

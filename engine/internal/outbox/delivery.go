@@ -9,7 +9,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/jobs"
-	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -167,10 +166,7 @@ func (d *delivery) writeToLog(ctx context.Context, c command.Command) (shard.Res
 }
 
 func (d *delivery) propose(ctx context.Context, c command.Command) (shard.Result, error) {
-	r := propose.NewRequest()
-	r.Cmd = c
-	res, err := d.box.Replicas.Propose(ctx, d.group, r, true)
-	return res, errors.Join(err, res.Err)
+	return d.box.Replicas.Commit(ctx, d.group, c)
 }
 
 // makeRoom deletes the hooks from the log that are not configured here. It returns false if it

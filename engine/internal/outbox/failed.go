@@ -8,7 +8,6 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/replicas"
-	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -113,12 +112,7 @@ func (o *Outbox) ResendOrDrop(ctx context.Context, which *Choice, step shard.Asi
 			return changed, err
 		}
 		for _, c := range o.stepCommands(group, which, step) {
-			r := propose.NewRequest()
-			r.Cmd = &c
-			res, err := o.Replicas.Propose(ctx, group, r, true)
-			if err == nil {
-				err = res.Err
-			}
+			res, err := o.Replicas.Commit(ctx, group, &c)
 			if err != nil {
 				return changed, err
 			}

@@ -99,12 +99,7 @@ func (r *Room) Invite(ctx context.Context, list []waitroom.Invitation) (added in
 	}
 	for len(list) > 0 {
 		n := min(len(list), waitroom.MaxInvite)
-		req := propose.NewRequest()
-		req.Cmd = &waitroom.Invite{Room: r.No, List: list[:n:n]}
-		res, err := r.q.Replicas.Propose(ctx, r.Group, req, true)
-		if err == nil {
-			err = res.Err
-		}
+		res, err := r.q.Replicas.Commit(ctx, r.Group, &waitroom.Invite{Room: r.No, List: list[:n:n]})
 		if err != nil {
 			return added, err
 		}

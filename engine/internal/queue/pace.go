@@ -6,7 +6,6 @@ import (
 
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/jobs"
-	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -39,13 +38,8 @@ func (q *Queues) setPaces(ctx context.Context, g *raftfsm.Group) {
 	group := g.No()
 	for _, s := range pacesToChange(g, g.ClaimLatency()) {
 		ctx, cancel := context.WithTimeout(ctx, paceWait)
-		r := propose.NewRequest()
-		r.Cmd = &s
-		res, err := q.Replicas.Propose(ctx, group, r, true)
+		_, err := q.Replicas.Commit(ctx, group, &s)
 		cancel()
-		if err == nil {
-			err = res.Err
-		}
 		if err != nil {
 			q.Logger.Debug("usher: the pace of a waiting room could not be set", "group", group, "room", s.Room, "pace", s.Pace, "err", err)
 		}

@@ -23,8 +23,8 @@ func (s *Settings) onlyByCategory() bool {
 // ClonePrices returns a copy whose maps the caller may change, but not what is in them.
 func ClonePrices(p *eventspec.PriceSettings) eventspec.PriceSettings {
 	return eventspec.PriceSettings{
-		maps.Clone(p.TicketTypes), maps.Clone(p.ChannelPrices), maps.Clone(p.SeatPrices), maps.Clone(p.Fees), maps.Clone(p.Vouchers),
-		maps.Clone(p.TicketRules),
+		TicketTypes: maps.Clone(p.TicketTypes), ChannelPrices: maps.Clone(p.ChannelPrices), SeatPrices: maps.Clone(p.SeatPrices),
+		Fees: maps.Clone(p.Fees), Vouchers: maps.Clone(p.Vouchers), TicketRules: maps.Clone(p.TicketRules),
 	}
 }
 

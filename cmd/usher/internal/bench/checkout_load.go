@@ -52,7 +52,7 @@ func (l *checkoutLoad) pay(ctx context.Context, h engine.Hold, buyer int) error 
 	case err != nil:
 		return err
 	case b.HoldID != h.HoldID || b.Status != engine.BookingBooked:
-		return errors.New("Book did not return a booking of this hold")
+		return errors.New("the booking is not of this hold")
 	case b.Email != r.Email || b.Names[seat] != r.Names[seat]:
 		return errors.New("the booking's order differs from the one that was sent")
 	}
