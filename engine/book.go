@@ -137,7 +137,7 @@ func (a *attempt) checkHold(ctx context.Context) error {
 		var bundle shard.BundleInfo
 		err := txn.Local(ctx, a.ref, func(v txn.View) error {
 			a.stored = shard.Result{}
-			if a.stored.Replayed = a.keyed && a.replay(v, &a.stored); a.stored.Replayed {
+			if a.stored.Replayed = a.keyed && a.replay(v.Seats(), v.Now, &a.stored); a.stored.Replayed {
 				return nil
 			}
 			if err := v.Seats().CheckUsable(v.Now, v.No, a.cmd.Hold, a.cmd.Token); err != nil {
@@ -176,9 +176,9 @@ func (a *attempt) setAmount(ctx context.Context, seats []uint32, bundle *shard.B
 
 // replay writes the log's result for this request to out, and returns false if there is none. If the request was made under its
 // former key, it has that key from then on.
-func (a *attempt) replay(v txn.View, out *shard.Result) bool {
-	a.cmd.Key = v.Seats().KnownKey(v.Now, v.No, a.cmd.Key, a.former)
-	return v.Seats().Replay(v.Now, v.No, &a.cmd.Key, out)
+func (a *attempt) replay(s *shard.State, now int64, out *shard.Result) bool {
+	a.cmd.Key = s.KnownKey(now, a.ref.No, a.cmd.Key, a.former)
+	return s.Replay(now, a.ref.No, &a.cmd.Key, out)
 }
 
 // rejected responds to a request that the log has rejected. If this same request was paying when the hold
@@ -189,7 +189,7 @@ func (a *attempt) rejected(ctx context.Context, why error) (Booking, error) {
 	}
 	var c shard.CheckoutInfo
 	err := txn.Local(ctx, a.ref, func(v txn.View) error {
-		a.stored.Replayed = a.replay(v, &a.stored)
+		a.stored.Replayed = a.replay(v.Seats(), v.Now, &a.stored)
 		c, _ = v.Seats().CheckoutOf(v.No, a.cmd.Hold)
 		return nil
 	})
@@ -268,23 +268,26 @@ func declined(reason string, stillHeld bool) error {
 // respondToEnd returns the booking of a checkout that has ended or, without one, the error for the hold's state.
 func (a *attempt) respondToEnd(ctx context.Context, booking uint32) (Booking, error) {
 	var res shard.Result
-	if err := txn.Local(ctx, a.ref, func(v txn.View) error {
-		if a.replay(v, &res) {
-			return nil
+	now := a.e.replicas.Reader(a.ref.Group).Now()
+	// Not txn.Local, which may fail while it loads new settings: the error would not say that the seats are booked.
+	if err := txn.Group(a.e.replicas, a.ref.Group, func(s *shard.State) {
+		if a.replay(s, now, &res) {
+			return
 		}
-		hold, _ := v.Inventory().HoldInfo(a.cmd.Hold)
-		res = shard.Result{Outcome: inventory.Outcome{Version: v.Inventory().Version()}}
+		ev := s.Event(a.ref.No)
+		hold, _ := ev.HoldInfo(a.cmd.Hold)
+		res = shard.Result{Outcome: inventory.Outcome{Version: ev.Version()}}
 		switch {
 		case booking != 0 || hold.State == inventory.HoldBooked:
 			res.Number = cmp.Or(booking, hold.Booking)
-			return nil
 		case hold.State == inventory.HoldReleased:
-			return ErrHoldReleased
-		case hold.State == inventory.HoldHeld: // the payment failed; anything that was charged anyway is refunded
-			paid, _ := v.Seats().CheckoutOf(v.No, a.cmd.Hold)
-			return paymentFailed(&paid)
+			res.Err = ErrHoldReleased
+		case hold.State == inventory.HoldHeld: // the payment failed; money that arrived all the same is refunded
+			paid, _ := s.CheckoutOf(a.ref.No, a.cmd.Hold)
+			res.Err = paymentFailed(&paid)
+		default:
+			res.Err = ErrHoldExpired
 		}
-		return ErrHoldExpired
 	}); err != nil {
 		return Booking{}, err
 	}

@@ -36,14 +36,20 @@ func (e *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, e
 	if err != nil {
 		return Booking{}, err
 	}
+	whole := len(r.SeatIDs)+len(r.Areas) == 0
+	if !whole {
+		if err := txn.Read(ctx, ref, func(v txn.View) error { return checkSingleEvent(v, n) }); err != nil {
+			return Booking{}, err
+		}
+	}
 	codes, err := resolvePlaces(ref, r.SeatIDs, r.Areas)
 	if err != nil {
 		return Booking{}, err
 	}
-	whole := len(codes) == 0
 	return commit(ctx, txn.Op[Booking]{
 		Event: ref, Key: idempotencyKey(ctx, "cancel", r.IdempotencyKey), Fields: placeFields(r.BookingID, codes),
 		Idempotent: whole, Optimistic: !whole,
+		MaxTries: MaxSeatsPerHold, // each place may be cancelled by a request of its own, all at once
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			cancel := &shard.CancelSeats{Event: ref.No, Booking: n, Seats: codes, Key: key}
 			if whole {
@@ -58,15 +64,20 @@ func (e *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, e
 	})
 }
 
+// checkSingleEvent rejects the partial cancellation of a booking over several events.
+func checkSingleEvent(v txn.View, booking uint32) error {
+	switch {
+	case !v.Seats().BookingIsShown(v.No, booking):
+		return ErrUnknownBooking
+	case v.Inventory().Booking(booking).Bundle != 0:
+		return input.Invalid("seat_ids", "cannot be used: a booking over several events can only be cancelled as a whole")
+	}
+	return nil
+}
+
 // partialCancellation checks the cancellation of some places, and adds their refund.
 func partialCancellation(v txn.View, cancel *shard.CancelSeats, inAreas bool) (command.Command, error) {
 	ev, n := v.Inventory(), cancel.Booking
-	switch {
-	case !v.Seats().BookingIsShown(v.No, n):
-		return nil, ErrUnknownBooking
-	case ev.Booking(n).Bundle != 0:
-		return nil, input.Invalid("seat_ids", "cannot be used: a booking over several events can only be cancelled as a whole")
-	}
 	if err := v.CheckWholeTables("seat_ids", ev, cancel.Seats, func(seat uint32) bool { return slices.Contains(ev.BookingSeats(n), seat) }); err != nil {
 		return nil, err
 	}

@@ -158,3 +158,17 @@ func TestTicketsDiffer(t *testing.T) {
 		t.Errorf("%d tickets", len(seen))
 	}
 }
+
+// TestPartOfSeveralEventsCannotBeCancelled: the error gives the real reason, also for a seat that the first event lacks.
+func TestPartOfSeveralEventsCannotBeCancelled(t *testing.T) {
+	t.Parallel()
+	e := start(t, engine.Config{})
+	items := []engine.ItemRequest{
+		{EventID: eventOn(t, e, "studio", smallChart(1)), SeatIDs: []string{"A-1"}},
+		{EventID: eventOn(t, e, "hall", smallChart(2)), SeatIDs: []string{"B-1"}},
+	}
+	b := book(t, e, must(e.Hold(t.Context(), engine.HoldRequest{Items: items, HolderID: "ada"}))(t))
+	for _, seat := range []string{"A-1", "B-1"} {
+		wantInvalid(t, seat, errOf(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{seat}})), "seat_ids")
+	}
+}

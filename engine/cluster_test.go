@@ -269,3 +269,16 @@ func TestParseConsistency(t *testing.T) {
 		wantInvalid(t, name, err, "consistency")
 	}
 }
+
+// TestRejectionDoesNotWaitForALaggingReplica: the leader's rejection is final, so the caller gets it, and not ErrNoQuorum.
+func TestRejectionDoesNotWaitForALaggingReplica(t *testing.T) {
+	t.Parallel()
+	nodes := openCluster(t, 1)
+	id := newEvent(t, nodes[0], "2027-05-01")
+	follower := nodes[slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[1].State == "Follower" })]
+	h := hold(t, follower, id, "A-1")
+	must(follower.HoldByID(t.Context(), h.HoldID))(t)
+	defer follower.StallReplica(1)()
+	_, err := follower.Extend(t.Context(), engine.ExtendRequest{HoldID: h.HoldID, FencingToken: h.FencingToken + 1, TTL: time.Minute})
+	wantRefusal(t, "a stale token", err, engine.ErrStaleFencingToken)
+}

@@ -118,7 +118,7 @@ func checkedInError(ctx context.Context, ref *catalog.Event, res *shard.Result) 
 	if !errors.Is(res.Err, ErrAlreadyCheckedIn) {
 		return nil
 	}
-	c, err := localCheckin(ctx, ref, res.Number)
+	c, err := txn.Cause(ctx, ref, func(v txn.View) (Checkin, error) { return checkinOf(v, res.Number) })
 	return cmp.Or[error](err, &CheckedInError{c})
 }
 

@@ -174,7 +174,7 @@ type EventCancellation struct {
 // CancelEvent permanently cancels an event, which then sells nothing. Its holds are released, and its bookings are
 // cancelled and refunded. That continues in the background and survives a crash; Event.Refunds shows the progress. A
 // multi-event booking is cancelled as a whole. Cancelling again is not an error, and keeps the original reason. Errors:
-// *InvalidError, ErrUnknownEvent, and write errors.
+// *InvalidError, ErrUnknownEvent, and consensus errors.
 func (e *Engine) CancelEvent(ctx context.Context, r EventCancellation) (Event, error) {
 	r.Reason = strings.TrimSpace(r.Reason)
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), input.CheckReason(r.Reason, boxoffice.MaxReason))

@@ -201,3 +201,11 @@ func (e *Engine) ReserveAgain(ctx context.Context, ref *catalog.Event, c *shard.
 
 // Manifest returns the beginning of a backup's manifest, without groups.
 func (e *Engine) Manifest() backup.Manifest { return e.manifest() }
+
+// StallReplica keeps this node's replica of a group from applying entries until resume is called.
+func (e *Engine) StallReplica(group int) (resume func()) {
+	locked, done := make(chan struct{}), make(chan struct{})
+	go func() { _ = e.replicas.Reader(group).View(func(*shard.State) { close(locked); <-done }) }()
+	<-locked
+	return func() { close(done) }
+}

@@ -276,13 +276,13 @@ func (e *Engine) FailedMessages(ctx context.Context, q FailedMessageQuery) (Fail
 // RetryMessages resends dead-lettered messages. Each is sent once; while its receiver is unreachable, Usher keeps
 // trying. Messages that are rejected again return to the list. The result is the number of messages that will be sent.
 // It does not count messages that are not in the list or are already being sent, so the call can be retried. Errors:
-// *InvalidError, write errors.
+// *InvalidError, consensus errors.
 func (e *Engine) RetryMessages(ctx context.Context, which FailedMessageChoice) (int, error) {
 	return e.changeFailedMessages(ctx, &which, shard.AsideRetry)
 }
 
 // DropMessages removes failed messages without sending them. It returns how many it removed. Errors: *InvalidError,
-// write errors.
+// consensus errors.
 func (e *Engine) DropMessages(ctx context.Context, which FailedMessageChoice) (int, error) {
 	return e.changeFailedMessages(ctx, &which, shard.AsideDrop)
 }

@@ -141,9 +141,13 @@ func (e *Engine) Fence(ctx context.Context, holdID string, token uint64) (Hold, 
 	if err != nil {
 		return Hold{}, err
 	}
+	// Only the hold's own group must be linearizable: the other groups of a bundle may be without a leader.
+	if err := e.replicas.CatchUp(ctx, ref.Group, replicas.Linearizable); err != nil {
+		return Hold{}, err
+	}
 	// Read the hold before the check: if it ends in between, Fence rejects it, and never returns an ended
 	// hold as valid.
-	h, _, err := readHold(WithConsistency(ctx, Linearizable), ref, n)
+	h, _, err := readHold(ctx, ref, n)
 	if err != nil {
 		return Hold{}, err
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/fields"
@@ -80,6 +81,10 @@ func (e *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]ImportR
 	}
 	if len(r.Items) == 0 || len(r.Items) > MaxImport {
 		return nil, input.Invalid("items", "%d bookings, 1 to %d are allowed", len(r.Items), MaxImport)
+	}
+	// A dry run proposes nothing, but must fail where the import would.
+	if err := e.replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "imports"); err != nil {
+		return nil, err
 	}
 	m := importer{e: e, results: make([]ImportResult, len(r.Items)), seen: make(map[[2]string]int)}
 	for i := range r.Items {

@@ -130,9 +130,6 @@ func (e *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEntry
 	if err != nil {
 		return WaitlistEntry{}, err
 	}
-	entry := func(ref *catalog.Event, res *shard.Result) (WaitlistEntry, error) {
-		return txn.Get(ctx, ref, func(v txn.View) (WaitlistEntry, error) { return partyOf(v, res.Number) })
-	}
 	return commit(ctx, txn.Op[WaitlistEntry]{
 		Event: ref, Key: idempotencyKey(ctx, "waitlist", r.IdempotencyKey),
 		Fields:  []string{holder, fmt.Sprintf("{%d %d %d %d %t}", w.Quantity, w.Category, w.Accessible, w.Companion, w.Apart)},
@@ -141,10 +138,12 @@ func (e *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEntry
 			if !errors.Is(res.Err, ErrAlreadyWaiting) {
 				return nil
 			}
-			known, err := entry(ref, res)
+			known, err := txn.Cause(ctx, ref, func(v txn.View) (WaitlistEntry, error) { return partyOf(v, res.Number) })
 			return cmp.Or[error](err, &WaitingError{ref.ID, known.EntryID})
 		},
-		ReadBack: entry,
+		ReadBack: func(ref *catalog.Event, res *shard.Result) (WaitlistEntry, error) {
+			return txn.Get(ctx, ref, func(v txn.View) (WaitlistEntry, error) { return partyOf(v, res.Number) })
+		},
 	})
 }
 
@@ -195,7 +194,10 @@ func (e *Engine) WaitlistEntry(ctx context.Context, entryID string) (WaitlistEnt
 func (e *Engine) LeaveWaitlist(ctx context.Context, entryID string) error {
 	ref, n, err := e.find(ctx, partyID(entryID))
 	if err == nil {
-		_, err = commit(ctx, txn.Op[struct{}]{Event: ref, Command: txn.Fixed(&boxoffice.LeaveWaitlist{Event: ref.No, Party: n})})
+		_, err = commit(ctx, txn.Op[any]{
+			Event: ref, Command: txn.Fixed(&boxoffice.LeaveWaitlist{Event: ref.No, Party: n}),
+			ReadBack: func(*catalog.Event, *shard.Result) (any, error) { return nil, nil }, // so that even a local read sees the change
+		})
 	}
 	return err
 }

@@ -17,7 +17,7 @@ type PriceList struct {
 	*pricing.List
 	Chart    *chart.Index // by number
 	Currency string       // empty: nothing costs anything
-	// billed means that all claims of the event carry terms, because the price of a place depends on more than the place.
+	// NeedsTerms means that all claims of the event carry terms, because the price of a place depends on more than the place.
 	NeedsTerms bool
 	Seats      []int64 // prices by seat, in minor units, of claims without terms; nil if nothing costs anything, or with NeedsTerms
 }

@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -11,7 +12,6 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/seating"
 )
 
 // Op is one write to an event, with a response of type T.
@@ -36,13 +36,16 @@ type Op[T any] struct {
 	Optimistic bool
 	// IfVersion, for an optimistic operation, is the version that the event's settings must have; 0: any.
 	IfVersion uint32
+	// MaxTries, for an optimistic operation, is how often to build the command; 0 means the constant MaxTries.
+	MaxTries int
 
-	// Rejected may return a more specific error for a command that the log has rejected, or nil. It is optional.
+	// Rejected may return a more specific error for a command that the log has rejected, or nil. It is optional. If it
+	// needs the state that caused the rejection, it reads that with Cause.
 	Rejected func(ref *catalog.Event, res *shard.Result) error
 	// Result builds the response from the command's result alone. It is optional.
 	Result func(res *shard.Result) T
-	// ReadBack builds the response in place of Result. It runs once this replica has applied the command, and so does
-	// Rejected if ReadBack is set. Its errors get the outcome applied.
+	// ReadBack builds the response in place of Result. It runs once this replica has applied the command.
+	// Its errors get the outcome applied.
 	ReadBack func(ref *catalog.Event, res *shard.Result) (T, error)
 }
 
@@ -67,21 +70,19 @@ func Commit[T any](ctx context.Context, op Op[T], explain func(*catalog.Event, *
 		return none, err
 	}
 	ref := op.Event
-	if op.ReadBack != nil {
-		err = ref.Replicas.AwaitWrites(ctx, ref.Group)
-	}
 	switch {
-	case res.Err != nil:
-		if err == nil && op.Rejected != nil {
+	case res.Err != nil: // final, so it does not wait for a replica that lags
+		if op.Rejected != nil {
 			err = op.Rejected(ref, &res)
 		}
 		if err == nil {
 			err = explain(ref, &res)
 		}
 		return none, err
-	case err != nil:
-		return none, replicas.Applied(err)
 	case op.ReadBack != nil:
+		if err := ref.Replicas.AwaitWrites(ctx, ref.Group); err != nil {
+			return none, replicas.Applied(err)
+		}
 		out, err := op.ReadBack(ref, &res)
 		if err != nil {
 			return none, replicas.Applied(err)
@@ -107,7 +108,7 @@ func (op *Op[T]) decide(ctx context.Context) (res shard.Result, err error) {
 			if op.Event, err = op.Event.Catalog.Current(ctx, op.Event); err != nil {
 				return res, err
 			}
-			if op.replay(key, former, &res) {
+			if op.replay(key, &res) {
 				return res, nil
 			}
 			if op.IfVersion != 0 && op.IfVersion != op.Event.Version {
@@ -116,7 +117,7 @@ func (op *Op[T]) decide(ctx context.Context) (res shard.Result, err error) {
 		}
 		cmd, err := op.Command(op.Event, key)
 		if err != nil {
-			if op.Optimistic && op.replay(key, former, &res) { // the first attempt of this request was applied meanwhile
+			if op.Optimistic && op.replay(key, &res) { // the first attempt of this request was applied meanwhile
 				return res, nil
 			}
 			return res, err
@@ -127,7 +128,7 @@ func (op *Op[T]) decide(ctx context.Context) (res shard.Result, err error) {
 			r.FormerKey = former
 		}
 		res, err = op.Event.Replicas.Propose(ctx, op.Event.Group, r, !op.AtMostOnce)
-		if err != nil || !op.Optimistic || try >= maxTries(res.Err) {
+		if err != nil || !op.Optimistic || !isConflict(res.Err) || try >= cmp.Or(op.MaxTries, MaxTries) {
 			return res, err
 		}
 	}
@@ -135,11 +136,10 @@ func (op *Op[T]) decide(ctx context.Context) (res shard.Result, err error) {
 
 // replay writes the stored result for the key to res, and reports whether there is one. If the key was used for another
 // request, the result is ErrIdempotencyMismatch.
-func (op *Op[T]) replay(key inventory.Key, former *[16]byte, res *shard.Result) (known bool) {
+func (op *Op[T]) replay(key inventory.Key, res *shard.Result) (known bool) {
 	ref := op.Event
 	g := ref.Replicas.Reader(ref.Group)
 	_ = g.View(func(s *shard.State) { // a replica that has stopped fails the next step
-		key = s.KnownKey(g.Now(), ref.No, key, former)
 		known = !key.IsZero() && s.Replay(g.Now(), ref.No, &key, res)
 	})
 	return known
@@ -148,14 +148,15 @@ func (op *Op[T]) replay(key inventory.Key, former *[16]byte, res *shard.Result) 
 // MaxTries is how often a command is built for an event whose settings keep changing.
 const MaxTries = 16
 
-// maxTries returns how often to try a command that the log has rejected with err. Each conflict means that another change
-// has succeeded.
-func maxTries(err error) int {
-	switch {
-	case errors.Is(err, boxoffice.ErrSettingsChanged), errors.Is(err, boxoffice.ErrChartChanged):
-		return MaxTries
-	case errors.Is(err, boxoffice.ErrBookingChanged):
-		return seating.MaxSeatsPerHold // each of the booking's places may be cancelled by a request of its own
+// isConflict reports whether the log has rejected a command because another one changed what it was built from.
+func isConflict(err error) bool {
+	return errors.Is(err, boxoffice.ErrSettingsChanged) || errors.Is(err, boxoffice.ErrChartChanged) || errors.Is(err, boxoffice.ErrBookingChanged)
+}
+
+// Cause is Get for Op.Rejected: it waits until this replica has the state that the log had when it rejected the command.
+func Cause[T any](ctx context.Context, ref *catalog.Event, fn func(View) (T, error)) (none T, _ error) {
+	if err := ref.Replicas.AwaitWrites(ctx, ref.Group); err != nil {
+		return none, err
 	}
-	return 1
+	return Get(ctx, ref, fn)
 }
