@@ -165,7 +165,7 @@ func (c Config) resolve() (*backend.Backend, error) {
 	if c.Engine == nil || c.Engine == View(nil) {
 		return nil, errors.New("transport: Config.Engine is missing")
 	}
-	b := backend.Resolve(c.Engine, streams{c.Engine})
+	b := backend.Resolve(c.Engine, streams{c.Engine}, c.Callers != nil)
 	if c.Callers == nil {
 		if err := b.CheckKeys(); err != nil {
 			return nil, fmt.Errorf("transport: %w", err)

@@ -98,7 +98,9 @@ func (*fastConn) BaseContext() context.Context { return context.Background() }
 func (f *fastConn) Authenticate() (context.Context, error) {
 	callers := f.server.callers
 	if callers.check != nil {
-		return callers.authenticate(f.httpRequest())
+		r := f.httpRequest()
+		f.Header = r.Header // the route sees what the check changes, as it does with net/http
+		return callers.authenticate(r)
 	}
 	caller, err := callers.with(context.Background(), request.First(f.header.Values("Authorization")), request.First(f.header.Values("Origin")))
 	if err != nil || f.needsAddress(caller) {

@@ -234,3 +234,20 @@ func TestClosedWithoutKeys(t *testing.T) {
 }
 
 func accessKey(role access.Role) access.NewKey { return access.NewKey{Name: string(role), Role: role} }
+
+// TestRoutesSeeHeadersThatTheOwnCheckSets: Config.Callers may tie a request to a holder by setting Usher-Holder.
+func TestRoutesSeeHeadersThatTheOwnCheckSets(t *testing.T) {
+	h := newServer(t, config(func(c *Config) {
+		c.Callers = func(r *http.Request) (engine.Caller, error) {
+			if user := r.Header.Get("X-User"); user != "" {
+				r.Header.Set("Usher-Holder", user)
+			}
+			return engine.Caller{}, nil
+		}
+	}))
+	path := h.book("s0")
+	for _, listener := range []*testServer{h, h.apiPort()} {
+		listener.get(path).is(200)
+		listener.get(path, "X-User: somebody else").is(404)
+	}
+}

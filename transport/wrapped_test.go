@@ -295,3 +295,52 @@ func TestOwnEngine(t *testing.T) {
 		t.Error("ClosedWithoutKeys is accepted for an engine that cannot have keys")
 	}
 }
+
+// unwrapping says which engine may be called directly.
+type unwrapping struct {
+	transport.Engine
+	core *engine.Engine
+}
+
+func (u unwrapping) Unwrap() *engine.Engine { return u.core }
+
+// TestWrapperWithOwnCallersIsNotBypassed: such a wrapper may be all that keeps tenants apart, so no route may go around it
+// unless it agrees.
+func TestWrapperWithOwnCallersIsNotBypassed(t *testing.T) {
+	e := enginetest.Open(t)
+	guests := "GET /v1/events/" + enginetest.Hall(t, e) + "/tickets"
+	everybody := func(*http.Request) (engine.Caller, error) { return engine.Caller{}, nil }
+	for name, c := range map[string]struct {
+		config transport.Config
+		want   int
+	}{
+		"no wrapper":    {transport.Config{Engine: transport.View(e), Callers: everybody}, 200},
+		"wrapper":       {transport.Config{Engine: traced{transport.View(e)}, Callers: everybody}, 404},
+		"Unwrap":        {transport.Config{Engine: unwrapping{transport.View(e), e}, Callers: everybody}, 200},
+		"Unwrap is nil": {transport.Config{Engine: unwrapping{transport.View(e), nil}}, 404},
+	} {
+		for _, call := range []string{guests, "GET /v1/keys"} {
+			if got := sendTo(serverFor(t, c.config).Handler(), call, "", "").Code; got != c.want {
+				t.Errorf("%s: %s: %d, want %d", name, call, got, c.want)
+			}
+		}
+	}
+	adminKey(t, e)
+	if err := (transport.Config{Engine: unwrapping{transport.View(e), nil}}).Validate(); err == nil {
+		t.Error("a wrapper that hides an engine with keys is valid")
+	}
+}
+
+// nilError returns an error whose methods panic.
+type nilError struct{ transport.Engine }
+
+func (nilError) BookingByID(context.Context, string) (engine.Booking, error) {
+	return engine.Booking{}, (*engine.InvalidError)(nil)
+}
+
+func TestErrorThatPanicsIsAnInternalError(t *testing.T) {
+	h := serverFor(t, transport.Config{Engine: nilError{transport.View(enginetest.Open(t))}}).Handler()
+	if got := sendTo(h, "GET /v1/bookings/x", "", "").Code; got != 500 {
+		t.Errorf("status %d", got)
+	}
+}

@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"net/http"
 	"time"
 
 	"github.com/usherhq/usher/engine"
@@ -63,7 +64,12 @@ func (a *API) createKey(ctx context.Context, n access.NewKey) (access.Created, e
 	return keys.Create(ctx, n)
 }
 
-func keyCreated(k access.Created) Response { return created("/v1/keys/"+k.KeyID, k) }
+// keyCreated has the secret, so it must not be cached, whatever an application's middleware has set.
+func keyCreated(k access.Created) Response {
+	res := created("/v1/keys/"+k.KeyID, k)
+	res.Header = http.Header{"Cache-Control": {"no-store"}}
+	return res
+}
 
 func readKeyID(c *Request) string {
 	c.IdempotencyKey() // checked, but not used: revoking twice changes nothing

@@ -15,7 +15,8 @@ import (
 type Backend struct {
 	Engine
 	Streams
-	// Core is the engine behind all wrappers. It is nil if there is none, or more than one.
+	// Core is the engine behind all wrappers. It is nil if there is none, more than one, or one that must not be
+	// called directly: see [Resolve].
 	Core *engine.Engine
 	// Keys has the API keys and the audit log. It is nil for an engine without them.
 	Keys *access.Access
@@ -44,10 +45,20 @@ type (
 )
 
 // Resolve examines e. streams has its remaining methods.
-func Resolve(e Engine, streams Streams) *Backend {
-	b, cores := &Backend{Engine: e, Streams: streams}, unwrap(e)
-	if len(cores) == 1 {
-		b.Core = cores[0]
+//
+// ownAuth means that the application authenticates callers itself. Its wrapper may then be what restricts them, so the
+// engine behind it is used only if the wrapper hands it over, with a method Unwrap.
+func Resolve(e Engine, streams Streams, ownAuth bool) *Backend {
+	b := &Backend{Engine: e, Streams: streams}
+	declared := ownOr[func() *engine.Engine](e, "Unwrap", nil)
+	if declared != nil {
+		b.Core = declared()
+	}
+	var cores []*engine.Engine
+	if b.Core == nil && !ownAuth {
+		if cores = unwrap(e); len(cores) == 1 && declared == nil {
+			b.Core = cores[0]
+		}
 	}
 	if keys := Method(b, "Access", b.Core.Access); keys != nil {
 		b.Keys = keys()
@@ -99,8 +110,8 @@ func (b *Backend) readyAndVoting() error {
 }
 
 // ErrAmbiguousKeys is the error of [Backend.CheckKeys].
-var ErrAmbiguousKeys = errors.New("Config.Engine wraps several engines, and at least one has API keys: " +
-	"give it a method Access() *access.Access that returns the keys to check, or set Config.Callers")
+var ErrAmbiguousKeys = errors.New("Config.Engine wraps engines that have API keys, and does not say which keys to check: " +
+	"give it a method Access() *access.Access, or set Config.Callers")
 
 // CheckKeys returns an error if there are API keys that Keys does not have. Callers must then be refused.
 func (b *Backend) CheckKeys() error {

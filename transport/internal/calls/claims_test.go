@@ -63,7 +63,7 @@ func (oracle) Alternatives(context.Context, string, []string, int) ([][]string, 
 var anonymous = regexp.MustCompile(`"id":"\w{13}"`)
 
 func serverOf(e backend.Engine) *Server {
-	b, log := backend.Resolve(e, nil), slog.New(slog.DiscardHandler)
+	b, log := backend.Resolve(e, nil, false), slog.New(slog.DiscardHandler)
 	s := &Server{
 		Pipeline: dispatch.New(dispatch.Config{Engine: b, Log: log, Latency: dispatch.NewLatency()}),
 		API:      api.New(api.Config{Engine: b, Log: log, CacheBytes: 1 << 20}),

@@ -78,7 +78,7 @@ func (p *Pipeline) respond(r *Request) (Response, error) {
 // Admit authenticates, rate-limits and authorizes a request. Every request passes it before its body is parsed.
 func (p *Pipeline) Admit(r *Request, needs access.Right) error {
 	ctx, rejected := r.Conn.Authenticate()
-	r.ctx, r.Caller, r.Engine = ctx, engine.CallerFrom(ctx), p.Engine
+	r.ctx, r.Caller, r.Engine, r.Limiter = ctx, engine.CallerFrom(ctx), p.Engine, p.Limiter
 	if rejected != nil { // whoever tries tokens is limited like a caller without one
 		r.Caller, r.acting = engine.Caller{Identity: &access.Identity{Role: access.Nobody}, Address: r.Caller.Address}, true
 	}
@@ -143,7 +143,7 @@ func (r *Request) try(respond func(*Request) (Response, error)) (err error) {
 // Fail sends an error's problem document. An internal error gets an id, under which the log has the details that clients
 // must not see.
 func (p *Pipeline) Fail(r *Request, err error) {
-	doc := problem.Of(err)
+	doc, err := describe(err)
 	cause := cmp.Or(doc.Cause, err) // doc itself has only what clients may see
 	if doc.Status == http.StatusInternalServerError {
 		id := rand.Text()[:13]
@@ -185,4 +185,16 @@ func (r *Request) release() {
 	if r.Response.buffer != nil {
 		buffers.Put(r.Response.buffer)
 	}
+}
+
+// describe is problem.Of for an error whose methods may panic, such as a nil pointer from an application's engine. It then
+// replaces the error.
+func describe(err error) (doc *problem.Problem, cause error) {
+	defer func() {
+		if v := recover(); v != nil {
+			cause = problem.OfPanic(v)
+			doc = problem.Of(cause)
+		}
+	}()
+	return problem.Of(err), err
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -40,6 +41,7 @@ type Request struct {
 	Resource *Resource
 	Caller   engine.Caller
 	Engine   *backend.Backend // for scope checks
+	Limiter  *limits.Limiter  // likewise
 	Response Response
 	Sent     int // the status that was sent; 0 until then
 

@@ -34,6 +34,9 @@ func HoldByID(r *dispatch.Request, holdID string) error {
 	if err == nil && !Covers(r.Caller.Identity, h.HolderID, h.EventID, h.Items) {
 		return engine.ErrUnknownHold
 	}
+	if h.Status == engine.HoldBooked {
+		r.Limiter.Booked(holdID) // a payment can end without a call
+	}
 	return err
 }
 
