@@ -84,7 +84,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: usher, group: "1"}
             exp_annotations:
-              summary: Group 1 changes, and nobody has compared its replicas for an hour.
+              summary: Group 1 is taking writes, but its replicas have not been compared for an hour.
 
   - name: one entry in a quiet group is compared within a minute or two, which is no alert
     interval: 1m

@@ -160,10 +160,15 @@ type Engine struct {
 	guard      *guard.Guard // runs the embedder's code
 	outbox     *outbox.Outbox
 
-	lock    *disk.DirLock   // on the data directory, if the nodes have directories of their own
-	ctx     context.Context // cancelled by Close, for goroutines that outlive a call
-	cancel  context.CancelFunc
-	jobs    *jobs.Runner // background work; ends with ctx
+	lock   *disk.DirLock   // on the data directory, if the nodes have directories of their own
+	ctx    context.Context // cancelled by Close, for goroutines that outlive a call
+	cancel context.CancelFunc
+	jobs   *jobs.Runner // background work; ends with ctx
+
+	// The jobs of leaders end with the engine, also if an error has stopped only one of its replicas.
+	leaderJobs  *jobs.Runner
+	stopLeading context.CancelFunc
+
 	wg      sync.WaitGroup
 	opened  chan struct{} // closed once all nodes are open
 	done    chan struct{} // closed once err is set
@@ -176,6 +181,7 @@ type Engine struct {
 func (e *Engine) end(err error) {
 	if e.err.CompareAndSwap(nil, &err) {
 		close(e.done)
+		e.stopLeading()
 	}
 }
 

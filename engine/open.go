@@ -60,7 +60,8 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	e := &Engine{cfg: cfg, watchers: watch.NewTable(), registered: metrics.NewRegistry(cfg.Registerer, g), guard: g, opened: make(chan struct{}), done: make(chan struct{})}
 	e.replicas = replicas.New(e, cfg.Cluster == nil)
 	e.ctx, e.cancel = context.WithCancel(context.Background())
-	e.jobs = scheduler.NewRunner(e.ctx)
+	running, stop := context.WithCancel(e.ctx)
+	e.jobs, e.leaderJobs, e.stopLeading = scheduler.NewRunner(e.ctx), scheduler.NewRunner(running), stop
 	e.access = access.New(e.ctx, e.replicas, e.check, cfg.Clock.Wall)
 	e.bundles = bundles.New(e.ctx, e.replicas, cfg.Logger)
 	e.heat = newHeat()
@@ -136,11 +137,11 @@ func (e *Engine) startJobs() {
 		e.queues.ForgetArchived()
 		return jobs.Never
 	})
-	e.replicas.WhileLeading(e.jobs, func(term *jobs.Runner, g *raftfsm.Group) {
+	e.payments.Refunds.Watch(e.leaderJobs)
+	e.replicas.WhileLeading(e.leaderJobs, func(term *jobs.Runner, g *raftfsm.Group) {
 		e.bundles.Start(term, g)
 		e.queues.StartPacing(term, g)
 		e.events.Watch(term, g.No())
-		e.payments.Refunds.Watch(term, g.No())
 		e.outbox.Start(term, g)
 	})
 }
@@ -175,6 +176,7 @@ func (e *Engine) close() error {
 	e.access.AwaitEnds()
 	e.end(ErrClosed)
 	e.cancel()
+	e.leaderJobs.Close()
 	e.jobs.Close()
 	e.queues.AwaitEnd()
 	e.outbox.Close()

@@ -44,11 +44,13 @@ func (n *Node) allRead(v uint32) bool {
 // interval. Losing leadership does not cancel a comparison: a diverged replica must still be told.
 func (g *Group) checksums(term *jobs.Runner) {
 	every := g.node.cfg.ChecksumEvery
-	if every < 0 || !term.Sleep(term.Context(), every*time.Duration(g.no)/time.Duration(g.node.cfg.Groups+1)) {
+	if every < 0 {
 		return
 	}
+	// The times do not depend on when the term began, so short terms get their turn too.
+	phase := every * time.Duration(g.no) / time.Duration(g.node.cfg.Groups+1)
 	var compared uint64 // the entry at which this replica last compared them
-	for term.Sleep(term.Context(), every) {
+	for term.Sleep(term.Context(), every-(term.Now()+every-phase)%every) {
 		if !g.shouldCompare(compared) {
 			continue
 		}

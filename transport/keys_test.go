@@ -248,6 +248,6 @@ func TestRoutesSeeHeadersThatTheOwnCheckSets(t *testing.T) {
 	path := h.book("s0")
 	for _, listener := range []*testServer{h, h.apiPort()} {
 		listener.get(path).is(200)
-		listener.get(path, "X-User: somebody else").is(404)
+		listener.get(path, "X-User: somebody else").fails(404, "unknown_booking")
 	}
 }

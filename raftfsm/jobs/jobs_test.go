@@ -160,3 +160,18 @@ func TestJobsEndInParallel(t *testing.T) {
 		}
 	})
 }
+
+// TestCoarseClockDoesNotRunAhead: a clock that follows real time in steps must not make backoffs shorter.
+func TestCoarseClockDoesNotRunAhead(t *testing.T) {
+	inBubble(t, func(t *testing.T, r *jobs.Runner, c *clocktest.Clock) {
+		for range 100 {
+			time.Sleep(10 * time.Millisecond)
+			r.Now()
+			c.Pass(10 * time.Millisecond)
+			r.Now()
+		}
+		if now := r.Now(); now != time.Second {
+			t.Errorf("after one second of both clocks, it is %v", now)
+		}
+	})
+}

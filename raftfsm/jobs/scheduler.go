@@ -22,6 +22,7 @@ type Scheduler struct {
 	changed  sync.Cond     // active, or a Runner's goroutines, have reached 0
 	ahead    time.Duration // Now − real time; it never falls
 	offset   time.Duration // the clock − real time, when they were last read
+	lag      time.Duration // by how much the clock has fallen behind real time, at most maxJitter
 	periodic []*periodic   // in the order in which they were started
 	waiting  map[*Waiter]struct{}
 	active   int    // tasks that are not waiting
@@ -49,6 +50,10 @@ func (s *Scheduler) Now() time.Duration {
 	return s.now()
 }
 
+// maxJitter is the largest step of a clock that may be due to its resolution, and not to a jump. Adding up such steps would make
+// Now run faster than both clocks, and end backoffs early.
+const maxJitter = 20 * time.Millisecond
+
 // now is Now for a caller that holds mu. If the clock has jumped, it wakes the tasks whose time has come.
 func (s *Scheduler) now() time.Duration {
 	if s.clock == nil {
@@ -57,6 +62,10 @@ func (s *Scheduler) now() time.Duration {
 	reading, passed := s.clock.Monotonic(), time.Since(s.start)
 	jump := reading - passed - s.offset
 	s.offset += jump
+	if jump <= maxJitter { // a coarse clock first makes up for what it has lost since its last step
+		jump -= s.lag
+		s.lag = min(max(-jump, 0), maxJitter)
+	}
 	if jump > 0 {
 		s.ahead += jump
 		for w := range s.waiting {

@@ -77,22 +77,22 @@ func (f *FailedRefunds) Register(add func(...prometheus.Collector) error) error 
 	}, f.last))
 }
 
-// Watch starts the job that polls for failed refunds. It runs on the leader of group 1.
-func (f *FailedRefunds) Watch(term *jobs.Runner, group int) {
-	if group != 1 || len(f.watchers) == 0 {
+// Watch starts the job that polls for failed refunds while this process leads group 1. Its schedule does not depend on
+// terms of leadership, so frequent elections neither starve it nor clear its metric.
+func (f *FailedRefunds) Watch(r *jobs.Runner) {
+	if len(f.watchers) == 0 {
 		return
 	}
-	term.Go(func() {
-		defer f.count(0)
-		for term.Sleep(term.Context(), failedEvery) {
-			f.Poll(term.Context())
+	r.Go(func() {
+		for r.Sleep(r.Context(), failedEvery) {
+			f.Poll(r.Context())
 		}
 	})
 }
 
 // Poll raises an alarm for each refund that failed late.
 func (f *FailedRefunds) Poll(ctx context.Context) {
-	if f.catalog.Ready() != nil {
+	if f.checkouts.Replicas.Leader(1) == nil || f.catalog.Ready() != nil {
 		f.count(0)
 		return
 	}

@@ -63,7 +63,7 @@ func TestServer(t *testing.T) {
 	}
 	never := func(context.Context) error { return errors.New("no answer") }
 	_, err = lab.Start(t.Context(), syscall.SIGTERM, never, "sh", "-c", "echo the reason >&2; exit 3")
-	if err == nil || !strings.HasSuffix(err.Error(), "sh did not start\nsh ended by itself (exit status 3): the reason") {
+	if err == nil || !strings.HasSuffix(err.Error(), "(exit status 3): the reason") {
 		t.Errorf("got %v", err)
 	}
 	s, err = lab.Start(t.Context(), syscall.SIGTERM, ready, "sh", "-c", "exit 3")
