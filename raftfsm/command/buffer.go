@@ -5,9 +5,9 @@ import "github.com/usherhq/usher/shard"
 // Buffer is an Envelope with memory for the most frequent commands, so that these need no allocation. Cmd may point into the
 // Buffer: copy only the Envelope.
 type Buffer struct {
+	encoded []byte // by Prepare; empty for a hold, which still reads it: it shares the Envelope's cache line
 	Envelope
 	hold    shard.Hold
-	encoded []byte // by Prepare; empty for a hold
 	release shard.Release
 }
 
@@ -19,6 +19,11 @@ func (b *Buffer) SetHold() *shard.Hold {
 
 // SetRelease makes a copy of c the command.
 func (b *Buffer) SetRelease(c shard.Release) { b.release, b.Cmd = c, &b.release }
+
+// Prefetch reads each cache line that a hold takes. The result has no meaning.
+func (b *Buffer) Prefetch() int {
+	return len(b.encoded) + int(b.hold.Event) + len(b.hold.Holder) + int(b.hold.Key.Hash[15])
+}
 
 // Clear removes the command, and all references to its memory.
 func (b *Buffer) Clear() {

@@ -234,6 +234,7 @@ func (p *Proposer) proposeNext() bool {
 
 // buildEntry refuses, parks or packs each request. It returns the entry to propose, or nil if it would be empty.
 func (p *Proposer) buildEntry(batch []*Request) *entry {
+	prefetchCommands(batch)
 	p.refuseLost(batch)
 	e := p.newEntry()
 	full := false

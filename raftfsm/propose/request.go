@@ -145,10 +145,21 @@ func (r *Request) Await(ctx context.Context) error {
 // fetch returns the error of a request that is complete. Another core has just written the result, so fetch reads each
 // of its cache lines now: the CPU then waits for all at once, and not for one after the other.
 func (r *Request) fetch() error {
-	if res := &r.Result; res.Err != nil || res.Now+int64(cap(res.Conflicts)+len(res.Joined))+int64(r.Admission.Room) != 0 {
+	if res := &r.Result; res.Err != nil || res.Now+int64(cap(res.Conflicts)+len(res.Joined)+r.Prefetch()) != 0 {
 		r.fetched++
 	}
 	return r.err
+}
+
+// prefetchCommands reads the cache lines of commands that other cores have written. In a loop without branches the CPU waits
+// for many lines at once. Without it, the proposer would wait for each command, and then again for its seats.
+//
+//go:noinline
+func prefetchCommands(rs []*Request) (meaningless int) {
+	for _, r := range rs {
+		meaningless += int(r.state.Load()) + int(r.commitIndex) + int(r.shortHolder[len(r.shortHolder)-1]) + r.Prefetch()
+	}
+	return meaningless
 }
 
 // abandon ends the wait for a request, and reports false if it has already completed. A request that has not been taken
