@@ -39,13 +39,13 @@ type apiLoad struct {
 
 // apiCaller is a way to call the API. It claims seats over a connection until the time is up or something fails.
 type apiCaller interface {
-	call(l *apiLoad, c net.Conn, w *harness.Worker) error
+	call(l *apiLoad, c net.Conn, w harness.Worker) error
 }
 
 // run measures one way for d.
 func (l *apiLoad) run(ctx context.Context, d time.Duration, clients int, way apiCaller) (_ *apiSpeed, err error) {
 	l.Load = &harness.Load{}
-	work := func(ctx context.Context, w *harness.Worker) error { return l.client(ctx, d, way, w) }
+	work := func(ctx context.Context, w harness.Worker) error { return l.client(ctx, d, way, w) }
 	if l.sale == nil {
 		l.Take(int(l.claims)) // earlier ways have sold these seats
 		l.Run(ctx, clients, d, work)
@@ -71,7 +71,7 @@ func (l *apiLoad) run(ctx context.Context, d time.Duration, clients int, way api
 }
 
 // client opens one connection after the other, until nothing is left to claim. Most ways need only one.
-func (l *apiLoad) client(ctx context.Context, d time.Duration, way apiCaller, w *harness.Worker) (err error) {
+func (l *apiLoad) client(ctx context.Context, d time.Duration, way apiCaller, w harness.Worker) (err error) {
 	pprof.SetGoroutineLabels(pprof.WithLabels(ctx, pprof.Labels("phase", "client")))
 	secure := l.tls.Clone()
 	if l.resume {
@@ -134,7 +134,7 @@ func (l *apiLoad) claim(to []byte) ([]byte, apiClaim, bool) {
 }
 
 // granted records the response to a claim.
-func (l *apiLoad) granted(c apiClaim, status int, response []byte, w *harness.Worker) error {
+func (l *apiLoad) granted(c apiClaim, status int, response []byte, w harness.Worker) error {
 	if status != 201 {
 		return fmt.Errorf("%d: %.300s", status, response)
 	}
@@ -152,7 +152,7 @@ type httpCaller struct {
 	once bool // each claim has a new connection
 }
 
-func (h httpCaller) call(l *apiLoad, c net.Conn, w *harness.Worker) error {
+func (h httpCaller) call(l *apiLoad, c net.Conn, w harness.Worker) error {
 	in := bufio.NewReaderSize(c, 4<<10)
 	var out, body []byte
 	for {
@@ -244,7 +244,7 @@ func leadingNumber(text []byte) (n int, rest []byte) {
 // batchCaller sends one batch after the other.
 type batchCaller struct{ size int }
 
-func (b batchCaller) call(l *apiLoad, c net.Conn, w *harness.Worker) error {
+func (b batchCaller) call(l *apiLoad, c net.Conn, w harness.Worker) error {
 	in, claims := bufio.NewReaderSize(c, 4<<10), make([]apiClaim, b.size)
 	var out, body []byte
 	for {
@@ -285,7 +285,7 @@ func (b batchCaller) call(l *apiLoad, c net.Conn, w *harness.Worker) error {
 // socketCaller keeps a number of claims in flight on a websocket. For each response it sends another claim.
 type socketCaller struct{ inFlight int }
 
-func (s socketCaller) call(l *apiLoad, c net.Conn, w *harness.Worker) error {
+func (s socketCaller) call(l *apiLoad, c net.Conn, w harness.Worker) error {
 	in := bufio.NewReaderSize(c, 64<<10)
 	if err := l.openWebsocket(c, in); err != nil {
 		return err

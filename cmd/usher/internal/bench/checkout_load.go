@@ -18,7 +18,7 @@ type checkoutLoad struct {
 }
 
 // caller buys one seat after the other. A refusal is an error here, because no two callers ask for the same seat.
-func (l *checkoutLoad) caller(ctx context.Context, w *harness.Worker) error {
+func (l *checkoutLoad) caller(ctx context.Context, w harness.Worker) error {
 	holder := holderName(w)
 	for l.Running() {
 		n := l.Take(1)

@@ -45,10 +45,10 @@ func (l *claimLoad) measurePlain(ctx context.Context, e *engine.Engine, r *claim
 	return err
 }
 
-func holderName(w *harness.Worker) string { return fmt.Sprintf("client-%d", w.No) }
+func holderName(w harness.Worker) string { return fmt.Sprintf("client-%d", w.No) }
 
 // client claims until the time is up.
-func (l *claimLoad) client(ctx context.Context, w *harness.Worker) error {
+func (l *claimLoad) client(ctx context.Context, w harness.Worker) error {
 	rng, holder := rand.New(rand.NewPCG(uint64(w.No), 42)), holderName(w)
 	for n := 0; l.Running(); n++ {
 		if l.limit != nil && n%limitTurn == 0 {
@@ -78,7 +78,7 @@ func (l *claimLoad) client(ctx context.Context, w *harness.Worker) error {
 }
 
 // batchClient is client for calls with many claims.
-func (l *claimLoad) batchClient(ctx context.Context, w *harness.Worker) error {
+func (l *claimLoad) batchClient(ctx context.Context, w harness.Worker) error {
 	rng, size := rand.New(rand.NewPCG(uint64(w.No), 42)), l.cmd.Batch
 	events, seats := make([]*harness.Event, size), make([]int, size)
 	rs := slices.Repeat([]engine.HoldRequest{{HolderID: holderName(w), TTL: harness.HoldTTL}}, size)

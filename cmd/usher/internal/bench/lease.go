@@ -84,7 +84,7 @@ func (c *LeaseCmd) measure(ctx context.Context, e *engine.Engine) (*leaseReport,
 	var finishing sync.WaitGroup
 	err = c.Profiled(func() error {
 		l.start = time.Now()
-		l.Run(ctx, *c.Clients, harness.MaxDuration, func(_ context.Context, w *harness.Worker) error {
+		l.Run(ctx, *c.Clients, harness.MaxDuration, func(_ context.Context, w harness.Worker) error {
 			client := l.client(ctx, w)
 			client.work()
 			finishing.Go(client.finish)

@@ -38,7 +38,7 @@ type leaseLoad struct {
 // leaseClient is one caller. It claims seats, and renews or releases some of its leases.
 type leaseClient struct {
 	*leaseLoad
-	*harness.Worker
+	harness.Worker
 	ctx      context.Context
 	rng      *rand.Rand
 	schedule schedule
@@ -51,7 +51,7 @@ type leaseClient struct {
 	requests []engine.HoldRequest
 }
 
-func (l *leaseLoad) client(ctx context.Context, w *harness.Worker) *leaseClient {
+func (l *leaseLoad) client(ctx context.Context, w harness.Worker) *leaseClient {
 	n, holder := max(1, l.cmd.Batch), holderName(w)
 	c := &leaseClient{leaseLoad: l, Worker: w, ctx: ctx, rng: rand.New(rand.NewPCG(uint64(w.No), 43)), seats: make([]int, n), seatIDs: make([]string, n)}
 	for k := range n {

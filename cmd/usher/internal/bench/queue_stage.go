@@ -61,7 +61,7 @@ func nameAll(rs []engine.JoinRequest, from int) {
 // join lets n people join, numbered from from on, and returns how long it took.
 func (q *queueStage) join(ctx context.Context, from, n int) (time.Duration, error) {
 	var l harness.Load
-	l.Run(ctx, queueCallers, time.Hour, func(ctx context.Context, _ *harness.Worker) (err error) { // ctx has the real limit
+	l.Run(ctx, queueCallers, time.Hour, func(ctx context.Context, _ harness.Worker) (err error) { // ctx has the real limit
 		rs := make([]engine.JoinRequest, queueBatch)
 		for at := l.Take(queueBatch); at < n && err == nil; at = l.Take(queueBatch) {
 			err = q.call(ctx, rs[:min(queueBatch, n-at)], from+at, n)

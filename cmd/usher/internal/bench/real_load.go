@@ -161,7 +161,7 @@ func (l *realLoad) sell(ctx context.Context, wave []buyer, d time.Duration) (err
 }
 
 // client claims for the next buyers of the wave until none is left or the time is up.
-func (l *realLoad) client(_ context.Context, w *harness.Worker) error {
+func (l *realLoad) client(_ context.Context, w harness.Worker) error {
 	size := max(1, l.cmd.Batch)
 	var rs []engine.HoldRequest
 	for l.Running() {

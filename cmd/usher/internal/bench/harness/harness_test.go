@@ -71,14 +71,14 @@ func TestSeats(t *testing.T) {
 func TestLoad(t *testing.T) {
 	var l Load
 	broken := errors.New("broken")
-	l.Run(t.Context(), 5, time.Hour, func(_ context.Context, w *Worker) error {
+	l.Run(t.Context(), 5, time.Hour, func(_ context.Context, w Worker) error {
 		for l.Take(1) < 100 {
 			l.Fail(w.Record(time.Millisecond, nil))
 			l.Fail(w.RecordMany(time.Second, []engine.HoldResult{{}, {Err: engine.ErrSeatsUnavailable}, {Err: &engine.SeatsUnavailableError{}}}))
 		}
 		return nil
 	})
-	l.Run(t.Context(), 5, time.Hour, func(_ context.Context, w *Worker) error {
+	l.Run(t.Context(), 5, time.Hour, func(_ context.Context, w Worker) error {
 		for w.No > 0 && l.Running() {
 			runtime.Gosched()
 		}

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/sys/cpu"
+
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
 )
@@ -17,11 +19,14 @@ type Load struct {
 	Elapsed time.Duration // of all runs
 	CPU     time.Duration // of the whole process during them
 
-	next   atomic.Int64
 	stop   atomic.Bool
 	errors atomic.Int64
 	first  atomic.Pointer[error]
 	shards []shard
+
+	_    cpu.CacheLinePad // every call writes next, and reads the fields around it
+	next atomic.Int64
+	_    cpu.CacheLinePad
 }
 
 // shard has the latencies of some of the workers. With one shard for all, workers would wait for its mutex; with one for each,
@@ -29,25 +34,27 @@ type Load struct {
 type shard struct {
 	mu           sync.Mutex
 	won, refused Histogram
+	_            cpu.CacheLinePad
 }
 
-// Worker is one simulated client.
+// Worker is one simulated client. It is passed by value, because thousands of other clients run while one waits for the log:
+// behind a pointer, it would cost a cache miss for each call.
 type Worker struct {
 	No      int
 	shard   *shard
-	pending []sample // an attempt that loses takes less than a microsecond, so the shard is not locked for each
+	pending *[]sample // of calls that won nothing: they can take less than a microsecond, so the shard is not locked for each
 }
 
 type sample struct {
-	took         time.Duration
-	won, refused int32
+	took    time.Duration
+	refused int
 }
 
 const maxPending = 32
 
 // Run calls work in n goroutines that start together, and waits for them. After d, after an error of any of them, and when ctx
 // ends, Running returns false.
-func (l *Load) Run(ctx context.Context, n int, d time.Duration, work func(context.Context, *Worker) error) {
+func (l *Load) Run(ctx context.Context, n int, d time.Duration, work func(context.Context, Worker) error) {
 	ctx, cancel := context.WithTimeout(ctx, d+CallTimeout)
 	defer cancel()
 	for len(l.shards) < min(n, 8*runtime.GOMAXPROCS(0)) {
@@ -58,7 +65,7 @@ func (l *Load) Run(ctx context.Context, n int, d time.Duration, work func(contex
 	gate := make(chan struct{})
 	var workers sync.WaitGroup
 	for i := range n {
-		w := &Worker{No: i, shard: &l.shards[i%len(l.shards)], pending: make([]sample, 0, maxPending)}
+		w := Worker{No: i, shard: &l.shards[i%len(l.shards)], pending: new([]sample)}
 		workers.Go(func() {
 			<-gate
 			l.Fail(work(ctx, w))
@@ -103,14 +110,21 @@ func (l *Load) Err() error {
 }
 
 // Count records a call with so many claims won and refused. Each claim has the latency of the call.
-func (w *Worker) Count(took time.Duration, won, refused int) {
-	if w.pending = append(w.pending, sample{took, int32(won), int32(refused)}); len(w.pending) == maxPending {
-		w.flush()
+func (w Worker) Count(took time.Duration, won, refused int) {
+	if won > 0 {
+		w.shard.mu.Lock()
+		w.shard.won.Add(took, won)
+		w.shard.mu.Unlock()
+	}
+	if refused > 0 {
+		if *w.pending = append(*w.pending, sample{took, refused}); len(*w.pending) == maxPending {
+			w.flush()
+		}
 	}
 }
 
 // Record records a call with one claim. It returns err, unless that only says that the seats were taken.
-func (w *Worker) Record(took time.Duration, err error) error {
+func (w Worker) Record(took time.Duration, err error) error {
 	switch {
 	case err == nil:
 		w.Count(took, 1, 0)
@@ -123,7 +137,7 @@ func (w *Worker) Record(took time.Duration, err error) error {
 }
 
 // RecordMany is Record for a call of HoldMany.
-func (w *Worker) RecordMany(took time.Duration, results []engine.HoldResult) (failed error) {
+func (w Worker) RecordMany(took time.Duration, results []engine.HoldResult) (failed error) {
 	won, refused := 0, 0
 	for i := range results {
 		switch err := results[i].Err; {
@@ -139,18 +153,13 @@ func (w *Worker) RecordMany(took time.Duration, results []engine.HoldResult) (fa
 	return failed
 }
 
-func (w *Worker) flush() {
+func (w Worker) flush() {
 	w.shard.mu.Lock()
 	defer w.shard.mu.Unlock()
-	for _, s := range w.pending {
-		if s.won > 0 {
-			w.shard.won.Add(s.took, int(s.won))
-		}
-		if s.refused > 0 {
-			w.shard.refused.Add(s.took, int(s.refused))
-		}
+	for _, s := range *w.pending {
+		w.shard.refused.Add(s.took, s.refused)
 	}
-	w.pending = w.pending[:0]
+	*w.pending = (*w.pending)[:0]
 }
 
 // isTaken is errors.Is for engine.ErrSeatsUnavailable, which alone would take a tenth as long as a claim that loses.

@@ -24,7 +24,7 @@ const (
 type buyer struct {
 	*sale
 	ctx    context.Context
-	worker *harness.Worker
+	worker harness.Worker
 	holder string
 	party  int
 	rng    *rand.Rand
@@ -33,7 +33,7 @@ type buyer struct {
 	known  uint64 // the event's version in the last refusal
 }
 
-func (s *sale) buyer(ctx context.Context, w *harness.Worker, no int) *buyer {
+func (s *sale) buyer(ctx context.Context, w harness.Worker, no int) *buyer {
 	b := &buyer{sale: s, ctx: ctx, worker: w, holder: fmt.Sprintf("buyer-%d", no), rng: rand.New(rand.NewPCG(uint64(no), 77))}
 	b.party = partyOf(b.rng)
 	return b

@@ -41,7 +41,7 @@ type visits struct {
 // run lets the buyers in, with no more in the shop than there are clients, and waits until the last one has left.
 func (s *sale) run(ctx context.Context) (line, error) {
 	start := time.Now()
-	s.load.Run(ctx, s.cmd.Clients, harness.MaxDuration, func(ctx context.Context, w *harness.Worker) error {
+	s.load.Run(ctx, s.cmd.Clients, harness.MaxDuration, func(ctx context.Context, w harness.Worker) error {
 		for i := s.load.Take(1); i < s.cmd.Buyers && s.load.Running(); i = s.load.Take(1) {
 			due := time.Duration(float64(s.kind.over) * float64(i) / float64(s.cmd.Buyers))
 			if early := due - time.Since(start); early > time.Millisecond && !term.Sleep(ctx, early) {
