@@ -282,3 +282,15 @@ func TestRejectionDoesNotWaitForALaggingReplica(t *testing.T) {
 	_, err := follower.Extend(t.Context(), engine.ExtendRequest{HoldID: h.HoldID, FencingToken: h.FencingToken + 1, TTL: time.Minute})
 	wantRefusal(t, "a stale token", err, engine.ErrStaleFencingToken)
 }
+
+// TestFollowerFindsANewCheckin: a follower learns of a commit later than the leader, so it must catch up before it says "unknown".
+func TestFollowerFindsANewCheckin(t *testing.T) {
+	t.Parallel()
+	nodes := openCluster(t, 1)
+	id := newEvent(t, nodes[0], "2027-05-01")
+	ticket := must(nodes[0].SignedTickets(t.Context(), book(t, nodes[0], hold(t, nodes[0], id, "A-1")).BookingID))(t)[0]
+	for i := range 3 * len(nodes) { // each node checks in, so the leader does too
+		in := must(nodes[i%3].CheckIn(t.Context(), engine.CheckinRequest{Ticket: ticket.Signed}))(t)
+		must(nodes[(i+1)%3].UndoCheckin(t.Context(), in.CheckinID))(t)
+	}
+}

@@ -134,7 +134,7 @@ func mayBeBehind(err error) bool {
 	for _, refusal := range []error{
 		shard.ErrUnknownEvent, inventory.ErrUnknownHold, inventory.ErrUnknownBooking, directory.ErrUnknownChart, inventory.ErrHoldExpired,
 		inventory.ErrHoldReleased, inventory.ErrAlreadyBooked, inventory.ErrStaleFencingToken, waitroom.ErrUnknownTicket, ErrNotHere,
-		waitroom.ErrUnknownInvitation, waitroom.ErrInvitationUsed, boxoffice.ErrUnknownParty,
+		waitroom.ErrUnknownInvitation, waitroom.ErrInvitationUsed, boxoffice.ErrUnknownParty, boxoffice.ErrUnknownCheckin,
 	} {
 		if errors.Is(err, refusal) {
 			return true
