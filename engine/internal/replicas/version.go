@@ -27,10 +27,22 @@ func (s *Set) AwaitVersion(ctx context.Context, want uint32, what string) error 
 			return err
 		}
 		if time.Now().After(end) || !s.backOff(ctx) {
-			return fmt.Errorf("%w: %s need cluster version %d, and the cluster has %d: some nodes are not upgraded, or have not reported their version yet", outcome.ErrStarting, what, want, version)
+			return &versionError{what, want, version}
 		}
 	}
 }
+
+// versionError is an ErrStarting, so that callers retry. It does not have that error's text, because no node need be starting.
+type versionError struct {
+	what       string
+	want, have uint32
+}
+
+func (e *versionError) Error() string {
+	return fmt.Sprintf("usher: %s need cluster version %d, and the cluster has %d: some nodes are not upgraded, or have not reported their version yet", e.what, e.want, e.have)
+}
+
+func (*versionError) Unwrap() error { return outcome.ErrStarting }
 
 // Version returns a version that all nodes support, which is the newest one if it is below want. A replica that is
 // behind may have an old value, so Version then catches up with the directory's leader. If all replicas are in this
