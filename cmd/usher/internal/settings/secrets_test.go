@@ -18,28 +18,46 @@ import (
 
 // watchedShop is an engine whose external provider has its secrets from a file that is watched.
 type watchedShop struct {
-	t      *testing.T
-	path   string
-	log    *testkit.Text
-	engine *engine.Engine
-	shop   payment.Notifier
+	t       *testing.T
+	path    string
+	log     *testkit.Text
+	engine  *engine.Engine
+	shop    payment.Notifier
+	secrets *Secrets
 }
 
-func watchShop(t *testing.T, path string) *watchedShop {
+// newShop returns a shop whose file is read only by poll.
+func newShop(t *testing.T, path string) *watchedShop {
 	t.Helper()
 	s := &watchedShop{t: t, path: path, log: &testkit.Text{}}
-	secrets := NewSecrets(slog.New(slog.NewTextHandler(s.log, nil)))
-	secrets.every = 5 * time.Millisecond
+	s.secrets = NewSecrets(slog.New(slog.NewTextHandler(s.log, nil)))
 	flags := PaymentFlags{Payments: []string{"external"}, ExternalWebhookSecretFile: path}
 	var cfg engine.Config
-	if err := flags.Fill(&cfg, secrets); err != nil {
+	if err := flags.Fill(&cfg, s.secrets); err != nil {
 		t.Fatal(err)
 	}
 	s.shop = cfg.Payments["external"].(payment.Notifier)
 	s.engine = enginetest.Open(t)
+	return s
+}
+
+// poll reads the file as often as it takes for a change to count, and a few times more.
+func (s *watchedShop) poll() {
+	for range 5 {
+		for _, f := range s.secrets.files {
+			s.secrets.poll(f, s.engine)
+		}
+	}
+}
+
+// watchShop returns a shop whose file is watched in the background.
+func watchShop(t *testing.T, path string) *watchedShop {
+	t.Helper()
+	s := newShop(t, path)
+	s.secrets.every = 5 * time.Millisecond
 	ended := make(chan struct{})
 	ctx := t.Context()
-	go func() { defer close(ended); secrets.Watch(ctx, s.engine) }()
+	go func() { defer close(ended); s.secrets.Watch(ctx, s.engine) }()
 	t.Cleanup(func() { <-ended }) // t's context ends before
 	return s
 }
@@ -56,19 +74,10 @@ func (s *watchedShop) takes(text string) bool {
 	return err == nil
 }
 
-func (s *watchedShop) await(what string, is func() bool) {
-	s.t.Helper()
-	for end := time.Now().Add(10 * time.Second); !is(); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			s.t.Fatalf("not within 10 s: %s; the log:\n%s", what, s.log)
-		}
-	}
-}
-
 // takesOnly waits until exactly the old secret, the next one, or both are believed.
 func (s *watchedShop) takesOnly(old, next bool) {
 	s.t.Helper()
-	s.await("which secrets are believed", func() bool { return s.takes(oldSecret) == old && s.takes(nextSecret) == next })
+	enginetest.Eventually(s.t, "which secrets are believed", func() bool { return s.takes(oldSecret) == old && s.takes(nextSecret) == next })
 }
 
 func must(t *testing.T, errs ...error) {
@@ -107,13 +116,13 @@ func TestNewSecretsAreUsed(t *testing.T) {
 		s.takesOnly(true, false)
 		must(t, os.Symlink("..2", filepath.Join(dir, "..tmp")), os.Rename(filepath.Join(dir, "..tmp"), filepath.Join(dir, "..data")), os.RemoveAll(filepath.Join(dir, "..1")))
 		s.takesOnly(false, true)
-		s.await("the log says so", func() bool { return strings.Contains(s.log.String(), "a secret was replaced") })
+		enginetest.Eventually(t, "the log says so", func() bool { return strings.Contains(s.log.String(), "a secret was replaced") })
 	})
 }
 
 // While a file cannot be used, its old secret goes on, the log has the cause once, and the engine has a warning.
 func TestUnusableFileKeepsTheOldSecret(t *testing.T) {
-	s := watchShop(t, secretFile(t, 0o600, oldSecret))
+	s := newShop(t, secretFile(t, 0o600, oldSecret))
 	for cause, spoil := range map[string]func() error{
 		"no such file":        func() error { return os.Remove(s.path) },
 		"has 0 secrets":       func() error { return os.WriteFile(s.path, nil, 0o600) },
@@ -124,23 +133,23 @@ func TestUnusableFileKeepsTheOldSecret(t *testing.T) {
 		"is a directory":      func() error { _ = os.Remove(s.path); return os.Mkdir(s.path, 0o700) },
 		"more than 4096 byte": func() error { return os.WriteFile(s.path, []byte(strings.Repeat(nextSecret, 200)), 0o600) },
 	} {
-		// Earlier lines do not count: while the file was replaced, it may have been seen missing or empty.
 		earlier := len(s.log.String())
-		lines := func() int { return strings.Count(s.log.String()[earlier:], cause) }
 		must(t, spoil())
-		s.await("a warning about "+cause, func() bool {
-			w := s.engine.Warnings()
-			return len(w) == 1 && strings.Contains(w[0], cause) && strings.Contains(w[0], s.path) && lines() > 0
-		})
-		time.Sleep(20 * time.Millisecond) // the file is read a few more times
-		if n := lines(); n != 1 {
+		s.poll()
+		if w := s.engine.Warnings(); len(w) != 1 || !strings.Contains(w[0], cause) || !strings.Contains(w[0], s.path) {
+			t.Errorf("%s: warnings %q", cause, w)
+		}
+		if n := strings.Count(s.log.String()[earlier:], cause); n != 1 {
 			t.Errorf("%s: %d lines in the log:\n%s", cause, n, s.log)
 		}
 		if !s.takes(oldSecret) || s.takes(nextSecret) {
 			t.Errorf("%s: the old secret is not in use any more", cause)
 		}
 		must(t, os.RemoveAll(s.path), os.WriteFile(s.path, []byte(oldSecret), 0o600))
-		s.await("the warning's end", func() bool { return len(s.engine.Warnings()) == 0 })
+		s.poll()
+		if w := s.engine.Warnings(); len(w) > 0 {
+			t.Errorf("%s: warnings after the file was fixed: %q", cause, w)
+		}
 	}
 	for _, secret := range []string{oldSecret, nextSecret, "hunter2"} {
 		if strings.Contains(s.log.String(), secret) {
@@ -154,8 +163,8 @@ func TestSecretFromAPipe(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "pipe")
 	must(t, syscall.Mkfifo(path, 0o600))
 	go func() { _ = os.WriteFile(path, []byte(oldSecret), 0o600) }() // the reader checks what comes
-	s := watchShop(t, path)
-	time.Sleep(50 * time.Millisecond)
+	s := newShop(t, path)
+	s.poll()
 	if w := s.engine.Warnings(); !s.takes(oldSecret) || len(w) > 0 {
 		t.Errorf("warnings %q", w)
 	}
