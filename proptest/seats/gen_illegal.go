@@ -113,7 +113,7 @@ func (g *gen) illegalClaim() Op {
 		it.Versions = []uint64{1, 2, 3, 4, 5, 6, 7, 8}
 	case 7:
 		it.Best = &seating.Best{Quantity: chance.Pick[uint16](g.Dice, 0, 1_001, 101), Category: chance.Pick[uint16](g.Dice, 0, 9), Apart: true}
-		it.Seats, it.IfGone, it.Versions, it.IfSince = nil, 0, nil, false
+		it.Seats, it.IfGone, it.Versions, it.IfSince, it.Since = nil, 0, nil, false, 0
 	case 8:
 		c.Txn, c.Key = shard.Txn{Home: chance.Pick[uint16](g.Dice, 0, 65, 3), Bundle: uint32(g.Roll(2))}, chance.Pick(g.Dice, inventory.Key{}, inventory.Key{Hash: [16]byte{9}})
 	case 9:
