@@ -62,21 +62,18 @@ acme() {
 
 # compare tests the command that measures Usher beside other systems, and measures one row with each of them.
 compare() {
-	local without='^$'
 	need_usher
 	have redis-benchmark && have wrk || apt_install redis-tools wrk
 	mkdir -p "$WORK/debian/usr/bin"
 	have redis-server || ln -s "$(command -v redis-check-rdb)" "$WORK/debian/usr/bin/redis-server" # one binary in Debian
 	have nginx || unpack nginx
 	have etcd || unpack etcd-server
+	# PostgreSQL has too many libraries to be unpacked. Debian keeps its programs out of the PATH.
+	have initdb || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || apt_install postgresql
+	have initdb || PATH=$PATH:$(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -n 1)
 	cd cmd/compare
-	# PostgreSQL has too many libraries to be unpacked, so its subtests are left out where it is not installed.
-	if ! { have initdb && have postgres && have pgbench; }; then
-		without='^Test(Systems|RealChecks)$/^PostgreSQL'
-		echo "NOT CHECKED: compare with PostgreSQL, which is not in the PATH" | tee -a "$WORK/notes"
-	fi
-	go_test "$PASSED" ./... -tags slow -skip "$without"
-	go run . --quick --skip-missing --usher "$WORK/usher" --only real-many,claims,http,map --out "$WORK/compare"
+	go_test "$PASSED" ./... -tags slow
+	go run . --quick --usher "$WORK/usher" --only real-many,claims,http,map --out "$WORK/compare"
 }
 
 # clients checks the descriptions of the API and the clients for backends. See .ci/clients/run.

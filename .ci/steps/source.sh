@@ -36,17 +36,15 @@ staticcheck() {
 	in_each_module on_packages "$WORK/staticcheck"
 }
 
-# govulncheck exits with 3 if it found a vulnerability, and with 1 on any other error.
+# vulnerabilities fails if the code calls anything with a known vulnerability. The Go team's database is also a Go module, so
+# the step needs no host but the module proxy.
 vulnerabilities() {
-	local rc=0
-	GOBIN=$WORK go install "$GOVULNCHECK" # built first, so that a failed build is not taken for a result
-	"$WORK/govulncheck" ./... >"$WORK/vuln.log" 2>&1 || rc=$?
-	tail -n 60 "$WORK/vuln.log"
-	if [ "$rc" = 1 ] && grep -q '^govulncheck: fetching vulnerabilities:' "$WORK/vuln.log"; then
-		echo "NOT CHECKED for known vulnerabilities: the database is unreachable" | tee -a "$WORK/notes"
-		return 0
-	fi
-	return "$rc"
+	local db
+	GOBIN=$WORK go install "$GOVULNCHECK"
+	go -C "$WORK" mod download golang.org/x/vulndb@latest
+	db=$(go -C "$WORK" list -m -f '{{.Dir}}' golang.org/x/vulndb@latest)
+	echo "checking against ${db##*/}, with the standard library of $PATCHED_GO"
+	GOTOOLCHAIN=$PATCHED_GO "$WORK/govulncheck" -db "file://$db/data/osv" ./...
 }
 
 # generate regenerates all generated files: the API's descriptions and pages, the diagrams, the web bundles, the TypeScript
