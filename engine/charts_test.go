@@ -206,6 +206,8 @@ func TestChartGrowsWhilePeopleBuy(t *testing.T) {
 		r := rand.New(rand.NewPCG(8, uint64(replicas)))
 		for round := range 25 {
 			c := grownChart()
+			rowA := &c.Sections[0].Rows[1] // gets A-10 back, which a buyer may book before the first change
+			rowA.Seats = append(rowA.Seats, chart.Seat{SeatID: "A-10", Number: "10", Category: "stalls"})
 			for i := range c.Sections[0].Rows {
 				row := &c.Sections[0].Rows[i]
 				// A chart that lacks a taken seat is refused. Every fifth chart keeps all seats, so that some are accepted.
