@@ -151,6 +151,7 @@ func (x *hookRig) awaitProgress() {
 type receiver struct {
 	x    *hookRig
 	hang atomic.Pointer[chan struct{}] // if not nil, requests get no response, and are aborted when it is closed
+	hung atomic.Int32                  // requests that are waiting for that
 
 	mu      sync.Mutex
 	secret  signed.Secret
@@ -166,6 +167,8 @@ type receiver struct {
 func (r *receiver) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	body, err := io.ReadAll(req.Body)
 	if hang := r.hang.Load(); hang != nil {
+		r.hung.Add(1)
+		defer r.hung.Add(-1)
 		awaits(req.Context(), *hang)
 		panic(http.ErrAbortHandler)
 	}
@@ -203,6 +206,12 @@ func (r *receiver) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 }
 
 func (r *receiver) hangs() bool { return r.hang.Load() != nil }
+
+// awaitHung waits until a request hangs. One that is still on its way would get a response once hang is nil again.
+func (r *receiver) awaitHung() {
+	r.x.Helper()
+	eventually(r.x, "a request that hangs", func() bool { return r.hung.Load() > 0 })
+}
 
 // responds sets the function that chooses the status, and may set headers. The receiver's lock is held while it runs.
 func (r *receiver) responds(f func(http.Header, *engine.Booking) int) {

@@ -104,6 +104,7 @@ func TestHookThatIsSlow(t *testing.T) {
 	x.open(1)
 	b := x.sell("ada", "A-1")
 	quick.awaitAll()
+	slow.awaitHung()
 	x.cancel(b)
 	quick.awaitAll()
 	close(*slow.hang.Swap(nil))
@@ -114,6 +115,7 @@ func TestHookThatIsSlow(t *testing.T) {
 	slow.hang.Store(new(make(chan struct{})))
 	x.sell("ada", "A-3")
 	quick.awaitAll()
+	slow.awaitHung()
 	noError(t, x.e.Close())
 }
 
