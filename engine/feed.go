@@ -97,12 +97,17 @@ func (e *Engine) Feed(ctx context.Context, q FeedQuery) (FeedPage, error) {
 	if err := r.AwaitFreshness(ctx, q.Wait); err != nil {
 		return FeedPage{}, err
 	}
+	if q.Wait == 0 {
+		return e.feedPage(ctx, r, &q)
+	}
+	nextChange, leave := e.outbox.Waiters.Join(e.replicas, q.Scope)
+	defer leave()
 	timeout := time.NewTimer(q.Wait)
 	defer timeout.Stop()
 	for {
-		changed := e.replicas.Changes.AnyGroup()
+		changed := nextChange()
 		page, err := e.feedPage(ctx, r, &q)
-		if err != nil || len(page.Items) > 0 || page.More || q.Wait == 0 {
+		if err != nil || len(page.Items) > 0 || page.More {
 			return page, err
 		}
 		select {

@@ -4,10 +4,13 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
 )
 
 // shop keeps a copy of the bookings by following the feed, as docs/reference/feed.md describes.
@@ -191,6 +194,46 @@ func TestFeedWaits(t *testing.T) {
 	if a := <-got; a.err == nil {
 		t.Error("an engine that was closed had who waits believe that nothing changed")
 	}
+}
+
+// wakeCounter counts how often a call goes to sleep: each select asks for Done.
+type wakeCounter struct {
+	context.Context
+	n atomic.Int32
+}
+
+func (c *wakeCounter) Done() <-chan struct{} {
+	c.n.Add(1)
+	return c.Context.Done()
+}
+
+// TestSalesWakeOnlyTheirOwnReaders: an organizer can have a thousand calls waiting, and must not make others' sales pay for them.
+func TestSalesWakeOnlyTheirOwnReaders(t *testing.T) {
+	t.Parallel()
+	e, neighbor := open(t, engine.Config{Groups: 1})
+	own := must(e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "arena", EventDate: "2099-05-01", ChartID: "small", Prices: map[string]engine.Money{"stalls": euros(5000)}}))(t).EventID
+	var readers sync.WaitGroup
+	var wakes []*wakeCounter
+	for _, scope := range []*access.Identity{{Venues: []string{"arena"}}, {Events: []string{own}}, {Venues: []string{"club", "arena"}}} {
+		ctx := &wakeCounter{Context: t.Context()}
+		wakes = append(wakes, ctx)
+		readers.Go(func() {
+			if page, err := e.Feed(ctx, engine.FeedQuery{Scope: scope, Wait: 30 * time.Second}); err != nil || len(page.Items) != 1 || page.Items[0].EventID != own {
+				t.Errorf("the reader of %+v got %+v, %v", scope, page, err)
+			}
+		})
+	}
+	for seat := range 10 {
+		bookFor(t, e, "ada", neighbor, fmt.Sprint("A-", seat+1))
+		settled(t, e, []string{neighbor})
+	}
+	for _, ctx := range wakes {
+		if n := ctx.n.Load(); n > 3 {
+			t.Errorf("the bookings of another venue woke a reader %d times", n)
+		}
+	}
+	bookFor(t, e, "ada", own, "A-1")
+	readers.Wait()
 }
 
 func TestFeedRefuses(t *testing.T) {

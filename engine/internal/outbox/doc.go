@@ -1,5 +1,5 @@
 // Package outbox tells shops about changes of bookings. Reader reads the feed of all groups, and
-// Outbox delivers it to the receivers of webhooks.
+// Outbox delivers it to the receivers of webhooks. Waiters wakes the readers that wait for more.
 //
 // A group's feed lists its bookings in the order of their last change (shard/feed.go). For each
 // receiver and group there is one delivery at a time, in the feed's order, on the node that leads

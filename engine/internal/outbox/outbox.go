@@ -55,6 +55,7 @@ type Message struct {
 // Outbox delivers the feeds of the groups that this process leads to all receivers.
 type Outbox struct {
 	Config
+	Waiters   Waiters     // the callers who wait for the feed
 	receivers []*receiver // in the order of Config.Hooks
 	venues    atomic.Pointer[venueHooks]
 	results   *prometheus.CounterVec

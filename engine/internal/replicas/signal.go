@@ -5,28 +5,29 @@ import "sync/atomic"
 // Signal wakes callers that wait for a group's checkouts or feed to change. The zero value is ready
 // to use. While nobody waits, Raise costs two atomic loads, regardless of the number of groups.
 type Signal struct {
-	groups [MaxGroups + 1]latch
-	every  latch
+	groups [MaxGroups + 1]Latch
+	every  Latch
 }
 
 // Raise reports that a group has changed. Every replica of this process calls it, as its
 // raftfsm.Config.Moved.
 func (s *Signal) Raise(group int) {
-	s.groups[group].open()
-	s.every.open()
+	s.groups[group].Open()
+	s.every.Open()
 }
 
 // Group returns a channel that the next Raise of the group closes. Take the channel first, then
 // read the group, then wait. A change after the read then closes the channel.
-func (s *Signal) Group(group int) <-chan struct{} { return s.groups[group].wait() }
+func (s *Signal) Group(group int) <-chan struct{} { return s.groups[group].Wait() }
 
 // AnyGroup returns a channel that the next Raise of any group closes.
-func (s *Signal) AnyGroup() <-chan struct{} { return s.every.wait() }
+func (s *Signal) AnyGroup() <-chan struct{} { return s.every.Wait() }
 
-// latch is a channel that all waiters share. The first waiter creates it.
-type latch struct{ armed atomic.Pointer[chan struct{}] }
+// Latch is a channel that all waiters share. The first waiter creates it. The zero value is ready to use.
+type Latch struct{ armed atomic.Pointer[chan struct{}] }
 
-func (l *latch) open() {
+// Open wakes all who wait.
+func (l *Latch) Open() {
 	if l.armed.Load() == nil {
 		return
 	}
@@ -35,7 +36,8 @@ func (l *latch) open() {
 	}
 }
 
-func (l *latch) wait() <-chan struct{} {
+// Wait returns a channel that the next Open closes.
+func (l *Latch) Wait() <-chan struct{} {
 	for {
 		if ch := l.armed.Load(); ch != nil {
 			return *ch
