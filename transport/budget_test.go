@@ -391,6 +391,41 @@ func TestReadsTakeTurns(t *testing.T) {
 	}
 }
 
+// TestCostlyWritesTakeTurns uses up an organizer's CPUs for costly writes. Only its own costly writes must wait.
+func TestCostlyWritesTakeTurns(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newServer(t).unchecked()
+		noisy, quiet := h.keyOf(access.Shop, "hall"), h.keyOf(access.Shop, "arena")
+		party := budget.Of(engine.Caller{Identity: &access.Identity{Role: access.Shop, Organizer: "hall"}})
+		taken := 0
+		for ; ; taken++ {
+			if _, err := h.budget().Writes.Take(party, 1); err != nil {
+				break
+			}
+		}
+		padding := strings.Repeat(" ", 300<<10)
+		for caller, venue := range map[string]string{noisy: "hall", quiet: "arena"} {
+			event := fmt.Sprintf(`{"venue_id":%q,"chart_id":%q,"event_date":"2099-01-01"}`, venue, venue)
+			for _, r := range []reply{
+				h.put("/v1/charts/"+venue, string(hallChart(3).Encode()), caller),
+				h.post("/v1/events", event, caller),
+				h.inBatch("POST", "/v1/events", strings.Replace(event, "01-01", "01-02", 1), caller),
+				h.post("/v1/batch", `{"calls":[{"call":"GET /v1/events"}]`+padding+`}`, caller),
+			} {
+				if caller == noisy {
+					r.fails(503, "overloaded").has("costly-writes")
+				} else if r.status >= 300 {
+					r.is(200)
+				}
+			}
+		}
+		h.post("/v1/reservations", `{"event_id":"`+testEventID+`","holder_id":"ann","seat_ids":["s1"]}`, noisy).is(201)
+		if left := used(h.budget().Writes) - taken; left != 0 {
+			t.Errorf("%d turns were not given back", left)
+		}
+	})
+}
+
 func TestCheapReadsTakeNoTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newServer(t).unchecked()

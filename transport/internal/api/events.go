@@ -25,9 +25,9 @@ func (a *API) eventRoutes() []Route {
 	return []Route{
 		a.cached("/v1/events", a.wantEvents),
 		a.cached("/v1/events/{event_id}", a.wantEvent),
-		dispatch.Define("POST", "/v1/events", access.Make, specInScope, readSpec, e.CreateEvent, eventCreated),
+		dispatch.Define("POST", "/v1/events", access.Make, specInScope, readSpec, e.CreateEvent, eventCreated).Costly(),
 		dispatch.Define("PATCH", "/v1/events/{event_id}", access.Make, scope.Event, readChange, change, eventChanged),
-		dispatch.Define("POST", "/v1/events/{event_id}/chart", access.Make, scope.Event, readChartChange, changeChart, chartChanged),
+		dispatch.Define("POST", "/v1/events/{event_id}/chart", access.Make, scope.Event, readChartChange, changeChart, chartChanged).Costly(),
 		dispatch.Define("POST", "/v1/events/{event_id}/cancel", access.Make, scope.Event, readCancellation, cancel, eventCancelled),
 		dispatch.Define("DELETE", "/v1/events/{event_id}", access.Make, scope.Event, readEventDeletion, remove, noContent),
 	}

@@ -38,6 +38,7 @@ type Budget struct {
 	Requests  *Pool // bytes of calls in flight: their bodies, and the responses that a batch has collected
 	Responses *Pool // bytes of responses that clients have yet to read
 	Turns     *Pool // costly reads that run
+	Writes    *Pool // costly writes that run, and large bodies that are being parsed
 	Uploads   *Pool // charts and lists that are being parsed and stored
 	Exports   *Pool // lists that are streamed to callers with a key
 	Downloads *Pool // lists that are streamed to buyers and visitors
@@ -60,13 +61,15 @@ func New(s Sizes, log *slog.Logger, r prometheus.Registerer) (Budget, error) {
 		Requests:  pool("request-memory", "bytes for requests in flight", s.RequestBytes),
 		Responses: pool("response-memory", "bytes for unread responses", s.ResponseBytes),
 		Turns:     pool("costly-reads", "CPUs for costly reads", runtime.GOMAXPROCS(0)),
+		Writes:    pool("costly-writes", "CPUs for costly writes", runtime.GOMAXPROCS(0)),
 		Uploads:   pool("uploads", "slots for uploads", s.Uploads),
 		Exports:   pool("exports", "slots for exports", s.Exports),
 		Downloads: pool("downloads", "slots for the downloads of buyers and visitors", downloadsPerExport*s.Exports),
 		FeedWaits: pool("feed-waits", "slots for waiting for the feed", s.FeedWaits),
 		Sockets:   pool("websockets", "slots for websockets", s.Sockets),
 	}
-	b.Requests.sharing, b.Responses.sharing, b.Turns.sharing, b.Sockets.sharing = strict, strict, soft, wide
+	b.Requests.sharing, b.Responses.sharing, b.Sockets.sharing = strict, strict, wide
+	b.Turns.sharing, b.Writes.sharing = soft, soft
 	if r == nil {
 		return b, nil
 	}

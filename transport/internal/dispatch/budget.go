@@ -27,7 +27,7 @@ const (
 const (
 	memoryTimeout = 5 * time.Second
 	turnTimeout   = 10 * time.Second
-	uploadTimeout = 20 * time.Second
+	uploadTimeout = 20 * time.Second // for a slot, and for the turn of a write, which may be behind an upload
 )
 
 // An HTTP/2 request that has waited stallTime for its client is counted as streamCost bytes, besides its body.
@@ -39,7 +39,8 @@ const (
 // held is what a request has taken from the budget. Each field may be nil.
 type held struct {
 	memory, slot *budget.Grant
-	turn         *turn
+	turn         *turn         // of a costly read
+	writeTurn    *budget.Grant // see takeWriteTurn
 }
 
 // party returns whose shares the request uses.
@@ -155,6 +156,9 @@ func (r *Request) Upload(limit int64, timeout time.Duration) (body []byte, ok bo
 	if body, ok = r.RawBody(limit, timeout); ok {
 		r.held.slot, r.err = r.pipeline.Budget.Uploads.Wait(r.Context(), r.party(), 1, uploadTimeout)
 	}
+	if ok && r.err == nil {
+		r.err = r.takeWriteTurn()
+	}
 	return body, ok && r.err == nil
 }
 
@@ -205,6 +209,7 @@ func (r *Request) send() (err error) {
 
 func (r *Request) giveBack() {
 	r.held.turn.end()
+	r.held.writeTurn.Release()
 	r.held.memory.Release()
 	r.held.slot.Release()
 	r.Unread.Release()

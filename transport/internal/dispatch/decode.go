@@ -64,11 +64,20 @@ func (r *Request) readJSON(limit int64) (_ *request.Fields, err error) {
 		if err := r.reserve(r.costOf(len(r.Text))); err != nil {
 			return nil, err
 		}
-		return request.ReadObject(r.Text), nil
+		return parse(r, r.Text)
 	}
 	text, err := r.readBody(limit, request.BodyTimeout)
 	if err != nil {
 		return nil, err
+	}
+	return parse(r, text)
+}
+
+func parse[Text string | []byte](r *Request, text Text) (*request.Fields, error) {
+	if len(text) > largeBody {
+		if err := r.takeWriteTurn(); err != nil {
+			return nil, err
+		}
 	}
 	return request.ReadObject(text), nil
 }

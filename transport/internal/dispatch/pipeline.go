@@ -74,9 +74,9 @@ func (p *Pipeline) respond(r *Request) (Response, error) {
 	if solution := r.Header.Values(people.Header); len(solution) > 0 || people.InContext(r.ctx) {
 		r.ctx = people.With(r.ctx, request.First(solution), r.ResponseHeader())
 	}
-	r.audited = t.audited
+	r.audited, r.costlyWrite = t.audited, t.costly && t.Method != http.MethodGet
 	var err error
-	if t.costly {
+	if t.costly && !r.costlyWrite {
 		r.ctx = r.WithTurn(r.ctx)
 		err = r.TakeTurn()
 	} else if r.Backlog != nil && t.Method == http.MethodGet {

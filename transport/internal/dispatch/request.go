@@ -68,7 +68,9 @@ type Request struct {
 	redirect string // the canonical form of a path that has "//" or ".."
 	header   http.Header
 	held     held
-	upload   bool // see Upload
+
+	upload      bool // see Upload
+	costlyWrite bool // see Route.Costly
 
 	query  request.Query
 	parsed bool            // query is set

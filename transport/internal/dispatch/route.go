@@ -51,6 +51,11 @@ func Define[In, Out any](method, pattern string, permission access.Right, scope 
 		if err := r.Decoded(); err != nil && r.denied == nil {
 			return Response{}, err
 		}
+		if r.denied == nil {
+			if err := r.turnForCall(); err != nil {
+				return Response{}, err
+			}
+		}
 		entry, err := r.beginAudit() // before the scope check, so that the log has rejected attempts too
 		if err != nil {
 			return Response{}, err
@@ -118,7 +123,7 @@ func (t Route) Long() Route {
 	return t
 }
 
-// Costly marks a read that can take milliseconds of CPU. Such reads take turns, so that nobody can take all CPUs.
+// Costly marks a call that can take milliseconds of CPU. Such calls take turns, so that nobody can take all CPUs.
 func (t Route) Costly() Route {
 	t.costly = true
 	return t

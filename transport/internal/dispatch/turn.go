@@ -25,10 +25,12 @@ type turn struct {
 	resumes bool          // the read needs a turn again after a pause
 }
 
-// WithTurn prepares the request for TakeTurn and TakeTurnOnce, and returns the context for the engine. The HTTP requests of
-// trusted callers need no turn: these callers cannot be told apart.
+// needsTurns is false for the HTTP requests of trusted callers: these callers cannot be told apart.
+func (r *Request) needsTurns() bool { return r.Caller.Identity != nil || r.Nested }
+
+// WithTurn prepares the request for TakeTurn and TakeTurnOnce, and returns the context for the engine.
 func (r *Request) WithTurn(ctx context.Context) context.Context {
-	if r.Caller.Identity == nil && !r.Nested {
+	if !r.needsTurns() {
 		return ctx
 	}
 	r.held.turn = &turn{pool: r.pipeline.Budget.Turns, party: r.party(), backlog: r.Backlog}
@@ -111,5 +113,27 @@ func awaitBacklog(ctx context.Context, backlog func() <-chan struct{}) error {
 			return ctx.Err()
 		}
 	}
+	return nil
+}
+
+// largeBody is the size in bytes above which JSON takes about a millisecond to parse, and so needs a turn.
+const largeBody = 256 << 10
+
+// takeWriteTurn waits until a write may use a CPU. Go's scheduler has no priorities: while all CPUs have such work, each step of
+// a claim waits for a time slice of 10 ms. These turns are apart from those of reads, so that an organizer's upload, which can take
+// seconds, does not keep its buyers from the seat map.
+func (r *Request) takeWriteTurn() (err error) {
+	if r.held.writeTurn == nil && r.needsTurns() {
+		r.held.writeTurn, err = r.pipeline.Budget.Writes.Wait(r.Context(), r.party(), 1, uploadTimeout)
+	}
+	return err
+}
+
+// turnForCall is called once the body is parsed. A costly write and an upload have a turn until they end, and others give theirs up.
+func (r *Request) turnForCall() error {
+	if r.costlyWrite || r.upload {
+		return r.takeWriteTurn()
+	}
+	r.held.writeTurn.Release()
 	return nil
 }
