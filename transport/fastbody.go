@@ -2,12 +2,14 @@ package transport
 
 import (
 	"bytes"
+	"context"
 	"io"
 	"net"
 	"net/http"
 	"time"
 
 	"github.com/valyala/fasthttp"
+	"golang.org/x/time/rate"
 
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -99,7 +101,7 @@ const lingerTime = 2 * time.Second
 
 // closeGently sends the response to a request whose body was not read to its end, and closes the connection. It discards
 // what arrives meanwhile: closing a socket with unread input resets the connection, and the response could be lost.
-func closeGently(c *fasthttp.RequestCtx) {
+func closeGently(c *fasthttp.RequestCtx, pace *rate.Limiter) {
 	socket, head := c.Conn(), c.IsHead()
 	c.HijackSetNoResponse(true)
 	c.Hijack(func(net.Conn) { // c stays valid until this returns
@@ -113,6 +115,24 @@ func closeGently(c *fasthttp.RequestCtx) {
 		if half, ok := socket.(interface{ CloseWrite() error }); ok {
 			_ = half.CloseWrite()
 		}
-		_, _ = io.Copy(io.Discard, socket)
+		discard(socket, pace)
 	})
+}
+
+// A server discards at most discardRate bytes per second, in steps of discardStep. Without a limit, rejected bodies would keep all
+// CPUs copying.
+const (
+	discardRate = 64 << 20
+	discardStep = 64 << 10
+)
+
+// discard reads until an error, or until the pace allows no more within lingerTime.
+func discard(from io.Reader, pace *rate.Limiter) {
+	ctx, cancel := context.WithTimeout(context.Background(), lingerTime)
+	defer cancel()
+	for {
+		if _, err := io.CopyN(io.Discard, from, discardStep); err != nil || pace.WaitN(ctx, discardStep) != nil {
+			return
+		}
+	}
 }

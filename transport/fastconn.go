@@ -61,7 +61,7 @@ func (s *Server) serveFastFrom(c *fasthttp.RequestCtx, stream io.Reader) (served
 		return false
 	}
 	if f.body.unread() {
-		closeGently(c)
+		closeGently(c, s.discards)
 	}
 	return true
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/conns"
+	"golang.org/x/time/rate"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -45,7 +46,8 @@ type Server struct {
 	answers  *api.API
 	places   places
 	conns    *conns.Tracker
-	files    *conns.Files // nil without Limits.OpenFiles
+	files    *conns.Files  // nil without Limits.OpenFiles
+	discards *rate.Limiter // of the bytes of rejected bodies
 
 	givenReadURL string // Config.ReadURL
 	tls          *tls.Config
@@ -73,6 +75,7 @@ func New(cfg Config) (*Server, error) {
 	}
 	g := guard.New(cfg.Logger, func() {})
 	s := &Server{
+		discards: rate.NewLimiter(discardRate, discardStep),
 		engine:   cfg.Engine,
 		limits:   cfg.Limits,
 		log:      cfg.Logger,

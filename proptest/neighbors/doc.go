@@ -2,7 +2,7 @@
 // do their worst. It exports nothing.
 //
 //	TestNoisyNeighbors         the sale has no failed call, and the node stays up within 2 GiB
-//	BenchmarkNoisyNeighbors    the sale's p99 latency, alone and beside them
+//	BenchmarkNoisyNeighbors    the sale's p99 latency, alone, beside each of them, and beside all
 //
 // To run the benchmark:
 //

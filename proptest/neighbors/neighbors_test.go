@@ -6,6 +6,7 @@ import (
 	"context"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -24,7 +25,7 @@ const (
 
 func TestNoisyNeighbors(t *testing.T) {
 	w := newWorld(t)
-	noise := w.startNoise()
+	noise := w.startNoise(abuses)
 	calls := 0
 	for more := true; more && !t.Failed(); more = !noise.allDone() {
 		calls += len(w.sell(purchases))
@@ -42,12 +43,20 @@ func TestNoisyNeighbors(t *testing.T) {
 }
 
 func BenchmarkNoisyNeighbors(b *testing.B) {
+	for _, caller := range []string{"visitor", "buyer", "organizer"} {
+		own := slices.DeleteFunc(slices.Clone(abuses), func(a abuse) bool { return !strings.HasPrefix(a.name, caller+":") })
+		b.Run(caller, func(b *testing.B) { sellBeside(b, own) })
+	}
+	b.Run("all", func(b *testing.B) { sellBeside(b, abuses) })
+}
+
+func sellBeside(b *testing.B, abuses []abuse) {
 	w := newWorld(b)
 	w.sell(purchases / 5) // warms the caches
 	var alone, beside []time.Duration
 	for b.Loop() { // in turns, since the machine's speed varies
 		alone = append(alone, w.sell(purchases)...)
-		noise := w.startNoise()
+		noise := w.startNoise(abuses)
 		beside = append(beside, w.sell(purchases)...)
 		noise.stop()
 		w.awaitQuiet()
@@ -66,8 +75,9 @@ func percentile(all []time.Duration, p int) float64 {
 	return all[(len(all)-1)*p/100].Seconds() * 1000
 }
 
-// noise is all abuses, each repeated until it is stopped.
+// noise is some abuses, each repeated until it is stopped.
 type noise struct {
+	abuses  []abuse
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 
@@ -80,9 +90,9 @@ type noise struct {
 // for the sale.
 const pause = 250 * time.Millisecond
 
-func (w *world) startNoise() *noise {
+func (w *world) startNoise(abuses []abuse) *noise {
 	ctx, cancel := context.WithCancel(w.Context())
-	n := &noise{cancel: cancel, rounds: make([]int, len(abuses))}
+	n := &noise{abuses: abuses, cancel: cancel, rounds: make([]int, len(abuses))}
 	for range abuses {
 		n.results = append(n.results, map[string]int{})
 	}
@@ -111,7 +121,7 @@ func (w *world) startNoise() *noise {
 func (n *noise) allDone() bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	for i, a := range abuses {
+	for i, a := range n.abuses {
 		if n.rounds[i] < max(a.rounds, 2) {
 			return false
 		}
