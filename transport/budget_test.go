@@ -8,12 +8,14 @@ import (
 	"net/http"
 	"runtime"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/gorilla/websocket"
+	"golang.org/x/time/rate"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
@@ -69,6 +71,30 @@ func TestNoBodyIsReadForARejectedCaller(t *testing.T) {
 	}
 	h.get("/v1/audit?about=hall:2031-01-01", admin).is(200).field("items.0.status", 404)
 }
+
+func TestRejectedBodiesAreDiscardedAtABoundedRate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const size = 4 * discardRate
+		pace := rate.NewLimiter(discardRate, discardStep)
+		var taken atomic.Int64
+		var clients sync.WaitGroup
+		for range 4 {
+			clients.Go(func() {
+				body := &io.LimitedReader{R: endless{}, N: size}
+				discardPaced(body, pace)
+				taken.Add(size - body.N)
+			})
+		}
+		clients.Wait()
+		if off := taken.Load() - int64(lingerTime.Seconds()*discardRate); max(off, -off) > 8*discardStep {
+			t.Errorf("%d bytes were discarded within %v", taken.Load(), lingerTime)
+		}
+	})
+}
+
+type endless struct{}
+
+func (endless) Read(p []byte) (int, error) { return len(p), nil }
 
 // TestOversizedBodiesAreNotRead finds the limit of every route, and exceeds it in each way.
 func TestOversizedBodiesAreNotRead(t *testing.T) {

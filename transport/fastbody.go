@@ -115,7 +115,7 @@ func closeGently(c *fasthttp.RequestCtx, pace *rate.Limiter) {
 		if half, ok := socket.(interface{ CloseWrite() error }); ok {
 			_ = half.CloseWrite()
 		}
-		discard(socket, pace)
+		discardPaced(socket, pace)
 	})
 }
 
@@ -126,8 +126,8 @@ const (
 	discardStep = 64 << 10
 )
 
-// discard reads until an error, or until the pace allows no more within lingerTime.
-func discard(from io.Reader, pace *rate.Limiter) {
+// discardPaced reads until an error, or until the pace allows no more within lingerTime.
+func discardPaced(from io.Reader, pace *rate.Limiter) {
 	ctx, cancel := context.WithTimeout(context.Background(), lingerTime)
 	defer cancel()
 	for {

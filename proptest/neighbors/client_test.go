@@ -66,9 +66,15 @@ func (a abuser) send(n int, request []byte) round { return a.connect(n, request,
 // leave sends bytes on each of n connections, and leaves these open without reading.
 func (a abuser) leave(n int, request []byte) round { return a.connect(n, request, true) }
 
+// dialing makes the abusers open connections one after another, as fast as one CPU can. A thousand goroutines that dial at once
+// would delay the sale's clients in this process's own run queue, which says nothing about the node.
+var dialing sync.Mutex
+
 func (a abuser) connect(n int, request []byte, leave bool) round {
 	return together(n, func(ctx context.Context) string {
+		dialing.Lock()
 		c, err := new(net.Dialer).DialContext(ctx, "tcp", a.host)
+		dialing.Unlock()
 		if err != nil {
 			return "no connection"
 		}
