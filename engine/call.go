@@ -189,16 +189,17 @@ func WithConsistency(ctx context.Context, c Consistency) context.Context {
 	return replicas.WithLevel(ctx, replicas.Level(c))
 }
 
-// Pauser lets a server that limits how many reads run at once leave out those that wait for replication. Its methods must be
+// Pauser lets a server that limits how many calls run at once leave out those that wait for replication. Its methods must be
 // safe for concurrent use.
 type Pauser interface {
-	// Pause is called before a read waits for the leader or for this node's replica. It may be called again without Resume.
+	// Pause is called before a read waits for the leader or for this node's replica, and before a write to a chart or a new event
+	// waits for its commit. Other writes may call it too. It may be called again without Resume.
 	Pause()
 	// Resume is called when a read has reached its consistency level after a Pause. It may wait, and its error ends the read.
 	Resume(context.Context) error
 }
 
-// WithPauser returns a context whose reads tell p of their waits.
+// WithPauser returns a context whose calls tell p of their waits.
 func WithPauser(ctx context.Context, p Pauser) context.Context { return replicas.WithPauser(ctx, p) }
 
 // ConsistencyFrom returns the level of the reads made with the context.

@@ -452,6 +452,22 @@ func TestCostlyWritesTakeTurns(t *testing.T) {
 	})
 }
 
+// TestAWriteGivesUpItsTurnAtTheLog: a batch that creates a season's events must not wait for one commit after the other.
+func TestAWriteGivesUpItsTurnAtTheLog(t *testing.T) {
+	h := newServer(t, withFaults).unchecked()
+	var before, after int
+	h.faults.before("CreateEvent", func(ctx context.Context) error {
+		before = used(h.budget().Writes)
+		_, err := h.engine.CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2099-01-02", ChartID: "hall"})
+		after = used(h.budget().Writes)
+		return err
+	})
+	h.post("/v1/events", `{"venue_id":"hall","chart_id":"hall","event_date":"2099-01-01"}`, h.keyOf(access.Shop, "hall")).is(201)
+	if before != 1 || after != 0 {
+		t.Errorf("the write had %d turns before its commit, and %d after it", before, after)
+	}
+}
+
 func TestCheapReadsTakeNoTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newServer(t).unchecked()

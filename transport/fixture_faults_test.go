@@ -205,3 +205,7 @@ func (l faultyLine) Place(ctx context.Context, n uint32) (engine.Place, error) {
 	p, err := l.Line.Place(ctx, n)
 	return intercept(ctx, l.f, "Place", p, func(context.Context, engine.Place) (engine.Place, error) { return p, err })
 }
+
+func (f *faultyEngine) CreateEvent(ctx context.Context, s engine.EventSpec) (engine.Event, error) {
+	return intercept(ctx, f, "CreateEvent", s, f.Engine.CreateEvent)
+}

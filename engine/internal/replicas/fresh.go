@@ -21,7 +21,7 @@ const StaleWait = 500 * time.Millisecond
 // event or a room yet that the directory lists.
 var ErrNotHere = fmt.Errorf("%w: this node does not have all events yet", outcome.ErrStarting)
 
-// Pauser is told when a read waits for replication. engine.Pauser documents it.
+// Pauser is told when a call waits for replication. engine.Pauser documents it.
 type Pauser interface {
 	Pause()
 	Resume(context.Context) error
@@ -29,7 +29,7 @@ type Pauser interface {
 
 type pauserKey struct{}
 
-// WithPauser returns a context whose reads tell p of their waits.
+// WithPauser returns a context whose calls tell p of their waits.
 func WithPauser(ctx context.Context, p Pauser) context.Context {
 	return context.WithValue(ctx, pauserKey{}, p)
 }

@@ -148,6 +148,7 @@ func AfterSteps(done int, err error) error {
 
 // Commit proposes a command that is safe to retry, and returns a rejection as the error.
 func (s *Set) Commit(ctx context.Context, group int, cmd command.Command) (shard.Result, error) {
+	pause(ctx)
 	r := propose.NewRequest()
 	r.Cmd = cmd
 	res, err := s.Propose(ctx, group, r, true)

@@ -152,7 +152,7 @@ func tooSlow(timeout time.Duration, cause error) error {
 // Upload is RawBody for a file that can take far more memory than its size to parse. It then waits for a slot, which it
 // holds until the call has ended. So an upload that is slow to arrive blocks no other.
 func (r *Request) Upload(limit int64, timeout time.Duration) (body []byte, ok bool) {
-	r.upload = true
+	r.upload, r.costlyWrite = true, true
 	if body, ok = r.RawBody(limit, timeout); ok {
 		r.held.slot, r.err = r.pipeline.Budget.Uploads.Wait(r.Context(), r.party(), 1, uploadTimeout)
 	}

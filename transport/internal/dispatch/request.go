@@ -70,7 +70,7 @@ type Request struct {
 	held     held
 
 	upload      bool // see Upload
-	costlyWrite bool // see Route.Costly
+	costlyWrite bool // an upload, or see Route.Costly
 
 	query  request.Query
 	parsed bool            // query is set

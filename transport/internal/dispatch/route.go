@@ -51,11 +51,7 @@ func Define[In, Out any](method, pattern string, permission access.Right, scope 
 		if err := r.Decoded(); err != nil && r.denied == nil {
 			return Response{}, err
 		}
-		if r.denied == nil {
-			if err := r.turnForCall(); err != nil {
-				return Response{}, err
-			}
-		}
+		r.endParsing()
 		entry, err := r.beginAudit() // before the scope check, so that the log has rejected attempts too
 		if err != nil {
 			return Response{}, err
@@ -67,6 +63,9 @@ func Define[In, Out any](method, pattern string, permission access.Right, scope 
 		if err == nil && r.conditional {
 			err = r.checkIfMatch()
 			r.mayRepeat = err != nil && r.mayBeRetry()
+		}
+		if err == nil {
+			err = r.turnForCall()
 		}
 		if err == nil {
 			out, err = call(r.Context(), in)

@@ -129,11 +129,25 @@ func (r *Request) takeWriteTurn() (err error) {
 	return err
 }
 
-// turnForCall is called once the body is parsed. A costly write and an upload have a turn until they end, and others give theirs up.
-func (r *Request) turnForCall() error {
-	if r.costlyWrite || r.upload {
-		return r.takeWriteTurn()
+// endParsing gives up the turn of a large body, unless the call needs it too.
+func (r *Request) endParsing() {
+	if !r.costlyWrite {
+		r.held.writeTurn.Release()
 	}
-	r.held.writeTurn.Release()
-	return nil
 }
+
+// turnForCall gives a costly write a turn until the engine first waits for the log.
+func (r *Request) turnForCall() error {
+	if !r.costlyWrite {
+		return nil
+	}
+	err := r.takeWriteTurn()
+	r.ctx = engine.WithPauser(r.ctx, untilPause{r.held.writeTurn})
+	return err
+}
+
+// untilPause is an [engine.Pauser] that does not resume: a write that may have been applied must not fail for lack of a turn.
+type untilPause struct{ turn *budget.Grant }
+
+func (u untilPause) Pause()                     { u.turn.Release() }
+func (untilPause) Resume(context.Context) error { return nil }
