@@ -218,7 +218,11 @@ func TestSalesWakeOnlyTheirOwnReaders(t *testing.T) {
 		ctx := &wakeCounter{Context: t.Context()}
 		wakes = append(wakes, ctx)
 		readers.Go(func() {
-			if page, err := e.Feed(ctx, engine.FeedQuery{Scope: scope, Wait: 30 * time.Second}); err != nil || len(page.Items) != 1 || page.Items[0].EventID != own {
+			page, err := engine.FeedPage{More: true}, error(nil)
+			for page.More && len(page.Items) == 0 { // the capture may have replaced the booking's first change
+				page, err = e.Feed(ctx, engine.FeedQuery{Scope: scope, After: page.Next, Wait: 30 * time.Second})
+			}
+			if err != nil || len(page.Items) != 1 || page.Items[0].EventID != own {
 				t.Errorf("the reader of %+v got %+v, %v", scope, page, err)
 			}
 		})
