@@ -10,12 +10,11 @@ build() {
 	ls -l "$WORK/usher" | awk '{ printf "%.1f MB, static\n", $5 / 1e6 }'
 }
 
-# released checks that what users built on a release keeps working, and upgrades a cluster of each release.
+# released checks that what users built on a release keeps working. The upgrades of whole clusters are among the slow tests.
 released() {
 	local rc=0
 	go_test_slow ./proptest/released || rc=1
 	go_test_slow ./cmd/usher -run '^TestReleasedData$' || rc=1
-	go_test_slow ./proptest/cluster -run '^TestCluster(RollingUpgrade|HalfUpgraded)$' || rc=1
 	return "$rc"
 }
 

@@ -96,10 +96,11 @@ use_race_detector() {
 }
 
 # race runs the fast tests with the race detector. Of shard, only TestFrozen has a second goroutine, which reads a snapshot.
+# TestScripts starts hundreds of processes, so it is left to race_slow.
 race() {
 	local rc=0
 	use_race_detector
-	go_test "$RACED" -race -parallel 2 $(concurrent_packages) || rc=1
+	go_test "$RACED" -race -parallel 2 $(concurrent_packages) -skip '^TestScripts$' || rc=1
 	go_test "$RACED" -race ./shard -run '^TestFrozen' || rc=1
 	return "$rc"
 }

@@ -62,8 +62,13 @@ func Binary(t testing.TB) string {
 
 // Released returns the paths of the released binaries, the newest last. It builds those that are not cached.
 // The test's package must be a directory of proptest.
-func Released(t testing.TB) []string {
-	build := exec.Command("../../.ci/released/build")
+func Released(t testing.TB) []string { return released(t) }
+
+// NewestRelease is like Released, for the newest release alone.
+func NewestRelease(t testing.TB) string { return released(t, "newest")[0] }
+
+func released(t testing.TB, args ...string) []string {
+	build := exec.Command("../../.ci/released/build", args...)
 	build.Stderr = t.Output()
 	out, err := build.Output()
 	if err != nil {

@@ -15,8 +15,8 @@ func TestMain(m *testing.M) { os.Exit(process.Main(m)) }
 
 // newest returns the binary of the newest release, which has all that the earlier ones had, and the directory of its source.
 func newest(t *testing.T) (binary, source string) {
-	all := process.Released(t)
-	return all[len(all)-1], filepath.Dir(all[len(all)-1])
+	binary = process.NewestRelease(t)
+	return binary, filepath.Dir(binary)
 }
 
 func reportLost(t *testing.T, lost []string, err error) {
