@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/internal/events"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/raftfsm/directory"
 )
 
 // inDays returns the date n days from now in UTC, for EventSpec.EventDate.
@@ -322,4 +323,21 @@ func TestSelling(t *testing.T) {
 			t.Errorf("%s at %s: selling is %v, %v", c.event, c.at, got, err)
 		}
 	}
+}
+
+// A node whose directory is behind takes an event for unfinished, and creates it again. It may have been changed by then.
+func TestLateCompletionOfAChangedEvent(t *testing.T) {
+	t.Parallel()
+	e, id := open(t, engine.Config{Groups: 1})
+	var placed *directory.Placement
+	noError(t, e.Parts().Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { placed = d.Placement(id) }))
+	noError(t, changeSpec(t, e, id, func(s *engine.EventSpec) { s.Name = "Hamlet" }))
+	noError(t, e.Parts().Catalog.Finish(t.Context(), placed))
+	if name := must(e.Event(t.Context(), id))(t).Name; name != "Hamlet" {
+		t.Errorf("the event is called %q", name)
+	}
+
+	other := *placed
+	other.Create.Secret[0]++
+	wantIs(t, "another event with the id", e.Parts().Catalog.Finish(t.Context(), &other), engine.ErrEventExists)
 }

@@ -225,15 +225,18 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 		return fmt.Errorf("%w: channels of event %s: %w", disk.ErrDamaged, create.ID, err)
 	}
 	var res shard.Result
-	if err := m.Charts.RetryIfDropped(ctx, group, func() (err error) {
+	err = m.Charts.RetryIfDropped(ctx, group, func() (err error) {
 		if err = m.sendCharts(ctx, group, &create); err == nil {
 			res, err = m.Replicas.Commit(ctx, group, &create)
 		}
 		return err
-	}); err != nil {
+	})
+	// Another node may have finished the event, and it may have been changed since. It has its room then.
+	changed := errors.Is(err, shard.ErrEventExists) && m.exists(ctx, group, &create)
+	if err != nil && !changed {
 		return fmt.Errorf("usher: cannot create event %s in group %d: %w", create.ID, group, err)
 	}
-	if set.WaitingRoom != nil {
+	if set.WaitingRoom != nil && !changed {
 		// While the cluster has nodes without waiting rooms, the room is left for Room to open.
 		if err := m.openRoom(ctx, group, res.Event, create.ID, p.SeriesNo, &set); err != nil && !errors.Is(err, ErrNoWaitingRoom) {
 			return err
@@ -243,6 +246,15 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 		return err
 	}
 	return m.Replicas.AwaitWrites(ctx, group) // the replica may still have an earlier event with the id
+}
+
+// exists reports whether a group has the event that the command creates, rather than another one with its id.
+func (m *Manager) exists(ctx context.Context, group int, create *shard.CreateEvent) (same bool) {
+	err := cmp.Or(m.Replicas.CatchUp(ctx, group, replicas.Leader), m.Replicas.Reader(group).View(func(s *shard.State) {
+		no, found := s.Find(create.ID)
+		same = found && s.Event(no).Secret() == create.Secret
+	}))
+	return err == nil && same
 }
 
 // sendCharts copies a new event's chart and plan to its group.
