@@ -6,6 +6,7 @@ import (
 	"iter"
 	"math"
 	"slices"
+	"unique"
 
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
@@ -23,6 +24,7 @@ const archiveVersion = 7
 // archivedEvent is what stays in memory of an archived event. It never changes.
 type archivedEvent struct {
 	EventFacts
+	charts      unique.Handle[[2][32]byte] // many events have the same
 	digest      uint64
 	stored      frame.Stored
 	meta        frame.Stored // its Meta once more, for lists of events
@@ -31,16 +33,25 @@ type archivedEvent struct {
 
 // EventFacts are in memory for all events.
 type EventFacts struct {
-	ID          string
-	Epoch       [16]byte
-	Version     uint64
-	OffsaleAt   int64 // unix ms; 0: its sale has no end
-	Chart, Plan [32]byte
-	Deleted     bool
+	ID        string
+	Epoch     [16]byte
+	Version   uint64
+	OffsaleAt int64 // unix ms; 0: its sale has no end
+	Deleted   bool
 }
 
 func factsOf(e *inventory.Event) EventFacts {
-	return EventFacts{e.ID(), e.Epoch(), e.Version(), e.OffsaleAt(), e.Chart(), e.PlanSum(), e.Deleted()}
+	return EventFacts{e.ID(), e.Epoch(), e.Version(), e.OffsaleAt(), e.Deleted()}
+}
+
+func chartsOf(e *inventory.Event) [2][32]byte { return [2][32]byte{e.Chart(), e.PlanSum()} }
+
+// ChartsOf returns the sums of the chart and the plan of event no, which must exist, without reading the archive.
+func (s *State) ChartsOf(no uint32) [2][32]byte {
+	if a := s.archive.get(no); a != nil {
+		return a.charts.Value()
+	}
+	return chartsOf(s.events[no])
 }
 
 // Facts returns what is known of event no, which must exist, without reading the archive.
@@ -242,7 +253,7 @@ func (l *Eviction) Store(to frame.Archive) error {
 	if err != nil {
 		return err
 	}
-	l.into = &archivedEvent{EventFacts: factsOf(l.was), digest: l.was.Digest(), stored: stored, meta: meta}
+	l.into = &archivedEvent{EventFacts: factsOf(l.was), charts: unique.Make(chartsOf(l.was)), digest: l.was.Digest(), stored: stored, meta: meta}
 	for n := uint32(1); n <= l.was.Bookings(); n++ {
 		seq := l.was.Booking(n).Seq
 		l.into.last = max(l.into.last, seq)

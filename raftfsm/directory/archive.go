@@ -20,12 +20,12 @@ type Listed struct {
 	Series   string
 	Group    uint16
 	Active   bool
+	measured bool // the footprint may differ from the first one
 	SeriesNo uint32
 	Nonce    [16]byte // tells the event from earlier and later ones with its id
 
 	Footprint
 	ReservedAt int64 // unix ms of the last Reserve; 0: the footprint has been measured since
-	measured   bool  // the footprint may differ from the first one
 	by         Scope // of the event's creator
 
 	index     uint8        // of its placement in stored
@@ -36,7 +36,7 @@ type Listed struct {
 func (d *Directory) listed(p *Placement) *Listed {
 	c := &p.Create
 	l := &Listed{ID: c.ID, Series: p.Series, Group: p.Group, Active: p.Active, SeriesNo: p.SeriesNo, Nonce: p.Nonce(), by: p.By, placement: p}
-	l.Footprint = Footprint{Version: 1, Settings: uint32(len(c.Meta)), Charts: []ChartUse{{ChartID: p.ChartID, Sum: c.Chart, Plan: c.Plan}}}
+	l.Footprint = Footprint{Version: 1, Settings: uint32(len(c.Meta)), Charts: d.chartLists.share([]ChartUse{{ChartID: p.ChartID, Sum: c.Chart, Plan: c.Plan}})}
 	if chart := d.Chart(c.Chart); chart != nil {
 		l.Seats = chart.Seats
 	}

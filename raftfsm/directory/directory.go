@@ -108,6 +108,7 @@ type Directory struct {
 	audit     auditLog
 
 	integrations Integrations
+	chartLists   chartLists
 }
 
 // New returns the empty directory of a cluster with so many shard groups.

@@ -18,8 +18,8 @@ type Footprint struct {
 	Version  uint32 // of the event's settings, that was measured or that a reservation is to change
 	Seats    uint32
 	Settings uint32     // bytes, with those of earlier prices
-	Charts   []ChartUse // replaced, never changed
 	Archived bool       // the event is not in memory
+	Charts   []ChartUse // replaced, never changed
 }
 
 // ChartUse is a chart that an event needs.
@@ -27,6 +27,25 @@ type ChartUse struct {
 	ChartID   string // empty: the event has left the chart, and keeps it for the prices of earlier holds
 	Sum, Plan [32]byte
 	Changed   bool // the event has moved to the chart, so its seats have their own numbers and their own index
+}
+
+// chartLists has the last distinct values of Footprint.Charts. Most events are on the same few charts as their neighbors, and a
+// list for each would be a tenth of what an ended event leaves in memory.
+type chartLists struct {
+	recent [32][]ChartUse
+	next   int
+}
+
+// share returns a list that equals charts, and that other events may have too.
+func (c *chartLists) share(charts []ChartUse) []ChartUse {
+	for _, known := range c.recent {
+		if slices.Equal(known, charts) {
+			return known
+		}
+	}
+	charts = slices.Clone(charts)
+	c.recent[c.next], c.next = charts, (c.next+1)%len(c.recent)
+	return charts
 }
 
 // maxChartUses is above boxoffice.MaxPastSettings, and keeps a Footprint within a command.
@@ -149,7 +168,7 @@ func (c *Measure) apply(d *Directory, now int64, _ *shard.Result) {
 		if l := d.Listed(e.ID); l != nil && l.Nonce == e.Placement && l.Accepts(now, e.Version) {
 			next := *l
 			next.Footprint, next.ReservedAt, next.measured = e.Footprint, 0, true
-			next.Charts = slices.Clone(e.Charts)
+			next.Charts = d.chartLists.share(e.Charts)
 			changed = append(changed, &next)
 		}
 	}
@@ -186,6 +205,6 @@ func (d *Directory) RestoreFootprint(r *StoredFootprint) bool {
 		return false
 	}
 	l.Footprint, l.ReservedAt, l.measured = r.Footprint, r.ReservedAt, true // nobody else has l yet
-	l.Charts = slices.Clone(r.Charts)
+	l.Charts = d.chartLists.share(r.Charts)
 	return true
 }

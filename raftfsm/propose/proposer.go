@@ -342,7 +342,7 @@ func (p *Proposer) newEntry() *entry {
 		e.work, e.holdBytes = 0, 0
 		return e
 	}
-	return &entry{data: command.Begin(make([]byte, 0, 64<<10))}
+	return &entry{data: command.Begin(make([]byte, 0, 4<<10))} // it keeps what it grows to
 }
 
 // submit passes the entry to raft. It blocks while raft's main loop writes to disk. Meanwhile

@@ -22,7 +22,7 @@ type archivedFile struct {
 	digest     uint64
 	version    uint32 // of the settings
 	cancelled  bool
-	pastCharts shard.Sums // of its past settings, with their plans
+	pastCharts shard.Sums // of its past settings, with their plans, except for the present ones
 	hasExtras  bool       // some of the event's booking records are extra payments
 }
 
@@ -66,7 +66,7 @@ func (o *Office) EvictableFiles(limit int) (list []Eviction) {
 			break
 		}
 		if o.evictable(f) {
-			list = append(list, newEviction(f))
+			list = append(list, o.newEviction(f))
 		}
 	}
 	if len(list) > 0 {
@@ -75,10 +75,12 @@ func (o *Office) EvictableFiles(limit int) (list []Eviction) {
 	return list
 }
 
-func newEviction(f *file) Eviction {
+func (o *Office) newEviction(f *file) Eviction {
+	present := o.seats.ChartsOf(f.event)
+	past := slices.DeleteFunc(f.header.settings.appendCharts(nil), func(sum [32]byte) bool { return slices.Contains(present[:], sum) })
 	return Eviction{was: f.freeze(), words: f.orders.words.list(), into: archivedFile{
 		digest: f.digest(), version: f.header.settings.version(), cancelled: f.cancelled(), hasExtras: len(f.paid.byPayment) > 0,
-		pastCharts: f.header.settings.appendCharts(nil),
+		pastCharts: append(shard.Sums(nil), past...), // nil for most events
 	}}
 }
 

@@ -99,8 +99,8 @@ func (o *Office) unused(sums shard.Sums) shard.Sums {
 
 // appendCharts appends the sums of the charts and plans that an event needs, without reading the archive.
 func (o *Office) appendCharts(sums shard.Sums, event uint32) shard.Sums {
-	facts := o.seats.Facts(event)
-	sums = append(sums, facts.Chart, facts.Plan)
+	present := o.seats.ChartsOf(event)
+	sums = append(sums, present[:]...)
 	if a := o.slot(event).archived; a != nil {
 		return append(sums, a.pastCharts...)
 	}

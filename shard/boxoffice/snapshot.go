@@ -142,7 +142,7 @@ func (o *Office) restoreFile(r *frame.Reader) frame.Kind {
 		return 0
 	}
 	if o.install(f); o.evictable(f) {
-		if l := newEviction(f); l.Store(o.seats.ArchiveTo()) == nil { // otherwise it stays in memory
+		if l := o.newEviction(f); l.Store(o.seats.ArchiveTo()) == nil { // otherwise it stays in memory
 			o.Evict([]Eviction{l})
 		}
 	}
