@@ -134,11 +134,11 @@ stalls() {
 
 # benchmarks runs one iteration of each benchmark, to check that it works, not how fast it is.
 benchmarks() {
-	local packages pkg
+	local packages pkg result='^Benchmark\S*\s+[0-9]+\s+[0-9]' # name, iterations and a figure, whatever its unit
 	packages=$(git grep --untracked -l '^func Benchmark' -- '*_test.go' | xargs -n 1 dirname | sort -u) # fails if there are none
 	for pkg in $packages; do
 		go -C "$pkg" test -tags slow -vet=off -run '^$' -bench . -benchtime 1x >"$WORK/bench.log" 2>&1 || { cat "$WORK/bench.log"; return 1; }
-		echo "  $pkg: $(grep -c '^Benchmark.*ns/op' "$WORK/bench.log" || true) ran"
-		grep -q '^Benchmark.*ns/op' "$WORK/bench.log" || { echo "no benchmark ran"; return 1; }
+		echo "  $pkg: $(grep -Ec "$result" "$WORK/bench.log" || true) ran"
+		grep -Eq "$result" "$WORK/bench.log" || { echo "no benchmark ran"; return 1; }
 	done
 }
