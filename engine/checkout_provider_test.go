@@ -39,6 +39,9 @@ func TestOneProviderHoldsUpNoOther(t *testing.T) {
 			_, err := e.Book(ctx, r)
 			wantErr(t, "away", err, engine.ErrPaymentPending, engine.OutcomeUnknown)
 		})
+		eventually(t, "the payment has begun", func() bool {
+			return must(e.HoldByID(t.Context(), r.HoldID))(t).Status == engine.HoldPaying
+		})
 	}
 	eventually(t, "two at work", func() bool { return away.count("authorize") == 2 })
 	wantIs(t, "Book", errOf(e.Book(t.Context(), bookRequest(hold(t, e, id, "B-1"), ""))), nil)

@@ -143,7 +143,7 @@ func TestBuyersAreLimitedOnceAllNodesAreNew(t *testing.T) {
 	t.Parallel()
 	m := newMembers(t, "a")
 	e, _ := open(t, m.old(raftfsm.IsolationVersion-1))
-	putChart(t, e, "large", enginetest.Chart(enginetest.Layout{Seats: 500, PerRow: 250}))
+	putChart(t, e, "large", enginetest.Chart(enginetest.Layout{Seats: 750, PerRow: 250}))
 	spec := engine.EventSpec{VenueID: "large", EventDate: "2099-01-01", ChartID: "large", Limits: &engine.Limits{MaxHoldSeconds: 60}}
 	wantRefusal(t, "max_hold_seconds", errOf(e.CreateEvent(t.Context(), spec)), engine.ErrStarting)
 	spec.Limits = &engine.Limits{MaxPerClaim: 200}
@@ -157,7 +157,7 @@ func TestBuyersAreLimitedOnceAllNodesAreNew(t *testing.T) {
 		t.Errorf("the retry got %s, want %s", again.HoldID, first.HoldID)
 	}
 	r.IdempotencyKey = "two"
-	wantHeldLimit(t, "before the event is changed", errOf(e.Hold(eve, r)), 100, 0)
-	must(e.ChangeEvent(t.Context(), engine.EventChange{EventID: event, Change: func(*engine.EventSpec) error { return nil }}))(t)
-	must(e.Hold(eve, r))(t)
+	must(e.Hold(eve, r))(t) // the event allows claims above the default limit, and the hold from before the upgrade does not count
+	r.IdempotencyKey, r.Best = "three", &engine.BestRequest{Quantity: 51}
+	wantHeldLimit(t, "one seat too many", errOf(e.Hold(eve, r)), 200, 150)
 }

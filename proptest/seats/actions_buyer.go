@@ -38,7 +38,7 @@ func (x BuyerRun) Actions() map[string]func() error {
 	all := x.Run.Actions()
 	maps.Copy(all, map[string]func() error{
 		"extend again": all["extend"], "extend more": all["extend"], "pay more": all["pay"], "commit": x.commit,
-		"stand": x.stand, "stand more": x.stand, "offer": x.offer, "keep": x.keep, "keep more": x.keep,
+		"stand": x.stand, "stand more": x.stand, "offer": x.offer, "keep": x.keep, "keep more": x.keep, "spend keys": x.spendKeys,
 		"upgrade": func() error { return x.Do(&shard.Upgrade{Version: shard.IsolationVersion}) },
 	})
 	for _, slow := range []string{"grind", "grind bundles", "grind checkouts"} {
@@ -66,6 +66,29 @@ func (x BuyerRun) stand() error {
 		return x.Do(&shard.Hold{Event: it.Event, Seats: x.seats(x.m.Events[it.Event], 2), TTL: x.TTL(), Holder: holder, Buyer: x.buyer()})
 	}
 	return x.Do(&shard.Claim{Items: []inventory.Item{x.item(it.Event, x.m.Events[it.Event])}, TTL: x.TTL(), Holder: holder, Buyer: x.buyer()})
+}
+
+// spendKeys makes one buyer use a new key for each of several commands, which is more than the share of a small table.
+func (x BuyerRun) spendKeys() error {
+	no, e := x.event()
+	buyer, holder := uint64(1+x.Roll(4)), x.Holder()
+	for range 3 {
+		seats, key := x.seats(e, 1), x.newKey()
+		key.SetBuyer(buyer)
+		if err := x.Do(&shard.Hold{Event: no, Seats: seats, TTL: inventory.MaxTTL, Holder: holder, Buyer: true, Key: key}); err != nil {
+			return err
+		}
+		hold, key := x.last.Number, x.newKey()
+		key.SetBuyer(buyer)
+		var next Op = &shard.Claim{Items: []inventory.Item{x.item(no, e)}, TTL: x.TTL(), Holder: holder, Buyer: true, Key: key}
+		if x.last.Err == nil && x.Roll(2) == 0 {
+			next = &shard.Extend{Event: no, Hold: hold, TTL: inventory.MaxTTL, BuyerTTL: inventory.MaxTTL, Key: key}
+		}
+		if err := x.Do(next); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (x BuyerRun) offer() error {

@@ -38,12 +38,16 @@ func (g *gen) seats(e *ModelEvent, limit int) []uint32 {
 func (g *gen) plainKey() inventory.Key {
 	switch g.Roll(6) {
 	case 0, 1:
-		g.keys++
-		return inventory.Key{Hash: [16]byte{1, byte(g.keys), byte(g.keys >> 8)}, Print: [32]byte{1}}
+		return g.newKey()
 	case 2:
 		return inventory.Key{Hash: [16]byte{2, byte(g.Roll(4))}, Print: [32]byte{byte(g.Roll(2))}}
 	}
 	return inventory.Key{}
+}
+
+func (g *gen) newKey() inventory.Key {
+	g.keys++
+	return inventory.Key{Hash: [16]byte{1, byte(g.keys), byte(g.keys >> 8)}, Print: [32]byte{1}}
 }
 
 func (g *gen) TTL() int64 {
