@@ -20,7 +20,7 @@ func (w *World) Actions() map[string]func() error {
 		"store a chart": w.storeChart, "delete a chart": w.deleteChart, "set a quota": w.setQuota,
 		"place": w.place, "place too": w.place, "place again": w.withEvent(w.placeAgain), "create": w.withEvent(w.create), "create too": w.withEvent(w.create),
 		"sell": w.withEvent(w.sell), "grow": w.withEvent(w.grow), "delete": w.withEvent(w.delete), "delete too": w.withEvent(w.delete),
-		"remove": w.withEvent(w.remove), "remove too": w.withEvent(w.remove),
+		"remove": w.withEvent(w.remove), "remove too": w.withEvent(w.remove), "activate": w.withEvent(w.activate),
 		"time passes": func() error { w.now += int64(w.Roll(9)) * 3_600_000; return nil }, "restart": w.restart,
 	}
 }
@@ -185,6 +185,22 @@ func (w *World) create(e *event) error {
 	}
 	out, err := w.expect(1, nil, &e.place.Create)
 	e.inGroup, e.no = true, out.Event
+	return err
+}
+
+// activate is the last step of a creation. If it comes late, it must leave the next event with the id alone.
+func (w *World) activate(e *event) error {
+	if !e.inGroup {
+		return nil
+	}
+	id := e.place.Create.ID
+	var want error
+	if e.active = e.removedAt == 0; !e.active {
+		if want = shard.ErrUnknownEvent; w.events[id] != nil {
+			w.Seen["late activation"]++
+		}
+	}
+	_, err := w.expect(0, want, &directory.ActivateEvent{EventID: id, Placement: e.nonce})
 	return err
 }
 

@@ -45,6 +45,7 @@ type event struct {
 	series    *event // the first event of its series
 	seats     int64  // with what was reserved
 	inGroup   bool
+	active    bool // in the directory
 	booked    bool
 	deleted   bool  // in its group
 	removedAt int64 // from the directory
@@ -164,6 +165,9 @@ func (w *World) Verify() error {
 		}
 		if _, found := w.group().State.Find(id); found != (e.inGroup && !e.deleted) {
 			return fmt.Errorf("the group has %s: %v", id, found)
+		}
+		if active := d.Listed(id).Active; active != e.active {
+			return fmt.Errorf("%s is active: %v", id, active)
 		}
 		for other, o := range w.events {
 			if same := d.Listed(id).SeriesNo == d.Listed(other).SeriesNo; same != (e.series == o.series) {

@@ -11,7 +11,7 @@ import (
 func TestVenuesFromSeeds(t *testing.T) {
 	t.Parallel()
 	reach := chance.Once(
-		"tour", "id used again", "seats of a key with 2 venues, default: true", "events of a key with 0 venues, default: false",
+		"tour", "id used again", "late activation", "seats of a key with 2 venues, default: true", "events of a key with 0 venues, default: false",
 		directory.ErrForeignChart.Error(), directory.ErrChartInUse.Error(), shard.ErrEventInUse.Error(), shard.ErrEventDeleted.Error(),
 	)
 	chance.Seeds(t, 20, 200, reach, func(d chance.Dice) (chance.Tally, error) {
