@@ -45,19 +45,21 @@ type activeTable struct {
 	pages []*activePage
 
 	// Derived.
-	byTicket  map[uint32]uint32 // ticket → record
-	byHold    dense.Map         // holdRef.key → ticket
+	byTicket  dense.Map // ticket → 1 + record
+	byHold    dense.Map // holdRef.key → ticket
 	free      []uint32
 	deadlines deadlines
 }
 
-func (t *activeTable) init() {
-	t.byTicket, t.byHold = make(map[uint32]uint32), dense.Map{}
+// find returns the number of a ticket's record.
+func (t *activeTable) find(ticket uint32) (at uint32, ok bool) {
+	n := t.byTicket.Get(uint64(ticket))
+	return n - 1, n != 0
 }
 
 // get returns a ticket's record for reading, or nil.
 func (t *activeTable) get(ticket uint32) *active {
-	at, ok := t.byTicket[ticket]
+	at, ok := t.find(ticket)
 	if !ok {
 		return nil
 	}
@@ -88,14 +90,15 @@ func (t *activeTable) put(gen uint64, ticket uint32, deadline int64) uint64 {
 	t.free = t.free[:len(t.free)-1]
 	a := t.own(gen, at)
 	*a = active{ticket: ticket, deadline: deadline}
-	t.byTicket[ticket] = at
+	t.byTicket.Set(uint64(ticket), 1+at)
 	t.deadlines.add(deadline, ticket)
 	return a.sum()
 }
 
 // change lets write change a record, and returns the difference to its digest.
 func (t *activeTable) change(gen uint64, ticket uint32, write func(*active)) uint64 {
-	a := t.own(gen, t.byTicket[ticket])
+	at, _ := t.find(ticket)
+	a := t.own(gen, at)
 	was := a.sum()
 	write(a)
 	return a.sum() - was
@@ -103,14 +106,14 @@ func (t *activeTable) change(gen uint64, ticket uint32, write func(*active)) uin
 
 // remove removes a record, and returns its digest.
 func (t *activeTable) remove(gen uint64, ticket uint32) uint64 {
-	at := t.byTicket[ticket]
+	at, _ := t.find(ticket)
 	a := t.own(gen, at)
 	sum := a.sum()
 	for _, h := range a.holds {
 		t.byHold.Set(h.key(), 0)
 	}
 	*a = active{}
-	delete(t.byTicket, ticket)
+	t.byTicket.Set(uint64(ticket), 0)
 	t.free = append(t.free, at)
 	return sum
 }

@@ -125,7 +125,8 @@ func (r *Room) checkTicket(c *recount, n uint32) error {
 
 func (r *Room) checkActive(c *recount) error {
 	holds := 0
-	for ticket := range r.active.byTicket {
+	for key := range r.active.byTicket.Keys() {
+		ticket := uint32(key)
 		a := r.active.get(ticket)
 		if a.ticket != ticket {
 			return fmt.Errorf("the admission of ticket %d names ticket %d", ticket, a.ticket)
@@ -141,7 +142,7 @@ func (r *Room) checkActive(c *recount) error {
 	if holds != r.active.byHold.Len() {
 		return fmt.Errorf("%d holds of sessions are indexed, but there are %d", r.active.byHold.Len(), holds)
 	}
-	if n := len(r.active.byTicket); uint32(n) != r.countInside() {
+	if n := r.active.byTicket.Len(); uint32(n) != r.countInside() {
 		return fmt.Errorf("%d admissions, but %d tickets are admitted", n, r.countInside())
 	}
 	return nil

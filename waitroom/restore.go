@@ -219,12 +219,12 @@ func (r *Room) readTickets(f *frame.Reader) {
 func (r *Room) readActive(f *frame.Reader) {
 	no, n := f.U32(), f.U32()
 	f.InOrder(no)
-	if n == 0 || n > activeInFrame || uint64(no)*activeInFrame != uint64(len(r.active.byTicket)) {
-		f.Fail("%d admissions in frame %d, %d before", n, no, len(r.active.byTicket))
+	if n == 0 || n > activeInFrame || uint64(no)*activeInFrame != uint64(r.active.byTicket.Len()) {
+		f.Fail("%d admissions in frame %d, %d before", n, no, r.active.byTicket.Len())
 	}
 	for last := uint32(0); n > 0 && f.Err == nil; n-- {
 		ticket, deadline, holds := f.U32(), f.I64(), f.U8()
-		if _, twice := r.active.byTicket[ticket]; twice || !r.hasTicket(ticket) || ticket <= last {
+		if r.active.get(ticket) != nil || !r.hasTicket(ticket) || ticket <= last {
 			f.Fail("an admission of ticket %d in room %s", ticket, r.id)
 			return
 		}

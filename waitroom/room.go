@@ -82,7 +82,6 @@ func newRoom(rs *Rooms, no uint32, c *OpenRoom, now int64) *Room {
 
 // init sets what is derived, for an empty room.
 func (r *Room) init() {
-	r.active.init()
 	r.guests.init()
 	r.lobby = make([]uint32, 1+len(r.cfg.Tiers))
 	r.lanes = make([]lane, 1+len(r.cfg.Tiers))

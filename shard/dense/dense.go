@@ -1,6 +1,8 @@
 // Package dense has a map for keys that come nearly in sequence, such as the numbers of holds.
 package dense
 
+import "iter"
+
 // run is how many consecutive keys share an entry: their values fill one cache line.
 const run = 16
 
@@ -34,3 +36,16 @@ func (m *Map) Set(key uint64, value uint32) {
 
 // Len returns the number of keys.
 func (m *Map) Len() int { return m.len }
+
+// Keys returns the keys, in no order.
+func (m *Map) Keys() iter.Seq[uint64] {
+	return func(yield func(uint64) bool) {
+		for no, values := range m.runs {
+			for i, v := range values {
+				if v != 0 && !yield(no*run+uint64(i)) {
+					return
+				}
+			}
+		}
+	}
+}

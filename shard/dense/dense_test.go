@@ -1,7 +1,9 @@
 package dense
 
 import (
+	"maps"
 	"math/rand/v2"
+	"slices"
 	"testing"
 )
 
@@ -18,6 +20,9 @@ func TestMapAgainstBuiltIn(t *testing.T) {
 		if want[key] = value; value == 0 {
 			delete(want, key)
 		}
+	}
+	if got := slices.Sorted(m.Keys()); !slices.Equal(got, slices.Sorted(maps.Keys(want))) {
+		t.Errorf("the keys are %v, want those of %v", got, want)
 	}
 	for key := range want {
 		m.Set(key, 0)
