@@ -10,12 +10,16 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// Close stops the proposer: new requests fail, and so do those that are not in an entry yet.
-// It must be called only once. The caller then shuts raft down, which ends the entries in
-// flight, and calls Wait.
+// drainWait is how long Close waits for the entries in flight. It passes only without a quorum, or on a stalled disk.
+const drainWait = time.Second
+
+// Close stops the proposer: new requests fail, and so do those that are not in an entry yet. It lets the entries in flight
+// complete, because raft may abandon them at shutdown: see Wait. It must be called only once. The caller then shuts raft down,
+// and calls Wait.
 func (p *Proposer) Close() {
 	p.stopTaking(outcome.ErrClosed)
 	close(p.stop)
+	p.endsWithin(drainWait)
 }
 
 // futuresWait is how long Wait waits for raft's last futures after raft has ended.
@@ -26,17 +30,25 @@ const futuresWait = 2 * time.Second
 // with outcome.Unknown, and the goroutine of awaitEntries, which waits for that future, never ends.
 func (p *Proposer) Wait() {
 	<-p.runEnded
+	if !p.endsWithin(futuresWait) {
+		p.failInFlight(outcome.ErrClosed)
+	}
+}
+
+// endsWithin waits for the proposer's goroutines, and reports whether they have ended in time.
+func (p *Proposer) endsWithin(d time.Duration) bool {
 	landed := make(chan struct{})
 	go func() {
 		p.wg.Wait()
 		close(landed)
 	}()
-	late := time.NewTimer(futuresWait)
+	late := time.NewTimer(d)
 	defer late.Stop()
 	select {
 	case <-landed:
+		return true
 	case <-late.C:
-		p.failInFlight(outcome.ErrClosed)
+		return false
 	}
 }
 

@@ -507,6 +507,23 @@ func TestProposerEndsWithoutAnswers(t *testing.T) {
 	}
 }
 
+// TestCloseWaitsForEntries checks that raft is not shut down under an entry that is about to complete.
+func TestCloseWaitsForEntries(t *testing.T) {
+	b := newBench(t)
+	b.stop, b.submitted = make(chan struct{}), make(chan *entry, 1)
+	r := claimOf(1)
+	e, f := b.fly(r), silentFuture{end: make(chan struct{})}
+	e.future = f
+	b.submitted <- e
+	close(b.submitted)
+	b.wg.Add(1)
+	go b.awaitEntries()
+	go func() { <-b.stop; close(f.end) }()
+	if b.Close(); !answered(r) {
+		t.Error("the entry is still in flight")
+	}
+}
+
 // TestLargestEntry checks that entries never exceed command.MaxEntry, even with the largest commands.
 func TestLargestEntry(t *testing.T) {
 	b := newBench(t)
