@@ -17,10 +17,10 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// ClusterVersion is the newest cluster version whose log entries and snapshots this release can read: that of its newest
-// command. The directory's leader raises the cluster's own version by a log entry once all nodes
-// can read the next one. Until then no node writes what that version introduces.
-var ClusterVersion = opcode.Newest()
+// ClusterVersion is the newest cluster version whose log entries and snapshots this release can read. The directory's
+// leader raises the cluster's own version by a log entry once all nodes can read the next one. Until then no node
+// writes what that version introduces.
+var ClusterVersion = opcode.Newest
 
 // The cluster versions that introduced something that earlier releases cannot read. Version 1 has everything up to
 // holds over several groups, version 2 membership and checksums.
@@ -37,6 +37,8 @@ const (
 
 	// IsolationVersion has the quotas, shares and bounds that keep one caller from harming another.
 	IsolationVersion = shard.IsolationVersion
+	// TicketsVersion has individual tickets and the ledgers of bookings.
+	TicketsVersion = shard.TicketsVersion
 )
 
 // ClusterConfig configures a node of a cluster whose nodes may change.

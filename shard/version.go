@@ -10,6 +10,9 @@ import (
 // a group records.
 const IsolationVersion = 10
 
+// TicketsVersion is the cluster version from which each ticket is an individual, and each booking has a ledger.
+const TicketsVersion = 11
+
 // Upgrade makes a group follow the rules of a cluster version from this entry on. Replicas of two releases apply one log, and
 // old logs are replayed, so a change to what an existing command does must depend on [State.Version]. The version never falls.
 type Upgrade struct{ Version uint32 }
@@ -20,7 +23,7 @@ func (*Upgrade) Op() *opcode.Op { return opUpgrade }
 
 func (c *Upgrade) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Version)
-	f.Require(c.Version <= opcode.Newest(), "the cluster version is newer than this release") // halt rather than diverge
+	f.Require(c.Version <= opcode.Newest, "the cluster version is newer than this release") // halt rather than diverge
 }
 
 // MinVersion implements [opcode.Versioned].
@@ -47,8 +50,8 @@ func writeVersion(f *frame.Writer, version uint32) {
 func (s *State) readVersion(f *frame.Reader) frame.Kind {
 	s.version = f.U32()
 	f.Done()
-	if s.version == 0 || s.version > opcode.Newest() {
-		f.Fail("the group has cluster version %d, and this release reads up to %d", s.version, opcode.Newest())
+	if s.version == 0 || s.version > opcode.Newest {
+		f.Fail("the group has cluster version %d, and this release reads up to %d", s.version, opcode.Newest)
 	}
 	return f.Read()
 }

@@ -90,7 +90,7 @@ func Define[T any, P interface {
 		table = &officeOps
 	}
 	reserved := !op.Office && slices.Contains([]uint8{PrefixAdmission, PrefixFormerKey, PrefixOffice, PrefixTerms, PrefixAPIKey}, op.Number)
-	if table[op.Number] != nil || reserved || op.Number == 0 || op.Since == 0 {
+	if table[op.Number] != nil || reserved || op.Number == 0 || op.Since == 0 || op.Since > Newest {
 		panic(fmt.Sprintf("opcode: %T needs a cluster version and an unused number, and has %+v", P(nil), op))
 	}
 	op.empty = func() Command { return P(new(T)) }
@@ -109,13 +109,9 @@ func Find(number uint8, office bool) *Op {
 // All returns the ops of all packages that are linked into the binary.
 func All() []*Op { return slices.Clone(defined) }
 
-// Newest returns the highest cluster version that an op needs.
-func Newest() (version uint32) {
-	for _, op := range defined {
-		version = max(version, op.Since)
-	}
-	return version
-}
+// Newest is the newest cluster version that this release supports. It need not have ops of its own: a version may only
+// change what existing commands do.
+const Newest uint32 = 11
 
 // New returns an empty command of the op's type.
 func (op *Op) New() Command { return op.empty() }
