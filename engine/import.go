@@ -48,7 +48,19 @@ type ImportItem struct {
 	BookedAt  time.Time // zero: now
 	Amount    *Money    // what was paid there; nil: nothing is known
 	PaymentID string    // the payment's id there, up to 200 bytes
+	// Tickets describes some or all of the seats and places above. Tickets without an amount share what the others leave
+	// of Amount equally. If all have one, the rest of Amount is a fee per booking. Without Amount, it is their sum.
+	Tickets []ImportTicket
 	OrderDetails
+}
+
+// ImportTicket is what another system knows about one ticket of an ImportItem.
+type ImportTicket struct {
+	SeatID     string // one of ImportItem.SeatIDs; empty for a place in an area
+	AreaID     string // each ImportTicket with an AreaID is the next place in that area
+	TicketType string // need not be one of the event's types
+	Name       string // the attendee's
+	Amount     *Money // what was paid for it, with its fees; nil: unknown
 }
 
 // ImportStatus says what became of an ImportItem.
