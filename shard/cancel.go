@@ -3,6 +3,7 @@ package shard
 import (
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/journal"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
 )
@@ -12,13 +13,23 @@ type CancelSeats struct {
 	Event   uint32
 	Booking uint32
 	Seats   []uint32 // as in Hold; none: all remaining seats, also of a bundle
-	Refund  int64    // minor units, at most what can still be refunded; without Seats ignored: everything is refunded
+	Refund  int64    // minor units, at most what can still be refunded; without Seats ignored: all but Keep is refunded
+	Keep    int64    // without Seats: how much not to refund, see State.Keep
 	Key     inventory.Key
 }
 
-var opCancelSeats = opcode.Define[CancelSeats](opcode.Op{Number: 30, Since: 4})
+var (
+	opCancelSeats   = opcode.Define[CancelSeats](opcode.Op{Number: 30, Since: 4})
+	opCancelAndKeep = opcode.Define[CancelSeats](opcode.Op{Number: 145, Since: TicketsVersion}) // with Keep
+)
 
-func (*CancelSeats) Op() *opcode.Op                         { return opCancelSeats }
+func (c *CancelSeats) Op() *opcode.Op {
+	if c.Keep != 0 {
+		return opCancelAndKeep
+	}
+	return opCancelSeats
+}
+
 func (c *CancelSeats) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
 
 func (c *CancelSeats) Fields(f *fields.Fields) {
@@ -26,6 +37,10 @@ func (c *CancelSeats) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Booking)
 	f.Seats(&c.Seats, seating.MaxSeatsPerHold)
 	fields.Fixed64(f, &c.Refund)
+	if f.Variant() == opCancelAndKeep.Number {
+		fields.Fixed64(f, &c.Keep)
+		f.Require(c.Keep > 0, "the amount to keep is not positive")
+	}
 	keyField(f, &c.Key)
 	f.Require(len(c.Seats) <= seating.MaxSeatsPerHold, "the cancellation has too many seats")
 }
@@ -66,6 +81,7 @@ func (c *CancelSeats) apply(s *State, now int64, out *Result) {
 // outlasts its last seat, because they are refunded only when they are sold.
 func (s *State) cancelSeats(now int64, c *CancelSeats, left []uint32) {
 	e := s.own(c.Event)
+	s.Keep(now, c.Event, c.Booking, c.Keep)
 	if len(left) == 0 && (len(c.Seats) == 0 || !s.office.Resells(c.Event, c.Booking)) {
 		s.cancelAndRefund(now, e, c.Booking)
 		return
@@ -87,6 +103,9 @@ func (s *State) checkoutStateOf(c *CancelSeats) CheckoutState {
 
 // seatsKept returns the seats that the booking keeps; nil: all are cancelled.
 func (s *State) seatsKept(e *inventory.Event, c *CancelSeats) ([]uint32, error) {
+	if c.Keep != 0 && (c.Keep < 0 || len(c.Seats) > 0 || s.version < TicketsVersion) {
+		return nil, inventory.ErrBadRequest
+	}
 	if len(c.Seats) == 0 {
 		return nil, nil
 	}
@@ -109,29 +128,35 @@ func (s *State) seatsKept(e *inventory.Event, c *CancelSeats) ([]uint32, error) 
 
 // trim cancels some of a booking's seats.
 func (s *State) trim(now int64, e *inventory.Event, c *CancelSeats, left []uint32) {
-	s.Refund(now, e.No(), c.Booking, c.Refund)
+	s.Refund(now, e.No(), c.Booking, c.Refund, journal.ForCancellation)
 	e.Vacate(c.Booking, c.Seats)
 	e.KeepSeats(c.Booking, left)
 	s.noteChange(now, e, c.Booking, inventory.ChangeTrimmed, nil)
 }
 
 // cancelAndRefund cancels a booking and its bundle, unless that was done before, and refunds all money that
-// is left.
+// is neither refunded nor kept.
 func (s *State) cancelAndRefund(now int64, e *inventory.Event, n uint32) {
 	b := *e.Booking(n)
 	if b.State != inventory.BookingBooked {
 		return
 	}
-	if b.Money == inventory.MoneyElsewhere {
+	left, why := s.refundable(e, n), journal.ForCancellation
+	if of := s.PaidFor(e.No(), n); of != 0 && e.Booking(of).State == inventory.BookingBooked {
+		why = journal.ForMove // the change that it paid for was not made
+	}
+	if b.Money == inventory.MoneyElsewhere || s.journaled(e, n, journal.Kept) > 0 { // the payment stands, and is not voided
+		s.refundRecord(now, e, n, left, why)
 		s.cancelWithBundle(now, e, n, inventory.ChangeCancelled)
 		return
 	}
 	money, number := inventory.MoneyReturning, b.Checkout
 	if r := s.checkouts.Get(b.Checkout); r != nil && r.state == CheckoutBooked {
+		s.record(now, e, journal.Entry{Payment: n, Kind: journal.Refund, Reason: why, Amount: left})
 		next := *r
 		next.unwind("the booking was cancelled")
 		s.putCheckout(b.Checkout, next)
-	} else if at, ok := s.addRefund(now, e, n, s.refundable(&b)); ok {
+	} else if at, ok := s.addRefund(now, e, n, left, why); ok {
 		number = at
 	} else if r == nil || r.state != CheckoutRefunding {
 		money = inventory.MoneyReturned
@@ -143,16 +168,44 @@ func (s *State) cancelAndRefund(now int64, e *inventory.Event, n uint32) {
 	s.cancelWithBundle(now, e, n, inventory.ChangeCancelled)
 }
 
-// refundable returns how much of the money of a booking and its bundle can still be refunded.
-func (s *State) refundable(b *inventory.Booking) int64 {
+// refundable returns how much of the money of a booking record and its bundle is neither refunded nor kept.
+func (s *State) refundable(e *inventory.Event, n uint32) int64 {
+	b := e.Booking(n)
+	left := s.PaidAmount(b) - b.Refunded
 	if r := s.checkouts.Get(b.Checkout); r != nil {
-		return r.refundable()
+		left = r.refundable()
+	} else if b.Money == inventory.MoneyElsewhere {
+		left -= s.journaled(e, n, journal.Refund)
 	}
-	return s.paidAmount(b) - b.Refunded
+	return left - s.journaled(e, n, journal.Kept)
 }
 
-// paidAmount returns the amount of a booking's checkout, including a bundle's parts in all groups.
-func (s *State) paidAmount(b *inventory.Booking) int64 {
+// Refunding returns how much of the money of a booking record and its bundle its provider has yet to refund. Read-only.
+func (s *State) Refunding(b *inventory.Booking) int64 {
+	switch r := s.checkouts.Get(b.Checkout); {
+	case r == nil:
+		return 0
+	case r.state == CheckoutUnwinding:
+		return r.amount - r.returned
+	default:
+		return r.refunding + r.next
+	}
+}
+
+// record adds an entry to the journal, unless its amount is 0.
+func (s *State) record(now int64, e *inventory.Event, entry journal.Entry) {
+	if entry.At = now; entry.Amount > 0 && s.version >= TicketsVersion {
+		s.office.Record(e.No(), entry)
+	}
+}
+
+// journaled returns the sum of a booking record's entries of one kind.
+func (s *State) journaled(e *inventory.Event, n uint32, kind journal.Kind) int64 {
+	return journal.Sum(s.office.Journal(e.No(), n), kind)
+}
+
+// PaidAmount returns the amount of a booking's checkout, including a bundle's parts in all groups. Read-only.
+func (s *State) PaidAmount(b *inventory.Booking) int64 {
 	r := s.bundles.Get(b.Bundle)
 	if r == nil {
 		return b.Amount
@@ -174,9 +227,14 @@ func (s *State) finishWithoutRefund(now int64, n uint32) {
 }
 
 // addRefund adds amount to the booking's refunds, after any current one. It returns the checkout that makes the
-// refund; false if the amount is 0, or if another system has taken the money.
-func (s *State) addRefund(now int64, e *inventory.Event, n uint32, amount int64) (number uint32, ok bool) {
-	if amount == 0 || e.Booking(n).Money == inventory.MoneyElsewhere {
+// refund; false if the amount is 0, or if another system has taken the money, and now owes it.
+func (s *State) addRefund(now int64, e *inventory.Event, n uint32, amount int64, why journal.Reason) (number uint32, ok bool) {
+	elsewhere := e.Booking(n).Money == inventory.MoneyElsewhere
+	if elsewhere { // the other system may have taken less than the tickets are worth here
+		amount = min(amount, s.refundable(e, n))
+	}
+	s.record(now, e, journal.Entry{Payment: n, Kind: journal.Refund, Reason: why, Amount: amount})
+	if amount == 0 || elsewhere {
 		return 0, false
 	}
 	number = e.Booking(n).Checkout
@@ -202,7 +260,7 @@ func (s *State) checkoutFrom(now int64, e *inventory.Event, n uint32) checkout {
 	b := e.Booking(n)
 	method, payment := splitPayment(string(e.BookingPayment(n)))
 	return checkout{
-		state: CheckoutCaptured, event: e.No(), hold: b.Hold, booking: n, amount: s.paidAmount(b), currency: b.Currency,
+		state: CheckoutCaptured, event: e.No(), hold: b.Hold, booking: n, amount: s.PaidAmount(b), currency: b.Currency,
 		began: b.BookedAt, until: b.BookedAt, endedAt: now, returned: b.Refunded, method: method, payment: payment,
 	}
 }

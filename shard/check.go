@@ -238,7 +238,8 @@ func (s *State) checkMoney(e *inventory.Event, n uint32, b *inventory.Booking) e
 	if !slices.Contains(moneyStates[r.state], b.Money) {
 		return fmt.Errorf("its money is in state %d, but its checkout in state %d", b.Money, r.state)
 	}
-	if stands := b.State == inventory.BookingBooked; stands != slices.Contains(bookedStates, r.state) && (stands || r.state != CheckoutRefunding) {
+	mayKeep := s.version >= TicketsVersion // a cancelled booking can have money that is not refunded
+	if stands := b.State == inventory.BookingBooked; stands != slices.Contains(bookedStates, r.state) && (stands || r.state != CheckoutRefunding && !mayKeep) {
 		return fmt.Errorf("it is in state %d, but its checkout in state %d", b.State, r.state)
 	}
 	return nil

@@ -91,6 +91,7 @@ type checkout struct {
 	method    string
 	payment   string
 	reason    string
+	seller    string          // as in Pay; the box office stores it with the booking
 	pending   *pendingPayment // set while the seats may still be sold; some providers find a payment only by its options
 }
 
@@ -127,6 +128,9 @@ func (r *checkout) Sum(n uint32) uint64 {
 	}
 	for _, text := range [...]string{r.method, r.payment, r.reason} {
 		h = frame.MixBytes(h, []byte(text))
+	}
+	if r.seller != "" {
+		h = frame.MixBytes(h, []byte(r.seller))
 	}
 	if p := r.pending; p != nil {
 		h = frame.MixBytes(frame.MixBytes(frame.Mix(h, uint64(p.ends)^frame.K2), p.key.Hash[:]), p.key.Print[:])

@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/journal"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/table"
 )
@@ -97,6 +98,9 @@ func (c *EndPayment) valid() bool {
 func (s *State) endPayment(now int64, c *EndPayment, r checkout) {
 	report, was := Settle{Checkout: c.Checkout, Word: r.endedAs(), Step: c.Step}, r.info(c.Checkout)
 	effects[r.state][report.Word](s, &step{now: now, n: c.Checkout, r: r, settle: &report})
+	if r.booking != 0 && report.Word == ReportRefunded {
+		s.record(now, s.at(r.event), journal.Entry{Payment: r.booking, Kind: journal.Payout, Amount: was.Owes(), From: r.returned, By: string(c.By)})
+	}
 	s.endings.Put(s.endings.Add(s.gen), ending{
 		at: now, state: s.checkouts.Get(c.Checkout).state, event: r.event, hold: r.hold, booking: r.booking, try: r.try, step: r.returned,
 		amount: was.Owes(), currency: r.currency, method: r.method, payment: r.payment, by: string(c.By), reason: string(c.Reason),

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/journal"
 )
 
 // An extra payment is what a buyer pays when a booking is moved to more expensive seats. It is a booking record of its
@@ -103,38 +104,54 @@ func (s *State) cancelExtraPayments(now int64, event, booking uint32) {
 	}
 }
 
-// Refundable returns how much of the money for a booking, with its extra payments and its bundle, can still be
-// refunded. Read-only.
+// Refundable returns how much of the money for a booking, with its extra payments and its bundle, is neither
+// refunded nor kept. Read-only.
 func (s *State) Refundable(event, booking uint32) int64 {
 	e := s.at(event)
-	left := s.refundable(e.Booking(booking))
+	left := s.refundable(e, booking)
 	for _, n := range s.ExtraPayments(event, booking) {
-		left += s.refundable(e.Booking(n))
+		left += s.refundable(e, n)
 	}
 	return left
 }
 
 // Refund refunds an amount, at most Refundable. The last payment is refunded first.
-func (s *State) Refund(now int64, event, booking uint32, amount int64) {
+func (s *State) Refund(now int64, event, booking uint32, amount int64, why journal.Reason) {
 	s.beginFeed()
 	e := s.own(event)
 	for _, n := range slices.Backward(s.ExtraPayments(event, booking)) {
-		part := min(amount, s.refundable(e.Booking(n)))
-		s.refundRecord(now, e, n, part)
+		part := min(amount, s.refundable(e, n))
+		s.refundRecord(now, e, n, part, why)
 		amount -= part
 	}
-	s.refundRecord(now, e, booking, amount)
+	s.refundRecord(now, e, booking, amount, why)
 }
 
-func (s *State) refundRecord(now int64, e *inventory.Event, booking uint32, amount int64) {
-	n, ok := s.addRefund(now, e, booking, amount)
+// Keep makes up to amount of a booking's money the organizer's for good: no later refund includes it. The first payment is
+// kept first. It is for tickets that the same command then cancels, and needs TicketsVersion.
+func (s *State) Keep(now int64, event, booking uint32, amount int64) {
+	if amount == 0 {
+		return
+	}
+	e := s.own(event)
+	for _, n := range slices.Insert(s.ExtraPayments(event, booking), 0, booking) {
+		part := min(amount, s.refundable(e, n))
+		s.record(now, e, journal.Entry{Payment: n, Kind: journal.Kept, Reason: journal.ForCancellation, Amount: part})
+		amount -= part
+	}
+}
+
+func (s *State) refundRecord(now int64, e *inventory.Event, booking uint32, amount int64, why journal.Reason) {
+	n, ok := s.addRefund(now, e, booking, amount, why)
 	if !ok {
 		return
 	}
-	e.Amend(booking, func(r *inventory.Booking) {
-		r.Checkout = n
-		if r.Money != inventory.MoneyReserved {
-			r.Money = inventory.MoneyReturning
-		}
-	})
+	for _, part := range s.bookedTogether(e, booking) {
+		s.own(part.Event).Amend(part.Booking, func(r *inventory.Booking) {
+			r.Checkout = n
+			if r.Money != inventory.MoneyReserved {
+				r.Money = inventory.MoneyReturning
+			}
+		})
+	}
 }

@@ -1,6 +1,11 @@
 package shard
 
-import "github.com/usherhq/usher/shard/inventory"
+import (
+	"iter"
+
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/journal"
+)
 
 // The methods in this file are for package boxoffice, whose commands change events, holds and bookings in ways that a
 // sale does not need.
@@ -16,6 +21,10 @@ type Office interface {
 	Resells(event, booking uint32) bool
 	// VoucherIsGone reports whether an ended hold had a voucher that others have used up since.
 	VoucherIsGone(event, hold uint32) bool
+	// Record adds an entry to an event's journal.
+	Record(event uint32, e journal.Entry)
+	// Journal returns the entries about a booking record, the oldest first. Callers must not change them.
+	Journal(event, payment uint32) iter.Seq[*journal.Entry]
 }
 
 // noOffice is the Office of a state that has none.
@@ -25,6 +34,11 @@ func (noOffice) PaidFor(_, _ uint32) uint32      { return 0 }
 func (noOffice) PaymentsOf(_, _ uint32) []uint32 { return nil }
 func (noOffice) Resells(_, _ uint32) bool        { return false }
 func (noOffice) VoucherIsGone(_, _ uint32) bool  { return false }
+func (noOffice) Record(uint32, journal.Entry)    {}
+
+func (noOffice) Journal(_, _ uint32) iter.Seq[*journal.Entry] {
+	return func(func(*journal.Entry) bool) {}
+}
 
 // SetOffice sets whom the state asks. From then on it lists its sales for TakeSales, which must be called after each command.
 func (s *State) SetOffice(o Office) { s.office, s.watchSales = o, true }
@@ -79,6 +93,14 @@ func (s *State) TakeSales() []Sale {
 	return sales
 }
 
+// SellerOf returns Pay.Seller of a sale that TakeSales has just returned. Read-only.
+func (s *State) SellerOf(sale Sale) string {
+	if r := s.checkouts.Get(s.at(sale.Event).Booking(sale.Booking).Checkout); r != nil {
+		return r.seller
+	}
+	return ""
+}
+
 // sell books a hold, and returns the booking's number.
 func (s *State) sell(now int64, e *inventory.Event, hold uint32, c *inventory.Sale) uint32 {
 	n := e.Sell(now, hold, c)
@@ -124,7 +146,7 @@ func (s *State) TakeBack(now int64, event, booking uint32, seats []uint32) {
 // refunded before. It returns how much that is.
 func (s *State) RefundResold(now int64, event, booking uint32, amount int64) int64 {
 	amount = min(amount, s.Refundable(event, booking))
-	s.Refund(now, event, booking, amount)
+	s.Refund(now, event, booking, amount, journal.ForResale)
 	s.NoteChange(now, event, booking, inventory.ChangeResale, nil)
 	return amount
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/journal"
 	"github.com/usherhq/usher/shard/opcode"
 )
 
@@ -21,12 +22,22 @@ type Pay struct {
 	Method   []byte        // name of the provider, 1…MaxMethodLen
 	Options  []byte        // the provider's own fields, ≤ MaxOptionsLen; forgotten once the payment is authorized
 	Grace    int64         // milliseconds, 0…MaxTTL
+	Seller   string        // through whom it is sold, ≤ journal.MaxName bytes; empty: unknown
 	Key      inventory.Key // remembered by the event once the checkout has sold the seats or was declined
 }
 
-var opPay = opcode.Define[Pay](opcode.Op{Number: 28, Since: 4})
+var (
+	opPay       = opcode.Define[Pay](opcode.Op{Number: 28, Since: 4})
+	opPaySeller = opcode.Define[Pay](opcode.Op{Number: 146, Since: TicketsVersion}) // with Seller
+)
 
-func (*Pay) Op() *opcode.Op                         { return opPay }
+func (c *Pay) Op() *opcode.Op {
+	if c.Seller != "" {
+		return opPaySeller
+	}
+	return opPay
+}
+
 func (c *Pay) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
 func (c *Pay) Reset()                               { *c = Pay{} }
 
@@ -40,6 +51,10 @@ func (c *Pay) Fields(f *fields.Fields) {
 	fields.Blob(f, fields.Len8, &c.Method, MaxMethodLen)
 	fields.Blob(f, fields.Len16, &c.Options, MaxOptionsLen)
 	fields.Fixed32(f, &c.Grace)
+	if f.Variant() == opPaySeller.Number {
+		fields.Blob(f, fields.Len8, &c.Seller, journal.MaxName)
+		f.Require(0 < len(c.Seller) && len(c.Seller) <= journal.MaxName, "the seller's name is empty or too long")
+	}
 	keyField(f, &c.Key)
 	f.Require(0 < len(c.Method) && len(c.Method) <= MaxMethodLen, "the payment method is empty or too long")
 	f.Require(len(c.Options) <= MaxOptionsLen, "the payment options are too long")
@@ -97,7 +112,7 @@ func (c *Pay) valid() bool {
 		total += part
 	}
 	return len(c.Method) > 0 && len(c.Method) <= MaxMethodLen && !bytes.ContainsRune(c.Method, ':') &&
-		len(c.Options) <= MaxOptionsLen && len(c.Parts) <= MaxItems && (len(c.Parts) == 0 || total == c.Amount) &&
+		len(c.Options) <= MaxOptionsLen && len(c.Seller) <= journal.MaxName && len(c.Parts) <= MaxItems && (len(c.Parts) == 0 || total == c.Amount) &&
 		c.Amount >= 0 && (c.Amount == 0 || c.Currency != [3]byte{}) && c.Grace >= 0 && c.Grace <= inventory.MaxTTL
 }
 
@@ -167,7 +182,7 @@ func (s *State) checkRemembered(e *inventory.Event, c *Pay) error {
 func (c *Pay) record(now, ends int64) checkout {
 	return checkout{
 		state: CheckoutPaying, event: c.Event, hold: c.Hold, amount: c.Amount, currency: c.Currency,
-		began: now, method: string(c.Method),
+		began: now, method: string(c.Method), seller: c.Seller,
 		pending: &pendingPayment{ends: ends, parts: slices.Clone(c.Parts), options: slices.Clone(c.Options), key: c.Key},
 	}
 }

@@ -299,6 +299,10 @@ func (s *State) cancelUncollected(t *step) {
 	t.r.finish(t.now, CheckoutUncollected)
 	s.putCheckout(t.n, t.r)
 	e := s.own(t.r.event)
+	if !s.isStillBooked(&t.r) { // it was cancelled, and some of its money was to be kept
+		s.setMoney(t, inventory.ChangeUncollected, func(b *inventory.Booking) { b.Money = inventory.MoneyUncollected })
+		return
+	}
 	for _, p := range s.bookedTogether(e, t.r.booking) {
 		s.own(p.Event).Amend(p.Booking, func(b *inventory.Booking) { b.Money = inventory.MoneyUncollected })
 	}
@@ -366,7 +370,7 @@ func (s *State) noteRefund(t *step) {
 	switch {
 	case r.refunding > 0:
 		money = inventory.MoneyReturning
-	case !s.isStillBooked(r):
+	case !s.isStillBooked(r) && (r.returned == r.amount || s.version < TicketsVersion): // otherwise the rest is kept
 		s.finishRefunded(t)
 		return
 	default:
@@ -376,7 +380,7 @@ func (s *State) noteRefund(t *step) {
 		r.finish(t.now, CheckoutCaptured)
 	}
 	s.putCheckout(t.n, *r)
-	s.setMoney(t, inventory.ChangeRefunded, func(b *inventory.Booking) { b.Money, b.Refunded = money, r.returned })
+	s.setMoney(t, inventory.ChangeRefunded, func(b *inventory.Booking) { b.Money, b.Refunded = money, min(r.returned, b.Amount) })
 }
 
 // isStillBooked reports whether the checkout's booking has not been cancelled.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/journal"
 )
 
 // snapshotVersion is the newest version. A state is written in the oldest version that can hold it, so that older
@@ -210,8 +211,16 @@ func (s *State) readFeed(f *frame.Reader, kind frame.Kind) frame.Kind {
 	return kind
 }
 
+// checkoutHasSeller is set in the state of a checkout in a snapshot if its seller follows.
+const checkoutHasSeller = 0x80
+
 func (r *checkout) Write(f *frame.Writer) {
-	f.U8(uint8(r.state))
+	if r.seller == "" {
+		f.U8(uint8(r.state))
+	} else {
+		f.U8(uint8(r.state | checkoutHasSeller))
+		f.Str([]byte(r.seller))
+	}
 	f.Flag(r.taken)
 	f.Flag(r.late)
 	f.U8(r.channel)
@@ -249,7 +258,10 @@ func (s *State) readCheckouts(f *frame.Reader) frame.Kind {
 }
 
 func (r *checkout) read(f *frame.Reader) {
-	r.state, r.taken, r.late, r.channel = CheckoutState(f.U8()), f.Flag(), f.Flag(), f.U8()
+	if r.state = CheckoutState(f.U8()); r.state&checkoutHasSeller != 0 {
+		r.state, r.seller = r.state&^checkoutHasSeller, string(f.Str(journal.MaxName))
+	}
+	r.taken, r.late, r.channel = f.Flag(), f.Flag(), f.U8()
 	copy(r.currency[:], f.Take(3))
 	for _, v := range [...]*uint32{&r.event, &r.hold, &r.booking, &r.try} {
 		*v = f.U32()

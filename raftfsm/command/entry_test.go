@@ -158,6 +158,8 @@ func everyCommand() []Envelope {
 		{Cmd: &waitroom.Admit{Limit: 9, Shared: true}},
 		{Cmd: &directory.ActivateEvent{EventID: "a:1", Placement: [16]byte{1}}},
 		{Cmd: &directory.Tombstones{Group: 1, Count: 2}},
+		{Cmd: &shard.CancelSeats{Event: 1, Booking: 2, Keep: 3, Key: key}},
+		{Cmd: &shard.Pay{Event: 1, Hold: 2, Method: []byte("cash"), Options: []byte("{}"), Seller: "till 2", Key: key}},
 	}
 }
 

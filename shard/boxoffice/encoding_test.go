@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/journal"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
 )
@@ -34,6 +35,7 @@ var encodings = []struct {
 	{&LimitHolds{Event: 1, IfVersion: 2, Limits: inventory.HoldLimits{Life: 3, BuyerSeats: 4}}, "01020304"},
 	{&DropCharts{Sums: shard.Sums{{3}}}, "0103"},
 	{&ChangeVouchers{Event: 1, IfVersion: 2, Limit: 3, List: []Voucher{{Code: "A", InSettings: true, Withdrawn: true, Uses: 4, Percent: 5, Amount: 6, Currency: [3]byte{'E', 'U', 'R'}}}, Key: inventory.Key{Hash: [16]byte{7}}}, "010203010a0000000141010104050c45555207"},
+	{&PayOut{Event: 1, Booking: 2, Payouts: []journal.Entry{{Payment: 2, Kind: journal.Payout, Amount: 4, From: 5, By: "a"}}, Key: inventory.Key{Hash: [16]byte{6}}}, "01020102030008000a016106"},
 	{&LeaveWaitlist{Event: 1, Party: 2}, "0102"},
 	{&GiveBack{Event: 1, Booking: 2, Seats: []uint32{3}, Has: []Place{{Seat: 3, Amount: 4000}}, Key: inventory.Key{Hash: [16]byte{6}, Print: [32]byte{7}}}, "010201030103c03e00000600000000000000000000000000000007"},
 	{&TakeBack{Event: 1, Booking: 2, Seats: []uint32{3, inventory.AreaCode(0, 2)}, Key: inventory.Key{Hash: [16]byte{6}, Print: [32]byte{7}}}, "0102020382808080080600000000000000000000000000000007"},

@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/journal"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
 )
@@ -124,7 +125,7 @@ func (c *MoveBooking) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 		if c.Refund > 0 {
-			o.seats.Refund(now, c.Event, c.Booking, c.Refund)
+			o.seats.Refund(now, c.Event, c.Booking, c.Refund, journal.ForMove)
 		}
 		o.rebook(now, c.Event, c.Booking, &c.Exchange)
 		_, take := c.Seats()

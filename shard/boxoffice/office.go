@@ -125,6 +125,7 @@ func (o *Office) Revision() uint64 { return o.taken + uint64(len(o.changed)) }
 func (o *Office) After(now int64) {
 	for _, sale := range o.seats.TakeSales() {
 		o.storeOrder(sale)
+		o.noteSeller(sale)
 		if o.slot(sale.Event) == (slot{}) {
 			continue
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/journal"
 	"github.com/usherhq/usher/shard/opcode"
 )
 
@@ -34,7 +35,11 @@ func (c *PayOrder) Fields(f *fields.Fields) {
 	f.I64(&p.Grace)
 	key(f, &p.Key)
 	c.Order.list(f)
+	f.Text(&p.Seller, journal.MaxName)
 }
+
+// MinVersion implements [opcode.Versioned].
+func (c *PayOrder) MinVersion() uint32 { return c.Pay.Op().Since }
 
 // orderBytesPerKey is how many bytes of an order cost a buyer one record of its share, see inventory.Event.Charge. An order is
 // kept for a month even if it is never paid.

@@ -22,6 +22,8 @@ const (
 	frameCheckins     frame.Kind = 10
 	frameVouchers     frame.Kind = 35
 	frameRound        frame.Kind = 40
+	frameJournal      frame.Kind = 55
+	frameSellers      frame.Kind = 56
 	frameTrailer      frame.Kind = 255
 )
 

@@ -57,7 +57,7 @@ func (c *Refunds) add(s *shard.State, ev *inventory.Event, n uint32, at int64) {
 	taken, back := false, cancelled
 	for _, record := range append(s.ExtraPayments(ev.No(), n), n) {
 		if p := ev.Booking(record); p.Amount > 0 && p.Money != inventory.MoneyUncollected && p.Money != inventory.MoneyElsewhere {
-			taken, back = true, back && p.Money == inventory.MoneyReturned
+			taken, back = true, back && p.Money != inventory.MoneyReturning && p.Money != inventory.MoneyReserved
 		}
 	}
 	if !taken {

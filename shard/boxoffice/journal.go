@@ -1,0 +1,179 @@
+package boxoffice
+
+import (
+	"fmt"
+	"iter"
+	"slices"
+	"sort"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/journal"
+	"github.com/usherhq/usher/shard/opcode"
+)
+
+// PayOut records that refunds of a booking were paid out by the shop, or by the system that it was imported from. Only the
+// caller knows which payment methods these are, so it works out the entries.
+type PayOut struct {
+	Event, Booking uint32
+	Payouts        []journal.Entry // their At is ignored
+	Key            inventory.Key
+}
+
+var opPayOut = opcode.Define[PayOut](opcode.Op{Number: 90, Since: shard.TicketsVersion, Office: true})
+
+func (*PayOut) Op() *opcode.Op { return opPayOut }
+
+func (c *PayOut) Fields(f *fields.Fields) {
+	f.U32(&c.Event)
+	f.U32(&c.Booking)
+	fields.List(f, &c.Payouts, maxExtraPayments, func(f *fields.Fields, e *journal.Entry) { e.Fields(f) })
+	key(f, &c.Key)
+}
+
+// apply records all of the payouts, or none. The error is ErrBookingChanged if one of their refunds was paid out before.
+func (c *PayOut) apply(o *Office, now int64, out *shard.Result) {
+	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
+		if out.Err = c.refuse(o, e); out.Err != nil {
+			return
+		}
+		for _, p := range c.Payouts {
+			p.At = now
+			o.Record(c.Event, p)
+		}
+		if out.Number = c.Booking; len(c.Payouts) > 0 {
+			o.seats.NoteChange(now, c.Event, c.Booking, inventory.ChangeDetails, nil)
+		}
+	})
+}
+
+func (c *PayOut) refuse(o *Office, e *inventory.Event) error {
+	if !o.seats.BookingIsShown(c.Event, c.Booking) {
+		return inventory.ErrUnknownBooking
+	}
+	for i, p := range c.Payouts {
+		if !p.Valid() || p.Kind != journal.Payout || p.Payment != c.Booking && o.PaidFor(c.Event, p.Payment) != c.Booking ||
+			p.Amount > o.seats.PaidAmount(e.Booking(p.Payment))-p.From {
+			return inventory.ErrBadRequest
+		}
+		overlaps := func(q journal.Entry) bool {
+			return q.Kind == journal.Payout && q.Payment == p.Payment && q.From < p.From+p.Amount && p.From < q.From+q.Amount
+		}
+		if slices.ContainsFunc(c.Payouts[:i], overlaps) {
+			return inventory.ErrBadRequest
+		}
+		for earlier := range o.Journal(c.Event, p.Payment) {
+			if overlaps(*earlier) {
+				return ErrBookingChanged
+			}
+		}
+	}
+	return nil
+}
+
+// journalRecord is an entry in its table.
+type journalRecord struct{ journal.Entry }
+
+func (r *journalRecord) keptUntil() int64 { return never }
+
+// entries has the journal of an event's payments.
+type entries struct {
+	*ledger[journalRecord, *journalRecord]
+	byPayment map[uint32][]uint32 // record numbers, ascending
+}
+
+func (t *entries) init() {
+	t.byPayment = make(map[uint32][]uint32)
+	t.ledger = newLedger(frameJournal, func(n uint32, r *journalRecord) { addTo(t.byPayment, r.Payment, n) }, nil)
+}
+
+func (t *entries) of(payment uint32) iter.Seq[*journal.Entry] {
+	return func(yield func(*journal.Entry) bool) {
+		for _, n := range t.byPayment[payment] {
+			if !yield(&t.get(n).Entry) {
+				return
+			}
+		}
+	}
+}
+
+// Record implements shard.Office.
+func (o *Office) Record(event uint32, e journal.Entry) {
+	o.write(event).journal.add(o.gen, journalRecord{e})
+}
+
+// Journal implements shard.Office.
+func (o *Office) Journal(event, payment uint32) iter.Seq[*journal.Entry] {
+	return o.read(event).journal.of(payment)
+}
+
+// check verifies that no payment has more kept or paid out than its amount.
+func (t *entries) check(seats *shard.State, e *inventory.Event) error {
+	for n, r := range t.all() {
+		if !r.Valid() || !hasBooking(e, r.Payment) {
+			return fmt.Errorf("journal entry %d is %+v", n, r.Entry)
+		}
+		if t.byPayment[r.Payment][0] != n {
+			continue
+		}
+		b := e.Booking(r.Payment)
+		kept, paidOut := journal.Sum(t.of(r.Payment), journal.Kept), journal.Sum(t.of(r.Payment), journal.Payout)
+		if amount := seats.PaidAmount(b); kept > amount || paidOut > amount {
+			return fmt.Errorf("of the %d that booking %d has paid, %d is kept and %d was paid out", amount, r.Payment, kept, paidOut)
+		}
+	}
+	return nil
+}
+
+// sellerRun says who has sold an event's bookings from one on, until the next run. An event that is sold through one shop
+// therefore needs one record, however many bookings it has.
+type sellerRun struct {
+	From   uint32
+	Seller string // empty: unknown
+}
+
+// Fields lists the fields of the record.
+func (r *sellerRun) Fields(f *fields.Fields) {
+	f.U32(&r.From)
+	f.Text(&r.Seller, journal.MaxName)
+}
+
+func (r *sellerRun) keptUntil() int64 { return never }
+
+// sellers has these runs, ascending by From.
+type sellers struct{ *ledger[sellerRun, *sellerRun] }
+
+func (t *sellers) init() { t.ledger = newLedger(frameSellers, func(uint32, *sellerRun) {}, nil) }
+
+func (t *sellers) of(booking uint32) string {
+	n := t.last()
+	if n > 0 && t.get(n).From > booking {
+		n = uint32(sort.Search(int(n), func(i int) bool { return t.get(uint32(i)+1).From > booking }))
+	}
+	if n == 0 {
+		return ""
+	}
+	return t.get(n).Seller
+}
+
+func (t *sellers) check(e *inventory.Event) error {
+	from := uint32(0)
+	for n, r := range t.all() {
+		if r.From <= from || !hasBooking(e, r.From) {
+			return fmt.Errorf("seller %d begins at booking %d, and the one before at %d", n, r.From, from)
+		}
+		from = r.From
+	}
+	return nil
+}
+
+// noteSeller stores who has made a sale. Sales come in the order of their bookings.
+func (o *Office) noteSeller(sale shard.Sale) {
+	if seller := o.seats.SellerOf(sale); seller != o.Seller(sale.Event, sale.Booking) {
+		o.write(sale.Event).sellers.add(o.gen, sellerRun{From: sale.Booking, Seller: seller})
+	}
+}
+
+// Seller returns through whom a booking was sold, or an extra payment taken; empty: unknown. Read-only.
+func (o *Office) Seller(event, payment uint32) string { return o.read(event).sellers.of(payment) }

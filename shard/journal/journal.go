@@ -1,0 +1,76 @@
+// Package journal defines the entries that record what became of a booking's money after its sale.
+//
+// A payment is a booking record: that of the sale, or an extra payment for a change. The record has the payment's amount,
+// time and method, and its checkout has the progress of its refunds. The journal has only what these cannot tell, so an
+// ordinary sale has no entry. Entries are never changed or removed.
+//
+// Package shard writes entries wherever it moves money, package boxoffice stores them with their event, and package
+// engine/internal/billing combines them with the records into the ledger that callers see.
+package journal
+
+import (
+	"iter"
+
+	"github.com/usherhq/usher/shard/fields"
+)
+
+// MaxName is the maximum size in bytes of the name of a seller, or of whoever pays a refund out.
+const MaxName = 128
+
+// Kind says what an entry records.
+type Kind uint8
+
+// The kinds of entries. The numbers are in snapshots and never change.
+const (
+	Refund Kind = 1 // money is due to the buyer
+	Kept   Kind = 2 // money for cancelled tickets stays with the organizer, and is never refunded
+	Payout Kind = 3 // refunds were made without a provider
+)
+
+// Reason says why money is refunded or kept.
+type Reason uint8
+
+// The reasons. The numbers are in snapshots and never change.
+const (
+	ForCancellation Reason = 1
+	ForMove         Reason = 2 // or another change of tickets
+	ForResale       Reason = 3
+)
+
+// Entry is a fact about one payment.
+type Entry struct {
+	Payment uint32 // the number of its booking record
+	Kind    Kind
+	Reason  Reason // 0 for a Payout
+	Amount  int64  // minor units, above 0
+	At      int64  // unix ms
+	// A Payout settles Amount of the payment's refunds, after the first From minor units of them.
+	From int64
+	By   string // who paid it out; may be empty
+}
+
+// Fields lists the fields of the entry.
+func (e *Entry) Fields(f *fields.Fields) {
+	f.U32(&e.Payment)
+	fields.Enum(f, &e.Kind, Payout)
+	fields.Enum(f, &e.Reason, ForResale)
+	f.I64(&e.Amount)
+	f.I64(&e.At)
+	f.I64(&e.From)
+	f.Text(&e.By, MaxName)
+}
+
+// Valid reports whether the entry's values are in range.
+func (e *Entry) Valid() bool {
+	return e.Kind != 0 && e.Amount > 0 && e.From >= 0 && (e.Reason == 0) == (e.Kind == Payout) && len(e.By) <= MaxName
+}
+
+// Sum adds up the entries of one kind.
+func Sum(entries iter.Seq[*Entry], kind Kind) (amount int64) {
+	for e := range entries {
+		if e.Kind == kind {
+			amount += e.Amount
+		}
+	}
+	return amount
+}
