@@ -238,11 +238,29 @@ func checkClaimSize(ref *catalog.Event, people int) error {
 var (
 	// ErrUnknownVoucher means that the event has no voucher with the code in the request.
 	ErrUnknownVoucher = errors.New("usher: the event has no voucher with this code")
-	// ErrVoucherUsedUp means that the voucher has reached its Voucher.Uses limit of holds and bookings.
+	// ErrVoucherUsedUp means that the voucher has reached its limit of Voucher.Uses or Voucher.Tickets.
 	ErrVoucherUsedUp = boxoffice.ErrVoucherUsedUp
+	// ErrVoucherExpired means that Voucher.ValidUntil has passed.
+	ErrVoucherExpired = boxoffice.ErrVoucherExpired
+	// ErrVoucherTooSmall means that the voucher covers fewer tickets than the claim is for; *VoucherTooSmallError says how many.
+	ErrVoucherTooSmall = boxoffice.ErrVoucherTooSmall
 	// ErrTicketsMissing means that a ticket type is only sold together with others; *TicketsMissingError says with which.
 	ErrTicketsMissing = errors.New("usher: some ticket types are sold only together with others")
 )
+
+// VoucherTooSmallError says how many tickets a claim with the voucher can be for, because of Voucher.TicketsPerUse or of what is
+// left of Voucher.Tickets.
+type VoucherTooSmallError struct {
+	EventID string
+	Limit   int // seats and places, at least 1
+}
+
+func (e *VoucherTooSmallError) Error() string {
+	return fmt.Sprintf("usher: the voucher covers at most %d of these tickets of %s", e.Limit, e.EventID)
+}
+
+// Is makes errors.Is(err, ErrVoucherTooSmall) true.
+func (e *VoucherTooSmallError) Is(target error) bool { return target == ErrVoucherTooSmall }
 
 // TicketsMissingError identifies a ticket type in a claim that lacks the accompanying tickets required by
 // EventSpec.TicketRules.
@@ -273,6 +291,8 @@ func rejection(ref *catalog.Event, res *shard.Result, ids []string) error {
 			limit = ref.Settings.Limits.PerHolder
 		}
 		return &LimitError{EventID: ref.ID, Limit: limit, Has: res.HolderSeats(), AtATime: errors.Is(res.Err, inventory.ErrHeldLimit)}
+	case errors.Is(res.Err, ErrVoucherTooSmall):
+		return &VoucherTooSmallError{EventID: ref.ID, Limit: int(res.Count)}
 	case errors.Is(res.Err, ErrNotExtendable):
 		return &NotExtendableError{ExpiresAt: unixMilli(res.Expires), MaxHoldSeconds: res.HoldLife()}
 	case errors.Is(res.Err, ErrOrphanSeats):

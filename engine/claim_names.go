@@ -270,6 +270,7 @@ func (b *termsBuilder) build(people int) error {
 		if found, err := vouchers.SetTerms(b.ref, t); !found || err != nil {
 			return cmp.Or(err, ErrUnknownVoucher)
 		}
+		t.SetTickets(uint32(people))
 	}
 	return nil
 }

@@ -62,6 +62,8 @@ type VoucherUse struct {
 	Code string `json:"code"`
 	Voucher
 	Used int `json:"used"` // the number of holds and bookings that currently use it; a use is freed when one ends
+	// TicketsUsed is the number of their tickets. A ticket is freed when it is cancelled or resold.
+	TicketsUsed int `json:"tickets_used"`
 }
 
 // HasReservedType reports whether one of these tickets is of a type in an event's ReservedTypes. It reads only this replica, and
@@ -125,7 +127,8 @@ func (e *Engine) ListVouchers(ctx context.Context, q VoucherQuery) (VoucherPage,
 		}
 		page.Items = make([]VoucherUse, len(list))
 		for i, one := range list {
-			page.Items[i] = VoucherUse{one.Code, one.Voucher, int(v.Office.VoucherUses(v.No, one.Code))}
+			used := v.Office.VoucherUsage(v.No, one.Code)
+			page.Items[i] = VoucherUse{one.Code, one.Voucher, int(used.Uses), int(used.Tickets)}
 		}
 		return page, err
 	}, input.PageLimit(new(q.Limit)))

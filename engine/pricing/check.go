@@ -17,7 +17,7 @@ import (
 // Limits of an event's settings.
 const (
 	MaxAmount = 1e12      // minor units of a price, fee or voucher
-	MaxUses   = 1_000_000 // of a voucher
+	MaxUses   = 1_000_000 // of a voucher, and its tickets
 	maxFees   = 20
 )
 
@@ -219,7 +219,7 @@ func checkEither(field string, amount *Money, percent Percent) error {
 func (s *Settings) checkVouchers(*Venue) error {
 	for _, code := range sorted(s.Vouchers) {
 		v, field := CodedVoucher{code, s.Vouchers[code]}, "vouchers."+code
-		if err := cmp.Or(v.checkCode(field), v.checkUses(field+".uses"), checkEither(field, v.Amount, v.Percent)); err != nil {
+		if err := cmp.Or(v.checkCode(field), v.checkCounts(field+"."), checkEither(field, v.Amount, v.Percent)); err != nil {
 			return err
 		}
 	}
@@ -228,7 +228,7 @@ func (s *Settings) checkVouchers(*Venue) error {
 
 // Check returns the first problem of a voucher for an event whose prices are in a currency, as a *Problem.
 func (v *CodedVoucher) Check(currency string) error {
-	switch err := cmp.Or(v.checkCode("code"), v.checkUses("uses")); {
+	switch err := cmp.Or(v.checkCode("code"), v.checkCounts("")); {
 	case err != nil:
 		return err
 	case v.Percent < 0 || v.Percent > 100_00 || (v.Amount != nil) == (v.Percent != 0):
@@ -252,11 +252,15 @@ func (v *CodedVoucher) checkCode(field string) error {
 	return nil
 }
 
-func (v *Voucher) checkUses(field string) error {
-	if v.Uses < 0 || v.Uses > MaxUses {
-		return bad(field, "%d is not between 1 and %d", v.Uses, MaxUses)
+// checkCounts checks the limits that are numbers. path comes before the names of their fields.
+func (v *Voucher) checkCounts(path string) error {
+	check := func(field string, n int) error {
+		if n < 0 || n > MaxUses {
+			return bad(path+field, "%d is not between 1 and %d", n, MaxUses)
+		}
+		return nil
 	}
-	return nil
+	return cmp.Or(check("uses", v.Uses), check("tickets", v.Tickets), check("tickets_per_use", v.TicketsPerUse))
 }
 
 // Code normalizes a voucher code to its stored form.

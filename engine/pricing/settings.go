@@ -50,6 +50,14 @@ type Voucher struct {
 	Percent Percent `json:"percent,omitempty"`
 	// Uses is how many holds and bookings may use the voucher at once; 0 means unlimited.
 	Uses int `json:"uses,omitempty"`
+	// ValidUntil is when holds stop getting the voucher; empty means never. It is a date, which includes that day, or a time
+	// such as 2030-05-01 18:00, both in the event's time zone, or RFC 3339. It is stored as RFC 3339, with that zone's offset.
+	ValidUntil string `json:"valid_until,omitempty"`
+	// Tickets is how many tickets of holds and bookings may have the voucher at once; 0 means unlimited. A voucher always
+	// discounts all tickets of its hold, so a claim for more than are left is rejected.
+	Tickets int `json:"tickets,omitempty"`
+	// TicketsPerUse is how many tickets a hold with the voucher may have; 0 means unlimited.
+	TicketsPerUse int `json:"tickets_per_use,omitempty"`
 }
 
 // CodedVoucher is a voucher with its code.

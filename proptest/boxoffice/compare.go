@@ -22,7 +22,7 @@ func (h *House) Verify() error {
 	if v := h.twin.Office.SettingsVersion(0); v != h.settings {
 		return fmt.Errorf("the settings have version %d, want %d", v, h.settings)
 	}
-	if uses := h.twin.Office.VoucherUses(0, voucher); uses != h.voucherUses() || uses > voucherMayBeUsed {
+	if uses := h.twin.Office.VoucherUsage(0, voucher).Uses; uses != h.voucherUses() || uses > voucherMayBeUsed {
 		return fmt.Errorf("the voucher has %d uses, want %d", uses, h.voucherUses())
 	}
 	return errors.Join(h.compareBookings(h.twin), h.compareDoors(h.twin.Office), h.compareVouchers(h.twin.Office), h.compareWaiting())

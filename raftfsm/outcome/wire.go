@@ -57,7 +57,7 @@ var Numbered = map[uint16]error{
 	250: boxoffice.ErrSeatsLeft, 251: boxoffice.ErrAlreadyWaiting, 252: boxoffice.ErrWaitlistFull, 253: boxoffice.ErrUnknownParty,
 	254: boxoffice.ErrNotForResale,
 	260: boxoffice.ErrAlreadyCheckedIn, 261: boxoffice.ErrTicketEnded, 262: boxoffice.ErrUnknownCheckin,
-	340: boxoffice.ErrTooManyVouchers,
+	340: boxoffice.ErrTooManyVouchers, 440: boxoffice.ErrVoucherExpired, 441: boxoffice.ErrVoucherTooSmall,
 
 	300: apikey.ErrRevoked,
 	330: inventory.ErrHeldLimit, 331: inventory.ErrNotExtendable, 332: inventory.ErrKeyShare,

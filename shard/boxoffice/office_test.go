@@ -49,12 +49,10 @@ func (w *world) do(c Command) shard.Result {
 // hold claims seats with these terms, which may be nil, and returns the hold's number.
 func (w *world) hold(terms *Terms, seats ...uint32) (uint32, error) {
 	w.Helper()
-	if terms != nil {
-		if err := w.o.Refuse(terms); err != nil {
-			return 0, err
-		}
-	}
 	var out shard.Result
+	if terms != nil && w.o.Refuses(w.now, terms, &out) {
+		return 0, out.Err
+	}
 	w.s.Apply(w.now, &shard.Hold{Seats: seats, TTL: 60_000, Holder: []byte("ann")}, &out)
 	if out.Err == nil && terms != nil {
 		w.o.NoteTerms(terms, &out)
@@ -166,11 +164,11 @@ func TestVouchersAreUsedUp(t *testing.T) {
 	w.check()
 	w.now += 2 * inventory.Retention // the booked hold is forgotten, but its booking still uses the voucher
 	w.s.Apply(w.now, &shard.Expire{Limit: 1000}, &out)
-	if uses := w.o.VoucherUses(0, "SUMMER"); uses != 1 {
+	if uses := w.o.VoucherUsage(0, "SUMMER").Uses; uses != 1 {
 		t.Errorf("%d uses, want that of the booking", uses)
 	}
 	w.s.Apply(w.now, &shard.Cancel{Booking: 1}, &out)
-	if uses := w.o.VoucherUses(0, "SUMMER"); uses != 0 || out.Err != nil {
+	if uses := w.o.VoucherUsage(0, "SUMMER").Uses; uses != 0 || out.Err != nil {
 		t.Errorf("%d uses after the booking was cancelled: %v", uses, out.Err)
 	}
 }

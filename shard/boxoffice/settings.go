@@ -67,7 +67,7 @@ func (c *ChangeEvent) Fields(f *fields.Fields) {
 // MinVersion implements [opcode.Versioned].
 func (c *ChangeEvent) MinVersion() uint32 {
 	if c.Limits != (inventory.HoldLimits{}) || c.DropOverrides || len(c.Vouchers) > 0 {
-		return shard.IsolationVersion
+		return max(shard.IsolationVersion, versionOf(c.Vouchers))
 	}
 	return 0
 }

@@ -2,6 +2,7 @@ package boxoffice
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
@@ -15,8 +16,15 @@ const (
 	MaxVoucher  = 64 // bytes of a voucher's code
 )
 
-// ErrVoucherUsedUp means that a voucher has been used as often as it may be.
-var ErrVoucherUsedUp = errors.New("usher: the voucher is used up")
+// Errors of claims with a voucher.
+var (
+	// ErrVoucherUsedUp means that a voucher has been used as often, or for as many tickets, as it may be.
+	ErrVoucherUsedUp = errors.New("usher: the voucher is used up")
+	// ErrVoucherExpired means that the voucher's end has passed, by the log's time.
+	ErrVoucherExpired = errors.New("usher: the voucher has expired")
+	// ErrVoucherTooSmall means that a voucher covers fewer tickets than the claim is for. Outcome.Count says how many.
+	ErrVoucherTooSmall = errors.New("usher: the voucher covers fewer tickets")
+)
 
 // Terms say what a claim's seats are to cost. Claims of seats at their usual prices have none.
 type Terms struct {
@@ -30,6 +38,15 @@ type EventTerms struct {
 	HoldTerms
 	VoucherUses uint32 // how many holds and bookings may use the voucher at a time; 0: any number
 	Instead     uint32 // the ended hold, already paid, that the new one is to replace at the same price; 0: none
+	Limits      VoucherLimits
+	Tickets     uint32 // how many seats and places the claim is for; 0 unless Limits counts them
+}
+
+// SetTickets notes how many seats and places the claim is for, once Limits is set.
+func (t *EventTerms) SetTickets(n uint32) {
+	if t.Tickets = 0; t.Limits.Tickets > 0 || t.Limits.PerUse > 0 {
+		t.Tickets = n
+	}
 }
 
 // HoldTerms are the terms that a hold keeps.
@@ -61,6 +78,10 @@ func (t *Terms) Fields(f *fields.Fields) {
 	for i := range t.Events {
 		t.Events[i].Discount.list(f)
 	}
+	for i := range t.Events { // no voucher has limits before shard.TicketsVersion
+		t.Events[i].Limits.list(f)
+		f.U32(&t.Events[i].Tickets)
+	}
 }
 
 func (t *HoldTerms) list(f *fields.Fields) {
@@ -73,31 +94,54 @@ func (t *HoldTerms) list(f *fields.Fields) {
 	f.Text(&t.Voucher, MaxVoucher)
 }
 
-// Refuse returns why a claim with these terms cannot be granted, or nil. Read-only.
-func (o *Office) Refuse(t *Terms) error {
+// Refuses reports whether a claim with these terms cannot be granted at now, and then writes the rejection to out. Read-only.
+func (o *Office) Refuses(now int64, t *Terms, out *shard.Result) bool {
 	for i := range t.Events {
-		e := &t.Events[i]
-		switch {
-		case o.seats.Event(e.Event) == nil:
-			return shard.ErrUnknownEvent
-		case e.Settings != 0 && e.Settings != o.SettingsVersion(e.Event):
-			return ErrSettingsChanged
-		case e.Voucher != "" && e.Instead == 0 && !o.read(e.Event).vouchers.agrees(e):
-			return ErrSettingsChanged
-		case e.VoucherUses > 0 && o.read(e.Event).terms.isUsedUp(o.seats.Event(e.Event), e.Voucher, e.VoucherUses):
-			return ErrVoucherUsedUp
-		case o.VoucherIsGone(e.Event, e.Instead):
-			return ErrVoucherUsedUp
+		if covered, err := o.refuseTerms(now, &t.Events[i], 0); err != nil {
+			out.Reset(now)
+			out.Event, out.Count, out.Err = t.Events[i].Event, covered, err
+			return true
 		}
 	}
-	return nil
+	return false
 }
 
-// VoucherIsGone implements shard.Office.
+// RefusesAfterOffers is Refuses for terms that were valid before BeforeClaim, whose offers may have used their voucher. Read-only.
+func (o *Office) RefusesAfterOffers(now int64, t *Terms, out *shard.Result) bool {
+	contested := func(e EventTerms) bool { return e.Voucher != "" && o.read(e.Event).waitlist.last() > 0 }
+	return slices.ContainsFunc(t.Events, contested) && o.Refuses(now, t, out)
+}
+
+// refuseTerms returns why a new hold cannot have these terms, or nil. It does not count the hold that the new one replaces; 0:
+// none. covered goes with ErrVoucherTooSmall.
+func (o *Office) refuseTerms(now int64, t *EventTerms, replaced uint32) (covered uint32, _ error) {
+	switch {
+	case o.seats.Event(t.Event) == nil:
+		return 0, shard.ErrUnknownEvent
+	case t.Settings != 0 && t.Settings != o.SettingsVersion(t.Event):
+		return 0, ErrSettingsChanged
+	case t.Voucher == "":
+		return 0, nil
+	case t.Instead == 0 && !o.read(t.Event).vouchers.agrees(t):
+		return 0, ErrSettingsChanged
+	case t.Limits.Until != 0 && now >= t.Limits.Until:
+		return 0, ErrVoucherExpired
+	case o.VoucherIsGone(t.Event, t.Instead):
+		return 0, ErrVoucherUsedUp
+	}
+	return o.read(t.Event).refuseUse(o.seats.Event(t.Event), t, replaced)
+}
+
+// VoucherIsGone implements shard.Office. The voucher's end does not count: the hold was made before it.
 func (o *Office) VoucherIsGone(event, hold uint32) bool {
-	kept := &o.read(event).terms
-	r := kept.of(hold)
-	return r != nil && r.VoucherUses > 0 && kept.isUsedUp(o.seats.Event(event), r.Voucher, r.VoucherUses)
+	f := o.read(event)
+	r := f.terms.of(hold)
+	if r == nil {
+		return false
+	}
+	t := EventTerms{HoldTerms: r.HoldTerms, VoucherUses: r.VoucherUses, Limits: VoucherLimits{Tickets: r.VoucherTickets}, Tickets: r.Tickets}
+	_, err := f.refuseUse(o.seats.Event(event), &t, 0)
+	return err != nil
 }
 
 // NoteTerms stores the terms of the holds that a claim was granted.
@@ -118,6 +162,7 @@ func (o *Office) NoteTerms(t *Terms, out *shard.Result) {
 func (o *Office) storeTerms(now int64, hold uint32, t *EventTerms) {
 	kept := &o.write(t.Event).terms
 	r := termsRecord{Hold: hold, HoldTerms: t.HoldTerms, RecheckAt: now + recheckDelay, Instead: t.Instead, VoucherUses: t.VoucherUses}
+	r.VoucherTickets, r.Tickets = t.Limits.Tickets, t.Tickets
 	if ended := kept.of(t.Instead); ended != nil {
 		r.Channel = ended.Channel
 	} else {
@@ -168,7 +213,7 @@ func (o *Office) PriceTerms(event, hold uint32) PriceTerms {
 	return PriceTerms{r.HoldTerms, hold, r.Seats, r.Channel}
 }
 
-// VoucherUses returns how many holds and bookings of an event use a voucher now. Read-only.
-func (o *Office) VoucherUses(event uint32, code string) uint32 {
-	return o.read(event).terms.uses(o.seats.Event(event), code)
+// VoucherUsage returns how much of a voucher the holds and bookings of an event use now. Read-only.
+func (o *Office) VoucherUsage(event uint32, code string) Usage {
+	return o.read(event).usage(o.seats.Event(event), code, 0)
 }

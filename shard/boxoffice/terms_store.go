@@ -1,6 +1,7 @@
 package boxoffice
 
 import (
+	"cmp"
 	"container/heap"
 	"fmt"
 	"slices"
@@ -26,6 +27,9 @@ type termsRecord struct {
 	Instead     uint32   // as in EventTerms, like the next one
 	VoucherUses uint32
 	Channel     ChannelSeats
+
+	VoucherTickets uint32 // EventTerms.Limits.Tickets
+	Tickets        uint32 // as in EventTerms
 }
 
 // Fields lists the fields of the record.
@@ -40,6 +44,8 @@ func (r *termsRecord) Fields(f *fields.Fields) {
 	f.Text(&r.Channel.Name, inventory.MaxChannelName)
 	f.U32s(&r.Channel.Seats, seating.MaxSeatsPerHold)
 	r.Discount.list(f)
+	f.U32(&r.VoucherTickets)
+	f.U32(&r.Tickets)
 }
 
 // keptUntil lets a page of records be dropped as soon as all are empty.
@@ -55,11 +61,15 @@ type terms struct {
 	*ledger[termsRecord, *termsRecord]
 	byHold    dense.Map           // record numbers
 	byVoucher map[string][]uint32 // likewise, ascending
+	claimed   map[string]claimed  // by voucher
 	rechecks  rechecks
 }
 
+// claimed sums up the records of a voucher that say how many tickets they were made for. No hold or booking has more later.
+type claimed struct{ records, tickets int }
+
 func (t *terms) init() {
-	t.byVoucher = make(map[string][]uint32)
+	t.byVoucher, t.claimed = make(map[string][]uint32), make(map[string]claimed)
 	t.ledger = newLedger(frameTerms, t.note, nil)
 }
 
@@ -71,6 +81,9 @@ func (t *terms) note(n uint32, r *termsRecord) {
 	if r.RecheckAt != 0 {
 		t.rechecks = append(t.rechecks, recheck{r.RecheckAt, n}) // heap.Push would allocate
 		heap.Fix(&t.rechecks, len(t.rechecks)-1)
+	}
+	if r.Tickets > 0 && t.byHold.Get(uint64(r.Hold)) != n {
+		t.count(r, 1)
 	}
 	if t.byHold.Set(uint64(r.Hold), n); r.Voucher != "" {
 		addTo(t.byVoucher, r.Voucher, n)
@@ -92,24 +105,66 @@ func (t *terms) noteSale(gen uint64, e *inventory.Event, sale shard.Sale) {
 	t.put(gen, n, r)
 }
 
-// uses counts the holds and bookings that use a voucher.
-func (t *terms) uses(e *inventory.Event, code string) (uses uint32) {
-	for _, n := range t.byVoucher[code] {
-		r := t.get(n)
-		if r.Booking != 0 {
-			if e.Booking(r.Booking).State == inventory.BookingBooked {
-				uses++
-			}
-		} else if h, ok := e.Hold(r.Hold); ok && h.State() == inventory.HoldHeld {
-			uses++
-		}
-	}
-	return uses
+// Usage is how much of a voucher is in use.
+type Usage struct {
+	Uses    uint32 // holds and bookings
+	Tickets uint32 // their seats and places, with those that are for resale and can still be taken back
 }
 
-// isUsedUp reports whether a voucher has been used as often as it may be. It counts only if that is possible.
-func (t *terms) isUsedUp(e *inventory.Event, code string, most uint32) bool {
-	return len(t.byVoucher[code]) >= int(most) && t.uses(e, code) >= most
+// usage counts what uses a voucher, except for one hold; 0: none.
+func (f *file) usage(e *inventory.Event, code string, except uint32) (u Usage) {
+	for _, n := range f.terms.byVoucher[code] {
+		r := f.terms.get(n)
+		if r.Booking != 0 {
+			if e.Booking(r.Booking).State == inventory.BookingBooked {
+				u.Uses++
+				u.Tickets += inventory.People(e.BookingSeats(r.Booking)) + uint32(len(f.resale.openOf(r.Booking)))
+			}
+		} else if h, ok := e.Hold(r.Hold); ok && h.State() == inventory.HoldHeld && r.Hold != except {
+			u.Uses++
+			u.Tickets += inventory.People(h.Seats())
+		}
+	}
+	return u
+}
+
+// refuseUse returns why too little is left of a voucher for a claim with these terms, or nil. The other values are as for
+// Office.refuseTerms. It counts only if a limit can have been reached.
+func (f *file) refuseUse(e *inventory.Event, t *EventTerms, replaced uint32) (covered uint32, _ error) {
+	var used Usage
+	records, most := uint32(len(f.terms.byVoucher[t.Voucher])), t.Limits.Tickets
+	if t.VoucherUses > 0 && records >= t.VoucherUses || most > 0 && f.terms.mayExceed(t.Voucher, t.Tickets, most) {
+		used = f.usage(e, t.Voucher, replaced)
+	}
+	if t.VoucherUses > 0 && used.Uses >= t.VoucherUses || most > 0 && used.Tickets >= most {
+		return 0, ErrVoucherUsedUp
+	}
+	covered = cmp.Or(t.Limits.PerUse, t.Tickets)
+	if most > 0 {
+		covered = min(covered, most-used.Tickets)
+	}
+	if covered < t.Tickets {
+		return covered, ErrVoucherTooSmall
+	}
+	return 0, nil
+}
+
+// mayExceed returns false only if a voucher stays within its limit with so many more tickets.
+func (t *terms) mayExceed(code string, more, limit uint32) bool {
+	claimed := t.claimed[code]
+	return claimed.records < len(t.byVoucher[code]) || claimed.tickets+int(more) > int(limit)
+}
+
+// count adds a record to claimed (sign 1), or takes it away (sign -1).
+func (t *terms) count(r *termsRecord, sign int) {
+	if r.Tickets == 0 {
+		return
+	}
+	c := t.claimed[r.Voucher]
+	t.claimed[r.Voucher] = claimed{c.records + sign, c.tickets + sign*int(r.Tickets)}
+	if c.records+sign == 0 {
+		delete(t.claimed, r.Voucher)
+	}
 }
 
 // recheck is a time at which to check a record.
@@ -159,6 +214,7 @@ func (t *terms) forgetEnded(gen uint64, e *inventory.Event, now int64, limit int
 		}
 		t.byHold.Set(uint64(r.Hold), 0)
 		removeFrom(t.byVoucher, r.Voucher, next.n)
+		t.count(r, -1)
 		t.put(gen, next.n, termsRecord{})
 	}
 	return done

@@ -29,6 +29,7 @@ type Voucher struct {
 	Currency [3]byte
 	Percent  uint32 // in hundredths
 	Uses     uint32 // as EventTerms.VoucherUses
+	Limits   VoucherLimits
 	// InSettings means that the event's settings have the code too. Only then does the list keep a withdrawn voucher.
 	InSettings bool
 	Withdrawn  bool
@@ -43,6 +44,28 @@ func (v *Voucher) Fields(f *fields.Fields) {
 	f.U32(&v.Percent)
 	f.I64(&v.Amount)
 	f.Raw(v.Currency[:])
+	v.Limits.list(f)
+}
+
+// VoucherLimits are the limits of a voucher besides its uses. They need shard.TicketsVersion. A zero means no limit.
+type VoucherLimits struct {
+	Until   int64  // from then on no hold gets the voucher, unix ms
+	Tickets uint32 // how many tickets may have it at a time, see Usage
+	PerUse  uint32 // how many tickets a hold with it may have
+}
+
+func (l *VoucherLimits) list(f *fields.Fields) {
+	f.I64(&l.Until)
+	f.U32(&l.Tickets)
+	f.U32(&l.PerUse)
+}
+
+// versionOf returns the cluster version that changes of vouchers need; 0: that of their command.
+func versionOf(list []Voucher) uint32 {
+	if slices.ContainsFunc(list, func(v Voucher) bool { return v.Limits != VoucherLimits{} }) {
+		return shard.TicketsVersion
+	}
+	return 0
 }
 
 // keptUntil lets a page of records be dropped as soon as all are empty.
@@ -51,6 +74,11 @@ func (v *Voucher) keptUntil() int64 {
 		return 0
 	}
 	return never
+}
+
+// SetTerms gives the terms of a claim the voucher's discount and limits.
+func (v *Voucher) SetTerms(t *EventTerms) {
+	t.Discount, t.VoucherUses, t.Limits = v.Discount(), v.Uses, v.Limits
 }
 
 // Discount returns what a hold with the voucher keeps.
@@ -149,7 +177,7 @@ func (l *vouchers) agrees(t *EventTerms) bool {
 	if v == nil {
 		return !t.Discount.Listed
 	}
-	return !v.Withdrawn && v.Discount() == t.Discount && v.Uses == t.VoucherUses
+	return !v.Withdrawn && v.Discount() == t.Discount && v.Uses == t.VoucherUses && v.Limits == t.Limits
 }
 
 func (l *vouchers) check() error {
@@ -181,6 +209,9 @@ func (c *ChangeVouchers) Fields(f *fields.Fields) {
 	listVouchers(f, &c.List)
 	key(f, &c.Key)
 }
+
+// MinVersion implements [opcode.Versioned].
+func (c *ChangeVouchers) MinVersion() uint32 { return versionOf(c.List) }
 
 // Work implements [opcode.Costly].
 func (c *ChangeVouchers) Work() int { return 1 + len(c.List) }

@@ -80,12 +80,9 @@ func (g *Group) isRevoked(now int64, e *Envelope, out *shard.Result) bool {
 func (g *Group) applyClaim(now int64, e *Envelope, c shard.Command, out *shard.Result) {
 	// Before: the terms must be valid, and the waiting lists of the events are served first. A retry gets its first result,
 	// whatever has become of its terms or its session.
-	if e.Terms != nil && !g.replay(now, e, out) {
-		if err := g.Office.Refuse(e.Terms); err != nil {
-			out.Reset(now)
-			out.Err = err
-			return
-		}
+	newTerms := e.Terms != nil && !g.replay(now, e, out)
+	if newTerms && g.Office.Refuses(now, e.Terms, out) {
+		return
 	}
 	hasFiles := g.Office.HasFiles()
 	for i := 0; hasFiles && i < e.ClaimedItems(); i++ {
@@ -95,6 +92,10 @@ func (g *Group) applyClaim(now int64, e *Envelope, c shard.Command, out *shard.R
 			g.Office.After(now)
 			return
 		}
+	}
+	if newTerms && g.Office.RefusesAfterOffers(now, e.Terms, out) {
+		g.Office.After(now)
+		return
 	}
 
 	if !e.HasAdmission() {
@@ -109,11 +110,11 @@ func (g *Group) applyClaim(now int64, e *Envelope, c shard.Command, out *shard.R
 	if hasFiles && e.ClaimedItems() == 1 { // otherwise out.Count may say which item was granted
 		g.Office.NoteSettings(e.ClaimedEvent(0), out)
 	}
+	if e.Terms != nil && isNew(out) { // first, so that offers count the claim's voucher
+		g.Office.NoteTerms(e.Terms, out)
+	}
 	if h, ok := c.(*shard.Hold); hasFiles || !ok || h.Lease || h.Admitted { // as in apply
 		g.Office.After(now)
-	}
-	if e.Terms != nil && isNew(out) {
-		g.Office.NoteTerms(e.Terms, out)
 	}
 }
 

@@ -21,10 +21,8 @@ func (g *Group) Decided(now int64, e *Envelope, out *shard.Result) bool {
 		if g.replay(now, e, out) {
 			return true
 		}
-		if e.Terms != nil {
-			if out.Err = g.Office.Refuse(e.Terms); out.Err != nil {
-				return true
-			}
+		if e.Terms != nil && g.Office.Refuses(now, e.Terms, out) {
+			return true
 		}
 		for i := 0; e.HasAdmission() && i < e.ClaimedItems(); i++ {
 			// The first claim of a session begins it, even if that claim loses, so it must go through the log.

@@ -220,6 +220,7 @@ func IsRefusal(err error) bool {
 	for _, refusal := range []error{
 		inventory.ErrSeatsUnavailable, inventory.ErrVersionConflict, inventory.ErrLimitExceeded, inventory.ErrOrphanSeats, inventory.ErrNotOnSale,
 		inventory.ErrPartOfWhole, inventory.ErrUnknownChannel, inventory.ErrTooManyHolds, boxoffice.ErrSettingsChanged, boxoffice.ErrVoucherUsedUp,
+		boxoffice.ErrVoucherExpired, boxoffice.ErrVoucherTooSmall,
 	} {
 		if errors.Is(err, refusal) {
 			return true

@@ -48,18 +48,10 @@ func (s *Settings) SamePrices(t *Settings) bool {
 	return sameCurrency && sameJSON(a, b)
 }
 
-// CheckPrices rejects prices that do not fit the chart, and prices in different currencies. It stores the codes of vouchers in
-// their usual form.
+// CheckPrices rejects prices that do not fit the chart, and prices in different currencies. It gives vouchers their stored form.
 func (s *Settings) CheckPrices(c *chart.Index) error {
-	if len(s.Vouchers) > 0 {
-		vouchers := make(map[string]pricing.Voucher, len(s.Vouchers))
-		for _, code := range input.SortedKeys(s.Vouchers) {
-			if _, twice := vouchers[pricing.Code(code)]; twice {
-				return input.Invalid("vouchers."+code, "is listed twice: codes are case-insensitive")
-			}
-			vouchers[pricing.Code(code)] = s.Vouchers[code]
-		}
-		s.Vouchers = vouchers
+	if err := s.normalizeVouchers(); err != nil {
+		return err
 	}
 	venue := pricing.Venue{HasSeat: func(id string) bool { _, ok := c.Find(id); return ok }}
 	for _, cat := range c.Chart().Categories {

@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/codes"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/internal/settings"
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/raftfsm/command"
@@ -19,6 +20,7 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // perCommand is how many vouchers one command carries, so that the longest ones fit.
@@ -43,7 +45,11 @@ func Add(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, k
 		return 0, nil, err
 	}
 	entries, known := make([]boxoffice.Voucher, len(list)), make(map[string]bool, len(list))
+	ends := ref.Settings.VoucherEnds()
 	for i, v := range list {
+		if err := ends.Normalize(&v.Voucher, ""); err != nil {
+			return 0, nil, input.WithPath(fmt.Sprintf("items[%d].", i), err)
+		}
 		if v.Code == "" {
 			v.Code = fresh[len(made)]
 			made = append(made, v)
@@ -53,6 +59,12 @@ func Add(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, k
 			return 0, nil, input.WithPath(fmt.Sprintf("items[%d].", i), err)
 		}
 		known[v.Code], entries[i] = true, entryOf(v.Code, v.Voucher)
+	}
+	// Before the first part is added, although only a later one may need the version.
+	if since := opcode.Since(&boxoffice.ChangeVouchers{List: entries}); since >= shard.TicketsVersion {
+		if err := ref.Replicas.AwaitVersion(ctx, since, settings.LimitedVouchers); err != nil {
+			return 0, nil, err
+		}
 	}
 	if err := makeRoom(ctx, ref, entries, reserve); err != nil {
 		return 0, nil, err

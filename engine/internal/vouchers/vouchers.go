@@ -14,6 +14,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/settings"
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -25,7 +26,7 @@ const Max = 200_000
 // SetTerms completes the terms of a claim, which have a voucher's code. It returns false if the event has no such voucher.
 func SetTerms(ref *catalog.Event, t *boxoffice.EventTerms) (found bool, err error) {
 	own, found := ref.Settings.Vouchers[t.Voucher]
-	t.VoucherUses = uint32(own.Uses)
+	t.VoucherUses, t.Limits = uint32(own.Uses), settings.VoucherLimits(&own)
 	if found && !ref.OverridesVouchers {
 		return true, nil
 	}
@@ -34,15 +35,20 @@ func SetTerms(ref *catalog.Event, t *boxoffice.EventTerms) (found bool, err erro
 	listed := false
 	err = ref.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) { v, listed = o.Voucher(ref.No, code) })
 	if listed {
-		t.Discount, t.VoucherUses, found = v.Discount(), v.Uses, !v.Withdrawn
+		v.SetTerms(t)
+		found = !v.Withdrawn
 	}
 	return found, err
 }
 
 // Find returns the voucher with a code, which is in its stored form. The caller may change the result.
 func Find(v txn.View, code string) (pricing.Voucher, bool) {
+	return find(v, code, v.Settings.VoucherEnds())
+}
+
+func find(v txn.View, code string, ends *settings.VoucherEnds) (pricing.Voucher, bool) {
 	if entry, listed := v.Office.Voucher(v.No, code); listed {
-		return voucherOf(&entry), !entry.Withdrawn
+		return voucherOf(&entry, ends), !entry.Withdrawn
 	}
 	own, found := v.Settings.Vouchers[code]
 	if own.Amount != nil {
@@ -51,8 +57,11 @@ func Find(v txn.View, code string) (pricing.Voucher, bool) {
 	return own, found
 }
 
-func voucherOf(entry *boxoffice.Voucher) pricing.Voucher {
-	v := pricing.Voucher{Percent: pricing.Percent(entry.Percent), Uses: int(entry.Uses)}
+func voucherOf(entry *boxoffice.Voucher, ends *settings.VoucherEnds) pricing.Voucher {
+	v := pricing.Voucher{
+		Percent: pricing.Percent(entry.Percent), Uses: int(entry.Uses),
+		ValidUntil: ends.Format(entry.Limits.Until), Tickets: int(entry.Limits.Tickets), TicketsPerUse: int(entry.Limits.PerUse),
+	}
 	if v.Percent == 0 {
 		v.Amount = &pricing.Money{Amount: entry.Amount, Currency: string(entry.Currency[:])}
 	}
@@ -61,7 +70,7 @@ func voucherOf(entry *boxoffice.Voucher) pricing.Voucher {
 
 // entryOf returns a checked voucher in the form of the log.
 func entryOf(code string, v pricing.Voucher) boxoffice.Voucher {
-	entry := boxoffice.Voucher{Code: code, Percent: uint32(v.Percent), Uses: uint32(v.Uses)}
+	entry := boxoffice.Voucher{Code: code, Percent: uint32(v.Percent), Uses: uint32(v.Uses), Limits: settings.VoucherLimits(&v)}
 	if v.Amount != nil {
 		entry.Amount = v.Amount.Amount
 		copy(entry.Currency[:], v.Amount.Currency)
@@ -76,9 +85,10 @@ func Page(v txn.View, cursor string, limit int) (page []pricing.CodedVoucher, ne
 	if err != nil {
 		return nil, "", err
 	}
+	ends := v.Settings.VoucherEnds()
 	if after == 0 {
 		for _, code := range input.SortedKeys(v.Settings.Vouchers) {
-			if one, valid := Find(v, code); valid && code > afterCode {
+			if one, valid := find(v, code, ends); valid && code > afterCode {
 				if len(page) == limit {
 					return page, next, nil
 				}
@@ -91,7 +101,7 @@ func Page(v txn.View, cursor string, limit int) (page []pricing.CodedVoucher, ne
 			if len(page) == limit {
 				return page, next, nil
 			}
-			page, next = append(page, pricing.CodedVoucher{Code: entry.Code, Voucher: voucherOf(entry)}), strconv.FormatUint(uint64(n), 10)
+			page, next = append(page, pricing.CodedVoucher{Code: entry.Code, Voucher: voucherOf(entry, ends)}), strconv.FormatUint(uint64(n), 10)
 		}
 	}
 	return page, "", nil

@@ -330,8 +330,21 @@ voucher_used_up:
   status: 409
   title: The voucher is used up
   group: Seats
-  cause: 'The voucher has reached its limit of holds and bookings.'
+  cause: 'The voucher has reached its limit of `uses` or of `tickets`.'
   do: 'Continue without it. A use is freed when a hold ends or a booking is cancelled.'
+voucher_expired:
+  status: 409
+  title: The voucher has expired
+  group: Seats
+  cause: 'The voucher''s `valid_until` has passed.'
+  do: 'Continue without it.'
+voucher_too_small:
+  status: 409
+  title: The voucher covers fewer tickets
+  group: Seats
+  cause: 'The claim is for more tickets than the voucher''s `tickets_per_use`, or than are left of its `tickets`. `limit` says how many it covers.'
+  do: 'Claim at most `limit` tickets with the voucher, and the others in a hold without it.'
+  fields: {event_id: 'metalist:2030-05-01:19:30', limit: 2}
 tickets_missing:
   status: 409
   title: Some tickets are only sold together with others

@@ -488,9 +488,13 @@ paths:
                         percent: {type: number}
                         uses: {type: integer, format: int64, description: How many holds and bookings may use the voucher. Absent if unlimited.}
                         used: {type: integer, format: int64, description: How many currently use it.}
+                        valid_until: {type: string, format: date-time, description: 'When the voucher expires, with the offset of the event''s time zone.'}
+                        tickets: {type: integer, format: int64, description: How many tickets may have the voucher. Absent if unlimited.}
+                        tickets_per_use: {type: integer, format: int64, description: How many tickets one hold with it may have. Absent if unlimited.}
+                        tickets_used: {type: integer, format: int64, description: How many tickets currently have it.}
                   next: {type: string, description: 'Pass this as `after` to get the next page. Absent on the last page.'}
               example:
-                items: [{code: SUMMER, percent: 10, uses: 100, used: 31}]
+                items: [{code: SUMMER, percent: 10, uses: 100, used: 31, tickets_used: 74}]
             text/csv:
               schema: {type: string}
               example: |
@@ -823,6 +827,9 @@ components:
         amount: {$ref: '#/components/schemas/Money'}
         percent: {type: number, exclusiveMinimum: 0, maximum: 100}
         uses: {type: integer, format: int64, minimum: 1, maximum: 10000, description: 'How many holds and bookings may use the voucher at once. A use is freed when its hold or booking ends. Unlimited by default.'}
+        valid_until: {type: string, description: 'When new holds stop getting the voucher: `2030-05-01` (through that day) or `2030-05-01 18:00`, both in the event''s time zone, or RFC 3339. A hold that was made in time keeps its discount, whenever it is paid.'}
+        tickets: {type: integer, format: int64, minimum: 1, maximum: 10000, description: 'How many tickets may have the voucher at once. A ticket is freed when its hold ends, or when it is cancelled or resold. A voucher discounts all tickets of a hold, so a claim for more than are left gets 409 `voucher_too_small`. Unlimited by default.'}
+        tickets_per_use: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'How many tickets one hold with the voucher may have. Unlimited by default.'}
     CodedVoucher:
       type: object
       additionalProperties: false
@@ -832,6 +839,9 @@ components:
         amount: {$ref: '#/components/schemas/Money'}
         percent: {type: number, exclusiveMinimum: 0, maximum: 100}
         uses: {type: integer, format: int64, minimum: 1, maximum: 10000, description: '1 for a single-use voucher. Unlimited by default.'}
+        valid_until: {type: string, description: 'As in a [voucher](#voucher), like the next two.'}
+        tickets: {type: integer, format: int64, minimum: 1, maximum: 10000}
+        tickets_per_use: {type: integer, format: int64, minimum: 1, maximum: 1000}
     NewVouchers:
       type: object
       additionalProperties: false
@@ -842,6 +852,9 @@ components:
         amount: {$ref: '#/components/schemas/Money'}
         percent: {type: number, exclusiveMinimum: 0, maximum: 100}
         uses: {type: integer, format: int64, minimum: 1, maximum: 10000}
+        valid_until: {type: string, description: 'As in a [voucher](#voucher), like the next two.'}
+        tickets: {type: integer, format: int64, minimum: 1, maximum: 10000}
+        tickets_per_use: {type: integer, format: int64, minimum: 1, maximum: 1000}
     ReservedType:
       type: object
       additionalProperties: false

@@ -224,7 +224,7 @@ components:
         retryable: {type: boolean, description: Whether the same request may succeed if retried shortly.}
         outcome: {type: string, enum: [not_applied, unknown, applied], description: 'For writes: whether the write took effect.'}
         field: {type: string, description: 'The invalid field, parameter or header.'}
-        limit: {type: integer, format: int64, description: 'The maximum body size in bytes, the maximum number of seats and places per holder, or the limit of a quota.'}
+        limit: {type: integer, format: int64, description: 'The maximum body size in bytes, the maximum number of seats and places per holder or with a voucher, or the limit of a quota.'}
         event_id: {$ref: '#/components/schemas/EventID', description: The conflicting event.}
         version: {type: integer, format: int64, description: "That event's version."}
         conflicts:

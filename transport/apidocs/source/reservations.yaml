@@ -237,6 +237,8 @@ paths:
       - channel_key_refused
       - unknown_voucher
       - voucher_used_up
+      - voucher_expired
+      - voucher_too_small
       - tickets_missing
       - settings_changed
       - admission_required

@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// MaxUses is how many holds and bookings a voucher can be limited to.
+// MaxUses is how many holds and bookings, or tickets, a voucher can be limited to.
 const MaxUses = 10_000
 
 // readPriceSettings reads the settings of an event that decide what its places cost, besides prices.
@@ -62,7 +62,12 @@ func readFee(body *request.Fields) engine.Fee {
 
 // Voucher reads a voucher without its code.
 func Voucher(body *request.Fields) engine.Voucher {
-	v := engine.Voucher{Uses: int(body.OptionalInteger("uses", 1, MaxUses))}
+	v := engine.Voucher{
+		Uses:          int(body.OptionalInteger("uses", 1, MaxUses)),
+		ValidUntil:    body.OptionalText("valid_until"),
+		Tickets:       int(body.OptionalInteger("tickets", 1, MaxUses)),
+		TicketsPerUse: int(body.OptionalInteger("tickets_per_use", 1, engine.MaxSeatsPerHold)),
+	}
 	v.Amount, v.Percent = readShare(body)
 	return v
 }

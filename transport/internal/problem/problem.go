@@ -88,6 +88,8 @@ var kinds = []struct {
 	{engine.ErrOrphanSeats, Kind{409, "orphan_seats", "Single seats would be left isolated", false}},
 	{engine.ErrUnknownVoucher, Kind{404, "unknown_voucher", "No such voucher", false}},
 	{engine.ErrVoucherUsedUp, Kind{409, "voucher_used_up", "The voucher is used up", false}},
+	{engine.ErrVoucherExpired, Kind{409, "voucher_expired", "The voucher has expired", false}},
+	{engine.ErrVoucherTooSmall, Kind{409, "voucher_too_small", "The voucher covers fewer tickets", false}},
 	{engine.ErrTooManyVouchers, Kind{409, "too_many_vouchers", "The event has reached its voucher limit", false}},
 	{engine.ErrTicketsMissing, Kind{409, "tickets_missing", "Some tickets are only sold together with others", false}},
 	{engine.ErrNoPlan, Kind{409, "no_seating_plan", "Best-available search is not supported for this event", false}},

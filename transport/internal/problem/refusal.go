@@ -25,6 +25,7 @@ func withExtra(p *Problem) *Problem {
 	var due *engine.PaymentRequiredError
 	var waiting *engine.WaitingError
 	var declined *engine.PaymentDeclinedError
+	var small *engine.VoucherTooSmallError
 	var missing *engine.TicketsMissingError
 	var in *engine.CheckedInError
 	var exceeded *quota.Error
@@ -69,6 +70,8 @@ func withExtra(p *Problem) *Problem {
 		if code := payment.DeclineCode(declined.Reason); code != "" {
 			p.Extra["decline_code"] = code
 		}
+	case errors.As(err, &small):
+		p.Extra = map[string]any{"event_id": small.EventID, "limit": small.Limit}
 	case errors.As(err, &missing):
 		p.Extra = map[string]any{"event_id": missing.EventID, "ticket_type": missing.TicketType}
 		if len(missing.Rule.Needs) > 0 {

@@ -357,6 +357,8 @@ export default {
   'error.event_cancelled': 'أُلغيت هذه الفعالية.',
   'error.unknown_voucher': 'هذه القسيمة غير معروفة. يُرجى التحقق من كتابتها.',
   'error.voucher_used_up': 'استُنفدت هذه القسيمة.',
+  'error.voucher_expired': 'انتهت صلاحية هذه القسيمة.',
+  'error.voucher_too_small': 'تغطي هذه القسيمة {count} من تذاكرك كحد أقصى. يُرجى اختيار عدد أقل أو المتابعة من دونها.',
   'error.tickets_missing': 'بعض هذه التذاكر لا يُباع إلا مع تذاكر أخرى.',
   'error.no_seating_plan': 'البحث عن أفضل المقاعد غير متاح في هذه الفعالية. يُرجى الاختيار من المخطط.',
   'error.not_on_sale': 'لم يبدأ بيع تذاكر هذه الفعالية بعد.',

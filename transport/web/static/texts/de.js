@@ -357,6 +357,8 @@ export default {
   'error.event_cancelled': 'Diese Veranstaltung ist abgesagt.',
   'error.unknown_voucher': 'Dieser Gutschein ist hier nicht bekannt. Bitte prüfen Sie die Schreibweise.',
   'error.voucher_used_up': 'Dieser Gutschein ist bereits aufgebraucht.',
+  'error.voucher_expired': 'Dieser Gutschein ist abgelaufen.',
+  'error.voucher_too_small': 'Dieser Gutschein gilt für höchstens {count} Ihrer Tickets. Bitte wählen Sie weniger, oder fahren Sie ohne ihn fort.',
   'error.tickets_missing': 'Einige dieser Tickets werden nur zusammen mit anderen verkauft.',
   'error.no_seating_plan': 'Bei dieser Veranstaltung gibt es keine Bestplatzsuche. Bitte wählen Sie im Saalplan.',
   'error.not_on_sale': 'Der Verkauf für diese Veranstaltung hat noch nicht begonnen.',

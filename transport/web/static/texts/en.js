@@ -376,6 +376,8 @@ export default {
   'error.event_cancelled': 'This event is cancelled.',
   'error.unknown_voucher': 'This voucher code is not valid. Please check the spelling.',
   'error.voucher_used_up': 'This voucher has been used up.',
+  'error.voucher_expired': 'This voucher has expired.',
+  'error.voucher_too_small': 'This voucher covers at most {count} of your tickets. Please choose fewer, or continue without it.',
   'error.tickets_missing': 'Some of these tickets are only sold together with others.',
   'error.no_seating_plan': 'The best seats cannot be found at this event. Please choose on the map.',
   'error.not_on_sale': 'This event is not on sale yet.',

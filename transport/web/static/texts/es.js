@@ -357,6 +357,8 @@ export default {
   'error.event_cancelled': 'Este evento se ha cancelado.',
   'error.unknown_voucher': 'No reconocemos este cupón. Compruebe que está bien escrito.',
   'error.voucher_used_up': 'Este cupón ya se ha agotado.',
+  'error.voucher_expired': 'Este cupón ha caducado.',
+  'error.voucher_too_small': 'Este cupón cubre como máximo {count} de sus entradas. Elija menos, o continúe sin él.',
   'error.tickets_missing': 'Algunas de estas entradas solo se venden junto con otras.',
   'error.no_seating_plan': 'En este evento no se pueden buscar los mejores asientos. Elija en el plano.',
   'error.not_on_sale': 'Este evento aún no está a la venta.',

@@ -357,6 +357,8 @@ export default {
   'error.event_cancelled': 'Cet événement est annulé.',
   'error.unknown_voucher': 'Ce code promo n’est pas reconnu. Veuillez vérifier votre saisie.',
   'error.voucher_used_up': 'Ce code promo est épuisé.',
+  'error.voucher_expired': 'Ce code promo a expiré.',
+  'error.voucher_too_small': 'Ce code promo couvre au maximum {count} de vos billets. Veuillez en choisir moins, ou continuer sans ce code.',
   'error.tickets_missing': 'Certains de ces billets sont vendus uniquement avec d’autres.',
   'error.no_seating_plan': 'La recherche des meilleures places n’est pas disponible pour cet événement. Veuillez choisir sur le plan.',
   'error.not_on_sale': 'Cet événement n’est pas encore en vente.',

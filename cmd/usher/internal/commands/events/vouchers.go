@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -40,14 +41,26 @@ func (c *eventVouchersCmd) Run(ctx context.Context, t *term.Term) error {
 
 func printVouchers(t *term.Term, page *engine.VoucherPage) {
 	table := term.Table{Next: page.Next, Empty: "This event has no vouchers.", Header: "CODE\tDISCOUNT\tUSED\tOF"}
+	limited := slices.ContainsFunc(page.Items, func(v engine.VoucherUse) bool { return v.ValidUntil != "" || v.Tickets+v.TicketsPerUse > 0 })
+	if limited {
+		table.Header += "\tTICKETS\tOF\tPER USE\tVALID UNTIL"
+	}
 	for _, v := range page.Items {
-		uses := "any"
-		if v.Uses > 0 {
-			uses = strconv.Itoa(v.Uses)
+		row := []any{v.Code, amountOrPercent(v.Amount, v.Percent), v.Used, orAny(v.Uses)}
+		if limited {
+			row = append(row, v.TicketsUsed, orAny(v.Tickets), orAny(v.TicketsPerUse), v.ValidUntil)
 		}
-		table.Add(v.Code, amountOrPercent(v.Amount, v.Percent), v.Used, uses)
+		table.Add(row...)
 	}
 	table.Print(t)
+}
+
+// orAny returns a limit, of which 0 means that there is none.
+func orAny(limit int) string {
+	if limit == 0 {
+		return "any"
+	}
+	return strconv.Itoa(limit)
 }
 
 // addVouchersCmd adds vouchers with POST /v1/events/{event_id}/vouchers.
