@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/usherhq/usher/engine/internal/billing"
@@ -16,7 +16,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/engine/saga"
-	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
@@ -43,7 +42,7 @@ type BookRequest struct {
 // buyer must do something, or the provider has not responded within 10 s (the checkout continues, see HoldByID);
 // ErrPaymentOpen if another payment of the hold is in flight; ErrHoldExpired, ErrHoldReleased, ErrStaleFencingToken,
 // ErrTokenRequired (for a lease), ErrAlreadyBooked, ErrUnknownHold, *InvalidError, idempotency errors, and consensus
-// errors.
+// errors. See ErrRemembered for payments that the caller has taken itself.
 func (e *Engine) Book(ctx context.Context, r BookRequest) (Booking, error) {
 	a, err := e.newAttempt(ctx, &r)
 	if err != nil {
@@ -70,14 +69,15 @@ func (e *Engine) Book(ctx context.Context, r BookRequest) (Booking, error) {
 // attempt is one call of Book. It does not use commit, because its result comes from the payment provider, and not from
 // its command.
 type attempt struct {
-	e      *Engine
-	ref    *catalog.Event
-	cmd    shard.Pay
-	former *[16]byte    // see txn.Key.Hash
-	stored shard.Result // Replayed is set if the log already has the result of this request
-	order  boxoffice.Order
-	keyed  bool // the caller gave an idempotency key, so the log may know the request
-	bundle bool
+	e       *Engine
+	ref     *catalog.Event
+	cmd     shard.Pay
+	request txn.Request
+	invalid error        // why the request is rejected, unless it is a retry
+	stored  shard.Result // Replayed is set if the log already has the result of this request
+	order   boxoffice.Order
+	keyed   bool // the caller gave an idempotency key, so the log may know the request
+	bundle  bool
 }
 
 func (e *Engine) newAttempt(ctx context.Context, r *BookRequest) (*attempt, error) {
@@ -89,46 +89,67 @@ func (e *Engine) newAttempt(ctx context.Context, r *BookRequest) (*attempt, erro
 	if err != nil {
 		return nil, err
 	}
-	if err := e.payments.Check(CallerFrom(ctx).Identity, r.PaymentMethod, r.PaymentOptions); err != nil {
-		return nil, err
-	}
 	a := &attempt{e: e, ref: ref, keyed: r.IdempotencyKey != "", cmd: shard.Pay{
 		Event: ref.No, Hold: hold, Token: token, Method: []byte(r.PaymentMethod), Options: r.PaymentOptions, Grace: e.cfg.PaymentGrace.Milliseconds(),
 	}}
-	if err := a.setOrder(ctx, (*orders.Details)(&r.OrderDetails)); err != nil {
-		return nil, err
+	if a.invalid = e.payments.Check(identityFrom(ctx), r.PaymentMethod, r.PaymentOptions); a.invalid != nil && !a.keyed {
+		return nil, a.invalid
 	}
 	key := idempotencyKey(ctx, "book", r.IdempotencyKey)
-	if !a.keyed {
-		a.cmd.Key = key.Random(ref)
-		return a, nil
+	if a.request, err = key.Request(ctx, ref, a.invalid == nil && e.TrustsCaller(r.PaymentMethod)); err != nil {
+		return nil, err
 	}
-	fields := append(make([]string, 0, 5), r.HoldID, strconv.FormatUint(token, 10), r.PaymentMethod, string(r.PaymentOptions))
+	d := (*orders.Details)(&r.OrderDetails)
+	unnamed := a.setOrder(ctx, d)
+	if unnamed != nil { // only the names depend on the state
+		if a.order, err = orders.Convert(ctx, e.catalog, d.WithoutNames(), nil); err != nil {
+			return nil, cmp.Or(a.invalid, err)
+		}
+		a.invalid = cmp.Or(a.invalid, unnamed)
+	}
+	if a.keyed {
+		a.setFingerprint(&key, r, unnamed == nil)
+	} else {
+		a.request.Key = key.Random(ref)
+	}
+	a.cmd.Key = a.request.Key
+	return a, nil
+}
+
+// setFingerprint completes the idempotency key. resolved says whether the order has the request's names.
+func (a *attempt) setFingerprint(key *txn.Key, r *BookRequest, resolved bool) {
+	fields := append(make([]string, 0, 5), r.HoldID, strconv.FormatUint(a.cmd.Token, 10), r.PaymentMethod, string(r.PaymentOptions))
+	numbered := fields
 	if !a.order.IsZero() {
-		fields = append(fields, orders.Fingerprint(&a.order))
+		numbered = append(fields, orders.Fingerprint(&a.order))
 	}
-	a.cmd.Key, a.former, err = key.For(ctx, ref, fields...)
-	return a, err
+	if len(r.Names) == 0 {
+		key.SetFields(&a.request, numbered...)
+		return
+	}
+	key.SetNumberedFields(&a.request, orders.AppendAsSent(slices.Clip(fields), a.order, r.Names), numbered, resolved)
 }
 
 // setOrder converts the order of the booking that the hold will become.
-func (a *attempt) setOrder(ctx context.Context, d *orders.Details) (err error) {
+func (a *attempt) setOrder(ctx context.Context, d *orders.Details) error {
 	if d.IsZero() {
 		return nil
 	}
-	// A hold's seats never change, so any replica that has the hold will do.
-	var info inventory.HoldInfo
-	if err := txn.Group(a.e.replicas, a.ref.Group, func(s *shard.State) { info, _ = s.Event(a.ref.No).HoldInfo(a.cmd.Hold) }); err != nil {
+	return txn.Confirm(ctx, a.ref, func(ref *catalog.Event) (err error) {
+		// A hold's seats never change, so any replica that has the hold will do.
+		var info inventory.HoldInfo
+		if err := txn.Group(a.e.replicas, ref.Group, func(s *shard.State) { info, _ = s.Event(ref.No).HoldInfo(a.cmd.Hold) }); err != nil {
+			return err
+		}
+		h := Hold{EventID: ref.ID}
+		if info.Number != 0 && info.Bundle == 0 {
+			h.SeatIDs, _ = placesOf(ref, info.Seats)
+		} else if h, _, err = readHold(ctx, ref, a.cmd.Hold); err != nil {
+			return err
+		}
+		a.order, err = orders.Convert(ctx, a.e.catalog, d, seatsToName(h.EventID, h.SeatIDs, h.Items))
 		return err
-	}
-	h := Hold{EventID: a.ref.ID}
-	if info.Number != 0 && info.Bundle == 0 {
-		h.SeatIDs, _ = placesOf(a.ref, info.Seats)
-	} else if h, _, err = readHold(ctx, a.ref, a.cmd.Hold); err != nil {
-		return err
-	}
-	a.order, err = orders.Convert(ctx, a.e.catalog, d, seatsToName(h.EventID, h.SeatIDs, h.Items))
-	return err
+	})
 }
 
 // checkHold looks up the result of a retry, rejects a hold that has ended, and sets the amount to pay.
@@ -141,7 +162,7 @@ func (a *attempt) checkHold(ctx context.Context) error {
 			if a.stored.Replayed = a.keyed && a.replay(v.Seats(), v.Now, &a.stored); a.stored.Replayed {
 				return nil
 			}
-			if err := v.Seats().CheckUsable(v.Now, v.No, a.cmd.Hold, a.cmd.Token); err != nil {
+			if err := cmp.Or(a.invalid, v.Seats().CheckUsable(v.Now, v.No, a.cmd.Hold, a.cmd.Token)); err != nil {
 				return err
 			}
 			if info, _ = v.Inventory().HoldInfo(a.cmd.Hold); info.Lease && a.cmd.Token == 0 {
@@ -178,30 +199,20 @@ func (a *attempt) setAmount(ctx context.Context, seats []uint32, bundle *shard.B
 // replay writes the log's result for this request to out, and returns false if there is none. If the request was made under its
 // former key, it has that key from then on.
 func (a *attempt) replay(s *shard.State, now int64, out *shard.Result) bool {
-	a.cmd.Key = s.KnownKey(now, a.ref.No, a.cmd.Key, a.former)
+	a.cmd.Key = s.KnownKey(now, a.ref.No, a.cmd.Key, a.request.Former)
 	return s.Replay(now, a.ref.No, &a.cmd.Key, out)
 }
 
-// rejected responds to a request that the log has rejected. If this same request was paying when the hold
-// expired, it keeps waiting: a late payment may still buy the seats.
-func (a *attempt) rejected(ctx context.Context, why error) (Booking, error) {
-	if !errors.Is(why, ErrHoldExpired) && !errors.Is(why, ErrStaleFencingToken) { // a stale token: other holds have its seats by now
-		return Booking{}, why
+// rejected responds to an attempt that has failed. If this same request is being paid, it keeps waiting: a late payment may
+// buy the seats even if the hold has expired.
+func (a *attempt) rejected(ctx context.Context, why error) (_ Booking, err error) {
+	switch a.stored, err = a.request.Reject(ctx, why); {
+	case err != nil:
+		return Booking{}, err
+	case a.stored.Checkout != 0:
+		return a.awaitOutcome(ctx, a.stored.Number)
 	}
-	var c shard.CheckoutInfo
-	err := txn.Local(ctx, a.ref, func(v txn.View) error {
-		a.stored.Replayed = a.replay(v.Seats(), v.Now, &a.stored)
-		c, _ = v.Seats().CheckoutOf(v.No, a.cmd.Hold)
-		return nil
-	})
-	switch {
-	case err == nil && a.stored.Replayed: // the log has stored a result since
-		return a.respond(ctx, &a.stored)
-	case err != nil || c.Key.Hash != a.cmd.Key.Hash || !c.Key.SameRequest(&a.cmd.Key):
-		return Booking{}, why
-	}
-	a.bundle = len(c.Parts) > 0
-	return a.awaitOutcome(ctx, c.Number)
+	return a.respond(ctx, &a.stored)
 }
 
 // propose writes the checkout to the log. The key makes retries one checkout.
@@ -209,9 +220,7 @@ func (a *attempt) propose(ctx context.Context) (shard.Result, error) {
 	if !a.order.IsZero() { // without a former key: callers had names before there were orders
 		return a.e.replicas.Commit(ctx, a.ref.Group, &boxoffice.PayOrder{Pay: a.cmd, Order: a.order})
 	}
-	r := propose.NewRequest()
-	r.Cmd, r.FormerKey = new(a.cmd), a.former
-	res, err := a.e.replicas.Propose(ctx, a.ref.Group, r, true)
+	res, err := a.request.Propose(ctx, new(a.cmd), true)
 	return res, cmp.Or(err, res.Err)
 }
 
@@ -297,7 +306,9 @@ func (a *attempt) respondToEnd(ctx context.Context, booking uint32) (Booking, er
 
 // respond converts the log's result to the caller's response.
 func (a *attempt) respond(ctx context.Context, res *shard.Result) (Booking, error) {
-	if res.Err != nil {
+	if res.Err == ErrRemembered {
+		return a.rejected(ctx, res.Err)
+	} else if res.Err != nil {
 		return Booking{}, res.Err
 	}
 	if res.Declined() {

@@ -51,13 +51,25 @@ type claim struct {
 	anyOf, sameSeats bool      // as in HoldRequest
 	buyer            bool      // see limitsCaller
 	approved         bool      // Config.Admission has admitted an earlier attempt, and may accept a token only once
-	shared           bool      // the proposer may still read the claim's memory, so it must not be reused
+	confirmed        bool      // this node has caught up with the leader since the request came
+	stage            claimStage
+	shared           bool // the proposer may still read the claim's memory, so it must not be reused
 
 	firstPart   [1]claimPart
 	fewSeats    [4]uint32
 	shortHolder [36]byte // a UUID fits
 	more        *claimMemory
 }
+
+// claimStage is how far prepare has come.
+type claimStage uint8
+
+const (
+	claimUnchecked   claimStage = iota // it checks what depends on the request alone
+	claimChecked                       // it resolves names
+	claimNotAdmitted                   // it has failed at the admission
+	claimAdmitted
+)
 
 // claimPart is what a claim asks of one event.
 type claimPart struct {
@@ -122,10 +134,7 @@ func (c *claim) findEvents(ctx context.Context, r *HoldRequest) error {
 		}
 		c.parts = append(c.parts, claimPart{ref: ref})
 	}
-	if r.AnyOf {
-		return nil
-	}
-	return c.oneCurrency()
+	return nil
 }
 
 // seatsToFind returns SeatIDs, or none if they are too many for a claim.
@@ -139,20 +148,17 @@ func (r *HoldRequest) seatsToFind() []string {
 // errMustWait means that a batched claim cannot be prepared without waiting, and must go alone.
 var errMustWait = errors.New("usher: the claim must wait")
 
-// prepare checks the request, and resolves its names. The events have been found. If the error is about what the events' present
-// settings allow, the key is set.
+// prepare checks the request, and resolves its names. The events have been found.
 func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 	if err := c.prepareCommon(ctx, r); err != nil {
 		return err
 	}
-	items := r.Items
-	if len(items) == 0 {
-		items = []ItemRequest{{
-			EventID: r.EventID, SeatIDs: r.SeatIDs, Areas: r.Areas, Best: r.Best, Expected: r.Expected, IfVersion: r.IfVersion,
-			ChannelKey: r.ChannelKey, Tickets: r.Tickets, Voucher: r.Voucher,
-		}}
+	if c.stage = claimChecked; len(c.parts) > 1 && !r.AnyOf {
+		if err := c.oneCurrency(); err != nil {
+			return err
+		}
 	}
-	people := 0
+	items, people := r.items(), 0
 	for i := range items {
 		p := &c.parts[i]
 		b := itemBuilder{ref: p.ref, in: items[i], found: p.item.Seats, mode: c.mode, routed: c.routing != nil, accept: r.Accept, orphans: r.Orphans, path: r.pathOf(i)}
@@ -164,11 +170,15 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 		if people += n; !r.AnyOf && people > MaxSeatsPerHold {
 			return b.bad("seat_ids", "%d seats and places in all, at most %d are allowed", people, MaxSeatsPerHold)
 		}
-		if err := c.admit(ctx, p.ref, r); err != nil {
-			return err
-		}
 		p.byChannel = len(r.Channels) > 0 && items[i].ChannelKey == ""
 	}
+	for i := range c.parts {
+		if err := c.admit(ctx, c.parts[i].ref, r); err != nil {
+			c.stage = claimNotAdmitted
+			return err
+		}
+	}
+	c.stage = claimAdmitted
 	if err := c.checkOneRoom(); err != nil {
 		return err
 	}
@@ -194,6 +204,17 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 		c.asAsked = r.SeatIDs
 	}
 	return nil
+}
+
+// items returns the request's items, or the only one of a request without any. It is inlined, so that one needs no allocation.
+func (r *HoldRequest) items() []ItemRequest {
+	if len(r.Items) > 0 {
+		return r.Items
+	}
+	return []ItemRequest{{
+		EventID: r.EventID, SeatIDs: r.SeatIDs, Areas: r.Areas, Best: r.Best, Expected: r.Expected, IfVersion: r.IfVersion,
+		ChannelKey: r.ChannelKey, Tickets: r.Tickets, Voucher: r.Voucher,
+	}}
 }
 
 // prepareCommon sets what all parts have in common: holder, mode and TTL.

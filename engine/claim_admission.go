@@ -61,7 +61,7 @@ func (c *claim) admit(ctx context.Context, ref *catalog.Event, r *HoldRequest) (
 	}
 	if err == nil && c.admission.room == nil {
 		c.admission = a
-	} else if err != nil && err != errMustWait {
+	} else if err != nil && err != errMustWait && (c.slab == nil || token == "" || r.IdempotencyKey == "") { // else Hold checks it again
 		c.e.metrics.Admission(err)
 	}
 	return err

@@ -9,7 +9,6 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/bundles"
 	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/seating"
@@ -79,7 +78,7 @@ func (c *claim) runItems(ctx context.Context, h *Hold) error {
 		return c.claimFirstPossible(ctx, h)
 	}
 	if err := c.checkChannelKeys(ctx); err != nil {
-		return c.replayOr(ctx, err, h)
+		return c.reject(ctx, err, h)
 	}
 	if searchHere {
 		return c.claimSameSeats(ctx, h)
@@ -95,17 +94,12 @@ func (c *claim) checkChannelKeys(ctx context.Context) error {
 		if key == [16]byte{} || c.parts[i].byChannel {
 			continue
 		}
-		check := func(v txn.View) error {
+		if err := txn.Local(ctx, ref, func(v txn.View) error {
 			if v.Inventory().ChannelWithKey(key) == "" {
 				return ErrUnknownChannel
 			}
 			return nil
-		}
-		err := txn.Local(ctx, ref, check)
-		if err == ErrUnknownChannel { // the channel may just have got the key
-			err = cmp.Or(c.e.replicas.CatchUp(ctx, ref.Group, replicas.Leader), txn.Local(ctx, ref, check))
-		}
-		if err != nil {
+		}); err != nil {
 			return err
 		}
 	}
@@ -208,7 +202,7 @@ func (c *claim) claimSameSeats(ctx context.Context, h *Hold) (err error) {
 	for range sameTries {
 		var seats []uint32
 		if seats, err = c.findSameSeats(ctx); err != nil {
-			return c.replayOr(ctx, err, h)
+			return c.reject(ctx, err, h)
 		}
 		named := *c
 		named.sameSeats, named.parts = false, slices.Clone(c.parts)

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -12,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/settings"
+	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
@@ -121,8 +121,7 @@ func (c *claim) replay(ctx context.Context, res *shard.Result, h *Hold) error {
 	return nil
 }
 
-// replayOr ends a claim that cannot be proposed: with the earlier hold if its idempotency key was granted one, else with the
-// error why.
+// replayOr writes to h the hold that this replica has for the claim's idempotency key. If it has none, the error is why.
 func (c *claim) replayOr(ctx context.Context, why error, h *Hold) error {
 	if c.key.IsZero() {
 		return why
@@ -135,17 +134,10 @@ func (c *claim) replayOr(ctx context.Context, why error, h *Hold) error {
 		}
 		return why
 	}
-	ref, known := c.parts[0].ref, false
-	var res shard.Result
-	g := c.e.replicas.Reader(ref.Group)
-	if err := g.View(func(s *shard.State) {
-		key := s.KnownKey(g.Now(), ref.No, c.key, c.former)
-		known = s.Replay(g.Now(), ref.No, &key, &res)
-	}); err != nil {
+	request := txn.Request{Event: c.parts[0].ref, Key: c.key, Former: c.former}
+	res, err := request.Reject(ctx, why)
+	if err != nil {
 		return err
-	}
-	if !known || res.Err != nil {
-		return cmp.Or(res.Err, why)
 	}
 	return c.replay(ctx, &res, h)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/outbox"
 	"github.com/usherhq/usher/engine/internal/queue"
+	"github.com/usherhq/usher/engine/internal/rejections"
 	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm"
@@ -50,7 +51,19 @@ var (
 	ErrIdempotencyFull = inventory.ErrIdempotencyFull
 	// ErrIdempotencyShare means that a buyer has used up its own share of that store. It is also an ErrIdempotencyFull.
 	ErrIdempotencyShare = inventory.ErrKeyShare
+	// ErrRemembered marks a rejection that stays the response to its idempotency key, because the request said that money had
+	// been taken: see [payment.Believer]. No attempt of the request will take effect, so refund the money or use a new key. The
+	// error also matches its reason, such as ErrSeatsUnavailable.
+	ErrRemembered = inventory.ErrRemembered
 )
+
+// The errors whose fields a remembered rejection keeps.
+func init() {
+	rejections.Register(
+		new(SeatsUnavailableError), new(LimitError), new(OrphanError), new(PartOfWholeError), new(SaleOverError), new(EventCancelledError),
+		new(ClaimSizeError), new(TicketsMissingError), new(CheckedInError), new(PaymentRequiredError),
+	)
+}
 
 // Errors about events and charts.
 var (

@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/usherhq/usher/engine/internal/txn"
-	"github.com/usherhq/usher/engine/internal/vouchers"
 )
 
 // Hold reserves everything in the request, or nothing. When it returns, a majority of replicas has the hold in its log.
@@ -34,9 +32,9 @@ var singleClaims = sync.Pool{New: func() any { return new(claim) }}
 
 // hold takes a claim whose caller waits through all steps. It begins again if this node's view of an event was out of date.
 func (c *claim) hold(ctx context.Context, e *Engine, r *HoldRequest, h *Hold) error {
-	for try, approved := 1, false; ; try++ {
+	for try, approved, confirmed := 1, false, false; ; try++ {
 		c.reset(e)
-		c.approved, c.buyer = approved, limitsCaller(ctx, e.replicas)
+		c.approved, c.confirmed, c.buyer = approved, confirmed, limitsCaller(ctx, e.replicas)
 		err := c.findEvents(ctx, r)
 		if hidden := c.checkVisible(ctx); hidden != nil {
 			return c.replayHidden(ctx, r, h, err == nil, hidden)
@@ -51,15 +49,14 @@ func (c *claim) hold(ctx context.Context, e *Engine, r *HoldRequest, h *Hold) er
 		if prepared {
 			err = c.run(ctx, h)
 		} else {
-			err = c.replayOr(ctx, err, h) // the event's settings may have changed since the first response
+			err = c.rejectUnprepared(ctx, r, err, h)
 		}
-		again := false
 		if err != nil && try < txn.MaxTries {
-			again, err = c.catchUp(ctx, err, try)
+			err = c.checkBasis(ctx, r, err)
 		}
 		switch {
-		case again:
-			approved = approved || prepared
+		case err == errCaughtUp:
+			approved, confirmed = approved || c.stage >= claimAdmitted, true
 		case prepared:
 			return c.count(err)
 		default:
@@ -82,8 +79,9 @@ func (c *claim) checkVisible(ctx context.Context) error {
 // published. All other claims get the error hidden, whatever else is wrong with them.
 func (c *claim) replayHidden(ctx context.Context, r *HoldRequest, h *Hold, found bool, hidden error) error {
 	if found && r.IdempotencyKey != "" {
-		_ = c.prepare(ctx, r) // it sets the key, if the request can ever have been granted
-		if err := c.replayOr(ctx, hidden, h); OutcomeOf(err) == OutcomeApplied || err == nil {
+		_ = c.prepare(ctx, r)
+		c.confirmed = true // by CheckVisible
+		if err := c.rejectUnprepared(ctx, r, hidden, h); OutcomeOf(err) == OutcomeApplied || err == nil {
 			return err
 		}
 	}
@@ -91,52 +89,76 @@ func (c *claim) replayHidden(ctx context.Context, r *HoldRequest, h *Hold, found
 	return hidden
 }
 
-// A node checks a claim against its own copy of the event's settings and chart, which may be a moment behind the leader's. So that a
-// change at one node holds at the next request to another, a node asks the leader before it rejects what a change could allow.
+// A node checks a claim against its own copy of the event's settings and chart, which may be behind the leader's, and which may
+// have changed since the first attempt of the request. So before it rejects a claim, it catches up with the leader, checks the claim
+// again, and looks for the result of an earlier attempt. A claim that is granted takes none of these steps.
 
-// catchUp finds out whether a claim failed with err only because this node was behind. If so, it has caught up, and again is true.
-// Otherwise it returns the claim's error. try counts from 1.
-func (c *claim) catchUp(ctx context.Context, err error, try int) (again bool, _ error) {
-	if _, taken := err.(*SeatsUnavailableError); taken { // most errors of a rush
-		return false, err
+// errCaughtUp means that a claim must begin again, because this node now has what the leader had.
+var errCaughtUp = errors.New("usher: the claim must be checked again")
+
+// isFinal reports whether an error of prepare is the response as it is: neither a newer replica nor an earlier attempt can change it.
+func (c *claim) isFinal(ctx context.Context, r *HoldRequest, err error) bool {
+	if c.stage == claimUnchecked || errors.Is(err, ErrAdmissionRequired) {
+		return true
 	}
-	if errors.Is(err, ErrSettingsChanged) || errors.Is(err, ErrUnknownChannel) && try == 1 && slices.ContainsFunc(c.parts, claimPart.readsChannels) { // a channel may just have got another key
-		for i := range c.parts {
-			if _, err := c.e.catalog.Current(ctx, c.parts[i].ref); err != nil {
-				return false, err
+	return r.IdempotencyKey == "" && (c.stage == claimNotAdmitted || !c.e.replicas.MayBeBehind(ctx, err))
+}
+
+// rejectUnprepared is reject for an error of prepare, which may have come before the key was made.
+func (c *claim) rejectUnprepared(ctx context.Context, r *HoldRequest, why error, h *Hold) error {
+	if c.isFinal(ctx, r, why) {
+		return why
+	}
+	if r.IdempotencyKey != "" {
+		if err := c.makeKey(ctx, r, r.items()); err != nil {
+			return err
+		}
+		if p := &c.parts[0]; !p.ref.Prices.NeedsTerms && len(r.Channels) == 0 && r.namesOnlySeats(c.mode) {
+			c.asAsked = r.SeatIDs // as in the first response
+		}
+	}
+	return c.reject(ctx, why, h)
+}
+
+// reject ends a claim that this node has rejected without the log: with the earlier hold if its idempotency key was granted one,
+// else with the error why. It may return errCaughtUp.
+func (c *claim) reject(ctx context.Context, why error, h *Hold) error {
+	if !c.confirmed && c.e.replicas.MayBeBehind(ctx, why) {
+		// An admission is not checked again, since Config.Admission may accept a token only once.
+		if err := c.catchUp(ctx); err != errCaughtUp || c.stage != claimNotAdmitted {
+			return err
+		}
+	}
+	return c.replayOr(ctx, why, h)
+}
+
+// catchUp gets what the leaders of the claim's groups have, and returns errCaughtUp.
+func (c *claim) catchUp(ctx context.Context) error {
+	for i := range c.parts {
+		ref := c.parts[i].ref
+		if !slices.ContainsFunc(c.parts[:i], func(p claimPart) bool { return p.ref.Group == ref.Group }) {
+			if err := c.e.replicas.CatchUpToReject(ctx, ref.Group); err != nil {
+				return err
 			}
 		}
-		return true, nil
-	}
-	if changeMayAllow(err) {
-		for i := range c.parts {
-			again = c.e.catalog.ChangedAtLeader(ctx, c.parts[i].ref) || again
+		if _, err := c.e.catalog.Local(ctx, ref); err != nil {
+			return err
 		}
 	}
-	return again || err == ErrUnknownVoucher && !slices.ContainsFunc(c.parts, claimPart.lacksVoucher), err
+	return errCaughtUp
 }
 
-// lacksVoucher reports whether the part has a voucher that this node does not know. Adding one does not change the settings.
-func (p claimPart) lacksVoucher() bool {
-	if p.terms == nil || p.terms.Voucher == "" {
-		return false
-	}
-	found, err := vouchers.SetTerms(p.ref, new(*p.terms))
-	return !found || err != nil
-}
-
-// readsChannels reports whether this node's copy of the event's channels may decide about the part.
-func (p claimPart) readsChannels() bool { return p.byChannel || len(p.ref.Settings.ReservedTypes) > 0 }
-
-// changeMayAllow reports whether other settings, or a chart with more seats, could turn a rejection into a grant.
-func changeMayAllow(err error) bool {
-	if invalid, ok := errors.AsType[*InvalidError](err); ok {
-		return strings.Contains(invalid.Field, "ticket_type") || strings.HasSuffix(invalid.Field, "best.category") || strings.HasSuffix(invalid.Field, "best.section")
-	}
-	for _, refusal := range []error{ErrUnknownSeat, ErrUnknownArea, ErrUnknownVoucher, ErrTicketsMissing, ErrClaimSize} {
-		if errors.Is(err, refusal) {
-			return true
+// checkBasis returns errCaughtUp if the log may have rejected a claim because of what this node has put into it: the terms, or the
+// key of one of the caller's channels. Otherwise it returns err.
+func (c *claim) checkBasis(ctx context.Context, r *HoldRequest, err error) error {
+	byChannel := len(r.Channels) > 0 && !c.confirmed
+	if taken, ok := err.(*SeatsUnavailableError); ok { // most errors of a rush
+		sold := func(k SeatConflict) bool { return k.Status != SeatBlocked } // and not just in a channel
+		if byChannel && !slices.ContainsFunc(taken.Conflicts, sold) && c.e.replicas.MayBeBehind(ctx, err) {
+			return c.catchUp(ctx)
 		}
+	} else if errors.Is(err, ErrSettingsChanged) || byChannel && errors.Is(err, ErrUnknownChannel) {
+		return c.catchUp(ctx)
 	}
-	return false
+	return err
 }

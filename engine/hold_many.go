@@ -169,7 +169,7 @@ func (call *holdCall) prepare(s *claimSlab, block []claim, first int) {
 		switch {
 		case err == nil:
 			s.ready = append(s.ready, c)
-		case err == errMustWait || !c.key.IsZero() || changeMayAllow(err) || err == ErrUnknownChannel: // see claim.hold for the last three
+		case err == errMustWait || !c.isFinal(call.ctx, &rs[i], err):
 			call.alone(first + i)
 		default:
 			call.deliver(first+i, HoldResult{Err: err})

@@ -239,8 +239,12 @@ func (e *Engine) Alternatives(ctx context.Context, eventID string, seatIDs []str
 	if max < 1 || max > MaxAlternatives {
 		return nil, input.Invalid("max", "%d is not between 1 and %d", max, MaxAlternatives)
 	}
-	wanted, err := ref.Resolve(seatIDs, MaxSeatsPerHold)
-	if err != nil {
+	var wanted []uint32
+	if err := txn.Confirm(ctx, ref, func(current *catalog.Event) (err error) {
+		ref = current
+		wanted, err = ref.Resolve(seatIDs, MaxSeatsPerHold)
+		return err
+	}); err != nil {
 		return nil, err
 	}
 	m, err := e.SeatMap(ctx, eventID, 0)

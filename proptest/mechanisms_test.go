@@ -16,11 +16,11 @@ var mechanisms = []struct {
 	instead     string
 }{
 	{
-		"engine/*.go", `propose\.NewRequest\(`, []string{"claim.go", "hold_change.go", "book.go"},
+		"engine/*.go", `propose\.NewRequest\(`, []string{"claim.go", "hold_change.go"},
 		"call commit, which owns version gates, idempotency keys and retries",
 	},
 	{
-		"engine/*.go", `\.View(Office|Rooms)?\(func\(\w+ \*(shard|boxoffice)\.`, []string{"claim_result.go"},
+		"engine/*.go", `\.View(Office|Rooms)?\(func\(\w+ \*(shard|boxoffice)\.`, nil,
 		"call read, or txn.Local for a later step",
 	},
 	{

@@ -3,6 +3,7 @@ package shard
 import (
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // Keyed is a command whose idempotency key may have a former hash, see State.ApplyRetried.
@@ -45,6 +46,58 @@ func (s *State) Replay(now int64, event uint32, k *inventory.Key, out *Result) b
 	out.Reset(now)
 	e := s.Event(event)
 	return e != nil && e.Replay(now, k, &out.Outcome)
+}
+
+// Recall is Replay that also knows the requests whose payment has no result yet. out.Number is then the checkout, and
+// out.Checkout its state. Read-only.
+func (s *State) Recall(now int64, event uint32, k *inventory.Key, out *Result) bool {
+	if s.Replay(now, event, k, out) {
+		return true
+	}
+	n := s.checkouts.keys[k.Hash]
+	if n == 0 {
+		return false
+	}
+	if r := s.checkouts.Get(n); r.pending.key.SameRequest(k) {
+		out.Event, out.Number, out.Checkout, out.Replayed = event, n, r.state, true
+	} else {
+		out.Err = inventory.ErrIdempotencyMismatch
+	}
+	return true
+}
+
+// MaxRejection is the maximum size in bytes of Reject.Reason.
+const MaxRejection = 4 << 10
+
+// Reject makes a rejection the result for an idempotency key, unless the key has one. Every later command with the key then
+// gets inventory.ErrRemembered, so an attempt of the same request that was delayed on its way cannot take effect.
+type Reject struct {
+	Event  uint32
+	Key    inventory.Key
+	Reason []byte // opaque; see inventory.Event.Rejection
+}
+
+var opReject = opcode.Define[Reject](opcode.Op{Number: 155, Since: TicketsVersion})
+
+func (*Reject) Op() *opcode.Op                         { return opReject }
+func (c *Reject) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
+
+func (c *Reject) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Event)
+	keyField(f, &c.Key)
+	fields.Blob(f, fields.Len16, &c.Reason, MaxRejection)
+	f.Require(!c.Key.IsZero() && len(c.Reason) <= MaxRejection, "the rejection has no idempotency key, or its reason is too long")
+}
+
+// apply stores the rejection. If another attempt of the request came first, out is as for State.Recall.
+func (c *Reject) apply(s *State, now int64, out *Result) {
+	key := s.KnownKey(now, c.Event, c.Key, nil)
+	if s.Recall(now, c.Event, &key, out) {
+		return
+	}
+	if _, ok := s.startCommand(now, c.Event, &key, out); ok {
+		out.Err = s.own(c.Event).RememberRejection(now, &key, c.Reason)
+	}
 }
 
 // A caller that begins to authenticate gets a scope of its own for idempotency keys. A request that it retries across

@@ -160,6 +160,7 @@ func everyCommand() []Envelope {
 		{Cmd: &directory.Tombstones{Group: 1, Count: 2}},
 		{Cmd: &shard.CancelSeats{Event: 1, Booking: 2, Keep: 3, Key: key}},
 		{Cmd: &shard.Pay{Event: 1, Hold: 2, Method: []byte("cash"), Options: []byte("{}"), Seller: "till 2", Key: key}},
+		{Cmd: &shard.Reject{Event: 1, Key: key, Reason: []byte("taken")}, FormerKey: &[16]byte{9}},
 	}
 }
 

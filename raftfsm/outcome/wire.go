@@ -65,6 +65,8 @@ var Numbered = map[uint16]error{
 	310: shard.ErrEventInUse, 311: shard.ErrEventDeleted, 312: directory.ErrForeignChart, 313: directory.ErrChartInUse, 314: directory.ErrQuotaExceeded,
 	315: shard.ErrHasBookings, 316: shard.ErrHasPayments, 317: shard.ErrHasEndings, 318: shard.ErrHasBundles,
 	350: boxoffice.ErrOffering, 351: directory.ErrGroupFull,
+
+	420: inventory.ErrRemembered,
 }
 
 // byNumber has the numbers in ascending order, but errors that wrap another error come first: they are more

@@ -22,8 +22,9 @@ var (
 	ErrSaleOver            = error(saleOver{}) // errors.Is says that it is also an ErrNotOnSale
 	ErrIdempotencyMismatch = errors.New("usher: the idempotency key was used for another request")
 	ErrIdempotencyFull     = errors.New("usher: the event's idempotency table is full")
-	ErrKeyShare            = error(shareUsed{}) // also an ErrIdempotencyFull
-	ErrHeldLimit           = error(heldLimit{}) // also an ErrLimitExceeded
+	ErrRemembered          = errors.New("usher: the request was rejected before") // see Event.RememberRejection
+	ErrKeyShare            = error(shareUsed{})                                   // also an ErrIdempotencyFull
+	ErrHeldLimit           = error(heldLimit{})                                   // also an ErrLimitExceeded
 	ErrNotExtendable       = errors.New("usher: the hold cannot be extended any further")
 	ErrTooManyHolds        = errors.New("usher: the event's hold numbers are used up")
 	ErrUnknownArea         = errors.New("usher: no such area")

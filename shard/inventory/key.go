@@ -15,7 +15,7 @@ func (k *Key) IsZero() bool { return k.Hash == [16]byte{} }
 const keysInPage = 64
 
 // keyRecord is the result of the first command with a key. Errors are not remembered, because a refused command may
-// succeed later.
+// succeed later; RememberRejection is the exception.
 type keyRecord struct {
 	key     Key
 	at      int64
@@ -23,7 +23,7 @@ type keyRecord struct {
 	version uint64
 	expires int64
 	number  uint32
-	count   uint32 // isLink: see LinkKey
+	count   uint32 // isLink: see LinkKey; isRejection: see RememberRejection
 }
 
 type keyPage struct {
@@ -81,7 +81,7 @@ func (e *Event) maxKeyRecords() uint64 { return uint64(e.maxKeys) + uint64(e.las
 func (e *Event) Keys() int { return int(e.keys.next - e.keys.head) }
 
 // Replay writes the first result of a command with this key to out, which the caller has cleared. If the fingerprint
-// differs, that is ErrIdempotencyMismatch. Replay returns false if the key is not known at now. Read-only.
+// differs, that is ErrIdempotencyMismatch, and for a stored rejection ErrRemembered. Replay returns false if the key is not known at now. Read-only.
 func (e *Event) Replay(now int64, k *Key, out *Outcome) bool {
 	if k.IsZero() {
 		return false
@@ -105,13 +105,20 @@ func (e *Event) Replay(now int64, k *Key, out *Outcome) bool {
 		out.Err = ErrIdempotencyMismatch
 		return true
 	}
+	if a.count == isRejection {
+		out.Version, out.Err = e.version, ErrRemembered
+		return true
+	}
 	out.Number, out.Token, out.Version, out.Expires, out.Count = a.number, a.token, a.version, a.expires, a.count
 	out.Now, out.Replayed = a.at, true
 	return true
 }
 
-// isLink is the count of a link. No command counts so many seats.
-const isLink = 1 << 31
+// The counts of records that are not the result of a command. No command counts so many seats.
+const (
+	isLink      = 1 << 31
+	isRejection = isLink + 1
+)
 
 // target returns the hash under which a link's result is stored.
 func (a *keyRecord) target() (hash [16]byte) {
@@ -185,6 +192,41 @@ func (e *Event) Remember(now int64, k *Key, out *Outcome) {
 	t.reindex(&a.key.Hash, seq)
 	t.countShare(a, 1)
 	e.due = min(e.due, t.due())
+}
+
+// rejectionMark begins the hashes of the records that continue a rejection, so that they are those of no request.
+const rejectionMark = "\x00reject\x01"
+
+// RememberRejection makes a rejection the result for a key that is not zero and has none. The reason is opaque. It is stored in
+// the fingerprints of the records that follow, so it is bounded, written to snapshots and forgotten as keys are. The error is
+// ErrIdempotencyFull if these do not fit.
+func (e *Event) RememberRejection(now int64, k *Key, reason []byte) error {
+	if e.Keys()+1+(len(reason)+len(k.Print)-1)/len(k.Print) > int(e.maxKeys) {
+		return ErrIdempotencyFull
+	}
+	e.Remember(now, k, &Outcome{Number: uint32(len(reason)), Count: isRejection})
+	for len(reason) > 0 {
+		var part Key
+		copy(part.Hash[:], rejectionMark)
+		binary.LittleEndian.PutUint64(part.Hash[8:], e.keys.next)
+		reason = reason[copy(part.Print[:], reason):]
+		e.Remember(now, &part, &Outcome{})
+	}
+	return nil
+}
+
+// Rejection returns the reason that RememberRejection has stored under a hash, or nil. Read-only.
+func (e *Event) Rejection(hash [16]byte) (reason []byte) {
+	t := &e.keys
+	seq, ok := t.newest(&hash)
+	if !ok || t.at(seq).count != isRejection {
+		return nil
+	}
+	size := int(t.at(seq).number)
+	for seq++; seq < t.next && len(reason) < size; seq++ {
+		reason = append(reason, t.at(seq).key.Print[:]...)
+	}
+	return reason[:min(size, len(reason))]
 }
 
 func (t *keyTable) reindex(key *[16]byte, seq uint64) {

@@ -8,7 +8,23 @@ import "encoding/binary"
 // buyerMark precedes the buyer's id in Key.Print. A SHA-256 has it there with a probability of 2⁻⁶⁴.
 const buyerMark = "\x00buyer\x00\x01"
 
-// SetBuyer makes k a key of the buyer with this id, which must not be 0. Replicas before cluster version 10 would ignore that.
+// twoMark takes the place of buyerMark in a key with two fingerprints. The buyer's id follows, or 0.
+const twoMark = "\x00prints\x01"
+
+// AddPrint gives k a second fingerprint, so that a retry is recognized if either one matches. It is for requests whose first
+// fingerprint has seat numbers: after a change of the chart, the same seat ids may have other numbers, or none. Each fingerprint
+// keeps 64 bits. Replicas before cluster version 11 would take the key for that of another request.
+func (k *Key) AddPrint(second [32]byte) {
+	buyer := k.Buyer()
+	copy(k.Print[8:16], second[:])
+	copy(k.Print[16:24], twoMark)
+	binary.LittleEndian.PutUint64(k.Print[24:], buyer)
+}
+
+func (k *Key) hasTwoPrints() bool { return string(k.Print[16:24]) == twoMark }
+
+// SetBuyer makes k a key of the buyer with this id, which must not be 0. It comes before AddPrint. Replicas before cluster
+// version 10 would ignore the buyer.
 func (k *Key) SetBuyer(id uint64) {
 	copy(k.Print[16:24], buyerMark)
 	binary.LittleEndian.PutUint64(k.Print[24:], id)
@@ -16,15 +32,18 @@ func (k *Key) SetBuyer(id uint64) {
 
 // Buyer returns the id of the key's buyer; 0: it is not a buyer's.
 func (k *Key) Buyer() uint64 {
-	if string(k.Print[16:24]) != buyerMark {
+	if string(k.Print[16:24]) != buyerMark && !k.hasTwoPrints() {
 		return 0
 	}
 	return binary.LittleEndian.Uint64(k.Print[24:])
 }
 
-// SameRequest reports whether two keys have the fingerprint of one request. Only one of them may name a buyer, since a request
-// can be retried across an upgrade, or across the first API key.
+// SameRequest reports whether two keys have the fingerprint of one request. Only one of them may name a buyer or have a second
+// fingerprint, since a request can be retried across an upgrade, or across the first API key.
 func (k *Key) SameRequest(other *Key) bool {
+	if k.hasTwoPrints() || other.hasTwoPrints() {
+		return [8]byte(k.Print[:]) == [8]byte(other.Print[:]) || [16]byte(k.Print[8:]) == [16]byte(other.Print[8:])
+	}
 	return k.Print == other.Print || [16]byte(k.Print[:]) == [16]byte(other.Print[:]) && k.Buyer()|other.Buyer() != 0
 }
 

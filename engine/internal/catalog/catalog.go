@@ -108,6 +108,11 @@ func (c *Catalog) Current(ctx context.Context, ref *Event) (*Event, error) {
 	if err := c.Replicas.CatchUp(ctx, ref.Group, replicas.Leader); err != nil {
 		return nil, err
 	}
+	return c.Local(ctx, ref)
+}
+
+// Local returns an event with the settings that this replica has.
+func (c *Catalog) Local(ctx context.Context, ref *Event) (*Event, error) {
 	version := ref.Version
 	if err := c.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) { version = o.SettingsVersion(ref.No) }); err != nil || version == ref.Version {
 		return ref, err

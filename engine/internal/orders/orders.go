@@ -30,6 +30,11 @@ func (d *Details) IsZero() bool {
 	return d.OrderReference == "" && d.Email == "" && len(d.Names) == 0 && len(d.Metadata) == 0
 }
 
+// WithoutNames returns the details that do not refer to seats.
+func (d *Details) WithoutNames() *Details {
+	return &Details{OrderReference: d.OrderReference, Email: d.Email, Metadata: d.Metadata}
+}
+
 // Seats are the seats of a hold or a booking in one of its events.
 type Seats struct {
 	EventID string
@@ -178,6 +183,16 @@ func Fingerprint(o *boxoffice.Order) string {
 	b = bytes.TrimSuffix(b, []byte(" "))
 	add("]}")
 	return string(b)
+}
+
+// AppendAsSent appends an order to the fields of a fingerprint, with the request's names in place of its own, which have seat numbers.
+func AppendAsSent(fields []string, o boxoffice.Order, names map[string]string) []string {
+	o.Names = nil
+	fields = append(fields, Fingerprint(&o))
+	for _, id := range input.SortedKeys(names) {
+		fields = append(fields, id, names[id])
+	}
+	return fields
 }
 
 // Query normalizes a search for orders. metadata is KEY:VALUE.

@@ -58,6 +58,12 @@ func (s *Service) Check(caller *access.Identity, method string, options json.Raw
 	return nil
 }
 
+// Prepaid reports whether a valid payment says that its money has been taken already, as one by the method external does.
+func (s *Service) Prepaid(caller *access.Identity, method string, options json.RawMessage) bool {
+	_, believes := s.Providers[method].(payment.Believer)
+	return believes && s.Check(caller, method, options) == nil
+}
+
 // badPayment turns a provider's rejection of the payment object into an *InvalidError, with the field if the
 // provider names one. A panic of the provider stays a separate error.
 func badPayment(err error) error {

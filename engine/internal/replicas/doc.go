@@ -4,7 +4,7 @@
 //   - Reader is the replica to read from, and Leader the one that leads a group.
 //   - Propose sends a command to the group's leader, on any node, and waits out elections.
 //   - AwaitFreshness waits until Reader is as new as the context's Level asks for.
-//   - RetryAfterCatchUp retries a lookup that may have failed only because the replica is behind.
+//   - RetryAfterCatchUp confirms a rejection that may be due to a replica that is behind.
 //
 // The package works with numbers of groups, commands and states. Start reading at set.go, then
 // propose.go, which every claim uses.

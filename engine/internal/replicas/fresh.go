@@ -4,14 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
-	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/outcome"
-	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/waitroom"
+	"github.com/usherhq/usher/shard/apikey"
 )
 
 // StaleWait is how long a read of level Stale waits for this process's own writes to arrive.
@@ -146,30 +144,43 @@ func (s *Set) readIndex(ctx context.Context, group int, linearizable bool) (uint
 	}
 }
 
-// RetryAfterCatchUp calls read. If read returns an error that may be due to a replica that is
-// behind, RetryAfterCatchUp catches up with the leader and calls read once more. If no leader
-// responds, it returns that error and not read's.
-func (s *Set) RetryAfterCatchUp(ctx context.Context, group int, read func() error) error {
-	err := read()
-	if err == nil || s.alone || !mayBeBehind(err) || LevelOf(ctx) == Local {
+// RetryAfterCatchUp calls decide, which reads this process's replica of a group. A replica that is behind may reject what the
+// leader would accept, so after a rejection RetryAfterCatchUp calls CatchUpToReject, and then decide once more. If no leader
+// responds, it returns that error and not the rejection.
+func (s *Set) RetryAfterCatchUp(ctx context.Context, group int, decide func() error) error {
+	err := decide()
+	if err == nil || !s.MayBeBehind(ctx, err) {
 		return err
 	}
-	if behind := s.CatchUp(ctx, group, Leader); behind != nil {
+	if behind := s.CatchUpToReject(ctx, group); behind != nil {
 		return behind
 	}
-	return read()
+	return decide()
 }
 
-// mayBeBehind reports whether err may be due to a replica that is behind.
-func mayBeBehind(err error) bool {
-	for _, refusal := range []error{
-		shard.ErrUnknownEvent, inventory.ErrUnknownHold, inventory.ErrUnknownBooking, directory.ErrUnknownChart, inventory.ErrHoldExpired,
-		inventory.ErrHoldReleased, inventory.ErrAlreadyBooked, inventory.ErrStaleFencingToken, waitroom.ErrUnknownTicket, ErrNotHere,
-		waitroom.ErrUnknownInvitation, waitroom.ErrInvitationUsed, boxoffice.ErrUnknownParty, boxoffice.ErrUnknownCheckin,
-	} {
-		if errors.Is(err, refusal) {
-			return true
-		}
+// MayBeBehind reports whether err, which was found in this process's replicas, must be confirmed before a caller gets it.
+func (s *Set) MayBeBehind(ctx context.Context, err error) bool {
+	return !s.alone && IsRejection(err) && LevelOf(ctx) != Local
+}
+
+// CatchUpToReject waits until Reader has everything that any node has acknowledged in a group, even if this one still takes itself
+// for the leader. A flood of bad requests costs the leader little: a node has one such question in flight for a group, which
+// all waiting callers share, and a leader with a lease responds from memory.
+func (s *Set) CatchUpToReject(ctx context.Context, group int) error {
+	return s.CatchUp(ctx, group, Linearizable)
+}
+
+// IsRejection reports whether err is a verdict on the request. All errors are, except those that say nothing about it because
+// the cluster, the node or the caller's credentials have failed. So a new error needs no entry here.
+func IsRejection(err error) bool {
+	if errors.Is(err, ErrNotHere) {
+		return true
 	}
-	return false
+	_, ofConsensus := errors.AsType[*outcome.Error](err)
+	return err != nil && !ofConsensus && !slices.ContainsFunc(failures, func(failure error) bool { return errors.Is(err, failure) })
+}
+
+var failures = []error{
+	outcome.ErrStarting, outcome.ErrNoQuorum, outcome.ErrNotLeader, outcome.ErrClosed, outcome.ErrHalted, outcome.ErrOverload, disk.ErrDamaged,
+	apikey.ErrRevoked, context.Canceled, context.DeadlineExceeded,
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm/command"
-	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
@@ -23,12 +22,18 @@ type Op[T any] struct {
 	// Fields tell a retry from another request with the same key. Their hash stays in the log for 24 hours, so what an
 	// operation lists here never changes: add a new field only if it is set.
 	Fields []string
+	// NumberedFields is for the operations whose released fingerprints have seat numbers in place of ids, and returns these fields.
+	// Fields then has the request as it was sent, which still identifies a retry after seats were renamed or removed.
+	NumberedFields func(ref *catalog.Event) ([]string, error)
+	// Prepaid means that the request says that money has been taken: see Request.Prepaid.
+	Prepaid bool
 	// Idempotent means that applying the command twice does no harm, so it needs no key of its own.
 	Idempotent bool
 	// AtMostOnce means that the command must not be proposed again if its outcome is unknown.
 	AtMostOnce bool
 
-	// Command builds the command.
+	// Command builds the command. Every check that reads the chart, the settings or the state belongs here, and not before Commit:
+	// only then does a retry get its first response, and a lagging node catch up before it rejects. It may be called several times.
 	Command func(ref *catalog.Event, key inventory.Key) (command.Command, error)
 	// Optimistic means that Command reads state, and that the log rejects the command if this state has changed since.
 	// Command then sees what the leader has, and is called again after each conflict. It is not called for a retry whose
@@ -65,20 +70,31 @@ func Keyed(cmd command.Command, field *inventory.Key) func(*catalog.Event, inven
 // Commit runs an operation. explain converts a rejection in the log to the caller's error.
 func Commit[T any](ctx context.Context, op Op[T], explain func(*catalog.Event, *shard.Result) error) (T, error) {
 	var none T
-	res, err := op.decide(ctx)
+	r, err := op.Key.Request(ctx, op.Event, op.Prepaid)
 	if err != nil {
 		return none, err
 	}
-	ref := op.Event
-	switch {
-	case res.Err != nil: // final, so it does not wait for a replica that lags
+	if r.Key.IsZero() && op.Key.Operation != "" && !op.Idempotent {
+		r.Key = op.Key.Random(op.Event)
+	}
+	res, err := op.decide(ctx, &r)
+	if err == nil && res.Err != nil {
 		if op.Rejected != nil {
-			err = op.Rejected(ref, &res)
+			err = op.Rejected(r.Event, &res)
 		}
 		if err == nil {
-			err = explain(ref, &res)
+			err = explain(r.Event, &res)
 		}
-		return none, err
+		if !r.Prepaid && res.Err != inventory.ErrRemembered {
+			return none, err // final, so it does not wait for a replica that lags
+		}
+	}
+	if err != nil {
+		if res, err = r.Reject(ctx, err); err != nil {
+			return none, err
+		}
+	}
+	switch ref := r.Event; {
 	case op.ReadBack != nil:
 		if err := ref.Replicas.AwaitWrites(ctx, ref.Group); err != nil {
 			return none, replicas.Applied(err)
@@ -94,58 +110,54 @@ func Commit[T any](ctx context.Context, op Op[T], explain func(*catalog.Event, *
 	return none, nil
 }
 
-// decide returns the log's result, which may be a rejection. It sets op.Event to the version that the command was built for.
-func (op *Op[T]) decide(ctx context.Context) (res shard.Result, err error) {
-	key, former, err := op.Key.For(ctx, op.Event, op.Fields...)
-	if err != nil {
-		return res, err
-	}
-	if key.IsZero() && op.Key.Operation != "" && !op.Idempotent {
-		key = op.Key.Random(op.Event)
-	}
+// decide returns the log's result, which may be a rejection. It sets r.Event to the version that the command was built for.
+func (op *Op[T]) decide(ctx context.Context, r *Request) (res shard.Result, err error) {
 	for try := 1; ; try++ {
 		if op.Optimistic {
-			if op.Event, err = op.Event.Catalog.Current(ctx, op.Event); err != nil {
+			ref, err := r.Event.Catalog.Current(ctx, r.Event)
+			if err != nil {
 				return res, err
 			}
-			if op.replay(key, &res) {
-				return res, nil
-			}
-			if op.IfVersion != 0 && op.IfVersion != op.Event.Version {
-				return res, boxoffice.ErrSettingsChanged
-			}
+			r.Event = ref
 		}
-		cmd, err := op.Command(op.Event, key)
-		if err != nil {
-			if op.Optimistic && op.replay(key, &res) { // the first attempt of this request was applied meanwhile
-				return res, nil
+		var cmd command.Command
+		replayed := false
+		err = Confirm(ctx, r.Event, func(ref *catalog.Event) (err error) {
+			r.Event = ref
+			if err := op.setFingerprint(r); err != nil {
+				return err
 			}
-			if op.Optimistic && try < cmp.Or(op.MaxTries, MaxTries) && op.Event.Stale() { // what it has read may be gone
-				continue
+			if replayed = op.Optimistic && r.Recall(&res); replayed {
+				return nil
 			}
+			if op.Optimistic && op.IfVersion != 0 && op.IfVersion != ref.Version {
+				return boxoffice.ErrSettingsChanged
+			}
+			cmd, err = op.Command(ref, r.Key)
+			return err
+		})
+		again := op.Optimistic && try < cmp.Or(op.MaxTries, MaxTries)
+		switch {
+		case err != nil && again && r.Event.Stale(): // what the command has read may be gone
+			continue
+		case err != nil || replayed:
 			return res, err
 		}
-		r := propose.NewRequest()
-		r.Cmd = cmd
-		if _, keyed := r.RequestKey(); keyed != nil {
-			r.FormerKey = former
-		}
-		res, err = op.Event.Replicas.Propose(ctx, op.Event.Group, r, !op.AtMostOnce)
-		if err != nil || !op.Optimistic || !isConflict(res.Err) || try >= cmp.Or(op.MaxTries, MaxTries) {
+		if res, err = r.Propose(ctx, cmd, !op.AtMostOnce); err != nil || !again || !isConflict(res.Err) {
 			return res, err
 		}
 	}
 }
 
-// replay writes the stored result for the key to res, and reports whether there is one. If the key was used for another
-// request, the result is ErrIdempotencyMismatch.
-func (op *Op[T]) replay(key inventory.Key, res *shard.Result) (known bool) {
-	ref := op.Event
-	g := ref.Replicas.Reader(ref.Group)
-	_ = g.View(func(s *shard.State) { // a replica that has stopped fails the next step
-		known = !key.IsZero() && s.Replay(g.Now(), ref.No, &key, res)
-	})
-	return known
+// setFingerprint completes the request's key. Its error is that of NumberedFields.
+func (op *Op[T]) setFingerprint(r *Request) error {
+	if op.NumberedFields == nil {
+		op.Key.SetFields(r, op.Fields...)
+		return nil
+	}
+	numbered, err := op.NumberedFields(r.Event)
+	op.Key.SetNumberedFields(r, op.Fields, numbered, err == nil)
+	return err
 }
 
 // MaxTries is how often a command is built for an event whose settings keep changing.

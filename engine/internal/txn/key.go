@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/fingerprint"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -50,6 +51,35 @@ func (k *Key) For(ctx context.Context, ref *catalog.Event, fields ...string) (ke
 	k.NameBuyer(ref, &key)
 	key.Hash, former, err = k.Hash(ctx, ref)
 	return key, former, err
+}
+
+// Request returns a request whose key has no fingerprint yet: SetFields or SetNumberedFields follows. An empty key gives the zero
+// inventory.Key, and a request that is not prepaid.
+func (k *Key) Request(ctx context.Context, ref *catalog.Event, prepaid bool) (r Request, err error) {
+	if r.Event = ref; k.Value != "" {
+		r.Prepaid = prepaid
+		r.Key.Hash, r.Former, err = k.Hash(ctx, ref)
+	}
+	return r, err
+}
+
+// SetFields sets the fingerprint of a request, unless the key is empty.
+func (k *Key) SetFields(r *Request, fields ...string) {
+	if k.Value != "" {
+		r.Key.Print = fingerprint.Sum(fields...)
+		k.NameBuyer(r.Event, &r.Key)
+	}
+}
+
+// SetNumberedFields is SetFields for a request with two fingerprints: see Op.NumberedFields. resolved is false if the request names
+// something that has no number now.
+func (k *Key) SetNumberedFields(r *Request, asSent, numbered []string, resolved bool) {
+	if r.unresolved = !resolved; r.unresolved {
+		numbered = asSent
+	}
+	if k.SetFields(r, numbered...); k.Value != "" && r.Event.Replicas.Supports(shard.TicketsVersion) {
+		r.Key.AddPrint(fingerprint.Sum(asSent...))
+	}
 }
 
 // NameBuyer writes the buyer, if there is one, into a key whose fingerprint is set. It leaves the key as it is while the cluster

@@ -1,9 +1,10 @@
 // Package txn has the two protocols that operations on an event follow, so that no operation spells them out:
 //
 //   - [Read] waits until this replica is as fresh as the caller asks, gives a consistent view of the event, and catches up
-//     with the leader before it reports that something does not exist.
+//     with the leader before it rejects the request.
 //   - [Commit] hashes the idempotency key, builds the command, waits for the cluster version that it needs, retries after
-//     conflicts and elections, reads the response back, and marks errors with the outcome of the write.
+//     conflicts and elections, reads the response back, and marks errors with the outcome of the write. Before it rejects a
+//     request without the log, it catches up with the leader and looks for the result of an earlier attempt.
 //
 // Claims have a pipeline of their own, which batches them: see package claims.
 package txn
@@ -38,13 +39,28 @@ func Read(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
 	return Consistently(ctx, ref, func() error { return Local(ctx, ref, fn) })
 }
 
-// Consistently is Read for a response that takes several calls of Local. If fn returns an error that a lagging replica
-// could cause, such as ErrUnknownHold, the replica catches up with the leader and fn is called again.
+// Consistently is Read for a response that takes several calls of Local. If fn rejects the request, the replica
+// catches up with the leader and fn is called again.
 func Consistently(ctx context.Context, ref *catalog.Event, fn func() error) error {
 	if err := ref.Replicas.AwaitFreshness(ctx, ref.Group); err != nil {
 		return err
 	}
 	return ref.Replicas.RetryAfterCatchUp(ctx, ref.Group, fn)
+}
+
+// Confirm calls fn, which checks a request against an event's chart, settings or state. If fn rejects the request, the replica
+// catches up with the leader, and fn is called again with the event as it is then.
+func Confirm(ctx context.Context, ref *catalog.Event, fn func(*catalog.Event) error) error {
+	again := false
+	return ref.Replicas.RetryAfterCatchUp(ctx, ref.Group, func() (err error) {
+		if again {
+			if ref, err = ref.Catalog.Local(ctx, ref); err != nil {
+				return err
+			}
+		}
+		again = true
+		return fn(ref)
+	})
 }
 
 // Local calls fn once with what this replica has now, without waiting. It is for the later steps of a read or a commit.

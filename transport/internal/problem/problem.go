@@ -209,7 +209,9 @@ func Of(err error) *Problem {
 	}
 	for i := range kinds {
 		if errors.Is(err, kinds[i].err) {
-			return withExtra(&Problem{Kind: kinds[i].Kind, Detail: Trimmed(err), Cause: err})
+			p = withExtra(&Problem{Kind: kinds[i].Kind, Detail: Trimmed(err), Cause: err})
+			p.Retryable = p.Retryable && !errors.Is(err, engine.ErrRemembered)
+			return p
 		}
 	}
 	return &Problem{Kind: Internal, Detail: "the error has been logged", Cause: err}
