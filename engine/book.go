@@ -28,6 +28,7 @@ type BookRequest struct {
 	FencingTokens  map[string]uint64 // for a multi-event hold, by event id, in place of FencingToken
 	PaymentMethod  string            // a key of Config.Payments, e.g. "sandbox"
 	PaymentOptions json.RawMessage   // the whole payment object of the API, with the provider's own fields
+	Seller         string            // who sells, such as a till; only staff may state it. Empty: the name of the caller's key
 	IdempotencyKey string
 	OrderDetails   // stored with the booking
 }
@@ -95,6 +96,9 @@ func (e *Engine) newAttempt(ctx context.Context, r *BookRequest) (*attempt, erro
 	if a.invalid = e.payments.Check(identityFrom(ctx), r.PaymentMethod, r.PaymentOptions); a.invalid != nil && !a.keyed {
 		return nil, a.invalid
 	}
+	if a.cmd.Seller, err = e.payments.Seller(identityFrom(ctx), "seller", r.Seller); err != nil {
+		return nil, err
+	}
 	key := idempotencyKey(ctx, "book", r.IdempotencyKey)
 	if a.request, err = key.Request(ctx, ref, a.invalid == nil && e.TrustsCaller(r.PaymentMethod)); err != nil {
 		return nil, err
@@ -119,6 +123,9 @@ func (e *Engine) newAttempt(ctx context.Context, r *BookRequest) (*attempt, erro
 // setFingerprint completes the idempotency key. resolved says whether the order has the request's names.
 func (a *attempt) setFingerprint(key *txn.Key, r *BookRequest, resolved bool) {
 	fields := append(make([]string, 0, 5), r.HoldID, strconv.FormatUint(a.cmd.Token, 10), r.PaymentMethod, string(r.PaymentOptions))
+	if r.Seller != "" {
+		fields = append(fields, "seller "+r.Seller)
+	}
 	numbered := fields
 	if !a.order.IsZero() {
 		numbered = append(fields, orders.Fingerprint(&a.order))
@@ -328,7 +335,7 @@ func (a *attempt) respond(ctx context.Context, res *shard.Result) (Booking, erro
 	// Later changes are left out, so that a retry gets the same response. Only seats that were
 	// cancelled individually are missing.
 	b.Status, b.CancelledAt, b.Version = BookingBooked, nil, res.Version
-	b.PaymentStatus, b.Refunded = PaymentAuthorized, nil
+	b.PaymentStatus = PaymentAuthorized
 	return b, nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -16,6 +17,8 @@ import (
 	"github.com/usherhq/usher/engine/internal/orders"
 	"github.com/usherhq/usher/engine/internal/records"
 	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
@@ -55,17 +58,18 @@ type Booking struct {
 	PaymentID     string        `json:"payment_id"`               // the provider's id
 	PaymentMethod string        `json:"payment_method,omitempty"` // as in BookRequest
 	PaymentStatus PaymentStatus `json:"payment_status,omitempty"` // empty for bookings of versions without checkouts in the log
-	Amount        *Money        `json:"amount,omitempty"`         // the original price of all items; nil when no seat has a price
-	Refunded      *Money        `json:"refunded,omitempty"`       // the refunded part of Amount; nil if none
+	Amount        *Money        `json:"amount,omitempty"`         // the price of all items, and of changes; nil when no seat has a price
+	Refunded      *Money        `json:"refunded,omitempty"`       // what providers have refunded or, if the shop collected the sale, the shop's refunds; nil if none
 	Tickets       []Ticket      `json:"tickets,omitempty"`        // for the seats and places that are not cancelled
 	Status        BookingStatus `json:"status"`
 	BookedAt      time.Time     `json:"booked_at"`
 	CancelledAt   *time.Time    `json:"cancelled_at,omitempty"` // nil unless Status is cancelled
 	Version       uint64        `json:"version,omitempty"`      // the event's version after this change; 0 when read
-	// Imported means that the booking came from another system. If it is cancelled, ToReturn is what the buyer paid there.
-	// Usher did not collect that payment, so the other system must refund it.
-	Imported bool   `json:"imported,omitempty"`
-	ToReturn *Money `json:"to_return,omitempty"`
+	Imported      bool          `json:"imported,omitempty"`     // the booking came from another system, which has its money
+	ToReturn      *Money        `json:"to_return,omitempty"`    // what is owed to the buyer and not in Refunded, as for an imported booking; nil if nothing
+	Seller        string        `json:"seller,omitempty"`       // see BookRequest.Seller; buyers are not told
+	// Ledger has every payment and refund. It is nil if nothing has a price, and in the result of Book.
+	Ledger *ledger.Ledger `json:"ledger,omitempty"`
 	OrderDetails
 }
 
@@ -78,10 +82,14 @@ func (e *Engine) BookingByID(ctx context.Context, bookingID string) (Booking, er
 	return readBooking(ctx, ref, n, txn.Fresh, false)
 }
 
-// readBooking returns a booking's current state. With sold, it has its tickets even if it was cancelled.
+// readBooking returns a booking's current state. With sold, it has its tickets even if it was cancelled, and of its money only
+// the sale's amount.
 func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader, sold bool) (b Booking, err error) {
 	var bundle shard.BundleInfo
 	var order boxoffice.OrderInfo
+	var account *billing.Account
+	caller := identityFrom(ctx)
+	forBuyer := caller != nil && caller.Role == access.Buyer
 	err = reader.View(ctx, ref, func(v txn.View) (err error) {
 		s := v.Seats()
 		info, found := v.Inventory().BookingInfo(n)
@@ -90,10 +98,13 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 			return ErrUnknownBooking
 		}
 		order = v.Office.Order(v.No, n)
-		paidElsewhere := billing.Money(info.Amount, info.Currency)
-		billing.AddMovePayments(s, v.No, &info)
-		if b = bookingOf(v.Event, &info); order.Imported && b.Status == BookingCancelled {
-			b.ToReturn = paidElsewhere
+		if b = bookingOf(v.Event, &info); !forBuyer {
+			b.Seller = v.Office.Seller(v.No, n)
+		}
+		if sold {
+			b.Amount = billing.Money(s.PaidAmount(v.Inventory().Booking(n)), info.Currency)
+		} else if account = billing.AccountOf(v, n); forBuyer {
+			account.HideStaff()
 		}
 		if info.Bundle == 0 && (sold || b.Status == BookingBooked) {
 			b.Tickets, err = ticketsOf(v, n)
@@ -101,7 +112,7 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 		return err
 	})
 	if err == nil && bundle.Number != 0 {
-		err = b.addParts(ctx, ref, &bundle, sold)
+		err = b.addParts(ctx, ref, &bundle, account)
 	}
 	if err == nil {
 		err = b.addOrder(ctx, ref.Catalog, &order)
@@ -109,20 +120,30 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 	if err != nil {
 		return Booking{}, err
 	}
+	if account != nil {
+		b.setMoney(account)
+	}
 	return b, nil
 }
 
-// bookingOf converts the record of one event's booking.
+func (b *Booking) setMoney(a *billing.Account) {
+	b.Ledger, b.PaymentStatus, b.Amount = a.Ledger, paymentStatus[a.State], billing.Money(a.Amount, a.Currency)
+	if a.Refunded > 0 {
+		b.Refunded = billing.Money(a.Refunded, a.Currency)
+	}
+	if a.ToReturn > 0 {
+		b.ToReturn = billing.Money(a.ToReturn, a.Currency)
+	}
+}
+
+// bookingOf converts the record of one event's booking, without its money.
 func bookingOf(ref *catalog.Event, info *inventory.BookingInfo) Booking {
 	seats, areas := placesOf(ref, info.Seats)
 	b := Booking{
 		BookingID: ref.BookingID(info.Number), HoldID: ref.HoldID(info.Hold), EventID: ref.ID, SeatIDs: seats, Areas: areas,
-		HolderID: info.Holder, Status: BookingBooked, BookedAt: unixMilli(info.BookedAt), PaymentStatus: paymentStatus[info.Money],
+		HolderID: info.Holder, Status: BookingBooked, BookedAt: unixMilli(info.BookedAt),
 	}
 	b.PaymentMethod, b.PaymentID, _ = strings.Cut(info.Payment, ":")
-	if b.Amount = billing.Money(info.Amount, info.Currency); info.Refunded > 0 {
-		b.Refunded = billing.Money(info.Refunded, info.Currency)
-	}
 	if info.State == inventory.BookingCancelled {
 		b.Status, b.CancelledAt = BookingCancelled, new(unixMilli(info.CancelledAt))
 	}
@@ -135,15 +156,15 @@ var paymentStatus = map[inventory.MoneyState]PaymentStatus{
 	inventory.MoneyElsewhere: PaymentElsewhere,
 }
 
-// addParts adds the items, tickets and amounts of all events to a multi-event booking.
-func (b *Booking) addParts(ctx context.Context, ref *catalog.Event, bundle *shard.BundleInfo, sold bool) error {
+// addParts adds the items and tickets of all events to a multi-event booking. account is nil for a booking as it was sold.
+func (b *Booking) addParts(ctx context.Context, ref *catalog.Event, bundle *shard.BundleInfo, account *billing.Account) error {
 	parts, err := records.Parts(ctx, ref, bundle)
 	if err != nil {
 		return err
 	}
 	for _, p := range parts {
 		b.Items = append(b.Items, holdItem(p))
-		if (sold || b.Status == BookingBooked) && p.Booking != 0 {
+		if (account == nil || b.Status == BookingBooked) && p.Booking != 0 {
 			if err := txn.Local(ctx, p.Event, func(v txn.View) error {
 				own, err := ticketsOf(v, p.Booking)
 				b.Tickets = append(b.Tickets, own...)
@@ -153,16 +174,45 @@ func (b *Booking) addParts(ctx context.Context, ref *catalog.Event, bundle *shar
 			}
 		}
 	}
-	if b.Amount == nil {
-		return nil
-	}
-	for _, p := range bundle.Parts[1:] { // the first event's record has a currency as soon as any part has a price
-		b.Amount.Amount += p.Amount
-	}
-	if b.PaymentStatus == PaymentRefunded && b.Refunded != nil {
-		b.Refunded.Amount = b.Amount.Amount // a bundle is refunded completely or not at all
+	if account != nil {
+		account.SplitByEvent(bundle, parts)
 	}
 	return nil
+}
+
+// PayoutRequest records that a booking's owed refunds were paid out: see ledger.Owed.
+type PayoutRequest struct {
+	BookingID      string
+	Method         string // only the refunds of payments by this method; empty: all
+	Amount         *Money // what the caller pays out, which must be all that is owed; nil: not checked
+	By             string // who pays it out, as BookRequest.Seller
+	IdempotencyKey string
+}
+
+// PayOut marks the refunds that the shop or an earlier system owes a buyer as paid. It moves no money. Without Amount it is not an
+// error if nothing is owed. Errors: ErrBookingChanged if another amount is owed, ErrUnknownBooking, *InvalidError, idempotency
+// errors, and consensus errors.
+func (e *Engine) PayOut(ctx context.Context, r PayoutRequest) (Booking, error) {
+	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
+	if err != nil {
+		return Booking{}, err
+	}
+	by, err := e.payments.Seller(identityFrom(ctx), "by", r.By)
+	if err != nil {
+		return Booking{}, err
+	}
+	return commit(ctx, txn.Op[Booking]{
+		Event: ref, Key: idempotencyKey(ctx, "payout", r.IdempotencyKey), Fields: []string{r.BookingID, r.Method, fmt.Sprint(r.Amount), r.By}, Optimistic: true,
+		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+			cmd := &boxoffice.PayOut{Event: ref.No, Booking: n, Key: key}
+			return cmd, txn.Local(ctx, ref, func(v txn.View) error { return billing.PlanPayout(v, cmd, r.Method, r.Amount, by) })
+		},
+		ReadBack: func(ref *catalog.Event, res *shard.Result) (Booking, error) {
+			b, err := readBooking(ctx, ref, n, txn.AsIs, false)
+			b.Version = res.Version
+			return b, err
+		},
+	})
 }
 
 // OrderDetails is a shop's own data about a booking. Usher only stores and searches it. Leading and trailing white
@@ -190,7 +240,7 @@ func (b *Booking) addOrder(ctx context.Context, c *catalog.Catalog, o *boxoffice
 	}
 	seats := seatsToName(b.EventID, b.SeatIDs, b.Items)
 	for _, n := range o.Names {
-		if int(n.Part) >= len(seats) {
+		if _, _, inArea := inventory.SplitCode(n.Seat); inArea || int(n.Part) >= len(seats) {
 			continue
 		}
 		it := &seats[n.Part]
@@ -229,12 +279,13 @@ func (b *Booking) addOrder(ctx context.Context, c *catalog.Catalog, o *boxoffice
 	return nil
 }
 
-// BookingQuery selects bookings. All fields that are set must match, and at least one besides Status is required. Order
+// BookingQuery selects bookings. All fields that are set must match, and at least one besides Status and Owed is required. Order
 // details are matched regardless of letter case and white space.
 type BookingQuery struct {
 	EventID  string
 	HolderID string
 	Status   BookingStatus // empty: any
+	Owed     bool          // only bookings with refunds that have yet to be paid out
 
 	OrderReference string
 	Email          string
@@ -304,6 +355,9 @@ func (q *BookingQuery) check() (out records.BookingQuery, err error) {
 		if !out.Order.IsZero() {
 			list = append(list, q.OrderReference, q.Email, q.Name, q.Metadata)
 		}
+		if q.Owed {
+			list = append(list, "owed")
+		}
 		return list
 	}
 	return out, err
@@ -314,5 +368,6 @@ var bookingStates = map[BookingStatus]inventory.BookingState{BookingBooked: inve
 // selects checks what the scan could not: the booking may have been cancelled since, or be of other events.
 func (q *BookingQuery) selects(b *Booking) bool {
 	return InScope(q.Scope, b.HolderID, b.EventID, b.Items) && (q.Status == "" || b.Status == q.Status) &&
+		(!q.Owed || b.Ledger != nil && b.Ledger.Owed > 0) &&
 		(q.EventID == "" || b.EventID == q.EventID || slices.ContainsFunc(b.Items, func(it HoldItem) bool { return it.EventID == q.EventID }))
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/usherhq/usher/engine/internal/billing"
@@ -20,10 +21,24 @@ import (
 // CancelRequest cancels a booking or some of its seats. The seats become available again, and their price
 // is refunded.
 type CancelRequest struct {
-	BookingID      string
-	SeatIDs        []string      // seats still booked; without SeatIDs and Areas the whole booking is cancelled
-	Areas          []AreaRequest // how many places in each area
+	BookingID string
+	SeatIDs   []string      // seats still booked; without SeatIDs and Areas the whole booking is cancelled
+	Areas     []AreaRequest // how many places in each area
+	// Keep is how much of the refund is not made, such as a cancellation fee; KeepAll is all of it. No later cancellation
+	// refunds what is kept.
+	Keep           *Money
+	KeepAll        bool
 	IdempotencyKey string
+}
+
+func (r *CancelRequest) keeps() bool { return r.Keep != nil || r.KeepAll }
+
+// keepFields returns what the request adds to its fingerprint if it keeps money.
+func (r *CancelRequest) keepFields() []string {
+	if !r.keeps() {
+		return nil
+	}
+	return []string{fmt.Sprint("keep ", r.Keep, r.KeepAll)}
 }
 
 // CancelBooking cancels a booking or some of its seats: the seats become available again, and their price is refunded.
@@ -46,16 +61,27 @@ func (e *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, e
 	if err != nil {
 		return Booking{}, err
 	}
+	if r.keeps() { // the group must follow the rules that keep a journal
+		if err := e.replicas.AwaitVersion(ctx, shard.TicketsVersion, "cancellations that keep money"); err != nil {
+			return Booking{}, err
+		}
+		if err := e.replicas.Upgrade(ctx, ref.Group); err != nil {
+			return Booking{}, err
+		}
+	}
 	return commit(ctx, txn.Op[Booking]{
-		Event: ref, Key: idempotencyKey(ctx, "cancel", r.IdempotencyKey), Fields: placeFields(r.BookingID, codes),
-		Idempotent: whole, Optimistic: !whole,
+		Event: ref, Key: idempotencyKey(ctx, "cancel", r.IdempotencyKey), Fields: append(placeFields(r.BookingID, codes), r.keepFields()...),
+		Idempotent: whole, Optimistic: !whole || r.keeps(),
 		MaxTries: MaxSeatsPerHold, // each place may be cancelled by a request of its own, all at once
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			cancel := &shard.CancelSeats{Event: ref.No, Booking: n, Seats: codes, Key: key}
 			if whole {
-				return cancel, nil
+				return cancel, txn.Local(ctx, ref, func(v txn.View) (err error) {
+					cancel.Keep, err = billing.ToKeep(v, n, billing.WholeBooking, r.Keep, r.KeepAll)
+					return err
+				})
 			}
-			return txn.Get(ctx, ref, func(v txn.View) (command.Command, error) { return partialCancellation(v, cancel, len(r.Areas) > 0) })
+			return txn.Get(ctx, ref, func(v txn.View) (command.Command, error) { return partialCancellation(v, cancel, &r) })
 		},
 		ReadBack: func(ref *catalog.Event, res *shard.Result) (Booking, error) {
 			e.bundles.TellOfBooking(ctx, ref.Group, ref.No, n)
@@ -76,13 +102,20 @@ func checkSingleEvent(v txn.View, booking uint32) error {
 }
 
 // partialCancellation checks the cancellation of some places, and adds their refund.
-func partialCancellation(v txn.View, cancel *shard.CancelSeats, inAreas bool) (command.Command, error) {
+func partialCancellation(v txn.View, cancel *shard.CancelSeats, r *CancelRequest) (command.Command, error) {
 	ev, n := v.Inventory(), cancel.Booking
 	if err := v.CheckWholeTables("seat_ids", ev, cancel.Seats, func(seat uint32) bool { return slices.Contains(ev.BookingSeats(n), seat) }); err != nil {
 		return nil, err
 	}
 	paid, err := billing.PaidPlaces(v, n)
-	if cancel.Refund = billing.Refund(paid, cancel.Seats); inAreas && billing.DifferInArea(paid) {
+	if cancel.Refund = billing.Refund(paid, cancel.Seats); err == nil && r.keeps() {
+		refund := cancel.Refund
+		if slices.Equal(cancel.Seats, ev.BookingSeats(n)) && !v.Office.Resells(v.No, n) {
+			refund = billing.WholeBooking
+		}
+		cancel.Keep, err = billing.ToKeep(v, n, refund, r.Keep, r.KeepAll)
+		cancel.Refund = max(cancel.Refund-cancel.Keep, 0)
+	} else if len(r.Areas) > 0 && billing.DifferInArea(paid) {
 		return &boxoffice.CancelPlaces{Cancel: *cancel, Has: boxoffice.SeatsOf(paid)}, err // the refund depends on which places are left
 	}
 	return cancel, err

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/billing"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/orders"
@@ -85,7 +86,7 @@ type ImportResult struct {
 // fails independently, regardless of the event's limits and sale period. Items that were already imported are left
 // unchanged, so an import can be retried after any error.
 //
-// Usher did not collect the payments for these bookings and cannot refund them, so a cancellation only frees the seats.
+// Usher did not collect the payments for these bookings and cannot refund them: their ledgers say what the other system owes.
 // They appear in the feed as booking.imported. Imports are throttled to give claims priority.
 //
 // The returned error applies to the whole call: *InvalidError for their number, consensus errors. Items before it may
@@ -179,10 +180,10 @@ func (m *importer) prepare(ctx context.Context, i int, it *ImportItem) (*catalog
 		return nil, nil, err
 	}
 	b.Holder = []byte(holder)
-	return ref, b, m.money(it, b)
+	return ref, b, m.money(ref, it, b)
 }
 
-func (m *importer) money(it *ImportItem, b *boxoffice.ImportedBooking) error {
+func (m *importer) money(ref *catalog.Event, it *ImportItem, b *boxoffice.ImportedBooking) error {
 	if a := it.Amount; a != nil {
 		if a.Amount < 0 || !payment.IsCurrency(a.Currency) {
 			return input.Invalid("amount", "%d %s is not an amount in minor units with a currency such as EUR", a.Amount, a.Currency)
@@ -190,8 +191,17 @@ func (m *importer) money(it *ImportItem, b *boxoffice.ImportedBooking) error {
 		if a.Amount > maxImported {
 			return input.Invalid("amount", "%d is more than %d minor units", a.Amount, int64(maxImported))
 		}
-		b.Sale.Amount = a.Amount
-		copy(b.Sale.Currency[:], a.Currency)
+	}
+	total, err := billing.ImportTickets(ref, convert(it.Tickets, func(t ImportTicket) billing.ImportedTicket { return billing.ImportedTicket(t) }), it.Amount, b)
+	if err != nil {
+		return err
+	}
+	if total != nil {
+		b.Sale.Amount = total.Amount
+		copy(b.Sale.Currency[:], total.Currency)
+	}
+	if len(it.Tickets) == 0 && !m.e.replicas.Supports(raftfsm.TicketsVersion) {
+		b.Places = nil // older nodes take the booking without them
 	}
 	const limit = inventory.MaxPaymentLen - len(importedBy) - 1
 	if !input.Printable(it.PaymentID, limit) {

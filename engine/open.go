@@ -72,6 +72,7 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	e.charts = chartstore.New(e.replicas)
 	e.queues = queue.New(e.ctx, queue.Config{Replicas: e.replicas, Ready: e.Ready, Logger: cfg.Logger, MaxWaiting: cfg.MaxInFlight})
 	e.catalog = &catalog.Catalog{Replicas: e.replicas, Charts: e.charts, Heat: e.heat, Logger: cfg.Logger, Ready: e.Ready, Identity: identityFrom}
+	e.catalog.CollectedByShop = func(method string) bool { return payments.CollectedByShop(cfg.Payments, method) }
 	e.events = &events.Manager{
 		Venues:   callerVenues,
 		Replicas: e.replicas, Charts: e.charts, Catalog: e.catalog, Queues: e.queues, Bundles: e.bundles, Logger: cfg.Logger, Wall: cfg.Clock.Wall,

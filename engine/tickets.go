@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/billing"
@@ -29,7 +30,7 @@ type Ticket struct {
 	TicketType string `json:"ticket_type,omitempty"`
 	Name       string `json:"name,omitempty"` // the attendee's name, from OrderDetails.Names
 	// Price is what was paid for the ticket, with its fees and minus its share of a discount. It is nil if the event has
-	// no prices, if the booking was imported, and at the door.
+	// no prices, if the booking was imported without any, and at the door.
 	Price *Money `json:"price,omitempty"`
 
 	CheckedInAt *time.Time `json:"checked_in_at,omitempty"` // nil: not checked in
@@ -64,11 +65,17 @@ func ticketsOf(v txn.View, booking uint32) ([]Ticket, error) {
 	if err != nil {
 		return nil, err
 	}
+	currency := list.Currency
+	if b.Money == inventory.MoneyElsewhere {
+		if currency = ""; slices.ContainsFunc(places, func(p boxoffice.Place) bool { return p.Amount > 0 }) {
+			currency = strings.TrimRight(string(b.Currency[:]), "\x00")
+		}
+	}
 	out := make([]Ticket, len(places))
 	for i, p := range places {
 		out[i] = ticketOf(v, boxoffice.TicketRef{Event: v.No, Booking: booking, Code: p.Seat})
-		if out[i].TicketType = p.Type; list.Currency != "" && b.Money != inventory.MoneyElsewhere {
-			out[i].Price = &Money{Amount: p.Amount, Currency: list.Currency}
+		if out[i].TicketType = p.Type; currency != "" {
+			out[i].Price = &Money{Amount: p.Amount, Currency: currency}
 		}
 	}
 	return out, nil

@@ -14,7 +14,7 @@ type CancelSeats struct {
 	Booking uint32
 	Seats   []uint32 // as in Hold; none: all remaining seats, also of a bundle
 	Refund  int64    // minor units, at most what can still be refunded; without Seats ignored: all but Keep is refunded
-	Keep    int64    // without Seats: how much not to refund, see State.Keep
+	Keep    int64    // how much of the price of these seats is not refunded, see State.Keep
 	Key     inventory.Key
 }
 
@@ -103,7 +103,7 @@ func (s *State) checkoutStateOf(c *CancelSeats) CheckoutState {
 
 // seatsKept returns the seats that the booking keeps; nil: all are cancelled.
 func (s *State) seatsKept(e *inventory.Event, c *CancelSeats) ([]uint32, error) {
-	if c.Keep != 0 && (c.Keep < 0 || len(c.Seats) > 0 || s.version < TicketsVersion) {
+	if c.Keep != 0 && (c.Keep < 0 || s.version < TicketsVersion) {
 		return nil, inventory.ErrBadRequest
 	}
 	if len(c.Seats) == 0 {
@@ -120,7 +120,7 @@ func (s *State) seatsKept(e *inventory.Event, c *CancelSeats) ([]uint32, error) 
 	if !ok || r.State != inventory.BookingBooked {
 		return nil, inventory.ErrNotOfBooking
 	}
-	if c.Refund > s.Refundable(e.No(), c.Booking) && r.Money != inventory.MoneyElsewhere {
+	if c.Refund > s.Refundable(e.No(), c.Booking)-c.Keep && r.Money != inventory.MoneyElsewhere {
 		return nil, ErrRefundTooHigh
 	}
 	return left, nil

@@ -1,6 +1,7 @@
 package payment
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -22,7 +23,10 @@ import (
 //
 // External does not verify references, so only callers who are trusted to sell may use it. It treats two charges with
 // the same reference as two payments; avoiding duplicates is up to the shop.
-type External struct{ notices noticeSecrets }
+type External struct {
+	notices noticeSecrets
+	counter string // the method of a NewCounter
+}
 
 var (
 	_ Notifier = (*External)(nil)
@@ -42,6 +46,10 @@ func NewExternal(secrets ...signed.Secret) (*External, error) {
 	return x, nil
 }
 
+// NewCounter returns External for one way of paying at a counter, such as "cash" or "card", so that the ledger tells them
+// apart. method is its name in engine.Config.Payments. The reference is optional: without one, the payment's id is the charge's key.
+func NewCounter(method string) *External { return &External{counter: method} }
+
 // TakeNotices sets the secrets (at most two) that webhooks must be signed with, replacing the previous ones. It may be
 // called while the provider is in use, to rotate a secret.
 func (x *External) TakeNotices(secrets ...signed.Secret) error { return x.notices.replace(secrets) }
@@ -53,7 +61,10 @@ type confirmation struct {
 	amount    *Money // the amount that the shop collected; nil if not given
 }
 
-func parseConfirmation(raw json.RawMessage) (c confirmation, err error) {
+func (x *External) parseConfirmation(raw json.RawMessage) (c confirmation, err error) {
+	if x.counter != "" && len(raw) == 0 {
+		return c, nil
+	}
 	members, err := fields.Members(raw)
 	if err != nil {
 		return c, badOption("", err.Error())
@@ -61,7 +72,7 @@ func parseConfirmation(raw json.RawMessage) (c confirmation, err error) {
 	for name, value := range members {
 		switch name {
 		case "method":
-			err = parseMethod(value, "external")
+			err = parseMethod(value, cmp.Or(x.counter, "external"))
 		case "reference":
 			c.reference, err = parseReference(value)
 		case "amount":
@@ -77,7 +88,7 @@ func parseConfirmation(raw json.RawMessage) (c confirmation, err error) {
 			return c, err
 		}
 	}
-	if c.reference == "" {
+	if c.reference == "" && x.counter == "" {
 		return c, badOption("reference", "is required")
 	}
 	return c, nil
@@ -93,7 +104,7 @@ func parseReference(value json.RawMessage) (string, error) {
 
 // Check rejects unknown options. The error wraps ErrBadOptions and names the field.
 func (x *External) Check(options json.RawMessage) error {
-	_, err := parseConfirmation(options)
+	_, err := x.parseConfirmation(options)
 	return err
 }
 
@@ -103,14 +114,14 @@ func (x *External) Authorize(ctx context.Context, c Charge) (Payment, error) {
 	if err := ctx.Err(); err != nil {
 		return Payment{}, err
 	}
-	said, err := parseConfirmation(c.Options)
+	said, err := x.parseConfirmation(c.Options)
 	if err != nil {
 		return Payment{}, err
 	}
 	if said.amount != nil && !said.amount.Matches(c.Amount) {
 		return Payment{}, &AmountError{Paid: *said.amount, Due: c.Amount}
 	}
-	return Payment{ID: said.reference, Status: Captured, Amount: c.Amount}, nil
+	return Payment{ID: cmp.Or(said.reference, c.Key), Status: Captured, Amount: c.Amount}, nil
 }
 
 // Capture reports the payment as captured.

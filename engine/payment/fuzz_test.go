@@ -63,7 +63,7 @@ func foreignOptions(t *testing.T, raw []byte) {
 }
 
 func foreignConfirmation(t *testing.T, raw []byte) {
-	c, err := parseConfirmation(raw)
+	c, err := new(External).parseConfirmation(raw)
 	if err != nil {
 		if !errors.Is(err, ErrBadOptions) {
 			t.Fatalf("%q: %v", raw, err)
@@ -75,7 +75,7 @@ func foreignConfirmation(t *testing.T, raw []byte) {
 		members["amount"] = *c.amount
 		inBounds(t, raw, *c.amount)
 	}
-	again, err := parseConfirmation(encoded(t, members))
+	again, err := new(External).parseConfirmation(encoded(t, members))
 	if err != nil || !fields.Printable(c.reference, maxReference) || !reflect.DeepEqual(again, c) {
 		t.Fatalf("%q is %+v, written anew %+v, %v", raw, c, again, err)
 	}

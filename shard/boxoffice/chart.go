@@ -2,6 +2,7 @@ package boxoffice
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
@@ -23,7 +24,14 @@ type ChangeChart struct {
 	Meta      []byte
 	Priced    bool
 	Key       inventory.Key
+	// Renamed has the seats and areas, as inventory.AreaCode with the quantity 1, that get other ids, ascending. With
+	// RenamedMany there are more than MaxRenamed, and it is empty. The feed shows their bookings again.
+	Renamed     []uint32
+	RenamedMany bool
 }
+
+// MaxRenamed is the maximum length of ChangeChart.Renamed.
+const MaxRenamed = 4096
 
 var opChangeChart = opcode.Define[ChangeChart](opcode.Op{Number: 15, Since: 8, Office: true})
 
@@ -39,6 +47,39 @@ func (c *ChangeChart) Fields(f *fields.Fields) {
 	f.Bytes(&c.Meta, inventory.MaxMetaLen)
 	f.Bool(&c.Priced)
 	key(f, &c.Key)
+	f.U32s(&c.Renamed, MaxRenamed)
+	f.Bool(&c.RenamedMany)
+}
+
+// MinVersion implements [opcode.Versioned].
+func (c *ChangeChart) MinVersion() uint32 {
+	if len(c.Renamed) > 0 || c.RenamedMany {
+		return shard.TicketsVersion
+	}
+	return 0
+}
+
+// noteRenamed moves the bookings of renamed seats to the end of the feed.
+func (c *ChangeChart) noteRenamed(o *Office, now int64, e *inventory.Event) {
+	renamed := func(code uint32) bool {
+		if area, _, inArea := inventory.SplitCode(code); inArea {
+			code = inventory.AreaCode(area, 1)
+		}
+		_, found := slices.BinarySearch(c.Renamed, code)
+		return found || c.RenamedMany
+	}
+	for n := uint32(1); n <= e.Bookings() && c.MinVersion() > 0; n++ {
+		if !slices.ContainsFunc(e.BookingSeats(n), renamed) {
+			continue
+		}
+		event, shown := c.Event, n
+		if b, ok := o.seats.Bundle(e.Booking(n).Bundle); ok && b.Home == 0 {
+			event, shown = b.Parts[0].Event, b.Parts[0].Booking
+		}
+		if o.seats.BookingIsShown(event, shown) {
+			o.seats.NoteChange(now, event, shown, inventory.ChangeDetails, nil)
+		}
+	}
 }
 
 // apply changes the chart. out.Count is the new version of the settings, as for ChangeEvent. The error is ErrChartChanged if
@@ -67,5 +108,6 @@ func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 		e = o.seats.Own(c.Event)
 		e.ChangeSettings(c.Meta, e.OnsaleAt(), e.OffsaleAt(), e.Rules())
 		out.Count = o.noteNewSettings(now, c.Event, r)
+		c.noteRenamed(o, now, e)
 	})
 }

@@ -27,6 +27,7 @@ type ImportedBooking struct {
 	shard.Import
 	BookedAt int64 // unix ms
 	Order    Order
+	Places   []Place // what was paid for each place, ascending; none: unknown
 }
 
 var opImportBookings = opcode.Define[ImportBookings](opcode.Op{Number: 22, Since: 8, Office: true})
@@ -44,6 +45,28 @@ func (c *ImportBookings) Fields(f *fields.Fields) {
 		f.Bytes(&b.Sale.Payment, inventory.MaxPaymentLen)
 		b.Order.list(f)
 	})
+	for i := range c.Items { // at the end, where the log leaves them out if there are none
+		listPlaces(f, &c.Items[i].Places)
+	}
+}
+
+// MinVersion implements [opcode.Versioned].
+func (c *ImportBookings) MinVersion() uint32 {
+	if slices.ContainsFunc(c.Items, func(b ImportedBooking) bool { return len(b.Places) > 0 }) {
+		return shard.TicketsVersion
+	}
+	return 0
+}
+
+// placesFit reports whether the places, if there are any, are the booking's, and have cost no more than it.
+func (b *ImportedBooking) placesFit() bool {
+	left := b.Sale.Amount
+	for _, p := range b.Places {
+		if left -= p.Amount; p.Amount < 0 || left < 0 {
+			return false
+		}
+	}
+	return len(b.Places) == 0 || slices.Equal(SeatsOf(b.Places), b.Seats)
 }
 
 // The values of Token for an item in the result of ImportBookings.
@@ -64,7 +87,7 @@ func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
 		return
 	}
 	for i := range c.Items {
-		if b := &c.Items[i]; b.Order.Reference == "" || !b.Order.Fits() || !b.Valid() {
+		if b := &c.Items[i]; b.Order.Reference == "" || !b.Order.Fits() || !b.Valid() || !b.placesFit() {
 			out.Err = inventory.ErrBadRequest
 			return
 		}
@@ -89,6 +112,9 @@ func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
 		default:
 			g.Hold = n
 			o.write(c.Event).orders.store(o.gen, orderRecord{Booking: n, Order: b.Order, Imported: true, BookedAt: b.BookedAt})
+			if len(b.Places) > 0 {
+				o.write(c.Event).paid.setPlaces(o.gen, n, b.Places)
+			}
 		}
 	}
 	out.Granted, out.Version = granted, o.seats.Event(c.Event).Version()

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine/internal/txn"
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -68,18 +67,4 @@ func DifferInArea(places []boxoffice.Place) bool {
 		}
 	}
 	return false
-}
-
-// AddMovePayments adds to a booking what was paid for it at its moves.
-func AddMovePayments(s *shard.State, event uint32, info *inventory.BookingInfo) {
-	for _, n := range s.ExtraPayments(event, info.Number) {
-		paid := s.Event(event).Booking(n)
-		info.Amount, info.Refunded, info.Currency = info.Amount+paid.Amount, info.Refunded+paid.Refunded, paid.Currency
-		for _, state := range []inventory.MoneyState{inventory.MoneyReturning, inventory.MoneyReserved, inventory.MoneyTaken} {
-			if info.Money == state || paid.Money == state { // the first of these states is the state of all
-				info.Money = state
-				break
-			}
-		}
-	}
 }

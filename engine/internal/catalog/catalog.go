@@ -35,6 +35,8 @@ type Catalog struct {
 	Finish   func(context.Context, *directory.Placement) error // completes an event whose creation was interrupted
 	Identity func(context.Context) *access.Identity            // of the caller
 
+	CollectedByShop func(method string) bool // whether the shop itself collects and refunds the payments of a method
+
 	events sync.Map // event id → *Event
 	byNo   sync.Map // Key → *Event
 

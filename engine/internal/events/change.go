@@ -175,6 +175,9 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, chartID str
 		return nil, nil, err
 	}
 	cmd.Plan = plan.Sum
+	if m.Replicas.Supports(raftfsm.TicketsVersion) {
+		setRenamed(cmd, ref.Chart, x)
+	}
 	use := directory.ChartUse{ChartID: chartID, Sum: cmd.Chart, Plan: cmd.Plan, Changed: true}
 	if err := m.reserve(ctx, ref, cmd.Meta, cmd.Priced, directory.Footprint{Seats: uint32(x.Len()), Charts: []directory.ChartUse{use}}); err != nil {
 		return nil, nil, err
@@ -185,6 +188,23 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, chartID str
 		}
 		return m.Charts.Send(ctx, ref.Group, plan)
 	})
+}
+
+// setRenamed lists the seats and areas that have other ids in the chart next, which continues the numbers of the chart was.
+func setRenamed(cmd *boxoffice.ChangeChart, was, next *chart.Index) {
+	for seat := range uint32(was.Len()) {
+		if was.ID(seat) != next.ID(seat) {
+			cmd.Renamed = append(cmd.Renamed, seat)
+		}
+	}
+	for i, a := range was.Areas() {
+		if a.AreaID != next.Areas()[i].AreaID {
+			cmd.Renamed = append(cmd.Renamed, inventory.AreaCode(uint32(i), 1))
+		}
+	}
+	if len(cmd.Renamed) > boxoffice.MaxRenamed {
+		cmd.Renamed, cmd.RenamedMany = nil, true
+	}
 }
 
 // planAlone waits until no other chart change of the caller's organizer is being planned. A new plan takes as much memory as its

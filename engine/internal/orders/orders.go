@@ -211,3 +211,20 @@ func Query(reference, email, name, metadata string) (o boxoffice.OrderQuery, err
 	}
 	return o, nil
 }
+
+// SetName puts a name on one place of a single event's order. An empty name changes nothing.
+func SetName(o *boxoffice.Order, field string, code uint32, name string) (err error) {
+	n := boxoffice.SeatName{Seat: code}
+	if n.Name, err = orderText(field, name, boxoffice.MaxOrderName); err != nil || n.Name == "" {
+		return err
+	}
+	if i, known := slices.BinarySearchFunc(o.Names, n, boxoffice.CompareSeats); known {
+		o.Names[i] = n
+	} else {
+		o.Names = slices.Insert(o.Names, i, n)
+	}
+	if !o.Fits() {
+		return ErrTooLarge
+	}
+	return nil
+}

@@ -23,8 +23,8 @@ tags:
     ### External payments
 
     With `external`, the shop collects the payment first, and then books with its own payment `reference`. Refund the buyer if the
-    response is a 4xx error, or if the payment ends as `returned`. After a cancellation, the booking's `refunded` is the amount to
-    refund. Usher trusts this request, so allow [only your own servers](/docs/operations/payments#payment-providers) to
+    response is a 4xx error, or if the payment ends as `returned`. After a cancellation, the booking's [ledger](#the-ledger) says
+    what you owe. Usher trusts this request, so allow [only your own servers](/docs/operations/payments#payment-providers) to
     send it.
 
     ```http
@@ -35,6 +35,11 @@ tags:
      "payment": {"method": "external", "reference": "order-4711",
                  "amount": {"amount": 24000, "currency": "EUR"}}}
     ```
+
+    ### Cash and cards at a counter
+
+    `cash` and `card` work like `external`, but need no `reference`: `"payment": {"method": "cash"}`. They keep the cash drawer and the
+    card terminal apart in the [ledger](#the-ledger).
 
     ### Cards with Stripe
 
@@ -109,6 +114,20 @@ tags:
                  "amount": {"amount": 24000, "currency": "EUR"},
                  "next": {"type": "sandbox", "delay_ms": 5000}}}
     ```
+
+    ## The ledger
+
+    A booking's `ledger` lists each payment and refund with its amount, time, method and seller, and adds them up. It is part of the
+    booking in every response but that of the sale itself, and in the feed. `net` is `paid` minus `refunded` and `charged_back`.
+
+    - **Seller.** This is the name of the key that made the sale or signed the buyer's token, unless staff state a `seller`. A refund
+      has the method and the seller of the payment that it returns. The newest payment is refunded first. Buyers see no sellers.
+    - **Owed.** Usher cannot refund `external`, `cash`, `card` and imported payments. Their refunds are `owed` until you
+      [record the payout](#record-a-payout). List these bookings with `owed=true`.
+    - **Kept.** A cancellation can [keep money](#cancel-some-seats). That money is never refunded later, even if the event is cancelled.
+    - **Several events.** Each event has entries for its share. Money that is kept counts for the first events first.
+    - **Refunds from before cluster version 11** are one entry per payment, with a time and a reason only if the booking was cancelled.
+      Those of `external` payments count as paid out.
 
     ## Order details
 
@@ -258,6 +277,10 @@ paths:
       - name: status
         in: query
         schema: {type: string, enum: [booked, cancelled]}
+      - name: owed
+        in: query
+        description: 'Only bookings with refunds that have yet to be [paid out](#record-a-payout).'
+        schema: {type: boolean}
       - name: limit
         in: query
         description: The page size for JSON.
@@ -304,8 +327,9 @@ paths:
         bookings appear as `booking.imported`, with `imported` set. Webhooks skip them unless the server runs with
         `--hook-imported`.
 
-        Usher did not collect these payments and cannot refund them, so their `payment_status` is `elsewhere`. If you cancel an
-        imported booking, its seats go back on sale, and `to_return` is the amount to refund through the original system.
+        Usher did not collect these payments and cannot refund them, so their `payment_status` is `elsewhere`. After a cancellation,
+        a resale or a move to cheaper seats, `to_return` is the amount to refund through the original system. Tickets without an
+        amount of their own share the booking's `amount` equally.
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
@@ -419,7 +443,9 @@ paths:
       summary: Cancel some seats
       description: |
         Cancels the given seats and places, or all of them if `seat_ids` and `areas` are omitted. They go back on sale and are
-        refunded automatically. `payment_status` shows the refund's progress, and `refunded` its amount.
+        refunded automatically. The [ledger](#the-ledger) shows the refund's amount and progress.
+
+        To charge a cancellation fee, send it as `keep`. With `"refund": false`, you keep all that would have been refunded.
 
         If any seat is not part of the booking, the request fails with 400 [`bad_request`](/docs/api/errors#bad_request) and nothing
         is cancelled. A multi-event booking can only be cancelled as a whole.
@@ -457,6 +483,32 @@ paths:
                 booked_at: '2026-12-24T10:02:11Z'
                 version: 64
       x-errors: [unknown_booking, unknown_seat, unknown_area, refund_too_high, idempotency_mismatch]
+  /v1/bookings/{booking_id}/payout:
+    post:
+      operationId: payOut
+      tags: [Bookings]
+      x-right: run
+      summary: Record a payout
+      description: |
+        Records that you have paid the buyer the refunds that the [ledger](#the-ledger) shows as `owed`. No money moves. Send the
+        `amount` that you pay: if another amount is owed, for example because a colleague has paid it, the response is 409
+        [`booking_changed`](/docs/api/errors#booking_changed). The feed reports the booking as `booking.changed`.
+      parameters:
+      - {$ref: '#/components/parameters/BookingID'}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/PayoutRequest'}
+            example: {by: till 2}
+      responses:
+        '200':
+          description: The booking.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Booking'}
+      x-errors: [unknown_booking, booking_changed, idempotency_mismatch]
   /v1/bookings/{booking_id}/move:
     post:
       operationId: moveBooking
@@ -558,6 +610,7 @@ components:
         fencing_token: {type: integer, format: int64, minimum: 1, description: 'The hold''s fencing token (the first event''s, for a multi-event hold). Required only for leases.'}
         fencing_tokens: {$ref: '#/components/schemas/FencingTokens'}
         payment: {$ref: '#/components/schemas/PaymentRequest'}
+        seller: {type: string, maxLength: 128, description: 'Who sells, for the [ledger](#the-ledger), such as a till. Only staff may state it. Defaults to the name of your key.'}
         order_reference: {type: string, maxLength: 128, description: 'Your shop''s order number. It does not have to be unique.'}
         names: {$ref: '#/components/schemas/SeatNames'}
         email: {type: string, maxLength: 254}
@@ -624,8 +677,8 @@ components:
         method: {type: string, description: 'The [payment method](#payment-methods).'}
         outcome: {type: string, enum: [decline, timeout, late, twice, pending, capture_fail], description: 'For `sandbox`: the failure to simulate. `decline` declines the payment. `timeout` never responds. `late` charges immediately but responds after the delay. `twice` is charged twice under one key. `pending` waits for the delay, as if for the buyer. `capture_fail` authorizes but fails to capture.'}
         delay_ms: {type: integer, format: int64, minimum: 0, maximum: 60000, description: 'For `sandbox`: the delay. Defaults to 12,000 for `late`, 3,000 for `pending`, and 0 otherwise.'}
-        reference: {type: string, minLength: 1, maxLength: 64, description: 'Required for `external`: the shop''s own payment id, in printable ASCII.'}
-        amount: {$ref: '#/components/schemas/Money', description: 'For `external`: the amount collected. If given, it must equal the total price of the seats across all events.'}
+        reference: {type: string, minLength: 1, maxLength: 64, description: 'Required for `external`, optional for `cash` and `card`: the shop''s own payment id, in printable ASCII.'}
+        amount: {$ref: '#/components/schemas/Money', description: 'For `external`, `cash` and `card`: the amount collected. If given, it must equal the total price of the seats across all events.'}
         payment_method: {type: string, maxLength: 255, description: 'For `stripe`: the `pm_…` id from Stripe.js. Either this or `confirmation_token` is required.'}
         confirmation_token: {type: string, maxLength: 255, description: 'For `stripe`: the `ctoken_…` id from `stripe.createConfirmationToken`. Create the Elements with `captureMethod: "manual"` and `paymentMethodTypes: ["card"]`.'}
         return_url: {type: string, format: uri, maxLength: 1024, description: 'For `stripe`: the URL that the bank redirects the buyer back to.'}
@@ -669,7 +722,9 @@ components:
           enum: [authorized, captured, refunding, refunded, uncollected, elsewhere]
           description: 'The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund.'
         amount: {$ref: '#/components/schemas/Money', description: 'The total paid, including payments for moves and for seats that were later cancelled. Absent if no seat has a price.'}
-        refunded: {$ref: '#/components/schemas/Money', description: The amount refunded. Absent if nothing has been refunded.}
+        refunded: {$ref: '#/components/schemas/Money', description: 'What providers have refunded. If you collected the sale''s payment yourself, it is the total of your own refunds instead, paid out or not. Absent if it is 0.'}
+        seller: {type: string, description: 'Who [sold](#the-ledger) the booking.'}
+        ledger: {$ref: '#/components/schemas/Ledger', description: 'Absent if no seat has a price, and in the response to a sale.'}
         payment: {$ref: '#/components/schemas/HoldPayment', description: 'The in-progress payment for the price difference. Only in the 202 response to a move.'}
         tickets: {type: array, items: {$ref: '#/components/schemas/Ticket'}, description: 'One ticket per remaining seat and place. Absent once the booking is fully cancelled.'}
         status: {type: string, enum: [booked, cancelled]}
@@ -677,7 +732,7 @@ components:
         cancelled_at: {type: string, format: date-time, description: When the booking was fully cancelled.}
         version: {type: integer, format: int64, description: 'The event''s version after this change. Absent in reads.'}
         imported: {type: boolean, description: 'The booking was [imported](#import-bookings) from another system.'}
-        to_return: {$ref: '#/components/schemas/Money', description: 'For a cancelled imported booking: the amount to refund through the original system. Usher cannot refund it.'}
+        to_return: {$ref: '#/components/schemas/Money', description: 'What is [owed](#the-ledger) to the buyer and is not in `refunded`, such as the refunds of an imported booking. Absent if it is 0.'}
         order_reference: {type: string, description: 'Your shop''s order number.'}
         names: {$ref: '#/components/schemas/SeatNames'}
         email: {type: string}
@@ -697,8 +752,45 @@ components:
         category: {type: string}
         ticket_type: {type: string, description: 'For example, `child`. Absent if the ticket has no type.'}
         name: {type: string, description: 'The attendee''s name, from the booking''s `names`.'}
-        price: {$ref: '#/components/schemas/Money', description: 'The amount paid for the ticket, including its fees and minus its share of any discount. This amount is refunded if the ticket is returned. Absent if the event has no prices or the booking was imported.'}
+        price: {$ref: '#/components/schemas/Money', description: 'The amount paid for the ticket, including its fees and minus its share of any discount. This amount is refunded if the ticket is returned. Absent if the event has no prices or the booking was imported without an amount.'}
         checked_in_at: {type: string, format: date-time, description: 'When the ticket was [checked in](/docs/api/door).'}
+    Ledger:
+      type: object
+      description: 'The [ledger](#the-ledger) of a booking. Amounts are in minor units of `currency`.'
+      required: [currency, paid, refunded, charged_back, net, owed, kept, entries]
+      properties:
+        currency: {type: string}
+        paid: {type: integer, format: int64}
+        refunded: {type: integer, format: int64, description: 'Includes refunds that are `pending` or `owed`.'}
+        charged_back: {type: integer, format: int64, description: What the buyer's bank has taken back.}
+        net: {type: integer, format: int64, description: '`paid` minus `refunded` and `charged_back`.'}
+        owed: {type: integer, format: int64, description: 'The part of `refunded` that you or an earlier system have yet to pay out.'}
+        kept: {type: integer, format: int64, description: 'The part of `net` that was paid for cancelled tickets.'}
+        for_resale: {type: integer, format: int64, description: 'The part of `net` that is refunded once listed tickets are resold. Absent if it is 0.'}
+        entries: {type: array, items: {$ref: '#/components/schemas/LedgerEntry'}, description: Oldest first.}
+    LedgerEntry:
+      type: object
+      required: [type, state, amount, event_id, method]
+      properties:
+        type: {type: string, enum: [payment, refund, kept, chargeback, chargeback_reversal], description: '`kept` moves no money.'}
+        reason: {type: string, enum: [sale, move, cancellation, resale]}
+        state: {type: string, enum: [pending, owed, succeeded, cancelled], description: '`pending` waits for the provider, and `owed` for your payout. `cancelled` has moved no money, like a payment that was never captured, and is not in the totals.'}
+        amount: {type: integer, format: int64, minimum: 0}
+        at: {type: string, format: date-time, description: 'When the payment was made, or the refund became due.'}
+        event_id: {$ref: '#/components/schemas/EventID'}
+        method: {type: string, description: 'The [payment method](#payment-methods), or `imported`.'}
+        payment_id: {type: string}
+        seller: {type: string}
+        voucher: {type: string, description: 'For the payment of the sale: the voucher that was used.'}
+        paid_out_at: {type: string, format: date-time, description: 'When a [payout](#record-a-payout) was recorded, or an operator [resolved the refund manually](/docs/operations/payments#resolve-a-payment-manually).'}
+        paid_out_by: {type: string}
+    PayoutRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        amount: {$ref: '#/components/schemas/Money', description: 'The amount that you pay. If given, it must be all that is owed.'}
+        method: {type: string, description: 'Only the refunds of payments by this method, such as `cash` or `imported`.'}
+        by: {type: string, maxLength: 128, description: 'Who pays. Defaults to the name of your key.'}
     BookingPage:
       type: object
       required: [items]
@@ -726,4 +818,6 @@ components:
       properties:
         seat_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000, description: The seats to select. They must belong to this booking.}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, minItems: 1, description: The number of places per area.}
+        keep: {$ref: '#/components/schemas/Money', description: 'For a cancellation: how much of the refund to keep, such as a cancellation fee.'}
+        refund: {type: boolean, default: true, description: 'For a cancellation: `false` keeps all of the refund.'}
         holder_id: {type: string, minLength: 1, maxLength: 128, description: 'An alternative to the query parameter.'}

@@ -17,12 +17,14 @@ import (
 
 func (a *API) bookingRoutes() []Route {
 	e := a.Engine
+	payOut := backend.Method(e, "PayOut", e.Core.PayOut)
 	return []Route{
 		dispatch.Define("POST", "/v1/bookings", access.Buy, holdToBook, bookReader(backend.Method(e, "TrustsCaller", e.Core.TrustsCaller)), a.book, bookReply),
 		dispatch.Define("GET", "/v1/bookings", access.ReadOwn, bookingsInScope, readBookingQuery, a.listBookings, asIs).Costly(),
 		dispatch.Define("GET", "/v1/bookings/{booking_id}", access.ReadOwn, scope.Booking, readBookingID, e.BookingByID, bookingReply),
 		dispatch.Define("DELETE", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readCancelAll, e.CancelBooking, bookingReply),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel", access.Run, scope.Booking, readCancel, e.CancelBooking, bookingReply),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/payout", access.Run, scope.Booking, readPayout, payOut, bookingReply).If(payOut != nil),
 	}
 }
 
@@ -48,7 +50,7 @@ func readBook(c *Request) engine.BookRequest {
 	body := c.Body()
 	r := engine.BookRequest{HoldID: body.Text("hold_id"), IdempotencyKey: c.IdempotencyKey()}
 	r.FencingToken, r.FencingTokens = body.FencingTokens(false)
-	r.OrderDetails = readOrder(body)
+	r.OrderDetails, r.Seller = readOrder(body), body.OptionalText("seller")
 	r.PaymentOptions = body.Raw("payment")
 	// The payment's method is Usher's field. The payment provider reads all other fields, and refuses unknown ones too.
 	r.PaymentMethod = body.Inner("payment", r.PaymentOptions).Text("method")
@@ -117,11 +119,20 @@ func readCancelAll(c *Request) engine.CancelRequest {
 	return engine.CancelRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
 }
 
-// readCancel reads which seats and area places to cancel and refund. A request that names none is about the whole booking.
 func readCancel(c *Request) engine.CancelRequest {
+	s, body := readSelection(c)
+	r := engine.CancelRequest{BookingID: s.BookingID, SeatIDs: s.SeatIDs, Areas: s.Areas, IdempotencyKey: s.IdempotencyKey}
+	if r.Keep, r.KeepAll = optionalMoney(body, "keep"), !body.Flag("refund", true); r.Keep != nil && r.KeepAll {
+		body.Refuse("keep", "cannot be used if refund is false")
+	}
+	return r
+}
+
+// readSelection reads which seats and area places of a booking are meant. A request that names none is about the whole booking.
+func readSelection(c *Request) (engine.ResaleRequest, *request.Fields) {
 	holder := c.Query().Text("holder_id")
 	body := c.Body()
-	r := engine.CancelRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
+	r := engine.ResaleRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
 	if body.Has("seat_ids") {
 		if r.SeatIDs = body.Texts("seat_ids"); len(r.SeatIDs) == 0 {
 			body.Refuse("seat_ids", "must not be empty; omit it to cancel everything")
@@ -134,5 +145,20 @@ func readCancel(c *Request) engine.CancelRequest {
 		body.Refuse("holder_id", "is not the holder_id of the query")
 	}
 	c.ActFor(holder)
-	return r
+	return r, body
+}
+
+func readPayout(c *Request) engine.PayoutRequest {
+	body := c.Body()
+	return engine.PayoutRequest{
+		BookingID: c.Path("booking_id"), Method: body.OptionalText("method"), Amount: optionalMoney(body, "amount"), By: body.OptionalText("by"),
+		IdempotencyKey: c.IdempotencyKey(),
+	}
+}
+
+func optionalMoney(body *request.Fields, name string) *engine.Money {
+	if !body.Has(name) {
+		return nil
+	}
+	return new(bodies.Money(body.Object(name)))
 }

@@ -27,6 +27,7 @@ func readBookingQuery(c *Request) listRequest[engine.BookingQuery] {
 		Email:          q.Text("email"),
 		Name:           q.Text("name"),
 		Metadata:       q.Text("metadata"),
+		Owed:           q.Flag("owed"),
 	}
 	query.After, query.Limit = q.Page()
 	if query.Status != "" && !slices.Contains(bookingStates, query.Status) {

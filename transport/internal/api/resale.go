@@ -23,7 +23,8 @@ func (a *API) resaleRoutes() []Route {
 }
 
 func readGiveBack(c *Request) engine.ResaleRequest {
-	return engine.ResaleRequest(readCancel(c)) // names the seats in the same way
+	r, _ := readSelection(c)
+	return r
 }
 
 // readTakeBack reads which seat or place to take back. A request without a body names at most one; without any, it is about

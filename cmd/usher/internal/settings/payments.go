@@ -20,6 +20,8 @@ import (
 const (
 	methodSandbox  = "sandbox"
 	methodExternal = "external"
+	methodCash     = "cash"
+	methodCard     = "card"
 	methodStripe   = "stripe"
 	maxStripeRate  = 10_000 // a second, the limit of stripe.Config.Rate
 )
@@ -27,7 +29,7 @@ const (
 // PaymentFlags set the payment methods and the webhooks. Secrets come only from files, because
 // every user of the machine can see command lines.
 type PaymentFlags struct {
-	Payments                  []string      `placeholder:"NAME" help:"Payment methods, separated by commas: sandbox (charges nothing), external (the shop collects the payment), stripe. Default: sandbox. If you name others, name sandbox too to keep it."`
+	Payments                  []string      `placeholder:"NAME" help:"Payment methods, separated by commas: sandbox (charges nothing), external (the shop collects the payment), cash and card (at a counter), stripe. Default: sandbox. If you name others, name sandbox too to keep it."`
 	PaymentGrace              time.Duration `default:"30s" placeholder:"D" help:"How long a hold is kept after it expires while its payment is in progress (30s), at most 1h; 0: not at all."`
 	StripeKeyFile             string        `placeholder:"FILE" help:"File with Stripe's secret key, sk_… or rk_…. It is read again when it changes, like all secret files."`
 	StripePublishableKey      string        `placeholder:"KEY" help:"Stripe's publishable key, pk_…. With it, buyers pay by card on Usher's own page; without, in the sandbox."`
@@ -127,10 +129,12 @@ func (f *PaymentFlags) provider(name string, secrets *Secrets) (payment.Provider
 			return nil, err
 		}
 		return p, takeNotices(p, "--external-webhook-secret-file", f.ExternalWebhookSecretFile, secrets)
+	case methodCash, methodCard:
+		return payment.NewCounter(name), nil
 	case methodStripe:
 		return f.stripe(secrets)
 	}
-	return nil, fmt.Errorf("--payments: %q is not %s, %s or %s", name, methodSandbox, methodExternal, methodStripe)
+	return nil, fmt.Errorf("--payments: %q is not %s, %s, %s, %s or %s", name, methodSandbox, methodExternal, methodCash, methodCard, methodStripe)
 }
 
 // takeNotices makes a provider accept provider webhooks signed with the secrets in a file, if there is one.

@@ -24,6 +24,8 @@ type BookingsCmd struct {
 	Change bookingsChangeCmd `cmd:"" help:"Correct a booking's order number, names, e-mail or metadata."`
 	Move   bookingsMoveCmd   `cmd:"" help:"Move a booking to other seats, and charge or refund the difference."`
 	Cancel bookingsCancelCmd `cmd:"" help:"Cancel a booking or some of its seats, and refund them."`
+	Ledger bookingsLedgerCmd `cmd:"" help:"Show what was paid, refunded and kept for a booking."`
+	PayOut bookingsPayOutCmd `cmd:"" help:"Record that you have paid a buyer the refunds that you owe."`
 	Export bookingsExportCmd `cmd:"" help:"Export all bookings of an event or a holder, as CSV or JSON."`
 	Import bookingsImportCmd `cmd:"" help:"Import bookings from another system, as CSV, XLSX or ODS."`
 }
@@ -31,12 +33,22 @@ type BookingsCmd struct {
 // paymentFlags say how something is paid.
 type paymentFlags struct {
 	Paid    string `xor:"payment" placeholder:"REFERENCE" help:"Your reference for a payment that you collected yourself, e.g. 'invoice 4711'. The server needs --payments external."`
+	Cash    bool   `xor:"payment" env:"-" help:"The buyer has paid in cash at the counter. The server needs --payments cash."`
+	Card    bool   `xor:"payment" env:"-" help:"The buyer has paid at the counter's card terminal. The server needs --payments card."`
+	Seller  string `placeholder:"NAME" help:"Who takes the payment, e.g. 'till 2'. Default: the name of your key."`
 	Payment string `xor:"payment" placeholder:"JSON" help:"Any other payment, as in POST /v1/bookings, e.g. '{\"method\":\"sandbox\"}'."`
 }
 
 // addPayment adds the payment to the body of a request, if there is one.
 func (f *paymentFlags) addPayment(body map[string]any) error {
+	if f.Seller != "" {
+		body["seller"] = f.Seller
+	}
 	switch {
+	case f.Cash:
+		body["payment"] = map[string]string{"method": "cash"}
+	case f.Card:
+		body["payment"] = map[string]string{"method": "card"}
 	case f.Paid != "":
 		body["payment"] = map[string]string{"method": "external", "reference": f.Paid}
 	case f.Payment == "":
@@ -103,7 +115,7 @@ func (c *bookingsCreateCmd) Run(ctx context.Context, t *term.Term) error {
 		return err
 	}
 	if body["payment"] == nil {
-		return errors.New("--paid or --payment is required")
+		return errors.New("--paid or --payment is required, or at a counter --cash or --card")
 	}
 	body["hold_id"] = c.Hold
 	return client.Show(ctx, t, c, client.Post("/v1/bookings", body), func(t *term.Term, b *engine.Booking) {
@@ -123,6 +135,7 @@ type bookingsListCmd struct {
 	Name   string `placeholder:"WORDS" help:"Bookings with a name that contains these words."`
 	Field  string `placeholder:"KEY=VALUE" help:"Bookings with this metadata entry."`
 	Status string `enum:",booked,cancelled" default:"" placeholder:"booked|cancelled" help:"Only bookings with this status."`
+	Owed   bool   `help:"Only bookings with refunds that you have yet to pay out."`
 	client.ListFlags
 }
 
@@ -141,6 +154,9 @@ func (c *bookingsListCmd) Run(ctx context.Context, t *term.Term) error {
 	}
 	filters := client.Query{
 		"event_id": c.Event, "holder_id": c.Holder, "order_reference": c.Order, "email": c.Email, "name": c.Name, "metadata": field, "status": c.Status,
+	}
+	if c.Owed {
+		filters["owed"] = "true"
 	}
 	return client.Show(ctx, t, c, c.Page("/v1/bookings", filters), printBookings)
 }
@@ -183,6 +199,8 @@ func (c *bookingsChangeCmd) Run(ctx context.Context, t *term.Term) error {
 
 type bookingsCancelCmd struct {
 	someSeats
+	Keep     string `xor:"keep" env:"-" placeholder:"AMOUNT" help:"Keep this much of the refund, e.g. 5.00EUR as a cancellation fee."`
+	NoRefund bool   `xor:"keep" env:"-" help:"Keep all of the money."`
 	client.WriteFlags
 }
 
@@ -191,6 +209,12 @@ func (c *bookingsCancelCmd) Run(ctx context.Context, t *term.Term) error {
 	body, err := c.body()
 	if err != nil {
 		return err
+	}
+	if err := addAmount(body, "keep", c.Keep); err != nil {
+		return err
+	}
+	if c.NoRefund {
+		body["refund"] = false
 	}
 	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/cancel", body), printBooking)
 }
@@ -210,6 +234,9 @@ func printBooking(t *term.Term, b *engine.Booking) {
 	t.Field("amount", values.MoneyText(b.Amount))
 	t.Field("refunded", values.MoneyText(b.Refunded))
 	t.Field("to return", values.MoneyText(b.ToReturn))
+	if l := b.Ledger; l != nil && l.Kept > 0 {
+		t.Field("kept", engine.Money{Amount: l.Kept, Currency: l.Currency}.String())
+	}
 	for _, ticket := range b.Tickets {
 		event, in := "", ""
 		if len(b.Items) > 1 {

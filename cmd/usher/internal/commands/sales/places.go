@@ -30,12 +30,16 @@ type someSeats struct {
 	areaFlag
 }
 
-func (s *someSeats) body() (any, error) {
+func (s *someSeats) body() (map[string]any, error) {
 	areas, err := s.areas()
-	return struct {
-		SeatIDs []string             `json:"seat_ids,omitempty"`
-		Areas   []engine.AreaRequest `json:"areas,omitempty"`
-	}{s.Seats, areas}, err
+	body := map[string]any{}
+	if len(s.Seats) > 0 {
+		body["seat_ids"] = s.Seats
+	}
+	if len(areas) > 0 {
+		body["areas"] = areas
+	}
+	return body, err
 }
 
 // placesText lists seats, and places in areas.

@@ -1,0 +1,184 @@
+package billing
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/localtime"
+	"github.com/usherhq/usher/engine/internal/records"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/journal"
+)
+
+// Account is all that callers are told about a booking's money. It is the only place that adds payments and refunds up.
+type Account struct {
+	Ledger *ledger.Ledger // nil if nothing has a price
+
+	// These are as in engine.Booking.
+	Currency                   [3]byte
+	Amount, Refunded, ToReturn int64
+	State                      inventory.MoneyState
+
+	Debts []Debt
+
+	entries []ledger.Entry
+	byShop  bool // the shop has collected the sale's payment
+}
+
+// Debt is what the shop or an earlier system owes of one payment.
+type Debt struct {
+	Method string
+	Payout journal.Entry // the entry that settles it
+}
+
+// AccountOf returns the account of a booking. For a booking over several events, call SplitByEvent next.
+func AccountOf(v txn.View, booking uint32) *Account {
+	ev := v.Inventory()
+	sale := paymentOf(v, booking, ledger.Sale)
+	a := &Account{Currency: sale.Currency, Amount: sale.entry.Amount, State: sale.Money, byShop: sale.byShop}
+	a.addPayment(v, &sale, true)
+	spent := v.Seats().ExtraPayments(v.No, booking)
+	for _, n := range v.Office.PaymentsOf(v.No, booking) {
+		p, isSpent := paymentOf(v, n, ledger.Move), slices.Contains(spent, n)
+		if isSpent {
+			a.Currency, a.Amount, a.State = p.Currency, a.Amount+p.Amount, stateOfBoth(a.State, p.Money)
+		}
+		if isSpent || p.entry.State == ledger.Succeeded { // money for a change that was not made is refunded
+			a.addPayment(v, &p, isSpent)
+		}
+	}
+	if a.Currency == [3]byte{} {
+		return a
+	}
+	at := func(e ledger.Entry) time.Time { return cmp.Or(e.At, sale.entry.At) }
+	slices.SortStableFunc(a.entries, func(x, y ledger.Entry) int { return at(x).Compare(at(y)) })
+	a.Ledger = ledger.New(string(a.Currency[:]), a.entries)
+	for _, r := range v.Office.Resales(v.No, booking) {
+		if r.Status == boxoffice.ResaleOpen && ev.Booking(booking).State == inventory.BookingBooked {
+			a.Ledger.ForResale += r.Amount
+		}
+	}
+	return a
+}
+
+// stateOfBoth returns the state that stands for two payments.
+func stateOfBoth(a, b inventory.MoneyState) inventory.MoneyState {
+	for _, state := range [...]inventory.MoneyState{inventory.MoneyReturning, inventory.MoneyReserved, inventory.MoneyElsewhere, inventory.MoneyTaken} {
+		if a == state || b == state {
+			return state
+		}
+	}
+	return a
+}
+
+// paymentRecord is the booking record of a sale or of an extra payment.
+type paymentRecord struct {
+	*inventory.Booking
+	number uint32
+	entry  ledger.Entry
+	byShop bool
+}
+
+func paymentOf(v txn.View, n uint32, why ledger.Reason) paymentRecord {
+	ev := v.Inventory()
+	p := paymentRecord{Booking: ev.Booking(n), number: n}
+	p.entry = ledger.Entry{
+		Type: ledger.Payment, Reason: why, State: ledger.Succeeded, Amount: v.Seats().PaidAmount(p.Booking), At: localtime.FromLog(p.BookedAt),
+		EventID: v.ID, Seller: v.Office.Seller(v.No, n),
+	}
+	p.entry.Method, p.entry.PaymentID, _ = strings.Cut(string(ev.BookingPayment(n)), ":")
+	p.byShop = v.Catalog.CollectedByShop(p.entry.Method)
+	switch c, _ := v.Seats().Checkout(p.Checkout); {
+	case p.Money == inventory.MoneyElsewhere:
+		p.entry.At = localtime.FromLog(v.Office.Order(v.No, n).BookedAt)
+	case p.Money == inventory.MoneyUncollected, p.Money == inventory.MoneyReturned && p.Refunded == 0 && p.Amount > 0:
+		p.entry.State = ledger.Cancelled
+	case p.Money == inventory.MoneyReserved, c.State == shard.CheckoutUnwinding && !c.Taken:
+		p.entry.State = ledger.Pending
+	}
+	return p
+}
+
+var reasons = map[journal.Reason]ledger.Reason{
+	journal.ForCancellation: ledger.Cancellation, journal.ForMove: ledger.Move, journal.ForResale: ledger.Resale,
+}
+
+// addPayment adds the entries of a payment. spent says whether it is part of the booking's Amount.
+func (a *Account) addPayment(v txn.View, p *paymentRecord, spent bool) {
+	if p.Currency == [3]byte{} {
+		return
+	}
+	first := p.entry
+	if first.Reason == ledger.Sale {
+		first.Voucher = v.Office.PriceTerms(v.No, p.Hold).Voucher
+	}
+	if a.entries = append(a.entries, first); first.State == ledger.Cancelled {
+		return
+	}
+	entries := v.Office.Journal(v.No, p.number)
+	r := newRefunds(v, p, journal.Sum(entries, journal.Refund), journal.Sum(entries, journal.Kept))
+	for e := range entries {
+		next := p.entry
+		next.Reason, next.Amount, next.At = reasons[e.Reason], e.Amount, localtime.FromLog(e.At)
+		switch e.Kind {
+		case journal.Kept:
+			next.Type, next.State, next.Amount = ledger.Kept, ledger.Succeeded, min(e.Amount, r.mayKeep)
+			if r.mayKeep -= next.Amount; next.Amount > 0 {
+				r.entries = append(r.entries, next)
+			}
+		case journal.Refund:
+			r.add(next, p.byShop || p.Money == inventory.MoneyElsewhere)
+		case journal.Payout:
+			r.payOut(e)
+		}
+	}
+	a.entries = append(a.entries, r.entries...)
+	debt := r.debt(p.number)
+	if debt.Amount > 0 {
+		a.Debts = append(a.Debts, Debt{p.entry.Method, debt})
+	}
+	// A shop that has collected the sale pays Refunded back, so it must not include what a provider has refunded.
+	if spent && p.Money != inventory.MoneyElsewhere && p.byShop == a.byShop {
+		a.Refunded += r.returned
+	} else {
+		a.ToReturn += debt.Amount
+	}
+}
+
+// SplitByEvent gives each event of a bundle its share of the entries. What is less than the whole payment goes to the first
+// events first.
+func (a *Account) SplitByEvent(bundle *shard.BundleInfo, parts []records.Part) {
+	if a.Ledger == nil {
+		return
+	}
+	var split []ledger.Entry
+	used := make(map[ledger.Type]int64)
+	for _, e := range a.Ledger.Entries {
+		pool := e.Type
+		if pool == ledger.Kept {
+			pool = ledger.Refund // no money is both kept and refunded
+		}
+		from, to := used[pool], used[pool]+e.Amount
+		used[pool] = to
+		for i, p := range bundle.Parts {
+			e.EventID, e.Amount = parts[i].Event.ID, max(min(to, p.Amount)-max(from, 0), 0)
+			if from, to = from-p.Amount, to-p.Amount; e.Amount > 0 || e.Type == ledger.Payment {
+				split = append(split, e)
+			}
+		}
+	}
+	a.Ledger = ledger.New(a.Ledger.Currency, split)
+}
+
+// HideStaff removes the names of sellers and operators, which are not for buyers.
+func (a *Account) HideStaff() {
+	for i := range a.entries {
+		a.entries[i].Seller, a.entries[i].PaidOutBy = "", ""
+	}
+}

@@ -1,0 +1,149 @@
+package billing
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/localtime"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/journal"
+)
+
+// refunds lists the refunds of one payment. The journal has no states, so that it cannot disagree with the checkout: a
+// provider makes refunds in order, so the checkout's totals tell how far it has come.
+type refunds struct {
+	entries  []ledger.Entry
+	returned int64 // how much the checkout has completed
+	mayKeep  int64 // how much of the payment is not refunded
+
+	done, pending int64 // how much of the checkout's totals is not listed yet
+}
+
+// newRefunds begins the list with what was refunded before there was a journal. journaled and kept are the journal's sums.
+func newRefunds(v txn.View, p *paymentRecord, journaled, kept int64) refunds {
+	r := refunds{done: p.Refunded, pending: v.Seats().Refunding(p.Booking)}
+	elsewhere, cancelled := p.Money == inventory.MoneyElsewhere, p.State == inventory.BookingCancelled
+	switch {
+	case elsewhere && cancelled:
+		r.done = p.entry.Amount - kept
+	case elsewhere:
+		r.done = journaled
+	case p.Bundle != 0 && p.Money == inventory.MoneyReturned:
+		r.done = p.entry.Amount
+	case p.Bundle != 0 && p.Refunded == p.Amount: // a record counts only up to its own part's amount
+		r.done = max(journaled-r.pending, 0)
+	}
+	r.returned, r.mayKeep = r.done, p.entry.Amount-r.done-r.pending
+	earlier := p.entry
+	earlier.Reason, earlier.At, earlier.Amount = "", time.Time{}, r.done+r.pending-journaled
+	if cancelled && journaled == 0 {
+		earlier.Reason, earlier.At = ledger.Cancellation, localtime.FromLog(p.CancelledAt)
+	}
+	// Shops were told to pay such refunds, and could not say that they had.
+	r.add(earlier, elsewhere)
+	return r
+}
+
+// add lists a refund, in several entries if its parts have different states. byHand means that no provider moves its money.
+func (r *refunds) add(e ledger.Entry, byHand bool) {
+	done := min(max(e.Amount, 0), r.done)
+	pending := min(max(e.Amount-done, 0), r.pending)
+	r.done, r.pending = r.done-done, r.pending-pending
+	list := func(state ledger.State, amount int64) {
+		if part := e; amount > 0 {
+			part.Type, part.State, part.Amount = ledger.Refund, state, amount
+			r.entries = append(r.entries, part)
+		}
+	}
+	if byHand {
+		list(ledger.Owed, done+pending)
+	} else {
+		list(ledger.Succeeded, done)
+		list(ledger.Pending, pending)
+	}
+	list(ledger.Cancelled, e.Amount-done-pending)
+}
+
+// each yields the refunds that count, each with the sum of those before it.
+func (r *refunds) each(yield func(from int64, e *ledger.Entry) bool) {
+	from := int64(0)
+	for i := range r.entries {
+		if e := &r.entries[i]; e.Type == ledger.Refund && e.State != ledger.Cancelled {
+			if !yield(from, e) {
+				return
+			}
+			from += e.Amount
+		}
+	}
+}
+
+// payOut marks the refunds that a payout settles.
+func (r *refunds) payOut(p *journal.Entry) {
+	for from, e := range r.each {
+		if p.From <= from && from < p.From+p.Amount {
+			e.State, e.PaidOutAt, e.PaidOutBy = ledger.Succeeded, localtime.FromLog(p.At), p.By
+		}
+	}
+}
+
+// debt returns the payout that would settle the refunds that are owed. They are always the last ones.
+func (r *refunds) debt(payment uint32) journal.Entry {
+	p := journal.Entry{Payment: payment, Kind: journal.Payout}
+	for from, e := range r.each {
+		if e.State == ledger.Owed {
+			p.From, p.Amount = from-p.Amount, p.Amount+e.Amount
+		}
+	}
+	return p
+}
+
+// PlanPayout fills in the command that settles what is owed for payments by a method; empty: by any. amount may be nil.
+func PlanPayout(v txn.View, cmd *boxoffice.PayOut, method string, amount *payment.Money, by string) error {
+	if !v.Seats().BookingIsShown(v.No, cmd.Booking) {
+		return inventory.ErrUnknownBooking
+	}
+	a := AccountOf(v, cmd.Booking)
+	var owed payment.Money
+	for _, d := range a.Debts {
+		if d.Payout.By = by; method == "" || method == d.Method {
+			cmd.Payouts, owed = append(cmd.Payouts, d.Payout), *Money(owed.Amount+d.Payout.Amount, a.Currency)
+		}
+	}
+	if amount != nil && !amount.Matches(owed) {
+		return fmt.Errorf("%w: %v is owed, not %v", boxoffice.ErrBookingChanged, owed, *amount)
+	}
+	return nil
+}
+
+// WholeBooking is the refund of a cancellation that leaves nothing of its booking, and so includes the fees per booking.
+const WholeBooking = math.MaxInt64
+
+// ToKeep returns how much of a cancellation's refund is not made: all of it, or the amount keep, which may be nil.
+func ToKeep(v txn.View, booking uint32, refund int64, keep *payment.Money, all bool) (int64, error) {
+	switch {
+	case keep == nil && !all:
+		return 0, nil
+	case !v.Seats().BookingIsShown(v.No, booking):
+		return 0, inventory.ErrUnknownBooking
+	case v.Inventory().Booking(booking).State != inventory.BookingBooked:
+		return 0, nil // cancelling again changes nothing
+	}
+	refund = min(refund, v.Seats().Refundable(v.No, booking))
+	most := cmp.Or(Money(refund, AccountOf(v, booking).Currency), &payment.Money{})
+	switch {
+	case all && keep != nil:
+		return 0, input.Invalid("keep", "cannot be used together with keeping everything")
+	case all:
+		return refund, nil
+	case keep.Amount < 0 || keep.Amount > refund || keep.Amount > 0 && keep.Currency != most.Currency:
+		return 0, input.Invalid("keep", "%v is not between 0 and the %v that would be refunded", *keep, *most)
+	}
+	return keep.Amount, nil
+}

@@ -1,0 +1,111 @@
+// Package ledger has the types of a booking's ledger: what was paid, refunded and kept, when, by which method and through
+// which seller. See engine.Booking.Ledger.
+package ledger
+
+import (
+	"slices"
+	"time"
+)
+
+// Ledger lists the money of one booking. Its totals follow from its entries, and are in minor units of Currency.
+type Ledger struct {
+	Currency    string  `json:"currency"`
+	Paid        int64   `json:"paid"`
+	Refunded    int64   `json:"refunded"` // including refunds that are pending or owed
+	ChargedBack int64   `json:"charged_back"`
+	Net         int64   `json:"net"`                  // Paid − Refunded − ChargedBack
+	Owed        int64   `json:"owed"`                 // the part of Refunded that the shop or an earlier system has yet to pay out
+	Kept        int64   `json:"kept"`                 // the part of Net that was paid for cancelled tickets
+	ForResale   int64   `json:"for_resale,omitempty"` // the part of Net that is refunded once tickets are resold
+	Entries     []Entry `json:"entries"`              // the oldest first
+}
+
+// Entry is one line of a ledger. A booking over several events has entries for each event's share.
+type Entry struct {
+	Type      Type      `json:"type"`
+	Reason    Reason    `json:"reason,omitempty"` // empty if it was not recorded
+	State     State     `json:"state"`
+	Amount    int64     `json:"amount"`      // minor units, never negative
+	At        time.Time `json:"at,omitzero"` // zero if it was not recorded
+	EventID   string    `json:"event_id"`
+	Method    string    `json:"method"` // this and the next two are those of the payment that the entry is about
+	PaymentID string    `json:"payment_id,omitempty"`
+	Seller    string    `json:"seller,omitempty"`
+	Voucher   string    `json:"voucher,omitempty"`    // of the sale: the code that was used
+	PaidOutAt time.Time `json:"paid_out_at,omitzero"` // of a refund that was made without a provider
+	PaidOutBy string    `json:"paid_out_by,omitempty"`
+}
+
+// Type says what an entry does.
+type Type string
+
+// The types of entries.
+const (
+	Payment            Type = "payment"
+	Refund             Type = "refund"
+	Kept               Type = "kept" // moves no money: this much is not refunded for cancelled tickets
+	Chargeback         Type = "chargeback"
+	ChargebackReversal Type = "chargeback_reversal"
+)
+
+// Reason says why an entry was made.
+type Reason string
+
+// The reasons for entries.
+const (
+	Sale         Reason = "sale"
+	Move         Reason = "move" // to other seats, or another ticket type
+	Cancellation Reason = "cancellation"
+	Resale       Reason = "resale"
+)
+
+// State says whether an entry's money has moved.
+type State string
+
+// The states of entries.
+const (
+	Pending   State = "pending" // the provider has yet to capture or refund it
+	Owed      State = "owed"    // the shop or an earlier system has yet to pay the refund out
+	Succeeded State = "succeeded"
+	Cancelled State = "cancelled" // the money has not moved, and will not; the totals leave it out
+)
+
+// New returns the ledger of these entries.
+func New(currency string, entries []Entry) *Ledger {
+	l := &Ledger{Currency: currency, Entries: entries}
+	for i := range entries {
+		l.add(&entries[i])
+	}
+	return l
+}
+
+func (l *Ledger) add(e *Entry) {
+	if e.State == Cancelled {
+		return
+	}
+	switch e.Type {
+	case Payment:
+		l.Paid += e.Amount
+	case Refund:
+		l.Refunded += e.Amount
+	case Kept:
+		l.Kept += e.Amount
+	case Chargeback:
+		l.ChargedBack += e.Amount
+	case ChargebackReversal:
+		l.ChargedBack -= e.Amount
+	}
+	if e.State == Owed {
+		l.Owed += e.Amount
+	}
+	l.Net = l.Paid - l.Refunded - l.ChargedBack
+}
+
+// OfEvent returns one event's share of the ledger.
+func (l *Ledger) OfEvent(eventID string) *Ledger {
+	other := func(e Entry) bool { return e.EventID != eventID }
+	if !slices.ContainsFunc(l.Entries, other) {
+		return l
+	}
+	return New(l.Currency, slices.DeleteFunc(slices.Clone(l.Entries), other))
+}
