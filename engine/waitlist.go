@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
@@ -62,6 +63,38 @@ type WaitRequest struct {
 	IdempotencyKey        string
 	// Invitation is as in JoinRequest. A holder who has already used an invitation need not give it again.
 	Invitation string
+	Tickets    *OfferTickets // nil: the offer has the usual prices
+}
+
+// OfferTickets are the ticket types and the voucher for a party's offer. They are checked like those of a claim for the best
+// seats. The prices are those at the time of the offer, and the voucher is not used, or kept for the party, before then.
+type OfferTickets struct {
+	Types    map[string]int // how many of the party are of each ticket type; the others have none
+	Voucher  string
+	Channels []string // as in HoldRequest, for reserved ticket types only
+}
+
+// EntryTickets are the OfferTickets of an entry. The voucher's code is left out, because it is worth money.
+type EntryTickets struct {
+	Types   map[string]int `json:"ticket_types,omitempty"`
+	Voucher VoucherStatus  `json:"voucher,omitempty"` // empty: the party has none
+}
+
+// VoucherStatus says what has become of a party's voucher.
+type VoucherStatus string
+
+// The states of a party's voucher.
+const (
+	VoucherPending  VoucherStatus = "pending" // the party has no offer yet
+	VoucherApplied  VoucherStatus = "applied"
+	VoucherRejected VoucherStatus = "rejected" // it could no longer be used, and the offer was made without it
+)
+
+// EntryChange replaces the ticket types and the voucher of an entry.
+type EntryChange struct {
+	EntryID string
+	OfferTickets
+	IdempotencyKey string
 }
 
 // WaitStatus is the state of an entry of a waiting list.
@@ -97,6 +130,8 @@ type WaitlistEntry struct {
 	HoldID     string     `json:"hold_id,omitempty"`         // that the party was offered
 	ExpiresAt  time.Time  `json:"offer_expires_at,omitzero"` // while it is offered seats
 	BookingID  string     `json:"booking_id,omitempty"`      // that the offer became
+
+	Tickets *EntryTickets `json:"tickets,omitempty"` // nil: the party has asked for no ticket types and no voucher
 }
 
 // WaitlistQuery selects entries of an event's waiting list.
@@ -120,7 +155,7 @@ type WaitlistPage struct {
 // If the event has a waiting room, the party joins on the same conditions as in Join, and gets no offer before everybody who
 // is in the room now has left it. Errors: *InvalidError, ErrUnknownEvent, ErrSeatsLeft, *WaitingError, *LimitError,
 // ErrWaitlistFull, ErrNotOnSale, ErrNoPlan, ErrRoomClosed, ErrInvitationRequired, ErrInvitationInvalid, ErrInvitationUsed,
-// idempotency errors, and consensus errors.
+// a claim's errors about ticket types and vouchers, idempotency errors, and consensus errors.
 func (e *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEntry, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
 	if err != nil {
@@ -144,12 +179,13 @@ func (e *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEntry
 	}
 	return commit(ctx, txn.Op[WaitlistEntry]{
 		Event: ref, Key: idempotencyKey(ctx, "waitlist", r.IdempotencyKey),
-		Fields: []string{holder, fmt.Sprintf("{%d %d %d %d %t}", w.Quantity, w.Category, w.Accessible, w.Companion, w.Apart)},
+		Fields: append([]string{holder, fmt.Sprintf("{%d %d %d %d %t}", w.Quantity, w.Category, w.Accessible, w.Companion, w.Apart)}, r.Tickets.fingerprint()...),
 		// A wrong code costs no log entry, and a retry gets its first response even if the code was withdrawn since.
-		Optimistic: cmd.Invitation != "",
-		Command: func(_ *catalog.Event, key inventory.Key) (command.Command, error) {
-			if cmd.Key = key; cmd.Invitation == "" {
-				return cmd, nil
+		Optimistic: cmd.Invitation != "" || !r.Tickets.isEmpty(),
+		Command: func(ref *catalog.Event, key inventory.Key) (_ command.Command, err error) {
+			cmd.Key = key
+			if cmd.Terms, err = r.Tickets.terms(ctx, ref, r.Quantity); err != nil || cmd.Invitation == "" {
+				return cmd, err
 			}
 			return cmd, checkGuest(ctx, room, &waitroom.Guest{Code: cmd.Invitation, Holder: holder})
 		},
@@ -167,6 +203,76 @@ func (e *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEntry
 			return txn.Get(ctx, ref, func(v txn.View) (WaitlistEntry, error) { return partyOf(v, res.Number) })
 		},
 	})
+}
+
+// ChangeWaitlistEntry replaces the ticket types and the voucher of a party that waits or has an offer. An offer gets a new HoldID,
+// with the same seats and expiry, and the present prices. Errors: ErrUnknownEntry, ErrAlreadyBooked, ErrPaymentOpen, ErrSaleOver,
+// ErrHoldExpired if the entry has lapsed, ErrHoldReleased if the party has left, *InvalidError, a claim's errors about ticket types
+// and vouchers, idempotency errors, and consensus errors.
+func (e *Engine) ChangeWaitlistEntry(ctx context.Context, r EntryChange) (WaitlistEntry, error) {
+	ref, n, err := e.find(ctx, partyID(r.EntryID))
+	if err != nil {
+		return WaitlistEntry{}, err
+	}
+	entry := func(ref *catalog.Event, _ *shard.Result) (WaitlistEntry, error) {
+		return txn.Get(ctx, ref, func(v txn.View) (WaitlistEntry, error) { return partyOf(v, n) })
+	}
+	return commit(ctx, txn.Op[WaitlistEntry]{
+		Event: ref, Key: idempotencyKey(ctx, "change entry", r.IdempotencyKey), Fields: append([]string{r.EntryID}, r.fingerprint()...), Optimistic: true,
+		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+			cmd := &boxoffice.SetPartyTerms{Event: ref.No, Party: n, Key: key}
+			party, err := entry(ref, nil)
+			if err == nil {
+				cmd.Terms, err = r.terms(ctx, ref, party.Quantity)
+			}
+			return cmd, err
+		},
+		ReadBack: entry,
+	})
+}
+
+func (t *OfferTickets) isEmpty() bool { return t == nil || len(t.Types) == 0 && t.Voucher == "" }
+
+// fingerprint returns the fields that tell a retry from another request. Channels are the caller's, and not the request's.
+func (t *OfferTickets) fingerprint() (fields []string) {
+	if t.isEmpty() {
+		return nil
+	}
+	for _, name := range input.SortedKeys(t.Types) {
+		fields = append(fields, name, strconv.Itoa(t.Types[name]))
+	}
+	return append(fields, t.Voucher)
+}
+
+// terms checks the tickets of a party as those of a claim for the best seats, and converts them to the log's form.
+func (t *OfferTickets) terms(ctx context.Context, ref *catalog.Event, quantity int) (none boxoffice.Terms, err error) {
+	if t.isEmpty() {
+		return none, nil
+	}
+	b := termsBuilder{
+		ref: ref, in: ItemRequest{Best: &BestRequest{Quantity: quantity}, Voucher: t.Voucher},
+		terms: &boxoffice.EventTerms{Event: ref.No, Settings: ref.Version}, offered: ref.Prices.Settings,
+	}
+	for _, name := range input.SortedKeys(t.Types) {
+		if err := input.InRange("ticket_types."+name, t.Types[name], 0, MaxParty); err != nil {
+			return none, err
+		}
+		if t.Types[name] > 0 {
+			b.in.Tickets = append(b.in.Tickets, TicketRequest{Type: name, Count: t.Types[name]})
+		}
+	}
+	if err = b.hideReserved(identityFrom(ctx), t.Channels, [16]byte{}); err == nil {
+		err = withoutBest(b.build(quantity))
+	}
+	return boxoffice.Terms{Events: []boxoffice.EventTerms{*b.terms}}, err
+}
+
+// withoutBest converts an error about a claim for the best seats to one about a party, whose fields are not nested.
+func withoutBest(err error) error {
+	if bad, ok := errors.AsType[*InvalidError](err); ok {
+		return input.Invalid(strings.TrimPrefix(bad.Field, "best."), "%s", bad.Problem)
+	}
+	return err
 }
 
 // joinThroughRoom adds to cmd what the event's waiting room must know of the party, and returns the room. That is nil if there
@@ -200,12 +306,8 @@ func waitCriteria(ref *catalog.Event, r *WaitRequest) (boxoffice.Wish, error) {
 		Quantity: r.Quantity, Category: r.Category, Apart: r.Apart, Accessible: r.Accessible, Companion: r.Companion,
 	}}}
 	best, err := b.best()
-	var bad *InvalidError
-	if errors.As(err, &bad) {
-		return boxoffice.Wish{}, input.Invalid(strings.TrimPrefix(bad.Field, "best."), "%s", bad.Problem)
-	}
 	if err != nil {
-		return boxoffice.Wish{}, err
+		return boxoffice.Wish{}, withoutBest(err)
 	}
 	return boxoffice.Wish{
 		Quantity: uint32(best.Quantity), Category: uint32(best.Category), Accessible: uint32(best.Accessible), Companion: uint32(best.Companion), Apart: best.Apart,
@@ -319,7 +421,7 @@ func waitlistEntry(ref *catalog.Event, p *boxoffice.Party) WaitlistEntry {
 	w := WaitlistEntry{
 		EntryID: ciphers.ID(publicid.Party, ref.Group, ref.No, p.Number), EventID: ref.ID, HolderID: p.Holder,
 		Quantity: int(p.Wish.Quantity), Apart: p.Wish.Apart, Accessible: int(p.Wish.Accessible), Companion: int(p.Wish.Companion),
-		Status: waitStatus[p.Status], JoinedAt: unixMilli(p.JoinedAt),
+		Status: waitStatus[p.Status], JoinedAt: unixMilli(p.JoinedAt), Tickets: entryTickets(p),
 	}
 	if p.Wish.Category > 0 {
 		w.Category = ref.Chart.Chart().Categories[p.Wish.Category-1].Name
@@ -337,4 +439,26 @@ func waitlistEntry(ref *catalog.Event, p *boxoffice.Party) WaitlistEntry {
 		w.BookingID = ref.BookingID(p.Booking)
 	}
 	return w
+}
+
+func entryTickets(p *boxoffice.Party) *EntryTickets {
+	var t EntryTickets
+	switch {
+	case p.Terms.Voucher == "" && len(p.Terms.Types) == 0:
+		return nil
+	case p.Terms.Voucher == "":
+	case p.Hold == 0:
+		t.Voucher = VoucherPending
+	case p.VoucherLost:
+		t.Voucher = VoucherRejected
+	default:
+		t.Voucher = VoucherApplied
+	}
+	for _, typed := range p.Terms.Types {
+		if t.Types == nil {
+			t.Types = make(map[string]int)
+		}
+		t.Types[typed.Name] += int(typed.Count)
+	}
+	return &t
 }

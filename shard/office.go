@@ -77,6 +77,18 @@ func (s *State) Offer(now int64, it inventory.Item, holder []byte, ttl int64, ou
 	}
 }
 
+// OfferAgain replaces an offer by a new hold with the same seats and expiry, and returns its number. The offer must be held at
+// now and not being paid, and the event must have a hold number left.
+func (s *State) OfferAgain(now int64, event, offer uint32) uint32 {
+	e := s.own(event)
+	h, _ := e.HoldInfo(offer)
+	e.EndHold(now, offer, inventory.HoldReleased)
+	var out inventory.Outcome
+	e.Grant(now, h.Seats, &inventory.Terms{TTL: h.Expires - now, Holder: []byte(h.Holder), Buyer: true}, 0, &out)
+	e.MarkOffer(out.Number)
+	return out.Number
+}
+
 // NoteChange moves a booking to the end of the feed. change may be nil; otherwise it also changes the booking's record.
 func (s *State) NoteChange(now int64, event, booking uint32, kind inventory.ChangeKind, change func(*inventory.Booking)) {
 	s.beginFeed()

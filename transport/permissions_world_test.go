@@ -448,6 +448,10 @@ func (w *rightsWorld) waiting() asked {
 	return asked{path: "/v1/waitlist/" + entry.EntryID}
 }
 
+func (w *rightsWorld) entryTickets() asked {
+	return asked{path: w.waiting().path + "/tickets", body: `{}`}
+}
+
 // forResale is about a booking whose only seat was given back.
 func (w *rightsWorld) forResale() asked {
 	given := must(w.e.GiveBack(w.Context(), engine.ResaleRequest{BookingID: w.newBooking().BookingID}))

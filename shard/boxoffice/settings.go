@@ -38,7 +38,8 @@ type ChangeEvent struct {
 	Key       inventory.Key
 	Channels  inventory.ChannelChanges
 	Limits    inventory.HoldLimits
-	// DropOverrides removes the entries with InSettings from the voucher list, because Meta now has what they said.
+	// DropOverrides removes the entries with InSettings from the voucher list, because Meta now has what they said. From
+	// shard.TicketsVersion on it is set whenever Meta changes or drops a voucher.
 	DropOverrides bool
 	Vouchers      []Voucher // changes of the voucher list, made after that
 }
@@ -94,6 +95,7 @@ func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 			e.ChangeChannels(c.Channels)
 			if c.DropOverrides {
 				o.write(c.Event).vouchers.dropOverrides(o.gen)
+				o.write(c.Event).waitlist.distrustSettings(o.gen)
 			}
 			o.changeVouchers(c.Event, c.Vouchers)
 			out.Count = o.noteNewSettings(now, c.Event, r)

@@ -46,6 +46,7 @@ type JoinWaitlist struct {
 	// For an event with a waiting room: the id by which the room knows the holder, and the code of an invitation, if any.
 	Entrant    [16]byte
 	Invitation string
+	Terms      Terms // for the offer; at most those of Event
 }
 
 var opJoinWaitlist = opcode.Define[JoinWaitlist](opcode.Op{Number: 35, Since: 8, Office: true})
@@ -60,10 +61,14 @@ func (c *JoinWaitlist) Fields(f *fields.Fields) {
 	key(f, &c.Key)
 	f.Raw(c.Entrant[:])
 	f.Text(&c.Invitation, MaxInvitation)
+	c.Terms.Fields(f)
 }
 
 // MinVersion implements [opcode.Versioned].
 func (c *JoinWaitlist) MinVersion() uint32 {
+	if len(c.Terms.Events) > 0 {
+		return shard.TicketsVersion
+	}
 	if c.Entrant != [16]byte{} || c.Invitation != "" {
 		return shard.IsolationVersion
 	}
@@ -76,13 +81,13 @@ func (c *JoinWaitlist) Work() int {
 }
 
 // apply sets out.Number to the party's number. With ErrAlreadyWaiting that is the party that the holder has, and with
-// ErrLimitExceeded out is as for a claim.
+// ErrLimitExceeded and ErrVoucherTooSmall out is as for a claim.
 func (c *JoinWaitlist) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		if out.Err = c.refuse(o, now, e, out); out.Err != nil {
 			return
 		}
-		p := partyRecord{Wish: c.Wish, Holder: c.Holder, Offer: c.Offer, JoinedAt: now, LastHold: e.LastHold()}
+		p := partyRecord{Wish: c.Wish, Holder: c.Holder, Offer: c.Offer, JoinedAt: now, LastHold: e.LastHold(), Terms: c.Terms}
 		if o.isolated() {
 			p.Behind, p.OwnTicket = o.queues.AddParty(now, c.Event, c.Entrant, c.Holder, c.Invitation)
 		}
@@ -123,7 +128,7 @@ func (c *JoinWaitlist) refuse(o *Office, now int64, e *inventory.Event, out *sha
 	if o.suits(now, o.seats.Event(c.Event), &c.Wish, c.Holder) {
 		return ErrSeatsLeft
 	}
-	return nil
+	return o.refusePartyTerms(now, c.Event, &c.Terms, &partyRecord{Wish: c.Wish}, out)
 }
 
 // refuseHolder returns why the event's waiting room or its limit keeps the holder off the list, or nil.
@@ -201,6 +206,9 @@ type partyRecord struct {
 	Booking   uint32 // that the hold became; 0: none
 	Behind    uint32 // the newest ticket of the event's queue when the party joined, see Queues.HoldsUp
 	OwnTicket uint32 // its holder's ticket then; 0: none
+
+	Terms       Terms // as in JoinWaitlist. Its voucher is not used before the offer
+	VoucherLost bool  // the voucher could not be used for the offer
 }
 
 // Fields lists the fields of the record.
@@ -215,6 +223,8 @@ func (r *partyRecord) Fields(f *fields.Fields) {
 	f.U32(&r.Booking)
 	f.U32(&r.Behind)
 	f.U32(&r.OwnTicket)
+	f.Bool(&r.VoucherLost)
+	r.Terms.Fields(f)
 }
 
 func (r *partyRecord) keptUntil() int64 {
@@ -297,6 +307,9 @@ type Party struct {
 	Booking   uint32 // that it has made; 0: none
 	Ahead     int    // PartyWaiting: how many parties joined earlier and still wait
 	FirstHold uint32 // the first hold after the party joined would have at least this number
+
+	Terms       HoldTerms // that it has asked for; callers must not change them
+	VoucherLost bool      // its offer has no voucher, although Terms has one
 }
 
 func (r *partyRecord) status(e *inventory.Event, now int64) PartyStatus {
@@ -326,7 +339,7 @@ func (o *Office) Party(event, n uint32) (Party, bool) {
 	e := o.seats.Event(event)
 	p := Party{
 		Number: n, Event: event, Wish: r.Wish, Holder: string(r.Holder), Status: r.status(e, o.seats.Now()), JoinedAt: r.JoinedAt,
-		Hold: r.Hold, Booking: r.Booking, FirstHold: r.LastHold + 1,
+		Hold: r.Hold, Booking: r.Booking, FirstHold: r.LastHold + 1, Terms: r.terms().HoldTerms, VoucherLost: r.VoucherLost,
 	}
 	switch p.Status {
 	case PartyWaiting:

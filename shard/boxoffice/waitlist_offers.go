@@ -6,6 +6,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
 )
 
@@ -133,8 +134,7 @@ func (o *Office) offer(now int64, f *file, party uint32) error {
 		o.seats.Offer(now, it, p.Holder, until-now, &out)
 		if err = out.Err; err == nil {
 			p.Hold, p.OfferedAt = out.Number, now
-			f.waitlist.put(o.gen, party, p)
-			o.seats.Notify(now, f.event, inventory.NewsOffered, party)
+			o.noteOffer(now, f, party, p)
 			return nil
 		}
 		if err != inventory.ErrSeatsUnavailable && err != inventory.ErrOrphanSeats {
@@ -142,4 +142,128 @@ func (o *Office) offer(now int64, f *file, party uint32) error {
 		}
 	}
 	return err
+}
+
+// noteOffer stores a party that has got a hold, gives the hold the party's terms, and notifies the feed. If the voucher can no
+// longer be used, the offer is made without it.
+func (o *Office) noteOffer(now int64, f *file, party uint32, p partyRecord) {
+	t := p.terms()
+	if t.Settings = 0; t.Voucher != "" {
+		if v := f.vouchers.find(t.Voucher); v != nil {
+			v.SetTerms(&t)
+			t.SetTickets(p.Wish.Quantity)
+		}
+		o.worked += len(f.terms.byVoucher[t.Voucher]) / usesInWork
+		if _, err := o.refuseTerms(now, &t, 0); err != nil {
+			t, p.VoucherLost = EventTerms{Event: t.Event, HoldTerms: HoldTerms{Types: t.Types}}, true
+		}
+	}
+	if t.Voucher != "" || len(t.Types) > 0 {
+		o.storeTerms(now, p.Hold, &t)
+	}
+	f.waitlist.put(o.gen, party, p)
+	o.seats.Notify(now, f.event, inventory.NewsOffered, party)
+}
+
+// terms returns the terms that the party has asked for; the zero value: none.
+func (r *partyRecord) terms() (t EventTerms) {
+	if len(r.Terms.Events) > 0 {
+		t = r.Terms.Events[0]
+		t.SetTickets(r.Wish.Quantity)
+	}
+	return t
+}
+
+// refusePartyTerms returns why a party cannot ask for these terms now, or nil. It sets out.Count for ErrVoucherTooSmall.
+func (o *Office) refusePartyTerms(now int64, event uint32, terms *Terms, p *partyRecord, out *shard.Result) (err error) {
+	if len(terms.Events) == 0 {
+		return nil
+	}
+	t := terms.Events[0]
+	if len(terms.Events) > 1 || t.Event != event || t.Instead != 0 {
+		return inventory.ErrBadRequest
+	}
+	t.SetTickets(p.Wish.Quantity)
+	out.Count, err = o.refuseTerms(now, &t, p.Hold)
+	return err
+}
+
+// distrustSettings is called when vouchers in the event's settings are rewritten. The log cannot read their new limits, so the
+// parties who wait keep a voucher only if the voucher list has it.
+func (w *waitlist) distrustSettings(gen uint64) {
+	for _, n := range w.waiting {
+		p := *w.get(n)
+		if t := p.terms(); t.Voucher != "" && !t.Discount.Listed {
+			t.Discount.Listed = true
+			p.Terms.Events = []EventTerms{t}
+			w.put(gen, n, p)
+		}
+	}
+}
+
+// SetPartyTerms replaces the ticket types and the voucher of a party that waits or has an offer. A hold's terms never change,
+// because a payment may have been computed from them. So an offer is replaced by a new hold with the same seats and expiry.
+type SetPartyTerms struct {
+	Event uint32
+	Party uint32
+	Key   inventory.Key
+	Terms Terms // as in JoinWaitlist
+}
+
+var opSetPartyTerms = opcode.Define[SetPartyTerms](opcode.Op{Number: 115, Since: shard.TicketsVersion, Office: true})
+
+func (*SetPartyTerms) Op() *opcode.Op { return opSetPartyTerms }
+
+func (c *SetPartyTerms) Fields(f *fields.Fields) {
+	f.U32(&c.Event)
+	f.U32(&c.Party)
+	key(f, &c.Key)
+	c.Terms.Fields(f)
+}
+
+// apply sets out.Number to the party's number. With ErrVoucherTooSmall out is as for a claim.
+func (c *SetPartyTerms) apply(o *Office, now int64, out *shard.Result) {
+	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
+		r := o.read(c.Event).waitlist.get(c.Party)
+		if out.Err = r.refuseChange(e, now); out.Err != nil {
+			return
+		}
+		if out.Err = o.refusePartyTerms(now, c.Event, &c.Terms, r, out); out.Err != nil {
+			return
+		}
+		p, f := *r, o.write(c.Event)
+		p.Terms, p.VoucherLost, out.Number = c.Terms, false, c.Party
+		if p.Hold == 0 {
+			f.waitlist.put(o.gen, c.Party, p)
+			return
+		}
+		delete(f.waitlist.byHold, p.Hold)
+		p.Hold = o.seats.OfferAgain(now, c.Event, p.Hold)
+		o.noteOffer(now, f, c.Party, p)
+	})
+}
+
+// refuseChange returns why a party, which may be nil, cannot get other terms, or nil.
+func (r *partyRecord) refuseChange(e *inventory.Event, now int64) error {
+	if r == nil {
+		return ErrUnknownParty
+	}
+	switch status := r.status(e, now); {
+	case status == PartyBooked:
+		return inventory.ErrAlreadyBooked
+	case e.SaleOver(now):
+		return inventory.ErrSaleOver
+	case status == PartyLeft:
+		return inventory.ErrHoldReleased
+	case status == PartyLapsed:
+		return inventory.ErrHoldExpired
+	case status == PartyWaiting:
+		return nil
+	case e.HoldsUsedUp():
+		return inventory.ErrTooManyHolds
+	}
+	if h, _ := e.Hold(r.Hold); h.Paying() {
+		return shard.ErrPaymentOpen
+	}
+	return nil
 }

@@ -27,6 +27,7 @@ const (
 	piecesInSearch = 4      // of a party that is split up, which cost as much as one search
 	talliedInWork  = 256    // free seats or areas that are counted for one unit
 	linesInWork    = 8      // that are scanned for one unit
+	usesInWork     = 32     // of a voucher, that are counted for one unit
 	linesToTally   = 16     // up to this many lines, searches cost no more than a tally of the free seats
 )
 

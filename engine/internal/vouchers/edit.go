@@ -76,12 +76,22 @@ func (e *Edit) Finish(ctx context.Context, next *settings.Settings, cmd *boxoffi
 		}
 	}
 	stored.Vouchers, cmd.Vouchers = e.plan(after, listed, true)
-	cmd.Priced, cmd.DropOverrides = true, ref.OverridesVouchers
+	cmd.Priced, cmd.DropOverrides = true, ref.OverridesVouchers || e.rewrites(stored.Vouchers)
 	if len(cmd.Vouchers) > boxoffice.MaxVoucherChanges {
 		return input.Invalid("vouchers", "changes %d vouchers, at most %d are allowed", len(cmd.Vouchers), boxoffice.MaxVoucherChanges)
 	}
 	cmd.Meta, err = stored.Encode()
 	return err
+}
+
+// rewrites reports whether settings with these vouchers change or drop one that a party of the waiting list may have asked for.
+func (e *Edit) rewrites(stored map[string]pricing.Voucher) bool {
+	for code, was := range e.ref.Settings.Vouchers {
+		if is, has := stored[code]; !has || entryOf(code, is) != entryOf(code, was) {
+			return e.ref.Replicas.Supports(raftfsm.TicketsVersion)
+		}
+	}
+	return false
 }
 
 // canCarry reports whether a command can be proposed with its changes of the list.

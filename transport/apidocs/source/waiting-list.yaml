@@ -36,6 +36,16 @@ tags:
     | `lapsed` | the offer was not accepted, or the sale ended without an offer |
     | `left` | the party has left the list |
 
+    ## Ticket types and vouchers
+
+    A party can give `ticket_types` and a `voucher` when it joins, and [replace them](#set-ticket-types-and-a-voucher) until it pays.
+    Both are checked at once, like those of a claim for the `best` seats, with the event's ticket rules and reserved types. The offer
+    has the prices of the moment at which it is made.
+
+    A party that waits neither uses nor reserves its voucher. The offer is made without it if it has expired, or was used up or
+    withdrawn meanwhile. So it is if the voucher is one of the event's settings, and both those vouchers and the prices were changed.
+    The entry's `tickets.voucher` is then `rejected`, and the party can try that code again, or another one.
+
     ## Resale
 
     Buyers who cannot attend can [list their tickets for resale](#offer-tickets-for-resale). The seats are removed from the booking and go
@@ -85,7 +95,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/WaitlistEntry'}
               example: {entry_id: wait_3m8k, event_id: 'metalist:2030-05-01:19:30', holder_id: ada, quantity: 2, category: premium, status: waiting, joined_at: '2030-04-01T10:00:00Z', ahead: 12}
-      x-errors: [check_required, unknown_event, room_closed, room_full, invitation_required, invitation_invalid, invitation_used, seats_left, already_waiting, limit_exceeded, claim_size, waitlist_full, not_on_sale, no_seating_plan, idempotency_mismatch]
+      x-errors: [check_required, unknown_event, room_closed, room_full, invitation_required, invitation_invalid, invitation_used, seats_left, already_waiting, limit_exceeded, claim_size, waitlist_full, not_on_sale, no_seating_plan, tickets_missing, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, idempotency_mismatch]
     get:
       operationId: waitlist
       tags: [Waiting list]
@@ -140,6 +150,37 @@ paths:
       responses:
         '204': {description: 'The party has left, or had already left'}
       x-errors: [unknown_entry, already_booked, payment_in_progress]
+  /v1/waitlist/{entry_id}/tickets:
+    put:
+      operationId: changeWaitlistEntry
+      tags: [Waiting list]
+      x-right: buy
+      summary: Set ticket types and a voucher
+      description: |
+        Replaces the [ticket types and the voucher](#ticket-types-and-vouchers) of a party that waits or has an offer. A field that
+        is omitted is removed. The rate limits for joins and for wrong vouchers apply.
+
+        An offer is replaced by a hold with a **new `hold_id`**, the same seats and expiry, and the current prices. The feed has
+        another `waitlist.offered` for it. After an error the party keeps what it had. An entry that has `lapsed` gets
+        `hold_expired`, and one that has `left` gets `hold_released`.
+      parameters:
+      - {$ref: '#/components/parameters/EntryID'}
+      - {$ref: '#/components/parameters/Holder'}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/OfferTickets'}
+            example: {ticket_types: {child: 1}, voucher: SUMMER}
+      responses:
+        '200':
+          description: The entry
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/WaitlistEntry'}
+              example: {entry_id: wait_3m8k, event_id: 'metalist:2030-05-01:19:30', holder_id: ada, quantity: 2, status: offered, joined_at: '2030-04-01T10:00:00Z', hold_id: hold_8g4m, offer_expires_at: '2030-04-03T18:15:00Z', tickets: {ticket_types: {child: 1}, voucher: applied}}
+      x-errors: [unknown_entry, already_booked, payment_in_progress, hold_expired, hold_released, not_on_sale, event_cancelled, tickets_missing, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, idempotency_mismatch]
   /v1/bookings/{booking_id}/resale:
     post:
       operationId: giveBack
@@ -237,6 +278,15 @@ components:
         accessible: {type: integer, format: int64, minimum: 0, maximum: 100, description: How many of the seats must be accessible.}
         companion: {type: integer, format: int64, minimum: 0, maximum: 100, description: How many of the seats must be companion seats.}
         invitation: {type: string, description: 'The buyer''s [invitation](/docs/reference/waiting-room#invitations) code. Required only if the event''s waiting room is `invited_only`, and the holder has not used an invitation yet.'}
+        ticket_types: {$ref: '#/components/schemas/TicketCounts', description: 'How many of the party are of each [ticket type](#ticket-types-and-vouchers).'}
+        voucher: {type: string, minLength: 1, maxLength: 128, description: The code of a voucher for the offer.}
+    OfferTickets:
+      type: object
+      additionalProperties: false
+      properties:
+        holder_id: {type: string, minLength: 1, maxLength: 128, description: Change the entry only if it is this holder's.}
+        ticket_types: {$ref: '#/components/schemas/TicketCounts', description: How many of the party are of each ticket type.}
+        voucher: {type: string, minLength: 1, maxLength: 128, description: The code of a voucher for the offer.}
     WaitlistEntry:
       type: object
       required: [entry_id, event_id, holder_id, quantity, status, joined_at]
@@ -256,6 +306,13 @@ components:
         hold_id: {type: string, description: The hold that was offered.}
         offer_expires_at: {type: string, format: date-time}
         booking_id: {type: string}
+        tickets:
+          type: object
+          additionalProperties: false
+          description: 'Absent if the party has asked for no [ticket types and no voucher](#ticket-types-and-vouchers).'
+          properties:
+            ticket_types: {$ref: '#/components/schemas/TicketCounts'}
+            voucher: {type: string, enum: [pending, applied, rejected], description: '`pending` until the offer is made. The code is not shown.'}
     WaitlistPage:
       type: object
       required: [items]

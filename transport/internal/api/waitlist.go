@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/bodies"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/people"
 	"github.com/usherhq/usher/transport/internal/scope"
@@ -20,10 +21,12 @@ func (a *API) waitlistRoutes() []Route {
 	join := backend.Method(e, "JoinWaitlist", e.Core.JoinWaitlist)
 	list := backend.Method(e, "Waitlist", e.Core.Waitlist)
 	leave := backend.Method(e, "LeaveWaitlist", e.Core.LeaveWaitlist)
+	change := backend.Method(e, "ChangeWaitlistEntry", e.Core.ChangeWaitlistEntry)
 	return []Route{
 		dispatch.Define("POST", "/v1/events/{event_id}/waitlist", access.Buy, waitInScope, readWait, a.guardWait(join), waitReply),
 		dispatch.Define("GET", "/v1/events/{event_id}/waitlist", access.Read, scope.Event, readWaitlistQuery, list, ok).Costly(),
 		dispatch.Define("GET", "/v1/waitlist/{entry_id}", access.ReadOwn, scope.WaitlistEntry, readEntryID, e.WaitlistEntry, ok),
+		dispatch.Define("PUT", "/v1/waitlist/{entry_id}/tickets", access.Buy, scope.WaitlistEntry, readEntryChange, a.guardChange(change), ok).If(change != nil),
 		dispatch.Define("DELETE", "/v1/waitlist/{entry_id}", access.Buy, scope.WaitlistEntry, readLeaveEntry, withoutResult(leave), noContent),
 	}
 }
@@ -42,7 +45,65 @@ func readWait(c *Request) engine.WaitRequest {
 	r.Companion = int(body.OptionalInteger("companion", 0, engine.MaxParty))
 	r.Invitation = body.TextOrEmpty("invitation")
 	r.IdempotencyKey = c.IdempotencyKey()
+	if t := readOfferTickets(c); len(t.Types) > 0 || t.Voucher != "" {
+		r.Tickets = &t
+		auditOffer(c, r.EventID, &t)
+	}
 	return r
+}
+
+func readOfferTickets(c *Request) engine.OfferTickets {
+	t := bodies.OfferTickets(c.Body())
+	if i := c.Caller.Identity; i != nil {
+		t.Channels = i.Channels
+	}
+	return t
+}
+
+// auditOffer is auditReservedTypes for the tickets of a party.
+func auditOffer(c *Request, eventID string, t *engine.OfferTickets) {
+	var tickets []engine.TicketRequest
+	for name := range t.Types {
+		tickets = append(tickets, engine.TicketRequest{Type: name})
+	}
+	auditReservedTypes(c, eventID, tickets)
+}
+
+func readEntryChange(c *Request) engine.EntryChange {
+	c.ActFor(c.Body().OptionalText("holder_id"))
+	r := engine.EntryChange{EntryID: c.Path("entry_id"), OfferTickets: readOfferTickets(c), IdempotencyKey: c.IdempotencyKey()}
+	if len(r.Types) > 0 {
+		if w, err := c.Engine.WaitlistEntry(c.Context(), r.EntryID); err == nil { // the scope check reports an error
+			auditOffer(c, w.EventID, &r.OfferTickets)
+		}
+	}
+	return r
+}
+
+type changeEntry = func(context.Context, engine.EntryChange) (engine.WaitlistEntry, error)
+
+// guardChange counts a change as a join, because each one can make a hold and a message for the shop.
+func (a *API) guardChange(change changeEntry) changeEntry {
+	return func(ctx context.Context, r engine.EntryChange) (engine.WaitlistEntry, error) {
+		if err := a.Limiter.Join(engine.CallerFrom(ctx)); err != nil {
+			return engine.WaitlistEntry{}, err
+		}
+		return a.guessOffer(ctx, &r.OfferTickets, func() (engine.WaitlistEntry, error) { return change(ctx, r) })
+	}
+}
+
+// guessOffer applies a claim's limit on wrong vouchers to a call with these tickets, which may be nil.
+func (a *API) guessOffer(ctx context.Context, t *engine.OfferTickets, call func() (engine.WaitlistEntry, error)) (w engine.WaitlistEntry, err error) {
+	var decided func(error)
+	if t != nil {
+		if decided, err = a.guess(engine.CallerFrom(ctx), &engine.HoldRequest{Voucher: t.Voucher}); err != nil {
+			return w, err
+		}
+	}
+	if w, err = call(); decided != nil {
+		decided(err)
+	}
+	return w, err
 }
 
 type joinWaitlist = func(context.Context, engine.WaitRequest) (engine.WaitlistEntry, error)
@@ -57,7 +118,7 @@ func (a *API) guardWait(join joinWaitlist) joinWaitlist {
 		if err := a.checkJoiner(ctx, action, r.HolderID, r.EventID); err != nil {
 			return engine.WaitlistEntry{}, err
 		}
-		return join(ctx, r)
+		return a.guessOffer(ctx, r.Tickets, func() (engine.WaitlistEntry, error) { return join(ctx, r) })
 	}
 }
 

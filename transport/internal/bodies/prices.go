@@ -120,6 +120,18 @@ func readSeats(body *request.Fields, it *engine.ItemRequest) {
 	}
 }
 
+// OfferTickets reads the ticket types and the voucher of a party of a waiting list.
+func OfferTickets(body *request.Fields) engine.OfferTickets {
+	t := engine.OfferTickets{Voucher: body.OptionalText("voucher")}
+	for _, one := range readTicketTypes(body, "") {
+		if t.Types == nil {
+			t.Types = make(map[string]int)
+		}
+		t.Types[one.Type] += one.Count
+	}
+	return t
+}
+
 // readTicketTypes reads how many places of an area, of the best seats, or of either, are of which ticket type.
 func readTicketTypes(body *request.Fields, areaID string) (tickets []engine.TicketRequest) {
 	if !body.Has("ticket_types") {

@@ -37,6 +37,7 @@ var subjects = map[string]func(r *dispatch.Request, id string) error{
 		_, err := r.Engine.BookingByID(r.Context(), id)
 		return err
 	},
+	"entry_id": func(r *dispatch.Request, _ string) error { return WaitlistEntry(r, struct{}{}) },
 }
 
 // Subject returns an error if what the request's path names does not exist, or is out of scope. The pipeline calls it before

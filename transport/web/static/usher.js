@@ -632,6 +632,19 @@ export class Usher {
   }
 
   /**
+   * Replaces the ticket types and the voucher of a party. If it has an offer, pay for the `hold_id` of the result, which is new.
+   *
+   * @param {string} entryId
+   * @param {Api['OfferTickets']} tickets
+   * @param {WriteOptions} [o]
+   * @returns {Promise<WaitlistEntry>}
+   */
+  async changeWaitlistEntry(entryId, tickets, o = {}) {
+    check('changeWaitlistEntry(entryId, tickets, o)', [entryId, ENTRY_ID], [tickets, OBJECT], [o, OPTIONS]);
+    return this.#http.json('PUT', `/v1/waitlist/${segment(entryId)}/tickets`, { ...o, body: tickets });
+  }
+
+  /**
    * Takes a party off the waiting list. Seats that it was offered go to the next one.
    *
    * @param {string} entryId

@@ -232,6 +232,7 @@ test('the calls of the box office', async () => {
     [(u) => u.move('b', { seats: { a: 'c' } }), 'POST /v1/bookings/b/move', { seats: { a: 'c' } }],
     [(u) => u.joinWaitlist('v:1', { quantity: 2 }), 'POST /v1/events/v:1/waitlist', { quantity: 2 }],
     [(u) => u.waitlistEntry('w', { holderId }), 'GET /v1/waitlist/w?holder_id=ann'],
+    [(u) => u.changeWaitlistEntry('w', { voucher: 'V' }), 'PUT /v1/waitlist/w/tickets', { voucher: 'V' }],
     [(u) => u.leaveWaitlist('w'), 'DELETE /v1/waitlist/w'],
     [(u) => u.giveBack('b', { seatIds: ['a'], holderId }), 'POST /v1/bookings/b/resale?holder_id=ann', { seat_ids: ['a'] }],
     [(u) => u.giveBack('b'), 'POST /v1/bookings/b/resale', {}],

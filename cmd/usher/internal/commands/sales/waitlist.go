@@ -2,19 +2,23 @@ package sales
 
 import (
 	"context"
+	"maps"
 	"net/url"
+	"slices"
 
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/values"
 	"github.com/usherhq/usher/engine"
 )
 
 // WaitlistCmd groups the commands for the waiting lists of sold-out events.
 type WaitlistCmd struct {
-	List  waitlistListCmd  `cmd:"" help:"List the entries of an event's waiting list, with their status."`
-	Join  waitlistJoinCmd  `cmd:"" help:"Put a party on the waiting list of an event."`
-	Show  waitlistShowCmd  `cmd:"" help:"Show an entry's status, and any offer."`
-	Leave waitlistLeaveCmd `cmd:"" help:"Remove a party from its waiting list. Its offer goes to the next party."`
+	List    waitlistListCmd    `cmd:"" help:"List the entries of an event's waiting list, with their status."`
+	Join    waitlistJoinCmd    `cmd:"" help:"Put a party on the waiting list of an event."`
+	Show    waitlistShowCmd    `cmd:"" help:"Show an entry's status, and any offer."`
+	Tickets waitlistTicketsCmd `cmd:"" help:"Replace the ticket types and the voucher of a party. An offer gets a new hold for the same seats."`
+	Leave   waitlistLeaveCmd   `cmd:"" help:"Remove a party from its waiting list. Its offer goes to the next party."`
 }
 
 type waitlistListCmd struct {
@@ -43,7 +47,25 @@ type waitlistJoinCmd struct {
 	Category   string `placeholder:"NAME" help:"The category of the seats. Default: any."`
 	Apart      bool   `help:"The seats need not be side by side."`
 	Invitation string `placeholder:"CODE" help:"The holder's invitation, if the event's waiting room is by invitation only."`
+	offerFlags
 	client.WriteFlags
+}
+
+// offerFlags say what the seats of a party's offer are to cost.
+type offerFlags struct {
+	TicketType []string `env:"-" sep:"none" placeholder:"TYPE=N" help:"How many of the party are of a ticket type, e.g. child=1. Repeatable."`
+	Voucher    string   `env:"-" placeholder:"CODE" help:"The code of a voucher."`
+}
+
+// addTo adds the flags that were given to a request's body.
+func (f *offerFlags) addTo(body map[string]any) (err error) {
+	if f.Voucher != "" {
+		body["voucher"] = f.Voucher
+	}
+	if len(f.TicketType) > 0 {
+		body["ticket_types"], err = values.Counts(f.TicketType, "--ticket-type TYPE=N, e.g. child=1")
+	}
+	return err
 }
 
 // Run prints the id of the party's entry.
@@ -55,7 +77,25 @@ func (c *waitlistJoinCmd) Run(ctx context.Context, t *term.Term) error {
 	if c.Invitation != "" {
 		body["invitation"] = c.Invitation
 	}
+	if err := c.addTo(body); err != nil {
+		return err
+	}
 	return client.Show(ctx, t, c, client.Post(client.EventPath(c.Event)+"/waitlist", body), printEntry)
+}
+
+type waitlistTicketsCmd struct {
+	Entry string `arg:"" placeholder:"ENTRY" help:"The party's entry (wait_…)."`
+	offerFlags
+	client.WriteFlags
+}
+
+// Run prints the party's status, with the new hold if it has an offer.
+func (c *waitlistTicketsCmd) Run(ctx context.Context, t *term.Term) error {
+	body := map[string]any{}
+	if err := c.addTo(body); err != nil {
+		return err
+	}
+	return client.Show(ctx, t, c, client.Put("/v1/waitlist/"+url.PathEscape(c.Entry)+"/tickets", body), printEntry)
 }
 
 type waitlistShowCmd struct {
@@ -77,6 +117,14 @@ func printEntry(t *term.Term, w *engine.WaitlistEntry) {
 		t.Printf(": %s until %s", w.HoldID, term.Time(w.ExpiresAt))
 	case w.BookingID != "":
 		t.Printf(": %s", w.BookingID)
+	}
+	if w.Tickets != nil {
+		for _, name := range slices.Sorted(maps.Keys(w.Tickets.Types)) {
+			t.Printf(", %d %s", w.Tickets.Types[name], term.OnScreen(name))
+		}
+		if w.Tickets.Voucher != "" {
+			t.Printf(", voucher %s", w.Tickets.Voucher)
+		}
 	}
 	t.Printf("\n")
 }
