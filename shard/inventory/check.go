@@ -259,11 +259,12 @@ func (c *checker) keys() error {
 	return nil
 }
 
+// reasons accepts the reason of a seat that is not blocked: a booking can take a seat back from resale that was blocked meanwhile.
 func (c *checker) reasons() error {
 	for seat, reason := range c.e.allReasons() {
 		c.sum += reasonSum(seat, reason)
-		if seat >= c.e.seats || c.e.Status(seat) != Blocked && c.e.seatChannel(seat) == 0 {
-			return fmt.Errorf("seat %d is not blocked, but there is a reason: %s", seat, reason)
+		if seat >= c.e.seats || c.e.Status(seat) != Blocked && c.e.seatChannel(seat) == 0 && c.e.Owner(seat) == 0 {
+			return fmt.Errorf("seat %d is not blocked and was never held, but there is a reason: %s", seat, reason)
 		}
 	}
 	return nil
