@@ -202,10 +202,11 @@ type RestoreOptions struct {
 }
 
 // Restore creates the data directory dir from a backup; dir must not exist or must be empty. Open then
-// finds a single node with all data of the backup. Holds and bookings keep their ids and fencing tokens.
+// finds a single node with all data of the backup. Everything in it keeps its id, and holds their fencing tokens.
 //
 // Everything that the old cluster granted after the backup is lost: its ids are unknown, and its fencing
-// tokens are lower than all new ones. Each event gets a new epoch, so that watchers read it again.
+// tokens are lower than all new ones. What it ended after the backup is valid again: revoked API keys, cancelled and
+// used tickets, withdrawn vouchers. Each event gets a new epoch, so that watchers read it again.
 //
 // The whole backup is verified before anything is written. Errors: ErrBadBackup, ErrFolderInUse,
 // *DirInUseError, *InvalidError.

@@ -400,7 +400,7 @@ func partyID(id string) catalog.Target {
 			return nil, 0, err
 		}
 		return ref, raw.Number, txn.Read(ctx, ref, func(v txn.View) error {
-			if p, found := v.Office.Party(v.No, raw.Number); !found || !raw.MadeWith(new(v.Ciphers.At(p.FirstHold))) {
+			if p, found := v.Office.Party(v.No, raw.Number); !found || !raw.MadeWith(new(v.Ciphers.At(p.FirstHold, p.Salt))) {
 				return ErrUnknownEntry
 			}
 			return nil
@@ -417,7 +417,7 @@ func partyOf(v txn.View, n uint32) (WaitlistEntry, error) {
 }
 
 func waitlistEntry(ref *catalog.Event, p *boxoffice.Party) WaitlistEntry {
-	ciphers := ref.Ciphers.At(p.FirstHold)
+	ciphers := ref.Ciphers.At(p.FirstHold, p.Salt)
 	w := WaitlistEntry{
 		EntryID: ciphers.ID(publicid.Party, ref.Group, ref.No, p.Number), EventID: ref.ID, HolderID: p.Holder,
 		Quantity: int(p.Wish.Quantity), Apart: p.Wish.Apart, Accessible: int(p.Wish.Accessible), Companion: int(p.Wish.Companion),

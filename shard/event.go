@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/usherhq/usher/shard/fields"
-	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
@@ -176,7 +175,7 @@ func (s *State) BeginEra(seed [32]byte, at int64) error {
 		}
 	}
 	if s.feed.begun {
-		s.feed.era = frame.MixBytes(s.feed.era, seed[:])
+		s.feed.beginEra(seed)
 	}
 	return nil
 }

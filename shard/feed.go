@@ -180,6 +180,7 @@ type feed struct {
 	begun         bool
 	seq           uint64
 	era           uint64
+	past          *PastEra
 	key           FeedKey
 	subscribers   []subscriber // in the order in which they were added; replaced, never changed in place
 	order         []feedPlace
@@ -211,7 +212,7 @@ func (f *feed) sum(h uint64) uint64 {
 	if !f.begun {
 		return h // states without a feed keep the digest that they always had
 	}
-	h = frame.Mix(frame.Mix(h, f.seq^frame.K3), f.era)
+	h = f.past.mix(frame.Mix(frame.Mix(h, f.seq^frame.K3), f.era))
 	for _, k := range f.subscribers {
 		h = frame.Mix(frame.MixBytes(h, k.id[:]), k.seq)
 		for i := range k.aside {

@@ -132,3 +132,67 @@ func (k *FeedKey) mix(h uint64) uint64 {
 	}
 	return frame.Mix(frame.MixBytes(h, k.Secret[:]), k.After)
 }
+
+// PastEra is an era of a feed that a restore has ended, with those before it. The id of a change depends on the era in which it was
+// made, so that it survives restores, and no later change gets the id of a lost one. A PastEra never changes; nil is an empty list.
+type PastEra struct {
+	era   uint64
+	last  uint64 // the Seq of its last change that the backup had
+	older *PastEra
+}
+
+// PastEras returns the eras of the feed before FeedEra.
+func (s *State) PastEras() *PastEra { return s.feed.past }
+
+// EraOf returns the era in which the change seq was made. current is the feed's era.
+func (p *PastEra) EraOf(seq, current uint64) uint64 {
+	for ; p != nil && seq <= p.last; p = p.older {
+		current = p.era
+	}
+	return current
+}
+
+// end returns the Seq of the last change in the list's eras; 0: there is none.
+func (p *PastEra) end() uint64 {
+	if p == nil {
+		return 0
+	}
+	return p.last
+}
+
+func (f *feed) beginEra(seed [32]byte) {
+	if f.seq > f.past.end() {
+		f.past = &PastEra{f.era, f.seq, f.past}
+	}
+	f.era = frame.MixBytes(f.era, seed[:])
+}
+
+// mix adds the eras to the digest h.
+func (p *PastEra) mix(h uint64) uint64 {
+	for ; p != nil; p = p.older {
+		h = frame.Mix(frame.Mix(h, p.era), p.last)
+	}
+	return h
+}
+
+// write writes the eras, oldest first.
+func (p *PastEra) write(w *frame.Writer) {
+	if p == nil {
+		return
+	}
+	p.older.write(w)
+	w.Begin(framePastEra)
+	w.U64(p.era)
+	w.U64(p.last)
+	w.End()
+}
+
+// readPastEra reads an era whose frame has already been read, and returns the kind of the next frame.
+func (f *feed) readPastEra(r *frame.Reader) frame.Kind {
+	p := &PastEra{r.U64(), r.U64(), f.past}
+	if r.Done(); p.last <= f.past.end() || p.last > f.seq {
+		r.Fail("an era of the feed ends with change %d, after %d and of %d", p.last, f.past.end(), f.seq)
+	}
+	f.past = p
+	return r.Read()
+}

@@ -48,6 +48,9 @@ func Restore(r io.Reader, to frame.Archive, endedFor int64) (*State, error) {
 	if f.Err == nil && kind == frameFeedKey {
 		kind = s.readFeedKey(f)
 	}
+	for f.Err == nil && kind == framePastEra {
+		kind = s.feed.readPastEra(f)
+	}
 	if f.Err == nil && kind == frameVersion {
 		kind = s.readVersion(f)
 	}

@@ -91,6 +91,7 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 		z.feed.notifications.write(f)
 	}
 	z.feed.writeKey(f)
+	z.feed.past.write(f)
 	writeVersion(f, z.version)
 	f.Begin(frameTrailer)
 	f.U64(mixVersion(digest(z.now, z.charts, z.events, z.archived, &z.bundles, &z.checkouts, &z.endings, &z.feed), z.version))
@@ -313,6 +314,7 @@ const (
 	frameVersion       frame.Kind = 14 // only after an Upgrade
 	frameFeedKey       frame.Kind = 25 // only after a KeyFeed
 	frameSubscriber    frame.Kind = 26 // one of those for which frameFeed has no room
+	framePastEra       frame.Kind = 70 // one for each era of the feed that a restore has ended
 )
 
 const maxFrame = MaxChartBytes + 1024

@@ -42,6 +42,7 @@ func (c *recoverCmd) Run(ctx context.Context, t *term.Term) error {
 	for _, w := range rep.Warnings {
 		t.Printf("WARNING: %s\n", w)
 	}
+	t.Printf("%s", undone)
 	t.Printf("Never start a node of the old cluster again.\n")
 	return nil
 }

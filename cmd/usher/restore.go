@@ -65,8 +65,20 @@ func (c *restoreCmd) Run(ctx context.Context, t *term.Term) error {
 		t.Printf("%s: restored the state of %s. Nothing that was sold later is in it.\n", c.Data, made)
 	}
 	printTotals(t, rep.Groups)
+	if !c.Verify {
+		t.Printf("%s", undone)
+	}
 	return nil
 }
+
+// undone says what an operator must redo after a restore or a recovery. docs/operations/backup.md has the details.
+const undone = `Changes that this data lacks are undone. Before buyers can reach the server:
+  - revoke API keys again that were revoked since: they work again (usher key list)
+  - compare the payment provider's records with the bookings: later payments have no booking, and refunded tickets admit again
+  - withdraw vouchers and invitations again; those that were used since can be used once more
+  - upload the scans of the doors again: tickets that were used since admit again
+  - have shops read the feed from the beginning
+`
 
 // open returns the backup as a file. It copies a backup from a pipe to an unlinked file first, because the backup is read
 // twice.

@@ -207,6 +207,8 @@ type partyRecord struct {
 	Behind    uint32 // the newest ticket of the event's queue when the party joined, see Queues.HoldsUp
 	OwnTicket uint32 // its holder's ticket then; 0: none
 
+	Salt []byte // as in Party
+
 	Terms       Terms // as in JoinWaitlist. Its voucher is not used before the offer
 	VoucherLost bool  // the voucher could not be used for the offer
 }
@@ -223,6 +225,7 @@ func (r *partyRecord) Fields(f *fields.Fields) {
 	f.U32(&r.Booking)
 	f.U32(&r.Behind)
 	f.U32(&r.OwnTicket)
+	f.Bytes(&r.Salt, len(inventory.Era{}.Salt))
 	f.Bool(&r.VoucherLost)
 	r.Terms.Fields(f)
 }
@@ -307,6 +310,9 @@ type Party struct {
 	Booking   uint32 // that it has made; 0: none
 	Ahead     int    // PartyWaiting: how many parties joined earlier and still wait
 	FirstHold uint32 // the first hold after the party joined would have at least this number
+	// Salt is that of the era in which the party joined, if FirstHold does not tell the era; otherwise nil. Callers must not
+	// change it.
+	Salt []byte
 
 	Terms       HoldTerms // that it has asked for; callers must not change them
 	VoucherLost bool      // its offer has no voucher, although Terms has one
@@ -329,6 +335,25 @@ func (r *partyRecord) status(e *inventory.Event, now int64) PartyStatus {
 	return PartyLapsed
 }
 
+// EndEra must be called before shard.State.BeginEra. The parties who have joined since their event's last hold have the same
+// FirstHold as the first ones of the next era, so their records get the salt of this one.
+func (o *Office) EndEra() {
+	for event := range uint32(len(o.slots)) {
+		var latest []uint32
+		for n, r := range o.read(event).waitlist.all() {
+			if r.Salt == nil && r.LastHold == o.seats.Event(event).LastHold() {
+				latest = append(latest, n)
+			}
+		}
+		for _, n := range latest {
+			w, salt := &o.write(event).waitlist, o.seats.Event(event).Salt()
+			p := *w.get(n)
+			p.Salt = salt[:]
+			w.put(o.gen, n, p)
+		}
+	}
+}
+
 // Party returns one of an event's parties by its number; false if there is none, or it was forgotten. Read-only.
 func (o *Office) Party(event, n uint32) (Party, bool) {
 	w := &o.read(event).waitlist
@@ -339,7 +364,7 @@ func (o *Office) Party(event, n uint32) (Party, bool) {
 	e := o.seats.Event(event)
 	p := Party{
 		Number: n, Event: event, Wish: r.Wish, Holder: string(r.Holder), Status: r.status(e, o.seats.Now()), JoinedAt: r.JoinedAt,
-		Hold: r.Hold, Booking: r.Booking, FirstHold: r.LastHold + 1, Terms: r.terms().HoldTerms, VoucherLost: r.VoucherLost,
+		Hold: r.Hold, Booking: r.Booking, FirstHold: r.LastHold + 1, Salt: r.Salt, Terms: r.terms().HoldTerms, VoucherLost: r.VoucherLost,
 	}
 	switch p.Status {
 	case PartyWaiting:

@@ -89,6 +89,7 @@ func (g *Group) checkEvents() error {
 
 // BeginEra begins a new era, after the state has been restored from a backup.
 func (g *Group) BeginEra(seed [32]byte, at int64) error {
+	g.Office.EndEra()
 	if err := g.State.BeginEra(seed, at); err != nil {
 		return err
 	}

@@ -17,9 +17,12 @@ type Feed struct {
 	Group int
 	Era   uint64 // changes after a restore from a backup
 	key   shard.FeedKey
+	past  *shard.PastEra
 }
 
-func feedOf(group int, s *shard.State) Feed { return Feed{group, s.FeedEra(), s.FeedKey()} }
+func feedOf(group int, s *shard.State) Feed {
+	return Feed{group, s.FeedEra(), s.FeedKey(), s.PastEras()}
+}
 
 // view is the part of a group's feed that is about the events in a scope. Use it from one goroutine.
 type view struct {
@@ -51,8 +54,8 @@ type Entry struct {
 	inventory.FeedEntry
 }
 
-// messageID identifies a change. It is the same for every reader and every attempt, and the ids of one booking increase in
-// byte order until a restore. It has one of two forms:
+// messageID identifies a change. It is the same for every reader and every attempt, also after a restore. The ids of one
+// booking increase in byte order until a restore. It has one of two forms:
 //
 //	group,            era (8 bytes),  Seq (8)                    before the feed had its key
 //	group | keyedID,  time (6),       MAC of era and Seq (10)    since
@@ -67,7 +70,7 @@ const (
 
 func (e *Entry) id() (id messageID) {
 	id[0] = byte(e.Group)
-	binary.BigEndian.PutUint64(id[1:], e.Era)
+	binary.BigEndian.PutUint64(id[1:], e.past.EraOf(e.Seq, e.Era))
 	binary.BigEndian.PutUint64(id[9:], e.Seq)
 	if !e.key.Covers(e.Seq) {
 		return id

@@ -55,7 +55,7 @@ func FuzzPosition(f *testing.F) {
 func TestMessageIDs(t *testing.T) {
 	key := shard.FeedKey{Secret: [16]byte{1}, After: 2}
 	id := func(key shard.FeedKey, era, seq uint64, at int64) string {
-		e := Entry{Feed{1, era, key}, inventory.FeedEntry{Seq: seq, At: at}}
+		e := Entry{Feed{Group: 1, Era: era, key: key}, inventory.FeedEntry{Seq: seq, At: at}}
 		if parsed, ok := parseMessageID(e.ID()); !ok || parsed != e.id() || parsed.group() != 1 {
 			t.Errorf("%s is parsed as %x, %v", e.ID(), parsed, ok)
 		}

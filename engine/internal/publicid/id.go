@@ -10,6 +10,7 @@
 package publicid
 
 import (
+	"bytes"
 	"crypto/aes"
 	"crypto/cipher"
 	"crypto/sha256"
@@ -73,17 +74,19 @@ type era struct {
 // again. Their old ids do not fit the new cipher, so they are unknown, and never name somebody
 // else's hold.
 type Ciphers struct {
-	now  era
-	past []era // earlier eras, oldest first; the first one includes every number
+	secret [32]byte
+	now    era
+	past   []era // earlier eras, oldest first; the first one includes every number
 }
 
 // NewCiphers returns the ciphers for a secret. eras starts with the era in which the event was
 // created.
 func NewCiphers(secret [32]byte, eras []inventory.Era) (c Ciphers, err error) {
+	c.secret = secret
 	for i, e := range eras {
 		key := secret
 		if i > 0 {
-			key = sha256.Sum256(append(secret[:], e.Salt[:]...))
+			key = saltedKey(secret, e.Salt[:])
 			c.past = append(c.past, c.now)
 		}
 		c.now = era{hold: e.Hold, booking: e.Booking}
@@ -95,8 +98,22 @@ func NewCiphers(secret [32]byte, eras []inventory.Era) (c Ciphers, err error) {
 }
 
 // At returns the ciphers for ids of things whose numbers do not tell their era. hold is the number that the event's next
-// hold had when the thing was made.
-func (c *Ciphers) At(hold uint32) Ciphers { return Ciphers{now: era{cipher: c.cipherFor(Hold, hold)}} }
+// hold had when the thing was made. If that does not tell the era either, salt is the era's; otherwise it is nil.
+func (c *Ciphers) At(hold uint32, salt []byte) Ciphers {
+	if salt == nil {
+		return Ciphers{now: era{cipher: c.cipherFor(Hold, hold)}}
+	}
+	key := c.secret
+	if !bytes.Equal(salt, make([]byte, len(salt))) { // the first era has no salt
+		key = saltedKey(key, salt)
+	}
+	block, _ := aes.NewCipher(key[:16]) // the length is valid
+	return Ciphers{now: era{cipher: block}}
+}
+
+func saltedKey(secret [32]byte, salt []byte) [32]byte {
+	return sha256.Sum256(append(secret[:], salt...))
+}
 
 func (a *era) covers(kind Kind, number uint32) bool {
 	if kind == Booking {
