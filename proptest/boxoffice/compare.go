@@ -22,9 +22,6 @@ func (h *House) Verify() error {
 	if v := h.twin.Office.SettingsVersion(0); v != h.settings {
 		return fmt.Errorf("the settings have version %d, want %d", v, h.settings)
 	}
-	if uses := h.twin.Office.VoucherUsage(0, voucher).Uses; uses != h.voucherUses() || uses > voucherMayBeUsed {
-		return fmt.Errorf("the voucher has %d uses, want %d", uses, h.voucherUses())
-	}
 	return errors.Join(h.compareBookings(h.twin), h.compareDoors(h.twin.Office), h.compareVouchers(h.twin.Office), h.compareWaiting())
 }
 

@@ -70,6 +70,7 @@ type party struct {
 	holder         string
 	quantity       uint32
 	behind, ticket uint32 // the queue's newest ticket when the party joined, and its own
+	voucher        partyVoucher
 }
 
 type checkin struct {
@@ -283,7 +284,7 @@ func (h *House) followOffers() error {
 		if want.behind > 0 {
 			h.Seen["offered after the queue"]++
 		}
-		h.holds[p.Hold] = &booking{tickets: h.priced(offer.Seats)}
+		h.holds[p.Hold] = h.offerOf(offer.Seats, want.voucher)
 		delete(h.parties, n)
 		h.Seen["offered"]++
 	}

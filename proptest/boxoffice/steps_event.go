@@ -37,7 +37,7 @@ func (h *House) change(base int64, over bool) error {
 		return err
 	}
 	if h.base, h.over = base, over; c.DropOverrides {
-		delete(h.vouchers, voucher)
+		h.rewriteVouchers()
 	}
 	h.settings++
 	return h.follow()

@@ -51,20 +51,6 @@ func (h *House) isHeld(hold uint32) bool {
 	return ok && info.State() == inventory.HoldHeld
 }
 
-func (h *House) voucherUses() (uses uint32) {
-	for n, b := range h.holds {
-		if b.voucher && h.isHeld(n) {
-			uses++
-		}
-	}
-	for _, b := range h.bookings {
-		if b.voucher {
-			uses++
-		}
-	}
-	return uses
-}
-
 func (h *House) hold() error {
 	_, err := h.claim()
 	return err
@@ -74,24 +60,18 @@ func (h *House) hold() error {
 func (h *House) claim() (uint32, error) {
 	b := &booking{tickets: h.priced(h.some(1 + h.Roll(3))), voucher: chance.OneIn(h.Dice, 3)}
 	c := command.Envelope{Cmd: &shard.Hold{Seats: codes(b.tickets), TTL: 5 * minute, Holder: []byte("buyer"), Key: h.newKey()}}
-	valid := true
-	if b.voucher {
-		b.discount, valid = h.discount()
-	}
 	var want error
+	if b.voucher {
+		c.Terms, want = h.voucherTerms(len(b.tickets), 0)
+		b.discount = c.Terms.Events[0].Discount
+	}
 	switch {
-	case !valid:
-		want = boxoffice.ErrSettingsChanged
-	case b.voucher && h.voucherUses() == voucherMayBeUsed:
-		want = boxoffice.ErrVoucherUsedUp
+	case want != nil:
 		h.Seen[want.Error()]++
 	case h.over:
 		want = inventory.ErrSaleOver
 	case !h.areFree(c.Cmd.(*shard.Hold).Seats):
 		want = inventory.ErrSeatsUnavailable
-	}
-	if b.voucher {
-		c.Terms = &boxoffice.Terms{Events: []boxoffice.EventTerms{{Settings: h.settings, HoldTerms: boxoffice.HoldTerms{Voucher: voucher, Discount: b.discount}, VoucherUses: voucherMayBeUsed}}}
 	}
 	out, err := h.apply(c)
 	switch {
