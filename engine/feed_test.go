@@ -287,7 +287,7 @@ func TestFeedReset(t *testing.T) {
 	again := newShop(t, r)
 	again.readAll(10)
 	again.checkEqual([]string{id})
-	if len(again.has) != 1 || again.has[kept.BookingID].BookingID != kept.BookingID || again.changeIDs[0] == s.changeIDs[0] {
+	if len(again.has) != 1 || again.has[kept.BookingID].BookingID != kept.BookingID || again.changeIDs[0] != s.changeIDs[0] {
 		t.Errorf("from the beginning: %+v, changes %q, before %q", again.has, again.changeIDs, s.changeIDs)
 	}
 }

@@ -47,6 +47,9 @@ func TestOperationFingerprints(t *testing.T) {
 	want(err, "block", "false", "press", "A-8", "vip", "12345678")
 	_, err = e.JoinWaitlist(ctx, engine.WaitRequest{EventID: event, HolderID: "bo", Quantity: 9, Category: "stalls", Apart: true, IdempotencyKey: "k"})
 	want(err, "waitlist", "bo", "{9 1 0 0 true}")
+	entry := must(e.JoinWaitlist(ctx, engine.WaitRequest{EventID: event, HolderID: "cy", Quantity: 9, Category: "stalls", Apart: true}))(t).EntryID
+	none := engine.OfferTickets{Types: map[string]int{"child": 0}}
+	want(errOf(e.ChangeWaitlistEntry(ctx, engine.EntryChange{EntryID: entry, OfferTickets: none, IdempotencyKey: "k"})), "change entry", entry, "child", "0", "")
 	rename := func(s *engine.EventSpec) error { s.Name = "Gala"; return nil }
 	want(errOf(e.ChangeEvent(ctx, engine.EventChange{EventID: event, IfVersion: 1, Change: rename, Fingerprint: "name", IdempotencyKey: "k"})), "change", "name", "1")
 	_, err = e.ChangeChart(ctx, engine.ChartChange{EventID: event, ChartID: "small", Prices: map[string]engine.Money{"circle": euros(100)}, IdempotencyKey: "k"})

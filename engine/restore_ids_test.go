@@ -53,7 +53,7 @@ func issueIDs(t *testing.T, e *engine.Engine, event, room, holder, seat string) 
 
 // joinList makes an entry for more seats than are left.
 func joinList(t *testing.T, e *engine.Engine, event, holder string) issued {
-	w := must(e.JoinWaitlist(t.Context(), engine.WaitRequest{EventID: event, HolderID: holder, Quantity: 26, Apart: true}))(t)
+	w := must(e.JoinWaitlist(t.Context(), engine.WaitRequest{EventID: event, HolderID: holder, Quantity: 10, Category: "stalls", Apart: true}))(t)
 	return issued{w.EntryID: func(e *engine.Engine) (string, error) {
 		w, err := e.WaitlistEntry(t.Context(), w.EntryID)
 		return w.HolderID, err
@@ -65,7 +65,7 @@ func TestRestoreKeepsEveryID(t *testing.T) {
 	t.Parallel()
 	e, event := voucherHouse(t, engine.Config{Dir: t.TempDir(), Groups: 1}, nil)
 	gated := engine.EventSpec{VenueID: "hall", EventDate: "2099-01-02", ChartID: "hall", WaitingRoom: &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 1}}
-	room, seats := must(e.CreateEvent(t.Context(), gated))(t).EventID, smallChart(26).Sections[0].Rows[0].Seats
+	room, seats := must(e.CreateEvent(t.Context(), gated))(t).EventID, smallChart(1).Sections[0].Rows[0].Seats
 	kept, lost := map[string]issued{}, issued{}
 	for round := range 3 {
 		holder := fmt.Sprint("kept ", round)

@@ -12,12 +12,12 @@ import (
 )
 
 // limitedVouchers runs a test with the voucher CODE in an event's settings, and with the same in its list. The event is in Berlin,
-// its 26 seats cost 40.00 EUR, and the clock says 2098-06-30 23:55 there.
+// its 10 seats cost 40.00 EUR, and the clock says 2098-06-30 23:55 there.
 func limitedVouchers(t *testing.T, v engine.Voucher, test func(t *testing.T, e *engine.Engine, clock *enginetest.Clock, event string)) {
 	t.Parallel()
 	for _, listed := range []bool{false, true} {
 		clock := enginetest.NewClock(time.Date(2098, 6, 30, 21, 55, 0, 0, time.UTC))
-		e, c := enginetest.Open(t, enginetest.WithClock(clock)), smallChart(26)
+		e, c := enginetest.Open(t, enginetest.WithClock(clock)), smallChart(1)
 		putChart(t, e, "hall", c)
 		spec := engine.EventSpec{VenueID: "hall", EventDate: "2099-01-01", Timezone: "Europe/Berlin", ChartID: "hall", Prices: map[string]engine.Money{c.Categories[0].Name: euros(4000)}}
 		if !listed {

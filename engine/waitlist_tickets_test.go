@@ -26,7 +26,7 @@ func sellOutWithTypes(t *testing.T, e *engine.Engine, event string) *fullHouse {
 		}
 		s.TicketRules, s.ReservedTypes = map[string]engine.TicketRule{"child": {}}, map[string]engine.ReservedType{"crew": {}}
 	}))
-	all := engine.HoldRequest{EventID: event, HolderID: "agency", Best: &engine.BestRequest{Quantity: 26, Apart: true}}
+	all := engine.HoldRequest{EventID: event, HolderID: "agency", Best: &engine.BestRequest{Quantity: 10, Apart: true}}
 	return &fullHouse{t, e, event, payInSandbox(t, e, claim(t, e, all).HoldID)}
 }
 

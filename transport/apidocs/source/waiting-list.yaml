@@ -161,8 +161,8 @@ paths:
         is omitted is removed. The rate limits for joins and for wrong vouchers apply.
 
         An offer is replaced by a hold with a **new `hold_id`**, the same seats and expiry, and the current prices. The feed has
-        another `waitlist.offered` for it. After an error the party keeps what it had. An entry that has `lapsed` gets
-        `hold_expired`, and one that has `left` gets `hold_released`.
+        another `waitlist.offered` for it. After an error the party keeps what it had. An entry that has `lapsed` or `left`
+        gets 410 `hold_expired`.
       parameters:
       - {$ref: '#/components/parameters/EntryID'}
       - {$ref: '#/components/parameters/Holder'}
@@ -180,7 +180,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/WaitlistEntry'}
               example: {entry_id: wait_3m8k, event_id: 'metalist:2030-05-01:19:30', holder_id: ada, quantity: 2, status: offered, joined_at: '2030-04-01T10:00:00Z', hold_id: hold_8g4m, offer_expires_at: '2030-04-03T18:15:00Z', tickets: {ticket_types: {child: 1}, voucher: applied}}
-      x-errors: [unknown_entry, already_booked, payment_in_progress, hold_expired, hold_released, not_on_sale, event_cancelled, tickets_missing, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, idempotency_mismatch]
+      x-errors: [unknown_entry, already_booked, payment_in_progress, hold_expired, not_on_sale, event_cancelled, tickets_missing, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, idempotency_mismatch]
   /v1/bookings/{booking_id}/resale:
     post:
       operationId: giveBack
