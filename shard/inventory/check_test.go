@@ -37,7 +37,7 @@ var planted = map[string]struct {
 	"payment":                   {func(e *Event) { e.bookingPages[0].text[4] ^= 1 }, "digest"},
 	"amount":                    {func(e *Event) { e.bookingPages[0].recs[0].Amount++ }, "digest"},
 	"reason":                    {func(e *Event) { e.reasons[0].text[4] = "other" }, "digest"},
-	"reason without block":      {func(e *Event) { e.reasons[0].text[5] = "x" }, "not blocked"},
+	"reason without block":      {func(e *Event) { e.reasons[0].text[9] = "x" }, "not blocked"},
 	"hold's state":              {func(e *Event) { e.pageOf(2).state[1] = 9 }, "state 9"},
 	"hold's end":                {func(e *Event) { e.pageOf(2).expires[1]++ }, "digest"},
 	"hold ended, seat kept": {func(e *Event) {
