@@ -238,17 +238,24 @@ paths:
 
         **NDJSON** has one booking per line, with all text unmodified. Use it for automated processing.
 
-        **CSV** is meant for spreadsheets. It has one row per ticket (in an event's list, only that event's tickets), and one row
+        **CSV** and **XLSX** have one row per ticket (in an event's list, only that event's tickets and money), and one row
         for each booking without tickets:
 
         ```text
         booking_id, event_id, holder_id, status, payment_status,
         payment_method, payment_id, booked_at, cancelled_at,
         ticket_id, seat_id, area_id, section, row, number, category,
-        price, currency, price_text, ticket_type, name, order_reference, email, metadata, imported, checked_in_at
+        price, currency, price_text, ticket_type, name, order_reference, email, metadata, imported, checked_in_at,
+        seller, paid, refunded, charged_back, net, owed, kept, for_resale, booking_fee, voucher
         ```
 
-        `price` is in minor units, and `price_text` is formatted for display (`45.00 EUR`). To prevent formula injection, a `'` is
+        The columns from `paid` on are the booking's [ledger](#the-ledger), and are only in its first row, so you can add them up.
+        Without chargebacks, `net` is the sum of `price`, `booking_fee`, `for_resale` and `kept`. With `ledger=true` there is one row
+        per [entry](#ledgerentry) instead, with what it adds to each total, so you can add them up by method, seller or day.
+
+        Use XLSX for Excel: it opens correctly in every language, and its amounts are numbers such as 45.00.
+
+        In CSV, amounts are in minor units, and `price_text` is formatted for display (`45.00 EUR`). To prevent formula injection, a `'` is
         inserted before any `=`, `+`, `-`, `@`, tab or line break that starts a cell or follows a semicolon. New columns are added
         at the end.
       parameters:
@@ -292,13 +299,18 @@ paths:
       - name: format
         in: query
         description: 'An alternative to the `Accept` header.'
-        schema: {type: string, enum: [json, ndjson, csv], default: json}
+        schema: {type: string, enum: [json, ndjson, csv, xlsx], default: json}
+      - {$ref: '#/components/parameters/BOM'}
+      - name: ledger
+        in: query
+        description: 'For CSV and XLSX: a row for each entry of the ledgers, in place of one for each ticket.'
+        schema: {type: boolean}
       - {$ref: '#/components/parameters/Consistency'}
       responses:
         '200':
           description: The bookings.
           headers:
-            Content-Disposition: {description: 'The file name for NDJSON and CSV downloads.', schema: {type: string}}
+            Content-Disposition: {description: 'The file name for downloads.', schema: {type: string}}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/BookingPage'}
@@ -310,6 +322,8 @@ paths:
               schema: {$ref: '#/components/schemas/Booking'}
             text/csv:
               schema: {type: string}
+            application/vnd.openxmlformats-officedocument.spreadsheetml.sheet:
+              schema: {type: string, format: binary}
       x-errors: [unknown_event, not_acceptable]
   /v1/bookings/import:
     post:
@@ -595,6 +609,11 @@ components:
       required: true
       schema: {type: string}
       example: book_9x2m
+    BOM:
+      name: bom
+      in: query
+      description: 'Starts CSV with a byte order mark, which Excel needs to read it as UTF-8.'
+      schema: {type: boolean}
     OfHolder:
       name: holder_id
       in: query

@@ -125,7 +125,8 @@ paths:
       - {name: sections, in: query, description: 'A comma-separated list of sections and areas to include, such as those served by one door.', schema: {type: string}, example: 'west-1,west-2'}
       - {name: limit, in: query, description: The page size for JSON., schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 100}}
       - {name: after, in: query, description: 'The `next` cursor from the previous page.', schema: {type: string}}
-      - {name: format, in: query, description: 'An alternative to the `Accept` header.', schema: {type: string, enum: [json, ndjson, csv, html], default: json}}
+      - {name: format, in: query, description: 'An alternative to the `Accept` header.', schema: {type: string, enum: [json, ndjson, csv, html, xlsx], default: json}}
+      - {$ref: '#/components/parameters/BOM'}
       - {$ref: '#/components/parameters/Consistency'}
       responses:
         '200':
@@ -145,6 +146,7 @@ paths:
             application/x-ndjson:
               schema: {$ref: '#/components/schemas/Guest'}
             text/csv: {schema: {type: string}}
+            application/vnd.openxmlformats-officedocument.spreadsheetml.sheet: {schema: {type: string, format: binary}}
             text/html: {schema: {type: string}}
       x-errors: [unknown_event, unknown_section, not_acceptable]
   /v1/events/{event_id}/checkins:

@@ -16,6 +16,7 @@ const (
 	TypeJSON   = "application/json"
 	TypeNDJSON = "application/x-ndjson" // one JSON value on each line
 	TypeCSV    = "text/csv"
+	TypeXLSX   = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 	TypeHTML   = "text/html"
 	TypeSVG    = "image/svg+xml"
 	TypePNG    = "image/png"

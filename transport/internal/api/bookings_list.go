@@ -16,7 +16,7 @@ import (
 
 var bookingStates = []engine.BookingStatus{engine.BookingBooked, engine.BookingCancelled}
 
-func readBookingQuery(c *Request) listRequest[engine.BookingQuery] {
+func readBookingQuery(c *Request) exportRequest[engine.BookingQuery] {
 	q := c.Query()
 	valid := c.ActFor(q.Text("holder_id"))
 	query := engine.BookingQuery{
@@ -36,36 +36,42 @@ func readBookingQuery(c *Request) listRequest[engine.BookingQuery] {
 	if valid && cmp.Or(query.EventID, query.HolderID, query.OrderReference, query.Email, query.Name, query.Metadata) == "" {
 		q.Refuse("event_id", "is missing, and so are holder_id, order_reference, email, name and metadata: one of them is required")
 	}
-	media := c.Format(answer.TypeJSON, answer.TypeNDJSON, answer.TypeCSV)
+	format := readFormat(c, answer.TypeJSON, answer.TypeNDJSON, answer.TypeCSV, answer.TypeXLSX)
+	media, entries := format.Media, q.Flag("ledger")
+	if entries && !format.IsSheet() {
+		q.Refuse("ledger", "is only for CSV and XLSX: in JSON each booking has its ledger")
+	}
 	c.Consistency()
 	if media != answer.TypeJSON && query.Limit != 0 {
 		q.Refuse("limit", "cannot be used with "+media)
 	}
-	return listRequest[engine.BookingQuery]{query, media}
+	return exportRequest[engine.BookingQuery]{query, format, entries}
 }
 
-func bookingsInScope(c *Request, r listRequest[engine.BookingQuery]) error {
+func bookingsInScope(c *Request, r exportRequest[engine.BookingQuery]) error {
 	return scope.CheckFilter(c.Caller.Identity, r.query.EventID)
 }
 
 // exportPage is how many bookings of an export are in memory at once. Each may have 1,000 tickets.
 const exportPage = 100
 
-// listBookings responds with a page of bookings as JSON, or with all of them as NDJSON or CSV. Bookings that are made during
+// listBookings responds with a page of bookings as JSON, or with all of them as NDJSON, CSV or XLSX. Bookings that are made during
 // an export may or may not be in it.
-func (a *API) listBookings(ctx context.Context, r listRequest[engine.BookingQuery]) (Response, error) {
-	if r.media == answer.TypeJSON {
+func (a *API) listBookings(ctx context.Context, r exportRequest[engine.BookingQuery]) (Response, error) {
+	if r.Media == answer.TypeJSON {
 		page, err := a.bookingPage(ctx, r.query)
 		return ok(page), err
 	}
-	kind := r.media
+	kind := r.Media
 	if kind == answer.TypeCSV {
 		kind = csvWithHeader
 	}
-	open := func(w io.Writer) (exports.Writer[engine.Booking], error) {
-		return exports.Bookings(r.media, w, r.query.EventID)
+	name, begin := "bookings", exports.Bookings
+	if r.entries {
+		name, begin = "ledger", exports.Ledgers
 	}
-	return a.download("bookings", kind, attachment("bookings", r.media), func(w io.Writer) error {
+	open := func(w io.Writer) (exports.Writer[engine.Booking], error) { return begin(r.Format, w, r.query.EventID) }
+	return a.download("bookings", kind, attachment(name, r.Media), func(w io.Writer) error {
 		return exports.Pages(w, open, func(after string) ([]engine.Booking, string, error) {
 			r.query.After, r.query.Limit = cmp.Or(after, r.query.After), exportPage
 			page, err := a.bookingPage(ctx, r.query)

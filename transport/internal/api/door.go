@@ -142,7 +142,7 @@ func (d door) drawCode(ctx context.Context, r codeRequest) (Response, error) {
 	return Response{Status: http.StatusOK, Type: r.media, Header: http.Header{"Cache-Control": {"private, max-age=300"}}, Body: image}, nil
 }
 
-func readGuestQuery(c *Request) listRequest[engine.GuestQuery] {
+func readGuestQuery(c *Request) exportRequest[engine.GuestQuery] {
 	q := c.Query()
 	query := engine.GuestQuery{EventID: c.Path("event_id")}
 	query.After, query.Limit = q.Page()
@@ -151,28 +151,29 @@ func readGuestQuery(c *Request) listRequest[engine.GuestQuery] {
 			query.Sections = append(query.Sections, name)
 		}
 	}
-	media := c.Format(answer.TypeJSON, answer.TypeNDJSON, answer.TypeCSV, answer.TypeHTML)
+	format := readFormat(c, answer.TypeJSON, answer.TypeNDJSON, answer.TypeCSV, answer.TypeHTML, answer.TypeXLSX)
+	media := format.Media
 	c.Consistency()
 	if media != answer.TypeJSON && (query.Limit != 0 || query.After != "") {
 		q.Refuse("limit", "cannot be used with "+media+", and neither can after")
 	}
-	return listRequest[engine.GuestQuery]{query, media}
+	return exportRequest[engine.GuestQuery]{query: query, Format: format}
 }
 
 // listGuests responds with a page of an event's valid tickets as JSON, or with all of them in another format.
-func (d door) listGuests(ctx context.Context, r listRequest[engine.GuestQuery]) (Response, error) {
-	kind, header := r.media+"; charset=utf-8", attachment("tickets-"+r.query.EventID, r.media)
-	switch r.media {
+func (d door) listGuests(ctx context.Context, r exportRequest[engine.GuestQuery]) (Response, error) {
+	kind, header := r.Media+"; charset=utf-8", attachment("tickets-"+r.query.EventID, r.Media)
+	switch r.Media {
 	case answer.TypeJSON:
 		page, err := d.guests(ctx, r.query)
 		return ok(page), err
-	case answer.TypeNDJSON:
-		kind = r.media
+	case answer.TypeNDJSON, answer.TypeXLSX:
+		kind = r.Media
 	case answer.TypeHTML:
 		header = http.Header{"Content-Security-Policy": {exports.GuestsPolicy}}
 	}
 	open := func(w io.Writer) (exports.Writer[engine.Guest], error) {
-		return exports.Guests(r.media, w, r.query.EventID)
+		return exports.Guests(r.Format, w, r.query.EventID)
 	}
 	return d.download("tickets", kind, header, func(w io.Writer) error {
 		return exports.Pages(w, open, func(after string) ([]engine.Guest, string, error) {

@@ -6,12 +6,29 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/exports"
 )
 
 // listRequest is a request for one page of a list as JSON, or for all of it in another format.
 type listRequest[Query any] struct {
 	query Query
 	media string
+}
+
+// exportRequest is a request for a list that package exports can write.
+type exportRequest[Query any] struct {
+	query Query
+	exports.Format
+	entries bool // a row for each entry of the bookings' ledgers
+}
+
+// readFormat reads which of the offered formats a list is to have.
+func readFormat(c *Request, offers ...string) exports.Format {
+	f := exports.Format{Media: c.Format(offers...), BOM: c.Query().Flag("bom")}
+	if f.BOM && f.Media != answer.TypeCSV {
+		c.Query().Refuse("bom", "is only for CSV")
+	}
+	return f
 }
 
 // download returns a response that streams a file. If write fails after the first byte, the connection is dropped, so that the
@@ -31,11 +48,14 @@ func (a *API) download(what, kind string, header http.Header, write func(io.Writ
 	}}
 }
 
-// attachment returns the header that makes a browser save a CSV or NDJSON file under this name.
+// attachment returns the header that makes a browser save a CSV, XLSX or NDJSON file under this name.
 func attachment(name, media string) http.Header {
 	extension := ".ndjson"
-	if media == answer.TypeCSV {
+	switch media {
+	case answer.TypeCSV:
 		extension = ".csv"
+	case answer.TypeXLSX:
+		extension = ".xlsx"
 	}
 	return http.Header{"Content-Disposition": {`attachment; filename="` + strings.ReplaceAll(name, ":", "-") + extension + `"`}}
 }

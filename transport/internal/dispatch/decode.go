@@ -120,7 +120,7 @@ func (r *Request) IdempotencyKey() string {
 // formats are the values of ?format=, by media type.
 var formats = map[string]string{
 	answer.TypeJSON: "json", answer.TypeNDJSON: "ndjson", answer.TypeCSV: "csv", answer.TypeHTML: "html",
-	answer.TypeSVG: "svg", answer.TypePNG: "png",
+	answer.TypeSVG: "svg", answer.TypePNG: "png", answer.TypeXLSX: "xlsx",
 }
 
 // Format returns the media type that ?format= names or, without it, the one that the Accept header prefers.

@@ -2,99 +2,87 @@ package exports
 
 import (
 	"cmp"
-	"encoding/csv"
 	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
-	"strconv"
 	"strings"
-	"time"
 	"unicode"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/formula"
+	"github.com/usherhq/usher/engine/ledger"
 )
 
-// csvColumns names the columns: of the booking, of the ticket, and of the order. price is in minor units, for
-// calculations; price_text is for people. Add new columns at the end, because some applications read columns by position.
-var csvColumns = []string{
+// ticketColumns names the columns: of the booking, of the ticket, of the order, and of the booking's money. price_text is for
+// people. Add new columns at the end, because some applications read columns by position.
+var ticketColumns = slices.Concat([]string{
 	"booking_id", "event_id", "holder_id", "status", "payment_status", "payment_method", "payment_id", "booked_at", "cancelled_at",
 	"ticket_id", "seat_id", "area_id", "section", "row", "number", "category", "price", "currency", "price_text",
-	"ticket_type", "name", "order_reference", "email", "metadata", "imported", "checked_in_at",
-}
+	"ticket_type", "name", "order_reference", "email", "metadata", "imported", "checked_in_at", "seller",
+}, totalColumns, []string{"for_resale", "booking_fee", "voucher"})
 
-// csvBookings writes one line for each ticket. A booking that has no tickets left gets one line without a ticket.
-type csvBookings struct {
-	to    *csv.Writer
-	event string // if set, only this event's tickets are written
-}
-
-// Bookings writes the head of a list of bookings, and returns a writer for them. If event is set, CSV has only its tickets.
-func Bookings(media string, to io.Writer, event string) (Writer[engine.Booking], error) {
-	if media != answer.TypeCSV {
+// Bookings writes the head of a list of bookings, and returns a writer for them. A sheet has a row for each ticket, and one for a
+// booking that has none left. If event is set, it has only that event's tickets and money.
+func Bookings(f Format, to io.Writer, event string) (Writer[engine.Booking], error) {
+	if !f.IsSheet() {
 		return NDJSON[engine.Booking](to), nil
 	}
-	c := csvBookings{csv.NewWriter(to), event}
-	return c, c.to.Write(csvColumns)
+	return newRows(f, to, ticketColumns, func(b *engine.Booking) [][]any { return ticketRows(b, event) })
 }
 
-func (c csvBookings) Write(page []engine.Booking) error {
-	for i := range page {
-		if err := c.write(&page[i]); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (c csvBookings) write(b *engine.Booking) error {
+// ticketRows puts the booking's money in its first row only, so that the columns can be added up.
+func ticketRows(b *engine.Booking, event string) (all [][]any) {
 	tickets := b.Tickets
-	if c.event != "" {
-		tickets = slices.DeleteFunc(slices.Clone(tickets), func(t engine.Ticket) bool { return t.EventID != c.event })
+	if event != "" {
+		tickets = slices.DeleteFunc(slices.Clone(tickets), func(t engine.Ticket) bool { return t.EventID != event })
+	}
+	l := ledgerOf(b, event)
+	money, currency := make([]any, len(totalColumns)+3), ""
+	if l != nil {
+		money, currency = moneyCells(b, l, tickets), l.Currency
 	}
 	if len(tickets) == 0 {
-		tickets = []engine.Ticket{{EventID: cmp.Or(c.event, b.EventID)}}
+		tickets = []engine.Ticket{{EventID: cmp.Or(event, b.EventID)}}
 	}
 	for i := range tickets {
-		if err := c.to.Write(csvLine(b, &tickets[i])); err != nil {
-			return err
-		}
+		all = append(all, append(ticketCells(b, &tickets[i], currency), money...))
+		clear(money)
 	}
-	return nil
+	return all
 }
 
-func (c csvBookings) Close() error {
-	c.to.Flush()
-	return c.to.Error()
-}
-
-func csvLine(b *engine.Booking, t *engine.Ticket) []string {
-	cancelled, price, currency, priceText := "", "", "", ""
-	if b.CancelledAt != nil {
-		cancelled = b.CancelledAt.Format(time.RFC3339Nano)
-	}
+func ticketCells(b *engine.Booking, t *engine.Ticket, currency string) []any {
+	var price, priceText, imported any
 	if t.Price != nil {
-		price, currency, priceText = strconv.FormatInt(t.Price.Amount, 10), t.Price.Currency, t.Price.String()
+		price, currency, priceText = *t.Price, t.Price.Currency, t.Price.String()
 	}
-	imported, checkedIn := "", ""
 	if b.Imported {
 		imported = "true"
 	}
-	if t.CheckedInAt != nil {
-		checkedIn = t.CheckedInAt.Format(time.RFC3339Nano)
-	}
-	line := []string{
-		b.BookingID, t.EventID, b.HolderID, string(b.Status), string(b.PaymentStatus), b.PaymentMethod, b.PaymentID,
-		b.BookedAt.Format(time.RFC3339Nano), cancelled,
+	return []any{
+		b.BookingID, t.EventID, b.HolderID, b.Status, b.PaymentStatus, b.PaymentMethod, b.PaymentID, timeCell(&b.BookedAt), timeCell(b.CancelledAt),
 		t.TicketID, t.SeatID, t.AreaID, t.Section, t.Row, t.Number, t.Category, price, currency, priceText,
-		t.TicketType, b.Names[t.SeatID], b.OrderReference, b.Email, metadataCell(b.Metadata), imported, checkedIn,
+		t.TicketType, cmp.Or(t.Name, b.Names[t.SeatID]), b.OrderReference, b.Email, metadataCell(b.Metadata), imported, timeCell(t.CheckedInAt), b.Seller,
 	}
-	for i := range line {
-		line[i] = formula.Harmless(line[i])
+}
+
+// moneyCells returns the cells from the totals on. The booking's fee is what a booking has paid for no ticket.
+func moneyCells(b *engine.Booking, l *ledger.Ledger, tickets []engine.Ticket) []any {
+	fee, voucher := l.Paid-l.Kept-l.ForResale, ""
+	for _, e := range l.Entries {
+		if voucher = cmp.Or(voucher, e.Voucher); e.Type == ledger.Refund { // also one that a chargeback has replaced
+			fee -= e.Amount
+		}
 	}
-	return line
+	for _, t := range tickets {
+		if t.Price != nil {
+			fee -= t.Price.Amount
+		}
+	}
+	if b.Status != engine.BookingBooked || len(tickets) > 0 && tickets[0].Price == nil {
+		fee = 0
+	}
+	return append(totals(l), engine.Money{Amount: l.ForResale, Currency: l.Currency}, engine.Money{Amount: fee, Currency: l.Currency}, voucher)
 }
 
 // metadataCell returns a booking's metadata as JSON. It may have any characters, so it escapes those that a terminal would

@@ -1,22 +1,19 @@
 package exports
 
 import (
-	"encoding/csv"
 	"html/template"
 	"io"
 	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/answer"
-	"github.com/usherhq/usher/transport/internal/formula"
 )
 
 // Guests writes the head of an event's list for the door, and returns a writer for its tickets.
-func Guests(media string, to io.Writer, eventID string) (Writer[engine.Guest], error) {
-	switch media {
-	case answer.TypeCSV:
-		c := lines{csv.NewWriter(to)}
-		return c, c.to.Write(columns)
+func Guests(f Format, to io.Writer, eventID string) (Writer[engine.Guest], error) {
+	switch f.Media {
+	case answer.TypeCSV, answer.TypeXLSX:
+		return newRows(f, to, columns, guestRows)
 	case answer.TypeHTML:
 		return page{to}, top.Execute(to, eventID)
 	}
@@ -29,30 +26,12 @@ var columns = []string{
 	"ticket_type", "name", "order_reference",
 }
 
-type lines struct{ to *csv.Writer }
-
-func (l lines) Write(guests []engine.Guest) error {
-	for i := range guests {
-		g := &guests[i]
-		at := ""
-		if g.CheckedInAt != nil {
-			at = g.CheckedInAt.UTC().Format(time.RFC3339)
-		}
-		line := []string{g.TicketID, g.Section, g.Row, g.Number, g.SeatID, g.AreaID, g.Category, g.HolderID, g.BookingID, at, g.Door, g.TicketType, g.Name, g.OrderReference}
-		for i := range line {
-			line[i] = formula.Harmless(line[i])
-		}
-		if err := l.to.Write(line); err != nil {
-			return err
-		}
+func guestRows(g *engine.Guest) [][]any {
+	at := ""
+	if g.CheckedInAt != nil {
+		at = g.CheckedInAt.UTC().Format(time.RFC3339)
 	}
-	l.to.Flush()
-	return l.to.Error()
-}
-
-func (l lines) Close() error {
-	l.to.Flush()
-	return l.to.Error()
+	return [][]any{{g.TicketID, g.Section, g.Row, g.Number, g.SeatID, g.AreaID, g.Category, g.HolderID, g.BookingID, at, g.Door, g.TicketType, g.Name, g.OrderReference}}
 }
 
 // page is a table with a box to tick for each ticket. Printers repeat its head on each sheet.

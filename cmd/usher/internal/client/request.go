@@ -110,8 +110,19 @@ func Download(ctx context.Context, t *term.Term, from Target, path, format strin
 	return nil
 }
 
+// Flag returns a boolean as the value of a Query, which leaves out false.
+func Flag(set bool) string {
+	if set {
+		return "true"
+	}
+	return ""
+}
+
 // MediaTypes has the media type for each value of --format.
-var MediaTypes = map[string]string{"csv": "text/csv", "ndjson": "application/x-ndjson", "html": "text/html"}
+var MediaTypes = map[string]string{
+	"csv": "text/csv", "ndjson": "application/x-ndjson", "html": "text/html",
+	"xlsx": "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
+}
 
 // Decode reads JSON. Long numbers in metadata keep their digits.
 func Decode(raw []byte, into any) error {

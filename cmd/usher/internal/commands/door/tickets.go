@@ -76,13 +76,14 @@ func save(ctx context.Context, server *client.API, from, mediaType, path string)
 type ticketsListCmd struct {
 	Event    string `required:"" placeholder:"ID" help:"The event's id."`
 	Sections string `placeholder:"NAMES" help:"Only these sections and areas, separated by commas."`
-	Format   string `enum:"csv,ndjson,html" default:"csv" placeholder:"csv|ndjson|html" help:"csv, ndjson with one line of JSON for each ticket, or html to print (csv)."`
+	Format   string `enum:"csv,ndjson,html,xlsx" default:"csv" placeholder:"csv|ndjson|html|xlsx" help:"csv, ndjson with one line of JSON for each ticket, html to print, or xlsx for Excel (csv)."`
+	BOM      bool   `name:"bom" help:"Start the CSV with a byte order mark, so that Excel reads it as UTF-8."`
 	client.ServerFlag
 }
 
 // Run copies the list to the output.
 func (c *ticketsListCmd) Run(ctx context.Context, t *term.Term) error {
-	return client.Download(ctx, t, c, client.Query{"sections": c.Sections}.On(ticketsPath(c.Event)), c.Format)
+	return client.Download(ctx, t, c, client.Query{"sections": c.Sections, "bom": client.Flag(c.BOM)}.On(ticketsPath(c.Event)), c.Format)
 }
 
 func ticketsPath(event string) string { return client.EventPath(event) + "/tickets" }

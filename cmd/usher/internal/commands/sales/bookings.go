@@ -26,7 +26,7 @@ type BookingsCmd struct {
 	Cancel bookingsCancelCmd `cmd:"" help:"Cancel a booking or some of its seats, and refund them."`
 	Ledger bookingsLedgerCmd `cmd:"" help:"Show what was paid, refunded and kept for a booking."`
 	PayOut bookingsPayOutCmd `cmd:"" help:"Record that you have paid a buyer the refunds that you owe."`
-	Export bookingsExportCmd `cmd:"" help:"Export all bookings of an event or a holder, as CSV or JSON."`
+	Export bookingsExportCmd `cmd:"" help:"Export all bookings of an event or a holder, as CSV, XLSX or JSON."`
 	Import bookingsImportCmd `cmd:"" help:"Import bookings from another system, as CSV, XLSX or ODS."`
 }
 
@@ -154,9 +154,7 @@ func (c *bookingsListCmd) Run(ctx context.Context, t *term.Term) error {
 	}
 	filters := client.Query{
 		"event_id": c.Event, "holder_id": c.Holder, "order_reference": c.Order, "email": c.Email, "name": c.Name, "metadata": field, "status": c.Status,
-	}
-	if c.Owed {
-		filters["owed"] = "true"
+		"owed": client.Flag(c.Owed),
 	}
 	return client.Show(ctx, t, c, c.Page("/v1/bookings", filters), printBookings)
 }

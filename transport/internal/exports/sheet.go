@@ -1,0 +1,90 @@
+package exports
+
+import (
+	"encoding/csv"
+	"fmt"
+	"io"
+	"strconv"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/formula"
+)
+
+// Format says in which form a list is written.
+type Format struct {
+	Media string
+	// BOM starts CSV with a byte order mark, without which Excel does not read it as UTF-8. It is optional, because many
+	// programs take the mark for part of the first column's name.
+	BOM bool
+}
+
+// IsSheet reports whether the format has rows and columns.
+func (f Format) IsSheet() bool { return f.Media == answer.TypeCSV || f.Media == answer.TypeXLSX }
+
+// sheet writes rows for a spreadsheet. A cell is a string, which never becomes a formula, an engine.Money, or nil if it is empty.
+type sheet interface {
+	row(cells []any) error
+	Close() error
+}
+
+// newSheet begins a sheet with the names of its columns.
+func newSheet(f Format, to io.Writer, columns []string) (s sheet, err error) {
+	if f.Media == answer.TypeXLSX {
+		s, err = newWorkbook(to)
+	} else if s = (csvSheet{csv.NewWriter(to)}); f.BOM {
+		_, err = io.WriteString(to, "\ufeff")
+	}
+	if err != nil {
+		return nil, err
+	}
+	head := make([]any, len(columns))
+	for i, name := range columns {
+		head[i] = name
+	}
+	return s, s.row(head)
+}
+
+// csvSheet writes money in minor units, which read the same in every language.
+type csvSheet struct{ to *csv.Writer }
+
+func (s csvSheet) row(cells []any) error {
+	line := make([]string, len(cells))
+	for i, cell := range cells {
+		switch cell := cell.(type) {
+		case nil:
+		case engine.Money:
+			line[i] = strconv.FormatInt(cell.Amount, 10)
+		default:
+			line[i] = formula.Harmless(fmt.Sprint(cell))
+		}
+	}
+	return s.to.Write(line)
+}
+
+func (s csvSheet) Close() error {
+	s.to.Flush()
+	return s.to.Error()
+}
+
+// rowWriter is a Writer that turns each item into rows of a sheet.
+type rowWriter[T any] struct {
+	sheet
+	of func(*T) [][]any
+}
+
+func newRows[T any](f Format, to io.Writer, columns []string, of func(*T) [][]any) (Writer[T], error) {
+	s, err := newSheet(f, to, columns)
+	return rowWriter[T]{s, of}, err
+}
+
+func (r rowWriter[T]) Write(page []T) error {
+	for i := range page {
+		for _, cells := range r.of(&page[i]) {
+			if err := r.row(cells); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

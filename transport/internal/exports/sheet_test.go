@@ -1,0 +1,94 @@
+package exports
+
+import (
+	"bytes"
+	"encoding/csv"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/table"
+)
+
+// sales are two orders with a fee of 2.50 each. The second was cancelled, and 5.00 of it kept.
+func sales() []engine.Booking {
+	entry := func(kind ledger.Type, state ledger.State, amount int64, method string) ledger.Entry {
+		return ledger.Entry{Type: kind, State: state, Amount: amount, EventID: "e", Method: method}
+	}
+	price := &engine.Money{Amount: 2000, Currency: "EUR"}
+	return []engine.Booking{{
+		BookingID: "1", EventID: "e", Status: engine.BookingBooked, OrderDetails: engine.OrderDetails{OrderReference: "007"},
+		Tickets: []engine.Ticket{{EventID: "e", Price: price, Name: "Zoë <Müller>"}, {EventID: "e", Price: price, Name: "=1+1"}},
+		Ledger:  ledger.New("EUR", []ledger.Entry{entry(ledger.Payment, ledger.Succeeded, 4250, "stripe")}),
+	}, {
+		BookingID: "2", EventID: "e", Status: engine.BookingCancelled,
+		Ledger: ledger.New("EUR", []ledger.Entry{
+			entry(ledger.Payment, ledger.Succeeded, 10250, "cash"), entry(ledger.Kept, ledger.Succeeded, 500, "cash"), entry(ledger.Refund, ledger.Owed, 9750, "cash"),
+			{Type: ledger.Payment, State: ledger.Succeeded, Amount: 1, EventID: "another night"},
+		}),
+	}}
+}
+
+type beginning func(Format, io.Writer, string) (Writer[engine.Booking], error)
+
+func export(t *testing.T, begin beginning, f Format) []byte {
+	t.Helper()
+	var file bytes.Buffer
+	open := func(w io.Writer) (Writer[engine.Booking], error) { return begin(f, w, "e") }
+	if err := Pages(&file, open, func(string) ([]engine.Booking, string, error) { return sales(), "", nil }); err != nil {
+		t.Fatal(err)
+	}
+	return file.Bytes()
+}
+
+func TestColumnsAddUp(t *testing.T) {
+	for name, begin := range map[string]beginning{"tickets": Bookings, "entries": Ledgers} {
+		lines, err := csv.NewReader(bytes.NewReader(export(t, begin, Format{Media: answer.TypeCSV}))).ReadAll()
+		if err != nil || lines[0][0] != "booking_id" {
+			t.Fatal(lines, err)
+		}
+		want := map[string]int{"paid": 14500, "refunded": 9750, "net": 4750, "owed": 9750, "kept": 500}
+		if name == "tickets" {
+			want["price"], want["booking_fee"] = 4000, 250
+		}
+		for column, sum := range want {
+			for _, line := range lines[1:] {
+				amount, _ := strconv.Atoi(line[slices.Index(lines[0], column)])
+				sum -= amount
+			}
+			if sum != 0 {
+				t.Errorf("%s: %s lacks %d", name, column, sum)
+			}
+		}
+	}
+}
+
+func TestByteOrderMarkIsOptional(t *testing.T) {
+	plain, marked := export(t, Bookings, Format{Media: answer.TypeCSV}), export(t, Bookings, Format{Media: answer.TypeCSV, BOM: true})
+	if string(marked) != "\ufeff"+string(plain) {
+		t.Errorf("the file begins with %q", marked[:20])
+	}
+}
+
+func TestWorkbookHasTypedCells(t *testing.T) {
+	files, err := table.Unzip(export(t, Bookings, Format{Media: answer.TypeXLSX}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	file, err := files.Open("xl/worksheets/sheet1.xml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	sheet, _ := io.ReadAll(file)
+	const text = `t="inlineStr"><is><t xml:space="preserve">`
+	for _, cell := range []string{`"U2" ` + text + `Zoë &lt;Müller&gt;<`, `"V2" ` + text + `007<`, `"U3" ` + text + `=1+1<`, `"AB2" s="1"><v>42.50<`} {
+		if !strings.Contains(string(sheet), cell) {
+			t.Errorf("%s is not in %s", cell, sheet)
+		}
+	}
+}

@@ -1,0 +1,103 @@
+package exports
+
+import (
+	"archive/zip"
+	"bytes"
+	"encoding/xml"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/payment"
+)
+
+// workbook streams an Office Open XML workbook (ECMA-376) with one sheet. Its cells have types, so that no spreadsheet guesses
+// an encoding or a separator, takes 007 for a number, or runs a formula. Money is in major units.
+type workbook struct {
+	zip   *zip.Writer
+	sheet io.Writer
+	rows  int
+	buf   bytes.Buffer
+}
+
+const (
+	xmlMain    = `xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"`
+	xmlRels    = `<Relationships xmlns="http://schemas.openxmlformats.org/package/2006/relationships">`
+	xmlRelType = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
+	xmlPart    = "application/vnd.openxmlformats-officedocument.spreadsheetml"
+
+	maxCell = 32_767 // characters; Excel rejects a file with more
+)
+
+// workbookParts are the files of the archive. The sheet's rows continue the last one.
+var workbookParts = [][2]string{
+	{"[Content_Types].xml", `<Types xmlns="http://schemas.openxmlformats.org/package/2006/content-types">` +
+		`<Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/>` +
+		`<Override PartName="/xl/workbook.xml" ContentType="` + xmlPart + `.sheet.main+xml"/>` +
+		`<Override PartName="/xl/styles.xml" ContentType="` + xmlPart + `.styles+xml"/>` +
+		`<Override PartName="/xl/worksheets/sheet1.xml" ContentType="` + xmlPart + `.worksheet+xml"/></Types>`},
+	{"_rels/.rels", xmlRels + `<Relationship Id="rId1" Type="` + xmlRelType + `/officeDocument" Target="xl/workbook.xml"/></Relationships>`},
+	{"xl/workbook.xml", `<workbook ` + xmlMain + ` xmlns:r="` + xmlRelType + `"><sheets><sheet name="Usher" sheetId="1" r:id="rId1"/></sheets></workbook>`},
+	{"xl/_rels/workbook.xml.rels", xmlRels + `<Relationship Id="rId1" Type="` + xmlRelType + `/worksheet" Target="worksheets/sheet1.xml"/>` +
+		`<Relationship Id="rId2" Type="` + xmlRelType + `/styles" Target="styles.xml"/></Relationships>`},
+	{"xl/styles.xml", `<styleSheet ` + xmlMain + `><fonts count="1"><font/></fonts>` +
+		`<fills count="2"><fill><patternFill patternType="none"/></fill><fill><patternFill patternType="gray125"/></fill></fills>` +
+		`<borders count="1"><border/></borders><cellStyleXfs count="1"><xf/></cellStyleXfs>` +
+		`<cellXfs count="2"><xf/><xf numFmtId="2" applyNumberFormat="1"/></cellXfs></styleSheet>`}, // style 1 shows two decimals
+	{"xl/worksheets/sheet1.xml", `<worksheet ` + xmlMain + `><sheetData>`},
+}
+
+func newWorkbook(to io.Writer) (_ *workbook, err error) {
+	w := &workbook{zip: zip.NewWriter(to)}
+	for _, part := range workbookParts {
+		if w.sheet, err = w.zip.Create(part[0]); err != nil {
+			return nil, err
+		}
+		if _, err = io.WriteString(w.sheet, xml.Header+part[1]); err != nil {
+			return nil, err
+		}
+	}
+	return w, nil
+}
+
+func (w *workbook) row(cells []any) error {
+	w.rows++
+	w.buf.Reset()
+	fmt.Fprintf(&w.buf, `<row r="%d">`, w.rows)
+	for i, cell := range cells {
+		if cell == nil || cell == "" {
+			continue
+		}
+		fmt.Fprintf(&w.buf, `<c r="%s%d"`, columnName(i), w.rows)
+		if m, ok := cell.(engine.Money); ok {
+			if payment.Decimals(m.Currency) == 2 {
+				w.buf.WriteString(` s="1"`)
+			}
+			number, _, _ := strings.Cut(m.String(), " ")
+			fmt.Fprintf(&w.buf, `><v>%s</v></c>`, number)
+			continue
+		}
+		w.buf.WriteString(` t="inlineStr"><is><t xml:space="preserve">`)
+		_ = xml.EscapeText(&w.buf, fmt.Appendf(nil, "%.*s", maxCell, cell)) // a buffer does not fail
+		w.buf.WriteString(`</t></is></c>`)
+	}
+	w.buf.WriteString(`</row>`)
+	_, err := w.buf.WriteTo(w.sheet)
+	return err
+}
+
+// columnName returns A for 0, Z for 25, and AA for 26.
+func columnName(i int) string {
+	if i < 0 {
+		return ""
+	}
+	return columnName(i/26-1) + string(rune('A'+i%26))
+}
+
+func (w *workbook) Close() error {
+	if _, err := io.WriteString(w.sheet, `</sheetData></worksheet>`); err != nil {
+		return err
+	}
+	return w.zip.Close()
+}
