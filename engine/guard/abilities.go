@@ -2,15 +2,18 @@ package guard
 
 import (
 	"context"
+	"errors"
+	"time"
 
 	"github.com/usherhq/usher/engine/payment"
 )
 
 // A guarded provider implements all optional interfaces of payment.Provider. For those that the wrapped provider lacks,
-// it accepts every price, has no limits and reports no failed refunds.
+// it accepts every price, has no limits and reports no failed refunds; its other lists return errors.ErrUnsupported.
 var (
 	_ payment.PriceChecker  = (*provider)(nil)
 	_ payment.Limited       = (*provider)(nil)
+	_ payment.NoticeLister  = (*provider)(nil)
 	_ payment.RefundWatcher = (*provider)(nil)
 )
 
@@ -27,6 +30,18 @@ func (p *provider) Limits() (l payment.Limits) {
 		_ = p.guard.Run(p.name, "Limits", func() error { l = given.Limits(); return nil }) // Run logs the panic
 	}
 	return l
+}
+
+func (p *provider) RecentNotices(ctx context.Context, since time.Time) (all []payment.Notice, err error) {
+	given, ok := p.given.(payment.NoticeLister)
+	if !ok {
+		return nil, errors.ErrUnsupported
+	}
+	err = p.guard.Run(p.name, "RecentNotices", func() (err error) {
+		all, err = given.RecentNotices(ctx, since)
+		return err
+	})
+	return all, err
 }
 
 func (p *provider) FailedRefunds(ctx context.Context) (all []payment.FailedRefund, err error) {

@@ -12,6 +12,8 @@ const (
 	ReasonIncorrectExpiry      = "the card's expiry date is wrong"
 	ReasonIncorrectCVC         = "the card's security code is wrong"
 	ReasonAuthenticationFailed = "the bank could not authenticate the buyer"
+	// ReasonTryAgain is for a temporary decline, such as an outage at the bank. The buyer keeps the hold.
+	ReasonTryAgain = "the bank could not process the payment, but may do so at the next attempt"
 )
 
 var declineCodes = map[string]string{
@@ -21,6 +23,7 @@ var declineCodes = map[string]string{
 	ReasonIncorrectExpiry:      "incorrect_expiry",
 	ReasonIncorrectCVC:         "incorrect_cvc",
 	ReasonAuthenticationFailed: "authentication_failed",
+	ReasonTryAgain:             "try_again",
 }
 
 // DeclineCode returns the API's decline_code for one of the Reason constants, and "" for any other reason.

@@ -23,7 +23,7 @@
 //	Pending     the buyer or a bank must act       passes Next to the buyer's page, and polls
 //	Authorized  reserved                           books the seats, then captures
 //	Captured    charged, minus Refunded            books the seats
-//	Declined    declined, for Reason               releases the seats
+//	Declined    declined, for Reason               releases the seats, except for ReasonTryAgain
 //	Voided      permanently cancelled              stops waiting for the payment
 //	Refunded    fully refunded                     nothing more
 //
@@ -54,6 +54,6 @@
 // instead of at the next poll. Checkout works without webhooks, and ignores those without a valid signature. Package
 // signed verifies Standard Webhooks signatures.
 //
-// Implement [Limited] if the service limits the rate of calls, [PriceChecker] if it cannot charge
+// Implement [Limited] and [NoticeLister] if the service limits the rate of calls, [PriceChecker] if it cannot charge
 // every amount, and [RefundWatcher] if a refund may fail after it was made.
 package payment

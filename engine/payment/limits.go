@@ -1,19 +1,33 @@
 package payment
 
-// Limits bounds the rate of calls to a provider, for all nodes together.
+import (
+	"context"
+	"time"
+)
+
+// Limits bounds the calls to a provider, for all nodes together.
 type Limits struct {
 	PerSecond float64 // requests per second; 0 means no limit
 	PerKind   float64 // requests of one kind per second; 0 means that only PerSecond applies
-	// Kinds lists the kinds of requests that each call usually makes, one request per entry. Its
-	// keys are "authorize", "capture", "void", "refund" and "lookup". A call that is missing here
-	// makes one request, of a kind of its own.
-	Kinds map[string][]string
+	// Kinds lists the kinds of requests that each call usually makes, one request per entry. Its keys are "authorize",
+	// "capture", "void", "refund", "lookup", "notices" and "disputes". A call that is missing here makes one request, of
+	// a kind of its own. "lookup by key" and "void by key" are for calls without a PaymentID, if those need more requests.
+	Kinds  map[string][]string
+	AtOnce int // calls in flight, if there is a PerSecond; 0 means no limit
 }
 
-// Limited is a Provider with a rate limit. Checkout queues its calls to stay below the limit. Calls that a buyer is
-// waiting for have priority; while there are any, other calls get a small share of the rate.
+// Limited is a Provider with a rate limit. Checkout queues its calls to stay below the limit. Buyers who have paid go
+// first, then buyers who want to pay. While any are waiting, other calls get a small share of the rate.
 type Limited interface {
 	Provider
 	// Limits returns the same value on every call.
 	Limits() Limits
+}
+
+// NoticeLister is a Limited provider that can list its recent webhooks. Its limit may be too low to poll each pending
+// payment often, so checkout polls this list too, and does not depend on webhooks being delivered.
+type NoticeLister interface {
+	Limited
+	// RecentNotices returns the notices since a time that report a payment as authorized, captured or declined.
+	RecentNotices(ctx context.Context, since time.Time) ([]Notice, error)
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// A declined payment ends its hold in the log. If the event lets the buyer try again, the payment is recorded as failed
-// instead, which keeps the hold, and this stored prefix marks it as a decline.
+// A declined payment ends its hold in the log. If the decline is temporary, or the event lets the buyer try again, the
+// payment is recorded as failed instead, which keeps the hold, and this stored prefix marks it as a decline.
 const keptWords = "declined: "
 
 // KeepHold changes the report of a declined payment so that its hold stays held until it expires. It changes no other report.

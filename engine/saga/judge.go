@@ -157,8 +157,13 @@ func (h *judge) whilePaying() Verdict {
 	}
 	switch h.p.Status {
 	case payment.Declined:
-		return h.report(shard.ReportDeclined)
+		v := h.report(shard.ReportDeclined)
+		if h.p.Reason == payment.ReasonTryAgain {
+			KeepHold(&v.Settle)
+		}
+		return v
 	case payment.Pending:
+		h.m.PaymentID = h.p.ID
 		h.m.Buyer, h.m.Doubt, h.m.Tries = h.p.Next, true, 0
 		h.m.poll(h.now)
 		return Verdict{}
@@ -349,6 +354,7 @@ func (h *judge) afterEnd() Verdict {
 
 // unknownPayment handles ErrUnknownPayment.
 func (h *judge) unknownPayment(ask Ask) Verdict {
+	h.m.PaymentID = ""
 	switch {
 	case h.c.State == shard.CheckoutPaying && ask == Lookup:
 		if h.m.Refused != "" {

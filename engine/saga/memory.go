@@ -62,6 +62,9 @@ type Memory struct {
 	At time.Duration
 	// Buyer is the action that the provider requires of the buyer while the payment is pending.
 	Buyer json.RawMessage
+	// PaymentID is the provider's id of a payment that is pending, and therefore not in the record. Finding a payment by its
+	// key may take the provider more requests.
+	PaymentID string
 	// Spoken is set if a verdict had something to settle that the record does not reflect yet.
 	Spoken bool
 
@@ -91,7 +94,7 @@ func (m *Memory) follow(c *shard.CheckoutInfo) {
 		return
 	}
 	first := m.step == recordStep{}
-	*m = Memory{step: here, Doubt: first && m.Doubt}
+	*m = Memory{step: here, Doubt: first && m.Doubt, PaymentID: m.PaymentID}
 	switch {
 	case c.State == shard.CheckoutLapsed, c.State == shard.CheckoutUnwinding && c.Taken:
 		m.Doubt = true // the payment's state must be known before it can be ended

@@ -1,6 +1,7 @@
 package saga
 
 import (
+	"cmp"
 	"encoding/json"
 	"strconv"
 
@@ -56,7 +57,11 @@ func Next(hold string, c *shard.CheckoutInfo, m *Memory, now Times) Step {
 	m.asked = now.Log
 	switch ask {
 	case Authorize, Lookup:
-		return Step{Ask: ask, Charge: charge(hold, c)}
+		s := Step{Ask: ask, Charge: charge(hold, c)}
+		if ask == Lookup {
+			s.Charge.PaymentID = cmp.Or(c.Payment, m.PaymentID)
+		}
+		return s
 	default:
 		return Step{Ask: ask, Call: m.call(hold, c, ask)}
 	}
@@ -105,7 +110,7 @@ func charge(hold string, c *shard.CheckoutInfo) payment.Charge {
 
 func (m *Memory) call(hold string, c *shard.CheckoutInfo, ask Ask) payment.Call {
 	key := ChargeKey(hold, c.Try)
-	call := payment.Call{Charge: key, PaymentID: c.Payment, Amount: money(c, c.Amount)}
+	call := payment.Call{Charge: key, PaymentID: cmp.Or(c.Payment, m.PaymentID), Amount: money(c, c.Amount)}
 	switch {
 	case ask == Capture:
 		call.Key = captureKey(key)

@@ -1,4 +1,4 @@
-// Package turns rate-limits calls to a payment provider. Each call waits for its turn, and each node uses only its
+// Package turns limits the rate and concurrency of calls to a payment provider. Each call waits for its turn, and each node uses only its
 // share of the provider's limits, so that the cluster as a whole stays below them.
 package turns
 
@@ -23,6 +23,16 @@ const (
 	oneOf = 10
 )
 
+// Priority says which of the waiting calls go first.
+type Priority uint8
+
+// The priorities, from the lowest.
+const (
+	Background Priority = iota // nobody waits for the response
+	Buyer                      // a buyer waits to pay
+	Paid                       // a buyer has paid, and waits for the seats
+)
+
 // Turns gives out the turns for one provider on one node. Its methods are safe for concurrent use.
 type Turns struct {
 	limits payment.Limits
@@ -33,8 +43,8 @@ type Turns struct {
 	kinds       map[string]*rate.Limiter
 	current     float64
 	shareReadAt time.Time // when share was last called
-	buyers      line
-	others      line
+	lines       [Paid + 1]line
+	inFlight    int // turns that have not ended
 	inRow       int // turns in a row that went to buyers while others waited
 	arrivals    uint64
 	wake        *time.Timer
@@ -47,7 +57,7 @@ type line map[string][]*call
 // call is a call that waits for its turn.
 type call struct {
 	name    string
-	buyer   bool
+	line    Priority
 	arrival uint64
 	kinds   []string
 	turn    chan struct{} // closed when it is its turn
@@ -65,42 +75,71 @@ func New(l payment.Limits, share func() float64) *Turns {
 	for _, kinds := range l.Kinds {
 		most = max(most, len(kinds))
 	}
-	return &Turns{limits: l, share: share, all: rate.NewLimiter(0, most), kinds: make(map[string]*rate.Limiter), buyers: make(line), others: make(line)}
+	return &Turns{limits: l, share: share, all: rate.NewLimiter(0, most), kinds: make(map[string]*rate.Limiter), lines: [...]line{{}, {}, {}}}
 }
 
-// Wait waits until a call may be made. It returns whether the call had to wait, and ctx's error if ctx ends first.
-// buyer means that a buyer is waiting for the call; such calls go first. Wait on a nil *Turns returns at once.
-func (t *Turns) Wait(ctx context.Context, name string, buyer bool) (waited bool, err error) {
+// Turn is the permission to make one call. The call counts as in flight until End.
+type Turn struct {
+	Waited bool // the call had to wait
+	of     *Turns
+}
+
+// Take waits until a call may be made, and returns ctx's error if ctx ends first. name is a key of
+// payment.Limits.Kinds. Take on a nil *Turns returns at once.
+func (t *Turns) Take(ctx context.Context, name string, p Priority) (Turn, error) {
 	if t == nil {
-		return false, nil
+		return Turn{}, nil
 	}
-	c := &call{name: name, buyer: buyer, kinds: t.limits.Kinds[name], turn: make(chan struct{})}
+	c := &call{name: name, line: p, kinds: t.limits.Kinds[name], turn: make(chan struct{})}
 	if len(c.kinds) == 0 {
 		c.kinds = []string{name}
 	}
 	t.mu.Lock()
 	t.arrivals++
 	c.arrival = t.arrivals
-	if buyer {
-		t.buyers[name] = append(t.buyers[name], c)
-	} else {
-		t.others[name] = append(t.others[name], c)
-	}
+	t.lines[p][name] = append(t.lines[p][name], c)
 	t.dispatch()
 	t.mu.Unlock()
 	select {
 	case <-c.turn:
-		return false, nil
+		return Turn{of: t}, nil
 	default:
 	}
 	select {
 	case <-c.turn:
-		return true, nil
+		return Turn{Waited: true, of: t}, nil
 	case <-ctx.Done():
 		t.leave(c)
-		return true, ctx.Err()
+		return Turn{Waited: true}, ctx.Err()
 	}
 }
+
+// End reports that the call has returned, or will not be made. Ending a turn again, or the zero Turn, does nothing.
+func (u *Turn) End() {
+	t := u.of
+	if u.of = nil; t == nil {
+		return
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.inFlight--
+	t.dispatch()
+}
+
+// Wait is Take for a call that does not count as in flight. It returns whether the call had to wait. buyer selects the
+// priority Buyer.
+func (t *Turns) Wait(ctx context.Context, name string, buyer bool) (waited bool, err error) {
+	p := Background
+	if buyer {
+		p = Buyer
+	}
+	turn, err := t.Take(ctx, name, p)
+	turn.End()
+	return turn.Waited, err
+}
+
+// Lists reports whether the provider's limits list a call by this name.
+func (t *Turns) Lists(name string) bool { return t != nil && len(t.limits.Kinds[name]) > 0 }
 
 // Waiting returns how many calls wait for their turn.
 func (t *Turns) Waiting() int {
@@ -109,7 +148,7 @@ func (t *Turns) Waiting() int {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.buyers.length() + t.others.length()
+	return t.lines[Background].length() + t.lines[Buyer].length() + t.lines[Paid].length()
 }
 
 func (l line) length() (n int) {
@@ -123,10 +162,10 @@ func (l line) length() (n int) {
 func (t *Turns) leave(c *call) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for _, l := range []line{t.buyers, t.others} {
-		if i := slices.Index(l[c.name], c); i >= 0 {
-			l.remove(c.name, i)
-		}
+	if i := slices.Index(t.lines[c.line][c.name], c); i >= 0 {
+		t.lines[c.line].remove(c.name, i)
+	} else {
+		t.inFlight-- // its turn has just come
 	}
 	t.dispatch() // the call may have held up those behind it
 }
@@ -142,14 +181,15 @@ func (t *Turns) dispatch() {
 	now := time.Now()
 	t.updateLimits(now)
 	for {
-		first, then := t.buyers, t.others
-		if t.inRow >= oneOf-1 && len(t.others) > 0 {
-			first, then = then, first
+		order, wait := [...]Priority{Paid, Buyer, Background}, noCallWaits
+		if t.inRow >= oneOf-1 {
+			order = [...]Priority{Background, Paid, Buyer}
 		}
-		wait, short := t.dispatchFirst(first, now)
-		if wait > 0 && !short { // only some kinds are at their limit: a call of the other line may still go
-			other, _ := t.dispatchFirst(then, now)
-			wait = min(wait, other)
+		for _, p := range order {
+			lack, short := t.dispatchFirst(t.lines[p], now)
+			if wait = min(wait, lack); wait == 0 || short {
+				break // otherwise only some kinds are at their limit, and a call of another line may still go
+			}
 		}
 		switch {
 		case wait == 0:
@@ -173,7 +213,7 @@ func (t *Turns) dispatch() {
 const noCallWaits = time.Duration(1<<63 - 1)
 
 // dispatchFirst lets the first call of a line go whose kinds of requests are below their limits. If there is none, dispatchFirst
-// returns how long it takes until a call can go. short means that the limit for all kinds together is reached.
+// returns how long it takes until a call can go. short means that a limit for all kinds together is reached.
 // Then calls behind this one must not use up what becomes free.
 func (t *Turns) dispatchFirst(l line, now time.Time) (wait time.Duration, short bool) {
 	wait = noCallWaits
@@ -196,11 +236,15 @@ func (t *Turns) dispatchFirst(l line, now time.Time) (wait time.Duration, short 
 	if lack := untilTokens(t.all, now, len(next.kinds)); lack > 0 {
 		return lack, true
 	}
+	if t.limits.AtOnce > 0 && t.inFlight >= max(1, int(float64(t.limits.AtOnce)*t.current)) {
+		return shareEvery, true // or until a turn ends
+	}
+	t.inFlight++
 	t.all.AllowN(now, len(next.kinds))
 	for _, kind := range next.kinds {
 		t.kind(kind).AllowN(now, 1)
 	}
-	if t.inRow++; !next.buyer || len(t.others) == 0 {
+	if t.inRow++; next.line == Background || len(t.lines[Background]) == 0 {
 		t.inRow = 0
 	}
 	l.remove(next.name, 0)

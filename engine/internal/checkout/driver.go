@@ -1,6 +1,7 @@
 package checkout
 
 import (
+	"cmp"
 	"container/heap"
 	"context"
 	"encoding/json"
@@ -13,6 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/engine/turns"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -31,14 +33,22 @@ type driver struct {
 	names  Names           // empty until findNames has succeeded
 	alarms map[string]bool // texts that alarm has already reported
 	paying bool            // a buyer waits for the seats; constant while the driver is queued, because it sorts the queue
-	turn   bool            // the driver has waited for its turn, and may make one call
+
+	// These are only for providers with limits.
+	turn      turns.Turn
+	turnFor   string // the call that turn allows; empty: the driver has no turn
+	inherited bool   // the payment began under another leader, and has not been looked up here
+	updated   bool   // the provider has reported an update that no lookup has seen yet
+	watched   string // the charge under which pendingPayments has the driver; empty: it does not
 
 	startedForBuyer bool // guarded by the service's mu: paying was set when the driver started to work
 
 	// Guarded by the worker's mu.
-	heapIndex int  // index in the worker's resting heap; -1: the driver works, or is queued
-	changed   bool // the checkout has changed since it was read
-	uncertain bool // this process lost leadership and regained it
+	heapIndex int     // index in the worker's resting heap; -1: the driver works, or is queued
+	changed   bool    // the checkout has changed since it was read
+	uncertain bool    // this process lost leadership and regained it
+	update    *update // the provider has reported one since the checkout was read
+	polls     bool    // cancel ends a poll's wait for its turn
 	asked     shard.CheckoutState
 	cancel    context.CancelFunc // ends the call in progress; nil: there is none
 	buyer     json.RawMessage    // what the provider wants from the buyer, while it waits for the buyer
@@ -58,6 +68,8 @@ func (d *driver) run() {
 			d.report = new(report)
 		}
 		if !d.read(&d.report.before) {
+			d.endTurn()
+			d.watch(nil)
 			stopped = d.end()
 			continue
 		}
@@ -68,6 +80,7 @@ func (d *driver) run() {
 			d.w.recorder.add(d)
 			return
 		case !more:
+			d.endTurn()
 			d.report = nil
 			stopped = d.rest()
 		}
@@ -83,6 +96,11 @@ func (d *driver) read(info *shard.CheckoutInfo) (busy bool) {
 	d.changed = false
 	if d.uncertain {
 		d.uncertain, d.mem.Doubt = false, true
+	}
+	if d.update != nil {
+		d.mem.PaymentID = cmp.Or(d.mem.PaymentID, d.update.paymentID)
+		d.mem.Wake()
+		d.update, d.updated = nil, true
 	}
 	w.mu.Unlock()
 	if !d.mayWork() {
@@ -133,17 +151,22 @@ func (d *driver) step(info *shard.CheckoutInfo) bool {
 		d.mem.Later(d.now())
 		return false
 	}
+	d.watch(info)
 	step := saga.Next(d.names.Hold, info, &d.mem, d.now())
 	if step.Ask == saga.None {
 		return false
 	}
-	if !d.itsTurn(info, step.Ask) {
+	if !d.itsTurn(info, &step) {
 		return true // the wait took time, so the checkout must be read again
 	}
 	answer, asked := d.ask(info, step)
+	d.endTurn()
 	if !asked {
 		d.mem.Later(d.now())
 		return false
+	}
+	if answer.Err == nil {
+		d.inherited, d.updated = false, false
 	}
 	v := saga.JudgeAnswer(info, &d.mem, step, answer, d.now())
 	d.publish()
@@ -182,23 +205,6 @@ func (d *driver) findNames(info *shard.CheckoutInfo) bool {
 	return true
 }
 
-// itsTurn reports whether the driver may call the provider now. If not, it returns after the
-// driver's turn has come or the checkout has changed, and the caller must read the checkout again.
-func (d *driver) itsTurn(info *shard.CheckoutInfo, ask saga.Ask) bool {
-	s := d.w.s
-	if s.turns[info.Method] == nil || d.turn {
-		d.turn = false
-		return true
-	}
-	ctx, cancel := context.WithCancel(s.ctx)
-	defer cancel()
-	d.noteCall(info.State, cancel)
-	defer d.noteCall(0, nil)
-	waited, err := s.AwaitTurn(ctx, info.Method, ask, d.paying)
-	d.turn = waited && err == nil
-	return !waited
-}
-
 // ask makes the call to the provider. asked is false if the provider is not configured.
 func (d *driver) ask(info *shard.CheckoutInfo, step saga.Step) (a saga.Answer, asked bool) {
 	s := d.w.s
@@ -215,18 +221,18 @@ func (d *driver) ask(info *shard.CheckoutInfo, step saga.Step) (a saga.Answer, a
 	if crash, ok := errors.AsType[*guard.Panic](a.Err); ok { // the guard has already raised the alarm
 		d.w.noteProblem(info.Number, crash.Error(), nil)
 	} else if a.Err != nil && !errors.Is(ctx.Err(), context.Canceled) {
-		s.logFailedCall(info.Method, step.Ask, a.Err)
+		s.logFailedCall(info.Method, step.Ask.String(), a.Err)
 	}
 	return a, true
 }
 
 // logFailedCall logs a call without a clear response. Such a failure usually affects every checkout of the provider, so
 // it is logged only once in failedCallLogEvery.
-func (s *Service) logFailedCall(method string, ask saga.Ask, err error) {
+func (s *Service) logFailedCall(method, call string, err error) {
 	if errors.Is(err, payment.ErrRejected) || errors.Is(err, payment.ErrUnknownPayment) || !s.mayLogFailedCall(method) {
 		return
 	}
-	s.Logger.Warn("usher: checkout: a call to a payment provider failed; retrying", "method", method, "call", ask.String(), "err", err)
+	s.Logger.Warn("usher: checkout: a call to a payment provider failed; retrying", "method", method, "call", call, "err", err)
 }
 
 // noteCall stores cancel, so that the worker can end the call when the checkout leaves the state
@@ -234,7 +240,7 @@ func (s *Service) logFailedCall(method string, ask saga.Ask, err error) {
 func (d *driver) noteCall(asked shard.CheckoutState, cancel context.CancelFunc) {
 	d.w.mu.Lock()
 	defer d.w.mu.Unlock()
-	d.asked, d.cancel = asked, cancel
+	d.asked, d.cancel, d.polls = asked, cancel, false
 }
 
 // Ask makes a step's call to a provider, and counts it.

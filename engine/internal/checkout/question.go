@@ -10,8 +10,9 @@ import (
 
 // Question is a request to the node that drives a checkout.
 type Question struct {
-	Checkout uint32 `json:"checkout"`
-	Look     bool   `json:"look,omitempty"` // the provider has sent a webhook, so look the payment up now
+	Checkout  uint32 `json:"checkout"`
+	Look      bool   `json:"look,omitempty"`       // the provider has sent a webhook, so look the payment up now
+	PaymentID string `json:"payment_id,omitempty"` // with Look: the payment that the webhook names
 	// Refunds, in place of Checkout, asks about all refunds of the event with number Event.
 	Refunds bool   `json:"refunds,omitempty"`
 	Event   uint32 `json:"event,omitempty"`
@@ -59,9 +60,8 @@ func (w *worker) answer(q Question) Answer {
 	if d == nil {
 		return Answer{}
 	}
-	if q.Look && d.heapIndex >= 0 { // otherwise it is working, or queued
-		d.mem.Wake()
-		w.resume(d)
+	if q.Look {
+		w.noteUpdate(d, q.PaymentID)
 	}
 	return Answer{Driven: true, Buyer: d.buyer}
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/bundles"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/engine/turns"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/jobs"
@@ -60,8 +59,9 @@ type Config struct {
 // Service drives the checkouts of all groups.
 type Service struct {
 	Config
-	ctx     context.Context         // that of Jobs
-	turns   map[string]*turns.Turns // by method; only providers with limits
+	ctx     context.Context             // that of Jobs
+	turns   map[string]*turns.Turns     // by method; only providers with limits
+	pending map[string]*pendingPayments // likewise
 	metrics metrics
 
 	mu        sync.Mutex
@@ -81,10 +81,13 @@ type providerQueue struct {
 
 // New returns a service that does nothing before Open.
 func New(cfg Config) *Service {
-	s := &Service{Config: cfg, ctx: cfg.Jobs.Context(), atWork: maxAtWork, providers: make(map[string]*providerQueue), turns: make(map[string]*turns.Turns)}
+	s := &Service{Config: cfg, ctx: cfg.Jobs.Context(), atWork: maxAtWork, providers: make(map[string]*providerQueue), turns: make(map[string]*turns.Turns), pending: make(map[string]*pendingPayments)}
 	for method, p := range cfg.Providers {
 		if limited, ok := p.(payment.Limited); ok {
 			s.turns[method] = turns.New(limited.Limits(), s.share)
+		}
+		if lister, ok := p.(payment.NoticeLister); ok && s.HasLimits(method) {
+			s.pending[method] = &pendingPayments{s: s, method: method, lister: lister, byCharge: make(map[string]*pendingPayment)}
 		}
 	}
 	return s
@@ -169,28 +172,6 @@ func (s *Service) beginNext(q *providerQueue) {
 		q.atWork++
 		next.w.runners.add(next)
 	}
-}
-
-// share returns the part of a provider's limits that this process may use, from 0 to 1. Each group
-// counts by its number of open checkouts plus one, because one event may have all the buyers; the
-// groups led here make up the share. Every node sees the same numbers, so the shares of all nodes
-// add up to 1.
-func (s *Service) share() float64 {
-	here, all := 0, 0
-	for group := 1; group < s.Replicas.Groups(); group++ {
-		weight := 1
-		_ = s.Replicas.Reader(group).View(func(st *shard.State) { weight += st.CountOpenCheckouts() }) // an error: the replica has halted, so another node leads the group
-		if all += weight; s.Replicas.Leader(group) != nil {
-			here += weight
-		}
-	}
-	return float64(here) / float64(all)
-}
-
-// AwaitTurn waits until a provider with limits may be called. buyer says that a buyer waits for the response. waited
-// reports whether the call had to wait.
-func (s *Service) AwaitTurn(ctx context.Context, method string, ask saga.Ask, buyer bool) (waited bool, err error) {
-	return s.turns[method].Wait(ctx, ask.String(), buyer)
 }
 
 // Alarm tells operators that money and seats may not agree. It writes to the log and counts in a

@@ -15,6 +15,8 @@ import (
 const (
 	// scanEvery is how often a worker reads all open checkouts. This is a safety net: polls normally find every change.
 	scanEvery = 5 * time.Second
+	// takeOverWithin is the time over which a new leader queues its lookups of the payments that are in progress.
+	takeOverWithin = 2 * time.Second
 	// ScanAtOnce is how many checkouts a scan reads under one lock. Claims wait for that lock, and
 	// 100,000 checkouts may be open while a provider is down.
 	ScanAtOnce = 512
@@ -248,6 +250,10 @@ func (w *worker) drive(infos []shard.CheckoutInfo, changed bool) {
 			d = &driver{w: w, number: info.Number, method: info.Method, began: info.Began, heapIndex: -1, mem: saga.New(), paying: info.State == shard.CheckoutPaying}
 			if info.State == shard.CheckoutPaying && (info.Number > inherited || info.Began > w.last.since) {
 				d.mem = saga.Fresh()
+			} else if d.paying && w.s.HasLimits(d.method) {
+				// The newest go first: the older a payment is, the more likely it is pending, and its update gets reported.
+				age := time.Duration(w.last.since-info.Began) * time.Millisecond
+				d.inherited, d.mem.At = true, w.s.Jobs.Now()+min(age/10, takeOverWithin)
 			}
 			w.drivers[d.number] = d
 			w.s.begin(d)
@@ -266,6 +272,20 @@ func (w *worker) notifyDriver(d *driver, info *shard.CheckoutInfo) {
 	d.changed = true
 	if d.cancel != nil && d.asked != info.State {
 		d.cancel() // the response no longer matters
+	}
+}
+
+// update is a provider's report that a payment has changed.
+type update struct{ paymentID string }
+
+// noteUpdate makes a driver look its payment up as soon as it may. The caller holds mu.
+func (w *worker) noteUpdate(d *driver, paymentID string) {
+	d.update, d.changed = &update{paymentID}, true
+	switch {
+	case d.heapIndex >= 0:
+		w.resume(d)
+	case d.polls:
+		d.cancel() // it waits again, at the front
 	}
 }
 
@@ -311,6 +331,7 @@ func (w *worker) dropResting() {
 	defer w.mu.Unlock()
 	for _, d := range w.resting {
 		delete(w.drivers, d.number)
+		d.watch(nil)
 	}
 	w.resting, w.oldest = nil, 0
 }

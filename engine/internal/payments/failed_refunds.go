@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/engine/turns"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
@@ -175,10 +176,12 @@ func (f *FailedRefunds) cache(found []FailedRefund, err error) {
 func (f *FailedRefunds) ofProvider(ctx context.Context, method string) (found []FailedRefund, err error) {
 	ctx, cancel := context.WithTimeout(ctx, checkout.CallTimeout)
 	defer cancel()
-	if _, err := f.checkouts.AwaitTurn(ctx, method, saga.Lookup, false); err != nil {
+	turn, err := f.checkouts.AwaitTurn(ctx, method, "notices", turns.Background)
+	if err != nil {
 		return nil, err
 	}
 	all, err := f.watchers[method].FailedRefunds(ctx)
+	turn.End()
 	for i := range all {
 		refund, late, lost := f.convert(ctx, method, &all[i])
 		if lost != nil {

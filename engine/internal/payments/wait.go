@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/checkout"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/engine/turns"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -77,10 +78,13 @@ func (s *Service) buyerAction(ctx context.Context, ref *catalog.Event, number ui
 	if told, err := s.AskDriver(ctx, ref.Group, checkout.Question{Checkout: number}); err == nil && told.Driven {
 		return told.Buyer
 	}
-	if _, err := s.AwaitTurn(ctx, c.Method, saga.Lookup, true); err != nil {
+	lookup := saga.Look(ref.HoldID(c.Hold), &c)
+	turn, err := s.AwaitTurn(ctx, c.Method, s.CallOf(c.Method, &lookup), turns.Buyer)
+	if err != nil {
 		return nil
 	}
-	p, err := s.Ask(ctx, s.Providers[c.Method], saga.Look(ref.HoldID(c.Hold), &c))
+	defer turn.End()
+	p, err := s.Ask(ctx, s.Providers[c.Method], lookup)
 	if err != nil || p.Status != payment.Pending || len(p.Next) == 0 {
 		return nil
 	}

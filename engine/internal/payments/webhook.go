@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/engine/turns"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -35,7 +36,9 @@ func (s *Service) HandleWebhook(ctx context.Context, method string, h http.Heade
 		return s.handleRefundFailure(ctx, method, p, &n)
 	}
 	key := webhookKey(method, &n)
-	for turn := false; ; turn = true {
+	var turn turns.Turn
+	defer turn.End()
+	for first := true; ; first = false {
 		ref, c, err := s.checkoutOf(ctx, method, n.Charge)
 		switch {
 		case err != nil:
@@ -47,23 +50,33 @@ func (s *Service) HandleWebhook(ctx context.Context, method string, h http.Heade
 		if seen, err := s.isHandled(ctx, ref, key); err != nil || seen {
 			return WebhookResult{Known: true, Repeated: seen}, err
 		}
-		if !turn {
+		if first {
 			s.alarmIfSumsDiffer(ref, c, &n.Payment)
 		}
 		if s.isExpected(ctx, ref, c, &n.Payment) {
 			return WebhookResult{Known: true}, nil
 		}
-		if !turn {
-			waited, err := s.awaitLookupTurn(ctx, c.Method, c.State == shard.CheckoutPaying)
-			if err != nil {
+		if first {
+			if left, err := s.leaveToDriver(ctx, ref, c, &n.Payment); err != nil {
+				return WebhookResult{Known: true}, err
+			} else if left {
+				continue // the driver may have seen an older state of the payment
+			}
+		}
+		if !turn.Waited {
+			priority := turns.Background
+			if c.State == shard.CheckoutPaying {
+				priority = turns.Paid
+			}
+			if turn, err = s.awaitTurn(ctx, method, saga.Lookup.String(), priority); err != nil {
 				return WebhookResult{Known: true}, err
 			}
-			if waited {
+			if turn.Waited {
 				continue // the checkout may have changed during the wait
 			}
 		}
 		report, err := s.lookUpPayment(ctx, p, ref, c, &n.Payment)
-		if err != nil || report == nil {
+		if turn.End(); err != nil || report == nil {
 			return WebhookResult{Known: true}, err
 		}
 		if refused := saga.RefusedFirst(c, report); refused != nil {
@@ -115,9 +128,11 @@ func (s *Service) handleRefundFailure(ctx context.Context, method string, p paym
 
 // chargeOf asks the provider for the charge of a payment. It is empty if the provider does not know it.
 func (s *Service) chargeOf(ctx context.Context, method string, p payment.Provider, paymentID string) (string, error) {
-	if _, err := s.awaitLookupTurn(ctx, method, false); err != nil {
+	turn, err := s.awaitTurn(ctx, method, saga.Lookup.String(), turns.Background)
+	if err != nil {
 		return "", err
 	}
+	defer turn.End()
 	ctx, cancel := context.WithTimeout(ctx, checkout.CallTimeout)
 	defer cancel()
 	got, err := s.Ask(ctx, p, saga.Step{Ask: saga.Lookup, Charge: payment.Charge{PaymentID: paymentID}})
@@ -137,21 +152,50 @@ func (s *Service) alarmIfSumsDiffer(ref *catalog.Event, c *shard.CheckoutInfo, r
 	s.raiseAlarm(ref, c, "the provider's webhook has a different amount than the booking", &payment.AmountError{Paid: reported.Amount, Due: *due})
 }
 
-// awaitLookupTurn waits until the limit on requests allows a lookup for a webhook. buyer means that a buyer
-// is waiting for it.
-func (s *Service) awaitLookupTurn(ctx context.Context, method string, buyer bool) (waited bool, err error) {
+// awaitTurn waits until the provider's limits allow a call, for as long as a call may take.
+func (s *Service) awaitTurn(ctx context.Context, method, call string, p turns.Priority) (turns.Turn, error) {
 	ctx, cancel := context.WithTimeout(ctx, checkout.CallTimeout)
 	defer cancel()
-	waited, err = s.AwaitTurn(ctx, method, saga.Lookup, buyer)
+	turn, err := s.AwaitTurn(ctx, method, call, p)
 	if err != nil {
 		err = fmt.Errorf("usher: payment provider %s: too many calls are waiting: %w", method, err)
 	}
-	return waited, err
+	return turn, err
+}
+
+// leaveToDriver passes a webhook about a payment in progress to its driver, and waits until the log has the outcome. It does so
+// for providers with limits: the driver's node has most of them, and its polls would look the payment up a second time.
+func (s *Service) leaveToDriver(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) (left bool, err error) {
+	if c.State != shard.CheckoutPaying || !s.HasLimits(c.Method) || reported.Amount.Amount != c.Amount {
+		return false, nil
+	}
+	if told, err := s.AskDriver(ctx, ref.Group, checkout.Question{Checkout: c.Number, Look: true, PaymentID: reported.ID}); err != nil || !told.Driven {
+		return false, nil
+	}
+	w := s.Wait(ref.Group, c.Number)
+	defer w.Leave()
+	for timeout := w.After(checkout.CallTimeout); ; {
+		select {
+		case u := <-w.Updates():
+			if u.Info.State != shard.CheckoutPaying {
+				return true, nil
+			}
+		case <-timeout:
+			return true, nil
+		case <-ctx.Done():
+			return true, ctx.Err()
+		case <-s.engine.Done():
+			return true, s.engine.Err()
+		}
+	}
 }
 
 // isExpected reports whether a webhook reports nothing new: providers send several for each sale and refund. If the
 // log does not have its content yet, the leader that executes the checkout looks the payment up.
 func (s *Service) isExpected(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) bool {
+	if s.HasLimits(c.Method) && repeats(c, reported) {
+		return true
+	}
 	if reported.ID != c.Payment {
 		return false
 	}
@@ -163,6 +207,21 @@ func (s *Service) isExpected(ctx context.Context, ref *catalog.Event, c *shard.C
 	case c.State == shard.CheckoutBooked && reported.Status == payment.Captured, c.State == shard.CheckoutRefunding:
 		told, err := s.AskDriver(ctx, ref.Group, checkout.Question{Checkout: c.Number, Look: true})
 		return err == nil && told.Driven
+	}
+	return false
+}
+
+// repeats reports whether a webhook is not worth a request within the provider's limits: its status is one that the checkout
+// has seen. Whatever has happened to the payment since has a webhook of its own.
+func repeats(c *shard.CheckoutInfo, reported *payment.Payment) bool {
+	if reported.Status == payment.Pending {
+		return true
+	}
+	switch c.State {
+	case shard.CheckoutCaptured:
+		return reported.ID == c.Payment
+	case shard.CheckoutDeclined, shard.CheckoutFailed, shard.CheckoutVoided:
+		return reported.Status == payment.Declined || reported.Status == payment.Voided
 	}
 	return false
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"iter"
 	"net/http"
+	"slices"
 
 	stripego "github.com/stripe/stripe-go/v84"
 	"github.com/stripe/stripe-go/v84/form"
@@ -53,13 +54,15 @@ func (a *api) refund(ctx context.Context, path string, params stripego.ParamsCon
 	return r, a.call(ctx, http.MethodPost, path, params, r)
 }
 
-// list yields the objects at path whose field has a value, newest first, and requests pages as they are needed. An error ends
-// the sequence.
-func list[T any](ctx context.Context, a *api, path, field, value string, id func(*T) string) iter.Seq2[*T, error] {
+// list yields the objects at path, newest first, and requests pages as they are needed. filter has the names and values of the
+// query, in turn. An error ends the sequence.
+func list[T any](ctx context.Context, a *api, path string, id func(*T) string, filter ...string) iter.Seq2[*T, error] {
 	return func(yield func(*T, error) bool) {
 		query := &form.Values{}
 		query.Add("limit", "100")
-		query.Add(field, value)
+		for pair := range slices.Chunk(filter, 2) {
+			query.Add(pair[0], pair[1])
+		}
 		for {
 			var page struct {
 				stripego.APIResource

@@ -2,6 +2,7 @@ package stripe
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	stripego "github.com/stripe/stripe-go/v84"
@@ -26,9 +27,23 @@ var commonReasons = map[string]string{
 	"payment_intent_authentication_failure": payment.ReasonAuthenticationFailed,
 }
 
+// temporaryCodes are the values of decline_code or code after which the same request may succeed soon:
+// https://docs.stripe.com/declines/codes, https://docs.stripe.com/error-codes.
+var temporaryCodes = []string{
+	"approve_with_id", "issuer_not_available", "payment_method_not_available", "payment_method_provider_timeout",
+	"processing_error", "reenter_transaction", "try_again_later",
+}
+
+// codeOf returns an error's most exact code, which is the bank's own if there is one.
+func codeOf(e *stripego.Error) string { return cmp.Or(string(e.DeclineCode), string(e.Code)) }
+
+func isTemporary(e *stripego.Error) bool { return slices.Contains(temporaryCodes, codeOf(e)) }
+
 // reason returns why a card was declined: a common reason, or else Stripe's message.
 func reason(e *stripego.Error) string {
-	code := cmp.Or(string(e.DeclineCode), string(e.Code)) // the bank's own code is the more exact one
-	text := cmp.Or(commonReasons[code], withoutSecrets(e.Msg), "the card was declined")
+	if isTemporary(e) {
+		return payment.ReasonTryAgain
+	}
+	text := cmp.Or(commonReasons[codeOf(e)], withoutSecrets(e.Msg), "the card was declined")
 	return strings.ToValidUTF8(text[:min(len(text), maxReason)], "")
 }

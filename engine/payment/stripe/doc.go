@@ -33,6 +33,8 @@
 // Stripe's errors become errors of package payment:
 //
 //	card_error                        a decline; of a capture or refund payment.ErrRejected
+//	processing_error and the like     a decline for payment.ReasonTryAgain; of a capture or refund
+//	                                  payment.NotDoneError
 //	invalid_request_error             payment.ErrRejected
 //	idempotency_error                 payment.ErrKeyReused
 //	rate limit, lock, bad API key,    payment.NotDoneError
@@ -50,7 +52,8 @@
 //
 // Stripe stores its own failures under the idempotency key and replays them for a day. Steps that
 // are safe to retry, because of the intent's status, then continue under <key>~2, ~3 and ~4. A
-// refund does so too, after a check that it was not made.
+// refund does so too, after a check that it was not made. Captures and refunds also take the next
+// key after a temporary decline.
 //
 // Amounts are those of package payment, in the minor units of ISO 4217, also in the currencies that
 // Stripe counts differently (ISK, UGX, MGA, and those with three decimals).

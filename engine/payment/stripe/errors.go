@@ -115,5 +115,26 @@ func replayed(r *stripego.APIResponse) bool {
 func keptFailure(err error) bool {
 	var e *stripego.Error
 	return errors.As(err, &e) && replayed(e.LastResponse) &&
-		(serverError(e) || e.Code == stripego.ErrorCodePaymentIntentUnexpectedState || e.Code == stripego.ErrorCodeBalanceInsufficient)
+		(serverError(e) || nothingDone(e) || e.Code == stripego.ErrorCodePaymentIntentUnexpectedState)
+}
+
+// keptRefusal is keptFailure for captures and refunds, which are also retried after a temporary decline. A confirmation is not:
+// whether to try the card again is up to the buyer.
+func keptRefusal(err error) bool {
+	var e *stripego.Error
+	return keptFailure(err) || errors.As(err, &e) && replayed(e.LastResponse) && isTemporary(e)
+}
+
+// temporaryBackoff is how long a capture or refund waits after a temporary decline under its nth key. Each attempt uses up a key
+// for a day, so the attempts are spread over hours.
+var temporaryBackoff = [maxKeys]time.Duration{5 * time.Second, 2 * time.Minute, time.Hour, 6 * time.Hour}
+
+// laterIfTemporary turns a temporary decline under a step's nth key into a *payment.NotDoneError, and returns nil for any other
+// error.
+func laterIfTemporary(what string, n int, err error) error {
+	var e *stripego.Error
+	if !errors.As(err, &e) || !isTemporary(e) || serverError(e) {
+		return nil
+	}
+	return &payment.NotDoneError{After: temporaryBackoff[n-1], Err: errors.New(asError(what, err).Error())}
 }

@@ -50,8 +50,7 @@ func (p *Provider) FailedRefunds(ctx context.Context) ([]payment.FailedRefund, e
 // failures returns when refunds have failed, by the intent's id and then the refund's id.
 func (p *Provider) failures(ctx context.Context) (map[string]map[string]time.Time, error) {
 	since := make(map[string]map[string]time.Time)
-	eventID := func(e *stripego.Event) string { return e.ID }
-	for e, err := range list(ctx, p.api(), "/v1/events", "type", string(stripego.EventTypeRefundFailed), eventID) {
+	for e, err := range list(ctx, p.api(), "/v1/events", eventID, "type", string(stripego.EventTypeRefundFailed)) {
 		if err != nil {
 			return nil, asError("list events", err)
 		}

@@ -10,9 +10,12 @@ const (
 	// kindRate is for requests of one kind, such as POST /v1/payment_intents. With a Config.Rate above
 	// 80 it is a quarter of that rate.
 	kindRate = 20
+	// atOnce bounds the requests in flight, and grows with Config.Rate like kindRate. Stripe limits concurrency too, reportedly
+	// to 50.
+	atOnce = 45
 )
 
-// Limits returns the rates for all requests and for one kind of request.
+// Limits returns the rates for all requests and for one kind of request, and the limit on concurrent requests.
 func (p *Provider) Limits() payment.Limits {
 	rate := p.cfg.Rate
 	switch {
@@ -23,10 +26,11 @@ func (p *Provider) Limits() payment.Limits {
 		rate = liveRate
 	}
 	return payment.Limits{
-		PerSecond: float64(rate), PerKind: max(kindRate, float64(rate)/4),
+		PerSecond: float64(rate), PerKind: max(kindRate, float64(rate)/4), AtOnce: max(atOnce, rate*atOnce/liveRate),
 		Kinds: map[string][]string{
 			"authorize": {"create", "confirm"}, "capture": {"capture"}, "void": {"cancel"},
 			"refund": {"retrieve", "refund"}, "lookup": {"retrieve"},
+			"lookup by key": {"create", "retrieve"}, "void by key": {"create", "cancel"},
 		},
 	}
 }

@@ -1,6 +1,7 @@
 package stripe
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -48,6 +49,30 @@ func (p *Provider) ReadNotice(h http.Header, body []byte, now time.Time) (paymen
 	}
 	return n, nil
 }
+
+var _ payment.NoticeLister = (*Provider)(nil)
+
+// RecentNotices reads the events of intents that were authorized or declined. A restricted key needs permission to read events.
+func (p *Provider) RecentNotices(ctx context.Context, since time.Time) (all []payment.Notice, err error) {
+	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)
+	defer cancel()
+	for e, err := range list(ctx, p.api(), "/v1/events", eventID, "created[gte]", strconv.FormatInt(since.Unix(), 10),
+		"types[0]", string(stripego.EventTypePaymentIntentAmountCapturableUpdated), "types[1]", string(stripego.EventTypePaymentIntentPaymentFailed)) {
+		if err != nil {
+			return nil, asError("list events", err)
+		}
+		if e.Data == nil {
+			continue
+		}
+		if n, err := readIntent(e.Data.Raw); err == nil && n.Charge != "" {
+			n.ID = e.ID
+			all = append(all, n)
+		}
+	}
+	return all, nil
+}
+
+func eventID(e *stripego.Event) string { return e.ID }
 
 func (p *Provider) verify(h http.Header, body []byte, now time.Time) error {
 	header, secrets := h.Get(signatureHeader), *p.secrets.ofNotices.Load()

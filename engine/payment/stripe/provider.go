@@ -70,10 +70,13 @@ func (p *Provider) Authorize(ctx context.Context, c payment.Charge) (payment.Pay
 	}
 	confirmed, err := p.confirm(ctx, made.ID, c.Key, o)
 	var declined *stripego.Error
+	isDecline := errors.As(err, &declined) && declined.Type == stripego.ErrorTypeCard
 	switch {
 	case err == nil && !replayed(confirmed.LastResponse):
 		return asPayment(confirmed)
-	case err == nil, errors.As(err, &declined) && declined.Type == stripego.ErrorTypeCard, errors.Is(classifyAny(err), errState):
+	case isDecline && declined.PaymentIntent != nil && declined.PaymentIntent.LastPaymentError != nil && !replayed(declined.LastResponse):
+		return asPayment(declined.PaymentIntent)
+	case err == nil, isDecline, errors.Is(classifyAny(err), errState):
 		return p.retrieve(ctx, made.ID) // the present state; the response may be old
 	}
 	return refused(asError("confirm", err))

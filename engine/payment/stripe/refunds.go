@@ -124,8 +124,8 @@ func (p *Provider) makeRefund(ctx context.Context, id string, c payment.Call) (*
 		if err == nil {
 			return made, nil
 		}
-		if n == maxKeys || !keptFailure(err) {
-			return nil, asError("refund", err)
+		if n == maxKeys || !keptRefusal(err) {
+			return nil, cmp.Or(laterIfTemporary("refund", n, err), asError("refund", err))
 		}
 		all, lost := p.listRefunds(ctx, id)
 		if lost != nil {
@@ -162,7 +162,7 @@ func (p *Provider) refundsOf(ctx context.Context, pi *stripego.PaymentIntent) ([
 
 func (p *Provider) listRefunds(ctx context.Context, id string) (all []*stripego.Refund, err error) {
 	refundID := func(r *stripego.Refund) string { return r.ID }
-	for r, err := range list(ctx, p.api(), "/v1/refunds", "payment_intent", id, refundID) {
+	for r, err := range list(ctx, p.api(), "/v1/refunds", refundID, "payment_intent", id) {
 		if err != nil {
 			return nil, asError("list refunds", err)
 		}

@@ -35,6 +35,8 @@ func refused(err error) (payment.Payment, error) {
 // them. The codes are those of https://docs.stripe.com/error-codes.
 func buyerText(e *stripego.Error) string {
 	switch {
+	case isTemporary(e):
+		return payment.ReasonTryAgain
 	case e.Code == stripego.ErrorCodeAmountTooSmall:
 		return "the amount is too small to be charged"
 	case e.Code == stripego.ErrorCodeAmountTooLarge:

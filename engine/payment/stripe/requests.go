@@ -25,13 +25,18 @@ const maxKeys = 4
 
 // withFreshKeys makes a request under key, or under further keys while Stripe replays a stored failure. The
 // request must be safe to retry.
-func withFreshKeys[T any](key string, request func(key string) (T, error)) (out T, err error) {
-	for n := 1; n <= maxKeys; n++ {
-		if out, err = request(nthKey(key, n)); err == nil || !keptFailure(err) {
-			return out, err
+func withFreshKeys[T any](key string, request func(key string) (T, error)) (T, error) {
+	out, _, err := withKeysWhile(keptFailure, key, request)
+	return out, err
+}
+
+// withKeysWhile is withFreshKeys for the errors that kept accepts. It also returns the number of the last key.
+func withKeysWhile[T any](kept func(error) bool, key string, request func(key string) (T, error)) (out T, n int, err error) {
+	for n = 1; ; n++ {
+		if out, err = request(nthKey(key, n)); err == nil || n == maxKeys || !kept(err) {
+			return out, n, err
 		}
 	}
-	return out, err
 }
 
 func nthKey(key string, n int) string {

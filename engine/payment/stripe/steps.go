@@ -22,9 +22,12 @@ func (p *Provider) Capture(ctx context.Context, c payment.Call) (payment.Payment
 	if err != nil {
 		return payment.Payment{}, err
 	}
-	pi, err := withFreshKeys(c.Key, func(key string) (*stripego.PaymentIntent, error) {
+	pi, n, err := withKeysWhile(keptRefusal, c.Key, func(key string) (*stripego.PaymentIntent, error) {
 		return p.api().intent(ctx, http.MethodPost, intentPath(id, "/capture"), &stripego.PaymentIntentCaptureParams{Params: params(key), Expand: withCharge})
 	})
+	if later := laterIfTemporary("capture", n, err); later != nil {
+		return payment.Payment{}, later
+	}
 	return p.outcome(ctx, "capture", id, pi, err, payment.Captured, payment.Refunded)
 }
 

@@ -413,7 +413,7 @@ payment_declined:
   status: 402
   title: The payment was declined
   group: Holds and bookings
-  cause: 'The provider declined the payment. The hold is released and its seats go back on sale, unless `still_held` is true: in that case the event keeps the seats for the buyer until the hold expires.'
+  cause: 'The provider declined the payment. The hold is released and its seats go back on sale, unless `still_held` is true: after a temporary decline, or if the event has `keep_after_decline`, the buyer keeps the seats until the hold expires.'
   do: 'Let the buyer try another payment method: on the same hold if `still_held` is true, otherwise on a new one.'
   fields: {still_held: false}
 payment_failed:

@@ -268,7 +268,7 @@ test('a decline is told once, also when the live connection reports it after the
 for (const [code, words] of Object.entries({
   insufficient_funds: /^Your card does not cover/, expired_card: /^Your card has expired/, incorrect_number: /^The card number/,
   incorrect_expiry: /^The card’s expiry date/, incorrect_cvc: /^The card’s security code/, authentication_failed: /^Your bank could not/,
-  of_a_newer_server: /^The payment was declined/, [undefined]: /^The payment was declined/,
+  try_again: /^Your bank could not process/, of_a_newer_server: /^The payment was declined/, [undefined]: /^The payment was declined/,
 })) {
   test(`a decline with the code ${code} is told alike by the answer and by the hold`, () => {
     for (const [stage, still_held] of [['declined', false], ['refused', true]]) {

@@ -229,6 +229,7 @@ export type TextKey =
   | 'decline.incorrect_expiry'
   | 'decline.incorrect_cvc'
   | 'decline.authentication_failed'
+  | 'decline.try_again'
   | 'sandbox.label'
   | 'sandbox.card.succeed'
   | 'sandbox.card.decline'

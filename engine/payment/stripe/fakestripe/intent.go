@@ -44,7 +44,7 @@ func (s *Server) execute(c Call, r *http.Request) response {
 	case UpdateRefund:
 		return s.updateRefund(strings.TrimPrefix(r.URL.Path, "/v1/refunds/"), r.PostForm)
 	case ListEvents:
-		return done("", map[string]any{"object": "list", "url": "/v1/events", "has_more": false, "data": s.failed})
+		return s.listEvents(r.Form)
 	}
 	pi := s.intents[c.Intent]
 	if pi == nil {
@@ -208,5 +208,5 @@ func expands(form url.Values) (most expansion) {
 	return most
 }
 
-// made is the creation time of every object. Package stripe does not depend on it.
+// made is the creation time of every intent and charge. Package stripe does not depend on it.
 var made = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC).Unix()

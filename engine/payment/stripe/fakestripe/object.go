@@ -50,7 +50,7 @@ func (pi *intent) chargeObject() map[string]any {
 func (r *refund) object(pi *intent) map[string]any {
 	o := map[string]any{
 		"id": r.id, "object": "refund", "amount": r.amount, "currency": pi.currency, "metadata": r.metadata,
-		"payment_intent": pi.id, "charge": pi.charge, "status": r.status, "created": made,
+		"payment_intent": pi.id, "charge": pi.charge, "status": r.status, "created": r.created,
 	}
 	switch {
 	case r.status == refundPending:

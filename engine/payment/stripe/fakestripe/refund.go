@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"time"
 )
 
 // The states of a refund.
@@ -22,6 +23,7 @@ type refund struct {
 	status   string
 	why      string // failure_reason, or pending_reason while it is pending
 	metadata map[string]string
+	created  int64 // unix seconds
 }
 
 // counts reports whether the refund has neither failed nor been canceled.
@@ -65,7 +67,7 @@ func (s *Server) refund(pi *intent, form url.Values) response {
 }
 
 func (s *Server) newRefund(pi *intent, amount int64, metadata map[string]string) *refund {
-	r := &refund{id: s.nextID("re"), amount: amount, status: refundSucceeded, metadata: metadata}
+	r := &refund{id: s.nextID("re"), amount: amount, status: refundSucceeded, metadata: metadata, created: time.Now().Unix()}
 	if pi.method == "pm_card_pendingRefund" {
 		r.status, r.why = refundPending, "processing"
 	}

@@ -43,7 +43,7 @@ const (
 	ListRefunds Op = "list_refunds"
 
 	UpdateRefund Op = "update_refund"
-	ListEvents   Op = "list_events" // only of refund.failed
+	ListEvents   Op = "list_events"
 )
 
 // Fault is what goes wrong with a request. The Server first waits for Delay, then applies Kind.
@@ -59,14 +59,16 @@ type Kind int
 // The kinds of faults. With a fault from Config.Before the request has no effect. With one from
 // Config.After it has its full effect, and only the response is lost.
 const (
-	None     Kind = iota
-	Hang          // no response until the client disconnects
-	Fail          // 500, not stored
-	FailKept      // 500, stored under the idempotency key and replayed
-	Drop          // the connection is closed without a response
-	Busy          // 409: another request uses the key
-	Limited       // 429 of a rate limiter
-	Locked        // 429: another request works on the object
+	None        Kind = iota
+	Hang             // no response until the client disconnects
+	Fail             // 500, not stored
+	FailKept         // 500, stored under the idempotency key and replayed
+	Drop             // the connection is closed without a response
+	Busy             // 409: another request uses the key
+	Limited          // 429 of a rate limiter
+	Locked           // 429: another request works on the object
+	LockedKept       // the same, stored under the idempotency key and replayed
+	Unprocessed      // 402 processing_error, stored under the idempotency key and replayed
 )
 
 // Server imitates Stripe. It is an http.Handler, safe for concurrent use. Close it after use.
@@ -82,7 +84,7 @@ type Server struct {
 	order   []*intent                  // oldest first
 	keys    map[string]*storedResponse // by idempotency key
 	usage   usage
-	failed  []map[string]any // events of failed refunds, newest first
+	events  []storedEvent // oldest first
 }
 
 // New returns a server without payments.
@@ -182,8 +184,15 @@ func (s *Server) applyFault(w http.ResponseWriter, r *http.Request, c Call, f Fa
 		failed(http.StatusConflict, apiError{Type: invalid, Code: "idempotency_key_in_use", Message: "another request uses the key"}).write(w, false)
 	case Limited:
 		tooMany(w, "global-rate")
-	case Locked:
-		failed(http.StatusTooManyRequests, apiError{Type: invalid, Code: "lock_timeout", Message: "another request accesses the object"}).write(w, false)
+	case Locked, LockedKept, Unprocessed:
+		a := failed(http.StatusTooManyRequests, apiError{Type: invalid, Code: "lock_timeout", Message: "another request accesses the object"})
+		if f.Kind == Unprocessed {
+			a = failed(http.StatusPaymentRequired, apiError{Type: cardError, Code: "processing_error", Message: "An error occurred while processing the card."})
+		}
+		if f.Kind != Locked {
+			s.storeResponse(c.Key, r, a)
+		}
+		a.write(w, false)
 	case Fail, FailKept:
 		a := failed(http.StatusInternalServerError, apiError{Type: "api_error", Message: "something went wrong"})
 		if f.Kind == FailKept {
@@ -220,7 +229,7 @@ func (s *Server) call(r *http.Request) (c Call, ok bool) {
 		c.Op, c.Intent = ListRefunds, r.Form.Get("payment_intent")
 	case r.Method == http.MethodPost && len(parts) == 2 && parts[0] == "refunds":
 		c.Op = UpdateRefund
-	case r.Method == http.MethodGet && path == "events" && r.Form.Get("type") == "refund.failed":
+	case r.Method == http.MethodGet && path == "events":
 		c.Op = ListEvents
 	default:
 		return Call{}, false

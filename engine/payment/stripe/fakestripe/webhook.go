@@ -5,8 +5,13 @@ import (
 	"container/heap"
 	"context"
 	"encoding/hex"
+	"encoding/json"
 	"fmt"
 	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -31,7 +36,8 @@ type Event struct{ ID, Type, Charge, Intent string }
 const (
 	// maxOutbox bounds the waiting events. Any beyond it are lost, and counted.
 	maxOutbox = 1 << 17
-	senders   = 8
+	pageSize  = 100
+	senders   = 32
 	// If the receiver does not return 2xx, the event is sent again, with a growing delay.
 	maxTries   = 6
 	retryAfter = 20 * time.Millisecond
@@ -85,16 +91,50 @@ func (s *Server) sendRefundEvent(kind string, pi *intent, r *refund) { s.event(k
 
 func (s *Server) event(kind string, pi *intent, object map[string]any) {
 	e := Event{ID: s.nextID("evt"), Type: kind, Charge: pi.metadata["usher_charge"], Intent: pi.id}
-	event := map[string]any{
-		"id": e.ID, "object": "event", "type": kind, "api_version": stripego.APIVersion, "created": made,
+	now := time.Now().Unix()
+	event := encode(map[string]any{
+		"id": e.ID, "object": "event", "type": kind, "api_version": stripego.APIVersion, "created": now,
 		"livemode": false, "data": map[string]any{"object": object},
-	}
-	if kind == "refund.failed" {
-		s.failed = append([]map[string]any{event}, s.failed...)
-	}
+	})
+	s.events = append(s.events, storedEvent{e, now, event})
 	if s.outbox != nil {
-		s.outbox.add(e, encode(event))
+		s.outbox.add(e, event)
 	}
+}
+
+// storedEvent is an event as GET /v1/events lists it.
+type storedEvent struct {
+	Event
+	created int64 // unix seconds
+	body    json.RawMessage
+}
+
+// listEvents returns a page of the events that a query selects by type and age, newest first.
+func (s *Server) listEvents(query url.Values) response {
+	var types []string
+	for name, values := range query {
+		if name == "type" || strings.HasPrefix(name, "types[") {
+			types = append(types, values...)
+		}
+	}
+	since, _ := strconv.ParseInt(query.Get("created[gte]"), 10, 64) // 0 if it is absent
+	after, data, more := query.Get("starting_after"), []json.RawMessage{}, false
+	for _, e := range slices.Backward(s.events) {
+		if e.created < since {
+			break
+		}
+		if after != "" {
+			if e.ID == after {
+				after = ""
+			}
+		} else if slices.Contains(types, e.Type) {
+			if more = len(data) == pageSize; more {
+				break
+			}
+			data = append(data, e.body)
+		}
+	}
+	return done("", map[string]any{"object": "list", "url": "/v1/events", "has_more": more, "data": data})
 }
 
 func (o *outbox) add(e Event, body []byte) {

@@ -246,6 +246,7 @@ export default {
   'decline.incorrect_expiry': 'تاريخ انتهاء صلاحية البطاقة غير صحيح.',
   'decline.incorrect_cvc': 'رمز أمان البطاقة غير صحيح.',
   'decline.authentication_failed': 'تعذّر على مصرفك التحقق من هويتك.',
+  'decline.try_again': 'تعذّر على مصرفك معالجة الدفع الآن. يمكنك المحاولة مجددًا بالبطاقة نفسها.',
 
   'sandbox.label': 'الدفع بواسطة',
   'sandbox.card.succeed': 'بطاقة تجريبية مقبولة',

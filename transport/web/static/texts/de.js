@@ -246,6 +246,7 @@ export default {
   'decline.incorrect_expiry': 'Das Ablaufdatum der Karte stimmt nicht.',
   'decline.incorrect_cvc': 'Die Prüfnummer der Karte stimmt nicht.',
   'decline.authentication_failed': 'Ihre Bank konnte nicht bestätigen, dass Sie es sind.',
+  'decline.try_again': 'Ihre Bank konnte die Zahlung gerade nicht verarbeiten. Ein neuer Versuch mit derselben Karte kann gelingen.',
 
   'sandbox.label': 'Bezahlen mit',
   'sandbox.card.succeed': 'Testkarte, die funktioniert',

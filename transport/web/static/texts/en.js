@@ -262,6 +262,7 @@ export default {
   'decline.incorrect_expiry': 'The card’s expiry date is incorrect.',
   'decline.incorrect_cvc': 'The card’s security code is incorrect.',
   'decline.authentication_failed': 'Your bank could not confirm that it is you.',
+  'decline.try_again': 'Your bank could not process the payment just now. The same card may work if you try again.',
 
   'sandbox.label': 'Pay with',
   'sandbox.card.succeed': 'Test card that works',

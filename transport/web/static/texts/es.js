@@ -246,6 +246,7 @@ export default {
   'decline.incorrect_expiry': 'La fecha de caducidad de la tarjeta no es correcta.',
   'decline.incorrect_cvc': 'El código de seguridad de la tarjeta no es correcto.',
   'decline.authentication_failed': 'Su banco no ha podido confirmar su identidad.',
+  'decline.try_again': 'Su banco no ha podido procesar el pago en este momento. Puede volver a intentarlo con la misma tarjeta.',
 
   'sandbox.label': 'Pagar con',
   'sandbox.card.succeed': 'Tarjeta de prueba aceptada',

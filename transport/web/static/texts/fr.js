@@ -246,6 +246,7 @@ export default {
   'decline.incorrect_expiry': 'La date d’expiration de la carte est incorrecte.',
   'decline.incorrect_cvc': 'Le code de sécurité de la carte est incorrect.',
   'decline.authentication_failed': 'Votre banque n’a pas pu confirmer votre identité.',
+  'decline.try_again': 'Votre banque n’a pas pu traiter le paiement pour le moment. Vous pouvez réessayer avec la même carte.',
 
   'sandbox.label': 'Payer avec',
   'sandbox.card.succeed': 'Carte de test acceptée',

@@ -1,0 +1,163 @@
+package checkout
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/engine/turns"
+	"github.com/usherhq/usher/shard"
+)
+
+const (
+	// A provider's notices are listed every listMin while the newest pending payment is young. The interval grows with its
+	// age up to listMax, because providers also limit the reads per payment, and some buyers never return.
+	listMin = 500 * time.Millisecond
+	listMax = 10 * time.Second
+	// listOverlap allows for the provider's clock, and for notices that appear in its list late.
+	listOverlap = 3 * time.Second
+	// listBack bounds how far back a list reaches after a leader change or an outage.
+	listBack = time.Minute
+)
+
+// pendingPayments has the payments of one provider that wait for their buyers. While there are any, it lists the provider's
+// notices: one request finds the updates of all of them, whether or not their webhooks arrive.
+type pendingPayments struct {
+	s      *Service
+	method string
+	lister payment.NoticeLister
+
+	mu       sync.Mutex // may be taken while a worker's mu is held
+	byCharge map[string]*pendingPayment
+	running  bool          // run is running, or has found that the provider has no list
+	newest   time.Duration // when the last payment was added, by the jobs' clock
+	since    time.Time     // where the next list begins; zero: at the next payment that is added
+}
+
+type pendingPayment struct {
+	d    *driver
+	seen []string // the ids of its notices, since lists overlap
+}
+
+// watch keeps the driver among its provider's pending payments while the outcome of its payment is open. A nil info removes it.
+func (d *driver) watch(info *shard.CheckoutInfo) {
+	open := info != nil && info.State == shard.CheckoutPaying && d.mem.Doubt
+	if open == (d.watched != "") {
+		return
+	}
+	switch p := d.w.s.pending[d.method]; {
+	case p == nil:
+	case open:
+		d.watched = saga.ChargeKey(d.names.Hold, info.Try)
+		var unseen time.Duration
+		if d.inherited {
+			unseen = time.Duration(d.now().Log-info.Began) * time.Millisecond
+		}
+		p.add(d, unseen)
+	default:
+		p.remove(d)
+		d.watched = ""
+	}
+}
+
+// add adds a driver whose payment may have changed within the last unseen.
+func (p *pendingPayments) add(d *driver, unseen time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.byCharge[d.watched], p.newest = &pendingPayment{d: d}, p.s.Jobs.Now()
+	p.reachBack(p.s.Wall().Add(-unseen))
+	if !p.running {
+		p.running = true
+		p.s.Jobs.Go(p.run)
+	}
+}
+
+// reachBack makes the next list begin no later than at since. The caller holds mu.
+func (p *pendingPayments) reachBack(since time.Time) {
+	if p.since.IsZero() || since.Before(p.since) {
+		p.since = since
+	}
+}
+
+func (p *pendingPayments) remove(d *driver) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	delete(p.byCharge, d.watched)
+}
+
+// run lists notices until no payment is pending.
+func (p *pendingPayments) run() {
+	var listed, quietUntil time.Duration
+	for p.s.Jobs.Sleep(p.s.ctx, listMin) {
+		now := p.s.Jobs.Now()
+		interval, more := p.interval(now)
+		if !more {
+			return
+		}
+		if now < listed+interval || now < quietUntil {
+			continue
+		}
+		listed = now
+		switch err := p.list(); {
+		case errors.Is(err, errors.ErrUnsupported):
+			return
+		case err != nil && p.s.ctx.Err() == nil:
+			p.s.logFailedCall(p.method, "notices", err)
+			quietUntil = now + listMax
+		}
+	}
+}
+
+// interval returns the present time between two lists. If more is false, run must return.
+func (p *pendingPayments) interval(now time.Duration) (d time.Duration, more bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.running = len(p.byCharge) > 0; !p.running {
+		p.since = time.Time{}
+	}
+	return min((now-p.newest)/60, listMax), p.running
+}
+
+// list passes the provider's new notices to their drivers.
+func (p *pendingPayments) list() error {
+	ctx, cancel := context.WithTimeout(p.s.ctx, CallTimeout)
+	defer cancel()
+	turn, err := p.s.AwaitTurn(ctx, p.method, "notices", turns.Paid)
+	if err != nil {
+		return err
+	}
+	p.mu.Lock()
+	now, since := p.s.Wall(), p.since
+	p.since = now
+	p.mu.Unlock()
+	notices, err := p.lister.RecentNotices(ctx, now.Add(-min(now.Sub(since), listBack)-listOverlap))
+	turn.End()
+	if err != nil {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.reachBack(since)
+		return err
+	}
+	for i := range notices {
+		if d := p.driverFor(&notices[i]); d != nil {
+			d.w.answer(Question{Checkout: d.number, Look: true, PaymentID: notices[i].Payment.ID})
+		}
+	}
+	return nil
+}
+
+// driverFor returns the driver for which a notice is new, or nil.
+func (p *pendingPayments) driverFor(n *payment.Notice) *driver {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	at := p.byCharge[n.Charge]
+	if at == nil || slices.Contains(at.seen, n.ID) {
+		return nil
+	}
+	at.seen = append(at.seen, n.ID)
+	return at.d
+}

@@ -1,0 +1,98 @@
+package checkout
+
+import (
+	"context"
+
+	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/engine/turns"
+	"github.com/usherhq/usher/shard"
+)
+
+// HasLimits reports whether calls to a provider must wait for their turn.
+func (s *Service) HasLimits(method string) bool { return s.turns[method] != nil }
+
+// share returns the part of a provider's limits that this process may use, from 0 to 1. Each group
+// counts by its number of open checkouts plus one, because one event may have all the buyers; the
+// groups led here make up the share. Every node sees the same numbers, so the shares of all nodes
+// add up to 1.
+func (s *Service) share() float64 {
+	here, all := 0, 0
+	for group := 1; group < s.Replicas.Groups(); group++ {
+		weight := 1
+		_ = s.Replicas.Reader(group).View(func(st *shard.State) { weight += st.CountOpenCheckouts() }) // an error: the replica has halted, so another node leads the group
+		if all += weight; s.Replicas.Leader(group) != nil {
+			here += weight
+		}
+	}
+	return float64(here) / float64(all)
+}
+
+// AwaitTurn waits until a provider may be called. call is a key of payment.Limits.Kinds. The caller must end the turn.
+func (s *Service) AwaitTurn(ctx context.Context, method, call string, p turns.Priority) (turns.Turn, error) {
+	return s.turns[method].Take(ctx, call, p)
+}
+
+// CallOf returns the name under which a provider's limits list a step.
+func (s *Service) CallOf(method string, step *saga.Step) string {
+	name := step.Ask.String()
+	if step.Charge.PaymentID == "" && step.Call.PaymentID == "" && s.turns[method].Lists(name+" by key") {
+		return name + " by key"
+	}
+	return name
+}
+
+// itsTurn reports whether the driver may call the provider now. If not, it returns after the driver's turn has come, the
+// checkout has changed or the provider has reported an update, and the caller must read the checkout again.
+func (d *driver) itsTurn(info *shard.CheckoutInfo, step *saga.Step) bool {
+	s := d.w.s
+	if !s.HasLimits(d.method) {
+		return true
+	}
+	call := s.CallOf(d.method, step)
+	if d.turnFor == call {
+		return true
+	}
+	d.endTurn()
+	p := d.priority(step.Ask)
+	ctx, cancel := context.WithCancel(s.ctx)
+	defer cancel()
+	if !d.noteWait(info.State, cancel, p) {
+		return false
+	}
+	defer d.noteCall(0, nil)
+	var err error
+	if d.turn, err = s.AwaitTurn(ctx, d.method, call, p); err == nil {
+		d.turnFor = call
+	}
+	return !d.turn.Waited
+}
+
+// priority returns the priority of the driver's next call. Most polls find that the buyer is still at the bank, so they
+// must not delay the lookup of a payment that is known to have changed.
+func (d *driver) priority(ask saga.Ask) turns.Priority {
+	switch {
+	case !d.paying:
+		return turns.Background
+	case d.updated:
+		return turns.Paid
+	case ask == saga.Lookup && (d.mem.Polls > 0 || d.inherited):
+		return turns.Background
+	}
+	return turns.Buyer
+}
+
+// noteWait is noteCall for the wait for a turn. It returns false if the checkout must be read again first.
+func (d *driver) noteWait(asked shard.CheckoutState, cancel context.CancelFunc, p turns.Priority) bool {
+	d.w.mu.Lock()
+	defer d.w.mu.Unlock()
+	if d.changed {
+		return false
+	}
+	d.asked, d.cancel, d.polls = asked, cancel, d.paying && p == turns.Background
+	return true
+}
+
+func (d *driver) endTurn() {
+	d.turn.End()
+	d.turnFor = ""
+}
