@@ -95,6 +95,10 @@ groups:
         expr: usher_refunds_failed > 0
         annotations:
           summary: '{{ $value }} refunds have failed. usher payments open lists them.'
+      - alert: UsherDisputes
+        expr: sum by (job) (increase(usher_disputes_total{status!="won"}[1h])) > 0
+        annotations:
+          summary: 'A chargeback has opened or was lost. usher bookings disputes lists them.'
       - alert: UsherPaymentsFail
         expr: >-
           sum by (job) (rate(usher_payment_calls_total{outcome="failed"}[5m]))

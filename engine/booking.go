@@ -43,7 +43,9 @@ const (
 	PaymentRefunding   PaymentStatus = "refunding" // a partial or full refund is in progress
 	PaymentRefunded    PaymentStatus = "refunded"  // fully refunded
 	PaymentUncollected PaymentStatus = "uncollected"
-	PaymentElsewhere   PaymentStatus = "elsewhere" // collected by another system; Usher cannot refund it
+	PaymentElsewhere   PaymentStatus = "elsewhere"    // collected by another system; Usher cannot refund it
+	PaymentDisputed    PaymentStatus = "disputed"     // a chargeback is open, and refunds wait for its outcome
+	PaymentChargedBack PaymentStatus = "charged_back" // a chargeback was lost, and no refund is in progress
 )
 
 // Booking is a paid hold.
@@ -69,7 +71,8 @@ type Booking struct {
 	ToReturn      *Money        `json:"to_return,omitempty"`    // what is owed to the buyer and not in Refunded, as for an imported booking; nil if nothing
 	Seller        string        `json:"seller,omitempty"`       // see BookRequest.Seller; buyers are not told
 	// Ledger has every payment and refund. It is nil if nothing has a price, and in the result of Book.
-	Ledger *ledger.Ledger `json:"ledger,omitempty"`
+	Ledger   *ledger.Ledger `json:"ledger,omitempty"`
+	Disputes []Dispute      `json:"disputes,omitempty"`
 	OrderDetails
 }
 
@@ -122,6 +125,7 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 	}
 	if account != nil {
 		b.setMoney(account)
+		b.addDisputes(ref, n, account.Disputes)
 	}
 	return b, nil
 }

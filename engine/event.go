@@ -20,6 +20,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/localtime"
 	"github.com/usherhq/usher/engine/internal/settings"
 	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -85,28 +86,29 @@ type SeatCounts struct {
 
 // Event is an event as the local replica has it.
 type Event struct {
-	EventID          string           `json:"event_id"`
-	VenueID          string           `json:"venue_id"`
-	EventDate        string           `json:"event_date"`
-	ShowTime         string           `json:"show_time,omitempty"`
-	Timezone         string           `json:"timezone"`
-	StartsAt         time.Time        `json:"starts_at"` // UTC; without a ShowTime, midnight of EventDate in Timezone
-	ChartID          string           `json:"chart_id"`
-	ChartSHA256      string           `json:"chart_sha256"` // hex; an event keeps its chart until Engine.ChangeChart
-	Name             string           `json:"name,omitempty"`
-	Unpublished      bool             `json:"unpublished,omitempty"` // as in EventSpec
-	Series           string           `json:"series,omitempty"`
-	OnsaleAt         *time.Time       `json:"onsale_at,omitempty"`  // nil: on sale since it was created
-	OffsaleAt        *time.Time       `json:"offsale_at,omitempty"` // nil: the sale has no end
-	HoldSeconds      int              `json:"hold_seconds"`         // how long a hold without a TTL lasts
-	Prices           map[string]Money `json:"prices,omitempty"`     // by category name of the chart; a category without a price is free
-	PriceSettings                     // those that the caller may see; without Vouchers: see Engine.Vouchers
-	KeepAfterDecline bool             `json:"keep_after_decline,omitempty"` // as in EventSpec
-	Strategy         Mode             `json:"strategy"`
-	Orphans          Orphans          `json:"orphans,omitempty"`
-	Limits           *Limits          `json:"limits,omitempty"`       // nil: none
-	WaitingRoom      *WaitingRoom     `json:"waiting_room,omitempty"` // nil: none
-	CreatedAt        time.Time        `json:"created_at"`
+	EventID          string                `json:"event_id"`
+	VenueID          string                `json:"venue_id"`
+	EventDate        string                `json:"event_date"`
+	ShowTime         string                `json:"show_time,omitempty"`
+	Timezone         string                `json:"timezone"`
+	StartsAt         time.Time             `json:"starts_at"` // UTC; without a ShowTime, midnight of EventDate in Timezone
+	ChartID          string                `json:"chart_id"`
+	ChartSHA256      string                `json:"chart_sha256"` // hex; an event keeps its chart until Engine.ChangeChart
+	Name             string                `json:"name,omitempty"`
+	Unpublished      bool                  `json:"unpublished,omitempty"` // as in EventSpec
+	Series           string                `json:"series,omitempty"`
+	OnsaleAt         *time.Time            `json:"onsale_at,omitempty"`  // nil: on sale since it was created
+	OffsaleAt        *time.Time            `json:"offsale_at,omitempty"` // nil: the sale has no end
+	HoldSeconds      int                   `json:"hold_seconds"`         // how long a hold without a TTL lasts
+	Prices           map[string]Money      `json:"prices,omitempty"`     // by category name of the chart; a category without a price is free
+	PriceSettings                          // those that the caller may see; without Vouchers: see Engine.Vouchers
+	KeepAfterDecline bool                  `json:"keep_after_decline,omitempty"` // as in EventSpec
+	CancelOnDispute  payment.DisputeStatus `json:"cancel_on_dispute,omitempty"`  // as in EventSpec
+	Strategy         Mode                  `json:"strategy"`
+	Orphans          Orphans               `json:"orphans,omitempty"`
+	Limits           *Limits               `json:"limits,omitempty"`       // nil: none
+	WaitingRoom      *WaitingRoom          `json:"waiting_room,omitempty"` // nil: none
+	CreatedAt        time.Time             `json:"created_at"`
 	// SettingsVersion is 1 for a new event, and grows with each change of its settings, but not of its seats.
 	SettingsVersion uint32      `json:"settings_version"`
 	Epoch           string      `json:"epoch"`   // 32 hex digits; changes only when the event is restored from a backup
@@ -185,7 +187,7 @@ func eventOf(v txn.View, now time.Time) Event {
 		EventID: v.ID, VenueID: s.VenueID, EventDate: s.EventDate, ShowTime: s.ShowTime, Timezone: s.Timezone,
 		StartsAt: s.StartsAt, ChartID: s.ChartID, ChartSHA256: v.ChartSHA, Name: s.Name, Series: s.Series, OffsaleAt: optionalTime(v.Offsale),
 		HoldSeconds: s.HoldSeconds, Prices: maps.Clone(s.Prices), Unpublished: s.Unpublished,
-		KeepAfterDecline: s.KeepAfterDecline, Strategy: s.Strategy, Orphans: s.Orphans, WaitingRoom: s.WaitingRoom,
+		KeepAfterDecline: s.KeepAfterDecline, CancelOnDispute: s.CancelOnDispute, Strategy: s.Strategy, Orphans: s.Orphans, WaitingRoom: s.WaitingRoom,
 		SettingsVersion: v.Version, CreatedAt: unixMilli(v.Created), Epoch: v.Epoch, Status: statusAt(s.StartsAt, v.Offsale, now),
 		Version: seats.Version(), Areas: areaCounts(v.Event, seats),
 		Seats: SeatCounts{Total: int(seats.SeatsInChart()), Available: int(c.Available), Held: int(c.Held), Booked: int(c.Booked), Blocked: int(c.Blocked - removed)},

@@ -31,6 +31,12 @@ func (s checkoutShop) CheckoutNames(ctx context.Context, group int, event, hold 
 	return checkout.Names{Event: ref.ID, Hold: ref.HoldID(hold), KeepsHold: ref.Settings.KeepAfterDecline}, nil
 }
 
+// SyncDisputes implements checkout.Shop.
+func (s checkoutShop) SyncDisputes(ctx context.Context, method, paymentID, charge string) error {
+	_, err := s.e.payments.SyncDisputes(ctx, method, paymentID, charge)
+	return err
+}
+
 // ReserveAgain implements checkout.Shop.
 func (s checkoutShop) ReserveAgain(ctx context.Context, group int, c *shard.CheckoutInfo, report *shard.Settle) error {
 	ref, err := s.e.catalog.ByNumber(ctx, group, c.Event)

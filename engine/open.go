@@ -103,7 +103,7 @@ func (e *Engine) open(ctx context.Context) error {
 	var err error
 	add := e.registered.Add
 	if e.metrics, err = metrics.NewCounts(e.registered, settings.ModeNames()); err == nil {
-		err = errors.Join(add(heatMetrics(e.heat)...), e.payments.Register(add), e.payments.Refunds.Register(add))
+		err = errors.Join(add(heatMetrics(e.heat)...), e.payments.Register(add), e.payments.Refunds.Register(add), add(e.payments.DisputeMetric()))
 	}
 	if err == nil {
 		node.Metrics, err = raftfsm.NewMetrics(e.registered.OrNil())
@@ -146,6 +146,7 @@ func (e *Engine) startJobs() {
 		return jobs.Never
 	})
 	e.payments.Refunds.Watch(e.leaderJobs)
+	e.payments.WatchDisputes(e.leaderJobs)
 	if !e.cfg.PauseVenueWebhooks {
 		e.outbox.WatchVenues()
 	}

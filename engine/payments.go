@@ -89,6 +89,9 @@ func (e *Engine) OpenPayments(ctx context.Context, q PaymentQuery) (page OpenPay
 		if p.Problem, p.OnItsWay = e.payments.Problem(f.Event.Group, c.Number); c.Owes() != 0 {
 			p.ToReturn = billing.Money(c.Owes(), c.Currency)
 		}
+		if c.Disputes.Open {
+			p.Problem = payments.Withheld
+		}
 	}
 	if err != nil || q.After != "" {
 		return page, err
@@ -136,7 +139,8 @@ type EndPaymentRequest struct {
 // It returns the payment's current state. The call is safe to retry: it changes nothing if the payment that CheckoutID
 // names is not open.
 //
-// Errors: *InvalidError, ErrUnknownHold, and ErrMoneyWanted while the payment may still result in a booking.
+// Errors: *InvalidError, ErrUnknownHold, and ErrMoneyWanted while the payment may still result in a booking, or a
+// dispute withholds its refund.
 func (e *Engine) EndPayment(ctx context.Context, r EndPaymentRequest) (Payment, error) {
 	if err := e.check(ctx); err != nil {
 		return Payment{}, err

@@ -177,7 +177,7 @@ func (s *State) refundable(e *inventory.Event, n uint32) int64 {
 	} else if b.Money == inventory.MoneyElsewhere {
 		left -= s.journaled(e, n, journal.Refund)
 	}
-	return left - s.journaled(e, n, journal.Kept)
+	return max(left-s.journaled(e, n, journal.Kept)-s.covered(e, n), 0)
 }
 
 // Refunding returns how much of the money of a booking record and its bundle its provider has yet to refund. Read-only.

@@ -48,6 +48,9 @@ func (s *State) Check() error {
 	if err := s.checkCheckouts(); err != nil {
 		return err
 	}
+	if err := s.disputes.Check(s.hasPayment); err != nil {
+		return err
+	}
 	return s.checkEndings()
 }
 

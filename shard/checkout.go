@@ -3,6 +3,7 @@ package shard
 import (
 	"iter"
 
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/table"
@@ -38,17 +39,18 @@ type CheckoutInfo struct {
 	Currency  [3]byte
 	Parts     []int64 // as in Pay, until the seats are sold or can no longer be sold
 	Method    string
-	Options   []byte        // while the state is CheckoutPaying or CheckoutLapsed
-	Payment   string        // the provider's id without the provider's name; empty while unknown
-	Began     int64         // unix ms
-	Until     int64         // when the hold expires while it is being paid
-	EndedAt   int64         // unix ms; set in the states marked done
-	Returned  int64         // how much was refunded before; it also identifies the current refund
-	Refunding int64         // of CheckoutRefunding: the amount of the current refund
-	Taken     bool          // of CheckoutUnwinding: the money was captured
-	Late      bool          // the payment succeeded after the hold had ended
-	Key       inventory.Key // while the state is CheckoutPaying or CheckoutLapsed
-	Reason    string        // why the payment was declined, failed or is not wanted
+	Options   []byte         // while the state is CheckoutPaying or CheckoutLapsed
+	Payment   string         // the provider's id without the provider's name; empty while unknown
+	Began     int64          // unix ms
+	Until     int64          // when the hold expires while it is being paid
+	EndedAt   int64          // unix ms; set in the states marked done
+	Returned  int64          // how much was refunded before; it also identifies the current refund
+	Refunding int64          // of CheckoutRefunding: the amount of the current refund
+	Taken     bool           // of CheckoutUnwinding: the money was captured
+	Late      bool           // the payment succeeded after the hold had ended
+	Key       inventory.Key  // while the state is CheckoutPaying or CheckoutLapsed
+	Reason    string         // why the payment was declined, failed or is not wanted
+	Disputes  dispute.Totals // see RecordDispute
 }
 
 // Busy reports whether the provider must still be asked for something.
@@ -290,7 +292,7 @@ func (s *State) Checkout(n uint32) (CheckoutInfo, bool) {
 	if r == nil {
 		return CheckoutInfo{}, false
 	}
-	return r.info(n), true
+	return s.describe(n, r), true
 }
 
 // CheckoutOf returns the newest checkout of a hold that is still stored.
@@ -302,7 +304,7 @@ func (s *State) CheckoutOf(event, hold uint32) (CheckoutInfo, bool) {
 func (s *State) CheckoutTry(event, hold, try uint32) (CheckoutInfo, bool) {
 	for n := s.checkouts.index[holdRef{event, hold}]; n != 0; n = s.checkouts.tries[n].older {
 		if r := s.checkouts.Get(n); r.try == try {
-			return r.info(n), true
+			return s.describe(n, r), true
 		}
 	}
 	return CheckoutInfo{}, false
@@ -319,7 +321,7 @@ func (s *State) OpenCheckouts(after uint32) iter.Seq[CheckoutInfo] {
 			p := t.Pages.At(n / table.RecordsInPage)
 			if p == nil || p.Due != never {
 				n |= table.RecordsInPage - 1 // no checkout on this page is busy
-			} else if r := &p.Recs[n%table.RecordsInPage]; r.state.busy() && !yield(r.info(n+1)) {
+			} else if r := &p.Recs[n%table.RecordsInPage]; r.state.busy() && !yield(s.describe(n+1, r)) {
 				return
 			}
 		}

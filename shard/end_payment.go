@@ -71,7 +71,7 @@ func (r *checkout) wantsMoney() bool { return r.state == CheckoutPaying || r.sta
 
 // apply ends the current refund or void as if the provider had reported it done, and records who ended it and why.
 // out.Count is 1 if this ended something; it is idempotent. The error is ErrMoneyWanted while the money is still to pay
-// for seats.
+// for seats, or a dispute withholds the refund.
 func (c *EndPayment) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
 	r := s.checkouts.Get(c.Checkout)
@@ -82,7 +82,7 @@ func (c *EndPayment) apply(s *State, now int64, out *Result) {
 	case !c.valid():
 		out.Err = inventory.ErrBadRequest
 		return
-	case r.wantsMoney():
+	case r.wantsMoney(), r.endedAs() == ReportRefunded && s.disputes.Totals(r.disputeKey()).Withholds():
 		out.Err = ErrMoneyWanted
 	case r.endedAs() != 0 && r.returned == c.Step:
 		s.endPayment(now, c, *r)
@@ -96,7 +96,7 @@ func (c *EndPayment) valid() bool {
 }
 
 func (s *State) endPayment(now int64, c *EndPayment, r checkout) {
-	report, was := Settle{Checkout: c.Checkout, Word: r.endedAs(), Step: c.Step}, r.info(c.Checkout)
+	report, was := Settle{Checkout: c.Checkout, Word: r.endedAs(), Step: c.Step}, s.describe(c.Checkout, &r)
 	effects[r.state][report.Word](s, &step{now: now, n: c.Checkout, r: r, settle: &report})
 	if r.booking != 0 && report.Word == ReportRefunded {
 		s.record(now, s.at(r.event), journal.Entry{Payment: r.booking, Kind: journal.Payout, Amount: was.Owes(), From: r.returned, By: string(c.By)})
@@ -260,7 +260,7 @@ func (s *State) OwedSince(c *CheckoutInfo) int64 {
 func (c *CheckoutInfo) Owes() int64 {
 	switch c.State {
 	case CheckoutUnwinding:
-		return c.Amount - c.Returned
+		return max(c.Amount-c.Returned-c.Disputes.Covered, 0)
 	case CheckoutRefunding:
 		return c.Refunding
 	}

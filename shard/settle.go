@@ -20,6 +20,7 @@ const (
 	ReportVoided      Report = 5 // no money is or will be reserved, and none was captured
 	ReportRefunded    Report = 6 // the refund is complete
 	ReportUncollected Report = 7 // the reserved money can no longer be captured
+	ReportCovered     Report = 8 // the refund was not made, and a lost dispute can replace it; Amount is Disputes.Covered until now
 )
 
 // Settle applies a provider's report to a checkout. Reports may arrive twice, late or out of order. Word, Anew and Gone
@@ -30,7 +31,7 @@ type Settle struct {
 	Payment  []byte  // the provider's id of the payment; required for ReportAuthorized and ReportCaptured
 	Amount   int64   // of ReportAuthorized and ReportCaptured
 	Currency [3]byte // likewise; zero: no amount
-	Step     int64   // of ReportRefunded: CheckoutInfo.Returned when the refund was requested
+	Step     int64   // of ReportRefunded and ReportCovered: CheckoutInfo.Returned when the refund was requested
 	Reason   []byte  // of a refusal: human-readable text, ≤ MaxReasonLen
 	// Anew and Gone are for money that arrives after the holds of several events have ended. The
 	// seats must then be reserved again before they can be sold. Anew is the hold that has them all now;
@@ -45,6 +46,14 @@ var opSettle = opcode.Define[Settle](opcode.Op{Number: 29, Since: 4})
 func (*Settle) Op() *opcode.Op { return opSettle }
 func (c *Settle) Reset()       { *c = Settle{} }
 
+// MinVersion implements [opcode.Versioned].
+func (c *Settle) MinVersion() uint32 {
+	if c.Word == ReportCovered {
+		return TicketsVersion
+	}
+	return opSettle.Since
+}
+
 func (c *Settle) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Checkout)
 	fields.Fixed8(f, &c.Word)
@@ -56,7 +65,7 @@ func (c *Settle) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Anew)
 	f.Flags(&c.Gone)
 	keyField(f, &c.Key)
-	f.Require(ReportAuthorized <= c.Word && c.Word <= ReportUncollected, "the provider's report is unknown")
+	f.Require(ReportAuthorized <= c.Word && c.Word <= ReportCovered, "the provider's report is unknown")
 }
 
 // step is one provider report for one checkout.
@@ -69,7 +78,7 @@ type step struct {
 
 // effects has the function that applies a report to a checkout in a state; none: the report changes nothing.
 // docs/internals/architecture.md has a diagram.
-var effects = [CheckoutUncollected + 1][ReportUncollected + 1]func(*State, *step){
+var effects = [CheckoutUncollected + 1][ReportCovered + 1]func(*State, *step){
 	CheckoutPaying: {
 		ReportAuthorized: (*State).sellPaid, ReportCaptured: (*State).sellPaid,
 		ReportDeclined: (*State).releaseDeclined, ReportFailed: (*State).keepHold, ReportVoided: (*State).keepHold,
@@ -84,12 +93,12 @@ var effects = [CheckoutUncollected + 1][ReportUncollected + 1]func(*State, *step
 	// ReportDeclined and ReportFailed are outdated here: the buyer may have paid since.
 	CheckoutUnwinding: {
 		ReportAuthorized: (*State).noteOwed, ReportCaptured: (*State).noteOwed, ReportRefunded: (*State).finishRefunded,
-		ReportVoided: (*State).finishVoided,
+		ReportVoided: (*State).finishVoided, ReportCovered: (*State).coverRefund,
 	},
 	CheckoutDeclined:  {ReportAuthorized: (*State).sellLate, ReportCaptured: (*State).sellLate},
 	CheckoutFailed:    {ReportAuthorized: (*State).returnUnwanted, ReportCaptured: (*State).returnUnwanted},
 	CheckoutVoided:    {ReportAuthorized: (*State).returnUnwanted, ReportCaptured: (*State).returnUnwanted},
-	CheckoutRefunding: {ReportRefunded: (*State).noteRefund},
+	CheckoutRefunding: {ReportRefunded: (*State).noteRefund, ReportCovered: (*State).coverRefund},
 	// The money was captured after the booking had been cancelled for lack of it, so the seats are gone.
 	CheckoutUncollected: {ReportCaptured: (*State).returnUnwanted},
 }
@@ -128,7 +137,7 @@ func (c *Settle) apply(s *State, now int64, out *Result) {
 
 func (c *Settle) valid() bool {
 	money := c.Word == ReportAuthorized || c.Word == ReportCaptured
-	return c.Word >= ReportAuthorized && c.Word <= ReportUncollected && len(c.Payment) <= MaxPaymentIDLen &&
+	return c.Word >= ReportAuthorized && c.Word <= ReportCovered && len(c.Payment) <= MaxPaymentIDLen &&
 		(len(c.Payment) > 0 || !money) && c.Amount >= 0 && c.Step >= 0 && len(c.Reason) <= inventory.MaxReasonLen
 }
 
@@ -352,10 +361,10 @@ func (s *State) returnUnwanted(t *step) {
 
 // finishRefunded ends a checkout whose money was refunded completely.
 func (s *State) finishRefunded(t *step) {
-	t.r.returned = t.r.amount
+	t.r.returned = max(t.r.returned, t.r.amount-s.disputes.Totals(t.r.disputeKey()).Covered)
 	t.r.finish(t.now, CheckoutRefunded)
 	s.putCheckout(t.n, t.r)
-	s.setMoney(t, inventory.ChangeRefunded, func(b *inventory.Booking) { b.Money, b.Refunded = inventory.MoneyReturned, b.Amount })
+	s.setMoney(t, inventory.ChangeRefunded, func(b *inventory.Booking) { b.Money, b.Refunded = inventory.MoneyReturned, min(t.r.returned, b.Amount) })
 }
 
 // noteRefund records a finished refund and starts the next one, if any. It ignores reports about earlier

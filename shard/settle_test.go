@@ -78,7 +78,7 @@ func (w *world) wantRepeated(report Report, st CheckoutState) {
 // The table effects has a function exactly where nextState has a state.
 func TestTransitionsAreThoseOfTheTable(t *testing.T) {
 	for st := range effects {
-		for report := range effects[st] {
+		for report := range ReportCovered { // that one needs a dispute, and is tested in proptest/checkout
 			if (effects[st][report] != nil) != (nextState[st][report] != 0) {
 				t.Errorf("state %d, report %d: code and table differ", st, report)
 			}
@@ -171,7 +171,7 @@ func TestSettleIsRefused(t *testing.T) {
 	w.unchanged(func() {
 		w.wantError(ErrUnknownCheckout, w.report(2, ReportCaptured))
 		w.wantError(inventory.ErrBadRequest, w.report(1, 0))
-		w.wantError(inventory.ErrBadRequest, w.report(1, ReportUncollected+1))
+		w.wantError(inventory.ErrBadRequest, w.report(1, ReportCovered+1))
 		w.wantError(inventory.ErrBadRequest, w.reportWith(Settle{Checkout: 1, Word: ReportCaptured, Payment: []byte{}}))
 		w.wantError(inventory.ErrBadRequest, w.reportWith(Settle{Checkout: 1, Word: ReportCaptured, Payment: make([]byte, MaxPaymentIDLen+1)}))
 		w.wantError(inventory.ErrBadRequest, w.reportWith(Settle{Checkout: 1, Word: ReportDeclined, Reason: make([]byte, inventory.MaxReasonLen+1)}))

@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/journal"
@@ -35,6 +36,7 @@ type Frozen struct {
 	bundles   bundleTable
 	checkouts checkoutTable
 	endings   endingTable
+	disputes  dispute.Table
 	feed      feed
 }
 
@@ -44,7 +46,7 @@ func (s *State) Freeze() *Frozen {
 	s.gen++
 	return &Frozen{
 		now: s.now, version: s.version, charts: s.Charts.Freeze(), events: slices.Clone(s.events), archived: s.archive.events,
-		bundles: s.bundles.Freeze(), checkouts: s.checkouts.Freeze(), endings: s.endings.Freeze(), feed: s.feed.freeze(),
+		bundles: s.bundles.Freeze(), checkouts: s.checkouts.Freeze(), endings: s.endings.Freeze(), disputes: s.disputes.Freeze(), feed: s.feed.freeze(),
 	}
 }
 
@@ -93,8 +95,9 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 	z.feed.writeKey(f)
 	z.feed.past.write(f)
 	writeVersion(f, z.version)
+	z.disputes.Write(f, frameDisputes)
 	f.Begin(frameTrailer)
-	f.U64(mixVersion(digest(z.now, z.charts, z.events, z.archived, &z.bundles, &z.checkouts, &z.endings, &z.feed), z.version))
+	f.U64(z.disputes.Mix(mixVersion(digest(z.now, z.charts, z.events, z.archived, &z.bundles, &z.checkouts, &z.endings, &z.feed), z.version)))
 	f.End()
 	return f.Written(), f.Err
 }
@@ -315,6 +318,7 @@ const (
 	frameFeedKey       frame.Kind = 25 // only after a KeyFeed
 	frameSubscriber    frame.Kind = 26 // one of those for which frameFeed has no room
 	framePastEra       frame.Kind = 70 // one for each era of the feed that a restore has ended
+	frameDisputes      frame.Kind = 65 // only if there are disputes
 )
 
 const maxFrame = MaxChartBytes + 1024
@@ -326,7 +330,7 @@ var ErrBadSnapshot = errors.New("usher: corrupt snapshot")
 // event.
 func (s *State) Digest() uint64 {
 	h := digest(s.now, s.Charts.list, s.events, s.archive.events, &s.bundles.bundleTable, &s.checkouts.checkoutTable, &s.endings, &s.feed)
-	return mixVersion(h, s.version)
+	return s.disputes.Mix(mixVersion(h, s.version))
 }
 
 func digest(now int64, charts []*Chart, events []*inventory.Event, archived []*archivedEvent, b *bundleTable, c *checkoutTable, d *endingTable, f *feed) uint64 {

@@ -502,3 +502,13 @@ func (w *rightsWorld) oldKey() asked {
 func (w *rightsWorld) claimForLong() asked {
 	return asked{path: "/v1/reservations", body: fmt.Sprintf(`{"event_id":%q,"holder_id":%q,"seat_ids":[%q],"ttl_seconds":3888000}`, w.event, w.holder, w.seat())}
 }
+
+func (w *rightsWorld) dispute() asked {
+	return asked{path: "/v1/bookings/" + w.newBooking().BookingID + "/disputes", body: `{"dispute_id":"case-1","status":"open"}`}
+}
+
+func (w *rightsWorld) disputes() asked {
+	id := w.newBooking().BookingID
+	must(w.e.RecordDispute(w.Context(), engine.DisputeRequest{BookingID: id, DisputeID: "case-1", Status: "open"}))
+	return asked{path: "/v1/disputes?limit=1000", shows: id}
+}

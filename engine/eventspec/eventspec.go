@@ -38,6 +38,9 @@ type Spec struct {
 	// KeepAfterDecline leaves the seats with the buyer until the hold expires after a payment was declined. Otherwise a decline
 	// releases them.
 	KeepAfterDecline bool `json:"keep_after_decline,omitempty"`
+	// CancelOnDispute cancels a booking when a dispute of it is "open", or only when it is "lost", unless the event has begun.
+	// Empty means never.
+	CancelOnDispute payment.DisputeStatus `json:"cancel_on_dispute,omitempty"`
 	// Strategy is the default mode for claims; empty means direct.
 	Strategy Mode `json:"strategy,omitempty"`
 	// Orphans says whether claims may leave single free seats; empty means allow.

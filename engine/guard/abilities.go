@@ -14,6 +14,7 @@ var (
 	_ payment.PriceChecker  = (*provider)(nil)
 	_ payment.Limited       = (*provider)(nil)
 	_ payment.NoticeLister  = (*provider)(nil)
+	_ payment.DisputeLister = (*provider)(nil)
 	_ payment.RefundWatcher = (*provider)(nil)
 )
 
@@ -39,6 +40,18 @@ func (p *provider) RecentNotices(ctx context.Context, since time.Time) (all []pa
 	}
 	err = p.guard.Run(p.name, "RecentNotices", func() (err error) {
 		all, err = given.RecentNotices(ctx, since)
+		return err
+	})
+	return all, err
+}
+
+func (p *provider) Disputes(ctx context.Context, paymentID string) (all []payment.Dispute, err error) {
+	given, ok := p.given.(payment.DisputeLister)
+	if !ok {
+		return nil, errors.ErrUnsupported
+	}
+	err = p.guard.Run(p.name, "Disputes", func() (err error) {
+		all, err = given.Disputes(ctx, paymentID)
 		return err
 	})
 	return all, err

@@ -302,7 +302,7 @@ func TestBeliever(t *testing.T) {
 // a given provider.
 func TestAllKindsOfProvider(t *testing.T) {
 	t.Parallel()
-	known := []string{"Believer", "Limited", "Notifier", "PriceChecker", "Provider", "RefundWatcher"}
+	known := []string{"Believer", "DisputeLister", "Limited", "NoticeLister", "Notifier", "PriceChecker", "Provider", "RefundWatcher"}
 	files, err := filepath.Glob("../payment/*.go")
 	if err != nil {
 		t.Fatal(err)

@@ -31,6 +31,7 @@
 //	ErrRejected                                permanently rejected          gives up this step
 //	  ErrBadOptions, ErrWrongState, ErrKeyReused   the same, for that reason   the same
 //	  *AmountError                             not the amount that is due    reports both amounts
+//	  ErrDisputed                              the payment is charged back   records the dispute, and waits
 //	  *RefundFailedError                       the refund has failed         alerts operators
 //	ErrUnknownPayment                          there is no such payment      authorizes it, or voids it
 //	*NotDoneError                              the call had no effect        retries the call later
@@ -55,5 +56,5 @@
 // signed verifies Standard Webhooks signatures.
 //
 // Implement [Limited] and [NoticeLister] if the service limits the rate of calls, [PriceChecker] if it cannot charge
-// every amount, and [RefundWatcher] if a refund may fail after it was made.
+// every amount, [DisputeLister] if it has chargebacks, and [RefundWatcher] if a refund may fail after it was made.
 package payment

@@ -20,6 +20,7 @@ const (
 	OutcomeTwice       Outcome = "twice"        // processed twice under one key; the result is still one payment
 	OutcomePending     Outcome = "pending"      // pending at first, then authorized after the delay
 	OutcomeCaptureFail Outcome = "capture_fail" // authorized after the delay; the capture is permanently rejected
+	OutcomeDispute     Outcome = "dispute"      // authorized after the delay; the buyer disputes it as soon as it is captured
 )
 
 const (
@@ -31,7 +32,7 @@ const (
 )
 
 // Options is the sandbox's payment object: {"method":"sandbox",
-// "outcome"?:"decline"|"timeout"|"late"|"twice"|"pending"|"capture_fail","delay_ms"?:0…60000}. The
+// "outcome"?:"decline"|"timeout"|"late"|"twice"|"pending"|"capture_fail"|"dispute","delay_ms"?:0…60000}. The
 // default delay is 12 s for late, 3 s for pending and none for the others.
 type Options struct {
 	Outcome Outcome
@@ -92,10 +93,10 @@ func parseMethod(value json.RawMessage, want string) error {
 func parseOutcome(value json.RawMessage) (Outcome, error) {
 	text, _ := fields.Text(value)
 	switch o := Outcome(text); o {
-	case OutcomeDecline, OutcomeTimeout, OutcomeLate, OutcomeTwice, OutcomePending, OutcomeCaptureFail:
+	case OutcomeDecline, OutcomeTimeout, OutcomeLate, OutcomeTwice, OutcomePending, OutcomeCaptureFail, OutcomeDispute:
 		return o, nil
 	}
-	return "", badOption("outcome", "must be one of decline, timeout, late, twice, pending, capture_fail")
+	return "", badOption("outcome", "must be one of decline, timeout, late, twice, pending, capture_fail, dispute")
 }
 
 func parseDelay(value json.RawMessage) (time.Duration, error) {

@@ -63,6 +63,8 @@ type Payment struct {
 	// Stuck tells operators why the refund in Returning needs their action, e.g. because the shop's balance is too low. It
 	// is empty if no action is needed.
 	Stuck string
+	// Disputed means that the payment has, or has had, a dispute. In a Notice it needs only ID besides.
+	Disputed bool
 }
 
 // Provider is a payment provider. Its methods must be safe for concurrent use. They block until the provider responds,

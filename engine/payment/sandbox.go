@@ -120,6 +120,8 @@ func (s *Sandbox) process(id string, amount Money, options Options) (Payment, ti
 		r.payment.Next = json.RawMessage(fmt.Sprintf(`{"type":"sandbox","delay_ms":%d}`, options.Delay.Milliseconds()))
 	case OutcomeCaptureFail:
 		r.captureFails = true
+	case OutcomeDispute:
+		r.disputes = true
 	case OutcomeDecline:
 		r.payment.Status, r.payment.Reason = Declined, "the sandbox was asked to decline"
 	}
@@ -143,6 +145,18 @@ func (s *Sandbox) Lookup(ctx context.Context, c Charge) (Payment, error) {
 		return Payment{}, ErrUnknownPayment
 	}
 	return r.payment, nil
+}
+
+// Disputes returns the dispute of a payment with OutcomeDispute. The sandbox never decides it, and leaves it to checkout to
+// withhold refunds. It lists nothing for an empty id.
+func (s *Sandbox) Disputes(ctx context.Context, paymentID string) ([]Dispute, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	r := s.byID[paymentID]
+	if r == nil || !r.payment.Disputed {
+		return nil, ctx.Err()
+	}
+	return []Dispute{{ID: "sandbox_dispute", PaymentID: paymentID, Status: DisputeOpen, Amount: r.payment.Amount, Reason: "fraudulent"}}, nil
 }
 
 // sleep waits for d, or returns ctx's error if ctx ends first.

@@ -24,6 +24,7 @@ type record struct {
 	answerAt     time.Time        // Authorize returns no earlier than this
 	readyAt      time.Time        // when a pending payment becomes authorized
 	captureFails bool             // the capture is rejected, and voids the payment
+	disputes     bool             // the capture opens a dispute
 	voidedFirst  bool             // voided before it was authorized: its amount is unknown
 	refunds      map[string]int64 // refunded amounts by Call.Key
 	place        *list.Element    // in Sandbox.open or Sandbox.settled

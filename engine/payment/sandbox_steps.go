@@ -28,6 +28,7 @@ func (s *Sandbox) Capture(ctx context.Context, c Call) (Payment, error) {
 			s.settle(r, Voided)
 			return Payment{}, fmt.Errorf("%w: %s", ErrRejected, r.payment.Reason)
 		}
+		r.payment.Disputed = r.disputes && r.payment.Amount.Amount > 0
 		s.settle(r, Captured)
 		return r.payment, nil
 	})

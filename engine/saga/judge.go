@@ -49,6 +49,8 @@ func JudgeAnswer(c *shard.CheckoutInfo, m *Memory, s Step, a Answer, now Times) 
 		return Verdict{}
 	case errors.As(a.Err, &lost) && s.Ask == Refund:
 		return h.refundFailed()
+	case errors.Is(a.Err, payment.ErrDisputed) && s.Ask == Refund:
+		return h.refusedAsDisputed()
 	case errors.Is(a.Err, payment.ErrUnknownPayment):
 		return h.unknownPayment(s.Ask)
 	case errors.Is(a.Err, payment.ErrRejected), errors.Is(a.Err, payment.ErrBadOptions):
@@ -233,7 +235,7 @@ func (h *judge) voidDeclined() Verdict {
 
 func (h *judge) whileUnwinding() Verdict {
 	switch {
-	case h.p.Status == payment.Refunded, h.p.Status == payment.Captured && h.p.Refunded >= h.p.Amount.Amount:
+	case h.p.Status == payment.Refunded, h.p.Status == payment.Captured && h.p.Refunded >= h.amountOwed():
 		return h.moneyReturned()
 	case h.p.Status == payment.Captured && !h.c.Taken:
 		return h.report(shard.ReportCaptured)
@@ -292,7 +294,7 @@ func (h *judge) amountOwed() int64 {
 	if h.c.State == shard.CheckoutRefunding {
 		return h.c.Returned + h.c.Refunding
 	}
-	return h.p.Amount.Amount
+	return h.p.Amount.Amount - h.c.Disputes.Covered
 }
 
 // partlyRefunded handles a captured payment that has not been refunded enough. The remaining refund may be in progress,
@@ -301,6 +303,8 @@ func (h *judge) partlyRefunded() Verdict {
 	switch {
 	case h.p.Refunded+h.p.Returning >= h.amountOwed():
 		return h.refundPending()
+	case h.c.Disputes.Withholds():
+		return h.whileDisputed()
 	case h.m.Failed:
 		return h.lookUpLater()
 	}
@@ -316,7 +320,7 @@ func (h *judge) partlyRefunded() Verdict {
 
 // noteLeft records how much of the captured amount is neither refunded nor being refunded.
 func (h *judge) noteLeft() {
-	h.m.Left, h.m.LeftIn, h.m.LeftKnown = h.p.Amount.Amount-h.p.Refunded-h.p.Returning, h.p.Amount.Currency, true
+	h.m.Left, h.m.LeftIn, h.m.LeftKnown = h.p.Amount.Amount-h.p.Refunded-h.p.Returning-h.c.Disputes.Covered, h.p.Amount.Currency, true
 }
 
 // refundPending handles a refund that was issued but has not arrived. A bank may take days.
@@ -368,6 +372,9 @@ func (h *judge) unknownPayment(ask Ask) Verdict {
 		h.m.Doubt, h.m.Unknown, h.m.Refused = false, true, "" // the provider may still know the id, so try the capture
 		return Verdict{}
 	case h.c.State == shard.CheckoutRefunding && ask == Lookup, h.c.State == shard.CheckoutUnwinding && h.c.Taken && ask == Lookup:
+		if h.c.Disputes.Withholds() {
+			return h.whileDisputed()
+		}
 		h.m.Doubt = false
 		return h.tryAgain("the refund was refused")
 	case h.c.State == shard.CheckoutLapsed && ask == Lookup:
@@ -438,6 +445,8 @@ func (h *judge) report(w shard.Report) Verdict {
 		}
 	case shard.ReportRefunded:
 		s.Step = h.c.Returned
+	case shard.ReportCovered:
+		s.Step, s.Amount = h.c.Returned, h.c.Disputes.Covered
 	default:
 		s.Reason = reason(h.p.Reason)
 	}

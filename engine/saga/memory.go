@@ -6,6 +6,7 @@ import (
 
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/dispute"
 )
 
 const (
@@ -77,6 +78,7 @@ type recordStep struct {
 	state    shard.CheckoutState
 	returned int64
 	taken    bool
+	disputes dispute.Totals
 }
 
 // New returns the memory for a checkout that this node takes over. Another node may have called the
@@ -89,12 +91,13 @@ func Fresh() Memory { return Memory{} }
 
 // follow clears the memory if the record has moved on to another step.
 func (m *Memory) follow(c *shard.CheckoutInfo) {
-	here := recordStep{c.State, c.Returned, c.Taken}
+	here := recordStep{c.State, c.Returned, c.Taken, c.Disputes}
 	if m.step == here {
 		return
 	}
 	first := m.step == recordStep{}
-	*m = Memory{step: here, Doubt: first && m.Doubt, PaymentID: m.PaymentID}
+	disputed := !first && m.step.disputes != here.disputes
+	*m = Memory{step: here, Doubt: first && m.Doubt || disputed, PaymentID: m.PaymentID}
 	switch {
 	case c.State == shard.CheckoutLapsed, c.State == shard.CheckoutUnwinding && c.Taken:
 		m.Doubt = true // the payment's state must be known before it can be ended

@@ -54,6 +54,9 @@ func Next(hold string, c *shard.CheckoutInfo, m *Memory, now Times) Step {
 		m.backOff(now)
 		return Step{}
 	}
+	if ask == Refund && c.Disputes.Withholds() {
+		ask = Lookup
+	}
 	m.asked = now.Log
 	switch ask {
 	case Authorize, Lookup:
@@ -136,7 +139,7 @@ func (m *Memory) call(hold string, c *shard.CheckoutInfo, ask Ask) payment.Call 
 // refund is due. That refund has its own key, because a key must not be used for two amounts. It cannot happen twice,
 // because nothing remains after it.
 func (m *Memory) refund(charge string, c *shard.CheckoutInfo) (key string, amount int64) {
-	key, amount = refundKey(charge, c), c.Amount
+	key, amount = refundKey(charge, c), max(c.Amount-c.Disputes.Covered, 0)
 	if c.State == shard.CheckoutRefunding {
 		amount = c.Refunding
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -65,7 +66,7 @@ func (x *Run) verifyCheckout(p *purchase, info *shard.CheckoutInfo) error {
 			return fmt.Errorf("the payment was captured %d times and %d refunded, but the log says captured once and %d refunded", d.captureCount, d.refunded, info.Returned)
 		}
 	case shard.CheckoutRefunded:
-		if d.captureCount != 1 || d.captured != d.refunded {
+		if d.captureCount != 1 || d.captured > d.refunded+x.covered(d) {
 			return fmt.Errorf("the log says that everything was refunded, but of %d captured the provider has refunded %d", d.captured, d.refunded)
 		}
 	}
@@ -167,7 +168,8 @@ func (x *Run) checkTotals() error {
 			if b.State == inventory.BookingBooked {
 				cost[b.Payment] += b.Amount - b.Refunded
 				standing[b.Payment] = true
-				if back := x.promised[[2]uint32{no, n}]; back != b.Refunded {
+				covered := x.house.Disputes().Totals(dispute.Payment{Event: no, Booking: n}).Covered
+				if back := x.promised[[2]uint32{no, n}]; back != b.Refunded+covered {
 					return fmt.Errorf("event %d: of booking %d %d was refunded, but %d was requested", no, n, b.Refunded, back)
 				}
 			}
@@ -181,7 +183,7 @@ func (x *Run) checkTotals() error {
 		switch {
 		case d.status == payment.Authorized || d.status == payment.Pending:
 			return fmt.Errorf("payment %s of charge %s may not be open at the end, but is %s", d.id, d.charge, d.status)
-		case d.captured-d.refunded != cost[id]:
+		case d.captured-d.refunded != cost[id] && (standing[id] || d.captured-d.refunded > x.covered(d)):
 			return fmt.Errorf("payment %s: %d captured and %d refunded, but its bookings cost %d", d.id, d.captured, d.refunded, cost[id])
 		case standing[id] && d.captureCount != 1:
 			return fmt.Errorf("payment %s has a booking, but was captured %d times", d.id, d.captureCount)
@@ -207,6 +209,9 @@ func (x *Run) finish() error {
 	}
 	if x.rates.silent {
 		x.notices = slices.DeleteFunc(x.notices, func(n pendingNotice) bool { return !n.sure })
+	}
+	if err := x.closeDisputes(); err != nil {
+		return err
 	}
 	from := x.now
 	for pause := int64(100); ; {

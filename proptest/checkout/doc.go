@@ -3,7 +3,7 @@
 // A [Run] has the checkouts of package shard, the decisions of engine/saga, and a simulated provider that
 // does no more than the contract of payment.Provider says. Calls get lost, are executed without a response,
 // arrive late or twice, or are refused. A buyer pays after a decline; provider webhooks come late, twice, or not at
-// all. The leader may crash between any two steps, or may not know that another node leads. The provider's
+// all. Buyers dispute payments. The leader may crash between any two steps, or may not know that another node leads. The provider's
 // responses reach the log late, twice, or never.
 //
 // The provider knows what really happened to the money. After each step the log may claim nothing else. At the

@@ -41,6 +41,9 @@ func (t *fakeProvider) refund(c *payment.Call) (*deposit, error) {
 	case c.Amount.Amount < 0 || c.Amount.Amount > d.captured-d.refunded-d.returning:
 		return nil, payment.ErrRejected
 	}
+	if err := t.refuseDisputed(d); err != nil && c.Amount.Amount > 0 {
+		return nil, err
+	}
 	r := &refund{amount: c.Amount.Amount, state: refundOnItsWay}
 	d.refunds[c.Key] = r
 	d.returning += r.amount
@@ -68,7 +71,7 @@ func (t *fakeProvider) finishRefunds(all bool) {
 			r := d.refunds[key]
 			switch {
 			case r.state == refundOnItsWay && (all || t.x.Roll(2) == 0):
-				if t.x.Roll(3) < 2 {
+				if t.x.Roll(3) < 2 || d.chargeback.Status != 0 {
 					t.finishRefund(d, r)
 					continue
 				}

@@ -23,6 +23,7 @@ type Run struct {
 	now            int64
 	events         int
 	area           bool
+	disputes       bool // buyers dispute payments
 
 	rates        failureRates
 	provider     *fakeProvider
@@ -197,6 +198,9 @@ func (x *Run) fails(n int) bool { return !x.noFailures && n > 0 && x.Roll(n) == 
 // Play makes a number of steps, lets everything finish, and returns the counts of what has occurred.
 func Play(d chance.Dice, steps int) (map[string]int, error) {
 	x, err := NewRun(d)
+	if err == nil && x.Roll(3) == 2 {
+		err = x.allowDisputes()
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -224,7 +228,7 @@ type action struct {
 var actions = weighted(map[int][]action{
 	24: {{"drive", (*Run).drive}},
 	4:  {{"hold", (*Run).hold}, {"pay", (*Run).pay}},
-	2:  {{"land", (*Run).arrive}, {"time", (*Run).wait}, {"notice", (*Run).deliverNotice}, {"cancel", (*Run).cancel}, {"late report", (*Run).reportLate}, {"provider", (*Run).providerMoves}},
+	2:  {{"land", (*Run).arrive}, {"time", (*Run).wait}, {"notice", (*Run).deliverNotice}, {"cancel", (*Run).cancel}, {"late report", (*Run).reportLate}, {"provider", (*Run).providerMoves}, {"dispute", (*Run).disputePayment}},
 	1: {
 		{"release", (*Run).release}, {"extend", (*Run).extend}, {"block", (*Run).block}, {"book without a checkout", (*Run).bookOld},
 		{"pay again", (*Run).payAgain}, {"take over", (*Run).takeOver}, {"sweep", (*Run).sweep}, {"restore", (*Run).restore},

@@ -36,6 +36,7 @@ var reach = map[string]int{
 	"unwinding to voided": 400, "unwinding to refunded": 70, "refunding to captured": 25, "refunding to refunded": 300, "voided to unwinding": 5,
 	"died at phase 0": 2000, "died at phase 1": 50, "died at phase 2": 800, "died at phase 3": 150, "take over": 1000, "fresh": 500, "late report": 200,
 	"notice": 800, "notice of another sum": 3, "notice again": 100, "report lost": 60, "wrong amount": 40, "rejected": 80, "let go": 50, "declined, then paid": 30, "voided before it was": 150,
+	"dispute 1": 100, "dispute 2": 40, "dispute 3": 40,
 	"try again": 10, "of before": 150, "landed": 800, "released while paying": 30,
 	"refunds on their way": 100, "refunds failed": 30, "fate 7 of authorize": 30, "fate 7 of capture": 6, "fate 7 of refund": 6, "fate 7 of void": 30,
 	"fate 1 of authorize": 30, "fate 2 of authorize": 30, "fate 3 of authorize": 30, "fate 4 of authorize": 30, "fate 5 of authorize": 30,

@@ -18,6 +18,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/apikey"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
@@ -161,6 +162,7 @@ func everyCommand() []Envelope {
 		{Cmd: &shard.CancelSeats{Event: 1, Booking: 2, Keep: 3, Key: key}},
 		{Cmd: &shard.Pay{Event: 1, Hold: 2, Method: []byte("cash"), Options: []byte("{}"), Seller: "till 2", Key: key}},
 		{Cmd: &shard.Reject{Event: 1, Key: key, Reason: []byte("taken")}, FormerKey: &[16]byte{9}},
+		{Cmd: &shard.RecordDispute{Report: dispute.Report{Payment: dispute.Payment{Event: 1, Booking: 2}, ID: "dp_1", Status: dispute.Lost, Amount: 3, Reason: "fraudulent"}, Cancel: true, Key: key}},
 	}
 }
 

@@ -44,8 +44,9 @@ const (
 	ChangeCheckedIn   ChangeKind = 9 // a ticket was checked in, or its check-in undone
 	ChangeImported    ChangeKind = 10
 	ChangeResale      ChangeKind = 11 // tickets are given back for resale, or no longer
+	ChangeDisputed    ChangeKind = 15 // a dispute has opened, has closed, or has replaced a refund
 
-	lastChange = ChangeResale
+	lastChange = ChangeDisputed
 )
 
 // The kinds of notifications, which are not about one booking. The numbers are in snapshots and never change.

@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/journal"
 )
@@ -25,7 +26,8 @@ type Account struct {
 	Amount, Refunded, ToReturn int64
 	State                      inventory.MoneyState
 
-	Debts []Debt
+	Debts    []Debt
+	Disputes []dispute.Record
 
 	entries []ledger.Entry
 	byShop  bool // the shop has collected the sale's payment
@@ -97,7 +99,7 @@ func paymentOf(v txn.View, n uint32, why ledger.Reason) paymentRecord {
 	switch c, _ := v.Seats().Checkout(p.Checkout); {
 	case p.Money == inventory.MoneyElsewhere:
 		p.entry.At = localtime.FromLog(v.Office.Order(v.No, n).BookedAt)
-	case p.Money == inventory.MoneyUncollected, p.Money == inventory.MoneyReturned && p.Refunded == 0 && p.Amount > 0:
+	case p.Money == inventory.MoneyUncollected, p.Money == inventory.MoneyReturned && p.Refunded == 0 && p.Amount > 0 && covered(v, n) == 0:
 		p.entry.State = ledger.Cancelled
 	case p.Money == inventory.MoneyReserved, c.State == shard.CheckoutUnwinding && !c.Taken:
 		p.entry.State = ledger.Pending
@@ -138,6 +140,7 @@ func (a *Account) addPayment(v txn.View, p *paymentRecord, spent bool) {
 			r.payOut(e)
 		}
 	}
+	a.addDisputes(v, p, &r)
 	a.entries = append(a.entries, r.entries...)
 	debt := r.debt(p.number)
 	if debt.Amount > 0 {

@@ -36,9 +36,9 @@ func newRefunds(v txn.View, p *paymentRecord, journaled, kept int64) refunds {
 	case elsewhere:
 		r.done = journaled
 	case p.Bundle != 0 && p.Money == inventory.MoneyReturned:
-		r.done = p.entry.Amount
+		r.done = max(p.entry.Amount-covered(v, p.number), 0)
 	case p.Bundle != 0 && p.Refunded == p.Amount: // a record counts only up to its own part's amount
-		r.done = max(journaled-r.pending, 0)
+		r.done = max(journaled-r.pending-covered(v, p.number), 0)
 	}
 	r.returned, r.mayKeep = r.done, p.entry.Amount-r.done-r.pending
 	earlier := p.entry
@@ -86,10 +86,18 @@ func (r *refunds) each(yield func(from int64, e *ledger.Entry) bool) {
 
 // payOut marks the refunds that a payout settles.
 func (r *refunds) payOut(p *journal.Entry) {
-	for from, e := range r.each {
-		if p.From <= from && from < p.From+p.Amount {
+	from, end := int64(0), p.From+p.Amount
+	for i := 0; i < len(r.entries) && from < end; i++ {
+		if e := r.entries[i]; e.Type != ledger.Refund || e.State == ledger.Cancelled {
+			continue
+		} else if e.Amount > end-from { // a chargeback had lowered what was owed
+			r.split(i, end-from)
+		}
+		e := &r.entries[i]
+		if p.From <= from {
 			e.State, e.PaidOutAt, e.PaidOutBy = ledger.Succeeded, localtime.FromLog(p.At), p.By
 		}
+		from += e.Amount
 	}
 }
 

@@ -34,6 +34,9 @@ type driver struct {
 	alarms map[string]bool // texts that alarm has already reported
 	paying bool            // a buyer waits for the seats; constant while the driver is queued, because it sorts the queue
 
+	disputed *payment.Charge // the provider has mentioned a dispute that the log may lack
+	synced   bool            // the payment's disputes have been asked for
+
 	// These are only for providers with limits.
 	turn      turns.Turn
 	turnFor   string // the call that turn allows; empty: the driver has no turn
@@ -64,6 +67,9 @@ func (d *driver) run() {
 		d.afterRecord()
 	}
 	for stopped := false; !stopped; {
+		if d.disputed != nil {
+			d.w.runners.mayBlock(d.syncDisputes)
+		}
 		if d.report == nil {
 			d.report = new(report)
 		}
@@ -168,6 +174,9 @@ func (d *driver) step(info *shard.CheckoutInfo) bool {
 	if answer.Err == nil {
 		d.inherited, d.updated = false, false
 	}
+	if answer.Payment.Disputed && !d.synced || errors.Is(answer.Err, payment.ErrDisputed) {
+		d.disputed = &payment.Charge{Key: saga.ChargeKey(d.names.Hold, info.Try), PaymentID: cmp.Or(info.Payment, answer.Payment.ID)}
+	}
 	v := saga.JudgeAnswer(info, &d.mem, step, answer, d.now())
 	d.publish()
 	if d.mem.Stuck != "" {
@@ -184,6 +193,15 @@ func (d *driver) step(info *shard.CheckoutInfo) bool {
 		d.report.due = d.reserveIfLate(info, &d.report.settle)
 	}
 	return true
+}
+
+// syncDisputes records the payment's disputes. If that fails, a webhook or the hourly poll finds them.
+func (d *driver) syncDisputes() {
+	s := d.w.s
+	if err := s.Shop.SyncDisputes(s.ctx, d.method, d.disputed.PaymentID, d.disputed.Key); err != nil && s.ctx.Err() == nil {
+		s.logFailedCall(d.method, "disputes", err)
+	}
+	d.disputed, d.synced = nil, true
 }
 
 func (d *driver) now() saga.Times {

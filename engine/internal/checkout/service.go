@@ -42,6 +42,8 @@ type Shop interface {
 	// ReserveAgain handles a response for a checkout that has expired. If it is a payment for several events, it reserves
 	// the seats again and stores the result in word. An error means that the result is not known yet.
 	ReserveAgain(ctx context.Context, group int, c *shard.CheckoutInfo, word *shard.Settle) error
+	// SyncDisputes asks a provider for the disputes of a payment, and records them. charge is the payment's, or empty.
+	SyncDisputes(ctx context.Context, method, paymentID, charge string) error
 }
 
 // Config holds what a Service needs.

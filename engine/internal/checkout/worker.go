@@ -183,7 +183,7 @@ func (w *worker) scan(g *raftfsm.Group) {
 		l.open = l.open[:0]
 		_ = g.View(func(s *shard.State) { // an error: the replica has halted, which the next poll handles
 			for info := range s.OpenCheckouts(after) {
-				if since := s.OwedSince(&info); !onItsWay[info.Number] && (oldest == 0 || since < oldest) {
+				if since := s.OwedSince(&info); !onItsWay[info.Number] && !info.Disputes.Open && (oldest == 0 || since < oldest) {
 					oldest = since
 				}
 				if l.open = append(l.open, info); len(l.open) == ScanAtOnce {

@@ -109,6 +109,7 @@ var typeNames = map[inventory.ChangeKind]string{
 	inventory.ChangeCheckedIn:   "booking.checked_in",
 	inventory.ChangeImported:    "booking.imported",
 	inventory.ChangeResale:      "booking.resale",
+	inventory.ChangeDisputed:    "booking.disputed",
 
 	inventory.NewsEventChanged:   "event.changed",
 	inventory.NewsEventCancelled: "event.cancelled",

@@ -63,7 +63,7 @@ func (s *Service) endOpen(ctx context.Context, r *EndRequest, charge string, ste
 	case errors.Is(err, shard.ErrUnknownCheckout):
 		return p, nil // the checkout was completed, and its record has just been removed
 	case errors.Is(err, shard.ErrMoneyWanted):
-		return Payment{}, fmt.Errorf("%w: %s", shard.ErrMoneyWanted, wantedFor[res.Checkout])
+		return Payment{}, fmt.Errorf("%w: %s", shard.ErrMoneyWanted, cmp.Or(wantedFor[res.Checkout], Withheld))
 	case err != nil:
 		return Payment{}, err
 	}

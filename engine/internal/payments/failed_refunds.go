@@ -17,6 +17,7 @@ import (
 	"github.com/usherhq/usher/engine/turns"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -218,6 +219,15 @@ func (f *FailedRefunds) convert(ctx context.Context, method string, said *paymen
 	}
 	out = FailedRefund{Payment: Describe(ref, c), RefundID: said.Refund, Amount: &said.Amount, Reason: said.Reason, FailedAt: said.At}
 	out.CheckoutID, out.PaymentID = said.Charge, said.PaymentID
+	if err := f.checkouts.Replicas.Reader(ref.Group).View(func(st *shard.State) {
+		for _, d := range st.Disputes().All() {
+			if d.Event == ref.No && d.PaymentID == said.PaymentID && d.Status != dispute.Won {
+				out.Reason = said.Reason + "; " + Withheld
+			}
+		}
+	}); err != nil {
+		return out, false, err
+	}
 	if step, ok := saga.ParseRefundKey(said.Call); ok {
 		out.CheckoutID = CheckoutID(said.Charge, 0, step)
 	}

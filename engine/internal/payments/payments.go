@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/engine/internal/catalog"
@@ -25,13 +27,14 @@ type Service struct {
 	*checkout.Service
 	Refunds *FailedRefunds
 
-	catalog *catalog.Catalog
-	engine  replicas.Owner
+	disputes *prometheus.CounterVec // by status
+	catalog  *catalog.Catalog
+	engine   replicas.Owner
 }
 
 // New returns a service. Waiting calls return when the engine ends.
 func New(checkouts *checkout.Service, c *catalog.Catalog, engine replicas.Owner) *Service {
-	return &Service{checkouts, newFailedRefunds(checkouts, c), c, engine}
+	return &Service{checkouts, newFailedRefunds(checkouts, c), newDisputeCounter(), c, engine}
 }
 
 // Payment has the fields of engine.Payment.

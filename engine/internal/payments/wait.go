@@ -109,10 +109,14 @@ func (s *Service) AwaitRefund(ctx context.Context, ref *catalog.Event, n uint32)
 // provider is not an error.
 func (s *Service) awaitRefundOf(ctx context.Context, ref *catalog.Event, n uint32) error {
 	var info inventory.BookingInfo
-	if err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) { info, _ = st.Event(ref.No).BookingInfo(n) }); err != nil {
+	var c shard.CheckoutInfo
+	if err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
+		info, _ = st.Event(ref.No).BookingInfo(n)
+		c, _ = st.Checkout(info.Checkout)
+	}); err != nil {
 		return err
 	}
-	if info.Checkout == 0 || info.Money != inventory.MoneyReturning && info.Money != inventory.MoneyReserved {
+	if info.Checkout == 0 || c.Disputes.Open || info.Money != inventory.MoneyReturning && info.Money != inventory.MoneyReserved {
 		return nil
 	}
 	w := s.Wait(ref.Group, info.Checkout)
@@ -121,7 +125,7 @@ func (s *Service) awaitRefundOf(ctx context.Context, ref *catalog.Event, n uint3
 	for {
 		select {
 		case u := <-w.Updates():
-			if u.Gone || !u.Info.Busy() {
+			if u.Gone || !u.Info.Busy() || u.Info.Disputes.Open {
 				return nil
 			}
 		case <-timeout:

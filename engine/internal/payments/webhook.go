@@ -32,6 +32,10 @@ func (s *Service) HandleWebhook(ctx context.Context, method string, h http.Heade
 	if err != nil {
 		return WebhookResult{}, err
 	}
+	if n.Payment.Disputed && n.Payment.Status == "" {
+		known, err := s.SyncDisputes(ctx, method, n.Payment.ID, n.Charge)
+		return WebhookResult{Known: known}, err
+	}
 	if n.RefundFailed != nil {
 		return s.handleRefundFailure(ctx, method, p, &n)
 	}

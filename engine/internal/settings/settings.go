@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/localtime"
+	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/shard/inventory"
@@ -52,6 +53,7 @@ func New(spec *eventspec.Spec) (s *Settings, err error) {
 		input.CheckOptionalText("Idempotency-Key", s.IdempotencyKey),
 		s.checkSale(),
 		CheckOrphans(s.Orphans),
+		input.OneOf("cancel_on_dispute", s.CancelOnDispute, payment.DisputeOpen, payment.DisputeLost),
 		checkLimits(s.Limits),
 		s.fillRoom(),
 	)

@@ -91,6 +91,9 @@ const LimitedVouchers = "vouchers with an end or a limit of tickets"
 
 // NeedsTickets names a setting that nodes before raftfsm.TicketsVersion would ignore; empty: there is none.
 func (s *Settings) NeedsTickets() string {
+	if s.CancelOnDispute != "" {
+		return "events with cancel_on_dispute"
+	}
 	for _, v := range s.Vouchers {
 		if VoucherLimits(&v) != (boxoffice.VoucherLimits{}) {
 			return LimitedVouchers

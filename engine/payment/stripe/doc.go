@@ -36,6 +36,7 @@
 //	processing_error and the like     a decline for payment.ReasonTryAgain; of a capture or refund
 //	                                  payment.NotDoneError
 //	invalid_request_error             payment.ErrRejected
+//	charge_disputed                   payment.ErrDisputed
 //	idempotency_error                 payment.ErrKeyReused
 //	rate limit, lock, bad API key,    payment.NotDoneError
 //	balance too low for a refund,

@@ -88,6 +88,8 @@ func classify(e *stripego.Error) error {
 	case e.Code == stripego.ErrorCodeIdempotencyKeyInUse, e.Code == stripego.ErrorCodeLockTimeout,
 		e.Code == stripego.ErrorCodeRateLimit, e.Code == stripego.ErrorCodeBalanceInsufficient:
 		return nil
+	case isDisputed(e):
+		return payment.ErrDisputed
 	case e.Type == stripego.ErrorTypeIdempotency:
 		return payment.ErrKeyReused
 	case e.Code == stripego.ErrorCodePaymentIntentUnexpectedState:
@@ -118,11 +120,11 @@ func keptFailure(err error) bool {
 		(serverError(e) || nothingDone(e) || e.Code == stripego.ErrorCodePaymentIntentUnexpectedState)
 }
 
-// keptRefusal is keptFailure for captures and refunds, which are also retried after a temporary decline. A confirmation is not:
+// keptRefusal is keptFailure for captures and refunds, which are also retried after a temporary decline or a dispute. A confirmation is not:
 // whether to try the card again is up to the buyer.
 func keptRefusal(err error) bool {
 	var e *stripego.Error
-	return keptFailure(err) || errors.As(err, &e) && replayed(e.LastResponse) && isTemporary(e)
+	return keptFailure(err) || errors.As(err, &e) && replayed(e.LastResponse) && (isTemporary(e) || isDisputed(e))
 }
 
 // temporaryBackoff is how long a capture or refund waits after a temporary decline under its nth key. Each attempt uses up a key

@@ -74,7 +74,7 @@ func (p *Provider) failures(ctx context.Context) (map[string]map[string]time.Tim
 func unresolvedRefunds(now *payment.Payment, refunds []*stripego.Refund, failed map[string]time.Time) (all []payment.FailedRefund) {
 	first := time.Now()
 	for _, r := range refunds {
-		if at, ok := failed[r.ID]; ok && hasFailed(r) && r.Metadata[metaSeenTo] == "" {
+		if at, ok := failed[r.ID]; ok && hasFailed(r) && !wasOvertaken(r) && r.Metadata[metaSeenTo] == "" {
 			all = append(all, payment.FailedRefund{RefundFailedError: *failure(r), PaymentID: now.ID, Charge: now.Charge, Call: r.Metadata[metaCall], At: at})
 			if at.Before(first) {
 				first = at

@@ -27,7 +27,7 @@ const (
 // with one of the present webhook secrets, within 300 s of now. The error wraps payment.ErrBadNotice.
 // Notices report payment_intent.amount_capturable_updated, .succeeded, .payment_failed, .canceled
 // and .requires_action, charge.refunded, refund.updated and refund.failed, for intents that Usher
-// made. For all other events Charge is empty. Endpoints with an API version before 2024-10-28 get
+// made. For charge.dispute.*, Payment is Disputed. For all other events Charge is empty. Endpoints with an API version before 2024-10-28 get
 // charge.refund.updated instead of the last two.
 //
 // A notice about an intent does not include refunds, and one about a charge does not tell which
@@ -129,6 +129,9 @@ func read(e *stripego.Event) (payment.Notice, error) {
 		return readCharge(e.Data.Raw)
 	case stripego.EventTypeRefundUpdated, stripego.EventTypeRefundFailed, stripego.EventTypeChargeRefundUpdated:
 		return readRefund(e.Data.Raw)
+	case stripego.EventTypeChargeDisputeCreated, stripego.EventTypeChargeDisputeUpdated, stripego.EventTypeChargeDisputeClosed,
+		stripego.EventTypeChargeDisputeFundsWithdrawn, stripego.EventTypeChargeDisputeFundsReinstated:
+		return readDispute(e.Data.Raw)
 	}
 	return payment.Notice{}, nil
 }
@@ -182,7 +185,7 @@ func readRefund(raw json.RawMessage) (payment.Notice, error) {
 	if n.Charge == "" {
 		n.Charge, _, _ = strings.Cut(r.Metadata[metaCall], ":") // for refunds made before metaCharge existed
 	}
-	if hasFailed(&r) {
+	if hasFailed(&r) && !wasOvertaken(&r) {
 		n.ID, n.RefundFailed = r.ID+" failed", failure(&r)
 	}
 	if n.Charge != "" || n.RefundFailed != nil {

@@ -141,7 +141,7 @@ func asPayment(pi *stripego.PaymentIntent) (payment.Payment, error) {
 	case stripego.PaymentIntentStatusSucceeded:
 		out.Status = payment.Captured
 		if pi.LatestCharge != nil {
-			out.Refunded = fromStripe(pi.LatestCharge.AmountRefunded, pi.Currency).Amount
+			out.Refunded, out.Disputed = fromStripe(pi.LatestCharge.AmountRefunded, pi.Currency).Amount, pi.LatestCharge.Disputed
 		}
 		if out.Refunded >= out.Amount.Amount {
 			out.Status = payment.Refunded

@@ -3,7 +3,9 @@ package stripe
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 
 	stripego "github.com/stripe/stripe-go/v84"
 
@@ -34,7 +36,7 @@ func (p *Provider) Refund(ctx context.Context, c payment.Call) (payment.Payment,
 	}
 	made := refundOfCall(refunds, c.Key)
 	if made == nil {
-		if made, err = p.makeRefund(ctx, id, c); err != nil {
+		if made, err = p.makeRefund(ctx, id, c, refunds); err != nil {
 			return payment.Payment{}, err
 		}
 		if replayed(made.LastResponse) { // the response may be old
@@ -70,10 +72,10 @@ func (p *Provider) refundable(ctx context.Context, id string, m payment.Money) (
 func refundError(made *stripego.Refund, c payment.Call) error {
 	amount := fromStripe(made.Amount, made.Currency)
 	switch {
-	case amount != c.Amount:
-		return fmt.Errorf("stripe: refund %s: %w: %v before, now %v", made.ID, payment.ErrKeyReused, amount, c.Amount)
 	case hasFailed(made):
 		return fmt.Errorf("stripe: %w", failure(made))
+	case amount != c.Amount:
+		return fmt.Errorf("stripe: refund %s: %w: %v before, now %v", made.ID, payment.ErrKeyReused, amount, c.Amount)
 	}
 	return nil
 }
@@ -109,7 +111,7 @@ func setRefunded(now *payment.Payment, refunds []*stripego.Refund) {
 
 // makeRefund makes the refund of a call. If Stripe replays a stored failure, it tries again under
 // another key, after checking that the refund was not made.
-func (p *Provider) makeRefund(ctx context.Context, id string, c payment.Call) (*stripego.Refund, error) {
+func (p *Provider) makeRefund(ctx context.Context, id string, c payment.Call, before []*stripego.Refund) (*stripego.Refund, error) {
 	amount, err := toStripe(c.Amount)
 	if err != nil {
 		return nil, err
@@ -121,10 +123,16 @@ func (p *Provider) makeRefund(ctx context.Context, id string, c payment.Call) (*
 			Amount:        &amount,
 			Metadata:      map[string]string{metaCall: c.Key, metaCharge: c.Charge},
 		})
-		if err == nil {
+		switch overtaken := func(r *stripego.Refund) bool { return r.ID == made.ID && wasOvertaken(r) }; {
+		case err == nil && !slices.ContainsFunc(before, overtaken):
 			return made, nil
+		case err == nil && n == maxKeys:
+			return nil, fmt.Errorf("stripe: refund %s: %w", made.ID, payment.ErrDisputed)
+		case err == nil:
+			continue
 		}
-		if n == maxKeys || !keptRefusal(err) {
+		// A chargeback may have lowered the amount since the key was refused.
+		if n == maxKeys || !keptRefusal(err) && !errors.Is(classifyAny(err), payment.ErrKeyReused) {
 			return nil, cmp.Or(laterIfTemporary("refund", n, err), asError("refund", err))
 		}
 		all, lost := p.listRefunds(ctx, id)
@@ -141,7 +149,7 @@ func (p *Provider) makeRefund(ctx context.Context, id string, c payment.Call) (*
 // forget the call's idempotency key after a day.
 func refundOfCall(refunds []*stripego.Refund, call string) *stripego.Refund {
 	for _, r := range refunds {
-		if r.Metadata[metaCall] == call {
+		if r.Metadata[metaCall] == call && !wasOvertaken(r) {
 			return r
 		}
 	}

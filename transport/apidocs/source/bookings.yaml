@@ -523,6 +523,66 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Booking'}
       x-errors: [unknown_booking, booking_changed, idempotency_mismatch]
+  /v1/bookings/{booking_id}/disputes:
+    post:
+      operationId: recordDispute
+      tags: [Bookings]
+      x-right: run
+      summary: Record a chargeback
+      description: |
+        Records a [chargeback](/docs/operations/payments#chargebacks) that no provider reports, such as one of an `external` payment.
+        Send the same `dispute_id` again to record its outcome. A closed dispute does not reopen, but its outcome can be corrected.
+      parameters:
+      - {$ref: '#/components/parameters/BookingID'}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/DisputeRequest'}
+            example: {dispute_id: case-4711, status: open}
+      responses:
+        '200':
+          description: The booking, with its `disputes`.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Booking'}
+              example:
+                booking_id: book_9x2m
+                hold_id: hold_7f3k
+                event_id: 'metalist:2030-05-01:19:30'
+                seat_ids: [west-1-1-1]
+                holder_id: ada
+                payment_id: sandbox_5d0c
+                payment_status: disputed
+                status: booked
+                booked_at: '2026-12-24T10:02:11Z'
+                disputes:
+                - {dispute_id: case-4711, event_id: 'metalist:2030-05-01:19:30', booking_id: book_9x2m, status: open, amount: {amount: 12000, currency: EUR}, opened_at: '2027-01-12T08:00:00Z'}
+      x-errors: [unknown_booking, idempotency_mismatch]
+  /v1/disputes:
+    get:
+      operationId: listDisputes
+      tags: [Bookings]
+      x-right: run
+      summary: List chargebacks
+      description: Lists the [chargebacks](/docs/operations/payments#chargebacks) of the events that the caller may see, oldest first.
+      parameters:
+      - {name: event_id, in: query, schema: {type: string}, description: 'Only this event. A multi-event booking counts for its first event.'}
+      - {name: status, in: query, schema: {type: string, enum: [open, won, lost]}, description: Only disputes with this status.}
+      - {name: after, in: query, description: 'The `next` cursor from the previous page.', schema: {type: string}}
+      - {name: limit, in: query, description: The page size., schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 100}}
+      - {$ref: '#/components/parameters/Consistency'}
+      responses:
+        '200':
+          description: A page of disputes.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/DisputePage'}
+              example:
+                items:
+                - {dispute_id: case-4711, event_id: 'metalist:2030-05-01:19:30', booking_id: book_9x2m, status: open, amount: {amount: 12000, currency: EUR}, opened_at: '2027-01-12T08:00:00Z'}
+      x-errors: [unknown_event]
   /v1/bookings/{booking_id}/move:
     post:
       operationId: moveBooking
@@ -694,7 +754,7 @@ components:
       required: [method]
       properties:
         method: {type: string, description: 'The [payment method](#payment-methods).'}
-        outcome: {type: string, enum: [decline, timeout, late, twice, pending, capture_fail], description: 'For `sandbox`: the failure to simulate. `decline` declines the payment. `timeout` never responds. `late` charges immediately but responds after the delay. `twice` is charged twice under one key. `pending` waits for the delay, as if for the buyer. `capture_fail` authorizes but fails to capture.'}
+        outcome: {type: string, enum: [decline, timeout, late, twice, pending, capture_fail, dispute], description: 'For `sandbox`: the failure to simulate. `decline` declines the payment. `dispute` succeeds, and is then disputed. `timeout` never responds. `late` charges immediately but responds after the delay. `twice` is charged twice under one key. `pending` waits for the delay, as if for the buyer. `capture_fail` authorizes but fails to capture.'}
         delay_ms: {type: integer, format: int64, minimum: 0, maximum: 60000, description: 'For `sandbox`: the delay. Defaults to 12,000 for `late`, 3,000 for `pending`, and 0 otherwise.'}
         reference: {type: string, minLength: 1, maxLength: 64, description: 'Required for `external`, optional for `cash` and `card`: the shop''s own payment id, in printable ASCII.'}
         amount: {$ref: '#/components/schemas/Money', description: 'For `external`, `cash` and `card`: the amount collected. If given, it must equal the total price of the seats across all events.'}
@@ -738,8 +798,8 @@ components:
         payment_method: {type: string, description: 'As in the [request](#paymentrequest).'}
         payment_status:
           type: string
-          enum: [authorized, captured, refunding, refunded, uncollected, elsewhere]
-          description: 'The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund.'
+          enum: [authorized, captured, refunding, refunded, uncollected, elsewhere, disputed, charged_back]
+          description: 'The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund. `disputed` means that a [chargeback](/docs/operations/payments#chargebacks) is open, and `charged_back` that one was lost.'
         amount: {$ref: '#/components/schemas/Money', description: 'The total paid, including payments for moves and for seats that were later cancelled. Absent if no seat has a price.'}
         refunded: {$ref: '#/components/schemas/Money', description: 'What providers have refunded. If you collected the sale''s payment yourself, it is the total of your own refunds instead, paid out or not. Absent if it is 0.'}
         seller: {type: string, description: 'Who [sold](#the-ledger) the booking.'}
@@ -752,6 +812,7 @@ components:
         version: {type: integer, format: int64, description: 'The event''s version after this change. Absent in reads.'}
         imported: {type: boolean, description: 'The booking was [imported](#import-bookings) from another system.'}
         to_return: {$ref: '#/components/schemas/Money', description: 'What is [owed](#the-ledger) to the buyer and is not in `refunded`, such as the refunds of an imported booking. Absent if it is 0.'}
+        disputes: {type: array, items: {$ref: '#/components/schemas/Dispute'}, description: 'The chargebacks of the booking''s payments, if any.'}
         order_reference: {type: string, description: 'Your shop''s order number.'}
         names: {$ref: '#/components/schemas/SeatNames'}
         email: {type: string}
@@ -831,6 +892,39 @@ components:
         area_id: {type: string}
         to_area_id: {type: string}
         quantity: {type: integer, format: int64, minimum: 1, maximum: 1000}
+    DisputeRequest:
+      type: object
+      additionalProperties: false
+      required: [dispute_id, status]
+      properties:
+        dispute_id: {type: string, minLength: 1, maxLength: 128, description: 'The dispute''s id at the payment provider.'}
+        status: {type: string, enum: [open, won, lost]}
+        amount: {$ref: '#/components/schemas/Money', description: 'The disputed amount. Defaults to the recorded one, or else to the whole payment.'}
+        payment_id: {type: string, minLength: 1, description: 'The disputed payment, if it is that of a move.'}
+        reason: {type: string, minLength: 1, maxLength: 255, description: Why the buyer disputes the payment.}
+    Dispute:
+      type: object
+      description: A chargeback.
+      required: [dispute_id, event_id, status, amount, opened_at]
+      properties:
+        dispute_id: {type: string}
+        event_id: {$ref: '#/components/schemas/EventID'}
+        booking_id: {type: string, description: Absent if the payment has bought nothing.}
+        payment_method: {type: string}
+        payment_id: {type: string}
+        status: {type: string, enum: [open, won, lost], description: 'The organizer has `won` the money back, or has `lost` it.'}
+        amount: {$ref: '#/components/schemas/Money'}
+        covered: {$ref: '#/components/schemas/Money', description: 'The part of `amount` that has replaced refunds. Absent if none has.'}
+        reason: {type: string}
+        respond_by: {type: string, format: date-time, description: 'The provider''s deadline for evidence.'}
+        opened_at: {type: string, format: date-time, description: When Usher learned of the dispute.}
+        closed_at: {type: string, format: date-time}
+    DisputePage:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/Dispute'}}
+        next: {type: string, description: 'Pass it as `after` for the next page. Absent on the last page.'}
     CancelRequest:
       type: object
       additionalProperties: false

@@ -459,8 +459,8 @@ money_wanted:
   status: 409
   title: The payment may still result in a booking
   group: Holds and bookings
-  cause: 'The payment may still result in a booking, so it cannot be resolved manually.'
-  do: 'Release the hold or wait for it to expire, then retry.'
+  cause: 'The payment may still result in a booking, or a chargeback withholds its refund, so it cannot be resolved manually.'
+  do: 'Release the hold or wait for it to expire, then retry. For a chargeback, wait for its outcome.'
 bad_notice:
   status: 400
   title: The provider webhook is invalid

@@ -716,6 +716,7 @@ components:
           description: 'Ticket types that only staff may have, or also the buyers of some channels, keyed by type: `{"crew":{},"member":{"channels":["fanclub"]}}`.'
           additionalProperties: {$ref: '#/components/schemas/ReservedType'}
         keep_after_decline: {type: boolean, default: false, description: 'After a declined card, keeps the seats held until the hold expires, so that the buyer can try again. By default, a decline releases them.'}
+        cancel_on_dispute: {type: string, enum: [open, lost], description: 'Cancels a booking as soon as a [chargeback](/docs/operations/payments#chargebacks) of it is `open`, or only once it is `lost`, unless the event has begun. By default, its tickets stay valid.'}
         strategy:
           type: string
           enum: [direct, skip_locked, optimistic, lease, queue, auto]
@@ -778,6 +779,7 @@ components:
           - {type: object, additionalProperties: {oneOf: [{type: object, additionalProperties: true}, {type: 'null'}]}}
           - {type: 'null'}
         keep_after_decline: {oneOf: [{type: boolean}, {type: 'null'}]}
+        cancel_on_dispute: {oneOf: [{type: string, enum: [open, lost]}, {type: 'null'}]}
         orphans: {oneOf: [{type: string, enum: [allow, avoid, forbid]}, {type: 'null'}]}
         limits:
           oneOf:
@@ -939,6 +941,7 @@ components:
         ticket_rules: {type: object, additionalProperties: {$ref: '#/components/schemas/TicketRule'}}
         reserved_types: {type: object, description: Only for keys., additionalProperties: {$ref: '#/components/schemas/ReservedType'}}
         keep_after_decline: {type: boolean}
+        cancel_on_dispute: {type: string, enum: [open, lost]}
         strategy: {type: string, enum: [direct, skip_locked, optimistic, lease, queue, auto]}
         orphans: {type: string, enum: [allow, avoid, forbid]}
         limits: {$ref: '#/components/schemas/Limits'}

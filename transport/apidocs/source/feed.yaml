@@ -14,6 +14,7 @@ tags:
     | `booking.cancelled` | it was fully cancelled; a refund may be in progress |
     | `booking.refunded` | a refund was made; `refunded` is the total so far |
     | `booking.uncollected` | the capture failed, and the booking is cancelled |
+    | `booking.disputed` | a [chargeback](/docs/operations/payments#chargebacks) has opened, has closed, or has replaced a refund. It may have cancelled the booking |
     | `booking.changed` | its [order details](/docs/api/bookings#order-details) were updated |
     | `booking.imported` | it was imported from [another system](/docs/api/bookings#import-bookings). Webhooks skip this type |
     | `booking.resale` | tickets were [listed for resale](/docs/api/waiting-list#offer-tickets-for-resale), or withdrawn from it |
@@ -168,7 +169,7 @@ components:
       required: [id, type, timestamp, data]
       properties:
         id: {type: string, description: 'Identifies the change, is the same for all readers, and does not occur in other installations. A booking''s ids increase in bytewise order, unless the server is restored from a backup.'}
-        type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.checked_in, booking.changed, booking.imported, booking.resale], description: 'The [type of the latest change](#feed-and-webhooks).'}
+        type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.disputed, booking.checked_in, booking.changed, booking.imported, booking.resale], description: 'The [type of the latest change](#feed-and-webhooks).'}
         timestamp: {type: string, format: date-time, description: When it changed.}
         data: {$ref: '#/components/schemas/Booking', description: 'The current state of the booking. A multi-event booking is a single feed item, with its parts in `items`.'}
     NewsItem:
@@ -210,7 +211,7 @@ components:
       description: 'A [FeedItem](#feeditem) whose `id` is in the header.'
       required: [type, timestamp, data]
       properties:
-        type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.checked_in, booking.changed, booking.imported, booking.resale, event.changed, event.cancelled, event.ended, event.deleted, waitlist.offered], description: 'The [type of the latest change](#feed-and-webhooks).'}
+        type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.disputed, booking.checked_in, booking.changed, booking.imported, booking.resale, event.changed, event.cancelled, event.ended, event.deleted, waitlist.offered], description: 'The [type of the latest change](#feed-and-webhooks).'}
         timestamp: {type: string, format: date-time, description: When it changed.}
         data: {description: 'The current state of the booking or, for a notification, of the event or waiting list entry.', oneOf: [{$ref: '#/components/schemas/Booking'}, {$ref: '#/components/schemas/Event'}, {$ref: '#/components/schemas/WaitlistEntry'}, {$ref: '#/components/schemas/DeletedEvent'}]}
     NoticeResult:

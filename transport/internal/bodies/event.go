@@ -2,6 +2,7 @@ package bodies
 
 import (
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -34,6 +35,7 @@ func EventSpec(body *request.Fields) engine.EventSpec {
 	}
 	spec.PriceSettings = readPriceSettings(body)
 	spec.KeepAfterDecline = body.Flag("keep_after_decline", false)
+	spec.CancelOnDispute = request.Choice(body, "cancel_on_dispute", payment.DisputeOpen, payment.DisputeLost)
 	if body.Has("limits") {
 		spec.Limits = readLimits(body.Object("limits"))
 	}

@@ -13,7 +13,7 @@
 //	pm_card_authenticationRequired       requires_action until Server.Authenticate
 //	pm_card_usherCaptureFails            authorized; its capture is refused and the intent canceled
 //	pm_card_pendingRefund                its refunds are pending until Server.SetRefund
-//	pm_card_createDispute                its refunds are refused
+//	pm_card_createDispute                disputed once it is captured; see Server.SetDispute
 //	pm_missing…                          no such payment method
 //	any other "pm_…"                     authorized
 //

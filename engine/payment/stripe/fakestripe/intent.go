@@ -29,6 +29,7 @@ type intent struct {
 	charge               string // the id of its charge, if there is one
 	captures             int    // how often the money was taken; more than once is a bug in this package
 	refunds              []*refund
+	dispute              *dispute // nil: none
 }
 
 func (s *Server) nextID(prefix string) string {
@@ -43,6 +44,8 @@ func (s *Server) execute(c Call, r *http.Request) response {
 		return s.create(r.PostForm)
 	case UpdateRefund:
 		return s.updateRefund(strings.TrimPrefix(r.URL.Path, "/v1/refunds/"), r.PostForm)
+	case ListDisputes:
+		return s.listDisputes(r.Form)
 	case ListEvents:
 		return s.listEvents(r.Form)
 	}
@@ -155,6 +158,9 @@ func (s *Server) capture(pi *intent) response {
 	pi.status = succeeded
 	pi.captures++
 	s.sendEvent("payment_intent.succeeded", pi)
+	if pi.method == "pm_card_createDispute" {
+		s.setDispute(pi, "needs_response", pi.amount)
+	}
 	return done(pi.id, pi.object(chargeItself))
 }
 

@@ -39,7 +39,7 @@ func (pi *intent) chargeObject() map[string]any {
 	o := map[string]any{
 		"id": pi.charge, "object": "charge", "amount": pi.amount, "currency": pi.currency, "metadata": pi.metadata,
 		"payment_intent": pi.id, "captured": pi.captures > 0, "amount_captured": 0, "amount_refunded": pi.refunded(),
-		"refunded": pi.refunded() == pi.amount, "created": made,
+		"refunded": pi.refunded() == pi.amount, "disputed": pi.dispute != nil, "created": made,
 	}
 	if pi.captures > 0 {
 		o["amount_captured"] = pi.amount

@@ -55,7 +55,7 @@ func (s *Server) refund(pi *intent, form url.Values) response {
 		return done(pi.id, r.object(pi))
 	case pi.status != succeeded:
 		return pi.unexpected("refund")
-	case pi.method == "pm_card_createDispute":
+	case pi.refusesAsDisputed(amount):
 		return failed(http.StatusBadRequest, apiError{Type: invalid, Code: "charge_disputed", Message: "Charge has been charged back; cannot issue a refund."})
 	case left == 0:
 		return failed(http.StatusBadRequest, apiError{Type: invalid, Code: "charge_already_refunded", Message: "Charge has already been refunded."})

@@ -44,6 +44,7 @@ const (
 
 	UpdateRefund Op = "update_refund"
 	ListEvents   Op = "list_events"
+	ListDisputes Op = "list_disputes"
 )
 
 // Fault is what goes wrong with a request. The Server first waits for Delay, then applies Kind.
@@ -231,6 +232,8 @@ func (s *Server) call(r *http.Request) (c Call, ok bool) {
 		c.Op = UpdateRefund
 	case r.Method == http.MethodGet && path == "events":
 		c.Op = ListEvents
+	case r.Method == http.MethodGet && path == "disputes":
+		c.Op = ListDisputes
 	default:
 		return Call{}, false
 	}

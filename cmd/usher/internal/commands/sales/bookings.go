@@ -18,16 +18,18 @@ import (
 
 // BookingsCmd groups the commands for what was sold.
 type BookingsCmd struct {
-	Create bookingsCreateCmd `cmd:"" help:"Book a hold, e.g. when its invoice was paid."`
-	List   bookingsListCmd   `cmd:"" help:"Find bookings by event, holder, order number, name, e-mail or metadata."`
-	Show   bookingsShowCmd   `cmd:"" help:"Show a booking: order, payment and tickets."`
-	Change bookingsChangeCmd `cmd:"" help:"Correct a booking's order number, names, e-mail or metadata."`
-	Move   bookingsMoveCmd   `cmd:"" help:"Move a booking to other seats, and charge or refund the difference."`
-	Cancel bookingsCancelCmd `cmd:"" help:"Cancel a booking or some of its seats, and refund them."`
-	Ledger bookingsLedgerCmd `cmd:"" help:"Show what was paid, refunded and kept for a booking."`
-	PayOut bookingsPayOutCmd `cmd:"" help:"Record that you have paid a buyer the refunds that you owe."`
-	Export bookingsExportCmd `cmd:"" help:"Export all bookings of an event or a holder, as CSV, XLSX or JSON."`
-	Import bookingsImportCmd `cmd:"" help:"Import bookings from another system, as CSV, XLSX or ODS."`
+	Create   bookingsCreateCmd   `cmd:"" help:"Book a hold, e.g. when its invoice was paid."`
+	List     bookingsListCmd     `cmd:"" help:"Find bookings by event, holder, order number, name, e-mail or metadata."`
+	Show     bookingsShowCmd     `cmd:"" help:"Show a booking: order, payment and tickets."`
+	Change   bookingsChangeCmd   `cmd:"" help:"Correct a booking's order number, names, e-mail or metadata."`
+	Move     bookingsMoveCmd     `cmd:"" help:"Move a booking to other seats, and charge or refund the difference."`
+	Cancel   bookingsCancelCmd   `cmd:"" help:"Cancel a booking or some of its seats, and refund them."`
+	Ledger   bookingsLedgerCmd   `cmd:"" help:"Show what was paid, refunded and kept for a booking."`
+	PayOut   bookingsPayOutCmd   `cmd:"" help:"Record that you have paid a buyer the refunds that you owe."`
+	Export   bookingsExportCmd   `cmd:"" help:"Export all bookings of an event or a holder, as CSV, XLSX or JSON."`
+	Import   bookingsImportCmd   `cmd:"" help:"Import bookings from another system, as CSV, XLSX or ODS."`
+	Dispute  bookingsDisputeCmd  `cmd:"" help:"Record a chargeback that no provider reports, or its outcome."`
+	Disputes bookingsDisputesCmd `cmd:"" help:"List chargebacks, oldest first."`
 }
 
 // paymentFlags say how something is paid.
@@ -234,6 +236,9 @@ func printBooking(t *term.Term, b *engine.Booking) {
 	t.Field("to return", values.MoneyText(b.ToReturn))
 	if l := b.Ledger; l != nil && l.Kept > 0 {
 		t.Field("kept", engine.Money{Amount: l.Kept, Currency: l.Currency}.String())
+	}
+	for _, d := range b.Disputes {
+		t.Field("dispute", term.Joined(d.DisputeID, string(d.Status), values.MoneyText(&d.Amount), d.Reason))
 	}
 	for _, ticket := range b.Tickets {
 		event, in := "", ""

@@ -1,0 +1,220 @@
+package engine_test
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/payment/stripe"
+	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+)
+
+// fastStripe has limits that no test waits for.
+var fastStripe = stripe.Config{APIKey: "sk_live_1", Rate: 10_000}
+
+func cancelSeats(t *testing.T, e *engine.Engine, b engine.Booking, seats ...string) engine.Booking {
+	t.Helper()
+	return must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, SeatIDs: seats}))(t)
+}
+
+func recordDispute(t *testing.T, e *engine.Engine, b engine.Booking, status payment.DisputeStatus, amount *engine.Money) engine.Booking {
+	t.Helper()
+	return must(e.RecordDispute(t.Context(), engine.DisputeRequest{BookingID: b.BookingID, DisputeID: "case-1", Status: status, Amount: amount}))(t)
+}
+
+// wantMoney waits until the background work is done, and checks a booking's payment.
+func wantMoney(t *testing.T, e *engine.Engine, b engine.Booking, status engine.PaymentStatus, refunded int64) {
+	t.Helper()
+	enginetest.Drain(t, e)
+	b = must(e.BookingByID(t.Context(), b.BookingID))(t)
+	got := int64(0)
+	if b.Refunded != nil {
+		got = b.Refunded.Amount
+	}
+	if b.PaymentStatus != status || got != refunded {
+		t.Errorf("the payment is %s with %d refunded, want %s with %d; disputes: %+v", b.PaymentStatus, got, status, refunded, b.Disputes)
+	}
+}
+
+// TestStripeDisputes: a chargeback reaches the booking, the list and the feed, and decides what a cancellation refunds.
+func TestStripeDisputes(t *testing.T) {
+	t.Parallel()
+	e, id, fake := overStripe(t, fastStripe, fakestripe.Config{})
+	for i, c := range []struct {
+		outcome          string
+		amount, refunded int64
+		status           engine.PaymentStatus
+	}{{"lost", 5000, 0, engine.PaymentChargedBack}, {"lost", 2000, 3000, engine.PaymentChargedBack}, {"won", 5000, 5000, engine.PaymentRefunded}} {
+		b := soldOver(t, e, id, fmt.Sprint("A-", i+1), "pm_card_visa")
+		noError(t, fake.SetDispute(b.PaymentID, "warning_needs_response", c.amount))
+		fake.Drain()
+		wantMoney(t, e, b, engine.PaymentCaptured, 0)
+		noError(t, fake.SetDispute(b.PaymentID, "needs_response", c.amount))
+		fake.Drain()
+		open := must(e.Disputes(t.Context(), engine.DisputeQuery{Status: payment.DisputeOpen}))(t).Items
+		feed := must(e.Feed(t.Context(), engine.FeedQuery{}))(t).Items
+		if len(open) != 1 || open[0].BookingID != b.BookingID || open[0].Amount != euros(c.amount) || open[0].RespondBy == nil || feed[len(feed)-1].Type != "booking.disputed" {
+			t.Errorf("open: %+v; feed: %+v", open, feed)
+		}
+		cancelSeats(t, e, b)
+		wantMoney(t, e, b, engine.PaymentDisputed, 0)
+		waiting := openMoney(t, e).Items[0]
+		wantIs(t, "EndPayment", errOf(e.EndPayment(t.Context(), engine.EndPaymentRequest{CheckoutID: waiting.CheckoutID, By: "ann", Reason: "transfer"})), engine.ErrMoneyWanted)
+		noError(t, fake.SetDispute(b.PaymentID, c.outcome, c.amount))
+		fake.Drain()
+		wantMoney(t, e, b, c.status, c.refunded)
+		if got := fake.Payments()[i].Refunded; got != c.refunded || len(openMoney(t, e).Items) > 0 {
+			t.Errorf("%+v: Stripe has refunded %d", c, got)
+		}
+	}
+	first := must(e.Disputes(t.Context(), engine.DisputeQuery{Limit: 2}))(t)
+	if rest := must(e.Disputes(t.Context(), engine.DisputeQuery{After: first.Next}))(t); len(first.Items) != 2 || len(rest.Items) != 1 {
+		t.Errorf("pages: %+v, %+v", first, rest)
+	}
+}
+
+// TestDisputeOvertakesARefund: Stripe withdraws a pending refund. Staff are not told to pay it, and it is made again after a win.
+func TestDisputeOvertakesARefund(t *testing.T) {
+	t.Parallel()
+	e, id, fake := overStripe(t, fastStripe, fakestripe.Config{})
+	b := soldOver(t, e, id, "A-1", "pm_card_pendingRefund")
+	go func() { _, _ = e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}) }()
+	refundOf(t, fake, b.PaymentID)
+	noError(t, fake.SetDispute(b.PaymentID, "needs_response", 5000))
+	fake.Drain()
+	wantMoney(t, e, b, engine.PaymentDisputed, 0)
+	noError(t, fake.SetDispute(b.PaymentID, "won", 5000))
+	eventually(t, "the refund is made again", func() bool { return len(fake.Refunds(b.PaymentID)) == 2 })
+	noError(t, fake.SetRefund(fake.Refunds(b.PaymentID)[1].ID, "succeeded", ""))
+	awaitMoney(t, e, b.BookingID, engine.PaymentRefunded)
+	if page := openMoney(t, e); len(page.Items)+len(page.FailedRefunds) > 0 {
+		t.Errorf("%+v", page)
+	}
+}
+
+// TestDisputeWithoutWebhooks: a refund finds the dispute that nobody has reported, and is not sent.
+func TestDisputeWithoutWebhooks(t *testing.T) {
+	t.Parallel()
+	lost := fakestripe.Webhook{Sendings: func(fakestripe.Event) []time.Duration { return nil }}
+	e, id, fake := overStripe(t, fastStripe, fakestripe.Config{Webhook: lost, Before: func(c fakestripe.Call) fakestripe.Fault {
+		if c.Op == fakestripe.Refund {
+			t.Error("a refund was sent")
+		}
+		return fakestripe.Fault{}
+	}})
+	b := soldOver(t, e, id, "A-1", "pm_card_visa")
+	noError(t, fake.SetDispute(b.PaymentID, "lost", 5000))
+	cancelSeats(t, e, b)
+	wantMoney(t, e, b, engine.PaymentChargedBack, 0)
+}
+
+// TestChargebackReplacesRefunds: the lost amount counts against the first refunds, also after a restart, and is refunded after
+// a late win.
+func TestChargebackReplacesRefunds(t *testing.T) {
+	t.Parallel()
+	cfg := engine.Config{Groups: 1, Dir: t.TempDir()}
+	e, id := open(t, cfg)
+	b := book(t, e, hold(t, e, id, "A-1", "A-2"))
+	recordDispute(t, e, b, payment.DisputeLost, new(euros(4000)))
+	cancelSeats(t, e, b, "A-1")
+	wantMoney(t, e, b, engine.PaymentChargedBack, 1000)
+	e = reopen(t, e, cfg)
+	recordDispute(t, e, b, payment.DisputeOpen, nil) // a late report
+	cancelSeats(t, e, b)
+	wantMoney(t, e, b, engine.PaymentChargedBack, 6000)
+	recordDispute(t, e, b, payment.DisputeWon, nil)
+	wantMoney(t, e, b, engine.PaymentRefunded, 10000)
+}
+
+// TestCancelOnDispute: the sandbox's dispute frees the seats, and nothing is refunded.
+func TestCancelOnDispute(t *testing.T) {
+	t.Parallel()
+	reg := prometheus.NewRegistry()
+	e := start(t, engine.Config{Groups: 1, Registerer: reg})
+	id := enginetest.Hall(t, e, func(s *engine.EventSpec) { s.CancelOnDispute = payment.DisputeOpen })
+	b := must(e.Book(t.Context(), bookRequest(hold(t, e, id, "A-1"), `{"outcome":"dispute"}`)))(t)
+	wantMoney(t, e, b, engine.PaymentDisputed, 0)
+	hold(t, e, id, "A-1")
+	if recordDispute(t, e, b, payment.DisputeWon, nil).Status != engine.BookingCancelled {
+		t.Error("the booking stands")
+	}
+	wantMoney(t, e, b, engine.PaymentDisputed, 0) // the sandbox's own dispute is still open
+	counted := 0.0
+	for _, family := range must(reg.Gather())(t) {
+		for _, m := range family.Metric {
+			if family.GetName() == "usher_disputes_total" {
+				counted += m.GetCounter().GetValue()
+			}
+		}
+	}
+	if counted != 2 {
+		t.Errorf("%v changes of disputes were counted", counted)
+	}
+}
+
+// TestTemporaryDeclineKeepsTheHold: the buyer pays the same hold again, and is charged once.
+func TestTemporaryDeclineKeepsTheHold(t *testing.T) {
+	t.Parallel()
+	e, id, fake := overStripe(t, fastStripe, fakestripe.Config{})
+	h := hold(t, e, id, "A-1")
+	_, err := e.Book(t.Context(), payStripe(h, "pm_card_chargeDeclinedIssuerNotAvailable"))
+	if declined, ok := errors.AsType[*engine.PaymentDeclinedError](err); !ok || !declined.StillHeld || payment.DeclineCode(declined.Reason) != "try_again" {
+		t.Fatal(err)
+	}
+	b := must(e.Book(t.Context(), payStripe(h, "pm_card_visa")))(t)
+	wantMoney(t, e, b, engine.PaymentCaptured, 0)
+	if total := fake.Totals(); total.Captured.Count != 1 || total.Authorized.Count != 0 {
+		t.Errorf("%+v", total)
+	}
+}
+
+// TestChargebackLowersWhatTheShopOwes: a refund that the shop has not paid out yet is not paid a second time.
+func TestChargebackLowersWhatTheShopOwes(t *testing.T) {
+	t.Parallel()
+	e, id := open(t, engine.Config{Groups: 1, Payments: map[string]payment.Provider{"external": must(payment.NewExternal())(t)}})
+	r := bookRequest(hold(t, e, id, "A-1", "A-2"), `{"reference":"order-1"}`)
+	r.PaymentMethod = "external"
+	b := must(e.Book(t.Context(), r))(t)
+	want := func(owed, net int64) {
+		t.Helper()
+		enginetest.Drain(t, e)
+		if l := must(e.BookingByID(t.Context(), b.BookingID))(t).Ledger; l.Owed != owed || l.Net != net {
+			t.Errorf("want %d owed and %d net: %+v", owed, net, l)
+		}
+	}
+	cancelSeats(t, e, b, "A-1")
+	recordDispute(t, e, b, payment.DisputeOpen, new(euros(4000)))
+	want(0, 5000)
+	recordDispute(t, e, b, payment.DisputeLost, nil)
+	want(1000, 5000)
+	must(e.PayOut(t.Context(), engine.PayoutRequest{BookingID: b.BookingID}))(t)
+	want(0, 5000)
+	cancelSeats(t, e, b)
+	want(5000, 0)
+}
+
+// TestDisputeOfSeveralNights: a lost dispute cancels all nights, and only the undisputed part is refunded.
+func TestDisputeOfSeveralNights(t *testing.T) {
+	t.Parallel()
+	e := start(t, engine.Config{Groups: 2})
+	var items []engine.ItemRequest
+	for _, at := range []string{"18:00", "19:00", "20:00"} {
+		id := enginetest.Hall(t, e, func(s *engine.EventSpec) { s.ShowTime, s.CancelOnDispute = at, payment.DisputeLost })
+		items = append(items, engine.ItemRequest{EventID: id, SeatIDs: []string{"A-1"}})
+	}
+	b := book(t, e, must(e.Hold(t.Context(), engine.HoldRequest{HolderID: "ann", Items: items}))(t))
+	wantMoney(t, e, b, engine.PaymentCaptured, 0)
+	recordDispute(t, e, b, payment.DisputeLost, new(euros(5000)))
+	wantMoney(t, e, b, engine.PaymentChargedBack, 13000)
+	for _, it := range items {
+		hold(t, e, it.EventID, "A-1")
+	}
+	recordDispute(t, e, b, payment.DisputeWon, nil)
+	wantMoney(t, e, b, engine.PaymentRefunded, 18000)
+}

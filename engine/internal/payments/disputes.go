@@ -1,0 +1,190 @@
+package payments
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"log/slog"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/fingerprint"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/publicid"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/dispute"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Withheld tells staff why a refund waits.
+const Withheld = "the payment is disputed, so the bank has returned the money: do not refund the buyer another way"
+
+var statuses = map[payment.DisputeStatus]dispute.Status{payment.DisputeOpen: dispute.Open, payment.DisputeWon: dispute.Won, payment.DisputeLost: dispute.Lost}
+
+// StatusNames has the public names of the states of a dispute.
+var StatusNames = [...]payment.DisputeStatus{dispute.Open: payment.DisputeOpen, dispute.Won: payment.DisputeWon, dispute.Lost: payment.DisputeLost}
+
+func newDisputeCounter() *prometheus.CounterVec {
+	c := prometheus.NewCounterVec(prometheus.CounterOpts{
+		Namespace: "usher", Name: "disputes_total", Help: "Chargebacks that this node has recorded, by their new status: open, won or lost.",
+	}, []string{"status"})
+	for status := range statuses {
+		c.WithLabelValues(string(status)) // so that the first one is an increase
+	}
+	return c
+}
+
+// DisputeMetric returns the metric of disputes.
+func (s *Service) DisputeMetric() prometheus.Collector { return s.disputes }
+
+// DisputeCommand returns the command that records a report. It cancels the booking if the event's settings say so, but not
+// once the event has begun: a buyer who was there would get a refund if the dispute is won.
+func (s *Service) DisputeCommand(ref *catalog.Event, r *dispute.Report) *shard.RecordDispute {
+	when := ref.Settings.CancelOnDispute
+	cancel := when != "" && (r.Status == dispute.Lost || r.Status == statuses[when])
+	return &shard.RecordDispute{Report: *r, Cancel: cancel && s.Wall().Before(ref.Settings.StartsAt)}
+}
+
+// AfterDispute tells operators of a dispute's new status, and the other groups of a bundle of its cancellation.
+func (s *Service) AfterDispute(ctx context.Context, ref *catalog.Event, r *dispute.Report, res *shard.Result) {
+	booking := ""
+	if res.Number != 0 {
+		booking = ref.BookingID(res.Number)
+		s.Bundles.TellOfBooking(ctx, ref.Group, ref.No, res.Number)
+	}
+	if res.Changed() == 0 || res.Replayed {
+		return
+	}
+	s.disputes.WithLabelValues(string(StatusNames[r.Status])).Inc()
+	level := slog.LevelWarn
+	if r.Status == dispute.Won {
+		level = slog.LevelInfo
+	}
+	s.Logger.Log(ctx, level, "usher: checkout: a dispute is "+string(StatusNames[r.Status]), "event", ref.ID, "booking", booking, "method", r.Method,
+		"payment", r.PaymentID, "dispute", r.ID, "amount", payment.Money{Amount: r.Amount, Currency: string(r.Currency[:])}.String(), "reason", r.Reason)
+}
+
+// DisputeRequest has the fields of engine.DisputeRequest.
+type DisputeRequest struct {
+	BookingID, DisputeID string
+	Status               payment.DisputeStatus
+	PaymentID            string
+	Amount               *payment.Money
+	Reason               string
+	IdempotencyKey       string
+}
+
+// Check rejects what is invalid whatever the booking.
+func (q *DisputeRequest) Check() error {
+	if q.Status == "" {
+		return input.Invalid("status", "is required")
+	}
+	if q.Amount != nil && q.Amount.Amount <= 0 {
+		return input.Invalid("amount", "must be more than 0")
+	}
+	return cmp.Or(input.CheckText("dispute_id", q.DisputeID), checkStatus(q.Status), input.CheckPrintable("reason", q.Reason, dispute.MaxText))
+}
+
+func checkStatus(s payment.DisputeStatus) error {
+	if _, ok := statuses[s]; !ok && s != "" {
+		return input.Invalid("status", "%q is not open, won or lost", s)
+	}
+	return nil
+}
+
+// Report returns what a request says about a booking's dispute. Fields that it omits keep their values.
+func (q *DisputeRequest) Report(v txn.View, booking uint32) (r dispute.Report, err error) {
+	st, e := v.Seats(), v.Inventory()
+	if !st.BookingIsShown(v.No, booking) {
+		return r, inventory.ErrUnknownBooking
+	}
+	for _, n := range append([]uint32{booking}, v.Office.PaymentsOf(v.No, booking)...) {
+		p := dispute.Payment{Event: v.No, Booking: n}
+		method, id, _ := strings.Cut(string(e.BookingPayment(n)), ":")
+		if q.PaymentID != "" && q.PaymentID != id {
+			continue
+		}
+		if at, has := st.Disputes().Find(p, q.DisputeID); at != 0 {
+			r = has.Report
+		} else if r.ID == "" {
+			r = dispute.Report{Payment: p, ID: q.DisputeID, Amount: st.PaidAmount(e.Booking(n)), Currency: e.Booking(n).Currency, Method: method, PaymentID: id}
+		}
+	}
+	switch {
+	case r.ID == "":
+		return r, input.Invalid("payment_id", "%q is not a payment of this booking", q.PaymentID)
+	case r.Amount == 0:
+		return r, input.Invalid("booking_id", "nothing was paid for this booking")
+	case q.Amount != nil && q.Amount.Currency != string(r.Currency[:]):
+		return r, input.Invalid("amount", "must be in %s, like the payment", r.Currency[:])
+	case q.Amount != nil:
+		r.Amount = q.Amount.Amount
+	}
+	r.Status, r.Reason = statuses[q.Status], cmp.Or(q.Reason, r.Reason)
+	return r, nil
+}
+
+// DisputeQuery has the fields of engine.DisputeQuery.
+type DisputeQuery struct {
+	EventID string
+	Status  payment.DisputeStatus
+	After   string
+	Limit   int
+	Scope   *access.Identity
+}
+
+// ListedDispute is a dispute in a list. Shown is the booking that callers see; 0: none.
+type ListedDispute struct {
+	dispute.Record
+	Ref   *catalog.Event
+	Shown uint32
+
+	group    int
+	position string // sorts by age, and says nothing about other organizers' disputes
+}
+
+// ListDisputes returns a page of disputes, the oldest first. They are few, so it reads all.
+func (s *Service) ListDisputes(ctx context.Context, q DisputeQuery) (found []ListedDispute, next string, err error) {
+	const list = "disputes"
+	after, ok := publicid.OpenPosition(q.After, list)
+	if !ok && q.After != "" {
+		return nil, "", input.ErrCursor
+	}
+	if err := checkStatus(q.Status); err != nil {
+		return nil, "", err
+	}
+	err = txn.EachGroup(ctx, s.Replicas, func(group int) error {
+		return s.Replicas.Reader(group).View(func(st *shard.State) {
+			for _, r := range st.Disputes().All() {
+				id := st.Facts(r.Event).ID
+				if q.EventID != "" && id != q.EventID || !q.Scope.Reaches(id) || q.Status != "" && r.Status != statuses[q.Status] {
+					continue
+				}
+				if at := positionOf(r, id); at > string(after) {
+					found = append(found, ListedDispute{Record: *r, Shown: cmp.Or(st.PaidFor(r.Event, r.Booking), r.Booking), group: group, position: at})
+				}
+			}
+		})
+	})
+	slices.SortFunc(found, func(a, b ListedDispute) int { return strings.Compare(a.position, b.position) })
+	if len(found) > q.Limit {
+		found = found[:q.Limit]
+		next = publicid.SealPosition([]byte(found[q.Limit-1].position), list)
+	}
+	for i := 0; i < len(found) && err == nil; i++ {
+		found[i].Ref, err = s.catalog.ByNumber(ctx, found[i].group, found[i].Event)
+	}
+	return found, next, err
+}
+
+func positionOf(r *dispute.Record, eventID string) string {
+	sum := fingerprint.Sum("dispute", eventID, r.PaymentID, r.ID, strconv.Itoa(int(r.Booking)))
+	return string(append(binary.BigEndian.AppendUint64(nil, uint64(r.OpenedAt)), sum[:8]...))
+}

@@ -1,0 +1,88 @@
+package stripe
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"strconv"
+	"time"
+
+	stripego "github.com/stripe/stripe-go/v84"
+
+	"github.com/usherhq/usher/engine/payment"
+)
+
+// disputesFor is how long after its creation a dispute is polled. Banks decide within about three months.
+const disputesFor = 180 * 24 * time.Hour
+
+var _ payment.DisputeLister = (*Provider)(nil)
+
+// Disputes lists the disputes of an intent, or those of the last 180 days. A restricted key needs permission to read them.
+func (p *Provider) Disputes(ctx context.Context, paymentID string) (all []payment.Dispute, err error) {
+	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)
+	defer cancel()
+	field, value := "payment_intent", paymentID
+	if paymentID == "" {
+		field, value = "created[gte]", strconv.FormatInt(time.Now().Add(-disputesFor).Unix(), 10)
+	}
+	disputeID := func(d *stripego.Dispute) string { return d.ID }
+	for d, err := range list(ctx, p.api(), "/v1/disputes", disputeID, field, value, "expand[0]", "data.payment_intent") {
+		if err != nil {
+			return nil, asError("list disputes", err)
+		}
+		status := disputeStatus(d)
+		if status == "" || d.PaymentIntent == nil {
+			continue
+		}
+		out := payment.Dispute{
+			ID: d.ID, PaymentID: d.PaymentIntent.ID, Charge: d.PaymentIntent.Metadata[metaCharge], Status: status,
+			Amount: fromStripe(d.Amount, d.Currency), Reason: string(d.Reason),
+		}
+		if d.EvidenceDetails != nil && d.EvidenceDetails.DueBy > 0 {
+			out.RespondBy = time.Unix(d.EvidenceDetails.DueBy, 0)
+		}
+		all = append(all, out)
+	}
+	return all, nil
+}
+
+// disputeStatus returns "" for what has moved no money: an inquiry, or a dispute that was prevented without a payment.
+func disputeStatus(d *stripego.Dispute) payment.DisputeStatus {
+	switch d.Status {
+	case stripego.DisputeStatusNeedsResponse, stripego.DisputeStatusUnderReview:
+		return payment.DisputeOpen
+	case stripego.DisputeStatusWon:
+		return payment.DisputeWon
+	case stripego.DisputeStatusLost:
+		return payment.DisputeLost
+	case stripego.DisputeStatusPrevented:
+		switch len(d.BalanceTransactions) {
+		case 1: // withdrawn
+			return payment.DisputeLost
+		case 2: // and reinstated
+			return payment.DisputeWon
+		}
+	}
+	return ""
+}
+
+func readDispute(raw json.RawMessage) (payment.Notice, error) {
+	var d stripego.Dispute
+	if err := json.Unmarshal(raw, &d); err != nil || d.ID == "" {
+		return payment.Notice{}, errors.New("it has no dispute")
+	}
+	if d.PaymentIntent == nil || d.PaymentIntent.ID == "" {
+		return payment.Notice{}, nil
+	}
+	return payment.Notice{Payment: payment.Payment{ID: d.PaymentIntent.ID, Disputed: true}}, nil
+}
+
+func isDisputed(e *stripego.Error) bool {
+	return e.Code == stripego.ErrorCodeChargeDisputed || e.Code == stripego.ErrorCodeRefundDisputedPayment
+}
+
+// wasOvertaken reports whether Stripe withdrew a pending refund because the buyer disputed the payment. That is not a failure for
+// staff to make up for, and the refund is made again if the dispute is won.
+func wasOvertaken(r *stripego.Refund) bool {
+	return hasFailed(r) && r.FailureReason == "charge_for_pending_refund_disputed"
+}

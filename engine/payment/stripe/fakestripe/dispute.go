@@ -1,0 +1,78 @@
+package fakestripe
+
+import (
+	"fmt"
+	"net/url"
+	"slices"
+	"time"
+)
+
+// dispute is a Dispute. Server.mu guards the fields.
+type dispute struct {
+	status string
+	amount int64
+	dueBy  int64 // unix seconds
+}
+
+// SetDispute opens the dispute of a captured intent, or changes it. status is Stripe's, such as "needs_response", "won" or
+// "lost". As at Stripe, a chargeback makes pending refunds fail.
+func (s *Server) SetDispute(intentID, status string, amount int64) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	pi := s.intents[intentID]
+	if pi == nil || pi.status != succeeded {
+		return fmt.Errorf("fakestripe: intent %s cannot be disputed", intentID)
+	}
+	s.setDispute(pi, status, amount)
+	return nil
+}
+
+func (s *Server) setDispute(pi *intent, status string, amount int64) {
+	kind := "charge.dispute.updated"
+	if pi.dispute == nil {
+		kind, pi.dispute = "charge.dispute.created", &dispute{dueBy: time.Now().AddDate(0, 0, 7).Unix()}
+	} else if status == "won" || status == "lost" {
+		kind = "charge.dispute.closed"
+	}
+	pi.dispute.status, pi.dispute.amount = status, amount
+	for _, r := range pi.refunds {
+		if r.status == refundPending && pi.inDispute() {
+			r.status, r.why = refundFailed, "charge_for_pending_refund_disputed"
+			s.sendRefundEvent("refund.failed", pi, r)
+		}
+	}
+	s.event(kind, pi, pi.disputeObject(pi.id))
+}
+
+// inDispute reports whether a chargeback is open.
+func (pi *intent) inDispute() bool {
+	return pi.dispute != nil && (pi.dispute.status == "needs_response" || pi.dispute.status == "under_review")
+}
+
+// refusesAsDisputed reports whether a dispute prevents a refund of amount.
+func (pi *intent) refusesAsDisputed(amount int64) bool {
+	return pi.inDispute() || pi.dispute != nil && pi.dispute.status == "lost" && amount > pi.amount-pi.refunded()-pi.dispute.amount
+}
+
+func (pi *intent) disputeObject(intent any) map[string]any {
+	return map[string]any{
+		"id": "dp_" + pi.id, "object": "dispute", "amount": pi.dispute.amount, "currency": pi.currency, "status": pi.dispute.status,
+		"reason": "fraudulent", "charge": pi.charge, "payment_intent": intent, "evidence_details": map[string]any{"due_by": pi.dispute.dueBy},
+	}
+}
+
+// listDisputes returns the disputes of one intent or of all, in one page.
+func (s *Server) listDisputes(query url.Values) response {
+	data := []any{}
+	for _, pi := range slices.Backward(s.order) {
+		if id := query.Get("payment_intent"); pi.dispute == nil || id != "" && id != pi.id {
+			continue
+		}
+		var intent any = pi.id
+		if query.Get("expand[0]") == "data.payment_intent" {
+			intent = pi.object(chargeID)
+		}
+		data = append(data, pi.disputeObject(intent))
+	}
+	return done("", map[string]any{"object": "list", "url": "/v1/disputes", "has_more": false, "data": data})
+}

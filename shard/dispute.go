@@ -1,0 +1,195 @@
+package shard
+
+import (
+	"github.com/usherhq/usher/shard/dispute"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/journal"
+	"github.com/usherhq/usher/shard/opcode"
+)
+
+// RecordDispute records a chargeback, or its outcome.
+//
+// Cancellations, moves and resales know nothing of disputes: they add their refunds to the payment's checkout. The checkout's
+// driver sends no refund while CheckoutInfo.Disputes withholds it. After a loss it makes sure that the refund was not sent
+// before, and reports ReportCovered: the chargeback then replaces the refund, up to its amount. After a win the refund is sent.
+type RecordDispute struct {
+	dispute.Report
+	Cancel bool // if the report is news, cancel the booking too
+	Key    inventory.Key
+}
+
+var opRecordDispute = opcode.Define[RecordDispute](opcode.Op{Number: 165, Since: TicketsVersion})
+
+func (*RecordDispute) Op() *opcode.Op                         { return opRecordDispute }
+func (c *RecordDispute) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
+
+func (c *RecordDispute) Fields(f *fields.Fields) {
+	f.Nested(&c.Report, 8*dispute.MaxText)
+	f.Flags(&c.Cancel)
+	keyField(f, &c.Key)
+}
+
+// apply is idempotent. out.Count is 1 if the dispute's status has changed, and out.Number is the booking that callers see, or 0.
+// The error is ErrPaymentOpen while the payment may still get a booking.
+func (c *RecordDispute) apply(s *State, now int64, out *Result) {
+	s.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
+		if out.Err = c.refuse(s, e); out.Err != nil {
+			return
+		}
+		out.Number = s.shownBooking(c.Payment)
+		n, r := s.disputes.Find(c.Payment, c.ID)
+		if n != 0 && !r.ChangedBy(&c.Report) {
+			return
+		}
+		s.beginFeed()
+		if n == 0 {
+			r.OpenedAt = now
+		}
+		if r.Status != c.Status {
+			if out.Count = 1; c.Status != dispute.Open {
+				r.ClosedAt = max(now, 1)
+			}
+		}
+		r.Report = c.Report
+		uncovered := max(r.Covered-r.Lost(), 0)
+		r.Covered -= uncovered
+		s.disputes.Put(n, r, s.gen)
+		s.oweAgain(now, e, c.Payment, uncovered)
+		if at := s.checkoutOfPayment(c.Payment); s.checkouts.Get(at) != nil {
+			s.changes.add(at) // for its driver
+		}
+		if c.Booking == 0 {
+			return
+		}
+		if c.Cancel {
+			s.cancelAndRefund(now, e, out.Number)
+		}
+		s.noteChangeAll(now, e, out.Number, inventory.ChangeDisputed, nil)
+	})
+}
+
+func (c *RecordDispute) refuse(s *State, e *inventory.Event) error {
+	switch {
+	case !c.Valid() || c.RespondBy > maxStamp || s.version < TicketsVersion:
+		return inventory.ErrBadRequest
+	case !s.hasPayment(c.Payment), c.Booking != 0 && !s.bookingIsShown(e, s.shownBooking(c.Payment)):
+		return inventory.ErrUnknownBooking
+	}
+	if r := s.checkouts.Get(s.checkoutOfPayment(c.Payment)); c.Booking == 0 && r != nil &&
+		(r.booking != 0 || r.state == CheckoutPaying || r.state == CheckoutLapsed || r.state == CheckoutDeclined) {
+		return ErrPaymentOpen
+	}
+	return nil
+}
+
+// Disputes returns the group's disputes, for reading.
+func (s *State) Disputes() *dispute.Table { return &s.disputes }
+
+func (s *State) hasPayment(p dispute.Payment) bool {
+	e := s.Live(p.Event)
+	return e != nil && p.Booking <= e.Bookings() && p.Hold <= e.LastHold()
+}
+
+// shownBooking returns the booking that a payment is for; 0: it has none.
+func (s *State) shownBooking(p dispute.Payment) uint32 {
+	if of := s.PaidFor(p.Event, p.Booking); of != 0 {
+		return of
+	}
+	return p.Booking
+}
+
+// checkoutOfPayment returns the number of a payment's checkout, which may be 0 or forgotten.
+func (s *State) checkoutOfPayment(p dispute.Payment) uint32 {
+	if p.Booking != 0 {
+		return s.at(p.Event).Booking(p.Booking).Checkout
+	}
+	c, _ := s.CheckoutTry(p.Event, p.Hold, p.Try)
+	return c.Number
+}
+
+// disputeKey identifies the checkout's payment among the disputes.
+func (r *checkout) disputeKey() dispute.Payment {
+	if r.booking != 0 {
+		return dispute.Payment{Event: r.event, Booking: r.booking}
+	}
+	return dispute.Payment{Event: r.event, Hold: r.hold, Try: r.try}
+}
+
+// describe returns checkout n with its disputes.
+func (s *State) describe(n uint32, r *checkout) CheckoutInfo {
+	c := r.info(n)
+	c.Disputes = s.disputes.Totals(r.disputeKey())
+	return c
+}
+
+// covered returns how much of the refunds of a booking record chargebacks have replaced.
+func (s *State) covered(e *inventory.Event, n uint32) int64 {
+	return s.disputes.Totals(dispute.Payment{Event: e.No(), Booking: n}).Covered
+}
+
+// coverRefund lets lost disputes replace the current refund, as far as they reach. It ignores reports about an earlier state.
+func (s *State) coverRefund(t *step) {
+	r, key := &t.r, t.r.disputeKey()
+	if d := s.disputes.Totals(key); d.Open || d.Credit == 0 || t.settle.Step != r.returned || t.settle.Amount != d.Covered {
+		return
+	}
+	if r.state == CheckoutUnwinding { // its driver refunds whatever remains
+		s.disputes.Cover(key, s.disputes.Totals(key).Credit, s.gen)
+		s.changes.add(t.n)
+		return
+	}
+	if r.refunding -= s.disputes.Cover(key, r.refunding, s.gen); r.refunding == 0 {
+		r.refunding, r.next = r.next, 0
+	}
+	money := inventory.MoneyReturning
+	if r.refunding == 0 {
+		money = inventory.MoneyTaken
+		r.finish(t.now, CheckoutCaptured)
+	}
+	s.putCheckout(t.n, *r)
+	s.noteChangeAll(t.now, s.own(r.event), r.booking, inventory.ChangeDisputed, func(b *inventory.Booking) { b.Money = money })
+	if of := s.PaidFor(r.event, r.booking); of != 0 {
+		s.noteChange(t.now, s.own(r.event), of, inventory.ChangeDisputed, nil)
+	}
+}
+
+// oweAgain restores refunds that a chargeback had replaced before it was reversed.
+func (s *State) oweAgain(now int64, e *inventory.Event, p dispute.Payment, amount int64) {
+	n := s.checkoutOfPayment(p)
+	r := s.checkouts.Get(n)
+	if amount == 0 || r == nil && p.Booking == 0 || r != nil && r.state == CheckoutUnwinding {
+		return
+	}
+	if p.Booking == 0 {
+		next := *r
+		next.unwind(r.reason)
+		next.taken = true
+		s.putCheckout(n, next)
+		return
+	}
+	if r == nil {
+		rebuilt := s.checkoutFrom(now, e, p.Booking)
+		if e.Booking(p.Booking).Bundle != 0 { // a part knows only its share, and a bundle is refunded in one step
+			rebuilt.returned = max(rebuilt.returned, rebuilt.amount-s.journaled(e, p.Booking, journal.Kept)-s.covered(e, p.Booking)-amount)
+		}
+		n = s.newCheckout(rebuilt)
+		r = s.checkouts.Get(n)
+	}
+	next := *r
+	switch amount = min(amount, next.refundable()-s.covered(e, p.Booking)); {
+	case amount <= 0:
+	case next.state == CheckoutRefunding:
+		next.next += amount
+	default:
+		next.state, next.endedAt, next.refunding = CheckoutRefunding, 0, amount
+	}
+	s.putCheckout(n, next)
+	for _, part := range s.bookedTogether(e, p.Booking) {
+		s.own(part.Event).Amend(part.Booking, func(b *inventory.Booking) {
+			if b.Checkout = n; next.state == CheckoutRefunding {
+				b.Money = inventory.MoneyReturning
+			}
+		})
+	}
+}

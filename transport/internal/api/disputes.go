@@ -1,0 +1,46 @@
+package api
+
+import (
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/bodies"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/scope"
+)
+
+func (a *API) disputeRoutes() []Route {
+	e := a.Engine
+	record, list := backend.Method(e, "RecordDispute", e.Core.RecordDispute), backend.Method(e, "Disputes", e.Core.Disputes)
+	return []Route{
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/disputes", access.Run, scope.Booking, readDispute, record, bookingReply),
+		dispatch.Define("GET", "/v1/disputes", access.Run, disputesInScope, readDisputeQuery, list, ok).Costly(),
+	}
+}
+
+func readDispute(c *Request) engine.DisputeRequest {
+	body := c.Body()
+	r := engine.DisputeRequest{
+		BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey(), DisputeID: body.Text("dispute_id"),
+		Status:    request.Choice(body, "status", payment.DisputeOpen, payment.DisputeWon, payment.DisputeLost),
+		PaymentID: body.OptionalText("payment_id"), Reason: body.OptionalText("reason"),
+	}
+	if body.Has("amount") {
+		r.Amount = new(bodies.Money(body.Object("amount")))
+	}
+	return r
+}
+
+func readDisputeQuery(c *Request) engine.DisputeQuery {
+	q := c.Query()
+	query := engine.DisputeQuery{EventID: q.Text("event_id"), Status: payment.DisputeStatus(q.Text("status")), Scope: c.Caller.Identity}
+	query.After, query.Limit = q.Page()
+	c.Consistency()
+	return query
+}
+
+func disputesInScope(c *Request, q engine.DisputeQuery) error {
+	return scope.CheckFilter(c.Caller.Identity, q.EventID)
+}
