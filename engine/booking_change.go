@@ -57,10 +57,6 @@ func (e *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, e
 			return Booking{}, err
 		}
 	}
-	codes, err := resolvePlaces(ref, r.SeatIDs, r.Areas)
-	if err != nil {
-		return Booking{}, err
-	}
 	if r.keeps() { // the group must follow the rules that keep a journal
 		if err := e.replicas.AwaitVersion(ctx, shard.TicketsVersion, "cancellations that keep money"); err != nil {
 			return Booking{}, err
@@ -69,12 +65,17 @@ func (e *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, e
 			return Booking{}, err
 		}
 	}
+	fields, numbered := placeFields(r.BookingID, r.SeatIDs, r.Areas, r.keepFields()...)
 	return commit(ctx, txn.Op[Booking]{
-		Event: ref, Key: idempotencyKey(ctx, "cancel", r.IdempotencyKey), Fields: append(placeFields(r.BookingID, codes), r.keepFields()...),
+		Event: ref, Key: idempotencyKey(ctx, "cancel", r.IdempotencyKey), Fields: fields, NumberedFields: numbered,
 		Idempotent: whole, Optimistic: !whole || r.keeps(),
 		MaxTries: MaxSeatsPerHold, // each place may be cancelled by a request of its own, all at once
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+			codes, err := resolvePlaces(ref, r.SeatIDs, r.Areas)
 			cancel := &shard.CancelSeats{Event: ref.No, Booking: n, Seats: codes, Key: key}
+			if err != nil {
+				return nil, err
+			}
 			if whole {
 				return cancel, txn.Local(ctx, ref, func(v txn.View) (err error) {
 					cancel.Keep, err = billing.ToKeep(v, n, billing.WholeBooking, r.Keep, r.KeepAll)
@@ -150,10 +151,6 @@ func (e *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking, e
 	if err != nil {
 		return Booking{}, err
 	}
-	b, err := readBooking(ctx, ref, n, txn.Fresh, false)
-	if err != nil {
-		return Booking{}, err
-	}
 	cmd := &boxoffice.ChangeOrder{Event: ref.No, Booking: n}
 	c, d := &cmd.Change, orders.Details{Names: r.Names, Metadata: r.Metadata}
 	if c.SetReference = r.OrderReference != nil; c.SetReference {
@@ -163,16 +160,19 @@ func (e *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking, e
 		d.Email = *r.Email
 	}
 	c.NoNames, c.NoFree = r.NoNames, r.NoMetadata
-	if c.Order, err = orders.Convert(ctx, e.catalog, &d, seatsToName(b.EventID, b.SeatIDs, b.Items)); err != nil {
-		return Booking{}, err
-	}
 	request, err := json.Marshal(r)
 	if err != nil {
 		return Booking{}, err
 	}
 	return commit(ctx, txn.Op[Booking]{
 		Event: ref, Key: idempotencyKey(ctx, "change order", r.IdempotencyKey), Fields: []string{string(request)},
-		Command: txn.Keyed(cmd, &cmd.Key),
+		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+			b, err := readBooking(ctx, ref, n, txn.Fresh, false)
+			if cmd.Key = key; err == nil {
+				c.Order, err = orders.Convert(ctx, e.catalog, &d, seatsToName(b.EventID, b.SeatIDs, b.Items))
+			}
+			return cmd, err
+		},
 		Rejected: func(_ *catalog.Event, res *shard.Result) error {
 			if errors.Is(res.Err, inventory.ErrBadRequest) {
 				return orders.ErrTooLarge

@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/billing"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/records"
 	"github.com/usherhq/usher/engine/internal/tickets"
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/raftfsm/command"
@@ -102,14 +103,28 @@ func (e *Engine) CheckIn(ctx context.Context, r CheckinRequest) (Checkin, error)
 	}
 	return commit(ctx, txn.Op[Checkin]{
 		Event: ref, Key: idempotencyKey(ctx, "check-in", r.IdempotencyKey),
-		Command: func(_ *catalog.Event, key inventory.Key) (command.Command, error) {
+		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			cmd.Once = key.Hash
-			return cmd, nil
+			return cmd, checkOtherEvents(WithConsistency(ctx, Linearizable), ref, cmd.Ticket, cmd.Once)
 		},
 		Rejected: func(ref *catalog.Event, res *shard.Result) error { return checkedInError(ctx, ref, res) },
 		ReadBack: func(ref *catalog.Event, res *shard.Result) (Checkin, error) {
 			return localCheckin(ctx, ref, res.Number)
 		},
+	})
+}
+
+// checkOtherEvents returns ErrTicketEnded for a ticket that its own event takes for valid, although its multi-event booking is
+// cancelled. The retry of a check-in, with the hash once, passes.
+func checkOtherEvents(ctx context.Context, ref *catalog.Event, t boxoffice.TicketRef, once [16]byte) error {
+	if cancelled, err := records.CancelledElsewhere(ctx, records.Ref{Event: ref, Number: t.Booking}); !cancelled {
+		return err
+	}
+	return txn.Local(ctx, ref, func(v txn.View) error {
+		if in, used := v.Office.CheckinOf(t); used && in.Once == once || v.Office.RefuseTicket(t) != nil {
+			return nil
+		}
+		return ErrTicketEnded
 	})
 }
 
@@ -221,7 +236,8 @@ type GuestPage struct {
 // cancelled event has none. Errors: ErrUnknownEvent, ErrUnknownSection, *InvalidError, read errors.
 func (e *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
 	invalid := input.PageLimit(&q.Limit)
-	return read(ctx, e, catalog.EventID(q.EventID), func(v txn.View, _ uint32) (GuestPage, error) {
+	bundled := make(map[string]records.Ref) // by booking id
+	page, err := read(ctx, e, catalog.EventID(q.EventID), func(v txn.View, _ uint32) (GuestPage, error) {
 		found, next, err := e.doorLists.List(v, q.Sections, q.After, q.Limit)
 		page := GuestPage{Items: make([]Guest, len(found)), Next: next}
 		paid := make(map[uint32][]boxoffice.Place) // by booking
@@ -231,7 +247,9 @@ func (e *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
 				if places, err = billing.PaidPlaces(v, t.Booking); err != nil {
 					break
 				}
-				paid[t.Booking] = places
+				if paid[t.Booking] = places; v.Inventory().Booking(t.Booking).Bundle != 0 {
+					bundled[v.BookingID(t.Booking)] = records.Ref{Event: v.Event, Number: t.Booking}
+				}
 			}
 			in, _ := v.Office.CheckinOf(t)
 			page.Items[i] = Guest{
@@ -241,4 +259,12 @@ func (e *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
 		}
 		return page, err
 	}, invalid)
+	for id, b := range bundled {
+		if cancelled, err := records.CancelledElsewhere(ctx, b); err != nil {
+			return GuestPage{}, err
+		} else if cancelled {
+			page.Items = slices.DeleteFunc(page.Items, func(g Guest) bool { return g.BookingID == id })
+		}
+	}
+	return page, err
 }

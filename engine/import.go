@@ -102,7 +102,7 @@ func (e *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]ImportR
 	if err := e.replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "imports"); err != nil {
 		return nil, err
 	}
-	m := importer{e: e, results: make([]ImportResult, len(r.Items)), seen: make(map[[2]string]int)}
+	m := importer{e: e, results: make([]ImportResult, len(r.Items)), seen: make(map[[2]string]int), events: make(map[string]*catalog.Event)}
 	for i := range r.Items {
 		ref, b, err := m.prepare(ctx, i, &r.Items[i])
 		switch {
@@ -111,7 +111,7 @@ func (e *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]ImportR
 		case OutcomeOf(err) == OutcomeUnknown || errors.Is(err, ErrStarting) || errors.Is(err, ErrNoQuorum) || ctx.Err() != nil:
 			return nil, err
 		default:
-			m.results[i] = ImportResult{Status: ImportFailed, Err: err}
+			m.results[i] = m.rejected(ctx, &r.Items[i], err)
 		}
 	}
 	for done, b := range m.batches {
@@ -132,7 +132,8 @@ type importer struct {
 	e       *Engine
 	results []ImportResult
 	batches []*importBatch
-	seen    map[[2]string]int // items by event and order reference
+	seen    map[[2]string]int         // items by event and order reference
+	events  map[string]*catalog.Event // by id, as their leaders had them when the import began
 }
 
 // importBatch has items of one event that the log takes together.
@@ -143,9 +144,46 @@ type importBatch struct {
 	size    int
 }
 
+// event finds an event, and catches up with its leader once, so that a lagging node rejects no item from old state.
+func (m *importer) event(ctx context.Context, id string) (ref *catalog.Event, err error) {
+	if ref = m.events[id]; ref != nil {
+		return ref, nil
+	}
+	if ref, err = m.e.catalog.Visible(ctx, id); err == nil {
+		ref, err = m.e.catalog.Current(ctx, ref)
+	}
+	if err == nil {
+		m.events[id] = ref
+	}
+	return ref, err
+}
+
+// rejected returns the result of an item that prepare has rejected. It exists if it was imported before its event was cancelled,
+// or before its seats were renamed or removed.
+func (m *importer) rejected(ctx context.Context, it *ImportItem, why error) ImportResult {
+	result, ref := ImportResult{Status: ImportFailed, Err: why}, m.events[it.EventID]
+	if ref == nil {
+		return result
+	}
+	seats, unresolved := resolvePlaces(ref, it.SeatIDs, it.Areas)
+	renamed := ref.Chart.Shown() != ref.Chart && (errors.Is(unresolved, ErrUnknownSeat) || errors.Is(unresolved, ErrUnknownArea))
+	order, err := orders.Convert(ctx, m.e.catalog, &orders.Details{OrderReference: it.OrderReference}, nil)
+	if err != nil || !renamed && !errors.Is(why, ErrEventCancelled) {
+		return result
+	}
+	_ = txn.Local(ctx, ref, func(v txn.View) error { // after an error the item has failed
+		n, what := v.Office.Known(v.No, &boxoffice.ImportedBooking{Import: shard.Import{Seats: seats}, Order: order})
+		if n != 0 && (renamed || what == boxoffice.ImportKnown) {
+			result = ImportResult{Status: ImportKnown, BookingID: v.BookingID(n)}
+		}
+		return nil
+	})
+	return result
+}
+
 // prepare checks an item, and converts it to its form in the log.
 func (m *importer) prepare(ctx context.Context, i int, it *ImportItem) (*catalog.Event, *boxoffice.ImportedBooking, error) {
-	ref, err := m.e.catalog.Visible(ctx, it.EventID)
+	ref, err := m.event(ctx, it.EventID)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -22,7 +22,7 @@ import (
 // Errors of moves.
 var (
 	ErrPaymentRequired = errors.New("usher: the new seats cost more") // *PaymentRequiredError has the difference
-	ErrBookingChanged  = boxoffice.ErrBookingChanged                  // while its move was being paid; the payment is refunded
+	ErrBookingChanged  = boxoffice.ErrBookingChanged                  // it was cancelled, or changed while its move was being paid; a payment is refunded
 )
 
 // PaymentRequiredError says how much more the new seats of a booking cost. Nothing was changed.
@@ -62,8 +62,9 @@ type AreaMove struct {
 // Errors: *SeatsUnavailableError; *PaymentRequiredError if the new seats cost more and the request has no payment;
 // *PaymentDeclinedError, *PaymentFailedError and *PaymentPendingError as in Book (retry the request with its
 // idempotency key for the result of a pending one); ErrPaymentOpen while another move of the booking is being paid;
-// ErrBookingChanged; ErrNotOfBooking; ErrUnknownBooking; *UnknownSeatError; *InvalidError, also for a multi-event
+// ErrHoldExpired if the payment took too long; ErrBookingChanged; ErrNotOfBooking; ErrUnknownBooking; *UnknownSeatError; *InvalidError, also for a multi-event
 // booking, and for a part of a table that is sold as a whole; ErrEventCancelled; idempotency and consensus errors.
+// See ErrRemembered for payments that the caller has taken itself.
 func (e *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, error) {
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
 	if err != nil {
@@ -71,9 +72,20 @@ func (e *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, error
 	}
 	res, err := commit(ctx, txn.Op[shard.Result]{
 		Event: ref, Key: idempotencyKey(ctx, "move", r.IdempotencyKey), Fields: r.fields(), Optimistic: true,
+		Prepaid: e.payments.Prepaid(identityFrom(ctx), r.PaymentMethod, r.PaymentOptions),
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			cmd := &boxoffice.MoveBooking{Event: ref.No, Booking: n, Key: key}
 			return cmd, e.planMove(ctx, ref, &r, cmd)
+		},
+		Rejected: func(ref *catalog.Event, res *shard.Result) error {
+			if res.Err != ErrNotOfBooking {
+				return nil
+			}
+			state, err := txn.Cause(ctx, ref, func(v txn.View) (inventory.BookingState, error) { return v.Inventory().Booking(n).State, nil })
+			if state == inventory.BookingCancelled {
+				return boxoffice.ErrBookingCancelled
+			}
+			return err
 		},
 		ReadBack: func(_ *catalog.Event, res *shard.Result) (shard.Result, error) { return *res, nil },
 	})
@@ -127,7 +139,9 @@ func (e *Engine) awaitMovePayment(ctx context.Context, ref *catalog.Event, move 
 			case boxoffice.MoveNotNeeded:
 				return ErrBookingChanged
 			case boxoffice.MoveUnpaid:
-				if c, known := v.Seats().Checkout(info.Checkout); known {
+				if c, known := v.Seats().Checkout(info.Checkout); known && c.Reason == "" && c.State != shard.CheckoutDeclined {
+					return fmt.Errorf("%w: the new seats were not paid for in time", ErrHoldExpired)
+				} else if known {
 					return paymentError(&c)
 				}
 				return declined("", false)

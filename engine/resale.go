@@ -104,13 +104,14 @@ func (e *Engine) changeResale(ctx context.Context, r *ResaleRequest, operation s
 	if err != nil {
 		return Resale{}, err
 	}
-	codes, err := resolvePlaces(ref, r.SeatIDs, r.Areas)
-	if err != nil {
-		return Resale{}, err
-	}
+	fields, numbered := placeFields(r.BookingID, r.SeatIDs, r.Areas)
 	return commit(ctx, txn.Op[Resale]{
-		Event: ref, Key: idempotencyKey(ctx, operation, r.IdempotencyKey), Fields: placeFields(r.BookingID, codes), Optimistic: true,
+		Event: ref, Key: idempotencyKey(ctx, operation, r.IdempotencyKey), Fields: fields, NumberedFields: numbered, Optimistic: true,
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+			codes, err := resolvePlaces(ref, r.SeatIDs, r.Areas)
+			if err != nil {
+				return nil, err
+			}
 			return txn.Get(ctx, ref, func(v txn.View) (command.Command, error) { return plan(v, n, codes, key) })
 		},
 		Rejected: func(ref *catalog.Event, res *shard.Result) error { return checkedInError(ctx, ref, res) },

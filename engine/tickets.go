@@ -159,12 +159,17 @@ func (e *Engine) sign(ctx context.Context, list []Ticket) ([]SignedTicket, error
 // ErrEventCancelled, read errors.
 func (e *Engine) TicketByText(ctx context.Context, text string) (SignedTicket, error) {
 	var t boxoffice.TicketRef
+	var ref *catalog.Event
 	found, err := read(ctx, e, e.ticket(text, &t), func(v txn.View, _ uint32) (Ticket, error) {
+		ref = v.Event
 		if err := v.Office.RefuseTicket(t); err != nil {
 			return Ticket{}, err
 		}
 		return ticketAtDoor(v, t)
 	})
+	if err == nil {
+		err = checkOtherEvents(ctx, ref, t, [16]byte{})
+	}
 	if err != nil {
 		return SignedTicket{}, err
 	}

@@ -161,3 +161,27 @@ func TestBuyersAreLimitedOnceAllNodesAreNew(t *testing.T) {
 	r.IdempotencyKey, r.Best = "three", &engine.BestRequest{Quantity: 51}
 	wantHeldLimit(t, "one seat too many", errOf(e.Hold(eve, r)), 200, 150)
 }
+
+// TestRetriesSpanTheUpgradeToTwoFingerprints: beside older nodes a key has one fingerprint and no rejection is logged.
+func TestRetriesSpanTheUpgradeToTwoFingerprints(t *testing.T) {
+	t.Parallel()
+	m := newMembers(t, "a")
+	e, id := open(t, withExternal(t, m.old(raftfsm.TicketsVersion-1)))
+	b := book(t, e, hold(t, e, id, "B-1", "B-2"))
+	hold(t, e, id, "A-1")
+	cancel := engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"B-2"}, IdempotencyKey: "k"}
+	move := engine.MoveRequest{
+		BookingID: b.BookingID, Seats: map[string]string{"B-1": "A-1"}, PaymentMethod: "external", PaymentOptions: paidAtTheShop, IdempotencyKey: "k",
+	}
+	first := must(e.CancelBooking(t.Context(), cancel))(t)
+	if _, err := e.MoveBooking(t.Context(), move); !errors.Is(err, engine.ErrSeatsUnavailable) || errors.Is(err, engine.ErrRemembered) {
+		t.Errorf("a prepaid move beside older nodes: %v", err)
+	}
+
+	e = reopen(t, e, withExternal(t, m.old(0)))
+	eventually(t, "the cluster's version rises", func() bool { return e.Parts().Replicas.Supports(raftfsm.TicketsVersion) })
+	if again := must(e.CancelBooking(t.Context(), cancel))(t); again.Version != first.Version {
+		t.Errorf("the retry got version %d, want %d", again.Version, first.Version)
+	}
+	wantRefusal(t, "a prepaid move", errOf(e.MoveBooking(t.Context(), move)), engine.ErrRemembered)
+}

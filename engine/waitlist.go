@@ -167,10 +167,10 @@ func (e *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEntry
 	}
 	cmd := &boxoffice.JoinWaitlist{Event: ref.No, Holder: []byte(holder), Offer: int64(ref.Settings.HoldSeconds) * 1000}
 	w := &cmd.Wish
-	if *w, err = waitCriteria(ref, &r); err == nil {
-		err = txn.Local(ctx, ref, func(v txn.View) error { return checkParty(v, &r, w) })
-	}
-	if err != nil {
+	if err := txn.Confirm(ctx, ref, func(ref *catalog.Event) (err error) { // a category keeps its number, even if it is removed
+		*w, err = waitCriteria(ref, &r)
+		return err
+	}); err != nil {
 		return WaitlistEntry{}, err
 	}
 	room, err := e.joinThroughRoom(ctx, ref, &r, cmd)
@@ -183,6 +183,9 @@ func (e *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEntry
 		// A wrong code costs no log entry, and a retry gets its first response even if the code was withdrawn since.
 		Optimistic: cmd.Invitation != "" || !r.Tickets.isEmpty(),
 		Command: func(ref *catalog.Event, key inventory.Key) (_ command.Command, err error) {
+			if err := txn.Local(ctx, ref, func(v txn.View) error { return checkParty(v, &r, w) }); err != nil {
+				return nil, err
+			}
 			cmd.Key = key
 			if cmd.Terms, err = r.Tickets.terms(ctx, ref, r.Quantity); err != nil || cmd.Invitation == "" {
 				return cmd, err
@@ -311,11 +314,14 @@ func waitCriteria(ref *catalog.Event, r *WaitRequest) (boxoffice.Wish, error) {
 	}
 	return boxoffice.Wish{
 		Quantity: uint32(best.Quantity), Category: uint32(best.Category), Accessible: uint32(best.Accessible), Companion: uint32(best.Companion), Apart: best.Apart,
-	}, checkClaimSize(ref, r.Quantity)
+	}, nil
 }
 
-// checkParty rejects a party that no seats of the event could ever suit.
+// checkParty rejects a party that the event's limits do not allow, or that no seats of it could ever suit.
 func checkParty(v txn.View, r *WaitRequest, w *boxoffice.Wish) error {
+	if err := checkClaimSize(v.Event, r.Quantity); err != nil {
+		return err
+	}
 	if plan := v.Inventory().Plan(); plan == nil || w.Possible(plan) {
 		return nil
 	}

@@ -66,7 +66,7 @@ var Numbered = map[uint16]error{
 	315: shard.ErrHasBookings, 316: shard.ErrHasPayments, 317: shard.ErrHasEndings, 318: shard.ErrHasBundles,
 	350: boxoffice.ErrOffering, 351: directory.ErrGroupFull,
 
-	420: inventory.ErrRemembered,
+	420: inventory.ErrRemembered, 421: boxoffice.ErrBookingCancelled,
 }
 
 // byNumber has the numbers in ascending order, but errors that wrap another error come first: they are more

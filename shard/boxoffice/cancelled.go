@@ -19,6 +19,16 @@ import (
 // ErrEventCancelled means that an event was cancelled.
 var ErrEventCancelled = errors.New("usher: the event was cancelled")
 
+// ErrBookingCancelled means that a booking cannot be moved because it is cancelled. It is also an ErrBookingChanged, and an
+// inventory.ErrNotOfBooking.
+var ErrBookingCancelled error = bookingCancelled{}
+
+type bookingCancelled struct{}
+
+func (bookingCancelled) Error() string        { return "usher: the booking is cancelled" }
+func (bookingCancelled) Unwrap() error        { return ErrBookingChanged }
+func (bookingCancelled) Is(target error) bool { return target == inventory.ErrNotOfBooking }
+
 const (
 	// MaxReason is the maximum size in bytes of the reason for which an event was cancelled.
 	MaxReason = 500

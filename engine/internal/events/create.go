@@ -3,6 +3,7 @@
 package events
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/rand"
@@ -60,6 +61,44 @@ func (m *Manager) Create(ctx context.Context, spec *eventspec.Spec, key txn.Key)
 	if err != nil {
 		return nil, nil, err
 	}
+	created, warnings, err := m.create(ctx, set, spec, key)
+	if key.Value == "" || !replicas.IsRejection(err) {
+		return created, warnings, err
+	}
+	created, err = m.createdBefore(ctx, set, key, err)
+	return created, nil, err
+}
+
+// createdBefore returns the settings of the event that an earlier attempt of a rejected request has created, on a chart that was
+// changed since, for example. If there is none, the error is why.
+func (m *Manager) createdBefore(ctx context.Context, set *settings.Settings, key txn.Key, why error) (*settings.Settings, error) {
+	id := set.EventID()
+	var p *directory.Placement
+	var sum [32]byte
+	if err := cmp.Or(m.Replicas.CatchUp(ctx, 0, replicas.Leader), m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+		p = d.Placement(id)
+		sum, _ = d.ChartNamed(set.ChartID)
+	})); err != nil {
+		return nil, err
+	}
+	if p == nil || p.Create.Epoch != keyEpoch(key.Caller, id, key.Value) && (!key.MayRetryAnonymous || p.Create.Epoch != keyEpoch("", id, key.Value)) {
+		return nil, why
+	}
+	first, err := settings.Read(id, p.Create.Meta)
+	if err != nil {
+		return nil, err
+	}
+	if sum != p.Create.Chart { // the seats of channels are stored by their numbers in the chart
+		set.FirstChannels = first.FirstChannels
+	}
+	if meta, err := set.Encode(); err != nil || !bytes.Equal(meta, p.Create.Meta) {
+		return nil, why
+	}
+	return &first, nil
+}
+
+// create is Create for settings that are valid by themselves.
+func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *eventspec.Spec, key txn.Key) (*settings.Settings, []chart.Problem, error) {
 	sum, err := m.Catalog.ChartForEvent(ctx, spec.ChartID)
 	if err != nil {
 		return nil, nil, err

@@ -41,7 +41,7 @@ func Plan(v txn.View, r *Request, cmd *boxoffice.MoveBooking) (err error) {
 	case info.Bundle != 0:
 		return input.Invalid("seats", "cannot be moved, because it is a multi-event booking. Cancel it and book again")
 	case info.State != inventory.BookingBooked:
-		return inventory.ErrNotOfBooking
+		return boxoffice.ErrBookingCancelled
 	}
 	cmd.Hold = info.Hold
 	if cmd.Pairs, err = pairs(ref, r); err != nil {

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/codes"
@@ -46,6 +47,7 @@ func Add(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, k
 	}
 	entries, known := make([]boxoffice.Voucher, len(list)), make(map[string]bool, len(list))
 	ends := ref.Settings.VoucherEnds()
+	var invalid error // it may depend on the event's currency, so it does not stop a retry
 	for i, v := range list {
 		if err := ends.Normalize(&v.Voucher, ""); err != nil {
 			return 0, nil, input.WithPath(fmt.Sprintf("items[%d].", i), err)
@@ -55,8 +57,8 @@ func Add(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, k
 			made = append(made, v)
 		}
 		v.Code = pricing.Code(v.Code)
-		if err := check(&v, ref.Prices.Currency, known[v.Code]); err != nil {
-			return 0, nil, input.WithPath(fmt.Sprintf("items[%d].", i), err)
+		if err := check(&v, ref.Prices.Currency, known[v.Code]); err != nil && invalid == nil {
+			invalid = input.WithPath(fmt.Sprintf("items[%d].", i), err)
 		}
 		known[v.Code], entries[i] = true, entryOf(v.Code, v.Voucher)
 	}
@@ -66,10 +68,12 @@ func Add(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, k
 			return 0, nil, err
 		}
 	}
-	if err := makeRoom(ctx, ref, entries, reserve); err != nil {
-		return 0, nil, err
-	}
-	added, err = commit(ctx, ref, entries, key)
+	added, err = commit(ctx, ref, entries, key, sync.OnceValue(func() error {
+		if invalid != nil {
+			return invalid
+		}
+		return makeRoom(ctx, ref, entries, reserve)
+	}))
 	return added, made, err
 }
 
@@ -133,12 +137,12 @@ func Withdraw(ctx context.Context, ref *catalog.Event, typed []string, key txn.K
 			entries = append(entries, boxoffice.Voucher{Code: code, Withdrawn: true})
 		}
 	}
-	return commit(ctx, ref, entries, key)
+	return commit(ctx, ref, entries, key, func() error { return nil })
 }
 
 // commit sends changes in as many commands as they need, one after the other, so that other commands of the group come between
-// them. It returns how many codes were added or withdrawn.
-func commit(ctx context.Context, ref *catalog.Event, entries []boxoffice.Voucher, key txn.Key) (count int, _ error) {
+// them. It returns how many codes were added or withdrawn. check precedes each command that is not a retry.
+func commit(ctx context.Context, ref *catalog.Event, entries []boxoffice.Voucher, key txn.Key, check func() error) (count int, _ error) {
 	request, operation := fingerprint(entries), key.Operation
 	for from := 0; from < len(entries); from += perCommand {
 		key.Operation = fmt.Sprint(operation, " ", from)
@@ -149,7 +153,7 @@ func commit(ctx context.Context, ref *catalog.Event, entries []boxoffice.Voucher
 				for i := range part {
 					_, part[i].InSettings = ref.Settings.Vouchers[part[i].Code]
 				}
-				return &boxoffice.ChangeVouchers{Event: ref.No, IfVersion: ref.Version, Limit: Max, List: part, Key: key}, nil
+				return &boxoffice.ChangeVouchers{Event: ref.No, IfVersion: ref.Version, Limit: Max, List: part, Key: key}, check()
 			},
 			Result: func(res *shard.Result) int { return int(res.Count) },
 		}, func(_ *catalog.Event, res *shard.Result) error { return res.Err })

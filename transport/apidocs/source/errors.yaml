@@ -85,7 +85,7 @@ http_only:
   status: 400
   title: This operation needs its own HTTP request
   group: Requests
-  cause: 'Websockets and batches cannot carry uploads, streams or anything other than JSON. This excludes storing a chart, CSV and NDJSON lists, and packed seat maps. Batches cannot be nested either.'
+  cause: 'Websockets and batches cannot carry uploads, streams or anything other than JSON. This excludes storing a chart, importing bookings, adding or withdrawing lists of vouchers, adding invitations, provider webhooks, the lists of tickets, invitations and entrants, CSV and NDJSON lists, ticket images, and packed seat maps. Batches cannot be nested either.'
   do: 'Send it as a separate HTTP request.'
 upgrade_required:
   status: 426
@@ -389,7 +389,7 @@ hold_expired:
   status: 410
   title: The hold has expired
   group: Holds and bookings
-  cause: 'The hold expired or was released, so its seats may be gone. `detail` says which.'
+  cause: 'The hold expired or was released, so its seats may be gone. `detail` says which. For a move, the new seats were not paid for in time.'
   do: 'Hold the seats again. If you need more time, extend a hold before its `expires_at`.'
 stale_fencing_token:
   status: 409
@@ -435,7 +435,7 @@ payment_in_progress:
   group: Holds and bookings
   retryable: true
   cause: 'Another payment for the hold is in progress.'
-  do: '[Track that payment](/docs/api/bookings#track-a-payment), or join it by sending its `Idempotency-Key`.'
+  do: '[Track that payment](/docs/api/bookings#track-a-payment), or join it by sending its `Idempotency-Key`. For a [prepaid request](/docs/api/#prepaid-requests) the error is not `retryable`: use a new key.'
 payment_required:
   status: 402
   title: The new seats cost more
@@ -447,7 +447,7 @@ booking_changed:
   status: 409
   title: The booking changed during the move
   group: Holds and bookings
-  cause: 'Some of the booking''s seats were cancelled while the move was being paid for. The booking was not moved, and the payment is refunded automatically.'
+  cause: 'The booking is cancelled, or some of its seats were cancelled while the move was being paid for. The booking was not moved, and a payment that had begun is refunded automatically.'
   do: 'Read the booking, and retry the move if the buyer still wants it.'
 refund_too_high:
   status: 409

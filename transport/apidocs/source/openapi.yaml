@@ -60,7 +60,15 @@ info:
     | delete an event or a chart | is remembered for 24 hours, so a retry does not delete a new one with the same id |
     | store a chart, waiting room requests | is accepted but not needed |
 
-    Rejections are not remembered, because the same request may succeed later. The exception is a declined payment.
+    A retry gets the original status and ids whatever has changed since: seats that were renamed or removed, prices, vouchers, ticket
+    types, a moved booking, a cancelled event. A booking, an event or an entry in the response is shown as it is at the retry. The keys of
+    an event end when it is deleted.
+
+    Rejections are not remembered, because the same request may succeed later. The exceptions are a declined payment and
+    [prepaid requests](#prepaid-requests).
+
+    **401, 429 and 503 tell nothing about earlier attempts**, and neither does a 403 or 404 for a caller that has lost access or needs
+    a bot check. Their `outcome` is that of this attempt alone. Retry with the same key until you get another response.
 
     An event remembers up to 1,048,576 keys. Buyers' tokens share three quarters of them, so the rest is always there for API keys.
     One buyer may have 1,024 keys in an event, or 32 while buyers together have half of all keys. Beyond that, the buyer's writes
@@ -70,6 +78,16 @@ info:
     The share also bounds what a buyer can leave behind without a result. Each of these counts as one key, with or without an
     `Idempotency-Key`: a payment, each further attempt to pay for the same hold, each full KiB of names and metadata in an order,
     joining a waiting list, and a change to a resale. A multi-event reservation can count as two, or as one if it is rejected.
+
+    ### Prepaid requests
+
+    A booking or a move is prepaid if its payment method says that you have already taken the money, as `external` does. If it has an
+    `Idempotency-Key` and is rejected, the rejection is logged and stays the key's response for 24 hours, with `"retryable":false`. An
+    earlier attempt that was delayed in a gateway or in another node can then no longer take effect, so it is safe to refund the buyer.
+    To try again, use a new key.
+
+    A malformed payment or order, and a wrong `amount`, are rejected at every attempt. They are not logged, so you can correct them under the
+    same key. Rejections are logged from cluster version 11.
 
     ## Conditional writes
 
@@ -97,7 +115,8 @@ info:
     | `linearizable` | everything committed before the request arrived, even across leader changes |
 
     Without a leader, the last two fail with 503 `no_quorum` after 8 s. Their responses must not be cached. A node checks with the
-    leader before it returns 404 for a hold, booking, chart or event.
+    leader before it rejects a read or a write from its own state, so a node that lags never gives a 4xx for something that another
+    node has acknowledged. If it reaches no leader, the response is 503.
 
     **Reads continue without a leader.** Once a node has not heard from a leader for 3 s, event and seat responses carry the header
     `Usher-Stale: <seconds>`, and `"stale":true` in their JSON. These responses have a distinct `ETag`. `stale` describes the node's

@@ -120,6 +120,7 @@ var kinds = []struct {
 	{engine.ErrDrawNotDone, Kind{409, "draw_not_done", "The draw is not complete", true}},
 	{engine.ErrUnknownChannel, Kind{403, "channel_key_refused", "The event has no channel with this key", false}},
 	{engine.ErrTokenRequired, BadRequest},
+	{engine.ErrBookingChanged, Kind{409, "booking_changed", "The booking changed during the move", false}},
 	{engine.ErrNotOfBooking, BadRequest},
 	{engine.ErrRefundTooHigh, Kind{409, "refund_too_high", "The refund exceeds the remaining payment", false}},
 	{engine.ErrMoneyWanted, Kind{409, "money_wanted", "The payment may still result in a booking", false}},
@@ -134,7 +135,6 @@ var kinds = []struct {
 	// A holder has lost a released hold just as an expired one.
 	{engine.ErrHoldReleased, Kind{410, "hold_expired", "The hold was released", false}},
 	{engine.ErrPaymentRequired, Kind{402, "payment_required", "The new seats cost more", false}},
-	{engine.ErrBookingChanged, Kind{409, "booking_changed", "The booking changed during the move", false}},
 	{engine.ErrPaymentDeclined, Kind{402, "payment_declined", "The payment was declined", false}},
 	{payment.ErrWrongAmount, Kind{422, "amount_mismatch", "The payment has the wrong amount", false}},
 	{engine.ErrPaymentFailed, Kind{422, "payment_failed", "The payment failed", false}},

@@ -85,7 +85,7 @@ func withExtra(p *Problem) *Problem {
 		p.Extra = map[string]any{"sale_over": true}
 	case errors.Is(err, engine.ErrTokenRequired):
 		p.Extra = map[string]any{"field": "fencing_token"}
-	case errors.Is(err, engine.ErrNotOfBooking):
+	case errors.Is(err, engine.ErrNotOfBooking) && !errors.Is(err, engine.ErrBookingChanged):
 		p.Extra = map[string]any{"field": "seat_ids"}
 	}
 	return p

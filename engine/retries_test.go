@@ -1,0 +1,214 @@
+package engine_test
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/raftfsm/propose"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+func withExternal(t *testing.T, cfg engine.Config) engine.Config {
+	cfg.Payments = map[string]payment.Provider{"sandbox": payment.NewSandbox(0), "external": must(payment.NewExternal())(t)}
+	return cfg
+}
+
+var paidAtTheShop = json.RawMessage(`{"method":"external","reference":"order-1"}`)
+
+// TestRejectionOfAPrepaidMoveIsFinal: the shop refunds after the rejection, so no attempt that was delayed may move the booking.
+func TestRejectionOfAPrepaidMoveIsFinal(t *testing.T) {
+	t.Parallel()
+	cfg := withExternal(t, engine.Config{Dir: t.TempDir(), Groups: 1})
+	e, id := open(t, cfg)
+	ctx := t.Context()
+	b, rival := book(t, e, hold(t, e, id, "B-1")), hold(t, e, id, "A-1")
+	move := func(key, to, method string, options json.RawMessage) error {
+		return errOf(e.MoveBooking(ctx, engine.MoveRequest{
+			BookingID: b.BookingID, Seats: map[string]string{"B-1": to}, PaymentMethod: method, PaymentOptions: options, IdempotencyKey: key,
+		}))
+	}
+	byLog, byNode := move("log", "A-1", "external", paidAtTheShop), move("node", "D-1", "external", paidAtTheShop)
+	wantRefusal(t, "a taken seat", byLog, engine.ErrSeatsUnavailable)
+	wantRefusal(t, "an unknown seat", byNode, engine.ErrUnknownSeat)
+	wantInvalid(t, "a malformed payment", move("fixed", "A-1", "external", json.RawMessage(`{"method":"external"}`)), "payment.reference")
+	wantRefusal(t, "the corrected payment", move("fixed", "A-1", "external", paidAtTheShop), engine.ErrSeatsUnavailable)
+	wantRefusal(t, "a payment that is yet to be made", move("card", "A-1", "sandbox", nil), engine.ErrSeatsUnavailable)
+
+	noError(t, e.Release(ctx, engine.ReleaseRequest{HoldID: rival.HoldID}))
+	putChart(t, e, "small", smallChart(4))
+	must(e.ChangeChart(ctx, engine.ChartChange{EventID: id, ChartID: "small"}))(t)
+	noError(t, e.Snapshot(1))
+	e = reopen(t, e, cfg)
+
+	again := move("log", "A-1", "external", paidAtTheShop)
+	wantRefusal(t, "once the seat is free", again, engine.ErrRemembered)
+	first, _ := errors.AsType[*engine.SeatsUnavailableError](byLog)
+	if taken, ok := errors.AsType[*engine.SeatsUnavailableError](again); !ok || again.Error() != byLog.Error() ||
+		!slices.Equal(taken.Conflicts, []engine.SeatConflict{{SeatID: "A-1", Status: engine.SeatHeld}}) || taken.Version != first.Version {
+		t.Errorf("first %v, then %#v", byLog, taken)
+	}
+	wantRefusal(t, "once the seat exists", move("node", "D-1", "external", paidAtTheShop), engine.ErrUnknownSeat)
+	wantRefusal(t, "another request", move("log", "A-2", "external", paidAtTheShop), engine.ErrIdempotencyMismatch)
+	noError(t, move("card", "A-1", "sandbox", nil))
+}
+
+// TestRejectionAndDelayedAttempt: whichever of the two the log has first decides about the other.
+func TestRejectionAndDelayedAttempt(t *testing.T) {
+	t.Parallel()
+	e, id := open(t, withExternal(t, engine.Config{Groups: 1}))
+	ctx := t.Context()
+	ref, _, err := catalog.EventID(id)(ctx, e.Parts().Catalog)
+	noError(t, err)
+	pay := func(hold uint32, key inventory.Key) error {
+		r := propose.NewRequest()
+		r.Cmd = &shard.Pay{Event: ref.No, Hold: hold, Method: []byte("sandbox"), Options: []byte(`{"method":"sandbox","delay_ms":5000}`), Key: key}
+		return must(e.Parts().Replicas.Propose(ctx, ref.Group, r, true))(t).Err
+	}
+	hold(t, e, id, "B-1")
+	rejected, paying := txn.Request{Event: ref, Key: inventory.Key{Hash: [16]byte{1}}, Prepaid: true}, inventory.Key{Hash: [16]byte{2}}
+	wantRefusal(t, "the rejection", errOf(rejected.Reject(ctx, engine.ErrPaymentOpen)), engine.ErrPaymentOpen)
+	wantIs(t, "the delayed attempt", pay(1, rejected.Key), engine.ErrRemembered)
+
+	noError(t, pay(1, paying))
+	res := must(e.Parts().Replicas.Commit(ctx, ref.Group, &shard.Reject{Event: ref.No, Key: paying, Reason: []byte("late")}))(t)
+	if !res.Replayed {
+		t.Errorf("a rejection after the payment has begun: %+v", res)
+	}
+
+	// A booking that meets this payment stays rejected after it.
+	r := engine.BookRequest{HoldID: ref.HoldID(1), PaymentMethod: "external", PaymentOptions: paidAtTheShop, IdempotencyKey: "k"}
+	first := errOf(e.Book(ctx, r))
+	wantRefusal(t, "a second payment", first, engine.ErrRemembered)
+	_ = e.Release(ctx, engine.ReleaseRequest{HoldID: r.HoldID}) // a stalled machine may have booked it
+	if again := errOf(e.Book(ctx, r)); fmt.Sprint(again) != fmt.Sprint(first) {
+		t.Errorf("first %v, then %v", first, again)
+	}
+}
+
+// TestLaggingNodeRejectsNothingThatIsAcknowledged: a follower learns of a commit later than the node that has made it.
+func TestLaggingNodeRejectsNothingThatIsAcknowledged(t *testing.T) {
+	t.Parallel()
+	nodes := openCluster(t, 1)
+	ctx := t.Context()
+	id := newEvent(t, nodes[0], "2099-05-01")
+	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[1].State == "Follower" })
+	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
+	b := book(t, lagging, hold(t, lagging, id, "A-1", "A-2"))
+	putChart(t, other, "large", smallChart(5))
+
+	resume := sync.OnceFunc(lagging.StallReplica(1))
+	defer resume()
+	must(other.ChangeChart(ctx, engine.ChartChange{EventID: id, ChartID: "large"}))(t)
+	must(other.AddVouchers(ctx, engine.VoucherAddition{EventID: id, List: []engine.CodedVoucher{{Code: "NEW", Voucher: engine.Voucher{Percent: 5}}}}))(t)
+	must(other.MoveBooking(ctx, engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-2": "D-2"}}))(t)
+	newRow := engine.HoldRequest{EventID: id, HolderID: "bo", SeatIDs: []string{"D-1"}}
+
+	short, cancel := context.WithCancel(ctx)
+	cancel()
+	if err := errOf(lagging.Hold(short, newRow)); err == nil || errors.Is(err, engine.ErrUnknownSeat) {
+		t.Errorf("a claim that cannot wait for the leader: %v", err)
+	}
+	calls := map[string]func() error{
+		"a claim": func() error { return errOf(lagging.Hold(ctx, keyed(newRow))) },
+		"a batch": func() error {
+			return lagging.HoldMany(ctx, []engine.HoldRequest{{EventID: id, HolderID: "bo", SeatIDs: []string{"E-1"}, Voucher: "NEW"}})[0].Err
+		},
+		"a block": func() error {
+			return errOf(lagging.Block(ctx, engine.BlockRequest{EventID: id, SeatIDs: []string{"E-2"}}))
+		},
+		"alternatives": func() error { return errOf(lagging.Alternatives(ctx, id, []string{"E-3"}, 1)) },
+		"a name": func() error {
+			return errOf(lagging.ChangeBooking(ctx, engine.BookingChange{BookingID: b.BookingID, Names: map[string]string{"D-2": "Bo"}}))
+		},
+		"an import": func() error {
+			item := engine.ImportItem{EventID: id, SeatIDs: []string{"E-4"}, OrderDetails: engine.OrderDetails{OrderReference: "1"}}
+			results, err := lagging.ImportBookings(ctx, engine.ImportRequest{Items: []engine.ImportItem{item}})
+			if err != nil {
+				return err
+			}
+			return results[0].Err
+		},
+	}
+	var started, done sync.WaitGroup
+	for name, call := range calls {
+		started.Add(1)
+		done.Go(func() {
+			started.Done()
+			wantIs(t, name, call(), nil)
+		})
+	}
+	started.Wait()
+	must(other.Block(ctx, engine.BlockRequest{EventID: id, SeatIDs: []string{"E-9"}}))(t) // the calls get as far as they can meanwhile
+	resume()
+	done.Wait()
+}
+
+// TestNoTicketOfACancelledBookingAdmits: the other night's record is cancelled in the background, and the door does not wait for it.
+func TestNoTicketOfACancelledBookingAdmits(t *testing.T) {
+	t.Parallel()
+	e, _ := open(t, engine.Config{Groups: 2})
+	ctx := t.Context()
+	events := moreEvents(t, e, 8)
+	for i, c := range []struct {
+		cancelled int
+		keep      bool
+	}{{0, false}, {1, false}, {0, true}, {1, true}} {
+		nights := events[2*i:][:2]
+		b := book(t, e, claim(t, e, engine.HoldRequest{Items: items(nights, "A-1", "A-2")}))
+		other := nights[1-c.cancelled]
+		tickets := slices.DeleteFunc(b.Tickets, func(x engine.Ticket) bool { return x.EventID != other })
+		early := engine.CheckinRequest{Ticket: tickets[0].TicketID, IdempotencyKey: "k"}
+		in := must(e.CheckIn(ctx, early))(t)
+		must(e.CancelEvent(ctx, engine.EventCancellation{EventID: nights[c.cancelled], Reason: "flood", KeepBookings: c.keep}))(t)
+
+		want, guests, what := engine.ErrTicketEnded, 0, strings.Trim(fmt.Sprintf("%+v", c), "{}")
+		if c.keep {
+			want, guests = nil, 2
+		}
+		wantIs(t, what+", the ticket", errOf(e.TicketByText(ctx, tickets[1].TicketID)), want)
+		if page := must(e.Guests(ctx, engine.GuestQuery{EventID: other}))(t); len(page.Items) != guests {
+			t.Errorf("%s: %d guests, want %d", what, len(page.Items), guests)
+		}
+		wantIs(t, what+", a scan", errOf(e.CheckIn(ctx, engine.CheckinRequest{Ticket: tickets[1].TicketID})), want)
+		if again := must(e.CheckIn(ctx, early))(t); again.CheckinID != in.CheckinID {
+			t.Errorf("%s: the retry of a scan got %s, want %s", what, again.CheckinID, in.CheckinID)
+		}
+	}
+}
+
+// TestMoveThatIsNotPaidInTime: the hold of the new seats expires while the provider is silent.
+func TestMoveThatIsNotPaidInTime(t *testing.T) {
+	t.Parallel()
+	p, clock := newProvider(), enginetest.NewClock(time.Now())
+	e, id := open(t, engine.Config{Groups: 1, Payments: sandbox(p), Clock: clock})
+	b := book(t, e, hold(t, e, id, "B-1"))
+	enginetest.Drain(t, e)
+	p.authorize = func(_ context.Context, c payment.Charge) (payment.Payment, error) {
+		return payment.Payment{ID: "slow", Status: payment.Pending, Amount: c.Amount, Next: json.RawMessage(`{}`)}, nil
+	}
+	p.void = func(_ context.Context, c payment.Call) (payment.Payment, error) {
+		return payment.Payment{ID: "slow", Status: payment.Voided, Amount: c.Amount}, nil
+	}
+	r := engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"B-1": "A-1"}, PaymentMethod: "sandbox", IdempotencyKey: "k"}
+	wantIs(t, "the move", errOf(e.MoveBooking(t.Context(), r)), engine.ErrPaymentPending)
+	clock.Advance(time.Hour)
+	var err error
+	eventually(t, "the move's end", func() bool {
+		_, err = e.MoveBooking(t.Context(), r)
+		return !errors.Is(err, engine.ErrPaymentPending)
+	})
+	wantRefusal(t, "the retry", err, engine.ErrHoldExpired)
+}
