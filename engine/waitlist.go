@@ -131,7 +131,9 @@ type WaitlistEntry struct {
 	ExpiresAt  time.Time  `json:"offer_expires_at,omitzero"` // while it is offered seats
 	BookingID  string     `json:"booking_id,omitempty"`      // that the offer became
 
-	Tickets *EntryTickets `json:"tickets,omitempty"` // nil: the party has asked for no ticket types and no voucher
+	// Tickets is nil if the party has asked for no ticket types and no voucher. In JSON it has another name than the tickets of a
+	// booking, because readers of the feed may decode both into one type.
+	Tickets *EntryTickets `json:"pricing,omitempty"`
 }
 
 // WaitlistQuery selects entries of an event's waiting list.

@@ -29,14 +29,26 @@ import (
 // needs a pair here, and a check in scope.Subject.
 func subjectsOf(h *testServer) *strings.Replacer {
 	return strings.NewReplacer("{event_id}", testEventID, "{hold_id}", h.hold("s1"), "{booking_id}", strings.TrimPrefix(h.book("s2"), "/v1/bookings/"),
-		"{chart_id}", "hall", "{venue_id}", "hall", "{method}", "sandbox", "{webhook_id}", idleWebhook(h.T, h.engine, "hall"))
+		"{chart_id}", "hall", "{venue_id}", "hall", "{method}", "sandbox", "{webhook_id}", idleWebhook(h.T, h.engine, "hall"),
+		"{entry_id}", waitingParty(h, "ada"))
+}
+
+// waitingParty returns the entry of a party who waits for another event of the venue hall, which has the voucher SUMMER.
+func waitingParty(h *testServer, holder string) string {
+	ctx, spec := h.T.Context(), engine.EventSpec{VenueID: "hall", EventDate: "2030-07-01", ChartID: "hall"}
+	spec.Vouchers = map[string]engine.Voucher{"SUMMER": {Percent: 10_00}}
+	event := must(h.engine.CreateEvent(ctx, spec)).EventID
+	for err := error(nil); err == nil; {
+		_, err = h.engine.Hold(ctx, engine.HoldRequest{EventID: event, HolderID: "agency", Best: &engine.BestRequest{Quantity: 1}})
+	}
+	return must(h.engine.JoinWaitlist(ctx, engine.WaitRequest{EventID: event, HolderID: holder, Quantity: 1})).EntryID
 }
 
 // TestNoBodyIsReadForARejectedCaller sends the body of every route in each way, for callers without the permission, for
 // another organizer, and about something that does not exist.
 func TestNoBodyIsReadForARejectedCaller(t *testing.T) {
 	h := newServer(t)
-	existing, unknown := subjectsOf(h), strings.NewReplacer("{event_id}", "hall:2031-01-01", "{hold_id}", "hold_1", "{booking_id}", "book_1", "{webhook_id}", "wh_1")
+	existing, unknown := subjectsOf(h), strings.NewReplacer("{event_id}", "hall:2031-01-01", "{hold_id}", "hold_1", "{booking_id}", "book_1", "{webhook_id}", "wh_1", "{entry_id}", "wait_1")
 	admin, viewer, other := h.keyOf(access.Admin), h.keyOf(access.Viewer, "hall"), h.keyOf(access.Shop, "arena")
 	main, port, frames := h.mainPort(), h.apiPort(), h.unchecked()
 	for _, call := range callsWithBodies() {

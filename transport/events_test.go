@@ -240,7 +240,7 @@ func TestVouchersCanBeReadAndChanged(t *testing.T) {
 	claim := fmt.Sprintf(`{"event_id":%q,"holder_id":"ada","seat_ids":["s0"],"voucher":"Summer"}`, testEventID)
 	first := h.post("/v1/reservations", claim, "Idempotency-Key: k").is(201)
 	h.patch(testEvent, `{"vouchers":{"Summer":{"uses":5}}}`).is(200)
-	h.get(list).is(200).field("items", "[map[amount:map[amount:500 currency:EUR] code:GIFT used:0] map[code:SUMMER percent:12.5 used:1 uses:5]]")
+	h.get(list).is(200).field("items", "[map[amount:map[amount:500 currency:EUR] code:GIFT tickets_used:0 used:0] map[code:SUMMER percent:12.5 tickets_used:1 used:1 uses:5]]")
 	h.patch(testEvent, `{"vouchers":{"summer":null,"gift":null}}`).is(200)
 	h.get(list).is(200).count("items", 0)
 	h.post("/v1/reservations", claim, "Idempotency-Key: k").is(201).field("amount", first.at("amount"))

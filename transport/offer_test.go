@@ -118,6 +118,17 @@ func TestKeysOfAnyOfAreLimited(t *testing.T) {
 	h.post("/v1/reservations", anyOf("fourth key", "", ""), eve).fails(429, "rate_limited")
 }
 
+func TestVouchersOfPartiesAreGuessesToo(t *testing.T) {
+	h, _, _ := limitedServer(t, CallerLimits{HolderGuesses: 2})
+	key, event := h.keyFor(access.Shop), "hall:2030-07-01"
+	eve := bearer(key.KeyID, key.SigningKey, "eve", jwt.MapClaims{"events": []string{event}})
+	tickets := "/v1/waitlist/" + waitingParty(h, "eve") + "/tickets"
+	h.call("PUT", tickets, `{"voucher":"summer"}`, eve).is(200).field("pricing.voucher", "pending")
+	h.call("PUT", tickets, `{"voucher":"winter"}`, eve).fails(404, "unknown_voucher")
+	h.post("/v1/events/"+event+"/waitlist", `{"quantity":1,"voucher":"spring"}`, eve).fails(404, "unknown_voucher")
+	h.call("PUT", tickets, `{"voucher":"summer"}`, eve).fails(429, "rate_limited").has("holder-guesses")
+}
+
 // TestOnlyClaimsTakeGuessableSecrets fails when a call that buyers may make gets a voucher or a channel key. It must then use
 // Limiter.Guess.
 func TestOnlyClaimsTakeGuessableSecrets(t *testing.T) {
@@ -156,7 +167,8 @@ func TestOnlyClaimsTakeGuessableSecrets(t *testing.T) {
 			}
 		}
 	}
-	if !slices.Equal(found, []string{"post /v1/reservations"}) {
+	slices.Sort(found)
+	if !slices.Equal(found, []string{"post /v1/events/{event_id}/waitlist", "post /v1/reservations", "put /v1/waitlist/{entry_id}/tickets"}) {
 		t.Errorf("buyers can send a voucher or a channel key to %q", found)
 	}
 }

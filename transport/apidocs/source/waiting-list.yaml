@@ -43,8 +43,8 @@ tags:
     has the prices of the moment at which it is made.
 
     A party that waits neither uses nor reserves its voucher. The offer is made without it if it has expired, or was used up or
-    withdrawn meanwhile. So it is if the voucher is one of the event's settings, and both those vouchers and the prices were changed.
-    The entry's `tickets.voucher` is then `rejected`, and the party can try that code again, or another one.
+    withdrawn meanwhile. The same applies to a voucher in the event's settings if both those vouchers and the prices have changed.
+    The entry's `pricing.voucher` is then `rejected`, and the party can try that code again, or another one.
 
     ## Resale
 
@@ -179,7 +179,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/WaitlistEntry'}
-              example: {entry_id: wait_3m8k, event_id: 'metalist:2030-05-01:19:30', holder_id: ada, quantity: 2, status: offered, joined_at: '2030-04-01T10:00:00Z', hold_id: hold_8g4m, offer_expires_at: '2030-04-03T18:15:00Z', tickets: {ticket_types: {child: 1}, voucher: applied}}
+              example: {entry_id: wait_3m8k, event_id: 'metalist:2030-05-01:19:30', holder_id: ada, quantity: 2, status: offered, joined_at: '2030-04-01T10:00:00Z', hold_id: hold_8g4m, offer_expires_at: '2030-04-03T18:15:00Z', pricing: {ticket_types: {child: 1}, voucher: applied}}
       x-errors: [unknown_entry, already_booked, payment_in_progress, hold_expired, not_on_sale, event_cancelled, tickets_missing, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, idempotency_mismatch]
   /v1/bookings/{booking_id}/resale:
     post:
@@ -306,7 +306,7 @@ components:
         hold_id: {type: string, description: The hold that was offered.}
         offer_expires_at: {type: string, format: date-time}
         booking_id: {type: string}
-        tickets:
+        pricing:
           type: object
           additionalProperties: false
           description: 'Absent if the party has asked for no [ticket types and no voucher](#ticket-types-and-vouchers).'
