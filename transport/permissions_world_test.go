@@ -59,6 +59,10 @@ func anImport(w *rightsWorld) asked {
 	return asked{path: "/v1/bookings/import", body: fmt.Sprintf(`{"items":[{"event_id":%q,"seat_ids":[%q],"order_reference":%q}]}`, w.event, w.seat(), w.holder)}
 }
 
+func aBookingFile(w *rightsWorld) asked {
+	return asked{path: "/v1/bookings/import-file", body: fmt.Sprintf("order,event_id,seat_id\n%s,%s,%s\n", w.holder, w.event, w.seat()), headers: []string{"Content-Type: text/csv"}}
+}
+
 func newRightsWorld(t *testing.T) *rightsWorld {
 	secret := must(signed.ParseSecret("whsec_" + strings.Repeat("MTIz", 11)))
 	h := newServer(t, noEvent, withClock, provider("external", must(payment.NewExternal(secret))), config(func(c *Config) {

@@ -2,132 +2,182 @@ package bookinglist
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 	"unicode"
 
-	"golang.org/x/text/unicode/norm"
+	"github.com/usherhq/usher/transport/internal/sheet"
 )
 
-// A column is the meaning of one of the file's columns.
-type column int
-
+// The fields of a booking file.
 const (
-	colOrder column = iota
+	colOrder = iota
 	colEvent
+	colEventDate
+	colEventTime
 	colSeat
 	colSection
 	colRow
 	colNumber
 	colArea
 	colQuantity
+	colProduct
 	colHolder
 	colName
 	colFirstName
 	colLastName
 	colEmail
 	colBookedAt
+	colBookedTime
+	colZone
 	colUnitPrice // of each seat or place of the line
 	colPrice     // of the line
-	colTotal     // of the whole order, on each of its lines
+	colLineTotal // paid for the line, with its fees
+	colTotal     // of the whole order, unless the file shows that it is the line's
+	colFee       // added to the price
+	colDiscount  // subtracted from the price
+	colRefunded  // subtracted from the total or, without one, from the price
+	colOrderFee  // Usher's booking fee: see ownFee
 	colCurrency
 	colPayment
 	colStatus
-	columns // the number of columns above
+	colVoid // yes means that the line is cancelled
+	colJSON // metadata as a JSON object
+	columns // the number of fields above
 )
 
-// names lists Usher's column names and the synonyms that other systems use. Case, accents, spaces and punctuation are
-// ignored. If a file has two columns with the same meaning, the one listed first here wins.
-var names = [columns][]string{
-	colOrder: {
-		"order_reference", "order", "order id", "order no", "order number", "order code", "order ref", "booking", "booking id", "booking no", "booking number", "booking ref",
-		"booking reference", "reference", "reservation number", "Bestellung", "Bestellnummer", "Bestell-Nr", "Auftragsnummer", "Buchungsnummer", "Bestellcode", "commande", "numéro de commande",
-		"n° de commande", "réservation", "pedido", "número de pedido", "n° de pedido", "reserva",
+var fields = [columns]sheet.Field{
+	colOrder: {Name: "order_reference", Twice: sheet.Prefer, EvenEmpty: true, Words: "order, order id, order no, order number, order code, order ref, booking, booking id, booking no, " +
+		"booking number, booking ref, booking reference, reference, reservation number, confirmation number, confirmation code, Bestellung, Bestellnummer, Bestell-Nr, Auftragsnummer, " +
+		"Buchungsnummer, Bestellcode, commande, numéro de commande, n° de commande, réservation, pedido, número de pedido, n° de pedido, reserva"},
+	colEvent: {Name: "event_id", Twice: sheet.Join, Words: "event, event name, event title, event slug, show, show name, performance, performance id, performance name, Veranstaltung, " +
+		"Veranstaltungstitel, Veranstaltungskürzel, Vorstellung, Termin, événement, spectacle, séance, evento, función"},
+	colEventDate: {Name: "event_date", Twice: sheet.Prefer, Words: "event start date, event start, date attending, performance date, show date, start date, Veranstaltungsdatum, " +
+		"Vorstellungsdatum, Veranstaltungsbeginn, Beginn, Startdatum, date de l'événement, date du spectacle, fecha del evento"},
+	colEventTime: {Name: "event_time", Twice: sheet.Prefer, Words: "event start time, show time, performance time, start time"},
+	colSeat:      {Name: "seat_id", Twice: sheet.Agree, EvenEmpty: true, Words: "seat_ids, seat guid, seats, seat code, seat key, Sitz-ID, Platz-ID, Sitzplatz-ID, Sitzplätze, Plätze, places, asientos"},
+	colSection:   {Name: "section", Twice: sheet.Agree, Words: "section name, seat section, seat zone, seating location 1, block, Bereich, Sitzbereich, secteur, bloc, sección, bloque"},
+	colRow:       {Name: "row", Twice: sheet.Agree, Words: "row name, row no, row number, seat row, seating location 2, Reihe, Sitzreihe, rang, rangée, fila", Weak: "table, table no, table number, Tisch, mesa"},
+	colNumber: {Name: "number", Twice: sheet.Agree, EvenEmpty: true, Weak: "number, seat name, seat label, reserved seat, reserved seating, Sitzbezeichnung",
+		Words: "seat, seat no, seat number, seating location 3, Sitz, Platz, Platz-Nr, Sitzplatz, Platznummer, Sitznummer, Sitzplatznummer, siège, place, numéro de place, asiento, butaca"},
+	colArea:     {Name: "area_id", Twice: sheet.Agree, EvenEmpty: true, Words: "area, standing area, Stehplatzbereich, zone, zona"},
+	colQuantity: {Name: "quantity", Twice: sheet.Agree, Words: "qty, ticket quantity, tickets, tickets purchased, number of tickets, no of tickets, places in area, Anzahl, Menge, quantité, cantidad"},
+	colProduct: {Name: "ticket_type", Twice: sheet.Prefer, Weak: "category, price category, Kategorie, Preiskategorie, catégorie, categoría",
+		Words: "ticket class, ticket name, product, product name, item, item name, Produkt, Ticketart, Tickettyp, Kartenart, Artikel, type de billet, tarif, produit, tipo de entrada, producto"},
+	colHolder: {Name: "holder_id", Twice: sheet.Prefer, Words: "holder, customer id, customer no, customer number, Kundennummer, Kunden-Nr, numéro de client, número de cliente"},
+	colName: {Name: "name", Twice: sheet.Prefer, Fits: isName, Weak: "customer, customer name, buyer, buyer name, purchaser name, order name, Kunde, cliente",
+		Words: "attendee name, ticket full name, Name Teilnehmer*in, Teilnehmername, names, full name, attendee, guest name, guest, ticket holder, Gast, Besucher, Teilnehmer, nom complet, participant, nombre completo"},
+	colFirstName: {Name: "first_name", Twice: sheet.Prefer, Weak: "buyer first name, purchaser first name, customer first name",
+		Words: "attendee first name, ticket first name, attendee name: given name, given name, forename, Vorname, prénom, nombre"},
+	colLastName: {Name: "last_name", Twice: sheet.Prefer, Weak: "buyer last name, buyer surname, purchaser last name, customer last name",
+		Words: "attendee last name, attendee surname, ticket last name, attendee name: family name, family name, surname, Nachname, Familienname, nom, nom de famille, apellido, apellidos"},
+	colEmail: {Name: "email", Twice: sheet.Prefer, Words: "buyer email, order email, purchaser email, mail, email address, customer email, E-Mail-Adresse, courriel, adresse e-mail, correo, " +
+		"correo electrónico, attendee email, ticket email, E-Mail Teilnehmer*in"},
+	colBookedAt: {Name: "booked_at", Twice: sheet.Prefer, Weak: "date, Datum, fecha",
+		Words: "booked, booking date, order date, purchase date, order completed date, order created date, ticket created date, purchased, sold, created, created at, created date, date created, " +
+			"Bestelldatum, Kaufdatum, Buchungsdatum, date de commande, date d'achat, fecha de compra"},
+	colBookedTime: {Name: "booked_time", Twice: sheet.Prefer, Words: "order time, purchase time, Bestelluhrzeit, Bestellzeit"},
+	colZone:       {Name: "timezone", Twice: sheet.Agree, Words: "event timezone, Zeitzone"},
+	colUnitPrice:  {Name: "unit_price", Twice: sheet.Agree, Words: "price each, ticket price, price per ticket, Einzelpreis, prix unitaire, precio unitario"},
+	colPrice:      {Name: "price", Twice: sheet.Agree, Words: "amount, Preis, Betrag, prix, montant, precio, importe"},
+	colLineTotal:  {Name: "line_total", Twice: sheet.Agree},
+	colTotal: {Name: "total", Twice: sheet.Agree, Fits: sheet.IsAmount, Words: "order total, booking total, total amount, total price, total paid, amount paid, total gross, gross sales, paid, " +
+		"Bestellsumme, Summe, Gesamtbetrag, Gesamtpreis, Gesamtsumme, montant total, importe total"},
+	// A file does not say whether its prices include these three, so they count only if they are mapped.
+	colFee:      {Name: "add_to_price", Twice: sheet.Join},
+	colDiscount: {Name: "subtract_from_price", Twice: sheet.Join},
+	colRefunded: {Name: "paid_back", Twice: sheet.Join},
+	colOrderFee: {Name: "usher_booking_fee"},
+	colCurrency: {Name: "currency", Twice: sheet.Agree, Words: "Währung, devise, moneda, divisa"},
+	colPayment: {Name: "payment_id", Twice: sheet.Prefer,
+		Words: "payment, payment reference, payment ref, transaction, transaction id, Zahlungsreferenz, Transaktion, Transaktions-ID, paiement, pago"},
+	colStatus: {Name: "status", Twice: sheet.Join, Words: "order status, booking status, ticket status, attendee status, payment status, Bestellstatus, Ticketstatus, Zahlungsstatus, statut"},
+	colVoid: {Name: "void", Twice: sheet.Join, Words: "voided, void status, cancelled, canceled, cancelled at, canceled at, order cancelled, order canceled, is cancelled, refunded, is fully refunded, " +
+		"deleted, blocked, storniert, Storno, erstattet, gesperrt, annulé, remboursé, cancelado, anulado"},
+	colJSON: {Name: "metadata_json"},
+}
+
+// isName tells a name from a number, and from the answer to "Guest?".
+func isName(cell string) bool {
+	w := sheet.Word(cell)
+	return strings.ContainsFunc(cell, unicode.IsLetter) && (len(w) == 1 || !sheet.Yes[w] && !sheet.No[w])
+}
+
+var layout = &sheet.Layout{
+	Fields:   fields[:],
+	IsHeader: func(has []bool, n int) bool { return has[colOrder] && n >= 2 },
+	Keys:     []int{colOrder, colSeat, colNumber},
+	Metadata: true,
+	Presets:  presets,
+	Risks:    risks,
+	Harmless: "attendee no, guest no, ticket no, participant no, Teilnehmer-Nr, seat type, seat category, tax rate, tax rule, tax value, Steuersatz, Steuerregel, Steuerbetrag, check-in status, " +
+		"checked in status, delivery status, email status, marital status, tickets checked in, add-ons quantity, discount code, order discount code, tax id, event location, event end, event end date, " +
+		"seat name, seat label, Sitzbezeichnung, price category, price tier, price level, Preiskategorie",
+}
+
+func header(words string) *regexp.Regexp { return regexp.MustCompile(words) }
+
+// risks describes the columns that are not understood, but must not be passed over.
+var risks = []sheet.Risk{
+	{
+		Header:  header(`status|statut|cancel|refund|void|revok|invalid|delet|expired|chargeback|disput|transferred|exchanged|returned|\btest\b|storn|erstatt|annul|anula|rembours|reembols`),
+		Matters: sheet.Filled, Could: "say whether a ticket is valid", Fields: "status, void, or paid_back for the amount of a partial refund",
 	},
-	colEvent:    {"event_id", "event", "show", "performance", "Veranstaltung", "Termin", "événement", "spectacle", "evento", "función"},
-	colSeat:     {"seat_id", "seat_ids", "seats", "seat code", "seat key", "Sitz-ID", "Platz-ID", "Sitzplätze", "Plätze", "places", "asientos"},
-	colSection:  {"section", "block", "Block", "Bereich", "secteur", "bloc", "sección", "bloque"},
-	colRow:      {"row", "row name", "Reihe", "rang", "rangée", "fila"},
-	colNumber:   {"number", "seat", "seat no", "seat number", "Sitz", "Platz", "Sitzplatz", "Platznummer", "Sitznummer", "siège", "place", "numéro de place", "asiento", "butaca"},
-	colArea:     {"area_id", "area", "standing area", "Stehplatzbereich", "zone", "zona"},
-	colQuantity: {"quantity", "qty", "tickets", "places in area", "Anzahl", "Menge", "quantité", "cantidad"},
-	colHolder:   {"holder_id", "holder", "customer id", "customer no", "customer number", "Kundennummer", "Kunden-Nr", "numéro de client", "número de cliente"},
-	colName: {
-		"name", "names", "full name", "attendee", "attendee name", "guest", "guest name", "ticket holder", "customer", "customer name", "buyer", "Kunde", "Gast", "Besucher", "Teilnehmer",
-		"nom complet", "participant", "nombre completo", "cliente",
+	{
+		Header:  header(`\b(valid|active|paid|confirmed|approved|attending|gultig|bezahlt|aktiv|valide|paye|pagado)$`),
+		Matters: func(cell, _ string) bool { return sheet.No[sheet.Word(cell)] && !sheet.IsAmount(cell) || cell == "0" },
+		Could:   "say whether a ticket is valid", Fields: "status",
 	},
-	colFirstName: {"first name", "given name", "forename", "Vorname", "prénom", "nombre"},
-	colLastName:  {"last name", "family name", "surname", "Nachname", "Familienname", "nom", "nom de famille", "apellido", "apellidos"},
-	colEmail:     {"email", "mail", "email address", "customer email", "E-Mail-Adresse", "courriel", "adresse e-mail", "correo", "correo electrónico"},
-	colBookedAt: {
-		"booked_at", "booked", "booking date", "order date", "purchase date", "purchased", "sold", "created", "created at", "Bestelldatum", "Kaufdatum", "Buchungsdatum",
-		"date de commande", "date d'achat", "fecha de compra", "date", "Datum", "fecha",
+	{
+		Matters: func(cell, _ string) bool { return len(cell) < 40 && ended[sheet.Word(cell)] },
+		Could:   "say whether a ticket is valid", Fields: "status",
 	},
-	colUnitPrice: {"unit price", "price each", "ticket price", "price per ticket", "Einzelpreis", "prix unitaire", "precio unitario"},
-	// Usher's own export has price in minor units, and price_text beside it.
-	colPrice:    {"price_text", "price", "amount", "Preis", "Betrag", "prix", "montant", "precio", "importe"},
-	colTotal:    {"total", "order total", "total amount", "total price", "total paid", "paid", "Summe", "Gesamtbetrag", "Gesamtpreis", "Gesamtsumme", "montant total", "importe total"},
-	colCurrency: {"currency", "Währung", "devise", "moneda", "divisa"},
-	colPayment:  {"payment_id", "payment", "payment reference", "payment ref", "transaction", "transaction id", "Zahlungsreferenz", "Transaktion", "Transaktions-ID", "paiement", "pago"},
-	colStatus:   {"status", "order status", "booking status", "ticket status", "state", "Bestellstatus", "statut", "état", "estado"},
+	{
+		Header:  header(`\b(seats?|seating|rows?|section|siege|asiento|butaca)\b|^sitz|^platz|reihe$`),
+		Matters: sheet.Filled, Could: "say which seat is meant", Fields: "seat_id, section, row or number",
+	},
+	{
+		Header:  header(`\b(qty|quantity|count|number of|no of|num|positions|positionen|guests|persons|people|party size|adults|children|plus ones?|quantite|cantidad)\b|anzahl|menge|personen`),
+		Matters: func(cell, _ string) bool { return cell != "1" && sheet.IsAmount(cell) && !sheet.IsBlank(cell) },
+		Could:   "say how many tickets there are", Fields: "quantity",
+	},
+	{
+		Header:  header(`^(date|datum|fecha|day|tag|time|uhrzeit|night)$|^(event|show|performance|session|occurrence|occasion|screening|concert|match|venue|valid|gultig)\b|^(veranstaltung|vorstellung|termin)|time ?slot`),
+		Matters: sheet.Varies, Could: "say which event is meant", Fields: "event_id, event_date or event_time",
+	},
+	{
+		Header:  header(`\b(price|amount|total|subtotal|paid|cost|value|gross|net|fees?|charges?|surcharge|discount|tax|vat|prix|montant|frais|remise|precio|importe|descuento)\b|preis|betrag|summe|gebuhr|rabatt`),
+		Matters: func(cell, _ string) bool { return sheet.IsAmount(cell) && !sheet.IsBlank(cell) },
+		Unless:  []int{colTotal, colLineTotal}, Could: "change what was paid", Fields: "line_total, total, unit_price, add_to_price or subtract_from_price",
+	},
 }
 
-// A meaning is the interpretation of a heading. A lower rank is more certain.
-type meaning struct {
-	column column
-	rank   int
-}
-
-var meanings = func() map[string]meaning {
-	all := make(map[string]meaning)
-	for c, list := range names {
-		for rank, name := range slices.Backward(list) {
-			all[folded(name)] = meaning{column(c), rank}
-		}
-	}
-	return all
-}()
-
-// inBrackets matches the unit of a heading: Price (EUR).
-var inBrackets = regexp.MustCompile(` ?[(\[](.*)[)\]]$`)
-
-// meaningOf returns a heading's meaning, and its unit.
-func meaningOf(heading string) (m meaning, unit string, known bool) {
-	if found := inBrackets.FindStringSubmatch(heading); found != nil {
-		heading, unit = strings.TrimSuffix(heading, found[0]), found[1]
-	}
-	m, known = meanings[folded(heading)]
-	return m, unit, known
-}
-
-// notSold has the statuses of lines whose seats were cancelled or never paid, as folded returns them.
-var notSold = []string{
-	"cancelled", "canceled", "refunded", "expired", "void", "voided", "deleted", "failed", "returned", "storniert", "storno", "erstattet", "abgelaufen",
-	"annule", "annulee", "rembourse", "remboursee", "cancelado", "cancelada", "anulado", "anulada", "reembolsado", "reembolsada",
-}
-
-// folded returns the letters and digits of a heading, in lower case and without accents.
-func folded(s string) string {
-	return strings.Map(func(r rune) rune {
-		if unicode.IsLetter(r) || unicode.IsDigit(r) {
-			return unicode.ToLower(r)
-		}
-		return -1
-	}, norm.NFKD.String(strings.ReplaceAll(s, "ß", "ss")))
-}
-
-// countNamed returns how many columns a row names. A row without an order number column is not a header.
-func countNamed(cells []string) int {
-	var named [columns]bool
-	n := 0
-	for _, cell := range cells {
-		if m, _, ok := meaningOf(cell); ok && !named[m.column] {
-			named[m.column] = true
-			n++
-		}
-	}
-	if !named[colOrder] || n < 2 {
-		return 0
-	}
-	return n
+// presets has the exports whose headers mean something else than they do elsewhere.
+var presets = []sheet.Preset{
+	{ // Usher. Its price is in minor units, and its ledger has money that no ticket stands for any more.
+		When: []string{"booking_id", "price_text"},
+		Columns: map[string]string{
+			"price_text": "line_total", "price": sheet.Ignore, "booking_fee": "usher_booking_fee", "metadata": "metadata_json", "payment_status": sheet.Metadata, "category": sheet.Metadata,
+			"paid": sheet.Ignore, "refunded": sheet.Ignore, "charged_back": sheet.Ignore, "net": sheet.Ignore, "owed": sheet.Ignore, "kept": sheet.Ignore, "for_resale": sheet.Ignore,
+		},
+	},
+	{ // Eventbrite's attendee reports, whose amounts are those of one ticket.
+		When:    []string{"Total Paid", "Eventbrite Fees"},
+		Columns: map[string]string{"Total Paid": "line_total"},
+	},
+	{ // pretix's order positions. Date is the name of a date in a series.
+		When:    []string{"Order code", "Position ID"},
+		Columns: map[string]string{"Date": "event_id"},
+	},
+	{ // pretix's check-in list
+		When:    []string{"Order code", "Automatically checked in"},
+		Columns: map[string]string{"Date": "event_id"},
+	},
+	{ // Tito. Number counts its tickets.
+		When:    []string{"Ticket Reference", "Void Status"},
+		Columns: map[string]string{"Number": sheet.Metadata, "Ticket": "ticket_type"},
+	},
+	{ // Hi.Events. Its list of attendees does not name their orders, so each becomes a booking.
+		When:    []string{"Public ID", "Status", "Last Name"},
+		Columns: map[string]string{"Public ID": "order_reference"},
+	},
 }

@@ -1,3 +1,10 @@
-// Package bookinglist imports other systems' bookings from spreadsheets: CSV in any common encoding, XLSX and ODS.
+// Package bookinglist reads other systems' bookings from spreadsheets: CSV in any common encoding, XLSX and ODS.
 // docs/reference/booking-files.md lists the supported columns.
+//
+// [Read] does not guess. If a column or a value could change which seats are booked, for which event, for how much, or
+// whether an order is valid, and Read does not understand it, the error is an [UnclearError]. The mappings in [Options]
+// answer its questions.
+//
+// columns.go has the headers of other systems. read.go walks the lines, and asks status.go, events.go, places.go and
+// people.go about each. money.go then settles the amounts, which takes all lines of an order.
 package bookinglist

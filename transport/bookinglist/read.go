@@ -6,43 +6,18 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/internal/sheet"
 	"github.com/usherhq/usher/transport/internal/table"
 )
 
-// Options provides defaults for what a file omits.
-type Options struct {
-	EventID  string         // for lines without an event
-	Currency string         // for amounts without a currency
-	Zone     *time.Location // for times without a zone; nil means UTC
-	// Dates is "day" or "month": which comes first in 03/04/2029. If it is empty, the order is inferred from the file's
-	// other dates, or reading fails.
-	Dates string
-	// Seats returns the seats of an event, for lines that name section, row and number. If it is nil or returns no seats,
-	// a seat's id is these three joined by hyphens. An error aborts the read.
-	Seats func(eventID string) ([]Seat, error)
-}
-
-// Booking is a booking in a file.
-type Booking struct {
-	Where string // its first line, for messages
-	engine.ImportItem
-}
-
-// A List has the bookings of a file, in the order of their first lines.
-type List struct {
-	Bookings []Booking
-	Problems []chart.Problem // lines that could not be read; their bookings are omitted
-	Warnings []chart.Problem // ambiguities that did not prevent reading
-}
-
-// Read reads a file. Lines with the same order and event are one booking. An error means that nothing could be read.
+// Read reads a file. Lines with the same order and event are one booking. An error means that nothing may be imported. If the
+// file is the reason, it is an *UnclearError, and the list has only Columns, if the file has a header.
 func Read(data []byte, o Options) (*List, error) { return ReadContext(context.Background(), data, o) }
 
 // maxProblems is how many lines may be unreadable. A file with more is not a list of bookings.
@@ -50,247 +25,329 @@ const maxProblems = 100_000
 
 // ReadContext is like Read, but stops when ctx ends, and returns its error.
 func ReadContext(ctx context.Context, data []byte, o Options) (*List, error) {
-	t, err := table.Read(ctx, data, table.Options{Header: countNamed})
-	if bad := (*chart.BadChart)(nil); errors.As(err, &bad) && len(bad.Problems) > 0 {
-		return nil, errors.New(bad.Problems[0].String())
-	}
+	s, err := sheet.Open(ctx, data, layout, sheet.Options{Charset: o.Charset, Sheet: o.Sheet, Columns: o.Columns})
 	if err != nil {
+		return nil, sheet.Explain(err)
+	}
+	if s.Header.Number == 0 {
+		s.Ask(1, "column", "", "no header was found: a line must name the columns, such as order_reference, seat_id, name, email, booked_at, price. If the order has another name, use %s",
+			sheet.Flag("column", "HEADER", "order_reference"))
+		return nil, s.Err()
+	}
+	r := &reader{
+		Sheet: s, o: &o, dates: s.Dates(o.Dates), statuses: sheet.Keyed(o.Statuses), products: sheet.Keyed(o.Products), eventIDs: sheet.Keyed(o.Performances),
+		verdicts: map[cellKey]verdict{}, performances: map[string]*performance{}, events: map[string]*event{}, charts: map[*chart.Chart]*placeIndex{}, zones: map[string]*time.Location{},
+		seated: map[string]bool{}, areas: map[areaKey]string{}, currencies: map[int]string{}, byReference: map[string]*order{}, seats: map[[2]string]int{},
+	}
+	if err := cmp.Or(r.read(), ctx.Err()); err != nil {
 		return nil, err
 	}
-	if t.Header.Number == 0 {
-		return nil, errors.New("no header was found: a line must name the columns, such as order_reference, seat_id, name, email, booked_at, price")
+	list := &List{Columns: make([]Column, len(s.Columns))}
+	for at, c := range s.Columns {
+		list.Columns[at] = Column{Header: clip(c.Header, maxValue), Field: s.Use(at), Example: clip(c.First, maxKey)}
 	}
-	if o.Zone == nil {
-		o.Zone = time.UTC
+	if err := s.Err(); err != nil {
+		return list, err
 	}
-	r := reader{
-		table: t, o: &o, list: &List{Warnings: t.Warnings},
-		byKey: make(map[[2]string]int), bad: make(map[int]bool), seats: make(map[[2]string]string), charts: make(map[string]*seatIndex), differ: make(map[string]bool),
-	}
-	if err := r.header(); err != nil {
-		return nil, err
-	}
-	if err := r.survey(); err != nil {
-		return nil, err
-	}
-	for row := range r.rows {
-		if r.row(row); len(r.list.Problems) > maxProblems {
-			return nil, fmt.Errorf("more than %d lines cannot be read, starting with %s", maxProblems, r.list.Problems[0])
-		}
-	}
-	if err := ctx.Err(); err != nil {
-		return nil, err
-	}
-	r.dropBad()
-	if r.notSold > 0 {
-		r.warn(r.firstNotSold, fmt.Sprintf("lines with a status such as cancelled were skipped: %d, starting with this one", r.notSold))
-	}
-	if len(r.list.Bookings)+len(r.list.Problems)+r.notSold == 0 {
-		return nil, fmt.Errorf("%s: there are no bookings below the header", t.Place(t.Header.Number))
-	}
-	return r.list, nil
+	list.Bookings, list.Problems = r.result()
+	list.Warnings = s.Warnings
+	return list, nil
 }
 
 type reader struct {
-	table *table.Table
-	o     *Options
-	list  *List
+	*sheet.Sheet
+	o                            *Options
+	statuses, products, eventIDs map[string]string // the mappings of o, with keys as sheet.Key returns them
 
-	at        [columns]int // the index of each column; −1: it does not exist
-	nextOrder int          // the fallback column for lines with an empty colOrder; −1 if none
-	free      []int        // columns that become metadata
-	currency  string       // of amounts that name none
-	dates     dayOrder
-	mark      byte                  // the decimal separator of amounts; 0 if all are ambiguous
-	charts    map[string]*seatIndex // by event
+	// From the header:
+	kept        []keptColumn
+	currencies  map[int]string // of amounts that name none, by column
+	totalHeader string
+	datesInUTC  bool
 
-	byKey  map[[2]string]int    // bookings by event and order
-	bad    map[int]bool         // bookings with a problem
-	seats  map[[2]string]string // where each seat first appeared, by event and seat
-	differ map[string]bool      // metadata keys that already have a warning
+	// From the survey:
+	lines        int
+	dates        *sheet.Dates
+	amounts      sheet.Amounts
+	performances map[string]*performance // by name
+	seated       map[string]bool         // products that have a seat in some line
 
-	notSold, firstNotSold int // how many lines were left out for their status, and the number of the first
+	// What was looked up:
+	verdicts map[cellKey]verdict
+	events   map[string]*event
+	charts   map[*chart.Chart]*placeIndex
+	zones    map[string]*time.Location
+	areas    map[areaKey]string
+
+	orders      []*order
+	byReference map[string]*order
+	drafts      []*draft
+	last        *draft            // that of the line before
+	seats       map[[2]string]int // the line of each seat, by event and seat
+	tickets     int
+	problems    []lineProblem
+
+	ended, skipped, extras, cut, reduced, free sheet.Repeated
+	differ                                     []string // metadata keys whose values differ within an order
+	firstDiffer                                int
 }
 
-// header finds the meaning of each column.
-func (r *reader) header() error {
-	var ranks [columns]int
-	for i := range r.at {
-		r.at[i] = -1
+// An order has all lines with one order number.
+type order struct {
+	bookings []*draft // one for each event
+	charges  []charge
+	flawed   bool // a line of it could not be split into cells
+}
+
+// A draft is a booking whose lines are being read.
+type draft struct {
+	Booking
+	row               int // its first
+	rejected, hasJSON bool
+	// quantity is what a line with seats has in its quantity column, if that is not their number. It must be that of the booking.
+	quantity, quantityRow int
+}
+
+type lineProblem struct {
+	row  int
+	text string
+}
+
+// read leaves the bookings, the problems and the questions in r. It asks as many questions at once as it can.
+func (r *reader) read() error {
+	if !r.checkHeader() {
+		return nil
 	}
-	headings := r.table.Header.Cells
-	for i, cell := range headings {
-		if m, _, known := meaningOf(cell); known && (r.at[m.column] < 0 || m.rank < ranks[m.column]) {
-			r.at[m.column], ranks[m.column] = i, m.rank
+	if err := r.survey(); err != nil {
+		return err
+	}
+	for row := range r.Lines() {
+		if r.line(row); r.o.MaxTickets > 0 && r.tickets > r.o.MaxTickets {
+			return r.tooLong()
+		}
+		if len(r.problems) > maxProblems {
+			r.Ask(r.problems[0].row, "", "", "more than %d lines cannot be read, starting with this one: %s", maxProblems, r.problems[0].text)
+			return nil
 		}
 	}
-	r.nextOrder, r.currency = -1, r.o.Currency
-	for i, cell := range headings {
-		m, unit, known := meaningOf(cell)
-		used := known && r.at[m.column] == i
-		switch {
-		case used && unit != "" && (m.column == colPrice || m.column == colUnitPrice || m.column == colTotal):
-			if code, err := currencyOf(cell, strings.ToUpper(unit), r.o.Currency); err == nil {
-				r.currency = code
-			} else if signs[unit] == nil {
-				return fmt.Errorf("%s: column %s: %w. Amounts must be in whole units, such as 42.50", r.table.Place(r.table.Header.Number), cell, err)
-			}
-		case known && !used && m.column == colOrder && r.nextOrder < 0:
-			r.nextOrder = i
-		}
-		if cell != "" && (!used || m.column == colStatus) {
-			r.free = append(r.free, i)
-		}
+	if r.lines == 0 {
+		r.Ask(r.Header.Number, "", "", "there are no bookings below the header")
 	}
-	switch {
-	case r.at[colSeat] < 0 && r.at[colNumber] < 0 && r.at[colArea] < 0:
-		return fmt.Errorf("%s: no seat column was found: use seat_id, or row and seat; for standing areas, use area_id and quantity", r.table.Place(r.table.Header.Number))
-	case r.at[colEvent] < 0 && r.o.EventID == "":
-		return fmt.Errorf("%s: there is no event column, and --event is not set", r.table.Place(r.table.Header.Number))
-	}
+	r.settle()
 	return nil
 }
 
-// survey determines what no single line reveals: the file's date and amount formats, and the seats of its events.
-func (r *reader) survey() error {
-	var dates []string
-	events := make(map[string]bool)
-	for row := range r.rows {
-		if text := r.cell(row, colBookedAt); text != "" {
-			dates = append(dates, strings.Clone(text))
+func (r *reader) tooLong() error {
+	return fmt.Errorf("%w: at most %d are allowed", ErrTooLong, r.o.MaxTickets)
+}
+
+// placeFields are those that say what a line sells.
+var placeFields = []int{colSeat, colNumber, colArea, colProduct, colQuantity}
+
+// checkHeader reports whether the lines can be read.
+func (r *reader) checkHeader() bool {
+	line := r.Header.Number
+	for _, status := range slices.Sorted(maps.Keys(r.o.Statuses)) {
+		if said := r.o.Statuses[status]; said != Import && said != Skip {
+			r.Ask(line, "status", status, "%s: a status can be %s or %s", sheet.Flag("status", status, said), Import, Skip)
 		}
-		for _, c := range []column{colUnitPrice, colPrice, colTotal} {
-			if r.mark != 0 {
+	}
+	for _, other := range r.Others {
+		if other.Has(placeFields...) {
+			r.AskWhichSheet(other)
+		}
+	}
+	r.findKept()
+	r.findCurrencies()
+	r.datesInUTC = r.Has(colBookedAt) && slices.Contains([]string{"UTC", "GMT"}, strings.ToUpper(r.Columns[r.At(colBookedAt)].Unit()))
+	switch {
+	case !r.Has(placeFields...) && r.o.AreaID == "":
+		r.Ask(line, "column", "", "no seat column was found: use seat_id, or row and seat; for standing areas, use area_id and quantity. "+
+			"If the file lists orders, export their tickets or positions instead. If a column has another name, use %s", sheet.Flag("column", "HEADER", "seat_id"))
+	case !r.Has(colEvent, colEventDate) && r.o.EventID == "":
+		r.Ask(line, "event", "", "there is no event column, and --event is not set")
+	default:
+		return true
+	}
+	return false
+}
+
+// survey determines what no single line reveals: the file's date and amount formats, its events, and which products have seats.
+func (r *reader) survey() error {
+	var names []string
+	for row := range r.Lines() {
+		if r.lines++; r.o.MaxTickets > 0 && r.lines > r.o.MaxTickets {
+			return r.tooLong()
+		}
+		if row.Flaw != "" || isHeading(row) {
+			continue
+		}
+		r.dates.Learn(r.Text(row, colBookedAt))
+		r.dates.Learn(r.Text(row, colEventDate))
+		for _, field := range moneyFields {
+			for _, at := range r.All(field) {
+				r.amounts.Learn(row, at)
+			}
+		}
+		if product := r.Text(row, colProduct); product != "" && !r.seated[product] && r.Text(row, colSeat)+r.Text(row, colNumber) != "" {
+			r.seated[strings.Clone(product)] = true
+		}
+		if name, p := r.performanceOf(row); r.performances[name] == nil && r.endedBy(row) < 0 {
+			if len(names) == maxPerformances {
+				r.Ask(row.Number, "", "", "the file names more than %d events", maxPerformances)
 				break
 			}
-			if number, _, ok := splitAmount(r.cell(row, c)); ok {
-				r.mark = decimalMark(number)
-			}
-		}
-		if text := r.cell(row, colEvent); !events[text] {
-			events[strings.Clone(text)] = true
+			names, r.performances[name] = append(names, name), &p
 		}
 	}
-	r.dates = map[string]dayOrder{"day": dayFirst, "month": monthFirst}[r.o.Dates]
-	if r.dates == dayUnknown {
-		r.dates = orderOf(dates)
-	}
-	delete(events, "")
-	named := slices.Sorted(maps.Keys(events))
-	if r.o.EventID != "" && len(named) == 1 && !eventIDForm.MatchString(named[0]) { // the event's title
-		r.free, r.at[colEvent], named = append(r.free, r.at[colEvent]), -1, nil
-	}
-	for _, event := range append(named, r.o.EventID) {
-		var seats []Seat
-		if r.o.Seats != nil && r.at[colNumber] >= 0 && eventIDForm.MatchString(event) && r.charts[event] == nil {
-			var err error
-			if seats, err = r.o.Seats(event); err != nil {
-				return err
-			}
-		}
-		if r.charts[event] == nil {
-			r.charts[event] = indexSeats(seats)
-		}
-	}
-	return nil
+	return r.matchEvents(names)
 }
 
-var (
-	eventIDForm = regexp.MustCompile(`^[^: ]+:\d{4}-\d\d-\d\d(:\d\d:\d\d)?$`)
-	// shortened matches a long number as a spreadsheet saves it, without its last digits. Many orders then have the same one.
-	shortened = regexp.MustCompile(`^\d([.,]\d+)?E\+\d+$`)
-)
+// isHeading reports whether a line has words in a single cell.
+func isHeading(row table.Row) bool { return strings.Contains(sheet.Only(row), " ") }
 
-// rows yields the lines below the header.
-func (r *reader) rows(yield func(table.Row) bool) {
-	for row := range r.table.Rows() {
-		if row.Number > r.table.Header.Number && !yield(row) {
-			return
-		}
-	}
-}
-
-func (r *reader) cell(row table.Row, c column) string { return cellAt(row, r.at[c]) }
-
-func cellAt(row table.Row, i int) string {
-	if i >= 0 && i < len(row.Cells) {
-		return row.Cells[i]
-	}
-	return ""
-}
-
-// row adds a line to its booking.
-func (r *reader) row(row table.Row) {
-	if row.Flaw != "" {
-		r.problem(-1, row.Number, row.Flaw)
-		return
-	}
-	if slices.Contains(notSold, folded(r.cell(row, colStatus))) {
-		r.notSold, r.firstNotSold = r.notSold+1, cmp.Or(r.firstNotSold, row.Number)
-		return
-	}
-	order := strings.Clone(cmp.Or(r.cell(row, colOrder), cellAt(row, r.nextOrder)))
+// line adds a line to its booking.
+func (r *reader) line(row table.Row) {
+	reference := r.Text(row, colOrder)
 	switch {
-	case order == "":
-		r.problem(-1, row.Number, "it has no order number")
-		return
-	case shortened.MatchString(order):
-		r.problem(-1, row.Number, fmt.Sprintf("a spreadsheet has truncated the order number to %s: format the column as text, and save it again", order))
-		return
-	}
-	event := r.o.EventID
-	if text := r.cell(row, colEvent); text != "" {
-		event = strings.Clone(text)
-	}
-	key := [2]string{event, order}
-	i, known := r.byKey[key]
-	if !known {
-		i = len(r.list.Bookings)
-		r.byKey[key] = i
-		r.list.Bookings = append(r.list.Bookings, Booking{Where: r.table.Place(row.Number), ImportItem: engine.ImportItem{EventID: event, OrderDetails: engine.OrderDetails{OrderReference: order}}})
-	}
-	b := &r.list.Bookings[i]
-	places, err := r.places(row, b)
-	if err = cmp.Or(err, r.people(row, b), r.money(row, b, places), r.date(row, b)); err != nil {
-		r.problem(i, row.Number, err.Error())
-		return
-	}
-	for _, at := range r.free {
-		r.addMetadata(row, b, strings.TrimSpace(strings.ReplaceAll(r.table.Header.Cells[at], ":", "")), cellAt(row, at))
-	}
-}
-
-// addMetadata stores a cell in the booking's metadata. A booking has one value per key, taken from its first line.
-func (r *reader) addMetadata(row table.Row, b *Booking, key, text string) {
-	switch first, known := b.Metadata[key]; {
-	case text == "" || key == "":
-	case !known:
-		if b.Metadata == nil {
-			b.Metadata = make(map[string]any)
+	case row.Flaw != "":
+		r.rejectUnknown(row, reference, row.Flaw)
+	case isHeading(row):
+		r.Ask(row.Number, "", "", "%s is not a ticket. If it says something about the lines below, such as their event, put that into a column. Then delete the line", sheet.Quote(sheet.Only(row)))
+	case reference == "" && r.endedBy(row) < 0:
+		r.rejectUnknown(row, "", "it has no order number")
+	case sheet.IsShortened(reference):
+		r.reject(nil, row.Number, fmt.Sprintf("a spreadsheet has truncated the order number to %s: format the column as text, and save it again", reference))
+	default:
+		o, c := r.order(reference), charge{row: row.Number, count: 1, price: none, total: none}
+		err := r.addLine(row, o, &c)
+		if unread := r.readCharge(row, &c); err == nil {
+			err = unread
 		}
-		b.Metadata[key] = strings.Clone(text)
-	case first != text && !r.differ[key]:
-		r.differ[key] = true
-		r.warn(row.Number, fmt.Sprintf("the lines of an order differ in %s: its booking gets the first value", key))
+		if err != nil && c.booking != nil && !errors.Is(err, errAsked) {
+			r.reject(c.booking, row.Number, err.Error())
+		}
+		o.charges, r.last = append(o.charges, c), c.booking
 	}
 }
 
-func (r *reader) warn(row int, text string) {
-	r.list.Warnings = append(r.list.Warnings, chart.Problem{Where: r.table.Place(row), Problem: text})
+// addLine adds all but the money. It sets c.booking, unless the line is left out.
+func (r *reader) addLine(row table.Row, o *order, c *charge) error {
+	if at := r.endedBy(row); at >= 0 {
+		r.ended.Add(row.Number, "")
+		if n, ok := sheet.Count(r.Text(row, colQuantity), engine.MaxSeatsPerHold); ok {
+			c.count = n
+		}
+		return nil
+	}
+	name, _ := r.performanceOf(row)
+	p := r.performances[name]
+	if p == nil || p.event == nil {
+		r.skipped.Add(row.Number, sheet.Quote(name)+" was left out")
+		return nil
+	}
+	g, err := r.goodsOf(row, p.event.places)
+	if g.area == Skip {
+		r.skipped.Add(row.Number, sheet.Quote(cmp.Or(r.Text(row, colProduct), r.Text(row, colArea), r.Text(row, colSection)))+" was left out")
+		return nil
+	}
+	b := r.draft(o, row, p.event.id)
+	if c.booking = b; err != nil {
+		return err
+	}
+	c.first, c.count = len(b.Tickets), g.count
+	if product := r.Text(row, colProduct); product+g.area != "" {
+		c.what = product + "\n" + g.area
+	}
+	switch {
+	case g.area == Extra:
+		r.extras.Add(row.Number, sheet.Quote(r.Text(row, colProduct))+" is not a ticket; its price counts towards its order's amount")
+	case g.area != "":
+		err = r.addPlaces(row, b, g.area, g.count)
+	default:
+		if c.count = len(g.seats); g.count != c.count {
+			b.quantity, b.quantityRow = g.count, row.Number
+		}
+		err = r.addSeats(row, b, g.seats)
+	}
+	c.tickets = len(b.Tickets) - c.first
+	r.tickets += c.tickets
+	return cmp.Or(err, r.addBuyer(row, b), r.addDate(row, b, p.event), r.addKept(row, b))
 }
 
-func (r *reader) problem(booking, row int, text string) {
-	r.bad[booking] = true
-	r.list.Problems = append(r.list.Problems, chart.Problem{Where: r.table.Place(row), Problem: text})
+func (r *reader) order(reference string) *order {
+	o := r.byReference[reference]
+	if o == nil {
+		o = new(order)
+		r.orders, r.byReference[strings.Clone(reference)] = append(r.orders, o), o
+	}
+	return o
 }
 
-// dropBad omits bookings with a problem, because importing half a booking would block importing the rest later.
-func (r *reader) dropBad() {
-	kept := r.list.Bookings[:0]
-	for i, b := range r.list.Bookings {
-		if !r.bad[i] {
-			kept = append(kept, b)
+// draft returns an order's booking for an event, and adds it if it is new.
+func (r *reader) draft(o *order, row table.Row, eventID string) *draft {
+	if i := slices.IndexFunc(o.bookings, func(b *draft) bool { return b.EventID == eventID }); i >= 0 {
+		return o.bookings[i]
+	}
+	b := &draft{row: row.Number, rejected: o.flawed}
+	b.Where, b.EventID, b.OrderReference = r.Place(row.Number), eventID, strings.Clone(r.Text(row, colOrder))
+	o.bookings, r.drafts = append(o.bookings, b), append(r.drafts, b)
+	return b
+}
+
+// reject notes a line's problem, and omits its booking, if it has one. Importing half a booking would block importing the rest later.
+func (r *reader) reject(b *draft, row int, text string) {
+	if b != nil {
+		b.rejected = true
+	}
+	r.problems = append(r.problems, lineProblem{row, text})
+}
+
+// rejectUnknown is reject for a line whose booking is uncertain. Without an order number, it may continue the order above, as
+// merged cells do.
+func (r *reader) rejectUnknown(row table.Row, reference, text string) {
+	if reference != "" {
+		o := r.order(reference)
+		o.flawed = true
+		for _, b := range o.bookings {
+			b.rejected = true
+		}
+	} else if r.last != nil && !r.last.rejected && (row.Flaw != "" || r.Text(row, colSeat)+r.Text(row, colNumber)+r.Text(row, colArea)+r.Text(row, colProduct) != "") {
+		r.last.rejected = true
+		text += fmt.Sprintf("; it may belong to order %s above, which is left out too", r.last.OrderReference)
+	}
+	r.reject(nil, row.Number, text)
+}
+
+// result returns the bookings that have no problem, and adds the last warnings.
+func (r *reader) result() (bookings []Booking, problems []chart.Problem) {
+	var empty sheet.Repeated
+	for _, b := range r.drafts {
+		switch {
+		case b.rejected:
+		case len(b.Tickets) == 0:
+			empty.Add(b.row, "order "+b.OrderReference+" has no ticket and was left out")
+		case b.quantity != 0 && b.quantity != len(b.Tickets):
+			r.reject(b, b.quantityRow, fmt.Sprintf("its quantity is %d, but order %s names another number of seats: give each seat a line", b.quantity, b.OrderReference))
+		default:
+			b.Tickets = slices.Clip(b.Tickets)
+			if !slices.ContainsFunc(b.Tickets, func(t engine.ImportTicket) bool { return t.TicketType+t.Name != "" || t.Amount != nil }) {
+				b.Tickets = nil
+			}
+			bookings = append(bookings, b.Booking)
 		}
 	}
-	r.list.Bookings = kept
+	slices.SortStableFunc(r.problems, func(a, b lineProblem) int { return a.row - b.row })
+	for _, p := range r.problems {
+		problems = append(problems, chart.Problem{Where: r.Place(p.row), Problem: p.text})
+	}
+	if r.ended.Count > 0 {
+		r.Warn(r.ended.Line, "lines with a status such as cancelled were skipped: %d, starting with this one", r.ended.Count)
+	}
+	if r.differ != nil {
+		r.Warn(r.firstDiffer, "the lines of an order differ in %s: its booking gets the first value", table.List(sheet.QuoteAll(r.differ)))
+	}
+	r.Report(r.skipped, r.extras, empty, r.reduced, r.free, r.cut)
+	r.Finish()
+	return bookings, problems
 }

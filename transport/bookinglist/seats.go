@@ -2,10 +2,14 @@ package bookinglist
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/internal/sheet"
 )
 
 // Seat is a seat of an event, as it is printed on a ticket.
@@ -16,14 +20,43 @@ type Seat struct {
 	Number  string `json:"number"`
 }
 
-// seatIndex finds an event's seats by what is printed on tickets. Other systems do not know Usher's ids.
-type seatIndex struct {
+// placeIndex finds an event's seats and areas by what is printed on tickets. Other systems do not know Usher's ids.
+type placeIndex struct {
+	known    bool // the index has the whole chart; otherwise it has no areas, and perhaps no seats
 	ids      map[string]bool
 	byNumber map[[2]string][]*Seat // by row and number, as label returns them
+	areas    []chart.Area
+	byName   map[string][]string // the ids of areas, by their names as sheet.Phrase returns them
 }
 
-func indexSeats(seats []Seat) *seatIndex {
-	x := &seatIndex{ids: make(map[string]bool, len(seats)), byNumber: make(map[[2]string][]*Seat, len(seats))}
+func indexChart(c *chart.Chart) *placeIndex {
+	seats, seated := make([]Seat, 0, c.Seats()), map[string]bool{}
+	for _, section := range c.Sections {
+		for _, row := range section.Rows {
+			for i := range row.Seats {
+				seats = append(seats, Seat{row.Seats[i].SeatID, section.Name, row.Name, row.Seats[i].Number})
+				seated[row.Seats[i].Category] = true
+			}
+		}
+	}
+	x := indexPlaces(seats, c.Areas)
+	for _, a := range c.Areas {
+		names := []string{a.AreaID, a.Name}
+		if !seated[a.Category] {
+			names = append(names, a.Category)
+		}
+		for _, name := range names {
+			if name = sheet.Phrase(name); name != "" && !slices.Contains(x.byName[name], a.AreaID) && len(x.byName[name]) < 2 {
+				x.byName[name] = append(x.byName[name], a.AreaID)
+			}
+		}
+	}
+	x.known = true
+	return x
+}
+
+func indexPlaces(seats []Seat, areas []chart.Area) *placeIndex {
+	x := &placeIndex{ids: make(map[string]bool, len(seats)), byNumber: make(map[[2]string][]*Seat, len(seats)), areas: areas, byName: map[string][]string{}}
 	for i := range seats {
 		s := &seats[i]
 		key := [2]string{label(s.Row), label(s.Number)}
@@ -41,29 +74,66 @@ func label(text string) string {
 	return text
 }
 
+var (
+	leadingWord  = regexp.MustCompile(`(?i)^(section|block|row|table|seat|bereich|reihe|tisch|platz|sitz|rang|place|fila|asiento):? `)
+	rowAndNumber = regexp.MustCompile(`^(\pL+)[ -]?(\d+)$`)
+)
+
 // find returns the id of a seat. The section may be empty if only one has such a seat. If the event's seats are not
 // known, it joins the three, as the chart importer does for files without ids.
-func (x *seatIndex) find(section, row, number string) (string, error) {
+func (x *placeIndex) find(section, row, number string) (string, error) {
 	named := slices.DeleteFunc([]string{section, row, number}, func(s string) bool { return s == "" })
 	id := strings.ReplaceAll(strings.Join(named, "-"), " ", "_")
-	if len(x.ids) == 0 {
+	if len(x.ids) == 0 && !x.known {
 		return strings.Clone(id), nil
 	}
-	var found []string
-	for _, s := range x.byNumber[[2]string{label(row), label(number)}] {
-		if section == "" || label(s.Section) == label(section) {
-			found = append(found, s.SeatID)
-		}
-	}
+	found := x.labelled(section, row, number)
 	switch {
-	case len(found) == 1:
-		return found[0], nil
-	case len(found) > 1:
-		return "", fmt.Errorf("row %q, seat %q can be %s or %s: add a column section, or seat_id", row, number, found[0], found[1])
+	case len(found) > 0:
 	case x.ids[id]:
 		return strings.Clone(id), nil
 	case row == "" && x.ids[number]: // a column that is called "seat" often has ids
 		return strings.Clone(number), nil
+	default:
+		bareRow, bareNumber := leadingWord.ReplaceAllString(row, ""), leadingWord.ReplaceAllString(number, "")
+		if parts := rowAndNumber.FindStringSubmatch(bareNumber); parts != nil && row == "" { // A12
+			bareRow, bareNumber = parts[1], parts[2]
+		}
+		found = x.labelled(section, bareRow, bareNumber)
 	}
-	return "", fmt.Errorf("the event has no seat %q in row %q of section %q", number, row, section)
+	switch len(found) {
+	case 0:
+		return "", fmt.Errorf("the event has no seat %s in row %s of section %s", sheet.Quote(number), sheet.Quote(row), sheet.Quote(section))
+	case 1:
+		return found[0], nil
+	}
+	return "", fmt.Errorf("row %s, seat %s can be %s or %s: add a column section, or seat_id", sheet.Quote(row), sheet.Quote(number), found[0], found[1])
+}
+
+// labelled returns the ids of up to two seats with these labels.
+func (x *placeIndex) labelled(section, row, number string) (found []string) {
+	whole, bare := label(section), ""
+	if strings.Contains(section, " ") {
+		bare = label(leadingWord.ReplaceAllString(section, ""))
+	}
+	for _, s := range x.byNumber[[2]string{label(row), label(number)}] {
+		if name := label(s.Section); section == "" || name == whole || name == bare {
+			if found = append(found, s.SeatID); len(found) == 2 {
+				break
+			}
+		}
+	}
+	return found
+}
+
+// area returns the id of the one area that has this id, name or category, otherwise "".
+func (x *placeIndex) area(name string) string {
+	ids := x.byName[sheet.Phrase(name)]
+	if len(ids) == 1 {
+		return ids[0]
+	}
+	if i := slices.IndexFunc(x.areas, func(a chart.Area) bool { return a.AreaID == name }); i >= 0 {
+		return x.areas[i].AreaID
+	}
+	return ""
 }

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/usherhq/usher/transport/internal/sheet"
+
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/chart/jsonread"
 	"github.com/usherhq/usher/transport/internal/table"
@@ -19,19 +21,18 @@ const onlySection = "Main"
 const onlyCategory = "Standard"
 
 // readTable reads a spreadsheet, as text or a workbook. The header is near the top, and each row below it has a seat or
-// a range of seats. docs/reference/chart-files.md describes the supported layouts. charset is the text's encoding as
-// the sender names it; it may be empty.
+// a range of seats. docs/reference/chart-files.md describes the supported layouts.
 //
 // Seats are in the order of the lines. The lines of a section or row need not be together. Numbers that a spreadsheet
 // has sorted as text are put in order (csv_order.go). Categories are in the order of their first seats, and get their
 // colours from the palette.
-func readTable(ctx context.Context, data []byte, charset string) (*draft, error) {
-	t, err := table.Read(ctx, data, table.Options{Charset: charset, Header: namedColumns})
+func readTable(ctx context.Context, data []byte, o sheet.Options) (*draft, error) {
+	t, err := sheet.Open(ctx, data, layout, o)
 	if err != nil {
 		return nil, err
 	}
 	in := &sheetReader{
-		table: t, chart: new(chart.Chart), warnings: t.Warnings,
+		table: t, chart: new(chart.Chart),
 		made: map[string]int{}, numbersSeen: map[string]string{}, categories: map[string]string{}, folded: map[string]string{}, sections: map[string]int{},
 		floors: sheetFloors{names: map[string]string{}}, views: map[string]chart.View{},
 	}
@@ -49,8 +50,8 @@ func readTable(ctx context.Context, data []byte, charset string) (*draft, error)
 	in.order()
 	in.settleFloors()
 	shareViews(in.chart)
-	in.warnOfRepeated()
-	d := &draft{chart: in.chart, name: in.name, problems: in.problems, warnings: in.warnings, lines: true}
+	t.Report(in.filled, in.unplaced, in.unnamed, in.unordered, in.spelled, t.Totals, in.skipped, in.viewless, in.floors.fromAbove)
+	d := &draft{chart: in.chart, name: in.name, problems: in.problems, warnings: t.Warnings, lines: true}
 	if in.at[colSeatID] < 0 {
 		d.ids = idsMade
 	}
@@ -59,7 +60,7 @@ func readTable(ctx context.Context, data []byte, charset string) (*draft, error)
 
 // A sheetReader has the chart that has been read so far.
 type sheetReader struct {
-	table *table.Table
+	table *sheet.Sheet
 	chart *chart.Chart
 
 	// From the header:
@@ -67,7 +68,6 @@ type sheetReader struct {
 	sectionAt    []int        // all columns that name the section
 	viewAt       int          // the column with the views; −1 if there is none
 	marksAt      []markColumn
-	width        int
 	underHeading bool // no column names the sections; headings do
 	rowInNumber  bool // no column names the rows; seat numbers include them, such as A12
 
@@ -95,16 +95,14 @@ type sheetReader struct {
 	views         map[string]chart.View // by their addresses
 
 	problems  []chart.Problem
-	stopped   bool // at a limit
-	warnings  []chart.Problem
-	filled    repeated // empty cells that took the value above
-	unplaced  repeated // ranges of seats that have a position
-	unnamed   repeated // rows without a name beside rows with names
-	unordered repeated // rows whose seats have no numbers to order them by
-	spelled   repeated // categories that differ in letter case
-	totals    repeated // lines with totals
-	skipped   repeated // headings and remarks
-	viewless  repeated // views that were left out
+	stopped   bool           // at a limit
+	filled    sheet.Repeated // empty cells that took the value above
+	unplaced  sheet.Repeated // ranges of seats that have a position
+	unnamed   sheet.Repeated // rows without a name beside rows with names
+	unordered sheet.Repeated // rows whose seats have no numbers to order them by
+	spelled   sheet.Repeated // categories that differ in letter case
+	skipped   sheet.Repeated // headings and remarks
+	viewless  sheet.Repeated // views that were left out
 }
 
 type markColumn struct {
@@ -112,25 +110,12 @@ type markColumn struct {
 	meaning column
 }
 
-// A repeated warning is reported once, with its first line and the number of lines.
-type repeated struct {
-	line, count int
-	text        string
-}
-
-func (r *repeated) add(line int, text string) {
-	if r.count++; r.count == 1 {
-		r.line, r.text = line, text
-	}
-}
-
 func (in *sheetReader) read() {
-	for row := range in.table.Rows() {
+	for row := range in.table.Below() {
 		switch {
-		case row.Number <= in.table.Header.Number:
 		case row.Flaw != "":
 			in.addProblem(row.Number, "%s", row.Flaw)
-		case in.hasOtherWidth(row), in.isNoSeat(row), in.hasLongLabel(row), in.area(row):
+		case in.hasOtherWidth(row), in.table.Skips(row), in.isNoSeat(row), in.hasLongLabel(row), in.area(row):
 		default:
 			in.line(row)
 		}
@@ -143,35 +128,16 @@ func (in *sheetReader) read() {
 			return
 		}
 	}
+	in.takeQuestions()
 	in.checkNumbers()
 	in.checkRows()
 	for _, h := range in.headings {
-		in.skipped.add(h.line, h.text+" is below the seats and was ignored"+h.hint)
-	}
-}
-
-// warnOfRepeated adds each repeated warning once.
-func (in *sheetReader) warnOfRepeated() {
-	for _, w := range []repeated{in.filled, in.unplaced, in.unnamed, in.unordered, in.spelled, in.totals, in.skipped, in.viewless, in.floors.fromAbove} {
-		if w.count > 1 {
-			w.text += fmt.Sprintf("; %d more like it", w.count-1)
-		}
-		if w.count > 0 {
-			in.warn(w.line, "%s", w.text)
-		}
+		in.skipped.Add(h.line, h.text+" is below the seats and was ignored"+h.hint)
 	}
 }
 
 // cell returns a cell of the row, "" if the row is too short.
-func (in *sheetReader) cell(row table.Row, c column) string { return cellAt(row, in.at[c]) }
-
-// cellAt returns the cell with this index, "" if the index is −1 or the row is too short.
-func cellAt(row table.Row, at int) string {
-	if at >= 0 && at < len(row.Cells) {
-		return row.Cells[at]
-	}
-	return ""
-}
+func (in *sheetReader) cell(row table.Row, c column) string { return row.Cell(in.at[c]) }
 
 // line reads the seats of a row.
 func (in *sheetReader) line(row table.Row) {
@@ -214,11 +180,11 @@ func (in *sheetReader) place(row table.Row) (section, name, number string) {
 	last := &in.chart.Sections[in.section]
 	if section == "" {
 		section = last.Name
-		in.filled.add(row.Number, fmt.Sprintf("the section is empty: %s was copied from the line above", quote(section)))
+		in.filled.Add(row.Number, fmt.Sprintf("the section is empty: %s was copied from the line above", sheet.Quote(section)))
 	}
 	if above := last.Rows[in.row].Name; name == "" && section == last.Name && above != "" {
 		name = above
-		in.filled.add(row.Number, fmt.Sprintf("the row is empty: %s was copied from the line above", quote(name)))
+		in.filled.Add(row.Number, fmt.Sprintf("the row is empty: %s was copied from the line above", sheet.Quote(name)))
 	}
 	return section, name, number
 }
@@ -235,7 +201,7 @@ func (in *sheetReader) sectionOf(row table.Row) string {
 		}
 	}
 	if section != "" {
-		in.partlyNamed = slices.ContainsFunc(in.sectionAt, func(at int) bool { return cellAt(row, at) == "" })
+		in.partlyNamed = slices.ContainsFunc(in.sectionAt, func(at int) bool { return row.Cell(at) == "" })
 	}
 	return section
 }
@@ -256,14 +222,14 @@ func (in *sheetReader) add(where, format string, args ...any) {
 }
 
 func (in *sheetReader) warn(line int, format string, args ...any) {
-	in.warnings = append(in.warnings, chart.Problem{Where: in.table.Place(line), Problem: fmt.Sprintf(format, args...)})
+	in.table.Warn(line, format, args...)
 }
 
 // name returns where a part of the chart is in the table. For a seat that is its line, for a section or row the line of
 // its first seat, and for the chart the header. A category has the line of its first seat or area. If p names a field,
 // its column is included.
 func (in *sheetReader) name(p chart.Place) string {
-	line, c := in.table.Header.Number, column(slices.Index(columnNames[:], p.Field))
+	line, c := in.table.Header.Number, slices.Index(columnNames[:], p.Field)
 	switch p.Kind {
 	case chart.ASeat:
 		line = in.lines[p.I][p.J][p.K]

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/usherhq/usher/transport/internal/sheet"
+
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/internal/table"
 )
@@ -35,7 +37,7 @@ func (in *sheetReader) makeID(line int, labels ...string) string {
 		if in.partlyNamed {
 			cause += ". If a part of the section's name is missing, write it into each line (" + mergedCells + ")"
 		}
-		in.addProblem(line, "duplicates seat %s at %s: %s", quote(id), in.table.Place(before), cause)
+		in.addProblem(line, "duplicates seat %s at %s: %s", sheet.Quote(id), in.table.Place(before), cause)
 		return fmt.Sprintf("%s-%d", id, line) // lets the rest of the table be checked
 	}
 	in.made[id] = line
@@ -51,8 +53,8 @@ func (in *sheetReader) area(row table.Row) bool {
 	}
 	name := strings.Clone(in.sectionOf(row))
 	area := chart.Area{AreaID: strings.Clone(in.cell(row, colSeatID)), Name: name, Capacity: count, Category: in.category(row), Floor: in.floorOf(row, name)}
-	if cellAt(row, in.viewAt) != "" {
-		in.viewless.add(row.Number, "a standing area cannot have a view; it was ignored")
+	if row.Cell(in.viewAt) != "" {
+		in.viewless.Add(row.Number, "a standing area cannot have a view; it was ignored")
 	}
 	if in.at[colSeatID] < 0 {
 		area.AreaID = in.makeID(row.Number, name)
@@ -133,7 +135,7 @@ func (in *sheetReader) category(row table.Row) string {
 		in.folded[strings.ToLower(cell)] = name
 		in.chart.Categories = append(in.chart.Categories, chart.Category{Name: name, Color: colorOf(len(in.chart.Categories))})
 	} else {
-		in.spelled.add(line, fmt.Sprintf("category %s was treated as %s: they differ in letter case only", quote(cell), quote(name)))
+		in.spelled.Add(line, fmt.Sprintf("category %s was treated as %s: they differ in letter case only", sheet.Quote(cell), sheet.Quote(name)))
 	}
 	in.categories[cell] = name
 	return name

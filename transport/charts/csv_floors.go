@@ -2,33 +2,20 @@ package charts
 
 import (
 	"fmt"
-	"slices"
 	"strings"
+
+	"github.com/usherhq/usher/transport/internal/sheet"
 
 	"github.com/usherhq/usher/transport/internal/table"
 )
-
-// floorWords name the floor if another column names the section. They are words for a section too, so the floor is also a part of the
-// section's name. That way a table's seats have the same ids with floors and without.
-var floorWords = wordSet("floor, level, Etage, Ebene, étage, nivel, planta")
 
 // sheetFloors is what a sheetReader knows about floors.
 type sheetFloors struct {
 	at        int               // the column; −1 if there is none
 	names     map[string]string // the chart's names by their text in lower case
 	current   string            // that of the last line
-	fromAbove repeated          // lines whose section lacks the floor in its name
-	dropped   repeated          // lines that keep the chart from having floors
-}
-
-// findFloor returns the column that names the floor, or −1.
-func (in *sheetReader) findFloor() int {
-	isFloor := func(at int) bool { return isOneOf(floorWords, in.table.Header.Cells[at]) }
-	i := slices.IndexFunc(in.sectionAt, isFloor)
-	if i >= 0 && slices.ContainsFunc(in.sectionAt, func(at int) bool { return !isFloor(at) }) {
-		return in.sectionAt[i]
-	}
-	return -1
+	fromAbove sheet.Repeated    // lines whose section lacks the floor in its name
+	dropped   sheet.Repeated    // lines that keep the chart from having floors
 }
 
 // floorOf returns the floor of a line whose section or area has this name. An empty cell takes the value above it, as merged cells need.
@@ -37,7 +24,7 @@ func (in *sheetReader) floorOf(row table.Row, section string) string {
 	if f.at < 0 {
 		return ""
 	}
-	switch cell := cellAt(row, f.at); {
+	switch cell := row.Cell(f.at); {
 	case cell != "":
 		if whole, ok := withoutZeroDecimals(cell); ok {
 			cell = whole
@@ -48,10 +35,10 @@ func (in *sheetReader) floorOf(row table.Row, section string) string {
 		}
 		f.current = f.names[folded]
 	case f.current == "":
-		f.dropped.add(row.Number, "the floor is empty, so the chart has no floors: write it into each line")
+		f.dropped.Add(row.Number, "the floor is empty, so the chart has no floors: write it into each line")
 	case in.partlyNamed:
-		f.fromAbove.add(row.Number, fmt.Sprintf("the floor is empty: %s was copied from the line above, but is not part of the name of section %s. Write it into each line (%s)",
-			quote(f.current), quote(section), mergedCells))
+		f.fromAbove.Add(row.Number, fmt.Sprintf("the floor is empty: %s was copied from the line above, but is not part of the name of section %s. Write it into each line (%s)",
+			sheet.Quote(f.current), sheet.Quote(section), mergedCells))
 	}
 	return f.current
 }
@@ -59,7 +46,7 @@ func (in *sheetReader) floorOf(row table.Row, section string) string {
 // checkFloor notes a line that continues the current section on another floor. The seat map would show its seats on the wrong one.
 func (in *sheetReader) checkFloor(line int, floor string) {
 	if s := &in.chart.Sections[in.section]; s.Floor != floor && s.Floor != "" {
-		in.floors.dropped.add(line, fmt.Sprintf("section %s is on two floors, so the chart has no floors: write the floor into each line (%s)", quote(s.Name), mergedCells))
+		in.floors.dropped.Add(line, fmt.Sprintf("section %s is on two floors, so the chart has no floors: write the floor into each line (%s)", sheet.Quote(s.Name), mergedCells))
 	}
 }
 
@@ -67,10 +54,10 @@ func (in *sheetReader) checkFloor(line int, floor string) {
 func (in *sheetReader) settleFloors() {
 	switch f := &in.floors; {
 	case len(f.names) < 2:
-	case f.dropped.count > 0:
-		in.warn(f.dropped.line, "%s", f.dropped.text)
+	case f.dropped.Count > 0:
+		in.warn(f.dropped.Line, "%s", f.dropped.Text)
 	default:
-		in.warn(in.table.Header.Number, "column %s names the floors, and the seat map shows one floor at a time. To show all at once, name the column \"area\"", quote(in.table.Header.Cells[f.at]))
+		in.warn(in.table.Header.Number, "column %s names the floors, and the seat map shows one floor at a time. To show all at once, name the column \"area\"", sheet.Quote(in.table.Header.Cells[f.at]))
 		return
 	}
 	for i := range in.chart.Sections {

@@ -1,116 +1,63 @@
 package charts
 
 import (
-	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/usherhq/usher/transport/internal/sheet"
 
 	"github.com/usherhq/usher/transport/internal/table"
 )
 
-// header finds the meaning of each column. It reports whether the rows below can be understood.
+// header takes the columns from the sheet. It reports whether the rows below can be understood.
 func (in *sheetReader) header() bool {
-	h := in.table.Header
-	if h.Number == 0 {
+	t := in.table
+	if t.Header.Number == 0 {
 		in.noHeader()
 		return false
 	}
-	for i := range in.at {
-		in.at[i] = -1
-	}
-	in.width = len(h.Cells)
-	filled := in.filledColumns()
-	in.viewAt = in.findView(filled)
-	var unread []string
-	var weak, empty []int
-	for i, cell := range h.Cells {
-		m, known := meaningOf(cell)
-		switch {
-		case !filled[i]:
-			empty = append(empty, i)
-		case known && m.weak:
-			weak = append(weak, i)
-		case known:
-			in.setMeaning(m.column, i)
-		case cell != "" && i != in.viewAt:
-			unread = append(unread, quote(cell))
-		}
-	}
-	for _, i := range weak {
-		if m, _ := meaningOf(h.Cells[i]); in.at[m.column] < 0 {
-			in.setMeaning(m.column, i)
-		} else {
-			unread = append(unread, quote(h.Cells[i]))
-		}
-	}
-	for _, i := range empty { // a list of standing room may leave these columns empty; empty columns of other kinds are ignored
-		switch m, _ := meaningOf(h.Cells[i]); m.column {
-		case colRow, colNumber, colX, colY:
-			if in.at[m.column] < 0 {
-				in.setMeaning(m.column, i)
+	for c := range columns {
+		if in.at[c] = t.At(c); c >= colAccessible {
+			for _, at := range t.All(c) {
+				in.marksAt = append(in.marksAt, markColumn{at: at, meaning: c})
 			}
 		}
 	}
-	if len(unread) > 0 {
-		in.warn(h.Number, "unrecognized columns were ignored: %s", table.List(unread))
-	}
-	in.floors.at = in.findFloor()
+	in.findSections()
+	in.viewAt = in.findView()
+	in.takeQuestions()
 	in.checkColumns()
 	return len(in.problems) == 0
 }
 
-// filledColumns reports which columns have any text below the header. Empty columns must not hide others with the same
-// meaning.
-func (in *sheetReader) filledColumns() []bool {
-	filled := make([]bool, in.width)
-	left := in.width
-	for row := range in.table.Rows() {
-		if row.Number <= in.table.Header.Number {
-			continue
-		}
-		for i, cell := range row.Cells[:min(len(row.Cells), in.width)] {
-			if cell != "" && !filled[i] {
-				filled[i] = true
-				left--
-			}
-		}
-		if left == 0 {
-			break
-		}
+// takeQuestions makes problems of what the sheet does not understand.
+func (in *sheetReader) takeQuestions() {
+	for _, q := range in.table.Questions {
+		in.add(q.Where, "%s", q.Problem)
 	}
-	if left == in.width { // there are no seats, so problems are about the header's columns
-		for i := range filled {
-			filled[i] = true
-		}
-	}
-	return filled
+	in.table.Questions = nil
 }
 
-// setMeaning gives column i of the table the meaning c. Several columns may name the section or mark the seats. For any other
-// meaning that occurs twice, the column with Usher's own name counts.
-func (in *sheetReader) setMeaning(c column, i int) {
-	cells := in.table.Header.Cells
-	before := in.at[c]
-	switch {
-	case c == colSection:
-		in.sectionAt = append(in.sectionAt, i)
-	case c >= colAccessible:
-		in.marksAt = append(in.marksAt, markColumn{at: i, meaning: c})
+// findSections finds the columns that name the section. A column of floors is one of them, and names the floor only if there is
+// another.
+func (in *sheetReader) findSections() {
+	t := in.table
+	sections, floors := t.All(colSection), t.All(colFloor)
+	if len(sections) > 0 && len(floors) > 0 && t.Columns[sections[0]].Weak {
+		in.warn(t.Header.Number, "unrecognized columns were ignored: %s", sheet.Quote(t.Columns[sections[0]].Header))
+		sections = nil
 	}
-	switch {
-	case before < 0:
-		in.at[c] = i
-	case word(cells[before]) == word(cells[i]) && c < colAccessible:
-		in.addProblem(in.table.Header.Number, "column %s appears twice", quote(cells[i]))
-	case c == colSection || c >= colAccessible:
-	case cells[before] == columnNames[c] || cells[i] == columnNames[c]:
-		if cells[i] == columnNames[c] {
-			in.at[c] = i
-			before, i = i, before
+	in.sectionAt, in.floors.at = slices.Sorted(slices.Values(slices.Concat(sections, floors))), -1
+	if len(sections) > 0 {
+		in.floors.at = t.At(colFloor)
+	}
+	for i, at := range in.sectionAt {
+		if header := t.Columns[at].Header; i == 0 {
+			in.at[colSection] = at
+		} else if sheet.Word(header) == sheet.Word(t.Columns[in.sectionAt[0]].Header) {
+			in.addProblem(t.Header.Number, "column %s appears twice", sheet.Quote(header))
 		}
-		in.warn(in.table.Header.Number, "column %s was ignored: it duplicates %s", quote(cells[i]), quote(cells[before]))
-	default:
-		in.addProblem(in.table.Header.Number, "columns %s and %s both give the %s of a seat: remove one", quote(cells[before]), quote(cells[i]), columnNames[c])
 	}
 }
 
@@ -120,7 +67,7 @@ func (in *sheetReader) checkColumns() {
 	if n := len(in.sectionAt); n > 1 {
 		var names []string
 		for _, i := range in.sectionAt {
-			names = append(names, quote(in.table.Header.Cells[i]))
+			names = append(names, sheet.Quote(in.table.Header.Cells[i]))
 		}
 		in.warn(line, "columns %s all give a seat's location: they were combined into the section name", table.List(names))
 	}
@@ -130,7 +77,7 @@ func (in *sheetReader) checkColumns() {
 	if kind := in.at[colKind]; kind >= 0 && in.at[colCategory] < 0 {
 		in.at[colCategory] = kind
 	} else if kind >= 0 {
-		in.warn(line, "column %s marks accessible, companion and restricted-view seats; other types were ignored", quote(in.table.Header.Cells[kind]))
+		in.warn(line, "column %s marks accessible, companion and restricted-view seats; other types were ignored", sheet.Quote(in.table.Header.Cells[kind]))
 	}
 	if in.at[colRow] < 0 && in.at[colNumber] >= 0 {
 		in.rowInNumber = in.numbersHaveRows()
@@ -142,7 +89,7 @@ func (in *sheetReader) checkColumns() {
 			in.noteCount(in.at[colCount])
 		default:
 			examples := strings.Split(columnWords[c], ", ")
-			in.addProblem(line, "column %q is missing; it may also be called %q or %q", columnNames[c], examples[1], examples[2])
+			in.addProblem(line, "column %q is missing; it may also be called %q or %q, or be named with --column", columnNames[c], examples[1], examples[2])
 		}
 	}
 	if in.at[colCategory] < 0 {
@@ -163,7 +110,7 @@ func (in *sheetReader) noHeader() {
 		if row.Flaw != "" {
 			in.addProblem(row.Number, "%s", row.Flaw)
 		} else {
-			in.addProblem(row.Number, "no header was found: %s. The first line with text is %s", wanted, table.List(quoteAll(row.Cells)))
+			in.addProblem(row.Number, "no header was found: %s. The first line with text is %s", wanted, table.List(sheet.QuoteAll(row.Cells)))
 		}
 		return
 	}
@@ -195,22 +142,4 @@ func (in *sheetReader) drawnHall() (first int) {
 		}
 	}
 	return 0
-}
-
-func quoteAll(cells []string) []string {
-	var all []string
-	for _, cell := range cells {
-		if cell != "" {
-			all = append(all, quote(cell))
-		}
-	}
-	return all
-}
-
-// quote returns a cell in quotes, cut to a length that fits into a message.
-func quote(cell string) string {
-	if r := []rune(cell[:min(len(cell), 400)]); len(r) > 60 {
-		return fmt.Sprintf("%q…", string(r[:60]))
-	}
-	return fmt.Sprintf("%q", cell)
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/usherhq/usher/transport/internal/sheet"
+
 	"github.com/usherhq/usher/transport/internal/table"
 )
 
@@ -18,14 +20,14 @@ func (in *sheetReader) findHeadings() {
 				above = sectionIn(row)
 			}
 		case row.Number == in.table.Header.Number:
-		case in.isHeading(row) && !slices.ContainsFunc(row.Cells, isTotal):
+		case in.isHeading(row) && !slices.ContainsFunc(row.Cells, sheet.IsTotal):
 			heading = table.Row{Number: row.Number, Cells: slices.Clone(row.Cells)}
 		case heading.Number > 0:
 			in.underHeading, in.current = true, onlySection
 			if above != "" {
 				in.current = above
 			}
-			in.warn(heading.Number, "there is no section column: headings such as %s were used as sections", quote(sectionIn(heading)))
+			in.warn(heading.Number, "there is no section column: headings such as %s were used as sections", sheet.Quote(sectionIn(heading)))
 			return
 		}
 	}
@@ -63,7 +65,7 @@ func sectionIn(row table.Row) string {
 	i := slices.IndexFunc(row.Cells, func(cell string) bool { return cell != "" })
 	text := strings.Clone(row.Cells[i])
 	before, after, found := strings.Cut(text, ":")
-	if m, known := meaningOf(before); found && known && m.column == colSection && after != "" {
+	if m, known := layout.Meaning(before); found && known && (m.Field == colSection || m.Field == colFloor) && after != "" {
 		return strings.TrimSpace(after)
 	}
 	return text

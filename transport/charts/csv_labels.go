@@ -4,6 +4,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/usherhq/usher/transport/internal/sheet"
+
 	"golang.org/x/text/unicode/norm"
 )
 
@@ -25,14 +27,14 @@ func (in *sheetReader) label(line int, c column, cell string) string {
 	}
 	switch {
 	case isDate(cell):
-		in.noteCell(line, in.at[c], "%s %s is a date; spreadsheets convert labels such as 1-2 to dates: format the column as text and enter the label again", columnNames[c], quote(cell))
+		in.noteCell(line, in.at[c], "%s %s is a date; spreadsheets convert labels such as 1-2 to dates: format the column as text and enter the label again", columnNames[c], sheet.Quote(cell))
 	case isExponential(cell):
 		if number, ok := shownWhole(cell); ok {
 			return number
 		}
-		in.noteCell(line, in.at[c], "%s %s is a number that a spreadsheet has truncated: format the column as text and enter the label again", columnNames[c], quote(cell))
+		in.noteCell(line, in.at[c], "%s %s is a number that a spreadsheet has truncated: format the column as text and enter the label again", columnNames[c], sheet.Quote(cell))
 	case strings.HasPrefix(cell, "#") && (strings.HasSuffix(cell, "!") || strings.HasSuffix(cell, "?")) || noValue[cell]:
-		in.noteCell(line, in.at[c], "%s %s is a placeholder for an error or a missing value, not a label", columnNames[c], quote(cell))
+		in.noteCell(line, in.at[c], "%s %s is a placeholder for an error or a missing value, not a label", columnNames[c], sheet.Quote(cell))
 	}
 	return cell
 }
@@ -142,7 +144,7 @@ func isDate(s string) bool {
 		case isDigits(p) && len(p) <= 2:
 		case isDigits(p) && len(p) == 4 && (p[:2] == "19" || p[:2] == "20"):
 			years++
-		case len(p) >= 3 && len(p) <= 5 && isMonth(word(p)[:min(3, len(word(p)))]):
+		case len(p) >= 3 && len(p) <= 5 && isMonth(sheet.Word(p)[:min(3, len(sheet.Word(p)))]):
 			letters++
 		default:
 			return false

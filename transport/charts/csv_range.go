@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/usherhq/usher/transport/internal/sheet"
+
 	"github.com/usherhq/usher/transport/internal/table"
 )
 
@@ -16,8 +18,8 @@ const maxRange = 2000
 var rangeForm = regexp.MustCompile(`(?i)^([^\d]*?)(\d{1,6})(?: ?(?:-|–|—|−|\.\.+|…) ?| (?:to|through|bis|à|au|al?|hasta) )([^\d]*?)(\d{1,6}) ?\(?([\p{L} ]*)\)?$`)
 
 var (
-	odd  = wordSet("odd, odds, odd only, ungerade, impair, impairs, impares")
-	even = wordSet("even, evens, even only, gerade, pair, pairs, pares")
+	odd  = sheet.WordSet("odd, odds, odd only, ungerade, impair, impairs, impares")
+	even = sheet.WordSet("even, evens, even only, gerade, pair, pairs, pares")
 )
 
 // A seatRange is one part of a cell as a range of seats, such as 1, 3 and 5 for "1–5 odd".
@@ -36,13 +38,13 @@ func parseRange(s string) (seatRange, bool) {
 	r := seatRange{prefix: m[1], step: 1}
 	r.first, _ = strconv.Atoi(m[2]) // at most six digits
 	r.last, _ = strconv.Atoi(m[4])
-	if about, known := meanings[word(r.prefix)]; known && about.column == colNumber {
+	if about, known := layout.Meaning(r.prefix); known && about.Field == colNumber {
 		r.prefix = "" // Seats 1-12
 	}
 	if m[2][0] == '0' {
 		r.digits = len(m[2])
 	}
-	if which := word(m[5]); odd[which] || even[which] {
+	if which := sheet.Word(m[5]); odd[which] || even[which] {
 		r.step = 2
 		rest := 0
 		if odd[which] {
@@ -100,7 +102,7 @@ func (in *sheetReader) numbers(row table.Row, cell string) []string {
 	ranges := parseRanges(cell)
 	if ranges == nil || last == "" && in.rangesAreLabels() {
 		if last != "" {
-			in.noteCell(row.Number, in.at[colNumber], "number %s is not a range of seats: write the first and the last, such as 1-24", quote(cell))
+			in.noteCell(row.Number, in.at[colNumber], "number %s is not a range of seats: write the first and the last, such as 1-24", sheet.Quote(cell))
 		}
 		return nil
 	}
@@ -112,21 +114,21 @@ func (in *sheetReader) numbers(row table.Row, cell string) []string {
 		n += ranges[i].len()
 	}
 	if n > maxRange {
-		in.noteCell(row.Number, in.at[colNumber], "number %s expands to %d seats; the maximum per cell is %d", quote(cell), n, maxRange)
+		in.noteCell(row.Number, in.at[colNumber], "number %s expands to %d seats; the maximum per cell is %d", sheet.Quote(cell), n, maxRange)
 		return nil
 	}
 	if count > 0 && n != count {
-		in.noteCell(row.Number, in.at[colNumber], "number %s expands to %d seats, but %s says %d", quote(cell), n, quote(in.table.Header.Cells[in.at[colCount]]), count)
+		in.noteCell(row.Number, in.at[colNumber], "number %s expands to %d seats, but %s says %d", sheet.Quote(cell), n, sheet.Quote(in.table.Header.Cells[in.at[colCount]]), count)
 	}
 	var all []string
 	for _, r := range ranges {
 		all = append(all, r.names()...)
 	}
 	if in.cell(row, colX) != "" || in.cell(row, colY) != "" {
-		in.unplaced.add(row.Number, fmt.Sprintf("x and y were ignored: they give one position, but number %s is %d seats", quote(cell), n))
+		in.unplaced.Add(row.Number, fmt.Sprintf("x and y were ignored: they give one position, but number %s is %d seats", sheet.Quote(cell), n))
 	}
 	if r, ok := parseRange(in.cell(row, colRow)); ok && r.len() > 1 {
-		in.unnamed.add(row.Number, fmt.Sprintf("row %s was treated as one row: if it is several, write a line for each", quote(in.cell(row, colRow))))
+		in.unnamed.Add(row.Number, fmt.Sprintf("row %s was treated as one row: if it is several, write a line for each", sheet.Quote(in.cell(row, colRow))))
 	}
 	return all
 }
@@ -204,7 +206,7 @@ func (in *sheetReader) rangesAreLabels() bool {
 	}
 	labels := 2*overlaps >= all && overlaps > 0
 	if in.guesses.labels = &labels; labels {
-		in.warn(first.Number, "numbers such as %s were treated as single seats, because as ranges they would overlap", quote(in.cell(first, colNumber)))
+		in.warn(first.Number, "numbers such as %s were treated as single seats, because as ranges they would overlap", sheet.Quote(in.cell(first, colNumber)))
 	}
 	return labels
 }
@@ -231,7 +233,7 @@ func (in *sheetReader) idsOf(line int, id string, numbers []string) []string {
 		return ids
 	}
 	in.noteCell(line, in.at[colNumber], "the number expands to %d seats, %s to %s, but there is only one seat_id, %s: remove the id column to generate an id for each seat; if it is a single seat, write its number without \"-\" and \",\"",
-		len(numbers), quote(numbers[0]), quote(numbers[len(numbers)-1]), quote(id))
+		len(numbers), sheet.Quote(numbers[0]), sheet.Quote(numbers[len(numbers)-1]), sheet.Quote(id))
 	for i := range ids {
 		ids[i] = fmt.Sprintf("%s-%d", id, i+1) // lets the rest of the table be checked
 	}
@@ -287,7 +289,7 @@ func (in *sheetReader) checkNumbers() {
 	at := in.at[colNumber]
 	if in.at[colCount] >= 0 && in.counts > 0 {
 		at = in.at[colCount]
-	} else if m, _ := meaningOf(in.table.Header.Cells[at]); !m.weak {
+	} else if !in.table.Columns[at].Weak {
 		return
 	}
 	for _, section := range in.chart.Sections {
@@ -303,5 +305,5 @@ func (in *sheetReader) checkNumbers() {
 }
 
 func (in *sheetReader) noteCount(at int) {
-	in.addProblem(in.table.Header.Number, "column %s seems to give the number of seats per row: write the seat numbers instead, such as 1-24", quote(in.table.Header.Cells[at]))
+	in.addProblem(in.table.Header.Number, "column %s seems to give the number of seats per row: write the seat numbers instead, such as 1-24", sheet.Quote(in.table.Header.Cells[at]))
 }

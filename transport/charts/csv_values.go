@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/usherhq/usher/transport/internal/sheet"
+
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/usherhq/usher/engine/chart"
@@ -18,11 +20,6 @@ type guesses struct {
 	labels   *bool           // numbers such as 1-2 are labels, not ranges
 }
 
-var (
-	yes = wordSet("x, yes, y, ja, j, oui, o, sí, si, s, 1, true, wahr, vrai, verdadero")
-	no  = wordSet("no, n, nein, non, 0, false, falsch, faux, falso, none, kein, keine, keiner, aucun, aucune, ninguno, ninguna")
-)
-
 // mark reads the columns that say whether a seat is accessible, a companion's or of restricted view, and whether its row is
 // sold whole.
 func (in *sheetReader) mark(row table.Row, seat *chart.Seat) {
@@ -30,15 +27,15 @@ func (in *sheetReader) mark(row table.Row, seat *chart.Seat) {
 		if m.at >= len(row.Cells) || row.Cells[m.at] == "" {
 			continue
 		}
-		cell, says := word(row.Cells[m.at]), m.meaning
-		if about, known := meanings[cell]; known && about.column >= colAccessible && about.column < colKind {
-			says = about.column // "companion" in the column of accessible seats
+		cell, says := sheet.Word(row.Cells[m.at]), m.meaning
+		if about, known := layout.Meaning(cell); known && about.Field >= colAccessible && about.Field < colKind {
+			says = about.Field // "companion" in the column of accessible seats
 		} else if says == colKind {
 			continue
-		} else if cell != "" && !yes[cell] && !no[cell] {
-			in.noteCell(row.Number, m.at, "%s %s is neither yes nor no: use x, yes or 1 for yes, and an empty cell, no or 0 for no", columnNames[says], quote(row.Cells[m.at]))
+		} else if cell != "" && !sheet.Yes[cell] && !sheet.No[cell] {
+			in.noteCell(row.Number, m.at, "%s %s is neither yes nor no: use x, yes or 1 for yes, and an empty cell, no or 0 for no", columnNames[says], sheet.Quote(row.Cells[m.at]))
 			continue
-		} else if !yes[cell] && !strings.ContainsAny(row.Cells[m.at], "✓✔☑•●") {
+		} else if !sheet.Yes[cell] && !strings.ContainsAny(row.Cells[m.at], "✓✔☑•●") {
 			continue
 		}
 		switch says {
@@ -73,7 +70,7 @@ func (in *sheetReader) coordinate(row table.Row, c column) *float64 {
 	}
 	v, err := strconv.ParseFloat(cell, 64)
 	if err == nil && (math.IsNaN(v) || math.IsInf(v, 0)) {
-		in.noteCell(row.Number, in.at[c], "%s %s is not a number", columnNames[c], quote(cell))
+		in.noteCell(row.Number, in.at[c], "%s %s is not a number", columnNames[c], sheet.Quote(cell))
 		v = 0
 	} else if err != nil || in.table.Sheet == "" && strings.IndexByte(cell, '.') > 0 && couldBeThousands(cell, '.') {
 		v = in.spreadsheetNumber(row.Number, c, cell)
@@ -97,7 +94,7 @@ func (in *sheetReader) spreadsheetNumber(line int, c column, cell string) float6
 		}
 	case comma >= 0 && couldBeThousands(number, ','):
 		if in.guesses.comma == unclearComma {
-			in.noteCell(line, in.at[c], "%s %s could mean %s or %s: write it without a comma", columnNames[c], quote(cell), strings.ReplaceAll(number, ",", ""), strings.ReplaceAll(number, ",", "."))
+			in.noteCell(line, in.at[c], "%s %s could mean %s or %s: write it without a comma", columnNames[c], sheet.Quote(cell), strings.ReplaceAll(number, ",", ""), strings.ReplaceAll(number, ",", "."))
 			return 0
 		}
 		if in.guesses.comma == thousandsComma {
@@ -108,7 +105,7 @@ func (in *sheetReader) spreadsheetNumber(line int, c column, cell string) float6
 	}
 	v, err := strconv.ParseFloat(strings.Replace(number, ",", ".", 1), 64)
 	if err != nil && !math.IsInf(v, 0) {
-		in.noteCell(line, in.at[c], "%s %s is not a number", columnNames[c], quote(cell))
+		in.noteCell(line, in.at[c], "%s %s is not a number", columnNames[c], sheet.Quote(cell))
 	}
 	return v
 }

@@ -6,44 +6,43 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/internal/sheet"
 	"github.com/usherhq/usher/transport/internal/table"
 )
 
-// viewWords name the column with image URLs. They are not among columnWords, because many tables have a "View" column
-// with remarks, which must neither make a line a header nor make the table invalid.
-var viewWords = wordSet("view, seat view, view from seat, view from the seat, view URL, picture, photo, image, Sicht, Ansicht, Blick, Bild, Foto, vue, vista, imagen")
-
 // findView returns the column with the views, or −1. If several have such a name, it picks the first to contain a URL,
 // because remarks under "View" may appear next to URLs under "Photo".
-func (in *sheetReader) findView(filled []bool) int {
-	var named []int
-	for at, name := range in.table.Header.Cells {
-		if _, known := meaningOf(name); filled[at] && !known && isOneOf(viewWords, name) {
-			named = append(named, at)
-		}
-	}
+func (in *sheetReader) findView() int {
+	named := in.table.All(colView)
 	if len(named) == 0 {
 		return -1
 	}
+	at := named[0]
 	if len(named) > 1 {
 		for row := range in.table.Rows() {
-			hasAddress := func(at int) bool { return cellAt(row, at) != "" && chart.CheckView(cellAt(row, at)) == nil }
+			hasAddress := func(at int) bool { return row.Cell(at) != "" && chart.CheckView(row.Cell(at)) == nil }
 			if i := slices.IndexFunc(named, hasAddress); i >= 0 {
-				return named[i]
+				at = named[i]
+				break
 			}
 		}
 	}
-	return named[0]
+	for _, other := range named {
+		if other != at {
+			in.warn(in.table.Header.Number, "unrecognized columns were ignored: %s", sheet.Quote(in.table.Columns[other].Header))
+		}
+	}
+	return at
 }
 
 // viewOf returns the view of a line's seats. A cell that is not a URL is ignored with a warning.
 func (in *sheetReader) viewOf(row table.Row) chart.View {
-	cell := cellAt(row, in.viewAt)
+	cell := row.Cell(in.viewAt)
 	if view, known := in.views[cell]; known || cell == "" {
 		return view
 	}
 	if err := chart.CheckView(cell); err != nil {
-		in.viewless.add(row.Number, fmt.Sprintf("view %v; it was ignored", err))
+		in.viewless.Add(row.Number, fmt.Sprintf("view %v; it was ignored", err))
 		return 0
 	}
 	cell = strings.Clone(cell)

@@ -1,15 +1,13 @@
 package charts
 
 import (
-	"slices"
-	"strings"
-	"unicode"
+	"regexp"
 
-	"golang.org/x/text/unicode/norm"
+	"github.com/usherhq/usher/transport/internal/sheet"
 )
 
 // A column is the meaning of a spreadsheet column.
-type column int
+type column = int
 
 const (
 	colSeatID column = iota
@@ -27,6 +25,10 @@ const (
 	colKind  // says which of the three above a seat is, if any
 	colWhole // the seats of the row are sold together
 	columns  // the number of columns above
+
+	colView = columns
+	// colFloor is a part of the section's name too. That way a table's seats have the same ids with floors and without.
+	colFloor = columns + 1
 )
 
 var columnNames = [columns]string{"seat_id", "section", "row", "number", "category", "x", "y", "last seat", "number of seats", "accessible", "companion", "restricted_view", "seat type", "whole"}
@@ -35,8 +37,8 @@ var columnNames = [columns]string{"seat_id", "section", "row", "number", "catego
 // accents, punctuation, spaces and text in brackets do not matter. docs/reference/chart-files.md lists these words.
 var columnWords = [columns]string{
 	colSeatID: "seat_id, id, guid, seat_guid, uuid, seat code, seat key, Sitz-ID, Platz-ID, Sitzplatz-ID, identifiant, ID siège, ID place, identificador, ID asiento",
-	colSection: "section, section name, block, stand, sector, area, level, floor, Sektion, Sektor, Bereich, Tribüne, Abschnitt, Etage, Ebene, " +
-		"secteur, bloc, tribune, étage, sección, bloque, tribuna, grada, nivel, planta",
+	colSection: "section, section name, block, stand, sector, area, Sektion, Sektor, Bereich, Tribüne, Abschnitt, " +
+		"secteur, bloc, tribune, sección, bloque, tribuna, grada",
 	colRow: "row, row no, row number, row name, row label, table, Reihe, Reihennummer, Reihe Nr, Sitzreihe, Tisch, rang, rangée, fila, número de fila, mesa",
 	colNumber: "number, seat, seat no, no, nr, num, seat nr, seat num, seat number, seat numbers, seat nos, first seat, from seat, from seat no, seat from, low seat, seat name, seat label, chair, Nummer, Sitz, Sitz Nr, Sitznummer, Platz, Platz Nr, Platznummer, Sitzplatz, Sitzplatz Nr, Sitzplatznummer, Stuhl, erster Platz, Platz von, von Platz, ab Platz, Sitz von, " +
 		"place, numéro, n°, numéro de place, n° de place, siège, numéro de siège, n° de siège, fauteuil, première place, número, núm, asiento, número de asiento, n° de asiento, butaca, primer asiento",
@@ -63,78 +65,31 @@ var weakWords = [columns]string{
 	colCategory: "price, class, tier name, Preis, Klasse, prix, classe, precio, clase",
 }
 
-type meaning struct {
-	column column
-	weak   bool
+// layout is how package sheet reads a chart.
+var layout = &sheet.Layout{
+	Fields: fields(),
+	// A text with "no" and "x" is not a header, nor is one with a remark under "View".
+	IsHeader: func(has []bool, n int) bool {
+		return (n > 2 || n == 2 && !has[colView]) && (has[colSection] || has[colRow] || has[colCategory])
+	},
+	Keys: []int{colCategory},
+	Risks: []sheet.Risk{{
+		Header:  regexp.MustCompile(`\b(removed|deleted|killed|not for sale|unsellable|entfernt|geloscht|unverkauflich|supprime|eliminado)\b`),
+		Matters: sheet.Filled, Could: "mark seats that must not be sold",
+	}},
+	FirstSheet: true,
 }
 
-var meanings = func() map[string]meaning {
-	all := map[string]meaning{}
+func fields() []sheet.Field {
+	all := make([]sheet.Field, colFloor+1)
 	for c := range columns {
-		for _, w := range strings.Split(weakWords[c], ", ") {
-			all[word(w)] = meaning{column: c, weak: true}
+		all[c] = sheet.Field{Name: columnNames[c], Words: columnWords[c], Weak: weakWords[c]}
+		if c == colSection || c >= colAccessible {
+			all[c].Twice = sheet.Join
 		}
-		for _, w := range strings.Split(columnWords[c], ", ") {
-			all[word(w)] = meaning{column: c}
-		}
+		all[c].EvenEmpty = c == colRow || c == colNumber || c == colX || c == colY // a list of standing room may leave them empty
 	}
-	delete(all, "")
+	all[colView] = sheet.Field{Name: "view", Twice: sheet.Join, Words: "seat view, view from seat, view from the seat, view URL, picture, photo, image, Sicht, Ansicht, Blick, Bild, Foto, vue, vista, imagen"}
+	all[colFloor] = sheet.Field{Name: "floor", Twice: sheet.Join, Words: "level, Etage, Ebene, étage, nivel, planta"}
 	return all
-}()
-
-// meaningOf returns the meaning of a column's name, which may be in several languages: Row / Reihe / Rang.
-func meaningOf(name string) (m meaning, known bool) {
-	if m, known = meanings[word(name)]; known || !strings.Contains(name, "/") {
-		return m, known
-	}
-	for _, part := range strings.Split(name, "/") {
-		if m, known = meanings[word(part)]; known {
-			break
-		}
-	}
-	return m, known
-}
-
-// isOneOf reports whether a column's name, which may be in several languages, is one of these words.
-func isOneOf(words map[string]bool, name string) bool {
-	return slices.ContainsFunc(strings.Split(name, "/"), func(part string) bool { return words[word(part)] })
-}
-
-// word returns the form in which words are compared: letters and digits only, without accents, in lower case. Text in
-// brackets, such as a unit, is left out.
-func word(s string) string {
-	var b strings.Builder
-	brackets := 0
-	for _, r := range norm.NFKD.String(strings.ReplaceAll(s, "ß", "ss")) {
-		switch {
-		case strings.ContainsRune("([{", r):
-			brackets++
-		case strings.ContainsRune(")]}", r):
-			brackets--
-		case brackets > 0 || !unicode.IsLetter(r) && !unicode.IsDigit(r):
-		default:
-			b.WriteRune(unicode.ToLower(r))
-		}
-	}
-	return b.String()
-}
-
-// namedColumns returns how many columns a row names, as a header would. It returns 0 unless there are at least two, one
-// of which is the section, row or category. So a text with "no" and "x" is not a header.
-func namedColumns(cells []string) int {
-	var named [columns]bool
-	n := 0
-	for _, cell := range cells {
-		if len(cell) > 100 {
-			continue
-		}
-		if m, known := meaningOf(cell); known && !named[m.column] {
-			named[m.column] = true
-			n++
-		}
-	}
-	if n < 2 || !named[colSection] && !named[colRow] && !named[colCategory] {
-		return 0
-	}
-	return n
 }

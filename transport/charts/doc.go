@@ -14,5 +14,5 @@
 // duplicate id is rejected, with both locations. Drawings and colours in other notations are dropped silently. Other
 // fields that users would miss are dropped with a warning.
 //
-// Package table turns a spreadsheet's bytes into rows of cells. Package sample holds the chart of a real stadium.
+// Package sheet finds the columns and lines of a spreadsheet. Package sample holds the chart of a real stadium.
 package charts

@@ -31,6 +31,21 @@ func Read(data []byte, format, contentType string) (*Reading, error) {
 
 // ReadContext is like Read, but stops when ctx ends, and returns its error.
 func ReadContext(ctx context.Context, data []byte, format, contentType string) (*Reading, error) {
+	return ReadWith(ctx, data, Options{Format: format, ContentType: contentType})
+}
+
+// Options says how to read a seat map. All fields may be empty.
+type Options struct {
+	Format, ContentType string // as for Read
+	Sheet               string // the sheet of a workbook; empty: the first that has a header
+	// Columns says what the columns of a spreadsheet are, by header: a name such as "section" or "row", or "ignore".
+	// docs/reference/chart-files.md lists the names.
+	Columns map[string]string
+}
+
+// ReadWith is like ReadContext, with more options.
+func ReadWith(ctx context.Context, data []byte, o Options) (*Reading, error) {
+	format := o.Format
 	if format != "" && !slices.Contains(Formats, format) {
 		return nil, fmt.Errorf("%w %q: it is one of %s", ErrUnknownFormat, format, strings.Join(Formats, ", "))
 	}
@@ -39,7 +54,10 @@ func ReadContext(ctx context.Context, data []byte, format, contentType string) (
 	if err != nil {
 		return nil, err
 	}
-	d, err := reader(ctx, format, contentType)(data)
+	if !isTable(format) && (o.Sheet != "" || len(o.Columns) > 0) {
+		return nil, oneProblem("is JSON, but --sheet and --column are for spreadsheets")
+	}
+	d, err := reader(ctx, format, o)(data)
 	if err != nil {
 		return nil, err
 	}

@@ -5,12 +5,14 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/usherhq/usher/transport/internal/sheet"
+
 	"github.com/usherhq/usher/engine/chart"
 )
 
 var companion = regexp.MustCompile(`companion|carer|begleitp|begleit(er|ung)|accompagna(nt|teur)|acompanante`)
 
-// seatMarks has the marks of seats, and how a category's name says each of them. The name is compared as word returns
+// seatMarks has the marks of seats, and how a category's name says each of them. The name is compared as sheet.Word returns
 // it, in the languages of spreadsheets' headers.
 var seatMarks = []struct {
 	name string
@@ -41,7 +43,7 @@ var both = regexp.MustCompile(`(?i)\b(and|und|et|y)\b|[&+/]`)
 
 func categorySays(name string, mark *regexp.Regexp) bool {
 	return slices.ContainsFunc(betweenPhrases.Split(name, -1), func(phrase string) bool {
-		return mark.MatchString(word(phrase)) && !denial.MatchString(phrase)
+		return mark.MatchString(sheet.Word(phrase)) && !denial.MatchString(phrase)
 	})
 }
 

@@ -5,11 +5,13 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/usherhq/usher/transport/internal/sheet"
+
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/chart/jsonread"
 )
 
-// stageWord matches the text (as word returns it) of a drawn area that the audience looks at.
+// stageWord matches the text (as sheet.Word returns it) of a drawn area that the audience looks at.
 var stageWord = regexp.MustCompile(`^(main|haupt)?(stage|buhne|scene|escenario|screen|leinwand|ecran|pantalla|pitch|spielfeld)\d*$`)
 
 // A drawing is a pretix plan, one of its zones, a zone's area or an area's text, as far as it can lead to a stage.
@@ -42,7 +44,7 @@ func (d *drawing) read(r *jsonread.Reader, fields []jsonread.Field[drawing]) {
 	var inner drawing
 	r.Count("drawings", maxRows)
 	jsonread.Object(r, fields, &inner)
-	if inner.text != "" && slices.ContainsFunc(betweenPhrases.Split(inner.text, -1), func(phrase string) bool { return stageWord.MatchString(word(phrase)) }) {
+	if inner.text != "" && slices.ContainsFunc(betweenPhrases.Split(inner.text, -1), func(phrase string) bool { return stageWord.MatchString(sheet.Word(phrase)) }) {
 		inner.stages = []chart.Point{{}}
 	}
 	d.add(&inner)

@@ -334,8 +334,8 @@ paths:
       description: |
         Imports up to 1,000 bookings from another system, with their original order numbers and dates. Each item succeeds or fails
         independently. The event's limits and sale period do not apply. A booking that was already imported, identified by its event
-        and `order_reference`, is left unchanged, so after an error you can resend the same request. `usher bookings import` imports
-        from a spreadsheet.
+        and `order_reference`, is left unchanged, so after an error you can resend the same request. A spreadsheet can be
+        [imported as it is](#import-a-file-of-bookings).
 
         Imports are throttled so that they do not delay claims and regular bookings. In the [feed](/docs/api/feed), imported
         bookings appear as `booking.imported`, with `imported` set. Webhooks skip them unless the server runs with
@@ -360,6 +360,52 @@ paths:
               schema: {$ref: '#/components/schemas/Imported'}
               example: {items: [{order_reference: '1001', status: imported, booking_id: book_9x2m}]}
       x-errors: [unknown_event, too_large]
+  /v1/bookings/import-file:
+    post:
+      operationId: importBookingFile
+      tags: [Bookings]
+      x-right: run
+      summary: Import a file of bookings
+      description: |
+        Reads [another system's export](/docs/reference/booking-files), and [imports](#import-bookings) its bookings. The body is the
+        file: CSV, .xlsx or .ods, with at most 32 MiB and 120,000 tickets. `usher bookings import` has the same options as flags.
+
+        If a column or a value could change the bookings and is not understood, nothing is stored. The response is then a 400 with
+        `questions` and `columns`. Answer the questions with the parameters below, and send the file again. With `dry_run`, the
+        response is a preview.
+      parameters:
+      - {name: event_id, in: query, description: The event for lines that do not name one by its id., schema: {type: string}, example: 'metalist:2030-05-01:19:30'}
+      - {name: dry_run, in: query, description: Validates the bookings without importing them., schema: {type: boolean, default: false}}
+      - {name: currency, in: query, description: The currency for amounts without one., schema: {type: string}}
+      - {name: timezone, in: query, description: 'The time zone for times without one. By default, the one that the file names, or else the event''s.', schema: {type: string}}
+      - {$ref: '#/components/parameters/DateOrder'}
+      - {$ref: '#/components/parameters/Column'}
+      - {$ref: '#/components/parameters/Sheet'}
+      - {name: status, in: query, description: 'Says whether lines with a status are valid: `STATUS=import` or `STATUS=skip`.', schema: {type: array, items: {type: string}}}
+      - {name: product, in: query, description: 'Says what lines without a seat sell: `NAME=AREA`, `NAME=extra` or `NAME=skip`.', schema: {type: array, items: {type: string}}}
+      - {name: performance, in: query, description: 'Says which event a name or date stands for: `NAME=EVENT_ID` or `NAME=skip`.', schema: {type: array, items: {type: string}}}
+      - {name: area, in: query, description: The standing area for lines that have no seat and name no area., schema: {type: string}}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      requestBody:
+        required: true
+        content:
+          text/csv:
+            schema: {type: string}
+            example: |
+              Order,Seat ID,Name,Price
+              1002,west-1-2-2,Alan Turing,60.00 EUR
+      responses:
+        '200':
+          description: How the file was read, and one result for each booking.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ImportedFile'}
+              example:
+                columns: [{header: Order, field: order_reference, example: '1002'}, {header: Seat ID, field: seat_id, example: west-1-2-2}, {header: Name, field: name, example: Alan Turing}, {header: Price, field: price, example: 60.00 EUR}]
+                warnings: []
+                problems: []
+                items: [{where: line 2, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-2-2], amount: {amount: 6000, currency: EUR}, order_reference: '1002', status: imported, booking_id: book_4k7p}]
+      x-errors: [unknown_event, too_large, unsupported_media_type]
   /v1/bookings/{booking_id}:
     get:
       operationId: booking
@@ -734,6 +780,49 @@ components:
         names: {$ref: '#/components/schemas/SeatNames'}
         email: {type: string, maxLength: 254}
         metadata: {$ref: '#/components/schemas/Metadata'}
+        tickets:
+          type: array
+          maxItems: 1000
+          description: 'Details of some or all tickets. Those without an `amount` share what the others leave of the item''s. If all have one, the rest is a booking fee.'
+          items: {$ref: '#/components/schemas/ImportTicket'}
+    ImportTicket:
+      type: object
+      description: 'Requires `seat_id` or `area_id`.'
+      additionalProperties: false
+      properties:
+        seat_id: {type: string, description: 'One of the item''s `seat_ids`.'}
+        area_id: {type: string, description: Each ticket with an area is the next place in that area.}
+        ticket_type: {type: string, description: 'Need not be one of the event''s ticket types.'}
+        name: {type: string, description: 'The attendee''s name.'}
+        amount: {$ref: '#/components/schemas/Money', description: 'What was paid for the ticket, with its fees.'}
+    FileColumn:
+      type: object
+      required: [header, field]
+      properties:
+        header: {type: string}
+        field: {type: string, description: 'One of the [fields](/docs/reference/booking-files#columns), `metadata` or `ignore`.'}
+        example: {type: string, description: 'The column''s first value.'}
+    ImportedFile:
+      type: object
+      required: [columns, warnings, problems, items]
+      properties:
+        columns: {type: array, items: {$ref: '#/components/schemas/FileColumn'}}
+        warnings: {type: array, items: {$ref: '#/components/schemas/Warning'}, description: 'What was left out, such as cancelled lines and totals.'}
+        problems: {type: array, items: {$ref: '#/components/schemas/Warning'}, description: 'Lines that could not be read. Their orders are not in `items`.'}
+        items: {type: array, items: {$ref: '#/components/schemas/ImportedFileItem'}}
+    ImportedFileItem:
+      type: object
+      required: [where, event_id, order_reference, status]
+      properties:
+        where: {type: string, description: 'The booking''s first line.'}
+        event_id: {type: string}
+        seat_ids: {type: array, items: {type: string}}
+        areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}}
+        amount: {$ref: '#/components/schemas/Money'}
+        order_reference: {type: string}
+        status: {type: string, description: '`imported`, `exists`, `valid` or `failed`, as in [Import bookings](#import-bookings).'}
+        booking_id: {type: string}
+        error: {type: object, description: 'Why it failed.', required: [code, detail], properties: {code: {type: string}, detail: {type: string}}}
     Imported:
       type: object
       required: [items]

@@ -35,6 +35,8 @@ paths:
         in: query
         description: Validates the chart without storing it. This works on any node, even without a quorum.
         schema: {type: boolean, default: false}
+      - {$ref: '#/components/parameters/Column'}
+      - {$ref: '#/components/parameters/Sheet'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true

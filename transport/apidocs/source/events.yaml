@@ -498,8 +498,8 @@ paths:
             text/csv:
               schema: {type: string}
               example: |
-                code,percent,amount,currency,uses,used
-                SUMMER,10,,,100,31
+                code,percent,amount,currency,uses,used,valid_until,tickets,tickets_per_use,tickets_used
+                SUMMER,10,,,100,31,,,,
       x-errors: [unknown_event]
     post:
       operationId: addVouchers
@@ -512,7 +512,8 @@ paths:
 
         - `{"items":[…]}`. A code is generated for each voucher without a `code`.
         - `{"count":100,"percent":10,"uses":1}`, which generates 100 codes.
-        - a CSV, .xlsx or .ods spreadsheet with the column `code`, and optionally `percent`, `amount`, `currency` and `uses`. An
+        - a CSV, .xlsx or .ods [spreadsheet](/docs/reference/spreadsheets#invitations-and-vouchers) with the column `code`, and optionally
+          `percent`, `amount`, `currency`, `uses`, `valid_until`, `tickets` and `tickets_per_use`. An
           `amount` is in major units there, such as `12.50`. The query has the defaults for empty cells. Send it with `curl -T`.
 
         Nothing is added if one voucher is invalid. An existing code keeps its uses and takes the new values, so it is safe to resend
@@ -528,6 +529,12 @@ paths:
       - {name: amount, in: query, description: 'The same as an amount in major units, such as `12.50`.', schema: {type: string}}
       - {name: currency, in: query, description: The currency for rows that have none., schema: {type: string}}
       - {name: uses, in: query, description: 'The `uses` for rows that have none.', schema: {type: integer, format: int64, minimum: 1, maximum: 10000}}
+      - {name: valid_until, in: query, description: 'The `valid_until` for rows that have none.', schema: {type: string}}
+      - {name: tickets, in: query, description: 'The `tickets` for rows that have none.', schema: {type: integer, format: int64, minimum: 1, maximum: 10000}}
+      - {name: tickets_per_use, in: query, description: 'The `tickets_per_use` for rows that have none.', schema: {type: integer, format: int64, minimum: 1, maximum: 1000}}
+      - {$ref: '#/components/parameters/DateOrder'}
+      - {$ref: '#/components/parameters/Column'}
+      - {$ref: '#/components/parameters/Sheet'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
@@ -582,6 +589,8 @@ paths:
         [adding them](#add-vouchers). Only the codes count.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
+      - {$ref: '#/components/parameters/Column'}
+      - {$ref: '#/components/parameters/Sheet'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
@@ -610,6 +619,7 @@ paths:
                 properties:
                   withdrawn: {type: integer, format: int64, description: How many the event had.}
                   unknown: {type: integer, format: int64, description: How many it did not have.}
+                  warnings: {type: array, items: {$ref: '#/components/schemas/Warning'}, description: 'What was left out of a spreadsheet. Absent if nothing was.'}
               example: {withdrawn: 0, unknown: 1}
       x-errors: [unknown_event, too_many_vouchers, too_large, unsupported_media_type]
   /v1/events/{event_id}/heat:

@@ -175,6 +175,21 @@ components:
       in: header
       description: 'Makes the request [safe to retry](/docs/api/#idempotency).'
       schema: {type: string, minLength: 1, maxLength: 128}
+    Column:
+      name: column
+      in: query
+      description: 'Says what a column of a [spreadsheet](/docs/reference/spreadsheets) is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column.'
+      schema: {type: array, items: {type: string}}
+    Sheet:
+      name: sheet
+      in: query
+      description: The sheet of a workbook to read.
+      schema: {type: string}
+    DateOrder:
+      name: dates
+      in: query
+      description: 'What comes first in a date such as `03/04/2029`: `day` or `month`. By default, the other dates of the file decide.'
+      schema: {type: string}
     Holder:
       name: Usher-Holder
       in: header
@@ -310,6 +325,18 @@ components:
             properties:
               where: {type: string, description: 'A line, a cell or a field.'}
               problem: {type: string}
+        questions:
+          type: array
+          description: 'For a [spreadsheet](/docs/reference/spreadsheets#questions): what must be settled before it can be imported, at most 100.'
+          items:
+            type: object
+            required: [where, problem]
+            properties:
+              where: {type: string, description: 'A line, or a sheet and a row.'}
+              problem: {type: string}
+              option: {type: string, description: 'The parameter that answers it, such as `column` or `status`. Absent if the file must be changed.'}
+              key: {type: string, description: 'The header or value that this parameter must map.'}
+        columns: {type: array, items: {$ref: '#/components/schemas/FileColumn'}, description: 'With `questions` about a file of bookings: how its columns were read.'}
         problems_total: {type: integer, format: int64, description: 'The total number of errors, if `problems` is truncated.'}
         id: {type: string, description: 'Identifies an `internal` error in the server''s log.'}
         check: {$ref: '#/components/schemas/Check', description: 'With `check_required`: the challenge to solve.'}

@@ -171,13 +171,15 @@ paths:
 
         - a JSON list. A code is generated for each invitation without a `code`.
         - `{"count":100,"seats":2}`, which generates 100 codes.
-        - a CSV, .xlsx or .ods spreadsheet with the columns `code` and `seats`. Send it with `curl -T`.
+        - a CSV, .xlsx or .ods [spreadsheet](/docs/reference/spreadsheets) with the columns `code` and `seats`. Send it with `curl -T`.
 
         An existing code keeps its holder and takes the new `seats` value, so it is safe to resend a list. Retrying a request for
         generated codes with the same `Idempotency-Key` returns the same codes.
       parameters:
       - {$ref: '#/components/parameters/RoomEventID'}
       - {name: seats, in: query, description: 'The default `seats` for invitations that do not specify it.', schema: {type: integer, format: int64, minimum: 1, maximum: 1000}}
+      - {$ref: '#/components/parameters/Column'}
+      - {$ref: '#/components/parameters/Sheet'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
@@ -457,6 +459,7 @@ components:
         added: {type: integer, format: int64, description: The number of new invitations.}
         changed: {type: integer, format: int64, description: 'The number of existing invitations whose `seats` was updated.'}
         made: {type: array, items: {$ref: '#/components/schemas/Invitation'}, description: 'The invitations with generated codes, in request order.'}
+        warnings: {type: array, items: {$ref: '#/components/schemas/Warning'}, description: 'What was left out of a spreadsheet. Absent if nothing was.'}
     Invitation:
       type: object
       required: [code]

@@ -7,7 +7,8 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
-	"time"
+
+	"github.com/usherhq/usher/transport/internal/uploads"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
@@ -28,11 +29,6 @@ func (a *API) chartRoutes() []Route {
 		dispatch.Define("DELETE", "/v1/charts/{chart_id}", access.Make, deletionInScope, readChartDeletion, remove, noContent),
 	}
 }
-
-const (
-	maxChart     = 32 << 20        // bytes of a body
-	chartTimeout = 2 * time.Minute // for the body to arrive
-)
 
 // chartReport is the JSON of transport.ChartReport: a summary of the imported chart, whether it was stored or only
 // validated.
@@ -83,10 +79,9 @@ func readChartUpload(c *Request) chartUpload {
 	if strings.HasPrefix(kind, "multipart/") {
 		c.Reject(&problem.Problem{Kind: problem.UnsupportedMedia, Detail: "the body is a form with a file in it; send the file alone, as curl -T does"})
 	}
-	c.Reject(request.CheckContentType(c.Header, chartTypes...))
-	if data, ok := c.Upload(maxChart, chartTimeout); ok {
+	if data, o, ok := uploads.File(c); ok {
 		var err error
-		r.Reading, err = parseChart(c.Context(), data, format, kind)
+		r.Reading, err = parseChart(c.Context(), data, charts.Options{Format: format, ContentType: kind, Sheet: o.Sheet, Columns: o.Columns})
 		c.Reject(err)
 	}
 	return r
@@ -137,21 +132,13 @@ func chartReply(report *chartReport) Response {
 	return res
 }
 
-// chartTypes are the content types that clients send with a chart. Windows gives CSV files Excel's type. The chart's
-// format is found from its bytes.
-var chartTypes = []string{
-	"application/json", "text/csv", "text/tab-separated-values", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet", "application/vnd.ms-excel",
-	"application/vnd.oasis.opendocument.spreadsheet",
-	"application/octet-stream", // from clients that do not know the type
-}
-
-// parseChart parses a body of the content type kind.
-func parseChart(ctx context.Context, data []byte, format, kind string) (*charts.Reading, error) {
-	read, err := charts.ReadContext(ctx, data, format, kind)
+// parseChart parses a body.
+func parseChart(ctx context.Context, data []byte, o charts.Options) (*charts.Reading, error) {
+	read, err := charts.ReadWith(ctx, data, o)
 	if bad := (*chart.BadChart)(nil); errors.Is(err, charts.ErrUnknownFormat) && !errors.As(err, &bad) {
 		return nil, problem.BadField("format", "must be one of "+strings.Join(charts.Formats, ", "))
 	}
-	if err != nil && kind == request.CurlType && !bytes.HasPrefix(data, []byte("{")) && !bytes.ContainsAny(data, "\r\n") {
+	if err != nil && o.ContentType == request.CurlType && !bytes.HasPrefix(data, []byte("{")) && !bytes.ContainsAny(data, "\r\n") {
 		return nil, problem.BadField("body", "is a single line: curl -d strips line breaks from a file, so use curl -T")
 	}
 	return read, err

@@ -5,8 +5,10 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/codelist"
 	"github.com/usherhq/usher/transport/internal/exports"
+
+	"github.com/usherhq/usher/transport/internal/answer"
 )
 
 // listRequest is a request for one page of a list as JSON, or for all of it in another format.
@@ -62,3 +64,22 @@ func attachment(name, media string) http.Header {
 
 // csvWithHeader is the content type of CSV whose first line names the columns.
 const csvWithHeader = answer.TypeCSV + "; charset=utf-8; header=present"
+
+// readPaging reads the page of a list of codes. The list as CSV has no pages.
+func readPaging(c *Request, media string) (after string, limit int) {
+	after, limit = c.Query().Page()
+	c.Consistency()
+	if media == answer.TypeCSV && (limit != 0 || after != "") {
+		c.Query().Refuse("limit", "cannot be used with "+media+", and neither can after")
+	}
+	return after, limit
+}
+
+// downloadCodes responds with all pages of an event's list as CSV.
+func downloadCodes[T any](a *API, what, eventID string, open func(io.Writer) (codelist.Writer[T], error),
+	page func(after string) (items []T, next string, err error),
+) Response {
+	return a.download(what, csvWithHeader, attachment(what+"-"+eventID, answer.TypeCSV), func(w io.Writer) error {
+		return exports.Pages(w, func(w io.Writer) (exports.Writer[T], error) { return open(w) }, page)
+	})
+}

@@ -3,18 +3,17 @@ package api
 import (
 	"cmp"
 	"context"
-	"io"
-	"mime"
-	"time"
+
+	"github.com/usherhq/usher/transport/internal/uploads"
+
+	"github.com/usherhq/usher/engine/chart"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/exports"
 	"github.com/usherhq/usher/transport/internal/invitations"
-	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
@@ -55,50 +54,31 @@ func (v invites) withdraw(ctx context.Context, r invitationOf) (none, error) {
 	return none{}, v.remove(ctx, r.event, r.code)
 }
 
-// listTimeout is how long a list of invitations may take to arrive.
-const listTimeout = 2 * time.Minute
-
-type inviteRequest struct {
-	eventID, key string
-	list         invitations.List
-}
-
-func readInvitations(c *Request) inviteRequest {
+func readInvitations(c *Request) uploads.CodeList[engine.Invitation] {
 	seats := int(c.Query().Integer("seats", 1, engine.MaxInvitationSeats))
-	r := inviteRequest{eventID: c.Path("event_id"), key: c.IdempotencyKey()}
-	c.Reject(request.CheckContentType(c.Header, invitations.Types...))
-	data, ok := c.Upload(invitations.MaxBody, listTimeout)
-	if !ok {
-		return r
-	}
-	_, params, _ := mime.ParseMediaType(request.First(c.Header.Values("Content-Type"))) // without a charset, the encoding is detected
-	var err error
-	r.list, err = invitations.Read(c.Context(), data, params["charset"])
-	c.Reject(err)
-	for i := range r.list.Invitations {
-		r.list.Invitations[i].Seats = cmp.Or(r.list.Invitations[i].Seats, seats)
+	r := uploads.ReadCodeList(c, invitations.Kind)
+	for i := range r.Items {
+		r.Items[i].Seats = cmp.Or(r.Items[i].Seats, seats)
 	}
 	return r
 }
 
-// invite adds invitations, with the list's codes or with generated ones.
-func (v invites) invite(ctx context.Context, r inviteRequest) (engine.Invited, error) {
-	got, err := v.add(ctx, engine.InviteRequest{EventID: r.eventID, List: r.list.Invitations, IdempotencyKey: r.key})
-	if err != nil {
-		err = r.list.Explain(err)
-	}
-	return got, err
+// invited is the response to a list of invitations.
+type invited struct {
+	engine.Invited
+	Warnings []chart.Problem `json:"warnings,omitempty"`
 }
 
-func readInvitationQuery(c *Request) listRequest[engine.InvitationQuery] {
-	query := engine.InvitationQuery{EventID: c.Path("event_id")}
-	query.After, query.Limit = c.Query().Page()
-	media := c.Format(answer.TypeJSON, answer.TypeCSV)
-	c.Consistency()
-	if media == answer.TypeCSV && (query.Limit != 0 || query.After != "") {
-		c.Query().Refuse("limit", "cannot be used with "+media+", and neither can after")
-	}
-	return listRequest[engine.InvitationQuery]{query, media}
+// invite adds invitations, with the list's codes or with generated ones.
+func (v invites) invite(ctx context.Context, r uploads.CodeList[engine.Invitation]) (invited, error) {
+	got, err := v.add(ctx, engine.InviteRequest{EventID: r.EventID, List: r.Items, IdempotencyKey: r.Key})
+	return invited{got, r.Warnings}, r.Explain(err)
+}
+
+func readInvitationQuery(c *Request) (r listRequest[engine.InvitationQuery]) {
+	r.query.EventID, r.media = c.Path("event_id"), c.Format(answer.TypeJSON, answer.TypeCSV)
+	r.query.After, r.query.Limit = readPaging(c, r.media)
+	return r
 }
 
 // list responds with a page of invitations as JSON, or with all of them as CSV.
@@ -107,12 +87,9 @@ func (v invites) list(ctx context.Context, r listRequest[engine.InvitationQuery]
 		page, err := v.page(ctx, r.query)
 		return ok(page), err
 	}
-	open := func(w io.Writer) (exports.Writer[engine.Invitation], error) { return invitations.NewWriter(w) }
-	return v.download("invitations", csvWithHeader, attachment("invitations-"+r.query.EventID, r.media), func(w io.Writer) error {
-		return exports.Pages(w, open, func(after string) ([]engine.Invitation, string, error) {
-			r.query.After, r.query.Limit = after, 1000
-			page, err := v.page(ctx, r.query)
-			return page.Items, page.Next, err
-		})
+	return downloadCodes(v.API, "invitations", r.query.EventID, invitations.NewWriter, func(after string) ([]engine.Invitation, string, error) {
+		r.query.After, r.query.Limit = after, 1000
+		page, err := v.page(ctx, r.query)
+		return page.Items, page.Next, err
 	}), nil
 }

@@ -1,28 +1,22 @@
 package api
 
 import (
-	"context"
 	"encoding/json"
-	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/backend"
-	"github.com/usherhq/usher/transport/internal/bodies"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// orderRoutes returns the routes for what shops store with their orders, and for the bookings of other systems.
+// orderRoutes returns the routes for what shops store with their orders.
 func (a *API) orderRoutes() []Route {
 	e := a.Engine
 	change := backend.Method(e, "ChangeBooking", e.Core.ChangeBooking)
-	importer := importer(backend.Method(e, "ImportBookings", e.Core.ImportBookings))
 	return []Route{
 		dispatch.Define("PATCH", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readOrderChange, change, bookingReply),
-		dispatch.Define("POST", "/v1/bookings/import", access.Run, importInScope, readImport, importer.importAll, items).Long().If(importer != nil),
 	}
 }
 
@@ -92,79 +86,4 @@ func textChange(body *request.Fields, name string) *string {
 	}
 	text := textOrNull(body, name)
 	return &text
-}
-
-// maxImportBody is the most bytes of an import: 1,000 bookings with long orders.
-const maxImportBody = 8 << 20
-
-func readImport(c *Request) engine.ImportRequest {
-	body := c.BodyOf(maxImportBody)
-	body.AtMost("items", engine.MaxImport)
-	r := engine.ImportRequest{DryRun: body.Flag("dry_run", false), Items: request.Objects(body, "items", readImportItem)}
-	_ = c.IdempotencyKey() // the order references make an import safe to retry
-	return r
-}
-
-func readImportItem(body *request.Fields) engine.ImportItem {
-	it := engine.ImportItem{EventID: body.Text("event_id"), HolderID: body.OptionalText("holder_id"), PaymentID: body.TextOrEmpty("payment_id")}
-	if body.Has("seat_ids") || !body.Has("areas") {
-		it.SeatIDs = body.Texts("seat_ids")
-	}
-	it.Areas = request.OptionalObjects(body, "areas", bodies.Area)
-	if at := body.OptionalText("booked_at"); at != "" {
-		t, err := time.Parse(time.RFC3339, at)
-		if err != nil {
-			body.Refuse("booked_at", "must be a time such as 2029-11-30T18:05:00Z")
-		}
-		it.BookedAt = t
-	}
-	if body.Has("amount") {
-		amount := body.Object("amount")
-		it.Amount = new(bodies.Money(amount))
-		_ = amount.Done()
-	}
-	it.OrderDetails = readOrder(body)
-	return it
-}
-
-type importedItem struct {
-	OrderReference string              `json:"order_reference"`
-	Status         engine.ImportStatus `json:"status"`
-	BookingID      string              `json:"booking_id,omitempty"`
-	Error          *importError        `json:"error,omitempty"`
-}
-
-// importError says why an item was not imported.
-type importError struct {
-	Code   string `json:"code"` // as in a problem document, like detail
-	Detail string `json:"detail"`
-}
-
-func importInScope(c *Request, r engine.ImportRequest) error {
-	for i := range r.Items {
-		if err := scope.CheckEvents(c.Caller.Identity, r.Items[i].EventID); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// importer is the engine's ImportBookings.
-type importer func(context.Context, engine.ImportRequest) ([]engine.ImportResult, error)
-
-// importAll returns a result for each item, in their order.
-func (do importer) importAll(ctx context.Context, r engine.ImportRequest) ([]importedItem, error) {
-	results, err := do(ctx, r)
-	if err != nil {
-		return nil, err
-	}
-	list := make([]importedItem, len(results))
-	for i, it := range results {
-		list[i] = importedItem{OrderReference: r.Items[i].OrderReference, Status: it.Status, BookingID: it.BookingID}
-		if it.Err != nil {
-			p := problem.Of(it.Err)
-			list[i].Error = &importError{p.Code, p.Detail}
-		}
-	}
-	return list, nil
 }

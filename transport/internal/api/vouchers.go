@@ -2,17 +2,16 @@ package api
 
 import (
 	"context"
-	"io"
-	"mime"
+
+	"github.com/usherhq/usher/transport/internal/uploads"
+
+	"github.com/usherhq/usher/engine/chart"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/exports"
-	"github.com/usherhq/usher/transport/internal/invitations"
-	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/scope"
 	"github.com/usherhq/usher/transport/internal/vouchers"
 )
@@ -57,17 +56,12 @@ func asOnePage(all func(context.Context, string) ([]engine.VoucherUse, error)) f
 }
 
 func readVoucherQuery(c *Request) listRequest[engine.VoucherQuery] {
-	query := engine.VoucherQuery{EventID: c.Path("event_id"), Code: c.Query().Text("code")}
-	query.After, query.Limit = c.Query().Page()
-	media := answer.TypeJSON
+	r := listRequest[engine.VoucherQuery]{engine.VoucherQuery{EventID: c.Path("event_id"), Code: c.Query().Text("code")}, answer.TypeJSON}
 	if c.Query().Has("format") { // the Accept header alone never counted here
-		media = c.Format(answer.TypeJSON, answer.TypeCSV)
+		r.media = c.Format(answer.TypeJSON, answer.TypeCSV)
 	}
-	c.Consistency()
-	if media == answer.TypeCSV && (query.Limit != 0 || query.After != "") {
-		c.Query().Refuse("limit", "cannot be used with "+media+", and neither can after")
-	}
-	return listRequest[engine.VoucherQuery]{query, media}
+	r.query.After, r.query.Limit = readPaging(c, r.media)
+	return r
 }
 
 // list responds with a page of vouchers as JSON, or with all of them as CSV.
@@ -76,61 +70,47 @@ func (v voucherCalls) list(ctx context.Context, r listRequest[engine.VoucherQuer
 		page, err := v.page(ctx, r.query)
 		return ok(page), err
 	}
-	open := func(w io.Writer) (exports.Writer[engine.VoucherUse], error) { return vouchers.NewWriter(w) }
-	return v.download("vouchers", csvWithHeader, attachment("vouchers-"+r.query.EventID, r.media), func(w io.Writer) error {
-		return exports.Pages(w, open, func(after string) ([]engine.VoucherUse, string, error) {
-			r.query.After = after
-			page, err := v.page(ctx, r.query)
-			return page.Items, page.Next, err
-		})
+	return downloadCodes(v.API, "vouchers", r.query.EventID, vouchers.NewWriter, func(after string) ([]engine.VoucherUse, string, error) {
+		r.query.After = after
+		page, err := v.page(ctx, r.query)
+		return page.Items, page.Next, err
 	}), nil
 }
 
-// voucherList is a request with a list of vouchers as its body.
-type voucherList struct {
-	eventID, key string
-	vouchers.List
-}
+type voucherList = uploads.CodeList[engine.CodedVoucher]
 
 func readNewVouchers(c *Request) voucherList {
 	q := c.Query()
-	return readVouchers(c, vouchers.Cells{Percent: q.Text("percent"), Amount: q.Text("amount"), Currency: q.Text("currency"), Uses: q.Text("uses")})
+	return uploads.ReadCodeList(c, vouchers.Kind(vouchers.Defaults{
+		Percent: q.Text("percent"), Amount: q.Text("amount"), Currency: q.Text("currency"), Uses: q.Text("uses"),
+		ValidUntil: q.Text("valid_until"), Tickets: q.Text("tickets"), TicketsPerUse: q.Text("tickets_per_use"), Dates: uploads.DateOrder(c),
+	}))
 }
 
-func readOldVouchers(c *Request) voucherList { return readVouchers(c, vouchers.Cells{}) }
-
-func readVouchers(c *Request, defaults vouchers.Cells) voucherList {
-	r := voucherList{eventID: c.Path("event_id"), key: c.IdempotencyKey()}
-	c.Reject(request.CheckContentType(c.Header, invitations.Types...))
-	data, ok := c.Upload(invitations.MaxBody, listTimeout)
-	if !ok {
-		return r
-	}
-	_, params, _ := mime.ParseMediaType(request.First(c.Header.Values("Content-Type"))) // without a charset, the encoding is detected
-	var err error
-	r.List, err = vouchers.Read(c.Context(), data, params["charset"], defaults)
-	c.Reject(err)
-	return r
+func readOldVouchers(c *Request) voucherList {
+	return uploads.ReadCodeList(c, vouchers.Kind(vouchers.Defaults{}))
 }
 
 func (v voucherCalls) addAll(ctx context.Context, r voucherList) (engine.AddedVouchers, error) {
-	got, err := v.add(ctx, engine.VoucherAddition{EventID: r.eventID, List: r.Vouchers, IdempotencyKey: r.key})
+	got, err := v.add(ctx, engine.VoucherAddition{EventID: r.EventID, List: r.Items, IdempotencyKey: r.Key})
+	got.Warnings = append(got.Warnings, r.Warnings...)
 	return got, r.Explain(err)
 }
 
 // withdrawn is the response to a list of vouchers to withdraw.
 type withdrawn struct {
-	Withdrawn int `json:"withdrawn"`
-	Unknown   int `json:"unknown"`
+	Withdrawn int             `json:"withdrawn"`
+	Unknown   int             `json:"unknown"`
+	Warnings  []chart.Problem `json:"warnings,omitempty"`
 }
 
 func (v voucherCalls) withdrawAll(ctx context.Context, r voucherList) (withdrawn, error) {
-	codes := make([]string, len(r.Vouchers))
+	codes := make([]string, len(r.Items))
 	for i := range codes {
-		codes[i] = r.Vouchers[i].Code
+		codes[i] = r.Items[i].Code
 	}
-	n, err := v.remove(ctx, engine.VoucherWithdrawal{EventID: r.eventID, Codes: codes, IdempotencyKey: r.key})
-	return withdrawn{n, len(codes) - n}, err
+	n, err := v.remove(ctx, engine.VoucherWithdrawal{EventID: r.EventID, Codes: codes, IdempotencyKey: r.Key})
+	return withdrawn{n, len(codes) - n, r.Warnings}, err
 }
 
 func readVoucherCode(c *Request) engine.VoucherWithdrawal {

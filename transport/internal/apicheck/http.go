@@ -253,6 +253,8 @@ func valueOf(c *Checker, parameter, text string) any {
 	switch s["type"] {
 	case "integer", "number":
 		return json.Number(text)
+	case "array": // the parameter is repeated for each element
+		return []any{text}
 	case "boolean":
 		if v, err := strconv.ParseBool(text); err == nil {
 			return v

@@ -26,5 +26,15 @@ func Harmless(cell string) string {
 	return out.String()
 }
 
+// Plain removes the apostrophe that Harmless puts at the start of a cell.
+func Plain(cell string) string {
+	if rest, quoted := strings.CutPrefix(cell, "'"); quoted {
+		if first, _ := utf8.DecodeRuneInString(rest); beginsFormula(first) {
+			return rest
+		}
+	}
+	return cell
+}
+
 // beginsFormula reports whether a formula can begin with r. The wide forms are typed on East Asian keyboards.
 func beginsFormula(r rune) bool { return strings.ContainsRune("=+-@\t\r\n＝＋－＠", r) }

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/sheet"
 )
 
 // TestListsAsPeopleSaveThem reads one list in all the forms in which it may come.
@@ -31,15 +32,15 @@ func TestListsAsPeopleSaveThem(t *testing.T) {
 		"JSON":          `[{"code":"AB-12 cd","seats":2},{"code":"season/7"}]`,
 		"JSON, BOM":     "\ufeff\n" + `[{"seats":2,"code":"AB-12 cd"}, {"code":"season/7"}]`,
 	} {
-		if got, err := Read(t.Context(), []byte(text), ""); err != nil || !slices.Equal(got.Invitations, want) {
-			t.Errorf("%s: %+v, %v", name, got.Invitations, err)
+		if got, err := Kind.Read(t.Context(), []byte(text), sheet.Options{}); err != nil || !slices.Equal(got.Items, want) {
+			t.Errorf("%s: %+v, %v", name, got.Items, err)
 		}
 	}
-	if got, err := Read(t.Context(), []byte("code\nabcd\nefgh\n"), ""); err != nil || len(got.Invitations) != 2 {
-		t.Errorf("one column: %+v, %v", got.Invitations, err)
+	if got, err := Kind.Read(t.Context(), []byte("code\nabcd\nefgh\n"), sheet.Options{}); err != nil || len(got.Items) != 2 {
+		t.Errorf("one column: %+v, %v", got.Items, err)
 	}
-	if got, err := Read(t.Context(), []byte(`{"count":3,"seats":4}`), ""); err != nil || !slices.Equal(got.Invitations, []engine.Invitation{{Seats: 4}, {Seats: 4}, {Seats: 4}}) {
-		t.Errorf("a count: %+v, %v", got.Invitations, err)
+	if got, err := Kind.Read(t.Context(), []byte(`{"count":3,"seats":4}`), sheet.Options{}); err != nil || !slices.Equal(got.Items, []engine.Invitation{{Seats: 4}, {Seats: 4}, {Seats: 4}}) {
+		t.Errorf("a count: %+v, %v", got.Items, err)
 	}
 }
 
@@ -49,8 +50,8 @@ func TestListsThatCannotBe(t *testing.T) {
 		"":                                `has no column "code"`,
 		"abcd\nefgh\n":                    `has no column "code"`,
 		"code,seats\n":                    "has no codes",
-		"code,places\nabcd,2":             `line 1: the column "places" is unknown`,
-		"code,seats,code\nabcd,2,efgh":    `line 1: there are two columns "code"`,
+		"code,limit\nabcd,2":              `line 2: column "limit" has "2"`,
+		"code,seats,code\nabcd,2,efgh":    `line 1: column "code" appears twice`,
 		"code,seats\nabcd,2\n,2":          "line 3: the code is missing",
 		"code,seats\nabcd,two":            `line 2: seats is "two"`,
 		"code,seats\nabcd,0":              `line 2: seats is "0"`,
@@ -63,15 +64,15 @@ func TestListsThatCannotBe(t *testing.T) {
 		`{"count":1,"codes":["a"]}`:       "codes",
 		`[{"code":"abcd"}`:                "body",
 	} {
-		if _, err := Read(t.Context(), []byte(text), ""); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Kind.Read(t.Context(), []byte(text), sheet.Options{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)
 		}
 	}
-	list, err := Read(t.Context(), []byte("code\nabcd\n\nefgh"), "")
+	list, err := Kind.Read(t.Context(), []byte("code\nabcd\n\nefgh"), sheet.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := list.Explain(&engine.InvalidError{Field: "invitations[1].code", Problem: "is bad"}); !strings.Contains(err.Error(), "line 4: code is bad") {
+	if err := list.Explain(&engine.InvalidError{Field: "invitations[1].code", Problem: "is bad"}); !strings.Contains(err.Error(), "line 4: code: is bad") {
 		t.Error(err)
 	}
 }

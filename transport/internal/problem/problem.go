@@ -166,9 +166,10 @@ var kinds = []struct {
 // outcome. It is itself an error, so a caller that knows more than the table can return one.
 type Problem struct {
 	Kind
-	Detail string
-	Extra  map[string]any // further members, e.g. field, conflicts, problems
-	Cause  error          // for the log and errors.Is; clients never see it
+	Detail  string
+	Extra   map[string]any // further members, e.g. field, conflicts, problems
+	Cause   error          // for the log and errors.Is; clients never see it
+	Partial bool           // earlier steps of the write have taken effect
 	// RetryAfter is how long the client should wait before it tries again; 0 means a second, if at all.
 	RetryAfter time.Duration
 	// Document is the whole JSON of a problem that is so frequent that it has a writer of its own. If it is nil, Write
@@ -258,7 +259,8 @@ func Trimmed(err error) string {
 func OutcomeOf(err error) engine.Outcome {
 	outcome := engine.OutcomeOf(err)
 	ended := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
-	if ended && outcome == engine.OutcomeNotApplied {
+	p, _ := errors.AsType[*Problem](err)
+	if (ended || p != nil && p.Partial) && outcome == engine.OutcomeNotApplied {
 		return engine.OutcomeUnknown
 	}
 	return outcome

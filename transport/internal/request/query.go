@@ -55,6 +55,13 @@ func (q *Query) Text(name string) string {
 	return given[0]
 }
 
+// Texts returns the values of a parameter that may be given several times.
+func (q *Query) Texts(name string) []string {
+	given := q.values[name]
+	delete(q.values, name)
+	return given
+}
+
 // TextOrEmpty returns a parameter that may also be given and empty. Empty search boxes send such parameters, as do
 // clients that have no position in a list yet.
 func (q *Query) TextOrEmpty(name string) string {

@@ -8,8 +8,6 @@ import (
 	"fmt"
 	"io"
 	"strings"
-
-	"github.com/usherhq/usher/engine/chart"
 )
 
 // Unzip opens a ZIP archive. It counts the files first, because archive/zip keeps five times the bytes that list them.
@@ -91,70 +89,4 @@ func (a archive) eachElement(part string, visit func(*decoder, xml.StartElement)
 			}
 		}
 	})
-}
-
-// readWorkbook reads the first sheet that has a header. It tries the visible sheets before the hidden ones. If none has
-// a header, it returns the first sheet.
-func readWorkbook(data []byte, o Options, b *budget) (*Table, error) {
-	a, err := openArchive(data, b)
-	if err != nil {
-		return nil, checkRefused("workbook", "%v", err)
-	}
-	open := openWorkbook
-	if Kind(data) == "ods" {
-		open = openDocument
-	}
-	sheets, err := open(a)
-	if err != nil {
-		return nil, checkRefused("workbook", "%v", err)
-	}
-	var found *Table
-	var others []string
-	for _, hidden := range []bool{false, true} {
-		for _, s := range sheets {
-			if s.hidden != hidden {
-				continue
-			}
-			if len(s.name) > maxName {
-				s.name = strings.ToValidUTF8(s.name[:maxName], "") + "…"
-			}
-			if found != nil && found.Header.Number > 0 {
-				others = append(others, fmt.Sprintf("%q", s.name))
-				continue
-			}
-			g, err := s.read()
-			if err != nil {
-				return nil, checkRefused("sheet "+s.name, "%v", err)
-			}
-			t := g.table(s.name)
-			if t.findHeader(o.Header) == 0 {
-				t.unpack(o.Header)
-			}
-			if found == nil || t.Header.Number > 0 {
-				found = t
-			}
-		}
-	}
-	if found == nil {
-		return nil, checkRefused("workbook", "has no sheet")
-	}
-	if found.Header.Number > 0 && len(others) > 0 {
-		found.Warnings = append(found.Warnings, chart.Problem{Where: "sheet " + found.Sheet, Problem: "was read; the other sheets were not, so all seats must be in this one: " + List(others)})
-	}
-	return found, nil
-}
-
-// unread is a sheet of a workbook that has not been read yet.
-type unread struct {
-	name   string
-	hidden bool
-	read   func() (*grid, error)
-}
-
-// List joins the first ten names for a message, and says how many more there are.
-func List(names []string) string {
-	if more := len(names) - 10; more > 0 {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:10], ", "), more)
-	}
-	return strings.Join(names, ", ")
 }

@@ -12,9 +12,10 @@ import (
 
 // A cellFormat is how a cell shows a number. Numbers are always read in full, even if their format hides decimals.
 type cellFormat struct {
-	date     bool // shown as a date or time
-	exponent bool // shown as 1.00E+03
-	digits   int  // the least number of digits, with zeros in front
+	date     bool   // shown as a date or time
+	exponent bool   // shown as 1.00E+03
+	digits   int    // the least number of digits, with zeros in front
+	unit     string // as in Type
 }
 
 // maxFormat is how many bytes of a format's code are examined. Excel allows 255 characters.
@@ -57,10 +58,15 @@ func (w *workbook) readStyles(part string) error {
 // 1, 18.8.30).
 func formatOf(id int, code string) cellFormat {
 	if code == "" {
-		return cellFormat{date: 14 <= id && id <= 22 || 27 <= id && id <= 36 || 45 <= id && id <= 47 || 50 <= id && id <= 58, exponent: id == 11 || id == 48}
+		f := cellFormat{date: 14 <= id && id <= 22 || 27 <= id && id <= 36 || 45 <= id && id <= 47 || 50 <= id && id <= 58, exponent: id == 11 || id == 48}
+		if id == 9 || id == 10 {
+			f.unit = "%"
+		}
+		return f
 	}
+	unit := unitOf(code)
 	code = strings.ToLower(quotedInFormat.ReplaceAllString(code, ""))
-	f := cellFormat{exponent: strings.Contains(code, "e+") || strings.Contains(code, "e-")}
+	f := cellFormat{unit: unit, exponent: strings.Contains(code, "e+") || strings.Contains(code, "e-")}
 	f.date = !f.exponent && !strings.Contains(code, "general") && strings.ContainsAny(code, "dmyhs")
 	if zerosOnly.MatchString(code) {
 		f.digits = len(code)
@@ -68,32 +74,33 @@ func formatOf(id int, code string) cellFormat {
 	return f
 }
 
-// show returns a cell's text. Numbers have a decimal point, and dates are written as 2026-02-01, or 2026-02-01 18:05:00.
-func (w *workbook) show(value, kind, style string) string {
+// show returns a cell's text and type. Numbers have a decimal point, and dates are written as 2026-02-01, or 2026-02-01 18:05:00.
+func (w *workbook) show(value, kind, style string) (string, Type) {
 	switch kind {
 	case "s":
 		if i, err := strconv.Atoi(value); err == nil && i >= 0 && i < len(w.strings) {
-			return w.strings[i]
+			return w.strings[i], Type{}
 		}
-		return ""
+		return "", Type{}
 	case "b":
-		return strconv.FormatBool(value == "1")
+		return strconv.FormatBool(value == "1"), Type{}
 	case "", "n":
 	default:
-		return value
+		return value, Type{}
 	}
 	var f cellFormat
 	if i, err := strconv.Atoi(style); err == nil && i >= 0 && i < len(w.formats) {
 		f = w.formats[i]
 	}
 	if f == (cellFormat{}) && len(value) < 15 && !strings.ContainsAny(value, ".eE") {
-		return value // a whole number, the usual case
+		return value, Type{} // a whole number, the usual case
 	}
 	v, err := strconv.ParseFloat(value, 64)
 	if err != nil {
-		return value
+		return value, Type{}
 	}
-	return f.number(v, w.date0)
+	text := f.number(v, w.date0)
+	return text, typeOf(text, f.unit)
 }
 
 func (f cellFormat) number(v float64, date0 int) string {

@@ -12,18 +12,20 @@ import (
 // A grid is a whole sheet of a workbook in memory. That is necessary because a merged cell may come before cells that
 // it covers.
 type grid struct {
-	cost    *budget
-	runs    []run
-	row     Row // being read; its cells are reused for the next row
-	merged  []merged
-	hidden  int  // number of hidden rows
-	clipped bool // there are cells to the right of MaxColumns
+	cost     *budget
+	runs     []run
+	row      Row // being read; its cells are reused for the next row
+	merged   []merged
+	hidden   int  // number of hidden rows
+	clipped  bool // there are cells to the right of MaxColumns
+	date1904 bool
 }
 
 // A run is one or more equal rows that have text. number is that of the first.
 type run struct {
 	number, rows int
 	cells        []string
+	typed        []typedCell
 }
 
 // merged is a cell that covers others, down to row bottom.
@@ -53,19 +55,22 @@ func (g *grid) end(rows int) error {
 		if err := cmp.Or(g.cost.rows.take(rows), g.cost.cells.take(rows*len(cells)), g.cost.text.take((rows-1)*text)); err != nil {
 			return err
 		}
-		g.runs = grow(g.runs, run{g.row.Number, rows, slices.Clone(cells)})
+		g.runs = grow(g.runs, run{g.row.Number, rows, slices.Clone(cells), g.row.typed})
 	}
 	g.row = Row{Number: g.row.Number + rows - 1, Cells: g.row.Cells[:0]}
 	return nil
 }
 
 // put writes a text into the current row.
-func (g *grid) put(column int, text string) error {
+func (g *grid) put(column int, text string, t Type) error {
 	switch {
 	case text == "" || column < 0:
 	case column >= MaxColumns:
 		g.clipped = true
 	default:
+		if column >= len(g.row.Cells) || g.row.Cells[column] == "" { // so that a row has no more types than cells
+			g.row.typed = withType(g.row.typed, column, t)
+		}
 		g.row.Cells = withCell(g.row.Cells, column, text)
 	}
 	return g.cost.text.take(len(text))
@@ -101,13 +106,13 @@ func (g *grid) finish() error {
 		if !known || m.column >= len(g.runs[i].cells) {
 			continue // an empty cell
 		}
-		text := g.runs[i].cells[m.column]
+		text, kind := g.runs[i].cells[m.column], Row{typed: g.runs[i].typed}.Type(m.column)
 		for i++; i < len(g.runs) && g.runs[i].number <= m.bottom; i++ {
 			r := &g.runs[i]
 			if err := cmp.Or(g.cost.cells.take(r.rows*max(1, m.column+1-len(r.cells))), g.cost.text.take(r.rows*len(text))); err != nil {
 				return err
 			}
-			r.cells = withCell(r.cells, m.column, text)
+			r.cells, r.typed = withCell(r.cells, m.column, text), withType(r.typed, m.column, kind)
 		}
 	}
 	return nil
@@ -115,10 +120,10 @@ func (g *grid) finish() error {
 
 // table returns the grid as a Table with the name of its sheet.
 func (g *grid) table(name string) *Table {
-	t := &Table{Sheet: name, ctx: g.cost.ctx, rows: func(yield func(Row) bool) {
+	t := &Table{Sheet: name, Date1904: g.date1904, ctx: g.cost.ctx, rows: func(yield func(Row) bool) {
 		for _, r := range g.runs {
 			for i := range r.rows {
-				if !yield(Row{Number: r.number + i, Cells: r.cells}) {
+				if !yield(Row{Number: r.number + i, Cells: r.cells, typed: r.typed}) {
 					return
 				}
 			}
@@ -131,7 +136,7 @@ func (g *grid) table(name string) *Table {
 		warn(fmt.Sprintf("has hidden rows, which were read like the others (%d)", g.hidden))
 	}
 	if g.clipped {
-		warn("has cells to the right of column " + letters(MaxColumns-1) + ": they were not read")
+		warn("has cells to the right of column " + Letters(MaxColumns-1) + ": they were not read")
 	}
 	return t
 }

@@ -10,10 +10,11 @@ import (
 
 // A document is an .ods file (OpenDocument 1.3, part 3, chapter 9). All its sheets are in one part.
 type document struct {
-	cost   *budget
-	grid   *grid // of the sheet being read
-	sheets []unread
-	text   []byte // of the cell being read
+	cost     *budget
+	grid     *grid // of the sheet being read
+	sheets   []unread
+	text     []byte // of the cell being read
+	date1904 bool
 }
 
 func openDocument(a archive) ([]unread, error) {
@@ -33,8 +34,10 @@ func (d *document) element(x *decoder, start xml.StartElement) error {
 		return nil
 	}
 	switch start.Name.Local {
+	case "null-date":
+		d.date1904 = strings.HasPrefix(attribute(start, "date-value"), "1904")
 	case "table":
-		g := &grid{cost: d.cost}
+		g := &grid{cost: d.cost, date1904: d.date1904}
 		d.grid = g
 		d.sheets = append(d.sheets, unread{name: attribute(start, "name"), read: func() (*grid, error) { return g, g.finish() }})
 		return d.cost.sheets.take(1)
@@ -68,7 +71,7 @@ func (d *document) row(x *decoder, e xml.StartElement) error {
 			if token.Name.Local != "table-cell" && token.Name.Local != "covered-table-cell" {
 				continue
 			}
-			text, err := d.cell(x, token)
+			text, kind, err := d.cell(x, token)
 			if err != nil {
 				return err
 			}
@@ -76,7 +79,7 @@ func (d *document) row(x *decoder, e xml.StartElement) error {
 				return err
 			}
 			for n := repeated(token, "number-columns-repeated"); n > 0; n-- {
-				if err := g.put(column, text); err != nil {
+				if err := g.put(column, text, kind); err != nil {
 					return err
 				}
 				if text == "" || column >= MaxColumns {
@@ -102,13 +105,13 @@ func repeated(e xml.StartElement, name string) int {
 // filledUp matches a number such as 007.
 var filledUp = regexp.MustCompile(`^0\d+$`)
 
-// cell returns a cell's text: its paragraphs or, for a number or date, its value as cellFormat writes it.
-func (d *document) cell(x *decoder, e xml.StartElement) (string, error) {
+// cell returns a cell's type and text: its paragraphs or, for a number or date, its value as cellFormat writes it.
+func (d *document) cell(x *decoder, e xml.StartElement) (string, Type, error) {
 	d.text = d.text[:0]
 	for depth, note := 1, 0; depth > 0; { // note is the depth of the cell's comment
 		token, err := x.Token()
 		if err != nil {
-			return "", err
+			return "", Type{}, err
 		}
 		switch token := token.(type) {
 		case xml.StartElement:
@@ -130,20 +133,24 @@ func (d *document) cell(x *decoder, e xml.StartElement) (string, error) {
 			}
 		}
 		if err != nil {
-			return "", err
+			return "", Type{}, err
 		}
 	}
 	text := Clean(string(d.text))
-	switch attribute(e, "value-type") {
+	switch kind := attribute(e, "value-type"); kind {
 	case "float", "percentage", "currency":
 		v, err := strconv.ParseFloat(attribute(e, "value"), 64)
 		if err == nil && !strings.Contains(text, "E+") && !filledUp.MatchString(text) {
-			return cellFormat{}.number(v, 0), nil
+			text, unit := cellFormat{}.number(v, 0), attribute(e, "currency")
+			if kind == "percentage" {
+				unit = "%"
+			}
+			return text, typeOf(text, unit), nil
 		}
 	case "date":
-		return strings.Replace(strings.TrimSuffix(attribute(e, "date-value"), "T00:00:00"), "T", " ", 1), nil
+		return strings.Replace(strings.TrimSuffix(attribute(e, "date-value"), "T00:00:00"), "T", " ", 1), Type{}, nil
 	case "boolean":
-		return attribute(e, "boolean-value"), nil
+		return attribute(e, "boolean-value"), Type{}, nil
 	}
-	return text, nil
+	return text, Type{}, nil
 }

@@ -14,7 +14,7 @@ type sheet struct {
 }
 
 func (w *workbook) read(part string) (*grid, error) {
-	s := &sheet{w, grid{cost: w.budget}}
+	s := &sheet{w, grid{cost: w.budget, date1904: w.date0 != 0}}
 	if err := w.eachElement(part, s.element); err != nil {
 		return nil, err
 	}
@@ -52,7 +52,8 @@ func (s *sheet) cell(d *decoder, e xml.StartElement) error {
 	if err != nil {
 		return err
 	}
-	return s.put(column, Clean(s.show(text, attribute(e, "t"), attribute(e, "s"))))
+	text, kind := s.show(text, attribute(e, "t"), attribute(e, "s"))
+	return s.put(column, Clean(text), kind)
 }
 
 // content returns the text within an element. Only v and t have text of the cell; other elements have formulas, or how

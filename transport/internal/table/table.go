@@ -1,6 +1,6 @@
 // Package table turns a spreadsheet's bytes into rows of cells. It reads text with separators (CSV, TSV) in the
 // encodings that spreadsheets save, .xlsx and .ods. It knows nothing of seats: the caller's function says which row is
-// the header.
+// the header. Package sheet gives the columns their meanings.
 package table
 
 import (
@@ -23,6 +23,9 @@ const headerRows = 100
 type Options struct {
 	Charset string                   // the text's encoding as the sender names it; may be empty
 	Header  func(cells []string) int // returns how many columns a row names, 0 if it is not a header
+	Sheet   string                   // the sheet of a workbook to read; empty: the first with a header
+	// Compare has all visible sheets read, unless Sheet is set. The one whose header names most columns is returned.
+	Compare bool
 }
 
 // A Table is one sheet. Its rows can be walked more than once.
@@ -30,6 +33,8 @@ type Table struct {
 	Sheet    string          // the sheet's name; empty for text
 	Header   Row             // the row that names most columns, the first of several; zero if none does
 	Warnings []chart.Problem // what was uncertain in reading it
+	Others   []*Table        // with Options.Compare, the other sheets that have a header
+	Date1904 bool            // the workbook counts days from 1904, not from 1900
 	ctx      context.Context
 	rows     func(yield func(Row) bool)
 }
@@ -39,6 +44,15 @@ type Row struct {
 	Number int      // as a text editor or spreadsheet shows it, from 1
 	Cells  []string // valid only until the next row
 	Flaw   string   // why the row could not be read
+	typed  []typedCell
+}
+
+// Cell returns the cell with this index, "" if the index is −1 or the row is too short.
+func (r Row) Cell(at int) string {
+	if at >= 0 && at < len(r.Cells) {
+		return r.Cells[at]
+	}
+	return ""
 }
 
 // Read finds a table's format and header. A row that cannot be read has a Flaw when Rows returns it. The error is a
@@ -101,11 +115,11 @@ func (t *Table) Cell(row, column int) string {
 	if t.Sheet == "" {
 		return t.Place(row)
 	}
-	return t.Place(row) + ", column " + letters(column)
+	return t.Place(row) + ", column " + Letters(column)
 }
 
-// letters returns the name of a column: A…Z, AA…ZZ and so on.
-func letters(column int) string {
+// Letters returns the name of a column: A…Z, AA…ZZ and so on.
+func Letters(column int) string {
 	name := ""
 	for column++; column > 0; column = (column - 1) / 26 {
 		name = string(rune('A'+(column-1)%26)) + name

@@ -224,3 +224,21 @@ func documentOf(t testing.TB, content string) []byte {
 	}
 	return b.Bytes()
 }
+
+func TestTypesOfCells(t *testing.T) {
+	const styles = `<styleSheet><numFmts><numFmt numFmtId="164" formatCode="#,##0.00\ [$€-407]"/><numFmt numFmtId="165" formatCode="&quot;$&quot;#,##0.00_)"/></numFmts>
+		<cellXfs><xf numFmtId="0"/><xf numFmtId="164"/><xf numFmtId="165"/><xf numFmtId="9"/></cellXfs></styleSheet>`
+	const row = `<row><c t="str"><v>33.125</v></c><c><v>33.125</v></c><c s="1"><v>42</v></c><c s="2"><v>42</v></c><c s="3"><v>0.1</v></c></row>`
+	got, err := Read(t.Context(), workbookOf(t, map[string]string{
+		"xl/workbook.xml": `<workbook><workbookPr date1904="1"/><sheets><sheet name="Plan" id="rId0"/></sheets></workbook>`, "xl/styles.xml": styles, "xl/worksheets/sheet1.xml": sheetOf(row),
+	}), Options{Header: seatHeader})
+	if err != nil || !got.Date1904 {
+		t.Fatalf("%+v, %v", got, err)
+	}
+	r := slices.Collect(got.Rows())[0]
+	for at, want := range []Type{{}, {true, ""}, {true, "€"}, {true, "$"}, {true, "%"}} {
+		if r.Type(at) != want {
+			t.Errorf("cell %d is %+v, want %+v", at, r.Type(at), want)
+		}
+	}
+}

@@ -202,6 +202,7 @@ function withQuery(path, query) {
   for (const [name, value] of Object.entries(query)) {
     if (value === undefined) continue;
     if (value instanceof Date) pairs.append(name, value.toISOString());
+    else if (Array.isArray(value)) for (const each of value) pairs.append(name, String(each));
     else if (value && typeof value === 'object') for (const [key, each] of Object.entries(value)) pairs.append(`${name}[${key}]`, each);
     else pairs.append(name, String(value ?? ''));
   }

@@ -98,7 +98,16 @@ type Problem struct {
 	Retryable bool            `json:"retryable"`
 	Outcome   string          `json:"outcome"`
 	Problems  []chart.Problem `json:"problems"`
+	Questions []chart.Problem `json:"questions"`
 	CheckinID string          `json:"checkin_id"` // of already_checked_in
+}
+
+// Questions returns what a server has found unclear in a file.
+func Questions(err error) []chart.Problem {
+	if p, ok := errors.AsType[*Problem](err); ok {
+		return p.Questions
+	}
+	return nil
 }
 
 func (p *Problem) Error() string {

@@ -49,6 +49,17 @@ func (f File) Problem(p chart.Problem) string {
 	return f.Name() + where + ": " + term.OnScreen(p.Problem)
 }
 
+// Explain returns an error about the file. It first prints what is unclear in the file, if that is more than the error says.
+func (f File) Explain(t *term.Term, questions []chart.Problem, err error) error {
+	if len(questions) < 2 {
+		return fmt.Errorf("%s: %w", f.Name(), err)
+	}
+	for _, q := range questions {
+		fmt.Fprintln(t.Err, f.Problem(q))
+	}
+	return fmt.Errorf("%s: %s, nothing was stored", f.Name(), term.Counted(len(questions), "problem"))
+}
+
 // maxFile is the size of the largest upload that servers accept.
 const maxFile = 32 << 20
 

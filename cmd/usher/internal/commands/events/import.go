@@ -23,6 +23,7 @@ type chartImportCmd struct {
 	ChartID string      `placeholder:"ID" help:"Id to store the seat map under. Not needed with --dry-run."`
 	DryRun  bool        `help:"Show how the seat map is read, and store nothing. No server is needed; with --server, that server parses the file."`
 	Format  string      `enum:",usher,csv,tsv,xlsx,ods,pretix,seatsio" default:"" placeholder:"FORMAT" help:"usher, csv, tsv, xlsx, ods, pretix or seatsio. Default: detected from the file's content."`
+	values.SheetFlags
 	term.JSONFlag
 	client.ServerChange
 }
@@ -59,7 +60,7 @@ func (c *chartImportCmd) Run(ctx context.Context, t *term.Term) error {
 	}
 	// No media type is sent: the server recognizes the format, and a file's extension may be wrong.
 	query := client.Query{"format": c.Format, "dry_run": client.IfSet(c.DryRun)}
-	status, raw, err := server.Call(ctx, client.Put(query.On("/v1/charts/"+url.PathEscape(c.ChartID)), data))
+	status, raw, err := server.Call(ctx, client.Put(c.On(query.On("/v1/charts/"+url.PathEscape(c.ChartID))), data))
 	var bad *client.Problem
 	if errors.As(err, &bad) && len(bad.Problems) > 0 {
 		return c.refused(t, raw, bad)

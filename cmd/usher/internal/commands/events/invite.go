@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/cmd/usher/internal/values"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
 )
 
 // eventInviteCmd adds invitations with POST /v1/events/{event_id}/room/invitations.
@@ -22,6 +23,7 @@ type eventInviteCmd struct {
 	Count int         `placeholder:"N" help:"Generate N new codes instead, 1 to 500000. They are printed as CSV."`
 	Seats int         `placeholder:"N" help:"How many seats a code is good for, 1 to 1000, unless the file specifies it. Default: only the event's limit applies."`
 	Out   string      `placeholder:"FILE" help:"Write the new codes to this file, which must not exist."`
+	values.SheetFlags
 	client.ServerFlag
 }
 
@@ -56,19 +58,31 @@ func (c *eventInviteCmd) Run(ctx context.Context, t *term.Term) error {
 	}
 	got, err := c.send(ctx, server, data)
 	if err != nil {
-		return fmt.Errorf("%s: %w", c.File.Name(), err)
+		return c.File.Explain(t, client.Questions(err), err)
 	}
+	printFileWarnings(t, got.Warnings)
 	t.Printf("%s added, %d already existed\n", term.Counted(got.Added, "invitation"), got.Changed)
 	return nil
 }
 
-func (c *eventInviteCmd) send(ctx context.Context, server *client.API, body []byte) (got engine.Invited, err error) {
+func printFileWarnings(t *term.Term, warnings []chart.Problem) {
+	for _, w := range warnings {
+		t.Notef("warning: %s: %s", w.Where, w.Problem)
+	}
+}
+
+type invited struct {
+	engine.Invited
+	Warnings []chart.Problem
+}
+
+func (c *eventInviteCmd) send(ctx context.Context, server *client.API, body []byte) (got invited, err error) {
 	path := client.EventPath(c.Event) + "/room/invitations"
 	if c.Seats != 0 {
 		path += "?seats=" + strconv.Itoa(c.Seats)
 	}
 	// No media type is sent: the server recognizes the format.
-	_, err = server.Do(ctx, client.Post(path, body), &got)
+	_, err = server.Do(ctx, client.Post(c.On(path), body), &got)
 	return got, err
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/cmd/usher/internal/values"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
 )
 
 func vouchersPath(eventID string) string { return client.EventPath(eventID) + "/vouchers" }
@@ -66,11 +67,17 @@ func orAny(limit int) string {
 // addVouchersCmd adds vouchers with POST /v1/events/{event_id}/vouchers.
 type addVouchersCmd struct {
 	Event   string      `arg:"" placeholder:"ID" help:"The event."`
-	File    values.File `arg:"" optional:"" help:"The vouchers: a spreadsheet or CSV file with the column code, and optionally percent, amount, currency and uses; - for standard input."`
+	File    values.File `arg:"" optional:"" help:"The vouchers: a spreadsheet or CSV file with the column code, and optionally percent, amount, currency, uses, valid_until, tickets and tickets_per_use; - for standard input."`
 	Count   int         `env:"-" placeholder:"N" help:"Generate N codes instead, 1 to 100000. They are printed one a line."`
 	Percent float64     `env:"-" xor:"discount" placeholder:"N" help:"The discount in percent, unless the file specifies one."`
 	Amount  string      `env:"-" xor:"discount" placeholder:"AMOUNT" help:"The discount as an amount, e.g. '10.00 EUR', unless the file specifies one."`
 	Uses    int         `env:"-" default:"1" placeholder:"N" help:"How many holds and bookings may use each voucher, unless the file specifies it; 0 for any number."`
+
+	ValidUntil    string `env:"-" placeholder:"TIME" help:"The last day, such as 2030-05-01, or a time at the venue, unless the file specifies one. Default: no end."`
+	Tickets       int    `env:"-" placeholder:"N" help:"How many tickets each voucher may discount in all, unless the file specifies it. Default: any number."`
+	TicketsPerUse int    `env:"-" placeholder:"N" help:"How many tickets one hold with the voucher may have, unless the file specifies it. Default: any number."`
+	Dates         string `env:"-" enum:",day,month" default:"" placeholder:"day|month" help:"What comes first in the file's dates, such as 03/04/2029. Default: inferred from its other dates."`
+	values.SheetFlags
 	client.WriteFlags
 }
 
@@ -93,24 +100,36 @@ func (c *addVouchersCmd) Run(ctx context.Context, t *term.Term) error {
 	if err != nil {
 		return err
 	}
-	return client.Show(ctx, t, c, r, func(t *term.Term, got *engine.AddedVouchers) {
+	err = client.Show(ctx, t, c, r, func(t *term.Term, got *engine.AddedVouchers) {
 		for _, v := range got.Made {
 			t.Line("%s", v.Code)
 		}
 		if len(got.Made) == 0 {
 			t.Printf("%s added, %d already existed\n", term.Counted(got.Added, "voucher"), got.Changed)
 		}
-		for _, w := range got.Warnings {
-			t.Notef("warning: %s: %s", w.Where, w.Problem)
-		}
+		printFileWarnings(t, got.Warnings)
 	})
+	return explainFile(t, c.File, err)
+}
+
+// explainFile prints a server's questions about a file.
+func explainFile(t *term.Term, file values.File, err error) error {
+	if questions := client.Questions(err); questions != nil {
+		return file.Explain(t, questions, err)
+	}
+	return err
 }
 
 func (c *addVouchersCmd) request(t *term.Term) (r client.Request, err error) {
 	// A file gets its defaults from the query, in the form of its cells.
-	body, query := map[string]any{"count": c.Count}, client.Query{}
-	if c.Uses != 0 {
-		body["uses"], query["uses"] = c.Uses, strconv.Itoa(c.Uses)
+	body, query := map[string]any{"count": c.Count}, client.Query{"dates": c.Dates}
+	for name, n := range map[string]int{"uses": c.Uses, "tickets": c.Tickets, "tickets_per_use": c.TicketsPerUse} {
+		if n != 0 {
+			body[name], query[name] = n, strconv.Itoa(n)
+		}
+	}
+	if c.ValidUntil != "" {
+		body["valid_until"], query["valid_until"] = c.ValidUntil, c.ValidUntil
 	}
 	if c.Percent != 0 {
 		text := strconv.FormatFloat(c.Percent, 'f', -1, 64)
@@ -128,7 +147,7 @@ func (c *addVouchersCmd) request(t *term.Term) (r client.Request, err error) {
 		return client.Post(vouchersPath(c.Event), body), nil
 	}
 	data, err := c.File.Read(t)
-	return client.Post(query.On(vouchersPath(c.Event)), data), err
+	return client.Post(c.On(query.On(vouchersPath(c.Event))), data), err
 }
 
 // withdrawVouchersCmd withdraws vouchers with POST /v1/events/{event_id}/vouchers/withdraw.
@@ -136,6 +155,7 @@ type withdrawVouchersCmd struct {
 	Event string      `arg:"" placeholder:"ID" help:"The event."`
 	Codes []string    `arg:"" optional:"" sep:"none" placeholder:"CODE" help:"The codes."`
 	File  values.File `env:"-" placeholder:"FILE" help:"Read the codes from the column code of a spreadsheet or CSV file instead; - for standard input."`
+	values.SheetFlags
 	client.WriteFlags
 }
 
@@ -159,7 +179,13 @@ func (c *withdrawVouchersCmd) Run(ctx context.Context, t *term.Term) (err error)
 			return err
 		}
 	}
-	return client.Show(ctx, t, c, client.Post(vouchersPath(c.Event)+"/withdraw", body), func(t *term.Term, got *struct{ Withdrawn, Unknown int }) {
+	type withdrawn struct {
+		Withdrawn, Unknown int
+		Warnings           []chart.Problem
+	}
+	err = client.Show(ctx, t, c, client.Post(c.On(vouchersPath(c.Event)+"/withdraw"), body), func(t *term.Term, got *withdrawn) {
 		t.Printf("%s withdrawn, %d unknown\n", term.Counted(got.Withdrawn, "voucher"), got.Unknown)
+		printFileWarnings(t, got.Warnings)
 	})
+	return explainFile(t, c.File, err)
 }

@@ -1,18 +1,23 @@
 package sales
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
+	"strings"
 	"time"
+
+	"io"
+	"net/url"
 
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/cmd/usher/internal/values"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/bookinglist"
+	"github.com/usherhq/usher/transport/charts"
 )
 
 // bookingsImportCmd sends the bookings of a file with POST /v1/bookings/import.
@@ -20,15 +25,24 @@ type bookingsImportCmd struct {
 	File     values.File `arg:"" help:"The bookings: CSV, XLSX or ODS with a line for each seat; - for standard input."`
 	Event    string      `placeholder:"ID" help:"The event for lines that do not name one."`
 	Currency string      `placeholder:"EUR" help:"The currency for amounts without one."`
-	Timezone string      `default:"UTC" placeholder:"ZONE" help:"The time zone for dates without one, such as Europe/Berlin (UTC)."`
+	Timezone string      `placeholder:"ZONE" help:"The time zone for dates without one, such as Europe/Berlin. Default: the event's."`
 	Dates    string      `enum:",day,month" default:"" placeholder:"day|month" help:"What comes first in a date such as 03/04/2029. Default: inferred from the file's other dates."`
 	DryRun   bool        `help:"Only check the bookings against the server, and store nothing."`
 	JSON     bool        `name:"json" help:"Report each booking as a line of JSON."`
+
+	values.SheetFlags
+	Status      []string `env:"-" sep:"none" placeholder:"STATUS=import|skip" help:"Say whether lines with a status are valid. Repeat it for each status."`
+	Product     []string `env:"-" sep:"none" placeholder:"NAME=AREA|extra|skip" help:"Say what lines without a seat sell: places in a standing area, or an extra that admits nobody. Repeat it for each ticket type."`
+	Performance []string `env:"-" sep:"none" placeholder:"NAME=ID|skip" help:"Say which event a name or date in the file stands for. Repeat it for each."`
+	Area        string   `env:"-" placeholder:"ID" help:"The standing area for lines that have no seat and name no area."`
 	client.ServerChange
 }
 
 // importAtOnce is how many bookings are sent in one call. A call takes a few seconds at most.
 const importAtOnce = 250
+
+// ticketsAtOnce keeps a call with large orders below the size that servers accept.
+const ticketsAtOnce = 10_000
 
 // importItem is an item of the request.
 type importItem struct {
@@ -39,7 +53,17 @@ type importItem struct {
 	BookedAt  *time.Time           `json:"booked_at,omitempty"`
 	Amount    *engine.Money        `json:"amount,omitempty"`
 	PaymentID string               `json:"payment_id,omitempty"`
+	Tickets   []importTicket       `json:"tickets,omitempty"`
 	engine.OrderDetails
+}
+
+// importTicket is engine.ImportTicket as the request has it.
+type importTicket struct {
+	SeatID     string        `json:"seat_id,omitempty"`
+	AreaID     string        `json:"area_id,omitempty"`
+	TicketType string        `json:"ticket_type,omitempty"`
+	Name       string        `json:"name,omitempty"`
+	Amount     *engine.Money `json:"amount,omitempty"`
 }
 
 // importedItem is an item of the response, with its place in the file.
@@ -56,9 +80,9 @@ type importedItem struct {
 
 // Run imports the file. What was imported before is left as it is, so the command can be retried after any error.
 func (c *bookingsImportCmd) Run(ctx context.Context, t *term.Term) error {
-	zone, err := time.LoadLocation(c.Timezone)
+	o, err := c.options()
 	if err != nil {
-		return fmt.Errorf("--timezone: %w", err)
+		return err
 	}
 	data, err := c.File.Read(t)
 	if err != nil {
@@ -68,10 +92,19 @@ func (c *bookingsImportCmd) Run(ctx context.Context, t *term.Term) error {
 	if err != nil {
 		return err
 	}
-	seats := func(event string) ([]bookinglist.Seat, error) { return seatsOf(ctx, server, event) }
-	list, err := bookinglist.ReadContext(ctx, data, bookinglist.Options{EventID: c.Event, Currency: c.Currency, Zone: zone, Dates: c.Dates, Seats: seats})
+	o.Event = eventsOf(ctx, server)
+	list, err := bookinglist.ReadContext(ctx, data, o)
 	if err != nil {
-		return fmt.Errorf("%s: %w", c.File.Name(), err)
+		var questions []chart.Problem
+		if unclear, ok := errors.AsType[*bookinglist.UnclearError](err); ok {
+			for _, q := range unclear.Questions {
+				questions = append(questions, chart.Problem{Where: q.Where, Problem: q.Problem})
+			}
+		}
+		return c.File.Explain(t, questions, err)
+	}
+	if c.DryRun {
+		printColumns(t, list.Columns)
 	}
 	for _, w := range list.Warnings {
 		fmt.Fprintln(t.Err, "note:", c.File.Problem(w))
@@ -81,7 +114,10 @@ func (c *bookingsImportCmd) Run(ctx context.Context, t *term.Term) error {
 	}
 	counts := make(map[engine.ImportStatus]int)
 	for rest := list.Bookings; len(rest) > 0; {
-		n := min(importAtOnce, len(rest))
+		n := 1
+		for tickets := 0; n < min(importAtOnce, len(rest)) && tickets < ticketsAtOnce; n++ {
+			tickets += len(rest[n].Tickets)
+		}
 		if err := c.send(ctx, t, server, rest[:n], counts); err != nil {
 			return fmt.Errorf("%w; %s up to then. It is safe to run the command again", err, c.summary(counts))
 		}
@@ -96,21 +132,59 @@ func (c *bookingsImportCmd) Run(ctx context.Context, t *term.Term) error {
 	return nil
 }
 
-// seatsOf returns the seats of an event, or none if there is no such event: the import then refuses each of its bookings.
-func seatsOf(ctx context.Context, server *client.API, event string) ([]bookinglist.Seat, error) {
-	body, err := server.Open(ctx, client.EventPath(event)+"/seats", "application/json") // a stadium's are more than Call takes
-	if p := (*client.Problem)(nil); errors.As(err, &p) && p.Status == http.StatusNotFound {
-		return nil, nil
+func (c *bookingsImportCmd) options() (o bookinglist.Options, err error) {
+	o = bookinglist.Options{EventID: c.Event, Currency: c.Currency, Dates: c.Dates, Sheet: c.Sheet, AreaID: c.Area}
+	if c.Timezone != "" {
+		if o.Zone, err = time.LoadLocation(c.Timezone); err != nil {
+			return o, fmt.Errorf("--timezone: %w", err)
+		}
 	}
+	var errs [4]error
+	o.Columns, errs[0] = values.Mapping("column", c.Column)
+	o.Statuses, errs[1] = values.Mapping("status", c.Status)
+	o.Products, errs[2] = values.Mapping("product", c.Product)
+	o.Performances, errs[3] = values.Mapping("performance", c.Performance)
+	return o, cmp.Or(errs[:]...)
+}
+
+// printColumns shows which columns were understood, and as what.
+func printColumns(t *term.Term, columns []bookinglist.Column) {
+	var read []string
+	for _, c := range columns {
+		if c.Field != "metadata" && c.Field != "ignore" {
+			read = append(read, c.Header+"="+c.Field)
+		}
+	}
+	t.Notef("columns: %s", strings.Join(read, ", "))
+}
+
+// eventsOf returns a function that gets an event and its chart from a server. Events with the same chart share it.
+func eventsOf(ctx context.Context, server *client.API) func(string) (engine.Event, *chart.Chart, error) {
+	bySum := map[string]*chart.Chart{}
+	return func(id string) (e engine.Event, _ *chart.Chart, err error) {
+		_, err = server.Do(ctx, client.Get(client.EventPath(id)), &e)
+		if p, ok := errors.AsType[*client.Problem](err); ok && p.Code == "unknown_event" {
+			err = fmt.Errorf("%w: %s", engine.ErrUnknownEvent, id)
+		}
+		if err == nil && bySum[e.ChartSHA256] == nil {
+			bySum[e.ChartSHA256], err = chartOf(ctx, server, &e)
+		}
+		return e, bySum[e.ChartSHA256], err
+	}
+}
+
+func chartOf(ctx context.Context, server *client.API, e *engine.Event) (*chart.Chart, error) {
+	path := client.Query{"sha256": e.ChartSHA256}.On("/v1/charts/" + url.PathEscape(e.ChartID))
+	body, err := server.Open(ctx, path, "application/json") // a stadium's is longer than Call takes
 	if err != nil {
 		return nil, err
 	}
 	defer body.Close()
-	var list struct{ Seats []bookinglist.Seat }
-	if err := json.NewDecoder(body).Decode(&list); err != nil {
-		return nil, fmt.Errorf("the seats of %s: %w", event, err)
+	data, err := io.ReadAll(body)
+	if err != nil {
+		return nil, fmt.Errorf("the chart of %s: %w", e.EventID, err)
 	}
-	return list.Seats, nil
+	return charts.Import(data, "usher", "")
 }
 
 // send imports some of the bookings, and reports those that were refused.
@@ -119,6 +193,9 @@ func (c *bookingsImportCmd) send(ctx context.Context, t *term.Term, server *clie
 	for i, b := range some {
 		items[i] = importItem{
 			EventID: b.EventID, SeatIDs: b.SeatIDs, Areas: b.Areas, HolderID: b.HolderID, Amount: b.Amount, PaymentID: b.PaymentID, OrderDetails: b.OrderDetails,
+		}
+		for _, ticket := range b.Tickets {
+			items[i].Tickets = append(items[i].Tickets, importTicket(ticket))
 		}
 		if !b.BookedAt.IsZero() {
 			items[i].BookedAt = &b.BookedAt

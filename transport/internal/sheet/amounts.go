@@ -1,4 +1,4 @@
-package bookinglist
+package sheet
 
 import (
 	"fmt"
@@ -11,6 +11,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/transport/internal/table"
 )
 
 // signs lists the currencies that each symbol can stand for. The first is the default, unless it is empty.
@@ -25,6 +26,72 @@ var (
 	// wholeForm matches the integer part with thousands separators, including Indian grouping.
 	wholeForm = regexp.MustCompile(`^(?:[0-9]+|[0-9]{1,3}(?:[.,' ][0-9]{2,3})*[.,' ][0-9]{3})$`)
 )
+
+// Amounts reads the amounts of a file.
+type Amounts struct {
+	mark  byte // the decimal separator of those that Learn has seen; 0 if all are ambiguous
+	mixed bool // they have both
+}
+
+// Learn looks at a cell for how the file writes amounts. A workbook's numbers say nothing about its texts.
+func (a *Amounts) Learn(row table.Row, at int) {
+	if cell := row.Cell(at); strings.ContainsAny(cell, ".,") && !a.mixed && !row.Type(at).Number {
+		number, _, _ := splitAmount(cell)
+		switch mark := decimalMark(number); {
+		case a.mark == 0:
+			a.mark = mark
+		case mark != 0 && mark != a.mark:
+			a.mark, a.mixed = 0, true
+		}
+	}
+}
+
+// Read reads the amount in a cell. currency is that of the line or file, and may be empty.
+func (a *Amounts) Read(row table.Row, at int, currency string) (payment.Money, error) {
+	if t := row.Type(at); t.Number {
+		return readAmount(strings.TrimSpace(row.Cell(at)+" "+t.Unit), currency, '.')
+	}
+	return readAmount(row.Cell(at), currency, a.mark)
+}
+
+// ParseAmount reads an amount that has no other amounts beside it.
+func ParseAmount(text, currency string) (payment.Money, error) { return readAmount(text, currency, 0) }
+
+// IsAmount reports whether a cell has the form of an amount, which may be negative.
+func IsAmount(cell string) bool {
+	_, unit, ok := splitAmount(strings.Trim(strings.Replace(cell, "-", "", 1), "()"))
+	return ok && (unit == "" || signs[unit] != nil || payment.IsCurrency(unit))
+}
+
+// Currency returns the currency of a column's amounts: the one in its header, as in "Price (€)", or else the given one. It
+// asks about any other unit.
+func (s *Sheet) Currency(at int, given string) string {
+	c := &s.Columns[at]
+	unit := strings.ToUpper(c.Unit())
+	if unit == "" {
+		return given
+	}
+	code, err := currencyOf(c.Header, unit, given)
+	switch {
+	case err == nil:
+		return code
+	case signs[unit] != nil && given != "":
+		s.Ask(s.Header.Number, "", "", "column %s is not in %s", Quote(c.Header), given)
+	case signs[unit] == nil && !c.Mapped():
+		s.Ask(s.Header.Number, "column", c.Header, "column %s: %v. If its amounts are in whole units, such as 42.50, confirm it with %s",
+			Quote(c.Header), err, Flag("column", c.Header, s.Use(at)))
+	}
+	return given
+}
+
+// Count reads a whole number from 1 to most, which a spreadsheet may have given decimals.
+func Count(cell string, most int) (n int, ok bool) {
+	if i := strings.IndexAny(cell, ".,"); i > 0 && len(cell)-i <= 3 && strings.Trim(cell[i+1:], "0") == "" {
+		cell = cell[:i]
+	}
+	n, err := strconv.Atoi(norm.NFKC.String(cell))
+	return n, err == nil && 1 <= n && n <= most
+}
 
 // splitAmount returns the number of an amount such as "1.234,50 €", and its symbol or code, which may be empty.
 func splitAmount(text string) (number, unit string, ok bool) {
@@ -60,7 +127,7 @@ func decimalMark(number string) byte {
 // readAmount parses an amount such as "1.234,50 €", "EUR 42" or "1'234.5" into minor units. currency is that of the
 // line or file, and may be empty. mark is the decimalMark of the file's other amounts, used for ambiguous ones.
 func readAmount(text, currency string, mark byte) (m payment.Money, err error) {
-	notAmount := fmt.Errorf("%q is not an amount, such as 42.50", text)
+	notAmount := fmt.Errorf("%s is not an amount, such as 42.50", Quote(text))
 	number, unit, ok := splitAmount(text)
 	if !ok {
 		return m, notAmount
@@ -71,6 +138,8 @@ func readAmount(text, currency string, mark byte) (m payment.Money, err error) {
 	decimals := payment.Decimals(m.Currency)
 	if own := decimalMark(number); own != 0 {
 		mark = own
+	} else if mark == 0 && decimals == 3 && strings.Contains(number, ".") {
+		mark = '.'
 	} else if mark == 0 && decimals > 0 && strings.ContainsAny(number, ".,") {
 		return m, fmt.Errorf("the amount %q is ambiguous: write it without a thousands separator, or with a different number of decimals", text)
 	}

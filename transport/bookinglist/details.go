@@ -1,0 +1,140 @@
+package bookinglist
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/transport/internal/formula"
+	"github.com/usherhq/usher/transport/internal/sheet"
+	"github.com/usherhq/usher/transport/internal/table"
+)
+
+// The engine's limits for what is stored with a booking. A long survey question must not keep its order out.
+const (
+	maxFields = 50
+	maxKey    = 64  // bytes
+	maxValue  = 512 // bytes
+	maxType   = 64  // bytes
+)
+
+// clip returns a copy of the first n bytes of a text, or fewer, so that it ends with a whole character.
+func clip(text string, n int) string {
+	return strings.Clone(strings.TrimSpace(strings.ToValidUTF8(text[:min(len(text), n)], "")))
+}
+
+// personal returns a name or an address. Eventbrite writes "Info Requested" for those that a buyer has not entered.
+func (r *reader) personal(row table.Row, field int) string {
+	for _, at := range r.All(field) {
+		if cell := row.Cell(at); cell != "" && !strings.EqualFold(cell, "Info Requested") {
+			return formula.Plain(cell)
+		}
+	}
+	return ""
+}
+
+// name returns the attendee's name for the line's tickets.
+func (r *reader) name(row table.Row) string {
+	name, first, last := r.personal(row, colName), r.personal(row, colFirstName), r.personal(row, colLastName)
+	isBuyers := func(field int) bool { return r.Has(field) && r.Columns[r.At(field)].Weak }
+	switch {
+	case name == "" || first+last != "" && isBuyers(colName) && !isBuyers(colFirstName):
+		return strings.TrimSpace(first + " " + last)
+	case r.Has(colLastName) || isBuyers(colFirstName) || strings.HasPrefix(name, first+" ") || strings.HasSuffix(name, " "+first):
+		return strings.Clone(name)
+	}
+	return strings.TrimSpace(first + " " + name) // next to a column of first names, the one called "name" has last names
+}
+
+// addBuyer adds the buyer's details. An order's later lines may omit what its first line says.
+func (r *reader) addBuyer(row table.Row, b *draft) error {
+	for _, f := range []struct {
+		field int
+		to    *string
+	}{{colHolder, &b.HolderID}, {colEmail, &b.Email}, {colPayment, &b.PaymentID}} {
+		text := r.personal(row, f.field)
+		switch {
+		case text == "" || text == *f.to:
+		case *f.to == "":
+			*f.to = strings.Clone(text)
+		case f.field != colEmail: // guests may have their own addresses; the first is the buyer's
+			return fmt.Errorf("order %s has two values in column %s: %s and %s", b.OrderReference, r.Columns[r.At(f.field)].Header, *f.to, text)
+		}
+	}
+	return nil
+}
+
+// addDate takes the earliest date of an order's lines.
+func (r *reader) addDate(row table.Row, b *draft, e *event) error {
+	text := sheet.WithClock(r.Text(row, colBookedAt), r.Text(row, colBookedTime))
+	if text == "" {
+		return nil
+	}
+	t, err := r.dates.Read(text, r.zoneOf(row, e))
+	if err == nil && (b.BookedAt.IsZero() || t.Before(b.BookedAt)) {
+		b.BookedAt = t
+	}
+	return err
+}
+
+// A keptColumn becomes metadata.
+type keptColumn struct {
+	at  int
+	key string
+}
+
+// findKept finds the columns that become metadata: the extra ones, and those whose words no field stores.
+func (r *reader) findKept() {
+	used := map[string]int{}
+	for at, c := range r.Columns {
+		isTitle := c.Field == colEvent && !eventIDForm.MatchString(c.First)
+		if key := clip(strings.Join(strings.Fields(strings.ReplaceAll(c.Header, ":", "")), " "), maxKey-4); key != "" && (c.Extra || c.Field == colStatus || isTitle) {
+			if used[key]++; used[key] > 1 {
+				key = fmt.Sprint(key, " ", used[key])
+			}
+			r.kept = append(r.kept, keptColumn{at, key})
+		}
+	}
+}
+
+// addKept adds a line's metadata to its booking.
+func (r *reader) addKept(row table.Row, b *draft) error {
+	if text := r.Text(row, colJSON); text != "" && !b.hasJSON {
+		var all map[string]any
+		d := json.NewDecoder(bytes.NewReader([]byte(text)))
+		if d.UseNumber(); d.Decode(&all) != nil || all == nil {
+			return fmt.Errorf("the metadata %s is not a JSON object", sheet.Quote(text))
+		}
+		maps.Copy(all, b.Metadata)
+		b.Metadata, b.hasJSON = all, true
+	}
+	for _, c := range r.kept {
+		text := formula.Plain(row.Cell(c.at))
+		if first, has := b.Metadata[c.key]; !has {
+			r.addMetadata(b, c.key, text)
+		} else if text != "" && len(text) <= maxValue && first != text && !slices.Contains(r.differ, c.key) {
+			r.differ, r.firstDiffer = append(r.differ, c.key), cmp.Or(r.firstDiffer, row.Number)
+		}
+	}
+	return nil
+}
+
+func (r *reader) addMetadata(b *draft, key, text string) {
+	switch {
+	case text == "":
+	case len(b.Metadata) >= maxFields:
+		r.cut.Add(b.row, fmt.Sprintf("a booking has at most %d fields of metadata, so %s was left out", maxFields, sheet.Quote(key)))
+	default:
+		if len(text) > maxValue {
+			r.cut.Add(b.row, fmt.Sprintf("%s was cut to %d bytes", sheet.Quote(key), maxValue))
+		}
+		if b.Metadata == nil {
+			b.Metadata = make(map[string]any)
+		}
+		b.Metadata[key] = clip(text, maxValue)
+	}
+}

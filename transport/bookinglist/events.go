@@ -1,0 +1,219 @@
+package bookinglist
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/internal/sheet"
+	"github.com/usherhq/usher/transport/internal/table"
+)
+
+// Engine is the part of *engine.Engine that [EventsOf] uses.
+type Engine interface {
+	Event(ctx context.Context, eventID string) (engine.Event, error)
+	SeatMap(ctx context.Context, eventID string, minVersion uint64) (*engine.SeatMap, error)
+}
+
+// EventsOf returns an [Options.Event] that reads from an engine.
+func EventsOf(ctx context.Context, e Engine) func(eventID string) (engine.Event, *chart.Chart, error) {
+	return func(eventID string) (engine.Event, *chart.Chart, error) {
+		event, err := e.Event(ctx, eventID)
+		if err != nil {
+			return event, nil, err
+		}
+		m, err := e.SeatMap(ctx, eventID, 0)
+		if err != nil {
+			return event, nil, err
+		}
+		return event, m.Chart.Chart(), nil
+	}
+}
+
+// An event is what is known about one of Usher's events.
+type event struct {
+	id         string
+	date, time string // as in engine.Event; may be empty
+	zone       *time.Location
+	places     *placeIndex
+}
+
+// A performance is an event as the file names it.
+type performance struct {
+	row   int
+	cells []string // of the columns that name it, the date last
+	date  string   // with its time; may be empty
+	event *event   // nil if its lines are left out
+}
+
+var eventIDForm = regexp.MustCompile(`^[^: ]+:(\d{4}-\d\d-\d\d)(?::(\d\d:\d\d))?$`)
+
+// maxPerformances is how many events a file can name.
+const maxPerformances = 2000
+
+// performanceOf returns the name of a line's performance, and what the name consists of.
+func (r *reader) performanceOf(row table.Row) (name string, p performance) {
+	for _, at := range r.All(colEvent) {
+		if cell := row.Cell(at); cell != "" {
+			p.cells = append(p.cells, cell)
+		}
+	}
+	date, clock := r.Text(row, colEventDate), r.Text(row, colEventTime)
+	if p.row, p.date = row.Number, cmp.Or(sheet.WithClock(date, clock), clock); p.date != "" {
+		p.cells = append(p.cells, p.date)
+	}
+	return strings.Join(p.cells, " "), p
+}
+
+// matchEvents finds the event of each performance. names are in the order of the file.
+func (r *reader) matchEvents(names []string) error {
+	var open []string // those that neither the user nor the file gives an event
+	for _, name := range names {
+		p := r.performances[name]
+		id := r.eventNamed(name, p)
+		if id == "" {
+			open = append(open, name)
+		} else if id != Skip {
+			var err error
+			if p.event, err = r.event(id); err != nil {
+				return err
+			}
+		}
+	}
+	if r.o.EventID == "" {
+		for _, name := range open {
+			r.askWhichEvent(name, "is not an event's ID")
+		}
+		return nil
+	}
+	given, err := r.event(r.o.EventID)
+	if err != nil {
+		return err
+	}
+	onTheDay := slices.DeleteFunc(slices.Clone(open), func(name string) bool { return r.compareDate(r.performances[name], given) != stands })
+	alone := len(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "" })) == 1
+	for _, name := range open {
+		switch p := r.performances[name]; {
+		case r.compareDate(p, given) == falls:
+			r.askWhichEvent(name, "is not at the time of "+given.id)
+		case alone, len(onTheDay) == 1 && onTheDay[0] == name:
+			p.event = given
+		default:
+			r.askWhichEvent(name, "is one of several events in the file")
+		}
+	}
+	return nil
+}
+
+// eventNamed returns the id of a performance's event, or Skip, if the user or the file says it.
+func (r *reader) eventNamed(name string, p *performance) string {
+	day, _, _ := strings.Cut(p.date, " ")
+	for _, text := range slices.Concat([]string{name, p.date, day}, p.cells) {
+		if id := r.eventIDs[sheet.Key(text)]; id != "" {
+			return id
+		}
+	}
+	if i := slices.IndexFunc(p.cells, eventIDForm.MatchString); i >= 0 {
+		if id := p.cells[i]; r.o.EventID != "" && id != r.o.EventID {
+			r.Warn(p.row, "this line and those like it are for %s, not for %s. To import them there, use %s", id, r.o.EventID, sheet.Flag("performance", id, r.o.EventID))
+		}
+		return p.cells[i]
+	}
+	if name == "" {
+		return r.o.EventID
+	}
+	if r.o.EventID == "" && r.o.Event == nil && len(p.cells) == 1 { // the caller may know such ids
+		return name
+	}
+	return ""
+}
+
+// compareDate says whether a performance is at the time of an event.
+func (r *reader) compareDate(p *performance, e *event) verdict {
+	if e.date == "" {
+		return unclear
+	}
+	for _, text := range slices.Backward(p.cells) { // a column "Performance" may have the date
+		t, err := r.dates.Read(text, e.zone)
+		if err != nil || text != p.date && sheet.IsAmount(text) { // a number may be the event's id
+			continue
+		}
+		if clock := t.In(e.zone).Format("15:04"); t.In(e.zone).Format(time.DateOnly) != e.date || e.time != "" && clock != "00:00" && clock != e.time {
+			return falls
+		}
+		return stands
+	}
+	return unclear
+}
+
+func (r *reader) askWhichEvent(name, why string) {
+	if row := r.performances[name].row; name == "" {
+		r.Ask(row, "event", "", "names no event, and --event is not set")
+	} else {
+		r.Ask(row, "performance", name, "%s %s. Name its event with %s, or leave its lines out with %s",
+			sheet.Quote(name), why, sheet.Flag("performance", name, cmp.Or(r.o.EventID, "EVENT_ID")), sheet.Flag("performance", name, Skip))
+	}
+}
+
+// event looks an event up, once.
+func (r *reader) event(id string) (*event, error) {
+	if e := r.events[id]; e != nil {
+		return e, nil
+	}
+	e := &event{id: id, zone: time.UTC, places: indexPlaces(nil, nil)}
+	r.events[id] = e
+	if parts := eventIDForm.FindStringSubmatch(id); parts != nil {
+		e.date, e.time = parts[1], parts[2]
+	}
+	switch {
+	case r.o.Event != nil:
+		info, c, err := r.o.Event(id)
+		if errors.Is(err, engine.ErrUnknownEvent) && id != r.o.EventID {
+			return e, nil // the import rejects each of its bookings
+		} else if err != nil {
+			return nil, err
+		}
+		if e.zone, err = time.LoadLocation(info.Timezone); err != nil {
+			return nil, fmt.Errorf("the time zone of %s: %w", id, err)
+		}
+		if r.charts[c] == nil {
+			r.charts[c] = indexChart(c)
+		}
+		e.date, e.time, e.places = info.EventDate, info.ShowTime, r.charts[c]
+	case r.o.Seats != nil && r.Has(colNumber) && e.date != "":
+		seats, err := r.o.Seats(id)
+		if err != nil {
+			return nil, err
+		}
+		e.places = indexPlaces(seats, nil)
+	}
+	return e, nil
+}
+
+// zoneOf returns the time zone of a line's order date: the user's, the one that the file names, or the event's.
+func (r *reader) zoneOf(row table.Row, e *event) *time.Location {
+	name := r.Text(row, colZone)
+	switch {
+	case r.o.Zone != nil:
+		return r.o.Zone
+	case r.datesInUTC:
+		return time.UTC
+	case name == "":
+		return e.zone
+	case r.zones[name] == nil:
+		zone, err := time.LoadLocation(name)
+		if err != nil || name == "Local" {
+			r.Ask(row.Number, "timezone", name, "%s is not a time zone such as Europe/Berlin: name the zone of the file's times with --timezone", sheet.Quote(name))
+			zone = time.UTC
+		}
+		r.zones[strings.Clone(name)] = zone
+	}
+	return r.zones[name]
+}

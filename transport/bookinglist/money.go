@@ -1,0 +1,370 @@
+package bookinglist
+
+import (
+	"cmp"
+	"fmt"
+	"math/bits"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/sheet"
+	"github.com/usherhq/usher/transport/internal/table"
+)
+
+const (
+	none      = -1        // in place of an amount that the line does not have
+	maxAmount = 1<<53 - 1 // the largest integer that is exact in JSON
+)
+
+var moneyFields = []int{colUnitPrice, colPrice, colLineTotal, colTotal, colFee, colDiscount, colRefunded}
+
+// A charge is what a line says about money, in minor units.
+type charge struct {
+	row            int
+	booking        *draft // nil if the line is left out
+	first, tickets int    // its tickets in those of the booking; an extra has none
+	count          int    // how many things it sells
+	what           string // the same for lines that sell the same
+	currency       string
+	price, total   int64 // or none
+	from           int   // the field that price is from
+	change, back   int64 // fees less discounts; refunds
+	fee            int64 // for the booking, not for a ticket
+}
+
+// readCharge reads the amounts of a line.
+func (r *reader) readCharge(row table.Row, c *charge) error {
+	var sums [columns]int64
+	var has [columns]bool
+	for _, field := range moneyFields {
+		for _, at := range r.All(field) {
+			if row.Cell(at) == "" || field >= colFee && sheet.IsBlank(row.Cell(at)) {
+				continue
+			}
+			m, err := r.amounts.Read(row, at, cmp.Or(r.Text(row, colCurrency), r.currencies[at], c.currency))
+			if err != nil {
+				return err
+			}
+			if c.currency = cmp.Or(c.currency, m.Currency); c.currency != m.Currency {
+				return fmt.Errorf("it has amounts in %s and %s", c.currency, m.Currency)
+			}
+			sums[field], has[field] = sums[field]+m.Amount, true
+		}
+	}
+	for _, field := range []int{colUnitPrice, colPrice, colLineTotal} { // the last is the most certain
+		if has[field] {
+			c.price, c.from = sums[field], field
+		}
+	}
+	if has[colTotal] {
+		c.total = sums[colTotal]
+	}
+	c.change, c.back = sums[colFee]-sums[colDiscount], sums[colRefunded]
+	return r.ownFee(row, c)
+}
+
+// ownFee reads the booking fee of Usher's export. It is in the same unit as the column price: minor in CSV, major in a workbook.
+func (r *reader) ownFee(row table.Row, c *charge) (err error) {
+	at := r.At(colOrderFee)
+	if sheet.IsBlank(row.Cell(at)) || c.price == none {
+		return nil
+	}
+	minor := r.Sheet.Sheet == ""
+	if c.price > 0 {
+		minor = row.Cell(slices.Index(r.Header.Cells, "price")) == strconv.FormatInt(c.price, 10)
+	}
+	if n, err := strconv.ParseUint(row.Cell(at), 10, 53); minor && err == nil {
+		c.fee = int64(n)
+		return nil
+	}
+	m, err := r.amounts.Read(row, at, c.currency)
+	c.fee = m.Amount
+	return err
+}
+
+// findCurrencies finds the currency of each column with amounts. One header may name it for all.
+func (r *reader) findCurrencies() {
+	given := r.o.Currency
+	for range 2 {
+		for _, field := range moneyFields {
+			for _, at := range r.All(field) {
+				r.currencies[at] = r.Currency(at, given)
+				given = cmp.Or(given, r.currencies[at])
+			}
+		}
+		if len(r.Questions) > 0 {
+			return
+		}
+	}
+}
+
+// evidence counts what speaks for each of two readings of a column.
+type evidence struct{ small, large bool } // the amount is that of the smaller unit, or of the larger
+
+// decide returns whether a column's amounts are those of the smaller unit. A column that has Usher's own name follows Usher's rule,
+// unless the file contradicts it. ok is false if the user must be asked.
+func (r *reader) decide(field int, e evidence, row int, rule string) (small, ok bool) {
+	if e.small != e.large {
+		return e.small, true
+	}
+	if header := r.Columns[r.At(field)].Header; header == fields[field].Name && !e.small {
+		r.Warn(row, "column %s was read as %s", sheet.Quote(header), rule)
+		return false, true
+	}
+	return false, false
+}
+
+// isExplicit reports whether the header of a field, or its mapping, leaves no doubt about what it is the amount of.
+func (r *reader) isExplicit(field int) bool {
+	return !r.Has(field) || r.Columns[r.At(field)].Mapped() || explicit[sheet.Word(r.Columns[r.At(field)].Header)]
+}
+
+var explicit = sheet.WordSet("order total, booking total, Bestellsumme, amount, Betrag, montant, importe")
+
+// settlePrices makes each price that of its whole line. "Price" beside a quantity may be that of one ticket.
+func (r *reader) settlePrices() {
+	each := !r.isExplicit(colPrice) && r.pricesAreForEach()
+	for _, o := range r.orders {
+		for i := range o.charges {
+			c := &o.charges[i]
+			if c.price > 0 && (c.from == colUnitPrice || c.from == colPrice && each) {
+				c.price = min(c.price, maxAmount) * int64(c.count) // count has 10 bits
+			}
+			if c.price != none {
+				if c.price += c.change; c.price < 0 && c.booking != nil {
+					r.reject(c.booking, c.row, "the discount is more than the price")
+				}
+			}
+		}
+	}
+}
+
+func (r *reader) pricesAreForEach() bool {
+	var e evidence
+	var doubts []*charge
+	seen := map[string]*charge{}
+	for _, o := range r.orders {
+		for i := range o.charges {
+			c := &o.charges[i]
+			if c.price <= 0 || c.from != colPrice || c.booking == nil {
+				continue
+			}
+			if other := seen[c.what]; other == nil {
+				seen[c.what] = c
+			} else if other.count != c.count && c.what != "" {
+				e.small = e.small || c.price == other.price
+				e.large = e.large || c.price*int64(other.count) == other.price*int64(c.count)
+			}
+			switch {
+			case c.count == 1:
+			case len(o.charges) == 1 && c.total != none: // the total is all that is needed
+				e.small, e.large = e.small || c.price*int64(c.count) == c.total, e.large || c.price == c.total
+				c.price = none
+			default:
+				doubts = append(doubts, c)
+			}
+		}
+	}
+	if len(doubts) == 0 {
+		return false
+	}
+	c, header := doubts[0], r.Columns[r.At(colPrice)].Header
+	each, ok := r.decide(colPrice, e, c.row, "the price of the whole line, not of each ticket")
+	if !ok {
+		r.Ask(c.row, "column", header, "column %s may be the price of each of the %d tickets, or of all together. Use %s for each, or %s for all",
+			sheet.Quote(header), c.count, sheet.Flag("column", header, "unit_price"), sheet.Flag("column", header, "price"))
+	}
+	return each
+}
+
+// totalsAreForLines reports whether the column of totals has those of lines. "Total" may be repeated on each line of an order.
+func (r *reader) totalsAreForLines() bool {
+	if r.isExplicit(colTotal) {
+		return false
+	}
+	var e evidence
+	doubt := 0
+	for _, o := range r.orders {
+		if len(o.charges) < 2 {
+			continue
+		}
+		totals, differ, asPriced := 0, false, true
+		total := o.total()
+		for _, c := range o.charges {
+			if c.total != none {
+				totals, differ = totals+1, differ || c.total != total
+			}
+			asPriced = asPriced && c.price == c.total
+		}
+		if totals < 2 || !differ && total == 0 {
+			continue // both readings give the same sum
+		}
+		doubt = cmp.Or(doubt, o.charges[1].row)
+		e.small = e.small || differ || asPriced
+		e.large = e.large || !differ && !asPriced && sum(o.charges, nil) == total
+	}
+	if doubt == 0 {
+		return false
+	}
+	header := r.Columns[r.At(colTotal)].Header
+	lines, ok := r.decide(colTotal, e, doubt, "the total of the whole order, repeated on each of its lines")
+	if !ok {
+		r.Ask(doubt, "column", header, "column %s may be the amount of each line, or that of the order, repeated on its lines. Use %s for the line's, or %s for the order's",
+			sheet.Quote(header), sheet.Flag("column", header, "line_total"), sheet.Flag("column", header, "total"))
+	}
+	return lines
+}
+
+// total returns the first total of an order's lines, or none.
+func (o *order) total() int64 {
+	if i := slices.IndexFunc(o.charges, func(c charge) bool { return c.total != none }); i >= 0 {
+		return o.charges[i].total
+	}
+	return none
+}
+
+// sum adds the prices of a booking's charges, or of all if b is nil. It is none if one has no price, and stops above maxAmount.
+func sum(charges []charge, b *draft) (n int64) {
+	for _, c := range charges {
+		if b != nil && c.booking != b {
+			continue
+		}
+		if c.price < 0 {
+			return none
+		}
+		n = min(n+min(c.price, maxAmount+1), maxAmount+1)
+	}
+	return n
+}
+
+// settle gives the bookings and their tickets their amounts.
+func (r *reader) settle() {
+	r.settlePrices()
+	forLines := r.totalsAreForLines()
+	r.takeTotalsFromOtherSheet()
+	for _, o := range r.orders {
+		if forLines {
+			for i := range o.charges {
+				if c := &o.charges[i]; c.total != none {
+					c.price, c.total = c.total, none
+				}
+			}
+		}
+		for _, b := range o.bookings {
+			if b.rejected {
+				continue
+			}
+			if row, err := r.settleBooking(o, b); err != nil {
+				r.reject(b, row, err.Error())
+			}
+		}
+	}
+}
+
+func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
+	total, currency, back, fee, shared, unpriced := o.total(), "", int64(0), int64(0), false, 0
+	for i := range o.charges {
+		c := &o.charges[i]
+		if c.total != none && c.total != total {
+			header := r.totalHeader
+			return c.row, fmt.Errorf("order %s has two totals in column %s: if they are those of the lines, use %s", b.OrderReference, sheet.Quote(header), sheet.Flag("column", header, "line_total"))
+		}
+		if c.booking != b && total == none {
+			continue
+		}
+		if currency = cmp.Or(currency, c.currency); c.currency != "" && c.currency != currency {
+			return c.row, fmt.Errorf("order %s is paid in %s and %s", b.OrderReference, currency, c.currency)
+		}
+		if shared, back = shared || c.booking != b, max(back, c.back); total == none {
+			if fee = max(fee, c.fee); c.price == none {
+				unpriced = c.row
+			}
+			if c.price = max(c.price, 0) - c.back; c.price < 0 {
+				return c.row, fmt.Errorf("more was paid back for order %s than was paid", b.OrderReference)
+			}
+		}
+	}
+	amount := sum(o.charges, b)
+	switch {
+	case currency == "":
+		return 0, nil
+	case total == none:
+		if amount += fee; unpriced != 0 {
+			r.free.Add(unpriced, fmt.Sprintf("it has no price, although other lines of order %s do: it counts as free", b.OrderReference))
+		}
+	case !shared || back > 0 && total-back == amount:
+		amount = total - back
+	case amount == none || total != amount && total != sum(o.charges, nil):
+		return b.row, fmt.Errorf("the total of order %s includes lines that are left out or are for another event, and its prices do not add up to it. To go by the prices, use %s",
+			b.OrderReference, sheet.Flag("column", r.totalHeader, sheet.Metadata))
+	}
+	if amount < 0 || amount > maxAmount {
+		return b.row, fmt.Errorf("the amount of order %s is negative, or more than %d in minor units", b.OrderReference, int64(maxAmount))
+	}
+	b.Amount = &engine.Money{Amount: amount, Currency: currency}
+	r.priceTickets(o, b)
+	return 0, nil
+}
+
+// priceTickets spreads each line's price over its tickets. If the order cost less than its lines, all get the same discount.
+func (r *reader) priceTickets(o *order, b *draft) {
+	var listed uint64
+	for _, c := range o.charges {
+		if c.booking == b && c.price > 0 {
+			listed = min(listed+uint64(c.price), 1<<63)
+		}
+	}
+	paid := min(uint64(b.Amount.Amount), listed)
+	if paid < listed {
+		r.reduced.Add(b.row, fmt.Sprintf("order %s cost less than its prices add up to, so they were reduced in proportion", b.OrderReference))
+	}
+	for _, c := range o.charges {
+		if c.booking != b || c.price == none {
+			continue
+		}
+		var share uint64
+		if c.price > 0 && uint64(c.price) <= listed {
+			hi, lo := bits.Mul64(uint64(c.price), paid)
+			share, _ = bits.Div64(hi, lo, listed)
+			listed, paid = listed-uint64(c.price), paid-share
+		}
+		for i := range c.tickets {
+			each := share / uint64(c.tickets-i)
+			b.Tickets[c.first+i].Amount, share = &engine.Money{Amount: int64(each), Currency: b.Amount.Currency}, share-each
+		}
+	}
+}
+
+// takeTotalsFromOtherSheet reads the orders' totals from a sheet with a line for each order, if this one has none. pretix has the
+// fees of an order only in that sheet's total.
+func (r *reader) takeTotalsFromOtherSheet() {
+	if r.Has(colTotal) {
+		r.totalHeader = r.Columns[r.At(colTotal)].Header
+		return
+	}
+	i := slices.IndexFunc(r.Others, func(s *sheet.Sheet) bool { return s.Has(colTotal) })
+	if i < 0 {
+		return
+	}
+	s := r.Others[i]
+	at := s.At(colTotal)
+	r.totalHeader = s.Columns[at].Header
+	var amounts sheet.Amounts
+	for row := range s.Lines() {
+		amounts.Learn(row, at)
+	}
+	for row := range s.Lines() {
+		if o := r.byReference[s.Text(row, colOrder)]; o != nil && len(o.bookings) > 0 && row.Cell(at) != "" {
+			c := &o.charges[0]
+			m, err := amounts.Read(row, at, cmp.Or(s.Text(row, colCurrency), c.currency, r.o.Currency))
+			if c.currency = cmp.Or(c.currency, m.Currency); err != nil || c.total != none || c.currency != m.Currency {
+				r.Ask(r.Header.Number, "column", r.totalHeader, "%s of order %s cannot be used, or is given twice. To go by the prices, use %s",
+					s.Cell(row.Number, at), s.Text(row, colOrder), "--sheet '"+strings.ReplaceAll(r.Sheet.Sheet, "'", `'\''`)+"'")
+			}
+			c.total = m.Amount
+		}
+	}
+	r.Warn(r.Header.Number, "the orders' totals are from column %s of sheet %s", sheet.Quote(r.totalHeader), sheet.Quote(s.Sheet))
+}

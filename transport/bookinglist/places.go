@@ -1,0 +1,190 @@
+package bookinglist
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/sheet"
+	"github.com/usherhq/usher/transport/internal/table"
+)
+
+// goods is what a line sells: seats, places in an area, or an extra.
+type goods struct {
+	seats []string
+	area  string // an area's id, or Extra or Skip
+	count int    // as the quantity column has it; without one, the seats or 1
+}
+
+// errAsked means that a line has led to a question, which stops the import.
+var errAsked = errors.New("asked")
+
+func (r *reader) goodsOf(row table.Row, x *placeIndex) (g goods, err error) {
+	if r.products[sheet.Key(r.Text(row, colProduct))] == Skip {
+		return goods{area: Skip}, nil
+	}
+	if g.seats, err = r.seatsOf(row, x); err == nil && g.seats == nil {
+		g.area, err = r.areaOf(row, x)
+	}
+	if g.count = max(1, len(g.seats)); err != nil {
+		return g, err
+	}
+	if text := r.Text(row, colQuantity); text != "" {
+		var ok bool
+		if g.count, ok = sheet.Count(text, engine.MaxSeatsPerHold); !ok {
+			return g, fmt.Errorf("%s is not a number of places from 1 to %d", sheet.Quote(text), engine.MaxSeatsPerHold)
+		}
+	}
+	return g, nil
+}
+
+// seatsOf returns the ids of a line's seats. Ids that the chart does not have are the other system's own, so row and number count
+// instead.
+func (r *reader) seatsOf(row table.Row, x *placeIndex) (ids []string, _ error) {
+	for id := range strings.FieldsFuncSeq(r.Text(row, colSeat), func(c rune) bool { return c == ',' || c == ';' }) {
+		if ids = append(ids, strings.Clone(strings.TrimSpace(id))); len(ids) > engine.MaxSeatsPerHold {
+			return nil, fmt.Errorf("it has more than %d seats", engine.MaxSeatsPerHold)
+		}
+	}
+	number := r.Text(row, colNumber)
+	if number == "" && ids == nil && r.Text(row, colRow) != "" {
+		return nil, errors.New("it has a row, but no seat")
+	}
+	if number == "" || len(ids) > 1 || len(ids) == 1 && len(x.ids) == 0 {
+		return ids, nil
+	}
+	id, err := x.find(cmp.Or(r.Text(row, colSection), r.Text(row, colArea)), r.Text(row, colRow), number)
+	switch {
+	case ids == nil || !x.ids[ids[0]]:
+		return []string{id}, err
+	case err == nil && id != ids[0]:
+		header := r.Columns[r.At(colSeat)].Header
+		r.Ask(row.Number, "column", header, "column %s names seat %s, but row and number name %s. To go by row and number, use %s",
+			sheet.Quote(header), ids[0], id, sheet.Flag("column", header, sheet.Metadata))
+		return nil, errAsked
+	}
+	return ids, nil
+}
+
+var (
+	// extras matches the names of products that admit nobody.
+	extras = regexp.MustCompile(`^(\w+ )?(programmes?|programs?|programmheft|booklet|parking( pass| ticket| space)?|parkplatz|parkticket|donation|spende|don|donacion|merchandise|merch|t shirt|shirt|` +
+		`hoodie|poster|drinks?( voucher| token)?|getrank|cloakroom|garderobe|shipping|postage|versand|versandkosten|fee|\w*gebuhr|insurance|gift (card|voucher)|gutschein)$`)
+	// standing matches the names of tickets without a seat.
+	standing = regexp.MustCompile(`^(general admission|ga|standing( room| area| ticket| only)?|stehplatz|stehplatze|debout|de pie)$`)
+)
+
+// areaOf returns the area of a line without a seat, or Extra.
+func (r *reader) areaOf(row table.Row, x *placeIndex) (string, error) {
+	product, section := r.Text(row, colProduct), r.Text(row, colSection)
+	name := cmp.Or(r.Text(row, colArea), section, product)
+	key := [3]string{r.Text(row, colArea), section, product}
+	if id := r.areas[areaKey{x, key}]; id != "" {
+		return id, nil
+	}
+	id := r.findArea(x, key[0], section, product)
+	switch {
+	case id != "":
+		r.areas[areaKey{x, [3]string{strings.Clone(key[0]), strings.Clone(section), strings.Clone(product)}}] = id
+		return id, nil
+	case r.seated[product] || name == "" && len(x.areas) == 0:
+		return "", errors.New("it has no seat")
+	case name == "":
+		r.Ask(row.Number, "area", "", "it has no seat. If such lines are standing room, name their area with --area: %s", x.areaList())
+	default:
+		r.Ask(row.Number, "product", name, "%s has no seat, and is not one of the standing areas (%s). Use %s if it is standing room, %s if it is not a ticket, or %s to leave it out",
+			sheet.Quote(name), x.areaList(), sheet.Flag("product", name, "AREA"), sheet.Flag("product", name, Extra), sheet.Flag("product", name, Skip))
+	}
+	return "", errAsked
+}
+
+// areaKey is what decides the area of a line: the chart, and the line's area, section and product.
+type areaKey struct {
+	chart *placeIndex
+	cells [3]string
+}
+
+// findArea returns the id of an area, Extra or Skip, or "" if the names leave a doubt.
+func (r *reader) findArea(x *placeIndex, area, section, product string) string {
+	for _, name := range []string{product, area, section} {
+		if said := r.products[sheet.Key(name)]; said == Extra || said == Skip {
+			return said
+		} else if said != "" {
+			return cmp.Or(x.area(said), said)
+		}
+	}
+	place := cmp.Or(area, section)
+	if id := x.area(cmp.Or(place, product)); id != "" {
+		return id
+	}
+	switch {
+	case area != "" && !x.known:
+		return strings.Clone(area)
+	case place == "" && !r.seated[product] && extras.MatchString(sheet.Phrase(product)):
+		return Extra
+	case r.o.AreaID != "" && area == "":
+		return cmp.Or(x.area(r.o.AreaID), r.o.AreaID)
+	case len(x.areas) == 1 && (standing.MatchString(sheet.Phrase(cmp.Or(place, product))) || place+product == "" && len(x.ids) == 0):
+		return x.areas[0].AreaID
+	}
+	return ""
+}
+
+func (x *placeIndex) areaList() string {
+	var ids []string
+	for _, a := range x.areas[:min(len(x.areas), 10)] {
+		ids = append(ids, a.AreaID)
+	}
+	return cmp.Or(strings.Join(ids, ", "), "none are known")
+}
+
+// addSeats adds a line's seats to its booking.
+func (r *reader) addSeats(row table.Row, b *draft, seats []string) error {
+	name, kind := r.name(row), r.ticketType(row)
+	for _, id := range seats {
+		key := [2]string{b.EventID, id}
+		if other := r.seats[key]; other != 0 {
+			return fmt.Errorf("seat %s is also in %s", id, r.Place(other))
+		}
+		r.seats[key] = row.Number
+		b.SeatIDs, b.Tickets = append(b.SeatIDs, id), append(b.Tickets, engine.ImportTicket{SeatID: id, TicketType: kind})
+		if name != "" {
+			if b.Names == nil {
+				b.Names = make(map[string]string)
+			}
+			b.Names[id] = name
+		}
+	}
+	return nil
+}
+
+// addPlaces adds a line's places in an area to its booking.
+func (r *reader) addPlaces(row table.Row, b *draft, area string, n int) error {
+	if len(b.Tickets)+n > engine.MaxSeatsPerHold {
+		return fmt.Errorf("order %s has more than %d places", b.OrderReference, engine.MaxSeatsPerHold)
+	}
+	at := slices.IndexFunc(b.Areas, func(a engine.AreaRequest) bool { return a.AreaID == area })
+	if at < 0 {
+		at = len(b.Areas)
+		b.Areas = append(b.Areas, engine.AreaRequest{AreaID: area})
+	}
+	b.Areas[at].Quantity += n
+	name := r.name(row)
+	b.Tickets = append(b.Tickets, slices.Repeat([]engine.ImportTicket{{AreaID: area, TicketType: r.ticketType(row), Name: name}}, n)...)
+	if _, has := b.Metadata["name"]; !has {
+		r.addMetadata(b, "name", name) // for callers that know only the names of seats
+	}
+	return nil
+}
+
+// ticketType returns the type of a line's tickets. A category only says where they are.
+func (r *reader) ticketType(row table.Row) string {
+	if at := r.At(colProduct); at < 0 || r.Columns[at].Weak {
+		return ""
+	}
+	return clip(r.Text(row, colProduct), maxType)
+}

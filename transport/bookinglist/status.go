@@ -1,0 +1,101 @@
+package bookinglist
+
+import (
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/transport/internal/sheet"
+	"github.com/usherhq/usher/transport/internal/table"
+)
+
+// The statuses that say whether a line's tickets are valid. Others, such as pending, partially refunded and transferred, are
+// valid in some systems and not in others.
+var (
+	valid = sheet.WordSet("paid, booked, confirmed, complete, completed, valid, active, attending, checked in, not checked in, used, unused, scanned, sold, issued, placed, approved, succeeded, " +
+		"success, successful, captured, ok, yes, true, free, free order, comp, complimentary, overpaid, payment received, no payment required, Eventbrite completed, PayPal completed, " +
+		"wc-completed, wc-processing, bezahlt, überbezahlt, bestätigt, gebucht, gültig, aktiv, abgeschlossen, verkauft, eingecheckt, ja, payé, payée, confirmé, confirmée, valide, validé, validée, " +
+		"pagado, pagada, confirmado, confirmada, válido, válida, completado")
+	ended = sheet.WordSet("cancelled, canceled, refunded, fully refunded, expired, void, voided, deleted, failed, payment failed, returned, abandoned, declined, rejected, revoked, invalid, " +
+		"not attending, charged back, chargeback, wc-refunded, wc-cancelled, wc-failed, storniert, Storno, erstattet, abgelaufen, ungültig, abgebrochen, gelöscht, annulé, annulée, remboursé, " +
+		"remboursée, expiré, expirée, cancelado, cancelada, anulado, anulada, reembolsado, reembolsada, caducado, caducada")
+)
+
+// isEnded reports whether a status means that the tickets are not valid. It may have several words: Refunded/Canceled.
+func isEnded(status string) bool {
+	for part := range strings.SplitSeq(status, "/") {
+		if !ended[sheet.Word(part)] {
+			return false
+		}
+	}
+	return true
+}
+
+// A verdict is what a cell says about its line.
+type verdict int
+
+const (
+	stands verdict = iota + 1
+	falls
+	unclear
+)
+
+// cellKey is a text in a column.
+type cellKey struct {
+	at   int
+	text string
+}
+
+// endedBy returns the column that says that a line is not to be imported, −1 if none does. If none does and a status is
+// unknown, it asks.
+func (r *reader) endedBy(row table.Row) int {
+	doubt := -1
+	for _, field := range []int{colStatus, colVoid} {
+		for _, at := range r.All(field) {
+			switch r.verdictOn(field, at, row.Cell(at)) {
+			case falls:
+				return at
+			case unclear:
+				doubt = at
+			}
+		}
+	}
+	if doubt >= 0 {
+		status := row.Cell(doubt)
+		r.Ask(row.Number, "status", status, "column %s has %s, which is not known. Use %s if such tickets are valid, or %s if they are not",
+			sheet.Quote(r.Columns[doubt].Header), sheet.Quote(status), sheet.Flag("status", status, Import), sheet.Flag("status", status, Skip))
+	}
+	return -1
+}
+
+func (r *reader) verdictOn(field, at int, text string) verdict {
+	if text == "" {
+		return stands
+	}
+	v := r.verdicts[cellKey{at, text}]
+	if v == 0 {
+		v = r.judge(field, at, text)
+		r.verdicts[cellKey{at, strings.Clone(text)}] = v
+	}
+	return v
+}
+
+func (r *reader) judge(field, at int, text string) verdict {
+	switch said := r.statuses[sheet.Key(text)]; {
+	case said == Import:
+		return stands
+	case said == Skip, isEnded(text):
+		return falls
+	case field == colStatus && valid[sheet.Word(text)] && !strings.ContainsAny(text, "(["): // "Paid (refund requested)" says more
+		return stands
+	case field == colStatus:
+		return unclear
+	case sheet.IsBlank(text):
+		return stands
+	case sheet.Yes[sheet.Word(text)], r.Columns[at].Mapped() && sheet.IsAmount(text):
+		return falls
+	}
+	if _, err := r.Dates("day").Read(text, time.UTC); err == nil && !sheet.IsAmount(text) { // when it was cancelled
+		return falls
+	}
+	return unclear
+}

@@ -1,0 +1,219 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/transport/internal/uploads"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/bookinglist"
+	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/bodies"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/scope"
+)
+
+// importRoutes returns the routes for the bookings of other systems.
+func (a *API) importRoutes() []Route {
+	importer := importer(backend.Method(a.Engine, "ImportBookings", a.Engine.Core.ImportBookings))
+	return []Route{
+		dispatch.Define("POST", "/v1/bookings/import", access.Run, importInScope, readImport, importer.importAll, items).Long().If(importer != nil),
+		dispatch.Define("POST", "/v1/bookings/import-file", access.Run, fileInScope, a.readBookingFile, importer.importFile, ok).Long().If(importer != nil),
+	}
+}
+
+// maxImportBody is the most bytes of an import: 1,000 bookings with long orders.
+const maxImportBody = 8 << 20
+
+func readImport(c *Request) engine.ImportRequest {
+	body := c.BodyOf(maxImportBody)
+	body.AtMost("items", engine.MaxImport)
+	r := engine.ImportRequest{DryRun: body.Flag("dry_run", false), Items: request.Objects(body, "items", readImportItem)}
+	_ = c.IdempotencyKey() // the order references make an import safe to retry
+	return r
+}
+
+func readImportItem(body *request.Fields) engine.ImportItem {
+	it := engine.ImportItem{EventID: body.Text("event_id"), HolderID: body.OptionalText("holder_id"), PaymentID: body.TextOrEmpty("payment_id")}
+	if body.Has("seat_ids") || !body.Has("areas") {
+		it.SeatIDs = body.Texts("seat_ids")
+	}
+	it.Areas = request.OptionalObjects(body, "areas", bodies.Area)
+	if at := body.OptionalText("booked_at"); at != "" {
+		t, err := time.Parse(time.RFC3339, at)
+		if err != nil {
+			body.Refuse("booked_at", "must be a time such as 2029-11-30T18:05:00Z")
+		}
+		it.BookedAt = t
+	}
+	it.Amount = optionalAmount(body)
+	body.AtMost("tickets", engine.MaxSeatsPerHold)
+	it.Tickets = request.OptionalObjects(body, "tickets", readImportTicket)
+	it.OrderDetails = readOrder(body)
+	return it
+}
+
+func readImportTicket(body *request.Fields) engine.ImportTicket {
+	return engine.ImportTicket{
+		SeatID: body.OptionalText("seat_id"), AreaID: body.OptionalText("area_id"), TicketType: body.TextOrEmpty("ticket_type"), Name: body.TextOrEmpty("name"), Amount: optionalAmount(body),
+	}
+}
+
+func optionalAmount(body *request.Fields) *engine.Money {
+	if !body.Has("amount") {
+		return nil
+	}
+	amount := body.Object("amount")
+	m := bodies.Money(amount)
+	_ = amount.Done()
+	return &m
+}
+
+type importedItem struct {
+	OrderReference string              `json:"order_reference"`
+	Status         engine.ImportStatus `json:"status"`
+	BookingID      string              `json:"booking_id,omitempty"`
+	Error          *importError        `json:"error,omitempty"`
+}
+
+// importError says why an item was not imported.
+type importError struct {
+	Code   string `json:"code"` // as in a problem document, like detail
+	Detail string `json:"detail"`
+}
+
+func importInScope(c *Request, r engine.ImportRequest) error {
+	for i := range r.Items {
+		if err := scope.CheckEvents(c.Caller.Identity, r.Items[i].EventID); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// importer is the engine's ImportBookings.
+type importer func(context.Context, engine.ImportRequest) ([]engine.ImportResult, error)
+
+// importAll returns a result for each item, in their order.
+func (do importer) importAll(ctx context.Context, r engine.ImportRequest) ([]importedItem, error) {
+	results, err := do(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	list := make([]importedItem, len(results))
+	for i, it := range results {
+		list[i] = importedItem{OrderReference: r.Items[i].OrderReference, Status: it.Status, BookingID: it.BookingID}
+		if it.Err != nil {
+			p := problem.Of(it.Err)
+			list[i].Error = &importError{p.Code, p.Detail}
+		}
+	}
+	return list, nil
+}
+
+// maxFileTickets bounds the memory and the response for one file. It is more than the largest stadiums have.
+const maxFileTickets = 120_000
+
+// bookingFile is a request with a file of bookings as its body.
+type bookingFile struct {
+	*bookinglist.List
+	dryRun bool
+}
+
+func (a *API) readBookingFile(c *Request) bookingFile {
+	q := c.Query()
+	r := bookingFile{dryRun: q.Flag("dry_run")}
+	o := bookinglist.Options{
+		EventID: q.Text("event_id"), Currency: q.Text("currency"), Dates: uploads.DateOrder(c), AreaID: q.Text("area"), MaxTickets: maxFileTickets,
+		Statuses: uploads.Mapping(c, "status"), Products: uploads.Mapping(c, "product"), Performances: uploads.Mapping(c, "performance"),
+	}
+	if name := q.Text("timezone"); name != "" {
+		var err error
+		if o.Zone, err = time.LoadLocation(name); err != nil || name == "Local" {
+			q.Refuse("timezone", "must be a time zone such as Europe/Berlin")
+		}
+	}
+	c.IdempotencyKey() // checked, but not used: the order references make an import safe to retry
+	if o.EventID != "" {
+		c.Deny(scope.CheckEvents(c.Caller.Identity, o.EventID))
+	}
+	data, about, ok := uploads.File(c)
+	if !ok {
+		return r
+	}
+	o.Charset, o.Sheet, o.Columns = about.Charset, about.Sheet, about.Columns
+	lookUp := bookinglist.EventsOf(c.Context(), a.Engine)
+	o.Event = func(id string) (engine.Event, *chart.Chart, error) {
+		if err := scope.CheckEvents(c.Caller.Identity, id); err != nil {
+			return engine.Event{}, nil, err
+		}
+		return lookUp(id)
+	}
+	var err error
+	r.List, err = bookinglist.ReadContext(c.Context(), data, o)
+	if p := uploads.Unclear(err); p != nil {
+		if err = p; r.List != nil {
+			p.Extra["columns"] = r.Columns
+		}
+	} else if errors.Is(err, bookinglist.ErrTooLong) {
+		err = &problem.Problem{Kind: problem.TooLarge, Detail: err.Error() + "; usher bookings import has no such limit"}
+	}
+	c.Reject(err)
+	return r
+}
+
+func fileInScope(c *Request, r bookingFile) error {
+	for i := range r.Bookings {
+		if err := scope.CheckEvents(c.Caller.Identity, r.Bookings[i].EventID); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// importedFile says how a file was read, and what became of its bookings.
+type importedFile struct {
+	Columns  []bookinglist.Column `json:"columns"`
+	Warnings []chart.Problem      `json:"warnings"`
+	Problems []chart.Problem      `json:"problems"`
+	Items    []importedLine       `json:"items"`
+}
+
+// importedLine is the result for a booking in a file, with enough of the booking for a preview.
+type importedLine struct {
+	Where   string               `json:"where"`
+	EventID string               `json:"event_id"`
+	SeatIDs []string             `json:"seat_ids,omitempty"`
+	Areas   []engine.AreaRequest `json:"areas,omitempty"`
+	Amount  *engine.Money        `json:"amount,omitempty"`
+	importedItem
+}
+
+func (do importer) importFile(ctx context.Context, r bookingFile) (*importedFile, error) {
+	out := &importedFile{r.Columns, answer.NeverNull(r.Warnings), answer.NeverNull(r.Problems), make([]importedLine, 0, len(r.Bookings))}
+	for some := range slices.Chunk(r.Bookings, engine.MaxImport) {
+		call := engine.ImportRequest{DryRun: r.dryRun, Items: make([]engine.ImportItem, len(some))}
+		for i := range some {
+			call.Items[i] = some[i].ImportItem
+		}
+		results, err := do.importAll(ctx, call)
+		if err != nil {
+			p := *problem.Of(err)
+			p.Partial = len(out.Items) > 0 && !r.dryRun
+			return nil, &p
+		}
+		for i, it := range results {
+			b := &some[i]
+			out.Items = append(out.Items, importedLine{b.Where, b.EventID, b.SeatIDs, b.Areas, b.Amount, it})
+		}
+	}
+	return out, nil
+}

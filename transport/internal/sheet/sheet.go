@@ -1,0 +1,180 @@
+// Package sheet is the one reader of the spreadsheets that people bring: charts, bookings, invitations and vouchers. Each
+// kind of file has a [Layout]. [Open] finds the header and the meaning of each column (columns.go), and [Sheet.Lines] leaves
+// out totals and remarks (lines.go). amounts.go and dates.go read cells. Package table parses the bytes.
+//
+// Nothing is guessed. What could change the import and is not understood becomes a [Question], which the user answers with
+// a mapping. docs/reference/spreadsheets.md has the rules.
+package sheet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/internal/formula"
+	"github.com/usherhq/usher/transport/internal/table"
+)
+
+// Options has what the user says about a file.
+type Options struct {
+	Charset string            // the text's encoding; may be empty
+	Sheet   string            // the sheet of a workbook; may be empty
+	Columns map[string]string // by header: a field's name, Ignore or Metadata
+}
+
+// A Sheet is a table whose columns have meanings. If it has no header, it has no columns.
+type Sheet struct {
+	*table.Table
+	Columns   []Column
+	Others    []*Sheet   // the workbook's other sheets with such a header, unless the user or the layout has chosen one
+	Questions []Question // nothing may be imported if there is one
+	Totals    Repeated   // the lines with totals that Skips has seen
+
+	layout *Layout
+	at     [][]int // the columns of each field, the most certain first
+	asked  map[[2]string]bool
+	named  map[string]bool // the headers of all fields
+	end    int             // see lastLine
+
+	remarks, ragged Repeated
+}
+
+// A Question is something in a file that stops the import until the user says what it means.
+type Question struct {
+	Where   string `json:"where"`
+	Problem string `json:"problem"`
+	// Option is the option that answers it, such as "column" or "status". It is empty if the file must be changed.
+	Option string `json:"option,omitempty"`
+	Key    string `json:"key,omitempty"` // the header or value that the option must map
+}
+
+// UnclearError means that a file was not imported, because parts of it are not understood.
+type UnclearError struct{ Questions []Question }
+
+func (e *UnclearError) Error() string {
+	q := e.Questions[0]
+	if more := len(e.Questions) - 1; more > 0 {
+		return fmt.Sprintf("%s: %s (and %d more)", q.Where, q.Problem, more)
+	}
+	return q.Where + ": " + q.Problem
+}
+
+// Open reads a file's header. The error is a *chart.BadChart or that of ctx. When ctx ends, so do the sheet's rows.
+func Open(ctx context.Context, data []byte, l *Layout, o Options) (*Sheet, error) {
+	for _, header := range slices.Sorted(maps.Keys(o.Columns)) {
+		if name := o.Columns[header]; l.target(name) == unknown {
+			problem := fmt.Sprintf("%s is not one of %s", Quote(name), strings.Join(l.Targets(), ", "))
+			return nil, &chart.BadChart{Problems: []chart.Problem{{Where: Flag("column", header, name), Problem: problem}}}
+		}
+	}
+	mapped := Keyed(o.Columns)
+	t, err := table.Read(ctx, data, table.Options{
+		Charset: o.Charset, Sheet: o.Sheet, Compare: !l.FirstSheet, Header: func(cells []string) int { return l.countNamed(cells, mapped) },
+	})
+	if err != nil {
+		return nil, err
+	}
+	s := newSheet(t, l, mapped)
+	if t.Header.Number > 0 {
+		s.checkMapping(o.Columns)
+		s.checkExtras()
+	}
+	for _, other := range t.Others {
+		s.Others = append(s.Others, newSheet(other, l, mapped))
+	}
+	return s, ctx.Err()
+}
+
+// Explain turns an error of Open into one that does not speak of charts.
+func Explain(err error) error {
+	if bad, ok := errors.AsType[*chart.BadChart](err); ok && len(bad.Problems) > 0 {
+		return &UnclearError{[]Question{{Where: bad.Problems[0].Where, Problem: bad.Problems[0].Problem}}}
+	}
+	return err
+}
+
+// maxQuestions bounds the response to a file that is unclear throughout.
+const maxQuestions = 100
+
+// Ask adds a question about a row, unless there is one with this option and key.
+func (s *Sheet) Ask(row int, option, key, format string, args ...any) {
+	if len(s.Questions) == maxQuestions || option != "" && s.asked[[2]string{option, key}] {
+		return
+	}
+	key = strings.Clone(key)
+	s.asked[[2]string{option, key}] = true
+	s.Questions = append(s.Questions, Question{s.Place(row), fmt.Sprintf(format, args...), option, key})
+}
+
+// AskWhichSheet adds the question of which of two sheets to read.
+func (s *Sheet) AskWhichSheet(other *Sheet) {
+	s.Ask(s.Header.Number, "sheet", other.Sheet, "sheet %s has such a list too. Import them one by one, with --sheet", Quote(other.Sheet))
+}
+
+// Err returns an *UnclearError if there are questions.
+func (s *Sheet) Err() error {
+	if len(s.Questions) == 0 {
+		return nil
+	}
+	return &UnclearError{s.Questions}
+}
+
+// Warn adds a warning about a row.
+func (s *Sheet) Warn(row int, format string, args ...any) {
+	s.Warnings = append(s.Warnings, chart.Problem{Where: s.Place(row), Problem: fmt.Sprintf(format, args...)})
+}
+
+// All returns the columns that have a field, the most certain first. With Join they are in the order of the file.
+func (s *Sheet) All(field int) []int { return s.at[field] }
+
+// At returns the first of All, −1 if there is none.
+func (s *Sheet) At(field int) int {
+	if len(s.at[field]) == 0 {
+		return -1
+	}
+	return s.at[field][0]
+}
+
+// Has reports whether the sheet has one of the fields.
+func (s *Sheet) Has(fields ...int) bool {
+	return slices.ContainsFunc(fields, func(f int) bool { return len(s.at[f]) > 0 })
+}
+
+// Text returns what a row says about a field: the first of its cells that has text.
+func (s *Sheet) Text(row table.Row, field int) string {
+	for _, at := range s.at[field] {
+		if cell := row.Cell(at); cell != "" {
+			return formula.Plain(cell)
+		}
+	}
+	return ""
+}
+
+// A Repeated warning is reported once, with its first line and the number of lines.
+type Repeated struct {
+	Line, Count int
+	Text        string
+}
+
+// Add counts a line.
+func (r *Repeated) Add(line int, text string) {
+	if r.Count++; r.Count == 1 {
+		r.Line, r.Text = line, text
+	}
+}
+
+// Report adds each repeated warning that has a line.
+func (s *Sheet) Report(all ...Repeated) {
+	for _, r := range all {
+		if r.Count > 1 {
+			r.Text += fmt.Sprintf("; %d more like it", r.Count-1)
+		}
+		if r.Count > 0 {
+			s.Warn(r.Line, "%s", r.Text)
+		}
+	}
+}

@@ -1,0 +1,71 @@
+package table
+
+import (
+	"strings"
+	"unicode"
+)
+
+// A Type is what a workbook says about a number, and the text of its cell does not. It is zero for text, and for whole
+// numbers without a unit.
+type Type struct {
+	Number bool   // a point in the cell is a decimal point
+	Unit   string // "%" if the cell shows a hundred times its value, or a currency's code or symbol; may be empty
+}
+
+// A typedCell is the Type of one cell. It is small, because a workbook can have millions.
+type typedCell struct {
+	column uint8
+	unit   [7]byte // padded with zeros
+}
+
+// Type returns the type of the cell with this index.
+func (r Row) Type(at int) Type {
+	for _, c := range r.typed {
+		if int(c.column) == at {
+			return Type{true, strings.TrimRight(string(c.unit[:]), "\x00")}
+		}
+	}
+	return Type{}
+}
+
+// typeOf returns the type of a number that has this text and unit.
+func typeOf(text, unit string) Type {
+	if len(unit) > len(typedCell{}.unit) {
+		unit = "?" // no currency, so the amount is rejected
+	}
+	return Type{unit != "" || strings.Contains(text, "."), unit}
+}
+
+func withType(cells []typedCell, column int, t Type) []typedCell {
+	if !t.Number {
+		return cells
+	}
+	c := typedCell{column: uint8(column)}
+	copy(c.unit[:], t.Unit)
+	return append(cells, c)
+}
+
+// unitOf returns the unit that a format code of Excel shows: [$€-407], [$USD], "CHF", £ or %.
+func unitOf(code string) string {
+	for _, part := range quotedInFormat.FindAllString(code, -1) {
+		if unit, named := strings.CutPrefix(part, "[$"); named {
+			if unit, _, _ = strings.Cut(strings.TrimSuffix(unit, "]"), "-"); unit != "" {
+				return unit
+			}
+		} else if unit := strings.Trim(part, `"\ `); part[0] != '_' && isCurrency(unit) {
+			return unit
+		}
+	}
+	for _, r := range quotedInFormat.ReplaceAllString(code, "") {
+		if r == '%' || unicode.Is(unicode.Sc, r) {
+			return string(r)
+		}
+	}
+	return ""
+}
+
+// isCurrency reports whether a text has a currency's symbol, or the form of its code.
+func isCurrency(text string) bool {
+	return strings.ContainsFunc(text, func(r rune) bool { return unicode.Is(unicode.Sc, r) }) ||
+		len(text) == 3 && !strings.ContainsFunc(text, func(r rune) bool { return r < 'A' || r > 'Z' })
+}

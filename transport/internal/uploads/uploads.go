@@ -1,0 +1,87 @@
+// Package uploads reads the files that requests bring: charts, bookings, invitations and vouchers.
+package uploads
+
+import (
+	"errors"
+	"mime"
+	"time"
+
+	"github.com/usherhq/usher/transport/internal/dispatch"
+
+	"github.com/usherhq/usher/transport/internal/codelist"
+	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/sheet"
+)
+
+const (
+	maxFile     = 32 << 20        // bytes of an uploaded file
+	fileTimeout = 2 * time.Minute // for it to arrive
+)
+
+// fileTypes are the content types that clients send with a file. Windows gives CSV files Excel's type. The format is found
+// from the bytes.
+var fileTypes = []string{
+	"application/json", "text/csv", "text/plain", "text/tab-separated-values", "application/vnd.ms-excel",
+	"application/vnd.openxmlformats-officedocument.spreadsheetml.sheet", "application/vnd.oasis.opendocument.spreadsheet",
+	"application/octet-stream", // from clients that do not know the type
+}
+
+// File reads a body that may be a spreadsheet, and what the request says about it.
+func File(c *dispatch.Request) (data []byte, o sheet.Options, ok bool) {
+	o.Sheet, o.Columns = c.Query().Text("sheet"), Mapping(c, "column")
+	_, params, _ := mime.ParseMediaType(request.First(c.Header.Values("Content-Type")))
+	o.Charset = params["charset"] // without one, the encoding is detected
+	c.Reject(request.CheckContentType(c.Header, fileTypes...))
+	data, ok = c.Upload(maxFile, fileTimeout)
+	return data, o, ok
+}
+
+// Mapping reads a query parameter that is given once for each KEY=VALUE.
+func Mapping(c *dispatch.Request, name string) map[string]string {
+	mapping, err := sheet.Pairs(c.Query().Texts(name))
+	if err != nil {
+		c.Query().Refuse(name, err.Error())
+	}
+	return mapping
+}
+
+// DateOrder reads what comes first in a date such as 03/04/2029.
+func DateOrder(c *dispatch.Request) string {
+	first := c.Query().Text("dates")
+	if first != "" && first != "day" && first != "month" {
+		c.Query().Refuse("dates", "must be day or month")
+	}
+	return first
+}
+
+// Unclear returns the problem document for a file with questions, nil for any other error.
+func Unclear(err error) *problem.Problem {
+	file, ok := errors.AsType[*sheet.UnclearError](err)
+	if !ok {
+		return nil
+	}
+	p := problem.BadField("body", file.Error())
+	p.Extra["questions"] = file.Questions
+	return p
+}
+
+// CodeList is a request with a list of invitations or vouchers as its body.
+type CodeList[T any] struct {
+	EventID, Key string
+	codelist.List[T]
+}
+
+// ReadCodeList reads such a request.
+func ReadCodeList[T any](c *dispatch.Request, kind codelist.Kind[T]) CodeList[T] {
+	r := CodeList[T]{EventID: c.Path("event_id"), Key: c.IdempotencyKey()}
+	if data, o, ok := File(c); ok {
+		var err error
+		r.List, err = kind.Read(c.Context(), data, o)
+		if p := Unclear(err); p != nil {
+			err = p
+		}
+		c.Reject(err)
+	}
+	return r
+}

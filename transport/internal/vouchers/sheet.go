@@ -1,0 +1,152 @@
+package vouchers
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/transport/internal/bodies"
+	"github.com/usherhq/usher/transport/internal/codelist"
+	"github.com/usherhq/usher/transport/internal/sheet"
+	"github.com/usherhq/usher/transport/internal/table"
+)
+
+// The fields of a list, after codelist.Code.
+const (
+	colPercent = iota + 1
+	colAmount
+	colCurrency
+	colUses
+	colValidUntil
+	colTickets
+	colTicketsPerUse
+)
+
+var layout = &sheet.Layout{
+	Fields: []sheet.Field{
+		codelist.Code:    {Name: "code", EvenEmpty: true, Words: "voucher, voucher code, promo code, discount code, coupon, coupon code, Gutschein, Gutscheincode, Rabattcode, code promo, código, cupón"},
+		colPercent:       {Name: "percent", Words: "percentage, percent off, discount percent, Prozent, pourcentage, porcentaje"},
+		colAmount:        {Name: "amount", Words: "amount off, discount amount, Betrag, montant, importe"},
+		colCurrency:      {Name: "currency", Words: "Währung, devise, moneda"},
+		colUses:          {Name: "uses", Words: "max uses, maximum usages, max allowed uses, usage limit, max redemptions, Einlösungen, utilisations, usos"},
+		colValidUntil:    {Name: "valid_until", Words: "until, valid to, expires, expires at, expiry, expiry date, expiration date, end date, gültig bis, Ablaufdatum, valable jusqu'au, válido hasta"},
+		colTickets:       {Name: "tickets", Words: "max tickets, ticket limit"},
+		colTicketsPerUse: {Name: "tickets_per_use", Words: "tickets per order, max tickets per order"},
+	},
+	IsHeader: codelist.HasCode,
+	Keys:     []int{codelist.Code},
+	Presets:  []sheet.Preset{{When: []string{"code", "used"}, Columns: map[string]string{"used": sheet.Ignore, "tickets_used": sheet.Ignore}}},
+	Risks: append([]sheet.Risk{{
+		Header: regexp.MustCompile(`\b(discount|value|price|off|type|mode|min\w*|max\w*|limit|uses?|usages?|quantity|tickets?|seats?|products?|category|quota|remise|valeur|descuento|valor)\b|` +
+			`rabatt|wert|preis|produkt|kategorie|anzahl`),
+		Matters: sheet.Filled, Could: "change what a voucher is good for", Fields: "percent, amount, uses, tickets or tickets_per_use",
+	}}, codelist.Risks...),
+}
+
+// A reader reads the lines of one sheet.
+type reader struct {
+	*sheet.Sheet
+	defaults Defaults
+	amounts  sheet.Amounts
+	dates    *sheet.Dates
+	currency string // of amounts that name none
+}
+
+func (d Defaults) lines(s *sheet.Sheet) func(string, table.Row) (engine.CodedVoucher, error) {
+	r := &reader{Sheet: s, defaults: d, dates: s.Dates(d.Dates), currency: d.Currency}
+	if s.Has(colAmount) {
+		r.currency = s.Currency(s.At(colAmount), d.Currency)
+	}
+	for row := range s.Lines() {
+		r.amounts.Learn(row, s.At(colAmount))
+		r.dates.Learn(s.Text(row, colValidUntil))
+	}
+	return r.line
+}
+
+func (r *reader) line(code string, row table.Row) (v engine.CodedVoucher, err error) {
+	v.Code = code
+	for _, limit := range []struct {
+		field, most int
+		given       string
+		to          *int
+	}{
+		{colUses, bodies.MaxUses, r.defaults.Uses, &v.Uses},
+		{colTickets, bodies.MaxUses, r.defaults.Tickets, &v.Tickets},
+		{colTicketsPerUse, engine.MaxSeatsPerHold, r.defaults.TicketsPerUse, &v.TicketsPerUse},
+	} {
+		if *limit.to, err = codelist.Count(layout.Fields[limit.field].Name, cmp.Or(r.Text(row, limit.field), limit.given), limit.most); err != nil {
+			return v, err
+		}
+	}
+	if v.ValidUntil, err = r.validUntil(row); err != nil {
+		return v, err
+	}
+	return v, r.discount(row, &v.Voucher)
+}
+
+// venue stands for the event's time zone, which the engine knows. No real zone has its offset.
+var venue = time.FixedZone("venue", 1)
+
+// validUntil returns a line's end in one of the forms that the engine takes.
+func (r *reader) validUntil(row table.Row) (string, error) {
+	text := r.Text(row, colValidUntil)
+	if text == "" {
+		return r.defaults.ValidUntil, nil
+	}
+	switch t, err := r.dates.Read(text, venue); {
+	case err != nil:
+		return "", err
+	case t.Location() != venue:
+		return t.Format(time.RFC3339), nil
+	case t.Second() != 0:
+		return t.Format(time.DateTime), nil
+	case t.Hour()+t.Minute() != 0 || strings.Contains(text, ":"):
+		return t.Format("2006-01-02 15:04"), nil
+	default:
+		return t.Format(time.DateOnly), nil
+	}
+}
+
+// discount reads a line's percentage and amount, or the default if it has neither.
+func (r *reader) discount(row table.Row, v *engine.Voucher) (err error) {
+	percent, amount := r.Text(row, colPercent), r.Text(row, colAmount)
+	if percent+amount == "" {
+		percent = r.defaults.Percent
+	} else if n, err := strconv.ParseFloat(percent, 64); err == nil && row.Type(r.At(colPercent)).Unit == "%" {
+		percent = strconv.FormatFloat(n*100, 'g', 12, 64) + "%"
+	}
+	if percent != "" {
+		if v.Percent, err = parsePercent(percent); err != nil {
+			return err
+		}
+	}
+	var m engine.Money
+	switch currency := r.Text(row, colCurrency); {
+	case amount != "":
+		m, err = r.amounts.Read(row, r.At(colAmount), cmp.Or(currency, r.currency))
+	case r.defaults.Amount != "" && r.Text(row, colPercent) == "":
+		m, err = sheet.ParseAmount(r.defaults.Amount, cmp.Or(currency, r.defaults.Currency))
+	default:
+		return nil
+	}
+	v.Amount = &m
+	return err
+}
+
+func parsePercent(text string) (pricing.Percent, error) {
+	number, signed := strings.CutSuffix(strings.Replace(text, ",", ".", 1), "%")
+	p, err := pricing.ParsePercent(strings.TrimSpace(number))
+	if err != nil {
+		return 0, fmt.Errorf("percent: %w", err)
+	}
+	if p <= 1_00 && !signed { // a spreadsheet may save a cell that shows 10 % as 0.1
+		return 0, fmt.Errorf("percent is %s, which is ambiguous: write 10 for a tenth of the price, or add %%", sheet.Quote(text))
+	}
+	return p, nil
+}
