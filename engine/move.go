@@ -43,6 +43,7 @@ type MoveRequest struct {
 	// PaymentMethod and PaymentOptions pay the difference, as in BookRequest. They are not used if the new seats cost no more.
 	PaymentMethod  string
 	PaymentOptions json.RawMessage
+	Seller         string // who takes that payment, as in BookRequest
 	IdempotencyKey string
 }
 
@@ -124,6 +125,9 @@ func (e *Engine) planMove(ctx context.Context, ref *catalog.Event, r *MoveReques
 	}
 	copy(cmd.Currency[:], ref.Prices.Currency)
 	cmd.Method, cmd.Options = []byte(r.PaymentMethod), r.PaymentOptions
+	if cmd.Seller, err = e.payments.Seller(identityFrom(ctx), "seller", r.Seller); err != nil {
+		return err
+	}
 	cmd.Grace, cmd.TTL = e.cfg.PaymentGrace.Milliseconds(), int64(ref.Settings.HoldSeconds)*1000
 	return e.payments.Check(CallerFrom(ctx).Identity, r.PaymentMethod, r.PaymentOptions)
 }
@@ -166,6 +170,9 @@ func (r *MoveRequest) fields() []string {
 	}
 	for _, a := range r.Areas {
 		out = append(out, a.AreaID, a.ToAreaID, strconv.Itoa(a.Quantity))
+	}
+	if r.Seller != "" {
+		out = append(out, "seller "+r.Seller)
 	}
 	return out
 }

@@ -101,14 +101,14 @@ func TestShopOwesOnlyItsShare(t *testing.T) {
 	for _, methods := range [][2]string{{"cash", "sandbox"}, {"sandbox", "cash"}} {
 		o := open(t)
 		id := o.sell(methods[0])
-		o.ok(o.MoveBooking(t.Context(), engine.MoveRequest{BookingID: id, Seats: map[string]string{"pit": "A-1"}, PaymentMethod: methods[1], PaymentOptions: options(methods[1])}))
+		o.ok(o.MoveBooking(t.Context(), engine.MoveRequest{BookingID: id, Seats: map[string]string{"pit": "A-1"}, PaymentMethod: methods[1], PaymentOptions: options(methods[1]), Seller: "till"}))
 		o.ok(o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id}))
 		b := o.want(id, "payment sale 3000 succeeded "+methods[0], "payment move 3000 succeeded "+methods[1],
 			"refund cancellation 3000 owed cash", "refund cancellation 3000 succeeded sandbox")
 		o.wantMoney("amount", b.Amount, 6000)
 		o.wantMoney("refunded", b.Refunded, 3000)
 		o.wantMoney("to_return", b.ToReturn, map[string]int64{"sandbox": 3000}[methods[0]])
-		if l := b.Ledger; l.Paid != 6000 || l.Refunded != 6000 || l.Owed != 3000 || l.Net != 0 {
+		if l := b.Ledger; l.Paid != 6000 || l.Refunded != 6000 || l.Owed != 3000 || l.Net != 0 || l.Entries[1].Seller != "till" {
 			t.Errorf("the totals are %+v", l)
 		}
 	}
@@ -249,6 +249,15 @@ func TestEarlierSystemOwes(t *testing.T) {
 	o.wantMoney("refunded", b.Refunded, 0)
 	o.ok(o.PayOut(t.Context(), engine.PayoutRequest{BookingID: id, Amount: b.ToReturn}))
 	o.wantMoney("to_return", o.read(id).ToReturn, 0)
+}
+
+func TestLedgerHasOneCurrency(t *testing.T) {
+	o := open(t)
+	id := o.bring(engine.ImportItem{SeatIDs: []string{"A-1"}, Amount: &engine.Money{Amount: 9000, Currency: "JPY"}}).BookingID
+	_, err := o.MoveBooking(t.Context(), engine.MoveRequest{BookingID: id, Seats: map[string]string{"A-1": "pit"}})
+	if _, ok := errors.AsType[*engine.InvalidError](err); !ok {
+		t.Errorf("a refund of euros for yen: %v", err)
+	}
 }
 
 func TestImportRejectsTicketsThatDoNotFit(t *testing.T) {

@@ -81,6 +81,7 @@ type MoveBooking struct {
 	Grace    int64
 	TTL      int64 // milliseconds that the buyer has to pay
 	Key      inventory.Key
+	Seller   string // as in shard.Pay
 }
 
 var opMoveBooking = opcode.Define[MoveBooking](opcode.Op{Number: 30, Since: 8, Office: true})
@@ -101,7 +102,11 @@ func (c *MoveBooking) Fields(f *fields.Fields) {
 	f.Bytes(&c.Options, shard.MaxOptionsLen)
 	f.I64(&c.Grace)
 	f.I64(&c.TTL)
+	f.Text(&c.Seller, journal.MaxName)
 }
+
+// MinVersion implements [opcode.Versioned].
+func (c *MoveBooking) MinVersion() uint32 { return (&shard.Pay{Seller: c.Seller}).Op().Since }
 
 // apply moves the booking or, if there is something to pay, begins the payment. out.Number is the booking; out.Count is
 // the number of the move if it has to be paid, else 0.

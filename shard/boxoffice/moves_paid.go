@@ -13,7 +13,7 @@ func (c *MoveBooking) beginPayment(o *Office, now int64, out *shard.Result) {
 	holder := o.seats.Event(c.Event).BookingHolder(c.Booking)
 	_, take := c.Seats()
 	o.seats.HoldAndPay(now, &shard.Pay{
-		Event: c.Event, Amount: c.Pay, Currency: c.Currency, Method: c.Method, Options: c.Options, Grace: c.Grace,
+		Event: c.Event, Amount: c.Pay, Currency: c.Currency, Method: c.Method, Options: c.Options, Grace: c.Grace, Seller: c.Seller,
 	}, take, holder, c.TTL, out)
 	if out.Err != nil {
 		return

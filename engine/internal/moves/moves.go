@@ -54,6 +54,9 @@ func Plan(v txn.View, r *Request, cmd *boxoffice.MoveBooking) (err error) {
 	if err != nil {
 		return err
 	}
+	if paid := billing.Money(info.Amount, info.Currency); difference != 0 && paid != nil && ref.Prices.Currency != "" && paid.Currency != ref.Prices.Currency {
+		return input.Invalid("seats", "have another price, and the booking was paid in %s, not in %s. Cancel it and book again", paid.Currency, ref.Prices.Currency)
+	}
 	cmd.Pay, cmd.Refund = max(difference, 0), max(-difference, 0)
 	free, take := cmd.Seats()
 	if len(take) == 0 {

@@ -973,6 +973,7 @@ components:
         seats: {type: object, additionalProperties: {type: string}, description: 'Maps each old seat to its replacement. Either side can be an area, meaning one place in that area.'}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaMove'}, description: 'Moves any number of places from one area to another.'}
         payment: {$ref: '#/components/schemas/PaymentRequest', description: 'Pays the price difference. Ignored if nothing is due.'}
+        seller: {type: string, maxLength: 128, description: 'Who takes that payment, for the [ledger](#the-ledger). Defaults to the name of your key.'}
     AreaMove:
       type: object
       additionalProperties: false

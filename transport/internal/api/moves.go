@@ -40,6 +40,7 @@ func readMove(c *Request) engine.MoveRequest {
 		}
 	}
 	r.Areas = request.OptionalObjects(body, "areas", readAreaMove)
+	r.Seller = body.OptionalText("seller")
 	if body.Has("payment") {
 		r.PaymentOptions = body.Raw("payment")
 		r.PaymentMethod = body.Inner("payment", r.PaymentOptions).Text("method")
