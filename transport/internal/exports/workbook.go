@@ -44,7 +44,8 @@ var workbookParts = [][2]string{
 	{"xl/styles.xml", `<styleSheet ` + xmlMain + `><fonts count="1"><font/></fonts>` +
 		`<fills count="2"><fill><patternFill patternType="none"/></fill><fill><patternFill patternType="gray125"/></fill></fills>` +
 		`<borders count="1"><border/></borders><cellStyleXfs count="1"><xf/></cellStyleXfs>` +
-		`<cellXfs count="2"><xf/><xf numFmtId="2" applyNumberFormat="1"/></cellXfs></styleSheet>`}, // style 1 shows two decimals
+		`<cellXfs count="2"><xf/><xf numFmtId="2" applyNumberFormat="1"/></cellXfs>` + // style 1 shows two decimals
+		`<cellStyles count="1"><cellStyle name="Normal" xfId="0" builtinId="0"/></cellStyles></styleSheet>`},
 	{"xl/worksheets/sheet1.xml", `<worksheet ` + xmlMain + `><sheetData>`},
 }
 
