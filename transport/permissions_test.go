@@ -124,7 +124,7 @@ var rights = []right{
 	{call: "GET /v1/bookings/{booking_id}", ask: booking(""), want: "401 401   200 404 404   200 200 200 200   404 404 404"},
 	{call: "DELETE /v1/bookings/{booking_id}", ask: booking(""), want: "401 401   403 403 403   403 200 200 200   403 404 404"},
 	{call: "POST /v1/bookings/{booking_id}/cancel", ask: booking("/cancel"), want: "401 401   403 403 403   403 200 200 200   403 404 404"},
-	{call: "POST /v1/bookings/{booking_id}/payout", ask: booking("/payout"), want: "401 401   403 403 403   403 200 200 200   403 404 404"},
+	{call: "POST /v1/bookings/{booking_id}/payout", ask: (*rightsWorld).payout, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
 	{call: "POST /v1/bookings/{booking_id}/disputes", ask: (*rightsWorld).dispute, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
 	{call: "GET /v1/disputes", ask: (*rightsWorld).disputes, want: "401 401   403 403 403   403 200 200 200   403 200- 200-"},
 	{call: "GET /v1/bookings/{booking_id}/tickets", ask: booking("/tickets"), want: "401 401   200 404 404   200 200 200 200   404 404 404"},

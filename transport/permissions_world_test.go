@@ -59,6 +59,16 @@ func anImport(w *rightsWorld) asked {
 	return asked{path: "/v1/bookings/import", body: fmt.Sprintf(`{"items":[{"event_id":%q,"seat_ids":[%q],"order_reference":%q}]}`, w.event, w.seat(), w.holder)}
 }
 
+// payout asks to pay out what is owed for a cancelled imported booking.
+func (w *rightsWorld) payout() asked {
+	seat := w.seat()
+	item := engine.ImportItem{EventID: w.event, SeatIDs: []string{seat}, HolderID: w.holder, Amount: &engine.Money{Amount: 5000, Currency: "EUR"}}
+	item.OrderReference = "owed " + seat
+	id := must(w.e.ImportBookings(w.Context(), engine.ImportRequest{Items: []engine.ImportItem{item}}))[0].BookingID
+	must(w.e.CancelBooking(w.Context(), engine.CancelRequest{BookingID: id}))
+	return asked{path: "/v1/bookings/" + id + "/payout", body: "{}"}
+}
+
 func aBookingFile(w *rightsWorld) asked {
 	return asked{path: "/v1/bookings/import-file", body: fmt.Sprintf("order,event_id,seat_id\n%s,%s,%s\n", w.holder, w.event, w.seat()), headers: []string{"Content-Type: text/csv"}}
 }

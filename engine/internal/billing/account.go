@@ -59,7 +59,13 @@ func AccountOf(v txn.View, booking uint32) *Account {
 		return a
 	}
 	at := func(e ledger.Entry) time.Time { return cmp.Or(e.At, sale.entry.At) }
-	slices.SortStableFunc(a.entries, func(x, y ledger.Entry) int { return at(x).Compare(at(y)) })
+	rank := func(e ledger.Entry) int { // within a millisecond, payments come first
+		if e.Type == ledger.Payment {
+			return 0
+		}
+		return 1
+	}
+	slices.SortStableFunc(a.entries, func(x, y ledger.Entry) int { return cmp.Or(at(x).Compare(at(y)), rank(x)-rank(y)) })
 	a.Ledger = ledger.New(string(a.Currency[:]), a.entries)
 	for _, r := range v.Office.Resales(v.No, booking) {
 		if r.Status == boxoffice.ResaleOpen && ev.Booking(booking).State == inventory.BookingBooked {
