@@ -518,11 +518,19 @@ func (w *rightsWorld) claimForLong() asked {
 }
 
 func (w *rightsWorld) dispute() asked {
-	return asked{path: "/v1/bookings/" + w.newBooking().BookingID + "/disputes", body: `{"dispute_id":"case-1","status":"open"}`}
+	return asked{path: "/v1/bookings/" + w.paidBooking() + "/disputes", body: `{"dispute_id":"case-1","status":"open"}`}
 }
 
 func (w *rightsWorld) disputes() asked {
-	id := w.newBooking().BookingID
+	id := w.paidBooking()
 	must(w.e.RecordDispute(w.Context(), engine.DisputeRequest{BookingID: id, DisputeID: "case-1", Status: "open"}))
 	return asked{path: "/v1/disputes?limit=1000", shows: id}
+}
+
+// paidBooking returns the id of a new booking that has money, though the event's seats are free.
+func (w *rightsWorld) paidBooking() string {
+	item := engine.ImportItem{EventID: w.event, SeatIDs: []string{w.seat()}, HolderID: w.holder, Amount: &engine.Money{Amount: 4500, Currency: "EUR"}}
+	item.OrderReference = item.SeatIDs[0]
+	w.booking = must(w.e.ImportBookings(w.Context(), engine.ImportRequest{Items: []engine.ImportItem{item}}))[0].BookingID
+	return w.booking
 }
