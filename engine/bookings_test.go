@@ -225,6 +225,7 @@ func TestBookingsKeepTheShopsOrder(t *testing.T) {
 	find := func(q engine.BookingQuery) []string { return allBookings(t, e, q, func() {}) }
 	for _, q := range []engine.BookingQuery{
 		{OrderReference: " w-4711"}, {Email: "ann.lee@example.org "}, {Name: "lee  ANN"}, {Name: "müller"}, {Name: "mu\u0308ller"},
+		{Name: "MUELLER zoe"}, {Name: "Muller, Zoe"}, {Name: "annlee"}, {Name: "Ann-Lee"},
 		{Metadata: "crm:ax7"}, {Metadata: "row:12"}, {Metadata: "vip:true"}, {EventID: ev, Name: "zoë", Email: "ann.lee@example.org", Status: engine.BookingBooked},
 	} {
 		if got := find(q); !slices.Equal(got, []string{b.BookingID}) {

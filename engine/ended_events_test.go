@@ -118,7 +118,7 @@ func TestEndedEventsAreAsBefore(t *testing.T) {
 	}
 	for venue, want := range map[string]int{access.VenueOf(b.EventID): 1, "elsewhere": 0} {
 		feed := must(y.Feed(ctx, engine.FeedQuery{Scope: ofVenues(venue)}))(t)
-		found := must(y.Bookings(ctx, engine.BookingQuery{Name: "lee", Scope: ofVenues(venue)}))(t)
+		found := must(y.Bookings(ctx, engine.BookingQuery{Name: "Lée", Scope: ofVenues(venue)}))(t)
 		if min(len(feed.Items), 1) != want || len(found.Items) != want {
 			t.Errorf("%s has %d changes, and finds %d bookings", venue, len(feed.Items), len(found.Items))
 		}

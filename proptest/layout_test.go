@@ -45,6 +45,9 @@ var commonImports = []string{module + "/shard/frame", module + "/shard/dense", m
 // TestGeneratorsAreKeyed checks that nothing else of these packages is used.
 var allowedGenerators = map[string]string{"waitroom": "math/rand/v2"}
 
+// allowedLibraries lists the libraries that packages of floor 0 may import. No replicated state depends on them.
+var allowedLibraries = map[string]string{module + "/shard/spelling": "golang.org/x/text/unicode/norm"}
+
 // soleImporter maps a library to the only directory that may import it, apart from proptest.
 var soleImporter = map[string]string{
 	"github.com/hashicorp/":      "raftfsm",
@@ -83,7 +86,7 @@ func TestImportsPointDown(t *testing.T) {
 func checkImport(t *testing.T, pkg, from, path string) {
 	to, ours := folder(path)
 	switch {
-	case layers[from] == 0 && (slices.Contains(commonImports, path) || allowedGenerators[from] == path):
+	case layers[from] == 0 && (slices.Contains(commonImports, path) || allowedGenerators[from] == path || allowedLibraries[pkg] == path):
 	case pkg == module+"/shard/group" && to == "waitroom": // it joins the two state machines
 	case ours && to != from && layers[to] >= layers[from]:
 		t.Errorf("%s imports %s: imports point down only", pkg, path)

@@ -2,20 +2,20 @@ package boxoffice
 
 import (
 	"encoding/binary"
-	"iter"
 	"slices"
 	"sort"
 	"strings"
 	"unicode"
 
 	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/spelling"
 )
 
 // OrderQuery finds bookings by their orders. All fields that are set must match. Case and whitespace are ignored.
 type OrderQuery struct {
 	Reference string
 	Email     string
-	Name      string // each word of it must be in the same name
+	Name      string // each word of it must be in the same name, in any spelling: see package spelling
 	Key       string // the key of a metadata field; empty: any
 	Value     string // of the metadata field; numbers and bools as in JSON
 	// Reaches reports whether to search the event with this id; nil: all events.
@@ -40,7 +40,8 @@ const archiveScanCost = 256
 
 // FindOrders appends the bookings that match, by event, oldest first. Read-only.
 func (o *Office) FindOrders(q *OrderQuery, buf []OrderAt) []OrderAt {
-	words := slices.Collect(q.words())
+	name := spelling.NewQuery(q.Name)
+	needs := q.needs(name)
 	for ; int(q.After.Event) < len(o.slots); q.After = (OrderAt{Event: q.After.Event + 1}) {
 		if q.Budget <= 0 {
 			return buf
@@ -52,12 +53,12 @@ func (o *Office) FindOrders(q *OrderQuery, buf []OrderAt) []OrderAt {
 			if a.words == nil {
 				continue
 			}
-			if q.Budget -= archiveScanCost; !sortedWords(frame.Load(a.words, o.seats.Facts(q.After.Event).ID)).hasAll(words) {
+			if q.Budget -= archiveScanCost; !sortedWords(frame.Load(a.words, o.seats.Facts(q.After.Event).ID)).meets(needs) {
 				continue
 			}
 		}
 		var done bool
-		if buf, done = o.read(q.After.Event).orders.find(q, words, buf); !done {
+		if buf, done = o.read(q.After.Event).orders.find(q, name, needs, buf); !done {
 			return buf
 		}
 	}
@@ -67,27 +68,21 @@ func (o *Office) FindOrders(q *OrderQuery, buf []OrderAt) []OrderAt {
 
 // find appends the matching bookings of the query's current event. It scans at least one, so that a search always makes
 // progress.
-func (s *orders) find(q *OrderQuery, words []word, buf []OrderAt) (found []OrderAt, done bool) {
-	var rarest []uint32
-	for i, w := range words {
-		if list := s.words.find(w); i == 0 || len(list) < len(rarest) {
-			rarest = list
-		}
-	}
-	from, _ := slices.BinarySearch(rarest, q.After.Booking+1)
-	for i, booking := range rarest[from:] {
-		if q.Budget <= 0 && i > 0 {
-			return buf, false
+func (s *orders) find(q *OrderQuery, name spelling.Query, needs []anyOf, buf []OrderAt) (found []OrderAt, done bool) {
+	rarest := s.words.rarest(needs)
+	for first := true; ; first = false {
+		booking := rarest.after(q.After.Booking)
+		if booking == 0 || q.Budget <= 0 && !first {
+			return buf, booking == 0
 		}
 		q.Budget--
-		if q.After.Booking = booking; q.matches(&s.get(s.byBooking.get(booking)).Order) {
+		if q.After.Booking = booking; q.matches(&s.get(s.byBooking.get(booking)).Order, name) {
 			buf = append(buf, q.After)
 		}
 	}
-	return buf, true
 }
 
-func (q *OrderQuery) matches(r *Order) bool {
+func (q *OrderQuery) matches(r *Order, name spelling.Query) bool {
 	if q.Reference != "" && joined(r.Reference) != joined(q.Reference) || q.Email != "" && joined(r.Email) != joined(q.Email) {
 		return false
 	}
@@ -96,15 +91,7 @@ func (q *OrderQuery) matches(r *Order) bool {
 	}) {
 		return false
 	}
-	return q.Name == "" || slices.ContainsFunc(r.Names, func(n SeatName) bool {
-		has := strings.Fields(strings.ToLower(n.Name))
-		for w := range strings.FieldsSeq(strings.ToLower(q.Name)) {
-			if !slices.Contains(has, w) {
-				return false
-			}
-		}
-		return true
-	})
+	return q.Name == "" || slices.ContainsFunc(r.Names, func(n SeatName) bool { return name.Matches(n.Name) })
 }
 
 // joined returns a text in the form in which texts are compared.
@@ -129,6 +116,8 @@ type word uint64
 
 func newWord(of uint64, text string) word { return word(frame.MixBytes(of, []byte(text))) }
 
+func nameWord(term []byte) word { return word(frame.MixBytes(ofName, term)) }
+
 func metadataWord(key, value string) word {
 	return newWord(frame.MixBytes(ofMetadata, []byte(key)), joined(value))
 }
@@ -140,8 +129,8 @@ func (r *Order) words(yield func(word) bool) {
 		return
 	}
 	for _, n := range r.Names {
-		for w := range strings.FieldsSeq(strings.ToLower(n.Name)) {
-			if !yield(newWord(ofName, w)) {
+		for term := range spelling.Terms(n.Name) {
+			if !yield(nameWord(term.Text)) {
 				return
 			}
 		}
@@ -153,20 +142,43 @@ func (r *Order) words(yield func(word) bool) {
 	}
 }
 
-// words yields the words that an order must have to match.
-func (q *OrderQuery) words() iter.Seq[word] {
+// anyOf has words of which an order must have at least one.
+type anyOf []word
+
+// needs returns what an order must have to match.
+func (q *OrderQuery) needs(name spelling.Query) (all []anyOf) {
 	r := Order{Reference: q.Reference, Email: q.Email}
-	if q.Name != "" {
-		r.Names = []SeatName{{Name: q.Name}}
-	}
 	if q.Key != "" {
 		r.Free = []OrderField{{Key: q.Key, Value: q.Value}}
 	}
-	return r.words
+	for w := range r.words {
+		all = append(all, anyOf{w})
+	}
+	for _, terms := range name.Needs() {
+		var words anyOf
+		for _, term := range terms {
+			words = append(words, nameWord(term))
+		}
+		all = append(all, words)
+	}
+	return all
+}
+
+// candidates has lists of bookings, each ascending.
+type candidates [][]uint32
+
+// after returns the first booking after this one in any of the lists; 0: there is none.
+func (c candidates) after(booking uint32) (next uint32) {
+	for _, list := range c {
+		if i, _ := slices.BinarySearch(list, booking+1); i < len(list) && (next == 0 || list[i] < next) {
+			next = list[i]
+		}
+	}
+	return next
 }
 
 // wordIndex has, for each word, the bookings whose orders have it, ascending. Most words are in one order only, and
-// such a word takes no list.
+// such a word takes no list. Words depend on Unicode's tables, so the index is in no snapshot or digest.
 type wordIndex struct {
 	single map[word]uint32
 	lists  map[word][]uint32
@@ -181,6 +193,22 @@ func (x *wordIndex) find(w word) []uint32 {
 		return []uint32{n}
 	}
 	return x.lists[w]
+}
+
+// rarest returns the bookings that meet the need that the fewest meet.
+func (x *wordIndex) rarest(needs []anyOf) (best candidates) {
+	fewest := 0
+	for i, words := range needs {
+		lists, count := make(candidates, len(words)), 0
+		for j, w := range words {
+			lists[j] = x.find(w)
+			count += len(lists[j])
+		}
+		if i == 0 || count < fewest {
+			best, fewest = lists, count
+		}
+	}
+	return best
 }
 
 func (x *wordIndex) add(w word, n uint32) {
@@ -242,12 +270,12 @@ func (l wordList) sorted() sortedWords {
 	return data
 }
 
-func (s sortedWords) hasAll(words []word) bool {
+func (s sortedWords) has(w word) bool {
 	at := func(i int) uint32 { return binary.LittleEndian.Uint32(s[4*i:]) }
-	for _, w := range words {
-		if i := sort.Search(len(s)/4, func(i int) bool { return at(i) >= uint32(w) }); i == len(s)/4 || at(i) != uint32(w) {
-			return false
-		}
-	}
-	return true
+	i := sort.Search(len(s)/4, func(i int) bool { return at(i) >= uint32(w) })
+	return i < len(s)/4 && at(i) == uint32(w)
+}
+
+func (s sortedWords) meets(needs []anyOf) bool {
+	return !slices.ContainsFunc(needs, func(words anyOf) bool { return !slices.ContainsFunc(words, s.has) })
 }

@@ -1,0 +1,48 @@
+package spelling
+
+import "slices"
+
+// maxWords bounds the work of a search. A name has at most 128 bytes.
+const maxWords = 64
+
+// Query is a name that somebody looks for, or some words of it, in any order.
+type Query struct {
+	terms []Term
+	words int
+}
+
+// NewQuery prepares a search. One that has more words than a name can have finds nothing.
+func NewQuery(text string) (q Query) {
+	for t := range Terms(text) {
+		if t.To > maxWords {
+			return Query{}
+		}
+		t.Text = slices.Clone(t.Text)
+		q.terms, q.words = append(q.terms, t), max(q.words, t.To)
+	}
+	return q
+}
+
+// Needs returns, for each word of the query, the terms of which a matching name has at least one. It is for indexes.
+func (q Query) Needs() [][][]byte {
+	needs := make([][][]byte, q.words)
+	for _, t := range q.terms {
+		for word := t.From; word < t.To; word++ {
+			needs[word] = append(needs[word], t.Text)
+		}
+	}
+	return needs
+}
+
+// Matches reports whether the query's words can be grouped into terms that the name has.
+func (q Query) Matches(name string) bool {
+	has := make(map[string]bool)
+	for t := range Terms(name) {
+		has[string(t.Text)] = true
+	}
+	matched := [maxWords + 1]bool{0: true} // by how many words, from the first
+	for _, t := range q.terms {
+		matched[t.To] = matched[t.To] || matched[t.From] && has[string(t.Text)]
+	}
+	return q.words > 0 && matched[q.words]
+}

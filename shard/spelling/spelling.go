@@ -1,0 +1,108 @@
+// Package spelling compares names as they are spoken: Müller, MUELLER and Muller are one name, as are O’Brien and OBrien.
+//
+// Its results depend on Unicode's tables, which differ between releases. So they may be used for searches and their indexes, which
+// each process builds for itself, but never for a command's result, a snapshot or a digest.
+package spelling
+
+import (
+	"iter"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// plainLetters has the letters that Unicode does not decompose, as people type them who lack the key.
+var plainLetters = map[rune]string{
+	'ß': "ss", 'æ': "ae", 'œ': "oe", 'ø': "o", 'ł': "l", 'đ': "d", 'ð': "d", 'þ': "th", 'ı': "i", 'ħ': "h", 'ŋ': "n", 'ŧ': "t", 'ς': "σ",
+}
+
+// lastAccent is the end of the Latin, Greek, Cyrillic, Hebrew and Arabic blocks. In later ones a combining mark is a vowel, or
+// makes another sound.
+const lastAccent = 0x6ff
+
+// appendPlain appends a text in small letters without accents, with one space between its words.
+func appendPlain(to []byte, text string) []byte {
+	start, between := len(to), false
+	for _, r := range norm.NFKD.String(text) {
+		switch r = unicode.ToLower(r); {
+		case 'a' <= r && r <= 'z':
+		case separates(r):
+			between = len(to) > start
+			continue
+		case r <= lastAccent && unicode.Is(unicode.Mn, r), unicode.Is(unicode.Cf, r):
+			continue
+		}
+		if between {
+			to, between = append(to, ' '), false
+		}
+		if r >= utf8.RuneSelf && plainLetters[r] != "" {
+			to = append(to, plainLetters[r]...)
+		} else {
+			to = utf8.AppendRune(to, r)
+		}
+	}
+	if len(to) == start { // a name such as "???"
+		return append(to, strings.Join(strings.Fields(text), " ")...)
+	}
+	return to
+}
+
+// separates reports whether a character is between words. Some apostrophes are letters or symbols to Unicode.
+func separates(r rune) bool {
+	return unicode.IsSpace(r) || unicode.IsPunct(r) || r == '`' || 'ʹ' <= r && r <= 'ʿ'
+}
+
+// standsForAccent reports whether a letter may be written for an accent on the letter before it: ue for ü, aa for å, dj for đ.
+func standsForAccent(before, c byte) bool {
+	return c == 'e' && (before == 'a' || before == 'o' || before == 'u') || c == 'a' && before == 'a' || c == 'j' && before == 'd'
+}
+
+// appendLetter appends a byte of a plain text, unless it stands for an accent.
+func appendLetter(to []byte, c byte) []byte {
+	if len(to) > 0 && standsForAccent(to[len(to)-1], c) {
+		return to
+	}
+	return append(to, c)
+}
+
+// Fold returns a text in the form that all its spellings have, with one space between its words.
+func Fold(text string) string {
+	var folded []byte
+	for _, c := range appendPlain(nil, text) {
+		folded = appendLetter(folded, c)
+	}
+	return string(folded)
+}
+
+// maxJoined is how many words of a name may be written as one, as in "van der Berg".
+const maxJoined = 3
+
+// Term is one or a few adjacent words of a name, folded and without spaces.
+type Term struct {
+	Text     []byte
+	From, To int // the words, counted from 0, without To
+}
+
+// Terms yields the terms of a name, ordered by From. Text is valid until the next one.
+func Terms(name string) iter.Seq[Term] {
+	return func(yield func(Term) bool) {
+		plain := appendPlain(make([]byte, 0, 64), name)
+		text := make([]byte, 0, 64)
+		for word, start := 0, 0; start < len(plain); word++ {
+			t, at := Term{Text: text, From: word, To: word}, start
+			for ; at < len(plain) && t.To-t.From < maxJoined; at++ {
+				for ; at < len(plain) && plain[at] != ' '; at++ {
+					t.Text = appendLetter(t.Text, plain[at])
+				}
+				if t.To++; t.To == word+1 {
+					start = at + 1
+				}
+				if !yield(t) {
+					return
+				}
+			}
+		}
+	}
+}
