@@ -127,15 +127,15 @@ var ErrNotExtendable = inventory.ErrNotExtendable
 
 // NotExtendableError says why a hold cannot be extended. It is still held until ExpiresAt.
 type NotExtendableError struct {
-	ExpiresAt      time.Time
-	MaxHoldSeconds int // the limit, as in Limits; 0: the hold is an offer of the waiting list
+	ExpiresAt      time.Time // in the event's time zone
+	MaxHoldSeconds int       // the limit, as in Limits; 0: the hold is an offer of the waiting list
 }
 
 func (e *NotExtendableError) Error() string {
 	if e.MaxHoldSeconds == 0 {
-		return fmt.Sprintf("usher: a buyer cannot extend an offer of the waiting list, and this one expires at %s", e.ExpiresAt.Format(time.RFC3339))
+		return fmt.Sprintf("usher: a buyer cannot extend an offer of the waiting list, and this one expires at %s", FormatTime(e.ExpiresAt))
 	}
-	return fmt.Sprintf("usher: the hold may last %d seconds in all (max_hold_seconds), and expires at %s", e.MaxHoldSeconds, e.ExpiresAt.Format(time.RFC3339))
+	return fmt.Sprintf("usher: the hold may last %d seconds in all (max_hold_seconds), and expires at %s", e.MaxHoldSeconds, FormatTime(e.ExpiresAt))
 }
 
 // Is makes errors.Is(err, ErrNotExtendable) true.
@@ -171,11 +171,11 @@ func (e *PartOfWholeError) Is(target error) bool { return target == ErrPartOfWho
 // SaleOverError says when the event's sale ended; no seat was taken.
 type SaleOverError struct {
 	EventID   string
-	OffsaleAt time.Time
+	OffsaleAt time.Time // in the event's time zone
 }
 
 func (e *SaleOverError) Error() string {
-	return fmt.Sprintf("usher: the sale of %s ended at %s", e.EventID, e.OffsaleAt.Format(time.RFC3339))
+	return fmt.Sprintf("usher: the sale of %s ended at %s", e.EventID, FormatTime(e.OffsaleAt))
 }
 
 // Is makes errors.Is(err, ErrSaleOver) and errors.Is(err, ErrNotOnSale) true.
@@ -294,7 +294,7 @@ func rejection(ref *catalog.Event, res *shard.Result, ids []string) error {
 	case errors.Is(res.Err, ErrVoucherTooSmall):
 		return &VoucherTooSmallError{EventID: ref.ID, Limit: int(res.Count)}
 	case errors.Is(res.Err, ErrNotExtendable):
-		return &NotExtendableError{ExpiresAt: unixMilli(res.Expires), MaxHoldSeconds: res.HoldLife()}
+		return &NotExtendableError{ExpiresAt: ref.Settings.Local(unixMilli(res.Expires)), MaxHoldSeconds: res.HoldLife()}
 	case errors.Is(res.Err, ErrOrphanSeats):
 		return &OrphanError{EventID: ref.ID, SeatIDs: conflictIDs(ref, res)}
 	case errors.Is(res.Err, ErrPartOfWhole):
@@ -321,7 +321,7 @@ func saleOver(ref *catalog.Event, now int64) error {
 	if err == nil && c.At != 0 {
 		return &EventCancelledError{EventID: ref.ID, Reason: c.Reason}
 	}
-	return &SaleOverError{EventID: ref.ID, OffsaleAt: unixMilli(ref.Offsale)}
+	return &SaleOverError{EventID: ref.ID, OffsaleAt: ref.Settings.Local(unixMilli(ref.Offsale))}
 }
 
 func conflictIDs(ref *catalog.Event, res *shard.Result) []string {

@@ -74,6 +74,7 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 		State: inventory.HoldHeld, HeldAt: res.Now, Expires: res.Expires, Lease: c.mode == ModeLease, Holder: c.holder, Seats: g.Seats,
 	}, res.Token, g.Version, res.Now)
 	h.Substituted, h.Routing = home.substituted(g.Seats), c.routing
+	h.addWarnings(ref, res.Now, res.Expires)
 	if len(granted) == 1 {
 		h.setExtendable(ref.Settings.HoldLimits().HoldLife().End(res.Now, c.buyer), res.Expires)
 		return c.setPrice(ctx, home, res, g, h)
@@ -83,7 +84,9 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 		p, g := &c.parts[i], &granted[i]
 		it := HoldItem{EventID: p.ref.ID, FencingToken: g.Token, Version: g.Version, Substituted: p.substituted(g.Seats)}
 		it.SeatIDs, it.Areas = placesOf(p.ref, g.Seats)
-		h.Items = append(h.Items, it)
+		if h.Items = append(h.Items, it); p != home {
+			h.addWarnings(p.ref, res.Now, res.Expires)
+		}
 		if s, err := c.bill(ctx, p, false, g); err != nil {
 			return err
 		} else if s.Bill != nil {

@@ -17,6 +17,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/records"
 	"github.com/usherhq/usher/engine/internal/tickets"
 	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/keyboard"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -35,7 +36,7 @@ var (
 	ErrTicketForeign = errors.New("usher: the ticket is for a different event")
 )
 
-// CheckedInError holds the ticket's existing check-in.
+// CheckedInError holds the ticket's existing check-in, with CheckedInAt in the event's time zone.
 type CheckedInError struct{ Checkin Checkin }
 
 func (e *CheckedInError) Error() string {
@@ -43,7 +44,7 @@ func (e *CheckedInError) Error() string {
 	if e.Checkin.Door != "" {
 		at = " at " + strconv.Quote(e.Checkin.Door)
 	}
-	return fmt.Sprintf("usher: the ticket was checked in%s, %s", at, e.Checkin.CheckedInAt.UTC().Format("2006-01-02 15:04:05 MST"))
+	return fmt.Sprintf("usher: the ticket was checked in%s, %s", at, FormatTime(e.Checkin.CheckedInAt))
 }
 
 // Is makes errors.Is(err, ErrAlreadyCheckedIn) true.
@@ -70,6 +71,8 @@ type Checkin struct {
 	Door        string     `json:"door,omitempty"`
 	CheckedInAt time.Time  `json:"checked_in_at"`
 	UndoneAt    *time.Time `json:"undone_at,omitempty"` // nil unless it was undone
+	// ScannerFault tells staff what to correct if the ticket was typed with the wrong keyboard layout. Only CheckIn sets it.
+	ScannerFault keyboard.Fault `json:"scanner_fault,omitempty"`
 }
 
 const maxDoorName = 64 // characters
@@ -94,12 +97,12 @@ func (e *Engine) CheckIn(ctx context.Context, r CheckinRequest) (Checkin, error)
 	}
 	if !r.ScannedAt.IsZero() {
 		if age := e.cfg.Clock.Wall().Sub(r.ScannedAt); age > maxScanAge || age < -maxScanLead {
-			return Checkin{}, input.Invalid("scanned_at", "must be within the last %d days: %s", maxScanAge/(24*time.Hour), r.ScannedAt.UTC().Format(time.RFC3339))
+			return Checkin{}, input.Invalid("scanned_at", "must be within the last %d days: %s", maxScanAge/(24*time.Hour), ref.Settings.Format(r.ScannedAt))
 		}
 		cmd.At = r.ScannedAt.UnixMilli()
 	}
 	if r.EventID != "" && r.EventID != ref.ID {
-		return Checkin{}, fmt.Errorf("%w: %s", ErrTicketForeign, ref.ID)
+		return Checkin{}, fmt.Errorf("%w: %s (%s)", ErrTicketForeign, ref.ID, ref.Settings.Title())
 	}
 	return commit(ctx, txn.Op[Checkin]{
 		Event: ref, Key: idempotencyKey(ctx, "check-in", r.IdempotencyKey),
@@ -109,7 +112,9 @@ func (e *Engine) CheckIn(ctx context.Context, r CheckinRequest) (Checkin, error)
 		},
 		Rejected: func(ref *catalog.Event, res *shard.Result) error { return checkedInError(ctx, ref, res) },
 		ReadBack: func(ref *catalog.Event, res *shard.Result) (Checkin, error) {
-			return localCheckin(ctx, ref, res.Number)
+			c, err := localCheckin(ctx, ref, res.Number)
+			_, c.ScannerFault = keyboard.Recover(strings.TrimSpace(r.Ticket))
+			return c, err
 		},
 	})
 }
@@ -134,6 +139,7 @@ func checkedInError(ctx context.Context, ref *catalog.Event, res *shard.Result) 
 		return nil
 	}
 	c, err := txn.Cause(ctx, ref, func(v txn.View) (Checkin, error) { return checkinOf(v, res.Number) })
+	c.CheckedInAt = ref.Settings.Local(c.CheckedInAt)
 	return cmp.Or[error](err, &CheckedInError{c})
 }
 
@@ -212,7 +218,7 @@ func (e *Engine) Checkins(ctx context.Context, eventID string) (CheckinCounts, e
 // GuestQuery selects a page of an event's door list.
 type GuestQuery struct {
 	EventID  string
-	Sections []string // names of sections and areas; empty: all
+	Sections []string // names of sections and areas, or lists of them with commas; empty: all
 	After    string   // GuestPage.Next of the previous page
 	Limit    int      // 1…1000; 0 means 100
 }

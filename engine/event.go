@@ -23,6 +23,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/spelling"
 )
 
 // The settings of an event. Package [eventspec] documents their fields.
@@ -91,7 +92,7 @@ type Event struct {
 	EventDate        string                `json:"event_date"`
 	ShowTime         string                `json:"show_time,omitempty"`
 	Timezone         string                `json:"timezone"`
-	StartsAt         time.Time             `json:"starts_at"` // UTC; without a ShowTime, midnight of EventDate in Timezone
+	StartsAt         time.Time             `json:"starts_at"` // UTC; without a ShowTime, the beginning of EventDate in Timezone
 	ChartID          string                `json:"chart_id"`
 	ChartSHA256      string                `json:"chart_sha256"` // hex; an event keeps its chart until Engine.ChangeChart
 	Name             string                `json:"name,omitempty"`
@@ -124,8 +125,8 @@ type Event struct {
 	Refunds      *RefundCounts `json:"refunds,omitempty"`
 	// Channels counts the seats of each channel. Only CreateEvent and ChangeEvent set it, because events are public.
 	Channels map[string]ChannelCount `json:"channels,omitempty"`
-	// Warnings lists likely configuration errors, e.g. categories without a price. Only CreateEvent, ChangeEvent and
-	// ChangeChart set it.
+	// Warnings lists likely configuration errors, e.g. categories without a price, or a date in the past. Only CreateEvent,
+	// ChangeEvent and ChangeChart set it.
 	Warnings []chart.Problem `json:"warnings,omitempty"`
 	// Audience is empty if all callers get these settings. Otherwise it names the callers who do, and only they may be given a
 	// cached copy.
@@ -235,9 +236,16 @@ func channelCounts(ev *inventory.Event) (counts map[string]ChannelCount) {
 }
 
 // ParseTime parses a time with an offset, as in RFC 3339, or without one as local time in the time zone (IANA name;
-// empty means UTC). It rejects a local time that daylight saving skips or makes ambiguous. Its errors describe the
-// problem without repeating text.
+// empty means UTC). It rejects a local time that daylight saving skips, or makes ambiguous unless the zone's
+// abbreviation follows. Its errors describe the problem without repeating text.
 func ParseTime(text, timezone string) (time.Time, error) { return localtime.Parse(text, timezone) }
+
+// FormatTime writes a time for people, as the clocks of its location show it: 2030-05-01 19:30 CEST, with seconds unless they
+// are zero. ParseTime reads it back. See also Event.Local.
+func FormatTime(t time.Time) string { return localtime.Format(t) }
+
+// Local returns a time in the event's time zone.
+func (ev *Event) Local(t time.Time) time.Time { return t.In(localtime.Zone(ev.Timezone)) }
 
 // EventStatus says whether an event will take place.
 type EventStatus string
@@ -272,7 +280,7 @@ type EventFilter struct {
 	From    string      // YYYY-MM-DD, inclusive
 	To      string      // YYYY-MM-DD, inclusive
 	Status  EventStatus // empty: any
-	Query   string      // part of the name, venue or event id, case-insensitive
+	Query   string      // part of the name, venue or event id, case-insensitive; of the name also without accents
 	Limit   int         // 1…1000; 0 means 100
 	After   string      // EventPage.Next of the previous page
 }
@@ -299,9 +307,9 @@ func (e *Engine) Events(ctx context.Context, f EventFilter) (EventPage, error) {
 	return e.firstMatching(ctx, list, &f)
 }
 
-// matches reports whether an event has the filter's name and status.
-func (f *EventFilter) matches(l *catalog.Listing, s *catalog.Summary, now time.Time) bool {
-	if !strings.Contains(l.LowerID, f.Query) && !strings.Contains(s.LowerName, f.Query) {
+// matches reports whether an event has the filter's name and status. folded is its Query after spelling.Fold.
+func (f *EventFilter) matches(l *catalog.Listing, s *catalog.Summary, folded string, now time.Time) bool {
+	if !strings.Contains(l.LowerID, f.Query) && !strings.Contains(s.LowerName, f.Query) && !containsFolded(s.FoldedName, folded) {
 		return false
 	}
 	if l.Cancelled {
@@ -313,13 +321,13 @@ func (f *EventFilter) matches(l *catalog.Listing, s *catalog.Summary, now time.T
 // firstMatching returns the first page of those events of a list that the caller may see, and that have the filter's name and status.
 func (e *Engine) firstMatching(ctx context.Context, list iter.Seq[*catalog.Listing], f *EventFilter) (EventPage, error) {
 	page, last := EventPage{Items: []Event{}}, ""
-	caller, now := identityFrom(ctx), e.cfg.Clock.Wall()
+	caller, now, folded := identityFrom(ctx), e.cfg.Clock.Wall(), spelling.Fold(f.Query)
 	for l := range list {
 		s, err := e.catalog.Summary(l)
 		if err != nil {
 			return EventPage{}, err
 		}
-		if s.Corrupt || s.Unpublished && !caller.IsStaffOf(l.ID) || !f.matches(l, s, now) {
+		if s.Corrupt || s.Unpublished && !caller.IsStaffOf(l.ID) || !f.matches(l, s, folded, now) {
 			continue
 		}
 		if !l.Active {
@@ -375,6 +383,10 @@ func (f *EventFilter) listed() catalog.Filter {
 	return catalog.Filter{Series: f.Series, VenueID: f.VenueID, From: f.From, To: f.To, After: f.After}
 }
 
-func (f *EventFilter) finds(text string) bool {
-	return strings.Contains(strings.ToLower(text), strings.ToLower(f.Query))
+// finds reports whether an event has the filter's Query in its id or name.
+func (f *EventFilter) finds(ref *catalog.Event) bool {
+	has := func(text string) bool { return strings.Contains(strings.ToLower(text), strings.ToLower(f.Query)) }
+	return has(ref.ID) || has(ref.Settings.Name) || containsFolded(spelling.Fold(ref.Settings.Name), spelling.Fold(f.Query))
 }
+
+func containsFolded(name, query string) bool { return query != "" && strings.Contains(name, query) }

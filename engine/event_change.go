@@ -39,7 +39,8 @@ func (e *Engine) CreateEvent(ctx context.Context, spec EventSpec) (Event, error)
 		ev, err = e.describe(ctx, ref, txn.Fresh, true)
 	}
 	if err == nil && ev.SettingsVersion == 1 && ev.Status != EventCancelled {
-		ev.Warnings = warnings
+		dates := settings.Schedule{Settings: set, Offsale: ref.Offsale}
+		ev.Warnings = append(dates.Warnings(settings.Schedule{}, ev.CreatedAt), warnings...)
 		err = ev.undoSales(set)
 	}
 	if err != nil {
@@ -87,7 +88,8 @@ type EventChange struct {
 }
 
 // ChangeEvent changes an event's settings. Holds and bookings keep the prices they were created with. A new EventDate
-// or ShowTime postpones the event: its id stays, and a default end of sale moves with it. The change is atomic. Errors:
+// or ShowTime postpones the event: its id stays, and a default end of sale moves with it. Event.Warnings says what else
+// that does to the sale. The change is atomic. Errors:
 // ErrUnknownEvent, *InvalidError, ErrSettingsChanged, ErrTooManyChanges, ErrEventCancelled, *quota.Error, ErrEventExists if another
 // event has the new date and time, *UnknownSeatError and *SeatsUnavailableError for the seats of channels, idempotency
 // errors, and consensus errors.

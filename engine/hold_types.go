@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"time"
 
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/shard/inventory"
@@ -166,7 +167,9 @@ type Hold struct {
 	Items           []HoldItem     `json:"items,omitempty"`       // one for each event, if there are several
 	Substituted     []Substitution `json:"substituted,omitempty"` // only in the response to a claim
 	Routing         *Routing       `json:"routing,omitempty"`     // only in the response to a claim
-	parts           holdParts
+	// Warnings names each event that the hold outlasts, if it has more than an hour left.
+	Warnings []chart.Problem `json:"warnings,omitempty"`
+	parts    holdParts
 }
 
 // ExtendRequest sets a hold's end to now + TTL, at most to Hold.ExtendableUntil. The fencing token does not change.

@@ -69,6 +69,7 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 		}
 		if h.Status == HoldHeld {
 			h.setExtendable(s.ExtendableUntil(v.No, n, buyer), h.ExpiresAt.UnixMilli())
+			h.addWarnings(v.Event, h.ServerTime.UnixMilli(), h.ExpiresAt.UnixMilli())
 		}
 		return nil
 	})
@@ -95,6 +96,11 @@ func (h *Hold) addPrice(ctx context.Context, ref *catalog.Event, n uint32, seats
 		return err
 	}
 	h.Items = convert(parts, holdItem)
+	for _, p := range parts {
+		if h.Status == HoldHeld && p.Event.ID != ref.ID {
+			h.addWarnings(p.Event, h.ServerTime.UnixMilli(), h.ExpiresAt.UnixMilli())
+		}
+	}
 	if h.Amount, h.parts.known, _, err = billing.OfParts(ctx, parts); errors.Is(err, ErrUnknownHold) {
 		return nil // a part that ended long ago has no seats any more
 	}
@@ -129,6 +135,13 @@ func (h *Hold) set(ref *catalog.Event, info *inventory.HoldInfo, token, version 
 func (h *Hold) setExtendable(limit, expires int64) {
 	if limit != math.MaxInt64 {
 		h.ExtendableUntil = unixMilli(max(limit, expires))
+	}
+}
+
+// addWarnings warns if the hold outlasts one of its events. Times are in unix ms. A usual claim pays only for the comparison.
+func (h *Hold) addWarnings(ref *catalog.Event, now, expires int64) {
+	if inventory.IsLong(expires - now) {
+		h.Warnings = append(h.Warnings, ref.Settings.HoldWarnings(ref.ID, now, expires)...)
 	}
 }
 

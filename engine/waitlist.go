@@ -334,7 +334,7 @@ func checkParty(v txn.View, r *WaitRequest, w *boxoffice.Wish) error {
 	if r.Apart {
 		return input.Invalid("quantity", "is %d, more than the event %s for such a party", r.Quantity, what)
 	}
-	return input.Invalid("quantity", "is %d, more than the event %s side by side; with apart the party can be split up", r.Quantity, what)
+	return input.Invalid("quantity", "is %d, more than the event %s side by side; with adjacent set to false (usher waitlist join --apart) the party can be split up", r.Quantity, what)
 }
 
 // WaitlistEntry returns an entry of a waiting list. Errors: ErrUnknownEntry, read errors.
@@ -379,6 +379,7 @@ func (e *Engine) Waitlist(ctx context.Context, q WaitlistQuery) (WaitlistPage, e
 			found := v.Office.Parties(v.No, after, input.MaxPage)
 			more = len(found) == input.MaxPage
 			for _, p := range found {
+				lapseAfterSale(v, &p)
 				if q.Status == "" || waitStatus[p.Status] == q.Status {
 					if len(page.Items) == q.Limit {
 						page.Next = publicid.SealPosition(binary.BigEndian.AppendUint32(nil, after), scope...)
@@ -421,7 +422,15 @@ func partyOf(v txn.View, n uint32) (WaitlistEntry, error) {
 	if !found {
 		return WaitlistEntry{}, ErrUnknownEntry
 	}
+	lapseAfterSale(v, &p)
 	return waitlistEntry(v.Event, &p), nil
+}
+
+// lapseAfterSale brings a party's status up to date. The office knows only the time of the last log entry, and the end of a sale is none.
+func lapseAfterSale(v txn.View, p *boxoffice.Party) {
+	if p.Status == boxoffice.PartyWaiting && v.Inventory().SaleOver(v.Now) {
+		p.Status = boxoffice.PartyLapsed
+	}
 }
 
 func waitlistEntry(ref *catalog.Event, p *boxoffice.Party) WaitlistEntry {

@@ -271,7 +271,7 @@ func (w *AllWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, err
 
 // begin returns the version from which an event's changes are reported.
 func (w *AllWatcher) begin(ref *catalog.Event) uint64 {
-	if f := &w.filter; !f.listed().Selects(ref) || !f.finds(ref.ID) && !f.finds(ref.Settings.Name) {
+	if f := &w.filter; !f.listed().Selects(ref) || !f.finds(ref) {
 		return notSelected
 	}
 	c := w.from[ref.ID]

@@ -128,7 +128,7 @@ func (c *backupCmd) report(t *term.Term, rep *backupReport) error {
 	if c.JSON {
 		return t.JSON(rep)
 	}
-	t.Printf("%s: %d bytes, verified. Made %s.\n", rep.File, rep.Bytes, rep.Manifest.MadeAt.Format(time.RFC3339))
+	t.Printf("%s: %d bytes, verified. Made %s.\n", rep.File, rep.Bytes, term.Time(rep.Manifest.MadeAt))
 	printTotals(t, rep.Groups)
 	return nil
 }

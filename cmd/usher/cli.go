@@ -17,6 +17,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/demo"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/cmd/usher/internal/version"
+	"github.com/usherhq/usher/engine"
 )
 
 // clusterCmd is usher cluster. Unlike the others, recover calls no server.
@@ -28,6 +29,11 @@ type clusterCmd struct {
 // runner is a command whose flags have been parsed.
 type runner interface {
 	Run(ctx context.Context, t *term.Term) error
+}
+
+// eventReader is a command that calls the API. It prints times in the time zones of their events.
+type eventReader interface {
+	ReadEvent(ctx context.Context, id string, into *engine.Event) error
 }
 
 // cli defines the command line. kong derives flags, USHER_… variables and help from it, so a new command is a file of its

@@ -33,6 +33,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/settings"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/cmd/usher/internal/version"
+	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/raftfsm/owner"
 )
 
@@ -63,6 +64,9 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 	command, code, done := parse(args, t)
 	if done {
 		return code
+	}
+	if server, ok := command.(eventReader); ok {
+		t.ReadEvent = func(id string, into *engine.Event) error { return server.ReadEvent(ctx, id, into) }
 	}
 	err := command.Run(ctx, t)
 	if err == nil {

@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/settings"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
@@ -58,7 +57,7 @@ func (c *restoreCmd) Run(ctx context.Context, t *term.Term) error {
 	if c.JSON {
 		return t.JSON(rep)
 	}
-	made := rep.Manifest.MadeAt.Format(time.RFC3339)
+	made := term.Time(rep.Manifest.MadeAt)
 	if c.Verify {
 		t.Printf("%s: made %s; every checksum and every invariant holds.\n", c.File, made)
 	} else {

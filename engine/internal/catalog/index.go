@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/spelling"
 )
 
 // index has all events in the order of lists. It is rebuilt when an event was added, changed or removed, and never changes.
@@ -50,6 +51,7 @@ type Summary struct {
 	StartsAt    time.Time `json:"starts_at"`
 	ChartID     string    `json:"chart_id"`
 	LowerName   string    `json:"name"` // in lower case, for searches
+	FoldedName  string    `json:"-"`    // likewise: see spelling.Fold
 	Unpublished bool      `json:"unpublished"`
 	Corrupt     bool      `json:"-"` // the settings cannot be decoded
 }
@@ -76,7 +78,7 @@ func (c *Catalog) Summary(l *Listing) (*Summary, error) {
 	}
 	s := new(Summary)
 	s.Corrupt = json.Unmarshal(meta, s) != nil
-	s.LowerName = strings.ToLower(s.LowerName)
+	s.LowerName, s.FoldedName = strings.ToLower(s.LowerName), spelling.Fold(s.LowerName)
 	l.summary.Store(s)
 	return s, nil
 }

@@ -24,8 +24,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// PlanChange returns the command that applies change to an event's settings, and warnings about new prices and vouchers. change
-// also gets the vouchers with the named codes. The caller sets the command's key.
+// PlanChange returns the command that applies change to an event's settings, and warnings about new prices, vouchers and dates.
+// change also gets the vouchers with the named codes. The caller sets the command's key.
 func (m *Manager) PlanChange(ctx context.Context, ref *catalog.Event, named []string, change func(*eventspec.Spec) error) (*boxoffice.ChangeEvent, []chart.Problem, error) {
 	edit, shown, err := vouchers.Begin(ctx, ref, named)
 	if err != nil {
@@ -44,6 +44,10 @@ func (m *Manager) PlanChange(ctx context.Context, ref *catalog.Event, named []st
 	}
 	cmd.OnsaleAt, cmd.Rules, cmd.Priced = next.Onsale(), next.Rules(), !ref.Settings.SamePrices(next)
 	cmd.Limits = m.holdLimits(next)
+	warnings, err := m.scheduleWarnings(ctx, ref, next, cmd.OffsaleAt)
+	if err != nil {
+		return nil, nil, err
+	}
 	if err := edit.Finish(ctx, next, cmd); err != nil {
 		return nil, nil, err
 	}
@@ -53,10 +57,10 @@ func (m *Manager) PlanChange(ctx context.Context, ref *catalog.Event, named []st
 	if err := m.reserve(ctx, ref, cmd.Meta, cmd.Priced, directory.Footprint{}); err != nil {
 		return nil, nil, err
 	}
-	if maps.Equal(next.Prices, ref.Settings.Prices) {
-		return cmd, edit.Warnings(next), nil
+	if !maps.Equal(next.Prices, ref.Settings.Prices) {
+		warnings = append(warnings, next.PriceWarnings(ref.Chart.Shown().Chart())...)
 	}
-	return cmd, append(next.PriceWarnings(ref.Chart.Shown().Chart()), edit.Warnings(next)...), nil
+	return cmd, append(warnings, edit.Warnings(next)...), nil
 }
 
 // changed returns the checked settings after a change, and writes the changes of channels to channels.
@@ -80,7 +84,7 @@ func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*
 	if spec.Limits != nil && *spec.Limits == (eventspec.Limits{}) {
 		spec.Limits = nil // its last limit was removed
 	}
-	next, err := settings.New(&spec)
+	next, err := ref.Settings.Changed(&spec)
 	if err != nil {
 		return nil, err
 	}

@@ -319,24 +319,21 @@ func (m *Manager) sendCharts(ctx context.Context, group int, create *shard.Creat
 // saleEnd returns when a new event's sale ends, in unix ms; 0 means never. Without OffsaleAt it is the end
 // of the event's day, unless that has passed or the sale begins only after it.
 func (m *Manager) saleEnd(ctx context.Context, set *settings.Settings) (int64, error) {
-	over, err := set.EndOfDay()
-	if err != nil {
-		return 0, err
-	}
 	now := time.UnixMilli(m.Replicas.Reader(0).Now())
 	if set.OffsaleAt == nil {
-		if !now.Before(over) || set.OnsaleAt != nil && !set.OnsaleAt.Before(over) {
-			return 0, nil
+		end, err := set.DefaultOffsale(now)
+		if err != nil || end == 0 {
+			return 0, err
 		}
 		if reads, err := m.reads(ctx, raftfsm.SaleEndsVersion); err != nil || !reads {
 			return 0, err
 		}
-		return over.UnixMilli(), nil
+		return end, nil
 	}
-	if now.Before(over) && !now.Before(*set.OffsaleAt) {
+	if now.Before(set.EndOfDay()) && !now.Before(*set.OffsaleAt) {
 		placed, err := m.isPlaced(ctx, set.EventID()) // if so, this may be a retry
 		if err == nil && !placed {
-			err = input.Invalid("offsale_at", "%s has passed, and event_date %s has not: nothing could be sold", set.OffsaleAt.Format(time.RFC3339), set.EventDate)
+			err = input.Invalid("offsale_at", "%s has passed, and event_date %s has not: nothing could be sold", set.Format(*set.OffsaleAt), set.EventDate)
 		}
 		if err != nil {
 			return 0, err

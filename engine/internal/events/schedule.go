@@ -7,11 +7,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/settings"
+	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/waitroom"
 )
 
 // An event's id has the date that it was created with, and keeps it when the event is postponed. So ids alone do not keep two
@@ -26,11 +29,59 @@ func saleEndAfter(ref *catalog.Event, next *settings.Settings) (int64, error) {
 	if was := &ref.Settings; was.OffsaleAt == nil && was.EventDate == next.EventDate && sameTime(was.OnsaleAt, next.OnsaleAt) {
 		return ref.Offsale, nil // events of earlier releases have no end, and an unrelated change gives them none
 	}
-	over, err := next.EndOfDay()
-	if err != nil || !time.UnixMilli(ref.Created).Before(over) || next.OnsaleAt != nil && !next.OnsaleAt.Before(over) {
-		return 0, err
+	return next.DefaultOffsale(time.UnixMilli(ref.Created))
+}
+
+// scheduleWarnings lists what a change to the settings next, with this end of sale in unix ms, does to the event's sale, its holds
+// and its waiting room.
+func (m *Manager) scheduleWarnings(ctx context.Context, ref *catalog.Event, next *settings.Settings, offsale int64) ([]chart.Problem, error) {
+	was, now := settings.Schedule{Settings: &ref.Settings, Offsale: ref.Offsale}, m.Replicas.Reader(ref.Group).Now()
+	all := settings.Schedule{Settings: next, Offsale: offsale}.Warnings(was, time.UnixMilli(now))
+	if next.When() != was.When() {
+		n, err := countHolds(ctx, ref, next.Outlasts(now))
+		if err != nil {
+			return nil, err
+		}
+		if n > 0 {
+			all = append(all, chart.Problem{Where: "event_date", Problem: fmt.Sprintf(
+				"holds that outlast the event on %s: %d. If they are not paid, their seats stay empty: shorten or release them", next.When(), n)})
+		}
 	}
-	return over.UnixMilli(), nil
+	if next.WaitingRoom != nil && next.Onsale() != was.Onsale() && next.Onsale() > now {
+		opened, err := m.roomHasOpened(ref)
+		if err != nil {
+			return nil, err
+		}
+		if opened {
+			all = append(all, chart.Problem{Where: "waiting_room", Problem: fmt.Sprintf(
+				"has opened already, and goes on admitting people who cannot buy before %s: pause it until then", next.Format(*next.OnsaleAt))})
+		}
+	}
+	return all, nil
+}
+
+// countHolds counts the event's active holds whose end, in unix ms, matches.
+func countHolds(ctx context.Context, ref *catalog.Event, matches func(expires int64) bool) (int, error) {
+	return txn.Get(ctx, ref, func(v txn.View) (count int, _ error) {
+		ev := v.Inventory()
+		for n := ev.NextHeld(0); n != 0; n = ev.NextHeld(n) {
+			if h, _ := ev.Hold(n); matches(h.Expires()) {
+				count++
+			}
+		}
+		return count, nil
+	})
+}
+
+// roomHasOpened reports whether the event's waiting room is past the time at which a change could move its opening.
+func (m *Manager) roomHasOpened(ref *catalog.Event) (opened bool, err error) {
+	g := m.Replicas.Reader(ref.Group)
+	err = g.ViewRooms(func(rs *waitroom.Rooms) {
+		if no, found := rs.ForEvent(ref.No); found {
+			opened = rs.Room(no).Info(g.Now()).Config.OpensAt <= g.Now()
+		}
+	})
+	return opened, err
 }
 
 func sameTime(a, b *time.Time) bool { return a == b || a != nil && b != nil && a.Equal(*b) }
@@ -101,7 +152,7 @@ func mayBeAt(c *catalog.Catalog, s *settings.Settings) (ids []string, err error)
 func existsError(ctx context.Context, c *catalog.Catalog, id string) error {
 	if ref, err := c.Event(ctx, id); err == nil && ref.Settings.EventID() != id {
 		return fmt.Errorf("%w: %s was moved to %s and keeps its id. A new event on its old day needs a different show_time",
-			shard.ErrEventExists, id, strings.TrimSpace(ref.Settings.EventDate+" "+ref.Settings.ShowTime))
+			shard.ErrEventExists, id, ref.Settings.When())
 	}
 	return fmt.Errorf("%w: %s. To correct its settings, change it. Another event on that day needs a different show_time", shard.ErrEventExists, id)
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/settings"
 	"github.com/usherhq/usher/raftfsm/directory"
-	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -19,7 +19,13 @@ type Sales struct {
 	mu     sync.Mutex
 	at     time.Time
 	groups map[int]bool
-	starts map[[16]byte]time.Time // of events whose sale has no end, by their nonces
+	starts map[[16]byte]start // of events whose sale has no end, by their nonces
+}
+
+// start is when an event starts by one version of its settings.
+type start struct {
+	at      time.Time
+	version uint32
 }
 
 // salesCachedFor is how long the cache is valid.
@@ -64,28 +70,30 @@ func (s *Sales) Groups(now time.Time) (map[int]bool, error) {
 
 // sells reports whether an event is on sale. Its group has the times of the sale, because they can change.
 func (s *Sales) sells(p *directory.Listed, now time.Time) (selling bool, err error) {
-	endless := false
-	if err := s.Catalog.Replicas.Reader(int(p.Group)).View(func(st *shard.State) {
-		if no, ok := st.Find(p.ID); ok && !st.Archived(no) {
-			ev := st.Event(no)
+	var meta []byte
+	var version uint32 // of the settings, if the sale has no end
+	if err := s.Catalog.Replicas.Reader(int(p.Group)).ViewOffice(func(o *boxoffice.Office) {
+		if no, ok := o.Seats().Find(p.ID); ok && !o.Seats().Archived(no) {
+			ev := o.Seats().Event(no)
 			selling = ev.OnsaleAt() <= now.UnixMilli() && !ev.SaleOver(now.UnixMilli()) && hasSeatsLeft(ev)
-			endless = ev.OffsaleAt() == 0
+			if ev.OffsaleAt() == 0 {
+				meta, version = ev.Meta(), o.SettingsVersion(no)
+			}
 		}
-	}); err != nil || !selling || !endless {
+	}); err != nil || !selling || version == 0 {
 		return selling, err
 	}
-	starts, ok := s.starts[p.Nonce]
-	if !ok {
-		set, err := settings.Initial(p)
+	if s.starts[p.Nonce].version != version {
+		set, err := settings.Read(p.ID, meta)
 		if err != nil {
 			return false, err
 		}
 		if s.starts == nil {
-			s.starts = make(map[[16]byte]time.Time)
+			s.starts = make(map[[16]byte]start)
 		}
-		starts, s.starts[p.Nonce] = set.StartsAt, set.StartsAt
+		s.starts[p.Nonce] = start{set.StartsAt, version}
 	}
-	return now.Before(starts), nil
+	return now.Before(s.starts[p.Nonce].at), nil
 }
 
 // hasSeatsLeft reports whether an event has seats or places that are neither booked nor blocked.

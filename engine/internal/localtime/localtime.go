@@ -1,21 +1,35 @@
-// Package localtime reads times as people write them: with an offset, or as local time in a time zone. It keeps no state.
+// Package localtime reads and writes times as people do: as local time in a time zone.
 package localtime
 
 import (
 	"errors"
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"time"
 )
 
-// localTimes are the accepted layouts of a time without an offset.
-var localTimes = []string{"2006-01-02 15:04", "2006-01-02 15:04:05"}
+// The layouts of a time without an offset.
+const (
+	minutes = "2006-01-02 15:04"
+	seconds = "2006-01-02 15:04:05"
+)
+
+// Format writes a time as the clocks of its location show it, e.g. 2030-05-01 19:30 CEST, with seconds unless they are zero.
+// Parse reads it back.
+func Format(t time.Time) string {
+	if t.Second() == 0 {
+		return t.Format(minutes + " MST")
+	}
+	return t.Format(seconds + " MST")
+}
 
 var errNoTime = errors.New("is not a time such as 2026-12-01T10:00:00Z, or 2026-12-01 10:00 in the event's time zone")
 
 // Parse reads a time with an offset, as in RFC 3339, or a local time in timezone (an IANA name; empty means UTC). It
-// returns an error for a local time that daylight saving skips or makes ambiguous. Errors say what is wrong with text,
-// without repeating it.
+// returns an error for a local time that daylight saving skips, or makes ambiguous unless the zone's abbreviation follows.
+// Errors say what is wrong with text, without repeating it.
 func Parse(text, timezone string) (time.Time, error) {
 	t, err := parse(strings.TrimSpace(text), timezone)
 	if err == nil && !InRange(t) {
@@ -24,41 +38,63 @@ func Parse(text, timezone string) (time.Time, error) {
 	return t, err
 }
 
+// localTime matches a date, a time, and the abbreviation of a zone. Where there is none in use, the tz database has the offset.
+var localTime = regexp.MustCompile(`^([\d-]+)[ T]([\d:.,]+)(?: ([A-Za-z]{3,5}|[+-]\d\d(?:\d\d)?))?$`)
+
 func parse(text, timezone string) (time.Time, error) {
 	if at, err := time.Parse(time.RFC3339, text); err == nil {
 		return at.UTC(), nil
 	}
-	for _, layout := range localTimes {
-		clock, err := time.Parse(layout, strings.Replace(text, "T", " ", 1))
+	parts := localTime.FindStringSubmatch(strings.Join(strings.Fields(text), " "))
+	if parts == nil {
+		return time.Time{}, errNoTime
+	}
+	for _, layout := range []string{minutes, seconds} {
+		clock, err := time.Parse(layout, parts[1]+" "+parts[2])
 		if err != nil {
 			continue
 		}
-		zone, err := time.LoadLocation(timezone)
-		if err != nil || timezone == "Local" {
-			return clock, fmt.Errorf("is a local time, and %q is not an IANA time zone such as %s", timezone, SuggestZone(timezone))
+		if strings.EqualFold(parts[3], "UTC") {
+			return clock, nil
 		}
-		return inZone(clock, zone)
+		zone, ok := load(timezone)
+		if !ok {
+			return clock, fmt.Errorf("is a local time, and %w", CheckZone(timezone))
+		}
+		return inZone(clock, zone, parts[3])
 	}
 	return time.Time{}, errNoTime
 }
 
-// inZone returns the time at which clocks in the zone show the date and time of clock. It relies on clock
-// changes being smaller than a day and more than two days apart.
-func inZone(clock time.Time, zone *time.Location) (time.Time, error) {
-	var found []time.Time
-	for _, beside := range []time.Duration{-24 * time.Hour, 24 * time.Hour} {
-		_, offset := clock.Add(beside).In(zone).Zone()
-		at := clock.Add(-time.Duration(offset) * time.Second)
-		if _, there := at.In(zone).Zone(); there == offset && (len(found) == 0 || !found[0].Equal(at)) {
-			found = append(found, at)
-		}
+// inZone returns the one time at which clocks in the zone show the date and time of clock. abbreviation may be empty.
+func inZone(clock time.Time, zone *time.Location, abbreviation string) (time.Time, error) {
+	found := Occurrences(clock, zone)
+	if len(found) == 0 {
+		return clock, fmt.Errorf("does not exist in %s: clocks go forward", zone)
+	}
+	inUse := found[0].Format("MST")
+	if abbreviation != "" {
+		found = slices.DeleteFunc(found, func(t time.Time) bool { return !strings.EqualFold(t.Format("MST"), abbreviation) })
 	}
 	switch len(found) {
 	case 0:
-		return clock, fmt.Errorf("does not exist in %s: clocks go forward", zone)
+		return clock, fmt.Errorf("is in %s, but %s has %s then", abbreviation, zone, inUse)
 	case 1:
-		return found[0], nil
+		return found[0].UTC(), nil
 	}
-	return clock, fmt.Errorf("occurs twice in %s because clocks go back: write %s or %s", zone,
-		found[0].In(zone).Format(time.RFC3339), found[1].In(zone).Format(time.RFC3339))
+	return clock, fmt.Errorf("occurs twice in %s because clocks go back: write %s or %s", zone, found[0].Format(time.RFC3339), found[1].Format(time.RFC3339))
+}
+
+// Occurrences returns the times at which clocks in the zone show the date and time that clock has in UTC, the earlier one first:
+// none if clocks go forward over it, two if they go back. It relies on clock changes being smaller than a day and more than two
+// days apart.
+func Occurrences(clock time.Time, zone *time.Location) (found []time.Time) {
+	for _, beside := range []time.Duration{-24 * time.Hour, 24 * time.Hour} {
+		_, offset := clock.Add(beside).In(zone).Zone()
+		at := clock.Add(-time.Duration(offset) * time.Second).In(zone)
+		if _, there := at.Zone(); there == offset && (len(found) == 0 || !found[0].Equal(at)) {
+			found = append(found, at)
+		}
+	}
+	return found
 }

@@ -24,6 +24,9 @@ func TestParse(t *testing.T) {
 		"2026-12-01 10:02":               {"Local", `"Local" is not`},
 		"2026-12-01":                     {"", "is not a time such as"},
 		"2026-02-30 10:00":               {"", "is not a time such as"},
+		"2026-10-25 02:30 cet":           {"Europe/Berlin", "2026-10-25T01:30:00Z"},
+		"2026-12-01 10:00 UTC":           {"Europe/Berlin", "2026-12-01T10:00:00Z"},
+		"2026-12-01 10:00 CEST":          {"Europe/Berlin", "Europe/Berlin has CET then"},
 		"soon":                           {"", "is not a time such as"},
 		"":                               {"", "is not a time such as"},
 		"1.12.2026 10:00":                {"", "is not a time such as"},
@@ -69,6 +72,26 @@ func TestNextDay(t *testing.T) {
 		last := got.Add(-1)
 		if last.Format(time.DateOnly) != c.date || got.Format(time.DateOnly) <= c.date {
 			t.Errorf("%s in %s: clocks show %s, and before it %s", c.date, c.zone, got, last)
+		}
+	}
+}
+
+// TestFormatIsReadBack: also in the hours around a change of the clocks.
+func TestFormatIsReadBack(t *testing.T) {
+	for zone, from := range map[string]string{
+		"Europe/Berlin": "2026-10-24T22:00:00Z", "America/Santiago": "2030-09-08T01:00:00Z", "Asia/Kathmandu": "2030-01-01T00:00:00Z",
+		"Australia/Lord_Howe": "2030-04-06T13:00:00Z", "UTC": "2030-01-01T00:00:00Z",
+	} {
+		at, err := Parse(from, "")
+		for range 20 {
+			if err != nil {
+				t.Fatal(err)
+			}
+			text := Format(at.In(Zone(zone)))
+			if got, err := Parse(text, zone); err != nil || !got.Equal(at) {
+				t.Errorf("%v is %s in %s, and read as %v: %v", at, text, zone, got, err)
+			}
+			at = at.Add(20*time.Minute + 30*time.Second)
 		}
 	}
 }

@@ -1,10 +1,59 @@
 package localtime
 
 import (
+	"fmt"
+	"regexp"
 	"strings"
+	"sync"
 	"time"
 	"unicode"
 )
+
+// zoneName matches the names of the tz database. A machine's zoneinfo directory has more files, such as posix/Europe/Berlin and
+// localtime, which other machines and browsers do not know.
+var zoneName = regexp.MustCompile(`^[A-Z][\w+-]*(/[A-Z][\w+-]*)*$`)
+
+// zones caches the zones by name, because time.LoadLocation reads a file each time.
+var zones sync.Map
+
+// CheckZone returns an error unless name is that of an IANA time zone.
+func CheckZone(name string) error {
+	if _, ok := load(name); ok && isZoneName(name) {
+		return nil
+	}
+	return fmt.Errorf("%q is not an IANA time zone such as %s", name, SuggestZone(name))
+}
+
+func isZoneName(name string) bool {
+	return zoneName.MatchString(name) && name != "Local" && name != "Factory"
+}
+
+// Zone returns the time zone of a stored event, or UTC if this machine does not know it.
+func Zone(name string) *time.Location {
+	zone, _ := load(name)
+	return zone
+}
+
+// load returns a zone, or UTC and false. It also takes the names that only earlier releases accepted for an event.
+func load(name string) (*time.Location, bool) {
+	name = inDatabase(name)
+	if zone, ok := zones.Load(name); ok {
+		return zone.(*time.Location), true
+	}
+	zone, err := time.LoadLocation(name)
+	if err != nil || name == "Local" {
+		return time.UTC, false
+	}
+	if isZoneName(name) { // a file has endless other paths
+		zones.Store(name, zone)
+	}
+	return zone, true
+}
+
+// inDatabase removes the directories in which some machines have copies of the tz database.
+func inDatabase(name string) string {
+	return strings.TrimPrefix(strings.TrimPrefix(name, "posix/"), "right/")
+}
 
 // SuggestZone returns the IANA name that was probably meant: Europe/Berlin for "berlin", America/New_York for "New York". If
 // no name fits, it returns Europe/Berlin as an example.
@@ -21,9 +70,9 @@ func SuggestZone(name string) string {
 		}
 		start = r == '_' || r == '/'
 		return r
-	}, strings.TrimSpace(name))
+	}, inDatabase(strings.TrimSpace(name)))
 	for _, area := range []string{"", "Europe/", "America/", "Asia/", "Africa/", "Australia/", "Pacific/", "Atlantic/", "Indian/"} {
-		if _, err := time.LoadLocation(area + name); err == nil && name != "" && name != "Local" {
+		if _, ok := load(area + name); ok && isZoneName(area+name) {
 			return area + name
 		}
 	}

@@ -5,10 +5,23 @@ import "testing"
 func TestSuggestZone(t *testing.T) {
 	for name, want := range map[string]string{
 		"Berlin": "Europe/Berlin", "europe/london": "Europe/London", "New York": "America/New_York", "tokyo": "Asia/Tokyo",
-		"": "Europe/Berlin", "Local": "Europe/Berlin", "GMT+1": "Europe/Berlin", "../../etc/passwd": "Europe/Berlin",
+		"": "Europe/Berlin", "Local": "Europe/Berlin", "posix/Asia/Tokyo": "Asia/Tokyo", "factory": "Europe/Berlin", "GMT+1": "Europe/Berlin", "../../etc/passwd": "Europe/Berlin",
 	} {
 		if got := SuggestZone(name); got != want {
 			t.Errorf("%q: %s, want %s", name, got, want)
+		}
+	}
+}
+
+func TestCheckZone(t *testing.T) {
+	for _, name := range []string{"UTC", "Europe/Kyiv", "America/Argentina/Buenos_Aires", "America/Port-au-Prince", "Etc/GMT+12", "US/Eastern"} {
+		if err := CheckZone(name); err != nil {
+			t.Error(err)
+		}
+	}
+	for _, name := range []string{"posix/Europe/Berlin", "right/UTC", "localtime", "posixrules", "Factory", "Local", "Europe//Berlin", "Europe/./Berlin", "Europe", ""} {
+		if CheckZone(name) == nil {
+			t.Errorf("%q is accepted", name)
 		}
 	}
 }

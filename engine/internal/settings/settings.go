@@ -11,7 +11,6 @@ import (
 
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/localtime"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
@@ -36,14 +35,19 @@ const (
 
 // New fills in the defaults of a spec, and rejects invalid values. It leaves out the channels, and checks nothing that
 // depends on the chart.
-func New(spec *eventspec.Spec) (s *Settings, err error) {
-	s = &Settings{Spec: *spec}
+func New(spec *eventspec.Spec) (*Settings, error) { return from(spec, nil) }
+
+// Changed is New for an event that has the settings s.
+func (s *Settings) Changed(spec *eventspec.Spec) (*Settings, error) { return from(spec, s) }
+
+func from(spec *eventspec.Spec, was *Settings) (*Settings, error) {
+	s := &Settings{Spec: *spec}
 	s.Channels = nil
 	s.Timezone, s.HoldSeconds, s.Strategy = cmp.Or(s.Timezone, "UTC"), cmp.Or(s.HoldSeconds, defaultHoldSeconds), cmp.Or(s.Strategy, eventspec.ModeDirect)
 	if err := cmp.Or(input.CheckID("venue_id", s.VenueID), input.CheckID("chart_id", s.ChartID), input.CheckOptionalID("series", s.Series)); err != nil {
 		return nil, err
 	}
-	if s.StartsAt, err = s.startsAt(); err != nil {
+	if err := s.setStart(was); err != nil {
 		return nil, err
 	}
 	return s, cmp.Or(
@@ -96,6 +100,7 @@ func Read(eventID string, meta []byte) (s Settings, err error) {
 	if err := json.Unmarshal(meta, &s); err != nil {
 		return s, fmt.Errorf("%w: settings of event %s: %w", disk.ErrDamaged, eventID, err)
 	}
+	s.correctStart()
 	return s, nil
 }
 
@@ -115,79 +120,6 @@ func (s *Settings) EventID() string {
 		id += ":" + s.ShowTime
 	}
 	return id
-}
-
-// startsAt returns when the event starts, in UTC. It rejects a local time that the time zone skips.
-func (s *Settings) startsAt() (time.Time, error) {
-	day, err := input.ParseDate("event_date", s.EventDate)
-	if err != nil {
-		return day, err
-	}
-	zone, err := time.LoadLocation(s.Timezone)
-	if err != nil || s.Timezone == "Local" {
-		return day, input.Invalid("timezone", "%q is not an IANA time zone such as %s", s.Timezone, localtime.SuggestZone(s.Timezone))
-	}
-	var clock time.Time
-	if s.ShowTime != "" {
-		if clock, err = time.Parse("15:04", s.ShowTime); err != nil || len(s.ShowTime) != 5 {
-			return day, input.Invalid("show_time", "%q is not a real time as HH:MM", s.ShowTime)
-		}
-	}
-	t := time.Date(day.Year(), day.Month(), day.Day(), clock.Hour(), clock.Minute(), 0, 0, zone)
-	if s.ShowTime != "" && t.Format("15:04") != s.ShowTime {
-		return t, input.Invalid("show_time", "%s does not exist on %s in %s: clocks go forward", s.ShowTime, s.EventDate, s.Timezone)
-	}
-	if !localtime.InRange(t) {
-		return t, input.Invalid("event_date", "%s %v", s.EventDate, localtime.ErrRange)
-	}
-	return t.UTC(), nil
-}
-
-// checkSale checks onsale_at and offsale_at, and rounds them to milliseconds.
-func (s *Settings) checkSale() error {
-	for _, f := range []struct {
-		name string
-		at   **time.Time
-	}{{"onsale_at", &s.OnsaleAt}, {"offsale_at", &s.OffsaleAt}} {
-		if *f.at == nil {
-			continue
-		}
-		t := (*f.at).UTC().Truncate(time.Millisecond)
-		if *f.at = &t; t.Year() < 1970 || t.Year() > 9999 {
-			return input.Invalid(f.name, "is not between the years 1970 and 9999")
-		}
-	}
-	if s.OnsaleAt != nil && s.OffsaleAt != nil && !s.OffsaleAt.After(*s.OnsaleAt) {
-		return input.Invalid("offsale_at", "%s is not after onsale_at, %s", s.OffsaleAt.Format(time.RFC3339), s.OnsaleAt.Format(time.RFC3339))
-	}
-	return nil
-}
-
-// EndOfDay returns the end of the event's day in its time zone. It rejects a day whose end would be the end of the sale, and
-// is out of range.
-func (s *Settings) EndOfDay() (time.Time, error) {
-	day, err := input.ParseDate("event_date", s.EventDate)
-	if err != nil {
-		return day, err
-	}
-	zone, err := time.LoadLocation(s.Timezone)
-	if err != nil {
-		return day, err
-	}
-	end := localtime.NextDay(day, zone)
-	if s.OffsaleAt == nil && !localtime.InRange(end) {
-		return end, input.Invalid("event_date", "the sale would end with %s, which is after the year 9999 in UTC: use an earlier date, or set offsale_at", s.EventDate)
-	}
-	return end, nil
-}
-
-// EndsAfter is how long after its start an event has ended.
-const EndsAfter = 24 * time.Hour
-
-// HasEnded reports whether an event has ended that begins at start and whose sale ends at offsale, in unix ms. An event whose
-// sale has no end does not end.
-func HasEnded(start time.Time, offsale int64, now time.Time) bool {
-	return offsale != 0 && offsale <= now.UnixMilli() && !now.Before(start.Add(EndsAfter))
 }
 
 // DeepCopy returns a copy that shares no memory with the settings, which claims read meanwhile.

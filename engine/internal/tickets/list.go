@@ -16,7 +16,7 @@ import (
 )
 
 // List returns one page of an event's valid tickets in chart order, areas last, and the cursor of the next page, or "".
-// sections are names of sections and areas; none means all. A cancelled event has no valid tickets.
+// sections are as in engine.GuestQuery. A cancelled event has no valid tickets.
 func (l *Lists) List(v txn.View, sections []string, cursor string, limit int) (page []boxoffice.TicketRef, next string, err error) {
 	var last boxoffice.TicketRef
 	if cursor != "" {
@@ -110,7 +110,7 @@ type span struct{ from, to uint32 }
 
 // inSections returns the places and the areas of the sections, both ascending. No names stand for the whole chart.
 func inSections(c *chart.Index, names []string) (places []span, areas []uint32, err error) {
-	if len(names) == 0 {
+	if names = splitSections(c, names); len(names) == 0 {
 		for i := range c.Areas() {
 			areas = append(areas, uint32(i))
 		}

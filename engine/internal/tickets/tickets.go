@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/ticketcode"
 	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/keyboard"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 )
@@ -32,7 +33,12 @@ func Key(ctx context.Context, secrets *access.Access, eventID string) (ticketcod
 
 // Find verifies a signed ticket or a ticket's id, and returns the ticket with its event. The ticket may have ended.
 func Find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text string) (ref *catalog.Event, t boxoffice.TicketRef, err error) {
-	text = strings.TrimSpace(text) // scanners end a text as a keyboard does
+	text, fault := keyboard.Recover(strings.TrimSpace(text)) // scanners end a text as a keyboard does
+	defer func() {
+		if fault != "" && errors.Is(err, ErrInvalid) {
+			err = fmt.Errorf("%w, or it was misread: %s", err, fault)
+		}
+	}()
 	if text == "" {
 		return nil, t, input.Missing("ticket", ErrInvalid)
 	}

@@ -274,7 +274,7 @@ paths:
         schema: {type: string, minLength: 1}
       - name: name
         in: query
-        description: 'One or more words from one of the `names`, in any order.'
+        description: 'One or more words from one of the `names`, in any order and [any spelling](/docs/reference/times-and-names#names).'
         schema: {type: string, minLength: 1}
       - name: metadata
         in: query

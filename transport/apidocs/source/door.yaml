@@ -118,11 +118,12 @@ paths:
         Returns all valid tickets in chart order, with standing areas last, for offline scanners and printed lists. JSON is
         paginated. The other formats stream the whole list, and abort the connection if the stream cannot be completed.
 
-        `html` is a printable page with a checkbox for each ticket. In CSV, new columns are added at the end, and cells are escaped
+        `html` is a printable page with the event's name and date, and a checkbox for each ticket. In CSV, `checked_in_local` is
+        `checked_in_at` in the event's time zone. New columns are added at the end, and cells are escaped
         for spreadsheets [as in the bookings export](/docs/api/bookings#list-bookings).
       parameters:
       - {$ref: '#/components/parameters/EventID'}
-      - {name: sections, in: query, description: 'A comma-separated list of sections and areas to include, such as those served by one door.', schema: {type: string}, example: 'west-1,west-2'}
+      - {name: sections, in: query, description: 'A comma-separated list of sections and areas to include, such as those served by one door. A name may contain commas itself.', schema: {type: string}, example: 'west-1,west-2'}
       - {name: limit, in: query, description: The page size for JSON., schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 100}}
       - {name: after, in: query, description: 'The `next` cursor from the previous page.', schema: {type: string}}
       - {name: format, in: query, description: 'An alternative to the `Accept` header.', schema: {type: string, enum: [json, ndjson, csv, html, xlsx], default: json}}
@@ -314,3 +315,4 @@ components:
         door: {type: string}
         checked_in_at: {type: string, format: date-time}
         undone_at: {type: string, format: date-time, description: Absent unless the check-in was undone.}
+        scanner_fault: {type: string, description: 'What staff should correct, if the ticket was typed with [the wrong keyboard layout](/docs/guides/door#if-the-scanner-has-the-wrong-keyboard-layout) or Caps Lock. Only in the response to the check-in.'}

@@ -71,7 +71,7 @@ paths:
               waiting_room: {max_active: 500, new_per_minute: 3000}
       responses:
         '201':
-          description: The new event. `warnings` lists categories that have no price and are therefore free, and voucher codes that are easy to guess.
+          description: The new event. `warnings` lists categories that have no price and are therefore free, voucher codes that are easy to guess, and [doubtful dates](/docs/reference/times-and-names#warnings).
           headers:
             Location: {$ref: '#/components/headers/Location'}
           content:
@@ -117,7 +117,7 @@ paths:
       - {name: from, in: query, description: 'The earliest `event_date` to include.', schema: {type: string, format: date}, example: '2030-05-01'}
       - {name: to, in: query, description: 'The latest `event_date` to include.', schema: {type: string, format: date}}
       - {name: status, in: query, schema: {type: string, enum: [open, cancelled, ended]}}
-      - {name: q, in: query, description: 'A case-insensitive substring of the name or id.', schema: {type: string}}
+      - {name: q, in: query, description: 'A case-insensitive substring of the name or id. Accents in the name do not matter.', schema: {type: string}}
       - {name: limit, in: query, description: The page size., schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
       - {name: after, in: query, description: 'The `next` cursor from the previous page.', schema: {type: string}}
       - {$ref: '#/components/parameters/Consistency'}
@@ -220,7 +220,7 @@ paths:
           can keep what was public until it expires: a seat map for 6 s, a draw for an hour, a chart for a year.
         - **To postpone** an event, change `event_date` or `show_time`. The `event_id` does not change. An explicit `offsale_at` is
           kept, and a default one moves to the end of the new day. If the venue already has an event at the new date and time, the
-          response is 409 `event_exists`.
+          response is 409 `event_exists`. Check the response's [`warnings`](/docs/reference/times-and-names#warnings).
         - **Limits** apply to new claims. Holders keep the seats they already have, and those count towards the limit.
         - **[Channels](#channel)** are updated by name: `{"channels":{"fanclub":{"key":"a new secret"}}}` replaces a key, and
           `{"channels":{"fanclub":null}}` removes a channel. Seats removed from a channel go on general sale. If they are held or
@@ -685,7 +685,7 @@ components:
         venue_id: {type: string, description: 'Your own id for the venue: 1 to 64 characters from `A-Z a-z 0-9 . _ -`.'}
         event_date: {type: string, format: date, description: 'For example, `2030-05-01`.'}
         show_time: {type: string, description: 'The start time, such as `19:30`. It is part of the id, so a venue can have several events per day. Omit it for a hotel night.'}
-        timezone: {type: string, default: UTC, description: 'The time zone of `event_date` and `show_time`, such as `Europe/Berlin`. A time skipped by daylight saving is rejected.'}
+        timezone: {type: string, default: UTC, description: 'The time zone of `event_date` and `show_time`, such as `Europe/Berlin`. See [when clocks change](/docs/reference/times-and-names#when-clocks-change).'}
         chart_id: {type: string, description: The seat map.}
         name: {type: string, description: 'The display name, at most 200 bytes.'}
         unpublished: {type: boolean, default: false, description: 'Hides the event from everybody without a key for it.'}
@@ -934,7 +934,7 @@ components:
         event_date: {type: string, format: date}
         show_time: {type: string}
         timezone: {type: string}
-        starts_at: {type: string, format: date-time, description: 'Midnight in `timezone` if the event has no `show_time`.'}
+        starts_at: {type: string, format: date-time, description: 'The beginning of `event_date` in `timezone` if the event has no `show_time`.'}
         chart_id: {type: string}
         chart_sha256: {type: string, description: 'Identifies the event''s chart, for [`GET /v1/charts/{chart_id}?sha256=`](/docs/api/charts#read-a-chart).'}
         name: {type: string}
@@ -1007,7 +1007,7 @@ components:
               booked: {type: integer, format: int64}
         warnings:
           type: array
-          description: 'Likely configuration errors. Only in responses to creating the event or changing its prices, vouchers or chart.'
+          description: 'Likely configuration errors. Only in responses to creating the event or changing its [dates](/docs/reference/times-and-names#warnings), prices, vouchers or chart.'
           items: {$ref: '#/components/schemas/Warning'}
     EventPage:
       type: object

@@ -559,6 +559,7 @@ components:
         server_time: {type: string, format: date-time, description: 'Count down from this time to `expires_at`.'}
         amount: {$ref: '#/components/schemas/Money', description: 'The cost of booking the hold, across all its events. Absent if none of them has prices.'}
         price: {$ref: '#/components/schemas/Price'}
+        warnings: {type: array, items: {$ref: '#/components/schemas/Warning'}, description: 'One for each event that a long hold [outlasts](/docs/reference/times-and-names#warnings).'}
         version: {type: integer, format: int64, description: 'The event''s version after this change.'}
         mode: {type: string, const: lease, description: 'Set only for a lease, which requires the `fencing_token` at every later step.'}
         booking_id: {type: string, description: Set once the hold is booked.}

@@ -59,6 +59,9 @@ func appendGranted(to []byte, h *engine.Hold, price *engine.Price) []byte {
 		to = jsonw.String(to, `,"routing":{"pattern":`, string(r.Pattern))
 		to = append(jsonw.String(to, `,"because":`, r.Because), '}')
 	}
+	if len(h.Warnings) > 0 {
+		to = jsonw.Value(to, `,"warnings":`, h.Warnings)
+	}
 	return append(to, '}')
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
 )
 
 // granted is the response to a claim, for encoding/json. Its fields have the names of those of [engine.Hold].
@@ -30,6 +31,7 @@ type granted struct {
 	Items           []engine.HoldItem     `json:"items,omitempty"`
 	Substituted     []engine.Substitution `json:"substituted,omitempty"`
 	Routing         *engine.Routing       `json:"routing,omitempty"`
+	Warnings        []chart.Problem       `json:"warnings,omitempty"`
 }
 
 // notGranted are the fields of a hold that the response to a claim does not have.

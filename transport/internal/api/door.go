@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"strings"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
@@ -146,10 +145,8 @@ func readGuestQuery(c *Request) exportRequest[engine.GuestQuery] {
 	q := c.Query()
 	query := engine.GuestQuery{EventID: c.Path("event_id")}
 	query.After, query.Limit = q.Page()
-	for name := range strings.SplitSeq(q.Text("sections"), ",") {
-		if name = strings.TrimSpace(name); name != "" {
-			query.Sections = append(query.Sections, name)
-		}
+	if list := q.Text("sections"); list != "" {
+		query.Sections = []string{list} // only the chart tells which commas are within a name
 	}
 	format := readFormat(c, answer.TypeJSON, answer.TypeNDJSON, answer.TypeCSV, answer.TypeHTML, answer.TypeXLSX)
 	media := format.Media
@@ -172,9 +169,11 @@ func (d door) listGuests(ctx context.Context, r exportRequest[engine.GuestQuery]
 	case answer.TypeHTML:
 		header = http.Header{"Content-Security-Policy": {exports.GuestsPolicy}}
 	}
-	open := func(w io.Writer) (exports.Writer[engine.Guest], error) {
-		return exports.Guests(r.Format, w, r.query.EventID)
+	event, err := d.Engine.Event(ctx, r.query.EventID)
+	if err != nil {
+		return Response{}, err
 	}
+	open := func(w io.Writer) (exports.Writer[engine.Guest], error) { return exports.Guests(r.Format, w, &event) }
 	return d.download("tickets", kind, header, func(w io.Writer) error {
 		return exports.Pages(w, open, func(after string) ([]engine.Guest, string, error) {
 			r.query.After, r.query.Limit = after, 1000

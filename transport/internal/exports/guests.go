@@ -10,12 +10,12 @@ import (
 )
 
 // Guests writes the head of an event's list for the door, and returns a writer for its tickets.
-func Guests(f Format, to io.Writer, eventID string) (Writer[engine.Guest], error) {
+func Guests(f Format, to io.Writer, event *engine.Event) (Writer[engine.Guest], error) {
 	switch f.Media {
 	case answer.TypeCSV, answer.TypeXLSX:
-		return newRows(f, to, columns, guestRows)
+		return newRows(f, to, columns, func(g *engine.Guest) [][]any { return guestRows(g, event) })
 	case answer.TypeHTML:
-		return page{to}, top.Execute(to, eventID)
+		return page{to}, top.Execute(to, event)
 	}
 	return NDJSON[engine.Guest](to), nil
 }
@@ -23,15 +23,15 @@ func Guests(f Format, to io.Writer, eventID string) (Writer[engine.Guest], error
 // columns of the CSV. New ones come at the end, because some applications read columns by position.
 var columns = []string{
 	"ticket_id", "section", "row", "number", "seat_id", "area_id", "category", "holder_id", "booking_id", "checked_in_at", "door",
-	"ticket_type", "name", "order_reference",
+	"ticket_type", "name", "order_reference", "checked_in_local",
 }
 
-func guestRows(g *engine.Guest) [][]any {
-	at := ""
+func guestRows(g *engine.Guest, event *engine.Event) [][]any {
+	at, local := "", ""
 	if g.CheckedInAt != nil {
-		at = g.CheckedInAt.UTC().Format(time.RFC3339)
+		at, local = g.CheckedInAt.UTC().Format(time.RFC3339), engine.FormatTime(event.Local(*g.CheckedInAt))
 	}
-	return [][]any{{g.TicketID, g.Section, g.Row, g.Number, g.SeatID, g.AreaID, g.Category, g.HolderID, g.BookingID, at, g.Door, g.TicketType, g.Name, g.OrderReference}}
+	return [][]any{{g.TicketID, g.Section, g.Row, g.Number, g.SeatID, g.AreaID, g.Category, g.HolderID, g.BookingID, at, g.Door, g.TicketType, g.Name, g.OrderReference, local}}
 }
 
 // page is a table with a box to tick for each ticket. Printers repeat its head on each sheet.
@@ -40,8 +40,8 @@ type page struct{ to io.Writer }
 // GuestsPolicy allows the page its own style, and nothing else.
 const GuestsPolicy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
-var top = template.Must(template.New("top").Parse(`<!doctype html>
-<html lang="en"><meta charset="utf-8"><title>{{.}}</title>
+var top = template.Must(template.New("top").Parse(`{{define "title"}}{{or .Name .VenueID}}, {{.EventDate}}{{with .ShowTime}} {{.}}{{end}}{{end}}<!doctype html>
+<html lang="en"><meta charset="utf-8"><title>{{template "title" .}}</title>
 <style>
 body { font: 10pt sans-serif; margin: 1cm }
 table { border-collapse: collapse; width: 100% }
@@ -50,7 +50,8 @@ tr { break-inside: avoid }
 .in { text-decoration: line-through }
 @page { margin: 1cm }
 </style>
-<h1>{{.}}</h1>
+<h1>{{template "title" .}}</h1>
+<p>Event id {{.EventID}}{{if .CancelledAt}}. The event is cancelled.{{end}}</p>
 <table><thead><tr><th>In<th>Section<th>Row<th>Seat<th>Holder<th>Type<th>Name<th>Order<th>Ticket</thead>
 `))
 

@@ -116,6 +116,12 @@ test('a catalogue that cannot be loaded gives English', async (t) => {
   assert.match(warnings().join(), /"ar" cannot be loaded/);
 });
 
+test("an event's date needs no time zone that the browser knows", async () => {
+  const words = await loadWords('en-GB');
+  assert.match(words.when({ event_id: 'e', event_date: '2030-05-01', show_time: '19:30', starts_at: '2030-05-01T17:30:00Z', timezone: 'posix/Europe/Berlin' }), /1 May 2030.* 19:30/);
+  assert.match(words.when({ event_id: 'e', event_date: '2027-09-05', starts_at: '2027-09-05T03:00:00Z', timezone: 'America/Santiago' }), /5 Sept? 2027/);
+});
+
 test('numbers, money and dates are written as in the region', async () => {
   const event = { event_id: 'e', starts_at: '2030-05-01T17:30:00Z', show_time: '19:30', timezone: 'Europe/Berlin' };
   for (const [lang, money, when] of [

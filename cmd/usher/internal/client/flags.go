@@ -1,6 +1,7 @@
 package client
 
 import (
+	"context"
 	"errors"
 	"maps"
 	"net/url"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport"
 )
 
@@ -79,6 +81,12 @@ func (f ServerFlag) API() (*API, error) {
 		return nil, err
 	}
 	return a, errors.Join(f.Trust(), f.authenticate(a))
+}
+
+// ReadEvent gets an event, without the idempotency key or the reason of the command.
+func (f ServerFlag) ReadEvent(ctx context.Context, id string, into *engine.Event) error {
+	_, err := Send(ctx, f, Get(EventPath(id)), into)
+	return err
 }
 
 // Arg returns the flag for a command that the user may type next. It is empty for the default server.

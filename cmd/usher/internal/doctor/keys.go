@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport"
 )
@@ -144,4 +145,4 @@ func named(keys []access.Key) string {
 	return strings.Join(names, ", ")
 }
 
-func when(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 UTC") }
+func when(t time.Time) string { return engine.FormatTime(t.UTC().Truncate(time.Minute)) }

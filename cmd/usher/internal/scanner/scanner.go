@@ -17,12 +17,14 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/keyboard"
 )
 
 // The files in a scanner's directory.
 const (
 	KeysFile  = "keys.json"      // the response of GET /v1/events/{event_id}/ticket-keys
 	ListFile  = "tickets.ndjson" // the response of GET /v1/events/{event_id}/tickets
+	EventFile = "event.json"     // the response of GET /v1/events/{event_id}
 	scansFile = "scans.ndjson"
 )
 
@@ -38,12 +40,13 @@ type Scanner struct {
 	keys    map[string]ed25519.PublicKey
 	tickets map[string]*engine.Guest
 	scans   *os.File
+	local   func(time.Time) time.Time
 	now     func() time.Time
 }
 
 // Open reads a directory. It must have been downloaded.
 func Open(folder string) (*Scanner, error) {
-	s := &Scanner{keys: map[string]ed25519.PublicKey{}, tickets: map[string]*engine.Guest{}, now: time.Now}
+	s := &Scanner{keys: map[string]ed25519.PublicKey{}, tickets: map[string]*engine.Guest{}, now: time.Now, local: VenueTime(folder)}
 	if err := errors.Join(s.readKeys(filepath.Join(folder, KeysFile)), s.readList(filepath.Join(folder, ListFile))); err != nil {
 		return nil, err
 	}
@@ -58,6 +61,17 @@ func Open(folder string) (*Scanner, error) {
 	}
 	s.scans, err = os.OpenFile(filepath.Join(folder, scansFile), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	return s, err
+}
+
+// VenueTime returns a function that converts to the time zone of a directory's event. Earlier releases did not download the event, so
+// without it that is the zone of this machine, which stands at the door.
+func VenueTime(folder string) func(time.Time) time.Time {
+	var event engine.Event
+	data, err := os.ReadFile(filepath.Join(folder, EventFile))
+	if err != nil || json.Unmarshal(data, &event) != nil {
+		return time.Time.Local
+	}
+	return event.Local
 }
 
 // Close closes the file of the scans.
@@ -143,8 +157,19 @@ func (s *Scanner) idIn(text string) (string, error) {
 }
 
 // CheckIn lets somebody in, or returns a *RefusedError. Other errors mean that the scan could not be stored.
-func (s *Scanner) CheckIn(text, door string) (*engine.Guest, error) {
-	text = strings.TrimSpace(text)
+func (s *Scanner) CheckIn(text, door string) (*engine.Checkin, error) {
+	text, fault := keyboard.Recover(strings.TrimSpace(text))
+	g, err := s.admit(text, door)
+	switch refused, ok := errors.AsType[*RefusedError](err); {
+	case ok && fault != "":
+		return nil, &RefusedError{fmt.Sprintf("%s; %s", refused.Why, fault)}
+	case err != nil:
+		return nil, err
+	}
+	return &engine.Checkin{Ticket: g.Ticket, ScannerFault: fault}, nil
+}
+
+func (s *Scanner) admit(text, door string) (*engine.Guest, error) {
 	id, err := s.idIn(text)
 	if err != nil {
 		return nil, err
@@ -158,7 +183,7 @@ func (s *Scanner) CheckIn(text, door string) (*engine.Guest, error) {
 		if g.Door != "" {
 			where = " at " + g.Door
 		}
-		return nil, &RefusedError{fmt.Sprintf("already checked in%s, %s", where, g.CheckedInAt.Local().Format(time.TimeOnly))}
+		return nil, &RefusedError{fmt.Sprintf("already checked in%s, %s", where, engine.FormatTime(s.local(*g.CheckedInAt)))}
 	}
 	scan := Scan{Ticket: text, Door: door, At: s.now().UTC()}
 	line, err := json.Marshal(scan)

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"text/tabwriter"
 	"time"
+
+	"github.com/usherhq/usher/engine/chart"
 )
 
 // Table is a list with aligned columns.
@@ -43,6 +45,13 @@ func (tb *Table) Print(t *Term) {
 		fmt.Fprintln(w, tb.Indent+line)
 	}
 	_ = w.Flush() // t.Out remembers the error
+}
+
+// Warn prints the warnings of a response.
+func (t *Term) Warn(warnings []chart.Problem) {
+	for _, w := range warnings {
+		t.Notef("warning: %s", w)
+	}
 }
 
 // Field prints an indented line with a name and a value, unless the value is empty.

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/usherhq/usher/engine"
 )
 
 // Term is the input and output of a command. Reports go to Out, everything else to Err.
@@ -20,11 +22,15 @@ type Term struct {
 	Err *Output
 
 	LogsJSON bool // a program reads Err, one JSON object a line
+
+	// ReadEvent gets an event from the command's server, for its time zone, name and date; nil: the command has no server.
+	ReadEvent func(id string, into *engine.Event) error
+	events    map[string]*engine.Event // by id
 }
 
 // New returns a Term that uses these streams.
 func New(in io.Reader, out, err io.Writer) *Term {
-	return &Term{In: in, Out: &Output{w: out}, Err: &Output{w: err}}
+	return &Term{In: in, Out: &Output{w: out}, Err: &Output{w: err}, events: map[string]*engine.Event{}}
 }
 
 // Output remembers its first write error, so that callers need not check each write. main's run checks it at the end.

@@ -137,7 +137,7 @@ export function problemPage(call, status) {
 const nameOf = (event) => event.name ?? event.event_id;
 
 /** Times are those of the venue, wherever the buyer is. @param {Event} event @param {string} lang @param {Intl.DateTimeFormatOptions} form */
-const date = (event, lang, form) => new Date(event.starts_at).toLocaleString(lang, { ...form, timeZone: event.timezone });
+const date = (event, lang, form) => new Date(`${event.event_date}T${event.show_time ?? '00:00'}Z`).toLocaleString(lang, { ...form, timeZone: 'UTC' });
 
 /** @param {Event} event @param {string} lang */
 const when = (event, lang) => date(event, lang, { dateStyle: 'full', timeStyle: event.show_time ? 'short' : undefined });

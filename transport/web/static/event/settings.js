@@ -50,5 +50,5 @@ export function fateWords(words, event) {
   if (event.status === 'cancelled') return words.text('event.cancelled');
   const [, date, ...time] = event.event_id.split(':'); // the id keeps the date that the event was created with
   if (!event.event_date || (date === event.event_date && time.join(':') === (event.show_time ?? ''))) return '';
-  return words.text('event.moved_from', { date: words.when({ ...event, starts_at: `${date}T${time.join(':') || '00:00'}Z`, show_time: time.join(':'), timezone: 'UTC' }) });
+  return words.text('event.moved_from', { date: words.when({ ...event, event_date: date, show_time: time.join(':') }) });
 }

@@ -44,13 +44,7 @@ func (c *checkinScanCmd) Run(ctx context.Context, t *term.Term) error {
 			return fmt.Errorf("--offline: %w", err)
 		}
 		defer s.Close()
-		checkIn = func(_ context.Context, text string) (*engine.Checkin, error) {
-			g, err := s.CheckIn(text, c.Door)
-			if err != nil {
-				return nil, err
-			}
-			return &engine.Checkin{Ticket: g.Ticket}, nil
-		}
+		checkIn = func(_ context.Context, text string) (*engine.Checkin, error) { return s.CheckIn(text, c.Door) }
 	}
 	if err != nil {
 		return err
@@ -67,6 +61,9 @@ func (c *checkinScanCmd) Run(ctx context.Context, t *term.Term) error {
 		switch {
 		case err == nil:
 			t.Line("IN  %s", withCheckin(placeOf(&in.Ticket), in.CheckinID))
+			if in.ScannerFault != "" {
+				t.Notef("warning: %s", in.ScannerFault)
+			}
 		case errors.As(err, &refused):
 			t.Line("NO  %s", refused.Why)
 		case errors.As(err, &problem) && problem.Status != http.StatusUnauthorized && problem.Status != http.StatusForbidden && problem.Status < 500:
@@ -138,14 +135,14 @@ func (c *checkinSendCmd) Run(ctx context.Context, t *term.Term) error {
 	if err != nil {
 		return err
 	}
-	refused := 0
+	refused, local := 0, scanner.VenueTime(c.Folder)
 	for _, s := range scans {
 		key := sha256.Sum256([]byte(s.At.Format(time.RFC3339Nano) + s.Door + s.Ticket))
 		_, err := postCheckin(ctx, server.Keyed(hex.EncodeToString(key[:])), checkinBody{Ticket: s.Ticket, Door: s.Door, Scanned: s.At})
 		var problem *client.Problem
 		if errors.As(err, &problem) && (problem.Status == http.StatusConflict || problem.Status == http.StatusUnprocessableEntity) {
 			refused++
-			t.Line("%s  %s", s.At.Local().Format(time.TimeOnly), problem.Detail)
+			t.Line("%s  %s", term.Time(local(s.At)), problem.Detail)
 		} else if err != nil {
 			return err
 		}

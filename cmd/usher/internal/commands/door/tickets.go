@@ -75,7 +75,7 @@ func save(ctx context.Context, server *client.API, from, mediaType, path string)
 
 type ticketsListCmd struct {
 	Event    string `required:"" placeholder:"ID" help:"The event's id."`
-	Sections string `placeholder:"NAMES" help:"Only these sections and areas, separated by commas."`
+	Sections string `placeholder:"NAMES" help:"Only these sections and areas, separated by commas. A name may contain commas itself."`
 	Format   string `enum:"csv,ndjson,html,xlsx" default:"csv" placeholder:"csv|ndjson|html|xlsx" help:"csv, ndjson with one line of JSON for each ticket, html to print, or xlsx for Excel (csv)."`
 	BOM      bool   `name:"bom" help:"Start the CSV with a byte order mark, so that Excel reads it as UTF-8."`
 	client.ServerFlag
@@ -102,6 +102,9 @@ func (c *ticketsDownloadCmd) Run(ctx context.Context, t *term.Term) error {
 	}
 	keys := client.EventPath(c.Event) + "/ticket-keys"
 	if err := save(ctx, server, keys, "application/json", filepath.Join(c.Folder, scanner.KeysFile)); err != nil {
+		return err
+	}
+	if err := save(ctx, server, client.EventPath(c.Event), "application/json", filepath.Join(c.Folder, scanner.EventFile)); err != nil {
 		return err
 	}
 	if err := save(ctx, server, ticketsPath(c.Event), "application/x-ndjson", filepath.Join(c.Folder, scanner.ListFile)); err != nil {

@@ -20,9 +20,7 @@ func printSettings(t *term.Term, e *engine.Event, prices []string) {
 
 // printWarnings prints the probable errors in an event's settings, and in the values of --price.
 func printWarnings(t *term.Term, e *engine.Event, prices []string) {
-	for _, w := range e.Warnings {
-		t.Notef("warning: %s: %s", w.Where, w.Problem)
-	}
+	t.Warn(e.Warnings)
 	for _, text := range values.SplitPrices(prices) {
 		if doubt := values.DoubtfulPrice(text); doubt != "" {
 			t.Notef("warning: %s", doubt)
@@ -33,11 +31,11 @@ func printWarnings(t *term.Term, e *engine.Event, prices []string) {
 // saleWords describes when an event is on sale.
 func saleWords(e *engine.Event, now time.Time) string {
 	if e.OffsaleAt != nil && !now.Before(*e.OffsaleAt) {
-		return "not on sale: sales ended " + term.Time(*e.OffsaleAt)
+		return "not on sale: sales ended " + term.Time(e.Local(*e.OffsaleAt))
 	}
 	words := "on sale now"
 	if e.OnsaleAt != nil && e.OnsaleAt.After(now) {
-		words = "on sale from " + term.Time(*e.OnsaleAt)
+		words = "on sale from " + term.Time(e.Local(*e.OnsaleAt))
 	}
 	if e.Unpublished {
 		return "unpublished, for staff " + words
@@ -45,18 +43,15 @@ func saleWords(e *engine.Event, now time.Time) string {
 	return words
 }
 
-// printSale prints in the venue's time zone when sales begin and end.
+// printSale prints in the venue's time zone when sales begin and end. The weekday shows a mistyped date.
 func printSale(t *term.Term, e *engine.Event) {
-	zone, err := time.LoadLocation(e.Timezone)
-	if err != nil {
-		zone = time.UTC // this machine lacks a zone that the server knows
-	}
 	for _, of := range []struct {
 		what string
 		at   *time.Time
 	}{{"begin", e.OnsaleAt}, {"end", e.OffsaleAt}} {
 		if of.at != nil {
-			t.Printf("sales %s %s in %s\n", of.what, of.at.In(zone).Format("Monday, 2 January 2006, 15:04"), zone)
+			at := e.Local(*of.at)
+			t.Printf("sales %s %s, %s\n", of.what, at.Weekday(), term.Time(at))
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -14,21 +15,75 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// accessFlags say who may buy how many of an event's seats, for a new event and for a change.
-type accessFlags struct {
-	MinPerClaim int      `placeholder:"N" help:"The fewest seats and places in one hold, 1 to 1000."`
-	MaxPerClaim int      `placeholder:"N" help:"The most seats and places in one hold, 1 to 1000."`
-	Channel     []string `sep:"none" env:"-" placeholder:"NAME=SECTION" help:"Reserve a section for buyers who have the channel's key, e.g. fanclub=Balcony. Repeatable. The sections replace all seats that the channel had."`
-	ChannelKey  []string `sep:"none" env:"-" placeholder:"NAME=KEY" help:"The key of a channel, 8 to 128 characters. A new channel needs one. Repeatable."`
+// settingFlags are the settings that both a new event and a change can have.
+type settingFlags struct {
+	Name           string   `help:"Name of the event, as buyers see it."`
+	ShowTime       string   `placeholder:"HH:MM" help:"The time of the show at the venue. Needed if the venue has several on that day."`
+	OnsaleAt       string   `placeholder:"TIME" help:"When sales begin, e.g. '2026-12-01 10:00' in the event's time zone, or 2026-12-01T09:00:00Z. A new event without it is on sale at once."`
+	OffsaleAt      string   `placeholder:"TIME" help:"When sales end, in the same form. Seats held at that time can still be paid. Without it, sales end with the event's day."`
+	HoldSeconds    int      `placeholder:"N" help:"How long a hold lasts, 1 to 3600. A new event without it has 480."`
+	Price          []string `sep:"none" placeholder:"CATEGORY=AMOUNT" help:"Price of a category, e.g. 'Stalls=25.00 EUR'. A whole number is in minor units: 2500EUR. Repeatable. A category that never got a price is free."`
+	Orphans        string   `placeholder:"POLICY" help:"Whether a claim may leave a single free seat between others: allow, avoid or forbid. A new event without it allows that."`
+	PerHolder      int      `placeholder:"N" help:"How many seats and standing places one holder may have, 1 to 1000."`
+	MaxHoldSeconds int      `placeholder:"N" help:"How long a hold can last in all, with extensions and payments. Without it: two hours for buyers' tokens, and no limit for keys."`
+	MinPerClaim    int      `placeholder:"N" help:"The fewest seats and places in one hold, 1 to 1000."`
+	MaxPerClaim    int      `placeholder:"N" help:"The most seats and places in one hold, 1 to 1000."`
+	Channel        []string `sep:"none" env:"-" placeholder:"NAME=SECTION" help:"Reserve a section for buyers who have the channel's key, e.g. fanclub=Balcony. Repeatable. The sections replace all seats that the channel had."`
+	ChannelKey     []string `sep:"none" env:"-" placeholder:"NAME=KEY" help:"The key of a channel, 8 to 128 characters. A new channel needs one. Repeatable."`
+	Settings       string   `placeholder:"JSON" help:"More settings, as in the body of the API's request, e.g. ticket_types, fees or vouchers. Flags take precedence."`
 }
 
-// addAccess adds the flags to the body of a request.
-func (f *accessFlags) addAccess(body map[string]any) error {
-	for name, n := range map[string]int{"min_per_claim": f.MinPerClaim, "max_per_claim": f.MaxPerClaim} {
+// addSettings adds the flags and a date, which may be empty, to the body of a request. It checks only what the server cannot check.
+func (f *settingFlags) addSettings(body map[string]any, eventDate string) error {
+	if err := checkForms(eventDate, f.ShowTime); err != nil {
+		return err
+	}
+	addGiven(body, map[string]string{
+		"name": f.Name, "event_date": eventDate, "show_time": f.ShowTime, "onsale_at": f.OnsaleAt, "offsale_at": f.OffsaleAt, "orphans": f.Orphans,
+	})
+	addGiven(body, map[string]int{"hold_seconds": f.HoldSeconds})
+	for name, n := range map[string]int{"per_holder": f.PerHolder, "max_hold_seconds": f.MaxHoldSeconds, "min_per_claim": f.MinPerClaim, "max_per_claim": f.MaxPerClaim} {
 		if n != 0 {
 			within(body, "limits")[name] = n
 		}
 	}
+	prices, err := parsePrices(f.Price)
+	if err != nil {
+		return err
+	}
+	for category, price := range prices {
+		within(body, "prices")[category] = price
+	}
+	return f.addChannels(body)
+}
+
+// addGiven adds the values that are not zero to the body of a request.
+func addGiven[T comparable](body map[string]any, values map[string]T) {
+	var zero T
+	for name, value := range values {
+		if value != zero {
+			body[name] = value
+		}
+	}
+}
+
+var (
+	dateForm = regexp.MustCompile(`^(\d{4}-\d{2}-\d{2})?$`)
+	timeForm = regexp.MustCompile(`^(\d{2}:\d{2})?$`)
+)
+
+// checkForms refuses dates in other forms instead of guessing: 5/1 is in May for some people and in January for others.
+func checkForms(eventDate, showTime string) error {
+	if !dateForm.MatchString(eventDate) {
+		return fmt.Errorf("--event-date %q: want YYYY-MM-DD, e.g. 2030-05-31 for the last day of May", eventDate)
+	}
+	if !timeForm.MatchString(showTime) {
+		return fmt.Errorf("--show-time %q: want HH:MM of 24 hours, e.g. 19:30 for half past seven in the evening", showTime)
+	}
+	return nil
+}
+
+func (f *settingFlags) addChannels(body map[string]any) error {
 	sections := map[string][]string{}
 	for _, text := range f.Channel {
 		name, section, ok := strings.Cut(text, "=")

@@ -41,7 +41,7 @@ func printEvents(t *term.Term, page *engine.EventPage) {
 		if e.Unpublished {
 			status += ", unpublished"
 		}
-		table.Add(e.EventID, localStart(&e), status, booked, held, free, e.Name)
+		table.Add(e.EventID, term.When(&e), status, booked, held, free, e.Name)
 	}
 	table.Print(t)
 }
@@ -60,7 +60,7 @@ func (c *eventShowCmd) Run(ctx context.Context, t *term.Term) error {
 func printEvent(t *term.Term, e *engine.Event) {
 	printStatus(t, e)
 	t.Field("name", e.Name)
-	t.Field("date", localStart(e)+" in "+e.Timezone)
+	t.Field("date", term.When(e)+" in "+e.Timezone)
 	t.Field("sale", saleWords(e, time.Now()))
 	t.Field("settings", fmt.Sprint("version ", e.SettingsVersion))
 	t.Field("chart", e.ChartID)
@@ -97,14 +97,6 @@ func amountOrPercent(amount *engine.Money, hundredths engine.Percent) string {
 		return amount.String()
 	}
 	return fmt.Sprint(float64(hundredths)/100, " %")
-}
-
-// localStart returns when an event begins at its venue. Its id has the first date, also after it was postponed.
-func localStart(e *engine.Event) string {
-	if e.ShowTime == "" {
-		return e.EventDate
-	}
-	return e.EventDate + " " + e.ShowTime
 }
 
 // printStatus prints whether an event takes place, and how far the refunds of a cancelled one are.

@@ -222,9 +222,9 @@ func (c *bookingsCancelCmd) Run(ctx context.Context, t *term.Term) error {
 // printBooking prints a line for each thing that is known of a booking, and one for each ticket.
 func printBooking(t *term.Term, b *engine.Booking) {
 	t.Line("%s is %s", b.BookingID, b.Status)
-	t.Field("event", b.EventID)
+	t.Field("event", t.Event(b.EventID))
 	t.Field("holder", b.HolderID)
-	t.Field("booked", term.Time(b.BookedAt))
+	t.Field("booked", t.Time(b.EventID, b.BookedAt))
 	t.Field("order", b.OrderReference)
 	t.Field("email", b.Email)
 	for _, key := range slices.Sorted(maps.Keys(b.Metadata)) {
@@ -243,10 +243,10 @@ func printBooking(t *term.Term, b *engine.Booking) {
 	for _, ticket := range b.Tickets {
 		event, in := "", ""
 		if len(b.Items) > 1 {
-			event = ticket.EventID
+			event = t.Event(ticket.EventID)
 		}
 		if ticket.CheckedInAt != nil {
-			in = "checked in " + term.Time(*ticket.CheckedInAt)
+			in = "checked in " + t.Time(ticket.EventID, *ticket.CheckedInAt)
 		}
 		place := cmp.Or(ticket.SeatID, ticket.AreaID)
 		t.Field("ticket", term.Joined(event, place, ticket.TicketType, values.MoneyText(ticket.Price), ticket.Name, in))

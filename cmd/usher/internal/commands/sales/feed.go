@@ -1,6 +1,7 @@
 package sales
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -109,11 +110,14 @@ func (c *FeedCmd) print(t *term.Term, raw json.RawMessage) error {
 	if err := client.Decode(raw, &it); err != nil {
 		return err
 	}
+	var of struct {
+		EventID string `json:"event_id"`
+	}
 	about, err := aboutChange(it.Type, it.Data)
-	if err != nil {
+	if err := cmp.Or(err, client.Decode(it.Data, &of)); err != nil {
 		return err
 	}
-	t.Line("%s  %-23s %s", term.Time(it.At), it.Type, about)
+	t.Line("%s  %-23s %s", t.Time(of.EventID, it.At), it.Type, about)
 	return nil
 }
 
@@ -126,7 +130,7 @@ func aboutChange(changeType string, data json.RawMessage) (string, error) {
 		if changeType == "event.deleted" { // its data has only ids
 			return e.EventID, err
 		}
-		return fmt.Sprintf("%s  starts %s", e.EventID, term.Time(e.StartsAt)), err
+		return fmt.Sprintf("%s  starts %s", e.EventID, term.Time(e.Local(e.StartsAt))), err
 	case "waitlist":
 		var w engine.WaitlistEntry
 		err := client.Decode(data, &w)

@@ -104,7 +104,8 @@ func (c *holdsCreateCmd) request() (r holdRequest, err error) {
 }
 
 func printHold(t *term.Term, h *engine.Hold) {
-	t.Line("%s has %s until %s", h.HoldID, placesText(h.SeatIDs, h.Areas), term.Time(h.ExpiresAt))
+	t.Line("%s has %s until %s", h.HoldID, placesText(h.SeatIDs, h.Areas), t.Time(h.EventID, h.ExpiresAt))
+	t.Warn(h.Warnings)
 }
 
 // printBill prints the parts of an amount, if there is one.
@@ -141,7 +142,8 @@ func (c *holdsListCmd) Run(ctx context.Context, t *term.Term) error {
 func printHolds(t *term.Term, page *engine.HoldPage) {
 	table := term.Table{Next: page.Next, Empty: "This holder has no holds.", Header: "HOLD\tEVENT\tSTATUS\tUNTIL\tAMOUNT\tSEATS"}
 	for _, h := range page.Items {
-		table.Add(h.HoldID, h.EventID, h.Status, h.ExpiresAt, values.MoneyText(&h.Amount), placesText(h.SeatIDs, h.Areas))
+		table.Add(h.HoldID, h.EventID, h.Status, t.Time(h.EventID, h.ExpiresAt), values.MoneyText(&h.Amount), placesText(h.SeatIDs, h.Areas))
+		t.Warn(h.Warnings)
 	}
 	table.Print(t)
 }

@@ -35,7 +35,7 @@ func (c *waitlistListCmd) Run(ctx context.Context, t *term.Term) error {
 func printWaitlist(t *term.Term, page *engine.WaitlistPage) {
 	table := term.Table{Next: page.Next, Empty: "The waiting list is empty.", Header: "JOINED\tENTRY\tHOLDER\tSEATS\tCATEGORY\tSTATUS\tUNTIL"}
 	for _, w := range page.Items {
-		table.Add(w.JoinedAt, w.EntryID, w.HolderID, w.Quantity, w.Category, w.Status, w.ExpiresAt)
+		table.Add(t.Time(w.EventID, w.JoinedAt), w.EntryID, w.HolderID, w.Quantity, w.Category, w.Status, t.Time(w.EventID, w.ExpiresAt))
 	}
 	table.Print(t)
 }
@@ -114,7 +114,7 @@ func printEntry(t *term.Term, w *engine.WaitlistEntry) {
 	case w.Ahead != nil:
 		t.Printf(", %d ahead", *w.Ahead)
 	case w.Status == engine.WaitOffered:
-		t.Printf(": %s until %s", w.HoldID, term.Time(w.ExpiresAt))
+		t.Printf(": %s until %s", w.HoldID, t.Time(w.EventID, w.ExpiresAt))
 	case w.BookingID != "":
 		t.Printf(": %s", w.BookingID)
 	}

@@ -68,7 +68,7 @@ func printSecret(t *term.Term, w *integration.Webhook) {
 	t.Printf("webhook_id  %s\nsecret      %s\n", w.WebhookID, w.Secret)
 	t.Notef("save this now: it cannot be shown again")
 	if !w.OldSecretExpiresAt.IsZero() {
-		t.Notef("messages are also signed with the previous secret until %s", w.OldSecretExpiresAt.Format(time.RFC3339))
+		t.Notef("messages are also signed with the previous secret until %s", term.Time(w.OldSecretExpiresAt))
 	}
 }
 
