@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
@@ -37,10 +38,10 @@ func (c *eventVouchersCmd) Run(ctx context.Context, t *term.Term) error {
 	if c.Limit != 0 {
 		query["limit"] = strconv.Itoa(c.Limit)
 	}
-	return client.Show(ctx, t, c, client.Get(query.On(vouchersPath(c.Event))), printVouchers)
+	return client.Show(ctx, t, c, client.Get(query.On(vouchersPath(c.Event))), c.print)
 }
 
-func printVouchers(t *term.Term, page *engine.VoucherPage) {
+func (c *eventVouchersCmd) print(t *term.Term, page *engine.VoucherPage) {
 	table := term.Table{Next: page.Next, Empty: "This event has no vouchers.", Header: "CODE\tDISCOUNT\tUSED\tOF"}
 	limited := slices.ContainsFunc(page.Items, func(v engine.VoucherUse) bool { return v.ValidUntil != "" || v.Tickets+v.TicketsPerUse > 0 })
 	if limited {
@@ -49,7 +50,8 @@ func printVouchers(t *term.Term, page *engine.VoucherPage) {
 	for _, v := range page.Items {
 		row := []any{v.Code, amountOrPercent(v.Amount, v.Percent), v.Used, orAny(v.Uses)}
 		if limited {
-			row = append(row, v.TicketsUsed, orAny(v.Tickets), orAny(v.TicketsPerUse), v.ValidUntil)
+			until, _ := time.Parse(time.RFC3339, v.ValidUntil) // zero without an end
+			row = append(row, v.TicketsUsed, orAny(v.Tickets), orAny(v.TicketsPerUse), t.Time(c.Event, until))
 		}
 		table.Add(row...)
 	}

@@ -64,11 +64,7 @@ func printLedger(t *term.Term, b *engine.Booking) {
 	text := func(amount int64) string { return engine.Money{Amount: amount, Currency: l.Currency}.String() }
 	table := term.Table{Header: "TIME\tTYPE\tREASON\tAMOUNT\tSTATE\tMETHOD\tSELLER\tPAID OUT BY"}
 	for _, e := range l.Entries {
-		at := ""
-		if !e.At.IsZero() {
-			at = term.Time(e.At)
-		}
-		table.Add(at, e.Type, e.Reason, text(e.Amount), e.State, e.Method, e.Seller, e.PaidOutBy)
+		table.Add(t.Time(b.EventID, e.At), e.Type, e.Reason, text(e.Amount), e.State, e.Method, e.Seller, e.PaidOutBy)
 	}
 	table.Print(t)
 	t.Field("paid", text(l.Paid))

@@ -28,7 +28,7 @@ func (c *resaleGiveBackCmd) Run(ctx context.Context, t *term.Term) error {
 	if err != nil {
 		return err
 	}
-	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/resale", body), printResale)
+	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/resale", body), resalePrinter(ctx, c.ServerFlag))
 }
 
 type resaleShowCmd struct {
@@ -38,7 +38,7 @@ type resaleShowCmd struct {
 
 // Run prints a line for each seat and place.
 func (c *resaleShowCmd) Run(ctx context.Context, t *term.Term) error {
-	return client.Show(ctx, t, c, client.Get(client.BookingPath(c.Booking)+"/resale"), printResale)
+	return client.Show(ctx, t, c, client.Get(client.BookingPath(c.Booking)+"/resale"), resalePrinter(ctx, c.ServerFlag))
 }
 
 type resaleTakeBackCmd struct {
@@ -51,14 +51,22 @@ type resaleTakeBackCmd struct {
 // Run takes the seats off sale.
 func (c *resaleTakeBackCmd) Run(ctx context.Context, t *term.Term) error {
 	which := client.Query{"seat_id": c.Seat, "area_id": c.Area}
-	return client.Show(ctx, t, c, client.Delete(which.On(client.BookingPath(c.Booking)+"/resale")), printResale)
+	return client.Show(ctx, t, c, client.Delete(which.On(client.BookingPath(c.Booking)+"/resale")), resalePrinter(ctx, c.ServerFlag))
 }
 
-// printResale prints what a booking has given back.
-func printResale(t *term.Term, r *engine.Resale) {
+// resalePrinter returns a function that prints what a booking has given back. It reads the booking for its event's time zone.
+func resalePrinter(ctx context.Context, server client.ServerFlag) func(*term.Term, *engine.Resale) {
+	return func(t *term.Term, r *engine.Resale) {
+		var b engine.Booking
+		_, _ = client.Send(ctx, server, client.Get(client.BookingPath(r.BookingID)), &b) // without it, times are in UTC
+		printResale(t, r, b.EventID)
+	}
+}
+
+func printResale(t *term.Term, r *engine.Resale, eventID string) {
 	table := term.Table{Empty: "This booking has no seats in resale.", Header: "SEAT\tSTATUS\tAMOUNT\tSINCE"}
 	for _, it := range r.Items {
-		table.Add(cmp.Or(it.SeatID, it.AreaID), it.Status, values.MoneyText(it.Amount), cmp.Or(term.Time(it.EndedAt), term.Time(it.GivenAt)))
+		table.Add(cmp.Or(it.SeatID, it.AreaID), it.Status, values.MoneyText(it.Amount), t.Time(eventID, cmp.Or(it.EndedAt, it.GivenAt)))
 	}
 	table.Print(t)
 }
