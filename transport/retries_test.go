@@ -47,7 +47,7 @@ var retriedWrites = []retriedWrite{
 	{"importBookings", "POST", "/v1/bookings/import", `{"items":[{"event_id":"{event}","seat_ids":["s16"],"order_reference":"1"}]}`, "items.0.booking_id"},
 	{"block", "POST", "/v1/events/{event}/seats", `{"seat_ids":["s1","s3","s5","s7","s9","s11","s13","s15","s17"],"action":"block"}`, "version"},
 	{"joinWaitlist", "POST", "/v1/events/{event}/waitlist", `{"holder_id":"cy","quantity":2,"category":"grey","adjacent":false}`, "entry_id"},
-	{"changeWaitlistEntry", "PATCH", "/v1/waitlist/{entry}", `{"voucher":"TEN"}`, "entry_id"},
+	{"changeWaitlistEntry", "PUT", "/v1/waitlist/{entry}/tickets", `{"voucher":"TEN"}`, "entry_id"},
 	{"addVouchers", "POST", "/v1/events/{event}/vouchers", `{"items":[{"percent":5}]}`, "made.0.code"},
 	{"withdrawVoucher", "DELETE", "/v1/events/{event}/vouchers/OLD", "", ""},
 	{"withdrawVouchers", "POST", "/v1/events/{event}/vouchers/withdraw", `{"items":[{"code":"OLD"}]}`, ""},
