@@ -150,11 +150,11 @@ func (a *attempt) setOrder(ctx context.Context, d *orders.Details) error {
 		}
 		h := Hold{EventID: ref.ID}
 		if info.Number != 0 && info.Bundle == 0 {
-			h.SeatIDs, _ = placesOf(ref, info.Seats)
+			h.SeatIDs, h.Areas = placesOf(ref, info.Seats)
 		} else if h, _, err = readHold(ctx, ref, a.cmd.Hold); err != nil {
 			return err
 		}
-		a.order, err = orders.Convert(ctx, a.e.catalog, d, seatsToName(h.EventID, h.SeatIDs, h.Items))
+		a.order, err = orders.Convert(ctx, a.e.catalog, d, seatsToName(HoldItem{EventID: h.EventID, SeatIDs: h.SeatIDs, Areas: h.Areas}, h.Items))
 		return err
 	})
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/billing"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
@@ -73,6 +74,8 @@ type Booking struct {
 	// Ledger has every payment and refund. It is nil if nothing has a price, and in the result of Book.
 	Ledger   *ledger.Ledger `json:"ledger,omitempty"`
 	Disputes []Dispute      `json:"disputes,omitempty"`
+	// Warnings has the event's rules that a change by staff has overridden. Only CancelBooking and MoveBooking set it.
+	Warnings []chart.Problem `json:"warnings,omitempty"`
 	OrderDetails
 }
 
@@ -109,20 +112,18 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 		} else if account = billing.AccountOf(v, n); forBuyer {
 			account.HideStaff()
 		}
-		if info.Bundle == 0 && (sold || b.Status == BookingBooked) {
-			b.Tickets, err = ticketsOf(v, n)
+		if info.Bundle == 0 {
+			err = b.addTickets(v, n, 0, &order.Order, sold || b.Status == BookingBooked)
 		}
 		return err
 	})
 	if err == nil && bundle.Number != 0 {
-		err = b.addParts(ctx, ref, &bundle, account)
-	}
-	if err == nil {
-		err = b.addOrder(ctx, ref.Catalog, &order)
+		err = b.addParts(ctx, ref, &bundle, &order.Order, account)
 	}
 	if err != nil {
 		return Booking{}, err
 	}
+	b.addOrder(ref.Catalog, &order)
 	if account != nil {
 		b.setMoney(account)
 		b.addDisputes(ref, n, account.Disputes)
@@ -161,18 +162,16 @@ var paymentStatus = map[inventory.MoneyState]PaymentStatus{
 }
 
 // addParts adds the items and tickets of all events to a multi-event booking. account is nil for a booking as it was sold.
-func (b *Booking) addParts(ctx context.Context, ref *catalog.Event, bundle *shard.BundleInfo, account *billing.Account) error {
+func (b *Booking) addParts(ctx context.Context, ref *catalog.Event, bundle *shard.BundleInfo, order *boxoffice.Order, account *billing.Account) error {
 	parts, err := records.Parts(ctx, ref, bundle)
 	if err != nil {
 		return err
 	}
-	for _, p := range parts {
+	for i, p := range parts {
 		b.Items = append(b.Items, holdItem(p))
-		if (account == nil || b.Status == BookingBooked) && p.Booking != 0 {
+		if p.Booking != 0 {
 			if err := txn.Local(ctx, p.Event, func(v txn.View) error {
-				own, err := ticketsOf(v, p.Booking)
-				b.Tickets = append(b.Tickets, own...)
-				return err
+				return b.addTickets(v, p.Booking, i, order, account == nil || b.Status == BookingBooked)
 			}); err != nil {
 				return err
 			}
@@ -223,46 +222,33 @@ func (e *Engine) PayOut(ctx context.Context, r PayoutRequest) (Booking, error) {
 // space is removed.
 type OrderDetails struct {
 	OrderReference string            `json:"order_reference,omitempty"` // the shop's order number, up to 128 bytes; need not be unique
-	Names          map[string]string `json:"names,omitempty"`           // attendee names by seat_id; up to 128 bytes each
+	Names          map[string]string `json:"names,omitempty"`           // by seat_id, or as pit#2 for the second place in an area, which responses name by its ticket_id; up to 128 bytes each
 	Email          string            `json:"email,omitempty"`           // up to 254 bytes
 	Metadata       map[string]any    `json:"metadata,omitempty"`        // up to 50 strings, numbers and bools, with keys of up to 64 bytes and values of up to 512
 }
 
-// seatsToName returns the seats of a hold or a booking that can have names, by event.
-func seatsToName(eventID string, seatIDs []string, items []HoldItem) []orders.Seats {
+// seatsToName returns the places of a hold that can have names, by event.
+func seatsToName(first HoldItem, items []HoldItem) []orders.Seats {
 	if len(items) == 0 {
-		return []orders.Seats{{EventID: eventID, SeatIDs: seatIDs}}
+		items = []HoldItem{first}
 	}
-	return convert(items, func(it HoldItem) orders.Seats { return orders.Seats{EventID: it.EventID, SeatIDs: it.SeatIDs} })
+	return convert(items, func(it HoldItem) orders.Seats {
+		s := orders.Seats{EventID: it.EventID, SeatIDs: it.SeatIDs}
+		if len(it.Areas) > 0 {
+			s.Areas = make(map[string]int)
+		}
+		for _, a := range it.Areas {
+			s.Areas[a.AreaID] += a.Quantity
+		}
+		return s
+	})
 }
 
-// addOrder adds to a booking what its shop has stored with it. Names of seats that the booking no longer has are left out.
-func (b *Booking) addOrder(ctx context.Context, c *catalog.Catalog, o *boxoffice.OrderInfo) error {
+// addOrder adds to a booking what its shop has stored with it. Names come with the tickets.
+func (b *Booking) addOrder(c *catalog.Catalog, o *boxoffice.OrderInfo) {
 	b.OrderReference, b.Email = o.Reference, o.Email
 	if b.Imported = o.Imported; o.Imported {
 		b.BookedAt = unixMilli(o.BookedAt)
-	}
-	seats := seatsToName(b.EventID, b.SeatIDs, b.Items)
-	for _, n := range o.Names {
-		if _, _, inArea := inventory.SplitCode(n.Seat); inArea || int(n.Part) >= len(seats) {
-			continue
-		}
-		it := &seats[n.Part]
-		ref, err := c.Event(ctx, it.EventID)
-		if err != nil {
-			return err
-		}
-		if id := ref.Chart.Seat(n.Seat).SeatID; slices.Contains(it.SeatIDs, id) {
-			if b.Names == nil {
-				b.Names = make(map[string]string)
-			}
-			b.Names[id] = n.Name
-			for i := range b.Tickets {
-				if t := &b.Tickets[i]; t.EventID == it.EventID && t.SeatID == id {
-					t.Name = n.Name
-				}
-			}
-		}
 	}
 	for _, f := range o.Free {
 		if b.Metadata == nil {
@@ -280,7 +266,6 @@ func (b *Booking) addOrder(ctx context.Context, c *catalog.Catalog, o *boxoffice
 			b.Metadata[f.Key] = json.Number(f.Value)
 		}
 	}
-	return nil
 }
 
 // BookingQuery selects bookings. All fields that are set must match, and at least one besides Status and Owed is required. Order

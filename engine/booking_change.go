@@ -1,134 +1,101 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/billing"
 	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/changes"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/orders"
+	"github.com/usherhq/usher/engine/internal/tickets"
 	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// CancelRequest cancels a booking or some of its seats. The seats become available again, and their price
-// is refunded.
+// CancelRequest cancels a booking or some of its tickets. Their seats become available again, and their price is refunded. If no
+// ticket is named, the whole booking is cancelled.
 type CancelRequest struct {
-	BookingID string
-	SeatIDs   []string      // seats still booked; without SeatIDs and Areas the whole booking is cancelled
-	Areas     []AreaRequest // how many places in each area
+	BookingID      string
+	SeatIDs        []string      // seats still booked
+	Areas          []AreaRequest // how many places in each area. Unused tickets go first, from the last one
+	IdempotencyKey string
+	TicketIDs      []string
+	Tickets        []TicketRequest // more places of areas, by ticket type; the empty type means tickets without one
+	// Override allows splitting a table that is sold whole. Booking.Warnings then says so.
+	Override bool
 	// Keep is how much of the refund is not made, such as a cancellation fee; KeepAll is all of it. No later cancellation
 	// refunds what is kept.
-	Keep           *Money
-	KeepAll        bool
-	IdempotencyKey string
+	Keep    *Money
+	KeepAll bool
 }
 
-func (r *CancelRequest) keeps() bool { return r.Keep != nil || r.KeepAll }
-
-// keepFields returns what the request adds to its fingerprint if it keeps money.
-func (r *CancelRequest) keepFields() []string {
-	if !r.keeps() {
-		return nil
-	}
-	return []string{fmt.Sprint("keep ", r.Keep, r.KeepAll)}
-}
-
-// CancelBooking cancels a booking or some of its seats: the seats become available again, and their price is refunded.
+// CancelBooking cancels a booking or some of its tickets: the seats become available again, and their price is refunded.
 // It waits up to 10 s for the provider; PaymentStatus says whether the refund is done. Cancelling a whole booking again
-// is not an error. Errors: *InvalidError (also for some of the seats of a multi-event booking, or of a table that is
-// sold as a whole), ErrUnknownBooking, ErrNotOfBooking, *UnknownSeatError, ErrUnknownArea. If the error comes after the
-// seats were freed, its outcome is OutcomeApplied.
+// is not an error. If the remaining tickets break a ticket rule, Booking.Warnings says so.
+//
+// Errors: *InvalidError (also for some of the seats of a multi-event booking, or of a table that is sold as a whole),
+// ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, *UnknownSeatError, ErrUnknownArea. If the error comes after the seats were
+// freed, its outcome is OutcomeApplied.
 func (e *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, error) {
-	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
+	named := &selection{r.BookingID, r.SeatIDs, r.Areas, r.TicketIDs, r.Tickets, r.Override}
+	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), named.check())
 	if err != nil {
 		return Booking{}, err
 	}
-	whole := len(r.SeatIDs)+len(r.Areas) == 0
-	if !whole {
-		if err := txn.Read(ctx, ref, func(v txn.View) error { return checkSingleEvent(v, n) }); err != nil {
-			return Booking{}, err
-		}
-	}
-	if r.keeps() { // the group must follow the rules that keep a journal
+	var keep []string
+	if r.Keep != nil || r.KeepAll { // the group must follow the rules that keep a journal
 		if err := e.replicas.AwaitVersion(ctx, shard.TicketsVersion, "cancellations that keep money"); err != nil {
 			return Booking{}, err
 		}
 		if err := e.replicas.Upgrade(ctx, ref.Group); err != nil {
 			return Booking{}, err
 		}
+		keep = []string{fmt.Sprint("keep ", r.Keep, r.KeepAll)}
 	}
-	fields, numbered := placeFields(r.BookingID, r.SeatIDs, r.Areas, r.keepFields()...)
-	return commit(ctx, txn.Op[Booking]{
-		Event: ref, Key: idempotencyKey(ctx, "cancel", r.IdempotencyKey), Fields: fields, NumberedFields: numbered,
-		Idempotent: whole, Optimistic: !whole || r.keeps(),
-		MaxTries: MaxSeatsPerHold, // each place may be cancelled by a request of its own, all at once
-		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-			codes, err := resolvePlaces(ref, r.SeatIDs, r.Areas)
-			cancel := &shard.CancelSeats{Event: ref.No, Booking: n, Seats: codes, Key: key}
-			if err != nil {
-				return nil, err
-			}
-			if whole {
-				return cancel, txn.Local(ctx, ref, func(v txn.View) (err error) {
-					cancel.Keep, err = billing.ToKeep(v, n, billing.WholeBooking, r.Keep, r.KeepAll)
-					return err
-				})
-			}
-			return txn.Get(ctx, ref, func(v txn.View) (command.Command, error) { return partialCancellation(v, cancel, &r) })
-		},
-		ReadBack: func(ref *catalog.Event, res *shard.Result) (Booking, error) {
-			e.bundles.TellOfBooking(ctx, ref.Group, ref.No, n)
-			return e.afterRefund(ctx, ref, n, res.Version)
-		},
-	})
+	op := txn.Op[Booking]{Event: ref, Key: idempotencyKey(ctx, "cancel", r.IdempotencyKey)}
+	op.Fields, op.NumberedFields = named.fields(keep...)
+	change := &changes.Request{Action: boxoffice.ActionCancel, Booking: n, Override: r.Override, Keep: r.Keep, KeepAll: r.KeepAll}
+	op.ReadBack = func(ref *catalog.Event, res *shard.Result) (Booking, error) {
+		e.bundles.TellOfBooking(ctx, ref.Group, ref.No, n)
+		return e.afterChange(ctx, ref, change, res.Version)
+	}
+	if !named.isEmpty() {
+		return changeTickets(ctx, e, change, named, op)
+	}
+	op.Idempotent, op.Optimistic = true, keep != nil
+	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+		whole := &shard.CancelSeats{Event: ref.No, Booking: n, Key: key}
+		return whole, txn.Local(ctx, ref, func(v txn.View) (err error) {
+			whole.Keep, err = billing.ToKeep(v, n, billing.WholeBooking, r.Keep, r.KeepAll)
+			return err
+		})
+	}
+	return commit(ctx, op)
 }
 
-// checkSingleEvent rejects the partial cancellation of a booking over several events.
-func checkSingleEvent(v txn.View, booking uint32) error {
-	switch {
-	case !v.Seats().BookingIsShown(v.No, booking):
-		return ErrUnknownBooking
-	case v.Inventory().Booking(booking).Bundle != 0:
-		return input.Invalid("seat_ids", "cannot be used: a booking over several events can only be cancelled as a whole")
-	}
-	return nil
-}
-
-// partialCancellation checks the cancellation of some places, and adds their refund.
-func partialCancellation(v txn.View, cancel *shard.CancelSeats, r *CancelRequest) (command.Command, error) {
-	ev, n := v.Inventory(), cancel.Booking
-	if err := v.CheckWholeTables("seat_ids", ev, cancel.Seats, func(seat uint32) bool { return slices.Contains(ev.BookingSeats(n), seat) }); err != nil {
-		return nil, err
-	}
-	paid, err := billing.PaidPlaces(v, n)
-	if cancel.Refund = billing.Refund(paid, cancel.Seats); err == nil && r.keeps() {
-		refund := cancel.Refund
-		if slices.Equal(cancel.Seats, ev.BookingSeats(n)) && !v.Office.Resells(v.No, n) {
-			refund = billing.WholeBooking
-		}
-		cancel.Keep, err = billing.ToKeep(v, n, refund, r.Keep, r.KeepAll)
-		cancel.Refund = max(cancel.Refund-cancel.Keep, 0)
-	} else if len(r.Areas) > 0 && billing.DifferInArea(paid) {
-		return &boxoffice.CancelPlaces{Cancel: *cancel, Has: boxoffice.SeatsOf(paid)}, err // the refund depends on which places are left
-	}
-	return cancel, err
-}
-
-// afterRefund returns a booking once the provider has completed a change's refunds, or has timed out.
-func (e *Engine) afterRefund(ctx context.Context, ref *catalog.Event, n uint32, version uint64) (Booking, error) {
-	if err := e.payments.AwaitRefund(ctx, ref, n); err != nil {
+// afterChange returns a booking once the provider has completed a change's refunds, or has timed out.
+func (e *Engine) afterChange(ctx context.Context, ref *catalog.Event, r *changes.Request, version uint64) (Booking, error) {
+	if err := e.payments.AwaitRefund(ctx, ref, r.Booking); err != nil {
 		return Booking{}, err
 	}
-	b, err := readBooking(ctx, ref, n, txn.Fresh, false)
-	b.Version = version
+	b, err := readBooking(ctx, ref, r.Booking, txn.Fresh, false)
+	if b.Version = version; err == nil {
+		b.Warnings, err = overridden(ctx, ref, r)
+	}
 	return b, err
 }
 
@@ -137,7 +104,7 @@ type BookingChange struct {
 	BookingID      string
 	OrderReference *string           // empty: remove it
 	Email          *string           // likewise
-	Names          map[string]string // by seat_id; an empty name is removed
+	Names          map[string]string // as in OrderDetails, or by ticket_id; an empty name is removed
 	NoNames        bool              // remove all existing names first
 	Metadata       map[string]any    // a field with the value nil is removed
 	NoMetadata     bool              // remove all existing metadata first
@@ -167,9 +134,9 @@ func (e *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking, e
 	return commit(ctx, txn.Op[Booking]{
 		Event: ref, Key: idempotencyKey(ctx, "change order", r.IdempotencyKey), Fields: []string{string(request)},
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-			b, err := readBooking(ctx, ref, n, txn.Fresh, false)
+			nameable, err := tickets.Nameable(ctx, ref, n)
 			if cmd.Key = key; err == nil {
-				c.Order, err = orders.Convert(ctx, e.catalog, &d, seatsToName(b.EventID, b.SeatIDs, b.Items))
+				c.Order, err = orders.Convert(ctx, e.catalog, &d, nameable)
 			}
 			return cmd, err
 		},
@@ -185,4 +152,104 @@ func (e *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking, e
 			return b, err
 		},
 	})
+}
+
+// changeTickets commits a change of a booking's tickets: see package changes. op has the event, the key and the read-back. named
+// is nil for a request that names its tickets itself.
+func changeTickets[T any](ctx context.Context, e *Engine, r *changes.Request, named *selection, op txn.Op[T]) (T, error) {
+	r.Buyer = buyerOf(identityFrom(ctx)) != ""
+	op.Optimistic, op.MaxTries = true, MaxSeatsPerHold // each ticket may be changed by a request of its own, all at once
+	op.Rejected = func(ref *catalog.Event, res *shard.Result) error { return checkedInError(ctx, ref, res) }
+	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+		if named != nil {
+			if err := named.resolve(ref, r); err != nil {
+				return nil, err
+			}
+		}
+		return e.planChange(ctx, ref, r, key)
+	}
+	return commit(ctx, op)
+}
+
+// planChange returns the command for a change, once it is known that its payment can be made.
+func (e *Engine) planChange(ctx context.Context, ref *catalog.Event, r *changes.Request, key inventory.Key) (command.Command, error) {
+	r.Mixed = !e.replicas.Supports(raftfsm.TicketsVersion)
+	var rejected shard.Result
+	plan, err := txn.Get(ctx, ref, func(v txn.View) (*changes.Planned, error) {
+		ref = v.Event
+		plan, err := changes.Plan(v, r, key)
+		missing, broken := errors.AsType[*pricing.Missing](err)
+		switch {
+		case broken:
+			err = &TicketsMissingError{v.ID, missing.Type, missing.Rule}
+		case errors.Is(err, ErrEventCancelled):
+			err = &EventCancelledError{EventID: v.ID, Reason: v.Office.Cancellation(v.No).Reason}
+		case err == nil && plan.Payment.Amount > 0 && len(r.Payment.Method) == 0:
+			rejected.Err = v.Office.RefuseChange(v.Now, &plan.ChangeTickets, &rejected)
+		}
+		return plan, err
+	})
+	switch {
+	case err != nil:
+		return nil, err
+	case plan.Payment.Amount == 0:
+		return plan.Command, nil
+	case rejected.Err != nil: // taken seats are a more useful error than the missing payment
+		return nil, rejection(ref, &rejected, nil)
+	case len(r.Payment.Method) == 0:
+		return nil, &PaymentRequiredError{Money{Amount: plan.Payment.Amount, Currency: ref.Prices.Currency}}
+	}
+	return plan.Command, e.payments.Check(identityFrom(ctx), string(r.Payment.Method), r.Payment.Options)
+}
+
+// overridden returns the warnings for a change that was made.
+func overridden(ctx context.Context, ref *catalog.Event, r *changes.Request) ([]chart.Problem, error) {
+	return txn.Get(ctx, ref, func(v txn.View) ([]chart.Problem, error) { return changes.Warnings(v, r) })
+}
+
+// selection names tickets of a booking, as CancelRequest does.
+type selection struct {
+	bookingID string
+	seatIDs   []string
+	areas     []AreaRequest
+	ticketIDs []string
+	typed     []TicketRequest
+	override  bool
+}
+
+func (s *selection) isEmpty() bool {
+	return len(s.seatIDs)+len(s.areas)+len(s.ticketIDs)+len(s.typed) == 0
+}
+
+// check validates what does not depend on the event.
+func (s *selection) check() error {
+	if len(s.ticketIDs) > MaxSeatsPerHold || len(s.typed) > MaxSeatsPerHold {
+		return input.Invalid("ticket_ids", "at most %d are allowed", MaxSeatsPerHold)
+	}
+	if slices.ContainsFunc(s.typed, func(t TicketRequest) bool { return t.AreaID == "" || t.SeatID != "" || t.Count < 0 }) {
+		return input.Invalid("ticket_types", "must name an area, and a number of its tickets")
+	}
+	return nil
+}
+
+// resolve writes the selection to a request.
+func (s *selection) resolve(ref *catalog.Event, r *changes.Request) (err error) {
+	r.TicketIDs = s.ticketIDs
+	r.Typed = convert(s.typed, func(t TicketRequest) changes.Typed {
+		return changes.Typed{AreaID: t.AreaID, Type: strings.TrimSpace(t.Type), Count: cmp.Or(t.Count, 1)}
+	})
+	r.Places, err = resolvePlaces(ref, s.seatIDs, s.areas)
+	return err
+}
+
+// fields returns txn.Op's Fields and NumberedFields for the request, which has more of them.
+func (s *selection) fields(more ...string) ([]string, func(*catalog.Event) ([]string, error)) {
+	more = append(more, slices.Sorted(slices.Values(s.ticketIDs))...)
+	for _, t := range s.typed {
+		more = append(more, "type", t.AreaID, t.Type, strconv.Itoa(t.Count))
+	}
+	if s.override {
+		more = append(more, "override")
+	}
+	return placeFields(s.bookingID, s.seatIDs, s.areas, more...)
 }

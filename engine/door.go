@@ -11,7 +11,6 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/usherhq/usher/engine/internal/billing"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/records"
@@ -27,7 +26,7 @@ import (
 // Errors at the door.
 var (
 	ErrAlreadyCheckedIn = boxoffice.ErrAlreadyCheckedIn // *CheckedInError says when and where
-	ErrTicketEnded      = boxoffice.ErrTicketEnded      // its booking no longer has the seat or place
+	ErrTicketEnded      = boxoffice.ErrTicketEnded      // it was cancelled or given back, or another id has replaced this one
 	ErrUnknownCheckin   = boxoffice.ErrUnknownCheckin
 	// ErrTicketInvalid means that the text is neither a signed ticket nor a ticket id, or that this server did not issue
 	// it.
@@ -56,7 +55,8 @@ type CheckinRequest struct {
 	Door   string // up to 64 characters; may be empty
 	// EventID, if set, is the event that the door admits to. Tickets for other events are rejected.
 	EventID string
-	// ScannedAt is the time of an earlier offline scan. The zero time means now.
+	// ScannedAt is the time of an earlier offline scan. The zero time means now. If the ticket has got another id since the door's
+	// list was made, such a scan counts for that id, unless the ticket had been reissued before the scan.
 	ScannedAt time.Time
 	// IdempotencyKey makes it safe to retry the request. Without one, a retry is rejected because the ticket is already
 	// checked in.
@@ -126,7 +126,7 @@ func checkOtherEvents(ctx context.Context, ref *catalog.Event, t boxoffice.Ticke
 		return err
 	}
 	return txn.Local(ctx, ref, func(v txn.View) error {
-		if in, used := v.Office.CheckinOf(t); used && in.Once == once || v.Office.RefuseTicket(t) != nil {
+		if v.Office.HasCheckinWith(v.No, once) || v.Office.IsCancelled(v.No) { // the log has a more specific response
 			return nil
 		}
 		return ErrTicketEnded
@@ -180,7 +180,7 @@ func checkinOf(v txn.View, n uint32) (out Checkin, err error) {
 		CheckinID: v.Ciphers.Checkin(v.Group, v.No, n, c.Ticket.Booking, c.At), BookingID: v.BookingID(c.Ticket.Booking),
 		Door: c.Door, CheckedInAt: unixMilli(c.At), UndoneAt: optionalTime(c.Undone),
 	}
-	out.Ticket, err = ticketAtDoor(v, c.Ticket)
+	out.Ticket, err = ticketWithCode(v, c.Ticket)
 	return out, err
 }
 
@@ -246,21 +246,15 @@ func (e *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
 	page, err := read(ctx, e, catalog.EventID(q.EventID), func(v txn.View, _ uint32) (GuestPage, error) {
 		found, next, err := e.doorLists.List(v, q.Sections, q.After, q.Limit)
 		page := GuestPage{Items: make([]Guest, len(found)), Next: next}
-		paid := make(map[uint32][]boxoffice.Place) // by booking
-		for i, t := range found {
-			places, known := paid[t.Booking]
-			if !known {
-				if places, err = billing.PaidPlaces(v, t.Booking); err != nil {
-					break
-				}
-				if paid[t.Booking] = places; v.Inventory().Booking(t.Booking).Bundle != 0 {
-					bundled[v.BookingID(t.Booking)] = records.Ref{Event: v.Event, Number: t.Booking}
-				}
+		for i := range found {
+			t := &found[i]
+			if v.Inventory().Booking(t.Booking).Bundle != 0 {
+				bundled[v.BookingID(t.Booking)] = records.Ref{Event: v.Event, Number: t.Booking}
 			}
-			in, _ := v.Office.CheckinOf(t)
+			in, _ := v.Office.CheckinOf(boxoffice.TicketRef{Event: v.No, Booking: t.Booking, Code: t.Key})
 			page.Items[i] = Guest{
-				Ticket: ticketAmong(v, t, places), BookingID: v.BookingID(t.Booking), Door: in.Door,
-				HolderID: string(v.Inventory().BookingHolder(t.Booking)), OrderReference: v.Office.Order(t.Event, t.Booking).Reference,
+				Ticket: ticketAtDoor(v, t.Booking, &t.Ticket), BookingID: v.BookingID(t.Booking), Door: in.Door,
+				HolderID: string(v.Inventory().BookingHolder(t.Booking)), OrderReference: v.Office.Order(v.No, t.Booking).Reference,
 			}
 		}
 		return page, err

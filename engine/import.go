@@ -195,7 +195,7 @@ func (m *importer) prepare(ctx context.Context, i int, it *ImportItem) (*catalog
 		return nil, nil, err
 	}
 	b := &boxoffice.ImportedBooking{Import: shard.Import{Seats: seats}, BookedAt: it.BookedAt.UnixMilli()}
-	if b.Order, err = orders.Convert(ctx, m.e.catalog, (*orders.Details)(&it.OrderDetails), seatsToName(ref.ID, it.SeatIDs, nil)); err != nil {
+	if b.Order, err = orders.Convert(ctx, m.e.catalog, (*orders.Details)(&it.OrderDetails), seatsToName(HoldItem{EventID: ref.ID, SeatIDs: it.SeatIDs}, nil)); err != nil {
 		return nil, nil, err
 	}
 	if b.Order.Reference == "" {

@@ -10,13 +10,11 @@ import (
 	"strconv"
 
 	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/moves"
+	"github.com/usherhq/usher/engine/internal/changes"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/txn"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/shard/inventory"
 )
 
 // Errors of moves.
@@ -35,16 +33,21 @@ func (e *PaymentRequiredError) Error() string {
 // Is makes errors.Is(err, ErrPaymentRequired) true.
 func (e *PaymentRequiredError) Is(target error) bool { return target == ErrPaymentRequired }
 
-// MoveRequest replaces some or all of a booking's seats.
+// MoveRequest gives tickets of a booking other seats, other types, or both.
 type MoveRequest struct {
 	BookingID string
-	Seats     map[string]string // maps each old seat_id to its replacement. An area_id on either side means one place in that area
-	Areas     []AreaMove        // more places of areas
-	// PaymentMethod and PaymentOptions pay the difference, as in BookRequest. They are not used if the new seats cost no more.
+	// Seats maps each old seat_id, or a ticket_id, to the new seat. An area_id on either side means one place in that area.
+	Seats map[string]string
+	Areas []AreaMove // more places of areas. Unused tickets go first, from the last one
+	// PaymentMethod and PaymentOptions pay the difference, as in BookRequest. They are not used if the tickets cost no more.
 	PaymentMethod  string
 	PaymentOptions json.RawMessage
 	Seller         string // who takes that payment, as in BookRequest
 	IdempotencyKey string
+	// TicketTypes has the new types of tickets, by old seat_id or by ticket_id. The empty type means none.
+	TicketTypes map[string]string
+	// Override allows splitting a table that is sold whole. Booking.Warnings then says so.
+	Override bool
 }
 
 // AreaMove moves places of a booking from one area to another.
@@ -54,16 +57,15 @@ type AreaMove struct {
 	Quantity int    `json:"quantity"`
 }
 
-// MoveBooking moves a booking to other seats, atomically. The booking keeps its old seats until the move succeeds. A
-// new seat costs its current price, minus any voucher discount on the old one. The buyer pays the difference from what
-// the old seat cost, or is refunded it. If both seats have the same current price, nothing is charged or refunded.
-// Ticket types, names and check-ins carry over to the new seats. Per-holder limits, the orphan policy and the sale
-// period do not apply.
+// MoveBooking gives tickets other seats or types, atomically. The booking keeps its old tickets until the move succeeds. The
+// changed ones get new ids, and keep their names and check-ins. They cost what they would have cost if they had been bought that
+// way: at the prices, with the fees and with the voucher of the sale. The buyer pays the difference, or is refunded it. The
+// orphan policy and the sale period do not apply. If the tickets then break a ticket rule, Booking.Warnings says so.
 //
 // Errors: *SeatsUnavailableError; *PaymentRequiredError if the new seats cost more and the request has no payment;
 // *PaymentDeclinedError, *PaymentFailedError and *PaymentPendingError as in Book (retry the request with its
 // idempotency key for the result of a pending one); ErrPaymentOpen while another move of the booking is being paid;
-// ErrHoldExpired if the payment took too long; ErrBookingChanged; ErrNotOfBooking; ErrUnknownBooking; *UnknownSeatError; *InvalidError, also for a multi-event
+// ErrHoldExpired if the payment took too long; ErrBookingChanged; ErrNotOfBooking; ErrTicketEnded; ErrUnknownBooking; *UnknownSeatError; *InvalidError, also for a multi-event
 // booking, and for a part of a table that is sold as a whole; ErrEventCancelled; idempotency and consensus errors.
 // See ErrRemembered for payments that the caller has taken itself.
 func (e *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, error) {
@@ -71,23 +73,19 @@ func (e *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, error
 	if err != nil {
 		return Booking{}, err
 	}
-	res, err := commit(ctx, txn.Op[shard.Result]{
-		Event: ref, Key: idempotencyKey(ctx, "move", r.IdempotencyKey), Fields: r.fields(), Optimistic: true,
-		Prepaid: e.payments.Prepaid(identityFrom(ctx), r.PaymentMethod, r.PaymentOptions),
-		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-			cmd := &boxoffice.MoveBooking{Event: ref.No, Booking: n, Key: key}
-			return cmd, e.planMove(ctx, ref, &r, cmd)
-		},
-		Rejected: func(ref *catalog.Event, res *shard.Result) error {
-			if res.Err != ErrNotOfBooking {
-				return nil
-			}
-			state, err := txn.Cause(ctx, ref, func(v txn.View) (inventory.BookingState, error) { return v.Inventory().Booking(n).State, nil })
-			if state == inventory.BookingCancelled {
-				return boxoffice.ErrBookingCancelled
-			}
-			return err
-		},
+	change := &changes.Request{
+		Action: boxoffice.ActionExchange, Booking: n, Seats: r.Seats, Types: r.TicketTypes, Override: r.Override,
+		Areas:   convert(r.Areas, func(a AreaMove) changes.AreaMove { return changes.AreaMove(a) }),
+		Payment: boxoffice.Payment{Method: []byte(r.PaymentMethod), Options: r.PaymentOptions, Grace: e.cfg.PaymentGrace.Milliseconds()},
+	}
+	if r.PaymentMethod != "" {
+		if change.Payment.Seller, err = e.payments.Seller(identityFrom(ctx), "seller", r.Seller); err != nil {
+			return Booking{}, err
+		}
+	}
+	res, err := changeTickets(ctx, e, change, nil, txn.Op[shard.Result]{
+		Event: ref, Key: idempotencyKey(ctx, "move", r.IdempotencyKey), Fields: r.fields(),
+		Prepaid:  e.payments.Prepaid(identityFrom(ctx), r.PaymentMethod, r.PaymentOptions),
 		ReadBack: func(_ *catalog.Event, res *shard.Result) (shard.Result, error) { return *res, nil },
 	})
 	if move := res.PendingMove(); err == nil && move != 0 {
@@ -96,40 +94,8 @@ func (e *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, error
 	if err != nil {
 		return Booking{}, err
 	}
-	b, err := e.afterRefund(ctx, ref, n, res.Version)
+	b, err := e.afterChange(ctx, ref, change, res.Version)
 	return b, replicas.Applied(err)
-}
-
-// planMove fills in the command of a move, with the payment of the difference.
-func (e *Engine) planMove(ctx context.Context, ref *catalog.Event, r *MoveRequest, cmd *boxoffice.MoveBooking) error {
-	var rejected shard.Result
-	request := moves.Request{Seats: r.Seats, Areas: convert(r.Areas, func(a AreaMove) moves.Area { return moves.Area(a) })}
-	err := txn.Local(ctx, ref, func(v txn.View) error {
-		ref, cmd.Settings = v.Event, v.Version
-		err := moves.Plan(v, &request, cmd)
-		if errors.Is(err, ErrEventCancelled) {
-			return &EventCancelledError{EventID: v.ID, Reason: v.Office.Cancellation(v.No).Reason}
-		}
-		if err == nil && cmd.Pay > 0 && r.PaymentMethod == "" {
-			rejected.Err = v.Office.RefuseMove(v.Now, cmd, &rejected)
-		}
-		return err
-	})
-	switch {
-	case err != nil || cmd.Pay == 0:
-		return err
-	case rejected.Err != nil: // taken seats are a more useful error than the missing payment
-		return rejection(ref, &rejected, nil)
-	case r.PaymentMethod == "":
-		return &PaymentRequiredError{Money{Amount: cmd.Pay, Currency: ref.Prices.Currency}}
-	}
-	copy(cmd.Currency[:], ref.Prices.Currency)
-	cmd.Method, cmd.Options = []byte(r.PaymentMethod), r.PaymentOptions
-	if cmd.Seller, err = e.payments.Seller(identityFrom(ctx), "seller", r.Seller); err != nil {
-		return err
-	}
-	cmd.Grace, cmd.TTL = e.cfg.PaymentGrace.Milliseconds(), int64(ref.Settings.HoldSeconds)*1000
-	return e.payments.Check(CallerFrom(ctx).Identity, r.PaymentMethod, r.PaymentOptions)
 }
 
 // awaitMovePayment waits until this node's replica knows how a move ended that had to be paid. It returns nil if the move
@@ -171,8 +137,14 @@ func (r *MoveRequest) fields() []string {
 	for _, a := range r.Areas {
 		out = append(out, a.AreaID, a.ToAreaID, strconv.Itoa(a.Quantity))
 	}
+	for _, id := range slices.Sorted(maps.Keys(r.TicketTypes)) {
+		out = append(out, "type", id, r.TicketTypes[id])
+	}
 	if r.Seller != "" {
 		out = append(out, "seller "+r.Seller)
+	}
+	if r.Override {
+		out = append(out, "override")
 	}
 	return out
 }

@@ -9,11 +9,15 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/billing"
 	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/changes"
+	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/ticketcode"
 	"github.com/usherhq/usher/engine/internal/tickets"
 	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/ticket"
 )
 
 // Ticket admits to one seat of a booking, or to one place in an area. Shops print it.
@@ -54,66 +58,79 @@ type TicketKey struct {
 	Use       string `json:"use"` // sig
 }
 
-// ticketsOf returns the tickets of one event's booking, without their names.
-func ticketsOf(v txn.View, booking uint32) ([]Ticket, error) {
-	places, err := billing.PaidPlaces(v, booking)
-	if err != nil {
-		return nil, err
+// addTickets adds the tickets of one event to a booking, unless listed is false, and their names. part is the event's place in a
+// booking over several events.
+func (b *Booking) addTickets(v txn.View, booking uint32, part int, order *boxoffice.Order, listed bool) error {
+	if !listed && len(order.Names) == 0 {
+		return nil
 	}
-	b := v.Office.Seats().Event(v.No).Booking(booking)
-	list, err := v.PricesAt(b.Hold)
+	all, err := billing.Tickets(v, booking)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	currency := list.Currency
-	if b.Money == inventory.MoneyElsewhere {
-		if currency = ""; slices.ContainsFunc(places, func(p boxoffice.Place) bool { return p.Amount > 0 }) {
-			currency = strings.TrimRight(string(b.Currency[:]), "\x00")
+	record := v.Inventory().Booking(booking)
+	list, err := v.PricesAt(record.Hold)
+	if err != nil {
+		return err
+	}
+	valid, currency := all.List.Valid(), list.Currency
+	if record.Money == inventory.MoneyElsewhere {
+		if currency = ""; slices.ContainsFunc(valid, func(t ticket.Ticket) bool { return t.Amount > 0 }) {
+			currency = cmp.Or(strings.TrimRight(string(record.Currency[:]), "\x00"), list.Currency)
 		}
 	}
-	out := make([]Ticket, len(places))
-	for i, p := range places {
-		out[i] = ticketOf(v, boxoffice.TicketRef{Event: v.No, Booking: booking, Code: p.Seat})
-		if out[i].TicketType = p.Type; currency != "" {
-			out[i].Price = &Money{Amount: p.Amount, Currency: currency}
+	if listed {
+		b.Tickets = slices.Grow(b.Tickets, len(valid))
+	}
+	for i := range valid {
+		t := ticketOf(v, booking, &valid[i])
+		if currency != "" {
+			t.Price = &Money{Amount: valid[i].Amount, Currency: currency}
+		}
+		if t.Name = order.NameOn(part, valid[i].Key); t.Name != "" {
+			if b.Names == nil {
+				b.Names = make(map[string]string)
+			}
+			b.Names[cmp.Or(t.SeatID, t.TicketID)] = t.Name
+		}
+		if listed {
+			b.Tickets = append(b.Tickets, t)
 		}
 	}
-	return out, nil
+	return nil
 }
 
-// ticketOf returns a ticket without its type, name and price.
-func ticketOf(v txn.View, t boxoffice.TicketRef) Ticket {
-	out := Ticket{TicketID: v.Ciphers.Ticket(v.Group, v.No, t.Booking, t.Code), EventID: v.ID}
-	if no, _, inArea := inventory.SplitCode(t.Code); inArea {
+// ticketOf returns a ticket without its name and price.
+func ticketOf(v txn.View, booking uint32, t *ticket.Ticket) Ticket {
+	out := Ticket{TicketID: v.Ciphers.Ticket(v.Group, v.No, booking, t.Code), EventID: v.ID, TicketType: t.Type}
+	if no, _, inArea := inventory.SplitCode(t.Seat); inArea {
 		a := &v.Chart.Areas()[no]
 		out.AreaID, out.Category = a.AreaID, a.Category
 	} else {
-		s := v.Chart.Seat(t.Code)
-		out.SeatID, out.Section, out.Row, out.Number, out.Category = s.SeatID, v.Chart.Section(t.Code), v.Chart.Row(t.Code), s.Number, s.Category
+		s := v.Chart.Seat(t.Seat)
+		out.SeatID, out.Section, out.Row, out.Number, out.Category = s.SeatID, v.Chart.Section(t.Seat), v.Chart.Row(t.Seat), s.Number, s.Category
 	}
-	if c, in := v.Office.CheckinOf(t); in {
+	if c, in := v.Office.CheckinOf(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: t.Key}); in {
 		out.CheckedInAt = new(unixMilli(c.At))
 	}
 	return out
 }
 
 // ticketAtDoor returns a ticket with what the staff at a door checks: its type and its name.
-func ticketAtDoor(v txn.View, t boxoffice.TicketRef) (Ticket, error) {
-	places, err := billing.PaidPlaces(v, t.Booking)
-	if err != nil {
-		return Ticket{}, err
-	}
-	return ticketAmong(v, t, places), nil
+func ticketAtDoor(v txn.View, booking uint32, t *ticket.Ticket) Ticket {
+	out := ticketOf(v, booking, t)
+	out.Name = v.Office.NameOn(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: t.Key})
+	return out
 }
 
-// ticketAmong is ticketAtDoor for a caller that has the places of the ticket's booking.
-func ticketAmong(v txn.View, t boxoffice.TicketRef, places []boxoffice.Place) Ticket {
-	out := ticketOf(v, t)
-	if i, ok := slices.BinarySearchFunc(places, t.Code, func(p boxoffice.Place, code uint32) int { return cmp.Compare(p.Seat, code) }); ok {
-		out.TicketType = places[i].Type
+// ticketWithCode is ticketAtDoor for the ticket that has or had a code.
+func ticketWithCode(v txn.View, ref boxoffice.TicketRef) (Ticket, error) {
+	all, err := billing.Tickets(v, ref.Booking)
+	t := ticket.Sold(ref.Code) // if it ended before the booking's tickets were listed
+	if i := all.List.Find(ref.Code); i >= 0 {
+		t = all.List[i]
 	}
-	out.Name = v.Office.NameOn(t)
-	return out
+	return ticketAtDoor(v, ref.Booking, &t), err
 }
 
 // TicketKeys returns the public keys that verify an event's signed tickets. They never change. Errors: ErrUnknownEvent,
@@ -155,6 +172,50 @@ func (e *Engine) sign(ctx context.Context, list []Ticket) ([]SignedTicket, error
 	return out, nil
 }
 
+// ReissueRequest names tickets of a booking that get new ids. If none are given, it means all of them.
+type ReissueRequest struct {
+	BookingID      string
+	TicketIDs      []string
+	IdempotencyKey string
+}
+
+// ReissueTickets gives tickets new ids and codes, and ends the old ones: a phone was lost, or a ticket has a new owner. Seats, names
+// and check-ins stay. The events of a multi-event booking are changed one after the other, so retry after an error.
+//
+// Errors: ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, ErrEventCancelled, ErrPaymentOpen while a move of the booking is being
+// paid, *InvalidError, idempotency errors, and consensus errors.
+func (e *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Booking, error) {
+	named := selection{bookingID: r.BookingID, ticketIDs: r.TicketIDs}
+	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), named.check())
+	if err != nil {
+		return Booking{}, err
+	}
+	parts, err := tickets.ByPart(ctx, ref, n, r.TicketIDs)
+	if err != nil {
+		return Booking{}, err
+	}
+	var version uint64
+	for i, p := range parts {
+		change := &changes.Request{Action: boxoffice.ActionReissue, Booking: p.Booking, TicketIDs: p.TicketIDs}
+		changed, err := changeTickets(ctx, e, change, nil, txn.Op[uint64]{
+			Event: p.Event, Key: idempotencyKey(ctx, "reissue", r.IdempotencyKey),
+			Fields:   append([]string{r.BookingID}, slices.Sorted(slices.Values(r.TicketIDs))...),
+			ReadBack: func(_ *catalog.Event, res *shard.Result) (uint64, error) { return res.Version, nil },
+		})
+		switch {
+		case err != nil && i > 0:
+			return Booking{}, replicas.Applied(err)
+		case err != nil:
+			return Booking{}, err
+		case p.Event.ID == ref.ID:
+			version = changed
+		}
+	}
+	b, err := readBooking(ctx, ref, n, txn.AsIs, false)
+	b.Version = version
+	return b, replicas.Applied(err)
+}
+
 // TicketByText returns the ticket that a signed text or a ticket's id names. Errors: ErrTicketInvalid, ErrTicketEnded,
 // ErrEventCancelled, read errors.
 func (e *Engine) TicketByText(ctx context.Context, text string) (SignedTicket, error) {
@@ -165,7 +226,7 @@ func (e *Engine) TicketByText(ctx context.Context, text string) (SignedTicket, e
 		if err := v.Office.RefuseTicket(t); err != nil {
 			return Ticket{}, err
 		}
-		return ticketAtDoor(v, t)
+		return ticketWithCode(v, t)
 	})
 	if err == nil {
 		err = checkOtherEvents(ctx, ref, t, [16]byte{})

@@ -1,6 +1,8 @@
 package shard
 
 import (
+	"cmp"
+
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/journal"
@@ -113,7 +115,7 @@ func (s *State) seatsKept(e *inventory.Event, c *CancelSeats) ([]uint32, error) 
 	if r.Bundle != 0 || c.Refund < 0 {
 		return nil, inventory.ErrBadRequest
 	}
-	if err := e.CheckSeats(c.Seats, seating.MaxSeatsPerHold); err != nil {
+	if err := cmp.Or(e.CheckSeats(c.Seats, seating.MaxSeatsPerHold), s.office.RefusePositional(c.Event, c.Booking)); err != nil {
 		return nil, err
 	}
 	left, ok := inventory.Without(e.BookingSeats(c.Booking), c.Seats)

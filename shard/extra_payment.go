@@ -27,7 +27,7 @@ func (s *State) PaidFor(event, booking uint32) uint32 { return s.office.PaidFor(
 // ExtraPayments returns the extra payments for the seats of a booking, the oldest first. Read-only.
 func (s *State) ExtraPayments(event, booking uint32) (paid []uint32) {
 	for _, n := range s.office.PaymentsOf(event, booking) {
-		if len(s.at(event).BookingSeats(n)) == 0 { // otherwise the booking was not moved, or not yet
+		if len(s.at(event).BookingSeats(n)) == 0 && !s.office.IsUnspent(event, booking, n) { // otherwise the booking was not moved, or not yet
 			paid = append(paid, n)
 		}
 	}
@@ -59,7 +59,7 @@ func (s *State) TakeFollowed() (n uint32, ok bool) {
 	return n, true
 }
 
-// HoldAndPay grants seats to a holder and begins the checkout that pays for them. The hold ends ttl + c.Grace from now,
+// HoldAndPay grants seats, which may be none, to a holder and begins the checkout that pays for them. The hold ends ttl + c.Grace from now,
 // at the end of its life, or as soon as its payment fails. out.Number is the checkout. The caller has ended expired holds, and
 // checked that the seats are available.
 func (s *State) HoldAndPay(now int64, c *Pay, seats []uint32, holder []byte, ttl int64, out *Result) {

@@ -17,6 +17,10 @@ type Office interface {
 	PaidFor(event, record uint32) uint32
 	// PaymentsOf returns the extra payments of a booking, the oldest first.
 	PaymentsOf(event, booking uint32) []uint32
+	// IsUnspent reports whether an extra payment without seats of its own is for an exchange that was not made, or not yet.
+	IsUnspent(event, booking, extra uint32) bool
+	// RefusePositional returns an error if a booking's tickets cannot be changed by naming places alone.
+	RefusePositional(event, booking uint32) error
 	// Resells reports whether a booking has seats for resale that are still unsold.
 	Resells(event, booking uint32) bool
 	// VoucherIsGone reports whether an ended hold had a voucher that others have used up since.
@@ -30,11 +34,13 @@ type Office interface {
 // noOffice is the Office of a state that has none.
 type noOffice struct{}
 
-func (noOffice) PaidFor(_, _ uint32) uint32      { return 0 }
-func (noOffice) PaymentsOf(_, _ uint32) []uint32 { return nil }
-func (noOffice) Resells(_, _ uint32) bool        { return false }
-func (noOffice) VoucherIsGone(_, _ uint32) bool  { return false }
-func (noOffice) Record(uint32, journal.Entry)    {}
+func (noOffice) IsUnspent(_, _, _ uint32) bool      { return false }
+func (noOffice) RefusePositional(_, _ uint32) error { return nil }
+func (noOffice) PaidFor(_, _ uint32) uint32         { return 0 }
+func (noOffice) PaymentsOf(_, _ uint32) []uint32    { return nil }
+func (noOffice) Resells(_, _ uint32) bool           { return false }
+func (noOffice) VoucherIsGone(_, _ uint32) bool     { return false }
+func (noOffice) Record(uint32, journal.Entry)       {}
 
 func (noOffice) Journal(_, _ uint32) iter.Seq[*journal.Entry] {
 	return func(func(*journal.Entry) bool) {}
@@ -134,6 +140,19 @@ func (s *State) TakeFreed() (event uint32, ok bool) {
 	}
 	event, s.freed = s.freed[last], s.freed[:last]
 	return event, true
+}
+
+// Trim is CancelSeats for a caller that has checked the seats and the refund.
+func (s *State) Trim(now int64, c *CancelSeats) {
+	left, _ := inventory.Without(s.at(c.Event).BookingSeats(c.Booking), c.Seats)
+	s.beginFeed()
+	s.cancelSeats(now, c, left)
+}
+
+// RefuseMore returns inventory.ErrLimitExceeded, as a claim does, if a holder may not have so many more seats and places. Read-only.
+func (s *State) RefuseMore(event uint32, holder []byte, more uint32, out *inventory.Outcome) error {
+	e := s.Event(event)
+	return e.RefuseLimit(&inventory.Terms{Holder: holder, MaxSeats: s.allowed(e, holder)}, more, out)
 }
 
 // GiveBack puts seats of a booking on sale again, and refunds nothing. left are the seats that the booking keeps.

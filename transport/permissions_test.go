@@ -136,6 +136,7 @@ var rights = []right{
 	{call: "GET /v1/checkins/{checkin_id}", ask: (*rightsWorld).checkin, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
 	{call: "DELETE /v1/checkins/{checkin_id}", ask: (*rightsWorld).checkin, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
 	{call: "POST /v1/bookings/{booking_id}/move", ask: (*rightsWorld).move, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
+	{call: "POST /v1/bookings/{booking_id}/reissue", ask: booking("/reissue"), want: "401 401   403 403 403   403 200 200 200   403 404 404"},
 	{call: "GET /v1/feed", ask: func(w *rightsWorld) asked { return asked{path: "/v1/feed?limit=5", shows: w.sold} }, want: "401 401   403 403 403   200 200 200 200   200- 200- 200-"},
 
 	{call: "POST /v1/events/{event_id}/queue", ask: (*rightsWorld).join, want: "401 401   201 403 404   403 201 201 201   403 404 404"},

@@ -50,19 +50,32 @@ func (m *Missing) Error() string {
 // of tickets by type, with untyped tickets under the empty string.
 func (s *Settings) Company(count map[string]int) *Missing {
 	for _, name := range sorted(s.TicketRules) {
-		if count[name] == 0 {
-			continue
-		}
-		rule, company := s.TicketRules[name], 0
-		for other, n := range count {
-			_, ruled := s.TicketRules[other]
-			if slices.Contains(rule.Needs, other) || len(rule.Needs) == 0 && !ruled {
-				company += n
-			}
-		}
-		if company == 0 || rule.PerNeeded > 0 && count[name] > company*rule.PerNeeded {
-			return &Missing{name, rule}
+		if s.unaccompanied(name, count) > 0 {
+			return &Missing{name, s.TicketRules[name]}
 		}
 	}
 	return nil
+}
+
+// Unaccompanied returns how many tickets break the event's ticket rules. count is as for Company.
+func (s *Settings) Unaccompanied(count map[string]int) (tickets int) {
+	for name := range s.TicketRules {
+		tickets += s.unaccompanied(name, count)
+	}
+	return tickets
+}
+
+// unaccompanied returns how many tickets of a type with a rule lack the tickets that they need.
+func (s *Settings) unaccompanied(name string, count map[string]int) int {
+	rule, company := s.TicketRules[name], 0
+	for other, n := range count {
+		_, ruled := s.TicketRules[other]
+		if slices.Contains(rule.Needs, other) || len(rule.Needs) == 0 && !ruled {
+			company += n
+		}
+	}
+	if company > 0 && (rule.PerNeeded == 0 || rule.PerNeeded >= count[name]) {
+		return 0
+	}
+	return max(count[name]-company*rule.PerNeeded, 0)
 }

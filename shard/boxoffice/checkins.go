@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
+	"github.com/usherhq/usher/shard/ticket"
 )
 
 // MaxDoor is the maximum size in bytes of a door's name.
@@ -17,17 +18,16 @@ const MaxDoor = 256
 var (
 	// ErrAlreadyCheckedIn means that the ticket has been used. Outcome.Number is that check-in.
 	ErrAlreadyCheckedIn = errors.New("usher: the ticket is already checked in")
-	// ErrTicketEnded means that the ticket's booking no longer has its seat or place.
+	// ErrTicketEnded means that the ticket has ended, or that another code has replaced this one.
 	ErrTicketEnded = errors.New("usher: the ticket is no longer valid: it was cancelled, moved or returned for resale")
 	// ErrUnknownCheckin means that there is no such check-in.
 	ErrUnknownCheckin = errors.New("usher: unknown check-in")
 )
 
-// TicketRef names a ticket: the right of a booking to one seat or place.
+// TicketRef names a ticket of a booking.
 type TicketRef struct {
 	Event, Booking uint32
-	// Code is the seat's number. For one of the booking's places in an area it is the code of as many places as the ticket
-	// counts from 1.
+	// Code is one that the ticket has or had. In a Checkin, and to look one up, it is ticket.Ticket.Key.
 	Code uint32
 }
 
@@ -37,23 +37,30 @@ func (t *TicketRef) list(f *fields.Fields) {
 	f.U32(&t.Code)
 }
 
-// RefuseTicket returns why a ticket is invalid, regardless of whether it has been used, or nil. Read-only.
+// RefuseTicket returns why a code does not admit, regardless of whether its ticket has been used, or nil. Read-only.
 func (o *Office) RefuseTicket(t TicketRef) error {
-	switch {
+	switch found, known := o.findTicket(t); {
 	case o.IsCancelled(t.Event):
 		return ErrEventCancelled
-	case !stands(o.seats.Event(t.Event), t):
+	case !known || found.Ended || found.Code != t.Code:
 		return ErrTicketEnded
 	}
 	return nil
 }
 
-// stands reports whether a ticket's booking has its seat or place now.
-func stands(e *inventory.Event, t TicketRef) bool {
-	if e == nil || !hasBooking(e, t.Booking) || e.Booking(t.Booking).State != inventory.BookingBooked {
-		return false
+// findTicket returns the ticket that has or had a code. It counts as ended if its booking is cancelled.
+func (o *Office) findTicket(t TicketRef) (found ticket.Ticket, known bool) {
+	e, found := o.seats.Event(t.Event), ticket.Sold(t.Code)
+	if e == nil || !hasBooking(e, t.Booking) {
+		return found, false
 	}
-	return hasPlace(e.BookingSeats(t.Booking), t.Code)
+	if listed := o.Tickets(t.Event, t.Booking); listed.Revision == 0 {
+		known = hasPlace(e.BookingSeats(t.Booking), t.Code)
+	} else if i := listed.List.Find(t.Code); i >= 0 {
+		found, known = listed.List[i], true
+	}
+	found.Ended = found.Ended || e.Booking(t.Booking).State != inventory.BookingBooked
+	return found, known
 }
 
 // Checkin records that a ticket was used to enter.
@@ -115,32 +122,8 @@ func (c *checkins) undo(gen uint64, now int64, n uint32) {
 	c.put(gen, n, r)
 }
 
-// move transfers the check-ins of a booking's tickets to their replacements, so that those cannot be used to enter
-// again.
-func (c *checkins) move(gen uint64, now int64, event, booking uint32, pairs []Pair) {
-	type moving struct {
-		n uint32
-		r Checkin
-	}
-	var all []moving
-	for _, p := range pairs {
-		if n := c.byTicket[TicketRef{event, booking, p.From}]; n != 0 {
-			m := moving{n, c.take(n)}
-			m.r.Ticket.Code = p.To
-			all = append(all, m)
-		}
-	}
-	for _, p := range pairs {
-		if n := c.byTicket[TicketRef{event, booking, p.To}]; n != 0 {
-			c.undo(gen, now, n) // it is of an earlier time when the booking had this seat
-		}
-	}
-	for _, m := range all {
-		c.put(gen, m.n, m.r)
-	}
-}
-
-// CheckIn records that a ticket is used to enter. Each ticket is checked in once.
+// CheckIn records that a ticket is used to enter. Each ticket is checked in once. A door that was offline may have admitted a code
+// that has been replaced. Somebody is inside then, so such a scan counts for the ticket.
 type CheckIn struct {
 	Ticket TicketRef
 	Door   string
@@ -166,20 +149,25 @@ func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
 	}
 	out.Event = c.Ticket.Event
 	known := &o.read(c.Ticket.Event).checkins
+	found, _ := o.findTicket(c.Ticket)
+	stored, scanned := c.Ticket, c.Ticket
+	if stored.Code = found.Key; c.At > 0 && found.CountsScan(c.Ticket.Code, c.At) {
+		scanned.Code = found.Code
+	}
 	if n := known.byOnce[c.Once]; n != 0 {
-		if out.Number, out.Replayed = n, true; known.get(n).Ticket != c.Ticket {
+		if out.Number, out.Replayed = n, true; known.get(n).Ticket != stored {
 			out.Err = inventory.ErrIdempotencyMismatch
 		}
 		return
 	}
-	if n := known.byTicket[c.Ticket]; n != 0 {
+	if n := known.byTicket[stored]; n != 0 && scanned.Code == found.Code {
 		out.Number, out.Err = n, ErrAlreadyCheckedIn
 		return
 	}
-	if out.Err = o.RefuseTicket(c.Ticket); out.Err != nil {
+	if out.Err = o.RefuseTicket(scanned); out.Err != nil {
 		return
 	}
-	r := Checkin{Ticket: c.Ticket, At: now, Door: c.Door, Once: c.Once}
+	r := Checkin{Ticket: stored, At: now, Door: c.Door, Once: c.Once}
 	if c.At > 0 && c.At < now {
 		r.At = c.At
 	}
@@ -227,6 +215,11 @@ func (o *Office) Checkin(event, n uint32) (c Checkin, ok bool) {
 // CheckinOf returns a ticket's current check-in; ok is false if the ticket is unused. Read-only.
 func (o *Office) CheckinOf(t TicketRef) (c Checkin, ok bool) {
 	return o.Checkin(t.Event, o.read(t.Event).checkins.byTicket[t])
+}
+
+// HasCheckinWith reports whether the CheckIn with this Once has made a check-in. Read-only.
+func (o *Office) HasCheckinWith(event uint32, once [16]byte) bool {
+	return o.read(event).checkins.byOnce[once] != 0
 }
 
 // Doors returns how many tickets were checked in at each door of an event. Callers must not change the map. Read-only.

@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/shard/journal"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
+	"github.com/usherhq/usher/shard/ticket"
 )
 
 // encodings has each kind of command as it is in logs. An encoding may only grow, by new fields at its end.
@@ -26,7 +27,7 @@ var encodings = []struct {
 	{&ChangeChart{Event: 1, IfVersion: 2, From: [32]byte{3}, Chart: [32]byte{4}, Plan: [32]byte{5}, Epoch: [16]byte{6}, Meta: []byte("{}"), Priced: true, Key: inventory.Key{Hash: [16]byte{7}}}, "010203000000000000000000000000000000000000000000000000000000000000000400000000000000000000000000000000000000000000000000000000000000050000000000000000000000000000000000000000000000000000000000000006000000000000000000000000000000027b7d0107"},
 	{&MoveBooking{
 		Event: 1, Booking: 2, Hold: 3, Settings: 4, Exchange: Exchange{[]Pair{{5, 6}}, []Place{{Seat: 6, Type: "child", Amount: 800, Off: 1}}}, Refund: 7,
-		Key: inventory.Key{Hash: [16]byte{8}, Print: [32]byte{9}}, Pay: 10, Currency: [3]byte{'E', 'U', 'R'}, Method: []byte("bank"), Options: []byte("{}"), Grace: 11, TTL: 12,
+		Key: inventory.Key{Hash: [16]byte{8}, Print: [32]byte{9}}, Payment: Payment{Amount: 10, Currency: [3]byte{'E', 'U', 'R'}, Method: []byte("bank"), Options: []byte("{}"), Grace: 11, TTL: 12},
 	}, "010203040105060106c00c056368696c64020e08000000000000000000000000000000090000000000000000000000000000000000000000000000000000000000000014" + "4555520462616e6b027b7d1618"},
 	{&JoinWaitlist{Event: 1, Wish: Wish{Quantity: 2, Category: 3, Accessible: 1, Companion: 1, Apart: true}, Holder: []byte("ann"), Offer: 900_000, Key: inventory.Key{Hash: [16]byte{4}, Print: [32]byte{5}}}, "01020301010103616e6ec0ee6d0400000000000000000000000000000005"},
 	{&JoinWaitlist{Event: 1, Entrant: [16]byte{6}, Invitation: "CODE"}, "0100000000000000" + strings.Repeat("00", 48) + "06000000000000000000000000000000" + "04434f4445"},
@@ -41,6 +42,11 @@ var encodings = []struct {
 		Event: 1, Settings: 3, HoldTerms: HoldTerms{Types: []TicketType{{Name: "c", Count: 4}}, Voucher: "V", Discount: Discount{Listed: true, Percent: 6}},
 		VoucherUses: 5, Limits: VoucherLimits{Until: 1, Tickets: 7, PerUse: 8}, Tickets: 9,
 	}}}}, "0102" + strings.Repeat("00", 48) + "010103" + "010163040000" + "01560500" + "010006" + "02070809"},
+	{&ChangeTickets{
+		Event: 1, Booking: 2, Action: ActionExchange, Settings: 3, Hold: 4, From: Tickets{SoldAs: 5, List: ticket.List{{Key: 6, Code: 6, Seat: 6, Type: "a", Amount: 7}}},
+		Changes: []ticket.Change{{Unused: true, Seat: 8, Type: "b", Amount: 9}}, Resales: []uint32{10}, Refund: 11, Key: inventory.Key{Hash: [16]byte{12}},
+		Override: true, Keep: 13, Payment: Payment{Amount: 14, Seller: "s"},
+	}, "0102020304000501060606016" + "10e000000" + "01000108016212" + "010a" + "16" + "0c" + strings.Repeat("00", 47) + "011a" + "1c000000000000000173"},
 	{&LeaveWaitlist{Event: 1, Party: 2}, "0102"},
 	{&GiveBack{Event: 1, Booking: 2, Seats: []uint32{3}, Has: []Place{{Seat: 3, Amount: 4000}}, Key: inventory.Key{Hash: [16]byte{6}, Print: [32]byte{7}}}, "010201030103c03e00000600000000000000000000000000000007"},
 	{&TakeBack{Event: 1, Booking: 2, Seats: []uint32{3, inventory.AreaCode(0, 2)}, Key: inventory.Key{Hash: [16]byte{6}, Print: [32]byte{7}}}, "0102020382808080080600000000000000000000000000000007"},

@@ -1,198 +1,218 @@
 package boxoffice
 
 import (
-	"errors"
-	"maps"
-	"slices"
+	"fmt"
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/journal"
-	"github.com/usherhq/usher/shard/opcode"
-	"github.com/usherhq/usher/shard/seating"
+	"github.com/usherhq/usher/shard/ticket"
 )
 
-// A booking can be moved to other seats. Its old seats stay until the move succeeds, and the move succeeds as a whole or
-// not at all.
-//
-// Seats that cost the same or less are exchanged in one command, which also begins the refund. For more expensive ones
-// the buyer pays the difference first: the new seats are held and paid like any others, see shard.State.ExtraPayments.
-// The command that records the capture also completes the move. If the booking has changed meanwhile so that it cannot
-// be moved, the payment is refunded.
+// An exchange that costs the same or less takes one command, which also begins the refund. Otherwise it is a move that the
+// buyer pays first: the new seats are held and paid like any others, see shard.State.ExtraPayments. The booking keeps its tickets
+// until the command that records the capture completes the move. If they have changed meanwhile, the payment is refunded.
 
-// ErrBookingChanged means that a booking was changed since its move was worked out.
-var ErrBookingChanged = errors.New("usher: the booking has changed")
-
-// Pair is a place that a booking has, and the one that it gets for that. Both are as in Place.Seat.
-type Pair struct{ From, To uint32 }
-
-// Exchange is what a move does to a booking's places.
-type Exchange struct {
-	Pairs  []Pair  // all at once, so that a place may be given back in one pair and taken in another
-	Places []Place // everything that the booking will have, ascending
-}
-
-func (x *Exchange) list(f *fields.Fields) {
-	fields.List(f, &x.Pairs, seating.MaxSeatsPerHold, func(f *fields.Fields, p *Pair) {
-		f.U32(&p.From)
-		f.U32(&p.To)
-	})
-	listPlaces(f, &x.Places)
-}
-
-// Seats returns what the booking gives back, and what it gets and does not have yet, both as in shard.Hold.
-func (x *Exchange) Seats() (free, take []uint32) {
-	more := make(map[uint32]int) // by seat, or by one place in an area
-	for _, p := range x.Pairs {
-		more[onePlace(p.From)]--
-		more[onePlace(p.To)]++
-	}
-	for _, code := range slices.Sorted(maps.Keys(more)) {
-		for range -more[code] {
-			free = inventory.Union(free, []uint32{code})
-		}
-		for range more[code] {
-			take = inventory.Union(take, []uint32{code})
-		}
-	}
-	return free, take
-}
-
-// fits reports whether a booking with these seats has exactly x.Places after the exchange.
-func (x *Exchange) fits(has []uint32) bool {
-	free, take := x.Seats()
-	kept, ok := inventory.Without(has, free)
-	return ok && slices.Equal(inventory.Union(kept, take), SeatsOf(x.Places))
-}
-
-// MoveBooking gives a booking other seats in place of some or all that it has.
-type MoveBooking struct {
-	Event    uint32
-	Booking  uint32
-	Hold     uint32 // the booking's hold as the caller knows it; it changes with each move
-	Settings uint32 // version of the event's settings by which the prices were worked out
-	Exchange
-	Refund   int64 // the amount to refund, minor units
-	Pay      int64 // what is to be paid first, minor units; 0: nothing. The next four are as in shard.Pay
+// Payment says how the difference of an exchange is paid.
+type Payment struct {
+	Amount   int64 // minor units; 0: nothing is paid. The next four are as in shard.Pay
 	Currency [3]byte
 	Method   []byte
 	Options  []byte
 	Grace    int64
-	TTL      int64 // milliseconds that the buyer has to pay
-	Key      inventory.Key
+	TTL      int64  // milliseconds that the buyer has to pay
 	Seller   string // as in shard.Pay
 }
 
-var opMoveBooking = opcode.Define[MoveBooking](opcode.Op{Number: 30, Since: 8, Office: true})
-
-func (*MoveBooking) Op() *opcode.Op { return opMoveBooking }
-
-func (c *MoveBooking) Fields(f *fields.Fields) {
-	f.U32(&c.Event)
-	f.U32(&c.Booking)
-	f.U32(&c.Hold)
-	f.U32(&c.Settings)
-	c.Exchange.list(f)
-	f.I64(&c.Refund)
-	key(f, &c.Key)
-	f.I64(&c.Pay)
-	f.Raw(c.Currency[:])
-	f.Bytes(&c.Method, shard.MaxMethodLen)
-	f.Bytes(&c.Options, shard.MaxOptionsLen)
-	f.I64(&c.Grace)
-	f.I64(&c.TTL)
-	f.Text(&c.Seller, journal.MaxName)
+func (p *Payment) list(f *fields.Fields) {
+	f.I64(&p.Amount)
+	f.Raw(p.Currency[:])
+	f.Bytes(&p.Method, shard.MaxMethodLen)
+	f.Bytes(&p.Options, shard.MaxOptionsLen)
+	f.I64(&p.Grace)
+	f.I64(&p.TTL)
+	f.Text(&p.Seller, journal.MaxName)
 }
 
-// MinVersion implements [opcode.Versioned].
-func (c *MoveBooking) MinVersion() uint32 { return (&shard.Pay{Seller: c.Seller}).Op().Since }
+// beginPayment begins the move for an exchange. It stores the tickets, whose revision tells later whether they have changed.
+func (c *ChangeTickets) beginPayment(o *Office, now int64, before Tickets, out *shard.Result) {
+	_, take := ticket.Difference(before.List, c.After(o, now, before.List))
+	listed := before.next(before.List)
+	o.beginMove(now, moveRecord{Event: c.Event, Booking: c.Booking, Revision: listed.Revision, Changes: c.Changes}, &c.Payment, take, out)
+	if out.Err == nil {
+		o.write(c.Event).paid.setTickets(o.gen, c.Booking, listed)
+	}
+}
 
-// apply moves the booking or, if there is something to pay, begins the payment. out.Number is the booking; out.Count is
-// the number of the move if it has to be paid, else 0.
-//
-// Errors: ErrBookingChanged and ErrSettingsChanged if the prices may be others now; inventory.ErrNotOfBooking; ErrEventCancelled;
-// inventory.ErrSeatsUnavailable with out.Conflicts; shard.ErrPaymentOpen while another move is
-// being paid; shard.ErrRefundTooHigh; ErrOffering.
-func (c *MoveBooking) apply(o *Office, now int64, out *shard.Result) {
-	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
-		o.seats.EndExpired(now, c.Event)
-		if o.isolated() {
-			if out.Err = o.BeforeClaim(now, c.Event); out.Err != nil {
-				return
-			}
+// beginMove holds the new seats of a move, if it has any, and begins the checkout that pays the difference. followMoves does the rest.
+func (o *Office) beginMove(now int64, r moveRecord, p *Payment, take []uint32, out *shard.Result) {
+	holder := o.seats.Event(r.Event).BookingHolder(r.Booking)
+	o.seats.HoldAndPay(now, &shard.Pay{
+		Event: r.Event, Amount: p.Amount, Currency: p.Currency, Method: p.Method, Options: p.Options, Grace: p.Grace, Seller: p.Seller,
+	}, take, holder, p.TTL, out)
+	if out.Err != nil {
+		return
+	}
+	r.Checkout, r.State = out.Number, MovePaying
+	n := o.moves.add(o.gen, r)
+	o.seats.Event(r.Event).AnswerBooking(r.Booking, &out.Outcome)
+	out.Count = n
+}
+
+// MoveState is the state of a move that has to be paid.
+type MoveState uint8
+
+// The states of a move. The numbers are in snapshots and never change.
+const (
+	MovePaying    MoveState = 1
+	MoveDone      MoveState = 2
+	MoveUnpaid    MoveState = 3 // the payment has failed; if it still succeeds later, it is refunded
+	MoveNotNeeded MoveState = 4 // the booking was changed before the capture; the payment is refunded
+)
+
+// MoveInfo describes a move that has to be paid.
+type MoveInfo struct {
+	Event, Booking uint32
+	Checkout       uint32
+	State          MoveState
+}
+
+// Move returns a move; false: there is none, or it was forgotten. Read-only.
+func (o *Office) Move(n uint32) (MoveInfo, bool) {
+	r := o.moves.get(n)
+	if r == nil {
+		return MoveInfo{}, false
+	}
+	return MoveInfo{r.Event, r.Booking, r.Checkout, r.State}, true
+}
+
+type moveRecord struct {
+	Event, Booking uint32
+	Checkout       uint32 // that the buyer pays with
+	State          MoveState
+	EndedAt        int64 // unix ms; 0: still in progress
+	Exchange             // of a MoveBooking
+	// Of a ChangeTickets:
+	Revision uint32 // that the booking's tickets must have
+	Changes  []ticket.Change
+}
+
+// Fields lists the fields of the record.
+func (r *moveRecord) Fields(f *fields.Fields) {
+	f.U32(&r.Event)
+	f.U32(&r.Booking)
+	f.U32(&r.Checkout)
+	fields.Enum(f, &r.State, MoveNotNeeded)
+	f.I64(&r.EndedAt)
+	r.Exchange.list(f)
+	f.U32(&r.Revision)
+	ticket.ListChanges(f, &r.Changes)
+}
+
+// keptUntil is later than that of the checkout, which a late payment could still revive.
+func (r *moveRecord) keptUntil() int64 {
+	if r.EndedAt == 0 {
+		return never
+	}
+	return r.EndedAt + 2*inventory.Retention
+}
+
+type bookingRef struct{ event, booking uint32 }
+
+// moves has the moves that have to be paid.
+type moves struct {
+	*ledger[moveRecord, *moveRecord]
+	byCheckout map[uint32]uint32
+	open       map[bookingRef]uint32 // the move of a booking that is being paid
+}
+
+func (m *moves) init(seats *shard.State) {
+	m.byCheckout, m.open = make(map[uint32]uint32), make(map[bookingRef]uint32)
+	m.ledger = newLedger(frameMoves, func(n uint32, r *moveRecord) {
+		seats.FollowCheckout(r.Checkout, true)
+		m.byCheckout[r.Checkout] = n
+		k := bookingRef{r.Event, r.Booking}
+		if r.State == MovePaying {
+			m.open[k] = n
+		} else if m.open[k] == n {
+			delete(m.open, k)
 		}
-		if out.Err = o.RefuseMove(now, c, out); out.Err != nil {
-			return
-		}
-		if c.Pay > 0 {
-			c.beginPayment(o, now, out)
-			return
-		}
-		if c.Refund > 0 {
-			o.seats.Refund(now, c.Event, c.Booking, c.Refund, journal.ForMove)
-		}
-		o.rebook(now, c.Event, c.Booking, &c.Exchange)
-		_, take := c.Seats()
-		o.noteResold(now, o.write(c.Event), take)
-		e := o.seats.Event(c.Event)
-		e.AnswerBooking(c.Booking, &out.Outcome)
+	}, func(_ uint32, r *moveRecord) {
+		seats.FollowCheckout(r.Checkout, false)
+		delete(m.byCheckout, r.Checkout)
 	})
 }
 
-// RefuseMove returns why a booking cannot be moved at now, or nil. Read-only.
-func (o *Office) RefuseMove(now int64, c *MoveBooking, out *shard.Result) error {
-	e := o.seats.Event(c.Event)
-	free, take := c.Seats()
-	switch {
-	case !o.seats.BookingIsShown(c.Event, c.Booking):
-		return inventory.ErrUnknownBooking
-	case o.IsCancelled(c.Event):
-		return ErrEventCancelled
-	case e.Booking(c.Booking).Bundle != 0, c.Refund < 0, c.Pay < 0, c.Refund > 0 && c.Pay > 0:
-		return inventory.ErrBadRequest
-	case e.Booking(c.Booking).State != inventory.BookingBooked:
-		return inventory.ErrNotOfBooking
-	case e.Booking(c.Booking).Hold != c.Hold:
-		return ErrBookingChanged
-	case o.SettingsVersion(c.Event) != c.Settings:
-		return ErrSettingsChanged
-	case o.refuseNewHold(e, c.Booking) != nil:
-		return o.refuseNewHold(e, c.Booking)
-	case c.Refund > o.seats.Refundable(c.Event, c.Booking) && e.Booking(c.Booking).Money != inventory.MoneyElsewhere:
-		return shard.ErrRefundTooHigh
-	}
-	for _, seats := range [][]uint32{free, take} {
-		if err := e.CheckSeats(seats, seating.MaxSeatsPerHold); err != nil {
-			return err
+// followMoves continues the moves whose payments have changed.
+func (o *Office) followMoves(now int64) {
+	for {
+		checkout, ok := o.seats.TakeFollowed()
+		if !ok {
+			return
+		}
+		n := o.moves.byCheckout[checkout]
+		paid, known := o.seats.Checkout(checkout)
+		if n != 0 && known {
+			o.followMove(now, n, &paid)
 		}
 	}
-	if _, ok := inventory.Without(e.BookingSeats(c.Booking), free); !ok {
-		return inventory.ErrNotOfBooking
-	}
-	if !c.fits(e.BookingSeats(c.Booking)) {
-		return ErrBookingChanged
-	}
-	return e.Unavailable(now, take, &out.Outcome)
 }
 
-// refuseNewHold returns why a booking cannot get other seats now, or nil.
-func (o *Office) refuseNewHold(e *inventory.Event, booking uint32) error {
+func (o *Office) followMove(now int64, n uint32, paid *shard.CheckoutInfo) {
+	r := *o.moves.get(n)
+	if paid.Booking != 0 {
+		o.write(r.Event).paid.addPayment(o.gen, r.Booking, paid.Booking, len(o.seats.Event(r.Event).BookingSeats(paid.Booking)) == 0)
+	}
+	if r.State == MoveDone {
+		return // only refunds follow
+	}
+	switch paid.State {
+	case shard.CheckoutPaying, shard.CheckoutLapsed: // an expired payment can still succeed late
+		return
+	case shard.CheckoutBooked, shard.CheckoutCaptured:
+		o.completeMove(now, &r, paid)
+	default:
+		if r.EndedAt = now; r.State == MovePaying {
+			r.State = MoveUnpaid
+		}
+	}
+	o.moves.put(o.gen, n, r)
+}
+
+// completeMove gives the booking its new seats once their payment is captured. If the booking can no longer be moved,
+// the payment is refunded.
+func (o *Office) completeMove(now int64, r *moveRecord, paid *shard.CheckoutInfo) {
+	e, tickets := o.seats.Event(r.Event), o.Tickets(r.Event, r.Booking)
 	switch {
-	case o.moves.open[bookingRef{e.No(), booking}] != 0:
-		return shard.ErrPaymentOpen
-	case e.HoldsUsedUp():
-		return inventory.ErrTooManyHolds
+	case r.State != MovePaying || e.Booking(r.Booking).State != inventory.BookingBooked || e.HoldsUsedUp() ||
+		tickets.Revision != r.Revision || r.Revision == 0 && !r.fits(e.BookingSeats(r.Booking)): // some of its tickets were cancelled, for example
+		r.State, r.EndedAt = MoveNotNeeded, now
+		o.seats.CancelRecord(now, r.Event, paid.Booking)
+	case paid.State == shard.CheckoutCaptured:
+		r.State, r.EndedAt = MoveDone, now
+		o.seats.EndExtraPayment(r.Event, paid.Booking)
+		if r.Revision == 0 {
+			o.rebook(now, r.Event, r.Booking, &r.Exchange)
+			return
+		}
+		after := tickets.List.Exchange(r.Changes, ticket.StepFor(e.Salt()))
+		o.write(r.Event).paid.setTickets(o.gen, r.Booking, tickets.next(after))
+		o.write(r.Event).paid.spend(o.gen, r.Booking, paid.Booking)
+		o.reseat(now, r.Event, r.Booking, after)
+	}
+}
+
+func (o *Office) checkMoves() error {
+	for n, r := range o.moves.all() {
+		e := o.seats.Event(r.Event)
+		if e == nil || !hasBooking(e, r.Booking) || r.Checkout == 0 || r.Checkout > o.seats.Checkouts() || (r.EndedAt == 0) != (r.State == MovePaying) {
+			return fmt.Errorf("move %d is of booking %d of event %d, paid with checkout %d, in state %d", n, r.Booking, r.Event, r.Checkout, r.State)
+		}
+		paid, known := o.seats.Checkout(r.Checkout)
+		if r.State == MovePaying && !(known && (paid.State == shard.CheckoutPaying || paid.State == shard.CheckoutLapsed || paid.State == shard.CheckoutBooked)) {
+			return fmt.Errorf("move %d is being paid, but its checkout is in state %d", n, paid.State)
+		}
 	}
 	return nil
-}
-
-// rebook makes an exchange that fits the booking. The seats to take must be available.
-func (o *Office) rebook(now int64, event, booking uint32, x *Exchange) {
-	o.seats.Own(event).Rebook(now, booking, SeatsOf(x.Places))
-	f := o.write(event)
-	f.paid.setPlaces(o.gen, booking, x.Places)
-	f.orders.moveNames(o.gen, booking, x.Pairs)
-	f.checkins.move(o.gen, now, event, booking, x.Pairs)
-	o.seats.NoteChange(now, event, booking, inventory.ChangeMoved, nil)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/seating"
 )
@@ -28,10 +29,10 @@ type Order struct {
 	Free      []OrderField // by Key
 }
 
-// SeatName is the name of the person who will use a seat.
+// SeatName is the name of the person who will use a ticket.
 type SeatName struct {
 	Part uint32 // the event's place in a booking over several events, from 0
-	Seat uint32
+	Seat uint32 // ticket.Ticket.Key
 	Name string // in a change, empty: remove it
 }
 
@@ -65,6 +66,22 @@ func (r *Order) list(f *fields.Fields) {
 		fields.Enum(f, &d.Kind, FreeJSON)
 		f.Text(&d.Value, MaxOrderValue)
 	})
+}
+
+// MinVersion returns the cluster version that the order needs. Older releases know only names on seats.
+func (r *Order) MinVersion() uint32 {
+	if slices.ContainsFunc(r.Names, func(n SeatName) bool { return n.Seat >= seating.MaxSeats }) {
+		return shard.TicketsVersion
+	}
+	return 0
+}
+
+// NameOn returns the name on a ticket, as SeatName identifies it; empty: it has none.
+func (r *Order) NameOn(part int, key uint32) string {
+	if i, ok := slices.BinarySearchFunc(r.Names, SeatName{Part: uint32(part), Seat: key}, CompareSeats); ok {
+		return r.Names[i].Name
+	}
+	return ""
 }
 
 // IsZero reports whether there is nothing in the order.

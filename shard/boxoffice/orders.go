@@ -39,7 +39,7 @@ func (c *PayOrder) Fields(f *fields.Fields) {
 }
 
 // MinVersion implements [opcode.Versioned].
-func (c *PayOrder) MinVersion() uint32 { return c.Pay.Op().Since }
+func (c *PayOrder) MinVersion() uint32 { return max(c.Pay.Op().Since, c.Order.MinVersion()) }
 
 // orderBytesPerKey is how many bytes of an order cost a buyer one record of its share, see inventory.Event.Charge. An order is
 // kept for a month even if it is never paid.
@@ -69,6 +69,9 @@ type ChangeOrder struct {
 var opChangeOrder = opcode.Define[ChangeOrder](opcode.Op{Number: 21, Since: 8, Office: true})
 
 func (*ChangeOrder) Op() *opcode.Op { return opChangeOrder }
+
+// MinVersion implements [opcode.Versioned].
+func (c *ChangeOrder) MinVersion() uint32 { return c.Change.Order.MinVersion() }
 
 func (c *ChangeOrder) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
@@ -177,26 +180,6 @@ func (s *orders) store(gen uint64, r orderRecord) {
 	s.put(gen, n, r)
 }
 
-// moveNames gives the names on a booking's seats to the seats that it gets for them. Places in areas have no names.
-func (s *orders) moveNames(gen uint64, booking uint32, pairs []Pair) {
-	r := s.of(booking)
-	var names []SeatName
-	for _, n := range r.Order.Names {
-		if i := slices.IndexFunc(pairs, func(p Pair) bool { return p.From == n.Seat }); i >= 0 {
-			n.Seat = pairs[i].To
-		} else if slices.ContainsFunc(pairs, func(p Pair) bool { return p.To == n.Seat }) {
-			continue // the name is of an earlier time when the booking had this seat
-		}
-		if _, _, inArea := inventory.SplitCode(n.Seat); !inArea {
-			names = append(names, n)
-		}
-	}
-	if slices.SortFunc(names, CompareSeats); !slices.Equal(names, r.Order.Names) {
-		r.Order.Names = names
-		s.store(gen, r)
-	}
-}
-
 // storeOrder gives a booking the order of its checkout. After a late payment the hold that was sold is not the
 // checkout's hold, so only the checkout's number identifies the order.
 func (o *Office) storeOrder(sale shard.Sale) {
@@ -229,11 +212,8 @@ func (o *Office) NameOn(t TicketRef) string {
 		lead = OrderAt{b.Parts[0].Event, b.Parts[0].Booking}
 		part = slices.IndexFunc(b.Parts, func(p shard.Part) bool { return p.Event == t.Event && p.Booking == t.Booking })
 	}
-	names := o.Order(lead.Event, lead.Booking).Names
-	if i, ok := slices.BinarySearchFunc(names, SeatName{Part: uint32(part), Seat: t.Code}, CompareSeats); ok {
-		return names[i].Name
-	}
-	return ""
+	order := o.Order(lead.Event, lead.Booking)
+	return order.NameOn(part, t.Code)
 }
 
 func (s *orders) check(e *inventory.Event) error {

@@ -1,22 +1,59 @@
 package boxoffice
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
+	"github.com/usherhq/usher/shard/ticket"
 )
 
-// What a booking has paid for each place follows from the terms of its hold, until the booking is moved or gives tickets back for
-// resale. From then on the office keeps a list.
+// A booking's tickets follow from its seats and from the terms of its hold, so a sale stores none. The office lists them at their
+// first change.
+
+// Tickets are the listed tickets of a booking.
+type Tickets struct {
+	Revision uint32 // grows with each change; 0: they are not listed
+	SoldAs   uint32 // the hold whose terms they were sold on
+	List     ticket.List
+}
+
+func (t *Tickets) list(f *fields.Fields) {
+	f.U32(&t.Revision)
+	f.U32(&t.SoldAs)
+	t.List.Fields(f)
+}
+
+// next returns the revision that follows t.
+func (t Tickets) next(list ticket.List) Tickets { return Tickets{t.Revision + 1, t.SoldAs, list} }
+
+// Tickets returns the listed tickets of a booking. Callers must not change them. Read-only.
+func (o *Office) Tickets(event, booking uint32) Tickets {
+	return o.read(event).paid.of(booking).Tickets
+}
+
+// SoldAs returns the hold whose terms a booking was sold on. It may scan all terms of the event. Read-only.
+func (o *Office) SoldAs(event, booking uint32) uint32 {
+	f, b := o.read(event), o.seats.Event(event).Booking(booking)
+	switch r := f.paid.of(booking); {
+	case r.Tickets.Revision != 0:
+		return r.Tickets.SoldAs
+	case r.Listed && b.Money != inventory.MoneyElsewhere: // a positional command may have given it another hold
+		for _, terms := range f.terms.all() {
+			if terms.Booking == booking {
+				return terms.Hold
+			}
+		}
+	}
+	return b.Hold
+}
 
 // maxExtraPayments limits the payments of one booking. No real booking is moved that often.
 const maxExtraPayments = 10_000
 
-// Place is what was paid for one place of a booking.
+// Place is what was paid for one place of a booking whose tickets are not listed yet.
 type Place struct {
 	Seat   uint32 // code of the seat, or of a place in an area (inventory.AreaCode with its ordinal, from 1, as quantity)
 	Type   string // of ticket; empty: none
@@ -35,20 +72,12 @@ func listPlaces(f *fields.Fields, list *[]Place) {
 	fields.List(f, list, seating.MaxSeatsPerHold, func(f *fields.Fields, p *Place) { p.list(f) })
 }
 
-// onePlace returns the same code for all places of an area, and a seat's own.
-func onePlace(code uint32) uint32 {
-	if area, _, inArea := inventory.SplitCode(code); inArea {
-		return inventory.AreaCode(area, 1)
-	}
-	return code
-}
-
-// merged sorts results of onePlace, and returns them in their memory as a list of seats, with one code for each area.
+// merged sorts results of ticket.Place, and returns them in their memory as a list of seats, with one code for each area.
 func merged(places []uint32) []uint32 {
 	slices.Sort(places)
 	codes := places[:0]
 	for _, p := range places {
-		if last := len(codes) - 1; last >= 0 && inArea(p) && onePlace(codes[last]) == p {
+		if last := len(codes) - 1; last >= 0 && inArea(p) && ticket.Place(codes[last]) == p {
 			codes[last]++
 		} else {
 			codes = append(codes, p)
@@ -57,55 +86,19 @@ func merged(places []uint32) []uint32 {
 	return codes
 }
 
-// LastOf returns the index of a seat, or of the last place in the same area; -1: there is none. Of the places in an area, a
-// booking gives back the last one first.
-func LastOf(places []Place, code uint32) int {
-	for i, p := range slices.Backward(places) {
-		if onePlace(p.Seat) == onePlace(code) {
-			return i
-		}
-	}
-	return -1
-}
-
-// WithPlace adds a place to an ascending list, after the others of its area. It returns the list and the place's code.
-func WithPlace(places []Place, p Place) ([]Place, uint32) {
-	if p.Seat = onePlace(p.Seat); inArea(p.Seat) {
-		if last := LastOf(places, p.Seat); last >= 0 {
-			p.Seat = places[last].Seat + 1
-		}
-	}
-	at, _ := slices.BinarySearchFunc(places, p.Seat, func(p Place, code uint32) int { return cmp.Compare(p.Seat, code) })
-	return slices.Insert(places, at, p), p.Seat
-}
-
 func inArea(code uint32) bool {
 	_, _, is := inventory.SplitCode(code)
 	return is
 }
 
-// SeatsOf returns places in the form of a list of seats; nil if places of an area are not numbered from 1.
-func SeatsOf(places []Place) (codes []uint32) {
-	for _, p := range places {
-		area, ordinal, ok := inventory.SplitCode(p.Seat)
-		switch last := len(codes) - 1; {
-		case !ok || ordinal == 1:
-			codes = append(codes, p.Seat)
-		case last < 0 || codes[last] != inventory.AreaCode(area, ordinal-1):
-			return nil
-		default:
-			codes[last] = p.Seat
-		}
-	}
-	return codes
-}
-
-// paidRecord is what the office keeps about the money of a booking.
+// paidRecord is what the office keeps about the tickets and the money of a booking.
 type paidRecord struct {
 	Booking  uint32
 	Listed   bool     // Places counts, and not the terms of the booking's hold
 	Places   []Place  // ascending; places that were cancelled since are still in it
 	Payments []uint32 // the extra payments, see shard.State.ExtraPayments
+	Tickets  Tickets  // in place of Places, once they are listed
+	Unspent  []uint32 // those of Payments that have no seats, and whose exchange was not made
 }
 
 // Fields lists the fields of the record.
@@ -114,6 +107,8 @@ func (r *paidRecord) Fields(f *fields.Fields) {
 	f.Bool(&r.Listed)
 	listPlaces(f, &r.Places)
 	f.U32s(&r.Payments, maxExtraPayments)
+	r.Tickets.list(f)
+	f.U32s(&r.Unspent, maxExtraPayments)
 }
 
 func (r *paidRecord) keptUntil() int64 { return never }
@@ -157,15 +152,32 @@ func (m *paid) setPlaces(gen uint64, booking uint32, places []Place) {
 	m.store(gen, r)
 }
 
-func (m *paid) addPayment(gen uint64, booking, extra uint32) {
-	if r := m.of(booking); !slices.Contains(r.Payments, extra) {
-		r.Payments = append(slices.Clip(r.Payments), extra)
-		m.store(gen, r)
-	}
+func (m *paid) setTickets(gen uint64, booking uint32, t Tickets) {
+	r := m.of(booking)
+	r.Listed, r.Places, r.Tickets = false, nil, t
+	m.store(gen, r)
 }
 
-// Places returns what was paid for each place that a booking has, in a new list. ok is false if that follows from the
-// terms of the booking's hold. Read-only.
+func (m *paid) addPayment(gen uint64, booking, extra uint32, seatless bool) {
+	r := m.of(booking)
+	if slices.Contains(r.Payments, extra) {
+		return
+	}
+	if r.Payments = append(slices.Clip(r.Payments), extra); seatless {
+		r.Unspent = append(slices.Clip(r.Unspent), extra)
+	}
+	m.store(gen, r)
+}
+
+// spend notes that the exchange was made which an extra payment is for.
+func (m *paid) spend(gen uint64, booking, extra uint32) {
+	r := m.of(booking)
+	r.Unspent = without(slices.Clone(r.Unspent), extra)
+	m.store(gen, r)
+}
+
+// Places returns what was paid for each place that a booking has, in a new list, after an import or a positional command. ok is
+// false if that follows from the terms of the booking's hold, or if its tickets are listed. Read-only.
 func (o *Office) Places(event, booking uint32) (places []Place, ok bool) {
 	r := o.read(event).paid.of(booking)
 	if !r.Listed {
@@ -179,7 +191,7 @@ func (o *Office) Places(event, booking uint32) (places []Place, ok bool) {
 func hasPlace(seats []uint32, code uint32) bool {
 	i, found := slices.BinarySearch(seats, code)
 	_, ordinal, inArea := inventory.SplitCode(code)
-	return found || inArea && ordinal > 0 && i < len(seats) && onePlace(seats[i]) == onePlace(code)
+	return found || inArea && ordinal > 0 && i < len(seats) && ticket.Place(seats[i]) == ticket.Place(code)
 }
 
 // extras returns the ledger in which an event's extra payments are, without reading the archive if it has none.
@@ -198,6 +210,11 @@ func (o *Office) PaymentsOf(event, booking uint32) []uint32 {
 	return o.extras(event).of(booking).Payments
 }
 
+// IsUnspent implements shard.Office.
+func (o *Office) IsUnspent(event, booking, extra uint32) bool {
+	return slices.Contains(o.extras(event).of(booking).Unspent, extra)
+}
+
 func (m *paid) check(e *inventory.Event) error {
 	for n, r := range m.all() {
 		if !hasBooking(e, r.Booking) || m.byBooking[r.Booking] != n {
@@ -210,6 +227,12 @@ func (m *paid) check(e *inventory.Event) error {
 		}
 		if _, all := inventory.Without(SeatsOf(r.Places), e.BookingSeats(r.Booking)); r.Listed && !all {
 			return fmt.Errorf("booking %d has the seats %v, and has paid for %v", r.Booking, e.BookingSeats(r.Booking), r.Places)
+		}
+		if err := r.Tickets.List.Check(); err != nil {
+			return fmt.Errorf("booking %d: %w", r.Booking, err)
+		}
+		if has := r.Tickets.List.Seats(); r.Tickets.Revision != 0 && !slices.Equal(has, e.BookingSeats(r.Booking)) {
+			return fmt.Errorf("booking %d has the seats %v, and tickets for %v", r.Booking, e.BookingSeats(r.Booking), has)
 		}
 	}
 	return nil

@@ -1,17 +1,14 @@
 package boxoffice
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
+	"github.com/usherhq/usher/shard/ticket"
 )
 
 // Buyers can give seats back for resale. The seats leave the booking and are on sale again, but the buyer is refunded
@@ -23,160 +20,6 @@ import (
 // ErrNotForResale means that a booking has not given a seat back, or that the seat has been sold since.
 var ErrNotForResale = errors.New("usher: the seat is not for resale by this booking")
 
-// GiveBack gives seats of a booking back for resale.
-type GiveBack struct {
-	Event   uint32
-	Booking uint32
-	Seats   []uint32 // as in shard.Hold
-	Has     []Place  // all that the booking has, by the terms of its hold; not used if the office has a list of its own
-	Key     inventory.Key
-}
-
-var opGiveBack = opcode.Define[GiveBack](opcode.Op{Number: 37, Since: 8, Office: true})
-
-func (*GiveBack) Op() *opcode.Op { return opGiveBack }
-
-func (c *GiveBack) Fields(f *fields.Fields) {
-	f.U32(&c.Event)
-	f.U32(&c.Booking)
-	f.U32s(&c.Seats, seating.MaxSeatsPerHold)
-	listPlaces(f, &c.Has)
-	key(f, &c.Key)
-}
-
-// apply puts all of the seats on sale, or none. out.Number is the booking. The error is ErrBookingChanged if the
-// booking has other places than c.Has, and ErrAlreadyCheckedIn, with the check-in as out.Number, if a ticket has been
-// used.
-func (c *GiveBack) apply(o *Office, now int64, out *shard.Result) {
-	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
-		if out.Err = c.refuse(o, now, e); out.Err != nil {
-			return
-		}
-		has, listed := o.Places(c.Event, c.Booking)
-		if !listed {
-			has = c.Has
-		}
-		if !slices.Equal(SeatsOf(has), e.BookingSeats(c.Booking)) {
-			out.Err = ErrBookingChanged
-			return
-		}
-		left, _ := inventory.Without(e.BookingSeats(c.Booking), c.Seats)
-		var kept, given []Place
-		for _, p := range has {
-			if hasPlace(left, p.Seat) {
-				kept = append(kept, p)
-				continue
-			}
-			if n := o.read(c.Event).checkins.byTicket[TicketRef{c.Event, c.Booking, p.Seat}]; n != 0 {
-				out.Number, out.Err = n, ErrAlreadyCheckedIn
-				return
-			}
-			p.Seat = onePlace(p.Seat)
-			given = append(given, p)
-		}
-		f := o.write(c.Event)
-		if o.isolated() {
-			f.resale.supersede(o.gen, c.Booking, given)
-		}
-		for _, p := range given {
-			f.resale.add(o.gen, Resale{Booking: c.Booking, Place: p, GivenAt: now, Status: ResaleOpen})
-		}
-		f.paid.setPlaces(o.gen, c.Booking, kept)
-		o.seats.GiveBack(now, c.Event, c.Booking, c.Seats, left)
-		out.Number = c.Booking
-	})
-}
-
-func (c *GiveBack) refuse(o *Office, now int64, e *inventory.Event) error {
-	switch {
-	case !o.seats.BookingIsShown(c.Event, c.Booking):
-		return inventory.ErrUnknownBooking
-	case e.Booking(c.Booking).Bundle != 0, slices.ContainsFunc(c.Has, func(p Place) bool { return p.Amount < 0 }):
-		return inventory.ErrBadRequest
-	case e.SaleOver(now):
-		return inventory.ErrSaleOver
-	case o.moves.open[bookingRef{c.Event, c.Booking}] != 0:
-		return shard.ErrPaymentOpen
-	case o.read(c.Event).resale.last() > math.MaxUint32-seating.MaxSeatsPerHold:
-		return inventory.ErrTooManyHolds
-	}
-	if err := e.CheckSeats(c.Seats, seating.MaxSeatsPerHold); err != nil {
-		return err
-	}
-	if _, ok := inventory.Without(e.BookingSeats(c.Booking), c.Seats); !ok || e.Booking(c.Booking).State != inventory.BookingBooked {
-		return inventory.ErrNotOfBooking
-	}
-	return nil
-}
-
-// TakeBack gives seats that were given back, and are not sold yet, to their booking again.
-type TakeBack struct {
-	Event   uint32
-	Booking uint32
-	Seats   []uint32 // as in shard.Hold; none: all that are not sold
-	Key     inventory.Key
-}
-
-var opTakeBack = opcode.Define[TakeBack](opcode.Op{Number: 38, Since: 8, Office: true})
-
-func (*TakeBack) Op() *opcode.Op { return opTakeBack }
-
-func (c *TakeBack) Fields(f *fields.Fields) {
-	f.U32(&c.Event)
-	f.U32(&c.Booking)
-	f.U32s(&c.Seats, seating.MaxSeatsPerHold)
-	key(f, &c.Key)
-}
-
-// apply takes all of the seats back, or none. If one of them is held, the error is inventory.ErrSeatsUnavailable, and
-// out.Conflicts has these seats.
-func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
-	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
-		if !o.seats.BookingIsShown(c.Event, c.Booking) {
-			out.Err = inventory.ErrUnknownBooking
-			return
-		}
-		open := o.read(c.Event).resale.openOf(c.Booking)
-		unsold := o.read(c.Event).resale.SeatsOf(open)
-		seats := c.Seats
-		if len(seats) == 0 {
-			seats = unsold
-		}
-		if len(seats) == 0 {
-			return // all of them are sold, or were taken back before
-		}
-		if out.Err = e.CheckSeats(seats, seating.MaxSeatsPerHold); out.Err != nil {
-			return
-		}
-		if _, ok := inventory.Without(unsold, seats); !ok || e.Booking(c.Booking).State != inventory.BookingBooked {
-			out.Err = ErrNotForResale
-			return
-		}
-		if out.Err = cmp.Or(o.refuseNewHold(e, c.Booking), o.refuseWhileOffering(now, c.Event)); out.Err != nil {
-			return
-		}
-		o.seats.EndExpired(now, c.Event)
-		if out.Conflicts = o.seats.Event(c.Event).HeldOf(seats, out.Conflicts); len(out.Conflicts) > 0 {
-			out.Err = inventory.ErrSeatsUnavailable
-			return
-		}
-		f := o.write(c.Event)
-		has, _ := o.Places(c.Event, c.Booking)
-		bySeat := make(map[uint32][]uint32)
-		for _, n := range open {
-			addTo(bySeat, f.resale.get(n).Seat, n)
-		}
-		for _, seat := range seats {
-			for _, p := range f.resale.takeBack(o.gen, now, bySeat[onePlace(seat)], seat) {
-				has, _ = WithPlace(has, p)
-			}
-		}
-		f.paid.setPlaces(o.gen, c.Booking, has)
-		o.seats.TakeBack(now, c.Event, c.Booking, seats)
-		out.Number = c.Booking
-	})
-}
-
 // noteResold refunds the money for seats that were given back, when a booking takes them.
 func (o *Office) noteResold(now int64, f *file, seats []uint32) {
 	if len(f.resale.open) == 0 {
@@ -185,7 +28,7 @@ func (o *Office) noteResold(now int64, f *file, seats []uint32) {
 	e := o.seats.Event(f.event)
 	for _, seat := range seats {
 		var unsold []uint32
-		for _, n := range slices.Clone(f.resale.open[onePlace(seat)]) {
+		for _, n := range slices.Clone(f.resale.open[ticket.Place(seat)]) {
 			if e.Booking(f.resale.get(n).Booking).State == inventory.BookingBooked {
 				unsold = append(unsold, n)
 			} else {
@@ -234,6 +77,8 @@ type Resale struct {
 	GivenAt  int64 // unix ms
 	EndedAt  int64 // unix ms; 0: it is on sale
 	Status   ResaleStatus
+	Ticket   uint32 // 1 + its index in the booking's tickets; 0: a positional command has listed it
+	Code     uint32 // that the ticket had, if Ticket is set
 }
 
 // Fields lists the fields of the record.
@@ -244,6 +89,8 @@ func (r *Resale) Fields(f *fields.Fields) {
 	f.I64(&r.GivenAt)
 	f.I64(&r.EndedAt)
 	fields.Enum(f, &r.Status, ResaleCancelled)
+	f.U32(&r.Ticket)
+	f.U32(&r.Code)
 }
 
 func (r *Resale) keptUntil() int64 {
@@ -256,11 +103,17 @@ func (r *Resale) keptUntil() int64 {
 	return never
 }
 
+// Listing is a Resale with its number.
+type Listing struct {
+	Number uint32
+	Resale
+}
+
 // Resales returns what a booking has given back for resale, in the order in which it was given. Read-only.
-func (o *Office) Resales(event, booking uint32) (all []Resale) {
+func (o *Office) Resales(event, booking uint32) (all []Listing) {
 	t := &o.read(event).resale
 	for _, n := range t.byBooking[booking] {
-		all = append(all, *t.get(n))
+		all = append(all, Listing{n, *t.get(n)})
 	}
 	return all
 }
@@ -292,7 +145,63 @@ func (t *resale) init() {
 	}, func(n uint32, r *Resale) { removeFrom(t.byBooking, r.Booking, n) })
 }
 
-// maxTakenBack is how many records of seats that a booking has taken back outlast its next GiveBack.
+// list puts some of a booking's tickets up for resale.
+func (t *resale) list(gen uint64, now int64, booking uint32, tickets ticket.List, changes []ticket.Change) {
+	given := make([]Place, len(changes))
+	for i, c := range changes {
+		given[i] = Place{Seat: tickets[c.Index].Seat, Type: tickets[c.Index].Type, Amount: tickets[c.Index].Amount}
+	}
+	t.supersede(gen, booking, given)
+	for i, c := range changes {
+		t.add(gen, Resale{Booking: booking, Place: given[i], GivenAt: now, Status: ResaleOpen, Ticket: c.Index + 1, Code: tickets[c.Index].Code})
+	}
+}
+
+// areOpen reports whether records are ascending, of a booking, and still on sale.
+func (t *resale) areOpen(booking uint32, records []uint32) bool {
+	for i, n := range records {
+		if r := t.get(n); r == nil || r.Booking != booking || r.Status != ResaleOpen || i > 0 && n <= records[i-1] {
+			return false
+		}
+	}
+	return true
+}
+
+// restore returns a booking's tickets with those of some open records valid again.
+func (t *resale) restore(tickets ticket.List, records []uint32, step ticket.Step) ticket.List {
+	var indexes []int
+	var others []ticket.Ticket
+	for _, n := range records {
+		if r := t.get(n); r.Ticket != 0 {
+			indexes = append(indexes, int(r.Ticket-1))
+		} else {
+			others = append(others, ticket.Ticket{Key: r.Seat, Code: r.Seat, Seat: r.Seat, Type: r.Type, Amount: r.Amount})
+		}
+	}
+	return tickets.Restore(indexes, others, step)
+}
+
+// withdraw marks open records as taken back. They are ascending.
+func (t *resale) withdraw(gen uint64, now int64, records []uint32) {
+	seats := make(map[uint32]bool)
+	for _, n := range records {
+		if seat := t.get(n).Seat; !seats[seat] { // an area's list may be long, so they leave it in one pass
+			seats[seat] = true
+			t.open[seat] = slices.DeleteFunc(t.open[seat], func(n uint32) bool {
+				if n < records[0] || n > records[len(records)-1] {
+					return false
+				}
+				_, found := slices.BinarySearch(records, n)
+				return found
+			})
+		}
+		r := *t.get(n)
+		r.Status, r.EndedAt = ResaleTakenBack, now
+		t.put(gen, n, r)
+	}
+}
+
+// maxTakenBack is how many records of seats that a booking has taken back remain when it gives back others.
 const maxTakenBack = seating.MaxSeatsPerHold
 
 // supersede empties the records of a booking that say that it has taken back the places which it gives back again, and the
@@ -322,14 +231,6 @@ func (t *resale) openOf(booking uint32) []uint32 {
 	return slices.DeleteFunc(slices.Clone(t.byBooking[booking]), func(n uint32) bool { return t.get(n).Status != ResaleOpen })
 }
 
-// SeatsOf returns the seats of records as a booking lists them.
-func (t *resale) SeatsOf(records []uint32) (codes []uint32) {
-	for _, n := range records {
-		codes = append(codes, t.get(n).Seat)
-	}
-	return merged(codes)
-}
-
 // unsold returns all seats and places that their buyers can still take back, as in shard.Hold.
 func (t *resale) unsold(e *inventory.Event) (codes []uint32) {
 	for _, r := range t.all() {
@@ -340,35 +241,17 @@ func (t *resale) unsold(e *inventory.Event) (codes []uint32) {
 	return merged(codes)
 }
 
-// takeBack marks a seat, or so many places in an area, as taken back, and returns them. open has the booking's records
-// for that seat or area.
-func (t *resale) takeBack(gen uint64, now int64, open []uint32, seat uint32) (taken []Place) {
-	open = open[len(open)-int(inventory.People([]uint32{seat})):] // the last places that were given back have the worst chance to be sold
-	// The area's list may be long, so they leave it in one pass.
-	t.open[onePlace(seat)] = slices.DeleteFunc(t.open[onePlace(seat)], func(n uint32) bool {
-		if n < open[0] || n > open[len(open)-1] {
-			return false
-		}
-		_, found := slices.BinarySearch(open, n)
-		return found
-	})
-	for _, n := range open { // in this order, places that were given back together get their tickets again
-		r := *t.get(n)
-		r.Status, r.EndedAt = ResaleTakenBack, now
-		t.put(gen, n, r)
-		taken = append(taken, r.Place)
-	}
-	return taken
-}
-
 // check verifies that what is for resale was not sold, and belongs to a booking.
-func (t *resale) check(e *inventory.Event) error {
+func (t *resale) check(e *inventory.Event, paid *paid) error {
 	for n, r := range t.all() {
 		if *r == (Resale{}) {
 			continue
 		}
 		if !hasBooking(e, r.Booking) || r.Status == 0 || r.Refunded > r.Amount || (r.EndedAt == 0) != (r.Status == ResaleOpen) {
 			return fmt.Errorf("resale %d is of booking %d, in state %d", n, r.Booking, r.Status)
+		}
+		if list := paid.of(r.Booking).Tickets.List; r.Ticket != 0 && (int(r.Ticket) > len(list) || r.Status == ResaleOpen && !list[r.Ticket-1].Ended) {
+			return fmt.Errorf("resale %d is of ticket %d of booking %d, which is unknown or valid", n, r.Ticket-1, r.Booking)
 		}
 		no, _, inArea := inventory.SplitCode(r.Seat)
 		if inArea && int(no) >= e.Areas() || !inArea && r.Seat >= e.Seats() {

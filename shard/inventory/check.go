@@ -110,7 +110,7 @@ func (c *checker) holdPage(p *holdPage, first uint32, blockDue int64) error {
 func (c *checker) hold(p *holdPage, i, n uint32) (ended int64, err error) {
 	c.sum += p.sum(i, n)
 	seats := p.seatsOf(i)
-	if err := c.e.CheckSeats(seats, seating.MaxSeatsPerHold); err != nil {
+	if err := c.e.CheckSeats(seats, seating.MaxSeatsPerHold); err != nil && len(seats) > 0 { // the hold that pays a change of ticket types has none
 		return 0, fmt.Errorf("hold %d: %w", n, err)
 	}
 	switch p.state[i] {

@@ -36,10 +36,8 @@ func (e *Event) RefuseAgain(now int64, seats []uint32, t *Terms) error {
 		return ErrTooManyHolds
 	case e.conflicts(now, seats, t.Channel, &out) != nil:
 		return ErrSeatsUnavailable
-	case e.rules.PerHolder > 0 && e.holders.of(t.Holder)+countPeople(seats) > e.limitOf(t):
-		return ErrLimitExceeded
 	}
-	return nil
+	return e.RefuseLimit(t, countPeople(seats), &out)
 }
 
 // endedHolds lists what the group has to handle because holds of an event have ended.

@@ -253,8 +253,9 @@ func (e *Event) readHold(f *frame.Reader, p *holdPage, i uint32) {
 	}
 }
 
+// wantSeats fails for impossible seats. There may be none: a booking can give all back for resale, and a hold can be for a payment alone.
 func (e *Event) wantSeats(f *frame.Reader, seats []uint32) {
-	if err := e.CheckSeats(seats, seating.MaxSeatsPerHold); f.Err == nil && err != nil {
+	if err := e.CheckSeats(seats, seating.MaxSeatsPerHold); f.Err == nil && err != nil && len(seats) > 0 {
 		f.Fail("%d seats: %v", len(seats), err)
 	}
 }
@@ -274,9 +275,7 @@ func (e *Event) readBookings(f *frame.Reader) {
 		r.BookedAt, r.CancelledAt, r.Amount = f.I64(), f.I64(), f.I64()
 		copy(r.Currency[:], f.Take(3))
 		seats, holder, payment := f.U32s(seating.MaxSeatsPerHold), f.Str(MaxHolderLen), f.Str(MaxPaymentLen)
-		if len(seats) > 0 { // all seats of a booking may have been given back for resale
-			e.wantSeats(f, seats)
-		}
+		e.wantSeats(f, seats)
 		if f.Err != nil {
 			return
 		}

@@ -39,14 +39,8 @@ func (e *Event) refuseRules(t *Terms, seats []uint32, s *Scratch, out *Outcome) 
 	if err := e.refusePart(seats, out); err != nil {
 		return err
 	}
-	if n := e.limitOf(t); n > 0 {
-		if has := e.holders.of(t.Holder); has+countPeople(seats) > n {
-			out.Count = has
-			if n < e.rules.PerHolder {
-				out.Number = n
-			}
-			return ErrLimitExceeded
-		}
+	if err := e.RefuseLimit(t, countPeople(seats), out); err != nil {
+		return err
 	}
 	if t.Buyer {
 		if err := e.refuseBuyer(t, seats, out); err != nil {
@@ -69,6 +63,23 @@ func (e *Event) refuseRules(t *Terms, seats []uint32, s *Scratch, out *Outcome) 
 		return ErrOrphanSeats
 	}
 	return nil
+}
+
+// RefuseLimit returns ErrLimitExceeded if a holder may not have so many more seats and places. out.Count is then what the holder
+// has, and out.Number the limit, if it is the holder's own. Read-only.
+func (e *Event) RefuseLimit(t *Terms, more uint32, out *Outcome) error {
+	n := e.limitOf(t)
+	if n == 0 {
+		return nil
+	}
+	has := e.holders.of(t.Holder)
+	if has+more <= n {
+		return nil
+	}
+	if out.Count = has; n < e.rules.PerHolder {
+		out.Number = n
+	}
+	return ErrLimitExceeded
 }
 
 // limitOf returns the maximum number of seats and places that a claim's holder may have, held plus booked; 0: no limit.

@@ -124,7 +124,7 @@ func (a *Account) addPayment(v txn.View, p *paymentRecord, spent bool) {
 	}
 	first := p.entry
 	if first.Reason == ledger.Sale {
-		first.Voucher = v.Office.PriceTerms(v.No, p.Hold).Voucher
+		first.Voucher = v.Office.PriceTerms(v.No, v.Office.SoldAs(v.No, p.number)).Voucher
 	}
 	if a.entries = append(a.entries, first); first.State == ledger.Cancelled {
 		return

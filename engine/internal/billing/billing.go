@@ -19,7 +19,6 @@ import (
 // Sale is the price of some places.
 type Sale struct {
 	codes []uint32 // one for each place, as eachPlace returns them
-	usual []int64  // like Bill.Paid, but without the voucher
 	*pricing.Bill
 }
 
@@ -40,14 +39,7 @@ func Compute(ref *catalog.Event, seats []uint32, terms *boxoffice.PriceTerms) (S
 		}
 	}
 	assignTypes(places, s.codes, terms.Types)
-	if terms.Discount.Listed {
-		s.Bill = list.PriceWith(places, listedVoucher(&terms.HoldTerms))
-	} else {
-		s.Bill = list.Price(places, terms.Voucher)
-	}
-	if s.usual = s.Paid; terms.Voucher != "" {
-		s.usual = list.Price(places, "").Paid
-	}
+	s.Bill = priceOn(list.List, places, &terms.HoldTerms)
 	if list.Chart != ref.Chart { // seats may have got other ids since
 		for i, code := range s.codes {
 			if no, _, ok := inventory.SplitCode(code); ok {
@@ -58,6 +50,14 @@ func Compute(ref *catalog.Event, seats []uint32, terms *boxoffice.PriceTerms) (S
 		}
 	}
 	return s, nil
+}
+
+// priceOn returns the price of places with the voucher of some terms.
+func priceOn(list *pricing.List, places []pricing.Place, t *boxoffice.HoldTerms) *pricing.Bill {
+	if t.Discount.Listed {
+		return list.PriceWith(places, listedVoucher(t))
+	}
+	return list.Price(places, t.Voucher)
 }
 
 // listedVoucher returns the voucher of a hold that has its discount in its terms.

@@ -6,65 +6,58 @@ import (
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/ticket"
 )
 
-// PaidPlaces returns what was paid for each remaining place of a booking: its price and its fees, less its share of the
-// discount. Fees per booking belong to no place, and money that another system collected does not count.
-func PaidPlaces(v txn.View, booking uint32) ([]boxoffice.Place, error) {
-	ref, o := v.Event, v.Office
-	info, ok := o.Seats().Event(ref.No).BookingInfo(booking)
-	if !ok {
-		return nil, inventory.ErrUnknownBooking
+// Tickets returns the tickets that a booking has or had. Callers must not change them. Fees per booking belong to no ticket. If the
+// office has not listed them, the revision and SoldAs are 0, and the valid tickets come first, in the order of their codes.
+func Tickets(v txn.View, booking uint32) (boxoffice.Tickets, error) {
+	ev := v.Inventory()
+	if booking == 0 || booking > ev.Bookings() {
+		return boxoffice.Tickets{}, inventory.ErrUnknownBooking
 	}
-	if places, listed := o.Places(ref.No, booking); listed {
-		return places, nil
+	tickets := v.Office.Tickets(v.No, booking)
+	if tickets.Revision != 0 {
+		return tickets, nil
 	}
-	terms := o.PriceTerms(ref.No, info.Hold)
+	if places, ok := v.Office.Places(v.No, booking); ok {
+		tickets.List = make(ticket.List, len(places))
+		for i, p := range places {
+			tickets.List[i] = ticket.Sold(p.Seat)
+			tickets.List[i].Type, tickets.List[i].Amount = p.Type, p.Amount
+		}
+		return tickets, nil
+	}
+	var err error
+	tickets.List, err = ticketsAsSold(v, ev.Booking(booking), ev.BookingSeats(booking))
+	return tickets, err
+}
+
+// ticketsAsSold computes the tickets of a booking from the terms of its hold. It may have lost some of its seats since.
+func ticketsAsSold(v txn.View, b *inventory.Booking, seats []uint32) (ticket.List, error) {
+	terms := v.Office.PriceTerms(v.No, b.Hold)
 	if terms.Seats == nil {
-		terms.Seats = info.Seats
+		terms.Seats = seats
 	}
-	s, err := Compute(ref, terms.Seats, &terms)
+	s, err := Compute(v.Event, terms.Seats, &terms)
 	if err != nil {
 		return nil, err
 	}
-	left := eachPlace(info.Seats)
-	places := make([]boxoffice.Place, 0, len(left))
-	for _, code := range left {
-		p := boxoffice.Place{Seat: code}
-		if i, ok := slices.BinarySearch(s.codes, code); ok && s.Bill != nil {
-			if p.Type = s.Places[i].TicketType; info.Money != inventory.MoneyElsewhere {
-				p.Amount = s.Paid[i]
-			}
-			p.Off = s.usual[i] - p.Amount
-		}
-		places = append(places, p)
-	}
-	return places, nil
-}
-
-// Refund returns what to refund for some places of a booking. codes are those of seats, and of quantities in areas, of
-// which the last places are meant.
-func Refund(places []boxoffice.Place, codes []uint32) (amount int64) {
-	for _, code := range codes {
-		area, n, ofArea := inventory.SplitCode(code)
-		for i := len(places) - 1; i >= 0; i-- {
-			p := &places[i]
-			in, _, isPlace := inventory.SplitCode(p.Seat)
-			if p.Seat == code && !ofArea || ofArea && isPlace && in == area && n > 0 {
-				amount += p.Amount
-				n--
+	left := eachPlace(seats)
+	valid, ended := make(ticket.List, 0, len(s.codes)), ticket.List(nil)
+	for i, code := range s.codes {
+		t := ticket.Sold(code)
+		if s.Bill != nil {
+			if t.Type = s.Places[i].TicketType; b.Money != inventory.MoneyElsewhere {
+				t.Amount = s.Paid[i]
 			}
 		}
-	}
-	return amount
-}
-
-// DifferInArea reports whether two places of one area have cost different amounts.
-func DifferInArea(places []boxoffice.Place) bool {
-	for i := 1; i < len(places); i++ {
-		if _, ordinal, inArea := inventory.SplitCode(places[i].Seat); inArea && ordinal > 1 && places[i].Amount != places[i-1].Amount {
-			return true
+		if _, has := slices.BinarySearch(left, code); has {
+			valid = append(valid, t)
+		} else {
+			t.Ended = true
+			ended = append(ended, t)
 		}
 	}
-	return false
+	return append(valid, ended...), nil
 }

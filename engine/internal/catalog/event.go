@@ -160,20 +160,6 @@ func (ref *Event) NumbersSeatsLike(other *Event) bool {
 	return ref.ChartSum == other.ChartSum && (asDrawn || ref.PlanSum == other.PlanSum)
 }
 
-// CheckWholeTables returns an error if codes have only a part of a table that is sold whole, and another seat of it counts.
-func (ref *Event) CheckWholeTables(field string, ev *inventory.Event, codes []uint32, counts func(seat uint32) bool) error {
-	if ev.Plan() == nil {
-		return nil
-	}
-	seats := slices.DeleteFunc(slices.Clone(codes), func(code uint32) bool { _, _, inArea := inventory.SplitCode(code); return inArea })
-	for _, seat := range ev.Plan().RestOfWhole(seats, nil) {
-		if int(seat) < ref.Chart.Len() && counts(seat) {
-			return input.Invalid(field, "has only some seats of %s %s, which is sold whole: %s is missing", ref.Chart.Section(seat), ref.Chart.Row(seat), ref.Chart.ID(seat))
-		}
-	}
-	return nil
-}
-
 // Cancellation returns whether the event was cancelled.
 func (ref *Event) Cancellation() (c boxoffice.Cancellation, err error) {
 	err = ref.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) { c = o.Cancellation(ref.No) })

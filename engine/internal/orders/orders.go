@@ -15,6 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
 )
 
 // Details has the fields of engine.OrderDetails.
@@ -35,10 +36,41 @@ func (d *Details) WithoutNames() *Details {
 	return &Details{OrderReference: d.OrderReference, Email: d.Email, Metadata: d.Metadata}
 }
 
-// Seats are the seats of a hold or a booking in one of its events.
+// Seats are the places of a hold or a booking in one of its events.
 type Seats struct {
 	EventID string
 	SeatIDs []string
+	Areas   map[string]int // how many places, by area id
+	// Keys takes the place of all the above for a booking, whose tickets may have changed. It has each ticket's ticket.Ticket.Key by its
+	// id, and by its seat's id or its PlaceInArea.
+	Keys map[string]uint32
+}
+
+// PlaceInArea returns how requests name the nth place that a hold or a booking has in an area, from 1.
+func PlaceInArea(areaID string, n int) string { return areaID + "#" + strconv.Itoa(n) }
+
+// key returns what the name for a place is stored under; false: there is no such place.
+func (s *Seats) key(ctx context.Context, c *catalog.Catalog, id string) (key uint32, ok bool, err error) {
+	if s.EventID == "" {
+		key, ok = s.Keys[id]
+		return key, ok, nil
+	}
+	at := strings.LastIndexByte(id, '#')
+	isSeat := slices.Contains(s.SeatIDs, id)
+	if !isSeat && at < 0 {
+		return 0, false, nil
+	}
+	ref, err := c.Event(ctx, s.EventID)
+	if err != nil {
+		return 0, false, err
+	}
+	if isSeat {
+		key, ok = ref.Chart.Find(id)
+		return key, ok, nil
+	}
+	n, _ := strconv.Atoi(id[at+1:])
+	area, ok := ref.Chart.FindArea(id[:at])
+	return inventory.AreaCode(uint32(area), uint32(n)), ok && n >= 1 && n <= s.Areas[id[:at]] && id == PlaceInArea(id[:at], n), nil
 }
 
 // Convert returns the details in their form in the log. seats are those that can have names, by event.
@@ -107,23 +139,20 @@ func seatNames(ctx context.Context, c *catalog.Catalog, names map[string]string,
 			return nil, err
 		}
 		known := false
-		for part, it := range seats {
-			if !slices.Contains(it.SeatIDs, id) {
-				continue
-			}
-			ref, err := c.Event(ctx, it.EventID)
+		for part := range seats {
+			key, ok, err := seats[part].key(ctx, c, id)
 			if err != nil {
 				return nil, err
 			}
-			if seat, ok := ref.Chart.Find(id); ok {
-				list, known = append(list, boxoffice.SeatName{Part: uint32(part), Seat: seat, Name: name}), true
+			if ok {
+				list, known = append(list, boxoffice.SeatName{Part: uint32(part), Seat: key, Name: name}), true
 			}
 		}
 		if !known {
-			return nil, input.Invalid("names."+id, "is not one of the seats")
+			return nil, input.Invalid("names."+id, "is not one of the seats or tickets. For a place in an area, write its number after the area's id, as in pit#2")
 		}
 	}
-	slices.SortFunc(list, boxoffice.CompareSeats)
+	slices.SortStableFunc(list, boxoffice.CompareSeats)
 	return list, nil
 }
 

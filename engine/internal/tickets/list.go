@@ -8,23 +8,55 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/billing"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/txn"
-	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/ticket"
 )
+
+// Listed is a valid ticket in a door list.
+type Listed struct {
+	position
+	ticket.Ticket
+}
+
+// position is a place in a door list.
+type position struct {
+	Booking uint32
+	// code is the seat's number. For the booking's nth ticket in an area, ended ones included, it is the code of n places.
+	code uint32
+}
+
+// lister makes one page.
+type lister struct {
+	*index
+	v       txn.View
+	tickets map[uint32]ticket.List // by booking
+	err     error
+}
+
+// ticketsOf returns the tickets of a booking; none if it is cancelled, or cannot be read.
+func (l *lister) ticketsOf(booking uint32) ticket.List {
+	list, known := l.tickets[booking]
+	if !known && booking != 0 && l.v.Inventory().Booking(booking).State == inventory.BookingBooked {
+		all, err := billing.Tickets(l.v, booking)
+		list, l.tickets[booking], l.err = all.List, all.List, cmp.Or(l.err, err)
+	}
+	return list
+}
 
 // List returns one page of an event's valid tickets in chart order, areas last, and the cursor of the next page, or "".
 // sections are as in engine.GuestQuery. A cancelled event has no valid tickets.
-func (l *Lists) List(v txn.View, sections []string, cursor string, limit int) (page []boxoffice.TicketRef, next string, err error) {
-	var last boxoffice.TicketRef
+func (l *Lists) List(v txn.View, sections []string, cursor string, limit int) (page []Listed, next string, err error) {
+	var last position
 	if cursor != "" {
 		b, ok := publicid.OpenPosition(cursor, "guests", v.ID)
 		if !ok || len(b) != 8 {
 			return nil, "", input.ErrCursor
 		}
-		last = boxoffice.TicketRef{Event: v.No, Booking: binary.BigEndian.Uint32(b), Code: binary.BigEndian.Uint32(b[4:])}
+		last = position{Booking: binary.BigEndian.Uint32(b), code: binary.BigEndian.Uint32(b[4:])}
 	}
 	places, areas, err := inSections(v.Chart, sections)
 	if err != nil || v.Office.IsCancelled(v.No) {
@@ -34,62 +66,64 @@ func (l *Lists) List(v txn.View, sections []string, cursor string, limit int) (p
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.catchUp(v)
-	for t := range x.after(v, last, places, areas) {
+	lister := &lister{index: x, v: v, tickets: make(map[uint32]ticket.List)}
+	for t := range lister.after(last, places, areas) {
 		if page = append(page, t); len(page) > limit {
 			break
 		}
 	}
-	if len(page) <= limit {
-		return page, "", nil
+	if len(page) <= limit || lister.err != nil {
+		return page, "", lister.err
 	}
-	last = page[limit-1]
+	last = page[limit-1].position
 	b := binary.BigEndian.AppendUint32(nil, last.Booking)
-	return page[:limit], publicid.SealPosition(binary.BigEndian.AppendUint32(b, last.Code), "guests", v.ID), nil
+	return page[:limit], publicid.SealPosition(binary.BigEndian.AppendUint32(b, last.code), "guests", v.ID), nil
 }
 
-// after yields the valid tickets that follow one in the list, in its order; the zero ticket is before all. places and areas
+// after yields the valid tickets that follow a position, in the list's order; the zero position is before all. places and areas
 // are ascending.
-func (x *index) after(v txn.View, last boxoffice.TicketRef, places []span, areas []uint32) iter.Seq[boxoffice.TicketRef] {
-	return func(yield func(boxoffice.TicketRef) bool) {
-		ev := v.Inventory()
+func (l *lister) after(last position, places []span, areas []uint32) iter.Seq[Listed] {
+	return func(yield func(Listed) bool) {
+		ev, c := l.v.Inventory(), l.v.Chart
 		for _, s := range places {
-			for place := max(s.from, placeOf(v.Chart, last)); place < s.to; place++ {
-				seat := v.Chart.Number(place)
-				if ev.Status(seat) != inventory.Booked {
+			for place := max(s.from, placeOf(c, last)); place < s.to; place++ {
+				seat := c.Number(place)
+				at := position{l.bySeat[seat], seat}
+				if ev.Status(seat) != inventory.Booked || seat == last.code && at.Booking <= last.Booking {
 					continue
 				}
-				t := boxoffice.TicketRef{Event: v.No, Booking: x.bySeat[seat], Code: seat}
-				if (seat != last.Code || t.Booking > last.Booking) && v.Office.RefuseTicket(t) == nil && !yield(t) {
+				list := l.ticketsOf(at.Booking)
+				if i := slices.IndexFunc(list, func(t ticket.Ticket) bool { return t.Seat == seat && !t.Ended }); i >= 0 && !yield(Listed{at, list[i]}) {
 					return
 				}
 			}
 		}
-		lastArea, _, inArea := inventory.SplitCode(last.Code)
+		lastArea, _, inArea := inventory.SplitCode(last.code)
 		for _, area := range areas {
 			if inArea && area < lastArea {
 				continue
 			}
-			from := boxoffice.TicketRef{}
+			from := position{}
 			if inArea && area == lastArea {
 				from = last
 			}
-			if !x.inArea(v, area, from, yield) {
+			if !l.inArea(area, from, yield) {
 				return
 			}
 		}
 	}
 }
 
-// inArea yields the valid tickets for an area that follow one of them, by booking. It returns false if yield does.
-func (x *index) inArea(v txn.View, area uint32, last boxoffice.TicketRef, yield func(boxoffice.TicketRef) bool) bool {
-	from, _ := slices.BinarySearch(x.byArea[area], last.Booking)
-	for _, booking := range x.byArea[area][from:] {
-		t := boxoffice.TicketRef{Event: v.No, Booking: booking, Code: inventory.AreaCode(area, 1)}
-		if booking == last.Booking {
-			t.Code = last.Code + 1
-		}
-		for ; v.Office.RefuseTicket(t) == nil; t.Code++ {
-			if !yield(t) {
+// inArea yields the valid tickets for an area that follow a position, by booking. It returns false if yield does.
+func (l *lister) inArea(area uint32, last position, yield func(Listed) bool) bool {
+	from, _ := slices.BinarySearch(l.byArea[area], last.Booking)
+	for _, booking := range l.byArea[area][from:] {
+		at := position{booking, inventory.AreaCode(area, 0)}
+		for _, t := range l.ticketsOf(booking) {
+			if t.Seat != inventory.AreaCode(area, 1) {
+				continue
+			}
+			if at.code++; !t.Ended && (booking != last.Booking || at.code > last.code) && !yield(Listed{at, t}) {
 				return false
 			}
 		}
@@ -98,11 +132,11 @@ func (x *index) inArea(v txn.View, area uint32, last boxoffice.TicketRef, yield 
 }
 
 // placeOf returns the place of a ticket's seat in the chart. Areas come behind all seats, and so does a seat that was removed.
-func placeOf(c *chart.Index, t boxoffice.TicketRef) uint32 {
-	if t.Booking == 0 || int(t.Code) >= c.Len() {
-		return t.Code
+func placeOf(c *chart.Index, t position) uint32 {
+	if t.Booking == 0 || int(t.code) >= c.Len() {
+		return t.code
 	}
-	return c.Place(t.Code)
+	return c.Place(t.code)
 }
 
 // span has the places of a chart with from ≤ place < to.

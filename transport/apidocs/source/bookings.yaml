@@ -115,6 +115,36 @@ tags:
                  "next": {"type": "sandbox", "delay_ms": 5000}}}
     ```
 
+    ## Changing tickets
+
+    Each ticket has its own type, price, name and check-in, in a standing area too. You can [cancel](#cancel-some-seats) tickets,
+    [move them or change their types](#move-a-booking-to-other-seats), [resell](/docs/api/waiting-list#resale) them and
+    [reissue](#reissue-tickets) them. The following holds for all of these.
+
+    **Naming tickets.** Name a ticket by its seat or by its `ticket_id`. If you give only a number of places in an area, Usher takes
+    unused tickets, starting with the last. It takes one that is checked in only if no other is left, and never for resale.
+
+    **New IDs.** A ticket gets a new `ticket_id` when it is moved, changes its type, is withdrawn from resale or is reissued. It keeps
+    its name and its check-in. The old ID never admits again, even if the booking gets the same seat back.
+
+    **Prices.** After a move or a change of type, the tickets cost what they would have cost if they had been bought that way: at
+    the prices, with the fees and with the voucher of the sale. The voucher counts even if it has since expired. A category, type
+    or seat that was added after the sale costs its current price. A voucher for a fixed amount is spread over the tickets again, and
+    the share of a cancelled ticket is not granted a second time. An imported ticket that cost less than the event's price keeps that
+    discount. A ticket's price stays as it is if the old and the new place have the same.
+
+    **Rules.** A change must not break a rule that a hold must follow. If the booking already breaks one, for example because the
+    rule is newer, a change must not make that worse.
+
+    | Rule | Resale and withdrawal from it | Cancellation, move and change of type |
+    |---|---|---|
+    | `limits.per_holder`, and the seats of an invitation | 409 [`limit_exceeded`](/docs/api/errors#limit_exceeded) | These add no tickets |
+    | `ticket_rules` | Rejected as for a hold | Allowed, with a warning, because only staff can make them |
+    | A table that is sold whole | 400 [`bad_request`](/docs/api/errors#bad_request) | The same |
+
+    With `override`, staff can make a change that would be rejected. The response's `warnings` then name the rules that the booking
+    breaks. `override` has no effect with a buyer's token.
+
     ## The ledger
 
     A booking's `ledger` lists each payment and refund with its amount, time, method and seller, and adds them up. It is part of the
@@ -495,6 +525,48 @@ paths:
                 cancelled_at: '2026-12-24T10:40:00Z'
                 version: 65
       x-errors: [unknown_booking, idempotency_mismatch]
+  /v1/bookings/{booking_id}/reissue:
+    post:
+      operationId: reissueTickets
+      tags: [Bookings]
+      x-right: run
+      summary: Reissue tickets
+      description: |
+        Gives tickets [new IDs](#changing-tickets) and ends the old ones, for example because a phone was lost or a ticket has a new
+        owner. Seats, names and check-ins stay. Scanners that work offline accept the old codes until they download a new list.
+
+        The events of a multi-event booking are changed one after the other. If the request fails, retry it with the same
+        `Idempotency-Key`.
+      parameters:
+      - {$ref: '#/components/parameters/BookingID'}
+      - {$ref: '#/components/parameters/OfHolder'}
+      - {$ref: '#/components/parameters/Holder'}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ReissueRequest'}
+            example: {}
+      responses:
+        '200':
+          description: The booking, with its new tickets.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Booking'}
+              example:
+                booking_id: book_9x2m
+                hold_id: hold_7f3k
+                event_id: 'metalist:2030-05-01:19:30'
+                seat_ids: [west-1-1-1]
+                holder_id: ada
+                payment_id: sandbox_5d0c
+                tickets:
+                - {ticket_id: tkt_r52n, event_id: 'metalist:2030-05-01:19:30', seat_id: west-1-1-1}
+                status: booked
+                booked_at: '2026-12-24T10:02:11Z'
+      x-errors: [unknown_booking, ticket_ended, event_cancelled, payment_in_progress, idempotency_mismatch]
+
   /v1/bookings/{booking_id}/cancel:
     post:
       operationId: cancel
@@ -502,7 +574,7 @@ paths:
       x-right: run
       summary: Cancel some seats
       description: |
-        Cancels the given seats and places, or all of them if `seat_ids` and `areas` are omitted. They go back on sale and are
+        Cancels [some tickets](#changing-tickets), or the whole booking if you name none. Their seats go back on sale, and they are
         refunded automatically. The [ledger](#the-ledger) shows the refund's amount and progress.
 
         To charge a cancellation fee, send it as `keep`. With `"refund": false`, you keep all that would have been refunded.
@@ -542,7 +614,7 @@ paths:
                 status: booked
                 booked_at: '2026-12-24T10:02:11Z'
                 version: 64
-      x-errors: [unknown_booking, unknown_seat, unknown_area, refund_too_high, idempotency_mismatch]
+      x-errors: [unknown_booking, unknown_seat, unknown_area, ticket_ended, refund_too_high, idempotency_mismatch]
   /v1/bookings/{booking_id}/payout:
     post:
       operationId: payOut
@@ -636,14 +708,11 @@ paths:
       x-right: run
       summary: Move a booking to other seats
       description: |
-        Replaces some or all of a booking's seats. The move is atomic: the booking gets all the new seats, or nothing changes. It
-        keeps the old seats until the move succeeds. They then go back on sale, and the new seats get [new tickets](#ticket).
+        Gives some or all of a booking's tickets other seats, other types, or both: see [Changing tickets](#changing-tickets). The
+        move is atomic: all tickets change, or none. The booking keeps its old tickets until the move succeeds. If its seats change,
+        it gets a new `hold_id`.
 
-        Ticket types, names and check-ins carry over to the new seats, and the booking gets a new `hold_id`.
-
-        A new seat costs its current price, minus any voucher discount on the old seat. If both seats have the same current price,
-        nothing is charged or refunded, regardless of what was paid. If the new seats cost less than was paid for the old ones, the
-        difference is refunded automatically. If they cost more, the difference is charged to `payment`:
+        If the tickets then cost less, the difference is refunded automatically. If they cost more, it is charged to `payment`:
 
         | response | |
         |---|---|
@@ -653,9 +722,8 @@ paths:
         | 402 [`payment_declined`](/docs/api/errors#payment_declined) | Nothing was changed. |
         | 409 [`seats_unavailable`](/docs/api/errors#seats_unavailable) | One of the seats is taken. Nothing was changed. |
 
-        `seats` can also refer to areas: `{"A-1": "pit"}` moves from a seat to a place in the area `pit`. Per-holder limits,
-        single-seat rules and the sale period do not apply. A table that is sold as a whole must be moved from or to as a whole. A
-        multi-event booking cannot be moved.
+        `seats` can also refer to areas: `{"A-1": "pit"}` moves from a seat to a place in the area `pit`. Single-seat rules and
+        the sale period do not apply. A multi-event booking cannot be moved.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/OfHolder'}
@@ -702,6 +770,7 @@ paths:
       - payment_in_progress
       - seats_unavailable
       - booking_changed
+      - ticket_ended
       - event_cancelled
       - unknown_booking
       - unknown_seat
@@ -742,7 +811,7 @@ components:
         metadata: {$ref: '#/components/schemas/Metadata'}
     SeatNames:
       type: object
-      description: 'Attendee names, keyed by `seat_id`. Up to 128 bytes each.'
+      description: 'Attendee names of up to 128 bytes, keyed by `seat_id`. For a standing place, send its number within the area, as in `pit#2`, or later its `ticket_id`. Responses use the `ticket_id`.'
       additionalProperties: {type: string}
     Metadata:
       type: object
@@ -902,6 +971,7 @@ components:
         imported: {type: boolean, description: 'The booking was [imported](#import-bookings) from another system.'}
         to_return: {$ref: '#/components/schemas/Money', description: 'What is [owed](#the-ledger) to the buyer and is not in `refunded`, such as the refunds of an imported booking. Absent if it is 0.'}
         disputes: {type: array, items: {$ref: '#/components/schemas/Dispute'}, description: 'The chargebacks of the booking''s payments, if any.'}
+        warnings: {type: array, items: {$ref: '#/components/schemas/Warning'}, description: 'In the response to a cancellation or a move: the [rules](#changing-tickets) that it has overridden.'}
         order_reference: {type: string, description: 'Your shop''s order number.'}
         names: {$ref: '#/components/schemas/SeatNames'}
         email: {type: string}
@@ -970,7 +1040,9 @@ components:
       type: object
       additionalProperties: false
       properties:
-        seats: {type: object, additionalProperties: {type: string}, description: 'Maps each old seat to its replacement. Either side can be an area, meaning one place in that area.'}
+        seats: {type: object, additionalProperties: {type: string}, description: 'Maps each old seat, or a `ticket_id`, to the new seat. Either side can be an area, meaning one place in that area.'}
+        ticket_types: {type: object, additionalProperties: {type: string}, description: 'Maps an old seat or a `ticket_id` to the ticket''s new type. An empty string removes the type.'}
+        override: {type: boolean, default: false, description: 'Allows splitting a table that is sold whole.'}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaMove'}, description: 'Moves any number of places from one area to another.'}
         payment: {$ref: '#/components/schemas/PaymentRequest', description: 'Pays the price difference. Ignored if nothing is due.'}
         seller: {type: string, maxLength: 128, description: 'Who takes that payment, for the [ledger](#the-ledger). Defaults to the name of your key.'}
@@ -1015,12 +1087,28 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/Dispute'}}
         next: {type: string, description: 'Pass it as `after` for the next page. Absent on the last page.'}
+    ReissueRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        ticket_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000, description: 'Defaults to all tickets of the booking.'}
+    AreaTickets:
+      type: object
+      description: Some of a booking's tickets for a standing area.
+      required: [area_id, quantity]
+      additionalProperties: false
+      properties:
+        area_id: {type: string}
+        quantity: {type: integer, minimum: 1, maximum: 1000}
+        ticket_types: {type: object, additionalProperties: {type: integer, minimum: 0}, description: 'How many of them have each type. The rest are then tickets without a type.'}
     CancelRequest:
       type: object
       additionalProperties: false
       properties:
         seat_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000, description: The seats to select. They must belong to this booking.}
-        areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, minItems: 1, description: The number of places per area.}
+        areas: {type: array, items: {$ref: '#/components/schemas/AreaTickets'}, minItems: 1, description: The number of places per area.}
+        ticket_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000, description: More tickets to select.}
+        override: {type: boolean, default: false, description: 'For staff: allows a change that breaks [a rule](/docs/api/bookings#changing-tickets).'}
         keep: {$ref: '#/components/schemas/Money', description: 'For a cancellation: how much of the refund to keep, such as a cancellation fee.'}
         refund: {type: boolean, default: true, description: 'For a cancellation: `false` keeps all of the refund.'}
         holder_id: {type: string, minLength: 1, maxLength: 128, description: 'An alternative to the query parameter.'}

@@ -440,7 +440,7 @@ payment_required:
   status: 402
   title: The new seats cost more
   group: Holds and bookings
-  cause: 'The booking would move to more expensive seats, but the request has no `payment`. `amount` is the price difference. Nothing was changed.'
+  cause: 'The tickets would cost more with their new seats or types, but the request has no `payment`. `amount` is the price difference. Nothing was changed.'
   do: 'Confirm with the buyer, then resend the request with a `payment`.'
   fields: {amount: {amount: 3000, currency: EUR}}
 booking_changed:
@@ -613,7 +613,7 @@ ticket_ended:
   status: 409
   title: The ticket is no longer valid
   group: At the door
-  cause: 'The ticket''s booking no longer includes the seat or place: it was cancelled, moved or listed for resale.'
+  cause: 'The ticket was cancelled or listed for resale, or [a new ID has replaced this one](/docs/api/bookings#changing-tickets).'
   do: 'Ask for a newer ticket. The booking lists the currently valid ones.'
 ticket_foreign:
   status: 409

@@ -198,7 +198,7 @@ components:
               status: {type: integer, description: 'The response status, or 499 if the caller left before the change was attempted. Absent while the request is in flight, or if its node stopped before responding.'}
               made: {type: string, description: The URL of the created resource.}
               holder_id: {type: string, description: The holder that the request named.}
-              privilege: {type: string, description: 'Why a routine action needed an operator: `external_payment`, `long_hold`, `staff_ticket` or `check_in`.'}
+              privilege: {type: string, description: 'Why a routine action needed an operator: `external_payment`, `long_hold`, `staff_ticket`, `override` or `check_in`.'}
         next: {type: string, description: The cursor for the next page. Absent on the last page.}
     Caller:
       type: object

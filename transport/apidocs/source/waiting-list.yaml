@@ -188,10 +188,10 @@ paths:
       x-right: buy
       summary: Offer tickets for resale
       description: |
-        Atomically lists a booking's seats and places [for resale](#resale). If `seat_ids` and `areas` are omitted, all of them are
-        listed. A booking with no seats left stays `booked`, and its per-booking fees are not refunded, until it is cancelled.
+        Atomically lists [some tickets](/docs/api/bookings#changing-tickets) of a booking [for resale](#resale), or all of them if you
+        name none. A booking with no seats left stays `booked`, and its per-booking fees are not refunded, until it is cancelled.
 
-        You cannot resell a checked-in ticket, part of a table that is sold as a whole, or tickets from a multi-event booking.
+        You cannot resell a checked-in ticket, or tickets from a multi-event booking.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/OfHolder'}
@@ -210,7 +210,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Resale'}
               example: {booking_id: book_9x2m, items: [{seat_id: west-1-1-2, status: on_sale, amount: {amount: 12000, currency: EUR}, given_at: '2030-04-03T18:00:00Z'}]}
-      x-errors: [unknown_booking, unknown_seat, unknown_area, not_on_sale, event_cancelled, already_checked_in, payment_in_progress, idempotency_mismatch]
+      x-errors: [unknown_booking, unknown_seat, unknown_area, not_on_sale, event_cancelled, already_checked_in, ticket_ended, tickets_missing, payment_in_progress, idempotency_mismatch]
     get:
       operationId: resale
       tags: [Waiting list]
@@ -237,12 +237,14 @@ paths:
       summary: Withdraw tickets from resale
       description: |
         Restores one unsold seat or place, or all of them, to the booking. If someone is holding any of them, nothing changes and
-        the response is 409 [`seats_unavailable`](/docs/api/errors#seats_unavailable). The booking gets a new `hold_id`, and its
-        original tickets are valid again.
+        the response is 409 [`seats_unavailable`](/docs/api/errors#seats_unavailable). The booking gets a new `hold_id`, and the
+        tickets get [new IDs](/docs/api/bookings#changing-tickets): send them to the buyer.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {name: seat_id, in: query, description: Withdraw only this seat., schema: {type: string}}
       - {name: area_id, in: query, description: Withdraw only one place in this area., schema: {type: string}}
+      - {name: ticket_id, in: query, description: 'Withdraw only the ticket that had this ID.', schema: {type: string}}
+      - {name: override, in: query, description: 'For staff: allows a withdrawal that breaks a rule of the event.', schema: {type: boolean}}
       - {$ref: '#/components/parameters/OfHolder'}
       - {$ref: '#/components/parameters/Holder'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
@@ -253,7 +255,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Resale'}
               example: {booking_id: book_9x2m, items: [{seat_id: west-1-1-2, status: taken_back, amount: {amount: 12000, currency: EUR}, given_at: '2030-04-03T18:00:00Z', ended_at: '2030-04-03T18:05:00Z'}]}
-      x-errors: [unknown_booking, unknown_seat, unknown_area, seats_unavailable, not_for_resale, payment_in_progress, idempotency_mismatch]
+      x-errors: [unknown_booking, unknown_seat, unknown_area, seats_unavailable, limit_exceeded, tickets_missing, not_for_resale, payment_in_progress, idempotency_mismatch]
 components:
   parameters:
     EntryID:
@@ -327,6 +329,7 @@ components:
       properties:
         booking_id: {type: string}
         items: {type: array, items: {$ref: '#/components/schemas/ResaleItem'}}
+        warnings: {type: array, items: {$ref: '#/components/schemas/Warning'}, description: 'The rules that a request with `override` has overridden.'}
     ResaleItem:
       type: object
       required: [status, given_at]
@@ -338,3 +341,5 @@ components:
         amount: {$ref: '#/components/schemas/Money'}
         given_at: {type: string, format: date-time}
         ended_at: {type: string, format: date-time, description: When the ticket was sold or withdrawn.}
+        ticket_id: {type: string, description: 'The ID that the ticket had. Absent if it was listed before cluster version 11.'}
+        ticket_type: {type: string}

@@ -121,24 +121,28 @@ func readCancelAll(c *Request) engine.CancelRequest {
 
 func readCancel(c *Request) engine.CancelRequest {
 	s, body := readSelection(c)
-	r := engine.CancelRequest{BookingID: s.BookingID, SeatIDs: s.SeatIDs, Areas: s.Areas, IdempotencyKey: s.IdempotencyKey}
+	r := engine.CancelRequest{BookingID: s.BookingID, SeatIDs: s.SeatIDs, Areas: s.Areas, TicketIDs: s.TicketIDs, Tickets: s.Tickets, Override: s.Override, IdempotencyKey: s.IdempotencyKey}
 	if r.Keep, r.KeepAll = optionalMoney(body, "keep"), !body.Flag("refund", true); r.Keep != nil && r.KeepAll {
 		body.Refuse("keep", "cannot be used if refund is false")
 	}
 	return r
 }
 
-// readSelection reads which seats and area places of a booking are meant. A request that names none is about the whole booking.
+// readSelection reads which tickets of a booking are meant. A request that names none is about the whole booking.
 func readSelection(c *Request) (engine.ResaleRequest, *request.Fields) {
 	holder := c.Query().Text("holder_id")
 	body := c.Body()
 	r := engine.ResaleRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
-	if body.Has("seat_ids") {
-		if r.SeatIDs = body.Texts("seat_ids"); len(r.SeatIDs) == 0 {
-			body.Refuse("seat_ids", "must not be empty; omit it to cancel everything")
+	r.SeatIDs, r.TicketIDs, r.Override = someOf(body, "seat_ids"), someOf(body, "ticket_ids"), readOverride(c, body.Flag("override", false))
+	request.OptionalObjects(body, "areas", func(o *request.Fields) engine.AreaRequest {
+		a := bodies.Area(o)
+		if o.Has("ticket_types") {
+			r.Tickets = append(r.Tickets, bodies.AreaByType(o, a)...)
+		} else {
+			r.Areas = append(r.Areas, a)
 		}
-	}
-	r.Areas = request.OptionalObjects(body, "areas", bodies.Area)
+		return a
+	})
 	if named := body.OptionalText("holder_id"); holder == "" {
 		holder = named
 	} else if named != "" && named != holder {
@@ -146,6 +150,24 @@ func readSelection(c *Request) (engine.ResaleRequest, *request.Fields) {
 	}
 	c.ActFor(holder)
 	return r, body
+}
+
+// someOf reads a list that would mean the whole booking if it were empty.
+func someOf(body *request.Fields, name string) (ids []string) {
+	if body.Has(name) {
+		if ids = body.Texts(name); len(ids) == 0 {
+			body.Refuse(name, "must not be empty; omit it to name all tickets")
+		}
+	}
+	return ids
+}
+
+// readOverride has a request recorded in the audit log if it overrides the event's rules.
+func readOverride(c *Request, override bool) bool {
+	if override {
+		c.Uses(dispatch.Override)
+	}
+	return override
 }
 
 func readPayout(c *Request) engine.PayoutRequest {

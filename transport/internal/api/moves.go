@@ -25,26 +25,44 @@ func (a *API) moveRoutes() []Route {
 		b, err = a.Engine.BookingByID(ctx, r.BookingID)
 		return moved{answer.Booking(b), &engine.HoldPayment{Status: engine.HoldPaymentPending, Method: r.PaymentMethod, Next: pending.Next}}, err
 	}
-	return []Route{dispatch.Define("POST", "/v1/bookings/{booking_id}/move", access.Run, scope.Booking, readMove, move, movedReply).If(moveBooking != nil)}
+	reissue := backend.Method(a.Engine, "ReissueTickets", a.Engine.Core.ReissueTickets)
+	return []Route{
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/move", access.Run, scope.Booking, readMove, move, movedReply).If(moveBooking != nil),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/reissue", access.Run, scope.Booking, readReissue, reissue, bookingReply),
+	}
 }
 
 func readMove(c *Request) engine.MoveRequest {
 	holder := c.Query().Text("holder_id")
 	body := c.Body()
 	r := engine.MoveRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
-	if body.Has("seats") {
-		r.Seats = make(map[string]string)
-		seats := body.Object("seats")
-		for _, from := range seats.Names() {
-			r.Seats[from] = seats.Text(from)
-		}
-	}
+	r.Seats, r.TicketTypes = readTexts(body, "seats", (*request.Fields).Text), readTexts(body, "ticket_types", (*request.Fields).OptionalText)
+	r.Override = readOverride(c, body.Flag("override", false))
 	r.Areas = request.OptionalObjects(body, "areas", readAreaMove)
 	r.Seller = body.OptionalText("seller")
 	if body.Has("payment") {
 		r.PaymentOptions = body.Raw("payment")
 		r.PaymentMethod = body.Inner("payment", r.PaymentOptions).Text("method")
 	}
+	c.ActFor(holder)
+	return r
+}
+
+// readTexts reads an optional object whose values are texts.
+func readTexts(body *request.Fields, name string, read func(*request.Fields, string) string) map[string]string {
+	if !body.Has(name) {
+		return nil
+	}
+	object, texts := body.Object(name), make(map[string]string)
+	for _, key := range object.Names() {
+		texts[key] = read(object, key)
+	}
+	return texts
+}
+
+func readReissue(c *Request) engine.ReissueRequest {
+	holder := c.Query().Text("holder_id")
+	r := engine.ReissueRequest{BookingID: c.Path("booking_id"), TicketIDs: someOf(c.Body(), "ticket_ids"), IdempotencyKey: c.IdempotencyKey()}
 	c.ActFor(holder)
 	return r
 }

@@ -27,7 +27,7 @@ func readGiveBack(c *Request) engine.ResaleRequest {
 	return r
 }
 
-// readTakeBack reads which seat or place to take back. A request without a body names at most one; without any, it is about
+// readTakeBack reads which ticket to take back. A request without a body names at most one; without any, it is about
 // all.
 func readTakeBack(c *Request) engine.ResaleRequest {
 	q := c.Query()
@@ -38,6 +38,10 @@ func readTakeBack(c *Request) engine.ResaleRequest {
 	if area := q.Text("area_id"); area != "" {
 		r.Areas = []engine.AreaRequest{{AreaID: area, Quantity: 1}}
 	}
+	if id := q.Text("ticket_id"); id != "" {
+		r.TicketIDs = []string{id}
+	}
+	r.Override = readOverride(c, q.Flag("override"))
 	c.ActFor(q.Text("holder_id"))
 	r.IdempotencyKey = c.IdempotencyKey()
 	return r

@@ -145,3 +145,17 @@ func readTicketTypes(body *request.Fields, areaID string) (tickets []engine.Tick
 	}
 	return tickets
 }
+
+// AreaByType reads the ticket types of some places in an area. As in a claim, the remaining places are those without a type.
+func AreaByType(body *request.Fields, a engine.AreaRequest) []engine.TicketRequest {
+	tickets, rest := readTicketTypes(body, a.AreaID), a.Quantity
+	for _, t := range tickets {
+		rest -= t.Count
+	}
+	if rest < 0 {
+		body.Refuse("ticket_types", "has more tickets than quantity")
+	} else if rest > 0 {
+		tickets = append(tickets, engine.TicketRequest{AreaID: a.AreaID, Count: rest})
+	}
+	return tickets
+}

@@ -29,6 +29,7 @@ const (
 	LongHold        = "long_hold"
 	StaffTicket     = "staff_ticket"
 	CheckIn         = "check_in"
+	Override        = "override"
 )
 
 // Uses records the request in the audit log as a routine use of an operator's permission. Routes that buyers may call do so for

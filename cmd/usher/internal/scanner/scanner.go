@@ -33,6 +33,8 @@ type Scan struct {
 	Ticket string    `json:"ticket"`
 	Door   string    `json:"door,omitempty"`
 	At     time.Time `json:"scanned_at"`
+	// Listed is the ticket as the list had it. Scans of older releases lack it.
+	Listed engine.Ticket `json:"listed,omitzero"`
 }
 
 // Scanner checks the tickets of one event.
@@ -185,7 +187,7 @@ func (s *Scanner) admit(text, door string) (*engine.Guest, error) {
 		}
 		return nil, &RefusedError{fmt.Sprintf("already checked in%s, %s", where, engine.FormatTime(s.local(*g.CheckedInAt)))}
 	}
-	scan := Scan{Ticket: text, Door: door, At: s.now().UTC()}
+	scan := Scan{Ticket: text, Door: door, At: s.now().UTC(), Listed: g.Ticket}
 	line, err := json.Marshal(scan)
 	if err != nil {
 		return nil, err

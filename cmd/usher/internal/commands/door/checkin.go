@@ -138,13 +138,15 @@ func (c *checkinSendCmd) Run(ctx context.Context, t *term.Term) error {
 	refused, local := 0, scanner.VenueTime(c.Folder)
 	for _, s := range scans {
 		key := sha256.Sum256([]byte(s.At.Format(time.RFC3339Nano) + s.Door + s.Ticket))
-		_, err := postCheckin(ctx, server.Keyed(hex.EncodeToString(key[:])), checkinBody{Ticket: s.Ticket, Door: s.Door, Scanned: s.At})
+		in, err := postCheckin(ctx, server.Keyed(hex.EncodeToString(key[:])), checkinBody{Ticket: s.Ticket, Door: s.Door, Scanned: s.At})
 		var problem *client.Problem
 		if errors.As(err, &problem) && (problem.Status == http.StatusConflict || problem.Status == http.StatusUnprocessableEntity) {
 			refused++
-			t.Line("%s  %s", term.Time(local(s.At)), problem.Detail)
+			t.Line("%s  %s  %s", term.Time(local(s.At)), cmp.Or(placeOf(&s.Listed), s.Ticket), problem.Detail)
 		} else if err != nil {
 			return err
+		} else if s.Listed.TicketID != "" && s.Listed.TicketID != in.TicketID {
+			t.Line("%s  %s  was replaced, and the scan counts for %s", term.Time(local(s.At)), placeOf(&s.Listed), placeOf(&in.Ticket))
 		}
 	}
 	t.Printf("%s sent, %d of them refused\n", term.Counted(len(scans), "scan"), refused)

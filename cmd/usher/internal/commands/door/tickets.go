@@ -39,7 +39,7 @@ func (c *ticketsShowCmd) Run(ctx context.Context, t *term.Term) error {
 		return err
 	}
 	for _, ticket := range list.Items {
-		t.Printf("%s\n%s\n", placeOf(&ticket.Ticket), ticket.Signed)
+		t.Printf("%s  %s\n%s\n", placeOf(&ticket.Ticket), ticket.TicketID, ticket.Signed)
 		if c.Out == "" {
 			continue
 		}

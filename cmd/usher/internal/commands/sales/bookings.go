@@ -22,7 +22,8 @@ type BookingsCmd struct {
 	List     bookingsListCmd     `cmd:"" help:"Find bookings by event, holder, order number, name, e-mail or metadata."`
 	Show     bookingsShowCmd     `cmd:"" help:"Show a booking: order, payment and tickets."`
 	Change   bookingsChangeCmd   `cmd:"" help:"Correct a booking's order number, names, e-mail or metadata."`
-	Move     bookingsMoveCmd     `cmd:"" help:"Move a booking to other seats, and charge or refund the difference."`
+	Move     bookingsMoveCmd     `cmd:"" help:"Give tickets other seats or types, and charge or refund the difference."`
+	Reissue  bookingsReissueCmd  `cmd:"" help:"Give tickets new codes and end the old ones, e.g. after a phone was lost."`
 	Cancel   bookingsCancelCmd   `cmd:"" help:"Cancel a booking or some of its seats, and refund them."`
 	Ledger   bookingsLedgerCmd   `cmd:"" help:"Show what was paid, refunded and kept for a booking."`
 	PayOut   bookingsPayOutCmd   `cmd:"" help:"Record that you have paid a buyer the refunds that you owe."`
@@ -66,7 +67,7 @@ func (f *paymentFlags) addPayment(body map[string]any) error {
 type orderFlags struct {
 	Order *string  `env:"-" placeholder:"NUMBER" help:"Your own order number."`
 	Email *string  `env:"-" placeholder:"ADDRESS" help:"The buyer's e-mail address."`
-	Name  []string `env:"-" sep:"none" placeholder:"SEAT=NAME" help:"Who will use a seat, e.g. 'A-1=Ada Lovelace'. Repeatable."`
+	Name  []string `env:"-" sep:"none" placeholder:"SEAT=NAME" help:"Who will use a seat, e.g. 'A-1=Ada Lovelace', or a standing place, e.g. 'pit#2=Bo'. Repeatable."`
 	Field []string `env:"-" sep:"none" placeholder:"KEY=VALUE" help:"A metadata entry, e.g. school=Northside. Repeatable."`
 }
 
@@ -221,6 +222,7 @@ func (c *bookingsCancelCmd) Run(ctx context.Context, t *term.Term) error {
 
 // printBooking prints a line for each thing that is known of a booking, and one for each ticket.
 func printBooking(t *term.Term, b *engine.Booking) {
+	t.Warn(b.Warnings)
 	t.Line("%s is %s", b.BookingID, b.Status)
 	t.Field("event", t.Event(b.EventID))
 	t.Field("holder", b.HolderID)

@@ -2,6 +2,7 @@ package sales
 
 import (
 	"context"
+	"errors"
 
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
@@ -9,10 +10,12 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// bookingsMoveCmd gives a booking other seats with POST /v1/bookings/{booking_id}/move.
+// bookingsMoveCmd gives tickets other seats or types with POST /v1/bookings/{booking_id}/move.
 type bookingsMoveCmd struct {
-	Booking string   `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
-	Seats   []string `arg:"" sep:"none" placeholder:"FROM=TO" help:"A seat of the booking and the seat that replaces it, e.g. A-1=C-7. If the new ones cost more, give --paid or --payment."`
+	Booking    string   `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
+	Seats      []string `arg:"" optional:"" sep:"none" placeholder:"FROM=TO" help:"A seat or ticket of the booking and the seat that replaces it, e.g. A-1=C-7. If the new ones cost more, give --paid or --payment."`
+	TicketType []string `env:"-" sep:"none" placeholder:"SEAT=TYPE" help:"The new type of a seat's ticket, or of a ticket (tkt_…), e.g. A-1=child. A-1= removes it. Repeatable."`
+	overrideFlag
 	paymentFlags
 	client.WriteFlags
 }
@@ -23,11 +26,34 @@ func (c *bookingsMoveCmd) Run(ctx context.Context, t *term.Term) error {
 	if err != nil {
 		return err
 	}
+	types, err := values.Pairs(c.TicketType, "--ticket-type SEAT=TYPE, e.g. A-1=child")
+	if err != nil {
+		return err
+	}
+	if len(seats)+len(types) == 0 {
+		return errors.New("nothing to change: give FROM=TO or --ticket-type")
+	}
 	body := map[string]any{"seats": seats}
+	if c.addOverride(body); len(types) > 0 {
+		body["ticket_types"] = types
+	}
 	if err := c.addPayment(body); err != nil {
 		return err
 	}
 	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/move", body), printMove)
+}
+
+type bookingsReissueCmd struct {
+	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…). Without --ticket, all of its tickets are reissued."`
+	ticketFlag
+	client.WriteFlags
+}
+
+// Run gives the tickets new ids.
+func (c *bookingsReissueCmd) Run(ctx context.Context, t *term.Term) error {
+	body := map[string]any{}
+	c.addTickets(body)
+	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/reissue", body), printBooking)
 }
 
 type movedBooking struct {

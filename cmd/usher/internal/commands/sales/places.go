@@ -23,16 +23,41 @@ func (f *areaFlag) areas() (areas []engine.AreaRequest, err error) {
 	return areas, err
 }
 
+// ticketFlag names tickets by their ids.
+type ticketFlag struct {
+	Ticket []string `env:"-" placeholder:"TICKET" help:"A ticket of the booking (tkt_…), as usher tickets show prints it. Repeatable."`
+}
+
+func (f *ticketFlag) addTickets(body map[string]any) {
+	if len(f.Ticket) > 0 {
+		body["ticket_ids"] = f.Ticket
+	}
+}
+
+type overrideFlag struct {
+	Override bool `env:"-" help:"Make the change even if it breaks a limit, a ticket rule or a table that is sold whole."`
+}
+
+func (f *overrideFlag) addOverride(body map[string]any) {
+	if f.Override {
+		body["override"] = true
+	}
+}
+
 // someSeats names seats and places of a booking.
 type someSeats struct {
 	Booking string   `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
-	Seats   []string `arg:"" optional:"" placeholder:"SEAT" help:"Some of its seats. Without seats and --area: the whole booking."`
+	Seats   []string `arg:"" optional:"" placeholder:"SEAT" help:"Some of its seats. Without seats, --area and --ticket: the whole booking."`
 	areaFlag
+	ticketFlag
+	overrideFlag
 }
 
 func (s *someSeats) body() (map[string]any, error) {
 	areas, err := s.areas()
 	body := map[string]any{}
+	s.addTickets(body)
+	s.addOverride(body)
 	if len(s.Seats) > 0 {
 		body["seat_ids"] = s.Seats
 	}

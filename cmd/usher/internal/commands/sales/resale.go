@@ -45,18 +45,24 @@ type resaleTakeBackCmd struct {
 	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
 	Seat    string `arg:"" optional:"" placeholder:"SEAT" help:"One seat. Without it and --area: all unsold seats."`
 	Area    string `env:"-" placeholder:"AREA" help:"One place in this standing area."`
+	Ticket  string `env:"-" placeholder:"TICKET" help:"One ticket, by the id that it had (tkt_…)."`
+	overrideFlag
 	client.WriteFlags
 }
 
 // Run takes the seats off sale.
 func (c *resaleTakeBackCmd) Run(ctx context.Context, t *term.Term) error {
-	which := client.Query{"seat_id": c.Seat, "area_id": c.Area}
+	which := client.Query{"seat_id": c.Seat, "area_id": c.Area, "ticket_id": c.Ticket}
+	if c.Override {
+		which["override"] = "true"
+	}
 	return client.Show(ctx, t, c, client.Delete(which.On(client.BookingPath(c.Booking)+"/resale")), resalePrinter(ctx, c.ServerFlag))
 }
 
 // resalePrinter returns a function that prints what a booking has given back. It reads the booking for its event's time zone.
 func resalePrinter(ctx context.Context, server client.ServerFlag) func(*term.Term, *engine.Resale) {
 	return func(t *term.Term, r *engine.Resale) {
+		t.Warn(r.Warnings)
 		var b engine.Booking
 		_, _ = client.Send(ctx, server, client.Get(client.BookingPath(r.BookingID)), &b) // without it, times are in UTC
 		printResale(t, r, b.EventID)

@@ -1,0 +1,139 @@
+package billing
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/ticket"
+)
+
+// Pricer works out what the tickets of a booking would have cost with other places or types: at the prices, with the fees and with
+// the voucher of its sale. Categories, types and seats that the event has got since then cost what they do now.
+type Pricer struct {
+	list      *pricing.List
+	then, now *chart.Index
+	terms     boxoffice.PriceTerms
+	// foreign means that the tickets were not sold at these prices: they were imported, or the event had none.
+	foreign bool
+}
+
+// NewPricer returns the pricer of a booking that was sold as a hold: see boxoffice.Office.SoldAs.
+func NewPricer(v txn.View, booking, soldAs uint32) (*Pricer, error) {
+	terms := v.Office.PriceTerms(v.No, soldAs)
+	then, err := v.PricesAt(terms.Hold)
+	if err != nil {
+		return nil, err
+	}
+	p := &Pricer{now: v.Chart, terms: terms, foreign: v.Inventory().Booking(booking).Money == inventory.MoneyElsewhere}
+	if then.Currency != v.Prices.Currency {
+		then, p.foreign = v.Prices, true
+	}
+	if p.list, p.then = then.List, then.Chart; then != v.Prices {
+		p.list = completed(then, v.Prices)
+	}
+	return p, nil
+}
+
+// completed returns an earlier price list with today's prices for what it does not know.
+func completed(then, now *catalog.PriceList) *pricing.List {
+	s := *then.Settings
+	s.Prices, s.TicketTypes, s.SeatPrices = union(now.Prices, then.Prices), union(now.TicketTypes, then.TicketTypes), union(nil, then.SeatPrices)
+	for name, prices := range then.TicketTypes {
+		s.TicketTypes[name] = union(nil, prices)
+		for category, price := range now.TicketTypes[name] {
+			_, known := then.Prices[category]
+			if _, has := prices[category]; !known && !has {
+				s.TicketTypes[name][category] = price
+			}
+		}
+	}
+	for id, price := range now.SeatPrices {
+		if seat, ok := now.Chart.Find(id); ok && int(seat) >= then.Chart.Len() {
+			s.SeatPrices[id] = price
+		}
+	}
+	return s.List()
+}
+
+// union returns a new map with the entries of both. Those of b take precedence.
+func union[V any](a, b map[string]V) map[string]V {
+	both := make(map[string]V, len(a)+len(b))
+	maps.Copy(both, a)
+	maps.Copy(both, b)
+	return both
+}
+
+// Reprice returns the tickets after an exchange with their new amounts, and how much more the booking then costs, which may be
+// negative. Tickets that stay as they are can get another share of a voucher's amount.
+//
+// Tickets that have ended are priced too, so that their share of a voucher is not granted again.
+func (p *Pricer) Reprice(before, after ticket.List) (_ ticket.List, more int64) {
+	after = slices.Clone(after)
+	was, paidBefore := p.bill(before, true)
+	is, paidAfter := p.bill(after, true)
+	for i := range after {
+		t, difference := &after[i], paidAfter[i]-paidBefore[i]
+		more -= difference // what remains of the difference of the totals is in the fees per booking
+		switch {
+		case t.Ended, difference == 0:
+			continue
+		case t.Code == before[i].Code:
+			t.Amount = max(before[i].Amount+difference, 0)
+		case p.foreign: // its voucher is unknown, so it keeps the discount that it seems to have had
+			t.Amount = max(paidAfter[i]-max(paidBefore[i]-before[i].Amount, 0), 0)
+		default:
+			t.Amount = paidAfter[i]
+		}
+		more += t.Amount - before[i].Amount
+	}
+	return after, more + is - was
+}
+
+// WithoutVoucher returns what each ticket costs without the booking's voucher.
+func (p *Pricer) WithoutVoucher(tickets ticket.List) []int64 {
+	_, each := p.bill(tickets, false)
+	return each
+}
+
+// bill returns the total for tickets that are bought together, and each one's pricing.Bill.Paid.
+func (p *Pricer) bill(tickets ticket.List, withVoucher bool) (total int64, each []int64) {
+	order := make([]int, len(tickets)) // a sale prices places in the order of their codes, which decides how a discount is rounded
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(tickets[a].Seat, tickets[b].Seat) })
+	places := make([]pricing.Place, 0, len(tickets))
+	for n, i := range order {
+		seat := tickets[i].Seat
+		places = AppendPlaces(places, p.chartWith(seat), []uint32{seat})
+		if _, kept := slices.BinarySearch(p.terms.Channel.Seats, seat); kept {
+			places[n].Channel = p.terms.Channel.Name
+		}
+		places[n].Type = tickets[i].Type
+	}
+	terms := &p.terms.HoldTerms
+	if !withVoucher {
+		terms = new(boxoffice.HoldTerms)
+	}
+	b := priceOn(p.list, places, terms)
+	each = make([]int64, len(tickets))
+	for n, i := range order {
+		each[i] = b.Paid[n]
+	}
+	return b.Amount.Amount, each
+}
+
+// chartWith returns the chart of the sale if it has a place, and otherwise today's.
+func (p *Pricer) chartWith(place uint32) *chart.Index {
+	if area, _, inArea := inventory.SplitCode(place); inArea && int(area) < len(p.then.Areas()) || !inArea && int(place) < p.then.Len() {
+		return p.then
+	}
+	return p.now
+}

@@ -1,0 +1,83 @@
+package changes
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/billing"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/ticket"
+)
+
+// While a cluster is being upgraded to shard.TicketsVersion, the requests that its older nodes accept must go on working. They
+// are planned like all others, and then translated to the positional commands that those nodes know.
+
+// isPositional reports whether positional commands can express the request.
+func (r *Request) isPositional() bool {
+	for from := range r.Seats {
+		if isTicketID(from) {
+			return false
+		}
+	}
+	return r.Action != boxoffice.ActionReissue && r.Keep == nil && !r.KeepAll && len(r.Typed)+len(r.TicketIDs)+len(r.Types) == 0
+}
+
+// asPositional translates a command about tickets that are not listed.
+func (p *planner) asPositional(c *boxoffice.ChangeTickets) (command.Command, error) {
+	pricer, err := billing.NewPricer(p.View, p.Booking, p.tickets.SoldAs)
+	if err != nil {
+		return nil, err
+	}
+	before, after := p.tickets.List, c.After(p.Office, p.Now, p.tickets.List)
+	free, _ := ticket.Difference(before, after)
+	switch p.Action {
+	case boxoffice.ActionCancel:
+		cancel := shard.CancelSeats{Event: c.Event, Booking: c.Booking, Seats: free, Refund: c.Refund, Key: c.Key}
+		if differInArea(before.Valid()) { // the refund depends on which places are left
+			return &boxoffice.CancelPlaces{Cancel: cancel, Has: before.Seats()}, nil
+		}
+		return &cancel, nil
+	case boxoffice.ActionGiveBack:
+		has := slices.DeleteFunc(placesOf(pricer, before), func(p boxoffice.Place) bool { return before[before.Find(p.Seat)].Ended })
+		return &boxoffice.GiveBack{Event: c.Event, Booking: c.Booking, Seats: free, Has: has, Key: c.Key}, nil
+	case boxoffice.ActionTakeBack:
+		return &boxoffice.TakeBack{Event: c.Event, Booking: c.Booking, Seats: p.Places, Key: c.Key}, nil
+	}
+	move := &boxoffice.MoveBooking{Event: c.Event, Booking: c.Booking, Hold: c.Hold, Settings: c.Settings, Refund: c.Refund, Payment: c.Payment, Key: c.Key}
+	places := placesOf(pricer, after)
+	for i, t := range before {
+		if !t.Ended && t.Code == after[i].Code {
+			move.Places, _ = boxoffice.WithPlace(move.Places, places[i])
+		}
+	}
+	for i, t := range before {
+		if t.Code != after[i].Code {
+			pair := boxoffice.Pair{From: t.Key}
+			places[i].Seat = after[i].Seat
+			move.Places, pair.To = boxoffice.WithPlace(move.Places, places[i])
+			move.Pairs = append(move.Pairs, pair)
+		}
+	}
+	return move, nil
+}
+
+// placesOf returns a place for each ticket, named by its key.
+func placesOf(pricer *billing.Pricer, tickets ticket.List) []boxoffice.Place {
+	places := make([]boxoffice.Place, len(tickets))
+	for i, usual := range pricer.WithoutVoucher(tickets) {
+		t := &tickets[i]
+		places[i] = boxoffice.Place{Seat: t.Key, Type: t.Type, Amount: t.Amount, Off: usual - t.Amount}
+	}
+	return places
+}
+
+// differInArea reports whether two places of one area have cost different amounts.
+func differInArea(valid ticket.List) bool {
+	for i := 1; i < len(valid); i++ {
+		if valid[i].Seat == valid[i-1].Seat && valid[i].Amount != valid[i-1].Amount {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,88 @@
+package tickets
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/internal/billing"
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/orders"
+	"github.com/usherhq/usher/engine/internal/publicid"
+	"github.com/usherhq/usher/engine/internal/records"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Part is a booking's record in one of its events. Each has its own tickets.
+type Part struct {
+	Event     *catalog.Event
+	Booking   uint32 // 0: the event's group has not booked it yet
+	TicketIDs []string
+}
+
+// partsOf returns the parts of a booking, in order.
+func partsOf(ctx context.Context, ref *catalog.Event, booking uint32) (parts []Part, err error) {
+	var bundle shard.BundleInfo
+	err = txn.Read(ctx, ref, func(v txn.View) error {
+		if !v.Seats().BookingIsShown(v.No, booking) {
+			return inventory.ErrUnknownBooking
+		}
+		bundle, _ = v.Seats().Bundle(v.Inventory().Booking(booking).Bundle)
+		return nil
+	})
+	if err != nil || bundle.Number == 0 {
+		return []Part{{Event: ref, Booking: booking}}, err
+	}
+	all, err := records.Parts(ctx, ref, &bundle)
+	for _, p := range all {
+		parts = append(parts, Part{Event: p.Event, Booking: p.Booking})
+	}
+	return parts, err
+}
+
+// ByPart returns the parts of a booking that have one of some tickets, each with their ids. Without ids it returns all parts.
+func ByPart(ctx context.Context, ref *catalog.Event, booking uint32, ids []string) ([]Part, error) {
+	parts, err := partsOf(ctx, ref, booking)
+	if err != nil {
+		return nil, err
+	}
+	for _, id := range ids {
+		raw, ok := publicid.ParseTicket(strings.ToLower(strings.TrimSpace(id)))
+		i := slices.IndexFunc(parts, func(p Part) bool { return p.Event.Group == raw.Group && p.Event.No == raw.Event })
+		if !ok || i < 0 {
+			return nil, fmt.Errorf("%w: %s", inventory.ErrNotOfBooking, id)
+		}
+		parts[i].TicketIDs = append(parts[i].TicketIDs, id)
+	}
+	return slices.DeleteFunc(parts, func(p Part) bool { return len(ids) > 0 && len(p.TicketIDs) == 0 }), nil
+}
+
+// Nameable returns the tickets of a booking that can be given names.
+func Nameable(ctx context.Context, ref *catalog.Event, booking uint32) ([]orders.Seats, error) {
+	parts, err := partsOf(ctx, ref, booking)
+	seats := make([]orders.Seats, len(parts))
+	for i := 0; i < len(parts) && err == nil; i++ {
+		if p := parts[i]; p.Booking != 0 {
+			seats[i].Keys, err = txn.Get(ctx, p.Event, func(v txn.View) (map[string]uint32, error) { return keysOf(v, p.Booking) })
+		}
+	}
+	return seats, err
+}
+
+// keysOf returns orders.Seats.Keys for a booking's record.
+func keysOf(v txn.View, booking uint32) (map[string]uint32, error) {
+	all, err := billing.Tickets(v, booking)
+	keys, inArea := make(map[string]uint32), make(map[string]int)
+	for _, t := range all.List.Valid() {
+		id := v.PlaceID(t.Seat)
+		if t.InArea() {
+			inArea[id]++
+			id = orders.PlaceInArea(id, inArea[id])
+		}
+		keys[id], keys[v.Ciphers.Ticket(v.Group, v.No, booking, t.Code)] = t.Key, t.Key
+	}
+	return keys, err
+}

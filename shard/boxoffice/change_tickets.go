@@ -1,0 +1,266 @@
+package boxoffice
+
+import (
+	"cmp"
+	"errors"
+	"math"
+	"slices"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/journal"
+	"github.com/usherhq/usher/shard/opcode"
+	"github.com/usherhq/usher/shard/seating"
+	"github.com/usherhq/usher/shard/ticket"
+)
+
+// ErrBookingChanged means that a booking was changed since the change of its tickets was worked out.
+var ErrBookingChanged = errors.New("usher: the booking has changed")
+
+// Action is what ChangeTickets does.
+type Action uint8
+
+// The actions. The numbers are in the log and never change.
+const (
+	ActionCancel   Action = 1 // ends tickets, and refunds them. The booking is cancelled with the last one
+	ActionExchange Action = 2 // gives tickets other places or types, and charges or refunds the difference
+	ActionGiveBack Action = 3 // ends tickets and lists them for resale
+	ActionTakeBack Action = 4 // withdraws tickets from resale
+	ActionReissue  Action = 5 // gives tickets new codes
+)
+
+// ChangeTickets changes some tickets of a booking, all or none. The engine picks and prices them, and checks the event's rules.
+// The command is rejected if the tickets or the settings have changed since, so what was checked still holds.
+type ChangeTickets struct {
+	Event, Booking uint32
+	Action         Action
+	Settings       uint32 // the version of the event's settings that the change was worked out with
+	Hold           uint32 // likewise the booking's hold
+	// From has the revision of the booking's tickets. With revision 0 it also has the tickets, because the office cannot compute prices.
+	From    Tickets
+	Changes []ticket.Change // all actions but ActionTakeBack
+	Resales []uint32        // ActionTakeBack: the numbers of the listings, ascending
+	Refund  int64           // minor units
+	Keep    int64           // ActionCancel: as in shard.CancelSeats
+	Payment Payment         // ActionExchange
+	// Override lets the holder exceed its limit. Claims of the same holder race with this command, so only the log can check that.
+	Override bool
+	Key      inventory.Key
+}
+
+var opChangeTickets = opcode.Define[ChangeTickets](opcode.Op{Number: 80, Since: shard.TicketsVersion, Office: true})
+
+func (*ChangeTickets) Op() *opcode.Op { return opChangeTickets }
+
+func (c *ChangeTickets) Fields(f *fields.Fields) {
+	f.U32(&c.Event)
+	f.U32(&c.Booking)
+	fields.Enum(f, &c.Action, ActionReissue)
+	f.U32(&c.Settings)
+	f.U32(&c.Hold)
+	c.From.list(f)
+	ticket.ListChanges(f, &c.Changes)
+	f.U32s(&c.Resales, seating.MaxSeatsPerHold)
+	f.I64(&c.Refund)
+	key(f, &c.Key)
+	f.Bool(&c.Override)
+	f.I64(&c.Keep)
+	c.Payment.list(f)
+}
+
+// apply changes the tickets or, if there is something to pay, begins the payment. out.Number is the booking; out.Count is the
+// number of the move if it has to be paid, else 0. The errors are those of RefuseChange, and ErrOffering.
+func (c *ChangeTickets) apply(o *Office, now int64, out *shard.Result) {
+	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
+		if c.Action == ActionExchange || c.Action == ActionTakeBack { // these take seats, like a claim
+			o.seats.EndExpired(now, c.Event)
+			if out.Err = o.BeforeClaim(now, c.Event); out.Err != nil {
+				return
+			}
+		}
+		if out.Err = o.RefuseChange(now, c, out); out.Err != nil {
+			return
+		}
+		before := c.before(o)
+		if c.Payment.Amount > 0 {
+			c.beginPayment(o, now, before, out)
+			return
+		}
+		if len(c.Changes)+len(c.Resales) > 0 {
+			c.carryOut(o, now, before)
+		}
+		o.seats.Event(c.Event).AnswerBooking(c.Booking, &out.Outcome)
+	})
+}
+
+// before returns the tickets that the command changes.
+func (c *ChangeTickets) before(o *Office) Tickets {
+	if c.From.Revision == 0 {
+		return c.From
+	}
+	return o.Tickets(c.Event, c.Booking)
+}
+
+// After returns the tickets as the command leaves them. The list must accept the command's changes, and its listings must be
+// open. Read-only.
+func (c *ChangeTickets) After(o *Office, now int64, before ticket.List) ticket.List {
+	switch step := ticket.StepFor(o.seats.Event(c.Event).Salt()); c.Action {
+	case ActionExchange:
+		return before.Exchange(c.Changes, step)
+	case ActionTakeBack:
+		return o.read(c.Event).resale.restore(before, c.Resales, step)
+	case ActionReissue:
+		return before.Reissue(c.Changes, now, step)
+	}
+	return before.End(c.Changes)
+}
+
+// carryOut makes a change that RefuseChange has accepted, and that needs no payment.
+func (c *ChangeTickets) carryOut(o *Office, now int64, before Tickets) {
+	after := c.After(o, now, before.List)
+	free, take := ticket.Difference(before.List, after)
+	switch c.Action {
+	case ActionCancel:
+		o.seats.Trim(now, &shard.CancelSeats{Event: c.Event, Booking: c.Booking, Seats: free, Refund: c.Refund, Keep: c.Keep})
+		if o.seats.Event(c.Event).Booking(c.Booking).State != inventory.BookingBooked {
+			return // a cancelled booking still lists its last seats, and so its last tickets
+		}
+	case ActionGiveBack:
+		o.write(c.Event).resale.list(o.gen, now, c.Booking, before.List, c.Changes)
+		o.seats.GiveBack(now, c.Event, c.Booking, free, after.Seats())
+	case ActionTakeBack:
+		o.write(c.Event).resale.withdraw(o.gen, now, c.Resales)
+		o.seats.TakeBack(now, c.Event, c.Booking, take)
+	default:
+		if c.Refund > 0 {
+			o.seats.Refund(now, c.Event, c.Booking, c.Refund, journal.ForMove)
+		}
+		o.reseat(now, c.Event, c.Booking, after)
+		o.noteResold(now, o.write(c.Event), take)
+	}
+	o.write(c.Event).paid.setTickets(o.gen, c.Booking, before.next(after))
+}
+
+// reseat gives a booking the places of its exchanged tickets, which must be its own or available.
+func (o *Office) reseat(now int64, event, booking uint32, tickets ticket.List) {
+	kind := inventory.ChangeDetails
+	if seats := tickets.Seats(); !slices.Equal(seats, o.seats.Event(event).BookingSeats(booking)) {
+		kind = inventory.ChangeMoved
+		o.seats.Own(event).Rebook(now, booking, seats)
+	}
+	o.seats.NoteChange(now, event, booking, kind, nil)
+}
+
+// RefuseChange returns why tickets cannot be changed at now, or nil. Read-only.
+//
+// Errors: ErrBookingChanged and ErrSettingsChanged if the change must be worked out again; inventory.ErrNotOfBooking if the booking
+// is cancelled; ErrEventCancelled; inventory.ErrSaleOver; inventory.ErrSeatsUnavailable with out.Conflicts;
+// inventory.ErrLimitExceeded as for a claim; ErrAlreadyCheckedIn, with the check-in as out.Number; shard.ErrPaymentOpen while an
+// exchange is being paid; shard.ErrRefundTooHigh.
+func (o *Office) RefuseChange(now int64, c *ChangeTickets, out *shard.Result) error {
+	e := o.seats.Event(c.Event)
+	if err := c.refuseBooking(o, now, e); err != nil {
+		return err
+	}
+	before := c.before(o).List
+	if err := cmp.Or(c.refuseOutdated(o, e, before), c.refuseMalformed(before)); err != nil {
+		return err
+	}
+	if err := c.refuseUsed(o, before, out); err != nil {
+		return err
+	}
+	after := c.After(o, now, before)
+	if seats := after.Seats(); len(seats) > 0 {
+		if err := e.CheckSeats(seats, seating.MaxSeatsPerHold); err != nil {
+			return err
+		}
+	}
+	_, take := ticket.Difference(before, after)
+	switch {
+	case after.CodesUsedUp(), e.HoldsUsedUp() && len(take) > 0:
+		return inventory.ErrTooManyHolds
+	case after.Check() != nil:
+		return inventory.ErrBadRequest
+	case c.Refund > o.seats.Refundable(c.Event, c.Booking)-c.Keep && e.Booking(c.Booking).Money != inventory.MoneyElsewhere:
+		return shard.ErrRefundTooHigh
+	case c.Action != ActionTakeBack:
+		return e.Unavailable(now, take, &out.Outcome)
+	}
+	if out.Conflicts = e.HeldOf(take, out.Conflicts); len(out.Conflicts) > 0 { // a block does not stop the owner
+		return inventory.ErrSeatsUnavailable
+	}
+	if c.Override || len(take) == 0 {
+		return nil
+	}
+	return o.seats.RefuseMore(c.Event, e.BookingHolder(c.Booking), inventory.People(take), &out.Outcome)
+}
+
+// refuseBooking returns why the booking or its event allows no such action.
+func (c *ChangeTickets) refuseBooking(o *Office, now int64, e *inventory.Event) error {
+	if !hasBooking(e, c.Booking) || o.PaidFor(c.Event, c.Booking) != 0 {
+		return inventory.ErrUnknownBooking
+	}
+	switch b := e.Booking(c.Booking); {
+	case b.Bundle != 0 && c.Action != ActionReissue:
+		return inventory.ErrBadRequest
+	case c.Action == ActionTakeBack && len(c.Resales) == 0:
+		return nil // all are sold, or were taken back before
+	case o.IsCancelled(c.Event) && (c.Action == ActionExchange || c.Action == ActionReissue):
+		return ErrEventCancelled
+	case c.Action == ActionGiveBack && e.SaleOver(now):
+		return inventory.ErrSaleOver
+	case b.State != inventory.BookingBooked && c.Action == ActionTakeBack:
+		return ErrNotForResale
+	case b.State != inventory.BookingBooked && c.Action == ActionExchange:
+		return ErrBookingCancelled
+	case b.State != inventory.BookingBooked:
+		return inventory.ErrNotOfBooking
+	case c.Action != ActionCancel && o.moves.open[bookingRef{c.Event, c.Booking}] != 0:
+		return shard.ErrPaymentOpen
+	case c.Keep != 0 && (c.Keep < 0 || c.Action != ActionCancel || o.seats.Version() < shard.TicketsVersion):
+		return inventory.ErrBadRequest
+	case c.Action == ActionGiveBack && o.read(c.Event).resale.last() > math.MaxUint32-seating.MaxSeatsPerHold:
+		return inventory.ErrTooManyHolds
+	}
+	return nil
+}
+
+// refuseOutdated returns an error if something that the change was worked out from has changed.
+func (c *ChangeTickets) refuseOutdated(o *Office, e *inventory.Event, before ticket.List) error {
+	switch {
+	case o.SettingsVersion(c.Event) != c.Settings:
+		return ErrSettingsChanged
+	case o.Tickets(c.Event, c.Booking).Revision != c.From.Revision, e.Booking(c.Booking).Hold != c.Hold,
+		!slices.Equal(before.Seats(), e.BookingSeats(c.Booking)), !o.read(c.Event).resale.areOpen(c.Booking, c.Resales):
+		return ErrBookingChanged
+	}
+	return nil
+}
+
+// refuseMalformed rejects a command that the engine does not make.
+func (c *ChangeTickets) refuseMalformed(before ticket.List) error {
+	pays, refunds := c.Payment.Amount != 0, c.Refund != 0
+	switch {
+	case c.Action == 0, !before.Accepts(c.Changes), c.Refund < 0, c.Payment.Amount < 0, pays && refunds,
+		pays && c.Action != ActionExchange, refunds && c.Action != ActionExchange && c.Action != ActionCancel,
+		(c.Action == ActionTakeBack) != (len(c.Changes) == 0), c.Action != ActionTakeBack && len(c.Resales) > 0:
+		return inventory.ErrBadRequest
+	}
+	return nil
+}
+
+// refuseUsed returns an error if a ticket that must be unused is checked in.
+func (c *ChangeTickets) refuseUsed(o *Office, before ticket.List, out *shard.Result) error {
+	for _, change := range c.Changes {
+		switch n := o.read(c.Event).checkins.byTicket[TicketRef{c.Event, c.Booking, before[change.Index].Key}]; {
+		case n == 0:
+		case change.Unused:
+			return ErrBookingChanged // another one may be unused
+		case c.Action == ActionGiveBack:
+			out.Number = n
+			return ErrAlreadyCheckedIn
+		}
+	}
+	return nil
+}

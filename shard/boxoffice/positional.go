@@ -1,0 +1,230 @@
+package boxoffice
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
+	"github.com/usherhq/usher/shard/seating"
+	"github.com/usherhq/usher/shard/ticket"
+)
+
+// Before shard.TicketsVersion a ticket was only a position: a seat, or the nth place of a booking in an area. The commands in this
+// file and in positional_move.go change such tickets. They are in old logs, and the engine sends them while a cluster has older
+// nodes, so what they do never changes. They reject a booking whose tickets ChangeTickets has listed.
+
+// RefusePositional implements shard.Office.
+func (o *Office) RefusePositional(event, booking uint32) error {
+	if o.Tickets(event, booking).Revision != 0 {
+		return ErrBookingChanged
+	}
+	return nil
+}
+
+// CancelPlaces is shard.CancelSeats for a booking whose places in one area have different prices. It cancels the last
+// of them first, so the refund is right only as long as the booking has the places that it was computed for.
+type CancelPlaces struct {
+	Cancel shard.CancelSeats
+	Has    []uint32 // the booking's seats and places, as in shard.Hold
+}
+
+var opCancelPlaces = opcode.Define[CancelPlaces](opcode.Op{Number: 31, Since: 8, Office: true})
+
+func (*CancelPlaces) Op() *opcode.Op { return opCancelPlaces }
+
+func (c *CancelPlaces) Fields(f *fields.Fields) {
+	f.U32(&c.Cancel.Event)
+	f.U32(&c.Cancel.Booking)
+	f.U32s(&c.Cancel.Seats, seating.MaxSeatsPerHold)
+	f.I64(&c.Cancel.Refund)
+	f.U32s(&c.Has, seating.MaxSeatsPerHold)
+	key(f, &c.Cancel.Key)
+}
+
+// apply has the result of shard.CancelSeats, or ErrBookingChanged if the booking has other places than c.Has.
+func (c *CancelPlaces) apply(o *Office, now int64, out *shard.Result) {
+	cancel := c.Cancel
+	cancel.Key = inventory.Key{} // Once remembers the result
+	o.seats.Once(now, cancel.Event, &c.Cancel.Key, out, func(e *inventory.Event) {
+		booked := o.seats.BookingIsShown(cancel.Event, cancel.Booking) && e.Booking(cancel.Booking).State == inventory.BookingBooked
+		if booked && !slices.Equal(c.Has, e.BookingSeats(cancel.Booking)) {
+			out.Err = ErrBookingChanged
+			return
+		}
+		o.seats.Apply(now, &cancel, out)
+	})
+}
+
+// GiveBack gives seats of a booking back for resale.
+type GiveBack struct {
+	Event   uint32
+	Booking uint32
+	Seats   []uint32 // as in shard.Hold
+	Has     []Place  // all that the booking has, by the terms of its hold; not used if the office has a list of its own
+	Key     inventory.Key
+}
+
+var opGiveBack = opcode.Define[GiveBack](opcode.Op{Number: 37, Since: 8, Office: true})
+
+func (*GiveBack) Op() *opcode.Op { return opGiveBack }
+
+func (c *GiveBack) Fields(f *fields.Fields) {
+	f.U32(&c.Event)
+	f.U32(&c.Booking)
+	f.U32s(&c.Seats, seating.MaxSeatsPerHold)
+	listPlaces(f, &c.Has)
+	key(f, &c.Key)
+}
+
+// apply puts all of the seats on sale, or none. out.Number is the booking. The error is ErrBookingChanged if the
+// booking has other places than c.Has, and ErrAlreadyCheckedIn, with the check-in as out.Number, if a ticket has been
+// used.
+func (c *GiveBack) apply(o *Office, now int64, out *shard.Result) {
+	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
+		if out.Err = c.refuse(o, now, e); out.Err != nil {
+			return
+		}
+		has, listed := o.Places(c.Event, c.Booking)
+		if !listed {
+			has = c.Has
+		}
+		if !slices.Equal(SeatsOf(has), e.BookingSeats(c.Booking)) {
+			out.Err = ErrBookingChanged
+			return
+		}
+		left, _ := inventory.Without(e.BookingSeats(c.Booking), c.Seats)
+		var kept, given []Place
+		for _, p := range has {
+			if hasPlace(left, p.Seat) {
+				kept = append(kept, p)
+				continue
+			}
+			if n := o.read(c.Event).checkins.byTicket[TicketRef{c.Event, c.Booking, p.Seat}]; n != 0 {
+				out.Number, out.Err = n, ErrAlreadyCheckedIn
+				return
+			}
+			p.Seat = ticket.Place(p.Seat)
+			given = append(given, p)
+		}
+		f := o.write(c.Event)
+		if o.isolated() {
+			f.resale.supersede(o.gen, c.Booking, given)
+		}
+		for _, p := range given {
+			f.resale.add(o.gen, Resale{Booking: c.Booking, Place: p, GivenAt: now, Status: ResaleOpen})
+		}
+		f.paid.setPlaces(o.gen, c.Booking, kept)
+		o.seats.GiveBack(now, c.Event, c.Booking, c.Seats, left)
+		out.Number = c.Booking
+	})
+}
+
+func (c *GiveBack) refuse(o *Office, now int64, e *inventory.Event) error {
+	switch {
+	case !o.seats.BookingIsShown(c.Event, c.Booking):
+		return inventory.ErrUnknownBooking
+	case e.Booking(c.Booking).Bundle != 0, slices.ContainsFunc(c.Has, func(p Place) bool { return p.Amount < 0 }):
+		return inventory.ErrBadRequest
+	case o.RefusePositional(c.Event, c.Booking) != nil:
+		return ErrBookingChanged
+	case e.SaleOver(now):
+		return inventory.ErrSaleOver
+	case o.moves.open[bookingRef{c.Event, c.Booking}] != 0:
+		return shard.ErrPaymentOpen
+	case o.read(c.Event).resale.last() > math.MaxUint32-seating.MaxSeatsPerHold:
+		return inventory.ErrTooManyHolds
+	}
+	if err := e.CheckSeats(c.Seats, seating.MaxSeatsPerHold); err != nil {
+		return err
+	}
+	if _, ok := inventory.Without(e.BookingSeats(c.Booking), c.Seats); !ok || e.Booking(c.Booking).State != inventory.BookingBooked {
+		return inventory.ErrNotOfBooking
+	}
+	return nil
+}
+
+// TakeBack gives seats that were given back, and are not sold yet, to their booking again.
+type TakeBack struct {
+	Event   uint32
+	Booking uint32
+	Seats   []uint32 // as in shard.Hold; none: all that are not sold
+	Key     inventory.Key
+}
+
+var opTakeBack = opcode.Define[TakeBack](opcode.Op{Number: 38, Since: 8, Office: true})
+
+func (*TakeBack) Op() *opcode.Op { return opTakeBack }
+
+func (c *TakeBack) Fields(f *fields.Fields) {
+	f.U32(&c.Event)
+	f.U32(&c.Booking)
+	f.U32s(&c.Seats, seating.MaxSeatsPerHold)
+	key(f, &c.Key)
+}
+
+// apply takes all of the seats back, or none. If one of them is held, the error is inventory.ErrSeatsUnavailable, and
+// out.Conflicts has these seats.
+func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
+	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
+		if !o.seats.BookingIsShown(c.Event, c.Booking) {
+			out.Err = inventory.ErrUnknownBooking
+			return
+		}
+		if out.Err = o.RefusePositional(c.Event, c.Booking); out.Err != nil {
+			return
+		}
+		open := o.read(c.Event).resale.openOf(c.Booking)
+		unsold := o.read(c.Event).resale.SeatsOf(open)
+		seats := c.Seats
+		if len(seats) == 0 {
+			seats = unsold
+		}
+		if len(seats) == 0 {
+			return // all of them are sold, or were taken back before
+		}
+		if out.Err = e.CheckSeats(seats, seating.MaxSeatsPerHold); out.Err != nil {
+			return
+		}
+		if _, ok := inventory.Without(unsold, seats); !ok || e.Booking(c.Booking).State != inventory.BookingBooked {
+			out.Err = ErrNotForResale
+			return
+		}
+		if out.Err = cmp.Or(o.refuseNewHold(e, c.Booking), o.refuseWhileOffering(now, c.Event)); out.Err != nil {
+			return
+		}
+		o.seats.EndExpired(now, c.Event)
+		if out.Conflicts = o.seats.Event(c.Event).HeldOf(seats, out.Conflicts); len(out.Conflicts) > 0 {
+			out.Err = inventory.ErrSeatsUnavailable
+			return
+		}
+		f := o.write(c.Event)
+		has, _ := o.Places(c.Event, c.Booking)
+		bySeat := make(map[uint32][]uint32)
+		for _, n := range open {
+			addTo(bySeat, f.resale.get(n).Seat, n)
+		}
+		for _, seat := range seats {
+			records := bySeat[ticket.Place(seat)]
+			records = records[len(records)-int(inventory.People([]uint32{seat})):] // the last ones have the worst chance to be sold
+			f.resale.withdraw(o.gen, now, records)
+			for _, n := range records {
+				has, _ = WithPlace(has, f.resale.get(n).Place)
+			}
+		}
+		f.paid.setPlaces(o.gen, c.Booking, has)
+		o.seats.TakeBack(now, c.Event, c.Booking, seats)
+		out.Number = c.Booking
+	})
+}
+
+// SeatsOf returns the seats of records as a booking lists them.
+func (t *resale) SeatsOf(records []uint32) (codes []uint32) {
+	for _, n := range records {
+		codes = append(codes, t.get(n).Seat)
+	}
+	return merged(codes)
+}

@@ -1,0 +1,147 @@
+package ticket
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Change names a ticket of a list. For Exchange it also says what the ticket becomes.
+type Change struct {
+	Index uint32
+	// Unused means that the ticket was picked from several because it was unused, so it must still be.
+	Unused bool
+
+	Seat   uint32 // these three as in Ticket
+	Type   string
+	Amount int64
+}
+
+// ListChanges lists the fields of changes.
+func ListChanges(f *fields.Fields, changes *[]Change) {
+	fields.List(f, changes, MaxTickets, func(f *fields.Fields, c *Change) {
+		f.U32(&c.Index)
+		f.Bool(&c.Unused)
+		f.U32(&c.Seat)
+		f.Text(&c.Type, MaxType)
+		f.I64(&c.Amount)
+	})
+}
+
+// Accepts reports whether changes name valid tickets, in ascending order.
+func (l List) Accepts(changes []Change) bool {
+	for i, c := range changes {
+		if int(c.Index) >= len(l) || l[c.Index].Ended || i > 0 && c.Index <= changes[i-1].Index {
+			return false
+		}
+	}
+	return true
+}
+
+// Step is how far the issue of a ticket advances with each new code.
+type Step uint32
+
+// StepFor returns the step for an event with this inventory.Event.Salt. A restored event does not know which codes were issued
+// after its backup, and some of them were revoked again. With a step of its own it passes over them.
+func StepFor(salt [16]byte) Step {
+	if salt == [16]byte{} {
+		return 1
+	}
+	return 64 + Step(salt[0])
+}
+
+// End returns the list with some tickets ended. It must accept the changes, as for Exchange and Reissue.
+func (l List) End(changes []Change) List {
+	l = slices.Clone(l)
+	for _, c := range changes {
+		l[c.Index].Ended = true
+	}
+	return l
+}
+
+// Exchange returns the list with other places, types and amounts. A ticket keeps its code if only its amount changes.
+func (l List) Exchange(changes []Change, step Step) List {
+	l = slices.Clone(l)
+	for _, c := range changes {
+		t := &l[c.Index]
+		if t.Seat != c.Seat || t.Type != c.Type {
+			l.renew(int(c.Index), step)
+		}
+		t.Seat, t.Type, t.Amount = c.Seat, c.Type, c.Amount
+	}
+	return l
+}
+
+// Changed returns the changes that exchange one list for another. picked has those that say how their tickets were picked.
+func Changed(before, after List, picked []Change) (changes []Change) {
+	for i, t := range after {
+		if b := before[i]; t.Seat != b.Seat || t.Type != b.Type || t.Amount != b.Amount {
+			unused := slices.ContainsFunc(picked, func(c Change) bool { return int(c.Index) == i && c.Unused })
+			changes = append(changes, Change{Index: uint32(i), Unused: unused, Seat: t.Seat, Type: t.Type, Amount: t.Amount})
+		}
+	}
+	return changes
+}
+
+// Reissue returns the list with new codes for some tickets, whose earlier codes are revoked at now, in unix ms.
+func (l List) Reissue(changes []Change, now int64, step Step) List {
+	l = slices.Clone(l)
+	for _, c := range changes {
+		l.renew(int(c.Index), step)
+		l[c.Index].Reissue, l[c.Index].ReissuedAt = issueOf(l[c.Index].Code), now
+	}
+	return l
+}
+
+// Restore returns the list with ended tickets valid again, under new codes. The tickets in others ended before the booking had
+// a list, and are appended.
+func (l List) Restore(indexes []int, others []Ticket, step Step) List {
+	l, indexes = slices.Clone(l), slices.Clone(indexes)
+	for _, t := range others {
+		if t.InArea() || l.Find(t.Key) >= 0 { // otherwise the key finds the name that the seat had
+			t.Key = codeOf(len(l), 0)
+		}
+		l, indexes = append(l, t), append(indexes, len(l))
+	}
+	for _, i := range indexes {
+		l[i].Ended = false
+		l.renew(i, step)
+	}
+	return l
+}
+
+// renew gives a ticket its next code.
+func (l List) renew(i int, step Step) {
+	l[i].Code = codeOf(i, min(issueOf(l[i].Code)+uint32(step), maxIssue))
+}
+
+// CodesUsedUp reports whether a ticket has taken its last code. Such a list must not be stored, so that no code repeats.
+func (l List) CodesUsedUp() bool {
+	return len(l) > MaxTickets || slices.ContainsFunc(l, func(t Ticket) bool { return issueOf(t.Code) == maxIssue })
+}
+
+// Difference returns the places that a booking frees and those that it takes when its tickets change, both as a booking lists them.
+func Difference(before, after List) (free, take []uint32) {
+	more := make(map[uint32]int) // by Ticket.Seat
+	for _, t := range before.Valid() {
+		more[t.Seat]--
+	}
+	for _, t := range after.Valid() {
+		more[t.Seat]++
+	}
+	for _, seat := range slices.Sorted(maps.Keys(more)) {
+		n, code := more[seat], seat
+		if area, _, inArea := inventory.SplitCode(seat); inArea {
+			code = inventory.AreaCode(area, uint32(max(n, -n)))
+		}
+		switch {
+		case n < 0:
+			free = append(free, code)
+		case n > 0:
+			take = append(take, code)
+		}
+	}
+	return free, take
+}

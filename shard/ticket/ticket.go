@@ -1,0 +1,154 @@
+// Package ticket has the tickets of a booking as individuals: each has a place, a type and a price of its own, also in a
+// standing area. Like package shard it is deterministic.
+//
+// A ticket keeps its index in the booking's [List] for good, so a list never grows by changes. What changes is its code, which
+// is part of the printed ticket id. A ticket is sold with the code of its place. Every change that outdates the printed
+// ticket gives it a code that no ticket of the booking has had, so an old code never admits again, and still says which ticket
+// has replaced it.
+package ticket
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// MaxType is the maximum size in bytes of a ticket type's name.
+const MaxType = 64
+
+// Ticket is the right of a booking to one seat, or to one place in an area.
+type Ticket struct {
+	// Key never changes. The ticket's name and check-in are stored under it. It is the ticket's first code.
+	Key    uint32
+	Code   uint32 // the only code that admits
+	Seat   uint32 // as Place returns it
+	Type   string // empty: none
+	Amount int64  // what was paid for it, in minor units: its price and fees, minus its share of a discount
+	Ended  bool   // it was cancelled, or given back for resale
+
+	// Codes before the issue Reissue were revoked at ReissuedAt, in unix ms. 0: none were.
+	Reissue    uint32
+	ReissuedAt int64
+}
+
+// Sold returns a ticket that has not changed since it was sold. code is the number of its seat. For the nth place that a
+// booking has in an area, it is inventory.AreaCode with the quantity n.
+func Sold(code uint32) Ticket { return Ticket{Key: code, Code: code, Seat: Place(code)} }
+
+// Place returns the same code for all places of an area, and a seat's own.
+func Place(code uint32) uint32 {
+	if area, _, inArea := inventory.SplitCode(code); inArea {
+		return inventory.AreaCode(area, 1)
+	}
+	return code
+}
+
+// InArea reports whether the ticket is for a standing area.
+func (t *Ticket) InArea() bool {
+	_, _, is := inventory.SplitCode(t.Seat)
+	return is
+}
+
+// A later code has the bits 01, then the ticket's index, then the number of the issue. It is above all seats, and below all areas.
+const (
+	laterCode = 1 << 30
+	issueBits = 19
+	maxIssue  = 1<<issueBits - 1
+	// MaxTickets is the maximum length of a list. That is more than a booking can have had.
+	MaxTickets = laterCode >> issueBits
+)
+
+var _ [MaxTickets - 2*seating.MaxSeatsPerHold]struct{}
+
+func codeOf(index int, issue uint32) uint32 { return laterCode | uint32(index)<<issueBits | issue }
+
+// split returns the parts of a later code; ok is false for the code of a place, whose issue is 0.
+func split(code uint32) (index int, issue uint32, ok bool) {
+	if code>>30 != 1 {
+		return 0, 0, false
+	}
+	return int(code &^ laterCode >> issueBits), code & maxIssue, true
+}
+
+func issueOf(code uint32) uint32 {
+	_, issue, _ := split(code)
+	return issue
+}
+
+// CountsScan reports whether an entry with one of the ticket's codes, made at a door that was offline, uses the ticket up. It
+// does unless the code had been revoked by then. at is in unix ms.
+func (t *Ticket) CountsScan(code uint32, at int64) bool {
+	return issueOf(code) >= t.Reissue || at < t.ReissuedAt
+}
+
+// List has all tickets that a booking has or had. Its methods do not change it, because snapshots share it.
+type List []Ticket
+
+// Fields lists the fields of the tickets.
+func (l *List) Fields(f *fields.Fields) {
+	fields.List(f, (*[]Ticket)(l), MaxTickets, func(f *fields.Fields, t *Ticket) {
+		f.U32(&t.Key)
+		f.U32(&t.Code)
+		f.U32(&t.Seat)
+		f.Text(&t.Type, MaxType)
+		f.I64(&t.Amount)
+		f.Bool(&t.Ended)
+		f.U32(&t.Reissue)
+		f.I64(&t.ReissuedAt)
+	})
+}
+
+// Find returns the index of the ticket that has or had a code; -1: there is none.
+func (l List) Find(code uint32) int {
+	i, issue, later := split(code)
+	switch {
+	case !later:
+		return slices.IndexFunc(l, func(t Ticket) bool { return t.Key == code })
+	case i >= len(l) || issue > issueOf(l[i].Code):
+		return -1
+	}
+	return i
+}
+
+// Valid returns the tickets that have not ended: seats in the order of their numbers, then places in areas.
+func (l List) Valid() List {
+	bySeat := func(a, b Ticket) int { return cmp.Compare(a.Seat, b.Seat) }
+	ended := func(t Ticket) bool { return t.Ended }
+	if !slices.ContainsFunc(l, ended) && slices.IsSortedFunc(l, bySeat) {
+		return l
+	}
+	valid := slices.DeleteFunc(slices.Clone(l), ended)
+	slices.SortStableFunc(valid, bySeat)
+	return valid
+}
+
+// Seats returns the places of the valid tickets as a booking lists them, with one code for each area.
+func (l List) Seats() (codes []uint32) {
+	for _, t := range l.Valid() {
+		if last := len(codes) - 1; last >= 0 && t.InArea() && Place(codes[last]) == t.Seat {
+			codes[last]++
+		} else {
+			codes = append(codes, t.Seat)
+		}
+	}
+	return codes
+}
+
+// Check returns an error if two tickets could be confused, or if one has an impossible value.
+func (l List) Check() error {
+	keys := make(map[uint32]bool, len(l))
+	for i, t := range l {
+		keyIndex, _, laterKey := split(t.Key)
+		index, issue, later := split(t.Code)
+		if keys[t.Key] || laterKey && keyIndex != i || later && index != i || !later && t.Code != t.Key ||
+			t.Seat != Place(t.Seat) || t.Amount < 0 || t.Reissue > issue {
+			return fmt.Errorf("ticket %d is %+v", i, t)
+		}
+		keys[t.Key] = true
+	}
+	return nil
+}
