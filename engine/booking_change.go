@@ -160,6 +160,15 @@ func changeTickets[T any](ctx context.Context, e *Engine, r *changes.Request, na
 	r.Buyer = buyerOf(identityFrom(ctx)) != ""
 	op.Optimistic, op.MaxTries = true, MaxSeatsPerHold // each ticket may be changed by a request of its own, all at once
 	op.Rejected = func(ref *catalog.Event, res *shard.Result) error { return checkedInError(ctx, ref, res) }
+	if numbered := op.NumberedFields; numbered != nil {
+		op.NumberedFields = func(ref *catalog.Event) ([]string, error) {
+			fields, err := numbered(ref)
+			if err != nil { // the seat may be of another event of the booking, and that is the better error
+				err = cmp.Or(txn.Local(ctx, ref, func(v txn.View) error { return changes.RefuseBooking(v, r) }), err)
+			}
+			return fields, err
+		}
+	}
 	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 		if named != nil {
 			if err := named.resolve(ref, r); err != nil {

@@ -135,8 +135,8 @@ func TestMoveBetweenSeatsAndPlacesAtOnce(t *testing.T) {
 		SeatIDs: []string{"A-1"}, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 2}}, Tickets: []engine.TicketRequest{{Type: "child", SeatID: "A-1"}},
 	}, engine.OrderDetails{})
 	must(c.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: b.Tickets[2].TicketID}))(t)
-	b = must(c.move(b, map[string]string{"A-1": "pit", "pit": "B-1"}))(t) // the child for 30.00, the adult who is inside for 60.00
-	if places(b) != "[B-1] pit 2" || kept(b) != 12000 || b.Tickets[0].CheckedInAt == nil || b.Tickets[2].TicketType != "child" || b.Tickets[2].CheckedInAt != nil {
+	b = must(c.move(b, map[string]string{"A-1": "pit", "pit": "B-1"}))(t) // the child for 30.00, the adult who is outside for 60.00
+	if places(b) != "[B-1] pit 2" || kept(b) != 12000 || b.Tickets[0].CheckedInAt != nil || b.Tickets[1].TicketType != "child" || b.Tickets[2].CheckedInAt == nil {
 		t.Errorf("%+v", b)
 	}
 }
@@ -147,7 +147,7 @@ func TestSeatThatIsTakenBackAfterAMoveKeepsItsPrice(t *testing.T) {
 	must(c.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1"}}))(t)
 	must(c.move(b, map[string]string{"A-2": "B-2"}))(t)
 	must(c.e.TakeBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID}))(t)
-	if now := must(c.e.BookingByID(t.Context(), b.BookingID))(t); now.Tickets[0].TicketID != b.Tickets[0].TicketID || now.Tickets[0].TicketType != "child" {
+	if now := must(c.e.BookingByID(t.Context(), b.BookingID))(t); *now.Tickets[0].Price != *b.Tickets[0].Price || now.Tickets[0].TicketType != "child" {
 		t.Errorf("the ticket was %+v, and is %+v", b.Tickets[0], now.Tickets[0])
 	}
 	if b = must(c.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1"}}))(t); kept(b) != 6000 {

@@ -95,6 +95,7 @@ func TestCheckInFromSeveralDoors(t *testing.T) {
 		t.Fatalf("%d came in, %d were refused", len(in), len(refused))
 	}
 	for _, r := range refused {
+		r.Checkin.CheckedInAt = r.Checkin.CheckedInAt.UTC() // the error has the venue's time
 		if fmt.Sprint(r.Checkin) != fmt.Sprint(in[0]) {
 			t.Errorf("%+v, want %+v", r.Checkin, in[0])
 		}

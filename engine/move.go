@@ -58,9 +58,11 @@ type AreaMove struct {
 }
 
 // MoveBooking gives tickets other seats or types, atomically. The booking keeps its old tickets until the move succeeds. The
-// changed ones get new ids, and keep their names and check-ins. They cost what they would have cost if they had been bought that
-// way: at the prices, with the fees and with the voucher of the sale. The buyer pays the difference, or is refunded it. The
-// orphan policy and the sale period do not apply. If the tickets then break a ticket rule, Booking.Warnings says so.
+// changed ones get new ids, and keep their names and check-ins. They cost what they would if they were bought that way: their
+// current price, with the fees and the voucher of the sale. The buyer pays the difference, or is refunded it. If the old and the new
+// place have the same current price, nothing is charged or refunded.
+//
+// The orphan policy and the sale period do not apply. If the tickets then break a ticket rule, Booking.Warnings says so.
 //
 // Errors: *SeatsUnavailableError; *PaymentRequiredError if the new seats cost more and the request has no payment;
 // *PaymentDeclinedError, *PaymentFailedError and *PaymentPendingError as in Book (retry the request with its

@@ -198,12 +198,11 @@ func TestFailedMessagesAreKept(t *testing.T) {
 	x.cfg.Dir = filepath.Join(t.TempDir(), "restored")
 	must(engine.Restore(t.Context(), bytes.NewReader(raw), x.cfg.Dir, engine.RestoreOptions{}))(t)
 	x.e = reopen(t, x.e, x.cfg)
-	if all := x.failed(); len(all) != 1 || all[0].BookingID != b.BookingID || all[0].MessageID == was.MessageID {
+	if all := x.failed(); len(all) != 1 || all[0].BookingID != b.BookingID || all[0].MessageID != was.MessageID {
 		t.Fatalf("after a restore %+v, before %+v", all, was)
 	}
-	x.retry(engine.FailedMessageChoice{MessageIDs: []string{was.MessageID}}, 0) // an id from before the restore
 	r.responds(nil)
-	x.retry(allMessages, 1)
+	x.retry(engine.FailedMessageChoice{MessageIDs: []string{was.MessageID}}, 1) // the id from before the restore
 	r.awaitBooking(b)
 }
 

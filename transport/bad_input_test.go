@@ -210,7 +210,7 @@ var badBookingCalls = []badCall{
 	{"GET", "/v1/bookings?event_id=", ``, "event_id"},
 	{"GET", "/v1/bookings?event_id=e&status=paid", ``, "status"},
 	{"GET", "/v1/bookings?event_id=e&limit=1001", ``, "limit"},
-	{"GET", "/v1/bookings?event_id=e&format=xlsx", ``, "format"},
+	{"GET", "/v1/bookings?event_id=e&format=pdf", ``, "format"},
 	{"GET", "/v1/bookings?event_id=e&format=csv&limit=5", ``, "limit"},
 	{"GET", "/v1/bookings?event_id=e&page=2", ``, "page"},
 	{"GET", "/v1/bookings?event_id=e&consistency=eventual", ``, "consistency"},

@@ -19,7 +19,7 @@ func TestChartLifecycle(t *testing.T) {
 	sum := h.put(path, csv, "Content-Type: text/csv; charset=utf-8").is(201).
 		members("areas", "categories", "chart_id", "contents", "format", "rows", "seats", "sections", "sha256", "warnings").str("sha256")
 	h.put(path, csv, "Content-Type: text/csv").is(200)
-	h.put(path, csv, "Content-Type: text/plain").fails(415, "unsupported_media_type")
+	h.put(path, csv, "Content-Type: image/png").fails(415, "unsupported_media_type")
 	h.put(path, csv, noType).is(200)
 	h.put(path+"?format=csv", csv, noType).is(200)
 	h.put(path+"?format=dwg", csv, "Content-Type: text/csv").invalid("format")

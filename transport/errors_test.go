@@ -111,7 +111,7 @@ func TestSaleOver(t *testing.T) {
 	before := h.claim(early, "ann", `"seat_ids":["s1"]`).fails(409, "not_on_sale")
 	after := h.claim(late, "ann", `"seat_ids":["s1"]`).fails(409, "not_on_sale").field("sale_over", true)
 	after.require(after.str("title") != before.str("title"), "want another title than before the sale")
-	after.require(strings.Contains(after.str("detail"), ends), "want the time in the detail")
+	after.require(strings.Contains(after.str("detail"), strings.NewReplacer("T", " ", "Z", " UTC").Replace(ends)), "want the time in the detail")
 }
 
 // crowded is an engine that rejects calls for reasons that take too long to bring about.

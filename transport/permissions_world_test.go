@@ -227,7 +227,7 @@ func (w *rightsWorld) state() string {
 	}
 	if w.booking != "" {
 		b, err := w.e.BookingByID(ctx, w.booking)
-		note([]any{b.Status, b.Email}, err)
+		note([]any{b.Status, b.Email, b.Tickets, b.Disputes, b.Ledger != nil && b.Ledger.Owed > 0}, err)
 	}
 	if w.changed != "" {
 		ev, err := w.e.Event(ctx, w.changed)

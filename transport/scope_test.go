@@ -43,6 +43,8 @@ func scopedObjects(t *testing.T, e *engine.Engine, venue string) map[string]stri
 	check(err)
 	checkin, err := e.CheckIn(ctx, engine.CheckinRequest{Ticket: tickets[0].Signed})
 	check(err)
+	_, err = e.RecordDispute(ctx, engine.DisputeRequest{BookingID: booking.BookingID, DisputeID: "case-1", Status: "open"})
+	check(err)
 	return map[string]string{
 		"venue_id": venue, "chart_id": venue, "event_id": event, "hold_id": hold.HoldID, "booking_id": booking.BookingID,
 		"entry_id": entry.EntryID, "checkin_id": checkin.CheckinID, "code": "SEASON-1", "webhook_id": idleWebhook(t, e, venue),
@@ -75,6 +77,12 @@ func (c documentedCall) example(t *testing.T, pattern string, ids map[string]str
 		if p.In == "query" && p.Required {
 			target += p.Name + "=" + strings.Trim(string(p.Example), `"`) + "&"
 		}
+	}
+	if csv := c.RequestBody.Content["text/csv"].Example; csv != nil && !strings.Contains(pattern, "{") {
+		if err := json.Unmarshal(csv, &body); err != nil {
+			t.Fatal(err)
+		}
+		return target + "event_id=" + ids["event_id"], body
 	}
 	field := regexp.MustCompile(`"(\w+)":\s*"[^"]*"`)
 	return target, field.ReplaceAllStringFunc(string(c.RequestBody.Content["application/json"].Example), func(member string) string {

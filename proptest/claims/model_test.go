@@ -106,6 +106,9 @@ func decide(c *claim) verdict {
 		return verdict{responses: []response{refusal("unknown_event")}}
 	}
 	if faults := slices.Concat(c.badNames(), c.badAdmission()); len(faults) > 0 {
+		if first := e.keys[c.IdempotencyKey]; first != nil && !c.repeats(first.claim) { // a rejected claim asks for its key's response
+			faults = append(faults, refusal("idempotency_mismatch"))
+		}
 		return verdict{responses: faults}
 	}
 	bySettings := e.refuseBySettings(c)

@@ -53,6 +53,9 @@ var opChangeTickets = opcode.Define[ChangeTickets](opcode.Op{Number: 80, Since: 
 
 func (*ChangeTickets) Op() *opcode.Op { return opChangeTickets }
 
+// RequestKey implements [shard.Keyed].
+func (c *ChangeTickets) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
+
 func (c *ChangeTickets) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)

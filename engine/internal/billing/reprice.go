@@ -2,11 +2,9 @@ package billing
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -14,13 +12,13 @@ import (
 	"github.com/usherhq/usher/shard/ticket"
 )
 
-// Pricer works out what the tickets of a booking would have cost with other places or types: at the prices, with the fees and with
-// the voucher of its sale. Categories, types and seats that the event has got since then cost what they do now.
+// Pricer works out what the tickets of a booking would cost with other places or types: at today's prices, with the fees and the
+// voucher of its sale.
 type Pricer struct {
-	list      *pricing.List
-	then, now *chart.Index
-	terms     boxoffice.PriceTerms
-	// foreign means that the tickets were not sold at these prices: they were imported, or the event had none.
+	list  *pricing.List
+	chart *chart.Index
+	terms boxoffice.PriceTerms
+	// foreign means that the tickets were not sold on such terms: they were imported, or the event had no prices.
 	foreign bool
 }
 
@@ -31,43 +29,14 @@ func NewPricer(v txn.View, booking, soldAs uint32) (*Pricer, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Pricer{now: v.Chart, terms: terms, foreign: v.Inventory().Booking(booking).Money == inventory.MoneyElsewhere}
-	if then.Currency != v.Prices.Currency {
-		then, p.foreign = v.Prices, true
-	}
-	if p.list, p.then = then.List, then.Chart; then != v.Prices {
-		p.list = completed(then, v.Prices)
+	p := &Pricer{list: v.Prices.List, chart: v.Chart, terms: terms}
+	p.foreign = v.Inventory().Booking(booking).Money == inventory.MoneyElsewhere || then.Currency != v.Prices.Currency
+	if then != v.Prices && !p.foreign {
+		s := *v.Prices.Settings
+		s.Fees, s.Vouchers = then.Fees, then.Vouchers
+		p.list = s.List()
 	}
 	return p, nil
-}
-
-// completed returns an earlier price list with today's prices for what it does not know.
-func completed(then, now *catalog.PriceList) *pricing.List {
-	s := *then.Settings
-	s.Prices, s.TicketTypes, s.SeatPrices = union(now.Prices, then.Prices), union(now.TicketTypes, then.TicketTypes), union(nil, then.SeatPrices)
-	for name, prices := range then.TicketTypes {
-		s.TicketTypes[name] = union(nil, prices)
-		for category, price := range now.TicketTypes[name] {
-			_, known := then.Prices[category]
-			if _, has := prices[category]; !known && !has {
-				s.TicketTypes[name][category] = price
-			}
-		}
-	}
-	for id, price := range now.SeatPrices {
-		if seat, ok := now.Chart.Find(id); ok && int(seat) >= then.Chart.Len() {
-			s.SeatPrices[id] = price
-		}
-	}
-	return s.List()
-}
-
-// union returns a new map with the entries of both. Those of b take precedence.
-func union[V any](a, b map[string]V) map[string]V {
-	both := make(map[string]V, len(a)+len(b))
-	maps.Copy(both, a)
-	maps.Copy(both, b)
-	return both
 }
 
 // Reprice returns the tickets after an exchange with their new amounts, and how much more the booking then costs, which may be
@@ -78,13 +47,14 @@ func (p *Pricer) Reprice(before, after ticket.List) (_ ticket.List, more int64) 
 	after = slices.Clone(after)
 	was, paidBefore := p.bill(before, true)
 	is, paidAfter := p.bill(after, true)
+	usualBefore, usualAfter := p.WithoutVoucher(before), p.WithoutVoucher(after)
 	for i := range after {
 		t, difference := &after[i], paidAfter[i]-paidBefore[i]
 		more -= difference // what remains of the difference of the totals is in the fees per booking
 		switch {
-		case t.Ended, difference == 0:
+		case t.Ended:
 			continue
-		case t.Code == before[i].Code:
+		case usualBefore[i] == usualAfter[i]: // it keeps the price that it was bought at
 			t.Amount = max(before[i].Amount+difference, 0)
 		case p.foreign: // its voucher is unknown, so it keeps the discount that it seems to have had
 			t.Amount = max(paidAfter[i]-max(paidBefore[i]-before[i].Amount, 0), 0)
@@ -112,7 +82,7 @@ func (p *Pricer) bill(tickets ticket.List, withVoucher bool) (total int64, each 
 	places := make([]pricing.Place, 0, len(tickets))
 	for n, i := range order {
 		seat := tickets[i].Seat
-		places = AppendPlaces(places, p.chartWith(seat), []uint32{seat})
+		places = AppendPlaces(places, p.chart, []uint32{seat})
 		if _, kept := slices.BinarySearch(p.terms.Channel.Seats, seat); kept {
 			places[n].Channel = p.terms.Channel.Name
 		}
@@ -128,12 +98,4 @@ func (p *Pricer) bill(tickets ticket.List, withVoucher bool) (total int64, each 
 		each[i] = b.Paid[n]
 	}
 	return b.Amount.Amount, each
-}
-
-// chartWith returns the chart of the sale if it has a place, and otherwise today's.
-func (p *Pricer) chartWith(place uint32) *chart.Index {
-	if area, _, inArea := inventory.SplitCode(place); inArea && int(area) < len(p.then.Areas()) || !inArea && int(place) < p.then.Len() {
-		return p.then
-	}
-	return p.now
 }

@@ -72,7 +72,7 @@ type planner struct {
 // Plan works out a change. The errors are those that the log would give, *invalid.Error, and *pricing.Missing.
 func Plan(v txn.View, r *Request, key inventory.Key) (*Planned, error) {
 	p := &planner{View: v, Request: r}
-	if err := p.refuseBooking(); err != nil {
+	if err := RefuseBooking(v, r); err != nil {
 		return nil, err
 	}
 	var err error
@@ -107,23 +107,23 @@ func Plan(v txn.View, r *Request, key inventory.Key) (*Planned, error) {
 
 func (r *Request) overrides() bool { return r.Override && !r.Buyer }
 
-// refuseBooking returns why the booking allows no such change.
-func (p *planner) refuseBooking() error {
-	if !p.Office.Seats().BookingIsShown(p.No, p.Booking) && p.Action != boxoffice.ActionReissue { // each event has its own tickets
+// RefuseBooking returns why the booking allows no such change.
+func RefuseBooking(v txn.View, r *Request) error {
+	if !v.Office.Seats().BookingIsShown(v.No, r.Booking) && r.Action != boxoffice.ActionReissue { // each event has its own tickets
 		return inventory.ErrUnknownBooking
 	}
-	switch b := p.Inventory().Booking(p.Booking); {
-	case p.Action == boxoffice.ActionExchange && p.Office.IsCancelled(p.No):
+	switch b := v.Inventory().Booking(r.Booking); {
+	case r.Action == boxoffice.ActionExchange && v.Office.IsCancelled(v.No):
 		return boxoffice.ErrEventCancelled
-	case b.Bundle != 0 && p.Action == boxoffice.ActionCancel:
+	case b.Bundle != 0 && r.Action == boxoffice.ActionCancel:
 		return input.Invalid("seat_ids", "cannot be used: a booking over several events can only be cancelled as a whole")
-	case b.Bundle != 0 && p.Action == boxoffice.ActionExchange:
+	case b.Bundle != 0 && r.Action == boxoffice.ActionExchange:
 		return input.Invalid("seats", "cannot be moved, because it is a multi-event booking. Cancel it and book again")
-	case b.Bundle != 0 && p.Action != boxoffice.ActionReissue:
+	case b.Bundle != 0 && r.Action != boxoffice.ActionReissue:
 		return input.Invalid("booking_id", "is a booking over several events, whose tickets cannot be resold. Cancel it instead")
-	case b.State != inventory.BookingBooked && p.Action == boxoffice.ActionExchange:
+	case b.State != inventory.BookingBooked && r.Action == boxoffice.ActionExchange:
 		return boxoffice.ErrBookingCancelled
-	case b.State != inventory.BookingBooked && p.Action != boxoffice.ActionTakeBack:
+	case b.State != inventory.BookingBooked && r.Action != boxoffice.ActionTakeBack:
 		return fmt.Errorf("%w: it is cancelled", inventory.ErrNotOfBooking)
 	}
 	return nil

@@ -45,18 +45,23 @@ func TestChangedTicketsCostAsIfBought(t *testing.T) {
 	}
 }
 
-func TestChangesKeepThePricesOfTheSale(t *testing.T) {
-	h := newHall(t)
-	b := h.buy(engine.HoldRequest{Areas: pit(1)})
+func TestChangesKeepTheTermsOfTheSale(t *testing.T) {
+	h := newHall(t, func(s *engine.EventSpec) {
+		s.Vouchers = map[string]engine.Voucher{"HALF": {Percent: 50_00}}
+		s.Fees = map[string]engine.Fee{"service": {Per: "ticket", Amount: new(euros(100))}}
+	})
+	b := h.buy(engine.HoldRequest{SeatIDs: []string{"A-1"}, Voucher: "HALF"})
 	must(h.e.ChangeEvent(t.Context(), engine.EventChange{EventID: h.event, Change: func(s *engine.EventSpec) error {
-		s.Prices = map[string]engine.Money{"seated": euros(9000), "standing": euros(4000)}
-		s.TicketTypes["senior"] = map[string]engine.Money{"seated": euros(4500)}
+		s.Prices, s.Vouchers = map[string]engine.Money{"seated": euros(9000), "standing": euros(4000)}, nil
+		s.Fees = map[string]engine.Fee{"service": {Per: "ticket", Amount: new(euros(700))}}
 		return nil
 	}}))(h)
-	if net := h.move(b, pairs{"pit": "A-1"}, nil).Ledger.Net; net != 6000 {
-		t.Errorf("a seat costs %d", net)
-	}
-	if net := h.move(b, nil, pairs{"A-1": "senior"}).Ledger.Net; net != 4500 {
-		t.Errorf("a type that is newer than the sale costs %d", net)
+	for _, step := range []struct {
+		from, to string
+		want     int64
+	}{{"A-1", "A-2", 3100}, {"A-2", "pit", 2100}, {"pit", "A-1", 4600}} {
+		if net := h.move(b, pairs{step.from: step.to}, nil).Ledger.Net; net != step.want {
+			t.Errorf("%s costs %d, want %d", step.to, net, step.want)
+		}
 	}
 }

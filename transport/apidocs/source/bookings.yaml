@@ -127,11 +127,11 @@ tags:
     **New IDs.** A ticket gets a new `ticket_id` when it is moved, changes its type, is withdrawn from resale or is reissued. It keeps
     its name and its check-in. The old ID never admits again, even if the booking gets the same seat back.
 
-    **Prices.** After a move or a change of type, the tickets cost what they would have cost if they had been bought that way: at
-    the prices, with the fees and with the voucher of the sale. The voucher counts even if it has since expired. A category, type
-    or seat that was added after the sale costs its current price. A voucher for a fixed amount is spread over the tickets again, and
-    the share of a cancelled ticket is not granted a second time. An imported ticket that cost less than the event's price keeps that
-    discount. A ticket's price stays as it is if the old and the new place have the same.
+    **Prices.** After a move or a change of type, a ticket costs what it would cost if it were bought that way: its current price,
+    with the fees and the voucher of the sale. The voucher counts even if it has since expired. If the old and the new place have the
+    same current price, nothing is charged or refunded, regardless of what was paid. A voucher for a fixed amount is spread over the
+    tickets again, but the share of a cancelled ticket is not granted a second time. An imported ticket that cost less than the
+    event's price keeps that discount.
 
     **Rules.** A change must not break a rule that a hold must follow. If the booking already breaks one, for example because the
     rule is newer, a change must not make that worse.

@@ -318,7 +318,9 @@ func (b *book) example(out *strings.Builder, method, address string, op *operati
 		address += "?" + strings.Join(query, "&")
 	}
 	fmt.Fprintf(out, "\n```http\n%s %s\n%s", method, address, headers)
-	if body, ok := op.body(); ok && body.Example.Kind != 0 {
+	if body, ok := op.body(); ok && body.Example.Kind == yaml.ScalarNode { // a file
+		out.WriteString("\n" + body.Example.Value)
+	} else if ok && body.Example.Kind != 0 {
 		out.WriteString("\n" + b.json(&body.Example) + "\n")
 	}
 	out.WriteString("```\n")

@@ -16,14 +16,14 @@ type bookingsDisputeCmd struct {
 	Status    string `env:"-" enum:"open,won,lost" default:"open" placeholder:"open|won|lost" help:"The dispute's status."`
 	Amount    string `env:"-" placeholder:"AMOUNT" help:"The disputed amount, e.g. 30.00EUR, if it is not the whole payment."`
 	PaymentID string `env:"-" placeholder:"ID" help:"The disputed payment, if it is that of a move."`
-	Reason    string `env:"-" placeholder:"TEXT" help:"Why the buyer disputes the payment."`
+	Cause     string `env:"-" placeholder:"TEXT" help:"Why the buyer disputes the payment."`
 	client.WriteFlags
 }
 
 // Run records the dispute, and prints the booking.
 func (c *bookingsDisputeCmd) Run(ctx context.Context, t *term.Term) error {
 	body := map[string]any{"dispute_id": c.Dispute, "status": c.Status}
-	for field, text := range map[string]string{"payment_id": c.PaymentID, "reason": c.Reason} {
+	for field, text := range map[string]string{"payment_id": c.PaymentID, "reason": c.Cause} {
 		if text != "" {
 			body[field] = text
 		}
