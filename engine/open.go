@@ -164,6 +164,14 @@ func (e *Engine) startJobs() {
 func init() {
 	testhook.InMemory = func(config any) { config.(*Config).inMemory = true }
 	testhook.Jobs = func(engine any) *jobs.Scheduler { return engine.(*Engine).jobs.Scheduler }
+	testhook.Groups = func(engine any) (all []testhook.Group) {
+		for _, n := range engine.(*Engine).replicas.Nodes() {
+			for no := range n.Groups() {
+				all = append(all, n.Group(no))
+			}
+		}
+		return all
+	}
 }
 
 // endIfStopped ends the engine if replica n stops.

@@ -93,6 +93,21 @@ func Drain(t testing.TB, engines ...*engine.Engine) {
 	}
 }
 
+// Check verifies the invariants of an engine's current state, as `usher check` does for a data directory.
+func Check(e *engine.Engine) error { return eachGroup(e, testhook.Group.Check) }
+
+// Snapshot makes an engine take a snapshot of each group, so that it starts from those when it is opened again.
+func Snapshot(e *engine.Engine) error { return eachGroup(e, testhook.Group.Snapshot) }
+
+func eachGroup(e *engine.Engine, do func(testhook.Group) error) error {
+	for _, g := range testhook.Groups(e) {
+		if err := do(g); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // Hall creates an event that is on sale, and returns its id. It has the seats A-1 to A-10, B-1 to B-10 and C-1 to C-10 at
 // 60.00 EUR, and the standing area pit with 100 places at 30.00 EUR. change, if given, changes the event before it is
 // created: another ShowTime makes a second one, a WaitingRoom puts a queue before it.

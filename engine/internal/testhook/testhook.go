@@ -12,4 +12,12 @@ var (
 	InMemory func(config any)
 	// Jobs returns the scheduler of an *engine.Engine's background work.
 	Jobs func(engine any) *jobs.Scheduler
+	// Groups returns all replicas of all groups of an *engine.Engine.
+	Groups func(engine any) []Group
 )
+
+// Group is a replica of a group.
+type Group interface {
+	Check() error
+	Snapshot() error
+}
