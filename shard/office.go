@@ -98,6 +98,9 @@ func (s *State) OfferAgain(now int64, event, offer uint32) uint32 {
 // NoteChange moves a booking to the end of the feed. change may be nil; otherwise it also changes the booking's record.
 func (s *State) NoteChange(now int64, event, booking uint32, kind inventory.ChangeKind, change func(*inventory.Booking)) {
 	s.beginFeed()
+	if r := s.bundles.Get(s.at(event).Booking(booking).Bundle); r != nil && r.home == 0 && change == nil && s.Version() >= TicketsVersion {
+		event, booking = r.parts[0].Event, r.parts[0].Booking // readers of the feed see only a bundle's first booking
+	}
 	s.noteChange(now, s.own(event), booking, kind, change)
 }
 
