@@ -48,9 +48,10 @@ func (p *Pricer) Reprice(before, after ticket.List) (_ ticket.List, more int64) 
 	was, paidBefore := p.bill(before, true)
 	is, paidAfter := p.bill(after, true)
 	usualBefore, usualAfter := p.WithoutVoucher(before), p.WithoutVoucher(after)
+	bookingFees := is - was // the difference of the totals, less that of the tickets
 	for i := range after {
 		t, difference := &after[i], paidAfter[i]-paidBefore[i]
-		more -= difference // what remains of the difference of the totals is in the fees per booking
+		bookingFees -= difference
 		switch {
 		case t.Ended:
 			continue
@@ -63,7 +64,10 @@ func (p *Pricer) Reprice(before, after ticket.List) (_ ticket.List, more int64) 
 		}
 		more += t.Amount - before[i].Amount
 	}
-	return after, more + is - was
+	if p.foreign { // it has not paid these fees, so a refund of them would come out of its other tickets
+		return after, more
+	}
+	return after, more + bookingFees
 }
 
 // WithoutVoucher returns what each ticket costs without the booking's voucher.

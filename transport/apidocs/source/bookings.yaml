@@ -131,7 +131,7 @@ tags:
     with the fees and the voucher of the sale. The voucher counts even if it has since expired. If the old and the new place have the
     same current price, nothing is charged or refunded, regardless of what was paid. A voucher for a fixed amount is spread over the
     tickets again, but the share of a cancelled ticket is not granted a second time. An imported ticket that cost less than the
-    event's price keeps that discount.
+    event's price keeps that discount, and an imported booking is neither charged nor refunded fees per booking.
 
     **Rules.** A change must not break a rule that a hold must follow. If the booking already breaks one, for example because the
     rule is newer, a change must not make that worse.
