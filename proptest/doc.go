@@ -8,6 +8,7 @@
 //	boxoffice  all that a box office does with an event, mixed, against a provider's money
 //	venues     owners of charts and series, quotas and deletions against a model
 //	claims     real claims through every entry point against a model, on one engine and on three
+//	features   all features of a box office at once, on a real engine, against a record of every ticket and every cent
 //	growth     how long one command takes, with the largest inputs and states
 //	playbook   four typical sales with high demand, on a real engine
 //	cluster    nodes that are killed, paused and disconnected under load
@@ -51,6 +52,7 @@
 //	USHER_PROPTEST_SEED=100000 USHER_PROPTEST_SEEDS=50000 go test ./proptest/checkout -run SagasFromSeeds   starts at that seed
 //	USHER_PROPTEST_MUTANTS=999 go test -tags slow -timeout 0 ./proptest/mutation -run MutantsAreKilled
 //	USHER_PROPTEST_SALES=1000 go test ./proptest/claims -run ClaimsAgainstModel
+//	go test ./proptest/features -run FeaturesAgainstModel -rapid.checks=1000
 //	go test -tags slow ./proptest/checkout -run SagasEveryDeath -v     prints the table
 //	USHER_PROPTEST_DEPTH=6 USHER_PROPTEST_MERGED_DEPTH=20 USHER_PROPTEST_TILL_DEPTH=12 go test ./proptest/seats -run Tiny
 //	go test ./proptest/seats -run XXX -fuzz FuzzShard -fuzzminimizetime 1x

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/usherhq/usher/proptest/chance"
@@ -23,6 +24,7 @@ type suite struct {
 	// tests, if set, selects tests of the suite to run in place of the gate. It is for models that need an engine, which
 	// would make every build of the gate much slower.
 	tests string
+	env   string // a variable for those tests, as NAME=value
 }
 
 var suites = []suite{
@@ -31,6 +33,7 @@ var suites = []suite{
 	{name: "rooms", seeds: "2000"},
 	{name: "checkout", seeds: "40000"},
 	{name: "venues", tests: "^TestVenuesFromSeeds$"},
+	{name: "features", tests: "^TestFeaturesFromSeeds$", env: "USHER_PROPTEST_SEEDS=200"},
 	{name: "claims", tests: "^Test(ClaimsAgainstModel|LostClaimsStayOutOfTheLog)$"},
 }
 
@@ -67,7 +70,9 @@ func (s suite) run(t *testing.T, mutant Mutant) (out []byte, failed bool) {
 	if err := build(bin, pkg, mutant); err != nil {
 		t.Fatal(err)
 	}
-	out, err := exec.Command(bin, args...).CombinedOutput()
+	cmd := exec.Command(bin, args...)
+	cmd.Env = append(cmd.Environ(), strings.Fields(s.env)...)
+	out, err := cmd.CombinedOutput()
 	if _, exited := errors.AsType[*exec.ExitError](err); err != nil && !exited {
 		t.Fatal(err)
 	}

@@ -1,0 +1,13 @@
+// Package features tests the features of a box office together, through the public API of a real engine. It exports nothing.
+//
+// Each run opens a small theater for two nights, with limits, a waiting room, invitations, ticket rules and fees switched on at
+// random. Buyers and staff then take random steps. The model keeps its own record of every ticket and every cent, and computes
+// its own prices. It predicts whether a request is rejected, and why. It only leaves to the engine when a waiting party gets
+// an offer, and for which seats.
+//
+// After each step the bookings, their ledgers, the feed, the seat maps, the door lists and the providers' books must agree with
+// the model, every id that was ever issued must resolve, and the engine's own invariants must hold. Some steps retry an earlier
+// request, or continue on an engine that was started from a snapshot, a backup or a recovered data directory.
+//
+// Begin at steps_test.go, which lists the steps. model_test.go has the records, and verify_test.go the comparison.
+package features

@@ -1,0 +1,73 @@
+package features
+
+import (
+	"flag"
+	"strconv"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/usherhq/usher/proptest/chance"
+)
+
+// A run needs an engine, so rapid makes a tenth of the runs that it makes for a simulation. The command line overrides this.
+func init() {
+	checks := flag.Lookup("rapid.checks").Value
+	n, _ := strconv.Atoi(checks.String())
+	if err := checks.Set(strconv.Itoa(n / 10)); err != nil {
+		panic(err)
+	}
+}
+
+func TestFeaturesAgainstModel(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(r *rapid.T) {
+		w := newWorld(t, chance.Rapid(r))
+		defer w.close()
+		if err := attempt(w.open); err != nil {
+			r.Fatal(err)
+		}
+		chance.Repeat(r, w, &w.Dice)
+	})
+}
+
+// TestFeaturesFromSeeds makes longer runs, and shows that they reach each feature, and the pairs of features that interact.
+func TestFeaturesFromSeeds(t *testing.T) {
+	t.Parallel()
+	chance.Seeds(t, 6, 60, reach(), func(d chance.Dice) (chance.Tally, error) {
+		w := newWorld(t, d)
+		defer w.close()
+		if err := attempt(w.open); err != nil {
+			return nil, err
+		}
+		return w.seen, chance.Play(150, chance.Stepper(w), w.Thaw)
+	})
+}
+
+func reach() chance.Tally {
+	cases := chance.Once(
+		"restart", "restore", "recover", "a day passes", "offer", "offer changed", "sale ends while a party waits",
+		"offline scan of a moved ticket", "ticket named by its type", "override",
+	)
+	for what, with := range map[string][]string{
+		"sale":         {"area", "table", "channel", "type", "voucher", "fees", "two nights", "waiting room", "offer"},
+		"cancel":       {"area", "type", "voucher", "fees", "import", "inside", "resale", "two methods", "kept money", "chargeback"},
+		"move":         {"area", "table", "channel", "type", "voucher", "fees", "import", "inside", "resale", "old prices"},
+		"type change":  {"area", "voucher", "fees", "inside"},
+		"give back":    {"area", "table", "type", "voucher", "import", "inside"},
+		"take back":    {"area", "type", "waiting room"},
+		"resold":       {"area", "voucher", "import"},
+		"reissue":      {"area", "inside", "two nights"},
+		"check-in":     {"area", "import", "two nights"},
+		"event ends":   {"two nights", "import", "resale"},
+		"retry":        {"hold", "book", "cancel", "move", "give back", "take back", "reissue", "check-in", "import", "wait", "rejection"},
+		"no hold":      {"limit", "invitation", "ticket rule", "table", "voucher used up", "voucher too small", "voucher expired", "taken", "sale over"},
+		"no give back": {"ticket rule", "table", "inside"},
+		"no take back": {"limit", "taken"},
+	} {
+		for _, other := range with {
+			cases[what+": "+other] = 1
+		}
+	}
+	return cases
+}

@@ -1,0 +1,232 @@
+package features
+
+import (
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+)
+
+// night is an event.
+type night struct {
+	id        string
+	layout    layout
+	prices    *priceList
+	limit     int  // per holder; 0: none
+	childRule bool // a child needs company
+	room      *room
+	series    string // the nights of a series are in one group
+	offsale   time.Time
+	cancelled bool
+
+	tickets []*ticket // all that were ever held or imported
+	resale  []*ticket // those that are listed, in the order in which they are sold
+	parties []*party
+}
+
+// room is a waiting room, which both nights may share.
+type room struct {
+	invited map[string]int  // the seats of each holder's invitation, 0 for any number; nil: the room is open to all
+	used    map[string]bool // whose invitation has been used
+}
+
+// ticket is one person's right to a place, from the hold on. It stays the same ticket when it is moved or reissued.
+type ticket struct {
+	order   *order
+	night   *night
+	state   ticketState
+	place   *place
+	kind    string // its ticket type
+	amount  int64
+	name    string
+	codes   []code // all that it ever had; the last one is the current one
+	checkin string // the id of the check-in that counts
+}
+
+type ticketState string
+
+const (
+	held   ticketState = "held"
+	valid  ticketState = "valid"
+	listed ticketState = "listed" // for resale
+	ended  ticketState = "ended"
+)
+
+// code is a ticket_id.
+type code struct {
+	id      string
+	reissue bool // it has revoked the earlier codes. Others only replace them
+}
+
+func (t *ticket) id() string { return t.codes[len(t.codes)-1].id }
+
+// isRemote reports whether a ticket is in another group than its booking. Its door then lacks the name, and its check-in does
+// not move the booking in the feed: see docs/reference/guarantees.md.
+func (t *ticket) isRemote() bool { return t.night != t.order.night() && t.night.series == "" }
+
+func is(states ...ticketState) func(*ticket) bool {
+	return func(t *ticket) bool { return slices.Contains(states, t.state) }
+}
+
+func isInside(t *ticket) bool { return t.checkin != "" }
+
+// order is a hold, and the booking that it becomes; or an imported booking.
+type order struct {
+	holder  string
+	tickets []*ticket
+	terms   map[*night]terms
+
+	holdID  string
+	hold    engine.HoldStatus
+	expires time.Time // of the hold, or when it ended
+
+	bookingID string
+	imported  bool
+	cancelled bool
+	payments  []*charge
+	kept      int64 // of cancelled tickets
+	paidOut   int64 // of the refunds that Usher cannot make itself
+}
+
+// terms are what an order's tickets for one night were bought with.
+type terms struct {
+	prices  *priceList
+	voucher *voucher
+}
+
+func (o *order) with(states ...ticketState) []*ticket { return where(o.tickets, is(states...)) }
+
+// night returns the first of the order's nights.
+func (o *order) night() *night { return o.tickets[0].night }
+
+func (o *order) isBooked() bool { return o.bookingID != "" && !o.cancelled }
+
+// party is an entry of a waiting list.
+type party struct {
+	id, holder, category string
+	quantity             int
+	kind                 string // the type of one of its tickets
+	voucher              *voucher
+	offer                *order
+	leftAt               time.Time
+}
+
+// taken returns how many places of a seat or an area are held or booked.
+func (n *night) taken(p *place, states ...ticketState) int {
+	return len(where(n.tickets, func(t *ticket) bool { return t.place == p && slices.Contains(states, t.state) }))
+}
+
+func (n *night) free(p *place) int { return p.capacity - n.taken(p, held, valid) }
+
+// lacks reports whether there is no room for more tickets, once those in leaving are gone.
+func (n *night) lacks(more, leaving []*ticket) bool {
+	freed := countPlaces(leaving)
+	for p, count := range countPlaces(more) {
+		if count > n.free(p)+freed[p] {
+			return true
+		}
+	}
+	return false
+}
+
+// has returns how many tickets count for a holder's limits.
+func (n *night) has(holder string) int {
+	return len(where(n.tickets, func(t *ticket) bool { return t.order.holder == holder && is(held, valid)(t) }))
+}
+
+// limits returns the rules that forbid a holder more tickets.
+func (n *night) limits(holder string, more int) (why reasons) {
+	total := n.has(holder) + more
+	why.add(n.limit > 0 && total > n.limit, "limit", engine.ErrLimitExceeded)
+	if n.room != nil && n.room.used[holder] {
+		seats := n.room.invited[holder]
+		why.add(seats > 0 && total > seats, "invitation", engine.ErrLimitExceeded)
+	}
+	return why
+}
+
+// childrenAlone returns how many of a booking's tickets break the night's ticket rule.
+func (n *night) childrenAlone(tickets []*ticket) int {
+	if !n.childRule || slices.ContainsFunc(tickets, func(t *ticket) bool { return t.kind != child }) {
+		return 0
+	}
+	return len(tickets)
+}
+
+// usage returns how many holds and bookings have a voucher, and how many tickets they have for the night.
+func (w *world) usage(n *night, v *voucher) (uses, tickets int) {
+	uses = len(where(w.orders, func(o *order) bool { return o.terms[n].voucher == v && (o.hold == engine.HoldHeld || o.isBooked()) }))
+	return uses, len(where(n.tickets, func(t *ticket) bool { return t.order.terms[n].voucher == v && t.state != ended }))
+}
+
+// unusable returns why a voucher cannot be used for more tickets. v may be nil.
+func (w *world) unusable(n *night, v *voucher, more int) (why reasons) {
+	if v == nil {
+		return nil
+	}
+	uses, tickets := w.usage(n, v)
+	why.add(v.uses > 0 && uses >= v.uses || v.tickets > 0 && tickets >= v.tickets, "voucher used up", engine.ErrVoucherUsedUp)
+	why.add(v.tickets > 0 && tickets+more > v.tickets || v.perUse > 0 && more > v.perUse, "voucher too small", engine.ErrVoucherTooSmall)
+	why.add(!v.until.IsZero() && w.isPast(v.until), "voucher expired", engine.ErrVoucherExpired)
+	return why
+}
+
+// end ends tickets without a refund.
+func end(tickets []*ticket) {
+	for _, t := range tickets {
+		t.state, t.night.resale = ended, without(t.night.resale, []*ticket{t})
+	}
+}
+
+// endHold ends a hold that has not become a booking.
+func (o *order) endHold(status engine.HoldStatus, at time.Time) {
+	o.hold, o.expires = status, at
+	end(o.tickets)
+}
+
+// cancel cancels a booking, and refunds all that is not kept.
+func (o *order) cancel() {
+	end(o.tickets)
+	o.cancelled = true
+	o.refund(o.refundable())
+}
+
+// settleResale refunds the listed tickets whose places have been sold. In an area, the organizer's own places are sold first.
+func (w *world) settleResale(n *night) {
+	for _, t := range n.resale {
+		if countPlaces(n.resale)[t.place] > t.place.capacity-n.taken(t.place, valid) {
+			w.saw("resold", t.order, t)
+			end([]*ticket{t})
+			t.order.refund(t.amount)
+		}
+	}
+}
+
+// saw counts a step together with each feature of the order and the tickets that it has acted on.
+func (w *world) saw(step string, o *order, tickets ...*ticket) {
+	n := o.night()
+	bought := o.terms[n]
+	some := func(f func(*ticket) bool) bool { return slices.ContainsFunc(tickets, f) }
+	for feature, present := range map[string]bool{
+		"area":         some(func(t *ticket) bool { return t.place.isArea() }),
+		"table":        some(func(t *ticket) bool { return t.place.whole }),
+		"channel":      some(func(t *ticket) bool { return t.place.channel != "" }),
+		"type":         some(func(t *ticket) bool { return t.kind != "" }),
+		"inside":       slices.ContainsFunc(o.tickets, isInside),
+		"resale":       len(o.with(listed)) > 0,
+		"voucher":      bought.voucher != nil,
+		"fees":         bought.prices.ticketFee+bought.prices.percentFee > 0,
+		"old prices":   bought.prices != n.prices,
+		"import":       o.imported,
+		"two nights":   len(o.terms) > 1,
+		"two methods":  slices.ContainsFunc(o.payments, func(c *charge) bool { return c.method != o.payments[0].method }),
+		"chargeback":   o.total().chargedBack > 0,
+		"kept money":   o.kept > 0,
+		"waiting room": n.room != nil,
+		"offer":        slices.ContainsFunc(n.parties, func(p *party) bool { return p.offer == o }),
+	} {
+		if present {
+			w.seen[step+": "+feature]++
+		}
+	}
+}

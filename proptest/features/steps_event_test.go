@@ -1,0 +1,126 @@
+package features
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/chance"
+)
+
+func (w *world) changeEvent(n *night, change func(*engine.EventSpec)) {
+	r := engine.EventChange{EventID: n.id, IdempotencyKey: w.unique("key"), Change: func(s *engine.EventSpec) error {
+		change(s)
+		return nil
+	}}
+	send(staff, w, "change of settings", (*engine.Engine).ChangeEvent, r, nil)
+}
+
+// changeSettings changes the prices or a rule. What has been held or booked stays as it is.
+func (w *world) changeSettings() {
+	n := w.pickNight()
+	if n.cancelled {
+		return
+	}
+	switch w.Roll(4) {
+	case 0:
+		n.limit = chance.Pick(w, 0, 3, 5)
+	case 1:
+		n.childRule = !n.childRule
+	default:
+		n.prices = randomPrices(w)
+	}
+	w.log("settings", fmt.Sprintf("%s: limit %d, ticket rule %t, prices %+v", n.id, n.limit, n.childRule, *n.prices))
+	w.changeEvent(n, n.apply)
+}
+
+// changeChart renames a place, lets two seats swap their ids, adds a row, or removes a seat.
+func (w *world) changeChart() {
+	n := w.pickNight()
+	next := maps.Clone(n.layout)
+	stalls := where(next.places(), func(p *place) bool { return p.row == "A" })
+	a, b := chance.Pick(w, stalls...), chance.Pick(w, stalls...)
+	var why reasons
+	why.add(n.cancelled, "cancelled", engine.ErrEventCancelled)
+	switch w.Roll(4) {
+	case 0:
+		p := chance.Pick(w, next.places()...)
+		next[p] = w.unique(p.name)
+	case 1:
+		next[a], next[b] = next[b], next[a]
+	case 2:
+		for _, p := range where(hall, func(p *place) bool { return p.row == lateRow && next[p] == "" }) {
+			next[p] = p.name
+		}
+	case 3:
+		if len(stalls) > 3 {
+			delete(next, a)
+			why.add(n.taken(a, held, valid, listed) > 0, "taken", engine.ErrSeatsUnavailable)
+		}
+	}
+	if maps.Equal(next, n.layout) {
+		return
+	}
+	r := engine.ChartChange{EventID: n.id, ChartID: w.store(next), Renamed: make(map[string]string), IdempotencyKey: w.unique("key")}
+	for p, id := range n.layout {
+		if next[p] != "" && next[p] != id {
+			r.Renamed[id] = next[p]
+		}
+	}
+	if _, ok := send(staff, w, "change of chart", (*engine.Engine).ChangeChart, r, why); ok {
+		n.layout = next
+	}
+}
+
+// endNight ends a sale or cancels an event, but seldom, since little can happen afterwards.
+func (w *world) endNight() {
+	n := chance.Pick(w, w.nights...)
+	switch {
+	case n.cancelled || !chance.OneIn(w, 4):
+	case w.closed(n) == nil && (len(w.active(n)) > 0 || chance.OneIn(w, 2)):
+		w.endSale(n)
+	default:
+		w.cancelEvent(n)
+	}
+}
+
+func (w *world) endSale(n *night) {
+	at := w.clock.Now().Add(time.Minute).Truncate(time.Second)
+	w.log("the sale ends in a minute", n.id)
+	w.changeEvent(n, func(s *engine.EventSpec) { s.OffsaleAt = &at })
+	n.offsale = at
+	w.seen["sale ends while a party waits"] += len(where(w.active(n), func(p *party) bool { return p.offer == nil }))
+	w.pass(time.Minute)
+}
+
+// cancelEvent cancels a night with its holds and bookings, including their tickets for the other night.
+func (w *world) cancelEvent(n *night) {
+	w.log("cancel the event", n.id)
+	must(w.e.CancelEvent(staff, engine.EventCancellation{EventID: n.id, Reason: "flood"}))
+	n.cancelled = true
+	for _, o := range where(w.orders, func(o *order) bool {
+		return slices.ContainsFunc(o.tickets, func(t *ticket) bool { return t.night == n })
+	}) {
+		if o.hold == engine.HoldHeld {
+			if slices.ContainsFunc(o.tickets, (*ticket).isRemote) { // a hold that another group decides outlasts the event
+				check(w.e.Release(buyer(o.holder), engine.ReleaseRequest{HoldID: o.holdID}))
+			}
+			o.endHold(engine.HoldReleased, w.clock.Now())
+		}
+		if !o.isBooked() {
+			continue
+		}
+		w.saw("event ends", o)
+		// The cancellation is still on its way through the groups. From the moment it shows in a booking, no ticket of that admits.
+		if must(w.e.BookingByID(staff, o.bookingID)).Status == engine.BookingCancelled {
+			for _, t := range o.with(valid) {
+				_, err := w.e.CheckIn(staff, engine.CheckinRequest{Ticket: t.id()})
+				need(err != nil, "a ticket of the cancelled booking %s admits to %s", o.bookingID, t.night.id)
+			}
+		}
+		o.cancel()
+	}
+	w.pass(time.Minute)
+}

@@ -1,0 +1,92 @@
+package features
+
+import (
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/proptest/chance"
+)
+
+// keep picks how much of an amount a cancellation keeps.
+func (w *world) keep(r *engine.CancelRequest, most int64) int64 {
+	switch {
+	case most == 0 || !chance.OneIn(w, 3):
+		return 0
+	case chance.OneIn(w, 2):
+		r.KeepAll = true
+		return most
+	}
+	r.Keep = new(euros(min(most, 700)))
+	return r.Keep.Amount
+}
+
+func (w *world) cancelTickets() {
+	o, tickets, ok := w.pickBooking(valid)
+	if !ok {
+		return
+	}
+	s, tickets := w.choose(o, tickets)
+	r := engine.CancelRequest{
+		BookingID: o.bookingID, TicketIDs: s.ticketIDs, SeatIDs: s.seatIDs, Areas: s.areas, Tickets: s.typed,
+		Override: chance.OneIn(w, 2), IdempotencyKey: w.unique("key"),
+	}
+	before, after := o.with(valid), without(o.with(valid), tickets)
+	last, refund := len(o.with(valid, listed)) == len(tickets), amountOf(tickets)
+	if last { // the fee of the booking goes with its last ticket
+		refund = o.refundable()
+	}
+	kept := w.keep(&r, refund)
+	var why reasons
+	if !r.Override {
+		why = splitTables(before, after)
+	}
+	b, ok := send(staff, w, "cancel", (*engine.Engine).CancelBooking, r, why)
+	if !ok {
+		return
+	}
+	o.kept += kept
+	w.saw("cancel", o, tickets...)
+	end(tickets)
+	o.refund(refund - kept)
+	o.cancelled = last
+	w.warned(len(b.Warnings), o.night().broken(before, after), o)
+}
+
+func (w *world) cancelBooking() {
+	o, ok := pick(w, where(w.orders, (*order).isBooked))
+	if !ok {
+		return
+	}
+	r := engine.CancelRequest{BookingID: o.bookingID, IdempotencyKey: w.unique("key")}
+	o.kept += w.keep(&r, o.refundable())
+	send(staff, w, "cancel", (*engine.Engine).CancelBooking, r, nil)
+	w.saw("cancel", o, o.with(valid)...)
+	o.cancel()
+}
+
+// payOut records that staff have paid what a buyer is owed.
+func (w *world) payOut() {
+	o, ok := pick(w, where(w.orders, func(o *order) bool { return o.owed() > 0 }))
+	if !ok {
+		return
+	}
+	send(staff, w, "pay out", (*engine.Engine).PayOut, engine.PayoutRequest{BookingID: o.bookingID, IdempotencyKey: w.unique("key")}, nil)
+	o.paidOut += o.owed()
+}
+
+// dispute opens a chargeback of a sale, or decides one.
+func (w *world) dispute() {
+	candidates := where(w.orders, func(o *order) bool { return o.bookingID != "" && o.payments[0].dispute == payment.DisputeOpen })
+	status := chance.Pick(w, payment.DisputeWon, payment.DisputeLost)
+	if len(candidates) == 0 {
+		status, candidates = payment.DisputeOpen, where(w.orders, func(o *order) bool {
+			return o.isBooked() && o.payments[0].paid > 0 && *o.payments[0] == charge{method: sandbox, paid: o.payments[0].paid}
+		})
+	}
+	o, ok := pick(w, candidates)
+	if !ok {
+		return
+	}
+	r := engine.DisputeRequest{BookingID: o.bookingID, DisputeID: "dispute", Status: status, IdempotencyKey: w.unique("key")}
+	send(staff, w, "dispute", (*engine.Engine).RecordDispute, r, nil)
+	o.payments[0].dispute = status
+}

@@ -1,0 +1,124 @@
+package features
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/chance"
+)
+
+// move gives some tickets other places, other types, or both.
+func (w *world) move() {
+	o, tickets, ok := w.pickBooking(valid)
+	if !ok {
+		return
+	}
+	n := o.night()
+	r := engine.MoveRequest{
+		BookingID: o.bookingID, Seats: map[string]string{}, TicketTypes: map[string]string{}, Override: chance.OneIn(w, 2), IdempotencyKey: w.unique("key"),
+	}
+	next, tickets := w.replace(o, tickets, &r)
+	if len(tickets) == 0 {
+		return
+	}
+	fees := o.reprice(next)
+	before, after := o.with(valid), where(next, is(valid))
+	difference := amountOf(after) - amountOf(before) + fees
+	var why reasons
+	why.add(len(r.TicketTypes) == 0 && maps.Equal(countPlaces(before), countPlaces(after)), "same places", errInvalid)
+	why.add(n.cancelled, "cancelled", engine.ErrEventCancelled)
+	why.add(n.lacks(after, before) || takesChannelSeat(before, after), "taken", engine.ErrSeatsUnavailable)
+	if !r.Override {
+		why = append(why, splitTables(before, after)...)
+	}
+	pay := w.tender(difference)
+	if difference > 0 && why != nil && chance.OneIn(w, 2) {
+		pay = w.prepaid(difference)
+	}
+	if difference > 0 && chance.OneIn(w, 10) {
+		why.add(true, "unpaid", engine.ErrPaymentRequired)
+	} else {
+		r.PaymentMethod, r.PaymentOptions = pay.method, pay.options
+		why.add(pay.declined, "declined", engine.ErrPaymentDeclined)
+	}
+	b, ok := send(staff, w, "move", (*engine.Engine).MoveBooking, r, why)
+	if !ok {
+		return
+	}
+	broken := n.broken(before, after)
+	if len(r.Seats) > 0 {
+		w.saw("move", o, tickets...)
+	}
+	if len(r.TicketTypes) > 0 {
+		w.saw("type change", o, tickets...)
+	}
+	for i, t := range o.tickets {
+		*t = *next[i]
+	}
+	w.issue(tickets, &b, false)
+	o.refund(max(-difference, 0))
+	w.settleResale(n) // the move may buy a place that the booking has listed, before its own payment can be refunded
+	if difference > 0 {
+		o.pay(pay.method, difference)
+	}
+	w.warned(len(b.Warnings), broken, o)
+}
+
+// replace picks what some tickets become, and adds that to a request. It returns copies of all the order's tickets as they would be
+// afterwards, and the originals of those that change.
+func (w *world) replace(o *order, some []*ticket, r *engine.MoveRequest) (next, changed []*ticket) {
+	for _, t := range o.tickets {
+		next = append(next, new(*t))
+	}
+	for _, old := range some {
+		t, key := next[slices.Index(o.tickets, old)], old.id()
+		if !t.place.isArea() && chance.OneIn(w, 2) {
+			key = t.night.layout[t.place]
+		}
+		to := w.pickPlace(t.night)
+		if to != t.place && (to.isArea() || countPlaces(where(next, is(valid)))[to] == 0) && !chance.OneIn(w, 4) {
+			t.place, r.Seats[key] = to, t.night.layout[to]
+		}
+		if kind := w.pickKind(); kind != t.kind && chance.OneIn(w, 3) {
+			t.kind, r.TicketTypes[key] = kind, kind
+		}
+		if t.place != old.place || t.kind != old.kind {
+			changed = append(changed, old)
+		}
+	}
+	return next, changed
+}
+
+// reprice gives the next version of an order's tickets what they would cost today, with the fees and the voucher of the sale, and
+// returns by how much the fees per booking rise. Tickets that have ended keep their share of the voucher.
+func (o *order) reprice(next []*ticket) (fees int64) {
+	n := o.night()
+	list := *n.prices
+	if !o.imported {
+		list = *o.terms[n].prices
+		list.usual = n.prices.usual
+	}
+	today := terms{&list, o.terms[n].voucher}
+	was, now := list.quote(o.tickets, today.voucher), list.quote(next, today.voucher)
+	for i, old := range o.tickets {
+		switch t := next[i]; {
+		case t.state != valid:
+		case list.of(t) == list.of(old): // only its share of the voucher can change
+			t.amount = max(old.amount+now[t]-was[old], 0)
+		case o.imported: // it keeps the discount that it seems to have had
+			t.amount = max(now[t]-max(was[old]-old.amount, 0), 0)
+		default:
+			t.amount = now[t]
+		}
+	}
+	if o.imported {
+		return 0
+	}
+	return today.bookingFees(next) - today.bookingFees(o.tickets)
+}
+
+// takesChannelSeat reports whether a move takes a seat that is not on general sale.
+func takesChannelSeat(before, after []*ticket) bool {
+	return slices.ContainsFunc(after, func(t *ticket) bool { return t.place.channel != "" && countPlaces(before)[t.place] == 0 })
+}
