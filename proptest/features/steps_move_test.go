@@ -115,7 +115,8 @@ func (o *order) reprice(next []*ticket) (fees int64) {
 	if o.imported {
 		return 0
 	}
-	return today.bookingFees(next) - today.bookingFees(o.tickets)
+	paid := o.refundable() - amountOf(o.with(valid, listed))
+	return max(today.bookingFees(next)-today.bookingFees(o.tickets), -paid)
 }
 
 // takesChannelSeat reports whether a move takes a seat that is not on general sale.

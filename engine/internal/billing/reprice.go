@@ -42,8 +42,9 @@ func NewPricer(v txn.View, booking, soldAs uint32) (*Pricer, error) {
 // Reprice returns the tickets after an exchange with their new amounts, and how much more the booking then costs, which may be
 // negative. Tickets that stay as they are can get another share of a voucher's amount.
 //
-// Tickets that have ended are priced too, so that their share of a voucher is not granted again.
-func (p *Pricer) Reprice(before, after ticket.List) (_ ticket.List, more int64) {
+// Tickets that have ended are priced too, so that their share of a voucher is not granted again. feesPaid is what
+// [FeesPaid] returns: at today's prices a percentage fee may fall by more than that.
+func (p *Pricer) Reprice(before, after ticket.List, feesPaid int64) (_ ticket.List, more int64) {
 	after = slices.Clone(after)
 	was, paidBefore := p.bill(before, true)
 	is, paidAfter := p.bill(after, true)
@@ -67,7 +68,21 @@ func (p *Pricer) Reprice(before, after ticket.List) (_ ticket.List, more int64) 
 	if p.foreign { // it has not paid these fees, so a refund of them would come out of its other tickets
 		return after, more
 	}
-	return after, more + bookingFees
+	return after, more + max(bookingFees, -feesPaid)
+}
+
+// FeesPaid returns how much of a booking's refundable money belongs to none of its tickets, valid or for resale.
+func FeesPaid(v txn.View, booking uint32, tickets ticket.List) int64 {
+	left := v.Seats().Refundable(v.No, booking)
+	for _, t := range tickets.Valid() {
+		left -= t.Amount
+	}
+	for _, r := range v.Office.Resales(v.No, booking) {
+		if r.Status == boxoffice.ResaleOpen {
+			left -= r.Amount
+		}
+	}
+	return max(left, 0)
 }
 
 // WithoutVoucher returns what each ticket costs without the booking's voucher.

@@ -159,7 +159,7 @@ func (p *planner) priceExchange(cmd *boxoffice.ChangeTickets) error {
 		return err
 	}
 	before, b := p.tickets.List, p.Inventory().Booking(p.Booking)
-	after, more := pricer.Reprice(before, cmd.After(p.Office, p.Now, before))
+	after, more := pricer.Reprice(before, cmd.After(p.Office, p.Now, before), billing.FeesPaid(p.View, p.Booking, before))
 	if paid := billing.Money(b.Amount, b.Currency); more != 0 && paid != nil && paid.Currency != p.Prices.Currency {
 		return input.Invalid("seats", "have another price, and the booking was paid in %s, not in %s. Cancel it and book again", paid.Currency, p.Prices.Currency)
 	}
