@@ -66,6 +66,7 @@ func (w *rightsWorld) payout() asked {
 	item.OrderReference = "owed " + seat
 	id := must(w.e.ImportBookings(w.Context(), engine.ImportRequest{Items: []engine.ImportItem{item}}))[0].BookingID
 	must(w.e.CancelBooking(w.Context(), engine.CancelRequest{BookingID: id}))
+	w.booking = id
 	return asked{path: "/v1/bookings/" + id + "/payout", body: "{}"}
 }
 

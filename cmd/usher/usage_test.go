@@ -18,7 +18,7 @@ func TestWhatWasMeant(t *testing.T) {
 		"event create hall":              "unexpected argument hall (see usher event create --help)",
 		"demo --duration 10":             `--duration: want a time with its unit, e.g. 30s or 10m, not "10" (see usher demo --help)`,
 		"event create --hold-seconds 8m": `--hold-seconds: want a whole number, not "8m" (see usher event create --help)`,
-		"bookings export --format XML":   `--format must be one of "csv","ndjson" but got "xml" (see usher bookings export --help)`,
+		"bookings export --format XML":   `--format must be one of "csv","ndjson","xlsx" but got "xml" (see usher bookings export --help)`,
 		"bookings export --format CSV":   "--event or --holder is required",
 	} {
 		var errs strings.Builder

@@ -23,6 +23,8 @@ const (
 const (
 	BookingPaymentStatusAuthorized  BookingPaymentStatus = "authorized"
 	BookingPaymentStatusCaptured    BookingPaymentStatus = "captured"
+	BookingPaymentStatusChargedBack BookingPaymentStatus = "charged_back"
+	BookingPaymentStatusDisputed    BookingPaymentStatus = "disputed"
 	BookingPaymentStatusElsewhere   BookingPaymentStatus = "elsewhere"
 	BookingPaymentStatusRefunded    BookingPaymentStatus = "refunded"
 	BookingPaymentStatusRefunding   BookingPaymentStatus = "refunding"
@@ -74,6 +76,26 @@ const (
 	DeletionItemTypeEventDeleted DeletionItemType = "event.deleted"
 )
 
+// Defines values for DisputeStatus.
+const (
+	DisputeStatusLost DisputeStatus = "lost"
+	DisputeStatusOpen DisputeStatus = "open"
+	DisputeStatusWon  DisputeStatus = "won"
+)
+
+// Defines values for DisputeRequestStatus.
+const (
+	DisputeRequestStatusLost DisputeRequestStatus = "lost"
+	DisputeRequestStatusOpen DisputeRequestStatus = "open"
+	DisputeRequestStatusWon  DisputeRequestStatus = "won"
+)
+
+// Defines values for EventCancelOnDispute.
+const (
+	EventCancelOnDisputeLost EventCancelOnDispute = "lost"
+	EventCancelOnDisputeOpen EventCancelOnDispute = "open"
+)
+
 // Defines values for EventOrphans.
 const (
 	EventOrphansAllow  EventOrphans = "allow"
@@ -98,11 +120,23 @@ const (
 	EventStrategySkipLocked EventStrategy = "skip_locked"
 )
 
+// Defines values for EventChangeCancelOnDispute.
+const (
+	EventChangeCancelOnDisputeLost EventChangeCancelOnDispute = "lost"
+	EventChangeCancelOnDisputeOpen EventChangeCancelOnDispute = "open"
+)
+
 // Defines values for EventChangeOrphans.
 const (
 	EventChangeOrphansAllow  EventChangeOrphans = "allow"
 	EventChangeOrphansAvoid  EventChangeOrphans = "avoid"
 	EventChangeOrphansForbid EventChangeOrphans = "forbid"
+)
+
+// Defines values for EventSpecCancelOnDispute.
+const (
+	EventSpecCancelOnDisputeLost EventSpecCancelOnDispute = "lost"
+	EventSpecCancelOnDisputeOpen EventSpecCancelOnDispute = "open"
 )
 
 // Defines values for EventSpecOrphans.
@@ -213,6 +247,31 @@ const (
 	KeyStatusRevoked KeyStatus = "revoked"
 )
 
+// Defines values for LedgerEntryReason.
+const (
+	LedgerEntryReasonCancellation LedgerEntryReason = "cancellation"
+	LedgerEntryReasonMove         LedgerEntryReason = "move"
+	LedgerEntryReasonResale       LedgerEntryReason = "resale"
+	LedgerEntryReasonSale         LedgerEntryReason = "sale"
+)
+
+// Defines values for LedgerEntryState.
+const (
+	LedgerEntryStateCancelled LedgerEntryState = "cancelled"
+	LedgerEntryStateOwed      LedgerEntryState = "owed"
+	LedgerEntryStatePending   LedgerEntryState = "pending"
+	LedgerEntryStateSucceeded LedgerEntryState = "succeeded"
+)
+
+// Defines values for LedgerEntryType.
+const (
+	LedgerEntryTypeChargeback         LedgerEntryType = "chargeback"
+	LedgerEntryTypeChargebackReversal LedgerEntryType = "chargeback_reversal"
+	LedgerEntryTypeKept               LedgerEntryType = "kept"
+	LedgerEntryTypePayment            LedgerEntryType = "payment"
+	LedgerEntryTypeRefund             LedgerEntryType = "refund"
+)
+
 // Defines values for NewKeyRole.
 const (
 	NewKeyRoleAdmin     NewKeyRole = "admin"
@@ -231,6 +290,7 @@ const (
 const (
 	PaymentRequestOutcomeCaptureFail PaymentRequestOutcome = "capture_fail"
 	PaymentRequestOutcomeDecline     PaymentRequestOutcome = "decline"
+	PaymentRequestOutcomeDispute     PaymentRequestOutcome = "dispute"
 	PaymentRequestOutcomeLate        PaymentRequestOutcome = "late"
 	PaymentRequestOutcomePending     PaymentRequestOutcome = "pending"
 	PaymentRequestOutcomeTimeout     PaymentRequestOutcome = "timeout"
@@ -381,6 +441,13 @@ const (
 	WaitingRoomScopeSeries WaitingRoomScope = "series"
 )
 
+// Defines values for WaitlistEntryPricingVoucher.
+const (
+	WaitlistEntryPricingVoucherApplied  WaitlistEntryPricingVoucher = "applied"
+	WaitlistEntryPricingVoucherPending  WaitlistEntryPricingVoucher = "pending"
+	WaitlistEntryPricingVoucherRejected WaitlistEntryPricingVoucher = "rejected"
+)
+
 // Defines values for BookingsParamsStatus.
 const (
 	BookingsParamsStatusBooked    BookingsParamsStatus = "booked"
@@ -396,6 +463,13 @@ const (
 	PutChartParamsFormatTsv     PutChartParamsFormat = "tsv"
 	PutChartParamsFormatUsher   PutChartParamsFormat = "usher"
 	PutChartParamsFormatXlsx    PutChartParamsFormat = "xlsx"
+)
+
+// Defines values for ListDisputesParamsStatus.
+const (
+	ListDisputesParamsStatusLost ListDisputesParamsStatus = "lost"
+	ListDisputesParamsStatusOpen ListDisputesParamsStatus = "open"
+	ListDisputesParamsStatusWon  ListDisputesParamsStatus = "won"
 )
 
 // Defines values for EventsParamsStatus.
@@ -474,6 +548,15 @@ type AreaRequest struct {
 	TicketTypes TicketCounts `json:"ticket_types,omitzero"`
 }
 
+// AreaTickets Some of a booking's tickets for a standing area.
+type AreaTickets struct {
+	AreaID   string `json:"area_id"`
+	Quantity int    `json:"quantity"`
+
+	// TicketTypes How many of them have each type. The rest are then tickets without a type.
+	TicketTypes map[string]int `json:"ticket_types,omitzero"`
+}
+
 // AuditPage defines model for AuditPage.
 type AuditPage struct {
 	Items []AuditPageItems `json:"items"`
@@ -504,7 +587,7 @@ type AuditPageItems struct {
 	Name   string `json:"name,omitzero"`
 	Number int64  `json:"number"`
 
-	// Privilege Why a routine action needed an operator: `external_payment`, `long_hold`, `staff_ticket` or `check_in`.
+	// Privilege Why a routine action needed an operator: `external_payment`, `long_hold`, `staff_ticket`, `override` or `check_in`.
 	Privilege string `json:"privilege,omitzero"`
 	Reason    string `json:"reason,omitzero"`
 
@@ -619,7 +702,7 @@ type BookRequest struct {
 	// Metadata Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata and names together can be at most 32 KB.
 	Metadata Metadata `json:"metadata,omitzero"`
 
-	// Names Attendee names, keyed by `seat_id`. Up to 128 bytes each.
+	// Names Attendee names of up to 128 bytes, keyed by `seat_id`. For a standing place, send its number within the area, as in `pit#2`, or later its `ticket_id`. Responses use the `ticket_id`.
 	Names SeatNames `json:"names,omitzero"`
 
 	// OrderReference Your shop's order number. It does not have to be unique.
@@ -627,6 +710,9 @@ type BookRequest struct {
 
 	// Payment The payment details, at most 2,048 bytes. Fields that belong to a different method are rejected.
 	Payment PaymentRequest `json:"payment"`
+
+	// Seller Who sells, for the ledger, such as a till. Only staff may state it. Defaults to the name of your key.
+	Seller string `json:"seller,omitzero"`
 }
 
 // Booking For a multi-event hold, the per-event fields describe the first event.
@@ -641,7 +727,10 @@ type Booking struct {
 
 	// CancelledAt When the booking was fully cancelled.
 	CancelledAt time.Time `json:"cancelled_at,omitzero"`
-	Email       string    `json:"email,omitzero"`
+
+	// Disputes The chargebacks of the booking's payments, if any.
+	Disputes []Dispute `json:"disputes,omitzero"`
+	Email    string    `json:"email,omitzero"`
 
 	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID `json:"event_id"`
@@ -656,10 +745,13 @@ type Booking struct {
 	// Items The per-event parts of a multi-event booking. Also present for a single event if the request used `fencing_tokens`.
 	Items []HoldItem `json:"items,omitzero"`
 
+	// Ledger Absent if no seat has a price, and in the response to a sale.
+	Ledger *Ledger `json:"ledger,omitempty"`
+
 	// Metadata Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata and names together can be at most 32 KB.
 	Metadata Metadata `json:"metadata,omitzero"`
 
-	// Names Attendee names, keyed by `seat_id`. Up to 128 bytes each.
+	// Names Attendee names of up to 128 bytes, keyed by `seat_id`. For a standing place, send its number within the area, as in `pit#2`, or later its `ticket_id`. Responses use the `ticket_id`.
 	Names SeatNames `json:"names,omitzero"`
 
 	// OrderReference Your shop's order number.
@@ -674,27 +766,33 @@ type Booking struct {
 	// PaymentMethod As in the request.
 	PaymentMethod string `json:"payment_method,omitzero"`
 
-	// PaymentStatus The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund.
+	// PaymentStatus The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund. `disputed` means that a chargeback is open, and `charged_back` that one was lost.
 	PaymentStatus BookingPaymentStatus `json:"payment_status,omitzero"`
 
-	// Refunded The amount refunded. Absent if nothing has been refunded.
+	// Refunded What providers have refunded. If you collected the sale's payment yourself, it is the total of your own refunds instead, paid out or not. Absent if it is 0.
 	Refunded *Money `json:"refunded,omitempty"`
 
 	// SeatIDs Excludes cancelled seats. A fully cancelled booking lists the last seats it had.
-	SeatIDs []string      `json:"seat_ids"`
-	Status  BookingStatus `json:"status"`
+	SeatIDs []string `json:"seat_ids"`
+
+	// Seller Who sold the booking.
+	Seller string        `json:"seller,omitzero"`
+	Status BookingStatus `json:"status"`
 
 	// Tickets One ticket per remaining seat and place. Absent once the booking is fully cancelled.
 	Tickets []Ticket `json:"tickets,omitzero"`
 
-	// ToReturn For a cancelled imported booking: the amount to refund through the original system. Usher cannot refund it.
+	// ToReturn What is owed to the buyer and is not in `refunded`, such as the refunds of an imported booking. Absent if it is 0.
 	ToReturn *Money `json:"to_return,omitempty"`
 
 	// Version The event's version after this change. Absent in reads.
 	Version *int64 `json:"version,omitempty"`
+
+	// Warnings In the response to a cancellation or a move: the rules that it has overridden.
+	Warnings []Warning `json:"warnings,omitzero"`
 }
 
-// BookingPaymentStatus The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund.
+// BookingPaymentStatus The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund. `disputed` means that a chargeback is open, and `charged_back` that one was lost.
 type BookingPaymentStatus string
 
 // BookingStatus defines model for Booking.Status.
@@ -764,13 +862,25 @@ type CancelEventRequest struct {
 // CancelRequest defines model for CancelRequest.
 type CancelRequest struct {
 	// Areas The number of places per area.
-	Areas []AreaRequest `json:"areas,omitzero"`
+	Areas []AreaTickets `json:"areas,omitzero"`
 
 	// HolderID An alternative to the query parameter.
 	HolderID string `json:"holder_id,omitzero"`
 
+	// Keep For a cancellation: how much of the refund to keep, such as a cancellation fee.
+	Keep *Money `json:"keep,omitempty"`
+
+	// Override For staff: allows a change that breaks a rule.
+	Override bool `json:"override,omitzero"`
+
+	// Refund For a cancellation: `false` keeps all of the refund.
+	Refund *bool `json:"refund,omitempty"`
+
 	// SeatIDs The seats to select. They must belong to this booking.
 	SeatIDs []string `json:"seat_ids,omitzero"`
+
+	// TicketIDs More tickets to select.
+	TicketIDs []string `json:"ticket_ids,omitzero"`
 }
 
 // ChangeVenueWebhookRequest defines model for ChangeVenueWebhookRequest.
@@ -1046,6 +1156,9 @@ type Checkin struct {
 	Number string `json:"number,omitzero"`
 	Row    string `json:"row,omitzero"`
 
+	// ScannerFault What staff should correct, if the ticket was typed with the wrong keyboard layout or Caps Lock. Only in the response to the check-in.
+	ScannerFault string `json:"scanner_fault,omitzero"`
+
 	// SeatID Set for a seat.
 	SeatID   string `json:"seat_id,omitzero"`
 	Section  string `json:"section,omitzero"`
@@ -1087,7 +1200,7 @@ type CheckinRequest struct {
 	// EventID The event that this door admits to. Tickets for other events are rejected. By default, any event is accepted.
 	EventID string `json:"event_id,omitzero"`
 
-	// ScannedAt The time of an earlier offline scan, at most 7 days ago.
+	// ScannedAt The time of an earlier offline scan, at most 7 days ago. If the ticket has got a new ID since the door's list was made, the scan counts for that one, unless the ticket was reissued before the scan.
 	ScannedAt string `json:"scanned_at,omitzero"`
 
 	// Ticket The scanned text, or a manually entered `ticket_id`.
@@ -1099,11 +1212,16 @@ type CodedVoucher struct {
 	Amount *Money `json:"amount,omitempty"`
 
 	// Code 1 to 64 bytes. Case and surrounding spaces are ignored. Generated if it is absent.
-	Code    string   `json:"code,omitzero"`
-	Percent *float64 `json:"percent,omitempty"`
+	Code          string   `json:"code,omitzero"`
+	Percent       *float64 `json:"percent,omitempty"`
+	Tickets       int64    `json:"tickets,omitzero"`
+	TicketsPerUse int64    `json:"tickets_per_use,omitzero"`
 
 	// Uses 1 for a single-use voucher. Unlimited by default.
 	Uses int64 `json:"uses,omitzero"`
+
+	// ValidUntil As in a voucher, like the next two.
+	ValidUntil string `json:"valid_until,omitzero"`
 }
 
 // Consistency defines model for Consistency.
@@ -1181,6 +1299,64 @@ type DeletionItem struct {
 // DeletionItemType defines model for DeletionItem.Type.
 type DeletionItemType string
 
+// Dispute A chargeback.
+type Dispute struct {
+	Amount Money `json:"amount"`
+
+	// BookingID Absent if the payment has bought nothing.
+	BookingID string    `json:"booking_id,omitzero"`
+	ClosedAt  time.Time `json:"closed_at,omitzero"`
+
+	// Covered The part of `amount` that has replaced refunds. Absent if none has.
+	Covered   *Money `json:"covered,omitempty"`
+	DisputeID string `json:"dispute_id"`
+
+	// EventID The event id: `venue_id:event_date[:show_time]`.
+	EventID EventID `json:"event_id"`
+
+	// OpenedAt When Usher learned of the dispute.
+	OpenedAt      time.Time `json:"opened_at"`
+	PaymentID     string    `json:"payment_id,omitzero"`
+	PaymentMethod string    `json:"payment_method,omitzero"`
+	Reason        string    `json:"reason,omitzero"`
+
+	// RespondBy The provider's deadline for evidence.
+	RespondBy time.Time `json:"respond_by,omitzero"`
+
+	// Status The organizer has `won` the money back, or has `lost` it.
+	Status DisputeStatus `json:"status"`
+}
+
+// DisputeStatus The organizer has `won` the money back, or has `lost` it.
+type DisputeStatus string
+
+// DisputePage defines model for DisputePage.
+type DisputePage struct {
+	Items []Dispute `json:"items"`
+
+	// Next Pass it as `after` for the next page. Absent on the last page.
+	Next string `json:"next,omitzero"`
+}
+
+// DisputeRequest defines model for DisputeRequest.
+type DisputeRequest struct {
+	// Amount The disputed amount. Defaults to the recorded one, or else to the whole payment.
+	Amount *Money `json:"amount,omitempty"`
+
+	// DisputeID The dispute's id at the payment provider.
+	DisputeID string `json:"dispute_id"`
+
+	// PaymentID The disputed payment, if it is that of a move.
+	PaymentID string `json:"payment_id,omitzero"`
+
+	// Reason Why the buyer disputes the payment.
+	Reason string               `json:"reason,omitzero"`
+	Status DisputeRequestStatus `json:"status"`
+}
+
+// DisputeRequestStatus defines model for DisputeRequest.Status.
+type DisputeRequestStatus string
+
 // Draw defines model for Draw.
 type Draw struct {
 	// At When the draw began.
@@ -1210,9 +1386,10 @@ type DropDeadLettersResult struct {
 // Event Settings are returned as they were given. Omitted settings have their default value or are absent.
 type Event struct {
 	// Areas Standing areas, in chart order.
-	Areas        []EventAreas `json:"areas,omitzero"`
-	CancelReason string       `json:"cancel_reason,omitzero"`
-	CancelledAt  time.Time    `json:"cancelled_at,omitzero"`
+	Areas           []EventAreas         `json:"areas,omitzero"`
+	CancelOnDispute EventCancelOnDispute `json:"cancel_on_dispute,omitzero"`
+	CancelReason    string               `json:"cancel_reason,omitzero"`
+	CancelledAt     time.Time            `json:"cancelled_at,omitzero"`
 
 	// ChannelPrices Only for keys, and for buyers whose token names the channel.
 	ChannelPrices map[string]ChannelPrices `json:"channel_prices,omitzero"`
@@ -1265,7 +1442,7 @@ type Event struct {
 	// Stale True while the node has no leader, absent otherwise.
 	Stale bool `json:"stale,omitzero"`
 
-	// StartsAt Midnight in `timezone` if the event has no `show_time`.
+	// StartsAt The beginning of `event_date` in `timezone` if the event has no `show_time`.
 	StartsAt time.Time `json:"starts_at"`
 
 	// Status `ended` means that the event started at least 24 h ago and its sale is over.
@@ -1284,7 +1461,7 @@ type Event struct {
 	// immediately if that is not set.
 	WaitingRoom *WaitingRoom `json:"waiting_room,omitempty"`
 
-	// Warnings Likely configuration errors. Only in responses to creating the event or changing its prices, vouchers or chart.
+	// Warnings Likely configuration errors. Only in responses to creating the event or changing its dates, prices, vouchers or chart.
 	Warnings []Warning `json:"warnings,omitzero"`
 }
 
@@ -1296,6 +1473,9 @@ type EventAreas struct {
 	Free     int64  `json:"free"`
 	Held     int64  `json:"held"`
 }
+
+// EventCancelOnDispute defines model for Event.CancelOnDispute.
+type EventCancelOnDispute string
 
 // EventChannels defines model for Event.Channels.
 type EventChannels struct {
@@ -1335,7 +1515,8 @@ type EventStrategy string
 
 // EventChange The same settings as for a new event. `null` removes a setting.
 type EventChange struct {
-	ChannelPrices nullable.Nullable[map[string]*map[string]any] `json:"channel_prices,omitempty"`
+	CancelOnDispute nullable.Nullable[EventChangeCancelOnDispute] `json:"cancel_on_dispute,omitempty"`
+	ChannelPrices   nullable.Nullable[map[string]*map[string]any] `json:"channel_prices,omitempty"`
 
 	// Channels Only the listed channels are changed.
 	Channels nullable.Nullable[map[string]*Channel] `json:"channels,omitempty"`
@@ -1365,6 +1546,9 @@ type EventChange struct {
 	Vouchers      nullable.Nullable[map[string]*map[string]any] `json:"vouchers,omitempty"`
 }
 
+// EventChangeCancelOnDispute defines model for EventChange.CancelOnDispute.
+type EventChangeCancelOnDispute string
+
 // EventChangeLimits defines model for EventChange.Limits.
 type EventChangeLimits struct {
 	MaxHoldSeconds nullable.Nullable[int64] `json:"max_hold_seconds,omitempty"`
@@ -1389,6 +1573,9 @@ type EventPage struct {
 
 // EventSpec defines model for EventSpec.
 type EventSpec struct {
+	// CancelOnDispute Cancels a booking as soon as a chargeback of it is `open`, or only once it is `lost`, unless the event has begun. By default, its tickets stay valid.
+	CancelOnDispute EventSpecCancelOnDispute `json:"cancel_on_dispute,omitzero"`
+
 	// ChannelPrices Prices for each channel's seats, keyed by channel name. Anything not listed falls back to the standard prices.
 	ChannelPrices map[string]ChannelPrices `json:"channel_prices,omitzero"`
 
@@ -1449,7 +1636,7 @@ type EventSpec struct {
 	// TicketTypes Prices by ticket type, then by category: `{"child":{"Stalls":{"amount":1200,"currency":"EUR"}}}`. Categories not listed fall back to `prices`, so `{"member":{}}` defines a type with the standard prices.
 	TicketTypes map[string]Prices `json:"ticket_types,omitzero"`
 
-	// Timezone The time zone of `event_date` and `show_time`, such as `Europe/Berlin`. A time skipped by daylight saving is rejected.
+	// Timezone The time zone of `event_date` and `show_time`, such as `Europe/Berlin`. See when clocks change.
 	Timezone string `json:"timezone,omitzero"`
 
 	// Unpublished Hides the event from everybody without a key for it.
@@ -1464,6 +1651,9 @@ type EventSpec struct {
 	// WaitingRoom Admits buyers a few at a time. Without a waiting room, everyone can buy at once.
 	WaitingRoom *WaitingRoom `json:"waiting_room,omitempty"`
 }
+
+// EventSpecCancelOnDispute Cancels a booking as soon as a chargeback of it is `open`, or only once it is `lost`, unless the event has begun. By default, its tickets stay valid.
+type EventSpecCancelOnDispute string
 
 // EventSpecOrphans Whether a reservation may leave an isolated single seat. `avoid` allows it only if there is no alternative.
 type EventSpecOrphans string
@@ -1532,6 +1722,13 @@ type FenceValid bool
 
 // FencingTokens For a multi-event hold: each event's token, keyed by `event_id`.
 type FencingTokens map[string]int64
+
+// FileColumn defines model for FileColumn.
+type FileColumn struct {
+	// Field One of the fields, `metadata` or `ignore`.
+	Field  string `json:"field"`
+	Header string `json:"header"`
+}
 
 // Guest A valid ticket in the door list.
 type Guest struct {
@@ -1672,6 +1869,9 @@ type Hold struct {
 
 	// Version The event's version after this change.
 	Version int64 `json:"version"`
+
+	// Warnings One for each event that a long hold outlasts.
+	Warnings []Warning `json:"warnings,omitzero"`
 }
 
 // HoldMode Set only for a lease, which requires the `fencing_token` at every later step.
@@ -1814,7 +2014,7 @@ type ImportItem struct {
 	// Metadata Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata and names together can be at most 32 KB.
 	Metadata Metadata `json:"metadata,omitzero"`
 
-	// Names Attendee names, keyed by `seat_id`. Up to 128 bytes each.
+	// Names Attendee names of up to 128 bytes, keyed by `seat_id`. For a standing place, send its number within the area, as in `pit#2`, or later its `ticket_id`. Responses use the `ticket_id`.
 	Names SeatNames `json:"names,omitzero"`
 
 	// OrderReference The order number in the original system.
@@ -1823,6 +2023,9 @@ type ImportItem struct {
 	// PaymentID The payment's id in the original system.
 	PaymentID string   `json:"payment_id,omitzero"`
 	SeatIDs   []string `json:"seat_ids,omitzero"`
+
+	// Tickets Details of some or all tickets. Those without an `amount` share what the others leave of the item's. If all have one, the rest is a booking fee.
+	Tickets []ImportTicket `json:"tickets,omitzero"`
 }
 
 // ImportRequest defines model for ImportRequest.
@@ -1832,9 +2035,64 @@ type ImportRequest struct {
 	Items  []ImportItem `json:"items"`
 }
 
+// ImportTicket Requires `seat_id` or `area_id`.
+type ImportTicket struct {
+	// Amount What was paid for the ticket, with its fees.
+	Amount *Money `json:"amount,omitempty"`
+
+	// AreaID Each ticket with an area is the next place in that area.
+	AreaID string `json:"area_id,omitzero"`
+
+	// Name The attendee's name.
+	Name string `json:"name,omitzero"`
+
+	// SeatID One of the item's `seat_ids`.
+	SeatID string `json:"seat_id,omitzero"`
+
+	// TicketType Need not be one of the event's ticket types.
+	TicketType string `json:"ticket_type,omitzero"`
+}
+
 // Imported defines model for Imported.
 type Imported struct {
 	Items []ImportedItem `json:"items"`
+}
+
+// ImportedFile defines model for ImportedFile.
+type ImportedFile struct {
+	Columns []FileColumn       `json:"columns"`
+	Items   []ImportedFileItem `json:"items"`
+
+	// Problems Lines that could not be read. Their orders are not in `items`.
+	Problems []Warning `json:"problems"`
+
+	// Warnings What was left out, such as cancelled lines and totals.
+	Warnings []Warning `json:"warnings"`
+}
+
+// ImportedFileItem defines model for ImportedFileItem.
+type ImportedFileItem struct {
+	Amount    *Money        `json:"amount,omitempty"`
+	Areas     []AreaRequest `json:"areas,omitzero"`
+	BookingID string        `json:"booking_id,omitzero"`
+
+	// Error Why it failed.
+	Error          *ImportedFileItemError `json:"error,omitempty"`
+	EventID        string                 `json:"event_id"`
+	OrderReference string                 `json:"order_reference"`
+	SeatIDs        []string               `json:"seat_ids,omitzero"`
+
+	// Status `imported`, `exists`, `valid` or `failed`, as in Import bookings.
+	Status string `json:"status"`
+
+	// Where The booking's first line.
+	Where string `json:"where"`
+}
+
+// ImportedFileItemError Why it failed.
+type ImportedFileItemError struct {
+	Code   string `json:"code"`
+	Detail string `json:"detail"`
 }
 
 // ImportedItem defines model for ImportedItem.
@@ -1902,6 +2160,9 @@ type Invited struct {
 
 	// Made The invitations with generated codes, in request order.
 	Made []Invitation `json:"made"`
+
+	// Warnings What was left out of a spreadsheet. Absent if nothing was.
+	Warnings []Warning `json:"warnings,omitzero"`
 }
 
 // ItemRequest One event's part of a multi-event claim. Its fields are the same as in a single-event request.
@@ -1985,6 +2246,71 @@ type KeysResult struct {
 	Items []Key `json:"items"`
 }
 
+// Ledger The ledger of a booking. Amounts are in minor units of `currency`.
+type Ledger struct {
+	// ChargedBack What the buyer's bank has taken back.
+	ChargedBack int64  `json:"charged_back"`
+	Currency    string `json:"currency"`
+
+	// Entries Oldest first.
+	Entries []LedgerEntry `json:"entries"`
+
+	// ForResale The part of `net` that is refunded once listed tickets are resold. Absent if it is 0.
+	ForResale *int64 `json:"for_resale,omitempty"`
+
+	// Kept The part of `net` that was paid for cancelled tickets.
+	Kept int64 `json:"kept"`
+
+	// Net `paid` minus `refunded` and `charged_back`.
+	Net int64 `json:"net"`
+
+	// Owed The part of `refunded` that you or an earlier system have yet to pay out.
+	Owed int64 `json:"owed"`
+	Paid int64 `json:"paid"`
+
+	// Refunded Includes refunds that are `pending` or `owed`.
+	Refunded int64 `json:"refunded"`
+}
+
+// LedgerEntry defines model for LedgerEntry.
+type LedgerEntry struct {
+	Amount int64 `json:"amount"`
+
+	// At When the payment was made, or the refund became due.
+	At time.Time `json:"at,omitzero"`
+
+	// EventID The event id: `venue_id:event_date[:show_time]`.
+	EventID EventID `json:"event_id"`
+
+	// Method The payment method, or `imported`.
+	Method string `json:"method"`
+
+	// PaidOutAt When a payout was recorded, or an operator resolved the refund manually.
+	PaidOutAt time.Time         `json:"paid_out_at,omitzero"`
+	PaidOutBy string            `json:"paid_out_by,omitzero"`
+	PaymentID string            `json:"payment_id,omitzero"`
+	Reason    LedgerEntryReason `json:"reason,omitzero"`
+	Seller    string            `json:"seller,omitzero"`
+
+	// State `pending` waits for the provider, and `owed` for your payout. `cancelled` has moved no money, like a payment that was never captured, and is not in the totals.
+	State LedgerEntryState `json:"state"`
+
+	// Type `kept` moves no money.
+	Type LedgerEntryType `json:"type"`
+
+	// Voucher For the payment of the sale: the voucher that was used.
+	Voucher string `json:"voucher,omitzero"`
+}
+
+// LedgerEntryReason defines model for LedgerEntry.Reason.
+type LedgerEntryReason string
+
+// LedgerEntryState `pending` waits for the provider, and `owed` for your payout. `cancelled` has moved no money, like a payment that was never captured, and is not in the totals.
+type LedgerEntryState string
+
+// LedgerEntryType `kept` moves no money.
+type LedgerEntryType string
+
 // Limits Requires at least one field. A claim or waiting list party outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`.
 type Limits struct {
 	// MaxHoldSeconds How long a hold can last in all, with extensions and payments. Without it, buyers' tokens get two hours, and API keys have no limit. See limits on holds.
@@ -2017,11 +2343,20 @@ type MoveRequest struct {
 	// Areas Moves any number of places from one area to another.
 	Areas []AreaMove `json:"areas,omitzero"`
 
+	// Override Allows splitting a table that is sold whole.
+	Override bool `json:"override,omitzero"`
+
 	// Payment Pays the price difference. Ignored if nothing is due.
 	Payment *PaymentRequest `json:"payment,omitempty"`
 
-	// Seats Maps each old seat to its replacement. Either side can be an area, meaning one place in that area.
+	// Seats Maps each old seat, or a `ticket_id`, to the new seat. Either side can be an area, meaning one place in that area.
 	Seats map[string]string `json:"seats,omitzero"`
+
+	// Seller Who takes that payment, for the ledger. Defaults to the name of your key.
+	Seller string `json:"seller,omitzero"`
+
+	// TicketTypes Maps an old seat or a `ticket_id` to the ticket's new type. An empty string removes the type.
+	TicketTypes map[string]string `json:"ticket_types,omitzero"`
 }
 
 // NewCodes defines model for NewCodes.
@@ -2074,10 +2409,15 @@ type NewVouchers struct {
 	Amount *Money `json:"amount,omitempty"`
 
 	// Count How many codes to generate.
-	Count   int64          `json:"count,omitzero"`
-	Items   []CodedVoucher `json:"items,omitzero"`
-	Percent *float64       `json:"percent,omitempty"`
-	Uses    int64          `json:"uses,omitzero"`
+	Count         int64          `json:"count,omitzero"`
+	Items         []CodedVoucher `json:"items,omitzero"`
+	Percent       *float64       `json:"percent,omitempty"`
+	Tickets       int64          `json:"tickets,omitzero"`
+	TicketsPerUse int64          `json:"tickets_per_use,omitzero"`
+	Uses          int64          `json:"uses,omitzero"`
+
+	// ValidUntil As in a voucher, like the next two.
+	ValidUntil string `json:"valid_until,omitzero"`
 }
 
 // NextStep The fields depend on the provider.
@@ -2093,6 +2433,18 @@ type NextStep struct {
 	AdditionalProperties map[string]any `json:"-"`
 }
 
+// OfferTickets defines model for OfferTickets.
+type OfferTickets struct {
+	// HolderID Change the entry only if it is this holder's.
+	HolderID string `json:"holder_id,omitzero"`
+
+	// TicketTypes How many of the party are of each ticket type.
+	TicketTypes TicketCounts `json:"ticket_types,omitzero"`
+
+	// Voucher The code of a voucher for the offer.
+	Voucher string `json:"voucher,omitzero"`
+}
+
 // OrderChange defines model for OrderChange.
 type OrderChange struct {
 	Email          nullable.Nullable[string]             `json:"email,omitempty"`
@@ -2103,7 +2455,7 @@ type OrderChange struct {
 
 // PaymentRequest The payment details, at most 2,048 bytes. Fields that belong to a different method are rejected.
 type PaymentRequest struct {
-	// Amount For `external`: the amount collected. If given, it must equal the total price of the seats across all events.
+	// Amount For `external`, `cash` and `card`: the amount collected. If given, it must equal the total price of the seats across all events.
 	Amount *Money `json:"amount,omitempty"`
 
 	// ConfirmationToken For `stripe`: the `ctoken_…` id from `stripe.createConfirmationToken`. Create the Elements with `captureMethod: "manual"` and `paymentMethodTypes: ["card"]`.
@@ -2115,21 +2467,33 @@ type PaymentRequest struct {
 	// Method The payment method.
 	Method string `json:"method"`
 
-	// Outcome For `sandbox`: the failure to simulate. `decline` declines the payment. `timeout` never responds. `late` charges immediately but responds after the delay. `twice` is charged twice under one key. `pending` waits for the delay, as if for the buyer. `capture_fail` authorizes but fails to capture.
+	// Outcome For `sandbox`: the failure to simulate. `decline` declines the payment. `dispute` succeeds, and is then disputed. `timeout` never responds. `late` charges immediately but responds after the delay. `twice` is charged twice under one key. `pending` waits for the delay, as if for the buyer. `capture_fail` authorizes but fails to capture.
 	Outcome PaymentRequestOutcome `json:"outcome,omitzero"`
 
 	// PaymentMethod For `stripe`: the `pm_…` id from Stripe.js. Either this or `confirmation_token` is required.
 	PaymentMethod string `json:"payment_method,omitzero"`
 
-	// Reference Required for `external`: the shop's own payment id, in printable ASCII.
+	// Reference Required for `external`, optional for `cash` and `card`: the shop's own payment id, in printable ASCII.
 	Reference string `json:"reference,omitzero"`
 
 	// ReturnURL For `stripe`: the URL that the bank redirects the buyer back to.
 	ReturnURL string `json:"return_url,omitzero"`
 }
 
-// PaymentRequestOutcome For `sandbox`: the failure to simulate. `decline` declines the payment. `timeout` never responds. `late` charges immediately but responds after the delay. `twice` is charged twice under one key. `pending` waits for the delay, as if for the buyer. `capture_fail` authorizes but fails to capture.
+// PaymentRequestOutcome For `sandbox`: the failure to simulate. `decline` declines the payment. `dispute` succeeds, and is then disputed. `timeout` never responds. `late` charges immediately but responds after the delay. `twice` is charged twice under one key. `pending` waits for the delay, as if for the buyer. `capture_fail` authorizes but fails to capture.
 type PaymentRequestOutcome string
+
+// PayoutRequest defines model for PayoutRequest.
+type PayoutRequest struct {
+	// Amount The amount that you pay. If given, it must be all that is owed.
+	Amount *Money `json:"amount,omitempty"`
+
+	// By Who pays. Defaults to the name of your key.
+	By string `json:"by,omitzero"`
+
+	// Method Only the refunds of payments by this method, such as `cash` or `imported`.
+	Method string `json:"method,omitzero"`
+}
 
 // Place | `state` | the buyer | next |
 // |---|---|---|
@@ -2298,6 +2662,9 @@ type Problem struct {
 	// Code One of the codes below.
 	Code string `json:"code"`
 
+	// Columns With `questions` about a file of bookings: how its columns were read.
+	Columns []FileColumn `json:"columns,omitzero"`
+
 	// Conflicts The conflicting seats.
 	Conflicts []ProblemConflicts `json:"conflicts,omitzero"`
 
@@ -2334,7 +2701,7 @@ type Problem struct {
 	// ID Identifies an `internal` error in the server's log.
 	ID string `json:"id,omitzero"`
 
-	// Limit The maximum body size in bytes, the maximum number of seats and places per holder, or the limit of a quota.
+	// Limit The maximum body size in bytes, the maximum number of seats and places per holder or with a voucher, or the limit of a quota.
 	Limit *int64 `json:"limit,omitempty"`
 
 	// MaxHoldSeconds With `not_extendable`: how long the hold may last in all. Absent for a waiting list offer.
@@ -2366,6 +2733,9 @@ type Problem struct {
 
 	// Quantity With `claim_size`: how many seats and places were requested.
 	Quantity *int64 `json:"quantity,omitempty"`
+
+	// Questions For a spreadsheet: what must be settled before it can be imported, at most 100.
+	Questions []ProblemQuestions `json:"questions,omitzero"`
 
 	// Quota With `quota_exceeded`: the name of the quota.
 	Quota string `json:"quota,omitzero"`
@@ -2437,6 +2807,19 @@ type ProblemProblems struct {
 	Where string `json:"where"`
 }
 
+// ProblemQuestions defines model for Problem.Questions.
+type ProblemQuestions struct {
+	// Key The header or value that this parameter must map.
+	Key string `json:"key,omitzero"`
+
+	// Option The parameter that answers it, such as `column` or `status`. Absent if the file must be changed.
+	Option  string `json:"option,omitzero"`
+	Problem string `json:"problem"`
+
+	// Where A line, or a sheet and a row.
+	Where string `json:"where"`
+}
+
 // ProblemSuggested defines model for Problem.Suggested.
 type ProblemSuggested struct {
 	Got    string `json:"got"`
@@ -2480,10 +2863,19 @@ type QuotaUse struct {
 	Used int64 `json:"used"`
 }
 
+// ReissueRequest defines model for ReissueRequest.
+type ReissueRequest struct {
+	// TicketIDs Defaults to all tickets of the booking.
+	TicketIDs []string `json:"ticket_ids,omitzero"`
+}
+
 // Resale defines model for Resale.
 type Resale struct {
 	BookingID string       `json:"booking_id"`
 	Items     []ResaleItem `json:"items"`
+
+	// Warnings The rules that a request with `override` has overridden.
+	Warnings []Warning `json:"warnings,omitzero"`
 }
 
 // ResaleItem defines model for ResaleItem.
@@ -2500,6 +2892,10 @@ type ResaleItem struct {
 
 	// Status `cancelled` means that the booking was cancelled before the ticket was sold.
 	Status ResaleItemStatus `json:"status"`
+
+	// TicketID The ID that the ticket had. Absent if it was listed before cluster version 11.
+	TicketID   string `json:"ticket_id,omitzero"`
+	TicketType string `json:"ticket_type,omitzero"`
 }
 
 // ResaleItemStatus `cancelled` means that the booking was cancelled before the ticket was sold.
@@ -2673,7 +3069,7 @@ type SeatList struct {
 	Version int64 `json:"version"`
 }
 
-// SeatNames Attendee names, keyed by `seat_id`. Up to 128 bytes each.
+// SeatNames Attendee names of up to 128 bytes, keyed by `seat_id`. For a standing place, send its number within the area, as in `pit#2`, or later its `ticket_id`. Responses use the `ticket_id`.
 type SeatNames map[string]string
 
 // SeatPrice defines model for SeatPrice.
@@ -2762,7 +3158,7 @@ type Ticket struct {
 	Name   string `json:"name,omitzero"`
 	Number string `json:"number,omitzero"`
 
-	// Price The amount paid for the ticket, including its fees and minus its share of any discount. This amount is refunded if the ticket is returned. Absent if the event has no prices or the booking was imported.
+	// Price The amount paid for the ticket, including its fees and minus its share of any discount. This amount is refunded if the ticket is returned. Absent if the event has no prices or the booking was imported without an amount.
 	Price *Money `json:"price,omitempty"`
 	Row   string `json:"row,omitzero"`
 
@@ -2917,8 +3313,17 @@ type Voucher struct {
 	Amount  *Money   `json:"amount,omitempty"`
 	Percent *float64 `json:"percent,omitempty"`
 
+	// Tickets How many tickets may have the voucher at once. A ticket is freed when its hold ends, or when it is cancelled or resold. A voucher discounts all tickets of a hold, so a claim for more than are left gets 409 `voucher_too_small`. Unlimited by default.
+	Tickets int64 `json:"tickets,omitzero"`
+
+	// TicketsPerUse How many tickets one hold with the voucher may have. Unlimited by default.
+	TicketsPerUse int64 `json:"tickets_per_use,omitzero"`
+
 	// Uses How many holds and bookings may use the voucher at once. A use is freed when its hold or booking ends. Unlimited by default.
 	Uses int64 `json:"uses,omitzero"`
+
+	// ValidUntil When new holds stop getting the voucher: `2030-05-01` (through that day) or `2030-05-01 18:00`, both in the event's time zone, or RFC 3339. A hold that was made in time keeps its discount, whenever it is paid.
+	ValidUntil string `json:"valid_until,omitzero"`
 }
 
 // VouchersResult defines model for VouchersResult.
@@ -2937,11 +3342,23 @@ type VouchersResultItems struct {
 	Code    string   `json:"code"`
 	Percent *float64 `json:"percent,omitempty"`
 
+	// Tickets How many tickets may have the voucher. Absent if unlimited.
+	Tickets *int64 `json:"tickets,omitempty"`
+
+	// TicketsPerUse How many tickets one hold with it may have. Absent if unlimited.
+	TicketsPerUse *int64 `json:"tickets_per_use,omitempty"`
+
+	// TicketsUsed How many tickets currently have it.
+	TicketsUsed *int64 `json:"tickets_used,omitempty"`
+
 	// Used How many currently use it.
 	Used int64 `json:"used"`
 
 	// Uses How many holds and bookings may use the voucher. Absent if unlimited.
 	Uses *int64 `json:"uses,omitempty"`
+
+	// ValidUntil When the voucher expires, with the offset of the event's time zone.
+	ValidUntil time.Time `json:"valid_until,omitzero"`
 }
 
 // WaitRequest defines model for WaitRequest.
@@ -2966,6 +3383,12 @@ type WaitRequest struct {
 
 	// Quantity The number of seats or places. The party gets all of them or none.
 	Quantity int64 `json:"quantity"`
+
+	// TicketTypes How many of the party are of each ticket type.
+	TicketTypes TicketCounts `json:"ticket_types,omitzero"`
+
+	// Voucher The code of a voucher for the offer.
+	Voucher string `json:"voucher,omitzero"`
 }
 
 // WaitStatus defines model for WaitStatus.
@@ -3029,12 +3452,27 @@ type WaitlistEntry struct {
 	EventID EventID `json:"event_id"`
 
 	// HoldID The hold that was offered.
-	HoldID         string     `json:"hold_id,omitzero"`
-	HolderID       string     `json:"holder_id"`
-	JoinedAt       time.Time  `json:"joined_at"`
-	OfferExpiresAt time.Time  `json:"offer_expires_at,omitzero"`
-	Quantity       int64      `json:"quantity"`
-	Status         WaitStatus `json:"status"`
+	HoldID         string    `json:"hold_id,omitzero"`
+	HolderID       string    `json:"holder_id"`
+	JoinedAt       time.Time `json:"joined_at"`
+	OfferExpiresAt time.Time `json:"offer_expires_at,omitzero"`
+
+	// Pricing Absent if the party has asked for no ticket types and no voucher.
+	Pricing  *WaitlistEntryPricing `json:"pricing,omitempty"`
+	Quantity int64                 `json:"quantity"`
+	Status   WaitStatus            `json:"status"`
+}
+
+// WaitlistEntryPricingVoucher `pending` until the offer is made. The code is not shown.
+type WaitlistEntryPricingVoucher string
+
+// WaitlistEntryPricing Absent if the party has asked for no ticket types and no voucher.
+type WaitlistEntryPricing struct {
+	// TicketTypes The number of places per ticket type: `{"child":1}`. The rest have no type.
+	TicketTypes TicketCounts `json:"ticket_types,omitzero"`
+
+	// Voucher `pending` until the offer is made. The code is not shown.
+	Voucher WaitlistEntryPricingVoucher `json:"voucher,omitzero"`
 }
 
 // WaitlistPage defines model for WaitlistPage.
@@ -3063,6 +3501,9 @@ type WithdrawVouchersRequest struct {
 type WithdrawVouchersResult struct {
 	// Unknown How many it did not have.
 	Unknown int64 `json:"unknown"`
+
+	// Warnings What was left out of a spreadsheet. Absent if nothing was.
+	Warnings []Warning `json:"warnings,omitzero"`
 
 	// Withdrawn How many the event had.
 	Withdrawn int64 `json:"withdrawn"`
@@ -3095,12 +3536,15 @@ type BookingsParams struct {
 	OrderReference string  `form:"order_reference" json:"order_reference,omitzero"`
 	Email          string  `form:"email" json:"email,omitzero"`
 
-	// Name One or more words from one of the `names`, in any order.
+	// Name One or more words from one of the `names`, in any order and any spelling.
 	Name string `form:"name" json:"name,omitzero"`
 
 	// Metadata A key and a value, separated by a colon.
 	Metadata string               `form:"metadata" json:"metadata,omitzero"`
 	Status   BookingsParamsStatus `form:"status" json:"status,omitzero"`
+
+	// Owed Only bookings with refunds that have yet to be paid out.
+	Owed bool `form:"owed" json:"owed,omitzero"`
 
 	// Limit The page size for JSON.
 	Limit int64 `form:"limit" json:"limit,omitzero"`
@@ -3108,12 +3552,54 @@ type BookingsParams struct {
 	// After The `next` cursor from the previous page.
 	After string `form:"after" json:"after,omitzero"`
 
+	// Bom Starts CSV with a byte order mark, which Excel needs to read it as UTF-8.
+	Bom bool `form:"bom" json:"bom,omitzero"`
+
+	// Ledger For CSV and XLSX: a row for each entry of the ledgers, in place of one for each ticket.
+	Ledger bool `form:"ledger" json:"ledger,omitzero"`
+
 	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
 // BookingsParamsStatus defines parameters for Bookings.
 type BookingsParamsStatus string
+
+// ImportBookingFileParams defines parameters for ImportBookingFile.
+type ImportBookingFileParams struct {
+	// EventID The event for lines that do not name one by its id.
+	EventID string `form:"event_id" json:"event_id,omitzero"`
+
+	// DryRun Validates the bookings without importing them.
+	DryRun bool `form:"dry_run" json:"dry_run,omitzero"`
+
+	// Currency The currency for amounts without one.
+	Currency string `form:"currency" json:"currency,omitzero"`
+
+	// Timezone The time zone for times without one. By default, the one that the file names, or else the event's.
+	Timezone string `form:"timezone" json:"timezone,omitzero"`
+
+	// Dates What comes first in a date such as `03/04/2029`: `day` or `month`. By default, the other dates of the file decide.
+	Dates string `form:"dates" json:"dates,omitzero"`
+
+	// Column Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column.
+	Column []string `form:"column" json:"column,omitzero"`
+
+	// Sheet The sheet of a workbook to read.
+	Sheet string `form:"sheet" json:"sheet,omitzero"`
+
+	// Status Says whether lines with a status are valid: `STATUS=import` or `STATUS=skip`.
+	Status []string `form:"status" json:"status,omitzero"`
+
+	// Product Says what lines without a seat sell: `NAME=AREA`, `NAME=extra` or `NAME=skip`.
+	Product []string `form:"product" json:"product,omitzero"`
+
+	// Performance Says which event a name or date stands for: `NAME=EVENT_ID` or `NAME=skip`.
+	Performance []string `form:"performance" json:"performance,omitzero"`
+
+	// Area The standing area for lines that have no seat and name no area.
+	Area string `form:"area" json:"area,omitzero"`
+}
 
 // CancelAllParams defines parameters for CancelAll.
 type CancelAllParams struct {
@@ -3142,6 +3628,12 @@ type MoveBookingParams struct {
 	HolderID *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
 }
 
+// ReissueTicketsParams defines parameters for ReissueTickets.
+type ReissueTicketsParams struct {
+	// HolderID Restricts the request to this holder's bookings. See booking ownership.
+	HolderID *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
+}
+
 // TakeBackParams defines parameters for TakeBack.
 type TakeBackParams struct {
 	// SeatID Withdraw only this seat.
@@ -3149,6 +3641,12 @@ type TakeBackParams struct {
 
 	// AreaID Withdraw only one place in this area.
 	AreaID string `form:"area_id" json:"area_id,omitzero"`
+
+	// TicketID Withdraw only the ticket that had this ID.
+	TicketID string `form:"ticket_id" json:"ticket_id,omitzero"`
+
+	// Override For staff: allows a withdrawal that breaks a rule of the event.
+	Override bool `form:"override" json:"override,omitzero"`
 
 	// HolderID Restricts the request to this holder's bookings. See booking ownership.
 	HolderID *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
@@ -3197,6 +3695,12 @@ type PutChartParams struct {
 
 	// DryRun Validates the chart without storing it. This works on any node, even without a quorum.
 	DryRun bool `form:"dry_run" json:"dry_run,omitzero"`
+
+	// Column Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column.
+	Column []string `form:"column" json:"column,omitzero"`
+
+	// Sheet The sheet of a workbook to read.
+	Sheet string `form:"sheet" json:"sheet,omitzero"`
 }
 
 // PutChartParamsFormat defines parameters for PutChart.
@@ -3214,6 +3718,27 @@ type CheckinParams struct {
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
+// ListDisputesParams defines parameters for ListDisputes.
+type ListDisputesParams struct {
+	// EventID Only this event. A multi-event booking counts for its first event.
+	EventID string `form:"event_id" json:"event_id,omitzero"`
+
+	// Status Only disputes with this status.
+	Status ListDisputesParamsStatus `form:"status" json:"status,omitzero"`
+
+	// After The `next` cursor from the previous page.
+	After string `form:"after" json:"after,omitzero"`
+
+	// Limit The page size.
+	Limit int64 `form:"limit" json:"limit,omitzero"`
+
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
+// ListDisputesParamsStatus defines parameters for ListDisputes.
+type ListDisputesParamsStatus string
+
 // EventsParams defines parameters for Events.
 type EventsParams struct {
 	Series  string `form:"series" json:"series,omitzero"`
@@ -3226,7 +3751,7 @@ type EventsParams struct {
 	To     string             `form:"to" json:"to,omitzero"`
 	Status EventsParamsStatus `form:"status" json:"status,omitzero"`
 
-	// Q A case-insensitive substring of the name or id.
+	// Q A case-insensitive substring of the name or id. Accents in the name do not matter.
 	Q string `form:"q" json:"q,omitzero"`
 
 	// Limit The page size.
@@ -3282,6 +3807,12 @@ type InvitationsParams struct {
 type InviteParams struct {
 	// Seats The default `seats` for invitations that do not specify it.
 	Seats int64 `form:"seats" json:"seats,omitzero"`
+
+	// Column Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column.
+	Column []string `form:"column" json:"column,omitzero"`
+
+	// Sheet The sheet of a workbook to read.
+	Sheet string `form:"sheet" json:"sheet,omitzero"`
 }
 
 // SeatListParams defines parameters for SeatList.
@@ -3304,7 +3835,7 @@ type SeatListParamsVersions int
 
 // GuestsParams defines parameters for Guests.
 type GuestsParams struct {
-	// Sections A comma-separated list of sections and areas to include, such as those served by one door.
+	// Sections A comma-separated list of sections and areas to include, such as those served by one door. A name may contain commas itself.
 	Sections string `form:"sections" json:"sections,omitzero"`
 
 	// Limit The page size for JSON.
@@ -3312,6 +3843,9 @@ type GuestsParams struct {
 
 	// After The `next` cursor from the previous page.
 	After string `form:"after" json:"after,omitzero"`
+
+	// Bom Starts CSV with a byte order mark, which Excel needs to read it as UTF-8.
+	Bom bool `form:"bom" json:"bom,omitzero"`
 
 	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
@@ -3345,6 +3879,33 @@ type AddVouchersParams struct {
 
 	// Uses The `uses` for rows that have none.
 	Uses int64 `form:"uses" json:"uses,omitzero"`
+
+	// ValidUntil The `valid_until` for rows that have none.
+	ValidUntil string `form:"valid_until" json:"valid_until,omitzero"`
+
+	// Tickets The `tickets` for rows that have none.
+	Tickets int64 `form:"tickets" json:"tickets,omitzero"`
+
+	// TicketsPerUse The `tickets_per_use` for rows that have none.
+	TicketsPerUse int64 `form:"tickets_per_use" json:"tickets_per_use,omitzero"`
+
+	// Dates What comes first in a date such as `03/04/2029`: `day` or `month`. By default, the other dates of the file decide.
+	Dates string `form:"dates" json:"dates,omitzero"`
+
+	// Column Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column.
+	Column []string `form:"column" json:"column,omitzero"`
+
+	// Sheet The sheet of a workbook to read.
+	Sheet string `form:"sheet" json:"sheet,omitzero"`
+}
+
+// WithdrawVouchersParams defines parameters for WithdrawVouchers.
+type WithdrawVouchersParams struct {
+	// Column Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column.
+	Column []string `form:"column" json:"column,omitzero"`
+
+	// Sheet The sheet of a workbook to read.
+	Sheet string `form:"sheet" json:"sheet,omitzero"`
 }
 
 // WaitlistParams defines parameters for Waitlist.
@@ -3669,6 +4230,14 @@ func (c *Client) ImportBookings(ctx context.Context, body ImportRequest, options
 	return answer[Imported](ctx, c, call{method: "POST", path: "/v1/bookings/import", keyed: true, body: body}, options)
 }
 
+// ImportBookingFile calls POST /v1/bookings/import-file: import a file of bookings.
+// It takes [ImportBookingFileParams] as an option.
+func (c *Client) ImportBookingFile(ctx context.Context, file []byte, options ...Option) (*ImportedFile, error) {
+	return answer[ImportedFile](ctx, c, call{method: "POST", path: "/v1/bookings/import-file", keyed: true, file: file, fileType: "text/csv"}, options)
+}
+
+func (p ImportBookingFileParams) apply(c *call) error { return c.addQuery(p) }
+
 // CancelAll calls DELETE /v1/bookings/{booking_id}: cancel a booking.
 // It takes [CancelAllParams] as an option.
 func (c *Client) CancelAll(ctx context.Context, bookingID string, options ...Option) (*Booking, error) {
@@ -3698,6 +4267,11 @@ func (c *Client) Cancel(ctx context.Context, bookingID string, body CancelReques
 
 func (p CancelParams) apply(c *call) error { return c.addQuery(p) }
 
+// RecordDispute calls POST /v1/bookings/{booking_id}/disputes: record a chargeback.
+func (c *Client) RecordDispute(ctx context.Context, bookingID string, body DisputeRequest, options ...Option) (*Booking, error) {
+	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/disputes", ids: []string{bookingID}, keyed: true, body: body}, options)
+}
+
 // MoveBooking calls POST /v1/bookings/{booking_id}/move: move a booking to other seats.
 // It takes [MoveBookingParams] as an option.
 func (c *Client) MoveBooking(ctx context.Context, bookingID string, body MoveRequest, options ...Option) (*Booking, error) {
@@ -3705,6 +4279,19 @@ func (c *Client) MoveBooking(ctx context.Context, bookingID string, body MoveReq
 }
 
 func (p MoveBookingParams) apply(c *call) error { return c.addQuery(p) }
+
+// PayOut calls POST /v1/bookings/{booking_id}/payout: record a payout.
+func (c *Client) PayOut(ctx context.Context, bookingID string, body PayoutRequest, options ...Option) (*Booking, error) {
+	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/payout", ids: []string{bookingID}, keyed: true, body: body}, options)
+}
+
+// ReissueTickets calls POST /v1/bookings/{booking_id}/reissue: reissue tickets.
+// It takes [ReissueTicketsParams] as an option.
+func (c *Client) ReissueTickets(ctx context.Context, bookingID string, body ReissueRequest, options ...Option) (*Booking, error) {
+	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/reissue", ids: []string{bookingID}, keyed: true, body: body}, options)
+}
+
+func (p ReissueTicketsParams) apply(c *call) error { return c.addQuery(p) }
 
 // TakeBack calls DELETE /v1/bookings/{booking_id}/resale: withdraw tickets from resale.
 // It takes [TakeBackParams] as an option.
@@ -3792,6 +4379,14 @@ func (c *Client) Checkin(ctx context.Context, checkinID string, options ...Optio
 }
 
 func (p CheckinParams) apply(c *call) error { return c.addQuery(p) }
+
+// ListDisputes calls GET /v1/disputes: list chargebacks.
+// It takes [ListDisputesParams] as an option.
+func (c *Client) ListDisputes(ctx context.Context, options ...Option) (*DisputePage, error) {
+	return answer[DisputePage](ctx, c, call{method: "GET", path: "/v1/disputes"}, options)
+}
+
+func (p ListDisputesParams) apply(c *call) error { return c.addQuery(p) }
 
 // Events calls GET /v1/events: list events.
 // It takes [EventsParams] as an option.
@@ -3958,6 +4553,7 @@ func (c *Client) AddVouchersFile(ctx context.Context, eventID string, file []byt
 func (p AddVouchersParams) apply(c *call) error { return c.addQuery(p) }
 
 // WithdrawVouchers calls POST /v1/events/{event_id}/vouchers/withdraw: withdraw many vouchers.
+// It takes [WithdrawVouchersParams] as an option.
 func (c *Client) WithdrawVouchers(ctx context.Context, eventID string, body WithdrawVouchersRequest, options ...Option) (*WithdrawVouchersResult, error) {
 	return answer[WithdrawVouchersResult](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/vouchers/withdraw", ids: []string{eventID}, keyed: true, body: body}, options)
 }
@@ -3966,6 +4562,8 @@ func (c *Client) WithdrawVouchers(ctx context.Context, eventID string, body With
 func (c *Client) WithdrawVouchersFile(ctx context.Context, eventID string, file []byte, options ...Option) (*WithdrawVouchersResult, error) {
 	return answer[WithdrawVouchersResult](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/vouchers/withdraw", ids: []string{eventID}, keyed: true, file: file, fileType: "text/csv"}, options)
 }
+
+func (p WithdrawVouchersParams) apply(c *call) error { return c.addQuery(p) }
 
 // WithdrawVoucher calls DELETE /v1/events/{event_id}/vouchers/{code}: withdraw a voucher.
 func (c *Client) WithdrawVoucher(ctx context.Context, eventID string, code string, options ...Option) error {
@@ -4167,3 +4765,8 @@ func (c *Client) WaitlistEntry(ctx context.Context, entryID string, options ...O
 }
 
 func (p WaitlistEntryParams) apply(c *call) error { return c.addQuery(p) }
+
+// ChangeWaitlistEntry calls PUT /v1/waitlist/{entry_id}/tickets: set ticket types and a voucher.
+func (c *Client) ChangeWaitlistEntry(ctx context.Context, entryID string, body OfferTickets, options ...Option) (*WaitlistEntry, error) {
+	return answer[WaitlistEntry](ctx, c, call{method: "PUT", path: "/v1/waitlist/{entry_id}/tickets", ids: []string{entryID}, keyed: true, body: body}, options)
+}

@@ -75,12 +75,17 @@ func (k *call) addQuery(params any) error {
 		return err
 	}
 	for name, value := range fields {
-		inner, isMap := value.(map[string]any)
-		if !isMap {
+		switch value := value.(type) {
+		case map[string]any:
+			for key, each := range value {
+				k.query.Set(name+"["+key+"]", fmt.Sprint(each))
+			}
+		case []any:
+			for _, each := range value {
+				k.query.Add(name, fmt.Sprint(each))
+			}
+		default:
 			k.query.Set(name, fmt.Sprint(value))
-		}
-		for key, each := range inner {
-			k.query.Set(name+"["+key+"]", fmt.Sprint(each))
 		}
 	}
 	return nil

@@ -41,7 +41,7 @@ for (const operation of Object.values(description.paths).flatMap(Object.values))
   const hasOtherForms = !isFile && answers.some((content) => Object.keys(content).length > 1 || content[JSON_TYPE].schema.oneOf);
   operation['x-usher'] = {
     keyed: all.some((p) => p.name === 'Idempotency-Key'),
-    body: bodies ? named(firstForm(bodies[JSON_TYPE].schema), `${name}Request`) : '',
+    body: bodies?.[JSON_TYPE] ? named(firstForm(bodies[JSON_TYPE].schema), `${name}Request`) : '',
     fileType: ['application/octet-stream', 'text/csv'].find((type) => bodies?.[type]) ?? '',
     isFile,
     results: isFile ? [] : [...new Set(answers.map((content) => named(firstForm(content[JSON_TYPE].schema), `${name}Result`)))],

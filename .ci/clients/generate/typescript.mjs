@@ -42,7 +42,7 @@ function method(verb, path, operation) {
   const queryType = hasOtherForms && query.some((p) => p.name === 'format') ? `Omit<Query<"${name}">, "format">` : `Query<"${name}">`;
   const args = [
     ...ids.map((id) => `${id}: string`),
-    ...(bodies ? [`body: ${typeOf(bodies[JSON_TYPE].schema)}${fileType ? ' | string | Uint8Array' : ''}`] : []),
+    ...(bodies ? [`body: ${[bodies[JSON_TYPE] && typeOf(bodies[JSON_TYPE].schema), fileType && 'string | Uint8Array'].filter(Boolean).join(' | ')}`] : []),
     `o${query.some((p) => p.required) ? '' : '?'}: ${keyed ? 'WriteOptions' : 'CallOptions'}${query.length > 0 ? ` & ${queryType}` : ''}`,
   ];
   const result = isFile ? 'Response' : [...new Set(answers.map((content) => (content ? typeOf(content[JSON_TYPE].schema) : 'void')))].join(' | ');

@@ -1092,21 +1092,12 @@ components:
       additionalProperties: false
       properties:
         ticket_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000, description: 'Defaults to all tickets of the booking.'}
-    AreaTickets:
-      type: object
-      description: Some of a booking's tickets for a standing area.
-      required: [area_id, quantity]
-      additionalProperties: false
-      properties:
-        area_id: {type: string}
-        quantity: {type: integer, minimum: 1, maximum: 1000}
-        ticket_types: {type: object, additionalProperties: {type: integer, minimum: 0}, description: 'How many of them have each type. The rest are then tickets without a type.'}
     CancelRequest:
       type: object
       additionalProperties: false
       properties:
         seat_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000, description: The seats to select. They must belong to this booking.}
-        areas: {type: array, items: {$ref: '#/components/schemas/AreaTickets'}, minItems: 1, description: The number of places per area.}
+        areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, minItems: 1, description: 'The number of places per area. With `ticket_types`, the rest are tickets without a type.'}
         ticket_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000, description: More tickets to select.}
         override: {type: boolean, default: false, description: 'For staff: allows a change that breaks [a rule](/docs/api/bookings#changing-tickets).'}
         keep: {$ref: '#/components/schemas/Money', description: 'For a cancellation: how much of the refund to keep, such as a cancellation fee.'}

@@ -30,10 +30,15 @@ export class Backend extends Connection {
   async book(body, o) { return this.call('POST', '/v1/bookings', o, { body, keyed: true }); }
   async bookings(o) { return this.call('GET', '/v1/bookings', o); }
   async importBookings(body, o) { return this.call('POST', '/v1/bookings/import', o, { body, keyed: true }); }
+  async importBookingFile(body, o) { return this.call('POST', '/v1/bookings/import-file', o, { body, keyed: true, fileType: 'text/csv' }); }
   async booking(booking_id, o) { return this.call('GET', `/v1/bookings/${segment('booking_id', booking_id)}`, o); }
   async correctOrder(booking_id, body, o) { return this.call('PATCH', `/v1/bookings/${segment('booking_id', booking_id)}`, o, { body, keyed: true }); }
   async cancelAll(booking_id, o) { return this.call('DELETE', `/v1/bookings/${segment('booking_id', booking_id)}`, o, { keyed: true }); }
+  async reissueTickets(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/reissue`, o, { body, keyed: true }); }
   async cancel(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/cancel`, o, { body, keyed: true }); }
+  async payOut(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/payout`, o, { body, keyed: true }); }
+  async recordDispute(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/disputes`, o, { body, keyed: true }); }
+  async listDisputes(o) { return this.call('GET', '/v1/disputes', o); }
   async moveBooking(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/move`, o, { body, keyed: true }); }
   async tickets(booking_id, o) { return this.call('GET', `/v1/bookings/${segment('booking_id', booking_id)}/tickets`, o); }
   async ticketCode(ticket, o) { return this.download(`/v1/tickets/${segment('ticket', ticket)}/code`, o); }
@@ -47,6 +52,7 @@ export class Backend extends Connection {
   async waitlist(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/waitlist`, o); }
   async waitlistEntry(entry_id, o) { return this.call('GET', `/v1/waitlist/${segment('entry_id', entry_id)}`, o); }
   async leaveWaitlist(entry_id, o) { return this.call('DELETE', `/v1/waitlist/${segment('entry_id', entry_id)}`, o, { keyed: true }); }
+  async changeWaitlistEntry(entry_id, body, o) { return this.call('PUT', `/v1/waitlist/${segment('entry_id', entry_id)}/tickets`, o, { body, keyed: true }); }
   async giveBack(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/resale`, o, { body, keyed: true }); }
   async resale(booking_id, o) { return this.call('GET', `/v1/bookings/${segment('booking_id', booking_id)}/resale`, o); }
   async takeBack(booking_id, o) { return this.call('DELETE', `/v1/bookings/${segment('booking_id', booking_id)}/resale`, o, { keyed: true }); }

@@ -120,13 +120,13 @@ export class Backend extends Connection {
     /** List blocked seats: `GET /v1/events/{event_id}/blocks` */
     blocks(event_id: string, o?: CallOptions): Promise<BlockList>;
     /** List the vouchers: `GET /v1/events/{event_id}/vouchers` */
-    vouchers(event_id: string, o?: CallOptions & Omit<Query<"vouchers">, "format">): Promise<{ items: { code: string; amount?: Money; percent?: number; uses?: number; used: number; }[]; next?: string; }>;
+    vouchers(event_id: string, o?: CallOptions & Omit<Query<"vouchers">, "format">): Promise<{ items: { code: string; amount?: Money; percent?: number; uses?: number; used: number; valid_until?: string; tickets?: number; tickets_per_use?: number; tickets_used?: number; }[]; next?: string; }>;
     /** Add vouchers: `POST /v1/events/{event_id}/vouchers` */
     addVouchers(event_id: string, body: NewVouchers | string | Uint8Array, o?: WriteOptions & Query<"addVouchers">): Promise<{ added: number; changed: number; made: CodedVoucher[]; warnings: Warning[]; }>;
     /** Withdraw a voucher: `DELETE /v1/events/{event_id}/vouchers/{code}` */
     withdrawVoucher(event_id: string, code: string, o?: WriteOptions): Promise<void>;
     /** Withdraw many vouchers: `POST /v1/events/{event_id}/vouchers/withdraw` */
-    withdrawVouchers(event_id: string, body: { items: CodedVoucher[]; } | string | Uint8Array, o?: WriteOptions): Promise<{ withdrawn: number; unknown: number; }>;
+    withdrawVouchers(event_id: string, body: { items: CodedVoucher[]; } | string | Uint8Array, o?: WriteOptions & Query<"withdrawVouchers">): Promise<{ withdrawn: number; unknown: number; warnings?: Warning[]; }>;
     /** Read the heat: `GET /v1/events/{event_id}/heat` */
     heat(event_id: string, o?: CallOptions & Query<"heat">): Promise<HeatReport>;
     /** Hold seats: `POST /v1/reservations` */
@@ -147,14 +147,24 @@ export class Backend extends Connection {
     bookings(o?: CallOptions & Omit<Query<"bookings">, "format">): Promise<BookingPage>;
     /** Import bookings: `POST /v1/bookings/import` */
     importBookings(body: ImportRequest, o?: WriteOptions): Promise<Imported>;
+    /** Import a file of bookings: `POST /v1/bookings/import-file` */
+    importBookingFile(body: string | Uint8Array, o?: WriteOptions & Query<"importBookingFile">): Promise<ImportedFile>;
     /** Read a booking: `GET /v1/bookings/{booking_id}` */
     booking(booking_id: string, o?: CallOptions & Query<"booking">): Promise<Booking>;
     /** Update order details: `PATCH /v1/bookings/{booking_id}` */
     correctOrder(booking_id: string, body: OrderChange, o?: WriteOptions): Promise<Booking>;
     /** Cancel a booking: `DELETE /v1/bookings/{booking_id}` */
     cancelAll(booking_id: string, o?: WriteOptions & Query<"cancelAll">): Promise<Booking>;
+    /** Reissue tickets: `POST /v1/bookings/{booking_id}/reissue` */
+    reissueTickets(booking_id: string, body: ReissueRequest, o?: WriteOptions & Query<"reissueTickets">): Promise<Booking>;
     /** Cancel some seats: `POST /v1/bookings/{booking_id}/cancel` */
     cancel(booking_id: string, body: CancelRequest, o?: WriteOptions & Query<"cancel">): Promise<Booking>;
+    /** Record a payout: `POST /v1/bookings/{booking_id}/payout` */
+    payOut(booking_id: string, body: PayoutRequest, o?: WriteOptions): Promise<Booking>;
+    /** Record a chargeback: `POST /v1/bookings/{booking_id}/disputes` */
+    recordDispute(booking_id: string, body: DisputeRequest, o?: WriteOptions): Promise<Booking>;
+    /** List chargebacks: `GET /v1/disputes` */
+    listDisputes(o?: CallOptions & Query<"listDisputes">): Promise<DisputePage>;
     /** Move a booking to other seats: `POST /v1/bookings/{booking_id}/move` */
     moveBooking(booking_id: string, body: MoveRequest, o?: WriteOptions & Query<"moveBooking">): Promise<Booking>;
     /** Get the tickets of a booking: `GET /v1/bookings/{booking_id}/tickets` */
@@ -181,6 +191,8 @@ export class Backend extends Connection {
     waitlistEntry(entry_id: string, o?: CallOptions & Query<"waitlistEntry">): Promise<WaitlistEntry>;
     /** Leave the waiting list: `DELETE /v1/waitlist/{entry_id}` */
     leaveWaitlist(entry_id: string, o?: WriteOptions & Query<"leaveWaitlist">): Promise<void>;
+    /** Set ticket types and a voucher: `PUT /v1/waitlist/{entry_id}/tickets` */
+    changeWaitlistEntry(entry_id: string, body: OfferTickets, o?: WriteOptions): Promise<WaitlistEntry>;
     /** Offer tickets for resale: `POST /v1/bookings/{booking_id}/resale` */
     giveBack(booking_id: string, body: CancelRequest, o?: WriteOptions & Query<"giveBack">): Promise<Resale>;
     /** Read the resale status: `GET /v1/bookings/{booking_id}/resale` */
@@ -255,6 +267,7 @@ export type Answer = Api["Answer"];
 export type Area = Api["Area"];
 export type AreaMove = Api["AreaMove"];
 export type AreaRequest = Api["AreaRequest"];
+export type AreaTickets = Api["AreaTickets"];
 export type AuditPage = Api["AuditPage"];
 export type Batch = Api["Batch"];
 export type BatchAnswer = Api["BatchAnswer"];
@@ -290,6 +303,9 @@ export type DeadLetterChoice = Api["DeadLetterChoice"];
 export type DeadLetterPage = Api["DeadLetterPage"];
 export type DeletedEvent = Api["DeletedEvent"];
 export type DeletionItem = Api["DeletionItem"];
+export type Dispute = Api["Dispute"];
+export type DisputePage = Api["DisputePage"];
+export type DisputeRequest = Api["DisputeRequest"];
 export type Draw = Api["Draw"];
 export type Event = Api["Event"];
 export type EventChange = Api["EventChange"];
@@ -302,6 +318,7 @@ export type FeedItem = Api["FeedItem"];
 export type FeedPage = Api["FeedPage"];
 export type Fence = Api["Fence"];
 export type FencingTokens = Api["FencingTokens"];
+export type FileColumn = Api["FileColumn"];
 export type Guest = Api["Guest"];
 export type HeatReport = Api["HeatReport"];
 export type Hold = Api["Hold"];
@@ -311,7 +328,10 @@ export type HoldPayment = Api["HoldPayment"];
 export type HoldRequest = Api["HoldRequest"];
 export type ImportItem = Api["ImportItem"];
 export type ImportRequest = Api["ImportRequest"];
+export type ImportTicket = Api["ImportTicket"];
 export type Imported = Api["Imported"];
+export type ImportedFile = Api["ImportedFile"];
+export type ImportedFileItem = Api["ImportedFileItem"];
 export type ImportedItem = Api["ImportedItem"];
 export type Invitation = Api["Invitation"];
 export type InvitationPage = Api["InvitationPage"];
@@ -320,6 +340,8 @@ export type ItemRequest = Api["ItemRequest"];
 export type JoinRequest = Api["JoinRequest"];
 export type Key = Api["Key"];
 export type KeyRequest = Api["KeyRequest"];
+export type Ledger = Api["Ledger"];
+export type LedgerEntry = Api["LedgerEntry"];
 export type Limits = Api["Limits"];
 export type Metadata = Api["Metadata"];
 export type Money = Api["Money"];
@@ -331,8 +353,10 @@ export type NewVouchers = Api["NewVouchers"];
 export type NewsItem = Api["NewsItem"];
 export type NextStep = Api["NextStep"];
 export type OfferItem = Api["OfferItem"];
+export type OfferTickets = Api["OfferTickets"];
 export type OrderChange = Api["OrderChange"];
 export type PaymentRequest = Api["PaymentRequest"];
+export type PayoutRequest = Api["PayoutRequest"];
 export type Place = Api["Place"];
 export type Point = Api["Point"];
 export type Price = Api["Price"];
@@ -340,6 +364,7 @@ export type Prices = Api["Prices"];
 export type Problem = Api["Problem"];
 export type QuotaChange = Api["QuotaChange"];
 export type QuotaUse = Api["QuotaUse"];
+export type ReissueRequest = Api["ReissueRequest"];
 export type Resale = Api["Resale"];
 export type ResaleItem = Api["ResaleItem"];
 export type ReservedType = Api["ReservedType"];

@@ -335,6 +335,8 @@ export type TextKey =
   | 'error.event_cancelled'
   | 'error.unknown_voucher'
   | 'error.voucher_used_up'
+  | 'error.voucher_expired'
+  | 'error.voucher_too_small'
   | 'error.tickets_missing'
   | 'error.no_seating_plan'
   | 'error.not_on_sale'

@@ -146,7 +146,7 @@ export interface components {
 			outcome?: "not_applied" | "unknown" | "applied";
 			/** The invalid field, parameter or header. */
 			field?: string;
-			/** The maximum body size in bytes, the maximum number of seats and places per holder, or the limit of a quota. */
+			/** The maximum body size in bytes, the maximum number of seats and places per holder or with a voucher, or the limit of a quota. */
 			limit?: number;
 			/** The conflicting event. */
 			event_id?: components["schemas"]["EventID"];
@@ -228,6 +228,18 @@ export interface components {
 				where: string;
 				problem: string;
 			}[];
+			/** For a spreadsheet: what must be settled before it can be imported, at most 100. */
+			questions?: {
+				/** A line, or a sheet and a row. */
+				where: string;
+				problem: string;
+				/** The parameter that answers it, such as `column` or `status`. Absent if the file must be changed. */
+				option?: string;
+				/** The header or value that this parameter must map. */
+				key?: string;
+			}[];
+			/** With `questions` about a file of bookings: how its columns were read. */
+			columns?: components["schemas"]["FileColumn"][];
 			/** The total number of errors, if `problems` is truncated. */
 			problems_total?: number;
 			/** Identifies an `internal` error in the server's log. */
@@ -461,7 +473,7 @@ export interface components {
 			/** The start time, such as `19:30`. It is part of the id, so a venue can have several events per day. Omit it for a hotel night. */
 			show_time?: string;
 			/**
-			 * The time zone of `event_date` and `show_time`, such as `Europe/Berlin`. A time skipped by daylight saving is rejected.
+			 * The time zone of `event_date` and `show_time`, such as `Europe/Berlin`. See when clocks change.
 			 * @default UTC
 			 */
 			timezone?: string;
@@ -522,6 +534,10 @@ export interface components {
 			 * @default false
 			 */
 			keep_after_decline?: boolean;
+			/**
+			 * Cancels a booking as soon as a chargeback of it is `open`, or only once it is `lost`, unless the event has begun. By default, its tickets stay valid.
+			 */
+			cancel_on_dispute?: "open" | "lost";
 			/**
 			 * The default `mode` for reservations.
 			 * @default direct
@@ -591,6 +607,7 @@ export interface components {
 				} | null;
 			} | null;
 			keep_after_decline?: boolean | null;
+			cancel_on_dispute?: ("open" | "lost") | null;
 			orphans?: ("allow" | "avoid" | "forbid") | null;
 			limits?: {
 				per_holder?: number | null;
@@ -640,6 +657,12 @@ export interface components {
 			percent?: number;
 			/** How many holds and bookings may use the voucher at once. A use is freed when its hold or booking ends. Unlimited by default. */
 			uses?: number;
+			/** When new holds stop getting the voucher: `2030-05-01` (through that day) or `2030-05-01 18:00`, both in the event's time zone, or RFC 3339. A hold that was made in time keeps its discount, whenever it is paid. */
+			valid_until?: string;
+			/** How many tickets may have the voucher at once. A ticket is freed when its hold ends, or when it is cancelled or resold. A voucher discounts all tickets of a hold, so a claim for more than are left gets 409 `voucher_too_small`. Unlimited by default. */
+			tickets?: number;
+			/** How many tickets one hold with the voucher may have. Unlimited by default. */
+			tickets_per_use?: number;
 		};
 		/** A voucher with its code. */
 		CodedVoucher: {
@@ -649,6 +672,10 @@ export interface components {
 			percent?: number;
 			/** 1 for a single-use voucher. Unlimited by default. */
 			uses?: number;
+			/** As in a voucher, like the next two. */
+			valid_until?: string;
+			tickets?: number;
+			tickets_per_use?: number;
 		};
 		/** Requires either `items`, or `count` with the fields of a voucher. */
 		NewVouchers: {
@@ -658,6 +685,10 @@ export interface components {
 			amount?: components["schemas"]["Money"];
 			percent?: number;
 			uses?: number;
+			/** As in a voucher, like the next two. */
+			valid_until?: string;
+			tickets?: number;
+			tickets_per_use?: number;
 		};
 		ReservedType: {
 			/** The channels whose buyers may have the type, for any seat that they can claim. By default, only staff may. */
@@ -748,7 +779,7 @@ export interface components {
 			event_date: string;
 			show_time?: string;
 			timezone: string;
-			/** Midnight in `timezone` if the event has no `show_time`. */
+			/** The beginning of `event_date` in `timezone` if the event has no `show_time`. */
 			starts_at: string;
 			chart_id: string;
 			/** Identifies the event's chart, for `GET /v1/charts/{chart_id}?sha256=`. */
@@ -785,6 +816,7 @@ export interface components {
 				[key: string]: components["schemas"]["ReservedType"];
 			};
 			keep_after_decline?: boolean;
+			cancel_on_dispute?: "open" | "lost";
 			strategy: "direct" | "skip_locked" | "optimistic" | "lease" | "queue" | "auto";
 			orphans?: "allow" | "avoid" | "forbid";
 			limits?: components["schemas"]["Limits"];
@@ -837,7 +869,7 @@ export interface components {
 					booked: number;
 				};
 			};
-			/** Likely configuration errors. Only in responses to creating the event or changing its prices, vouchers or chart. */
+			/** Likely configuration errors. Only in responses to creating the event or changing its dates, prices, vouchers or chart. */
 			warnings?: components["schemas"]["Warning"][];
 		};
 		EventPage: {
@@ -1113,6 +1145,8 @@ export interface components {
 			/** The cost of booking the hold, across all its events. Absent if none of them has prices. */
 			amount?: components["schemas"]["Money"];
 			price?: components["schemas"]["Price"];
+			/** One for each event that a long hold outlasts. */
+			warnings?: components["schemas"]["Warning"][];
 			/** The event's version after this change. */
 			version: number;
 			/**
@@ -1174,13 +1208,15 @@ export interface components {
 			fencing_token?: number;
 			fencing_tokens?: components["schemas"]["FencingTokens"];
 			payment: components["schemas"]["PaymentRequest"];
+			/** Who sells, for the ledger, such as a till. Only staff may state it. Defaults to the name of your key. */
+			seller?: string;
 			/** Your shop's order number. It does not have to be unique. */
 			order_reference?: string;
 			names?: components["schemas"]["SeatNames"];
 			email?: string;
 			metadata?: components["schemas"]["Metadata"];
 		};
-		/** Attendee names, keyed by `seat_id`. Up to 128 bytes each. */
+		/** Attendee names of up to 128 bytes, keyed by `seat_id`. For a standing place, send its number within the area, as in `pit#2`, or later its `ticket_id`. Responses use the `ticket_id`. */
 		SeatNames: {
 			[key: string]: string;
 		};
@@ -1224,6 +1260,51 @@ export interface components {
 			names?: components["schemas"]["SeatNames"];
 			email?: string;
 			metadata?: components["schemas"]["Metadata"];
+			/** Details of some or all tickets. Those without an `amount` share what the others leave of the item's. If all have one, the rest is a booking fee. */
+			tickets?: components["schemas"]["ImportTicket"][];
+		};
+		/** Requires `seat_id` or `area_id`. */
+		ImportTicket: {
+			/** One of the item's `seat_ids`. */
+			seat_id?: string;
+			/** Each ticket with an area is the next place in that area. */
+			area_id?: string;
+			/** Need not be one of the event's ticket types. */
+			ticket_type?: string;
+			/** The attendee's name. */
+			name?: string;
+			/** What was paid for the ticket, with its fees. */
+			amount?: components["schemas"]["Money"];
+		};
+		FileColumn: {
+			header: string;
+			/** One of the fields, `metadata` or `ignore`. */
+			field: string;
+		};
+		ImportedFile: {
+			columns: components["schemas"]["FileColumn"][];
+			/** What was left out, such as cancelled lines and totals. */
+			warnings: components["schemas"]["Warning"][];
+			/** Lines that could not be read. Their orders are not in `items`. */
+			problems: components["schemas"]["Warning"][];
+			items: components["schemas"]["ImportedFileItem"][];
+		};
+		ImportedFileItem: {
+			/** The booking's first line. */
+			where: string;
+			event_id: string;
+			seat_ids?: string[];
+			areas?: components["schemas"]["AreaRequest"][];
+			amount?: components["schemas"]["Money"];
+			order_reference: string;
+			/** `imported`, `exists`, `valid` or `failed`, as in Import bookings. */
+			status: string;
+			booking_id?: string;
+			/** Why it failed. */
+			error?: {
+				code: string;
+				detail: string;
+			};
 		};
 		Imported: {
 			items: components["schemas"]["ImportedItem"][];
@@ -1249,14 +1330,14 @@ export interface components {
 			/** The payment method. */
 			method: string;
 			/**
-			 * For `sandbox`: the failure to simulate. `decline` declines the payment. `timeout` never responds. `late` charges immediately but responds after the delay. `twice` is charged twice under one key. `pending` waits for the delay, as if for the buyer. `capture_fail` authorizes but fails to capture.
+			 * For `sandbox`: the failure to simulate. `decline` declines the payment. `dispute` succeeds, and is then disputed. `timeout` never responds. `late` charges immediately but responds after the delay. `twice` is charged twice under one key. `pending` waits for the delay, as if for the buyer. `capture_fail` authorizes but fails to capture.
 			 */
-			outcome?: "decline" | "timeout" | "late" | "twice" | "pending" | "capture_fail";
+			outcome?: "decline" | "timeout" | "late" | "twice" | "pending" | "capture_fail" | "dispute";
 			/** For `sandbox`: the delay. Defaults to 12,000 for `late`, 3,000 for `pending`, and 0 otherwise. */
 			delay_ms?: number;
-			/** Required for `external`: the shop's own payment id, in printable ASCII. */
+			/** Required for `external`, optional for `cash` and `card`: the shop's own payment id, in printable ASCII. */
 			reference?: string;
-			/** For `external`: the amount collected. If given, it must equal the total price of the seats across all events. */
+			/** For `external`, `cash` and `card`: the amount collected. If given, it must equal the total price of the seats across all events. */
 			amount?: components["schemas"]["Money"];
 			/** For `stripe`: the `pm_…` id from Stripe.js. Either this or `confirmation_token` is required. */
 			payment_method?: string;
@@ -1311,13 +1392,17 @@ export interface components {
 			/** As in the request. */
 			payment_method?: string;
 			/**
-			 * The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund.
+			 * The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund. `disputed` means that a chargeback is open, and `charged_back` that one was lost.
 			 */
-			payment_status?: "authorized" | "captured" | "refunding" | "refunded" | "uncollected" | "elsewhere";
+			payment_status?: "authorized" | "captured" | "refunding" | "refunded" | "uncollected" | "elsewhere" | "disputed" | "charged_back";
 			/** The total paid, including payments for moves and for seats that were later cancelled. Absent if no seat has a price. */
 			amount?: components["schemas"]["Money"];
-			/** The amount refunded. Absent if nothing has been refunded. */
+			/** What providers have refunded. If you collected the sale's payment yourself, it is the total of your own refunds instead, paid out or not. Absent if it is 0. */
 			refunded?: components["schemas"]["Money"];
+			/** Who sold the booking. */
+			seller?: string;
+			/** Absent if no seat has a price, and in the response to a sale. */
+			ledger?: components["schemas"]["Ledger"];
 			/** The in-progress payment for the price difference. Only in the 202 response to a move. */
 			payment?: components["schemas"]["HoldPayment"];
 			/** One ticket per remaining seat and place. Absent once the booking is fully cancelled. */
@@ -1330,8 +1415,12 @@ export interface components {
 			version?: number;
 			/** The booking was imported from another system. */
 			imported?: boolean;
-			/** For a cancelled imported booking: the amount to refund through the original system. Usher cannot refund it. */
+			/** What is owed to the buyer and is not in `refunded`, such as the refunds of an imported booking. Absent if it is 0. */
 			to_return?: components["schemas"]["Money"];
+			/** The chargebacks of the booking's payments, if any. */
+			disputes?: components["schemas"]["Dispute"][];
+			/** In the response to a cancellation or a move: the rules that it has overridden. */
+			warnings?: components["schemas"]["Warning"][];
 			/** Your shop's order number. */
 			order_reference?: string;
 			names?: components["schemas"]["SeatNames"];
@@ -1356,10 +1445,61 @@ export interface components {
 			ticket_type?: string;
 			/** The attendee's name, from the booking's `names`. */
 			name?: string;
-			/** The amount paid for the ticket, including its fees and minus its share of any discount. This amount is refunded if the ticket is returned. Absent if the event has no prices or the booking was imported. */
+			/** The amount paid for the ticket, including its fees and minus its share of any discount. This amount is refunded if the ticket is returned. Absent if the event has no prices or the booking was imported without an amount. */
 			price?: components["schemas"]["Money"];
 			/** When the ticket was checked in. */
 			checked_in_at?: string;
+		};
+		/** The ledger of a booking. Amounts are in minor units of `currency`. */
+		Ledger: {
+			currency: string;
+			paid: number;
+			/** Includes refunds that are `pending` or `owed`. */
+			refunded: number;
+			/** What the buyer's bank has taken back. */
+			charged_back: number;
+			/** `paid` minus `refunded` and `charged_back`. */
+			net: number;
+			/** The part of `refunded` that you or an earlier system have yet to pay out. */
+			owed: number;
+			/** The part of `net` that was paid for cancelled tickets. */
+			kept: number;
+			/** The part of `net` that is refunded once listed tickets are resold. Absent if it is 0. */
+			for_resale?: number;
+			/** Oldest first. */
+			entries: components["schemas"]["LedgerEntry"][];
+		};
+		LedgerEntry: {
+			/**
+			 * `kept` moves no money.
+			 */
+			type: "payment" | "refund" | "kept" | "chargeback" | "chargeback_reversal";
+			reason?: "sale" | "move" | "cancellation" | "resale";
+			/**
+			 * `pending` waits for the provider, and `owed` for your payout. `cancelled` has moved no money, like a payment that was never captured, and is not in the totals.
+			 */
+			state: "pending" | "owed" | "succeeded" | "cancelled";
+			amount: number;
+			/** When the payment was made, or the refund became due. */
+			at?: string;
+			event_id: components["schemas"]["EventID"];
+			/** The payment method, or `imported`. */
+			method: string;
+			payment_id?: string;
+			seller?: string;
+			/** For the payment of the sale: the voucher that was used. */
+			voucher?: string;
+			/** When a payout was recorded, or an operator resolved the refund manually. */
+			paid_out_at?: string;
+			paid_out_by?: string;
+		};
+		PayoutRequest: {
+			/** The amount that you pay. If given, it must be all that is owed. */
+			amount?: components["schemas"]["Money"];
+			/** Only the refunds of payments by this method, such as `cash` or `imported`. */
+			method?: string;
+			/** Who pays. Defaults to the name of your key. */
+			by?: string;
 		};
 		BookingPage: {
 			items: components["schemas"]["Booking"][];
@@ -1367,25 +1507,101 @@ export interface components {
 			next?: string;
 		};
 		MoveRequest: {
-			/** Maps each old seat to its replacement. Either side can be an area, meaning one place in that area. */
+			/** Maps each old seat, or a `ticket_id`, to the new seat. Either side can be an area, meaning one place in that area. */
 			seats?: {
 				[key: string]: string;
 			};
+			/** Maps an old seat or a `ticket_id` to the ticket's new type. An empty string removes the type. */
+			ticket_types?: {
+				[key: string]: string;
+			};
+			/**
+			 * Allows splitting a table that is sold whole.
+			 * @default false
+			 */
+			override?: boolean;
 			/** Moves any number of places from one area to another. */
 			areas?: components["schemas"]["AreaMove"][];
 			/** Pays the price difference. Ignored if nothing is due. */
 			payment?: components["schemas"]["PaymentRequest"];
+			/** Who takes that payment, for the ledger. Defaults to the name of your key. */
+			seller?: string;
 		};
 		AreaMove: {
 			area_id: string;
 			to_area_id: string;
 			quantity: number;
 		};
+		DisputeRequest: {
+			/** The dispute's id at the payment provider. */
+			dispute_id: string;
+			status: "open" | "won" | "lost";
+			/** The disputed amount. Defaults to the recorded one, or else to the whole payment. */
+			amount?: components["schemas"]["Money"];
+			/** The disputed payment, if it is that of a move. */
+			payment_id?: string;
+			/** Why the buyer disputes the payment. */
+			reason?: string;
+		};
+		/** A chargeback. */
+		Dispute: {
+			dispute_id: string;
+			event_id: components["schemas"]["EventID"];
+			/** Absent if the payment has bought nothing. */
+			booking_id?: string;
+			payment_method?: string;
+			payment_id?: string;
+			/**
+			 * The organizer has `won` the money back, or has `lost` it.
+			 */
+			status: "open" | "won" | "lost";
+			amount: components["schemas"]["Money"];
+			/** The part of `amount` that has replaced refunds. Absent if none has. */
+			covered?: components["schemas"]["Money"];
+			reason?: string;
+			/** The provider's deadline for evidence. */
+			respond_by?: string;
+			/** When Usher learned of the dispute. */
+			opened_at: string;
+			closed_at?: string;
+		};
+		DisputePage: {
+			items: components["schemas"]["Dispute"][];
+			/** Pass it as `after` for the next page. Absent on the last page. */
+			next?: string;
+		};
+		ReissueRequest: {
+			/** Defaults to all tickets of the booking. */
+			ticket_ids?: string[];
+		};
+		/** Some of a booking's tickets for a standing area. */
+		AreaTickets: {
+			area_id: string;
+			quantity: number;
+			/** How many of them have each type. The rest are then tickets without a type. */
+			ticket_types?: {
+				[key: string]: number;
+			};
+		};
 		CancelRequest: {
 			/** The seats to select. They must belong to this booking. */
 			seat_ids?: string[];
 			/** The number of places per area. */
-			areas?: components["schemas"]["AreaRequest"][];
+			areas?: components["schemas"]["AreaTickets"][];
+			/** More tickets to select. */
+			ticket_ids?: string[];
+			/**
+			 * For staff: allows a change that breaks a rule.
+			 * @default false
+			 */
+			override?: boolean;
+			/** For a cancellation: how much of the refund to keep, such as a cancellation fee. */
+			keep?: components["schemas"]["Money"];
+			/**
+			 * For a cancellation: `false` keeps all of the refund.
+			 * @default true
+			 */
+			refund?: boolean;
 			/** An alternative to the query parameter. */
 			holder_id?: string;
 		};
@@ -1469,7 +1685,7 @@ export interface components {
 			door?: string;
 			/** The event that this door admits to. Tickets for other events are rejected. By default, any event is accepted. */
 			event_id?: string;
-			/** The time of an earlier offline scan, at most 7 days ago. */
+			/** The time of an earlier offline scan, at most 7 days ago. If the ticket has got a new ID since the door's list was made, the scan counts for that one, unless the ticket was reissued before the scan. */
 			scanned_at?: string;
 		};
 		/** The check-in of a ticket. */
@@ -1494,6 +1710,8 @@ export interface components {
 			checked_in_at: string;
 			/** Absent unless the check-in was undone. */
 			undone_at?: string;
+			/** What staff should correct, if the ticket was typed with the wrong keyboard layout or Caps Lock. Only in the response to the check-in. */
+			scanner_fault?: string;
 		};
 		WaitStatus: "waiting" | "offered" | "booked" | "lapsed" | "left";
 		WaitRequest: {
@@ -1514,6 +1732,18 @@ export interface components {
 			companion?: number;
 			/** The buyer's invitation code. Required only if the event's waiting room is `invited_only`, and the holder has not used an invitation yet. */
 			invitation?: string;
+			/** How many of the party are of each ticket type. */
+			ticket_types?: components["schemas"]["TicketCounts"];
+			/** The code of a voucher for the offer. */
+			voucher?: string;
+		};
+		OfferTickets: {
+			/** Change the entry only if it is this holder's. */
+			holder_id?: string;
+			/** How many of the party are of each ticket type. */
+			ticket_types?: components["schemas"]["TicketCounts"];
+			/** The code of a voucher for the offer. */
+			voucher?: string;
 		};
 		WaitlistEntry: {
 			entry_id: string;
@@ -1533,6 +1763,14 @@ export interface components {
 			hold_id?: string;
 			offer_expires_at?: string;
 			booking_id?: string;
+			/** Absent if the party has asked for no ticket types and no voucher. */
+			pricing?: {
+				ticket_types?: components["schemas"]["TicketCounts"];
+				/**
+				 * `pending` until the offer is made. The code is not shown.
+				 */
+				voucher?: "pending" | "applied" | "rejected";
+			};
 		};
 		WaitlistPage: {
 			items: components["schemas"]["WaitlistEntry"][];
@@ -1542,6 +1780,8 @@ export interface components {
 		Resale: {
 			booking_id: string;
 			items: components["schemas"]["ResaleItem"][];
+			/** The rules that a request with `override` has overridden. */
+			warnings?: components["schemas"]["Warning"][];
 		};
 		ResaleItem: {
 			seat_id?: string;
@@ -1555,6 +1795,9 @@ export interface components {
 			given_at: string;
 			/** When the ticket was sold or withdrawn. */
 			ended_at?: string;
+			/** The ID that the ticket had. Absent if it was listed before cluster version 11. */
+			ticket_id?: string;
+			ticket_type?: string;
 		};
 		JoinRequest: {
 			/** The shop's id for the buyer. Optional only if a token or header identifies the holder. Seats must be held under the same id. */
@@ -1755,6 +1998,8 @@ export interface components {
 			changed: number;
 			/** The invitations with generated codes, in request order. */
 			made: components["schemas"]["Invitation"][];
+			/** What was left out of a spreadsheet. Absent if nothing was. */
+			warnings?: components["schemas"]["Warning"][];
 		};
 		Invitation: {
 			code: string;
@@ -1797,7 +2042,7 @@ export interface components {
 			/**
 			 * The type of the latest change.
 			 */
-			type: "booking.created" | "booking.captured" | "booking.seats_cancelled" | "booking.moved" | "booking.cancelled" | "booking.refunded" | "booking.uncollected" | "booking.checked_in" | "booking.changed" | "booking.imported" | "booking.resale";
+			type: "booking.created" | "booking.captured" | "booking.seats_cancelled" | "booking.moved" | "booking.cancelled" | "booking.refunded" | "booking.uncollected" | "booking.disputed" | "booking.checked_in" | "booking.changed" | "booking.imported" | "booking.resale";
 			/** When it changed. */
 			timestamp: string;
 			/** The current state of the booking. A multi-event booking is a single feed item, with its parts in `items`. */
@@ -1835,7 +2080,7 @@ export interface components {
 			/**
 			 * The type of the latest change.
 			 */
-			type: "booking.created" | "booking.captured" | "booking.seats_cancelled" | "booking.moved" | "booking.cancelled" | "booking.refunded" | "booking.uncollected" | "booking.checked_in" | "booking.changed" | "booking.imported" | "booking.resale" | "event.changed" | "event.cancelled" | "event.ended" | "event.deleted" | "waitlist.offered";
+			type: "booking.created" | "booking.captured" | "booking.seats_cancelled" | "booking.moved" | "booking.cancelled" | "booking.refunded" | "booking.uncollected" | "booking.disputed" | "booking.checked_in" | "booking.changed" | "booking.imported" | "booking.resale" | "event.changed" | "event.cancelled" | "event.ended" | "event.deleted" | "waitlist.offered";
 			/** When it changed. */
 			timestamp: string;
 			/** The current state of the booking or, for a notification, of the event or waiting list entry. */
@@ -1992,7 +2237,7 @@ export interface components {
 				made?: string;
 				/** The holder that the request named. */
 				holder_id?: string;
-				/** Why a routine action needed an operator: `external_payment`, `long_hold`, `staff_ticket` or `check_in`. */
+				/** Why a routine action needed an operator: `external_payment`, `long_hold`, `staff_ticket`, `override` or `check_in`. */
 				privilege?: string;
 			}[];
 			/** The cursor for the next page. Absent on the last page. */
@@ -2374,6 +2619,12 @@ export interface components {
 	parameters: {
 		/** Makes the request safe to retry. */
 		IdempotencyKey: string;
+		/** Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column. */
+		Column: string[];
+		/** The sheet of a workbook to read. */
+		Sheet: string;
+		/** What comes first in a date such as `03/04/2029`: `day` or `month`. By default, the other dates of the file decide. */
+		DateOrder: string;
 		/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
 		Holder: string;
 		/** The consistency level of the read. */
@@ -2387,6 +2638,8 @@ export interface components {
 		/** The token from the waiting room, if the event has one. */
 		AdmissionToken: string;
 		BookingID: string;
+		/** Starts CSV with a byte order mark, which Excel needs to read it as UTF-8. */
+		BOM: boolean;
 		/** Restricts the request to this holder's bookings. See booking ownership. */
 		OfHolder: string;
 		CheckinID: string;
@@ -2461,6 +2714,10 @@ export interface operations {
 				format?: "usher" | "csv" | "tsv" | "xlsx" | "ods" | "pretix" | "seatsio";
 				/** Validates the chart without storing it. This works on any node, even without a quorum. */
 				dry_run?: boolean;
+				/** Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column. */
+				column?: components["parameters"]["Column"];
+				/** The sheet of a workbook to read. */
+				sheet?: components["parameters"]["Sheet"];
 			};
 			header?: {
 				/** Makes the request safe to retry. */
@@ -2517,7 +2774,7 @@ export interface operations {
 				/** The latest `event_date` to include. */
 				to?: string;
 				status?: "open" | "cancelled" | "ended";
-				/** A case-insensitive substring of the name or id. */
+				/** A case-insensitive substring of the name or id. Accents in the name do not matter. */
 				q?: string;
 				/** The page size. */
 				limit?: number;
@@ -2695,6 +2952,18 @@ export interface operations {
 				currency?: string;
 				/** The `uses` for rows that have none. */
 				uses?: number;
+				/** The `valid_until` for rows that have none. */
+				valid_until?: string;
+				/** The `tickets` for rows that have none. */
+				tickets?: number;
+				/** The `tickets_per_use` for rows that have none. */
+				tickets_per_use?: number;
+				/** What comes first in a date such as `03/04/2029`: `day` or `month`. By default, the other dates of the file decide. */
+				dates?: components["parameters"]["DateOrder"];
+				/** Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column. */
+				column?: components["parameters"]["Column"];
+				/** The sheet of a workbook to read. */
+				sheet?: components["parameters"]["Sheet"];
 			};
 			header?: {
 				/** Makes the request safe to retry. */
@@ -2727,7 +2996,12 @@ export interface operations {
 	};
 	withdrawVouchers: {
 		parameters: {
-			query?: never;
+			query?: {
+				/** Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column. */
+				column?: components["parameters"]["Column"];
+				/** The sheet of a workbook to read. */
+				sheet?: components["parameters"]["Sheet"];
+			};
 			header?: {
 				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
@@ -2869,17 +3143,23 @@ export interface operations {
 				holder_id?: components["parameters"]["OfHolder"];
 				order_reference?: string;
 				email?: string;
-				/** One or more words from one of the `names`, in any order. */
+				/** One or more words from one of the `names`, in any order and any spelling. */
 				name?: string;
 				/** A key and a value, separated by a colon. */
 				metadata?: string;
 				status?: "booked" | "cancelled";
+				/** Only bookings with refunds that have yet to be paid out. */
+				owed?: boolean;
 				/** The page size for JSON. */
 				limit?: number;
 				/** The `next` cursor from the previous page. */
 				after?: string;
 				/** An alternative to the `Accept` header. */
-				format?: "json" | "ndjson" | "csv";
+				format?: "json" | "ndjson" | "csv" | "xlsx";
+				/** Starts CSV with a byte order mark, which Excel needs to read it as UTF-8. */
+				bom?: components["parameters"]["BOM"];
+				/** For CSV and XLSX: a row for each entry of the ledgers, in place of one for each ticket. */
+				ledger?: boolean;
 				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
@@ -2909,6 +3189,42 @@ export interface operations {
 	importBookings: {
 		parameters: {
 			query?: never;
+			header?: {
+				/** Makes the request safe to retry. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path?: never;
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	importBookingFile: {
+		parameters: {
+			query?: {
+				/** The event for lines that do not name one by its id. */
+				event_id?: string;
+				/** Validates the bookings without importing them. */
+				dry_run?: boolean;
+				/** The currency for amounts without one. */
+				currency?: string;
+				/** The time zone for times without one. By default, the one that the file names, or else the event's. */
+				timezone?: string;
+				/** What comes first in a date such as `03/04/2029`: `day` or `month`. By default, the other dates of the file decide. */
+				dates?: components["parameters"]["DateOrder"];
+				/** Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column. */
+				column?: components["parameters"]["Column"];
+				/** The sheet of a workbook to read. */
+				sheet?: components["parameters"]["Sheet"];
+				/** Says whether lines with a status are valid: `STATUS=import` or `STATUS=skip`. */
+				status?: string[];
+				/** Says what lines without a seat sell: `NAME=AREA`, `NAME=extra` or `NAME=skip`. */
+				product?: string[];
+				/** Says which event a name or date stands for: `NAME=EVENT_ID` or `NAME=skip`. */
+				performance?: string[];
+				/** The standing area for lines that have no seat and name no area. */
+				area?: string;
+			};
 			header?: {
 				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
@@ -2974,6 +3290,26 @@ export interface operations {
 		requestBody?: never;
 		responses: never;
 	};
+	reissueTickets: {
+		parameters: {
+			query?: {
+				/** Restricts the request to this holder's bookings. See booking ownership. */
+				holder_id?: components["parameters"]["OfHolder"];
+			};
+			header?: {
+				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+				"Usher-Holder"?: components["parameters"]["Holder"];
+				/** Makes the request safe to retry. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path: {
+				booking_id: components["parameters"]["BookingID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
 	cancel: {
 		parameters: {
 			query?: {
@@ -2989,6 +3325,57 @@ export interface operations {
 			path: {
 				booking_id: components["parameters"]["BookingID"];
 			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	payOut: {
+		parameters: {
+			query?: never;
+			header?: {
+				/** Makes the request safe to retry. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path: {
+				booking_id: components["parameters"]["BookingID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	recordDispute: {
+		parameters: {
+			query?: never;
+			header?: {
+				/** Makes the request safe to retry. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path: {
+				booking_id: components["parameters"]["BookingID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	listDisputes: {
+		parameters: {
+			query?: {
+				/** Only this event. A multi-event booking counts for its first event. */
+				event_id?: string;
+				/** Only disputes with this status. */
+				status?: "open" | "won" | "lost";
+				/** The `next` cursor from the previous page. */
+				after?: string;
+				/** The page size. */
+				limit?: number;
+				/** The consistency level of the read. */
+				consistency?: components["parameters"]["Consistency"];
+			};
+			header?: never;
+			path?: never;
 			cookie?: never;
 		};
 		requestBody?: never;
@@ -3067,14 +3454,16 @@ export interface operations {
 	guests: {
 		parameters: {
 			query?: {
-				/** A comma-separated list of sections and areas to include, such as those served by one door. */
+				/** A comma-separated list of sections and areas to include, such as those served by one door. A name may contain commas itself. */
 				sections?: string;
 				/** The page size for JSON. */
 				limit?: number;
 				/** The `next` cursor from the previous page. */
 				after?: string;
 				/** An alternative to the `Accept` header. */
-				format?: "json" | "ndjson" | "csv" | "html";
+				format?: "json" | "ndjson" | "csv" | "html" | "xlsx";
+				/** Starts CSV with a byte order mark, which Excel needs to read it as UTF-8. */
+				bom?: components["parameters"]["BOM"];
 				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
@@ -3222,6 +3611,23 @@ export interface operations {
 		requestBody?: never;
 		responses: never;
 	};
+	changeWaitlistEntry: {
+		parameters: {
+			query?: never;
+			header?: {
+				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+				"Usher-Holder"?: components["parameters"]["Holder"];
+				/** Makes the request safe to retry. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path: {
+				entry_id: components["parameters"]["EntryID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
 	resale: {
 		parameters: {
 			query?: {
@@ -3269,6 +3675,10 @@ export interface operations {
 				seat_id?: string;
 				/** Withdraw only one place in this area. */
 				area_id?: string;
+				/** Withdraw only the ticket that had this ID. */
+				ticket_id?: string;
+				/** For staff: allows a withdrawal that breaks a rule of the event. */
+				override?: boolean;
 				/** Restricts the request to this holder's bookings. See booking ownership. */
 				holder_id?: components["parameters"]["OfHolder"];
 			};
@@ -3408,6 +3818,10 @@ export interface operations {
 			query?: {
 				/** The default `seats` for invitations that do not specify it. */
 				seats?: number;
+				/** Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column. */
+				column?: components["parameters"]["Column"];
+				/** The sheet of a workbook to read. */
+				sheet?: components["parameters"]["Sheet"];
 			};
 			header?: {
 				/** Makes the request safe to retry. */
@@ -5127,6 +5541,15 @@ export declare class Usher {
 	waitlistEntry(entryId: string, o?: ReadOptions & {
 		holderId?: string;
 	}): Promise<WaitlistEntry>;
+	/**
+	 * Replaces the ticket types and the voucher of a party. If it has an offer, pay for the `hold_id` of the result, which is new.
+	 *
+	 * @param {string} entryId
+	 * @param {Api['OfferTickets']} tickets
+	 * @param {WriteOptions} [o]
+	 * @returns {Promise<WaitlistEntry>}
+	 */
+	changeWaitlistEntry(entryId: string, tickets: Api["OfferTickets"], o?: WriteOptions): Promise<WaitlistEntry>;
 	/**
 	 * Takes a party off the waiting list. Seats that it was offered go to the next one.
 	 *

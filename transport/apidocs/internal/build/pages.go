@@ -319,7 +319,7 @@ func (b *book) example(out *strings.Builder, method, address string, op *operati
 	}
 	fmt.Fprintf(out, "\n```http\n%s %s\n%s", method, address, headers)
 	if body, ok := op.body(); ok && body.Example.Kind == yaml.ScalarNode { // a file
-		out.WriteString("\n" + body.Example.Value)
+		out.WriteString("Content-Type: text/csv\n\n" + body.Example.Value)
 	} else if ok && body.Example.Kind != 0 {
 		out.WriteString("\n" + b.json(&body.Example) + "\n")
 	}

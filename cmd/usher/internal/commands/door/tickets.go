@@ -25,6 +25,7 @@ type TicketsCmd struct {
 type ticketsShowCmd struct {
 	Booking string `arg:"" name:"booking-id" help:"The booking's id."`
 	Out     string `placeholder:"DIR" help:"Save each ticket's code in this directory, as TICKET_ID.png."`
+	IDs     bool   `name:"ids" env:"-" help:"Print each ticket's id in place of its signed text."`
 	client.ServerFlag
 }
 
@@ -39,7 +40,11 @@ func (c *ticketsShowCmd) Run(ctx context.Context, t *term.Term) error {
 		return err
 	}
 	for _, ticket := range list.Items {
-		t.Printf("%s  %s\n%s\n", placeOf(&ticket.Ticket), ticket.TicketID, ticket.Signed)
+		text := ticket.Signed
+		if c.IDs {
+			text = ticket.TicketID
+		}
+		t.Printf("%s\n%s\n", placeOf(&ticket.Ticket), text)
 		if c.Out == "" {
 			continue
 		}

@@ -25,7 +25,7 @@ func (f *areaFlag) areas() (areas []engine.AreaRequest, err error) {
 
 // ticketFlag names tickets by their ids.
 type ticketFlag struct {
-	Ticket []string `env:"-" placeholder:"TICKET" help:"A ticket of the booking (tkt_…), as usher tickets show prints it. Repeatable."`
+	Ticket []string `env:"-" placeholder:"TICKET" help:"A ticket of the booking (tkt_…), as usher tickets show --ids prints it. Repeatable."`
 }
 
 func (f *ticketFlag) addTickets(body map[string]any) {
