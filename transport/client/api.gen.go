@@ -548,15 +548,6 @@ type AreaRequest struct {
 	TicketTypes TicketCounts `json:"ticket_types,omitzero"`
 }
 
-// AreaTickets Some of a booking's tickets for a standing area.
-type AreaTickets struct {
-	AreaID   string `json:"area_id"`
-	Quantity int    `json:"quantity"`
-
-	// TicketTypes How many of them have each type. The rest are then tickets without a type.
-	TicketTypes map[string]int `json:"ticket_types,omitzero"`
-}
-
 // AuditPage defines model for AuditPage.
 type AuditPage struct {
 	Items []AuditPageItems `json:"items"`
@@ -861,8 +852,8 @@ type CancelEventRequest struct {
 
 // CancelRequest defines model for CancelRequest.
 type CancelRequest struct {
-	// Areas The number of places per area.
-	Areas []AreaTickets `json:"areas,omitzero"`
+	// Areas The number of places per area. With `ticket_types`, the rest are tickets without a type.
+	Areas []AreaRequest `json:"areas,omitzero"`
 
 	// HolderID An alternative to the query parameter.
 	HolderID string `json:"holder_id,omitzero"`

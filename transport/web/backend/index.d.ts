@@ -267,7 +267,6 @@ export type Answer = Api["Answer"];
 export type Area = Api["Area"];
 export type AreaMove = Api["AreaMove"];
 export type AreaRequest = Api["AreaRequest"];
-export type AreaTickets = Api["AreaTickets"];
 export type AuditPage = Api["AuditPage"];
 export type Batch = Api["Batch"];
 export type BatchAnswer = Api["BatchAnswer"];

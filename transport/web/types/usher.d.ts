@@ -1574,20 +1574,11 @@ export interface components {
 			/** Defaults to all tickets of the booking. */
 			ticket_ids?: string[];
 		};
-		/** Some of a booking's tickets for a standing area. */
-		AreaTickets: {
-			area_id: string;
-			quantity: number;
-			/** How many of them have each type. The rest are then tickets without a type. */
-			ticket_types?: {
-				[key: string]: number;
-			};
-		};
 		CancelRequest: {
 			/** The seats to select. They must belong to this booking. */
 			seat_ids?: string[];
-			/** The number of places per area. */
-			areas?: components["schemas"]["AreaTickets"][];
+			/** The number of places per area. With `ticket_types`, the rest are tickets without a type. */
+			areas?: components["schemas"]["AreaRequest"][];
 			/** More tickets to select. */
 			ticket_ids?: string[];
 			/**
