@@ -46,7 +46,7 @@ var retriedWrites = []retriedWrite{
 	{"moveBooking", "POST", "{booking}/move", `{"seats":{"s4":"s14"}}`, "version"},
 	{"reissueTickets", "POST", "{booking}/reissue", `{}`, "version"},
 	{"importBookings", "POST", "/v1/bookings/import", `{"items":[{"event_id":"{event}","seat_ids":["s16"],"order_reference":"1"}]}`, "items.0.booking_id"},
-	{"importBookingFile", "POST", "/v1/bookings/import-file?event_id={event}", "order_reference,area_id\n2,pit\n", "items.0.booking_id"},
+	{"importBookingFile", "POST", "/v1/bookings/import-file?event_id={event}", "order_reference,seat_id\n2,s19\n", "items.0.booking_id"},
 	{"block", "POST", "/v1/events/{event}/seats", `{"seat_ids":["s1","s3","s5","s7","s9","s11","s13","s15","s17"],"action":"block"}`, "version"},
 	{"joinWaitlist", "POST", "/v1/events/{event}/waitlist", `{"holder_id":"cy","quantity":2,"category":"grey","adjacent":false}`, "entry_id"},
 	{"changeWaitlistEntry", "PUT", "/v1/waitlist/{entry}/tickets", `{"voucher":"TEN"}`, "entry_id"},
