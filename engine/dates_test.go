@@ -162,7 +162,7 @@ func TestPartiesLapseWhenTheSaleEnds(t *testing.T) {
 	clock.Advance(time.Second)
 	lapsed := must(e.Waitlist(t.Context(), engine.WaitlistQuery{EventID: hall, Status: engine.WaitLapsed}))(t)
 	if ann = entry(t, e, ann.EntryID); ann.Status != engine.WaitLapsed || ann.Ahead != nil || len(lapsed.Items) != 1 {
-		t.Errorf("%+v; lapsed: %+v", ann, lapsed)
+		t.Errorf("%+v; listed: %+v", ann, lapsed)
 	}
 }
 

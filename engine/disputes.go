@@ -31,7 +31,7 @@ type Dispute struct {
 	Reason        string                `json:"reason,omitempty"`
 	RespondBy     *time.Time            `json:"respond_by,omitempty"` // the provider's deadline for evidence
 	OpenedAt      time.Time             `json:"opened_at"`            // when Usher learned of it
-	ClosedAt      *time.Time            `json:"closed_at,omitempty"`
+	ClosedAt      *time.Time            `json:"closed_at,omitempty"`  // nil while it is open
 }
 
 func disputeOf(ref *catalog.Event, booking uint32, r *dispute.Record) Dispute {

@@ -212,7 +212,7 @@ func (e *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEntry
 
 // ChangeWaitlistEntry replaces the ticket types and the voucher of a party that waits or has an offer. An offer gets a new HoldID,
 // with the same seats and expiry, and the present prices. Errors: ErrUnknownEntry, ErrAlreadyBooked, ErrPaymentOpen, ErrSaleOver,
-// ErrHoldExpired if the entry has lapsed, ErrHoldReleased if the party has left, *InvalidError, a claim's errors about ticket types
+// ErrHoldExpired if the entry has expired, ErrHoldReleased if the party has left, *InvalidError, a claim's errors about ticket types
 // and vouchers, idempotency errors, and consensus errors.
 func (e *Engine) ChangeWaitlistEntry(ctx context.Context, r EntryChange) (WaitlistEntry, error) {
 	ref, n, err := e.find(ctx, partyID(r.EntryID))

@@ -127,7 +127,7 @@ func (s *State) Refund(now int64, event, booking uint32, amount int64, why journ
 	s.refundRecord(now, e, booking, amount, why)
 }
 
-// Keep makes up to amount of a booking's money the organizer's for good: no later refund includes it. The first payment is
+// Keep makes up to amount of a booking's money the organizer's permanently: no later refund includes it. The first payment is
 // kept first. It is for tickets that the same command then cancels, and needs TicketsVersion.
 func (s *State) Keep(now int64, event, booking uint32, amount int64) {
 	if amount == 0 {

@@ -1,7 +1,7 @@
 // Package ticket has the tickets of a booking as individuals: each has a place, a type and a price of its own, also in a
 // standing area. Like package shard it is deterministic.
 //
-// A ticket keeps its index in the booking's [List] for good, so a list never grows by changes. What changes is its code, which
+// A ticket always keeps its index in the booking's [List], so a list never grows by changes. What changes is its code, which
 // is part of the printed ticket id. A ticket is sold with the code of its place. Every change that outdates the printed
 // ticket gives it a code that no ticket of the booking has had, so an old code never admits again, and still says which ticket
 // has replaced it.

@@ -86,7 +86,7 @@ var fields = [columns]sheet.Field{
 	colFee:      {Name: "add_to_price", Twice: sheet.Join},
 	colDiscount: {Name: "subtract_from_price", Twice: sheet.Join},
 	colRefunded: {Name: "paid_back", Twice: sheet.Join},
-	colOrderFee: {Name: "usher_booking_fee"},
+	colOrderFee: {Name: "exported_booking_fee"},
 	colCurrency: {Name: "currency", Twice: sheet.Agree, Words: "Währung, devise, moneda, divisa"},
 	colPayment: {Name: "payment_id", Twice: sheet.Prefer,
 		Words: "payment, payment reference, payment ref, transaction, transaction id, Zahlungsreferenz, Transaktion, Transaktions-ID, paiement, pago"},
@@ -156,7 +156,7 @@ var presets = []sheet.Preset{
 	{ // Usher. Its price is in minor units, and its ledger has money that no ticket stands for any more.
 		When: []string{"booking_id", "price_text"},
 		Columns: map[string]string{
-			"price_text": "line_total", "price": sheet.Ignore, "booking_fee": "usher_booking_fee", "metadata": "metadata_json", "payment_status": sheet.Metadata, "category": sheet.Metadata,
+			"price_text": "line_total", "price": sheet.Ignore, "booking_fee": "exported_booking_fee", "metadata": "metadata_json", "payment_status": sheet.Metadata, "category": sheet.Metadata,
 			"paid": sheet.Ignore, "refunded": sheet.Ignore, "charged_back": sheet.Ignore, "net": sheet.Ignore, "owed": sheet.Ignore, "kept": sheet.Ignore, "for_resale": sheet.Ignore,
 		},
 	},

@@ -18,7 +18,9 @@ import (
 
 // Engine is the part of *engine.Engine that [EventsOf] uses.
 type Engine interface {
+	// Event returns an event.
 	Event(ctx context.Context, eventID string) (engine.Event, error)
+	// SeatMap returns an event's seats, with its chart.
 	SeatMap(ctx context.Context, eventID string, minVersion uint64) (*engine.SeatMap, error)
 }
 

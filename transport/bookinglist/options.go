@@ -1,6 +1,8 @@
 package bookinglist
 
 import (
+	"github.com/usherhq/usher/transport/unclear"
+
 	"errors"
 	"time"
 
@@ -63,10 +65,10 @@ func Fields() []string { return layout.Targets() }
 
 type (
 	// UnclearError is the error for a file that cannot be imported as it is. Its field Questions lists the reasons.
-	UnclearError = sheet.UnclearError
+	UnclearError = unclear.Error
 	// A Question has the place and the problem (Where, Problem). If a mapping answers it, Option is "column", "status", "product"
 	// or "performance", and Key is the key that it needs. Option may also be "event", "area", "sheet" or "timezone".
-	Question = sheet.Question
+	Question = unclear.Question
 )
 
 // Booking is a booking in a file.

@@ -7,6 +7,8 @@
 package sheet
 
 import (
+	"github.com/usherhq/usher/transport/unclear"
+
 	"context"
 	"errors"
 	"fmt"
@@ -43,25 +45,11 @@ type Sheet struct {
 	remarks, ragged Repeated
 }
 
-// A Question is something in a file that stops the import until the user says what it means.
-type Question struct {
-	Where   string `json:"where"`
-	Problem string `json:"problem"`
-	// Option is the option that answers it, such as "column" or "status". It is empty if the file must be changed.
-	Option string `json:"option,omitempty"`
-	Key    string `json:"key,omitempty"` // the header or value that the option must map
-}
-
-// UnclearError means that a file was not imported, because parts of it are not understood.
-type UnclearError struct{ Questions []Question }
-
-func (e *UnclearError) Error() string {
-	q := e.Questions[0]
-	if more := len(e.Questions) - 1; more > 0 {
-		return fmt.Sprintf("%s: %s (and %d more)", q.Where, q.Problem, more)
-	}
-	return q.Where + ": " + q.Problem
-}
+// Question and UnclearError are public, since package bookinglist returns them.
+type (
+	Question     = unclear.Question
+	UnclearError = unclear.Error
+)
 
 // Open reads a file's header. The error is a *chart.BadChart or that of ctx. When ctx ends, so do the sheet's rows.
 func Open(ctx context.Context, data []byte, l *Layout, o Options) (*Sheet, error) {
