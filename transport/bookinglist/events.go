@@ -140,7 +140,7 @@ func (r *reader) eventNamed(name string, p *performance) string {
 // compareDate says whether a performance is at the time of an event.
 func (r *reader) compareDate(p *performance, e *event) verdict {
 	if e.date == "" {
-		return unclear
+		return undecided
 	}
 	for _, text := range slices.Backward(p.cells) { // a column "Performance" may have the date
 		t, err := r.dates.Read(text, e.zone)
@@ -152,7 +152,7 @@ func (r *reader) compareDate(p *performance, e *event) verdict {
 		}
 		return stands
 	}
-	return unclear
+	return undecided
 }
 
 func (r *reader) askWhichEvent(name, why string) {

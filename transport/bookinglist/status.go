@@ -36,7 +36,7 @@ type verdict int
 const (
 	stands verdict = iota + 1
 	falls
-	unclear
+	undecided
 )
 
 // cellKey is a text in a column.
@@ -54,7 +54,7 @@ func (r *reader) endedBy(row table.Row) int {
 			switch r.verdictOn(field, at, row.Cell(at)) {
 			case falls:
 				return at
-			case unclear:
+			case undecided:
 				doubt = at
 			}
 		}
@@ -88,7 +88,7 @@ func (r *reader) judge(field, at int, text string) verdict {
 	case field == colStatus && valid[sheet.Word(text)] && !strings.ContainsAny(text, "(["): // "Paid (refund requested)" says more
 		return stands
 	case field == colStatus:
-		return unclear
+		return undecided
 	case sheet.IsBlank(text):
 		return stands
 	case sheet.Yes[sheet.Word(text)], r.Columns[at].Mapped() && sheet.IsAmount(text):
@@ -97,5 +97,5 @@ func (r *reader) judge(field, at int, text string) verdict {
 	if _, err := r.Dates("day").Read(text, time.UTC); err == nil && !sheet.IsAmount(text) { // when it was cancelled
 		return falls
 	}
-	return unclear
+	return undecided
 }

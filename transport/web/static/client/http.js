@@ -6,7 +6,7 @@ import { Checks } from './solve.js';
  * @typedef {object} CallOptions
  * @property {unknown} [body]            sent as JSON unless it is a string or bytes
  * @property {Record<string, string>} [headers]
- * @property {Record<string, string|number|undefined|null>} [query]
+ * @property {Record<string, string|number|boolean|undefined|null>} [query]
  * @property {string} [idempotencyKey]   for writes only; a new one if absent
  * @property {AbortSignal} [signal]
  * @property {number} [attempts]         the maximum number of attempts, including the first

@@ -32,7 +32,7 @@ function textOfCode(words, error) {
   if (code === 'limit_exceeded' && limit) return words.text(has ? 'error.limit_exceeded.has' : 'error.limit_exceeded.limit', { count: limit, has });
   if (code === 'claim_size' && quantity < least) return words.text('error.claim_size.least', { count: least });
   if (code === 'claim_size' && most) return words.text('error.claim_size.most', { count: most });
-  if (code === 'voucher_too_small') return words.text('error.voucher_too_small', { count: limit ?? 1 });
+  if (code === 'voucher_too_small') return limit ? words.text('error.voucher_too_small', { count: limit }) : words.text('error.voucher_used_up');
   if (code === 'not_on_sale' && error.sale_over) return words.text('error.not_on_sale.over');
   if (code === 'payment_declined') return declineText(words, error);
   if (code === 'bad_request' && error.field === 'return_url') return words.text('error.bad_request.return_url');
