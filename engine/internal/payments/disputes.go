@@ -184,7 +184,8 @@ func (s *Service) ListDisputes(ctx context.Context, q DisputeQuery) (found []Lis
 	return found, next, err
 }
 
+// positionOf orders disputes of the same millisecond by their ids. The payment's id, which is random, only breaks a tie of those.
 func positionOf(r *dispute.Record, eventID string) string {
-	sum := fingerprint.Sum("dispute", eventID, r.PaymentID, r.ID, strconv.Itoa(int(r.Booking)))
-	return string(append(binary.BigEndian.AppendUint64(nil, uint64(r.OpenedAt)), sum[:8]...))
+	id, paid := fingerprint.Sum("dispute", eventID, r.ID), fingerprint.Sum(r.PaymentID, strconv.Itoa(int(r.Booking)))
+	return string(slices.Concat(binary.BigEndian.AppendUint64(nil, uint64(r.OpenedAt)), id[:8], paid[:8]))
 }
