@@ -80,7 +80,7 @@ func Open(ctx context.Context, data []byte, l *Layout, o Options) (*Sheet, error
 // Explain turns an error of Open into one that does not speak of charts.
 func Explain(err error) error {
 	if bad, ok := errors.AsType[*chart.BadChart](err); ok && len(bad.Problems) > 0 {
-		return &UnclearError{[]Question{{Where: bad.Problems[0].Where, Problem: bad.Problems[0].Problem}}}
+		return &UnclearError{Questions: []Question{{Where: bad.Problems[0].Where, Problem: bad.Problems[0].Problem}}}
 	}
 	return err
 }
@@ -95,7 +95,7 @@ func (s *Sheet) Ask(row int, option, key, format string, args ...any) {
 	}
 	key = strings.Clone(key)
 	s.asked[[2]string{option, key}] = true
-	s.Questions = append(s.Questions, Question{s.Place(row), fmt.Sprintf(format, args...), option, key})
+	s.Questions = append(s.Questions, Question{Where: s.Place(row), Problem: fmt.Sprintf(format, args...), Option: option, Key: key})
 }
 
 // AskWhichSheet adds the question of which of two sheets to read.
@@ -108,7 +108,7 @@ func (s *Sheet) Err() error {
 	if len(s.Questions) == 0 {
 		return nil
 	}
-	return &UnclearError{s.Questions}
+	return &UnclearError{Questions: s.Questions}
 }
 
 // Warn adds a warning about a row.
