@@ -36,7 +36,7 @@ func readMove(c *Request) engine.MoveRequest {
 	holder := c.Query().Text("holder_id")
 	body := c.Body()
 	r := engine.MoveRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
-	r.Seats, r.TicketTypes = readTexts(body, "seats", (*request.Fields).Text), readTexts(body, "ticket_types", (*request.Fields).OptionalText)
+	r.Seats, r.TicketTypes = readTexts(body, "seats", (*request.Fields).Text), readTexts(body, "ticket_types", (*request.Fields).TextOrEmpty)
 	r.Override = readOverride(c, body.Flag("override", false))
 	r.Areas = request.OptionalObjects(body, "areas", readAreaMove)
 	r.Seller = body.OptionalText("seller")
