@@ -3,6 +3,7 @@ package engine_test
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -132,29 +133,28 @@ func TestFeedReadToItsEnd(t *testing.T) {
 	}
 }
 
-// TestFeedOrder: an event's changes come in the order in which they were made.
+// TestFeedOrder: an event's changes come in the order in which they were made. Their timestamps do not show that: a
+// booking's second change within a millisecond is dated a millisecond later.
 func TestFeedOrder(t *testing.T) {
 	t.Parallel()
 	e, id := open(t, engine.Config{Groups: 2})
-	var want []string
+	var booked []string
 	for i := range 10 {
-		want = append(want, bookFor(t, e, "ada", id, fmt.Sprintf("A-%d", i+1)).BookingID)
+		booked = append(booked, bookFor(t, e, "ada", id, fmt.Sprintf("A-%d", i+1)).BookingID)
+		settled(t, e, []string{id}) // the capture is a change too
 	}
+	must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: booked[0]}))(t)
 	settled(t, e, []string{id})
-	must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: want[0]}))(t)
-	settled(t, e, []string{id})
-	page, err := e.Feed(t.Context(), engine.FeedQuery{})
-	if err != nil || len(page.Items) != 10 {
-		t.Fatalf("%d items, %v", len(page.Items), err)
+	page := must(e.Feed(t.Context(), engine.FeedQuery{}))(t)
+	var got []string
+	for _, item := range page.Items {
+		got = append(got, item.Booking.BookingID)
 	}
-	last := page.Items[9]
-	if last.Booking.BookingID != want[0] || last.Booking.Status != engine.BookingCancelled {
-		t.Errorf("the newest change is told as %+v", last)
+	if want := slices.Concat(booked[1:], booked[:1]); !slices.Equal(got, want) {
+		t.Fatalf("the feed has %v, want %v", got, want)
 	}
-	for i := 1; i < 10; i++ {
-		if page.Items[i].At.Before(page.Items[i-1].At) {
-			t.Errorf("change %d is older than the one before", i)
-		}
+	if last := page.Items[9].Booking; last.Status != engine.BookingCancelled {
+		t.Errorf("the newest change is %+v", last)
 	}
 }
 
