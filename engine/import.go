@@ -211,7 +211,7 @@ func (m *importer) prepare(ctx context.Context, i int, it *ImportItem) (*catalog
 		b.BookedAt = now
 	}
 	if b.BookedAt < 0 || b.BookedAt > now+time.Hour.Milliseconds() {
-		return nil, nil, input.Invalid("booked_at", "%s is before 1970 or in the future", it.BookedAt.Format(time.RFC3339))
+		return nil, nil, input.Invalid("booked_at", "%s is before 1970 or in the future", ref.Settings.Format(it.BookedAt))
 	}
 	holder, err := input.Holder(cmp.Or(it.HolderID, b.Order.Email, b.Order.Reference))
 	if err != nil {

@@ -46,10 +46,9 @@ func Add(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, k
 		return 0, nil, err
 	}
 	entries, known := make([]boxoffice.Voucher, len(list)), make(map[string]bool, len(list))
-	ends := ref.Settings.VoucherEnds()
 	var invalid error // it may depend on the event's currency, so it does not stop a retry
 	for i, v := range list {
-		if err := ends.Normalize(&v.Voucher, ""); err != nil {
+		if err := ref.Settings.NormalizeVoucherEnd(&v.Voucher, ""); err != nil {
 			return 0, nil, input.WithPath(fmt.Sprintf("items[%d].", i), err)
 		}
 		if v.Code == "" {

@@ -43,12 +43,8 @@ func SetTerms(ref *catalog.Event, t *boxoffice.EventTerms) (found bool, err erro
 
 // Find returns the voucher with a code, which is in its stored form. The caller may change the result.
 func Find(v txn.View, code string) (pricing.Voucher, bool) {
-	return find(v, code, v.Settings.VoucherEnds())
-}
-
-func find(v txn.View, code string, ends *settings.VoucherEnds) (pricing.Voucher, bool) {
 	if entry, listed := v.Office.Voucher(v.No, code); listed {
-		return voucherOf(&entry, ends), !entry.Withdrawn
+		return voucherOf(v, &entry), !entry.Withdrawn
 	}
 	own, found := v.Settings.Vouchers[code]
 	if own.Amount != nil {
@@ -57,10 +53,10 @@ func find(v txn.View, code string, ends *settings.VoucherEnds) (pricing.Voucher,
 	return own, found
 }
 
-func voucherOf(entry *boxoffice.Voucher, ends *settings.VoucherEnds) pricing.Voucher {
+func voucherOf(view txn.View, entry *boxoffice.Voucher) pricing.Voucher {
 	v := pricing.Voucher{
 		Percent: pricing.Percent(entry.Percent), Uses: int(entry.Uses),
-		ValidUntil: ends.Format(entry.Limits.Until), Tickets: int(entry.Limits.Tickets), TicketsPerUse: int(entry.Limits.PerUse),
+		ValidUntil: view.Settings.VoucherEnd(entry.Limits.Until), Tickets: int(entry.Limits.Tickets), TicketsPerUse: int(entry.Limits.PerUse),
 	}
 	if v.Percent == 0 {
 		v.Amount = &pricing.Money{Amount: entry.Amount, Currency: string(entry.Currency[:])}
@@ -85,10 +81,9 @@ func Page(v txn.View, cursor string, limit int) (page []pricing.CodedVoucher, ne
 	if err != nil {
 		return nil, "", err
 	}
-	ends := v.Settings.VoucherEnds()
 	if after == 0 {
 		for _, code := range input.SortedKeys(v.Settings.Vouchers) {
-			if one, valid := find(v, code, ends); valid && code > afterCode {
+			if one, valid := Find(v, code); valid && code > afterCode {
 				if len(page) == limit {
 					return page, next, nil
 				}
@@ -101,7 +96,7 @@ func Page(v txn.View, cursor string, limit int) (page []pricing.CodedVoucher, ne
 			if len(page) == limit {
 				return page, next, nil
 			}
-			page, next = append(page, pricing.CodedVoucher{Code: entry.Code, Voucher: voucherOf(entry, ends)}), strconv.FormatUint(uint64(n), 10)
+			page, next = append(page, pricing.CodedVoucher{Code: entry.Code, Voucher: voucherOf(v, entry)}), strconv.FormatUint(uint64(n), 10)
 		}
 	}
 	return page, "", nil
