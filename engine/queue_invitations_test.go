@@ -176,3 +176,24 @@ func TestSeatsOfInvitations(t *testing.T) {
 	joinInvited(t, e, ids[0], "ada", "free")
 	claim(t, e, ask(ids[0], named("A-5", "A-6", "A-7")))
 }
+
+// TestSeatsOfInvitationsHoldAfterResale: seats that a holder has given back make room for others, and then do not fit any more.
+func TestSeatsOfInvitationsHoldAfterResale(t *testing.T) {
+	t.Parallel()
+	e, ids := openHouse(t, engine.Config{Groups: 2}, engine.EventSpec{WaitingRoom: waitingRoom(invitedOnly)})
+	invite(t, e, ids[0], engine.Invitation{Code: "pair", Seats: 2})
+	buy := func(seats ...string) engine.Booking {
+		token := joinInvited(t, e, ids[0], "ada", "pair").AdmissionToken
+		return book(t, e, claim(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: seats, AdmissionToken: token}))
+	}
+	both := engine.ResaleRequest{BookingID: buy("A-1", "A-2").BookingID}
+	settled(t, e, ids)
+	must(e.GiveBack(t.Context(), both))(t)
+	buy("A-3")
+	wantRefusal(t, "taking both back", errOf(e.TakeBack(t.Context(), both)), engine.ErrLimitExceeded)
+	must(e.TakeBack(t.Context(), engine.ResaleRequest{BookingID: both.BookingID, SeatIDs: []string{"A-1"}}))(t)
+	both.Override = true
+	if got := must(e.TakeBack(t.Context(), both))(t); len(got.Warnings) != 1 {
+		t.Errorf("the override has the warnings %+v", got.Warnings)
+	}
+}

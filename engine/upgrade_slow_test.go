@@ -4,7 +4,10 @@ package engine_test
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
+	"reflect"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -184,4 +187,72 @@ func TestRetriesSpanTheUpgradeToTwoFingerprints(t *testing.T) {
 		t.Errorf("the retry got version %d, want %d", again.Version, first.Version)
 	}
 	wantRefusal(t, "a prepaid move", errOf(e.MoveBooking(t.Context(), move)), engine.ErrRemembered)
+}
+
+// TestTicketsChangeBesideOldNodes: the commands that older nodes know have the same results as those that replace them, and the
+// tickets that they leave are valid after the upgrade.
+func TestTicketsChangeBesideOldNodes(t *testing.T) {
+	t.Parallel()
+	m := newMembers(t, "a")
+	mixed, upgraded := start(t, m.old(raftfsm.TicketsVersion-1)), start(t, engine.Config{Groups: 1})
+	got, b := changeInEveryWay(t, mixed)
+	if want, _ := changeInEveryWay(t, upgraded); !slices.Equal(got, want) {
+		t.Errorf("beside older nodes:\n%s\nwant:\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+	}
+	reissue := engine.ReissueRequest{BookingID: b.BookingID}
+	wantRefusal(t, "a reissue beside older nodes", errOf(mixed.ReissueTickets(t.Context(), reissue)), engine.ErrStarting)
+
+	e := reopen(t, mixed, m.old(0))
+	eventually(t, "the cluster's version rises", func() bool { return e.Parts().Replicas.Supports(raftfsm.TicketsVersion) })
+	must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, TicketIDs: []string{b.Tickets[0].TicketID}}))(t)
+	if left := must(e.BookingByID(t.Context(), b.BookingID))(t).Tickets; !reflect.DeepEqual(left, b.Tickets[1:]) {
+		t.Errorf("after the upgrade the tickets are %+v, want %+v", left, b.Tickets[1:])
+	}
+	for _, ticket := range b.Tickets[1:] {
+		must(e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: ticket.TicketID}))(t)
+	}
+}
+
+// changeInEveryWay sells tickets with types, a fee and a voucher, and changes them. It returns the tickets and the money after each
+// step, and the booking at the end.
+func changeInEveryWay(t *testing.T, e *engine.Engine) (steps []string, b engine.Booking) {
+	ctx, pit := t.Context(), func(n int) []engine.AreaRequest { return []engine.AreaRequest{{AreaID: "pit", Quantity: n}} }
+	event := enginetest.Hall(t, e, func(s *engine.EventSpec) {
+		s.TicketTypes = map[string]map[string]engine.Money{"child": {"seated": euros(2000), "standing": euros(500)}}
+		s.Fees = map[string]engine.Fee{"service": {Per: engine.PerTicket, Percent: 5_00}}
+		s.Vouchers = map[string]engine.Voucher{"TEN": {Percent: 10_00}}
+	})
+	id := book(t, e, claim(t, e, engine.HoldRequest{
+		EventID: event, SeatIDs: []string{"A-1", "A-2", "A-3"}, Areas: pit(4), Voucher: "TEN",
+		Tickets: []engine.TicketRequest{{SeatID: "A-2", Type: "child"}, {AreaID: "pit", Type: "child"}},
+	})).BookingID
+	after := func(step string, err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatalf("%s: %v", step, err)
+		}
+		enginetest.Drain(t, e)
+		b = must(e.BookingByID(ctx, id))(t)
+		var tickets []string
+		for _, ticket := range b.Tickets {
+			tickets = append(tickets, fmt.Sprint(ticket.SeatID+ticket.AreaID, " ", ticket.TicketType, " ", ticket.Price.Amount))
+		}
+		slices.Sort(tickets)
+		steps = append(steps, fmt.Sprintf("%s: %q, paid %d, refunded %d", step, tickets, b.Ledger.Paid, b.Ledger.Refunded))
+	}
+	move := func(from, to string) error {
+		return errOf(e.MoveBooking(ctx, engine.MoveRequest{BookingID: id, Seats: map[string]string{from: to}, PaymentMethod: "sandbox"}))
+	}
+	after("the sale", nil)
+	after("a place is cancelled", errOf(e.CancelBooking(ctx, engine.CancelRequest{BookingID: id, Areas: pit(1)})))
+	after("a move at the same price", move("A-1", "A-5"))
+	after("a move to a dearer seat", move("pit", "A-6"))
+	after("resale", errOf(e.GiveBack(ctx, engine.ResaleRequest{BookingID: id, SeatIDs: []string{"A-3", "A-5"}, Areas: pit(1)})))
+	bookFor(t, e, "bob", event, "A-3")
+	after("a seat is resold", nil)
+	after("a seat is taken back", errOf(e.TakeBack(ctx, engine.ResaleRequest{BookingID: id, SeatIDs: []string{"A-5"}})))
+	after("the rest is taken back", errOf(e.TakeBack(ctx, engine.ResaleRequest{BookingID: id})))
+	after("a child moves to a cheaper place", move("A-2", "pit"))
+	after("a seat is cancelled", errOf(e.CancelBooking(ctx, engine.CancelRequest{BookingID: id, SeatIDs: []string{"A-6"}})))
+	return steps, b
 }

@@ -23,8 +23,7 @@ import (
 // upgraded, the refused calls work.
 func TestClusterHalfUpgraded(t *testing.T) {
 	t.Parallel()
-	all := process.Released(t)
-	released := all[slices.IndexFunc(all, func(p string) bool { return release(p) == beforeBoxOffice[len(beforeBoxOffice)-1] })]
+	released := releasedBinary(t, beforeBoxOffice[len(beforeBoxOffice)-1])
 	c := newCluster(t, process.Config{Binary: released})
 	upgraded, old := c.Nodes[0], c.Nodes[1]
 	c.must(old, process.Hall(nil)[0])
@@ -78,6 +77,79 @@ func TestClusterHalfUpgraded(t *testing.T) {
 		n.Stop(t)
 	}
 	c.Inspect(c.Nodes)
+}
+
+// TestClusterHalfUpgradedBoxOffice has one node of this source lead two of a release whose tickets are only positions in a booking.
+// Both change the same bookings, and make the same state of the log. Its tickets admit after the upgrade.
+func TestClusterHalfUpgradedBoxOffice(t *testing.T) {
+	t.Parallel()
+	released := releasedBinary(t, "9def9081")
+	c := newCluster(t, process.Config{Binary: released})
+	upgraded, old := c.Nodes[0], c.Nodes[1]
+	c.must(old, process.PutChart(process.Rows, process.Seats, func(row int) string { return []string{"seat", "box"}[row%2] }))
+	c.must(old, process.CreateEvent(process.Events[0], `,"prices":{"seat":{"amount":2500,"currency":"EUR"},"box":{"amount":4000,"currency":"EUR"}}`))
+	upgraded.Stop(t)
+	upgraded.Binary = process.Binary(t)
+	upgraded.Start(t)
+	c.WaitReady(upgraded)
+	c.makeLeader(upgraded)
+
+	tickets := slices.Concat(c.changeAtBoth(0, old, upgraded), c.changeAtBoth(2, upgraded, old))
+	c.AwaitApplied(c.Nodes)
+	for _, n := range c.Nodes {
+		n.Stop(t)
+	}
+	c.compareDigests(released, upgraded)
+
+	for _, n := range c.Nodes {
+		n.Binary = upgraded.Binary
+		n.Start(t)
+	}
+	c.WaitReady(c.Nodes...)
+	for _, ticket := range tickets {
+		c.must(old, process.Post("/v1/checkins", `{"ticket":"`+ticket+`"}`))
+	}
+}
+
+// changeAtBoth sells seats of a row and changes them, also for dearer ones of the next row. It makes each call at one node, and
+// retries it at the other. It returns the signed tickets that are left.
+func (c *cluster) changeAtBoth(row int, first, second *process.Node) (signed []string) {
+	twice := func(w process.Request) process.Response {
+		c.must(first, w)
+		return c.must(second, w)
+	}
+	seats := strings.NewReplacer("S", fmt.Sprint(row), "B", fmt.Sprint(row+1)).Replace
+	hold := field(twice(process.Post("/v1/reservations", claimOf(process.Events[0], seats(`"seat_ids":["S-0","S-1","S-2","B-0"]`)))), "hold_id")
+	booking := "/v1/bookings/" + field(twice(process.Post("/v1/bookings", `{"hold_id":"`+hold+`","payment":{"method":"sandbox"}}`)), "booking_id")
+	twice(process.Post(booking+"/move", seats(`{"seats":{"S-0":"B-1"},"payment":{"method":"sandbox"}}`)))
+	twice(process.Post(booking+"/move", seats(`{"seats":{"B-0":"S-3"}}`)))
+	twice(process.Post(booking+"/resale", seats(`{"seat_ids":["S-1"]}`)))
+	twice(process.Request{Method: http.MethodDelete, Path: booking + "/resale"})
+	twice(process.Post(booking+"/cancel", seats(`{"seat_ids":["S-2"]}`)))
+
+	var tickets struct {
+		Items []struct {
+			Ticket string
+			SeatID string `json:"seat_id"`
+		}
+	}
+	if err := second.Public().Read(booking+"/tickets", &tickets); err != nil {
+		c.T.Fatal(err)
+	}
+	var has []string
+	for _, it := range tickets.Items {
+		has, signed = append(has, it.SeatID), append(signed, it.Ticket)
+	}
+	if want := seats("S-1 S-3 B-1"); strings.Join(has, " ") != want {
+		c.T.Errorf("the booking has %v, want %s", has, want)
+	}
+	return signed
+}
+
+// releasedBinary returns the path of the binary that was built from a commit.
+func releasedBinary(t *testing.T, commit string) string {
+	all := process.Released(t)
+	return all[slices.IndexFunc(all, func(p string) bool { return release(p) == commit })]
 }
 
 // newCalls returns requests that need more than that release can read. They can succeed in this order.
