@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -16,12 +15,15 @@ import (
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/orders"
+	"github.com/usherhq/usher/engine/internal/payments"
 	"github.com/usherhq/usher/engine/internal/records"
+	"github.com/usherhq/usher/engine/internal/tickets"
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -72,8 +74,8 @@ type Booking struct {
 	ToReturn      *Money        `json:"to_return,omitempty"`    // what is owed to the buyer and not in Refunded, as for an imported booking; nil if nothing
 	Seller        string        `json:"seller,omitempty"`       // see BookRequest.Seller; buyers are not told
 	// Ledger has every payment and refund. It is nil if nothing has a price, and in the result of Book.
-	Ledger   *ledger.Ledger `json:"ledger,omitempty"`
-	Disputes []Dispute      `json:"disputes,omitempty"`
+	Ledger   *ledger.Ledger   `json:"ledger,omitempty"`
+	Disputes []ledger.Dispute `json:"disputes,omitempty"`
 	// Warnings has the event's rules that a change by staff has overridden. Only CancelBooking and MoveBooking set it.
 	Warnings []chart.Problem `json:"warnings,omitempty"`
 	OrderDetails
@@ -141,6 +143,19 @@ func (b *Booking) setMoney(a *billing.Account) {
 	}
 }
 
+// addDisputes adds the disputes of booking n, and shows them in its payment status.
+func (b *Booking) addDisputes(ref *catalog.Event, n uint32, all []dispute.Record) {
+	for _, r := range all {
+		b.Disputes = append(b.Disputes, payments.DescribeDispute(ref, n, &r))
+		switch {
+		case r.Status == dispute.Open:
+			b.PaymentStatus = PaymentDisputed
+		case r.Status == dispute.Lost && b.PaymentStatus != PaymentDisputed && b.PaymentStatus != PaymentRefunding:
+			b.PaymentStatus = PaymentChargedBack
+		}
+	}
+}
+
 // bookingOf converts the record of one event's booking, without its money.
 func bookingOf(ref *catalog.Event, info *inventory.BookingInfo) Booking {
 	seats, areas := placesOf(ref, info.Seats)
@@ -183,41 +198,6 @@ func (b *Booking) addParts(ctx context.Context, ref *catalog.Event, bundle *shar
 	return nil
 }
 
-// PayoutRequest records that a booking's owed refunds were paid out: see ledger.Owed.
-type PayoutRequest struct {
-	BookingID      string
-	Method         string // only the refunds of payments by this method; empty: all
-	Amount         *Money // what the caller pays out, which must be all that is owed; nil: not checked
-	By             string // who pays it out, as BookRequest.Seller
-	IdempotencyKey string
-}
-
-// PayOut marks the refunds that the shop or an earlier system owes a buyer as paid. It moves no money. Without Amount it is not an
-// error if nothing is owed. Errors: ErrBookingChanged if another amount is owed, ErrUnknownBooking, *InvalidError, idempotency
-// errors, and consensus errors.
-func (e *Engine) PayOut(ctx context.Context, r PayoutRequest) (Booking, error) {
-	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
-	if err != nil {
-		return Booking{}, err
-	}
-	by, err := e.payments.Seller(identityFrom(ctx), "by", r.By)
-	if err != nil {
-		return Booking{}, err
-	}
-	return commit(ctx, txn.Op[Booking]{
-		Event: ref, Key: idempotencyKey(ctx, "payout", r.IdempotencyKey), Fields: []string{r.BookingID, r.Method, fmt.Sprint(r.Amount), r.By}, Optimistic: true,
-		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-			cmd := &boxoffice.PayOut{Event: ref.No, Booking: n, Key: key}
-			return cmd, txn.Local(ctx, ref, func(v txn.View) error { return billing.PlanPayout(v, cmd, r.Method, r.Amount, by) })
-		},
-		ReadBack: func(ref *catalog.Event, res *shard.Result) (Booking, error) {
-			b, err := readBooking(ctx, ref, n, txn.AsIs, false)
-			b.Version = res.Version
-			return b, err
-		},
-	})
-}
-
 // OrderDetails is a shop's own data about a booking. Usher only stores and searches it. Leading and trailing white
 // space is removed.
 type OrderDetails struct {
@@ -225,6 +205,61 @@ type OrderDetails struct {
 	Names          map[string]string `json:"names,omitempty"`           // by seat_id, or as pit#2 for the second place in an area, which responses name by its ticket_id; up to 128 bytes each
 	Email          string            `json:"email,omitempty"`           // up to 254 bytes
 	Metadata       map[string]any    `json:"metadata,omitempty"`        // up to 50 strings, numbers and bools, with keys of up to 64 bytes and values of up to 512
+}
+
+// BookingChange updates a booking's order details. Nil and absent fields are unchanged.
+type BookingChange struct {
+	BookingID      string
+	OrderReference *string           // empty: remove it
+	Email          *string           // likewise
+	Names          map[string]string // as in OrderDetails, or by ticket_id; an empty name is removed
+	NoNames        bool              // remove all existing names first
+	Metadata       map[string]any    // a field with the value nil is removed
+	NoMetadata     bool              // remove all existing metadata first
+	IdempotencyKey string
+}
+
+// ChangeBooking updates a booking's order details. The feed then shows the booking as changed. Errors:
+// ErrUnknownBooking, *InvalidError, idempotency errors, and consensus errors.
+func (e *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking, error) {
+	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
+	if err != nil {
+		return Booking{}, err
+	}
+	cmd := &boxoffice.ChangeOrder{Event: ref.No, Booking: n}
+	c, d := &cmd.Change, orders.Details{Names: r.Names, Metadata: r.Metadata}
+	if c.SetReference = r.OrderReference != nil; c.SetReference {
+		d.OrderReference = *r.OrderReference
+	}
+	if c.SetEmail = r.Email != nil; c.SetEmail {
+		d.Email = *r.Email
+	}
+	c.NoNames, c.NoFree = r.NoNames, r.NoMetadata
+	request, err := json.Marshal(r)
+	if err != nil {
+		return Booking{}, err
+	}
+	return commit(ctx, txn.Op[Booking]{
+		Event: ref, Key: idempotencyKey(ctx, "change order", r.IdempotencyKey), Fields: []string{string(request)},
+		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+			nameable, err := tickets.Nameable(ctx, ref, n)
+			if cmd.Key = key; err == nil {
+				c.Order, err = orders.Convert(ctx, e.catalog, &d, nameable)
+			}
+			return cmd, err
+		},
+		Rejected: func(_ *catalog.Event, res *shard.Result) error {
+			if errors.Is(res.Err, inventory.ErrBadRequest) {
+				return orders.ErrTooLarge
+			}
+			return nil
+		},
+		ReadBack: func(ref *catalog.Event, res *shard.Result) (Booking, error) {
+			b, err := readBooking(ctx, ref, n, txn.AsIs, false)
+			b.Version = res.Version
+			return b, err
+		},
+	})
 }
 
 // seatsToName returns the places of a hold that can have names, by event.

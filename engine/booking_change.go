@@ -3,7 +3,6 @@ package engine
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -15,7 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/changes"
 	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/orders"
+	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/tickets"
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/engine/pricing"
@@ -87,6 +86,50 @@ func (e *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, e
 	return commit(ctx, op)
 }
 
+// ReissueRequest names tickets of a booking that get new ids. If none are given, it means all of them.
+type ReissueRequest struct {
+	BookingID      string
+	TicketIDs      []string
+	IdempotencyKey string
+}
+
+// ReissueTickets gives tickets new ids and codes, and ends the old ones: a phone was lost, or a ticket has a new owner. Seats, names
+// and check-ins stay. The events of a multi-event booking are changed one after the other, so retry after an error.
+//
+// Errors: ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, ErrEventCancelled, ErrPaymentOpen while a move of the booking is being
+// paid, *InvalidError, idempotency errors, and consensus errors.
+func (e *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Booking, error) {
+	named := selection{bookingID: r.BookingID, ticketIDs: r.TicketIDs}
+	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), named.check())
+	if err != nil {
+		return Booking{}, err
+	}
+	parts, err := tickets.ByPart(ctx, ref, n, r.TicketIDs)
+	if err != nil {
+		return Booking{}, err
+	}
+	var version uint64
+	for i, p := range parts {
+		change := &changes.Request{Action: boxoffice.ActionReissue, Booking: p.Booking, TicketIDs: p.TicketIDs}
+		changed, err := changeTickets(ctx, e, change, nil, txn.Op[uint64]{
+			Event: p.Event, Key: idempotencyKey(ctx, "reissue", r.IdempotencyKey),
+			Fields:   append([]string{r.BookingID}, slices.Sorted(slices.Values(r.TicketIDs))...),
+			ReadBack: func(_ *catalog.Event, res *shard.Result) (uint64, error) { return res.Version, nil },
+		})
+		switch {
+		case err != nil && i > 0:
+			return Booking{}, replicas.Applied(err)
+		case err != nil:
+			return Booking{}, err
+		case p.Event.ID == ref.ID:
+			version = changed
+		}
+	}
+	b, err := readBooking(ctx, ref, n, txn.AsIs, false)
+	b.Version = version
+	return b, replicas.Applied(err)
+}
+
 // afterChange returns a booking once the provider has completed a change's refunds, or has timed out.
 func (e *Engine) afterChange(ctx context.Context, ref *catalog.Event, r *changes.Request, version uint64) (Booking, error) {
 	if err := e.payments.AwaitRefund(ctx, ref, r.Booking); err != nil {
@@ -97,61 +140,6 @@ func (e *Engine) afterChange(ctx context.Context, ref *catalog.Event, r *changes
 		b.Warnings, err = overridden(ctx, ref, r)
 	}
 	return b, err
-}
-
-// BookingChange updates a booking's order details. Nil and absent fields are unchanged.
-type BookingChange struct {
-	BookingID      string
-	OrderReference *string           // empty: remove it
-	Email          *string           // likewise
-	Names          map[string]string // as in OrderDetails, or by ticket_id; an empty name is removed
-	NoNames        bool              // remove all existing names first
-	Metadata       map[string]any    // a field with the value nil is removed
-	NoMetadata     bool              // remove all existing metadata first
-	IdempotencyKey string
-}
-
-// ChangeBooking updates a booking's order details. The feed then shows the booking as changed. Errors:
-// ErrUnknownBooking, *InvalidError, idempotency errors, and consensus errors.
-func (e *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking, error) {
-	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
-	if err != nil {
-		return Booking{}, err
-	}
-	cmd := &boxoffice.ChangeOrder{Event: ref.No, Booking: n}
-	c, d := &cmd.Change, orders.Details{Names: r.Names, Metadata: r.Metadata}
-	if c.SetReference = r.OrderReference != nil; c.SetReference {
-		d.OrderReference = *r.OrderReference
-	}
-	if c.SetEmail = r.Email != nil; c.SetEmail {
-		d.Email = *r.Email
-	}
-	c.NoNames, c.NoFree = r.NoNames, r.NoMetadata
-	request, err := json.Marshal(r)
-	if err != nil {
-		return Booking{}, err
-	}
-	return commit(ctx, txn.Op[Booking]{
-		Event: ref, Key: idempotencyKey(ctx, "change order", r.IdempotencyKey), Fields: []string{string(request)},
-		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-			nameable, err := tickets.Nameable(ctx, ref, n)
-			if cmd.Key = key; err == nil {
-				c.Order, err = orders.Convert(ctx, e.catalog, &d, nameable)
-			}
-			return cmd, err
-		},
-		Rejected: func(_ *catalog.Event, res *shard.Result) error {
-			if errors.Is(res.Err, inventory.ErrBadRequest) {
-				return orders.ErrTooLarge
-			}
-			return nil
-		},
-		ReadBack: func(ref *catalog.Event, res *shard.Result) (Booking, error) {
-			b, err := readBooking(ctx, ref, n, txn.AsIs, false)
-			b.Version = res.Version
-			return b, err
-		},
-	})
 }
 
 // changeTickets commits a change of a booking's tickets: see package changes. op has the event, the key and the read-back. named

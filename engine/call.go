@@ -234,14 +234,6 @@ func CanonicalHolderID(id string) (string, error) { return input.Holder(id) }
 
 func unixMilli(ms int64) time.Time { return localtime.FromLog(ms) }
 
-// optionalTime converts a time in the log, where 0 means none.
-func optionalTime(ms int64) *time.Time {
-	if ms == 0 {
-		return nil
-	}
-	return new(unixMilli(ms))
-}
-
 // convert returns the results of as for all elements; nil for nil.
 func convert[From, To any](all []From, as func(From) To) []To {
 	if all == nil {

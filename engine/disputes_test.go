@@ -10,6 +10,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/stripe"
 	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
@@ -25,7 +26,7 @@ func cancelSeats(t *testing.T, e *engine.Engine, b engine.Booking, seats ...stri
 
 func recordDispute(t *testing.T, e *engine.Engine, b engine.Booking, status payment.DisputeStatus, amount *engine.Money) engine.Booking {
 	t.Helper()
-	return must(e.RecordDispute(t.Context(), engine.DisputeRequest{BookingID: b.BookingID, DisputeID: "case-1", Status: status, Amount: amount}))(t)
+	return must(e.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: b.BookingID, DisputeID: "case-1", Status: status, Amount: amount}))(t)
 }
 
 // wantMoney waits until the background work is done, and checks a booking's payment.
@@ -57,7 +58,7 @@ func TestStripeDisputes(t *testing.T) {
 		wantMoney(t, e, b, engine.PaymentCaptured, 0)
 		noError(t, fake.SetDispute(b.PaymentID, "needs_response", c.amount))
 		fake.Drain()
-		open := must(e.Disputes(t.Context(), engine.DisputeQuery{Status: payment.DisputeOpen}))(t).Items
+		open := must(e.Disputes(t.Context(), ledger.DisputeQuery{Status: payment.DisputeOpen}))(t).Items
 		feed := must(e.Feed(t.Context(), engine.FeedQuery{}))(t).Items
 		if len(open) != 1 || open[0].BookingID != b.BookingID || open[0].Amount != euros(c.amount) || open[0].RespondBy == nil || feed[len(feed)-1].Type != "booking.disputed" {
 			t.Errorf("open: %+v; feed: %+v", open, feed)
@@ -73,8 +74,8 @@ func TestStripeDisputes(t *testing.T) {
 			t.Errorf("%+v: Stripe has refunded %d", c, got)
 		}
 	}
-	first := must(e.Disputes(t.Context(), engine.DisputeQuery{Limit: 2}))(t)
-	if rest := must(e.Disputes(t.Context(), engine.DisputeQuery{After: first.Next}))(t); len(first.Items) != 2 || len(rest.Items) != 1 {
+	first := must(e.Disputes(t.Context(), ledger.DisputeQuery{Limit: 2}))(t)
+	if rest := must(e.Disputes(t.Context(), ledger.DisputeQuery{After: first.Next}))(t); len(first.Items) != 2 || len(rest.Items) != 1 {
 		t.Errorf("pages: %+v, %+v", first, rest)
 	}
 }
@@ -217,4 +218,58 @@ func TestDisputeOfSeveralNights(t *testing.T) {
 	}
 	recordDispute(t, e, b, payment.DisputeWon, nil)
 	wantMoney(t, e, b, engine.PaymentRefunded, 18000)
+}
+
+// TestDisputeWithholdsEveryRefund: whatever ends a ticket, a payment that was charged back is not refunded as well.
+func TestDisputeWithholdsEveryRefund(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		refund int64
+		change func(t *testing.T, e *engine.Engine, b engine.Booking)
+	}{
+		"a resale": {6000, func(t *testing.T, e *engine.Engine, b engine.Booking) {
+			must(e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1"}}))(t)
+			bookFor(t, e, "bob", b.EventID, "A-1")
+		}},
+		"a cheaper place": {3000, func(t *testing.T, e *engine.Engine, b engine.Booking) {
+			must(e.MoveBooking(t.Context(), engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-1": "pit"}}))(t)
+		}},
+		"a cancelled event": {12000, func(t *testing.T, e *engine.Engine, b engine.Booking) {
+			must(e.CancelEvent(t.Context(), engine.EventCancellation{EventID: b.EventID, Reason: "storm"}))(t)
+			await(t, "the booking is cancelled", b.BookingID, e.BookingByID, func(b engine.Booking) bool { return b.Status == engine.BookingCancelled })
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			e := start(t, engine.Config{Groups: 1})
+			b := bookFor(t, e, "ada", enginetest.Hall(t, e), "A-1", "A-2")
+			wantMoney(t, e, b, engine.PaymentCaptured, 0)
+			recordDispute(t, e, b, payment.DisputeOpen, nil)
+			c.change(t, e, b)
+			wantMoney(t, e, b, engine.PaymentDisputed, 0)
+			recordDispute(t, e, b, payment.DisputeLost, nil)
+			wantMoney(t, e, b, engine.PaymentChargedBack, 0)
+			recordDispute(t, e, b, payment.DisputeWon, nil)
+			enginetest.Drain(t, e)
+			if l := must(e.BookingByID(t.Context(), b.BookingID))(t).Ledger; l.Refunded != c.refund || l.Net != 12000-c.refund {
+				t.Errorf("want %d refunded after the win: %+v", c.refund, l)
+			}
+		})
+	}
+}
+
+// TestDisputeOfAMove: only the move's payment is charged back, so a cancellation refunds the sale's.
+func TestDisputeOfAMove(t *testing.T) {
+	t.Parallel()
+	e := start(t, engine.Config{Groups: 1})
+	b := book(t, e, claim(t, e, engine.HoldRequest{EventID: enginetest.Hall(t, e), Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}}))
+	wantMoney(t, e, b, engine.PaymentCaptured, 0)
+	b = must(e.MoveBooking(t.Context(), engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"pit": "A-1"}, PaymentMethod: "sandbox"}))(t)
+	r := ledger.DisputeRequest{BookingID: b.BookingID, DisputeID: "case-1", Status: payment.DisputeLost, PaymentID: b.Ledger.Entries[1].PaymentID}
+	must(e.RecordDispute(t.Context(), r))(t)
+	cancelSeats(t, e, b)
+	wantMoney(t, e, b, engine.PaymentChargedBack, 3000)
+	if l := must(e.BookingByID(t.Context(), b.BookingID))(t).Ledger; l.Paid != 6000 || l.ChargedBack != 3000 || l.Net != 0 {
+		t.Errorf("%+v", l)
+	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/localtime"
 	"github.com/usherhq/usher/engine/internal/records"
 	"github.com/usherhq/usher/engine/internal/tickets"
 	"github.com/usherhq/usher/engine/internal/txn"
@@ -178,7 +179,7 @@ func checkinOf(v txn.View, n uint32) (out Checkin, err error) {
 	}
 	out = Checkin{
 		CheckinID: v.Ciphers.Checkin(v.Group, v.No, n, c.Ticket.Booking, c.At), BookingID: v.BookingID(c.Ticket.Booking),
-		Door: c.Door, CheckedInAt: unixMilli(c.At), UndoneAt: optionalTime(c.Undone),
+		Door: c.Door, CheckedInAt: unixMilli(c.At), UndoneAt: localtime.Optional(c.Undone),
 	}
 	out.Ticket, err = ticketWithCode(v, c.Ticket)
 	return out, err

@@ -146,3 +146,22 @@ func TestEndedEventsAreAsBefore(t *testing.T) {
 		t.Errorf("%d are kept for an adult at the old price", kept(b))
 	}
 }
+
+// TestDisputeAfterTheEventHasEnded: chargebacks arrive weeks after the show, when the event is in the archive.
+func TestDisputeAfterTheEventHasEnded(t *testing.T) {
+	t.Parallel()
+	dir, clock := t.TempDir(), enginetest.NewClock(firstNight)
+	y := openYears(t, dir, clock)
+	enginetest.Hall(t, y.Engine)
+	b := must(y.playNight(t.Context(), 0))(t)
+	y.endAll()
+	recordDispute(t, y.Engine, b, payment.DisputeOpen, new(euros(1000)))
+	y.endAll()
+	recordDispute(t, y.Engine, b, payment.DisputeLost, nil)
+	y.endAll()
+	y.close()
+	y = openYears(t, dir, clock)
+	if got := must(y.BookingByID(t.Context(), b.BookingID))(t); got.PaymentStatus != engine.PaymentChargedBack || got.Ledger.ChargedBack != 1000 {
+		t.Errorf("the payment is %s: %+v", got.PaymentStatus, got.Ledger)
+	}
+}

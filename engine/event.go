@@ -168,7 +168,7 @@ func (e *Engine) describe(ctx context.Context, ref *catalog.Event, reader txn.Re
 	}
 	ev.Stale = e.replicas.StaleFor(ref.Group) > 0
 	if cancelled.At != 0 {
-		ev.Status, ev.CancelledAt, ev.CancelReason = EventCancelled, optionalTime(cancelled.At), cancelled.Reason
+		ev.Status, ev.CancelledAt, ev.CancelReason = EventCancelled, localtime.Optional(cancelled.At), cancelled.Reason
 	}
 	if cancelled.Refund {
 		refunds, err := events.CountRefunds(e.ctx, e.payments.Service, ref, cancelled.At)
@@ -186,7 +186,7 @@ func eventOf(v txn.View, now time.Time) Event {
 	c, removed := seats.Counts(), seats.Seats()-seats.SeatsInChart()
 	ev := Event{
 		EventID: v.ID, VenueID: s.VenueID, EventDate: s.EventDate, ShowTime: s.ShowTime, Timezone: s.Timezone,
-		StartsAt: s.StartsAt, ChartID: s.ChartID, ChartSHA256: v.ChartSHA, Name: s.Name, Series: s.Series, OffsaleAt: optionalTime(v.Offsale),
+		StartsAt: s.StartsAt, ChartID: s.ChartID, ChartSHA256: v.ChartSHA, Name: s.Name, Series: s.Series, OffsaleAt: localtime.Optional(v.Offsale),
 		HoldSeconds: s.HoldSeconds, Prices: maps.Clone(s.Prices), Unpublished: s.Unpublished,
 		KeepAfterDecline: s.KeepAfterDecline, CancelOnDispute: s.CancelOnDispute, Strategy: s.Strategy, Orphans: s.Orphans, WaitingRoom: s.WaitingRoom,
 		SettingsVersion: v.Version, CreatedAt: unixMilli(v.Created), Epoch: v.Epoch, Status: statusAt(s.StartsAt, v.Offsale, now),

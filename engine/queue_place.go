@@ -10,6 +10,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/localtime"
 	"github.com/usherhq/usher/engine/internal/queue"
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/shard"
@@ -91,7 +92,7 @@ func (e *Engine) placeOf(ctx context.Context, room *queue.Room, n uint32) (Place
 	t, info := &s.Ticket, &s.Room
 	p := Place{
 		Ticket: room.TicketID(n), Tier: room.Tier(t.Lane), RatePerMinute: queue.PerMinute(info), Entrant: hex.EncodeToString(t.Entrant[:]),
-		Drawn: int(t.Place), Phase: phaseNames[info.Phase], NothingLeft: !t.Possible, SaleOver: t.Over, OpensAt: optionalTime(info.Config.OpensAt),
+		Drawn: int(t.Place), Phase: phaseNames[info.Phase], NothingLeft: !t.Possible, SaleOver: t.Over, OpensAt: localtime.Optional(info.Config.OpensAt),
 		ServerTime: unixMilli(s.Now),
 	}
 	p.State, p.Reason = queueState(t.State)

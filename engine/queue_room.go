@@ -11,6 +11,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/localtime"
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/queue"
 	"github.com/usherhq/usher/engine/internal/settings"
@@ -105,7 +106,7 @@ func (e *Engine) Room(ctx context.Context, eventID string) (Room, error) {
 		return Room{}, err
 	}
 	out := Room{
-		RoomID: room.ID, State: roomStates[info.State], Reason: info.Reason, Phase: phaseNames[info.Phase], Opens: optionalTime(info.Config.OpensAt),
+		RoomID: room.ID, State: roomStates[info.State], Reason: info.Reason, Phase: phaseNames[info.Phase], Opens: localtime.Optional(info.Config.OpensAt),
 		MaxActive: int(info.Config.MaxActive), NewPerMinute: int(info.Config.NewPerMinute), Pace: int(info.Pace), PaceMode: "fixed",
 		SessionSeconds: int(info.Config.Session / 1000), FirstUseSeconds: int(info.Config.FirstUse / 1000),
 		Joined: int(info.Joined), InLobby: int(info.InLobby), Waiting: int(info.Waiting), Possible: int(info.Possible),

@@ -9,12 +9,9 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/billing"
 	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/changes"
-	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/ticketcode"
 	"github.com/usherhq/usher/engine/internal/tickets"
 	"github.com/usherhq/usher/engine/internal/txn"
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/ticket"
@@ -170,50 +167,6 @@ func (e *Engine) sign(ctx context.Context, list []Ticket) ([]SignedTicket, error
 		out[i] = SignedTicket{t, text}
 	}
 	return out, nil
-}
-
-// ReissueRequest names tickets of a booking that get new ids. If none are given, it means all of them.
-type ReissueRequest struct {
-	BookingID      string
-	TicketIDs      []string
-	IdempotencyKey string
-}
-
-// ReissueTickets gives tickets new ids and codes, and ends the old ones: a phone was lost, or a ticket has a new owner. Seats, names
-// and check-ins stay. The events of a multi-event booking are changed one after the other, so retry after an error.
-//
-// Errors: ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, ErrEventCancelled, ErrPaymentOpen while a move of the booking is being
-// paid, *InvalidError, idempotency errors, and consensus errors.
-func (e *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Booking, error) {
-	named := selection{bookingID: r.BookingID, ticketIDs: r.TicketIDs}
-	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), named.check())
-	if err != nil {
-		return Booking{}, err
-	}
-	parts, err := tickets.ByPart(ctx, ref, n, r.TicketIDs)
-	if err != nil {
-		return Booking{}, err
-	}
-	var version uint64
-	for i, p := range parts {
-		change := &changes.Request{Action: boxoffice.ActionReissue, Booking: p.Booking, TicketIDs: p.TicketIDs}
-		changed, err := changeTickets(ctx, e, change, nil, txn.Op[uint64]{
-			Event: p.Event, Key: idempotencyKey(ctx, "reissue", r.IdempotencyKey),
-			Fields:   append([]string{r.BookingID}, slices.Sorted(slices.Values(r.TicketIDs))...),
-			ReadBack: func(_ *catalog.Event, res *shard.Result) (uint64, error) { return res.Version, nil },
-		})
-		switch {
-		case err != nil && i > 0:
-			return Booking{}, replicas.Applied(err)
-		case err != nil:
-			return Booking{}, err
-		case p.Event.ID == ref.ID:
-			version = changed
-		}
-	}
-	b, err := readBooking(ctx, ref, n, txn.AsIs, false)
-	b.Version = version
-	return b, replicas.Applied(err)
 }
 
 // TicketByText returns the ticket that a signed text or a ticket's id names. Errors: ErrTicketInvalid, ErrTicketEnded,

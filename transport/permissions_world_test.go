@@ -16,6 +16,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/integration"
+	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/signed"
 )
@@ -524,7 +525,7 @@ func (w *rightsWorld) dispute() asked {
 
 func (w *rightsWorld) disputes() asked {
 	id := w.paidBooking()
-	must(w.e.RecordDispute(w.Context(), engine.DisputeRequest{BookingID: id, DisputeID: "case-1", Status: "open"}))
+	must(w.e.RecordDispute(w.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "case-1", Status: "open"}))
 	return asked{path: "/v1/disputes?limit=1000", shows: id}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/transport/apidocs"
 )
 
@@ -43,7 +44,7 @@ func scopedObjects(t *testing.T, e *engine.Engine, venue string) map[string]stri
 	check(err)
 	checkin, err := e.CheckIn(ctx, engine.CheckinRequest{Ticket: tickets[0].Signed})
 	check(err)
-	_, err = e.RecordDispute(ctx, engine.DisputeRequest{BookingID: booking.BookingID, DisputeID: "case-1", Status: "open"})
+	_, err = e.RecordDispute(ctx, ledger.DisputeRequest{BookingID: booking.BookingID, DisputeID: "case-1", Status: "open"})
 	check(err)
 	return map[string]string{
 		"venue_id": venue, "chart_id": venue, "event_id": event, "hold_id": hold.HoldID, "booking_id": booking.BookingID,

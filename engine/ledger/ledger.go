@@ -1,5 +1,5 @@
 // Package ledger has the types of a booking's ledger: what was paid, refunded and kept, when, by which method and through
-// which seller. See engine.Booking.Ledger.
+// which seller, and which payments are disputed. See engine.Booking.
 package ledger
 
 import (

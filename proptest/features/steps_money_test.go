@@ -2,6 +2,7 @@ package features
 
 import (
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/proptest/chance"
 )
@@ -86,7 +87,7 @@ func (w *world) dispute() {
 	if !ok {
 		return
 	}
-	r := engine.DisputeRequest{BookingID: o.bookingID, DisputeID: "dispute", Status: status, IdempotencyKey: w.unique("key")}
+	r := ledger.DisputeRequest{BookingID: o.bookingID, DisputeID: "dispute", Status: status, IdempotencyKey: w.unique("key")}
 	send(staff, w, "dispute", (*engine.Engine).RecordDispute, r, nil)
 	o.payments[0].dispute = status
 }

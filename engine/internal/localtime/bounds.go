@@ -17,3 +17,11 @@ func InRange(t time.Time) bool { return 1 <= t.UTC().Year() && t.UTC().Year() <=
 // FromLog converts a stored time, in unix ms, for a response. A time after the year 9999 becomes that year's end, so that one
 // bad value cannot break a list.
 func FromLog(ms int64) time.Time { return time.UnixMilli(min(ms, LastMilli)).UTC() }
+
+// Optional is FromLog for a time where 0 means none.
+func Optional(ms int64) *time.Time {
+	if ms == 0 {
+		return nil
+	}
+	return new(FromLog(ms))
+}

@@ -11,12 +11,13 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/fingerprint"
 	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/localtime"
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/dispute"
@@ -28,8 +29,8 @@ const Withheld = "the payment is disputed, so the bank has returned the money: d
 
 var statuses = map[payment.DisputeStatus]dispute.Status{payment.DisputeOpen: dispute.Open, payment.DisputeWon: dispute.Won, payment.DisputeLost: dispute.Lost}
 
-// StatusNames has the public names of the states of a dispute.
-var StatusNames = [...]payment.DisputeStatus{dispute.Open: payment.DisputeOpen, dispute.Won: payment.DisputeWon, dispute.Lost: payment.DisputeLost}
+// statusNames has the public names of the states of a dispute.
+var statusNames = [...]payment.DisputeStatus{dispute.Open: payment.DisputeOpen, dispute.Won: payment.DisputeWon, dispute.Lost: payment.DisputeLost}
 
 func newDisputeCounter() *prometheus.CounterVec {
 	c := prometheus.NewCounterVec(prometheus.CounterOpts{
@@ -62,27 +63,17 @@ func (s *Service) AfterDispute(ctx context.Context, ref *catalog.Event, r *dispu
 	if res.Changed() == 0 || res.Replayed {
 		return
 	}
-	s.disputes.WithLabelValues(string(StatusNames[r.Status])).Inc()
+	s.disputes.WithLabelValues(string(statusNames[r.Status])).Inc()
 	level := slog.LevelWarn
 	if r.Status == dispute.Won {
 		level = slog.LevelInfo
 	}
-	s.Logger.Log(ctx, level, "usher: checkout: a dispute is "+string(StatusNames[r.Status]), "event", ref.ID, "booking", booking, "method", r.Method,
+	s.Logger.Log(ctx, level, "usher: checkout: a dispute is "+string(statusNames[r.Status]), "event", ref.ID, "booking", booking, "method", r.Method,
 		"payment", r.PaymentID, "dispute", r.ID, "amount", payment.Money{Amount: r.Amount, Currency: string(r.Currency[:])}.String(), "reason", r.Reason)
 }
 
-// DisputeRequest has the fields of engine.DisputeRequest.
-type DisputeRequest struct {
-	BookingID, DisputeID string
-	Status               payment.DisputeStatus
-	PaymentID            string
-	Amount               *payment.Money
-	Reason               string
-	IdempotencyKey       string
-}
-
-// Check rejects what is invalid whatever the booking.
-func (q *DisputeRequest) Check() error {
+// CheckDispute rejects what is invalid whatever the booking.
+func CheckDispute(q *ledger.DisputeRequest) error {
 	if q.Status == "" {
 		return input.Invalid("status", "is required")
 	}
@@ -99,8 +90,8 @@ func checkStatus(s payment.DisputeStatus) error {
 	return nil
 }
 
-// Report returns what a request says about a booking's dispute. Fields that it omits keep their values.
-func (q *DisputeRequest) Report(v txn.View, booking uint32) (r dispute.Report, err error) {
+// DisputeReport returns what a request says about a booking's dispute. Fields that it omits keep their values.
+func DisputeReport(v txn.View, booking uint32, q *ledger.DisputeRequest) (r dispute.Report, err error) {
 	st, e := v.Seats(), v.Inventory()
 	if !st.BookingIsShown(v.No, booking) {
 		return r, inventory.ErrUnknownBooking
@@ -131,35 +122,39 @@ func (q *DisputeRequest) Report(v txn.View, booking uint32) (r dispute.Report, e
 	return r, nil
 }
 
-// DisputeQuery has the fields of engine.DisputeQuery.
-type DisputeQuery struct {
-	EventID string
-	Status  payment.DisputeStatus
-	After   string
-	Limit   int
-	Scope   *access.Identity
-}
-
-// ListedDispute is a dispute in a list. Shown is the booking that callers see; 0: none.
-type ListedDispute struct {
-	dispute.Record
-	Ref   *catalog.Event
-	Shown uint32
-
-	group    int
-	position string // sorts by age, and says nothing about other organizers' disputes
+// DescribeDispute converts a record. booking is the one that callers see; 0: none.
+func DescribeDispute(ref *catalog.Event, booking uint32, r *dispute.Record) ledger.Dispute {
+	d := ledger.Dispute{
+		DisputeID: r.ID, EventID: ref.ID, PaymentMethod: r.Method, PaymentID: r.PaymentID, Status: statusNames[r.Status], Reason: r.Reason,
+		Amount:    payment.Money{Amount: r.Amount, Currency: string(r.Currency[:])},
+		RespondBy: localtime.Optional(r.RespondBy), OpenedAt: localtime.FromLog(r.OpenedAt), ClosedAt: localtime.Optional(r.ClosedAt),
+	}
+	if booking != 0 {
+		d.BookingID = ref.BookingID(booking)
+	}
+	if r.Covered > 0 {
+		d.Covered = &payment.Money{Amount: r.Covered, Currency: d.Amount.Currency}
+	}
+	return d
 }
 
 // ListDisputes returns a page of disputes, the oldest first. They are few, so it reads all.
-func (s *Service) ListDisputes(ctx context.Context, q DisputeQuery) (found []ListedDispute, next string, err error) {
+func (s *Service) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (page ledger.DisputePage, err error) {
 	const list = "disputes"
 	after, ok := publicid.OpenPosition(q.After, list)
 	if !ok && q.After != "" {
-		return nil, "", input.ErrCursor
+		return page, input.ErrCursor
 	}
 	if err := checkStatus(q.Status); err != nil {
-		return nil, "", err
+		return page, err
 	}
+	type listed struct {
+		dispute.Record
+		shown    uint32 // the booking that callers see
+		group    int
+		position string // sorts by age, and says nothing about other organizers' disputes
+	}
+	var found []listed
 	err = txn.EachGroup(ctx, s.Replicas, func(group int) error {
 		return s.Replicas.Reader(group).View(func(st *shard.State) {
 			for _, r := range st.Disputes().All() {
@@ -168,20 +163,28 @@ func (s *Service) ListDisputes(ctx context.Context, q DisputeQuery) (found []Lis
 					continue
 				}
 				if at := positionOf(r, id); at > string(after) {
-					found = append(found, ListedDispute{Record: *r, Shown: cmp.Or(st.PaidFor(r.Event, r.Booking), r.Booking), group: group, position: at})
+					found = append(found, listed{*r, cmp.Or(st.PaidFor(r.Event, r.Booking), r.Booking), group, at})
 				}
 			}
 		})
 	})
-	slices.SortFunc(found, func(a, b ListedDispute) int { return strings.Compare(a.position, b.position) })
+	if err != nil {
+		return page, err
+	}
+	slices.SortFunc(found, func(a, b listed) int { return strings.Compare(a.position, b.position) })
 	if len(found) > q.Limit {
 		found = found[:q.Limit]
-		next = publicid.SealPosition([]byte(found[q.Limit-1].position), list)
+		page.Next = publicid.SealPosition([]byte(found[q.Limit-1].position), list)
 	}
-	for i := 0; i < len(found) && err == nil; i++ {
-		found[i].Ref, err = s.catalog.ByNumber(ctx, found[i].group, found[i].Event)
+	page.Items = make([]ledger.Dispute, len(found))
+	for i, f := range found {
+		ref, err := s.catalog.ByNumber(ctx, f.group, f.Event)
+		if err != nil {
+			return ledger.DisputePage{}, err
+		}
+		page.Items[i] = DescribeDispute(ref, f.shown, &f.Record)
 	}
-	return found, next, err
+	return page, nil
 }
 
 // positionOf orders disputes of the same millisecond by their ids. The payment's id, which is random, only breaks a tie of those.

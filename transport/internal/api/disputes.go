@@ -1,8 +1,8 @@
 package api
 
 import (
-	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/bodies"
@@ -20,9 +20,9 @@ func (a *API) disputeRoutes() []Route {
 	}
 }
 
-func readDispute(c *Request) engine.DisputeRequest {
+func readDispute(c *Request) ledger.DisputeRequest {
 	body := c.Body()
-	r := engine.DisputeRequest{
+	r := ledger.DisputeRequest{
 		BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey(), DisputeID: body.Text("dispute_id"),
 		Status:    request.Choice(body, "status", payment.DisputeOpen, payment.DisputeWon, payment.DisputeLost),
 		PaymentID: body.OptionalText("payment_id"), Reason: body.OptionalText("reason"),
@@ -33,14 +33,14 @@ func readDispute(c *Request) engine.DisputeRequest {
 	return r
 }
 
-func readDisputeQuery(c *Request) engine.DisputeQuery {
+func readDisputeQuery(c *Request) ledger.DisputeQuery {
 	q := c.Query()
-	query := engine.DisputeQuery{EventID: q.Text("event_id"), Status: payment.DisputeStatus(q.Text("status")), Scope: c.Caller.Identity}
+	query := ledger.DisputeQuery{EventID: q.Text("event_id"), Status: payment.DisputeStatus(q.Text("status")), Scope: c.Caller.Identity}
 	query.After, query.Limit = q.Page()
 	c.Consistency()
 	return query
 }
 
-func disputesInScope(c *Request, q engine.DisputeQuery) error {
+func disputesInScope(c *Request, q ledger.DisputeQuery) error {
 	return scope.CheckFilter(c.Caller.Identity, q.EventID)
 }

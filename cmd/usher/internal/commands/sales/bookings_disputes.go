@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/cmd/usher/internal/values"
-	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/ledger"
 )
 
 type bookingsDisputeCmd struct {
@@ -49,7 +49,7 @@ func (c *bookingsDisputesCmd) Run(ctx context.Context, t *term.Term) error {
 	return client.Show(ctx, t, c, c.Page("/v1/disputes", client.Query{"event_id": c.Event, "status": c.Status}), printDisputes)
 }
 
-func printDisputes(t *term.Term, page *engine.DisputePage) {
+func printDisputes(t *term.Term, page *ledger.DisputePage) {
 	table := term.Table{Next: page.Next, Empty: "No disputes found.", Header: "OPENED\tDISPUTE\tSTATUS\tAMOUNT\tBOOKING\tEVENT\tPAYMENT\tREASON"}
 	for _, d := range page.Items {
 		table.Add(t.Time(d.EventID, d.OpenedAt), d.DisputeID, d.Status, values.MoneyText(&d.Amount), d.BookingID, d.EventID, d.PaymentID, d.Reason)
