@@ -53,6 +53,8 @@ type performance struct {
 	cells []string // of the columns that name it, the date last
 	date  string   // with its time; may be empty
 	event *event   // nil if its lines are left out
+
+	onlyTime bool // date has no day
 }
 
 var eventIDForm = regexp.MustCompile(`^[^: ]+:(\d{4}-\d\d-\d\d)(?::(\d\d:\d\d))?$`)
@@ -68,6 +70,7 @@ func (r *reader) performanceOf(row table.Row) (name string, p performance) {
 		}
 	}
 	date, clock := r.Text(row, colEventDate), r.Text(row, colEventTime)
+	p.onlyTime = date == ""
 	if p.row, p.date = row.Number, cmp.Or(sheet.WithClock(date, clock), clock); p.date != "" {
 		p.cells = append(p.cells, p.date)
 	}
@@ -102,9 +105,12 @@ func (r *reader) matchEvents(names []string) error {
 	onTheDay := slices.DeleteFunc(slices.Clone(open), func(name string) bool { return r.compareDate(r.performances[name], given) != stands })
 	alone := len(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "" })) == 1
 	for _, name := range open {
-		switch p := r.performances[name]; {
-		case r.compareDate(p, given) == falls:
+		p := r.performances[name]
+		switch v := r.compareDate(p, given); {
+		case v == falls:
 			r.askWhichEvent(name, "is not at the time of "+given.id)
+		case v == unreadable:
+			r.askWhichEvent(name, "has a date or a time that cannot be read, unlike 2029-11-30 18:05")
 		case alone, len(onTheDay) == 1 && onTheDay[0] == name:
 			p.event = given
 		default:
@@ -137,22 +143,53 @@ func (r *reader) eventNamed(name string, p *performance) string {
 	return ""
 }
 
+// dateInTitle matches the date in a name such as "Hamlet, 2 June 2030".
+var dateInTitle = regexp.MustCompile(`\b(20\d\d-\d\d-\d\d|\d\d?[./]\d\d?[./]20\d\d|\d\d?(st|nd|rd|th|er|\.)? \pL{3,}\.? 20\d\d|\pL{3,}\.? \d\d?(st|nd|rd|th)?, 20\d\d)\b(,? \d\d?:\d\d( ?[AaPp][Mm]\b)?)?`)
+
 // compareDate says whether a performance is at the time of an event.
 func (r *reader) compareDate(p *performance, e *event) verdict {
 	if e.date == "" {
 		return undecided
 	}
+	byTime := undecided
 	for _, text := range slices.Backward(p.cells) { // a column "Performance" may have the date
-		t, err := r.dates.Read(text, e.zone)
-		if err != nil || text != p.date && sheet.IsAmount(text) { // a number may be the event's id
+		switch {
+		case text == p.date && !p.onlyTime:
+			return r.compareTime(text, e)
+		case text == p.date && e.time != "":
+			if byTime = r.compareTime(sheet.WithClock(e.date, text), e); byTime != stands {
+				return byTime
+			}
+		case text == p.date, sheet.IsAmount(text): // a number may be the event's id
+		default:
+			if v := r.compareTime(text, e); v != unreadable {
+				return v
+			} else if date := dateInTitle.FindString(text); date != "" {
+				return r.compareTime(date, e)
+			}
+		}
+	}
+	return byTime
+}
+
+// compareTime says whether a text is the time of an event. Of an ambiguous date, either reading may be.
+func (r *reader) compareTime(text string, e *event) verdict {
+	readings := []*sheet.Dates{r.dates}
+	if _, err := r.dates.Read(text, e.zone); errors.Is(err, sheet.ErrAmbiguous) {
+		readings = []*sheet.Dates{r.Dates("day"), r.Dates("month")}
+	}
+	v := unreadable
+	for _, dates := range readings {
+		t, err := dates.Read(text, e.zone)
+		if err != nil {
 			continue
 		}
-		if clock := t.In(e.zone).Format("15:04"); t.In(e.zone).Format(time.DateOnly) != e.date || e.time != "" && clock != "00:00" && clock != e.time {
-			return falls
+		if clock := t.In(e.zone).Format("15:04"); t.In(e.zone).Format(time.DateOnly) == e.date && (e.time == "" || clock == "00:00" || clock == e.time) {
+			return stands
 		}
-		return stands
+		v = falls
 	}
-	return undecided
+	return v
 }
 
 func (r *reader) askWhichEvent(name, why string) {

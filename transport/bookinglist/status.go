@@ -37,6 +37,7 @@ const (
 	stands verdict = iota + 1
 	falls
 	undecided
+	unreadable // only of dates
 )
 
 // cellKey is a text in a column.

@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"regexp"
@@ -70,6 +71,9 @@ func (d *Dates) Learn(text string) {
 	}
 }
 
+// ErrAmbiguous is the error for a date such as 03/04/2029 in a file whose order is not known.
+var ErrAmbiguous = errors.New("is ambiguous: use --dates to say whether the day or the month comes first")
+
 // Read reads a date, with or without a time of day. It is in the zone unless it names another.
 func (d *Dates) Read(text string, zone *time.Location) (time.Time, error) {
 	if days, err := strconv.ParseFloat(text, 64); err == nil && days >= 10_000 && days < 100_000 { // as spreadsheets store dates
@@ -80,7 +84,7 @@ func (d *Dates) Read(text string, zone *time.Location) (time.Time, error) {
 	plain = strings.TrimSuffix(strings.Replace(weekday.ReplaceAllString(plain, ""), " AT ", " ", 1), " UHR")
 	if a, b, ok := threeNumbers(plain); ok {
 		if d.order == dayUnknown && a <= 12 && b <= 12 && a != b {
-			return time.Time{}, fmt.Errorf("the date %s is ambiguous: use --dates to say whether the day or the month comes first", Quote(text))
+			return time.Time{}, fmt.Errorf("the date %s %w", Quote(text), ErrAmbiguous)
 		}
 		mark := string(plain[strings.IndexAny(plain, "./-")])
 		form := "2" + mark + "1" + mark
