@@ -81,22 +81,24 @@ func (r *reader) verdictOn(field, at int, text string) verdict {
 }
 
 func (r *reader) judge(field, at int, text string) verdict {
+	// These come before the user's mapping, which is for all columns: 1 may mean active in one, and cancelled in another.
+	if field == colVoid && sheet.IsBlank(text) {
+		return stands
+	} else if field == colVoid && (sheet.Yes[sheet.Word(text)] || r.isDate(text)) {
+		return falls
+	}
 	switch said := r.statuses[sheet.Key(text)]; {
 	case said == Import:
 		return stands
-	case said == Skip, isEnded(text):
+	case said == Skip, isEnded(text), field == colVoid && r.Columns[at].Mapped() && sheet.IsAmount(text):
 		return falls
 	case field == colStatus && valid[sheet.Word(text)] && !strings.ContainsAny(text, "(["): // "Paid (refund requested)" says more
 		return stands
-	case field == colStatus:
-		return undecided
-	case sheet.IsBlank(text):
-		return stands
-	case sheet.Yes[sheet.Word(text)], r.Columns[at].Mapped() && sheet.IsAmount(text):
-		return falls
-	}
-	if _, err := r.Dates("day").Read(text, time.UTC); err == nil && !sheet.IsAmount(text) { // when it was cancelled
-		return falls
 	}
 	return undecided
+}
+
+func (r *reader) isDate(text string) bool {
+	_, err := r.Dates("day").Read(text, time.UTC)
+	return err == nil && !sheet.IsAmount(text)
 }
