@@ -185,6 +185,7 @@ func TestNothingIsGuessed(t *testing.T) {
 		{name: "a year in a title, and a time", file: "Order,Seat,Show,Show time\n1,A1,Gala 2030,19:30\n", want: "1 A-1"},
 		{"a yes in two columns", "Order,Seat,Status,Cancelled\n1,A1,x,\n2,A2,x,x\n", "?status x", "status x=import", "1 A-1"},
 		{"a no in two columns", "Order,Seat,Status,Cancelled\n1,A1,Yes,No\n2,A2,No,No\n", "?status No", "status No=skip", "1 A-1"},
+		{"an amount in a void column", "Order,Seat,Total,Refunded\n1,A1,30,0.00\n2,A2,30,5.00\n", "?column Refunded", "column Refunded=paid_back", "1 A-1 =30.00 EUR; 2 A-2 =25.00 EUR"},
 		{"a mapping with a typo", "Order,Row,Seat\n1,A,1\n", "1 A-1", "column Sate=number", "?"},
 		{"foreign headers", "Zakaz,Mesto\n1,A-1\n", "?column", "column Zakaz=order_reference", "?column"},
 		{"a sheet for each night", document(t, "Fri", "Order,Seat\n1,A1", "Sat", "Order,Seat\n2,A1"), "?sheet Sat", "sheet sat", "2 A-1"},
