@@ -214,6 +214,8 @@ func (r *reader) line(row table.Row) {
 		r.rejectUnknown(row, reference, row.Flaw)
 	case isHeading(row):
 		r.Ask(row.Number, "", "", "%s is not a ticket. If it says something about the lines below, such as their event, put that into a column. Then delete the line", sheet.Quote(sheet.Only(row)))
+	case sheet.TotalOf(reference) != "" && r.Text(row, colSeat)+r.Text(row, colNumber) == "":
+		r.Ask(row.Number, "", "", "%s may be a total. Delete the line if it is, or else give the order another number", sheet.Quote(reference))
 	case reference == "" && r.endedBy(row) < 0:
 		r.rejectUnknown(row, "", "it has no order number")
 	case sheet.IsShortened(reference):

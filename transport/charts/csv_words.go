@@ -4,6 +4,7 @@ import (
 	"regexp"
 
 	"github.com/usherhq/usher/transport/internal/sheet"
+	"github.com/usherhq/usher/transport/internal/table"
 )
 
 // A column is the meaning of a spreadsheet column.
@@ -72,7 +73,8 @@ var layout = &sheet.Layout{
 	IsHeader: func(has []bool, n int) bool {
 		return (n > 2 || n == 2 && !has[colView]) && (has[colSection] || has[colRow] || has[colCategory])
 	},
-	Keys: []int{colCategory},
+	Keys:  []int{colCategory},
+	Group: func(s *sheet.Sheet, row table.Row) bool { return s.Text(row, colNumber) == "" },
 	Risks: []sheet.Risk{{
 		Header:  regexp.MustCompile(`\b(removed|deleted|killed|not for sale|unsellable|entfernt|geloscht|unverkauflich|supprime|eliminado)\b`),
 		Matters: sheet.Filled, Could: "mark seats that must not be sold",

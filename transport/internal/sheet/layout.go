@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/usherhq/usher/transport/internal/table"
 )
 
 // A Layout describes one kind of file. Lists of words are separated by commas, and compared as Word returns them.
@@ -13,7 +15,9 @@ type Layout struct {
 	// IsHeader reports whether a row can be the header. It names n fields, those for which has is true.
 	IsHeader func(has []bool, n int) bool
 	// Keys are the fields that identify a line. They tell lines from totals.
-	Keys     []int
+	Keys []int
+	// Group, if set, reports whether a row stands for many places at once. It may then be a total although it has a key.
+	Group    func(s *Sheet, row table.Row) bool
 	Harmless string // headers of extra columns that only look like a Risk
 	Risks    []Risk
 	Presets  []Preset

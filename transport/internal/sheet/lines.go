@@ -117,25 +117,75 @@ func (s *Sheet) isHeader(row table.Row) bool {
 	return missing == 0
 }
 
-// isTotal reports whether a row has a word for totals in place of its first key, or anywhere if it has no key.
+// isTotal reports whether a row has the label of a total in place of its first key, or anywhere if it has no key or is a Group.
 func (s *Sheet) isTotal(row table.Row) bool {
-	for i, f := range s.layout.Keys {
-		if key := s.Text(row, f); key != "" {
-			return i == 0 && IsTotal(key)
+	if s.layout.Group == nil || !s.layout.Group(s, row) {
+		for i, f := range s.layout.Keys {
+			if key := s.Text(row, f); key != "" {
+				return i == 0 && s.labelsTotal(s.At(f), key)
+			}
 		}
 	}
-	return slices.ContainsFunc(row.Cells, IsTotal)
+	for at, cell := range row.Cells {
+		if s.labelsTotal(at, cell) {
+			return true
+		}
+	}
+	return false
+}
+
+// labelsTotal reports whether a cell labels a total, or a subtotal of lines that its column names, as in "1001 Total".
+func (s *Sheet) labelsTotal(at int, cell string) bool {
+	if IsTotal(cell) {
+		return true
+	}
+	of := TotalOf(cell)
+	if of == "" {
+		return false
+	}
+	if s.texts == nil {
+		s.texts = map[int]map[string]bool{}
+	}
+	if s.texts[at] == nil && len(s.texts) < maxSubtotalColumns {
+		s.texts[at] = map[string]bool{}
+		for row := range s.Below() {
+			if text := row.Cell(at); !s.texts[at][text] {
+				s.texts[at][strings.Clone(text)] = true
+			}
+		}
+	}
+	return counted[Word(of)] || s.texts[at][of]
+}
+
+// maxSubtotalColumns bounds the work for subtotals, since each of their columns takes a walk through the sheet.
+const maxSubtotalColumns = 4
+
+// TotalOf returns the rest of a cell whose first or last word is one for totals, otherwise "". The cell may also be a name.
+func TotalOf(cell string) string {
+	first, last := strings.IndexByte(cell, ' '), strings.LastIndexByte(cell, ' ')
+	switch {
+	case first < 0:
+		return ""
+	case IsTotal(cell[last+1:]):
+		return cell[:last]
+	case IsTotal(cell[:first]):
+		return figure.ReplaceAllString(cell[first+1:], "")
+	}
+	return ""
 }
 
 var (
-	totals = WordSet("total, totals, grand total, subtotal, sum, Summe, Gesamt, Gesamtsumme, insgesamt, Zwischensumme, somme, sous-total, suma, total général, total general")
+	totals = WordSet("total, totals, grand total, subtotal, sum, Summe, Gesamt, Gesamtsumme, insgesamt, Zwischensumme, Endsumme, Ergebnis, Gesamtergebnis, Teilergebnis, " +
+		"somme, sous-total, suma, total général, total general")
+	// counted has what a total is of, as in "Total tickets".
+	counted = WordSet("tickets, tickets sold, seats, places, capacity, orders, bookings, sales, amount, codes, vouchers, invitations, Karten, Plätze, Bestellungen, Buchungen, billets, entradas")
 	// figure matches the number in "Total: 1,200". TOTAL10 and TOTAL-10 are codes.
 	figure = regexp.MustCompile(`[: ][^\pL]*$`)
 )
 
 // IsTotal reports whether a cell labels a total.
 func IsTotal(cell string) bool {
-	if len(cell) < 3 || len(cell) > 40 || cell[0] < 0x80 && cell[0]|0x20 >= 'a' && !strings.Contains("gistz", string(cell[0]|0x20)) {
+	if len(cell) < 3 || len(cell) > 40 || cell[0] < 0x80 && cell[0]|0x20 >= 'a' && !strings.Contains("egistz", string(cell[0]|0x20)) {
 		return false // saves the work for most cells
 	}
 	if strings.ContainsAny(cell, ": ") {

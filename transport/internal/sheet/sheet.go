@@ -39,8 +39,9 @@ type Sheet struct {
 	layout *Layout
 	at     [][]int // the columns of each field, the most certain first
 	asked  map[[2]string]bool
-	named  map[string]bool // the headers of all fields
-	end    int             // see lastLine
+	named  map[string]bool         // the headers of all fields
+	end    int                     // see lastLine
+	texts  map[int]map[string]bool // the cells of each column that may have subtotals
 
 	remarks, ragged Repeated
 }
