@@ -189,6 +189,8 @@ func TestNothingIsGuessed(t *testing.T) {
 		{name: "subtotals", file: "Order,Area,Qty\n1,pit,2\n1 Total,,2\n2,pit,1\n2 Ergebnis,,1\nTotal tickets,,3\nGesamtergebnis,,3\nErgebnis,,3\n", want: "1 pit pit; 2 pit"},
 		{name: "perhaps a total", file: "Order,Area,Qty\n1,pit,2\nTotal Saturday,pit,2\n", want: "?"},
 		{name: "no total", file: "Order,Seat\nTotal Energies,A1\n", want: "Total Energies A-1"},
+		{"paid as 1 and 0", "Order,Seat,Price,Paid\n1,A1,30,1\n2,A2,30,0\n", "?column Paid", "column Paid=status", "?status 1; ?status 0"},
+		{name: "paid as an amount", file: "Order,Seat,Paid\n1,A1,0\n2,A2,30\n", want: "1 A-1 =0.00 EUR; 2 A-2 =30.00 EUR"},
 		{"a mapping with a typo", "Order,Row,Seat\n1,A,1\n", "1 A-1", "column Sate=number", "?"},
 		{"foreign headers", "Zakaz,Mesto\n1,A-1\n", "?column", "column Zakaz=order_reference", "?column"},
 		{"a sheet for each night", document(t, "Fri", "Order,Seat\n1,A1", "Sat", "Order,Seat\n2,A1"), "?sheet Sat", "sheet sat", "2 A-1"},

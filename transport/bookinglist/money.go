@@ -100,6 +100,22 @@ func (r *reader) findCurrencies() {
 	}
 }
 
+// checkPaid asks about a column "Paid" that has only 1 and 0, which may be yes and no.
+func (r *reader) checkPaid() {
+	at := r.At(colTotal)
+	if at < 0 || r.Columns[at].Mapped() || sheet.Word(r.Columns[at].Header) != "paid" {
+		return
+	}
+	for row := range r.Lines() {
+		if cell := row.Cell(at); cell != "" && cell != "0" && cell != "1" {
+			return
+		}
+	}
+	header := r.Columns[at].Header
+	r.Ask(r.Header.Number, "column", header, "column %s has only 1 and 0. Use %s if it says whether an order is paid, or %s if these are amounts",
+		sheet.Quote(header), sheet.Flag("column", header, "status"), sheet.Flag("column", header, "total"))
+}
+
 // evidence counts what speaks for each of two readings of a column.
 type evidence struct{ small, large bool } // the amount is that of the smaller unit, or of the larger
 

@@ -159,6 +159,7 @@ func (r *reader) checkHeader() bool {
 	}
 	r.findKept()
 	r.findCurrencies()
+	r.checkPaid()
 	r.datesInUTC = r.Has(colBookedAt) && slices.Contains([]string{"UTC", "GMT"}, strings.ToUpper(r.Columns[r.At(colBookedAt)].Unit()))
 	switch {
 	case !r.Has(placeFields...) && r.o.AreaID == "":
