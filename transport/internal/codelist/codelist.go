@@ -26,7 +26,7 @@ func HasCode(has []bool, _ int) bool { return has[Code] }
 // Risks are the extra columns that concern any code. Usher has no field for them, so lines that they exclude must be deleted.
 var Risks = []sheet.Risk{
 	{
-		Header:  regexp.MustCompile(`status|statut|cancel|revok|void|disabled|delet|expir|redeemed|\b(used|valid|active|enabled|until|from|starts?|ends?)\b|gultig|aktiv|eingelost|ablauf|gesperrt`),
+		Header:  regexp.MustCompile(`status|statut|cancel|revok|void|disabled|delet|expir|redeemed|\b(used|valid|active|enabled|until|from|starts?|ends?)\b|gultig|aktiv|eingelost|benutzt|verwendet|ablauf|gesperrt`),
 		Matters: func(cell, _ string) bool { return !sheet.IsBlank(cell) || sheet.No[sheet.Word(cell)] && cell != "0" },
 		Could:   "say whether or when a code is valid",
 	},

@@ -27,6 +27,9 @@ const (
 	colTicketsPerUse
 )
 
+// exported has the columns that the export of every release has.
+var exported = header[:6]
+
 var layout = &sheet.Layout{
 	Fields: []sheet.Field{
 		codelist.Code:    {Name: "code", EvenEmpty: true, Words: "voucher, voucher code, promo code, discount code, coupon, coupon code, Gutschein, Gutscheincode, Rabattcode, code promo, código, cupón"},
@@ -40,11 +43,15 @@ var layout = &sheet.Layout{
 	},
 	IsHeader: codelist.HasCode,
 	Keys:     []int{codelist.Code},
-	Presets:  []sheet.Preset{{When: []string{"code", "used"}, Columns: map[string]string{"used": sheet.Ignore, "tickets_used": sheet.Ignore}}},
+	Presets:  []sheet.Preset{{When: exported, Columns: map[string]string{"used": sheet.Ignore, "tickets_used": sheet.Ignore}}},
 	Risks: append([]sheet.Risk{{
 		Header: regexp.MustCompile(`\b(discount|value|price|off|type|mode|min\w*|max\w*|limit|uses?|usages?|quantity|tickets?|seats?|products?|category|quota|remise|valeur|descuento|valor)\b|` +
 			`rabatt|wert|preis|produkt|kategorie|anzahl`),
 		Matters: sheet.Filled, Could: "change what a voucher is good for", Fields: "percent, amount, uses, tickets or tickets_per_use",
+	}, {
+		Header:  regexp.MustCompile(`\b(balance|remaining|remainder|left|spent|unused|rest|solde|restant|saldo|restante)\b|guthaben|restbetrag|verbleibend|verbraucht`),
+		Matters: func(string, string) bool { return true }, // 0 says the most
+		Could:   "say how much of a voucher is left", Fields: "amount or uses",
 	}}, codelist.Risks...),
 }
 
