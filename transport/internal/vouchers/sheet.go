@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -69,10 +70,17 @@ func (d Defaults) lines(s *sheet.Sheet) func(string, table.Row) (engine.CodedVou
 	if s.Has(colAmount) {
 		r.currency = s.Currency(s.At(colAmount), d.Currency)
 	}
+	isExport := d.Uses != "" && !slices.ContainsFunc(exported, func(h string) bool { return !slices.Contains(s.Header.Cells, h) })
+	var unlimited sheet.Repeated
 	for row := range s.Lines() {
+		if isExport && s.Text(row, colUses) == "" {
+			r.defaults.Uses = ""
+			unlimited.Add(row.Number, "uses is empty, which in Usher's export means no limit, so the default of "+sheet.Quote(d.Uses)+" was not applied")
+		}
 		r.amounts.Learn(row, s.At(colAmount))
 		r.dates.Learn(s.Text(row, colValidUntil))
 	}
+	s.Report(unlimited)
 	return r.line
 }
 

@@ -13,13 +13,16 @@ func TestNothingIsGuessed(t *testing.T) {
 	t.Parallel()
 	export := strings.Join(header, ",") + "\n"
 	for file, want := range map[string]string{
-		"code,percent\nA,10\n":               "A 1",
-		"code,percent,used\nA,10,0\n":        "A 1",
-		"Code,Percent,Used\nA,10,yes\n":      "?Used",
-		"Code,Amount,Balance\nA,50 EUR,0\n":  "?Balance",
-		"Code,Percent,Remaining\nA,10,2\n":   "?Remaining",
-		"Code,Betrag,Guthaben\nA,50 EUR,5\n": "?Guthaben",
-		export + "A,10,,,5,2,,,,3\n":         "A 5",
+		"code,percent\nA,10\n":                                "A 1",
+		"code,percent,used\nA,10,0\n":                         "A 1",
+		"Code,Percent,Used\nA,10,yes\n":                       "?Used",
+		"Code,Amount,Balance\nA,50 EUR,0\n":                   "?Balance",
+		"Code,Percent,Remaining\nA,10,2\n":                    "?Remaining",
+		"Code,Betrag,Guthaben\nA,50 EUR,5\n":                  "?Guthaben",
+		"code,percent,uses\nA,10,\n":                          "A 1",
+		"code,percent,amount,currency,uses,used\nA,10,,,,2\n": "A 0",
+		export + "A,10,,,,2,,,,3\n":                           "A 0",
+		export + "A,10,,,5,2,,,,3\n":                          "A 5",
 	} {
 		l, err := Kind(Defaults{Uses: "1"}).Read(t.Context(), []byte(file), sheet.Options{})
 		var got []string
