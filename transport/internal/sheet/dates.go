@@ -74,6 +74,10 @@ func (d *Dates) Learn(text string) {
 // ErrAmbiguous is the error for a date such as 03/04/2029 in a file whose order is not known.
 var ErrAmbiguous = errors.New("is ambiguous: use --dates to say whether the day or the month comes first")
 
+// ErrOtherZone is the error for an abbreviation that the zone does not have. The time that comes with it has the text's date,
+// clock and abbreviation, but not its offset.
+var ErrOtherZone = errors.New("specify that zone with --timezone, e.g. Europe/Berlin")
+
 // Read reads a date, with or without a time of day. It is in the zone unless it names another.
 func (d *Dates) Read(text string, zone *time.Location) (time.Time, error) {
 	if days, err := strconv.ParseFloat(text, 64); err == nil && days >= 10_000 && days < 100_000 { // as spreadsheets store dates
@@ -105,7 +109,7 @@ func (d *Dates) Read(text string, zone *time.Location) (time.Time, error) {
 			}
 			// Package time treats an abbreviation that the zone does not know as UTC.
 			if name, _ := t.Zone(); strings.HasSuffix(clock, "MST") && t.Location() != zone && name != "UTC" && name != "GMT" {
-				return time.Time{}, fmt.Errorf("%s is in the time zone %s: specify that zone with --timezone, e.g. Europe/Berlin", Quote(text), name)
+				return t, fmt.Errorf("%s is in the time zone %s: %w", Quote(text), name, ErrOtherZone)
 			}
 			return t, nil
 		}

@@ -2,6 +2,7 @@ package vouchers
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -115,6 +116,8 @@ func (r *reader) validUntil(row table.Row) (string, error) {
 		return r.defaults.ValidUntil, nil
 	}
 	switch t, err := r.dates.Read(text, venue); {
+	case errors.Is(err, sheet.ErrOtherZone): // the engine checks that it is the venue's
+		return t.Format(time.DateTime + " MST"), nil
 	case err != nil:
 		return "", err
 	case t.Location() != venue:

@@ -22,6 +22,8 @@ func TestNothingIsGuessed(t *testing.T) {
 		"code,percent,uses\nA,10,\n":                          "A 1",
 		"code,percent,amount,currency,uses,used\nA,10,,,,2\n": "A 0",
 		export + "A,10,,,,2,,,,3\n":                           "A 0",
+		"code,percent,until\nA,10,2030-04-15 23:59 CEST\n":    "A 1 2030-04-15 23:59:00 CEST",
+		"code,percent,until\nA,10,15.04.2030 23:59 CEST\n":    "A 1 2030-04-15 23:59:00 CEST",
 		export + "A,10,,,5,2,,,,3\n":                          "A 5",
 	} {
 		l, err := Kind(Defaults{Uses: "1"}).Read(t.Context(), []byte(file), sheet.Options{})
