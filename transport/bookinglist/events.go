@@ -54,7 +54,8 @@ type performance struct {
 	date  string   // with its time; may be empty
 	event *event   // nil if its lines are left out
 
-	onlyTime bool // date has no day
+	onlyTime  bool // date has no day
+	elsewhere bool // the file names an event other than Options.EventID, and the user has not mapped it
 }
 
 var eventIDForm = regexp.MustCompile(`^[^: ]+:(\d{4}-\d\d-\d\d)(?::(\d\d:\d\d))?$`)
@@ -117,6 +118,13 @@ func (r *reader) matchEvents(names []string) error {
 			r.askWhichEvent(name, "is one of several events in the file")
 		}
 	}
+	if !slices.ContainsFunc(names, func(name string) bool { return r.performances[name].event == given }) {
+		for _, name := range names {
+			if r.performances[name].elsewhere {
+				r.askWhichEvent(name, "is not "+given.id+", and no line is for that event")
+			}
+		}
+	}
 	return nil
 }
 
@@ -130,6 +138,7 @@ func (r *reader) eventNamed(name string, p *performance) string {
 	}
 	if i := slices.IndexFunc(p.cells, eventIDForm.MatchString); i >= 0 {
 		if id := p.cells[i]; r.o.EventID != "" && id != r.o.EventID {
+			p.elsewhere = true
 			r.Warn(p.row, "this line and those like it are for %s, not for %s. To import them there, use %s", id, r.o.EventID, sheet.Flag("performance", id, r.o.EventID))
 		}
 		return p.cells[i]

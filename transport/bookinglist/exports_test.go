@@ -191,6 +191,8 @@ func TestNothingIsGuessed(t *testing.T) {
 		{name: "no total", file: "Order,Seat\nTotal Energies,A1\n", want: "Total Energies A-1"},
 		{"paid as 1 and 0", "Order,Seat,Price,Paid\n1,A1,30,1\n2,A2,30,0\n", "?column Paid", "column Paid=status", "?status 1; ?status 0"},
 		{name: "paid as an amount", file: "Order,Seat,Paid\n1,A1,0\n2,A2,30\n", want: "1 A-1 =0.00 EUR; 2 A-2 =30.00 EUR"},
+		{"all for another event", "Order,Event,Area\n1,hall:2030-04-01,pit\n", "?performance hall:2030-04-01", "performance hall:2030-04-01=" + night, "1 pit"},
+		{name: "some for another event", file: "Order,Event,Area\n1,hall:2030-04-01,pit\n2," + night + ",pit\n", want: "1hall:2030-04-01 pit; 2 pit"},
 		{"a mapping with a typo", "Order,Row,Seat\n1,A,1\n", "1 A-1", "column Sate=number", "?"},
 		{"foreign headers", "Zakaz,Mesto\n1,A-1\n", "?column", "column Zakaz=order_reference", "?column"},
 		{"a sheet for each night", document(t, "Fri", "Order,Seat\n1,A1", "Sat", "Order,Seat\n2,A1"), "?sheet Sat", "sheet sat", "2 A-1"},
