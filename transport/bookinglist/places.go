@@ -70,10 +70,15 @@ func (r *reader) seatsOf(row table.Row, x *placeIndex) (ids []string, _ error) {
 	return ids, nil
 }
 
+const extraWords = `programmes?|programs?|programmheft|booklet|parking( pass| ticket| space)?|parkplatz|parkticket|donation|spende|donacion|merchandise|merch|t shirt|shirt|` +
+	`hoodie|poster|drinks?( voucher| token)?|getrank|cloakroom|garderobe|shipping|postage|versand|versandkosten|insurance|gift (card|voucher)|gutschein`
+
 var (
 	// extras matches the names of products that admit nobody.
-	extras = regexp.MustCompile(`^(\w+ )?(programmes?|programs?|programmheft|booklet|parking( pass| ticket| space)?|parkplatz|parkticket|donation|spende|don|donacion|merchandise|merch|t shirt|shirt|` +
-		`hoodie|poster|drinks?( voucher| token)?|getrank|cloakroom|garderobe|shipping|postage|versand|versandkosten|fee|\w*gebuhr|insurance|gift (card|voucher)|gutschein)$`)
+	extras = regexp.MustCompile(`^(` + extraWords + `|don|((booking|service|handling|processing|payment|transaction|delivery|shipping) )?fee|` +
+		`(buchungs|service|bearbeitungs|vorverkaufs|system|zahlungs|versand)?gebuhr)$`)
+	// mayBeExtra matches names such as "Tour shirt" and "Ticket + Drink", of which only some admit.
+	mayBeExtra = regexp.MustCompile(`\b(` + extraWords + `|fee|\w*gebuhr)\b`)
 	// standing matches the names of tickets without a seat.
 	standing = regexp.MustCompile(`^(general admission|ga|standing( room| area| ticket| only)?|stehplatz|stehplatze|debout|de pie)$`)
 )
@@ -126,6 +131,8 @@ func (r *reader) findArea(x *placeIndex, area, section, product string) string {
 		return strings.Clone(area)
 	case place == "" && !r.seated[product] && extras.MatchString(sheet.Phrase(product)):
 		return Extra
+	case place == "" && !r.seated[product] && mayBeExtra.MatchString(sheet.Phrase(product)):
+		return ""
 	case r.o.AreaID != "" && area == "":
 		return cmp.Or(x.area(r.o.AreaID), r.o.AreaID)
 	case len(x.areas) == 1 && (standing.MatchString(sheet.Phrase(cmp.Or(place, product))) || place+product == "" && len(x.ids) == 0):

@@ -104,6 +104,7 @@ type draft struct {
 	Booking
 	row               int // its first
 	rejected, hasJSON bool
+	extra             string // its first product that only the name makes an extra
 	// quantity is what a line with seats has in its quantity column, if that is not their number. It must be that of the booking.
 	quantity, quantityRow int
 }
@@ -132,6 +133,12 @@ func (r *reader) read() error {
 	}
 	if r.lines == 0 {
 		r.Ask(r.Header.Number, "", "", "there are no bookings below the header")
+	}
+	for _, b := range r.drafts {
+		if len(b.Tickets) == 0 && b.extra != "" && !b.rejected {
+			r.Ask(b.row, "product", b.extra, "order %s would get no ticket for %s. Use %s if it is standing room, or %s if it is not a ticket",
+				sheet.Quote(b.OrderReference), sheet.Quote(b.extra), sheet.Flag("product", b.extra, "AREA"), sheet.Flag("product", b.extra, Extra))
+		}
 	}
 	r.settle()
 	return nil
@@ -264,6 +271,9 @@ func (r *reader) addLine(row table.Row, o *order, c *charge) error {
 	}
 	switch {
 	case g.area == Extra:
+		if product := r.Text(row, colProduct); b.extra == "" && r.products[sheet.Key(product)] == "" && extras.MatchString(sheet.Phrase(product)) {
+			b.extra = strings.Clone(product)
+		}
 		r.extras.Add(row.Number, sheet.Quote(r.Text(row, colProduct))+" is not a ticket; its price counts towards its order's amount")
 	case g.area != "":
 		err = r.addPlaces(row, b, g.area, g.count)
