@@ -60,7 +60,7 @@ var fields = [columns]sheet.Field{
 	colNumber: {Name: "number", Twice: sheet.Agree, EvenEmpty: true, Weak: "number, seat name, seat label, reserved seat, reserved seating, Sitzbezeichnung",
 		Words: "seat, seat no, seat number, seating location 3, Sitz, Platz, Platz-Nr, Sitzplatz, Platznummer, Sitznummer, Sitzplatznummer, siège, place, numéro de place, asiento, butaca"},
 	colArea:     {Name: "area_id", Twice: sheet.Agree, EvenEmpty: true, Words: "area, standing area, Stehplatzbereich, zone, zona"},
-	colQuantity: {Name: "quantity", Twice: sheet.Agree, Words: "qty, ticket quantity, tickets, tickets purchased, number of tickets, no of tickets, places in area, Anzahl, Menge, quantité, cantidad"},
+	colQuantity: {Name: "quantity", Twice: sheet.Add, Words: "qty, ticket quantity, tickets, tickets purchased, number of tickets, no of tickets, places in area, Anzahl, Menge, quantité, cantidad"},
 	colProduct: {Name: "ticket_type", Twice: sheet.Prefer, Weak: "category, price category, Kategorie, Preiskategorie, catégorie, categoría",
 		Words: "ticket class, ticket name, product, product name, item, item name, Produkt, Ticketart, Tickettyp, Kartenart, Artikel, type de billet, tarif, produit, tipo de entrada, producto"},
 	colHolder: {Name: "holder_id", Twice: sheet.Prefer, Words: "holder, customer id, customer no, customer number, Kundennummer, Kunden-Nr, numéro de client, número de cliente"},
@@ -139,6 +139,11 @@ var risks = []sheet.Risk{
 		Header:  header(`\b(qty|quantity|count|number of|no of|num|positions|positionen|guests|persons|people|party size|adults|children|plus ones?|quantite|cantidad)\b|anzahl|menge|personen`),
 		Matters: func(cell, _ string) bool { return cell != "1" && sheet.IsAmount(cell) && !sheet.IsBlank(cell) },
 		Could:   "say how many tickets there are", Fields: "quantity",
+	},
+	{ // These add to another quantity, so 1 matters too.
+		Header:  header(sheet.KindsOfGuests),
+		Matters: func(cell, _ string) bool { return sheet.IsAmount(cell) && !sheet.IsBlank(cell) },
+		Could:   "say how many tickets there are", Fields: "quantity (several such columns are added up)",
 	},
 	{
 		Header:  header(`^(date|datum|fecha|day|tag|time|uhrzeit|night)$|^(event|show|performance|session|occurrence|occasion|screening|concert|match|venue|valid|gultig)\b|^(veranstaltung|vorstellung|termin)|time ?slot`),

@@ -29,12 +29,12 @@ func theatre(id string) (engine.Event, *chart.Chart, error) {
 }
 
 // outcome reads a file for the theatre, and describes its bookings, its problems or its questions. answer is a mapping such as
-// "status Pending=skip".
+// "status Pending=skip", or "column A=row & B=number" for several.
 func outcome(t *testing.T, file, answer string) string {
 	t.Helper()
 	o := Options{EventID: night, Currency: "EUR", Event: theatre}
 	if option, pair, ok := strings.Cut(answer, " "); ok {
-		mapping, _ := ParseMapping([]string{pair})
+		mapping, _ := ParseMapping(strings.Split(pair, " & "))
 		switch option {
 		case "area":
 			o.AreaID = pair
@@ -196,6 +196,11 @@ func TestNothingIsGuessed(t *testing.T) {
 		{"a ticket with an extra", "Order,Product\n1,Standing Room\n1,GA + Parking\n", "?product GA + Parking", "area pit", "?product GA + Parking"},
 		{"a fee that admits", "Order,Product\n1,Pit\n1,Entry fee\n1,Booking fee\n", "?product Entry fee", "product Entry fee=pit", "1 pit/Pit pit/Entry fee"},
 		{"only an extra", "Order,Product\n1,Pit\n2,Donation\n", "?product Donation", "product Donation=extra", "1 pit/Pit"},
+		{"two kinds of tickets", "Order,Area,Tickets (adult),Tickets (child)\n1,pit,1,1\n2,pit,1,\n", "?column Tickets (child)", "column Tickets (adult)=quantity & Tickets (child)=quantity", "1 pit pit; 2 pit"},
+		{"one of two kinds", "Order,Area,Tickets (adult),Tickets (child)\n1,pit,1,1\n", "?column Tickets (child)", "column Tickets (adult)=quantity", "?column Tickets (child)"},
+		{"one child", "Order,Area,Adults,Children\n1,pit,2,1\n2,pit,1,0\n", "?column Adults; ?column Children", "column Adults=quantity & Children=quantity", "1 pit pit pit; 2 pit"},
+		{"a column for each kind", "Order,Area,Adult,Child\n1,pit,2,3\n", "?column Adult; ?column Child", "column Adult=quantity", "?column Child"},
+		{name: "one quantity twice", file: "Order,Area,Qty,Tickets,Child age\n1,pit,2,2,7\n", want: "1 pit pit"},
 		{"a mapping with a typo", "Order,Row,Seat\n1,A,1\n", "1 A-1", "column Sate=number", "?"},
 		{"foreign headers", "Zakaz,Mesto\n1,A-1\n", "?column", "column Zakaz=order_reference", "?column"},
 		{"a sheet for each night", document(t, "Fri", "Order,Seat\n1,A1", "Sat", "Order,Seat\n2,A1"), "?sheet Sat", "sheet sat", "2 A-1"},

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/formula"
 	"github.com/usherhq/usher/transport/internal/sheet"
 	"github.com/usherhq/usher/transport/internal/table"
 )
@@ -33,13 +34,30 @@ func (r *reader) goodsOf(row table.Row, x *placeIndex) (g goods, err error) {
 	if g.count = max(1, len(g.seats)); err != nil {
 		return g, err
 	}
-	if text := r.Text(row, colQuantity); text != "" {
-		var ok bool
-		if g.count, ok = sheet.Count(text, engine.MaxSeatsPerHold); !ok {
-			return g, fmt.Errorf("%s is not a number of places from 1 to %d", sheet.Quote(text), engine.MaxSeatsPerHold)
+	n, err := r.quantity(row)
+	g.count = cmp.Or(n, g.count)
+	return g, err
+}
+
+// quantity returns the sum of a line's quantities, 0 if they are empty or wrong.
+func (r *reader) quantity(row table.Row) (sum int, _ error) {
+	text := r.Text(row, colQuantity)
+	for _, at := range r.All(colQuantity) {
+		if cell := formula.Plain(row.Cell(at)); !sheet.IsBlank(cell) {
+			n, ok := sheet.Count(cell, engine.MaxSeatsPerHold)
+			if sum += n; !ok {
+				text, sum = cell, 0
+				break
+			}
 		}
 	}
-	return g, nil
+	switch {
+	case sum == 0 && text != "":
+		return 0, fmt.Errorf("%s is not a number of places from 1 to %d", sheet.Quote(text), engine.MaxSeatsPerHold)
+	case sum > engine.MaxSeatsPerHold:
+		return 0, fmt.Errorf("it has more than %d places", engine.MaxSeatsPerHold)
+	}
+	return sum, nil
 }
 
 // seatsOf returns the ids of a line's seats. Ids that the chart does not have are the other system's own, so row and number count

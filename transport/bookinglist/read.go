@@ -245,7 +245,7 @@ func (r *reader) line(row table.Row) {
 func (r *reader) addLine(row table.Row, o *order, c *charge) error {
 	if at := r.endedBy(row); at >= 0 {
 		r.ended.Add(row.Number, "")
-		if n, ok := sheet.Count(r.Text(row, colQuantity), engine.MaxSeatsPerHold); ok {
+		if n, _ := r.quantity(row); n > 0 {
 			c.count = n
 		}
 		return nil

@@ -129,6 +129,9 @@ func (s *Sheet) settle(field *Field, all []int) []int {
 	line := s.Header.Number
 	slices.SortStableFunc(all, func(a, b int) int { return s.Columns[a].rank - s.Columns[b].rank })
 	best := &s.Columns[all[0]]
+	if field.Twice == Add {
+		return s.settleSum(field, all)
+	}
 	if best.Mapped() {
 		all = slices.DeleteFunc(all, func(at int) bool { return s.Columns[at].rank > best.rank })
 	}
@@ -159,6 +162,21 @@ func (s *Sheet) settle(field *Field, all []int) []int {
 	return all[:1]
 }
 
+// settleSum is settle for Add. "Tickets (adult)" and "Tickets (child)" count different things, even if their cells agree.
+func (s *Sheet) settleSum(field *Field, all []int) []int {
+	if !slices.ContainsFunc(all, func(at int) bool { return !s.Columns[at].Mapped() }) {
+		return all
+	}
+	best := &s.Columns[all[0]]
+	for _, at := range all[1:] {
+		if c := &s.Columns[at]; !c.Mapped() && (best.Mapped() || c.Unit() != best.Unit()) {
+			s.askWhichColumn(s.Header.Number, field, best, c)
+		}
+	}
+	s.checkAgreement(field, all)
+	return all[:1]
+}
+
 func (s *Sheet) checkAgreement(field *Field, all []int) {
 	others := slices.Clone(all[1:])
 	for row := range s.Below() {
@@ -175,6 +193,11 @@ func (s *Sheet) checkAgreement(field *Field, all []int) {
 }
 
 func (s *Sheet) askWhichColumn(row int, field *Field, a, b *Column) {
+	if field.Twice == Add {
+		s.Ask(row, "column", b.Header, "columns %s and %s both give the %s: add them up with %s %s, or leave one out, as with %s", Quote(a.Header), Quote(b.Header), field.Name,
+			Flag("column", a.Header, field.Name), Flag("column", b.Header, field.Name), Flag("column", b.Header, Ignore))
+		return
+	}
 	s.Ask(row, "column", b.Header, "columns %s and %s both give the %s: choose one, as with %s", Quote(a.Header), Quote(b.Header), field.Name, Flag("column", a.Header, field.Name))
 }
 

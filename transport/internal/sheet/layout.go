@@ -44,7 +44,7 @@ type Field struct {
 }
 
 // Twice says what happens if several columns have one field. A column that the user has mapped always displaces those that
-// were recognized, except with Join.
+// were recognized, except with Join and Add.
 type Twice int
 
 const (
@@ -52,6 +52,7 @@ const (
 	Agree               // the import stops if they differ in a line
 	Prefer              // in each line, the most certain one that has text counts
 	Join                // all of them count
+	Add                 // all count if the user has mapped them all; otherwise the import stops, unless none is mapped and their units and cells agree
 )
 
 // A Risk describes extra columns that may change what is imported. Such a column stops the import until the user maps it.

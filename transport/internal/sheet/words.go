@@ -70,6 +70,10 @@ var (
 	No  = WordSet("no, n, nein, non, 0, false, falsch, faux, falso, none, kein, keine, keiner, aucun, aucune, ninguno, ninguna")
 )
 
+// KindsOfGuests is a pattern for the Phrase of a header that counts some of a party, such as "Child tickets".
+const KindsOfGuests = `^((number of|no of|num|qty|anzahl|tickets?) )?(adults?|child|children|kids?|infants?|youths?|juniors?|seniors?|students?|concessions?|companions?|carers?|plus ones?|` +
+	`(additional|extra) (guests?|tickets?)|erwachsene|kind|kinder|ermassigte?|senioren|begleitpersonen|adultes?|enfants?|adultos?|ninos?)( (tickets?|qty|quantity|count))?$`
+
 // IsBlank reports whether a cell says that there is nothing: it is empty, a dash, no, or an amount of zero.
 func IsBlank(cell string) bool {
 	if strings.Trim(cell, "-–—") == "" {
