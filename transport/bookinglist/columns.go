@@ -132,6 +132,18 @@ var risks = []sheet.Risk{
 		Could:   "say whether a ticket is valid", Fields: "status",
 	},
 	{
+		Header:  header(``), // any but the harmless ones
+		Matters: func(cell, _ string) bool { return len(cell) < 40 && doubtful[sheet.Word(cell)] },
+		Could:   "say whether a ticket is valid", Fields: "status",
+	},
+	{ // A state may be part of an address, where OK is Oklahoma.
+		Header: header(`\b(state|zustand|etat|estado)\b`),
+		Matters: func(cell, first string) bool {
+			return (len(cell) > 2 && valid[sheet.Word(cell)]) != (len(first) > 2 && valid[sheet.Word(first)])
+		},
+		Could: "say whether a ticket is valid", Fields: "status",
+	},
+	{
 		Header:  header(`\b(seats?|seating|rows?|section|siege|asiento|butaca)\b|^sitz|^platz|reihe$`),
 		Matters: sheet.Filled, Could: "say which seat is meant", Fields: "seat_id, section, row or number",
 	},

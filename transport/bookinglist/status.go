@@ -18,6 +18,10 @@ var (
 	ended = sheet.WordSet("cancelled, canceled, refunded, fully refunded, expired, void, voided, deleted, failed, payment failed, returned, abandoned, declined, rejected, revoked, invalid, " +
 		"not attending, charged back, chargeback, wc-refunded, wc-cancelled, wc-failed, storniert, Storno, erstattet, abgelaufen, ungültig, abgebrochen, gelöscht, annulé, annulée, remboursé, " +
 		"remboursée, expiré, expirée, cancelado, cancelada, anulado, anulada, reembolsado, reembolsada, caducado, caducada")
+	// doubtful has the most common of the others. They show that a column has statuses, whatever its header.
+	doubtful = sheet.WordSet("unpaid, not paid, pending, pending payment, payment pending, awaiting payment, overdue, on hold, incomplete, refund, partial refund, partially refunded, return, reversal, " +
+		"credit note, cancellation, disputed, transferred, exchanged, waitlist, waitlisted, unbezahlt, nicht bezahlt, ausstehend, Erstattung, Rückerstattung, Stornierung, Gutschrift, Rückgabe, " +
+		"Warteliste, impayé, en attente, remboursement, annulation, pendiente, impagado, reembolso, devolución")
 )
 
 // isEnded reports whether a status means that the tickets are not valid. It may have several words: Refunded/Canceled.
