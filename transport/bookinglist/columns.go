@@ -29,14 +29,16 @@ const (
 	colBookedAt
 	colBookedTime
 	colZone
-	colUnitPrice // of each seat or place of the line
-	colPrice     // of the line
-	colLineTotal // paid for the line, with its fees
-	colTotal     // of the whole order, unless the file shows that it is the line's
-	colFee       // added to the price
-	colDiscount  // subtracted from the price
-	colRefunded  // subtracted from the total or, without one, from the price
-	colOrderFee  // Usher's booking fee: see ownFee
+	colUnitPrice     // of each seat or place of the line
+	colPrice         // of the line
+	colLineTotal     // paid for the line, with its fees
+	colTotal         // of the whole order, unless the file shows that it is the line's
+	colFee           // added to the price
+	colDiscount      // subtracted from the price
+	colRefunded      // subtracted from the total or, without one, from the price
+	colLineRefunded  // the same, and known to be the line's
+	colOrderRefunded // the same, and known to be the order's, on one or all of its lines
+	colOrderFee      // Usher's booking fee: see ownFee
 	colCurrency
 	colPayment
 	colStatus
@@ -82,12 +84,14 @@ var fields = [columns]sheet.Field{
 	colLineTotal:  {Name: "line_total", Twice: sheet.Agree},
 	colTotal: {Name: "total", Twice: sheet.Agree, Fits: sheet.IsAmount, Words: "order total, booking total, total amount, total price, total paid, amount paid, total gross, gross sales, paid, " +
 		"Bestellsumme, Summe, Gesamtbetrag, Gesamtpreis, Gesamtsumme, montant total, importe total"},
-	// A file does not say whether its prices include these three, so they count only if they are mapped.
-	colFee:      {Name: "add_to_price", Twice: sheet.Join},
-	colDiscount: {Name: "subtract_from_price", Twice: sheet.Join},
-	colRefunded: {Name: "paid_back", Twice: sheet.Join},
-	colOrderFee: {Name: "exported_booking_fee"},
-	colCurrency: {Name: "currency", Twice: sheet.Agree, Words: "Währung, devise, moneda, divisa"},
+	// A file does not say whether its prices include these, so they count only if they are mapped.
+	colFee:           {Name: "add_to_price", Twice: sheet.Join},
+	colDiscount:      {Name: "subtract_from_price", Twice: sheet.Join},
+	colRefunded:      {Name: "paid_back", Twice: sheet.Join},
+	colLineRefunded:  {Name: "line_paid_back", Twice: sheet.Join},
+	colOrderRefunded: {Name: "order_paid_back", Twice: sheet.Join},
+	colOrderFee:      {Name: "exported_booking_fee"},
+	colCurrency:      {Name: "currency", Twice: sheet.Agree, Words: "Währung, devise, moneda, divisa"},
 	colPayment: {Name: "payment_id", Twice: sheet.Prefer,
 		Words: "payment, payment reference, payment ref, transaction, transaction id, Zahlungsreferenz, Transaktion, Transaktions-ID, paiement, pago"},
 	colStatus: {Name: "status", Twice: sheet.Join, Words: "order status, booking status, ticket status, attendee status, payment status, Bestellstatus, Ticketstatus, Zahlungsstatus, statut"},

@@ -18,7 +18,7 @@ const (
 	maxAmount = 1<<53 - 1 // the largest integer that is exact in JSON
 )
 
-var moneyFields = []int{colUnitPrice, colPrice, colLineTotal, colTotal, colFee, colDiscount, colRefunded}
+var moneyFields = []int{colUnitPrice, colPrice, colLineTotal, colTotal, colFee, colDiscount, colRefunded, colLineRefunded, colOrderRefunded}
 
 // A charge is what a line says about money, in minor units.
 type charge struct {
@@ -31,6 +31,7 @@ type charge struct {
 	price, total   int64 // or none
 	from           int   // the field that price is from
 	change, back   int64 // fees less discounts; refunds
+	orderBack      int64 // the refund of the whole order
 	fee            int64 // for the booking, not for a ticket
 }
 
@@ -61,7 +62,7 @@ func (r *reader) readCharge(row table.Row, c *charge) error {
 	if has[colTotal] {
 		c.total = sums[colTotal]
 	}
-	c.change, c.back = sums[colFee]-sums[colDiscount], sums[colRefunded]
+	c.change, c.back, c.orderBack = sums[colFee]-sums[colDiscount], sums[colRefunded]+sums[colLineRefunded], sums[colOrderRefunded]
 	return r.ownFee(row, c)
 }
 
@@ -233,6 +234,32 @@ func (r *reader) totalsAreForLines() bool {
 	return lines
 }
 
+// checkRefunds asks about refunds that may be those of the lines, or that of their order, repeated as its total is.
+func (r *reader) checkRefunds(totalsAreForLines bool) {
+	if !r.Has(colRefunded) || totalsAreForLines {
+		return
+	}
+	doubt := 0
+	for _, o := range r.orders {
+		first, hasTotal := int64(0), o.total() != none
+		for _, c := range o.charges {
+			switch {
+			case c.back == 0:
+			case first == 0:
+				first = c.back
+			case c.back != first:
+				return // they are those of the lines
+			case hasTotal && len(o.bookings) > 0:
+				doubt = cmp.Or(doubt, c.row)
+			}
+		}
+	}
+	if header := r.Columns[r.At(colRefunded)].Header; doubt != 0 {
+		r.Ask(doubt, "column", header, "column %s may be the refund of each line, or that of the order, repeated on its lines. Use %s for the line's, or %s for the order's",
+			sheet.Quote(header), sheet.Flag("column", header, "line_paid_back"), sheet.Flag("column", header, "order_paid_back"))
+	}
+}
+
 // total returns the first total of an order's lines, or none.
 func (o *order) total() int64 {
 	if i := slices.IndexFunc(o.charges, func(c charge) bool { return c.total != none }); i >= 0 {
@@ -260,6 +287,7 @@ func (r *reader) settle() {
 	r.settlePrices()
 	forLines := r.totalsAreForLines()
 	r.takeTotalsFromOtherSheet()
+	r.checkRefunds(forLines)
 	for _, o := range r.orders {
 		if forLines {
 			for i := range o.charges {
@@ -281,6 +309,7 @@ func (r *reader) settle() {
 
 func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
 	total, currency, back, fee, shared, unpriced := o.total(), "", int64(0), int64(0), false, 0
+	var orderBack int64
 	for i := range o.charges {
 		c := &o.charges[i]
 		if c.total != none && c.total != total {
@@ -293,7 +322,11 @@ func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
 		if currency = cmp.Or(currency, c.currency); c.currency != "" && c.currency != currency {
 			return c.row, fmt.Errorf("order %s is paid in %s and %s", b.OrderReference, currency, c.currency)
 		}
-		if shared, back = shared || c.booking != b, max(back, c.back); total == none {
+		if c.orderBack != 0 && orderBack != 0 && c.orderBack != orderBack {
+			return c.row, fmt.Errorf("order %s has two refunds: if they are those of the lines, map their column to line_paid_back", b.OrderReference)
+		}
+		orderBack = max(orderBack, c.orderBack)
+		if shared, back = shared || c.booking != b, min(back+c.back, maxAmount+1); total == none {
 			if fee = max(fee, c.fee); c.price == none {
 				unpriced = c.row
 			}
@@ -303,11 +336,13 @@ func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
 		}
 	}
 	amount := sum(o.charges, b)
-	switch {
+	switch back += orderBack; {
 	case currency == "":
 		return 0, nil
+	case total == none && orderBack > 0 && slices.ContainsFunc(o.charges, func(c charge) bool { return c.booking != b }):
+		return b.row, fmt.Errorf("the refund of order %s may be for its lines that are left out or are for another event: give each line its own, and map their column to line_paid_back", b.OrderReference)
 	case total == none:
-		if amount += fee; unpriced != 0 {
+		if amount += fee - orderBack; unpriced != 0 {
 			r.free.Add(unpriced, fmt.Sprintf("it has no price, although other lines of order %s do: it counts as free", b.OrderReference))
 		}
 	case !shared || back > 0 && total-back == amount:
