@@ -118,12 +118,17 @@ func (r *reader) checkPaid() {
 }
 
 // evidence counts what speaks for each of two readings of a column.
-type evidence struct{ small, large bool } // the amount is that of the smaller unit, or of the larger
+type evidence struct {
+	small, large bool // the amount is that of the smaller unit, or of the larger
+	neither      bool // some lines fit neither reading, so others may fit one by chance
+}
+
+func (e evidence) isClear() bool { return e.small != e.large && !e.neither }
 
 // decide returns whether a column's amounts are those of the smaller unit. A column that has Usher's own name follows Usher's rule,
 // unless the file contradicts it. ok is false if the user must be asked.
 func (r *reader) decide(field int, e evidence, row int, rule string) (small, ok bool) {
-	if e.small != e.large {
+	if e.isClear() {
 		return e.small, true
 	}
 	if header := r.Columns[r.At(field)].Header; header == fields[field].Name && !e.small {
@@ -161,18 +166,18 @@ func (r *reader) settlePrices() {
 func (r *reader) pricesAreForEach() bool {
 	var e evidence
 	var doubts []*charge
-	seen := map[string]*charge{}
+	seen := map[string]charge{}
 	for _, o := range r.orders {
 		for i := range o.charges {
 			c := &o.charges[i]
 			if c.price <= 0 || c.from != colPrice || c.booking == nil {
 				continue
 			}
-			if other := seen[c.what]; other == nil {
-				seen[c.what] = c
-			} else if other.count != c.count && c.what != "" {
-				e.small = e.small || c.price == other.price
-				e.large = e.large || c.price*int64(other.count) == other.price*int64(c.count)
+			if other, ok := seen[c.what]; !ok {
+				seen[c.what] = *c
+			} else if c.what != "" {
+				same, grows := c.price == other.price, c.price*int64(other.count) == other.price*int64(c.count)
+				e.small, e.large, e.neither = e.small || same && !grows, e.large || grows && !same, e.neither || !same && !grows
 			}
 			switch {
 			case c.count == 1:
@@ -188,8 +193,14 @@ func (r *reader) pricesAreForEach() bool {
 		return false
 	}
 	c, header := doubts[0], r.Columns[r.At(colPrice)].Header
-	each, ok := r.decide(colPrice, e, c.row, "the price of the whole line, not of each ticket")
-	if !ok {
+	const ofLine = "the price of the whole line, not of each ticket"
+	each, ok := r.decide(colPrice, e, c.row, ofLine)
+	switch {
+	case each:
+		r.Warn(c.row, "column %s was read as the price of each ticket, as the other lines suggest", sheet.Quote(header))
+	case e.isClear():
+		r.Warn(c.row, "column %s was read as %s, as the other lines suggest", sheet.Quote(header), ofLine)
+	case !ok:
 		r.Ask(c.row, "column", header, "column %s may be the price of each of the %d tickets, or of all together. Use %s for each, or %s for all",
 			sheet.Quote(header), c.count, sheet.Flag("column", header, "unit_price"), sheet.Flag("column", header, "price"))
 	}
