@@ -152,7 +152,7 @@ var risks = []sheet.Risk{
 		Matters: sheet.Filled, Could: "say which seat is meant", Fields: "seat_id, section, row or number",
 	},
 	{
-		Header:  header(`\b(qty|quantity|count|number of|no of|num|positions|positionen|guests|persons|people|party size|adults|children|plus ones?|quantite|cantidad)\b|anzahl|menge|personen`),
+		Header:  header(sheet.Quantities),
 		Matters: func(cell, _ string) bool { return cell != "1" && sheet.IsAmount(cell) && !sheet.IsBlank(cell) },
 		Could:   "say how many tickets there are", Fields: "quantity",
 	},

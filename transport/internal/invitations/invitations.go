@@ -60,6 +60,10 @@ var layout = &sheet.Layout{
 	Risks: append([]sheet.Risk{{
 		Header:  regexp.MustCompile(`\b(seats?|tickets?|max\w*|limit|allowance|allocation|quota|uses|guests|persons|count|number of)\b|anzahl|platz|kontingent`),
 		Matters: sheet.Filled, Could: "limit the seats of an invitation", Fields: "seats",
+	}, {
+		Header:  regexp.MustCompile(sheet.Quantities + "|" + sheet.KindsOfGuests),
+		Matters: func(cell, _ string) bool { return sheet.IsAmount(cell) && !sheet.IsBlank(cell) },
+		Could:   "limit the seats of an invitation", Fields: "seats",
 	}}, codelist.Risks...),
 	Ragged: true,
 }
