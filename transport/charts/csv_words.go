@@ -78,8 +78,24 @@ var layout = &sheet.Layout{
 	Risks: []sheet.Risk{{
 		Header:  regexp.MustCompile(`\b(removed|deleted|killed|not for sale|unsellable|entfernt|geloscht|unverkauflich|supprime|eliminado)\b`),
 		Matters: sheet.Filled, Could: "mark seats that must not be sold",
-	}},
+	},
+		unsold(`\b(blocked|locked|held|reserved|unavailable|inactive|gesperrt|reserviert|bloquee?|bloqueado)\b`, sheet.Filled),
+		unsold(`\b(for sale|on sale|sellable|saleable|bookable|available|active|enabled|verkauflich|buchbar|verfugbar|aktiv|disponible)\b`,
+			func(cell, _ string) bool { return sheet.No[sheet.Word(cell)] }),
+		unsold(`status|\b(state|availability|statut|etat|estado|zustand)\b`, func(cell, _ string) bool { return notForSale[sheet.Word(cell)] }),
+	},
 	FirstSheet: true,
+}
+
+var notForSale = sheet.WordSet("removed, deleted, killed, kill, blocked, locked, held, hold, reserved, sold, broken, closed, inactive, unavailable, not available, not for sale, off sale, " +
+	"entfernt, gelöscht, gesperrt, reserviert, verkauft, unverkäuflich, defekt, supprimé, bloqué, indisponible, eliminado, bloqueado")
+
+// unsold returns the risk of a column that may keep seats from sale.
+func unsold(header string, matters func(cell, first string) bool) sheet.Risk {
+	return sheet.Risk{
+		Header: regexp.MustCompile(header), Matters: matters, Could: "mark seats that must not be sold",
+		Warn: "They are ordinary seats in the chart: delete their lines, or block them in each event",
+	}
 }
 
 func fields() []sheet.Field {

@@ -251,6 +251,10 @@ func (s *Sheet) checkExtras() {
 			if cell == "" || !x.risk.Matters(cell, c.First) {
 				return false
 			}
+			if x.risk.Warn != "" {
+				s.Warn(row.Number, "column %s has %s, and could %s. %s", Quote(c.Header), Quote(cell), x.risk.Could, x.risk.Warn)
+				return true
+			}
 			fix := "Delete the lines that must not be imported, and use " + Flag("column", c.Header, leave)
 			if x.risk.Fields != "" {
 				fix = fmt.Sprintf("Say what it is with %s, where FIELD is %s; or use %s if it changes nothing", Flag("column", c.Header, "FIELD"), x.risk.Fields, Flag("column", c.Header, leave))

@@ -62,6 +62,8 @@ type Risk struct {
 	Unless  []int                         // fields that settle the matter, if the file has one of them
 	Could   string                        // completes "the column could …"
 	Fields  string                        // what the user may want to map it to; empty if no field can take it
+	// Warn, if set, is the advice of a warning that replaces the question, because a release has accepted such files.
+	Warn string
 }
 
 // Filled is a Risk's Matters for columns that are harmless while they are blank.
