@@ -2,6 +2,7 @@ package bookinglist
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -120,6 +121,9 @@ var layout = &sheet.Layout{
 
 func header(words string) *regexp.Regexp { return regexp.MustCompile(words) }
 
+// isValid matches the headers of columns in which a yes means that a ticket is valid.
+var isValid = header(`\b(valid|active|paid|confirmed|approved|attending|gultig|bezahlt|aktiv|valide|paye|pagado)$`)
+
 // risks describes the columns that are not understood, but must not be passed over.
 var risks = []sheet.Risk{
 	{
@@ -127,9 +131,14 @@ var risks = []sheet.Risk{
 		Matters: sheet.Filled, Could: "say whether a ticket is valid", Fields: "status, void, or paid_back for the amount of a partial refund",
 	},
 	{
-		Header:  header(`\b(valid|active|paid|confirmed|approved|attending|gultig|bezahlt|aktiv|valide|paye|pagado)$`),
+		Header:  isValid,
 		Matters: func(cell, _ string) bool { return sheet.No[sheet.Word(cell)] && !sheet.IsAmount(cell) || cell == "0" },
 		Could:   "say whether a ticket is valid", Fields: "status",
+	},
+	{ // Beside ticks, an empty cell means no. No field reads it that way.
+		Header:  isValid,
+		Matters: func(cell, _ string) bool { return slices.Contains([]string{"x", "X", "✓", "✔"}, cell) },
+		Could:   "mean that lines without it are not valid",
 	},
 	{
 		Matters: func(cell, _ string) bool { return len(cell) < 40 && ended[sheet.Word(cell)] },

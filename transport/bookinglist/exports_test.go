@@ -211,6 +211,7 @@ func TestNothingIsGuessed(t *testing.T) {
 		{name: "the order's refund without a total", file: "Order,Seat,Price,order_paid_back\n1,A1,30,6\n1,A2,30,6\n", want: "1 A-1/2700 A-2/2700 =54.00 EUR"},
 		{"the same price by chance", "Order,Area,Qty,Price\n1,pit,1,20\n2,pit,2,20\n3,pit,2,70\n", "?column Price", "column Price=price", "1 pit/2000 =20.00 EUR; 2 pit/1000 pit/1000 =20.00 EUR; 3 pit/3500 pit/3500 =70.00 EUR"},
 		{name: "a price that grows", file: "Order,Area,Qty,Price\n1,pit,1,20\n2,pit,2,40\n3,pit,1,20\n", want: "1 pit/2000 =20.00 EUR; 2 pit/2000 pit/2000 =40.00 EUR; 3 pit/2000 =20.00 EUR"},
+		{"paid as a tick", "Order,Seat,Paid\n1,A1,x\n2,A2,\n", "?column Paid", "column Paid=metadata", "1 A-1; 2 A-2"},
 		{"a mapping with a typo", "Order,Row,Seat\n1,A,1\n", "1 A-1", "column Sate=number", "?"},
 		{"foreign headers", "Zakaz,Mesto\n1,A-1\n", "?column", "column Zakaz=order_reference", "?column"},
 		{"a sheet for each night", document(t, "Fri", "Order,Seat\n1,A1", "Sat", "Order,Seat\n2,A1"), "?sheet Sat", "sheet sat", "2 A-1"},
