@@ -17,6 +17,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/tickets"
 	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
@@ -73,7 +74,7 @@ func (e *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, e
 		return e.afterChange(ctx, ref, change, res.Version)
 	}
 	if !named.isEmpty() {
-		return changeTickets(ctx, e, change, named, op)
+		return changeTickets(ctx, e, change, named.into(change), op)
 	}
 	op.Idempotent, op.Optimistic = true, keep != nil
 	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
@@ -86,7 +87,8 @@ func (e *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, e
 	return commit(ctx, op)
 }
 
-// ReissueRequest names tickets of a booking that get new ids. If none are given, it means all of them.
+// ReissueRequest names tickets of a booking that get new ids. If none are given, it means all of them, except
+// those for the cancelled events of a multi-event booking.
 type ReissueRequest struct {
 	BookingID      string
 	TicketIDs      []string
@@ -110,8 +112,13 @@ func (e *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Booking,
 	}
 	var version uint64
 	for i, p := range parts {
-		change := &changes.Request{Action: boxoffice.ActionReissue, Booking: p.Booking, TicketIDs: p.TicketIDs}
-		changed, err := changeTickets(ctx, e, change, nil, txn.Op[uint64]{
+		var checkRest func(*catalog.Event) error
+		if i == 0 {
+			checkRest = func(*catalog.Event) error {
+				return changes.CheckReissues(WithConsistency(ctx, Linearizable), parts[1:])
+			}
+		}
+		changed, err := changeTickets(ctx, e, changes.Reissue(p), checkRest, txn.Op[uint64]{
 			Event: p.Event, Key: idempotencyKey(ctx, "reissue", r.IdempotencyKey),
 			Fields:   append([]string{r.BookingID}, slices.Sorted(slices.Values(r.TicketIDs))...),
 			ReadBack: func(_ *catalog.Event, res *shard.Result) (uint64, error) { return res.Version, nil },
@@ -142,9 +149,9 @@ func (e *Engine) afterChange(ctx context.Context, ref *catalog.Event, r *changes
 	return b, err
 }
 
-// changeTickets commits a change of a booking's tickets: see package changes. op has the event, the key and the read-back. named
-// is nil for a request that names its tickets itself.
-func changeTickets[T any](ctx context.Context, e *Engine, r *changes.Request, named *selection, op txn.Op[T]) (T, error) {
+// changeTickets commits a change of a booking's tickets: see package changes. op has the event, the key and the read-back.
+// prepare, which may be nil, runs before each attempt is planned. A retry gets its first response even if that fails.
+func changeTickets[T any](ctx context.Context, e *Engine, r *changes.Request, prepare func(*catalog.Event) error, op txn.Op[T]) (T, error) {
 	r.Buyer = buyerOf(identityFrom(ctx)) != ""
 	op.Optimistic, op.MaxTries = true, MaxSeatsPerHold // each ticket may be changed by a request of its own, all at once
 	op.Rejected = func(ref *catalog.Event, res *shard.Result) error { return checkedInError(ctx, ref, res) }
@@ -158,8 +165,8 @@ func changeTickets[T any](ctx context.Context, e *Engine, r *changes.Request, na
 		}
 	}
 	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-		if named != nil {
-			if err := named.resolve(ref, r); err != nil {
+		if prepare != nil {
+			if err := prepare(ref); err != nil {
 				return nil, err
 			}
 		}
@@ -190,6 +197,11 @@ func (e *Engine) planChange(ctx context.Context, ref *catalog.Event, r *changes.
 	case err != nil:
 		return nil, err
 	case plan.Payment.Amount == 0:
+		if paid := e.payments.Collected(identityFrom(ctx), string(r.Payment.Method), r.Payment.Options); paid.Amount != 0 { // no ledger would have it
+			return nil, &PaymentFailedError{
+				Reason: fmt.Sprintf("%v was paid, but nothing is due", paid), Amount: &payment.AmountError{Paid: paid, Due: Money{Currency: paid.Currency}},
+			}
+		}
 		return plan.Command, nil
 	case rejected.Err != nil: // taken seats are a more useful error than the missing payment
 		return nil, rejection(ref, &rejected, nil)
@@ -229,14 +241,16 @@ func (s *selection) check() error {
 	return nil
 }
 
-// resolve writes the selection to a request.
-func (s *selection) resolve(ref *catalog.Event, r *changes.Request) (err error) {
+// into returns a function that writes the selection to a request, with the numbers that its places have in the event.
+func (s *selection) into(r *changes.Request) func(*catalog.Event) error {
 	r.TicketIDs = s.ticketIDs
 	r.Typed = convert(s.typed, func(t TicketRequest) changes.Typed {
 		return changes.Typed{AreaID: t.AreaID, Type: strings.TrimSpace(t.Type), Count: cmp.Or(t.Count, 1)}
 	})
-	r.Places, err = resolvePlaces(ref, s.seatIDs, s.areas)
-	return err
+	return func(ref *catalog.Event) (err error) {
+		r.Places, err = resolvePlaces(ref, s.seatIDs, s.areas)
+		return err
+	}
 }
 
 // fields returns txn.Op's Fields and NumberedFields for the request, which has more of them.

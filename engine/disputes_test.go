@@ -273,3 +273,21 @@ func TestDisputeOfAMove(t *testing.T) {
 		t.Errorf("%+v", l)
 	}
 }
+
+// TestDisputeDoesNotCancelANightThatHasBegun: the booking's first event is not its earliest.
+func TestDisputeDoesNotCancelANightThatHasBegun(t *testing.T) {
+	t.Parallel()
+	clock := enginetest.NewClock(firstNight)
+	e := start(t, engine.Config{Groups: 2, Clock: clock})
+	clock.Attach(e)
+	var ids []string
+	for _, date := range []string{"2030-02-01", "2030-01-01"} {
+		ids = append(ids, enginetest.Hall(t, e, func(s *engine.EventSpec) { s.EventDate, s.CancelOnDispute = date, payment.DisputeOpen }))
+	}
+	b := book(t, e, claim(t, e, engine.HoldRequest{Items: items(ids, "A-1")}))
+	wantMoney(t, e, b, engine.PaymentCaptured, 0)
+	clock.Advance(9 * time.Hour)
+	if got := recordDispute(t, e, b, payment.DisputeOpen, nil); got.Status != engine.BookingBooked {
+		t.Errorf("the booking is %s", got.Status)
+	}
+}

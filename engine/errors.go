@@ -61,7 +61,7 @@ var (
 func init() {
 	rejections.Register(
 		new(SeatsUnavailableError), new(LimitError), new(OrphanError), new(PartOfWholeError), new(SaleOverError), new(EventCancelledError),
-		new(ClaimSizeError), new(TicketsMissingError), new(CheckedInError), new(PaymentRequiredError),
+		new(ClaimSizeError), new(TicketsMissingError), new(CheckedInError), new(PaymentRequiredError), new(PaymentFailedError),
 	)
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/changes"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 )
@@ -39,7 +40,8 @@ type MoveRequest struct {
 	// Seats maps each old seat_id, or a ticket_id, to the new seat. An area_id on either side means one place in that area.
 	Seats map[string]string
 	Areas []AreaMove // more places of areas. Unused tickets go first, from the last one
-	// PaymentMethod and PaymentOptions pay the difference, as in BookRequest. They are not used if the tickets cost no more.
+	// PaymentMethod and PaymentOptions pay the difference, as in BookRequest. They are not used if the tickets cost no more,
+	// but it is then a *PaymentFailedError to say that an amount has been collected.
 	PaymentMethod  string
 	PaymentOptions json.RawMessage
 	Seller         string // who takes that payment, as in BookRequest
@@ -113,6 +115,8 @@ func (e *Engine) awaitMovePayment(ctx context.Context, ref *catalog.Event, move 
 			case boxoffice.MoveUnpaid:
 				if c, known := v.Seats().Checkout(info.Checkout); known && c.Reason == "" && c.State != shard.CheckoutDeclined {
 					return fmt.Errorf("%w: the new seats were not paid for in time", ErrHoldExpired)
+				} else if known && saga.KeptHold(&c) { // a move has no hold that could be paid again
+					return declined(saga.Reason(&c), false)
 				} else if known {
 					return paymentError(&c)
 				}

@@ -249,10 +249,15 @@ func (e *Engine) RecordDispute(ctx context.Context, r ledger.DisputeRequest) (Bo
 		Fields: []string{r.BookingID, r.DisputeID, string(r.Status), r.PaymentID, fmt.Sprint(r.Amount), r.Reason},
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			var err error
-			report, err = txn.Get(ctx, ref, func(v txn.View) (dispute.Report, error) { return payments.DisputeReport(v, n, &r) })
-			cmd := e.payments.DisputeCommand(ref, &report)
+			if report, err = txn.Get(ctx, ref, func(v txn.View) (dispute.Report, error) { return payments.DisputeReport(v, n, &r) }); err != nil {
+				return nil, err
+			}
+			cmd, err := e.payments.DisputeCommand(ctx, ref, &report)
+			if err != nil {
+				return nil, err
+			}
 			cmd.Key = key
-			return cmd, err
+			return cmd, nil
 		},
 		ReadBack: func(ref *catalog.Event, res *shard.Result) (Booking, error) {
 			e.payments.AfterDispute(ctx, ref, &report, res)

@@ -440,3 +440,19 @@ func TestOpenPaymentsInPieces(t *testing.T) {
 		}
 	}
 }
+
+// TestRefundIsPaidOutOnce: without its payment method, a refund is both paid out and resolved by an operator. The journal must
+// still pass the check that snapshots and backups make.
+func TestRefundIsPaidOutOnce(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	e, id := open(t, engine.Config{Groups: 1, Dir: dir, Payments: map[string]payment.Provider{"cash": payment.NewCounter("cash")}})
+	b := must(e.Book(t.Context(), engine.BookRequest{HoldID: hold(t, e, id, "A-1").HoldID, PaymentMethod: "cash"}))(t)
+	awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
+	e = reopen(t, e, engine.Config{Groups: 1, Dir: dir})
+	go func() { _, _ = e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}) }() // it waits for the refund
+	awaitMoney(t, e, b.BookingID, engine.PaymentRefunding)
+	must(e.PayOut(t.Context(), engine.PayoutRequest{BookingID: b.BookingID, Amount: new(euros(5000))}))(t)
+	must(e.EndPayment(t.Context(), engine.EndPaymentRequest{CheckoutID: b.HoldID, By: "ann", Reason: "paid in cash"}))(t)
+	noError(t, enginetest.Check(e))
+}

@@ -96,7 +96,7 @@ func (e *Engine) changeResale(ctx context.Context, r *ResaleRequest, operation s
 	}
 	fields, numbered := named.fields()
 	change := &changes.Request{Action: action, Booking: n, Override: r.Override}
-	return changeTickets(ctx, e, change, named, txn.Op[Resale]{
+	return changeTickets(ctx, e, change, named.into(change), txn.Op[Resale]{
 		Event: ref, Key: idempotencyKey(ctx, operation, r.IdempotencyKey), Fields: fields, NumberedFields: numbered,
 		ReadBack: func(ref *catalog.Event, _ *shard.Result) (Resale, error) {
 			s, err := txn.Get(ctx, ref, func(v txn.View) (Resale, error) { return resaleOf(v, n) })

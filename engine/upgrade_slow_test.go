@@ -246,7 +246,7 @@ func changeInEveryWay(t *testing.T, e *engine.Engine) (steps []string, b engine.
 	after("the sale", nil)
 	after("a place is cancelled", errOf(e.CancelBooking(ctx, engine.CancelRequest{BookingID: id, Areas: pit(1)})))
 	after("a move at the same price", move("A-1", "A-5"))
-	after("a move to a dearer seat", move("pit", "A-6"))
+	after("a move to a more expensive seat", move("pit", "A-6"))
 	after("resale", errOf(e.GiveBack(ctx, engine.ResaleRequest{BookingID: id, SeatIDs: []string{"A-3", "A-5"}, Areas: pit(1)})))
 	bookFor(t, e, "bob", event, "A-3")
 	after("a seat is resold", nil)

@@ -128,6 +128,16 @@ func (s *State) covered(e *inventory.Event, n uint32) int64 {
 	return s.disputes.Totals(dispute.Payment{Event: e.No(), Booking: n}).Covered
 }
 
+// disputed returns how much the bank has taken of a booking record's money that no refund is set against yet.
+func (s *State) disputed(e *inventory.Event, n uint32) (amount int64) {
+	for _, d := range s.disputes.Of(dispute.Payment{Event: e.No(), Booking: n}) {
+		if d.Status != dispute.Won {
+			amount += d.Amount - d.Covered
+		}
+	}
+	return max(amount-s.Refunding(e.Booking(n)), 0)
+}
+
 // coverRefund lets lost disputes replace the current refund, as far as they reach. It ignores reports about an earlier state.
 func (s *State) coverRefund(t *step) {
 	r, key := &t.r, t.r.disputeKey()
@@ -139,7 +149,9 @@ func (s *State) coverRefund(t *step) {
 		s.changes.add(t.n)
 		return
 	}
-	if r.refunding -= s.disputes.Cover(key, r.refunding, s.gen); r.refunding == 0 {
+	covered := s.disputes.Cover(key, r.refunding, s.gen)
+	s.record(t.now, s.at(r.event), journal.Entry{Payment: r.booking, Kind: journal.Covered, Amount: covered, From: r.returned})
+	if r.refunding -= covered; r.refunding == 0 {
 		r.refunding, r.next = r.next, 0
 	}
 	money := inventory.MoneyReturning

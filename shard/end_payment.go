@@ -99,7 +99,13 @@ func (s *State) endPayment(now int64, c *EndPayment, r checkout) {
 	report, was := Settle{Checkout: c.Checkout, Word: r.endedAs(), Step: c.Step}, s.describe(c.Checkout, &r)
 	effects[r.state][report.Word](s, &step{now: now, n: c.Checkout, r: r, settle: &report})
 	if r.booking != 0 && report.Word == ReportRefunded {
-		s.record(now, s.at(r.event), journal.Entry{Payment: r.booking, Kind: journal.Payout, Amount: was.Owes(), From: r.returned, By: string(c.By)})
+		from := r.returned
+		for e := range s.office.Journal(r.event, r.booking) {
+			if e.Kind == journal.Payout { // staff can record one before the checkout has caught up
+				from = max(from, e.From+e.Amount)
+			}
+		}
+		s.record(now, s.at(r.event), journal.Entry{Payment: r.booking, Kind: journal.Payout, Amount: r.returned + was.Owes() - from, From: from, By: string(c.By)})
 	}
 	s.endings.Put(s.endings.Add(s.gen), ending{
 		at: now, state: s.checkouts.Get(c.Checkout).state, event: r.event, hold: r.hold, booking: r.booking, try: r.try, step: r.returned,

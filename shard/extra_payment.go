@@ -115,30 +115,50 @@ func (s *State) Refundable(event, booking uint32) int64 {
 	return left
 }
 
-// Refund refunds an amount, at most Refundable. The last payment is refunded first.
+// Refund refunds an amount, at most Refundable. Disputed money goes first, because the buyer already has it back. Then the last
+// payment is refunded first.
 func (s *State) Refund(now int64, event, booking uint32, amount int64, why journal.Reason) {
 	s.beginFeed()
 	e := s.own(event)
-	for _, n := range slices.Backward(s.ExtraPayments(event, booking)) {
-		part := min(amount, s.refundable(e, n))
-		s.refundRecord(now, e, n, part, why)
-		amount -= part
+	payments := slices.Insert(s.ExtraPayments(event, booking), 0, booking)
+	slices.Reverse(payments)
+	parts, rest := s.apportion(e, payments, amount, true)
+	parts[len(parts)-1] += rest // the tickets of an imported booking may be worth more than was paid
+	for i, n := range payments {
+		s.refundRecord(now, e, n, parts[i], why)
 	}
-	s.refundRecord(now, e, booking, amount, why)
 }
 
-// Keep makes up to amount of a booking's money the organizer's permanently: no later refund includes it. The first payment is
-// kept first. It is for tickets that the same command then cancels, and needs TicketsVersion.
+// Keep makes up to amount of a booking's money the organizer's permanently: no later refund includes it. Undisputed money is kept
+// first, from the first payment on. It is for tickets that the same command then cancels, and needs TicketsVersion.
 func (s *State) Keep(now int64, event, booking uint32, amount int64) {
 	if amount == 0 {
 		return
 	}
 	e := s.own(event)
-	for _, n := range slices.Insert(s.ExtraPayments(event, booking), 0, booking) {
-		part := min(amount, s.refundable(e, n))
-		s.record(now, e, journal.Entry{Payment: n, Kind: journal.Kept, Reason: journal.ForCancellation, Amount: part})
-		amount -= part
+	payments := slices.Insert(s.ExtraPayments(event, booking), 0, booking)
+	parts, _ := s.apportion(e, payments, amount, false)
+	for i, n := range payments {
+		s.record(now, e, journal.Entry{Payment: n, Kind: journal.Kept, Reason: journal.ForCancellation, Amount: parts[i]})
 	}
+}
+
+// apportion divides an amount among the refundable money of some payments, in their order: first the money that is disputed, or
+// first the money that is not. rest is what they cannot cover.
+func (s *State) apportion(e *inventory.Event, payments []uint32, amount int64, disputedFirst bool) (parts []int64, rest int64) {
+	parts = make([]int64, len(payments))
+	for _, disputed := range [...]bool{disputedFirst, !disputedFirst} {
+		for i, n := range payments {
+			all := s.refundable(e, n)
+			available := min(s.disputed(e, n), all)
+			if !disputed {
+				available = all - available
+			}
+			part := min(amount, available)
+			parts[i], amount = parts[i]+part, amount-part
+		}
+	}
+	return parts, amount
 }
 
 func (s *State) refundRecord(now int64, e *inventory.Event, booking uint32, amount int64, why journal.Reason) {

@@ -157,6 +157,28 @@ func (s *Settings) of(p *Place) int64 {
 	return s.Prices[p.Category].Amount
 }
 
+// Apply deducts the voucher's discount from the prices of places that are bought together, as PriceWith does.
+func (v *Voucher) Apply(prices []int64) {
+	sum := int64(0)
+	for _, price := range prices {
+		sum += price
+	}
+	spread(prices, sum, v.off(sum))
+}
+
+// FeesOn returns the sum of the fees on one ticket's price, and that of the fees per booking if price is the sum of all.
+// The price is after any discount.
+func (s *List) FeesOn(price int64) (perTicket, perBooking int64) {
+	for _, fee := range s.fees {
+		if fee.Per == PerBooking {
+			perBooking += fee.on(price)
+		} else {
+			perTicket += fee.on(price)
+		}
+	}
+	return perTicket, perBooking
+}
+
 // off returns the voucher's discount on a sum, capped at the sum.
 func (v *Voucher) off(sum int64) int64 {
 	if v.Amount != nil {

@@ -111,7 +111,7 @@ func TestClusterHalfUpgradedBoxOffice(t *testing.T) {
 	}
 }
 
-// changeAtBoth sells seats of a row and changes them, also for dearer ones of the next row. It makes each call at one node, and
+// changeAtBoth sells seats of a row and changes them, also for more expensive ones of the next row. It makes each call at one node, and
 // retries it at the other. It returns the signed tickets that are left.
 func (c *cluster) changeAtBoth(row int, first, second *process.Node) (signed []string) {
 	twice := func(w process.Request) process.Response {

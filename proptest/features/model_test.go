@@ -37,6 +37,8 @@ type ticket struct {
 	state   ticketState
 	place   *place
 	kind    string // its ticket type
+	price   int64  // before its discount and fees; 0 if it was imported
+	off     int64  // its share of the voucher; if it was imported, the discount that it seems to have had
 	amount  int64
 	name    string
 	codes   []code // all that it ever had; the last one is the current one
@@ -84,7 +86,6 @@ type order struct {
 	imported  bool
 	cancelled bool
 	payments  []*charge
-	kept      int64 // of cancelled tickets
 	paidOut   int64 // of the refunds that Usher cannot make itself
 }
 
@@ -221,7 +222,7 @@ func (w *world) saw(step string, o *order, tickets ...*ticket) {
 		"two nights":   len(o.terms) > 1,
 		"two methods":  slices.ContainsFunc(o.payments, func(c *charge) bool { return c.method != o.payments[0].method }),
 		"chargeback":   o.total().chargedBack > 0,
-		"kept money":   o.kept > 0,
+		"kept money":   o.kept() > 0,
 		"waiting room": n.room != nil,
 		"offer":        slices.ContainsFunc(n.parties, func(p *party) bool { return p.offer == o }),
 	} {

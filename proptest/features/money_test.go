@@ -22,6 +22,7 @@ const (
 type charge struct {
 	method         string
 	paid, refunded int64
+	kept           int64                 // for cancelled tickets
 	dispute        payment.DisputeStatus // of the whole payment, before any refund; empty: none
 }
 
@@ -45,14 +46,46 @@ func (o *order) pay(method string, amount int64) {
 	o.payments = append(o.payments, &charge{method: method, paid: amount})
 }
 
-// refund refunds the last payment first.
+func (c *charge) refundable() int64 { return c.paid - c.refunded - c.kept }
+
+// lastFirst returns an order's payments from the last to the first, but those that are charged back before all others.
+func (o *order) lastFirst() []*charge {
+	all := slices.Clone(o.payments)
+	slices.Reverse(all)
+	disputed := where(all, (*charge).isChargedBack)
+	return append(disputed, without(all, disputed)...)
+}
+
 func (o *order) refund(amount int64) {
-	for _, c := range slices.Backward(o.payments) {
-		part := min(amount, c.paid-c.refunded)
+	for _, c := range o.lastFirst() {
+		part := min(amount, c.refundable())
 		c.refunded += part
 		amount -= part
 	}
 	need(amount == 0, "the model refunds %d more than was paid for %s", amount, o.bookingID)
+}
+
+// keep keeps the money that would be refunded last.
+func (o *order) keep(amount int64) {
+	for _, c := range slices.Backward(o.lastFirst()) {
+		part := min(amount, c.refundable())
+		c.kept += part
+		amount -= part
+	}
+}
+
+func (o *order) kept() (sum int64) {
+	for _, c := range o.payments {
+		sum += c.kept
+	}
+	return sum
+}
+
+func (o *order) refundable() (left int64) {
+	for _, c := range o.payments {
+		left += c.refundable()
+	}
+	return left
 }
 
 // total adds up the payments with these methods, or all. A chargeback replaces the refunds of its payment.
@@ -65,13 +98,6 @@ func (o *order) total(methods ...string) (sum books) {
 		}
 	}
 	return sum
-}
-
-func (o *order) refundable() (left int64) {
-	for _, c := range o.payments {
-		left += c.paid - c.refunded
-	}
-	return left - o.kept
 }
 
 func (o *order) owed() int64 { return o.total(external, imported).refunded - o.paidOut }

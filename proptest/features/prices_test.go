@@ -37,13 +37,19 @@ func randomPrices(d chance.Dice) *priceList {
 
 // of returns the price of a ticket before fees and discounts.
 func (l *priceList) of(t *ticket) int64 {
+	if t.kind == "" && t.place.channel != "" && !t.order.imported {
+		return 1800
+	}
+	return l.general(t)
+}
+
+// general returns the price that a ticket has outside any channel.
+func (l *priceList) general(t *ticket) int64 {
 	switch {
 	case t.kind == child:
 		return 500
 	case t.kind == senior && t.place.category == "stalls":
 		return 1500
-	case t.place.channel != "" && !t.order.imported:
-		return 1800
 	}
 	return l.usual[t.place.category]
 }
@@ -70,33 +76,34 @@ func (l *priceList) apply(s *engine.EventSpec) {
 	}
 }
 
-// quote returns what each of some tickets costs if they are bought together. The discount is shared in proportion to their
-// prices, and the cents that rounding leaves go to later places of the hall.
-func (l *priceList) quote(tickets []*ticket, v *voucher) map[*ticket]int64 {
-	var before, shared int64
-	sum := l.sum(tickets)
-	amounts, off := make(map[*ticket]int64), v.off(sum)
-	for _, t := range inHallOrder(tickets) {
-		before += l.of(t)
-		share := before*off/sum - shared
-		shared += share
-		price := l.of(t) - share
-		amounts[t] = price + l.ticketFee + percent(price, l.percentFee)
-	}
-	return amounts
-}
-
-func (l *priceList) sum(tickets []*ticket) (sum int64) {
-	for _, t := range tickets {
-		sum += l.of(t)
-	}
-	return sum
+// withFees returns what a ticket costs with this price after its discount.
+func (l *priceList) withFees(price int64) int64 {
+	return price + l.ticketFee + percent(price, l.percentFee)
 }
 
 // bookingFees returns the fees that belong to none of the tickets.
-func (t terms) bookingFees(tickets []*ticket) int64 {
-	sum := t.prices.sum(tickets)
-	return t.prices.bookingFee + percent(sum-t.voucher.off(sum), t.prices.percentPerBooking)
+func (l *priceList) bookingFees(tickets []*ticket) int64 {
+	sum := int64(0)
+	for _, t := range tickets {
+		sum += t.price - t.off
+	}
+	return l.bookingFee + percent(sum, l.percentPerBooking)
+}
+
+// shares returns each ticket's share of a voucher, which may be nil. They are in proportion to the prices, and the cents that
+// rounding leaves go to later places of the hall.
+func shares(tickets []*ticket, v *voucher) map[*ticket]int64 {
+	var sum, before, shared int64
+	for _, t := range tickets {
+		sum += t.price
+	}
+	each := make(map[*ticket]int64)
+	for _, t := range inHallOrder(tickets) {
+		before += t.price
+		each[t] = before*v.off(sum)/sum - shared
+		shared += each[t]
+	}
+	return each
 }
 
 func inHallOrder(tickets []*ticket) []*ticket {

@@ -44,7 +44,7 @@ func (w *world) cancelTickets() {
 	if !ok {
 		return
 	}
-	o.kept += kept
+	o.keep(kept)
 	w.saw("cancel", o, tickets...)
 	end(tickets)
 	o.refund(refund - kept)
@@ -58,7 +58,7 @@ func (w *world) cancelBooking() {
 		return
 	}
 	r := engine.CancelRequest{BookingID: o.bookingID, IdempotencyKey: w.unique("key")}
-	o.kept += w.keep(&r, o.refundable())
+	o.keep(w.keep(&r, o.refundable()))
 	send(staff, w, "cancel", (*engine.Engine).CancelBooking, r, nil)
 	w.saw("cancel", o, o.with(valid)...)
 	o.cancel()

@@ -1,7 +1,6 @@
 package features
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/usherhq/usher/engine"
@@ -26,7 +25,6 @@ func (w *world) move() {
 	before, after := o.with(valid), where(next, is(valid))
 	difference := amountOf(after) - amountOf(before) + fees
 	var why reasons
-	why.add(len(r.TicketTypes) == 0 && maps.Equal(countPlaces(before), countPlaces(after)), "same places", errInvalid)
 	why.add(n.cancelled, "cancelled", engine.ErrEventCancelled)
 	why.add(n.lacks(after, before) || takesChannelSeat(before, after), "taken", engine.ErrSeatsUnavailable)
 	if !r.Override {
@@ -90,33 +88,38 @@ func (w *world) replace(o *order, some []*ticket, r *engine.MoveRequest) (next, 
 	return next, changed
 }
 
-// reprice gives the next version of an order's tickets what they would cost today, with the fees and the voucher of the sale, and
-// returns by how much the fees per booking rise. Tickets that have ended keep their share of the voucher.
+// reprice gives the changed ones in the next version of an order's tickets what they would cost today, with the fees and the voucher
+// of the sale, and returns by how much the fees per booking rise. Tickets that have ended keep their share of the voucher.
 func (o *order) reprice(next []*ticket) (fees int64) {
-	n := o.night()
-	list := *n.prices
-	if !o.imported {
-		list = *o.terms[n].prices
-		list.usual = n.prices.usual
-	}
-	today := terms{&list, o.terms[n].voucher}
-	was, now := list.quote(o.tickets, today.voucher), list.quote(next, today.voucher)
+	today, sale := o.night().prices, o.terms[o.night()]
+	var repriced []*ticket
 	for i, old := range o.tickets {
-		switch t := next[i]; {
-		case t.state != valid:
-		case list.of(t) == list.of(old): // only its share of the voucher can change
-			t.amount = max(old.amount+now[t]-was[old], 0)
-		case o.imported: // it keeps the discount that it seems to have had
-			t.amount = max(now[t]-max(was[old]-old.amount, 0), 0)
-		default:
-			t.amount = now[t]
+		t := next[i]
+		if today.of(t) == today.of(old) || t.kind == old.kind && today.general(t) == today.general(old) {
+			continue
 		}
+		if o.imported {
+			t.off = max(t.off, today.withFees(today.of(old))-old.amount)
+			t.amount = max(today.withFees(today.of(t))-t.off, 0)
+			continue
+		}
+		t.price, repriced = today.of(t), append(repriced, t)
 	}
-	if o.imported {
+	if len(repriced) == 0 {
 		return 0
 	}
-	paid := o.refundable() - amountOf(o.with(valid, listed))
-	return max(today.bookingFees(next)-today.bookingFees(o.tickets), -paid)
+	v := sale.voucher
+	if v != nil && v.amount > 0 {
+		v, repriced = &voucher{amount: v.amount}, where(next, is(valid))
+		for _, t := range where(next, is(listed, ended)) {
+			v.amount -= t.off
+		}
+	}
+	each := shares(where(next, is(valid)), v)
+	for _, t := range repriced {
+		t.off, t.amount = each[t], sale.prices.withFees(t.price-each[t])
+	}
+	return sale.prices.bookingFees(next) - sale.prices.bookingFees(o.tickets)
 }
 
 // takesChannelSeat reports whether a move takes a seat that is not on general sale.

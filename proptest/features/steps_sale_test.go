@@ -146,8 +146,11 @@ func (w *world) claim(o *order, n *night) (engine.ItemRequest, reasons) {
 
 // add prices the tickets of an order for one night.
 func (o *order) add(n *night, bought terms, tickets []*ticket) {
-	for t, amount := range bought.prices.quote(tickets, bought.voucher) {
-		t.amount = amount
+	for _, t := range tickets {
+		t.price = bought.prices.of(t)
+	}
+	for t, share := range shares(tickets, bought.voucher) {
+		t.off, t.amount = share, bought.prices.withFees(t.price-share)
 	}
 	o.terms[n], o.tickets = bought, append(o.tickets, tickets...)
 }
@@ -156,7 +159,7 @@ func (o *order) add(n *night, bought terms, tickets []*ticket) {
 func (o *order) due() int64 {
 	sum := amountOf(o.tickets)
 	for n, bought := range o.terms {
-		sum += bought.bookingFees(where(o.tickets, func(t *ticket) bool { return t.night == n }))
+		sum += bought.prices.bookingFees(where(o.tickets, func(t *ticket) bool { return t.night == n }))
 	}
 	return sum
 }

@@ -86,7 +86,7 @@ func verifyMoney(o *order, b *engine.Booking, source string) {
 		l = new(ledger.Ledger)
 	}
 	same(totals{books{l.Paid, l.Refunded, l.ChargedBack}, l.Net, l.Owed, l.Kept},
-		totals{want, want.paid - want.refunded - want.chargedBack, o.owed(), o.kept}, "the ledger of", source, o.bookingID)
+		totals{want, want.paid - want.refunded - want.chargedBack, o.owed(), o.kept()}, "the ledger of", source, o.bookingID)
 	for _, method := range []string{sandbox, external, imported} {
 		var got books
 		for _, entry := range l.Entries {

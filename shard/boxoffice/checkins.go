@@ -19,7 +19,7 @@ var (
 	// ErrAlreadyCheckedIn means that the ticket has been used. Outcome.Number is that check-in.
 	ErrAlreadyCheckedIn = errors.New("usher: the ticket is already checked in")
 	// ErrTicketEnded means that the ticket has ended, or that another code has replaced this one.
-	ErrTicketEnded = errors.New("usher: the ticket is no longer valid: it was cancelled, moved or returned for resale")
+	ErrTicketEnded = errors.New("usher: the ticket is no longer valid: it was cancelled, changed, reissued or returned for resale")
 	// ErrUnknownCheckin means that there is no such check-in.
 	ErrUnknownCheckin = errors.New("usher: unknown check-in")
 )

@@ -175,7 +175,7 @@ func (t *resale) restore(tickets ticket.List, records []uint32, step ticket.Step
 		if r := t.get(n); r.Ticket != 0 {
 			indexes = append(indexes, int(r.Ticket-1))
 		} else {
-			others = append(others, ticket.Ticket{Key: r.Seat, Code: r.Seat, Seat: r.Seat, Type: r.Type, Amount: r.Amount})
+			others = append(others, ticket.Ticket{Key: r.Seat, Code: r.Seat, Seat: r.Seat, Type: r.Type, Amount: r.Amount, Off: max(r.Off, 0)})
 		}
 	}
 	return tickets.Restore(indexes, others, step)

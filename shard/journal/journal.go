@@ -22,9 +22,10 @@ type Kind uint8
 
 // The kinds of entries. The numbers are in snapshots and never change.
 const (
-	Refund Kind = 1 // money is due to the buyer
-	Kept   Kind = 2 // money for cancelled tickets stays with the organizer, and is never refunded
-	Payout Kind = 3 // refunds were made without a provider
+	Refund  Kind = 1 // money is due to the buyer
+	Kept    Kind = 2 // money for cancelled tickets stays with the organizer, and is never refunded
+	Payout  Kind = 3 // refunds were made without a provider
+	Covered Kind = 4 // a chargeback has replaced a refund. If it is reversed later, the entry counts no more
 )
 
 // Reason says why money is refunded or kept.
@@ -41,10 +42,10 @@ const (
 type Entry struct {
 	Payment uint32 // the number of its booking record
 	Kind    Kind
-	Reason  Reason // 0 for a Payout
+	Reason  Reason // only for Refund and Kept
 	Amount  int64  // minor units, above 0
 	At      int64  // unix ms
-	// A Payout settles Amount of the payment's refunds, after the first From minor units of them.
+	// A Payout settles, and Covered replaces, Amount of the payment's refunds, after the first From minor units of them.
 	From int64
 	By   string // who paid it out; may be empty
 }
@@ -52,7 +53,7 @@ type Entry struct {
 // Fields lists the fields of the entry.
 func (e *Entry) Fields(f *fields.Fields) {
 	f.U32(&e.Payment)
-	fields.Enum(f, &e.Kind, Payout)
+	fields.Enum(f, &e.Kind, Covered)
 	fields.Enum(f, &e.Reason, ForResale)
 	f.I64(&e.Amount)
 	f.I64(&e.At)
@@ -62,7 +63,7 @@ func (e *Entry) Fields(f *fields.Fields) {
 
 // Valid reports whether the entry's values are in range.
 func (e *Entry) Valid() bool {
-	return e.Kind != 0 && e.Amount > 0 && e.From >= 0 && (e.Reason == 0) == (e.Kind == Payout) && len(e.By) <= MaxName
+	return e.Kind != 0 && e.Amount > 0 && e.From >= 0 && (e.Reason == 0) == (e.Kind >= Payout) && len(e.By) <= MaxName
 }
 
 // Sum adds up the entries of one kind.

@@ -14,9 +14,10 @@ type Change struct {
 	// Unused means that the ticket was picked from several because it was unused, so it must still be.
 	Unused bool
 
-	Seat   uint32 // these three as in Ticket
+	Seat   uint32 // these four as in Ticket
 	Type   string
 	Amount int64
+	Off    int64
 }
 
 // ListChanges lists the fields of changes.
@@ -27,6 +28,7 @@ func ListChanges(f *fields.Fields, changes *[]Change) {
 		f.U32(&c.Seat)
 		f.Text(&c.Type, MaxType)
 		f.I64(&c.Amount)
+		f.I64(&c.Off)
 	})
 }
 
@@ -69,7 +71,7 @@ func (l List) Exchange(changes []Change, step Step) List {
 		if t.Seat != c.Seat || t.Type != c.Type {
 			l.renew(int(c.Index), step)
 		}
-		t.Seat, t.Type, t.Amount = c.Seat, c.Type, c.Amount
+		t.Seat, t.Type, t.Amount, t.Off = c.Seat, c.Type, c.Amount, c.Off
 	}
 	return l
 }
@@ -77,9 +79,9 @@ func (l List) Exchange(changes []Change, step Step) List {
 // Changed returns the changes that exchange one list for another. picked has those that say how their tickets were picked.
 func Changed(before, after List, picked []Change) (changes []Change) {
 	for i, t := range after {
-		if b := before[i]; t.Seat != b.Seat || t.Type != b.Type || t.Amount != b.Amount {
+		if b := before[i]; t.Seat != b.Seat || t.Type != b.Type || t.Amount != b.Amount || t.Off != b.Off {
 			unused := slices.ContainsFunc(picked, func(c Change) bool { return int(c.Index) == i && c.Unused })
-			changes = append(changes, Change{Index: uint32(i), Unused: unused, Seat: t.Seat, Type: t.Type, Amount: t.Amount})
+			changes = append(changes, Change{Index: uint32(i), Unused: unused, Seat: t.Seat, Type: t.Type, Amount: t.Amount, Off: t.Off})
 		}
 	}
 	return changes
@@ -90,7 +92,8 @@ func (l List) Reissue(changes []Change, now int64, step Step) List {
 	l = slices.Clone(l)
 	for _, c := range changes {
 		l.renew(int(c.Index), step)
-		l[c.Index].Reissue, l[c.Index].ReissuedAt = issueOf(l[c.Index].Code), now
+		t := &l[c.Index]
+		t.Revoked, t.Reissue, t.ReissuedAt = t.Reissue, issueOf(t.Code), now
 	}
 	return l
 }

@@ -74,6 +74,7 @@ func TestOfflineScanOfAnOldCode(t *testing.T) {
 		"after a move":          {moved[0].CountsScan(3, revokedAt), true},
 		"before the revocation": {reissued[0].CountsScan(3, revokedAt-1), true},
 		"after the revocation":  {reissued[0].CountsScan(moved[0].Code, revokedAt), false},
+		"between two reissues":  {reissued.Reissue([]Change{{}}, revokedAt+2, 1)[0].CountsScan(moved[0].Code, revokedAt+1), false},
 		"the new code":          {reissued[0].CountsScan(reissued[0].Code, revokedAt), true},
 	} {
 		if c.got != c.want {

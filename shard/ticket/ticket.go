@@ -28,9 +28,11 @@ type Ticket struct {
 	Seat   uint32 // as Place returns it
 	Type   string // empty: none
 	Amount int64  // what was paid for it, in minor units: its price and fees, minus its share of a discount
+	Off    int64  // how much more it would have cost without a discount. It is 0 until the tickets are first changed
 	Ended  bool   // it was cancelled, or given back for resale
 
-	// Codes before the issue Reissue were revoked at ReissuedAt, in unix ms. 0: none were.
+	// Codes before the issue Reissue were revoked at ReissuedAt, in unix ms, and those before Revoked even earlier. 0: none were.
+	Revoked    uint32
 	Reissue    uint32
 	ReissuedAt int64
 }
@@ -80,9 +82,10 @@ func issueOf(code uint32) uint32 {
 }
 
 // CountsScan reports whether an entry with one of the ticket's codes, made at a door that was offline, uses the ticket up. It
-// does unless the code had been revoked by then. at is in unix ms.
+// does unless the code had been revoked by then. Only the time of the last reissue is known, so a code that an earlier one
+// has revoked never counts: it must not lock the owner out. at is in unix ms.
 func (t *Ticket) CountsScan(code uint32, at int64) bool {
-	return issueOf(code) >= t.Reissue || at < t.ReissuedAt
+	return issueOf(code) >= t.Reissue || issueOf(code) >= t.Revoked && at < t.ReissuedAt
 }
 
 // List has all tickets that a booking has or had. Its methods do not change it, because snapshots share it.
@@ -96,7 +99,9 @@ func (l *List) Fields(f *fields.Fields) {
 		f.U32(&t.Seat)
 		f.Text(&t.Type, MaxType)
 		f.I64(&t.Amount)
+		f.I64(&t.Off)
 		f.Bool(&t.Ended)
+		f.U32(&t.Revoked)
 		f.U32(&t.Reissue)
 		f.I64(&t.ReissuedAt)
 	})
@@ -145,7 +150,7 @@ func (l List) Check() error {
 		keyIndex, _, laterKey := split(t.Key)
 		index, issue, later := split(t.Code)
 		if keys[t.Key] || laterKey && keyIndex != i || later && index != i || !later && t.Code != t.Key ||
-			t.Seat != Place(t.Seat) || t.Amount < 0 || t.Reissue > issue {
+			t.Seat != Place(t.Seat) || t.Amount < 0 || t.Off < 0 || t.Revoked > t.Reissue || t.Reissue > issue {
 			return fmt.Errorf("ticket %d is %+v", i, t)
 		}
 		keys[t.Key] = true

@@ -160,23 +160,35 @@ func (a *Account) addPayment(v txn.View, p *paymentRecord, spent bool) {
 	}
 }
 
-// SplitByEvent gives each event of a bundle its share of the entries. What is less than the whole payment goes to the first
-// events first.
+// SplitByEvent gives each event of a bundle its share of the entries. Money that leaves the payment, or is kept, uses up the
+// shares of the first events first, and the last event bears what exceeds the payment.
 func (a *Account) SplitByEvent(bundle *shard.BundleInfo, parts []records.Part) {
 	if a.Ledger == nil {
 		return
 	}
-	var split []ledger.Entry
-	used := make(map[ledger.Type]int64)
+	reversals := make(map[int64]int) // by amount
 	for _, e := range a.Ledger.Entries {
-		pool := e.Type
-		if pool == ledger.Kept {
-			pool = ledger.Refund // no money is both kept and refunded
+		if e.Type == ledger.ChargebackReversal {
+			reversals[e.Amount]++
 		}
-		from, to := used[pool], used[pool]+e.Amount
-		used[pool] = to
+	}
+	var split []ledger.Entry
+	used := int64(0)
+	for _, e := range a.Ledger.Entries {
+		from := int64(0)
+		switch {
+		case e.Type == ledger.Chargeback && reversals[e.Amount] > 0: // it uses nothing up, and is split like its reversal
+			reversals[e.Amount]--
+		case e.Type != ledger.Payment && e.Type != ledger.ChargebackReversal && e.State != ledger.Cancelled:
+			from, used = used, used+e.Amount
+		}
+		to := from + e.Amount
 		for i, p := range bundle.Parts {
-			e.EventID, e.Amount = parts[i].Event.ID, max(min(to, p.Amount)-max(from, 0), 0)
+			end := min(to, p.Amount)
+			if i == len(bundle.Parts)-1 {
+				end = to
+			}
+			e.EventID, e.Amount = parts[i].Event.ID, max(end-max(from, 0), 0)
 			if from, to = from-p.Amount, to-p.Amount; e.Amount > 0 || e.Type == ledger.Payment {
 				split = append(split, e)
 			}

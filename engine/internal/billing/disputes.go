@@ -7,11 +7,24 @@ import (
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/shard/dispute"
+	"github.com/usherhq/usher/shard/journal"
 )
 
 // covered returns how much of a payment's refunds its chargebacks have replaced.
 func covered(v txn.View, payment uint32) int64 {
 	return v.Seats().Disputes().Totals(dispute.Payment{Event: v.No, Booking: payment}).Covered
+}
+
+// coveredRefunds returns copies of the journal's entries about those refunds, less what has been reversed since.
+func coveredRefunds(v txn.View, payment uint32) (entries []journal.Entry) {
+	left := covered(v, payment)
+	for e := range v.Office.Journal(v.No, payment) {
+		if e.Kind == journal.Covered && left > 0 {
+			entries = append(entries, journal.Entry{From: e.From, Amount: min(e.Amount, left)})
+			left -= e.Amount
+		}
+	}
+	return entries
 }
 
 // addDisputes lists the chargebacks of a payment, and sets them off against its refunds that nobody has made yet.
@@ -28,6 +41,7 @@ func (a *Account) addDisputes(v txn.View, p *paymentRecord, r *refunds) {
 			taken, open = taken+d.Amount-d.Covered, open || d.Status == dispute.Open
 		}
 	}
+	replaced := int64(0)
 	for i := len(r.entries) - 1; i >= 0 && (taken > 0 || open); i-- {
 		e := &r.entries[i]
 		if e.Type != ledger.Refund || e.State != ledger.Owed && e.State != ledger.Pending {
@@ -37,10 +51,11 @@ func (a *Account) addDisputes(v txn.View, p *paymentRecord, r *refunds) {
 			e.State = ledger.Pending
 		}
 		if part := min(taken, e.Amount); part > 0 {
-			taken -= part
+			taken, replaced = taken-part, replaced+part
 			r.entries[r.split(i, e.Amount-part)].State = ledger.Cancelled
 		}
 	}
+	r.returned -= max(replaced-r.unfinished, 0) // a shop's refund is complete for the checkout before the shop has paid it
 }
 
 // split ends entry i after amount, and returns the index of the entry that has the rest.

@@ -12,6 +12,19 @@ import (
 // Tickets returns the tickets that a booking has or had. Callers must not change them. Fees per booking belong to no ticket. If the
 // office has not listed them, the revision and SoldAs are 0, and the valid tickets come first, in the order of their codes.
 func Tickets(v txn.View, booking uint32) (boxoffice.Tickets, error) {
+	return ticketsOf(v, booking, false)
+}
+
+// TicketsToChange is Tickets with what the office must store when it lists them: SoldAs, and each ticket's Off.
+func TicketsToChange(v txn.View, booking uint32) (boxoffice.Tickets, error) {
+	tickets, err := ticketsOf(v, booking, true)
+	if err == nil {
+		tickets.SoldAs = v.Office.SoldAs(v.No, booking)
+	}
+	return tickets, err
+}
+
+func ticketsOf(v txn.View, booking uint32, withOff bool) (boxoffice.Tickets, error) {
 	ev := v.Inventory()
 	if booking == 0 || booking > ev.Bookings() {
 		return boxoffice.Tickets{}, inventory.ErrUnknownBooking
@@ -24,17 +37,17 @@ func Tickets(v txn.View, booking uint32) (boxoffice.Tickets, error) {
 		tickets.List = make(ticket.List, len(places))
 		for i, p := range places {
 			tickets.List[i] = ticket.Sold(p.Seat)
-			tickets.List[i].Type, tickets.List[i].Amount = p.Type, p.Amount
+			tickets.List[i].Type, tickets.List[i].Amount, tickets.List[i].Off = p.Type, p.Amount, max(p.Off, 0)
 		}
 		return tickets, nil
 	}
 	var err error
-	tickets.List, err = ticketsAsSold(v, ev.Booking(booking), ev.BookingSeats(booking))
+	tickets.List, err = ticketsAsSold(v, ev.Booking(booking), ev.BookingSeats(booking), withOff)
 	return tickets, err
 }
 
 // ticketsAsSold computes the tickets of a booking from the terms of its hold. It may have lost some of its seats since.
-func ticketsAsSold(v txn.View, b *inventory.Booking, seats []uint32) (ticket.List, error) {
+func ticketsAsSold(v txn.View, b *inventory.Booking, seats []uint32, withOff bool) (ticket.List, error) {
 	terms := v.Office.PriceTerms(v.No, b.Hold)
 	if terms.Seats == nil {
 		terms.Seats = seats
@@ -43,13 +56,20 @@ func ticketsAsSold(v txn.View, b *inventory.Booking, seats []uint32) (ticket.Lis
 	if err != nil {
 		return nil, err
 	}
+	usual := s
+	if withOff && terms.Voucher != "" {
+		terms.Voucher, terms.Discount = "", boxoffice.Discount{}
+		if usual, err = Compute(v.Event, terms.Seats, &terms); err != nil {
+			return nil, err
+		}
+	}
 	left := eachPlace(seats)
 	valid, ended := make(ticket.List, 0, len(s.codes)), ticket.List(nil)
 	for i, code := range s.codes {
 		t := ticket.Sold(code)
 		if s.Bill != nil {
 			if t.Type = s.Places[i].TicketType; b.Money != inventory.MoneyElsewhere {
-				t.Amount = s.Paid[i]
+				t.Amount, t.Off = s.Paid[i], usual.Paid[i]-s.Paid[i]
 			}
 		}
 		if _, has := slices.BinarySearch(left, code); has {

@@ -23,7 +23,10 @@ type refunds struct {
 	returned int64 // how much the checkout has completed
 	mayKeep  int64 // how much of the payment is not refunded
 
-	done, pending int64 // how much of the checkout's totals is not listed yet
+	unfinished int64 // how much it has yet to complete
+
+	done, pending int64           // how much of the checkout's totals is not listed yet
+	covered       []journal.Entry // likewise what chargebacks have replaced
 }
 
 // newRefunds begins the list with what was refunded before there was a journal. journaled and kept are the journal's sums.
@@ -40,7 +43,8 @@ func newRefunds(v txn.View, p *paymentRecord, journaled, kept int64) refunds {
 	case p.Bundle != 0 && p.Refunded == p.Amount: // a record counts only up to its own part's amount
 		r.done = max(journaled-r.pending-covered(v, p.number), 0)
 	}
-	r.returned, r.mayKeep = r.done, p.entry.Amount-r.done-r.pending
+	r.returned, r.unfinished, r.mayKeep = r.done, r.pending, p.entry.Amount-r.done-r.pending
+	r.covered = coveredRefunds(v, p.number)
 	earlier := p.entry
 	earlier.Reason, earlier.At, earlier.Amount = "", time.Time{}, r.done+r.pending-journaled
 	if cancelled && journaled == 0 {
@@ -53,22 +57,33 @@ func newRefunds(v txn.View, p *paymentRecord, journaled, kept int64) refunds {
 
 // add lists a refund, in several entries if its parts have different states. byHand means that no provider moves its money.
 func (r *refunds) add(e ledger.Entry, byHand bool) {
-	done := min(max(e.Amount, 0), r.done)
-	pending := min(max(e.Amount-done, 0), r.pending)
-	r.done, r.pending = r.done-done, r.pending-pending
-	list := func(state ledger.State, amount int64) {
-		if part := e; amount > 0 {
-			part.Type, part.State, part.Amount = ledger.Refund, state, amount
-			r.entries = append(r.entries, part)
+	rest := e.Amount
+	list := func(state ledger.State, most int64) int64 {
+		e.Type, e.State, e.Amount = ledger.Refund, state, max(min(rest, most), 0)
+		if rest -= e.Amount; e.Amount > 0 {
+			r.entries = append(r.entries, e)
+		}
+		return e.Amount
+	}
+	made := ledger.Succeeded
+	if byHand {
+		made = ledger.Owed
+	}
+	for len(r.covered) > 0 && rest > 0 {
+		next := &r.covered[0]
+		r.done -= list(made, min(next.From-(r.returned-r.done), r.done))
+		if next.Amount -= list(ledger.Cancelled, next.Amount); next.Amount == 0 {
+			r.covered = r.covered[1:]
 		}
 	}
 	if byHand {
-		list(ledger.Owed, done+pending)
+		owed := list(ledger.Owed, r.done+r.pending)
+		r.done, r.pending = max(r.done-owed, 0), r.pending-max(owed-r.done, 0)
 	} else {
-		list(ledger.Succeeded, done)
-		list(ledger.Pending, pending)
+		r.done -= list(ledger.Succeeded, r.done)
+		r.pending -= list(ledger.Pending, r.pending)
 	}
-	list(ledger.Cancelled, e.Amount-done-pending)
+	list(ledger.Cancelled, rest)
 }
 
 // each yields the refunds that count, each with the sum of those before it.

@@ -40,35 +40,143 @@ func NewPricer(v txn.View, booking, soldAs uint32) (*Pricer, error) {
 }
 
 // Reprice returns the tickets after an exchange with their new amounts, and how much more the booking then costs, which may be
-// negative. Tickets that stay as they are can get another share of a voucher's amount.
-//
-// Tickets that have ended are priced too, so that their share of a voucher is not granted again. feesPaid is what
-// [FeesPaid] returns: at today's prices a percentage fee may fall by more than that.
+// negative. feesPaid is what [FeesPaid] returns: older releases did not charge the fees per booking on a move, so a fee may fall by
+// more than was paid.
 func (p *Pricer) Reprice(before, after ticket.List, feesPaid int64) (_ ticket.List, more int64) {
 	after = slices.Clone(after)
-	was, paidBefore := p.bill(before, true)
-	is, paidAfter := p.bill(after, true)
-	usualBefore, usualAfter := p.WithoutVoucher(before), p.WithoutVoucher(after)
-	bookingFees := is - was // the difference of the totals, less that of the tickets
+	prices := make(map[int]int64) // of the tickets whose price changes, by index
 	for i := range after {
-		t, difference := &after[i], paidAfter[i]-paidBefore[i]
-		bookingFees -= difference
-		switch {
-		case t.Ended:
-			continue
-		case usualBefore[i] == usualAfter[i]: // it keeps the price that it was bought at
-			t.Amount = max(before[i].Amount+difference, 0)
-		case p.foreign: // its voucher is unknown, so it keeps the discount that it seems to have had
-			t.Amount = max(paidAfter[i]-max(paidBefore[i]-before[i].Amount, 0), 0)
-		default:
-			t.Amount = paidAfter[i]
+		if price, differs := p.newPrice(&before[i], &after[i]); differs {
+			prices[i] = price
 		}
-		more += t.Amount - before[i].Amount
 	}
-	if p.foreign { // it has not paid these fees, so a refund of them would come out of its other tickets
-		return after, more
+	switch {
+	case len(prices) == 0:
+		return after, 0
+	case p.foreign: // it has not paid the fees per booking, so a refund of them would come out of its tickets
+		p.keepDiscounts(before, after, prices)
+	default:
+		p.applyVoucher(after, prices)
+		more = max(p.bookingFees(after)-p.bookingFees(before), -feesPaid)
 	}
-	return after, more + max(bookingFees, -feesPaid)
+	for i := range after {
+		more += after[i].Amount - before[i].Amount
+	}
+	return after, more
+}
+
+// newPrice returns today's price of a changed ticket before discount and fees, and whether the old one's differs. If it does not,
+// the ticket keeps the price that it was bought at. So does one that leaves its channel for a place with the same general price.
+func (p *Pricer) newPrice(was, is *ticket.Ticket) (price int64, differs bool) {
+	if was.Seat == is.Seat && was.Type == is.Type || was.Type == is.Type && p.priceOf(was, "") == p.priceOf(is, "") {
+		return 0, false
+	}
+	price = p.priceOf(is, p.channelOf(is))
+	return price, price != p.priceOf(was, p.channelOf(was))
+}
+
+func (p *Pricer) priceOf(t *ticket.Ticket, channel string) int64 {
+	places := AppendPlaces(nil, p.chart, []uint32{t.Seat})
+	places[0].Type, places[0].Channel = t.Type, channel
+	return p.list.Price(places, "").Places[0].Price.Amount
+}
+
+// channelOf returns the channel through which the booking has bought a ticket's seat, if any.
+func (p *Pricer) channelOf(t *ticket.Ticket) string {
+	if _, bought := slices.BinarySearch(p.terms.Channel.Seats, t.Seat); bought {
+		return p.terms.Channel.Name
+	}
+	return ""
+}
+
+// keepDiscounts prices foreign tickets. Their voucher is unknown, so each keeps the discount that it seems to have had, even
+// while its price is lower than that.
+func (p *Pricer) keepDiscounts(before, after ticket.List, prices map[int]int64) {
+	for i, price := range prices {
+		t := &after[i]
+		t.Off = max(t.Off, p.withFees(p.priceOf(&before[i], ""))-t.Amount)
+		t.Amount = max(p.withFees(price)-t.Off, 0)
+	}
+}
+
+// applyVoucher gives some tickets new prices, less their share of the sale's voucher. A voucher for a fixed amount is spread
+// over all valid tickets again.
+func (p *Pricer) applyVoucher(tickets ticket.List, prices map[int]int64) {
+	var valid []int // in the order of a sale, which decides how a discount is rounded
+	for i := range tickets {
+		if !tickets[i].Ended {
+			valid = append(valid, i)
+		}
+	}
+	slices.SortStableFunc(valid, func(a, b int) int { return cmp.Compare(tickets[a].Seat, tickets[b].Seat) })
+	usual := make([]int64, len(valid))
+	for n, i := range valid {
+		price, isNew := prices[i]
+		if usual[n] = price; !isNew {
+			usual[n] = p.withoutFees(tickets[i].Amount + tickets[i].Off)
+		}
+	}
+	voucher, discounted := p.voucherLeft(tickets), slices.Clone(usual)
+	voucher.Apply(discounted)
+	for n, i := range valid {
+		if _, isNew := prices[i]; isNew || voucher.Amount != nil {
+			tickets[i].Amount = p.withFees(discounted[n])
+			tickets[i].Off = p.withFees(usual[n]) - tickets[i].Amount
+		}
+	}
+}
+
+// voucherLeft returns the sale's voucher. One for a fixed amount lacks the shares of ended tickets, so that they are not granted again.
+func (p *Pricer) voucherLeft(tickets ticket.List) pricing.Voucher {
+	v := p.list.Vouchers[p.terms.Voucher]
+	if p.terms.Discount.Listed {
+		v = listedVoucher(&p.terms.HoldTerms).Voucher
+	}
+	if v.Amount == nil {
+		return v
+	}
+	var ofValid, ofEnded int64
+	for _, t := range tickets {
+		if share := p.withoutFees(t.Amount+t.Off) - p.withoutFees(t.Amount); t.Ended {
+			ofEnded += share
+		} else {
+			ofValid += share
+		}
+	}
+	left := max(v.Amount.Amount-ofEnded, 0)
+	if len(tickets) < int(inventory.People(p.terms.Seats)) { // positional commands forget the tickets that they end
+		left = min(left, ofValid)
+	}
+	return pricing.Voucher{Amount: &pricing.Money{Amount: left}}
+}
+
+// bookingFees returns the fees per booking on some tickets. Those that have ended count, because their fees were not refunded.
+func (p *Pricer) bookingFees(tickets ticket.List) int64 {
+	sum := int64(0)
+	for _, t := range tickets {
+		sum += p.withoutFees(t.Amount)
+	}
+	_, fees := p.list.FeesOn(sum)
+	return fees
+}
+
+// withFees adds the fees per ticket to a price.
+func (p *Pricer) withFees(price int64) int64 {
+	fees, _ := p.list.FeesOn(price)
+	return price + fees
+}
+
+// withoutFees is the inverse of withFees, which is strictly increasing.
+func (p *Pricer) withoutFees(amount int64) int64 {
+	low, high := int64(0), amount
+	for low < high {
+		if middle := low + (high-low)/2; p.withFees(middle) < amount {
+			low = middle + 1
+		} else {
+			high = middle
+		}
+	}
+	return low
 }
 
 // FeesPaid returns how much of a booking's refundable money belongs to none of its tickets, valid or for resale.
@@ -83,38 +191,4 @@ func FeesPaid(v txn.View, booking uint32, tickets ticket.List) int64 {
 		}
 	}
 	return max(left, 0)
-}
-
-// WithoutVoucher returns what each ticket costs without the booking's voucher.
-func (p *Pricer) WithoutVoucher(tickets ticket.List) []int64 {
-	_, each := p.bill(tickets, false)
-	return each
-}
-
-// bill returns the total for tickets that are bought together, and each one's pricing.Bill.Paid.
-func (p *Pricer) bill(tickets ticket.List, withVoucher bool) (total int64, each []int64) {
-	order := make([]int, len(tickets)) // a sale prices places in the order of their codes, which decides how a discount is rounded
-	for i := range order {
-		order[i] = i
-	}
-	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(tickets[a].Seat, tickets[b].Seat) })
-	places := make([]pricing.Place, 0, len(tickets))
-	for n, i := range order {
-		seat := tickets[i].Seat
-		places = AppendPlaces(places, p.chart, []uint32{seat})
-		if _, kept := slices.BinarySearch(p.terms.Channel.Seats, seat); kept {
-			places[n].Channel = p.terms.Channel.Name
-		}
-		places[n].Type = tickets[i].Type
-	}
-	terms := &p.terms.HoldTerms
-	if !withVoucher {
-		terms = new(boxoffice.HoldTerms)
-	}
-	b := priceOn(p.list, places, terms)
-	each = make([]int64, len(tickets))
-	for n, i := range order {
-		each[i] = b.Paid[n]
-	}
-	return b.Amount.Amount, each
 }

@@ -76,7 +76,7 @@ func Plan(v txn.View, r *Request, key inventory.Key) (*Planned, error) {
 		return nil, err
 	}
 	var err error
-	if p.tickets, err = billing.Tickets(v, r.Booking); err != nil {
+	if p.tickets, err = billing.TicketsToChange(v, r.Booking); err != nil {
 		return nil, err
 	}
 	p.positional = r.Mixed && p.tickets.Revision == 0 && r.isPositional()
@@ -87,7 +87,6 @@ func Plan(v txn.View, r *Request, key inventory.Key) (*Planned, error) {
 	}}
 	cmd := &out.ChangeTickets
 	if p.tickets.Revision == 0 {
-		p.tickets.SoldAs = v.Office.SoldAs(v.No, r.Booking)
 		cmd.From = p.tickets
 	}
 	if err := p.pick(cmd); err != nil {
@@ -100,9 +99,9 @@ func Plan(v txn.View, r *Request, key inventory.Key) (*Planned, error) {
 		return nil, err
 	}
 	if out.Command = cmd; p.positional {
-		out.Command, err = p.asPositional(cmd)
+		out.Command = p.asPositional(cmd)
 	}
-	return out, err
+	return out, nil
 }
 
 func (r *Request) overrides() bool { return r.Override && !r.Buyer }
@@ -113,7 +112,7 @@ func RefuseBooking(v txn.View, r *Request) error {
 		return inventory.ErrUnknownBooking
 	}
 	switch b := v.Inventory().Booking(r.Booking); {
-	case r.Action == boxoffice.ActionExchange && v.Office.IsCancelled(v.No):
+	case (r.Action == boxoffice.ActionExchange || r.Action == boxoffice.ActionReissue) && v.Office.IsCancelled(v.No):
 		return boxoffice.ErrEventCancelled
 	case b.Bundle != 0 && r.Action == boxoffice.ActionCancel:
 		return input.Invalid("seat_ids", "cannot be used: a booking over several events can only be cancelled as a whole")

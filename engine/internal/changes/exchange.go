@@ -22,7 +22,7 @@ type exchanged map[uint32]*ticket.Change
 // of returns the change of a ticket, which at first leaves it as it is.
 func (x exchanged) of(t *candidate) *ticket.Change {
 	if x[t.number] == nil {
-		x[t.number] = &ticket.Change{Index: t.number, Seat: t.Seat, Type: t.Type, Amount: t.Amount}
+		x[t.number] = &ticket.Change{Index: t.number, Seat: t.Seat, Type: t.Type, Amount: t.Amount, Off: t.Off}
 	}
 	x[t.number].Unused = t.unused
 	return x[t.number]
@@ -39,15 +39,15 @@ func (c *candidates) exchange() (changes []ticket.Change, err error) {
 			return nil, err
 		}
 	}
-	retyped := false
 	for _, i := range slices.Sorted(maps.Keys(x)) {
-		changes, retyped = append(changes, *x[i]), retyped || x[i].Type != c.tickets.List[i].Type
+		changes = append(changes, *x[i])
 	}
 	after := c.tickets.List.Exchange(changes, 1)
-	switch _, take := ticket.Difference(c.tickets.List, after); {
-	case len(take) == 0 && !retyped && len(c.Types) > 0:
+	_, take := ticket.Difference(c.tickets.List, after)
+	switch same := slices.Equal(after, c.tickets.List); {
+	case same && len(c.Types) > 0:
 		return nil, input.Invalid("ticket_types", "would leave the tickets with the types that they have")
-	case len(take) == 0 && !retyped:
+	case same, c.positional && len(take) == 0: // positions cannot be swapped
 		return nil, input.Invalid("seats", "would leave the booking with the seats that it has")
 	}
 	seats := after.Seats()

@@ -3,7 +3,6 @@ package changes
 import (
 	"slices"
 
-	"github.com/usherhq/usher/engine/internal/billing"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -24,28 +23,24 @@ func (r *Request) isPositional() bool {
 }
 
 // asPositional translates a command about tickets that are not listed.
-func (p *planner) asPositional(c *boxoffice.ChangeTickets) (command.Command, error) {
-	pricer, err := billing.NewPricer(p.View, p.Booking, p.tickets.SoldAs)
-	if err != nil {
-		return nil, err
-	}
+func (p *planner) asPositional(c *boxoffice.ChangeTickets) command.Command {
 	before, after := p.tickets.List, c.After(p.Office, p.Now, p.tickets.List)
 	free, _ := ticket.Difference(before, after)
 	switch p.Action {
 	case boxoffice.ActionCancel:
 		cancel := shard.CancelSeats{Event: c.Event, Booking: c.Booking, Seats: free, Refund: c.Refund, Key: c.Key}
 		if differInArea(before.Valid()) { // the refund depends on which places are left
-			return &boxoffice.CancelPlaces{Cancel: cancel, Has: before.Seats()}, nil
+			return &boxoffice.CancelPlaces{Cancel: cancel, Has: before.Seats()}
 		}
-		return &cancel, nil
+		return &cancel
 	case boxoffice.ActionGiveBack:
-		has := slices.DeleteFunc(placesOf(pricer, before), func(p boxoffice.Place) bool { return before[before.Find(p.Seat)].Ended })
-		return &boxoffice.GiveBack{Event: c.Event, Booking: c.Booking, Seats: free, Has: has, Key: c.Key}, nil
+		has := slices.DeleteFunc(placesOf(before), func(p boxoffice.Place) bool { return before[before.Find(p.Seat)].Ended })
+		return &boxoffice.GiveBack{Event: c.Event, Booking: c.Booking, Seats: free, Has: has, Key: c.Key}
 	case boxoffice.ActionTakeBack:
-		return &boxoffice.TakeBack{Event: c.Event, Booking: c.Booking, Seats: p.Places, Key: c.Key}, nil
+		return &boxoffice.TakeBack{Event: c.Event, Booking: c.Booking, Seats: p.Places, Key: c.Key}
 	}
 	move := &boxoffice.MoveBooking{Event: c.Event, Booking: c.Booking, Hold: c.Hold, Settings: c.Settings, Refund: c.Refund, Payment: c.Payment, Key: c.Key}
-	places := placesOf(pricer, after)
+	places := placesOf(after)
 	for i, t := range before {
 		if !t.Ended && t.Code == after[i].Code {
 			move.Places, _ = boxoffice.WithPlace(move.Places, places[i])
@@ -59,15 +54,14 @@ func (p *planner) asPositional(c *boxoffice.ChangeTickets) (command.Command, err
 			move.Pairs = append(move.Pairs, pair)
 		}
 	}
-	return move, nil
+	return move
 }
 
 // placesOf returns a place for each ticket, named by its key.
-func placesOf(pricer *billing.Pricer, tickets ticket.List) []boxoffice.Place {
+func placesOf(tickets ticket.List) []boxoffice.Place {
 	places := make([]boxoffice.Place, len(tickets))
-	for i, usual := range pricer.WithoutVoucher(tickets) {
-		t := &tickets[i]
-		places[i] = boxoffice.Place{Seat: t.Key, Type: t.Type, Amount: t.Amount, Off: usual - t.Amount}
+	for i, t := range tickets {
+		places[i] = boxoffice.Place{Seat: t.Key, Type: t.Type, Amount: t.Amount, Off: t.Off}
 	}
 	return places
 }

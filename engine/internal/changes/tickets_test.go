@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
 )
 
 func TestCountTakesUnusedTickets(t *testing.T) {
@@ -113,4 +114,25 @@ func TestReissue(t *testing.T) {
 	h.want("its owner", h.scan(next.Tickets[0]), nil)
 	h.want("an offline scan from before the reissue", offline(b.Tickets[1], -time.Hour), nil)
 	h.want("that ticket's new id", h.scan(next.Tickets[1]), engine.ErrAlreadyCheckedIn)
+}
+
+// TestReissueOfSeveralNights: a request that one night rejects changes none, and a cancelled night does not stop the others.
+func TestReissueOfSeveralNights(t *testing.T) {
+	h := newHall(t)
+	later := enginetest.Hall(t, h.e, func(s *engine.EventSpec) { s.ShowTime = "22:00" })
+	held := must(h.e.Hold(t.Context(), engine.HoldRequest{HolderID: "ada", Items: []engine.ItemRequest{
+		{EventID: h.event, SeatIDs: []string{"A-1"}}, {EventID: later, SeatIDs: []string{"A-1"}},
+	}}))(h)
+	b := h.read(must(h.e.Book(t.Context(), engine.BookRequest{HoldID: held.HoldID, PaymentMethod: "sandbox"}))(h))
+	reissue := func(ids ...string) (engine.Booking, error) {
+		return h.e.ReissueTickets(t.Context(), engine.ReissueRequest{BookingID: b.BookingID, TicketIDs: ids})
+	}
+	next := must(reissue(b.Tickets[1].TicketID))(h)
+	h.want("with an outdated id", errOf(reissue(b.Tickets[0].TicketID, b.Tickets[1].TicketID)), engine.ErrTicketEnded)
+	h.want("the first night's ticket", h.scan(b.Tickets[0]), nil)
+
+	must(h.e.CancelEvent(t.Context(), engine.EventCancellation{EventID: h.event, Reason: "storm", KeepBookings: true}))(h)
+	last := must(reissue())(h)
+	h.want("the second night's old id", h.scan(next.Tickets[1]), engine.ErrTicketEnded)
+	h.want("its new one", h.scan(last.Tickets[1]), nil)
 }

@@ -118,7 +118,11 @@ func (s *Service) syncDispute(ctx context.Context, method string, d *payment.Dis
 			return true, err
 		}
 	}
-	res, err := s.Replicas.Commit(ctx, ref.Group, s.DisputeCommand(ref, &r))
+	var res shard.Result
+	cmd, err := s.DisputeCommand(ctx, ref, &r)
+	if err == nil {
+		res, err = s.Replicas.Commit(ctx, ref.Group, cmd)
+	}
 	if errors.Is(err, inventory.ErrUnknownBooking) || errors.Is(err, shard.ErrUnknownEvent) {
 		return false, nil // the event was deleted, or the sale was lost in a restore
 	} else if err != nil {

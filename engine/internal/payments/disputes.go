@@ -16,6 +16,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/localtime"
 	"github.com/usherhq/usher/engine/internal/publicid"
+	"github.com/usherhq/usher/engine/internal/records"
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
@@ -46,11 +47,26 @@ func newDisputeCounter() *prometheus.CounterVec {
 func (s *Service) DisputeMetric() prometheus.Collector { return s.disputes }
 
 // DisputeCommand returns the command that records a report. It cancels the booking if the event's settings say so, but not
-// once the event has begun: a buyer who was there would get a refund if the dispute is won.
-func (s *Service) DisputeCommand(ref *catalog.Event, r *dispute.Report) *shard.RecordDispute {
-	when := ref.Settings.CancelOnDispute
-	cancel := when != "" && (r.Status == dispute.Lost || r.Status == statuses[when])
-	return &shard.RecordDispute{Report: *r, Cancel: cancel && s.Wall().Before(ref.Settings.StartsAt)}
+// once one of its events has begun: a buyer who was there would get a refund if the dispute is won.
+func (s *Service) DisputeCommand(ctx context.Context, ref *catalog.Event, r *dispute.Report) (*shard.RecordDispute, error) {
+	cmd, when := &shard.RecordDispute{Report: *r}, ref.Settings.CancelOnDispute
+	if when == "" || r.Booking == 0 || r.Status != dispute.Lost && r.Status != statuses[when] {
+		return cmd, nil
+	}
+	bundle, err := txn.Get(ctx, ref, func(v txn.View) (b shard.BundleInfo, _ error) {
+		if r.Booking > v.Inventory().Bookings() {
+			return b, inventory.ErrUnknownBooking
+		}
+		b, _ = v.Seats().Bundle(v.Inventory().Booking(r.Booking).Bundle)
+		return b, nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	parts, err := records.Parts(ctx, ref, &bundle)
+	hasBegun := func(p records.Part) bool { return !s.Wall().Before(p.Event.Settings.StartsAt) }
+	cmd.Cancel = !slices.ContainsFunc(append(parts, records.Part{Event: ref}), hasBegun)
+	return cmd, err
 }
 
 // AfterDispute tells operators of a dispute's new status, and the other groups of a bundle of its cancellation.

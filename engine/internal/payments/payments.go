@@ -67,6 +67,15 @@ func (s *Service) Prepaid(caller *access.Identity, method string, options json.R
 	return believes && s.Check(caller, method, options) == nil
 }
 
+// Collected returns the amount that a prepaid payment says was taken. It is zero for other payments, and if none is given.
+func (s *Service) Collected(caller *access.Identity, method string, options json.RawMessage) payment.Money {
+	var said struct{ Amount payment.Money }
+	if !s.Prepaid(caller, method, options) || json.Unmarshal(options, &said) != nil {
+		return payment.Money{}
+	}
+	return said.Amount
+}
+
 // badPayment turns a provider's rejection of the payment object into an *InvalidError, with the field if the
 // provider names one. A panic of the provider stays a separate error.
 func badPayment(err error) error {

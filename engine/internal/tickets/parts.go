@@ -43,11 +43,15 @@ func partsOf(ctx context.Context, ref *catalog.Event, booking uint32) (parts []P
 	return parts, err
 }
 
-// ByPart returns the parts of a booking that have one of some tickets, each with their ids. Without ids it returns all parts.
+// ByPart returns the parts of a booking that have one of some tickets, each with their ids. Without ids it returns the parts whose
+// events are not cancelled, or all if there are none.
 func ByPart(ctx context.Context, ref *catalog.Event, booking uint32, ids []string) ([]Part, error) {
 	parts, err := partsOf(ctx, ref, booking)
 	if err != nil {
 		return nil, err
+	}
+	if len(ids) == 0 {
+		return withoutCancelled(ctx, parts)
 	}
 	for _, id := range ids {
 		raw, ok := publicid.ParseTicket(strings.ToLower(strings.TrimSpace(id)))
@@ -57,7 +61,23 @@ func ByPart(ctx context.Context, ref *catalog.Event, booking uint32, ids []strin
 		}
 		parts[i].TicketIDs = append(parts[i].TicketIDs, id)
 	}
-	return slices.DeleteFunc(parts, func(p Part) bool { return len(ids) > 0 && len(p.TicketIDs) == 0 }), nil
+	return slices.DeleteFunc(parts, func(p Part) bool { return len(p.TicketIDs) == 0 }), nil
+}
+
+func withoutCancelled(ctx context.Context, parts []Part) (others []Part, _ error) {
+	for _, p := range parts {
+		cancelled, err := txn.Get(ctx, p.Event, func(v txn.View) (bool, error) { return v.Office.IsCancelled(v.No), nil })
+		if err != nil {
+			return nil, err
+		}
+		if !cancelled {
+			others = append(others, p)
+		}
+	}
+	if len(others) == 0 {
+		return parts, nil
+	}
+	return others, nil
 }
 
 // Nameable returns the tickets of a booking that can be given names.

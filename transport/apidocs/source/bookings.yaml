@@ -22,10 +22,11 @@ tags:
 
     ### External payments
 
-    With `external`, the shop collects the payment first, and then books with its own payment `reference`. Refund the buyer if the
-    response is a 4xx error, or if the payment ends as `returned`. After a cancellation, the booking's [ledger](#the-ledger) says
-    what you owe. Usher trusts this request, so allow [only your own servers](/docs/operations/payments#payment-providers) to
-    send it.
+    With `external`, the shop collects the payment first, and then books with its own payment `reference`. Send an
+    `Idempotency-Key`, and retry after 401, 429 and 5xx, which tell nothing about earlier attempts. Refund the buyer after a
+    [final rejection](/docs/api/#prepaid-requests), or if the payment ends as `returned`. After a cancellation, the booking's
+    [ledger](#the-ledger) says what you owe. Usher trusts this request, so allow
+    [only your own servers](/docs/operations/payments#payment-providers) to send it.
 
     ```http
     POST /v1/bookings
@@ -129,9 +130,10 @@ tags:
 
     **Prices.** After a move or a change of type, a ticket costs what it would cost if it were bought that way: its current price,
     with the fees and the voucher of the sale. The voucher counts even if it has since expired. If the old and the new place have the
-    same current price, nothing is charged or refunded, regardless of what was paid. A voucher for a fixed amount is spread over the
-    tickets again, but the share of a cancelled ticket is not granted a second time. An imported ticket that cost less than the
-    event's price keeps that discount, and an imported booking is neither charged nor refunded fees per booking.
+    same current price, nothing is charged or refunded, regardless of what was paid, and of a channel's price for the old one.
+    Other tickets keep their prices. A voucher for a fixed amount is spread over the tickets again, but the share of one that was
+    cancelled or listed for resale is not granted a second time. An imported ticket that cost less than the event's price keeps
+    that discount, and an imported booking is neither charged nor refunded fees per booking.
 
     **Rules.** A change must not break a rule that a hold must follow. If the booking already breaks one, for example because the
     rule is newer, a change must not make that worse.
@@ -1044,7 +1046,7 @@ components:
         ticket_types: {type: object, additionalProperties: {type: string}, description: 'Maps an old seat or a `ticket_id` to the ticket''s new type. An empty string removes the type.'}
         override: {type: boolean, default: false, description: 'Allows splitting a table that is sold whole.'}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaMove'}, description: 'Moves any number of places from one area to another.'}
-        payment: {$ref: '#/components/schemas/PaymentRequest', description: 'Pays the price difference. Ignored if nothing is due.'}
+        payment: {$ref: '#/components/schemas/PaymentRequest', description: 'Pays the price difference. If nothing is due it is ignored, unless it says that you have collected an `amount`: that is an `amount_mismatch`.'}
         seller: {type: string, maxLength: 128, description: 'Who takes that payment, for the [ledger](#the-ledger). Defaults to the name of your key.'}
     AreaMove:
       type: object
@@ -1091,7 +1093,7 @@ components:
       type: object
       additionalProperties: false
       properties:
-        ticket_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000, description: 'Defaults to all tickets of the booking.'}
+        ticket_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000, description: 'Defaults to all tickets of the booking, except those for its cancelled events.'}
     CancelRequest:
       type: object
       additionalProperties: false

@@ -294,7 +294,7 @@ components:
         ticket: {type: string, minLength: 1, description: 'The scanned text, or a manually entered `ticket_id`.'}
         door: {type: string, maxLength: 64, description: The name of the door.}
         event_id: {type: string, minLength: 1, description: 'The event that this door admits to. Tickets for other events are rejected. By default, any event is accepted.'}
-        scanned_at: {type: string, description: 'The time of an earlier offline scan, at most 7 days ago. If the ticket has got a new ID since the door''s list was made, the scan counts for that one, unless the ticket was reissued before the scan.'}
+        scanned_at: {type: string, description: 'The time of an earlier offline scan, at most 7 days ago. If the ticket has got a new ID since the door''s list was made, the scan counts for that one, unless the ticket was reissued before the scan, or twice since the list was made.'}
     Checkin:
       type: object
       description: The check-in of a ticket.

@@ -86,8 +86,8 @@ info:
     earlier attempt that was delayed in a gateway or in another node can then no longer take effect, so it is safe to refund the buyer.
     To try again, use a new key.
 
-    A malformed payment or order, and a wrong `amount`, are rejected at every attempt. They are not logged, so you can correct them under the
-    same key. Rejections are logged from cluster version 11.
+    A malformed payment or order, and a booking's wrong `amount`, are rejected at every attempt. They are not logged, so you can correct them
+    under the same key. A move's price can change, so correcting its `amount` needs a new key. Rejections are logged from cluster version 11.
 
     ## Conditional writes
 

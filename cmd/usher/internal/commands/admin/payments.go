@@ -87,7 +87,7 @@ A payment that still pays for seats cannot be ended: release the hold or cancel 
 
 // returnedText explains the states in which a booking may be afterwards.
 var returnedText = map[string]string{
-	"captured":  ": the booking stands, and nothing more is to be refunded",
+	"captured":  ": nothing more is to be refunded",
 	"refunding": ": another refund of this payment is still open, see usher payments open",
 }
 
