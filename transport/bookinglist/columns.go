@@ -179,6 +179,11 @@ var risks = []sheet.Risk{
 		Matters: func(cell, _ string) bool { return sheet.IsAmount(cell) && !sheet.IsBlank(cell) },
 		Unless:  []int{colTotal, colLineTotal}, Could: "change what was paid", Fields: "line_total, total, unit_price, add_to_price or subtract_from_price",
 	},
+	{ // Even a total does not say that all of it was paid.
+		Header:  header(`\b(balance|outstanding|due|deposit|solde|acompte|saldo)\b|anzahlung|restbetrag`),
+		Matters: func(cell, _ string) bool { return sheet.IsAmount(cell) && !sheet.IsBlank(cell) },
+		Could:   "mean that only a part was paid", Fields: "total, or paid_back to subtract it",
+	},
 }
 
 // presets has the exports whose headers mean something else than they do elsewhere.

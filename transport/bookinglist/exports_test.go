@@ -190,6 +190,7 @@ func TestNothingIsGuessed(t *testing.T) {
 		{name: "perhaps a total", file: "Order,Area,Qty\n1,pit,2\nTotal Saturday,pit,2\n", want: "?"},
 		{name: "no total", file: "Order,Seat\nTotal Energies,A1\n", want: "Total Energies A-1"},
 		{"paid as 1 and 0", "Order,Seat,Price,Paid\n1,A1,30,1\n2,A2,30,0\n", "?column Paid", "column Paid=status", "?status 1; ?status 0"},
+		{"a balance", "Order,Seat,Total,Balance due\n1,A1,30,10\n", "?column Balance due", "column Balance due=paid_back", "1 A-1 =20.00 EUR"},
 		{name: "paid as an amount", file: "Order,Seat,Paid\n1,A1,0\n2,A2,30\n", want: "1 A-1 =0.00 EUR; 2 A-2 =30.00 EUR"},
 		{"all for another event", "Order,Event,Area\n1,hall:2030-04-01,pit\n", "?performance hall:2030-04-01", "performance hall:2030-04-01=" + night, "1 pit"},
 		{name: "some for another event", file: "Order,Event,Area\n1,hall:2030-04-01,pit\n2," + night + ",pit\n", want: "1hall:2030-04-01 pit; 2 pit"},
