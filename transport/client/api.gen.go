@@ -1191,7 +1191,7 @@ type CheckinRequest struct {
 	// EventID The event that this door admits to. Tickets for other events are rejected. By default, any event is accepted.
 	EventID string `json:"event_id,omitzero"`
 
-	// ScannedAt The time of an earlier offline scan, at most 7 days ago. If the ticket has got a new ID since the door's list was made, the scan counts for that one, unless the ticket was reissued before the scan.
+	// ScannedAt The time of an earlier offline scan, at most 7 days ago. If the ticket has got a new ID since the door's list was made, the scan counts for that one, unless the ticket was reissued before the scan, or twice since the list was made.
 	ScannedAt string `json:"scanned_at,omitzero"`
 
 	// Ticket The scanned text, or a manually entered `ticket_id`.
@@ -2337,7 +2337,7 @@ type MoveRequest struct {
 	// Override Allows splitting a table that is sold whole.
 	Override bool `json:"override,omitzero"`
 
-	// Payment Pays the price difference. Ignored if nothing is due.
+	// Payment Pays the price difference. If nothing is due it is ignored, unless it says that you have collected an `amount`: that is an `amount_mismatch`.
 	Payment *PaymentRequest `json:"payment,omitempty"`
 
 	// Seats Maps each old seat, or a `ticket_id`, to the new seat. Either side can be an area, meaning one place in that area.
@@ -2856,7 +2856,7 @@ type QuotaUse struct {
 
 // ReissueRequest defines model for ReissueRequest.
 type ReissueRequest struct {
-	// TicketIDs Defaults to all tickets of the booking.
+	// TicketIDs Defaults to all tickets of the booking, except those for its cancelled events.
 	TicketIDs []string `json:"ticket_ids,omitzero"`
 }
 
@@ -3868,7 +3868,7 @@ type AddVouchersParams struct {
 	// Currency The currency for rows that have none.
 	Currency string `form:"currency" json:"currency,omitzero"`
 
-	// Uses The `uses` for rows that have none.
+	// Uses The `uses` for rows that have none. In a file that Usher has exported, these stay unlimited.
 	Uses int64 `form:"uses" json:"uses,omitzero"`
 
 	// ValidUntil The `valid_until` for rows that have none.

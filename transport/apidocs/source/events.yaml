@@ -528,7 +528,7 @@ paths:
       - {name: percent, in: query, description: 'The discount for rows of a spreadsheet that have none, such as `10`.', schema: {type: string}}
       - {name: amount, in: query, description: 'The same as an amount in major units, such as `12.50`.', schema: {type: string}}
       - {name: currency, in: query, description: The currency for rows that have none., schema: {type: string}}
-      - {name: uses, in: query, description: 'The `uses` for rows that have none.', schema: {type: integer, format: int64, minimum: 1, maximum: 10000}}
+      - {name: uses, in: query, description: 'The `uses` for rows that have none. In a file that Usher has exported, these stay unlimited.', schema: {type: integer, format: int64, minimum: 1, maximum: 10000}}
       - {name: valid_until, in: query, description: 'The `valid_until` for rows that have none.', schema: {type: string}}
       - {name: tickets, in: query, description: 'The `tickets` for rows that have none.', schema: {type: integer, format: int64, minimum: 1, maximum: 10000}}
       - {name: tickets_per_use, in: query, description: 'The `tickets_per_use` for rows that have none.', schema: {type: integer, format: int64, minimum: 1, maximum: 1000}}

@@ -2702,7 +2702,7 @@ export interface components {
             override?: boolean;
             /** Moves any number of places from one area to another. */
             areas?: components["schemas"]["AreaMove"][];
-            /** Pays the price difference. Ignored if nothing is due. */
+            /** Pays the price difference. If nothing is due it is ignored, unless it says that you have collected an `amount`: that is an `amount_mismatch`. */
             payment?: components["schemas"]["PaymentRequest"];
             /** Who takes that payment, for the ledger. Defaults to the name of your key. */
             seller?: string;
@@ -2751,7 +2751,7 @@ export interface components {
             next?: string;
         };
         ReissueRequest: {
-            /** Defaults to all tickets of the booking. */
+            /** Defaults to all tickets of the booking, except those for its cancelled events. */
             ticket_ids?: string[];
         };
         CancelRequest: {
@@ -2856,7 +2856,7 @@ export interface components {
             door?: string;
             /** The event that this door admits to. Tickets for other events are rejected. By default, any event is accepted. */
             event_id?: string;
-            /** The time of an earlier offline scan, at most 7 days ago. If the ticket has got a new ID since the door's list was made, the scan counts for that one, unless the ticket was reissued before the scan. */
+            /** The time of an earlier offline scan, at most 7 days ago. If the ticket has got a new ID since the door's list was made, the scan counts for that one, unless the ticket was reissued before the scan, or twice since the list was made. */
             scanned_at?: string;
         };
         /** The check-in of a ticket. */
@@ -4122,7 +4122,7 @@ export interface operations {
                 amount?: string;
                 /** The currency for rows that have none. */
                 currency?: string;
-                /** The `uses` for rows that have none. */
+                /** The `uses` for rows that have none. In a file that Usher has exported, these stay unlimited. */
                 uses?: number;
                 /** The `valid_until` for rows that have none. */
                 valid_until?: string;
