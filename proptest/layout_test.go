@@ -32,7 +32,8 @@ var internalLayers = map[string]int{
 	"orders": 3, "outbox": 3, "routing": 3, "txn": 3,
 	"records": 4, "vouchers": 4,
 	"billing": 5, "events": 5,
-	"changes": 6, "payments": 6, "tickets": 6,
+	"payments": 6, "tickets": 6,
+	"changes": 7,
 }
 
 // forbiddenImports are the packages that a deterministic state machine must not import.

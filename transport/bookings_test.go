@@ -97,9 +97,10 @@ func TestMoveOfABooking(t *testing.T) {
 			h.post(path, `{"seats":{"s0":"s4"}}`, "Idempotency-Key: a").is(200).field("seat_ids", "[s1 s4]").field("amount", "map[amount:5000 currency:EUR]")
 		}
 		h.post(path, `{"seats":{"s4":"s8"}}`).fails(409, "seats_unavailable")
-		for _, body := range []string{`{"seats":{"s0":"s6"}}`, `{"seats":{"s1":"s4","s4":"s1"}}`, `{"seats":{"s1":"s6","s4":"s6"}}`, `{}`} {
+		for _, body := range []string{`{"seats":{"s0":"s6"}}`, `{"seats":{"s1":"s1"}}`, `{"seats":{"s1":"s6","s4":"s6"}}`, `{}`} {
 			h.post(path, body).fails(400, "bad_request")
 		}
+		h.post(path, `{"seats":{"s1":"s4","s4":"s1"}}`).is(200).field("seat_ids", "[s1 s4]").field("amount", "map[amount:5000 currency:EUR]")
 		h.post(path, `{"areas":[{"area_id":"pit","to_area_id":"balcony","quantity":1}]}`).fails(404, "unknown_area")
 
 		h.patch(testEvent, `{"prices":{"gold":{"amount":6000,"currency":"EUR"}}}`).is(200)
